@@ -244,14 +244,12 @@ static enum err replay(struct runner *runner, bool *repaired, char why[300])
 {
 	uint64_t tip = block_log_tip(runner->log);
 	uint64_t from = chain_tip(replica_chain(runner->replica)).height + 1;
-	uint64_t final = find_final_height(runner);
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	enum err err = ERR_OK;
 	for (uint64_t height = from; height <= tip; height++) {
 		size_t size;
 		err = block_log_read(runner->log, height, bytes, &size);
-		if (err == ERR_OK && (height + REVERIFY_BLOCKS > tip ||
-					     (final > 0 && height > final)))
+		if (err == ERR_OK && height + REVERIFY_BLOCKS > tip)
 			err = reverify_block(runner, view_of(bytes, size));
 		if (err == ERR_OK)
 			err = replica_restore_block(

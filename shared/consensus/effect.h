@@ -23,8 +23,9 @@ enum {
 /* A block, and the change of members that it makes, if any. */
 struct engine_block {
 	struct block_ref ref;
-	/* The body matches the header, and the signature is valid. Always false
-	 * with an engine that has leaders. */
+	/* The body matches the header. Of a single block, the signature is
+	 * valid, too, unless blocks are mined. Always false with an engine that
+	 * has leaders. */
 	bool whole;
 	/* The block's time is too far ahead of this node's clock. An engine
 	 * with a leader gets no such block. */

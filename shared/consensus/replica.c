@@ -283,13 +283,14 @@ static enum err open_blocks(struct replica *replica, const struct view *blocks,
 		if (err != ERR_OK)
 			return err;
 		struct engine_block *block = &replica->received[i];
-		/* The hash does not cover the signature, so a liar can send a
-		 * valid block with a false one. An engine with leaders learns
-		 * that later (replica_bad_signature). */
-		if (block->whole &&
-			block_verify(&block->ref,
-				&replica->config.genesis->network) != ERR_OK)
-			block->whole = false;
+		/* The hash does not cover the signature, so a liar can propose
+		 * a valid block with a false one. Several blocks are for a node
+		 * that is behind: replica_bad_signature follows later. */
+		if (block->whole && block_count == 1 && !replica->ops->mines)
+			block->whole =
+				block_verify(&block->ref,
+					&replica->config.genesis->network) ==
+				ERR_OK;
 		block->is_early = !replica->ops->mines && is_early(replica, i);
 		if (block->is_early && replica->ops->leads &&
 			refuses_early(replica))

@@ -27,7 +27,8 @@ static bool must_verify(const struct node_core *core, const struct output *save)
 
 bool core_is_full(const struct node_core *core)
 {
-	return core->saves_next - core->saves_first > NODE_SAVES_MAX / 2;
+	return !core->config.engine->mines &&
+	       core->saves_next - core->saves_first > NODE_SAVES_MAX / 2;
 }
 
 void core_note_save(struct node_core *core, const struct output *output,

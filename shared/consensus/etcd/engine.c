@@ -325,7 +325,8 @@ static void on_rejected(struct etcd *e, struct effects *out, uint64_t height)
 	if (height == 0 || height > e->log.entries.tip)
 		return;
 	/* A lying peer may have replaced the body of a valid block. */
-	if (!e->is_behind && entries_hash(&e->log.entries, height, &e->invalid))
+	if (height > e->peer_tip &&
+		entries_hash(&e->log.entries, height, &e->invalid))
 		e->invalid_until = e->log.now + REPORT_MS;
 	e->asks = 1;
 	cut(e, out, height - 1);

@@ -69,6 +69,7 @@ static void on_blocks(struct etcd *e, struct effects *out,
 	etcd_receive(e, out, event, message, blocks, count);
 	if (e->log.entries.tip == tip)
 		return;
+	e->peer_tip = e->log.entries.tip;
 	e->asks = 0;
 	e->patience = ETCD_PATIENCE;
 	e->source_at = e->log.now;

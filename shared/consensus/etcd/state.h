@@ -33,14 +33,15 @@ struct etcd {
 	bool is_contradicted;
 	time_ms report_at;
 	uint64_t reported_head; /* etcd's head at the last report */
-	/* A block that was refused, and until when it is. Perhaps only the copy
-	 * of it that a peer has sent was false. */
+	/* A block that was refused, and until when it is: perhaps only this
+	 * copy of it was false. */
 	struct hash invalid;
 	time_ms invalid_until;
 
 	/* etcd no longer has the next blocks, so a peer must send them. */
 	bool is_behind;
 	struct key source; /* the peer */
+	uint64_t peer_tip; /* the last block that came from a peer */
 	uint32_t asks;     /* requests to it since the log last grew */
 	uint32_t patience;
 	time_ms source_at; /* time of the next request to it */

@@ -67,12 +67,20 @@ struct incoming {
 	size_t count;
 };
 
+/* True if nothing of this block is missing or false. Its header was verified
+ * before, but a liar can send it again with another signature. */
+static bool is_whole(const struct pow *pow, const struct engine_block *block)
+{
+	return block->whole &&
+	       block_verify(&block->ref, &pow->config.network) == ERR_OK;
+}
+
 /* A block without transactions is complete once its header is here: keep it. */
 static void keep_if_whole(struct pow *pow, struct effects *out, pow_index at,
 	const struct engine_block *block, int slot)
 {
 	struct pow_entry *entry = pow_entry_of(pow, at);
-	if (!block->whole || entry->body || entry->logged)
+	if (entry->body || entry->logged || !is_whole(pow, block))
 		return;
 	entry->from = (uint8_t)(slot + 1);
 	pow_keep_body(pow, out, at, block);
@@ -236,7 +244,7 @@ static void on_body(
 			pow->mining_stats.bodies_repeated++;
 			continue;
 		}
-		if (!block->whole) {
+		if (!is_whole(pow, block)) {
 			pow_fault(pow, out, incoming->slot,
 				ENGINE_FAULT_INVALID, entry->block.height,
 				&entry->hash);
