@@ -179,7 +179,7 @@ write_clients() {
 }
 
 # Write DIR/control, which runs a command of cluster.sh for this cluster. The
-# programs that show the cluster use it.
+# web page uses it.
 write_control() {
 	printf '#!/bin/bash\nPERCH_BIN=%q exec %q "$@" --dir %q\n' \
 		"$bin" "$root/run/cluster.sh" "$dir" >"$dir/control" &&
@@ -201,7 +201,7 @@ print_observer() {
 	cat <<END
 genesis = "$dir/genesis.zpl"
 chain = $1
-control = "$dir/control"
+directory = "$dir"
 END
 	[ -z "$web" ] || echo "page = \"$(web_address)\""
 }

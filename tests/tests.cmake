@@ -71,10 +71,9 @@ set(tests_of_controller controller controller_facts fleet interlock mavlink
 set(tests_of_evaluator evaluator lists present)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	publish runner search serve space tx_queue waiters)
-set(tests_of_observer observer_keys observer_model observer_render
-	observer_report)
+set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet qr)
-set(tests_of_web web_feed)
+set(tests_of_web control web_feed)
 foreach(service controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})
 		target_link_libraries(unit_${name} perch_${service})

@@ -251,7 +251,6 @@ static void draw_label(struct line_writer *line, const struct model *model,
 	const struct seen_node *node, unsigned chain)
 {
 	size_t index = (size_t)(node - model->nodes);
-	bool chosen = index < 64 && (line->frame->chosen >> index & 1) != 0;
 	unsigned end = columns_of(line->frame, model).state - 1;
 	char score[24];
 	if (chain != 0 && is_drawn(node, 0)) {
@@ -260,7 +259,7 @@ static void draw_label(struct line_writer *line, const struct model *model,
 			line, DIM, "%s", chain_name(model->engines[chain].now));
 	} else {
 		line_put(line, node_style(index), "%c", node_mark(index));
-		line_put(line, BOLD, "%c%s", chosen ? '>' : ' ', node->name);
+		line_put(line, BOLD, " %s", node->name);
 	}
 	if (chain != model->chain)
 		return;

@@ -35,9 +35,7 @@ static struct setting settings[] = {
 		"first block to print with --json or --follow (default: the "
 		"next new one)"},
 	{"json", NULL, "print all events as JSON lines"},
-	{"control", "FILE",
-		"program that cuts links and stops nodes; run/cluster.sh sets "
-		"it, and the view then has keys for it"},
+	{"directory", "DIR", "directory of a demo cluster; the view names it"},
 	{"page", "ADDRESS",
 		"address of the web page that shows the same; the view names "
 		"it"},
@@ -58,8 +56,7 @@ static struct options options = {
 		    "--from 1\n"
 		    "The passphrase of an encrypted key file is read from "
 		    "PERCH_PASSPHRASE.\n"
-		    "The last line of the view names the keys. Press q or "
-		    "Ctrl-C to stop.\n"
+		    "Press p to pause the view, and q or Ctrl-C to stop.\n"
 		    "Exit code: 0 all is well, 1 an alarm, 2 wrong usage, 3 no "
 		    "node answered. With\n--status, 1 also means that too few "
 		    "voters are up, or that a clock is wrong.\n",
@@ -129,24 +126,21 @@ static void print_frame(const struct frame *frame)
 
 /* ---- main loop ---- */
 
-/* Draw the model above the lines that explain the keys. While the view is
- * paused, draw the model as it was then. */
+/* Draw the model above a line that explains the keys. While the view is paused,
+ * draw the model as it was then. */
 static void show_screen(struct observer *observer, struct frame *frame)
 {
 	static struct frame bottom;
 	static struct model shown;
 	static int64_t now;
-	const struct keys *keys = &observer->keys;
-	if (!keys->paused) {
+	if (!observer->paused) {
 		shown = observer->overview.model;
 		now = clock_wall();
 	}
 	frame->colours = bottom.colours = screen_colours();
 	bottom.columns = frame->columns;
-	bottom.rows = frame->rows;
-	keys_draw(&bottom, keys, &shown);
-	frame->rows -= bottom.count;
-	frame->chosen = keys->chosen;
+	bottom.rows = frame->rows--;
+	render_keys(&bottom, observer->paused);
 	render(frame, &shown, now);
 	screen_draw(frame, &bottom);
 }
@@ -166,8 +160,7 @@ static void show(struct observer *observer)
 			overview->replay, &overview->model, clock_wall());
 	screen_size(&frame.columns, &frame.rows);
 	frame.chains_only = observer->chains_only;
-	if (observer->directory[0] != '\0')
-		frame.directory = observer->directory;
+	frame.directory = options_text(&options, "directory");
 	frame.page = options_text(&options, "page");
 	if (observer->screen) {
 		show_screen(observer, &frame);
@@ -175,19 +168,6 @@ static void show(struct observer *observer)
 	}
 	render(&frame, &overview->model, clock_wall());
 	print_frame(&frame);
-}
-
-/* React to all typed keys. Return true if the view must be drawn again. */
-static bool take_keys(struct observer *observer)
-{
-	const struct model *model = &observer->overview.model;
-	bool changed = keys_tick(&observer->keys, model);
-	char key;
-	while ((key = screen_key()) != '\0') {
-		keys_type(&observer->keys, model, key);
-		changed = true;
-	}
-	return changed;
 }
 
 static void take_event(
@@ -231,10 +211,13 @@ static void run(struct observer *observer, int64_t seconds)
 	overview_follow(&observer->overview, observer->print_from);
 	while (signals_take(observer->signal_fd) == 0) {
 		time_ms now = clock_monotonic();
-		if (take_keys(observer))
-			draw_at = now;
-		if (observer->keys.quits)
+		char key = screen_key();
+		if (key == 'q')
 			break;
+		if (key == 'p')
+			observer->paused = !observer->paused;
+		if (key != '\0')
+			draw_at = now;
 		time_ms next = draw_at < until ? draw_at : until;
 		if (now >= until || ferror(stdout))
 			break;
@@ -269,20 +252,6 @@ static void choose_view(struct observer *observer)
 	observer->screen = is_text && screen_open();
 }
 
-/* The program that controls a demo cluster is in the cluster's directory. */
-static void choose_control(struct observer *observer)
-{
-	const char *program = options_text(&options, "control");
-	if (program == NULL)
-		return;
-	observer->keys.control.program = program;
-	snprintf(observer->directory, sizeof(observer->directory), "%s",
-		program);
-	char *end = strrchr(observer->directory, '/');
-	if (end != NULL)
-		*end = '\0';
-}
-
 int main(int argc, char **argv)
 {
 	static struct genesis genesis;
@@ -308,7 +277,6 @@ int main(int argc, char **argv)
 	if (options_flag(&options, "status")) {
 		code = report_status(&observer, options_flag(&options, "json"));
 	} else {
-		choose_control(&observer);
 		choose_view(&observer);
 		run(&observer, seconds);
 		screen_close();

@@ -3,9 +3,6 @@
 #ifndef PERCH_OBSERVER_OBSERVER_H
 #define PERCH_OBSERVER_OBSERVER_H
 
-#include <limits.h>
-
-#include "keys.h"
 #include "overview/overview.h"
 
 /* Flags that select which events are printed as JSON lines. */
@@ -24,9 +21,7 @@ struct observer {
 	int signal_fd;
 	/* settings and progress of the output */
 	unsigned json_events; /* JSON_ flags; 0: print text, not JSON */
-	bool screen, chains_only;
-	struct keys keys;
-	char directory[PATH_MAX]; /* the demo cluster's, or empty */
+	bool screen, chains_only, paused;
 	uint64_t print_from;      /* first height to print; 0: not known yet */
 	unsigned printed_alarms;
 	uint64_t printed_notes, printed_happenings;

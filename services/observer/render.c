@@ -265,3 +265,13 @@ void render(struct frame *frame, const struct model *model, int64_t now)
 		draw_timetable(frame, model, left - ROWS_MIN, now);
 	events_draw(frame, model);
 }
+
+void render_keys(struct frame *frame, bool paused)
+{
+	frame->count = 0;
+	struct line_writer line = line_begin(frame);
+	if (paused)
+		line_put(&line, ALARM, "paused");
+	line_put(&line, PLAIN, "%s  q quit", paused ? "  p go on" : "p pause");
+	line_end(&line);
+}

@@ -22,7 +22,6 @@ struct frame {
 	bool chains_only;
 	const char *directory; /* a demo cluster's, or NULL */
 	const char *page;      /* address of the web page, or NULL */
-	uint64_t chosen;       /* bit i: node i is chosen */
 	/* written by render() */
 	unsigned count;
 	char lines[RENDER_ROWS_MAX][RENDER_LINE_BYTES];
@@ -33,5 +32,7 @@ struct frame {
  * Blocks of one height stand below one another. At most `rows` lines are drawn,
  * none longer than `columns`. */
 void render(struct frame *frame, const struct model *model, int64_t now);
+/* Draw the line that explains the keys. */
+void render_keys(struct frame *frame, bool paused);
 
 #endif

@@ -8,10 +8,10 @@
 
 #include <microhttpd.h>
 
+#include "control.h"
 #include "feed.h"
 #include "overview/describe.h"
 #include "overview/overview.h"
-#include "service/control.h"
 
 enum {
 	STREAMS_MAX = 500,      /* readers of the event stream */

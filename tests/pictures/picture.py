@@ -48,8 +48,7 @@ def capture(seconds):
     try:
         wait_for("5 green_planet")
         time.sleep(seconds)  # wait for some blocks and reservations
-        leader = re.search(r"(?m)^(\d).* leader ", tmux("capture-pane", "-p"))
-        tmux("send-keys", leader[1], "k")
+        cluster("kill", "leader")
         wait_for("is down")
         time.sleep(1)  # until the new leader has proposed some blocks
         return tmux("capture-pane", "-p", "-e")

@@ -93,12 +93,11 @@ def in_a_terminal():
         for name in NAMES:
             demo.wait_for(r"[1-5] %s" % name)
         demo.wait_for(r"(alice|bob) reserved (haneda|kansai|naha)/[ABC]")
-        for keys, answer in ((b"2k", "the_blue_sky is down"),
-                             (b"2r", "the_blue_sky is up"),
-                             (b"13c", "cut the_leader_node white_noise all: "
-                              "done"), (b"h", "heal: done")):
-            os.write(demo.output, keys)
-            demo.wait_for(answer)
+        directory = demo.wait_for("ready: in (.*);")[1]
+        run(SCRIPT, "kill", "the_blue_sky", "--dir", directory)
+        demo.wait_for("the_blue_sky is down")
+        os.write(demo.output, b"p")
+        demo.wait_for("paused  p go on")
         os.write(demo.output, b"\x03")
         expect(demo.wait_end() in (130, -signal.SIGINT),
                demo.process.returncode)

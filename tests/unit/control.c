@@ -1,10 +1,10 @@
-/* tests/unit/control.c -- commands that a view gives to a demo cluster. */
+/* tests/unit/control.c -- commands that the page gives to a demo cluster. */
 #include "unit.h"
 
 #include <poll.h>
 #include <string.h>
 
-#include "service/control.h"
+#include "web/control.h"
 
 static struct control control;
 

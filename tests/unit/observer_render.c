@@ -550,16 +550,13 @@ TEST(nodes_have_colours)
 	assert_true(node_style(0) != node_style(7));
 }
 
-/* A demo's directory is shown, and a chosen node is marked. */
 TEST(a_demo_is_shown)
 {
 	frame.directory = "/tmp/perch-demo";
 	frame.page = "http://127.0.0.1:8080/#1234";
-	frame.chosen = 1 << 3;
 	draw(NOW);
 	assert_line("Perch demo", "  /tmp/perch-demo");
 	line_with("http://127.0.0.1:8080/#1234");
-	line_with("4>yellow_submarine");
 	line_with("5 green_planet");
 }
 

@@ -1,10 +1,10 @@
-/* service/control.h -- cut links and stop nodes of a demo cluster.
+/* web/control.h -- cut links and stop nodes of a demo cluster.
  *
  * A program does the work, such as run/cluster.sh. It is called with a command
  * and names, like `cut white_noise all`. One command runs at a time.
  */
-#ifndef PERCH_SERVICE_CONTROL_H
-#define PERCH_SERVICE_CONTROL_H
+#ifndef PERCH_WEB_CONTROL_H
+#define PERCH_WEB_CONTROL_H
 
 #include <stdbool.h>
 #include <stddef.h>

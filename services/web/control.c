@@ -1,5 +1,5 @@
-/* service/control.c -- run the commands of a demo cluster. */
-#include "service/control.h"
+/* web/control.c -- run the commands of a demo cluster. */
+#include "control.h"
 
 #include <fcntl.h>
 #include <signal.h>
