@@ -165,7 +165,7 @@ write_clients() {
 	done
 	[ "${traffic:-0}" = 0 ] ||
 		print_wallet alice "rate = $traffic" \
-			"other = \"$dir/wallets/bob.conf\"" \
+			"other = \"$dir/keys/bob.key\"" \
 			>"$conf/traffic.conf" || return
 	[ -n "$controllers" ] || return 0
 	for name in "${ports[@]}"; do

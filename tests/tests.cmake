@@ -229,9 +229,9 @@ add_executable(perch-older_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
 target_compile_definitions(perch-older_node PRIVATE PERCH_RULES_SUPPORTED=1)
 target_link_libraries(perch-older_node perch_node)
 
-# Programs that measure or load a cluster, for run/bench.sh, run/compare.sh and
+# Programs that measure or load a cluster, for the scripts in run/ and for
 # people.
-foreach(name limits load mining replay store subscribe)
+foreach(name limits load mining replay store subscribe traffic)
 	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/tests/bench/${name}.c)
 	target_link_libraries(perch-${name} perch_client perch_service)
 	add_dependencies(programs perch-${name})

@@ -20,7 +20,7 @@ static const char *const groups[VERB_GROUPS] = {
 	[GROUP_ASK] = "Questions",
 	[GROUP_CONTROL] = "For controllers and the authority",
 	[GROUP_AUTHORITY] = "For the authority",
-	[GROUP_OTHER] = "Keys and demonstrations",
+	[GROUP_KEYS] = "Keys",
 };
 
 static const char examples[] =

@@ -74,7 +74,7 @@ static int run_verb(struct wallet *wallet)
 
 const struct verb verb_key = {
 	.name = "key",
-	.group = GROUP_OTHER,
+	.group = GROUP_KEYS,
 	.summary = "create a key file, or print its public key",
 	.doc = "new: create a key file. show: print the public key of a key "
 	       "file.\n"

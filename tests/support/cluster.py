@@ -356,9 +356,10 @@ class Cluster:
     def traffic(self, rate):
         """Start reservations by alice and bob, `rate` per second. Each line is
         the result of one."""
-        return self.lines("alice", "traffic", "--rate", rate, "--seed",
-                          random.randrange(1 << 31), "--other",
-                          self.wallet_conf("bob"))
+        return lines.Lines(os.path.join(BIN, "perch-traffic"), "--config",
+                           self.wallet_conf("alice"), "--rate", rate, "--seed",
+                           random.randrange(1 << 31), "--other",
+                           os.path.join(self.dir, "keys", "bob.key"))
 
     def ledger(self, height):
         """Return {transaction id: height} for all final blocks up to this
