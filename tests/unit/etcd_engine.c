@@ -426,11 +426,9 @@ TEST(an_invalid_block_is_reported)
 	assert_int_equal(signed_height, 2);
 }
 
-TEST(blocks_that_etcd_has_deleted_come_from_a_peer)
+/* Both peers send the first three blocks. Only one of them was asked. */
+static void send_deleted(void)
 {
-	answer(B, 0, 6, 3);
-	assert_int_equal(asks_of_peers, 1);
-	assert_int_equal(signed_height, 0);
 	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
 	struct ordered_message message = {.kind = ORDERED_APPEND, .term = 1};
 	message.hash = blocks[0][0].ref.hash;
@@ -439,15 +437,42 @@ TEST(blocks_that_etcd_has_deleted_come_from_a_peer)
 		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
 	event.receive.blocks = &blocks[0][1];
 	event.receive.block_count = 3;
-	for (size_t peer = B; peer <= C; peer++) { /* only one was asked */
+	for (size_t peer = B; peer <= C; peer++) {
 		event.receive.from = key_of(peer);
 		step(event);
 	}
+}
+
+TEST(blocks_that_etcd_has_deleted_come_from_a_peer)
+{
+	answer(B, 0, 6, 3);
+	assert_int_equal(asks_of_peers, 1);
+	assert_int_equal(signed_height, 0);
+	send_deleted();
 	save_all();
 	assert_int_equal(signed_height, 0);
 	beat();
 	assert_int_equal(asked.from, 3);
 	answer(B, 0, 6, 3);
+	assert_int_equal(signed_height, 6);
+}
+
+/* The check of its signatures ends when this node follows etcd again. */
+TEST(a_false_copy_from_a_peer_does_not_bar_the_block)
+{
+	answer(B, 0, 6, 3);
+	send_deleted();
+	beat();
+	send_answer(B, 0, 6, 3);
+	step((struct event){
+		.type = EVENT_REJECT_LEADER, .reject_leader.height = 1});
+	save_all();
+	for (int i = 0; i < 4; i++) {
+		beat();
+		answer(B, 0, 6, 3);
+		send_deleted();
+		save_all();
+	}
 	assert_int_equal(signed_height, 6);
 }
 

@@ -189,6 +189,21 @@ TEST(a_body_is_asked_for_once)
 	assert_int_equal(world->pow->mining_stats.bodies_repeated, 1);
 }
 
+/* The hash does not cover the signature. A node that stored this copy would
+ * take its disk for damaged. */
+TEST(a_body_with_a_false_signature_is_not_kept)
+{
+	announce_header();
+	blocks[0].block.ref.signature.bytes[0] ^= 1;
+	send_body(1, &blocks[0]);
+	world_announce(2, &blocks[0]);
+	assert_int_equal(world_faults(ENGINE_FAULT_INVALID), 1);
+	assert_int_equal(world->tip, 0);
+	blocks[0].block.ref.signature.bytes[0] ^= 1;
+	send_body(2, &blocks[0]);
+	assert_int_equal(world->tip, 1);
+}
+
 TEST(who_never_answers_is_passed_over)
 {
 	announce_header();
