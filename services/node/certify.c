@@ -84,8 +84,9 @@ void answer_certificates(struct node_chain *chain, const struct output *output)
 			continue;
 		wait->chain = NULL;
 		if (output->bytes.size == 0)
-			server_refuse(
-				&node->server, &query->origin, ERR_SIGNERS);
+			server_refuse(&node->server, &query->origin,
+				output->err != ERR_OK ? output->err
+						      : ERR_SIGNERS);
 		else
 			send_certificate(chain, query, output->bytes);
 	}

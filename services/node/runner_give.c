@@ -65,8 +65,13 @@ static void on_tx_verified(
 static void on_save_verified(
 	struct runner *runner, const struct verify_job *job)
 {
+	struct node_event *result = &runner->verify_result;
 	for (size_t i = 0; i < job->count; i++) {
 		const struct verify_item *item = &job->items[i];
+		if (item->is_block && !runner->has_invalid) {
+			result->height = item->block.header.height;
+			result->hash = item->block.hash;
+		}
 		if (!item->valid)
 			runner->has_invalid = true;
 		else if (!item->is_block)
@@ -74,13 +79,12 @@ static void on_save_verified(
 	}
 	if (!job->is_last)
 		return;
-	struct node_event event = {
-		.type = NODE_VERIFIED,
-		.task = job->task,
-		.ok = !runner->has_invalid,
-	};
+	result->type = NODE_VERIFIED;
+	result->task = job->task;
+	if (!runner->has_invalid)
+		result->height = 0;
 	runner->has_invalid = false;
-	give(runner, &event);
+	give(runner, result);
 }
 
 void runner_on_verified(struct runner *runner, struct verify_job *job)

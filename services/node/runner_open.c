@@ -19,7 +19,6 @@
 #include "service/memory.h"
 
 enum {
-	REVERIFY_BLOCKS = 256, /* newest blocks to verify at the start */
 	REPAIRS_MAX = 4,
 	NEWEST_WITHIN = 64, /* number of blocks searched for a certificate */
 };
@@ -226,7 +225,7 @@ static bool cut_unchecked(
 	if (engine->mines || err == ERR_IO || err == ERR_DAMAGED ||
 		err == ERR_VERSION || err == ERR_NETWORK ||
 		height <= find_final_height(runner) ||
-		height + REVERIFY_BLOCKS <= block_log_tip(runner->log))
+		height + NODE_UNVERIFIED_MAX <= block_log_tip(runner->log))
 		return false;
 	size_t size = block_log_load_vote(runner->log, record);
 	if (height <= replica_signed_height(engine, view_of(record, size)))
@@ -249,7 +248,7 @@ static enum err replay(struct runner *runner, bool *repaired, char why[300])
 	for (uint64_t height = from; height <= tip; height++) {
 		size_t size;
 		err = block_log_read(runner->log, height, bytes, &size);
-		if (err == ERR_OK && height + REVERIFY_BLOCKS > tip)
+		if (err == ERR_OK && height + NODE_UNVERIFIED_MAX > tip)
 			err = reverify_block(runner, view_of(bytes, size));
 		if (err == ERR_OK)
 			err = replica_restore_block(

@@ -64,8 +64,10 @@ struct runner {
 	struct index_job *indexed_jobs; /* finished index jobs, to be handled */
 	struct verifier verifier;
 	struct verify_job *verified_jobs; /* those verified without a worker */
-	bool has_invalid;    /* a signature of the last OUTPUT_VERIFY so far */
-	struct miner *miner; /* NULL: this node does not mine */
+	/* The result of the oldest OUTPUT_VERIFY so far. */
+	bool has_invalid;
+	struct node_event verify_result;
+	struct miner *miner;      /* NULL: this node does not mine */
 	struct etcd_client *etcd; /* NULL: the engine does not use etcd */
 	struct bus_socket *peer_server;
 	struct links *links; /* own_links, or those of the first chain */

@@ -23,9 +23,8 @@ enum {
 /* A block, and the change of members that it makes, if any. */
 struct engine_block {
 	struct block_ref ref;
-	/* The body matches the header. Of a single block, the signature is
-	 * valid, too, unless blocks are mined. Always false with an engine that
-	 * has leaders. */
+	/* The body matches the header. With `bft`, the signature of a block
+	 * that can get votes now is valid, too. Always false with a leader. */
 	bool whole;
 	/* The block's time is too far ahead of this node's clock. An engine
 	 * with a leader gets no such block. */

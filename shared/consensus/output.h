@@ -90,7 +90,8 @@ struct output {
 	struct hash state_root;
 	time_ms at;   /* time of a TIMER */
 	bool ok;      /* READ_DONE: confirmed; CERTIFIED: changes the members */
-	enum err err; /* reason of a HALT */
+	enum err err; /* reason of a HALT; ERR_BUSY: no room to gather a
+			 CERTIFIED */
 	struct block_ref block; /* block of NEW_TIP, FINAL, SNAPSHOT, HALT */
 	const struct engine_block *blocks; /* SAVE, VERIFY */
 	/* SNAPSHOT: the state; FORWARD: one transaction; CHECKPOINT,

@@ -269,6 +269,18 @@ static bool refuses_early(struct replica *replica)
 	return now - early->since < patience;
 }
 
+/* The hash does not cover the signature, so a liar can send a valid block with
+ * a false one. Verify it at once if this node may vote for the block. For later
+ * blocks, replica_bad_signature follows. `pow` verifies its blocks itself. */
+static bool is_false_copy(const struct replica *replica,
+	const struct block_ref *block, size_t block_count)
+{
+	return !replica->ops->mines &&
+	       (block_count == 1 ||
+		       block->header.height <= replica->final + 2) &&
+	       block_verify(block, &replica->config.genesis->network) != ERR_OK;
+}
+
 /* Decode received blocks. `opened`: the number of valid ones before the first
  * invalid one. */
 static enum err open_blocks(struct replica *replica, const struct view *blocks,
@@ -283,14 +295,9 @@ static enum err open_blocks(struct replica *replica, const struct view *blocks,
 		if (err != ERR_OK)
 			return err;
 		struct engine_block *block = &replica->received[i];
-		/* The hash does not cover the signature, so a liar can propose
-		 * a valid block with a false one. Several blocks are for a node
-		 * that is behind: replica_bad_signature follows later. */
-		if (block->whole && block_count == 1 && !replica->ops->mines)
-			block->whole =
-				block_verify(&block->ref,
-					&replica->config.genesis->network) ==
-				ERR_OK;
+		if (block->whole &&
+			is_false_copy(replica, &block->ref, block_count))
+			block->whole = false;
 		block->is_early = !replica->ops->mines && is_early(replica, i);
 		if (block->is_early && replica->ops->leads &&
 			refuses_early(replica))

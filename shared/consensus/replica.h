@@ -109,10 +109,9 @@ void replica_event(struct replica *replica, const struct tick *tick,
  * time after all outputs were carried out, until it returns false: then nothing
  * is left to execute, and `out` is unchanged. */
 bool replica_execute(struct replica *replica, struct outputs *out);
-/* Report an invalid signature (a proposer's or a wallet's) in a SAVE whose
- * blocks begin at `height`, with the block `hash`. An EVENT_SAVED for that SAVE
- * is still allowed. False: another leader has replaced them meanwhile; nothing
- * has changed, also not `out`. */
+/* Report an invalid signature (a proposer's or a wallet's) in this block of a
+ * SAVE. An EVENT_SAVED for that SAVE is still allowed. False: another leader
+ * has replaced the block meanwhile; nothing has changed, also not `out`. */
 bool replica_bad_signature(struct replica *replica, const struct tick *tick,
 	uint64_t height, const struct hash *hash, struct outputs *out);
 /* Return the task of the OUTPUT_FETCH that waits for replica_fetched, or 0. */

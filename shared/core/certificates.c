@@ -66,7 +66,9 @@ void core_certify(struct node_core *core, const struct node_event *event,
 		return;
 	struct node_certificate *waiting = find(core, 0);
 	if (waiting == NULL) {
-		outputs_add(out, OUTPUT_CERTIFIED)->height = height;
+		struct output *refusal = outputs_add(out, OUTPUT_CERTIFIED);
+		refusal->height = height;
+		refusal->err = ERR_BUSY;
 		return;
 	}
 	core->certificate_count++;

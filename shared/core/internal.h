@@ -6,8 +6,7 @@
 
 /* ---- saves.c ---- */
 
-/* True if this node writes more slowly than others send blocks. Mined blocks
- * cannot come so fast. */
+/* True if this node writes or verifies more slowly than others send blocks. */
 bool core_is_full(const struct node_core *core);
 /* Note a write that the replica requests, and request the check of its
  * signatures. */

@@ -17,7 +17,10 @@
 
 enum {
 	NODE_SAVES_MAX = 1024, /* maximum of writes that are not done */
-	NODE_SIGN_MAX = 64,    /* maximum of blocks that wait for NODE_SIGN */
+	/* Maximum of blocks in the log whose signatures are not verified yet. A
+	 * node that starts must verify so many again. */
+	NODE_UNVERIFIED_MAX = 256,
+	NODE_SIGN_MAX = 64, /* maximum of blocks that wait for NODE_SIGN */
 	NODE_CERTIFICATES_MAX =
 		128, /* maximum of certificates being gathered */
 };
@@ -31,8 +34,8 @@ enum node_event_type {
 	NODE_RECEIVE, /* `from` has sent an engine's message with blocks */
 	NODE_SUBMIT,  /* a transaction, whose signature was verified */
 	NODE_SAVED,   /* all writes up to `task` are durable */
-	/* The signatures of an OUTPUT_VERIFY were verified. `ok`: all are
-	 * valid. */
+	/* The signatures of an OUTPUT_VERIFY were verified. `height` and `hash`
+	 * name the first block with a false one; `height` 0: all are valid. */
 	NODE_VERIFIED,
 	NODE_FETCHED,     /* the state of an OUTPUT_FETCH is on disk */
 	NODE_MINED,       /* a nonce for the header of an OUTPUT_MINE */
@@ -50,11 +53,11 @@ enum node_event_type {
  * borrows all that an event points to until node_core_next returns false. */
 struct node_event {
 	enum node_event_type type;
-	bool ok;
 	bool is_local; /* SUBMIT: a client of this node has sent it */
 	struct key from;
-	uint64_t task;   /* SAVED, VERIFIED, FETCHED, MINED */
-	uint64_t height; /* QUERY: height of the block */
+	uint64_t task;    /* SAVED, VERIFIED, FETCHED, MINED */
+	uint64_t height;  /* QUERY, VERIFIED: height of the block */
+	struct hash hash; /* VERIFIED */
 	struct event engine;
 	/* RECEIVE, CHECKPOINT, ATTESTATION: the message; FETCHED: the state;
 	 * CERTIFICATE, JUSTIFIED: the certificate; QUERY, CERTIFY: an earlier
@@ -85,10 +88,9 @@ struct node_core_config {
 
 /* A write to the log (OUTPUT_SAVE) that is not done yet. */
 struct node_save {
-	uint64_t height;  /* height of the first block to write; 0: none */
-	struct hash hash; /* the hash of that block */
-	bool is_verified; /* its signatures were verified, or need not be */
-	bool is_refused;  /* its blocks were invalid, and were dropped */
+	uint64_t height;   /* height of the first block to write; 0: none */
+	size_t unverified; /* blocks whose signatures are being verified */
+	bool is_refused;   /* its blocks were invalid, and were dropped */
 };
 
 /* A certificate that a client waits for. */
@@ -111,6 +113,7 @@ struct node_core {
 	uint64_t saves_first, saves_next; /* writes: [first, next) */
 	uint64_t saves_durable;           /* all up to this one are durable */
 	struct node_save saves[NODE_SAVES_MAX];
+	size_t unverified;      /* the sum of all writes */
 	uint64_t signed_height; /* highest block this node may have signed */
 	size_t sign_count;
 	struct checkpoint_statement sign_queue[NODE_SIGN_MAX];

@@ -30,7 +30,8 @@ static size_t count_returned(struct node_core *core, const struct key *from)
 	replica_signers(core->replica, &voters);
 	for (size_t i = 0; i < core->returned_count; i++)
 		is_known = is_known || key_equal(&core->returned_by[i], from);
-	if (!is_known && core->returned_count < ENGINE_MEMBERS_MAX)
+	if (!is_known && signers_have(&voters, from) &&
+		core->returned_count < ENGINE_MEMBERS_MAX)
 		core->returned_by[core->returned_count++] = *from;
 	for (size_t i = 0; i < core->returned_count; i++)
 		count += signers_have(&voters, &core->returned_by[i]);

@@ -27,8 +27,8 @@ static bool must_verify(const struct node_core *core, const struct output *save)
 
 bool core_is_full(const struct node_core *core)
 {
-	return !core->config.engine->mines &&
-	       core->saves_next - core->saves_first > NODE_SAVES_MAX / 2;
+	return core->saves_next - core->saves_first > NODE_SAVES_MAX / 2 ||
+	       core->unverified + ENGINE_ATTACH_MAX > NODE_UNVERIFIED_MAX;
 }
 
 void core_note_save(struct node_core *core, const struct output *output,
@@ -40,16 +40,17 @@ void core_note_save(struct node_core *core, const struct output *output,
 	CHECK(core->saves_next == 0 || output->task == core->saves_next);
 	CHECK(output->task - core->saves_first < NODE_SAVES_MAX);
 	core->saves_next = output->task + 1;
-	*save = (struct node_save){.is_verified = !must_verify(core, output)};
+	*save = (struct node_save){.height = 0};
 	if (output->block_count == 0)
 		return;
 	save->height = output->blocks[0].ref.header.height;
-	save->hash = output->blocks[0].ref.hash;
 	/* With the engine `bft`, a node signs a block as soon as it is on
 	 * disk. */
 	core_raise_signed(core, save->height + output->block_count - 1);
-	if (save->is_verified)
+	if (!must_verify(core, output))
 		return;
+	save->unverified = output->block_count;
+	core->unverified += save->unverified;
 	struct output *verify = outputs_add(out, OUTPUT_VERIFY);
 	verify->task = output->task;
 	verify->blocks = output->blocks;
@@ -70,11 +71,12 @@ void core_verified(struct node_core *core, const struct node_event *event,
 {
 	struct node_save *save = save_of(core, event->task);
 	CHECK(event->task >= core->saves_first &&
-		event->task < core->saves_next && !save->is_verified);
-	save->is_verified = true;
-	if (!event->ok && !save->is_refused)
-		replica_bad_signature(core->replica, &core->tick, save->height,
-			&save->hash, out);
+		event->task < core->saves_next && save->unverified > 0);
+	core->unverified -= save->unverified;
+	save->unverified = 0;
+	if (event->height != 0 && !save->is_refused)
+		replica_bad_signature(core->replica, &core->tick, event->height,
+			&event->hash, out);
 }
 
 bool core_report_saves(struct node_core *core, struct outputs *out)
@@ -82,7 +84,7 @@ bool core_report_saves(struct node_core *core, struct outputs *out)
 	struct event saved = {.type = EVENT_SAVED};
 	while (core->saves_first < core->saves_next &&
 		core->saves_first <= core->saves_durable &&
-		save_of(core, core->saves_first)->is_verified)
+		save_of(core, core->saves_first)->unverified == 0)
 		saved.saved.task = core->saves_first++;
 	if (saved.saved.task == 0)
 		return false;

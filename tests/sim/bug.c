@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "consensus/replica_state.h"
 #include "world.h"
 
 struct bug_row {
@@ -39,7 +40,8 @@ bool bug_find(const char *name, enum bug *bug)
 bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars)
 {
 	if (liars > 0)
-		return bug == BUG_ANY_SIGNATURE;
+		return bug == BUG_ANY_SIGNATURE ||
+		       (bug == BUG_LATE_RESULT && engine->leads);
 	return bug < BUG_ANY_SIGNATURE
 		       ? engine->chain != CHAIN_BFT
 		       : bug >= BUG_EARLY_VOTE && engine->chain == CHAIN_BFT;
@@ -242,6 +244,18 @@ bool __wrap_core_report_saves(struct node_core *core, struct outputs *out)
 	return __real_core_report_saves(core, out);
 }
 
+/* Take the result of a write for the block that is at its height now. */
+static void mistake_block(struct node_core *core, struct node_event *result)
+{
+	struct block_ref here;
+	struct view bytes;
+	if (cache_find(&core->replica->cache, result->height, &bytes) &&
+		block_open(&here, bytes, &core->config.genesis->network) ==
+			ERR_OK)
+		result->hash = here.hash;
+	core->saves[result->task % NODE_SAVES_MAX].is_refused = false;
+}
+
 void __real_core_verified(struct node_core *core,
 	const struct node_event *event, struct outputs *out);
 void __wrap_core_verified(struct node_core *core,
@@ -250,6 +264,9 @@ void __wrap_core_verified(struct node_core *core,
 	const struct node_event *event, struct outputs *out)
 {
 	struct node_event result = *event;
-	result.ok = result.ok || planted == BUG_ANY_SIGNATURE;
+	if (planted == BUG_ANY_SIGNATURE)
+		result.height = 0;
+	if (planted == BUG_LATE_RESULT && result.height != 0)
+		mistake_block(core, &result);
 	__real_core_verified(core, &result, out);
 }

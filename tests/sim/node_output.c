@@ -303,7 +303,7 @@ static void on_verify(struct sim_world *world, struct sim_node *node,
 	for (uint32_t i = 0; i < output->block_count && !bad; i++) {
 		if (world->lies.count > 0 &&
 			block_verify(&output->blocks[i].ref, network) != ERR_OK)
-			bad = block_to_save(world, &output->blocks[0].ref);
+			bad = block_to_save(world, &output->blocks[i].ref);
 	}
 	if (bad && world_chance(world, 500))
 		after_us = world_between(world, 0, 2000 * world->election_ms);

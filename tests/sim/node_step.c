@@ -84,12 +84,12 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 static void on_verified(
 	struct sim_world *world, struct sim_node *node, const struct plan *plan)
 {
-	struct node_event event = {
-		.type = NODE_VERIFIED,
-		.task = plan->value,
-		.ok = plan->what == NULL,
-	};
+	struct node_event event = {.type = NODE_VERIFIED, .task = plan->value};
 	node->bad = plan->what;
+	if (node->bad != NULL) {
+		event.height = node->bad->ref.header.height;
+		event.hash = node->bad->ref.hash;
+	}
 	node_give(world, node, &event);
 	node->bad = NULL;
 }

@@ -476,6 +476,25 @@ TEST(a_false_copy_from_a_peer_does_not_bar_the_block)
 	assert_int_equal(signed_height, 6);
 }
 
+TEST(an_invalid_block_is_reported_where_a_peer_had_sent_one)
+{
+	struct event refused = {
+		.type = EVENT_REJECT_LEADER, .reject_leader.height = 1};
+	answer(B, 0, 6, 3);
+	send_deleted();
+	step(refused);
+	save_all();
+	beat();
+	send_answer(B, 0, 1, 0);
+	step(refused);
+	save_all();
+	for (int i = 0; i < 2; i++) {
+		beat();
+		answer(B, 0, 1, 0);
+	}
+	assert_true(complains(0));
+}
+
 /* ---- an etcd that sends anything ---- */
 
 enum { SEEDS = 2000, MOVES = 200, CACHED = 4 /* blocks, if all are large */ };

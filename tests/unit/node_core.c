@@ -14,6 +14,7 @@ static struct {
 		unsigned acks, faults, rollbacks, signatures;
 		uint64_t save, verify; /* number of the last one */
 		uint64_t signed_height, missing;
+		enum err why_missing;
 		uint8_t record[ENGINE_RECORD_MAX];
 		size_t record_size;
 	} seen;
@@ -31,6 +32,8 @@ static void record_output(const struct output *output)
 		seen->signed_height = output->height;
 	if (output->type == OUTPUT_CERTIFIED && output->bytes.size == 0)
 		seen->missing = output->height;
+	if (output->type == OUTPUT_CERTIFIED)
+		seen->why_missing = output->err;
 	if (output->type != OUTPUT_SAVE)
 		return;
 	seen->save = output->task;
@@ -74,29 +77,50 @@ static void begin(void)
 	open_core(0);
 }
 
-/* Let node 1 append its first block, and report its final height. */
-static void append(uint64_t commit)
+/* Let node 1 append blocks after the one with this hash. */
+static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
+	const struct view *blocks, size_t count)
 {
-	static struct block_ref block;
 	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
 	struct ordered_message message = {
 		.kind = ORDERED_APPEND,
 		.term = 7, /* term of the blocks that build_as() makes */
 		.round = commit + 1,
+		.height = height,
+		.log_term = height > 0 ? 7 : 0,
 		.commit = commit,
-		.hash = self.genesis->network,
+		.hash = *parent,
 	};
-	if (commit == 0)
-		block = build_as(&self.maker, 1, self.tick.wall, true);
 	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
 	assert_int_equal(give((struct node_event){
 				 .type = NODE_RECEIVE,
 				 .from = node_keys(1)->key,
 				 .bytes = view_of(bytes, size),
-				 .blocks = &block.bytes,
-				 .block_count = 1,
+				 .blocks = blocks,
+				 .block_count = count,
 			 }),
 		ERR_OK);
+}
+
+/* Let node 1 append its first block, and report its final height. */
+static void append(uint64_t commit)
+{
+	static struct block_ref block;
+	if (commit == 0)
+		block = build_as(&self.maker, 1, self.tick.wall, true);
+	receive(&self.genesis->network, 0, commit, &block.bytes, 1);
+}
+
+/* Let node 1 append two more blocks in one message. */
+static void append_two(void)
+{
+	static uint8_t first[BLOCK_BYTES_MAX];
+	struct block_ref block =
+		build_as(&self.maker, 1, self.tick.wall++, true);
+	memcpy(first, block.bytes.data, block.bytes.size);
+	struct view blocks[2] = {view_of(first, block.bytes.size)};
+	blocks[1] = build_as(&self.maker, 1, self.tick.wall++, true).bytes;
+	receive(&block.header.parent, block.header.height - 1, 0, blocks, 2);
 }
 
 static void save(void)
@@ -104,10 +128,15 @@ static void save(void)
 	give((struct node_event){.type = NODE_SAVED, .task = bench.seen.save});
 }
 
-static void verify(bool ok)
+/* `bad`: height of the block with a false signature, or 0. */
+static void verify(uint64_t bad)
 {
-	give((struct node_event){
-		.type = NODE_VERIFIED, .task = bench.seen.verify, .ok = ok});
+	struct node_event event = {.type = NODE_VERIFIED,
+		.task = bench.seen.verify,
+		.height = bad};
+	if (bad > 0)
+		event.hash = block_at(bad).hash;
+	give(event);
 }
 
 /* Return the signature of node 0 from before its disk was rolled back. */
@@ -131,7 +160,7 @@ TEST(a_durable_block_counts_when_it_is_verified)
 	append(0);
 	save();
 	assert_int_equal(bench.seen.acks, 0);
-	verify(true);
+	verify(0);
 	assert_int_equal(bench.seen.acks, 1);
 }
 
@@ -139,7 +168,7 @@ TEST(a_verified_block_counts_when_it_is_durable)
 {
 	begin();
 	append(0);
-	verify(true);
+	verify(0);
 	assert_int_equal(bench.seen.acks, 0);
 	save();
 	assert_int_equal(bench.seen.acks, 1);
@@ -151,9 +180,27 @@ TEST(a_block_with_a_false_signature_is_dropped)
 	append(0);
 	save();
 	assert_int_equal(tip_height(), 1);
-	verify(false);
+	verify(1);
 	assert_int_equal(tip_height(), 0);
 	assert_int_equal(bench.seen.faults, 1);
+}
+
+TEST(the_valid_blocks_of_the_same_write_stay)
+{
+	begin();
+	append_two();
+	verify(2);
+	assert_int_equal(tip_height(), 1);
+}
+
+/* A node that starts verifies only so many blocks again. */
+TEST(few_blocks_wait_for_their_check)
+{
+	begin();
+	for (int i = 0; i < NODE_UNVERIFIED_MAX; i++)
+		append_two();
+	assert_in_range(tip_height(), NODE_UNVERIFIED_MAX - ENGINE_ATTACH_MAX,
+		NODE_UNVERIFIED_MAX);
 }
 
 /* A crash can remove a signed block that another one was replacing. The record
@@ -162,7 +209,7 @@ TEST(a_lost_block_is_no_rollback)
 {
 	begin();
 	append(0);
-	verify(true);
+	verify(0);
 	save();
 	append(1);
 	save();
@@ -186,4 +233,15 @@ TEST(a_client_gets_an_answer_after_the_halt)
 	give((struct node_event){
 		.type = NODE_CERTIFY, .statement = &statement});
 	assert_int_equal(bench.seen.missing, 5);
+}
+
+TEST(a_client_hears_that_too_many_certificates_are_gathered)
+{
+	struct checkpoint_statement statement = {.height = 0};
+	begin();
+	while (bench.seen.missing == 0 && ++statement.height < 1000)
+		give((struct node_event){
+			.type = NODE_CERTIFY, .statement = &statement});
+	assert_int_equal(bench.seen.missing, NODE_CERTIFICATES_MAX + 1);
+	assert_int_equal(bench.seen.why_missing, ERR_BUSY);
 }

@@ -147,6 +147,24 @@ TEST(an_invalid_block_and_its_children)
 	assert_tip(&others[1]);
 }
 
+TEST(few_blocks_wait_for_the_disk)
+{
+	enum { COUNT = POW_SAVES_MAX + 20 };
+	static struct mined_block many[COUNT];
+	world_make_chain(many, COUNT, NULL, INTERVAL, 0);
+	world->now += COUNT * INTERVAL;
+	world->slow_disk = true;
+	for (size_t i = 0; i < COUNT; i++) {
+		world_announce(1, &many[i]);
+		world_wait(100);
+	}
+	assert_int_equal(world->tip, POW_SAVES_MAX);
+	world_saved();
+	for (size_t i = 0; i < COUNT; i++)
+		world_wait(0);
+	assert_int_equal(world->tip, COUNT);
+}
+
 /* ---- requesting headers and bodies of blocks ---- */
 
 static void without_body(struct mined_block *block)

@@ -144,7 +144,7 @@ static void on_invalid(struct bft *b, struct effects *out, uint64_t height)
 	struct bft_block *block = bft_find_block(b, &hash);
 	if (block != NULL)
 		block->invalid = true;
-	if (b->stored_height == height)
+	if (b->stored_height >= height)
 		b->stored_height = 0; /* the disk has lost it */
 	bft_cut(b, out);
 }

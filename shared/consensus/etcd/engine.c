@@ -97,6 +97,7 @@ static uint64_t locked_height(const struct etcd *e)
 /* Drop the blocks above `height`. Etcd does not have them. */
 static void cut(struct etcd *e, struct effects *out, uint64_t height)
 {
+	e->peer_tip = min(e->peer_tip, height);
 	if (height < e->log.entries.tip && !ordered_cut(&e->log, out, height))
 		effects_add(out, EFFECT_REPLAY)->replay.height = e->log.final;
 }

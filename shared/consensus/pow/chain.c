@@ -301,7 +301,8 @@ static bool is_too_deep(struct pow *pow, pow_index best, pow_index fork)
 void pow_advance(struct pow *pow, struct effects *out)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
-	if (pow->connecting != 0 || pow->repair_task > pow->saved_task)
+	if (pow->connecting != 0 || pow->repair_task > pow->saved_task ||
+		pow->save_task - pow->saved_task >= POW_SAVES_MAX)
 		return;
 	pow_index best = find_best(pow, pow_required_block(pow), true);
 	CHECK(best != 0);

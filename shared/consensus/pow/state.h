@@ -18,6 +18,7 @@ enum {
 	POW_PEERS_MAX = ENGINE_MEMBERS_MAX,
 	POW_REORG_MAX = 256, /* a reorganisation reverts at most this many */
 	POW_AHEAD = 256,     /* maximum height of a header above the tip */
+	POW_SAVES_MAX = 256, /* maximum of blocks that wait for the disk */
 	POW_TREE_MAX = POW_REORG_MAX + POW_AHEAD + 512,
 	POW_FUTURE_MS = 2 * 60 * 1000, /* header time minus clock, at most */
 	POW_CONNECT_ROUND = 16, /* max. blocks connected before another event */
