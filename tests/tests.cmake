@@ -231,7 +231,7 @@ target_link_libraries(perch-older_node perch_node)
 
 # Programs that measure or load a cluster, for the scripts in run/ and for
 # people.
-foreach(name limits load mining replay store subscribe traffic)
+foreach(name limits load mining replay subscribe traffic)
 	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/tests/bench/${name}.c)
 	target_link_libraries(perch-${name} perch_client perch_service)
 	add_dependencies(programs perch-${name})

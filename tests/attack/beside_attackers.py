@@ -15,12 +15,10 @@ import statistics
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 from cluster import SANITIZED, Cluster, Failed, expect, main  # noqa: E402
-from denial_of_service import seed_of  # noqa: E402
 from member import Member  # noqa: E402
 from signer import Signer  # noqa: E402
 from strangers import PER_SECOND, open_connections, targets  # noqa: E402
@@ -38,8 +36,7 @@ FORWARDED = 64  # transactions in one message
 def flood(c, name, operations):
     """Send these operations to all nodes in turn, each in a transaction of its
     own. Read the answers."""
-    identity = pyclient.Identity(bytes.fromhex(c.json["network"]),
-                                 seed_of(c, name))
+    identity = pyclient.Identity(bytes.fromhex(c.json["network"]), c.seed(name))
     links = [pyclient.Link(zmq.Context.instance(), identity, node["request"],
                            bytes.fromhex(node["key"]))
              for node in c.json["nodes"]]
@@ -81,7 +78,7 @@ def member(c):
     liar = Member(c, follower)
     liar.connect(leader)
     bob = pyclient.Identity(bytes.fromhex(c.json["network"]), os.urandom(32))
-    bob.key = pyclient.Identity(bob.network, seed_of(c, "bob")).key
+    bob.key = pyclient.Identity(bob.network, c.seed("bob")).key
     while True:
         forged = [bob.tx([("op_cancel", {"reservation": bytes(16)})])[2]
                   for _ in range(FORWARDED)]

@@ -8,8 +8,7 @@ its log, and the nodes must elect a new leader, so that alice gets her slot.
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, until  # noqa: E402
 
 

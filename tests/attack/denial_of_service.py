@@ -10,28 +10,20 @@ and then the evaluator. With PERCH_LONG, all attacks run at the same time.
 import contextlib
 import multiprocessing
 import os
-import re
 import statistics
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
-from cluster import LONG, SANITIZED, Cluster, Failed, expect  # noqa: E402
-from cluster import main, processes, until  # noqa: E402
+from cluster import LONG, SANITIZED, Cluster, Failed, expect, main  # noqa: E402
+from cluster import memory_kb, processes, until  # noqa: E402
 
 ATTACKERS, HEADERS, FRAME = 8, 128, 60000
 SECONDS, QUIET_SECONDS = 60 if LONG else 1.5, 1.5
 TRIES = 6  # other programs can disturb a measurement
 SLOWER_MAX, PEAK_MAX_MB = 3, 150
-
-
-def seed_of(c, name):
-    with open(os.path.join(c.dir, "keys", name + ".key")) as file:
-        words = dict(row.split(" ", 1) for row in file)
-    return bytes.fromhex(words["seed"].strip())
 
 
 class Server:
@@ -44,12 +36,11 @@ class Server:
         self.request, self.publish = row["request"], row.get("publish")
         self.pid, = processes(c.dir + "/conf/%s.conf" % name)
         self.request_name, self.fields = request, fields
-        self.alice, self.bob = (seed_of(c, name) for name in ("alice", "bob"))
+        self.alice, self.bob = (c.seed(name) for name in ("alice", "bob"))
 
     def peak_mb(self):
         """Return the peak of the server's memory use, in MB."""
-        with open("/proc/%d/status" % self.pid) as file:
-            return int(re.search(r"VmHWM:\s+(\d+)", file.read()).group(1)) >> 10
+        return memory_kb(self.pid, "VmHWM") >> 10
 
 
 # ---- attacks ----

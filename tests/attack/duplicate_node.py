@@ -11,8 +11,7 @@ import shutil
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main  # noqa: E402
 
 WAIT_S = 5

@@ -5,27 +5,16 @@ The controller of naha reports that an aircraft has landed there, while it flies
 from haneda to kansai. Then an operator declares an emergency on every pad of
 every port.
 """
-import json
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import signer  # noqa: E402
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 ARRIVAL = 2
 SPEED = 30  # a flight takes 20 s, a landing 1 s
 PORTS = ("haneda", "kansai", "naha")
-
-
-def wait_rows(c, port, seconds=30, **fields):
-    """Return the JSON lines of a controller that have these fields."""
-    def found():
-        rows = [json.loads(row) for row in c.log(port).splitlines()
-                if row.startswith("{")]
-        return [r for r in rows if fields.items() <= r.items()]
-    return until(found, seconds, "%s says %s" % (port, fields))
 
 
 def ask(alice, reservation):
@@ -41,9 +30,9 @@ def take_off(c, alice, aircraft, pad):
                    "+63s", "--for", "4m", "--aircraft", aircraft)
     departure, arrival = (bytes.fromhex(receipt["reservation"])
                           for receipt in row["receipts"])
-    wait_rows(c, "haneda", event="pad", aircraft=aircraft)
+    c.wait_rows("haneda", event="pad", aircraft=aircraft)
     ask(alice, departure)
-    wait_rows(c, "haneda", event="final", op="departed", aircraft=aircraft)
+    c.wait_rows("haneda", event="final", op="departed", aircraft=aircraft)
     return arrival
 
 
@@ -65,7 +54,7 @@ def a_false_landing(c, naha, landing):
     _, text, _ = run(os.path.join(BIN, "perch-wallet"), "status", "--config",
                      c.wallet_conf("alice"), landing.hex())
     expect("another port reports that this aircraft has landed" in text, text)
-    wait_rows(c, "kansai", event="doubt", code="disputed")
+    c.wait_rows("kansai", event="doubt", code="disputed")
 
 
 def emergencies_everywhere(c, bob):
@@ -83,7 +72,7 @@ def emergencies_everywhere(c, bob):
 def false_reports():
     with Cluster(nodes=3, controllers="sim", speed=SPEED) as c:
         for port in PORTS:
-            wait_rows(c, port, event="sure", sure=True)
+            c.wait_rows(port, event="sure", sure=True)
         alice, bob, naha = (signer.Signer(c, name)
                             for name in ("alice", "bob", "naha"))
         landing = take_off(c, alice, "JA01", "A")
@@ -91,7 +80,7 @@ def false_reports():
         emergencies_everywhere(c, bob)
         ask(alice, landing)
         a_false_landing(c, naha, landing)
-        wait_rows(c, "kansai", 90, event="final", op="landed", aircraft="JA01")
+        c.wait_rows("kansai", 90, event="final", op="landed", aircraft="JA01")
         states = [row["to"] for row in c.wallet_rows("alice", "history",
                                                      landing.hex())]
         expect("occupied" in states, states)

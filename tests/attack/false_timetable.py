@@ -4,30 +4,17 @@ one pad, although it was killed, or its evaluator lies.
 
 The evaluator first shows an old timetable, and then a false one.
 """
-import json
 import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import signer  # noqa: E402
 from cluster import BIN, LONG, Cluster, expect, main, until  # noqa: E402
 
 ARRIVAL = 2
 NAMED_S = 5  # timeout for the controller to report a lying evaluator
 WATCHED_S = 15 if LONG else 1
-
-
-def log_rows(c, port, **fields):
-    rows = [json.loads(row) for row in c.log(port).splitlines()
-            if row.startswith("{")]
-    return [r for r in rows if all(r.get(k) == v for k, v in fields.items())]
-
-
-def wait_rows(c, port, seconds=20, **fields):
-    return until(lambda: log_rows(c, port, **fields), seconds,
-                 "%s says %s" % (port, fields))[-1]
 
 
 def ask_to_land(alice, port, pad, aircraft):
@@ -42,8 +29,8 @@ def ask_to_land(alice, port, pad, aircraft):
 def only_one_lands(c, port, aircraft):
     """Check that the controller has ordered only this aircraft to land
     on pad A."""
-    landing = {row["aircraft"] for row in log_rows(
-        c, port, event="order", order="land", pad="A")}
+    landing = {row["aircraft"] for row in c.log_rows(
+        port, event="order", order="land", pad="A")}
     expect(landing == {aircraft}, "ordered to land on pad A: %s" % landing)
 
 
@@ -52,7 +39,7 @@ def wait_obstacle(c, port, aircraft, code):
     it must not order another one to land."""
     def reported():
         only_one_lands(c, port, aircraft)
-        return log_rows(c, port, event="doubt", code=code)
+        return c.log_rows(port, event="doubt", code=code)
     return until(reported, 20, "%s doubts: %s" % (port, code))[0]
 
 
@@ -61,7 +48,7 @@ def answer_instead(c, liar):
     address and data."""
     c.script("stop", "contract")
     c.start("liar", os.path.join(BIN, "perch-" + liar), "--config",
-            os.path.join(c.dir, "conf", "contract.conf"))
+            c.conf("contract"))
 
 
 def a_killed_controller(c, alice):
@@ -69,7 +56,7 @@ def a_killed_controller(c, alice):
     clearance of JA01 is revoked, and JA02 gets the pad, but JA01 flies on. The
     restarted controller must not let JA02 land."""
     landing = ask_to_land(alice, "naha", "A", "JA01")
-    wait_rows(c, "naha", event="order", order="land", aircraft="JA01")
+    c.wait_rows("naha", event="order", order="land", aircraft="JA01")
     c.script("kill", "naha")
     authority = signer.Signer(c, "authority")
     for who, rule in ((authority, "op_revoke"), (alice, "op_cancel")):
@@ -88,13 +75,13 @@ def an_old_timetable(c, alice):
     for a newer timetable."""
     answer_instead(c, "old_timetable")
     ask_to_land(alice, "haneda", "A", "JA03")
-    old = wait_rows(c, "haneda", NAMED_S, event="doubt", code="old_answer")
+    old = c.wait_rows("haneda", NAMED_S, event="doubt", code="old_answer")[-1]
     expect(c.json["evaluator"]["key"] in old["text"], old)
-    wait_rows(c, "haneda", event="sure", sure=False)
-    expect(not log_rows(c, "haneda", event="wish"), "it wishes something")
+    c.wait_rows("haneda", event="sure", sure=False)
+    expect(not c.log_rows("haneda", event="wish"), "it wishes something")
     c.stop("liar")
     c.script("restart", "contract")  # the honest evaluator
-    wait_rows(c, "haneda", event="order", order="land", aircraft="JA03")
+    c.wait_rows("haneda", event="order", order="land", aircraft="JA03")
 
 
 def a_false_timetable(c, alice):
@@ -102,18 +89,18 @@ def a_false_timetable(c, alice):
     evaluator shows both on the port's first pad. The controller must report
     that, and clear no more aircraft."""
     ask_to_land(alice, "kansai", "A", "JA04")
-    wait_rows(c, "kansai", event="order", pad="A", aircraft="JA04")
+    c.wait_rows("kansai", event="order", pad="A", aircraft="JA04")
     answer_instead(c, "false_timetable")
     ask_to_land(alice, "kansai", "B", "JA05")
-    cleared = wait_rows(c, "kansai", event="final", op="clear",
-                        aircraft="JA05")
+    cleared = c.wait_rows("kansai", event="final", op="clear",
+                          aircraft="JA05")[-1]
     lie = wait_obstacle(c, "kansai", "JA04", "false_answer")
     expect(lie["time"] - cleared["time"] < 1000 * NAMED_S, (cleared, lie))
     expect(c.json["evaluator"]["key"] in lie["text"], lie)
     # No other aircraft is cleared, and none is ordered to pad A.
     ask_to_land(alice, "kansai", "C", "JA06")
     time.sleep(WATCHED_S)
-    expect(not log_rows(c, "kansai", event="wish", op="clear", aircraft="JA06"),
+    expect(not c.log_rows("kansai", event="wish", op="clear", aircraft="JA06"),
            "cleared on a false timetable")
     only_one_lands(c, "kansai", "JA04")
 
@@ -123,7 +110,7 @@ def one_pad_one_aircraft():
     with Cluster(nodes=3, controllers="sim", speed=1) as c:
         alice = signer.Signer(c, "alice")
         for port in ("naha", "haneda", "kansai"):
-            wait_rows(c, port, event="sure", sure=True)
+            c.wait_rows(port, event="sure", sure=True)
         a_killed_controller(c, alice)
         an_old_timetable(c, alice)
         a_false_timetable(c, alice)

@@ -6,11 +6,9 @@ The first offer is a false block, signed by the liar and an unknown key only.
 The second one is a real block with a false state. The node must reject both,
 and keep its own state.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.signing  # noqa: E402
 from member import ORDERED, Server  # noqa: E402
 from pyclient import h, now_ms, pack, unpack  # noqa: E402

@@ -10,8 +10,7 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SANITIZED, Cluster, expect, main, until  # noqa: E402
 
 SHIFT = os.path.join(BIN, "libperch-shift.so")

@@ -5,11 +5,9 @@ Mallory has the quota that a new operator gets. She wants every pad for a whole
 month, first with whole days, then with short slots that she makes longer. Bob
 must still find a free day at each pad.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main  # noqa: E402
 from pyclient import now_ms  # noqa: E402
 from signer import Signer  # noqa: E402

@@ -14,11 +14,9 @@ import threading
 import time
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
-import zmq  # noqa: E402
-from cluster import BIN, LONG, Cluster, expect, main, run, until  # noqa: E402
+from cluster import BIN, LONG, Cluster, expect, main, until  # noqa: E402
 from signer import Signer  # noqa: E402
 
 SECONDS = 60 if LONG else 8
@@ -61,8 +59,7 @@ class Mallory(Signer):
 def check_reports(c, web):
     """Each program names the cause within ten seconds."""
     until(lambda: CAUSE.search(c.try_script("status")[2]), 10, "--status")
-    _, out, _ = run(os.path.join(BIN, "perch-node"), "doctor", "--config",
-                    os.path.join(c.dir, "conf", c.leader() + ".conf"))
+    _, out, _ = c.try_node(c.leader(), "doctor")
     expect(CAUSE.search(out), out)
 
     def health():

@@ -11,8 +11,7 @@ import sys
 import urllib.error
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 IMPOSSIBLE = str(2**53 - 1)

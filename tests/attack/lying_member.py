@@ -6,11 +6,9 @@ node must stay the leader. Then the liar leads, and proposes invalid blocks: the
 other nodes must report it in their logs and elect an honest leader. No node may
 crash.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.signing  # noqa: E402
 from member import ORDERED, Member  # noqa: E402
 from pyclient import now_ms, pack  # noqa: E402
@@ -35,7 +33,7 @@ def send_false_terms(c, liar, leader, others):
         for name in others:
             for claimed in (1 << 52, now_ms() + 60000, term + 1):
                 liar.send_ordered(name, VOTE, claimed, height=1 << 40,
-                         log_term=claimed)
+                                  log_term=claimed)
                 liar.send_ordered(name, APPEND, claimed, height=1 << 40)
                 liar.send_ordered(name, SNAPSHOT, claimed, height=1 << 40)
             liar.send_ordered(name, APPEND_REPLY, term + 1, flags=REJECT)

@@ -4,14 +4,11 @@
 libzmq collects a message before the node gets its first frame. The node must
 disconnect the member before that fills its memory.
 """
-import os
-import re
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import SANITIZED, Cluster, expect, main  # noqa: E402
-from cluster import processes, until  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import SANITIZED, Cluster, expect, main, memory_kb  # noqa: E402
+from cluster import until  # noqa: E402
 from member import Member  # noqa: E402
 
 MESSAGES = 2
@@ -22,10 +19,7 @@ GROWTH_MB = 150  # what arrives in a moment on one machine
 
 def peak_mb(c, name):
     """Return the most memory that a node has had."""
-    pid = next(pid for pid, words in processes(c.dir).items()
-               if words.rstrip().endswith("/%s.conf" % name))
-    with open("/proc/%d/status" % pid) as file:
-        return int(re.search(r"VmHWM:\s+(\d+)", file.read()).group(1)) >> 10
+    return memory_kb(c.pid(name), "VmHWM") >> 10
 
 
 def many_frames():

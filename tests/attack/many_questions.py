@@ -9,20 +9,17 @@ import multiprocessing
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
-from denial_of_service import seed_of  # noqa: E402
 
 UNDER_WAY, QUESTIONS = 2000, 200
 
 
 def link_of(c, name):
     node = c.json["nodes"][0]
-    identity = pyclient.Identity(bytes.fromhex(c.json["network"]),
-                                 seed_of(c, name))
+    identity = pyclient.Identity(bytes.fromhex(c.json["network"]), c.seed(name))
     return pyclient.Link(zmq.Context(), identity, node["request"],
                          bytes.fromhex(node["key"]))
 

@@ -13,8 +13,7 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from member import Member  # noqa: E402
 from pyclient import Refused, h, pack, unpack  # noqa: E402
@@ -43,19 +42,13 @@ def reserve(c, hours, **more):
                     "+%dh" % hours, **more)
 
 
-def node(c, name, *words):
-    code, out, err = run(os.path.join(BIN, "perch-node"), *words, "--config",
-                         os.path.join(c.dir, "conf", name + ".conf"))
-    expect(code == 0, out + err)
-
-
 def restore_all(c, names, backup):
     c.script("kill", *names)
     for name in names:
         data = os.path.join(c.dir, "data", name)
         shutil.rmtree(data)
         shutil.copytree(backup, data)
-        node(c, name, "adopt")
+        c.run_node(name, "adopt")
     c.script("restart", *names)
 
 
@@ -109,7 +102,7 @@ def old_votes_prove_nothing():
         names = [node["name"] for node in c.json["nodes"]]
         backup = os.path.join(c.dir, "backup")
         reserve(c, 1)
-        node(c, names[0], "backup", backup)
+        c.run_node(names[0], "backup", backup)
         height, before = take_weight(c, 5)
         for hours in range(2, 14):
             highest = reserve(c, hours)["height"]

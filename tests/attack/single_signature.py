@@ -5,11 +5,9 @@ reservation is final.
 Only this member has signed the block, so the wallet must not print "final". It
 must accept the same answer with the signatures of a quorum.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.signing  # noqa: E402
 from member import Member, Server  # noqa: E402
 from pyclient import h, merkle_root, now_ms, pack  # noqa: E402

@@ -7,14 +7,11 @@ or answer `busy` with the time after which she may retry: that depends on the
 speed of the disk. Every node must survive, and bob must still get his
 reservations.
 """
-import os
-import re
 import sys
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 from cluster import LONG, Cluster, expect, main  # noqa: E402
@@ -29,10 +26,7 @@ class Alice:
     """A client with alice's key and a link to one node."""
 
     def __init__(self, c, node):
-        with open(os.path.join(c.dir, "keys", "alice.key")) as file:
-            seed = re.search("seed ([0-9a-f]{64})", file.read()).group(1)
-        self.identity = pyclient.Identity(bytes.fromhex(c.json["network"]),
-                                          bytes.fromhex(seed))
+        self.identity = pyclient.identity_of(c, "alice")
         self.context = zmq.Context()
         self.link = pyclient.Link(self.context, self.identity, node["request"],
                                   bytes.fromhex(node["key"]))

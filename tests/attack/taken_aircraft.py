@@ -5,12 +5,10 @@ another one, so that these cannot fly.
 Bob tries this all the time while alice flies with them. The authority settles it
 for the one that he used first.
 """
-import os
 import sys
 import threading
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import signer  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 from pyclient import now_ms  # noqa: E402

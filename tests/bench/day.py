@@ -39,19 +39,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import nacl.signing  # noqa: E402
 import zmq  # noqa: E402
 from cluster import BIN, expect, reserve_ports  # noqa: E402
+from machine import cpu_s, machine_s  # noqa: E402
 from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
 
 MAKER = os.path.join(BIN, "perch-bench-day")
 LEADER, STANDBY, EVALUATOR = "the_leader_node", "the_blue_sky", "contract"
-TICKS = os.sysconf("SC_CLK_TCK")
 PATIENCE_S = 1800
 POLL_S = 0.1
-
-
-def cpu_s(pid):
-    with open("/proc/%d/stat" % pid) as file:
-        fields = file.read().rsplit(") ", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS
 
 
 def memory_mb(pid):
@@ -61,14 +55,6 @@ def memory_mb(pid):
     return {name: int(re.search(field + r":\s+(\d+)", text).group(1)) // 1024
             for name, field in (("peak", "VmHWM"), ("anonymous", "RssAnon"),
                                 ("files", "RssFile"))}
-
-
-def machine_s():
-    """Return how long all CPUs have worked, without idle and waiting
-    time, in seconds."""
-    with open("/proc/stat") as file:
-        n = [int(field) for field in file.readline().split()[1:]]
-    return (sum(n[:8]) - n[3] - n[4]) / TICKS
 
 
 class Day:

@@ -9,7 +9,6 @@ Most rows compare Perch with a limit of the machine, or with another system,
 that the same run has measured. VOID means that more than 1 % of the operations
 were refused, or of the transactions lost.
 """
-import json
 import os
 import re
 import statistics
@@ -107,7 +106,7 @@ ROWS = [
      " clients)", "%", ">= 80", share_of_checks),
     ("Reservations with 64 in each transaction (5 nodes, 64 clients)",
      "a second", ">= 45,000", plain("5_nodes_64_ops",
-                                   "reservations_per_second")),
+                                    "reservations_per_second")),
     ("Time until final at 47 transactions a second (5 nodes), median",
      "ms", "<= 5", plain("5_nodes_slow", "p50_ms")),
     ("The same, 99th percentile",

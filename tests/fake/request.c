@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "contract/refusal.h"
 #include "fake/internal.h"
+#include "consensus/replica.h"
 #include "gen/ledger.h"
 #include "ledger/checkpoint.h"
 
@@ -43,10 +44,12 @@ static void answer_fate(struct fake *fake, const struct bus_message *to,
 
 	if (height > 0 && fake->keeps_txs) {
 		fate.since = 0;
-		fate.status = 1;
+		fate.status = TX_RECEIVED;
 	} else if (height > 0) {
 		fate.since = 0;
-		fate.status = height + chain->not_final > chain->count ? 2 : 3;
+		fate.status = height + chain->not_final > chain->count
+				      ? TX_ORDERED
+				      : TX_FINAL;
 		fate.height = height;
 		fate.block = chain->blocks[height].hash;
 		memcpy(receipt, chain->blocks[height].receipt, sizeof(receipt));

@@ -59,7 +59,6 @@ struct sim_net {
 	struct link links[SIM_NODES_MAX][SIM_NODES_MAX]; /* indices: from, to */
 	struct link client; /* all links to and from clients */
 	struct packet *free;
-	uint64_t delivered; /* number of packets that nodes received */
 };
 
 void net_clear(struct sim_net *net);

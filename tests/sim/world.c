@@ -405,7 +405,6 @@ static void on_packet(struct sim_world *world, const struct plan *plan)
 	if (packet->to >= SIM_CLIENT) {
 		client_packet(world, packet);
 	} else if (world->nodes[packet->to].up && net_passes(world, packet)) {
-		world->net.delivered++;
 		world->liar_acts = is_liar(world, packet->to);
 		node_packet(world, &world->nodes[packet->to], packet);
 	}
@@ -506,7 +505,6 @@ enum sim_result world_run(struct sim_world *world,
 		check_end(world);
 	world->totals.runs = 1;
 	world->totals.virtual_us = (uint64_t)world->now_us;
-	world->totals.packets = world->net.delivered;
 	if (world->result == RESULT_PASSED && is_void(world))
 		return RESULT_VOID;
 	return world->result;

@@ -45,7 +45,7 @@ struct totals {
 	uint64_t virtual_us;
 	uint64_t faults[FAULT_KINDS];
 	uint64_t blocks, txs, acknowledged, reads, refusals, snapshots;
-	uint64_t fetches, leaders, packets, reverts;
+	uint64_t fetches, leaders, reverts;
 	uint64_t changes; /* changes of the engine */
 	uint64_t weights; /* changes of a voter's weight */
 	/* Sum over all blocks: aircraft in the air with a false landing. */

@@ -7,7 +7,6 @@ unit_domain an operation that the naive contract does not have, and unit_codes a
 refusal without a test. This check finds the rest.
 """
 import os
-import re
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(

@@ -151,6 +151,19 @@ def finals(watched):
             if row["status"] == "final"]
 
 
+def wait_finals(watched, count):
+    """Wait for `count` more final answers."""
+    there = len(finals(watched))
+    until(lambda: len(finals(watched)) >= there + count, 60,
+          "%d more final answers" % count)
+
+
+def memory_kb(pid, field="VmRSS"):
+    """Return the resident memory of a process; with VmHWM, its peak."""
+    with open("/proc/%d/status" % pid) as file:
+        return int(re.search(field + r":\s+(\d+)", file.read())[1])
+
+
 def print_gap(watched):
     """Print the longest time without a final answer."""
     rows = finals(watched)
@@ -295,15 +308,42 @@ class Cluster:
                     pass
         raise Failed("no %d free ports" % count)
 
+    def pid(self, name):
+        with open(os.path.join(self.dir, "pids", name)) as file:
+            return int(file.read())
+
+    def conf(self, name):
+        return os.path.join(self.dir, "conf", name + ".conf")
+
+    def try_node(self, name, *words):
+        """Run a command of perch-node. Return (exit code, stdout, stderr)."""
+        return run(os.path.join(BIN, "perch-node"), *words, "--config",
+                   self.conf(name))
+
+    def run_node(self, name, *words):
+        code, out, err = self.try_node(name, *words)
+        expect(code == 0, out + err)
+
     def set_conf(self, name, line):
         """Write a setting of a node, in place of its old value. The node reads
         it at its next start."""
-        set_line(os.path.join(self.dir, "conf", name + ".conf"), line)
+        set_line(self.conf(name), line)
 
     def log(self, name):
         path = os.path.join(self.dir, "logs", name + ".log")
         with open(path, errors="replace") as file:
             return file.read()
+
+    def log_rows(self, name, **fields):
+        """Return the JSON lines of a log that have these fields."""
+        rows = [json.loads(row) for row in self.log(name).splitlines()
+                if row.startswith("{")]
+        return [r for r in rows if all(r.get(k) == fields[k] for k in fields)]
+
+    def wait_rows(self, name, seconds=30, count=1, **fields):
+        until(lambda: len(self.log_rows(name, **fields)) >= count, seconds,
+              "%s says %s" % (name, fields))
+        return self.log_rows(name, **fields)
 
     # ---- wallets ----
 
@@ -313,6 +353,10 @@ class Cluster:
     def public_key(self, name):
         with open(os.path.join(self.dir, "keys", name + ".key")) as file:
             return re.search("public ([0-9a-f]{64})", file.read()).group(1)
+
+    def seed(self, name):
+        with open(os.path.join(self.dir, "keys", name + ".key")) as file:
+            return bytes.fromhex(re.search(r"seed (\w{64})", file.read())[1])
 
     def new_wallet(self, name):
         """Create a wallet with a new key, and otherwise with alice's settings.

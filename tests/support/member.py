@@ -1,7 +1,6 @@
 """tests/support/member.py -- a false member, which sends what a test wants. It
 has the key of a node that is down.
 """
-import os
 import threading
 
 import zmq
@@ -14,14 +13,9 @@ ORDERED = 0  # the chain's number
 
 class Member:
     def __init__(self, c, name):
-        with open(os.path.join(c.dir, "keys", name + ".key"),
-                  encoding="utf-8") as file:
-            words = dict(line.split(" ", 1) for line in file.readlines())
         self.name = name
         self.nodes = {node["name"]: node for node in c.json["nodes"]}
-        self.identity = pyclient.Identity(
-            bytes.fromhex(c.json["network"]),
-            bytes.fromhex(words["seed"].strip()))
+        self.identity = pyclient.identity_of(c, name)
         self.context = zmq.Context()
         self.sockets = {}
 

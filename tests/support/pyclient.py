@@ -41,6 +41,21 @@ def must(condition, text):
         raise Wrong(text)
 
 
+def expect_refused(code, act, words=""):
+    """act() must be refused with this code, and a text that has these words."""
+    try:
+        answer = act()
+    except Refused as refused:
+        must(refused.code == code and refused.text and words in refused.text,
+             "%s, not %s %s" % (refused, code, words))
+        return
+    raise Wrong("not refused as %s: %s" % (code, answer))
+
+
+def identity_of(cluster, name):
+    return Identity(bytes.fromhex(cluster.json["network"]), cluster.seed(name))
+
+
 def now_ms():
     return int(time.time() * 1000)
 

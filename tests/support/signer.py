@@ -9,7 +9,7 @@ import re
 
 import zmq
 
-from pyclient import Identity, Link, Wrong, now_ms, unpack
+from pyclient import Link, Wrong, identity_of, now_ms, unpack
 
 CODES = {}
 
@@ -26,10 +26,7 @@ def read_codes():
 class Signer:
     def __init__(self, cluster, name, chain=0):
         self.chain = chain
-        with open(os.path.join(cluster.dir, "keys", name + ".key")) as file:
-            seed = re.search("seed ([0-9a-f]{64})", file.read()).group(1)
-        self.identity = Identity(bytes.fromhex(cluster.json["network"]),
-                                 bytes.fromhex(seed))
+        self.identity = identity_of(cluster, name)
         node = cluster.json["nodes"][0]
         self.context = zmq.Context.instance()
         self.link = Link(self.context, self.identity, node["request"],

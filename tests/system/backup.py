@@ -10,27 +10,11 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import BIN, LONG, Cluster, expect, main, run  # noqa: E402
-from cluster import until  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import LONG, Cluster, expect, finals, main, until  # noqa: E402
+from cluster import wait_finals  # noqa: E402
 
 RATE = 50
-
-
-def finals(watched):
-    return [row for _, row in list(watched.rows) if row["status"] == "final"]
-
-
-def wait_finals(watched, count):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, 40,
-          "%d more final answers" % count)
-
-
-def node(c, name, *words):
-    return run(os.path.join(BIN, "perch-node"), *words, "--config",
-               os.path.join(c.dir, "conf", name + ".conf"))
 
 
 def lose_all(**options):
@@ -40,22 +24,22 @@ def lose_all(**options):
         with c.traffic(RATE) as watched:
             for _ in range(2):
                 wait_finals(watched, 2 * RATE)
-                final = finals(watched)
-                code, out, err = node(c, names[0], "backup", backup)
+                final = [row for _, row in finals(watched)]
+                code, out, err = c.try_node(names[0], "backup", backup)
                 expect(code == 0 and "has the blocks up to" in out, out + err)
             wait_finals(watched, RATE)
             tip = int(out.split()[-1])
             until(lambda: c.wallet("alice", "inquire", "haneda")[
                 "as_of"]["height"] > tip, 40, "the evaluator has newer blocks")
-        code, out, err = node(c, names[0], "backup",
-                              os.path.join(c.dir, "data", names[0]))
+        code, out, err = c.try_node(names[0], "backup",
+                                    os.path.join(c.dir, "data", names[0]))
         expect(code == 1 and "is in use" in err, out + err)
         c.script("kill", *names)
         for name in names:
             data = os.path.join(c.dir, "data", name)
             shutil.rmtree(data)
             shutil.copytree(backup, data)
-            code, out, err = node(c, name, "adopt")
+            code, out, err = c.try_node(name, "adopt")
             expect(code == 0, out + err)
         c.script("restart", *names)
         until(lambda: c.try_json("alice", "inquire", "haneda")[1].get("code") ==
@@ -84,14 +68,14 @@ def only_one():
             c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
                      "--from", "+%dh" % next(slots))
         reserve()
-        code, out, err = node(c, name, "backup", backup)
+        code, out, err = c.try_node(name, "backup", backup)
         expect(code == 0, out + err)
         c.script("kill", name)
         for _ in range(3):
             reserve()
         shutil.rmtree(data)
         shutil.copytree(backup, data)
-        code, out, err = node(c, name, "adopt")
+        code, out, err = c.try_node(name, "adopt")
         expect(code == 0, out + err)
         c.script("restart", name)
         until(lambda: "A single node needs no backup" in c.log(name), 20,

@@ -7,25 +7,18 @@ its own earlier votes for a lost disk. A wallet that has only the genesis accept
 the certificates. A node that signs two votes in one round loses its weight.
 """
 import json
-import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from member import Member  # noqa: E402
 from pyclient import pack, signed_bytes  # noqa: E402
-from cluster import SANITIZED, Cluster, expect, finals, main, until  # noqa: E402,E501
+from cluster import SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import until, wait_finals  # noqa: E402
 
 BFT = 2  # number of the chain
 RATE = 20 if SANITIZED else 50
 GAP_S = 10 if SANITIZED else 3
-
-
-def wait_finals(watched, count):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, 30,
-          "%d more final answers" % count)
 
 
 def one_node_fails():

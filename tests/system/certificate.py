@@ -13,23 +13,15 @@ import subprocess
 import sys
 import termios
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 import cluster  # noqa: E402
 import lines  # noqa: E402
-from pyclient import Link, Refused, must, pack, unpack  # noqa: E402
+from pyclient import Link, Refused, expect_refused, must, pack  # noqa: E402
+from pyclient import unpack  # noqa: E402
 
 MINUTE = 60000
-
-
-def identity(running, folder, name):
-    with open(os.path.join(running.dir, folder, name + ".key"),
-              encoding="utf-8") as file:
-        words = dict(line.split(" ", 1) for line in file.readlines())
-    return pyclient.Identity(bytes.fromhex(running.json["network"]),
-                             bytes.fromhex(words["seed"].strip()))
 
 
 class World:
@@ -41,7 +33,7 @@ class World:
         self.names = [node["name"] for node in running.json["nodes"]]
         self.keys = {node["name"]: bytes.fromhex(node["key"])
                      for node in running.json["nodes"]}
-        self.alice = identity(running, "keys", "alice")
+        self.alice = pyclient.identity_of(running, "alice")
         self.context = zmq.Context()
 
     def link(self, name):
@@ -77,15 +69,6 @@ def block_hash(world, link, height):
     digest, header, _ = pyclient.check_block(
         world.network, set(world.keys.values()), blocks["blocks"][0])
     return digest, header["state_root"]
-
-
-def expect_refused(code, act):
-    try:
-        act()
-    except Refused as answer:
-        must(answer.code == code, "refused: %s, not %s" % (answer, code))
-        return
-    raise pyclient.Wrong("not refused: " + code)
 
 
 def certificates():
@@ -162,7 +145,7 @@ def mined():
 def sign_twice(world, name, other, height, chain=0):
     """Sign two blocks at one height with the key of `name`, which is down. Send
     both signatures to `other`."""
-    liar = identity(world.running, "keys", name)
+    liar = pyclient.identity_of(world.running, name)
     _, peers = world.link(other).ask("peers_query", zero=0)
     to = next(p for p in peers["peers"] if p["key"] == world.keys[other])
     socket = liar.connect(world.context, zmq.DEALER, to["peer"], to["key"])
@@ -289,7 +272,7 @@ def clear(world, reservation):
     """Request a clearance for JA001P, and grant it with the key of the port's
     controller, for four minutes."""
     port = world.running.json["ports"][0]["name"]
-    controller = identity(world.running, "keys", port)
+    controller = pyclient.identity_of(world.running, port)
     asked = submit(world, world.alice, ("op_request_clearance", {
         "reservation": reservation, "nonce": 1, "aircraft": "JA001P"}))
     must(asked[0]["code"] == 0, "not asked: %s" % asked)

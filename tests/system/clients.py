@@ -12,8 +12,7 @@ import sys
 import tempfile
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402,F401: it finds the client in Python
 from cluster import ENGINES, LONG, ROOT, Cluster  # noqa: E402
 from cluster import expect, main, npm, run  # noqa: E402

@@ -13,8 +13,7 @@ import re
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SANITIZED, Cluster, expect, main  # noqa: E402
 from cluster import run, until  # noqa: E402
 from metrics import Web  # noqa: E402
@@ -45,8 +44,7 @@ def clock_of(c, name):
     by this test's clock. Both are seconds of the day."""
     lines = re.findall(r"T(\d+):(\d+):([\d.]+)Z .* answers on", c.log(name))
     hour, minute, second = lines[-1]
-    with open(os.path.join(c.dir, "pids", name)) as file:
-        begun = os.stat("/proc/" + file.read().strip()).st_ctime
+    begun = os.stat("/proc/%d" % c.pid(name)).st_ctime
     return int(hour) * 3600 + int(minute) * 60 + float(second), begun % 86400
 
 
@@ -141,9 +139,7 @@ def ledger_ahead():
         expect(code == 1 and cause.search(out), out + err)
         code, _, err = c.try_script("status")
         expect(code == 1 and cause.search(err), err)
-        code, out, _ = run(os.path.join(BIN, "perch-node"), "doctor",
-                           "--config", os.path.join(
-                               c.dir, "conf", c.leader() + ".conf"))
+        code, out, _ = c.try_node(c.leader(), "doctor")
         expect(code == 1 and cause.search(out), out)
         until(lambda: web.reasons() == ["time"], 10, "/healthz")
         expect(cause.search(web.get("/healthz")[1]), "its text")

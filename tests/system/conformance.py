@@ -16,8 +16,7 @@ import tempfile
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import cluster  # noqa: E402
 import zmq  # noqa: E402
 from cluster import BIN, ENGINES, LONG, ROOT  # noqa: E402
@@ -299,8 +298,7 @@ def conforms(command, engine):
     with cluster.Cluster(engine=engine, cuttable=True,
                          **ENGINES[engine]) as c, Lines(
             os.path.join(BIN, "perch-observer"), "--config",
-            os.path.join(c.dir, "conf", "observer.conf"), "--follow", "block",
-            "--from", "1") as watched:
+            c.conf("observer"), "--follow", "block", "--from", "1") as watched:
         world = World(c, watched, command)
         for number, case in enumerate(CASES, 1):
             done, expected, section = (

@@ -11,8 +11,7 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import signer  # noqa: E402
 from busy_port import Changes  # noqa: E402
 from cluster import BIN, ROOT, Cluster  # noqa: E402
@@ -24,23 +23,6 @@ CONFIRMED, CLEARED, OCCUPIED = "confirmed", "cleared", "occupied"
 
 def start_cluster(nodes=3, **options):
     return Cluster(nodes=nodes, controllers="sim", speed=SPEED, **options)
-
-
-def rows(c, port):
-    """Return the JSON lines that a controller has printed so far."""
-    return [json.loads(row) for row in c.log(port).splitlines()
-            if row.startswith("{")]
-
-
-def log_rows(c, port, **fields):
-    return [r for r in rows(c, port)
-            if all(r.get(k) == v for k, v in fields.items())]
-
-
-def wait_rows(c, port, seconds=30, count=1, **fields):
-    return until(lambda: len(log_rows(c, port, **fields)) >= count and
-                 log_rows(c, port, **fields), seconds,
-                 "%s of %s; it said %s" % (fields, port, rows(c, port)[-3:]))
 
 
 def history(c, reservation):
@@ -63,7 +45,7 @@ def fault(c, port, pads, name, how_long):
 
 def wait_ready(c, *ports):
     for port in ports or ("haneda", "kansai", "naha"):
-        wait_rows(c, port, event="sure", sure=True)
+        c.wait_rows(port, event="sure", sure=True)
 
 
 def fly_to_kansai(c, alice, aircraft, pad="A"):
@@ -71,10 +53,10 @@ def fly_to_kansai(c, alice, aircraft, pad="A"):
     landing, which is not cleared yet."""
     departure = alice.reserve("haneda", pad, 1, 40, aircraft, 1)
     arrival = alice.reserve("kansai", pad, 41, 215, aircraft, 2)
-    wait_rows(c, "haneda", event="pad", **{"is": "occupied",
-                                           "aircraft": aircraft})
+    c.wait_rows("haneda", event="pad", **{"is": "occupied",
+                                          "aircraft": aircraft})
     request_now(c, alice, departure)
-    wait_rows(c, "haneda", event="final", op="departed", aircraft=aircraft)
+    c.wait_rows("haneda", event="final", op="departed", aircraft=aircraft)
     return arrival
 
 
@@ -86,8 +68,7 @@ def request_now(c, alice, reservation):
 def land_order(c, alice, arrival, aircraft):
     until(lambda: alice.request(arrival, signer.now_ms()) == "granted", 10,
           "a request")
-    wait_rows(c, "kansai", 60, event="order", order="land",
-              aircraft=aircraft)
+    c.wait_rows("kansai", 60, event="order", order="land", aircraft=aircraft)
 
 
 # ---- a whole flight ----
@@ -99,7 +80,7 @@ def use_program(c, port):
     c.set_conf(port, "driver = program")
     c.set_conf(port, 'program = "env -C %s %s/pads.py"' % (c.dir, c.dir))
     c.script("restart", port)
-    wait_rows(c, port, event="sure", sure=True, count=2)
+    c.wait_rows(port, event="sure", sure=True, count=2)
 
 
 def whole_flight():
@@ -126,10 +107,10 @@ def whole_flight():
             ("arrival", "released")], path)
         # Each order came after its clearance was final.
         for port, order in (("haneda", "depart"), ("kansai", "land")):
-            final = log_rows(c, port, event="final", op="clear")[0]
-            ordered = log_rows(c, port, event="order", order=order)[0]
-            expect(rows(c, port).index(final) <
-                   rows(c, port).index(ordered), rows(c, port))
+            final = c.log_rows(port, event="final", op="clear")[0]
+            ordered = c.log_rows(port, event="order", order=order)[0]
+            expect(c.log_rows(port).index(final) <
+                   c.log_rows(port).index(ordered), c.log_rows(port))
             expect(final["aircraft"] == aircraft, final)
         # The clearance file can be verified without a network.
         code, text, err = run(os.path.join(BIN, "perch-wallet"), "verify",
@@ -161,22 +142,22 @@ def killed_between_clear_and_landed():
         # not report the landing twice.
         c.script("kill", "kansai")
         c.script("restart", "kansai")
-        wait_rows(c, "kansai", event="sure", sure=True, count=3)
+        c.wait_rows("kansai", event="sure", sure=True, count=3)
         fault(c, "kansai", "A", "overstay", "0")
         alice.close()
         c.wait_agreement()
         pad = port_pad(c, "kansai", "A")
         expect(pad["is"] == "occupied", pad)
         # The controller may have been killed before it could print this.
-        expect(len(log_rows(c, "kansai", event="final", op="landed")) <= 1,
-               rows(c, "kansai"))
+        expect(len(c.log_rows("kansai", event="final", op="landed")) <= 1,
+               c.log_rows("kansai"))
         expect(history(c, arrival) == moves, history(c, arrival))
-        expect(not [row for row in log_rows(c, "kansai", event="refused")
-                    if row["code"] != "pad_stale"], rows(c, "kansai"))
+        expect(not [row for row in c.log_rows("kansai", event="refused")
+                    if row["code"] != "pad_stale"], c.log_rows("kansai"))
 
 
 def port_pad(c, port, pad):
-    return log_rows(c, port, event="pad", pad=pad)[-1]
+    return c.log_rows(port, event="pad", pad=pad)[-1]
 
 
 def device_lost_in_the_middle_of_a_landing():
@@ -195,12 +176,12 @@ def lost_in_a_landing():
         fault(c, "kansai", "A", "lost", "10m")
         # The state of the pad is unknown, so the controller closes the pad in
         # the ledger.
-        wait_rows(c, "kansai", event="final", op="close_pad")
-        if log_rows(c, "kansai", event="pad", pad="A", **{"is": "occupied"}):
+        c.wait_rows("kansai", event="final", op="close_pad")
+        if c.log_rows("kansai", event="pad", pad="A", **{"is": "occupied"}):
             return False
         wait_state(c, arrival, "contingent")
         expect(port_pad(c, "kansai", "A")["is"] == "unknown",
-               rows(c, "kansai"))
+               c.log_rows("kansai"))
         free = c.wallet("alice", "inquire", "kansai", "--from", "now")
         expect("A" not in free["free"], free)
         # No other aircraft can reserve the pad meanwhile.
@@ -213,11 +194,11 @@ def lost_in_a_landing():
         # clearance. The ledger records that, and the pad is blocked until it is
         # empty.
         fault(c, "kansai", "A", "lost", "0")
-        landed = wait_rows(c, "kansai", event="final", op="landed")
+        landed = c.wait_rows("kansai", event="final", op="landed")
         expect(landed[0]["aircraft"] == "JA02", landed)
-        wait_rows(c, "kansai", event="final", op="open_pad")
-        expect(not log_rows(c, "kansai", event="pad", pad="A",
-                            **{"is": "empty"})[1:], rows(c, "kansai"))
+        c.wait_rows("kansai", event="final", op="open_pad")
+        expect(not c.log_rows("kansai", event="pad", pad="A",
+                              **{"is": "empty"})[1:], c.log_rows("kansai"))
         alice.close()
         c.wait_agreement()
     return True
@@ -231,19 +212,19 @@ def device_lost_at_a_take_off():
         alice = signer.Signer(c, "alice")
         fault(c, "haneda", "A", "stuck", "10m")
         departure = alice.reserve("haneda", "A", 1, 120, "JA07", 1)
-        wait_rows(c, "haneda", event="pad", **{"is": "occupied",
-                                               "aircraft": "JA07"})
+        c.wait_rows("haneda", event="pad", **{"is": "occupied",
+                                              "aircraft": "JA07"})
         request_now(c, alice, departure)
-        wait_rows(c, "haneda", event="order", order="depart")
+        c.wait_rows("haneda", event="order", order="depart")
         fault(c, "haneda", "A", "lost", "10m")
         fault(c, "haneda", "A", "stuck", "0")
-        wait_rows(c, "haneda", event="final", op="close_pad")
+        c.wait_rows("haneda", event="final", op="close_pad")
         fault(c, "haneda", "A", "lost", "0")
-        wait_rows(c, "haneda", event="final", op="departed", aircraft="JA07")
-        wait_rows(c, "haneda", event="final", op="open_pad")
+        c.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
+        c.wait_rows("haneda", event="final", op="open_pad")
         # The clearance was no longer valid, so the ledger has blocked the pad.
         # It is free again only because it was measured empty.
-        wait_rows(c, "haneda", event="final", op="vacated")
+        c.wait_rows("haneda", event="final", op="vacated")
         alice.close()
         c.wait_agreement()
 
@@ -320,21 +301,21 @@ def cut_off():
         wait_ready(c)
         for name in ("the_blue_sky", "white_noise"):
             c.script("kill", name)
-        wait_rows(c, "naha", event="sure", sure=False)
+        c.wait_rows("naha", event="sure", sure=False)
         fault(c, "naha", "A", "intruder", "10m")
-        wait_rows(c, "naha", event="wish", op="landed")
+        c.wait_rows("naha", event="wish", op="landed")
         for name in ("the_blue_sky", "white_noise"):
             c.script("restart", name)
-        wait_rows(c, "naha", event="sure", sure=True, count=2)
-        wait_rows(c, "naha", 60, event="final", op="landed")
+        c.wait_rows("naha", event="sure", sure=True, count=2)
+        c.wait_rows("naha", 60, event="final", op="landed")
         alice = signer.Signer(c, "alice")
         landing = alice.reserve("naha", "A", 1, 200, "JA05", 2)
         alice.request(landing, signer.now_ms())
-        wait_rows(c, "naha", event="doubt", code="blocked")
+        c.wait_rows("naha", event="doubt", code="blocked")
         alice.close()
         c.wait_agreement()
-        expect(len(log_rows(c, "naha", event="final", op="landed")) == 1,
-               rows(c, "naha"))
+        expect(len(c.log_rows("naha", event="final", op="landed")) == 1,
+               c.log_rows("naha"))
 
 
 def goes_around():
@@ -346,12 +327,12 @@ def goes_around():
         arrival = fly_to_kansai(c, alice, "JA06")
         fault(c, "kansai", "A", "goaround", "10m")
         land_order(c, alice, arrival, "JA06")
-        wait_rows(c, "kansai", event="final", op="go_around")
+        c.wait_rows("kansai", event="final", op="go_around")
 
         def asked():
             return alice.request(arrival, signer.now_ms()) == "granted"
         until(asked, 20, "a request in the new window")
-        wait_rows(c, "kansai", 60, event="final", op="landed")
+        c.wait_rows("kansai", 60, event="final", op="landed")
         wait_state(c, arrival, "released")
         moves = history(c, arrival)
         expect(moves.count(CLEARED) == 2 and OCCUPIED in moves, moves)
@@ -370,7 +351,7 @@ def clear_landing(c, alice, landing):
         return alice.request(landing, nonce) == "granted"
 
     def finals(**fields):
-        return len(log_rows(c, "haneda", event="final", **fields))
+        return len(c.log_rows("haneda", event="final", **fields))
 
     while not finals(op="clear", nonce=nonce):
         before = finals(op="go_around")
@@ -389,7 +370,7 @@ def busy_port():
             for _ in range(20):
                 clear_landing(c, alice, landing)
                 haneda.do("op_revoke", reservation=landing)
-        doubts = log_rows(c, "haneda", event="doubt", code="old_answer")
+        doubts = c.log_rows("haneda", event="doubt", code="old_answer")
         expect(not doubts, doubts)
         alice.close()
         haneda.close()

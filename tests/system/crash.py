@@ -6,30 +6,17 @@ acknowledged transaction may be lost. The killed node must reach the same state
 again. A node that was down for a while must catch up: with blocks, or with a
 snapshot if the other nodes have compacted their logs.
 """
-import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import SANITIZED, Cluster, expect, main, until  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import until, wait_finals  # noqa: E402
 from member import Member  # noqa: E402
 
 RATE = 20 if SANITIZED else 50
 GAP_S = 15 if SANITIZED else 5
 KEPT = 20  # setting keep-blocks: blocks that a node keeps in its log
-
-
-def finals(watched):
-    return [(at, row) for at, row in list(watched.rows)
-            if row["status"] == "final"]
-
-
-def wait_finals(watched, count, seconds=30):
-    """Wait for `count` more final answers."""
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, seconds,
-          "%d more final answers" % count)
 
 
 def kill_leader():

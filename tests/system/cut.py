@@ -7,37 +7,17 @@ all nodes must have one ledger with every acknowledged transaction. In another
 test, each node has three neighbours at most.
 """
 import os
-import re
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
-from cluster import SANITIZED, Cluster, expect, main, run  # noqa: E402
-from cluster import SCRIPT, until  # noqa: E402
+from cluster import SANITIZED, SCRIPT, Cluster, expect, finals  # noqa: E402
+from cluster import main, memory_kb, run, until, wait_finals  # noqa: E402
 
 RATE = 20 if SANITIZED else 50
 GONE = "is gone from"  # log message for a dead connection that was closed
-
-
-def finals(watched):
-    return [(at, row) for at, row in list(watched.rows)
-            if row["status"] == "final"]
-
-
-def wait_finals(watched, count, seconds=40):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, seconds,
-          "%d more final answers" % count)
-
-
-def resident_kb(c, name):
-    with open(os.path.join(c.dir, "pids", name)) as file:
-        pid = file.read().strip()
-    with open("/proc/%s/status" % pid) as file:
-        return int(re.search(r"VmRSS:\s+(\d+)", file.read()).group(1))
 
 
 def ask_confirmed(c, name):
@@ -75,10 +55,10 @@ def leader_is_cut_off():
             status = c.status()
             expect(len(status["cuts"]) == 4 and all(
                 old in pair for pair in status["cuts"]), status["cuts"])
-            before = resident_kb(c, new)
+            before = memory_kb(c.pid(new))
             until(lambda: GONE in c.log(new), 30, "the dead link is given up")
             wait_finals(watched, RATE)
-            after = resident_kb(c, new)
+            after = memory_kb(c.pid(new))
             expect(after < before + 32768, "%d KiB, then %d" % (before, after))
             c.script("heal")
             healed = time.monotonic()

@@ -15,8 +15,7 @@ import subprocess
 import sys
 import tempfile
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SCRIPT, Cluster, expect, main  # noqa: E402
 from cluster import processes, run, until  # noqa: E402
 
@@ -174,8 +173,7 @@ def lesson():
         lesson.cure("not running: " + name)
         lesson.do("kill", "traffic")
         lesson.cure("not running: traffic")
-        with open(os.path.join(c.dir, "pids", "contract")) as file:
-            os.kill(int(file.read()), signal.SIGKILL)
+        os.kill(c.pid("contract"), signal.SIGKILL)
         lesson.cure("contract ended by itself: ")
         expect(any("traffic" in row and "traffic.conf" in row
                    for row in processes(c.dir).values()), processes(c.dir))

@@ -7,8 +7,7 @@ window, and can verify a text that a reader shows.
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.public  # noqa: E402
 import nacl.secret  # noqa: E402
 import pyclient  # noqa: E402
@@ -21,17 +20,10 @@ TEXT = "JA7001 for the clinic, ref 4711"
 BOX = 80
 
 
-def seed_of(c, name):
-    with open(os.path.join(c.dir, "keys", name + ".key")) as file:
-        words = dict(line.split(" ", 1) for line in file.readlines())
-    return bytes.fromhex(words["seed"].strip())
-
-
 def reserve_op_of(c, height):
     """Return the op_reserve of the first transaction of a block, as any client
     gets it from a node."""
-    bob = pyclient.Identity(bytes.fromhex(c.json["network"]),
-                            seed_of(c, "bob"))
+    bob = pyclient.Identity(bytes.fromhex(c.json["network"]), c.seed("bob"))
     context = zmq.Context()
     node = c.json["nodes"][0]
     link = pyclient.Link(context, bob, node["request"],
@@ -126,8 +118,8 @@ def few_readers():
         check_shown_text(c, reservation, opened)
         # Decrypt the details without Perch's code, as the README describes it.
         op = reserve_op_of(c, row["height"])
-        expect(decrypt_by_hand(seed_of(c, "haneda"), op) == TEXT, "by hand")
-        expect(decrypt_by_hand(seed_of(c, "bob"), op) is None, "by bob's hand")
+        expect(decrypt_by_hand(c.seed("haneda"), op) == TEXT, "by hand")
+        expect(decrypt_by_hand(c.seed("bob"), op) is None, "by bob's hand")
         # No node, evaluator or log has the text.
         where = found_in(os.path.join(c.dir, "data"), TEXT) or \
             found_in(os.path.join(c.dir, "logs"), TEXT)

@@ -11,8 +11,7 @@ import shutil
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
@@ -22,7 +21,7 @@ GENESIS, PEERS = "the genesis list", "another member"
 
 def conf(c, name, *settings):
     """Replace the settings of a node that tell it where other nodes are."""
-    path = os.path.join(c.dir, "conf", name + ".conf")
+    path = c.conf(name)
     with open(path, encoding="utf-8") as file:
         kept = [row for row in file if not row.startswith(
             ("discover", "peer", "dns"))]
@@ -32,8 +31,7 @@ def conf(c, name, *settings):
 
 
 def wires(c, name):
-    with open(os.path.join(c.dir, "conf", name + ".conf"),
-              encoding="utf-8") as file:
+    with open(c.conf(name), encoding="utf-8") as file:
         return next(row.strip() for row in file if row.startswith("peer"))
 
 
@@ -223,7 +221,7 @@ def nearest(**options):
 def bad_settings():
     with Cluster(nodes=2) as c:
         name, other = (n["name"] for n in c.json["nodes"])
-        path = os.path.join(c.dir, "conf", name + ".conf")
+        path = c.conf(name)
 
         def expect_error(words, *settings):
             conf(c, name, *settings)

@@ -8,8 +8,7 @@ import shutil
 import socket
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 NAME = "white_noise"
@@ -20,8 +19,7 @@ SHIFT = {"LD_PRELOAD": os.path.join(BIN, "libperch-shift.so"),
 def doctor(c, *more, env=()):
     code, out, err = run(
         os.path.join(BIN, "perch-node"), "doctor", "--config",
-        os.path.join(c.dir, "conf", NAME + ".conf"), *more,
-        env={**os.environ, **dict(env)})
+        c.conf(NAME), *more, env={**os.environ, **dict(env)})
     expect(code == int("FAULT" in out) and not err, (code, out, err))
     return out
 

@@ -5,15 +5,13 @@ Clients go on meanwhile, and lose nothing. A node that was down during the
 change follows the others, also if the change was made by nodes that were killed
 right after it.
 """
-import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
-from cluster import (  # noqa: E402
-    LONG, SANITIZED, Cluster, expect, finals, main, until)
+from cluster import LONG, SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import until, wait_finals  # noqa: E402
 
 CHANGES = 100 if LONG else 6
 RATE = 20 if SANITIZED else 50
@@ -33,12 +31,6 @@ def change(c, engine):
     until(lambda: engines(c) == {engine}, 30, "all nodes run " + engine)
 
 
-def goes_on(watched):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + RATE, 30,
-          "transactions become final")
-
-
 def longest_gap(watched):
     """Return the longest time without a final answer, and the number of the
     answer before."""
@@ -49,23 +41,23 @@ def longest_gap(watched):
 def changes():
     with Cluster(nodes=4, engine="ordered", etcd="new") as c:
         with c.traffic(RATE) as watched:
-            goes_on(watched)
+            wait_finals(watched, RATE)
             for i in range(CHANGES):
                 change(c, ORDER[i % len(ORDER)])
-            goes_on(watched)
+            wait_finals(watched, RATE)
             gap, _ = longest_gap(watched)
             expect(gap < GAP_S, "%.2f s without a final answer" % gap)
             away = c.json["nodes"][2]["name"]
             c.script("kill", away)
             change(c, "bft")
-            goes_on(watched)
+            wait_finals(watched, RATE)
             c.script("restart", away)
             until(lambda: c.node(away)["up"] and engines(c) == {"bft"}, 30,
                   "the node that was away follows")
             change(c, "ordered")
             c.script("kill", "all")
             c.script("restart", "all")
-            goes_on(watched)
+            wait_finals(watched, RATE)
         rows = [row for _, row in finals(watched)]
         c.expect_all(rows)
         c.wait_agreement()

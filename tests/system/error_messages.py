@@ -16,8 +16,7 @@ import tempfile
 import threading
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SCRIPT, Cluster, expect, main  # noqa: E402
 from cluster import processes, run, reserve_ports, until  # noqa: E402
 
@@ -66,7 +65,7 @@ def settings():
     program must report."""
     with Cluster(nodes=1) as c:
         def conf(old, new):
-            good = read(os.path.join(c.dir, "conf", "the_leader_node.conf"))
+            good = read(c.conf("the_leader_node"))
             expect(old in good, good)
             return write(c.base + "/bad.conf", good.replace(old, new))
 
@@ -74,8 +73,8 @@ def settings():
             good = read(c.json["genesis"])
             expect(old in good, good)
             path = write(c.base + "/bad.zpl", good.replace(old, new, 1))
-            return [NODE, "--config", os.path.join(
-                c.dir, "conf", "the_leader_node.conf"), "--genesis", path]
+            return [NODE, "--config", c.conf("the_leader_node"),
+                    "--genesis", path]
         check(2, ["bad.conf", '"topologi"', 'did you mean "topology"'],
               [NODE, "--config", conf("topology", "topologi")])
         check(2, ["none.conf", "No such file"], [NODE, "--config", "none.conf"])
@@ -169,7 +168,7 @@ def files_and_ports():
         c.wait_agreement()
         name = next(n["name"] for n in c.json["nodes"]
                     if n["name"] != c.leader())
-        node = [NODE, "--config", os.path.join(c.dir, "conf", name + ".conf")]
+        node = [NODE, "--config", c.conf(name)]
         key = os.path.join(c.dir, "keys", name + ".key")
         data = os.path.join(c.dir, "data", name)
         check(1, ["in use by another process", data], node)
@@ -283,8 +282,7 @@ def late_evaluator():
     """The evaluator is stopped for some seconds. A wallet that reserves a slot
     and then reads the history must still see the reservation."""
     with Cluster(nodes=3) as c:
-        with open(os.path.join(c.dir, "pids", "contract")) as file:
-            pid = int(file.read())
+        pid = c.pid("contract")
         os.kill(pid, signal.SIGSTOP)
         made = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A")
         threading.Timer(2.5, os.kill, (pid, signal.SIGCONT)).start()

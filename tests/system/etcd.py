@@ -21,10 +21,9 @@ import time
 import urllib.error
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import (  # noqa: E402
-    LONG, Cluster, expect, finals, main, until)
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import LONG, Cluster, expect, finals, main, until  # noqa: E402
+from cluster import wait_finals  # noqa: E402
 
 RATE = 20
 MEMBERS = 3  # of the etcd cluster in random_kills
@@ -34,7 +33,7 @@ SKIPPED = 77
 
 def call(c, path, **body):
     """Send a request to etcd, as its operators do with etcdctl."""
-    with open(os.path.join(c.dir, "conf", "white_noise.conf")) as file:
+    with open(c.conf("white_noise")) as file:
         url = re.search('etcd = "(.*)"', file.read()).group(1)
     try:
         with urllib.request.urlopen(urllib.request.Request(
@@ -47,12 +46,6 @@ def call(c, path, **body):
 
 def text(value):
     return base64.b64encode(value.encode()).decode()
-
-
-def goes_on(watched):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + RATE, 20,
-          "transactions become final")
 
 
 def says(c, fault):
@@ -122,22 +115,22 @@ def survives():
     with Cluster(nodes=3, engine="etcd") as c:
         backup = os.path.join(c.base, "backup")
         with c.traffic(RATE) as watched:
-            goes_on(watched)
+            wait_finals(watched, RATE)
             c.script("kill", "etcd")
             shutil.copytree(os.path.join(c.dir, "etcd", "data"), backup)
             c.script("restart", "etcd")
-            goes_on(watched)
+            wait_finals(watched, RATE)
             leader = c.wait_leader()
             c.script("kill", leader)
-            goes_on(watched)
+            wait_finals(watched, RATE)
             expect(c.wait_leader() != leader, "a dead node leads")
             c.script("restart", leader)
             is_full(c)
-            goes_on(watched)
+            wait_finals(watched, RATE)
             is_restored(c, backup)
-            goes_on(watched)
+            wait_finals(watched, RATE)
             asks_for_passwords(c)
-            goes_on(watched)
+            wait_finals(watched, RATE)
         final = finals(watched)
         c.expect_all([row for _, row in final])
         c.wait_agreement()
@@ -226,12 +219,12 @@ def lies():
             with c:
                 alive = {n["name"] for n in c.json["nodes"]}
                 with c.traffic(RATE) as watched:
-                    goes_on(watched)
+                    wait_finals(watched, RATE)
                     for name, lie in LIES.items():
                         liar.lies, liar.lie = 0, lie
                         until(lambda: liar.lies >= 20, 20, name)
                         liar.lie = None
-                        goes_on(watched)
+                        wait_finals(watched, RATE)
                         expect({n["name"] for n in c.status()["nodes"]
                                 if n["up"]} == alive, name + " ends a node")
                 says(c, "etcd_answer")
@@ -290,7 +283,7 @@ def random_kills():
                     start_member(c, i)
                 if nodes:
                     c.script("restart", *nodes)
-                goes_on(watched)
+                wait_finals(watched, RATE)
         rows = [row for _, row in finals(watched)]
         c.expect_all(rows)
         c.wait_agreement()

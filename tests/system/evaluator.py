@@ -6,15 +6,13 @@ With keep-blocks, a node stores a state every few blocks. It deletes the blocks
 before a state when it has stored the next one.
 """
 import os
-import re
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import zmq  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
-from pyclient import Identity, Link, pack  # noqa: E402
+from pyclient import Link, identity_of, pack  # noqa: E402
 
 KEPT = 20
 LOG_BYTES = 64 << 20  # size of a log file; a node deletes only whole files
@@ -68,10 +66,7 @@ def starts_from_a_state():
 
 def fill(c, size):
     """Fill blocks with refused operations, up to this many bytes in all."""
-    with open(os.path.join(c.dir, "keys", "alice.key")) as file:
-        seed = bytes.fromhex(re.search("seed ([0-9a-f]{64})",
-                                       file.read()).group(1))
-    alice = Identity(bytes.fromhex(c.json["network"]), seed)
+    alice = identity_of(c, "alice")
     node = c.json["nodes"][0]
     link = Link(zmq.Context.instance(), alice, node["request"],
                 bytes.fromhex(node["key"]))

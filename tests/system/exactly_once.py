@@ -6,13 +6,11 @@ The prototypes kept 26 to 145 of 200 at 20 per second. This test sends as fast
 as the wallets start; with PERCH_LONG=1, it sends 20 per second.
 """
 import concurrent.futures
-import os
 import random
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
 
 COUNT, RATE, AT_ONCE = 200, 20, 8

@@ -8,15 +8,12 @@ honest miners work on demand. So the chain does not grow during the attack, and
 the liar does not have to be faster than they are.
 """
 import hashlib
-import os
 import struct
-import sys
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from liar import (  # noqa: E402
     AT_ONCE, HEADERS, TIP, Liar, chain, expect_fault, set_mining)
 import pyclient  # noqa: E402  (liar.py has set the path)
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import Cluster, expect, main, memory_kb, until  # noqa: E402
 from pyclient import pack  # noqa: E402
 
 EASY = 0x207fffff        # every second hash meets this target
@@ -36,10 +33,7 @@ def number_of(c, name, which):
 
 def resident(c, name):
     """Return the memory use of a node, in bytes."""
-    with open(os.path.join(c.dir, "pids", name), encoding="utf-8") as file:
-        pid = file.read().strip()
-    with open("/proc/%s/statm" % pid, encoding="utf-8") as file:
-        return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
+    return 1024 * memory_kb(c.pid(name))
 
 
 class Forger(Liar):

@@ -8,13 +8,11 @@ and the ledger all 200 reservations, each exactly once. The prototype kept 26 to
 37 of 200. With PERCH_LONG=1, the links are cut for a minute.
 """
 import concurrent.futures
-import os
 import random
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
 
 COUNT, AT_ONCE = 200, 4

@@ -29,8 +29,7 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
@@ -62,13 +61,8 @@ class Network:
                            (self.miner, "miners = %d" % CORES)):
             c.set_conf(node["name"], line)
             c.script("restart", node["name"])
-        with open(os.path.join(c.dir, "keys", "alice.key"),
-                  encoding="utf-8") as file:
-            words = dict(line.split(" ", 1) for line in file.readlines())
         self.link = pyclient.Link(
-            self.context, pyclient.Identity(
-                bytes.fromhex(c.json["network"]),
-                bytes.fromhex(words["seed"].strip())),
+            self.context, pyclient.identity_of(c, "alice"),
             self.miner["request"], bytes.fromhex(self.miner["key"]))
 
     def read_status(self):

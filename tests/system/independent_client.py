@@ -5,16 +5,14 @@ describes it, without Perch's own code.
 It makes reservations, waits for blocks, receives topics, sends queries, and
 verifies blocks and proofs.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import msgpack  # noqa: E402
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 import cluster  # noqa: E402
-from pyclient import Link, Refused, must, unpack  # noqa: E402
+from pyclient import Link, Refused, expect_refused, must, unpack  # noqa: E402
 
 MINUTE = 60000
 
@@ -30,11 +28,7 @@ class World:
         self.keys = {node["key"] for node in self.nodes}
         self.port = running.json["ports"][0]["name"]
         self.pads = running.json["ports"][0]["pads"]
-        with open(os.path.join(running.dir, "keys", "alice.key"),
-                  encoding="utf-8") as file:
-            words = dict(line.split(" ", 1) for line in file.readlines())
-        self.alice = pyclient.Identity(
-            self.network, bytes.fromhex(words["seed"].strip()))
+        self.alice = pyclient.identity_of(running, "alice")
         self.context = zmq.Context()
         evaluator = running.json.get("evaluator")
         self.evaluator = evaluator and {
@@ -52,15 +46,6 @@ class World:
                   "movement": 0, "wait": 0, "tier": 0, "alternate_port": "",
                   "alternate_pad": "", "commitment": b"", "sealed": b""}
         return "op_reserve", {**fields, **more}
-
-
-def expect_refused(code, act):
-    try:
-        act()
-    except Refused as refused:
-        must(refused.code == code, "refused: %s, not %s" % (refused, code))
-        return
-    raise pyclient.Wrong("not refused: " + code)
 
 
 def reserves(world):

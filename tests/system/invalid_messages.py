@@ -6,12 +6,11 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
-from pyclient import Refused, pack  # noqa: E402
+from pyclient import Refused, expect_refused, pack  # noqa: E402
 
 POOL = 10000
 
@@ -20,12 +19,8 @@ class Client:
     """A client with alice's key and a link to one node."""
 
     def __init__(self, c, number=0):
-        with open(os.path.join(c.dir, "keys", "alice.key")) as file:
-            words = dict(line.split(" ", 1) for line in file.readlines())
         node = c.json["nodes"][number]
-        self.identity = pyclient.Identity(
-            bytes.fromhex(c.json["network"]),
-            bytes.fromhex(words["seed"].strip()))
+        self.identity = pyclient.identity_of(c, "alice")
         self.where = node["request"], bytes.fromhex(node["key"])
         self.context = zmq.Context()
         self.link = self.open()
@@ -55,16 +50,6 @@ class Client:
 
     def submit(self, tx, wait=2):
         return self.link.ask("submit", tx=tx, wait=wait, chain=0)[1]
-
-
-def expect_refused(code, act, words=""):
-    try:
-        answer = act()
-    except Refused as refused:
-        expect(refused.code == code and refused.text and
-               words in refused.text, "%s, not %s %s" % (refused, code, words))
-        return
-    raise pyclient.Wrong("not refused as %s: %s" % (code, answer))
 
 
 def wrong_bytes(c, alice):

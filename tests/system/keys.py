@@ -9,8 +9,7 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, Cluster, expect, main, run, until  # noqa: E402
 from joiner import Joiner  # noqa: E402
 
@@ -28,8 +27,7 @@ def change_genesis(c, old, new):
     shutil.rmtree(os.path.join(c.dir, "data"))
     os.mkdir(os.path.join(c.dir, "data"))
     for node in c.json["nodes"]:
-        code, _, err = run(os.path.join(BIN, "perch-node"), "init", "--config",
-                           os.path.join(c.dir, "conf", node["name"] + ".conf"))
+        code, _, err = c.try_node(node["name"], "init")
         expect(code == 0, err)
         c.script("restart", node["name"])
 

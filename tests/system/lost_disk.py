@@ -12,9 +12,8 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, Cluster, expect, main, until  # noqa: E402
 
 SLOT = ("--port", "naha", "--pad", "A", "--from", "+2h", "--for", "10m")
 
@@ -129,12 +128,6 @@ def a_miner():
     lose(empty, "pow", interval="500ms", bits="1f010000")
 
 
-def node(c, verb, name):
-    code, _, err = run(os.path.join(BIN, "perch-node"), verb, "--config",
-                       os.path.join(c.dir, "conf", name + ".conf"))
-    expect(code == 0, err)
-
-
 def all_nodes_move():
     """All nodes move to new disks, so no node is left to recover from. But the
     copies are complete, which `adopt` confirms. One copy is forgotten at first:
@@ -157,7 +150,7 @@ def all_nodes_move():
         shutil.rmtree(late)
         os.rename(late + ".late", late)
         for name in names:
-            node(c, "adopt", name)
+            c.run_node(name, "adopt")
         c.script("restart", "all")
         c.wallet("bob", "reserve", *SLOT, code=1)
         row = c.wallet("alice", "status", made["id"])
@@ -219,7 +212,7 @@ def a_wrong_init():
         made = c.wallet("alice", "reserve", *SLOT)
         c.script("kill", second)
         empty(c, second)
-        node(c, "init", second)
+        c.run_node(second, "init")
         c.script("kill", first)
         c.script("restart", second)
         c.script("restart", third)
@@ -241,7 +234,7 @@ def a_wrong_init():
             empty(c, name)
             shutil.copytree(os.path.join(data, first),
                             os.path.join(data, name))
-            node(c, "adopt", name)
+            c.run_node(name, "adopt")
         c.script("restart", "all")
         c.wallet("bob", "reserve", *SLOT, code=1)
         row = c.wallet("alice", "status", made["id"])

@@ -18,8 +18,7 @@ import tempfile
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, expect, main, npm, until  # noqa: E402
 
 PACKAGES = ["node-mavlink@2.3.0"]

@@ -9,8 +9,7 @@ import os
 import sys
 from functools import partial
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
 from member import Member  # noqa: E402
 from pyclient import Identity, Link, Refused  # noqa: E402

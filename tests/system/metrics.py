@@ -14,8 +14,7 @@ import sys
 import urllib.error
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, Cluster, expect, main, run, until  # noqa: E402
 
 CONF = os.path.join(ROOT, "run", "conf")
@@ -28,8 +27,7 @@ class Web:
     def __init__(self, c, name="web", *more):
         self.url = "http://127.0.0.1:%d" % c.free_ports(1)
         c.start(name, os.path.join(BIN, "perch-web"), "--config",
-                os.path.join(c.dir, "conf", "observer.conf"), "--listen",
-                self.url[7:], *more)
+                c.conf("observer"), "--listen", self.url[7:], *more)
 
     def get(self, path):
         """Return (status, text); (0, "") until the server runs."""

@@ -11,10 +11,10 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import lines  # noqa: E402
-from cluster import BIN, Cluster, Failed, expect, main, until  # noqa: E402
+from cluster import BIN, Cluster, Failed, expect, finals, main  # noqa: E402
+from cluster import until, wait_finals  # noqa: E402
 
 # The first target is easy. Retargeting adapts it to this machine.
 RULES = {"engine": "pow", "interval": "500ms", "bits": "1e100000"}
@@ -49,16 +49,6 @@ def rates(c):
     return [chain["numbers"]["hash_rate"] for chain in chains(c)]
 
 
-def finals(watched):
-    return [row for _, row in list(watched.rows) if row["status"] == "final"]
-
-
-def wait_finals(watched, count, seconds=60):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, seconds,
-          "%d more final answers" % count)
-
-
 def reserve(c, wallet, minutes, code=0):
     return c.wallet(wallet, "reserve", "--port", "haneda", "--pad", "A",
                     "--from", "+%dm" % minutes, "--for", "5m", code=code)
@@ -72,8 +62,7 @@ def early(rows, node):
 
 def check_published(c):
     with lines.Lines(os.path.join(BIN, "perch-observer"), "--config",
-                     os.path.join(c.dir, "conf", "observer.conf"),
-                     "--follow", "status") as seen:
+                     c.conf("observer"), "--follow", "status") as seen:
         # The observer asks for the first one, so that may be early anyway.
         until(lambda: all(early(list(seen.rows), node["name"]) > 2
                           for node in c.json["nodes"]), 20,
@@ -112,7 +101,7 @@ def killed():
             wait_finals(watched, 3 * RATE)
             c.script("restart", name)
             wait_finals(watched, 3 * RATE)
-        final = finals(watched)
+        final = [row for _, row in finals(watched)]
         c.expect_all(final)
         c.wait_agreement(60)
         print("%d final, none lost" % len(final))

@@ -14,8 +14,7 @@ import sys
 import tempfile
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, PATIENCE, PORTS_EACH, ROOT  # noqa: E402
 from cluster import expect, main  # noqa: E402
 from cluster import reserve_ports  # noqa: E402

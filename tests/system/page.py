@@ -9,8 +9,7 @@ import re
 import sys
 import tempfile
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, npm, until  # noqa: E402
 
 try:
@@ -27,7 +26,7 @@ ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
 
 def address(c):
     """Return the address of the page, with the token for commands."""
-    with open(os.path.join(c.dir, "conf", "observer.conf")) as file:
+    with open(c.conf("observer")) as file:
         return re.search('page = "(.*)"', file.read())[1]
 
 

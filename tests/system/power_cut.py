@@ -10,9 +10,8 @@ import signal
 import struct
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import BIN, LONG, SANITIZED, Cluster, expect  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, LONG, SANITIZED, Cluster, expect, finals  # noqa: E402
 from cluster import has_ended, main, until  # noqa: E402
 
 UNSYNCED = os.path.join(BIN, "libperch-unsynced.so")
@@ -48,10 +47,7 @@ def undo_writes(directory):
 
 def cut(c):
     """Kill all nodes. Stop them all first, so that none can write any more."""
-    pids = []
-    for node in c.json["nodes"]:
-        with open(os.path.join(c.dir, "pids", node["name"])) as file:
-            pids.append(int(file.read()))
+    pids = [c.pid(node["name"]) for node in c.json["nodes"]]
     for end in signal.SIGSTOP, signal.SIGKILL:
         for pid in pids:
             os.kill(pid, end)
@@ -73,7 +69,7 @@ def lose_power(engine):
                           "%d final answers" % count)
                     cut(c)
                     lost += undo_writes(directory)
-                    final = finals(watched)
+                    final = [row for _, row in finals(watched)]
                     c.script("restart", "all")
                 until(lambda: len(finals(watched)) > len(final), 60,
                       "it goes on")
@@ -84,10 +80,6 @@ def lose_power(engine):
                 lost, CUTS, len(final)))
     finally:
         del os.environ["LD_PRELOAD"], os.environ["PERCH_UNSYNCED"]
-
-
-def finals(watched):
-    return [row for _, row in list(watched.rows) if row["status"] == "final"]
 
 
 def ordered():

@@ -7,11 +7,9 @@ that is in the way. There are 50 rounds, or 1,000 with PERCH_LONG=1. If the
 wallets name no pad, each gets one, as long as there are free ones.
 """
 import concurrent.futures
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, main  # noqa: E402
 
 ROUNDS = 1000 if LONG else 50

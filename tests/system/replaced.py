@@ -9,8 +9,7 @@ PERCH_LONG=1 repeats this with miners.
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
 from pyclient import Refused  # noqa: E402
 from cluster import LONG, Cluster, expect, finals, main  # noqa: E402

@@ -8,8 +8,7 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, LONG, Cluster, expect, main, run, set_line  # noqa: E402
 from cluster import until  # noqa: E402
 

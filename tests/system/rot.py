@@ -8,8 +8,7 @@ import os
 import random
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
 
 ROUNDS = 60 if LONG else 9

@@ -9,8 +9,7 @@ import json
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, Failed, expect, main, run, until  # noqa: E402
 
 SLOT = ["--port", "haneda", "--pad", "A", "--from", "+30m", "--for", "5m"]

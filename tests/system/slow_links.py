@@ -12,8 +12,7 @@ import signal
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SANITIZED, Cluster, expect, main  # noqa: E402
 from cluster import run, until  # noqa: E402
 

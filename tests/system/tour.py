@@ -12,8 +12,7 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import ROOT, Cluster, expect, main  # noqa: E402
 
 sys.dont_write_bytecode = True

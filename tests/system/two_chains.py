@@ -5,11 +5,9 @@ A transaction is signed once, and is on both chains, exactly once on each.
 Requests and answers name their chain. A killed node comes back with both
 chains.
 """
-import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main, until  # noqa: E402
 
 COUNT = 12

@@ -8,8 +8,7 @@ final result in the end. The observer must show the fork and the reorganisation.
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 import lines  # noqa: E402
 from cluster import BIN, Cluster, Failed, expect, main, until  # noqa: E402
 
@@ -53,8 +52,7 @@ def check_watchers():
                  cuttable=True) as c:
         lonely, *others = (n["name"] for n in c.json["nodes"])
         with lines.Lines(os.path.join(BIN, "perch-observer"), "--config",
-                         os.path.join(c.dir, "conf", "observer.conf"),
-                         "--follow", "chain") as seen, \
+                         c.conf("observer"), "--follow", "chain") as seen, \
                 c.lines("alice", "watch", "--wait", "ordered", "--node",
                         lonely) as watched:
             until(lambda: seen.rows, 20, "the observer sees the chain")

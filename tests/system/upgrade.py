@@ -9,11 +9,10 @@ import os
 import sys
 from functools import partial
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
+sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
-from cluster import BIN, SANITIZED, Cluster, expect, finals  # noqa: E402
-from cluster import main, print_gap, until  # noqa: E402
+from cluster import BIN, SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import print_gap, until, wait_finals  # noqa: E402
 
 RATE = 20 if SANITIZED else 50
 ORDERED, BFT = 0, 2  # numbers of engines
@@ -28,12 +27,6 @@ def older_release(c):
         os.symlink(os.path.join(BIN, "perch-older_node" if name == "perch-node"
                                 else name), os.path.join(where, name))
     return where
-
-
-def wait_finals(watched, count):
-    there = len(finals(watched))
-    until(lambda: len(finals(watched)) >= there + count, 40,
-          "%d more final answers" % count)
 
 
 def numbers(c, name):

@@ -12,9 +12,9 @@ import sys
 import time
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "support"))
-from cluster import BIN, ROOT, Cluster, expect, main, until  # noqa: E402
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, ROOT, Cluster, expect, main, memory_kb  # noqa: E402
+from cluster import until  # noqa: E402
 
 from pyclient import Link, now_ms  # noqa: E402
 from signer import Signer  # noqa: E402
@@ -290,8 +290,7 @@ def wrong_requests(_, web):
 
 def memory(c):
     """Return the resident memory of perch-web in MB."""
-    with open("/proc/%d/status" % c.processes["web"].pid) as file:
-        return int(re.search(r"VmRSS:\s+(\d+)", file.read()).group(1)) >> 10
+    return memory_kb(c.processes["web"].pid) >> 10
 
 
 def readers(web):

@@ -24,7 +24,6 @@ struct chaos {
 	 * not cut, either */
 	unsigned calm;
 	uint64_t reads;
-	size_t finals_before;
 };
 
 static size_t pick(struct net *net)

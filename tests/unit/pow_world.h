@@ -68,7 +68,7 @@ struct pow_world {
 	/* lowest height that a revert can reach */
 	uint64_t undo_limit, reported_undo_limit;
 	uint64_t replay_height;
-	unsigned reverts, connects, saves, keeps, drops, obtains, replays;
+	unsigned reverts, saves, drops, replays;
 	enum obtain_kind obtain; /* the engine's last request */
 	size_t signed_count, attested_count;
 	/* the latest 64 signed blocks, and the latest 64 attested blocks */
@@ -193,7 +193,6 @@ static void world_connect(const struct effect *effect)
 	} else {
 		CHECK(effect->connect.height == world->tip + 1);
 		world->chain[++world->tip] = effect->connect.hash;
-		world->connects++;
 	}
 	event.connected.undo_limit =
 		world->undo_limit < world->tip ? world->undo_limit : world->tip;
@@ -252,9 +251,6 @@ static void world_apply_effect(const struct effect *effect)
 	case EFFECT_TIMER:
 		world->timer_at = effect->timer.at;
 		return;
-	case EFFECT_KEEP:
-		world->keeps++;
-		return;
 	case EFFECT_DROP:
 		world->drops++;
 		return;
@@ -277,7 +273,6 @@ static void world_apply_effect(const struct effect *effect)
 		return;
 	case EFFECT_OBTAIN:
 		world->obtain = effect->obtain.kind;
-		world->obtains++;
 		return;
 	case EFFECT_REPLAY:
 		CHECK(effect->replay.height >= world->final);
@@ -288,6 +283,7 @@ static void world_apply_effect(const struct effect *effect)
 		world->reads_confirmed += effect->read_done.ok;
 		world->reads_failed += !effect->read_done.ok;
 		return;
+	case EFFECT_KEEP:
 	case EFFECT_CONNECT:
 	case EFFECT_PROVE:
 		return;
