@@ -30,7 +30,6 @@ static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 	struct core_pad *p = &core->pads[pad];
 	struct core_tx tx = core_tx_of(kind, pad, reservation);
 	uint64_t about = (uint64_t)p->ledger.incursions << 32;
-
 	if (reservation != NULL) {
 		about |= reservation->ledger.version;
 		if (reservation->ledger.aircraft[0] != '\0')
@@ -48,7 +47,6 @@ static struct core_reservation *find_planned(struct core *core, size_t pad,
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 		const struct perch_reservation *r = &reservation->ledger;
-
 		if (reservation->pad == pad && aircraft[0] != '\0' &&
 			strcmp(r->aircraft, aircraft) == 0 &&
 			(r->state == PERCH_CONFIRMED ||
@@ -86,7 +84,6 @@ static void find_landing(
 	struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_reservation *planned =
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
-
 	if (occupant != NULL && could_be(occupant, p->state.aircraft))
 		return;
 	if (cleared != NULL && could_be(cleared, p->state.aircraft)) {
@@ -110,7 +107,6 @@ static void find_leaving(
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
 	const char *aircraft = p->departed_aircraft;
-
 	if (cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
 		(p->has_flown || p->state.by_air) &&
 		could_be(cleared, p->has_flown ? aircraft : "")) {
@@ -135,7 +131,6 @@ static bool overlaps(const struct core *core,
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	int64_t gap = core->port.before + core->port.after;
-
 	return core_same_group(core, reservation->pad, pad) &&
 	       r->state >= PERCH_HELD && r->state <= PERCH_CONTINGENT &&
 	       start < r->end + gap && r->start < end + gap;
@@ -147,11 +142,9 @@ static int64_t first_free(const struct core *core, size_t pad,
 	const struct core_reservation *without, int64_t start, int64_t length)
 {
 	int64_t gap = core->port.before + core->port.after;
-
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
-
 		if (reservation == without || !overlaps(core, reservation, pad,
 						      start, start + length))
 			continue;
@@ -167,11 +160,9 @@ static void find_window(const struct core *core,
 	int64_t length = reservation->ledger.end - reservation->ledger.start;
 	int64_t from = core->now + core->port.lead + CORE_RETRY_MS;
 	int64_t best = INT64_MAX;
-
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct perch_pad *pad = &core->pads[i].ledger;
 		int64_t start;
-
 		if (pad->blocked || core->now < pad->closed_until)
 			continue;
 		start = first_free(core, i, reservation, from, length);
@@ -190,7 +181,6 @@ static void find_go_around(
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *reservation = core_find_cleared(core, pad);
 	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, pad, reservation);
-
 	if (p->state.broken_off == p->broken_off)
 		return;
 	if (reservation == NULL ||
@@ -215,7 +205,6 @@ static bool is_stranded(
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct core_pad *pad = &core->pads[reservation->pad];
-
 	if (r->state != PERCH_CONTINGENT || (r->flags & PERCH_AIRBORNE) == 0 ||
 		core->now < r->start || pad->pending.is_sent ||
 		!core_pad_is_fresh(core, reservation->pad))
@@ -230,7 +219,6 @@ void core_divert(struct core *core, struct core_reservation *reservation,
 {
 	struct core_tx tx =
 		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
-
 	if (!is_stranded(core, reservation) || !core_is_synced(core)) {
 		reservation->stranded_since = 0;
 		return;
@@ -265,7 +253,6 @@ static void revoke(struct core *core, size_t pad,
 	struct core_reservation *reservation, struct core_actions *out)
 {
 	struct core_tx tx = core_tx_of(CORE_TX_REVOKE, pad, reservation);
-
 	if (core_submit(core, &reservation->pending, &tx,
 		    reservation->ledger.version, out)) {
 		core_add_action(out, ACTION_ABORT, pad);
@@ -282,7 +269,6 @@ static bool needs_closure(struct core *core, size_t pad)
 	const struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	bool is_waiting = occupant != NULL || core_was_occupied(p);
-
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
@@ -291,7 +277,6 @@ static bool needs_closure(struct core *core, size_t pad)
 			r->movement == PERCH_ANY
 				? strcmp(r->aircraft, p->state.aircraft) == 0
 				: r->movement == PERCH_DEPARTURE;
-
 		if (reservation->pad != pad || reservation == occupant ||
 			r->end <= core->now ||
 			r->start > core->now + CORE_CLOSE_MS)
@@ -320,7 +305,6 @@ static void guard_unknown(
 	bool is_closed = p->ledger.closed_from > core->now ||
 			 core->now + CLOSE_AHEAD_MS < p->closed_until ||
 			 core->now + CLOSE_AHEAD_MS < p->ledger.closed_until;
-
 	if (is_closed && cleared != NULL)
 		revoke(core, pad, cleared, out);
 	if (is_closed || p->pending.is_sent)
@@ -337,7 +321,6 @@ static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_tx tx = {.kind = CORE_TX_OPEN, .pad = pad};
 	bool safe;
-
 	/* The closure on the ledger ends later than our own: somebody else has
 	 * closed the pad, too. */
 	if (p->ledger.closed_until > p->closed_until)
@@ -361,7 +344,6 @@ static void guard_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *reservation;
-
 	if (!p->has_order)
 		return;
 	reservation = core_find(core, &p->ordered_id);
@@ -379,7 +361,6 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 	struct core_pad *p = &core->pads[pad];
 	bool is_measured = p->state.is != PAD_UNKNOWN &&
 			   core->now - p->state.measured < CORE_UNKNOWN_MS;
-
 	if (is_measured)
 		p->unknown_since = 0;
 	else if (p->unknown_since == 0)

@@ -79,7 +79,6 @@ static void forget(struct program *p)
 {
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
 		struct program_pad *pad = &p->pads[i];
-
 		pad->state.measured = pad->ask_at = pad->react_by = 0;
 		pad->is_asked = false;
 		pad->step = ORDER_NONE;
@@ -99,7 +98,6 @@ static int start(struct program *p)
 static void restart(struct program *p)
 {
 	int error = start(p);
-
 	if (error == 0)
 		return;
 	p->start_at = p->now + CRASH_MS;
@@ -112,7 +110,6 @@ static void check_end(struct program *p)
 	bool is_crash = p->now - p->started_at < CRASH_MS;
 	time_ms delay = is_crash ? CRASH_MS : RESTART_MS;
 	int status;
-
 	if (!child_has_ended(&p->child, &status))
 		return;
 	forget(p);
@@ -132,7 +129,6 @@ static void check_end(struct program *p)
 static void check_input(struct program *p)
 {
 	int unread;
-
 	if (ioctl(p->child.input, FIONREAD, &unread) != 0 || unread > 0)
 		return;
 	for (size_t i = 0; i < p->setup.pad_count; i++)
@@ -147,7 +143,6 @@ static bool is_flight(const struct program *p, const struct program_pad *pad,
 	const struct pad_report *report)
 {
 	const struct movement *order = &pad->order;
-
 	if (order->is_arrival != (report->is == PAD_OCCUPIED))
 		return false;
 	if (!order->is_arrival)
@@ -166,7 +161,6 @@ static void on_report(struct program *p, const struct pad_report *report)
 		      (state->aircraft[0] != '\0' &&
 			      strcmp(state->aircraft, report->aircraft) != 0);
 	bool fits_order = is_flight(p, pad, report);
-
 	p->reported_at = p->now;
 	pad->ask_at = p->now + ASK_MS;
 	pad->is_asked = false;
@@ -194,7 +188,6 @@ static void on_line(struct program *p, struct view line)
 	struct pad_report report;
 	const char *why = pad_report_read(&report, &p->setup, line);
 	char text[LINE_BYTES + 1] = "";
-
 	if (why == NULL) {
 		on_report(p, &report);
 		return;
@@ -207,10 +200,8 @@ static void on_line(struct program *p, struct view line)
 static void read_lines(struct program *p)
 {
 	char *end;
-
 	while ((end = memchr(p->line, '\n', p->used)) != NULL) {
 		size_t size = (size_t)(end - p->line);
-
 		on_line(p, view_of(p->line, size));
 		p->used -= size + 1;
 		memmove(p->line, end + 1, p->used);
@@ -232,7 +223,6 @@ static void read_output(struct program *p)
 {
 	size_t total = 0;
 	ssize_t got;
-
 	while (total < OUTPUT_MAX &&
 		(got = read(p->child.output, p->line + p->used,
 			 sizeof(p->line) - p->used)) > 0) {
@@ -256,7 +246,6 @@ static bool send_line(struct program *p, const char *command, size_t pad,
 	const char *name = p->setup.pads[pad];
 	char line[LINE_BYTES];
 	int size;
-
 	if (movement == NULL)
 		size = snprintf(line, sizeof(line), "%s %s\n", command, name);
 	else
@@ -271,7 +260,6 @@ static bool send_line(struct program *p, const char *command, size_t pad,
 static void stop(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
-
 	if (pad->step != ORDER_SENT || send_line(p, "stop", index, NULL))
 		pad->step = ORDER_NONE;
 }
@@ -283,7 +271,6 @@ static void send_order(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
 	const struct movement *order = &pad->order;
-
 	if (pad->step != ORDER_NONE && order->until - p->now < 1000) {
 		stop(p, index);
 	} else if (pad->step == ORDER_NEW && !pad->is_asked &&
@@ -301,7 +288,6 @@ static void send_order(struct program *p, size_t index)
 static void ask(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
-
 	if (p->now < pad->ask_at || !send_line(p, "measure", index, NULL))
 		return;
 	if (pad->is_asked)
@@ -319,7 +305,6 @@ static void ask(struct program *p, size_t index)
 static void check_silence(struct program *p)
 {
 	bool is_late = false;
-
 	for (size_t i = 0; i < p->setup.pad_count; i++)
 		is_late = is_late || (p->pads[i].react_by != 0 &&
 					     p->now >= p->pads[i].react_by);
@@ -342,7 +327,6 @@ static void program_open(
 	const char *fault;
 	char why[200];
 	int error;
-
 	p->setup = *setup;
 	p->now = now;
 	if (command_of(p) == NULL)
@@ -370,7 +354,6 @@ static void program_open(
 static void program_end(void *self)
 {
 	struct program *p = self;
-
 	if (p->child.pid != 0)
 		child_end(&p->child, END_MS);
 }
@@ -381,7 +364,6 @@ static void on_set_back(struct program *p)
 {
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
 		struct program_pad *pad = &p->pads[i];
-
 		pad->order.until = p->now;
 		pad->state.measured = pad->ask_at = 0;
 		if (pad->react_by != 0)
@@ -394,7 +376,6 @@ static void program_poll(void *self, time_ms now)
 {
 	struct program *p = self;
 	time_ms last = p->now;
-
 	p->now = now;
 	if (now < last)
 		on_set_back(p);
@@ -419,7 +400,6 @@ static void program_pad_state(
 	const void *self, size_t pad, struct pad_state *out)
 {
 	const struct program *p = self;
-
 	*out = p->pads[pad].state;
 	if (p->now - out->measured > FRESH_MS)
 		out->is = PAD_UNKNOWN;
@@ -431,7 +411,6 @@ static enum err check_reachable(
 	const struct program *p, size_t pad, const char *aircraft)
 {
 	struct pad_state state;
-
 	program_pad_state(p, pad, &state);
 	if (state.is == PAD_UNKNOWN)
 		return ERR_UNREACHABLE;
@@ -450,7 +429,6 @@ static enum err program_prepare(
 	struct program *p = self;
 	struct movement *prepared = &p->pads[pad].prepared;
 	enum err err = check_reachable(p, pad, movement->aircraft);
-
 	if (err != ERR_OK || is_same(prepared, movement))
 		return err;
 	if (!send_line(p, movement->is_arrival ? "expect" : "prepare", pad,
@@ -467,7 +445,6 @@ static enum err program_clear(
 	struct program *p = self;
 	struct program_pad *pad = &p->pads[index];
 	enum err err = check_reachable(p, index, movement->aircraft);
-
 	if (err != ERR_OK ||
 		(pad->step != ORDER_NONE && is_same(&pad->order, movement)))
 		return err;
@@ -484,7 +461,6 @@ static void program_resume(
 	void *self, size_t index, const struct movement *movement)
 {
 	struct program_pad *pad = &((struct program *)self)->pads[index];
-
 	pad->order = *movement;
 	pad->flight_until = movement->until + INTERLOCK_SETTLE_MS;
 }
@@ -495,7 +471,6 @@ static enum err program_abort(void *self, size_t pad)
 {
 	struct program *p = self;
 	struct pad_state state;
-
 	p->pads[pad].order.until = p->now;
 	stop(p, pad);
 	program_pad_state(p, pad, &state);

@@ -64,14 +64,12 @@ static bool needs_a_pad(const struct drone *drone)
 static bool is_sane(const struct world_image *image)
 {
 	const struct world *world = &image->world;
-
 	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
 		world->pad_count > WORLD_PADS_MAX ||
 		world->drone_count > WORLD_DRONES_MAX || world->speed == 0)
 		return false;
 	for (uint32_t i = 0; i < world->pad_count; i++) {
 		const struct world_pad *pad = &world->pads[i];
-
 		if (memchr(pad->port, 0, sizeof(pad->port)) == NULL ||
 			memchr(pad->name, 0, sizeof(pad->name)) == NULL ||
 			memchr(pad->cleared, 0, sizeof(pad->cleared)) == NULL)
@@ -79,7 +77,6 @@ static bool is_sane(const struct world_image *image)
 	}
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		const struct drone *drone = &world->drones[i];
-
 		if (memchr(drone->name, 0, sizeof(drone->name)) == NULL ||
 			memchr(drone->port, 0, sizeof(drone->port)) == NULL ||
 			drone->phase > DRONE_LEAVING || drone->pad < -1 ||
@@ -112,7 +109,6 @@ static bool unlock_world(struct sim *sim)
 		memcmp(&sim->old_image, &sim->image, sizeof(sim->image)) == 0 ||
 		pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) ==
 			(ssize_t)sizeof(sim->image);
-
 	flock(sim->fd, LOCK_UN);
 	return good;
 }
@@ -121,13 +117,11 @@ static bool unlock_world(struct sim *sim)
 static void read_faults(const struct driver_setup *setup, struct world *world)
 {
 	const char *at = options_text(setup->options, "sim-faults");
-
 	while (at != NULL && *at != '\0') {
 		char name[16] = "";
 		unsigned permille = 0;
 		int size = 0;
 		enum fault fault;
-
 		sscanf(at, "%15[^=]=%4u%n", name, &permille, &size);
 		fault = fault_find(name);
 		if (size == 0 || (at[size] != ',' && at[size] != '\0') ||
@@ -148,7 +142,6 @@ static void begin_world(struct sim *sim, const struct driver_setup *setup)
 		options_number(setup->options, "sim-speed", 1, WORLD_SPEED_MAX);
 	uint64_t seed =
 		options_number(setup->options, "sim-seed", 1, INT64_MAX);
-
 	if (flock(sim->fd, LOCK_EX) == 0 && lseek(sim->fd, 0, SEEK_END) == 0) {
 		memcpy(&sim->image, magic, sizeof(magic)); /* sets .magic */
 		world_start(&sim->image.world, seed, (unsigned)speed);
@@ -181,7 +174,6 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct sim *sim = self;
 	const char *path = options_text(setup->options, "sim-world");
-
 	sim->now = now;
 	if (path == NULL || path[0] == '\0')
 		options_refuse(setup->options, "sim-world",
@@ -207,7 +199,6 @@ static void sim_poll(void *self, time_ms now)
 {
 	struct sim *sim = self;
 	bool good = lock_world(sim);
-
 	sim->now = now;
 	if (good) {
 		world_step(&sim->image.world, now);
@@ -230,7 +221,6 @@ static void sim_pad_state(const void *self, size_t pad, struct pad_state *out)
 static bool lock_reachable(struct sim *sim, size_t pad)
 {
 	struct pad_state state;
-
 	if (!lock_world(sim))
 		return false;
 	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
@@ -245,7 +235,6 @@ static enum err sim_prepare(
 {
 	struct sim *sim = self;
 	enum err err;
-
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	err = world_prepare(
@@ -257,7 +246,6 @@ static enum err sim_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct sim *sim = self;
-
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_clear(&sim->image.world, sim->pads[pad], movement);
@@ -267,7 +255,6 @@ static enum err sim_clear(
 static enum err sim_abort(void *self, size_t pad)
 {
 	struct sim *sim = self;
-
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_abort(&sim->image.world, sim->pads[pad], sim->now);
@@ -277,7 +264,6 @@ static enum err sim_abort(void *self, size_t pad)
 static enum err sim_close(void *self, size_t pad)
 {
 	struct sim *sim = self;
-
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_close(&sim->image.world, sim->pads[pad], sim->now);
@@ -290,7 +276,6 @@ static enum err sim_fault(
 {
 	struct sim *sim = self;
 	enum fault fault = fault_find(name);
-
 	if (fault == FAULTS)
 		return ERR_NOT_FOUND;
 	if (!lock_world(sim))

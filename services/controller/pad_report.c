@@ -30,10 +30,8 @@ bool pad_report_is_word(struct view text)
 static size_t split(struct view words[WORDS_MAX], struct view line)
 {
 	size_t count = 0, at = 0;
-
 	while (at < line.size) {
 		size_t begin = at;
-
 		while (at < line.size &&
 			memchr(" \t\r", line.data[at], 3) == NULL)
 			at++;
@@ -64,7 +62,6 @@ const char *pad_report_read(struct pad_report *out,
 	struct view words[WORDS_MAX];
 	size_t count = split(words, line);
 	struct pad_report report = {0};
-
 	if (count < 2 || count > WORDS_MAX)
 		return "print a pad, its state and the aircraft's name, like "
 		       "\"A occupied JA01XY\"";

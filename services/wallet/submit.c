@@ -24,7 +24,6 @@ enum {
 static void extend_validity(const struct wallet *wallet, struct perch_tx *tx)
 {
 	int64_t valid = wallet->timeout_ms;
-
 	if (tx->valid_until != 0 || valid <= PERCH_VALID_MS)
 		return;
 	if (valid > VALID_MS_MAX)
@@ -44,7 +43,6 @@ static struct result unknown_result(const struct wallet *wallet,
 		.text = text != NULL ? text : wallet_err_text(wallet, err),
 		.valid_until = tx->valid_until,
 	};
-
 	return result;
 }
 
@@ -76,7 +74,6 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 	int64_t until = perch_now() + DECIDE_MS;
 	uint64_t request;
 	bool answered;
-
 	perch_set_timeout(wallet->client, QUERY_AGAIN_MS);
 	for (;;) {
 		answered = perch_ask_tx(wallet->client, NULL, &tx->id,
@@ -99,7 +96,6 @@ static struct result answered_result(const struct wallet *wallet,
 	const struct perch_tx *tx, const struct perch_fate *fate)
 {
 	struct result result = wallet_result_of(wallet, fate);
-
 	if (fate->status == PERCH_FINAL)
 		return result;
 	if (!has_expired(tx, fate)) {
@@ -126,7 +122,6 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	static struct perch_failure failure;
 	enum perch_err err = event->err;
 	struct result result;
-
 	if (event->failure == NULL)
 		return answered_result(wallet, tx, event->fate);
 	failure = *event->failure;
@@ -187,7 +182,6 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 	struct perch_event event;
 	struct result result;
 	uint64_t request;
-
 	perch_set_timeout(wallet->client, STAY_MS);
 	if (perch_submit(wallet->client, tx, PERCH_FINAL, &request) != PERCH_OK)
 		return code;
@@ -217,7 +211,6 @@ struct result wallet_send(
 	struct perch_event event;
 	struct result result;
 	enum perch_err err;
-
 	extend_validity(wallet, tx);
 	err = perch_submit(wallet->client, tx, wallet->wait, request);
 	if (err != PERCH_OK) {
@@ -238,7 +231,6 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result)
 {
 	int code;
-
 	if (wallet->verb->one_is_enough && result->fate != NULL)
 		accept_any(wallet, result);
 	code = wallet_print_result(wallet, result);
@@ -258,6 +250,5 @@ int wallet_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
-
 	return wallet_finish(wallet, tx, request, &result);
 }

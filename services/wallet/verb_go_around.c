@@ -18,7 +18,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	int64_t start = wallet_time(wallet, "from");
-
 	if (perch_tx_go_around(tx, &id, wallet_text(wallet, "port"),
 		    wallet_text(wallet, "pad"), start,
 		    start + wallet_duration(wallet, "for")) != PERCH_OK)

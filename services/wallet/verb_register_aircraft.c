@@ -19,7 +19,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	bool names_party = wallet_text(wallet, "party") != NULL;
 	const struct perch_chain_status *chain;
 	struct perch_key party = {{0}};
-
 	if (ends && names_party)
 		wallet_refuse(wallet, "--end --party", "give one of the two",
 			"どちらか一つにしてください");

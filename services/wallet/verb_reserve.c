@@ -46,12 +46,10 @@ static void encrypt_details(struct wallet *wallet, struct perch_reserve *want)
 	const char *text = wallet_text(wallet, "details");
 	const char *at = wallet_text(wallet, "reader");
 	size_t count = 0, size = 0;
-
 	if (text == NULL)
 		return;
 	while (at != NULL && *at != '\0' && count < PERCH_READERS_MAX) {
 		char hex[65] = "";
-
 		size = strcspn(at, " ");
 		if (size == 64)
 			memcpy(hex, at, size);
@@ -75,7 +73,6 @@ static void print_requested(
 	const struct wallet *wallet, const struct perch_reserve *want)
 {
 	char text[160];
-
 	printf("  %s %s %s\n", wallet_localize(wallet, "asked for:", "希望:"),
 		want->port,
 		wallet_format_slot(text, want->pad, want->start, want->end));
@@ -104,7 +101,6 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 	struct result result;
 	uint64_t request;
 	bool is_free;
-
 	wallet_await_evaluator(wallet);
 	want->pad = pad;
 	for (unsigned i = 0; i < TRIES; i++) {
@@ -128,7 +124,6 @@ static int run_verb(struct wallet *wallet)
 	struct perch_reserve want = {0};
 	struct wallet_place alternate;
 	struct perch_tx tx;
-
 	want.port = wallet_text(wallet, "port");
 	want.pad = wallet_text(wallet, "pad");
 	want.aircraft = wallet_text(wallet, "aircraft");

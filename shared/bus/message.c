@@ -28,7 +28,6 @@ void message_free(struct bus_socket *socket)
 bool part_receive(struct bus_socket *socket, zmq_msg_t *part)
 {
 	int rc;
-
 	do {
 		rc = zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT);
 	} while (rc < 0 && errno == EINTR);
@@ -64,7 +63,6 @@ static size_t parts_receive(struct bus_socket *socket)
 {
 	size_t count = 0, parts_max = BUS_FRAMES_MAX;
 	bool more = true;
-
 	if (has_route(socket->kind))
 		parts_max++;
 	socket->wire_bytes = 0;
@@ -121,7 +119,6 @@ static enum err fill_message(
 {
 	struct bus_message message = {0};
 	zmq_msg_t *frames = socket->parts;
-
 	if (has_route(socket->kind)) {
 		frames++;
 		count--;
@@ -160,7 +157,6 @@ static bool receive_queued(struct bus_socket *socket, struct bus_message *out)
 	uint32_t id;
 	struct queued_request *request = fair_queue_next(socket->fair_queue,
 		&id, socket->bus->proxy, socket->received_at);
-
 	if (request == NULL)
 		return false;
 	memcpy(socket->parts, request->parts,
@@ -182,7 +178,6 @@ static enum err receive_in_turn(
 {
 	struct proxy *proxy = socket->bus->proxy;
 	struct fair_queue *fair_queue = socket->fair_queue;
-
 	socket->received_at = clock_monotonic_us();
 	if (receive_queued(socket, out))
 		return ERR_OK;
@@ -218,7 +213,6 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 {
 	struct bus_message message;
 	enum err err = ERR_TIMEOUT;
-
 	message_free(socket);
 	if (socket->fair_queue != NULL) {
 		err = receive_in_turn(socket, &message);
@@ -240,7 +234,6 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 void bus_charge(struct bus_socket *socket, uint64_t extra)
 {
 	uint64_t now = clock_monotonic_us();
-
 	CHECK(socket->fair_queue != NULL);
 	fair_queue_charge(socket->fair_queue, socket->account,
 		now - socket->received_at + extra, now);
@@ -256,7 +249,6 @@ static int part_send(
 {
 	int flags = ZMQ_DONTWAIT | (last ? 0 : ZMQ_SNDMORE);
 	int tries = first ? 2 : 1;
-
 	while (zmq_send(socket->socket, part.data, part.size, flags) < 0) {
 		if (errno == EINTR)
 			continue;
@@ -271,7 +263,6 @@ static int part_send(
 static enum err not_sent(struct bus_socket *socket, int error)
 {
 	bool up = true;
-
 	if (socket->monitor != NULL && !has_route(socket->kind)) {
 		link_update(socket);
 		up = socket->link == BUS_LINK_UP;
@@ -284,7 +275,6 @@ static enum err send_parts(struct bus_socket *socket, struct view route,
 {
 	bool routed = route.size > 0;
 	int error = 0;
-
 	CHECK(count >= 1 && count <= BUS_FRAMES_MAX);
 	for (size_t i = 0; i < count; i++)
 		CHECK(frames[i].size <= BUS_FRAME_MAX);

@@ -24,11 +24,9 @@ static void walk_group(const struct state *state, const struct port *port,
 	const struct group *group, time_ms duration, struct walk *walk)
 {
 	time_ms gap = port->before + port->after;
-
 	while (walk->place < group->count) {
 		const struct reservation *next = reservation_at(
 			state, group_at(state, group, walk->place));
-
 		if (next->start >= walk->at + duration + gap)
 			return;
 		if (next->end + gap > walk->at)
@@ -45,7 +43,6 @@ static void walk_next(const struct state *state, const struct port *port,
 	const struct pad *pad, time_ms duration, struct walk *walk)
 {
 	const struct group *group = &port->groups[pad->group];
-
 	walk_group(state, port, group, duration, walk);
 	if (!pad_is_open(pad, walk->at, walk->at + duration)) {
 		walk->at = pad->closed_until;
@@ -60,7 +57,6 @@ static void walk_begin(const struct state *state, const struct port *port,
 	struct walk *walk)
 {
 	time_ms soonest = state->time + port->lead;
-
 	walk->at = start > soonest ? start : soonest;
 	walk->place = group_search_start(state, &port->groups[pad->group],
 		walk->at, port->before + port->after);
@@ -74,7 +70,6 @@ size_t contract_free_slots(const struct state *state, size_t port,
 	const struct port *at = port_ranked(state, (uint32_t)port);
 	struct walk walks[PADS_MAX] = {{0}};
 	size_t count = 0;
-
 	if (duration <= 0 || duration > WINDOW_MS_MAX)
 		return 0;
 	for (size_t i = 0; i < at->pad_count; i++) {
@@ -88,7 +83,6 @@ size_t contract_free_slots(const struct state *state, size_t port,
 	}
 	while (count < slots_max) {
 		size_t best = PADS_MAX;
-
 		for (size_t i = 0; i < at->pad_count; i++) {
 			if (!walks[i].over &&
 				(best == PADS_MAX ||

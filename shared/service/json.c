@@ -36,7 +36,6 @@ __attribute__((format(printf, 2, 3))) static void append_format(
 {
 	char text[64];
 	va_list arguments;
-
 	va_start(arguments, format);
 	int size = vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
@@ -58,7 +57,6 @@ static void append_hidden(struct json *json, uint32_t code)
 static void append_quoted(struct json *json, struct view text)
 {
 	struct character next;
-
 	append(json, "\"", 1);
 	for (size_t i = 0; i < text.size && !json->failed; i += next.size) {
 		const char *at = (const char *)text.data + i;
@@ -173,7 +171,6 @@ const char *json_line(struct json *json)
 enum err json_print(struct json *json, FILE *file)
 {
 	const char *line = json_line(json);
-
 	if (line == NULL)
 		return ERR_FULL;
 	if (fprintf(file, "%s\n", line) < 0 || fflush(file) != 0)

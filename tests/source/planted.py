@@ -69,6 +69,7 @@ PLANTED = [
     (sizes, C, c("\n" * 700), "701 lines, 700 at most"),
     (sizes, H, c("\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
+    (sizes, C, c("int planted(void)\n{\n\tint x;\n\n}\n"), "a blank line in"),
     (sizes, "run/planted.py", "def f():\n" + "    pass\n" * 70, "f is 71"),
     (words, C, c("int x = strcpy(a, b);\n"), "strcpy(): no bound"),
     (words, C, c("\tsprintf(a, b);\n"), "sprintf()"),

@@ -3,7 +3,8 @@
 
 A file has 700 lines at most, a header 250 (but 700 in tests/, where it may hold
 code), and a function 70. clang-format puts the braces of a C function alone
-into the first column, so no parser is needed to find them.
+into the first column, so no parser is needed to find them. A C function has no
+blank line: if it needs paragraphs, its steps need names.
 """
 import ast
 import os
@@ -28,7 +29,8 @@ def check(root):
             yield (path, most, "%d lines, %d at most; it is two things: "
                    "find the seam" % (count, most))
         if path.endswith((".c", ".h")):
-            found = c_functions(text)
+            found = list(c_functions(text))
+            yield from blank_lines(path, text.split("\n"), found)
         elif path.endswith(".py"):
             found = python_functions(text)
         else:
@@ -51,6 +53,13 @@ def c_functions(text):
             names = re.findall(r"^(?:\w[\w\s*]*?[\s*])?(\w+)\(", before, re.M)
             yield (names[-1] if names else "?", start, number - start + 1)
             start = None
+
+
+def blank_lines(path, rows, functions):
+    for name, line, length in functions:
+        if "" in rows[line:line + length - 1]:
+            yield (path, rows.index("", line) + 1, "a blank line in %s; remove "
+                   "it, or name the function's steps" % name)
 
 
 def python_functions(text):

@@ -10,7 +10,6 @@ TEST(a_whole_arrival)
 		.has_fact = true, .state = PERCH_OCCUPIED};
 	struct perch_outcome vacated = {
 		.has_fact = true, .state = PERCH_RELEASED};
-
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	assert_true(tx.has_reservation);
@@ -35,7 +34,6 @@ TEST(a_whole_departure)
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 	struct perch_outcome departed = {
 		.has_fact = true, .state = PERCH_RELEASED};
-
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	set_pad(PAD_A, NULL, true);
@@ -54,7 +52,6 @@ TEST(a_whole_departure)
 TEST(a_landing_happens_once)
 {
 	begin_cleared();
-
 	set_pad(PAD_A, "JA01", true);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 	fixture.actions.count = 0;
@@ -67,10 +64,8 @@ TEST(a_landing_happens_once)
 static unsigned landings_sent(int64_t but)
 {
 	unsigned count = 0;
-
 	for (size_t i = 0; i < fixture.actions.count; i++) {
 		const struct core_action *action = &fixture.actions.items[i];
-
 		count += (action->type == ACTION_SUBMIT ||
 				 action->type == ACTION_RESEND) &&
 			 action->tx.kind == CORE_TX_LANDED &&
@@ -143,7 +138,6 @@ TEST(a_landing_while_the_ledger_is_ahead)
 TEST(a_landing_before_a_restart_is_reported)
 {
 	begin_cleared();
-
 	fixture.pads[PAD_A].is = PAD_OCCUPIED;
 	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA01");
 	restart_core();
@@ -155,7 +149,6 @@ TEST(a_landing_before_a_restart_is_reported)
 TEST(a_landing_is_reported_after_its_clearance)
 {
 	struct perch_reservation *r = begin_cleared();
-
 	r->state = PERCH_CONFIRMED;
 	fixture.now = r->until + 1;
 	fixture.pads[PAD_A].is = PAD_OCCUPIED;
@@ -178,7 +171,6 @@ TEST(a_landing_is_reported_after_its_clearance)
 TEST(an_aircraft_on_the_pad_is_not_in_the_air)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
 	r->has_pair = true;
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
@@ -196,10 +188,8 @@ TEST(an_aircraft_on_the_pad_is_not_in_the_air)
 TEST(a_landing_before_its_take_off_is_reported_again)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
 	struct perch_outcome incursion = {
 		.has_fact = true, .incursion = true, .blocked = true};
-
 	r->has_pair = true;
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx first = submitted_tx(CORE_TX_LANDED);
@@ -220,7 +210,6 @@ TEST(a_landing_before_its_take_off_is_reported_again)
 static size_t count_obstacles(enum core_obstacle obstacle)
 {
 	size_t count = 0;
-
 	for (size_t i = 0; i < fixture.actions.count; i++)
 		count += fixture.actions.items[i].type == ACTION_OBSTACLE &&
 			 fixture.actions.items[i].obstacle == obstacle;
@@ -232,7 +221,6 @@ static size_t count_obstacles(enum core_obstacle obstacle)
 TEST(a_disputed_landing)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
 	r->state = PERCH_CONTINGENT;
 	r->flags = PERCH_AIRBORNE | PERCH_DISPUTED;
 	fixture.actions.count = 0;
@@ -258,7 +246,6 @@ TEST(a_landing_that_another_port_expects)
 		.incursion = true,
 		.blocked = true,
 		.has_reservation = true};
-
 	set_pad(PAD_A, "X", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	fixture.actions.count = 0;
@@ -271,7 +258,6 @@ TEST(a_landing_that_another_port_expects)
 TEST(an_old_order_is_no_landing)
 {
 	struct perch_reservation *r = begin_cleared();
-
 	r->state = PERCH_CONFIRMED;
 	fixture.now = r->until + 1;
 	restart_core();
@@ -285,7 +271,6 @@ TEST(an_old_order_is_no_landing)
 TEST(a_departure_before_a_restart_is_reported)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	r->state = PERCH_CONFIRMED;
@@ -305,7 +290,6 @@ TEST(a_departure_before_a_restart_is_reported)
 TEST(a_clearance_outlives_its_issuer)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
 	struct core_tx first = request_clear(r);
 	r->state = PERCH_CLEARED;
 	r->until = first.until;
@@ -333,7 +317,6 @@ TEST(an_incursion_is_reported_once)
 	begin();
 	struct perch_outcome incursion = {
 		.has_fact = true, .incursion = true, .blocked = true};
-
 	set_pad(PAD_A, "X", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	assert_false(tx.has_reservation);
@@ -351,7 +334,6 @@ TEST(an_incursion_is_reported_once)
 TEST(an_uncleared_departure_is_reported)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
 	set_pad(PAD_A, "JA01", false);
 	fixture.actions.count = 0;
 	set_pad(PAD_A, NULL, true);
@@ -364,7 +346,6 @@ TEST(an_uncleared_departure_is_reported)
 TEST(rolling_is_no_flight)
 {
 	begin();
-
 	set_pad(PAD_A, "JA01", false);
 	set_pad(PAD_A, NULL, false);
 	pass_time(2000);
@@ -379,7 +360,6 @@ TEST(rolling_is_no_flight)
 TEST(unknown_is_closed)
 {
 	struct perch_reservation *r = begin_cleared();
-
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS - 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
@@ -406,7 +386,6 @@ TEST(unknown_is_closed)
 TEST(a_silent_aircraft_is_still_there)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
-
 	r->start = fixture.now + MINUTE / 2;
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
@@ -427,7 +406,6 @@ TEST(a_silent_aircraft_is_still_there)
 TEST(unknown_in_a_closure_revokes)
 {
 	begin_cleared();
-
 	fixture.port.pads[PAD_A].closed_from = fixture.now + MINUTE / 2;
 	fixture.port.pads[PAD_A].closed_until = fixture.now + 10 * MINUTE;
 	send_ledger();
@@ -443,7 +421,6 @@ TEST(unknown_in_a_closure_revokes)
 TEST(an_unseen_departure_is_reported)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
-
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
 	clear(r);
@@ -476,7 +453,6 @@ TEST(an_unseen_departure_is_reported)
 TEST(anothers_closure_stays)
 {
 	begin();
-
 	send_ledger();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS + 1000);
@@ -494,7 +470,6 @@ TEST(anothers_closure_stays)
 TEST(a_planned_closure_stays)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
 	fixture.port.pads[PAD_A].closed_from = fixture.now + 60 * MINUTE;
 	fixture.port.pads[PAD_A].closed_until = fixture.now + 90 * MINUTE;
 	send_ledger();
@@ -512,7 +487,6 @@ TEST(a_planned_closure_stays)
 TEST(another_on_the_pad_revokes)
 {
 	begin_cleared();
-
 	set_pad(PAD_A, "X", false);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -525,7 +499,6 @@ TEST(not_cleared_any_more)
 {
 	for (int revoked = 0; revoked < 2; revoked++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
 		send_ledger();
 		clear(r);
 		if (revoked != 0)
@@ -543,7 +516,6 @@ TEST(goes_around_to_what_is_free)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 	struct perch_reservation *other =
 		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
-
 	fixture.port.after = 1000;
 	other->end = fixture.now + MINUTE;
 	send_ledger();
@@ -564,7 +536,6 @@ TEST(goes_around_to_what_is_free)
 TEST(a_taken_pad_gives_another_window)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
 	r->state = PERCH_CONTINGENT;
 	r->flags = PERCH_AIRBORNE;
 	set_pad(PAD_A, "JA09", false);
@@ -583,7 +554,6 @@ TEST(a_taken_pad_gives_another_window)
 	pass_time(4000);
 	struct core_tx again = submitted_tx(CORE_TX_GO_AROUND);
 	assert_memory_not_equal(&again.id, &tx.id, sizeof(tx.id));
-
 	/* The empty pad is kept for the aircraft until its window is over. */
 	begin();
 	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
@@ -616,7 +586,6 @@ TEST(a_displaced_aircraft_is_moved)
 {
 	begin();
 	struct perch_reservation *first, *next;
-
 	first = add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
 	next = add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
 	next->start += MINUTE;
@@ -642,7 +611,6 @@ TEST(a_displaced_aircraft_is_moved)
 TEST(old_readings_are_ignored)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
 	struct core_tx tx = request_clear(r);
 	grant(&tx, NULL);
 	fixture.height -= 3;

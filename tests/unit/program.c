@@ -53,7 +53,6 @@ static void open_script(const char *text)
 	static char command[3 * PATH_SIZE];
 	char path[PATH_SIZE];
 	FILE *file = fopen(path_of(path, top, "script"), "w");
-
 	assert_true(fputs(text, file) >= 0 && fclose(file) == 0);
 	snprintf(command, sizeof(command), "sh %s %s", path, top);
 	settings[0].value = command;
@@ -63,7 +62,6 @@ static void open_script(const char *text)
 static struct pad_state poll_pad(size_t pad)
 {
 	struct pad_state state;
-
 	driver->poll(device, now);
 	driver->pad_state(device, pad, &state);
 	return state;
@@ -75,7 +73,6 @@ static struct pad_state wait_pad(size_t pad, enum pad_is is, time_ms step)
 {
 	time_ms begin = clock_monotonic();
 	struct pad_state state;
-
 	while ((state = poll_pad(pad)).is != is) {
 		assert_true(clock_monotonic() - begin < DEADLINE_MS);
 		poll(NULL, 0, STEP_MS);
@@ -87,7 +84,6 @@ static struct pad_state wait_pad(size_t pad, enum pad_is is, time_ms step)
 static bool exists(const char *name)
 {
 	char path[PATH_SIZE];
-
 	return access(path_of(path, top, name), F_OK) == 0;
 }
 
@@ -96,7 +92,6 @@ static void create(const char *name)
 {
 	char path[PATH_SIZE];
 	FILE *file = fopen(path_of(path, top, name), "w");
-
 	assert_true(file && fclose(file) == 0);
 }
 
@@ -105,7 +100,6 @@ static void assert_commands(const char *expected)
 {
 	char path[PATH_SIZE], text[200] = "";
 	FILE *file;
-
 	driver->end(device);
 	file = fopen(path_of(path, top, "commands"), "r");
 	assert_non_null(file);
@@ -140,7 +134,6 @@ TEST(reads_lines)
 		"A occupied 123456789012345678901234567890123",
 		"A occupied JA01\x1b", "A occupied \xff", "\x01 A empty"};
 	struct pad_report report;
-
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		assert_null(pad_report_read(
 			&report, &setup, view_text(good[i].line)));
@@ -172,7 +165,6 @@ TEST(ignores_nonsense)
 TEST(ignores_old_lines)
 {
 	time_ms begin = clock_monotonic();
-
 	open_script("echo A empty; touch $1/printed; exec cat");
 	while (!exists("printed")) {
 		assert_true(clock_monotonic() - begin < DEADLINE_MS);
@@ -207,7 +199,6 @@ static bool runs(pid_t pid)
 	char path[64], line[256] = "";
 	const char *name_end;
 	FILE *file;
-
 	snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
 	file = fopen(path, "r");
 	if (file == NULL)
@@ -224,7 +215,6 @@ TEST(no_second_program)
 {
 	char path[PATH_SIZE], id[32] = "";
 	FILE *file;
-
 	open_script("if [ -e $1/helper ]; then echo A empty; exec cat; fi\n"
 		    "sh -c 'echo $$ >$0/new; mv $0/new $0/helper\n"
 		    "exec sleep 1000' $1 3<&- 2<&- &\n"
@@ -243,7 +233,6 @@ TEST(no_second_program)
 TEST(no_late_take_off)
 {
 	struct movement order = {.aircraft = "JA01", .until = now + 9 * SECOND};
-
 	open_script("if [ -e $1/hangs ]; then echo A empty; exec cat; fi\n"
 		    "mkfifo $1/hangs; echo A occupied JA01\n"
 		    "read line <$1/hangs; cat >$1/obeyed");
@@ -262,7 +251,6 @@ TEST(no_late_take_off)
 TEST(no_late_take_off_despite_reports)
 {
 	struct movement order = {.aircraft = "JA01", .until = now + 9 * SECOND};
-
 	open_script("if [ -e $1/hangs ]; then echo B empty; exec cat; fi\n"
 		    "mkfifo $1/hangs\n"
 		    "while echo A occupied JA01; do sleep 0.01; done &\n"
@@ -281,7 +269,6 @@ TEST(sends_commands)
 {
 	struct movement order = {
 		.aircraft = "JA01", .is_arrival = true, .until = now + 60999};
-
 	open_script("read a; read b; echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
 	assert_int_equal(driver->clear_arrival(device, 0, &order), ERR_OK);
@@ -297,7 +284,6 @@ TEST(stops_before_the_next_order)
 {
 	struct movement order = {
 		.aircraft = "JA01", .is_arrival = true, .until = now + 60999};
-
 	open_script("read a; read b; echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
 	assert_int_equal(driver->clear_arrival(device, 0, &order), ERR_OK);
@@ -313,7 +299,6 @@ TEST(no_command_in_a_name)
 {
 	struct movement order = {
 		.aircraft = "X 9\ndepart B JA02", .until = now + 60 * SECOND};
-
 	order.is_arrival = true;
 	open_script("echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
@@ -332,12 +317,10 @@ TEST(no_orphan)
 	time_ms begin = clock_monotonic();
 	pid_t program = 0, controller;
 	int ends[2], status;
-
 	assert_int_equal(pipe(ends), 0);
 	controller = fork();
 	if (controller == 0) {
 		struct child child;
-
 		(void)!child_start(&child, "sleep 1000");
 		(void)!write(ends[1], &child.pid, sizeof(child.pid));
 		raise(SIGKILL);
@@ -371,13 +354,11 @@ TEST(a_flight_during_a_restart)
 		{"A occupied JA02", true, false, 0},
 		{"A empty", true, false, 0},
 	};
-
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct movement order = {.aircraft = "JA01",
 			.is_arrival = cases[i].is_arrival,
 			.until = now - cases[i].since};
 		char script[200];
-
 		snprintf(script, sizeof(script),
 			"while read word pad; do echo %s; done",
 			cases[i].report);
@@ -402,7 +383,6 @@ TEST(a_flicker_at_take_off)
 {
 	struct movement order = {
 		.aircraft = "JA01", .until = now + 60 * SECOND};
-
 	open_script("echo A occupied JA01\n"
 		    "while read word pad; do\n"
 		    "[ $word != depart ] || break\n"

@@ -45,7 +45,6 @@ static void take_evidence(const struct output *output)
 static void record_output(const struct output *output)
 {
 	struct signed_checkpoint checkpoint;
-
 	if (output->type == OUTPUT_CERTIFIED) {
 		bench.certified++;
 		bench.certificate_size = output->bytes.size;
@@ -113,7 +112,6 @@ static void reset_counts(void)
 static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
 {
 	struct checkpoint_statement statement = {.height = height};
-
 	memset(&statement.hash, which, sizeof(statement.hash));
 	return statement;
 }
@@ -130,7 +128,6 @@ static enum err deliver_checkpoint(
 	int by, int from, const struct checkpoint_statement *statement)
 {
 	struct signed_checkpoint checkpoint = signed_by(by, statement);
-
 	reset_counts();
 	return deliver_signed(from, &checkpoint);
 }
@@ -139,7 +136,6 @@ static enum err deliver_checkpoint(
 static void sign_own(const struct checkpoint_statement *statement)
 {
 	struct signed_checkpoint own = signed_by(0, statement);
-
 	reset_counts();
 	replica_signed(self.replica, &self.tick, &own, &self.out);
 	carry_out();
@@ -151,7 +147,6 @@ static void assert_certifies(
 	struct signers signers;
 	struct certificate certificate;
 	struct checkpoint_statement out;
-
 	replica_signers(self.replica, &signers);
 	assert_int_equal(
 		certificate_decode(&certificate,
@@ -169,7 +164,6 @@ static void assert_certifies(
 TEST(a_certificate)
 {
 	struct checkpoint_statement at = statement_at(3, 1);
-
 	begin("ordered");
 	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified + bench.passed, 0);
@@ -193,7 +187,6 @@ TEST(what_is_refused)
 {
 	struct checkpoint_statement at = statement_at(3, 1), other = at;
 	uint8_t message[CHECKPOINT_BYTES_MAX];
-
 	begin("ordered");
 	other.chain = 1;
 	assert_int_equal(deliver_checkpoint(1, 1, &other), ERR_NETWORK);
@@ -229,7 +222,6 @@ TEST(a_double_signer)
 	struct checkpoint_statement one = statement_at(3, 1);
 	struct checkpoint_statement two = statement_at(3, 2);
 	struct checkpoint_statement three = statement_at(3, 3);
-
 	begin("ordered");
 	assert_int_equal(deliver_checkpoint(1, 1, &one), ERR_OK);
 	assert_int_equal(deliver_checkpoint(1, 2, &two), ERR_OK);
@@ -249,7 +241,6 @@ TEST(a_double_signer)
 static void mine(void)
 {
 	uint64_t tip = tip_height();
-
 	assert_true(bench.header_size > 0);
 	for (uint32_t nonce = 0; nonce < TRIES; nonce++) {
 		self.tick.now += 1000;
@@ -276,7 +267,6 @@ static void announce_tips(void)
 	};
 	struct view block;
 	size_t size = pow_message_encode(bytes, sizeof(bytes), &message);
-
 	assert_true(replica_block(self.replica, tip.height, &block));
 	block = view_of(header, replica_header_only(header, block));
 	for (int from = 1; from < 4; from++) {
@@ -297,7 +287,6 @@ static enum err deliver_attestation(
 	size_t size = checkpoint_to_bytes(message, attestation);
 	enum err err = replica_attestation(self.replica, &self.tick,
 		&node_keys(by)->key, view_of(message, size), &self.out);
-
 	if (err == ERR_OK) {
 		carry_out();
 		keep_justified();
@@ -315,7 +304,6 @@ static struct signed_checkpoint attested_by(int node)
 static void attest(int by)
 {
 	struct signed_checkpoint attestation = attested_by(by);
-
 	assert_int_equal(deliver_attestation(by, &attestation), ERR_OK);
 }
 
@@ -390,7 +378,6 @@ TEST(finality)
 TEST(a_contradiction)
 {
 	struct replica_head head;
-
 	begin("pow");
 	mine_until_signed(1);
 	struct checkpoint_statement at = bench.wanted, other = at;
@@ -421,7 +408,6 @@ static void restart(void)
 	void *memory = self.memory;
 	uint64_t tip = tip_height();
 	struct view bytes;
-
 	open_replica("pow", MINE_ALWAYS);
 	for (uint64_t height = 1; height <= tip; height++) {
 		assert_true(replica_block(old, height, &bytes));
@@ -437,7 +423,6 @@ static void restart(void)
 TEST(the_highest_proof_stays_after_a_restart)
 {
 	static uint8_t proof[CERTIFICATE_BYTES_MAX];
-
 	begin("pow");
 	mine_until_signed(1);
 	struct checkpoint_statement low = bench.wanted;
@@ -470,7 +455,6 @@ TEST(a_change_of_members)
 {
 	static struct tx_builder builder;
 	struct genesis *genesis = self.genesis;
-
 	genesis->nodes[3] = genesis->nodes[0];
 	genesis->nodes[3].key = node_keys(3)->key;
 	genesis->nodes[3].name = view_text("fourth");
@@ -496,7 +480,6 @@ TEST(a_change_of_weights)
 {
 	static struct tx_builder builder;
 	struct op_set_weight op = {node_keys(2)->key, 5};
-
 	begin("pow");
 	state_set_chain(chain_state(replica_chain(self.replica)), CHAIN_BFT);
 	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);

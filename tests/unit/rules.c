@@ -12,7 +12,6 @@ TEST(hold)
 	ledger_restart_hold(MINUTE, 5 * MINUTE);
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
-
 	/* A reservation expires if it is not confirmed within the port's hold
 	 * time. For a flight, the longer hold time of its two ports applies. */
 	assert_int_equal(grant_detail().state, RESERVATION_HELD);
@@ -27,7 +26,6 @@ TEST(hold)
 	assert_int_equal(confirm(ALICE, &flight.departure, 2), REFUSAL_STATE);
 	next_block(HOUR / 2);
 	assert_int_equal(state_live_count(f->memory.state), 2);
-
 	flight = plan_flight(2 * HOUR);
 	next_block(5 * MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_NONE);
@@ -70,7 +68,6 @@ TEST(waiting)
 	time_ms at = f->now + HOUR;
 	struct id waits[3];
 	struct record_party party;
-
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	struct id first = granted_id();
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(CAROL)->key, 2), 0);
@@ -127,7 +124,6 @@ TEST(waiting)
 TEST(tiers)
 {
 	time_ms at = f->now + HOUR;
-
 	assert_int_equal(
 		grant_tier(ALICE, &keys_of(BOB)->key, 1), REFUSAL_ROLE);
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 2), 0);
@@ -169,7 +165,6 @@ TEST(tiers)
 TEST(alternate_taken)
 {
 	time_ms at = f->now + HOUR;
-
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1), 0);
 	struct op_reserve op = reserve_op("east", "a", at, at + HOUR);
 	op.alternate_port = view_text("east");
@@ -187,7 +182,6 @@ TEST(alternate_taken)
 TEST(closures)
 {
 	time_ms at = f->now + HOUR;
-
 	assert_int_equal(
 		close_pad(ALICE, "east", "a", 0, 0, "ice"), REFUSAL_ROLE);
 	assert_int_equal(close_pad(WEST_TOWER, "east", "a", 0, 0, "ice"),
@@ -234,7 +228,6 @@ TEST(closures)
 TEST(a_closure_opens_nothing)
 {
 	time_ms at = f->now + HOUR;
-
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
 	assert_int_equal(close_pad(AUTHORITY, "east", "a", at + 5 * HOUR,
 				 at + 6 * HOUR, ""),
@@ -262,7 +255,6 @@ TEST(a_closure_opens_nothing)
 TEST(closed_in_flight)
 {
 	struct flight_plan flight = take_off();
-
 	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "fire"), 0);
 	assert_int_equal(closure_detail().diverted, 1);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
@@ -279,7 +271,6 @@ TEST(closed_in_flight)
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
 	assert_int_equal(landed(TOWER, "east", "c", &flight.arrival, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
-
 	/* An aircraft that is cleared to land keeps a place to land, although
 	 * no take-off was reported. */
 	ledger_restart(&state_limits_small);
@@ -298,7 +289,6 @@ TEST(closed_in_flight)
 	assert_true(state_reservation(f->memory.state, &id, &record));
 	assert_int_equal(record.state, RESERVATION_CONFIRMED);
 	assert_int_equal(record.flags, RECORD_AIRBORNE);
-
 	/* The clearance of a departure is revoked, and the flight ends. */
 	ledger_restart(&state_limits_small);
 	flight = plan_flight(HOUR);
@@ -308,14 +298,12 @@ TEST(closed_in_flight)
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
 	assert_int_equal(closure_detail().ended, 2);
 	assert_int_equal(state_live_count(f->memory.state), 0);
-
 	/* Also in a block that has used up its effort. */
 	ledger_restart(&state_limits_small);
 	flight = begin_flight();
 	f->memory.state->effort = UINT32_MAX;
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
 	assert_int_equal(closure_detail().ended, 2);
-
 	/* The landing's pad is closed when the departure is cleared already.
 	 * The aircraft may be on its way, so it keeps a slot. */
 	ledger_restart(&state_limits_small);
@@ -336,7 +324,6 @@ TEST(go_around)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
 	const struct id *id = &flight.arrival;
-
 	assert_int_equal(go_around(ALICE, &none, NULL, NULL, 0, 0),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(go_around(ALICE, id, NULL, NULL, 0, 0), REFUSAL_STATE);
@@ -371,7 +358,6 @@ TEST(go_around)
 TEST(alternate)
 {
 	time_ms at = f->now + HOUR;
-
 	struct op_reserve op = reserve_op("west", "b", at, at + 10 * MINUTE);
 	op.aircraft = view_text("X1");
 	op.movement = MOVEMENT_ARRIVAL;
@@ -395,7 +381,6 @@ static struct keypair numbered_pair(uint8_t number)
 {
 	struct keypair pair;
 	uint8_t seed[32] = {77, number};
-
 	keypair_from_seed(&pair, seed);
 	return pair;
 }
@@ -404,7 +389,6 @@ TEST(parties)
 {
 	struct keypair other = numbered_pair(0);
 	const struct key *unknown = &keys_of(UNKNOWN_KEY)->key;
-
 	assert_int_equal(
 		register_party(AUTHORITY, unknown, "someone", ROLE_OPERATOR),
 		0);
@@ -438,7 +422,6 @@ TEST(down_in_flight)
 {
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
-
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
 	assert_int_equal(
 		set_party(AUTHORITY, &keys_of(WEST_TOWER)->key, 0, 0), 0);
@@ -475,7 +458,6 @@ static void assert_loads(void)
 {
 	struct state_memory copy;
 	size_t index;
-
 	ledger_copy(&copy);
 	assert_true(state_port_find(copy.state, view_text("Central"), &index));
 	assert_int_equal(index, 0);
@@ -493,7 +475,6 @@ TEST(ports)
 		.pads = {{view_text("A"), view_text("g")},
 			{view_text("A"), view_text("g")}},
 	};
-
 	struct hash before = state_root(f->memory.state);
 	arena_mark mark = arena_now(&f->memory.arena);
 	assert_int_equal(register_port(&op), REFUSAL_MALFORMED);
@@ -526,7 +507,6 @@ TEST(encrypted_details)
 	struct detail_slot_taken taken;
 	struct record_reservation record;
 	uint8_t commitment[32] = {1, 2, 3};
-
 	op.commitment = view_of(commitment, 31);
 	assert_int_equal(reserve_as(ALICE, &op), REFUSAL_MALFORMED);
 	/* Encrypted details without a hash are refused, because nobody could
@@ -541,7 +521,6 @@ TEST(encrypted_details)
 	assert_true(view_equal(record.commitment, op.commitment));
 	for (int i = 0; i < 2; i++) {
 		const char *pad = i == 0 ? "a" : "c";
-
 		assert_int_equal(reserve(BOB, "east", pad, f->now + HOUR,
 					 f->now + 2 * HOUR),
 			i == 0 ? REFUSAL_SLOT_TAKEN : REFUSAL_GRANTED);
