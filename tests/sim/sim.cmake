@@ -5,11 +5,12 @@ add_executable(perch-sim ${sim_sources})
 target_include_directories(perch-sim PRIVATE ${CMAKE_CURRENT_LIST_DIR}
 	${CMAKE_CURRENT_LIST_DIR}/..)
 target_link_libraries(perch-sim perch_node perch_support m)
-# bug.c and bug_bft.c replace these functions to plant bugs.
+# bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
+# save time.
 target_link_options(perch-sim PRIVATE
 	-Wl,--wrap=state_seen,--wrap=arena_rollback,--wrap=contract_execute
 	-Wl,--wrap=core_answer_query,--wrap=core_report_saves
-	-Wl,--wrap=core_verified
+	-Wl,--wrap=core_verified,--wrap=signature_make,--wrap=signature_check
 	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record
 	-Wl,--wrap=bft_send_states,--wrap=bft_is_quorum,--wrap=engine_quorum)
 
