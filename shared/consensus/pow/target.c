@@ -83,13 +83,20 @@ struct number number_scale(
 struct number number_shift(const struct number *a, int shift)
 {
 	struct number out = *a;
-	for (; shift > 0; shift--)
-		out = number_add(&out, &out);
-	for (; shift < 0; shift++) {
+	uint64_t *words = out.words;
+	for (int by; shift > 0; shift -= by) {
+		by = shift < 63 ? shift : 63;
+		if (words[3] >> (64 - by) != 0)
+			return most;
+		for (int i = 3; i > 0; i--)
+			words[i] = words[i] << by | words[i - 1] >> (64 - by);
+		words[0] <<= by;
+	}
+	for (int by; shift < 0; shift += by) {
+		by = -shift < 63 ? -shift : 63;
 		for (int i = 0; i < 3; i++)
-			out.words[i] = out.words[i] >> 1 | out.words[i + 1]
-								   << 63;
-		out.words[3] >>= 1;
+			words[i] = words[i] >> by | words[i + 1] << (64 - by);
+		words[3] >>= by;
 	}
 	return out;
 }
