@@ -41,7 +41,8 @@ bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars)
 {
 	if (liars > 0)
 		return bug == BUG_ANY_SIGNATURE ||
-		       (bug == BUG_LATE_RESULT && engine->leads);
+		       (bug == BUG_LATE_RESULT &&
+			       engine->chain == CHAIN_ORDERED);
 	return bug < BUG_ANY_SIGNATURE
 		       ? engine->chain != CHAIN_BFT
 		       : bug >= BUG_EARLY_VOTE && engine->chain == CHAIN_BFT;

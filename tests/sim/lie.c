@@ -23,7 +23,10 @@ void lie_begin(struct sim_world *world, size_t voters)
 	lies->mask = 0;
 	for (uint32_t i = 0; i < lies->count; i++)
 		lies->mask |= (uint32_t)1 << (first + i) % voters;
-	lies->permille = (unsigned)world_between(world, 50, 900);
+	lies->are_eager =
+		world->options->engine->leads && world_chance(world, 330);
+	lies->permille =
+		(unsigned)world_between(world, 50, lies->are_eager ? 50 : 900);
 	lies->old_count = 0;
 }
 

@@ -12,8 +12,11 @@
 enum { LIE_OLD_MAX = 32 };
 
 struct lies {
-	uint32_t count;    /* number of liars */
-	uint32_t mask;     /* bit i: node i lies */
+	uint32_t count; /* number of liars */
+	uint32_t mask;  /* bit i: node i lies */
+	/* The liars want to lead: they start elections early, and seldom lie
+	 * in other ways than by a false signature under their own blocks. */
+	bool are_eager;
 	unsigned permille; /* share of changed packets, permille */
 	size_t old_count;
 	struct packet old[LIE_OLD_MAX]; /* packets that may be sent again */

@@ -93,12 +93,13 @@ static uint64_t find_final_height(
 static struct replica *fresh_replica(
 	struct sim_world *world, struct sim_node *node)
 {
+	bool is_eager = is_liar(world, node->number) && world->lies.are_eager;
 	struct replica_config config = {
 		.engine = world->options->engine,
 		.genesis = world->setup->genesis,
 		.self = node->self,
 		.limits = replica_limits_small,
-		.election_ms = world->election_ms,
+		.election_ms = world->election_ms / (is_eager ? 2 : 1),
 		.heartbeat_ms = world->heartbeat_ms,
 		.skew_ms = SKEW_MS,
 		.mesh = world->mesh,

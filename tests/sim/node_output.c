@@ -306,7 +306,7 @@ static void on_verify(struct sim_world *world, struct sim_node *node,
 			bad = block_to_save(world, &output->blocks[i].ref);
 	}
 	if (bad && world_chance(world, 500))
-		after_us = world_between(world, 0, 2000 * world->election_ms);
+		after_us = world_between(world, 0, 6000 * world->election_ms);
 	node_plan(world, node, after_us, PLAN_VERIFIED, output->task, bad);
 }
 

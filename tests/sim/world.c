@@ -270,7 +270,8 @@ static void begin_nodes(struct sim_world *world)
 		node->drift_ppm = world_between(world, -2000, 2000);
 		node->wall_us = world_between(world, -most, most);
 		node->gone = i >= members;
-		if (is_liar(world, i)) /* the liar's clock is ahead */
+		/* The liar's clock is ahead. */
+		if (is_liar(world, i) && !world->lies.are_eager)
 			node->wall_us = world_between(world, 0, 4 * most);
 		if (world->options->engine->mines)
 			node->mining.rate = draw_rate(world);
