@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "consensus/replica_state.h"
 #include "world.h"
 
 struct bug_row {
@@ -250,7 +249,7 @@ static void mistake_block(struct node_core *core, struct node_event *result)
 {
 	struct block_ref here;
 	struct view bytes;
-	if (cache_find(&core->replica->cache, result->height, &bytes) &&
+	if (replica_block(core->replica, result->height, &bytes) &&
 		block_open(&here, bytes, &core->config.genesis->network) ==
 			ERR_OK)
 		result->hash = here.hash;

@@ -4,6 +4,7 @@ A check is a module with check(root), a generator of findings. A finding is
 (path, line, text). Its text says what is wrong, and the cure.
 """
 import fnmatch
+import functools
 import os
 import re
 import sys
@@ -14,6 +15,7 @@ PURE = ["base", "wire", "crypto", "ledger", "contract", "consensus",
         "core"]
 
 
+@functools.lru_cache(None)
 def is_source(name):
     """False if git ignores the name, or it begins with a dot."""
     return not any(fnmatch.fnmatch(name, row.rstrip("/"))
@@ -37,6 +39,7 @@ def read(root, path):
 IGNORED = read(ROOT, ".gitignore").splitlines()
 
 
+@functools.lru_cache(None)
 def code(text):
     """Return C code without comments, strings and characters. Line numbers
     stay the same."""

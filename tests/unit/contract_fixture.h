@@ -43,7 +43,8 @@ static inline const struct keypair *keys_of(enum who who)
 {
 	static struct keypair pairs[WHO_COUNT];
 	uint8_t seed[32] = {(uint8_t)(who + 1), 7};
-	keypair_from_seed(&pairs[who], seed);
+	if (pairs[who].secret[0] == 0) /* a secret begins with its seed */
+		keypair_from_seed(&pairs[who], seed);
 	return &pairs[who];
 }
 
@@ -51,7 +52,8 @@ static inline const struct keypair *node_keys(int node)
 {
 	static struct keypair pairs[64];
 	uint8_t seed[32] = {(uint8_t)(node + 1), 9};
-	keypair_from_seed(&pairs[node], seed);
+	if (pairs[node].secret[0] == 0)
+		keypair_from_seed(&pairs[node], seed);
 	return &pairs[node];
 }
 

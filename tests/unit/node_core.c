@@ -235,7 +235,7 @@ TEST(a_client_gets_an_answer_after_the_halt)
 	assert_int_equal(bench.seen.missing, 5);
 }
 
-TEST(a_client_hears_that_too_many_certificates_are_gathered)
+TEST(a_certificate_too_many_is_refused_as_busy)
 {
 	struct checkpoint_statement statement = {.height = 0};
 	begin();
