@@ -441,7 +441,7 @@ class Cluster:
         return [json.loads(row) for row in out.splitlines()]
 
 
-def main(*tests):
+def main(*tests, arguments=()):
     """Run the tests that the command line names, or all. Exit with 1 if
     one has failed."""
     wanted = sys.argv[1:]
@@ -451,11 +451,12 @@ def main(*tests):
             continue
         begin = time.monotonic()
         try:
-            test()
+            test(*arguments)
             text = "ok"
         except (Failed, subprocess.TimeoutExpired) as failure:
             text = "FAILED: %s" % failure
             bad += 1
         print("%s: %s (%.1f s)" % (test.__name__, text,
                                    time.monotonic() - begin), flush=True)
-    sys.exit(1 if bad else 0)
+    if bad:
+        sys.exit(1)

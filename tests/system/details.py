@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """tests/system/details.py -- encrypted details of a reservation.
 
 Only their readers can decrypt them. Everybody else sees a commitment and the
@@ -84,52 +83,47 @@ def check_shown_text(c, reservation, opened):
     expect(code == 2 and "--salt" in err, err)
 
 
-def few_readers():
-    with cluster.Cluster(nodes=3) as c:
-        readers = ["alice", "haneda", "authority"]
-        window = ("--port", "haneda", "--pad", "A", "--from",
-                  "+10m", "--for", "5m")
-        row = c.wallet("alice", "reserve", *window, "--details", TEXT,
-                       *[a for r in readers
-                         for a in ("--reader", c.public_key(r))])
-        reservation = row["receipts"][0]["reservation"]
-        code, _, _ = c.try_wallet(
-            "alice", "reserve", *window, "--details", TEXT,
-            *["--reader", c.public_key("alice")] * 4)
-        expect(code == 2, "four readers")
-        for name in readers:
-            opened = c.wallet(name, "details", reservation)
-            expect(opened["code"] == "opened" and
-                   opened["details"] == TEXT, opened)
-        for name in ("bob", "naha"):
-            answer = c.wallet(name, "details", reservation, code=1)
-            expect(answer["code"] == "sealed" and "details" not in answer,
-                   answer)
-        # Other clients see the commitment and the window, but no name.
-        seen = c.wallet("bob", "inquire", "haneda")["reservations"][0]
-        expect(seen["commitment"] == opened["commitment"] and
-               seen["aircraft"] == "" and
-               seen["start"] == row["receipts"][0]["start"], seen)
-        refused = c.wallet("bob", "reserve", *window, code=1)
-        way = refused["receipts"][0]["conflicts"][0]
-        expect(refused["code"] == "slot_taken" and
-               way["reservation"] == reservation and
-               not way.get("operator"), refused)
-        check_shown_text(c, reservation, opened)
-        # Decrypt the details without Perch's code, as the README describes it.
-        op = reserve_op_of(c, row["height"])
-        expect(decrypt_by_hand(c.seed("haneda"), op) == TEXT, "by hand")
-        expect(decrypt_by_hand(c.seed("bob"), op) is None, "by bob's hand")
-        # No node, evaluator or log has the text.
-        where = found_in(os.path.join(c.dir, "data"), TEXT) or \
-            found_in(os.path.join(c.dir, "logs"), TEXT)
-        expect(where is None, where)
-        for ask in (("0" * 32,), (c.wallet(
-                "bob", "reserve", "--port", "naha", "--pad", "A", "--from",
-                "+10m")["receipts"][0]["reservation"],)):
-            answer = c.wallet("alice", "details", *ask, code=1)
-            expect(answer["code"] == "none", answer)
-
-
-if __name__ == "__main__":
-    cluster.main(few_readers)
+def few_readers(c):
+    readers = ["alice", "haneda", "authority"]
+    window = ("--port", "haneda", "--pad", "A", "--from",
+              "+10m", "--for", "5m")
+    row = c.wallet("alice", "reserve", *window, "--details", TEXT,
+                   *[a for r in readers
+                     for a in ("--reader", c.public_key(r))])
+    reservation = row["receipts"][0]["reservation"]
+    code, _, _ = c.try_wallet(
+        "alice", "reserve", *window, "--details", TEXT,
+        *["--reader", c.public_key("alice")] * 4)
+    expect(code == 2, "four readers")
+    for name in readers:
+        opened = c.wallet(name, "details", reservation)
+        expect(opened["code"] == "opened" and
+               opened["details"] == TEXT, opened)
+    for name in ("bob", "naha"):
+        answer = c.wallet(name, "details", reservation, code=1)
+        expect(answer["code"] == "sealed" and "details" not in answer,
+               answer)
+    # Other clients see the commitment and the window, but no name.
+    seen = c.wallet("bob", "inquire", "haneda")["reservations"][0]
+    expect(seen["commitment"] == opened["commitment"] and
+           seen["aircraft"] == "" and
+           seen["start"] == row["receipts"][0]["start"], seen)
+    refused = c.wallet("bob", "reserve", *window, code=1)
+    way = refused["receipts"][0]["conflicts"][0]
+    expect(refused["code"] == "slot_taken" and
+           way["reservation"] == reservation and
+           not way.get("operator"), refused)
+    check_shown_text(c, reservation, opened)
+    # Decrypt the details without Perch's code, as the README describes it.
+    op = reserve_op_of(c, row["height"])
+    expect(decrypt_by_hand(c.seed("haneda"), op) == TEXT, "by hand")
+    expect(decrypt_by_hand(c.seed("bob"), op) is None, "by bob's hand")
+    # No node, evaluator or log has the text.
+    where = found_in(os.path.join(c.dir, "data"), TEXT) or \
+        found_in(os.path.join(c.dir, "logs"), TEXT)
+    expect(where is None, where)
+    for ask in (("0" * 32,), (c.wallet(
+            "bob", "reserve", "--port", "naha", "--pad", "A", "--from",
+            "+10m")["receipts"][0]["reservation"],)):
+        answer = c.wallet("alice", "details", *ask, code=1)
+        expect(answer["code"] == "none", answer)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """tests/system/independent_client.py -- uses the protocol as schemas/README.md
 describes it, without Perch's own code.
 
@@ -268,24 +267,16 @@ def check_timetable(world):
          "the timetable is not what the state root says")
 
 
-def an_independent_client():
-    with cluster.Cluster(nodes=3) as running:
-        running.wait_leader()
-        world = World(running)
-        height = reserves(world)
-        check_chain(world, height)
-        for number in range(len(world.nodes)):
-            check_proposers(world, world.link(number))
-        check_refusals(world)
-        check_waiting(world)
-        check_topics(world)
-        if world.evaluator:
-            check_timetable(world)
-        world.context.destroy(linger=0)
-
-
-if __name__ == "__main__":
-    try:
-        cluster.main(an_independent_client)
-    except (pyclient.Wrong, Refused) as failure:
-        sys.exit("independent_client: %s" % failure)
+def an_independent_client(running):
+    running.wait_leader()
+    world = World(running)
+    height = reserves(world)
+    check_chain(world, height)
+    for number in range(len(world.nodes)):
+        check_proposers(world, world.link(number))
+    check_refusals(world)
+    check_waiting(world)
+    check_topics(world)
+    if world.evaluator:
+        check_timetable(world)
+    world.context.destroy(linger=0)

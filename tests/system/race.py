@@ -42,9 +42,8 @@ def one_winner():
         print("%d rounds, one winner each: %s" % (ROUNDS, won))
 
 
-def any_pad():
-    with Cluster(nodes=3) as c, concurrent.futures.ThreadPoolExecutor(
-            3) as pool:
+def any_pad(c):
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
         for number in range(ROUNDS // 5):
             results = list(pool.map(lambda wallet, number=number: c.wallet(
                 wallet, "reserve", "--port", "kansai", "--from",
@@ -54,4 +53,4 @@ def any_pad():
 
 
 if __name__ == "__main__":
-    main(one_winner, any_pad)
+    main(one_winner)

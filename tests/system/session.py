@@ -12,7 +12,7 @@ import sys
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, Failed, expect, main, run, until  # noqa: E402
 
-SLOT = ["--port", "haneda", "--pad", "A", "--from", "+30m", "--for", "5m"]
+SLOT = ["--port", "haneda", "--pad", "A", "--from", "+10h", "--for", "5m"]
 
 
 def moves(c, reservation):
@@ -79,35 +79,34 @@ def session_mesh():
     both_nodes("mesh")
 
 
-def words_for_people():
+def words_for_people(c):
     """The wallet prints `reserved` only if the reservation is final. The three
     verbs of the prototypes still work."""
-    with Cluster(nodes=3) as c:
-        def people(verb, *arguments):
-            code, out, err = run(
-                os.path.join(BIN, "perch-wallet"), verb, "--config",
-                c.wallet_conf("alice"), *arguments, "--lang", "en")
-            return code, out + err
-        code, text = people("reserve", *SLOT)
-        expect(code == 0 and text.startswith("reserved\n") and
-               ", final, height" in text, text)
-        code, text = people("reserve", *SLOT)
-        expect(code == 1 and "refused: slot_taken" in text and
-               "in the way:" in text and text.count("free:") == 3 and
-               "reserved" not in text, text)
-        for step in ("received", "ordered"):
-            code, text = people("reserve", "--port", "kansai", "--pad", "B",
-                                "--from", "+2h", "--wait", step)
-            expect("reserved" not in text or ", final, height" in text, text)
-        code, text = people("reservation", "naha")
-        expect(code == 0 and text.startswith("reserved\n"), text)
+    def people(verb, *arguments):
+        code, out, err = run(
+            os.path.join(BIN, "perch-wallet"), verb, "--config",
+            c.wallet_conf("alice"), *arguments, "--lang", "en")
+        return code, out + err
+    code, text = people("reserve", *SLOT)
+    expect(code == 0 and text.startswith("reserved\n") and
+           ", final, height" in text, text)
+    code, text = people("reserve", *SLOT)
+    expect(code == 1 and "refused: slot_taken" in text and
+           "in the way:" in text and text.count("free:") == 3 and
+           "reserved" not in text, text)
+    for step in ("received", "ordered"):
+        code, text = people("reserve", "--port", "kansai", "--pad", "B",
+                            "--from", "+2h", "--wait", step)
+        expect("reserved" not in text or ", final, height" in text, text)
+    code, text = people("reservation", "naha")
+    expect(code == 0 and text.startswith("reserved\n"), text)
 
-        def is_there():
-            code, text = people("inquiry", "naha")
-            expect(code == 0, text)
-            return "naha A" in text and "confirmed" in text
-        until(is_there, 10, "the evaluator has it")
+    def is_there():
+        code, text = people("inquiry", "naha")
+        expect(code == 0, text)
+        return "naha A" in text and "confirmed" in text
+    until(is_there, 10, "the evaluator has it")
 
 
 if __name__ == "__main__":
-    main(session_star, session_mesh, words_for_people)
+    main(session_star, session_mesh)
