@@ -1,15 +1,15 @@
 #!/bin/sh
-# Run every test. Then run those that can show memory errors again, with the
-# address and undefined behaviour sanitizers. Install missing packages. This
-# takes ten to fifteen minutes on two cores.
+# Build Perch and test it. Install missing packages.
 #
 # A system test that fails gets one second try. The last lines name each of
 # them: "second try needed: NAME". A name that you see twice is a bug: find its
 # cause.
 #
 # usage:
-#   run/test.sh            everything; with the sanitizers, skip the longest tests
-#   run/test.sh release    the release build only
+#   run/test.sh            the short run: five minutes at most on two cores
+#   run/test.sh all        then all other tests, and those that can show memory
+#                          errors again with the address and undefined behaviour
+#                          sanitizers: a quarter of an hour in all
 #   run/test.sh asan       these two sanitizers only, also the longest tests
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
 #   run/test.sh long       more than an hour: each attack for a minute, every
@@ -24,8 +24,8 @@ usage() {
 	exit "$1"
 }
 [ $# -le 1 ] || usage 2 >&2
-case ${1:-all} in
-all | release | asan | tsan | long) ;;
+case ${1:-short} in
+short | all | asan | tsan | long) ;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
@@ -33,10 +33,11 @@ run/setup.sh || exit 1
 
 bad="" second=""
 
-# Tests with real processes mostly wait, so ten run at a time.
+# Tests with real processes mostly wait, so ten run at a time. The limit of
+# time only ends a test that hangs: on a busy machine, miners are very slow.
 tests() {
 	ctest --test-dir "build/$name" -j10 --output-on-failure \
-		--no-tests=error "$@"
+		--timeout 1800 --no-tests=error "$@"
 }
 
 # Run the failed tests again if all of them are system tests, which depend on
@@ -53,7 +54,7 @@ second_try() {
 try() {
 	name=$1
 	shift
-	echo "== $name"
+	echo "== $name $*"
 	run/build.sh "$name" && { tests "$@" || second_try; } ||
 		bad="$bad $name"
 }
@@ -84,14 +85,15 @@ stop_ahead() {
 
 # The sanitizer builds skip the checks of the source code, which do not run
 # Perch.
-case ${1:-all} in
+case ${1:-short} in
+short) try release -LE rest ;;
 all)
 	build_ahead
-	try release
+	try release -LE rest
+	try release -L rest
 	wait
 	try asan -LE "source|long"
 	;;
-release) try release ;;
 asan) try asan -LE source ;;
 tsan) try tsan -L threads ;;
 long)

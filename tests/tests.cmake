@@ -1,6 +1,9 @@
 # Build the tests and their helpers. Most tests are found by the names of their
-# files.
+# files. run/test.sh skips the tests with the label `rest`.
 #
+# No test may fail because the machine is busy, so a limit of time only ends one
+# that hangs (run/test.sh sets it).
+
 # perch_support: code that several kinds of tests use.
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)
 add_library(perch_support STATIC ${support})
@@ -47,7 +50,7 @@ foreach(file ${unit_tests})
 	add_test(NAME unit_${name} COMMAND unit_${name})
 	# Debian's libzmq, LevelDB and czmq are not instrumented for the thread
 	# sanitizer.
-	set_tests_properties(unit_${name} PROPERTIES TIMEOUT 600 LABELS unit
+	set_tests_properties(unit_${name} PROPERTIES LABELS unit
 		ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 endforeach()
 
@@ -92,15 +95,15 @@ file(GLOB traces CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/trace/*.txt)
 foreach(file ${traces})
 	get_filename_component(name ${file} NAME_WE)
 	add_test(NAME trace_${name} COMMAND trace ${file})
-	set_tests_properties(trace_${name} PROPERTIES TIMEOUT 600 LABELS trace)
+	set_tests_properties(trace_${name} PROPERTIES LABELS trace)
 endforeach()
 
 # Make the Debian packages and install them.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
 	add_test(NAME install_package COMMAND
 		${CMAKE_SOURCE_DIR}/tests/install/package.sh ${CMAKE_BINARY_DIR})
-	set_tests_properties(install_package PROPERTIES TIMEOUT 600
-		LABELS system)
+	set_tests_properties(install_package PROPERTIES LABELS "system;rest"
+		COST 50)
 endif()
 
 # Checks of the source code. They need Debian's Python and its packages.
@@ -109,45 +112,51 @@ file(GLOB source_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/source/*.py)
 foreach(file ${source_tests})
 	get_filename_component(name ${file} NAME_WE)
 	add_test(NAME source_${name} COMMAND ${DEBIAN_PYTHON} ${file})
-	set_tests_properties(source_${name} PROPERTIES TIMEOUT 600
-		LABELS source SKIP_RETURN_CODE 77 ENVIRONMENT
+	set_tests_properties(source_${name} PROPERTIES LABELS source SKIP_RETURN_CODE 77 ENVIRONMENT
 		"PERCH_BUILD=${CMAKE_BINARY_DIR};PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE}")
 endforeach()
 
 # System tests. Their processes wait for each other most of the time, so these
-# tests start first (COST), the longest ones before the others. With the address
-# sanitizer, only system_session searches for leaks: a search at the end of each
-# program would take half of the time.
+# tests start first (COST). With the address sanitizer, only system_session
+# searches for leaks: a search at the end of each program would take half of the
+# time.
 file(GLOB system_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/system/*.py
 	${CMAKE_SOURCE_DIR}/tests/attack/*.py)
+list(FILTER system_tests EXCLUDE REGEX # system_healthy runs them
+	"/(details|independent_client).py$")
 foreach(file ${system_tests})
 	get_filename_component(name ${file} NAME_WE)
 	get_filename_component(folder ${file} DIRECTORY)
 	get_filename_component(kind ${folder} NAME)
 	add_test(NAME ${kind}_${name} COMMAND ${DEBIAN_PYTHON} ${file})
-	set_tests_properties(${kind}_${name} PROPERTIES TIMEOUT 600
-		LABELS system COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT
+	set_tests_properties(${kind}_${name} PROPERTIES
+		LABELS "system;rest;long" COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT
 		"PERCH_BIN=${CMAKE_BINARY_DIR}/bin;PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE};ASAN_OPTIONS=detect_leaks=0;TSAN_OPTIONS=ignore_noninstrumented_modules=1:halt_on_error=1")
 endforeach()
 set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 	ASAN_OPTIONS=detect_leaks=1)
-foreach(name session undone)
-	set_tests_properties(system_${name} PROPERTIES LABELS "system;threads")
-endforeach()
+# The short run. Three of its tests load a cluster, break something and count
+# (crash, engines, members), and one makes a fork (undone).
+set_tests_properties(system_bft system_crash system_engines system_members
+	system_operating system_session system_undone system_web
+	attack_false_timetable PROPERTIES LABELS "system;long")
+set_tests_properties(system_healthy system_invalid_messages system_power_cut
+	system_submit attack_lying_member attack_single_signature
+	PROPERTIES LABELS system)
+set_property(TEST system_session system_undone APPEND PROPERTY LABELS threads)
+# These send hostile bytes, so they run with the sanitizers, too.
+set_tests_properties(attack_forged_state attack_future_blocks attack_hoarder
+	attack_impossible_report attack_many_frames attack_many_questions
+	attack_submit_flood PROPERTIES LABELS "system;rest")
 # These compare response times with those of a quiet network, so no other test
 # runs beside them.
 set_tests_properties(attack_denial_of_service attack_beside_attackers
 	PROPERTIES RUN_SERIAL ON)
-foreach(name controller report mining discover forks certificate clocks
-	exactly_once crash demo cut rot liar limits race two_chains lost_disk
-	replaced backup keys operating upgrade error_messages doctor tour
-	conformance clients)
-	set_tests_properties(system_${name} PROPERTIES COST 200
-		LABELS "system;long")
-endforeach()
-foreach(name denial_of_service duplicate_node censorship)
-	set_tests_properties(attack_${name} PROPERTIES LABELS "system;long")
-endforeach()
+set_tests_properties(system_clocks system_controller system_mavlink
+	PROPERTIES COST 200)
+# Miners use only idle CPU time, so their tests start last.
+set_tests_properties(system_discover system_forger system_forks system_liar
+	system_mining system_tour system_two_chains PROPERTIES COST 1)
 
 # Fuzz targets: fuzz_replay runs them on recorded inputs. With PERCH_FUZZ and
 # clang, libFuzzer runs them. Since Debian 13, the library is named msgpack-c.
@@ -165,7 +174,7 @@ target_link_libraries(fuzz_replay perch_fuzz)
 target_compile_definitions(fuzz_replay PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 add_test(NAME fuzz_replay COMMAND fuzz_replay)
-set_tests_properties(fuzz_replay PROPERTIES TIMEOUT 600 LABELS fuzz)
+set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot pass base45
 		mavlink pad_report connect zap etcd)
@@ -189,25 +198,13 @@ include(${CMAKE_CURRENT_LIST_DIR}/sim/sim.cmake)
 
 # The sanitizer runs of run/test.sh skip the label `long`: these tests take
 # long, and the other tests cover the same memory accesses.
-set_property(TEST unit_gen unit_wallet unit_ordered_exhaustive
-	unit_bft_exhaustive system_forger system_page system_metrics
-	system_mavlink system_members system_reset system_session
-	system_engines system_undone sim_study
-	sim_ordered sim_pow sim_liar_ordered sim_liar_pow
-	sim_etcd sim_liar_etcd sim_liar_bft
-	system_evaluator system_bft system_etcd system_details system_web
-	system_slow_links
-	attack_false_timetable unit_ordered_chaos
+set_property(TEST unit_gen unit_wallet unit_ordered_chaos
 	APPEND PROPERTY LABELS long)
-
+set_property(TEST unit_ordered_exhaustive unit_bft_exhaustive source_planted
+	APPEND PROPERTY LABELS long rest)
 # Start the longest calculations early, so that none runs alone at the end.
-foreach(name unit_ordered_exhaustive unit_bft_exhaustive source_planted
-	sim_ordered sim_liar_ordered sim_liar_pow sim_study)
-	set_tests_properties(${name} PROPERTIES COST 50)
-endforeach()
-if(TEST install_package)
-	set_tests_properties(install_package PROPERTIES COST 50)
-endif()
+set_tests_properties(unit_ordered_exhaustive unit_bft_exhaustive unit_backup
+	PROPERTIES COST 50)
 
 # Lying programs for tests/attack: a service in which tests/attack/NAME.c
 # replaces one function.

@@ -30,4 +30,4 @@ add_test(NAME install_perch COMMAND
 	${CMAKE_SOURCE_DIR}/tests/install/check.sh ${CMAKE_BINARY_DIR}
 	"${CMAKE_C_COMPILER}"
 	"${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}}")
-set_tests_properties(install_perch PROPERTIES TIMEOUT 120 LABELS system)
+set_tests_properties(install_perch PROPERTIES LABELS system)

@@ -1,12 +1,12 @@
 #!/bin/sh
 # Run the two commands of the top README on a fresh Debian, as an ordinary user
-# who may use sudo. This takes half an hour, and needs root and debootstrap.
+# who may use sudo. This takes ten minutes, and needs root and debootstrap.
 #
 # usage:
 #   tests/debian/run.sh RELEASE            both commands on Debian 12, 13 or
 #                                          testing
 #   tests/debian/run.sh RELEASE COMMAND    only this one, for example
-#                                          run/test.sh release
+#                                          run/test.sh all
 set -eu
 cd "$(dirname "$0")/../.."
 
