@@ -138,8 +138,8 @@ set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 # The short run. Three of its tests load a cluster, break something and count
 # (crash, engines, members), and one makes a fork (undone).
 set_tests_properties(system_bft system_crash system_engines system_members
-	system_operating system_session system_undone system_web
-	attack_false_timetable PROPERTIES LABELS "system;long")
+	system_operating system_session system_undone attack_false_timetable
+	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_invalid_messages system_power_cut
 	system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
@@ -202,6 +202,7 @@ set_property(TEST unit_gen unit_wallet unit_ordered_chaos
 	APPEND PROPERTY LABELS long)
 set_property(TEST unit_ordered_exhaustive unit_bft_exhaustive source_planted
 	APPEND PROPERTY LABELS long rest)
+set_property(TEST unit_backup APPEND PROPERTY LABELS rest)
 # Start the longest calculations early, so that none runs alone at the end.
 set_tests_properties(unit_ordered_exhaustive unit_bft_exhaustive unit_backup
 	PROPERTIES COST 50)

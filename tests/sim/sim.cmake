@@ -29,7 +29,9 @@ foreach(engine ${engines})
 	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
 		set(labels "")
 	endif()
-	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 20)
+	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
+	sim_test(more_${engine} "long;rest" --engine ${engine} --seed 113
+		--seeds 12)
 	sim_test(liar_${engine} "long;rest" --engine ${engine} --liars 1
 		--seed 101 --seeds 20)
 	# All nodes fail at once, again and again, at heights up to some hundreds.
