@@ -187,7 +187,8 @@ static void set_timer(struct pow *pow, struct effects *out)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	time_ms at = pow->more_to_do ? pow->now : pow->tip_at;
-	if (pow->mine_at > 0 && pow->mine_at < at)
+	if (pow->mine_at > 0 && pow->mine_at < at &&
+		pow->save_task - pow->saved_task < POW_SAVES_MAX)
 		at = pow->mine_at;
 	if (reads_deadline(&pow->reads) < at)
 		at = reads_deadline(&pow->reads);
