@@ -56,11 +56,16 @@ bool replica_may_sign(const struct replica *replica, uint64_t height,
 		       signers_have(&change->before, member));
 }
 
+static bool is_just_below(uint64_t height, uint64_t top)
+{
+	return height <= top && height + UNFINAL_MAX > top;
+}
+
 bool replica_signed_another(const struct replica *replica, uint64_t height)
 {
-	uint64_t above = replica->status.sign_above;
-	return replica->ops->is_ordered_outside && height <= above &&
-	       height + UNFINAL_MAX > above;
+	return is_just_below(height, replica->signed_lost) ||
+	       (replica->ops->is_ordered_outside &&
+		       is_just_below(height, replica->status.sign_above));
 }
 
 /* A checkpoint statement names the block that its signer accepts at a height.

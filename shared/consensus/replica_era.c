@@ -25,6 +25,8 @@
  * Before the first change of the engine, a record is just the engine's data.
  * replica_keep_record ensures that this data cannot begin with such a byte. */
 enum { RECORD_MARK = 0x80, RECORD_HEAD = 9 };
+/* With this bit in the first byte, eight more have `signed_lost`. */
+enum { RECORD_LOST = 0x40 };
 /* Start with this many election timeouts to wait for a state, and double it
  * each time. */
 enum { FETCH_TIMEOUTS = 10, FETCH_DOUBLINGS = 6 };
@@ -42,34 +44,45 @@ static const struct engine_ops *engine_of(uint8_t number)
 
 /* ---- the record on disk ---- */
 
-/* Split a record into its era and the engine's part. */
-static struct era open_record(
+struct record_head {
+	struct era era;
+	uint64_t signed_lost;
+};
+
+/* Split a record into its head and the engine's part. */
+static struct record_head open_record(
 	const struct engine_ops *first_engine, struct view *record)
 {
-	struct era era = {.engine = first_engine->chain};
+	struct record_head head = {.era.engine = first_engine->chain};
+	size_t size = RECORD_HEAD;
 	if (first_engine->mines || record->size < RECORD_HEAD ||
 		record->data[0] < RECORD_MARK)
-		return era;
-	era.engine = record->data[0] - RECORD_MARK;
-	era.since = big_get64(record->data + 1);
-	*record =
-		view_of(record->data + RECORD_HEAD, record->size - RECORD_HEAD);
-	return era;
+		return head;
+	head.era.engine = record->data[0] % RECORD_LOST;
+	head.era.since = big_get64(record->data + 1);
+	if ((record->data[0] & RECORD_LOST) != 0 && record->size >= size + 8) {
+		head.signed_lost = big_get64(record->data + size);
+		size += 8;
+	}
+	*record = view_of(record->data + size, record->size - size);
+	return head;
 }
 
 uint64_t replica_signed_height(
 	const struct engine_ops *first_engine, struct view record)
 {
-	struct era era = open_record(first_engine, &record);
-	uint64_t height = engine_of(era.engine)->signed_height(record);
-	return height > era.since ? height : era.since;
+	struct record_head head = open_record(first_engine, &record);
+	uint64_t height = engine_of(head.era.engine)->signed_height(record);
+	if (head.signed_lost > height)
+		height = head.signed_lost;
+	return height > head.era.since ? height : head.era.since;
 }
 
 /* Return the last block of the era before the one of the record on disk. */
 static uint64_t record_since(const struct replica *replica)
 {
 	struct view record = view_of(replica->record, replica->record_size);
-	return open_record(replica->config.engine, &record).since;
+	return open_record(replica->config.engine, &record).era.since;
 }
 
 bool replica_lost_era(const struct replica *replica)
@@ -80,18 +93,31 @@ bool replica_lost_era(const struct replica *replica)
 struct view replica_keep_record(struct replica *replica, struct view record)
 {
 	size_t head = replica->era.since == 0 ? 0 : RECORD_HEAD;
-	CHECK(head + record.size <= sizeof(replica->record));
 	CHECK(head > 0 || record.size == 0 || replica->ops->mines ||
 		record.data[0] < RECORD_MARK);
 	if (head > 0) {
 		replica->record[0] = RECORD_MARK + replica->era.engine;
 		big_put64(replica->record + 1, replica->era.since);
 	}
+	if (head > 0 && replica->signed_lost > 0) {
+		replica->record[0] |= RECORD_LOST;
+		big_put64(replica->record + head, replica->signed_lost);
+		head += 8;
+	}
+	CHECK(head + record.size <= sizeof(replica->record));
 	if (record.size > 0)
 		memcpy(replica->record + head, record.data, record.size);
 	replica->record_size = head + record.size;
 	return replica_copy_bytes(
 		replica, view_of(replica->record, replica->record_size));
+}
+
+/* Blocks that are ordered outside can be lost after this node has signed them.
+ * Later engines must not sign others at these heights. UINT64_MAX: unknown. */
+static void note_lost(struct replica *replica, uint64_t height)
+{
+	if (height != UINT64_MAX && height > replica->signed_lost)
+		replica->signed_lost = height;
 }
 
 /* Persist that this node is in a new era. Until then, it starts the earlier
@@ -163,11 +189,17 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 	struct view record = view_of(replica->record, replica->record_size);
 	struct event event = {.type = EVENT_START};
 	event.start.undo_limit = chain_undo_limit(replica->chain);
-	if (open_record(replica->config.engine, &record).since ==
-		replica->era.since)
+	struct record_head head = open_record(replica->config.engine, &record);
+	const struct engine_ops *writer = engine_of(head.era.engine);
+	note_lost(replica, head.signed_lost);
+	if (head.era.since == replica->era.since) {
 		event.start.record = record;
-	else if (replica->era.since > 0)
+	} else if (replica->era.since > 0) {
+		if (writer->is_ordered_outside) /* a state has skipped its end
+						 */
+			note_lost(replica, writer->signed_height(record));
 		save_era(replica, out);
+	}
 	/* The engine numbers its tasks from 1 on. */
 	replica->save_base = replica->save_task;
 	replica->task_base += (uint64_t)1 << 40;
@@ -242,9 +274,14 @@ bool replica_era_ends(const struct replica *replica)
 
 void replica_change_engine(struct replica *replica, struct outputs *out)
 {
-	if (!replica->halted && replica_era_ends(replica) &&
-		replica->final == chain_tip(replica->chain).height)
-		replica_enter_era(replica, view_of(NULL, 0), out);
+	if (replica->halted || !replica_era_ends(replica) ||
+		replica->final != chain_tip(replica->chain).height)
+		return;
+	/* All other blocks that the engine's record names are final. */
+	if (replica->ops->is_ordered_outside)
+		note_lost(replica, replica->status.sign_above);
+	(void)replica_keep_record(replica, view_of(NULL, 0));
+	replica_enter_era(replica, view_of(NULL, 0), out);
 }
 
 /* ---- messages that name their era ---- */

@@ -138,6 +138,9 @@ struct replica {
 	uint64_t save_base, task_base;
 	size_t record_size; /* the newest record, as it is on disk */
 	uint8_t record[ENGINE_RECORD_MAX];
+	/* Up to here, this node may have signed blocks that etcd lost in an
+	 * earlier era. */
+	uint64_t signed_lost;
 	struct newer_era newer;
 	size_t read_count; /* reads that have no answer yet */
 	uint64_t reads[READS_MAX];

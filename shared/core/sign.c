@@ -32,6 +32,7 @@ static struct signed_checkpoint make(const struct node_core *core,
 void core_queue_signing(struct node_core *core, const struct output *output)
 {
 	if (core->sign_count == NODE_SIGN_MAX ||
+		replica_signed_another(core->replica, output->height) ||
 		!replica_may_sign(
 			core->replica, output->height, &core->config.self->key))
 		return; /* the engine requests it again */

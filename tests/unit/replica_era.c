@@ -412,6 +412,31 @@ TEST(a_restart_after_the_change)
 	assert_int_equal(replica_final(self.replica), 0);
 }
 
+/* Node 0 has signed blocks up to height 3 that etcd has lost. `ordered` plays
+ * etcd here. No later engine may sign others there, also after a restart. */
+TEST(lost_signatures_outlive_their_engine)
+{
+	static struct disk after;
+	struct engine_ops outside = engine_ordered;
+	outside.is_ordered_outside = true;
+	begin("ordered");
+	self.replica->ops = &outside;
+	((struct ordered *)self.replica->engine)->sign_above = 3;
+	plan_change_to(CHAIN_BFT);
+	append_signed(1);
+	append_signed(2);
+	let_pass(HEARTBEAT_MS);
+	assert_int_equal(replica_era(self.replica).since, 2);
+	assert_true(replica_signed_another(self.replica, 2));
+	after = bench.disk;
+	assert_int_equal(restart(&after, 2), 2);
+	start_replica();
+	assert_true(replica_signed_another(self.replica, 3));
+	assert_false(replica_signed_another(self.replica, 4));
+	assert_int_equal(
+		replica_signed_height(&engine_ordered, self.record), 3);
+}
+
 /* The log of node 0 has lost blocks that the earlier engine did not make final.
  * The next engine does not need them, so node 0 leads all the same. */
 TEST(lost_blocks_of_the_earlier_engine)

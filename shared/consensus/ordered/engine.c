@@ -513,9 +513,11 @@ static uint64_t signed_height(struct view record)
 {
 	if (record.size == 0)
 		return 0;
-	return record.size >= RECORD_SIZE
-		       ? big_get64(record.data + RECORD_OLD_SIZE)
-		       : UINT64_MAX;
+	if (record.size < RECORD_SIZE)
+		return UINT64_MAX;
+	uint64_t promised = big_get64(record.data + RECORD_OLD_SIZE);
+	uint64_t above = big_get64(record.data + RECORD_OLD_SIZE + 8);
+	return promised > above ? promised : above;
 }
 
 const struct engine_ops engine_ordered = {
