@@ -12,6 +12,27 @@ TEST(a_proposal_does_not_replace_a_block_to_precommit)
 	assert_int_equal(signed_in(2, PRECOMMIT), a);
 }
 
+/* TENDERMINT, line 29. Otherwise two blocks can be final at one height. */
+TEST(an_older_quorum_does_not_release_a_lock)
+{
+	struct bft_message again = {.kind = BFT_PROPOSAL,
+		.height = 1,
+		.round = 4,
+		.valid_round = 1};
+	go_to_round(2);
+	all_vote(PREVOTE, 1, a);
+	propose(3, 2, b);
+	all_vote(PREVOTE, 2, b);
+	finish_writes(m);
+	assert_int_equal(signed_in(2, PRECOMMIT), b);
+	go_to_round(4);
+	all_vote(PREVOTE, 1, a);
+	member_receive(m, 1, &again, &a, 1);
+	finish_writes(m);
+	assert_int_equal(m->bft.step, BFT_PREVOTED);
+	assert_int_equal(signed_in(4, PREVOTE), 0);
+}
+
 /* A member does not prevote a block whose time is too far ahead of its clock.
  * But if others have prevoted it, they may be locked on it. */
 TEST(a_block_from_a_wrong_clock)

@@ -490,3 +490,39 @@ TEST(a_reset_of_any_round)
 	assert_int_equal(proved->missing_at, 0);
 	free(bytes);
 }
+
+TEST(a_refused_block_leaves_the_log)
+{
+	struct block_log *log;
+	uint64_t bad;
+	start_runner();
+	until_final(1);
+	bench.runner->outputs.count = 0;
+	outputs_add(&bench.runner->outputs, OUTPUT_UNSAVE)->height = 0;
+	runner_carry_out(bench.runner);
+	runner_close(&bench.runner);
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_tip(log), 0);
+	block_log_close(&log);
+}
+
+/* The index cannot forget a block, so it gets none that may be reverted. */
+TEST(a_reverted_block_is_not_in_the_index)
+{
+	struct chain_fixture maker;
+	uint64_t height;
+	chain_fixture_open(&maker, bench.genesis, &state_limits_small);
+	struct block_ref block = build(&maker, clock_wall(), true);
+	assert_int_equal(open_runner(), ERR_OK);
+	struct outputs *out = &bench.runner->outputs;
+	out->count = 0;
+	*outputs_add(out, OUTPUT_NEW_TIP) = (struct output){
+		.type = OUTPUT_NEW_TIP, .height = 1, .block = block};
+	outputs_add(out, OUTPUT_REVERTED)->height = 0;
+	runner_carry_out(bench.runner);
+	runner_close(&bench.runner);
+	assert_int_equal(open_runner(), ERR_OK);
+	assert_false(
+		index_find_block(bench.runner->index, &block.hash, &height));
+	chain_fixture_close(&maker);
+}
