@@ -201,7 +201,6 @@ print_observer() {
 	cat <<END
 genesis = "$dir/genesis.zpl"
 chain = $1
-directory = "$dir"
 END
 	[ -z "$web" ] || echo "page = \"$(web_address)\""
 }

@@ -200,7 +200,7 @@ static _Noreturn void refuse_file(
 static const char file_settings[] =
 	" "
 	"again beacon beacon-interface chain control data discover "
-	"directory disk-limit dns driver election emergency engine etcd "
+	"disk-limit dns driver election emergency engine etcd "
 	"etcd-ca etcd-cert etcd-key etcd-password etcd-user "
 	"evaluator for from genesis heartbeat host json keep-blocks "
 	"keep-gb key lang listen log-level mavlink-key mavlink-listen "

@@ -123,7 +123,7 @@ def few_readers(c):
         found_in(os.path.join(c.dir, "logs"), TEXT)
     expect(where is None, where)
     for ask in (("0" * 32,), (c.wallet(
-            "bob", "reserve", "--port", "naha", "--pad", "A", "--from",
+            "bob", "reserve", "--port", "kansai", "--pad", "A", "--from",
             "+10m")["receipts"][0]["reservation"],)):
         answer = c.wallet("alice", "details", *ask, code=1)
         expect(answer["code"] == "none", answer)
