@@ -33,6 +33,20 @@ TEST(an_older_quorum_does_not_release_a_lock)
 	assert_int_equal(signed_in(4, PREVOTE), 0);
 }
 
+/* The only transaction is in the block of round 1, and the proposer of round 2
+ * is down. */
+TEST(a_block_without_a_quorum_keeps_the_rounds_going)
+{
+	struct event timer = {.type = EVENT_TIMER};
+	propose(2, 1, a);
+	finish_writes(m);
+	go_to_round(2);
+	m->now += 60000;
+	member_step(m, &timer);
+	finish_writes(m);
+	assert_int_equal(m->bft.step, BFT_PREVOTED);
+}
+
 /* A member does not prevote a block whose time is too far ahead of its clock.
  * But if others have prevoted it, they may be locked on it. */
 TEST(a_block_from_a_wrong_clock)

@@ -431,10 +431,11 @@ static time_ms timeout(const struct bft *b)
 }
 
 /* True if this node should expect a proposal. While nothing waits for a block,
- * a proposer makes none. */
+ * a proposer makes none. Transactions wait in the block of an earlier round,
+ * too. */
 static bool is_due(const struct bft *b)
 {
-	return b->due || b->locked.round > 0 ||
+	return b->due || b->entries.tip > b->final || b->locked.round > 0 ||
 	       bft_find_proposal(b, b->final + 1, b->round) != NULL ||
 	       bft_has_honest(b, members_at(b, b->round, BFT_PREVOTED, 0));
 }
