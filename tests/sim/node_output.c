@@ -6,6 +6,8 @@
 #include "base/check.h"
 #include "world.h"
 
+enum { SINGLE_SYNCS_MAX = 64 };
+
 /* Return a block to send, from the replica's memory or the log. */
 static const struct sim_block *attached(struct sim_world *world,
 	struct sim_node *node, const struct output *output, uint64_t index)
@@ -85,7 +87,10 @@ static void plan_sync(struct sim_world *world, struct sim_node *node)
 	struct sim_disk *disk = &node->disk;
 	int64_t from =
 		disk->idle_us > world->now_us ? disk->idle_us : world->now_us;
-	disk->idle_us = from + node_disk_us(world, node);
+	/* The log writer syncs together what has waited. Only a long queue does
+	 * that here, because single syncs leave more moments for a crash. */
+	bool joins = disk_pending_syncs(disk) > SINGLE_SYNCS_MAX;
+	disk->idle_us = from + (joins ? 1 : node_disk_us(world, node));
 	node_plan(
 		world, node, disk->idle_us - world->now_us, PLAN_DISK, 0, NULL);
 }
