@@ -44,16 +44,16 @@ static const struct engine_ops *engine_of(uint8_t number)
 
 /* ---- the record on disk ---- */
 
-struct record_head {
+struct era_head {
 	struct era era;
 	uint64_t signed_lost;
 };
 
 /* Split a record into its head and the engine's part. */
-static struct record_head open_record(
+static struct era_head open_record(
 	const struct engine_ops *first_engine, struct view *record)
 {
-	struct record_head head = {.era.engine = first_engine->chain};
+	struct era_head head = {.era.engine = first_engine->chain};
 	size_t size = RECORD_HEAD;
 	if (first_engine->mines || record->size < RECORD_HEAD ||
 		record->data[0] < RECORD_MARK)
@@ -71,7 +71,7 @@ static struct record_head open_record(
 uint64_t replica_signed_height(
 	const struct engine_ops *first_engine, struct view record)
 {
-	struct record_head head = open_record(first_engine, &record);
+	struct era_head head = open_record(first_engine, &record);
 	uint64_t height = engine_of(head.era.engine)->signed_height(record);
 	if (head.signed_lost > height)
 		height = head.signed_lost;
@@ -189,7 +189,7 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 	struct view record = view_of(replica->record, replica->record_size);
 	struct event event = {.type = EVENT_START};
 	event.start.undo_limit = chain_undo_limit(replica->chain);
-	struct record_head head = open_record(replica->config.engine, &record);
+	struct era_head head = open_record(replica->config.engine, &record);
 	const struct engine_ops *writer = engine_of(head.era.engine);
 	note_lost(replica, head.signed_lost);
 	if (head.era.since == replica->era.since) {

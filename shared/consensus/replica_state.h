@@ -138,9 +138,7 @@ struct replica {
 	uint64_t save_base, task_base;
 	size_t record_size; /* the newest record, as it is on disk */
 	uint8_t record[ENGINE_RECORD_MAX];
-	/* Up to here, this node may have signed blocks that etcd lost in an
-	 * earlier era. */
-	uint64_t signed_lost;
+	uint64_t signed_lost; /* see note_lost in replica_era.c */
 	struct newer_era newer;
 	size_t read_count; /* reads that have no answer yet */
 	uint64_t reads[READS_MAX];
@@ -209,8 +207,7 @@ void replica_refuse(struct replica *replica, const struct block_ref *block,
 /* Stop for good, with an OUTPUT_HALT that gives the reason. */
 void replica_halt(struct replica *replica, enum err err,
 	const struct block_ref *block, struct outputs *out);
-/* Halt and return true if the next block needs rules that this release does not
- * support. */
+/* Halt and return true if the next block needs rules of a later release. */
 bool replica_halt_outdated(struct replica *replica, struct outputs *out);
 void replica_report_fault(const struct key *culprit, enum engine_fault fault,
 	uint64_t height, const struct hash *hash, struct outputs *out);

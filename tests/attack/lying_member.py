@@ -64,7 +64,7 @@ def a_lying_member():
     with Cluster(nodes=5) as c:
         # Only the liar may cause an election here, not a busy machine.
         for node in c.json["nodes"]:
-            c.set_conf(node["name"], "election = 3s")
+            c.set_conf(node["name"], "election = 3000")
         c.script("restart", "all")
         leader = c.wait_leader()
         name, *others = [n["name"] for n in c.json["nodes"]

@@ -41,8 +41,11 @@ class Signer:
     def do(self, rule, **fields):
         """Submit an operation and wait until its result is final. Return (word
         of the code, reservation, details as a dictionary or None)."""
-        _, fate = self.link.ask("submit", chain=self.chain, wait=2,
-                                tx=self.sign(rule, **fields))
+        tx = self.sign(rule, **fields)
+        try:
+            _, fate = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
+        except Wrong:  # a leader that was replaced may have restarted
+            _, fate = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
         receipt = unpack("receipt", fate["receipt"])
         if receipt["code"] != 0:
             return CODES[receipt["code"]], None, None
