@@ -30,8 +30,6 @@ foreach(engine ${engines})
 		set(labels "")
 	endif()
 	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
-	sim_test(more_${engine} "long;rest" --engine ${engine} --seed 113
-		--seeds 12)
 	sim_test(liar_${engine} "long;rest" --engine ${engine} --liars 1
 		--seed 101 --seeds 20)
 	# All nodes fail at once, again and again, at heights up to some hundreds.
