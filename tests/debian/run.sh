@@ -1,6 +1,6 @@
 #!/bin/sh
 # Run the two commands of the top README on a fresh Debian, as an ordinary user
-# who may use sudo. This takes ten minutes, and needs root and debootstrap.
+# who may use sudo. This takes about ten minutes, and needs root and debootstrap.
 #
 # usage:
 #   tests/debian/run.sh RELEASE            both commands on Debian 12, 13 or
