@@ -29,10 +29,19 @@ struct double_signer {
 	uint32_t count; /* number of heights signed twice; 0: free slot */
 };
 
+/* The highest checkpoint of a signer that the table has dropped. */
+struct dropped {
+	struct key signer;
+	uint64_t height; /* 0: free entry */
+};
+
+enum { DROPPED_MAX = 2 * CERTIFY_SIGNERS_MAX }; /* former voters, too */
+
 struct certify {
 	uint64_t now;          /* number of times that a slot was used */
 	uint64_t final_height; /* every block up to here is final */
 	struct double_signer double_signers[CERTIFY_SIGNERS_MAX];
+	struct dropped dropped[DROPPED_MAX];
 	size_t slot_count;
 	struct certify_slot slots[];
 };
@@ -99,8 +108,7 @@ static bool are_many_final(const struct certify *certify)
  * of heights that only one node has signed. So a single node that signs
  * arbitrary blocks cannot remove the signatures that other nodes agree on.
  * Slots of final heights are reused early, so that heights that are still being
- * signed do not replace each other: their checkpoints would look new on every
- * arrival, and the nodes would pass them on for ever. */
+ * signed do not replace each other. */
 static int rank(const struct certify *certify, const struct certify_slot *slot,
 	bool many_final)
 {
@@ -125,14 +133,49 @@ static struct certify_slot *victim(const struct certify *certify)
 	return (struct certify_slot *)best;
 }
 
+/* Return the entry of this signer, or else the lowest one. */
+static struct dropped *find_dropped(
+	const struct certify *certify, const struct key *signer)
+{
+	const struct dropped *lowest = &certify->dropped[0];
+	for (size_t i = 0; i < DROPPED_MAX; i++) {
+		const struct dropped *dropped = &certify->dropped[i];
+		if (key_equal(&dropped->signer, signer))
+			return (struct dropped *)dropped;
+		if (dropped->height < lowest->height)
+			lowest = dropped;
+	}
+	return (struct dropped *)lowest;
+}
+
+bool certify_may_have_dropped(const struct certify *certify,
+	const struct signed_checkpoint *checkpoint)
+{
+	const struct dropped *dropped =
+		find_dropped(certify, &checkpoint->signer);
+	return key_equal(&dropped->signer, &checkpoint->signer) &&
+	       checkpoint->statement.height <= dropped->height;
+}
+
+static void drop_entries(struct certify *certify, struct certify_slot *slot)
+{
+	for (size_t i = 0; i < slot->count; i++) {
+		const struct signed_checkpoint *old = &slot->entries[i].stored;
+		if (!certify_may_have_dropped(certify, old))
+			*find_dropped(certify, &old->signer) =
+				(struct dropped){old->signer, slot->height};
+	}
+	slot->count = 0;
+}
+
 static struct certify_slot *add_slot(struct certify *certify, uint64_t height)
 {
 	struct certify_slot *slot = find_slot(certify, height);
 	if (slot == NULL) {
 		slot = victim(certify);
+		drop_entries(certify, slot);
 		slot->height = height;
 		slot->returned = slot->requested = false;
-		slot->count = 0;
 	}
 	slot->used_at = ++certify->now;
 	return slot;

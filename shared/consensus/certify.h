@@ -50,6 +50,12 @@ void certify_set_final(struct certify *certify, uint64_t height);
 enum certify_result certify_classify(const struct certify *certify,
 	const struct signed_checkpoint *checkpoint);
 
+/* True if the table has dropped a checkpoint of this signer at this height or
+ * above. Then the checkpoint may look new a second time. Do not pass it on, or
+ * nodes with full tables send it to each other for ever. */
+bool certify_may_have_dropped(const struct certify *certify,
+	const struct signed_checkpoint *checkpoint);
+
 /* Add a verified checkpoint. If no slot is free, drop the checkpoints of
  * another height. CERTIFY_DOUBLE_SIGNED: `before` is the signer's first
  * statement; this is returned once for a signer and height. Of the two

@@ -327,25 +327,31 @@ void replica_report_double_signing(struct replica *replica,
 	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
 }
 
-static uint64_t lower_of(uint64_t a, uint64_t b)
+/* True if the members need this signature from this node, in case it is new
+ * here. `from` is NULL for this node's own signature. */
+static bool must_pass_on(const struct replica *replica, const struct key *from,
+	const struct signed_checkpoint *checkpoint)
 {
-	return a < b ? a : b;
+	uint64_t height = checkpoint->statement.height;
+	if (from == NULL &&
+		(height > replica->final || height > replica->certified))
+		return true;
+	if (from != NULL &&
+		certify_may_have_dropped(replica->certify, checkpoint))
+		return false;
+	return replica->ops->mines ||
+	       (height <= replica->final &&
+		       has_other_block(replica, &checkpoint->statement));
 }
 
 static void collect(struct replica *replica, const struct key *from,
 	const struct signed_checkpoint *checkpoint, struct outputs *out)
 {
 	struct signed_checkpoint before, own;
-	bool mines = replica->ops->mines;
+	bool passes_on = must_pass_on(replica, from, checkpoint);
 	switch (certify_add(replica->certify, checkpoint, &before)) {
 	case CERTIFY_NEW:
-		if (mines ||
-			(checkpoint->statement.height <= replica->final &&
-				has_other_block(
-					replica, &checkpoint->statement)) ||
-			(from == NULL && checkpoint->statement.height >
-						 lower_of(replica->final,
-							 replica->certified)))
+		if (passes_on)
 			replica_pass_on(replica, OUTPUT_CHECKPOINT, from,
 				checkpoint, out);
 		certify(replica, &checkpoint->statement, false, out);

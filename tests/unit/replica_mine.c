@@ -21,7 +21,7 @@ struct mining_job {
 
 static struct {
 	struct mining_job job;
-	unsigned ordered, replays;
+	unsigned ordered, replays, passed_on;
 	uint64_t replay_at;
 	time_ms timer_at;
 } bench;
@@ -44,6 +44,9 @@ static void record_output(const struct output *output)
 	} else if (output->type == OUTPUT_REPLAY) {
 		bench.replays++;
 		bench.replay_at = output->height;
+	} else if (output->type == OUTPUT_CHECKPOINT ||
+		   output->type == OUTPUT_ATTESTATION) {
+		bench.passed_on++;
 	}
 	assert_true(output->type != OUTPUT_HALT &&
 		    output->type != OUTPUT_FAULT &&
@@ -325,4 +328,39 @@ TEST(restarts_from_the_final_block)
 	unsigned jobs = bench.job.count;
 	advance(5000);
 	assert_int_equal(bench.job.count, jobs);
+}
+
+/* Deliver both signatures of a node for each height from 1 to `last`. Return
+ * how many messages this node sends for them. */
+static unsigned deliver_signatures(int by, uint64_t last)
+{
+	const struct key *from = &node_keys(by)->key;
+	struct checkpoint_statement statement = {
+		.chain = engine_find("pow")->chain};
+	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+	bench.passed_on = 0;
+	while (++statement.height <= last) {
+		struct signed_checkpoint attestation =
+			checkpoint_sign(MESSAGE_ATTESTATION, &statement,
+				node_keys(by), &self.genesis->network);
+		size_t size = checkpoint_to_bytes(bytes, &attestation);
+		assert_int_equal(replica_attestation(self.replica, &self.tick,
+					 from, view_of(bytes, size), &self.out),
+			ERR_OK);
+		carry_out();
+		sign_as(by, &statement);
+	}
+	return bench.passed_on;
+}
+
+/* A node passes on a signature once, even if its table is too small to keep it.
+ * Otherwise it would go round the nodes for ever. */
+TEST(a_dropped_signature_is_not_passed_on_again)
+{
+	uint64_t heights = 2 * replica_limits_small.certify_heights;
+	unsigned others = (unsigned)self.genesis->node_count - 2;
+	open_with(MINE_NEVER);
+	assert_int_equal(deliver_signatures(1, heights), 2 * heights * others);
+	assert_int_equal(deliver_signatures(1, heights), 0);
+	assert_int_equal(deliver_signatures(2, 1), 2 * others);
 }
