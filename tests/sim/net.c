@@ -104,6 +104,7 @@ void net_send_unchanged(struct sim_world *world, struct packet *packet)
 		size_t size =
 			offsetof(struct packet, message) + packet->message_size;
 		memcpy(twin, packet, size);
+		twin->is_copy = true;
 		put(world, link, twin);
 	}
 	put(world, link, packet);

@@ -39,6 +39,7 @@ struct packet {
 	struct view receipt; /* receipt of a final transaction */
 	const struct sim_snapshot *state;
 	bool headers; /* blocks are sent without their bodies */
+	bool is_copy; /* the network has doubled a packet */
 	size_t block_count;
 	const struct sim_block *blocks[ENGINE_ATTACH_MAX];
 	size_t message_size;

@@ -59,6 +59,7 @@ struct sim_node {
 	uint64_t incarnation; /* number of starts and crashes */
 	uint32_t lost_disks;  /* number of disks that it has lost */
 	int64_t started_us, started_before_us; /* the last two starts */
+	int64_t copied_us; /* when a doubled packet arrived last */
 	void *memory;
 	size_t memory_size;
 	struct node_core core;

@@ -225,13 +225,20 @@ void node_load_certificates(struct sim_world *world, struct sim_node *node)
 
 /* ---- faults of peers, as reported by the engine ---- */
 
-/* True if the accused node was started twice within a second. It has forgotten
- * each time how many blocks it had requested. */
-static bool is_restarted_again(
-	const struct sim_world *world, const struct sim_node *accused)
+static bool is_recent(const struct sim_world *world, int64_t at_us)
+{
+	return world->now_us - at_us < 1000000;
+}
+
+/* True if an honest node can seem to send too much. Either the network has just
+ * doubled packets, or the accused node was started twice within a second, and
+ * has forgotten each time how many blocks it had requested. */
+static bool may_see_storm(const struct sim_world *world,
+	const struct sim_node *node, const struct sim_node *accused)
 {
 	return accused != NULL &&
-	       world->now_us - accused->started_before_us < 1000000;
+	       (is_recent(world, node->copied_us) ||
+		       is_recent(world, accused->started_before_us));
 }
 
 void node_report_fault(struct sim_world *world, struct sim_node *node,
@@ -257,7 +264,7 @@ void node_report_fault(struct sim_world *world, struct sim_node *node,
 	 * honest nodes relay the liar's blocks. */
 	if (!honest[output->fault] && world->lies.count == 0 &&
 		(output->fault != ENGINE_FAULT_STORM ||
-			!is_restarted_again(world, accused)))
+			!may_see_storm(world, node, accused)))
 		world_fail(world, RESULT_WRONG,
 			"node %u blames node %u: %s (height %llu)",
 			node->number, accused ? accused->number : 99,

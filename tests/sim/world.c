@@ -407,6 +407,8 @@ static void on_packet(struct sim_world *world, const struct plan *plan)
 		client_packet(world, packet);
 	} else if (world->nodes[packet->to].up && net_passes(world, packet)) {
 		world->liar_acts = is_liar(world, packet->to);
+		if (packet->is_copy)
+			world->nodes[packet->to].copied_us = world->now_us;
 		node_packet(world, &world->nodes[packet->to], packet);
 	}
 	packet_drop(&world->net, packet);
