@@ -144,10 +144,16 @@ static void report_engines(struct runner *runner, time_ms now)
 static void log_dropped(const struct runner *runner, struct engine_plan plan)
 {
 	const struct state *state = runner_ledger(runner);
-	char why[100] = "the weight of a voter is not 1";
+	char why[100] = "a node has reported too late that it can run it";
 	for (size_t i = 0; i < state_node_count(state); i++) {
 		struct record_node node;
 		state_node_at(state, i, &node);
+		if (plan.engine != CHAIN_BFT && node.role == MEMBER_VOTER &&
+			state_node_weight(state, &node.key) != 1)
+			snprintf(why, sizeof(why),
+				"the weight of %.*s is not 1",
+				(int)node.name.size,
+				(const char *)node.name.data);
 		if ((state_node_engines(state, &node.key) >> plan.engine & 1) ==
 			0)
 			snprintf(why, sizeof(why),

@@ -26,9 +26,22 @@ def engines(c):
             if node["up"] and node["chains"]}
 
 
-def change(c, engine):
+def dropped(c):
+    """Return how often the nodes have logged that a change was dropped."""
+    return sum(c.log(node["name"]).count("should have made the blocks")
+               for node in c.json["nodes"])
+
+
+def change(c, engine, tries=3):
+    """Change the engine. On a busy machine, a node may report its engines
+    after the planned block. Then say it again, as the log advises."""
+    before = dropped(c)
     c.wallet("authority", "set-engine", engine)
-    until(lambda: engines(c) == {engine}, 30, "all nodes run " + engine)
+    until(lambda: engines(c) == {engine} or dropped(c) > before, 30,
+          "all nodes run " + engine)
+    if engines(c) != {engine}:
+        expect(tries > 1, "the change to %s is dropped each time" % engine)
+        change(c, engine, tries - 1)
 
 
 def longest_gap(watched):
