@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/integers.h"
 
 /* ---- copies of any value ---- */
 
@@ -103,8 +104,8 @@ static void sample_item(struct sample *s, const struct schema_member *member)
 	} else {
 		view.size = (size_t)pick_size(s, member->min, member->max);
 		CHECK(view.size <= sizeof(bytes));
-		for (size_t i = 0; i < view.size; i++)
-			bytes[i] = (uint8_t)random_next(s->random);
+		for (size_t i = 0; i < view.size; i += sizeof(uint64_t))
+			little_put64(bytes + i, random_next(s->random));
 		if (member->kind == SCHEMA_TEXT) {
 			fill_text(s->random, bytes, view.size);
 			wire_write_text(

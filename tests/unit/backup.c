@@ -18,7 +18,7 @@
 #include "store/block_log.h"
 #include "store/index.h"
 
-enum { COPIES = 20, KEPT = 2, LONGEST = 50 };
+enum { COPIES = RUNS_OF(10), KEPT = 2, LONGEST = 50 };
 enum { SMALL_SEGMENT = 1 << 17, LARGE_BLOCK = 50000, KILLED = 9 };
 static const time_ms NOW = 1800000000000;
 

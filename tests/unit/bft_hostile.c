@@ -7,7 +7,7 @@
 
 #include "base/random.h"
 
-enum { LIAR = 3, SEEDS = 500, MOVES = 1000, HEIGHTS = 8 };
+enum { LIAR = 3, SEEDS = RUNS_OF(500), MOVES = 1000, HEIGHTS = 8 };
 
 static struct random dice;
 

@@ -425,12 +425,7 @@ TEST(files_that_are_not_there)
 	genesis_free(&genesis);
 }
 
-/* AddressSanitizer is slow on the large struct genesis: make fewer tries. */
-#ifdef __SANITIZE_ADDRESS__
-enum { TRIES = 600 };
-#else
-enum { TRIES = 3000 };
-#endif
+enum { TRIES = RUNS_OF(3000) };
 
 TEST(random_bytes_do_no_harm)
 {

@@ -238,7 +238,7 @@ TEST(random_against_model)
 	struct fixture f;
 	random_seed(&random, 4);
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
-	for (int step = 0; step < 40000; step++) {
+	for (int step = 0; step < RUNS_OF(40000); step++) {
 		unsigned up = step / 500 % 3 == 0 ? 300 : 600;
 		if (random_chance(&random, up))
 			random_put(&f, &model, &random, answers);
@@ -317,7 +317,7 @@ TEST(walk_while_changing)
 	struct fixture f;
 	random_seed(&random, 5);
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
-	for (int round = 0; round < 1000; round++) {
+	for (int round = 0; round < RUNS_OF(1000); round++) {
 		uint64_t cursor = 0;
 		walk_and_disturb(&f, &random);
 		while (mempool_next(f.pool, &cursor, &item))

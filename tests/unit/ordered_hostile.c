@@ -6,7 +6,7 @@
  */
 #include "unit/ordered_fixture.h"
 
-enum { MOVES = 4000, SEEDS = 150 };
+enum { MOVES = 4000, SEEDS = RUNS_OF(150) };
 
 static size_t most_effects;
 

@@ -16,7 +16,7 @@
 #include "base/random.h"
 
 enum {
-	PAIRS = 10000,
+	PAIRS = RUNS_OF(10000),
 	TXS = 8, /* transactions per block */
 	TIERS = 3,
 	FLEET = 200, /* aircraft of each operator */

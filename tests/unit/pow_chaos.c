@@ -11,7 +11,8 @@
 
 #include "base/random.h"
 
-enum { HONEST = 4, QUORUM = 4, BRANCHES = 3, LENGTH = 24, RUNS = 120 };
+enum { HONEST = 4, QUORUM = 4, BRANCHES = 3, LENGTH = 24 };
+enum { RUNS = RUNS_OF(120) };
 
 struct chaos {
 	struct random random;

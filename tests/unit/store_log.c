@@ -281,7 +281,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 
 TEST(power_cuts_lose_nothing_acknowledged)
 {
-	for (uint64_t seed = 1; seed <= 200; seed++)
+	for (uint64_t seed = 1; seed <= RUNS_OF(200); seed++)
 		if (!survives_cuts(seed, 20, false))
 			fail_msg("seed %d", (int)seed);
 }

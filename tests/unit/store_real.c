@@ -158,7 +158,7 @@ TEST(kill_9_loses_nothing_acknowledged)
 	struct random random;
 	directory_make(top);
 	random_seed(&random, clock_random());
-	for (uint64_t round = 1; round <= 50; round++) {
+	for (uint64_t round = 1; round <= RUNS_OF(50); round++) {
 		uint64_t wanted = random_below(&random, 40);
 		uint64_t progress[2];
 		struct block_log *log;

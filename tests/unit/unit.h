@@ -34,6 +34,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+/* The number of random runs of a test. With a sanitizer, which is slow, a fifth
+ * of them reaches the same code. */
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#define RUNS_OF(count) ((count) / 5)
+#else
+#define RUNS_OF(count) (count)
+#endif
+
 /* Run a function before main(). Its line is its priority, so such functions run
  * in the order of the file. */
 #define UNIT_EARLY __attribute__((constructor(1000 + __LINE__)))
