@@ -73,18 +73,6 @@ class Talk:
         return self.wait_row(begin, **fields)
 
 
-def install():
-    """Return the folder with the npm package. If it cannot be installed, the
-    test is skipped."""
-    where = tempfile.mkdtemp(prefix="perch-test-npm-")
-    missing = npm(where, PACKAGES)
-    if missing:
-        shutil.rmtree(where)
-        print("skipped: " + missing)
-        sys.exit(77)
-    return where
-
-
 def free_udp():
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
         probe.bind(("127.0.0.1", 0))
@@ -96,7 +84,8 @@ class Airfield:
 
     def __init__(self, version, *passphrase):
         self.version, self.passphrase = version, passphrase
-        self.where, self.port = install(), free_udp()
+        self.where = tempfile.mkdtemp(prefix="perch-test-")
+        self.port = free_udp()
         self.stack = contextlib.ExitStack()
 
     def __enter__(self):
@@ -127,8 +116,7 @@ class Airfield:
         """Start a process that sends in the name of JA01."""
         return self.stack.enter_context(Talk(
             "node", os.path.join(ROOT, "tests/support/px4.js"), self.port, 7,
-            10, self.version, *passphrase,
-            env={**os.environ, "NODE_PATH": self.path("node_modules")}))
+            10, self.version, *passphrase))
 
     def warnings(self):
         with open(self.path("log")) as file:
@@ -260,4 +248,10 @@ def impostor_without_key():
 
 
 if __name__ == "__main__":
-    main(version_1, version_2, signed, impostor, impostor_without_key)
+    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as packages:
+        missing = npm(packages, PACKAGES)
+        if missing:
+            print("skipped: " + missing)
+            sys.exit(77)
+        os.environ["NODE_PATH"] = os.path.join(packages, "node_modules")
+        main(version_1, version_2, signed, impostor, impostor_without_key)
