@@ -49,9 +49,9 @@ def expect(condition, text):
 
 def until(condition, seconds, text):
     """Wait until condition() is true, and return its value. The deadline is
-    `seconds` on an idle machine, and PATIENCE times as long here. Sleep three
-    times as long as the condition takes to check: many conditions start
-    programs, which take CPU time from the processes of the test."""
+    `seconds` on an idle machine, and PATIENCE times as long here. Sleep much
+    longer than the condition takes to check: many conditions start programs,
+    which take CPU time from the processes of the test."""
     end = time.monotonic() + PATIENCE * seconds
     while True:
         begun = time.monotonic()
@@ -60,7 +60,8 @@ def until(condition, seconds, text):
             return value
         if time.monotonic() > end:
             raise Failed("not within %g s: %s" % (PATIENCE * seconds, text))
-        time.sleep(max(POLL_S, 3 * (time.monotonic() - begun)))
+        took = time.monotonic() - begun
+        time.sleep(max(POLL_S, min(10 * took, 0.5), 3 * took))
 
 
 def run(*command, seconds=60, **more):
@@ -91,7 +92,7 @@ def npm(where, packages):
         return "there is no npm"
     try:
         code, _, err = run("npm", "install", "--no-audit", "--no-fund",
-                           "--prefix", where, *packages, seconds=20)
+                           "--prefix", where, *packages)
     except subprocess.TimeoutExpired:
         return "npm install takes too long"
     return "npm install: %s" % err[-300:] if code else None
@@ -237,10 +238,15 @@ class Cluster:
     def status(self):
         """Return the status, also if no node answers (exit code 3), or if too
         few are up for a final block (exit code 1). An alarm is a failure."""
-        code, out, err = self.try_script("status", "--json")
+        code, out, err = run(os.path.join(BIN, "perch-observer"), "--status",
+                             "--json", "--config", self.conf("observer"))
         expect(code in (0, 3) or (code == 1 and "ALARM" not in err),
-               "cluster.sh status ends with %d: %s" % (code, err))
+               "perch-observer --status ends with %d: %s" % (code, err))
         return json.loads(out)
+
+    def cuts(self):
+        """Return the pairs of nodes whose link is cut."""
+        return json.loads(self.try_script("status", "--json")[1])["cuts"]
 
     def node(self, name):
         return next(n for n in self.status()["nodes"] if n["name"] == name)

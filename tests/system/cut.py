@@ -52,9 +52,8 @@ def leader_is_cut_off():
             until(lambda: [n for n in [c.node(old)] if n["up"] and
                            n["peers"] == 0 and n["role"] != "leader"],
                   20, "the old leader hears nobody, and leads nobody")
-            status = c.status()
-            expect(len(status["cuts"]) == 4 and all(
-                old in pair for pair in status["cuts"]), status["cuts"])
+            cuts = c.cuts()
+            expect(len(cuts) == 4 and all(old in pair for pair in cuts), cuts)
             before = memory_kb(c.pid(new))
             until(lambda: GONE in c.log(new), 30, "the dead link is given up")
             wait_finals(watched, RATE)
@@ -80,13 +79,14 @@ def three_neighbours():
         c.script("cut", "--neighbours", 3, "--seed", 7)
         until(lambda: all(1 <= n["peers"] <= 3 for n in c.status()["nodes"]),
               20, "three neighbours at most")
-        degrees = [sum(n["name"] not in pair for pair in
-                       c.status()["cuts"]) for n in c.status()["nodes"]]
-        expect(len(degrees) == 7, degrees)
+        cuts = c.cuts()
+        cut_off = [sum(n["name"] in pair for pair in cuts)
+                   for n in c.json["nodes"]]
+        expect(all(3 <= count <= 5 for count in cut_off), cuts)
         c.script("heal")
         until(lambda: all(n["peers"] == 6 for n in c.status()["nodes"]),
               20, "everybody hears everybody")
-        expect(c.status()["cuts"] == [], c.status()["cuts"])
+        expect(c.cuts() == [], c.cuts())
         c.wallet("alice", "reserve", "--port", "naha", "--pad", "A", "--from",
                  "+9h")
         c.wait_agreement()

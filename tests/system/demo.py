@@ -179,7 +179,7 @@ def lesson():
                    for row in processes(c.dir).values()), processes(c.dir))
         c.wallet("alice", "inquire", "naha")
         name = lesson.do("cut", "leader", "all").split()[-1]
-        expect(all(name in pair for pair in c.status()["cuts"]), name)
+        expect(all(name in pair for pair in c.cuts()), name)
         lesson.cure("links are cut")
         second = os.path.join(c.base, "second")
         shutil.copytree(c.dir, second)
