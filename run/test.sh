@@ -67,11 +67,11 @@ simulate() {
 	done
 }
 
-# Build for the sanitizers while the release's tests wait. The build uses idle
-# CPU time only.
+# Build for the sanitizers while the release's tests wait. The build has the
+# lowest priority, but a higher one than the tests' miners, which never rest.
 build_ahead() {
 	run/build.sh release || return
-	chrt --idle 0 run/build.sh asan &
+	nice -n 19 run/build.sh asan &
 	ahead=$!
 	trap stop_ahead EXIT
 	trap 'exit 130' INT TERM HUP

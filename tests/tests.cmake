@@ -4,6 +4,10 @@
 # No test may fail because the machine is busy, so a limit of time only ends one
 # that hangs (run/test.sh sets it).
 
+# The sanitizers are there for the product. With these options, the code of the
+# tests compiles in half the time.
+add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
+
 # perch_support: code that several kinds of tests use.
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)
 add_library(perch_support STATIC ${support})
@@ -152,11 +156,9 @@ set_tests_properties(attack_forged_state attack_future_blocks attack_hoarder
 # runs beside them.
 set_tests_properties(attack_denial_of_service attack_beside_attackers
 	PROPERTIES RUN_SERIAL ON)
-set_tests_properties(system_clocks system_controller system_mavlink
-	PROPERTIES COST 200)
-# Miners use only idle CPU time, so their tests start last.
-set_tests_properties(system_discover system_forger system_forks system_liar
-	system_mining system_tour system_two_chains PROPERTIES COST 1)
+# These wait longest.
+set_tests_properties(system_clocks system_controller system_forks
+	system_lost_disk system_mining system_tour PROPERTIES COST 200)
 
 # Fuzz targets: fuzz_replay runs them on recorded inputs. With PERCH_FUZZ and
 # clang, libFuzzer runs them. Since Debian 13, the library is named msgpack-c.
@@ -198,7 +200,7 @@ include(${CMAKE_CURRENT_LIST_DIR}/sim/sim.cmake)
 
 # The sanitizer runs of run/test.sh skip the label `long`: these tests take
 # long, and the other tests cover the same memory accesses.
-set_property(TEST unit_gen unit_wallet unit_ordered_chaos
+set_property(TEST unit_gen unit_wallet unit_ordered_chaos unit_interlock
 	APPEND PROPERTY LABELS long)
 set_property(TEST unit_ordered_exhaustive unit_bft_exhaustive source_planted
 	APPEND PROPERTY LABELS long rest)

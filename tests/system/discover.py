@@ -173,7 +173,7 @@ def nearest_member():
 def nearest_miner():
     """With `pow`, a stand-by needs no other link than that to
     the nearest member."""
-    nearest(engine="pow", interval="1s", bits="1e0fffff")
+    nearest(engine="pow", interval="1s", bits="1f010000")
 
 
 def nearest(**options):

@@ -19,7 +19,7 @@ COUNT, AT_ONCE = 200, 4
 CUT_S = 60 if LONG else 15
 NET_S = 10 if LONG else 5
 SETTLE_S = 120
-MINERS = {"nodes": 7, "engine": "pow", "interval": "1s", "bits": "1e100000",
+MINERS = {"nodes": 7, "engine": "pow", "interval": "1s", "bits": "1f010000",
           "cuttable": True}
 PADS = [("haneda", "A"), ("haneda", "B"), ("kansai", "A"), ("kansai", "B"),
         ("kansai", "C"), ("naha", "A")]

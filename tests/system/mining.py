@@ -17,7 +17,7 @@ from cluster import BIN, Cluster, Failed, expect, finals, main  # noqa: E402
 from cluster import until, wait_finals  # noqa: E402
 
 # The first target is easy. Retargeting adapts it to this machine.
-RULES = {"engine": "pow", "interval": "500ms", "bits": "1e100000"}
+RULES = {"engine": "pow", "interval": "500ms", "bits": "1f010000"}
 INTERVAL_S = 0.5
 SETTLE, COUNTED = 20, 40  # blocks
 ROUNDS = 3  # tries: miners use only idle CPU time, and that varies
