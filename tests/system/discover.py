@@ -171,8 +171,7 @@ def nearest_member():
 
 
 def nearest_miner():
-    """With `pow`, a stand-by needs no other link than that to
-    the nearest member."""
+    """With `pow`, a stand-by asks every member for blocks."""
     nearest(engine="pow", interval="1s", bits="1f010000")
 
 
@@ -213,6 +212,8 @@ def nearest(**options):
         expect(55000 <= second < 600000, second)
         height = reserve(c, 10)
         until(lambda: near.has(height), 60, "the stand-by goes on")
+        expect(not options or near.log().count("reached " + names[0]) == 1,
+               "a miner needs all members, but has closed a connection")
         print("%d us, then %d us" % (first, second))
         near.stop()
         near.close()
