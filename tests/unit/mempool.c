@@ -247,10 +247,10 @@ TEST(random_against_model)
 		if (step % 11 == 0)
 			compare(f.pool, &model);
 	}
-	assert_true(answers[ERR_OK] > 5000);
-	assert_true(answers[ERR_EXISTS] > 500);
-	assert_true(answers[ERR_REPLAY] > 500);
-	assert_true(answers[ERR_BUSY] > 500);
+	assert_true(answers[ERR_OK] > RUNS_OF(5000));
+	assert_true(answers[ERR_EXISTS] > RUNS_OF(500));
+	assert_true(answers[ERR_REPLAY] > RUNS_OF(500));
+	assert_true(answers[ERR_BUSY] > RUNS_OF(500));
 	free(f.memory);
 }
 
