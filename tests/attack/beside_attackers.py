@@ -27,6 +27,9 @@ PROCESSES = 2  # for each attack
 RESERVATIONS, PAUSE = 40, 0.02  # seconds
 TRIES = 6  # other programs can disturb a measurement
 SLOWER_MAX = 3
+# If a quiet network needs this long, the machine is so slow that the requests
+# which the nodes admit fill its cores. The wait then has an absolute limit.
+SLOW_QUIET_MS, SLOW_MAX_MS = 4, 100
 ORDERED = 1  # field `wait` of submit: answer when a block has the transaction
 FORWARDED = 64  # transactions in one message
 
@@ -150,7 +153,8 @@ def withstands(c, attack, bob):
             beside = median_ms(bob)
         print("%s: %.2f ms, quiet %.2f ms" % (attack.__name__, beside, quiet),
               flush=True)
-        if beside < SLOWER_MAX * quiet or SANITIZED:
+        if (beside < SLOWER_MAX * quiet or SANITIZED or
+                (quiet > SLOW_QUIET_MS and beside < SLOW_MAX_MS)):
             return
     raise Failed("%s: %.2f ms instead of %.2f ms" % (
         attack.__name__, beside, quiet))
