@@ -90,7 +90,7 @@ short) try release -LE rest ;;
 all)
 	build_ahead
 	try release -LE rest
-	try release -L rest
+	try release -L rest -LE sanitized
 	wait
 	try asan -LE "source|long"
 	;;

@@ -148,10 +148,12 @@ set_tests_properties(system_healthy system_invalid_messages system_power_cut
 	system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
 set_property(TEST system_session system_undone APPEND PROPERTY LABELS threads)
-# These send hostile bytes, so they run with the sanitizers, too.
-set_tests_properties(attack_forged_state attack_future_blocks attack_hoarder
-	attack_impossible_report attack_many_frames attack_many_questions
-	attack_submit_flood PROPERTIES LABELS "system;rest")
+# These send hostile bytes, so they run with the sanitizers. run/test.sh all
+# runs those with the label `sanitized` only there.
+set_tests_properties(attack_many_frames PROPERTIES LABELS "system;rest")
+set_tests_properties(attack_forged_state attack_hoarder attack_impossible_report
+	attack_many_questions attack_submit_flood
+	PROPERTIES LABELS "system;rest;sanitized")
 # These compare response times with those of a quiet network, so no other test
 # runs beside them.
 set_tests_properties(attack_denial_of_service attack_beside_attackers

@@ -83,7 +83,7 @@ def honest_operator_flies():
             wait_owner(c, aircraft, aircraft != "JA02")
 
         def attack():
-            while not stop.is_set():
+            while not stop.wait(0.2):
                 for aircraft in AIRCRAFT:
                     answers.update(steal(bob, aircraft))
         attacker = threading.Thread(target=attack)

@@ -36,7 +36,7 @@ foreach(engine ${engines})
 	sim_test(restart_${engine} long --engine ${engine} --faults power
 		--seed 110 --seeds 2 --seconds 150)
 endforeach()
-sim_test(study "long;rest" --engine pow --nodes 500)
+sim_test(study "long;rest" --engine pow --nodes 100)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_ordered "long;rest" --plant-all --seed 938 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)

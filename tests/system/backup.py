@@ -14,7 +14,7 @@ sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, finals, main, until  # noqa: E402
 from cluster import wait_finals  # noqa: E402
 
-RATE = 50
+RATE = 50 if LONG else 15
 
 
 def lose_all(**options):

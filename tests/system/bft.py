@@ -13,11 +13,11 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 from member import Member  # noqa: E402
 from pyclient import pack, signed_bytes  # noqa: E402
-from cluster import SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import LONG, SANITIZED, Cluster, expect, finals, main  # noqa: E402
 from cluster import until, wait_finals  # noqa: E402
 
 BFT = 2  # number of the chain
-RATE = 20 if SANITIZED else 50
+RATE = 50 if LONG else 15
 GAP_S = 10 if SANITIZED else 3
 
 

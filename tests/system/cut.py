@@ -13,10 +13,10 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
-from cluster import SANITIZED, SCRIPT, Cluster, expect, finals  # noqa: E402
+from cluster import LONG, SCRIPT, Cluster, expect, finals  # noqa: E402
 from cluster import main, memory_kb, run, until, wait_finals  # noqa: E402
 
-RATE = 20 if SANITIZED else 50
+RATE = 50 if LONG else 15
 GONE = "is gone from"  # log message for a dead connection that was closed
 
 

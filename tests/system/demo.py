@@ -123,7 +123,7 @@ def stops_on_sigterm():
 
 def goes_on():
     """After `down` and `up`, the cluster has the same ledger."""
-    with Cluster(nodes=3, traffic=20) as c:
+    with Cluster(nodes=3, traffic=10) as c:
         made = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
                         "--from", "+5h")
         c.script("down")

@@ -14,7 +14,7 @@ from cluster import LONG, SANITIZED, Cluster, expect, finals, main  # noqa: E402
 from cluster import until, wait_finals  # noqa: E402
 
 CHANGES = 100 if LONG else 6
-RATE = 20 if SANITIZED else 50
+RATE = 50 if LONG else 15
 GAP_S = 10 if SANITIZED else 1 if LONG else 3
 ORDER = ["bft", "etcd", "ordered", "etcd", "bft", "ordered"]
 SKIPPED = 77

@@ -4,8 +4,8 @@ and healed later.
 
 In one test each miner has three random neighbours at most, in the other one the
 network is in two parts. In the end all miners must have the same newest block,
-and the ledger all 200 reservations, each exactly once. The prototype kept 26 to
-37 of 200. With PERCH_LONG=1, the links are cut for a minute.
+and the ledger all reservations, each exactly once. The prototype kept 26 to 37
+of 200. With PERCH_LONG=1, there are 200, and the links are cut for a minute.
 """
 import concurrent.futures
 import random
@@ -15,7 +15,7 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
 
-COUNT, AT_ONCE = 200, 4
+COUNT, AT_ONCE = 200 if LONG else 60, 4
 CUT_S = 60 if LONG else 15
 NET_S = 10 if LONG else 5
 SETTLE_S = 120

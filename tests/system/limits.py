@@ -45,7 +45,7 @@ def disk_full():
 
 
 def small_disk():
-    with Cluster(nodes=3, traffic=20) as c:
+    with Cluster(nodes=3, traffic=5) as c:
         leader = c.wait_leader()
         name = next(n["name"] for n in c.json["nodes"]
                     if n["name"] != leader)

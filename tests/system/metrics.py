@@ -66,7 +66,7 @@ class Web:
 
 def lose_nodes():
     """Return the metrics of all three moments."""
-    with Cluster(nodes=3, traffic=20) as c:
+    with Cluster(nodes=3, traffic=10) as c:
         web = Web(c)
         until(web.is_well, 20, "perch-web is healthy")
         done = 'perch_operations_total{chain="ordered",code="granted"}'

@@ -121,7 +121,7 @@ def down_meanwhile():
 
 
 def ordered():
-    every_node(0, ".members", 50)
+    every_node(0, ".members", 50 if LONG else 15)
 
 
 def mined():

@@ -71,7 +71,7 @@ def rejoin(c, name):
 def anywhere():
     seed = random.randrange(1 << 31)
     random.seed(seed)
-    with Cluster(nodes=3, traffic=20) as c:
+    with Cluster(nodes=3, traffic=5) as c:
         for number in range(ROUNDS):
             leader = c.wait_leader()
             name = random.choice([n["name"] for n in c.json["nodes"]

@@ -11,10 +11,10 @@ from functools import partial
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
-from cluster import BIN, SANITIZED, Cluster, expect, finals, main  # noqa: E402
+from cluster import BIN, LONG, Cluster, expect, finals, main  # noqa: E402
 from cluster import print_gap, until, wait_finals  # noqa: E402
 
-RATE = 20 if SANITIZED else 50
+RATE = 50 if LONG else 15
 ORDERED, BFT = 0, 2  # numbers of engines
 
 
