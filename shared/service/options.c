@@ -400,7 +400,8 @@ void options_read(struct options *options, int argc, char **argv)
 				   "value\" in each line; the command line "
 				   "has priority";
 	}
-	snprintf(doc, sizeof(doc), "%s\v%s", options->doc, options->examples);
+	snprintf(doc, sizeof(doc), "%s\v%s", options->doc,
+		options->examples != NULL ? options->examples : "");
 	struct argp argp = {
 		.options = table,
 		.parser = on_option,
