@@ -148,7 +148,7 @@ static struct dropped *find_dropped(
 	return (struct dropped *)lowest;
 }
 
-bool certify_may_have_dropped(const struct certify *certify,
+static bool may_have_dropped(const struct certify *certify,
 	const struct signed_checkpoint *checkpoint)
 {
 	const struct dropped *dropped =
@@ -157,11 +157,18 @@ bool certify_may_have_dropped(const struct certify *certify,
 	       checkpoint->statement.height <= dropped->height;
 }
 
+bool certify_may_be_echo(const struct certify *certify, const struct key *from,
+	const struct signed_checkpoint *checkpoint)
+{
+	return from != NULL && !key_equal(from, &checkpoint->signer) &&
+	       may_have_dropped(certify, checkpoint);
+}
+
 static void drop_entries(struct certify *certify, struct certify_slot *slot)
 {
 	for (size_t i = 0; i < slot->count; i++) {
 		const struct signed_checkpoint *old = &slot->entries[i].stored;
-		if (!certify_may_have_dropped(certify, old))
+		if (!may_have_dropped(certify, old))
 			*find_dropped(certify, &old->signer) =
 				(struct dropped){old->signer, slot->height};
 	}

@@ -50,10 +50,12 @@ void certify_set_final(struct certify *certify, uint64_t height);
 enum certify_result certify_classify(const struct certify *certify,
 	const struct signed_checkpoint *checkpoint);
 
-/* True if the table has dropped a checkpoint of this signer at this height or
- * above. Then the checkpoint may look new a second time. Do not pass it on, or
- * nodes with full tables send it to each other for ever. */
-bool certify_may_have_dropped(const struct certify *certify,
+/* True if this checkpoint may be going round: `from` is not its signer, and the
+ * table has dropped a checkpoint of that signer at this height or above. Do not
+ * pass it on, or nodes with full tables send it to each other for ever. A copy
+ * from the signer is always passed on, so that it cannot hide double signing.
+ * `from` is NULL for this node's own checkpoint. */
+bool certify_may_be_echo(const struct certify *certify, const struct key *from,
 	const struct signed_checkpoint *checkpoint);
 
 /* Add a verified checkpoint. If no slot is free, drop the checkpoints of

@@ -31,9 +31,8 @@ static void collect(struct replica *replica, const struct key *from,
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	struct signed_checkpoint before;
-	bool is_first =
-		from == NULL ||
-		!certify_may_have_dropped(replica->attestations, attestation);
+	bool is_echo =
+		certify_may_be_echo(replica->attestations, from, attestation);
 	enum certify_result result =
 		certify_add(replica->attestations, attestation, &before);
 	/* The signer signed two statements at one height. Send both, because
@@ -42,7 +41,7 @@ static void collect(struct replica *replica, const struct key *from,
 		replica_pass_on(
 			replica, OUTPUT_ATTESTATION, NULL, &before, out);
 	if (result == CERTIFY_DOUBLE_SIGNED ||
-		(result == CERTIFY_NEW && is_first))
+		(result == CERTIFY_NEW && !is_echo))
 		replica_pass_on(
 			replica, OUTPUT_ATTESTATION, from, attestation, out);
 	size_t size = gather(replica, &attestation->statement, bytes);

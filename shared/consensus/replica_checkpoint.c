@@ -336,8 +336,7 @@ static bool must_pass_on(const struct replica *replica, const struct key *from,
 	if (from == NULL &&
 		(height > replica->final || height > replica->certified))
 		return true;
-	if (from != NULL &&
-		certify_may_have_dropped(replica->certify, checkpoint))
+	if (certify_may_be_echo(replica->certify, from, checkpoint))
 		return false;
 	return replica->ops->mines ||
 	       (height <= replica->final &&

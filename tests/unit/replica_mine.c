@@ -330,13 +330,15 @@ TEST(restarts_from_the_final_block)
 	assert_int_equal(bench.job.count, jobs);
 }
 
-/* Deliver both signatures of a node for each height from 1 to `last`. Return
- * how many messages this node sends for them. */
-static unsigned deliver_signatures(int by, uint64_t last)
+/* Deliver both signatures of a node for each height from 1 to `last`, through
+ * the node `via`. Return how many messages this node sends for them. */
+static unsigned deliver_signatures(int by, int via, uint64_t last)
 {
-	const struct key *from = &node_keys(by)->key;
+	const struct key *from = &node_keys(via)->key;
 	struct checkpoint_statement statement = {
-		.chain = engine_find("pow")->chain};
+		.chain = engine_find("pow")->chain,
+		.hash = {{(uint8_t)by}}, /* no quorum agrees */
+	};
 	uint8_t bytes[CHECKPOINT_BYTES_MAX];
 	bench.passed_on = 0;
 	while (++statement.height <= last) {
@@ -348,7 +350,10 @@ static unsigned deliver_signatures(int by, uint64_t last)
 					 from, view_of(bytes, size), &self.out),
 			ERR_OK);
 		carry_out();
-		sign_as(by, &statement);
+		struct signed_checkpoint checkpoint =
+			checkpoint_sign(MESSAGE_CHECKPOINT, &statement,
+				node_keys(by), &self.genesis->network);
+		assert_int_equal(deliver_signed(via, &checkpoint), ERR_OK);
 	}
 	return bench.passed_on;
 }
@@ -360,7 +365,10 @@ TEST(a_dropped_signature_is_not_passed_on_again)
 	uint64_t heights = 2 * replica_limits_small.certify_heights;
 	unsigned others = (unsigned)self.genesis->node_count - 2;
 	open_with(MINE_NEVER);
-	assert_int_equal(deliver_signatures(1, heights), 2 * heights * others);
-	assert_int_equal(deliver_signatures(1, heights), 0);
-	assert_int_equal(deliver_signatures(2, 1), 2 * others);
+	assert_int_equal(
+		deliver_signatures(1, 2, heights), 2 * heights * others);
+	assert_int_equal(deliver_signatures(1, 2, heights), 0);
+	assert_int_equal(deliver_signatures(2, 1, 1), 2 * others);
+	/* A liar cannot hide its own signatures by filling the table. */
+	assert_int_equal(deliver_signatures(1, 1, 2), 4 * others);
 }
