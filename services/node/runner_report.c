@@ -144,7 +144,7 @@ static void report_engines(struct runner *runner, time_ms now)
 static void log_dropped(const struct runner *runner, struct engine_plan plan)
 {
 	const struct state *state = runner_ledger(runner);
-	char why[100] = "a node has reported too late that it can run it";
+	char why[100] = "the nodes were not ready for it in time";
 	for (size_t i = 0; i < state_node_count(state); i++) {
 		struct record_node node;
 		state_node_at(state, i, &node);

@@ -5,6 +5,7 @@ Clients go on meanwhile, and lose nothing. A node that was down during the
 change follows the others, also if the change was made by nodes that were killed
 right after it.
 """
+import re
 import shutil
 import sys
 
@@ -27,9 +28,9 @@ def engines(c):
 
 
 def dropped(c):
-    """Return how often the nodes have logged that a change was dropped."""
-    return sum(c.log(node["name"]).count("should have made the blocks")
-               for node in c.json["nodes"])
+    """Return the planned heights of the changes that were dropped."""
+    return {height for node in c.json["nodes"] for height in re.findall(
+        r"after block (\d+), \w+ should have made", c.log(node["name"]))}
 
 
 def change(c, engine, tries=3):
@@ -41,6 +42,7 @@ def change(c, engine, tries=3):
           "all nodes run " + engine)
     if engines(c) != {engine}:
         expect(tries > 1, "the change to %s is dropped each time" % engine)
+        print("the change to %s was dropped" % engine)
         change(c, engine, tries - 1)
 
 
