@@ -147,14 +147,17 @@ def median_ms(bob):
 
 
 def withstands(c, attack, bob):
+    quiets = []
     for _ in range(TRIES):
         quiet = median_ms(bob)
+        quiets.append(quiet)
         with attacked(attack, c):
             beside = median_ms(bob)
         print("%s: %.2f ms, quiet %.2f ms" % (attack.__name__, beside, quiet),
               flush=True)
+        is_slow = len(quiets) > 1 and min(quiets) > SLOW_QUIET_MS
         if (beside < SLOWER_MAX * quiet or SANITIZED or
-                (quiet > SLOW_QUIET_MS and beside < SLOW_MAX_MS)):
+                (is_slow and beside < SLOW_MAX_MS)):
             return
     raise Failed("%s: %.2f ms instead of %.2f ms" % (
         attack.__name__, beside, quiet))
