@@ -9,7 +9,8 @@
  *
  * A stand-by (a member without a vote) does not stay connected to every member.
  * It measures the round-trip times, and keeps only the connections to the
- * nearest member, to the leader, and to those that its engine sends to.
+ * nearest member, to the leader and, unless it mines, to those that its engine
+ * sends to.
  */
 #ifndef PERCH_NODE_LINKS_H
 #define PERCH_NODE_LINKS_H

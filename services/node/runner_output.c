@@ -180,9 +180,10 @@ static void ask_signature(struct runner *runner, const struct output *output)
 static void send(struct runner *runner, const struct output *output)
 {
 	struct links *links = runner->links;
-	/* An engine without a leader asks the members in turn. If most of its
-	 * requests were dropped, a stand-by would never catch up. */
-	if (links->standby)
+	/* `bft` asks the members in turn. If most of its requests were dropped,
+	 * a stand-by would never catch up. `pow` asks only members that it is
+	 * connected to (runner_receive.c). */
+	if (links->standby && !runner->config.engine->mines)
 		links_keep(links, &output->to, clock_monotonic());
 	if (output->type == OUTPUT_SEND)
 		send_relay(runner, output);

@@ -171,15 +171,20 @@ def nearest_member():
 
 
 def nearest_miner():
-    """With `pow`, a stand-by asks every member for blocks."""
+    """With `pow`, a stand-by needs no other link than that to
+    the nearest member."""
     nearest(engine="pow", interval="1s", bits="1f010000")
 
 
-def nearest(**options):
+def nearest(blocks=0, **options):
     """A stand-by measures which member is the nearest, and measures again when
-    that one is down."""
+    that one is down. The ledger has this many blocks when it joins."""
     with Cluster(nodes=3, **options) as c:
         names = [n["name"] for n in c.json["nodes"]]
+        if blocks:
+            with c.traffic(100):
+                until(lambda: c.chains(names[0])[0]["height"] >= blocks, 60,
+                      "%d blocks" % blocks)
         delays = dict(zip(names, (120, 60, 1)))
         port = c.free_ports(4)
         wire = {n: "127.78.0.%d:%d" % (i + 1, port)
@@ -212,11 +217,18 @@ def nearest(**options):
         expect(55000 <= second < 600000, second)
         height = reserve(c, 10)
         until(lambda: near.has(height), 60, "the stand-by goes on")
-        expect(not options or near.log().count("reached " + names[0]) == 1,
-               "a miner needs all members, but has closed a connection")
+        expect(options.get("engine") != "bft" or all(
+            near.log().count("reached " + name) == 1 for name in names[:2]),
+               "the stand-by has closed a link")
         print("%d us, then %d us" % (first, second))
         near.stop()
         near.close()
+
+
+def nearest_voter():
+    """With `bft`, a stand-by asks all members in turn, so it keeps all links.
+    It is still behind when it has chosen the nearest one."""
+    nearest(blocks=500, engine="bft")
 
 
 def bad_settings():
@@ -256,4 +268,4 @@ def bad_settings():
 
 if __name__ == "__main__":
     main(one_after_another, first_one_dies, all_but_one_are_new,
-         nearest_member, nearest_miner, bad_settings)
+         nearest_member, nearest_miner, nearest_voter, bad_settings)
