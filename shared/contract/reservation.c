@@ -26,6 +26,9 @@ uint32_t reservation_half(
 
 /* ---- pad groups ---- */
 
+/* First version of the rules that finds windows longer than WINDOW_MS_MAX. */
+enum { LONG_STAY_RULES = 12 };
+
 static uint32_t *ring_slot(
 	const struct state *state, const struct group *group, uint32_t place)
 {
@@ -45,7 +48,11 @@ uint32_t group_search_start(const struct state *state,
 	uint32_t place = group_place(state, group, start);
 	time_ms oldest = start - WINDOW_MS_MAX - gap;
 	/* Contingent reservations (irregular flights) can overlap others, so an
-	 * early one can end last. Search back by the longest window. */
+	 * early one can end last. Search back by the longest window. An
+	 * emergency on the pad can be longer, but then it ends within minutes.
+	 */
+	if (state->rules.version >= LONG_STAY_RULES && oldest < state->time)
+		oldest = INT64_MIN;
 	while (place > 0) {
 		const struct reservation *before = reservation_at(
 			state, group_at(state, group, place - 1));

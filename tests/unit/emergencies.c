@@ -275,3 +275,22 @@ TEST(emergency_once)
 	next_block(2 * HOUR);
 	assert_int_equal(state_live_count(f->memory.state), 0);
 }
+
+/* The window of an aircraft that stands on the pad can last more than a day.
+ * Before version 12 of the rules, others could reserve its end. */
+TEST(after_a_day_on_the_pad)
+{
+	for (uint8_t rules = 11; rules <= 12; rules++) {
+		f->genesis->rules = rules;
+		ledger_restart(&state_limits_small);
+		struct id id = reserve_a_day();
+		assert_int_equal(request_clearance(BOB, &id, 1), 0);
+		assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
+		assert_int_equal(landed(TOWER, "east", "c", &id, "X7"), 0);
+		next_block(25 * HOUR);
+		assert_int_equal(emergency(BOB, &id, NULL, NULL), 0);
+		assert_int_equal(reserve(ALICE, "east", "c", f->now + MINUTE,
+					 f->now + 2 * MINUTE),
+			rules == 12 ? REFUSAL_SLOT_TAKEN : REFUSAL_GRANTED);
+	}
+}
