@@ -407,7 +407,8 @@ static void on_compacted(struct ordered *o, uint64_t height)
 }
 
 /* Request an EVENT_TIMER only if it is earlier than the one requested before. A
- * timer that fires too early costs only a step. */
+ * timer that fires too early costs only a step. But in an idle network, that
+ * step would wake the node: there, request a later timer, too. */
 static void set_timer(struct ordered *o, struct effects *out)
 {
 	time_ms at = reads_deadline(&o->reads);
@@ -418,7 +419,8 @@ static void set_timer(struct ordered *o, struct effects *out)
 		other = o->election_at;
 	if (other < at)
 		at = other;
-	if (at >= o->timer_at)
+	bool is_idle = o->has_leader && o->final == o->entries.tip;
+	if (at == o->timer_at || (at > o->timer_at && !is_idle))
 		return;
 	o->timer_at = at;
 	effects_add(out, EFFECT_TIMER)->timer.at = at;

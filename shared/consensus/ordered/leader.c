@@ -75,10 +75,26 @@ time_ms ordered_leader_deadline(const struct ordered *o)
 	return at;
 }
 
+/* Return the time until the next heartbeat. If all peers have all blocks and
+ * these are final, no message has to be repeated. Then a heartbeat only keeps
+ * off an election, and two in each election timeout do that. The other limit is
+ * for followers whose timeout is set shorter than the leader's. */
+static time_ms heartbeat_pause(const struct ordered *o)
+{
+	time_ms pause = o->election_ms / 2;
+	bool is_idle = o->final == o->entries.tip &&
+		       o->final >= o->term_start && !o->transferring;
+	for (size_t i = 0; i < o->peer_count; i++)
+		is_idle = is_idle && o->peers[i].match == o->entries.tip;
+	if (!is_idle || pause < o->heartbeat_ms)
+		return o->heartbeat_ms;
+	return pause < 3 * o->heartbeat_ms ? pause : 3 * o->heartbeat_ms;
+}
+
 static void heartbeat(struct ordered *o, struct effects *out)
 {
 	o->round++;
-	o->heartbeat_at = o->now + o->heartbeat_ms;
+	o->heartbeat_at = o->now + heartbeat_pause(o);
 	for (size_t i = 0; i < o->peer_count; i++)
 		ordered_peer_heartbeat(o, out, &o->peers[i]);
 }
@@ -147,6 +163,8 @@ void ordered_on_built_block(struct ordered *o, struct effects *out,
 	CHECK(!block->has_change || o->wanted.obtain.member_free);
 	o->wanted.obtain.kind = OBTAIN_NONE;
 	ordered_append_entry(o, block);
+	if (o->heartbeat_at > o->now + o->heartbeat_ms) /* no longer idle */
+		o->heartbeat_at = o->now + o->heartbeat_ms;
 	/*~ Send the block before saving it, so that followers write it to their
 	 * disks while the leader writes it to its own (ONGARO §10.2.1). The
 	 * leader counts itself only once its own save is done, like any
