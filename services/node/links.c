@@ -467,14 +467,15 @@ void links_work(struct links *links, time_ms now)
 		links_connect(links, now);
 	}
 	if (now >= links->hello_at) {
-		links->hello_at = now + PEER_HELLO_MS;
+		links->hello_at = clock_next_multiple(now, PEER_HELLO_MS);
 		links_watch_packets(links, now);
 		send_hello(links);
 	}
 	if (now >= links->ping_at) {
 		links->ping_at =
-			now + (links->measure_until != 0 ? LINKS_PING_SOON_MS
-							 : LINKS_PING_MS);
+			links->measure_until != 0
+				? now + LINKS_PING_SOON_MS
+				: clock_next_multiple(now, LINKS_PING_MS);
 		ping(links);
 	}
 	if (now >= links->ask_at && links->finder->uses[ADDRESS_PEERS]) {

@@ -9,7 +9,9 @@
 #include "clock/clock.h"
 #include "service/log.h"
 
-enum { ROUND_MS_MAX = 200, SWEEP_MS = 1000, TRANSFER_MS = 300 };
+/* Periodic work has no timer of its own: it is done in the next round. An idle
+ * leader's heartbeats start one every 250 ms, so ROUND_MS_MAX is above that. */
+enum { ROUND_MS_MAX = 300, SWEEP_MS = 1000, TRANSFER_MS = 300 };
 /* A removed node runs for a while longer. Meanwhile the other nodes receive
  * that the removal is final, and clients change to another node. */
 enum { REMOVED_MS = 3000 };

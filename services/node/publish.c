@@ -383,9 +383,11 @@ void publish_status(struct node *node, time_ms now)
 	struct publisher *publisher = &node->publisher;
 	struct engine_status engine;
 	replica_status(node->chains[0].runner->replica, &engine);
-	time_ms pause = publisher->new_tip ? STATUS_TIP_MS : STATUS_MS;
-	if (now < publisher->status_at + pause &&
-		engine.role == publisher->published_role)
+	time_ms due =
+		publisher->new_tip
+			? publisher->status_at + STATUS_TIP_MS
+			: clock_next_multiple(publisher->status_at, STATUS_MS);
+	if (now < due && engine.role == publisher->published_role)
 		return;
 	publisher->status_at = now;
 	publisher->new_tip = false;

@@ -216,8 +216,6 @@ time_ms runner_timeout(const struct runner *runner)
 		return HALTED_MS;
 	if (runner->later_count > 0 || runner->certify_count > 0)
 		return 0;
-	if (runner->links->hello_at < at)
-		at = runner->links->hello_at;
 	if (runner->index_commit_at < at)
 		at = runner->index_commit_at;
 	if (node_core_due(&runner->core) < at)

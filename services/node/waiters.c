@@ -358,7 +358,8 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 void waiters_sweep(struct node_chain *chain, time_ms block_time)
 {
 	struct node *node = chain->node;
-	for (size_t i = 0; i < WAITERS_MAX; i++) {
+	for (size_t i = 0; i < WAITERS_MAX && node->waiters->tree != NULL;
+		i++) {
 		struct waiter *waiter = &node->waiters->slots[i];
 		struct replica_fate fate;
 		if (!waiter->used || !waiter->in_tree ||

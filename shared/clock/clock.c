@@ -26,6 +26,11 @@ uint64_t clock_monotonic_us(void)
 	return read_us(CLOCK_MONOTONIC);
 }
 
+time_ms clock_next_multiple(time_ms time, time_ms period)
+{
+	return time - time % period + period;
+}
+
 time_ms clock_wall(void)
 {
 	return (time_ms)(read_us(CLOCK_REALTIME) / 1000);

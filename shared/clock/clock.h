@@ -7,6 +7,9 @@
 /* Time for timers and latencies. It never steps back. */
 time_ms clock_monotonic(void);
 uint64_t clock_monotonic_us(void);
+/* Return the first multiple of `period` after `time`. Periodic work that is due
+ * then does not drift, and shares a wake-up with other such work. */
+time_ms clock_next_multiple(time_ms time, time_ms period);
 /* Return UTC in ms since 1970, for block time and for display. */
 time_ms clock_wall(void);
 /* Time since the machine's start, with the time for which it was suspended. So
