@@ -23,7 +23,12 @@ enum {
 	EXEMPT_PER_SECOND = 64,
 	EXEMPT_UNKNOWN = 256 * 1024,
 	EXEMPT_ENROLLED = 1536 * 1024,
+
+	STALLED_TICKS = 8, /* seconds with a full window and no message */
 };
+
+static const char stalled[] = "is cut: as much as it may have under way "
+			      "waits, and too long";
 
 size_t proxy_client_index(uint32_t id)
 {
@@ -232,9 +237,7 @@ static void on_inner(
 	}
 	if (size < 0) {
 		if (!client->in.ended && window_left(proxy, client) == 0)
-			proxy_add_notice(proxy, client->address,
-				"is cut: as much as it may have under way "
-				"waits, and too long");
+			proxy_add_notice(proxy, client->address, stalled);
 		client->out.ended = true;
 		client->ended_at = clock_monotonic();
 		flow_free(&client->in);
@@ -295,9 +298,16 @@ void client_tick(struct proxy *proxy, struct client *client, time_ms now)
 		reset(proxy, client);
 		return;
 	}
+	bool is_stalled =
+		client->paused && !client->out.ended &&
+		client->received_at_tick ==
+			atomic_load(&client_tally(proxy, client)->received);
+	client->stalled_ticks = is_stalled ? client->stalled_ticks + 1 : 0;
 	exempt_heartbeats(proxy, client);
-	if (client->exempt_since_message > exempt_max ||
-		(client->out.ended && now >= client->ended_at + LINGER_MS))
+	if (client->stalled_ticks >= STALLED_TICKS)
+		client_disconnect(proxy, client, stalled);
+	else if (client->exempt_since_message > exempt_max ||
+		 (client->out.ended && now >= client->ended_at + LINGER_MS))
 		client_close(proxy, client);
 	else
 		client_update_events(proxy, client);

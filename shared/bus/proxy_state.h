@@ -44,6 +44,7 @@ struct client {
 	time_ms ended_at;       /* when libzmq disconnected */
 	time_ms reset_at;       /* when to reset a client without a place */
 	unsigned unused_topics; /* subscriptions to unpublished topics */
+	unsigned stalled_ticks; /* ticks while paused, without a message */
 	bool paused;            /* reading stopped: too many bytes wait */
 };
 

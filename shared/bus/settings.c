@@ -56,6 +56,11 @@ struct socket_option {
  * accepts them before we can (accepted.c). So they end sooner there: a node can
  * be 500 ms away, in each direction.
  *
+ * ZMQ_HEARTBEAT_*: a silent connection ends after IVL + TIMEOUT, or TTL after
+ * the other side's last ping. Each ping wakes threads on both sides. So the
+ * public servers, with their many connections, rely on the TTL of their clients
+ * and ping rarely. They name no TTL: a client need not ping.
+ *
  * ZMQ_IMMEDIATE 1 drops a queue when its connection breaks. libzmq 4.3.4 does
  * that safely only if each message has one frame. So only nodes use it among
  * themselves, and never read the rest of a longer message (parts_receive).
@@ -73,9 +78,9 @@ static const struct socket_option settings[] = {
 	{ZMQ_HANDSHAKE_IVL, INT32, {HANDSHAKE_MS, HANDSHAKE_MS,
 		PEER_HANDSHAKE_MS,
 		HANDSHAKE_MS, HANDSHAKE_MS, HANDSHAKE_MS}},
-	{ZMQ_HEARTBEAT_IVL, INT32, ALL(2000)},
-	{ZMQ_HEARTBEAT_TIMEOUT, INT32, ALL(6000)},
-	{ZMQ_HEARTBEAT_TTL, INT32, ALL(6000)},
+	{ZMQ_HEARTBEAT_IVL, INT32, {30000, 3500, 3500, 3500, 30000, 3500}},
+	{ZMQ_HEARTBEAT_TIMEOUT, INT32, {6000, 4500, 4500, 4500, 6000, 4500}},
+	{ZMQ_HEARTBEAT_TTL, INT32, {0, 8000, 8000, 8000, 0, 8000}},
 	{ZMQ_TCP_MAXRT, INT32, ALL(10000)},
 	{ZMQ_BACKLOG, INT32, SERVERS(512)},
 	{ZAP_ENFORCE_DOMAIN, INT32, SERVERS(1)},

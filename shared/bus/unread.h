@@ -24,8 +24,8 @@ enum {
 	UNREAD_MS = 50,       /* time between two looks */
 	UNREAD_SOON_MS = 2,   /* the same while a message is long */
 	UNREAD_LONG = UNREAD_MAX / 4,
-	/* Bytes of heartbeats in a second: every 2 s, a PING of 42 bytes and a
-	 * PONG of 40. */
+	/* Bytes of heartbeats in a second: at most every 2 s, a PING of 42
+	 * bytes and a PONG of 40. */
 	UNREAD_IDLE = 64,
 };
 
