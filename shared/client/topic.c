@@ -132,6 +132,16 @@ static size_t topic_of(struct view name, uint64_t type)
 	return CONN_TOPICS;
 }
 
+/* CURVE proves that each message is from the node's key. A signature adds only
+ * that the node runs this network, and that cannot change until it restarts. So
+ * verify a topic's signatures until one holds for the node's present run. Five
+ * busy nodes publish 500 messages a second. */
+static bool needs_verifying(
+	const struct sequence *sequence, const uint8_t *bytes)
+{
+	return !sequence->received || sequence->boot != big_get64(bytes);
+}
+
 static enum err message_open(const struct perch *client,
 	const struct conn *conn, const struct bus_message *message,
 	struct envelope *out, size_t *topic)
@@ -140,13 +150,17 @@ static enum err message_open(const struct perch *client,
 	if (message->frame_count != 3 ||
 		message->frames[1].size != SEQUENCE_SIZE)
 		return ERR_LENGTH;
-	err = envelope_open(out, message->frames[2], &client->network);
+	err = envelope_open_unverified(out, message->frames[2]);
 	if (err != ERR_OK)
 		return err;
 	if (!key_equal(&out->sender, &conn->key))
 		return ERR_KEY;
 	*topic = topic_of(message->frames[0], out->type);
-	return *topic < CONN_TOPICS ? ERR_OK : ERR_TYPE;
+	if (*topic == CONN_TOPICS)
+		return ERR_TYPE;
+	if (needs_verifying(&conn->sequences[*topic], message->frames[1].data))
+		return envelope_open(out, message->frames[2], &client->network);
+	return ERR_OK;
 }
 
 bool topic_read(struct perch *client, struct conn *conn,

@@ -39,8 +39,7 @@ static enum err check_signature(
 		&signature, &envelope->sender, name, network, envelope->body);
 }
 
-enum err envelope_open(
-	struct envelope *out, struct view bytes, const struct hash *network)
+enum err envelope_open_unverified(struct envelope *out, struct view bytes)
 {
 	struct envelope envelope;
 	enum err err = envelope_decode(&envelope, bytes);
@@ -51,9 +50,18 @@ enum err envelope_open(
 	if (envelope.type == MESSAGE_TX ||
 		message_name((uint8_t)envelope.type) == NULL)
 		return ERR_TYPE;
-	err = check_signature(&envelope, network);
-	if (err != ERR_OK)
-		return err;
 	*out = envelope;
 	return ERR_OK;
+}
+
+enum err envelope_open(
+	struct envelope *out, struct view bytes, const struct hash *network)
+{
+	struct envelope envelope;
+	enum err err = envelope_open_unverified(&envelope, bytes);
+	if (err == ERR_OK)
+		err = check_signature(&envelope, network);
+	if (err == ERR_OK)
+		*out = envelope;
+	return err;
 }

@@ -25,5 +25,9 @@ size_t envelope_build(uint8_t *out, size_t size, enum message_type type,
  * batches. */
 MUST_CHECK enum err envelope_open(
 	struct envelope *out, struct view bytes, const struct hash *network);
+/* Like envelope_open, but ignore the signature. The caller must have
+ * authenticated the sender and its network in another way. */
+MUST_CHECK enum err envelope_open_unverified(
+	struct envelope *out, struct view bytes);
 
 #endif
