@@ -173,9 +173,9 @@ void bus_discard(struct bus_socket *socket);
  * changed, return true with nothing ready. */
 bool bus_wait(struct bus *bus, struct bus_socket *const *sockets, bool *ready,
 	size_t count, int fd, bool *fd_ready, time_ms timeout_ms);
-/* True if the last bus_wait on this socket found no message. If the caller
- * waits again soon, it need not call bus_receive, which costs two system calls.
- */
+/* True if the last bus_wait on this socket, or a bus_receive since, found no
+ * message. If the caller waits again soon, it need not call bus_receive, which
+ * costs two system calls. */
 bool bus_is_empty(const struct bus_socket *socket);
 /* End the current bus_wait, or else the next one. Any thread may call this. */
 void bus_wake(struct bus *bus);

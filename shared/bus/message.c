@@ -221,8 +221,10 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 		if (count > 0)
 			err = fill_message(socket, count, &message);
 	}
-	if (err == ERR_TIMEOUT)
+	if (err == ERR_TIMEOUT) {
+		socket->is_empty = true;
 		return err;
+	}
 	if (err != ERR_OK) {
 		message_free(socket);
 		return err;

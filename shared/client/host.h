@@ -39,6 +39,10 @@ void perch_follow_lazily(struct perch *client);
  * reported it as final. */
 void perch_follow_to(struct perch *client, int node, uint64_t height);
 
+/* True while a node has reported a final block that the stream has not
+ * delivered yet. */
+bool perch_is_fetching(const struct perch *client);
+
 /* True while a quorum says that it lacks the last block that the stream has
  * delivered. That block was final, so most nodes have lost their disks, or were
  * restored from a backup. */

@@ -105,7 +105,8 @@ struct perch {
 	unsigned table_next;
 	uint64_t serial;
 	struct request *requests;
-	time_ms check_at; /* next time to check the requests */
+	time_ms check_at;  /* next time to check the requests */
+	time_ms waited_at; /* when the last wait for messages ended */
 	size_t check_from;
 	size_t read_next; /* index of the conn that is read first */
 

@@ -10,6 +10,10 @@
 #include "clock/clock.h"
 #include "ledger/envelope.h"
 
+/* Time for which a socket counts as empty after a wait. Without a limit, a node
+ * that sends without a pause would keep the others from being read. */
+enum { EMPTY_MS = 5 };
+
 static void event_clear(struct perch_event *event)
 {
 	memset(event, 0, sizeof(*event));
@@ -116,6 +120,13 @@ static bool reply_read(struct perch *client, struct conn *conn,
 	return reply_handle(client, conn, id, &envelope, event, now);
 }
 
+static bool may_have_message(const struct perch *client,
+	const struct bus_socket *socket, time_ms now)
+{
+	return socket != NULL &&
+	       (!bus_is_empty(socket) || now >= client->waited_at + EMPTY_MS);
+}
+
 /* Read received messages, node after node, until one gives an event. */
 static bool receive_event(
 	struct perch *client, struct perch_event *event, time_ms now)
@@ -127,7 +138,7 @@ static bool receive_event(
 		enum err err = ERR_OK;
 		bool filled = false;
 		while (!filled && err == ERR_OK &&
-			conn->request_socket != NULL) {
+			may_have_message(client, conn->request_socket, now)) {
 			err = bus_receive(conn->request_socket, &message);
 			if (err == ERR_OK)
 				filled = reply_read(
@@ -138,7 +149,7 @@ static bool receive_event(
 				"it sends too many frames");
 		err = ERR_OK;
 		while (!filled && err != ERR_TIMEOUT &&
-			conn->publish_socket != NULL) {
+			may_have_message(client, conn->publish_socket, now)) {
 			err = bus_receive(conn->publish_socket, &message);
 			if (err == ERR_OK)
 				filled = topic_read(
@@ -207,6 +218,7 @@ bool perch_next(
 			stream_tick(client, event, now) ||
 			receive_event(client, event, now))
 			return true;
+		client->stream.join_until = 0;
 		if (waited && now >= until)
 			return false;
 		if (wait_for_more(client, now, until)) {
@@ -214,7 +226,7 @@ bool perch_next(
 			return true;
 		}
 		waited = true;
-		now = clock_monotonic();
+		now = client->waited_at = clock_monotonic();
 	}
 }
 

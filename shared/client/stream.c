@@ -23,7 +23,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 
-enum { ASK_AGAIN_MS = 1000 };
+enum { ASK_AGAIN_MS = 1000, JOIN_MS = 5 };
 
 static void stall(struct perch *client, enum err err, time_ms now)
 {
@@ -394,7 +394,8 @@ bool stream_tick(struct perch *client, struct perch_event *event, time_ms now)
 	if (stream->is_proved && buffer_deliver(client, event, now))
 		return true;
 	publisher_tick(client, now);
-	if (is_waiting(client) || now < stream->ask_at)
+	if (is_waiting(client) || now < stream->ask_at ||
+		now < stream->join_until)
 		return false;
 	err = ask_next(client, now);
 	if (err != ERR_OK)
@@ -458,10 +459,42 @@ void perch_follow_to(struct perch *client, int node, uint64_t height)
 		stream->exhausted = ~(UINT64_C(1) << node);
 }
 
+bool perch_is_fetching(const struct perch *client)
+{
+	const struct stream *stream = &client->stream;
+	return stream->on && stream->located && stream->next <= stream->final;
+}
+
 void stream_poll_soon(struct perch *client, time_ms now)
 {
 	if (client->stream.on)
 		client->stream.polled_at = now - CLIENT_POLL_MS;
+}
+
+/* Add a published block to those that wait for a proof, if it is the next one
+ * and there is room. If it is invalid, the stream fetches the valid one. */
+static enum err blocks_join(struct perch *client, const struct conn *conn,
+	const struct topic_block *topic)
+{
+	struct stream *stream = &client->stream;
+	struct view last = stream->blocks[stream->count - 1];
+	size_t used = (size_t)(last.data - stream->buffer) + last.size;
+	struct block_ref ref;
+	if (stream->is_proved || stream->source != conn->index ||
+		topic->height != stream->last.height + 1 ||
+		stream->count == sizeof(stream->blocks) / sizeof(last) ||
+		topic->block.size > BUS_FRAME_MAX - used)
+		return ERR_OK;
+	enum err err = block_open(&ref, topic->block, &client->network);
+	if (err != ERR_OK)
+		return err;
+	if (!hash_equal(&ref.header.parent, &stream->last.hash))
+		return ERR_PARENT;
+	memcpy(stream->buffer + used, topic->block.data, topic->block.size);
+	stream->blocks[stream->count++] =
+		view_of(stream->buffer + used, topic->block.size);
+	stream->last = checkpoint_of(&ref);
+	return ERR_OK;
 }
 
 enum err stream_on_block(
@@ -475,9 +508,15 @@ enum err stream_on_block(
 	if (!stream->on || topic.chain != client->chain || topic.final != 1)
 		return ERR_OK;
 	stream_on_height(client, (unsigned)topic.chain, topic.height, now);
-	if (!stream->located || topic.height != stream->next ||
-		stream->count > 0 || stream->request_id != 0)
+	if (!stream->located || stream->request_id != 0)
 		return ERR_OK;
+	if (stream->count > 0)
+		return now < stream->join_until
+			       ? blocks_join(client, conn, &topic)
+			       : ERR_OK;
+	if (topic.height != stream->next)
+		return ERR_OK;
+	stream->join_until = now + JOIN_MS;
 	memcpy(stream->buffer, topic.block.data, topic.block.size);
 	stream->blocks[0] = view_of(stream->buffer, topic.block.size);
 	stream->count = 1;

@@ -32,6 +32,9 @@ struct stream {
 	uint8_t *buffer; /* the answer; BUS_FRAME_MAX bytes */
 	struct view blocks[256];
 	size_t count, delivered;
+	/* Until then, published blocks that have arrived already join `blocks`,
+	 * so that one certificate proves all. 0: none is waiting. */
+	time_ms join_until;
 	struct checkpoint_statement last; /* height, hashes of the last block */
 	bool is_proved;                   /* a quorum has signed `last` */
 	int source;         /* index of the node that sent the blocks */

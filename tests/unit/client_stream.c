@@ -3,6 +3,8 @@
  */
 #include "client_fixture.h"
 
+#include <poll.h>
+
 #include "client/host.h"
 
 AROUND_EACH(net_setup, net_teardown);
@@ -333,6 +335,47 @@ TEST(published_lie)
 		assert_true(perch_node_at(net.client, 0, &info));
 	} while (info.err == PERCH_OK);
 	assert_block(2);
+}
+
+/* Published blocks that wait together need one certificate. */
+TEST(published_blocks_share_a_proof)
+{
+	enum { BURST = 5 };
+	const unsigned *proofs =
+		&net.nodes[0].request_counts[MESSAGE_CERTIFICATE_QUERY];
+	add_blocks(1);
+	follow_live(1);
+	assert_block(1);
+	/* A busy machine can split a burst, so try until one stays whole. */
+	for (unsigned before = 0; before == 0 || *proofs != before + 1;) {
+		uint64_t first = net.chain.count + 1;
+		before = *proofs;
+		add_blocks(BURST);
+		for (uint64_t i = 0; i < BURST; i++)
+			fake_publish_block(&net.nodes[0], first + i);
+		poll(NULL, 0, 50);
+		assert_blocks(first, net.chain.count);
+	}
+}
+
+/* After a restart, a node may run another network with the same key. */
+TEST(a_publisher_of_another_network)
+{
+	follow_live(0);
+	perch_unfollow(net.client);
+	publish_until(PERCH_EVENT_HINT_STATUS);
+	net.nodes[0].boot++;
+	net.nodes[0].role = 1;
+	net.chain.network.bytes[0] ^= 1;
+	fake_publish_status(&net.nodes[0]);
+	fake_publish_status(&net.nodes[0]);
+	net.chain.network.bytes[0] ^= 1;
+	net.nodes[0].role = 3;
+	fake_publish_status(&net.nodes[0]);
+	do {
+		await(PERCH_EVENT_HINT_STATUS);
+		assert_int_not_equal(net.event.status->role, 1);
+	} while (net.event.status->role != 3);
 }
 
 TEST(publisher_dies)
