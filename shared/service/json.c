@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "wire/wire.h"
 
 struct json json_of(char *buffer, size_t size)
@@ -54,11 +55,25 @@ static void append_hidden(struct json *json, uint32_t code)
 	append_format(json, "\\u%04x", code);
 }
 
+/* Return the number of printable ASCII characters at the start of the text that
+ * need no escape. */
+static size_t count_plain(const uint8_t *text, size_t size)
+{
+	size_t count = 0;
+	while (count < size && text[count] >= ' ' && text[count] <= '~' &&
+		text[count] != '"' && text[count] != '\\')
+		count++;
+	return count;
+}
+
 static void append_quoted(struct json *json, struct view text)
 {
 	struct character next;
+	size_t plain = count_plain(text.data, text.size);
 	append(json, "\"", 1);
-	for (size_t i = 0; i < text.size && !json->failed; i += next.size) {
+	if (plain > 0)
+		append(json, (const char *)text.data, plain);
+	for (size_t i = plain; i < text.size && !json->failed; i += next.size) {
 		const char *at = (const char *)text.data + i;
 		next = text_first(view_of(at, text.size - i));
 		if (next.code == '\n')
@@ -131,10 +146,11 @@ void json_text(struct json *json, const char *name, const char *text)
 
 void json_hex(struct json *json, const char *name, struct view bytes)
 {
+	char digits[3];
 	begin(json, name);
 	append(json, "\"", 1);
 	for (size_t i = 0; i < bytes.size && !json->failed; i++)
-		append_format(json, "%02x", bytes.data[i]);
+		append(json, hex_encode(digits, view_of(bytes.data + i, 1)), 2);
 	append(json, "\"", 1);
 }
 
