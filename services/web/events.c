@@ -11,10 +11,16 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/host.h"
 #include "clock/clock.h"
 #include "overview/fork.h"
 
-enum { FLUSH_MS = 100, SHORT_HASH = 5 };
+enum {
+	FLUSH_MS = 100,
+	PROOF_MS = 25,   /* how long news wait for the blocks that they name */
+	QUIET_MS = 1000, /* longest time without a flush, for signs of life */
+	SHORT_HASH = 5,
+};
 
 /* ---- blocks ---- */
 
@@ -228,10 +234,22 @@ static void add_news(struct web *web, size_t index)
 	web->has_status[index] = web->has_news[index] = false;
 }
 
+/* The first report about a block after a quiet time waits for the next ones, so
+ * that readers get the final block with it, and not FLUSH_MS later. */
+static void expect_blocks(struct web *web)
+{
+	time_ms now = clock_monotonic();
+	if (now >= web->busy_until && web->flush_at < now + PROOF_MS)
+		web->flush_at = now + PROOF_MS;
+	web->busy_until = now + FLUSH_MS + PROOF_MS;
+}
+
 void events_take(struct web *web, const struct perch_event *event)
 {
 	const struct model *model = &web->overview.model;
 	take_state(web, event);
+	if (event->type == PERCH_EVENT_HINT_CHAIN)
+		expect_blocks(web);
 	if (event->type == PERCH_EVENT_MEMBERS)
 		memset(web->has_status, true, model->node_count);
 	if (event->node >= 0 && (size_t)event->node < model->node_count &&
@@ -243,18 +261,37 @@ void events_take(struct web *web, const struct perch_event *event)
 	}
 }
 
+static time_ms flush_due(const struct web *web)
+{
+	bool waits = perch_is_fetching(web->overview.client) &&
+		     !web->overview.model.is_stale;
+	return web->flush_at + (waits ? PROOF_MS : 0);
+}
+
 time_ms events_timeout(const struct web *web)
 {
-	time_ms now = clock_monotonic();
-	if (!web->is_dirty)
-		return FLUSH_MS;
-	return web->flush_at > now ? web->flush_at - now : 0;
+	const struct model *model = &web->overview.model;
+	time_ms now = clock_monotonic(), due = flush_due(web);
+	if (!web->is_dirty && web->sent_happenings == model->happening_count &&
+		web->sent_alarms == model->alarms)
+		return QUIET_MS;
+	return due > now ? due - now : 0;
+}
+
+time_ms events_pause(const struct web *web)
+{
+	time_ms now = clock_monotonic(), pause = web->flush_at - now;
+	if (pause <= 0 || now >= web->busy_until)
+		return 0;
+	return perch_is_fetching(web->overview.client) && pause > PROOF_MS
+		       ? PROOF_MS
+		       : pause;
 }
 
 void events_flush(struct web *web)
 {
 	time_ms now = clock_monotonic();
-	if (now < web->flush_at)
+	if (now < flush_due(web))
 		return;
 	for (size_t i = 0; i < web->overview.model.node_count; i++)
 		add_news(web, i);

@@ -3,10 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <unistd.h>
 
-#include "base/check.h"
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "crypto/crypto.h"
@@ -20,7 +18,6 @@ enum {
 	FEED_LIVE_BYTES_MAX = 4 << 20,
 	ARCHIVE_MS = 5, /* pause between two looks for old blocks */
 	CONTROL_MS = 50,
-	GATHER_MS = 25,
 	EVENTS_ROUND = 256,
 };
 
@@ -94,22 +91,6 @@ static bool open_overview(const struct genesis *genesis, char *why)
 	return err == ERR_OK;
 }
 
-/* Let perch_next return when a signal or an HTTP request has arrived. Return a
- * descriptor that is readable then. */
-static int wake_on(int signal_fd)
-{
-	int fds[] = {signal_fd, http_fd(&web)};
-	int both = epoll_create1(EPOLL_CLOEXEC);
-	CHECK(both >= 0);
-	for (size_t i = 0; i < 2; i++) {
-		struct epoll_event event = {.events = EPOLLIN};
-		int err = epoll_ctl(both, EPOLL_CTL_ADD, fds[i], &event);
-		CHECK(err == 0);
-	}
-	perch_wake_on(web.overview.client, both);
-	return both;
-}
-
 /* Without its chain, a node sends no blocks, and also no error. */
 static void log_missing_chain(const struct perch_node_status *status)
 {
@@ -169,8 +150,11 @@ static void take_event(const struct perch_event *event)
 static time_ms next_timeout(void)
 {
 	time_ms wait_ms = events_timeout(&web), http_ms = http_timeout(&web);
+	time_ms tick_ms = overview_timeout(&web.overview);
 	if (wait_ms > http_ms)
 		wait_ms = http_ms;
+	if (wait_ms > tick_ms)
+		wait_ms = tick_ms;
 	if (archive_is_busy(&web) && wait_ms > ARCHIVE_MS)
 		wait_ms = ARCHIVE_MS;
 	if (web.controller != NULL && wait_ms > CONTROL_MS)
@@ -179,13 +163,16 @@ static time_ms next_timeout(void)
 }
 
 /* Five busy nodes send hundreds of messages a second. To wake for each would
- * take most of the processor time. So let them gather for a moment, unless
- * somebody waits for an answer. */
-static void gather(int wake_fd, time_ms wait_ms)
+ * take most of the processor time. So let them gather until the next flush,
+ * unless somebody waits for an answer. Return true after such a pause. */
+static bool gather(int wake_fd, time_ms wait_ms)
 {
 	struct pollfd wake = {.fd = wake_fd, .events = POLLIN};
-	if (web.waiting == NULL && !web.overview.model.is_stale)
-		poll(&wake, 1, wait_ms < GATHER_MS ? (int)wait_ms : GATHER_MS);
+	time_ms pause_ms = events_pause(&web);
+	if (pause_ms == 0 || web.waiting != NULL || web.overview.model.is_stale)
+		return false;
+	poll(&wake, 1, (int)(wait_ms < pause_ms ? wait_ms : pause_ms));
+	return true;
 }
 
 static void run(int signal_fd, int wake_fd)
@@ -194,7 +181,8 @@ static void run(int signal_fd, int wake_fd)
 	overview_follow(&web.overview, 0);
 	while (signals_take(signal_fd) == 0) {
 		time_ms wait_ms = next_timeout();
-		gather(wake_fd, wait_ms);
+		if (gather(wake_fd, wait_ms))
+			wait_ms = 0;
 		for (int i = 0; i < EVENTS_ROUND &&
 				perch_next(web.overview.client, &event,
 					i == 0 ? wait_ms : 0) &&
@@ -234,7 +222,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}
-	int wake_fd = wake_on(signal_fd);
+	int wake_fd = signals_join(signal_fd, http_fd(&web));
+	perch_wake_on(web.overview.client, wake_fd);
 	log_info("web", "the page is at http://%s/", listen);
 	systemd_ready();
 	run(signal_fd, wake_fd);

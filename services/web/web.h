@@ -107,6 +107,7 @@ struct web {
 	int64_t alarm_time; /* time of the last alarm */
 	bool is_dirty;      /* the feeds have messages that no reader has yet */
 	time_ms flush_at;
+	time_ms busy_until; /* more blocks are expected until then */
 	/* stream.c */
 	struct event_reader *streams;
 	size_t stream_count;
@@ -174,6 +175,9 @@ void events_take(struct web *web, const struct perch_event *event);
 /* Send what is new to all readers, at most every 100 ms. */
 void events_flush(struct web *web);
 time_ms events_timeout(const struct web *web);
+/* Return for how many ms the nodes' messages may stay unread, because no reader
+ * would get them sooner. */
+time_ms events_pause(const struct web *web);
 /* Write a block of the feed or of the archive as one JSON object. changes: how
  * it has changed reservations; NULL: unknown. */
 const char *events_block(struct web *web, const struct perch_block *block,

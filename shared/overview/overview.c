@@ -357,14 +357,26 @@ void overview_tick(struct overview *overview)
 	time_ms now = clock_monotonic();
 	if (now >= overview->ask_at)
 		ask_state(overview);
+	if (has_leader(overview))
+		overview->led_at = now;
 	for (size_t i = 0; i < model->node_count; i++) {
 		if (model->nodes[i].seen == SEEN_UP &&
 			now - model->nodes[i].status_at > SILENT_MS)
 			model_link(model, i, false, "connected, but silent",
 				clock_wall());
 	}
-	if (has_leader(overview))
-		overview->led_at = now;
+}
+
+time_ms overview_timeout(const struct overview *overview)
+{
+	const struct model *model = &overview->model;
+	time_ms now = clock_monotonic(), at = overview->ask_at;
+	for (size_t i = 0; i < model->node_count; i++) {
+		time_ms silent_at = model->nodes[i].status_at + SILENT_MS + 1;
+		if (model->nodes[i].seen == SEEN_UP && silent_at < at)
+			at = silent_at;
+	}
+	return at > now ? at - now : 0;
 }
 
 static void on_members(struct overview *overview)
@@ -376,6 +388,8 @@ static void on_members(struct overview *overview)
 
 void overview_event(struct overview *overview, const struct perch_event *event)
 {
+	if (has_leader(overview)) /* perhaps only until this event */
+		overview->led_at = clock_monotonic();
 	if (event->request != 0 && overview->unanswered > 0)
 		overview->unanswered--;
 	if (event->type == PERCH_EVENT_NODE)

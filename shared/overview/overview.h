@@ -77,6 +77,8 @@ void overview_event(struct overview *overview, const struct perch_event *event);
 /* Mark nodes as down that were silent for 3.5 s, and repeat requests. Call this
  * in every round of the main loop. */
 void overview_tick(struct overview *overview);
+/* Return after how many ms overview_tick has to be called at the latest. */
+time_ms overview_timeout(const struct overview *overview);
 
 /* Count the granted and refused operations of a verified block. Add the granted
  * ones to the totals of their operators in `model`, unless that is NULL. */

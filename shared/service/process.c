@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/epoll.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -46,6 +47,16 @@ int signals_open(void)
 	int fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
 	CHECK(fd >= 0);
 	return fd;
+}
+
+int signals_join(int signal_fd, int other_fd)
+{
+	struct epoll_event event = {.events = EPOLLIN};
+	int both = epoll_create1(EPOLL_CLOEXEC);
+	CHECK(both >= 0);
+	CHECK(epoll_ctl(both, EPOLL_CTL_ADD, signal_fd, &event) == 0);
+	CHECK(epoll_ctl(both, EPOLL_CTL_ADD, other_fd, &event) == 0);
+	return both;
 }
 
 int signals_take(int fd)

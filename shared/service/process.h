@@ -14,6 +14,8 @@ void limits_set(void);
  * readable when one has arrived. SIGPIPE is ignored. Call this before any
  * thread starts. */
 int signals_open(void);
+/* Return a new descriptor that is readable while one of these two is. */
+int signals_join(int signal_fd, int other_fd);
 /* Return the signal that has arrived, or 0. */
 int signals_take(int fd);
 
