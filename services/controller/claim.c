@@ -15,7 +15,6 @@
 #define TOPIC "perch/device/%s"
 
 enum {
-	CLAIM_MS = 1000,
 	CLAIM_LASTS_MS = 3000,
 	LISTEN_MS =
 		2000, /* within this time, a rival's claim would have come */

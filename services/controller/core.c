@@ -106,6 +106,19 @@ bool core_is_synced(const struct core *core)
 	       core->now - core->synced_at <= CORE_SYNCED_MS;
 }
 
+bool core_may_rest(const struct core *core)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct core_pad *pad = &core->pads[i];
+		if (pad->state.is == PAD_UNKNOWN ||
+			pad->state.refusal[0] != '\0' || pad->closed_by_us ||
+			pad->has_flown || pad->pending.is_sent ||
+			core->now < pad->pending.retry_at)
+			return false;
+	}
+	return core->count == 0;
+}
+
 bool core_pad_is_fresh(const struct core *core, size_t pad)
 {
 	const struct pad_state *state = &core->pads[pad].state;

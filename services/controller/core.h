@@ -226,6 +226,9 @@ void core_step(struct core *core, const struct core_event *event,
 
 /* True if the core has the newest ledger and may issue clearances. */
 bool core_is_synced(const struct core *core);
+/* True if no reservation is near and all pads are in order. Then the passing of
+ * time causes no action. */
+bool core_may_rest(const struct core *core);
 /* Return a name for JSON, such as "clear". */
 const char *core_tx_name(enum core_tx_kind kind);
 

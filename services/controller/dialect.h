@@ -22,6 +22,7 @@ enum {
 	DIALECT_REPEAT_MS = 2000,  /* an unanswered command is sent again */
 	DIALECT_ANSWER_MS = 10000, /* then the device counts as refusing */
 	DIALECT_TOPICS_MAX = 600,
+	CLAIM_MS = 1000, /* time between two claims */
 };
 
 /* A reason for people, in English and in Japanese; 64 bytes each. */

@@ -77,8 +77,13 @@ struct driver {
 	 * answer yet is no error. */
 	void (*open)(void *self, const struct driver_setup *setup, time_ms now);
 	void (*end)(void *self); /* NULL: there is nothing to release */
-	/* Read what the device has sent. Called at least ten times a second. */
+	/* Read what the device has sent. Called at least ten times a second,
+	 * except while the port rests. */
 	void (*poll)(void *self, time_ms now);
+	/* Let a port rest that expects no aircraft. Return the time until which
+	 * no poll is needed, unless `fd` becomes readable; 0: go on polling.
+	 * `fd` is always the same one. NULL: the port never rests. */
+	time_ms (*rest)(const void *self, int *fd);
 	/* Write the pad's state as of the last poll to `out`. */
 	void (*pad_state)(const void *self, size_t pad, struct pad_state *out);
 	/* Receive the port's live reservations, in order of start, as the

@@ -17,6 +17,8 @@
 
 enum {
 	CONFIRM_MS = 500,
+	/* A dialect may tell a device about a flight this long before. */
+	AHEAD_MS = 2 * 60 * 60 * 1000,
 	ORDER_MS_MIN = 1000, /* with less time left, no order is sent */
 };
 
@@ -242,6 +244,27 @@ static void mqtt_poll(void *self, time_ms now)
 	}
 }
 
+/* Rest until a message comes, a claim is due, or a measurement is too old. */
+static time_ms mqtt_rest(const void *self, int *fd)
+{
+	const struct mqtt *m = self;
+	time_ms until = INT64_MAX;
+	if (m->reservation_count > 0 &&
+		m->timetable[0].start < m->now + AHEAD_MS)
+		return 0;
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const struct mqtt_pad *p = &m->pads[i];
+		if (p->is_permitted || !claim_holds(m, i))
+			return 0;
+		if (p->claim_at + CLAIM_MS < until)
+			until = p->claim_at + CLAIM_MS;
+		if (p->state.measured + DIALECT_FRESH_MS < until)
+			until = p->state.measured + DIALECT_FRESH_MS;
+	}
+	*fd = broker_fd(m->broker);
+	return until;
+}
+
 static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
@@ -329,6 +352,7 @@ const struct driver driver_mqtt = {
 	.open = mqtt_open,
 	.end = mqtt_end,
 	.poll = mqtt_poll,
+	.rest = mqtt_rest,
 	.pad_state = mqtt_pad_state,
 	.timetable = mqtt_timetable,
 	.destination = mqtt_destination,

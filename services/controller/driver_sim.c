@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/inotify.h>
 #include <unistd.h>
 
 #include "world.h"
@@ -27,6 +28,7 @@ struct world_image {
 
 struct sim {
 	int fd;
+	int changes_fd; /* readable after a write to the file; -1: none */
 	time_ms now;
 	size_t pad_count;
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
@@ -170,6 +172,15 @@ static bool find_pads(struct sim *sim, const struct driver_setup *setup)
 	return unlock_world(sim);
 }
 
+static int watch_file(const char *path)
+{
+	int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	if (fd < 0 || inotify_add_watch(fd, path, IN_MODIFY) >= 0)
+		return fd;
+	close(fd);
+	return -1;
+}
+
 static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct sim *sim = self;
@@ -181,6 +192,7 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	sim->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	if (sim->fd < 0)
 		driver_refuse(setup, "sim-world", path, strerror(errno));
+	sim->changes_fd = watch_file(path);
 	begin_world(sim, setup);
 	if (!find_pads(sim, setup))
 		driver_refuse(setup, "sim-world", path,
@@ -190,7 +202,10 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 
 static void sim_end(void *self)
 {
-	close(((struct sim *)self)->fd);
+	struct sim *sim = self;
+	close(sim->fd);
+	if (sim->changes_fd >= 0)
+		close(sim->changes_fd);
 }
 
 /* ---- functions of the driver ---- */
@@ -198,6 +213,9 @@ static void sim_end(void *self)
 static void sim_poll(void *self, time_ms now)
 {
 	struct sim *sim = self;
+	struct inotify_event change;
+	while (read(sim->changes_fd, &change, sizeof(change)) > 0)
+		continue;
 	bool good = lock_world(sim);
 	sim->now = now;
 	if (good) {
@@ -209,6 +227,23 @@ static void sim_poll(void *self, time_ms now)
 	}
 	for (size_t i = 0; !good && i < sim->pad_count; i++)
 		sim->states[i].is = PAD_UNKNOWN;
+}
+
+/* Only a write to the file changes a pad on which no drone moves. */
+static time_ms sim_rest(const void *self, int *fd)
+{
+	const struct sim *sim = self;
+	const struct world *world = &sim->image.world;
+	for (size_t i = 0; i < sim->pad_count; i++) {
+		for (uint32_t j = 0; j < world->drone_count; j++) {
+			const struct drone *drone = &world->drones[j];
+			if (drone->pad == sim->pads[i] && needs_a_pad(drone) &&
+				drone->phase != DRONE_PARKED)
+				return 0;
+		}
+	}
+	*fd = sim->changes_fd;
+	return *fd < 0 ? 0 : INT64_MAX;
 }
 
 static void sim_pad_state(const void *self, size_t pad, struct pad_state *out)
@@ -293,6 +328,7 @@ const struct driver driver_sim = {
 	.open = sim_open,
 	.end = sim_end,
 	.poll = sim_poll,
+	.rest = sim_rest,
 	.pad_state = sim_pad_state,
 	.prepare = sim_prepare,
 	.clear_departure = sim_clear,

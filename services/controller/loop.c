@@ -18,6 +18,9 @@
 
 enum {
 	HEAD_MS = 1000,
+	/* The same at rest. If a node is silent, another one is asked 2 s
+	 * later, and that must be within CORE_SYNCED_MS. */
+	HEAD_REST_MS = 1800,
 	TIMETABLE_MS = 2000,
 	TIMETABLE_SOON_MS = 100,
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
@@ -221,6 +224,7 @@ static void measure(struct loop *loop)
 {
 	struct core_event event = {
 		.type = CORE_PADS, .states = loop->controller->states};
+	loop->poll_at = clock_monotonic() + POLL_MS;
 	controller_measure(loop->controller);
 	feed(loop, &event);
 }
@@ -498,13 +502,20 @@ static void on_fate(struct loop *loop, const struct perch_event *from)
 
 /* ---- main loop ---- */
 
+static bool may_rest(const struct loop *loop)
+{
+	return loop->has_driver && loop->reported_synced &&
+	       !loop->timetable_outdated && core_may_rest(&loop->core);
+}
+
 static void send_due_requests(struct loop *loop, int64_t now)
 {
 	if (loop->head_request == 0 && now >= loop->next_head &&
 		perch_ask_head(loop->client, true, &loop->head_request) ==
 			PERCH_OK) {
 		loop->head_asked = now;
-		loop->next_head = now + HEAD_MS;
+		loop->next_head =
+			now + (may_rest(loop) ? HEAD_REST_MS : HEAD_MS);
 	}
 	if (loop->timetable_outdated &&
 		loop->next_timetable > now + TIMETABLE_SOON_MS)
@@ -583,24 +594,51 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 		print_event(loop, "stalled", event->failure->text);
 }
 
+/* Return how long the pads need no poll unless the device has news, in ms. 0 or
+ * less: poll every POLL_MS. */
+static time_ms rest_ms(struct loop *loop, int64_t now)
+{
+	const struct controller *controller = loop->controller;
+	int fd = -1;
+	if (controller->driver->rest == NULL || !may_rest(loop))
+		return 0;
+	int64_t until = controller->driver->rest(controller->device, &fd);
+	if (until != 0 && loop->rest_fd == 0)
+		loop->rest_fd = signals_join(controller->signals, fd);
+	if (until > loop->core.synced_at + CORE_SYNCED_MS)
+		until = loop->core.synced_at + CORE_SYNCED_MS + 1;
+	if (loop->head_request == 0 && until > loop->next_head)
+		until = loop->next_head;
+	if (loop->port_reader.request == 0 && until > loop->next_timetable)
+		until = loop->next_timetable;
+	/* The limit matters if the clock was set back. */
+	return until - now < TIMETABLE_MS ? until - now : TIMETABLE_MS;
+}
+
 int loop_run(struct loop *loop)
 {
 	struct perch_event event;
-	perch_wake_on(loop->client, loop->controller->signals);
 	while (signals_take(loop->controller->signals) == 0 &&
 		!ferror(stdout)) {
 		int64_t now = clock_wall(), mono = clock_monotonic();
 		send_due_requests(loop, now);
 		destinations_step(&loop->destinations, loop->client,
 			&loop->core, loop->controller);
-		if (loop->has_driver && mono >= loop->poll_at) {
+		if (loop->has_driver && mono >= loop->poll_at)
 			measure(loop);
-			loop->poll_at = mono + POLL_MS;
-		}
-		if (perch_next(loop->client, &event,
-			    loop->has_driver && loop->poll_at > mono
-				    ? loop->poll_at - mono
-				    : POLL_MS))
+		time_ms wait_ms = rest_ms(loop, now);
+		bool rests = wait_ms > 0;
+		if (!rests)
+			wait_ms = loop->has_driver ? loop->poll_at - mono
+						   : POLL_MS;
+		perch_wake_on(loop->client,
+			rests ? loop->rest_fd : loop->controller->signals);
+		bool has_event = perch_next(loop->client, &event, wait_ms);
+		/* After a rest, measure before any decision. */
+		if (rests && (clock_monotonic() >= loop->poll_at ||
+				     event.type == PERCH_EVENT_WAKE))
+			measure(loop);
+		if (has_event)
 			on_event(loop, &event);
 	}
 	if (loop->has_driver)

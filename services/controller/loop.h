@@ -35,6 +35,7 @@ struct loop {
 	uint64_t sync_height; /* final height that a majority confirmed */
 	int64_t sync_asked;
 	int64_t poll_at;
+	int rest_fd; /* readable on a signal or news of the device; 0: none */
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct destinations destinations;
 };

@@ -91,6 +91,12 @@ unsigned broker_session(struct broker *broker)
 	return memory_broker.session;
 }
 
+int broker_fd(const struct broker *broker)
+{
+	(void)broker;
+	return -1;
+}
+
 bool broker_next(struct broker *b, struct broker_message *out)
 {
 	if (b->taken != NULL)
