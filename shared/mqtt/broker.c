@@ -28,7 +28,7 @@ enum {
 	RETRY_MS = 500,
 	HANDSHAKE_MS = 10,
 	END_S = 2,
-	WAIT_MS = 200, /* the thread looks this often whether it shall end */
+	WAIT_MS = 1000, /* the library checks the keep-alive time this often */
 	REFUSED_TOPIC = 0x80, /* MQTT 3.1.1 §3.9.3 */
 	WHY_SIZE = 200,
 };
@@ -142,7 +142,8 @@ static void *run(void *self)
 		int code = mosquitto_connect(
 			b->client, b->host, b->port, KEEP_ALIVE_S);
 		while (code == MOSQ_ERR_SUCCESS && !b->shall_end) {
-			code = mosquitto_loop(b->client, WAIT_MS, 1);
+			code = mosquitto_loop(b->client,
+				b->session == 0 ? RETRY_MS : WAIT_MS, 1);
 			/* Version 2.0.11 does not wait during a TLS handshake.
 			 */
 			if (b->session == 0)
@@ -280,6 +281,8 @@ void broker_close(struct broker **broker)
 		return;
 	*broker = NULL;
 	b->shall_end = true;
+	if (b->session != 0) /* any packet to send wakes the thread */
+		(void)mosquitto_unsubscribe(b->client, NULL, b->topics[0]);
 	/* A dead network holds the thread for minutes. It keeps its memory. */
 	if (pthread_timedjoin_np(b->thread, NULL, &limit) != 0) {
 		pthread_detach(b->thread);
