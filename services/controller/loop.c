@@ -630,7 +630,7 @@ int loop_run(struct loop *loop)
 		bool rests = wait_ms > 0;
 		if (!rests)
 			wait_ms = loop->has_driver ? loop->poll_at - mono
-						   : POLL_MS;
+						   : loop->next_timetable - now;
 		perch_wake_on(loop->client,
 			rests ? loop->rest_fd : loop->controller->signals);
 		bool has_event = perch_next(loop->client, &event, wait_ms);
