@@ -73,4 +73,14 @@ bool entries_back_off(const struct entries *entries, uint64_t height,
 
 bool entries_are_consistent(const struct entries *entries);
 
+static inline uint64_t min(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+static inline uint64_t max(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
 #endif

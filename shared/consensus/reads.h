@@ -1,7 +1,7 @@
 /* consensus/reads.h -- reads that miss no final block.
  *
- * A block is final when a quorum of voters has signed it, and each voter stores
- * on disk what it will sign before it signs. So a reader asks all voters for
+ * A block is final when a quorum of voters has signed it, and each voter's disk
+ * shows up to which block it may have signed. So a reader asks all voters for
  * the highest block that they have signed. Any two quorums share an honest
  * voter (quorum_of). Once the heights that a quorum named are final here, this
  * node has every block that was final when the read arrived.

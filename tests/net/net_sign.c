@@ -30,7 +30,7 @@ static bool is_certified(const struct net *net, size_t at, uint32_t number)
 		signers += !net->cut[signer][at] &&
 			   has_signed(net, signer, number);
 	}
-	return signers >= quorum_of(voters, 0);
+	return signers >= quorum_of(voters, net->liars);
 }
 
 uint32_t net_newly_signed(const struct net *net, size_t at)

@@ -235,6 +235,9 @@ static void add_save(FILE *out, char name, const struct effect *effect)
 		fprintf(out, " term %lu", big_get64(record->data));
 		if (record->data[8] == 1)
 			fprintf(out, ", vote for %c", record->data[9]);
+		if (count == 0 && engine_ordered.signed_height(*record) > 0)
+			fprintf(out, ", signs up to %lu",
+				engine_ordered.signed_height(*record));
 	}
 	if (record->size > 9 && count > 0)
 		fprintf(out, ";");

@@ -212,6 +212,8 @@ TEST(a_lost_block_is_no_rollback)
 	verify(0);
 	save();
 	append(1);
+	self.tick.now += 1000; /* the promise is saved a heartbeat later */
+	append(1);
 	save();
 	self.record = view_of(bench.seen.record, bench.seen.record_size);
 	uint64_t height =

@@ -138,3 +138,55 @@ TEST(what_was_signed_and_is_lost)
 	assert_true(net_deliver(&net, C, B));
 	assert_int_equal(pending(B, C, ORDERED_READ_REPLY).height, 2);
 }
+
+/* Return the height that a node names to a reader. */
+static uint64_t named_height(size_t node)
+{
+	send_kind(D, node, ORDERED_READ, engine(node)->term);
+	return pending(node, D, ORDERED_READ_REPLY).height;
+}
+
+/* A and B make block 2 final. B restarts before it has saved its promise, and A
+ * is gone. C, which lacks the block, must not get a confirmation from B. */
+TEST(a_restart_hides_no_signature)
+{
+	net_cut(&net, C, true);
+	add_block(A);
+	assert_int_equal(net.nodes[B].final, 2);
+	net.certificates = NET_NONE;
+	restart(B);
+	assert_int_equal(engine(B)->promised, 1);
+	net_cut(&net, C, false);
+	net_cut(&net, A, true);
+	net_read(&net, C, 1);
+	exchange(C, B);
+	assert_null(answer_to(C, 1));
+}
+
+TEST(nor_does_a_repair)
+{
+	add_block(A);
+	net_crash(&net, B, 0);
+	net_log_cut(&net.nodes[B].disk, 1);
+	net.nodes[B].lost_height = 2;
+	net_start(&net, B);
+	assert_int_equal(named_height(B), 2);
+}
+
+/* Nobody else has blocks 2 to 4 of A. If A named them for ever, reads would
+ * fail while one other voter is down and no transaction comes. */
+TEST(replaced_blocks_are_not_named)
+{
+	net_cut(&net, A, true);
+	for (int i = 0; i < 3; i++)
+		add_block(A);
+	restart(A);
+	net_cut(&net, A, false);
+	assert_int_equal(named_height(A), 4);
+	net_cut(&net, A, true);
+	net_elect(&net, B);
+	net_cut(&net, A, false);
+	net_run(&net, 200);
+	assert_log(A, "12");
+	assert_int_equal(named_height(A), 2);
+}

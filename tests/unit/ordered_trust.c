@@ -121,28 +121,72 @@ TEST(final_means_signed)
 	assert_int_equal(net.nodes[B].final, 0);
 }
 
-TEST(a_signature_waits_for_the_disk)
+/* Commit block 3, and let B receive that. Its disk is slow from then on. */
+static void commit_with_slow_disk(void)
 {
 	net.certificates = NET_NONE;
 	start_led_by_a();
 	add_block(A);
 	net.saves_at_once = false;
-	struct net_node *b = &net.nodes[B];
-	assert_int_equal(b->signed_height, 2);
+	assert_int_equal(net.nodes[B].signed_height, 2);
 	assert_true(net_propose(&net, A));
 	net_saved_all(&net, A);
-	while (net_deliver(&net, A, B))
-		net_saved_all(&net, B);
-	while (net_deliver(&net, A, C))
-		net_saved_all(&net, C);
-	while (net_deliver(&net, B, A) || net_deliver(&net, C, A))
-		continue;
+	for (size_t node = B; node <= D; node++) {
+		while (net_deliver(&net, A, node))
+			net_saved_all(&net, node);
+	}
+	for (size_t node = B; node <= D; node++) {
+		while (net_deliver(&net, node, A))
+			continue;
+	}
 	assert_int_equal(engine(A)->commit, 3);
 	assert_true(net_deliver(&net, A, B));
 	assert_int_equal(engine(B)->promised, 3);
-	assert_int_equal(b->signed_height, 2);
+}
+
+TEST(with_a_liar_a_signature_waits_for_the_disk)
+{
+	net.liars = 1;
+	commit_with_slow_disk();
+	assert_int_equal(net.nodes[B].signed_height, 2);
 	net_saved_all(&net, B);
-	assert_int_equal(b->signed_height, 3);
+	assert_int_equal(net.nodes[B].signed_height, 3);
+}
+
+static uint64_t saved_promise(size_t node)
+{
+	return engine_ordered.signed_height(
+		view_of(net.nodes[node].record, net.nodes[node].record_size));
+}
+
+TEST(without_a_liar_the_promise_is_saved_later)
+{
+	commit_with_slow_disk();
+	assert_int_equal(net.nodes[B].signed_height, 3);
+	assert_int_equal(net.nodes[B].save_count, 0);
+	assert_int_equal(saved_promise(B), 0);
+	net_run(&net, 2 * net.heartbeat_ms);
+	assert_int_equal(saved_promise(A), 3);
+	assert_int_equal(saved_promise(B), 3);
+}
+
+/* B's block 2 was never committed. After a restart, B must not take it for a
+ * signed one: C is an honest leader, and may need B for a quorum. */
+TEST(a_block_that_was_not_signed_is_replaced)
+{
+	for (size_t liars = 0; liars < 2; liars++) {
+		renew(5, 0, 0);
+		net.liars = liars;
+		net.certificates = NET_NONE;
+		net_disk_write(&net, A, "11");
+		net_disk_write(&net, C, "122");
+		net_start(&net, B);
+		net_append(&net, A, B, 1, 0, 2, 1);
+		restart(B);
+		net_append(&net, C, B, 2, 0, 3, 3);
+		assert_log(B, "122");
+		assert_int_equal(net.nodes[B].signed_height, 3);
+	}
 }
 
 /* B receives a change of members and a later block at once. It signs the
@@ -177,6 +221,7 @@ TEST(a_member_signs_that_it_leaves)
  * block 2. */
 static void sign_and_restart(void)
 {
+	net.liars = 1;
 	net.certificates = NET_NONE;
 	net_disk_write(&net, A, "11");
 	net_disk_write(&net, C, "122");

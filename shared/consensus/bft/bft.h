@@ -21,11 +21,6 @@ enum bft_kind {
 	BFT_READ_REPLY,
 };
 
-static inline uint64_t max(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* ---- members.c ---- */
 
 /* Replace the members. Keep what is known about those that stay. */

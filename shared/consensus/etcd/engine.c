@@ -405,7 +405,8 @@ static void init(void *state, const struct engine_config *config)
 	struct etcd *e = state;
 	memset(e, 0, sizeof(*e));
 	engine_ordered.init(&e->log, config);
-	e->log.abstains = true; /* etcd leads for ever */
+	e->log.abstains = true;       /* etcd leads for ever */
+	e->log.trusts_commit = false; /* etcd can lose committed blocks */
 	e->since = config->since;
 	e->asks = 1;
 	e->patience = ETCD_PATIENCE;

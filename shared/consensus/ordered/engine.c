@@ -91,6 +91,11 @@ static void record_get(struct ordered *o, struct view record)
 		entries_renew_tip(&o->entries, o->renewed_term);
 }
 
+static bool must_save_record(const struct ordered *o)
+{
+	return o->record_dirty || o->promise_dirty || o->now >= o->promise_at;
+}
+
 void ordered_save(struct ordered *o, struct effects *out,
 	const struct engine_block *blocks, size_t count)
 {
@@ -101,9 +106,10 @@ void ordered_save(struct ordered *o, struct effects *out,
 	bool later = o->entries.tip_term > o->log_term;
 	if (later)
 		o->log_term = o->entries.tip_term;
-	if (o->record_dirty || o->promise_dirty || later) {
+	if (must_save_record(o) || later) {
 		uint8_t bytes[RECORD_LAST_SIZE];
 		effect->save.record = effects_bytes(out, record_put(o, bytes));
+		o->promise_at = INT64_MAX;
 	}
 	if (o->record_dirty) {
 		o->record_task = o->save_task;
@@ -180,11 +186,12 @@ static void init(void *state, const struct engine_config *config)
 	o->election_ms = config->election_ms;
 	o->heartbeat_ms = config->heartbeat_ms;
 	o->liars = config->liars;
+	o->trusts_commit = config->liars == 0;
 	o->lost_height = config->lost_height;
 	o->must_recover = config->must_recover;
 	o->restored_final = config->final_height;
 	o->role = ENGINE_FOLLOWER;
-	o->timer_at = INT64_MAX;
+	o->timer_at = o->promise_at = INT64_MAX;
 	o->leads_first = config->leads_first;
 	/* Another engine made the first blocks. They count as term 1. */
 	uint64_t term = config->since > 0;
@@ -251,6 +258,10 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 	o->lost_term = record.size > 0 ? o->log_term : ORDERED_TERM_MAX;
 	if (o->entries.tip_term > o->log_term)
 		o->record_dirty = true; /* store the log's new term on disk */
+	if (o->trusts_commit) {
+		o->unsure_height = max(o->entries.tip, o->lost_height);
+		o->unsure_term = max(o->entries.tip_term, o->log_term);
+	}
 	resume(o, out);
 	reads_start(&o->reads, o->random, 0);
 	ordered_election_reset(o);
@@ -487,7 +498,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		break;
 	}
 	ordered_update_reads(o, out);
-	if (o->record_dirty || o->promise_dirty)
+	if (must_save_record(o))
 		ordered_save(o, out, NULL, 0);
 	set_timer(o, out);
 }

@@ -33,11 +33,6 @@ enum ordered_kind {
 enum { ORDERED_REJECT = 1, ORDERED_NO_REPLY = 4 };
 extern const struct engine_ops engine_ordered;
 
-static inline uint64_t min(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 /* ---- engine.c ---- */
 
 struct ordered_message ordered_new_message(

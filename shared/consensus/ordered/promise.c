@@ -11,6 +11,16 @@
  *   disk. It persists a promise before it sends the signature.
  * - It never replaces a promised block, whichever node leads, unless a quorum
  *   has signed another block at that height.
+ *
+ * If no member may lie, RAFT itself keeps each committed block, so a signature
+ * does not wait for the promise: a block costs one disk sync instead of two.
+ * The promise is saved a heartbeat later. It still lets this node detect
+ * another history, if the disks of the other nodes were rolled back.
+ *
+ * With a liar, the signature must wait. After a restart, a node could not tell
+ * which blocks at the end of its log it has signed. If it replaced them, it
+ * could sign two chains. If it kept them all, it would refuse an honest leader
+ * for the sake of blocks that were never committed.
  */
 #include "consensus/ordered/ordered.h"
 
@@ -23,12 +33,13 @@ static bool is_signer(const struct ordered *o, uint64_t height)
 }
 
 /* Promise to sign the highest block that this node is allowed to sign now.
+ * False: it has promised that before.
  *
  * A change of members is final only when a quorum of the members before it has
  * signed it, too. So clients that know only the earlier members can verify it.
  * Until then, no voter signs a block above the change. A node that is still
  * catching up does not sign, because no other node waits for its signature. */
-static void promise(struct ordered *o)
+static bool promise(struct ordered *o)
 {
 	uint64_t height = min(o->commit, o->durable);
 	uint64_t change = o->members.height;
@@ -39,9 +50,13 @@ static void promise(struct ordered *o)
 		!is_signer(o, height) ||
 		o->wanted.obtain.kind == OBTAIN_STATE ||
 		height <= o->promised || height <= o->sign_above)
-		return;
+		return false;
 	o->promised = height;
-	o->promise_dirty = true;
+	if (!o->trusts_commit)
+		o->promise_dirty = true;
+	else if (o->promise_at == INT64_MAX)
+		o->promise_at = o->now + o->heartbeat_ms;
+	return true;
 }
 
 static void sign(const struct ordered *o, struct effects *out, uint64_t height)
@@ -126,5 +141,6 @@ void ordered_finalise(struct ordered *o, struct effects *out)
 		o->final = final;
 		effects_add(out, EFFECT_FINALISE)->finalise.height = final;
 	}
-	promise(o);
+	if (promise(o))
+		ordered_sign(o, out);
 }

@@ -10,7 +10,12 @@ static uint64_t signed_height(const struct ordered *o)
 {
 	if (o->must_recover)
 		return UINT64_MAX;
-	return o->promised > o->sign_above ? o->promised : o->sign_above;
+	/* The leader of a later term has every committed block. So once one of
+	 * its blocks is here, this node has signed nothing above the tip. */
+	uint64_t unsure = o->entries.tip_term > o->unsure_term
+				  ? min(o->unsure_height, o->entries.tip)
+				  : o->unsure_height;
+	return max(max(o->promised, o->sign_above), unsure);
 }
 
 void ordered_on_read(struct ordered *o, struct effects *out,

@@ -85,10 +85,11 @@ struct ordered {
 	struct key self;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
-	size_t liars;    /* number of lying voters that are tolerated */
-	time_ms now;     /* time of the current step */
-	time_ms wall;    /* time of the current step in UTC */
-	uint64_t random; /* random bits for the current step */
+	size_t liars;       /* number of lying voters that are tolerated */
+	bool trusts_commit; /* a committed block is never replaced */
+	time_ms now;        /* time of the current step */
+	time_ms wall;       /* time of the current step in UTC */
+	uint64_t random;    /* random bits for the current step */
 	bool started;
 	bool leads_first; /* see struct engine_config */
 	/* This node acknowledged blocks that its repaired log lacks. The log
@@ -113,6 +114,11 @@ struct ordered {
 	struct hash renewed;
 	bool record_dirty; /* term or vote is not in an EFFECT_SAVE yet */
 	bool promise_dirty;
+	time_ms promise_at; /* when to save a promise that nothing waits for */
+	/* Before the restart, this node may have signed blocks up to this
+	 * height and term, although its saved promise is lower. */
+	uint64_t unsure_height;
+	uint64_t unsure_term;
 
 	uint64_t save_task;    /* number of the latest EFFECT_SAVE */
 	uint64_t saved_task;   /* latest EFFECT_SAVE that is done */
