@@ -22,6 +22,9 @@ libcjose-dev libjansson-dev libsqlite3-dev
 libczmq-dev libsodium-dev libmsgpack-dev libleveldb-dev liblmdb-dev libssl-dev
 libcurl4-openssl-dev libcjson-dev libqrencode-dev libpng-dev libmicrohttpd-dev
 libmosquitto-dev node-d3 iproute2 etcd-server mosquitto"
+# Debian has lib25519 since 13. Without it, signatures take longer to verify.
+! grep -qsx ID=debian /etc/os-release || grep -qs bookworm /etc/os-release ||
+	programs="$programs lib25519-dev"
 tests="libcmocka-dev clang-format python3-zmq python3-msgpack python3-nacl
 python3-jwt python3-cryptography python3-paho-mqtt
 python3-yaml python3-jsonschema debhelper help2man openssl"

@@ -15,6 +15,7 @@
 #include "config/keyfile.h"
 #include "doctor.h"
 #include "loop.h"
+#include "crypto/ed25519.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -540,6 +541,7 @@ static int serve(struct node *node, int fd)
 		publish_topics(node);
 		log_info("node", "%s of %s answers on %s", name,
 			node->genesis->name, request);
+		log_info("node", "%s verifies signatures", ed25519_library());
 		systemd_ready();
 		code = node_run(node, fd);
 	}

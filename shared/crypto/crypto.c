@@ -1,17 +1,11 @@
-/* crypto/crypto.c -- wrappers of libsodium's functions.
- *
- * All nodes must agree on which signatures (R, S) of a key A are valid, so the
- * exact rule is part of the protocol: canonical S, A and R, no A or R of small
- * order, and the equation without cofactor, R = SB - hA.
- * crypto_sign_verify_detached implements it; crypto_start tests the cases on
- * which verifiers are known to differ.
- */
+/* crypto/crypto.c -- wrappers of libsodium's functions. */
 #include "crypto/crypto.h"
 
 #include <sodium.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "crypto/ed25519.h"
 
 _Static_assert(KEY_SIZE == crypto_sign_PUBLICKEYBYTES, "size of a key");
 _Static_assert(SIGNATURE_SIZE == crypto_sign_BYTES, "size of a signature");
@@ -40,28 +34,26 @@ static void add_group_order(uint8_t s[32])
 	sodium_add(s, order, 32);
 }
 
+/* Test the cases on which verifiers are known to differ. */
 void crypto_start(void)
 {
 	static const uint8_t seed[32] = {1};
-	static const uint8_t message[] = "perch";
-	static const uint8_t small_order[32] = {1};
-	uint8_t signature[SIGNATURE_SIZE];
+	static const struct hash network;
+	const struct view body = view_text("perch");
+	struct signature signature;
 	struct keypair pair;
 	CHECK(sodium_init() >= 0);
 	keypair_from_seed(&pair, seed);
-	crypto_sign_detached(
-		signature, NULL, message, sizeof(message), pair.secret);
-	CHECK(crypto_sign_verify_detached(signature, message, sizeof(message),
-		      pair.key.bytes) == 0);
-	add_group_order(signature + 32);
-	CHECK(crypto_sign_verify_detached(signature, message, sizeof(message),
-		      pair.key.bytes) != 0);
+	signature_make(&signature, &pair, "test", &network, body);
+	CHECK(signature_check(&signature, &pair.key, "test", &network, body) ==
+		ERR_OK);
+	add_group_order(signature.bytes + 32);
+	CHECK(signature_check(&signature, &pair.key, "test", &network, body) !=
+		ERR_OK);
 	/* A signature (R, S) with R = key A = the neutral element and S = 0
 	 * would be valid for every message, so it must be refused. */
-	memset(signature, 0, sizeof(signature));
-	signature[0] = 1;
-	CHECK(crypto_sign_verify_detached(
-		      signature, message, sizeof(message), small_order) != 0);
+	CHECK(signature_check(&(struct signature){{1}}, &(struct key){{1}},
+		      "test", &network, body) != ERR_OK);
 }
 
 struct hash hash_bytes(struct view bytes)
@@ -172,12 +164,12 @@ enum err signature_check(const struct signature *signature,
 	const struct key *key, const char *type, const struct hash *network,
 	struct view body)
 {
-	uint8_t bytes[SIGNED_MAX];
+	uint8_t bytes[SIGNATURE_SIZE + SIGNED_MAX];
 	if (body.size > SIGNED_BODY_MAX)
 		return ERR_LENGTH;
-	size_t size = signed_bytes(bytes, type, network, body);
-	if (crypto_sign_verify_detached(
-		    signature->bytes, bytes, size, key->bytes) != 0)
+	uint8_t *message = append(bytes, signature->bytes, SIGNATURE_SIZE);
+	size_t size = signed_bytes(message, type, network, body);
+	if (!ed25519_verify(key, bytes, SIGNATURE_SIZE + size))
 		return ERR_SIGNATURE;
 	return ERR_OK;
 }

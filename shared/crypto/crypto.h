@@ -1,4 +1,4 @@
-/* crypto/crypto.h -- hashes and signatures, all of them libsodium's. */
+/* crypto/crypto.h -- hashes and signatures. */
 #ifndef PERCH_CRYPTO_CRYPTO_H
 #define PERCH_CRYPTO_CRYPTO_H
 
@@ -17,8 +17,8 @@ struct curve_pair {
 	uint8_t secret_key[32];
 };
 
-/* Call this once per process, before anything else here. CHECKs that libsodium
- * works as expected. */
+/* Call this once per process, before anything else here. CHECKs that the
+ * libraries work as expected. */
 void crypto_start(void);
 
 /* Return the BLAKE2b-256 hash of bytes. */

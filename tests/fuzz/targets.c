@@ -216,6 +216,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"airway_token", fuzz_airway_token},
 	{"pass", fuzz_pass},
 	{"base45", fuzz_base45},
+	{"ed25519", fuzz_ed25519, .is_slow = true},
 	{"mavlink", fuzz_mavlink},
 	{"pad_report", fuzz_pad_report},
 	{"connect", fuzz_connect},

@@ -35,6 +35,8 @@ void fuzz_airway_token(struct view bytes);
  * key is admitted. */
 void fuzz_connect(struct view bytes);
 void fuzz_zap(struct view bytes);
+/* ed25519.c: the verifier and libsodium agree on each signature. */
+void fuzz_ed25519(struct view bytes);
 /* etcd.c: an answer of etcd is refused, or has possible heights. */
 void fuzz_etcd(struct view bytes);
 /* mqtt.c: a device's false messages leave the driver's reports valid. */

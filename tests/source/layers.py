@@ -18,6 +18,7 @@ ORDER = repo.PURE + ["clock", "store", "config", "bus", "client", "service",
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {
+    "lib25519.h": ("shared/crypto",),
     "sodium.h": ("shared/crypto", "shared/store", "shared/config",
                  "shared/client", "services/node"),
     "curl/": ("services/node",),

@@ -1,9 +1,8 @@
 /* tests/unit/crypto.c -- hashes, keys and signatures: published vectors, and
  * inputs that must be refused.
  *
- * Wycheproof's vectors sign bare messages, so they are given to the libsodium
- * function that signature_check calls. They detect a libsodium that accepts
- * other signatures. The other tests use Perch's functions.
+ * Wycheproof's vectors sign bare messages, so they are given to ed25519_verify,
+ * and to libsodium: a build with lib25519 must have the same verdicts.
  */
 #include "unit.h"
 
@@ -14,7 +13,9 @@
 #include "base/hex.h"
 #include "base/random.h"
 #include "crypto/crypto.h"
+#include "crypto/ed25519.h"
 #include "support/keys.h"
+#include "support/signatures.h"
 
 static const struct hash network = {{0x4e, 0x45, 0x54}};
 
@@ -133,12 +134,13 @@ static char *read_vectors(const char *path)
 static bool verifies(
 	const char *key, const char *message, const char *signature)
 {
-	uint8_t k[32], m[TEXT_MAX / 2], s[64];
-	size_t size = strlen(message) / 2;
-	from_hex(m, size, message);
-	return hex_decode(k, 32, key) == ERR_OK &&
-	       hex_decode(s, 64, signature) == ERR_OK &&
-	       crypto_sign_verify_detached(s, m, size, k) == 0;
+	struct odd_signature bare = {
+		.size = SIGNATURE_SIZE + strlen(message) / 2};
+	assert_true(bare.size <= sizeof(bare.bytes));
+	from_hex(bare.bytes + SIGNATURE_SIZE, strlen(message) / 2, message);
+	return hex_decode(bare.key.bytes, KEY_SIZE, key) == ERR_OK &&
+	       hex_decode(bare.bytes, SIGNATURE_SIZE, signature) == ERR_OK &&
+	       odd_verify(&bare);
 }
 
 TEST(wycheproof)
@@ -170,6 +172,49 @@ TEST(wycheproof)
 	free(text);
 	assert_int_equal(count, 151);
 	assert_int_equal(valid, 88);
+}
+
+/* ---- points of small and of mixed order ---- */
+
+/* Return how many of 32 messages get a valid signature. The equation holds for
+ * about four of them, or more. */
+static unsigned count_valid(struct odd_point key, struct odd_point r)
+{
+	unsigned count = 0;
+	for (uint8_t message = 0; message < 32; message++) {
+		struct odd_signature signature =
+			odd_sign(key, r, view_of(&message, 1));
+		count += odd_verify(&signature);
+	}
+	return count;
+}
+
+TEST(small_order_is_refused)
+{
+	const struct odd_point plain = {.seed = 1};
+	const struct odd_point mixed = {.seed = 2, .torsion = 4};
+	for (uint8_t i = 0; i < TORSION_ENCODINGS; i++) {
+		struct odd_point small = {.torsion = i};
+		struct key key = odd_sign(small, plain, view_text("")).key;
+		assert_true(ed25519_has_small_order(key.bytes));
+		key.bytes[30] ^= 1;
+		assert_false(ed25519_has_small_order(key.bytes));
+		assert_int_equal(count_valid(small, plain), 0);
+		assert_int_equal(count_valid(mixed, small), 0);
+	}
+}
+
+/* A verifier that multiplies by the cofactor would accept all of these. */
+TEST(mixed_order_needs_the_exact_equation)
+{
+	const struct odd_point plain = {.seed = 1};
+	const struct odd_point mixed = {.seed = 2, .torsion = 4};
+	assert_int_equal(count_valid((struct odd_point){.seed = 3}, plain), 32);
+	assert_int_equal(count_valid(plain, mixed), 0);
+	for (uint8_t i = 0; i < TORSION_POINTS; i++) {
+		struct odd_point r = {.seed = 3, .torsion = i};
+		assert_in_range(count_valid(mixed, r), 1, 16);
+	}
 }
 
 /* ---- Perch's functions ---- */
@@ -276,47 +321,31 @@ TEST(body_sizes)
 	assert_true(unit_aborts(sign_without_type, body));
 }
 
-/* Invalid keys: all points of small order, and encodings with y >= p. */
-static const char *const bad_keys[] = {
-	"0100000000000000000000000000000000000000000000000000000000000000",
-	"ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-	"0000000000000000000000000000000000000000000000000000000000000000",
-	"0000000000000000000000000000000000000000000000000000000000000080",
-	"26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
-	"26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc85",
-	"c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
-	"c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa",
-	"0100000000000000000000000000000000000000000000000000000000000080",
-	"ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-	"edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-	"edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-	"eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-	"eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
-	"ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
-	"0200000000000000000000000000000000000000000000000000000000000000",
-};
+static void assert_invalid(struct key key)
+{
+	uint8_t curve[32] = {0xaa};
+	assert_false(key_is_valid(&key));
+	assert_int_equal(curve_from_key(curve, &key), ERR_KEY);
+	assert_int_equal(curve[0], 0xaa);
+}
+
+static struct key key_of(struct odd_point point)
+{
+	return odd_sign(point, point, view_text("")).key;
+}
 
 TEST(key_is_valid)
 {
-	struct keypair pair = pair_of(5);
-	struct key key, mixed;
-	uint8_t curve[32] = {0xaa};
-	assert_true(key_is_valid(&pair.key));
-	for (size_t i = 0; i < sizeof(bad_keys) / sizeof(bad_keys[0]); i++) {
-		from_hex(key.bytes, KEY_SIZE, bad_keys[i]);
-		assert_false(key_is_valid(&key));
-		assert_int_equal(curve_from_key(curve, &key), ERR_KEY);
-		assert_int_equal(curve[0], 0xaa);
-	}
-	/* A valid key plus a point of order 8 is on the curve, but invalid,
-	 * because it is of mixed order. */
-	from_hex(key.bytes, KEY_SIZE, bad_keys[4]);
-	assert_int_equal(
-		crypto_core_ed25519_add(mixed.bytes, pair.key.bytes, key.bytes),
-		0);
-	assert_false(key_is_valid(&mixed));
-	assert_int_equal(curve_from_key(curve, &mixed), ERR_KEY);
-	assert_int_equal(curve[0], 0xaa);
+	struct key key = key_of((struct odd_point){.seed = 5});
+	assert_true(key_is_valid(&key));
+	for (uint8_t i = 0; i < TORSION_ENCODINGS; i++)
+		assert_invalid(key_of((struct odd_point){.torsion = i}));
+	/* A point of mixed order, a y above the prime, and no point at all. */
+	assert_invalid(key_of((struct odd_point){.seed = 5, .torsion = 4}));
+	memset(key.bytes, 0xff, KEY_SIZE);
+	key.bytes[31] = 0x7f;
+	assert_invalid(key);
+	assert_invalid((struct key){{2}});
 }
 
 TEST(curve)
