@@ -155,6 +155,7 @@ int main(int argc, char **argv)
 	crypto_start();
 	keypair_from_seed(&work.pair, seed);
 	start_echo(&work);
+	once_sign(&work);
 	measure("ed25519_sign", once_sign, &work, 10);
 	measure("ed25519_verify", once_verify, &work, 10);
 	measure("blake2b_200", once_hash, &work, 100);

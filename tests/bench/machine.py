@@ -105,10 +105,11 @@ class Running:
 
 
 class Cluster(Running):
-    """Nodes with an empty ledger."""
+    """Nodes with an empty ledger. `build`: the directory of perch-node."""
 
-    def __init__(self, nodes, wallets=64, engine="ordered", liars=0):
+    def __init__(self, nodes, wallets=64, engine="ordered", liars=0, build=BIN):
         super().__init__()
+        self.program = os.path.join(build, "perch-node")
         self.engine = engine
         self.nodes = {}
         self.seed = 0
@@ -125,10 +126,10 @@ class Cluster(Running):
         for name in names:
             options = ["--genesis", self.path("genesis.zpl"), "--key",
                        self.path(name + ".key"), "--data", self.path(name)]
-            output(program("perch-node"), "init", *options)
+            output(self.program, "init", *options)
             with open(self.path(name + ".log"), "w") as log:
                 self.nodes[name] = subprocess.Popen(
-                    [program("perch-node"), *options, "--engine", self.engine],
+                    [self.program, *options, "--engine", self.engine],
                     stdout=log, stderr=log,
                     stdin=subprocess.DEVNULL)
 

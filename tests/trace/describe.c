@@ -43,6 +43,8 @@ static void add_append(
 			decoded->log_term);
 	if (decoded->commit > 0)
 		fprintf(out, "; up to %lu is final", decoded->commit);
+	if (decoded->hint > decoded->commit)
+		fprintf(out, "; my disk has up to %lu", decoded->hint);
 }
 
 static void add_reply(FILE *out, const struct ordered_message *decoded)

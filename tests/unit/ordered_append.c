@@ -88,7 +88,7 @@ TEST(appends)
 			row->commit);
 		struct ordered_message reply = answer();
 		char text[256];
-		bool good = (reply.flags == 0) == row->accepted &&
+		bool good = !(reply.flags & ORDERED_REJECT) == row->accepted &&
 			    reply.term == row->term &&
 			    reply.height == row->height &&
 			    reply.hint == row->hint &&

@@ -80,7 +80,8 @@ static uint64_t mix_peer(
 			       (uint64_t)peer->voted << 8 | peer->waiting);
 	if (o->role != ENGINE_LEADER)
 		return sum;
-	sum = mix(sum, peer->state);
+	sum = mix(
+		sum, peer->sent_durable << 8 | peer->counts << 4 | peer->state);
 	sum = mix(sum, peer->match << 32 | peer->next);
 	sum = mix(sum, peer->sent_commit << 32 | peer->inflight_count);
 	return mix(sum, peer->round << 32 | peer->match_round);
@@ -113,7 +114,7 @@ static uint64_t mix_engine(
 			       (uint64_t)o->vote_due << 1 | o->reply_due);
 	if (o->role == ENGINE_FOLLOWER) {
 		sum = mix(sum, o->leader_match << 32 | o->acked);
-		sum = mix(sum, o->reply_round);
+		sum = mix(sum, o->leader_durable << 32 | o->reply_round);
 		if (o->reply_due)
 			sum = mix(sum, o->reply_height << 32 |
 					       o->reply_term << 1 |

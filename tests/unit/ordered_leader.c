@@ -298,6 +298,7 @@ TEST(back_off_is_a_term_at_a_time)
 TEST(what_is_lost_is_sent_again)
 {
 	start_led_by_a();
+	net.saves_at_once = false;
 	for (int i = 0; i < 5; i++) {
 		assert_true(net_propose(&net, A));
 		if (i % 2 == 0)
@@ -523,4 +524,89 @@ TEST(only_the_leader_may_hand_over)
 	send_kind(A, B, ORDERED_TIMEOUT_NOW, 1);
 	assert_int_equal(engine(B)->role, ENGINE_CANDIDATE);
 	assert_int_equal(engine(B)->term, 2);
+}
+
+/* ---- a leader and one follower as a quorum ---- */
+
+/* Let A make a block. B gets it, and writes it before A does. */
+static void write_at_b(void)
+{
+	net.certificates = NET_SIGNED;
+	start_led_by_a();
+	net_run(&net, 2 * net.heartbeat_ms);
+	net.saves_at_once = false;
+	assert_true(net_propose(&net, A));
+	assert_true(net_deliver(&net, A, B));
+	net_saved_all(&net, B);
+}
+
+/* Finish A's write. B gets all that A sends, but A gets no answer. */
+static void write_at_a(void)
+{
+	net_saved_all(&net, A);
+	while (net_deliver(&net, A, B))
+		continue;
+}
+
+TEST(one_round_trip_makes_a_block_final)
+{
+	write_at_b();
+	assert_int_equal(net.nodes[B].signed_height, 1);
+	write_at_a();
+	assert_int_equal(net.nodes[B].signed_height, 2);
+	assert_true(net_deliver(&net, B, A));
+	assert_int_equal(net.nodes[A].final, 2);
+	assert_int_equal(net_count(&net, A, B, ORDERED_APPEND), 0);
+}
+
+TEST(a_follower_counts_only_its_own_disk)
+{
+	write_at_b();
+	write_at_a();
+	while (net_deliver(&net, A, C))
+		continue;
+	assert_int_equal(engine(C)->leader_durable, 2);
+	assert_int_equal(net.nodes[C].signed_height, 1);
+}
+
+TEST(two_of_four_are_no_quorum)
+{
+	renew(4, 0, 0);
+	write_at_b();
+	write_at_a();
+	send_as(A, B,
+		(struct ordered_message){.kind = ORDERED_APPEND,
+			.term = 1,
+			.height = 2,
+			.log_term = 1,
+			.hint = 2});
+	assert_int_equal(engine(B)->leader_durable, 2);
+	assert_int_equal(net.nodes[B].signed_height, 1);
+}
+
+/* RAFT figure 8: A and B have block 1, but another leader may replace it. */
+TEST(a_follower_counts_no_block_of_an_earlier_term)
+{
+	net.certificates = NET_NONE;
+	start_with(B, "1");
+	send_as(A, B,
+		(struct ordered_message){.kind = ORDERED_APPEND,
+			.term = 3,
+			.height = 1,
+			.log_term = 1,
+			.hint = 2});
+	assert_int_equal(engine(B)->acked, 1);
+	assert_int_equal(engine(B)->commit, 0);
+}
+
+/* A follower of an older release waits for the commit height. */
+TEST(a_follower_that_does_not_count_gets_the_commit_height)
+{
+	write_at_b();
+	write_at_a();
+	net_drop_all(&net);
+	send_as(B, A,
+		(struct ordered_message){
+			.kind = ORDERED_APPEND_REPLY, .term = 1, .height = 2});
+	assert_int_equal(pending(A, B, ORDERED_APPEND).commit, 2);
 }

@@ -152,7 +152,7 @@ TEST(a_restart_hides_no_signature)
 {
 	net_cut(&net, C, true);
 	add_block(A);
-	assert_int_equal(net.nodes[B].final, 2);
+	assert_int_equal(net_log_tip(&net.final), 2);
 	net.certificates = NET_NONE;
 	restart(B);
 	assert_int_equal(engine(B)->promised, 1);

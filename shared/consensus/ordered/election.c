@@ -62,7 +62,7 @@ void ordered_become_follower(struct ordered *o, struct effects *out,
 			ordered_reset_votes(o);
 	}
 	if (fresh) {
-		o->leader_match = o->acked = 0;
+		o->leader_match = o->leader_durable = o->acked = 0;
 		o->reply_due = false;
 		o->reply_round = 0;
 		ordered_drop_removed(o);

@@ -37,10 +37,38 @@ static bool follow(struct ordered *o, struct effects *out,
 
 /* ---- replies to the leader ---- */
 
+/* True if this node and its leader are a quorum, as two of three voters are,
+ * and no change of the members is under way. */
+static bool counts(const struct ordered *o)
+{
+	return o->trusts_commit && !o->must_recover && ordered_quorum(o) == 2 &&
+	       o->members.height <= o->final && o->self_role == MEMBER_VOTER &&
+	       engine_is_voter(o->members.list, o->members.count, &o->leader);
+}
+
+/* If two are a quorum, a block of this term is committed as soon as the leader
+ * and this node have it on disk (RAFT §5.4.2). So the signature leaves with the
+ * acknowledgement, and the block is final one round trip earlier.
+ *
+ * With a larger quorum, signing at that moment is unsafe: the block may never
+ * be committed, and a client that knows an earlier, smaller list of voters
+ * would accept too few signatures. */
+static void commit_with_leader(struct ordered *o, struct effects *out)
+{
+	uint64_t height = min(o->acked, o->leader_durable), term;
+	if (height <= o->commit || !counts(o) ||
+		!entries_term(&o->entries, height, &term) || term != o->term)
+		return;
+	o->commit = height;
+	ordered_finalise(o, out);
+}
+
 static struct ordered_message append_reply(const struct ordered *o)
 {
-	return ordered_new_message(
+	struct ordered_message reply = ordered_new_message(
 		o, o->must_recover ? ORDERED_COPY_REPLY : ORDERED_APPEND_REPLY);
+	reply.flags = counts(o) ? ORDERED_COUNTS : 0;
+	return reply;
 }
 
 static void send_rejection(struct ordered *o, struct effects *out)
@@ -73,14 +101,15 @@ void ordered_follower_reply(struct ordered *o, struct effects *out)
 		return;
 	}
 	uint64_t match = min(o->leader_match, o->durable);
-	if (!o->reply_due && match <= o->acked)
-		return;
-	struct ordered_message reply = append_reply(o);
-	reply.height = match;
-	reply.round = o->reply_round;
-	ordered_send(out, &o->leader, &reply, 0, 0);
-	o->acked = match;
-	o->reply_due = false;
+	if (o->reply_due || match > o->acked) {
+		struct ordered_message reply = append_reply(o);
+		reply.height = match;
+		reply.round = o->reply_round;
+		ordered_send(out, &o->leader, &reply, 0, 0);
+		o->acked = match;
+		o->reply_due = false;
+	}
+	commit_with_leader(o, out);
 }
 
 static void schedule_reply(
@@ -250,6 +279,7 @@ void ordered_on_append(struct ordered *o, struct effects *out,
 	if (count > 0)
 		o->has_successor = false; /* leadership was not handed over */
 	o->leader_commit = message->commit;
+	o->leader_durable = max(o->leader_durable, message->hint);
 	if (min(message->commit, end) > o->commit)
 		o->commit = min(message->commit, end);
 	ordered_finalise(o, out);

@@ -301,9 +301,9 @@ void ordered_advance(struct ordered *o, struct effects *out)
 	ordered_renew_last(o);
 	bool committed = commit(o);
 	ordered_finalise(o, out);
-	for (size_t i = 0; committed && i < o->peer_count; i++) {
+	for (size_t i = 0; i < o->peer_count; i++) {
 		struct raft_peer *peer = &o->peers[i];
-		if (!ordered_replicate(o, out, peer))
+		if (committed ? !ordered_replicate(o, out, peer) : peer->counts)
 			ordered_peer_send_commit(o, out, peer);
 	}
 	if (o->members.height <= o->final)
@@ -332,6 +332,7 @@ void ordered_on_reply(struct ordered *o, struct effects *out,
 		peer->round = message->round;
 	if (message->kind != ORDERED_SNAPSHOT_REPLY) {
 		peer->must_recover = message->kind == ORDERED_COPY_REPLY;
+		peer->counts = (message->flags & ORDERED_COUNTS) != 0;
 		if ((message->flags & ORDERED_REJECT) != 0)
 			ordered_peer_rejected(o, peer, message);
 		else if (message->height <= o->entries.tip)

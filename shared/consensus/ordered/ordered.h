@@ -30,7 +30,8 @@ enum ordered_kind {
 	 * It acknowledges no block. */
 	ORDERED_COPY_REPLY,
 };
-enum { ORDERED_REJECT = 1, ORDERED_NO_REPLY = 4 };
+/* ORDERED_COUNTS: this follower and its leader are a quorum (follower.c). */
+enum { ORDERED_REJECT = 1, ORDERED_NO_REPLY = 4, ORDERED_COUNTS = 8 };
 extern const struct engine_ops engine_ordered;
 
 /* ---- engine.c ---- */
@@ -166,6 +167,8 @@ bool ordered_replicate(
 	struct ordered *o, struct effects *out, struct raft_peer *peer);
 void ordered_peer_heartbeat(
 	struct ordered *o, struct effects *out, struct raft_peer *peer);
+/* Send a peer what it lacks to commit its blocks: the commit height or, if it
+ * counts by itself, the height of this node's disk. */
 void ordered_peer_send_commit(
 	struct ordered *o, struct effects *out, struct raft_peer *peer);
 void ordered_peer_accepted(struct ordered *o, struct raft_peer *peer,

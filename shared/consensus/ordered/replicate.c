@@ -23,6 +23,16 @@ void ordered_peer_reset(struct raft_peer *peer, uint64_t next, time_ms now)
 	};
 }
 
+/* Return the height up to which a peer may count this node's disk; 0: none. */
+static uint64_t durable_for(
+	const struct ordered *o, const struct raft_peer *peer)
+{
+	bool counts = peer->counts && o->self_role == MEMBER_VOTER &&
+		      o->members.height <= o->final && o->alone_until == 0 &&
+		      o->durable >= o->term_start && ordered_record_durable(o);
+	return counts ? o->durable : 0;
+}
+
 static void send_append(struct ordered *o, struct effects *out,
 	struct raft_peer *peer, uint32_t count, uint64_t flags)
 {
@@ -33,6 +43,8 @@ static void send_append(struct ordered *o, struct effects *out,
 	message.commit = o->commit;
 	message.round = o->round;
 	message.flags = flags;
+	message.hint = durable_for(o, peer);
+	peer->sent_durable = message.hint;
 	uint64_t commit = min(o->commit, message.height + count);
 	if (commit > peer->sent_commit)
 		peer->sent_commit = commit;
@@ -132,9 +144,12 @@ void ordered_peer_heartbeat(
 void ordered_peer_send_commit(
 	struct ordered *o, struct effects *out, struct raft_peer *peer)
 {
+	uint64_t durable = durable_for(o, peer);
+	uint64_t height = max(o->commit, durable);
+	uint64_t known =
+		max(peer->sent_commit, min(durable, peer->sent_durable));
 	if (peer->state == PEER_REPLICATE &&
-		min(o->commit, peer->next - 1) > peer->sent_commit &&
-		has_prev_term(o, peer))
+		min(height, peer->next - 1) > known && has_prev_term(o, peer))
 		send_append(o, out, peer, 0, ORDERED_NO_REPLY);
 }
 

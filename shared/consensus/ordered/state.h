@@ -47,12 +47,14 @@ struct raft_peer {
 	uint8_t role;
 	bool voted;        /* voted for this node in the current election */
 	bool must_recover; /* lost its disk, so it acknowledges no block */
+	bool counts;       /* its last reply had ORDERED_COUNTS */
 	enum peer_state state;
-	bool waiting;         /* an append of PEER_PROBE is unanswered */
-	uint64_t match;       /* blocks up to here are on the peer's disk */
-	uint64_t match_round; /* heartbeat round in which `match` was set */
-	uint64_t next;        /* next block to send to the peer */
-	uint64_t sent_commit; /* highest commit height sent to the peer */
+	bool waiting;          /* an append of PEER_PROBE is unanswered */
+	uint64_t match;        /* blocks up to here are on the peer's disk */
+	uint64_t match_round;  /* heartbeat round in which `match` was set */
+	uint64_t next;         /* next block to send to the peer */
+	uint64_t sent_commit;  /* highest commit height sent to the peer */
+	uint64_t sent_durable; /* `hint` of the last append to the peer */
 	uint64_t round; /* latest heartbeat round that the peer answered */
 	time_ms received_at;
 	uint32_t inflight_first;
@@ -154,9 +156,10 @@ struct ordered {
 	size_t voter_count;
 
 	/* State of a follower. */
-	uint64_t leader_match; /* the log equals the leader's up to here */
-	uint64_t acked;        /* last height that this node acknowledged */
-	bool reply_due;        /* the leader's last message needs a reply */
+	uint64_t leader_match;   /* the log equals the leader's up to here */
+	uint64_t leader_durable; /* the leader's disk has blocks up to here */
+	uint64_t acked;          /* last height that this node acknowledged */
+	bool reply_due;          /* the leader's last message needs a reply */
 	bool reply_reject;
 	uint64_t reply_height;
 	uint64_t reply_term; /* term of the leader's block at reply_height */
