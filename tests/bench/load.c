@@ -37,6 +37,7 @@ enum {
 	MINUTES_MAX = 40000,
 	FAILURES_MAX = 8,
 	WALLETS_MAX = 1000,
+	OLDEST_MS = 20, /* time to wait for the oldest transaction alone */
 };
 
 static struct setting settings[] = {
@@ -105,7 +106,7 @@ struct load {
 	struct perch *clients[WALLETS_MAX];
 	uint64_t next_window;
 	int64_t epoch; /* start time of the first window */
-	struct pending_tx pending[PENDING_MAX];
+	struct pending_tx pending[PENDING_MAX]; /* oldest first */
 	size_t pending_count;
 	/* The live reservations, oldest first, in a ring. */
 	struct live_reservation live[LIVE_MAX];
@@ -277,7 +278,8 @@ static void on_fate(struct load *load, const struct perch *client,
 		return;
 	struct pending_tx pending = load->pending[i];
 	uint64_t took = clock_monotonic_us() - pending.sent_us;
-	load->pending[i] = load->pending[--load->pending_count];
+	memmove(load->pending + i, load->pending + i + 1,
+		(--load->pending_count - i) * sizeof(pending));
 	load->pending_ops -= pending.ops;
 	const struct perch_fate *fate = event->fate;
 	if (event->type != PERCH_EVENT_FATE || fate->status != PERCH_FINAL) {
@@ -349,24 +351,32 @@ static void report(struct load *load, double seconds)
 	fflush(stdout);
 }
 
-/* Handle all answers that have arrived. If there are none, wait up to 1 ms for
- * an answer to the first pending transaction. */
-static void receive(struct load *load)
+/* Handle a wallet's next event. False: none came within wait_ms. */
+static bool receive_from(
+	struct load *load, struct perch *client, int64_t wait_ms)
 {
 	struct perch_event event;
-	int64_t wait_ms = 1;
-	size_t i = 0;
-	do {
-		struct perch *client = load->pending_count > 0
-					       ? load->pending[i].client
-					       : load->clients[0];
-		while (perch_next(client, &event, wait_ms)) {
-			if (event.request != 0)
-				on_fate(load, client, &event);
-			wait_ms = 0;
-		}
-		wait_ms = 0;
-	} while (options.wallets > 1 && ++i < load->pending_count);
+	if (!perch_next(client, &event, wait_ms))
+		return false;
+	if (event.request != 0)
+		on_fate(load, client, &event);
+	return true;
+}
+
+/* Wait for an answer. To ask each wallet again and again would take a quarter
+ * of the machine from the nodes. Answers mostly come in the order of the
+ * requests, so ask the other wallets only if the oldest request takes long. An
+ * answer that is noticed late makes the result worse, never better. */
+static void receive(struct load *load)
+{
+	struct perch *oldest = load->pending_count > 0 ? load->pending[0].client
+						       : load->clients[0];
+	if (receive_from(load, oldest, options.rate > 0 ? 1 : OLDEST_MS))
+		return;
+	for (size_t i = load->pending_count; options.wallets > 1 && i-- > 0;) {
+		if (i < load->pending_count)
+			receive_from(load, load->pending[i].client, 0);
+	}
 }
 
 static void run(struct load *load)
