@@ -9,6 +9,7 @@
 #include "gen/peer.h"
 #include "ledger/envelope.h"
 #include "service/log.h"
+#include "service/memory.h"
 
 /* Find a block to attach to a message, in the replica's memory or in the log. A
  * block from the log, or a header without its body, is copied to room. */
@@ -77,6 +78,7 @@ static void keep_snapshot(struct runner *runner, const struct output *output)
 	job->header_size = output->block.header_bytes.size;
 	memcpy(job->header, output->block.header_bytes.data, job->header_size);
 	job->signature = output->block.signature;
+	memory_release(output->bytes); /* unused until the next snapshot */
 	runner_index(runner, job);
 }
 

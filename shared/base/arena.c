@@ -47,9 +47,16 @@ void *arena_take(struct arena *arena, size_t size)
 	return taken;
 }
 
+/* Return where a position lies in the ring. */
+static size_t place_of(const struct arena *arena, arena_mark mark)
+{
+	return (size_t)(mark - arena->journal_origin) &
+	       (arena->journal_size - 1);
+}
+
 static void ring_write(struct arena *arena, const void *data, size_t size)
 {
-	size_t at = (size_t)(arena->journal_head & (arena->journal_size - 1));
+	size_t at = place_of(arena, arena->journal_head);
 	size_t first = arena->journal_size - at;
 	if (first > size)
 		first = size;
@@ -62,7 +69,7 @@ static void ring_write(struct arena *arena, const void *data, size_t size)
 static void ring_unwrite(struct arena *arena, void *data, size_t size)
 {
 	arena->journal_head -= size;
-	size_t at = (size_t)(arena->journal_head & (arena->journal_size - 1));
+	size_t at = place_of(arena, arena->journal_head);
 	size_t first = arena->journal_size - at;
 	if (first > size)
 		first = size;
@@ -89,7 +96,7 @@ void arena_touch(struct arena *arena, const void *at, size_t size)
 	/* An address below the arena gives a number that is too large. */
 	uint64_t offset = (uintptr_t)at - (uintptr_t)arena->memory;
 	uint64_t trailer = offset << SIZE_BITS | size;
-	size_t from = (size_t)(arena->journal_head & (arena->journal_size - 1));
+	size_t from = place_of(arena, arena->journal_head);
 	CHECK(offset <= arena->used && size <= arena->used - offset);
 	CHECK(size <= arena->touch_max);
 	if (size == 0)
@@ -134,7 +141,17 @@ void arena_rollback(struct arena *arena, arena_mark mark)
 	}
 }
 
-void arena_keep(struct arena *arena)
+void arena_keep(struct arena *arena, arena_mark mark)
 {
-	arena->journal_head = arena->journal_tail = 0;
+	CHECK(mark <= arena->journal_head);
+	if (mark <= arena->journal_tail)
+		return;
+	size_t at = place_of(arena, mark);
+	size_t size = (size_t)(arena->journal_head - mark);
+	arena->journal_tail = mark;
+	/* Move at most one byte for each four that were written. */
+	if (size > at / 4 || size > arena->journal_size - at)
+		return;
+	memcpy(arena->journal, arena->journal + at, size);
+	arena->journal_origin = mark;
 }

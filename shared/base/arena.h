@@ -21,11 +21,12 @@ struct arena {
 	uint8_t *memory; /* zeroed by the caller (calloc or mmap) */
 	size_t size;
 	size_t used;
-	uint8_t *journal;      /* a ring buffer */
-	size_t journal_size;   /* a power of two */
-	size_t touch_max;      /* bytes that one record can save */
-	uint64_t journal_head; /* next byte to write, modulo journal_size */
-	uint64_t journal_tail; /* oldest byte that can still be rolled back */
+	uint8_t *journal;        /* a ring buffer */
+	size_t journal_size;     /* a power of two */
+	size_t touch_max;        /* bytes that one record can save */
+	uint64_t journal_head;   /* next byte to write */
+	uint64_t journal_tail;   /* oldest byte that can still be rolled back */
+	uint64_t journal_origin; /* a position that lies at journal[0] */
 };
 
 /* Initialise an arena in zeroed memory, which it uses for its whole life.
@@ -46,9 +47,9 @@ arena_mark arena_now(const struct arena *arena);
 bool arena_can_rollback(const struct arena *arena, arena_mark mark);
 /* Undo all changes since `mark`. CHECKs that the journal still has them all. */
 void arena_rollback(struct arena *arena, arena_mark mark);
-/* Keep all changes for good, and begin the journal again at its start. So it
- * uses no more memory than the changes between two calls. All marks become
- * invalid. */
-void arena_keep(struct arena *arena);
+/* Keep the changes before `mark` for good. Later marks stay valid. The journal
+ * then goes back to its first bytes, so the system backs only about five times
+ * as much of it with memory as can be rolled back. */
+void arena_keep(struct arena *arena, arena_mark mark);
 
 #endif

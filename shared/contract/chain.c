@@ -158,9 +158,14 @@ void chain_disconnect(struct chain *chain, uint64_t height)
 
 void chain_set_final(struct chain *chain, uint64_t height)
 {
+	struct arena *arena = state_arena(chain->state);
 	CHECK(height <= chain->tip.height);
-	if (height > chain->base)
-		chain->base = height;
+	if (height <= chain->base)
+		return;
+	chain->base = height;
+	arena_keep(arena, height == chain->tip.height
+				  ? arena_now(arena)
+				  : undo_point_at(chain, height + 1)->at);
 }
 
 /* ---- building a block ---- */

@@ -303,7 +303,7 @@ enum err state_add_node(struct state *state, const struct record_node *record)
 
 void state_drop_undo(struct state *state)
 {
-	state->arena->journal_tail = state->arena->journal_head;
+	arena_keep(state->arena, arena_now(state->arena));
 }
 
 enum err state_fill(struct state *state, const struct genesis *genesis)

@@ -2,6 +2,7 @@
 #include "service/memory.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/check.h"
 
@@ -16,6 +17,15 @@ void *memory_new(size_t size)
 	/* An error means that the kernel has no huge pages. */
 	(void)madvise(memory, size, MADV_HUGEPAGE);
 	return memory;
+}
+
+void memory_release(struct view bytes)
+{
+	uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
+	uintptr_t from = ((uintptr_t)bytes.data + page - 1) / page * page;
+	uintptr_t to = ((uintptr_t)bytes.data + bytes.size) / page * page;
+	if (from < to) /* this fails only if the pages are locked */
+		(void)madvise((void *)from, to - from, MADV_DONTNEED);
 }
 
 void memory_free(void *memory, size_t size)

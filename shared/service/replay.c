@@ -89,7 +89,6 @@ static enum err execute(struct replay *replay, const struct block_ref *block)
 	if (err != ERR_OK)
 		return err;
 	chain_set_final(replay->chain, block->header.height);
-	arena_keep(&replay->arena);
 	set_head(replay, block);
 	return ERR_OK;
 }

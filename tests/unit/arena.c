@@ -98,23 +98,45 @@ TEST(misuse_aborts)
 	assert_true(unit_aborts(rollback_no_mark, &f));
 }
 
-/* Changes that are kept need no place in the journal any more. */
-TEST(keep)
+/* Make 200 changes, and keep all but the last `open` each time. Return how
+ * much of the journal was ever written. */
+static size_t change_and_keep(size_t open)
 {
 	static struct fixture f;
+	arena_mark marks[200];
+	size_t used = JOURNAL;
 	fixture_init(&f);
+	memset(f.arena.journal, 0xee, JOURNAL);
 	uint8_t *bytes = arena_take(&f.arena, 64);
-	for (uint8_t i = 1; i < 100; i++) {
-		arena_mark mark = arena_now(&f.arena);
-		assert_int_equal(mark, 0);
-		arena_touch(&f.arena, bytes, 64);
-		bytes[0] = 200;
-		arena_rollback(&f.arena, mark);
-		assert_int_equal(bytes[0], i - 1);
-		arena_touch(&f.arena, bytes, 64);
-		bytes[0] = i;
-		arena_keep(&f.arena);
+	for (size_t i = 0; i < 200; i++) {
+		marks[i] = arena_now(&f.arena);
+		arena_touch(&f.arena, bytes, 28);
+		bytes[0] = (uint8_t)(i + 1);
+		if (i + 1 < open)
+			continue;
+		size_t first = i + 1 - open;
+		arena_keep(&f.arena, open ? marks[first] : arena_now(&f.arena));
+		if (first > 0)
+			assert_false(
+				arena_can_rollback(&f.arena, marks[first - 1]));
+		struct fixture before = f;
+		for (size_t back = i + 1; back-- > first;) {
+			arena_rollback(&f.arena, marks[back]);
+			assert_int_equal(bytes[0], back);
+		}
+		f = before;
 	}
+	while (f.arena.journal[used - 1] == 0xee)
+		used--;
+	return used;
+}
+
+/* A busy node always has blocks that are not final. A record has 36 bytes. */
+TEST(kept_changes_need_no_memory)
+{
+	assert_int_equal(change_and_keep(0), 36);
+	assert_int_equal(change_and_keep(3), 5 * 3 * 36);
+	assert_int_equal(change_and_keep(40), JOURNAL);
 }
 
 TEST(drops_oldest)
