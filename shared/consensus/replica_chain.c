@@ -99,22 +99,59 @@ enum err replica_open_block(const struct replica *replica,
 	return find_change((struct replica *)replica, out);
 }
 
-/* Return empty memory for the moves (changed reservations) of the block at
- * `height`. If an output of the same call still uses this memory for an older
- * final block, that block is reported without moves. */
+/* Return the slot with the moves (changed reservations) of the block at
+ * `height`; REPLICA_MOVES_MAX: there is none. */
+static size_t find_moves(const struct replica *replica, uint64_t height)
+{
+	size_t slot = 0;
+	while (slot < REPLICA_MOVES_MAX &&
+		replica->moves_heights[slot] != height)
+		slot++;
+	return slot;
+}
+
+static void drop_moves(struct replica *replica, uint64_t height)
+{
+	size_t slot = find_moves(replica, height);
+	if (slot < REPLICA_MOVES_MAX)
+		replica->moves_heights[slot] = 0;
+}
+
+static struct output *output_with(
+	struct outputs *out, const struct moves *moves)
+{
+	for (size_t i = 0; i < out->count; i++) {
+		if (out->items[i].moves == moves)
+			return &out->items[i];
+	}
+	return NULL;
+}
+
+/* Return empty memory for the moves of the block at `height`. A slot has a
+ * megabyte, so take the first free one: the others then need no memory. If none
+ * is free, the oldest block is reported without moves. */
 static struct moves *clear_moves(
 	struct replica *replica, uint64_t height, struct outputs *out)
 {
-	struct block_moves *slot = &replica->moves[height % REPLICA_MOVES_MAX];
-	slot->height = height;
-	slot->moves.count = 0;
-	slot->moves.lost = 0;
-	slot->moves.wants_rules_report = false;
-	for (size_t i = 0; i < out->count; i++) {
-		if (out->items[i].moves == &slot->moves)
-			out->items[i].moves = NULL;
+	uint64_t *heights = replica->moves_heights;
+	size_t slot = 0;
+	drop_moves(replica, height);
+	for (size_t i = 0; i < REPLICA_MOVES_MAX; i++) {
+		bool is_free = heights[i] <= replica->final &&
+			       output_with(out, &replica->moves[i]) == NULL;
+		if (is_free || heights[i] < heights[slot])
+			slot = i;
+		if (is_free)
+			break;
 	}
-	return &slot->moves;
+	struct moves *moves = &replica->moves[slot];
+	struct output *reported = output_with(out, moves);
+	if (reported != NULL)
+		reported->moves = NULL;
+	heights[slot] = height;
+	moves->count = moves->lost = 0;
+	moves->wants_rules_report = false;
+	return moves;
 }
 
 void replica_take_snapshot(
@@ -275,7 +312,7 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 		if (h <= keep_to)
 			keep(replica, h);
 		cache_drop(&replica->cache, h);
-		replica->moves[h % REPLICA_MOVES_MAX].height = 0;
+		drop_moves(replica, h);
 	}
 	if (replica->snapshot_height > height)
 		replica->snapshot_height = 0;
@@ -301,9 +338,9 @@ static void finalise_one(struct replica *replica, struct outputs *out)
 		replica->final_head.state_root =
 			output->block.header.state_root;
 	}
-	struct block_moves *slot = &replica->moves[height % REPLICA_MOVES_MAX];
-	if (slot->height == height)
-		output->moves = &slot->moves;
+	size_t slot = find_moves(replica, height);
+	if (slot < REPLICA_MOVES_MAX)
+		output->moves = &replica->moves[slot];
 }
 
 /* Report the snapshot once its block is final. By then the block's body may

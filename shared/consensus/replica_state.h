@@ -40,12 +40,6 @@ enum {
 	TEMPLATE_STALE_MS = 1000,
 };
 
-/* Changed reservations of a block, to be reported once the block is final. */
-struct block_moves {
-	uint64_t height;
-	struct moves moves;
-};
-
 /* Result of an EFFECT_CONNECT, for the EVENT_CONNECTED that is due. */
 struct connecting {
 	bool event_due;
@@ -173,7 +167,10 @@ struct replica {
 	struct engine_vote own_votes[OWN_VOTES_MAX];
 	struct engine_status status;
 	struct block body; /* memory to decode one block at a time */
-	struct block_moves moves[REPLICA_MOVES_MAX];
+	/* Changed reservations of the blocks at these heights, to be reported
+	 * once a block is final. */
+	uint64_t moves_heights[REPLICA_MOVES_MAX];
+	struct moves moves[REPLICA_MOVES_MAX];
 };
 
 /* ---- replica.c ---- */

@@ -482,6 +482,22 @@ TEST(the_moves_of_another_block)
 	assert_int_equal(bench.moves, 0);
 }
 
+/* Each slot that was ever used takes up to a megabyte. */
+TEST(final_blocks_free_their_slots_for_moves)
+{
+	begin();
+	for (int i = 1; i <= 5; i++) {
+		struct block_ref block =
+			build_as(&self.maker, 1, self.tick.wall + i, true);
+		extend(&block, 0);
+		struct checkpoint_statement at = checkpoint_of(&block);
+		sign_as(1, &at);
+		sign_as(2, &at);
+	}
+	assert_int_equal(self.replica->moves_heights[0], 5);
+	assert_int_equal(self.replica->moves_heights[1], 0);
+}
+
 /* Let a transaction with an invalid signature wait for node 1's next block. */
 static void pool_forged(uint64_t number)
 {
