@@ -17,7 +17,7 @@ import peers
 import plot
 import report
 
-ROUNDS = 3  # for measurements that are compared with each other
+ROUNDS = 5  # for measurements that are compared with each other
 # A ledger holds 65,536 live reservations. These loads share one.
 SHARED = ("--fill", "--live", 15000)
 MANY = ("--flight", 64, "--wallets", 64)
@@ -35,6 +35,9 @@ def parse():
     parser.add_argument("--peers", action="store_true", help="also measure"
                         " PostgreSQL and etcd; install them if they are"
                         " missing (Debian then starts their services, too)")
+    parser.add_argument("--against", metavar="DIR", help="also compare with"
+                        " the perch-node in this directory, such as that of"
+                        " the last release")
     parser.add_argument("--growth", action="store_true", help="measure instead"
                         " how the cost of a transaction grows with the"
                         " network, and write growth.svg to the directory of"
@@ -44,7 +47,12 @@ def parse():
     options = parser.parse_args()
     if options.seconds < 1:
         parser.error("--seconds must be 1 at least")
-    if options.growth and (options.peers or options.readme):
+    if options.against and not os.access(
+            os.path.join(options.against, "perch-node"), os.X_OK):
+        parser.error("--against: %s has no program perch-node; name the"
+                     " directory build/release/bin of another checkout"
+                     % options.against)
+    if options.growth and (options.peers or options.readme or options.against):
         parser.error("--growth goes with --seconds and --out only")
     if options.growth and not options.out:
         parser.error("--growth needs --out DIR, for the plot")
@@ -94,7 +102,7 @@ def measure_loads(directory, limits, seconds):
     def add(name, load):
         results.add(**{**load, "name": name})
 
-    one = "--flight", 1, "--live", 5000
+    one = "--flight", 1, "--wallets", 8, "--live", 3000
     with machine.Cluster(3) as c:
         for _ in range(ROUNDS):
             limits.add(**machine.limits("fdatasync_4k")[0])
@@ -110,19 +118,33 @@ def measure_loads(directory, limits, seconds):
                                   "--wallets", 64))
     with machine.Cluster(5) as c:
         add("5_nodes_64_ops", c.load(seconds, *MANY, "--ops", 64, "--fill"))
+    with machine.Cluster(3) as c:
+        c.load(60, *MANY, "--ops", 64, "--fill", "--live", 56000)
+        # Long enough for a snapshot, and to fill the cache of blocks.
+        add("60000_live", c.load(12 * seconds, *MANY, "--live", 4000))
     return results
 
 
-def measure_peers(results, seconds):
-    with machine.Cluster(3) as c:
-        for clients in (1, 64):
-            results.add(name="perch_%d" % clients,
-                        **peers.perch(c, seconds, clients))
-    for peer in (peers.PostgreSQL, peers.Etcd):
-        with peer() as running:
-            for clients in (1, 64):
-                results.add(name="%s_%d" % (peer.__name__.lower(), clients),
-                            **running.load(seconds, clients))
+def compare(results, seconds, systems):
+    """Let the systems take turns with the same job. The speed of a shared
+    machine changes from minute to minute."""
+    with machine.real_time():
+        for _ in range(ROUNDS):
+            for name, start in systems.items():
+                with start() as running:
+                    for clients in (1, 64):
+                        results.add(name="%s_%d" % (name, clients),
+                                    **running.reserve(seconds, clients))
+
+
+def systems_of(options):
+    """Return the systems to compare: a name, and a function that starts it."""
+    systems = {"perch": lambda: peers.Perch(3)}
+    if options.against:
+        systems["other"] = lambda: peers.Perch(3, build=options.against)
+    if options.peers or options.readme:
+        systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
+    return systems
 
 
 def measure_growth(directory, seconds):
@@ -162,8 +184,8 @@ def run(options):
         limits = measure_limits(directory)
         if not options.growth:
             results = measure_loads(directory, limits, options.seconds)
-            if options.peers or options.readme:
-                measure_peers(results, options.seconds)
+            if len(systems_of(options)) > 1:
+                compare(results, options.seconds, systems_of(options))
             print(report.text(directory))
         if options.growth or options.readme:
             measure_growth(directory, options.seconds)

@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "crypto/crypto.h"
+#include "crypto/ed25519.h"
 #include "samples.h"
 
 enum { SAMPLES_MAX = 200000 };
@@ -43,9 +44,10 @@ static void measure(const char *name, void (*once)(void *context),
 	double per_second =
 		(double)(count * group) * 1e6 / (double)(now - start);
 	printf("{\"limit\":\"%s\",\"per_second\":%.0f,\"cpu_us\":%.2f,"
-	       "\"p50_us\":%.1f,\"p99_us\":%.1f}\n",
+	       "\"p50_us\":%.1f,\"p99_us\":%.1f,\"verifier\":\"%s\"}\n",
 		name, per_second, (double)cpu / (double)(count * group),
-		samples[count / 2] / 10.0, samples[count * 99 / 100] / 10.0);
+		samples[count / 2] / 10.0, samples[count * 99 / 100] / 10.0,
+		ed25519_library());
 	fflush(stdout);
 }
 

@@ -4,6 +4,7 @@ and measures processor time.
     with machine.Cluster(3) as cluster:
         result = cluster.load("--flight", 64, node=cluster.leader)
 """
+import contextlib
 import json
 import os
 import shutil
@@ -62,6 +63,26 @@ def cpu_s(pid):
     with open("/proc/%d/stat" % pid) as file:
         fields = file.read().rsplit(") ", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / TICKS
+
+
+def own_mb(pid):
+    """Return the memory of a process, without the files that it maps."""
+    with open("/proc/%d/status" % pid) as file:
+        return next(int(line.split()[1]) * 1024 / 1e6 for line in file
+                    if line.startswith("RssAnon:"))
+
+
+@contextlib.contextmanager
+def real_time():
+    """Give real-time priority to all processes that start within `with`, if
+    this user may. Other programs then disturb a measurement less."""
+    with contextlib.suppress(PermissionError):
+        os.sched_setscheduler(0, os.SCHED_RR, os.sched_param(1))
+    try:
+        yield
+    finally:
+        if os.sched_getscheduler(0) == os.SCHED_RR:
+            os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
 
 
 def machine_s():
@@ -153,7 +174,8 @@ class Cluster(Running):
     def load(self, seconds, *options, node=None):
         """Run perch-load. Return its result, with the processor time of a
         transaction at the leader and at a follower, in microseconds. `others`
-        is the share of the CPUs that other programs used meanwhile.
+        is the share of the CPUs that other programs used meanwhile, and
+        `node_mb` the memory of the largest node afterwards.
 
         Each load reserves other windows than those before it, and asks the
         leader unless `node` is given."""
@@ -184,6 +206,7 @@ class Cluster(Running):
         return {**result, "leader_us": 1e6 * used[self.leader] / count,
                 "follower_us": 1e6 * sum(followers) / count / max(
                     1, len(followers)),
+                "node_mb": max(own_mb(p.pid) for p in self.nodes.values()),
                 "others": max(0, machine - sum(used.values())) / lasted
                 / os.cpu_count()}
 

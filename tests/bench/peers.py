@@ -24,7 +24,7 @@ import sys
 import urllib.request
 
 import etcd_client
-from machine import Running, output, until
+from machine import Cluster, Running, output, until
 
 TABLE = """
 CREATE EXTENSION btree_gist;
@@ -52,12 +52,16 @@ def result(per_second, p50_ms, granted, answered):
     return {"tx_per_second": per_second, "p50_ms": p50_ms}
 
 
-def perch(cluster, seconds, clients):
-    load = cluster.load(seconds, "--flight", clients, "--wallets", clients,
-                        "--conflicts")
-    answered = load["granted"] + load["refused"]
-    return result(answered / load["seconds"], load["p50_ms"], load["granted"],
-                  answered)
+class Perch(Cluster):
+    def reserve(self, seconds, clients):
+        # A node limits the transactions of one wallet. A single client that
+        # waits for each answer can be faster, so it uses several in turn.
+        load = self.load(seconds, "--flight", clients, "--wallets",
+                         max(clients, 8), "--conflicts")
+        answered = load["granted"] + load["refused"]
+        return {"follower_us": load["follower_us"],
+                **result(answered / load["seconds"], load["p50_ms"],
+                         load["granted"], answered)}
 
 
 class Peer(Running):
@@ -138,7 +142,7 @@ class PostgreSQL(Peer):
         return self.run(self.bin + "/psql", "-q", "-v", "ON_ERROR_STOP=1",
                         *self.server(), "-d", "postgres", "-c", text)
 
-    def load(self, seconds, clients):
+    def reserve(self, seconds, clients):
         """Send as many requests as take about `seconds`. With a duration,
         pgbench would count the time for its connections, too."""
         self.sql("TRUNCATE reservation")
@@ -196,7 +200,7 @@ class Etcd(Peer):
                 return True
         return False
 
-    def load(self, seconds, clients):
+    def reserve(self, seconds, clients):
         lasted, answered, granted = etcd_client.load(
             self.port, seconds, clients, b"%d/" % clients)
         return result(answered / lasted, statistics.median(granted) / 1000,

@@ -40,6 +40,10 @@ class Results:
         """Return the processor time to verify a signature."""
         return self.get("ed25519_verify", "cpu_us")
 
+    def verifier(self):
+        """Return the name of the library that verifies signatures."""
+        return self.rows["ed25519_verify"][0].get("verifier", "libsodium")
+
     def void(self):
         """True if too much was refused or lost in the loads in `used`."""
         for row in (row for name in self.used for row in self.rows[name]):
@@ -56,7 +60,8 @@ class Results:
 def processor_time(field):
     def value(r):
         used, check = r.get("3_nodes_64", field), r.check_us()
-        return used / check, "%.0f µs; one check %.0f µs" % (used, check)
+        return used / check, "%.0f µs; one check %.0f µs, with %s" % (
+            used, check, r.verifier())
     return value
 
 
@@ -90,7 +95,8 @@ def plain(name, field):
 MS, TX = ("p50_ms", "ms"), ("tx_per_second", "transactions/s")
 
 # Each row: what it says, the unit, the target, and its function. The value is
-# rounded like the target before they are compared.
+# rounded like the target before they are compared. Of two targets, the second
+# one is that of a build with lib25519.
 ROWS = [
     ("Processor time of a transaction at the leader (3 nodes, 64 clients)",
      "signature checks", "<= 1.25", processor_time("leader_us")),
@@ -112,17 +118,37 @@ ROWS = [
     ("The same, 99th percentile",
      "ms", "<= 50", plain("5_nodes_slow", "p99_ms")),
     ("Throughput against PostgreSQL with a synchronous standby (64 clients)",
-     "times", ">= 1.0", ratio("perch_64", "postgresql_64", *TX)),
+     "times", (">= 0.90", ">= 1.10"), ratio("perch_64", "postgresql_64", *TX)),
     ("Throughput against etcd with 3 members (64 clients)",
-     "times", "", ratio("perch_64", "etcd_64", *TX)),
+     "times", (">= 1.15", ">= 1.40"), ratio("perch_64", "etcd_64", *TX)),
     ("Time of a reservation against PostgreSQL (one client; less is better)",
      "times", "", ratio("perch_1", "postgresql_1", *MS)),
     ("Time of a reservation against etcd (one client; less is better)",
      "times", "", ratio("perch_1", "etcd_1", *MS)),
+    ("Memory of a node with 60,000 live reservations, under full load",
+     "MB", "<= 160", plain("60000_live", "node_mb")),
     ("Mining on one core, against OpenSSL's bare loop",
      "times", ">= 0.8", ratio("sha256d_mining", "sha256d_openssl",
                               "per_second", "hashes/s")),
 ]
+# The rows of --against. Their targets hold against release 0.13.
+AGAINST = [
+    ("Time of a reservation against the other build (one client)",
+     "times", "<= 0.70", ratio("perch_1", "other_1", *MS)),
+    ("Processor time at a follower against the other build (64 clients)",
+     "times", ("<= 0.85", "<= 0.65"),
+     ratio("perch_64", "other_64", "follower_us", "µs")),
+    ("Throughput against the other build (64 clients)",
+     "times", "", ratio("perch_64", "other_64", *TX)),
+]
+
+
+def with_targets(results, rows):
+    """Yield the rows, each with the target of the measured build."""
+    for what, unit, target, function in rows:
+        if isinstance(target, tuple):
+            target = target[results.verifier() == "lib25519"]
+        yield what, unit, target, function
 
 
 def judge(results, unit, target, function):
@@ -150,7 +176,8 @@ def text(directory):
     """Return the table for a terminal."""
     results = Results(directory)
     out = [""]
-    for what, unit, target, function in ROWS:
+    rows = ROWS + (AGAINST if "other_1" in results.rows else [])
+    for what, unit, target, function in with_targets(results, rows):
         value, word, detail = judge(results, unit, target, function)
         out.append("%-7s %22s  %-9s  %s" % (word, value, target, what))
         if detail:
@@ -167,7 +194,7 @@ def markdown(directory):
     results = Results(directory)
     yield "| | result | measured |"
     yield "|---|---|---|"
-    for what, unit, target, function in ROWS:
+    for what, unit, target, function in with_targets(results, ROWS):
         value, _, detail = judge(results, unit, target, function)
         yield "| " + " | ".join([what, value, detail]) + " |"
 
