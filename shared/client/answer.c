@@ -45,10 +45,18 @@ enum err fate_check(const struct perch *client, const struct request *request,
 	return ERR_OK;
 }
 
+/* Clear all but the outcomes from `op_count` on: these are up to 50 KB. */
+static void fate_clear(struct perch_fate *fate, size_t op_count)
+{
+	memset(fate, 0, offsetof(struct perch_fate, ops));
+	memset(fate->ops, 0, op_count * sizeof(fate->ops[0]));
+	memset(&fate->chain, 0,
+		sizeof(*fate) - offsetof(struct perch_fate, chain));
+}
+
 static enum err fate_fill(struct perch_fate *out, const struct fate *fate,
 	const struct receipt *receipt, bool proved, uint64_t since)
 {
-	memset(out, 0, sizeof(*out));
 	convert_id(&out->id, &fate->id);
 	convert_key(&out->wallet, &fate->wallet);
 	out->status = (enum perch_status)fate->status;
@@ -73,9 +81,12 @@ enum err fate_report(struct perch *client, struct request *request,
 {
 	struct receipt *receipt = &client->decoded->receipt;
 	enum err err = fate_check(client, request, fate, receipt);
-	if (err == ERR_OK)
-		err = fate_fill(&client->answer->fate, fate, receipt, proved,
-			missing_since(&request->tx, fate));
+	if (err != ERR_OK)
+		return err;
+	fate_clear(&client->answer->fate,
+		request->tx.has_content ? request->tx.op_count : PERCH_OPS_MAX);
+	err = fate_fill(&client->answer->fate, fate, receipt, proved,
+		missing_since(&request->tx, fate));
 	if (err != ERR_OK)
 		return err;
 	if (fate->status == PERCH_ORDERED && request->tx.has_content)
