@@ -271,6 +271,9 @@ foreach(name limits load mining replay subscribe traffic)
 	target_link_libraries(perch-${name} perch_client perch_service)
 	add_dependencies(programs perch-${name})
 endforeach()
+target_sources(perch-load PRIVATE ${CMAKE_SOURCE_DIR}/tests/bench/one_context.c)
+target_link_options(perch-load PRIVATE
+	-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
 
 # perch-relay cuts and delays the links between the nodes of run/cluster.sh up
 # --cuttable.

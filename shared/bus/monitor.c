@@ -16,7 +16,8 @@ void *monitor_open(struct bus *bus, void *watched, int events)
 		return NULL;
 	CHECK(zmq_setsockopt(
 		      monitor, ZMQ_RCVHWM, &no_limit, sizeof(no_limit)) == 0);
-	snprintf(name, sizeof(name), "inproc://monitor-%u", bus->name_next++);
+	snprintf(name, sizeof(name), "inproc://monitor-%p-%u", (void *)bus,
+		bus->name_next++);
 	if (zmq_socket_monitor(watched, name, events) != 0) {
 		zmq_close(monitor);
 		return NULL;

@@ -194,14 +194,17 @@ static bool may_send(const struct load *load)
 
 static void send_one(struct load *load)
 {
-	struct perch_tx tx;
+	static struct perch_tx tx = {.mode = PERCH_EACH};
 	struct pending_tx *pending = &load->pending[load->pending_count++];
 	*pending = (struct pending_tx){
 		.client = load->clients[load->counts.sent % options.wallets],
 		.cancels = !has_room(load),
 		.ops = options.ops,
 	};
-	perch_tx_start(&tx, PERCH_EACH);
+	/* perch_tx_start would clear 80 KB each time. */
+	tx.id = perch_id_random();
+	tx.valid_until = 0;
+	tx.op_count = 0;
 	if (pending->cancels) {
 		pending->client = load->live[load->live_first].client;
 		write_cancels(load, &tx);
