@@ -128,8 +128,10 @@ int node_run(struct node *node, int signal_fd)
 			stop = true;
 			log_info("node", "stopping");
 			leave_at = is_leader(node) ? now + TRANSFER_MS : now;
-			for (size_t i = 0; i < node->chain_count; i++)
+			for (size_t i = 0; i < node->chain_count; i++) {
 				runner_transfer(node->chains[i].runner);
+				runner_flush(node->chains[i].runner);
+			}
 		}
 		if (stop && !is_leader(node))
 			break;

@@ -214,9 +214,22 @@ static bool repair_log(
 	return err == ERR_OK;
 }
 
-/* Remove an invalid block and all later ones from the log, if this node never
- * acknowledged them. It may have stopped after it wrote its last blocks, but
- * before it verified and executed them. False: nothing was removed. */
+static bool is_own_block(struct runner *runner, uint64_t height)
+{
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_ref block;
+	return runner_open_block(runner, height, bytes, &block) == ERR_OK &&
+	       key_equal(&block.header.proposer, &runner->config.self->key);
+}
+
+/* Remove an invalid block and all later ones from the log, unless they are
+ * known to be signed. This node may have stopped after it wrote its last
+ * blocks, but before it verified and executed them. False: nothing was removed.
+ *
+ * If no member may lie, the record can lack the last signatures, so the block
+ * may be final, and the fault in this program. Then the proposer keeps the
+ * block, and the others count it as lost: they elect no leader that lacks it.
+ */
 static bool cut_unchecked(
 	struct runner *runner, uint64_t height, enum err err, char why[300])
 {
@@ -230,10 +243,15 @@ static bool cut_unchecked(
 	size_t size = block_log_load_vote(runner->log, record);
 	if (height <= replica_signed_height(engine, view_of(record, size)))
 		return false;
-	block_log_truncate(runner->log, height - 1);
+	if (runner->config.genesis->liars > 0 || err == ERR_ROLE)
+		block_log_truncate(runner->log, height - 1);
+	else if (!is_own_block(runner, height))
+		block_log_discard(runner->log, height - 1);
+	else
+		return false;
 	snprintf(why, 300,
-		"block %llu of the log in %.120s is invalid (%s); it was never "
-		"acknowledged, and is removed",
+		"block %llu of the log in %.120s is invalid (%s); it is not "
+		"known to be final, and is removed",
 		(unsigned long long)height, runner->config.directory,
 		err_name(err));
 	return true;

@@ -125,7 +125,8 @@ struct engine_ops {
 	bool (*is_consistent)(const void *state);
 	void (*status)(const void *state, struct engine_status *out);
 	/* Return the highest block that this node may have signed, according to
-	 * the engine's saved record. NULL if the engine mines. */
+	 * the engine's saved record. If no member may lie, it may have signed
+	 * later blocks of its log, too. NULL if the engine mines. */
 	uint64_t (*signed_height)(struct view record);
 	/* False: this vote would change nothing, so its signature need not be
 	 * verified. NULL: the engine has no rounds of votes. */

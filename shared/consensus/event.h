@@ -20,7 +20,7 @@ enum event_type {
 	/* The log begins after `height` now. A stored snapshot replaces the
 	 * older blocks. */
 	EVENT_COMPACTED,
-	EVENT_TRANSFER,  /* hand over leadership, if this node leads */
+	EVENT_TRANSFER,  /* hand over leadership: this node may stop */
 	EVENT_CONNECTED, /* result of EFFECT_CONNECT, always the next event */
 	/* A quorum of voters has attested this block, and their signatures are
 	 * on this node's disk. */

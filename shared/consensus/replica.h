@@ -158,8 +158,8 @@ MUST_CHECK enum err replica_checkpoint(struct replica *replica,
  * signatures of the newest certified block. */
 void replica_checkpoint_query(struct replica *replica, const struct tick *tick,
 	const struct key *from, uint64_t height, struct outputs *out);
-/* Collect a checkpoint that this node signed. Its promise to sign no other
- * block at that height is already on disk. */
+/* Collect a checkpoint that this node signed. It will sign no other block at
+ * that height. */
 void replica_signed(struct replica *replica, const struct tick *tick,
 	const struct signed_checkpoint *own, struct outputs *out);
 /* Collect the signatures of a stored certificate again, after a restart. */

@@ -1,7 +1,7 @@
 /* core/sign.c -- this node's signatures under blocks.
  *
- * The engine requests a signature only after a record on disk keeps this node
- * from signing another block at that height. Most blocks get their certificate
+ * The engine requests a signature only when this node will sign no other block
+ * at that height, also after a crash. Most blocks get their certificate
  * this way. A signature can be missing after a repair, or if the voters signed
  * only a later block. Then a peer or a client asks for it.
  */

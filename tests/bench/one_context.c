@@ -28,7 +28,7 @@ void *__wrap_zmq_ctx_new(void)
 
 int __wrap_zmq_ctx_term(void *context)
 {
-	(void)context; /* it ends with the process */
+	(void)context; /* the context ends with the process */
 	return 0;
 }
 

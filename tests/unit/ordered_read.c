@@ -190,3 +190,16 @@ TEST(replaced_blocks_are_not_named)
 	assert_log(A, "12");
 	assert_int_equal(named_height(A), 2);
 }
+
+/* A crash came after B had saved the term of a new block, and before it had
+ * replaced its old blocks. */
+TEST(nor_after_a_crash_between_record_and_log)
+{
+	renew(3, 1, 0);
+	net_disk_write(&net, A, "12");
+	net_disk_write(&net, B, "1111");
+	net_disk_record(&net, B, 2);
+	net_start(&net, B);
+	net_append(&net, A, B, 2, 1, 1, 2);
+	assert_int_equal(named_height(B), 2);
+}

@@ -170,6 +170,23 @@ TEST(without_a_liar_the_promise_is_saved_later)
 	assert_int_equal(saved_promise(B), 3);
 }
 
+TEST(the_promise_does_not_wait_for_a_dead_leader)
+{
+	commit_with_slow_disk();
+	net_crash(&net, A, 0);
+	net_run(&net, net.heartbeat_ms);
+	assert_int_equal(saved_promise(B), 3);
+}
+
+/* An older release may start next. It trusts the saved promise. */
+TEST(a_node_saves_its_promise_before_it_stops)
+{
+	commit_with_slow_disk();
+	net_transfer(&net, B);
+	net_saved_all(&net, B);
+	assert_int_equal(saved_promise(B), 3);
+}
+
 /* B's block 2 was never committed. After a restart, B must not take it for a
  * signed one: C is an honest leader, and may need B for a quorum. */
 TEST(a_block_that_was_not_signed_is_replaced)

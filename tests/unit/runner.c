@@ -65,9 +65,8 @@ TEST(rot_in_an_old_segment_is_cut)
 	block_log_close(&log);
 }
 
-/* The node stopped after it wrote an invalid block, and before it executed the
- * block. It never acknowledged the block, so it can lead without it. */
-TEST(an_invalid_last_block_is_cut)
+/* Write a block that does not replay. Node 0 is the runner's own. */
+static void write_invalid_block(int proposer)
 {
 	static struct genesis other;
 	struct chain_fixture maker;
@@ -76,16 +75,49 @@ TEST(an_invalid_last_block_is_cut)
 	other = *bench.genesis;
 	other.parties[0].quota++;
 	chain_fixture_open(&maker, &other, &state_limits_small);
-	struct block_ref block = build(&maker, clock_wall(), true);
+	struct block_ref block = build_as(&maker, proposer, clock_wall(), true);
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
 	block_log_append(log, 1, block.bytes);
 	block_log_close(&log);
-	assert_int_equal(open_runner(), ERR_OK);
-	assert_int_equal(
-		chain_tip(replica_chain(bench.runner->replica)).height, 0);
 	chain_fixture_close(&maker);
-	runner_start(bench.runner);
-	until_final(1);
+}
+
+static void assert_log(uint64_t tip, uint64_t lost_tip)
+{
+	struct block_log *log;
+	uint64_t bad;
+	runner_close(&bench.runner);
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_tip(log), tip);
+	assert_int_equal(block_log_lost_tip(log), lost_tip);
+	block_log_close(&log);
+}
+
+/* The node stopped after it wrote a liar's block, and before it executed the
+ * block. Its record shows that it never signed the block. */
+TEST(an_invalid_last_block_is_cut)
+{
+	bench.genesis->node_count = 3;
+	bench.genesis->liars = 1;
+	write_invalid_block(1);
+	assert_int_equal(open_runner(), ERR_OK);
+	assert_log(0, 0);
+}
+
+/* Without liars, the record may lack the last signatures. */
+TEST(a_block_that_may_be_final_counts_as_lost)
+{
+	bench.genesis->node_count = 3;
+	write_invalid_block(1);
+	assert_int_equal(open_runner(), ERR_OK);
+	assert_log(0, 1);
+}
+
+TEST(its_proposer_keeps_it_and_does_not_start)
+{
+	write_invalid_block(0);
+	assert_int_equal(open_runner(), ERR_ROOT);
+	assert_log(1, 0);
 }
 
 TEST(a_lost_vote_makes_it_recover)

@@ -260,7 +260,9 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 		o->record_dirty = true; /* store the log's new term on disk */
 	if (o->trusts_commit) {
 		o->unsure_height = max(o->entries.tip, o->lost_height);
-		o->unsure_term = max(o->entries.tip_term, o->log_term);
+		o->unsure_term = o->entries.tip_term;
+		if (o->lost_height > o->entries.tip)
+			o->unsure_term = max(o->unsure_term, o->log_term);
 	}
 	resume(o, out);
 	reads_start(&o->reads, o->random, 0);
@@ -423,6 +425,8 @@ static void on_compacted(struct ordered *o, uint64_t height)
 static void set_timer(struct ordered *o, struct effects *out)
 {
 	time_ms at = reads_deadline(&o->reads);
+	if (o->promise_at < at)
+		at = o->promise_at;
 	time_ms other = INT64_MAX;
 	if (o->role == ENGINE_LEADER)
 		other = ordered_leader_deadline(o);
@@ -470,6 +474,8 @@ static void step(void *state, struct effects *out, const struct event *event)
 		on_compacted(o, event->compacted.height);
 		break;
 	case EVENT_TRANSFER:
+		if (o->promise_at != INT64_MAX)
+			o->promise_at = o->now; /* this node may stop */
 		ordered_transfer(o, out);
 		break;
 	case EVENT_REJECT_LEADER:

@@ -58,11 +58,13 @@ bool ordered_block_term(const struct engine_block *block, uint64_t *term);
 
 /* ---- promise.c ---- */
 
-/* Make blocks final, and promise to sign the next one. Call this after the
- * committed, durable or certified height has grown. */
+/* Make blocks final, promise to sign the next one, and sign it if that need not
+ * wait. Call this after the committed, durable or certified height has grown.
+ */
 void ordered_finalise(struct ordered *o, struct effects *out);
 /* Request this node's signature of the block that it promised to sign, once the
- * promise is durable, and again at each heartbeat until the block is final. */
+ * promise is durable or need not be, and again at each heartbeat until the
+ * block is final. */
 void ordered_sign(struct ordered *o, struct effects *out);
 /* Handle EVENT_CERTIFIED: a quorum has signed this block. */
 void ordered_certified(struct ordered *o, struct effects *out, uint64_t height,

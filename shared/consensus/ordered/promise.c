@@ -1,11 +1,11 @@
 /* consensus/ordered/promise.c -- signatures, which make a committed block
  * final.
  *
- * RAFT commits a block once a quorum has it on disk, and a follower learns that
- * only from its leader. So a lying leader could make two nodes commit different
- * blocks. Therefore a block is final only when a quorum of voters has signed
- * it. Any two quorums share an honest voter, and an honest voter signs only one
- * chain:
+ * RAFT commits a block once a quorum has it on disk, and a follower takes its
+ * leader's word for that. So a lying leader could make two nodes commit
+ * different blocks. Therefore a block is final only when a quorum of voters has
+ * signed it. Any two quorums share an honest voter, and an honest voter signs
+ * only one chain:
  *
  * - It signs a block only if the block is committed, and durable on its own
  *   disk. It persists a promise before it sends the signature.
@@ -14,8 +14,9 @@
  *
  * If no member may lie, RAFT itself keeps each committed block, so a signature
  * does not wait for the promise: a block costs one disk sync instead of two.
- * The promise is saved a heartbeat later. It still lets this node detect
- * another history, if the disks of the other nodes were rolled back.
+ * The promise is saved a heartbeat later, or when the node stops. It still
+ * guards against disks that lose synced data unnoticed. After a crash, the
+ * blocks of the last heartbeat lack this guard, as all blocks do in RAFT.
  *
  * With a liar, the signature must wait. After a restart, a node could not tell
  * which blocks at the end of its log it has signed. If it replaced them, it
@@ -55,7 +56,8 @@ static bool promise(struct ordered *o)
 	if (!o->trusts_commit)
 		o->promise_dirty = true;
 	else if (o->promise_at == INT64_MAX)
-		o->promise_at = o->now + o->heartbeat_ms;
+		o->promise_at =
+			o->now + (o->transferring ? 0 : o->heartbeat_ms);
 	return true;
 }
 

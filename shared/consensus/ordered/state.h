@@ -125,7 +125,7 @@ struct ordered {
 	uint64_t save_task;    /* number of the latest EFFECT_SAVE */
 	uint64_t saved_task;   /* latest EFFECT_SAVE that is done */
 	uint64_t record_task;  /* EFFECT_SAVE with the current term and vote */
-	uint64_t promise_task; /* EFFECT_SAVE with the current `promised` */
+	uint64_t promise_task; /* EFFECT_SAVE that signatures wait for */
 	uint32_t save_count;
 	struct save saves[ORDERED_SAVES_MAX];
 
