@@ -85,8 +85,7 @@ static struct setting settings[] = {
 		"500"},
 	{"heartbeat", "MS",
 		"time between two heartbeats of the leader in ms, 1 to 10000; "
-		"up to "
-		"three times as long while idle (default: 100)",
+		"up to three times as long while idle (default: 100)",
 		"100"},
 	{"skew", "MS",
 		"how far the time of a block may be ahead of this clock, in ms "
