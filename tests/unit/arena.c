@@ -139,6 +139,23 @@ TEST(kept_changes_need_no_memory)
 	assert_int_equal(change_and_keep(40), JOURNAL);
 }
 
+TEST(changes_across_the_end_stay_in_place)
+{
+	static struct fixture f;
+	fixture_init(&f);
+	uint8_t *bytes = arena_take(&f.arena, 64);
+	while (arena_now(&f.arena) < JOURNAL - 36)
+		arena_touch(&f.arena, bytes, 28);
+	arena_mark mark = arena_now(&f.arena);
+	for (uint8_t i = 1; i <= 3; i++) {
+		arena_touch(&f.arena, bytes, 28);
+		bytes[0] = i;
+	}
+	arena_keep(&f.arena, mark);
+	arena_rollback(&f.arena, mark);
+	assert_int_equal(bytes[0], 0);
+}
+
 TEST(drops_oldest)
 {
 	struct fixture f;

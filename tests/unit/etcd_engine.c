@@ -250,6 +250,17 @@ TEST(a_block_is_signed_when_etcd_and_this_disk_have_it)
 	assert_int_equal(final, 1);
 }
 
+/* etcd can lose a block, even if no node lies. */
+TEST(a_signature_waits_for_its_promise)
+{
+	lead();
+	save_all();
+	send_answer(SELF, 0, 1, 0);
+	assert_int_equal(signed_height, 0);
+	save_all();
+	assert_int_equal(signed_height, 1);
+}
+
 TEST(a_follower_signs_what_etcd_has)
 {
 	answer(B, 0, 3, 0);

@@ -566,7 +566,48 @@ TEST(a_follower_counts_only_its_own_disk)
 	while (net_deliver(&net, A, C))
 		continue;
 	assert_int_equal(engine(C)->leader_durable, 2);
-	assert_int_equal(net.nodes[C].signed_height, 1);
+	assert_int_equal(engine(C)->commit, 1);
+}
+
+/* Let a node with block 1 of this term receive that its leader has saved the
+ * blocks up to `durable`. Return the node's commit height. */
+static uint64_t commit_after(
+	size_t leader, size_t node, uint64_t term, uint64_t durable)
+{
+	send_as(leader, node,
+		(struct ordered_message){.kind = ORDERED_APPEND,
+			.term = term,
+			.height = 1,
+			.log_term = 1,
+			.hint = durable});
+	assert_int_equal(engine(node)->acked, 1);
+	return engine(node)->commit;
+}
+
+TEST(only_voters_count)
+{
+	renew(3, 1, 0);
+	net.certificates = NET_NONE;
+	net.nodes[C].return_payload = NET_RETURN; /* C has to recover */
+	for (size_t node = B; node <= D; node++)
+		start_with(node, "1");
+	assert_int_equal(commit_after(A, C, 1, 1), 0);
+	assert_int_equal(commit_after(A, D, 1, 1), 0);
+	assert_int_equal(commit_after(D, B, 1, 1), 0);
+	restart(B);
+	assert_int_equal(commit_after(A, B, 1, 1), 1);
+}
+
+TEST(the_disk_of_an_earlier_leader_does_not_count)
+{
+	net.certificates = NET_NONE;
+	start_with(B, "1");
+	assert_int_equal(commit_after(A, B, 1, 5), 1);
+	net.now += 2 * net.election_ms;
+	net_disk_write(&net, C, "12");
+	net_append(&net, C, B, 2, 1, 1, 1);
+	assert_int_equal(engine(B)->acked, 2);
+	assert_int_equal(engine(B)->commit, 1);
 }
 
 TEST(two_of_four_are_no_quorum)
@@ -589,14 +630,7 @@ TEST(a_follower_counts_no_block_of_an_earlier_term)
 {
 	net.certificates = NET_NONE;
 	start_with(B, "1");
-	send_as(A, B,
-		(struct ordered_message){.kind = ORDERED_APPEND,
-			.term = 3,
-			.height = 1,
-			.log_term = 1,
-			.hint = 2});
-	assert_int_equal(engine(B)->acked, 1);
-	assert_int_equal(engine(B)->commit, 0);
+	assert_int_equal(commit_after(A, B, 3, 2), 0);
 }
 
 /* A follower of an older release waits for the commit height. */
