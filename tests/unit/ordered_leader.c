@@ -644,3 +644,25 @@ TEST(a_follower_that_does_not_count_gets_the_commit_height)
 			.kind = ORDERED_APPEND_REPLY, .term = 1, .height = 2});
 	assert_int_equal(pending(A, B, ORDERED_APPEND).commit, 2);
 }
+
+/* ---- an idle leader ---- */
+
+/* Deliver nothing to A for so long after its next heartbeat. Return whether it
+ * still leads. */
+static bool survives_silence(time_ms ms)
+{
+	renew(3, 0, 0);
+	start_led_by_a();
+	net_run(&net, 3 * net.election_ms);
+	net_run(&net, engine(A)->heartbeat_at - net.now - 1);
+	net_cut(&net, A, true);
+	net_run(&net, ms);
+	return leads(A);
+}
+
+TEST(an_idle_leader_waits_for_replies_as_long_as_a_busy_one)
+{
+	time_ms patience = net.election_ms - net.heartbeat_ms;
+	assert_true(survives_silence(patience));
+	assert_false(survives_silence(patience + 1));
+}

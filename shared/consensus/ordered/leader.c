@@ -55,14 +55,16 @@ static uint64_t peer_received_at(const struct raft_peer *peer)
 }
 
 /* Return when this leader must step down: an election timeout after the last
- * time that a quorum had replied (ONGARO §6.2). */
+ * time that a quorum had replied (ONGARO §6.2). A longer pause between two
+ * heartbeats is not the followers' fault, and does not count. */
 static time_ms quorum_deadline(const struct ordered *o)
 {
 	if (o->alone_until != 0)
 		return o->alone_until;
 	uint64_t received_at = quorum_value(o, INT64_MAX, peer_received_at);
-	return received_at == INT64_MAX ? INT64_MAX
-					: (time_ms)received_at + o->election_ms;
+	if (received_at == INT64_MAX)
+		return INT64_MAX;
+	return (time_ms)received_at + o->election_ms + o->idle_ms;
 }
 
 time_ms ordered_leader_deadline(const struct ordered *o)
@@ -75,17 +77,18 @@ time_ms ordered_leader_deadline(const struct ordered *o)
 	return at;
 }
 
-/* Return the time until the next heartbeat. If all peers have all blocks and
- * these are final, no message has to be repeated. Then a heartbeat only keeps
- * off an election, and two in each election timeout do that. The other limit is
- * for followers whose timeout is set shorter than the leader's. */
+/* Return the time until the next heartbeat. If all peers reply, have all blocks
+ * and these are final, no message has to be repeated. Then a heartbeat only
+ * keeps off an election, and two in each election timeout do that. The other
+ * limit is for followers whose timeout is set shorter than the leader's. */
 static time_ms heartbeat_pause(const struct ordered *o)
 {
 	time_ms pause = o->election_ms / 2;
 	bool is_idle = o->final == o->entries.tip &&
 		       o->final >= o->term_start && !o->transferring;
 	for (size_t i = 0; i < o->peer_count; i++)
-		is_idle = is_idle && o->peers[i].match == o->entries.tip;
+		is_idle = is_idle && o->peers[i].match == o->entries.tip &&
+			  o->peers[i].round + 1 >= o->round;
 	if (!is_idle || pause < o->heartbeat_ms)
 		return o->heartbeat_ms;
 	return pause < 3 * o->heartbeat_ms ? pause : 3 * o->heartbeat_ms;
@@ -94,7 +97,10 @@ static time_ms heartbeat_pause(const struct ordered *o)
 static void heartbeat(struct ordered *o, struct effects *out)
 {
 	o->round++;
-	o->heartbeat_at = o->now + heartbeat_pause(o);
+	time_ms pause = heartbeat_pause(o);
+	if (pause > o->heartbeat_ms)
+		o->idle_ms = pause - o->heartbeat_ms;
+	o->heartbeat_at = o->now + pause;
 	for (size_t i = 0; i < o->peer_count; i++)
 		ordered_peer_heartbeat(o, out, &o->peers[i]);
 }
@@ -142,6 +148,7 @@ void ordered_lead(struct ordered *o, struct effects *out)
 	o->renew_at = o->now + o->election_ms;
 	o->term_start = o->entries.tip + 1;
 	o->round = 0;
+	o->idle_ms = 0;
 	o->transferring = false;
 	ordered_add_removed(o);
 	for (size_t i = 0; i < o->peer_count; i++)

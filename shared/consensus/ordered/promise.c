@@ -56,8 +56,7 @@ static bool promise(struct ordered *o)
 	if (!o->trusts_commit)
 		o->promise_dirty = true;
 	else if (o->promise_at == INT64_MAX)
-		o->promise_at =
-			o->now + (o->transferring ? 0 : o->heartbeat_ms);
+		o->promise_at = o->now + o->heartbeat_ms;
 	return true;
 }
 

@@ -180,6 +180,7 @@ struct ordered {
 	time_ms renew_at;
 	uint64_t round;
 	time_ms heartbeat_at;
+	time_ms idle_ms; /* extra pause of idle heartbeats in this term */
 	bool transferring;
 	struct key transfer_to;
 	time_ms transfer_until;
