@@ -9,8 +9,9 @@
 #include "clock/clock.h"
 #include "service/log.h"
 
-/* Periodic work has no timer of its own: it is done in the next round. An idle
- * leader's heartbeats start one every 250 ms, so ROUND_MS_MAX is above that. */
+/* Periodic work has no timer of its own: it is done in the next round. By
+ * default, an idle leader's heartbeats start one every 250 ms, so ROUND_MS_MAX
+ * is above that. */
 enum { ROUND_MS_MAX = 300, SWEEP_MS = 1000, TRANSFER_MS = 300 };
 /* A removed node runs for a while longer. Meanwhile the other nodes receive
  * that the removal is final, and clients change to another node. */
@@ -128,10 +129,8 @@ int node_run(struct node *node, int signal_fd)
 			stop = true;
 			log_info("node", "stopping");
 			leave_at = is_leader(node) ? now + TRANSFER_MS : now;
-			for (size_t i = 0; i < node->chain_count; i++) {
+			for (size_t i = 0; i < node->chain_count; i++)
 				runner_transfer(node->chains[i].runner);
-				runner_flush(node->chains[i].runner);
-			}
 		}
 		if (stop && !is_leader(node))
 			break;
@@ -142,6 +141,11 @@ int node_run(struct node *node, int signal_fd)
 				"network: it stops. Its data can be deleted");
 			leave_at = now + REMOVED_MS;
 		}
+	}
+	for (size_t i = 0; stop && i < node->chain_count; i++) {
+		/* The engine now saves what it has put off. */
+		runner_transfer(node->chains[i].runner);
+		runner_flush(node->chains[i].runner);
 	}
 	publish_queued(node);
 	return node->halted ? 1 : 0;
