@@ -14,7 +14,7 @@
 const struct replica_limits replica_limits_default = {
 	.state = &state_limits_default,
 	.journal_bytes = 64 << 20,
-	.cache_bytes = 16 << 20,
+	.cache_bytes = 8 << 20,
 	.mempool_txs_max = MEMPOOL_TXS_MAX,
 	.mempool_bytes_max = MEMPOOL_BYTES_MAX,
 	.snapshot_every = 2000,
