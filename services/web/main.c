@@ -178,16 +178,18 @@ static bool gather(int wake_fd, time_ms wait_ms)
 static void run(int signal_fd, int wake_fd)
 {
 	struct perch_event event;
+	int count = 0;
 	overview_follow(&web.overview, 0);
 	while (signals_take(signal_fd) == 0) {
 		time_ms wait_ms = next_timeout();
-		if (gather(wake_fd, wait_ms))
+		/* After a full round, more events are waiting. */
+		if (count == EVENTS_ROUND || gather(wake_fd, wait_ms))
 			wait_ms = 0;
-		for (int i = 0; i < EVENTS_ROUND &&
+		for (count = 0; count < EVENTS_ROUND &&
 				perch_next(web.overview.client, &event,
-					i == 0 ? wait_ms : 0) &&
+					count == 0 ? wait_ms : 0) &&
 				event.type != PERCH_EVENT_WAKE;
-			i++)
+			count++)
 			take_event(&event);
 		overview_tick(&web.overview);
 		archive_work(&web);
