@@ -20,7 +20,7 @@ enum {
 	HEAD_MS = 1000,
 	/* The same at rest. If a node is silent, another one is asked 2 s
 	 * later, and that must be within CORE_SYNCED_MS. */
-	HEAD_REST_MS = 1800,
+	HEAD_REST_MS = 1500,
 	TIMETABLE_MS = 2000,
 	TIMETABLE_SOON_MS = 100,
 	OUTDATED_MS = 3000, /* time limit for using an outdated timetable */
