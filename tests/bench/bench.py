@@ -101,6 +101,8 @@ def measure_loads(directory, limits, seconds):
 
     def add(name, load):
         results.add(**{**load, "name": name})
+        for limit in machine.busy_limit("ed25519_verify"):
+            limits.add(**limit)
 
     one = "--flight", 1, "--wallets", 8, "--live", 3000
     with machine.Cluster(3) as c:

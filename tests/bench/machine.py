@@ -4,6 +4,7 @@ and measures processor time.
     with machine.Cluster(3) as cluster:
         result = cluster.load("--flight", 64, node=cluster.leader)
 """
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -100,6 +101,13 @@ def limits(*only):
     if not only:
         text += output(program("perch-mining"))
     return [json.loads(line) for line in text.splitlines()]
+
+
+def busy_limit(name):
+    """Measure a limit on all cores at once, as the nodes use them. Two cores of
+    a virtual machine can be one real core."""
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        return [found[0] for found in pool.map(limits, [name] * os.cpu_count())]
 
 
 class Running:
