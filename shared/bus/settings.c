@@ -58,8 +58,8 @@ struct socket_option {
  *
  * ZMQ_HEARTBEAT_*: a silent connection ends after IVL + TIMEOUT, or TTL after
  * the other side's last ping. Each ping wakes threads on both sides. So the
- * public servers, with their many connections, rely on the TTL of their clients
- * and ping rarely. They name no TTL: a client need not ping.
+ * public servers, with their many connections, ping rarely: a dead client can
+ * keep its place for 36 s. They name no TTL, because a client need not ping.
  *
  * ZMQ_IMMEDIATE 1 drops a queue when its connection breaks. libzmq 4.3.4 does
  * that safely only if each message has one frame. So only nodes use it among
