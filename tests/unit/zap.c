@@ -5,7 +5,23 @@
 
 #include "base/random.h"
 
-AROUND_EACH(set_up, tear_down);
+/* If a test fails while this is open, the bus would wait for it for ever. */
+static void *open_socket;
+
+static void close_socket(void)
+{
+	if (open_socket != NULL)
+		zmq_close(open_socket);
+	open_socket = NULL;
+}
+
+static void close_all(void)
+{
+	close_socket();
+	tear_down();
+}
+
+AROUND_EACH(set_up, close_all);
 
 static int64_t setting_of(void *socket, int option)
 {
@@ -23,10 +39,9 @@ TEST(settings)
 	static const struct {
 		int option;
 		int64_t value;
-	} everywhere[] = {{ZMQ_HEARTBEAT_IVL, 2000},
-		{ZMQ_HEARTBEAT_TIMEOUT, 6000}, {ZMQ_HEARTBEAT_TTL, 6000},
-		{ZMQ_TCP_MAXRT, 10000}, {ZMQ_SNDHWM, 1000}, {ZMQ_SNDTIMEO, 0},
-		{ZMQ_RCVTIMEO, 0}, {ZMQ_MECHANISM, ZMQ_CURVE}};
+	} everywhere[] = {{ZMQ_TCP_MAXRT, 10000}, {ZMQ_SNDHWM, 1000},
+		{ZMQ_SNDTIMEO, 0}, {ZMQ_RCVTIMEO, 0},
+		{ZMQ_MECHANISM, ZMQ_CURVE}};
 	struct bus *bus = fixture.buses[SERVER];
 	uint8_t curve[32];
 	enum err err = curve_from_key(curve, &fixture.pairs[ALICE].key);
@@ -36,9 +51,16 @@ TEST(settings)
 		kind++) {
 		bool server = zap_domain(kind) != NULL;
 		bool peer = kind == BUS_PEER_CLIENT;
-		void *socket =
+		bool is_public = server && kind != BUS_PEER_SERVER;
+		void *socket = open_socket =
 			settings_socket(bus, kind, server ? NULL : curve);
-		for (size_t i = 0; i < 8; i++)
+		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_IVL),
+			is_public ? 30000 : 3500);
+		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_TIMEOUT),
+			is_public ? 6000 : 4500);
+		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_TTL),
+			is_public ? 0 : 8000);
+		for (size_t i = 0; i < 5; i++)
 			assert_int_equal(
 				setting_of(socket, everywhere[i].option),
 				everywhere[i].value);
@@ -66,7 +88,7 @@ TEST(settings)
 				setting_of(socket, ZMQ_RECONNECT_IVL_MAX),
 				peer ? 1000 : 5000);
 		}
-		zmq_close(socket);
+		close_socket();
 	}
 }
 
