@@ -115,10 +115,12 @@ def processes(directory):
 
 def has_ended(pid):
     """True if a killed process has closed its files. It loses its arguments
-    before that."""
+    before that, and its main thread can end while another waits for the disk.
+    """
     try:
         with open("/proc/%d/stat" % pid) as file:
-            return file.read().rpartition(")")[2].split()[0] in "ZX"
+            return (file.read().rpartition(")")[2].split()[0] in "ZX"
+                    and len(os.listdir("/proc/%d/task" % pid)) <= 1)
     except OSError:
         return True
 
