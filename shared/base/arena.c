@@ -24,7 +24,7 @@ void arena_init(struct arena *arena, void *memory, size_t size, void *journal,
 {
 	CHECK((uintptr_t)memory % sizeof(uint64_t) == 0);
 	CHECK(journal_size >= 256 && (journal_size & (journal_size - 1)) == 0);
-	CHECK(size >> (64 - SIZE_BITS) == 0);
+	CHECK((uint64_t)size >> (64 - SIZE_BITS) == 0);
 	*arena = (struct arena){
 		.memory = memory,
 		.size = size,
