@@ -4,15 +4,58 @@
  * chaining value. With EVP, the mid-state could be reused only by copying a
  * context on the heap for each nonce, at half the speed. So this file asks for
  * the interface of OpenSSL 1.1, which is the documented way to go on using it.
+ *
+ * The laboratory runs in a browser, without OpenSSL. Its blocks take a few
+ * hundred hashes, so libsodium's plain SHA-256 is fast enough there.
  */
 #define OPENSSL_API_COMPAT 10100
 
 #include "crypto/sha256d.h"
 
-#include <openssl/sha.h>
 #include <string.h>
+#ifndef __wasm__
+#include <openssl/sha.h>
+#endif
 
 #include "base/integers.h"
+#include "crypto/crypto.h"
+
+bool sha256d_meets(const uint8_t hash[32], const uint8_t target[32])
+{
+	for (size_t i = 32; i-- > 0;) {
+		if (hash[i] != target[i])
+			return hash[i] < target[i];
+	}
+	return true;
+}
+
+#ifdef __wasm__
+
+void sha256d(uint8_t out[32], struct view bytes)
+{
+	struct hash first = sha256_parts(&bytes, 1);
+	struct view again = view_of(first.bytes, HASH_SIZE);
+	memcpy(out, sha256_parts(&again, 1).bytes, HASH_SIZE);
+}
+
+bool sha256d_search(const uint8_t header[MINED_HEADER_SIZE],
+	const uint8_t target[32], uint32_t from, uint32_t count,
+	uint32_t *nonce)
+{
+	uint8_t tried[MINED_HEADER_SIZE], hash[32];
+	memcpy(tried, header, sizeof(tried));
+	for (uint32_t i = 0; i < count; i++) {
+		little_put32(tried + POW_NONCE_AT, from + i);
+		sha256d(hash, view_of(tried, sizeof(tried)));
+		if (sha256d_meets(hash, target)) {
+			*nonce = from + i;
+			return true;
+		}
+	}
+	return false;
+}
+
+#else
 
 enum { BLOCK_SIZE = SHA256_CBLOCK, WORDS = 8 };
 
@@ -29,15 +72,6 @@ void sha256d(uint8_t out[32], struct view bytes)
 	uint8_t first[32];
 	SHA256(bytes.data, bytes.size, first);
 	SHA256(first, sizeof(first), out);
-}
-
-bool sha256d_meets(const uint8_t hash[32], const uint8_t target[32])
-{
-	for (size_t i = 32; i-- > 0;) {
-		if (hash[i] != target[i])
-			return hash[i] < target[i];
-	}
-	return true;
 }
 
 /* Pad the last block of a message of `size` bytes, whose data ends at `used`: a
@@ -84,3 +118,5 @@ bool sha256d_search(const uint8_t header[MINED_HEADER_SIZE],
 	}
 	return false;
 }
+
+#endif
