@@ -5,15 +5,17 @@
 
 #include "base/check.h"
 
-size_t body_store_bytes(void)
+size_t body_store_bytes(size_t slot_bytes)
 {
-	return (size_t)BODY_STORE_SLOTS * BLOCK_BYTES_MAX;
+	return BODY_STORE_SLOTS * slot_bytes;
 }
 
-void body_store_init(struct body_store *store, uint8_t *bytes)
+void body_store_init(
+	struct body_store *store, uint8_t *bytes, size_t slot_bytes)
 {
 	memset(store, 0, sizeof(*store));
 	store->bytes = bytes;
+	store->slot_bytes = slot_bytes;
 }
 
 /* Return the index of the block with this hash, or BODY_STORE_SLOTS. */
@@ -31,7 +33,7 @@ void body_store_put(
 	struct body_store *store, const struct hash *hash, struct view block)
 {
 	size_t i = 0;
-	CHECK(block.size > 0 && block.size <= BLOCK_BYTES_MAX);
+	CHECK(block.size > 0 && block.size <= store->slot_bytes);
 	if (find(store, hash) < BODY_STORE_SLOTS)
 		return;
 	while (i < BODY_STORE_SLOTS && store->slots[i].size != 0)
@@ -39,7 +41,7 @@ void body_store_put(
 	CHECK(i < BODY_STORE_SLOTS);
 	store->slots[i] =
 		(struct body_store_slot){.hash = *hash, .size = block.size};
-	memcpy(store->bytes + i * BLOCK_BYTES_MAX, block.data, block.size);
+	memcpy(store->bytes + i * store->slot_bytes, block.data, block.size);
 }
 
 bool body_store_find(const struct body_store *store, const struct hash *hash,
@@ -49,7 +51,7 @@ bool body_store_find(const struct body_store *store, const struct hash *hash,
 	if (i == BODY_STORE_SLOTS)
 		return false;
 	*out = view_of(
-		store->bytes + i * BLOCK_BYTES_MAX, store->slots[i].size);
+		store->bytes + i * store->slot_bytes, store->slots[i].size);
 	return true;
 }
 

@@ -21,14 +21,16 @@ struct body_store_slot {
 };
 
 struct body_store {
-	uint8_t *bytes; /* BLOCK_BYTES_MAX bytes for each slot */
+	uint8_t *bytes;
+	size_t slot_bytes; /* size of the largest block */
 	bool has_dropped;
 	struct body_store_slot slots[BODY_STORE_SLOTS];
 };
 
-size_t body_store_bytes(void);
-/* bytes: memory of the caller, body_store_bytes() long. */
-void body_store_init(struct body_store *store, uint8_t *bytes);
+size_t body_store_bytes(size_t slot_bytes);
+/* bytes: memory of the caller, body_store_bytes(slot_bytes) long. */
+void body_store_init(
+	struct body_store *store, uint8_t *bytes, size_t slot_bytes);
 
 /* Copy a block to the body store, unless it is there already. CHECKs that a
  * slot is free. */

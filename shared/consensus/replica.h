@@ -12,23 +12,11 @@
 
 #include "base/rounds.h"
 #include "consensus/output.h"
+#include "consensus/replica_limits.h"
 #include "contract/chain.h"
 #include "ledger/checkpoint.h"
 
 struct replica; /* opaque */
-
-struct replica_limits {
-	const struct state_limits *state;
-	size_t journal_bytes; /* a power of two, >= CHAIN_JOURNAL_BYTES_MIN */
-	size_t cache_bytes;   /* for recent blocks; a power of two, >= 1 MiB */
-	uint32_t mempool_txs_max;
-	size_t mempool_bytes_max;
-	uint64_t snapshot_every; /* blocks between snapshots; 0: no snapshots */
-	size_t certify_heights;  /* signatures are kept for this many heights */
-	size_t snapshot_bytes_max;
-};
-extern const struct replica_limits replica_limits_default;
-extern const struct replica_limits replica_limits_small;
 
 enum replica_mine {
 	MINE_ALWAYS,

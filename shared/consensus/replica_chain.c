@@ -136,7 +136,7 @@ static struct moves *clear_moves(
 	uint64_t *heights = replica->moves_heights;
 	size_t slot = 0;
 	drop_moves(replica, height);
-	for (size_t i = 0; i < REPLICA_MOVES_MAX; i++) {
+	for (size_t i = 0; i < replica->config.limits.moves_blocks; i++) {
 		bool is_free = heights[i] <= replica->final &&
 			       output_with(out, &replica->moves[i]) == NULL;
 		if (is_free || heights[i] < heights[slot])
@@ -249,7 +249,8 @@ enum err replica_connect(struct replica *replica,
 	replica->block_at = replica->tick.now;
 	/* With fewer transactions, no wallet has had all its turns. */
 	if (block->ref.bytes.size < BLOCK_BYTES_MAX / 4 &&
-		replica->body.txs_count < BLOCK_TURNS_MAX)
+		replica->body.txs_count < BLOCK_TURNS_MAX &&
+		replica->body.txs_count < replica->config.limits.block_txs_max)
 		replica->had_room_at = replica->tick.now;
 	note_tip(replica, &block->ref, out);
 	return ERR_OK;
@@ -435,7 +436,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 		.member_free = wanted->obtain.member_free,
 		.may_reset_nodes = replica->reset_term != 0 &&
 				   replica->reset_term == replica->status.term,
-		.txs_max = BLOCK_TXS_MAX,
+		.txs_max = replica->config.limits.block_txs_max,
 		.turns_max = BLOCK_TURNS_MAX,
 	};
 	struct block_ref block;

@@ -118,7 +118,7 @@ static void make_template(struct replica *replica, struct outputs *out)
 		/* Always allow `reset_nodes`: without elections, a miner cannot
 		 * detect that voters are lost. */
 		.may_reset_nodes = true,
-		.txs_max = BLOCK_TXS_MAX,
+		.txs_max = replica->config.limits.block_txs_max,
 	};
 	struct block_ref block;
 	chain_build(replica->chain, replica->pool, &wanted, template->bytes,

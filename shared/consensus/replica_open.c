@@ -15,6 +15,9 @@ const struct replica_limits replica_limits_default = {
 	.state = &state_limits_default,
 	.journal_bytes = 64 << 20,
 	.cache_bytes = 8 << 20,
+	.block_txs_max = BLOCK_TXS_MAX,
+	.block_bytes_max = BLOCK_BYTES_MAX,
+	.moves_blocks = REPLICA_MOVES_MAX,
 	.mempool_txs_max = MEMPOOL_TXS_MAX,
 	.mempool_bytes_max = MEMPOOL_BYTES_MAX,
 	.snapshot_every = 2000,
@@ -26,6 +29,9 @@ const struct replica_limits replica_limits_small = {
 	.state = &state_limits_small,
 	.journal_bytes = CHAIN_JOURNAL_BYTES_MIN,
 	.cache_bytes = 1 << 20,
+	.block_txs_max = BLOCK_TXS_MAX,
+	.block_bytes_max = BLOCK_BYTES_MAX,
+	.moves_blocks = REPLICA_MOVES_MAX,
 	.mempool_txs_max = 256,
 	.mempool_bytes_max = 256 << 10,
 	.snapshot_every = 16,
@@ -38,11 +44,22 @@ static size_t align(size_t size)
 	return (size + 63) & ~(size_t)63;
 }
 
-/* Return the mempool's size, with room for transactions of reverted blocks. */
+/* The mempool has room for the transactions of reverted blocks. */
+static uint32_t pool_txs_max(const struct replica_limits *limits)
+{
+	return limits->mempool_txs_max +
+	       REPOOL_BLOCKS * (uint32_t)limits->block_txs_max;
+}
+
+static size_t pool_bytes_max(const struct replica_limits *limits)
+{
+	return limits->mempool_bytes_max +
+	       REPOOL_BLOCKS * limits->block_bytes_max;
+}
+
 static size_t pool_bytes(const struct replica_limits *limits)
 {
-	return mempool_bytes(limits->mempool_txs_max + REPOOL_TXS_MAX,
-		limits->mempool_bytes_max + REPOOL_BYTES_MAX);
+	return mempool_bytes(pool_txs_max(limits), pool_bytes_max(limits));
 }
 
 /* Return the size of the largest engine that can make blocks of this ledger. */
@@ -65,7 +82,9 @@ size_t replica_bytes(const struct replica_config *config)
 	       align(pool_bytes(limits)) + align(limits->snapshot_bytes_max) +
 	       align(chain_bytes()) +
 	       2 * align(certify_bytes(limits->certify_heights)) +
-	       align(engine_bytes(config)) + align(body_store_bytes());
+	       align(engine_bytes(config)) +
+	       align(limits->moves_blocks * sizeof(struct moves)) +
+	       align(body_store_bytes(limits->block_bytes_max));
 }
 
 enum err replica_init(
@@ -74,7 +93,10 @@ enum err replica_init(
 	const struct replica_limits *limits = &config->limits;
 	uint8_t *at = memory;
 	struct replica *replica = memory;
-	CHECK(limits->journal_bytes >= CHAIN_JOURNAL_BYTES_MIN);
+	CHECK(limits->journal_bytes >= CHAIN_JOURNAL_BYTES_MIN ||
+		limits->block_bytes_max < BLOCK_BYTES_MAX);
+	CHECK(limits->moves_blocks > 0 &&
+		limits->moves_blocks <= REPLICA_MOVES_MAX);
 	at += align(sizeof(*replica));
 	replica->config = *config;
 	replica->ops = config->engine;
@@ -95,8 +117,7 @@ enum err replica_init(
 	cache_init(&replica->cache, at, limits->cache_bytes);
 	at += align(limits->cache_bytes);
 	replica->pool =
-		mempool_init(at, limits->mempool_txs_max + REPOOL_TXS_MAX,
-			limits->mempool_bytes_max + REPOOL_BYTES_MAX);
+		mempool_init(at, pool_txs_max(limits), pool_bytes_max(limits));
 	at += align(pool_bytes(limits));
 	replica->snapshot = at;
 	at += align(limits->snapshot_bytes_max);
@@ -111,7 +132,9 @@ enum err replica_init(
 	at += align(certify_bytes(limits->certify_heights));
 	replica->engine = at;
 	at += align(engine_bytes(config));
-	body_store_init(&replica->body_store, at);
+	replica->moves = (void *)at;
+	at += align(limits->moves_blocks * sizeof(struct moves));
+	body_store_init(&replica->body_store, at, limits->block_bytes_max);
 	replica->final_head.tip = chain_tip(replica->chain);
 	replica->final_head.state_root = state_root(replica->state);
 	replica->timer_at = INT64_MAX;

@@ -18,9 +18,8 @@ enum {
 	REPLICA_SAVES_MAX = 64, /* maximum of blocks that one step saves */
 	REPLICA_SCRATCH = 64 * 1024,
 	FORWARD_RETRY_MS = 1000,
-	UNFINAL_MAX = 16, /* maximum of signed blocks that are not final */
-	REPOOL_TXS_MAX = 16 * BLOCK_TXS_MAX,
-	REPOOL_BYTES_MAX = 16 * BLOCK_BYTES_MAX,
+	UNFINAL_MAX = 16,   /* maximum of signed blocks that are not final */
+	REPOOL_BLOCKS = 16, /* reverted blocks that the mempool can take back */
 	FORWARD_STEP_MS = 20,
 	FORWARD_BATCH_MAX = 128, /* maximum of transactions resent in a step */
 	BUILD_UNCOMMITTED_MAX = 4,
@@ -170,7 +169,7 @@ struct replica {
 	/* Changed reservations of the blocks at these heights, to be reported
 	 * once a block is final. */
 	uint64_t moves_heights[REPLICA_MOVES_MAX];
-	struct moves moves[REPLICA_MOVES_MAX];
+	struct moves *moves; /* limits.moves_blocks of them */
 };
 
 /* ---- replica.c ---- */
