@@ -2,43 +2,43 @@
  * once. */
 #include "block_store.h"
 
+#include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #include "base/check.h"
 
-enum { BLOCK_STORE_GIB = 4 };
+enum { CHUNK_BYTES = 2 << 20 };
 
-void block_store_open(struct block_store *store)
-{
-	memset(store, 0, sizeof(*store));
-	store->room = (size_t)BLOCK_STORE_GIB << 30;
-	store->memory = mmap(NULL, store->room, PROT_READ | PROT_WRITE,
-		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	CHECK(store->memory != MAP_FAILED);
-}
-
-void block_store_close(struct block_store *store)
-{
-	munmap(store->memory, store->room);
-	memset(store, 0, sizeof(*store));
-}
+struct store_chunk {
+	struct store_chunk *next;
+	size_t used;
+	_Alignas(16) uint8_t bytes[CHUNK_BYTES];
+};
 
 void block_store_clear(struct block_store *store)
 {
-	store->used = 0;
-	store->count = 0;
-	store->snapshots = NULL;
-	memset(store->buckets, 0, sizeof(store->buckets));
+	while (store->chunks) {
+		struct store_chunk *chunk = store->chunks;
+		store->chunks = chunk->next;
+		free(chunk);
+	}
+	memset(store, 0, sizeof(*store));
 }
 
 void *block_store_alloc(struct block_store *store, size_t size)
 {
 	size_t rounded = (size + 15) & ~(size_t)15;
-	CHECK(rounded <= store->room - store->used);
-	void *at = store->memory + store->used;
-	store->used += rounded;
-	return at;
+	struct store_chunk *chunk = store->chunks;
+	CHECK(rounded <= CHUNK_BYTES);
+	if (!chunk || rounded > CHUNK_BYTES - chunk->used) {
+		chunk = malloc(sizeof(*chunk));
+		CHECK(chunk);
+		chunk->next = store->chunks;
+		chunk->used = 0;
+		store->chunks = chunk;
+	}
+	chunk->used += rounded;
+	return chunk->bytes + chunk->used - rounded;
 }
 
 struct view block_store_copy(struct block_store *store, struct view bytes)

@@ -31,16 +31,13 @@ struct sim_snapshot {
 };
 
 struct block_store {
-	uint8_t *memory;
-	size_t room;
-	size_t used;
+	struct store_chunk *chunks; /* all memory, newest first */
 	uint64_t count;
 	struct sim_block *buckets[BLOCK_STORE_BUCKETS];
 	struct sim_snapshot *snapshots; /* all snapshots, newest first */
 };
 
-void block_store_open(struct block_store *store);
-void block_store_close(struct block_store *store);
+/* Free all memory. A store of zeros is empty, too. */
 void block_store_clear(struct block_store *store);
 
 /* List a block, and return the store's copy. NULL: the store has a block with

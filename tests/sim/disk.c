@@ -7,6 +7,12 @@
 #include "base/check.h"
 #include "support/grow.h"
 
+/* The build for a browser has no files.c, and the compiler drops its calls. */
+static bool has_files(const struct sim_disk *disk)
+{
+	return FILES_EXIST && disk->files != NULL;
+}
+
 static void image_clear(struct disk_image *image)
 {
 	image->base = 0;
@@ -36,7 +42,8 @@ void disk_free(struct sim_disk *disk)
 	free(disk->durable.blocks);
 	free(disk->backup.blocks);
 	free(disk->writes);
-	files_free(disk->files);
+	if (has_files(disk))
+		files_free(disk->files);
 	memset(disk, 0, sizeof(*disk));
 }
 
@@ -80,7 +87,7 @@ static void compare_files(struct sim_disk *disk)
 {
 	const struct disk_image *image = &disk->durable;
 	struct files_state files;
-	if (!disk->files)
+	if (!has_files(disk))
 		return;
 	files_state_read(disk->files, &files);
 	CHECK(files.base == image->base && files.tip == image->tip);
@@ -94,6 +101,7 @@ static void compare_files(struct sim_disk *disk)
 
 void disk_use_files(struct sim_disk *disk, uint64_t seed)
 {
+	CHECK(FILES_EXIST);
 	if (!disk->files)
 		disk->files = files_new();
 	files_begin(disk->files, seed);
@@ -222,7 +230,7 @@ void disk_cut(struct sim_disk *disk, uint64_t height)
 {
 	struct disk_write *write = write_add(disk, WRITE_CUT);
 	write->height = height;
-	if (disk->files)
+	if (has_files(disk))
 		files_cut(disk->files, height);
 	image_apply(&disk->written, write, disk->keeps_old);
 }
@@ -231,7 +239,7 @@ void disk_reset(struct sim_disk *disk, uint64_t height)
 {
 	struct disk_write *write = write_add(disk, WRITE_RESET);
 	write->height = height;
-	if (disk->files)
+	if (has_files(disk))
 		files_reset(disk->files, height);
 	image_apply(&disk->written, write, disk->keeps_old);
 }
@@ -239,7 +247,7 @@ void disk_reset(struct sim_disk *disk, uint64_t height)
 void disk_sync(struct sim_disk *disk, uint64_t task, struct view record,
 	const struct engine_block *blocks, size_t count)
 {
-	if (disk->files)
+	if (has_files(disk))
 		files_save(disk->files, record, blocks, count);
 	write_add(disk, WRITE_SYNC)->task = task;
 }
@@ -247,7 +255,7 @@ void disk_sync(struct sim_disk *disk, uint64_t task, struct view record,
 void disk_recovered(struct sim_disk *disk)
 {
 	struct disk_write *write = write_add(disk, WRITE_RECOVERED);
-	if (disk->files)
+	if (has_files(disk))
 		files_recovered(disk->files);
 	image_apply(&disk->written, write, disk->keeps_old);
 }
@@ -267,7 +275,7 @@ uint64_t disk_lost_tip(const struct sim_disk *disk)
 uint64_t disk_reported_lost(const struct sim_disk *disk)
 {
 	struct files_state files;
-	if (!disk->files)
+	if (!has_files(disk))
 		return disk_lost_tip(disk);
 	files_state_read(disk->files, &files);
 	return files.lost_tip;
@@ -287,7 +295,7 @@ bool disk_finish_sync(struct sim_disk *disk, uint64_t *task, bool *voted)
 		if (disk->lost_tip <= disk->durable.tip)
 			disk->lost_tip = 0;
 		write_drop(disk, i + 1);
-		if (disk->files)
+		if (has_files(disk))
 			files_finish_save(disk->files);
 		compare_files(disk);
 		return true;
@@ -312,7 +320,7 @@ uint64_t disk_crash(struct sim_disk *disk, struct random *random, bool kept_all)
 	size_t log_kept = count, vote_kept = count;
 	uint64_t tip = disk->written.tip;
 	bool torn = false;
-	if (disk->files) {
+	if (has_files(disk)) {
 		files_crash(disk->files, kept_all);
 		images_from_files(disk);
 		count = 0;
@@ -373,7 +381,7 @@ void disk_compact(struct sim_disk *disk, uint64_t height)
 {
 	struct files_state files;
 	CHECK(height <= disk->durable.tip);
-	if (disk->files) {
+	if (has_files(disk)) {
 		files_compact(disk->files, height);
 		files_state_read(disk->files, &files);
 		height = files.base; /* the log deletes whole files only */
@@ -399,14 +407,14 @@ static bool truncate_log(struct sim_disk *disk, uint64_t height)
 
 void disk_damage(struct sim_disk *disk, uint64_t height)
 {
-	if (truncate_log(disk, height) && disk->files)
+	if (truncate_log(disk, height) && has_files(disk))
 		files_damage(disk->files, height);
 	compare_files(disk);
 }
 
 void disk_truncate(struct sim_disk *disk, uint64_t height)
 {
-	if (truncate_log(disk, height) && disk->files)
+	if (truncate_log(disk, height) && has_files(disk))
 		files_truncate(disk->files, height);
 	compare_files(disk);
 }
@@ -416,7 +424,7 @@ void disk_forget(struct sim_disk *disk, uint64_t height)
 	CHECK(disk->write_count == 0 && height >= disk->durable.base);
 	disk->durable.tip = height;
 	image_copy(&disk->written, &disk->durable);
-	if (disk->files)
+	if (has_files(disk))
 		files_forget(disk->files, height);
 	compare_files(disk);
 }
@@ -453,7 +461,7 @@ static void empty_log(struct sim_disk *disk, uint64_t height)
 void disk_empty_log(struct sim_disk *disk, uint64_t height)
 {
 	empty_log(disk, height);
-	if (disk->files)
+	if (has_files(disk))
 		files_empty_log(disk->files, height);
 	compare_files(disk);
 }
@@ -468,7 +476,7 @@ void disk_wipe(struct sim_disk *disk)
 
 void disk_back_up(struct sim_disk *disk)
 {
-	if (disk->files)
+	if (has_files(disk))
 		files_back_up(disk->files);
 	image_copy(&disk->backup, &disk->durable);
 	memcpy(disk->backup_snapshots, disk->snapshots,
@@ -487,7 +495,7 @@ void disk_lose(struct sim_disk *disk, bool back_up)
 	disk->lost_tip = tip;
 	disk->durable.must_recover = true;
 	image_copy(&disk->written, &disk->durable);
-	if (disk->files)
+	if (has_files(disk))
 		files_lose(disk->files, back_up);
 	compare_files(disk);
 }

@@ -10,6 +10,12 @@
 
 #include "consensus/engine.h"
 
+#ifdef __wasm__
+enum { FILES_EXIST = false };
+#else
+enum { FILES_EXIST = true };
+#endif
+
 struct files;
 
 /* Content of the log. It has the blocks at the heights (base, tip]. */

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #include "base/check.h"
+#include "pages.h"
 #include "world.h"
 
 void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
@@ -26,8 +26,7 @@ void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
 void node_free(struct sim_node *node)
 {
 	disk_free(&node->disk);
-	if (node->memory)
-		munmap(node->memory, node->memory_size);
+	pages_free(node->memory, node->memory_size);
 	memset(node, 0, sizeof(*node));
 }
 
@@ -59,20 +58,15 @@ struct tick node_tick(struct sim_world *world, const struct sim_node *node)
 }
 
 /* Return zeroed memory for a new replica. The previous replica's memory is
- * reused if it is large enough: then only pages that were used cost time. */
+ * reused if it is large enough. */
 static void *fresh_memory(struct sim_node *node, size_t size)
 {
 	if (node->memory_size >= size) {
-		int rc =
-			madvise(node->memory, node->memory_size, MADV_DONTNEED);
-		CHECK(rc == 0);
+		pages_clear(node->memory, node->memory_size);
 		return node->memory;
 	}
-	if (node->memory)
-		munmap(node->memory, node->memory_size);
-	node->memory = mmap(NULL, size, PROT_READ | PROT_WRITE,
-		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	CHECK(node->memory != MAP_FAILED);
+	pages_free(node->memory, node->memory_size);
+	node->memory = pages_new(size);
 	node->memory_size = size;
 	return node->memory;
 }

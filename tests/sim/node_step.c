@@ -1,9 +1,8 @@
 /* sim/node_step.c -- the events of a node: packets, disk, timer. */
 #include "node.h"
 
-#include <sys/mman.h>
-
 #include "base/check.h"
+#include "pages.h"
 #include "world.h"
 
 enum { FETCH_AGAIN_US = 200 * 1000 };
@@ -129,12 +128,10 @@ static bool is_accepted(
 	const struct sim_node *node, const struct sim_snapshot *snapshot)
 {
 	size_t size = node_core_state_bytes(&node->core);
-	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE,
-		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	CHECK(memory != MAP_FAILED);
+	void *memory = pages_new(size);
 	enum err err = node_core_check_state(&node->core,
 		&snapshot->block->ref.header, snapshot->bytes, memory);
-	munmap(memory, size);
+	pages_free(memory, size);
 	return err != ERR_BEHIND;
 }
 

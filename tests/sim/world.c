@@ -174,14 +174,13 @@ void world_open(struct sim_world *world, struct setup *setup)
 {
 	memset(world, 0, sizeof(*world));
 	world->setup = setup;
-	block_store_open(&world->store);
 }
 
 void world_close(struct sim_world *world)
 {
 	for (size_t i = 0; i < SIM_NODES_MAX; i++)
 		node_free(&world->nodes[i]);
-	block_store_close(&world->store);
+	block_store_clear(&world->store);
 	queue_free(&world->plans);
 	net_free(&world->net);
 	client_free(&world->clients);
