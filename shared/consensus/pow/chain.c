@@ -28,7 +28,7 @@ static pow_index find_best(const struct pow *pow, pow_index needed, bool ready)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	pow_index best = 0;
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		bool counts =
 			ready ? entry->ready : entry->ignored_until <= pow->now;
@@ -128,7 +128,7 @@ static bool make_room(struct pow *pow, struct effects *out, pow_index at)
 	for (pow_index on = pow_best_header(pow); on != 0;
 		on = pow_entry_at(tree, on)->parent)
 		needed[on] = true;
-	for (pow_index i = 1; i <= tree->capacity; i++) {
+	for (pow_index i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->body && i != pow->connecting &&
 			is_dropped_before(tree, needed, i, drop))
@@ -422,7 +422,7 @@ static size_t sweep_dead(struct pow *pow, struct effects *out, size_t limit)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
 	size_t swept = 0;
-	for (size_t i = 1; i <= tree->capacity && swept < limit; i++) {
+	for (size_t i = 1; i <= tree->highest && swept < limit; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (!entry->used || !entry->dead || entry->first_child != 0 ||
 			entry->logged || (pow_index)i == pow->connecting)

@@ -192,7 +192,7 @@ static void set_timer(struct pow *pow, struct effects *out)
 		at = pow->mine_at;
 	if (reads_deadline(&pow->reads) < at)
 		at = reads_deadline(&pow->reads);
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->asked && entry->asked_until < at)
 			at = entry->asked_until;
@@ -263,7 +263,7 @@ static void status(const void *state, struct engine_status *out)
 	out->mining_stats = pow->mining_stats;
 	out->mining_stats.bits = pow_next_bits(&pow->config.pow, &tip->block);
 	number_big(&tip->work, out->mining_stats.work);
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		out->mining_stats.branches += entry->used && !entry->logged &&
 					      entry->first_child == 0;

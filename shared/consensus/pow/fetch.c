@@ -37,7 +37,7 @@ static size_t asked_count(const struct pow *pow)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	size_t count = 0;
-	for (size_t i = 1; i <= tree->capacity; i++)
+	for (size_t i = 1; i <= tree->highest; i++)
 		count += tree->entries[i].used && tree->entries[i].asked;
 	return count;
 }
@@ -58,7 +58,7 @@ static void ignore_branch(struct pow *pow, pow_index from)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
 	time_ms until = pow->now + POW_IGNORE_MS;
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && pow_tree_descends(tree, (pow_index)i, from))
 			entry->ignored_until = until;
@@ -149,7 +149,7 @@ void pow_fetch(struct pow *pow, struct effects *out)
 void pow_expire(struct pow *pow, struct effects *out)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		struct pow_entry *entry = &tree->entries[i];
 		if (!entry->used || !entry->asked ||
 			entry->asked_until > pow->now)

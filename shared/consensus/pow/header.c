@@ -111,7 +111,7 @@ static bool make_room(
 	pow_index worst = 0;
 	if (tree->free != 0)
 		return true;
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (!entry->used || entry->first_child != 0 || entry->logged ||
 			(pow_index)i == pow->connecting)

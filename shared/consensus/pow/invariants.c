@@ -12,7 +12,7 @@ static bool chain_holds(const struct pow *pow)
 			return false;
 		logged++;
 	}
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->logged)
 			logged--;
@@ -24,7 +24,7 @@ static bool counts_hold(const struct pow *pow)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	size_t bodies = 0;
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (!entry->used)
 			continue;

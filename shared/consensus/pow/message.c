@@ -218,7 +218,7 @@ static void mark_absent(struct pow_entry *entry, int slot)
 static void on_other_block(struct pow *pow, int slot, uint64_t height)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->asked && entry->from == slot + 1 &&
 			entry->block.height == height)

@@ -27,7 +27,7 @@ static void init_peer(struct pow *pow, int slot, const struct key *key)
 	for (size_t i = 0; i < ENGINE_FAULTS; i++)
 		peer->reported_at[i] = pow->now - POW_SECOND_MS;
 	/* Clear the state of the peer that used this slot before. */
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		struct pow_entry *entry = &tree->entries[i];
 		entry->holders &= others;
 		entry->tried &= others;

@@ -57,6 +57,8 @@ static pow_index alloc_entry(struct pow_tree *tree, const struct hash *hash)
 	entry->next = *head;
 	*head = at;
 	tree->count++;
+	if (at > tree->highest)
+		tree->highest = at;
 	return at;
 }
 
@@ -209,7 +211,7 @@ static bool entry_holds(const struct pow_tree *tree, pow_index at)
 bool pow_tree_is_consistent(const struct pow_tree *tree)
 {
 	size_t used = 0;
-	for (size_t i = 1; i <= tree->capacity; i++) {
+	for (size_t i = 1; i <= tree->highest; i++) {
 		if (!tree->entries[i].used)
 			continue;
 		used++;

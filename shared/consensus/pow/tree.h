@@ -47,6 +47,7 @@ struct pow_entry {
 
 struct pow_tree {
 	pow_index capacity, count, root, free;
+	pow_index highest;          /* no entry above this one was ever used */
 	struct pow_entry entries[]; /* entry 0 is not used */
 };
 
