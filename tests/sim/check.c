@@ -16,7 +16,8 @@ void check_clear(struct sim_world *world)
 	struct checker *checker = &world->checker;
 	const struct genesis *genesis = world->setup->genesis;
 	checker->final_tip = checker->executed = 0;
-	checker->may_differ = false;
+	checker->may_differ = checker->two_leaders = false;
+	checker->two_finals = 0;
 	checker->acknowledged_height = 0;
 	checker->acknowledged_count = 0;
 	memset(checker->leaders, 0, sizeof(checker->leaders));
@@ -31,7 +32,7 @@ void check_clear(struct sim_world *world)
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
 	checker->flight_count = 0;
-	naive_start(&checker->naive, genesis, &state_limits_small);
+	naive_start(&checker->naive, genesis, world->limits.state);
 	checker->naive.era.engine = world->options->engine->chain;
 }
 
@@ -92,7 +93,7 @@ static bool has_durably(
 	uint64_t height = block->ref.header.height;
 	/* Count nodes that lost the block, too: such a node does not vote
 	 * before it has the block again. */
-	return node->disk.durable.base >= height ||
+	return node->is_unguarded || node->disk.durable.base >= height ||
 	       disk_lost_tip(&node->disk) >= height ||
 	       disk_durable(&node->disk, height) == block;
 }
@@ -335,7 +336,7 @@ static bool may_differ(struct checker *checker, const struct sim_block *block)
 	checker->executed += block->tx_count;
 	checker->may_differ |=
 		checker->naive.jump_end != 0 &&
-		checker->executed >= state_limits_small.seen_max / 2;
+		checker->executed >= checker->naive.limits->seen_max / 2;
 	return checker->may_differ;
 }
 
@@ -355,10 +356,12 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 		return;
 	}
 	if (height <= checker->final_tip) {
-		if (checker->final[height] != block)
-			world_fail(world, RESULT_WRONG,
-				"node %u: another final block at height %llu",
-				node->number, (big)height);
+		if (checker->final[height] == block)
+			return;
+		checker->two_finals = height;
+		world_fail(world, RESULT_WRONG,
+			"node %u: another final block at height %llu",
+			node->number, (big)height);
 		return;
 	}
 	check_next(world, block);
@@ -390,7 +393,7 @@ void check_signed(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block)
 {
 	uint64_t height = block->ref.header.height;
-	if (is_liar(world, node->number))
+	if (is_liar(world, node->number) || node->is_unguarded)
 		return;
 	CHECK(height < CHECK_SIGNED_MAX);
 	const struct sim_block **at =
@@ -490,6 +493,7 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 	if (same && leader->node == node->number + 1)
 		return;
 	if (same && leader->node != 0) {
+		checker->two_leaders = true;
 		world_fail(world, RESULT_WRONG,
 			"nodes %u and %u both lead in term %llu",
 			leader->node - 1, node->number, (big)term);

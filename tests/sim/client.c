@@ -14,14 +14,19 @@ void client_free(struct clients *clients)
 	memset(clients, 0, sizeof(*clients));
 }
 
-void client_begin(struct sim_world *world)
+void client_clear(struct clients *clients)
 {
-	struct clients *clients = &world->clients;
 	clients->last_number = 0;
 	clients->grant_count = 0;
 	clients->tx_count = 0;
 	clients->node_txs = NULL;
 	memset(clients->requests, 0, sizeof(clients->requests));
+}
+
+void client_begin(struct sim_world *world)
+{
+	struct clients *clients = &world->clients;
+	client_clear(clients);
 	clients->eagerness = (unsigned)world_between(world, 200, 1000);
 	/* A few runs have so many requests that leaders make several blocks
 	 * before the first one is final. */
@@ -173,6 +178,16 @@ static void begin_request(
 		.tx = tx,
 	};
 	send_request(world, slot);
+}
+
+void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx)
+{
+	struct sim_request *request = &world->clients.requests[slot];
+	if (request->tx == tx)
+		send_request(world, slot);
+	else
+		begin_request(world, slot, tx);
+	request->patient = true;
 }
 
 void client_submit(struct sim_world *world, struct sim_tx *tx)

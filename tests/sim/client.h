@@ -74,6 +74,8 @@ struct sim_node;
 struct plan;
 struct sim_world;
 
+void client_clear(struct clients *clients);
+/* Plan random requests. */
 void client_begin(struct sim_world *world);
 void client_free(struct clients *clients);
 /* Retry the request of a slot or, if the slot is free, start a new one. */
@@ -108,6 +110,8 @@ void client_change_engine(struct sim_world *world);
  * NULL, gets a new one. */
 struct sim_tx *client_sign(struct sim_world *world, const struct keypair *pair,
 	uint32_t owner, struct tx *body, struct sim_tx *same_id);
+/* Send a transaction to a random node, once. The answer comes to this slot. */
+void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx);
 /* Send a transaction to a node, and retry until it is final. Do nothing if all
  * request slots are in use. */
 void client_submit(struct sim_world *world, struct sim_tx *tx);

@@ -31,6 +31,9 @@ void etcd_begin(struct sim_world *world)
 		world, ORDERED_WINDOW, ORDERED_WINDOW + 30);
 	etcd->loss = (unsigned)world_between(world, 0, 60);
 	etcd->can_lose = world_chance(world, 300);
+	for (size_t i = 0; i < SIM_NODES_MAX; i++)
+		etcd->links[i] =
+			(struct link){.latency_us = 200, .jitter_us = 1800};
 }
 
 static void plan_call(struct sim_world *world, struct etcd_call *call,
@@ -43,6 +46,25 @@ static void plan_call(struct sim_world *world, struct etcd_call *call,
 					 .incarnation = call->incarnation,
 					 .what = call,
 				 });
+}
+
+/* Send a request or an answer over its node's link. The plan's value is the
+ * number of blocks in it. */
+static void send_call(
+	struct sim_world *world, struct etcd_call *call, enum plan_kind kind)
+{
+	const struct link *link = &world->etcd.links[call->node];
+	queue_put(&world->plans,
+		(struct plan){
+			.at_us = world->now_us + net_latency(world, link),
+			.sent_us = world->now_us,
+			.kind = kind,
+			.who = call->node,
+			.incarnation = call->incarnation,
+			.value = kind == PLAN_ETCD ? call->request.put
+						   : call->block_count,
+			.what = call,
+		});
 }
 
 static int64_t election_us(const struct sim_world *world)
@@ -153,6 +175,8 @@ static void draw_fault(struct sim_world *world, uint32_t node)
 static bool is_lost(struct sim_world *world, uint32_t node)
 {
 	const struct sim_etcd *etcd = &world->etcd;
+	if (etcd->links[node].cut || world->lies.ways[node] == LIE_SILENT)
+		return true;
 	return !world->healed && (world->now_us < etcd->down_us ||
 					 world->now_us < etcd->cut_us[node] ||
 					 world_chance(world, etcd->loss));
@@ -171,19 +195,23 @@ void etcd_ask(struct sim_world *world, struct sim_node *node,
 		call->block =
 			block_store_find(&world->store, &output->etcd.next);
 	CHECK(!output->etcd.put || call->block);
+	if (call->block && world->lies.ways[node->number] == LIE_STATE)
+		call->block =
+			lie_chosen_block(world, node->number, call->block);
 	world_note(world, node, NOTE_ETCD, output->etcd.from, output->etcd.put,
 		output->etcd.lead);
 	draw_fault(world, node->number);
 	world->etcd.last[node->number] = call;
 	call->has_failed = is_lost(world, node->number);
-	if (call->has_failed)
-		fail_call(world, call);
+	if (!call->has_failed) {
+		send_call(world, call, PLAN_ETCD);
+		return;
+	}
+	fail_call(world, call);
 	/* A request that has failed may arrive late, or never. */
-	if (!call->has_failed || world_chance(world, 300))
+	if (!world->options->by_hand && world_chance(world, 300))
 		plan_call(world, call,
-			world_between(world, 200,
-				call->has_failed ? 3 * election_us(world)
-						 : 2000),
+			world_between(world, 200, 3 * election_us(world)),
 			PLAN_ETCD);
 }
 
@@ -226,8 +254,7 @@ static void answer(struct sim_world *world, struct etcd_call *call, bool added)
 	if (is_lost(world, call->node))
 		fail_call(world, call);
 	else
-		plan_call(world, call, world_between(world, 200, 2000),
-			PLAN_ANSWER);
+		send_call(world, call, PLAN_ANSWER);
 }
 
 /* Something has changed: answer the requests that wait for this. */

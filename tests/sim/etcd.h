@@ -35,6 +35,7 @@ struct sim_etcd {
 	unsigned loss;                 /* lost requests and answers, permille */
 	int64_t down_us;               /* until then, no request is answered */
 	int64_t cut_us[SIM_NODES_MAX]; /* the same for one node */
+	struct link links[SIM_NODES_MAX];      /* both directions, by node */
 	struct etcd_call *last[SIM_NODES_MAX]; /* replaces the earlier ones */
 	struct etcd_call *waiting[SIM_NODES_MAX];
 };

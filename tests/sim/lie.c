@@ -20,14 +20,12 @@ void lie_begin(struct sim_world *world, size_t voters)
 	struct lies *lies = &world->lies;
 	uint64_t first = world_random(world, voters);
 	lies->count = world->options->liars;
-	lies->mask = 0;
 	for (uint32_t i = 0; i < lies->count; i++)
 		lies->mask |= (uint32_t)1 << (first + i) % voters;
 	lies->are_eager =
 		world->options->engine->leads && world_chance(world, 330);
 	lies->permille =
 		(unsigned)world_between(world, 50, lies->are_eager ? 50 : 900);
-	lies->old_count = 0;
 }
 
 bool is_liar(const struct sim_world *world, uint32_t node)
@@ -195,6 +193,36 @@ static void mine_again(struct sim_world *world, struct mining *mining)
 	pow_field_put(mining->header + mining->field, &field);
 }
 
+/* Do not list a forged block in the store: the store lists it when an honest
+ * node accepts it. */
+static const struct sim_block *keep_forged(
+	struct sim_world *world, const struct block *body)
+{
+	static uint8_t bytes[BLOCK_BYTES_MAX];
+	size_t size = block_encode(bytes, sizeof(bytes), body);
+	CHECK(size > 0);
+	return block_store_unlisted(&world->store,
+		&(struct block_ref){.bytes = view_of(bytes, size)},
+		&world->setup->genesis->network);
+}
+
+const struct sim_block *lie_seal(struct sim_world *world,
+	const struct keypair *liar, const struct header *header,
+	struct block *body, bool must_mine)
+{
+	static struct mining mining;
+	mining.header_size =
+		header_encode(mining.header, sizeof(mining.header), header);
+	CHECK(mining.header_size > 0);
+	mining.field = mining.header_size - header->engine.size;
+	if (must_mine)
+		mine_again(world, &mining);
+	body->header = view_of(mining.header, mining.header_size);
+	signature_make(&body->signature, liar, message_name(MESSAGE_BLOCK),
+		&world->setup->genesis->network, body->header);
+	return keep_forged(world, body);
+}
+
 /* Make a block of the liar from this one. Either one field of the header is
  * changed, and sometimes the body is missing. Or only the
  * signature is false: then the block has the same hash. */
@@ -203,40 +231,22 @@ static const struct sim_block *forge(struct sim_world *world,
 	bool is_signed)
 {
 	static struct block body;
-	static uint8_t bytes[BLOCK_BYTES_MAX];
-	const struct hash *network = &world->setup->genesis->network;
-	struct mining mining = {0};
 	struct header header = block->ref.header;
 	enum err err = block_decode(&body, block->ref.bytes);
 	CHECK(err == ERR_OK);
-	if (is_signed) {
-		header.proposer = liar->key;
-		change_header(world, &header);
-	}
-	if (is_signed && world_chance(world, 200))
-		body.txs_count = body.receipts_count = 0;
-	mining.header_size =
-		header_encode(mining.header, sizeof(mining.header), &header);
-	CHECK(mining.header_size > 0);
-	mining.field = mining.header_size - header.engine.size;
-	if (world->options->engine->mines && is_signed)
-		mine_again(world, &mining);
-	body.header = view_of(mining.header, mining.header_size);
-	signature_make(&body.signature, liar, message_name(MESSAGE_BLOCK),
-		network, body.header);
-	if (!is_signed)
+	if (!is_signed) {
+		signature_make(&body.signature, liar,
+			message_name(MESSAGE_BLOCK),
+			&world->setup->genesis->network, body.header);
 		body.signature.bytes[0] ^= 1;
-	size_t size = block_encode(bytes, sizeof(bytes), &body);
-	CHECK(size > 0);
-	/* Do not list the forged block in the store: the store lists it when an
-	 * honest node accepts it. */
-	struct sim_block *forged =
-		block_store_alloc(&world->store, sizeof(*forged));
-	memset(forged, 0, sizeof(*forged));
-	err = block_open(&forged->ref,
-		block_store_copy(&world->store, view_of(bytes, size)), network);
-	CHECK(err == ERR_OK);
-	return forged;
+		return keep_forged(world, &body);
+	}
+	header.proposer = liar->key;
+	change_header(world, &header);
+	if (world_chance(world, 200))
+		body.txs_count = body.receipts_count = 0;
+	return lie_seal(
+		world, liar, &header, &body, world->options->engine->mines);
 }
 
 /* Some of its own blocks, a liar sends to nobody with a valid signature. So
@@ -283,7 +293,7 @@ static const struct sim_block *rival(
 	return NULL;
 }
 
-static void sign_statement(struct sim_world *world, struct packet *packet,
+void lie_sign(struct sim_world *world, struct packet *packet,
 	const struct checkpoint_statement *statement)
 {
 	struct signed_checkpoint checkpoint = checkpoint_sign(
@@ -319,7 +329,7 @@ static void change_checkpoint(struct sim_world *world, struct packet *packet)
 	statement->round = round;
 	if (round > 0 && world_chance(world, 300))
 		statement->round = other_number(world, round) % 100;
-	sign_statement(world, packet, statement);
+	lie_sign(world, packet, statement);
 }
 
 void lie_countersign(struct sim_world *world, const struct packet *received)
@@ -331,7 +341,7 @@ void lie_countersign(struct sim_world *world, const struct packet *received)
 		return;
 	struct packet *packet = packet_new(
 		&world->net, received->kind, received->to, received->from);
-	sign_statement(world, packet, &checkpoint.statement);
+	lie_sign(world, packet, &checkpoint.statement);
 	net_send_unchanged(world, packet);
 }
 
@@ -371,6 +381,8 @@ static void keep_packet(struct sim_world *world, const struct packet *packet)
 
 bool lie_change_packet(struct sim_world *world, struct packet *packet)
 {
+	if (world->options->by_hand)
+		return lie_send(world, packet);
 	if (world_chance(world, 100))
 		keep_packet(world, packet);
 	spoil_own_blocks(world, packet);

@@ -59,7 +59,7 @@ bool net_passes(const struct sim_world *world, const struct packet *packet)
 	return !link_of(world, packet)->cut;
 }
 
-static int64_t latency(struct sim_world *world, const struct link *link)
+int64_t net_latency(struct sim_world *world, const struct link *link)
 {
 	int64_t after = link->latency_us;
 	if (link->jitter_us > 0)
@@ -76,7 +76,8 @@ static void put(
 {
 	queue_put(&world->plans,
 		(struct plan){
-			.at_us = world->now_us + latency(world, link),
+			.at_us = world->now_us + net_latency(world, link),
+			.sent_us = world->now_us,
 			.kind = PLAN_PACKET,
 			.who = packet->to,
 			.what = packet,

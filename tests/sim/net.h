@@ -38,8 +38,9 @@ struct packet {
 	struct sim_tx *tx;
 	struct view receipt; /* receipt of a final transaction */
 	const struct sim_snapshot *state;
-	bool headers; /* blocks are sent without their bodies */
-	bool is_copy; /* the network has doubled a packet */
+	bool headers;  /* blocks are sent without their bodies */
+	bool is_copy;  /* the network has doubled a packet */
+	bool is_false; /* a lie that a person has chosen (lie_chosen.c) */
 	size_t block_count;
 	const struct sim_block *blocks[ENGINE_ATTACH_MAX];
 	size_t message_size;
@@ -74,6 +75,8 @@ void packet_drop(struct sim_net *net, struct packet *packet);
 void net_send(struct sim_world *world, struct packet *packet);
 /* Send a packet unchanged, even if the liar sends it. */
 void net_send_unchanged(struct sim_world *world, struct packet *packet);
+/* Draw how long a message takes on this link, in microseconds. */
+int64_t net_latency(struct sim_world *world, const struct link *link);
 /* True if a packet that has arrived may be delivered: its link is not cut. */
 bool net_passes(const struct sim_world *world, const struct packet *packet);
 

@@ -11,7 +11,7 @@
 void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
 {
 	disk_clear(&node->disk);
-	if (world->options->bug == BUG_NONE &&
+	if (world->options->bug == BUG_NONE && !world->options->by_hand &&
 		world->options->seconds <= DISK_FILES_SECONDS)
 		disk_use_files(&node->disk, random_next(&world->random));
 	*node = (struct sim_node){
@@ -80,8 +80,10 @@ static uint64_t find_final_height(
 	if (height > node->disk.durable.tip)
 		height = node->disk.durable.tip;
 	const struct sim_block *block = disk_durable(&node->disk, height);
-	return block != NULL && block == world->checker.final[height] ? height
-								      : 0;
+	/* A liar can be ahead of the checker's chain. */
+	bool is_final = block != NULL && height <= world->checker.final_tip &&
+			block == world->checker.final[height];
+	return is_final ? height : 0;
 }
 
 static struct replica *fresh_replica(
@@ -92,7 +94,7 @@ static struct replica *fresh_replica(
 		.engine = world->options->engine,
 		.genesis = world->setup->genesis,
 		.self = node->self,
-		.limits = replica_limits_small,
+		.limits = world->limits,
 		.election_ms = world->election_ms / (is_eager ? 2 : 1),
 		.heartbeat_ms = world->heartbeat_ms,
 		.skew_ms = SKEW_MS,
@@ -104,7 +106,6 @@ static struct replica *fresh_replica(
 		.record = view_of(node->disk.durable.record,
 			node->disk.durable.record_size),
 	};
-	config.limits.snapshot_every = world->snapshot_every;
 	struct replica *replica = NULL;
 	void *memory = fresh_memory(node, replica_bytes(&config));
 	enum err err = replica_init(&replica, memory, &config);
@@ -199,7 +200,7 @@ static void open_core(struct sim_world *world, struct sim_node *node)
 		.engine = world->options->engine,
 		.genesis = world->setup->genesis,
 		.self = node->self,
-		.limits = &replica_limits_small,
+		.limits = &world->limits,
 		.must_recover = disk->must_recover,
 		.record = view_of(disk->record, disk->record_size),
 		.log_tip = disk_reported_lost(&node->disk),
@@ -208,7 +209,7 @@ static void open_core(struct sim_world *world, struct sim_node *node)
 		config.log_tip = disk->tip;
 	node_core_open(&node->core, &config, node->core.replica);
 	/* A liar signs anything. */
-	if (is_liar(world, node->number))
+	if (is_liar(world, node->number) || node->is_unguarded)
 		node->core.signed_height = UINT64_MAX;
 }
 

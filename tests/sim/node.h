@@ -55,6 +55,8 @@ struct sim_node {
 	/* True if the node must restart with its log up to restart_height. */
 	bool must_restart;
 	uint64_t restart_height;
+	/* For a lesson: the node has lost a disk, and must not notice that. */
+	bool is_unguarded;
 	bool healthy;         /* the node works after the end of the faults */
 	uint64_t incarnation; /* number of starts and crashes */
 	uint32_t lost_disks;  /* number of disks that it has lost */

@@ -169,7 +169,8 @@ void node_checkpoint(struct sim_world *world, struct sim_node *node,
 	};
 	struct tick tick = node_tick(world, node);
 	trace_vote(world, node, packet);
-	if (is_liar(world, node->number) && !is_liar(world, packet->from))
+	if (is_liar(world, node->number) && !is_liar(world, packet->from) &&
+		!world->options->by_hand)
 		lie_countersign(world, packet);
 	enum err err = node_step(world, node, &tick, &event);
 	node_carry_out(world, node);

@@ -265,11 +265,15 @@ static void on_evidence(struct sim_world *world, struct sim_node *node,
 	const struct output *output)
 {
 	const struct sim_node *accused = node_of_key(world, &output->to);
-	if (!accused || !is_liar(world, accused->number))
+	if (!accused ||
+		!(is_liar(world, accused->number) || accused->is_unguarded))
 		world_fail(world, RESULT_WRONG,
 			"node %u: evidence that an honest node signed twice "
 			"at height %llu",
 			node->number, (unsigned long long)output->height);
+	else if (world->options->by_hand)
+		world_note(world, node, NOTE_EVIDENCE, accused->number,
+			output->height, 0);
 }
 
 static void on_recovered(struct sim_world *world, struct sim_node *node,
@@ -285,6 +289,8 @@ static void on_halt(struct sim_world *world, struct sim_node *node,
 	const char *why = output->type == OUTPUT_HALT
 				  ? err_name(output->err)
 				  : "a quorum has signed another one there";
+	if (output->type == OUTPUT_CONTRADICTION && !world->liar_acts)
+		world->checker.two_finals = output->height;
 	world_note(world, node, NOTE_HALT, output->err, output->height, 0);
 	world_fail(world, RESULT_WRONG, "node %u stops at block %llu: %s",
 		node->number, (unsigned long long)output->height, why);

@@ -39,6 +39,7 @@ enum plan_kind {
 
 struct plan {
 	int64_t at_us;
+	int64_t sent_us; /* when a message left; 0: the event is no message */
 	uint64_t sequence;
 	enum plan_kind kind;
 	uint32_t who; /* node number or request slot */

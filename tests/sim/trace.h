@@ -57,7 +57,8 @@
 	X(LIE, "LIES", "packet", "to", "")                                     \
 	X(ETCD, "-> etcd", "from", "put", "lead")                              \
 	X(ETCD_ANSWER, "<- etcd", "head", "term", "blocks")                    \
-	X(ETCD_RESTORED, "ETCD RESTORED", "head", "lost", "")
+	X(ETCD_RESTORED, "ETCD RESTORED", "head", "lost", "")                  \
+	X(EVIDENCE, "EVIDENCE against", "node", "height", "")
 
 enum trace_note {
 #define X(name, word, a, b, c) NOTE_##name,

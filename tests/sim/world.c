@@ -49,6 +49,8 @@ void world_note(struct sim_world *world, const struct sim_node *node,
 {
 	trace_note(&world->trace, world->now_us, node ? 'n' : '-',
 		node ? node->number : 0, note, a, b, c);
+	if (node && world->on_note)
+		world->on_note(world, node, note, (const uint64_t[]){a, b, c});
 }
 
 uint64_t world_random(struct sim_world *world, uint64_t bound)
@@ -185,6 +187,7 @@ void world_close(struct sim_world *world)
 	net_free(&world->net);
 	client_free(&world->clients);
 	check_free(&world->checker);
+	lie_clear(&world->lies);
 }
 
 /* Draw the number of voters. With one liar, there are at least four, and with
@@ -210,17 +213,16 @@ static void drop_plans(struct sim_world *world)
 	queue_clear(&world->plans);
 }
 
-/* Draw the rules of proof of work. Blocks are easy enough to be really
- * mined. */
-static void draw_rules(struct sim_world *world)
+void world_set_mining(
+	struct sim_world *world, time_ms interval_ms, uint32_t depth)
 {
 	struct pow_rules *rules = &world->setup->genesis->pow;
 	rules->bits = 0x2000ffff;
-	rules->interval_ms = world_between(world, 150, 600);
+	rules->interval_ms = interval_ms;
 	rules->retarget = POW_RETARGET_ASERT;
 	rules->half_life_ms = POW_HALF_LIFE_INTERVALS * rules->interval_ms;
-	rules->depth = (uint32_t)world_between(world, 1, 5);
-	world->snapshot_every = 0; /* no snapshots: the whole log is kept */
+	rules->depth = depth;
+	world->limits.snapshot_every = 0; /* the whole log is kept */
 	world->mesh = true;
 	world->election_ms = rules->interval_ms;
 }
@@ -241,10 +243,14 @@ static void draw_settings(
 	world->election_ms = world_between(world, 100, 300);
 	world->heartbeat_ms = world->election_ms / 6;
 	world->mesh = world_chance(world, 300);
-	world->snapshot_every = (uint64_t)world_between(world, 4, 40);
+	world->limits = replica_limits_small;
+	world->limits.snapshot_every = (uint64_t)world_between(world, 4, 40);
 	world->end_us = (int64_t)options->seconds * 1000000;
-	if (options->engine->mines)
-		draw_rules(world);
+	if (options->engine->mines) {
+		time_ms interval_ms = world_between(world, 150, 600);
+		world_set_mining(world, interval_ms,
+			(uint32_t)world_between(world, 1, 5));
+	}
 	size_t voters = options->nodes ? options->nodes : draw_voters(world);
 	size_t others = voters + 2 <= SIM_NODES_MAX
 				? (size_t)world_between(world, 0, 2)
@@ -254,7 +260,6 @@ static void draw_settings(
 	world->node_count = voters + others;
 	setup_members(world->setup, voters, standbys);
 	world->setup->genesis->liars = options->liars;
-	world->lies.count = world->lies.mask = 0;
 	if (options->liars > 0)
 		lie_begin(world, voters);
 }
@@ -287,7 +292,7 @@ static void begin_nodes(struct sim_world *world)
 			i, world->nodes[i].incarnation);
 }
 
-static void begin(struct sim_world *world, const struct sim_options *options,
+void world_reset(struct sim_world *world, const struct sim_options *options,
 	uint64_t seed)
 {
 	drop_plans(world);
@@ -300,10 +305,18 @@ static void begin(struct sim_world *world, const struct sim_options *options,
 	world->result = RESULT_PASSED;
 	world->why[0] = '\0';
 	world->now_us = 0;
+	world->same_time = 0;
 	world->healed = false;
 	world->trace.out = options->trace ? stdout : NULL;
 	random_seed(&world->random, seed);
 	bug_plant(options->bug);
+	lie_clear(&world->lies);
+}
+
+static void begin(struct sim_world *world, const struct sim_options *options,
+	uint64_t seed)
+{
+	world_reset(world, options, seed);
 	draw_settings(world, options);
 	fault_begin(world);
 	etcd_begin(world);
@@ -408,7 +421,8 @@ static void on_packet(struct sim_world *world, const struct plan *plan)
 		world->liar_acts = is_liar(world, packet->to);
 		if (packet->is_copy)
 			world->nodes[packet->to].copied_us = world->now_us;
-		node_packet(world, &world->nodes[packet->to], packet);
+		if (lie_receive(world, packet))
+			node_packet(world, &world->nodes[packet->to], packet);
 	}
 	packet_drop(&world->net, packet);
 }
@@ -479,6 +493,18 @@ static void run_plan(struct sim_world *world, const struct plan *plan)
 	}
 }
 
+void world_step(struct sim_world *world, const struct plan *plan)
+{
+	world->same_time =
+		plan->at_us == world->now_us ? world->same_time + 1 : 0;
+	world->now_us = plan->at_us;
+	if (world->same_time > SAME_TIME_MAX)
+		world_fail(world, RESULT_STUCK, "time stands still");
+	if (!postpone(world, plan))
+		run_plan(world, plan);
+	world->liar_acts = false;
+}
+
 static bool is_void(const struct sim_world *world)
 {
 	const struct totals *totals = &world->totals;
@@ -490,19 +516,11 @@ enum sim_result world_run(struct sim_world *world,
 	const struct sim_options *options, uint64_t seed)
 {
 	struct plan plan;
-	uint64_t same_time = 0;
 	begin(world, options, seed);
 	while (world->result == RESULT_PASSED &&
 		world->now_us < world->end_us &&
-		queue_take(&world->plans, &plan)) {
-		same_time = plan.at_us == world->now_us ? same_time + 1 : 0;
-		world->now_us = plan.at_us;
-		if (same_time > SAME_TIME_MAX)
-			world_fail(world, RESULT_STUCK, "time stands still");
-		if (!postpone(world, &plan))
-			run_plan(world, &plan);
-		world->liar_acts = false;
-	}
+		queue_take(&world->plans, &plan))
+		world_step(world, &plan);
 	if (world->result == RESULT_PASSED)
 		check_end(world);
 	world->totals.runs = 1;

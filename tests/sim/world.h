@@ -36,6 +36,9 @@ struct sim_options {
 	unsigned faults; /* allowed kinds of faults, as bits */
 	enum bug bug;
 	unsigned liars; /* number of voters that lie */
+	/* A person chooses the faults (tests/lab), and may choose more than the
+	 * network tolerates. */
+	bool by_hand;
 	bool planted, shrink, go_on, trace, verbose;
 };
 
@@ -67,9 +70,13 @@ struct sim_world {
 	bool healed;
 	time_ms election_ms, heartbeat_ms;
 	bool mesh;
-	uint64_t snapshot_every;
+	struct replica_limits limits;
 	struct plan_queue plans;
+	uint64_t same_time; /* events so far at now_us */
 	struct sim_trace trace;
+	/* If not NULL, this function gets each note of a node. */
+	void (*on_note)(struct sim_world *world, const struct sim_node *node,
+		enum trace_note note, const uint64_t numbers[3]);
 	struct block_store store;
 	struct sim_net net;
 	struct sim_etcd etcd;
@@ -91,6 +98,16 @@ void world_open(struct sim_world *world, struct setup *setup);
 void world_close(struct sim_world *world);
 enum sim_result world_run(struct sim_world *world,
 	const struct sim_options *options, uint64_t seed);
+
+/* Drop the previous run. The caller then sets up the next one. */
+void world_reset(struct sim_world *world, const struct sim_options *options,
+	uint64_t seed);
+/* Use these rules of proof of work. Blocks are easy enough to be really mined.
+ */
+void world_set_mining(
+	struct sim_world *world, time_ms interval_ms, uint32_t depth);
+/* Let an event happen that was taken from the queue. */
+void world_step(struct sim_world *world, const struct plan *plan);
 
 /* ---- functions that all parts of a run use ---- */
 
