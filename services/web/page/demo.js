@@ -33,3 +33,12 @@ export function run(command, a = "", b = "") {
     timer = setTimeout(() => tell("", false), NOTICE_MS);
   }).catch((error) => tell(error.message, true));
 }
+
+// The commands for nodes.js. A demo cluster heals only all links at once.
+export const commands = {
+  cut: (a, b) => run("cut", a, b),
+  join: () => run("heal"),
+  isolate: (names) => run("cut", names.join(), "all"),
+  kill: (name) => run("kill", name),
+  restart: (name) => run("restart", name),
+};

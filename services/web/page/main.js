@@ -2,7 +2,7 @@
 // that the time line shows.
 import {loadRefusals} from "./api.js";
 import {createChain, describeChain} from "./chain.js";
-import {allowDemo, isDemo, onDemo, run} from "./demo.js";
+import {allowDemo, commands, isDemo, onDemo, run} from "./demo.js";
 import {onResize} from "./dom.js";
 import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
@@ -102,8 +102,9 @@ function drawFigures(state) {
 
 // Draw what changes a few times a second at most.
 function drawSlowly(state, time) {
-  drawNetwork(find("links"), state);
-  drawScores(find("scores"), state);
+  const allowed = isDemo() ? commands : null;
+  drawNetwork(find("links"), state, allowed);
+  drawScores(find("scores"), state, allowed);
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals,
     (op) => showOperation(op, refusals));
@@ -173,7 +174,7 @@ find("utc").onclick = () => {
 };
 find("only-refused").onchange = () => draw(true);
 find("heal").onclick = () => run("heal");
-find("split").onclick = () => split(live);
+find("split").onclick = () => split(live, commands);
 onDemo((text, failed) => {
   find("notice").hidden = text === "";
   find("notice").textContent = text;

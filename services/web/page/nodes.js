@@ -1,12 +1,14 @@
 // The nodes: their links as a picture, and a list with each node's role,
 // trouble and score.
-import {isDemo, run} from "./demo.js";
+//
+// The caller passes the viewer's `commands`, or null if the viewer may only
+// watch: {cut(a, b), join(a, b), isolate(names), kill(name), restart(name)}.
 import {markOf} from "./marks.js";
 import {trouble} from "./model.js";
 import {clock, number, say} from "./words.js";
 
 const d3 = window.d3;
-const WIDTH = 320, HEIGHT = 250;
+export const WIDTH = 320, HEIGHT = 250;
 const ACROSS = 118, DOWN = 94; // half the size of the ring of nodes
 
 // Return the radius of a node's mark. Up to 16 must find room on the ring.
@@ -24,7 +26,8 @@ export function links(state) {
   })));
 }
 
-function places(state) {
+// Return the centre of each node, by name.
+export function places(state) {
   const nodes = [...state.nodes.keys()];
   return new Map(nodes.map((name, i) => {
     const turn = 2 * Math.PI * i / nodes.length - Math.PI / 2;
@@ -33,13 +36,16 @@ function places(state) {
   }));
 }
 
-const linkAction = (link) => link.cut ? say("heal")
-  : say("cut_link", link.a, link.b);
-const change = (link) => link.cut ? run("heal") : run("cut", link.a, link.b);
+const linkAction = (link) =>
+  say(link.cut ? "join_link" : "cut_link", link.a, link.b);
+const toggleLife = (commands, node) =>
+  commands[node.up ? "kill" : "restart"](node.node);
 
-function drawLinks(root, state, at, demo) {
-  const group = root.select(".links").selectAll(":scope > g")
-    .data(links(state), (d) => d.a + " " + d.b).join((enter) => {
+export function drawLinks(layer, list, at, commands) {
+  const canChange = (link) => commands && !link.off;
+  const change = (link) => commands[link.cut ? "join" : "cut"](link.a, link.b);
+  const group = layer.selectAll(":scope > g")
+    .data(list, (d) => d.a + " " + d.b).join((enter) => {
       const added = enter.append("g");
       added.append("line").attr("class", "reach");
       added.append("line").attr("class", "line");
@@ -48,10 +54,10 @@ function drawLinks(root, state, at, demo) {
       return added;
     })
     .attr("class", (d) => d.off ? "off" : d.cut ? "cut" : "whole")
-    .attr("role", (d) => demo && !d.off ? "button" : null)
-    .attr("tabindex", (d) => demo && !d.off ? 0 : null)
-    .attr("aria-label", (d) => demo && !d.off ? linkAction(d) : null)
-    .on("click", (d) => demo && !d.off && change(d))
+    .attr("role", (d) => canChange(d) ? "button" : null)
+    .attr("tabindex", (d) => canChange(d) ? 0 : null)
+    .attr("aria-label", (d) => canChange(d) ? linkAction(d) : null)
+    .on("click", (d) => canChange(d) && change(d))
     .on("keydown", (d) => {
       if ([" ", "Enter"].includes(d3.event.key)) {
         d3.event.preventDefault();
@@ -64,10 +70,10 @@ function drawLinks(root, state, at, demo) {
   group.select("path").attr("transform", (d) => `translate(${
     (at.get(d.a).x + at.get(d.b).x) / 2},${
     (at.get(d.a).y + at.get(d.b).y) / 2})`);
-  group.select("title").label((d) => demo && !d.off ? linkAction(d) : "");
+  group.select("title").label((d) => canChange(d) ? linkAction(d) : "");
 }
 
-function drawNodes(root, state, at, demo) {
+function drawNodes(root, state, at, commands) {
   const group = root.select(".nodes").selectAll(":scope > g")
     .data([...state.nodes.values()], (d) => d.node).join((enter) => {
       const added = enter.append("g");
@@ -82,21 +88,20 @@ function drawNodes(root, state, at, demo) {
       trouble(state, d) ? "troubled" : ""].join(" "))
     .attr("transform", (d) =>
       `translate(${at.get(d.node).x},${at.get(d.node).y})`)
-    .on("click", (d) => demo && run(d.up ? "kill" : "restart", d.node));
+    .on("click", (d) => commands && toggleLife(commands, d));
   const size = radius(state.nodes.size);
   group.select(".crown").attr("r", 1.25 * size);
   group.select(".face").attr("r", size);
   group.select("text").label((d) => markOf(d.node).letter)
     .attr("y", 0.35 * size).style("font-size", 0.95 * size + "px");
-  group.select("title").label((d) => !demo ? d.node
+  group.select("title").label((d) => !commands ? d.node
     : say(d.up ? "kill_node" : "restart_node", d.node));
 }
 
 const leads = (node) => node.up && node.role === "leader";
 
-export function drawNetwork(svg, state) {
+export function drawNetwork(svg, state, commands) {
   const root = d3.select(svg);
-  const demo = isDemo();
   const at = places(state);
   if (root.select("g").empty()) {
     root.attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`);
@@ -105,18 +110,18 @@ export function drawNetwork(svg, state) {
     root.append("g").attr("class", "nodes").attr("aria-hidden", true);
   }
   const cut = links(state).filter((link) => link.cut && !link.off).length;
-  root.classed("demo", demo).attr("role", demo ? "group" : "img")
+  root.classed("demo", commands).attr("role", commands ? "group" : "img")
     .attr("aria-label", say("links_picture", cut));
-  drawLinks(root, state, at, demo);
-  drawNodes(root, state, at, demo);
+  drawLinks(root.select(".links"), links(state), at, commands);
+  drawNodes(root, state, at, commands);
 }
 
 // Cut the network in two. The smaller part has the leader, so that the others
 // must elect a new one.
-export function split(state) {
+export function split(state, commands) {
   const names = [...state.nodes.values()].filter((node) => node.up)
     .sort((a, b) => leads(b) - leads(a)).map((node) => node.node);
-  run("cut", names.slice(0, Math.floor(names.length / 2)).join(), "all");
+  commands.isolate(names.slice(0, Math.floor(names.length / 2)));
 }
 
 // ---- the list ----
@@ -151,10 +156,9 @@ function enterRow(enter) {
   return row;
 }
 
-export function drawScores(list, state) {
+export function drawScores(list, state, commands) {
   const nodes = [...state.nodes.values()];
   const best = Math.max(1, ...nodes.map((node) => node.score));
-  const demo = isDemo();
   const row = d3.select(list).selectAll(":scope > li")
     .data(nodes, (d) => d.node).join(enterRow)
     .attr("class", (d) => [markOf(d.node).colour, leads(d) ? "leads" : "",
@@ -169,13 +173,13 @@ export function drawScores(list, state) {
     .attr("aria-label", (d) => say("blocks_made", number(d.score)))
     .attr("role", "img");
   row.select(".race i").style("width", (d) => 100 * d.score / best + "%");
-  row.select(".buttons").attr("hidden", demo ? null : "");
+  row.select(".buttons").attr("hidden", commands ? null : "");
   row.select(".life").label((d) => say(d.up ? "kill" : "restart"))
     .attr("aria-label", (d) =>
       say(d.up ? "kill_node" : "restart_node", d.node))
-    .on("click", (d) => run(d.up ? "kill" : "restart", d.node));
+    .on("click", (d) => toggleLife(commands, d));
   row.select(".isolate").label(say("isolate"))
     .attr("aria-label", (d) => say("isolate_node", d.node))
     .attr("disabled", (d) => d.up && d.links.length > 0 ? null : "")
-    .on("click", (d) => run("cut", d.node, "all"));
+    .on("click", (d) => commands.isolate([d.node]));
 }

@@ -89,6 +89,7 @@ const WORDS = {
   restart_node: ["Restart {0}", "{0} を再起動"],
   isolate_node: ["Cut off {0} from all others", "{0} を他のすべてから切り離す"],
   cut_link: ["Cut the link {0} – {1}", "{0} – {1} を切断"],
+  join_link: ["Heal all links", "すべて復旧"],
   heal: ["Heal all links", "すべて復旧"],
   split: ["Split the network", "分断する"],
   working: ["Working: {0}", "実行中: {0}"],
