@@ -29,8 +29,10 @@ export function newsText(item) {
 const concerned = (item) => item.kind === "fork" ? item.losers ?? []
   : item.node ? [item.node] : [];
 
-// on_moment(time): show the past moment of an item.
-export function drawNews(list, state, onMoment) {
+// on_moment(time): show the past moment of an item. text(item) and when(item)
+// return its sentence and its time.
+export function drawNews(list, state, onMoment, text = newsText,
+  when = (item) => clock(item.time, true)) {
   const view = d3.select(list);
   view.selectAll(".empty").data(state.news.length ? [] : [0]).join("li")
     .attr("class", "empty").label(say("no_news"));
@@ -43,8 +45,8 @@ export function drawNews(list, state, onMoment) {
       return added;
     }).order().attr("class", (d) => [d.kind,
       d.kind === "node" && !d.up ? "bad" : ""].join(" "));
-  row.select("time").label((d) => clock(d.time, true));
-  row.select("button").label(newsText).attr("title", say("go_there"))
+  row.select("time").label(when);
+  row.select("button").label(text).attr("title", say("go_there"))
     .on("click", (d) => onMoment(d.at));
   row.select(".chips").selectAll("abbr").data(concerned, (d) => d)
     .join("abbr").attr("class", (d) => markOf(d).colour)

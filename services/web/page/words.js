@@ -230,6 +230,9 @@ const WORDS = {
     + "箱はブロック、色は作成したノードを表します。"],
 };
 
+// Add the texts of another page, or replace some.
+export const addWords = (words) => Object.assign(WORDS, words);
+
 const read = (name) => {
   try {
     return localStorage.getItem(name);
