@@ -9,7 +9,7 @@ import {clock, date, kindText, money, number, ownerWords, ruleText, say, span}
 const d3 = window.d3;
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
 
-function open(title, fill) {
+export function open(title, fill) {
   const dialog = document.querySelector("#sheet");
   const view = d3.select(dialog);
   view.selectAll("*").remove();
@@ -24,7 +24,7 @@ function open(title, fill) {
     view.select("button").node().focus();
 }
 
-function facts(view, rows) {
+export function facts(view, rows) {
   const list = view.append("dl");
   rows.filter(([, value]) => value).forEach(([name, value]) => {
     list.append("dt").text(say(name));
