@@ -156,19 +156,19 @@ def page_follows(c, view):
 
 
 def page_shows_it(c, web):
-    import page  # exits without Selenium
+    from browser import Page, browser, is_accessible  # exits without Selenium
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where, \
-            page.browser() as driver:
-        view = page.Page(driver, "http://127.0.0.1:%d/" % web.port)
+            browser() as driver:
+        view = Page(driver, "http://127.0.0.1:%d/" % web.port)
         view.sees("#proposals", "1 of 2 keys have agreed: ")
         rules_are_shown(view)
         missing = npm(where, ["axe-core"])
         if missing:
             print("accessibility: left out: " + missing)
         else:
-            page.is_accessible(view, where)
+            is_accessible(view, where)
             view.click("#sheet form button")
-            page.is_accessible(view, where)
+            is_accessible(view, where)
         page_follows(c, view)
         errors = [row for row in driver.get_log("browser")
                   if row["level"] == "SEVERE"]

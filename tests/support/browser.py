@@ -1,0 +1,75 @@
+"""tests/support/browser.py -- Chromium for the tests of web pages, and the
+accessibility rules of axe-core. Without Selenium, the import ends the test with
+exit code 77 (skipped).
+"""
+import contextlib
+import os
+import sys
+
+from cluster import expect, until
+
+try:
+    from selenium import webdriver
+    from selenium.common.exceptions import WebDriverException
+    from selenium.webdriver.chrome.service import Service
+except ImportError:
+    print("skipped: there is no browser; run/setup.sh browser installs it")
+    sys.exit(77)
+
+ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
+             "--disable-dev-shm-usage"]
+
+
+@contextlib.contextmanager
+def browser():
+    options = webdriver.ChromeOptions()
+    options.binary_location = "/usr/bin/chromium"
+    for argument in ARGUMENTS:
+        options.add_argument(argument)
+    options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
+    driver = webdriver.Chrome(service=Service("/usr/bin/chromedriver"),
+                              options=options)
+    driver.set_script_timeout(120)
+    try:
+        yield driver
+    finally:
+        driver.quit()
+
+
+class Page:
+    def __init__(self, driver, address):
+        self.driver = driver
+        until(lambda: self.open(address), 20, "the page is there")
+
+    def open(self, address):
+        with contextlib.suppress(WebDriverException):
+            self.driver.get(address)
+            return True
+        return False
+
+    def read(self, selector):
+        """Return the texts of all elements that match."""
+        return self.driver.execute_script(
+            "return [...document.querySelectorAll(arguments[0])]"
+            ".map((element) => element.textContent)", selector)
+
+    def click(self, selector):
+        """Click an element in the page, also if another one moves over it."""
+        self.driver.execute_script(
+            "document.querySelector(arguments[0]).dispatchEvent("
+            "new MouseEvent('click', {bubbles: true}))", selector)
+
+    def sees(self, selector, text, seconds=30):
+        until(lambda: any(text in found for found in self.read(selector)),
+              seconds, "%s has %r: %s" % (selector, text, self.read(selector)))
+
+
+def is_accessible(page, where):
+    with open(os.path.join(where, "node_modules", "axe-core",
+                           "axe.min.js"), encoding="utf-8") as file:
+        page.driver.execute_script(file.read())
+    found = page.driver.execute_async_script(
+        "const done = arguments[0]; axe.run().then((result) => done("
+        "result.violations.map((rule) => rule.id + ': ' + rule.help + ' '"
+        " + rule.nodes[0].target)))")
+    expect(found == [], found)
