@@ -96,7 +96,8 @@ def refusal_is_explained(c, page):
     page.click("#traffic .refused button")
     page.sees("#sheet", "alice: A")
     page.sees("#sheet h3", "Free instead")
-    page.click("#sheet form button")
+    page.driver.find_element("css selector", "#sheet form button").click()
+    expect(not page.read("#sheet[open]"), "a real click closes the sheet")
 
 
 def past_is_drawn(page):

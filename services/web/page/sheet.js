@@ -17,7 +17,10 @@ export function open(title, fill) {
   fill(view);
   view.append("form").attr("method", "dialog").append("button")
     .text(say("close"));
-  dialog.onclick = (event) => event.target === dialog && dialog.close();
+  dialog.onclick = (event) => { // a result of false would cancel the click
+    if (event.target === dialog)
+      dialog.close();
+  };
   if (!dialog.open)
     dialog.showModal();
   else // the button that had the focus is gone
