@@ -7,6 +7,7 @@
 #   run/setup.sh programs   only those that build and run Perch
 #   run/setup.sh peers      etcd and PostgreSQL, for `run/bench.sh --peers`
 #   run/setup.sh browser    Chromium, which tests the page
+#   run/setup.sh lab        clang and the other tools that run/lab.sh needs
 #   run/setup.sh arm64      all packages, a cross compiler and QEMU; unpack the
 #                           libraries for arm64 into build/arm64/root
 set -eu
@@ -33,6 +34,10 @@ case ${1:-} in
 programs) packages=$programs ;;
 peers) packages="etcd-server postgresql" ;;
 browser) packages="chromium chromium-driver python3-selenium" ;;
+lab)
+	packages="$programs $tests clang lld wasi-libc libclang-rt-dev-wasm32
+esbuild"
+	;;
 arm64)
 	packages="$programs $tests gcc-aarch64-linux-gnu qemu-user"
 	# shellcheck disable=SC2086

@@ -23,6 +23,9 @@
 #   --go-on          go on after a seed that fails
 #   --trace          print every event
 #   --verbose        print a line for each seed
+#   --replay LINK    run a link of the laboratory (run/lab.sh), in single quotes;
+#                    of the other options, only --trace and --view count
+#   --view           with --replay: print what the page shows, as JSON
 #
 # The last line is a summary. Exit codes: 0 passed, 1 void (too little happened),
 # 2 wrong usage, 127 crash, 128 no progress, 129 wrong result.

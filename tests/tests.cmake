@@ -156,8 +156,8 @@ set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 	ASAN_OPTIONS=detect_leaks=1)
 # The short run. Three of its tests load a cluster, break something and count
 # (crash, engines, members), and one makes a fork (undone).
-set_tests_properties(system_bft system_crash system_engines system_members
-	system_operating system_policy system_session system_undone attack_false_timetable
+set_tests_properties(system_bft system_crash system_engines system_lab_links
+	system_members system_operating system_policy system_session system_undone attack_false_timetable
 	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_invalid_messages system_power_cut
 	system_submit attack_lying_member attack_single_signature
@@ -189,7 +189,8 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/connect.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/mqtt.c
-	${CMAKE_SOURCE_DIR}/tests/fuzz/etcd.c)
+	${CMAKE_SOURCE_DIR}/tests/fuzz/etcd.c
+	${CMAKE_SOURCE_DIR}/tests/lab/link.c)
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
 	perch_memory_broker perch_node perch_airway ${MSGPACKC})
 target_compile_definitions(perch_fuzz PRIVATE
@@ -203,7 +204,7 @@ set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot pass base45
 		mavlink pad_report connect zap etcd mqtt airway_request
-		airway_token ed25519 expression op_text)
+		airway_token ed25519 expression op_text lab_link)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")
@@ -221,6 +222,7 @@ if(PERCH_FUZZ)
 	endforeach()
 endif()
 include(${CMAKE_CURRENT_LIST_DIR}/sim/sim.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/lab/lab.cmake)
 
 # The sanitizer runs of run/test.sh skip the label `long`: these tests take
 # long, and the other tests cover the same memory accesses.

@@ -14,6 +14,7 @@
 #include "gen/common.h"
 #include "gen/request.h"
 #include "gen/table.h"
+#include "lab/link.h"
 #include "ledger/block.h"
 #include "support/wire_any.h"
 #include "wire/explain.h"
@@ -209,6 +210,27 @@ static void fuzz_base45(struct view input)
 	CHECK(file.data == input.data || file.size <= sizeof(room));
 }
 
+static void fuzz_lab_link(struct view input)
+{
+	static struct lab_link link;
+	char error[LAB_ERROR_MAX] = "";
+	if (!lab_link_read(&link, error, input)) {
+		CHECK(error[0] != '\0' && error[strlen(error) - 1] == '.');
+		return;
+	}
+	CHECK(link.engine != NULL && link.nodes > 3 * link.liars);
+	CHECK(link.nodes <= LAB_NODES_MAX &&
+		link.click_count <= LAB_CLICKS_MAX);
+	for (size_t i = 0; i < link.click_count; i++) {
+		const struct click *click = &link.clicks[i];
+		CHECK(click->at_us >= (i > 0 ? click[-1].at_us : 0));
+		bool has_node = click->verb >= CLICK_KILL &&
+				click->verb != CLICK_SLOW &&
+				click->verb != CLICK_CLASH;
+		CHECK(!has_node || (uint32_t)click->arguments[0] < link.nodes);
+	}
+}
+
 const struct fuzz_target fuzz_targets[] = {
 	{"frame", fuzz_frame},
 	{"differ", fuzz_differ},
@@ -228,6 +250,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
 	{"op_text", fuzz_op_text},
+	{"lab_link", fuzz_lab_link},
 	{"mqtt", fuzz_mqtt, .is_slow = true},
 	{NULL, NULL},
 };

@@ -1,6 +1,7 @@
 /* sim/main.c -- perch-sim: a whole cluster in one thread, decided by a seed. */
 #include <string.h>
 
+#include "lab/replay.h"
 #include "run.h"
 #include "service/options.h"
 #include "study.h"
@@ -33,6 +34,10 @@ static struct setting settings[] = {
 	{"go-on", NULL, "go on after a seed that fails"},
 	{"trace", NULL, "print every event"},
 	{"verbose", NULL, "print a line for each seed"},
+	{"replay", "LINK",
+		"run a link of the laboratory; of the other options, only "
+		"--trace and --view count"},
+	{"view", NULL, "with --replay: print what the page shows, as JSON"},
 	{0},
 };
 
@@ -61,9 +66,25 @@ static enum sim_mode read_mode(void)
 	options_refuse(&given, "mode", "say live, harsh or mixed");
 }
 
+static int replay(const char *text)
+{
+	static struct lab_link link;
+	char error[LAB_ERROR_MAX];
+	if (strchr(text, '=') == NULL)
+		options_refuse(&given, "replay",
+			"this is no link of the laboratory; copy it there, and "
+			"put it in single quotes");
+	if (!lab_link_read(&link, error, view_text(text)))
+		options_refuse(&given, "replay", error);
+	return lab_replay(&link, options_flag(&given, "trace"),
+		options_flag(&given, "view"));
+}
+
 int main(int argc, char **argv)
 {
 	options_read(&given, argc, argv);
+	if (options_text(&given, "replay") != NULL)
+		return replay(options_text(&given, "replay"));
 	struct sim_options options = {
 		.engine = engine_find(options_text(&given, "engine")),
 		.seed = options_number(&given, "seed", 0, UINT64_MAX),

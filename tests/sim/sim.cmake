@@ -1,6 +1,8 @@
 # Build perch-sim, which simulates whole clusters in one process, and its tests
 # (see README.md in this folder).
-file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
+file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
+	${CMAKE_SOURCE_DIR}/tests/lab/*.c)
+list(FILTER sim_sources EXCLUDE REGEX /lab/browser.c)
 add_executable(perch-sim ${sim_sources})
 target_include_directories(perch-sim PRIVATE ${CMAKE_CURRENT_LIST_DIR}
 	${CMAKE_CURRENT_LIST_DIR}/..)

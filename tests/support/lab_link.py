@@ -1,0 +1,58 @@
+"""tests/support/lab_link.py -- links of the laboratory, and their views from
+perch-sim. tests/lab/README.md has the format of both.
+"""
+import json
+import os
+import random
+import subprocess
+
+from cluster import BIN, expect
+
+ENGINES = ["ordered", "bft", "pow", "etcd"]
+LIES = ["silent", "two", "state", "censor"]
+
+
+def link(engine, seconds, *clicks, **settings):
+    """Return a link. A click is (seconds, "verb.argument")."""
+    settings.update(engine=engine, at=round(seconds * 1e6), do=",".join(
+        "%d.%s" % (round(time * 1e6), text) for time, text in clicks))
+    return "&".join("%s=%s" % item for item in settings.items())
+
+
+def replay(*arguments):
+    return subprocess.run([os.path.join(BIN, "perch-sim"), "--replay",
+                           *arguments], capture_output=True, text=True)
+
+
+def view_of(text):
+    done = replay(text, "--view")
+    expect(done.returncode in (0, 129), "%s: %s" % (text, done.stderr))
+    return json.loads(done.stdout)
+
+
+def random_run(seed, tolerated):
+    """Return (clicks, settings) for 30 seconds. With `tolerated`, no more nodes
+    lie than the genesis allows, and all guards stay on."""
+    draw = random.Random(seed)
+    count = draw.choice([4, 5, 7] if tolerated else [2, 3, 4, 5, 5, 7])
+    liars = (count - 1) // 3 if tolerated else draw.randint(0, count // 4)
+    nodes = "ABCDEFG"[:count]
+
+    def some():
+        return "".join(draw.sample(nodes + "Z", draw.randint(1, 2)))
+
+    def click():
+        node = draw.choice(nodes)
+        liar = draw.choice(nodes[:liars]) if tolerated else node
+        return draw.choice([
+            "cut.%s.%sZ" % (some(), nodes), "cut.%s.%s" % (some(), some()),
+            "join.%s.%s" % (some(), some()), "heal", "kill." + node,
+            "restart." + node, "lose." + node, "clash",
+            "lie.%s.%s" % (liar, draw.choice(LIES + ["no"])),
+            "lie.%s.two" % liar, "slow.%d" % draw.choice([1, 2, 5, 20]),
+            "clock.%s.%d" % (node, draw.choice([0, 5, -60, 3600])),
+            "heal" if tolerated else "forget." + node])
+
+    times = sorted(draw.uniform(0, 25) for _ in range(draw.randint(3, 12)))
+    return ([(time, click()) for time in times],
+            {"seed": seed, "nodes": count, "liars": liars})
