@@ -276,6 +276,19 @@ TEST(unless_others_signed_another)
 	assert_int_equal(net.nodes[B].signed_height, 3);
 }
 
+/* B's log loses one of two signed blocks, and then the other one. */
+TEST(a_second_loss_keeps_the_first_limit)
+{
+	sign_and_restart();
+	for (uint64_t tip = 2; tip-- > 0;) {
+		net_crash(&net, B, 0);
+		net_log_cut(&net.nodes[B].disk, tip);
+		net_start(&net, B);
+		net_settle(&net);
+		assert_int_equal(engine(B)->sign_above, 2);
+	}
+}
+
 TEST(a_certificate_before_the_block)
 {
 	net.certificates = NET_NONE;

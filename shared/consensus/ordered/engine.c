@@ -250,8 +250,8 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 	if (o->promised > o->entries.tip) {
 		/* The log no longer has all blocks that this node promised to
 		 * sign. So it is unknown which blocks it signed at these
-		 * heights. */
-		o->sign_above = o->promised;
+		 * heights. An earlier loss may reach higher. */
+		o->sign_above = max(o->sign_above, o->promised);
 		o->promised = o->entries.tip;
 		o->promise_dirty = true;
 	}
@@ -286,7 +286,8 @@ static void on_recovered(struct ordered *o)
 	o->has_vote = true;
 	o->vote = o->self;
 	o->record_dirty = true;
-	o->promised = o->sign_above = o->final;
+	o->promised = o->final;
+	o->sign_above = max(o->sign_above, o->final);
 	o->promise_dirty = true;
 	o->acked = 0; /* acknowledge all blocks again: now it counts */
 }
