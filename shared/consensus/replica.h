@@ -179,8 +179,11 @@ void replica_signers(const struct replica *replica, struct signers *out);
  * one before the block at `height` changed the members. */
 bool replica_may_sign(const struct replica *replica, uint64_t height,
 	const struct key *member);
+/* True if a block that this node has signed can lose against another one: etcd
+ * can lose it, or a lying leader can give most nodes a second block. */
+bool replica_may_lose_signed(const struct replica *replica);
 /* True if this node may have signed another block than the final one at this
- * height: blocks that are ordered outside can be lost there. */
+ * height. A second signature there would be evidence against it. */
 bool replica_signed_another(const struct replica *replica, uint64_t height);
 
 /* ---- reading the replica ---- */

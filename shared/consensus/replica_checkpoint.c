@@ -61,10 +61,16 @@ static bool is_just_below(uint64_t height, uint64_t top)
 	return height <= top && height + UNFINAL_MAX > top;
 }
 
+bool replica_may_lose_signed(const struct replica *replica)
+{
+	return replica->ops->is_ordered_outside ||
+	       (replica->ops->leads && replica->config.genesis->liars > 0);
+}
+
 bool replica_signed_another(const struct replica *replica, uint64_t height)
 {
 	return is_just_below(height, replica->signed_lost) ||
-	       (replica->ops->is_ordered_outside &&
+	       (replica_may_lose_signed(replica) &&
 		       is_just_below(height, replica->status.sign_above));
 }
 

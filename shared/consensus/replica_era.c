@@ -112,7 +112,7 @@ struct view replica_keep_record(struct replica *replica, struct view record)
 		replica, view_of(replica->record, replica->record_size));
 }
 
-/* Blocks that are ordered outside can be lost after this node has signed them.
+/* Blocks can be lost after this node has signed them (replica_may_lose_signed).
  * Later engines must not sign others at these heights. UINT64_MAX: unknown. */
 static void note_lost(struct replica *replica, uint64_t height)
 {
@@ -278,7 +278,7 @@ void replica_change_engine(struct replica *replica, struct outputs *out)
 		replica->final != chain_tip(replica->chain).height)
 		return;
 	/* All other blocks that the engine's record names are final. */
-	if (replica->ops->is_ordered_outside)
+	if (replica_may_lose_signed(replica))
 		note_lost(replica, replica->status.sign_above);
 	(void)replica_keep_record(replica, view_of(NULL, 0));
 	replica_enter_era(replica, view_of(NULL, 0), out);

@@ -59,6 +59,8 @@ void core_sign_next(struct node_core *core, struct outputs *out)
  * or a later one, so it cannot change. A node therefore signs it even if it
  * lost the record of its earlier signatures with its disk. Otherwise, once
  * every node has lost a disk, nobody could prove the first years of a ledger.
+ * It leaves out only the last heights before such a loss, if it may have signed
+ * other blocks there. A later certificate proves these blocks, too.
  */
 static bool may_sign(const struct node_core *core, uint64_t height)
 {

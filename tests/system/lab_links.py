@@ -154,6 +154,17 @@ def tolerated_faults_break_no_promise():
             expect(view_of(text)["stopped"] is None, text)
 
 
+def a_leader_with_two_chains_frames_nobody():
+    """The checkers stop a run in which an honest node signs two blocks at one
+    height. With these seeds, a deceived node is asked for the second one."""
+    for seed in (178, 290):
+        clicks, settings = random_run(seed, tolerated=True)
+        text = link("ordered", 80, (0, "lie.A.two"), *clicks, (25, "heal"),
+                    (25, "slow.1"), *[(26, "restart." + n) for n in "ABCD"],
+                    **settings)
+        expect(view_of(text)["stopped"] is None, text)
+
+
 def the_longest_run_has_room():
     clicks = [(200, "cut.ABC.ABCDEFGZ"), (200, "slow.20"),
               *[(400, "clash")] * 196, (401, "heal"), (401, "slow.1")]
@@ -170,4 +181,5 @@ main(wrong_links_are_explained, an_address_is_a_link,
      a_liar_that_is_not_tolerated_breaks_the_ledger,
      the_last_honest_node_cannot_lie,
      only_an_unguarded_lost_disk_breaks_the_ledger,
-     tolerated_faults_break_no_promise, the_longest_run_has_room)
+     tolerated_faults_break_no_promise, a_leader_with_two_chains_frames_nobody,
+     the_longest_run_has_room)

@@ -437,6 +437,19 @@ TEST(lost_signatures_outlive_their_engine)
 		replica_signed_height(&engine_ordered, self.record), 3);
 }
 
+/* A lying leader gave node 0 blocks up to height 3, and it signed them. A
+ * quorum signed others. Its signature under those would make it look like a
+ * liar. */
+TEST(a_deceived_node_signs_no_second_block)
+{
+	begin("ordered");
+	self.replica->status.sign_above = 3;
+	assert_false(replica_signed_another(self.replica, 3));
+	self.genesis->liars = 1;
+	assert_true(replica_signed_another(self.replica, 3));
+	assert_false(replica_signed_another(self.replica, 4));
+}
+
 /* The log of node 0 has lost blocks that the earlier engine did not make final.
  * The next engine does not need them, so node 0 leads all the same. */
 TEST(lost_blocks_of_the_earlier_engine)
