@@ -1,0 +1,111 @@
+// Adds the wallets, etcd and the messages to perch-web's ring of nodes. The
+// messages move in every frame, so they are on a canvas: that needs no layout.
+import {toState} from "./state.js";
+import {HEIGHT, WIDTH, drawLinks, drawNetwork, places, say, sizeOf}
+  from "./web.js";
+
+const d3 = window.d3;
+const CIRCLE = "M-4,0a4,4 0 1,0 8,0a4,4 0 1,0 -8,0";
+const SHAPES = {
+  block: "M-5,-5h10v10h-10z",
+  vote: CIRCLE,
+  election: "M0,-6L6,0L0,6L-6,0z",
+  request: "M0,-5L5,4H-5z",
+  answer: "M0,5L5,-4H-5z",
+  other: "M-2,0a2,2 0 1,0 4,0a2,2 0 1,0 -4,0",
+  false: "M-8,0a8,8 0 1,0 16,0a8,8 0 1,0 -16,0M-6,6L6,-6",
+};
+const PATHS = Object.fromEntries(Object.entries(SHAPES).map(
+  ([kind, path]) => [kind, new Path2D(path)]));
+const MARGIN = 22; // a message begins and ends at the edge of a node
+const LANE = 3; // messages keep to the right, so that opposite ones pass
+const calm = matchMedia("(prefers-reduced-motion: reduce)");
+
+function drawLegend(list) {
+  d3.select(list).selectAll("li").data(Object.keys(SHAPES)).join((enter) => {
+    const added = enter.append("li");
+    added.append("svg").attr("viewBox", "-9 -9 18 18").attr("aria-hidden", true)
+      .append("path").attr("d", (d) => SHAPES[d]).attr("class", (d) => "m-" + d)
+      .style("color", (d) => `var(--${d})`);
+    added.append("span");
+    return added;
+  }).select("span").label((d) => say("message_" + d));
+}
+
+export function createRing(section, commands) {
+  const svg = section.querySelector(".ring");
+  const canvas = section.querySelector("canvas");
+  const root = d3.select(svg);
+  const pen = canvas.getContext("2d");
+  let at = new Map(), colours = {};
+  let isBlank = true;
+
+  function drawOthers(view) {
+    const spokes = !view.has_etcd ? [] : view.nodes.map((node) =>
+      ({a: node.node, b: "Z", off: !node.up, cut: !node.links.includes("Z")}));
+    drawLinks(root.selectAll(".spokes").data([0]).join((enter) =>
+      enter.insert("g", ".nodes").attr("class", "links spokes")),
+    spokes, at, commands);
+    root.selectAll(".other").data(view.has_etcd ? ["W", "Z"] : ["W"])
+      .join((enter) => {
+        const added = enter.append("g").attr("class", "other");
+        added.append("rect").attr("x", -24).attr("y", -10).attr("width", 48)
+          .attr("height", 20).attr("rx", 4);
+        added.append("text").attr("y", 3.5);
+        return added;
+      })
+      .attr("transform", (d) => `translate(${at.get(d).x},${at.get(d).y})`)
+      .select("text").label((d) => d === "W" ? say("wallets") : "etcd (Z)");
+  }
+
+  function drawNodes(view) {
+    const state = toState(view);
+    const style = getComputedStyle(document.documentElement);
+    colours = Object.fromEntries(Object.keys(SHAPES).map(
+      (kind) => [kind, style.getPropertyValue("--" + kind)]));
+    // With an even number of nodes, links cross the centre.
+    const aside = view.nodes.length % 2 === 0 ? 1 : 0;
+    at = places(state).set("W", {x: 26, y: 16})
+      .set("Z", {x: WIDTH / 2 + 34 * aside, y: HEIGHT / 2 + 8 - 22 * aside});
+    drawNetwork(svg, state, commands);
+    drawOthers(view);
+    drawLegend(section.querySelector(".kinds"));
+    root.selectAll(".nodes > g").selectAll(".lie")
+      .data((node) => node.lie ? [node] : []).join("text").attr("class", "lie")
+      .attr("y", 29).label(say("lies"));
+  }
+
+  function drawMessage(message, now, scale) {
+    const from = at.get(message.from), to = at.get(message.to);
+    const length = Math.hypot(to.x - from.x, to.y - from.y);
+    const x = (to.x - from.x) / length, y = (to.y - from.y) / length;
+    const part = calm.matches ? 0.7
+      : (now - message.sent) / (message.arrives - message.sent);
+    const way = MARGIN + part * (length - 2 * MARGIN);
+    pen.setTransform(scale, 0, 0, scale, scale * (from.x + way * x - LANE * y),
+      scale * (from.y + way * y + LANE * x));
+    pen.fillStyle = colours[message.kind];
+    pen.fill(PATHS[message.kind]);
+    if (message.false) {
+      pen.strokeStyle = colours.false;
+      pen.lineWidth = 2;
+      pen.stroke(PATHS.false);
+    }
+  }
+
+  function drawMessages(messages, now) {
+    if (isBlank && messages.length === 0)
+      return;
+    const scale = sizeOf(canvas).width * devicePixelRatio / WIDTH;
+    if (canvas.width !== Math.round(scale * WIDTH)) {
+      canvas.width = Math.round(scale * WIDTH);
+      canvas.height = Math.round(scale * HEIGHT);
+    }
+    pen.resetTransform();
+    pen.clearRect(0, 0, canvas.width, canvas.height);
+    messages.forEach((message) => drawMessage(message, now, scale));
+    isBlank = messages.length === 0;
+  }
+
+  return {drawNodes, drawMessages};
+}
