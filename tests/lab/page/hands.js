@@ -1,0 +1,77 @@
+// The viewer's controls: the faults, and the choice of engine and network.
+import {newRun, timeOf} from "./link.js";
+import {toState} from "./state.js";
+import {say, split} from "./web.js";
+import {engineName} from "./words.js";
+
+const d3 = window.d3;
+const NODES = [2, 3, 4, 5, 6, 7];
+const SLOW = [1, 2, 5, 10, 20];
+
+const find = (name) => document.getElementById(name);
+const liarsMax = (nodes) => Math.floor((nodes - 1) / 3);
+
+// Return the click that cuts some nodes off from all others, and from etcd.
+export const isolation = (view, names) => `cut.${names.join("")}.${view.nodes
+  .map((node) => node.node).filter((name) => !names.includes(name)).join("")}Z`;
+
+// Return the commands for nodes.js and sheets.js.
+export const createCommands = (player) => ({
+  click: player.click,
+  cut: (a, b) => player.click(`cut.${a}.${b}`),
+  join: (a, b) => player.click(`join.${a}.${b}`),
+  isolate: (names) => names.length > 0 &&
+    player.click(isolation(player.views[0], names)),
+  kill: (name) => player.click("kill." + name),
+  restart: (name) => player.click("restart." + name),
+  // The simulator's checkers need one node that has never lied.
+  mayLie: (name) => player.views[0].nodes.some(({node}) => node !== name &&
+    !player.run.do.some((click) => timeOf(click) <= player.run.at &&
+      click.includes(`.lie.${node}.`) && !click.endsWith(".no"))),
+});
+
+// Fill a <select>. A link may have a value that the list does not offer.
+export function offer(name, values, value, text = String) {
+  d3.select(find(name)).selectAll("option")
+    .data([...new Set([...values, value].map(String))])
+    .join("option").attr("value", (d) => d).label((d) => text(d));
+  find(name).value = value;
+}
+
+// Connect the controls. Return the function that draws them.
+export function createHands(player, commands, engines) {
+  function begin(values) {
+    const {engine, vs, seed, nodes, liars} = {...player.run, ...values};
+    player.open(newRun({engine, vs, seed, nodes,
+      liars: Math.min(liars, liarsMax(nodes))}), true);
+  }
+
+  find("split").onclick = () => split(toState(player.views[0]), commands);
+  find("heal").onclick = () => player.click("heal");
+  find("clash").onclick = () => player.click("clash");
+  find("slow").onchange = ({target}) => player.click("slow." + target.value);
+  // Another engine gets the same clicks, and is shown at the same moment.
+  for (const name of ["engine", "vs"])
+    find(name).onchange = ({target}) => player.change({[name]: target.value});
+  for (const name of ["nodes", "liars", "seed"])
+    find(name).onchange = ({target}) => target.reportValidity() &&
+      begin({[name]: Number(target.value)});
+  find("new").onclick = () => begin({seed: Math.floor(Math.random() * 1e5)});
+
+  let slow = null;
+  return function draw(isNew) {
+    const {run, views: [view]} = player;
+    if (isNew || slow !== view.slow)
+      offer("slow", SLOW, slow = view.slow, (factor) =>
+        factor === "1" ? say("slow_normal") : say("slow_by", factor));
+    if (!isNew)
+      return;
+    offer("engine", engines, run.engine, engineName);
+    offer("vs", ["", ...engines], run.vs,
+      (name) => name ? engineName(name) : say("nothing"));
+    offer("nodes", NODES, run.nodes);
+    offer("liars", [0, 1, 2].slice(0, liarsMax(run.nodes) + 1), run.liars);
+    if (document.activeElement !== find("seed"))
+      find("seed").value = run.seed;
+  };
+}
