@@ -1,0 +1,142 @@
+// Tells a story of stories.js. The link holds the moments at which its pages
+// were turned, so going back in time also turns the pages back.
+import {SECOND, newRun} from "./link.js";
+import {STORIES} from "./stories.js";
+import "./story_words.js";
+import {say} from "./web.js";
+
+const d3 = window.d3;
+const PATIENCE = 60 * SECOND; // after that, a page stops waiting for its event
+const NAMES = Object.keys(STORIES);
+
+const find = (name) => document.getElementById(name);
+const write = (name, text) => d3.select(find(name)).label(text);
+
+// Connect the story's buttons. Return the function that draws it.
+export function createStory(player) {
+  const title = find("story").querySelector("h2");
+  let then = null; // the view at the beginning of the page
+  let kept = null; // {at, value}: the event that this page has waited for
+  let shownPage = null;
+  let wantsFocus = false;
+
+  function begin(name) {
+    player.open(newRun({...STORIES[name].run, story: name}), true);
+    wantsFocus = true;
+    scrollTo(0, 0);
+  }
+
+  function leave() {
+    player.change({story: "", turns: [], guess: ""});
+    wantsFocus = true;
+  }
+
+  // Do a page's clicks, and go to the next page.
+  function turn(clicks, guess = "") {
+    player.click(...clicks);
+    player.change({turns: [...player.run.turns, player.run.at], guess});
+    player.play(true);
+  }
+
+  // Pause when see() first returns something, and return that from then on.
+  function keep(see) {
+    const value = !kept && see();
+    if (value) {
+      kept = {at: player.run.at, value};
+      player.play(false);
+    }
+    return kept?.value;
+  }
+
+  find("again").onclick = () => begin(player.run.story);
+  find("leave").onclick = leave;
+
+  function drawList() {
+    d3.select("#stories ol").selectAll("button").data(NAMES)
+      .join((enter) => enter.append("li").append("button"))
+      .attr("value", (d) => d).classed("primary", (d, i) => i === 0)
+      .label((d, i) => `${i === 0 ? "▶" : i + 1 + "."} ${say(d + "_title")}`)
+      .on("click", begin);
+  }
+
+  function drawAction(text, action) {
+    write("act", text).property("hidden", !text)
+      .attr("aria-disabled", !action).on("click", action);
+  }
+
+  // choose(number): null while no choice can be made.
+  function drawGuesses(count, choose, guess, right) {
+    d3.select(find("guesses")).selectAll("button")
+      .data([1, 2, 3].slice(0, count)).join("button")
+      .label((d) => say(`${player.run.story}_guess${d}`))
+      .attr("aria-disabled", !choose).attr("aria-pressed", (d) => d === guess)
+      .classed("right", (d) => d === right).on("click", choose);
+  }
+
+  const waitText = (view) => say(view.at > then.at + PATIENCE ||
+    player.isOver() ? "astray" : player.isPlaying ? "watch" : "paused");
+
+  function drawPage(name, pages, index, view) {
+    const page = pages[index];
+    const isQuestion = index === pages.length - 1;
+    // A page also turns if the viewer uses the normal controls.
+    if (page.isDone?.(view) && index === player.run.turns.length)
+      player.change({turns: [...player.run.turns, player.run.at]});
+    const see = () => page.see(view, then);
+    const seen = page.pauses ? keep(see) : see();
+    const act = seen && ((guess) => turn(page.act?.(view) ?? [], guess));
+    write("seen", seen ? say(`${name}_seen${index + 1}`, ...seen)
+      : waitText(view));
+    write("answer", "");
+    drawGuesses(isQuestion ? 3 : 0, act || null);
+    drawAction(isQuestion ? "" : say(page.act ? `${name}_act${index + 1}`
+      : "next_page"), act ? () => act() : null);
+  }
+
+  function drawAnswer(name, story, view) {
+    const guess = Number(player.run.guess);
+    const next = NAMES[NAMES.indexOf(name) + 1];
+    const answer = keep(() => story.answer(view, then));
+    write("seen", answer ? "" : waitText(view));
+    write("answer", !answer ? "" : say(answer.right === guess ? "guessed"
+      : "not_guessed") + say(answer.word, ...answer.values));
+    drawGuesses(3, null, guess, answer?.right);
+    drawAction(answer ? say(next ? "next_story" : "leave") : "",
+      () => next ? begin(next) : leave());
+  }
+
+  function drawStory(name) {
+    const {run, views: [view]} = player;
+    const story = STORIES[name], count = story.pages.length;
+    const turns = run.turns.filter((at) => at <= run.at).slice(0, count);
+    const page = [name, run.seed, ...turns].join();
+    if (page !== shownPage)
+      then = turns.length > 0 ? player.viewAt(turns.at(-1)) : view;
+    if (page !== shownPage || kept?.at > run.at)
+      kept = null;
+    shownPage = page;
+    const shown = Math.min(turns.length + 1, count);
+    d3.select(title).label(say(name + "_title"));
+    write("page", `${shown}/${count}`);
+    write("told", say(`${name}_page${shown}`));
+    if (turns.length < count)
+      drawPage(name, story.pages, turns.length, view);
+    else
+      drawAnswer(name, story, view);
+  }
+
+  return function draw(isNew) {
+    const isTold = NAMES.includes(player.run.story);
+    const focused = document.activeElement;
+    find("story").hidden = !isTold;
+    find("stories").hidden = find("setup").hidden = isTold;
+    if (isTold)
+      drawStory(player.run.story);
+    else if (isNew)
+      drawList();
+    // The button that had the focus may be gone.
+    if (wantsFocus || focused.hidden)
+      (isTold ? title : find("stories").querySelector("button")).focus();
+    wantsFocus = false;
+  };
+}
