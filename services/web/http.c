@@ -46,6 +46,7 @@ static const struct route routes[] = {
 	{"POST", "/api/v1/demo/", serve_demo},
 	{"GET", "/metrics", serve_metrics},
 	{"GET", "/healthz", serve_health},
+	{"GET", "/lab", serve_lab},
 	{"GET", "/", serve_page},
 };
 
@@ -311,9 +312,11 @@ static enum MHD_Result queue(struct exchange *exchange)
 	struct MHD_Response *response = exchange->response;
 	metrics_answer(exchange->web, exchange->status);
 	add_header(response, "X-Content-Type-Options", "nosniff");
-	add_header(response, "Content-Security-Policy",
-		"default-src 'self'; img-src 'self' data:; "
-		"frame-ancestors 'none'");
+	if (MHD_get_response_header(response, "Content-Security-Policy") ==
+		NULL)
+		add_header(response, "Content-Security-Policy",
+			"default-src 'self'; img-src 'self' data:; "
+			"frame-ancestors 'none'");
 	enum MHD_Result queued = MHD_queue_response(
 		exchange->connection, exchange->status, response);
 	MHD_destroy_response(response);

@@ -1,7 +1,12 @@
-/* web/page.c -- the files of the page, which are part of the program. */
+/* web/page.c -- the files of the page, which are part of the program, and
+ * the laboratory, which is not: it needs another compiler. */
 #include "page.h"
 
+#include <fcntl.h>
+#include <limits.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "web.h"
 
@@ -64,4 +69,47 @@ void serve_page(struct exchange *exchange)
 	MHD_add_response_header(response, "ETag", tag);
 	http_answer(exchange, is_same ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
 		response, 0);
+}
+
+/* Open PREFIX/share/perch/lab.html for the program PREFIX/bin/perch-web, and
+ * return its descriptor, or -1. */
+static int open_lab(uint64_t *size)
+{
+	static const char lab[] = "/../share/perch/lab.html";
+	char path[PATH_MAX + sizeof(lab)] = "";
+	struct stat status;
+	if (readlink("/proc/self/exe", path, PATH_MAX) <= 0)
+		return -1;
+	memcpy(strrchr(path, '/'), lab, sizeof(lab));
+	int file = open(path, O_RDONLY | O_CLOEXEC);
+	if (file < 0)
+		return -1;
+	if (fstat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
+		close(file);
+		return -1;
+	}
+	*size = (uint64_t)status.st_size;
+	return file;
+}
+
+void serve_lab(struct exchange *exchange)
+{
+	uint64_t size = 0;
+	int file = open_lab(&size);
+	if (file < 0) {
+		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
+			"perch-web cannot read ../share/perch/lab.html beside "
+			"its program; run/lab.sh builds this file, and no "
+			"restart is needed");
+		return;
+	}
+	struct MHD_Response *response =
+		MHD_create_response_from_fd64(size, file);
+	CHECK(response != NULL);
+	MHD_add_response_header(response, "Content-Type", type_of("lab.html"));
+	MHD_add_response_header(response, "Cache-Control", "no-cache");
+	/* The file's own policy admits its script, and no request at all. */
+	MHD_add_response_header(response, "Content-Security-Policy",
+		"connect-src 'none'; frame-ancestors 'none'");
+	http_answer(exchange, MHD_HTTP_OK, response, 0);
 }

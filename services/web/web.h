@@ -241,5 +241,7 @@ void serve_health(struct exchange *exchange);
 
 /* ---- page.c: the page's files ---- */
 void serve_page(struct exchange *exchange);
+/* Answer with the laboratory, if its file is beside the program. */
+void serve_lab(struct exchange *exchange);
 
 #endif
