@@ -4,7 +4,8 @@
 #
 # usage:
 #   run/package.sh                build Perch and package it
-#   run/package.sh BUILD          package the existing build in directory BUILD
+#   run/package.sh BUILD          package the existing build in directory BUILD,
+#                                 with the laboratory if it has that
 #   run/package.sh --arch arm64   build with the cross compiler; the packages
 #                                 are in build/arm64/package
 set -eu
@@ -37,10 +38,12 @@ esac
 if [ "$arch" = "$native" ]; then
 	run/setup.sh
 	[ $# = 1 ] || run/build.sh programs
+	[ $# = 1 ] || PERCH_BUILD=build/release run/lab.sh >/dev/null
 	PERCH_BUILD=$(realpath "${1:-build/release}")
 	PERCH_SYSROOT="" emulator=""
 else
 	run/build.sh arm64
+	PERCH_BUILD=build/arm64 run/lab.sh >/dev/null
 	PERCH_BUILD=$PWD/build/arm64
 	PERCH_SYSROOT=$PERCH_BUILD/root emulator=qemu-aarch64
 	export QEMU_LD_PREFIX="$PERCH_SYSROOT"
@@ -84,6 +87,11 @@ cp services/airway/README.md "$debian/airway.md"
 cp services/airway/openapi.yaml "$debian/airway.yaml"
 # perch-web contains D3.
 cat LICENSE /usr/share/doc/node-d3/copyright >"$debian/copyright"
+if [ -f "$PERCH_BUILD/share/perch/lab.html" ]; then
+	echo usr/share/perch >>"$debian/perch.install"
+	cat /usr/share/doc/libsodium-dev/copyright \
+		/usr/share/doc/wasi-libc/copyright >>"$debian/copyright"
+fi
 cp run/CHANGELOG.md "$place/perch" # dh_installchangelogs finds it there
 manuals
 cat >"$debian/changelog" <<END

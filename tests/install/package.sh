@@ -63,6 +63,10 @@ upgrade 0.8.0-1
 PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
 	/usr/bin/python3 -B -c "import perch" || fail "its Python client does not work"
 
+lab=share/perch/lab.html
+[ ! -f "$build/$lab" ] || cmp -s "$build/$lab" "$root/usr/$lab" ||
+	fail "the laboratory is not where perch-web looks for it"
+
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
 for library in libzmq5 libsodium23 libleveldb1d liblmdb0 libmicrohttpd12 \
 	libcjson1; do
