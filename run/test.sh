@@ -7,9 +7,10 @@
 #
 # usage:
 #   run/test.sh            the short run: five minutes at most on two cores
-#   run/test.sh all        then all other tests, and those that can show memory
-#                          errors again with the address and undefined behaviour
-#                          sanitizers: about 20 minutes in all
+#   run/test.sh all        then the laboratory (run/lab.sh), all other tests,
+#                          and those that can show memory errors again with the
+#                          address and undefined behaviour sanitizers: about 20
+#                          minutes in all
 #   run/test.sh asan       these two sanitizers only, also the longest tests
 #   run/test.sh tsan       tests of multi-threaded code, with the thread sanitizer
 #   run/test.sh long       more than an hour: each attack for a minute, every
@@ -92,6 +93,7 @@ short) try release -LE rest ;;
 all)
 	build_ahead
 	try release -LE rest
+	PERCH_BUILD=build/release run/lab.sh >/dev/null || bad="$bad lab"
 	try release -L rest -LE sanitized
 	wait
 	try asan -LE "source|long"
