@@ -6,7 +6,7 @@ import contextlib
 import os
 import sys
 
-from cluster import expect, until
+from cluster import BIN, expect, until
 
 try:
     from selenium import webdriver
@@ -18,6 +18,8 @@ except ImportError:
 
 ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
              "--disable-dev-shm-usage"]
+LAB = os.path.abspath(os.environ.get("PERCH_LAB") or os.path.join(
+    BIN, "..", "share", "perch", "lab.html"))
 
 
 @contextlib.contextmanager
