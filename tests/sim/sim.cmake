@@ -43,3 +43,25 @@ sim_test(study "long;rest" --engine pow --nodes 100)
 sim_test(planted_ordered "long;rest" --plant-all --seed 938 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
 sim_test(planted_liar "long;rest" --plant-all --liars 1 --seed 712 --seeds 200)
+
+# The example engine of the handbook, in the simulator's objects with a table of
+# engines of its own.
+add_executable(perch-sim-example $<TARGET_OBJECTS:perch-sim>
+	${CMAKE_SOURCE_DIR}/tests/lab/example/engine.c)
+target_link_libraries(perch-sim-example perch_node perch_support m)
+target_link_options(perch-sim-example PRIVATE
+	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
+block()
+	set(GEN ${GEN}/example)
+	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
+		engine_ordered engine_boss)
+endblock()
+# C is cut off, the boss restarts, and C loses its disk. After B has died, each
+# final block needs C. At most 25 blocks are made before that.
+string(JOIN , clicks 2000000.cut.AB.C 10000000.kill.A 12000000.restart.A
+	16000000.heal 25000000.lose.C 45000000.kill.B)
+add_test(NAME sim_example COMMAND perch-sim-example
+	--replay "engine=boss&nodes=3&do=${clicks}&at=300000000")
+set_tests_properties(sim_example PROPERTIES LABELS sim
+	ENVIRONMENT ASAN_OPTIONS=detect_leaks=0
+	PASS_REGULAR_EXPRESSION "^boss: 6 clicks, 1[0-9][0-9] final blocks")
