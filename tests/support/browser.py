@@ -4,6 +4,7 @@ exit code 77 (skipped).
 """
 import contextlib
 import os
+import re
 import sys
 
 from cluster import BIN, expect, until
@@ -20,6 +21,12 @@ ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
              "--disable-dev-shm-usage"]
 LAB = os.path.abspath(os.environ.get("PERCH_LAB") or os.path.join(
     BIN, "..", "share", "perch", "lab.html"))
+
+
+def address(c):
+    """Return the address of the page, with the token for commands."""
+    with open(c.conf("observer")) as file:
+        return re.search('page = "(.*)"', file.read())[1]
 
 
 @contextlib.contextmanager

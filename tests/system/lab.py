@@ -10,8 +10,8 @@ import sys
 import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from browser import LAB, Page, browser, is_accessible  # noqa: E402
-from cluster import BIN, expect, main, npm, run, until  # noqa: E402
+from browser import LAB, Page, address, browser, is_accessible  # noqa: E402
+from cluster import BIN, Cluster, expect, main, npm, run, until  # noqa: E402
 from selenium.webdriver import ActionChains, Keys  # noqa: E402
 from selenium.webdriver.support.select import Select  # noqa: E402
 
@@ -255,6 +255,14 @@ def looks(lab):
             is_accessible(lab, where)
 
 
+def is_served(lab):
+    """The file also runs under the policy of perch-web."""
+    with Cluster(nodes=1, web=True) as c:
+        served = Lab(lab.driver, address(c).split("#")[0].rstrip("/") +
+                     "/lab#engine=bft&at=9000000")
+        served.sees("#clock", "0:09.000")
+
+
 def no_errors(lab):
     """The console also reports each request that the policy has refused."""
     errors = [row for row in lab.driver.get_log("browser")
@@ -268,5 +276,5 @@ if __name__ == "__main__":
         sys.exit(77)
     with browser() as chromium:
         main(is_small, stories, story_follows_the_run, faults, steps, keyboard,
-             side_by_side, bad_links, trap, looks, no_errors,
+             side_by_side, bad_links, trap, looks, is_served, no_errors,
              arguments=[Lab(chromium, ADDRESS)])

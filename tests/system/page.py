@@ -3,19 +3,12 @@
 refusal, the past, a server that comes back, and the accessibility rules of
 axe-core. Exit code 77 (skipped) without Selenium.
 """
-import re
 import sys
 import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from browser import Page, browser, is_accessible  # noqa: E402
+from browser import Page, address, browser, is_accessible  # noqa: E402
 from cluster import Cluster, expect, main, npm, until  # noqa: E402
-
-
-def address(c):
-    """Return the address of the page, with the token for commands."""
-    with open(c.conf("observer")) as file:
-        return re.search('page = "(.*)"', file.read())[1]
 
 
 def fork_heals(page):
