@@ -165,6 +165,15 @@ def a_leader_with_two_chains_frames_nobody():
         expect(view_of(text)["stopped"] is None, text)
 
 
+def two_liars_of_seven_do_not_stop_the_voters():
+    """Some nodes lock on a second block. At the others, the liars' two votes
+    have equal support."""
+    for seed in 1, 2, 3:
+        seen = view("bft", 120, (1, "lie.A.two"), (1, "lie.B.two"), seed=seed,
+                    nodes=7, liars=2)
+        expect(not seen["stopped"] and seen["final"] > 15, seen["final"])
+
+
 def the_longest_run_has_room():
     clicks = [(200, "cut.ABC.ABCDEFGZ"), (200, "slow.20"),
               *[(400, "clash")] * 196, (401, "heal"), (401, "slow.1")]
@@ -182,4 +191,4 @@ main(wrong_links_are_explained, an_address_is_a_link,
      the_last_honest_node_cannot_lie,
      only_an_unguarded_lost_disk_breaks_the_ledger,
      tolerated_faults_break_no_promise, a_leader_with_two_chains_frames_nobody,
-     the_longest_run_has_room)
+     two_liars_of_seven_do_not_stop_the_voters, the_longest_run_has_room)

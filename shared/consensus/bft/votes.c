@@ -193,8 +193,21 @@ bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 	return !poll->has_quorum || !hash_equal(bft_agreed(poll), &at->hash);
 }
 
+/* True if the present proposal says that a quorum has prevoted this block in
+ * this round, and this node lacks that quorum. */
+static bool is_claimed(const struct bft *b, const struct bft_round *round,
+	const struct hash *hash)
+{
+	const struct bft_proposal *proposal =
+		bft_find_proposal(b, round->height, b->round);
+	return proposal != NULL && proposal->valid_round == round->round &&
+	       !round->prevotes.has_quorum && hash_equal(&proposal->hash, hash);
+}
+
 /* Report a member that has signed two votes. Keep the vote that more of the
- * others share: only with that one can they reach a quorum. */
+ * others share. But several liars can make two blocks look equal here, while
+ * other members are locked on one of them. So a proposal's claim comes first.
+ */
 static bool replaces(struct bft *b, struct effects *out,
 	struct bft_round *round, size_t member, const struct engine_vote *vote)
 {
@@ -215,6 +228,10 @@ static bool replaces(struct bft *b, struct effects *out,
 		effect->double_vote[1] = vote->body;
 	}
 	known->doubled = true;
+	bool claims_new = is_claimed(b, round, &at->hash);
+	if (!vote->precommit &&
+		claims_new != is_claimed(b, round, &known->hash))
+		return claims_new;
 	return support(poll, member, &at->hash, &at->state_root) >
 	       support(poll, member, &known->hash, &known->state_root);
 }
