@@ -6,6 +6,7 @@ const d3 = window.d3;
 const BEFORE_MS = 4 * 60 * 1000;
 const MINUTE = 60 * 1000;
 const NARROW = 420; // a narrower picture covers half an hour
+const NAMES = 90, TICK = 45; // widths of the pads' names, and of a time
 
 const ON_PAD = ["occupied", "overstay", "contingent"];
 
@@ -33,9 +34,11 @@ function padState(pad, now) {
     now < pad.closed_until ? say("closed") : "";
 }
 
-function drawTicks(root, scale, now) {
-  const list = scale.ticks(d3.timeMinute.every(
-    scale.domain()[1] - scale.domain()[0] > 40 * MINUTE ? 10 : 5))
+function drawTicks(root, scale, now, width) {
+  const minutes = (scale.domain()[1] - scale.domain()[0]) / MINUTE;
+  const step = [10, 15, 20].find(
+    (wanted) => wanted * (width - NAMES) >= minutes * TICK) ?? 30;
+  const list = scale.ticks(d3.timeMinute.every(step))
     .filter((time) => scale(time) > 2 && scale(time) < 96);
   root.selectAll(".tick").data(list, (d) => +d)
     .join((enter) => enter.append("span").attr("class", "tick"))
@@ -119,10 +122,11 @@ function drawForbidden(row, state, scale, onChoose) {
 
 // ---- the picture ----
 
-// sheets: the functions of sheet.js that explain a click.
-export function drawTimetable(root, state, now, sheets) {
+// sheets: the functions of sheet.js that explain a click. minutes: the time
+// ahead, if it must not depend on the width.
+export function drawTimetable(root, state, now, sheets, minutes) {
   const {width} = sizeOf(root);
-  const end = now + (width < NARROW ? 30 : 60) * MINUTE;
+  const end = now + (minutes ?? (width < NARROW ? 30 : 60)) * MINUTE;
   const scale = d3.scaleTime().domain([now - BEFORE_MS, end])
     .range([0, 100]);
   const pads = state.ports.flatMap((port) => port.pads.map((pad, i) =>
@@ -137,7 +141,7 @@ export function drawTimetable(root, state, now, sheets) {
     .join("p").attr("class", "empty").label(say("no_ports"));
   const axis = view.selectAll(".axis").data([0]).join("div")
     .attr("class", "axis").attr("aria-hidden", "true");
-  drawTicks(axis, scale, now);
+  drawTicks(axis, scale, now, width);
   const row = view.selectAll(".pad").data(pads, (d) => d.port + " " + d.name)
     .join((enter) => {
       const added = enter.append("div").attr("class", "pad");
