@@ -32,13 +32,14 @@ static bool is(struct view text, const char *word)
 	return view_equal(text, view_text(word));
 }
 
-/* Find the value of a name. If the link has it twice, the first one counts. */
+/* Find the value of a name. If the link has it twice, the first one counts. An
+ * empty value is none. */
 static bool find(struct view *value, struct view text, const char *name)
 {
 	while (text.size > 0) {
 		*value = take(&text, '&');
 		if (is(take(value, '='), name))
-			return true;
+			return value->size > 0;
 	}
 	return false;
 }

@@ -1,6 +1,7 @@
 /* lab/link.h -- a link, which holds a whole run of the laboratory.
  *
- * Only this parser gives a link its meaning, in the browser and in perch-sim.
+ * This parser checks a link, in the browser and in perch-sim. page/link.js
+ * splits it in the same way.
  * README.md has the format.
  */
 #ifndef PERCH_LAB_LINK_H

@@ -447,10 +447,13 @@ static void write_stop(struct json *json, const struct sim_world *world)
 	}
 	json_object(json, "stopped");
 	json_text(json, "kind",
-		checker->two_finals > 0 ? "two_finals"
-		: checker->two_leaders  ? "two_leaders"
-					: "other");
-	write_count(json, "height", checker->two_finals);
+		checker->two_finals > 0     ? "two_finals"
+		: checker->contradicted > 0 ? "contradiction"
+		: checker->two_leaders      ? "two_leaders"
+					    : "other");
+	write_count(json, "height",
+		checker->two_finals > 0 ? checker->two_finals
+					: checker->contradicted);
 	write_why(json, world);
 	json_end(json);
 }

@@ -17,7 +17,7 @@ void check_clear(struct sim_world *world)
 	const struct genesis *genesis = world->setup->genesis;
 	checker->final_tip = checker->executed = 0;
 	checker->may_differ = checker->two_leaders = false;
-	checker->two_finals = 0;
+	checker->two_finals = checker->contradicted = 0;
 	checker->acknowledged_height = 0;
 	checker->acknowledged_count = 0;
 	memset(checker->leaders, 0, sizeof(checker->leaders));

@@ -54,9 +54,10 @@ struct checker {
 	const struct sim_block **final;
 	size_t final_room;
 	uint64_t final_tip;
-	/* Two causes of a failure that the laboratory explains: the height of
-	 * two final blocks, or 0, and two leaders in one term. */
-	uint64_t two_finals;
+	/* Causes of a failure that the laboratory explains. Nodes have two
+	 * final blocks at this height, or a quorum has signed another one than
+	 * a node's final block; 0: no. */
+	uint64_t two_finals, contradicted;
 	bool two_leaders;
 	uint64_t executed; /* transactions in final blocks */
 	bool may_differ;   /* the ledger and the naive contract */

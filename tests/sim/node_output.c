@@ -290,7 +290,7 @@ static void on_halt(struct sim_world *world, struct sim_node *node,
 				  ? err_name(output->err)
 				  : "a quorum has signed another one there";
 	if (output->type == OUTPUT_CONTRADICTION && !world->liar_acts)
-		world->checker.two_finals = output->height;
+		world->checker.contradicted = output->height;
 	world_note(world, node, NOTE_HALT, output->err, output->height, 0);
 	world_fail(world, RESULT_WRONG, "node %u stops at block %llu: %s",
 		node->number, (unsigned long long)output->height, why);

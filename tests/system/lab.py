@@ -190,6 +190,8 @@ def side_by_side(lab):
     lab.sees(".bench + .bench .state", "Fork")
     figures = lab.read(".figures dd")
     expect(len(figures) == 6 and all(figures), figures)
+    lab.load("engine=bft&do=9000000.cut.A.BCDE&at=30000000")
+    lab.sees(".state", "the others have not accepted")
 
 
 def bad_links(lab):
@@ -198,7 +200,12 @@ def bad_links(lab):
     lab.load()
     lab.driver.get(ADDRESS + "#nodes=3&at=4000000")
     lab.sees("#clock", "0:04.000")
-    for link in "engine=<img src=x>", "at=soon", "do=1.explode", "vs=none":
+    twice = "seed=1&seed=2&vs=&at=4000000"
+    lab.load(twice)
+    _, out, _ = run(os.path.join(BIN, "perch-sim"), "--replay", twice)
+    expect(lab.moment()[1] in out, "the page reads a link as perch-sim does")
+    for link in "engine=<img src=x>", "at=soon", "do=1.explode", "vs=none", \
+            "at=9e6":
         lab.load(link)
         lab.sees("#failure-title", "does not describe a run")
         expect(lab.read("#failure-why") != [""] and not lab.read("img"), link)

@@ -31,7 +31,7 @@ def wrong_links_are_explained():
             ("lab.html", "no link"), ("engine=paxos", "this build lacks"),
             ("nodes=8", '"nodes". Use a number from 2 to 7'),
             ("nodes=3&liars=1", '"liars". Use a number from 0 to 0'),
-            ("at=600000001", '"at"'), ("seed=", '"seed"'),
+            ("at=600000001", '"at"'), ("seed=1e3", '"seed"'),
             ("do=5.heal,4.heal", "Click 2 of the link has a wrong time"),
             ("do=5.melt", "unknown verb"), ("do=5.kill.F", "unknown node"),
             ("do=5.kill.Z", "unknown node"), ("do=5.cut.A", "wrong argument"),
@@ -120,7 +120,8 @@ def each_lie_of_a_leader_is_noticed():
 def a_liar_that_is_not_tolerated_breaks_the_ledger():
     """This needs a second block that honest nodes find valid."""
     text = link("ordered", 30, (8, "lie.%s.two" % leader("ordered", 8)))
-    expect(view_of(text)["stopped"]["kind"] == "two_finals", text)
+    expect(view_of(text)["stopped"]["kind"] in ("two_finals", "contradiction"),
+           text)
     done = replay(text)
     expect(done.returncode == 129 and "WRONG" in done.stdout, done)
 

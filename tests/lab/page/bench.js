@@ -112,7 +112,7 @@ export function createBench(root, commands, onMoment) {
   }
 
   const drawPads = (view) => drawTimetable(find(".pads"), toState(view),
-    view.wall_ms, {showReservation, showPort});
+    view.wall_ms, {showReservation, showPort}, 60);
 
   const drawLog = ({news}) => drawNews(find(".news"), {news: news.map(
     (item) => ({...item, key: newsKey(item), at: item.time}))},

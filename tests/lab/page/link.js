@@ -18,15 +18,24 @@ export const newRun = (values) => ({
   ...values,
 });
 
+// Split a link as ../link.c does: the first # and the first value of a name
+// count, and nothing is decoded. The simulator refuses a moment that is NaN.
 export function parseLink(text) {
   const run = newRun();
-  for (const [name, value] of new URLSearchParams(text.split("#").pop())) {
-    if (Object.hasOwn(run, name))
-      run[name] = Array.isArray(run[name]) ? value.split(",").filter(Boolean)
-        : value;
+  const pairs = text.slice(text.indexOf("#") + 1).split("&");
+  for (const [name, usual] of Object.entries(run)) {
+    const value = pairs.find((pair) => pair.startsWith(name + "="))
+      ?.slice(name.length + 1);
+    if (value)
+      run[name] = Array.isArray(usual) ? value.split(",") : value;
   }
-  return {...run, at: Number(run.at), turns: run.turns.map(Number)};
+  return {...run, at: /^\d+$/.test(run.at) ? Number(run.at) : NaN,
+    turns: run.turns.map(Number)};
 }
+
+// True if a text has one of the names of a link.
+export const isLink = (text) => Object.keys(newRun()).some(
+  (name) => new RegExp(`(^|[#&])${name}=`).test(text));
 
 // The moment comes last: a chat program may drop a link's final punctuation,
 // but not a digit.

@@ -3,7 +3,7 @@
 import "./d3.js";
 import {createBench} from "./bench.js";
 import {createCommands, createHands} from "./hands.js";
-import {SECOND, formatLink, newRun, parseLink} from "./link.js";
+import {SECOND, formatLink, isLink, newRun, parseLink} from "./link.js";
 import {createPlayer} from "./player.js";
 import {showFull, showLink} from "./sheets.js";
 import {compile, createSimulator} from "./simulator.js";
@@ -89,7 +89,7 @@ function start(simulators) {
   }
 
   // A link with a moment waits there. Any other one plays.
-  const open = (link) => player.open(/=/.test(link) ? parseLink(link)
+  const open = (link) => player.open(isLink(link) ? parseLink(link)
     : newRun(FIRST_RUN), !/[#&]at=/.test(link));
   window.onhashchange = () => open(location.hash);
   find("copy").onclick = () => {

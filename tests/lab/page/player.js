@@ -97,16 +97,19 @@ export function createPlayer(simulators, on) {
   });
 
   // Add clicks, like "kill.A". A click in the past drops the later ones.
+  // Return false if the run has no room for them.
   player.click = (...clicks) => {
     const {at, turns} = player.run;
     const kept = player.run.do.filter((click) => timeOf(click) <= at);
     if (kept.length + clicks.length > CLICKS_MAX) {
       on.full();
-      return;
+      player.redraw(); // a list may show the refused choice
+      return false;
     }
     player.reach = at;
     player.change({do: [...kept, ...clicks.map((click) => `${at}.${click}`)],
       turns: turns.filter((turn) => turn <= at)});
+    return true;
   };
 
   // Return the first engine's view of an earlier moment.

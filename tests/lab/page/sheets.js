@@ -1,4 +1,5 @@
 // The dialogs: a node's faults, the link, and explanations after a click.
+import {isLink} from "./link.js";
 import {facts, number, openSheet, say} from "./web.js";
 import {signed} from "./words.js";
 
@@ -59,8 +60,13 @@ export function showLink(address, onOpen) {
     sheet.append("code").text("run/sim.sh --replay 'LINK'");
     sheet.append("button").attr("id", "open").text(say("open_link"))
       .on("click", () => {
+        const link = text.property("value").trim();
+        if (!isLink(link)) {
+          status.text(say("bad_link"));
+          return;
+        }
         sheet.node().close();
-        onOpen(text.property("value").trim());
+        onOpen(link);
       });
     navigator.clipboard?.writeText(address).then(
       () => status.text(say("copied")), () => {});

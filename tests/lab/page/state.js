@@ -54,6 +54,8 @@ function obstacle(view) {
   const most = (nodes) => groups(view, nodes)[0]?.length ?? 0;
   if (up.length < view.quorum)
     return say("no_quorum", up.length, view.nodes.length, view.quorum);
+  if (view.has_etcd && !up.some((node) => node.links.includes("Z")))
+    return say("no_etcd");
   if (most(up) < view.quorum)
     return say("scattered");
   if (most(voters) < view.quorum)
@@ -74,7 +76,7 @@ export function verdict(view) {
     return {mood: "wait", text: say("run_over")};
   const forks = liveBranches(view).length;
   const why = obstacle(view);
-  if (forks > 1)
+  if (forks > 1 && view.mines)
     return {mood: "warn",
       text: say("forked", forks) + (why ? " · " + say("no_final") : "")};
   if (why)
@@ -84,6 +86,8 @@ export function verdict(view) {
       text: say("ahead", duration(view.ledger_ms - view.wall_ms))};
   if (isStalled(view))
     return {mood: "warn", text: say("long_wait", STALL / SECOND)};
+  if (forks > 1)
+    return {mood: "warn", text: say("stray_blocks")};
   // A leader that is cut off from the quorum may not have noticed that yet.
   const state = toState(view);
   const largest = groups(view)[0].map((node) => node.node);

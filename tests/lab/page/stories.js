@@ -186,7 +186,7 @@ const disk = {
       [cast(view).witness.node, cast(view).behind.node],
     act: (view) => ["forget." + cast(view).witness.node],
   }],
-  answer: (view) => view.stopped && (view.stopped.kind === "two_finals"
+  answer: (view) => view.stopped && (view.stopped.height > 0
     ? result(3, "disk_answer", view.stopped.height)
     : result(null, "stopped_other", 0, view.stopped.why)),
 };

@@ -33,7 +33,8 @@ export function createStory(player) {
 
   // Do a page's clicks, and go to the next page.
   function turn(clicks, guess = "") {
-    player.click(...clicks);
+    if (!player.click(...clicks))
+      return;
     player.change({turns: [...player.run.turns, player.run.at], guess});
     player.play(true);
   }

@@ -24,6 +24,9 @@ addWords({
   stopped_two_finals: ["The checker stopped the run: two different blocks " +
     "are final at height {0}",
   "検査器が実験を止めました: 高さ {0} で異なる2つのブロックが確定しています"],
+  stopped_contradiction: ["The checker stopped the run: a quorum has signed " +
+    "another block than the final one at height {0}",
+  "検査器が実験を止めました: 高さ {0} で、確定済みとは別のブロックに定足数が署名しました"],
   stopped_two_leaders: ["The checker stopped the run: two leaders in one term",
     "検査器が実験を止めました: 同じ任期にリーダーが2人います"],
   stopped_other: ["The checker stopped the run: {1}",
@@ -33,6 +36,10 @@ addWords({
   few_voters: ["Nothing becomes final: {0} votes are needed, and silent or " +
     "recovering nodes give none",
   "確定できません: {0}票が必要ですが、沈黙中や復旧中のノードは投票しません"],
+  no_etcd: ["Nothing becomes final: no node reaches etcd",
+    "確定できません: etcd に接続できるノードがありません"],
+  stray_blocks: ["Some nodes hold a block that the others have not accepted",
+    "一部のノードが、ほかのノードに受け入れられていないブロックを持っています"],
   long_wait: ["Requests have waited for more than {0} s",
     "申請が{0}秒以上待たされています"],
   lying: ["lying: {0}", "嘘をつくノード: {0}"],
@@ -131,8 +138,8 @@ addWords({
   no_news: ["Nothing so far.", "まだ何もありません。"],
   news_role: ["{0} was elected leader (term {3})",
     "{0} がリーダーに選出(任期 {3})"],
-  news_fork: ["Fork: {0} made a second block {2}",
-    "フォーク: {0} が別のブロック {2} を作成"],
+  news_fork: ["Two blocks have height {2}; {0} made the later one",
+    "高さ {2} にブロックが2つ(後のほうは {0} が作成)"],
   news_undone: ["{0} gave up its blocks above {2} ({3} in all)",
     "{0} が高さ {2} より上の{3}ブロックを破棄"],
   news_down: ["{0} is down", "{0} が停止"],
