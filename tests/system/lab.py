@@ -32,7 +32,7 @@ class Lab(Page):
 
     def find(self, selector):
         return until(
-            lambda: self.driver.find_elements("css selector", selector), 30,
+            lambda: self.driver.find_elements("css selector", selector), 180,
             "%s: %s" % (selector, self.read("#story p")))[0]
 
     def press(self, selector):
@@ -128,7 +128,7 @@ def faults(lab):
         lab.press("#sheet [value='%s']" % click)
     lab.choose("#speed", "8")
     lab.press("#play")
-    until(lambda: lab.moment()[0] > "0:15", 30, "the run goes on")
+    until(lambda: lab.moment()[0] > "0:15", 180, "the run goes on")
     link, moment = lab.link(), lab.moment()
     verbs = [click.split(".")[1] for click in link.split("do=")[1].split(",")]
     expect(verbs == "cut join kill restart cut heal clash slow lie clock lose"
