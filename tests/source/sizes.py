@@ -2,9 +2,9 @@
 """tests/source/sizes.py -- limits the length of files and functions.
 
 A file has 700 lines at most, a header 250 (but 700 in tests/, where it may hold
-code), and a function 70. clang-format puts the braces of a C function alone
-into the first column, so no parser is needed to find them. A C function has no
-blank line: if it needs paragraphs, its steps need names.
+code), and a function 70. Blank lines do not count, so no limit costs a
+paragraph. clang-format puts the braces of a C function alone into the first
+column, so no parser is needed to find them.
 """
 import ast
 import os
@@ -22,23 +22,29 @@ ENDINGS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js")
 def check(root):
     for path in repo.files(root, *ENDINGS):
         text = repo.read(root, path)
-        count = text.count("\n")
+        rows = text.split("\n")
+        count = filled(rows)
         header = path.endswith(".h") and not path.startswith("tests/")
         most = HEADER_MAX if header else FILE_MAX
         if count > most:
             yield (path, most, "%d lines, %d at most; it is two things: "
                    "find the seam" % (count, most))
         if path.endswith((".c", ".h")):
-            found = list(c_functions(text))
-            yield from blank_lines(path, text.split("\n"), found)
+            found = c_functions(text)
         elif path.endswith(".py"):
             found = python_functions(text)
         else:
             found = []
-        for name, line, length in found:
+        for name, line, span in found:
+            length = filled(rows[line - 1:line - 1 + span])
             if length > FUNCTION_MAX:
                 yield (path, line, "%s is %d lines, %d at most; name its "
                        "steps" % (name, length, FUNCTION_MAX))
+
+
+def filled(rows):
+    """Return the number of lines that are not blank."""
+    return sum(1 for row in rows if row)
 
 
 def c_functions(text):
@@ -53,13 +59,6 @@ def c_functions(text):
             names = re.findall(r"^(?:\w[\w\s*]*?[\s*])?(\w+)\(", before, re.M)
             yield (names[-1] if names else "?", start, number - start + 1)
             start = None
-
-
-def blank_lines(path, rows, functions):
-    for name, line, length in functions:
-        if "" in rows[line:line + length - 1]:
-            yield (path, rows.index("", line) + 1, "a blank line in %s; remove "
-                   "it, or name the function's steps" % name)
 
 
 def python_functions(text):
