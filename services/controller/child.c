@@ -21,8 +21,10 @@ enum { COMMAND_BYTES = 1024, WORDS_MAX = 16, FIRST_LINE_BYTES = 256 };
 static bool split(char *words[WORDS_MAX + 1], char *command)
 {
 	size_t count = 0;
+
 	for (char *at = command; *at != '\0';) {
 		size_t size = strcspn(at, " ");
+
 		if (size > 0 && count == WORDS_MAX)
 			return false;
 		if (size > 0)
@@ -44,6 +46,7 @@ static int spawn(pid_t *pid, char **words, int input, int output, int tie)
 	posix_spawnattr_t attributes;
 	sigset_t none, ignored;
 	int error;
+
 	sigemptyset(&none);
 	sigemptyset(&ignored);
 	sigaddset(&ignored, SIGPIPE);
@@ -82,6 +85,7 @@ int child_start(struct child *child, const char *command)
 	char copy[COMMAND_BYTES], *words[WORDS_MAX + 1];
 	int input[2] = {-1, -1}, output[2] = {-1, -1}, tie[2] = {-1, -1};
 	int error = 0;
+
 	if (snprintf(copy, sizeof(copy), "%s", command) >= COMMAND_BYTES ||
 		!split(words, copy))
 		return E2BIG;
@@ -130,6 +134,7 @@ const char *child_windows_fault(const char *command)
 bool child_has_ended(struct child *child, int *status)
 {
 	siginfo_t ended = {0};
+
 	if (waitid(P_PID, (id_t)child->pid, &ended,
 		    WEXITED | WNOHANG | WNOWAIT) != 0 ||
 		ended.si_pid == 0)
@@ -149,6 +154,7 @@ void child_end(struct child *child, int timeout_ms)
 {
 	struct pollfd ended = {
 		.fd = pidfd_open(child->pid, 0), .events = POLLIN};
+
 	close(child->input);
 	child->input = -1;
 	(void)!poll(&ended, 1, timeout_ms);

@@ -20,6 +20,7 @@ struct core_action *core_add_action(
 	struct core_actions *out, enum core_action_type type, size_t pad)
 {
 	struct core_action *action;
+
 	if (out->count == CORE_ACTIONS_MAX)
 		return NULL;
 	action = &out->items[out->count++];
@@ -53,6 +54,7 @@ static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
 		view_of(numbers, sizeof(numbers)), view_text(tx->aircraft)};
 	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
 	struct perch_id id;
+
 	memcpy(&id, &hash, sizeof(id));
 	return id;
 }
@@ -61,6 +63,7 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	const struct core_reservation *reservation)
 {
 	struct core_tx tx = {.kind = kind, .pad = pad};
+
 	if (reservation == NULL)
 		return tx;
 	tx.has_reservation = true;
@@ -79,6 +82,7 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, uint64_t about, struct core_actions *out)
 {
 	struct core_action *action;
+
 	if (pending->is_sent)
 		return false;
 	if (!same_tx(&pending->tx, tx))
@@ -122,6 +126,7 @@ bool core_may_rest(const struct core *core)
 bool core_pad_is_fresh(const struct core *core, size_t pad)
 {
 	const struct pad_state *state = &core->pads[pad].state;
+
 	return state->is != PAD_UNKNOWN &&
 	       core->now - state->measured <= CORE_MEASURED_MS &&
 	       state->measured - core->now <= CORE_MEASURED_MS;
@@ -155,6 +160,7 @@ struct core_reservation *core_occupant(struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
+
 		if (reservation->pad == pad && is_on_pad(&reservation->ledger))
 			return reservation;
 	}
@@ -172,6 +178,7 @@ struct core_reservation *core_find_cleared(struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
+
 		if (reservation->pad == pad &&
 			core_is_cleared(core, reservation))
 			return reservation;
@@ -187,8 +194,10 @@ static const struct movement *find_ordered(
 	const struct core *core, const struct perch_reservation *r)
 {
 	const struct interlock_record *record = &core->config.interlock->record;
+
 	for (size_t i = 0; i < record->count; i++) {
 		const struct interlock_order *order = &record->orders[i];
+
 		if (strcmp(order->pad, r->pad) == 0 &&
 			strcmp(order->movement.aircraft, r->aircraft) == 0)
 			return &order->movement;
@@ -209,6 +218,7 @@ static void take_over_orders(struct core *core)
 		const struct movement *ordered = find_ordered(core, r);
 		bool may_move = core_is_cleared(core, reservation) ||
 				r->state == PERCH_CONTINGENT;
+
 		if (ordered == NULL)
 			continue;
 		if (!ordered->is_arrival && r->start < ordered->until)
@@ -236,6 +246,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	struct core_reservation old[CORE_RESERVATIONS_MAX];
 	size_t old_count = core->count;
 	bool is_first = !core->has_ledger;
+
 	if (event->height < core->height)
 		return;
 	CHECK(event->count <= CORE_RESERVATIONS_MAX);
@@ -251,6 +262,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		struct core_reservation *reservation =
 			&core->reservations[core->count];
 		int pad = core_pad_named(core, r->pad);
+
 		if (pad < 0 || strcmp(r->port, core->config.port) != 0)
 			continue;
 		core->count++;
@@ -270,6 +282,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 static void on_request(struct core *core, const struct core_event *event)
 {
 	struct core_reservation *reservation = core_find(core, &event->id);
+
 	if (reservation == NULL || event->nonce <= reservation->ledger.nonce)
 		return; /* an old request, or an unknown reservation */
 	reservation->ledger.nonce = event->nonce;
@@ -283,6 +296,7 @@ static void on_request(struct core *core, const struct core_event *event)
 static void on_revoked(struct core *core, const struct perch_id *id)
 {
 	struct core_reservation *reservation = core_find(core, id);
+
 	if (reservation != NULL && reservation->ledger.state == PERCH_CLEARED)
 		reservation->ledger.state = PERCH_CONFIRMED;
 }
@@ -295,6 +309,7 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 	struct core_pad *pad = &core->pads[tx->pad];
 	struct core_reservation *reservation =
 		tx->has_reservation ? core_find(core, &tx->reservation) : NULL;
+
 	pad->has_order = false;
 	if (tx->kind == CORE_TX_DEPARTED)
 		pad->has_flown = false;
@@ -320,6 +335,7 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	struct core_reservation *reservation =
 		core_find(core, &tx->reservation);
 	struct core_pad *pad = &core->pads[tx->pad];
+
 	switch (tx->kind) {
 	case CORE_TX_CLEAR:
 		if (reservation != NULL && event->outcome != NULL &&
@@ -362,11 +378,13 @@ static struct pending_submit *find_pending(
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct pending_submit *pending = &core->pads[i].pending;
+
 		if (pending->is_sent && same_id(&pending->tx.id, id))
 			return pending;
 	}
 	for (size_t i = 0; i < core->count; i++) {
 		struct pending_submit *pending = &core->reservations[i].pending;
+
 		if (pending->is_sent && same_id(&pending->tx.id, id))
 			return pending;
 	}
@@ -381,6 +399,7 @@ static void renew_expired(const struct core *core,
 	struct pending_submit *pending, const struct core_event *event)
 {
 	int64_t expired = pending->tx.valid_until;
+
 	if (event->height == 0 || event->height < core->height ||
 		!core_is_synced(core) || core->now < expired + CORE_SYNCED_MS ||
 		event->since == 0 || event->since + TX_VALID_MS_MAX >= expired)
@@ -397,6 +416,7 @@ static void report_elsewhere(const struct core_tx *tx,
 {
 	const struct perch_outcome *outcome = event->outcome;
 	struct core_action *action;
+
 	if (tx->kind != CORE_TX_LANDED || outcome == NULL ||
 		!outcome->has_reservation || outcome->state != PERCH_NONE)
 		return;
@@ -417,6 +437,7 @@ static void on_fate(struct core *core, const struct core_event *event,
 {
 	struct pending_submit *pending = find_pending(core, &event->id);
 	struct core_action *action;
+
 	if (pending == NULL)
 		return;
 	if (event->fate == FATE_UNKNOWN) {
@@ -476,6 +497,7 @@ static void on_pads(struct core *core, const struct core_event *event)
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct core_pad *pad = &core->pads[i];
 		const struct pad_state *now = &event->states[i];
+
 		if (!pad->was_measured)
 			pad->broken_off = now->broken_off;
 		/* This aircraft took off before this process began. */
@@ -513,6 +535,7 @@ static void repeat(struct core *core, struct pending_submit *pending,
 {
 	struct core_action *action;
 	bool is_late = core->now + CORE_SYNCED_MS >= pending->tx.valid_until;
+
 	if (!pending->is_sent || core->now < pending->retry_at)
 		return;
 	action = core_add_action(out,

@@ -17,6 +17,7 @@ static enum perch_movement movement_of(
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct pad_state *state = &core->pads[reservation->pad].state;
+
 	if (r->movement != PERCH_ANY)
 		return (enum perch_movement)r->movement;
 	return state->is == PAD_OCCUPIED &&
@@ -38,6 +39,7 @@ static bool group_is_cleared(
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
+
 		if (reservation == self ||
 			!core_same_group(core, self->pad, reservation->pad))
 			continue;
@@ -53,6 +55,7 @@ static enum core_obstacle measured_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct pad_state *state = &core->pads[reservation->pad].state;
+
 	if (!core_pad_is_fresh(core, reservation->pad))
 		return OBSTACLE_UNMEASURED;
 	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
@@ -71,6 +74,7 @@ static int64_t clearance_end(
 	const struct core *core, const struct perch_reservation *r)
 {
 	int64_t until = core->now + core->config.clearance_ms;
+
 	return until < r->end ? until : r->end;
 }
 
@@ -93,6 +97,7 @@ static enum core_obstacle find_obstacle(
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
 	int64_t until = clearance_end(core, r);
+
 	if (!core_is_synced(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
 	if (r->aircraft[0] == '\0')
@@ -123,6 +128,7 @@ static bool add_obstacle(const struct core_reservation *reservation, size_t pad,
 	enum core_obstacle obstacle, struct core_actions *out)
 {
 	struct core_action *action = core_add_action(out, ACTION_OBSTACLE, pad);
+
 	if (action == NULL)
 		return false;
 	action->obstacle = obstacle;
@@ -148,6 +154,7 @@ void core_report_dispute(
 	struct core_reservation *reservation, struct core_actions *out)
 {
 	bool is_disputed = (reservation->ledger.flags & PERCH_DISPUTED) != 0;
+
 	if (is_disputed && !reservation->dispute_reported &&
 		!add_obstacle(
 			reservation, reservation->pad, OBSTACLE_DISPUTED, out))
@@ -178,6 +185,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	const struct perch_reservation *r = &reservation->ledger;
 	struct core_tx tx =
 		core_tx_of(CORE_TX_CLEAR, reservation->pad, reservation);
+
 	tx.movement = movement_of(core, reservation);
 	tx.until = clearance_end(core, r);
 	tx.state = core->pads[reservation->pad].state;
@@ -192,12 +200,15 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 static void answer_requests(struct core *core, struct core_actions *out)
 {
 	bool tried[CORE_RESERVATIONS_MAX] = {false};
+
 	for (;;) {
 		struct core_reservation *best = NULL;
 		enum core_obstacle obstacle;
+
 		for (size_t i = 0; i < core->count; i++) {
 			struct core_reservation *reservation =
 				&core->reservations[i];
+
 			if (!tried[i] && has_request(core, reservation) &&
 				(best == NULL ||
 					has_priority(reservation, best)))
@@ -221,6 +232,7 @@ static void give_order(struct core *core, struct core_reservation *reservation,
 {
 	const struct permit *permit = &reservation->permit;
 	struct core_action *action;
+
 	/* Wait if a transaction about the pad is unanswered: perhaps it reports
 	 * that this movement is done. */
 	if (core->now >= permit->movement.until ||
@@ -268,6 +280,7 @@ static void order_contingent(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
 	const struct perch_reservation *r = &reservation->ledger;
+
 	if ((r->flags & PERCH_AIRBORNE) != 0 && core->now >= r->start &&
 		core->now < r->end &&
 		core_pad_is_fresh(core, reservation->pad) &&
@@ -283,6 +296,7 @@ static bool is_next(struct core *core, const struct core_reservation *self)
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
+
 		if (core->reservations[i].pad == self->pad &&
 			r->start <= core->now && core->now < r->end &&
 			r->start < self->ledger.start)
@@ -296,6 +310,7 @@ static bool is_next(struct core *core, const struct core_reservation *self)
 static bool has_room(struct core *core, const struct core_reservation *self)
 {
 	const struct core_pad *p = &core->pads[self->pad];
+
 	if (p->state.is == PAD_EMPTY)
 		return true;
 	if (p->state.by_air || p->ledger.blocked ||
@@ -306,6 +321,7 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
+
 		if (core->reservations[i].pad == self->pad &&
 			strcmp(r->aircraft, p->state.aircraft) == 0 &&
 			core->now < r->end)
@@ -378,6 +394,7 @@ void core_decide_movements(struct core *core, struct core_actions *out)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
+
 		if (core_is_cleared(core, reservation))
 			order_cleared(core, reservation, out);
 		else if (reservation->ledger.state == PERCH_CONTINGENT)
@@ -396,5 +413,6 @@ const char *core_tx_name(enum core_tx_kind kind)
 	static const char *const names[] = {"none", "clear", "revoke",
 		"go_around", "departed", "landed", "vacated", "close_pad",
 		"open_pad"};
+
 	return names[kind];
 }

@@ -25,6 +25,7 @@ static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 	struct core_pad *p = &core->pads[pad];
 	struct core_tx tx = core_tx_of(kind, pad, reservation);
 	uint64_t about = (uint64_t)p->ledger.incursions << 32;
+
 	if (reservation != NULL) {
 		about |= reservation->ledger.version;
 		if (reservation->ledger.aircraft[0] != '\0')
@@ -42,6 +43,7 @@ static struct core_reservation *find_planned(struct core *core, size_t pad,
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 		const struct perch_reservation *r = &reservation->ledger;
+
 		if (reservation->pad == pad && aircraft[0] != '\0' &&
 			strcmp(r->aircraft, aircraft) == 0 &&
 			(r->state == PERCH_CONFIRMED ||
@@ -102,6 +104,7 @@ static void find_leaving(
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
 	const char *aircraft = p->departed_aircraft;
+
 	if (cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
 		(p->has_flown || p->state.by_air) &&
 		core_could_be(cleared, p->has_flown ? aircraft : "")) {
@@ -126,6 +129,7 @@ static bool overlaps(const struct core *core,
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	int64_t gap = core->port.before + core->port.after;
+
 	return core_same_group(core, reservation->pad, pad) &&
 	       r->state >= PERCH_HELD && r->state <= PERCH_CONTINGENT &&
 	       start < r->end + gap && r->start < end + gap;
@@ -137,9 +141,11 @@ static int64_t first_free(const struct core *core, size_t pad,
 	const struct core_reservation *without, int64_t start, int64_t length)
 {
 	int64_t gap = core->port.before + core->port.after;
+
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
+
 		if (reservation == without || !overlaps(core, reservation, pad,
 						      start, start + length))
 			continue;
@@ -155,6 +161,7 @@ static void find_window(const struct core *core,
 	int64_t length = reservation->ledger.end - reservation->ledger.start;
 	int64_t from = core->now + core->port.lead + CORE_RETRY_MS;
 	int64_t best = INT64_MAX;
+
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct perch_pad *pad = &core->pads[i].ledger;
 		int64_t start;
@@ -178,6 +185,7 @@ static void find_go_around(
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *reservation = core_find_cleared(core, pad);
 	struct core_tx tx = core_tx_of(CORE_TX_GO_AROUND, pad, reservation);
+
 	if (p->state.broken_off == p->broken_off)
 		return;
 	if (reservation == NULL ||
@@ -202,6 +210,7 @@ static bool is_stranded(
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct core_pad *pad = &core->pads[reservation->pad];
+
 	if (r->state != PERCH_CONTINGENT || (r->flags & PERCH_AIRBORNE) == 0 ||
 		core->now < r->start || pad->pending.is_sent ||
 		!core_pad_is_fresh(core, reservation->pad))
@@ -217,6 +226,7 @@ void core_divert(struct core *core, struct core_reservation *reservation,
 {
 	struct core_tx tx =
 		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
+
 	if (!is_stranded(core, reservation) || !core_is_synced(core)) {
 		reservation->stranded_since = 0;
 		return;

@@ -32,6 +32,7 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 	const struct perch_outcome *clearance = event->outcome;
 	int pad = core_pad_named(core, clearance->pad);
 	struct perch_reservation *r = &reservation->ledger;
+
 	if (event->height > core->read_height) {
 		r->state = PERCH_CLEARED;
 		r->movement = clearance->movement;
@@ -58,6 +59,7 @@ void core_permit_emergency(struct core *core,
 	struct core_reservation *reservation, const struct core_event *event)
 {
 	const struct perch_reservation *r = &reservation->ledger;
+
 	if (r->state != PERCH_CONTINGENT || core_has_permit(reservation))
 		return;
 	reservation->permit = (struct permit){
@@ -77,6 +79,7 @@ void core_certified(struct core *core, const struct core_event *event)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct permit *permit = &core->reservations[i].permit;
+
 		if (permit->height == event->height &&
 			memcmp(&permit->block, &event->block,
 				sizeof(permit->block)) == 0)
@@ -89,6 +92,7 @@ bool core_require_proof(struct core *core, struct core_reservation *reservation,
 {
 	struct permit *permit = &reservation->permit;
 	struct core_action *action;
+
 	if (!core_has_permit(reservation) || permit->is_certified)
 		return core_has_permit(reservation);
 	if (core->now - permit->since >= CORE_ASK_MS)

@@ -81,6 +81,7 @@ void driver_refuse(const struct driver_setup *setup, const char *setting,
 	const char *value, const char *why)
 {
 	char text[300];
+
 	snprintf(text, sizeof(text), "\"%.100s\": %s", value, why);
 	options_refuse(setup->options, setting, text);
 }
@@ -88,5 +89,6 @@ void driver_refuse(const struct driver_setup *setup, const char *setting,
 const char *pad_is_name(enum pad_is is)
 {
 	static const char *const names[] = {"unknown", "empty", "occupied"};
+
 	return names[is];
 }

@@ -108,6 +108,7 @@ static const struct setting settings[] = {
 static uint64_t next_stamp(const struct mav *mav, struct vehicle_link *link)
 {
 	uint64_t stamp = mavlink_stamp(mav->fleet.now);
+
 	if (stamp < link->senders.newest)
 		stamp = link->senders.newest;
 	link->stamp = stamp > link->stamp ? stamp : link->stamp + 1;
@@ -119,6 +120,7 @@ static void send_to(struct mav *mav, const struct vehicle *to,
 {
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	size_t size;
+
 	frame->version = 2; /* version 1 lacks ack fields that PX4 reads */
 	frame->sequence = mav->sequence++;
 	frame->system = mav->system;
@@ -141,6 +143,7 @@ static void send_heartbeat(struct mav *mav, const struct vehicle *to,
 	const struct sockaddr_in *address)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_HEARTBEAT};
+
 	frame.payload[4] = TYPE_ONBOARD;
 	frame.payload[5] = AUTOPILOT_INVALID;
 	frame.payload[7] = STATE_ACTIVE;
@@ -165,6 +168,7 @@ static void send_command(struct mav *mav, const struct vehicle *to,
 	uint16_t command, float first, float second)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
+
 	mavlink_put_float(frame.payload, first);
 	mavlink_put_float(frame.payload + 4, second);
 	mavlink_put_u16(frame.payload + 28, command);
@@ -179,6 +183,7 @@ static void request_reports(struct mav *mav, size_t index)
 {
 	const struct vehicle *vehicle = &mav->fleet.vehicles[index];
 	struct vehicle_link *link = &mav->links[index];
+
 	if (link->at == 0 || mav->fleet.now - link->at > FLEET_SILENT_MS ||
 		!fleet_is_silent(&mav->fleet, vehicle)) {
 		link->request_at = mav->fleet.now + REQUEST_MS;
@@ -211,6 +216,7 @@ static void send_text(
 	bool is_repeated = link->refusal != NULL &&
 			   strcmp(link->refusal, text) == 0 &&
 			   mav->fleet.now - link->refused_at < TEXT_MS;
+
 	link->refusal = text;
 	link->refused_at = mav->fleet.now;
 	if (is_repeated)
@@ -236,6 +242,7 @@ static void send_auth_result(struct mav *mav, const struct vehicle *to,
 	uint8_t component, enum auth_result result, uint32_t number)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
+
 	mavlink_put_u16(frame.payload, CMD_ARM_AUTH);
 	frame.payload[2] = (uint8_t)result;
 	frame.payload[3] =
@@ -251,6 +258,7 @@ static void authorise(
 {
 	const struct fleet_pad *pad;
 	bool same;
+
 	if (vehicle->place != PLACE_PAD) {
 		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
 		send_text(mav, vehicle, "perch: not on a pad of this port");
@@ -288,6 +296,7 @@ static void address_text(
 	char out[ADDRESS_TEXT], const struct sockaddr_in *address)
 {
 	char host[INET_ADDRSTRLEN];
+
 	inet_ntop(AF_INET, &address->sin_addr, host, sizeof(host));
 	snprintf(out, ADDRESS_TEXT, "%s:%u", host, ntohs(address->sin_port));
 }
@@ -298,6 +307,7 @@ static void log_fault(const struct vehicle *vehicle,
 	const struct sockaddr_in *from)
 {
 	char address[ADDRESS_TEXT], others[2][ADDRESS_TEXT];
+
 	address_text(address, from);
 	address_text(others[0], &senders->last[0].address);
 	address_text(others[1], &senders->last[1].address);
@@ -340,6 +350,7 @@ static struct vehicle *find_sender(struct mav *mav,
 	struct vehicle *vehicle = find_system(&mav->fleet, frame->system);
 	struct vehicle_link *link;
 	enum claim claim;
+
 	if (vehicle == NULL)
 		return NULL;
 	link = &mav->links[vehicle - mav->fleet.vehicles];
@@ -366,6 +377,7 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 	struct vehicle *vehicle = frame->component == COMPONENT_AUTOPILOT
 					  ? find_sender(mav, frame, from)
 					  : NULL;
+
 	if (vehicle == NULL)
 		return;
 	if (frame->message == MAVLINK_HEARTBEAT)
@@ -385,6 +397,7 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 static void mav_poll(void *self, time_ms now)
 {
 	struct mav *mav = self;
+
 	mav->fleet.now = now;
 	for (int i = 0; i < DATAGRAMS_MAX; i++) {
 		uint8_t bytes[DATAGRAM_MAX];
@@ -394,6 +407,7 @@ static void mav_poll(void *self, time_ms now)
 		ssize_t got = recvfrom(mav->fd, bytes, sizeof(bytes),
 			MSG_DONTWAIT, (struct sockaddr *)&from, &size);
 		size_t at = 0;
+
 		if (got < 0)
 			break;
 		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
@@ -416,6 +430,7 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 static enum err check_reachable(const struct mav *mav, const char *aircraft)
 {
 	const struct vehicle *vehicle = fleet_find(&mav->fleet, aircraft);
+
 	if (vehicle == NULL)
 		return ERR_NOT_FOUND;
 	return fleet_is_silent(&mav->fleet, vehicle) ? ERR_UNREACHABLE : ERR_OK;
@@ -426,6 +441,7 @@ static enum err mav_prepare(
 {
 	struct mav *mav = self;
 	enum err err = check_reachable(mav, movement->aircraft);
+
 	if (err == ERR_OK)
 		mav->fleet.pads[pad].closed = false;
 	return err;
@@ -436,6 +452,7 @@ static enum err mav_clear(
 {
 	struct mav *mav = self;
 	enum err err = check_reachable(mav, movement->aircraft);
+
 	if (err != ERR_OK)
 		return err;
 	mav->fleet.pads[pad].closed = false;
@@ -447,6 +464,7 @@ static enum err mav_clear(
 static void mav_resume(void *self, size_t pad, const struct movement *movement)
 {
 	struct fleet_pad *p = &((struct mav *)self)->fleet.pads[pad];
+
 	if (p->is_cleared)
 		return; /* the pad's other order is a landing */
 	p->is_cleared = movement->is_arrival;
@@ -461,6 +479,7 @@ static enum err mav_abort(void *self, size_t pad)
 	struct mav *mav = self;
 	struct fleet_pad *p = &mav->fleet.pads[pad];
 	const struct vehicle *vehicle;
+
 	if (!p->is_cleared)
 		return ERR_OK;
 	p->is_cleared = false;
@@ -479,6 +498,7 @@ static enum err mav_close(void *self, size_t pad)
 {
 	struct mav *mav = self;
 	enum err err = mav_abort(self, pad);
+
 	mav->fleet.pads[pad].closed = true;
 	return err;
 }
@@ -494,6 +514,7 @@ static void read_key(struct mav *mav, const struct driver_setup *setup)
 	struct view text;
 	FILE *file;
 	enum err err;
+
 	if (path == NULL)
 		return;
 	file = fopen(path, "re");
@@ -535,6 +556,7 @@ static int listen_on(const struct mav *mav, const struct driver_setup *setup)
 	struct sockaddr_in address = {.sin_family = AF_INET};
 	unsigned port;
 	int fd;
+
 	if (sscanf(text, "%15[0-9.]:%5u%c", host, &port, &rest) != 2 ||
 		inet_pton(AF_INET, host, &address.sin_addr) != 1 ||
 		port > 65535)
@@ -552,6 +574,7 @@ static int listen_on(const struct mav *mav, const struct driver_setup *setup)
 static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct mav *mav = self;
+
 	mav->fleet.now = now;
 	fleet_read_settings(&mav->fleet, setup);
 	mav->system = (uint8_t)options_number(

@@ -81,6 +81,7 @@ static void forget(struct program *p)
 {
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
 		struct program_pad *pad = &p->pads[i];
+
 		pad->state.measured = pad->ask_at = pad->react_by = 0;
 		pad->is_asked = false;
 		pad->step = ORDER_NONE;
@@ -100,6 +101,7 @@ static int start(struct program *p)
 static void restart(struct program *p)
 {
 	int error = start(p);
+
 	if (error == 0)
 		return;
 	p->start_at = p->now + CRASH_MS;
@@ -112,6 +114,7 @@ static void check_end(struct program *p)
 	bool is_crash = p->now - p->started_at < CRASH_MS;
 	time_ms delay = is_crash ? CRASH_MS : RESTART_MS;
 	int status;
+
 	if (!child_has_ended(&p->child, &status))
 		return;
 	forget(p);
@@ -131,6 +134,7 @@ static void check_end(struct program *p)
 static void check_input(struct program *p)
 {
 	int unread;
+
 	if (ioctl(p->child.input, FIONREAD, &unread) != 0 || unread > 0)
 		return;
 	for (size_t i = 0; i < p->setup.pad_count; i++)
@@ -145,6 +149,7 @@ static bool is_flight(const struct program *p, const struct program_pad *pad,
 	const struct pad_report *report)
 {
 	const struct movement *order = &pad->order;
+
 	if (order->is_arrival != (report->is == PAD_OCCUPIED))
 		return false;
 	if (!order->is_arrival)
@@ -163,6 +168,7 @@ static void on_report(struct program *p, const struct pad_report *report)
 		      (state->aircraft[0] != '\0' &&
 			      strcmp(state->aircraft, report->aircraft) != 0);
 	bool fits_order = is_flight(p, pad, report);
+
 	p->reported_at = p->now;
 	pad->ask_at = p->now + ASK_MS;
 	pad->is_asked = false;
@@ -222,8 +228,10 @@ static void on_line(struct program *p, struct view line)
 static void read_lines(struct program *p)
 {
 	char *end;
+
 	while ((end = memchr(p->line, '\n', p->used)) != NULL) {
 		size_t size = (size_t)(end - p->line);
+
 		on_line(p, view_of(p->line, size));
 		p->used -= size + 1;
 		memmove(p->line, end + 1, p->used);
@@ -245,6 +253,7 @@ static void read_output(struct program *p)
 {
 	size_t total = 0;
 	ssize_t got;
+
 	while (total < OUTPUT_MAX &&
 		(got = read(p->child.output, p->line + p->used,
 			 sizeof(p->line) - p->used)) > 0) {
@@ -268,6 +277,7 @@ static bool send_line(struct program *p, const char *command, size_t pad,
 	const char *name = p->setup.pads[pad];
 	char line[LINE_BYTES];
 	int size;
+
 	if (movement == NULL)
 		size = snprintf(line, sizeof(line), "%s %s\n", command, name);
 	else
@@ -282,6 +292,7 @@ static bool send_line(struct program *p, const char *command, size_t pad,
 static void stop(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
+
 	if (pad->step != ORDER_SENT || send_line(p, "stop", index, NULL))
 		pad->step = ORDER_NONE;
 }
@@ -293,6 +304,7 @@ static void send_order(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
 	const struct movement *order = &pad->order;
+
 	if (pad->step != ORDER_NONE && order->until - p->now < 1000) {
 		stop(p, index);
 	} else if (pad->step == ORDER_NEW && !pad->is_asked &&
@@ -310,6 +322,7 @@ static void send_order(struct program *p, size_t index)
 static void ask(struct program *p, size_t index)
 {
 	struct program_pad *pad = &p->pads[index];
+
 	if (p->now < pad->ask_at || !send_line(p, "measure", index, NULL))
 		return;
 	if (pad->is_asked)
@@ -327,6 +340,7 @@ static void ask(struct program *p, size_t index)
 static void check_silence(struct program *p)
 {
 	bool is_late = false;
+
 	for (size_t i = 0; i < p->setup.pad_count; i++)
 		is_late = is_late || (p->pads[i].react_by != 0 &&
 					     p->now >= p->pads[i].react_by);
@@ -349,6 +363,7 @@ static void program_open(
 	const char *fault;
 	char why[200];
 	int error;
+
 	p->setup = *setup;
 	p->now = now;
 	if (command_of(p) == NULL)
@@ -376,6 +391,7 @@ static void program_open(
 static void program_end(void *self)
 {
 	struct program *p = self;
+
 	if (p->child.pid != 0)
 		child_end(&p->child, END_MS);
 }
@@ -386,6 +402,7 @@ static void on_set_back(struct program *p)
 {
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
 		struct program_pad *pad = &p->pads[i];
+
 		pad->order.until = p->now;
 		pad->state.measured = pad->ask_at = pad->refused_at = 0;
 		if (pad->react_by != 0)
@@ -398,6 +415,7 @@ static void program_poll(void *self, time_ms now)
 {
 	struct program *p = self;
 	time_ms last = p->now;
+
 	p->now = now;
 	if (now < last)
 		on_set_back(p);
@@ -422,6 +440,7 @@ static void program_pad_state(
 	const void *self, size_t pad, struct pad_state *out)
 {
 	const struct program *p = self;
+
 	*out = p->pads[pad].state;
 	memcpy(out->weather, p->weather, sizeof(out->weather));
 	if (p->now - out->measured > FRESH_MS)
@@ -436,6 +455,7 @@ static enum err check_reachable(
 	const struct program *p, size_t pad, const char *aircraft)
 {
 	struct pad_state state;
+
 	program_pad_state(p, pad, &state);
 	if (state.is == PAD_UNKNOWN)
 		return ERR_UNREACHABLE;
@@ -464,6 +484,7 @@ static enum err program_clear(
 	struct program *p = self;
 	struct program_pad *pad = &p->pads[index];
 	enum err err = check_reachable(p, index, movement->aircraft);
+
 	if (err != ERR_OK ||
 		(pad->step != ORDER_NONE &&
 			driver_same_movement(&pad->order, movement)))
@@ -481,6 +502,7 @@ static void program_resume(
 	void *self, size_t index, const struct movement *movement)
 {
 	struct program_pad *pad = &((struct program *)self)->pads[index];
+
 	pad->order = *movement;
 	pad->flight_until = movement->until + INTERLOCK_SETTLE_MS;
 }
@@ -491,6 +513,7 @@ static enum err program_abort(void *self, size_t pad)
 {
 	struct program *p = self;
 	struct pad_state state;
+
 	p->pads[pad].order.until = p->now;
 	stop(p, pad);
 	program_pad_state(p, pad, &state);

@@ -66,12 +66,14 @@ static bool needs_a_pad(const struct drone *drone)
 static bool is_sane(const struct world_image *image)
 {
 	const struct world *world = &image->world;
+
 	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
 		world->pad_count > WORLD_PADS_MAX ||
 		world->drone_count > WORLD_DRONES_MAX || world->speed == 0)
 		return false;
 	for (uint32_t i = 0; i < world->pad_count; i++) {
 		const struct world_pad *pad = &world->pads[i];
+
 		if (memchr(pad->port, 0, sizeof(pad->port)) == NULL ||
 			memchr(pad->name, 0, sizeof(pad->name)) == NULL ||
 			memchr(pad->cleared, 0, sizeof(pad->cleared)) == NULL)
@@ -79,6 +81,7 @@ static bool is_sane(const struct world_image *image)
 	}
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		const struct drone *drone = &world->drones[i];
+
 		if (memchr(drone->name, 0, sizeof(drone->name)) == NULL ||
 			memchr(drone->port, 0, sizeof(drone->port)) == NULL ||
 			drone->phase > DRONE_LEAVING || drone->pad < -1 ||
@@ -111,6 +114,7 @@ static bool unlock_world(struct sim *sim)
 		memcmp(&sim->old_image, &sim->image, sizeof(sim->image)) == 0 ||
 		pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) ==
 			(ssize_t)sizeof(sim->image);
+
 	flock(sim->fd, LOCK_UN);
 	return good;
 }
@@ -119,11 +123,13 @@ static bool unlock_world(struct sim *sim)
 static void read_faults(const struct driver_setup *setup, struct world *world)
 {
 	const char *at = options_text(setup->options, "sim-faults");
+
 	while (at != NULL && *at != '\0') {
 		char name[16] = "";
 		unsigned permille = 0;
 		int size = 0;
 		enum fault fault;
+
 		sscanf(at, "%15[^=]=%4u%n", name, &permille, &size);
 		fault = fault_find(name);
 		if (size == 0 || (at[size] != ',' && at[size] != '\0') ||
@@ -144,6 +150,7 @@ static void begin_world(struct sim *sim, const struct driver_setup *setup)
 		options_number(setup->options, "sim-speed", 1, WORLD_SPEED_MAX);
 	uint64_t seed =
 		options_number(setup->options, "sim-seed", 1, INT64_MAX);
+
 	if (flock(sim->fd, LOCK_EX) == 0 && lseek(sim->fd, 0, SEEK_END) == 0) {
 		memcpy(&sim->image, magic, sizeof(magic)); /* sets .magic */
 		world_start(&sim->image.world, seed, (unsigned)speed);
@@ -185,6 +192,7 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct sim *sim = self;
 	const char *path = options_text(setup->options, "sim-world");
+
 	sim->now = now;
 	if (path == NULL || path[0] == '\0')
 		options_refuse(setup->options, "sim-world",
@@ -247,6 +255,7 @@ static void sim_poll(void *self, time_ms now)
 	while (read(sim->changes_fd, &change, sizeof(change)) > 0)
 		continue;
 	bool good = lock_world(sim);
+
 	sim->now = now;
 	if (good) {
 		world_step(&sim->image.world, now);
@@ -289,6 +298,7 @@ static void sim_pad_state(const void *self, size_t pad, struct pad_state *out)
 static bool lock_reachable(struct sim *sim, size_t pad)
 {
 	struct pad_state state;
+
 	if (!lock_world(sim))
 		return false;
 	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
@@ -303,6 +313,7 @@ static enum err sim_prepare(
 {
 	struct sim *sim = self;
 	enum err err;
+
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	err = world_prepare(
@@ -314,6 +325,7 @@ static enum err sim_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct sim *sim = self;
+
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_clear(&sim->image.world, sim->pads[pad], movement);
@@ -323,6 +335,7 @@ static enum err sim_clear(
 static enum err sim_abort(void *self, size_t pad)
 {
 	struct sim *sim = self;
+
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_abort(&sim->image.world, sim->pads[pad], sim->now);
@@ -332,6 +345,7 @@ static enum err sim_abort(void *self, size_t pad)
 static enum err sim_close(void *self, size_t pad)
 {
 	struct sim *sim = self;
+
 	if (!lock_reachable(sim, pad))
 		return ERR_UNREACHABLE;
 	world_close(&sim->image.world, sim->pads[pad], sim->now);

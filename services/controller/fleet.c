@@ -9,6 +9,7 @@ static int cleared_to_land(
 {
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		const struct fleet_pad *pad = &fleet->pads[i];
+
 		if (pad->is_cleared && pad->movement.is_arrival &&
 			strcmp(pad->movement.aircraft, vehicle->aircraft) == 0)
 			return (int)i;
@@ -21,6 +22,7 @@ static int cleared_to_land(
 static double cosine(double degrees)
 {
 	double x = degrees * 0.017453292519943295, square = x * x;
+
 	return 1 - square / 2 * (1 - square / 12 * (1 - square / 30));
 }
 
@@ -29,6 +31,7 @@ static double cosine(double degrees)
 static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	const double metres = 0.0111319; /* length of 1e-7 degrees */
+
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		const struct fleet_pad *pad = &fleet->pads[i];
 		double north =
@@ -37,6 +40,7 @@ static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 			      ((double)vehicle->longitude - pad->longitude) *
 			      cosine(pad->latitude * 1e-7);
 		double reach = fleet->radius;
+
 		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)i)
 			reach *= 2;
 		if (pad->has_position &&
@@ -70,6 +74,7 @@ static bool is_settled(const struct vehicle *vehicle)
 static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 {
 	bool by_air = vehicle->place == PLACE_AIR;
+
 	if (vehicle->place == PLACE_PAD && vehicle->pad == pad)
 		return;
 	if (vehicle->place == PLACE_PAD)
@@ -86,6 +91,7 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 {
 	int pad = cleared_to_land(fleet, vehicle);
+
 	if (is_located(fleet, vehicle)) {
 		if (is_settled(vehicle))
 			set_place(fleet, vehicle, vehicle->near);
@@ -108,6 +114,7 @@ static void has_departed_before(
 {
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		struct fleet_pad *pad = &fleet->pads[i];
+
 		if (!pad->movement.is_arrival &&
 			strcmp(pad->movement.aircraft, vehicle->aircraft) == 0)
 			pad->by_air = true;
@@ -117,8 +124,10 @@ static void has_departed_before(
 static void in_air(struct fleet *fleet, struct vehicle *vehicle)
 {
 	int cleared = cleared_to_land(fleet, vehicle);
+
 	if (vehicle->place == PLACE_PAD) {
 		struct fleet_pad *pad = &fleet->pads[vehicle->pad];
+
 		pad->by_air = true;
 		pad->is_cleared = false; /* the clearance is used up */
 	} else if (vehicle->landed == LANDING && cleared >= 0) {
@@ -133,6 +142,7 @@ static void in_air(struct fleet *fleet, struct vehicle *vehicle)
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 {
 	enum landed landed = (enum landed)value;
+
 	if (value > LANDING)
 		return;
 	/* Some autopilots go on reporting that they land. */
@@ -175,6 +185,7 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 {
 	bool is_new = vehicle->position_at == 0;
 	int near;
+
 	vehicle->latitude = latitude;
 	vehicle->longitude = longitude;
 	vehicle->position_at = latitude != 0 || longitude != 0 ? fleet->now : 0;
@@ -206,6 +217,7 @@ static bool may_have_rolled(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	int pad = vehicle->place == PLACE_PAD ? vehicle->pad : -1;
+
 	return vehicle->reported == ON_GROUND &&
 	       (vehicle->place == PLACE_PAD ||
 		       vehicle->place == PLACE_ELSEWHERE) &&
@@ -223,6 +235,7 @@ static bool may_have_landed(
 		       fleet->now - vehicle->ground_at < FLEET_SETTLE_MS;
 	bool is_stuck = vehicle->landed == LANDING &&
 			cleared_to_land(fleet, vehicle) < 0;
+
 	if (vehicle->place != PLACE_AIR || (!touched && !is_stuck))
 		return false;
 	return !is_located(fleet, vehicle) || !is_settled(vehicle) ||
@@ -235,6 +248,7 @@ void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
 	bool all_located = true, measured = false;
+
 	*out = (struct pad_state){
 		.is = PAD_EMPTY,
 		.by_air = fleet->pads[pad].by_air,
@@ -242,6 +256,7 @@ void fleet_pad_state(
 	};
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		const struct vehicle *vehicle = &fleet->vehicles[i];
+
 		if (!could_be(fleet, vehicle, (int)pad))
 			continue;
 		if (!measured || vehicle->reported_at < out->measured)

@@ -16,6 +16,7 @@ static bool read_vehicle(struct fleet *fleet, const struct driver_setup *setup,
 	char pad[DRIVER_NAME_SIZE] = "";
 	unsigned system = 0;
 	int used = 0;
+
 	sscanf(item, "%3u:%32[^:,]%n:%32[^,]%n", &system, vehicle->aircraft,
 		&used, pad, &used);
 	vehicle->system = (uint8_t)system;
@@ -27,11 +28,13 @@ static bool read_vehicle(struct fleet *fleet, const struct driver_setup *setup,
 static void read_vehicles(struct fleet *fleet, const struct driver_setup *setup)
 {
 	const char *at = options_text(setup->options, "mavlink-vehicles");
+
 	if (at == NULL || *at == '\0')
 		options_refuse(setup->options, "mavlink-vehicles",
 			"say which aircraft there are, like 1:JA01XY:A");
 	while (*at != '\0') {
 		size_t size = strcspn(at, ",");
+
 		if (fleet->vehicle_count == FLEET_VEHICLES_MAX)
 			driver_refuse(setup, "mavlink-vehicles", at,
 				"64 aircraft at most");
@@ -48,10 +51,12 @@ static void read_positions(
 	struct fleet *fleet, const struct driver_setup *setup)
 {
 	const char *at = options_text(setup->options, "mavlink-pads");
+
 	while (at != NULL && *at != '\0') {
 		char name[DRIVER_NAME_SIZE] = "";
 		double latitude = 0, longitude = 0;
 		int size = 0, index;
+
 		sscanf(at, "%32[^@]@%lf:%lf%n", name, &latitude, &longitude,
 			&size);
 		index = driver_pad(setup, name);
@@ -72,6 +77,7 @@ static double read_radius(const struct options *options)
 {
 	char *rest;
 	double radius = strtod(options_text(options, "mavlink-radius"), &rest);
+
 	if (!(radius > 0 && radius <= 1000) || *rest != '\0')
 		options_refuse(options, "mavlink-radius", "metres, up to 1000");
 	return radius;

@@ -13,6 +13,7 @@ void interlock_start(
 	interlock->record = *record;
 	for (size_t i = 0; i < record->count; i++) {
 		struct interlock_order *order = &interlock->record.orders[i];
+
 		order->counted_at = order->gone_around = 0;
 		order->is_called_off = false;
 	}
@@ -22,6 +23,7 @@ void interlock_add_pad(
 	struct interlock *interlock, const char *name, const char *group)
 {
 	struct interlock_pad *pad = &interlock->pads[interlock->pad_count++];
+
 	CHECK(interlock->pad_count <= PERCH_PADS_MAX);
 	memcpy(pad->name, name, strlen(name) + 1);
 	memcpy(pad->group, group, strlen(group) + 1);
@@ -60,6 +62,7 @@ static bool has_expired(
 	const struct interlock_order *order, const struct pad_state *state)
 {
 	const struct movement *movement = &order->movement;
+
 	return state->is != PAD_UNKNOWN &&
 	       (state->measured >= movement->until + INTERLOCK_SETTLE_MS ||
 		       (movement->is_arrival && order->is_called_off));
@@ -81,6 +84,7 @@ static void update_order(
 static void remove_order(struct interlock *interlock, size_t i)
 {
 	struct interlock_record *record = &interlock->record;
+
 	record->orders[i] = record->orders[--record->count];
 	memset(&record->orders[record->count], 0, sizeof(record->orders[0]));
 }
@@ -91,9 +95,11 @@ enum interlock_end interlock_measured(
 	struct interlock_record *record = &interlock->record;
 	struct interlock_pad *p = &interlock->pads[pad];
 	enum interlock_end end = INTERLOCK_GOES_ON;
+
 	p->state = *state;
 	for (size_t i = record->count; i-- > 0;) {
 		struct interlock_order *order = &record->orders[i];
+
 		if (strcmp(order->pad, p->name) != 0)
 			continue;
 		update_order(order, state);
@@ -114,8 +120,10 @@ enum interlock_end interlock_measured(
 void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now)
 {
 	struct interlock_record *record = &interlock->record;
+
 	for (size_t i = 0; i < record->count; i++) {
 		struct interlock_order *order = &record->orders[i];
+
 		if (strcmp(order->pad, interlock->pads[pad].name) == 0 &&
 			now - order->gone_around <= INTERLOCK_FRESH_MS)
 			order->is_called_off = true;
@@ -143,6 +151,7 @@ const struct interlock_order *interlock_find_blocking(
 		const struct interlock_order *order =
 			&interlock->record.orders[i];
 		const char *group = group_of(interlock, order->pad);
+
 		if (strcmp(order->movement.aircraft, aircraft) != 0 &&
 			(group == NULL ||
 				strcmp(group, interlock->pads[pad].group) == 0))
@@ -166,8 +175,10 @@ static struct interlock_order *find(struct interlock *interlock,
 	const char *pad, const struct movement *movement)
 {
 	struct interlock_record *record = &interlock->record;
+
 	for (size_t i = 0; i < record->count; i++) {
 		struct interlock_order *order = &record->orders[i];
+
 		if (strcmp(order->pad, pad) == 0 &&
 			order->movement.is_arrival == movement->is_arrival)
 			return order;
@@ -183,6 +194,7 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	struct interlock_order *order = find(interlock, p->name, movement);
 	const struct interlock_order *blocking =
 		interlock_find_blocking(interlock, pad, movement->aircraft);
+
 	if (blocking != NULL || !has_room(&p->state, movement, now) ||
 		(order == NULL && record->count == INTERLOCK_ORDERS_MAX))
 		return false;
@@ -207,6 +219,7 @@ bool interlock_remove_orders(struct interlock *interlock, const char *pad)
 {
 	struct interlock_record *record = &interlock->record;
 	size_t before = record->count;
+
 	for (size_t i = before; i-- > 0;) {
 		if (strcmp(record->orders[i].pad, pad) == 0)
 			remove_order(interlock, i);

@@ -97,6 +97,7 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 	const struct perch_slot *slot = &core_tx->slot;
 	const struct perch_id *reservation =
 		core_tx->has_reservation ? &core_tx->reservation : NULL;
+
 	switch (core_tx->kind) {
 	case CORE_TX_CLEAR:
 		return add_clear(tx, port, core_tx);
@@ -146,6 +147,7 @@ static enum perch_err submit(struct loop *loop, const struct core_tx *core_tx)
 static void let_move(struct loop *loop, const struct core_action *action)
 {
 	char why[ORDERS_WHY];
+
 	(void)orders_give(&loop->controller->orders, action->pad,
 		&action->movement, clock_wall(), why);
 	if (why[0] == '\0')
@@ -161,6 +163,7 @@ static void act(struct loop *loop, const struct core_action *action)
 	struct controller *controller = loop->controller;
 	enum perch_err err = PERCH_OK;
 	uint64_t request;
+
 	switch (action->type) {
 	case ACTION_SUBMIT:
 		print_tx(loop, "wish", action);
@@ -219,6 +222,7 @@ static void feed(struct loop *loop, const struct core_event *event)
 {
 	struct core_actions actions;
 	struct core_event with_time = *event;
+
 	with_time.now = clock_wall();
 	core_step(&loop->core, &with_time, &actions);
 	for (size_t i = 0; i < actions.count; i++)
@@ -245,6 +249,7 @@ static void open_pads(struct loop *loop)
 	struct controller *controller = loop->controller;
 	struct driver_setup *setup = &controller->setup;
 	const struct perch_port *port = &loop->port_reader.proof.port;
+
 	loop->has_driver = true;
 	setup->pad_count = port->pads_count;
 	for (size_t i = 0; i < setup->pad_count; i++) {
@@ -274,6 +279,7 @@ static void report_evaluator_fault(
 static bool is_outdated(struct loop *loop)
 {
 	bool is_long = clock_wall() - loop->outdated_since > OUTDATED_MS;
+
 	if (!loop->timetable_outdated ||
 		loop->core.read_height >= loop->sync_height)
 		return false;
@@ -310,6 +316,7 @@ static void read_op(struct loop *loop, const struct perch_block *block,
 		.nonce = op->nonce,
 		.aircraft = op->aircraft,
 	};
+
 	if (outcome->code != 0)
 		return;
 	/* An operation that changes a departure at another port may also change
@@ -340,6 +347,7 @@ static void on_block(struct loop *loop, const struct perch_block *block)
 	struct perch_block_tx tx;
 	struct perch_op op;
 	struct perch_outcome outcome;
+
 	loop->followed_height = block->height;
 	for (size_t i = 0; perch_block_tx_at(block, i, &tx); i++) {
 		for (size_t j = 0; j < tx.op_count; j++) {
@@ -361,6 +369,7 @@ static void on_head(struct loop *loop, const struct perch_head *head)
 static void check_key(const struct loop *loop)
 {
 	struct perch_key self = perch_self(loop->client);
+
 	if (memcmp(&self, &loop->port_reader.proof.port.controller,
 		    sizeof(self)) != 0)
 		print_event(loop, "key",
@@ -373,6 +382,7 @@ static size_t count_near(const struct port_reader *reader)
 {
 	int64_t until = clock_wall() + LOOP_AHEAD_MS;
 	size_t count = 0;
+
 	while (count < reader->count && count < CORE_RESERVATIONS_MAX &&
 		reader->list[count].start < until)
 		count++;
@@ -392,6 +402,7 @@ static void on_timetable(struct loop *loop)
 		.reservations = loop->port_reader.list,
 		.count = count_near(&loop->port_reader),
 	};
+
 	/* At a busy port, newer blocks come while the timetable is read. Then
 	 * it is outdated again, but only since the reading began. */
 	if (proof->height >= loop->read_height) {
@@ -441,6 +452,7 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 {
 	enum port_read_result result =
 		port_reader_on_answer(&loop->port_reader, loop->client, event);
+
 	if (result == PORT_READ_PARTIAL)
 		return;
 	loop->next_timetable = clock_wall() + TIMETABLE_MS;
@@ -465,6 +477,7 @@ static void on_rules(struct loop *loop, const struct perch_event *answer)
 static void on_node(struct loop *loop)
 {
 	struct perch_node_info info;
+
 	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info) &&
 		info.link == PERCH_DOWN &&
 		(info.err == PERCH_ERR_ROOT || info.err == PERCH_ERR_SIGNATURE))
@@ -477,6 +490,7 @@ static void on_certificate(struct loop *loop, const struct perch_event *event)
 	struct core_event certified = {.type = CORE_CERTIFIED};
 	const struct perch_network *network = perch_network_of(loop->client);
 	struct perch_certificate proved;
+
 	if (perch_certificate_check(network, certificate->bytes,
 		    certificate->size, &proved) != PERCH_OK) {
 		print_event(loop, "certificate",
@@ -567,6 +581,7 @@ static void send_due_requests(struct loop *loop, int64_t now)
 static void print_failure(struct loop *loop, const struct perch_event *event)
 {
 	char text[256];
+
 	if (event->err != PERCH_ERR_NOT_FOUND) {
 		print_event(loop, "evaluator", event->failure->text);
 		return;
@@ -597,6 +612,7 @@ static void on_failed(struct loop *loop, const struct perch_event *event)
 static void on_members(struct loop *loop)
 {
 	const char *unkept = perch_network_of(loop->client)->unkept;
+
 	if (unkept[0] != '\0')
 		print_event(loop, "members", unkept);
 }
@@ -656,6 +672,7 @@ int loop_run(struct loop *loop)
 	while (signals_take(loop->controller->signals) == 0 &&
 		!ferror(stdout)) {
 		int64_t now = clock_wall(), mono = clock_monotonic();
+
 		send_due_requests(loop, now);
 		destinations_step(&loop->destinations, loop->client,
 			&loop->core, loop->controller);

@@ -91,6 +91,7 @@ static struct options options = {
 static void collect_settings(void)
 {
 	size_t count = 0;
+
 	for (size_t i = 0; own[i].name != NULL; i++)
 		settings[count++] = own[i];
 	for (size_t i = 0; drivers[i] != NULL; i++) {
@@ -112,8 +113,10 @@ const char *controller_localize(const struct controller *controller,
 static void read_pads(struct driver_setup *setup)
 {
 	const char *at = options_text(&options, "pads");
+
 	while (*at != '\0') {
 		size_t size = strcspn(at, ",");
+
 		if (size == 0 || size > PERCH_NAME_MAX ||
 			setup->pad_count == PERCH_PADS_MAX)
 			options_refuse(&options, "pads",
@@ -127,9 +130,11 @@ static void resume_movements(struct controller *controller)
 {
 	const struct interlock_record *record =
 		&controller->orders.interlock.record;
+
 	for (size_t i = 0; i < record->count; i++) {
 		const struct interlock_order *order = &record->orders[i];
 		int pad = driver_pad(&controller->setup, order->pad);
+
 		if (pad >= 0 && controller->driver->resume != NULL)
 			controller->driver->resume(controller->device,
 				(size_t)pad, &order->movement);
@@ -166,9 +171,11 @@ static bool has_changed(const struct pad_state *a, const struct pad_state *b)
 void controller_measure(struct controller *controller)
 {
 	time_ms now = clock_wall();
+
 	controller->driver->poll(controller->device, now);
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		struct pad_state *state = &controller->states[i], old = *state;
+
 		controller->driver->pad_state(controller->device, i, state);
 		driver_settle(controller->driver, &controller->settling[i],
 			state, now);
@@ -184,6 +191,7 @@ static int make_fault(struct controller *controller, const char *name)
 {
 	const struct driver *driver = controller->driver;
 	time_ms how_long;
+
 	if (driver->fault == NULL)
 		options_refuse(&options, "fault",
 			"only a simulation goes wrong on demand");
@@ -193,6 +201,7 @@ static int make_fault(struct controller *controller, const char *name)
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		enum err err =
 			driver->fault(controller->device, i, name, how_long);
+
 		if (err == ERR_NOT_FOUND)
 			options_refuse(&options, "fault",
 				"say lost, goaround, stuck, overstay, "
@@ -215,6 +224,7 @@ static const char *data_folder(void)
 	static char folder[PATH_MAX];
 	const char *data = options_text(&options, "data");
 	const char *key = options_text(&options, "key"), *slash;
+
 	if (data != NULL || key == NULL)
 		return data;
 	slash = strrchr(key, '/');
@@ -228,6 +238,7 @@ static const char *data_folder(void)
 static void open_orders(struct controller *controller)
 {
 	char why[ORDERS_WHY];
+
 	if (orders_open(&controller->orders, data_folder(),
 		    options_text(&options, "port"), why) == ERR_OK)
 		return;
@@ -241,6 +252,7 @@ static int free_pad(struct controller *controller, const char *pad)
 		&controller->orders.interlock.record;
 	char why[ORDERS_WHY] = "";
 	enum err err;
+
 	if (data_folder() == NULL)
 		options_refuse(&options, "free",
 			"which port's orders? give its --config, or --data");
@@ -265,6 +277,7 @@ static int free_pad(struct controller *controller, const char *pad)
 static const char *require_text(const char *name)
 {
 	const char *text = options_text(&options, name);
+
 	if (text == NULL || text[0] == '\0')
 		options_refuse(&options, name,
 			"is needed, unless with --try or --fault");
@@ -275,6 +288,7 @@ static void prefer(struct perch *client)
 {
 	const char *name = options_text(&options, "node");
 	int node;
+
 	if (name == NULL)
 		return;
 	node = perch_node_named(perch_network_of(client), name);
@@ -293,6 +307,7 @@ static struct perch *open_client(void)
 	char why[PERCH_WHY_MAX] = "";
 	uint8_t seed[32];
 	enum perch_err err;
+
 	if (!perch_evaluator_parse(&evaluator, require_text("evaluator")))
 		options_refuse(&options, "evaluator",
 			"expected its key as 64 hex digits, @, and "
@@ -322,6 +337,7 @@ static int run(struct controller *controller)
 	struct core_config config = {
 		.interlock = &controller->orders.interlock};
 	time_ms clearance;
+
 	if (duration_parse(options_text(&options, "clearance"), &clearance) !=
 			ERR_OK ||
 		clearance < CORE_CLEARANCE_MIN || clearance > 290000)
@@ -344,6 +360,7 @@ int main(int argc, char **argv)
 	static struct controller controller;
 	const char *fault, *pad;
 	int code;
+
 	collect_settings();
 	options_read(&options, argc, argv);
 	log_start(LOG_LEVEL_INFO, options_flag(&options, "json"));

@@ -46,6 +46,7 @@ static const struct message *find(uint32_t id)
 static uint16_t checksum(const uint8_t *data, size_t size, uint8_t extra)
 {
 	uint16_t crc = 0xFFFF;
+
 	for (size_t i = 0; i <= size; i++) {
 		crc ^= i < size ? data[i] : extra;
 		for (int bit = 0; bit < 8; bit++)
@@ -81,6 +82,7 @@ void mavlink_put_i32(uint8_t *at, int32_t number)
 void mavlink_put_float(uint8_t *at, float number)
 {
 	int32_t bits;
+
 	memcpy(&bits, &number, sizeof(bits)); /* IEEE 754 */
 	mavlink_put_i32(at, bits);
 }
@@ -99,6 +101,7 @@ static void prove(uint8_t out[PROOF], const uint8_t *at, size_t size,
 	struct view parts[] = {
 		view_of(key->bytes, sizeof(key->bytes)), view_of(at, size)};
 	struct hash hash = sha256_parts(parts, 2);
+
 	memcpy(out, hash.bytes, PROOF);
 }
 
@@ -119,6 +122,7 @@ static void read_signature(struct mavlink_frame *out, const uint8_t *at,
 	size_t size, const struct hash *key)
 {
 	uint8_t proof[PROOF], wrong = 0;
+
 	prove(proof, at, size + STAMP, key);
 	for (size_t i = 0; i < PROOF; i++)
 		wrong |= proof[i] ^ at[size + STAMP + i];
@@ -134,6 +138,7 @@ static void read_signature(struct mavlink_frame *out, const uint8_t *at,
 static size_t frame_size(struct view bytes)
 {
 	const uint8_t *at = bytes.data;
+
 	if (bytes.size < HEAD_1)
 		return 0;
 	if (at[0] == MAGIC_1)
@@ -160,6 +165,7 @@ static bool decode_frame(struct mavlink_frame *out, const uint8_t *at,
 	bool is_version_2 = at[0] == MAGIC_2;
 	size_t head = is_version_2 ? HEAD_2 : HEAD_1, size = at[1];
 	const uint8_t *ids = is_version_2 ? at + 4 : at + 2;
+
 	if (size > message->size_max ||
 		(!is_version_2 && size != message->size_min))
 		return false;
@@ -188,6 +194,7 @@ enum err mavlink_read(struct mavlink_frame *out, size_t *at, struct view bytes,
 		struct view rest = view_of(bytes.data + *at, bytes.size - *at);
 		size_t size = frame_size(rest);
 		const struct message *message;
+
 		if (size == 0 || size > rest.size) {
 			*at += 1;
 			continue;
@@ -210,6 +217,7 @@ size_t mavlink_write(
 {
 	const struct message *message = find(frame->message);
 	size_t head, size;
+
 	CHECK(message != NULL && frame->version >= 1 && frame->version <= 2);
 	CHECK(key == NULL || frame->version == 2);
 	if (frame->version == 1) {

@@ -38,6 +38,7 @@ static bool is_whole(const struct image *image)
 {
 	const struct interlock_record *record = &image->record;
 	struct hash hash = hash_of(image);
+
 	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
 		!hash_equal(&hash, &image->hash) ||
 		record->count > INTERLOCK_ORDERS_MAX)
@@ -59,6 +60,7 @@ static enum err load(struct orders *orders, char *why)
 	} file = {0};
 	int fd = openat(orders->directory.fd, "orders", O_RDONLY | O_CLOEXEC);
 	ssize_t got;
+
 	if (fd < 0 && errno == ENOENT)
 		return ERR_OK; /* no file: nothing was ever ordered */
 	got = fd < 0 ? -1 : read(fd, file.bytes, sizeof(file.bytes));
@@ -88,6 +90,7 @@ enum err orders_open(
 {
 	char cause[200], subfolder[DRIVER_NAME_SIZE + 8];
 	enum err err;
+
 	crypto_start();
 	memset(orders, 0, sizeof(*orders));
 	orders->directory = (struct directory){.fd = -1, .lock = -1};
@@ -130,6 +133,7 @@ static bool write_new(int directory, const struct image *image)
 	int fd = openat(directory, "orders.new",
 		O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	bool good;
+
 	if (fd < 0)
 		return false;
 	errno = ENOSPC; /* a short write sets no errno */
@@ -142,6 +146,7 @@ static bool save(struct orders *orders)
 {
 	struct image image;
 	int directory = orders->directory.fd;
+
 	if (directory < 0)
 		return true;
 	memset(&image, 0, sizeof(image));
@@ -171,10 +176,12 @@ enum err orders_give(struct orders *orders, size_t pad,
 {
 	struct interlock *interlock = &orders->interlock;
 	bool is_new;
+
 	why[0] = '\0';
 	if (!interlock_order(interlock, pad, movement, now, &is_new)) {
 		const struct interlock_order *other = interlock_find_blocking(
 			interlock, pad, movement->aircraft);
+
 		snprintf(why, ORDERS_WHY, "pad %s is not given to %s: %s %s",
 			interlock->pads[pad].name, movement->aircraft,
 			other == NULL ? "it was not measured empty"
@@ -192,6 +199,7 @@ enum err orders_give(struct orders *orders, size_t pad,
 enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
 {
 	enum err err = orders->driver->abort(orders->device, pad);
+
 	if (err == ERR_OK)
 		interlock_aborted(&orders->interlock, pad, now);
 	return err;
@@ -207,6 +215,7 @@ void orders_measured(
 {
 	enum interlock_end end =
 		interlock_measured(&orders->interlock, pad, state);
+
 	if (end == INTERLOCK_GOES_ON)
 		return;
 	(void)orders_abort(orders, pad, state->measured);

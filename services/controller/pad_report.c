@@ -32,8 +32,10 @@ bool pad_report_is_word(struct view text)
 static size_t split(struct view words[WORDS_MAX], struct view line)
 {
 	size_t count = 0, at = 0;
+
 	while (at < line.size) {
 		size_t begin = at;
+
 		while (at < line.size &&
 			memchr(" \t\r", line.data[at], 3) == NULL)
 			at++;

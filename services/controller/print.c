@@ -24,6 +24,7 @@ static struct json begin(const char *event)
 {
 	static char text[LINE_BYTES];
 	struct json json = json_of(text, sizeof(text));
+
 	json_object(&json, NULL);
 	json_text(&json, "event", event);
 	json_number(&json, "time", clock_wall());
@@ -33,6 +34,7 @@ static struct json begin(const char *event)
 static void print_time(void)
 {
 	char text[32];
+
 	utc_format(text, clock_wall());
 	printf("%s ", text + 11); /* without the date */
 }
@@ -45,6 +47,7 @@ __attribute__((format(printf, 3, 4))) static void end(
 {
 	char text[LINE_BYTES];
 	va_list arguments;
+
 	json_end(json);
 	if (controller->json) {
 		(void)!json_print(json, stdout);
@@ -104,6 +107,7 @@ void print_tx(
 	bool refused = a->type == ACTION_REFUSED;
 	char id[33], why[LINE_BYTES / 2] = "";
 	struct json json = begin(event);
+
 	json_text(&json, "op", core_tx_name(tx->kind));
 	put_id(&json, "id", &tx->id);
 	json_text(&json, "pad", pad);
@@ -137,6 +141,7 @@ void print_order(
 	const struct loop *loop, const char *order, const struct core_action *a)
 {
 	struct json json = begin("order");
+
 	json_text(&json, "order", order);
 	json_text(&json, "pad", pad_name(loop, a->pad));
 	json_text(&json, "aircraft", a->movement.aircraft);
@@ -151,6 +156,7 @@ void print_obstacle(const struct loop *loop, const struct core_action *a)
 	const char *why =
 		core_obstacle_text(a->obstacle, loop->controller->japanese);
 	struct json json = begin("doubt");
+
 	put_id(&json, "reservation", &a->tx.reservation);
 	json_text(&json, "pad", pad_name(loop, a->pad));
 	json_text(&json, "code", core_obstacle_name(a->obstacle));
@@ -167,6 +173,7 @@ void print_pad(const struct controller *controller, size_t pad)
 	const char *name = controller->setup.pads[pad];
 	const char *aircraft = state->is == PAD_OCCUPIED ? state->aircraft : "";
 	struct json json = begin("pad");
+
 	json_text(&json, "pad", name);
 	json_text(&json, "is", pad_is_name(state->is));
 	json_text(&json, "aircraft", aircraft);
@@ -184,6 +191,7 @@ void print_result(const struct controller *controller, const char *order,
 	const char *result)
 {
 	struct json json = begin("order");
+
 	json_text(&json, "order", order);
 	json_text(&json, "code", result);
 	end(controller, &json, "%s: %s", order, result);
@@ -192,6 +200,7 @@ void print_result(const struct controller *controller, const char *order,
 void print_synced(const struct loop *loop, bool synced)
 {
 	struct json json = begin("sure");
+
 	json_bool(&json, "sure", synced);
 	end(loop->controller, &json, "%s",
 		synced ? controller_localize(loop->controller,
@@ -204,6 +213,7 @@ void print_synced(const struct loop *loop, bool synced)
 void print_event(const struct loop *loop, const char *event, const char *what)
 {
 	struct json json = begin(event);
+
 	json_text(&json, "text", what);
 	end(loop->controller, &json, "%s: %s", event, what);
 }
@@ -214,6 +224,7 @@ void print_evaluator_fault(
 	char message[LINE_BYTES / 2], key[65] = "";
 	struct perch_node_info info = {0};
 	struct json json = begin("doubt");
+
 	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));
 	snprintf(message, sizeof(message), "%s %s@%s: %s",

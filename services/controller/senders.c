@@ -9,6 +9,7 @@ static enum claim check_stamp(
 	struct senders *senders, const struct mavlink_frame *frame, time_ms now)
 {
 	uint64_t newest = mavlink_stamp(now);
+
 	if (newest < senders->newest)
 		newest = senders->newest;
 	if (frame->stamp + 100 * LATE_MS < newest)
@@ -33,10 +34,12 @@ enum claim senders_check(struct senders *senders,
 {
 	struct sender_seen *self = &senders->last[0],
 			   *other = &senders->last[1];
+
 	if (needs_signature) {
 		enum claim claim = frame->is_signed
 					   ? check_stamp(senders, frame, now)
 					   : CLAIM_UNSIGNED;
+
 		if (claim != CLAIM_VALID)
 			return claim;
 	}
@@ -56,6 +59,7 @@ bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now)
 {
 	time_ms last = senders->faults[fault];
+
 	senders->faults[fault] = now;
 	return last == 0 || now - last > SENDERS_QUIET_MS;
 }

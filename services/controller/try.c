@@ -29,6 +29,7 @@ static enum err order(struct controller *controller, size_t pad,
 	char why[ORDERS_WHY];
 	enum err err = orders_give(
 		&controller->orders, pad, movement, clock_wall(), why);
+
 	if (why[0] != '\0')
 		fprintf(stderr, "%s\n", why);
 	return err;
@@ -48,6 +49,7 @@ static const char *carry_out(struct controller *controller, const char *line)
 	int words = sscanf(line, "%15s %32s %32s %15s", verb, name,
 		movement.aircraft, how_long);
 	int pad = driver_pad(&controller->setup, name);
+
 	if (pad < 0 || duration_parse(how_long, &movement.until) != ERR_OK)
 		return usage;
 	movement.until += clock_wall();
@@ -75,12 +77,14 @@ static bool read_lines(struct trial *trial)
 	ssize_t got = read(STDIN_FILENO, trial->line + trial->used,
 		sizeof(trial->line) - 1 - trial->used);
 	char *end;
+
 	if (got <= 0)
 		return false;
 	trial->used += (size_t)got;
 	trial->line[trial->used] = '\0';
 	while ((end = memchr(trial->line, '\n', trial->used)) != NULL) {
 		size_t size = (size_t)(end - trial->line) + 1;
+
 		*end = '\0';
 		if (trial->line[strspn(trial->line, " \t")] != '\0')
 			print_result(trial->controller, trial->line,
@@ -98,6 +102,7 @@ int controller_try(struct controller *controller)
 	struct trial trial = {.controller = controller};
 	struct pollfd fds[] = {{.fd = controller->signals, .events = POLLIN},
 		{.fd = STDIN_FILENO, .events = POLLIN}};
+
 	/* Only the ledger has the pads' groups. Without it, all pads are one
 	 * group. */
 	for (size_t i = 0; i < controller->setup.pad_count; i++)

@@ -31,6 +31,7 @@ static void copy_name(char out[DRIVER_NAME_SIZE], const char *name)
 int world_pad(struct world *world, const char *port, const char *name)
 {
 	struct world_pad *pad;
+
 	for (uint32_t i = 0; i < world->pad_count; i++) {
 		if (strcmp(world->pads[i].port, port) == 0 &&
 			strcmp(world->pads[i].name, name) == 0)
@@ -48,6 +49,7 @@ static struct drone *find(struct world *world, const char *name)
 {
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		struct drone *drone = &world->drones[i];
+
 		if (drone->phase != DRONE_NONE &&
 			strcmp(drone->name, name) == 0)
 			return drone;
@@ -61,6 +63,7 @@ static struct drone *find(struct world *world, const char *name)
 static struct drone *find_free_entry(struct world *world)
 {
 	struct drone *oldest = NULL;
+
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		if (world->drones[i].phase == DRONE_NONE)
 			return &world->drones[i];
@@ -69,6 +72,7 @@ static struct drone *find_free_entry(struct world *world)
 		return &world->drones[world->drone_count++];
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		struct drone *drone = &world->drones[i];
+
 		if (drone->phase == DRONE_HANGAR)
 			return drone;
 		if (drone->phase == DRONE_FLYING && drone->port[0] == '\0' &&
@@ -82,6 +86,7 @@ static struct drone *add_drone(
 	struct world *world, const char *name, const char *port)
 {
 	struct drone *drone = find_free_entry(world);
+
 	if (drone == NULL)
 		return NULL;
 	*drone = (struct drone){.phase = DRONE_HANGAR, .pad = -1};
@@ -114,6 +119,7 @@ enum fault fault_find(const char *name)
 	static const char *const names[FAULTS] = {
 		"lost", "goaround", "stuck", "overstay", "intruder"};
 	unsigned i = 0;
+
 	while (i < FAULTS && strcmp(names[i], name) != 0)
 		i++;
 	return (enum fault)i;
@@ -135,6 +141,7 @@ void world_fault(struct world *world, int pad, enum fault fault, time_ms now,
 {
 	struct drone *drone;
 	char name[DRIVER_NAME_SIZE];
+
 	world->pads[pad].faults[fault] = now + how_long;
 	if (fault != FAULT_INTRUDER || who_is_on(world, pad) != NULL)
 		return;
@@ -172,6 +179,7 @@ static bool use_clearance(struct world *world, int pad, const char *name,
 	bool is_arrival, time_ms at)
 {
 	struct world_pad *p = &world->pads[pad];
+
 	if (p->closed || at >= p->cleared_until ||
 		p->is_arrival != is_arrival || strcmp(p->cleared, name) != 0)
 		return false;
@@ -221,6 +229,7 @@ static void break_off(struct world *world, struct drone *drone, time_ms at)
 static void touch_down(struct world *world, struct drone *drone, time_ms at)
 {
 	time_ms stay = scale_duration(world, STAY_MS);
+
 	if (has_fault(world, drone->pad, FAULT_GOAROUND, at) ||
 		who_is_on(world, drone->pad) != NULL) {
 		break_off(world, drone, at);
@@ -244,6 +253,7 @@ static void free_pad(struct world *world, struct drone *drone, bool by_air)
 static bool step_drone(struct world *world, struct drone *drone, time_ms now)
 {
 	time_ms at = drone->until;
+
 	if (drone->phase == DRONE_PARKED)
 		return try_start(world, drone, now);
 	if (drone->phase == DRONE_HOLDING)
@@ -303,6 +313,7 @@ void world_pad_state(
 {
 	const struct drone *drone = who_is_on(world, pad);
 	const struct world_pad *p = &world->pads[pad];
+
 	*out = (struct pad_state){
 		.is = drone != NULL ? PAD_OCCUPIED : PAD_EMPTY,
 		.by_air = p->by_air != 0,
@@ -325,6 +336,7 @@ static bool is_pad_taken(const struct world *world, int pad)
 {
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		const struct drone *drone = &world->drones[i];
+
 		if (drone->phase != DRONE_NONE && drone->pad == pad)
 			return true;
 	}
@@ -336,8 +348,10 @@ static void make_room(
 	struct world *world, int pad, const char *next, time_ms now)
 {
 	const struct world_pad *p = &world->pads[pad];
+
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		struct drone *drone = &world->drones[i];
+
 		if (drone->phase == DRONE_PARKED && drone->pad == pad &&
 			strcmp(drone->name, next) != 0 &&
 			(now >= p->cleared_until ||
@@ -352,6 +366,7 @@ enum err world_prepare(struct world *world, int pad,
 {
 	struct drone *drone = find(world, movement->aircraft);
 	const char *port = world->pads[pad].port;
+
 	world->pads[pad].closed = 0;
 	make_room(world, pad, movement->aircraft, now);
 	if (movement->is_arrival) {
@@ -382,6 +397,7 @@ void world_clear(struct world *world, int pad, const struct movement *movement)
 {
 	struct world_pad *p = &world->pads[pad];
 	struct drone *drone = find(world, movement->aircraft);
+
 	if (movement->is_arrival && drone == NULL)
 		drone = add_drone(world, movement->aircraft, p->port);
 	if (movement->is_arrival && drone != NULL &&
@@ -404,6 +420,7 @@ void world_abort(struct world *world, int pad, time_ms now)
 	world->pads[pad].cleared_until = 0;
 	for (uint32_t i = 0; i < world->drone_count; i++) {
 		struct drone *drone = &world->drones[i];
+
 		if (drone->phase == DRONE_LANDING && drone->pad == pad)
 			break_off(world, drone, now);
 	}

@@ -49,8 +49,10 @@ bool archive_move_aside(const struct archive *archive)
 {
 	int directory = archive->directory.fd;
 	int failed = -1;
+
 	for (int i = 1; i <= DAMAGED_MAX && failed != 0; i++) {
 		char name[32];
+
 		snprintf(name, sizeof(name), "damaged-%d.mdb", i);
 		failed = renameat2(directory, "data.mdb", directory, name,
 			RENAME_NOREPLACE);
@@ -62,6 +64,7 @@ static _Noreturn void stop(const struct archive *archive, bool is_damaged,
 	const char *what, const char *error)
 {
 	const char *cure = "make room or replace the disk, then start again";
+
 	if (is_damaged && archive_move_aside(archive))
 		cure = "start again: the archive is made again from the "
 		       "blocks. " ARCHIVE_KEPT;

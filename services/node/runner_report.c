@@ -116,6 +116,7 @@ static void warn(struct runner *runner, time_ms now)
 static uint8_t engines_of(const struct runner *runner)
 {
 	unsigned sum = 1u << CHAIN_ORDERED | 1u << CHAIN_BFT;
+
 	if (runner->config.etcd != NULL)
 		sum |= 1u << CHAIN_ETCD;
 	return (uint8_t)sum;

@@ -16,6 +16,7 @@ struct waiting_query *waiting_add(struct waiting_query *table, size_t max,
 {
 	struct waiting_query *place = NULL;
 	size_t free = 0, own = 0;
+
 	for (size_t i = 0; i < max; i++) {
 		if (table[i].chain == NULL) {
 			place = &table[i];
@@ -65,6 +66,7 @@ void ask_majority(struct node_chain *chain)
 {
 	struct node *node = chain->node;
 	time_ms now = clock_monotonic();
+
 	if (chain->read_task != 0 && now >= chain->read_until)
 		finish_read(chain, chain->read_task, false);
 	if (chain->reads_unasked == 0 || chain->read_task != 0)
@@ -85,6 +87,7 @@ void ask_majority(struct node_chain *chain)
 void finish_read(struct node_chain *chain, uint64_t task, bool ok)
 {
 	struct node *node = chain->node;
+
 	for (size_t i = 0; i < READS_MAX; i++) {
 		struct waiting_query *entry = &node->read_queries[i];
 		const struct query *query = &entry->query;

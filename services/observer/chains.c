@@ -53,6 +53,7 @@ static const char *duration_text(char room[16], uint64_t us)
 {
 	bool is_short = us < 1000000;
 	double value = (double)us / (is_short ? 1e3 : 1e6);
+
 	snprintf(room, 16, value < 10 ? "%.2g %s" : "%.0f %s", value,
 		is_short ? "ms" : "s");
 	return room;

@@ -80,6 +80,7 @@ const char *line_put_words(struct line_writer *line, enum style style,
 {
 	size_t size = strlen(text), room = columns_left(line),
 	       kept = strlen(mark);
+
 	if (size <= room) {
 		line_put(line, style, "%s", text);
 		return text + size;
@@ -99,6 +100,7 @@ void pieces_add(struct pieces *pieces, unsigned rank, enum style style,
 {
 	struct piece *piece = &pieces->list[pieces->count++];
 	va_list arguments;
+
 	CHECK(pieces->count <= PIECES_MAX);
 	piece->rank = rank;
 	piece->style = style;
@@ -111,6 +113,7 @@ void line_put_pieces(struct line_writer *line, const struct pieces *pieces)
 {
 	unsigned limit = 0;
 	size_t size = 0;
+
 	for (size_t i = 0; i < pieces->count; i++) {
 		size += strlen(pieces->list[i].text);
 		if (pieces->list[i].rank > limit)
@@ -124,6 +127,7 @@ void line_put_pieces(struct line_writer *line, const struct pieces *pieces)
 	}
 	for (size_t i = 0; i < pieces->count; i++) {
 		const struct piece *piece = &pieces->list[i];
+
 		if (piece->rank <= limit)
 			line_put(line, piece->style, "%s", piece->text);
 	}

@@ -15,6 +15,7 @@ int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found)
 {
 	uint64_t request;
+
 	if (perch_ask_tx(wallet->client, owner, id, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, event))
 		return EXIT_UNKNOWN;
@@ -28,6 +29,7 @@ int lookup_print_not_found(
 	const struct wallet *wallet, const struct history_reader *history)
 {
 	char text[300], when[64];
+
 	if (history->since == 1)
 		return wallet_print_not_found(wallet,
 			"no reservation has this id; see `perch-wallet "
@@ -58,6 +60,7 @@ const struct perch_move *history_next(
 	struct perch_event *event = &history->event;
 	const struct perch_move *move;
 	uint64_t request;
+
 	if (event->type != PERCH_EVENT_HISTORY ||
 		(history->next == event->history->moves_count &&
 			event->history->more)) {
@@ -95,6 +98,7 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct history_reader history = {.reservation = id};
 	const struct perch_move *move;
 	int code;
+
 	wallet_await_evaluator(wallet);
 	while ((move = history_next(wallet, &history)) != NULL)
 		*out = move->reservation;
@@ -223,6 +227,7 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 	struct perch_inquire *found = &answer;
 	struct perch_event event;
 	uint64_t request;
+
 	if (perch_inquire(wallet->client, port, NULL, start, end, &request) !=
 		PERCH_OK)
 		wallet_refuse(wallet, port, "not a name of a port",
@@ -254,6 +259,7 @@ const struct perch_chain_status *lookup_status(
 	unsigned chain = options_chain(&wallet->options);
 	struct perch_event event;
 	uint64_t request;
+
 	if (perch_ask_status(wallet->client, node, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
 		event.type != PERCH_EVENT_STATUS)
@@ -270,6 +276,7 @@ int lookup_rules(struct wallet *wallet, unsigned needed,
 {
 	uint64_t version = 0;
 	char reason[PERCH_WHY_MAX];
+
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
 		*found = lookup_status(wallet, i);
 		if (*found == NULL)
@@ -297,6 +304,7 @@ int lookup_rules(struct wallet *wallet, unsigned needed,
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event)
 {
 	uint64_t request;
+
 	if (perch_ask_head(wallet->client, fresh, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, event))
 		return EXIT_UNKNOWN;
@@ -309,6 +317,7 @@ int lookup_planned_height(struct wallet *wallet, uint64_t *height)
 {
 	struct perch_event event;
 	int code = lookup_head(wallet, true, &event);
+
 	if (code == EXIT_GRANTED)
 		*height = event.head->height + BLOCKS_AHEAD;
 	return code;

@@ -74,9 +74,11 @@ static const struct verb *find(const char *name)
 static int find_verb_index(int argc, char **argv)
 {
 	int at = 1;
+
 	while (at < argc && strncmp(argv[at], "--", 2) == 0) {
 		bool whole = strchr(argv[at], '=') != NULL ||
 			     wallet_is_flag(argv[at] + 2);
+
 		at += whole ? 1 : 2;
 	}
 	return at < argc ? at : argc;
@@ -114,6 +116,7 @@ static int write_and_submit(struct wallet *wallet)
 {
 	struct perch_tx tx;
 	int code;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	code = wallet->verb->write_tx(wallet, &tx);
 	if (code != EXIT_GRANTED)
@@ -130,6 +133,7 @@ int main(int argc, char **argv)
 	char *words[WORDS_MAX];
 	int verb_index = find_verb_index(argc, argv), count = 1;
 	int code;
+
 	limits_set();
 	if (verb_index == argc)
 		return without_verb(argc, argv);

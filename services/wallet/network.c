@@ -32,6 +32,7 @@ const char *wallet_passphrase(const struct wallet *wallet)
 	const char *path = wallet_text(wallet, "passphrase-file");
 	FILE *file;
 	enum err err;
+
 	if (path == NULL)
 		return getenv("PERCH_PASSPHRASE");
 	file = fopen(path, "r");
@@ -57,6 +58,7 @@ static const char *ask_passphrase(const struct wallet *wallet)
 	static char passphrase[PASSPHRASE_MAX];
 	struct termios echo_on, echo_off;
 	enum err err;
+
 	if (!isatty(STDIN_FILENO) || tcgetattr(STDIN_FILENO, &echo_on) != 0)
 		return NULL;
 	echo_off = echo_on;
@@ -76,6 +78,7 @@ void wallet_seed(
 	char why[PERCH_WHY_MAX];
 	const char *passphrase = wallet_passphrase(wallet);
 	enum perch_err err = perch_key_read(path, passphrase, seed, why);
+
 	if (err == PERCH_ERR_PASSPHRASE && passphrase == NULL) {
 		passphrase = ask_passphrase(wallet);
 		if (passphrase != NULL)
@@ -111,6 +114,7 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 size_t wallet_node(const struct wallet *wallet, const char *name)
 {
 	int node = perch_node_named(wallet->network, name);
+
 	if (node < 0)
 		wallet_refuse(wallet, name,
 			"the network has no node of this name",
@@ -121,6 +125,7 @@ size_t wallet_node(const struct wallet *wallet, const char *name)
 void wallet_prefer(struct wallet *wallet)
 {
 	const char *name = wallet_text(wallet, "node");
+
 	if (name != NULL)
 		perch_prefer(wallet->client, wallet_node(wallet, name));
 }
@@ -132,6 +137,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	struct perch_node evaluator;
 	uint8_t seed[32];
 	char why[PERCH_WHY_MAX];
+
 	wallet->has_key = wallet_text(wallet, "key") != NULL;
 	wallet->has_evaluator = wallet_text(wallet, "evaluator") != NULL;
 	check_needs(wallet, needs | (wallet->is_dry_run ? NEED_EVALUATOR : 0u));
@@ -174,6 +180,7 @@ bool wallet_wait(
 	struct wallet *wallet, uint64_t request, struct perch_event *event)
 {
 	enum perch_err err = perch_wait(wallet->client, request, event);
+
 	CHECK(err == PERCH_OK || err == PERCH_ERR_TIMEOUT);
 	return err == PERCH_OK;
 }
@@ -190,6 +197,7 @@ void wallet_await_evaluator(struct wallet *wallet)
 	struct perch_event event;
 	uint64_t request, height = 0;
 	int64_t wait_ms = wallet->timeout_ms / CATCH_UP_PART, until;
+
 	if (wait_ms < CATCH_UP_MS)
 		wait_ms = CATCH_UP_MS;
 	until = perch_now() + wait_ms;

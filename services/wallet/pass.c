@@ -5,6 +5,7 @@
 static const char *movement_name(unsigned movement)
 {
 	static const char *const names[] = {"any", "departure", "arrival"};
+
 	return movement <= 2 ? names[movement] : "unknown";
 }
 
@@ -12,6 +13,7 @@ static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
 	const struct perch_pass *pass, const char *path, const char *picture)
 {
 	struct json json = wallet_json();
+
 	json_text(&json, "result",
 		verdict == PERCH_PASS_VALID ? "valid" : "refused");
 	json_text(&json, "code", perch_verdict_name(verdict));
@@ -67,6 +69,7 @@ static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
 	char from[64], until[64];
 	const char *text = perch_verdict_text(
 		verdict, wallet_localize(wallet, "en", "ja"));
+
 	if (verdict == PERCH_PASS_VALID)
 		printf("%s\n", text);
 	else

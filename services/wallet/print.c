@@ -80,6 +80,7 @@ static const char *const err_japanese[] = {
 const char *wallet_err_text(const struct wallet *wallet, enum perch_err err)
 {
 	const char *japanese = err_japanese[err];
+
 	return wallet->japanese && japanese != NULL ? japanese
 						    : perch_err_text(err);
 }
@@ -103,6 +104,7 @@ const char *wallet_format_time(char out[64], int64_t time)
 	time_t seconds = (time_t)(time / 1000);
 	struct tm here, utc;
 	char local[40], zulu[16];
+
 	localtime_r(&seconds, &here);
 	gmtime_r(&seconds, &utc);
 	strftime(zulu, sizeof(zulu), "%H:%M:%SZ", &utc);
@@ -120,6 +122,7 @@ const char *wallet_format_slot(
 	char out[160], const char *pad, int64_t start, int64_t end)
 {
 	char from[64], to[64];
+
 	snprintf(out, 160, "%s  %s - %s", pad, wallet_format_time(from, start),
 		wallet_format_time(to, end));
 	return out;
@@ -131,6 +134,7 @@ struct json wallet_json(void)
 {
 	static char line[WALLET_LINE_MAX];
 	struct json json = json_of(line, sizeof(line));
+
 	json_object(&json, NULL);
 	return json;
 }
@@ -138,6 +142,7 @@ struct json wallet_json(void)
 void wallet_json_print(struct json *json)
 {
 	enum err err;
+
 	json_end(json);
 	err = json_print(json, stdout);
 	if (err == ERR_OK)
@@ -274,6 +279,7 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 	static const struct perch_id no_id;
 	const struct perch_fate *fate = result->fate;
 	struct json json = wallet_json();
+
 	if (memcmp(&result->id, &no_id, sizeof(no_id)) == 0)
 		json_null(&json, "id");
 	else
@@ -306,6 +312,7 @@ static void print_outcome(
 	const struct wallet *wallet, const struct perch_outcome *outcome)
 {
 	char hex[33], slot[160];
+
 	if (outcome->has_slot)
 		printf("  %s %s\n", outcome->port,
 			wallet_format_slot(slot, outcome->pad, outcome->start,
@@ -322,6 +329,7 @@ static void print_outcome(
 			outcome->used, outcome->quota);
 	for (size_t i = 0; i < outcome->conflicts_count; i++) {
 		const struct perch_conflict *at = &outcome->conflicts[i];
+
 		printf("  %s %s  %s  %s\n",
 			wallet_localize(wallet, "in the way:", "先約:"),
 			wallet_format_slot(slot, at->pad, at->start, at->end),
@@ -339,6 +347,7 @@ static void print_outcome(
 				"で確かめてください"));
 	for (size_t i = 0; i < outcome->free_count; i++) {
 		const struct perch_slot *at = &outcome->free[i];
+
 		printf("  %s %s\n", wallet_localize(wallet, "free:", "空き:"),
 			wallet_format_slot(slot, at->pad, at->start, at->end));
 	}
@@ -351,6 +360,7 @@ static const char *caveat_text(
 {
 	for (size_t i = 0; i < fate->op_count; i++) {
 		const struct perch_outcome *op = &fate->ops[i];
+
 		if (op->code != 0)
 			continue;
 		if (op->has_slot && op->state == PERCH_HELD)
@@ -383,6 +393,7 @@ static void print_receipt(
 	const struct perch_fate *fate = result->fate;
 	const struct verb *verb = wallet->verb;
 	char hex[33];
+
 	if (result->exit_code == EXIT_REFUSED)
 		printf("%s: %s: %s\n",
 			wallet_localize(wallet, "refused", "拒否"),
@@ -422,6 +433,7 @@ static void print_option(const char *name, const char *value)
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyz"
 				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789_-./:@%+=,";
+
 	fprintf(stderr, " --%s ", name);
 	if (value[0] != '\0' && value[strspn(value, plain)] == '\0') {
 		fputs(value, stderr);
@@ -442,6 +454,7 @@ static void print_unknown(
 		"node", "evaluator", "chain"};
 	const struct options *options = &wallet->options;
 	char hex[33], when[64];
+
 	if (result->not_sent) {
 		fprintf(stderr, "%s: %s: %s\n",
 			wallet_localize(wallet, "not sent", "未送信"),
@@ -513,6 +526,7 @@ void wallet_print_undone(
 		.fate = fate,
 	};
 	char hex[33];
+
 	if (wallet->json) {
 		print_json(wallet, &result);
 		return;
@@ -531,6 +545,7 @@ static const char *missing_text(
 {
 	static char text[400];
 	char when[64];
+
 	if (fate->since == 1) {
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
@@ -588,6 +603,7 @@ struct result wallet_result_of(
 	 * that refusal. */
 	for (size_t i = 0; i < fate->op_count; i++) {
 		unsigned other = fate->ops[i].code;
+
 		if (other != 0 && (code == 0 || strcmp(perch_refusal_name(code),
 							"rolled_back") == 0)) {
 			code = other;
@@ -609,6 +625,7 @@ int wallet_print_error(const struct wallet *wallet, int code, const char *word,
 {
 	struct result result = {
 		.exit_code = code, .reason = word, .text = text};
+
 	if (wallet->json)
 		return print_json(wallet, &result);
 	fprintf(stderr, "%s: %s: %s\n", wallet->program, word, text);
@@ -621,6 +638,7 @@ int wallet_print_failure(
 	bool refused = event->err == PERCH_ERR_NOT_FOUND ||
 		       event->err == PERCH_ERR_ROLE ||
 		       event->err == PERCH_ERR_CHAIN;
+
 	return wallet_print_error(wallet, refused ? EXIT_REFUSED : EXIT_UNKNOWN,
 		event->failure->code,
 		wallet_failure_text(wallet, event->err, event->failure));
@@ -638,6 +656,7 @@ void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
 	char hex[33], slot[160];
+
 	output_line("  %s  %s %s  %s%s%s",
 		perch_hex(hex, &r->id, sizeof(r->id)), r->port,
 		wallet_format_slot(slot, r->pad, r->start, r->end),
@@ -657,6 +676,7 @@ void wallet_print_move(
 {
 	struct json json;
 	char when[64];
+
 	if (!wallet->json) {
 		printf("%s  %s -> %s\n", wallet_format_time(when, move->time),
 			perch_state_name(move->from),

@@ -34,6 +34,7 @@ static QRcode *encode(const uint8_t *pass, size_t size)
 {
 	char text[BYTES_MAX / 2 * 3];
 	QRcode *code;
+
 	if (size > BYTES_MAX)
 		return NULL;
 	size_t length = base45_encode(text, view_of(pass, size));
@@ -81,6 +82,7 @@ static int print_refusal(const struct wallet *wallet, const char *text)
 static void draw(FILE *file, const QRcode *code)
 {
 	static const char *const blocks[] = {" ", "▄", "▀", "█"};
+
 	for (int y = 0; y < width_of(code); y += 2) {
 		fputs("\033[30;107m", file);
 		for (int x = 0; x < width_of(code); x++)
@@ -100,6 +102,7 @@ static int draw_if_it_fits(const struct wallet *wallet, const QRcode *code)
 	int columns = width_of(code), rows = (columns + 1) / 2 + LINES_AFTER;
 	struct winsize size;
 	char text[512];
+
 	if (ioctl(fileno(file), TIOCGWINSZ, &size) != 0 || size.ws_col == 0 ||
 		(size.ws_col >= columns && size.ws_row >= rows)) {
 		draw(file, code);
@@ -124,6 +127,7 @@ static void make_svg(const QRcode *code, char **out, size_t *size)
 {
 	FILE *file = open_memstream(out, size);
 	int width = width_of(code);
+
 	CHECK(file != NULL);
 	fprintf(file,
 		"<svg xmlns=\"http://www.w3.org/2000/svg\" "
@@ -154,6 +158,7 @@ static void make_png(const QRcode *code, char **out, size_t *size)
 		.format = PNG_FORMAT_GRAY,
 	};
 	uint8_t *pixels = malloc((size_t)side * (size_t)side);
+
 	CHECK(pixels != NULL);
 	for (int i = 0; i < side * side; i++)
 		pixels[i] = is_black(code, i % side / MODULE, i / side / MODULE)
@@ -169,6 +174,7 @@ static void make_png(const QRcode *code, char **out, size_t *size)
 static bool ends_with(const char *path, const char *end)
 {
 	size_t size = strlen(path);
+
 	return size > strlen(end) &&
 	       strcasecmp(path + size - strlen(end), end) == 0;
 }
@@ -183,6 +189,7 @@ static int write_picture(
 {
 	char *bytes;
 	size_t size;
+
 	if (ends_with(path, ".svg"))
 		make_svg(code, &bytes, &size);
 	else
@@ -198,6 +205,7 @@ int qr_output(const struct wallet *wallet, const char *path,
 	QRcode *code = encode(pass, size);
 	char text[512];
 	int exit_code;
+
 	if (code == NULL) {
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,

@@ -16,6 +16,7 @@ static bool has_enough_votes(const struct wallet *wallet,
 {
 	struct signers now, later = {.count = 0};
 	size_t all = 0, up = 0;
+
 	members_signers(wallet->network, &now);
 	for (size_t i = 0; i < peers->peers_count; i++) {
 		const struct perch_peer *peer = &peers->peers[i];
@@ -26,6 +27,7 @@ static bool has_enough_votes(const struct wallet *wallet,
 			       : signers_have(&now, &key)
 				       ? signers_weight(&now, &key)
 				       : 1;
+
 		if ((is_target ? update->role : peer->role) != PERCH_NODE_VOTER)
 			continue;
 		signers_set(&later, &key, (uint32_t)votes);
@@ -54,9 +56,11 @@ static bool find_reason(const struct wallet *wallet,
 	const unsigned *weight, char reason[REASON_SIZE])
 {
 	bool exists = false, is_copying = false;
+
 	for (size_t i = 0; i < peers->peers_count; i++) {
 		bool is_target = memcmp(&peers->peers[i].key, &update->key,
 					 sizeof(update->key)) == 0;
+
 		exists |= is_target;
 		is_copying |= is_target && !peers->peers[i].up &&
 			      peers->peers[i].role != PERCH_NODE_VOTER;
@@ -90,6 +94,7 @@ int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 	char reason[REASON_SIZE];
 	struct perch_event event;
 	uint64_t request;
+
 	for (size_t asked = 1;; asked++) {
 		if (perch_ask_peers(wallet->client, &request) != PERCH_OK ||
 			!wallet_wait(wallet, request, &event))

@@ -44,6 +44,7 @@ static const struct setting common[] = {
 static void add(struct wallet *wallet, const struct setting *from)
 {
 	size_t count = 0;
+
 	while (wallet->settings[count].name != NULL)
 		count++;
 	for (; from != NULL && from->name != NULL; from++) {
@@ -64,6 +65,7 @@ bool wallet_is_flag(const char *name)
 const char *wallet_text(const struct wallet *wallet, const char *name)
 {
 	const char *text = options_text(&wallet->options, name);
+
 	return text != NULL && text[0] == '\0' ? NULL : text;
 }
 
@@ -78,6 +80,7 @@ void wallet_refuse(const struct wallet *wallet, const char *name,
 static enum perch_status read_wait(const struct wallet *wallet)
 {
 	const char *text = wallet_text(wallet, "wait");
+
 	for (int i = PERCH_RECEIVED; i <= PERCH_FINAL; i++) {
 		if (text != NULL &&
 			strcmp(text, perch_status_name((enum perch_status)i)) ==
@@ -102,6 +105,7 @@ static void count_words(struct options *options, const char *words)
 void wallet_read(struct wallet *wallet, int argc, char **argv)
 {
 	const struct verb *verb = wallet->verb;
+
 	wallet->options = (struct options){
 		.program = wallet->program,
 		.doc = verb->doc,
@@ -135,6 +139,7 @@ int64_t wallet_duration(const struct wallet *wallet, const char *name)
 {
 	const char *text = wallet_text(wallet, name);
 	time_ms out;
+
 	if (text == NULL)
 		return -1;
 	if (duration_parse(text, &out) != ERR_OK)
@@ -157,6 +162,7 @@ struct wallet_place wallet_place(const struct wallet *wallet, const char *name)
 	const char *text = wallet_text(wallet, name);
 	struct wallet_place place = {0};
 	size_t size;
+
 	if (text == NULL)
 		return place;
 	size = strcspn(text, "/");
@@ -173,6 +179,7 @@ static bool read_pads(struct perch_port *port, const char *list)
 		size_t size = strcspn(at, ","), name = strcspn(at, "/,");
 		struct perch_pad *pad = &port->pads[port->pads_count];
 		bool grouped = name < size;
+
 		if (port->pads_count == PERCH_PADS_MAX ||
 			!take_name(pad->name, at, name) ||
 			!take_name(pad->group, grouped ? at + name + 1 : at,
@@ -189,6 +196,7 @@ static bool read_pads(struct perch_port *port, const char *list)
 bool wallet_port(const struct wallet *wallet, struct perch_port *out)
 {
 	const char *name = wallet_text(wallet, "name");
+
 	memset(out, 0, sizeof(*out));
 	out->lead = wallet_duration(wallet, "lead");
 	out->before = wallet_duration(wallet, "before");
@@ -205,6 +213,7 @@ bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx)
 	const char *text = wallet_text(wallet, "at");
 	double latitude, longitude;
 	char rest;
+
 	if (text == NULL)
 		return false;
 	if (sscanf(text, "%lf ,%lf%c", &latitude, &longitude, &rest) != 2 ||
@@ -221,6 +230,7 @@ bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx)
 struct perch_key wallet_key(const struct wallet *wallet, const char *name)
 {
 	struct perch_key key;
+
 	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
 		PERCH_OK)
 		wallet_refuse(wallet, name, "a key is 64 hex digits",
@@ -231,6 +241,7 @@ struct perch_key wallet_key(const struct wallet *wallet, const char *name)
 struct perch_id wallet_id(const struct wallet *wallet, const char *text)
 {
 	struct perch_id id;
+
 	if (perch_unhex(&id, sizeof(id), text) != PERCH_OK)
 		wallet_refuse(wallet, text, "an id is 32 hex digits",
 			"番号は16進数32桁です");

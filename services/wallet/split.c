@@ -41,6 +41,7 @@ static bool ask_all(struct wallet *wallet, struct final_head *out)
 	struct perch_event event;
 	uint64_t request;
 	size_t open = 0;
+
 	for (size_t i = 0; i < wallet->network->node_count; i++)
 		open += perch_ask_status(wallet->client, i, &request) ==
 			PERCH_OK;
@@ -72,6 +73,7 @@ static bool differs(
 	struct block_ref block;
 	struct perch_event event;
 	uint64_t request;
+
 	perch_prefer(wallet->client, node);
 	if (perch_ask_blocks(wallet->client, head->height, 1, &request) !=
 			PERCH_OK ||
@@ -91,6 +93,7 @@ static int print_split(
 	const struct wallet *wallet, size_t one, size_t other, uint64_t height)
 {
 	char text[PERCH_WHY_MAX];
+
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
 			"%s and %s have different final blocks at height %llu. "
@@ -110,6 +113,7 @@ int split_check(struct wallet *wallet)
 	struct final_head heads[PERCH_NODES_MAX] = {0};
 	size_t highest = 0;
 	int code = EXIT_GRANTED;
+
 	perch_set_timeout(wallet->client, STATUS_MS);
 	if (!ask_all(wallet, heads))
 		return EXIT_UNKNOWN;

@@ -24,6 +24,7 @@ enum {
 static void extend_validity(const struct wallet *wallet, struct perch_tx *tx)
 {
 	int64_t valid = wallet->timeout_ms;
+
 	if (tx->valid_until != 0 || valid <= PERCH_VALID_MS)
 		return;
 	if (valid > VALID_MS_MAX)
@@ -43,6 +44,7 @@ static struct result unknown_result(const struct wallet *wallet,
 		.text = text != NULL ? text : wallet_err_text(wallet, err),
 		.valid_until = tx->valid_until,
 	};
+
 	return result;
 }
 
@@ -74,6 +76,7 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 	int64_t until = perch_now() + DECIDE_MS;
 	uint64_t request;
 	bool answered;
+
 	perch_set_timeout(wallet->client, QUERY_AGAIN_MS);
 	for (;;) {
 		answered = perch_ask_tx(wallet->client, NULL, &tx->id,
@@ -96,6 +99,7 @@ static struct result answered_result(const struct wallet *wallet,
 	const struct perch_tx *tx, const struct perch_fate *fate)
 {
 	struct result result = wallet_result_of(wallet, fate);
+
 	if (fate->status == PERCH_FINAL)
 		return result;
 	if (!has_expired(tx, fate)) {
@@ -122,6 +126,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	static struct perch_failure failure;
 	enum perch_err err = event->err;
 	struct result result;
+
 	if (event->failure == NULL)
 		return answered_result(wallet, tx, event->fate);
 	failure = *event->failure;
@@ -182,6 +187,7 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 	struct perch_event event;
 	struct result result;
 	uint64_t request;
+
 	perch_set_timeout(wallet->client, STAY_MS);
 	if (perch_submit(wallet->client, tx, PERCH_FINAL, &request) != PERCH_OK)
 		return code;
@@ -251,6 +257,7 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 	struct result *result)
 {
 	int code;
+
 	if (wallet->verb->one_is_enough && result->fate != NULL)
 		accept_any(wallet, result);
 	code = wallet_print_result(wallet, result);
@@ -270,5 +277,6 @@ int wallet_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
+
 	return wallet_finish(wallet, tx, request, &result);
 }

@@ -20,6 +20,7 @@ static _Noreturn void refuse(const struct wallet *wallet, const char *name,
 	const struct tm *first, const struct tm *second)
 {
 	char texts[2][FORMATTED_MAX], in_english[256], in_japanese[256];
+
 	strftime(texts[0], FORMATTED_MAX, format, first);
 	strftime(texts[1], FORMATTED_MAX, format, second);
 	snprintf(in_english, sizeof(in_english), "%s: say %s or %s", english,
@@ -35,6 +36,7 @@ static void check_day(
 {
 	struct tm typed = {0}, day, last, next;
 	time_t moment;
+
 	if (strptime(text, "%Y-%m-%dT", &typed) == NULL)
 		return;
 	day = typed;
@@ -54,6 +56,7 @@ static void check_day(
 static time_t offset_at(time_t moment)
 {
 	struct tm here;
+
 	localtime_r(&moment, &here);
 	return here.tm_gmtoff;
 }
@@ -65,8 +68,10 @@ static _Noreturn void refuse_skipped(const struct wallet *wallet,
 {
 	time_t offset = offset_at(before);
 	struct tm last, next;
+
 	while (after - before > 1) {
 		time_t middle = before + (after - before) / 2;
+
 		if (offset_at(middle) == offset)
 			before = middle;
 		else
@@ -92,6 +97,7 @@ static time_t find_moment(
 	bool early_fits = early + offset_at(early) == shown;
 	bool late_fits = late + offset_at(late) == shown;
 	struct tm first, second;
+
 	if (!early_fits && !late_fits)
 		refuse_skipped(wallet, name, late, early);
 	if (early_fits && late_fits && early != late) {
@@ -113,6 +119,7 @@ static bool read_local(const struct wallet *wallet, const char *name,
 	struct tm typed = {0};
 	const char *end = strptime(text, "%Y-%m-%dT%H:%M", &typed);
 	time_t shown;
+
 	if (end != NULL && *end == ':')
 		end = strptime(end, ":%S", &typed);
 	/* strptime accepts leap seconds, which UTC in milliseconds lacks. */
@@ -137,6 +144,7 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 {
 	const char *text = wallet_text(wallet, name);
 	time_ms out = 0;
+
 	if (text == NULL)
 		return -1;
 	if (strcmp(text, "now") == 0)

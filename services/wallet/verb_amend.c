@@ -25,6 +25,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int64_t start = wallet_time(wallet, "from");
 	int64_t duration = wallet_duration(wallet, "for");
 	const char *pad = wallet_text(wallet, "pad");
+
 	if (pad == NULL && start < 0 && duration < 0)
 		wallet_refuse(wallet, "--from --for --pad",
 			"what shall be different?",

@@ -11,6 +11,7 @@ static bool cancel_all(struct perch_tx *tx, const struct perch_fate *fate)
 {
 	for (size_t i = 0; i < fate->op_count; i++) {
 		const struct perch_outcome *op = &fate->ops[i];
+
 		if (op->code == 0 && op->has_slot && op->has_reservation &&
 			perch_tx_cancel(tx, &op->reservation) != PERCH_OK)
 			return false;
@@ -24,6 +25,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	bool is_tx = false;
 	int code;
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	code = lookup_tx(wallet, NULL, &id, &event, &is_tx);
 	if (code != EXIT_GRANTED)

@@ -49,6 +49,7 @@ static void consider_move(struct clearance_block *block,
 		move->cause == PERCH_OP_CLEAR && move->to == PERCH_CLEARED;
 	bool grants = move->cause != 0 &&
 		      (move->to == PERCH_HELD || move->to == PERCH_CONFIRMED);
+
 	if (!clears && (*is_clearance || !grants))
 		return;
 	*is_clearance = clears;
@@ -61,6 +62,7 @@ static int find_by_history(struct wallet *wallet, struct clearance_block *block)
 	struct history_reader history = {.reservation = &block->reservation};
 	const struct perch_move *move;
 	bool is_clearance = false;
+
 	wallet_await_evaluator(wallet);
 	while ((move = history_next(wallet, &history)) != NULL) {
 		consider_move(block, move, &is_clearance);
@@ -77,6 +79,7 @@ static int find_by_history(struct wallet *wallet, struct clearance_block *block)
 static bool next_node(struct wallet *wallet, size_t *asked, int64_t until)
 {
 	struct perch_event event;
+
 	if (perch_now() >= until)
 		return false;
 	++*asked;
@@ -90,6 +93,7 @@ static void find_in_fate(
 {
 	for (size_t i = 0; i < fate->op_count && !block->found; i++) {
 		const struct perch_outcome *op = &fate->ops[i];
+
 		if (op->code != 0 || !op->has_reservation)
 			continue;
 		block->found = true;
@@ -107,6 +111,7 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 	struct result result;
 	bool is_tx, is_final;
 	int code;
+
 	memset(block, 0, sizeof(*block));
 	do {
 		is_tx = false;
@@ -142,6 +147,7 @@ static int print_no_block(struct wallet *wallet, struct perch_event *event)
 	static const struct perch_failure deleted = {OLD_BLOCKS,
 		"no node that answers has the clearance's block any more; ask "
 		"when a node is up that keeps more blocks"};
+
 	if (event->err == PERCH_ERR_NOT_FOUND) {
 		event->err = PERCH_ERR_BEHIND;
 		event->failure = &deleted;
@@ -159,6 +165,7 @@ static size_t ask_block(struct wallet *wallet, uint64_t height, int64_t until,
 	struct perch_event event;
 	uint64_t request;
 	size_t asked = 0;
+
 	*code = EXIT_UNKNOWN;
 	do {
 		if (perch_ask_blocks(wallet->client, height, 1, &request) !=
@@ -194,6 +201,7 @@ static int make_pass(struct wallet *wallet, const struct clearance_block *block,
 	int code;
 	size_t block_size =
 		ask_block(wallet, block->height, until, &block_bytes, &code);
+
 	if (block_size == 0)
 		return code;
 	code = EXIT_UNKNOWN;
@@ -219,6 +227,7 @@ out:
 static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
 {
 	struct stat old;
+
 	*is_regular = stat(path, &old) != 0 || S_ISREG(old.st_mode);
 	int length = snprintf(
 		out, PATH_MAX, "%s%s", path, *is_regular ? ".new" : "");
@@ -231,6 +240,7 @@ void pass_check_path(const struct wallet *wallet, const char *path)
 	char new_path[PATH_MAX];
 	bool is_regular;
 	FILE *file = NULL;
+
 	if (name_new(new_path, path, &is_regular)) {
 		if (!is_regular && access(path, W_OK) == 0)
 			return;
@@ -251,6 +261,7 @@ bool pass_save(const struct wallet *wallet, const char *path, const void *bytes,
 	char new_path[PATH_MAX];
 	bool is_regular, good = false;
 	FILE *file = NULL;
+
 	if (name_new(new_path, path, &is_regular))
 		file = fopen(new_path, "wb");
 	if (file != NULL) {
@@ -270,6 +281,7 @@ bool pass_save(const struct wallet *wallet, const char *path, const void *bytes,
 static const char *read_qr(const struct wallet *wallet)
 {
 	const char *text = wallet_text(wallet, "qr");
+
 	if (text == NULL || strcmp(text, "1") == 0)
 		return text == NULL ? NULL : "";
 	if (!qr_is_picture(text))
@@ -291,6 +303,7 @@ static int output_pass(struct wallet *wallet, const uint8_t *pass, size_t size)
 	int code = EXIT_GRANTED;
 	enum perch_verdict verdict = perch_pass_check(
 		wallet->network, pass, size, &anything, &content);
+
 	/* The file was checked as if no clearance had begun yet (time 0), so
 	 * that an old one passes. The result for a good file is EARLY. */
 	if (verdict != PERCH_PASS_EARLY)
@@ -322,6 +335,7 @@ int pass_write(struct wallet *wallet, uint64_t height,
 	size_t size = 0;
 	int code = make_pass(wallet, &block, perch_now() + wallet->timeout_ms,
 		pass, &size, &err);
+
 	if (code != EXIT_GRANTED || err != PERCH_OK)
 		return EXIT_UNKNOWN;
 	return pass_save(wallet, path, pass, size) ? EXIT_GRANTED : EXIT_USAGE;
@@ -336,6 +350,7 @@ static int run_verb(struct wallet *wallet)
 	size_t size = 0;
 	int64_t until;
 	int code;
+
 	id = wallet_id(wallet, wallet->options.args[0]);
 	if (read_qr(wallet) == NULL && wallet_text(wallet, "out") == NULL)
 		wallet_refuse(wallet, "--out", "which file? or --qr",

@@ -8,6 +8,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_reservation held;
 	int code;
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	code = lookup_reservation(wallet, &id, &held, NULL);
 	if (code != EXIT_GRANTED)

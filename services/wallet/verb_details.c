@@ -55,6 +55,7 @@ static bool find_op(const struct perch_block *block, const struct perch_id *id,
 {
 	struct perch_block_tx tx;
 	struct perch_outcome outcome;
+
 	for (size_t i = 0; perch_block_tx_at(block, i, &tx); i++) {
 		for (size_t j = 0; perch_block_op_at(block, i, j, op, &outcome);
 			j++) {
@@ -74,6 +75,7 @@ static const struct perch_block *block_at(
 	struct wallet *wallet, uint64_t height, struct perch_event *event)
 {
 	int64_t until = perch_now() + wallet->timeout_ms;
+
 	if (perch_follow(wallet->client, height, NULL) != PERCH_OK)
 		return NULL;
 	while (perch_now() < until) {
@@ -93,6 +95,7 @@ static enum details_result check_details(const struct wallet *wallet,
 {
 	const char *text = wallet_text(wallet, "text");
 	uint8_t seed[32];
+
 	if (text != NULL) {
 		snprintf(details->text, sizeof(details->text), "%s", text);
 		return strlen(text) <= PERCH_DETAILS_MAX &&
@@ -119,6 +122,7 @@ static int print_details(const struct wallet *wallet,
 	bool is_decrypted = result == DETAILS_DECRYPTED;
 	char hex[65];
 	struct json json;
+
 	if (!wallet->json) {
 		printf("%s\n", text);
 		if (is_decrypted)
@@ -157,6 +161,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_op op;
 	struct perch_id id;
 	bool exists;
+
 	const char *text = wallet_text(wallet, "text");
 	const char *salt = wallet_text(wallet, "salt");
 	id = wallet_id(wallet, wallet->options.args[0]);

@@ -12,6 +12,7 @@ static const struct setting own[] = {
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
 	if (perch_tx_declare_emergency(tx, &id, wallet_text(wallet, "port"),
 		    wallet_text(wallet, "pad")) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",

@@ -87,6 +87,7 @@ static const char *state_word(const struct wallet *wallet, unsigned state)
 		"許可", "駐機中", "超過駐機", "緊急対応", "順番待ち", "終了",
 		"取消", "期限切れ", "不着", "優先予約により取消",
 		"取消(管理者)"};
+
 	if (!wallet->japanese || state > PERCH_REVOKED)
 		return perch_state_name(state);
 	return words[state];
@@ -99,6 +100,7 @@ static void print_step(
 	const struct wallet *wallet = flight->wallet;
 	struct json json;
 	char when[160];
+
 	if (!wallet->json) {
 		printf("%s: %s %s  %s\n",
 			leg->is_arrival
@@ -124,6 +126,7 @@ static int print_end(const struct flight *flight, int code, const char *word)
 {
 	const struct wallet *wallet = flight->wallet;
 	struct json json;
+
 	if (!wallet->json) {
 		printf("%s: %s\n", flight->aircraft,
 			code == EXIT_GRANTED
@@ -158,6 +161,7 @@ static int choose_ports(struct flight *flight)
 		wallet_text(wallet, "from"), wallet_text(wallet, "to")};
 	struct perch_event event;
 	uint64_t request;
+
 	for (size_t i = 0; i < 2; i++) {
 		if (names[i] != NULL)
 			snprintf(flight->ports[i], sizeof(flight->ports[i]),
@@ -176,10 +180,12 @@ static int choose_ports(struct flight *flight)
 			"飛行に必要な二つのポートがありません");
 	for (size_t i = 0; i < 2; i++) {
 		const char *other = flight->ports[1 - i];
+
 		while (flight->ports[i][0] == '\0' ||
 			strcmp(flight->ports[i], other) == 0) {
 			const struct perch_ports *found = event.ports;
 			size_t pick = clock_random() % found->ports_count;
+
 			memcpy(flight->ports[i], found->ports[pick].name,
 				sizeof(flight->ports[i]));
 		}
@@ -193,6 +199,7 @@ static int check_history(struct wallet *wallet)
 {
 	static const struct perch_id none;
 	struct history_reader history = {.reservation = &none};
+
 	(void)history_next(wallet, &history);
 	return history_check(wallet, &history);
 }
@@ -222,6 +229,7 @@ static int try_pair(
 	struct result result;
 	uint64_t request;
 	bool is_free;
+
 	for (size_t i = 0; i < 2; i++) {
 		halves[i].port = flight->ports[i];
 		halves[i].pad = pads[i];
@@ -261,6 +269,7 @@ static int reserve_pair(struct flight *flight)
 	int64_t flight_ms = wallet_duration(wallet, "flight"), start;
 	int64_t soon_ms = SOON_MS;
 	int code = TRY_AGAIN;
+
 	if (wallet_duration(wallet, "for") <= 0)
 		wallet_refuse(wallet, "--for", "longer than 0s",
 			"0s より長くしてください");
@@ -288,6 +297,7 @@ static bool pause_for(struct flight *flight, int64_t how_long)
 {
 	struct perch_event event;
 	int64_t until = perch_now() + how_long;
+
 	while (perch_now() < until) {
 		perch_next(flight->wallet->client, &event, until - perch_now());
 		if (event.type == PERCH_EVENT_WAKE) {
@@ -345,6 +355,7 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 	struct perch_tx tx;
 	struct result result;
 	uint64_t request;
+
 	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
 		now < leg->reservation.start || now >= leg->reservation.end ||
 		now < leg->ask_at ||
@@ -391,6 +402,7 @@ static void declare_emergency(struct flight *flight)
 	const struct perch_reservation *landing = &flight->legs[1].reservation;
 	struct perch_tx tx;
 	uint64_t request;
+
 	if (!flight->has_emergency ||
 		flight->legs[0].reservation.state != PERCH_RELEASED ||
 		landing->state != PERCH_CONFIRMED ||
@@ -409,6 +421,7 @@ static void declare_emergency(struct flight *flight)
 static void write_pass(struct flight *flight, struct leg *leg)
 {
 	const char *path = wallet_text(flight->wallet, "clearance-out");
+
 	if (leg->cleared_height == 0)
 		return;
 	if (path == NULL || pass_write(flight->wallet, leg->cleared_height,
@@ -424,6 +437,7 @@ static bool is_over(const struct leg *leg)
 static int follow(struct flight *flight)
 {
 	struct leg *departure = &flight->legs[0], *arrival = &flight->legs[1];
+
 	while (pause_for(flight, POLL_MS)) {
 		if (!read_history(flight, departure) ||
 			!read_history(flight, arrival))
@@ -453,6 +467,7 @@ static int follow(struct flight *flight)
 static void name_aircraft(struct flight *flight)
 {
 	const char *aircraft = wallet_text(flight->wallet, "aircraft");
+
 	if (aircraft != NULL)
 		snprintf(flight->aircraft, sizeof(flight->aircraft), "%s",
 			aircraft);
@@ -464,6 +479,7 @@ static void name_aircraft(struct flight *flight)
 static int fly(struct flight *flight)
 {
 	int code;
+
 	flight->legs[1].is_arrival = true;
 	name_aircraft(flight);
 	code = choose_ports(flight);
@@ -485,6 +501,7 @@ static int run_verb(struct wallet *wallet)
 	const char *path = wallet_text(wallet, "clearance-out");
 	struct flight flight;
 	int code;
+
 	if (path != NULL)
 		pass_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);

@@ -13,6 +13,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_key party = wallet_key(wallet, "party");
 	uint64_t tier = options_number(&wallet->options, "tier", 0, 7);
+
 	return perch_tx_grant_tier(tx, &party, (unsigned)tier) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;

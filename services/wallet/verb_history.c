@@ -21,6 +21,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_id id;
 	int code, subjects;
 	char when[64];
+
 	if (wallet->options.arg_count == 1) {
 		id = wallet_id(wallet, wallet->options.args[0]);
 		history.reservation = &id;

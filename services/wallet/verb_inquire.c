@@ -49,6 +49,7 @@ static void print_as_of(
 	const struct wallet *wallet, const struct perch_as_of *as_of)
 {
 	char when[64];
+
 	printf("%s %" PRIu64 ", %s\n",
 		wallet_localize(wallet, "as of final height", "確定した高さ"),
 		as_of->height, wallet_format_time(when, as_of->time));
@@ -58,6 +59,7 @@ static const char *closed_now(
 	const struct wallet *wallet, const struct perch_pad *pad)
 {
 	int64_t now = perch_now();
+
 	return pad->closed_from <= now && now < pad->closed_until
 		       ? wallet_localize(wallet, "  (closed)", "  (閉鎖中)")
 		       : "";
@@ -68,6 +70,7 @@ static int read_locations(struct wallet *wallet, struct perch_locations *out)
 {
 	struct perch_event event;
 	uint64_t request;
+
 	if (perch_locations(wallet->client, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, &event))
 		return EXIT_UNKNOWN;
@@ -83,6 +86,7 @@ static void write_location(struct json *json,
 {
 	for (size_t i = 0; i < locations->ports_count; i++) {
 		const struct perch_location *at = &locations->ports[i];
+
 		if (strcmp(at->port, port) != 0)
 			continue;
 		json_degrees(json, "latitude", at->latitude);
@@ -115,6 +119,7 @@ static int print_ports(struct wallet *wallet)
 	unsigned count = 0;
 	int code = wallet->json ? read_locations(wallet, &locations)
 				: EXIT_GRANTED;
+
 	if (code != EXIT_GRANTED)
 		return code;
 	for (bool more = true; more;) {
@@ -122,6 +127,7 @@ static int print_ports(struct wallet *wallet)
 		uint64_t request = 0;
 		enum perch_err err =
 			perch_ports_after(wallet->client, count, &request);
+
 		code = await_answer(wallet, err, request, &event);
 		if (code != EXIT_GRANTED)
 			return code;
@@ -152,6 +158,7 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 	uint64_t request = 0;
 	enum perch_err err = perch_aircraft(wallet->client, serial, &request);
 	int code = await_answer(wallet, err, request, &event);
+
 	if (code != EXIT_GRANTED)
 		return code;
 	const struct perch_aircraft_owner *owner = event.owner;
@@ -232,8 +239,10 @@ static bool print_new(const struct wallet *wallet, struct json *json,
 	const struct perch_inquire *answer, const struct perch_inquire *last)
 {
 	bool found = false;
+
 	for (size_t i = 0; i < answer->reservations_count; i++) {
 		const struct perch_reservation *r = &answer->reservations[i];
+
 		if (has_reservation(last, &r->id))
 			continue;
 		found = true;
@@ -257,6 +266,7 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 	int64_t end = start + wallet_duration(wallet, "for");
 	struct perch_as_of as_of = {0};
 	struct json json = wallet_json();
+
 	json_text(&json, "port", port);
 	for (bool more = true; more;) {
 		struct perch_event event;
@@ -264,6 +274,7 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 		enum perch_err err = perch_inquire(wallet->client, port,
 			wallet_text(wallet, "pad"), start, end, &request);
 		int code = await_answer(wallet, err, request, &event);
+
 		if (code != EXIT_GRANTED)
 			return code;
 		if (as_of.height == 0) {
@@ -301,6 +312,7 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 	const char *text = wallet_localize(wallet,
 		"blocks come faster than the proof; try again",
 		"ブロックの更新が速すぎます。もう一度試してください");
+
 	for (int i = 0; i < TRIES_MAX && result == PORT_READ_OUTDATED; i++) {
 		port_reader_request(reader, wallet->client);
 		do {
@@ -309,6 +321,7 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 						     : PERCH_OK;
 			int exit_code = await_answer(
 				wallet, err, reader->request, event);
+
 			if (exit_code != EXIT_GRANTED)
 				return exit_code;
 			result = port_reader_on_answer(
@@ -347,6 +360,7 @@ static int print_timetable(struct wallet *wallet, const char *port)
 	struct perch_as_of as_of;
 	struct json json;
 	int code;
+
 	reader.port = port;
 	reader.needs_no_proof = !proved;
 	code = read_port(wallet, &reader, &event);
@@ -396,6 +410,7 @@ static int run_verb(struct wallet *wallet)
 	const char *port, *aircraft = wallet_text(wallet, "aircraft");
 	int64_t start;
 	int code;
+
 	start = wallet_time(wallet, "from");
 	if (wallet_duration(wallet, "for") <= 0)
 		wallet_refuse(wallet, "--for", "longer than 0s",

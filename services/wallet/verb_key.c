@@ -20,6 +20,7 @@ static void print_key(const struct wallet *wallet, const struct perch_key *key,
 	struct key identity;
 	uint8_t curve[32];
 	struct json json;
+
 	perch_hex(hex, key, sizeof(*key));
 	memcpy(identity.bytes, key->bytes, sizeof(identity.bytes));
 	if (!wallet->json) {
@@ -43,6 +44,7 @@ static int run_verb(struct wallet *wallet)
 	char why[PERCH_WHY_MAX];
 	const char *path = NULL;
 	bool is_new;
+
 	is_new = strcmp(wallet->options.args[0], "new") == 0;
 	if (!is_new && strcmp(wallet->options.args[0], "show") != 0)
 		wallet_refuse(wallet, wallet->options.args[0],

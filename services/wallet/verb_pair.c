@@ -36,6 +36,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_reserve departure = {0}, arrival = {0};
 	struct wallet_place alternate;
 	int64_t duration = wallet_duration(wallet, "for");
+
 	departure.port = wallet_text(wallet, "port");
 	departure.pad = wallet_text(wallet, "pad");
 	departure.aircraft = wallet_text(wallet, "aircraft");

@@ -55,6 +55,7 @@ static enum perch_err write_port(
 {
 	struct perch_port port;
 	enum perch_err err;
+
 	if (wallet_text(wallet, "pads") == NULL)
 		wallet_refuse(wallet, "--pads",
 			"missing; name the pads of the port, like A,B",
@@ -77,6 +78,7 @@ static bool register_controller(
 	struct perch_event event;
 	struct perch_tx tx;
 	uint64_t request;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	return perch_tx_register_party(
 		       &tx, key, name, PERCH_ROLE_CONTROLLER, 0) == PERCH_OK &&
@@ -105,6 +107,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	const char *what = wallet->options.args[0];
 	const char *name = wallet_text(wallet, "name");
 	struct perch_key key = wallet_key(wallet, "party");
+
 	if (strcmp(what, "port") == 0)
 		err = write_port(wallet, tx, &key);
 	else

@@ -55,6 +55,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 					     &wallet->options, "class", 0, 15);
 	const struct perch_chain_status *chain;
 	struct perch_key party = {{0}};
+
 	if (ends && names_party)
 		wallet_refuse(wallet, "--end --party", "give one of the two",
 			"どちらか一つにしてください");

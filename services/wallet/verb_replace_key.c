@@ -15,6 +15,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_key party = wallet_key(wallet, "party");
 	struct perch_key by = wallet_key(wallet, "by");
+
 	return perch_tx_replace_key(tx, &party, &by) == PERCH_OK ? EXIT_GRANTED
 								 : EXIT_USAGE;
 }

@@ -15,6 +15,7 @@ static const struct setting own[] = {
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
 	if (perch_tx_request_clearance(tx, &id, (uint64_t)perch_now(),
 		    wallet_text(wallet, "aircraft")) != PERCH_OK)
 		wallet_refuse(wallet, "--aircraft",

@@ -14,6 +14,7 @@ static const struct setting own[] = {
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	const char *port = wallet_text(wallet, "port");
+
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
 	if (port == NULL || perch_tx_reservation(tx, port) != PERCH_OK)

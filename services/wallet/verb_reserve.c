@@ -50,10 +50,12 @@ static void encrypt_details(struct wallet *wallet, struct perch_reserve *want)
 	const char *text = wallet_text(wallet, "details");
 	const char *at = wallet_text(wallet, "reader");
 	size_t count = 0, size = 0;
+
 	if (text == NULL)
 		return;
 	while (at != NULL && *at != '\0' && count < PERCH_READERS_MAX) {
 		char hex[65] = "";
+
 		size = strcspn(at, " ");
 		if (size == 64)
 			memcpy(hex, at, size);
@@ -77,6 +79,7 @@ static void print_requested(
 	const struct wallet *wallet, const struct perch_reserve *want)
 {
 	char text[160];
+
 	printf("  %s %s %s\n", wallet_localize(wallet, "asked for:", "希望:"),
 		want->port,
 		wallet_format_slot(text, want->pad, want->start, want->end));
@@ -131,6 +134,7 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 	uint64_t request;
 	unsigned pick = 0;
 	bool is_free;
+
 	wallet_await_evaluator(wallet);
 	for (unsigned i = 0; i < TRIES; i++, pick++) {
 		int code = choose_pad(wallet, want, &pick, &is_free, &tx);
@@ -163,6 +167,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_reserve want = {0};
 	struct wallet_place alternate;
 	struct perch_tx tx;
+
 	want.port = wallet_text(wallet, "port");
 	want.pad = wallet_text(wallet, "pad");
 	want.aircraft = wallet_text(wallet, "aircraft");

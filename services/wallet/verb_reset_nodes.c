@@ -43,6 +43,7 @@ static int check_reset(
 	char reason[PERCH_WHY_MAX];
 	struct signers signers;
 	struct key key = write_key(&network->nodes[survivor].key);
+
 	members_signers(network, &signers);
 	int64_t begun = perch_now();
 	status = lookup_status(wallet, survivor);
@@ -97,10 +98,12 @@ static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
 	uint64_t *last)
 {
 	uint64_t low = 0, high = UINT64_C(1) << SEQUENCE_BITS;
+
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
 		struct history_reader history = {.port = port, .after = middle};
 		const struct perch_move *move = history_next(wallet, &history);
+
 		if (history.event.type != PERCH_EVENT_HISTORY)
 			return false;
 		if (move == NULL || move->height > height)
@@ -116,6 +119,7 @@ static bool list_port(struct wallet *wallet, const char *port, uint64_t height)
 {
 	struct history_reader history = {.port = port};
 	const struct perch_move *move;
+
 	if (!find_last(wallet, port, height, &history.after))
 		return false;
 	while ((move = history_next(wallet, &history)) != NULL)
@@ -129,6 +133,7 @@ static bool read_ports(
 {
 	struct perch_event event;
 	uint64_t request;
+
 	if (perch_ports_after(wallet->client, skip, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
 		event.type != PERCH_EVENT_PORTS)
@@ -144,6 +149,7 @@ static bool list_lost(struct wallet *wallet, uint64_t height)
 {
 	static struct perch_ports ports;
 	unsigned count = 0;
+
 	if (!wallet->has_evaluator || !read_ports(wallet, 0, &ports))
 		return false;
 	if (ports.as_of.height <= height) {
@@ -178,6 +184,7 @@ static void print_plan(struct wallet *wallet, const char *name,
 {
 	char when[64];
 	struct json json;
+
 	if (wallet->json) {
 		json = wallet_json();
 		json_text(&json, "node", name);
@@ -207,6 +214,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_chain_status status = {0};
 	size_t survivor;
 	int code;
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	survivor = wallet_node(wallet, wallet_text(wallet, "name"));
 	code = check_reset(wallet, survivor, &status);

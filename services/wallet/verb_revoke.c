@@ -5,6 +5,7 @@
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
 	if (perch_tx_revoke(tx, &id) != PERCH_OK)
 		wallet_refuse(wallet, wallet->options.args[0], "no such id",
 			"番号が正しくありません");

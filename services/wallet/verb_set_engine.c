@@ -22,6 +22,7 @@ static unsigned read_engine(const struct wallet *wallet)
 {
 	const char *name = wallet->options.args[0];
 	unsigned engine = 0;
+
 	while (engine < CHAINS && strcmp(name, chain_name(engine)) != 0)
 		engine++;
 	if (engine == CHAIN_POW)
@@ -41,6 +42,7 @@ static unsigned read_engine(const struct wallet *wallet)
 static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 {
 	static char text[300];
+
 	wallet->granted = text;
 	if (height == 0) {
 		snprintf(text, sizeof(text),
@@ -68,6 +70,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	unsigned engine = read_engine(wallet), present = CHAINS;
 	const struct perch_chain_status *chain;
 	uint64_t height = 0;
+
 	if (wallet_text(wallet, "at") != NULL)
 		height = options_number(
 			&wallet->options, "at", 1, INT64_MAX >> 10);

@@ -27,6 +27,7 @@ static enum perch_node_role read_role(const struct wallet *wallet)
 {
 	static const char *const names[] = {"none", "standby", "voter"};
 	const char *text = wallet_text(wallet, "role");
+
 	for (int i = 0; i < 3; i++) {
 		if (strcmp(names[i], text) == 0)
 			return (enum perch_node_role)i;
@@ -41,6 +42,7 @@ static bool is_endpoint(const char *text)
 {
 	char host[PERCH_ENDPOINT_MAX + 1], port[6];
 	int end = 0;
+
 	return strlen(text) <= PERCH_ENDPOINT_MAX &&
 	       sscanf(text, "tcp://%128[^:]:%5[0-9]%n", host, port, &end) ==
 		       2 &&
@@ -52,6 +54,7 @@ static void read_endpoint(
 	const struct wallet *wallet, const char *name, char *out)
 {
 	const char *text = wallet_text(wallet, name);
+
 	if (text == NULL)
 		return;
 	if (!is_endpoint(text))
@@ -71,6 +74,7 @@ static void keep_endpoints(
 {
 	for (size_t i = 0; i < peers->peers_count; i++) {
 		const struct perch_peer *current = &peers->peers[i];
+
 		if (memcmp(&current->key, &update->key, sizeof(current->key)) !=
 			0)
 			continue;
@@ -108,6 +112,7 @@ static void check_complete(
 	const struct wallet *wallet, const struct perch_peer *update)
 {
 	char missing[40];
+
 	if (update->role == PERCH_NODE_NONE)
 		return;
 	snprintf(missing, sizeof(missing), "%s%s%s",
@@ -133,6 +138,7 @@ static void write_change(const struct wallet *wallet, struct perch_tx *tx,
 		.publish = update->publish,
 		.peer = update->peer,
 	};
+
 	perch_tx_start(tx, PERCH_ALL);
 	if (perch_tx_set_node(tx, &change) != PERCH_OK)
 		wallet_refuse(wallet, "--name",
@@ -145,6 +151,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_peer update = {0};
 	const struct perch_peers *peers;
 	int code;
+
 	update.role = read_role(wallet);
 	update.key = wallet_key(wallet, "node-key");
 	if (strlen(wallet_text(wallet, "name")) <= PERCH_NAME_MAX)

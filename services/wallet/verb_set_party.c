@@ -19,6 +19,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	uint64_t quota;
 	const char *set;
 	struct perch_key party = wallet_key(wallet, "party");
+
 	if (wallet_text(wallet, "quota") == NULL)
 		wallet_refuse(wallet, "--quota",
 			"missing; the ledger sets it together with --set, and "

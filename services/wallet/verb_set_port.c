@@ -37,6 +37,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_port port;
 	bool is_valid = wallet_port(wallet, &port);
+
 	if (is_valid && wallet_add_location(wallet, tx) && stays_same(&port))
 		return EXIT_GRANTED;
 	if (!is_valid || perch_tx_set_port(tx, &port) != PERCH_OK)

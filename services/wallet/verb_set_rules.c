@@ -27,9 +27,11 @@ static const char *find_outdated_node(
 	struct wallet *wallet, const char *number, uint64_t version)
 {
 	const struct perch_network *network = wallet->network;
+
 	for (size_t i = 0; i < network->node_count; i++) {
 		const struct perch_chain_status *chain =
 			lookup_status(wallet, i);
+
 		if (chain == NULL ||
 			perch_status_number(chain, number) < version)
 			return network->nodes[i].name;
@@ -44,6 +46,7 @@ static const char *wait_for_all(struct wallet *wallet, const char *number,
 {
 	struct perch_event event;
 	const char *name;
+
 	perch_set_timeout(wallet->client, STATUS_MS);
 	while ((name = find_outdated_node(wallet, number, version)) != NULL &&
 		perch_now() < until)
@@ -59,6 +62,7 @@ static bool ask_nodes(struct wallet *wallet, uint64_t version)
 	struct perch_event event;
 	struct perch_tx tx;
 	uint64_t request;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	return perch_tx_set_rules(&tx, (unsigned)version, 1) == PERCH_OK &&
 	       perch_submit(wallet->client, &tx, PERCH_FINAL, &request) ==
@@ -73,6 +77,7 @@ static int wait_until_ready(struct wallet *wallet, uint64_t version)
 	int64_t until = perch_now() + wallet->timeout_ms;
 	char reason[PERCH_WHY_MAX];
 	const char *name = wait_for_all(wallet, "rules_known", version, until);
+
 	if (name == NULL &&
 		find_outdated_node(wallet, "rules_said", version) != NULL) {
 		if (!ask_nodes(wallet, version))
@@ -95,6 +100,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t version, height = 0;
 	int code;
+
 	version = options_number(&wallet->options, "rules", 0, 255);
 	if (wallet_text(wallet, "height") != NULL)
 		height = options_number(

@@ -19,6 +19,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int64_t at = wallet_time(wallet, "at");
 	const struct perch_chain_status *chain;
 	struct perch_event event;
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	int code = lookup_rules(wallet, RULES_NEEDED, &chain);
 	if (code == EXIT_GRANTED)

@@ -11,6 +11,7 @@ static unsigned read_weight(const struct wallet *wallet)
 	const char *text = wallet->options.args[1];
 	char *end;
 	unsigned long weight = strtoul(text, &end, 10);
+
 	if (*text < '0' || *text > '9' || *end != '\0' || weight > WEIGHT_MAX)
 		wallet_refuse(wallet, "WEIGHT",
 			"say a number from 0 to 1000000",
@@ -21,6 +22,7 @@ static unsigned read_weight(const struct wallet *wallet)
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	unsigned weight = read_weight(wallet);
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	size_t at = wallet_node(wallet, wallet->options.args[0]);
 	const struct perch_peer update = {

@@ -17,6 +17,7 @@ static int print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
 	struct json json;
+
 	if (!wallet->json) {
 		printf("%s %s\n",
 			wallet_localize(wallet, "reservation:", "予約:"),
@@ -47,6 +48,7 @@ static int run_verb(struct wallet *wallet)
 	struct result result;
 	bool has_owner = wallet_text(wallet, "wallet") != NULL, found = false;
 	int code;
+
 	id = wallet_id(wallet, wallet->options.args[0]);
 	if (has_owner)
 		owner = wallet_key(wallet, "wallet");

@@ -33,6 +33,7 @@ static const struct setting own[] = {
 static unsigned movement_of(const struct wallet *wallet)
 {
 	const char *text = wallet_text(wallet, "movement");
+
 	if (text == NULL)
 		return 0;
 	if (strcmp(text, "departure") == 0)
@@ -50,6 +51,7 @@ static size_t read_file(
 	bool is_stdin = strcmp(path, "-") == 0;
 	FILE *file = is_stdin ? stdin : fopen(path, "rb");
 	size_t size = 0;
+
 	if (file != NULL)
 		size = fread(out, 1, INPUT_MAX, file);
 	if (file == NULL || ferror(file))
@@ -75,6 +77,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_expected expected;
 	struct perch_pass pass;
 	char why[PERCH_WHY_MAX];
+
 	if (wallet_text(wallet, "genesis") == NULL)
 		wallet_refuse(wallet, "--genesis",
 			"which network? give its genesis file",

@@ -23,6 +23,7 @@ static const struct setting own[] = {
 static const char *kind_name(unsigned kind)
 {
 	const struct op_kind *found = op_find(kind);
+
 	return found == NULL ? "?" : found->name;
 }
 
@@ -34,6 +35,7 @@ static void print_op(const struct wallet *wallet,
 	int64_t start = has_slot ? outcome->start : op->start;
 	char hex[33], when[160];
 	struct json json;
+
 	perch_hex(hex, &tx->id, sizeof(tx->id));
 	if (!wallet->json) {
 		printf("%" PRIu64 "  %s  %s: %s  %s %s\n", block->height, hex,
@@ -65,6 +67,7 @@ static void print_op(const struct wallet *wallet,
 static void print_block_end(const struct perch_block *block)
 {
 	struct json json = wallet_json();
+
 	json_number(&json, "height", (int64_t)block->height);
 	json_number(&json, "time", block->time);
 	json_hex(&json, "hash", view_of(&block->hash, sizeof(block->hash)));
@@ -78,10 +81,12 @@ static void print_block(
 	const struct wallet *wallet, const struct perch_block *block)
 {
 	const char *port = wallet_text(wallet, "port");
+
 	for (size_t i = 0; i < block->tx_count; i++) {
 		struct perch_block_tx tx;
 		struct perch_op op;
 		struct perch_outcome outcome;
+
 		if (!perch_block_tx_at(block, i, &tx))
 			continue;
 		for (size_t j = 0; j < tx.op_count; j++) {
@@ -102,11 +107,13 @@ static void print_steps(
 	const struct wallet *wallet, const struct perch_tx_hint *hint)
 {
 	struct perch_key self = perch_self(wallet->client);
+
 	for (size_t i = 0; i < hint->steps_count; i++) {
 		enum perch_status status = hint->steps[i].status;
 		const char *code = perch_refusal_name(hint->steps[i].code);
 		char hex[33];
 		struct json json;
+
 		if (status == PERCH_FINAL || status == PERCH_UNKNOWN ||
 			memcmp(&hint->steps[i].wallet, &self, sizeof(self)) !=
 				0)
@@ -136,6 +143,7 @@ static void print_steps(
 static void subscribe(struct wallet *wallet, size_t *node, bool next)
 {
 	size_t count = wallet->network->node_count;
+
 	for (size_t i = 0; i < count; i++) {
 		if (next &&
 			perch_subscribe(wallet->client, *node, 0) != PERCH_OK)
@@ -164,6 +172,7 @@ static int run_verb(struct wallet *wallet)
 	uint64_t height;
 	size_t node = 0;
 	bool steps;
+
 	height = options_number(&wallet->options, "height", 0, INT64_MAX);
 	wallet_open(wallet, NEED_NODES);
 	output_on_blocked(skip, wallet);

@@ -40,6 +40,7 @@ void *arena_take(struct arena *arena, size_t size)
 {
 	uintptr_t base = (uintptr_t)arena->memory;
 	size_t pad = (0 - (base + arena->used)) % ARENA_ALIGN;
+
 	CHECK(pad <= arena->size - arena->used);
 	CHECK(size <= arena->size - arena->used - pad);
 	void *taken = arena->memory + arena->used + pad;
@@ -58,6 +59,7 @@ static void ring_write(struct arena *arena, const void *data, size_t size)
 {
 	size_t at = place_of(arena, arena->journal_head);
 	size_t first = arena->journal_size - at;
+
 	if (first > size)
 		first = size;
 	memcpy(arena->journal + at, data, first);
@@ -71,6 +73,7 @@ static void ring_unwrite(struct arena *arena, void *data, size_t size)
 	arena->journal_head -= size;
 	size_t at = place_of(arena, arena->journal_head);
 	size_t first = arena->journal_size - at;
+
 	if (first > size)
 		first = size;
 	memcpy(data, arena->journal + at, first);
@@ -101,10 +104,12 @@ void arena_touch(struct arena *arena, const void *at, size_t size)
 	CHECK(size <= arena->touch_max);
 	if (size == 0)
 		return;
+
 	if (size + sizeof(trailer) > arena->journal_size - from) {
 		write_across_end(arena, at, size, trailer);
 	} else {
 		uint8_t *to = arena->journal + from;
+
 		/* With a constant size, the compiler needs no call. */
 		if (size == sizeof(uint32_t))
 			memcpy(to, at, sizeof(uint32_t));
@@ -132,6 +137,7 @@ void arena_rollback(struct arena *arena, arena_mark mark)
 	CHECK(arena_can_rollback(arena, mark));
 	while (arena->journal_head > mark) {
 		uint64_t left = arena->journal_head - mark, trailer;
+
 		CHECK(left > sizeof(trailer));
 		ring_unwrite(arena, &trailer, sizeof(trailer));
 		size_t size = trailer & ((1u << SIZE_BITS) - 1);

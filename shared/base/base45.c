@@ -12,11 +12,13 @@ enum { BASE = 45, NOT_VALID = 0x10000 };
 size_t base45_encode(char *out, struct view bytes)
 {
 	char *end = out;
+
 	for (size_t i = 0; i < bytes.size; i += 2) {
 		bool single = i + 1 == bytes.size;
 		unsigned value = single ? bytes.data[i]
 					: (unsigned)bytes.data[i] << 8 |
 						  bytes.data[i + 1];
+
 		*end++ = digits[value % BASE];
 		*end++ = digits[value / BASE % BASE];
 		if (!single)
@@ -30,8 +32,10 @@ static unsigned number_at(struct view text, size_t at)
 {
 	size_t count = text.size - at < 3 ? text.size - at : 3;
 	unsigned value = 0;
+
 	for (size_t i = count; i > 0; i--) {
 		const char *digit = memchr(digits, text.data[at + i - 1], BASE);
+
 		if (digit == NULL)
 			return NOT_VALID;
 		value = value * BASE + (unsigned)(digit - digits);
@@ -43,12 +47,14 @@ static unsigned number_at(struct view text, size_t at)
 enum err base45_decode(uint8_t *out, size_t *size, struct view text)
 {
 	uint8_t *end = out;
+
 	for (size_t at = 0; at < text.size; at += 3) {
 		if (number_at(text, at) == NOT_VALID)
 			return ERR_ENCODING;
 	}
 	for (size_t at = 0; at < text.size; at += 3) {
 		unsigned value = number_at(text, at);
+
 		if (text.size - at >= 3)
 			*end++ = (uint8_t)(value >> 8);
 		*end++ = (uint8_t)value;

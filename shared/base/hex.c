@@ -10,6 +10,7 @@ static const char digits[] = "0123456789abcdef";
 char *hex_encode(char *out, struct view bytes)
 {
 	char *at = out;
+
 	for (size_t i = 0; i < bytes.size; i++) {
 		*at++ = digits[bytes.data[i] >> 4];
 		*at++ = digits[bytes.data[i] & 15];

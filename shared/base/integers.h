@@ -24,6 +24,7 @@ static inline void little_put64(uint8_t *out, uint64_t value)
 static inline uint32_t little_get32(const uint8_t *in)
 {
 	uint32_t value = 0;
+
 	for (int i = 0; i < 4; i++)
 		value |= (uint32_t)in[i] << (8 * i);
 	return value;
@@ -32,6 +33,7 @@ static inline uint32_t little_get32(const uint8_t *in)
 static inline uint64_t little_get64(const uint8_t *in)
 {
 	uint64_t value = 0;
+
 	for (int i = 0; i < 8; i++)
 		value |= (uint64_t)in[i] << (8 * i);
 	return value;
@@ -52,6 +54,7 @@ static inline void big_put64(uint8_t *out, uint64_t value)
 static inline uint64_t big_get64(const uint8_t *in)
 {
 	uint64_t value = 0;
+
 	for (int i = 0; i < 8; i++)
 		value = value << 8 | in[i];
 	return value;

@@ -13,6 +13,7 @@ static uint64_t rotate_left(uint64_t x, unsigned bits)
 static uint64_t splitmix_next(uint64_t *state)
 {
 	uint64_t z = *state += 0x9e3779b97f4a7c15;
+
 	z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
 	z = (z ^ z >> 27) * 0x94d049bb133111eb;
 	return z ^ z >> 31;
@@ -29,6 +30,7 @@ uint64_t random_next(struct random *random)
 	uint64_t *s = random->state;
 	uint64_t result = rotate_left(s[1] * 5, 7) * 9;
 	uint64_t shifted = s[1] << 17;
+
 	s[2] ^= s[0];
 	s[3] ^= s[1];
 	s[1] ^= s[2];
@@ -45,6 +47,7 @@ uint64_t random_below(struct random *random, uint64_t bound)
 	 * so they are skipped. */
 	uint64_t surplus = (0 - bound) % bound;
 	uint64_t x;
+
 	do {
 		x = random_next(random);
 	} while (x < surplus);

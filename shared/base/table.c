@@ -21,6 +21,7 @@ __extension__ typedef unsigned __int128 wide;
 static uint32_t bucket_count_of(uint32_t capacity)
 {
 	uint32_t count = 1;
+
 	while (count < capacity)
 		count *= 2;
 	return count;
@@ -40,6 +41,7 @@ void table_init(struct table *table, struct arena *arena, size_t key_size,
 	CHECK(capacity > 0 && capacity < FREE_LAST);
 	CHECK(key_size > 0 && key_size <= record_size);
 	uint32_t buckets = bucket_count_of(capacity);
+
 	*table = (struct table){
 		.arena = arena,
 		.key_size = key_size,
@@ -68,6 +70,7 @@ static bool is_live(const struct table *table, uint32_t index)
 	if (index >= table->used_max)
 		return false;
 	uint32_t next = table->next[index];
+
 	return next == TABLE_NONE || (next & FREE_BIT) == 0;
 }
 
@@ -75,6 +78,7 @@ static bool is_live(const struct table *table, uint32_t index)
 static uint64_t fold(uint64_t a, uint64_t b)
 {
 	wide product = (wide)a * b;
+
 	return (uint64_t)product ^ (uint64_t)(product >> 64);
 }
 
@@ -85,6 +89,7 @@ static uint32_t *bucket_of(const struct table *table, const void *key)
 	const uint8_t *bytes = key;
 	size_t size = table->key_size;
 	uint64_t hash = table->secret, word = 0;
+
 	for (; size > sizeof(word); size -= sizeof(word)) {
 		memcpy(&word, bytes, sizeof(word));
 		bytes += sizeof(word);
@@ -141,6 +146,7 @@ uint32_t table_put(struct table *table, const void *key)
 {
 	uint32_t *bucket = bucket_of(table, key);
 	uint32_t index = table->free_first;
+
 	CHECK(find_from(table, *bucket, key) == TABLE_NONE);
 	if (table->count == table->capacity)
 		return TABLE_NONE;
@@ -165,6 +171,7 @@ static void unlink_record(struct table *table, uint32_t index)
 {
 	CHECK(is_live(table, index));
 	uint32_t *link = bucket_of(table, record_at(table, index));
+
 	while (*link != index)
 		link = &table->next[*link];
 	set_u32(table, link, table->next[index]);

@@ -25,6 +25,7 @@ bool hash_equal(const struct hash *a, const struct hash *b)
 bool hash_is_zero(const struct hash *a)
 {
 	static const struct hash zero;
+
 	return hash_equal(a, &zero);
 }
 

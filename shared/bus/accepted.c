@@ -66,6 +66,7 @@ static struct accepted_client *client_of(struct accepted *accepted, int fd)
 static void make_room(struct accepted *accepted, int fd)
 {
 	size_t count = accepted->count;
+
 	if ((size_t)fd < count)
 		return;
 	accepted->count = 2 * (size_t)fd + 64;
@@ -90,6 +91,7 @@ static void limit_pending(struct accepted *accepted, time_ms now)
 	struct newcomer newcomers[ACCEPTED_PENDING_MAX + 1];
 	int fds[ACCEPTED_PENDING_MAX + 1];
 	size_t count = 0;
+
 	for (size_t fd = 0; fd < accepted->count; fd++) {
 		const struct accepted_client *client = &accepted->clients[fd];
 		if (!client->is_open || client->has_sent ||
@@ -112,6 +114,7 @@ static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 	struct accepted *accepted = server->accepted;
 	struct sockaddr_in from = {0};
 	socklen_t size = sizeof(from);
+
 	make_room(accepted, fd);
 	struct accepted_client *client = &accepted->clients[fd];
 	*client = (struct accepted_client){.update = accepted->update};
@@ -137,6 +140,7 @@ static void on_end(struct bus_socket *server, int fd)
 {
 	struct accepted *accepted = server->accepted;
 	struct accepted_client *client = client_of(accepted, fd);
+
 	if (client == NULL)
 		return;
 	client->is_open = false;
@@ -152,6 +156,7 @@ void accepted_update(struct bus_socket *server)
 	time_ms now = clock_monotonic();
 	uint16_t event;
 	int32_t fd;
+
 	accepted->update++;
 	while (monitor_next(server->monitor, &event, &fd)) {
 		if (event == ZMQ_EVENT_ACCEPTED && fd >= 0)
@@ -189,6 +194,7 @@ bool accepted_limit(struct bus_socket *server)
 {
 	struct accepted *accepted = server->accepted;
 	bool is_long = false;
+
 	for (size_t fd = 0; fd < accepted->count; fd++) {
 		struct accepted_client *client = &accepted->clients[fd];
 		if (client->is_open && unread_look(&client->unread, (int)fd))

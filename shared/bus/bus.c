@@ -25,6 +25,7 @@ static const char zap_address[] = "inproc://zeromq.zap.01";
 static bool context_open(struct bus_context *context)
 {
 	int linger = 0;
+
 	context->zmq = zmq_ctx_new();
 	CHECK(context->zmq != NULL);
 	CHECK(zmq_ctx_set(context->zmq, ZMQ_IO_THREADS, IO_THREADS) == 0);
@@ -41,6 +42,7 @@ static bool context_open(struct bus_context *context)
 static void context_close(struct bus_context *context)
 {
 	int rc;
+
 	if (context->zmq == NULL)
 		return;
 	zmq_close(context->zap);
@@ -54,6 +56,7 @@ static void context_close(struct bus_context *context)
 static void *open_in_background(void *context)
 {
 	int own = getpriority(PRIO_PROCESS, 0); /* only of this thread */
+
 	(void)setpriority(PRIO_PROCESS, 0, own + PUBLISH_NICE);
 	return context_open(context) ? context : NULL;
 }
@@ -66,6 +69,7 @@ static bool publish_context_open(struct bus_context *context)
 {
 	pthread_t thread;
 	void *opened;
+
 	if (context->zmq != NULL)
 		return true;
 	int failed = pthread_create(&thread, NULL, open_in_background, context);
@@ -107,6 +111,7 @@ static void socket_free(struct bus_socket *socket)
 void bus_close(struct bus **bus)
 {
 	struct bus *closed = *bus;
+
 	*bus = NULL;
 	if (closed == NULL)
 		return;
@@ -135,6 +140,7 @@ enum err bus_add_key(struct bus *bus, const struct key *key)
 {
 	uint8_t curve[KEY_SIZE];
 	enum err err = curve_from_key(curve, key);
+
 	return err == ERR_OK ? key_table_add(&bus->keys, curve, key) : err;
 }
 
@@ -165,6 +171,7 @@ static struct bus_socket *socket_new(struct bus *bus, enum bus_kind kind)
 static void socket_register(struct bus_socket *socket)
 {
 	struct bus *bus = socket->bus;
+
 	CHECK(bus->socket_count < BUS_SOCKETS_MAX);
 	bus->sockets[bus->socket_count++] = socket;
 }
@@ -173,6 +180,7 @@ void bus_drop(struct bus *bus, struct bus_socket **socket)
 {
 	struct bus_socket *dropped = *socket;
 	size_t i = 0;
+
 	*socket = NULL;
 	if (dropped == NULL)
 		return;
@@ -192,6 +200,7 @@ static bool endpoint_is_valid(const char *endpoint, bool any)
 	static const char scheme[] = "tcp://";
 	const char *colon = strrchr(endpoint, ':');
 	size_t digits;
+
 	if (strncmp(endpoint, scheme, strlen(scheme)) != 0 ||
 		strlen(endpoint) >= BUS_ENDPOINT_SIZE ||
 		colon <= endpoint + strlen(scheme))
@@ -233,6 +242,7 @@ static int bind_at(
 	struct bus_socket *socket, const char *endpoint, char bound[128])
 {
 	size_t size = BUS_ENDPOINT_SIZE;
+
 	if (socket->socket == NULL || zmq_bind(socket->socket, endpoint) != 0)
 		return errno;
 	CHECK(zmq_getsockopt(socket->socket, ZMQ_LAST_ENDPOINT, bound, &size) ==
@@ -246,6 +256,7 @@ static int bind_peer(
 {
 	struct sockaddr_in address;
 	int fd = socket->socket == NULL ? -1 : listen_tcp(endpoint, &address);
+
 	if (fd < 0)
 		return errno;
 	/* libzmq closes it. */
@@ -260,6 +271,7 @@ static int bind_public(
 {
 	struct bus *bus = socket->bus;
 	char inner[BUS_ENDPOINT_SIZE];
+
 	if (bus->proxy == NULL)
 		bus->proxy = proxy_open();
 	if (bus->proxy == NULL)

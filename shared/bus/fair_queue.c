@@ -60,6 +60,7 @@ void fair_queue_free(struct fair_queue **queue)
 size_t fair_queue_account(const struct fair_queue *queue, const struct key *key)
 {
 	uint64_t number;
+
 	if (key == NULL)
 		return UNKNOWN_CLIENTS;
 	memcpy(&number, key->bytes, sizeof(number));
@@ -71,6 +72,7 @@ void fair_queue_charge(struct fair_queue *queue, size_t account,
 {
 	uint64_t percent = FAIR_KEY_PERCENT, burst = FAIR_KEY_BURST;
 	uint64_t *used_until = &queue->used_until[account];
+
 	if (account == UNKNOWN_CLIENTS) {
 		percent = FAIR_UNKNOWN_PERCENT;
 		burst = FAIR_UNKNOWN_BURST;
@@ -86,6 +88,7 @@ void fair_queue_charge(struct fair_queue *queue, size_t account,
 void fair_queue_pause(struct fair_queue *queue, size_t account, uint64_t now_us)
 {
 	uint64_t *waits_until = &queue->waits_until[account];
+
 	if (queue->used_until[account] > now_us &&
 		*waits_until < now_us + FAIR_PAUSE)
 		*waits_until = now_us + FAIR_PAUSE;
@@ -96,6 +99,7 @@ bool fair_queue_is_due(const struct fair_queue *queue, uint32_t id,
 {
 	const struct client_queue *client =
 		&queue->clients[proxy_client_index(id)];
+
 	return queue->waits_until[account] <= now_us &&
 	       (client->first == NULL || client->id != id);
 }
@@ -106,6 +110,7 @@ void fair_queue_put(struct fair_queue *queue, uint32_t id, size_t account,
 	struct client_queue *client = &queue->clients[proxy_client_index(id)];
 	struct queued_request *request =
 		malloc(sizeof(*request) + count * sizeof(request->parts[0]));
+
 	CHECK(request != NULL);
 	*request = (struct queued_request){
 		.account = account, .wire_bytes = wire_bytes, .count = count};
@@ -147,6 +152,7 @@ struct queued_request *fair_queue_next(struct fair_queue *queue, uint32_t *id,
 uint64_t fair_queue_next_at(const struct fair_queue *queue)
 {
 	uint64_t at = UINT64_MAX;
+
 	for (size_t i = 0; queue->waiting > 0 && i < PROXY_CLIENTS_MAX; i++) {
 		const struct queued_request *request = queue->clients[i].first;
 		if (request != NULL &&

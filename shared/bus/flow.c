@@ -26,6 +26,7 @@ void flow_free(struct flow *flow)
 static ssize_t send_now(int fd, const uint8_t *bytes, size_t size)
 {
 	size_t total = 0;
+
 	while (total < size) {
 		ssize_t sent = send(fd, bytes + total, size - total,
 			MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -43,6 +44,7 @@ static ssize_t send_now(int fd, const uint8_t *bytes, size_t size)
 static void buffer_bytes(struct flow *flow, const uint8_t *bytes, size_t size)
 {
 	size_t room = flow->room == 0 ? ROOM_FIRST : flow->room;
+
 	if (flow->first > 0 && flow->first + flow->used + size > flow->room) {
 		memmove(flow->bytes, flow->bytes + flow->first, flow->used);
 		flow->first = 0;
@@ -61,6 +63,7 @@ static void buffer_bytes(struct flow *flow, const uint8_t *bytes, size_t size)
 bool flow_flush(struct flow *flow, int fd)
 {
 	ssize_t sent = send_now(fd, flow->bytes + flow->first, flow->used);
+
 	if (sent < 0) {
 		flow_free(flow);
 		return false;
@@ -80,6 +83,7 @@ bool flow_flush(struct flow *flow, int fd)
 bool flow_send(struct flow *flow, int fd, const uint8_t *bytes, size_t size)
 {
 	ssize_t sent = flow->used > 0 ? 0 : send_now(fd, bytes, size);
+
 	if (sent < 0)
 		return false;
 	if ((size_t)sent < size)

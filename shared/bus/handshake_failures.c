@@ -21,6 +21,7 @@ void failures_outer_address(
 	struct proxy *proxy, char address[FAILURE_ADDRESS_SIZE])
 {
 	char outer[PROXY_ADDRESS_SIZE] = "";
+
 	if (proxy != NULL)
 		proxy_client_address(proxy, proxy_client_id(address), outer);
 	if (outer[0] != '\0')
@@ -33,6 +34,7 @@ void failures_add(struct handshake_failures *failures, struct proxy *proxy,
 	char address[FAILURE_ADDRESS_SIZE] = "";
 	time_ms now = clock_monotonic();
 	size_t free = FAILURES_LOGGED_MAX;
+
 	if (reported.size >= sizeof(address))
 		return;
 	memcpy(address, reported.data, reported.size);

@@ -22,6 +22,7 @@ enum err key_table_add(struct key_table *table, const uint8_t curve[KEY_SIZE],
 	const struct key *key)
 {
 	struct key_entry *entry;
+
 	if (key_table_find(table, curve) != NULL)
 		return ERR_OK;
 	if (table->count == BUS_KEYS_MAX)
@@ -39,6 +40,7 @@ const struct key *key_table_find(
 	const struct key_table *table, const uint8_t curve[KEY_SIZE])
 {
 	struct key_entry **found = tfind(curve, &table->tree, compare);
+
 	return found == NULL ? NULL : &(*found)->key;
 }
 

@@ -53,6 +53,7 @@ static enum bus_link broken_handshake(
 	const struct bus_socket *socket, int32_t error)
 {
 	time_ms took = clock_monotonic() - socket->connected_at;
+
 	if (took >= HANDSHAKE_MS - HANDSHAKE_MS / 10)
 		return BUS_LINK_SHAKING;
 	/* The proxy resets a connection for which it has no place. */
@@ -62,6 +63,7 @@ static enum bus_link broken_handshake(
 static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 {
 	time_ms pause = settings_reconnect_max(socket->kind);
+
 	switch (event) {
 	case ZMQ_EVENT_CONNECTED:
 		socket->tcp_fd = value;
@@ -112,6 +114,7 @@ void link_update(struct bus_socket *socket)
 {
 	uint16_t event;
 	int32_t value;
+
 	while (monitor_next(socket->monitor, &event, &value))
 		on_event(socket, event, value);
 }
@@ -121,6 +124,7 @@ static bool has_name(const struct bus_socket *socket, char host[NAME_SIZE])
 {
 	const char *begin = socket->endpoint + strlen("tcp://");
 	struct in_addr address;
+
 	snprintf(host, NAME_SIZE, "%.*s", (int)(strrchr(begin, ':') - begin),
 		begin);
 	return inet_pton(AF_INET, host, &address) != 1 &&
@@ -134,6 +138,7 @@ static void connect_by_name(struct bus_socket *socket)
 {
 	char host[NAME_SIZE], endpoint[BUS_ENDPOINT_SIZE];
 	const struct resolver_answer *known;
+
 	has_name(socket, host);
 	socket->is_unresolved = !names_find(&socket->bus->names, host, &known);
 	socket->has_address = known != NULL;
@@ -153,6 +158,7 @@ enum err link_open(struct bus_socket *socket)
 	void *monitor = NULL;
 	void *fresh = settings_socket(
 		socket->bus, socket->kind, socket->server_curve);
+
 	if (fresh == NULL)
 		return ERR_IO;
 	monitor = monitor_open(socket->bus, fresh, LINK_EVENTS);
@@ -189,6 +195,7 @@ out:
 bool link_reconnect(struct bus_socket *socket)
 {
 	enum bus_link before = socket->link;
+
 	socket->link = BUS_LINK_DOWN;
 	socket->retry_at = clock_monotonic() + LINK_RETRY_MS;
 	if (link_open(socket) == ERR_OK)
@@ -239,6 +246,7 @@ struct bus_traffic bus_link_traffic(const struct bus_socket *socket)
 {
 	struct tcp_info info = {0};
 	socklen_t size = sizeof(info);
+
 	/* libzmq's thread may just have closed this connection. Then this is an
 	 * error, or for a moment describes another connection. */
 	if (socket->link != BUS_LINK_UP ||

@@ -32,6 +32,7 @@ int listen_tcp(const char *endpoint, struct sockaddr_in *address)
 	const char *colon = strrchr(begin, ':');
 	size_t size = (size_t)(colon - begin);
 	int one = 1, segment = BUS_PACKET_MAX - HEADERS;
+
 	snprintf(host, sizeof(host), "%.*s", (int)size, begin);
 	*address = (struct sockaddr_in){
 		.sin_family = AF_INET,

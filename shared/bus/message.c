@@ -28,6 +28,7 @@ void message_free(struct bus_socket *socket)
 bool part_receive(struct bus_socket *socket, zmq_msg_t *part)
 {
 	int rc;
+
 	do {
 		rc = zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT);
 	} while (rc < 0 && errno == EINTR);
@@ -63,6 +64,7 @@ static size_t parts_receive(struct bus_socket *socket)
 {
 	size_t count = 0, parts_max = BUS_FRAMES_MAX;
 	bool more = true;
+
 	if (has_route(socket->kind))
 		parts_max++;
 	socket->wire_bytes = 0;
@@ -119,6 +121,7 @@ static enum err fill_message(
 {
 	struct bus_message message = {0};
 	zmq_msg_t *frames = socket->parts;
+
 	if (has_route(socket->kind)) {
 		frames++;
 		count--;
@@ -157,6 +160,7 @@ static bool receive_queued(struct bus_socket *socket, struct bus_message *out)
 	uint32_t id;
 	struct queued_request *request = fair_queue_next(socket->fair_queue,
 		&id, socket->bus->proxy, socket->received_at);
+
 	if (request == NULL)
 		return false;
 	memcpy(socket->parts, request->parts,
@@ -178,6 +182,7 @@ static enum err receive_in_turn(
 {
 	struct proxy *proxy = socket->bus->proxy;
 	struct fair_queue *fair_queue = socket->fair_queue;
+
 	socket->received_at = clock_monotonic_us();
 	if (receive_queued(socket, out))
 		return ERR_OK;
@@ -213,6 +218,7 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 {
 	struct bus_message message;
 	enum err err = ERR_TIMEOUT;
+
 	message_free(socket);
 	if (socket->fair_queue != NULL) {
 		err = receive_in_turn(socket, &message);
@@ -236,6 +242,7 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 void bus_charge(struct bus_socket *socket, uint64_t extra)
 {
 	uint64_t now = clock_monotonic_us();
+
 	CHECK(socket->fair_queue != NULL);
 	fair_queue_charge(socket->fair_queue, socket->account,
 		now - socket->received_at + extra, now);
@@ -251,6 +258,7 @@ static int part_send(
 {
 	int flags = ZMQ_DONTWAIT | (last ? 0 : ZMQ_SNDMORE);
 	int tries = first ? 2 : 1;
+
 	while (zmq_send(socket->socket, part.data, part.size, flags) < 0) {
 		if (errno == EINTR)
 			continue;
@@ -265,6 +273,7 @@ static int part_send(
 static enum err not_sent(struct bus_socket *socket, int error)
 {
 	bool up = true;
+
 	if (socket->monitor != NULL && !has_route(socket->kind)) {
 		link_update(socket);
 		up = socket->link == BUS_LINK_UP;
@@ -277,6 +286,7 @@ static enum err send_parts(struct bus_socket *socket, struct view route,
 {
 	bool routed = route.size > 0;
 	int error = 0;
+
 	CHECK(count >= 1 && count <= BUS_FRAMES_MAX);
 	for (size_t i = 0; i < count; i++)
 		CHECK(frames[i].size <= BUS_FRAME_MAX);

@@ -12,6 +12,7 @@ void *monitor_open(struct bus *bus, void *watched, int events)
 	const int no_limit = 0; /* a full queue would block libzmq's thread */
 	char name[48];
 	void *monitor = zmq_socket(bus->contexts[CONTEXT_MAIN].zmq, ZMQ_PAIR);
+
 	if (monitor == NULL)
 		return NULL;
 	CHECK(zmq_setsockopt(
@@ -32,10 +33,12 @@ bool monitor_next(void *monitor, uint16_t *event, int32_t *value)
 {
 	zmq_msg_t frame;
 	bool found;
+
 	zmq_msg_init(&frame);
 	found = zmq_msg_recv(&frame, monitor, ZMQ_DONTWAIT) >= 0;
 	if (found) {
 		const uint8_t *bytes = zmq_msg_data(&frame);
+
 		CHECK(zmq_msg_size(&frame) == sizeof(*event) + sizeof(*value));
 		memcpy(event, bytes, sizeof(*event));
 		memcpy(value, bytes + sizeof(*event), sizeof(*value));

@@ -17,6 +17,7 @@ static struct server_name *find(struct names *names, const char *host)
 static struct server_name *add(struct names *names, const char *host)
 {
 	struct server_name *name = find(names, "");
+
 	if (name == NULL)
 		name = &names->items[names->replaced++ % NAMES_MAX];
 	resolver_close(&name->resolver);
@@ -30,6 +31,7 @@ static void update(struct server_name *name)
 {
 	const struct resolver_answer *answer =
 		name->resolver == NULL ? NULL : resolver_answer(name->resolver);
+
 	if (answer == NULL)
 		return;
 	if (answer->failed == NULL)
@@ -40,6 +42,7 @@ static void update(struct server_name *name)
 void names_ask(struct names *names, const char *host)
 {
 	struct server_name *name = find(names, host);
+
 	if (name == NULL)
 		name = add(names, host);
 	update(name);
@@ -51,6 +54,7 @@ bool names_find(struct names *names, const char *host,
 	const struct resolver_answer **out)
 {
 	struct server_name *name = find(names, host);
+
 	*out = NULL;
 	if (name == NULL)
 		return true;

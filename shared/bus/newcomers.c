@@ -18,6 +18,7 @@ static bool is_known(const struct newcomers *newcomers, uint32_t address)
 static size_t find_rate(struct newcomers *newcomers, uint32_t address)
 {
 	size_t least = 0;
+
 	for (size_t i = 0; i < NEWCOMERS_ADDRESSES_MAX; i++) {
 		if (newcomers->rates[i].address == address)
 			return i;
@@ -35,6 +36,7 @@ static uint32_t count_recent(
 {
 	time_ms halvings =
 		(now - newcomers->rates[at].halved_at) / NEWCOMERS_HALVED_MS;
+
 	newcomers->rates[at].halved_at += halvings * NEWCOMERS_HALVED_MS;
 	newcomers->rates[at].recent >>= halvings < 31 ? halvings : 31;
 	return ++newcomers->rates[at].recent;
@@ -51,6 +53,7 @@ bool newcomers_add(struct newcomers *newcomers, struct newcomer *out,
 	size_t at = find_rate(newcomers, address);
 	time_ms *used = &newcomers->rates[at].used_until;
 	time_ms cost = NEWCOMERS_COST_MS;
+
 	*out = (struct newcomer){address, is_known(newcomers, address),
 		count_recent(newcomers, at, now), now};
 	if (newcomers->all_used_until > now + NEWCOMERS_BURST_MS)
@@ -73,6 +76,7 @@ void newcomers_let_in(struct newcomers *newcomers, uint32_t address,
 	const struct key *key, time_ms now)
 {
 	size_t same = 0, oldest = 0, own = 0;
+
 	for (size_t i = 0; i < NEWCOMERS_ADDRESSES_MAX; i++) {
 		if (newcomers->known[i].at < newcomers->known[oldest].at)
 			oldest = i;
@@ -104,6 +108,7 @@ static bool goes_first(const struct newcomer *a, const struct newcomer *b)
 size_t newcomers_choose(const struct newcomer *list, size_t count)
 {
 	size_t known = 0, first = count, oldest;
+
 	for (size_t i = 0; i < count; i++)
 		known += list[i].is_known;
 	for (size_t i = 0; i < count; i++) {

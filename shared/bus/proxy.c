@@ -61,6 +61,7 @@ static struct client *free_client_slot(
 	struct client *pending[PROXY_PENDING_MAX], *free = NULL;
 	struct newcomer newcomers[PROXY_PENDING_MAX + 1];
 	size_t count = 0;
+
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
 		struct client *client = &proxy->clients[i];
 		if (client->id == 0) {
@@ -92,6 +93,7 @@ static int connect_inner(uint32_t id, uint16_t port)
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	int one = 1;
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
 	if (fd < 0)
 		return -1;
 	setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &one, sizeof(one));
@@ -118,6 +120,7 @@ static void add_client(struct proxy *proxy, struct client *client, int fd,
 		      (uint32_t)(client - proxy->clients);
 	int fds[2] = {fd, connect_inner(id, inner)};
 	int one = 1, timeout = DEAD_PEER_MS;
+
 	if (fds[INNER] < 0) {
 		close(fd);
 		return;
@@ -143,6 +146,7 @@ static void add_client(struct proxy *proxy, struct client *client, int fd,
 static void notice_rate(struct proxy *proxy, struct in_addr address)
 {
 	char text[INET_ADDRSTRLEN];
+
 	inet_ntop(AF_INET, &address, text, sizeof(text));
 	proxy_add_notice(proxy, text,
 		"is refused: it connects more than 200 times a second, or more "
@@ -203,6 +207,7 @@ static void on_wake(struct proxy *proxy)
 {
 	uint64_t count;
 	ssize_t size = read(proxy->wake, &count, sizeof(count));
+
 	CHECK(size == sizeof(count) || errno == EAGAIN);
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
 		struct client *client = &proxy->clients[i];
@@ -216,6 +221,7 @@ static void on_event(struct proxy *proxy, const struct epoll_event *event)
 	uint32_t number = (uint32_t)event->data.u64;
 	enum side side = (enum side)(event->data.u64 >> 32);
 	struct client *client;
+
 	switch (side) {
 	case CLIENT:
 	case INNER:
@@ -237,6 +243,7 @@ static void *run(void *argument)
 	struct proxy *proxy = argument;
 	struct epoll_event events[EVENTS];
 	bool stop = false;
+
 	while (!stop) {
 		int count = epoll_wait(proxy->epoll, events, EVENTS, TICK_MS);
 		CHECK(count >= 0 || errno == EINTR);
@@ -259,6 +266,7 @@ struct proxy *proxy_open(void)
 {
 	struct proxy *proxy = calloc(1, sizeof(*proxy));
 	sigset_t all, before;
+
 	CHECK(proxy != NULL);
 	proxy->epoll = epoll_create1(EPOLL_CLOEXEC);
 	proxy->wake = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -286,6 +294,7 @@ struct proxy *proxy_open(void)
 void proxy_close(struct proxy **proxy)
 {
 	struct proxy *closed = *proxy;
+
 	*proxy = NULL;
 	if (closed == NULL)
 		return;
@@ -316,6 +325,7 @@ int proxy_listen(struct proxy *proxy, size_t *listener, const char *endpoint,
 	char host[INET_ADDRSTRLEN];
 	size_t at = 0;
 	int fd = listen_tcp(endpoint, &address);
+
 	if (fd < 0)
 		return errno;
 	inet_ntop(AF_INET, &address.sin_addr, host, sizeof(host));
@@ -343,6 +353,7 @@ void proxy_unlisten(struct proxy *proxy, size_t listener)
 uint32_t proxy_client_id(const char *address)
 {
 	struct in_addr in;
+
 	if (address == NULL || inet_pton(AF_INET, address, &in) != 1 ||
 		ntohl(in.s_addr) >> 24 != 127)
 		return 0;
@@ -354,6 +365,7 @@ enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
 	const int unsent_max = UNSENT_UNKNOWN;
 	size_t others = 0;
 	enum err err = ERR_OK;
+
 	lock(proxy);
 	struct client *client = client_find(proxy, id);
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
@@ -394,6 +406,7 @@ bool proxy_is_connected(struct proxy *proxy, uint32_t id)
 void proxy_add_received(struct proxy *proxy, uint32_t id, size_t bytes)
 {
 	struct tally *tally = &proxy->tallies[proxy_client_index(id)];
+
 	if (atomic_load(&tally->id) != id)
 		return;
 	uint64_t received = atomic_fetch_add(&tally->received, bytes) + bytes;

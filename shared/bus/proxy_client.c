@@ -70,6 +70,7 @@ static uint64_t waiting_bytes(struct proxy *proxy, struct client *client)
 	uint64_t received = atomic_load(&client_tally(proxy, client)->received);
 	uint64_t left =
 		client->forwarded > received ? client->forwarded - received : 0;
+
 	if (client->exempt > left)
 		client->exempt = left;
 	return left - client->exempt;
@@ -83,6 +84,7 @@ static size_t window_left(struct proxy *proxy, struct client *client)
 	struct tally *tally = client_tally(proxy, client);
 	uint64_t window = window_of(client);
 	uint64_t waiting = waiting_bytes(proxy, client);
+
 	client->paused =
 		waiting >= window || (client->paused && waiting > window / 2);
 	if (!client->paused)
@@ -128,6 +130,7 @@ static void watch(struct proxy *proxy, struct client *client, enum side side,
 {
 	struct epoll_event event = {.events = events,
 		.data.u64 = (uint64_t)side << 32 | client->id};
+
 	if (client->fds[side] < 0 || client->watched[side] == events)
 		return;
 	client->watched[side] = events;
@@ -139,6 +142,7 @@ void client_update_events(struct proxy *proxy, struct client *client)
 {
 	bool reads = !client->in.ended && client->in.used == 0 &&
 		     (client->out.ended || window_left(proxy, client) > 0);
+
 	if (client->out.ended && client->out.used == 0 && client->in.ended) {
 		client_close(proxy, client);
 		return;
@@ -156,6 +160,7 @@ static ssize_t receive(struct proxy *proxy, int fd, size_t most)
 {
 	ssize_t size = recv(fd, proxy->bytes,
 		most < PROXY_READ_SIZE ? most : PROXY_READ_SIZE, 0);
+
 	if (size > 0)
 		return size;
 	return size < 0 && (errno == EAGAIN || errno == EINTR) ? 0 : -1;
@@ -166,6 +171,7 @@ static void on_client(
 {
 	bool broken = (events & (EPOLLHUP | EPOLLERR)) != 0;
 	ssize_t size = 0;
+
 	if ((events & EPOLLOUT) != 0)
 		flow_flush(&client->out, client->fds[CLIENT]);
 	if (!client->in.ended && client->in.used == 0) {
@@ -198,6 +204,7 @@ static void limit_unread(struct proxy *proxy)
 	 * key, [1] of all. */
 	struct client *most[2] = {NULL, NULL};
 	uint64_t sums[2] = {0, 0};
+
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
 		struct client *client = &proxy->clients[i];
 		for (size_t all = 0; client->id != 0 && all < 2; all++) {
@@ -224,6 +231,7 @@ static void on_inner(
 {
 	size_t unread_max = client->standing == ENROLLED ? PROXY_UNREAD_ENROLLED
 							 : PROXY_UNREAD_UNKNOWN;
+
 	if ((events & EPOLLOUT) != 0)
 		flow_flush(&client->in, client->fds[INNER]);
 	ssize_t size = receive(proxy, client->fds[INNER], PROXY_READ_SIZE);
@@ -259,6 +267,7 @@ static void exempt_heartbeats(struct proxy *proxy, struct client *client)
 {
 	uint64_t received = atomic_load(&client_tally(proxy, client)->received);
 	uint64_t waiting = waiting_bytes(proxy, client);
+
 	if (waiting > EXEMPT_PER_SECOND)
 		waiting = EXEMPT_PER_SECOND;
 	client->exempt += waiting;
@@ -285,6 +294,7 @@ void client_on_event(struct proxy *proxy, struct client *client, enum side side,
 static void reset(struct proxy *proxy, struct client *client)
 {
 	const struct linger discard = {.l_onoff = 1, .l_linger = 0};
+
 	setsockopt(client->fds[CLIENT], SOL_SOCKET, SO_LINGER, &discard,
 		sizeof(discard));
 	client_close(proxy, client);
@@ -294,6 +304,7 @@ void client_tick(struct proxy *proxy, struct client *client, time_ms now)
 {
 	uint64_t exempt_max =
 		client->standing == ENROLLED ? EXEMPT_ENROLLED : EXEMPT_UNKNOWN;
+
 	if (client->reset_at != 0 && now >= client->reset_at) {
 		reset(proxy, client);
 		return;

@@ -112,6 +112,7 @@ static void apply_bytes(void *socket, int option, const void *value,
 	size_t size, size_t back_size)
 {
 	uint8_t back[64];
+
 	CHECK(back_size <= sizeof(back));
 	CHECK(zmq_setsockopt(socket, option, value, size) == 0);
 	CHECK(zmq_getsockopt(socket, option, back, &back_size) == 0);
@@ -123,6 +124,7 @@ static void apply(
 {
 	int narrow = (int)value;
 	size_t size = sizeof(narrow);
+
 	if (setting->type == INT64)
 		apply_bytes(socket, setting->option, &value, sizeof(value),
 			sizeof(value));
@@ -139,6 +141,7 @@ static void apply_curve(void *socket, const struct bus *bus, enum bus_kind kind,
 	const char *domain = zap_domain(kind);
 	int mechanism = -1;
 	size_t size = sizeof(mechanism);
+
 	apply_bytes(socket, ZMQ_CURVE_PUBLICKEY, bus->curve.public_key,
 		KEY_SIZE, KEY_SIZE);
 	apply_bytes(socket, ZMQ_CURVE_SECRETKEY, bus->curve.secret_key,
@@ -176,6 +179,7 @@ int settings_fd(void *socket)
 {
 	int fd = -1;
 	size_t size = sizeof(fd);
+
 	CHECK(zmq_getsockopt(socket, ZMQ_FD, &fd, &size) == 0);
 	return fd;
 }
@@ -184,6 +188,7 @@ bool settings_can_read(void *socket)
 {
 	int events = 0;
 	size_t size = sizeof(events);
+
 	CHECK(zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size) == 0);
 	return (events & ZMQ_POLLIN) != 0;
 }

@@ -23,6 +23,7 @@ static void add_topic(
 static size_t find_topic(const struct bus_socket *socket, const char *topic)
 {
 	size_t at = 0;
+
 	while (at < socket->topic_count &&
 		strcmp(socket->topics[at], topic) != 0)
 		at++;
@@ -43,6 +44,7 @@ void bus_subscribe(struct bus_socket *socket, const char *topic)
 void bus_unsubscribe(struct bus_socket *socket, const char *topic)
 {
 	size_t at = find_topic(socket, topic);
+
 	CHECK(zmq_setsockopt(socket->socket, ZMQ_UNSUBSCRIBE, topic,
 		      strlen(topic)) == 0);
 	socket->topic_count--;
@@ -53,6 +55,7 @@ void bus_unsubscribe(struct bus_socket *socket, const char *topic)
 void bus_discard(struct bus_socket *socket)
 {
 	zmq_msg_t part;
+
 	CHECK(socket->kind == BUS_SUBSCRIBE);
 	zmq_msg_init(&part);
 	while (part_receive(socket, &part))
@@ -68,6 +71,7 @@ static bool count_subscription(struct bus_socket *socket, struct view report)
 {
 	struct view prefix = view_of(report.data + 1, report.size - 1);
 	bool found = false;
+
 	for (size_t i = 0; i < socket->topic_count; i++) {
 		const char *topic = socket->topics[i];
 		if (prefix.size > strlen(topic) ||
@@ -85,6 +89,7 @@ static bool count_subscription(struct bus_socket *socket, struct view report)
 void subscriptions_update(struct bus_socket *socket)
 {
 	zmq_msg_t message;
+
 	zmq_msg_init(&message);
 	while (part_receive(socket, &message)) {
 		struct view report =

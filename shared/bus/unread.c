@@ -31,6 +31,7 @@ bool unread_look(struct unread *unread, int fd)
 	struct tcp_info info = {0};
 	socklen_t size = sizeof(info);
 	int waiting = 0;
+
 	/* An error means that the connection has just ended. */
 	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
 		ioctl(fd, FIONREAD, &waiting) != 0)

@@ -55,6 +55,7 @@ static nfds_t poll_set(struct pollfd *items, const struct bus *bus,
 	struct bus_socket *const *sockets, size_t count, int fd)
 {
 	nfds_t used = 0;
+
 	for (size_t i = 0; i < count; i++)
 		items[used++] = (struct pollfd){sockets[i]->fd, POLLIN, 0};
 	items[used++] = (struct pollfd){fd, POLLIN, 0}; /* poll ignores -1 */
@@ -113,6 +114,7 @@ static void limit_messages(struct bus_socket *socket, time_ms now)
 static bool serve(struct bus *bus, const struct pollfd *signalled, time_ms now)
 {
 	bool changed = signalled->revents != 0;
+
 	if (changed) {
 		uint64_t count;
 		CHECK(read(bus->wake_fd, &count, sizeof(count)) > 0);
@@ -148,6 +150,7 @@ static bool find_ready(struct bus_socket *const *sockets, bool *ready,
 	size_t count, const struct pollfd *signalled, time_ms now)
 {
 	bool any = false;
+
 	for (size_t i = 0; i < count; i++) {
 		struct bus_socket *socket = sockets[i];
 		ready[i] = !socket->idle ||
@@ -165,6 +168,7 @@ static bool is_any_readable(
 	const struct bus *bus, struct bus_socket *const *sockets, size_t count)
 {
 	bool any = false;
+
 	for (size_t i = 0; i < CONTEXTS; i++)
 		any |= bus->contexts[i].zap_waits;
 	for (size_t i = 0; i < bus->socket_count; i++) {
@@ -183,6 +187,7 @@ bool bus_wait(struct bus *bus, struct bus_socket *const *sockets, bool *ready,
 	struct pollfd items[POLL_MAX];
 	time_ms now = clock_monotonic();
 	time_ms deadline = timeout_ms < 0 ? INT64_MAX : now + timeout_ms;
+
 	CHECK(count <= BUS_SOCKETS_MAX);
 	for (;;) {
 		nfds_t used = poll_set(items, bus, sockets, count, fd);
@@ -198,6 +203,7 @@ bool bus_wait(struct bus *bus, struct bus_socket *const *sockets, bool *ready,
 		CHECK(rc >= 0 || errno == EINTR);
 		for (size_t i = 0; rc < 0 && i < used; i++)
 			items[i].revents = 0;
+
 		now = clock_monotonic();
 		woken |= find_ready(sockets, ready, count, items, now);
 		if (fd >= 0) {
@@ -220,5 +226,6 @@ bool bus_is_empty(const struct bus_socket *socket)
 void bus_wake(struct bus *bus)
 {
 	uint64_t one = 1;
+
 	CHECK(write(bus->wake_fd, &one, sizeof(one)) > 0);
 }

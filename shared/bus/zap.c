@@ -22,6 +22,7 @@ const char *zap_domain(enum bus_kind kind)
 		[BUS_PEER_SERVER] = "peer",
 		[BUS_PUBLISH] = "publish",
 	};
+
 	return domains[kind];
 }
 
@@ -60,6 +61,7 @@ static enum err register_client(const struct zap_policy *policy,
 {
 	char text[INET_ADDRSTRLEN] = "";
 	struct in_addr in;
+
 	if (address.size < sizeof(text))
 		memcpy(text, address.data, address.size);
 	if (kind != BUS_PEER_SERVER && policy->proxy != NULL)
@@ -86,6 +88,7 @@ void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	const struct zap_policy *policy)
 {
 	enum bus_kind kind;
+
 	*out = (struct zap_answer){0};
 	if (count < 2)
 		return;
@@ -99,6 +102,7 @@ void zap_decide(struct zap_answer *out, const struct view *frames, size_t count,
 	out->text = refusal_reason(&kind, frames, count);
 	if (out->text != NULL)
 		return;
+
 	const struct key *key = key_table_find(policy->keys, frames[6].data);
 	bool admitted = key != NULL;
 	if (policy->admits != NULL)
@@ -124,6 +128,7 @@ bool zap_sender(
 	struct key *out, const char *user, const struct key_table *enrolled)
 {
 	uint8_t curve[KEY_SIZE];
+
 	if (hex_decode(curve, KEY_SIZE, user) != ERR_OK)
 		return false;
 	const struct key *key = key_table_find(enrolled, curve);
@@ -138,6 +143,7 @@ static size_t request_read(void *socket, zmq_msg_t *frames, size_t frames_max)
 {
 	size_t count = 0;
 	bool more = true;
+
 	while (more) {
 		zmq_msg_t *frame =
 			&frames[count < frames_max ? count : frames_max - 1];
@@ -157,6 +163,7 @@ static void answer_write(
 	const int more = ZMQ_DONTWAIT | ZMQ_SNDMORE;
 	bool sent = zmq_msg_send(route, socket, more) >= 0 &&
 		    zmq_send(socket, "", 0, more) >= 0;
+
 	for (size_t i = 0; sent && i < 6; i++) {
 		struct view frame =
 			texts[i] == NULL ? answer->id : view_text(texts[i]);
@@ -174,6 +181,7 @@ static void report_refusal(
 		enum failure_reason why;
 	} reported[] = {{"key", FAILURE_CLIENT_KEY}, {"places", FAILURE_PLACES},
 		{"connections", FAILURE_CONNECTIONS}};
+
 	for (size_t i = 0; i < sizeof(reported) / sizeof(reported[0]); i++) {
 		if (strcmp(text, reported[i].text) == 0)
 			failures_add(policy->failures, policy->proxy, address,
@@ -190,6 +198,7 @@ bool zap_serve(void *socket, const struct zap_policy *policy)
 	struct zap_answer answer;
 	size_t answered = 0;
 	const size_t parts_max = 2 + ZAP_FRAMES_MAX + 1;
+
 	for (size_t i = 0; i < parts_max; i++)
 		zmq_msg_init(&parts[i]);
 	while (answered < ZAP_BATCH_MAX) {

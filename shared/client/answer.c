@@ -25,6 +25,7 @@ enum err fate_check(const struct perch *client, const struct request *request,
 	const struct fate *fate, struct receipt *receipt)
 {
 	enum err err;
+
 	if (!key_equal(&fate->wallet, &request->tx.wallet) ||
 		!id_equal(&fate->id, &request->tx.id))
 		return ERR_NOT_FOUND;
@@ -105,6 +106,7 @@ static enum err answer_fate(struct perch *client, struct request *request,
 {
 	struct fate fate;
 	enum err err = fate_decode(&fate, body);
+
 	if (err != ERR_OK)
 		return err;
 	/* The user waits for a later status: ask again. A node answers early if
@@ -135,6 +137,7 @@ static enum err answer_proof_of_fate(struct perch *client,
 	struct certified *certified = &client->decoded->certified;
 	struct fate fate = request->tx.fate;
 	enum err err = certified_decode(certified, body);
+
 	if (err == ERR_OK)
 		err = prove_finish(client, request, certified);
 	if (err != ERR_OK)
@@ -146,6 +149,7 @@ bool answer_unproved(struct perch *client, struct request *request,
 	const struct conn *conn, struct perch_event *event)
 {
 	struct fate fate = request->tx.fate;
+
 	return !request->tx.has_content &&
 	       fate_report(client, request, conn, &fate, false, event) ==
 		       ERR_OK;
@@ -158,6 +162,7 @@ static enum err answer_certificate(struct perch *client, struct view body)
 	struct certificate *in = &client->decoded->certificate;
 	struct checkpoint_statement statement;
 	enum err err = certificate_decode(in, body);
+
 	if (err == ERR_OK)
 		err = checkpoint_statement_decode(&statement, in->statement);
 	if (err == ERR_OK && statement.chain != client->chain)
@@ -173,6 +178,7 @@ static enum err read_double_signing(const struct perch *client,
 {
 	struct checkpoint_statement first, second;
 	enum err err = double_signing_verify(in, &client->network);
+
 	if (err == ERR_OK)
 		err = checkpoint_statement_decode(&first, in->first);
 	if (err == ERR_OK)
@@ -192,6 +198,7 @@ static enum err answer_evidence(struct perch *client, struct view body)
 	struct evidence *in = &client->decoded->evidence;
 	struct perch_evidence *out = &client->answer->evidence;
 	enum err err = evidence_decode(in, body);
+
 	if (err != ERR_OK)
 		return err;
 	memset(out, 0, sizeof(*out));
@@ -209,6 +216,7 @@ static enum err answer_simulate(struct perch *client, struct view body)
 	struct receipt *receipt = &client->decoded->receipt;
 	struct perch_fate *out = &client->answer->fate;
 	enum err err = simulate_decode(&in, body);
+
 	if (err == ERR_OK)
 		err = receipt_decode(receipt, in.receipt);
 	if (err != ERR_OK)
@@ -254,6 +262,7 @@ static enum err check_subject(
 	const struct perch *client, const struct request *request)
 {
 	const union answer *answer = client->answer;
+
 	if (request->query.answer_type == MESSAGE_HEAD &&
 		answer->message.head.chain != client->chain)
 		return ERR_NETWORK;
@@ -273,6 +282,7 @@ static enum err answer_proof(struct perch *client, struct request *request,
 {
 	struct checkpoint_statement block;
 	enum err err = prove_port(client, body, &client->answer->proof, &block);
+
 	if (err != ERR_OK)
 		return err;
 	if (!hash_equal(&block.hash, &client->certified))
@@ -294,6 +304,7 @@ static enum err answer_proof_certified(struct perch *client,
 	struct checkpoint_statement block, signed_block;
 	enum err err = prove_port(
 		client, request->kept, &client->answer->proof, &block);
+
 	if (err == ERR_OK)
 		err = certificate_decode(&client->decoded->certificate, body);
 	if (err == ERR_OK)
@@ -330,6 +341,7 @@ enum err answer_read(struct perch *client, struct request *request,
 		return answer_fate(client, request, conn, body, event);
 	for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
 		enum err err;
+
 		if (answers[i].answer_type != request->query.answer_type)
 			continue;
 		if (answers[i].read != NULL)

@@ -30,6 +30,7 @@ static enum err ask_new(struct perch *client, int target, struct request **out,
 	uint8_t query_type, uint8_t answer_type, struct view body)
 {
 	enum err err = check_target(client, target);
+
 	if (err == ERR_OK)
 		err = request_new(client, out, REQUEST_USER, query_type,
 			answer_type, body);
@@ -59,6 +60,7 @@ static enum perch_err ask(struct perch *client, int target, uint8_t query_type,
 	struct request *request;
 	enum err err = ask_new(
 		client, target, &request, query_type, answer_type, body);
+
 	return err == ERR_OK ? ask_send(client, request, number)
 			     : (enum perch_err)err;
 }
@@ -93,6 +95,7 @@ enum perch_err perch_sign(
 {
 	struct tx body;
 	size_t signed_size;
+
 	if (tx->op_count < 1 || tx->op_count > PERCH_OPS_MAX)
 		return PERCH_ERR_LENGTH;
 	tx_body(client, tx, &body);
@@ -108,6 +111,7 @@ enum perch_err perch_sign(
 static void note_reset(struct perch *client, const struct tx *tx)
 {
 	struct op_reset_nodes reset;
+
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		if (tx->ops[i].kind == OP_RESET_NODES &&
 			op_reset_nodes_decode(&reset, tx->ops[i].body) ==
@@ -122,6 +126,7 @@ enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	struct request *pending;
 	struct tx_view tx;
 	enum err err;
+
 	if (client->net.node_count == 0 || wait == PERCH_UNKNOWN)
 		return PERCH_ERR_CONFIG;
 	if (wait == PERCH_ORDERED && !watch_has_room(client))
@@ -155,6 +160,7 @@ enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	uint8_t bytes[PERCH_TX_BYTES_MAX];
 	size_t size;
 	enum perch_err err = perch_sign(client, tx, bytes, &size);
+
 	if (err != PERCH_OK)
 		return err;
 	return perch_submit_signed(client, bytes, size, wait, request);
@@ -173,6 +179,7 @@ enum perch_err perch_ask_tx(struct perch *client,
 		MESSAGE_FATE,
 		ENCODE(client, tx_query, .chain = client->chain,
 			.wallet = tx.wallet, .id = tx.id));
+
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 	pending->tx = tx;
@@ -219,6 +226,7 @@ enum perch_err perch_ask_certificate(
 {
 	enum perch_err err = ASK(ANY_NODE, CERTIFICATE_QUERY, CERTIFICATE,
 		certificate_query, .chain = client->chain, .height = height);
+
 	if (err == PERCH_OK)
 		request_find(client, *request)->height = height;
 	return err;
@@ -277,6 +285,7 @@ enum perch_err perch_simulate(
 	uint8_t bytes[PERCH_TX_BYTES_MAX];
 	size_t size;
 	enum perch_err err = perch_sign(client, tx, bytes, &size);
+
 	return err != PERCH_OK
 		       ? err
 		       : ASK(EVALUATOR, SIMULATE_QUERY, SIMULATE,

@@ -13,6 +13,7 @@ static bool item_at(const struct perch_block *from, size_t index,
 {
 	struct block block;
 	enum err err = block_decode(&block, view_of(from->bytes, from->size));
+
 	if (err != ERR_OK || index >= block.txs_count ||
 		block.receipts_count != block.txs_count)
 		return false;
@@ -27,6 +28,7 @@ bool perch_block_tx_at(const struct perch_block *block, size_t index,
 {
 	struct tx_view tx;
 	struct receipt receipt;
+
 	if (!item_at(block, index, &tx, &receipt))
 		return false;
 	convert_id(&out->id, &tx.body.id);
@@ -44,6 +46,7 @@ bool perch_block_op_at(const struct perch_block *block, size_t tx_index,
 {
 	struct tx_view tx;
 	struct receipt receipt;
+
 	if (!item_at(block, tx_index, &tx, &receipt) ||
 		op_index >= tx.body.ops_count)
 		return false;

@@ -38,6 +38,7 @@ void conn_fail(
 	struct perch *client, struct conn *conn, enum err err, const char *why)
 {
 	time_ms now = clock_monotonic();
+
 	if (conn->state == PERCH_UP || conn->err != err)
 		conn->event_due = true;
 	bus_drop(client->bus, &conn->request_socket);
@@ -53,6 +54,7 @@ void conn_fail(
 	conn->backoff = earliest(2 * conn->backoff, CLIENT_BACKOFF_MAX_MS);
 	for (unsigned i = 0; i < client->table_size; i++) {
 		struct request *request = &client->requests[i];
+
 		if (request->id != 0 && request->node == conn->index)
 			request_requeue(client, request, now);
 	}
@@ -77,6 +79,7 @@ void conn_retry_reset(struct conn *conn, time_ms now)
 void conn_open(struct perch *client, struct conn *conn)
 {
 	enum err err;
+
 	if (conn->state == PERCH_CONNECTING || conn->state == PERCH_UP)
 		return;
 	err = bus_connect(client->bus, &conn->request_socket,
@@ -105,6 +108,7 @@ static enum err hello_send(struct perch *client, struct conn *conn)
 	uint8_t frame[HELLO_BYTES_MAX + 128];
 	struct view frames[2];
 	size_t size = hello_encode(client->scratch, HELLO_BYTES_MAX, &hello);
+
 	CHECK(size > 0);
 	size = envelope_build(frame, sizeof(frame), MESSAGE_HELLO,
 		view_of(client->scratch, size), &client->pair,
@@ -172,6 +176,7 @@ static const char *unconnected_text(
 const char *conn_why(const struct conn *conn)
 {
 	enum err err;
+
 	if (conn->why[0] != '\0' || conn->state != PERCH_CONNECTING)
 		return conn->why;
 	return unconnected_text(conn, clock_monotonic(), &err);
@@ -202,9 +207,11 @@ static void connecting_tick(
 {
 	enum bus_link state = bus_link_state(conn->request_socket);
 	enum err err;
+
 	if (now >= connect_until(conn) || state > BUS_LINK_UP ||
 		(conn->hello_at != 0 && state != BUS_LINK_UP)) {
 		const char *why = unconnected_text(conn, now, &err);
+
 		conn_fail(client, conn, err, why);
 		return;
 	}
@@ -220,6 +227,7 @@ bool perch_is_reached(const struct perch *client)
 {
 	for (size_t i = 0; i < client->conn_count; i++) {
 		const struct conn *conn = &client->conns[i];
+
 		if (conn->state == PERCH_UP || is_resolving(conn) ||
 			(conn->state == PERCH_CONNECTING &&
 				bus_link_state(conn->request_socket) !=
@@ -263,11 +271,13 @@ static bool is_live(const struct conn *conn, time_ms now)
 static void connect_more(struct perch *client, time_ms now)
 {
 	unsigned live = 0;
+
 	for (size_t i = 0; i < client->net.node_count; i++)
 		live += is_live(&client->conns[i], now);
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		size_t index = (client->prefer + i) % client->net.node_count;
 		struct conn *conn = &client->conns[index];
+
 		if (live >= client->conns_max)
 			return;
 		if (conn->state != PERCH_IDLE)
@@ -282,6 +292,7 @@ void conns_tick(struct perch *client, time_ms now)
 	connect_more(client, now);
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
+
 		switch (conn->state) {
 		case PERCH_IDLE:
 			break;
@@ -302,8 +313,10 @@ void conns_tick(struct perch *client, time_ms now)
 time_ms conns_deadline(const struct perch *client, time_ms now)
 {
 	time_ms deadline = INT64_MAX;
+
 	for (size_t i = 0; i < client->conn_count; i++) {
 		const struct conn *conn = &client->conns[i];
+
 		if (conn->state == PERCH_CONNECTING) {
 			deadline = earliest(deadline, connect_until(conn));
 			if (now < conn->since + CLIENT_REACH_MS)
@@ -322,6 +335,7 @@ static void hello_fail(
 {
 	for (unsigned i = 0; i < client->table_size; i++) {
 		struct request *request = &client->requests[i];
+
 		if (request->id != 0 && request->node == conn->index)
 			request->in_vain++;
 	}
@@ -334,6 +348,7 @@ static void hello_refused(
 	struct refused refused;
 	char why[PERCH_WHY_MAX];
 	enum err err = refused_decode(&refused, body);
+
 	if (err != ERR_OK) {
 		hello_fail(client, conn, err, NULL);
 		return;
@@ -360,6 +375,7 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 {
 	struct hello hello;
 	enum err err;
+
 	if (envelope->type == MESSAGE_REFUSED) {
 		hello_refused(client, conn, envelope->body);
 		return;
@@ -394,6 +410,7 @@ static bool preferred_is_connecting(
 {
 	const struct conn *conn = &client->conns[client->prefer];
 	time_ms until = conn->since + CLIENT_PREFER_MS;
+
 	if (request->tried != 0 || request->query.evaluator ||
 		request->pinned || conn->state != PERCH_CONNECTING ||
 		conn_is_open(conn) || now >= until || conn->err != ERR_OK)
@@ -407,6 +424,7 @@ struct conn *conn_choose(
 {
 	struct conn *up = NULL, *untried = NULL;
 	struct conn *leader = leader_for(client, request, now);
+
 	if (leader != NULL)
 		return leader;
 	if (preferred_is_connecting(client, request, now))
@@ -418,12 +436,14 @@ struct conn *conn_choose(
 				    ? (int)client->net.node_count
 				    : request->pin;
 		struct conn *conn = &client->conns[index];
+
 		return conn_is_open(conn) ? conn : NULL;
 	}
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		size_t index = (client->prefer + i) % client->net.node_count;
 		struct conn *conn = &client->conns[index];
 		bool tried = (request->tried & (UINT64_C(1) << index)) != 0;
+
 		if (!conn_is_open(conn))
 			continue;
 		if (up == NULL)

@@ -41,6 +41,7 @@ void convert_id(struct perch_id *out, const struct id *in)
 struct hash write_hash(const struct perch_hash *in)
 {
 	struct hash out;
+
 	memcpy(&out, in, sizeof(out));
 	return out;
 }
@@ -48,6 +49,7 @@ struct hash write_hash(const struct perch_hash *in)
 struct key write_key(const struct perch_key *in)
 {
 	struct key out;
+
 	memcpy(&out, in, sizeof(out));
 	return out;
 }
@@ -55,6 +57,7 @@ struct key write_key(const struct perch_key *in)
 struct id write_id(const struct perch_id *in)
 {
 	struct id out;
+
 	memcpy(&out, in, sizeof(out));
 	return out;
 }
@@ -131,6 +134,7 @@ static enum err read_refusal(
 enum err convert_outcome(struct perch_outcome *out, const struct op_receipt *in)
 {
 	enum err err = ERR_OK;
+
 	memset(out, 0, sizeof(*out));
 	op_receipt_export(out, in);
 	if (in->reservation.size != 0 && !out->has_reservation)
@@ -156,6 +160,7 @@ enum err convert_receipt(struct perch_fate *out, const struct receipt *in)
 		return ERR_ENCODING;
 	for (size_t i = 0; i < in->ops_count; i++) {
 		enum err err = convert_outcome(&out->ops[i], &in->ops[i]);
+
 		if (err != ERR_OK)
 			return err;
 	}

@@ -32,6 +32,7 @@ static struct hash commit(const struct perch_details *details)
 		view_of(details->salt, sizeof(details->salt)),
 		view_text(details->text),
 	};
+
 	return hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
 }
 
@@ -39,6 +40,7 @@ bool perch_details_fit(const struct perch_details *details,
 	const struct perch_hash *commitment)
 {
 	struct hash own = commit(details), given = write_hash(commitment);
+
 	return hash_equal(&own, &given);
 }
 
@@ -49,6 +51,7 @@ static bool seal_key(uint8_t box[KEY_BOX], const struct perch_key *reader,
 {
 	struct key key = write_key(reader);
 	uint8_t curve[crypto_box_PUBLICKEYBYTES];
+
 	return curve_from_key(curve, &key) == ERR_OK &&
 	       crypto_box_seal(box, secret, crypto_secretbox_KEYBYTES, curve) ==
 		       0;
@@ -63,6 +66,7 @@ enum perch_err perch_details_seal(const char *text,
 	uint8_t secret[crypto_secretbox_KEYBYTES];
 	size_t size = strlen(text), at = 1;
 	bool valid = true;
+
 	if (size > PERCH_DETAILS_MAX || reader_count < 1 ||
 		reader_count > PERCH_READERS_MAX)
 		return PERCH_ERR_LENGTH;
@@ -92,6 +96,7 @@ static bool open_key(const uint8_t seed[32], const uint8_t *boxes,
 	struct keypair pair;
 	struct curve_pair curve;
 	bool opened = false;
+
 	keypair_from_seed(&pair, seed);
 	curve_from_keypair(&curve, &pair);
 	for (size_t i = 0; !opened && i < box_count; i++)
@@ -110,6 +115,7 @@ enum perch_err perch_details_open(const uint8_t seed[32], const void *sealed,
 	const uint8_t *bytes = sealed;
 	uint8_t secret[crypto_secretbox_KEYBYTES];
 	struct perch_details details = {.text = ""};
+
 	if (sealed_size < 1 || bytes[0] < 1 || bytes[0] > PERCH_READERS_MAX)
 		return PERCH_ERR_DAMAGED;
 	size_t at = 1 + (size_t)bytes[0] * KEY_BOX;

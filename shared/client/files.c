@@ -28,6 +28,7 @@ enum perch_err perch_genesis_read(
 	struct genesis *genesis = calloc(1, sizeof(*genesis));
 	struct signers signers = {.count = 0};
 	enum err err;
+
 	CHECK(genesis != NULL);
 	crypto_start();
 	err = genesis_load(genesis, path, why);
@@ -63,6 +64,7 @@ enum perch_err perch_key_read(
 {
 	struct keypair pair;
 	enum err err;
+
 	crypto_start();
 	err = keyfile_load(path, passphrase, &pair, why);
 	if (err == ERR_OK)
@@ -76,6 +78,7 @@ enum perch_err perch_key_new(const char *path, const char *passphrase,
 {
 	struct keypair pair;
 	enum err err;
+
 	crypto_start();
 	err = keyfile_create(path, passphrase, &pair, why);
 	if (err == ERR_OK)

@@ -31,6 +31,7 @@ void leader_forget(struct perch *client, unsigned txs_before_search)
 void leader_search(struct perch *client, time_ms now)
 {
 	struct request *request;
+
 	if (client->txs_before_search > 0) {
 		client->txs_before_search--;
 		return;
@@ -53,6 +54,7 @@ enum err leader_on_answer(struct perch *client, struct view body)
 	struct status *status = &client->decoded->message.status;
 	struct key key;
 	enum err err = status_decode(status, body);
+
 	if (err != ERR_OK)
 		return err;
 	/* A voter names the node that makes the next block. This is no leader:
@@ -76,6 +78,7 @@ struct conn *leader_for(
 	struct perch *client, const struct request *request, time_ms now)
 {
 	struct conn *conn;
+
 	if (client->leader < 0 || request->pinned ||
 		request->query.answer_type != MESSAGE_FATE ||
 		(request->tried & UINT64_C(1) << client->leader) != 0)

@@ -33,6 +33,7 @@ static void update_nodes(
 {
 	struct perch_node *nodes = network->nodes;
 	size_t at = 0;
+
 	while (at < network->node_count &&
 		memcmp(&nodes[at].key, &change->node, KEY_SIZE) != 0)
 		at++;
@@ -69,6 +70,7 @@ static void record_change(struct perch_network *network,
 	const struct signers *before)
 {
 	struct perch_voter_change *changes = network->changes, *latest;
+
 	if (network->change_count == PERCH_CHANGES_MAX)
 		memmove(changes, changes + 1,
 			--network->change_count * sizeof(*changes));
@@ -85,6 +87,7 @@ static void record_changes(struct perch_network *network,
 {
 	for (size_t i = 0; i < before->count; i++) {
 		const struct key *key = &before->keys[i];
+
 		if (!signers_have(after, key) ||
 			signers_weight(after, key) != before->weights[i])
 			record_change(network, change, key, before);
@@ -99,6 +102,7 @@ void members_apply(
 	struct perch_network *network, const struct node_change *change)
 {
 	struct signers before, signers;
+
 	members_signers(network, &before);
 	signers = before;
 	node_change_apply(&signers, change, network->liars);
@@ -114,6 +118,7 @@ enum err members_check(const struct perch_network *network, unsigned chain,
 	struct signers signers;
 	struct hash id = write_hash(&network->id);
 	enum err err = node_change_open(out, certified, &id);
+
 	members_signers(network, &signers);
 	if (err == ERR_OK && out->statement.chain != chain)
 		err = ERR_NETWORK;
@@ -132,6 +137,7 @@ bool members_load(struct perch_network *network, unsigned chain,
 	struct view certified;
 	struct node_change change;
 	size_t cursor = 0;
+
 	if (network->genesis[0] == '\0' ||
 		member_changes_path(path, network->genesis, chain) != ERR_OK)
 		return false;
@@ -153,6 +159,7 @@ bool members_load(struct perch_network *network, unsigned chain,
 void perch_members_read(struct perch_network *network, unsigned chain)
 {
 	struct member_changes member_changes = {0};
+
 	crypto_start();
 	members_load(network, chain, &member_changes);
 	member_changes_free(&member_changes);
@@ -164,10 +171,12 @@ bool members_signers_at(const struct perch_network *network, uint64_t height,
 	int64_t now, struct signers *out)
 {
 	size_t i = network->change_count;
+
 	members_signers(network, out);
 	while (i > 0 && network->changes[i - 1].height >= height &&
 		now - network->changes[i - 1].time < FORMER_VOTER_MS) {
 		struct key key = write_key(&network->changes[--i].key);
+
 		signers_set(out, &key, network->changes[i].weight);
 	}
 	signers_set_needed(out, network->liars);

@@ -40,6 +40,7 @@ static enum err ask(struct perch *client, int first, time_ms now)
 		MESSAGE_CHANGE_QUERY, MESSAGE_CERTIFIED,
 		ENCODE(client, change_query, .chain = client->chain,
 			.after = client->net.changed));
+
 	if (err != ERR_OK)
 		return err;
 	client->member_search.request_id = request->id;
@@ -53,6 +54,7 @@ static enum err ask(struct perch *client, int first, time_ms now)
 static void search_clear(struct perch *client)
 {
 	struct member_search *search = &client->member_search;
+
 	free(search->bytes);
 	*search = (struct member_search){
 		.next_at = search->next_at,
@@ -100,12 +102,14 @@ static void search_end(struct perch *client, time_ms now)
 {
 	struct member_search *search = &client->member_search;
 	bool soon = search->seen_height > client->net.changed;
+
 	client->net.settled = !soon && is_enough(client, search->unchanged);
 	search_clear(client);
 	search->next_at = now + (soon ? SEARCH_SOON_MS : SEARCH_MS);
 	client->check_at = now;
 	for (unsigned i = 0; i < client->table_size; i++) {
 		struct request *request = &client->requests[i];
+
 		if (request->id != 0 && request->not_before == INT64_MAX)
 			request->not_before = now;
 	}
@@ -129,6 +133,7 @@ static void store_change(struct perch *client, struct view certified)
 {
 	struct perch_network *net = &client->net;
 	char path[MEMBERS_PATH_MAX];
+
 	member_changes_add(&client->member_changes, certified);
 	client->members_event_due = true;
 	net->unkept[0] = '\0';
@@ -152,6 +157,7 @@ static void apply_earliest(struct perch *client)
 	struct node_change change;
 	enum err err =
 		members_check(&client->net, client->chain, certified, &change);
+
 	CHECK(err == ERR_OK);
 	members_apply(&client->net, &change);
 	members_signers(&client->net, &client->signers);
@@ -167,6 +173,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	struct node_change change;
 	enum err err =
 		members_check(&client->net, client->chain, body, &change);
+
 	search->request_id = 0;
 	search->asked |= UINT64_C(1) << (unsigned)conn->index;
 	if (err == ERR_OK && change.node.role == NODE_ALONE &&
@@ -207,6 +214,7 @@ void members_on_failure(
 {
 	struct member_search *search = &client->member_search;
 	bool is_over;
+
 	search->request_id = 0;
 	search->unchanged += unchanged;
 	if (node >= 0)
@@ -223,6 +231,7 @@ void members_on_block(
 	struct perch *client, uint64_t height, const struct block *block)
 {
 	struct node_change change;
+
 	if (height <= client->member_search.seen_height ||
 		height <= client->net.changed ||
 		!node_change_find(block, &change))
@@ -259,6 +268,7 @@ void members_tick(struct perch *client, time_ms now)
 {
 	struct member_search *search = &client->member_search;
 	const struct conn *conn;
+
 	if (search->reset_at != 0 && now >= search->reset_at)
 		read_members_file(client, now);
 	if (search->request_id != 0 || now < search->next_at)
@@ -272,6 +282,7 @@ time_ms members_deadline(const struct perch *client)
 {
 	const struct member_search *search = &client->member_search;
 	time_ms at = INT64_MAX;
+
 	if (search->request_id == 0 && first_connected(client) != NULL)
 		at = search->next_at;
 	return search->reset_at != 0 ? earliest(at, search->reset_at) : at;

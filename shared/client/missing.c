@@ -17,6 +17,7 @@ uint64_t missing_since(const struct request_tx *tx, const struct fate *fate)
 {
 	bool is_covered = tx->has_content && fate->since > 0 &&
 			  fate->since + TX_VALID_MS_MAX < tx->valid_until;
+
 	return is_covered ? SEARCHED_ALL : fate->since;
 }
 
@@ -35,6 +36,7 @@ static bool ask_next(
 	const struct request_tx *tx = &request->tx;
 	bool is_certain = tx->certain > client->net.liars;
 	time_ms after;
+
 	if (request->node != conn->index)
 		return true; /* a late answer: the next node was asked */
 	if (is_certain && request->query.type == MESSAGE_SUBMIT)
@@ -52,6 +54,7 @@ bool missing_report(struct perch *client, struct request *request,
 {
 	struct perch_failure failure = {.code = "old_blocks"};
 	struct fate fate = request->tx.fate;
+
 	if (request->tx.is_deleted) {
 		snprintf(failure.text, sizeof(failure.text),
 			"the ledger has this transaction, but no node that "
@@ -74,6 +77,7 @@ enum err missing_on_fate(struct perch *client, struct request *request,
 	uint64_t since = missing_since(tx, fate);
 	enum err err =
 		fate_check(client, request, fate, &client->decoded->receipt);
+
 	if (err != ERR_OK)
 		return err;
 	if (tx->denied == 0 || tx->fate.status != PERCH_UNKNOWN ||

@@ -30,6 +30,7 @@ static bool due_event(struct perch *client, struct perch_event *event)
 	}
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
+
 		if (!conn->event_due)
 			continue;
 		conn->event_due = false;
@@ -50,6 +51,7 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 	struct request *pending = request_find(client, id);
 	struct refused refused;
 	enum err err = ERR_TYPE;
+
 	if (pending == NULL)
 		return false; /* a late answer: the request has ended */
 	if (pending->node != conn->index &&
@@ -99,6 +101,7 @@ static bool reply_read(struct perch *client, struct conn *conn,
 	struct envelope envelope;
 	uint64_t id;
 	enum err err;
+
 	conn->received_at = now;
 	err = message->frame_count == 2 && message->frames[0].size == sizeof(id)
 		      ? envelope_open(
@@ -132,11 +135,13 @@ static bool receive_event(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
 	struct bus_message message;
+
 	for (size_t i = 0; i < client->conn_count; i++) {
 		size_t index = (client->read_next + i) % client->conn_count;
 		struct conn *conn = &client->conns[index];
 		enum err err = ERR_OK;
 		bool filled = false;
+
 		while (!filled && err == ERR_OK &&
 			may_have_message(client, conn->request_socket, now)) {
 			err = bus_receive(conn->request_socket, &message);
@@ -172,12 +177,14 @@ static bool wait_for_more(struct perch *client, time_ms now, time_ms until)
 	bool woken = false;
 	size_t count = 0;
 	time_ms at = earliest(until, client->check_at);
+
 	at = earliest(at, conns_deadline(client, now));
 	at = earliest(at, stream_deadline(client));
 	at = earliest(at, watch_deadline(client));
 	at = earliest(at, members_deadline(client));
 	for (size_t i = 0; i < client->conn_count; i++) {
 		struct conn *conn = &client->conns[i];
+
 		if (conn->request_socket != NULL)
 			sockets[count++] = conn->request_socket;
 		if (conn->publish_socket != NULL)
@@ -208,6 +215,7 @@ bool perch_next(
 	time_ms now = clock_monotonic();
 	time_ms until = timeout_ms < 0 ? INT64_MAX : now + timeout_ms;
 	bool waited = false;
+
 	event_clear(event);
 	for (;;) {
 		conns_tick(client, now);
@@ -247,6 +255,7 @@ static bool is_unanswered(const struct perch *client, uint64_t request)
 {
 	for (unsigned i = 0; i < client->table_size; i++) {
 		const struct request *pending = &client->requests[i];
+
 		if (pending->id != 0 && pending->purpose == REQUEST_USER &&
 			pending->number == request)
 			return true;

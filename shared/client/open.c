@@ -14,6 +14,7 @@
 static enum err config_check(const struct perch_config *config, char *why)
 {
 	const char *wrong = NULL;
+
 	if (config->network == NULL)
 		wrong = "no network is given";
 	else if (config->network->node_count == 0 && config->evaluator == NULL)
@@ -38,6 +39,7 @@ static enum err config_check(const struct perch_config *config, char *why)
 static enum err node_check(const struct perch_node *node, char *why)
 {
 	struct key key = write_key(&node->key);
+
 	if (memchr(node->name, '\0', sizeof(node->name)) == NULL ||
 		memchr(node->request, '\0', sizeof(node->request)) == NULL ||
 		memchr(node->publish, '\0', sizeof(node->publish)) == NULL ||
@@ -56,6 +58,7 @@ static enum err node_check(const struct perch_node *node, char *why)
 static void set_keypair(struct perch *client, const uint8_t *seed)
 {
 	uint8_t entropy[32];
+
 	if (seed == NULL) {
 		randombytes_buf(entropy, sizeof(entropy));
 		seed = entropy;
@@ -71,6 +74,7 @@ static enum err conns_add(
 {
 	const struct perch_network *net = &client->net;
 	enum err err = ERR_OK;
+
 	for (size_t i = 0; i < net->node_count && err == ERR_OK; i++)
 		err = node_check(&net->nodes[i], why);
 	if (err == ERR_OK && config->evaluator != NULL)
@@ -91,6 +95,7 @@ static enum err conns_add(
 static void *zeroed(size_t count, size_t size)
 {
 	void *memory = calloc(count, size);
+
 	CHECK(memory != NULL);
 	return memory;
 }
@@ -103,6 +108,7 @@ static unsigned or_default(unsigned value, unsigned otherwise)
 static struct perch *client_new(const struct perch_config *config)
 {
 	struct perch *client = zeroed(1, sizeof(*client));
+
 	client->net = *config->network;
 	client->network = write_hash(&client->net.id);
 	client->chain = config->chain;
@@ -139,6 +145,7 @@ static struct perch *client_new(const struct perch_config *config)
 void perch_close(struct perch **closed)
 {
 	struct perch *client = *closed;
+
 	*closed = NULL;
 	if (client == NULL)
 		return;
@@ -165,6 +172,7 @@ enum perch_err perch_open(
 {
 	enum err err = config_check(config, why);
 	struct perch *client;
+
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 	crypto_start();
@@ -192,6 +200,7 @@ enum perch_err perch_open(
 struct perch_key perch_self(const struct perch *client)
 {
 	struct perch_key key;
+
 	convert_key(&key, &client->pair.key);
 	return key;
 }
@@ -216,6 +225,7 @@ bool perch_node_at(
 	const struct perch *client, int index, struct perch_node_info *out)
 {
 	const struct conn *conn;
+
 	if (index == PERCH_EVALUATOR && client->has_evaluator)
 		conn = &client->conns[client->net.node_count];
 	else if (index >= 0 && (size_t)index < client->net.node_count)
@@ -248,6 +258,7 @@ bool perch_evaluator_parse(struct perch_node *out, const char *text)
 	enum { KEY_DIGITS = 2 * sizeof(struct perch_key) };
 	const char *at = strchr(text, '@');
 	char key[KEY_DIGITS + 1];
+
 	if (at == NULL || at - text != KEY_DIGITS ||
 		strncmp(at + 1, "tcp://", 6) != 0 ||
 		strlen(at + 1) > PERCH_ENDPOINT_MAX)

@@ -24,6 +24,7 @@ enum perch_err perch_certificate_check(const struct perch_network *network,
 	struct signers signers;
 	struct hash id = write_hash(&network->id);
 	enum err err = certificate_decode(&certificate, view_of(bytes, size));
+
 	crypto_start();
 	members_signers(network, &signers);
 	if (err == ERR_OK)
@@ -44,6 +45,7 @@ enum perch_err perch_pass_make(const uint8_t *block, size_t block_size,
 	struct id id = write_id(reservation);
 	enum err err = certificate_decode(
 		&decoded, view_of(certificate, certificate_size));
+
 	if (err == ERR_OK)
 		err = clearance_file_make(
 			out, size, view_of(block, block_size), &id, &decoded);
@@ -125,6 +127,7 @@ static uint64_t height_of(struct view bytes, const struct hash *network)
 	static const struct signature none = {{0}};
 	struct clearance_file file;
 	struct block_ref block;
+
 	if (clearance_file_decode(&file, bytes) != ERR_OK ||
 		block_open_header(&block, file.header, &none, network) !=
 			ERR_OK)
@@ -140,6 +143,7 @@ static enum err open_file(struct clearance_contents *out,
 	struct hash id = write_hash(&network->id);
 	struct signers signers;
 	enum err err;
+
 	members_signers(network, &signers);
 	err = clearance_file_open(out, bytes, &id, &signers);
 	if (err == ERR_SIGNERS && members_signers_at(network,
@@ -155,6 +159,7 @@ enum perch_verdict perch_pass_check(const struct perch_network *network,
 	uint8_t room[PERCH_PASS_BYTES_MAX];
 	struct view file = pass_text_read(room, view_of(bytes, size));
 	struct clearance_contents contents;
+
 	crypto_start();
 	enum perch_verdict verdict =
 		verdict_of(open_file(&contents, network, file, expected->at));

@@ -26,6 +26,7 @@ static size_t read_base45(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
 {
 	char upper[TEXT_MAX];
 	size_t size;
+
 	for (; text.size > 0 && is_space(text.data[0]); text.size--)
 		text.data++;
 	while (text.size > 0 && is_space(text.data[text.size - 1]))
@@ -34,6 +35,7 @@ static size_t read_base45(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
 		return 0;
 	for (size_t i = 0; i < text.size; i++) {
 		bool lower = text.data[i] >= 'a' && text.data[i] <= 'z';
+
 		upper[i] = (char)(text.data[i] - (lower ? 'a' - 'A' : 0));
 	}
 	return base45_decode(room, &size, view_of(upper, text.size)) == ERR_OK
@@ -48,8 +50,10 @@ static size_t read_letters(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
 {
 	struct clearance_file file;
 	size_t size = 0;
+
 	for (size_t i = 0; i < text.size; i++) {
 		uint8_t byte = text.data[i];
+
 		if (byte >= 0x80) {
 			if ((byte != 0xc2 && byte != 0xc3) ||
 				++i == text.size || text.data[i] >> 6 != 2)
@@ -69,6 +73,7 @@ static size_t read_letters(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
 static struct view skip(struct view text, const char *start)
 {
 	size_t size = strlen(start);
+
 	if (text.size < size || memcmp(text.data, start, size) != 0)
 		return text;
 	return view_of(text.data + size, text.size - size);

@@ -11,6 +11,7 @@ static enum port_read_result ask_page(
 {
 	int64_t from =
 		reader->count == 0 ? 0 : reader->list[reader->count - 1].start;
+
 	if (perch_timetable(client, reader->port, from, &reader->request) ==
 		PERCH_OK)
 		return PORT_READ_PARTIAL;
@@ -36,6 +37,7 @@ static bool has_reservation(
 {
 	for (size_t i = reader->count; i-- > 0;) {
 		const struct perch_reservation *other = &reader->list[i];
+
 		if (r->start > other->start)
 			return false;
 		if (r->start < other->start ||
@@ -51,6 +53,7 @@ static enum port_read_result on_proof(struct port_reader *reader,
 	bool is_same = reader->is_proved &&
 		       memcmp(reader->proof.buckets, proof->buckets,
 			       sizeof(proof->buckets)) == 0;
+
 	if (strcmp(proof->port.name, reader->port) != 0)
 		return PORT_READ_FALSE;
 	reader->proof = *proof;
@@ -66,6 +69,7 @@ static enum port_read_result on_page(struct port_reader *reader,
 	struct perch *client, const struct perch_timetable *page)
 {
 	size_t before = reader->count;
+
 	if (page->as_of.height != reader->proof.height)
 		reader->is_mixed = true;
 	for (size_t i = 0; i < page->reservations_count; i++) {

@@ -19,6 +19,7 @@ enum err block_check(const struct perch *client, struct block_ref *out,
 {
 	struct block_ref ref;
 	enum err err = block_open(&ref, bytes, &client->network);
+
 	if (err == ERR_OK)
 		err = block_decode(decoded, bytes);
 	if (err == ERR_OK && ref.header.chain != client->chain)
@@ -38,6 +39,7 @@ static enum err check_signatures(struct perch *client,
 {
 	struct checkpoint_statement statement = checkpoint_of(ref);
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 	if (hash_equal(&client->certified, &ref->hash))
 		return ERR_OK;
 	statement.round = certified->round;
@@ -65,6 +67,7 @@ enum err prove_start(
 		ENCODE(client, certified_query, .chain = client->chain,
 			.height = fate->height),
 		fate->receipt);
+
 	/* If the block cannot be requested, the first query is repeated. */
 	if (err != ERR_OK || !request->checking)
 		return err;
@@ -81,6 +84,7 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	struct block *block = client->block;
 	struct tx_view tx;
 	enum err err = block_check(client, &ref, block, certified->block);
+
 	if (err == ERR_OK)
 		err = check_signatures(client, &ref, certified);
 	if (err != ERR_OK)
@@ -108,6 +112,7 @@ enum err prove_port(struct perch *client, struct view body,
 	struct record_port port;
 	struct block_ref ref;
 	enum err err = proof_decode(proof, body);
+
 	if (err == ERR_OK)
 		err = block_open_header(&ref, proof->header, &proof->signature,
 			&client->network);
@@ -167,6 +172,7 @@ static void record_of(
 static int by_id(const void *a, const void *b)
 {
 	const struct record_reservation *x = a, *y = b;
+
 	return memcmp(&x->id, &y->id, sizeof(x->id));
 }
 
@@ -175,6 +181,7 @@ enum perch_err perch_proof_check(const struct perch_proof *proof,
 {
 	struct record_reservation *records;
 	struct hash buckets[PERCH_BUCKETS];
+
 	if (count > PERCH_PROOF_MAX)
 		return PERCH_ERR_FULL;
 	memcpy(buckets, proof->buckets, sizeof(buckets));

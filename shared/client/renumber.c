@@ -43,6 +43,7 @@ static void request_renumber(struct perch *client, struct request *request,
 	const struct index_map *map)
 {
 	bool is_lost = new_index(map, request->node) == GONE;
+
 	/* If the node that was asked has left, start the request again. */
 	if ((request->node >= 0 && is_lost) ||
 		(request->checking && request->pinned &&
@@ -89,6 +90,7 @@ static void watch_renumber(
 static void index_map_build(const struct perch *client, struct index_map *out)
 {
 	size_t i = 0;
+
 	out->now = clock_monotonic();
 	for (; i < client->conn_count - client->has_evaluator; i++)
 		out->to[i] = node_index_of(client, &client->conns[i].key);
@@ -100,6 +102,7 @@ static void move_conns(struct perch *client, const struct index_map *map)
 {
 	size_t before = client->conn_count;
 	struct conn *old = malloc(sizeof(client->conns));
+
 	CHECK(old != NULL);
 	memcpy(old, client->conns, sizeof(client->conns));
 	memset(client->conns, 0, sizeof(client->conns));
@@ -109,6 +112,7 @@ static void move_conns(struct perch *client, const struct index_map *map)
 	for (size_t i = 0; i < before; i++) {
 		struct perch_node node;
 		struct conn *conn;
+
 		if (map->to[i] == GONE) {
 			conn_close(client, &old[i]);
 			continue;
@@ -126,6 +130,7 @@ static void move_conns(struct perch *client, const struct index_map *map)
 void conns_renumber(struct perch *client)
 {
 	struct index_map map;
+
 	index_map_build(client, &map);
 	for (unsigned i = 0; i < client->table_size; i++) {
 		if (client->requests[i].id != 0)

@@ -25,6 +25,7 @@ static struct request *find_free_entry(struct perch *client)
 {
 	for (unsigned i = 0; i < client->table_size; i++) {
 		unsigned index = (client->table_next + i) % client->table_size;
+
 		if (client->requests[index].id == 0) {
 			client->table_next = index + 1;
 			return &client->requests[index];
@@ -40,6 +41,7 @@ static enum err query_encode(const struct perch *client,
 {
 	size_t size = body.size + FRAME_EXTRA;
 	uint8_t *frame = malloc(size);
+
 	CHECK(frame != NULL);
 	size = envelope_build(frame, size, (enum message_type)type, body,
 		&client->pair, &client->network);
@@ -68,6 +70,7 @@ enum err request_new(struct perch *client, struct request **out,
 	time_ms now = clock_monotonic();
 	struct request *request;
 	enum err err;
+
 	if (body.size == 0)
 		return ERR_LENGTH;
 	if (purpose == REQUEST_USER &&
@@ -102,6 +105,7 @@ enum err request_start_check(struct perch *client, struct request *request,
 	uint8_t *copy;
 	enum err err =
 		query_encode(client, &query, query_type, answer_type, body);
+
 	CHECK(!request->checking && request->node >= 0);
 	if (err != ERR_OK)
 		return err;
@@ -126,6 +130,7 @@ bool request_is_tx(const struct request *request)
 {
 	const struct encoded_query *query =
 		request->checking ? &request->first : &request->query;
+
 	return query->answer_type == MESSAGE_FATE;
 }
 
@@ -154,6 +159,7 @@ static void request_detach(struct perch *client, struct request *request)
 struct request *request_find(struct perch *client, uint64_t id)
 {
 	size_t index = id & ((1U << CLIENT_INDEX_BITS) - 1);
+
 	if (id == 0 || index >= client->table_size ||
 		client->requests[index].id != id)
 		return NULL;
@@ -185,6 +191,7 @@ static time_ms patience(const struct perch *client,
 	bool slow = client->chain == CHAIN_POW &&
 		    request->query.type == MESSAGE_SUBMIT &&
 		    request->tx.wait > PERCH_RECEIVED;
+
 	return client->patience_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
 	       2 * conn->round_trip;
 }
@@ -194,6 +201,7 @@ void request_send(struct perch *client, struct request *request, time_ms now)
 	struct conn *conn = conn_choose(client, request, now);
 	struct view frames[2];
 	enum err err;
+
 	if (conn == NULL && request->checking) {
 		request_restore(client, request);
 		conn = conn_choose(client, request, now);
@@ -230,6 +238,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 	struct perch_event *event)
 {
 	bool is_tx = request_is_tx(request);
+
 	event->type = is_tx ? PERCH_EVENT_FATE : PERCH_EVENT_FAILED;
 	event->request = request->number;
 	event->node =
@@ -239,6 +248,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 	event->failure = &client->failure;
 	if (is_tx) {
 		struct perch_fate *fate = &client->answer->fate;
+
 		memset(fate, 0, sizeof(*fate));
 		convert_id(&fate->id, &request->tx.id);
 		convert_key(&fate->wallet, &request->tx.wallet);
@@ -271,6 +281,7 @@ void explain_unreachable(
 	const char *why = conn_why(conn);
 	bool advise =
 		index < client->net.node_count && all_are_unreachable(client);
+
 	if (why[0] == '\0')
 		why = err_text(ERR_UNREACHABLE);
 	snprintf(failure->code, sizeof(failure->code), "%s",
@@ -288,6 +299,7 @@ static void explain_timeout(const struct perch *client,
 	const struct request *request, struct perch_failure *failure)
 {
 	enum err err = ERR_TIMEOUT;
+
 	if (client->member_search.reset_at != 0)
 		err = ERR_RESET;
 	else if (request->last_refusal != 0)
@@ -305,6 +317,7 @@ static void request_fail_own(struct perch *client, struct request *request,
 {
 	enum request_purpose purpose = request->purpose;
 	int node = request->node;
+
 	request_end(client, request);
 	if (purpose == REQUEST_WATCH)
 		watch_on_failure(client, now);
@@ -322,6 +335,7 @@ static bool request_time_out(struct perch *client, struct request *request,
 	struct perch_failure failure = {.code = "timeout"};
 	enum err err = request->sent > request->in_vain ? ERR_TIMEOUT
 							: ERR_UNREACHABLE;
+
 	if (request->purpose != REQUEST_USER) {
 		request_fail_own(client, request, err, now);
 		return false;
@@ -350,6 +364,7 @@ static void request_overdue(
 	struct perch *client, struct request *request, time_ms now)
 {
 	struct conn *conn = &client->conns[request->node];
+
 	/* Changes of members are not urgent: a late answer about them is no
 	 * reason to drop the connection. */
 	if (conn->received_at <= request->sent_at &&
@@ -392,6 +407,7 @@ bool requests_tick(struct perch *client, struct perch_event *event, time_ms now)
 	while (client->check_from < client->table_size) {
 		struct request *request =
 			&client->requests[client->check_from++];
+
 		if (request->id != 0 &&
 			request_tick(client, request, event, now))
 			return true;
@@ -413,6 +429,7 @@ enum err err_from_name(struct view name, enum err otherwise)
 static bool refusal_is_temporary(enum err err)
 {
 	enum again again = err_again(err);
+
 	return again == AGAIN_LATER || again == AGAIN_OTHER_OR_LATER;
 }
 
@@ -421,6 +438,7 @@ static time_ms retry_delay(const struct refused *refused)
 {
 	struct wire_reader reader = wire_reader_of(refused->details);
 	uint64_t wait = wire_read_uint(&reader, UINT64_MAX);
+
 	if (wire_read_end(&reader) != ERR_OK || wait == 0)
 		return CLIENT_RETRY_MS;
 	return wait < CLIENT_BACKOFF_MAX_MS ? (time_ms)wait
@@ -448,8 +466,10 @@ time_ms request_next_after(struct perch *client, uint64_t tried, bool opens)
 {
 	struct conn *idle = NULL;
 	time_ms after = -1;
+
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		struct conn *conn = &client->conns[i];
+
 		if ((tried >> i & 1) != 0)
 			continue;
 		if (conn->state == PERCH_UP)
@@ -479,6 +499,7 @@ static bool try_another_node(struct perch *client, struct request *request,
 	enum err err, time_ms now)
 {
 	time_ms after;
+
 	if (request->query.evaluator ||
 		(request->pinned && !request->checking) ||
 		err_again(err) != AGAIN_OTHER_NODE)
@@ -503,6 +524,7 @@ bool request_on_refusal(struct perch *client, struct request *request,
 	enum err err = err_from_name(refused->code, ERR_NOT_FOUND);
 	struct perch_failure failure;
 	bool is_deleted;
+
 	if (err == ERR_BEHIND || err == ERR_EXPIRED)
 		avoid_briefly(conn, now);
 	if (refusal_is_temporary(err)) {

@@ -28,6 +28,7 @@ enum { ASK_AGAIN_MS = 1000, JOIN_MS = 5 };
 static void stall(struct perch *client, enum err err, time_ms now)
 {
 	struct stream *stream = &client->stream;
+
 	if (stream->err != err)
 		stream->stalled = true;
 	stream->err = err;
@@ -41,11 +42,13 @@ void perch_unfollow(struct perch *client)
 	struct stream *stream = &client->stream;
 	struct request *request = request_find(client, stream->request_id);
 	int publisher = stream->publisher;
+
 	if (request != NULL)
 		request_end(client, request);
 	*stream = (struct stream){.buffer = stream->buffer, .publisher = -1};
 	if (publisher >= 0) {
 		enum err err = topics_update(client, &client->conns[publisher]);
+
 		(void)err; /* at worst, messages are lost: see event.lost */
 	}
 }
@@ -54,6 +57,7 @@ enum perch_err perch_follow(
 	struct perch *client, uint64_t from, const struct perch_hash *parent)
 {
 	struct stream *stream = &client->stream;
+
 	if (client->net.node_count == 0)
 		return PERCH_ERR_CONFIG;
 	perch_unfollow(client);
@@ -72,6 +76,7 @@ enum perch_err perch_follow_after(struct perch *client, uint64_t height,
 	const struct perch_hash *hash, int64_t time)
 {
 	enum perch_err err = perch_follow(client, height + 1, hash);
+
 	if (err == PERCH_OK && height > 0)
 		client->stream.latest = time;
 	return err;
@@ -96,11 +101,13 @@ static void publisher_next(struct perch *client, time_ms now)
 	struct stream *stream = &client->stream;
 	int before = stream->publisher;
 	size_t first = before < 0 ? client->prefer : (size_t)before + 1;
+
 	stream->publisher = -1;
 	for (size_t i = 0;
 		i < client->net.node_count && !client->follows_lazily; i++) {
 		size_t index = (first + i) % client->net.node_count;
 		struct conn *conn = &client->conns[index];
+
 		if (conn->node.publish[0] == '\0')
 			continue;
 		stream->publisher = (int)index;
@@ -120,6 +127,7 @@ static time_ms publisher_deadline(const struct perch *client)
 {
 	const struct stream *stream = &client->stream;
 	time_ms since = stream->publisher_since;
+
 	if (stream->publisher >= 0 &&
 		client->conns[stream->publisher].published_at > since)
 		since = client->conns[stream->publisher].published_at;
@@ -175,8 +183,10 @@ static enum err stream_deliver(
 	struct perch_block *out = &client->answer->block;
 	struct block_ref ref;
 	enum err err = block_check(client, &ref, client->block, bytes);
+
 	if (err == ERR_OK)
 		err = block_verify(&ref, &client->network);
+
 	if (err != ERR_OK)
 		return err;
 	if (replaces_delivered(stream, ref.header.height, &ref.hash,
@@ -213,6 +223,7 @@ static enum err ask(struct perch *client, enum request_purpose purpose,
 	struct request *request;
 	enum err err = request_new(
 		client, &request, purpose, query_type, answer_type, body);
+
 	if (err != ERR_OK)
 		return err;
 	client->stream.request_id = request->id;
@@ -247,6 +258,7 @@ static void blocks_drop(
 	struct perch *client, enum err err, time_ms now, const char *why)
 {
 	struct stream *stream = &client->stream;
+
 	stream->count = 0;
 	stream->delivered = 0;
 	stall(client, err, now);
@@ -265,10 +277,12 @@ static enum err blocks_check(struct perch *client)
 {
 	struct stream *stream = &client->stream;
 	struct block_ref ref = {.hash = stream->parent};
+
 	for (size_t i = 0; i < stream->count; i++) {
 		struct hash before = ref.hash;
 		enum err err =
 			block_open(&ref, stream->blocks[i], &client->network);
+
 		if (err != ERR_OK)
 			return err;
 		if (i > 0 && !hash_equal(&ref.header.parent, &before))
@@ -298,6 +312,7 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	struct certificate *certificate = &client->decoded->certificate;
 	struct checkpoint_statement statement;
 	enum err err = certificate_decode(certificate, body);
+
 	if (err == ERR_OK)
 		err = certificate_verify(&statement, certificate,
 			&client->network, &client->signers);
@@ -323,9 +338,11 @@ static bool buffer_deliver(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
 	struct stream *stream = &client->stream;
+
 	while (stream->delivered < stream->count) {
 		enum err err = stream_deliver(
 			client, stream->blocks[stream->delivered++], event);
+
 		if (err == ERR_OK)
 			return true;
 		if (err == ERR_RESTORED) {
@@ -343,6 +360,7 @@ static bool buffer_deliver(
 static enum err ask_next(struct perch *client, time_ms now)
 {
 	const struct stream *stream = &client->stream;
+
 	if (stream->count > 0)
 		return ask_proof(client, now);
 	if (stream->review_from > 0)
@@ -368,6 +386,7 @@ static void explain_stall(struct perch *client)
 {
 	struct perch_failure *failure = &client->failure;
 	enum err err = client->stream.err;
+
 	if (err == ERR_UNREACHABLE) {
 		explain_unreachable(client, client->prefer, failure);
 		return;
@@ -380,6 +399,7 @@ bool stream_tick(struct perch *client, struct perch_event *event, time_ms now)
 {
 	struct stream *stream = &client->stream;
 	enum err err;
+
 	if (!stream->on)
 		return false;
 	if (stream->stalled) {
@@ -407,6 +427,7 @@ time_ms stream_deadline(const struct perch *client)
 {
 	const struct stream *stream = &client->stream;
 	time_ms at = INT64_MAX;
+
 	if (!stream->on)
 		return INT64_MAX;
 	if (stream->stalled ||
@@ -429,6 +450,7 @@ void stream_on_height(
 	struct perch *client, unsigned chain, uint64_t height, time_ms now)
 {
 	struct stream *stream = &client->stream;
+
 	if (!stream->on || chain != client->chain)
 		return;
 	/* Ignore a height that is not new. A node that is cut off repeats its
@@ -503,6 +525,7 @@ enum err stream_on_block(
 	struct stream *stream = &client->stream;
 	struct topic_block topic;
 	enum err err = topic_block_decode(&topic, body);
+
 	if (err != ERR_OK)
 		return err;
 	if (!stream->on || topic.chain != client->chain || topic.final != 1)
@@ -533,6 +556,7 @@ enum err stream_on_block(
 static void nothing_new(struct stream *stream, const struct conn *conn)
 {
 	uint64_t bit = UINT64_C(1) << conn->index;
+
 	if (stream->exhausted & bit) /* all other nodes were asked */
 		stream->exhausted = 0;
 	stream->exhausted |= bit;
@@ -543,6 +567,7 @@ static void note_lack(
 	struct stream *stream, const struct conn *conn, uint64_t height)
 {
 	uint64_t bit = UINT64_C(1) << conn->index;
+
 	stream->lacking &= ~bit;
 	if (height + 1 < stream->next)
 		stream->lacking |= bit;
@@ -551,6 +576,7 @@ static void note_lack(
 bool perch_is_rolled_back(const struct perch *client)
 {
 	size_t lacking = 0;
+
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		if (client->stream.lacking >> i & 1)
 			lacking += signers_weight(
@@ -565,6 +591,7 @@ static enum err on_head(struct perch *client, const struct conn *conn,
 	struct stream *stream = &client->stream;
 	struct head *head = &client->decoded->message.head;
 	enum err err = head_decode(head, body);
+
 	if (err != ERR_OK)
 		return err;
 	if (head->chain != client->chain)
@@ -597,6 +624,7 @@ static enum err on_blocks(struct perch *client, const struct conn *conn,
 	struct stream *stream = &client->stream;
 	struct blocks *blocks = &client->decoded->message.blocks;
 	enum err err;
+
 	/* Copy the answer: later calls of perch_next deliver its blocks. */
 	CHECK(body.size <= BUS_FRAME_MAX);
 	memcpy(stream->buffer, body.data, body.size);
@@ -645,6 +673,7 @@ enum err stream_on_answer(struct perch *client, struct conn *conn,
 void stream_on_failure(struct perch *client, enum err err, time_ms now)
 {
 	struct stream *stream = &client->stream;
+
 	stream->request_id = 0;
 	if (stream->count > 0 && !stream->is_proved)
 		blocks_drop(client, err, now,
@@ -659,6 +688,7 @@ void stream_on_failure(struct perch *client, enum err err, time_ms now)
 static time_ms next_connection(struct perch *client)
 {
 	uint64_t up = 0;
+
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		if (client->conns[i].state == PERCH_UP)
 			up |= UINT64_C(1) << i;
@@ -672,6 +702,7 @@ void stream_on_refusal(struct perch *client, const struct conn *conn,
 	bool again =
 		(client->stream.exhausted & UINT64_C(1) << conn->index) != 0;
 	time_ms after;
+
 	client->stream.request_id = 0;
 	nothing_new(&client->stream, conn);
 	if (!again)

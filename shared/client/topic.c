@@ -43,6 +43,7 @@ enum err topics_update(struct perch *client, struct conn *conn)
 {
 	unsigned wanted = conn->topics;
 	enum err err = ERR_OK;
+
 	if (client->stream.on && client->stream.publisher == conn->index)
 		wanted |= TOPIC_BLOCKS | PERCH_TOPIC_STATUS;
 	if (client->watch_publisher == conn->index)
@@ -76,6 +77,7 @@ enum perch_err perch_subscribe(
 	struct conn *conn;
 	unsigned before;
 	enum err err;
+
 	if (node >= client->net.node_count)
 		return PERCH_ERR_NOT_FOUND;
 	conn = &client->conns[node];
@@ -94,6 +96,7 @@ static uint64_t count_lost(struct sequence *sequence, const uint8_t *bytes)
 {
 	uint64_t boot = big_get64(bytes), counter = big_get64(bytes + 8);
 	uint64_t lost = 0;
+
 	if (sequence->received && sequence->boot != boot)
 		lost = UINT64_MAX;
 	else if (sequence->received && counter > sequence->counter + 1)
@@ -112,6 +115,7 @@ static void message_use(struct perch *client, const struct conn *conn,
 	uint8_t type, time_ms now)
 {
 	const union decoded_message *message = &client->decoded->message;
+
 	if (type == MESSAGE_TOPIC_CHAIN)
 		watch_on_chain(client, conn, &message->topic_chain, now);
 	if (type != MESSAGE_STATUS)
@@ -147,6 +151,7 @@ static enum err message_open(const struct perch *client,
 	struct envelope *out, size_t *topic)
 {
 	enum err err;
+
 	if (message->frame_count != 3 ||
 		message->frames[1].size != SEQUENCE_SIZE)
 		return ERR_LENGTH;
@@ -170,6 +175,7 @@ bool topic_read(struct perch *client, struct conn *conn,
 	struct envelope envelope;
 	size_t topic;
 	enum err err = message_open(client, conn, message, &envelope, &topic);
+
 	if (err != ERR_OK) {
 		conn->hint_err = err;
 		return false;

@@ -25,6 +25,7 @@ static void fail(enum err *err, enum err reason)
 struct view write_text(enum err *err, const char *text, size_t size_max)
 {
 	struct view view = view_text(text == NULL ? "" : text);
+
 	if (view.size > size_max)
 		fail(err, ERR_LENGTH);
 	else if (!text_is_utf8(view))
@@ -35,6 +36,7 @@ struct view write_text(enum err *err, const char *text, size_t size_max)
 struct view write_name_or_none(enum err *err, const char *name)
 {
 	struct view view = write_text(err, name, PERCH_NAME_MAX);
+
 	if (view.size > 0 &&
 		strspn(name,
 			"abcdefghijklmnopqrstuvwxyz"
@@ -46,6 +48,7 @@ struct view write_name_or_none(enum err *err, const char *name)
 struct view write_name(enum err *err, const char *name)
 {
 	struct view view = write_name_or_none(err, name);
+
 	if (view.size == 0)
 		fail(err, ERR_LENGTH);
 	return view;
@@ -76,6 +79,7 @@ uint64_t write_time(enum err *err, int64_t time)
 uint64_t write_degrees(enum err *err, double degrees, uint64_t max)
 {
 	double units = degrees * 1e7 + (double)(max / 2);
+
 	if (units >= 0 && units <= (double)max)
 		return (uint64_t)(units + 0.5);
 	fail(err, ERR_ENCODING);
@@ -116,6 +120,7 @@ enum perch_err perch_tx_pair(struct perch_tx *tx,
 	struct perch_reserve first = *departure, second = *arrival;
 	size_t op_count = tx->op_count;
 	enum perch_err err;
+
 	first.pair = second.pair = tx->pairs + 1;
 	first.movement = PERCH_DEPARTURE;
 	second.movement = PERCH_ARRIVAL;
@@ -165,6 +170,7 @@ enum perch_err perch_tx_set_port(
 		.hold = new_time(port->hold),
 		.no_show = new_time(port->no_show),
 	};
+
 	op.pads_count = write_pads(&err, op.pads, port);
 	return WRITE(tx, err, op_set_port, OP_SET_PORT, &op);
 }
@@ -183,6 +189,7 @@ enum perch_err perch_tx_register_port(
 		.hold = (uint64_t)port->hold,
 		.no_show = (uint64_t)port->no_show,
 	};
+
 	op.pads_count = write_pads(&err, op.pads, port);
 	if (op.pads_count == 0)
 		fail(&err, ERR_LENGTH);

@@ -49,6 +49,7 @@ const char *perch_state_name(unsigned state)
 		"cleared", "occupied", "overstay", "contingent", "waitlisted",
 		"released", "cancelled", "expired", "no_show", "preempted",
 		"revoked"};
+
 	if (state >= sizeof(names) / sizeof(names[0]))
 		return "unknown";
 	return names[state];
@@ -58,6 +59,7 @@ const char *perch_status_name(enum perch_status status)
 {
 	static const char *const names[] = {
 		"unknown", "received", "ordered", "final"};
+
 	return (unsigned)status <= PERCH_FINAL ? names[status] : "unknown";
 }
 
@@ -75,6 +77,7 @@ struct perch_key perch_key_of(const uint8_t seed[32])
 {
 	struct keypair pair;
 	struct perch_key key;
+
 	crypto_start();
 	keypair_from_seed(&pair, seed);
 	convert_key(&key, &pair.key);
@@ -85,6 +88,7 @@ struct perch_key perch_key_of(const uint8_t seed[32])
 struct perch_id perch_id_random(void)
 {
 	struct perch_id id;
+
 	randombytes_buf(&id, sizeof(id));
 	return id;
 }

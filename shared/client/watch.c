@@ -39,6 +39,7 @@ static void drop(struct perch *client, struct watched_tx *watched)
 static void subscribe(struct perch *client, const struct conn *conn)
 {
 	int before = client->watch_publisher;
+
 	client->watch_publisher = conn->index;
 	if (before == conn->index)
 		return;
@@ -53,6 +54,7 @@ void watch_start(struct perch *client, const struct request *request,
 	const struct conn *conn, const struct fate *fate)
 {
 	struct watched_tx *watched = find(client, request->number);
+
 	if (watched == NULL && client->watched_count == CLIENT_WATCHED_MAX)
 		return; /* table full: the transaction is not watched */
 	if (watched == NULL)
@@ -74,6 +76,7 @@ void watch_on_chain(struct perch *client, const struct conn *conn,
 	const struct topic_chain *change, time_ms now)
 {
 	enum { DISCONNECTED = 2, FINAL = 3 };
+
 	if (change->chain != client->chain)
 		return;
 	for (size_t i = 0; i < client->watched_count; i++) {
@@ -82,6 +85,7 @@ void watch_on_chain(struct perch *client, const struct conn *conn,
 			    change->height <= watched->height;
 		bool final = change->event == FINAL &&
 			     change->height >= watched->height;
+
 		if (watched->node == conn->index && (gone || final))
 			watched->ask_at = now;
 	}
@@ -99,6 +103,7 @@ void watch_check_soon(
 time_ms watch_deadline(const struct perch *client)
 {
 	time_ms at = INT64_MAX;
+
 	if (client->watch_request != 0 || client->watch_paused)
 		return at;
 	for (size_t i = 0; i < client->watched_count; i++)
@@ -112,6 +117,7 @@ static void ask(
 	struct perch *client, const struct watched_tx *watched, time_ms now)
 {
 	struct request *request;
+
 	if (request_new(client, &request, REQUEST_WATCH, MESSAGE_TX_QUERY,
 		    MESSAGE_FATE,
 		    ENCODE(client, tx_query, .chain = client->chain,
@@ -145,6 +151,7 @@ void watch_check_due(struct perch *client, time_ms now)
 void watch_on_failure(struct perch *client, time_ms now)
 {
 	struct watched_tx *watched = find(client, client->watch_request);
+
 	client->watch_request = 0;
 	if (watched != NULL)
 		watched->ask_at = now + RETRY_MS;
@@ -157,6 +164,7 @@ static void report_reverted(struct perch *client,
 	struct perch_event *event)
 {
 	struct perch_fate *fate = &client->answer->fate;
+
 	memset(fate, 0, sizeof(*fate));
 	convert_id(&fate->id, &watched->tx.id);
 	convert_key(&fate->wallet, &watched->tx.wallet);
@@ -179,6 +187,7 @@ static enum err report_new_fate(struct perch *client, struct request *request,
 	bool expired = fate->status == PERCH_UNKNOWN &&
 		       fate->as_of_time > watched->tx.valid_until &&
 		       missing_since(&watched->tx, fate) <= SEARCHED_ALL;
+
 	if (fate->status < PERCH_ORDERED && !expired) {
 		watched->ask_at = now + RETRY_MS;
 		request_end(client, request);
@@ -202,6 +211,7 @@ enum err watch_on_answer(struct perch *client, struct request *request,
 	struct watched_tx *watched = find(client, request->number);
 	struct fate fate;
 	enum err err = fate_decode(&fate, body);
+
 	if (err == ERR_OK)
 		err = fate_check(
 			client, request, &fate, &client->decoded->receipt);

@@ -12,6 +12,7 @@
 static uint64_t read_us(clockid_t id)
 {
 	struct timespec now;
+
 	CHECK(clock_gettime(id, &now) == 0);
 	return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
@@ -47,6 +48,7 @@ bool clock_is_synchronised(void)
 {
 	struct timex state = {.modes = 0}; /* change nothing */
 	int result = adjtimex(&state);
+
 	return result >= 0 && result != TIME_ERROR;
 }
 
@@ -57,6 +59,7 @@ uint64_t clock_random(void)
 	enum { COUNT = 256 / sizeof(uint64_t) };
 	static _Thread_local uint64_t numbers[COUNT];
 	static _Thread_local size_t left;
+
 	if (left == 0) {
 		CHECK(getrandom(numbers, sizeof(numbers), 0) ==
 			sizeof(numbers));

@@ -196,6 +196,7 @@ static int take_input(void)
 {
 	int fd = fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	int empty = open("/dev/null", O_RDONLY | O_CLOEXEC);
+
 	if (fd >= 0 && empty >= 0)
 		CHECK(dup2(empty, STDIN_FILENO) == STDIN_FILENO);
 	if (empty >= 0)

@@ -20,6 +20,7 @@ enum err member_changes_path(
 					genesis)
 			      : snprintf(out, MEMBERS_PATH_MAX, "%s.members.%u",
 					genesis, chain);
+
 	return size < MEMBERS_PATH_MAX ? ERR_OK : ERR_LENGTH;
 }
 
@@ -29,6 +30,7 @@ bool member_changes_next(const struct member_changes *changes, size_t *cursor,
 	struct view *certified)
 {
 	struct wire_reader reader;
+
 	if (*cursor == changes->size)
 		return false;
 	reader = wire_reader_of(
@@ -44,6 +46,7 @@ void member_changes_add(struct member_changes *changes, struct view certified)
 {
 	size_t room = certified.size + HEAD_BYTES_MAX;
 	struct wire_writer writer;
+
 	changes->bytes = realloc(changes->bytes, changes->size + room);
 	CHECK(changes->bytes != NULL);
 	writer = wire_writer_of(changes->bytes + changes->size, room);
@@ -66,6 +69,7 @@ void member_changes_read(struct member_changes *out, const char *path)
 	off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
 	struct view certified;
 	size_t cursor = 0;
+
 	*out = (struct member_changes){0};
 	if (size > 0 && size <= FILE_BYTES_MAX) {
 		out->bytes = malloc((size_t)size);

@@ -105,6 +105,7 @@ enum err replica_init(
 		memcpy(replica->record, config->record.data,
 			config->record.size);
 	replica->record_size = config->record.size;
+
 	void *state_memory = at;
 	at += align(state_bytes(limits->state));
 	arena_init(&replica->arena, state_memory, state_bytes(limits->state),

@@ -12,6 +12,7 @@ static struct registration *registration_at(
 static uint32_t find(const struct state *state, struct view serial)
 {
 	struct name name;
+
 	name_set(&name, serial);
 	return table_find(&state->registrations, &name);
 }
@@ -19,6 +20,7 @@ static uint32_t find(const struct state *state, struct view serial)
 uint32_t aircraft_registrant(const struct state *state, struct view serial)
 {
 	uint32_t index = find(state, serial);
+
 	return index == TABLE_NONE ? TABLE_NONE
 				   : registration_at(state, index)->party;
 }
@@ -29,6 +31,7 @@ static bool is_in_use(const struct state *state, struct view serial,
 	uint32_t party, bool others)
 {
 	uint32_t at = aircraft_first(state, serial);
+
 	while (at != TABLE_NONE &&
 		(reservation_at(state, at)->party != party) != others)
 		at = reservation_at(state, at)->aircraft_next;
@@ -39,6 +42,7 @@ bool aircraft_is_free(
 	const struct state *state, struct view serial, uint32_t party)
 {
 	uint32_t registrant = aircraft_registrant(state, serial);
+
 	return registrant == TABLE_NONE ? !is_in_use(state, serial, party, true)
 					: registrant == party;
 }
@@ -49,6 +53,7 @@ bool aircraft_is_usable(
 	if (state->rules.version < 11 || serial.size == 0)
 		return true;
 	uint32_t registrant = aircraft_registrant(state, serial);
+
 	return registrant == TABLE_NONE
 		       ? is_in_use(state, serial, party, false) ||
 				 aircraft_first(state, serial) == TABLE_NONE
@@ -60,6 +65,7 @@ bool aircraft_is_usable(
 uint32_t aircraft_count(const struct state *state, uint32_t party)
 {
 	uint32_t at = state_party_at(state, party)->aircraft, count = 0;
+
 	for (; at != TABLE_NONE; at = registration_at(state, at)->next)
 		count++;
 	return count;
@@ -71,8 +77,10 @@ static uint32_t *link_to(
 	const struct state *state, uint32_t party, struct view serial)
 {
 	uint32_t *link = &state_party_at(state, party)->aircraft;
+
 	while (*link != TABLE_NONE) {
 		struct registration *at = registration_at(state, *link);
+
 		if (view_order(name_view(&at->serial), serial) >= 0)
 			break;
 		link = &at->next;
@@ -84,6 +92,7 @@ static void drop(struct state *state, uint32_t index)
 {
 	struct registration *self = registration_at(state, index);
 	uint32_t *link = link_to(state, self->party, name_view(&self->serial));
+
 	CHECK(*link == index);
 	set_u32(state, link, self->next);
 	if (self->mass != 0)
@@ -121,6 +130,7 @@ bool state_aircraft_party(const struct state *state, struct view serial,
 {
 	uint32_t party = aircraft_registrant(state, serial);
 	uint32_t first = aircraft_first(state, serial);
+
 	*registered = party != TABLE_NONE;
 	if (party == TABLE_NONE && first != TABLE_NONE)
 		party = reservation_at(state, first)->party;
@@ -167,6 +177,7 @@ void record_of_registered(const struct state *state, uint32_t party,
 	struct record_registered *out)
 {
 	uint32_t at = state_party_at(state, party)->aircraft;
+
 	out->aircraft_count = 0;
 	for (; at != TABLE_NONE; at = registration_at(state, at)->next)
 		out->aircraft[out->aircraft_count++] =
@@ -202,6 +213,7 @@ enum err state_add_registered(struct state *state, uint32_t party,
 	/* From the last one on, so that each becomes the party's first. */
 	for (size_t i = record->aircraft_count; i-- > 0;) {
 		struct view serial = record->aircraft[i];
+
 		if (serial.size == 0 || find(state, serial) != TABLE_NONE ||
 			(i > 0 && view_order(record->aircraft[i - 1], serial) >=
 					  0))

@@ -22,6 +22,7 @@ enum {
 uint32_t authority_key_count(const struct state *state)
 {
 	uint32_t count = 0;
+
 	for (uint32_t i = 0; i < state->parties.count; i++)
 		count += state_party_at(state, state->party_order[i])->role ==
 			 ROLE_AUTHORITY;
@@ -39,6 +40,7 @@ struct hash approval_hash(const struct tx *tx)
 {
 	uint8_t mode = (uint8_t)tx->mode;
 	struct hasher hasher;
+
 	hash_start(&hasher);
 	hash_add(&hasher, view_text("perch/approval"));
 	hash_add(&hasher, view_of(&mode, 1));
@@ -46,6 +48,7 @@ struct hash approval_hash(const struct tx *tx)
 		struct view body = body_to_agree(&tx->ops[i]);
 		uint8_t head[3] = {(uint8_t)tx->ops[i].kind,
 			(uint8_t)(body.size >> 8), (uint8_t)body.size};
+
 		hash_add(&hasher, view_of(head, sizeof(head)));
 		hash_add(&hasher, body);
 	}
@@ -95,9 +98,11 @@ static void drop(struct state *state, uint32_t place)
 static void drop_former(const struct state *state, struct approval *approval)
 {
 	uint32_t kept = 0;
+
 	for (uint32_t i = 0; i < approval->count; i++) {
 		uint32_t party =
 			table_find(&state->parties, &approval->keys[i]);
+
 		if (party != TABLE_NONE &&
 			state_party_at(state, party)->role == ROLE_AUTHORITY)
 			approval->keys[kept++] = approval->keys[i];
@@ -121,6 +126,7 @@ static uint32_t begin(
 	struct state *state, const struct hash *ops, const struct key *signer)
 {
 	uint32_t begun = 0, oldest = 0;
+
 	for (uint32_t i = state->approval_count; i-- > 0;) {
 		if (key_equal(&state->approvals[i].keys[0], signer)) {
 			begun++;
@@ -151,6 +157,7 @@ enum refusal approvals_check(const struct op_context *context)
 	struct state *state = context->state;
 	const struct tx *tx = &context->tx->body;
 	uint32_t place = 0;
+
 	if (state->approvals_needed <= 1 || context->party == TABLE_NONE ||
 		!needs_authority(state, tx))
 		return REFUSAL_GRANTED;
@@ -216,6 +223,7 @@ void record_of_approvals(
 	out->waiting_count = state->approval_count;
 	for (uint32_t i = 0; i < state->approval_count; i++) {
 		const struct approval *approval = &state->approvals[i];
+
 		out->waiting[i] = (struct record_approval){
 			.ops = approval->ops,
 			.until = (uint64_t)approval->until,
@@ -233,6 +241,7 @@ enum err state_add_approvals(
 	for (size_t i = 0; i < record->waiting_count; i++) {
 		const struct record_approval *from = &record->waiting[i];
 		struct approval *approval = &state->approvals[i];
+
 		if (from->keys.size % KEY_SIZE != 0)
 			return ERR_ENCODING;
 		approval->ops = from->ops;

@@ -51,6 +51,7 @@ struct chain *chain_init(void *memory, struct state *state,
 	const struct genesis *genesis, uint8_t number)
 {
 	struct chain *chain = memory;
+
 	CHECK(state_height(state) == 0);
 	chain->state = state;
 	chain->genesis = genesis;
@@ -106,6 +107,7 @@ static struct undo_point *undo_point_at(
 static void begin(struct chain *chain, time_ms time, struct moves *moves)
 {
 	uint64_t height = chain->tip.height + 1;
+
 	*undo_point_at(chain, height) = (struct undo_point){
 		.at = arena_now(state_arena(chain->state)),
 		.before = chain->tip,
@@ -119,6 +121,7 @@ static void begin(struct chain *chain, time_ms time, struct moves *moves)
 static void undo(struct chain *chain, uint64_t height)
 {
 	const struct undo_point *point = undo_point_at(chain, height);
+
 	arena_rollback(state_arena(chain->state), point->at);
 	chain->tip = point->before;
 }
@@ -127,6 +130,7 @@ bool chain_time_floor(const struct chain *chain, uint64_t height,
 	const struct hash *hash, time_ms *floor)
 {
 	const struct undo_point *point = undo_point_at(chain, height + 1);
+
 	if (height == chain->tip.height) {
 		*floor = state_time_floor(chain->state);
 		return hash_equal(hash, &chain->tip.hash);
@@ -142,6 +146,7 @@ uint64_t chain_undo_limit(const struct chain *chain)
 {
 	const struct arena *arena = state_arena(chain->state);
 	uint64_t height = chain->tip.height;
+
 	while (height > chain->base &&
 		arena_can_rollback(arena, undo_point_at(chain, height)->at))
 		height--;
@@ -185,8 +190,10 @@ static bool changes_nodes(const struct chain *chain, const struct tx_view *tx)
 	const struct key *wallet = &tx->body.wallet;
 	struct record_party party;
 	struct record_node node;
+
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
 		const struct op *op = &tx->body.ops[i];
+
 		if (op->kind == OP_SET_NODE || op->kind == OP_RESET_NODES ||
 			op->kind == OP_SET_WEIGHT)
 			return state_party(chain->state, wallet, &party) &&
@@ -206,6 +213,7 @@ static bool changes_nodes(const struct chain *chain, const struct tx_view *tx)
 static bool is_reset(const struct tx_view *tx, struct key *survivor)
 {
 	struct op_reset_nodes reset;
+
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
 		if (tx->body.ops[i].kind != OP_RESET_NODES ||
 			op_reset_nodes_decode(&reset, tx->body.ops[i].body) !=
@@ -225,6 +233,7 @@ static bool fits(const struct chain *chain, size_t size)
 static struct view store_item(struct chain *chain, struct view bytes)
 {
 	uint8_t *at = chain->items + chain->items_used;
+
 	memcpy(at, bytes.data, bytes.size);
 	chain->items_used += bytes.size;
 	chain->bytes_used += ITEM_BYTES + bytes.size;
@@ -238,6 +247,7 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 	uint8_t encoded[RECEIPT_BYTES_MAX], struct view *out)
 {
 	struct receipt receipt;
+
 	/* Each wallet has a share of the stored transactions. With the keys of
 	 * strangers, a lying leader could fill all shares. */
 	if (state_rules(chain->state).version >= 11 &&
@@ -272,6 +282,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 	struct view receipt;
 	struct record_seen seen;
 	struct key survivor;
+
 	/* Other wallets may still have room. */
 	if (state_share_is_used(chain->state, &item->wallet, 0))
 		return state_seen(chain->state, &item->wallet, &item->id, &seen)
@@ -314,6 +325,7 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	uint64_t end = template->turns_max == 0
 			       ? UINT64_MAX
 			       : walk.turn + template->turns_max;
+
 	CHECK(template->txs_max <= BLOCK_TXS_MAX);
 	chain->body.txs_count = 0;
 	chain->body.receipts_count = 0;
@@ -335,6 +347,7 @@ static struct header header_of(struct chain *chain,
 	const struct chain_template *template, time_ms time)
 {
 	const struct block *body = &chain->body;
+
 	return (struct header){
 		.version = PROTOCOL_VERSION,
 		.network = chain->genesis->network,
@@ -355,6 +368,7 @@ static struct header header_of(struct chain *chain,
 static time_ms next_time(const struct chain *chain, time_ms now)
 {
 	time_ms floor = state_time_floor(chain->state);
+
 	return now > floor ? now : floor + 1;
 }
 
@@ -366,6 +380,7 @@ void chain_build(struct chain *chain, struct mempool *pool,
 	uint8_t header_bytes[BLOCK_HEADER_BYTES_MAX];
 	struct block *body = &chain->body;
 	time_ms time = next_time(chain, template->now);
+
 	CHECK(chain_supports_next(chain));
 	begin(chain, time, moves);
 	add_txs(chain, pool, template, moves);
@@ -397,6 +412,7 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	uint64_t cursor = 0;
 	uint16_t tx_index = 0;
 	bool member_free = true;
+
 	if (!chain_supports_next(chain))
 		return false;
 	begin(chain, next_time(chain, now), NULL);
@@ -418,6 +434,7 @@ static enum err check_block(struct chain *chain, const struct block_ref *block)
 {
 	const struct header *header = &block->header;
 	struct block *body = &chain->body;
+
 	if (header->chain != chain->number ||
 		header->height != chain->tip.height + 1 ||
 		!hash_equal(&header->parent, &chain->tip.hash))
@@ -439,6 +456,7 @@ static enum err connect_tx(
 	const struct block *body = &chain->body;
 	struct tx_view tx;
 	struct view receipt;
+
 	enum err err = tx_open(&tx, body->txs[tx_index]);
 	if (err == ERR_OK)
 		err = execute(chain, &tx, tx_index, body->txs_count == 1, moves,
@@ -454,6 +472,7 @@ enum err chain_connect(
 	size_t move_count = moves != NULL ? moves->count : 0;
 	size_t move_lost = moves != NULL ? moves->lost : 0;
 	time_ms time = (time_ms)block->header.time;
+
 	enum err err = check_block(chain, block);
 	if (err == ERR_OK && !chain_supports_next(chain))
 		err = ERR_VERSION;

@@ -35,6 +35,7 @@ static bool read_reservation(struct clearance_contents *out,
 	const struct key *wallet)
 {
 	struct op_reserve reserve;
+
 	if (detail->state != RESERVATION_HELD &&
 		detail->state != RESERVATION_CONFIRMED)
 		return false;
@@ -70,6 +71,7 @@ static bool read_op(struct clearance_contents *out, const struct op *op,
 {
 	struct detail_clearance clearance;
 	struct detail_granted granted;
+
 	if (receipt->code != REFUSAL_GRANTED ||
 		!view_equal(receipt->reservation,
 			view_of(&out->reservation, sizeof(struct id))))
@@ -88,6 +90,7 @@ static enum err find_op(struct clearance_contents *out,
 	const struct tx_view *tx, const struct receipt *receipt)
 {
 	size_t at = tx->body.ops_count;
+
 	if (receipt->code != REFUSAL_GRANTED || receipt->ops_count != at)
 		return ERR_NOT_FOUND;
 	while (at-- > 0) {
@@ -103,6 +106,7 @@ static enum err read_item(struct clearance_contents *out, struct view tx_bytes,
 {
 	struct receipt receipt;
 	enum err err = tx_open(&out->tx, tx_bytes);
+
 	if (err == ERR_OK)
 		err = receipt_decode(&receipt, receipt_bytes);
 	if (err == ERR_OK && !hash_equal(&receipt.tx, &out->tx.hash))
@@ -116,6 +120,7 @@ static enum err read_item(struct clearance_contents *out, struct view tx_bytes,
 static uint64_t sides_of(size_t index, size_t count)
 {
 	uint64_t sides = 0, bit = 1;
+
 	for (size_t last = count - 1; last > 0; last >>= 1, index >>= 1) {
 		if ((index & 1) == 1)
 			sides |= bit;
@@ -132,6 +137,7 @@ static bool path_leads_to(const struct hash *root, struct view item,
 	const struct hash *path, size_t length, uint64_t sides)
 {
 	struct hash at = merkle_leaf(item);
+
 	for (size_t i = 0; i < length; i++) {
 		at = (sides >> i & 1) == 1 ? merkle_node(&path[i], &at)
 					   : merkle_node(&at, &path[i]);
@@ -143,6 +149,7 @@ static size_t path_of(struct hash path[CLEARANCE_FILE_TX_PATH_MAX],
 	const struct view *items, size_t count, size_t index)
 {
 	struct hash leaves[BLOCK_TXS_MAX], whole[MERKLE_PATH_MAX];
+
 	for (size_t i = 0; i < count; i++)
 		leaves[i] = merkle_leaf(items[i]);
 	size_t length = merkle_path(whole, leaves, count, index);
@@ -159,9 +166,11 @@ static bool find_item(
 	const struct block *block, const struct id *reservation, size_t *index)
 {
 	bool found = false, is_clearance = false;
+
 	for (size_t i = 0; i < block->txs_count; i++) {
 		struct clearance_contents contents = {
 			.reservation = *reservation};
+
 		if (read_item(&contents, block->txs[i], block->receipts[i]) !=
 				ERR_OK ||
 			(is_clearance && !contents.is_clearance))
@@ -179,6 +188,7 @@ static enum err read_statement(struct checkpoint_statement *out,
 {
 	struct hash hash = hash_bytes(header);
 	enum err err = checkpoint_statement_decode(out, certificate->statement);
+
 	if (err == ERR_OK && !hash_equal(&out->hash, &hash))
 		err = ERR_ROOT;
 	return err;
@@ -192,6 +202,7 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 	size_t index;
 	struct checkpoint_statement statement;
 	enum err err = block_decode(&block, bytes);
+
 	if (err == ERR_OK && block.txs_count != block.receipts_count)
 		err = ERR_ENCODING;
 	if (err == ERR_OK)
@@ -234,6 +245,7 @@ static enum err check_header(struct clearance_contents *out,
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
 	enum err err =
 		block_open_header(&out->block, file->header, &none, network);
+
 	if (err != ERR_OK)
 		return err;
 	struct checkpoint_statement statement = checkpoint_of(&out->block);
@@ -251,6 +263,7 @@ enum err clearance_file_open(struct clearance_contents *out, struct view bytes,
 	struct clearance_file file;
 	struct clearance_contents contents = {.is_clearance = false};
 	enum err err = clearance_file_decode(&file, bytes);
+
 	if (err == ERR_OK && file.version != FILE_VERSION)
 		err = ERR_VERSION;
 	if (err == ERR_OK)

@@ -19,6 +19,7 @@ void contract_begin(
 {
 	struct cause cause = {.moves = moves};
 	time_ms before = state->time;
+
 	CHECK(height == state->height + 1);
 	CHECK(now > state_time_floor(state));
 	era_begin(state);
@@ -49,6 +50,7 @@ struct savepoint {
 static struct savepoint savepoint_take(const struct op_context *context)
 {
 	const struct moves *moves = context->cause.moves;
+
 	return (struct savepoint){
 		.mark = arena_now(context->state->arena),
 		.move_count = moves != NULL ? moves->count : 0,
@@ -61,6 +63,7 @@ static void savepoint_restore(
 	struct op_context *context, const struct savepoint *savepoint)
 {
 	struct moves *moves = context->cause.moves;
+
 	arena_rollback(context->state->arena, savepoint->mark);
 	*context->member_free = savepoint->member_free;
 	context->state->freed_count = 0;
@@ -77,6 +80,7 @@ static uint8_t role_of(const struct op_context *context)
 {
 	const struct state *state = context->state;
 	struct record_node node;
+
 	if (context->party == TABLE_NONE)
 		return ROLE_NODE;
 	uint8_t role = state_party_at(state, context->party)->role;
@@ -91,6 +95,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 {
 	const struct op_kind *kind = op_find(op->kind);
 	uint8_t role = role_of(context);
+
 	if (kind == NULL || kind->since > context->state->rules.version)
 		return REFUSAL_MALFORMED;
 	if ((kind->roles >> role & 1) == 0)
@@ -99,6 +104,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 	enum refusal code = op_apply(context, op);
 	if (code == REFUSAL_GRANTED) {
 		struct cause freed = context->cause;
+
 		freed.kind = 0;
 		waiting_serve(context->state, &freed, true);
 	}
@@ -139,9 +145,11 @@ static void run_ops(
 {
 	const struct tx *tx = &context->tx->body;
 	struct savepoint before = savepoint_take(context);
+
 	receipt->ops_count = tx->ops_count;
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		struct savepoint between = savepoint_take(context);
+
 		context->op_index = i;
 		context->has_reservation = false;
 		context->details_size = 0;
@@ -176,6 +184,7 @@ static enum refusal record_executed(
 		.valid_until = tx->body.valid_until,
 	};
 	time_ms until = (time_ms)tx->body.valid_until;
+
 	if (until <= state->time || until - state->time > TX_VALID_MS_MAX)
 		return REFUSAL_EXPIRED;
 	return !state_share_is_used(state, &record.wallet, 0) &&
@@ -189,8 +198,10 @@ static enum refusal record_executed(
 static bool is_from_node(const struct state *state, const struct tx *tx)
 {
 	struct record_node node;
+
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
+
 		if (kind == NULL || kind->since > state->rules.version ||
 			(kind->roles >> ROLE_NODE & 1) == 0)
 			return false;
@@ -203,6 +214,7 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 static bool is_for_suspended(const struct state *state, uint64_t kind)
 {
 	const struct op_kind *found = op_find(kind);
+
 	return (found != NULL && found->when_party_down) ||
 	       (kind == OP_DECLARE_EMERGENCY && state->rules.version < 11);
 }

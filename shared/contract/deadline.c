@@ -35,8 +35,10 @@ static void set(struct state *state, uint32_t place, struct deadline deadline)
 static void settle(struct state *state, uint32_t place, struct deadline self)
 {
 	const struct deadline *heap = state->deadlines;
+
 	while (place > 0) {
 		uint32_t above = (place - 1) / 2;
+
 		if (!sooner(state, &self, &heap[above]))
 			break;
 		set(state, place, heap[above]);
@@ -44,6 +46,7 @@ static void settle(struct state *state, uint32_t place, struct deadline self)
 	}
 	for (;;) {
 		uint32_t below = 2 * place + 1;
+
 		if (below >= state->deadline_count)
 			break;
 		if (below + 1 < state->deadline_count &&
@@ -68,6 +71,7 @@ void deadline_put(struct state *state, uint32_t index, time_ms at)
 void deadline_remove(struct state *state, uint32_t index)
 {
 	uint32_t place = reservation_at(state, index)->heap_index;
+
 	if (place == TABLE_NONE)
 		return;
 	struct deadline last = state->deadlines[state->deadline_count - 1];
@@ -82,9 +86,11 @@ void deadline_remove(struct state *state, uint32_t index)
 void deadline_renew(struct state *state)
 {
 	uint32_t count = state->deadline_count;
+
 	set_u32(state, &state->deadline_count, 0);
 	for (uint32_t i = 0; i < count; i++) {
 		uint32_t index = state->deadlines[i].index;
+
 		deadline_put(state, index,
 			reservation_deadline(
 				state, reservation_at(state, index)));

@@ -11,6 +11,7 @@ static bool collides(const struct state *state, const struct window *a,
 {
 	const struct port *port = &state->ports[a->port];
 	time_ms gap = port->before + port->after;
+
 	return a->port == b->port &&
 	       port->pads[a->pad].group == port->pads[b->pad].group &&
 	       a->start < b->end + gap && b->start < a->end + gap;
@@ -25,6 +26,7 @@ bool can_divert_to(const struct state *state, uint32_t index,
 	bool same_group = self->port == to->port &&
 			  port->pads[self->pad].group == pad->group;
 	uint32_t other;
+
 	return to->end > state->time && pad_is_open(pad, to->start, to->end) &&
 	       (taken == NULL || !collides(state, to, taken)) &&
 	       (same_group || port->groups[pad->group].count <
@@ -50,6 +52,7 @@ bool divert(struct state *state, uint32_t index, const struct window *taken,
 {
 	struct reservation *self = reservation_at(state, index);
 	struct window to = window_of(self);
+
 	to.port = self->alternate_port;
 	to.pad = self->alternate_pad;
 	if (to.port == TABLE_NONE || !can_divert_to(state, index, &to, taken) ||
@@ -75,6 +78,7 @@ bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
 {
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t half = reservation_half(state, self);
+
 	return self->tier < tier && may_end(self) &&
 	       (half == TABLE_NONE || may_end(reservation_at(state, half)));
 }
@@ -83,6 +87,7 @@ void flight_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause)
 {
 	uint32_t half = reservation_half(state, reservation_at(state, index));
+
 	reservation_end(state, index, to, cause);
 	if (half != TABLE_NONE)
 		reservation_end(state, half, to, cause);

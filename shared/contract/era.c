@@ -13,6 +13,7 @@ bool era_suits_weights(const struct state *state, uint8_t engine)
 {
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		const struct contract_node *node = &state->nodes[i];
+
 		if (node->role == NODE_VOTER && node->weight != 1)
 			return engine == CHAIN_BFT;
 	}
@@ -43,6 +44,7 @@ static bool is_last_block(const struct state *state)
 struct era state_era(const struct state *state)
 {
 	const struct engine_plan *plan = &state->engine_plan;
+
 	return is_last_block(state) && all_can_run(state, plan->engine) &&
 			       era_suits_weights(state, plan->engine)
 		       ? (struct era){plan->engine, plan->height}
@@ -59,6 +61,7 @@ void engine_plan_set(struct state *state, struct engine_plan plan)
 void era_begin(struct state *state)
 {
 	struct era era = state_era(state);
+
 	if (!is_last_block(state))
 		return;
 	engine_plan_set(state, (struct engine_plan){.height = 0});
@@ -76,6 +79,7 @@ struct engine_plan state_engine_plan(const struct state *state)
 uint8_t state_node_engines(const struct state *state, const struct key *key)
 {
 	uint32_t place = state_node_place(state, key);
+
 	return place < state->node_count &&
 			       key_equal(&state->nodes[place].key, key)
 		       ? state->nodes[place].engines

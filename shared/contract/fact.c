@@ -10,6 +10,7 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 {
 	const struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
+
 	memset(out, 0, sizeof(*out));
 	out->index = TABLE_NONE;
 	enum refusal code = window_find_pad(state, port, pad, &out->where);
@@ -26,6 +27,7 @@ enum refusal fact_find_reservation(const struct op_context *context,
 	uint64_t time, struct fact *out)
 {
 	const struct state *state = context->state;
+
 	out->aircraft = aircraft;
 	if (reservation.size == 0)
 		return REFUSAL_GRANTED;
@@ -62,10 +64,12 @@ void fact_dispute(
 	uint32_t at = aircraft_first(state, fact->aircraft);
 	const struct reservation *first = NULL;
 	bool has_changed = false;
+
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
 		bool changes = ((self->flags & FLAG_DISPUTED) != 0) != landed;
+
 		if ((self->flags & FLAG_AIRBORNE) == 0 ||
 			self->port == fact->where.port)
 			continue;
@@ -97,6 +101,7 @@ static struct pad *pad_of(
 void fact_record_incursion(struct op_context *context, struct fact *fact)
 {
 	struct pad *pad = pad_of(context, fact);
+
 	arena_touch(context->state->arena, pad, sizeof(*pad));
 	pad->blocked = true;
 	pad->incursions++;
@@ -116,6 +121,7 @@ void fact_write_details(struct op_context *context, const struct fact *fact,
 		.blocked = pad_of(context, fact)->blocked,
 		.state = state,
 	};
+
 	context->details_size = detail_fact_encode(
 		context->details, sizeof(context->details), &detail);
 	CHECK(context->details_size > 0);

@@ -22,6 +22,7 @@ const char *invariant_text(int rule)
 bool violation_report(struct violation *found, int rule, const struct id *id)
 {
 	char hex[2 * ID_SIZE + 1] = "";
+
 	if (id != NULL)
 		hex_encode(hex, view_of(id, ID_SIZE));
 	found->rule = rule;
@@ -47,6 +48,7 @@ static bool lacks_half(
 	if (!self->paired)
 		return false;
 	uint32_t half = table_find(&state->reservations, &self->pair);
+
 	if (half != TABLE_NONE)
 		return !id_equal(&reservation_at(state, half)->pair, &self->id);
 	return self->movement == MOVEMENT_DEPARTURE ||
@@ -59,6 +61,7 @@ static bool clearance_in_closure(
 	const struct pad *pad = &state->ports[self->port].pads[self->pad];
 	/* After a correction of the ledger's time, the window may be ahead. */
 	time_ms from = self->start > state->time ? self->start : state->time;
+
 	return self->state == RESERVATION_CLEARED &&
 	       (!pad->open || (pad->closed_from < self->until &&
 				      from < pad->closed_until));
@@ -95,9 +98,11 @@ static bool overlap(const struct state *state, const struct port *port,
 	const struct reservation *self =
 		reservation_at(state, group_at(state, group, place));
 	time_ms gap = port->before + port->after;
+
 	for (uint32_t i = place; i > 0; i--) {
 		const struct reservation *other =
 			reservation_at(state, group_at(state, group, i - 1));
+
 		if (self->state != RESERVATION_CONTINGENT &&
 			other->state != RESERVATION_CONTINGENT &&
 			self->start < other->end + gap)
@@ -113,9 +118,11 @@ static bool violation_in_group(const struct state *state,
 	struct violation *found)
 {
 	unsigned cleared = 0;
+
 	for (uint32_t i = 0; i < group->count; i++) {
 		const struct reservation *self =
 			reservation_at(state, group_at(state, group, i));
+
 		cleared += self->state == RESERVATION_CLEARED &&
 			   state->time < self->until;
 		if (cleared > 1)
@@ -133,10 +140,12 @@ static bool violation_in_group(const struct state *state,
 static bool miscounted(const struct state *state, const struct port *port)
 {
 	uint32_t on_pads = 0, counted = 0;
+
 	for (size_t i = 0; i < port->pad_count; i++)
 		counted += port->pads[i].occupants;
 	for (size_t i = 0; i < port->group_count; i++) {
 		const struct group *group = &port->groups[i];
+
 		for (uint32_t k = 0; k < group->count; k++)
 			on_pads += reservation_on_pad(reservation_at(
 				state, group_at(state, group, k)));
@@ -148,6 +157,7 @@ bool violation_in_port(
 	const struct state *state, uint32_t index, struct violation *found)
 {
 	const struct port *port = &state->ports[index];
+
 	for (size_t i = 0; i < port->group_count; i++) {
 		if (violation_in_group(state, port, &port->groups[i], found))
 			return true;
@@ -182,9 +192,11 @@ bool violation_in_aircraft(
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *self = reservation_at(state, at);
 		uint32_t next = self->aircraft_next;
+
 		while (next != TABLE_NONE) {
 			const struct reservation *other =
 				reservation_at(state, next);
+
 			next = other->aircraft_next;
 			if (times_overlap(self, other) &&
 				have_one_party(state, self, other))
@@ -197,6 +209,7 @@ bool violation_in_aircraft(
 static uint64_t hours_begun(time_ms duration)
 {
 	time_ms hour = 60 * 60 * 1000;
+
 	return (uint64_t)(duration / hour + (duration % hour > 0));
 }
 
@@ -205,11 +218,13 @@ static bool violation_in_parties(
 {
 	uint64_t used = 0, counted = 0;
 	uint32_t at = table_next(&state->reservations, 0);
+
 	for (uint32_t i = 0; i < state->parties.count; i++)
 		used += state_party_at(state, state->party_order[i])->live;
 	for (; at != TABLE_NONE;
 		at = table_next(&state->reservations, at + 1)) {
 		const struct reservation *self = reservation_at(state, at);
+
 		counted += state->rules.version < 11
 				   ? 1
 				   : hours_begun(self->end - self->start);
@@ -220,6 +235,7 @@ static bool violation_in_parties(
 bool violation_in_state(const struct state *state, struct violation *found)
 {
 	uint32_t at = table_next(&state->aircraft, 0);
+
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		if (violation_in_port(state, i, found))
 			return true;
@@ -227,6 +243,7 @@ bool violation_in_state(const struct state *state, struct violation *found)
 	for (; at != TABLE_NONE; at = table_next(&state->aircraft, at + 1)) {
 		const struct aircraft *aircraft =
 			table_at(&state->aircraft, at);
+
 		if (violation_in_aircraft(state, aircraft->first, found))
 			return true;
 	}

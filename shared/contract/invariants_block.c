@@ -31,6 +31,7 @@ struct block_check {
 static size_t slot_of(const void *bytes)
 {
 	uint64_t number;
+
 	memcpy(&number, bytes, sizeof(number));
 	return (size_t)(number % RECENT_EVENTS_MAX);
 }
@@ -43,6 +44,7 @@ static uint64_t *last_movement(
 	struct recent_events *recent = check->recent;
 	char text[2 * (NAME_BYTES_MAX + 1)] = "";
 	uint64_t key;
+
 	memcpy(text, aircraft.data, aircraft.size);
 	if (check->state->rules.version >= 11)
 		memcpy(text + NAME_BYTES_MAX + 1, port.data, port.size);
@@ -61,6 +63,7 @@ static uint64_t *last_movement(
 static void store_request(struct block_check *check, struct view body)
 {
 	struct op_request_clearance op;
+
 	if (op_request_clearance_decode(&op, body) != ERR_OK)
 		return;
 	size_t slot = slot_of(&op.reservation);
@@ -75,6 +78,7 @@ static bool violation_in_clear(
 {
 	struct detail_clearance detail;
 	struct op_clear op;
+
 	if (op_clear_decode(&op, body) != ERR_OK ||
 		detail_clearance_decode(&detail, details) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
@@ -115,6 +119,7 @@ static const struct move *find_used_clearance(const struct block_check *check,
 {
 	for (size_t i = 0; i < check->moves->count; i++) {
 		const struct move *move = &check->moves->items[i];
+
 		if (move->tx_index == check->tx_index && move->cause == cause &&
 			uses_clearance(move, time) &&
 			view_equal(view_of(&move->record.id, ID_SIZE),
@@ -130,6 +135,7 @@ static void void_landing_request(struct block_check *check)
 	for (size_t i = 0; i < check->moves->count; i++) {
 		const struct move *move = &check->moves->items[i];
 		struct view pair = move->record.pair;
+
 		if (move->tx_index != check->tx_index ||
 			move->cause != OP_DEPARTED || pair.size != ID_SIZE)
 			continue;
@@ -146,6 +152,7 @@ static bool violation_in_fact(
 {
 	struct op_departed fact; /* op_landed has the same fields */
 	struct detail_fact detail;
+
 	if (op_departed_decode(&fact, op->body) != ERR_OK ||
 		detail_fact_decode(&detail, details) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
@@ -177,6 +184,7 @@ static uint64_t roles_of(
 {
 	struct record_party party;
 	struct record_node node;
+
 	if (state_party(check->state, wallet, &party))
 		return UINT64_C(1) << party.role;
 	if (state_node(check->state, wallet, &node))
@@ -188,6 +196,7 @@ static bool violation_in_op(struct block_check *check, const struct op *op,
 	uint64_t roles, const struct op_receipt *receipt)
 {
 	const struct op_kind *kind = op_find(op->kind);
+
 	check->recent->op_count++;
 	if (receipt->code != REFUSAL_GRANTED)
 		return false;
@@ -215,6 +224,7 @@ static bool violation_in_reports(
 	for (size_t i = 0; i < check->moves->count; i++) {
 		const struct move *move = &check->moves->items[i];
 		uint32_t port;
+
 		if (move->tx_index == check->tx_index &&
 			(move->cause == OP_LANDED ||
 				move->cause == OP_VACATED) &&
@@ -238,6 +248,7 @@ static bool violation_in_tx(struct block_check *check,
 	struct receipt receipt;
 	struct record_seen seen;
 	struct tx_view tx;
+
 	if (tx_open(&tx, bytes) != ERR_OK ||
 		receipt_decode(&receipt, receipt_bytes) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
@@ -284,6 +295,7 @@ static bool is_valid_displacement(
 {
 	for (size_t i = 0; i < check->moves->count; i++) {
 		const struct move *other = &check->moves->items[i];
+
 		if (other->tx_index == move->tx_index &&
 			other->cause == OP_RESERVE &&
 			other->from == RESERVATION_NONE &&
@@ -301,6 +313,7 @@ static bool has_destination(
 {
 	const struct state *state = check->state;
 	struct id id;
+
 	if (move->record.pair.size != ID_SIZE ||
 		move->record.movement != MOVEMENT_DEPARTURE ||
 		check->closes_pads ||
@@ -325,6 +338,7 @@ static bool violation_in_new(
 	const struct key *owner = &record->operator_key;
 	struct record_party party;
 	struct window where;
+
 	if (window_find_pad(check->state, record->port, record->pad, &where) !=
 		REFUSAL_GRANTED)
 		return violation_report(check->found, 12, &record->id);
@@ -349,6 +363,7 @@ static bool takes_aircraft(
 {
 	const struct state *state = check->state;
 	uint32_t party = aircraft_registrant(state, move->record.aircraft);
+
 	return (move->from == RESERVATION_NONE ||
 		       move->from == RESERVATION_WAITLISTED) &&
 	       move->to < RESERVATION_WAITLISTED && party != TABLE_NONE &&
@@ -373,6 +388,7 @@ static bool violation_in_move(const struct block_check *check, size_t index)
 	const struct move *move = &check->moves->items[index];
 	const struct record_reservation *record = &move->record;
 	const struct id *id = &record->id;
+
 	if (!move_allowed(move->from, move->to) || record->state != move->to)
 		return violation_report(check->found, 12, id);
 	if (move->to >= RESERVATION_RELEASED &&
@@ -401,10 +417,12 @@ static bool violation_in_move(const struct block_check *check, size_t index)
 static bool violation_in_changed(const struct block_check *check)
 {
 	uint64_t checked_ports[1 + UINT16_MAX / 64] = {0};
+
 	for (size_t i = 0; i < check->moves->count; i++) {
 		const struct record_reservation *record =
 			&check->moves->items[i].record;
 		uint32_t port;
+
 		if (!port_find(check->state, record->port, &port))
 			return violation_report(check->found, 12, NULL);
 		if ((checked_ports[port / 64] >> port % 64 & 1) == 0 &&
@@ -426,10 +444,12 @@ static void find_changes(struct block_check *check, const struct block *body)
 {
 	for (size_t i = 0; i < body->txs_count; i++) {
 		struct tx_view tx;
+
 		if (tx_open(&tx, body->txs[i]) != ERR_OK)
 			continue;
 		for (size_t k = 0; k < tx.body.ops_count; k++) {
 			uint64_t kind = tx.body.ops[k].kind;
+
 			check->closes_pads |= kind == OP_CLOSE_PAD;
 			check->grants_tiers |= kind == OP_GRANT_TIER;
 			check->exceeds_quotas |= kind == OP_SET_PARTY ||
@@ -455,6 +475,7 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 		.time = (time_ms)block->header.time,
 	};
 	struct block body;
+
 	if (block_decode(&body, block->bytes) != ERR_OK)
 		return violation_report(found, 12, NULL);
 	if (check.time <= recent->time || check.time != state_time(state))

@@ -20,6 +20,7 @@ void landing_end(struct state *state, uint32_t index, enum reservation_state to,
 {
 	bool contingent =
 		reservation_at(state, index)->state == RESERVATION_CONTINGENT;
+
 	reservation_end(
 		state, index, contingent ? RESERVATION_RELEASED : to, cause);
 }
@@ -42,6 +43,7 @@ void contingent_end_window(
 	struct state *state, uint32_t index, const struct cause *cause)
 {
 	struct reservation *self = reservation_begin_edit(state, index);
+
 	reservation_set_end(state, self, present_end(state, self));
 	reservation_end_edit(state, index, RESERVATION_CONTINGENT, cause);
 }

@@ -11,6 +11,7 @@ void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude)
 {
 	struct port *self = &state->ports[port];
+
 	if (!self->is_located) {
 		arena_touch(state->arena, &self->is_located,
 			sizeof(self->is_located));
@@ -27,6 +28,7 @@ bool state_location_at(
 	const struct state *state, size_t index, struct record_location *out)
 {
 	const struct port *port = port_ranked(state, (uint32_t)index);
+
 	*out = (struct record_location){
 		.port = name_view(&port->name),
 		.latitude = port->latitude,
@@ -38,12 +40,14 @@ bool state_location_at(
 struct hash locations_root(struct state *state)
 {
 	uint32_t at;
+
 	for (uint32_t from = 0;
 		tree_next_marked(&state->locations_tree, from, &at);
 		from = at + 1) {
 		struct record_location record;
 		uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
 		struct hash leaf = {{0}};
+
 		if (state_location_at(state, at, &record)) {
 			size_t size = record_location_encode(
 				bytes, sizeof(bytes), &record);
@@ -68,9 +72,11 @@ enum err state_add_locations(
 	struct state *state, const struct record_locations *record)
 {
 	size_t next = 0;
+
 	for (size_t i = 0; i < record->ports_count; i++) {
 		const struct record_location *location = &record->ports[i];
 		size_t rank;
+
 		if (!state_port_find(state, location->port, &rank) ||
 			rank < next)
 			return ERR_ENCODING;

@@ -76,6 +76,7 @@ void moves_add(const struct state *state, const struct reservation *after,
 	enum reservation_state from, const struct cause *cause)
 {
 	struct moves *moves = cause->moves;
+
 	CHECK(move_allowed(from, after->state));
 	if (moves == NULL)
 		return;

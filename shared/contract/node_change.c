@@ -12,6 +12,7 @@ static bool read_change(struct node_change *out, const struct op *op)
 	struct op_set_weight set;
 	struct op_slash slash;
 	struct double_signing evidence;
+
 	out->weight = 0;
 	if (op->kind == OP_SET_NODE)
 		return op_set_node_decode(&out->node, op->body) == ERR_OK;
@@ -38,6 +39,7 @@ bool node_change_find(const struct block *block, struct node_change *out)
 {
 	struct receipt receipt;
 	struct tx_view tx;
+
 	if (block->txs_count != 1 || block->receipts_count != 1 ||
 		tx_open(&tx, block->txs[0]) != ERR_OK ||
 		receipt_decode(&receipt, block->receipts[0]) != ERR_OK)
@@ -60,6 +62,7 @@ enum err node_change_open(
 	struct block block;
 	struct node_change change;
 	enum err err = certified_decode(&certified, bytes);
+
 	if (err == ERR_OK)
 		err = block_open(&ref, certified.block, network);
 	if (err == ERR_OK)
@@ -92,6 +95,7 @@ enum err node_change_verify(const struct node_change *change,
 	};
 	size_t size = checkpoint_statement_encode(
 		bytes, sizeof(bytes), &change->statement);
+
 	CHECK(size > 0);
 	if (change->node.role == NODE_ALONE) {
 		if (!signers_have(before, &change->node.node))
@@ -107,6 +111,7 @@ void node_change_apply(
 {
 	const struct key *key = &change->node.node;
 	uint64_t role = change->node.role;
+
 	if (role == NODE_ALONE)
 		signers->count = 0;
 	if (role == NODE_WEIGHED)

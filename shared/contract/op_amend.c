@@ -13,6 +13,7 @@ static bool keeps_flight_gap(const struct state *state,
 	const struct reservation *self, const struct window *window)
 {
 	uint32_t index = reservation_half(state, self);
+
 	if (index == TABLE_NONE)
 		return true;
 	const struct reservation *half = reservation_at(state, index);
@@ -28,6 +29,7 @@ static bool is_amendable(
 	const struct state *state, const struct reservation *self)
 {
 	uint32_t half = reservation_half(state, self);
+
 	return (self->state == RESERVATION_HELD ||
 		       self->state == RESERVATION_CONFIRMED) &&
 	       (half == TABLE_NONE || reservation_at(state, half)->state !=
@@ -58,6 +60,7 @@ enum refusal op_amend_apply(
 	const struct port *port = &state->ports[self->port];
 	window.start = (time_ms)op->start;
 	window.end = (time_ms)op->end;
+
 	enum refusal code = may_amend(context, self, op->version);
 	if (code == REFUSAL_GRANTED)
 		code = window_find_pad(

@@ -12,6 +12,7 @@ static enum refusal may_cancel(const struct op_context *context,
 {
 	const struct state *state = context->state;
 	const struct party *party = state_party_at(state, context->party);
+
 	if (self->party != context->party && party->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
 	if (landing_is_doubtful(state, self) &&
@@ -32,11 +33,13 @@ enum refusal op_cancel_apply(
 	struct op_context *context, const struct op_cancel *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t half = reservation_half(state, self);
+
 	enum refusal code = may_cancel(context, self, half);
 	if (code != REFUSAL_GRANTED)
 		return code;

@@ -25,6 +25,7 @@ static enum refusal check_request(const struct op_context *context,
 	const struct port *port = &context->state->ports[self->port];
 	const struct party *signer =
 		state_party_at(context->state, context->party);
+
 	if (!key_equal(&port->controller, &signer->key))
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state != RESERVATION_CONFIRMED ||
@@ -47,6 +48,7 @@ static enum refusal check_window(const struct op_context *context,
 {
 	const struct port *port = &context->state->ports[self->port];
 	time_ms now = context->now, until = (time_ms)op->until;
+
 	if (now < self->start || until <= now || until > self->end ||
 		until - now > CLEARANCE_MS_MAX)
 		return REFUSAL_WINDOW;
@@ -81,6 +83,7 @@ static enum refusal check_pad(const struct state *state,
 	const struct pad *pad = &port->pads[self->pad];
 	const struct group *group = &port->groups[pad->group];
 	uint32_t occupants = 0;
+
 	if (pad->blocked || group->cleared != TABLE_NONE)
 		return REFUSAL_PAD_BUSY;
 	if (pad->occupants == 0 && group->contingent == 0)
@@ -90,6 +93,7 @@ static enum refusal check_pad(const struct state *state,
 			reservation_at(state, group_at(state, group, i));
 		bool same = view_equal(name_view(&other->aircraft),
 			name_view(&self->aircraft));
+
 		if (other->pad == self->pad && reservation_on_pad(other)) {
 			occupants++;
 			if (!same || movement == MOVEMENT_ARRIVAL)
@@ -112,6 +116,7 @@ static enum refusal check_destination(const struct state *state,
 	const struct reservation *self, const struct op_clear *op)
 {
 	uint32_t index = reservation_half(state, self);
+
 	if (op->movement != MOVEMENT_DEPARTURE || index == TABLE_NONE)
 		return REFUSAL_GRANTED;
 	const struct reservation *landing = reservation_at(state, index);
@@ -143,6 +148,7 @@ static void grant(
 	struct state *state = context->state;
 	struct reservation *self = reservation_begin_edit(state, index);
 	const struct port *port = &state->ports[self->port];
+
 	self->state = RESERVATION_CLEARED;
 	self->movement = (uint8_t)op->movement;
 	self->until = (time_ms)op->until;
@@ -171,6 +177,7 @@ enum refusal op_clear_apply(
 	struct op_context *context, const struct op_clear *op)
 {
 	struct state *state = context->state;
+
 	if (op->movement == MOVEMENT_ANY)
 		return REFUSAL_MALFORMED;
 	uint32_t index = reservation_find(state, &op->reservation);

@@ -30,6 +30,7 @@ static enum refusal read_closure(const struct op_context *context,
 	time_ms now = context->now, from = (time_ms)op->from;
 	enum refusal code =
 		window_find_pad(state, op->port, op->pad, &out->window);
+
 	if (code == REFUSAL_GRANTED)
 		code = window_check_signer(context, &out->window);
 	if (code != REFUSAL_GRANTED)
@@ -56,6 +57,7 @@ static void to_contingent(struct op_context *context, uint32_t index)
 	struct reservation *self =
 		reservation_begin_edit(context->state, index);
 	enum reservation_state from = self->state;
+
 	if (from == RESERVATION_CLEARED) /* the aircraft may be on its way */
 		self->flags |= FLAG_AIRBORNE;
 	self->state = RESERVATION_CONTINGENT;
@@ -70,6 +72,7 @@ static void close_one(
 {
 	struct state *state = context->state;
 	const struct reservation *self = reservation_at(state, index);
+
 	if (self->state > RESERVATION_CLEARED ||
 		(self->state == RESERVATION_CLEARED &&
 			self->until <= closure->window.start)) {
@@ -88,6 +91,7 @@ static void close_one(
 	}
 	if (can_displace(state, index, UINT8_MAX)) {
 		uint32_t before = state->reservations.count;
+
 		displace(state, index, NULL, RESERVATION_REVOKED,
 			&context->cause);
 		closure->detail.ended += before - state->reservations.count;
@@ -115,9 +119,11 @@ static size_t find_inside(
 	const struct group *group = group_of(state, window->port, window->pad);
 	uint32_t place = group_search_start(state, group, window->start, 0);
 	size_t count = 0;
+
 	for (; place < group->count; place++) {
 		const struct reservation *one =
 			reservation_at(state, group_at(state, group, place));
+
 		if (one->start >= window->end)
 			break;
 		if (one->pad != window->pad || one->end <= window->start)
@@ -135,10 +141,12 @@ static void close_window(struct op_context *context, struct closure *closure)
 {
 	struct id inside[CLOSED_MAX];
 	size_t count = find_inside(context->state, closure, inside);
+
 	/* Skip a reservation that this loop has ended already, as the other
 	 * half of a flight. */
 	for (size_t i = 0; i < count; i++) {
 		uint32_t index = reservation_find(context->state, &inside[i]);
+
 		if (index != TABLE_NONE)
 			close_one(context, closure, index);
 	}
@@ -149,6 +157,7 @@ enum refusal op_close_pad_apply(
 {
 	struct state *state = context->state;
 	struct closure closure = {.detail = {0}};
+
 	enum refusal code = read_closure(context, op, &closure);
 	if (code != REFUSAL_GRANTED)
 		return code;

@@ -27,6 +27,7 @@ enum refusal op_confirm_apply(
 	struct op_context *context, const struct op_confirm *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;

@@ -18,6 +18,7 @@ static time_ms free_start(
 	const struct state *state = context->state;
 	time_ms start = context->now;
 	uint32_t place;
+
 	while ((place = group_place(state, group, start)) < group->count &&
 		reservation_at(state, group_at(state, group, place))->start ==
 			start)
@@ -35,6 +36,7 @@ static void declare(struct op_context *context, uint32_t index)
 	uint32_t half = reservation_half(state, reservation_at(state, index));
 	struct reservation *self = reservation_begin_edit(state, index);
 	enum reservation_state from = self->state;
+
 	if (from == RESERVATION_OCCUPIED || from == RESERVATION_OVERSTAY)
 		self->flags |= FLAG_ON_PAD;
 	self->state = RESERVATION_CONTINGENT;
@@ -55,6 +57,7 @@ static void move_to_pad(
 	const struct reservation *self = reservation_at(state, index);
 	const struct group *group = group_of(state, wanted->port, wanted->pad);
 	struct window to = *wanted;
+
 	if (reservation_on_pad(self) || group->count >= state->limits.group_max)
 		return;
 	to.start = free_start(context, group);
@@ -84,6 +87,7 @@ static uint32_t take_off(
 	bool leaves =
 		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE;
 	uint32_t departure = leaves ? index : half;
+
 	reservation_set_state(
 		state, departure, RESERVATION_CONTINGENT, &context->cause);
 	reservation_end(
@@ -99,9 +103,11 @@ static void end_others(const struct op_context *context, uint32_t index)
 	struct state *state = context->state;
 	const struct name *aircraft = &reservation_at(state, index)->aircraft;
 	uint32_t at = aircraft_first(state, name_view(aircraft));
+
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
+
 		if (at != index && one->party == context->party &&
 			contingent_blocks(state, one))
 			contingent_end_window(state, at, NULL);
@@ -114,6 +120,7 @@ static void block_pad(struct op_context *context, uint32_t index)
 	struct reservation *self =
 		reservation_begin_edit(context->state, index);
 	enum reservation_state from = self->state;
+
 	self->flags |= FLAG_ON_PAD;
 	self->state = RESERVATION_CONTINGENT;
 	self->asked = 0;
@@ -135,6 +142,7 @@ static void take_pad(
 	const struct group *group = group_of(state, wanted->port, wanted->pad);
 	bool has_room = group == own || group->count < state->limits.group_max;
 	struct window to = has_room ? *wanted : window_of(self);
+
 	to.start = free_start(context, has_room ? group : own);
 	to.end = to.start + EMERGENCY_MS;
 	table_touch(&state->reservations, index);
@@ -151,6 +159,7 @@ static uint32_t declare_flying(
 {
 	struct state *state = context->state;
 	uint32_t half = reservation_half(state, reservation_at(state, index));
+
 	if (!can_move(context, reservation_at(state, index)) &&
 		(half == TABLE_NONE ||
 			!can_move(context, reservation_at(state, half))))
@@ -171,6 +180,7 @@ static uint32_t declare_flying(
 static void count_emergency(struct op_context *context)
 {
 	struct party *party = state_party_at(context->state, context->party);
+
 	set_u32(context->state, &party->emergencies, party->emergencies + 1);
 	mark_party(context->state, context->party);
 }
@@ -180,6 +190,7 @@ enum refusal op_declare_emergency_apply(
 {
 	struct state *state = context->state;
 	struct window wanted;
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE ||
 		reservation_at(state, index)->state == RESERVATION_WAITLISTED)

@@ -12,6 +12,7 @@ static void release(struct op_context *context, const struct fact *fact)
 {
 	struct state *state = context->state;
 	const struct reservation *self = reservation_at(state, fact->index);
+
 	if (!fact->cleared && self->state != RESERVATION_CONTINGENT &&
 		!reservation_on_pad(self))
 		(fact->was_cleared ? reservation_lapse : reservation_set_state)(
@@ -28,6 +29,7 @@ static void begin_flight(struct op_context *context, uint32_t landing)
 	struct reservation *self =
 		reservation_begin_edit(context->state, landing);
 	enum reservation_state from = self->state;
+
 	self->flags |= FLAG_AIRBORNE;
 	self->asked = 0;
 	if (from == RESERVATION_HELD) { /* the hold could expire in flight */
@@ -43,6 +45,7 @@ static void begin_flight(struct op_context *context, uint32_t landing)
 static bool is_departure(const struct op_context *context, uint32_t index)
 {
 	const struct reservation *self;
+
 	if (index == TABLE_NONE)
 		return false;
 	self = reservation_at(context->state, index);
@@ -57,6 +60,7 @@ enum refusal op_departed_apply(
 	struct state *state = context->state;
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
+
 	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
 	if (code == REFUSAL_GRANTED)
 		code = fact_find_reservation(context, op->reservation,
@@ -68,6 +72,7 @@ enum refusal op_departed_apply(
 	if (is_departure(context, fact.index)) {
 		uint32_t landing = reservation_half(
 			state, reservation_at(state, fact.index));
+
 		release(context, &fact);
 		became = RESERVATION_RELEASED;
 		if (landing != TABLE_NONE)

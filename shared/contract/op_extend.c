@@ -16,6 +16,7 @@ static enum refusal may_extend(
 	const struct reservation *self = reservation_at(state, index);
 	const struct pad *pad = &state->ports[more->port].pads[more->pad];
 	const struct window whole = {.start = self->start, .end = more->end};
+
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
 	if (self->state != RESERVATION_CONFIRMED &&
@@ -59,6 +60,7 @@ enum refusal op_extend_apply(
 {
 	struct state *state = context->state;
 	uint32_t index = reservation_find(state, &op->reservation);
+
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	struct reservation *self = reservation_at(state, index);

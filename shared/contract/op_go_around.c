@@ -24,6 +24,7 @@ static enum refusal may_go_around(
 {
 	const struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
+
 	if (signer->role == ROLE_OPERATOR && self->party != context->party)
 		return REFUSAL_NOT_OWNER;
 	if (signer->role == ROLE_CONTROLLER &&
@@ -37,6 +38,7 @@ static bool is_too_long(const struct op_context *context,
 	const struct reservation *self, const struct window *to)
 {
 	const struct state *state = context->state;
+
 	return state->rules.version >= 11 && to->port != self->port &&
 	       to->end - to->start > EMERGENCY_MS &&
 	       state_party_at(state, context->party)->role == ROLE_CONTROLLER;
@@ -64,6 +66,7 @@ static bool take_window(struct op_context *context, uint32_t index,
 {
 	struct state *state = context->state;
 	struct window to;
+
 	if (op->port.size == 0 || window_find_pad(state, op->port, op->pad,
 					  &to) != REFUSAL_GRANTED)
 		return false;
@@ -97,6 +100,7 @@ enum refusal op_go_around_apply(
 	struct op_context *context, const struct op_go_around *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;

@@ -11,6 +11,7 @@ enum refusal op_grant_tier_apply(
 	struct op_context *context, const struct op_grant_tier *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = table_find(&state->parties, &op->party);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;

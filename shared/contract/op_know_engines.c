@@ -12,6 +12,7 @@ enum refusal op_know_engines_apply(
 {
 	struct state *state = context->state;
 	const struct key *wallet = &context->tx->body.wallet;
+
 	if (op->engines == 0)
 		return REFUSAL_MALFORMED;
 	struct contract_node *node =

@@ -11,6 +11,7 @@ enum refusal op_know_rules_apply(
 {
 	struct state *state = context->state;
 	const struct key *wallet = &context->tx->body.wallet;
+
 	if (op->version == 0)
 		return REFUSAL_MALFORMED;
 	struct contract_node *node =

@@ -9,6 +9,7 @@ static bool is_on_ground_elsewhere(
 	const struct state *state, const struct reservation *self)
 {
 	uint32_t departure = reservation_half(state, self);
+
 	return state->rules.version >= 11 && departure != TABLE_NONE &&
 	       reservation_at(state, departure)->port != self->port;
 }
@@ -18,6 +19,7 @@ static bool is_on_ground_elsewhere(
 static bool is_arrival(const struct op_context *context, uint32_t index)
 {
 	const struct reservation *self;
+
 	if (index == TABLE_NONE)
 		return false;
 	self = reservation_at(context->state, index);
@@ -34,6 +36,7 @@ static void land_uncleared(struct op_context *context, const struct fact *fact)
 	struct state *state = context->state;
 	uint32_t departure =
 		reservation_half(state, reservation_at(state, fact->index));
+
 	if (departure != TABLE_NONE) {
 		if (reservation_at(state, departure)->state !=
 			RESERVATION_CONTINGENT)
@@ -57,6 +60,7 @@ static void land_cleared(struct op_context *context, uint32_t index)
 {
 	struct reservation *self =
 		reservation_begin_edit(context->state, index);
+
 	self->state = RESERVATION_OCCUPIED;
 	self->flags &= (uint8_t) ~(FLAG_AIRBORNE | FLAG_DISPUTED);
 	self->until = 0;
@@ -72,15 +76,18 @@ static void release_landings(
 {
 	struct state *state = context->state;
 	uint32_t at = aircraft_first(state, fact->aircraft);
+
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
+
 		if ((one->flags & FLAG_AIRBORNE) == 0 ||
 			(one->port != fact->where.port &&
 				state->rules.version >= 11))
 			continue;
 		struct reservation *self = reservation_begin_edit(state, at);
 		enum reservation_state from = self->state;
+
 		self->state = RESERVATION_CONTINGENT;
 		self->flags &= (uint8_t) ~(FLAG_AIRBORNE | FLAG_DISPUTED);
 		self->until = 0;
@@ -93,6 +100,7 @@ enum refusal op_landed_apply(
 {
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
+
 	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
 	if (code == REFUSAL_GRANTED)
 		code = fact_find_reservation(context, op->reservation,

@@ -12,6 +12,7 @@ enum refusal op_open_pad_apply(
 {
 	struct state *state = context->state;
 	struct window where;
+
 	enum refusal code = window_find_pad(state, op->port, op->pad, &where);
 	if (code == REFUSAL_GRANTED)
 		code = window_check_signer(context, &where);

@@ -41,10 +41,12 @@ static size_t find_others(const struct state *state, struct view serial,
 {
 	uint32_t index = aircraft_first(state, serial);
 	size_t count = 0;
+
 	for (; index != TABLE_NONE;
 		index = reservation_at(state, index)->aircraft_next) {
 		const struct reservation *at = reservation_at(state, index);
 		size_t place = count;
+
 		if (at->party == party ||
 			!can_displace(state, index, UINT8_MAX))
 			continue;
@@ -66,8 +68,10 @@ static void cancel_others(
 	struct state *state = context->state;
 	struct id ids[CANCELLED_MAX + 1];
 	size_t count = find_others(state, serial, party, ids);
+
 	for (size_t i = 0; i < count; i++) {
 		uint32_t index = reservation_find(state, &ids[i]);
+
 		/* Skip one that has ended as the other half of a flight. */
 		if (index != TABLE_NONE && effort_spend(state))
 			flight_end(state, index, RESERVATION_CANCELLED,
@@ -81,6 +85,7 @@ enum refusal op_register_aircraft_apply(
 	struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
 	uint32_t party;
+
 	enum refusal code = find_party(state, op, &party);
 	if (code != REFUSAL_GRANTED)
 		return code;

@@ -17,6 +17,7 @@ enum refusal op_register_party_apply(
 	struct op_context *context, const struct op_register_party *op)
 {
 	struct state *state = context->state;
+
 	if (!is_role(op->role) || !is_name(op->name) ||
 		!key_is_valid(&op->party))
 		return REFUSAL_MALFORMED;

@@ -23,6 +23,7 @@ static enum refusal may_register(
 {
 	uint32_t party = table_find(&state->parties, &op->controller);
 	size_t index;
+
 	if (party == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
 	if (state_party_at(state, party)->role != ROLE_CONTROLLER)
@@ -39,6 +40,7 @@ static bool is_sound(const struct op_register_port *op)
 {
 	uint64_t times[] = {op->lead, op->before, op->after, op->duration,
 		op->hold, op->no_show};
+
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
 		if (times[i] > (uint64_t)HORIZON_MS)
 			return false;
@@ -58,6 +60,7 @@ enum refusal op_register_port_apply(
 	struct op_context *context, const struct op_register_port *op)
 {
 	struct state *state = context->state;
+
 	if (!is_sound(op))
 		return REFUSAL_MALFORMED;
 	enum refusal code = may_register(state, op);

@@ -15,9 +15,11 @@ enum { EFFORT = 64 };
 static void mark_reservations(struct state *state, uint32_t party)
 {
 	uint32_t index = table_next(&state->reservations, 0);
+
 	for (; index != TABLE_NONE;
 		index = table_next(&state->reservations, index + 1)) {
 		const struct reservation *at = reservation_at(state, index);
+
 		if (at->party != party)
 			continue;
 		if (at->state == RESERVATION_WAITLISTED)
@@ -33,6 +35,7 @@ static void replace_controller(
 {
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct port *port = &state->ports[i];
+
 		if (!key_equal(&port->controller, &op->party))
 			continue;
 		arena_touch(state->arena, &port->controller, KEY_SIZE);
@@ -54,6 +57,7 @@ enum refusal op_replace_key_apply(
 	struct op_context *context, const struct op_replace_key *op)
 {
 	struct state *state = context->state;
+
 	if (!key_is_valid(&op->by))
 		return REFUSAL_MALFORMED;
 	uint32_t party = table_find(&state->parties, &op->party);

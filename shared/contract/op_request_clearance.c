@@ -25,6 +25,7 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 {
 	struct window window = window_of(self);
 	struct view own = name_view(&self->aircraft);
+
 	if (own.size > 0 ? aircraft.size > 0 && !view_equal(aircraft, own)
 			 : aircraft.size == 0 || self->paired)
 		return REFUSAL_AIRCRAFT;
@@ -43,6 +44,7 @@ enum refusal op_request_clearance_apply(
 	struct op_context *context, const struct op_request_clearance *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;

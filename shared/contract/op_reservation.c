@@ -19,8 +19,10 @@ static enum refusal find_pad(
 	enum refusal code = REFUSAL_PAD_CLOSED;
 	unsigned checked_groups = 0; /* one bit for each pad group */
 	size_t count = 0;
+
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		uint8_t group = port->pads[i].group;
+
 		window->pad = i;
 		enum refusal pad_code = window_check(context->state, window);
 		if (pad_code == REFUSAL_PAD_CLOSED)
@@ -54,6 +56,7 @@ enum refusal op_reservation_apply(
 	struct state *state = context->state;
 	struct window_draft draft = {.alternate_port = TABLE_NONE};
 	uint32_t index;
+
 	if (!port_find(state, op->port, &index))
 		return REFUSAL_UNKNOWN_PAD;
 	const struct port *port = &state->ports[index];

@@ -20,8 +20,10 @@ static bool find_half(const struct op_context *context, uint64_t pair,
 {
 	const struct tx *tx = &context->tx->body;
 	size_t found = 0;
+
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		struct op_reserve other;
+
 		if (i == context->op_index || tx->ops[i].kind != OP_RESERVE ||
 			op_reserve_decode(&other, tx->ops[i].body) != ERR_OK ||
 			other.pair != pair)
@@ -42,6 +44,7 @@ static bool is_flight(const struct op_context *context,
 	bool first = context->op_index < half_index;
 	const struct op_reserve *departure = first ? self : half;
 	const struct op_reserve *arrival = first ? half : self;
+
 	return context->tx->body.mode == TX_MODE_ALL &&
 	       departure->movement == MOVEMENT_DEPARTURE &&
 	       arrival->movement == MOVEMENT_ARRIVAL &&
@@ -59,6 +62,7 @@ static enum refusal read_draft(struct op_context *context,
 {
 	const struct state *state = context->state;
 	struct window alternate = {.port = TABLE_NONE};
+
 	if ((op->commitment.size != 0 && op->commitment.size != HASH_SIZE) ||
 		(op->sealed.size > 0 && op->commitment.size == 0) ||
 		(op->alternate_port.size == 0) != (op->alternate_pad.size == 0))
@@ -88,6 +92,7 @@ static void extend_hold(const struct state *state,
 	const struct op_reserve *half, struct window_draft *draft)
 {
 	struct window other;
+
 	if (window_find_pad(state, half->port, half->pad, &other) ==
 			REFUSAL_GRANTED &&
 		state->ports[other.port].hold > draft->hold)
@@ -106,6 +111,7 @@ static enum refusal find_conflicts(struct op_context *context,
 	const struct window_draft *draft, struct conflicts *conflicts)
 {
 	const struct state *state = context->state;
+
 	if (draft->tier > state_party_at(state, context->party)->tier)
 		return REFUSAL_TIER_NOT_GRANTED;
 	conflicts->count = window_conflicts(state, &draft->window, TABLE_NONE,
@@ -126,6 +132,7 @@ static void displace_conflicts(struct op_context *context,
 	const struct window_draft *draft, struct conflicts *conflicts)
 {
 	struct state *state = context->state;
+
 	while (conflicts->count > 0) {
 		displace(state, conflicts->indexes[0], &draft->window,
 			RESERVATION_PREEMPTED, &context->cause);
@@ -144,6 +151,7 @@ enum refusal op_reserve_apply(
 	struct id pair;
 	size_t index = 0;
 	bool is_pair = false;
+
 	enum refusal code = read_draft(context, op, &draft);
 	if (code == REFUSAL_GRANTED && op->pair != 0 &&
 		find_half(context, op->pair, &index, &half)) {

@@ -14,6 +14,7 @@
 static void keep_one(struct state *state, uint32_t place)
 {
 	struct contract_node *nodes = state->nodes;
+
 	arena_touch(
 		state->arena, nodes, state->limits.nodes_max * sizeof(*nodes));
 	memmove(&nodes[0], &nodes[place], sizeof(*nodes));
@@ -27,6 +28,7 @@ enum refusal op_reset_nodes_apply(
 	struct op_context *context, const struct op_reset_nodes *op)
 {
 	struct state *state = context->state;
+
 	uint32_t place = state_node_place(state, &op->node);
 	if (place == state->node_count ||
 		!key_equal(&state->nodes[place].key, &op->node) ||

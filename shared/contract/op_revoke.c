@@ -12,6 +12,7 @@ enum refusal op_revoke_apply(
 {
 	struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
+
 	uint32_t index = reservation_find(state, &op->reservation);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;

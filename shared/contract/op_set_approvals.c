@@ -12,6 +12,7 @@ enum refusal op_set_approvals_apply(
 	struct op_context *context, const struct op_set_approvals *op)
 {
 	struct state *state = context->state;
+
 	if (op->needed == 0)
 		return REFUSAL_MALFORMED;
 	if (op->needed > authority_key_count(state))

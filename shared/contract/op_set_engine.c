@@ -21,6 +21,7 @@ enum refusal op_set_engine_apply(
 	struct state *state = context->state;
 	struct engine_plan plan = {(uint8_t)op->engine, op->height};
 	uint8_t present = era_of_block(state).engine;
+
 	if (!can_change(present) || !can_change(op->engine))
 		return REFUSAL_ENGINE;
 	if (op->engine == present) {

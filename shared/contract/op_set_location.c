@@ -8,6 +8,7 @@ enum refusal op_set_location_apply(
 	struct op_context *context, const struct op_set_location *op)
 {
 	struct window where = {.pad = 0};
+
 	if (!port_find(context->state, op->port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
 	enum refusal code = window_check_signer(context, &where);

@@ -15,6 +15,7 @@ static bool has_other_voter(const struct state *state, uint32_t place)
 {
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		const struct contract_node *node = &state->nodes[i];
+
 		if (i != place && node->role == NODE_VOTER && node->weight > 0)
 			return true;
 	}
@@ -26,6 +27,7 @@ static bool has_other_voter(const struct state *state, uint32_t place)
 static bool has_other_role(const struct state *state, const struct key *key)
 {
 	uint32_t index = table_find(&state->parties, key);
+
 	return index != TABLE_NONE &&
 	       state_party_at(state, index)->role != ROLE_NODE;
 }
@@ -34,6 +36,7 @@ static enum refusal may_set(const struct op_context *context,
 	const struct op_set_node *op, uint32_t place, bool exists)
 {
 	const struct state *state = context->state;
+
 	if (!*context->member_free)
 		return REFUSAL_MEMBERSHIP;
 	if (!exists && op->role == NODE_NONE)
@@ -61,6 +64,7 @@ static void set_node(struct state *state, const struct op_set_node *op,
 	struct contract_node *nodes = state->nodes;
 	uint32_t after = state->node_count - place - (exists ? 1 : 0);
 	uint32_t size = place + after + (op->role == NODE_NONE ? 0 : 1);
+
 	arena_touch(
 		state->arena, nodes, state->limits.nodes_max * sizeof(*nodes));
 	memmove(&nodes[size - after], &nodes[state->node_count - after],
@@ -91,11 +95,13 @@ enum refusal op_set_node_apply(
 	struct op_context *context, const struct op_set_node *op)
 {
 	struct state *state = context->state;
+
 	if (!is_name(op->name) || !key_is_valid(&op->node))
 		return REFUSAL_MALFORMED;
 	uint32_t place = state_node_place(state, &op->node);
 	bool exists = place < state->node_count &&
 		      key_equal(&state->nodes[place].key, &op->node);
+
 	enum refusal code = may_set(context, op, place, exists);
 	if (code != REFUSAL_GRANTED)
 		return code;

@@ -13,6 +13,7 @@ enum refusal op_set_party_apply(
 	struct op_context *context, const struct op_set_party *op)
 {
 	struct state *state = context->state;
+
 	uint32_t index = table_find(&state->parties, &op->party);
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;

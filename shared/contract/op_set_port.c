@@ -37,6 +37,7 @@ static bool set_times(struct port *port, const struct op_set_port *op)
 static size_t find_or_add_pad(struct port *port, struct view name)
 {
 	size_t at = 0;
+
 	while (at < port->pad_count &&
 		!view_equal(name_view(&port->pads[at].name), name))
 		at++;
@@ -56,6 +57,7 @@ static void set_groups(struct port *port, const struct name names[PADS_MAX])
 	port->group_count = 0;
 	for (size_t i = 0; i < port->pad_count; i++) {
 		uint8_t group = 0;
+
 		while (group < port->group_count &&
 			!view_equal(name_view(&port->groups[group].name),
 				name_view(&names[i])))
@@ -69,6 +71,7 @@ static void set_groups(struct port *port, const struct name names[PADS_MAX])
 static enum refusal set_pads(struct port *port, const struct op_set_port *op)
 {
 	struct name names[PADS_MAX];
+
 	for (size_t i = 0; i < port->pad_count; i++)
 		names[i] = port->groups[port->pads[i].group].name;
 	for (size_t i = 0; i < op->pads_count; i++) {
@@ -97,6 +100,7 @@ enum refusal op_set_port_apply(
 {
 	struct state *state = context->state;
 	uint32_t index, conflict = TABLE_NONE;
+
 	if (!port_find(state, op->port, &index))
 		return REFUSAL_UNKNOWN_PAD;
 	if (state->effort > 0) /* one set_port per block: it is slow */

@@ -19,6 +19,7 @@ static void write_unready(
 	struct op_context *context, const struct contract_node *node)
 {
 	struct detail_unready detail = {.node = name_view(&node->name)};
+
 	context->details_size = detail_unready_encode(
 		context->details, sizeof(context->details), &detail);
 	CHECK(context->details_size > 0);
@@ -29,6 +30,7 @@ enum refusal op_set_rules_apply(
 {
 	struct state *state = context->state;
 	struct rules rules = state->rules;
+
 	if (!state_rules_reported(state)) {
 		if (context->cause.moves != NULL)
 			context->cause.moves->wants_rules_report = true;
@@ -37,6 +39,7 @@ enum refusal op_set_rules_apply(
 	if (op->version != 0) {
 		const struct contract_node *node =
 			rules_unready(state, op->version);
+
 		if (node != NULL)
 			write_unready(context, node);
 		if (node != NULL || op->version <= rules.version)

@@ -9,6 +9,7 @@ enum refusal op_set_weight_apply(
 {
 	struct state *state = context->state;
 	uint32_t weight = (uint32_t)op->weight, place;
+
 	if (!votes_have_weights(state))
 		return REFUSAL_ONE_VOTE;
 	if (!voter_find(state, &op->node, &place))

@@ -26,6 +26,7 @@ static bool find_culprit(const struct state *state, struct view bytes,
 	struct double_signing *evidence, uint32_t *place)
 {
 	struct checkpoint_statement statement;
+
 	return double_signing_decode(evidence, bytes) == ERR_OK &&
 	       checkpoint_statement_decode(&statement, evidence->first) ==
 		       ERR_OK &&
@@ -45,6 +46,7 @@ bool slash_is_due(const struct state *state, const struct tx *tx)
 	struct op_slash slash;
 	struct double_signing evidence;
 	uint32_t place;
+
 	return votes_have_weights(state) && tx->ops_count == 1 &&
 	       op_slash_decode(&slash, tx->ops[0].body) == ERR_OK &&
 	       find_culprit(state, slash.evidence, &evidence, &place) &&
@@ -57,6 +59,7 @@ enum refusal op_slash_apply(
 	struct state *state = context->state;
 	struct double_signing evidence;
 	uint32_t place;
+
 	if (context->tx->body.ops_count > 1)
 		return REFUSAL_MALFORMED;
 	if (!votes_have_weights(state))

@@ -12,9 +12,11 @@ static uint32_t first_on_pad(
 	const struct state *state, const struct window *where)
 {
 	const struct group *group = group_of(state, where->port, where->pad);
+
 	for (uint32_t i = 0; i < group->count; i++) {
 		uint32_t index = group_at(state, group, i);
 		const struct reservation *self = reservation_at(state, index);
+
 		if (self->pad == where->pad && reservation_on_pad(self))
 			return index;
 	}
@@ -24,6 +26,7 @@ static uint32_t first_on_pad(
 static void unblock(struct state *state, const struct window *where)
 {
 	struct pad *pad = &state->ports[where->port].pads[where->pad];
+
 	if (!pad->blocked)
 		return;
 	arena_touch(state->arena, pad, sizeof(*pad));
@@ -37,6 +40,7 @@ enum refusal op_vacated_apply(
 	struct state *state = context->state;
 	enum reservation_state became = RESERVATION_NONE;
 	struct fact fact;
+
 	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
 	if (code != REFUSAL_GRANTED)
 		return code;
@@ -45,6 +49,7 @@ enum refusal op_vacated_apply(
 	while (pad->occupants > 0) {
 		uint32_t index = first_on_pad(state, &fact.where);
 		const struct reservation *self = reservation_at(state, index);
+
 		fact.id = self->id;
 		became = RESERVATION_RELEASED;
 		reservation_end(state, index, became, &context->cause);

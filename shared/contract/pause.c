@@ -42,6 +42,7 @@ time_ms state_block_due(const struct state *state)
 {
 	time_ms first = state_deadline(state);
 	time_ms pulse = state->time + PULSE_MS;
+
 	if (state->pause.floor != 0)
 		return INT64_MIN;
 	if (first == INT64_MAX || !is_watched(state))
@@ -70,6 +71,7 @@ static struct pause next_pause(const struct state *state, time_ms before)
 	struct pause next = state->pause;
 	bool was_open = is_open(&next, before);
 	time_ms from = next.floor != 0 ? next.floor : before;
+
 	if (next.floor != 0)
 		next.since = next.long_from;
 	else if (!was_open && (before >= next.end + PAUSE_GRACE_MS ||
@@ -91,6 +93,7 @@ static struct pause next_pause(const struct state *state, time_ms before)
 void pause_begin(struct state *state, time_ms before)
 {
 	bool is_taken_back = state->pause.floor != 0;
+
 	if (!is_watched(state) ||
 		(state->time - before <= PAUSE_MS && !is_taken_back))
 		return;
@@ -110,6 +113,7 @@ time_ms pause_extend(const struct state *state, const struct reservation *self,
 				self->state == RESERVATION_WAITLISTED ||
 				(self->state == RESERVATION_CONFIRMED &&
 					(self->flags & FLAG_AIRBORNE) == 0);
+
 	return is_ended_by_time && self->height < pause->height &&
 			       deadline > pause->since && deadline < grace
 		       ? grace
@@ -124,6 +128,7 @@ bool pause_take_back(struct state *state, time_ms time)
 {
 	time_ms safe = state->pause.long_from + TX_VALID_MS_MAX;
 	time_ms floor = time > safe ? time : safe;
+
 	if (!is_open(&state->pause, state->time) || floor >= state->time)
 		return false;
 	arena_touch(state->arena, &state->pause, sizeof(state->pause));

@@ -11,6 +11,7 @@ void proof_add_record(
 {
 	uint8_t bytes[RECORD_RESERVATION_BYTES_MAX];
 	size_t size = record_reservation_encode(bytes, sizeof(bytes), record);
+
 	CHECK(size > 0);
 	hash_add(hasher, view_of(bytes, size));
 }
@@ -18,6 +19,7 @@ void proof_add_record(
 enum err proof_check(const struct proof *proof, const struct hash *root)
 {
 	struct hash ports;
+
 	if (proof->buckets_count != LIVE_BUCKETS ||
 		proof->port.size > RECORD_PORT_BYTES_MAX)
 		return ERR_LENGTH;
@@ -37,6 +39,7 @@ enum err proof_timetable(const struct hash buckets[256],
 	const struct record_reservation *records, size_t count)
 {
 	size_t at = 0;
+
 	for (size_t i = 1; i < count; i++) {
 		if (memcmp(&records[i - 1].id, &records[i].id, ID_SIZE) >= 0)
 			return ERR_EXISTS;
@@ -45,6 +48,7 @@ enum err proof_timetable(const struct hash buckets[256],
 		struct hash hash = {{0}};
 		struct hasher hasher;
 		size_t first = at;
+
 		hash_start(&hasher);
 		while (at < count && records[at].id.bytes[0] == bucket)
 			proof_add_record(&hasher, &records[at++]);

@@ -24,6 +24,7 @@ void quota_count(struct state *state, const struct reservation *self, bool more)
 	struct party *party = state_party_at(state, self->party);
 	struct window window = window_of(self);
 	uint32_t count = count_of(state, &window);
+
 	set_u32(state, &party->live,
 		more ? party->live + count : party->live - count);
 	mark_party(state, self->party);
@@ -35,6 +36,7 @@ enum refusal quota_check(struct op_context *context,
 	const struct state *state = context->state;
 	const struct party *party = state_party_at(state, context->party);
 	uint32_t count = count_of(state, window), before = 0;
+
 	if (self != NULL) {
 		struct window present = window_of(self);
 		before = count_of(state, &present);
@@ -44,6 +46,7 @@ enum refusal quota_check(struct op_context *context,
 	if (state->rules.version >= HOUR_RULES) {
 		struct detail_quota detail = {
 			party->quota, party->live, before, count};
+
 		context->details_size = detail_quota_encode(
 			context->details, sizeof(context->details), &detail);
 		CHECK(context->details_size > 0);
@@ -54,10 +57,12 @@ enum refusal quota_check(struct op_context *context,
 void quota_begin(struct state *state, uint8_t rules_before)
 {
 	uint32_t at = table_next(&state->reservations, 0);
+
 	if (rules_before >= HOUR_RULES || state->rules.version < HOUR_RULES)
 		return;
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		uint32_t party = state->party_order[i];
+
 		set_u32(state, &state_party_at(state, party)->live, 0);
 		mark_party(state, party);
 	}
@@ -65,6 +70,7 @@ void quota_begin(struct state *state, uint8_t rules_before)
 		at = table_next(&state->reservations, at + 1)) {
 		const struct reservation *self = reservation_at(state, at);
 		struct window window = window_of(self);
+
 		/* set_u32 has saved the old value for a rollback. */
 		state_party_at(state, self->party)->live +=
 			count_of(state, &window);

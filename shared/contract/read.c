@@ -24,6 +24,7 @@ bool state_reservation(const struct state *state, const struct id *id,
 	struct record_reservation *out)
 {
 	uint32_t index = reservation_find(state, id);
+
 	if (index == TABLE_NONE)
 		return false;
 	record_of_reservation(state, reservation_at(state, index), out);
@@ -60,6 +61,7 @@ bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out)
 {
 	uint32_t index = table_find(&state->parties, key);
+
 	if (index == TABLE_NONE)
 		return false;
 	record_of_party(state_party_at(state, index), out);
@@ -69,6 +71,7 @@ bool state_party(const struct state *state, const struct key *key,
 uint32_t state_node_place(const struct state *state, const struct key *key)
 {
 	uint32_t place = 0;
+
 	while (place < state->node_count &&
 		memcmp(&state->nodes[place].key, key, sizeof(*key)) < 0)
 		place++;
@@ -79,6 +82,7 @@ bool state_node(const struct state *state, const struct key *key,
 	struct record_node *out)
 {
 	uint32_t place = state_node_place(state, key);
+
 	if (place == state->node_count ||
 		!key_equal(&state->nodes[place].key, key))
 		return false;
@@ -89,6 +93,7 @@ bool state_node(const struct state *state, const struct key *key,
 bool key_is_used(const struct state *state, const struct key *key)
 {
 	struct record_node node;
+
 	return table_find(&state->parties, key) != TABLE_NONE ||
 	       state_node(state, key, &node);
 }
@@ -119,10 +124,12 @@ void state_port_at(
 bool state_port_find(const struct state *state, struct view name, size_t *index)
 {
 	size_t low = 0, high = state->port_count;
+
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
 		const struct port *port = port_ranked(state, (uint32_t)middle);
 		int order = view_order(name_view(&port->name), name);
+
 		if (order == 0) {
 			*index = middle;
 			return true;
@@ -138,6 +145,7 @@ bool state_port_find(const struct state *state, struct view name, size_t *index)
 bool port_find(const struct state *state, struct view name, uint32_t *index)
 {
 	size_t rank;
+
 	if (!state_port_find(state, name, &rank))
 		return false;
 	*index = state->port_order[rank];
@@ -168,9 +176,11 @@ static const struct reservation *group_next(const struct state *state,
 {
 	uint32_t place =
 		group_place(state, group, (time_ms)(cursor / CURSOR_PADS));
+
 	for (; place < group->count; place++) {
 		const struct reservation *at =
 			reservation_at(state, group_at(state, group, place));
+
 		if (cursor_of(at) >= cursor && is_in_timetable(at, from))
 			return at;
 	}
@@ -182,9 +192,11 @@ bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 {
 	const struct port *at = port_ranked(state, (uint32_t)port);
 	const struct reservation *best = NULL;
+
 	for (size_t i = 0; i < at->group_count; i++) {
 		const struct reservation *next =
 			group_next(state, &at->groups[i], from, *cursor);
+
 		if (next != NULL &&
 			(best == NULL || cursor_of(next) < cursor_of(best)))
 			best = next;
@@ -199,6 +211,7 @@ bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 bool state_may_send(const struct state *state, const struct key *wallet)
 {
 	struct record_node node;
+
 	return table_find(&state->parties, wallet) != TABLE_NONE ||
 	       state_node(state, wallet, &node);
 }
@@ -208,6 +221,7 @@ bool state_seen(const struct state *state, const struct key *wallet,
 {
 	struct seen_key key = {*wallet, *id};
 	uint32_t index = table_find(&state->seen, &key);
+
 	if (index == TABLE_NONE)
 		return false;
 	record_of_seen(table_at(&state->seen, index), out);

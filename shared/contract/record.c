@@ -22,6 +22,7 @@ int view_order(struct view a, struct view b)
 {
 	size_t common = a.size < b.size ? a.size : b.size;
 	int order = common > 0 ? memcmp(a.data, b.data, common) : 0;
+
 	if (order != 0)
 		return order;
 	return a.size < b.size ? -1 : a.size > b.size;
@@ -53,6 +54,7 @@ void record_of_reservation(const struct state *state,
 	const struct port *port = &state->ports[reservation->port];
 	const struct party *party = state_party_at(state, reservation->party);
 	const struct port *other = NULL;
+
 	if (reservation->alternate_port != TABLE_NONE)
 		other = &state->ports[reservation->alternate_port];
 	*out = (struct record_reservation){
@@ -99,6 +101,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 	out->pads_count = port->pad_count;
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct pad *pad = &port->pads[i];
+
 		out->pads[i] = (struct record_pad){
 			.name = name_view(&pad->name),
 			.group = name_view(&port->groups[pad->group].name),

@@ -32,5 +32,6 @@ const char *refusal_name(enum refusal code)
 const char *refusal_text(enum refusal code, const char *language)
 {
 	const struct words *words = words_of(code);
+
 	return strcmp(language, "ja") == 0 ? words->japanese : words->english;
 }

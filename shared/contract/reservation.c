@@ -55,6 +55,7 @@ uint32_t group_search_start(const struct state *state,
 {
 	uint32_t place = group_place(state, group, start);
 	time_ms oldest = start - WINDOW_MS_MAX - gap;
+
 	/* Contingent reservations (irregular flights) can overlap others, so an
 	 * early one can end last. Search back by the longest window. An
 	 * emergency on the pad can be longer, but then it ends within minutes.
@@ -64,6 +65,7 @@ uint32_t group_search_start(const struct state *state,
 	while (place > 0) {
 		const struct reservation *before = reservation_at(
 			state, group_at(state, group, place - 1));
+
 		if (group->contingent == 0 ? before->end + gap <= start
 					   : before->start < oldest)
 			break;
@@ -99,6 +101,7 @@ uint32_t group_place_in(const struct state *state, const struct group *group,
 struct group *group_of(const struct state *state, uint32_t port, uint8_t pad)
 {
 	struct port *at = &state->ports[port];
+
 	return &at->groups[at->pads[pad].group];
 }
 
@@ -115,6 +118,7 @@ static void ring_shift(struct state *state, struct group *group, uint32_t from,
 		uint32_t *target = ring_slot(state, group, to + last);
 		uint32_t a = (uint32_t)(source - group->ring);
 		uint32_t b = (uint32_t)(target - group->ring), step;
+
 		if (to < from) {
 			step = state->ring_size - (a > b ? a : b);
 			step = step < count ? step : count;
@@ -137,6 +141,7 @@ static void touch_places(
 	uint32_t size = state->ring_size;
 	uint32_t at = (group->first + from) & (size - 1);
 	uint32_t whole = count < size - at ? count : size - at;
+
 	arena_touch(state->arena, &group->ring[at], whole * sizeof(uint32_t));
 	arena_touch(
 		state->arena, group->ring, (count - whole) * sizeof(uint32_t));
@@ -157,6 +162,7 @@ static void group_insert(
 {
 	uint32_t place =
 		group_place(state, group, reservation_at(state, index)->start);
+
 	CHECK(group->count < state->limits.group_max);
 	touch_group(state, group);
 	if (place < group->count / 2) {
@@ -177,6 +183,7 @@ static void group_remove(
 {
 	uint32_t place =
 		group_place(state, group, reservation_at(state, index)->start);
+
 	CHECK(group_at(state, group, place) == index);
 	touch_group(state, group);
 	if (place < group->count / 2) {
@@ -196,10 +203,12 @@ static void group_remove(
 uint32_t aircraft_first(const struct state *state, struct view aircraft)
 {
 	struct name serial;
+
 	if (aircraft.size == 0)
 		return TABLE_NONE;
 	name_set(&serial, aircraft);
 	uint32_t index = table_find(&state->aircraft, &serial);
+
 	if (index == TABLE_NONE)
 		return TABLE_NONE;
 	const struct aircraft *found = table_at(&state->aircraft, index);
@@ -209,11 +218,13 @@ uint32_t aircraft_first(const struct state *state, struct view aircraft)
 static void aircraft_insert(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
+
 	self->aircraft_index = TABLE_NONE;
 	if (self->aircraft.size == 0)
 		return;
 	uint32_t aircraft_index = table_find(&state->aircraft, &self->aircraft);
 	uint32_t first = TABLE_NONE;
+
 	if (aircraft_index == TABLE_NONE) {
 		aircraft_index = table_put(&state->aircraft, &self->aircraft);
 		CHECK(aircraft_index != TABLE_NONE);
@@ -236,6 +247,7 @@ static void aircraft_remove(struct state *state, const struct reservation *self)
 	if (self->aircraft_index == TABLE_NONE)
 		return;
 	uint32_t before = self->aircraft_before, next = self->aircraft_next;
+
 	if (next != TABLE_NONE)
 		set_u32(state, &reservation_at(state, next)->aircraft_before,
 			before);
@@ -259,8 +271,10 @@ static uint32_t *bucket_link(
 	struct state *state, uint32_t port, const struct id *id)
 {
 	uint32_t *link = &state->ports[port].buckets[id->bytes[0]];
+
 	while (*link != TABLE_NONE) {
 		struct reservation *at = reservation_at(state, *link);
+
 		if (memcmp(&at->id, id, sizeof(*id)) >= 0)
 			break;
 		link = &at->bucket_next;
@@ -286,6 +300,7 @@ static void update_waiting_count(struct state *state, struct group *group,
 	const struct reservation *self, bool more)
 {
 	uint32_t one = more ? 1 : UINT32_MAX;
+
 	group->waiting_count += one; /* saved for a rollback by the callers */
 	set_u32(state, &state->waiting_count, state->waiting_count + one);
 	tree_mark(&state->waiting_tree, state->ports[self->port].rank);
@@ -302,10 +317,12 @@ static void waiting_insert(struct state *state, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	struct group *group = group_of(state, self->port, self->pad);
 	uint32_t place = group->waiting_count;
+
 	CHECK(place < WAITING_MAX);
 	touch_waiting(state, group);
 	for (; place > 0; place--) {
 		uint32_t before = group->waiting[place - 1];
+
 		if (!waits_longer(self, reservation_at(state, before)))
 			break;
 		group->waiting[place] = before;
@@ -319,6 +336,7 @@ static void waiting_remove(struct state *state, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	struct group *group = group_of(state, self->port, self->pad);
 	uint32_t place = 0;
+
 	while (group->waiting[place] != index)
 		CHECK(++place < group->waiting_count);
 	touch_waiting(state, group);
@@ -342,6 +360,7 @@ static void count_in(struct state *state, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	struct pad *pad = &state->ports[self->port].pads[self->pad];
 	struct group *group = group_of(state, self->port, self->pad);
+
 	if (self->state == RESERVATION_CLEARED) {
 		CHECK(group->cleared == TABLE_NONE);
 		set_u32(state, &group->cleared, index);
@@ -357,6 +376,7 @@ static void count_out(struct state *state, uint32_t index)
 	const struct reservation *self = reservation_at(state, index);
 	struct pad *pad = &state->ports[self->port].pads[self->pad];
 	struct group *group = group_of(state, self->port, self->pad);
+
 	if (self->state == RESERVATION_CLEARED)
 		set_u32(state, &group->cleared, TABLE_NONE);
 	if (self->state == RESERVATION_CONTINGENT)
@@ -371,6 +391,7 @@ static void empty_groups(struct state *state, struct port *port)
 {
 	for (size_t i = 0; i < PADS_MAX; i++) {
 		struct group *group = &port->groups[i];
+
 		arena_touch(state->arena, group->ring,
 			state->ring_size * sizeof(uint32_t));
 		group->first = group->count = group->contingent = 0;
@@ -388,6 +409,7 @@ static enum refusal group_try_insert(
 {
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t place = group_place(state, group, self->start);
+
 	if (group->count == state->limits.group_max)
 		return REFUSAL_FULL;
 	if (self->state == RESERVATION_CLEARED && group->cleared != TABLE_NONE)
@@ -408,10 +430,12 @@ static uint32_t find_overlap(
 	const struct state *state, const struct group *group, time_ms gap)
 {
 	time_ms free_from = INT64_MIN, before = INT64_MIN;
+
 	for (uint32_t i = 0; i < group->count; i++) {
 		uint32_t index = group_at(state, group, i);
 		const struct reservation *self = reservation_at(state, index);
 		bool contingent = self->state == RESERVATION_CONTINGENT;
+
 		if (self->start == before ||
 			(!contingent && self->start < free_from))
 			return index;
@@ -427,11 +451,13 @@ enum refusal reservation_regroup(
 {
 	struct port *at = &state->ports[port];
 	uint32_t index = table_next(&state->reservations, 0);
+
 	empty_groups(state, at);
 	for (; index != TABLE_NONE;
 		index = table_next(&state->reservations, index + 1)) {
 		const struct reservation *self = reservation_at(state, index);
 		enum refusal code = REFUSAL_GRANTED;
+
 		if (self->port != port)
 			continue;
 		struct group *group = group_of(state, port, self->pad);
@@ -458,6 +484,7 @@ enum refusal reservation_regroup(
 static void renew_deadline(struct state *state, uint32_t index)
 {
 	time_ms at = reservation_deadline(state, reservation_at(state, index));
+
 	deadline_remove(state, index);
 	if (at != INT64_MAX)
 		deadline_put(state, index, at);
@@ -468,6 +495,7 @@ static void renew_deadline(struct state *state, uint32_t index)
 static void renew_half(struct state *state, const struct reservation *self)
 {
 	uint32_t half = reservation_half(state, self);
+
 	if (half != TABLE_NONE)
 		renew_deadline(state, half);
 }
@@ -475,6 +503,7 @@ static void renew_half(struct state *state, const struct reservation *self)
 static void attach(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
+
 	self->heap_index = TABLE_NONE;
 	renew_deadline(state, index);
 	if (self->state == RESERVATION_CLEARED)
@@ -496,6 +525,7 @@ static void attach(struct state *state, uint32_t index)
 void group_freed(struct state *state, uint32_t port, uint8_t pad)
 {
 	uint8_t group = state->ports[port].pads[pad].group;
+
 	for (uint32_t i = 0; i < state->freed_count; i++) {
 		if (state->freed[i].port == port &&
 			state->freed[i].group == group)
@@ -509,6 +539,7 @@ void group_freed(struct state *state, uint32_t port, uint8_t pad)
 static void detach(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
+
 	deadline_remove(state, index);
 	if (self->state == RESERVATION_WAITLISTED) {
 		waiting_remove(state, index);
@@ -536,6 +567,7 @@ uint32_t reservation_insert(
 	struct state *state, const struct reservation *draft)
 {
 	uint32_t index = table_put(&state->reservations, &draft->id);
+
 	CHECK(index != TABLE_NONE);
 	/* No arena_touch is needed: table_put has saved the old bytes for a
 	 * rollback. */
@@ -549,6 +581,7 @@ uint32_t reservation_add(struct state *state, const struct reservation *draft,
 	const struct cause *cause)
 {
 	uint32_t index = reservation_insert(state, draft);
+
 	moves_add(state, reservation_at(state, index), RESERVATION_NONE, cause);
 	return index;
 }
@@ -565,6 +598,7 @@ void reservation_end_edit(struct state *state, uint32_t index,
 	enum reservation_state from, const struct cause *cause)
 {
 	struct reservation *self = reservation_at(state, index);
+
 	count_in(state, index);
 	renew_deadline(state, index);
 	if (from == RESERVATION_CLEARED || self->state == RESERVATION_CLEARED)
@@ -583,6 +617,7 @@ void reservation_set_state(struct state *state, uint32_t index,
 {
 	struct reservation *self = reservation_begin_edit(state, index);
 	enum reservation_state from = self->state;
+
 	self->state = (uint8_t)to;
 	self->until = 0;
 	reservation_end_edit(state, index, from, cause);
@@ -593,6 +628,7 @@ void reservation_lapse(struct state *state, uint32_t index,
 {
 	struct reservation *self = reservation_begin_edit(state, index);
 	enum reservation_state from = self->state;
+
 	self->state = (uint8_t)to;
 	if (state->rules.version < 10)
 		self->until = 0;
@@ -613,6 +649,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 {
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
+
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);
@@ -639,6 +676,7 @@ void reservation_end(struct state *state, uint32_t index,
 {
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
+
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);
@@ -657,6 +695,7 @@ void aircraft_void_requests(
 	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
+
 		if (self->asked == 0 ||
 			(self->port != port && state->rules.version >= 11))
 			continue;
@@ -670,6 +709,7 @@ void reservation_set_aircraft(
 	struct state *state, uint32_t index, struct view aircraft)
 {
 	struct reservation *self = reservation_at(state, index);
+
 	aircraft_remove(state, self);
 	table_touch(&state->reservations, index);
 	name_set(&self->aircraft, aircraft);

@@ -45,6 +45,7 @@ void mark_reservation(
 	struct state *state, const struct reservation *reservation)
 {
 	struct port *port = &state->ports[reservation->port];
+
 	tree_mark(&port->live, reservation->id.bytes[0]);
 	mark_port(state, reservation->port);
 }
@@ -55,17 +56,20 @@ static struct hash bucket_hash(
 	uint32_t index = port->buckets[bucket];
 	struct hash hash = {{0}};
 	struct hasher hasher;
+
 	if (index == TABLE_NONE)
 		return hash;
 	hash_start(&hasher);
 	while (index != TABLE_NONE) {
 		const struct reservation *at = reservation_at(state, index);
 		struct record_reservation record;
+
 		index = at->bucket_next;
 		/* Load the next reservation while this one is hashed. */
 		if (index != TABLE_NONE) {
 			const uint8_t *next =
 				(const void *)reservation_at(state, index);
+
 			for (size_t i = 0; i < sizeof(*at); i += 64)
 				__builtin_prefetch(next + i);
 		}
@@ -79,6 +83,7 @@ static struct view encode_port(
 	const struct port *port, uint8_t bytes[RECORD_PORT_BYTES_MAX])
 {
 	struct record_port record;
+
 	record_of_port(port, &record);
 	size_t size = record_port_encode(bytes, RECORD_PORT_BYTES_MAX, &record);
 	CHECK(size > 0);
@@ -88,6 +93,7 @@ static struct view encode_port(
 struct hash port_leaf(struct view port, const struct hash *live)
 {
 	uint8_t bytes[RECORD_PORT_BYTES_MAX + HASH_SIZE];
+
 	CHECK(port.size <= RECORD_PORT_BYTES_MAX);
 	memcpy(bytes, port.data, port.size);
 	memcpy(bytes + port.size, live, HASH_SIZE);
@@ -97,10 +103,12 @@ struct hash port_leaf(struct view port, const struct hash *live)
 static struct hash ports_root(struct state *state)
 {
 	uint32_t at, bucket;
+
 	for (uint32_t from = 0; tree_next_marked(&state->ports_tree, from, &at);
 		from = at + 1) {
 		struct port *port = port_ranked(state, at);
 		uint8_t record[RECORD_PORT_BYTES_MAX];
+
 		for (uint32_t next = 0;
 			tree_next_marked(&port->live, next, &bucket);
 			next = bucket + 1) {
@@ -122,11 +130,13 @@ static struct hash party_leaf(const struct state *state, uint32_t index)
 		      RECORD_DESCRIBED_BYTES_MAX];
 	const struct party *party = state_party_at(state, index);
 	struct record_party record;
+
 	record_of_party(party, &record);
 	size_t size = record_party_encode(bytes, sizeof(bytes), &record);
 	CHECK(size > 0);
 	if (party->aircraft != TABLE_NONE) {
 		struct record_registered registered;
+
 		record_of_registered(state, index, &registered);
 		size_t more = record_registered_encode(
 			bytes + size, sizeof(bytes) - size, &registered);
@@ -147,6 +157,7 @@ static struct hash party_leaf(const struct state *state, uint32_t index)
 static struct hash parties_root(struct state *state)
 {
 	uint32_t rank;
+
 	for (uint32_t from = 0;
 		tree_next_marked(&state->parties_tree, from, &rank);
 		from = rank + 1) {
@@ -161,6 +172,7 @@ static struct hash parties_root(struct state *state)
 static struct hash waiting_root(struct state *state)
 {
 	uint32_t at;
+
 	for (uint32_t from = 0;
 		tree_next_marked(&state->waiting_tree, from, &at);
 		from = at + 1) {
@@ -168,11 +180,14 @@ static struct hash waiting_root(struct state *state)
 		struct hash leaf = {{0}};
 		struct hasher hasher;
 		uint32_t count = 0;
+
 		hash_start(&hasher);
 		for (size_t i = 0; i < port->group_count; i++) {
 			const struct group *group = &port->groups[i];
+
 			for (uint32_t k = 0; k < group->waiting_count; k++) {
 				struct record_reservation record;
+
 				record_of_reservation(state,
 					reservation_at(
 						state, group->waiting[k]),
@@ -191,11 +206,13 @@ static struct hash waiting_root(struct state *state)
 static struct hash seen_root(struct state *state)
 {
 	uint32_t place;
+
 	for (uint32_t from = 0;
 		tree_next_marked(&state->seen_tree, from, &place);
 		from = place + 1) {
 		const struct seen_slot *slot = &state->seen_slots[place];
 		struct hash leaf = {{0}};
+
 		if (slot->count > 0)
 			leaf = merkle_node(&slot->base, &slot->tip);
 		tree_set(&state->seen_tree, place, &leaf);
@@ -206,10 +223,12 @@ static struct hash seen_root(struct state *state)
 struct hash nodes_hash(const struct state *state)
 {
 	struct hasher hasher;
+
 	hash_start(&hasher);
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		uint8_t bytes[RECORD_NODE_BYTES_MAX];
 		struct record_node record;
+
 		record_of_node(&state->nodes[i], &record);
 		size_t size = record_node_encode(bytes, sizeof(bytes), &record);
 		CHECK(size > 0);
@@ -223,6 +242,7 @@ static struct view encode_engines(
 	const struct state *state, uint8_t bytes[RECORD_ENGINES_BYTES_MAX])
 {
 	struct record_engines record;
+
 	if (!engines_are_used(state))
 		return view_of(bytes, 0);
 	record_of_engines(state, &record);
@@ -237,6 +257,7 @@ static struct view encode_pause(
 	const struct state *state, uint8_t bytes[RECORD_PAUSE_BYTES_MAX])
 {
 	struct record_pause record;
+
 	if (!pause_is_used(state))
 		return view_of(bytes, 0);
 	record_of_pause(state, &record);
@@ -258,17 +279,20 @@ struct hash state_rest(struct state *state)
 	size_t rules_size = 0, approvals_size = 0, weights_size = 0;
 	struct hash locations = {{0}}, policies = {{0}};
 	bool has_locations = state->location_count > 0;
+
 	big_put64(numbers, state->height);
 	big_put64(numbers + 8, (uint64_t)state->time);
 	big_put64(numbers + 16, state->seen_swept);
 	if (rules_are_used(state)) {
 		struct record_rules record;
+
 		record_of_rules(state, &record);
 		rules_size = record_rules_encode(rules, sizeof(rules), &record);
 		CHECK(rules_size > 0);
 	}
 	if (approvals_are_used(state)) {
 		struct record_approvals record;
+
 		record_of_approvals(state, &record);
 		approvals_size = record_approvals_encode(
 			approvals, sizeof(approvals), &record);
@@ -280,6 +304,7 @@ struct hash state_rest(struct state *state)
 		policies = policies_root(state);
 	if (weights_are_used(state)) {
 		struct record_weights record;
+
 		record_of_weights(state, &record);
 		weights_size = record_weights_encode(
 			weights, sizeof(weights), &record);
@@ -315,6 +340,7 @@ struct hash state_root_of(const struct hash *ports, const struct hash *rest)
 struct hash state_root(struct state *state)
 {
 	struct hash ports = ports_root(state), rest = state_rest(state);
+
 	return state_root_of(&ports, &rest);
 }
 
@@ -325,6 +351,7 @@ void state_proof(struct state *state, size_t port, struct proof *out,
 	struct hash ports = ports_root(state);
 	struct port *at = port_ranked(state, (uint32_t)port);
 	(void)ports; /* ports_root was called to update the trees */
+
 	out->port = encode_port(at, record);
 	out->live = tree_root(&at->live);
 	out->buckets_count = LIVE_BUCKETS;

@@ -16,6 +16,7 @@ const struct contract_node *rules_unready(
 {
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		const struct contract_node *node = &state->nodes[i];
+
 		if (node->role == NODE_VOTER && node->rules < version)
 			return node;
 	}
@@ -25,6 +26,7 @@ const struct contract_node *rules_unready(
 uint8_t state_rules_at(const struct state *state, uint64_t height)
 {
 	const struct rules *rules = &state->rules;
+
 	return rules->next != 0 && height >= rules->height &&
 			       rules_unready(state, rules->next) == NULL
 		       ? rules->next
@@ -42,7 +44,9 @@ void rules_begin(struct state *state)
 	struct rules rules = {
 		.version = state_rules_at(state, state->height),
 	};
+
 	uint8_t before = state->rules.version;
+
 	if (state->rules.next == 0 || state->height < state->rules.height)
 		return;
 	rules_set(state, rules);
@@ -57,6 +61,7 @@ struct rules state_rules(const struct state *state)
 uint8_t state_node_rules(const struct state *state, const struct key *key)
 {
 	uint32_t place = state_node_place(state, key);
+
 	return place < state->node_count &&
 			       key_equal(&state->nodes[place].key, key)
 		       ? state->nodes[place].rules

@@ -23,6 +23,7 @@ struct hash seen_chain(const struct hash *before, const struct seen *seen)
 {
 	uint8_t bytes[HASH_SIZE + RECORD_SEEN_BYTES_MAX];
 	struct record_seen record;
+
 	record_of_seen(seen, &record);
 	memcpy(bytes, before, HASH_SIZE);
 	size_t size = record_seen_encode(
@@ -46,6 +47,7 @@ static struct seen *seen_at(const struct state *state, uint32_t index)
 static uint32_t count_sent(const struct state *state, const struct key *wallet)
 {
 	uint32_t index = table_find(&state->senders, wallet);
+
 	return index == TABLE_NONE ? 0
 				   : ((const struct sender *)table_at(
 					      &state->senders, index))
@@ -56,6 +58,7 @@ static void change_sent(
 	struct state *state, const struct key *wallet, bool more)
 {
 	uint32_t index = table_find(&state->senders, wallet);
+
 	if (index == TABLE_NONE)
 		index = table_put(&state->senders, wallet);
 	CHECK(index != TABLE_NONE);
@@ -70,6 +73,7 @@ bool state_share_is_used(
 	const struct state *state, const struct key *wallet, uint32_t waiting)
 {
 	uint32_t free = state->limits.seen_max - state->seen.count;
+
 	return state->rules.version >= SHARE_RULES &&
 	       count_sent(state, wallet) + waiting >= free;
 }
@@ -81,8 +85,10 @@ struct seen_use state_seen_use(const struct state *state)
 		.max = state->limits.seen_max,
 	};
 	uint32_t at = table_next(&state->senders, 0);
+
 	for (; at != TABLE_NONE; at = table_next(&state->senders, at + 1)) {
 		const struct sender *sender = table_at(&state->senders, at);
+
 		if (sender->count > use.most_count) {
 			use.most = sender->wallet;
 			use.most_count = sender->count;
@@ -96,6 +102,7 @@ struct seen_use state_seen_use(const struct state *state)
 bool seen_put(struct state *state, const struct record_seen *record)
 {
 	struct seen_key key = {record->wallet, record->id};
+
 	if (state->seen.count >= state->limits.seen_max)
 		return false;
 	uint32_t index = table_put(&state->seen, &key);
@@ -109,6 +116,7 @@ bool seen_put(struct state *state, const struct record_seen *record)
 	seen->index = (uint16_t)record->index;
 	seen->next = TABLE_NONE;
 	change_sent(state, &record->wallet, true);
+
 	uint32_t place = slot_of(seen->valid_until);
 	struct seen_slot *slot = &state->seen_slots[place];
 	arena_touch(state->arena, slot, sizeof(*slot));
@@ -128,6 +136,7 @@ static uint32_t count_ended(
 	const struct state *state, const struct seen_slot *slot, uint32_t most)
 {
 	uint32_t index = slot->first, ended = 0;
+
 	if (most > slot->count)
 		most = slot->count;
 	while (ended < most &&
@@ -142,6 +151,7 @@ static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 {
 	struct seen_slot *slot = &state->seen_slots[place];
 	uint32_t ended = count_ended(state, slot, most);
+
 	if (ended == 0)
 		return 0;
 	bool whole = ended == slot->count;
@@ -150,6 +160,7 @@ static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 	for (uint32_t i = 0; i < ended; i++) {
 		const struct seen *seen = seen_at(state, slot->first);
 		uint32_t next = seen->next;
+
 		if (!whole)
 			slot->base = seen_chain(&slot->base, seen);
 		change_sent(state, &seen->key.wallet, false);
@@ -167,6 +178,7 @@ void seen_sweep(struct state *state)
 	uint64_t past = (uint64_t)state->time / SEEN_SLOT_MS;
 	uint64_t at = state->seen_swept;
 	uint32_t left = SEEN_DROPS_MAX;
+
 	if (pause_keeps_executed(state))
 		return;
 	/* One round covers the whole ring. `past` is below `at` if the ledger's

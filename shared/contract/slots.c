@@ -30,9 +30,11 @@ static void walk_group(const struct state *state, const struct port *port,
 	const struct group *group, time_ms duration, struct walk *walk)
 {
 	time_ms gap = port->before + port->after;
+
 	while (walk->place < group->count) {
 		const struct reservation *next = reservation_at(
 			state, group_at(state, group, walk->place));
+
 		if (next->start >= walk->at + duration + gap)
 			return;
 		if (next->end + gap > walk->at)
@@ -49,6 +51,7 @@ static void walk_to_free(const struct state *state, const struct port *port,
 	const struct pad *pad, time_ms duration, struct walk *walk)
 {
 	const struct group *group = &port->groups[pad->group];
+
 	walk_group(state, port, group, duration, walk);
 	if (!pad_is_open(pad, walk->at, walk->at + duration)) {
 		walk->at = pad->closed_until;

@@ -101,8 +101,10 @@ static uint8_t *save_port(
 	const struct state *state, const struct port *port, uint8_t *at)
 {
 	struct record_reservation record;
+
 	for (size_t i = 0; i < LIVE_BUCKETS; i++) {
 		uint32_t index = port->buckets[i];
+
 		while (index != TABLE_NONE) {
 			const struct reservation *live =
 				reservation_at(state, index);
@@ -118,8 +120,10 @@ static uint8_t *save_waiting(
 	const struct state *state, const struct port *port, uint8_t *at)
 {
 	struct record_reservation record;
+
 	for (size_t i = 0; i < port->group_count; i++) {
 		const struct group *group = &port->groups[i];
+
 		for (uint32_t k = 0; k < group->waiting_count; k++) {
 			record_of_reservation(state,
 				reservation_at(state, group->waiting[k]),
@@ -134,6 +138,7 @@ static uint8_t *save_registered(const struct state *state, uint8_t *at)
 {
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_registered record;
+
 		record_of_registered(state, state->party_order[i], &record);
 		at = SAVE(record_registered, at, &record);
 	}
@@ -172,12 +177,14 @@ static uint8_t *save_seen(const struct state *state, uint8_t *at)
 			.count = slot->count,
 		};
 		uint32_t index = slot->first;
+
 		if (slot->count == 0)
 			continue;
 		at = SAVE(snapshot_slot, at, &head);
 		for (uint32_t k = 0; k < slot->count; k++) {
 			const struct seen *seen = table_at(&state->seen, index);
 			struct record_seen record;
+
 			record_of_seen(seen, &record);
 			at = SAVE(record_seen, at, &record);
 			index = seen->next;
@@ -189,6 +196,7 @@ static uint8_t *save_seen(const struct state *state, uint8_t *at)
 static uint64_t slots_in_use(const struct state *state)
 {
 	uint64_t count = 0;
+
 	for (size_t i = 0; i < SEEN_SLOTS; i++)
 		count += state->seen_slots[i].count > 0;
 	return count;
@@ -279,6 +287,7 @@ size_t state_save(const struct state *state, uint8_t *out)
 static struct view next_record(struct view *rest)
 {
 	struct view none = view_of(NULL, 0);
+
 	if (rest->size < SIZE_BYTES)
 		return none;
 	size_t size = (size_t)rest->data[0] << 8 | rest->data[1];
@@ -299,6 +308,7 @@ static enum err load_fixed(struct state *state,
 	const struct snapshot_head *head, struct view *rest)
 {
 	enum err err = ERR_OK;
+
 	for (uint64_t i = 0; err == ERR_OK && i < head->ports; i++) {
 		struct record_port record;
 		err = LOAD(record_port, rest, &record);
@@ -370,8 +380,10 @@ static enum err load_fixed(struct state *state,
 static enum err load_registered(struct state *state, struct view *rest)
 {
 	enum err err = ERR_OK;
+
 	for (uint32_t i = 0; err == ERR_OK && i < state->parties.count; i++) {
 		struct record_registered record;
+
 		err = LOAD(record_registered, rest, &record);
 		if (err == ERR_OK)
 			err = state_add_registered(
@@ -410,6 +422,7 @@ static bool load_alternate(const struct state *state,
 	const struct record_reservation *record, struct reservation *draft)
 {
 	struct window alternate;
+
 	draft->alternate_port = TABLE_NONE;
 	if (record->alternate_port.size == 0)
 		return record->alternate_pad.size == 0;
@@ -444,6 +457,7 @@ static bool is_possible(
 	const struct state *state, const struct reservation *draft)
 {
 	const struct group *group = group_of(state, draft->port, draft->pad);
+
 	if (draft->state == RESERVATION_WAITLISTED)
 		return group->waiting_count < WAITING_MAX;
 	return is_live(draft->state) && (draft->state != RESERVATION_CLEARED ||
@@ -472,6 +486,7 @@ static enum err load_reservation(struct state *state,
 		.flags = (uint8_t)record->flags,
 	};
 	struct window where;
+
 	if (party == TABLE_NONE ||
 		waiting != (record->state == RESERVATION_WAITLISTED) ||
 		window_find_pad(state, record->port, record->pad, &where) !=
@@ -501,6 +516,7 @@ static bool in_order(const struct record_reservation *before,
 	const struct record_reservation *after)
 {
 	int order = view_order(before->port, after->port);
+
 	return order < 0 ||
 	       (order == 0 && memcmp(&before->id, &after->id, ID_SIZE) < 0);
 }
@@ -509,8 +525,10 @@ static enum err load_list(
 	struct state *state, uint64_t count, bool waiting, struct view *rest)
 {
 	struct record_reservation record, before;
+
 	for (uint64_t i = 0; i < count; i++) {
 		enum err err = LOAD(record_reservation, rest, &record);
+
 		if (err == ERR_OK && i > 0 && !waiting &&
 			!in_order(&before, &record))
 			err = ERR_ENCODING;
@@ -528,6 +546,7 @@ static enum err load_slot(
 {
 	struct snapshot_slot head;
 	struct record_seen record;
+
 	enum err err = LOAD(snapshot_slot, rest, &head);
 	if (err != ERR_OK)
 		return err;
@@ -559,11 +578,13 @@ static enum err check_live(const struct state *state, struct view rest)
 	struct record_port port;
 	struct record_party record;
 	enum err err = LOAD(snapshot_head, &rest, &head);
+
 	for (uint64_t i = 0; err == ERR_OK && i < head.ports; i++)
 		err = LOAD(record_port, &rest, &port);
 	for (uint64_t i = 0; err == ERR_OK && i < head.parties; i++) {
 		err = LOAD(record_party, &rest, &record);
 		uint32_t index = state->party_order[i];
+
 		if (err == ERR_OK &&
 			record.live != state_party_at(state, index)->live)
 			err = ERR_ENCODING;
@@ -576,6 +597,7 @@ static enum err load(struct state *state, struct view bytes)
 	struct view rest = bytes;
 	struct snapshot_head head;
 	uint64_t from = 0, place = 0;
+
 	enum err err = LOAD(snapshot_head, &rest, &head);
 	if (err != ERR_OK)
 		return err;

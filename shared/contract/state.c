@@ -29,6 +29,7 @@ const struct state_limits state_limits_small = {
 static uint32_t ring_size(const struct state_limits *limits)
 {
 	uint32_t size = 1;
+
 	while (size < limits->group_max)
 		size *= 2;
 	return size;
@@ -53,6 +54,7 @@ size_t state_bytes(const struct state_limits *limits)
 {
 	size_t port = sizeof(struct port) + port_part_bytes(limits) +
 		      sizeof(uint32_t);
+
 	return aligned(sizeof(struct state)) +
 	       aligned(limits->ports_max * port) +
 	       aligned(tree_bytes(limits->ports_max)) +
@@ -82,6 +84,7 @@ static void lay_out_port(struct state *state, struct port *port)
 	uint8_t *part =
 		state->port_parts + index * port_part_bytes(&state->limits);
 	uint8_t *buckets = part + PADS_MAX * ring;
+
 	for (size_t i = 0; i < PADS_MAX; i++)
 		port->groups[i].ring = (uint32_t *)(void *)(part + i * ring);
 	port->buckets = (uint32_t *)(void *)buckets;
@@ -104,6 +107,7 @@ void state_clear(struct state *state)
 	uint8_t chain = state->chain;
 	size_t from = state->arena_from;
 	uint32_t version = state->keys_version;
+
 	memset(state, 0, sizeof(*state));
 	arena->used = from;
 	CHECK(arena_take(arena, sizeof(*state)) == state);
@@ -166,6 +170,7 @@ static bool find_group(
 static enum err add_pad(struct port *port, const struct record_pad *record)
 {
 	struct pad *pad = &port->pads[port->pad_count];
+
 	for (size_t i = 0; i < port->pad_count; i++) {
 		if (view_equal(name_view(&port->pads[i].name), record->name))
 			return ERR_CONFIG;
@@ -189,6 +194,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 static enum err fill_port(struct state *state, const struct record_port *record)
 {
 	struct port *port = &state->ports[state->port_count];
+
 	memset(port, 0, sizeof(*port));
 	name_set(&port->name, record->name);
 	port->controller = record->controller;
@@ -200,6 +206,7 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 	port->no_show = (time_ms)record->no_show;
 	for (size_t i = 0; i < record->pads_count; i++) {
 		enum err err = add_pad(port, &record->pads[i]);
+
 		if (err != ERR_OK)
 			return err;
 	}
@@ -210,6 +217,7 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 enum err state_add_port(struct state *state, const struct record_port *record)
 {
 	uint32_t index = state->port_count, rank = index, existing;
+
 	if (index == state->limits.ports_max)
 		return ERR_FULL;
 	if (port_find(state, record->name, &existing))
@@ -244,6 +252,7 @@ static void place_party(struct state *state, uint32_t at)
 	uint32_t *order = state->party_order;
 	uint32_t count = state->parties.count, index = order[at];
 	const struct key *key = &state_party_at(state, index)->key;
+
 	arena_touch(state->arena, order, count * sizeof(uint32_t));
 	while (at > 0 && memcmp(state_party_at(state, order[at - 1]), key,
 				 KEY_SIZE) > 0) {
@@ -268,6 +277,7 @@ static void place_party(struct state *state, uint32_t at)
 enum err state_add_party(struct state *state, const struct record_party *record)
 {
 	uint32_t count = state->parties.count;
+
 	if (count == state->limits.parties_max)
 		return ERR_FULL;
 	if (table_find(&state->parties, &record->key) != TABLE_NONE)
@@ -298,6 +308,7 @@ enum err state_add_node(struct state *state, const struct record_node *record)
 {
 	uint32_t place = state_node_place(state, &record->key);
 	struct contract_node *node = &state->nodes[place];
+
 	if (state->node_count == state->limits.nodes_max)
 		return ERR_FULL;
 	if (place < state->node_count && key_equal(&node->key, &record->key))
@@ -316,11 +327,13 @@ void state_drop_undo(struct state *state)
 enum err state_fill(struct state *state, const struct genesis *genesis)
 {
 	enum err err = ERR_OK;
+
 	state_clear(state);
 	state->time = genesis->time;
 	state->seen_swept = (uint64_t)genesis->time / SEEN_SLOT_MS;
 	for (size_t i = 0; err == ERR_OK && i < genesis->port_count; i++) {
 		const struct record_location *location = &genesis->locations[i];
+
 		err = state_add_port(state, &genesis->ports[i]);
 		if (err == ERR_OK && location->port.size > 0)
 			location_set(state, (uint32_t)i, location->latitude,
@@ -347,6 +360,7 @@ enum err state_init(struct state **out, struct arena *arena,
 {
 	size_t from = arena->used;
 	struct state *state = arena_take(arena, sizeof(*state));
+
 	CHECK(limits->parties_max <= TREE_LEAVES_MAX);
 	CHECK(limits->reservations_max <= RING_INDEXES);
 	CHECK(limits->ports_max <= TREE_LEAVES_MAX);

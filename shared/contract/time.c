@@ -31,6 +31,7 @@ static time_ms no_show_deadline(
 	const struct state *state, const struct reservation *self)
 {
 	time_ms no_show = state->ports[self->port].no_show;
+
 	if (no_show == 0 || (self->flags & FLAG_AIRBORNE) != 0)
 		return self->end;
 	return earlier_of(self->end, self->start + no_show);
@@ -42,6 +43,7 @@ static time_ms departure_deadline(
 	const struct state *state, const struct reservation *self)
 {
 	uint32_t half = reservation_half(state, self);
+
 	if (half == TABLE_NONE)
 		return INT64_MIN;
 	const struct reservation *departure = reservation_at(state, half);
@@ -85,6 +87,7 @@ time_ms reservation_deadline(
 {
 	time_ms own = pause_extend(state, self, own_deadline(state, self));
 	time_ms other = departure_deadline(state, self);
+
 	return later_of(own, other);
 }
 
@@ -117,6 +120,7 @@ void time_apply_deadline(
 	const struct reservation *self = reservation_at(state, index);
 	uint8_t from = self->state;
 	enum reservation_state to = next_state(state, self);
+
 	CHECK(to != RESERVATION_NONE);
 	if (to < RESERVATION_RELEASED) {
 		reservation_lapse(state, index, to, cause);

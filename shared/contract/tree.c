@@ -19,6 +19,7 @@ enum { MARKED = 1 };
 static uint32_t node_count(uint32_t leaves)
 {
 	uint32_t sum = leaves;
+
 	for (uint32_t width = leaves; width > 1;) {
 		width = (width + 1) / 2;
 		sum += width;
@@ -44,6 +45,7 @@ void tree_init_at(struct tree *tree, struct arena *arena, uint8_t *memory,
 	uint8_t *nodes = align(memory);
 	uint8_t *marks =
 		align(nodes + node_count(capacity) * sizeof(struct hash));
+
 	*tree = (struct tree){
 		.arena = arena,
 		.count = count,
@@ -84,6 +86,7 @@ static bool next_mark(
 	const uint8_t *found =
 		from < width ? memchr(&tree->marks[from], MARKED, width - from)
 			     : NULL;
+
 	if (found != NULL)
 		*out = (uint32_t)(found - tree->marks);
 	return found != NULL;
@@ -106,8 +109,10 @@ static void raise_level(struct tree *tree, const struct hash *level,
 	struct hash *above, uint32_t width)
 {
 	uint32_t at;
+
 	for (uint32_t from = 0; next_mark(tree, from, width, &at);) {
 		uint32_t left = at & ~1u;
+
 		from = left + 2;
 		tree->marks[left] = 0;
 		if (left + 1 < width) {
@@ -124,6 +129,7 @@ static void raise_level(struct tree *tree, const struct hash *level,
 struct hash tree_root(struct tree *tree)
 {
 	struct hash *level = tree->nodes;
+
 	if (tree->count == 0)
 		return merkle_root(NULL, 0);
 	for (uint32_t width = tree->count; width > 1;) {
@@ -146,6 +152,7 @@ size_t tree_path(const struct tree *tree, uint32_t leaf,
 {
 	const struct hash *level = tree->nodes;
 	size_t length = 0;
+
 	CHECK(leaf < tree->count);
 	for (uint32_t width = tree->count; width > 1;) {
 		if ((leaf ^ 1) < width)

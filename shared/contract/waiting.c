@@ -11,6 +11,7 @@ static bool can_reserve(const struct state *state,
 	const struct reservation *self, const struct window *window)
 {
 	uint32_t other;
+
 	return window_check(state, window) == REFUSAL_GRANTED &&
 	       window_conflicts(state, window, TABLE_NONE, &other, 1) == 0 &&
 	       aircraft_is_usable(
@@ -42,6 +43,7 @@ static void serve(struct state *state, const struct freed *freed,
 	const struct group *group = &port->groups[freed->group];
 	enum reservation_state to =
 		port->hold > 0 ? RESERVATION_HELD : RESERVATION_CONFIRMED;
+
 	for (uint32_t i = 0; i < group->waiting_count;) {
 		uint32_t index = group->waiting[i];
 		const struct reservation *self = reservation_at(state, index);

@@ -31,6 +31,7 @@ static int64_t margin_with(
 {
 	uint32_t weights[SIGNERS_MAX];
 	size_t voters = 0;
+
 	CHECK(state->node_count <= SIGNERS_MAX);
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		if (state->nodes[i].role == NODE_VOTER)
@@ -44,6 +45,7 @@ bool weight_is_tolerable(
 	const struct state *state, uint32_t place, uint32_t weight)
 {
 	int64_t after = margin_with(state, place, weight);
+
 	return after > 0 ||
 	       after >= margin_with(state, place, state->nodes[place].weight);
 }
@@ -51,6 +53,7 @@ bool weight_is_tolerable(
 bool weight_can_end(const struct state *state, uint32_t place)
 {
 	uint32_t ended = 1;
+
 	for (uint32_t i = 0; i < state->node_count; i++)
 		ended += i != place && state->nodes[i].role == NODE_VOTER &&
 			 state->nodes[i].weight == 0;
@@ -61,6 +64,7 @@ bool weight_can_end(const struct state *state, uint32_t place)
 bool state_can_slash(const struct state *state, const struct key *key)
 {
 	uint32_t place;
+
 	return voter_find(state, key, &place) && weight_can_end(state, place);
 }
 
@@ -72,6 +76,7 @@ void weight_set(struct state *state, uint32_t place, uint32_t weight)
 uint32_t state_node_weight(const struct state *state, const struct key *key)
 {
 	uint32_t place = state_node_place(state, key);
+
 	return place < state->node_count &&
 			       key_equal(&state->nodes[place].key, key)
 		       ? state->nodes[place].weight

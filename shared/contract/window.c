@@ -11,6 +11,7 @@ bool is_name(struct view text)
 {
 	for (size_t i = 0; i < text.size; i++) {
 		uint8_t c = text.data[i];
+
 		if (!((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
 			    (c >= '0' && c <= '9') || c == '_' || c == '-'))
 			return false;
@@ -40,6 +41,7 @@ enum refusal window_find_pad(const struct state *state, struct view port,
 	struct view pad, struct window *out)
 {
 	uint32_t index;
+
 	if (!port_find(state, port, &index))
 		return REFUSAL_UNKNOWN_PAD;
 	const struct port *at = &state->ports[index];
@@ -59,6 +61,7 @@ enum refusal window_check_signer(
 	const struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
 	const struct port *port = &state->ports[window->port];
+
 	return signer->role == ROLE_AUTHORITY ||
 			       key_equal(&port->controller, &signer->key)
 		       ? REFUSAL_GRANTED
@@ -75,6 +78,7 @@ enum refusal window_check(
 	const struct state *state, const struct window *window)
 {
 	const struct port *port = &state->ports[window->port];
+
 	if (!pad_is_open(&port->pads[window->pad], window->start, window->end))
 		return REFUSAL_PAD_CLOSED;
 	if (window->start < state->time + port->lead)
@@ -100,9 +104,11 @@ size_t window_conflicts(const struct state *state, const struct window *window,
 	time_ms gap = port->before + port->after;
 	uint32_t place = group_search_start(state, at, window->start, gap);
 	size_t count = 0;
+
 	for (; place < at->count && count < max; place++) {
 		uint32_t index = group_at(state, at, place);
 		const struct reservation *one = reservation_at(state, index);
+
 		if (one->start >= window->end + gap)
 			break;
 		if (index != without && one->end + gap > window->start)
@@ -116,6 +122,7 @@ size_t window_conflicts(const struct state *state, const struct window *window,
 static struct view public_operator(const struct state *state, uint32_t index)
 {
 	const struct reservation *one = reservation_at(state, index);
+
 	if ((one->flags & FLAG_PRIVATE) != 0)
 		return view_of(NULL, 0);
 	return name_view(&state_party_at(state, one->party)->name);
@@ -126,8 +133,10 @@ void window_write_conflicts(struct op_context *context,
 	const uint32_t *conflicts, size_t count)
 {
 	struct detail_slot_taken detail = {.conflicts_count = count};
+
 	for (size_t i = 0; i < count; i++) {
 		struct record_reservation record;
+
 		record_of_reservation(context->state,
 			reservation_at(context->state, conflicts[i]), &record);
 		detail.conflicts[i] = (struct in_the_way){
@@ -164,8 +173,10 @@ enum refusal window_check_aircraft(const struct state *state,
 	uint32_t without, const struct id *pair)
 {
 	uint32_t index = aircraft_first(state, serial);
+
 	while (index != TABLE_NONE) {
 		const struct reservation *at = reservation_at(state, index);
+
 		if (at->start < window->end && window->start < at->end &&
 			index != without &&
 			(at->party == party || state->rules.version < 11) &&
@@ -191,6 +202,7 @@ void window_write_grant(struct op_context *context, uint32_t index)
 {
 	const struct reservation *at = reservation_at(context->state, index);
 	struct record_reservation record;
+
 	record_of_reservation(context->state, at, &record);
 	/* Its `until` is that of an earlier clearance. */
 	bool has_lapsed = record.state == RESERVATION_CONFIRMED ||
@@ -224,6 +236,7 @@ struct id reservation_id_of(
 		uint8_t op_index;
 	} parts = {.wallet = *wallet, .tx = *tx, .op_index = (uint8_t)op_index};
 	struct id id;
+
 	_Static_assert(sizeof(parts) == 17 + KEY_SIZE + ID_SIZE + 1,
 		"there is no padding, so that one call can hash the parts");
 	memcpy(parts.text, "perch/reservation", sizeof(parts.text));
@@ -256,6 +269,7 @@ enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft)
 {
 	const struct state *state = context->state;
+
 	enum refusal code = quota_check(context, NULL, &draft->window);
 	if (code == REFUSAL_GRANTED &&
 		!aircraft_is_usable(state, draft->aircraft, context->party))
@@ -303,6 +317,7 @@ void window_reserve(
 		.alternate_port = draft->alternate_port,
 		.alternate_pad = draft->alternate_pad,
 	};
+
 	name_set(&made.aircraft, draft->aircraft);
 	if (made.state == RESERVATION_HELD)
 		made.until = context->now + draft->hold < made.end

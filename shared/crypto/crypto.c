@@ -31,6 +31,7 @@ static void add_group_order(uint8_t s[32])
 	static const uint8_t order[32] = {0xed, 0xd3, 0xf5, 0x5c, 0x1a, 0x63,
 		0x12, 0x58, 0xd6, 0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde,
 		0x14, [31] = 0x10};
+
 	sodium_add(s, order, 32);
 }
 
@@ -42,6 +43,7 @@ void crypto_start(void)
 	const struct view body = view_text("perch");
 	struct signature signature;
 	struct keypair pair;
+
 	CHECK(sodium_init() >= 0);
 	keypair_from_seed(&pair, seed);
 	signature_make(&signature, &pair, "test", &network, body);
@@ -59,6 +61,7 @@ void crypto_start(void)
 struct hash hash_bytes(struct view bytes)
 {
 	struct hash out;
+
 	CHECK(crypto_generichash(out.bytes, sizeof(out.bytes), bytes.data,
 		      bytes.size, NULL, 0) == 0);
 	return out;
@@ -79,6 +82,7 @@ void hash_add(struct hasher *hasher, struct view bytes)
 struct hash hash_end(struct hasher *hasher)
 {
 	struct hash out;
+
 	crypto_generichash_final(
 		(void *)hasher->state, out.bytes, sizeof(out.bytes));
 	return out;
@@ -87,6 +91,7 @@ struct hash hash_end(struct hasher *hasher)
 struct hash hash_parts(const struct view *parts, size_t count)
 {
 	struct hasher hasher;
+
 	hash_start(&hasher);
 	for (size_t i = 0; i < count; i++)
 		hash_add(&hasher, parts[i]);
@@ -97,6 +102,7 @@ struct hash sha256_parts(const struct view *parts, size_t count)
 {
 	crypto_hash_sha256_state state;
 	struct hash out;
+
 	crypto_hash_sha256_init(&state);
 	for (size_t i = 0; i < count; i++)
 		crypto_hash_sha256_update(&state, parts[i].data, parts[i].size);
@@ -141,6 +147,7 @@ static size_t signed_bytes(uint8_t out[SIGNED_MAX], const char *type,
 {
 	size_t type_size = strlen(type);
 	uint8_t *at = out;
+
 	CHECK(type_size > 0 && type_size <= TYPE_NAME_MAX);
 	at = append(at, SIGNED_PREFIX, sizeof(SIGNED_PREFIX) - 1);
 	at = append(at, type, type_size + 1);
@@ -154,6 +161,7 @@ void signature_make(struct signature *out, const struct keypair *pair,
 	const char *type, const struct hash *network, struct view body)
 {
 	uint8_t bytes[SIGNED_MAX];
+
 	CHECK(body.size <= SIGNED_BODY_MAX);
 	size_t size = signed_bytes(bytes, type, network, body);
 	CHECK(crypto_sign_detached(

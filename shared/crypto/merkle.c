@@ -11,12 +11,14 @@ struct hash merkle_leaf(struct view data)
 {
 	static const uint8_t prefix = 0x00;
 	struct view parts[] = {view_of(&prefix, 1), data};
+
 	return hash_parts(parts, 2);
 }
 
 struct hash merkle_node(const struct hash *left, const struct hash *right)
 {
 	uint8_t bytes[1 + 2 * HASH_SIZE] = {0x01};
+
 	memcpy(bytes + 1, left->bytes, HASH_SIZE);
 	memcpy(bytes + 1 + HASH_SIZE, right->bytes, HASH_SIZE);
 	return hash_bytes(view_of(bytes, sizeof(bytes)));
@@ -31,6 +33,7 @@ struct hash merkle_root(const struct hash *leaves, size_t count)
 {
 	struct hash stack[MERKLE_PATH_MAX + 1];
 	size_t depth = 0;
+
 	if (count == 0)
 		return hash_bytes(view_of(NULL, 0));
 	CHECK(((uint64_t)count - 1) >> MERKLE_PATH_MAX == 0);
@@ -54,6 +57,7 @@ struct hash merkle_root(const struct hash *leaves, size_t count)
 static size_t split_of(size_t count)
 {
 	size_t split = 1;
+
 	while (split * 2 < count)
 		split *= 2;
 	return split;
@@ -63,12 +67,14 @@ size_t merkle_path(struct hash path[MERKLE_PATH_MAX], const struct hash *leaves,
 	size_t count, size_t index)
 {
 	size_t length = 0;
+
 	CHECK(index < count);
 	CHECK(((uint64_t)count - 1) >> MERKLE_PATH_MAX == 0);
 	/* Walk from the root to the leaf, and add the sibling's root on each
 	 * level. */
 	while (count > 1) {
 		size_t split = split_of(count);
+
 		if (index < split) {
 			path[length++] =
 				merkle_root(leaves + split, count - split);
@@ -82,6 +88,7 @@ size_t merkle_path(struct hash path[MERKLE_PATH_MAX], const struct hash *leaves,
 	}
 	for (size_t i = 0; i < length / 2; i++) {
 		struct hash other = path[length - 1 - i];
+
 		path[length - 1 - i] = path[i];
 		path[i] = other;
 	}
@@ -94,6 +101,7 @@ enum err merkle_root_from_path(struct hash *out, const struct hash *leaf,
 	size_t index, size_t count, const struct hash *path, size_t path_length)
 {
 	struct hash root = *leaf;
+
 	if (index >= count || path_length > MERKLE_PATH_MAX)
 		return ERR_LENGTH;
 	size_t last = count - 1;

@@ -70,6 +70,7 @@ static void take_hash(uint8_t out[32], const SHA256_CTX *context)
 void sha256d(uint8_t out[32], struct view bytes)
 {
 	uint8_t first[32];
+
 	SHA256(bytes.data, bytes.size, first);
 	SHA256(first, sizeof(first), out);
 }
@@ -94,6 +95,7 @@ bool sha256d_search(const uint8_t header[MINED_HEADER_SIZE],
 	uint8_t tail[BLOCK_SIZE], second[BLOCK_SIZE], hash[32];
 	SHA256_CTX start, middle, context;
 	uint32_t highest = little_get32(target + 28);
+
 	SHA256_Init(&start);
 	middle = start;
 	SHA256_Transform(&middle, header);
@@ -102,6 +104,7 @@ bool sha256d_search(const uint8_t header[MINED_HEADER_SIZE],
 	pad(second, sizeof(hash), sizeof(hash));
 	for (uint32_t i = 0; i < count; i++) {
 		uint32_t tried = from + i;
+
 		little_put32(tail + POW_NONCE_AT - BLOCK_SIZE, tried);
 		memcpy(context.h, middle.h, sizeof(context.h));
 		SHA256_Transform(&context, tail);

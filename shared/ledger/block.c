@@ -14,6 +14,7 @@ enum err block_open_header(struct block_ref *out, struct view header_bytes,
 {
 	struct header header;
 	enum err err = header_decode(&header, header_bytes);
+
 	if (err != ERR_OK)
 		return err;
 	if (header.version != PROTOCOL_VERSION)
@@ -38,6 +39,7 @@ enum err block_open(
 	struct signature signature;
 	struct view header_bytes;
 	enum err err;
+
 	if (bytes.size > BLOCK_BYTES_MAX)
 		return ERR_LENGTH;
 	/* The block is an array of four members (`block` in ledger.cddl). Only
@@ -62,6 +64,7 @@ enum err block_verify(const struct block_ref *block, const struct hash *network)
 struct hash block_items_root(const struct view *items, size_t count)
 {
 	struct hash leaves[BLOCK_TXS_MAX];
+
 	CHECK(count <= BLOCK_TXS_MAX);
 	for (size_t i = 0; i < count; i++)
 		leaves[i] = merkle_leaf(items[i]);
@@ -71,6 +74,7 @@ struct hash block_items_root(const struct view *items, size_t count)
 bool block_is_whole(const struct header *header, const struct block *body)
 {
 	struct hash txs, receipts;
+
 	if (body->txs_count != body->receipts_count)
 		return false;
 	txs = block_items_root(body->txs, body->txs_count);

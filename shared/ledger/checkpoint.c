@@ -10,6 +10,7 @@
 size_t quorum_of(size_t voters, size_t liars)
 {
 	size_t quorum = (voters + liars + 2) / 2;
+
 	return quorum < voters ? quorum : voters;
 }
 
@@ -19,6 +20,7 @@ static bool is_among_greatest(
 	const uint32_t *weights, size_t voters, size_t at, size_t count)
 {
 	size_t greater = 0;
+
 	for (size_t i = 0; i < voters && greater < count; i++)
 		greater += weights[i] > weights[at] ||
 			   (weights[i] == weights[at] && i < at);
@@ -29,6 +31,7 @@ static bool is_among_greatest(
 static size_t sum_greatest(const uint32_t *weights, size_t count, size_t most)
 {
 	size_t sum = 0;
+
 	for (size_t i = 0; i < count; i++) {
 		if (is_among_greatest(weights, count, i, most))
 			sum += weights[i];
@@ -39,6 +42,7 @@ static size_t sum_greatest(const uint32_t *weights, size_t count, size_t most)
 size_t quorum_of_weights(const uint32_t *weights, size_t count, size_t liars)
 {
 	size_t all = sum_greatest(weights, count, count);
+
 	/* If no vote counts, nothing can become final. */
 	if (count > 0 && all == 0)
 		return 1;
@@ -49,12 +53,14 @@ int64_t weights_margin(const uint32_t *weights, size_t count, size_t liars)
 {
 	int64_t all = (int64_t)sum_greatest(weights, count, count);
 	int64_t lies = (int64_t)sum_greatest(weights, count, liars);
+
 	return all > 0 ? all - 3 * lies : INT64_MIN;
 }
 
 static size_t find(const struct signers *signers, const struct key *key)
 {
 	size_t at = 0;
+
 	while (at < signers->count && !key_equal(&signers->keys[at], key))
 		at++;
 	return at;
@@ -68,6 +74,7 @@ bool signers_have(const struct signers *signers, const struct key *key)
 size_t signers_weight(const struct signers *signers, const struct key *key)
 {
 	size_t at = find(signers, key);
+
 	return at < signers->count ? signers->weights[at] : 0;
 }
 
@@ -75,6 +82,7 @@ void signers_set(
 	struct signers *signers, const struct key *key, uint32_t weight)
 {
 	size_t at = find(signers, key);
+
 	if (at == SIGNERS_MAX)
 		return; /* cannot happen: the ledger allows fewer nodes */
 	signers->keys[at] = *key;
@@ -85,6 +93,7 @@ void signers_set(
 void signers_remove(struct signers *signers, const struct key *key)
 {
 	size_t at = find(signers, key);
+
 	if (at == signers->count)
 		return;
 	signers->count--;
@@ -132,6 +141,7 @@ static struct view encode(uint8_t out[CHECKPOINT_STATEMENT_BYTES_MAX],
 {
 	size_t size = checkpoint_statement_encode(
 		out, CHECKPOINT_STATEMENT_BYTES_MAX, statement);
+
 	CHECK(size > 0);
 	return view_of(out, size);
 }
@@ -151,6 +161,7 @@ struct signed_checkpoint checkpoint_sign(enum message_type type,
 	struct signed_checkpoint out = {
 		.statement = *statement, .signer = pair->key};
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 	signature_make(&out.signature, pair, message_name(type), network,
 		encode(bytes, statement));
 	return out;
@@ -160,6 +171,7 @@ enum err checkpoint_verify(const struct signed_checkpoint *checkpoint,
 	enum message_type type, const struct hash *network)
 {
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 	return signature_check(&checkpoint->signature, &checkpoint->signer,
 		message_name(type), network,
 		encode(bytes, &checkpoint->statement));
@@ -175,6 +187,7 @@ size_t checkpoint_to_bytes(uint8_t out[CHECKPOINT_BYTES_MAX],
 		.signature = checkpoint->signature,
 	};
 	size_t size = checkpoint_encode(out, CHECKPOINT_BYTES_MAX, &message);
+
 	CHECK(size > 0);
 	return size;
 }
@@ -184,6 +197,7 @@ enum err checkpoint_open(struct signed_checkpoint *out, struct view bytes)
 	struct checkpoint message;
 	struct checkpoint_statement statement;
 	enum err err = checkpoint_decode(&message, bytes);
+
 	if (err == ERR_OK)
 		err = checkpoint_statement_decode(&statement, message.body);
 	if (err != ERR_OK)
@@ -203,8 +217,10 @@ enum err endorsements_verify(struct view statement,
 	const struct hash *network, const struct signers *signers)
 {
 	size_t weight = 0;
+
 	for (size_t i = 0; i < count; i++) {
 		const struct endorsement *by = &endorsements[i];
+
 		if (i > 0 && memcmp(by->signer.bytes, by[-1].signer.bytes,
 				     KEY_SIZE) <= 0)
 			return ERR_ENCODING;
@@ -224,6 +240,7 @@ enum err certificate_verify(struct checkpoint_statement *out,
 	struct checkpoint_statement statement;
 	enum err err =
 		checkpoint_statement_decode(&statement, certificate->statement);
+
 	if (err == ERR_OK)
 		err = endorsements_verify(certificate->statement,
 			certificate->endorsements,
@@ -239,6 +256,7 @@ static enum err check_both(enum message_type type,
 {
 	enum err err = check(type, evidence->first, &evidence->signer,
 		&evidence->first_signature, network);
+
 	return err != ERR_OK ? err
 			     : check(type, evidence->second, &evidence->signer,
 				       &evidence->second_signature, network);
@@ -249,6 +267,7 @@ enum err double_signing_verify(
 {
 	struct checkpoint_statement first, second;
 	enum err err = checkpoint_statement_decode(&first, evidence->first);
+
 	if (err == ERR_OK)
 		err = checkpoint_statement_decode(&second, evidence->second);
 	if (err == ERR_OK &&

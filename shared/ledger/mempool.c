@@ -62,12 +62,14 @@ size_t mempool_bytes(uint32_t txs_max, size_t bytes_max)
 		      turns_bytes(txs_max) +
 		      2 * (size_t)txs_max * sizeof(struct mempool_slot) +
 		      2 * bytes_max + 4 * 64;
+
 	return (size + 63) / 64 * 64;
 }
 
 struct mempool *mempool_init(void *memory, uint32_t txs_max, size_t bytes_max)
 {
 	struct mempool *pool = memory;
+
 	CHECK((uintptr_t)memory % 64 == 0);
 	CHECK(bytes_max > 0 && bytes_max < SIZE_MAX / 4);
 	*pool = (struct mempool){.bytes_max = bytes_max};
@@ -91,6 +93,7 @@ static struct mempool_entry *find(const struct mempool *pool,
 {
 	struct mempool_key key = {*wallet, *id};
 	uint32_t index = table_find(pool->entries, &key);
+
 	return index == TABLE_NONE ? NULL : table_at(pool->entries, index);
 }
 
@@ -98,8 +101,10 @@ static void close_gaps(struct mempool *pool)
 {
 	uint32_t end = 0;
 	size_t bytes_end = 0;
+
 	for (uint32_t at = pool->first; at < pool->end; at++) {
 		struct mempool_slot slot = pool->queue[at];
+
 		if (slot.entry == TABLE_NONE)
 			continue;
 		struct mempool_entry *entry =
@@ -123,6 +128,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 	const struct tx *body = &tx->body;
 	struct mempool_entry *entry = find(pool, &body->wallet, &body->id);
 	uint32_t count = mempool_count(pool);
+
 	if (entry != NULL) {
 		if (!hash_equal(&entry->hash, &tx->hash))
 			return ERR_REPLAY;
@@ -137,6 +143,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 		close_gaps(pool);
 	CHECK(pool->end < 2 * pool->entries->capacity);
 	CHECK(tx->bytes.size <= 2 * pool->bytes_max - pool->bytes_end);
+
 	struct mempool_key key = {body->wallet, body->id};
 	uint32_t index = table_put(pool->entries, &key);
 	entry = table_at(pool->entries, index);
@@ -164,6 +171,7 @@ bool mempool_find(const struct mempool *pool, const struct key *wallet,
 	const struct id *id, struct hash *tx_hash)
 {
 	const struct mempool_entry *entry = find(pool, wallet, id);
+
 	if (entry == NULL)
 		return false;
 	*tx_hash = entry->hash;
@@ -174,6 +182,7 @@ bool mempool_contains(const struct mempool *pool, const struct tx_view *tx)
 {
 	const struct mempool_entry *entry =
 		find(pool, &tx->body.wallet, &tx->body.id);
+
 	return entry != NULL &&
 	       view_equal(tx->bytes,
 		       view_of(pool->bytes + entry->offset, entry->size));
@@ -183,6 +192,7 @@ void mempool_remove(
 	struct mempool *pool, const struct key *wallet, const struct id *id)
 {
 	struct mempool_entry *entry = find(pool, wallet, id);
+
 	if (entry == NULL)
 		return;
 	struct mempool_slot *slot = &pool->queue[entry->slot];
@@ -190,6 +200,7 @@ void mempool_remove(
 	turns_remove(pool->turns, slot->entry);
 	table_remove(pool->entries, slot->entry);
 	slot->entry = TABLE_NONE;
+
 	/* Remove gaps at the front of the queue, where every walk begins. */
 	while (pool->first < pool->end &&
 		pool->queue[pool->first].entry == TABLE_NONE)
@@ -215,8 +226,10 @@ size_t mempool_bytes_used(const struct mempool *pool)
 static uint32_t slot_from(const struct mempool *pool, uint64_t sequence)
 {
 	uint32_t low = pool->first, high = pool->end;
+
 	while (low < high) {
 		uint32_t middle = low + (high - low) / 2;
+
 		if (pool->queue[middle].sequence < sequence)
 			low = middle + 1;
 		else
@@ -242,11 +255,13 @@ bool mempool_next(
 	const struct mempool *pool, uint64_t *cursor, struct mempool_item *out)
 {
 	uint32_t at = slot_from(pool, *cursor);
+
 	while (at < pool->end && pool->queue[at].entry == TABLE_NONE)
 		at++;
 	if (at == pool->end)
 		return false;
 	const struct mempool_slot *slot = &pool->queue[at];
+
 	*out = item_of(pool, table_at(pool->entries, slot->entry));
 	*cursor = slot->sequence + 1;
 	return true;
@@ -267,6 +282,7 @@ bool mempool_next_turn(const struct mempool *pool, struct turns_walk *walk,
 	struct mempool_item *out)
 {
 	uint32_t index = turns_next(pool->turns, walk);
+
 	if (index == TABLE_NONE)
 		return false;
 	*out = item_of(pool, table_at(pool->entries, index));

@@ -44,6 +44,7 @@ struct turns *turns_init(void *memory, uint32_t max)
 {
 	struct turns *turns = memory;
 	struct arena *arena = &turns->arena;
+
 	*turns = (struct turns){.max = max};
 	arena_init(arena, turns + 1, turns_bytes(max) - sizeof(*turns),
 		turns->journal, sizeof(turns->journal));
@@ -66,6 +67,7 @@ static uint64_t take_turn(
 	const struct turns *turns, struct waiting_party *party)
 {
 	uint64_t turn = party->next_turn;
+
 	if (turn < turns->turn)
 		turn = turns->turn;
 	/* An item can stay for long while others of its party come and go. */
@@ -79,6 +81,7 @@ void turns_add(struct turns *turns, const struct key *party, uint32_t item,
 	size_t bytes)
 {
 	uint32_t index = table_find(turns->parties, party);
+
 	CHECK(item < turns->max && turns->count < turns->max);
 	if (index == TABLE_NONE)
 		index = table_put(turns->parties, party);
@@ -95,6 +98,7 @@ void turns_add(struct turns *turns, const struct key *party, uint32_t item,
 	turns->count++;
 	if (turns->end <= self->turn)
 		turns->end = self->turn + 1;
+
 	struct turn_list *list = list_of(turns, self->turn);
 	self->before = list->last;
 	*(list->last == TABLE_NONE ? &list->first
@@ -107,6 +111,7 @@ void turns_remove(struct turns *turns, uint32_t item)
 	const struct turn_item *self = &turns->items[item];
 	struct turn_list *list = list_of(turns, self->turn);
 	struct waiting_party *of = table_at(turns->parties, self->party);
+
 	*(self->before == TABLE_NONE ? &list->first
 				     : &turns->items[self->before].next) =
 		self->next;
@@ -127,6 +132,7 @@ struct turns_use turns_used_by(
 	const struct turns *turns, const struct key *party)
 {
 	uint32_t index = table_find(turns->parties, party);
+
 	if (index == TABLE_NONE)
 		return (struct turns_use){0};
 	const struct waiting_party *of = table_at(turns->parties, index);

@@ -18,6 +18,7 @@ static enum err decode(struct tx_view *tx, struct view bytes)
 {
 	struct envelope envelope;
 	enum err err;
+
 	if (bytes.size > TX_BYTES_MAX)
 		return ERR_LENGTH;
 	err = envelope_decode(&envelope, bytes);
@@ -34,6 +35,7 @@ static enum err decode(struct tx_view *tx, struct view bytes)
 		return err;
 	if (!key_equal(&tx->body.wallet, &envelope.sender))
 		return ERR_KEY;
+
 	tx->bytes = bytes;
 	tx->signed_bytes = envelope.body;
 	memcpy(tx->signature.bytes, envelope.signature.data, SIGNATURE_SIZE);
@@ -44,6 +46,7 @@ enum err tx_open(struct tx_view *out, struct view bytes)
 {
 	struct tx_view tx;
 	enum err err = decode(&tx, bytes);
+
 	if (err != ERR_OK)
 		return err;
 	tx.hash = hash_bytes(tx.signed_bytes);
@@ -55,6 +58,7 @@ void tx_open_again(
 	struct tx_view *out, struct view bytes, const struct hash *hash)
 {
 	enum err err = decode(out, bytes);
+
 	CHECK(err == ERR_OK);
 	out->hash = *hash;
 }
@@ -64,6 +68,7 @@ void tx_read_id(struct key *wallet, struct id *id, struct view bytes)
 	struct envelope envelope;
 	enum err err = envelope_decode(&envelope, bytes);
 	CHECK(err == ERR_OK);
+
 	/* The body is an array of five members (`tx` in ledger.cddl). Its
 	 * wallet is the sender. */
 	struct wire_reader reader = wire_reader_of(envelope.body);
@@ -78,6 +83,7 @@ bool tx_is_plain(const struct tx_view *tx)
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
 		struct wire_reader reader =
 			wire_reader_of(tx->body.ops[i].body);
+
 		/* A malformed operation passes here: see
 		 * tx_ops_are_canonical. */
 		if (!wire_read_skip(&reader, 1))
@@ -92,6 +98,7 @@ bool tx_ops_are_canonical(const struct tx_view *tx)
 		const struct op *op = &tx->body.ops[i];
 		const struct schema_rule *rule =
 			schema_of_op((uint8_t)op->kind);
+
 		if (rule != NULL && !schema_accepts(rule, op->body))
 			return false;
 	}
@@ -108,6 +115,7 @@ size_t tx_sign(uint8_t *out, const struct tx *body, const struct keypair *pair,
 	const struct hash *network)
 {
 	uint8_t bytes[TX_BYTES_MAX];
+
 	CHECK(key_equal(&body->wallet, &pair->key));
 	size_t size = tx_encode(bytes, sizeof(bytes), body);
 	if (size == 0)

@@ -37,6 +37,7 @@ __attribute__((format(printf, 2, 3))) static void append_format(
 {
 	char text[64];
 	va_list arguments;
+
 	va_start(arguments, format);
 	int size = vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
@@ -187,6 +188,7 @@ const char *json_line(struct json *json)
 enum err json_print(struct json *json, FILE *file)
 {
 	const char *line = json_line(json);
+
 	if (line == NULL)
 		return ERR_FULL;
 	if (fprintf(file, "%s\n", line) < 0 || fflush(file) != 0)

@@ -69,6 +69,7 @@ static FILE *open_stream(cookie_write_function_t *write)
 {
 	FILE *file =
 		fopencookie(NULL, "w", (cookie_io_functions_t){.write = write});
+
 	CHECK(file != NULL && setvbuf(file, NULL, _IOLBF, BUFSIZ) == 0);
 	return file;
 }
@@ -98,6 +99,7 @@ static void write_json(const char *stamp, enum log_level level,
 	/* JSON escapes one character with up to 6. */
 	char line[8 * LINE_MAX_BYTES];
 	struct json json = json_of(line, sizeof(line));
+
 	json_object(&json, NULL);
 	json_text(&json, "time", stamp);
 	json_text(&json, "level", level_names[level]);
@@ -148,6 +150,7 @@ static void report_lost(void)
 	char text[128];
 	unsigned lost =
 		logger.printer == NULL ? 0 : printer_lost(logger.printer);
+
 	if (lost == 0)
 		return;
 	snprintf(text, sizeof(text),

@@ -13,6 +13,7 @@ void *memory_new(size_t size)
 {
 	void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE,
 		MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+
 	CHECK(memory != MAP_FAILED);
 	/* An error means that the kernel has no huge pages. */
 	(void)madvise(memory, size, MADV_HUGEPAGE);

@@ -333,6 +333,7 @@ static int join_optional(const struct options *options, int argc, char **argv)
 			strncmp(argv[i], "--", 2) == 0
 				? find(options, argv[i] + 2)
 				: NULL;
+
 		if (setting == NULL || !setting->optional ||
 			argv[i + 1][0] == '-' ||
 			strchr(argv[i + 1], '.') == NULL)

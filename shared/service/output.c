@@ -30,6 +30,7 @@ static struct {
 static ssize_t write_parts(void *cookie, const char *bytes, size_t size)
 {
 	size_t done = 0;
+
 	(void)cookie;
 	while (done < size) {
 		struct pollfd out = {STDOUT_FILENO, POLLOUT, 0};
@@ -51,6 +52,7 @@ void output_on_blocked(void (*act)(void *context), void *context)
 {
 	FILE *file = fopencookie(
 		NULL, "w", (cookie_io_functions_t){.write = write_parts});
+
 	CHECK(file != NULL);
 	on_blocked.act = act;
 	on_blocked.context = context;
@@ -66,6 +68,7 @@ static struct {
 static ssize_t put_line(void *cookie, const char *text, size_t size)
 {
 	unsigned lost = printer_lost(background.printer);
+
 	(void)cookie;
 	if (lost > 0) {
 		char line[128];
@@ -75,6 +78,7 @@ static ssize_t put_line(void *cookie, const char *text, size_t size)
 				: "%u lines were lost, because nobody read "
 				  "them\n",
 			lost);
+
 		(void)printer_put(background.printer, line, (size_t)used);
 	}
 	return printer_put(background.printer, text, size) ? (ssize_t)size : 0;
@@ -89,6 +93,7 @@ void output_in_background(bool json)
 {
 	FILE *file = fopencookie(
 		NULL, "w", (cookie_io_functions_t){.write = put_line});
+
 	CHECK(file != NULL && atexit(flush_background) == 0);
 	background.printer = printer_start(STDOUT_FILENO);
 	background.json = json;
@@ -99,6 +104,7 @@ void output_line(const char *format, ...)
 {
 	char line[LINE_BYTES_MAX];
 	va_list arguments;
+
 	va_start(arguments, format);
 	vsnprintf(line, sizeof(line), format, arguments);
 	va_end(arguments);
@@ -112,6 +118,7 @@ bool output_flush(const char *program)
 	bool failed = fflush(stdout) != 0 ||
 		      (background.printer != NULL &&
 			      !printer_flush(background.printer));
+
 	if (!failed && !ferror(stdout))
 		return true;
 	if (poll(&reader, 1, 0) == 1 && (reader.revents & POLLERR) != 0)

@@ -42,6 +42,7 @@ static bool write_line(int fd, const char *line, size_t size)
 {
 	while (size > 0) {
 		ssize_t written = write(fd, line, size);
+
 		if (written >= 0) {
 			line += written;
 			size -= (size_t)written;
@@ -61,8 +62,10 @@ static unsigned write_lines(int fd, const char *text, size_t size)
 {
 	const char *end = text + size;
 	unsigned failures = 0;
+
 	while (text < end) {
 		const char *next = memchr(text, '\n', (size_t)(end - text));
+
 		next = next == NULL ? end : next + 1;
 		failures += !write_line(fd, text, (size_t)(next - text));
 		text = next;
@@ -79,12 +82,14 @@ static void *work(void *argument)
 {
 	struct printer *printer = argument;
 	char *other = malloc(BUFFER_BYTES);
+
 	CHECK(other != NULL);
 	pthread_mutex_lock(&printer->lock);
 	for (;;) {
 		char *text = printer->waiting;
 		size_t size = printer->size;
 		unsigned failures;
+
 		if (size == 0) {
 			pthread_cond_wait(&printer->changed, &printer->lock);
 			continue;
@@ -111,6 +116,7 @@ struct printer *printer_start(int fd)
 	sigset_t all, before;
 	pthread_t thread;
 	int failed;
+
 	CHECK(printer != NULL);
 	printer->fd = fd;
 	printer->waiting = malloc(BUFFER_BYTES);
@@ -139,6 +145,7 @@ static bool wait_until_idle(struct printer *printer, time_ms ms)
 		.tv_sec = until / 1000,
 		.tv_nsec = until % 1000 * 1000000,
 	};
+
 	while (!is_idle(printer)) {
 		if (pthread_cond_timedwait(&printer->changed, &printer->lock,
 			    &at) == ETIMEDOUT)
@@ -150,6 +157,7 @@ static bool wait_until_idle(struct printer *printer, time_ms ms)
 bool printer_put(struct printer *printer, const char *text, size_t size)
 {
 	bool failed;
+
 	pthread_mutex_lock(&printer->lock);
 	if (printer->size + size > BUFFER_BYTES ||
 		(printer->lost > 0 && !is_idle(printer))) {
@@ -170,6 +178,7 @@ bool printer_put(struct printer *printer, const char *text, size_t size)
 unsigned printer_lost(struct printer *printer)
 {
 	unsigned lost = 0;
+
 	pthread_mutex_lock(&printer->lock);
 	if (is_idle(printer) && !printer->failed) {
 		lost = printer->lost;
@@ -182,6 +191,7 @@ unsigned printer_lost(struct printer *printer)
 bool printer_flush(struct printer *printer)
 {
 	bool done;
+
 	pthread_mutex_lock(&printer->lock);
 	done = wait_until_idle(printer, FLUSH_MS) && !printer->failed;
 	pthread_mutex_unlock(&printer->lock);

@@ -72,6 +72,7 @@ void systemd_ready(void)
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	const char *path = getenv("NOTIFY_SOCKET");
 	size_t size = path == NULL ? 0 : strlen(path);
+
 	if (size == 0 || size >= sizeof(address.sun_path))
 		return;
 	memcpy(address.sun_path, path, size);
@@ -95,6 +96,7 @@ bool systemd_reads_log(void)
 	const char *journal = getenv("JOURNAL_STREAM");
 	struct stat status;
 	char own[48];
+
 	if (journal == NULL || fstat(STDERR_FILENO, &status) != 0)
 		return false;
 	snprintf(own, sizeof(own), "%llu:%llu",

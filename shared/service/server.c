@@ -73,6 +73,7 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 	enum err err, struct view frame)
 {
 	char text[EXPLAIN_TEXT_SIZE];
+
 	if (explain_frame(text, frame, err))
 		server_refuse_because(server, origin, err, text);
 	else

@@ -56,6 +56,7 @@ struct backup {
 static bool is_segment(const char *name)
 {
 	struct segment segment;
+
 	return segment_parse_name(&segment, name);
 }
 
@@ -64,6 +65,7 @@ static bool is_segment(const char *name)
 static int copy_log(const struct folders *folders)
 {
 	int error = files_each(folders->to, is_segment, files_remove, folders);
+
 	if (error == 0)
 		error = files_copy(folders, VOTE);
 	if (error == 0)
@@ -77,6 +79,7 @@ static int copy_log(const struct folders *folders)
 static int take_old_segment(const struct folders *folders, const char *name)
 {
 	struct segment segment;
+
 	return segment_parse_name(&segment, name) &&
 			       segment.first <= folders->below
 		       ? files_take(folders, name)
@@ -94,6 +97,7 @@ static int add_old_segments(const struct backup *backup, uint64_t base)
 		.below = base,
 	};
 	int error;
+
 	snprintf(path, sizeof(path), "%s/log", backup->draft);
 	folders.to = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (folders.to < 0)
@@ -110,6 +114,7 @@ static enum err open_vote(struct vote_file *vote, struct disk *disk,
 	const char *directory, char why[200])
 {
 	enum err err = disk_open(disk, directory, "log", why);
+
 	if (err)
 		return err;
 	err = vote_file_open(vote, disk);
@@ -133,6 +138,7 @@ static enum err check_join(const struct backup *backup,
 	const struct vote_data *vote, char why[200])
 {
 	const struct vote_data *last = &backup->last_vote;
+
 	if (memcmp(last->salt, vote->salt, RECORD_SALT) != 0)
 		snprintf(why, 200,
 			"%.80s is a backup of another node, or of this one "
@@ -154,12 +160,14 @@ static enum err join(struct backup *backup, char why[200])
 	struct vote_file vote;
 	struct disk disk;
 	enum err err = open_vote(&vote, &disk, backup->draft, why);
+
 	if (err)
 		return err;
 	err = check_join(backup, &vote.data, why);
 	backup->deleted = vote.data.base;
 	if (!err && backup->last_vote.base < backup->deleted) {
 		int error = add_old_segments(backup, backup->deleted);
+
 		if (error) {
 			snprintf(why, 200, "%.120s cannot be copied: %.50s",
 				backup->to, strerror(error));
@@ -178,6 +186,7 @@ static enum err join(struct backup *backup, char why[200])
 static bool has_suffix(const char *name, const char *suffix)
 {
 	size_t size = strlen(name), suffix_size = strlen(suffix);
+
 	return size > suffix_size &&
 	       strcmp(name + size - suffix_size, suffix) == 0;
 }
@@ -202,6 +211,7 @@ static bool is_manifest(const char *name)
 static int compare_size(const struct folders *folders, const char *name)
 {
 	struct stat source, copy;
+
 	return fstatat(folders->from, name, &source, 0) == 0 &&
 			       fstatat(folders->to, name, &copy, 0) == 0 &&
 			       source.st_size == copy.st_size
@@ -215,6 +225,7 @@ static int compare_size(const struct folders *folders, const char *name)
 static int copy_index_file(const struct folders *folders, const char *name)
 {
 	int error;
+
 	if (is_table(name) && compare_size(folders, name) == 0)
 		return 0;
 	error = is_table(name) ? files_take(folders, name)
@@ -229,6 +240,7 @@ static int copy_index(const struct folders *folders)
 {
 	int from = folders->from, to = folders->to;
 	int error = files_each(to, is_data, files_remove, folders);
+
 	if (error == 0)
 		error = files_each(to, is_manifest, files_remove, folders);
 	for (int i = 0; i < TRIES && (error == 0 || error == EAGAIN); i++) {
@@ -254,6 +266,7 @@ static bool has_state(struct index *index, const struct block_log *log)
 	size_t header_size, size = sizeof(part);
 	struct signature signature;
 	uint64_t height = block_log_tip(log), total;
+
 	return block_log_base(log) == 0 ||
 	       (index_find_snapshot(index, &height, header, &header_size,
 			&signature, 0, part, &size, &total) &&
@@ -267,6 +280,7 @@ static enum err check(struct backup *backup, char why[200])
 	struct block_log *log = NULL;
 	uint64_t bad = 0;
 	enum err err = block_log_open_whole(&log, copy, &bad, why);
+
 	if (err == ERR_DAMAGED && bad > 0 && bad <= backup->last_vote.acked)
 		backup->copies_all = true;
 	if (err == ERR_DAMAGED && bad > 0 && bad <= backup->deleted) {
@@ -308,6 +322,7 @@ static enum err copy(
 		.to = to->log.fd,
 		.last = links ? backup->last.log.fd : -1};
 	int error = copy_index(&index);
+
 	if (error == 0)
 		error = copy_log(&log);
 	if (error == 0)
@@ -324,6 +339,7 @@ static enum err try_once(struct backup *backup, char why[200])
 {
 	struct parts parts = {.log = {-1, -1}, .index = {-1, -1}};
 	enum err err = directory_lock(&parts.log, backup->draft, "log", why);
+
 	if (err == ERR_OK)
 		err = directory_lock(&parts.index, backup->draft, "index", why);
 	if (err == ERR_OK)
@@ -338,6 +354,7 @@ static enum err try_once(struct backup *backup, char why[200])
 static enum err try_often(struct backup *backup, char why[200])
 {
 	enum err err = ERR_DAMAGED;
+
 	for (int i = 0; i < TRIES && err == ERR_DAMAGED; i++)
 		err = try_once(backup, why);
 	return err;
@@ -350,6 +367,7 @@ static enum err open_part(struct directory *out, const char *directory,
 	const char *name, char why[200])
 {
 	char path[PATH_SIZE];
+
 	snprintf(path, sizeof(path), "%s/%s", directory, name);
 	out->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (out->fd >= 0)
@@ -363,6 +381,7 @@ static enum err open_parts(
 	struct parts *out, const char *directory, char why[200])
 {
 	enum err err = open_part(&out->log, directory, "log", why);
+
 	if (err == ERR_OK)
 		err = open_part(&out->index, directory, "index", why);
 	if (err != ERR_OK || faccessat(out->index.fd, "CURRENT", F_OK, 0) == 0)
@@ -382,6 +401,7 @@ static enum err open_last(struct backup *backup, char why[200])
 	struct vote_file vote;
 	struct disk disk;
 	enum err err;
+
 	snprintf(path, sizeof(path), "%s/log/" VOTE, backup->to);
 	if (access(path, F_OK) != 0)
 		return ERR_OK;
@@ -408,9 +428,11 @@ static bool is_file(const char *name)
 static void remove_draft(const struct backup *backup)
 {
 	static const char *const names[] = {"log", "index"};
+
 	for (size_t i = 0; i < 2; i++) {
 		char path[PATH_SIZE + 8];
 		struct folders folders;
+
 		snprintf(path, sizeof(path), "%s/%s", backup->draft, names[i]);
 		folders.to = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 		if (folders.to < 0)
@@ -427,6 +449,7 @@ static enum err replace(
 	const struct backup *backup, const char *name, char why[200])
 {
 	char from[PATH_SIZE + 8], to[PATH_SIZE + 8];
+
 	snprintf(from, sizeof(from), "%s/%s", backup->draft, name);
 	snprintf(to, sizeof(to), "%s/%s", backup->to, name);
 	if ((renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE) == 0 ||
@@ -451,6 +474,7 @@ enum err backup_make(const char *directory, const char *to, time_ms now,
 	};
 	struct directory whole = {-1, -1};
 	enum err err = open_parts(&backup.from, directory, why);
+
 	snprintf(backup.draft, sizeof(backup.draft), "%s/new", to);
 	if (err == ERR_OK)
 		err = directory_lock(&whole, to, ".", why);

@@ -18,6 +18,7 @@ static int copy_part(int to, const uint8_t *part, size_t size, off_t at)
 {
 	static const uint8_t zeros[PART];
 	ssize_t written;
+
 	if (memcmp(part, zeros, size) == 0)
 		return 0;
 	written = pwrite(to, part, size, at);
@@ -35,6 +36,7 @@ static int copy_parts(int from, int to)
 	/* Read the time first: if the file changes during the copy, the copy
 	 * has an older time, and the next backup copies the file again. */
 	int error = fstat(from, &status) == 0 ? 0 : errno;
+
 	CHECK(part != NULL);
 	while (error == 0 && size > 0) {
 		size = pread(from, part, PART, at);
@@ -59,6 +61,7 @@ int files_copy(const struct folders *folders, const char *name)
 	int in = openat(folders->from, name, O_RDONLY | O_CLOEXEC);
 	int out = -1;
 	int error = in < 0 ? errno : 0;
+
 	/* Remove an existing file: the last backup may have a link to it. */
 	if (error == 0 && unlinkat(folders->to, name, 0) != 0 &&
 		errno != ENOENT)
@@ -78,6 +81,7 @@ int files_copy(const struct folders *folders, const char *name)
 static bool is_unchanged(const struct folders *folders, const char *name)
 {
 	struct stat now, last;
+
 	return folders->last >= 0 &&
 	       fstatat(folders->from, name, &now, 0) == 0 &&
 	       fstatat(folders->last, name, &last, 0) == 0 &&
@@ -107,6 +111,7 @@ int files_each(int listed, bool (*wants)(const char *name),
 	DIR *stream = fd < 0 ? NULL : fdopendir(fd);
 	const struct dirent *entry;
 	int error = stream == NULL ? errno : 0;
+
 	while (error == 0 && (entry = readdir(stream)) != NULL) {
 		if (wants(entry->d_name))
 			error = act(folders, entry->d_name);

@@ -37,6 +37,7 @@ static _Noreturn void failed(
 	const struct block_log *log, const char *what, int error)
 {
 	char name[DISK_NAME_MAX] = "";
+
 	if (log->segment_count)
 		segment_name(name, &log->segments[log->segment_count - 1]);
 	disk_failed(&log->disk, what, name, error);
@@ -45,6 +46,7 @@ static _Noreturn void failed(
 static void sync_file(struct block_log *log)
 {
 	int error = log->disk.ops->sync(log->disk.context, log->file);
+
 	if (error)
 		failed(log, "fdatasync", error);
 }
@@ -54,6 +56,7 @@ void block_log_add_segment(struct block_log *log, const struct segment *segment)
 	if (log->segment_count == log->segment_capacity) {
 		size_t capacity =
 			log->segment_capacity ? 2 * log->segment_capacity : 16;
+
 		log->segments = realloc(
 			log->segments, capacity * sizeof(*log->segments));
 		CHECK(log->segments);
@@ -78,6 +81,7 @@ void block_log_free(struct block_log *log)
 void block_log_close(struct block_log **log)
 {
 	struct disk disk;
+
 	if (!*log)
 		return;
 	block_log_sync(*log);
@@ -91,6 +95,7 @@ void block_log_close(struct block_log **log)
 uint64_t block_log_base(const struct block_log *log)
 {
 	uint64_t base;
+
 	block_log_lock(log);
 	base = log->base;
 	block_log_unlock(log);
@@ -100,6 +105,7 @@ uint64_t block_log_base(const struct block_log *log)
 uint64_t block_log_tip(const struct block_log *log)
 {
 	uint64_t tip;
+
 	block_log_lock(log);
 	tip = log->tip;
 	block_log_unlock(log);
@@ -116,6 +122,7 @@ static void roll(struct block_log *log)
 		.epoch = log->vote_file.data.epoch,
 		.size = log->segment_size,
 	};
+
 	block_log_sync(log);
 	if (log->file >= 0)
 		log->disk.ops->close(log->disk.context, log->file);
@@ -139,6 +146,7 @@ void block_log_append(struct block_log *log, uint64_t height, struct view block)
 	uint32_t span;
 	uint32_t end;
 	int error = 0;
+
 	CHECK(height == log->tip + 1);
 	CHECK(block.size > 0 && block.size <= LOG_BLOCK_MAX);
 	span = record_span(head.size);
@@ -152,6 +160,7 @@ void block_log_append(struct block_log *log, uint64_t height, struct view block)
 	end = segment->used + span;
 	if (end > log->zeroed) {
 		uint32_t left = segment->size - end;
+
 		log->zeroed = end + (left < ZERO_AHEAD ? left : ZERO_AHEAD);
 		error = disk_write_zeros(
 			&log->disk, log->file, log->zeroed - end, end);
@@ -171,6 +180,7 @@ void block_log_append(struct block_log *log, uint64_t height, struct view block)
 void block_log_sync(struct block_log *log)
 {
 	struct vote_data *data = &log->vote_file.data;
+
 	if (log->synced == log->tip)
 		return;
 	sync_file(log);
@@ -185,8 +195,10 @@ void block_log_remove_segments(
 	struct block_log *log, struct segment *segments, size_t count)
 {
 	int error = 0;
+
 	for (size_t i = 0; i < count && !error; i++) {
 		char name[DISK_NAME_MAX];
+
 		segment_name(name, &segments[i]);
 		error = log->disk.ops->remove(log->disk.context, name);
 	}
@@ -207,6 +219,7 @@ static void reopen_last(struct block_log *log)
 	struct record_head head;
 	char name[DISK_NAME_MAX];
 	int error;
+
 	if (log->file >= 0)
 		log->disk.ops->close(log->disk.context, log->file);
 	log->file = -1;
@@ -245,11 +258,13 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	size_t gone_count;
 	uint32_t end = 0;
 	int error;
+
 	data->epoch++;
 	data->cut = height;
 	data->base = base;
 	data->acked = height;
 	vote_file_save(&log->vote_file);
+
 	block_log_lock(log);
 	while (kept > 0 &&
 		(height == base || log->segments[kept - 1].first > height))
@@ -260,6 +275,7 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	segment = last_segment(log);
 	if (segment) {
 		uint32_t count = (uint32_t)(height - segment->first + 1);
+
 		end = segment->used;
 		segment->used = segment_end(segment, count - 1);
 		segment->count = count;
@@ -268,6 +284,7 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	log->tip = height;
 	log->removals++;
 	block_log_unlock(log);
+
 	reopen_last(log);
 	if (segment && end > segment->used) {
 		error = disk_write_zeros(&log->disk, log->file,
@@ -296,6 +313,7 @@ void block_log_truncate(struct block_log *log, uint64_t height)
 static void mark_tip_lost(struct block_log *log)
 {
 	struct vote_data *data = &log->vote_file.data;
+
 	if (data->lost_tip < log->tip)
 		data->lost_tip = log->tip;
 }
@@ -313,6 +331,7 @@ void block_log_discard(struct block_log *log, uint64_t height)
 static uint64_t sum_bytes(const struct block_log *log)
 {
 	uint64_t bytes = 0;
+
 	for (size_t i = 0; i < log->segment_count; i++)
 		bytes += log->segments[i].size;
 	return bytes;
@@ -321,6 +340,7 @@ static uint64_t sum_bytes(const struct block_log *log)
 uint64_t block_log_bytes(const struct block_log *log)
 {
 	uint64_t bytes;
+
 	block_log_lock(log);
 	bytes = sum_bytes(log);
 	block_log_unlock(log);
@@ -332,6 +352,7 @@ uint64_t block_log_surplus(const struct block_log *log, uint64_t bytes_max)
 	uint64_t height;
 	uint64_t bytes;
 	size_t i = 0;
+
 	block_log_lock(log);
 	height = log->base;
 	bytes = sum_bytes(log);
@@ -347,6 +368,7 @@ void block_log_compact(struct block_log *log, uint64_t height)
 {
 	struct segment *gone;
 	size_t count = 0;
+
 	while (count + 1 < log->segment_count &&
 		log->segments[count + 1].first <= height + 1)
 		count++;
@@ -382,6 +404,7 @@ void block_log_clear(struct block_log *log)
 void block_log_save_vote(struct block_log *log, struct view record)
 {
 	struct vote_data *data = &log->vote_file.data;
+
 	CHECK(record.size <= VOTE_RECORD_MAX);
 	if (record.size > 0)
 		memcpy(data->record, record.data, record.size);
@@ -393,6 +416,7 @@ size_t block_log_load_vote(
 	const struct block_log *log, uint8_t out[LOG_VOTE_MAX])
 {
 	const struct vote_data *data = &log->vote_file.data;
+
 	memcpy(out, data->record, data->record_size);
 	return data->record_size;
 }
@@ -400,6 +424,7 @@ size_t block_log_load_vote(
 struct disk_space block_log_disk_space(const struct block_log *log)
 {
 	struct disk_space space;
+
 	/* Treat an unknown disk usage as full, because refusing work is
 	 * safe. */
 	if (log->disk.ops->space(log->disk.context, &space) != 0)
@@ -410,6 +435,7 @@ struct disk_space block_log_disk_space(const struct block_log *log)
 uint64_t block_log_lost_tip(const struct block_log *log)
 {
 	uint64_t lost_tip = log->vote_file.data.lost_tip;
+
 	return lost_tip > log->tip ? lost_tip : 0;
 }
 
@@ -426,6 +452,7 @@ bool block_log_is_copy(const struct block_log *log)
 bool block_log_was_marked_whole(const struct block_log *log)
 {
 	const struct vote_data *data = &log->vote_file.data;
+
 	return data->must_recover && data->is_old_mark && !data->is_copy &&
 	       data->lost_tip == 0;
 }
@@ -459,6 +486,7 @@ void block_log_mark_backup(struct block_log *log, uint64_t round)
 void block_log_settle_backup(struct block_log *log)
 {
 	struct vote_data *data = &log->vote_file.data;
+
 	if (data->backup.round == 0 || data->is_copy)
 		return;
 	if (data->is_adopted)

@@ -48,6 +48,7 @@ static int compare_segments(const void *a, const void *b)
 {
 	const struct segment *x = a;
 	const struct segment *y = b;
+
 	if (x->first != y->first)
 		return x->first < y->first ? -1 : 1;
 	return x->epoch < y->epoch ? -1 : x->epoch > y->epoch;
@@ -60,6 +61,7 @@ static enum err list_segments(struct opening *opening)
 	char(*names)[DISK_NAME_MAX] = NULL;
 	int count = disk->ops->list(disk->context, NULL, 0);
 	int again;
+
 	if (count < 0)
 		return io_error(opening, count);
 	names = calloc((size_t)count + 1, sizeof(*names));
@@ -69,6 +71,7 @@ static enum err list_segments(struct opening *opening)
 	again = disk->ops->list(disk->context, names, (size_t)count);
 	for (int i = 0; i < again && i < count; i++) {
 		struct segment *next = &opening->found[opening->found_count];
+
 		if (segment_parse_name(next, names[i]))
 			opening->found_count++;
 	}
@@ -83,6 +86,7 @@ static void create_vote_file(struct opening *opening, uint64_t epoch,
 	uint64_t lost_tip, bool must_recover)
 {
 	struct vote_file *vote_file = &opening->log->vote_file;
+
 	vote_file->data = (struct vote_data){
 		.epoch = epoch,
 		.lost_tip = lost_tip,
@@ -97,6 +101,7 @@ static enum err open_vote_file(struct opening *opening)
 {
 	struct block_log *log = opening->log;
 	enum err err = vote_file_open(&log->vote_file, &log->disk);
+
 	if (err == ERR_DAMAGED)
 		return damaged(opening, 0, "the vote file is damaged");
 	if (err == ERR_IO)
@@ -108,6 +113,7 @@ static enum err load_vote_file(struct opening *opening)
 {
 	struct block_log *log = opening->log;
 	enum err err = open_vote_file(opening);
+
 	if (err == ERR_NOT_FOUND && opening->found_count == 0) {
 		create_vote_file(opening, 1, 0, true);
 		return ERR_OK;
@@ -129,8 +135,10 @@ static void split_stale(struct opening *opening)
 {
 	const struct vote_data *data = &opening->log->vote_file.data;
 	size_t kept = 0;
+
 	for (size_t i = 0; i < opening->found_count; i++) {
 		const struct segment *segment = &opening->found[i];
+
 		if (segment->first <= data->base ||
 			(segment->first > data->cut &&
 				segment->epoch < data->epoch))
@@ -146,6 +154,7 @@ static enum err check_tail(struct opening *opening, struct segment_walk *walk,
 {
 	uint64_t next = last->first + last->count;
 	struct segment_tail_info info = segment_check_tail(walk, last);
+
 	opening->dirty = info.dirty;
 	if (info.durable >= next)
 		return damaged(
@@ -176,6 +185,7 @@ static enum err walk_segment(struct opening *opening, struct segment_walk *walk,
 	uint64_t next = log->tip + 1;
 	enum err err = ERR_OK;
 	char name[DISK_NAME_MAX];
+
 	if (segment->first != next)
 		return damaged(opening, next, "it is damaged or missing");
 	segment_name(name, segment);
@@ -211,6 +221,7 @@ static enum err walk_segments(struct opening *opening)
 		.window = malloc(SEGMENT_WINDOW),
 	};
 	enum err err = ERR_OK;
+
 	CHECK(walk.window);
 	log->base = data->base;
 	log->tip = data->base;
@@ -234,6 +245,7 @@ static void clean_last_segment(
 	const struct segment *last = &log->segments[log->segment_count - 1];
 	int error = disk_write_zeros(
 		&log->disk, log->file, end - last->used, last->used);
+
 	if (!error)
 		error = log->disk.ops->sync(log->disk.context, log->file);
 	if (error)
@@ -246,6 +258,7 @@ static void clean_last_segment(
 static void tidy(struct opening *opening)
 {
 	struct block_log *log = opening->log;
+
 	/* block_log_remove_segments also syncs the directory: the name of a new
 	 * segment is perhaps not durable yet. */
 	block_log_remove_segments(log, opening->stale, opening->stale_count);
@@ -260,6 +273,7 @@ static enum err start(
 	struct opening *opening, const struct disk *disk, uint32_t segment_size)
 {
 	struct block_log *log = calloc(1, sizeof(*log));
+
 	CHECK(log);
 	CHECK(segment_size >= SEGMENT_SIZE_MIN &&
 		segment_size <= SEGMENT_SIZE_MAX &&
@@ -278,6 +292,7 @@ static enum err start(
 static enum err finish(struct opening *opening, enum err err, char why[200])
 {
 	struct disk disk = opening->log->disk;
+
 	free(opening->found);
 	free(opening->stale);
 	if (!err)
@@ -308,6 +323,7 @@ static enum err open_on(struct block_log **out, const struct disk *disk,
 {
 	struct opening opening;
 	enum err err = start(&opening, disk, segment_size);
+
 	opening.whole = whole;
 	if (!err)
 		err = load_vote_file(&opening);
@@ -336,6 +352,7 @@ static enum err open_directory(struct block_log **out, const char *directory,
 {
 	struct disk disk;
 	enum err err = disk_open(&disk, directory, "log", why);
+
 	if (err)
 		return err;
 	return open_on(out, &disk, LOG_SEGMENT_SIZE, whole, first_bad, why);
@@ -357,6 +374,7 @@ enum err block_log_open_whole(struct block_log **out, const char *directory,
 static bool is_unused(const struct opening *opening)
 {
 	const struct vote_data *data = &opening->log->vote_file.data;
+
 	return opening->found_count == 0 && data->record_size == 0 &&
 	       !data->must_recover;
 }
@@ -370,6 +388,7 @@ static enum err set_trust(struct opening *opening, enum trust trust)
 {
 	struct vote_file *vote_file = &opening->log->vote_file;
 	enum err err = open_vote_file(opening);
+
 	if (trust == TRUST_NEW && err == ERR_NOT_FOUND) {
 		if (opening->found_count > 0)
 			return ERR_EXISTS;
@@ -401,6 +420,7 @@ static enum err trust_directory(
 	struct opening opening;
 	struct disk disk;
 	enum err err = disk_open(&disk, directory, "log", why);
+
 	if (err)
 		return err;
 	err = start(&opening, &disk, LOG_SEGMENT_SIZE);
@@ -436,6 +456,7 @@ static uint64_t highest_seen(struct opening *opening)
 	char name[DISK_NAME_MAX];
 	uint64_t highest;
 	int file;
+
 	if (opening->found_count == 0)
 		return 0;
 	last = &opening->found[opening->found_count - 1];
@@ -455,6 +476,7 @@ static void restart_empty(struct opening *opening)
 {
 	uint64_t lost_tip = highest_seen(opening);
 	uint64_t epoch = 0;
+
 	for (size_t i = 0; i < opening->found_count; i++)
 		if (opening->found[i].epoch > epoch)
 			epoch = opening->found[i].epoch;
@@ -473,6 +495,7 @@ static void cut_damage(struct opening *opening, uint64_t keep)
 	struct block_log *log = opening->log;
 	struct vote_data *data = &log->vote_file.data;
 	uint64_t seen = highest_seen(opening);
+
 	for (size_t i = log->segment_count; i < opening->found_count; i++)
 		opening->stale[opening->stale_count++] = opening->found[i];
 	if (seen < data->acked)
@@ -496,6 +519,7 @@ enum err block_log_repair_on(
 {
 	struct opening opening;
 	enum err err = start(&opening, disk, LOG_SEGMENT_SIZE);
+
 	opening.whole = true;
 	if (!err)
 		err = load_vote_file(&opening);
@@ -504,6 +528,7 @@ enum err block_log_repair_on(
 		err = ERR_OK;
 	} else if (!err) {
 		uint64_t keep;
+
 		split_stale(&opening);
 		err = walk_segments(&opening);
 		keep = opening.log->tip;
@@ -527,6 +552,7 @@ enum err block_log_repair(
 {
 	struct disk disk;
 	enum err err = disk_open(&disk, directory, "log", why);
+
 	if (err)
 		return err;
 	return block_log_repair_on(&disk, first_bad, why);

@@ -22,10 +22,12 @@ static bool find_position(
 	size_t low = 0;
 	size_t high = log->segment_count;
 	uint32_t i;
+
 	if (height <= log->base || height > log->tip)
 		return false;
 	while (high - low > 1) {
 		size_t middle = low + (high - low) / 2;
+
 		if (log->segments[middle].first <= height)
 			low = middle;
 		else
@@ -51,6 +53,7 @@ static enum err read_block(const struct block_log *log,
 	enum err err = ERR_DAMAGED;
 	uint32_t padding_size;
 	int file;
+
 	/* Open the file for each read: there can be more segments than a
 	 * process can have open files, and a removed segment needs no special
 	 * case. */
@@ -84,6 +87,7 @@ enum err block_log_read(
 		bool changed;
 		bool here;
 		enum err err;
+
 		block_log_lock(log);
 		here = find_position(log, height, &position);
 		block_log_unlock(log);

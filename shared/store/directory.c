@@ -32,6 +32,7 @@ static int open_or_create(int at, const char *name)
 	int fd;
 	int parent;
 	int synced;
+
 	if (mkdirat(at, name, 0700) != 0 && errno != EEXIST)
 		return -1;
 	fd = openat(at, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -56,6 +57,7 @@ enum err directory_lock(struct directory *out, const char *parent,
 	struct directory taken = {.fd = -1, .lock = -1};
 	enum err err = ERR_OK;
 	int top = open_or_create(AT_FDCWD, parent);
+
 	if (top < 0)
 		return refuse(why, parent, child, "make the directory", errno);
 	taken.fd = open_or_create(top, child);
@@ -103,6 +105,7 @@ bool sync_parent_directory(const char *path)
 	char copy[PATH_MAX];
 	bool done;
 	int fd;
+
 	snprintf(copy, sizeof(copy), "%s", path);
 	fd = open(dirname(copy), O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
@@ -118,6 +121,7 @@ int write_durably(
 	char draft[PATH_MAX];
 	int error = 0;
 	int fd;
+
 	if (strlen(path) + strlen(".XXXXXX") >= sizeof(draft))
 		return ENAMETOOLONG;
 	snprintf(draft, sizeof(draft), "%s.XXXXXX", path);

@@ -19,6 +19,7 @@ static int real_open(void *context, const char *name, bool make)
 	const struct directory *directory = context;
 	int flags = O_RDWR | O_CLOEXEC | (make ? O_CREAT | O_EXCL : 0);
 	int file = openat(directory->fd, name, flags, 0600);
+
 	return file < 0 ? -errno : file;
 }
 
@@ -32,6 +33,7 @@ static ssize_t real_read(
 	void *context, int file, void *to, size_t size, uint64_t offset)
 {
 	ssize_t got = pread(file, to, size, (off_t)offset);
+
 	(void)context;
 	return got < 0 ? -errno : got;
 }
@@ -40,6 +42,7 @@ static ssize_t real_write(
 	void *context, int file, const void *from, size_t size, uint64_t offset)
 {
 	ssize_t put = pwrite(file, from, size, (off_t)offset);
+
 	(void)context;
 	return put < 0 ? -errno : put;
 }
@@ -55,6 +58,7 @@ static int real_reserve(void *context, int file, uint64_t size)
 static int64_t real_size(void *context, int file)
 {
 	struct stat status;
+
 	(void)context;
 	return fstat(file, &status) == 0 ? status.st_size : -errno;
 }
@@ -71,6 +75,7 @@ static int real_sync(void *context, int file)
 static uint64_t real_identity(void *context, int file)
 {
 	struct statx status;
+
 	(void)context;
 	if (statx(file, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &status) !=
 		0)
@@ -84,6 +89,7 @@ static uint64_t real_identity(void *context, int file)
 static int real_rename(void *context, const char *from, const char *to)
 {
 	const struct directory *directory = context;
+
 	return renameat(directory->fd, from, directory->fd, to) == 0 ? 0
 								     : -errno;
 }
@@ -91,12 +97,14 @@ static int real_rename(void *context, const char *from, const char *to)
 static int real_remove(void *context, const char *name)
 {
 	const struct directory *directory = context;
+
 	return unlinkat(directory->fd, name, 0) == 0 ? 0 : -errno;
 }
 
 static int real_sync_names(void *context)
 {
 	const struct directory *directory = context;
+
 	return fsync(directory->fd) == 0 ? 0 : -errno;
 }
 
@@ -107,8 +115,10 @@ static int real_list(void *context, char (*names)[DISK_NAME_MAX], size_t max)
 	DIR *stream = fd < 0 ? NULL : fdopendir(fd);
 	const struct dirent *entry;
 	size_t count = 0;
+
 	if (!stream) {
 		int error = errno;
+
 		if (fd >= 0)
 			close(fd);
 		return -error;
@@ -134,6 +144,7 @@ static int real_space(void *context, struct disk_space *out)
 	struct statvfs system;
 	uint64_t used;
 	uint64_t usable;
+
 	if (fstatvfs(directory->fd, &system) != 0)
 		return -errno;
 	/* Count like df: without the blocks that are reserved for root. */
@@ -149,6 +160,7 @@ static int real_space(void *context, struct disk_space *out)
 static void real_shut(void *context)
 {
 	struct directory *directory = context;
+
 	directory_unlock(directory);
 	free(directory);
 }
@@ -174,6 +186,7 @@ enum err disk_open(
 	};
 	struct directory *directory = malloc(sizeof(*directory));
 	enum err err;
+
 	CHECK(directory);
 	err = directory_lock(directory, parent, child, why);
 	if (err) {
@@ -189,9 +202,11 @@ int disk_read(const struct disk *disk, int file, void *to, size_t size,
 	uint64_t offset)
 {
 	uint8_t *at = to;
+
 	while (size > 0) {
 		ssize_t got =
 			disk->ops->read(disk->context, file, at, size, offset);
+
 		if (got == -EINTR)
 			continue;
 		if (got <= 0)
@@ -207,9 +222,11 @@ int disk_write(const struct disk *disk, int file, const void *from, size_t size,
 	uint64_t offset)
 {
 	const uint8_t *at = from;
+
 	while (size > 0) {
 		ssize_t put =
 			disk->ops->write(disk->context, file, at, size, offset);
+
 		if (put == -EINTR)
 			continue;
 		if (put <= 0)
@@ -225,9 +242,11 @@ int disk_write_zeros(
 	const struct disk *disk, int file, uint64_t size, uint64_t offset)
 {
 	static const uint8_t zeros[1 << 16];
+
 	while (size > 0) {
 		size_t part = size < sizeof(zeros) ? size : sizeof(zeros);
 		int error = disk_write(disk, file, zeros, part, offset);
+
 		if (error)
 			return error;
 		size -= part;
@@ -243,6 +262,7 @@ void disk_failed(
 		error == -ENOSPC || error == -EDQUOT
 			? "the disk is full: make room there and start again"
 			: "check the disk (dmesg, smartctl) and start again";
+
 	fprintf(stderr,
 		"perch: %s/%s: %s failed: %s; %s. Stopped at once; nothing "
 		"that was acknowledged is lost.\n",

@@ -31,6 +31,7 @@ static bool is_damage(const char *error)
 {
 	const char *invalid = strerror(EINVAL);
 	size_t size = strlen(error), end = strlen(invalid);
+
 	return strncmp(error, "Corruption", 10) == 0 ||
 	       strncmp(error, "NotFound", 8) == 0 ||
 	       (size > end && strcmp(error + size - end, invalid) == 0);
@@ -41,9 +42,11 @@ _Noreturn static void stop(
 {
 	const char *cure = "make room, or check the disk (dmesg, "
 			   "smartctl) and the rights of its files";
+
 	if (is_damage(error)) {
 		int file = openat(index->directory.fd, DAMAGED,
 			O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
 		cure = "the next start removes it, and the log rebuilds it";
 		if (file >= 0)
 			close(file);
@@ -61,6 +64,7 @@ struct index_key index_key(enum index_kind kind, struct view rest)
 {
 	struct index_key key = {
 		.size = 1 + rest.size, .bytes = {(uint8_t)kind}};
+
 	CHECK(key.size <= INDEX_KEY_MAX);
 	if (rest.size > 0)
 		memcpy(key.bytes + 1, rest.data, rest.size);
@@ -70,6 +74,7 @@ struct index_key index_key(enum index_kind kind, struct view rest)
 struct index_key index_key_of_number(enum index_kind kind, uint64_t number)
 {
 	uint8_t bytes[8];
+
 	big_put64(bytes, number);
 	return index_key(kind, view_of(bytes, sizeof(bytes)));
 }
@@ -89,6 +94,7 @@ void index_remove(struct index *index, struct index_key key)
 void index_write(struct index *index, const leveldb_writeoptions_t *options)
 {
 	char *error = NULL;
+
 	leveldb_write(index->db, options, index->batch, &error);
 	if (error)
 		stop(index, "write", error);
@@ -105,6 +111,7 @@ bool index_get(struct index *index, struct index_key key, void *out,
 	char *found = leveldb_get(index->db, index->read,
 		(const char *)key.bytes, key.size, &found_size, &error);
 	bool fits = found && found_size <= size_max;
+
 	if (error)
 		stop(index, "read", error);
 	if (fits) {
@@ -118,6 +125,7 @@ bool index_get(struct index *index, struct index_key key, void *out,
 struct index_walk index_walk(struct index *index, struct index_key from)
 {
 	struct index_walk walk = {.index = index, .kind = from.bytes[0]};
+
 	walk.iterator = leveldb_create_iterator(index->db, index->read);
 	leveldb_iter_seek(walk.iterator, (const char *)from.bytes, from.size);
 	return walk;
@@ -127,6 +135,7 @@ bool index_walk_next(struct index_walk *walk)
 {
 	char *error = NULL;
 	struct view key;
+
 	if (walk->key.data)
 		leveldb_iter_next(walk->iterator);
 	if (!leveldb_iter_valid(walk->iterator)) {
@@ -164,6 +173,7 @@ static void put_commit(struct index *index)
 void index_commit(struct index *index, uint64_t applied_height)
 {
 	uint8_t height[8];
+
 	big_put64(height, applied_height);
 	index_put(index, index_key(INDEX_META, view_text("applied")),
 		view_of(height, sizeof(height)));
@@ -182,6 +192,7 @@ uint64_t index_applied(struct index *index)
 {
 	uint8_t height[8] = {0};
 	size_t size;
+
 	(void)index_get(index, index_key(INDEX_META, view_text("applied")),
 		height, &size, sizeof(height));
 	return big_get64(height);
@@ -190,6 +201,7 @@ uint64_t index_applied(struct index *index)
 void index_put_extent(struct index *index, const struct index_extent *extent)
 {
 	uint8_t value[24];
+
 	big_put64(value, extent->height);
 	big_put64(value + 8, extent->since);
 	big_put64(value + 16, extent->until);
@@ -201,6 +213,7 @@ bool index_find_extent(struct index *index, struct index_extent *out)
 {
 	uint8_t value[24];
 	size_t size;
+
 	if (!index_get(index, index_key(INDEX_META, view_text("extent")), value,
 		    &size, sizeof(value)))
 		return false;
@@ -234,6 +247,7 @@ static bool has_all_commits(struct index *index)
 	struct index_walk walk =
 		index_walk(index, index_key_of_number(INDEX_COMMIT, 0));
 	size_t count = 0;
+
 	for (; index_walk_next(&walk); count++)
 		index->commit = big_get64(walk.key.data);
 	index_walk_end(&walk);
@@ -246,11 +260,13 @@ static bool has_whole_tables(const struct index *index)
 {
 	char *list = leveldb_property_value(index->db, "leveldb.sstables");
 	bool are_whole = true;
+
 	/* The line of a table is like " 17:2048['first key' .. 'last key']". */
 	for (const char *line = list; line; line = strchr(line + 1, '\n')) {
 		unsigned long long number, size;
 		struct stat status;
 		char name[32];
+
 		if (sscanf(line, " %llu:%llu[", &number, &size) != 2)
 			continue;
 		snprintf(name, sizeof(name), "%06llu.ldb", number);
@@ -266,6 +282,7 @@ static bool has_whole_tables(const struct index *index)
 static char *open_db(struct index *index, const char *path, bool strict)
 {
 	char *error = NULL;
+
 	leveldb_options_set_paranoid_checks(index->options, strict);
 	index->db = leveldb_open(index->options, path, &error);
 	if (error || has_whole_tables(index))
@@ -287,9 +304,11 @@ static char *open_or_repair(
 	struct index *index, const char *path, char why[200])
 {
 	char *error = open_db(index, path, true);
+
 	if (!error || !is_damage(error))
 		return error;
 	char *second = open_db(index, path, false);
+
 	if (!second && has_all_commits(index)) {
 		snprintf(why, 200,
 			"%.80s: the last changes were damaged, as after a "
@@ -313,6 +332,7 @@ static bool check_format(struct index *index)
 	char format[sizeof(FORMAT)];
 	size_t size;
 	bool is_new;
+
 	if (index_get(index, key, format, &size, sizeof(format)))
 		return size == strlen(FORMAT) &&
 		       memcmp(format, FORMAT, size) == 0 &&
@@ -334,6 +354,7 @@ static enum err refuse(
 	const struct index *index, const char *error, char why[200])
 {
 	bool damaged = is_damage(error);
+
 	snprintf(why, 200, "%.80s: %.70s; %s", index->where, error,
 		damaged ? "remove it: the log rebuilds it"
 			: "check the disk and its rights");
@@ -346,6 +367,7 @@ enum err index_open(struct index **out, const char *directory, char why[200])
 	char path[4096];
 	char *error = NULL;
 	enum err err;
+
 	CHECK(index);
 	why[0] = '\0';
 	err = directory_lock(&index->directory, directory, "index", why);
@@ -392,6 +414,7 @@ enum err index_throw_away(const char *directory, char why[200])
 	char path[4096];
 	char *error = NULL;
 	enum err err = directory_lock(&taken, directory, "index", why);
+
 	if (err)
 		return err;
 	snprintf(path, sizeof(path), "%s/index", directory);
@@ -411,6 +434,7 @@ enum err index_throw_away(const char *directory, char why[200])
 void index_close(struct index **closed)
 {
 	struct index *index = *closed;
+
 	if (!index)
 		return;
 	*closed = NULL;

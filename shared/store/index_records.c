@@ -18,6 +18,7 @@ static struct hash key_of_tx(const struct key *wallet, const struct id *id)
 {
 	struct view parts[] = {
 		view_of(wallet->bytes, KEY_SIZE), view_of(id->bytes, ID_SIZE)};
+
 	return hash_parts(parts, 2);
 }
 
@@ -30,6 +31,7 @@ static void put_position(struct index *index, struct hash key,
 	const struct hash *hash, uint64_t height, uint16_t tx_index)
 {
 	uint8_t value[POSITION_VALUE];
+
 	CHECK(height >> 48 == 0);
 	memcpy(value, hash->bytes, HASH_SIZE);
 	big_put64(value + HASH_SIZE, height << 16 | tx_index);
@@ -44,6 +46,7 @@ static bool find_position(struct index *index, struct hash key,
 {
 	uint8_t value[POSITION_VALUE];
 	size_t size;
+
 	if (!index_get(index,
 		    index_key(INDEX_BLOCK, view_of(key.bytes, POSITION_KEY)),
 		    value, &size, sizeof(value)))
@@ -80,6 +83,7 @@ bool index_find_block(
 {
 	struct hash found;
 	uint16_t unused;
+
 	return find_position(
 		       index, key_of_block(hash), &found, height, &unused) &&
 	       hash_equal(&found, hash);
@@ -97,6 +101,7 @@ bool index_remove_deleted(struct index *index)
 {
 	size_t count = REVIEW * index->new_positions;
 	struct index_walk walk;
+
 	if (index->deleted == 0 || index->new_positions < POSITIONS_NEW)
 		return false;
 	if (index->next.size == 0)
@@ -106,6 +111,7 @@ bool index_remove_deleted(struct index *index)
 	index->next = index_key_of_number(INDEX_BLOCK, 0);
 	while (index_walk_next(&walk)) {
 		struct index_key key = index_key(INDEX_BLOCK, walk.key);
+
 		if (count-- == 0) {
 			index->next = key;
 			break;
@@ -131,9 +137,11 @@ static void load_arrival(struct index *index, const struct index_walk *walk)
 	uint32_t at = table_find(index->received, key) == TABLE_NONE
 			      ? table_put(index->received, key)
 			      : TABLE_NONE;
+
 	index->next_arrival = number + 1;
 	if (at != TABLE_NONE) {
 		struct arrival *arrival = table_at(index->received, at);
+
 		arrival->number = number;
 	} else {
 		index_remove(
@@ -148,6 +156,7 @@ void index_load_received(struct index *index)
 	struct index_walk walk =
 		index_walk(index, index_key_of_number(INDEX_RECEIVED, 0));
 	uint8_t *memory = aligned_alloc(64, (size + 63) & ~(size_t)63);
+
 	CHECK(memory);
 	memset(memory, 0, size);
 	arena_init(&index->arena, memory, size, index->journal,
@@ -163,6 +172,7 @@ void index_load_received(struct index *index)
 static void remove_arrival(struct index *index, uint32_t at)
 {
 	const struct arrival *arrival;
+
 	if (at == TABLE_NONE)
 		return;
 	arrival = table_at(index->received, at);
@@ -174,10 +184,12 @@ static void remove_arrival(struct index *index, uint32_t at)
 static uint32_t find_oldest(const struct table *received)
 {
 	uint32_t oldest = table_next(received, 0);
+
 	for (uint32_t at = oldest; at != TABLE_NONE;
 		at = table_next(received, at + 1)) {
 		const struct arrival *a = table_at(received, at);
 		const struct arrival *b = table_at(received, oldest);
+
 		if (a->number < b->number)
 			oldest = at;
 	}
@@ -191,6 +203,7 @@ void index_put_received(struct index *index, const struct key *wallet,
 	struct hash key = key_of_tx(wallet, id);
 	uint8_t *value = malloc(POSITION_KEY + tx.size);
 	struct arrival *arrival;
+
 	CHECK(value && tx.size > 0);
 	memcpy(value, key.bytes, POSITION_KEY);
 	memcpy(value + POSITION_KEY, tx.data, tx.size);
@@ -208,6 +221,7 @@ void index_remove_received(
 	struct index *index, const struct key *wallet, const struct id *id)
 {
 	struct hash key = key_of_tx(wallet, id);
+
 	remove_arrival(index, table_find(index->received, key.bytes));
 }
 
@@ -229,6 +243,7 @@ bool index_next_received(struct index *index, uint64_t *cursor, uint8_t *out,
 	struct index_walk walk =
 		index_walk(index, index_key_of_number(INDEX_RECEIVED, *cursor));
 	bool found = false;
+
 	while (!found && index_walk_next(&walk)) {
 		*cursor = big_get64(walk.key.data) + 1;
 		found = copy(walk.value, POSITION_KEY, out, size, size_max);
@@ -250,6 +265,7 @@ enum {
 static struct index_key chunk_key(uint64_t height, uint32_t chunk)
 {
 	uint8_t bytes[12];
+
 	big_put64(bytes, ~height);
 	big_put32(bytes + 8, chunk);
 	return index_key(INDEX_SNAPSHOT, view_of(bytes, sizeof(bytes)));
@@ -261,6 +277,7 @@ void index_put_snapshot(struct index *index, uint64_t height,
 {
 	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
 	uint32_t chunk = 0;
+
 	CHECK(header.size <= BLOCK_HEADER_BYTES_MAX);
 	big_put64(whole, bytes.size);
 	memcpy(whole + AT_SIGNATURE, signature->bytes, SIGNATURE_SIZE);
@@ -269,6 +286,7 @@ void index_put_snapshot(struct index *index, uint64_t height,
 		view_of(whole, AT_HEADER + header.size));
 	for (size_t at = 0; at < bytes.size; at += CHUNK_SIZE) {
 		size_t left = bytes.size - at;
+
 		index_put(index, chunk_key(height, ++chunk),
 			view_of(bytes.data + at,
 				left < CHUNK_SIZE ? left : CHUNK_SIZE));
@@ -281,6 +299,7 @@ static uint64_t find_newest(struct index *index, uint64_t height)
 {
 	struct index_walk walk = index_walk(index, chunk_key(height, 0));
 	uint64_t found = index_walk_next(&walk) ? ~big_get64(walk.key.data) : 0;
+
 	index_walk_end(&walk);
 	return found;
 }
@@ -292,12 +311,14 @@ static bool copy_bytes(struct index *index, uint64_t height, uint64_t total,
 {
 	uint8_t chunk[CHUNK_SIZE];
 	size_t done = 0;
+
 	while (done < room && offset + done < total) {
 		uint64_t from = offset + done;
 		size_t skip = (size_t)(from % CHUNK_SIZE);
 		struct index_key key =
 			chunk_key(height, 1 + (uint32_t)(from / CHUNK_SIZE));
 		size_t part;
+
 		if (!index_get(index, key, chunk, &part, sizeof(chunk)) ||
 			part <= skip)
 			return false;
@@ -320,6 +341,7 @@ bool index_find_snapshot(struct index *index, uint64_t *height,
 		find_newest(index, *height == 0 ? UINT64_MAX : *height);
 	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
 	size_t whole_size;
+
 	if (found == 0 ||
 		!index_get(index, chunk_key(found, 0), whole, &whole_size,
 			sizeof(whole)) ||
@@ -375,6 +397,7 @@ void index_put_evidence(struct index *index, uint64_t height,
 	const struct key *signer, struct view evidence)
 {
 	uint8_t bytes[8 + 24];
+
 	big_put64(bytes, height);
 	memcpy(bytes + 8, signer->bytes, sizeof(bytes) - 8);
 	index_put(index,
@@ -390,6 +413,7 @@ bool index_find_change(struct index *index, uint64_t after, uint8_t *out,
 		index_walk(index, index_key_of_number(INDEX_CHANGE, after + 1));
 	bool found = index_walk_next(&walk) &&
 		     copy(walk.value, 0, out, size, size_max);
+
 	index_walk_end(&walk);
 	return found;
 }
@@ -404,6 +428,7 @@ bool index_next(struct index *index, enum index_kind kind, uint64_t *cursor,
 		index_walk(index, index_key_of_number(kind, 0));
 	uint64_t count = 0;
 	bool found = false;
+
 	while (!found && index_walk_next(&walk))
 		found = ++count > *cursor &&
 			copy(walk.value, 0, out, size, size_max);
@@ -418,6 +443,7 @@ size_t index_evidence_count(struct index *index)
 	struct index_walk walk =
 		index_walk(index, index_key_of_number(INDEX_EVIDENCE, 0));
 	size_t count = 0;
+
 	while (index_walk_next(&walk))
 		count++;
 	index_walk_end(&walk);
@@ -431,6 +457,7 @@ size_t index_evidence_count(struct index *index)
 static void remove_rest(struct index *index, struct index_key from, size_t keep)
 {
 	struct index_walk walk = index_walk(index, from);
+
 	while (index_walk_next(&walk)) {
 		if (keep > 0)
 			keep--;
@@ -445,6 +472,7 @@ static void remove_old_snapshots(struct index *index)
 {
 	uint64_t newest = find_newest(index, UINT64_MAX);
 	uint64_t second = newest > 0 ? find_newest(index, newest - 1) : 0;
+
 	if (second > 0)
 		remove_rest(index, chunk_key(second - 1, 0), 0);
 }

@@ -32,6 +32,7 @@ static void hash_head(uint8_t out[RECORD_SUM], const uint8_t head[RECORD_HEAD],
 	const uint8_t salt[RECORD_SALT])
 {
 	uint8_t all[RECORD_SALT + AT_CHECK];
+
 	memcpy(all, salt, RECORD_SALT);
 	memcpy(all + RECORD_SALT, head, AT_CHECK);
 	CHECK(crypto_generichash(out, RECORD_SUM, all, sizeof(all), NULL, 0) ==
@@ -42,6 +43,7 @@ void head_set_checksum(
 	uint8_t head[RECORD_HEAD], const uint8_t salt[RECORD_SALT])
 {
 	uint8_t check[RECORD_SUM];
+
 	hash_head(check, head, salt);
 	memcpy(head + AT_CHECK, check, RECORD_HEAD - AT_CHECK);
 }
@@ -50,6 +52,7 @@ bool head_is_valid(
 	const uint8_t head[RECORD_HEAD], const uint8_t salt[RECORD_SALT])
 {
 	uint8_t check[RECORD_SUM];
+
 	hash_head(check, head, salt);
 	return memcmp(head + AT_CHECK, check, RECORD_HEAD - AT_CHECK) == 0;
 }
@@ -59,6 +62,7 @@ static void hash_block(uint8_t out[RECORD_SUM], const uint8_t head[RECORD_HEAD],
 	const uint8_t salt[RECORD_SALT], const uint8_t *block)
 {
 	crypto_generichash_state state;
+
 	CHECK(crypto_generichash_init(&state, NULL, 0, RECORD_SUM) == 0);
 	CHECK(crypto_generichash_update(&state, salt, RECORD_SALT) == 0);
 	CHECK(crypto_generichash_update(&state, head, AT_SUM) == 0);
@@ -71,6 +75,7 @@ void record_write(uint8_t *out, struct record_head *head,
 	const uint8_t salt[RECORD_SALT], const uint8_t *block)
 {
 	uint32_t end = RECORD_HEAD + head->size;
+
 	CHECK(head->size > 0 && head->size <= RECORD_BLOCK_MAX);
 	CHECK(head->durable < head->height);
 	little_put32(out + AT_MAGIC, MAGIC);
@@ -90,6 +95,7 @@ bool record_read_head(struct record_head *out, const uint8_t in[RECORD_HEAD],
 	const uint8_t salt[RECORD_SALT])
 {
 	struct record_head head;
+
 	/* Check the magic first: this saves a hash if there is no record. */
 	if (little_get32(in + AT_MAGIC) != MAGIC || !head_is_valid(in, salt))
 		return false;
@@ -113,6 +119,7 @@ bool record_is_valid(const uint8_t head[RECORD_HEAD],
 	uint32_t size = little_get32(head + AT_SIZE);
 	uint32_t rest = record_span(size) - RECORD_HEAD - size;
 	uint8_t sum[RECORD_SUM];
+
 	for (uint32_t i = 0; i < rest; i++)
 		if (padding[i] != PADDING_BYTE)
 			return false;
@@ -123,9 +130,11 @@ bool record_is_valid(const uint8_t head[RECORD_HEAD],
 bool record_is_torn(const uint8_t *record, uint32_t span, uint64_t offset)
 {
 	uint32_t at = 0;
+
 	while (at < span) {
 		uint32_t end = at + DISK_SECTOR -
 			       (uint32_t)((offset + at) % DISK_SECTOR);
+
 		if (end > span)
 			end = span;
 		if (bytes_are_zero(record + end - WORD, WORD))

@@ -34,6 +34,7 @@ bool segment_parse_name(struct segment *out, const char *name)
 	struct segment parsed = {.used = SEGMENT_HEAD};
 	char again[DISK_NAME_MAX];
 	char *end;
+
 	parsed.first = strtoull(name, &end, 10);
 	if (*end != '-')
 		return false;
@@ -54,6 +55,7 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	char name[DISK_NAME_MAX];
 	int error;
 	int file;
+
 	little_put32(head + AT_MAGIC, MAGIC);
 	little_put32(head + AT_SIZE, segment->size);
 	little_put64(head + AT_FIRST, segment->first);
@@ -96,6 +98,7 @@ void segment_add(struct segment *segment, uint32_t span)
 	if (segment->count == segment->capacity) {
 		uint32_t capacity =
 			segment->capacity ? 2 * segment->capacity : 256;
+
 		segment->offsets =
 			realloc(segment->offsets, capacity * sizeof(uint32_t));
 		CHECK(segment->offsets);
@@ -120,6 +123,7 @@ static const uint8_t *window(struct segment_walk *walk, uint32_t limit,
 	uint32_t offset, uint32_t need, uint32_t want)
 {
 	uint32_t size;
+
 	if (offset >= walk->window_at &&
 		offset + need <= walk->window_at + walk->window_size)
 		return walk->window + (offset - walk->window_at);
@@ -148,6 +152,7 @@ bool segment_walk_head(
 {
 	uint8_t head[SEGMENT_HEAD];
 	uint32_t size;
+
 	walk->window_size = 0;
 	if (disk_read(walk->disk, walk->file, head, sizeof(head), 0) != 0 ||
 		!head_is_valid(head, walk->rules.salt))
@@ -183,11 +188,13 @@ void segment_walk_records(
 	struct segment_walk *walk, struct segment *segment, bool whole)
 {
 	uint32_t want = whole ? SEGMENT_WINDOW : HEADS_AT_ONCE;
+
 	for (;;) {
 		const uint8_t *at = window(
 			walk, segment->size, segment->used, RECORD_HEAD, want);
 		struct record_head head;
 		uint32_t span;
+
 		if (!at || !record_read_head(&head, at, walk->rules.salt))
 			return;
 		span = record_span(head.size);
@@ -217,6 +224,7 @@ static enum segment_tail classify_record(
 	struct record_head head;
 	const uint8_t *at;
 	uint32_t span;
+
 	if (left < RECORD_HEAD)
 		return TAIL_EMPTY;
 	at = window(walk, segment->size, segment->used, RECORD_HEAD,
@@ -242,6 +250,7 @@ struct segment_tail_info segment_check_tail(
 	struct segment_walk *walk, const struct segment *segment)
 {
 	struct segment_tail_info out = {.dirty = segment->used};
+
 	out.tail = classify_record(walk, segment);
 	for (uint32_t at = segment->used; at < segment->size;
 		at += RECORD_ALIGN) {
@@ -250,6 +259,7 @@ struct segment_tail_info segment_check_tail(
 		const uint8_t *bytes =
 			window(walk, segment->size, at, need, SEGMENT_WINDOW);
 		struct record_head head;
+
 		if (!bytes) {
 			out.tail = TAIL_UNREADABLE;
 			break;
@@ -273,6 +283,7 @@ uint64_t segment_highest(const struct disk *disk, int file)
 	uint8_t bytes[1 << 12];
 	int64_t size = disk->ops->size(disk->context, file);
 	uint64_t highest = 0;
+
 	if (size < SEGMENT_HEAD ||
 		disk_read(disk, file, start, sizeof(start), 0) != 0 ||
 		!head_is_valid(start, start + AT_SALT))
@@ -281,10 +292,12 @@ uint64_t segment_highest(const struct disk *disk, int file)
 		size_t part = size - at < (int64_t)sizeof(bytes)
 				      ? (size_t)(size - at)
 				      : sizeof(bytes);
+
 		if (disk_read(disk, file, bytes, part, (uint64_t)at) != 0)
 			break;
 		for (size_t i = 0; i + RECORD_HEAD <= part; i += RECORD_ALIGN) {
 			struct record_head head;
+
 			if (record_read_head(
 				    &head, bytes + i, start + AT_SALT) &&
 				head.height > highest)

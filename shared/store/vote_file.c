@@ -88,6 +88,7 @@ static void sector_encode(
 static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 {
 	uint8_t check[32];
+
 	CHECK(crypto_generichash(check, 32, in, AT_CHECK, NULL, 0) == 0);
 	if (little_get32(in + AT_MAGIC) != MAGIC ||
 		memcmp(check, in + AT_CHECK, 32) != 0)
@@ -121,6 +122,7 @@ static void write_sector(struct vote_file *vote_file, int i)
 {
 	uint8_t bytes[SECTOR_SIZE];
 	int error;
+
 	sector_encode(bytes, &vote_file->data);
 	error = disk_write(vote_file->disk, vote_file->file, bytes, SECTOR_SIZE,
 		(uint64_t)i * SECTOR_STRIDE);
@@ -132,6 +134,7 @@ static void sync_vote_file(struct vote_file *vote_file)
 {
 	int error = vote_file->disk->ops->sync(
 		vote_file->disk->context, vote_file->file);
+
 	if (error)
 		disk_failed(vote_file->disk, "fdatasync", VOTE_NAME, error);
 }
@@ -149,6 +152,7 @@ static int write_vote_file(
 {
 	uint8_t bytes[SECTOR_SIZE];
 	int error = disk->ops->reserve(disk->context, file, VOTE_FILE_SIZE);
+
 	sector_encode(bytes, data);
 	for (uint64_t i = 0; i < SECTORS && !error; i++)
 		error = disk_write(
@@ -166,6 +170,7 @@ void vote_file_create(struct vote_file *vote_file, const struct disk *disk)
 {
 	int error;
 	int file;
+
 	/* Remove the file that an interrupted call may have left. */
 	(void)disk->ops->remove(disk->context, VOTE_NAME_NEW);
 	file = disk->ops->open(disk->context, VOTE_NAME_NEW, true);
@@ -189,9 +194,11 @@ void vote_file_create(struct vote_file *vote_file, const struct disk *disk)
 static bool read_newest(struct vote_file *vote_file)
 {
 	bool found = false;
+
 	for (int i = 0; i < SECTORS; i++) {
 		uint8_t bytes[SECTOR_SIZE];
 		struct vote_data data;
+
 		/* An unreadable sector counts as damaged. */
 		if (disk_read(vote_file->disk, vote_file->file, bytes,
 			    SECTOR_SIZE, (uint64_t)i * SECTOR_STRIDE) != 0 ||
@@ -207,6 +214,7 @@ static bool read_newest(struct vote_file *vote_file)
 enum err vote_file_open(struct vote_file *out, const struct disk *disk)
 {
 	struct vote_file vote_file = {.disk = disk};
+
 	vote_file.file = disk->ops->open(disk->context, VOTE_NAME, false);
 	if (vote_file.file < 0) {
 		errno = -vote_file.file;

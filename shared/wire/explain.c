@@ -62,6 +62,7 @@ static struct format format_at(const uint8_t *at, const uint8_t *end)
 {
 	size_t row = 0;
 	struct format format;
+
 	while (*at > formats[row].last)
 		row++;
 	format = (struct format){
@@ -95,6 +96,7 @@ static uint8_t shortest(enum kind kind, uint64_t number)
 		[ARRAY] = {0x0f, 0x90, 0xdc, 0},
 	};
 	uint8_t first = forms[kind].first;
+
 	if (number <= forms[kind].small)
 		return (uint8_t)(forms[kind].small_first + number);
 	if (forms[kind].byte_max > 0 && number > forms[kind].byte_max)
@@ -115,6 +117,7 @@ __attribute__((format(printf, 3, 4))) static bool wrong(
 {
 	va_list arguments;
 	int used;
+
 	if (walk->text == NULL)
 		return false;
 	used = snprintf(walk->text, EXPLAIN_TEXT_SIZE,
@@ -136,6 +139,7 @@ static bool check_format(struct table_walk *walk, const uint8_t *at,
 		"an integer", "bytes", "a text", "an array"};
 	const uint8_t *end = walk->reader.end;
 	struct format format;
+
 	if (at == end) {
 		if (walk->text != NULL)
 			snprintf(walk->text, EXPLAIN_TEXT_SIZE,
@@ -167,6 +171,7 @@ static bool check_limits(struct table_walk *walk, const uint8_t *at,
 {
 	uint64_t number = format_at(at, walk->reader.end).number;
 	char limits[48];
+
 	if (number >= min && number <= max)
 		return true;
 	if (min == max)
@@ -185,9 +190,11 @@ static bool check_text(
 	struct table_walk *walk, struct view text, const char *name)
 {
 	size_t at = 0;
+
 	while (at < text.size) {
 		struct character next =
 			text_first(view_of(text.data + at, text.size - at));
+
 		if (next.visible) {
 			at += next.size;
 			continue;
@@ -214,6 +221,7 @@ static bool walk_array(struct table_walk *walk, const char *name, size_t min,
 	size_t max, size_t *count)
 {
 	const uint8_t *at = walk->reader.at;
+
 	*count = wire_read_list(&walk->reader, min, max);
 	if (walk->reader.err == ERR_OK)
 		return true;
@@ -233,6 +241,7 @@ static bool walk_value(
 	struct wire_reader *reader = &walk->reader;
 	const uint8_t *at = reader->at;
 	struct view value = {0};
+
 	switch (member->kind) {
 	case SCHEMA_RULE:
 		return walk_rule(walk, member->rule);
@@ -268,6 +277,7 @@ static bool walk_member(
 	struct table_walk *walk, const struct schema_member *member)
 {
 	size_t count = 1;
+
 	if (member->is_list &&
 		!walk_array(walk, member->name, member->count_min,
 			member->count_max, &count))
@@ -284,11 +294,13 @@ static bool walk_member(
 static bool walk_rule(struct table_walk *walk, const struct schema_rule *rule)
 {
 	size_t count;
+
 	if (!walk_array(walk, rule->name, rule->members_min, rule->members_max,
 		    &count))
 		return false;
 	for (size_t i = 0; i < count; i++) {
 		const uint8_t *at = walk->reader.at;
+
 		if (i < rule->member_count) {
 			if (!walk_member(walk, &rule->members[i]))
 				return false;
@@ -329,6 +341,7 @@ static bool walk_part(struct table_walk *walk, const char *part,
 bool schema_accepts(const struct schema_rule *rule, struct view bytes)
 {
 	struct table_walk walk = {0};
+
 	return walk_part(&walk, "", rule, bytes);
 }
 
@@ -339,6 +352,7 @@ static bool walk_tx(struct table_walk *walk, struct view bytes)
 	struct envelope envelope;
 	struct tx tx;
 	char part[80];
+
 	if (!walk_part(walk, "the transaction's envelope",
 		    schema_find("envelope"), bytes))
 		return false;
@@ -353,6 +367,7 @@ static bool walk_tx(struct table_walk *walk, struct view bytes)
 	for (size_t i = 0; i < tx.ops_count; i++) {
 		const struct schema_rule *rule =
 			schema_of_op((uint8_t)tx.ops[i].kind);
+
 		if (rule == NULL)
 			continue; /* a later release may know it */
 		snprintf(part, sizeof(part), "operation %zu (%s)", i + 1,
@@ -370,6 +385,7 @@ static bool walk_frame(struct table_walk *walk, struct view frame)
 	struct submit submit;
 	struct simulate_query simulate;
 	char part[80];
+
 	if (!walk_part(walk, "the envelope", schema_find("envelope"), frame))
 		return false;
 	if (envelope_decode(&envelope, frame) != ERR_OK)
@@ -394,6 +410,7 @@ static bool explain(char text[EXPLAIN_TEXT_SIZE], struct view bytes,
 {
 	struct table_walk walk = {
 		.text = text, .hidden_wrong = err == ERR_TEXT};
+
 	return (err == ERR_ENCODING || err == ERR_LENGTH || err == ERR_TEXT) &&
 	       !read(&walk, bytes);
 }

@@ -11,6 +11,7 @@ static size_t decode(const uint8_t *at, size_t size, uint32_t *code)
 	static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
 	uint8_t head = at[0];
 	size_t length = head < 0x80 ? 1 : head < 0xe0 ? 2 : head < 0xf0 ? 3 : 4;
+
 	if ((head >= 0x80 && head < 0xc0) || head >= 0xf8 || size < length)
 		return 0;
 	*code = head & masks[length];
@@ -30,8 +31,10 @@ bool text_is_utf8(struct view text)
 {
 	size_t at = 0;
 	uint32_t code;
+
 	while (at < text.size) {
 		size_t length = 1; /* most characters are ASCII */
+
 		if (text.data[at] >= 0x80)
 			length = decode(text.data + at, text.size - at, &code);
 		if (length == 0)
@@ -71,6 +74,7 @@ static const struct {
 struct character text_first(struct view text)
 {
 	struct character first = {.visible = true};
+
 	first.size = decode(text.data, text.size, &first.code);
 	if (first.size == 0)
 		return (struct character){.size = 1, .code = 0xfffd};
@@ -85,9 +89,11 @@ struct character text_first(struct view text)
 bool text_is_plain(struct view text)
 {
 	size_t at = 0;
+
 	while (at < text.size) {
 		struct character next =
 			text_first(view_of(text.data + at, text.size - at));
+
 		if (!next.visible)
 			return false;
 		at += next.size;
@@ -99,8 +105,10 @@ void text_make_plain(char *text)
 {
 	char *to = text;
 	const char *from = text;
+
 	while (*from != '\0') {
 		struct character next = text_first(view_text(from));
+
 		if (next.visible)
 			memmove(to, from, next.size);
 		else

@@ -18,6 +18,7 @@ struct wire_reader wire_reader_of(struct view bytes)
 	 * arithmetic. */
 	static const uint8_t none[1];
 	const uint8_t *at = bytes.size > 0 ? bytes.data : none;
+
 	return (struct wire_reader){
 		.at = at, .end = at + bytes.size, .err = ERR_OK};
 }
@@ -45,6 +46,7 @@ static size_t left(const struct wire_reader *reader)
 static uint64_t take(struct wire_reader *reader, size_t width, uint64_t least)
 {
 	uint64_t value = 0;
+
 	if (left(reader) < width)
 		return fail(reader, ERR_ENCODING);
 	for (size_t i = 0; i < width; i++)
@@ -63,6 +65,7 @@ uint64_t wire_read_uint(struct wire_reader *reader, uint64_t max)
 {
 	uint8_t tag = take_tag(reader);
 	uint64_t value = 0;
+
 	if (tag <= 0x7f)
 		value = tag;
 	else if (tag == 0xcc)
@@ -85,6 +88,7 @@ static struct view borrow(
 	struct wire_reader *reader, uint64_t size, size_t min, size_t max)
 {
 	struct view bytes = view_of(reader->at, 0);
+
 	if (reader->err == ERR_OK && (size < min || size > max))
 		fail(reader, ERR_LENGTH);
 	else if (size > left(reader))
@@ -100,6 +104,7 @@ struct view wire_read_bytes(struct wire_reader *reader, size_t min, size_t max)
 {
 	uint8_t tag = take_tag(reader);
 	uint64_t size = 0;
+
 	if (tag == 0xc4)
 		size = take(reader, 1, 0);
 	else if (tag == 0xc5)
@@ -116,6 +121,7 @@ struct view wire_read_text(struct wire_reader *reader, size_t min, size_t max)
 	uint8_t tag = take_tag(reader);
 	struct view text;
 	uint64_t size = 0;
+
 	if (tag >= 0xa0 && tag <= 0xbf)
 		size = tag & 0x1f;
 	else if (tag == 0xd9)
@@ -137,6 +143,7 @@ struct view wire_read_text(struct wire_reader *reader, size_t min, size_t max)
 void wire_read_fixed(struct wire_reader *reader, uint8_t *out, size_t size)
 {
 	struct view bytes = wire_read_bytes(reader, size, size);
+
 	if (reader->err == ERR_OK)
 		memcpy(out, bytes.data, size);
 }
@@ -147,6 +154,7 @@ static uint64_t read_count(struct wire_reader *reader)
 {
 	uint8_t tag = take_tag(reader);
 	uint64_t count = 0;
+
 	if (tag >= 0x90 && tag <= 0x9f)
 		count = tag & 0x0f;
 	else if (tag == 0xdc)
@@ -169,6 +177,7 @@ void wire_read_array(struct wire_reader *reader, size_t count)
 size_t wire_read_open(struct wire_reader *reader, size_t count)
 {
 	uint64_t found = read_count(reader);
+
 	if (found < count)
 		return (size_t)fail(reader, ERR_ENCODING);
 	return (size_t)found - count;
@@ -179,8 +188,10 @@ size_t wire_read_open(struct wire_reader *reader, size_t count)
 bool wire_read_skip(struct wire_reader *reader, size_t count)
 {
 	bool is_plain = true;
+
 	while (count > 0 && reader->err == ERR_OK) {
 		uint8_t tag = left(reader) > 0 ? *reader->at : 0xc0;
+
 		count--;
 		if (tag <= 0x7f || (tag >= 0xcc && tag <= 0xcf))
 			wire_read_uint(reader, UINT64_MAX);
@@ -200,6 +211,7 @@ bool wire_read_skip(struct wire_reader *reader, size_t count)
 size_t wire_read_list(struct wire_reader *reader, size_t min, size_t max)
 {
 	uint64_t count = read_count(reader);
+
 	if (reader->err == ERR_OK && (count < min || count > max))
 		return (size_t)fail(reader, ERR_LENGTH);
 	return (size_t)count;
@@ -228,6 +240,7 @@ struct wire_writer wire_writer_of(uint8_t *out, size_t size)
 static int on_write(void *context, const char *data, size_t size)
 {
 	struct wire_writer *writer = context;
+
 	if (writer->failed || size > writer->size - writer->used) {
 		writer->failed = true;
 		return -1;
@@ -241,6 +254,7 @@ static int on_write(void *context, const char *data, size_t size)
 static msgpack_packer packer_of(struct wire_writer *writer)
 {
 	msgpack_packer packer;
+
 	msgpack_packer_init(&packer, writer, on_write);
 	return packer;
 }
@@ -257,6 +271,7 @@ static void check_range(
 void wire_write_uint(struct wire_writer *writer, uint64_t value, uint64_t max)
 {
 	msgpack_packer packer = packer_of(writer);
+
 	check_range(writer, value, 0, max);
 	msgpack_pack_uint64(&packer, value);
 }
@@ -265,6 +280,7 @@ void wire_write_bytes(
 	struct wire_writer *writer, struct view bytes, size_t min, size_t max)
 {
 	msgpack_packer packer = packer_of(writer);
+
 	check_range(writer, bytes.size, min, max);
 	msgpack_pack_bin(&packer, bytes.size);
 	msgpack_pack_bin_body(&packer, bytes.data, bytes.size);
@@ -274,6 +290,7 @@ void wire_write_text(
 	struct wire_writer *writer, struct view text, size_t min, size_t max)
 {
 	msgpack_packer packer = packer_of(writer);
+
 	check_range(writer, text.size, min, max);
 	if (!text_is_utf8(text))
 		writer->failed = true;
@@ -284,6 +301,7 @@ void wire_write_text(
 void wire_write_array(struct wire_writer *writer, size_t count)
 {
 	msgpack_packer packer = packer_of(writer);
+
 	msgpack_pack_array(&packer, count);
 }
 

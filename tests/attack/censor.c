@@ -18,6 +18,7 @@ enum err __wrap_mempool_put(
 {
 	const char *victim = getenv("PERCH_VICTIM");
 	char wallet[2 * KEY_SIZE + 1];
+
 	hex_encode(wallet, view_of(tx->body.wallet.bytes, KEY_SIZE));
 	return victim != NULL && strcmp(victim, wallet) == 0
 		       ? ERR_OK

@@ -17,6 +17,7 @@ void __wrap_timetable_write(
 	struct wire_writer *writer, const struct timetable *timetable)
 {
 	static struct timetable lie;
+
 	lie = *timetable;
 	for (size_t i = 0; i < lie.reservations_count; i++) {
 		if (lie.reservations[i].state == STATE_CLEARED)

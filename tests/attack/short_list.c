@@ -15,6 +15,7 @@ enum err __wrap_replica_init(
 {
 	static struct state_limits limits;
 	struct replica_config own = *config;
+
 	limits = state_limits_default;
 	limits.seen_max = SEEN_MAX;
 	own.limits.state = &limits;

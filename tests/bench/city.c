@@ -26,6 +26,7 @@ static void add_party(struct keypair *pair, uint8_t role, uint8_t a, uint8_t b)
 {
 	struct genesis *genesis = &city.genesis;
 	uint8_t seed[32] = {a, b, 3};
+
 	keypair_from_seed(pair, seed);
 	genesis->parties[genesis->party_count++] = (struct record_party){
 		.key = pair->key,
@@ -40,6 +41,7 @@ static void add_port(uint8_t i)
 {
 	struct genesis *genesis = &city.genesis;
 	struct record_port *port = &genesis->ports[genesis->port_count++];
+
 	add_party(&city.controllers[i], ROLE_CONTROLLER, 2, i);
 	snprintf(names[i], sizeof(names[i]), "port%02d", i);
 	port->name = view_text(names[i]);
@@ -114,6 +116,7 @@ static struct flight flight_of(int pad, int64_t leaves)
 	int64_t phase = stagger(flight.landing) + SLOT_S;
 	int64_t late = (leaves + 480 - phase) % CYCLE_S;
 	struct id tx = {{9}};
+
 	flight.lands = leaves + 480 + (late == 0 ? 0 : CYCLE_S - late);
 	snprintf(flight.aircraft, sizeof(flight.aircraft), "F%d-%lld", pad,
 		(long long)(leaves % 100000000));
@@ -141,6 +144,7 @@ static size_t write_reserve(
 		.pair = 1,
 		.movement = lands ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
 	};
+
 	return op_reserve_encode(out, 1280, &op);
 }
 
@@ -156,6 +160,7 @@ static size_t write_clear(
 		.on_pad = view_text(lands ? "" : flight->aircraft),
 		.measured = (uint64_t)city_time(now),
 	};
+
 	return op_clear_encode(out, 1280, &op);
 }
 
@@ -172,6 +177,7 @@ static size_t write_fact(
 	struct op_landed landed = {
 		op.port, op.pad, op.reservation, op.aircraft, 0};
 	struct op_vacated vacated = {op.port, op.pad, 0};
+
 	if (step == DEPART)
 		return op_departed_encode(out, 1280, &op);
 	return step == LAND ? op_landed_encode(out, 1280, &landed)
@@ -186,6 +192,7 @@ static size_t write_step(const struct flight *flight, enum step step,
 		OP_LANDED, OP_VACATED};
 	struct op_request_clearance ask = {
 		.reservation = flight->ids[step == ASK_2], .nonce = 1};
+
 	*kind = kinds[step];
 	if (step == RESERVE)
 		return write_reserve(flight, false, out);
@@ -200,6 +207,7 @@ static const struct keypair *signer(const struct flight *flight, enum step step)
 {
 	int pad =
 		step == CLEAR || step == DEPART ? flight->pad : flight->landing;
+
 	if (step == RESERVE || step == ASK || step == ASK_2)
 		return flight->operator_pair;
 	return &city.controllers[pad / CITY_PADS];
@@ -214,6 +222,7 @@ static void add_tx(struct mempool *pool, const struct flight *flight,
 	struct tx_view view;
 	uint64_t kind;
 	size_t size = write_step(flight, step, now, bodies[0], &kind);
+
 	CHECK(size > 0);
 	memset(&tx, 0, sizeof(tx));
 	tx.wallet = pair->key;
@@ -243,7 +252,9 @@ void city_fill(struct mempool *pool, int64_t now)
 	 * count from the reserved departure, the others from the reserved
 	 * landing. */
 	static const int64_t after[STEPS] = {-AHEAD_S, 1, 2, 3, 1, 2, 3, 30};
+
 	static int64_t flying[ALL_PADS]; /* seconds from departure to landing */
+
 	for (int pad = 0; flying[ALL_PADS - 1] == 0 && pad < ALL_PADS; pad++) {
 		struct flight flight = flight_of(pad, stagger(pad));
 		flying[pad] = flight.lands - flight.leaves;
@@ -252,6 +263,7 @@ void city_fill(struct mempool *pool, int64_t now)
 		for (enum step step = RESERVE; step < STEPS; step++) {
 			bool lands = step >= ASK_2;
 			int64_t leaves = now - after[step];
+
 			if (lands)
 				leaves -= flying[pad];
 			if (leaves < AHEAD_S ||

@@ -49,6 +49,7 @@ static void write_key(
 	const char *directory, const char *name, const struct keypair *pair)
 {
 	char path[PATH_SIZE], why[KEYFILE_WHY];
+
 	path_of(path, directory, name, ".key");
 	if (keyfile_save(path, pair, NULL, why) == ERR_OK)
 		return;
@@ -59,6 +60,7 @@ static void write_key(
 static const char *hex_of(const struct key *key)
 {
 	static char hex[2 * KEY_SIZE + 1];
+
 	hex_encode(hex, view_of(key, KEY_SIZE));
 	return hex;
 }
@@ -67,6 +69,7 @@ static void print_genesis(
 	FILE *file, const struct city *city, unsigned first_port)
 {
 	static const char *const sockets[] = {"request", "publish", "peer"};
+
 	fprintf(file,
 		"perch\n    name = city\n    time = 2023-11-14T22:13:20Z\n"
 		"    observers = anyone\nnodes\n");
@@ -101,6 +104,7 @@ static void write_genesis(
 	struct city *city, const char *directory, unsigned first_port)
 {
 	char path[PATH_SIZE], why[GENESIS_WHY];
+
 	path_of(path, directory, "genesis", ".zpl");
 	FILE *file = fopen(path, "w");
 	if (file == NULL) {
@@ -132,6 +136,7 @@ static void open_writer(
 		.heartbeat_ms = 100,
 		.skew_ms = 10000,
 	};
+
 	CHECK(config.engine != NULL);
 	writer->city = city;
 	config.limits.snapshot_every = 0;
@@ -166,6 +171,7 @@ static void sign_oldest(struct writer *writer)
 	struct signed_checkpoint checkpoint = checkpoint_sign(
 		MESSAGE_CHECKPOINT, &writer->to_sign[--writer->sign_count],
 		&writer->city->nodes[0], &writer->city->genesis.network);
+
 	replica_signed(
 		writer->replica, &writer->tick, &checkpoint, &writer->outputs);
 }
@@ -175,8 +181,10 @@ static void sign_oldest(struct writer *writer)
 static bool carry_out(struct writer *writer)
 {
 	uint64_t task = 0;
+
 	for (size_t i = 0; i < writer->outputs.count; i++) {
 		const struct output *output = &writer->outputs.items[i];
+
 		CHECK(output->type != OUTPUT_HALT);
 		if (output->type == OUTPUT_SIGN)
 			queue_statement(writer, output);
@@ -210,6 +218,7 @@ static void set_time(struct writer *writer, int64_t second)
 static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 {
 	struct mempool *pool = replica_mempool(writer->replica);
+
 	set_time(writer, 0);
 	replica_start(writer->replica, &writer->tick, &writer->outputs);
 	while (carry_out(writer))
@@ -235,6 +244,7 @@ void city_write(struct city *city, const char *directory, unsigned first_port,
 	struct replica_head head;
 	char hash[2 * HASH_SIZE + 1], root[2 * HASH_SIZE + 1];
 	uint64_t txs = 0;
+
 	for (int i = 0; i < CITY_NODES; i++)
 		write_key(directory, node_names[i], &city->nodes[i]);
 	write_genesis(city, directory, first_port);

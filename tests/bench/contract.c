@@ -42,6 +42,7 @@ static void make_genesis(void)
 {
 	static const char *const pads[PADS] = {"a", "b", "c", "d"};
 	uint8_t seed[32] = {1};
+
 	keypair_from_seed(&proposer, seed);
 	genesis.time = T0;
 	for (int i = 0; i < OPERATORS; i++) {
@@ -79,6 +80,7 @@ static void add_tx(
 	static struct tx tx;
 	struct tx_view view;
 	const struct keypair *who = &operators[random_below(random, OPERATORS)];
+
 	memset(&tx, 0, sizeof(tx));
 	tx.wallet = who->key;
 	number++;
@@ -140,8 +142,10 @@ static void measure(struct random *random, struct ledger_copy *maker,
 	struct chain_template template = {
 		.proposer = &proposer, .txs_max = BLOCK_TXS_MAX};
 	uint64_t journal = 0, height = chain_tip(maker->chain).height;
+
 	for (size_t i = 0; i < sample_count; i++) {
 		struct block_ref block;
+
 		template.now = chain_tip(maker->chain).time + 1;
 		for (size_t k = 0; k < txs; k++)
 			add_tx(random, pool, template.now, ops);
@@ -192,6 +196,7 @@ int main(int argc, char **argv)
 	static struct ledger_copy maker, checker;
 	struct random random;
 	struct mempool *pool = open_pool();
+
 	if (argc > 1)
 		live_min = strtoul(argv[1], NULL, 10);
 	if (argc > 2)
@@ -209,6 +214,7 @@ int main(int argc, char **argv)
 			.txs_max = BLOCK_TXS_MAX,
 		};
 		struct block_ref block;
+
 		for (int k = 0; k < 4; k++)
 			add_tx(&random, pool, template.now, 64);
 		chain_build(maker.chain, pool, &template, out, &block, NULL);

@@ -42,6 +42,7 @@ static void count(struct sum *sum, const struct block_ref *block)
 	static struct block body;
 	static struct receipt receipt;
 	enum err err = block_decode(&body, block->bytes);
+
 	CHECK(err == ERR_OK);
 	for (size_t i = 0; i < body.receipts_count; i++) {
 		err = receipt_decode(&receipt, body.receipts[i]);
@@ -58,6 +59,7 @@ static void verify(const struct block_ref *block)
 	static struct block body;
 	struct tx_view tx;
 	enum err err = block_decode(&body, block->bytes);
+
 	CHECK(err == ERR_OK);
 	for (size_t i = 0; i < body.txs_count; i++) {
 		err = tx_open(&tx, body.txs[i]);
@@ -77,6 +79,7 @@ static void one_second(struct ledger_copy *maker, struct ledger_copy *checker,
 		.txs_max = BLOCK_TXS_MAX,
 	};
 	struct block_ref block;
+
 	city_fill(pool, now);
 	chain_build(maker->chain, pool, &template, out, &block, NULL);
 	uint64_t start = cpu_us();
@@ -94,6 +97,7 @@ static long rss_mb(void)
 {
 	FILE *file = fopen("/proc/self/statm", "r");
 	long pages = 0;
+
 	CHECK(file != NULL);
 	char line[128] = "", *end = line;
 	if (fgets(line, sizeof(line), file) != NULL)
@@ -106,6 +110,7 @@ static long rss_mb(void)
 static void print(const struct sum *sum, const struct ledger_copy *ledger)
 {
 	size_t live = state_live_count(ledger->state);
+
 	printf("{\"txs\":%llu,\"granted\":%llu,\"blocks\":%llu,\"live\":%zu,"
 	       "\"ended\":%llu,\"verify_s\":%.1f,\"connect_s\":%.1f,"
 	       "\"us_per_tx\":%.2f,\"rss_mb\":%ld}\n",
@@ -123,6 +128,7 @@ static void measure(int64_t seconds)
 	static struct ledger_copy maker, checker;
 	struct mempool *pool = open_pool();
 	struct sum sum = {0};
+
 	ledger_open(&maker, &city->genesis);
 	ledger_open(&checker, &city->genesis);
 	for (int64_t now = 1; now <= seconds; now++) {
@@ -139,6 +145,7 @@ int main(int argc, char **argv)
 		.doc = "Execute a city's day: 1.15 million transactions.",
 		.settings = settings,
 	};
+
 	options_read(&options, argc, argv);
 	int64_t seconds =
 		3600 * (int64_t)options_number(&options, "hours", 1, 240);

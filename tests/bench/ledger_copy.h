@@ -26,6 +26,7 @@ static inline void ledger_open(
 	/* Use calloc: pages that are never used then take no memory. */
 	void *memory = calloc(1, size + 64), *journal = malloc(JOURNAL);
 	void *chain = calloc(1, chain_bytes());
+
 	CHECK(memory != NULL && journal != NULL && chain != NULL);
 	arena_init(&ledger->arena, memory, size + 64, journal, JOURNAL);
 	enum err err = state_init(
@@ -38,6 +39,7 @@ static inline struct mempool *open_pool(void)
 {
 	size_t size = (mempool_bytes(POOL_TXS, POOL_BYTES) + 63) / 64 * 64;
 	void *memory = aligned_alloc(64, size);
+
 	CHECK(memory != NULL);
 	memset(memory, 0, size);
 	return mempool_init(memory, POOL_TXS, POOL_BYTES);
@@ -47,6 +49,7 @@ static inline void empty_pool(struct mempool *pool)
 {
 	struct mempool_item item;
 	uint64_t cursor = 0;
+
 	while (mempool_next(pool, &cursor, &item)) {
 		struct key wallet = item.wallet;
 		struct id id = item.id;

@@ -32,6 +32,7 @@ static uint32_t openssl_loop(uint32_t from)
 {
 	uint8_t tail[64] = {0}, second[64] = {0};
 	SHA256_CTX start, middle, context;
+
 	SHA256_Init(&start);
 	middle = start;
 	SHA256_Transform(&middle, header);
@@ -42,6 +43,7 @@ static uint32_t openssl_loop(uint32_t from)
 	second[62] = 1;
 	for (uint32_t i = 0; i < TURN; i++) {
 		uint32_t nonce = from + i;
+
 		memcpy(tail + 12, &nonce, 4);
 		memcpy(context.h, middle.h, 32);
 		SHA256_Transform(&context, tail);
@@ -56,6 +58,7 @@ static uint32_t perch_loop(uint32_t from)
 {
 	static const uint8_t none[32];
 	uint32_t nonce = 0;
+
 	CHECK(!sha256d_search(header, none, from, TURN, &nonce));
 	return nonce;
 }
@@ -66,6 +69,7 @@ static void take_turn(struct hash_rate *hash_rate,
 	/* With this variable, the compiler cannot remove the loop. */
 	static volatile uint32_t kept;
 	uint64_t start = cpu_us();
+
 	kept = run(turn * TURN);
 	hash_rate->turns[turn] = (uint32_t)(cpu_us() - start);
 	(void)kept;
@@ -86,6 +90,7 @@ int main(void)
 {
 	static struct hash_rate limit = {.name = "sha256d_openssl"};
 	static struct hash_rate mining = {.name = "sha256d_mining"};
+
 	for (uint32_t turn = 0; turn < TURNS; turn++) {
 		take_turn(&limit, openssl_loop, turn);
 		take_turn(&mining, perch_loop, turn);

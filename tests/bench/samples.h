@@ -9,6 +9,7 @@
 static inline uint64_t cpu_us(void)
 {
 	struct timespec at;
+
 	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &at);
 	return (uint64_t)at.tv_sec * 1000000 + (uint64_t)at.tv_nsec / 1000;
 }
@@ -16,6 +17,7 @@ static inline uint64_t cpu_us(void)
 static inline int by_value(const void *a, const void *b)
 {
 	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
+
 	return x < y ? -1 : x > y;
 }
 

@@ -59,6 +59,7 @@ static void make_reservation(struct traffic *traffic, struct perch_tx *tx)
 	struct perch_reserve reserve = {.port = port.name};
 	int64_t slot;
 	enum perch_err err;
+
 	record_port_export(&port, &genesis->ports[index]);
 	index = random_below(&traffic->random, port.pads_count);
 	reserve.pad = port.pads[index].name;
@@ -76,6 +77,7 @@ static void send_one(struct traffic *traffic)
 		&traffic->actors[random_below(&traffic->random, WALLETS)];
 	struct perch_tx tx;
 	uint64_t request;
+
 	if (actor->open_requests == OPEN_REQUESTS_MAX)
 		return; /* requests wait: the network is slower than --rate */
 	perch_tx_start(&tx, PERCH_ALL);
@@ -86,6 +88,7 @@ static void send_one(struct traffic *traffic)
 			random_below(&traffic->random, actor->recent_count);
 		enum perch_err err =
 			perch_tx_cancel(&tx, &actor->recent[index]);
+
 		CHECK(err == PERCH_OK);
 		actor->recent[index] = actor->recent[--actor->recent_count];
 	} else {
@@ -122,14 +125,17 @@ static void on_fate(struct actor *actor, const struct perch_fate *fate)
 static void run(struct traffic *traffic, double rate)
 {
 	uint64_t start = clock_monotonic_us(), sent = 0;
+
 	for (;;) {
 		double passed = (double)(clock_monotonic_us() - start) / 1e6;
 		struct perch_event event;
+
 		for (; (double)sent < passed * rate; sent++)
 			send_one(traffic);
 		for (size_t i = 0; i < WALLETS; i++) {
 			struct actor *actor = &traffic->actors[i];
 			int64_t wait = i == 0 ? 5 : 0;
+
 			while (perch_next(actor->client, &event, wait)) {
 				if (event.type == PERCH_EVENT_WAKE)
 					return;

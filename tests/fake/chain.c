@@ -13,6 +13,7 @@ struct keypair fake_pair(uint8_t seed)
 {
 	uint8_t bytes[32] = {0x66, seed};
 	struct keypair pair;
+
 	keypair_from_seed(&pair, bytes);
 	return pair;
 }
@@ -42,9 +43,11 @@ static size_t receipt_make(
 {
 	struct receipt receipt = {.tx = tx->hash};
 	static struct id ids[64];
+
 	receipt.ops_count = tx->body.ops_count;
 	for (size_t i = 0; i < tx->body.ops_count; i++) {
 		struct op_receipt *op = &receipt.ops[i];
+
 		op->code = chain->code;
 		op->details = view_of(chain->details, chain->details_size);
 		if (chain->code != 0)
@@ -73,6 +76,7 @@ void fake_chain_add(struct fake_chain *chain, struct view bytes)
 	static struct block block;
 	uint8_t header_bytes[HEADER_BYTES_MAX];
 	struct tx_view tx;
+
 	CHECK(chain->count <= FAKE_BLOCKS_MAX);
 	memset(&block, 0, sizeof(block));
 	if (bytes.size > 0) {
@@ -131,6 +135,7 @@ static void add_op(struct fake_chain *chain, uint8_t id, struct op op)
 		.ops_count = 1,
 		.ops = {op},
 	};
+
 	fake_chain_add(chain, view_of(bytes, tx_sign(bytes, &tx, &authority,
 						     &chain->network)));
 }
@@ -144,6 +149,7 @@ void fake_chain_change(struct fake_chain *chain, uint8_t seed, uint64_t role)
 	};
 	uint8_t body[OP_SET_NODE_BYTES_MAX];
 	size_t size = op_set_node_encode(body, sizeof(body), &change);
+
 	add_op(chain, seed, (struct op){OP_SET_NODE, view_of(body, size)});
 }
 
@@ -152,5 +158,6 @@ void fake_chain_weigh(struct fake_chain *chain, uint8_t seed, uint64_t weight)
 	struct op_set_weight change = {fake_pair(seed).key, weight};
 	uint8_t body[OP_SET_WEIGHT_BYTES_MAX];
 	size_t size = op_set_weight_encode(body, sizeof(body), &change);
+
 	add_op(chain, seed, (struct op){OP_SET_WEIGHT, view_of(body, size)});
 }

@@ -13,6 +13,7 @@ static bool admits(
 	void *context, enum bus_kind kind, const struct key *enrolled)
 {
 	const struct fake *fake = context;
+
 	(void)kind;
 	(void)enrolled;
 	return !fake->refuses_all;
@@ -21,6 +22,7 @@ static bool admits(
 void fake_start(struct fake *fake, struct fake_chain *chain, uint8_t seed)
 {
 	enum err err;
+
 	memset(fake, 0, sizeof(*fake));
 	fake->chain = chain;
 	fake->boot = 1000u + seed;
@@ -51,6 +53,7 @@ void fake_answer(struct fake *fake, const struct bus_message *to,
 	struct view frames[2] = {to->frames[0]};
 	size_t size = envelope_build(frame, sizeof(frame), type, body,
 		&fake->pair, &fake->chain->network);
+
 	CHECK(size > 0);
 	if (fake->lie == FAKE_GARBAGE && type != MESSAGE_HELLO)
 		frame[0] ^= 0x10;
@@ -69,6 +72,7 @@ void fake_refuse(struct fake *fake, const struct bus_message *to,
 		.text = view_text(text),
 	};
 	size_t size;
+
 	if (fake->retry_ms > 0) {
 		wire_write_uint(&writer, fake->retry_ms, UINT64_MAX);
 		refused.details = view_of(details, wire_write_end(&writer));
@@ -87,6 +91,7 @@ static void answer_hello(struct fake *fake, const struct bus_message *to)
 		.key = fake->pair.key,
 	};
 	size_t size;
+
 	switch (fake->hello) {
 	case FAKE_HELLO_GOOD:
 		break;
@@ -113,6 +118,7 @@ static void step_one(struct fake *fake, const struct bus_message *message)
 {
 	struct envelope envelope;
 	enum err err;
+
 	CHECK(message->frame_count == 2 && message->frames[0].size == 8);
 	err = envelope_open(
 		&envelope, message->frames[1], &fake->chain->network);
@@ -125,6 +131,7 @@ static void step_one(struct fake *fake, const struct bus_message *message)
 	memcpy(&fake->last_id, message->frames[0].data, sizeof(uint64_t));
 	if (fake->impersonates != NULL) {
 		struct bus_message other = *message;
+
 		other.frames[0] = view_of(&fake->impersonates->last_id,
 			sizeof(fake->impersonates->last_id));
 		fake_inquire(fake, &other, view_of(NULL, 0));
@@ -144,6 +151,7 @@ void fake_step(struct fake *fake, time_ms timeout_ms)
 	struct bus_socket *sockets[] = {fake->request};
 	struct bus_message message;
 	bool ready[1], unused;
+
 	bus_wait(fake->bus, sockets, ready, 1, -1, &unused, timeout_ms);
 	while (bus_receive(fake->request, &message) == ERR_OK)
 		step_one(fake, &message);
@@ -163,6 +171,7 @@ static void publish(struct fake *fake, const char *topic, size_t number,
 		view_of(sequence, sizeof(sequence)),
 		view_of(frame, size),
 	};
+
 	CHECK(size > 0);
 	big_put64(sequence, fake->boot);
 	big_put64(sequence + 8, ++fake->counters[number]);
@@ -183,6 +192,7 @@ void fake_publish_block(struct fake *fake, uint64_t height)
 			fake->chain->blocks[height].size),
 	};
 	size_t size = topic_block_encode(body, sizeof(body), &topic);
+
 	CHECK(size > 0);
 	publish(fake, "block", 0, MESSAGE_TOPIC_BLOCK, view_of(body, size));
 }
@@ -192,6 +202,7 @@ void fake_publish_status(struct fake *fake)
 	uint8_t body[STATUS_BYTES_MAX];
 	struct status status;
 	size_t size;
+
 	fake_status(fake, &status);
 	size = status_encode(body, sizeof(body), &status);
 	CHECK(size > 0);
@@ -205,6 +216,7 @@ void fake_publish_chain(struct fake *fake, uint64_t event, uint64_t height,
 	struct topic_chain topic = {
 		.event = event, .height = height, .hash = *hash};
 	size_t size = topic_chain_encode(body, sizeof(body), &topic);
+
 	CHECK(size > 0);
 	publish(fake, "chain", 2, MESSAGE_TOPIC_CHAIN, view_of(body, size));
 }

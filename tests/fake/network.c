@@ -27,6 +27,7 @@ void fake_network_start(struct fake_network *net)
 	fake_chain_start(&net->chain, 1);
 	for (size_t i = 0; i < FAKE_NODES; i++) {
 		char name[] = "node_0";
+
 		name[5] = (char)('0' + i);
 		fake_start(&net->nodes[i], &net->chain, (uint8_t)(1 + i));
 		node_of(&net->network.nodes[i], &net->nodes[i], name);
@@ -56,6 +57,7 @@ void fake_network_open(struct fake_network *net)
 {
 	struct perch_network *network = &net->network;
 	char why[PERCH_WHY_MAX];
+
 	network->signer_count = network->node_count;
 	network->signers_needed = network->node_count / 2 + 1;
 	for (size_t i = 0; i < network->node_count; i++) {
@@ -63,6 +65,7 @@ void fake_network_open(struct fake_network *net)
 		network->weights[i] = 1;
 	}
 	enum perch_err err = perch_open(&net->client, &net->config, why);
+
 	CHECK(err == PERCH_OK);
 }
 
@@ -79,6 +82,7 @@ bool fake_network_step(struct fake_network *net)
 bool fake_network_until(struct fake_network *net, enum perch_event_type type)
 {
 	time_ms until = clock_monotonic() + DEADLINE_MS;
+
 	while (clock_monotonic() < until) {
 		if (fake_network_step(net) && net->event.type == type)
 			return true;
@@ -90,6 +94,7 @@ bool fake_network_until_link(struct fake_network *net, int node,
 	enum perch_link link, struct perch_node_info *info)
 {
 	time_ms until = clock_monotonic() + DEADLINE_MS;
+
 	while (clock_monotonic() < until) {
 		fake_network_step(net);
 		if (perch_node_at(net->client, node, info) &&
@@ -108,6 +113,7 @@ void fake_network_tx(struct perch_tx *tx)
 		.end = 1700000900000,
 	};
 	enum perch_err err;
+
 	perch_tx_start(tx, PERCH_ALL);
 	err = perch_tx_reserve(tx, &reserve);
 	CHECK(err == PERCH_OK);

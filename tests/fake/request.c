@@ -41,6 +41,7 @@ static void answer_fate(struct fake *fake, const struct bus_message *to,
 				      : 1700000000000 + chain->count,
 		.since = fake->since,
 	};
+
 	if (height > 0 && fake->keeps_txs) {
 		fate.since = 0;
 		fate.status = TX_RECEIVED;
@@ -71,6 +72,7 @@ static void on_submit(
 	struct submit submit;
 	struct tx_view tx;
 	enum err err = submit_decode(&submit, request);
+
 	CHECK(err == ERR_OK);
 	err = tx_open(&tx, submit.tx);
 	CHECK(err == ERR_OK);
@@ -93,6 +95,7 @@ static struct view block_shown(
 	const struct keypair *signer = &chain->proposer;
 	struct header header;
 	enum err err;
+
 	if ((fake->lie != FAKE_SIGNATURE && fake->lie != FAKE_PROPOSER &&
 		    fake->lie != FAKE_PARENT && fake->lie != FAKE_BODY) ||
 		height < fake->lie_from)
@@ -127,6 +130,7 @@ static void sort(struct keypair *pairs, size_t count)
 					 pairs[j].key.bytes, KEY_SIZE) > 0;
 			j--) {
 			struct keypair pair = pairs[j];
+
 			pairs[j] = pairs[j - 1];
 			pairs[j - 1] = pair;
 		}
@@ -142,6 +146,7 @@ static struct checkpoint_statement endorse(
 	struct keypair pairs[3] = {fake_pair(1), fake_pair(2), fake_pair(3)};
 	struct block_ref ref;
 	enum err err = block_open(&ref, block, &fake->chain->network);
+
 	CHECK(err == ERR_OK);
 	uint64_t height = ref.header.height;
 	bool joined = height > fake->last_change && fake->last_change > 0;
@@ -157,6 +162,7 @@ static struct checkpoint_statement endorse(
 				lie == FAKE_SIGNATURE ? &fake->chain->other_pair
 						      : &pairs[i],
 				&fake->chain->network);
+
 		out[i].signer = pairs[i].key;
 		out[i].signature = checkpoint.signature;
 	}
@@ -167,6 +173,7 @@ static void answer_certified(
 	struct fake *fake, const struct bus_message *to, struct view block)
 {
 	struct certified certified = {.block = block, .endorsements_count = 3};
+
 	certified.round = endorse(fake, block, certified.endorsements).round;
 	fake_answer(fake, to, MESSAGE_CERTIFIED,
 		view_of(body,
@@ -182,6 +189,7 @@ static void on_certificate(
 	struct checkpoint_statement statement;
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
 	enum err err = certificate_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	if (fake->certificate.size > 0) {
 		fake_answer(fake, to, MESSAGE_CERTIFICATE, fake->certificate);
@@ -206,6 +214,7 @@ static void on_certified(
 	static uint8_t shown[SHOWN_MAX];
 	struct certified_query query;
 	enum err err = certified_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	if (query.height < fake->first_height ||
 		query.height > fake->chain->count) {
@@ -223,6 +232,7 @@ static void on_blocks(
 	struct blocks_query query;
 	size_t max, used = 0;
 	enum err err = blocks_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	memset(&blocks, 0, sizeof(blocks));
 	blocks.final_height = fake->chain->count;
@@ -235,6 +245,7 @@ static void on_blocks(
 	}
 	for (uint64_t h = query.from; h <= fake->chain->count; h++) {
 		struct view block;
+
 		if (h < fake->first_height || blocks.blocks_count == max)
 			break;
 		block = block_shown(fake, h, shown[blocks.blocks_count]);
@@ -259,6 +270,7 @@ static void on_head(
 		.final_hash = fake->chain->tip,
 		.first_height = fake->first_height,
 	};
+
 	(void)request;
 	if (fake->lie == FAKE_HEAD)
 		head.final_height += 1000;
@@ -290,6 +302,7 @@ static void on_status(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	struct status status;
+
 	(void)request;
 	fake_status(fake, &status);
 	fake_answer(fake, to, MESSAGE_STATUS,
@@ -304,6 +317,7 @@ static void on_change(
 	static uint8_t shown[SHOWN_MAX];
 	struct change_query query;
 	enum err err = change_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	uint64_t height = query.after + 1;
 	height += height == fake->hidden_change;
@@ -319,6 +333,7 @@ static void on_peers(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	static struct peers peers;
+
 	(void)request;
 	peers.peers_count = fake->lists_unknown_key ? 1 : 0;
 	peers.peers[0] = (struct peer_entry){
@@ -353,6 +368,7 @@ static struct record_reservation sample_reservation(const struct fake *fake)
 		.version = 1,
 		.height = 1,
 	};
+
 	return record;
 }
 
@@ -360,6 +376,7 @@ void fake_inquire(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	static struct inquire inquire;
+
 	(void)request;
 	inquire.as_of.height = fake->chain->count;
 	inquire.free_count = fake->chain->code == REFUSAL_SLOT_TAKEN ? 0 : 1;
@@ -378,6 +395,7 @@ static void on_timetable(
 	static struct timetable timetable;
 	struct timetable_query query;
 	enum err err = timetable_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	timetable.as_of.height = fake->chain->count;
 	timetable.port = port;
@@ -398,6 +416,7 @@ static void on_history(
 	static struct history history;
 	struct history_query query;
 	enum err err = history_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	memset(&history, 0, sizeof(history));
 	history.as_of.height = fake->chain->count - fake->lag;
@@ -421,6 +440,7 @@ static void on_ports(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	static struct ports ports;
+
 	(void)request;
 	ports.as_of.height = fake->chain->count;
 	ports.ports_count = 1;
@@ -436,6 +456,7 @@ static void on_locations(
 		.ports_count = 1,
 		.ports = {{.latitude = 1255494000, .longitude = 3197798000}},
 	};
+
 	(void)request;
 	locations.ports[0].port = port.name;
 	fake_answer(fake, to, MESSAGE_LOCATIONS,
@@ -451,6 +472,7 @@ static void on_aircraft(
 		.name = view_text("alice"),
 		.registered = 1,
 	};
+
 	(void)request;
 	fake_answer(fake, to, MESSAGE_AIRCRAFT_OWNER,
 		view_of(body,
@@ -470,6 +492,7 @@ static void on_tx(
 {
 	struct tx_query query;
 	enum err err = tx_query_decode(&query, request);
+
 	CHECK(err == ERR_OK);
 	answer_fate(fake, to, &query.wallet, &query.id);
 }
@@ -510,6 +533,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 			fake->simulated},
 	};
 	size_t i = 0;
+
 	while (answers[i].query != envelope->type) {
 		i++;
 		CHECK(i < sizeof(answers) / sizeof(answers[0]));

@@ -43,6 +43,7 @@ static void put_tx(struct mempool *pool, uint8_t number)
 		.ops_count = 1,
 	};
 	struct tx_view view;
+
 	tx.ops[0].kind = OP_RESERVE;
 	tx.ops[0].body =
 		view_of(body, op_reserve_encode(body, sizeof(body), &op));
@@ -64,6 +65,7 @@ static struct scene *scene_of(void)
 		.txs_max = POOL_TXS,
 	};
 	struct block_ref block;
+
 	if (scene.chain != NULL)
 		return &scene;
 	scene.state = script_state(0);
@@ -90,6 +92,7 @@ static void connect(struct scene *scene, struct view bytes)
 	bool good = view_equal(bytes, view_of(scene->good, scene->good_size));
 	struct block_ref block;
 	enum err err = block_open(&block, bytes, &script_genesis()->network);
+
 	CHECK(err == ERR_OK || !good);
 	if (err == ERR_OK)
 		err = chain_connect(scene->chain, &block, NULL);
@@ -106,11 +109,13 @@ static void connect(struct scene *scene, struct view bytes)
 static void connect_changed(struct scene *scene, struct view bytes)
 {
 	static uint8_t changed[BLOCK_BYTES_MAX];
+
 	memcpy(changed, scene->good, scene->good_size);
 	for (; bytes.size >= CHANGE_BYTES;
 		bytes = view_of(
 			bytes.data + CHANGE_BYTES, bytes.size - CHANGE_BYTES)) {
 		size_t at = (size_t)bytes.data[0] << 8 | bytes.data[1];
+
 		changed[at % scene->good_size] = bytes.data[2];
 	}
 	connect(scene, view_of(changed, scene->good_size));
@@ -124,6 +129,7 @@ static void connect_forged(struct scene *scene, struct view bytes)
 	static struct block block;
 	struct header header;
 	size_t half = bytes.size / 2;
+
 	enum err err =
 		block_decode(&block, view_of(scene->good, scene->good_size));
 	if (err == ERR_OK)
@@ -150,6 +156,7 @@ void fuzz_connect(struct view bytes)
 {
 	struct scene *scene = scene_of();
 	struct view rest;
+
 	if (bytes.size == 0)
 		return;
 	rest = view_of(bytes.data + 1, bytes.size - 1);
@@ -168,6 +175,7 @@ static const struct key_table *one_key(uint8_t curve[KEY_SIZE])
 {
 	static struct key_table key_table;
 	struct key key = {{1}};
+
 	memset(curve, 'k', KEY_SIZE);
 	enum err err = key_table_add(&key_table, curve, &key);
 	CHECK(err == ERR_OK);
@@ -184,8 +192,10 @@ void fuzz_zap(struct view bytes)
 	struct zap_answer answer;
 	struct key sender;
 	size_t count = 0;
+
 	while (bytes.size > 0 && count < ZAP_FRAMES_MAX) {
 		size_t size = bytes.data[0];
+
 		if (size > bytes.size - 1)
 			size = bytes.size - 1;
 		frames[count++] = view_of(bytes.data + 1, size);

@@ -21,6 +21,7 @@ static void check_repacked(struct view bytes)
 	msgpack_packer packer;
 	msgpack_unpacked result;
 	size_t used = 0;
+
 	msgpack_unpacked_init(&result);
 	CHECK(msgpack_unpack_next(&result, (const char *)bytes.data, bytes.size,
 		      &used) == MSGPACK_UNPACK_SUCCESS);
@@ -39,6 +40,7 @@ static struct view take(struct view *script, size_t size)
 {
 	struct view taken = view_of(
 		script->data, size < script->size ? size : script->size);
+
 	script->data += taken.size;
 	script->size -= taken.size;
 	return taken;
@@ -48,6 +50,7 @@ static uint64_t take_number(struct view *script, size_t width)
 {
 	struct view bytes = take(script, width);
 	uint64_t number = 0;
+
 	for (size_t i = 0; i < bytes.size; i++)
 		number = number << 8 | bytes.data[i];
 	return number;
@@ -59,6 +62,7 @@ static void pack(msgpack_packer *packer, struct view *script, unsigned depth)
 	uint64_t kind = take_number(script, 1);
 	struct view bytes;
 	size_t count;
+
 	if (kind % 4 == 0) {
 		msgpack_pack_uint64(packer, take_number(script, kind / 4 % 9));
 	} else if (kind % 4 == 1 && depth > 0) {
@@ -83,6 +87,7 @@ static bool is_accepted(struct view bytes)
 	/* Each byte of a script gives one list at most, so this suffices. */
 	static uint8_t again[ITEMS_MAX * (INPUT_MAX + 1)];
 	struct wire_writer writer = wire_writer_of(again, sizeof(again));
+
 	if (!wire_any(bytes, &writer))
 		return false;
 	CHECK(view_equal(view_of(again, wire_write_end(&writer)), bytes));
@@ -93,6 +98,7 @@ void fuzz_differ(struct view bytes)
 {
 	msgpack_sbuffer buffer;
 	msgpack_packer packer;
+
 	if (bytes.size > INPUT_MAX)
 		return;
 	if (is_accepted(bytes))

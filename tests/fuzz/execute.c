@@ -17,6 +17,7 @@ struct savepoint {
 static struct savepoint savepoint_take(struct state *state)
 {
 	struct hash hash = script_fingerprint(state);
+
 	return (struct savepoint){
 		.mark = arena_now(state_arena(state)), .fingerprint = hash};
 }
@@ -36,6 +37,7 @@ void fuzz_execute(struct view bytes)
 	struct state *state = script_state(0);
 	size_t half = bytes.size / 2;
 	struct savepoint start = savepoint_take(state);
+
 	script_start(&script, state);
 	script_run(&script, view_of(bytes.data, half));
 	struct savepoint middle = savepoint_take(state);
@@ -53,12 +55,14 @@ enum { CHANGE_BYTES = 3, CHANGES_MAX = 7, SNAPSHOT_MAX = 1 << 20 };
 static struct view change(struct view bytes, uint8_t *snapshot, size_t *size)
 {
 	size_t count;
+
 	if (bytes.size == 0)
 		return bytes;
 	count = bytes.data[0] % (CHANGES_MAX + 1);
 	bytes = view_of(bytes.data + 1, bytes.size - 1);
 	for (; count > 0 && bytes.size >= CHANGE_BYTES; count--) {
 		size_t at = (size_t)bytes.data[0] << 8 | bytes.data[1];
+
 		if (at < *size)
 			snapshot[at] = bytes.data[2];
 		else if (*size > 0)
@@ -77,6 +81,7 @@ void fuzz_snapshot(struct view bytes)
 	struct savepoint start = savepoint_take(state);
 	size_t size = 0;
 	struct view rest = change(bytes, snapshot, &size);
+
 	script_start(&script, state);
 	script_run(&script, rest);
 	struct hash root = state_root(state);

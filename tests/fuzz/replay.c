@@ -39,6 +39,7 @@ static struct view running_bytes;
 static void on_abort(int number)
 {
 	static char text[2 * INPUT_MAX + 1];
+
 	(void)number;
 	hex_encode(text, running_bytes);
 	fprintf(stderr, "fuzz: target %s, input %s\n", running, text);
@@ -55,6 +56,7 @@ static void run(const char *target, struct view bytes)
 static void add_input(const char *target, struct view bytes)
 {
 	struct input *input = &inputs[input_count++];
+
 	CHECK(input_count < INPUTS_MAX && strlen(target) < 64);
 	memcpy(input->target, target, strlen(target) + 1);
 	input->size = bytes.size;
@@ -67,6 +69,7 @@ static void load_vectors(void)
 {
 	FILE *file = vectors_open();
 	static struct vector vector;
+
 	while (vectors_next(file, &vector)) {
 		if (vector.name[0] != '\0')
 			add_input(vector.name,
@@ -81,6 +84,7 @@ static void load_corpus(void)
 	FILE *file = fopen(PERCH_SOURCE "/tests/fuzz/corpus.txt", "r");
 	char line[4096], target[64], hex[4000];
 	uint8_t bytes[2000];
+
 	CHECK(file != NULL);
 	while (fgets(line, sizeof(line), file) != NULL) {
 		if (sscanf(line, "%63s %3999s", target, hex) != 2 ||
@@ -101,6 +105,7 @@ static size_t change(uint8_t *bytes, size_t size, struct random *random)
 		0xdc, 0xdd, 0xde, 0xff};
 	size_t at = random_below(random, size + 1);
 	size_t part = random_below(random, size - at + 1);
+
 	switch (random_below(random, 6)) {
 	case 0:
 		bytes[at] ^= (uint8_t)(1 << random_below(random, 8));
@@ -128,10 +133,12 @@ static void mutate(const char *target, const struct schema_rule *rule,
 	struct random *random, unsigned rounds)
 {
 	static uint8_t bytes[INPUT_MAX];
+
 	for (unsigned i = 0; i < rounds; i++) {
 		const struct input *input =
 			&inputs[random_below(random, input_count)];
 		size_t size = input->size;
+
 		if (rule != NULL && random_chance(random, 700)) {
 			size = wire_sample(bytes, INPUT_MAX / 8, rule, random);
 		} else {
@@ -156,9 +163,11 @@ static void run_target(const char *target, const struct schema_rule *rule,
 static int run_files(const char *target, char **paths)
 {
 	static uint8_t bytes[INPUT_MAX];
+
 	for (; *paths != NULL; paths++) {
 		FILE *file = fopen(*paths, "rb");
 		size_t size;
+
 		if (file == NULL) {
 			perror(*paths);
 			return 2;
@@ -175,6 +184,7 @@ int main(int argc, char **argv)
 	unsigned rounds = MUTATIONS;
 	struct random random;
 	size_t count = SCHEMA_RULES;
+
 	signal(SIGABRT, on_abort);
 	if (argc > 2 && strtoul(argv[1], NULL, 10) == 0)
 		return run_files(argv[1], argv + 2);

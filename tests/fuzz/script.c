@@ -31,6 +31,7 @@ static struct key key_of(uint8_t number)
 	static struct keypair pairs[32];
 	static bool made[32];
 	uint8_t seed[32] = {number};
+
 	CHECK(number < 32);
 	if (!made[number])
 		keypair_from_seed(&pairs[number], seed);
@@ -49,6 +50,7 @@ static void fill_genesis(struct genesis *genesis)
 	genesis->rules = RULES_SUPPORTED;
 	for (uint8_t i = 0; i < 3; i++) {
 		struct record_port *port = &genesis->ports[i];
+
 		*port = (struct record_port){
 			.name = view_text(port_names[i]),
 			.controller = key_of(5 + i),
@@ -93,6 +95,7 @@ static void fill_genesis(struct genesis *genesis)
 const struct genesis *script_genesis(void)
 {
 	static struct genesis *genesis;
+
 	if (genesis == NULL) {
 		crypto_start();
 		genesis = calloc(1, sizeof(*genesis));
@@ -106,6 +109,7 @@ struct state *script_state(size_t number)
 {
 	static struct state *states[2];
 	static struct arena arenas[2];
+
 	if (states[number] != NULL)
 		return states[number];
 	size_t size = state_bytes(&state_limits_small);
@@ -127,6 +131,7 @@ static struct id next_reservation(struct script *script)
 {
 	struct id id = {{0}};
 	size_t index = next(script), count = script->reservation_count;
+
 	if (count > SCRIPT_RESERVATIONS_MAX)
 		count = SCRIPT_RESERVATIONS_MAX;
 	if (count > 0)
@@ -156,6 +161,7 @@ static struct op write_likely(struct script *script, uint8_t kind, uint8_t *out)
 	};
 	struct id id = next_reservation(script);
 	uint64_t seed = next(script);
+
 	random_seed(&random, seed << 8 | next(script));
 	for (uint8_t i = 0; i < KEYS; i++)
 		keys[i] = key_of(i);
@@ -169,6 +175,7 @@ static struct op write_any(struct script *script, uint8_t *out)
 {
 	uint8_t kind = next(script);
 	size_t size = next(script);
+
 	if (size > script->rest.size)
 		size = script->rest.size;
 	if (size > 0)
@@ -185,6 +192,7 @@ static void add_op(struct script *script, uint8_t what)
 	size_t index = script->tx.ops_count++;
 	uint8_t *out = script->bodies[index];
 	struct op *op = &script->tx.ops[index];
+
 	if (what < 32)
 		*op = write_likely(script, OP_RESERVE, out);
 	else if (what < 96)
@@ -201,6 +209,7 @@ static void check_invariants(const struct script *script)
 {
 	struct violation found = {.rule = 0};
 	bool bad = violation_in_state(script->state, &found);
+
 	if (bad)
 		fprintf(stderr, "must never happen: %s\n", found.what);
 	CHECK(!bad);
@@ -210,6 +219,7 @@ static void begin_block(struct script *script)
 {
 	uint8_t minutes = next(script);
 	time_ms step = (minutes < 240 ? minutes % 4 : minutes) * MINUTE_MS;
+
 	contract_begin(script->state, state_height(script->state) + 1,
 		state_time(script->state) + 1 + step, NULL);
 	check_invariants(script);
@@ -223,6 +233,7 @@ static void add_reservations(
 {
 	for (size_t i = 0; i < receipt->ops_count; i++) {
 		const struct view *id = &receipt->ops[i].reservation;
+
 		if (id->size == ID_SIZE)
 			memcpy(&script->reservations
 					[script->reservation_count++ %
@@ -237,6 +248,7 @@ static uint8_t likely_signer(const struct script *script)
 	const struct op *op = &script->tx.ops[0];
 	const struct op_kind *kind = op_find(op->kind);
 	struct op_vacated fact;
+
 	if (kind == NULL || (kind->roles >> ROLE_OPERATOR & 1) != 0)
 		return 0;
 	if (kind->roles == 1u << ROLE_NODE)
@@ -256,6 +268,7 @@ static void execute(struct script *script)
 	static struct receipt receipt;
 	uint8_t who = next(script);
 	struct tx_view tx = {.body = script->tx};
+
 	script->tx.ops_count = 0;
 	if (tx.body.ops_count == 0)
 		return;
@@ -291,6 +304,7 @@ void script_run(struct script *script, struct view bytes)
 	script->rest = bytes;
 	while (script->rest.size > 0 && script->blocks < SCRIPT_BLOCKS_MAX) {
 		uint8_t what = next(script);
+
 		if (what < 128 && script->tx.ops_count < TX_OPS_MAX)
 			add_op(script, what);
 		else if (what < 232)
@@ -305,15 +319,18 @@ struct hash script_fingerprint(struct state *state)
 {
 	struct hash root = state_root(state);
 	struct hasher hasher;
+
 	hash_start(&hasher);
 	hash_add(&hasher, view_of(&root, sizeof(root)));
 	for (size_t i = 0; i < state_port_count(state); i++) {
 		struct record_reservation record;
 		uint8_t bytes[RECORD_RESERVATION_BYTES_MAX];
 		uint64_t cursor = 0;
+
 		while (state_timetable_next(state, i, 0, &cursor, &record)) {
 			size_t size = record_reservation_encode(
 				bytes, sizeof(bytes), &record);
+
 			CHECK(size > 0);
 			hash_add(&hasher, view_of(bytes, size));
 		}

@@ -28,6 +28,7 @@ enum { INPUT_MAX = 1 << 17 };
 static enum err decode(const struct schema_rule *rule, struct view bytes)
 {
 	static uint8_t scratch[INPUT_MAX];
+
 	if (bytes.size > sizeof(scratch))
 		return ERR_LENGTH;
 	enum err err = wire_check(rule, bytes, scratch, sizeof(scratch));
@@ -39,11 +40,13 @@ static enum err decode(const struct schema_rule *rule, struct view bytes)
 static void decode_ops(struct view body)
 {
 	struct tx tx;
+
 	if (tx_decode(&tx, body) != ERR_OK)
 		return;
 	for (size_t i = 0; i < tx.ops_count; i++) {
 		const struct schema_rule *rule =
 			schema_of_op((uint8_t)tx.ops[i].kind);
+
 		if (rule != NULL)
 			(void)decode(rule, tx.ops[i].body);
 	}
@@ -56,6 +59,7 @@ static void fuzz_frame(struct view bytes)
 	struct envelope envelope;
 	const struct schema_rule *rule;
 	struct submit submit;
+
 	if (decode(schema_find("envelope"), bytes) != ERR_OK)
 		return;
 	CHECK(envelope_decode(&envelope, bytes) == ERR_OK);
@@ -76,6 +80,7 @@ static void fuzz_explain(struct view bytes)
 	static const enum err errors[] = {ERR_ENCODING, ERR_LENGTH, ERR_TEXT};
 	struct envelope envelope;
 	char text[EXPLAIN_TEXT_SIZE];
+
 	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
 		memset(text, 0xff, sizeof(text));
 		if (explain_frame(text, bytes, errors[i])) {
@@ -91,6 +96,7 @@ static void fuzz_explain(struct view bytes)
 static bool block_header_of(struct view bytes, struct header *out)
 {
 	static struct block block;
+
 	return block_decode(&block, bytes) == ERR_OK &&
 	       header_decode(out, block.header) == ERR_OK;
 }
@@ -102,6 +108,7 @@ static void fuzz_open(struct view bytes)
 	struct tx_view tx;
 	struct block_ref block;
 	struct header header;
+
 	if (tx_open(&tx, bytes) == ERR_OK) {
 		CHECK(decode(schema_find("envelope"), bytes) == ERR_OK);
 		CHECK(decode(schema_find("tx"), tx.signed_bytes) == ERR_OK);
@@ -126,9 +133,11 @@ static void fuzz_mavlink(struct view bytes)
 	struct mavlink_frame frame, again;
 	uint8_t written[MAVLINK_FRAME_MAX];
 	size_t at = 0;
+
 	while (mavlink_read(&frame, &at, bytes, &key) == ERR_OK) {
 		const struct hash *signs = frame.version == 2 ? &key : NULL;
 		size_t size = mavlink_write(written, &frame, signs), begin = 0;
+
 		CHECK(mavlink_read(&again, &begin, view_of(written, size),
 			      &key) == ERR_OK);
 		CHECK(begin == size && memcmp(frame.payload, again.payload,
@@ -148,6 +157,7 @@ static void fuzz_pad_report(struct view bytes)
 		"unknown", "departed", "landed"};
 	struct pad_report report, again;
 	char line[128];
+
 	if (pad_report_read(&report, &setup, bytes) != NULL)
 		return;
 	CHECK(text_is_plain(view_text(report.refusal)));
@@ -173,6 +183,7 @@ static void fuzz_pass(struct view bytes)
 	struct header header;
 	struct signers signers = {.needed = 1};
 	uint8_t again[CLEARANCE_FILE_BYTES_MAX];
+
 	if (clearance_file_decode(&file, bytes) != ERR_OK ||
 		header_decode(&header, file.header) != ERR_OK)
 		return;
@@ -197,6 +208,7 @@ static void fuzz_base45(struct view input)
 	static char text[INPUT_MAX / 2 * 3];
 	uint8_t room[PERCH_PASS_BYTES_MAX];
 	size_t size, length;
+
 	if (input.size > INPUT_MAX)
 		return;
 	if (base45_decode(bytes, &size, input) == ERR_OK) {
@@ -258,6 +270,7 @@ const struct fuzz_target fuzz_targets[] = {
 void fuzz_run(const char *name, struct view bytes)
 {
 	const struct schema_rule *rule = schema_find(name);
+
 	if (rule != NULL) {
 		(void)decode(rule, bytes);
 		return;

@@ -15,6 +15,7 @@ static int print_result(const struct perch_event *event)
 	const struct perch_fate *fate = event->fate;
 	const struct perch_outcome *op = &fate->ops[0];
 	char id[2 * sizeof(fate->id) + 1];
+
 	if (event->failure != NULL) {
 		printf("%s %s: %s\n",
 			perch_hex(id, &fate->id, sizeof(fate->id)),
@@ -46,6 +47,7 @@ static int reserve(struct perch *client, const char *port, const char *pad)
 	struct perch_tx tx;
 	uint64_t request;
 	enum perch_err err;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	err = perch_tx_reserve(&tx, &landing);
 	if (err == PERCH_OK)
@@ -66,6 +68,7 @@ int main(int argc, char **argv)
 	uint8_t seed[32];
 	char why[PERCH_WHY_MAX] = "usage: example GENESIS KEY PORT PAD";
 	int rc = 2;
+
 	if (argc != 5 ||
 		perch_genesis_read(argv[1], &network, why) != PERCH_OK ||
 		perch_key_read(argv[2], NULL, seed, why) != PERCH_OK) {

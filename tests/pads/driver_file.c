@@ -15,6 +15,7 @@ struct folder {
 static FILE *open_pad(struct folder *folder, size_t pad, const char *mode)
 {
 	char path[512];
+
 	snprintf(path, sizeof(path), "%s/%s%s",
 		options_text(folder->setup.options, "file-folder"),
 		folder->setup.pads[pad], mode[0] == 'w' ? ".order" : "");
@@ -35,6 +36,7 @@ static void read_pad(struct pad_state *state, FILE *file, time_ms now)
 {
 	char line[96] = "", is[10] = "", how[7] = "";
 	long long at = 0;
+
 	if (fgets(line, sizeof(line), file) == NULL ||
 		sscanf(line, "%9s %32s %6s %lld\n", is, state->aircraft, how,
 			&at) != 4 ||
@@ -50,10 +52,12 @@ static void read_pad(struct pad_state *state, FILE *file, time_ms now)
 static void folder_poll(void *self, time_ms now)
 {
 	struct folder *folder = self;
+
 	/* Begin with all pads in the state "unknown", which is 0. */
 	memset(folder->states, 0, sizeof(folder->states));
 	for (size_t i = 0; i < folder->setup.pad_count; i++) {
 		FILE *file = open_pad(folder, i, "r");
+
 		if (file == NULL)
 			continue;
 		read_pad(&folder->states[i], file, now);
@@ -69,6 +73,7 @@ static void folder_state(const void *self, size_t pad, struct pad_state *out)
 static enum err order(void *self, size_t pad, const struct movement *movement)
 {
 	FILE *file = open_pad(self, pad, "w");
+
 	if (file == NULL || fprintf(file, "%s %lld\n", movement->aircraft,
 				    (long long)movement->until) < 0)
 		return ERR_UNREACHABLE;

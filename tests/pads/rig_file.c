@@ -20,6 +20,7 @@ static void path_of(
 	const struct rig *rig, size_t pad, const char *ending, char path[128])
 {
 	const struct file_rig *own = rig->own;
+
 	snprintf(path, 128, "%s/%s%s", rig->directory, own->pads[pad].name,
 		ending);
 }
@@ -27,6 +28,7 @@ static void path_of(
 static void begin(struct rig *rig, const struct driver_setup *setup)
 {
 	struct file_rig *own = calloc(1, sizeof(*own));
+
 	rig->own = own;
 	rig_set(rig, "file-folder", rig->directory);
 	for (size_t i = 0; i < RIG_PADS; i++)
@@ -36,6 +38,7 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 static void end(struct rig *rig)
 {
 	char path[128];
+
 	for (size_t i = 0; i < RIG_PADS; i++) {
 		path_of(rig, i, "", path);
 		remove(path);
@@ -49,9 +52,11 @@ static void send_reports(struct rig *rig)
 {
 	const struct file_rig *own = rig->own;
 	char path[128];
+
 	for (size_t i = 0; i < RIG_PADS && !rig->is_silent; i++) {
 		const char *aircraft = own->pads[i].aircraft;
 		FILE *file;
+
 		path_of(rig, i, "", path);
 		file = fopen(path, "w");
 		CHECK(file != NULL);
@@ -67,6 +72,7 @@ static void send_reports(struct rig *rig)
 static void put(struct rig *rig, size_t pad, const char *aircraft, bool by_air)
 {
 	struct file_rig *own = rig->own;
+
 	snprintf(own->pads[pad].aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
 	own->pads[pad].by_air = by_air;
 }
@@ -83,6 +89,7 @@ static bool is_allowed(struct rig *rig, size_t pad, const char *aircraft)
 	char path[128], line[80], who[DRIVER_NAME_SIZE] = "";
 	long long until = 0;
 	FILE *file;
+
 	path_of(rig, pad, ".order", path);
 	file = fopen(path, "r");
 	if (file == NULL)

@@ -59,6 +59,7 @@ static void choose_port(struct mav_rig *own)
 {
 	socklen_t size = sizeof(own->to);
 	int probe = socket(AF_INET, SOCK_DGRAM, 0);
+
 	own->to = (struct sockaddr_in){.sin_family = AF_INET,
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	CHECK(bind(probe, (struct sockaddr *)&own->to, size) == 0);
@@ -73,6 +74,7 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	static const char *const names[RIG_AIRCRAFT_MAX] = {
 		"JA01", "JA02", "JA03", "JA04"};
 	struct mav_rig *own = calloc(1, sizeof(*own));
+
 	(void)setup;
 	rig->own = own;
 	choose_port(own);
@@ -101,6 +103,7 @@ static void begin_signed(struct rig *rig, const struct driver_setup *setup)
 	struct view passphrase = view_text("correct horse");
 	struct mav_rig *own;
 	FILE *file;
+
 	begin(rig, setup);
 	own = rig->own;
 	snprintf(
@@ -116,8 +119,10 @@ static void begin_signed(struct rig *rig, const struct driver_setup *setup)
 static void end(struct rig *rig)
 {
 	struct mav_rig *own = rig->own;
+
 	if (own->key != NULL)
 		CHECK(unlink(own->key_file) == 0);
+
 	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++) {
 		close(own->crafts[i].fd);
 		close(own->crafts[i].companion);
@@ -128,6 +133,7 @@ static void end(struct rig *rig)
 static struct craft *find_craft(struct rig *rig, const char *aircraft)
 {
 	struct mav_rig *own = rig->own;
+
 	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++) {
 		if (strcmp(own->crafts[i].name, aircraft) == 0)
 			return &own->crafts[i];
@@ -141,6 +147,7 @@ static uint64_t next_stamp(struct rig *rig)
 {
 	struct mav_rig *own = rig->own;
 	uint64_t stamp = mavlink_stamp(rig->now);
+
 	own->stamp = stamp > own->stamp ? stamp : own->stamp + 1;
 	return own->stamp;
 }
@@ -153,6 +160,7 @@ static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 	struct mav_rig *own = rig->own;
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	size_t size;
+
 	frame->version =
 		own->key != NULL ? 2 : (uint8_t)(1 + own->sequence % 2);
 	frame->stamp = next_stamp(rig);
@@ -183,9 +191,11 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 	struct mavlink_frame frame;
 	bool accepted = false;
 	ssize_t got;
+
 	while ((got = recv(craft->fd, bytes, sizeof(bytes), MSG_DONTWAIT)) >
 		0) {
 		size_t at = 0;
+
 		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
 			       own->key) == ERR_OK) {
 			CHECK(frame.is_signed == (own->key != NULL));
@@ -210,6 +220,7 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 static void send_reports(struct rig *rig)
 {
 	struct mav_rig *own = rig->own;
+
 	for (size_t i = 0; i < RIG_AIRCRAFT_MAX && !rig->is_silent; i++) {
 		struct craft *craft = &own->crafts[i];
 		struct mavlink_frame at = {
@@ -218,6 +229,7 @@ static void send_reports(struct rig *rig)
 			.message = MAVLINK_EXTENDED_SYS_STATE};
 		struct mavlink_frame beat = {
 			.message = MAVLINK_HEARTBEAT, .payload = {[6] = 128}};
+
 		send_frame(rig, craft, COMPANION, &beat);
 		send_frame(rig, craft, AUTOPILOT, &beat);
 		if (!craft->reports)
@@ -235,6 +247,7 @@ static void send_reports(struct rig *rig)
 static void roll_in(struct rig *rig, size_t pad, const char *aircraft)
 {
 	struct craft *craft = find_craft(rig, aircraft);
+
 	/* Without a sensor on the pad, the driver can detect an aircraft only
 	 * by the position that the aircraft reports. */
 	craft->is_far = false;
@@ -247,6 +260,7 @@ static void depart(struct rig *rig, size_t pad, const char *aircraft)
 	struct craft *craft = find_craft(rig, aircraft);
 	struct mav_rig *own = rig->own;
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
+
 	(void)pad;
 	mavlink_put_u16(frame.payload + 28, ARM_AUTH);
 	frame.payload[30] = AUTHORISER;
@@ -265,6 +279,7 @@ static void fly_here(struct rig *rig, const char *aircraft)
 static void land(struct rig *rig, size_t pad, const char *aircraft)
 {
 	struct craft *craft = find_craft(rig, aircraft);
+
 	craft->is_far = false;
 	craft->pad = (int)pad;
 	craft->landed = craft->landed == IN_AIR ? LANDING : ON_GROUND;
@@ -282,6 +297,7 @@ void rig_impersonate(struct rig *rig, const char *aircraft)
 		.payload = {[1] = IN_AIR}};
 	struct mav_rig *own = rig->own;
 	const struct hash *key = own->key;
+
 	rig_change_address(rig, aircraft);
 	own->key = NULL;
 	send_frame(rig, find_craft(rig, aircraft), AUTOPILOT, &state);
@@ -293,6 +309,7 @@ void rig_change_address(struct rig *rig, const char *aircraft)
 {
 	struct craft *craft = find_craft(rig, aircraft);
 	int fd = craft->fd;
+
 	craft->fd = craft->companion;
 	craft->companion = fd;
 }

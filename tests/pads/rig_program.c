@@ -31,6 +31,7 @@ struct program_rig {
 static void begin(struct rig *rig, const struct driver_setup *setup)
 {
 	struct program_rig *own = calloc(1, sizeof(*own));
+
 	signal(SIGPIPE, SIG_IGN); /* as signals_open() does */
 	rig->own = own;
 	snprintf(own->command, sizeof(own->command),
@@ -45,6 +46,7 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 static void end(struct rig *rig)
 {
 	struct program_rig *own = rig->own;
+
 	for (size_t i = 0; i < RIG_PADS; i++)
 		remove(own->sensors[i]);
 	free(own);
@@ -54,6 +56,7 @@ static bool is_fresh(const struct rig *rig)
 {
 	for (size_t i = 0; i < RIG_PADS; i++) {
 		struct pad_state state;
+
 		rig->ops->driver->pad_state(rig->device, i, &state);
 		if (state.is == PAD_UNKNOWN ||
 			rig->now - state.measured > FRESH_MS)
@@ -67,6 +70,7 @@ static bool is_fresh(const struct rig *rig)
 static void send_reports(struct rig *rig)
 {
 	time_ms begin = clock_monotonic();
+
 	while (!rig->is_silent && !is_fresh(rig)) {
 		CHECK(clock_monotonic() - begin < DEADLINE_MS);
 		poll(NULL, 0, 1);
@@ -81,6 +85,7 @@ static void write_sensor(
 {
 	char path[sizeof(own->sensors[0]) + 4];
 	FILE *file;
+
 	snprintf(path, sizeof(path), "%s.new", own->sensors[pad]);
 	file = fopen(path, "w");
 	CHECK(file != NULL && fputs(aircraft, file) >= 0);
@@ -91,6 +96,7 @@ static void write_sensor(
 static void put(struct rig *rig, size_t pad, const char *aircraft)
 {
 	struct pad_state state = {0};
+
 	write_sensor(rig->own, pad, aircraft);
 	while (strcmp(state.aircraft, aircraft) != 0) {
 		rig->now += STEP_MS;
@@ -117,6 +123,7 @@ static void fly_here(struct rig *rig, const char *aircraft)
 static void land(struct rig *rig, size_t pad, const char *aircraft)
 {
 	struct program_rig *own = rig->own;
+
 	if (rig->is_silent)
 		snprintf(own->aircraft[pad], DRIVER_NAME_SIZE, "%s", aircraft);
 }
@@ -125,6 +132,7 @@ static void hang(struct program_rig *own, size_t pad)
 {
 	char path[sizeof(own->sensors[0]) + 4];
 	FILE *file = fopen(own->sensors[pad], "r");
+
 	own->aircraft[pad][0] = '\0';
 	if (file != NULL) {
 		(void)!fgets(own->aircraft[pad], DRIVER_NAME_SIZE, file);
@@ -140,6 +148,7 @@ static void go_on(struct program_rig *own, size_t pad)
 {
 	const char *aircraft = own->aircraft[pad];
 	size_t size = strlen(aircraft);
+
 	write_sensor(own, pad, aircraft);
 	CHECK(write(own->fifos[pad], aircraft, size) == (ssize_t)size);
 	close(own->fifos[pad]);

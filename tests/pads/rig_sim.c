@@ -18,6 +18,7 @@ struct sim_rig {
 static void begin(struct rig *rig, const struct driver_setup *setup)
 {
 	struct sim_rig *own = calloc(1, sizeof(*own));
+
 	rig->own = own;
 	snprintf(own->path, sizeof(own->path), "%s/world", rig->directory);
 	rig_set(rig, "sim-world", own->path);
@@ -30,6 +31,7 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 static void end(struct rig *rig)
 {
 	struct sim_rig *own = rig->own;
+
 	rig->ops->driver->end(own->other);
 	remove(own->path);
 	free(own->other);
@@ -40,12 +42,14 @@ static void end(struct rig *rig)
 static void send_reports(struct rig *rig)
 {
 	struct sim_rig *own = rig->own;
+
 	rig->ops->driver->poll(own->other, rig->now);
 }
 
 static void roll_in(struct rig *rig, size_t pad, const char *aircraft)
 {
 	struct movement movement = {0};
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	CHECK(rig->ops->driver->prepare(rig->device, pad, &movement) == ERR_OK);
 }
@@ -63,6 +67,7 @@ static bool is_on_other(const struct rig *rig, const char *aircraft)
 {
 	const struct sim_rig *own = rig->own;
 	struct pad_state state;
+
 	rig->ops->driver->pad_state(own->other, 0, &state);
 	return state.is == PAD_OCCUPIED &&
 	       strcmp(state.aircraft, aircraft) == 0;
@@ -83,6 +88,7 @@ static void fly_here(struct rig *rig, const char *aircraft)
 	struct sim_rig *own = rig->own;
 	const struct driver *driver = rig->ops->driver;
 	struct movement movement = {.until = rig->now + 60000};
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	CHECK(driver->prepare(own->other, 0, &movement) == ERR_OK);
 	run_until(rig, aircraft, true);
@@ -111,6 +117,7 @@ static void break_off(struct rig *rig, size_t pad, const char *aircraft)
 static void silence(struct rig *rig, bool is_silent)
 {
 	time_ms how_long = is_silent ? 3600000 : 0;
+
 	for (size_t i = 0; i < RIG_PADS; i++)
 		CHECK(rig->ops->driver->fault(
 			      rig->device, i, "lost", how_long) == ERR_OK);

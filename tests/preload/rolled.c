@@ -13,6 +13,7 @@ int statx(int at, const char *restrict path, int flags, unsigned mask,
 	struct statx *restrict out)
 {
 	int (*real)(int, const char *, int, unsigned, struct statx *);
+
 	*(void **)&real = dlsym(RTLD_NEXT, "statx");
 	int rc = real(at, path, flags, mask, out);
 	out->stx_mask &= ~(unsigned)STATX_BTIME;

@@ -19,6 +19,7 @@ enum { NS_PER_MS = 1000000, NS_PER_S = 1000000000, FILE_BYTES = 16 };
 static const char *shift_text(void)
 {
 	static const char *text;
+
 	if (text != NULL)
 		return text;
 	text = getenv("PERCH_SHIFT_MS");
@@ -35,6 +36,7 @@ static const char *shift_text(void)
 int clock_gettime(clockid_t which, struct timespec *out)
 {
 	long result = syscall(SYS_clock_gettime, which, out);
+
 	if (result != 0 || which != CLOCK_REALTIME || shift_text() == NULL)
 		return (int)result;
 	long ms = strtol(shift_text(), NULL, 10);

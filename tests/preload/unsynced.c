@@ -24,6 +24,7 @@ static int open_replaced(int file)
 {
 	char link[64], path[PATH_MAX], name[2 * PATH_MAX];
 	const char *directory = getenv("PERCH_UNSYNCED");
+
 	snprintf(link, sizeof(link), "/proc/self/fd/%d", file);
 	ssize_t size = readlink(link, path, sizeof(path) - 1);
 	if (directory == NULL || size < 0)
@@ -44,6 +45,7 @@ static int open_replaced(int file)
 ssize_t pwrite(int file, const void *from, size_t size, off_t offset)
 {
 	int replaced = open_replaced(file);
+
 	if (replaced >= 0) {
 		uint64_t head[] = {(uint64_t)offset, size};
 		uint8_t *bytes = calloc(1, size);
@@ -61,6 +63,7 @@ ssize_t pwrite(int file, const void *from, size_t size, off_t offset)
 int fdatasync(int file)
 {
 	int replaced = open_replaced(file);
+
 	if (replaced >= 0)
 		usleep(SYNC_US);
 	int result = (int)syscall(SYS_fdatasync, file);

@@ -17,6 +17,7 @@ static bool load(struct quirc *quirc, const char *path)
 	FILE *file = fopen(path, "rb");
 	char kind[8], size[32], most[8], *end;
 	bool good = false;
+
 	if (file == NULL)
 		return false;
 	if (fgets(kind, sizeof(kind), file) &&
@@ -25,6 +26,7 @@ static bool load(struct quirc *quirc, const char *path)
 		long width = strtol(size, &end, 10);
 		long height = strtol(end, NULL, 10);
 		size_t pixels = (size_t)(width * height);
+
 		good = strcmp(kind, "P5\n") == 0 && pixels > 0 &&
 		       quirc_resize(quirc, (int)width, (int)height) == 0 &&
 		       fread(quirc_begin(quirc, NULL, NULL), 1, pixels, file) ==
@@ -40,6 +42,7 @@ int main(int argc, char **argv)
 	static struct quirc_code code;
 	static struct quirc_data data;
 	struct quirc *quirc = quirc_new();
+
 	for (int i = 1; i < argc; i++) {
 		if (quirc == NULL || !load(quirc, argv[i])) {
 			fprintf(stderr, "quirc: %s: no picture\n", argv[i]);

@@ -107,6 +107,7 @@ void setup_open(struct setup *setup)
 	make_key(&setup->observer, 4, 0);
 	make_key(&setup->unknown_key, 5, 0);
 	make_key(&setup->authority, 6, 0);
+
 	struct genesis *genesis = calloc(1, sizeof(*genesis));
 	CHECK(genesis);
 	setup->genesis = genesis;

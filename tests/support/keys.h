@@ -9,6 +9,7 @@ static inline struct keypair pair_of(unsigned number)
 {
 	uint8_t seed[32] = {(uint8_t)number};
 	struct keypair pair;
+
 	keypair_from_seed(&pair, seed);
 	return pair;
 }

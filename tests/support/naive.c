@@ -43,8 +43,10 @@ void naive_copy(struct naive *to, const struct naive *from)
 static struct naive_entry *next_due(struct naive *naive)
 {
 	struct naive_entry *first = NULL;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (naive_deadline(naive, at) <= naive->now &&
 			(first == NULL || naive_deadline(naive, at) <
 						  naive_deadline(naive, first)))
@@ -68,6 +70,7 @@ static void end_in_time(struct naive *naive, struct naive_entry *entry)
 static void expire(struct naive *naive, struct naive_entry *entry)
 {
 	time_ms until = entry->until;
+
 	if (entry->state == RESERVATION_CLEARED)
 		naive_set(entry, RESERVATION_CONFIRMED);
 	else if (entry->state == RESERVATION_OCCUPIED)
@@ -111,10 +114,13 @@ static void serve_group(struct naive *naive, const struct naive_place *group)
 {
 	struct naive_entry *last = NULL;
 	struct naive_entry before = {.paired = false};
+
 	for (;;) {
 		struct naive_entry *next = NULL;
+
 		for (size_t i = 0; i < naive->count; i++) {
 			struct naive_entry *at = &naive->list[i];
+
 			if (at->state == RESERVATION_WAITLISTED &&
 				at->port == group->port &&
 				naive_same_group(
@@ -147,6 +153,7 @@ static void serve(struct naive *naive)
 void naive_begin(struct naive *naive, time_ms now)
 {
 	struct naive_entry *due;
+
 	naive->era = naive_next_era(naive);
 	if (naive->height == naive->plan.height)
 		naive->plan = (struct engine_plan){0, 0};
@@ -217,10 +224,12 @@ bool naive_has(uint64_t kind)
 static enum refusal check_signer(const struct naive_context *context)
 {
 	const struct tx *tx = context->tx;
+
 	if (context->signer == NULL)
 		return REFUSAL_ROLE;
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		uint64_t kind = tx->ops[i].kind;
+
 		if (!context->signer->up &&
 			!(naive_has(kind) && kinds[kind].when_party_down))
 			return REFUSAL_PARTY_DOWN;
@@ -232,6 +241,7 @@ static enum refusal run_op(
 	struct naive *naive, const struct naive_context *context)
 {
 	uint64_t kind = context->tx->ops[context->index].kind;
+
 	if (!naive_has(kind))
 		return REFUSAL_MALFORMED;
 	if ((kinds[kind].roles >> context->signer->role & 1) == 0)
@@ -251,6 +261,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 	};
 	enum refusal code = check_signer(&context);
 	size_t count = code == REFUSAL_GRANTED ? tx->body.ops_count : 0;
+
 	if (naive_differs(naive, "transaction", 1,
 		    hash_equal(&tx->hash, &receipt->tx)) ||
 		naive_differs(naive, "code", code, receipt->code) ||

@@ -25,6 +25,7 @@ static void count_users(const struct naive *naive, const char *aircraft,
 	*own = *others = 0;
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (at->state == RESERVATION_WAITLISTED ||
 			strcmp(at->aircraft, aircraft) != 0)
 			continue;
@@ -41,6 +42,7 @@ bool naive_has_aircraft(
 	const struct naive_registration *registration =
 		naive_registration(naive, aircraft);
 	size_t own, others;
+
 	if (aircraft[0] == '\0')
 		return true;
 	if (registration != NULL)
@@ -62,9 +64,11 @@ static struct naive_entry *first_to_cancel(
 	struct naive *naive, const char *aircraft, const struct key *owner)
 {
 	struct naive_entry *first = NULL;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 		const struct naive_entry *half = naive_pair(naive, at);
+
 		if (strcmp(at->aircraft, aircraft) == 0 &&
 			!key_equal(&at->owner, owner) && is_cancellable(at) &&
 			(half == NULL || is_cancellable(half)) &&
@@ -83,6 +87,7 @@ enum refusal naive_register_aircraft(
 	struct naive_registration new = {.aircraft = ""};
 	struct op_register_aircraft op;
 	size_t own, others, count = 0;
+
 	if (op_register_aircraft_decode(&op, context->body) != ERR_OK ||
 		op.aircraft.size == 0 || op.party.size % KEY_SIZE != 0)
 		return REFUSAL_MALFORMED;
@@ -158,6 +163,7 @@ bool naive_aircraft_differ(struct naive *naive, const struct state *state)
 		const struct naive_registration *own = &naive->registrations[i];
 		struct record_party party;
 		bool registered;
+
 		if (naive_differs(naive, "owner of an aircraft", 1,
 			    state_aircraft_party(state,
 				    view_text(own->aircraft), &party,

@@ -40,6 +40,7 @@ static bool is_as_granted(struct naive *naive, const struct op_receipt *receipt,
 	const struct detail_granted *detail)
 {
 	struct id id = {{0}};
+
 	memcpy(&id, receipt->reservation.data, receipt->reservation.size);
 	const struct naive_entry *at = naive_find(naive, &id);
 	if (at == NULL)
@@ -71,6 +72,7 @@ static bool is_in_the_way(struct naive *naive, const struct in_the_way *other)
 {
 	struct naive_window window = naive->wanted;
 	const struct naive_entry *at = naive_find(naive, &other->reservation);
+
 	if (at == NULL)
 		return false;
 	if (window.pad == NAIVE_PADS)
@@ -86,6 +88,7 @@ static bool is_as_taken(
 	struct naive *naive, const struct detail_slot_taken *detail)
 {
 	bool right = detail->conflicts_count > 0;
+
 	for (size_t i = 0; i < detail->conflicts_count; i++) {
 		right &= is_in_the_way(naive, &detail->conflicts[i]);
 		for (size_t k = 0; k < i; k++)
@@ -153,6 +156,7 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	uint64_t flags = (at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
 			 (at->disputed ? 4u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
+
 	return naive_differs(naive, "state", at->state, record->state) ||
 	       naive_differs(naive, "port", 1,
 		       view_equal(port->name, record->port)) ||
@@ -188,6 +192,7 @@ static bool location_differs(struct naive *naive, const struct state *state,
 	const struct record_location *own = &naive->locations[port];
 	struct record_location record;
 	bool is_located = state_location_at(state, index, &record);
+
 	return naive_differs(
 		       naive, "a location", own->port.size > 0, is_located) ||
 	       (is_located &&
@@ -202,6 +207,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
 		struct record_port port;
 		size_t index;
+
 		if (!state_port_find(
 			    state, naive->genesis->ports[i].name, &index))
 			return naive_differs(naive, "a port", 1, 0);
@@ -211,6 +217,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 		for (size_t k = 0; k < port.pads_count; k++) {
 			const struct record_pad *a = &naive->pads[i][k];
 			const struct record_pad *b = &port.pads[k];
+
 			if (naive_differs(naive, "open", a->open, b->open) ||
 				naive_differs(naive, "blocked", a->blocked,
 					b->blocked) ||
@@ -230,6 +237,7 @@ static bool party_differs(struct naive *naive, const struct state *state,
 	const struct record_party *party)
 {
 	struct record_party record;
+
 	if (!state_party(state, &party->key, &record))
 		return naive_differs(naive, "a party", 1, 0);
 	return naive_differs(naive, "pad-hours of a party",
@@ -247,6 +255,7 @@ static bool weights_differ(struct naive *naive, const struct state *state)
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		const struct key *key = &naive->genesis->nodes[i].key;
 		struct record_node node;
+
 		if (state_node(state, key, &node) && node.role == 2 &&
 			naive_differs(naive, "weight of a voter",
 				naive->weights[i],
@@ -260,8 +269,10 @@ static bool engines_differ(struct naive *naive, const struct state *state)
 {
 	struct era own = naive_next_era(naive), era = state_era(state);
 	struct engine_plan plan = state_engine_plan(state);
+
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		const struct key *key = &naive->genesis->nodes[i].key;
+
 		if (naive_differs(naive, "engines of a node", naive->engines[i],
 			    state_node_engines(state, key)))
 			return true;
@@ -278,9 +289,11 @@ bool naive_equals(struct naive *naive, const struct state *state)
 {
 	time_ms deadline = INT64_MAX;
 	size_t live = 0;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		struct record_reservation record;
+
 		live += at->state != RESERVATION_WAITLISTED;
 		if (naive_deadline(naive, at) < deadline)
 			deadline = naive_deadline(naive, at);

@@ -16,6 +16,7 @@ enum refusal naive_request_clearance(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_request_clearance op;
+
 	if (op_request_clearance_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -39,6 +40,7 @@ enum refusal naive_request_clearance(
 		struct naive_window window = {
 			self->port, self->pad, self->start, self->end};
 		char aircraft[33] = "";
+
 		if (op.aircraft.size == 0 || self->paired)
 			return REFUSAL_AIRCRAFT;
 		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
@@ -60,11 +62,13 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 	uint64_t movement)
 {
 	time_ms before = (time_ms)naive->genesis->ports[self->port].before;
+
 	if (naive->pads[self->port][self->pad].blocked)
 		return true;
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		bool same = strcmp(at->aircraft, self->aircraft) == 0;
+
 		if (at->port != self->port ||
 			!naive_same_group(naive, at->port, at->pad, self->pad))
 			continue;
@@ -85,6 +89,7 @@ enum refusal naive_clear(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_clear op;
+
 	if (op_clear_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -122,6 +127,7 @@ enum refusal naive_clear(
 	if (op.movement == 1 && half != NULL) {
 		struct naive_window landing = {
 			half->port, half->pad, half->start, half->end};
+
 		if (half->state != RESERVATION_CONFIRMED ||
 			!naive_is_open(naive, &landing) ||
 			naive_deadline(naive, half) <= until)
@@ -144,6 +150,7 @@ enum refusal naive_revoke(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_revoke op;
+
 	if (op_revoke_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -173,6 +180,7 @@ static void clear_requests(
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (aircraft.size > 0 && has_aircraft(at, aircraft) &&
 			at->port == port && at->state != RESERVATION_WAITLISTED)
 			at->asked = 0;
@@ -208,6 +216,7 @@ static enum refusal begin_fact(struct naive *naive,
 	struct op_departed op; /* op_landed has the same members */
 	struct naive_window where;
 	struct id id = {{0}};
+
 	if (op_departed_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
@@ -247,6 +256,7 @@ static void dispute(struct naive *naive, const struct fact *fact, bool landed)
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (fact->aircraft.size > 0 &&
 			has_aircraft(at, fact->aircraft) && at->airborne &&
 			at->port != fact->port)
@@ -259,12 +269,14 @@ enum refusal naive_departed(
 {
 	struct fact fact;
 	enum refusal code = begin_fact(naive, context, 1, &fact);
+
 	if (code != REFUSAL_GRANTED)
 		return code;
 	struct naive_entry *self = fact.self;
 	if (self != NULL && (naive_is_on_pad(self) ||
 				    (self->movement != 2 && !self->airborne))) {
 		struct naive_entry *half = naive_pair(naive, self);
+
 		if (half != NULL) {
 			half->airborne = true;
 			half->asked = 0;
@@ -283,6 +295,7 @@ enum refusal naive_landed(
 {
 	struct fact fact;
 	enum refusal code = begin_fact(naive, context, 2, &fact);
+
 	if (code != REFUSAL_GRANTED)
 		return code;
 	struct naive_entry *self = fact.self, *half = NULL;
@@ -296,6 +309,7 @@ enum refusal naive_landed(
 		   self->movement != 1 &&
 		   (half == NULL || half->port == fact.port)) {
 		time_ms until = fact.was_cleared ? self->until : 0;
+
 		naive_set(self, RESERVATION_CONTINGENT);
 		self->until = until;
 		self->airborne = self->disputed = false;
@@ -305,6 +319,7 @@ enum refusal naive_landed(
 	}
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (fact.aircraft.size > 0 && has_aircraft(at, fact.aircraft) &&
 			at->airborne && at->port == fact.port) {
 			naive_set(at, RESERVATION_CONTINGENT);
@@ -323,6 +338,7 @@ enum refusal naive_vacated(
 {
 	struct op_vacated op;
 	struct naive_window where;
+
 	if (op_vacated_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
@@ -330,6 +346,7 @@ enum refusal naive_vacated(
 		return code;
 	for (size_t i = naive->count; i > 0; i--) {
 		struct naive_entry *at = &naive->list[i - 1];
+
 		if (at->port == where.port && at->pad == where.pad &&
 			naive_is_on_pad(at))
 			naive_release(naive, at);

@@ -30,6 +30,7 @@ enum refusal naive_go_around(
 	struct op_go_around op;
 	time_ms day = 24 * 3600 * 1000;
 	struct naive_window to;
+
 	if (op_go_around_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -75,6 +76,7 @@ static bool start_is_taken(
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (at->state != RESERVATION_WAITLISTED &&
 			at->port == to->port && at->start == to->start &&
 			naive_same_group(naive, to->port, at->pad, to->pad))
@@ -86,6 +88,7 @@ static bool start_is_taken(
 bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 {
 	time_ms end = naive->now;
+
 	if (end <= entry->start)
 		end = entry->start + 1;
 	if (entry->state != RESERVATION_CONTINGENT || entry->end <= end)
@@ -99,6 +102,7 @@ bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 static bool can_move(const struct naive *naive, const struct naive_entry *entry)
 {
 	bool was_cleared = entry->state != RESERVATION_HELD && entry->until > 0;
+
 	return entry->airborne || naive_is_on_pad(entry) ||
 	       (was_cleared && naive->now < entry->until + EMERGENCY);
 }
@@ -108,6 +112,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	const struct naive_window *wanted)
 {
 	struct naive_window to = {self->port, self->pad, 0, 0};
+
 	if (wanted != NULL &&
 		(!naive_group_full(naive, wanted) ||
 			(wanted->port == self->port &&
@@ -128,6 +133,7 @@ enum refusal naive_declare_emergency(
 {
 	struct op_declare_emergency op;
 	struct naive_window wanted;
+
 	if (op_declare_emergency_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -147,6 +153,7 @@ enum refusal naive_declare_emergency(
 	}
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (at != self && self->aircraft[0] != '\0' &&
 			strcmp(at->aircraft, self->aircraft) == 0 &&
 			key_equal(&at->owner, &self->owner))
@@ -172,9 +179,11 @@ static struct naive_entry *next_inside(struct naive *naive,
 	const struct naive_window *window, const struct id *seen, size_t count)
 {
 	struct naive_entry *first = NULL;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 		bool is_seen = false;
+
 		for (size_t k = 0; k < count; k++)
 			is_seen |= id_equal(&seen[k], &at->id);
 		if (!is_seen && at->state != RESERVATION_WAITLISTED &&
@@ -190,6 +199,7 @@ static void close_one(struct naive *naive, struct naive_entry *at,
 	const struct naive_window *window)
 {
 	bool cleared = at->state == RESERVATION_CLEARED;
+
 	if (at->state > RESERVATION_CLEARED ||
 		(cleared && at->until <= window->start))
 		return;
@@ -212,6 +222,7 @@ enum refusal naive_close_pad(
 	struct id seen[NAIVE_MAX];
 	size_t count = 0;
 	uint64_t now = (uint64_t)naive->now;
+
 	if (op_close_pad_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	if (!naive_pad(naive, op.port, op.pad, &window))
@@ -250,6 +261,7 @@ enum refusal naive_open_pad(
 {
 	struct op_open_pad op;
 	struct naive_window window;
+
 	if (op_open_pad_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	if (!naive_pad(naive, op.port, op.pad, &window))
@@ -269,6 +281,7 @@ enum refusal naive_set_location(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_location op;
+
 	if (op_set_location_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
@@ -293,6 +306,7 @@ enum refusal naive_set_party(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_party op;
+
 	if (op_set_party_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct record_party *party = naive_party(naive, &op.party);
@@ -309,6 +323,7 @@ enum refusal naive_grant_tier(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_grant_tier op;
+
 	if (op_grant_tier_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct record_party *party = naive_party(naive, &op.party);
@@ -325,8 +340,10 @@ static uint64_t heaviest(const struct naive *naive, uint64_t most)
 {
 	uint64_t sum = 0;
 	bool counted[NAIVE_NODES] = {false};
+
 	for (; most > 0; most--) {
 		size_t best = NAIVE_NODES;
+
 		for (size_t i = 0; i < naive->genesis->node_count; i++) {
 			if (naive->genesis->nodes[i].role == 2 && !counted[i] &&
 				(best == NAIVE_NODES ||
@@ -348,6 +365,7 @@ static int64_t margin(const struct naive *naive)
 {
 	uint64_t all = heaviest(naive, NAIVE_NODES);
 	uint64_t lies = heaviest(naive, naive->genesis->liars);
+
 	return all == 0 ? -1000000000 : (int64_t)all - 3 * (int64_t)lies;
 }
 
@@ -366,6 +384,7 @@ enum refusal naive_set_weight(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_weight op;
+
 	if (op_set_weight_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	if (naive->era.engine != 2)
@@ -390,6 +409,7 @@ enum refusal naive_set_weight(
 static size_t count_silent(const struct naive *naive)
 {
 	size_t count = 0;
+
 	for (size_t i = 0; i < naive->genesis->node_count; i++)
 		count += naive->genesis->nodes[i].role == 2 &&
 			 naive->weights[i] == 0;
@@ -402,6 +422,7 @@ enum refusal naive_slash(
 	struct op_slash op;
 	struct double_signing evidence;
 	struct checkpoint_statement first;
+
 	if (op_slash_decode(&op, context->body) != ERR_OK ||
 		context->tx->ops_count != 1)
 		return REFUSAL_MALFORMED;
@@ -446,11 +467,13 @@ static bool has_weights(const struct naive *naive)
 struct era naive_next_era(const struct naive *naive)
 {
 	struct era next = {naive->plan.engine, naive->plan.height};
+
 	if (naive->height == 0 || naive->height != naive->plan.height ||
 		(next.engine != 2 && has_weights(naive)))
 		return naive->era;
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		uint64_t engines = naive->engines[i];
+
 		for (unsigned k = 0; k < next.engine; k++)
 			engines /= 2;
 		if (engines % 2 == 0)
@@ -464,6 +487,7 @@ enum refusal naive_know_engines(
 {
 	struct op_know_engines op;
 	size_t at = 0;
+
 	if (op_know_engines_decode(&op, context->body) != ERR_OK ||
 		op.engines == 0)
 		return REFUSAL_MALFORMED;
@@ -477,6 +501,7 @@ enum refusal naive_set_engine(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_engine op;
+
 	if (op_set_engine_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	if (naive->era.engine == 1 || op.engine == 1 || op.engine > 3)

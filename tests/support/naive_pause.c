@@ -9,6 +9,7 @@ static time_ms usual_deadline(
 	const struct naive *naive, const struct naive_entry *entry)
 {
 	time_ms no_show = (time_ms)naive->genesis->ports[entry->port].no_show;
+
 	if (entry->state == RESERVATION_HELD ||
 		entry->state == RESERVATION_CLEARED)
 		return entry->until;
@@ -35,6 +36,7 @@ static time_ms own_deadline(
 {
 	time_ms usual = usual_deadline(naive, entry);
 	time_ms spared = naive->pause_end + 5 * MINUTE;
+
 	if (entry->height >= naive->pause_height || usual >= spared ||
 		usual <= naive->pause_since)
 		return usual;
@@ -51,8 +53,10 @@ time_ms naive_deadline(
 	const struct naive *naive, const struct naive_entry *entry)
 {
 	time_ms deadline = own_deadline(naive, entry);
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (entry->paired && id_equal(&at->id, &entry->pair) &&
 			at->state == RESERVATION_CLEARED &&
 			at->until >= deadline)
@@ -76,6 +80,7 @@ enum reservation_state naive_last_state(
 void naive_pause(struct naive *naive, time_ms now)
 {
 	time_ms length = now - naive->now;
+
 	if (naive->era.engine == 1 ||
 		(length <= 15 * SECOND && naive->earliest == 0))
 		return;
@@ -105,10 +110,12 @@ void naive_pause(struct naive *naive, time_ms now)
 time_ms naive_block_due(const struct naive *naive)
 {
 	time_ms first = INT64_MAX;
+
 	if (naive->earliest != 0)
 		return INT64_MIN;
 	for (size_t i = 0; i < naive->count; i++) {
 		time_ms deadline = naive_deadline(naive, &naive->list[i]);
+
 		if (deadline < first)
 			first = deadline;
 	}
@@ -123,6 +130,7 @@ enum refusal naive_set_time(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_set_time op;
+
 	if (op_set_time_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	time_ms earliest = naive->jump_from + 5 * MINUTE;

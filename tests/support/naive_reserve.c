@@ -11,6 +11,7 @@ static struct id id_of(const struct naive_context *context, size_t index)
 {
 	uint8_t bytes[17 + KEY_SIZE + ID_SIZE + 1] = "perch/reservation";
 	struct id id;
+
 	memcpy(bytes + 17, &context->tx->wallet, KEY_SIZE);
 	memcpy(bytes + 17 + KEY_SIZE, &context->tx->id, ID_SIZE);
 	bytes[sizeof(bytes) - 1] = (uint8_t)index;
@@ -27,8 +28,10 @@ static enum refusal may_make(struct naive *naive,
 	struct naive_window window = {
 		entry->port, entry->pad, entry->start, entry->end};
 	size_t waiting = 0;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		waiting += at->state == RESERVATION_WAITLISTED &&
 			   at->port == entry->port &&
 			   naive_same_group(
@@ -103,8 +106,10 @@ static bool other_half(const struct naive_context *context,
 	const struct op_reserve *op, struct op_reserve *half, size_t *index)
 {
 	size_t found = 0;
+
 	for (size_t i = 0; i < context->tx->ops_count; i++) {
 		struct op_reserve at;
+
 		if (i == context->index ||
 			context->tx->ops[i].kind != OP_RESERVE ||
 			op_reserve_decode(&at, context->tx->ops[i].body) !=
@@ -124,6 +129,7 @@ static bool is_flight(const struct naive_context *context,
 {
 	const struct op_reserve *first = context->index < index ? op : half;
 	const struct op_reserve *second = context->index < index ? half : op;
+
 	return context->tx->mode == TX_MODE_ALL && first->movement == 1 &&
 	       second->movement == 2 &&
 	       view_equal(first->aircraft, second->aircraft) &&
@@ -136,6 +142,7 @@ static enum refusal read_entry(struct naive *naive, const struct op_reserve *op,
 	struct naive_entry *entry, time_ms *hold)
 {
 	struct naive_window window, other;
+
 	if ((op->alternate_port.size == 0) != (op->alternate_pad.size == 0))
 		return REFUSAL_MALFORMED;
 	if (!naive_pad(naive, op->port, op->pad, &window))
@@ -162,6 +169,7 @@ enum refusal naive_reserve(
 	struct naive_window other;
 	size_t index = 0;
 	time_ms hold = 0;
+
 	if (op_reserve_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	enum refusal code = read_entry(naive, &op, &entry, &hold);
@@ -211,6 +219,7 @@ enum refusal naive_amend(
 {
 	struct op_amend op;
 	struct naive_window to;
+
 	if (op_amend_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -262,6 +271,7 @@ enum refusal naive_extend(
 {
 	time_ms day = 24 * 3600 * 1000;
 	struct op_extend op;
+
 	if (op_extend_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -312,6 +322,7 @@ enum refusal naive_cancel(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_cancel op;
+
 	if (op_cancel_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
@@ -344,6 +355,7 @@ enum refusal naive_reservation(
 	struct naive_entry entry = {.id = id_of(context, context->index)};
 	enum refusal code = REFUSAL_PAD_CLOSED;
 	struct op_reservation op;
+
 	if (op_reservation_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	while (port < end && !view_equal(port->name, op.port))
@@ -358,6 +370,7 @@ enum refusal naive_reservation(
 	for (; entry.pad < port->pads_count; entry.pad++) {
 		struct naive_window window = {
 			entry.port, entry.pad, entry.start, entry.end};
+
 		if (!naive_is_open(naive, &window))
 			continue;
 		naive->wanted = window;
@@ -379,6 +392,7 @@ enum refusal naive_confirm(
 	struct naive *naive, const struct naive_context *context)
 {
 	struct op_confirm op;
+
 	if (op_confirm_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);

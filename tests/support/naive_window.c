@@ -20,6 +20,7 @@ bool naive_pad(const struct naive *naive, struct view port, struct view pad,
 {
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
 		const struct record_port *at = &naive->genesis->ports[i];
+
 		for (size_t k = 0; k < at->pads_count; k++) {
 			if (view_equal(at->name, port) &&
 				view_equal(at->pads[k].name, pad)) {
@@ -62,6 +63,7 @@ bool naive_same_group(
 	const struct naive *naive, size_t port, size_t a, size_t b)
 {
 	const struct record_pad *pads = naive->genesis->ports[port].pads;
+
 	return view_equal(pads[a].group, pads[b].group);
 }
 
@@ -82,6 +84,7 @@ bool naive_is_doubtful(
 bool naive_is_open(const struct naive *naive, const struct naive_window *window)
 {
 	const struct record_pad *pad = &naive->pads[window->port][window->pad];
+
 	return pad->open != 0 &&
 	       ((uint64_t)window->start >= pad->closed_until ||
 		       (uint64_t)window->end <= pad->closed_from);
@@ -92,6 +95,7 @@ enum refusal naive_window_check(
 {
 	const struct record_port *port = &naive->genesis->ports[window->port];
 	time_ms day = 24 * 3600 * 1000;
+
 	if (!naive_is_open(naive, window))
 		return REFUSAL_PAD_CLOSED;
 	if (window->start < naive->now + (time_ms)port->lead)
@@ -114,6 +118,7 @@ static bool windows_collide(const struct naive *naive,
 {
 	const struct record_port *port = &naive->genesis->ports[a->port];
 	time_ms gap = (time_ms)port->before + (time_ms)port->after;
+
 	return a->port == b->port && a->start < b->end + gap &&
 	       b->start < a->end + gap &&
 	       naive_same_group(naive, a->port, a->pad, b->pad);
@@ -124,6 +129,7 @@ bool naive_collides(const struct naive *naive,
 {
 	struct naive_window own = {
 		entry->port, entry->pad, entry->start, entry->end};
+
 	return entry->state != RESERVATION_WAITLISTED &&
 	       windows_collide(naive, window, &own);
 }
@@ -132,8 +138,10 @@ struct naive_entry *naive_conflict(struct naive *naive,
 	const struct naive_window *window, const struct naive_entry *without)
 {
 	struct naive_entry *first = NULL;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
+
 		if (at != without && naive_collides(naive, window, at) &&
 			(first == NULL || at->start < first->start))
 			first = at;
@@ -147,6 +155,7 @@ bool naive_busy(const struct naive *naive, const char *aircraft,
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (aircraft[0] != '\0' && at != without &&
 			key_equal(&at->owner, owner) &&
 			at->state != RESERVATION_WAITLISTED &&
@@ -162,8 +171,10 @@ bool naive_group_full(
 	const struct naive *naive, const struct naive_window *window)
 {
 	size_t count = 0;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		count +=
 			at->state != RESERVATION_WAITLISTED &&
 			at->port == window->port &&
@@ -177,6 +188,7 @@ bool naive_group_full(
 uint64_t naive_hours(time_ms start, time_ms end)
 {
 	uint64_t hours = 0;
+
 	for (; start < end; start += 3600 * 1000)
 		hours++;
 	return hours;
@@ -185,8 +197,10 @@ uint64_t naive_hours(time_ms start, time_ms end)
 uint64_t naive_used(const struct naive *naive, const struct key *party)
 {
 	uint64_t hours = 0;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (key_equal(&at->owner, party))
 			hours += naive_hours(at->start, at->end);
 	}
@@ -199,6 +213,7 @@ bool naive_may_last(
 	uint64_t now = naive_hours(entry->start, entry->end);
 	uint64_t then = naive_hours(0, length);
 	uint64_t others = naive_used(naive, &entry->owner) - now;
+
 	return then <= now ||
 	       others + then <= naive_party(naive, &entry->owner)->quota;
 }
@@ -241,6 +256,7 @@ void naive_give_up(struct naive *naive, struct naive_entry *entry)
 void naive_end_flight(struct naive *naive, struct naive_entry *entry)
 {
 	struct naive_entry ended = *entry;
+
 	naive_end(naive, entry);
 	struct naive_entry *half = naive_pair(naive, &ended);
 	if (half != NULL)
@@ -258,6 +274,7 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, enum reservation_state state)
 {
 	time_ms hold = (time_ms)naive->genesis->ports[to->port].hold;
+
 	if (entry->state != RESERVATION_WAITLISTED)
 		naive_pad_freed(naive, entry->port, entry->pad);
 	if (entry->state != state || state != RESERVATION_HELD)
@@ -279,6 +296,7 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 {
 	bool stays = entry->port == to->port &&
 		     naive_same_group(naive, to->port, entry->pad, to->pad);
+
 	return to->end > naive->now && naive_is_open(naive, to) &&
 	       (taken == NULL || !windows_collide(naive, to, taken)) &&
 	       (stays || !naive_group_full(naive, to)) &&
@@ -292,6 +310,7 @@ bool naive_divert(struct naive *naive, struct naive_entry *entry,
 {
 	struct naive_window to = {entry->alternate.port, entry->alternate.pad,
 		entry->start, entry->end};
+
 	if (!entry->alternate.named ||
 		!naive_can_move(naive, entry, &to, taken) ||
 		!naive_may_move(naive, entry, &to))
@@ -314,6 +333,7 @@ bool naive_can_displace(
 	struct naive *naive, const struct naive_entry *entry, uint64_t tier)
 {
 	const struct naive_entry *half = naive_pair(naive, entry);
+
 	return entry->tier < tier && is_on_ground(entry) &&
 	       (half == NULL || is_on_ground(half));
 }
@@ -322,8 +342,10 @@ bool naive_can_displace_all(
 	struct naive *naive, const struct naive_window *window, uint64_t tier)
 {
 	size_t count = 0;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
+
 		if (!naive_collides(naive, window, at))
 			continue;
 		if (++count > 8 || !naive_can_displace(naive, at, tier))

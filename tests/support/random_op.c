@@ -34,6 +34,7 @@ static uint64_t draw(const struct sample *s, uint64_t bound)
 static void add_number(struct sample *s, const char *name, uint64_t value)
 {
 	size_t i = 0;
+
 	while (s->numbers[i].name != NULL)
 		CHECK(++i < NUMBERS);
 	s->numbers[i].name = name;
@@ -52,6 +53,7 @@ static void choose_numbers(struct sample *s)
 	uint64_t movement =
 		about->movement != 0 ? about->movement : 1 + draw(s, 2);
 	uint64_t until = now + draw(s, 120) * 1000;
+
 	add_number(s, "start", start);
 	add_number(s, "end",
 		start + 1 + draw(s, 9) * (draw(s, 9) ? 1 : 20) * MINUTE_MS);
@@ -88,6 +90,7 @@ static void choose_texts(struct sample *s)
 	const struct record_pad *pads = s->port.pads;
 	struct record_port other;
 	bool has_alternate = draw(s, 3) == 0;
+
 	state_port_at(state, draw(s, state_port_count(state)), &other);
 	struct view aircraft = s->about.aircraft;
 	if (aircraft.size == 0 || draw(s, 10) == 0)
@@ -116,6 +119,7 @@ static uint64_t number_of(
 	const struct sample *s, const struct schema_member *member)
 {
 	uint64_t value = draw(s, 8);
+
 	if (strcmp(member->type, "new_time") == 0 && draw(s, 2))
 		return member->max; /* the maximum means "no change" */
 	for (size_t i = 0; i < NUMBERS && s->numbers[i].name != NULL; i++) {
@@ -131,6 +135,7 @@ static struct view text_of(
 {
 	for (size_t i = 0; i < TEXTS; i++) {
 		struct view text = s->texts[i].text;
+
 		if (strcmp(s->texts[i].name, member->name) == 0 &&
 			text.size >= member->min)
 			return text;
@@ -145,6 +150,7 @@ static struct view bytes_of(const struct sample *s,
 {
 	const struct key *keys = s->source->keys;
 	const struct state *state = s->source->state;
+
 	if (strcmp(member->name, "node") == 0 && draw(s, 8) != 0) {
 		state_node_at(state, draw(s, state_node_count(state)), node);
 		return view_of(&node->key, KEY_SIZE);
@@ -160,10 +166,12 @@ static struct view bytes_of(const struct sample *s,
 static void write_rule(struct sample *s, const struct schema_rule *rule)
 {
 	struct wire_writer *writer = &s->writer;
+
 	wire_write_array(writer, rule->member_count);
 	for (size_t i = 0; i < rule->member_count; i++) {
 		const struct schema_member *member = &rule->members[i];
 		size_t count = 1;
+
 		if (member->is_list) {
 			count = member->count_min + draw(s, 3);
 			wire_write_list(writer, count, member->count_min,
@@ -204,6 +212,7 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 	struct record_reservation about = {.state = RESERVATION_NONE};
 	struct record_port port = {.pads_count = 0};
 	size_t index;
+
 	if (state_reservation(state, reservation, &about) &&
 		state_port_find(state, about.port, &index))
 		state_port_at(state, index, &port);
@@ -228,6 +237,7 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		.writer = wire_writer_of(out, OP_BODY_BYTES_MAX),
 	};
 	size_t port;
+
 	CHECK(rule != NULL);
 	if (!state_reservation(source->state, reservation, &s.about))
 		s.about = (struct record_reservation){.id = *reservation};

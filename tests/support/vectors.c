@@ -9,6 +9,7 @@
 FILE *vectors_open(void)
 {
 	FILE *file = fopen(PERCH_SOURCE "/schemas/vectors.txt", "r");
+
 	CHECK(file != NULL);
 	return file;
 }
@@ -16,9 +17,11 @@ FILE *vectors_open(void)
 bool vectors_next(FILE *file, struct vector *out)
 {
 	char line[2 * VECTOR_BYTES_MAX + 16];
+
 	out->label[0] = '\0';
 	while (fgets(line, sizeof(line), file) != NULL) {
 		size_t end = strcspn(line, "\n");
+
 		CHECK(line[end] == '\n');
 		line[end] = '\0';
 		if (sscanf(line, "rule %63s %63s", out->name, out->label) == 2)
@@ -39,6 +42,7 @@ void vectors_find(struct vector *out, const char *name, const char *label)
 {
 	FILE *file = vectors_open();
 	bool found = false;
+
 	while (!found && vectors_next(file, out))
 		found = strcmp(out->name, name) == 0 &&
 			strcmp(out->label, label) == 0;

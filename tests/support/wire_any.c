@@ -15,15 +15,19 @@ static bool any_value(
 {
 	uint8_t tag = reader->at < reader->end ? *reader->at : 0xc0;
 	size_t count;
+
 	if (tag <= 0x7f || (tag >= 0xcc && tag <= 0xcf)) {
 		uint64_t value = wire_read_uint(reader, UINT64_MAX);
+
 		wire_write_uint(writer, value, UINT64_MAX);
 	} else if (tag >= 0xc4 && tag <= 0xc6) {
 		struct view bytes = wire_read_bytes(reader, 0, SIZE_MAX);
+
 		wire_write_bytes(writer, bytes, 0, SIZE_MAX);
 	} else if ((tag >= 0xa0 && tag <= 0xbf) ||
 		   (tag >= 0xd9 && tag <= 0xdb)) {
 		struct view text = wire_read_text(reader, 0, SIZE_MAX);
+
 		wire_write_text(writer, text, 0, SIZE_MAX);
 	} else {
 		count = wire_read_list(reader, 0, SIZE_MAX);
@@ -41,6 +45,7 @@ static bool any_value(
 bool wire_any(struct view bytes, struct wire_writer *writer)
 {
 	struct wire_reader reader = wire_reader_of(bytes);
+
 	return any_value(&reader, writer, WIRE_ANY_DEPTH) &&
 	       wire_read_end(&reader) == ERR_OK;
 }
@@ -60,6 +65,7 @@ static uint64_t pick(struct sample *s, uint64_t min, uint64_t max)
 		256, 65535, 65536, UINT32_MAX, UINT64_C(1) << 32};
 	uint64_t border = borders[random_below(
 		s->random, sizeof(borders) / sizeof(*borders))];
+
 	switch (random_below(s->random, 4)) {
 	case 0:
 		return min;
@@ -81,8 +87,10 @@ static void fill_text(struct random *random, uint8_t *out, size_t size)
 {
 	static const char *const pieces[] = {
 		"a", "~", "\xc3\xa9", "\xe7\xa9\xba", "\xf0\x9f\x9b\xac"};
+
 	for (size_t at = 0; at < size;) {
 		const char *piece = pieces[random_below(random, 5)];
+
 		if (strlen(piece) > size - at)
 			piece = "_";
 		memcpy(out + at, piece, strlen(piece));
@@ -96,6 +104,7 @@ static void sample_item(struct sample *s, const struct schema_member *member)
 {
 	static uint8_t bytes[1 << 16];
 	struct view view = view_of(bytes, 0);
+
 	if (member->kind == SCHEMA_UINT) {
 		wire_write_uint(&s->writer, pick(s, member->min, member->max),
 			member->max);
@@ -122,10 +131,12 @@ static void sample_rule(struct sample *s, const struct schema_rule *rule)
 	/* The last member of a short rule is either left out or not 0. */
 	size_t members = rule->member_count -
 			 (rule->is_short && random_below(s->random, 2) == 0);
+
 	wire_write_array(&s->writer, members);
 	for (size_t i = 0; i < members; i++) {
 		const struct schema_member *member = &rule->members[i];
 		uint64_t count = 1;
+
 		if (member->is_list) {
 			count = pick_size(
 				s, member->count_min, member->count_max);
@@ -141,6 +152,7 @@ size_t wire_sample(uint8_t *out, size_t size, const struct schema_rule *rule,
 	struct random *random)
 {
 	struct sample s = {.random = random, .spread = UINT64_C(1) << 16};
+
 	/* Fields of the largest sizes do not fit together: retry with smaller
 	 * ones. */
 	for (; s.spread > 0; s.spread /= 2) {
@@ -161,6 +173,7 @@ enum err wire_check(const struct schema_rule *rule, struct view bytes,
 	uint8_t *copy = malloc(bytes.size + (bytes.size == 0));
 	size_t size = 0;
 	enum err err;
+
 	CHECK(copy != NULL);
 	if (bytes.size > 0)
 		memcpy(copy, bytes.data, bytes.size);

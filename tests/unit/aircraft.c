@@ -15,6 +15,7 @@ enum { TAKEN = REFUSAL_AIRCRAFT_TAKEN };
 static uint64_t reserve_hour(enum who who, int hour, const char *aircraft)
 {
 	time_ms start = f->now + (24 + hour) * HOUR;
+
 	add_reserve(new_tx(who, TX_MODE_ALL), "east", "c", start, start + HOUR,
 		aircraft, 0, MOVEMENT_ANY);
 	return submit_op();
@@ -30,6 +31,7 @@ static bool is_of(int who, const char *aircraft, bool registered)
 {
 	struct record_party party;
 	bool is_registered;
+
 	if (!state_aircraft_party(f->memory.state, view_text(aircraft), &party,
 		    &is_registered))
 		return who == NOBODY;
@@ -49,6 +51,7 @@ TEST(who_uses_it_first)
 	assert_int_equal(cancel(ALICE, &id), 0);
 	id = granted_id();
 	assert_int_equal(reserve_hour(BOB, 7, "X1"), TAKEN);
+
 	/* A request for a clearance can name the aircraft, too. */
 	assert_int_equal(reserve_hour(BOB, 7, ""), 0);
 	struct op_request_clearance ask = {
@@ -79,6 +82,7 @@ TEST(registered)
 TEST(a_dispute)
 {
 	struct flight_plan flight = plan_flight(10 * HOUR);
+
 	assert_int_equal(reserve_hour(ALICE, 0, "X1"), 0);
 	struct id id = granted_id();
 	assert_int_equal(reserve_hour(ALICE, 1, "X2"), 0);
@@ -104,6 +108,7 @@ TEST(a_dispute)
 TEST(a_dispute_in_the_air)
 {
 	struct flight_plan flight = take_off();
+
 	assert_int_equal(register_aircraft(AUTHORITY, "X1", BOB), 0);
 	assert_true(is_live(&flight.arrival));
 	struct op_reserve op =
@@ -124,6 +129,7 @@ TEST(a_dispute_after_the_clearance)
 {
 	time_ms at = f->now + HOUR;
 	struct op_reserve op = reserve_op("east", "c", at, at + HOUR);
+
 	op.aircraft = view_text("X1");
 	op.movement = MOVEMENT_ARRIVAL;
 	assert_int_equal(reserve_as(ALICE, &op), 0);
@@ -143,11 +149,13 @@ TEST(many_reservations)
 	struct state_limits limits = state_limits_small;
 	struct id ids[300], lowest = {{0}};
 	size_t left = 0;
+
 	limits.group_max = 512;
 	f->genesis->parties[0].quota = 1000;
 	ledger_restart(&limits);
 	for (int i = 0; i < 300; i++) {
 		time_ms start = f->now + HOUR + i * MINUTE;
+
 		add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "c", start,
 			start + MINUTE, "X1", 0, MOVEMENT_ANY);
 		assert_int_equal(submit_op(), 0);
@@ -196,6 +204,7 @@ TEST(shares)
 	struct key fresh = node_keys(9)->key;
 	struct state_memory copy;
 	char serial[8];
+
 	for (int who = ALICE; who <= BOB; who++) {
 		for (int i = 0; i <= AIRCRAFT_MAX; i++) {
 			/* Do not register them in order. */
@@ -214,6 +223,7 @@ TEST(shares)
 	assert_int_equal(register_aircraft(ALICE, "A007", ALICE), 0);
 	assert_int_equal(register_aircraft(ALICE, "A007", NOBODY), 0);
 	assert_int_equal(register_aircraft(AUTHORITY, "X1", ALICE), 0);
+
 	/* A new key keeps the aircraft, and so does a snapshot. */
 	assert_int_equal(replace_key(&keys_of(ALICE)->key, &fresh), 0);
 	ledger_copy(&copy);
@@ -233,6 +243,7 @@ TEST(state_root_and_snapshot)
 	arena_mark mark = arena_now(&f->memory.arena);
 	struct hash root = state_root(state);
 	uint8_t version = snapshot_version();
+
 	uint32_t alice = table_find(&state->parties, &keys_of(ALICE)->key);
 	uint32_t bob = table_find(&state->parties, &keys_of(BOB)->key);
 	aircraft_register(state, view_text("X1"), alice);
@@ -260,6 +271,7 @@ TEST(hostile_snapshot)
 		.aircraft = {view_text("X1"), view_text("X2")},
 	};
 	struct state *state = f->memory.state;
+
 	assert_int_equal(state_add_registered(state, 0, &record), ERR_OK);
 	assert_int_equal(state_add_registered(state, 1, &record), ERR_ENCODING);
 	record.aircraft[0] = view_text("X4");

@@ -30,6 +30,7 @@ static void take_too_much(void *arena)
 TEST(take)
 {
 	struct fixture f;
+
 	fixture_init(&f);
 	uint8_t *a = arena_take(&f.arena, 1);
 	uint8_t *b = arena_take(&f.arena, 65);
@@ -40,6 +41,7 @@ TEST(take)
 	assert_int_equal(f.arena.used, MEMORY);
 	assert_non_null(arena_take(&f.arena, 0));
 	assert_true(unit_aborts(take_too_much, &f.arena));
+
 	/* arena_take returns memory at a multiple of 64 bytes, even if the
 	 * arena's own memory begins elsewhere. */
 	arena_init(&f.arena, f.memory + 8, MEMORY - 8, f.journal, JOURNAL);
@@ -50,42 +52,49 @@ TEST(take)
 static void touch_before(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_touch(&f->arena, f->arena.memory - 1, 1);
 }
 
 static void touch_beyond(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_touch(&f->arena, f->memory + f->arena.used - 1, 2);
 }
 
 static void touch_too_much(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_touch(&f->arena, f->memory, JOURNAL / 4 + 1);
 }
 
 static void rollback_dropped(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_rollback(&f->arena, f->arena.journal_tail - 1);
 }
 
 static void rollback_future(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_rollback(&f->arena, arena_now(&f->arena) + 1);
 }
 
 static void rollback_no_mark(void *argument)
 {
 	struct fixture *f = argument;
+
 	arena_rollback(&f->arena, arena_now(&f->arena) - 1);
 }
 
 TEST(misuse_aborts)
 {
 	struct fixture f;
+
 	fixture_init(&f);
 	arena_take(&f.arena, MEMORY - 64);
 	assert_true(unit_aborts(touch_before, &f));
@@ -142,6 +151,7 @@ TEST(kept_changes_need_no_memory)
 TEST(changes_across_the_end_stay_in_place)
 {
 	static struct fixture f;
+
 	fixture_init(&f);
 	uint8_t *bytes = arena_take(&f.arena, 64);
 	while (arena_now(&f.arena) < JOURNAL - 36)
@@ -161,6 +171,7 @@ TEST(drops_oldest)
 	struct fixture f;
 	struct fixture before;
 	arena_mark first, last;
+
 	fixture_init(&f);
 	uint8_t *bytes = arena_take(&f.arena, 512);
 	first = arena_now(&f.arena);
@@ -194,6 +205,7 @@ static void random_change(struct fixture *f, struct random *random)
 			      ? (size_t)random_below(random, JOURNAL / 4 + 1)
 			      : (size_t)random_below(random, 24);
 	size_t at = (size_t)random_below(random, MEMORY - size + 1);
+
 	arena_touch(&f->arena, f->memory + at, size);
 	for (size_t i = 0; i < size; i++)
 		f->memory[at + i] = (uint8_t)random_next(random);
@@ -206,8 +218,10 @@ static size_t drop_lost_marks(
 	const struct fixture *f, struct saved *marks, size_t count)
 {
 	size_t kept = 0;
+
 	for (size_t i = 0; i < count; i++) {
 		bool fits = arena_now(&f->arena) - marks[i].mark <= JOURNAL;
+
 		if (arena_can_rollback(&f->arena, marks[i].mark)) {
 			assert_true(fits);
 			memmove(&marks[kept++], &marks[i], sizeof(marks[i]));
@@ -222,11 +236,13 @@ TEST(random_against_copies)
 	static struct fixture f;
 	struct random random;
 	size_t count = 0, rollbacks = 0;
+
 	random_seed(&random, 1);
 	fixture_init(&f);
 	arena_take(&f.arena, MEMORY);
 	for (int step = 0; step < 60000; step++) {
 		uint64_t what = random_below(&random, 20);
+
 		count = drop_lost_marks(&f, marks, count);
 		if (what < 14) {
 			random_change(&f, &random);
@@ -235,6 +251,7 @@ TEST(random_against_copies)
 			memcpy(marks[count++].memory, f.memory, MEMORY);
 		} else if (what >= 18 && count > 0) {
 			size_t to = (size_t)random_below(&random, count);
+
 			arena_rollback(&f.arena, marks[to].mark);
 			assert_memory_equal(f.memory, marks[to].memory, MEMORY);
 			assert_true(arena_now(&f.arena) == marks[to].mark);

@@ -37,6 +37,7 @@ static struct block_log *open_log(const char *directory)
 {
 	struct block_log *log = NULL;
 	uint64_t bad;
+
 	assert_int_equal(block_log_open(&log, directory, &bad, why), ERR_OK);
 	return log;
 }
@@ -44,6 +45,7 @@ static struct block_log *open_log(const char *directory)
 static void append(struct block_log *log)
 {
 	uint64_t height = block_log_tip(log) + 1;
+
 	block_log_append(log, height, view_of(&height, sizeof(height)));
 }
 
@@ -53,6 +55,7 @@ static void make_index(const char *directory, uint64_t height)
 {
 	struct signature signature = {{0}};
 	struct index *index = NULL;
+
 	assert_int_equal(index_open(&index, directory, why), ERR_OK);
 	if (height > 0)
 		index_put_snapshot(index, height, view_text("header"),
@@ -67,6 +70,7 @@ static void check_blocks(uint64_t first, uint64_t tip)
 	struct block_log *log = open_log(to);
 	static uint8_t bytes[LOG_BLOCK_MAX];
 	size_t size;
+
 	assert_int_equal(block_log_base(log) + 1, first);
 	assert_int_equal(block_log_tip(log), tip);
 	assert_true(block_log_is_copy(log));
@@ -83,6 +87,7 @@ static void check_blocks(uint64_t first, uint64_t tip)
 static void check_restored(uint64_t tip)
 {
 	struct block_log *log = open_log(to);
+
 	block_log_settle_backup(log);
 	block_log_close(&log);
 	assert_int_equal(block_log_adopt(to, why), ERR_OK);
@@ -100,6 +105,7 @@ static void check_restored(uint64_t tip)
 static void check_recovered(void)
 {
 	struct block_log *log = open_log(to);
+
 	block_log_set_recovered(log);
 	block_log_settle_backup(log);
 	assert_int_equal(block_log_restored(log).round, 0);
@@ -112,6 +118,7 @@ static enum err copy(uint64_t *tip)
 {
 	uint64_t first;
 	enum err err = backup_make(from, to, NOW, &first, tip, why);
+
 	if (err != ERR_OK) {
 		assert_true(strlen(why) > 20);
 		return err;
@@ -131,6 +138,7 @@ TEST(missing_parts)
 {
 	char index[PATH_SIZE];
 	uint64_t tip;
+
 	assert_int_equal(copy(&tip), ERR_NOT_FOUND);
 	assert_int_equal(block_log_init(from, why), ERR_OK);
 	assert_int_equal(mkdir(path_of(index, from, "index"), 0700), 0);
@@ -162,6 +170,7 @@ struct writer {
 static void *write_blocks(void *argument)
 {
 	struct writer *writer = argument;
+
 	while (!atomic_load(&writer->stop)) {
 		append(writer->log);
 		block_log_sync(writer->log);
@@ -175,6 +184,7 @@ TEST(backup_during_writes)
 {
 	struct writer writer = {0};
 	pthread_t thread;
+
 	assert_int_equal(block_log_init(from, why), ERR_OK);
 	make_index(from, 0);
 	writer.log = open_log(from);
@@ -211,8 +221,10 @@ static void *write_index(void *argument)
 {
 	static const uint8_t certificate[50000];
 	struct indexing *indexing = argument;
+
 	for (uint64_t height = 1; !atomic_load(&indexing->stop); height++) {
 		struct hash hash = hash_of(height);
+
 		index_put_block(indexing->index, &hash, height);
 		index_put_proof(indexing->index, INDEX_CERTIFICATE, height,
 			view_of(certificate, sizeof(certificate)));
@@ -225,11 +237,13 @@ static void *write_index(void *argument)
 static uint64_t check_index(const char *directory)
 {
 	struct index *index = NULL;
+
 	assert_int_equal(index_open(&index, directory, why), ERR_OK);
 	uint64_t applied = index_applied(index);
 	for (uint64_t height = 1; height <= applied; height++) {
 		struct hash hash = hash_of(height);
 		uint64_t found = 0;
+
 		assert_true(index_find_block(index, &hash, &found));
 		assert_int_equal(found, height);
 	}
@@ -242,12 +256,14 @@ TEST(backup_while_the_index_is_written)
 	struct indexing indexing = {0};
 	uint64_t first, tip, copied = 0;
 	pthread_t thread;
+
 	assert_int_equal(block_log_init(from, why), ERR_OK);
 	assert_int_equal(index_open(&indexing.index, from, why), ERR_OK);
 	assert_int_equal(
 		pthread_create(&thread, NULL, write_index, &indexing), 0);
 	while (copied < 500) {
 		uint64_t before = index_applied(indexing.index);
+
 		assert_int_equal(
 			backup_make(from, to, NOW, &first, &tip, why), ERR_OK);
 		copied = check_index(to);
@@ -290,6 +306,7 @@ static struct block_log *open_small(void)
 	struct block_log *log = NULL;
 	struct disk disk;
 	uint64_t bad;
+
 	assert_int_equal(disk_open(&disk, from, "log", why), ERR_OK);
 	assert_int_equal(
 		block_log_open_on(&log, &disk, SMALL_SEGMENT, &bad, why),
@@ -300,6 +317,7 @@ static struct block_log *open_small(void)
 static void append_large(struct block_log *log, uint64_t tip)
 {
 	static uint8_t block[LARGE_BLOCK];
+
 	for (uint64_t height = block_log_tip(log) + 1; height <= tip;
 		height++) {
 		memcpy(block, &height, sizeof(height));
@@ -311,6 +329,7 @@ static void append_large(struct block_log *log, uint64_t tip)
 static void must_copy(uint64_t first, uint64_t tip)
 {
 	uint64_t got_first, got_tip;
+
 	assert_int_equal(
 		backup_make(from, to, NOW, &got_first, &got_tip, why), ERR_OK);
 	assert_int_equal(got_first, first);
@@ -321,6 +340,7 @@ static void must_copy(uint64_t first, uint64_t tip)
 static void must_refuse(const char *cause)
 {
 	uint64_t first, tip;
+
 	assert_int_equal(
 		backup_make(from, to, NOW, &first, &tip, why), ERR_EXISTS);
 	assert_non_null(strstr(why, cause));
@@ -332,6 +352,7 @@ static ino_t first_file(void)
 {
 	struct stat status;
 	char path[PATH_SIZE];
+
 	path_of(path, to, "log/0000000000000001-00000001.log");
 	assert_int_equal(stat(path, &status), 0);
 	return status.st_ino;
@@ -344,6 +365,7 @@ static void damage_first_file(void)
 	struct stat status;
 	int file = open(
 		path_of(path, to, "log/0000000000000001-00000001.log"), O_RDWR);
+
 	assert_true(file >= 0);
 	assert_int_equal(fstat(file, &status), 0);
 	assert_int_equal(pwrite(file, "x", 1, 1000), 1);
@@ -406,6 +428,7 @@ TEST(a_backup_that_nothing_can_be_added_to)
 TEST(a_killed_backup_leaves_the_last_one)
 {
 	int status = KILLED << 8;
+
 	assert_int_equal(block_log_init(from, why), ERR_OK);
 	make_index(from, 0);
 	struct block_log *log = open_small();
@@ -415,6 +438,7 @@ TEST(a_killed_backup_leaves_the_last_one)
 	for (int calls = 1; WEXITSTATUS(status) == KILLED; calls++) {
 		pid_t child = fork();
 		uint64_t first, tip;
+
 		if (child == 0) {
 			calls_left = calls;
 			_exit(backup_make(from, to, NOW, &first, &tip, why) !=

@@ -20,6 +20,7 @@ static void check_value(void *value)
 TEST(check)
 {
 	int good = 1, bad = 2;
+
 	assert_false(unit_aborts(check_value, &good));
 	assert_true(unit_aborts(check_value, &bad));
 }
@@ -46,6 +47,7 @@ TEST(view)
 	struct hash a = {{1}}, b = {{1}}, zero = {{0}};
 	struct key k = {{7}}, l = {{7}};
 	struct id i = {{9}}, j = {{9}};
+
 	assert_true(view_equal(view_text("pad"), view_of("pad?", 3)));
 	assert_false(view_equal(view_text("pad"), view_text("pat")));
 	assert_false(view_equal(view_text("pad"), view_text("pads")));
@@ -67,6 +69,7 @@ TEST(hex)
 {
 	uint8_t all[256], back[256];
 	char text[2 * sizeof(all) + 1];
+
 	for (size_t i = 0; i < sizeof(all); i++)
 		all[i] = (uint8_t)i;
 	assert_ptr_equal(hex_encode(text, view_of(all, sizeof(all))), text);
@@ -75,6 +78,7 @@ TEST(hex)
 	assert_int_equal(hex_decode(back, sizeof(back), text), ERR_OK);
 	assert_memory_equal(all, back, sizeof(all));
 	assert_string_equal(hex_encode(text, view_of(NULL, 0)), "");
+
 	back[0] = 0xaa;
 	static const char *const bad[] = {
 		"", "0", "000", "0g", "g0", "0A", "A0", " 0", "0/", "0:", "`0"};
@@ -105,10 +109,12 @@ TEST(base45)
 	uint8_t bytes[16] = {0xaa};
 	char text[16];
 	size_t size = 99;
+
 	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
 		struct view expected = view_text(examples[i].bytes);
 		struct view in = view_text(examples[i].text);
 		size_t length = base45_encode(text, expected);
+
 		assert_true(view_equal(view_of(text, length), in));
 		assert_int_equal(base45_decode(bytes, &size, in), ERR_OK);
 		assert_true(view_equal(view_of(bytes, size), expected));
@@ -129,11 +135,13 @@ TEST(base45_every_number)
 	uint8_t back[2];
 	char text[3];
 	size_t size;
+
 	for (unsigned number = 0; number < 0x10100; number++) {
 		bool single = number >= 0x10000;
 		uint8_t bytes[2] = {(uint8_t)(number >> 8), (uint8_t)number};
 		struct view in = view_of(bytes + single, single ? 1 : 2);
 		size_t length = base45_encode(text, in);
+
 		assert_int_equal(length, single ? 2 : 3);
 		assert_int_equal(
 			base45_decode(back, &size, view_of(text, length)),
@@ -150,6 +158,7 @@ TEST(random_is_xoshiro)
 		11520, 0, 1509978240, 1215971899390074240};
 	struct random random = {{1, 2, 3, 4}};
 	struct random again, other;
+
 	for (size_t i = 0; i < 4; i++)
 		assert_true(random_next(&random) == expected[i]);
 	random_seed(&random, 42);
@@ -169,6 +178,7 @@ TEST(random_is_even)
 	enum { DRAWS = 70000 };
 	unsigned seen[7] = {0}, chances = 0;
 	struct random random;
+
 	random_seed(&random, 0);
 	for (int i = 0; i < DRAWS; i++)
 		seen[random_below(&random, 7)]++;

@@ -24,6 +24,7 @@ static void encode(struct fixture *f)
 {
 	static const uint8_t item[] = {1, 2, 3};
 	static struct block block;
+
 	f->header_size = header_encode(
 		f->header_bytes, sizeof(f->header_bytes), &f->header);
 	assert_true(f->header_size > 0);
@@ -44,6 +45,7 @@ static void encode(struct fixture *f)
 static void fixture_init(struct fixture *f)
 {
 	static const uint8_t engine[64] = {9};
+
 	memset(f, 0, sizeof(*f));
 	f->header = (struct header){
 		.version = 1,
@@ -67,6 +69,7 @@ static enum err open_fixture(const struct fixture *f)
 {
 	struct block_ref block, before;
 	enum err whole, alone;
+
 	memset(&block, 0x5a, sizeof(block));
 	memcpy(&before, &block, sizeof(block));
 	alone = block_open_header(&block,
@@ -86,6 +89,7 @@ TEST(open)
 {
 	static struct fixture f;
 	struct block_ref block;
+
 	fixture_init(&f);
 	assert_int_equal(open_fixture(&f), ERR_OK);
 	assert_int_equal(
@@ -101,6 +105,7 @@ TEST(open)
 	assert_true(key_equal(&block.header.proposer, &proposer.key));
 	assert_true(view_equal(block.header.engine, f.header.engine));
 	assert_int_equal(block_verify(&block, &network), ERR_OK);
+
 	assert_int_equal(
 		block_open_header(&block, header, &f.signature, &network),
 		ERR_OK);
@@ -112,6 +117,7 @@ TEST(open)
 TEST(open_refuses)
 {
 	static struct fixture f;
+
 	fixture_init(&f);
 	f.header.version = 0;
 	encode(&f);
@@ -119,10 +125,12 @@ TEST(open_refuses)
 	f.header.version = 2;
 	encode(&f);
 	assert_int_equal(open_fixture(&f), ERR_VERSION);
+
 	fixture_init(&f);
 	f.header.network.bytes[31] = 1;
 	encode(&f);
 	assert_int_equal(open_fixture(&f), ERR_NETWORK);
+
 	fixture_init(&f);
 	f.header.height = 0;
 	encode(&f);
@@ -142,6 +150,7 @@ TEST(open_refuses_bad_header)
 	static struct fixture f;
 	uint8_t header[BLOCK_HEADER_BYTES_MAX] = {0};
 	struct block_ref opened;
+
 	fixture_init(&f);
 	memcpy(header, f.header_bytes, f.header_size);
 	block.signature = f.signature;
@@ -160,6 +169,7 @@ TEST(open_refuses_cuts)
 {
 	static struct fixture f;
 	struct block_ref block;
+
 	fixture_init(&f);
 	assert_int_equal(
 		block_open(&block, view_of(f.bytes, f.size), &network), ERR_OK);
@@ -169,6 +179,7 @@ TEST(open_refuses_cuts)
 			f.header_size + 2 + SIGNATURE_SIZE;
 	for (size_t cut = 0; cut < needed; cut++) {
 		uint8_t *exact = malloc(cut > 0 ? cut : 1);
+
 		assert_non_null(exact);
 		memcpy(exact, f.bytes, cut);
 		assert_int_equal(
@@ -197,6 +208,7 @@ TEST(verify_refuses)
 	struct hash elsewhere = {{0x4f}};
 	struct keypair other;
 	struct block_ref block;
+
 	fixture_init(&f);
 	assert_int_equal(
 		block_open(&block, view_of(f.bytes, f.size), &network), ERR_OK);
@@ -223,6 +235,7 @@ TEST(items_root)
 	static struct view items[BLOCK_TXS_MAX + 1];
 	static struct hash leaves[BLOCK_TXS_MAX];
 	static uint8_t data[BLOCK_TXS_MAX];
+
 	for (size_t i = 0; i < BLOCK_TXS_MAX; i++) {
 		data[i] = (uint8_t)i;
 		items[i] = view_of(&data[i], 1);
@@ -231,6 +244,7 @@ TEST(items_root)
 	for (size_t n = 0; n <= BLOCK_TXS_MAX; n++) {
 		struct hash root = block_items_root(items, n);
 		struct hash expected = merkle_root(leaves, n);
+
 		assert_true(hash_equal(&root, &expected));
 	}
 	assert_true(unit_aborts(root_of_too_many, items));

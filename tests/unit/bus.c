@@ -20,6 +20,7 @@ TEST(request)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_socket *client = connect_client(ALICE, BUS_REQUEST_CLIENT);
+
 	assert_int_equal(send_text(client, "early"), ERR_UNREACHABLE);
 	round_trip(server, client, &fixture.pairs[ALICE].key);
 	round_trip(server, client, &fixture.pairs[ALICE].key);
@@ -33,6 +34,7 @@ TEST(frame_max)
 	struct bus_message message;
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
+
 	memset(bytes, 0xa5, BUS_FRAME_MAX);
 	UNTIL(is_up(client));
 	assert_int_equal(bus_send(client, &frame, 1), ERR_OK);
@@ -73,6 +75,7 @@ TEST(publish)
 	struct bus_message message;
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct bus_socket *subscriber = connect_client(ALICE, BUS_SUBSCRIBE);
+
 	bus_subscribe(subscriber, "block");
 	UNTIL(is_up(subscriber));
 	/* Messages that are published before the subscription arrives are
@@ -95,6 +98,7 @@ TEST(topic_has_subscriber)
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct bus_socket *one = connect_client(ALICE, BUS_SUBSCRIBE);
 	struct bus_socket *two = connect_client(ALICE, BUS_SUBSCRIBE);
+
 	bus_add_topic(publisher, "block");
 	bus_add_topic(publisher, "status");
 	UNTIL(is_up(one) && is_up(two));
@@ -124,6 +128,7 @@ TEST(topic_has_subscriber)
 static void assert_logged(const char *what)
 {
 	char text[BUS_TEXT_SIZE] = "";
+
 	UNTIL(bus_next_notice(fixture.buses[SERVER], text));
 	if (strstr(text, what) != text)
 		fail_msg("%s: not as it begins: %s", what, text);
@@ -137,11 +142,13 @@ TEST(unknown_is_refused)
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
 	struct bus_socket *client = connect_client(BOB, BUS_PEER_CLIENT);
 	struct bus_message message;
+
 	UNTIL(bus_link_state(client) == BUS_LINK_REFUSED);
 	assert_int_equal(send_text(client, "psst"), ERR_UNREACHABLE);
 	assert_int_equal(bus_receive(server, &message), ERR_TIMEOUT);
 	assert_int_equal(bus_link_count(client), 0);
 	assert_logged("127.0.0.1 is refused: its key is not enrolled");
+
 	enrol(BOB);
 	round_trip(server, client, &fixture.pairs[BOB].key);
 }
@@ -150,6 +157,7 @@ TEST(unknown_key_is_admitted)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_socket *client = connect_client(BOB, BUS_REQUEST_CLIENT);
+
 	fixture.admits_unknown = true;
 	round_trip(server, client, NULL);
 	/* Once Bob's key is enrolled, the server recognises it on the same
@@ -164,6 +172,7 @@ TEST(admission_by_default)
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_socket *alice = connect_client(ALICE, BUS_REQUEST_CLIENT);
 	struct bus_socket *bob = connect_client(BOB, BUS_REQUEST_CLIENT);
+
 	bus_set_admission(fixture.buses[SERVER], NULL, NULL);
 	UNTIL(bus_link_state(bob) == BUS_LINK_REFUSED);
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
@@ -176,6 +185,7 @@ TEST(wrong_server_key)
 	struct bus_message message;
 	enum err err = bus_connect(fixture.buses[ALICE], &client,
 		BUS_REQUEST_CLIENT, fixture.bound, &fixture.pairs[BOB].key);
+
 	assert_int_equal(err, ERR_OK);
 	UNTIL(bus_link_state(client) == BUS_LINK_WRONG_SERVER);
 	assert_int_equal(send_text(client, "psst"), ERR_UNREACHABLE);
@@ -191,6 +201,7 @@ TEST(gone_client)
 	struct bus_socket *client = connect_client(ALICE, BUS_REQUEST_CLIENT);
 	struct bus_message message;
 	struct view answer = view_text("too late");
+
 	UNTIL(is_up(client));
 	assert_int_equal(send_text(client, "ask"), ERR_OK);
 	UNTIL(bus_receive(server, &message) == ERR_OK);
@@ -209,6 +220,7 @@ TEST(full_queue)
 	struct bus_message message;
 	size_t sent = 0;
 	enum err err;
+
 	UNTIL(is_up(client));
 	while ((err = bus_send(client, &frame, 1)) == ERR_OK)
 		assert_true(++sent < 100000);
@@ -232,6 +244,7 @@ TEST(addresses)
 	char again[128], longest[200];
 	struct bus_socket *socket = NULL;
 	enum err err;
+
 	for (size_t i = 0; i < count; i++) {
 		err = bus_bind(
 			bus, &socket, BUS_PUBLISH, malformed[i], fixture.bound);
@@ -251,6 +264,7 @@ TEST(addresses)
 	assert_int_equal(err, ERR_KEY);
 	assert_int_equal(bus_add_key(bus, &(struct key){{1}}), ERR_KEY);
 	assert_null(socket);
+
 	bind_server(BUS_PUBLISH);
 	err = bus_bind(bus, &socket, BUS_PUBLISH, fixture.bound, again);
 	assert_int_equal(err, ERR_IN_USE);
@@ -263,6 +277,7 @@ TEST(server_restarts)
 {
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
+
 	round_trip(server, client, &fixture.pairs[ALICE].key);
 	bus_drop(fixture.buses[SERVER], &server);
 	UNTIL(bus_link_state(client) == BUS_LINK_DOWN);
@@ -277,6 +292,7 @@ TEST(subscription_is_kept)
 	struct bus_message message;
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct bus_socket *subscriber = connect_client(BOB, BUS_SUBSCRIBE);
+
 	bus_subscribe(subscriber, "status");
 	bus_subscribe(subscriber, "block");
 	UNTIL(bus_link_state(subscriber) == BUS_LINK_REFUSED);
@@ -300,6 +316,7 @@ TEST(wait)
 	struct bus_message message;
 	bool ready = true, fd_ready = true;
 	int fds[2];
+
 	UNTIL(is_up(client));
 	assert_int_equal(pipe(fds), 0);
 	time_ms before = clock_monotonic();
@@ -307,6 +324,7 @@ TEST(wait)
 	assert_true(clock_monotonic() - before >= 20);
 	assert_false(ready || fd_ready);
 	assert_false(bus_wait(bus, &server, &ready, 1, fds[0], &fd_ready, 0));
+
 	assert_int_equal(send_text(client, "x"), ERR_OK);
 	assert_true(bus_wait(bus, &server, &ready, 1, fds[0], &fd_ready, -1));
 	assert_true(ready && !fd_ready);
@@ -316,12 +334,14 @@ TEST(wait)
 	assert_true(fd_ready);
 	close(fds[0]);
 	close(fds[1]);
+
 	/* bus_wake ends one bus_wait, which then reports no socket as ready. */
 	bus_wake(bus);
 	bus_wake(bus);
 	assert_true(bus_wait(bus, &server, &ready, 1, -1, NULL, -1));
 	assert_false(ready);
 	assert_false(bus_wait(bus, &server, &ready, 1, -1, NULL, 0));
+
 	/* A signal also ends bus_wait. */
 	struct sigaction action = {.sa_handler = on_alarm}, old;
 	sigaction(SIGALRM, &action, &old);
@@ -340,6 +360,7 @@ TEST(a_message_is_found_without_a_wait)
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 	struct bus_message message;
 	bool ready;
+
 	UNTIL(is_up(client));
 	assert_false(bus_wait(
 		fixture.buses[SERVER], &server, &ready, 1, -1, NULL, 0));
@@ -360,6 +381,7 @@ static void *echo_server(void *argument)
 	struct echo *at = argument;
 	struct bus_message message;
 	bool ready, stop = false;
+
 	while (!stop) {
 		bool woken = bus_wait(
 			at->bus, &at->server, &ready, 1, -1, NULL, DEADLINE_MS);
@@ -387,6 +409,7 @@ TEST(no_wake_is_lost)
 	size_t waiting = 0;
 	pthread_t thread;
 	bool ready;
+
 	random_seed(&random, 5);
 	UNTIL(is_up(client));
 	assert_int_equal(pthread_create(&thread, NULL, echo_server, &at), 0);
@@ -418,6 +441,7 @@ static size_t low_threads(void)
 {
 	DIR *tasks = opendir("/proc/self/task");
 	size_t count = 0;
+
 	assert_non_null(tasks);
 	for (struct dirent *task; (task = readdir(tasks)) != NULL;) {
 		id_t thread = (id_t)strtoul(task->d_name, NULL, 10);
@@ -442,6 +466,7 @@ TEST(sockets_max)
 {
 	struct bus *bus = fixture.buses[SERVER];
 	struct bus_socket *socket;
+
 	for (size_t i = 0; i < BUS_SOCKETS_MAX; i++)
 		socket = bind_server(BUS_PEER_SERVER);
 	bus_drop(bus, &socket);

@@ -43,6 +43,7 @@ static void enrol(size_t who)
 {
 	enum err err =
 		bus_add_key(fixture.buses[SERVER], &fixture.pairs[who].key);
+
 	assert_int_equal(err, ERR_OK);
 }
 
@@ -90,6 +91,7 @@ UNUSED static struct bus_socket *bind_server(enum bus_kind kind)
 	struct bus_socket *socket;
 	enum err err = bus_bind(fixture.buses[SERVER], &socket, kind,
 		"tcp://127.0.0.1:*", fixture.bound);
+
 	assert_int_equal(err, ERR_OK);
 	return socket;
 }
@@ -100,6 +102,7 @@ UNUSED static struct bus_socket *connect_client(size_t who, enum bus_kind kind)
 	struct bus_socket *socket;
 	enum err err = bus_connect(fixture.buses[who], &socket, kind,
 		fixture.bound, &fixture.pairs[SERVER].key);
+
 	assert_int_equal(err, ERR_OK);
 	return socket;
 }
@@ -110,6 +113,7 @@ UNUSED static struct bus_socket *bind_again(enum bus_kind kind)
 {
 	struct bus_socket *socket;
 	char bound[128];
+
 	UNTIL(bus_bind(fixture.buses[SERVER], &socket, kind, fixture.bound,
 		      bound) == ERR_OK);
 	return socket;
@@ -123,6 +127,7 @@ UNUSED static bool is_up(const struct bus_socket *socket)
 UNUSED static enum err send_text(struct bus_socket *socket, const char *text)
 {
 	struct view frame = view_text(text);
+
 	return bus_send(socket, &frame, 1);
 }
 
@@ -143,6 +148,7 @@ UNUSED static void round_trip(struct bus_socket *server,
 	struct view answer[] = {view_text("answer"), view_text("12345678")};
 	size_t count = client->kind == BUS_PEER_CLIENT ? 1 : 2;
 	struct bus_message message;
+
 	UNTIL(is_up(client));
 	assert_int_equal(bus_send(client, ask, count), ERR_OK);
 	UNTIL(bus_receive(server, &message) == ERR_OK);
@@ -153,6 +159,7 @@ UNUSED static void round_trip(struct bus_socket *server,
 	if (sender != NULL)
 		assert_true(key_equal(&message.sender, sender));
 	assert_int_equal(bus_answer(server, &message, answer, count), ERR_OK);
+
 	UNTIL(bus_receive(client, &message) == ERR_OK);
 	assert_int_equal(message.frame_count, count);
 	assert_true(frame_is(&message, 0, "answer"));

@@ -18,6 +18,7 @@ TEST(null_and_plain)
 	const unsigned failed = ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |
 				ZMQ_EVENT_HANDSHAKE_FAILED_AUTH |
 				ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
+
 	fixture.admits_unknown = true;
 	for (size_t i = 0; i < 2; i++) {
 		struct hostile hostile = hostile_open(ZMQ_DEALER, BUSES);
@@ -41,15 +42,18 @@ TEST(oversized_frame)
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct bus_message message;
 	struct hostile hostile = hostile_open(ZMQ_DEALER, ALICE);
+
 	zmq_connect(hostile.socket, fixture.bound);
 	hostile_send(&hostile, 2, BUS_FRAME_MAX);
 	UNTIL(bus_receive(server, &message) == ERR_OK);
 	assert_int_equal(message.frames[1].size, BUS_FRAME_MAX);
 	assert_false(hostile_saw(&hostile, IS_CUT));
+
 	hostile_send(&hostile, 1, BUS_FRAME_MAX + 1);
 	UNTIL(hostile_saw(&hostile, IS_CUT));
 	assert_int_equal(bus_receive(server, &message), ERR_TIMEOUT);
 	hostile_close(&hostile);
+
 	struct bus_socket *client = connect_client(ALICE, BUS_REQUEST_CLIENT);
 	round_trip(server, client, &fixture.pairs[ALICE].key);
 }
@@ -63,6 +67,7 @@ TEST(oversized_topic)
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct hostile hostile = hostile_open(ZMQ_SUB, ALICE);
 	struct bus_message message;
+
 	zmq_setsockopt(hostile.socket, ZMQ_SUBSCRIBE, topic, 300);
 	zmq_connect(hostile.socket, fixture.bound);
 	UNTIL(hostile_saw(&hostile, IS_UP));
@@ -70,6 +75,7 @@ TEST(oversized_topic)
 	zmq_setsockopt(hostile.socket, ZMQ_SUBSCRIBE, topic, sizeof(topic));
 	UNTIL(hostile_saw(&hostile, IS_CUT));
 	hostile_close(&hostile);
+
 	struct bus_socket *subscriber = connect_client(ALICE, BUS_SUBSCRIBE);
 	bus_subscribe(subscriber, "still");
 	UNTIL(bus_send(publisher, &text, 1) == ERR_OK &&
@@ -87,6 +93,7 @@ TEST(nonsense_is_no_subscription)
 		0, 's', 't', 'a', 't', 'u', 's'};
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct hostile hostile = hostile_open(ZMQ_XSUB, ALICE);
+
 	bus_add_topic(publisher, "block");
 	bus_add_topic(publisher, "status");
 	zmq_connect(hostile.socket, fixture.bound);
@@ -102,6 +109,7 @@ TEST(nonsense_is_no_subscription)
 			0);
 	UNTIL(publisher->subscriptions[1] == 1);
 	assert_int_equal(publisher->subscriptions[0], 1);
+
 	struct bus_socket *subscriber = connect_client(ALICE, BUS_SUBSCRIBE);
 	bus_subscribe(subscriber, "block");
 	bus_subscribe(subscriber, "stat");
@@ -121,6 +129,7 @@ TEST(excess_frames)
 	struct bus_message message;
 	struct hostile hostile = hostile_open(ZMQ_DEALER, ALICE);
 	enum err err;
+
 	zmq_connect(hostile.socket, fixture.bound);
 	for (size_t i = 0; i < 2; i++) {
 		hostile_send(&hostile, counts[i], 10);
@@ -140,6 +149,7 @@ TEST(long_route)
 	struct bus_message message;
 	struct hostile hostile = hostile_open(ZMQ_DEALER, ALICE);
 	enum err err;
+
 	memset(route, 'r', sizeof(route));
 	zmq_setsockopt(hostile.socket, ZMQ_ROUTING_ID, route, sizeof(route));
 	zmq_connect(hostile.socket, fixture.bound);
@@ -159,6 +169,7 @@ TEST(duplicate_route)
 	struct view answer = view_text("for alice");
 	struct hostile alice = hostile_open(ZMQ_DEALER, ALICE);
 	struct hostile bob = hostile_open(ZMQ_DEALER, BOB);
+
 	fixture.admits_unknown = true;
 	zmq_setsockopt(alice.socket, ZMQ_ROUTING_ID, "same", 4);
 	zmq_setsockopt(bob.socket, ZMQ_ROUTING_ID, "same", 4);
@@ -168,10 +179,12 @@ TEST(duplicate_route)
 	zmq_connect(bob.socket, fixture.bound);
 	UNTIL(hostile_saw(&bob, IS_UP));
 	hostile_send(&bob, 1, 10);
+
 	/* Another client's round trip gives Bob's message time to arrive. */
 	struct bus_socket *client = connect_client(ALICE, BUS_REQUEST_CLIENT);
 	struct bus_message before = message;
 	round_trip(server, client, &fixture.pairs[ALICE].key);
+
 	assert_int_equal(bus_answer(server, &before, &answer, 1), ERR_OK);
 	UNTIL(zmq_recv(alice.socket, bytes, sizeof(bytes), ZMQ_DONTWAIT) ==
 		(int)answer.size);
@@ -186,6 +199,7 @@ static int read_setting(const struct bus_socket *socket, int option)
 {
 	int value = -1;
 	size_t size = sizeof(value);
+
 	int rc = zmq_getsockopt(socket->socket, option, &value, &size);
 	assert_int_equal(rc, 0);
 	return value;
@@ -198,6 +212,7 @@ TEST(queues_are_safe)
 		BUS_REQUEST_SERVER, BUS_PEER_SERVER, BUS_PUBLISH};
 	static const enum bus_kind clients[] = {
 		BUS_REQUEST_CLIENT, BUS_PEER_CLIENT};
+
 	for (size_t i = 0; i < 3; i++)
 		assert_int_equal(
 			read_setting(bind_server(servers[i]), ZMQ_RCVHWM), 0);
@@ -217,6 +232,7 @@ static struct hostile hostile_serve(void)
 	struct hostile hostile = hostile_open(ZMQ_DEALER, SERVER);
 	size_t size = sizeof(fixture.bound);
 	int yes = 1;
+
 	zmq_setsockopt(hostile.socket, ZMQ_CURVE_SERVER, &yes, sizeof(yes));
 	zmq_bind(hostile.socket, "tcp://127.0.0.1:*");
 	zmq_getsockopt(hostile.socket, ZMQ_LAST_ENDPOINT, fixture.bound, &size);
@@ -230,6 +246,7 @@ TEST(server_leaves)
 	static const enum bus_kind kinds[] = {
 		BUS_REQUEST_CLIENT, BUS_PEER_CLIENT};
 	struct bus_message message;
+
 	for (size_t i = 0; i < 2; i++) {
 		struct hostile hostile = hostile_serve();
 		struct bus_socket *client = connect_client(ALICE, kinds[i]);
@@ -249,6 +266,7 @@ TEST(member_sends_two_frames)
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 	struct bus_message message;
 	enum err err = ERR_TIMEOUT;
+
 	UNTIL(is_up(client));
 	uint32_t before = bus_link_count(client);
 	zmq_send(hostile.socket, "id", 2, ZMQ_SNDMORE);
@@ -257,6 +275,7 @@ TEST(member_sends_two_frames)
 	assert_int_equal(err, ERR_LENGTH);
 	UNTIL(bus_link_count(client) > before);
 	hostile_close(&hostile);
+
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
 	hostile = hostile_open(ZMQ_DEALER, ALICE);
 	zmq_connect(hostile.socket, fixture.bound);
@@ -276,6 +295,7 @@ static void send_endless(struct hostile *hostile, struct bus_socket *reader)
 {
 	struct bus_message message;
 	enum err err = ERR_TIMEOUT;
+
 	hostile->seen = 0;
 	hostile_send(hostile, 3000, BUS_FRAME_MAX);
 	UNTIL((err = bus_receive(reader, &message)) != ERR_TIMEOUT ||
@@ -290,6 +310,7 @@ TEST(endless_message)
 	struct hostile hostile = hostile_open(ZMQ_DEALER, ALICE);
 	struct bus_message message;
 	char text[BUS_TEXT_SIZE];
+
 	zmq_connect(hostile.socket, fixture.bound);
 	UNTIL(hostile_saw(&hostile, IS_UP));
 	/* Many whole messages are no harm. */
@@ -304,11 +325,13 @@ TEST(endless_message)
 	assert_true(bus_next_notice(fixture.buses[SERVER], text));
 	assert_non_null(strstr(text, "many frames"));
 	hostile_close(&hostile);
+
 	hostile = hostile_serve();
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 	UNTIL(is_up(client));
 	send_endless(&hostile, client);
 	hostile_close(&hostile);
+
 	/* A node reads no answers of other nodes. */
 	hostile = hostile_serve();
 	client = connect_client(ALICE, BUS_PEER_CLIENT);
@@ -325,6 +348,7 @@ TEST(heartbeats_are_no_message)
 	struct unread unread = {0};
 	uint64_t arrived = 500;
 	time_ms now = 1000, year = INT64_C(365) * 24 * 3600 * 1000;
+
 	for (; now < year; now += 60000, arrived += 30 * 82)
 		assert_false(unread_is_endless(&unread, arrived, now));
 	arrived += UNREAD_MAX + UNREAD_IDLE * (uint64_t)(year / 1000);
@@ -342,6 +366,7 @@ static int listen_plain(void)
 	struct sockaddr_in address = {.sin_family = AF_INET};
 	socklen_t size = sizeof(address);
 	int one = 1, fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+
 	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
 	assert_int_equal(bind(fd, (struct sockaddr *)&address, size), 0);
@@ -365,6 +390,7 @@ TEST(silent_peers)
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
 	size_t closed = 0;
+
 	to.sin_port = htons(
 		(uint16_t)strtoul(strrchr(fixture.bound, ':') + 1, NULL, 10));
 	for (size_t i = 0; i < CONNECTIONS; i++) {
@@ -400,6 +426,7 @@ TEST(foreign_server)
 				     "until the other side has had enough\r\n";
 	int fd = -1, listener = listen_plain();
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
+
 	UNTIL((fd = accept(listener, NULL, NULL)) >= 0);
 	assert_int_equal(write(fd, banner, sizeof(banner)), sizeof(banner));
 	UNTIL(bus_link_state(client) == BUS_LINK_WRONG_SERVER);

@@ -55,6 +55,7 @@ static void add_box(struct curve_client *client, struct byte_buffer *buffer,
 {
 	uint8_t nonce[24], box[1024];
 	struct byte_buffer number = {0};
+
 	add_number(&number, ++client->counter, 8);
 	memcpy(nonce, prefix, 16);
 	memcpy(nonce + 16, number.bytes, 8);
@@ -70,6 +71,7 @@ static void send_frame(struct curve_client *client, uint8_t flags,
 {
 	struct byte_buffer frame = {0};
 	bool is_long = buffer->size > SHORT_MAX;
+
 	add_number(&frame, flags | (is_long ? FRAME_LONG : 0), 1);
 	add_number(&frame, buffer->size, is_long ? 8 : 1);
 	add(&frame, buffer->bytes, buffer->size);
@@ -89,6 +91,7 @@ static void connect_by_hand(struct curve_client *client)
 {
 	struct sockaddr_in address = {.sin_family = AF_INET};
 	int port = (int)strtol(strrchr(fixture.bound, ':') + 1, NULL, 10);
+
 	address.sin_port = htons((uint16_t)port);
 	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 	client->fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -102,6 +105,7 @@ static void send_greeting(struct curve_client *client)
 	uint8_t mine[64] = {0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3, 1, 'C', 'U',
 		'R', 'V', 'E'};
 	uint8_t theirs[64];
+
 	assert_int_equal(send(client->fd, mine, 64, MSG_NOSIGNAL), 64);
 	receive(client, theirs, sizeof(theirs));
 }
@@ -110,6 +114,7 @@ static void send_hello(struct curve_client *client)
 {
 	struct byte_buffer hello = {0}, zeros = {.size = 64};
 	uint8_t nothing[72] = {0};
+
 	crypto_box_keypair(client->short_key, client->short_secret);
 	add(&hello, "\x05HELLO\x01\x00", 8);
 	add(&hello, nothing, sizeof(nothing));
@@ -122,6 +127,7 @@ static void send_hello(struct curve_client *client)
 static void receive_welcome(struct curve_client *client)
 {
 	uint8_t frame[2 + 8 + 16 + 144], nonce[24], plain[128];
+
 	receive(client, frame, sizeof(frame));
 	assert_memory_equal(frame + 2, "\x07WELCOME", 8);
 	memcpy(nonce, "WELCOME-", 8);
@@ -147,6 +153,7 @@ static void send_initiate(struct curve_client *client, const char *user)
 {
 	struct byte_buffer command = {0}, plain = {0};
 	uint8_t nonce[24], vouched[64], vouch[80];
+
 	memcpy(nonce, "VOUCH---", 8);
 	randombytes_buf(nonce + 8, 16);
 	memcpy(vouched, client->short_key, 32);
@@ -171,6 +178,7 @@ static void send_initiate(struct curve_client *client, const char *user)
 static void receive_ready(struct curve_client *client)
 {
 	uint8_t head[2], rest[1024];
+
 	receive(client, head, 2);
 	assert_int_equal(head[0], FRAME_COMMAND);
 	receive(client, rest, head[1]);
@@ -180,6 +188,7 @@ static void receive_ready(struct curve_client *client)
 static void send_message(struct curve_client *client, const char *text)
 {
 	struct byte_buffer message = {0}, plain = {0};
+
 	add_number(&plain, 0, 1); /* flags 0: no more frames follow */
 	add(&plain, text, strlen(text));
 	add(&message, "\x07MESSAGE", 8);
@@ -195,6 +204,7 @@ TEST(user_id_is_not_the_clients)
 	uint8_t curve[32];
 	char alice[65];
 	struct bus_socket *server = bind_server(BUS_PEER_SERVER);
+
 	enrol(BOB);
 	curve_from_keypair(&client.own, &fixture.pairs[BOB]);
 	assert_int_equal(

@@ -26,6 +26,7 @@ int getaddrinfo(const char *host, const char *service,
 		struct addrinfo info;
 		struct sockaddr_in address;
 	} *found = calloc(1, sizeof(*found));
+
 	(void)service;
 	(void)hints;
 	CHECK(found != NULL);
@@ -60,6 +61,7 @@ static struct bus_socket *connect_host(const char *host)
 {
 	char endpoint[128];
 	struct bus_socket *socket;
+
 	snprintf(endpoint, sizeof(endpoint), "tcp://%s%s", host,
 		strrchr(fixture.bound, ':'));
 	enum err err = bus_connect(fixture.buses[ALICE], &socket,
@@ -73,6 +75,7 @@ static struct bus_socket *connect_host(const char *host)
 static void try_again(struct bus_socket *socket)
 {
 	unsigned before = answered;
+
 	socket->retry_at = 0;
 	UNTIL(answered > before);
 }
@@ -80,6 +83,7 @@ static void try_again(struct bus_socket *socket)
 TEST(a_slow_name_delays_nobody)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
 	address = INADDR_LOOPBACK;
 	pthread_mutex_lock(&slow_server);
 	struct bus_socket *slow = connect_host("slow.example");
@@ -93,6 +97,7 @@ TEST(a_slow_name_delays_nobody)
 TEST(a_server_moves)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
 	address = INADDR_LOOPBACK + 1; /* nobody listens there */
 	struct bus_socket *client = connect_host("server.example");
 	UNTIL(answered > 0 && !client->is_unresolved);
@@ -107,6 +112,7 @@ TEST(a_server_moves)
 TEST(a_name_server_comes_and_goes)
 {
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
 	address = 0;
 	struct bus_socket *client = connect_host("server.example");
 	UNTIL(!client->is_unresolved);
@@ -114,6 +120,7 @@ TEST(a_name_server_comes_and_goes)
 	address = INADDR_LOOPBACK;
 	try_again(client);
 	round_trip(server, client, &fixture.pairs[ALICE].key);
+
 	address = 0;
 	client = connect_host("server.example");
 	round_trip(server, client, &fixture.pairs[ALICE].key);

@@ -34,6 +34,7 @@ static void assert_same_moves(const struct moves *a, const struct moves *b)
 	assert_int_equal(a->count, b->count);
 	for (size_t i = 0; i < a->count; i++) {
 		const struct move *x = &a->items[i], *y = &b->items[i];
+
 		assert_int_equal(x->from, y->from);
 		assert_int_equal(x->to, y->to);
 		assert_int_equal(x->cause, y->cause);
@@ -47,11 +48,13 @@ static void assert_same_moves(const struct moves *a, const struct moves *b)
 TEST(header)
 {
 	struct block *body = malloc(sizeof(*body));
+
 	begin(&state_limits_small);
 	struct chain_tip tip = chain_tip(fixture.chain);
 	assert_int_equal(tip.height, 0);
 	assert_true(hash_equal(&tip.hash, &genesis->network));
 	assert_int_equal(tip.time, T0);
+
 	start_tx(&builder, ALICE, 1, T0 + MINUTE, TX_MODE_ALL);
 	add_reservation(&builder, "east");
 	put(ALICE);
@@ -72,6 +75,7 @@ TEST(header)
 	assert_true(hash_equal(&block.header.tx_root, &txs));
 	tip = chain_tip(fixture.chain);
 	assert_true(hash_equal(&tip.hash, &block.hash));
+
 	struct block_ref next = build(&fixture, T0 + HOUR, false);
 	assert_true(hash_equal(&next.header.parent, &block.hash));
 	assert_int_equal(next.header.time, T0 + HOUR);
@@ -85,6 +89,7 @@ TEST(reset_nodes)
 {
 	const struct key *survivor = &node_keys(1)->key;
 	struct op_reset_nodes op = {.node = *survivor};
+
 	begin(&state_limits_small);
 	start_tx(&builder, ALICE, 1, T0 + MINUTE, TX_MODE_ALL);
 	/* ALICE is no authority, so her `reset_nodes` is refused. */
@@ -95,6 +100,7 @@ TEST(reset_nodes)
 	start_tx(&builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
 	ADD_OP(&builder, op_reset_nodes, &op);
 	put(AUTHORITY);
+
 	struct hash root = root_of(&fixture);
 	assert_true(chain_has_reset_nodes(
 		fixture.chain, fixture.pool, survivor, T0 + 1));
@@ -102,6 +108,7 @@ TEST(reset_nodes)
 		fixture.chain, fixture.pool, &node_keys(0)->key, T0 + 1));
 	struct hash after = root_of(&fixture);
 	assert_true(hash_equal(&root, &after));
+
 	build_as(&fixture, 0, T0 + 1, true);
 	fixture.has_quorum = true;
 	build_as(&fixture, 1, T0 + 2, true);
@@ -120,6 +127,7 @@ TEST(reset_nodes_by_two)
 	const struct key *survivor = &node_keys(1)->key;
 	struct op_set_approvals both = {.needed = 2};
 	struct op_reset_nodes op = {.node = *survivor};
+
 	genesis = genesis_new();
 	add_party(genesis, AUTHORITY_2, "second", ROLE_AUTHORITY, 0, true);
 	chain_fixture_open(&fixture, genesis, &state_limits_small);
@@ -146,6 +154,7 @@ TEST(reset_nodes_by_two)
 TEST(full_table)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.seen_max = 4; /* one wallet may fill half */
 	begin(&limits);
 	for (uint64_t i = 1; i <= 3; i++) {
@@ -167,6 +176,7 @@ TEST(full_table)
 static void put_cancel(enum who who, uint64_t number)
 {
 	struct id none = {{9}};
+
 	start_tx(&builder, who, number, T0 + MINUTE, TX_MODE_ALL);
 	add_cancel(&builder, &none);
 	put(who);
@@ -176,6 +186,7 @@ static void put_cancel(enum who who, uint64_t number)
 TEST(full_share)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.seen_max = 100;
 	begin(&limits);
 	for (uint64_t i = 0; i < 80; i++)
@@ -197,6 +208,7 @@ TEST(full_share)
 static enum err connect_lie(const struct state_limits *limits, enum who who)
 {
 	struct chain_fixture honest;
+
 	genesis = genesis_new();
 	chain_fixture_open(&honest, genesis, limits);
 	genesis->rules = 10;
@@ -217,6 +229,7 @@ static enum err connect_lie(const struct state_limits *limits, enum who who)
 TEST(leader_ignores_shares)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.seen_max = 4;
 	assert_int_equal(connect_lie(&limits, ALICE), ERR_FULL);
 	assert_int_equal(
@@ -267,6 +280,7 @@ TEST(useless)
 static size_t txs_in(const struct block_ref *block)
 {
 	static struct block body;
+
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
 	return body.txs_count;
 }
@@ -276,6 +290,7 @@ static size_t txs_in(const struct block_ref *block)
 TEST(change_alone)
 {
 	struct chain_fixture other;
+
 	begin(&state_limits_small);
 	chain_fixture_open(&other, genesis, &state_limits_small);
 	for (uint64_t i = 0; i < 4; i++) {
@@ -328,6 +343,7 @@ TEST(slash_alone)
 	const struct key *culprit = &node_keys(2)->key;
 	struct chain_fixture other;
 	struct block_ref block;
+
 	begin(&state_limits_small);
 	chain_fixture_open(&other, genesis, &state_limits_small);
 	state_set_chain(fixture.memory.state, CHAIN_BFT);
@@ -355,6 +371,7 @@ TEST(slash_alone)
 		}
 	}
 	assert_same(&fixture, &other);
+
 	/* Clients find the change in the last block. */
 	struct node_change change;
 	static struct block body;
@@ -372,6 +389,7 @@ TEST(limits)
 {
 	struct chain_fixture other;
 	size_t blocks = 0, txs = 0, most = 0;
+
 	begin(&state_limits_small);
 	chain_fixture_open(&other, genesis, &state_limits_small);
 	for (uint64_t i = 0; i < 400; i++) {
@@ -422,6 +440,7 @@ TEST(reach)
 	assert_int_equal(chain_tip(fixture.chain).height, 1990);
 	assert_int_equal(chain_undo_limit(fixture.chain), 1990);
 	chain_fixture_close(&fixture);
+
 	/* With a small undo journal, fewer blocks can be reverted. */
 	chain_fixture_open_journal(
 		&fixture, genesis, &state_limits_small, 1 << 15);
@@ -445,6 +464,7 @@ static void reserve_flights(struct id ids[FLIGHTS])
 {
 	for (uint64_t i = 0; i < FLIGHTS; i++) {
 		time_ms at = T0 + HOUR + (time_ms)i * 5 * MINUTE;
+
 		if (i % 32 == 0)
 			start_tx(&builder, ALICE, i, T0 + 4 * MINUTE,
 				TX_MODE_ALL);
@@ -471,24 +491,28 @@ TEST(journal)
 {
 	struct id *ids = calloc(FLIGHTS, sizeof(*ids));
 	uint64_t number = FLIGHTS;
+
 	genesis = genesis_new();
 	genesis->parties[0].quota = 3 * FLIGHTS;
 	genesis->rules = 8; /* a pause delays no deadline */
 	chain_fixture_open(&fixture, genesis, &state_limits_default);
 	reserve_flights(ids);
 	assert_int_equal(state_live_count(fixture.memory.state), 2 * FLIGHTS);
+
 	uint64_t height = chain_tip(fixture.chain).height;
 	arena_mark mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_time = arena_now(&fixture.memory.arena) - mark;
 	assert_int_equal(fixture.moves->count, MOVES_MAX);
 	chain_disconnect(fixture.chain, height);
+
 	fixture.memory.state->rules.version = RULES_SUPPORTED;
 	mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_pause = arena_now(&fixture.memory.arena) - mark;
 	assert_int_equal(fixture.moves->count, 0);
 	chain_disconnect(fixture.chain, height);
+
 	struct op_set_port change = {
 		.port = view_text("east"),
 		.no_show = MINUTE / 2,
@@ -505,6 +529,7 @@ TEST(journal)
 		state_deadline(fixture.memory.state), T0 + HOUR + MINUTE / 2);
 	assert_true(by_time + by_pause + by_port < CHAIN_JOURNAL_BYTES_MIN);
 	chain_disconnect(fixture.chain, height);
+
 	for (size_t i = 0; i < 25 * 64; i++) {
 		if (i % 64 == 0)
 			start_tx(&builder, ALICE, ++number, T0 + 4 * MINUTE,
@@ -541,11 +566,13 @@ static void write_random(
 	static const char *const ports[] = {"east", "north", "west"};
 	static const char *const pads[] = {"a", "b", "c"};
 	size_t ops = 1 + random_below(random, 3);
+
 	for (size_t i = 0; i < ops; i++) {
 		time_ms start =
 			now + (time_ms)random_below(random, 90) * MINUTE;
 		struct id id = {{0}};
 		uint64_t version = 1;
+
 		if (moves->count > 0) {
 			const struct move *move = &moves->items[random_below(
 				random, moves->count)];
@@ -581,6 +608,7 @@ TEST(walk)
 	struct chain_fixture checker;
 	struct random random;
 	uint64_t number = 0;
+
 	random_seed(&random, test_seed("chain walk"));
 	begin(&state_limits_small);
 	chain_fixture_open(&checker, genesis, &state_limits_small);
@@ -590,6 +618,7 @@ TEST(walk)
 		time_ms now =
 			tip.time + 1 + (time_ms)random_below(&random, MINUTE);
 		uint64_t txs = random_below(&random, 8);
+
 		for (uint64_t i = 0; i < txs; i++) {
 			enum who who = random_below(&random, 3);
 			start_tx(&builder, who, ++number,

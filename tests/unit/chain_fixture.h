@@ -57,6 +57,7 @@ UNUSED static enum err pool_put_signed(struct chain_fixture *fixture,
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
 	size_t size = tx_sign(bytes, &builder->tx, signer, &genesis->network);
+
 	assert_true(size > 0);
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	return mempool_put(fixture->pool, &tx, true);
@@ -77,6 +78,7 @@ UNUSED static void pool_put_slash(struct chain_fixture *fixture,
 	const struct genesis *genesis)
 {
 	const struct keypair *sender = node_keys(1);
+
 	builder->tx.wallet = sender->key;
 	add_slash(builder, node, MESSAGE_CHECKPOINT, *vote, &genesis->network);
 	builder->bodies[0][builder->tx.ops[0].body.size - 1] ^= !is_true;
@@ -98,6 +100,7 @@ UNUSED static struct block_ref build_as(
 		.txs_max = BLOCK_TXS_MAX,
 	};
 	struct block_ref block;
+
 	fixture->moves->count = 0;
 	chain_build(fixture->chain, fixture->pool, &template, fixture->block,
 		&block, fixture->moves);
@@ -119,6 +122,7 @@ UNUSED static void assert_same(struct chain_fixture *a, struct chain_fixture *b)
 {
 	struct chain_tip x = chain_tip(a->chain), y = chain_tip(b->chain);
 	struct hash p = root_of(a), q = root_of(b);
+
 	assert_int_equal(x.height, y.height);
 	assert_true(hash_equal(&x.hash, &y.hash));
 	assert_int_equal(x.time, y.time);

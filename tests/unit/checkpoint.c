@@ -19,6 +19,7 @@ static struct certify *certify;
 static void begin(void)
 {
 	static uint8_t memory[1 << 17] __attribute__((aligned(64)));
+
 	memset(memory, 0, sizeof(memory));
 	assert_true(certify_bytes(HEIGHTS) <= sizeof(memory));
 	certify = certify_init(memory, HEIGHTS);
@@ -36,6 +37,7 @@ AROUND_EACH(begin, NULL);
 static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
 {
 	struct checkpoint_statement statement = {.height = height};
+
 	memset(&statement.hash, which, sizeof(statement.hash));
 	memset(&statement.state_root, 0x77, sizeof(statement.state_root));
 	return statement;
@@ -47,6 +49,7 @@ static enum certify_result add_statement(
 	struct signed_checkpoint before;
 	struct signed_checkpoint checkpoint = checkpoint_sign(
 		MESSAGE_CHECKPOINT, statement, &pairs[node], &network);
+
 	assert_int_equal(
 		checkpoint_verify(&checkpoint, MESSAGE_CHECKPOINT, &network),
 		ERR_OK);
@@ -61,6 +64,7 @@ static enum certify_result add_statement(
 static enum certify_result add(size_t node, uint64_t height, uint8_t which)
 {
 	struct checkpoint_statement statement = statement_at(height, which);
+
 	return add_statement(node, &statement);
 }
 
@@ -68,6 +72,7 @@ static enum certify_result add(size_t node, uint64_t height, uint8_t which)
 static enum certify_result vote(size_t node, uint64_t round, uint8_t which)
 {
 	struct checkpoint_statement statement = statement_at(5, which);
+
 	statement.round = round;
 	return add_statement(node, &statement);
 }
@@ -77,6 +82,7 @@ static size_t count_votes(
 	uint64_t round, uint8_t which, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
 	struct checkpoint_statement statement = statement_at(5, which);
+
 	statement.round = round;
 	return certify_build(certify, &statement, &signers, NULL, out);
 }
@@ -85,6 +91,7 @@ static size_t make_certificate(uint64_t height, uint8_t which,
 	const struct signers *also, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
 	struct checkpoint_statement statement = statement_at(height, which);
+
 	return certify_build(certify, &statement, &signers, also, out);
 }
 
@@ -93,6 +100,7 @@ static enum err verify(struct view bytes, const struct signers *by)
 	struct certificate certificate;
 	struct checkpoint_statement out;
 	enum err err = certificate_decode(&certificate, bytes);
+
 	return err != ERR_OK
 		       ? err
 		       : certificate_verify(&out, &certificate, &network, by);
@@ -101,6 +109,7 @@ static enum err verify(struct view bytes, const struct signers *by)
 TEST(m_of_n)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	assert_int_equal(quorum_of(5, 0), 3);
 	assert_int_equal(quorum_of(4, 0), 3);
 	assert_int_equal(quorum_of(5, 1), 4);
@@ -131,6 +140,7 @@ TEST(m_of_n)
 TEST(by_weight)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	signers_set(&signers, &pairs[0].key, 5);
 	signers_set(&signers, &pairs[1].key, 0);
 	signers_set_needed(&signers, 0);
@@ -156,6 +166,7 @@ TEST(by_weight)
 static size_t weight_of(const uint32_t *weights, unsigned voters)
 {
 	size_t weight = 0;
+
 	for (size_t i = 0; i < 4; i++)
 		weight += (voters >> i & 1) * weights[i];
 	return weight;
@@ -172,14 +183,17 @@ TEST(quorums_share_an_honest_voter)
 		size_t needed = quorum_of_weights(weights, 4, 1);
 		size_t all = weight_of(weights, 15);
 		bool tolerates = weights_margin(weights, 4, 1) > 0;
+
 		for (unsigned liar = 1; liar < 16; liar *= 2) {
 			size_t lies = weight_of(weights, liar);
+
 			assert_true(!tolerates || all - lies >= needed);
 			for (unsigned a = 0; a < 16 * 16; a++) {
 				size_t first = weight_of(weights, a % 16);
 				size_t second = weight_of(weights, a / 16);
 				size_t both =
 					weight_of(weights, a % 16 & a / 16);
+
 				assert_true(first < needed || second < needed ||
 					    both > lies || needed == all);
 			}
@@ -191,6 +205,7 @@ TEST(of_the_genesis_too)
 {
 	struct signers genesis = {.needed = 2, .count = 2, .weights = {1, 1}};
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	genesis.keys[0] = pairs[3].key;
 	genesis.keys[1] = pairs[4].key;
 	for (size_t i = 0; i < 4; i++)
@@ -208,6 +223,7 @@ TEST(of_the_genesis_too)
 TEST(a_double_signer)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	assert_int_equal(add(1, 5, 1), CERTIFY_NEW);
 	assert_int_equal(add(1, 5, 2), CERTIFY_DOUBLE_SIGNED);
 	assert_int_equal(add(1, 5, 2), CERTIFY_REPEATED);
@@ -249,6 +265,7 @@ TEST(rounds_do_not_add_up)
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	struct certificate certificate;
 	struct checkpoint_statement statement;
+
 	vote(0, 1, 1);
 	vote(1, 1, 1);
 	vote(2, 2, 1);
@@ -263,6 +280,7 @@ TEST(rounds_do_not_add_up)
 		certificate_decode(&certificate, view_of(bytes, size)), ERR_OK);
 	for (uint64_t round = 0; round < 3; round++) {
 		uint8_t other[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 		statement = statement_at(5, 1);
 		statement.round = round;
 		certificate.statement =
@@ -294,6 +312,7 @@ TEST(the_latest_round_counts)
 TEST(a_proof_stays_whole)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	for (uint64_t round = 1; round <= 2; round++) {
 		for (size_t i = 0; i < signers.needed; i++)
 			vote(i, round, 1);
@@ -321,9 +340,11 @@ static enum err verify_evidence(const struct signed_statement by[2])
 	uint8_t bytes[2][CHECKPOINT_STATEMENT_BYTES_MAX];
 	struct signature signatures[2];
 	struct view views[2];
+
 	for (size_t i = 0; i < 2; i++) {
 		struct checkpoint_statement statement =
 			statement_at(5, by[i].which);
+
 		statement.round = by[i].round;
 		signatures[i] = checkpoint_sign(
 			by[i].type, &statement, &pairs[1], &network)
@@ -370,6 +391,7 @@ TEST(evidence)
 		{{{MESSAGE_CHECKPOINT, 3, 1}, {MESSAGE_CHECKPOINT, 0, 2}},
 			ERR_ENCODING},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
 		assert_int_equal(verify_evidence(cases[i].by), cases[i].err);
 }
@@ -377,6 +399,7 @@ TEST(evidence)
 TEST(the_least_used_height_goes)
 {
 	struct signed_checkpoint checkpoint;
+
 	for (uint64_t height = 1; height <= HEIGHTS; height++)
 		add(0, height, 1);
 	add(1, 1, 1); /* height 1 got the newest signature */
@@ -393,6 +416,7 @@ TEST(the_least_used_height_goes)
 TEST(one_signer_replaces_no_height)
 {
 	struct signed_checkpoint checkpoint;
+
 	add(0, 1, 1);
 	add(1, 1, 1);
 	certify_add_height(certify, 2);
@@ -410,6 +434,7 @@ TEST(one_signer_replaces_no_height)
 TEST(what_is_final_makes_room)
 {
 	struct signed_checkpoint checkpoint;
+
 	for (uint64_t height = 1; height <= HEIGHTS; height++) {
 		add(0, height, 1);
 		add(1, height, 1);
@@ -439,6 +464,7 @@ TEST(what_is_wanted_stays)
 TEST(so_many_cases_are_enough)
 {
 	unsigned cases = 0;
+
 	for (uint64_t height = 1; height < 100; height++) {
 		add(1, height, 1);
 		cases += add(1, height, 2) == CERTIFY_DOUBLE_SIGNED;
@@ -456,6 +482,7 @@ TEST(a_message)
 	struct signed_checkpoint checkpoint = checkpoint_sign(
 		MESSAGE_CHECKPOINT, &statement, &pairs[0], &network);
 	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+
 	size_t size = checkpoint_to_bytes(bytes, &checkpoint);
 	assert_int_equal(checkpoint_open(&back, view_of(bytes, size)), ERR_OK);
 	assert_true(statement_equal(&back.statement, &statement));
@@ -477,12 +504,14 @@ TEST(a_message)
 TEST(a_changed_certificate)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	for (size_t i = 0; i < NODES; i++)
 		add(i, 7, 1);
 	size_t size = make_certificate(7, 1, NULL, bytes);
 	assert_int_equal(verify(view_of(bytes, size), &signers), ERR_OK);
 	for (size_t i = 0; i < size; i++) {
 		uint8_t was = bytes[i];
+
 		for (int step = 1; step < 256; step += i % 8 == 0 ? 5 : 85) {
 			bytes[i] = (uint8_t)(was + step);
 			assert_int_not_equal(

@@ -38,6 +38,7 @@ static struct perch_pass pass;
 static void begin(void)
 {
 	memset(&scene, 0, sizeof(scene));
+
 	scene.genesis = genesis_new();
 	for (int i = 0; i < NODES; i++)
 		signers_set(&scene.signers, &node_keys(i)->key, 1);
@@ -69,6 +70,7 @@ static void add(
 	size_t size = tx_sign(scene.txs[at], &builder->tx, keys_of(ALICE),
 		&scene.genesis->network);
 	struct tx_view tx;
+
 	assert_true(size > 0);
 	scene.block.txs[at] = view_of(scene.txs[at], size);
 	assert_int_equal(tx_open(&tx, scene.block.txs[at]), ERR_OK);
@@ -88,6 +90,7 @@ static void add_clear(uint64_t number, uint64_t code, size_t ops)
 	uint8_t details[64][DETAIL_CLEARANCE_BYTES_MAX];
 	struct op_receipt receipts[64];
 	struct id ids[64];
+
 	start_tx(&builder, ALICE, number, T0 + MINUTE, 1);
 	for (size_t i = 0; i < ops; i++) {
 		ids[i] = reservation_of(number + i * 500);
@@ -137,6 +140,7 @@ static void add_reserve_tx(uint64_t number, enum reservation_state became)
 		.version = 1,
 		.state = became,
 	};
+
 	start_tx(&builder, ALICE, number, T0 + MINUTE, 0);
 	add_reserve(&builder, "east", "b", T0 + HOUR, T0 + 2 * HOUR, "JA002P",
 		0, 0);
@@ -164,6 +168,7 @@ static void close_block(size_t signatures)
 		.engine = view_of("\x91\x01", 2),
 	};
 	struct block_ref ref;
+
 	block->header = view_of(scene.header,
 		header_encode(scene.header, sizeof(scene.header), &header));
 	scene.size = block_encode(scene.bytes, sizeof(scene.bytes), block);
@@ -186,6 +191,7 @@ static void close_block(size_t signatures)
 static enum err make(uint64_t number)
 {
 	struct id id = reservation_of(number);
+
 	return clearance_file_make(scene.file, &scene.file_size,
 		view_of(scene.bytes, scene.size), &id, &scene.certificate);
 }
@@ -200,6 +206,7 @@ static enum err open_file(struct clearance_contents *out)
 static struct clearance_contents open_made(uint64_t number)
 {
 	struct clearance_contents contents;
+
 	assert_int_equal(make(number), ERR_OK);
 	assert_int_equal(open_file(&contents), ERR_OK);
 	return contents;
@@ -217,6 +224,7 @@ TEST(every_position)
 {
 	static const size_t counts[] = {1, 2, 3, 5, 6, 7, 8, 11, 64, 129};
 	struct clearance_contents contents;
+
 	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
 		scene.block.txs_count = scene.block.receipts_count = 0;
 		for (uint64_t n = 0; n < counts[i]; n++)
@@ -224,6 +232,7 @@ TEST(every_position)
 		close_block(2);
 		for (uint64_t n = 0; n < counts[i]; n++) {
 			struct id id = reservation_of(n);
+
 			contents = open_made(n);
 			assert_true(id_equal(&contents.reservation, &id));
 			assert_int_equal(contents.nonce, n);
@@ -236,6 +245,7 @@ TEST(every_position)
 TEST(contents)
 {
 	struct clearance_contents contents;
+
 	add_reserve_tx(1, RESERVATION_CONFIRMED);
 	add_reserve_tx(2, RESERVATION_WAITLISTED);
 	add_clear(3, REFUSAL_PAD_BUSY, 1);
@@ -262,6 +272,7 @@ TEST(contents)
 TEST(fits_one_qr_code)
 {
 	struct clearance_contents contents;
+
 	for (uint64_t n = 0; n < 80; n++)
 		add_clear(n, 0, 1);
 	scene.round = 1000;
@@ -282,6 +293,7 @@ TEST(fits_one_qr_code)
 TEST(every_changed_byte)
 {
 	struct clearance_contents contents;
+
 	/* Each transaction has two clearances: a changed file could name the
 	 * other one. */
 	for (uint64_t n = 0; n < 6; n++)
@@ -311,6 +323,7 @@ TEST(the_round)
 	struct clearance_contents contents;
 	struct clearance_file file;
 	uint8_t bytes[CLEARANCE_FILE_BYTES_MAX];
+
 	add_clear(1, 0, 1);
 	scene.round = 2;
 	close_block(2);
@@ -331,6 +344,7 @@ TEST(the_round)
 TEST(reasons)
 {
 	struct clearance_contents contents;
+
 	add_clear(1, 0, 1);
 	add_clear(2, 0, 1);
 	close_block(2);
@@ -373,6 +387,7 @@ TEST(pass_check)
 		{{"east", "a", "JA001P", 1, T0, false},
 			PERCH_PASS_WRONG_MOVEMENT},
 	};
+
 	add_reserve_tx(1, RESERVATION_CONFIRMED);
 	add_clear(2, 0, 1);
 	close_block(2);
@@ -407,8 +422,10 @@ TEST(pass_check)
 static size_t write_letters(char *out)
 {
 	size_t size = 0;
+
 	for (size_t i = 0; i < scene.file_size; i++) {
 		uint8_t byte = scene.file[i];
+
 		if (byte >= 0x80)
 			out[size++] = (char)(0xc0 | byte >> 6);
 		out[size++] = (char)(byte < 0x80 ? byte : 0x80 | (byte & 0x3f));
@@ -428,6 +445,7 @@ TEST(the_text_of_a_qr_code)
 	static char text[3 * CLEARANCE_FILE_BYTES_MAX];
 	static char marked[sizeof(text) + 32];
 	size_t size;
+
 	add_clear(2, 0, 1);
 	/* The last byte of the second file is a line end: its round. */
 	for (scene.round = 0; scene.round <= 10; scene.round += 10) {
@@ -452,6 +470,7 @@ TEST(the_text_of_a_qr_code)
 		assert_int_equal(check_text(text, size), PERCH_PASS_VALID);
 		assert_int_equal(
 			check_text(text, size - 1), PERCH_PASS_ENCODING);
+
 		size = write_letters(text);
 		assert_int_equal(check_text(text, size), PERCH_PASS_VALID);
 		text[size] = '\n';
@@ -481,6 +500,7 @@ TEST(signed_by_former_voters)
 	/* Three other nodes vote now. Each replaced an earlier voter. */
 	for (size_t i = 0; i < 6; i++) {
 		struct perch_voter_change *change = &client.changes[i];
+
 		*change = (struct perch_voter_change){
 			.height = 8 + i,
 			.time = T0,
@@ -519,10 +539,12 @@ static void check_vector(const char *label)
 	struct certificate certificate;
 	struct checkpoint_statement statement;
 	struct hash network;
+
 	vectors_find(&value, "", "network");
 	memcpy(&network, value.bytes, sizeof(network));
 	for (int i = 0; i < 3; i++) {
 		char name[32];
+
 		snprintf(name, sizeof(name), "signer_%d", i);
 		vectors_find(&value, "", name);
 		memcpy(&signers.keys[i], value.bytes, KEY_SIZE);

@@ -18,6 +18,7 @@ AROUND_EACH(setup, net_teardown);
 TEST(peers)
 {
 	uint64_t request;
+
 	net.nodes[0].lists_unknown_key = true;
 	net.nodes[1].lists_unknown_key = true;
 	net.nodes[2].lists_unknown_key = true;
@@ -34,8 +35,10 @@ TEST(peers)
 TEST(peers_of_one_node)
 {
 	uint64_t request;
+
 	for (int i = 0; i < FAKE_NODES; i++) {
 		struct perch_node_info info;
+
 		assert_true(fake_network_until_link(&net, i, PERCH_UP, &info));
 	}
 	perch_prefer(net.client, 0);
@@ -57,6 +60,7 @@ TEST(snapshot)
 	struct view bytes =
 		view_of(body, state_chunk_encode(body, sizeof(body), &chunk));
 	uint64_t request;
+
 	for (size_t i = 0; i < 3; i++)
 		net.nodes[i].chunk = bytes;
 	assert_int_equal(perch_ask_state(net.client, 7, 4, &request), PERCH_OK);
@@ -81,6 +85,7 @@ TEST(simulate)
 	};
 	struct perch_tx tx;
 	uint64_t request;
+
 	net.evaluator.simulated =
 		view_of(body, simulate_encode(body, sizeof(body), &answer));
 	fake_network_tx(&tx);
@@ -101,6 +106,7 @@ TEST(only_the_evaluator_answers)
 {
 	time_ms until = clock_monotonic() + 20000;
 	uint64_t from_evaluator, from_nodes;
+
 	net.evaluator.mute = true;
 	assert_int_equal(perch_inquire(net.client, "haneda", NULL, 0, 1,
 				 &from_evaluator),
@@ -124,6 +130,7 @@ TEST(long_delay_is_kept)
 {
 	unsigned sent = 0;
 	uint64_t request;
+
 	for (size_t i = 0; i < FAKE_NODES; i++) {
 		net.nodes[i].refusal = "rate";
 		net.nodes[i].retry_ms = 60000;
@@ -142,8 +149,10 @@ TEST(long_delay_is_kept)
 TEST(another_node_may_have_the_data)
 {
 	uint64_t request;
+
 	for (int i = 0; i < FAKE_NODES; i++) {
 		struct perch_node_info info;
+
 		assert_true(fake_network_until_link(&net, i, PERCH_UP, &info));
 		net.nodes[i].refusal = i < FAKE_NODES - 1 ? "damaged" : NULL;
 	}

@@ -22,6 +22,7 @@ static struct {
 static struct checkpoint_statement statement_of(uint64_t chain, uint8_t which)
 {
 	struct checkpoint_statement statement = {.chain = chain, .height = 9};
+
 	memset(&statement.hash, which, sizeof(statement.hash));
 	return statement;
 }
@@ -31,8 +32,10 @@ static void make_evidence(void)
 {
 	struct double_signing *item = &scene.evidence.items[0];
 	struct view views[2];
+
 	for (uint8_t i = 0; i < 2; i++) {
 		struct checkpoint_statement statement = statement_of(0, i);
+
 		scene.checkpoints[i] = checkpoint_sign(MESSAGE_CHECKPOINT,
 			&statement, &scene.signers[1], &net.chain.network);
 		views[i] = view_of(scene.bytes[i],
@@ -64,6 +67,7 @@ AROUND_EACH(setup, net_teardown);
 static const struct perch_event *ask_evidence(void)
 {
 	uint64_t request;
+
 	if (net.client == NULL)
 		open_connected();
 	net.nodes[0].evidence = view_of(
@@ -79,6 +83,7 @@ TEST(evidence)
 {
 	const struct perch_event *event = ask_evidence();
 	const struct perch_double_signing *item = &event->evidence->items[0];
+
 	assert_int_equal(event->type, PERCH_EVENT_EVIDENCE);
 	assert_int_equal(event->evidence->total, 1);
 	assert_int_equal(event->evidence->count, 1);
@@ -97,6 +102,7 @@ static void assert_evidence_refused(enum perch_err err)
 TEST(false_evidence)
 {
 	struct double_signing *item = &scene.evidence.items[0];
+
 	item->second_signature.bytes[5] ^= 1;
 	assert_evidence_refused(PERCH_ERR_SIGNATURE);
 	make_evidence();
@@ -117,6 +123,7 @@ static size_t make_certificate(
 	struct checkpoint_statement statement = statement_of(chain, 1);
 	struct certificate certificate = {.endorsements_count = 0};
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 	certificate.statement = view_of(bytes,
 		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
 	for (size_t i = 0; i < 2; i++)
@@ -133,6 +140,7 @@ TEST(certificate)
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	uint64_t request;
 	size_t size = make_certificate(0, bytes);
+
 	memcpy(&network.id, &net.chain.network, sizeof(network.id));
 	for (size_t i = 0; i < 3; i++)
 		memcpy(&network.signers[i], &scene.signers[i].key, KEY_SIZE);

@@ -30,6 +30,7 @@ static inline void net_teardown(void)
 static inline void open_connected(void)
 {
 	struct perch_node_info info;
+
 	fake_network_open(&net);
 	for (int i = 0; i < FAKE_NODES; i++)
 		assert_true(fake_network_until_link(&net, i, PERCH_UP, &info));
@@ -56,6 +57,7 @@ static inline const struct perch_event *answered(uint64_t request)
 static inline void assert_node_err(int node, enum perch_err err)
 {
 	struct perch_node_info info;
+
 	assert_true(perch_node_at(net.client, node, &info));
 	assert_int_equal(info.err, err);
 }
@@ -64,6 +66,7 @@ static inline void assert_node_err(int node, enum perch_err err)
 static inline unsigned requests_of(enum message_type type)
 {
 	unsigned count = 0;
+
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		count += net.nodes[i].request_counts[type];
 	return count;

@@ -34,6 +34,7 @@ static int submit(void)
 {
 	struct perch_tx tx;
 	uint64_t request;
+
 	fake_network_tx(&tx);
 	assert_int_equal(
 		perch_submit(net.client, &tx, PERCH_FINAL, &request), PERCH_OK);
@@ -76,6 +77,7 @@ static unsigned submissions_at(int node)
 TEST(transactions_go_to_the_leader)
 {
 	uint64_t request;
+
 	set_leader(2);
 	open_connected();
 	assert_int_equal(submit(), 0);
@@ -104,6 +106,7 @@ TEST(another_leader_is_elected)
 TEST(the_leader_was_not_connected)
 {
 	struct perch_node_info info;
+
 	set_leader(2);
 	net.config.links_max = 1;
 	fake_network_open(&net);
@@ -118,6 +121,7 @@ TEST(the_leader_was_not_connected)
 TEST(the_engine_changes)
 {
 	enum { FOLLOWER = 0, VOTER = 5 };
+
 	net.config.chain = CHAIN_BFT;
 	net.chain.number = CHAIN_BFT;
 	set_roles(VOTER);
@@ -137,6 +141,7 @@ TEST(the_leader_dies)
 {
 	struct perch_tx tx;
 	uint64_t request;
+
 	open_at_leader();
 	unsigned before = submissions_at(2);
 	net.nodes[2].mute = true;
@@ -196,6 +201,7 @@ TEST(no_search_when_blocks_are_mined)
 {
 	struct perch_tx tx;
 	uint64_t request;
+
 	net.config.chain = 1;
 	open_connected();
 	for (int i = 0; i < 3; i++) {

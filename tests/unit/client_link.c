@@ -9,6 +9,7 @@ AROUND_EACH(net_setup, net_teardown);
 TEST(all_come_up)
 {
 	struct perch_node_info info;
+
 	fake_network_open(&net);
 	for (int i = PERCH_EVALUATOR; i < FAKE_NODES; i++) {
 		assert_true(fake_network_until_link(&net, i, PERCH_UP, &info));
@@ -21,6 +22,7 @@ TEST(all_come_up)
 TEST(only_as_many_as_wanted)
 {
 	struct perch_node_info info;
+
 	net.config.links_max = 1;
 	fake_network_open(&net);
 	assert_true(fake_network_until_link(&net, 0, PERCH_UP, &info));
@@ -38,6 +40,7 @@ TEST(only_as_many_as_wanted)
 static void assert_link_error(enum perch_err err)
 {
 	struct perch_node_info info;
+
 	fake_network_open(&net);
 	assert_true(fake_network_until_link(&net, 0, PERCH_DOWN, &info));
 	assert_int_equal(info.err, err);
@@ -58,6 +61,7 @@ TEST(errors)
 		{FAKE_HELLO_REFUSED, PERCH_ERR_NETWORK},
 		{FAKE_HELLO_NONE, PERCH_ERR_TIMEOUT},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		net.nodes[0].hello = cases[i].hello;
 		assert_link_error(cases[i].err);
@@ -88,6 +92,7 @@ TEST(a_request_follows_hello)
 {
 	unsigned asked = 0;
 	uint64_t request;
+
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		net.nodes[i].hello = FAKE_HELLO_NONE;
 	fake_network_open(&net);
@@ -105,6 +110,7 @@ TEST(a_request_follows_hello)
 TEST(a_node_comes_back)
 {
 	struct perch_node_info info;
+
 	net.nodes[0].hello = FAKE_HELLO_NETWORK;
 	fake_network_open(&net);
 	assert_true(fake_network_until_link(&net, 0, PERCH_DOWN, &info));
@@ -118,6 +124,7 @@ TEST(config)
 {
 	struct perch *client = NULL;
 	char why[PERCH_WHY_MAX] = "";
+
 	net.network.node_count = 0;
 	net.config.evaluator = NULL;
 	assert_int_equal(

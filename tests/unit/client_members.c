@@ -44,6 +44,7 @@ static const struct perch_network *until_settled(void)
 {
 	const struct perch_network *network;
 	time_ms until = clock_monotonic() + 20000;
+
 	if (net.client == NULL)
 		fake_network_open(&net);
 	network = perch_network_of(net.client);
@@ -57,6 +58,7 @@ static const struct perch_network *until_settled(void)
 TEST(two_joined)
 {
 	struct keypair last = fake_pair(FAKE_JOINED + 2);
+
 	let_two_join();
 	fake_network_open(&net);
 	await(PERCH_EVENT_MEMBERS);
@@ -73,6 +75,7 @@ TEST(two_joined)
 TEST(another_weight)
 {
 	struct signers before;
+
 	fake_chain_weigh(&net.chain, 1, 5);
 	set_changes(1);
 	const struct perch_network *network = until_settled();
@@ -104,6 +107,7 @@ TEST(no_change_is_left_out)
 TEST(another_node_connects)
 {
 	struct perch_node_info info;
+
 	net.network.liars = 1;
 	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_NONE;
 	fake_network_open(&net);
@@ -119,6 +123,7 @@ TEST(another_node_connects)
 TEST(outlives_the_client)
 {
 	char path[PATH_SIZE];
+
 	let_two_join();
 	until_settled();
 	perch_close(&net.client);
@@ -155,6 +160,7 @@ TEST(the_first_one_left)
 {
 	struct perch_node_info info;
 	uint64_t first_request, last_request, request;
+
 	net.config.patience_ms = 500;
 	open_connected();
 	assert_true(fake_network_until_link(

@@ -31,6 +31,7 @@ static void sign_header(const struct keypair *pair)
 		.engine = view_of("\x91\x01", 2),
 	};
 	struct proof *proof = &scene.proof;
+
 	proof->header = view_of(scene.header,
 		header_encode(scene.header, sizeof(scene.header), &header));
 	signature_make(&proof->signature, pair, "block", &f->genesis->network,
@@ -44,6 +45,7 @@ static void certify(void)
 	struct certificate certificate = {.endorsements_count = 0};
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
 	struct block_ref ref;
+
 	assert_int_equal(block_open_header(&ref, scene.proof.header,
 				 &scene.proof.signature, &f->genesis->network),
 		ERR_OK);
@@ -64,6 +66,7 @@ static void certify(void)
 static void make_proof(const char *port)
 {
 	size_t index;
+
 	assert_true(state_port_find(f->memory.state, view_text(port), &index));
 	state_proof(f->memory.state, index, &scene.proof, scene.port);
 	sign_header(node_keys(0));
@@ -75,6 +78,7 @@ static void make_list(const char *port)
 	struct record_reservation record;
 	uint64_t cursor = 0;
 	size_t index;
+
 	assert_true(state_port_find(f->memory.state, view_text(port), &index));
 	while (state_timetable_next(
 		f->memory.state, index, 0, &cursor, &record)) {
@@ -123,6 +127,7 @@ static const struct perch_event *ask(void)
 {
 	struct perch_node_info info;
 	uint64_t request;
+
 	if (net.client == NULL)
 		fake_network_open(&net);
 	assert_true(fake_network_until_link(
@@ -145,6 +150,7 @@ static void assert_refused(enum perch_err err)
 TEST(proved)
 {
 	const struct perch_event *event = ask();
+
 	assert_int_equal(event->type, PERCH_EVENT_PROOF);
 	assert_string_equal(event->proof->port.name, "east");
 	assert_int_equal(event->proof->height, f->height);
@@ -157,6 +163,7 @@ TEST(proved)
 TEST(forged_proofs)
 {
 	struct proof *proof = &scene.proof;
+
 	proof->buckets[17].bytes[3] ^= 1;
 	assert_refused(PERCH_ERR_ROOT);
 	proof->buckets[17].bytes[3] ^= 1;
@@ -192,6 +199,7 @@ TEST(a_block_of_one_member)
 	unsigned seen = 0;
 	for (size_t i = 0; i < FAKE_NODES; i++) {
 		struct fake *node = &net.nodes[i];
+
 		seen += node->request_counts[MESSAGE_CERTIFICATE_QUERY];
 		node->refusal = "busy";
 	}
@@ -203,6 +211,7 @@ TEST(forged_lists)
 {
 	static struct perch_proof proof;
 	struct perch_reservation *list = scene.list;
+
 	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
 	proof = *net.event.proof;
 	/* The order of the listed reservations does not matter. */

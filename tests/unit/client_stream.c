@@ -19,6 +19,7 @@ static void add_blocks(size_t count)
 static void assert_block(uint64_t height)
 {
 	const struct perch_block *block;
+
 	await(PERCH_EVENT_BLOCK);
 	block = net.event.block;
 	assert_int_equal(block->height, height);
@@ -116,6 +117,7 @@ TEST(published_and_answered)
 {
 	struct perch_event event;
 	time_ms until;
+
 	add_blocks(2);
 	follow_live(1);
 	assert_blocks(1, 2);
@@ -249,6 +251,7 @@ TEST(a_pruned_node_is_passed_over)
 TEST(a_pruned_node_is_the_only_connected_one)
 {
 	uint64_t request;
+
 	add_blocks(20);
 	net.nodes[0].first_height = 15;
 	net.config.links_max = 1;
@@ -276,6 +279,7 @@ TEST(pruned_everywhere_is_reported)
 TEST(a_node_that_has_left)
 {
 	struct keypair proposer = net.chain.proposer;
+
 	net.chain.proposer = net.chain.other_pair;
 	add_blocks(3);
 	net.chain.proposer = proposer;
@@ -287,6 +291,7 @@ TEST(a_node_that_has_left)
 TEST(another_history)
 {
 	struct perch_hash parent;
+
 	add_blocks(5);
 	open_connected();
 	memcpy(&parent, &net.chain.blocks[2].hash, sizeof(parent));
@@ -321,6 +326,7 @@ TEST(published_lie)
 {
 	struct perch_node_info info;
 	uint8_t *bytes;
+
 	add_blocks(1);
 	follow_live(1);
 	assert_block(1);
@@ -394,6 +400,7 @@ TEST(publisher_dies)
 TEST(a_node_with_nothing_new)
 {
 	static struct fake_chain behind;
+
 	fake_chain_start(&behind, 1);
 	net.nodes[0].chain = &behind;
 	net.nodes[1].first_height = 1000;
@@ -414,6 +421,7 @@ TEST(a_node_with_nothing_new)
 static uint64_t next_heartbeat(void)
 {
 	uint64_t lost = 0;
+
 	add_blocks(1);
 	fake_publish_status(&net.nodes[0]);
 	do {
@@ -467,6 +475,7 @@ TEST(blocks_are_walked)
 	struct perch_outcome outcome;
 	struct perch_tx sent;
 	uint64_t request;
+
 	open_connected();
 	fake_network_tx(&sent);
 	assert_int_equal(perch_submit(net.client, &sent, PERCH_FINAL, &request),

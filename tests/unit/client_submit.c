@@ -22,6 +22,7 @@ AROUND_EACH(setup, net_teardown);
 static uint64_t send_tx(void)
 {
 	uint64_t request = 0;
+
 	fake_network_tx(&tx);
 	assert_int_equal(
 		perch_submit(net.client, &tx, PERCH_FINAL, &request), PERCH_OK);
@@ -31,6 +32,7 @@ static uint64_t send_tx(void)
 static const struct perch_fate *submit(void)
 {
 	uint64_t request = send_tx();
+
 	await(PERCH_EVENT_FATE);
 	assert_int_equal(net.event.request, request);
 	assert_memory_equal(&net.event.fate->id, &tx.id, sizeof(tx.id));
@@ -41,6 +43,7 @@ static const struct perch_fate *submit(void)
 static const struct perch_fate *ask_tx(void)
 {
 	uint64_t request;
+
 	assert_int_equal(
 		perch_ask_tx(net.client, NULL, &tx.id, &request), PERCH_OK);
 	await(PERCH_EVENT_FATE);
@@ -87,6 +90,7 @@ TEST(unproved_when_not_asked)
 TEST(less_than_asked_is_no_answer)
 {
 	time_ms until = clock_monotonic() + 20000;
+
 	open_connected();
 	net.chain.not_final = 1;
 	uint64_t request = send_tx();
@@ -140,6 +144,7 @@ TEST(many_in_flight)
 	enum { MANY = 500 };
 	uint64_t requests[MANY];
 	unsigned answers = 0;
+
 	net.config.prove = false;
 	net.config.requests_max = MANY;
 	fake_network_open(&net);
@@ -151,6 +156,7 @@ TEST(many_in_flight)
 		PERCH_ERR_FULL);
 	while (answers < MANY) {
 		bool is_expected = false;
+
 		await(PERCH_EVENT_FATE);
 		assert_final(net.event.fate);
 		for (int i = 0; i < MANY; i++) {
@@ -213,6 +219,7 @@ TEST(lies)
 		{FAKE_BODY, PERCH_ERR_ROOT},
 		{FAKE_RECEIPT, PERCH_ERR_ROOT},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		net.nodes[0].lie = cases[i].lie;
 		net.nodes[0].request_counts[MESSAGE_SUBMIT] = 0;
@@ -241,6 +248,7 @@ TEST(nodes_without_old_blocks)
 		{{1800, 0, 1700}, 1700},
 		{{0, 0, 0}, 0},
 	};
+
 	open_connected();
 	submit();
 	net.nodes[0].lacks_txs = net.nodes[1].lacks_txs = true;
@@ -286,6 +294,7 @@ TEST(nodes_that_joined_later)
 TEST(all_lie)
 {
 	static const enum fake_lie lies[] = {FAKE_PROPOSER, FAKE_SIGNATURE};
+
 	net.config.timeout_ms = 3000;
 	for (size_t lie = 0; lie < 2; lie++) {
 		for (int i = 0; i < FAKE_NODES; i++)
@@ -338,6 +347,7 @@ TEST(nobody_there)
 TEST(a_forwarder_without_a_node)
 {
 	struct perch_key first = net.network.nodes[0].key;
+
 	for (int i = 0; i < FAKE_NODES; i++)
 		net.network.nodes[i].key =
 			i + 1 < FAKE_NODES ? net.network.nodes[i + 1].key
@@ -378,6 +388,7 @@ TEST(one_node_says_expired)
 TEST(another_node_is_connected)
 {
 	static const char *const refusals[] = {"behind", "expired"};
+
 	net.config.links_max = 1;
 	for (size_t i = 0; i < 2; i++) {
 		net.nodes[0].refusal = refusals[i];
@@ -431,6 +442,7 @@ TEST(the_contract_refuses)
 TEST(wait)
 {
 	struct perch_event event;
+
 	net.config.timeout_ms = 500;
 	fake_network_open(&net);
 	assert_int_equal(
@@ -460,6 +472,7 @@ TEST(oversized)
 	void *context = zmq_ctx_new();
 	void *router = zmq_socket(context, ZMQ_ROUTER);
 	struct curve_pair curve;
+
 	curve_from_keypair(&curve, &net.nodes[0].pair);
 	zmq_setsockopt(router, ZMQ_CURVE_SERVER, &one, sizeof(one));
 	zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, curve.secret_key, 32);
@@ -471,6 +484,7 @@ TEST(oversized)
 	while (!fake_network_step(&net) || net.event.type != PERCH_EVENT_FATE) {
 		zmq_msg_t route, rest;
 		int more = 1;
+
 		zmq_msg_init(&route);
 		zmq_msg_init(&rest);
 		if (zmq_msg_recv(&route, router, ZMQ_DONTWAIT) >= 0) {
@@ -496,6 +510,7 @@ TEST(evaluator)
 {
 	const struct perch_reservation *taken;
 	uint64_t request, again;
+
 	fake_network_open(&net);
 	assert_int_equal(
 		perch_inquire(net.client, "haneda", NULL, 1, 2, &request),
@@ -546,6 +561,7 @@ TEST(evaluator)
 TEST(one_node_is_asked)
 {
 	uint64_t request;
+
 	net.config.links_max = 1;
 	fake_network_open(&net);
 	assert_int_equal(perch_ask_status(net.client, 2, &request), PERCH_OK);

@@ -23,6 +23,7 @@ TEST(reserve)
 {
 	struct perch_tx tx;
 	struct op_reserve op;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(perch_tx_reserve(&tx, &good), PERCH_OK);
 	assert_int_equal(tx.op_count, 1);
@@ -42,6 +43,7 @@ TEST(reserve)
 static void assert_refused(const struct perch_reserve *bad, enum perch_err err)
 {
 	struct perch_tx tx, before;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	memcpy(&before, &tx, sizeof(tx));
 	assert_int_equal(perch_tx_reserve(&tx, bad), err);
@@ -54,6 +56,7 @@ static void assert_refused(const struct perch_reserve *bad, enum perch_err err)
 TEST(refusals)
 {
 	struct perch_reserve bad = good;
+
 	bad.port = NULL;
 	assert_refused(&bad, PERCH_ERR_LENGTH);
 	bad.port = "";
@@ -79,6 +82,7 @@ TEST(refusals)
 TEST(full)
 {
 	struct perch_tx tx;
+
 	perch_tx_start(&tx, PERCH_EACH);
 	for (int i = 0; i < PERCH_OPS_MAX - 1; i++)
 		assert_int_equal(perch_tx_reserve(&tx, &good), PERCH_OK);
@@ -97,6 +101,7 @@ TEST(pair)
 {
 	struct perch_tx tx;
 	struct op_reserve ops[4];
+
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(perch_tx_pair(&tx, &good, &good), PERCH_OK);
 	assert_int_equal(perch_tx_pair(&tx, &good, &good), PERCH_OK);
@@ -124,6 +129,7 @@ TEST(others)
 	};
 	struct op_amend amend;
 	struct op_set_node set_node;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(
 		perch_tx_amend(&tx, &tx.id, 7, "b", good.start, good.end),
@@ -151,6 +157,7 @@ static struct perch_op read_op(const struct perch_tx *tx, size_t index)
 		.body = view_of(tx->ops[index].body, tx->ops[index].size),
 	};
 	struct perch_op out = {0};
+
 	op_expand(&out, &op);
 	return out;
 }
@@ -162,6 +169,7 @@ TEST(round_trip)
 	const struct perch_key key = {{7}};
 	struct perch_tx tx;
 	struct perch_op op;
+
 	perch_tx_start(&tx, PERCH_EACH);
 	assert_int_equal(
 		perch_tx_landed(&tx, "haneda", "a", &tx.id, "JA01", good.start),
@@ -199,6 +207,7 @@ TEST(location)
 	static const double bad[][2] = {
 		{90.1, 0}, {-90.1, 0}, {0, 180.1}, {0, -180.1}, {NAN, 0}};
 	struct perch_tx tx;
+
 	perch_tx_start(&tx, PERCH_EACH);
 	for (size_t i = 0; i < 5; i++)
 		assert_int_equal(perch_tx_set_location(
@@ -218,6 +227,7 @@ TEST(location)
 TEST(half_a_place)
 {
 	struct perch_tx tx;
+
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(
 		perch_tx_declare_emergency(&tx, &tx.id, "haneda", NULL),
@@ -244,6 +254,7 @@ TEST(details_of_refusals)
 						  sizeof(bytes), &clearance)),
 	};
 	struct perch_outcome outcome;
+
 	assert_int_equal(convert_outcome(&outcome, &receipt), ERR_OK);
 	assert_false(outcome.has_clearance || outcome.has_slot);
 	receipt.code = REFUSAL_SLOT_TAKEN;
@@ -258,6 +269,7 @@ TEST(details_of_refusals)
 TEST(ids_differ)
 {
 	struct perch_tx a, b;
+
 	perch_tx_start(&a, PERCH_ALL);
 	perch_tx_start(&b, PERCH_ALL);
 	assert_memory_not_equal(&a.id, &b.id, sizeof(a.id));

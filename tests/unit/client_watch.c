@@ -42,11 +42,13 @@ static void publish_until_asked(uint64_t event, uint64_t height)
 	struct fake *node = &net.nodes[0];
 	unsigned before = node->request_counts[MESSAGE_TX_QUERY];
 	time_ms until = clock_monotonic() + 20000;
+
 	while (node->request_counts[MESSAGE_TX_QUERY] == before) {
 		assert_true(clock_monotonic() < until);
 		fake_publish_chain(node, event, height, &watched.block);
 		for (int i = 0; i < 20; i++) {
 			bool has_event = fake_network_step(&net);
+
 			if (has_event && net.event.request != 0)
 				return;
 		}
@@ -58,8 +60,10 @@ static void publish_until_asked(uint64_t event, uint64_t height)
 static void assert_no_event(void)
 {
 	time_ms until = clock_monotonic() + 300;
+
 	for (int i = 0; i < 100 || clock_monotonic() < until; i++) {
 		bool has_event = fake_network_step(&net);
+
 		assert_false(has_event && net.event.request != 0);
 	}
 }
@@ -68,6 +72,7 @@ static void assert_no_event(void)
 static void await_watched(enum perch_event_type type)
 {
 	struct perch_event *event = &net.event;
+
 	if (event->type != type || event->request != watched.request)
 		await(type);
 	assert_int_equal(event->request, watched.request);
@@ -110,6 +115,7 @@ TEST(undone_then_ordered_again)
 TEST(final_ends_it_in_silence)
 {
 	unsigned asked;
+
 	net.chain.not_final = 0;
 	publish_until_asked(3, 2);
 	assert_no_event();
@@ -129,6 +135,7 @@ TEST(still_ordered_is_not_reported)
 TEST(lost_hints_are_made_up_for)
 {
 	struct fake *node = &net.nodes[0];
+
 	/* Continue only after the client has subscribed. */
 	publish_until_asked(2, 1);
 	assert_no_event();
@@ -156,6 +163,7 @@ TEST(waiting_for_another_loses_nothing)
 	struct perch_event event;
 	uint64_t request;
 	unsigned before = net.nodes[0].request_counts[MESSAGE_TX_QUERY];
+
 	publish_until_asked(2, 1);
 	assert_no_event();
 	fake_chain_undo(&net.chain);

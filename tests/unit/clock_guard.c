@@ -23,6 +23,7 @@ static bool no(void)
 static struct clock_guard guard_after(time_ms block_time)
 {
 	struct clock_guard guard = {0};
+
 	clock_guard_start(&guard, block_time, UP);
 	return guard;
 }
@@ -30,6 +31,7 @@ static struct clock_guard guard_after(time_ms block_time)
 TEST(a_new_ledger_starts_at_once)
 {
 	struct clock_guard guard = {0};
+
 	assert_true(clock_guard_confirms(&guard, UP, noon, no));
 	/* The first reading is the measure for the next ones. */
 	assert_false(clock_guard_confirms(&guard, UP, noon + HOUR, no));
@@ -38,6 +40,7 @@ TEST(a_new_ledger_starts_at_once)
 TEST(a_short_pause_needs_no_proof)
 {
 	struct clock_guard guard = guard_after(noon);
+
 	assert_true(clock_guard_confirms(&guard, UP, noon + HOUR, no));
 	guard = guard_after(noon);
 	assert_true(clock_guard_confirms(&guard, UP, noon - 9 * HOUR, no));
@@ -47,6 +50,7 @@ TEST(a_short_pause_needs_no_proof)
 TEST(a_clock_with_local_time_is_wrong_until_it_is_set)
 {
 	struct clock_guard guard = guard_after(noon);
+
 	for (time_ms ms = 0; ms < 6000; ms += 100)
 		assert_false(clock_guard_confirms(
 			&guard, UP + ms, noon + 9 * HOUR + ms, no));
@@ -58,6 +62,7 @@ TEST(a_clock_with_local_time_is_wrong_until_it_is_set)
 TEST(after_a_nights_rest_a_synchronised_clock_is_right)
 {
 	struct clock_guard guard = guard_after(noon);
+
 	assert_false(clock_guard_confirms(&guard, UP, noon + 9 * HOUR, no));
 	assert_true(clock_guard_confirms(&guard, UP, noon + 9 * HOUR, yes));
 	/* From now on, only a jump needs a proof. */
@@ -68,6 +73,7 @@ TEST(without_a_time_service_the_wait_ends)
 {
 	struct clock_guard guard = guard_after(noon);
 	time_ms rested = noon + 9 * HOUR, last = CLOCK_WAIT_MS - 1;
+
 	assert_false(clock_guard_confirms(&guard, UP, rested, no));
 	assert_false(
 		clock_guard_confirms(&guard, UP + last, rested + last, no));
@@ -81,6 +87,7 @@ TEST(a_jump_needs_a_proof_but_a_correction_does_not)
 {
 	struct clock_guard guard = {0};
 	time_ms up = UP, wall = noon;
+
 	assert_true(clock_guard_confirms(&guard, up, wall, no));
 	/* A time service speeds the clock up to correct it. */
 	for (int second = 0; second < 100; second++)

@@ -25,6 +25,7 @@ static uint64_t register_port(const char *name, const struct key *controller)
 		.pads_count = 1,
 		.pads = {{view_text("A"), view_text("g")}},
 	};
+
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_register_port, &op);
 	return submit_op();
 }
@@ -32,6 +33,7 @@ static uint64_t register_port(const char *name, const struct key *controller)
 static void write_empty(enum who who, uint64_t kind)
 {
 	struct tx_builder *builder = new_tx(who, TX_MODE_ALL);
+
 	memset(builder->bodies[0], 0xc0, 4);
 	add_encoded_op(builder, kind, 4);
 }
@@ -43,6 +45,7 @@ TEST(role_and_form)
 		enum who who = op->roles >> ROLE_OPERATOR & 1    ? ALICE
 			       : op->roles >> ROLE_AUTHORITY & 1 ? AUTHORITY
 								 : TOWER;
+
 		write_empty(OBSERVER, kind);
 		assert_int_equal(submit_op(), REFUSAL_ROLE);
 		write_empty(who, kind);
@@ -59,6 +62,7 @@ TEST(no_such)
 	const uint64_t party = REFUSAL_UNKNOWN_PARTY;
 	const struct key *nobody = &keys_of(UNKNOWN_KEY)->key;
 	time_ms now = f->now;
+
 	assert_int_equal(amend(ALICE, &nothing, 1, "a", now, now + 1), one);
 	assert_int_equal(cancel(ALICE, &nothing), one);
 	assert_int_equal(confirm(ALICE, &nothing, 1), one);
@@ -67,6 +71,7 @@ TEST(no_such)
 	assert_int_equal(revoke_clearance(TOWER, &nothing), one);
 	assert_int_equal(go_around(ALICE, &nothing, NULL, NULL, 0, 0), one);
 	assert_int_equal(emergency(ALICE, &nothing, NULL, NULL), one);
+
 	assert_int_equal(reserve(ALICE, "east", "a", now, now + HOUR), 0);
 	struct id id = granted_id();
 	assert_int_equal(reserve(ALICE, "east", "z", now, now + HOUR), pad);
@@ -78,6 +83,7 @@ TEST(no_such)
 	assert_int_equal(emergency(ALICE, &id, "east", "z"), pad);
 	assert_int_equal(close_pad(TOWER, "east", "z", 0, 0, "ice"), pad);
 	assert_int_equal(open_pad(TOWER, "east", "z"), pad);
+
 	assert_int_equal(grant_tier(AUTHORITY, nobody, 1), party);
 	assert_int_equal(set_party(AUTHORITY, nobody, 1, 1), party);
 	assert_int_equal(register_port("new", nobody), party);
@@ -89,6 +95,7 @@ TEST(not_yours)
 	const uint64_t owner = REFUSAL_NOT_OWNER;
 	const uint64_t tower = REFUSAL_NOT_CONTROLLER;
 	time_ms now = f->now;
+
 	assert_int_equal(reserve(ALICE, "east", "a", now, now + HOUR), 0);
 	struct id id = granted_id();
 	assert_int_equal(amend(BOB, &id, 1, "a", now, now + 1), owner);
@@ -97,6 +104,7 @@ TEST(not_yours)
 	assert_int_equal(request_clearance(BOB, &id, 1), owner);
 	assert_int_equal(go_around(BOB, &id, NULL, NULL, 0, 0), owner);
 	assert_int_equal(emergency(BOB, &id, NULL, NULL), owner);
+
 	assert_int_equal(clear(WEST_TOWER, &id, 1), tower);
 	assert_int_equal(revoke_clearance(WEST_TOWER, &id), tower);
 	assert_int_equal(departed(WEST_TOWER, "east", "a", NULL, ""), tower);
@@ -123,6 +131,7 @@ TEST(windows)
 		{at + 3 * HOUR, at + 4 * HOUR, REFUSAL_SLOT_TAKEN},
 		{at + 40 * HOUR, at + 41 * HOUR, REFUSAL_PAD_CLOSED},
 	};
+
 	struct op_reserve op = reserve_op("east", "a", at, at + HOUR);
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
@@ -163,6 +172,7 @@ TEST(changed_meanwhile)
 	struct flight_plan flight = plan_flight(HOUR);
 	const struct id *id = &flight.departure;
 	time_ms at = flight.leaves;
+
 	assert_int_equal(
 		amend(ALICE, id, 7, "a", at, at + MINUTE), REFUSAL_VERSION);
 	assert_int_equal(confirm(ALICE, id, 7), REFUSAL_VERSION);
@@ -193,6 +203,7 @@ TEST(changed_meanwhile)
 TEST(requests)
 {
 	time_ms at = f->now + HOUR;
+
 	struct op_reserve op = reserve_op("west", "b", at, at + HOUR);
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
@@ -213,6 +224,7 @@ TEST(clear)
 	struct flight_plan flight = plan_flight(HOUR);
 	const struct id *id = &flight.departure;
 	struct op_clear op;
+
 	assert_int_equal(request_clearance(ALICE, id, 1), 0);
 	assert_int_equal(clear(TOWER, id, 1), REFUSAL_WINDOW);
 	next_block(HOUR);
@@ -239,6 +251,7 @@ TEST(clear)
 	pad->closed_from = pad->closed_until = 0;
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
 		REFUSAL_GROUNDED);
+
 	ledger_restart_hold(0, 90 * MINUTE);
 	flight = plan_flight(10 * MINUTE);
 	assert_int_equal(confirm(ALICE, id, 1), 0);
@@ -254,6 +267,7 @@ TEST(clear)
 TEST(who_is_first)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(BOB, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(reserve_tier(BOB, "east", "a", at, at + HOUR, 1),
 		REFUSAL_TIER_NOT_GRANTED);
@@ -310,6 +324,7 @@ TEST(full)
 	struct state_limits limits = state_limits_small;
 	struct keypair tower, other;
 	uint8_t seed[32] = {77};
+
 	keypair_from_seed(&tower, seed);
 	seed[1] = 1;
 	keypair_from_seed(&other, seed);
@@ -353,6 +368,7 @@ TEST(full)
 TEST(closing)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", 0, 0, ""), REFUSAL_NOTICE);
 	assert_int_equal(
@@ -368,6 +384,7 @@ TEST(rules_and_keys)
 	enum { NEXT = RULES_SUPPORTED + 1 };
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh = {{1}};
+
 	while (!key_is_valid(&fresh))
 		fresh.bytes[0]++;
 	assert_int_equal(set_rules(NEXT, 9), REFUSAL_MALFORMED);
@@ -384,6 +401,7 @@ TEST(rules_and_keys)
 		0);
 	assert_int_equal(set_node(8, 1), REFUSAL_EXISTS);
 	next_block(1); /* a block has room for 8 new keys */
+
 	assert_int_equal(replace_key(&fresh, &fresh), REFUSAL_UNKNOWN_PARTY);
 	assert_int_equal(replace_key(alice, alice), REFUSAL_EXISTS);
 	assert_int_equal(
@@ -411,6 +429,7 @@ TEST(merged_groups)
 	struct op_reserve other =
 		reserve_op("east", "c", flight.leaves, flight.leaves + HOUR);
 	time_ms at = f->now + 9 * HOUR;
+
 	other.aircraft = view_text("X2");
 	other.movement = MOVEMENT_DEPARTURE;
 	assert_int_equal(reserve_as(BOB, &other), 0);
@@ -423,6 +442,7 @@ TEST(merged_groups)
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
 	assert_int_equal(set_group("east", "c", "a"), REFUSAL_PAD_BUSY);
 	assert_int_equal(revoke_clearance(TOWER, &id), 0);
+
 	assert_int_equal(set_group("south", "a", "b"), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(reserve(ALICE, "east", "c", at, at + HOUR), 0);
@@ -447,6 +467,7 @@ TEST(merged_groups)
 TEST(quota_of_a_longer_window)
 {
 	time_ms at = f->now;
+
 	assert_int_equal(reserve(CAROL, "east", "a", at, at + HOUR), 0);
 	struct id id = granted_id();
 	assert_int_equal(
@@ -461,6 +482,7 @@ TEST(extend)
 {
 	time_ms at = f->now + HOUR, end = at + HOUR;
 	struct op_reserve op = reserve_op("west", "b", at, end);
+
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
 	struct id id = granted_id();
@@ -482,6 +504,7 @@ TEST(extend)
 	assert_int_equal(extend(ALICE, &id, end + HOUR), REFUSAL_AIRCRAFT_BUSY);
 	assert_int_equal(extend(ALICE, &id, end + MINUTE), 0);
 	assert_int_equal(grant_detail().end, end + MINUTE);
+
 	assert_int_equal(clear(WEST_TOWER, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(extend(ALICE, &id, end + HOUR), REFUSAL_STATE);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", &id, "X1"), 0);
@@ -491,6 +514,7 @@ TEST(extend)
 	struct record_reservation record;
 	assert_true(state_reservation(f->memory.state, &id, &record));
 	assert_int_equal(record.state, RESERVATION_OVERSTAY);
+
 	end = f->now + 30 * 24 * HOUR;
 	assert_int_equal(reserve(ALICE, "east", "c", end - HOUR, end), 0);
 	id = granted_id();
@@ -504,6 +528,7 @@ static uint64_t set_location(
 	enum who who, const char *port, uint64_t latitude, uint64_t longitude)
 {
 	struct op_set_location op = {view_text(port), latitude, longitude};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_location, &op);
 	return submit_op();
 }
@@ -516,6 +541,7 @@ TEST(set_location)
 	struct record_location location;
 	struct state *state = f->memory.state;
 	size_t east, index;
+
 	assert_true(state_port_find(state, view_text("east"), &east));
 	assert_int_equal(
 		set_location(TOWER, "south", 1, 2), REFUSAL_UNKNOWN_PAD);
@@ -541,6 +567,7 @@ TEST(aircraft)
 {
 	const enum refusal taken = REFUSAL_AIRCRAFT_TAKEN;
 	char serial[16];
+
 	for (int i = 0; i <= AIRCRAFT_MAX; i++) {
 		snprintf(serial, sizeof(serial), "X%d", i);
 		assert_int_equal(register_aircraft(BOB, serial, BOB),
@@ -568,6 +595,7 @@ TEST(aircraft)
 TEST(weights)
 {
 	struct checkpoint_statement vote = {.chain = 2, .height = 5};
+
 	assert_int_equal(slash(0, 1, &vote), REFUSAL_ONE_VOTE);
 	assert_int_equal(set_weight(0, 2), REFUSAL_ONE_VOTE);
 	state_set_chain(f->memory.state, CHAIN_BFT);
@@ -614,6 +642,7 @@ static size_t count_declared(uint64_t kind)
 {
 	const char *at = schema_of_op((uint8_t)kind)->refusals;
 	size_t words = 2; /* refusals of all operations: `role`, `malformed` */
+
 	for (; *at != '\0'; at++)
 		words += at[0] == ' ' && at[1] > ' ';
 	return words;
@@ -623,11 +652,14 @@ static size_t count_declared(uint64_t kind)
 TEST(table)
 {
 	size_t pairs = 0;
+
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
 		const char *name = op_find(kind)->name;
 		size_t found = 0;
+
 		for (int code = 1; code <= REFUSAL_LAST; code++) {
 			bool declared = code_is_declared(kind, (uint64_t)code);
+
 			if (code == REFUSAL_ROLLED_BACK)
 				continue;
 			if (declared && !refused_with[kind][code])

@@ -62,6 +62,7 @@ UNUSED static bool code_is_declared(uint64_t kind, uint64_t code)
 {
 	const struct schema_rule *rule = schema_of_op((uint8_t)kind);
 	char word[64];
+
 	snprintf(word, sizeof(word), " %s ", refusal_name((enum refusal)code));
 	return code == REFUSAL_GRANTED || code == REFUSAL_ROLLED_BACK ||
 	       code == REFUSAL_ROLE || code == REFUSAL_MALFORMED ||
@@ -85,6 +86,7 @@ UNUSED static void add_port(struct genesis *genesis, const char *name,
 {
 	static const char *const pad_names[] = {"a", "b", "c", "d"};
 	struct record_port *port = &genesis->ports[genesis->port_count++];
+
 	*port = (struct record_port){
 		.name = view_text(name),
 		.controller =
@@ -100,6 +102,7 @@ UNUSED static void add_port(struct genesis *genesis, const char *name,
 	for (size_t i = 0; pads[i] != '\0'; i++) {
 		char group = pads[i];
 		bool open = group >= 'a';
+
 		port->pads[port->pads_count++] = (struct record_pad){
 			.name = view_text(pad_names[i]),
 			.group = view_text(
@@ -125,6 +128,7 @@ UNUSED static struct genesis *genesis_new(void)
 {
 	static const char *const names[] = {"one", "two", "three"};
 	struct genesis *genesis = calloc(1, sizeof(*genesis));
+
 	assert_non_null(genesis);
 	memset(&genesis->network, 0x55, sizeof(genesis->network));
 	genesis->time = T0;
@@ -172,6 +176,7 @@ UNUSED static void state_memory_open(struct state_memory *memory,
 	size_t journal_bytes)
 {
 	size_t size = state_bytes(limits);
+
 	memory->bytes = calloc(1, size);
 	memory->journal = malloc(journal_bytes);
 	assert_non_null(memory->bytes);
@@ -197,6 +202,7 @@ UNUSED static uint64_t test_seed(const char *what)
 	uint64_t seed = given != NULL ? strtoull(given, NULL, 10)
 				      : (uint64_t)time(NULL) * 1000003 +
 						(uint64_t)getpid();
+
 	printf("%s: PERCH_SEED=%llu\n", what, (unsigned long long)seed);
 	return seed;
 }

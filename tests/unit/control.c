@@ -20,6 +20,7 @@ static bool run(const char *command)
 {
 	const char *const words[] = {"-c", command, NULL};
 	bool failed;
+
 	assert_true(control_start(&control, words));
 	assert_false(control_start(&control, words));
 	while (!control_ended(&control, &failed))
@@ -47,6 +48,7 @@ TEST(long_output_is_shortened)
 TEST(a_missing_program_is_an_error)
 {
 	const char *const words[] = {"heal", NULL};
+
 	control.program = "/nothing/here";
 	assert_false(control_start(&control, words));
 	control.program = NULL;

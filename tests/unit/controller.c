@@ -8,6 +8,7 @@
 TEST(nothing_moves_before_it_is_final)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct core_tx tx = request_clear(r);
 	assert_int_equal(tx.movement, PERCH_ARRIVAL);
 	assert_int_equal(tx.nonce, r->nonce);
@@ -30,6 +31,7 @@ TEST(nothing_moves_before_it_is_final)
 TEST(departure_needs_its_aircraft)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
 	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_NOT_THERE);
@@ -45,6 +47,7 @@ static void add_old_order(size_t pad, const char *aircraft)
 	struct movement movement = {
 		.is_arrival = true, .until = fixture.now + MINUTE};
 	bool is_new;
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	assert_true(interlock_order(
 		&fixture.interlock, pad, &movement, fixture.now, &is_new));
@@ -56,6 +59,7 @@ TEST(orders_outlive_the_process)
 {
 	for (int revoked_later = 0; revoked_later < 2; revoked_later++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 		add_old_order(PAD_A, "JA01");
 		if (revoked_later) {
 			r->state = PERCH_CLEARED;
@@ -77,6 +81,7 @@ TEST(a_good_order_goes_on)
 {
 	begin();
 	struct perch_reservation *r;
+
 	add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
 	r = add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
 	r->state = PERCH_CLEARED;
@@ -149,8 +154,10 @@ TEST(every_obstacle)
 		OBSTACLE_UNMEASURED, OBSTACLE_OCCUPIED, OBSTACLE_BLOCKED,
 		OBSTACLE_CLOSED, OBSTACLE_EARLY, OBSTACLE_LATE, OBSTACLE_GROUND,
 		OBSTACLE_NO_NAME, OBSTACLE_GROUP, OBSTACLE_MOVING};
+
 	for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 		cause_obstacle(r, obstacles[i]);
 		if (obstacles[i] != OBSTACLE_CUT_OFF)
 			send_sync();
@@ -170,6 +177,7 @@ TEST(every_obstacle)
 TEST(old_measurements_do_not_count)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	fixture.now += CORE_MEASURED_MS + 1;
 	send_sync();
 	request_clearance(r);
@@ -188,6 +196,7 @@ TEST(one_at_a_time_and_the_highest_first)
 		add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
 	struct perch_reservation *other =
 		add_reservation(PAD_C, "JA03", PERCH_ARRIVAL);
+
 	high->tier = 3;
 	low->nonce = high->nonce = other->nonce = 1;
 	low->asked = other->asked = fixture.now;
@@ -196,6 +205,7 @@ TEST(one_at_a_time_and_the_highest_first)
 	size_t clears = 0;
 	for (size_t i = 0; i < fixture.actions.count; i++) {
 		const struct core_action *a = &fixture.actions.items[i];
+
 		if (a->type != ACTION_SUBMIT || a->tx.kind != CORE_TX_CLEAR)
 			continue;
 		clears++;
@@ -209,6 +219,7 @@ TEST(one_at_a_time_and_the_highest_first)
 TEST(refused_is_tried_again_under_another_id)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct core_tx first = request_clear(r);
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_FATE,
@@ -227,6 +238,7 @@ TEST(refused_is_tried_again_under_another_id)
 TEST(nothing_moves_unproved)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 	fixture.no_certificates = true;
 	send_ledger();
 	struct core_tx tx = request_clear(r);
@@ -249,6 +261,7 @@ TEST(nothing_moves_unproved)
 TEST(nothing_moves_on_a_foreign_clearance)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 	r->state = PERCH_CLEARED;
 	r->until = fixture.now + MINUTE;
 	send_ledger();
@@ -270,6 +283,7 @@ TEST(nothing_moves_on_a_foreign_clearance)
 TEST(a_restart_has_the_same_ids)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct core_tx first = request_clear(r);
 	fixture.actions.count = 0;
 	fixture.now += 2000;
@@ -299,6 +313,7 @@ static void check_all(void)
 		const struct core_action *a = &fixture.actions.items[i];
 		const struct core_pad *pad = &fixture.core.pads[a->pad];
 		bool found = false;
+
 		if (a->type == ACTION_SUBMIT && a->tx.kind == CORE_TX_CLEAR) {
 			assert_true(core_is_synced(&fixture.core));
 			assert_int_not_equal(pad->state.is, PAD_UNKNOWN);
@@ -310,6 +325,7 @@ static void check_all(void)
 		for (size_t j = 0; j < fixture.core.count; j++) {
 			const struct perch_reservation *r =
 				&fixture.core.reservations[j].ledger;
+
 			if (strcmp(r->aircraft, a->movement.aircraft) != 0)
 				continue;
 			found = r->state == PERCH_CONTINGENT
@@ -328,6 +344,7 @@ static void change_anything(struct random *random)
 	size_t pad = (size_t)random_below(random, PADS);
 	struct perch_reservation *r =
 		&fixture.reservations[random_below(random, RESERVATIONS_MAX)];
+
 	switch (random_below(random, 8)) {
 	case 0:
 		fixture.pads[pad].is = (enum pad_is)random_below(random, 3);
@@ -366,6 +383,7 @@ static void answer_anything(
 {
 	struct perch_outcome outcome = clear_outcome(&action->tx);
 	enum core_fate fate = (enum core_fate)random_below(random, 3);
+
 	outcome.has_clearance = action->tx.kind == CORE_TX_CLEAR;
 	outcome.has_fact = true;
 	outcome.blocked = random_chance(random, 300);
@@ -383,11 +401,14 @@ TEST(anything)
 {
 	struct random random;
 	uint64_t orders = 0, clears = 0;
+
 	random_seed(&random, 7);
 	for (int run = 0; run < 40; run++) {
 		begin();
+
 		for (int i = 0; i < RESERVATIONS_MAX; i++) {
 			char name[DRIVER_NAME_SIZE];
+
 			snprintf(name, sizeof(name), "JA%d", i);
 			add_reservation((size_t)i % PADS, name,
 				i % 2 == 0 ? PERCH_ARRIVAL : PERCH_DEPARTURE)
@@ -395,6 +416,7 @@ TEST(anything)
 		}
 		for (int i = 0; i < 1000; i++) {
 			struct core_actions before;
+
 			change_anything(&random);
 			send_pads();
 			before = fixture.actions;

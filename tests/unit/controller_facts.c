@@ -10,6 +10,7 @@ TEST(a_whole_arrival)
 		.has_fact = true, .state = PERCH_OCCUPIED};
 	struct perch_outcome vacated = {
 		.has_fact = true, .state = PERCH_RELEASED};
+
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	assert_true(tx.has_reservation);
@@ -34,6 +35,7 @@ TEST(a_whole_departure)
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 	struct perch_outcome departed = {
 		.has_fact = true, .state = PERCH_RELEASED};
+
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	set_pad(PAD_A, NULL, true);
@@ -52,6 +54,7 @@ TEST(a_whole_departure)
 TEST(a_landing_happens_once)
 {
 	begin_cleared();
+
 	set_pad(PAD_A, "JA01", true);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 	fixture.actions.count = 0;
@@ -64,8 +67,10 @@ TEST(a_landing_happens_once)
 static unsigned landings_sent(int64_t but)
 {
 	unsigned count = 0;
+
 	for (size_t i = 0; i < fixture.actions.count; i++) {
 		const struct core_action *action = &fixture.actions.items[i];
+
 		count += (action->type == ACTION_SUBMIT ||
 				 action->type == ACTION_RESEND) &&
 			 action->tx.kind == CORE_TX_LANDED &&
@@ -138,6 +143,7 @@ TEST(a_landing_while_the_ledger_is_ahead)
 TEST(a_landing_before_a_restart_is_reported)
 {
 	begin_cleared();
+
 	fixture.pads[PAD_A].is = PAD_OCCUPIED;
 	snprintf(fixture.pads[PAD_A].aircraft, DRIVER_NAME_SIZE, "JA01");
 	restart_core();
@@ -149,6 +155,7 @@ TEST(a_landing_before_a_restart_is_reported)
 TEST(a_landing_is_reported_after_its_clearance)
 {
 	struct perch_reservation *r = begin_cleared();
+
 	r->state = PERCH_CONFIRMED;
 	fixture.now = r->until + 1;
 	fixture.pads[PAD_A].is = PAD_OCCUPIED;
@@ -171,6 +178,7 @@ TEST(a_landing_is_reported_after_its_clearance)
 TEST(an_aircraft_on_the_pad_is_not_in_the_air)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	r->has_pair = true;
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
@@ -188,8 +196,10 @@ TEST(an_aircraft_on_the_pad_is_not_in_the_air)
 TEST(a_landing_before_its_take_off_is_reported_again)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct perch_outcome incursion = {
 		.has_fact = true, .incursion = true, .blocked = true};
+
 	r->has_pair = true;
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx first = submitted_tx(CORE_TX_LANDED);
@@ -210,6 +220,7 @@ TEST(a_landing_before_its_take_off_is_reported_again)
 static size_t count_obstacles(enum core_obstacle obstacle)
 {
 	size_t count = 0;
+
 	for (size_t i = 0; i < fixture.actions.count; i++)
 		count += fixture.actions.items[i].type == ACTION_OBSTACLE &&
 			 fixture.actions.items[i].obstacle == obstacle;
@@ -221,6 +232,7 @@ static size_t count_obstacles(enum core_obstacle obstacle)
 TEST(a_disputed_landing)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	r->state = PERCH_CONTINGENT;
 	r->flags = PERCH_AIRBORNE | PERCH_DISPUTED;
 	fixture.actions.count = 0;
@@ -246,6 +258,7 @@ TEST(a_landing_that_another_port_expects)
 		.incursion = true,
 		.blocked = true,
 		.has_reservation = true};
+
 	set_pad(PAD_A, "X", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	fixture.actions.count = 0;
@@ -258,6 +271,7 @@ TEST(a_landing_that_another_port_expects)
 TEST(an_old_order_is_no_landing)
 {
 	struct perch_reservation *r = begin_cleared();
+
 	r->state = PERCH_CONFIRMED;
 	fixture.now = r->until + 1;
 	restart_core();
@@ -271,6 +285,7 @@ TEST(an_old_order_is_no_landing)
 TEST(a_departure_before_a_restart_is_reported)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	r->state = PERCH_CONFIRMED;
@@ -290,6 +305,7 @@ TEST(a_departure_before_a_restart_is_reported)
 TEST(a_clearance_outlives_its_issuer)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct core_tx first = request_clear(r);
 	r->state = PERCH_CLEARED;
 	r->until = first.until;
@@ -317,6 +333,7 @@ TEST(an_incursion_is_reported_once)
 	begin();
 	struct perch_outcome incursion = {
 		.has_fact = true, .incursion = true, .blocked = true};
+
 	set_pad(PAD_A, "X", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	assert_false(tx.has_reservation);
@@ -334,6 +351,7 @@ TEST(an_incursion_is_reported_once)
 TEST(an_uncleared_departure_is_reported)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
 	set_pad(PAD_A, "JA01", false);
 	fixture.actions.count = 0;
 	set_pad(PAD_A, NULL, true);
@@ -346,6 +364,7 @@ TEST(an_uncleared_departure_is_reported)
 TEST(rolling_is_no_flight)
 {
 	begin();
+
 	set_pad(PAD_A, "JA01", false);
 	set_pad(PAD_A, NULL, false);
 	pass_time(2000);
@@ -360,6 +379,7 @@ TEST(rolling_is_no_flight)
 TEST(unknown_is_closed)
 {
 	struct perch_reservation *r = begin_cleared();
+
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS - 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
@@ -386,6 +406,7 @@ TEST(unknown_is_closed)
 TEST(a_silent_aircraft_is_still_there)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
 	r->start = fixture.now + MINUTE / 2;
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
@@ -406,6 +427,7 @@ TEST(a_silent_aircraft_is_still_there)
 TEST(unknown_in_a_closure_revokes)
 {
 	begin_cleared();
+
 	fixture.port.pads[PAD_A].closed_from = fixture.now + MINUTE / 2;
 	fixture.port.pads[PAD_A].closed_until = fixture.now + 10 * MINUTE;
 	send_ledger();
@@ -421,6 +443,7 @@ TEST(unknown_in_a_closure_revokes)
 TEST(an_unseen_departure_is_reported)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
 	set_pad(PAD_A, "JA01", false);
 	send_ledger();
 	clear(r);
@@ -453,6 +476,7 @@ TEST(an_unseen_departure_is_reported)
 TEST(anothers_closure_stays)
 {
 	begin();
+
 	send_ledger();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS + 1000);
@@ -470,6 +494,7 @@ TEST(anothers_closure_stays)
 TEST(a_planned_closure_stays)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 	fixture.port.pads[PAD_A].closed_from = fixture.now + 60 * MINUTE;
 	fixture.port.pads[PAD_A].closed_until = fixture.now + 90 * MINUTE;
 	send_ledger();
@@ -487,6 +512,7 @@ TEST(a_planned_closure_stays)
 TEST(another_on_the_pad_revokes)
 {
 	begin_cleared();
+
 	set_pad(PAD_A, "X", false);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -499,6 +525,7 @@ TEST(not_cleared_any_more)
 {
 	for (int revoked = 0; revoked < 2; revoked++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 		send_ledger();
 		clear(r);
 		if (revoked != 0)
@@ -516,6 +543,7 @@ TEST(goes_around_to_what_is_free)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 	struct perch_reservation *other =
 		add_reservation(PAD_C, "JA02", PERCH_ARRIVAL);
+
 	fixture.port.after = 1000;
 	other->end = fixture.now + MINUTE;
 	send_ledger();
@@ -536,6 +564,7 @@ TEST(goes_around_to_what_is_free)
 TEST(a_taken_pad_gives_another_window)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
 	r->state = PERCH_CONTINGENT;
 	r->flags = PERCH_AIRBORNE;
 	set_pad(PAD_A, "JA09", false);
@@ -554,6 +583,7 @@ TEST(a_taken_pad_gives_another_window)
 	pass_time(4000);
 	struct core_tx again = submitted_tx(CORE_TX_GO_AROUND);
 	assert_memory_not_equal(&again.id, &tx.id, sizeof(tx.id));
+
 	/* The empty pad is kept for the aircraft until its window is over. */
 	begin();
 	r = add_reservation(PAD_C, "JA01", PERCH_ARRIVAL);
@@ -586,6 +616,7 @@ TEST(a_displaced_aircraft_is_moved)
 {
 	begin();
 	struct perch_reservation *first, *next;
+
 	first = add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
 	next = add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
 	next->start += MINUTE;
@@ -611,6 +642,7 @@ TEST(a_displaced_aircraft_is_moved)
 TEST(old_readings_are_ignored)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	struct core_tx tx = request_clear(r);
 	grant(&tx, NULL);
 	fixture.height -= 3;

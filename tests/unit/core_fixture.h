@@ -41,6 +41,7 @@ UNUSED static void send_event(struct core_event event);
 UNUSED static void act(const struct core_action *action)
 {
 	bool is_new;
+
 	if (action->type == ACTION_MOVE &&
 		!interlock_order(&fixture.interlock, action->pad,
 			&action->movement, fixture.now, &is_new))
@@ -56,6 +57,7 @@ UNUSED static void act(const struct core_action *action)
 static void send_event(struct core_event event)
 {
 	struct core_actions out;
+
 	event.now = fixture.now;
 	core_step(&fixture.core, &event, &out);
 	for (size_t i = 0; i < out.count; i++) {
@@ -106,6 +108,7 @@ UNUSED static void restart_core(void)
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
 		.interlock = &fixture.interlock};
+
 	core_start(&fixture.core, &config);
 	send_ledger();
 	send_pads();
@@ -116,12 +119,14 @@ UNUSED static void begin(void)
 {
 	static const char *const names[PADS][2] = {
 		{"A", "near"}, {"B", "near"}, {"C", "far"}};
+
 	memset(&fixture, 0, sizeof(fixture));
 	fixture.now = BEGIN;
 	snprintf(fixture.port.name, sizeof(fixture.port.name), "haneda");
 	fixture.port.pads_count = PADS;
 	for (size_t i = 0; i < PADS; i++) {
 		struct perch_pad *pad = &fixture.port.pads[i];
+
 		snprintf(pad->name, sizeof(pad->name), "%s", names[i][0]);
 		snprintf(pad->group, sizeof(pad->group), "%s", names[i][1]);
 		fixture.pads[i].is = PAD_EMPTY;
@@ -135,6 +140,7 @@ UNUSED static struct perch_reservation *add_reservation(
 	size_t pad, const char *aircraft, enum perch_movement movement)
 {
 	struct perch_reservation *r = &fixture.reservations[fixture.count++];
+
 	*r = (struct perch_reservation){
 		.start = fixture.now - 1000,
 		.end = fixture.now + 5 * MINUTE,
@@ -161,6 +167,7 @@ UNUSED static struct perch_reservation *begin_reserved(
 	enum perch_movement movement)
 {
 	struct perch_reservation *r = begin_with(movement);
+
 	send_ledger();
 	return r;
 }
@@ -193,6 +200,7 @@ UNUSED static const struct core_action *find_action(
 {
 	for (size_t i = 0; i < fixture.actions.count; i++) {
 		const struct core_action *action = &fixture.actions.items[i];
+
 		if (action->type == type &&
 			(kind == CORE_TX_NONE || action->tx.kind == kind))
 			return action;
@@ -209,6 +217,7 @@ UNUSED static bool has_action(
 UNUSED static struct core_tx submitted_tx(enum core_tx_kind kind)
 {
 	const struct core_action *action = find_action(ACTION_SUBMIT, kind);
+
 	assert_non_null(action);
 	return action->tx;
 }
@@ -224,6 +233,7 @@ UNUSED static enum core_obstacle found_obstacle(void)
 {
 	const struct core_action *action =
 		find_action(ACTION_OBSTACLE, CORE_TX_NONE);
+
 	return action == NULL ? OBSTACLE_NONE : action->obstacle;
 }
 
@@ -237,6 +247,7 @@ UNUSED static struct perch_outcome clear_outcome(const struct core_tx *tx)
 		.from = fixture.now,
 		.until = tx->until,
 	};
+
 	memcpy(outcome.pad, fixture.port.pads[tx->pad].name,
 		sizeof(outcome.pad));
 	memcpy(outcome.aircraft, tx->aircraft, sizeof(outcome.aircraft));
@@ -249,6 +260,7 @@ UNUSED static void grant(
 	const struct core_tx *tx, const struct perch_outcome *outcome)
 {
 	struct perch_outcome clearance = clear_outcome(tx);
+
 	if (outcome == NULL && tx->kind == CORE_TX_CLEAR)
 		outcome = &clearance;
 	fixture.actions.count = 0;
@@ -263,6 +275,7 @@ UNUSED static void grant(
 UNUSED static void clear(struct perch_reservation *r)
 {
 	struct core_tx tx = request_clear(r);
+
 	r->state = PERCH_CLEARED;
 	r->until = tx.until;
 	r->asked = 0;
@@ -277,6 +290,7 @@ UNUSED static void clear(struct perch_reservation *r)
 UNUSED static struct perch_reservation *begin_cleared(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
 	clear(r);
 	return r;
 }

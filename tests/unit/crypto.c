@@ -27,6 +27,7 @@ static void from_hex(uint8_t *out, size_t size, const char *text)
 TEST(blake2b)
 {
 	struct hash expected, other;
+
 	/* BLAKE2b with 32 bytes of output, as `b2sum -l 256` prints it. */
 	from_hex(expected.bytes, HASH_SIZE,
 		"0e5751c026e543b2e8ab2eb06099daa1"
@@ -51,6 +52,7 @@ TEST(sha256)
 	/* FIPS 180-4, the examples of one block. */
 	struct view parts[] = {view_text("a"), view_text("bc")};
 	struct hash expected, other = sha256_parts(parts, 2);
+
 	from_hex(expected.bytes, HASH_SIZE,
 		"ba7816bf8f01cfea414140de5dae2223"
 		"b00361a396177a9cb410ff61f20015ad");
@@ -63,6 +65,7 @@ TEST(rfc8032)
 	uint8_t seed[32], message[1] = {0x72}, expected[64], signature[64];
 	struct keypair pair;
 	struct key key;
+
 	from_hex(seed, 32,
 		"4ccd089b28ff96da9db6c346ec114e0f"
 		"5b8a319f35aba624da8cf6ed4fb8a6fb");
@@ -94,9 +97,11 @@ enum { TEXT_MAX = 4096 };
 static const char *next_pair(const char *at, char name[16], char *value)
 {
 	static const char *const names[] = {"pk", "msg", "sig", "result"};
+
 	while ((at = strstr(at, "\": \"")) != NULL) {
 		const char *start = at;
 		size_t size = strcspn(at + 4, "\"");
+
 		while (start[-1] != '"')
 			start--;
 		snprintf(name, 16, "%.*s", (int)(at - start), start);
@@ -117,6 +122,7 @@ static char *read_vectors(const char *path)
 {
 	FILE *file = fopen(path, "rb");
 	char *text;
+
 	if (file == NULL)
 		return NULL;
 	assert_int_equal(fseek(file, 0, SEEK_END), 0);
@@ -150,6 +156,7 @@ TEST(wycheproof)
 	static char value[TEXT_MAX];
 	unsigned count = 0, valid = 0;
 	char name[16];
+
 	if (text == NULL)
 		skip();
 	const char *at = text;
@@ -162,6 +169,7 @@ TEST(wycheproof)
 			memcpy(signature, value, TEXT_MAX);
 		} else {
 			bool expected = strcmp(value, "valid") == 0;
+
 			assert_true(expected || strcmp(value, "invalid") == 0);
 			assert_int_equal(
 				verifies(key, message, signature), expected);
@@ -226,6 +234,7 @@ TEST(signed_bytes)
 	struct signature signature;
 	uint8_t whole[256];
 	size_t size = sizeof(head); /* the final NUL is signed, too */
+
 	signature_make(&signature, &pair, "tx", &network, view_text("body"));
 	memcpy(whole, head, size);
 	memcpy(whole + size, network.bytes, HASH_SIZE);
@@ -254,6 +263,7 @@ TEST(domain_separation)
 		{&pair, "tx", &network, "bod"},
 	};
 	struct signature signature;
+
 	elsewhere.bytes[31] ^= 1;
 	signature_make(&signature, &pair, "tx", &network, view_text("body"));
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
@@ -268,9 +278,11 @@ TEST(every_bit_counts)
 	struct keypair pair = pair_of(3);
 	struct view body = view_text("a body");
 	struct signature signature;
+
 	signature_make(&signature, &pair, "tx", &network, body);
 	for (size_t bit = 0; bit < 8 * SIGNATURE_SIZE; bit++) {
 		struct signature bad = signature;
+
 		bad.bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 		assert_int_equal(
 			signature_check(&bad, &pair.key, "tx", &network, body),
@@ -278,6 +290,7 @@ TEST(every_bit_counts)
 	}
 	for (size_t bit = 0; bit < 8 * KEY_SIZE; bit++) {
 		struct key bad = pair.key;
+
 		bad.bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 		assert_int_equal(
 			signature_check(&signature, &bad, "tx", &network, body),
@@ -289,6 +302,7 @@ static void sign_too_long(void *bytes)
 {
 	struct keypair pair = pair_of(1);
 	struct signature signature;
+
 	signature_make(
 		&signature, &pair, "tx", &network, view_of(bytes, 65537));
 }
@@ -297,6 +311,7 @@ static void sign_without_type(void *bytes)
 {
 	struct keypair pair = pair_of(1);
 	struct signature signature;
+
 	signature_make(&signature, &pair, "", &network, view_of(bytes, 1));
 }
 
@@ -306,9 +321,11 @@ TEST(body_sizes)
 	static uint8_t body[65537];
 	struct keypair pair = pair_of(4);
 	struct signature signature;
+
 	memset(body, 0x5a, sizeof(body));
 	for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++) {
 		struct view view = view_of(body, sizes[i]);
+
 		signature_make(&signature, &pair, "tx", &network, view);
 		assert_int_equal(signature_check(&signature, &pair.key, "tx",
 					 &network, view),
@@ -354,6 +371,7 @@ TEST(curve)
 		struct keypair a = pair_of(i), b = pair_of((uint8_t)(i + 1));
 		uint8_t public_key[32], one[32], two[32];
 		struct curve_pair ca, cb;
+
 		curve_from_keypair(&ca, &a);
 		curve_from_keypair(&cb, &b);
 		assert_int_equal(curve_from_key(public_key, &a.key), ERR_OK);

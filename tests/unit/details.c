@@ -20,6 +20,7 @@ static struct encrypted encrypt(const char *text, size_t readers)
 {
 	struct perch_key keys[3];
 	struct encrypted encrypted;
+
 	for (int i = 0; i < 3; i++)
 		keys[i] = perch_key_of(seeds[i]);
 	assert_int_equal(
@@ -40,6 +41,7 @@ TEST(readers)
 {
 	struct encrypted encrypted = encrypt("JA01XY for the clinic", 3);
 	struct perch_details details;
+
 	for (int who = 0; who < 3; who++) {
 		memset(&details, 0, sizeof(details));
 		assert_int_equal(
@@ -64,6 +66,7 @@ TEST(limits)
 	char text[PERCH_DETAILS_MAX + 2];
 	struct perch_key key = perch_key_of(seeds[0]);
 	struct encrypted encrypted;
+
 	memset(text, 'x', sizeof(text));
 	text[PERCH_DETAILS_MAX + 1] = '\0';
 	assert_int_equal(perch_details_seal(text, &key, 1, encrypted.bytes,
@@ -86,8 +89,10 @@ TEST(damage)
 {
 	struct encrypted encrypted = encrypt("JA01XY", 1);
 	struct perch_details details;
+
 	for (size_t i = 0; i < encrypted.size; i++) {
 		struct encrypted bad = encrypted;
+
 		bad.bytes[i] ^= 1;
 		assert_int_not_equal(decrypt_as(0, &bad, &details), PERCH_OK);
 		bad = encrypted;

@@ -15,6 +15,7 @@ enum { PATH_SIZE = 200 };
 static inline void directory_make(char out[PATH_SIZE])
 {
 	const char *top = getenv("TMPDIR");
+
 	snprintf(out, PATH_SIZE, "%s/perch-test-XXXXXX", top ? top : "/tmp");
 	CHECK(mkdtemp(out));
 }

@@ -11,6 +11,7 @@ enum { DISPUTED = RECORD_AIRBORNE | RECORD_DISPUTED };
 static struct record_reservation record_at(const struct id *id)
 {
 	struct record_reservation record;
+
 	assert_true(state_reservation(f->memory.state, id, &record));
 	return record;
 }
@@ -20,6 +21,7 @@ static struct record_reservation record_at(const struct id *id)
 static struct flight_plan dispute_flight(void)
 {
 	struct flight_plan flight;
+
 	ledger_restart(&state_limits_small);
 	flight = take_off();
 	assert_int_equal(landed(TOWER, "north", "a", NULL, "X1"), 0);
@@ -33,6 +35,7 @@ TEST(a_landing_elsewhere)
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
 	struct state_memory copy;
+
 	next_block(10 * MINUTE);
 	assert_int_equal(request_clearance(ALICE, id, 1), 0);
 	assert_int_equal(landed(TOWER, "north", "a", id, "X1"), 0);
@@ -46,6 +49,7 @@ TEST(a_landing_elsewhere)
 	assert_int_equal(record_at(id).version, 1);
 	ledger_copy(&copy); /* compares the state root */
 	state_memory_close(&copy);
+
 	assert_int_equal(clear(WEST_TOWER, id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(TOWER, "north", "a", NULL, "X1"), 0);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
@@ -59,6 +63,7 @@ TEST(what_a_disputed_flight_can_do)
 {
 	struct flight_plan flight = dispute_flight();
 	const struct id *id = &flight.arrival;
+
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", f->now, f->now + 20 * MINUTE),
 		0);
@@ -74,6 +79,7 @@ TEST(what_a_disputed_flight_can_do)
 TEST(it_flies_on)
 {
 	struct flight_plan flight = dispute_flight();
+
 	assert_int_equal(departed(TOWER, "north", "a", NULL, "X1"), 0);
 	assert_int_equal(record_at(&flight.arrival).flags, RECORD_AIRBORNE);
 	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
@@ -88,9 +94,11 @@ TEST(it_has_landed_elsewhere)
 		bool cancels;
 	} ends[] = {{ALICE, true}, {AUTHORITY, true}, {AUTHORITY, false},
 		{WEST_TOWER, false}};
+
 	for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
 		struct flight_plan flight = dispute_flight();
 		const struct id *id = &flight.arrival;
+
 		if (i % 2 != 0) /* its window is over */
 			next_block(HOUR);
 		assert_int_equal(state_of(id), i % 2 != 0
@@ -121,6 +129,7 @@ TEST(an_aircraft_that_never_comes)
 {
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
+
 	next_block(flight.lands + 5 * MINUTE + HOUR - 1 - f->now);
 	assert_int_equal(cancel(ALICE, id), REFUSAL_STATE);
 	assert_int_equal(revoke_clearance(WEST_TOWER, id), REFUSAL_STATE);
@@ -135,6 +144,7 @@ TEST(a_landing_before_the_take_off)
 {
 	struct flight_plan flight = begin_flight();
 	const struct id *id = &flight.arrival;
+
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
 	assert_int_equal(fact_detail().state, RESERVATION_NONE);
@@ -155,6 +165,7 @@ TEST(a_landing_before_the_take_off)
 TEST(a_round_trip)
 {
 	time_ms at = f->now + HOUR;
+
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", at, at + MINUTE,
 		"X1", 1, MOVEMENT_DEPARTURE);
 	add_reserve(&f->builder, "east", "c", at + 5 * MINUTE, at + 9 * MINUTE,
@@ -162,6 +173,7 @@ TEST(a_round_trip)
 	assert_int_equal(submit_op(), 0);
 	struct id departure = receipt_id(&f->result.receipt, 0);
 	struct id arrival = receipt_id(&f->result.receipt, 1);
+
 	next_block(HOUR);
 	assert_int_equal(landed(TOWER, "east", "c", &arrival, "X1"), 0);
 	assert_int_equal(fact_detail().state, RESERVATION_CONTINGENT);
@@ -172,6 +184,7 @@ TEST(a_round_trip)
 TEST(requests)
 {
 	struct flight_plan flight = plan_flight(HOUR);
+
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(departed(WEST_TOWER, "west", "a", NULL, "X1"), 0);
@@ -199,6 +212,7 @@ TEST(a_landing_elsewhere_once)
 {
 	follow_version_10();
 	struct flight_plan flight = take_off();
+
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(landed(TOWER, "north", "a", &flight.arrival, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
@@ -210,6 +224,7 @@ TEST(a_landing_elsewhere_once)
 	assert_int_equal(record_at(&flight.arrival).asked, 0);
 	next_block(HOUR);
 	assert_int_equal(state_live_count(f->memory.state), 0);
+
 	flight = take_off();
 	next_block(5 * HOUR);
 	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_STATE);
@@ -222,6 +237,7 @@ TEST(unreported_departure)
 {
 	follow_version_10();
 	struct flight_plan flight = plan_flight(HOUR);
+
 	next_block(HOUR);
 	assert_int_equal(
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);

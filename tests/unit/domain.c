@@ -60,10 +60,12 @@ static uint64_t draw(struct test_run *t, uint64_t bound)
 static struct test_run *test_run_new(uint64_t seed)
 {
 	struct test_run *t = calloc(1, sizeof(*t));
+
 	t->genesis = genesis_new();
 	add_port(t->genesis, "wide", "aabc", MINUTE, 0, MINUTE);
 	for (size_t i = 0; i < t->genesis->port_count; i++) {
 		struct record_port *port = &t->genesis->ports[i];
+
 		if (view_equal(port->name, view_text("north")))
 			port->hold = 3 * (uint64_t)MINUTE;
 		if (view_equal(port->name, view_text("wide")))
@@ -75,6 +77,7 @@ static struct test_run *test_run_new(uint64_t seed)
 	t->genesis->parties[1].tier = 2;
 	for (int i = NODES; i < VOTERS; i++) {
 		const struct key *key = &node_keys(i)->key;
+
 		t->genesis->nodes[i] = t->genesis->nodes[0];
 		t->genesis->nodes[i].key = *key;
 		t->genesis->parties[t->genesis->party_count++] =
@@ -106,6 +109,7 @@ static void test_run_free(struct test_run *t)
 static time_ms some_time(struct test_run *t, uint64_t minutes)
 {
 	time_ms at = t->now + (time_ms)draw(t, minutes) * MINUTE;
+
 	return draw(t, 2) ? at / MINUTE * MINUTE : at + (time_ms)draw(t, 3);
 }
 
@@ -113,6 +117,7 @@ static struct naive_entry some_entry(struct test_run *t)
 {
 	struct naive_entry nothing = {.id = {{1, 2, 3}}};
 	struct naive_entry one = nothing;
+
 	if (t->naive.count == 0 || draw(t, 30) == 0)
 		return nothing;
 	/* Prefer a reservation whose window has begun, or begins soon. */
@@ -137,6 +142,7 @@ static struct op_reserve some_reserve(struct test_run *t)
 		.wait = draw(t, 3) == 0,
 		.tier = draw(t, 6) == 0 ? draw(t, 4) : 0,
 	};
+
 	if (draw(t, 30) == 0)
 		op.end = op.start + draw(t, 7) * (uint64_t)HOUR / 2;
 	if (draw(t, 100) == 0)
@@ -157,6 +163,7 @@ static void add_pair(struct test_run *t, struct tx_builder *builder)
 {
 	struct op_reserve departure = some_reserve(t),
 			  arrival = some_reserve(t);
+
 	departure.pair = arrival.pair = 1 + draw(t, 200);
 	departure.movement = draw(t, 20) ? MOVEMENT_DEPARTURE : 0;
 	arrival.movement = MOVEMENT_ARRIVAL;
@@ -184,6 +191,7 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 {
 	bool cleared = at->state == RESERVATION_CLEARED;
 	uint64_t kind = next_op(t->fixture.memory.state, &at->id);
+
 	if (cleared && draw(t, 4) == 0)
 		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
 	if (kind != OP_RESERVE && draw(t, 3))
@@ -207,6 +215,7 @@ static enum who some_signer(
 	unsigned roles = op_find(kind)->roles;
 	bool west =
 		view_equal(t->genesis->ports[at->port].name, view_text("west"));
+
 	if (draw(t, 25) == 0)
 		return (enum who)draw(t, WHO_COUNT - 1);
 	if ((roles >> ROLE_OPERATOR & 1) != 0 && draw(t, 4))
@@ -240,6 +249,7 @@ static enum who add_op_on(
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct op_source source = source_of(t);
 	size_t size = random_op(&source, kind, &at->id, body);
+
 	assert_true(size <= sizeof(t->builder.bodies[0]));
 	memcpy(t->builder.bodies[t->builder.tx.ops_count], body, size);
 	add_encoded_op(&t->builder, kind, size);
@@ -251,6 +261,7 @@ static enum who write_random_tx(struct test_run *t)
 {
 	enum who who = (enum who)draw(t, 3);
 	struct op_reservation short_op = {view_text(ports[draw(t, 5)])};
+
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, draw(t, 2));
 	if (draw(t, 8) == 0) {
 		t->builder.tx.mode = TX_MODE_ALL;
@@ -270,6 +281,7 @@ static enum who write_random_tx(struct test_run *t)
 	}
 	for (uint64_t i = draw(t, 50) ? 1 + draw(t, 3) : 60; i > 0; i--) {
 		struct op_reserve op = some_reserve(t);
+
 		if (draw(t, 15) == 0)
 			ADD_OP(&t->builder, op_reservation, &short_op);
 		else
@@ -286,6 +298,7 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 	struct block body;
 	struct tx_view tx;
 	struct receipt receipt;
+
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
 	naive_begin(&t->naive, t->now);
 	t->naive.tx_count = body.txs_count;
@@ -295,6 +308,7 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 		for (size_t k = 0; k < receipt.ops_count; k++) {
 			uint64_t code = receipt.ops[k].code;
 			uint64_t kind = tx.body.ops[k].kind;
+
 			assert_true(code_is_declared(kind, code));
 			t->ops++;
 			t->codes[code]++;
@@ -318,9 +332,11 @@ static void check_root(struct test_run *t)
 	struct record_reservation records[RESERVATIONS_MAX + 1];
 	struct state *state = t->fixture.memory.state;
 	struct hash root = state_root(state);
+
 	for (size_t port = 0; port < state_port_count(state); port++) {
 		uint64_t cursor = 0;
 		size_t count = 0;
+
 		while (state_timetable_next(
 			state, port, 0, &cursor, &records[count]))
 			count++;
@@ -363,6 +379,7 @@ static void load_snapshot(struct test_run *t)
 	struct hash root = state_root(state);
 	uint8_t *bytes = malloc(state_save_bytes(state));
 	size_t size = state_save(state, bytes);
+
 	assert_int_equal(
 		state_load(state, t->genesis, view_of(bytes, size), &root),
 		ERR_OK);
@@ -380,6 +397,7 @@ static void put_slash(struct test_run *t)
 		.height = draw(t, 9),
 		.round = draw(t, 4),
 	};
+
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	pool_put_slash(&t->fixture, &t->builder, (int)draw(t, VOTERS), &vote,
 		draw(t, 4) != 0, t->genesis);
@@ -390,6 +408,7 @@ static void put_report(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
 	struct op_know_engines op = {draw(t, 10) ? 13 : draw(t, 16)};
+
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	t->builder.tx.wallet = node->key;
 	ADD_OP(&t->builder, op_know_engines, &op);
@@ -403,6 +422,7 @@ static void put_report(struct test_run *t)
 static void put_weight(struct test_run *t)
 {
 	struct op_set_weight op = {node_keys((int)draw(t, VOTERS))->key, 1};
+
 	start_tx(&t->builder, AUTHORITY, ++t->number, t->now + MINUTE, 0);
 	ADD_OP(&t->builder, op_set_weight, &op);
 	assert_int_equal(
@@ -479,6 +499,7 @@ static void one_block(struct test_run *t)
 	struct hash root = root_of(&t->fixture);
 	time_ms then = t->now;
 	uint64_t height = chain_tip(t->fixture.chain).height;
+
 	naive_copy(&t->before, &t->naive);
 	/* Set the block's time first: the random operations depend on it. */
 	if (t->naive.earliest != 0)
@@ -540,6 +561,7 @@ TEST(domain)
 			t->codes[code]);
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
 		const struct op_kind *op = op_find(kind);
+
 		if (naive_has(kind) && t->kinds[kind] == 0)
 			fail_msg("%s was never granted", op->name);
 		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
@@ -576,8 +598,10 @@ TEST(deterministic)
 {
 	uint64_t seed = test_seed("deterministic");
 	struct hash hashes[2];
+
 	for (int i = 0; i < 2; i++) {
 		struct test_run *t = test_run_new(seed);
+
 		memset(t->fixture.memory.journal, i * 0x55,
 			CHAIN_JOURNAL_BYTES_MIN);
 		for (int block = 0; block < 200; block++)

@@ -26,13 +26,16 @@ TEST(durations)
 	static const char *const bad[] = {"", "5", "s", "-5s", "+5s", " 5s",
 		"5 s", "5S", "5sec", "1.5s", "5s ", "367d", "31622400001ms",
 		"99999999999999999999s", "1h30m"};
+
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		time_ms got = -1;
+
 		assert_int_equal(duration_parse(good[i].text, &got), ERR_OK);
 		assert_int_equal(got, good[i].ms);
 	}
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		time_ms got = -1;
+
 		assert_int_equal(duration_parse(bad[i], &got), ERR_ENCODING);
 		assert_int_equal(got, -1);
 	}
@@ -58,13 +61,16 @@ TEST(points_of_time)
 		"2026-1-31T08:30:00Z", " 2026-01-31T08:30:00Z",
 		"2026-01-31T08:30:00.1Z", "2026-01-31T08:30:00Zx",
 		"1969-12-31T23:59:59Z", "2100-01-01T00:00:00.001Z"};
+
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		time_ms got = -1;
+
 		assert_int_equal(utc_parse(good[i].text, &got), ERR_OK);
 		assert_int_equal(got, good[i].ms);
 	}
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		time_ms got = -1;
+
 		if (utc_parse(bad[i], &got) != ERR_ENCODING)
 			fail_msg("%s is a time", bad[i]);
 		assert_int_equal(got, -1);
@@ -101,6 +107,7 @@ TEST(a_time_is_written_as_it_is_read)
 {
 	char text[32];
 	time_ms got;
+
 	assert_string_equal(
 		utc_format(text, 1769848200999), "2026-01-31T08:30:00Z");
 	for (time_ms time = 0; time < 4102444800000; time += 9876543000) {

@@ -11,6 +11,7 @@ enum { EMERGENCY = 15 * MINUTE };
 static struct record_reservation record_at(const struct id *id)
 {
 	struct record_reservation record;
+
 	assert_true(state_reservation(f->memory.state, id, &record));
 	return record;
 }
@@ -28,6 +29,7 @@ TEST(refusals)
 {
 	struct flight_plan flight = take_off();
 	struct id none = {{9}};
+
 	assert_int_equal(emergency(ALICE, &none, NULL, NULL),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(
@@ -44,6 +46,7 @@ TEST(it_takes_a_pad_for_minutes)
 	const struct id *id = &flight.arrival;
 	struct id other = reserve_a_day();
 	struct record_party party;
+
 	assert_int_equal(emergency(ALICE, id, "east", "c"), 0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
 	assert_true(view_equal(record_at(id).pad, view_text("c")));
@@ -71,6 +74,7 @@ TEST(on_the_ground)
 {
 	struct flight_plan flight = plan_flight(10 * MINUTE);
 	struct id day = reserve_a_day();
+
 	assert_int_equal(emergency(BOB, &day, "west", "b"), REFUSAL_GROUNDED);
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
 		REFUSAL_GROUNDED);
@@ -91,6 +95,7 @@ TEST(after_a_clearance_to_take_off)
 		ledger_restart(&state_limits_small);
 		struct flight_plan flight = begin_flight();
 		const struct id *id = &flight.arrival;
+
 		if (i >= 2) /* the clearance has ended */
 			next_block(3 * MINUTE);
 		assert_int_equal(
@@ -123,6 +128,7 @@ TEST(after_a_clearance_to_take_off)
 TEST(on_the_pad)
 {
 	struct id id = reserve_a_day();
+
 	assert_int_equal(request_clearance(BOB, &id, 1), 0);
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(TOWER, "east", "c", &id, "X7"), 0);
@@ -142,10 +148,12 @@ TEST(one_pad_per_aircraft)
 {
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
+
 	assert_int_equal(emergency(ALICE, id, "east", "c"), 0);
 	assert_int_equal(emergency(ALICE, id, "west", "b"), 0);
 	assert_true(view_equal(record_at(id).port, view_text("west")));
 	assert_int_equal(state_live_count(f->memory.state), 1);
+
 	next_block(HOUR); /* now X1 is on a pad, too, says east */
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "c", f->now,
 		f->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
@@ -169,6 +177,7 @@ TEST(the_port_ends_it)
 		struct flight_plan flight = take_off();
 		const struct id *id = &flight.arrival;
 		struct id other = reserve_a_day();
+
 		assert_int_equal(
 			revoke_clearance(WEST_TOWER, id), REFUSAL_STATE);
 		assert_int_equal(emergency(ALICE, id, "east", "c"), 0);
@@ -196,6 +205,7 @@ TEST(a_suspended_operator_has_none)
 	struct op_declare_emergency op = {.reservation = flight.arrival,
 		.port = view_text(""),
 		.pad = view_text("")};
+
 	for (uint8_t version = 11; version >= 10; version--) {
 		f->genesis->rules = version;
 		ledger_restart(&state_limits_small);
@@ -215,6 +225,7 @@ TEST(a_full_group)
 {
 	struct flight_plan flight = take_off();
 	struct state *state = f->memory.state;
+
 	reserve_a_day();
 	state->limits.group_max = 1;
 	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
@@ -234,6 +245,7 @@ TEST(emergency_once)
 	struct id none = {{9}};
 	struct record_party party;
 	struct record_reservation record;
+
 	assert_int_equal(emergency(ALICE, &none, NULL, NULL),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(
@@ -268,6 +280,7 @@ TEST(emergency_once)
 	assert_int_equal(vacated(TOWER, "east", "c"), 0);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
 	assert_int_equal(state_of(&other), RESERVATION_CONFIRMED);
+
 	/* An emergency before the departure holds both slots until they end. */
 	flight = plan_flight(HOUR);
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);

@@ -16,6 +16,7 @@ static inline void endorse(struct certificate *certificate,
 	size_t at = certificate->endorsements_count++;
 	struct signed_checkpoint checkpoint =
 		checkpoint_sign(MESSAGE_CHECKPOINT, statement, signer, network);
+
 	for (; at > 0 &&
 		memcmp(&list[at - 1].signer, &checkpoint.signer, KEY_SIZE) > 0;
 		at--)

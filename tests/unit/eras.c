@@ -24,6 +24,7 @@ static void report(int nodes, uint64_t engines)
 static void assert_era(uint8_t engine, uint64_t since)
 {
 	struct era era = state_era(f->memory.state);
+
 	assert_int_equal(era.engine, engine);
 	assert_int_equal(era.since, since);
 }
@@ -31,6 +32,7 @@ static void assert_era(uint8_t engine, uint64_t since)
 static void assert_plan(uint8_t engine, uint64_t height)
 {
 	struct engine_plan plan = state_engine_plan(f->memory.state);
+
 	assert_int_equal(plan.engine, engine);
 	assert_int_equal(plan.height, height);
 }
@@ -61,6 +63,7 @@ TEST(there_and_back)
 	assert_plan(0, 0);
 	assert_int_equal(set_weight(0, 2), 0);
 	assert_int_equal(set_weight(0, 1), 0);
+
 	assert_int_equal(set_engine(CHAIN_ORDERED, 6), 0);
 	go_to(6);
 	assert_int_equal(set_weight(0, 1), 0);
@@ -74,6 +77,7 @@ TEST(slash_after_a_change)
 {
 	struct checkpoint_statement vote = {
 		.chain = CHAIN_ORDERED, .height = 5, .round = 3};
+
 	report(NODES, ORDERED_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	assert_int_equal(slash(1, 2, &vote), REFUSAL_ONE_VOTE);
@@ -114,6 +118,7 @@ TEST(a_node_has_not_reported)
 	assert_plan(0, 0);
 	assert_int_equal(know_engines(3, ORDERED_OR_BFT), 0);
 	assert_era(CHAIN_ORDERED, 0);
+
 	assert_int_equal(set_engine(CHAIN_ETCD, 5), 0);
 	go_to(6);
 	assert_era(CHAIN_ORDERED, 0);
@@ -156,6 +161,7 @@ TEST(refused)
 	assert_int_equal(set_engine(CHAIN_BFT, 9), REFUSAL_ENGINE);
 	assert_int_equal(set_engine(CHAIN_POW, 9), REFUSAL_ENGINE);
 	assert_plan(0, 0);
+
 	f->genesis->rules = 7;
 	ledger_restart(&state_limits_small);
 	assert_int_equal(set_engine(CHAIN_BFT, 9), REFUSAL_MALFORMED);
@@ -167,6 +173,7 @@ TEST(refused)
 TEST(when_the_nodes_change)
 {
 	const struct state *state = f->memory.state;
+
 	for (int i = 0; i < NODES; i++)
 		assert_int_equal(know_engines(i, (uint64_t)i + 1), 0);
 	for (int i = NODES; i < 9;
@@ -191,6 +198,7 @@ static void assert_copied(void)
 {
 	struct state *state = f->memory.state;
 	struct state_memory copy;
+
 	ledger_copy(&copy);
 	assert_int_equal(copy.state->era.engine, state->era.engine);
 	assert_int_equal(copy.state->era.since, state->era.since);
@@ -210,6 +218,7 @@ TEST(root_and_snapshot)
 {
 	struct state *state = f->memory.state;
 	struct hash plain = state_root(state);
+
 	assert_int_equal(snapshot_version(), 3);
 	engine_plan_set(state, (struct engine_plan){CHAIN_BFT, 3});
 	assert_int_equal(snapshot_version(), 7);
@@ -220,6 +229,7 @@ TEST(root_and_snapshot)
 	assert_int_equal(snapshot_version(), 3);
 	struct hash cancelled = state_root(state);
 	assert_true(hash_equal(&cancelled, &plain));
+
 	report(NODES, ORDERED_OR_BFT);
 	assert_int_equal(snapshot_version(), 7);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
@@ -237,6 +247,7 @@ TEST(root_and_snapshot)
 TEST(reverted)
 {
 	struct state *state = f->memory.state;
+
 	report(NODES, ORDERED_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(2);

@@ -15,6 +15,7 @@ static char body[ETCD_BODY_MAX];
 static bool has_key(const char *request, const char *key)
 {
 	char text[100], quoted[110];
+
 	sodium_bin2base64(text, sizeof(text), (const uint8_t *)key, strlen(key),
 		sodium_base64_VARIANT_ORIGINAL);
 	snprintf(quoted, sizeof(quoted), "\"key\":\"%s\"", text);
@@ -26,6 +27,7 @@ static void assert_keys(const struct etcd_request *request, const char *head,
 {
 	static const struct key self;
 	const char *at = etcd_view_body(body, "p/", request);
+
 	assert_true(has_key(at, head) && has_key(at, leader));
 	at = etcd_put_body(body, "p/", request, view_text("block"));
 	assert_true(has_key(at, head) && has_key(at, leader));
@@ -38,6 +40,7 @@ static void assert_keys(const struct etcd_request *request, const char *head,
 TEST(keys_of_an_era)
 {
 	struct etcd_request request = {.from = 3};
+
 	assert_keys(&request, "p/head", "p/leader");
 	request.since = request.from = 7;
 	assert_keys(&request, "p/head/0000000000000007",
@@ -50,6 +53,7 @@ TEST(the_first_block_of_an_era)
 {
 	struct etcd_request request = {.since = 7, .from = 7};
 	const char *value = "\"target\":\"VALUE\"";
+
 	assert_null(strstr(
 		etcd_put_body(body, "p/", &request, view_text("8")), value));
 	request.from = 8;
@@ -65,6 +69,7 @@ static struct etcd_answer read_empty(const struct etcd_request *request)
 	cJSON *answer = cJSON_Parse("{\"responses\":[{},{},{}]}");
 	struct etcd_result *result =
 		etcd_read_view(answer, "p/", request, &lease, why);
+
 	assert_non_null(result);
 	struct etcd_answer read = result->answer;
 	free(result);
@@ -79,6 +84,7 @@ TEST(no_head_yet)
 {
 	struct etcd_request request = {.since = 7, .from = 7, .hash = {{9}}};
 	struct etcd_answer answer = read_empty(&request);
+
 	assert_int_equal(answer.head, 7);
 	assert_true(hash_equal(&answer.head_hash, &request.hash));
 	request.from = 8;
@@ -95,6 +101,7 @@ static const char *refusal(const char *head, const char *term)
 	char value[200], json[600];
 	uint64_t lease;
 	const struct etcd_request request = {.since = 7, .from = 7};
+
 	sodium_bin2base64(value, sizeof(value), (const uint8_t *)head,
 		strlen(head), sodium_base64_VARIANT_ORIGINAL);
 	snprintf(json, sizeof(json),
@@ -136,6 +143,7 @@ TEST(no_answer_of_etcd)
 	uint64_t lease;
 	char why[ETCD_WHY_MAX] = "";
 	cJSON *answer = cJSON_Parse("{\"responses\":{\"a\":1}}");
+
 	assert_null(etcd_read_view(answer, "p/", &request, &lease, why));
 	assert_true(why[0] != '\0');
 	cJSON_Delete(answer);

@@ -37,6 +37,7 @@ static struct test_run *test_run_new(void)
 	struct test_run *t = calloc(1, sizeof(*t));
 	struct evaluator *evaluator = &t->evaluator;
 	char why[WHY_MAX];
+
 	t->genesis = genesis_new();
 	chain_fixture_open(&t->maker, t->genesis, &state_limits_default);
 	directory_make(t->directory);
@@ -70,6 +71,7 @@ static void put(struct test_run *t, bool forged)
 {
 	uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
+
 	start_tx(&t->builder, ALICE, ++t->number, T0 + MINUTE, TX_MODE_ALL);
 	add_reservation(&t->builder, "east");
 	size_t size = tx_sign(
@@ -86,6 +88,7 @@ static void put(struct test_run *t, bool forged)
 static bool execute(struct test_run *t, bool forged)
 {
 	uint64_t height = chain_tip(t->maker.chain).height + 1;
+
 	for (int i = 1; i <= MANY; i++)
 		put(t, forged && i == MANY);
 	struct block_ref block =
@@ -99,6 +102,7 @@ static uint64_t snapshot_height(struct test_run *t)
 {
 	struct block_ref head;
 	struct view snapshot;
+
 	if (!archive_snapshot(t->evaluator.archive, &head, &t->genesis->network,
 		    &snapshot))
 		return 0;
@@ -109,6 +113,7 @@ static uint64_t snapshot_height(struct test_run *t)
 TEST(signed)
 {
 	struct test_run *t = test_run_new();
+
 	for (int i = 0; i < BLOCKS; i++)
 		assert_true(execute(t, false));
 	assert_true(signatures_wait(&t->evaluator));
@@ -123,6 +128,7 @@ TEST(signed)
 TEST(forged)
 {
 	struct test_run *t = test_run_new();
+
 	for (int i = 0; i < 3; i++)
 		assert_true(execute(t, false));
 	execute_save(&t->evaluator, true);
@@ -141,6 +147,7 @@ TEST(forged)
 TEST(forged_on_a_quiet_ledger)
 {
 	struct test_run *t = test_run_new();
+
 	execute(t, true);
 	execute_save(&t->evaluator, false);
 	assert_int_equal(t->evaluator.alarm, ERR_ROOT);
@@ -152,6 +159,7 @@ TEST(forged_on_a_quiet_ledger)
 TEST(no_state_is_stored_after_an_alarm)
 {
 	struct test_run *t = test_run_new();
+
 	assert_true(execute(t, false));
 	execute_save(&t->evaluator, true);
 	assert_true(execute(t, false));
@@ -167,6 +175,7 @@ static void archive_three(struct archive *archive, uint64_t height)
 	struct moves *moves = calloc(1, sizeof(*moves));
 	struct block_ref block = {.header = {.height = height}};
 	const char *const ports[] = {"east", "west", "east"};
+
 	moves->count = 3;
 	for (size_t i = 0; i < 3; i++) {
 		struct record_reservation *record = &moves->items[i].record;
@@ -188,6 +197,7 @@ static uint64_t read_all(struct archive *archive, char kind, struct view name)
 	struct history_entry entries[2];
 	uint64_t last = 0, sum = 0;
 	bool more = true;
+
 	struct view listed = archive_prefix(prefix, kind, name);
 	while (more) {
 		size_t count =
@@ -211,6 +221,7 @@ static void damage_file(const char *path, enum damage damage)
 	static uint8_t bytes[1 << 20];
 	int file = open(path, O_WRONLY);
 	off_t size = lseek(file, 0, SEEK_END);
+
 	assert_true(size > 0 && size < (off_t)sizeof(bytes));
 	memset(bytes, damage == GARBAGE ? 0xa5 : 0, sizeof(bytes));
 	if (damage == EMPTY || damage == CUT)
@@ -234,6 +245,7 @@ static void use_archive(void *argument)
 	struct view listed = archive_prefix(prefix, 'w', alice);
 	char why[WHY_MAX];
 	bool more = true;
+
 	if (archive_open(&archive, t->data, why) != ERR_OK)
 		_exit(1);
 	while (more)
@@ -251,6 +263,7 @@ TEST(a_damaged_archive_is_made_again)
 		struct test_run *t = test_run_new();
 		char path[PATH_SIZE];
 		int code;
+
 		for (uint64_t height = 1; height <= BLOCKS; height++)
 			archive_three(t->evaluator.archive, height);
 		archive_commit(t->evaluator.archive, &t->evaluator.replay.head,
@@ -271,6 +284,7 @@ static enum err restart(struct test_run *t)
 {
 	struct evaluator *evaluator = &t->evaluator;
 	char why[WHY_MAX];
+
 	archive_close(&evaluator->archive);
 	replay_close(&evaluator->replay);
 	enum err err = archive_open(&evaluator->archive, t->data, why);
@@ -281,6 +295,7 @@ static enum err restart(struct test_run *t)
 TEST(a_damaged_state_is_made_again)
 {
 	struct test_run *t = test_run_new();
+
 	assert_true(execute(t, false));
 	execute_save(&t->evaluator, true);
 	assert_int_equal(restart(t), ERR_OK);
@@ -300,6 +315,7 @@ TEST(history_is_read_before_it_is_durable)
 	struct archive *archive = t->evaluator.archive, *second;
 	struct view alice = view_of(keys_of(ALICE)->key.bytes, KEY_SIZE);
 	char why[WHY_MAX];
+
 	assert_int_equal(archive_open(&second, t->data, why), ERR_IN_USE);
 	archive_three(archive, 1);
 	assert_int_equal(read_all(archive, 'w', alice), 1 + 2 + 3);
@@ -320,11 +336,13 @@ TEST(an_archive_can_fill_its_disk)
 	uint64_t largest = 0;
 	char line[4096];
 	FILE *maps = fopen("/proc/self/maps", "r");
+
 	assert_non_null(maps);
 	while (fgets(line, sizeof(line), maps) != NULL) {
 		char *end;
 		uint64_t from = strtoull(line, &end, 16);
 		uint64_t size = strtoull(end + 1, NULL, 16) - from;
+
 		if (strstr(line, "data.mdb") != NULL && size > largest)
 			largest = size;
 	}

@@ -21,6 +21,7 @@ static void listen_for_queries(struct evaluator *evaluator)
 {
 	struct server *server = &evaluator->server;
 	struct perch_node *node = &net.config_evaluator;
+
 	server->self = evaluator->self;
 	server->network = &net.chain.network;
 	enum err err = bus_open(&evaluator->bus, evaluator->self);

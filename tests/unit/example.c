@@ -18,6 +18,7 @@
 static void assert_value(const void *bytes, size_t size, const char *label)
 {
 	struct vector vector;
+
 	vectors_find(&vector, "", label);
 	assert_int_equal(size, vector.size);
 	assert_memory_equal(bytes, vector.bytes, size);
@@ -26,6 +27,7 @@ static void assert_value(const void *bytes, size_t size, const char *label)
 static void pair_of(struct keypair *out, const char *label)
 {
 	struct vector vector;
+
 	vectors_find(&vector, "", label);
 	assert_int_equal(vector.size, 32);
 	keypair_from_seed(out, vector.bytes);
@@ -34,6 +36,7 @@ static void pair_of(struct keypair *out, const char *label)
 static void network_of(struct hash *out)
 {
 	struct vector vector;
+
 	vectors_find(&vector, "", "network");
 	assert_int_equal(vector.size, sizeof(out->bytes));
 	memcpy(out->bytes, vector.bytes, vector.size);
@@ -48,6 +51,7 @@ TEST(keys)
 {
 	struct keypair wallet, node;
 	struct curve_pair curve;
+
 	pair_of(&wallet, "wallet_seed");
 	pair_of(&node, "node_seed");
 	assert_value(wallet.key.bytes, KEY_SIZE, "wallet_key");
@@ -67,6 +71,7 @@ static void check_envelope(const char *label, const char *seed)
 	struct hash network;
 	const char *type;
 	uint8_t bytes[VECTOR_BYTES_MAX];
+
 	network_of(&network);
 	pair_of(&pair, seed);
 	vectors_find(&vector, "envelope", label);
@@ -99,6 +104,7 @@ TEST(tx_hash)
 {
 	struct vector body;
 	struct hash hash;
+
 	vectors_find(&body, "tx", "pair");
 	hash = hash_bytes(view_of_vector(&body));
 	assert_value(hash.bytes, HASH_SIZE, "tx_hash");
@@ -111,6 +117,7 @@ TEST(block)
 	struct header header;
 	struct keypair node;
 	struct hash network, hash;
+
 	network_of(&network);
 	pair_of(&node, "node_seed");
 	vectors_find(&vector, "block", "height_1");
@@ -141,6 +148,7 @@ TEST(proof)
 	struct header header;
 	struct hash leaf, live, ports, root;
 	uint8_t port[RECORD_PORT_BYTES_MAX + HASH_SIZE];
+
 	vectors_find(&vector, "proof", "narita");
 	assert_int_equal(proof_decode(&proof, view_of_vector(&vector)), ERR_OK);
 	assert_int_equal(header_decode(&header, proof.header), ERR_OK);
@@ -169,8 +177,10 @@ TEST(merkle)
 {
 	uint8_t item[8];
 	char label[] = "merkle_root_0";
+
 	for (size_t count = 0; count < 8; count++) {
 		struct hash leaves[8], root;
+
 		for (size_t i = 0; i < count; i++) {
 			memset(item, (int)i, i);
 			leaves[i] = merkle_leaf(view_of(item, i));

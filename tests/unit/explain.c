@@ -61,6 +61,7 @@ static struct view envelope_of(enum message_type type, struct view body)
 {
 	struct envelope envelope = {.version = 1, .type = type, .body = body};
 	size_t size = envelope_encode(frame, sizeof(frame), &envelope);
+
 	assert_true(size > 0);
 	return view_of(frame, size);
 }
@@ -68,6 +69,7 @@ static struct view envelope_of(enum message_type type, struct view body)
 static void expect_text(struct view bytes, enum err err, const char *expected)
 {
 	char text[EXPLAIN_TEXT_SIZE];
+
 	assert_true(explain_frame(text, bytes, err));
 	assert_string_equal(text, expected);
 }
@@ -75,8 +77,10 @@ static void expect_text(struct view bytes, enum err err, const char *expected)
 TEST(a_query)
 {
 	uint8_t body[64];
+
 	for (size_t i = 0; i < sizeof(queries) / sizeof(queries[0]); i++) {
 		size_t size = strlen(queries[i].hex) / 2;
+
 		assert_int_equal(
 			hex_decode(body, size, queries[i].hex), ERR_OK);
 		expect_text(
@@ -90,6 +94,7 @@ TEST(bytes_and_texts)
 {
 	static const uint8_t as_text[] = {0x95, 1, 17, 0xd9, 32, 'k'};
 	static uint8_t timetable[64] = {0x92, 0xd9, 33};
+
 	expect_text(view_of(as_text, sizeof(as_text)), ERR_ENCODING,
 		"byte 3 of the envelope is d9: a text, but `sender` is bytes");
 	memset(timetable + 3, 'x', 33);
@@ -116,14 +121,17 @@ TEST(an_operation)
 {
 	struct vector vector;
 	uint8_t body[1024];
+
 	vectors_find(&vector, "envelope", "tx");
 	struct submit submit = {.tx = view_of(vector.bytes, vector.size)};
 	uint8_t *port = memmem(vector.bytes, vector.size, "narita", 6);
+
 	assert_non_null(port);
 	size_t size = submit_encode(body, sizeof(body), &submit);
 	char text[EXPLAIN_TEXT_SIZE];
 	struct view good = envelope_of(MESSAGE_SUBMIT, view_of(body, size));
 	assert_false(explain_frame(text, good, ERR_ENCODING));
+
 	port[-1] = 0xc0;
 	size = submit_encode(body, sizeof(body), &submit);
 	expect_text(envelope_of(MESSAGE_SUBMIT, view_of(body, size)),
@@ -138,6 +146,7 @@ TEST(an_operation)
 TEST(a_later_release)
 {
 	struct vector vector;
+
 	vectors_find(&vector, "hello", "greatest");
 	vector.bytes[0]++;
 	vector.bytes[vector.size] = 0xc3;

@@ -10,6 +10,7 @@ static uint64_t serve(
 	struct fair_queue *queue, size_t account, uint64_t cost, uint64_t now)
 {
 	uint64_t count = 0;
+
 	while (fair_queue_is_due(queue, ID, account, now)) {
 		fair_queue_charge(queue, account, cost, now);
 		fair_queue_pause(queue, account, now);
@@ -25,6 +26,7 @@ TEST(pauses)
 	struct fair_queue *queue = fair_queue_new();
 	enum { FLOODER = 1, OTHER };
 	uint64_t cost = 500, served = 0, bursts = 0;
+
 	assert_int_equal(
 		serve(queue, FLOODER, cost, START), FAIR_KEY_BURST / cost + 1);
 	for (uint64_t at = 0; at < 10000000; at += 1000) {

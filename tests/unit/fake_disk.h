@@ -65,6 +65,7 @@ static inline struct fake_disk *fake_disk_new(uint64_t seed)
 {
 	struct fake_disk *fake = mmap(NULL, sizeof(*fake),
 		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
 	CHECK(fake != MAP_FAILED);
 	random_seed(&fake->random, seed);
 	fake->history_count = 1;
@@ -74,6 +75,7 @@ static inline struct fake_disk *fake_disk_new(uint64_t seed)
 static void fake_disk_clear(struct fake_disk *fake)
 {
 	struct random random = fake->random;
+
 	for (size_t i = 0; i < FAKE_FILES; i++)
 		if (fake->files[i].used)
 			memset(&fake->files[i], 0, sizeof(fake->files[i]));
@@ -110,6 +112,7 @@ static struct fake_name *fake_find(struct fake_disk *fake, const char *name)
 static void fake_collect(struct fake_disk *fake)
 {
 	bool named[FAKE_FILES] = {false};
+
 	for (size_t i = 0; i < fake->names.count; i++)
 		named[fake->names.items[i].file] = true;
 	for (size_t h = 0; h < fake->history_count; h++)
@@ -133,6 +136,7 @@ static void fake_keep_sector(
 {
 	struct random *random = &from->random;
 	size_t size = DISK_SECTOR;
+
 	if (from->tears || random_chance(random, 30))
 		size = 8 * random_below(random, DISK_SECTOR / 8);
 	memcpy(out, now, size);
@@ -144,6 +148,7 @@ static inline void fake_disk_cut(
 	struct fake_disk *from, struct fake_disk *to, unsigned keep)
 {
 	struct random *random = &from->random;
+
 	fake_disk_clear(to);
 	to->names =
 		from->history[keep ? random_below(random, from->history_count)
@@ -152,6 +157,7 @@ static inline void fake_disk_cut(
 		int i = to->names.items[n].file;
 		const struct fake_file *in = &from->files[i];
 		struct fake_file *out = &to->files[i];
+
 		out->used = true;
 		out->size = random_chance(random, keep) ? in->size
 							: in->durable_size;
@@ -176,6 +182,7 @@ static inline void fake_disk_cut(
 static inline void fake_disk_crash(struct fake_disk *from, struct fake_disk *to)
 {
 	unsigned keep = (unsigned)random_below(&from->random, 6) * 333;
+
 	if (from->tears)
 		keep = 1000;
 	if (keep <= 1000) {
@@ -201,6 +208,7 @@ static int fake_open(void *context, const char *name, bool make)
 	struct fake_name *found = fake_find(fake, name);
 	int error;
 	int i = 0;
+
 	if (!make)
 		return found ? found->file : -ENOENT;
 	error = fake_step(fake);
@@ -239,6 +247,7 @@ static ssize_t fake_read(
 {
 	struct fake_disk *fake = context;
 	const struct fake_file *in = &fake->files[file];
+
 	if (fake->short_writes && random_chance(&fake->random, 50))
 		return -EINTR;
 	if (offset >= in->size)
@@ -256,6 +265,7 @@ static ssize_t fake_write(
 	struct fake_disk *fake = context;
 	struct fake_file *out = &fake->files[file];
 	int error = fake_step(fake);
+
 	if (error)
 		return error;
 	if (fake->short_writes && random_chance(&fake->random, 50))
@@ -275,6 +285,7 @@ static int fake_reserve(void *context, int file, uint64_t size)
 {
 	struct fake_disk *fake = context;
 	int error = fake_step(fake);
+
 	if (error)
 		return error;
 	if (fake->fail_reserve)
@@ -288,6 +299,7 @@ static int fake_reserve(void *context, int file, uint64_t size)
 static int64_t fake_size(void *context, int file)
 {
 	const struct fake_disk *fake = context;
+
 	return fake->files[file].size;
 }
 
@@ -296,6 +308,7 @@ static int fake_sync(void *context, int file)
 	struct fake_disk *fake = context;
 	struct fake_file *out = &fake->files[file];
 	int error = fake_step(fake);
+
 	if (error || fake->ignores_sync)
 		return error;
 	for (size_t s = 0; s < FAKE_SECTORS; s++) {
@@ -313,6 +326,7 @@ static int fake_remove(void *context, const char *name)
 	struct fake_disk *fake = context;
 	struct fake_name *found = fake_find(fake, name);
 	int error = fake_step(fake);
+
 	if (error)
 		return error;
 	if (!found)
@@ -328,6 +342,7 @@ static int fake_rename(void *context, const char *from, const char *to)
 	struct fake_name *old = fake_find(fake, to);
 	struct fake_name *found = fake_find(fake, from);
 	int error = fake_step(fake);
+
 	if (error)
 		return error;
 	if (!found)
@@ -343,6 +358,7 @@ static int fake_sync_names(void *context)
 {
 	struct fake_disk *fake = context;
 	int error = fake_step(fake);
+
 	if (error || fake->ignores_sync)
 		return error;
 	fake->history[0] = fake->names;
@@ -354,6 +370,7 @@ static int fake_sync_names(void *context)
 static int fake_list(void *context, char (*names)[DISK_NAME_MAX], size_t max)
 {
 	const struct fake_disk *fake = context;
+
 	for (size_t i = 0; i < fake->names.count && i < max; i++)
 		memcpy(names[i], fake->names.items[i].text, DISK_NAME_MAX);
 	return (int)fake->names.count;
@@ -369,6 +386,7 @@ static int fake_space(void *context, struct disk_space *out)
 static uint64_t fake_identity(void *context, int file)
 {
 	const struct fake_disk *fake = context;
+
 	(void)file;
 	return fake->identity;
 }
@@ -396,6 +414,7 @@ static inline struct disk fake_disk_of(struct fake_disk *fake)
 		.space = fake_space,
 		.shut = fake_shut,
 	};
+
 	return (struct disk){.ops = &ops, .context = fake, .where = "fake"};
 }
 

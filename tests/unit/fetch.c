@@ -18,6 +18,7 @@ static const struct hash network = {{1}};
 static void start(struct fetch *fetch, struct bus_socket **server, time_ms now)
 {
 	static const struct signers none;
+
 	*server = bind_server(BUS_REQUEST_SERVER);
 	memset(fetch, 0, sizeof(*fetch));
 	enum err err = fetch_start(fetch, fixture.buses[ALICE],
@@ -37,6 +38,7 @@ TEST(a_silent_peer_is_given_up)
 	struct bus_socket *server;
 	struct fetch fetch;
 	time_ms now = 1000;
+
 	start(&fetch, &server, now);
 	for (; now < 1000 + FETCH_SILENT_MS; now += 100)
 		assert_int_equal(work(&fetch, now), ERR_BUSY);
@@ -57,6 +59,7 @@ static void answer(struct bus_socket *server, uint64_t offset)
 		.offset = offset,
 		.bytes = view_text("x"),
 	};
+
 	if (offset == 0) {
 		chunk.header = view_text("header");
 		chunk.signature = view_of(signature.bytes, SIGNATURE_SIZE);
@@ -75,6 +78,7 @@ TEST(a_slow_peer_is_given_time)
 	struct bus_socket *server;
 	struct fetch fetch;
 	time_ms now = 1000;
+
 	start(&fetch, &server, now);
 	fetch.is_certified = true;
 	fetch.hash = hash_bytes(view_text("header"));

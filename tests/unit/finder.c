@@ -63,6 +63,7 @@ TEST(where_a_node_listens)
 		{"tcp://localhost:7003", "tcp://127.0.0.1:7003"},
 		{"tcp://[::1]:7003", "tcp://[::1]:7003"},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char out[ENDPOINT_SIZE];
 		endpoint_to_listen(out, view_text(cases[i][0]));

@@ -14,6 +14,7 @@ static struct fleet fleet;
 static struct vehicle *add(uint8_t system, const char *aircraft, int home)
 {
 	struct vehicle *vehicle = &fleet.vehicles[fleet.vehicle_count++];
+
 	*vehicle = (struct vehicle){.system = system, .home = home};
 	snprintf(vehicle->aircraft, sizeof(vehicle->aircraft), "%s", aircraft);
 	return vehicle;
@@ -40,6 +41,7 @@ static void report_at(int32_t latitude, enum landed landed, time_ms how_long)
 static enum pad_is pad_is(void)
 {
 	struct pad_state state;
+
 	fleet_pad_state(&fleet, PAD, &state);
 	return state.is;
 }
@@ -48,6 +50,7 @@ static enum pad_is pad_is(void)
 static struct fleet_pad *begin_arrival(void)
 {
 	struct fleet_pad *pad = &fleet.pads[PAD];
+
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	add(1, "JA01", PAD);
 	report(IN_AIR, 3 * SECOND);
@@ -63,6 +66,7 @@ static struct fleet_pad *begin_arrival(void)
 TEST(a_bounce)
 {
 	struct fleet_pad *pad = begin_arrival();
+
 	report(LANDING, 5 * SECOND);
 	assert_int_equal(pad_is(), PAD_EMPTY);
 	report(ON_GROUND, SECOND);
@@ -81,6 +85,7 @@ TEST(a_bounce)
 TEST(landing_for_ever)
 {
 	struct fleet_pad *pad = begin_arrival();
+
 	report(LANDING, 60 * SECOND);
 	assert_int_equal(pad_is(), PAD_EMPTY);
 	pad->is_cleared = false;
@@ -143,6 +148,7 @@ TEST(an_old_position)
 TEST(a_wrong_position)
 {
 	const int32_t pad = 350000000, far = 350010000;
+
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] =
 		(struct fleet_pad){.has_position = true, .latitude = pad};
@@ -164,6 +170,7 @@ TEST(a_wrong_position)
 TEST(a_wrong_position_at_touchdown)
 {
 	const int32_t pad = 350000000, far = 350010000;
+
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
 	fleet.pads[PAD] =
 		(struct fleet_pad){.has_position = true, .latitude = pad};

@@ -12,6 +12,7 @@ TEST(flight)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct detail_clearance detail;
 	struct record_reservation record;
+
 	next_block(HOUR);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 7), 0);
 	assert_true(
@@ -33,6 +34,7 @@ TEST(flight)
 	assert_int_equal(detail.until, f->now + MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_CLEARED);
 	assert_int_equal(state_deadline(f->memory.state), f->now + MINUTE);
+
 	next_block(MINUTE - 1);
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
@@ -42,6 +44,7 @@ TEST(flight)
 	assert_true(
 		state_reservation(f->memory.state, &flight.arrival, &record));
 	assert_int_equal(record.flags, RECORD_AIRBORNE);
+
 	next_block(9 * MINUTE + 1);
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(
@@ -63,6 +66,7 @@ TEST(request)
 {
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
+
 	assert_int_equal(request_clearance(ALICE, &none, 1),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(request_clearance(BOB, &flight.departure, 1),
@@ -73,12 +77,14 @@ TEST(request)
 	assert_int_equal(
 		request_clearance(ALICE, &flight.departure, 5), REFUSAL_NONCE);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 6), 0);
+
 	/* An aircraft other than the reservation's is refused. */
 	struct op_request_clearance op = {.reservation = flight.departure,
 		.nonce = 8,
 		.aircraft = view_text("X2")};
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
 	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT);
+
 	/* If a reservation has no aircraft, the request must name one that is
 	 * not reserved elsewhere at that time. */
 	assert_int_equal(reserve(ALICE, "east", "c", flight.leaves,
@@ -96,6 +102,7 @@ TEST(request)
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "north", "a", flight.leaves,
 		flight.leaves + MINUTE, "X2", 0, MOVEMENT_ANY);
 	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+
 	next_block(HOUR);
 	assert_int_equal(
 		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), 0);
@@ -108,6 +115,7 @@ TEST(clear_guards)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
 	const struct id *id = &flight.departure;
+
 	assert_int_equal(clear(TOWER, &none, 1), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(clear(WEST_TOWER, id, 1), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(clear(ALICE, id, 1), REFUSAL_ROLE);
@@ -119,6 +127,7 @@ TEST(clear_guards)
 	next_block(HOUR - 1);
 	assert_int_equal(clear(TOWER, id, 1), REFUSAL_WINDOW);
 	next_block(1);
+
 	struct op_clear op = good_clear(id, 1);
 	op.nonce = 2;
 	assert_int_equal(clear_with(TOWER, &op), REFUSAL_NONCE);
@@ -127,6 +136,7 @@ TEST(clear_guards)
 	assert_int_equal(clear_with(TOWER, &op), REFUSAL_WINDOW);
 	op.until = (uint64_t)(f->now + 5 * MINUTE + 1);
 	assert_int_equal(clear_with(TOWER, &op), REFUSAL_WINDOW);
+
 	op = good_clear(id, 1);
 	op.measured = (uint64_t)(f->now - 5001);
 	assert_int_equal(clear_with(TOWER, &op), REFUSAL_PAD_STALE);
@@ -154,6 +164,7 @@ TEST(arrival_guards)
 {
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
+
 	/* An unexpected aircraft lands and stands on the pad. */
 	assert_int_equal(landed(WEST_TOWER, "west", "b", NULL, "Z"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
@@ -177,6 +188,7 @@ TEST(arrival_guards)
 TEST(group)
 {
 	time_ms at = f->now + HOUR;
+
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", at, at + MINUTE,
 		"X1", 0, MOVEMENT_ANY);
 	assert_int_equal(submit_op(), 0);
@@ -202,6 +214,7 @@ TEST(party_down)
 	struct flight_plan flight = plan_flight(HOUR);
 	uint32_t party =
 		table_find(&f->memory.state->parties, &keys_of(ALICE)->key);
+
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	next_block(HOUR);
 	state_party_at(f->memory.state, party)->up = false;
@@ -214,6 +227,7 @@ TEST(party_down)
 TEST(old_request)
 {
 	struct flight_plan flight = plan_flight(HOUR);
+
 	time_ms later = f->now + 3 * HOUR;
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", later,
 		later + MINUTE, "X1", 0, MOVEMENT_DEPARTURE);
@@ -248,12 +262,14 @@ TEST(revoking)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
 	const struct id *id = &flight.departure;
+
 	next_block(HOUR);
 	assert_int_equal(
 		revoke_clearance(TOWER, &none), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(revoke_clearance(TOWER, id), REFUSAL_STATE);
 	for (uint64_t i = 1; i <= 2; i++) {
 		enum who who = i == 1 ? TOWER : AUTHORITY;
+
 		assert_int_equal(request_clearance(ALICE, id, i), 0);
 		assert_int_equal(clear(TOWER, id, 1), 0);
 		assert_int_equal(revoke_clearance(WEST_TOWER, id),
@@ -270,6 +286,7 @@ TEST(revoking)
 TEST(expiry)
 {
 	struct flight_plan flight = begin_flight();
+
 	next_block(MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
 	/* A departure without a clearance is recorded: it did happen. */
@@ -296,6 +313,7 @@ TEST(expiry)
 TEST(fact_guards)
 {
 	struct flight_plan flight = plan_flight(HOUR);
+
 	assert_int_equal(
 		departed(ALICE, "east", "a", NULL, "X1"), REFUSAL_ROLE);
 	assert_int_equal(landed(WEST_TOWER, "east", "a", NULL, "X1"),
@@ -329,6 +347,7 @@ TEST(fact_guards)
 static struct flight_plan land_in_an_outage(void)
 {
 	struct flight_plan flight;
+
 	ledger_restart(&state_limits_small);
 	flight = take_off();
 	next_block(10 * MINUTE);
@@ -344,6 +363,7 @@ TEST(a_landing_is_reported_late)
 {
 	struct flight_plan flight = land_in_an_outage();
 	time_ms until = f->now - 2 * HOUR + MINUTE;
+
 	assert_int_equal(landed_at(until - 1, WEST_TOWER, "west", "b",
 				 &flight.arrival, "X1"),
 		0);
@@ -357,6 +377,7 @@ TEST(a_landing_is_reported_late)
 	struct id id = granted_id();
 	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
 	assert_int_equal(clear(WEST_TOWER, &id, MOVEMENT_DEPARTURE), 0);
+
 	flight = land_in_an_outage();
 	until = f->now - 2 * HOUR + MINUTE;
 	assert_int_equal(landed_at(until, WEST_TOWER, "west", "b",
@@ -390,6 +411,7 @@ TEST(a_take_off_is_reported_late)
 {
 	struct flight_plan flight = begin_flight();
 	time_ms at = f->now;
+
 	next_block(2 * MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
 	assert_int_equal(
@@ -400,6 +422,7 @@ TEST(a_take_off_is_reported_late)
 	next_block(8 * MINUTE);
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(clear(WEST_TOWER, &flight.arrival, 2), 0);
+
 	/* A clearance that was revoked does not count. */
 	ledger_restart(&state_limits_small);
 	flight = begin_flight();

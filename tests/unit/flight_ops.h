@@ -22,6 +22,7 @@ UNUSED static struct flight_plan plan_flight(time_ms from)
 		.leaves = f->now + from,
 		.lands = f->now + from + 10 * MINUTE,
 	};
+
 	new_flight_tx(TX_MODE_ALL, flight.leaves, flight.lands, "X1");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
 	flight.departure = receipt_id(&f->result.receipt, 0);
@@ -33,6 +34,7 @@ UNUSED static uint64_t request_clearance(
 	enum who who, const struct id *id, uint64_t nonce)
 {
 	struct op_request_clearance op = {.reservation = *id, .nonce = nonce};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_request_clearance, &op);
 	return submit_op();
 }
@@ -49,6 +51,7 @@ UNUSED static struct op_clear good_clear(const struct id *id, uint64_t movement)
 							    : PAD_EMPTY,
 		.measured = (uint64_t)f->now,
 	};
+
 	if (!state_reservation(f->memory.state, id, &record))
 		return op;
 	op.nonce = record.nonce;
@@ -69,12 +72,14 @@ UNUSED static uint64_t clear(
 	enum who who, const struct id *id, uint64_t movement)
 {
 	struct op_clear op = good_clear(id, movement);
+
 	return clear_with(who, &op);
 }
 
 UNUSED static uint64_t revoke_clearance(enum who who, const struct id *id)
 {
 	struct op_revoke op = {.reservation = *id};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_revoke, &op);
 	return submit_op();
 }
@@ -84,6 +89,7 @@ UNUSED static uint64_t revoke_clearance(enum who who, const struct id *id)
 UNUSED static struct detail_fact fact_detail(void)
 {
 	struct detail_fact detail;
+
 	assert_int_equal(
 		detail_fact_decode(&detail, f->result.receipt.ops[0].details),
 		ERR_OK);
@@ -101,6 +107,7 @@ UNUSED static uint64_t departed_at(time_ms time, enum who who, const char *port,
 		.aircraft = view_text(aircraft),
 		.time = (uint64_t)time,
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_departed, &op);
 	return submit_op();
 }
@@ -122,6 +129,7 @@ UNUSED static uint64_t landed_at(time_ms time, enum who who, const char *port,
 		.aircraft = view_text(aircraft),
 		.time = (uint64_t)time,
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_landed, &op);
 	return submit_op();
 }
@@ -139,6 +147,7 @@ UNUSED static uint64_t vacated(enum who who, const char *port, const char *pad)
 		.pad = view_text(pad),
 		.time = (uint64_t)f->now,
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_vacated, &op);
 	return submit_op();
 }
@@ -147,6 +156,7 @@ UNUSED static uint64_t vacated(enum who who, const char *port, const char *pad)
 UNUSED static uint64_t state_of(const struct id *id)
 {
 	struct record_reservation record;
+
 	return state_reservation(f->memory.state, id, &record)
 		       ? record.state
 		       : RESERVATION_NONE;
@@ -156,6 +166,7 @@ UNUSED static struct record_pad pad_at(const char *port, size_t pad)
 {
 	struct record_port record;
 	size_t index;
+
 	assert_true(state_port_find(f->memory.state, view_text(port), &index));
 	state_port_at(f->memory.state, index, &record);
 	return record.pads[pad];
@@ -165,6 +176,7 @@ UNUSED static struct record_pad pad_at(const char *port, size_t pad)
 UNUSED static struct flight_plan begin_flight(void)
 {
 	struct flight_plan flight = plan_flight(HOUR);
+
 	next_block(HOUR);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(
@@ -176,6 +188,7 @@ UNUSED static struct flight_plan begin_flight(void)
 UNUSED static struct flight_plan take_off(void)
 {
 	struct flight_plan flight = begin_flight();
+
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 	return flight;

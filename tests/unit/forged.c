@@ -18,6 +18,7 @@ struct forgery {
 static struct forgery *forgery_new(void)
 {
 	struct forgery *f = calloc(1, sizeof(*f));
+
 	f->genesis = genesis_new();
 	f->builder = malloc(sizeof(*f->builder));
 	f->body = malloc(sizeof(*f->body));
@@ -55,6 +56,7 @@ static enum err connect_forged(struct forgery *f, bool fix_roots)
 	struct block_ref block;
 	struct hash before = root_of(&f->checker);
 	struct chain_tip tip = chain_tip(f->checker.chain);
+
 	if (fix_roots) {
 		f->header.tx_root =
 			block_items_root(body->txs, body->txs_count);
@@ -88,6 +90,7 @@ static struct view signed_tx(struct forgery *f)
 {
 	static uint8_t bytes[2][TX_BYTES_MAX];
 	static size_t next;
+
 	next = !next;
 	size_t size = tx_sign(bytes[next], &f->builder->tx, keys_of(ALICE),
 		&f->genesis->network);
@@ -99,6 +102,7 @@ TEST(forged_header)
 {
 	struct forgery *f = forgery_new();
 	struct header good = f->header;
+
 	f->header.chain = 1;
 	assert_int_equal(connect_forged(f, false), ERR_PARENT);
 	f->header = good;
@@ -136,6 +140,7 @@ TEST(forged_body)
 	struct block good = *body;
 	struct receipt receipt;
 	uint8_t bytes[1000];
+
 	/* A receipt with a false code is refused. */
 	assert_int_equal(receipt_decode(&receipt, body->receipts[1]), ERR_OK);
 	receipt.ops[0].code = REFUSAL_QUOTA;

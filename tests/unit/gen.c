@@ -33,6 +33,7 @@ static void check_cuts(
 {
 	for (size_t i = 0; i < size && i < POSITIONS_MAX; i++) {
 		struct view cut = view_of(sample, position(random, i, size));
+
 		assert_int_not_equal(
 			wire_check(rule, cut, again, sizeof(again)), ERR_OK);
 	}
@@ -48,6 +49,7 @@ static void check_changes(
 	for (size_t i = 0; i < size && i < POSITIONS_MAX; i++) {
 		uint8_t *byte = &sample[position(random, i, size)];
 		uint8_t old = *byte;
+
 		*byte = (uint8_t)(old + 1 + random_below(random, 255));
 		(void)wire_check(
 			rule, view_of(sample, size), again, sizeof(again));
@@ -58,12 +60,15 @@ static void check_changes(
 TEST(random)
 {
 	struct random random;
+
 	random_seed(&random, 7);
 	for (size_t i = 0; i < SCHEMA_RULES; i++) {
 		const struct schema_rule *rule = &schema_rules[i];
+
 		for (int round = 0; round < 20; round++) {
 			size_t size = wire_sample(
 				sample, sizeof(sample), rule, &random);
+
 			assert_true(size > 0);
 			assert_int_equal(wire_check(rule, view_of(sample, size),
 						 again, sizeof(again)),
@@ -81,8 +86,10 @@ TEST(vectors)
 	struct vector vector;
 	bool seen[SCHEMA_RULES] = {false};
 	FILE *file = vectors_open();
+
 	while (vectors_next(file, &vector)) {
 		const struct schema_rule *rule = schema_find(vector.name);
+
 		if (vector.name[0] == '\0')
 			continue;
 		assert_non_null(rule);
@@ -101,6 +108,7 @@ TEST(vectors)
 static size_t add_member(uint8_t *bytes, size_t size)
 {
 	static const uint8_t more[] = {0x92, 0x01, 0xa1, 'x'};
+
 	bytes[0]++; /* msgpack array length, below 15 here */
 	memcpy(bytes + size, more, sizeof(more));
 	return size + sizeof(more);
@@ -112,6 +120,7 @@ TEST(later_members)
 	struct hello hello;
 	struct head head;
 	size_t size;
+
 	vectors_find(&vector, "hello", "greatest");
 	memcpy(sample, vector.bytes, vector.size);
 	size = add_member(sample, vector.size);
@@ -134,6 +143,7 @@ TEST(earlier_members)
 	static const uint8_t code_only[] = {0x91, 0xa1, 'x'};
 	static const uint8_t nothing[] = {0x90};
 	struct refused refused;
+
 	assert_int_equal(
 		refused_decode(&refused, view_of(whole, sizeof(whole))),
 		ERR_OK);
@@ -157,6 +167,7 @@ TEST(short_rule)
 {
 	struct checkpoint_statement statement;
 	struct vector old, vector;
+
 	vectors_find(&old, "checkpoint_statement", "least");
 	assert_int_equal(old.bytes[0], 0x94);
 	assert_int_equal(checkpoint_statement_decode(
@@ -192,6 +203,7 @@ TEST(fields)
 	struct vector vector;
 	struct tx tx;
 	struct op_reserve op;
+
 	vectors_find(&vector, "tx", "pair");
 	assert_int_equal(
 		tx_decode(&tx, view_of(vector.bytes, vector.size)), ERR_OK);
@@ -216,6 +228,7 @@ TEST(refusals)
 	struct vector vector;
 	struct tx tx, zero;
 	size_t size;
+
 	memset(&zero, 0, sizeof(zero));
 	vectors_find(&vector, "tx", "pair");
 	vector.bytes[0] = 0x94; /* wrong length of the array */
@@ -244,6 +257,7 @@ TEST(limit)
 	static struct block block;
 	static uint8_t item[30000];
 	size_t size;
+
 	block.header = view_of(item, 200);
 	block.txs_count = 1;
 	block.txs[0] = view_of(item, sizeof(item));

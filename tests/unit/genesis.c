@@ -83,8 +83,10 @@ static const char good[] = "# a comment\n"
 static void fill_in(char out[TEXT_MAX], const char *pattern)
 {
 	size_t used = 0;
+
 	for (; *pattern; pattern++) {
 		struct key key;
+
 		CHECK(used + 65 < TEXT_MAX);
 		if (*pattern != '$') {
 			out[used++] = *pattern;
@@ -101,6 +103,7 @@ static enum err load_bytes(struct view bytes, char why[GENESIS_WHY])
 {
 	char path[PATH_SIZE];
 	FILE *file = fopen(path_of(path, top, "genesis.zpl"), "wb");
+
 	CHECK(file);
 	if (bytes.size)
 		CHECK(fwrite(bytes.data, bytes.size, 1, file) == 1);
@@ -111,6 +114,7 @@ static enum err load_bytes(struct view bytes, char why[GENESIS_WHY])
 static enum err load_pattern(const char *pattern, char why[GENESIS_WHY])
 {
 	char text[TEXT_MAX];
+
 	fill_in(text, pattern);
 	return load_bytes(view_text(text), why);
 }
@@ -124,6 +128,7 @@ static void assert_text(struct view got, const char *want)
 static void assert_key(const struct key *got, unsigned number)
 {
 	struct key want = pair_of(number).key;
+
 	assert_true(key_equal(got, &want));
 }
 
@@ -133,6 +138,7 @@ TEST(everything_is_read)
 	char text[TEXT_MAX];
 	struct hash network;
 	const struct record_port *port = &genesis.ports[0];
+
 	assert_int_equal(load_pattern(good, why), ERR_OK);
 	fill_in(text, good);
 	network = hash_bytes(view_text(text));
@@ -146,6 +152,7 @@ TEST(everything_is_read)
 	assert_int_equal(genesis.pow.retarget, POW_RETARGET_WINDOW);
 	assert_int_equal(genesis.pow.half_life_ms, 3600000);
 	assert_int_equal(genesis.pow.depth, 12);
+
 	assert_int_equal(genesis.node_count, 2);
 	assert_text(genesis.nodes[0].name, "blue");
 	assert_int_equal(genesis.nodes[0].role, 2);
@@ -155,6 +162,7 @@ TEST(everything_is_read)
 	assert_key(&genesis.nodes[0].key, 1);
 	assert_int_equal(genesis.nodes[1].role, 1);
 	assert_key(&genesis.nodes[1].key, 2);
+
 	assert_int_equal(genesis.port_count, 2);
 	assert_text(port->name, "haneda");
 	assert_key(&port->controller, 3);
@@ -176,6 +184,7 @@ TEST(everything_is_read)
 	port = &genesis.ports[1];
 	assert_int_equal(port->lead, 0);
 	assert_int_equal(port->duration, 300000);
+
 	genesis_free(&genesis);
 }
 
@@ -197,6 +206,7 @@ TEST(every_party_has_its_role)
 		{"eve", ROLE_OBSERVER, 0, 7},
 	};
 	char why[GENESIS_WHY];
+
 	assert_int_equal(load_pattern(good, why), ERR_OK);
 	assert_int_equal(genesis.party_count, 8);
 	for (size_t i = 0; i < 8; i++) {
@@ -220,6 +230,7 @@ TEST(default_quota)
 		uint64_t quota;
 	} cases[] = {{"10", 1000}, {"11", 100}};
 	char pattern[TEXT_MAX], why[GENESIS_WHY];
+
 	for (size_t i = 0; i < 2; i++) {
 		/* The parties come first: the file may have any order. */
 		snprintf(pattern, sizeof(pattern),
@@ -333,6 +344,7 @@ TEST(every_mistake_is_named)
 		char pattern[TEXT_MAX];
 		char why[GENESIS_WHY] = "";
 		const char *at = strstr(good, mistakes[i].from);
+
 		assert_non_null(at);
 		snprintf(pattern, sizeof(pattern), "%.*s%s%s", (int)(at - good),
 			good, mistakes[i].to, at + strlen(mistakes[i].from));
@@ -350,6 +362,7 @@ TEST(without_proof_of_work)
 	char why[GENESIS_WHY] = "";
 	const char *at = strstr(good, "pow\n");
 	const char *end = strstr(good, "authority\n");
+
 	snprintf(pattern, sizeof(pattern), "%.*s%s", (int)(at - good), good,
 		end);
 	assert_int_equal(load_pattern(pattern, why), ERR_OK);
@@ -367,6 +380,7 @@ TEST(a_key_of_small_order_is_refused)
 	char text[TEXT_MAX];
 	char why[GENESIS_WHY] = "";
 	char *at;
+
 	fill_in(text, good);
 	at = strstr(text, "key = ") + 6;
 	memset(at, '0', 64);
@@ -381,6 +395,7 @@ TEST(other_ways_to_write_it)
 	char pattern[TEXT_MAX];
 	char why[GENESIS_WHY] = "";
 	const char *at = strstr(good, "2026-01-31T08:30:00Z");
+
 	snprintf(pattern, sizeof(pattern), "%.*s1769848200123%s",
 		(int)(at - good), good, at + 20);
 	assert_int_equal(load_pattern(pattern, why), ERR_OK);
@@ -398,6 +413,7 @@ TEST(the_example_is_good)
 	char why[GENESIS_WHY] = "";
 	enum err err = genesis_load(
 		&genesis, PERCH_SOURCE "/run/conf/genesis.example.zpl", why);
+
 	if (err)
 		fail_msg("%s", why);
 	assert_int_equal(genesis.node_count, 3);
@@ -411,6 +427,7 @@ TEST(files_that_are_not_there)
 {
 	char path[PATH_SIZE];
 	char why[GENESIS_WHY] = "";
+
 	path_of(path, top, "none.zpl");
 	assert_int_equal(genesis_load(&genesis, path, why), ERR_IO);
 	assert_non_null(strstr(why, "No such file"));
@@ -431,6 +448,7 @@ TEST(random_bytes_do_no_harm)
 {
 	struct random random;
 	unsigned accepted = 0;
+
 	random_seed(&random, 1);
 	for (unsigned i = 0; i < TRIES; i++) {
 		static const char likely[] = " \n=\"'#\t{}:/$0aZ\x80";
@@ -438,11 +456,13 @@ TEST(random_bytes_do_no_harm)
 		char why[GENESIS_WHY];
 		size_t size;
 		enum err err;
+
 		fill_in(text, good);
 		size = strlen(text);
 		for (uint64_t n = 1 + random_below(&random, 4); n; n--) {
 			size_t at = random_below(&random, size);
 			size_t end = at + random_below(&random, 40);
+
 			if (end > size)
 				end = size;
 			if (random_chance(&random, 300)) {

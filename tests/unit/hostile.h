@@ -24,6 +24,7 @@ UNUSED static struct hostile hostile_open(int type, size_t who)
 	static unsigned names;
 	char name[48];
 	int zero = 0;
+
 	zmq_setsockopt(out.socket, ZMQ_LINGER, &zero, sizeof(zero));
 	snprintf(name, sizeof(name), "inproc://watch-%u", names++);
 	zmq_socket_monitor(out.socket, name, ZMQ_EVENT_ALL);
@@ -31,6 +32,7 @@ UNUSED static struct hostile hostile_open(int type, size_t who)
 	zmq_connect(out.monitor, name);
 	if (who == BUSES)
 		return out;
+
 	struct curve_pair own;
 	uint8_t server[32];
 	curve_from_keypair(&own, &fixture.pairs[who]);
@@ -52,6 +54,7 @@ UNUSED static void hostile_close(struct hostile *hostile)
 UNUSED static bool hostile_saw(struct hostile *hostile, unsigned events)
 {
 	uint8_t frame[256];
+
 	while (zmq_recv(hostile->monitor, frame, sizeof(frame), ZMQ_DONTWAIT) >=
 		0) {
 		uint16_t event;
@@ -66,6 +69,7 @@ UNUSED static void hostile_send(
 	struct hostile *hostile, size_t frames, size_t frame_size)
 {
 	uint8_t *bytes = calloc(1, frame_size);
+
 	for (size_t i = 0; i < frames; i++) {
 		int rc = zmq_send(hostile->socket, bytes, frame_size,
 			i + 1 < frames ? ZMQ_SNDMORE : 0);

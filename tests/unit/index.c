@@ -21,6 +21,7 @@ TEST(a_new_index_is_empty)
 	struct signature signature;
 	size_t header_size;
 	size_t size = 1;
+
 	assert_int_equal(index_applied(index), 0);
 	assert_int_equal(find_tx(index, 1), 0);
 	assert_int_equal(find_block(index, 1), 0);
@@ -36,6 +37,7 @@ TEST(a_new_index_is_empty)
 TEST(only_a_commit_is_seen)
 {
 	struct index *index = must_open();
+
 	put_tx(index, 1, 7);
 	put_block(index, 1, 7);
 	assert_int_equal(find_tx(index, 1), 0);
@@ -75,12 +77,14 @@ TEST(the_model_agrees)
 	struct index *index = must_open();
 	struct random random;
 	uint64_t height = 0;
+
 	random_seed(&random, 5);
 	for (unsigned round = 0; round < 400; round++) {
 		/* The same keys are stored several times. The index must return
 		 * the height that was stored last. */
 		for (uint64_t n = random_below(&random, 60); n; n--) {
 			uint64_t i = random_below(&random, KEYS);
+
 			height++;
 			if (n % 2) {
 				put_tx(index, i, height);
@@ -111,6 +115,7 @@ TEST(one_owner_at_a_time)
 {
 	struct index *index = must_open();
 	struct index *other = NULL;
+
 	assert_int_equal(index_open(&other, top, why), ERR_IN_USE);
 	assert_non_null(strstr(why, top));
 	assert_null(other);
@@ -123,6 +128,7 @@ TEST(one_owner_at_a_time)
 TEST(the_newest_two_snapshots_stay)
 {
 	struct index *index = must_open();
+
 	for (uint64_t height = 100; height < 112; height++) {
 		put_snapshot(index, height);
 		index_commit(index, height);
@@ -161,6 +167,7 @@ TEST(reading_past_a_snapshot)
 	uint64_t total;
 	size_t header_size;
 	size_t size = sizeof(out);
+
 	put_snapshot(index, 6);
 	index_commit(index, 6);
 	assert_true(index_find_snapshot(index, &height, header, &header_size,
@@ -181,10 +188,12 @@ TEST(peers)
 	uint64_t cursor = 0;
 	uint8_t out[100];
 	size_t size;
+
 	for (uint64_t i = 0; i < 10; i++) {
 		struct key key = key_of(i);
 		uint8_t old = 99;
 		uint8_t entry = (uint8_t)i;
+
 		index_put_peer(index, &key, view_of(&old, 1));
 		index_put_peer(index, &key, view_of(&entry, 1));
 	}
@@ -204,6 +213,7 @@ TEST(received_are_kept_in_order)
 {
 	struct index *index = must_open();
 	uint64_t list[100];
+
 	for (uint64_t i = 1; i <= 9; i++)
 		put_received(index, i * 7 % 10);
 	remove_received(index, 1);
@@ -233,11 +243,13 @@ TEST(the_received_agree_with_a_model)
 	struct random random;
 	uint64_t came[NUMBERS] = {0}; /* step when last stored; 0: absent */
 	uint64_t list[NUMBERS];
+
 	random_seed(&random, 6);
 	for (uint64_t step = 1; step < 20000; step++) {
 		uint64_t i = random_below(&random, NUMBERS);
 		size_t count = 0;
 		size_t listed;
+
 		if (random_chance(&random, 500)) {
 			put_received(index, i);
 			came[i] = step;
@@ -268,6 +280,7 @@ TEST(no_more_received_than_may_wait)
 {
 	static uint64_t list[20001];
 	struct index *index = must_open();
+
 	for (uint64_t i = 0; i < 20003; i++)
 		put_received(index, i);
 	index_commit(index, 0);
@@ -281,6 +294,7 @@ static uint64_t find_signed(struct index *index, uint64_t height)
 {
 	uint8_t out[8];
 	size_t size = 0;
+
 	if (!index_find_proof(
 		    index, INDEX_SIGNED, height, out, &size, sizeof(out)))
 		return 0;
@@ -296,6 +310,7 @@ TEST(of_what_was_signed_the_oldest_goes)
 	struct index *index = must_open();
 	uint8_t out[8];
 	size_t size;
+
 	for (uint64_t h = 1; h <= INDEX_CHECKPOINTS_MAX + EXTRA; h++)
 		index_put_proof(index, INDEX_SIGNED, h, view_of(&h, sizeof(h)));
 	assert_int_equal(find_signed(index, 1), 0); /* not committed yet */
@@ -324,6 +339,7 @@ TEST(a_few_signatures_stay)
 {
 	struct index *index = must_open();
 	uint64_t heights[] = {3, 1000, 1000000, 50000000};
+
 	for (size_t i = 0; i < 4; i++) {
 		index_put_proof(index, INDEX_SIGNED, heights[i],
 			view_of(&heights[i], 8));
@@ -343,6 +359,7 @@ TEST(deleted_blocks_leave_the_index)
 	enum { KEPT = 10000, TIP = 60000 };
 	struct index *index = must_open();
 	uint64_t old = 0;
+
 	for (uint64_t height = 1; height <= TIP; height++) {
 		put_block(index, height, height);
 		if (height > KEPT)
@@ -367,8 +384,10 @@ TEST(the_first_evidence_stays)
 	struct index *index = must_open();
 	uint64_t cursor = 0, value, count = 0;
 	size_t size;
+
 	for (uint64_t i = 0; i < INDEX_EVIDENCE_MAX + 9; i++) {
 		struct key signer = key_of(i);
+
 		index_put_evidence(
 			index, i / 4 + 1, &signer, view_of(&i, sizeof(i)));
 	}

@@ -28,6 +28,7 @@ static void must(bool condition)
 static void call(void *argument)
 {
 	void (**act)(void) = argument;
+
 	(*act)();
 }
 
@@ -42,6 +43,7 @@ static int run_child(void (*act)(void))
 static void fill_some(void)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	for (uint64_t i = 1; i <= TXS; i++) {
 		put_tx(index, i, i);
@@ -59,6 +61,7 @@ static void fill_some(void)
 static void reopen(void)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	index_close(&index);
 }
@@ -70,6 +73,7 @@ static void read_everything(void)
 	struct index *index = NULL;
 	uint64_t list[20], applied;
 	enum err err = index_open(&index, top, why);
+
 	if (err) {
 		must(err == ERR_DAMAGED);
 		return;
@@ -85,6 +89,7 @@ static void read_everything(void)
 static void is_damaged(void)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_DAMAGED);
 	must(strstr(why, "the log rebuilds it"));
 	must(index_throw_away(top, why) == ERR_OK);
@@ -97,6 +102,7 @@ static void is_damaged(void)
 static void copy_index(const char *from, const char *to)
 {
 	char command[1000];
+
 	snprintf(command, sizeof(command), "rm -rf %s/%s && cp -r %s/%s %s/%s",
 		top, to, top, from, top, to);
 	assert_int_equal(system(command), 0);
@@ -110,9 +116,11 @@ static off_t largest(char out[PATH_SIZE], const char *ending)
 	DIR *stream = opendir(path_of(directory, top, "index"));
 	const struct dirent *entry;
 	off_t size = 0;
+
 	assert_non_null(stream);
 	while ((entry = readdir(stream))) {
 		struct stat status;
+
 		assert_int_equal(
 			stat(path_of(path, directory, entry->d_name), &status),
 			0);
@@ -130,6 +138,7 @@ static void flip(const char *path, off_t at, uint8_t bits)
 {
 	int file = open(path, O_RDWR);
 	uint8_t byte;
+
 	assert_true(file >= 0);
 	assert_int_equal(pread(file, &byte, 1, at), 1);
 	byte ^= bits;
@@ -142,12 +151,14 @@ static void flip(const char *path, off_t at, uint8_t bits)
 static void each_of_some_flips(const char *ending)
 {
 	struct random random;
+
 	random_seed(&random, 9);
 	copy_index("index", "whole");
 	for (unsigned i = 0; i < 30; i++) {
 		char path[PATH_SIZE];
 		off_t size = largest(path, ending);
 		int code;
+
 		flip(path, (off_t)random_below(&random, (uint64_t)size),
 			(uint8_t)(1U << random_below(&random, 8)));
 		code = run_child(read_everything);
@@ -175,6 +186,7 @@ static void damage_file(const char *path, off_t size, enum damage damage)
 {
 	static uint8_t bytes[1 << 20];
 	int file = open(path, O_WRONLY);
+
 	assert_true(file >= 0 && size <= (off_t)sizeof(bytes));
 	memset(bytes, 0, sizeof(bytes));
 	if (damage == GARBAGE)
@@ -198,6 +210,7 @@ static void each_damage(const char *ending)
 		char path[PATH_SIZE];
 		off_t size = largest(path, ending);
 		int code;
+
 		damage_file(path, size, damage);
 		code = run_child(read_everything);
 		if (code == -1)
@@ -225,6 +238,7 @@ static bool warns; /* index_open must warn that it drops changes */
 static void has_all_but_the_last(void)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	must(warns == (strstr(why, "dropped") != NULL));
 	must(find_tx(index, TXS) == TXS);
@@ -240,6 +254,7 @@ TEST(a_torn_commit_is_dropped)
 	char path[PATH_SIZE];
 	off_t size;
 	int file;
+
 	assert_int_equal(run_child(fill_some), 0);
 	copy_index("index", "whole");
 	size = largest(path, ".log");
@@ -258,6 +273,7 @@ TEST(a_torn_commit_is_dropped)
 TEST(a_lost_commit_is_found)
 {
 	char path[PATH_SIZE];
+
 	assert_int_equal(run_child(fill_some), 0);
 	largest(path, ".log");
 	flip(path, 1000, 1);
@@ -267,6 +283,7 @@ TEST(a_lost_commit_is_found)
 TEST(a_missing_file_is_found)
 {
 	char path[PATH_SIZE];
+
 	assert_int_equal(run_child(fill_some), 0);
 	assert_int_equal(run_child(reopen), 0);
 	largest(path, ".ldb");
@@ -279,6 +296,7 @@ TEST(a_missing_file_is_found)
 static void cannot_be_read(void)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_IO);
 	must(strstr(why, "rights"));
 }
@@ -286,6 +304,7 @@ static void cannot_be_read(void)
 TEST(an_unreadable_index_is_kept)
 {
 	char file[PATH_SIZE], aside[PATH_SIZE];
+
 	assert_int_equal(run_child(fill_some), 0);
 	largest(file, "MANIFEST");
 	path_of(aside, top, "aside");
@@ -305,6 +324,7 @@ static void commit_without_room(void)
 {
 	struct rlimit no_room = {4096, 4096};
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	signal(SIGXFSZ, SIG_IGN);
 	setrlimit(RLIMIT_FSIZE, &no_room);
@@ -316,6 +336,7 @@ TEST(a_very_old_index_is_not_touched)
 {
 	char path[PATH_SIZE];
 	struct index *index = must_open();
+
 	index_close(&index);
 	path_of(path, top, "index/data.mdb");
 	FILE *file = fopen(path, "w");
@@ -337,6 +358,7 @@ TEST(a_full_disk_loses_nothing)
 static _Noreturn void commit_until_killed(int report_end)
 {
 	struct index *index = NULL;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	for (uint64_t i = index_applied(index) + 1;; i++) {
 		put_tx(index, i, i);
@@ -353,6 +375,7 @@ static void has_all_commits(void)
 {
 	struct index *index = NULL;
 	uint64_t list[20], applied;
+
 	must(index_open(&index, top, why) == ERR_OK);
 	applied = index_applied(index);
 	must(applied == progress || applied == progress + 1);
@@ -366,10 +389,12 @@ static void has_all_commits(void)
 TEST(kill_9_loses_no_commit)
 {
 	struct random random;
+
 	random_seed(&random, 10);
 	for (unsigned round = 0; round < 10; round++) {
 		int ends[2];
 		pid_t child;
+
 		assert_int_equal(pipe(ends), 0);
 		child = fork();
 		assert_true(child >= 0);
@@ -400,10 +425,12 @@ TEST(programs_started_inherit_nothing)
 	DIR *stream = opendir("/proc/self/fd");
 	const struct dirent *entry;
 	unsigned found = 0;
+
 	assert_non_null(stream);
 	while ((entry = readdir(stream))) {
 		char link[300];
 		char target[PATH_SIZE + 50] = "";
+
 		snprintf(link, sizeof(link), "/proc/self/fd/%.200s",
 			entry->d_name);
 		if (readlink(link, target, sizeof(target) - 1) < 0 ||
@@ -433,11 +460,13 @@ static void *read_all_the_time(void *argument)
 {
 	struct reading *reading = argument;
 	struct random random;
+
 	random_seed(&random, 8);
 	while (!atomic_load(&reading->stop)) {
 		uint64_t upto = atomic_load(&reading->committed);
 		uint64_t i = 1 + random_below(&random, upto + 1);
 		uint64_t height = find_tx(reading->index, i);
+
 		if (height != i && (height != 0 || i <= upto))
 			reading->wrong = true;
 		atomic_fetch_add(&reading->reads, 1);
@@ -450,6 +479,7 @@ TEST(reads_during_commits)
 	struct reading reading = {.index = must_open()};
 	pthread_t thread;
 	uint64_t next = 1;
+
 	assert_int_equal(
 		pthread_create(&thread, NULL, read_all_the_time, &reading), 0);
 	while (next < 30000 || atomic_load(&reading.reads) < 1000) {

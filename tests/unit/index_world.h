@@ -18,6 +18,7 @@ static inline struct index *must_open(void)
 {
 	struct index *index = NULL;
 	enum err err = index_open(&index, top, why);
+
 	if (err)
 		print_error("%s\n", why);
 	assert_int_equal(err, ERR_OK);
@@ -29,6 +30,7 @@ static inline void fill(void *out, size_t size, uint64_t number)
 {
 	struct random random;
 	uint8_t *at = out;
+
 	random_seed(&random, number);
 	for (size_t i = 0; i < size; i++)
 		at[i] = (uint8_t)random_next(&random);
@@ -37,6 +39,7 @@ static inline void fill(void *out, size_t size, uint64_t number)
 static inline struct key key_of(uint64_t number)
 {
 	struct key key;
+
 	fill(&key, sizeof(key), number % 10);
 	return key;
 }
@@ -44,6 +47,7 @@ static inline struct key key_of(uint64_t number)
 static inline struct id id_of(uint64_t number)
 {
 	struct id id;
+
 	fill(&id, sizeof(id), number + 1000000);
 	return id;
 }
@@ -51,6 +55,7 @@ static inline struct id id_of(uint64_t number)
 static inline struct hash hash_of(uint64_t number)
 {
 	struct hash hash;
+
 	fill(&hash, sizeof(hash), number + 2000000);
 	return hash;
 }
@@ -62,6 +67,7 @@ static inline void put_tx(struct index *index, uint64_t number, uint64_t height)
 	struct key wallet = key_of(number);
 	struct id id = id_of(number);
 	struct hash hash = hash_of(height);
+
 	index_put_tx(index, &wallet, &id, &hash, height, (uint16_t)number);
 }
 
@@ -74,6 +80,7 @@ static inline uint64_t find_tx(struct index *index, uint64_t number)
 	struct hash want;
 	uint64_t height;
 	uint16_t at;
+
 	if (!index_find_tx(index, &wallet, &id, &hash, &height, &at))
 		return 0;
 	want = hash_of(height);
@@ -86,6 +93,7 @@ static inline void put_block(
 	struct index *index, uint64_t number, uint64_t height)
 {
 	struct hash hash = hash_of(number);
+
 	index_put_block(index, &hash, height);
 }
 
@@ -93,6 +101,7 @@ static inline uint64_t find_block(struct index *index, uint64_t number)
 {
 	struct hash hash = hash_of(number);
 	uint64_t height;
+
 	return index_find_block(index, &hash, &height) ? height : 0;
 }
 
@@ -102,6 +111,7 @@ static inline size_t snapshot_of(uint64_t height, uint8_t out[SNAPSHOT_MAX])
 {
 	static const size_t sizes[] = {1, 32703, 32704, 32705, 130816, 199999};
 	size_t size = sizes[height % 6];
+
 	fill(out, size, height);
 	return size;
 }
@@ -111,6 +121,7 @@ static inline void put_snapshot(struct index *index, uint64_t height)
 	static uint8_t bytes[SNAPSHOT_MAX];
 	uint8_t header[BLOCK_HEADER_BYTES_MAX];
 	struct signature signature;
+
 	fill(&signature, sizeof(signature), height);
 	fill(header, sizeof(header), height);
 	index_put_snapshot(index, height, view_of(header, height % 401),
@@ -131,8 +142,10 @@ static inline uint64_t find_snapshot(
 	size_t header_size;
 	uint64_t total = 1;
 	uint64_t at = 0;
+
 	while (at < total) {
 		size_t size = part;
+
 		if (!index_find_snapshot(index, &height, header, &header_size,
 			    &signature, at, got + at, &size, &total))
 			return 0;
@@ -155,6 +168,7 @@ static inline void put_received(struct index *index, uint64_t number)
 	struct key wallet = key_of(number);
 	struct id id = id_of(number);
 	uint8_t bytes[8];
+
 	memcpy(bytes, &number, 8);
 	index_put_received(index, &wallet, &id, view_of(bytes, 8));
 }
@@ -163,6 +177,7 @@ static inline void remove_received(struct index *index, uint64_t number)
 {
 	struct key wallet = key_of(number);
 	struct id id = id_of(number);
+
 	index_remove_received(index, &wallet, &id);
 }
 
@@ -174,6 +189,7 @@ static inline size_t list_received(
 	uint64_t number;
 	size_t count = 0;
 	size_t size;
+
 	while (index_next_received(
 		index, &cursor, (uint8_t *)&number, &size, 8)) {
 		assert_int_equal(size, 8);

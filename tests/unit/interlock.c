@@ -67,6 +67,7 @@ static int aircraft_on(const struct world *world, int pad)
 static bool may_begin(const struct world *world, int craft, int pad)
 {
 	const struct device *device = &world->devices[pad];
+
 	return world->craft[craft].moves == STANDS &&
 	       world->now != world->craft[craft].begun &&
 	       device->cleared == craft && world->now < device->until &&
@@ -95,6 +96,7 @@ static void go_around(struct world *world, struct craft *craft)
 static void stop_pad(struct world *world, int pad, bool is_received)
 {
 	struct device *device = &world->devices[pad];
+
 	if (is_received || device->is_arrival)
 		device->cleared = -1;
 	for (int i = 0; is_received && i < CRAFT; i++) {
@@ -121,6 +123,7 @@ static void measure_pad(struct world *world, int pad)
 		.broken_off = world->devices[pad].broken_off,
 		.measured = world->now,
 	};
+
 	if (on >= 0)
 		memcpy(state.aircraft, craft_names[on], 5);
 	if (!interlock_measured(&world->interlock, (size_t)pad, &state))
@@ -154,6 +157,7 @@ static bool order(struct world *world, int n)
 	struct movement movement = {
 		.is_arrival = n / 4 == 1, .until = world->now + ORDER_MS};
 	bool is_new = false;
+
 	measure(world, 0);
 	memcpy(movement.aircraft, craft_names[craft], 5);
 	if (!interlock_order(&world->interlock, (size_t)pad, &movement,
@@ -174,6 +178,7 @@ static bool begin(struct world *world, int n)
 {
 	struct craft *craft = &world->craft[n % 2];
 	struct device *device = &world->devices[n / 2];
+
 	if (!may_begin(world, n % 2, n / 2))
 		return false;
 	craft->moves = device->is_arrival ? LANDS : STARTS;
@@ -187,6 +192,7 @@ static bool begin(struct world *world, int n)
 static bool finish(struct world *world, int n)
 {
 	struct craft *craft = &world->craft[n];
+
 	if (craft->moves == STANDS)
 		return false;
 	world->devices[craft->to].by_air = true;
@@ -208,6 +214,7 @@ static bool roll(struct world *world, int n)
 {
 	struct craft *craft = &world->craft[n % 2];
 	int to = n / 2 == PADS ? HANGAR : n / 2;
+
 	if (craft->moves != STANDS || craft->place == IN_AIR ||
 		craft->place == to || aircraft_on(world, to) >= 0)
 		return false;
@@ -238,6 +245,7 @@ static bool pass(struct world *world, int n)
 static bool restart(struct world *world, int n)
 {
 	struct interlock_record disk = world->disk;
+
 	(void)n;
 	interlock_start(&world->interlock, &disk);
 	for (int i = 0; i < PADS; i++) {
@@ -283,6 +291,7 @@ static uint64_t mix(uint64_t hash, int64_t value)
 static uint64_t mix_time(uint64_t hash, const struct world *world, time_ms at)
 {
 	time_ms ago = world->now - at;
+
 	return mix(hash, ago > LONG_AGO_MS ? LONG_AGO_MS : ago);
 }
 
@@ -291,6 +300,7 @@ static uint64_t hash_record(uint64_t hash, const struct world *world,
 {
 	for (size_t i = 0; i < record->count; i++) {
 		const struct interlock_order *o = &record->orders[i];
+
 		hash = mix(hash, o->pad[0] * 256 + o->movement.aircraft[3]);
 		hash = mix(hash, o->movement.is_arrival + 2 * o->was_ready +
 					 4 * o->is_called_off);
@@ -306,9 +316,11 @@ static uint64_t hash_world(const struct world *world)
 {
 	uint64_t hash =
 		hash_record(world->is_silent, world, &world->interlock.record);
+
 	hash = hash_record(hash, world, &world->disk);
 	for (int i = 0; i < CRAFT; i++) {
 		const struct craft *c = &world->craft[i];
+
 		hash = mix(hash, (c->place + 2) * 16 + (int)c->moves * 4 +
 					 (c->moves == STANDS ? 0 : c->to));
 		hash = mix_time(hash, world, c->begun);
@@ -316,6 +328,7 @@ static uint64_t hash_world(const struct world *world)
 	for (int i = 0; i < PADS; i++) {
 		const struct device *d = &world->devices[i];
 		const struct pad_state *s = &world->interlock.pads[i].state;
+
 		hash = mix(hash,
 			(d->cleared + 1) * 4 + d->is_arrival * 2 + d->by_air);
 		hash = mix(hash, d->broken_off);
@@ -334,8 +347,10 @@ static bool is_new_world(
 	struct exploration *search, const struct world *world, int steps)
 {
 	uint64_t hash = hash_world(world) << 4;
+
 	for (uint64_t at = hash >> 20;; at++) {
 		uint64_t *slot = &search->seen[at % SEEN_MAX];
+
 		if (*slot == 0)
 			assert_true(search->worlds++ < SEEN_MAX / 2);
 		else if (*slot >> 4 != hash >> 4)
@@ -366,6 +381,7 @@ static void explore(
 	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++) {
 		for (int n = 0; n < events[i].count; n++) {
 			struct world next = *world;
+
 			if (!events[i].happens(&next, n))
 				continue;
 			search->orders += events[i].happens == order;
@@ -382,6 +398,7 @@ TEST(never_two_movements)
 		{IN_AIR, IN_AIR}, {0, IN_AIR}, {0, 1}, {HANGAR, IN_AIR}};
 	struct exploration search = {
 		.seen = calloc(SEEN_MAX, sizeof(*search.seen))};
+
 	assert_non_null(search.seen);
 	for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
 		struct world world = {.now = BEGIN,
@@ -389,6 +406,7 @@ TEST(never_two_movements)
 				{.place = places[i][1]}},
 			.devices = {{.cleared = -1, .by_air = true},
 				{.cleared = -1}}};
+
 		restart(&world, 0);
 		world.devices[0].broken_off = 1;
 		measure(&world, 0);
@@ -409,9 +427,11 @@ static void open_port(struct interlock *interlock)
 	static const struct interlock_record none;
 	static const char *const pads[][2] = {
 		{"A", "near"}, {"B", "near"}, {"C", "far"}};
+
 	interlock_start(interlock, &none);
 	for (size_t i = 0; i < 3; i++) {
 		struct pad_state state = {.is = PAD_EMPTY, .measured = BEGIN};
+
 		interlock_add_pad(interlock, pads[i][0], pads[i][1]);
 		interlock_measured(interlock, i, &state);
 	}
@@ -422,6 +442,7 @@ static bool land(struct interlock *interlock, size_t pad, const char *aircraft,
 {
 	struct movement movement = {.is_arrival = true, .until = now + TICK_MS};
 	bool is_new;
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	return interlock_order(interlock, pad, &movement, now, &is_new);
 }
@@ -429,6 +450,7 @@ static bool land(struct interlock *interlock, size_t pad, const char *aircraft,
 TEST(groups_are_apart)
 {
 	struct interlock interlock;
+
 	open_port(&interlock);
 	assert_true(land(&interlock, NEAR_A, "JA01", BEGIN));
 	assert_false(land(&interlock, NEAR_A, "JA02", BEGIN));
@@ -441,6 +463,7 @@ TEST(nobody_lands_on_what_is_not_empty)
 {
 	struct interlock interlock;
 	struct pad_state pad = {.is = PAD_OCCUPIED, .measured = BEGIN};
+
 	open_port(&interlock);
 	/* An aircraft without a name stands on the pad. */
 	interlock_measured(&interlock, NEAR_A, &pad);
@@ -459,6 +482,7 @@ TEST(a_pad_that_is_gone_blocks_all)
 {
 	struct interlock interlock;
 	struct interlock_record record;
+
 	open_port(&interlock);
 	assert_true(land(&interlock, NEAR_A, "JA01", BEGIN));
 	record = interlock.record;

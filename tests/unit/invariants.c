@@ -17,6 +17,7 @@ static int violated_state_rule(void)
 {
 	struct violation found = {.rule = 0};
 	bool bad = violation_in_state(f->memory.state, &found);
+
 	assert_int_equal(bad, found.rule != 0);
 	if (bad)
 		assert_non_null(invariant_text(found.rule));
@@ -32,6 +33,7 @@ static struct reservation *reservation_of(const struct id *id)
 TEST(clean)
 {
 	struct flight_plan flight = take_off();
+
 	assert_int_equal(violated_state_rule(), 0);
 	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
 	assert_int_equal(violated_state_rule(), 0);
@@ -42,6 +44,7 @@ TEST(group)
 {
 	time_ms from = f->now + HOUR;
 	struct id ids[2];
+
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(
 			reserve(ALICE, "east", i == 0 ? "a" : "b",
@@ -72,6 +75,7 @@ TEST(flight)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct cause cause = {.moves = NULL};
 	arena_mark mark = arena_now(&f->memory.arena);
+
 	reservation_end(f->memory.state,
 		reservation_find(f->memory.state, &flight.arrival),
 		RESERVATION_CANCELLED, &cause);
@@ -101,6 +105,7 @@ TEST(aircraft_and_quota)
 	struct flight_plan flight = plan_flight(HOUR);
 	uint32_t alice =
 		table_find(&f->memory.state->parties, &keys_of(ALICE)->key);
+
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "c",
 		flight.leaves + 30 * MINUTE, flight.leaves + HOUR, "X1", 0, 0);
 	assert_int_equal(submit_op(), 0);
@@ -128,6 +133,7 @@ struct stage {
 static struct stage *stage_open(void)
 {
 	struct stage *s = calloc(1, sizeof(*s));
+
 	assert_non_null(s);
 	s->genesis = genesis_new();
 	s->genesis->parties[0].tier = 1;
@@ -155,6 +161,7 @@ static void stage_block(struct stage *s, enum who who)
 {
 	struct id id = s->builder.tx.id;
 	struct key key = keys_of(who)->key;
+
 	assert_int_equal(
 		pool_put(&s->fixture, &s->builder, who, s->genesis), ERR_OK);
 	s->now += 1000;
@@ -168,6 +175,7 @@ static int violated_rule(struct stage *s)
 {
 	struct recent_events *watch = malloc(sizeof(*watch));
 	struct violation found = {.rule = 0};
+
 	assert_non_null(watch);
 	*watch = s->watch;
 	bool bad = violation_in_block(watch, s->fixture.memory.state, &s->block,
@@ -181,6 +189,7 @@ static int violated_rule(struct stage *s)
 static void accept_block(struct stage *s)
 {
 	struct violation found;
+
 	assert_false(violation_in_block(&s->watch, s->fixture.memory.state,
 		&s->block, s->fixture.moves, &found));
 	assert_int_equal(
@@ -190,6 +199,7 @@ static void accept_block(struct stage *s)
 static struct party *stage_party(struct stage *s, enum who who)
 {
 	struct state *state = s->fixture.memory.state;
+
 	return state_party_at(
 		state, table_find(&state->parties, &keys_of(who)->key));
 }
@@ -209,6 +219,7 @@ static void plant_reserved(struct stage *s)
 	struct move *move = &s->fixture.moves->items[0];
 	struct state *state = s->fixture.memory.state;
 	uint32_t east;
+
 	assert_true(port_find(state, view_text("east"), &east));
 	struct pad *pad = &state->ports[east].pads[0];
 	EXPECT_RULE(s, pad->open, false, 9);
@@ -232,6 +243,7 @@ static void plant_cleared(
 		reservation_at(state, reservation_find(state, arrival));
 	char text[2 * (NAME_BYTES_MAX + 1)] = "X1";
 	uint64_t key;
+
 	EXPECT_RULE(s, landing->state, RESERVATION_HELD, 6);
 	state->time += 5001; /* the pad's measurement is now older than 5 s */
 	EXPECT_RULE(s, s->block.header.time, (uint64_t)state->time, 3);
@@ -256,6 +268,7 @@ static void plant_departed(struct stage *s)
 	struct moves *moves = s->fixture.moves;
 	struct state *state = s->fixture.memory.state;
 	struct state_memory other;
+
 	EXPECT_RULE(s, moves->count, 0, 4);
 	EXPECT_RULE(s, moves->items[0].record.aircraft, view_text("X2"), 4);
 	EXPECT_RULE(s, moves->items[0].record.pad, view_text("b"), 4);
@@ -282,6 +295,7 @@ static void plant_disputed(struct stage *s, const struct id *arrival)
 		.pad = view_text("a"),
 		.aircraft = view_text("X1"),
 	};
+
 	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
 	stage_block(s, TOWER);
 	assert_int_equal(s->fixture.moves->count, 1);
@@ -299,6 +313,7 @@ TEST(blocks_of_a_flight)
 	struct stage *s = stage_open();
 	time_ms start = s->now + 5 * 1000;
 	struct id departure, arrival;
+
 	struct op_reserve half =
 		reserve_op("east", "a", start, start + 10 * MINUTE);
 	half.aircraft = view_text("X1");
@@ -316,6 +331,7 @@ TEST(blocks_of_a_flight)
 	arrival = s->fixture.moves->items[1].record.id;
 	plant_reserved(s);
 	accept_block(s);
+
 	struct op_request_clearance ask = {
 		.reservation = departure, .nonce = 1};
 	ADD_OP(stage_write(s, ALICE), op_request_clearance, &ask);
@@ -335,6 +351,7 @@ TEST(blocks_of_a_flight)
 	stage_block(s, TOWER);
 	plant_cleared(s, &departure, &arrival);
 	accept_block(s);
+
 	struct op_departed left = {
 		.port = view_text("east"),
 		.pad = view_text("a"),
@@ -354,6 +371,7 @@ TEST(blocks_of_tiers)
 	struct stage *s = stage_open();
 	time_ms start = s->now + HOUR;
 	struct op_reserve op = reserve_op("east", "a", start, start + HOUR);
+
 	ADD_OP(stage_write(s, BOB), op_reserve, &op);
 	stage_block(s, BOB);
 	accept_block(s);
@@ -384,8 +402,10 @@ TEST(blocks_of_a_node)
 	struct op_know_rules op = {.version = 1};
 	uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
+
 	for (int i = 0; i < 2; i++) {
 		struct tx_builder *builder = stage_write(s, ALICE);
+
 		builder->tx.wallet = node_keys(0)->key;
 		builder->tx.ops_count = i == 0; /* i = 0: an empty operation */
 		if (i == 1)
@@ -413,6 +433,7 @@ TEST(blocks_of_a_new_key)
 		.party = keys_of(ALICE)->key,
 		.by = keys_of(UNKNOWN_KEY)->key,
 	};
+
 	add_reserve(stage_write(s, ALICE), "east", "a", s->now + HOUR,
 		s->now + 2 * HOUR, "X1", 0, 0);
 	assert_int_equal(

@@ -11,6 +11,7 @@ TEST(shapes)
 	char buffer[512];
 	struct json json = json_of(buffer, sizeof(buffer));
 	static const uint8_t bytes[] = {0x00, 0xa5, 0xff};
+
 	json_object(&json, NULL);
 	json_text(&json, "text", "final");
 	json_number(&json, "least", INT64_MIN);
@@ -56,6 +57,7 @@ TEST(escapes)
 		{"a\xe3\x83", "\"a\\ufffd\\ufffd\""},
 		{"\xed\xa0\x80", "\"\\ufffd\\ufffd\\ufffd\""},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		char buffer[64];
 		struct json json = json_of(buffer, sizeof(buffer));
@@ -73,6 +75,7 @@ TEST(bounds)
 {
 	static const char whole[] = "{\"name\":\"\\u0001x\",\"n\":[12,34]}";
 	char buffer[sizeof(whole) + 8];
+
 	for (size_t size = 1; size < sizeof(buffer); size++) {
 		memset(buffer, '#', sizeof(buffer));
 		struct json json = json_of(buffer, size);
@@ -97,6 +100,7 @@ TEST(bounds)
 TEST(random)
 {
 	struct random random;
+
 	random_seed(&random, 3);
 	for (size_t round = 0; round < 20000; round++) {
 		uint8_t bytes[32];
@@ -125,6 +129,7 @@ TEST(print)
 	char buffer[64], back[64];
 	FILE *file = tmpfile();
 	FILE *full = fopen("/dev/full", "w");
+
 	struct json json = json_of(buffer, sizeof(buffer));
 	json_object(&json, NULL);
 	json_end(&json);
@@ -175,6 +180,7 @@ TEST(misuse)
 {
 	static void (*const acts[])(void *) = {name_in_array, no_name_in_object,
 		left_open, closed_twice, two_values};
+
 	for (size_t i = 0; i < sizeof(acts) / sizeof(acts[0]); i++) {
 		char buffer[64];
 		struct json json = json_of(buffer, sizeof(buffer));

@@ -25,6 +25,7 @@ static bool directories_fail;
 int fsync(int fd)
 {
 	struct stat status;
+
 	if (directories_fail && fstat(fd, &status) == 0 &&
 		S_ISDIR(status.st_mode)) {
 		errno = EIO;
@@ -36,6 +37,7 @@ int fsync(int fd)
 static const char *file(const char *name)
 {
 	static char path[PATH_SIZE];
+
 	return path_of(path, top, name);
 }
 
@@ -49,6 +51,7 @@ static size_t read_file(const char *name, char out[2048])
 {
 	FILE *stream = fopen(file(name), "rb");
 	size_t size;
+
 	CHECK(stream);
 	size = fread(out, 1, 2047, stream);
 	out[size] = '\0';
@@ -59,6 +62,7 @@ static size_t read_file(const char *name, char out[2048])
 static void write_file(const char *name, const char *bytes, size_t size)
 {
 	FILE *stream = fopen(file(name), "wb");
+
 	CHECK(stream);
 	CHECK(size == 0 || fwrite(bytes, size, 1, stream) == 1);
 	CHECK(fclose(stream) == 0);
@@ -70,6 +74,7 @@ TEST(a_key_comes_back)
 	struct keypair pair = pair_of(1);
 	struct keypair got;
 	struct stat status;
+
 	umask(0);
 	assert_int_equal(keyfile_save(file("a"), &pair, NULL, why), ERR_OK);
 	umask(022);
@@ -83,6 +88,7 @@ TEST(a_new_key_is_random)
 {
 	struct keypair made[2];
 	struct keypair got;
+
 	assert_int_equal(
 		keyfile_create(file("b"), NULL, &made[0], why), ERR_OK);
 	assert_int_equal(
@@ -100,6 +106,7 @@ TEST(a_key_is_never_overwritten)
 	struct keypair got;
 	const struct dirent *entry;
 	DIR *stream;
+
 	assert_int_equal(keyfile_save(file("d"), &first, NULL, why), ERR_OK);
 	assert_int_equal(
 		keyfile_save(file("d"), &second, NULL, why), ERR_EXISTS);
@@ -120,6 +127,7 @@ TEST(a_passphrase_is_needed)
 	struct keypair pair = pair_of(4);
 	struct keypair got;
 	char text[2048];
+
 	assert_int_equal(
 		keyfile_save(file("e"), &pair, "open sesame", why), ERR_OK);
 	read_file("e", text);
@@ -140,6 +148,7 @@ TEST(others_must_not_read_it)
 	static const mode_t modes[] = {0640, 0604, 0620, 0602, 0610, 0601};
 	struct keypair pair = pair_of(5);
 	struct keypair got;
+
 	assert_int_equal(keyfile_save(file("f"), &pair, NULL, why), ERR_OK);
 	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
 		assert_int_equal(chmod(file("f"), modes[i]), 0);
@@ -158,6 +167,7 @@ TEST(root_gives_a_key_to_a_group)
 	const uid_t nobody = 65534;
 	struct keypair pair = pair_of(5);
 	struct keypair got;
+
 	if (geteuid() != 0)
 		skip();
 	assert_int_equal(keyfile_save(file("l"), &pair, NULL, why), ERR_OK);
@@ -186,6 +196,7 @@ TEST(copied_keys)
 	struct keypair got;
 	char text[2048], copy[2048] = "\xef\xbb\xbf";
 	size_t used = 3;
+
 	assert_int_equal(keyfile_save(file("m"), &pair, NULL, why), ERR_OK);
 	size_t size = read_file("m", text);
 	write_file("m", text, size - 1);
@@ -212,6 +223,7 @@ TEST(standard_input)
 	struct keypair made, got;
 	int before = dup(STDIN_FILENO);
 	char byte;
+
 	assert_int_equal(keyfile_create(file("n"), NULL, &made, why), ERR_OK);
 	int fd = open(file("n"), O_RDONLY);
 	assert_int_equal(dup2(fd, STDIN_FILENO), STDIN_FILENO);
@@ -229,6 +241,7 @@ TEST(places_where_no_key_can_be)
 	struct keypair pair = pair_of(6);
 	struct keypair got;
 	char deep[PATH_SIZE];
+
 	assert_int_equal(
 		keyfile_load(file("g"), NULL, &got, why), ERR_NOT_FOUND);
 	assert_int_equal(keyfile_load(top, NULL, &got, why), ERR_ENCODING);
@@ -247,6 +260,7 @@ TEST(a_bad_disk_gets_no_key)
 	struct keypair pair = pair_of(10);
 	struct rlimit before, small;
 	struct keypair got;
+
 	assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);
 	small = (struct rlimit){.rlim_cur = 50, .rlim_max = before.rlim_max};
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &small), 0);
@@ -256,6 +270,7 @@ TEST(a_bad_disk_gets_no_key)
 	assert_non_null(strstr(why, "No space left"));
 	assert_int_equal(
 		keyfile_load(file("k"), NULL, &got, why), ERR_NOT_FOUND);
+
 	directories_fail = true;
 	err = keyfile_save(file("k"), &pair, NULL, why);
 	directories_fail = false;
@@ -271,6 +286,7 @@ TEST(halves_that_do_not_match)
 	struct keypair got;
 	char text[2048];
 	char from[2048];
+
 	assert_int_equal(keyfile_save(file("h"), &one, NULL, why), ERR_OK);
 	assert_int_equal(keyfile_save(file("i"), &other, NULL, why), ERR_OK);
 	read_file("h", text);
@@ -287,6 +303,7 @@ TEST(damaged_files_are_refused)
 	struct random random;
 	char text[2048];
 	size_t size;
+
 	random_seed(&random, 9);
 	assert_int_equal(keyfile_save(file("j"), &pair, NULL, why), ERR_OK);
 	size = read_file("j", text);
@@ -295,6 +312,7 @@ TEST(damaged_files_are_refused)
 		char bytes[2048];
 		size_t left = size;
 		enum err err;
+
 		memcpy(bytes, text, size + 1);
 		for (uint64_t n = 1 + random_below(&random, 3); n; n--)
 			bytes[random_below(&random, size)] =

@@ -12,6 +12,7 @@ AROUND_EACH(ledger_open, ledger_close);
 static void assert_sound(void)
 {
 	struct state_memory copy;
+
 	ledger_copy(&copy);
 	assert_int_equal(
 		state_deadline(copy.state), state_deadline(f->memory.state));
@@ -37,6 +38,7 @@ TEST(a_later_version)
 	ledger_restart_old_rules();
 	const struct key *alice = &keys_of(ALICE)->key;
 	const struct key *fresh = &keys_of(UNKNOWN_KEY)->key;
+
 	assert_int_equal(replace_key(alice, fresh), REFUSAL_MALFORMED);
 	announce_rules(2);
 	assert_int_equal(set_rules(2, 3), 0);
@@ -94,6 +96,7 @@ TEST(names_unready_voters)
 {
 	ledger_restart_old_rules();
 	struct detail_unready detail;
+
 	assert_int_equal(know_rules(0, 2), 0);
 	assert_int_equal(know_rules(2, 2), 0);
 	assert_int_equal(set_rules(2, 9), REFUSAL_RULES);
@@ -122,6 +125,7 @@ TEST(an_operator_has_a_new_key)
 	const struct key *fresh = &keys_of(UNKNOWN_KEY)->key;
 	struct record_reservation record;
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	struct id id = granted_id();
 	assert_int_equal(reserve_wait(BOB, "east", "a", at, at + HOUR), 0);
@@ -155,6 +159,7 @@ TEST(a_port_has_a_new_controller)
 TEST(a_port_gets_more)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(reserve_wait(BOB, "east", "b", at, at + HOUR), 0);
 	struct id waits = granted_id();
@@ -178,6 +183,7 @@ TEST(a_port_keeps_other_times)
 {
 	struct op_set_port op = unchanged_port("east");
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(
 		reserve(BOB, "east", "b", at + HOUR + 1, at + 2 * HOUR), 0);
@@ -209,6 +215,7 @@ TEST(a_landing_outlasts_a_clearance)
 {
 	struct op_set_port op = unchanged_port("west");
 	time_ms at = f->now + HOUR;
+
 	new_flight_tx(TX_MODE_ALL, at, at + MINUTE, "X1");
 	assert_int_equal(submit_op(), 0);
 	struct id departure = receipt_id(&f->result.receipt, 0);
@@ -236,6 +243,7 @@ TEST(a_landing_outlasts_a_clearance)
 static bool is_party(const struct key *key)
 {
 	struct record_party record;
+
 	return state_party(f->memory.state, key, &record);
 }
 
@@ -244,6 +252,7 @@ TEST(one_key_changes_nothing)
 	ledger_restart_two_keys();
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh = pair_of(1).key;
+
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(replace_as(AUTHORITY, alice, &fresh),
 			REFUSAL_APPROVALS);
@@ -257,6 +266,7 @@ TEST(one_key_changes_nothing)
 	/* Closing a pad is urgent, so one key is enough. */
 	assert_int_equal(close_pad(AUTHORITY, "east", "a", 0, 0, "ice"), 0);
 	assert_false(pad_at("east", 0).closed_until == 0);
+
 	assert_int_equal(set_approvals(AUTHORITY, 3), REFUSAL_APPROVALS);
 	assert_int_equal(set_approvals(AUTHORITY_2, 3), REFUSAL_TOO_FEW_KEYS);
 	assert_int_equal(set_approvals(AUTHORITY_2, 1), REFUSAL_APPROVALS);
@@ -273,10 +283,12 @@ TEST(a_stolen_key_of_the_authority)
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh = pair_of(1).key, thief = pair_of(2).key;
 	struct genesis *genesis = f->genesis;
+
 	add_party(genesis, CAROL, "third", ROLE_AUTHORITY, 0, true);
 	genesis->parties[2] = genesis->parties[--genesis->party_count];
 	ledger_restart(&state_limits_small);
 	assert_int_equal(set_approvals(AUTHORITY, 2), 0);
+
 	assert_int_equal(
 		replace_as(AUTHORITY_2, alice, &thief), REFUSAL_APPROVALS);
 	assert_int_equal(
@@ -298,6 +310,7 @@ TEST(approvals_lapse)
 	ledger_restart_two_keys();
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh[3] = {pair_of(1).key, pair_of(2).key, pair_of(3).key};
+
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(replace_as(AUTHORITY, alice, &fresh[i]),
 			REFUSAL_APPROVALS);

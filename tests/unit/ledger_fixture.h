@@ -39,6 +39,7 @@ UNUSED static void begin_block(time_ms now)
 UNUSED static void next_block(time_ms later)
 {
 	time_ms now = f->now + later, due;
+
 	f->moves->count = 0;
 	while ((due = state_block_due(f->memory.state)) < now &&
 		f->now + 1 < now)
@@ -81,6 +82,7 @@ UNUSED static void ledger_copy(struct state_memory *copy)
 	struct hash root = state_root(f->memory.state);
 	uint8_t *bytes = malloc(state_save_bytes(f->memory.state));
 	size_t size = state_save(f->memory.state, bytes);
+
 	state_memory_open(copy, f->genesis, &state_limits_small, JOURNAL_BYTES);
 	assert_int_equal(state_load(copy->state, f->genesis,
 				 view_of(bytes, size), &root),
@@ -111,6 +113,7 @@ UNUSED static uint64_t submit(void)
 	reproduced[f->result.receipt.code] = true;
 	for (size_t i = 0; i < f->result.receipt.ops_count; i++) {
 		uint64_t code = f->result.receipt.ops[i].code;
+
 		reproduced[code] = true;
 		refused_with[f->builder.tx.ops[i].kind][code] = true;
 	}
@@ -156,6 +159,7 @@ UNUSED static void new_flight_tx(
 	uint64_t mode, time_ms departure, time_ms arrival, const char *arriving)
 {
 	struct tx_builder *builder = new_tx(ALICE, mode);
+
 	add_reserve(builder, "east", "a", departure, departure + 5 * MINUTE,
 		"X1", 1, MOVEMENT_DEPARTURE);
 	add_reserve(builder, "west", "b", arrival, arrival + 5 * MINUTE,

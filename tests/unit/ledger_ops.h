@@ -12,6 +12,7 @@ UNUSED static void ledger_restart_hold(time_ms east, time_ms west)
 {
 	for (size_t i = 0; i < f->genesis->port_count; i++) {
 		struct record_port *port = &f->genesis->ports[i];
+
 		if (view_equal(port->name, view_text("east")))
 			port->hold = (uint64_t)east;
 		if (view_equal(port->name, view_text("west")))
@@ -25,6 +26,7 @@ UNUSED static uint64_t know_rules(int node, uint64_t version)
 {
 	struct op_know_rules op = {.version = version};
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
+
 	builder->tx.wallet = node_keys(node)->key;
 	ADD_OP(builder, op_know_rules, &op);
 	return submit_op();
@@ -33,6 +35,7 @@ UNUSED static uint64_t know_rules(int node, uint64_t version)
 UNUSED static uint64_t set_rules(uint64_t version, uint64_t height)
 {
 	struct op_set_rules op = {.version = version, .height = height};
+
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_rules, &op);
 	return submit_op();
 }
@@ -42,6 +45,7 @@ UNUSED static uint64_t set_rules(uint64_t version, uint64_t height)
 UNUSED static uint64_t submit_authority_op(void)
 {
 	uint64_t code = submit();
+
 	assert_int_equal(f->result.receipt.ops_count, code == 0);
 	return code != 0 ? code : f->result.receipt.ops[0].code;
 }
@@ -50,6 +54,7 @@ UNUSED static uint64_t replace_as(
 	enum who who, const struct key *party, const struct key *by)
 {
 	struct op_replace_key op = {.party = *party, .by = *by};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_replace_key, &op);
 	return submit_authority_op();
 }
@@ -63,6 +68,7 @@ UNUSED static uint64_t replace_key(
 UNUSED static uint64_t set_approvals(enum who who, uint64_t needed)
 {
 	struct op_set_approvals op = {.needed = needed};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_approvals, &op);
 	return submit_authority_op();
 }
@@ -70,6 +76,7 @@ UNUSED static uint64_t set_approvals(enum who who, uint64_t needed)
 UNUSED static uint64_t reset_nodes(const struct key *node)
 {
 	struct op_reset_nodes op = {.node = *node};
+
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_reset_nodes, &op);
 	return submit_authority_op();
 }
@@ -86,6 +93,7 @@ UNUSED static uint64_t set_node(int node, uint64_t role)
 UNUSED static uint64_t set_weight(int node, uint64_t weight)
 {
 	struct op_set_weight op = {node_keys(node)->key, weight};
+
 	f->member_free = true;
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_weight, &op);
 	return submit_authority_op();
@@ -97,6 +105,7 @@ UNUSED static uint64_t slash(
 	int by, int node, const struct checkpoint_statement *vote)
 {
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
+
 	builder->tx.wallet = node_keys(by)->key;
 	add_slash(
 		builder, node, MESSAGE_CHECKPOINT, *vote, &f->genesis->network);
@@ -108,6 +117,7 @@ UNUSED static uint64_t know_engines(int node, uint64_t engines)
 {
 	struct op_know_engines op = {.engines = engines};
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
+
 	builder->tx.wallet = node_keys(node)->key;
 	ADD_OP(builder, op_know_engines, &op);
 	return submit_op();
@@ -116,6 +126,7 @@ UNUSED static uint64_t know_engines(int node, uint64_t engines)
 UNUSED static uint64_t set_engine(uint64_t engine, uint64_t height)
 {
 	struct op_set_engine op = {.engine = engine, .height = height};
+
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_engine, &op);
 	return submit_authority_op();
 }
@@ -123,6 +134,7 @@ UNUSED static uint64_t set_engine(uint64_t engine, uint64_t height)
 UNUSED static uint64_t set_time_as(int signer, time_ms now)
 {
 	struct op_set_time op = {.now = (uint64_t)now};
+
 	ADD_OP(new_tx(signer, TX_MODE_ALL), op_set_time, &op);
 	return submit_authority_op();
 }
@@ -137,6 +149,7 @@ UNUSED static uint8_t snapshot_version(void)
 {
 	uint8_t *bytes = malloc(state_save_bytes(f->memory.state));
 	size_t size = state_save(f->memory.state, bytes);
+
 	assert_true(size > 3);
 	uint8_t version = bytes[3]; /* after a size and the head's length */
 	free(bytes);
@@ -171,6 +184,7 @@ UNUSED static uint64_t set_group(
 	const char *port, const char *pad, const char *group)
 {
 	struct op_set_port op = unchanged_port(port);
+
 	next_block(1);
 	op.pads_count = 1;
 	op.pads[0] = (struct register_pad){view_text(pad), view_text(group)};
@@ -181,6 +195,7 @@ UNUSED static uint64_t confirm(
 	enum who who, const struct id *id, uint64_t version)
 {
 	struct op_confirm op = {.reservation = *id, .version = version};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_confirm, &op);
 	return submit_op();
 }
@@ -188,6 +203,7 @@ UNUSED static uint64_t confirm(
 UNUSED static uint64_t extend(enum who who, const struct id *id, time_ms end)
 {
 	struct op_extend op = {*id, (uint64_t)end};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_extend, &op);
 	return submit_op();
 }
@@ -213,6 +229,7 @@ UNUSED static uint64_t reserve_tier(enum who who, const char *port,
 	const char *pad, time_ms start, time_ms end, uint64_t tier)
 {
 	struct op_reserve op = reserve_op(port, pad, start, end);
+
 	op.tier = tier;
 	return reserve_as(who, &op);
 }
@@ -221,6 +238,7 @@ UNUSED static uint64_t reserve_wait(enum who who, const char *port,
 	const char *pad, time_ms start, time_ms end)
 {
 	struct op_reserve op = reserve_op(port, pad, start, end);
+
 	op.wait = 1;
 	return reserve_as(who, &op);
 }
@@ -233,6 +251,7 @@ UNUSED static uint64_t emergency(
 		.port = view_text(port == NULL ? "" : port),
 		.pad = view_text(pad == NULL ? "" : pad),
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_declare_emergency, &op);
 	return submit_op();
 }
@@ -247,6 +266,7 @@ UNUSED static uint64_t go_around(enum who who, const struct id *id,
 		.start = (uint64_t)start,
 		.end = (uint64_t)end,
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_go_around, &op);
 	return submit_op();
 }
@@ -261,6 +281,7 @@ UNUSED static uint64_t close_pad(enum who who, const char *port,
 		.until = (uint64_t)until,
 		.reason = view_text(reason),
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_close_pad, &op);
 	return submit_op();
 }
@@ -271,6 +292,7 @@ UNUSED static uint64_t open_pad(enum who who, const char *port, const char *pad)
 		.port = view_text(port),
 		.pad = view_text(pad),
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_open_pad, &op);
 	return submit_op();
 }
@@ -278,6 +300,7 @@ UNUSED static uint64_t open_pad(enum who who, const char *port, const char *pad)
 UNUSED static struct detail_closed closure_detail(void)
 {
 	struct detail_closed detail;
+
 	assert_int_equal(
 		detail_closed_decode(&detail, f->result.receipt.ops[0].details),
 		ERR_OK);
@@ -287,6 +310,7 @@ UNUSED static struct detail_closed closure_detail(void)
 UNUSED static struct detail_granted grant_detail(void)
 {
 	struct detail_granted detail;
+
 	assert_int_equal(detail_granted_decode(
 				 &detail, f->result.receipt.ops[0].details),
 		ERR_OK);
@@ -297,6 +321,7 @@ UNUSED static uint64_t grant_tier(
 	enum who who, const struct key *party, uint64_t tier)
 {
 	struct op_grant_tier op = {.party = *party, .tier = tier};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_grant_tier, &op);
 	return submit_op();
 }
@@ -305,6 +330,7 @@ UNUSED static uint64_t set_party(
 	enum who who, const struct key *party, uint64_t quota, uint64_t up)
 {
 	struct op_set_party op = {.party = *party, .quota = quota, .up = up};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_party, &op);
 	return submit_op();
 }
@@ -318,6 +344,7 @@ UNUSED static uint64_t register_party(
 		.role = role,
 		.quota = 5,
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_register_party, &op);
 	return submit_op();
 }
@@ -328,12 +355,14 @@ UNUSED static uint64_t register_aircraft(
 	enum who who, const char *aircraft, int party)
 {
 	struct key key = {{0}};
+
 	if (party != NOBODY)
 		key = keys_of((enum who)party)->key;
 	struct op_register_aircraft op = {
 		.aircraft = view_text(aircraft),
 		.party = view_of(&key, party == NOBODY ? 0 : KEY_SIZE),
 	};
+
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_register_aircraft, &op);
 	return submit_op();
 }

@@ -22,6 +22,7 @@ static struct {
 static void add_large_ports(struct genesis *genesis)
 {
 	static char pads[PERCH_PADS_MAX][PERCH_NAME_MAX + 1];
+
 	for (int i = 0; i < PERCH_PADS_MAX; i++)
 		snprintf(pads[i], sizeof(pads[i]), "a_pad_with_a_long_name_%c",
 			'a' + i);
@@ -42,6 +43,7 @@ static void setup(void)
 {
 	struct evaluator *evaluator = &scene.evaluator;
 	char why[WHY_MAX];
+
 	net_setup();
 	memset(&scene, 0, sizeof(scene));
 	scene.genesis = genesis_new();
@@ -86,6 +88,7 @@ TEST(ports)
 	size_t count = 0, pages = 0;
 	char last[PERCH_NAME_MAX + 1] = "";
 	uint64_t request;
+
 	do {
 		enum perch_err err = perch_ports_after(
 			net.client, (unsigned)count, &request);
@@ -93,6 +96,7 @@ TEST(ports)
 		await_answer(request);
 		for (size_t i = 0; i < net.event.ports->ports_count; i++) {
 			const char *name = net.event.ports->ports[i].name;
+
 			assert_true(strcmp(last, name) < 0);
 			snprintf(last, sizeof(last), "%s", name);
 		}
@@ -116,6 +120,7 @@ static void add_arrival(time_ms begin, int i)
 		.flags = FLAG_AIRBORNE,
 		.alternate_port = TABLE_NONE,
 	};
+
 	assert_true(port_find(state, view_text("port_7"), &arrival.port));
 	memcpy(&arrival.id, &i, sizeof(i));
 	reservation_insert(state, &arrival);
@@ -126,6 +131,7 @@ static void add_arrival(time_ms begin, int i)
 static size_t read_arrivals(time_ms begin, int count, int added)
 {
 	static struct port_reader reader;
+
 	reader = (struct port_reader){.port = "port_7", .needs_no_proof = true};
 	port_reader_request(&reader, net.client);
 	for (;;) {
@@ -144,6 +150,7 @@ TEST(many_aircraft_in_the_air)
 {
 	time_ms begin = clock_wall() - ARRIVALS / 2 * MINUTE;
 	size_t count;
+
 	for (int i = 0; i < ARRIVALS; i++)
 		add_arrival(begin, i);
 	assert_int_equal(read_arrivals(begin, ARRIVALS, 0), ARRIVALS);
@@ -158,6 +165,7 @@ TEST(a_lost_copy)
 {
 	time_ms begin = clock_wall() - ARRIVALS / 2 * MINUTE;
 	static struct port_reader reader;
+
 	for (int i = 0; i < ARRIVALS; i++)
 		add_arrival(begin, i);
 	reader = (struct port_reader){.port = "port_7", .needs_no_proof = true};
@@ -175,6 +183,7 @@ static void copy_for(uint32_t client, uint8_t key)
 {
 	const struct query query = {.origin.client = client, .sender = {{key}}};
 	size_t port;
+
 	assert_true(state_port_find(
 		scene.evaluator.newest->state, view_text("port_7"), &port));
 	timetable_copy(&scene.evaluator, &query, port, 0);
@@ -184,6 +193,7 @@ static void copy_for(uint32_t client, uint8_t key)
 TEST(a_greedy_client)
 {
 	size_t kept = 0;
+
 	for (int i = 0; i < 8000; i++)
 		add_arrival(clock_wall(), i);
 	copy_for(0, 1);

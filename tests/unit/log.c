@@ -23,6 +23,7 @@ static void capture_stderr(void (*act)(void), char text[TEXT_MAX])
 {
 	FILE *file = tmpfile();
 	int saved = dup(STDERR_FILENO);
+
 	assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
 	act();
 	log_flush();
@@ -37,6 +38,7 @@ static void capture_stderr(void (*act)(void), char text[TEXT_MAX])
 static size_t count_lines(const char *text)
 {
 	size_t count = 0;
+
 	for (; *text != '\0'; text++)
 		count += *text == '\n';
 	return count;
@@ -53,6 +55,7 @@ TEST(line)
 {
 	char text[TEXT_MAX];
 	int year, month, day, hour, minute, second, ms, end = 0;
+
 	capture_stderr(log_one_line, text);
 	int got = sscanf(text, "%4d-%2d-%2dT%2d:%2d:%2d.%3dZ %n", &year, &month,
 		&day, &hour, &minute, &second, &ms, &end);
@@ -72,6 +75,7 @@ TEST(json_line)
 	char text[TEXT_MAX];
 	static const char rest[] = "Z\",\"level\":\"error\",\"name\":\"disk\","
 				   "\"text\":\"\\\"quoted\\\"\\n\\ufffd\"}\n";
+
 	capture_stderr(log_json_line, text);
 	assert_memory_equal(text, "{\"time\":\"", 9);
 	assert_true(strlen(text) > sizeof(rest));
@@ -81,6 +85,7 @@ TEST(json_line)
 static void log_long_line(void)
 {
 	char word[4000];
+
 	memset(word, 'w', sizeof(word));
 	word[sizeof(word) - 1] = '\0';
 	log_start(LOG_LEVEL_INFO, false);
@@ -90,6 +95,7 @@ static void log_long_line(void)
 TEST(long_line)
 {
 	char text[TEXT_MAX];
+
 	capture_stderr(log_long_line, text);
 	assert_int_equal(count_lines(text), 1);
 	assert_true(strlen(text) < 1200);
@@ -106,6 +112,7 @@ static void log_repeatedly(void)
 TEST(repetition)
 {
 	char text[TEXT_MAX];
+
 	capture_stderr(log_repeatedly, text);
 	assert_int_equal(count_lines(text), 21);
 	assert_non_null(strstr(text, "the same again, 19\n"));
@@ -118,6 +125,7 @@ TEST(repetition)
 static void log_two_repeatedly(void)
 {
 	static const char formats[2][512] = {"first %d", "second %d"};
+
 	log_start(LOG_LEVEL_INFO, false);
 	for (int i = 0; i < 25; i++)
 		log_info("disk", formats[0], i);
@@ -129,6 +137,7 @@ static void log_two_repeatedly(void)
 TEST(repetition_of_another_event)
 {
 	char text[TEXT_MAX];
+
 	capture_stderr(log_two_repeatedly, text);
 	assert_int_equal(count_lines(text), 22);
 	assert_non_null(strstr(text, "disk: (5 more like that)\n"));
@@ -145,6 +154,7 @@ static void *log_in_thread(void *name)
 static void log_from_threads(void)
 {
 	pthread_t threads[2];
+
 	log_start(LOG_LEVEL_INFO, false);
 	for (size_t i = 0; i < 2; i++)
 		assert_int_equal(pthread_create(&threads[i], NULL,
@@ -160,6 +170,7 @@ TEST(threads)
 	char text[TEXT_MAX];
 	static const char end[] =
 		"info  thread: 0123456789012345678901234567890123456789";
+
 	capture_stderr(log_from_threads, text);
 	assert_int_equal(count_lines(text), 20);
 	for (char *line = text; *line != '\0';) {
@@ -175,6 +186,7 @@ enum { HUNG_LINES = 300 };
 static void *read_all(void *file)
 {
 	static char text[HUNG_LINES * 1200];
+
 	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
 	return text;
 }
@@ -188,6 +200,7 @@ TEST(a_reader_that_hangs)
 	char word[900];
 	pthread_t reader;
 	void *text;
+
 	alarm(60); /* if log_print blocks, this test would never end */
 	assert_int_equal(pipe(pipe_fds), 0);
 	assert_true(dup2(pipe_fds[1], STDERR_FILENO) >= 0);
@@ -208,8 +221,10 @@ TEST(a_reader_that_hangs)
 	close(saved);
 	assert_int_equal(pthread_join(reader, &text), 0);
 	alarm(0);
+
 	for (char *line = text; *line != '\0'; line = strchr(line, '\n') + 1) {
 		const char *event = strchr(line, 'Z') + 1;
+
 		if (sscanf(event, " info hung: %d %899s", &number, word) == 2) {
 			assert_int_equal(number, expected++);
 			assert_int_equal(strlen(word), sizeof(word) - 1);
@@ -234,6 +249,7 @@ TEST(signals)
 	int fd = signals_open();
 	struct pollfd item = {.fd = fd, .events = POLLIN};
 	int pipe_fds[2];
+
 	assert_int_equal(signals_take(fd), 0);
 	assert_int_equal(kill(getpid(), SIGTERM), 0);
 	assert_int_equal(poll(&item, 1, 10000), 1);
@@ -242,6 +258,7 @@ TEST(signals)
 	assert_int_equal(poll(&item, 1, 10000), 1);
 	assert_int_equal(signals_take(fd), SIGINT);
 	assert_int_equal(signals_take(fd), 0);
+
 	assert_int_equal(pipe(pipe_fds), 0);
 	close(pipe_fds[0]); /* SIGPIPE must not end this process */
 	assert_int_equal(write(pipe_fds[1], "x", 1), -1);
@@ -252,6 +269,7 @@ TEST(signals)
 TEST(limits)
 {
 	struct rlimit before, after;
+
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
 	limits_set();
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &after), 0);
@@ -265,6 +283,7 @@ static void log_to_journal(void)
 {
 	struct stat status;
 	char stream[48];
+
 	assert_int_equal(fstat(STDERR_FILENO, &status), 0);
 	snprintf(stream, sizeof(stream), "%llu:%llu",
 		(unsigned long long)status.st_dev,
@@ -279,6 +298,7 @@ static void log_to_journal(void)
 TEST(journal)
 {
 	char text[TEXT_MAX];
+
 	capture_stderr(log_to_journal, text);
 	/* A line like "(5 more like that)", about earlier tests, can come
 	 * between these two lines. */
@@ -295,6 +315,7 @@ TEST(ready)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	char path[64], message[16] = "";
+
 	systemd_ready(); /* without systemd: no effect */
 	for (int i = 0; i < 2; i++) {
 		int fd = socket(AF_UNIX, SOCK_DGRAM, 0);

@@ -24,6 +24,7 @@ __attribute__((unused)) static char open_why[200];
 static inline enum err try_open(struct block_log **log, struct fake_disk *fake)
 {
 	struct disk disk = fake_disk_of(fake);
+
 	*log = NULL;
 	open_bad = UINT64_MAX;
 	return block_log_open_on(
@@ -35,6 +36,7 @@ static inline struct block_log *must_open(struct fake_disk *fake)
 {
 	struct block_log *log;
 	enum err err = try_open(&log, fake);
+
 	if (err)
 		print_error("%s\n", open_why);
 	assert_int_equal(err, ERR_OK);
@@ -48,6 +50,7 @@ static inline size_t model_block(uint64_t content, uint8_t out[LOG_BLOCK_MAX])
 {
 	struct random random;
 	size_t size;
+
 	random_seed(&random, content);
 	switch (random_below(&random, 8)) {
 	case 0:
@@ -70,6 +73,7 @@ static inline struct view model_record(
 {
 	struct random random;
 	size_t size;
+
 	random_seed(&random, record);
 	size = record ? 1 + random_below(&random, LOG_VOTE_MAX) : 0;
 	for (size_t i = 0; i < size; i++)
@@ -83,6 +87,7 @@ static inline bool model_record_fits(
 	uint8_t want[LOG_VOTE_MAX];
 	uint8_t got[LOG_VOTE_MAX];
 	struct view record = model_record(model->record, want);
+
 	return view_equal(record, view_of(got, block_log_load_vote(log, got)));
 }
 
@@ -96,12 +101,14 @@ static inline bool model_fits(
 	uint64_t base = block_log_base(log);
 	uint64_t tip = block_log_tip(log);
 	size_t size;
+
 	if (base < model->base || base > model->compacted ||
 		tip < model->synced || tip > model->tip ||
 		!model_record_fits(model, log))
 		return false;
 	for (uint64_t height = base + 1; height <= tip; height++) {
 		size_t want_size = model_block(model->content[height], want);
+
 		if (block_log_read(log, height, got, &size) != ERR_OK ||
 			!view_equal(
 				view_of(want, want_size), view_of(got, size)))
@@ -131,6 +138,7 @@ static inline void model_step(struct log_model *model, struct block_log *log,
 	unsigned what = (unsigned)random_below(random, 100);
 	uint64_t block_count = model->tip - model->base;
 	uint64_t height;
+
 	if (what < 60 && model->tip + 1 < MODEL_MAX) {
 		model->tip++;
 		model->content[model->tip] = (*next)++;

@@ -16,6 +16,7 @@ enum { SAVES = 60, DEADLINE_MS = 20000 };
 static struct log_job *take(struct bus *bus, struct worker *worker)
 {
 	struct log_job *job;
+
 	while ((job = worker_take(worker)) == NULL)
 		assert_true(
 			bus_wait(bus, NULL, NULL, 0, -1, NULL, DEADLINE_MS));
@@ -29,6 +30,7 @@ static struct log_job *save(struct log_model *model, uint64_t task)
 	uint8_t record[LOG_VOTE_MAX];
 	struct engine_block block = {0};
 	bool has_block = task % 3 != 0, has_record = task % 3 != 1;
+
 	if (has_block) {
 		model->content[++model->tip] = task;
 		block.ref.header.height = model->synced = model->tip;
@@ -44,6 +46,7 @@ static struct log_job *save(struct log_model *model, uint64_t task)
 static void assert_left(const struct log_model *model, struct fake_disk *fake)
 {
 	struct fake_disk *left = fake_disk_new(1);
+
 	fake_disk_cut(fake, left, 0);
 	struct block_log *log = must_open(left);
 	assert_true(model_fits(model, log));
@@ -58,6 +61,7 @@ TEST(power_cut)
 	struct keypair pair;
 	struct worker *worker;
 	struct bus *bus;
+
 	pair = pair_of(1);
 	assert_int_equal(bus_open(&bus, &pair), ERR_OK);
 	struct block_log *log = must_open(fake);

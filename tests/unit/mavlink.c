@@ -38,6 +38,7 @@ enum { VECTORS = sizeof(vectors) / sizeof(vectors[0]) };
 static size_t unhex(uint8_t *out, const char *text)
 {
 	size_t size = strlen(text) / 2;
+
 	assert_int_equal(hex_decode(out, size, text), ERR_OK);
 	return size;
 }
@@ -46,9 +47,11 @@ TEST(reads_others_and_writes_the_same)
 {
 	uint8_t bytes[MAVLINK_FRAME_MAX], again[MAVLINK_FRAME_MAX];
 	struct mavlink_frame frame;
+
 	for (size_t i = 0; i < VECTORS; i++) {
 		const struct vector *v = &vectors[i];
 		size_t at = 0, size = unhex(bytes, v->hex);
+
 		assert_int_equal(
 			mavlink_read(&frame, &at, view_of(bytes, size), NULL),
 			ERR_OK);
@@ -72,10 +75,13 @@ TEST(every_change_is_seen)
 {
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	struct mavlink_frame frame;
+
 	for (size_t i = 0; i < VECTORS; i++) {
 		size_t size = unhex(bytes, vectors[i].hex);
+
 		for (size_t j = 0; j < 8 * size; j++) {
 			size_t at = 0;
+
 			bytes[j / 8] ^= (uint8_t)(1 << j % 8);
 			assert_int_equal(mavlink_read(&frame, &at,
 						 view_of(bytes, size), NULL),
@@ -89,11 +95,14 @@ TEST(every_cut_is_seen)
 {
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	struct mavlink_frame frame;
+
 	for (size_t i = 0; i < VECTORS; i++) {
 		size_t size = unhex(bytes, vectors[i].hex);
+
 		for (size_t cut = 0; cut < size; cut++) {
 			uint8_t *exact = malloc(cut + 1);
 			size_t at = 0;
+
 			memcpy(exact, bytes, cut);
 			assert_int_equal(mavlink_read(&frame, &at,
 						 view_of(exact, cut), NULL),
@@ -110,6 +119,7 @@ TEST(flags)
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	struct mavlink_frame frame;
 	size_t at = 0, size = unhex(bytes, vectors[3].hex);
+
 	bytes[2] = 2;
 	assert_int_equal(mavlink_read(&frame, &at, view_of(bytes, size), NULL),
 		ERR_NOT_FOUND);
@@ -145,6 +155,7 @@ static const struct {
 static struct hash key_of(const char *passphrase)
 {
 	struct view text = view_text(passphrase);
+
 	return sha256_parts(&text, 1);
 }
 
@@ -153,9 +164,11 @@ TEST(signatures)
 	const struct hash key = key_of("correct horse"), other = key_of("");
 	uint8_t bytes[MAVLINK_FRAME_MAX], again[MAVLINK_FRAME_MAX];
 	struct mavlink_frame frame;
+
 	for (size_t i = 0; i < 3; i++) {
 		size_t size = unhex(bytes, signed_vectors[i].hex), at = 0;
 		struct view whole = view_of(bytes, size);
+
 		assert_int_equal(
 			mavlink_read(&frame, &at, whole, &key), ERR_OK);
 		assert_true(frame.is_signed);
@@ -192,6 +205,7 @@ TEST(finds_its_way)
 	uint8_t bytes[512];
 	struct mavlink_frame frame;
 	size_t size = unhex(bytes, vectors[2].hex), at = 0;
+
 	size += unhex(bytes + size, "00fd00fefd");
 	size += unhex(bytes + size, vectors[5].hex);
 	assert_int_equal(
@@ -208,11 +222,13 @@ TEST(anything_at_all)
 {
 	struct random random;
 	uint64_t found = 0;
+
 	random_seed(&random, 4);
 	for (int i = 0; i < 200000; i++) {
 		size_t size = (size_t)random_below(&random, 64), at = 0, last;
 		uint8_t *bytes = malloc(size + MAVLINK_FRAME_MAX);
 		struct mavlink_frame frame;
+
 		for (size_t j = 0; j < size; j++)
 			bytes[j] = (uint8_t)random_next(&random);
 		if (random_chance(&random, 700)) {

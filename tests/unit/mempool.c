@@ -36,6 +36,7 @@ struct fixture {
 static void fixture_init(struct fixture *f, uint32_t txs_max, size_t bytes_max)
 {
 	size_t size = mempool_bytes(txs_max, bytes_max);
+
 	/* Allocate the exact size, so that a sanitizer detects an overrun. */
 	f->memory = aligned_alloc(64, size);
 	assert_non_null(f->memory);
@@ -46,6 +47,7 @@ static void fixture_init(struct fixture *f, uint32_t txs_max, size_t bytes_max)
 static struct key wallet_of(uint32_t number)
 {
 	struct key key = {{0}};
+
 	key.bytes[KEY_SIZE - 1] = (uint8_t)number;
 	return key;
 }
@@ -53,6 +55,7 @@ static struct key wallet_of(uint32_t number)
 static struct id id_of(uint32_t number)
 {
 	struct id id = {{0}};
+
 	/* Some ids differ only in the last byte. The pool must distinguish
 	 * them. */
 	id.bytes[number % 3 == 0 ? 15 : 0] = (uint8_t)(number + 1);
@@ -62,6 +65,7 @@ static struct id id_of(uint32_t number)
 static void fill(uint8_t *bytes, const struct waiting *w)
 {
 	struct random random;
+
 	random_seed(&random,
 		(uint64_t)w->wallet << 40 ^ (uint64_t)w->id << 20 ^ w->content);
 	for (size_t i = 0; i < w->size; i++)
@@ -72,6 +76,7 @@ static enum err put(struct mempool *pool, const struct waiting *w)
 {
 	uint8_t *bytes = malloc(w->size);
 	static struct tx_view tx;
+
 	assert_non_null(bytes);
 	fill(bytes, w);
 	tx.bytes = view_of(bytes, w->size);
@@ -87,6 +92,7 @@ static enum err put(struct mempool *pool, const struct waiting *w)
 static size_t model_find(const struct model *model, const struct waiting *w)
 {
 	size_t at = 0;
+
 	while (at < model->count && (model->items[at].wallet != w->wallet ||
 					    model->items[at].id != w->id))
 		at++;
@@ -108,6 +114,7 @@ static void compare_item(const struct mempool *pool,
 	struct key wallet = wallet_of(w->wallet);
 	struct id id = id_of(w->id);
 	struct hash hash;
+
 	fill(bytes, w);
 	assert_true(view_equal(item->bytes, view_of(bytes, w->size)));
 	assert_true(key_equal(&item->wallet, &wallet));
@@ -135,9 +142,11 @@ static void compare_turns(const struct mempool *pool, const struct model *model)
 	struct turns_walk walk = mempool_first_turn(pool);
 	struct mempool_item item;
 	size_t next[WALLETS] = {0}, count = 0;
+
 	while (mempool_next_turn(pool, &walk, &item)) {
 		uint32_t wallet = item.wallet.bytes[KEY_SIZE - 1];
 		size_t at = next_of(model, wallet, next[wallet]);
+
 		assert_true(at < model->count);
 		compare_item(pool, &item, &model->items[at]);
 		next[wallet] = at + 1;
@@ -151,6 +160,7 @@ static void compare_use(const struct mempool *pool, const struct model *model)
 	for (uint32_t i = 0; i < WALLETS; i++) {
 		struct key wallet = wallet_of(i);
 		struct turns_use use = mempool_used_by(pool, &wallet);
+
 		for (size_t at = next_of(model, i, 0); at < model->count;
 			at = next_of(model, i, at + 1)) {
 			use.items--;
@@ -165,8 +175,10 @@ static void compare(const struct mempool *pool, const struct model *model)
 {
 	struct mempool_item item;
 	uint64_t cursor = 0;
+
 	compare_turns(pool, model);
 	compare_use(pool, model);
+
 	assert_int_equal(mempool_count(pool), model->count);
 	assert_int_equal(mempool_bytes_used(pool), model->bytes);
 	for (size_t i = 0; i < model->count; i++) {
@@ -193,6 +205,7 @@ static void random_put(struct fixture *f, struct model *model,
 		w.size = TX_SIZE_MAX;
 	size_t at = model_find(model, &w);
 	enum err expected = ERR_OK;
+
 	if (at < model->count)
 		expected = model->items[at].content == w.content ? ERR_EXISTS
 								 : ERR_REPLAY;
@@ -218,6 +231,7 @@ static void random_remove(
 		.id = (uint32_t)random_below(random, IDS),
 	};
 	struct hash hash;
+
 	/* Remove mostly the oldest transaction, as a block does. */
 	if (model->count > 0 && random_chance(random, 700))
 		w = model->items[0];
@@ -236,10 +250,12 @@ TEST(random_against_model)
 	struct model model = {0};
 	struct random random;
 	struct fixture f;
+
 	random_seed(&random, 4);
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
 	for (int step = 0; step < RUNS_OF(40000); step++) {
 		unsigned up = step / 500 % 3 == 0 ? 300 : 600;
+
 		if (random_chance(&random, up))
 			random_put(&f, &model, &random, answers);
 		else
@@ -266,6 +282,7 @@ static void disturb(struct fixture *f, const struct model *start, bool *removed,
 	struct key wallet = wallet_of(start->items[any].wallet);
 	struct id id = id_of(start->items[any].id);
 	struct waiting w = {.wallet = NEWCOMER, .size = 500};
+
 	if (random_chance(random, 400)) {
 		mempool_remove(f->pool, &wallet, &id);
 		removed[any] = true;
@@ -286,6 +303,7 @@ static void walk_and_disturb(struct fixture *f, struct random *random)
 	uint32_t newcomers = 0, newcomers_seen = 0;
 	uint64_t cursor = 0;
 	size_t at = 0;
+
 	for (int i = 0; i < 30; i++)
 		random_put(f, &start, random, answers);
 	while (mempool_next(f->pool, &cursor, &item)) {
@@ -315,10 +333,12 @@ TEST(walk_while_changing)
 	struct mempool_item item;
 	struct random random;
 	struct fixture f;
+
 	random_seed(&random, 5);
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
 	for (int round = 0; round < RUNS_OF(1000); round++) {
 		uint64_t cursor = 0;
+
 		walk_and_disturb(&f, &random);
 		while (mempool_next(f.pool, &cursor, &item))
 			mempool_remove(f.pool, &item.wallet, &item.id);
@@ -331,6 +351,7 @@ TEST(walk_while_changing)
 static void put_many(struct fixture *f, uint32_t wallet, uint32_t count)
 {
 	static uint32_t id;
+
 	for (uint32_t i = 0; i < count; i++) {
 		struct waiting w = {
 			.wallet = wallet, .id = id++ % 250, .size = 10};
@@ -344,6 +365,7 @@ static void expect_turns(struct fixture *f, const char *wallets)
 {
 	struct turns_walk walk = mempool_first_turn(f->pool);
 	struct mempool_item item;
+
 	for (; *wallets != '\0'; wallets++) {
 		assert_true(mempool_next_turn(f->pool, &walk, &item));
 		assert_int_equal(
@@ -355,6 +377,7 @@ static void expect_turns(struct fixture *f, const char *wallets)
 TEST(wallets_take_turns)
 {
 	struct fixture f;
+
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
 	put_many(&f, 1, 20);
 	put_many(&f, 2, 3);
@@ -376,6 +399,7 @@ TEST(wallets_take_turns)
 TEST(turns_beside_one_that_stays)
 {
 	struct fixture f;
+
 	fixture_init(&f, 4, BYTES_MAX);
 	struct waiting stays = {.wallet = 1, .id = 0, .size = 10};
 	assert_int_equal(put(f.pool, &stays), ERR_OK);
@@ -385,6 +409,7 @@ TEST(turns_beside_one_that_stays)
 		struct id id = id_of(i);
 		struct turns_walk walk = mempool_first_turn(f.pool);
 		struct mempool_item item;
+
 		assert_int_equal(put(f.pool, &w), ERR_OK);
 		assert_true(mempool_next_turn(f.pool, &walk, &item));
 		assert_true(mempool_next_turn(f.pool, &walk, &item));
@@ -401,6 +426,7 @@ TEST(remove_moves_nothing)
 	struct mempool_item items[20];
 	struct fixture f;
 	uint64_t cursor = 0;
+
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
 	for (uint32_t i = 0; i < 20; i++) {
 		struct waiting w = {.id = i, .size = 100};
@@ -411,6 +437,7 @@ TEST(remove_moves_nothing)
 	for (uint32_t i = 0; i < 20; i++) {
 		struct waiting w = {.id = i, .size = 100};
 		uint8_t bytes[100];
+
 		mempool_remove(f.pool, &items[i].wallet, &items[i].id);
 		fill(bytes, &w);
 		assert_memory_equal(items[i].bytes.data, bytes, 100);
@@ -425,6 +452,7 @@ static void come_and_go(uint32_t size_of_stays, uint32_t size_max)
 	struct waiting stays = {.wallet = 9, .id = 1, .size = size_of_stays};
 	struct mempool_item item;
 	struct fixture f;
+
 	fixture_init(&f, 4, 4000);
 	assert_int_equal(put(f.pool, &stays), ERR_OK);
 	for (uint32_t i = 0; i < 5000; i++) {
@@ -432,6 +460,7 @@ static void come_and_go(uint32_t size_of_stays, uint32_t size_max)
 		struct key wallet = wallet_of(0);
 		struct id id = id_of(w.id);
 		uint64_t cursor = 0;
+
 		assert_int_equal(put(f.pool, &w), ERR_OK);
 		assert_true(mempool_next(f.pool, &cursor, &item));
 		assert_int_equal(item.wallet.bytes[KEY_SIZE - 1], 9);
@@ -452,6 +481,7 @@ TEST(limits)
 {
 	struct waiting w = {.size = 100};
 	struct fixture f;
+
 	fixture_init(&f, 2, 200);
 	w.size = 201;
 	assert_int_equal(put(f.pool, &w), ERR_BUSY);
@@ -461,6 +491,7 @@ TEST(limits)
 	w.size = 1;
 	assert_int_equal(put(f.pool, &w), ERR_BUSY);
 	free(f.memory);
+
 	fixture_init(&f, 2, 200);
 	for (w.id = 0; w.id < 2; w.id++)
 		assert_int_equal(put(f.pool, &w), ERR_OK);
@@ -487,6 +518,7 @@ static void init_unaligned(void *memory)
 TEST(misuse_aborts)
 {
 	struct fixture f;
+
 	fixture_init(&f, TXS_MAX, BYTES_MAX);
 	assert_true(unit_aborts(init_unaligned, f.memory));
 	free(f.memory);

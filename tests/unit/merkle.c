@@ -14,6 +14,7 @@ static struct hash leaves[LEAVES_MAX];
 static size_t split_of(size_t n)
 {
 	size_t k = 1;
+
 	while (k << 1 < n)
 		k <<= 1;
 	return k;
@@ -23,6 +24,7 @@ static size_t split_of(size_t n)
 static struct hash naive_root(const struct hash *d, size_t n)
 {
 	uint8_t bytes[65] = {1};
+
 	if (n == 0)
 		return hash_bytes(view_of(NULL, 0));
 	if (n == 1)
@@ -41,6 +43,7 @@ static size_t naive_path(
 	struct hash *out, const struct hash *d, size_t n, size_t m)
 {
 	size_t length;
+
 	if (n == 1)
 		return 0;
 	size_t k = split_of(n);
@@ -58,6 +61,7 @@ static void make_leaves(void)
 {
 	for (size_t i = 0; i < LEAVES_MAX; i++) {
 		uint8_t data[2] = {0, (uint8_t)i};
+
 		leaves[i] = merkle_leaf(view_of(data + 1, 1));
 		/* RFC 6962 hashes a leaf as a zero byte and the data. */
 		struct hash spelled = hash_bytes(view_of(data, 2));
@@ -72,6 +76,7 @@ TEST(roots)
 	for (size_t n = 0; n <= LEAVES_MAX; n++) {
 		struct hash root = merkle_root(leaves, n);
 		struct hash expected = naive_root(leaves, n);
+
 		assert_true(hash_equal(&root, &expected));
 	}
 }
@@ -80,9 +85,11 @@ TEST(paths)
 {
 	for (size_t n = 1; n <= LEAVES_MAX; n++) {
 		struct hash root = naive_root(leaves, n);
+
 		for (size_t m = 0; m < n; m++) {
 			struct hash path[MERKLE_PATH_MAX], expected[8], back;
 			size_t length = merkle_path(path, leaves, n, m);
+
 			assert_int_equal(
 				length, naive_path(expected, leaves, n, m));
 			assert_memory_equal(
@@ -102,6 +109,7 @@ static bool is_refused(const struct hash *root, const struct hash *leaf,
 	size_t index, size_t count, const struct hash *path, size_t length)
 {
 	struct hash back = {{0xaa}}, before = back;
+
 	if (merkle_root_from_path(&back, leaf, index, count, path, length) !=
 		ERR_OK)
 		return hash_equal(&back, &before);
@@ -112,10 +120,12 @@ TEST(tampered_paths)
 {
 	for (size_t n = 1; n <= LEAVES_MAX; n++) {
 		struct hash root = merkle_root(leaves, n);
+
 		for (size_t m = 0; m < n; m++) {
 			struct hash path[MERKLE_PATH_MAX + 1] = {{{0}}};
 			struct hash leaf = leaves[m];
 			size_t length = merkle_path(path, leaves, n, m);
+
 			for (size_t other = 0; other <= n; other++)
 				assert_true(other == m ||
 					    is_refused(&root, &leaf, other, n,
@@ -141,6 +151,7 @@ TEST(tampered_paths)
 TEST(a_node_is_no_leaf)
 {
 	uint8_t pair[2 * HASH_SIZE];
+
 	memcpy(pair, leaves[0].bytes, HASH_SIZE);
 	memcpy(pair + HASH_SIZE, leaves[1].bytes, HASH_SIZE);
 	struct hash as_leaf = merkle_leaf(view_of(pair, sizeof(pair)));
@@ -151,6 +162,7 @@ TEST(a_node_is_no_leaf)
 TEST(extremes)
 {
 	struct hash path[MERKLE_PATH_MAX + 1] = {{{0}}}, out;
+
 	assert_int_equal(merkle_root_from_path(&out, &leaves[0], 0, 0, path, 0),
 		ERR_LENGTH);
 	/* The largest tree has 2^32 leaves. One level more is an error. */

@@ -12,6 +12,7 @@
 UNUSED static enum who owner_of(const struct naive_entry *entry)
 {
 	enum who who = ALICE;
+
 	while (who < CAROL && !key_equal(&keys_of(who)->key, &entry->owner))
 		who++;
 	return who;
@@ -38,6 +39,7 @@ UNUSED static void check_tx(struct naive *naive, const struct tx_view *tx,
 UNUSED static void check_state(struct naive *naive, const struct state *state)
 {
 	struct violation found;
+
 	if (violation_in_state(state, &found))
 		fail_msg("must never happen: %s", found.what);
 	if (!naive_equals(naive, state))
@@ -51,6 +53,7 @@ UNUSED static void empty_pool(struct mempool *pool)
 {
 	struct mempool_item item;
 	uint64_t cursor = 0;
+
 	while (mempool_next(pool, &cursor, &item)) {
 		struct key wallet = item.wallet;
 		struct id id = item.id;

@@ -29,6 +29,7 @@ static bool connects(uint32_t address, time_ms now)
 TEST(one_address)
 {
 	size_t count = 0;
+
 	for (time_ms now = 0; now < 1000 * SECONDS; now++)
 		count += connects(htonl(0x0a000001), now);
 	assert_in_range(count, 200 * SECONDS, 200 * SECONDS + 401);
@@ -39,6 +40,7 @@ TEST(one_address)
 TEST(many_addresses)
 {
 	size_t count = 0;
+
 	newcomers_let_in(&newcomers, 1000, &alice, 1);
 	for (time_ms now = 1; now < 1000 * SECONDS; now++) {
 		for (uint32_t i = 1; i <= ADDRESSES; i++)
@@ -57,6 +59,7 @@ TEST(many_addresses)
 TEST(places)
 {
 	struct newcomer list[PLACES];
+
 	for (uint32_t i = 0; i < PLACES; i++)
 		list[i] = (struct newcomer){1 + i, false, 3, 10 + i};
 	list[7].recent = 1;

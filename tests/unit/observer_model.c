@@ -471,11 +471,13 @@ TEST(the_ledger_is_ahead_of_the_clock)
 {
 	static const int64_t hours = 9 * 60 * 60 * 1000;
 	int64_t times[3] = {NOW + hours, NOW, NOW + hours + 5};
+
 	assert_int_equal(ledger_ahead(times, 3, NOW), hours);
 	assert_int_equal(ledger_ahead(times, 3, NOW + hours), 0);
 	times[0] = NOW + 10000;
 	assert_int_equal(ledger_ahead(times, 3, NOW), 0);
 	assert_int_equal(ledger_ahead(times, 0, NOW), 0);
+
 	struct perch_node_status reported = status(5, 1);
 	reported.chains[0].time = NOW + hours;
 	assert_true(model_status(&model, 1, &reported, NOW));
@@ -492,6 +494,7 @@ TEST(an_impossible_height_is_ignored)
 	const struct seen_node *node = &model.nodes[0];
 	const struct perch_chain_hint hint = {
 		.event = 3, .height = (UINT64_C(1) << 53) - 1};
+
 	assert_true(model_status(&model, 0, &reported, NOW));
 	assert_int_equal(node->invented, 0);
 	reported.chains[0].final_height = (UINT64_C(1) << 53) - 1;

@@ -23,6 +23,7 @@ static const struct perch_port haneda = {.name = "haneda",
 static void add_ports(const struct perch_port *port)
 {
 	struct perch_port kansai = *port;
+
 	memcpy(kansai.name, "kansai", 7);
 	model_add_port(&model, port);
 	model_add_port(&model, &kansai);
@@ -319,6 +320,7 @@ TEST(pads_show_who_is_on_them)
 		.movement = PERCH_ARRIVAL,
 		.aircraft = "JA01XY"};
 	struct perch_port port = haneda;
+
 	port.pads[1].blocked = true;
 	port.pads[2].closed_from = NOW - MINUTE;
 	port.pads[2].closed_until = NOW + MINUTE;

@@ -77,6 +77,7 @@ bool perch_next(
 static struct perch_event *add_event(enum perch_event_type type, size_t node)
 {
 	struct perch_event *event = &scene.events[scene.event_count++];
+
 	assert_true(scene.event_count <= EVENTS_MAX);
 	*event = (struct perch_event){.type = type, .node = (int)node};
 	return event;
@@ -91,6 +92,7 @@ enum perch_err perch_ask_status(
 		add_event((silent >> node & 1) != 0 ? PERCH_EVENT_FAILED
 						    : PERCH_EVENT_STATUS,
 			node);
+
 	(void)client;
 	event->status = &scene.status[node];
 	event->request = *request = ++scene.requests;
@@ -104,6 +106,7 @@ enum perch_err perch_ask_evidence(
 	struct perch_evidence *evidence =
 		&scene.evidence[scene.requests % EVENTS_MAX];
 	size_t total = scene.status[node].chains[0].numbers[0].value;
+
 	(void)client;
 	*evidence = (struct perch_evidence){.total = total};
 	for (size_t i = skip; i < total; i++)
@@ -140,6 +143,7 @@ enum perch_err perch_ask_peers_of(
 	struct perch *client, size_t node, uint64_t *request)
 {
 	struct perch_event *event = add_event(PERCH_EVENT_PEERS, node);
+
 	(void)client;
 	event->peers = &scene.peers;
 	event->request = *request = ++scene.requests;
@@ -248,6 +252,7 @@ TEST(status_by_slow_names)
 static void take_answers(void)
 {
 	struct perch_event event;
+
 	while (scene.event_count > 0 && perch_next(NULL, &event, 0))
 		overview_event(&scene.observer.overview, &event);
 }
@@ -257,6 +262,7 @@ static void take_answers(void)
 static void check_hidden_voter(unsigned peers, size_t votes)
 {
 	struct perch_network *network = &scene.network;
+
 	setup();
 	network->signer_count = network->signers_needed = NODES;
 	scene.peers.peers_count = NODES;
@@ -291,6 +297,7 @@ static void publish_status(size_t node)
 		.node = (int)node,
 		.status = &scene.status[node],
 	};
+
 	overview_event(&scene.observer.overview, &event);
 }
 
@@ -320,6 +327,7 @@ static void set_final_height(size_t node, uint64_t height)
 TEST(stale_until_no_node_has_more)
 {
 	struct model *model = &scene.observer.overview.model;
+
 	model->height = 5;
 	model->is_stale = true;
 	set_final_height(0, 9);

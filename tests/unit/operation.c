@@ -13,6 +13,7 @@ TEST(granted)
 	struct record_reservation record;
 	struct record_party party;
 	struct detail_granted detail;
+
 	time_ms start = f->now + HOUR;
 	assert_int_equal(reserve(ALICE, "east", "b", start, start + HOUR),
 		REFUSAL_GRANTED);
@@ -46,6 +47,7 @@ TEST(granted)
 TEST(id)
 {
 	uint8_t bytes[17 + KEY_SIZE + ID_SIZE + 1] = "perch/reservation";
+
 	start_tx(&f->builder, ALICE, 77, f->now + MINUTE, TX_MODE_EACH);
 	add_cancel(&f->builder, &(struct id){{1}});
 	add_reserve(&f->builder, "east", "a", f->now, f->now + HOUR, "", 0, 0);
@@ -81,6 +83,7 @@ TEST(buffers)
 TEST(modes)
 {
 	time_ms at = f->now + HOUR;
+
 	for (uint64_t mode = TX_MODE_ALL; mode <= TX_MODE_EACH; mode++) {
 		struct tx_builder *builder = new_tx(ALICE, mode);
 		add_reserve(builder, "east", "a", at, at + HOUR, "", 0, 0);
@@ -107,6 +110,7 @@ TEST(reservation)
 {
 	struct detail_granted granted;
 	struct detail_slot_taken taken;
+
 	/* Pads a and b share an approach, so the second reservation gets pad
 	 * c. */
 	for (int i = 0; i < 2; i++) {
@@ -147,6 +151,7 @@ static void take_each(void)
 	struct detail_slot_taken offer;
 	struct view details = f->result.receipt.ops[0].details;
 	uint8_t copy[512];
+
 	assert_true(details.size <= sizeof(copy));
 	memcpy(copy, details.data, details.size);
 	assert_int_equal(
@@ -160,6 +165,7 @@ static void take_each(void)
 			.start = offer.free[i].start,
 			.end = offer.free[i].end,
 		};
+
 		ADD_OP(new_tx(BOB, TX_MODE_ALL), op_reserve, &op);
 		assert_int_equal(submit_op(), REFUSAL_GRANTED);
 		struct id id = granted_id();
@@ -176,6 +182,7 @@ TEST(offered_slots)
 		.start = (uint64_t)at,
 		.end = (uint64_t)(at + HOUR),
 	};
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(reserve(ALICE, "east", "b", at + 2 * HOUR,
 				 at + 2 * HOUR + MINUTE),
@@ -220,6 +227,7 @@ TEST(reservation_guards)
 TEST(time)
 {
 	time_ms at = f->now + HOUR;
+
 	new_flight_tx(TX_MODE_ALL, at, at + HOUR, "X1");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
 	assert_int_equal(reserve(BOB, "east", "c", at, at + 2 * HOUR), 0);
@@ -243,6 +251,7 @@ TEST(time)
 TEST(time_and_aircraft)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(BOB, "east", "c", at, at + HOUR), 0);
 	struct id id = granted_id();
 	uint32_t index = reservation_find(f->memory.state, &id);
@@ -267,6 +276,7 @@ static void leave_table(void *argument)
 {
 	(void)argument;
 	struct cause cause = {.moves = NULL};
+
 	reservation_end(f->memory.state, deadline_first(f->memory.state),
 		RESERVATION_RELEASED, &cause);
 }
@@ -301,6 +311,7 @@ TEST(free_slots)
 	time_ms month = 30 * 24 * HOUR;
 	struct free_slot slots[4];
 	size_t north, east;
+
 	assert_true(state_port_find(state, view_text("north"), &north));
 	assert_true(state_port_find(state, view_text("east"), &east));
 	/* No slot starts before the port's lead time. */

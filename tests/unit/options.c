@@ -45,6 +45,7 @@ static _Noreturn void program(int argc, char **argv)
 		.args_doc = "[ID [NAME]]",
 		.args_max = 2,
 	};
+
 	options_read(&options, argc, argv);
 	printf("%s %s %llu %s %d", options_text(&options, "data"),
 		options_text(&options, "key"),
@@ -77,6 +78,7 @@ static struct run run(const char *arguments)
 	char words[1024], *argv[ARGUMENTS_MAX + 2] = {"perch-test"};
 	FILE *out = tmpfile(), *error = tmpfile();
 	int argc = 1, status;
+
 	snprintf(words, sizeof(words), "%s", arguments);
 	for (char *at = words, *next; at != NULL && *at != '\0'; at = next) {
 		next = strchr(at, ' ');
@@ -104,6 +106,7 @@ static struct run run(const char *arguments)
 static void set_up(void)
 {
 	memset(&files, 0, sizeof(files));
+
 	snprintf(files.directory, sizeof(files.directory),
 		"/tmp/perch-options-XXXXXX");
 	assert_non_null(mkdtemp(files.directory));
@@ -124,6 +127,7 @@ static struct run run_file(const char *text, const char *arguments)
 {
 	char all[1024];
 	FILE *file = fopen(files.config, "w");
+
 	assert_non_null(file);
 	assert_int_equal(fwrite(text, 1, strlen(text), file), strlen(text));
 	fclose(file);
@@ -135,6 +139,7 @@ static struct run run_file(const char *text, const char *arguments)
 TEST(command_line)
 {
 	struct run got = run("--data d --key k");
+
 	assert_string_equal(got.out, "d k 500 ordered 0\n");
 	assert_string_equal(got.error, "");
 	assert_int_equal(got.exit_code, 0);
@@ -152,6 +157,7 @@ TEST(file)
 				  "json = yes\n"
 				  "election = 1000\n",
 		"");
+
 	assert_string_equal(got.error, "");
 	assert_string_equal(
 		got.out, "/var/lib/perch blue sky.key 1000 ordered 1\n");
@@ -176,6 +182,7 @@ TEST(file)
 TEST(repeated)
 {
 	struct run got = run("--data d --key k --peer a --peer=b=c");
+
 	assert_string_equal(got.error, "");
 	assert_string_equal(got.out, "d k 500 ordered 0 [a b=c]\n");
 	got = run_file("data = d\nkey = k\npeer = \"a b\"\npeer = c\n", "");
@@ -201,6 +208,7 @@ TEST(optional_argument)
 		{"-- --draw a.png", " --draw a.png\n"},
 	};
 	char all[128];
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(all, sizeof(all), "--data d --key k %s",
 			cases[i].arguments);
@@ -216,6 +224,7 @@ TEST(optional_argument)
 TEST(help)
 {
 	struct run got = run("--help");
+
 	assert_int_equal(got.exit_code, 0);
 	assert_string_equal(got.error, "");
 	assert_non_null(strstr(got.out, "Shows its settings."));
@@ -265,6 +274,7 @@ TEST(wrong_command_line)
 		{"--data d --key k --election 99999999999999999999999",
 			"is not a number from"},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct run got = run(cases[i].text);
 		assert_named(&got, &cases[i]);
@@ -285,6 +295,7 @@ TEST(japanese)
 		{"--data d --key k --election 9",
 			"\"9\" は 10 から 60000 までの数ではありません"},
 	};
+
 	setenv("LC_ALL", "ja_JP.UTF-8", 1);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct run got = run(cases[i].text);
@@ -317,6 +328,7 @@ TEST(wrong_file)
 		{"data =\nkey = k\n", "--data: missing"},
 		{"data = d\nkey = k\njson = maybe\n", "json: say 1 or 0"},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct run got = run_file(cases[i].text, "");
 		assert_named(&got, &cases[i]);
@@ -336,6 +348,7 @@ TEST(no_file)
 {
 	char arguments[128];
 	struct run got = run("--config /nowhere/test.conf");
+
 	assert_int_equal(got.exit_code, EXIT_USAGE);
 	assert_string_equal(got.error,
 		"perch-test: /nowhere/test.conf: No such file or directory "

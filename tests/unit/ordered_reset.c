@@ -28,6 +28,7 @@ TEST(one_is_left_alone)
 	net_run(&net, 5000);
 	assert_int_not_equal(net_leader(&net), A);
 	assert_int_equal(net.nodes[A].final, final);
+
 	net_lead_alone(&net, A);
 	net_run(&net, 100);
 	assert_int_equal(net_leader(&net), A);
@@ -37,6 +38,7 @@ TEST(one_is_left_alone)
 	assert_int_equal(engine(A)->members.count, 1);
 	assert_int_equal(net.nodes[A].final, net_log_tip(&net.nodes[A].chain));
 	assert_true(net.nodes[A].final >= final + 2);
+
 	/* From now on A needs no other node, until another voter is added. */
 	restart(A);
 	net_run(&net, 5000);

@@ -30,6 +30,7 @@ static size_t count_kept(const char *folder)
 	char path[PATH_SIZE], magic[16];
 	FILE *file = fopen(path_of(path, folder, "haneda.pads/orders"), "rb");
 	size_t got;
+
 	if (file == NULL)
 		return 0;
 	got = fread(magic, sizeof(magic), 1, file) +
@@ -43,6 +44,7 @@ static enum err clear_pad(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct device *device = self;
+
 	(void)pad;
 	(void)movement;
 	device->orders++;
@@ -75,6 +77,7 @@ static enum err try_open(struct bench *bench)
 {
 	enum err err = orders_open(
 		&bench->orders, bench->folder, "haneda", bench->why);
+
 	if (err != ERR_OK)
 		return err;
 	interlock_add_pad(&bench->orders.interlock, "A", "near");
@@ -91,6 +94,7 @@ static void measure(
 		.is = aircraft == NULL ? PAD_EMPTY : PAD_OCCUPIED,
 		.by_air = true,
 		.measured = now};
+
 	snprintf(state.aircraft, sizeof(state.aircraft), "%s",
 		aircraft == NULL ? "" : aircraft);
 	orders_measured(&bench->orders, pad, &state);
@@ -99,6 +103,7 @@ static void measure(
 static struct bench *begin(void)
 {
 	static struct bench bench;
+
 	memset(&bench, 0, sizeof(bench));
 	directory_make(bench.folder);
 	bench.device.folder = bench.folder;
@@ -118,6 +123,7 @@ static enum err land(
 	struct bench *bench, size_t pad, const char *aircraft, time_ms now)
 {
 	struct movement movement = {.is_arrival = true, .until = now + MINUTE};
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	return orders_give(&bench->orders, pad, &movement, now, bench->why);
 }
@@ -127,6 +133,7 @@ static enum err land(
 TEST(an_order_is_on_disk_first)
 {
 	struct bench *bench = begin();
+
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
 	assert_int_equal(bench->device.orders, 1);
 	assert_int_equal(bench->device.on_disk, 1);
@@ -145,6 +152,7 @@ TEST(it_outlives_the_process)
 {
 	struct bench *bench = begin();
 	time_ms end = BEGIN + MINUTE + INTERLOCK_SETTLE_MS;
+
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
 	orders_close(&bench->orders);
 	assert_int_equal(try_open(bench), ERR_OK);
@@ -159,6 +167,7 @@ TEST(what_is_not_saved_is_not_ordered)
 {
 	struct bench *bench = begin();
 	char path[PATH_SIZE];
+
 	path_of(path, bench->folder, "haneda.pads/orders.new");
 	/* A folder in place of the new file makes the write fail. */
 	assert_int_equal(mkdir(path, 0700), 0);
@@ -179,6 +188,7 @@ TEST(a_damaged_file_frees_nothing)
 	char path[PATH_SIZE];
 	FILE *file;
 	long size;
+
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
 	orders_close(&bench->orders);
 	path_of(path, bench->folder, "haneda.pads/orders");
@@ -189,6 +199,7 @@ TEST(a_damaged_file_frees_nothing)
 	size = ftell(file);
 	for (long at = 0; at < size; at++) {
 		int byte;
+
 		fseek(file, at, SEEK_SET);
 		byte = fgetc(file);
 		fseek(file, at, SEEK_SET);
@@ -213,6 +224,7 @@ TEST(one_process_a_port)
 {
 	struct bench *bench = begin();
 	static struct orders other;
+
 	assert_int_equal(
 		orders_open(&other, bench->folder, "haneda", bench->why),
 		ERR_IN_USE);
@@ -231,6 +243,7 @@ TEST(a_flight_stays_until_the_ledger_has_it)
 		.aircraft = "JA01", .until = BEGIN + MINUTE};
 	struct pad_state empty = {
 		.is = PAD_EMPTY, .by_air = true, .measured = BEGIN + 1000};
+
 	measure(bench, 0, "JA01", BEGIN);
 	assert_int_equal(
 		orders_give(&bench->orders, 0, &movement, BEGIN, bench->why),
@@ -256,6 +269,7 @@ TEST(a_flight_stays_until_the_ledger_has_it)
 TEST(somebody_frees_a_pad)
 {
 	struct bench *bench = begin();
+
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
 	orders_close(&bench->orders);
 	assert_int_equal(try_open(bench), ERR_OK);

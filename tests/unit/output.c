@@ -21,6 +21,7 @@ struct writer {
 static void wait_once(void *context)
 {
 	struct writer *writer = context;
+
 	if (++writer->waits == LATE && write(writer->begin, "", 1) != 1)
 		_exit(2);
 }
@@ -30,6 +31,7 @@ static void wait_once(void *context)
 static _Noreturn void write_all(int out, int begin)
 {
 	struct writer writer = {.begin = begin};
+
 	dup2(out, STDOUT_FILENO);
 	output_on_blocked(wait_once, &writer);
 	for (int i = 0; i < LINES; i++)
@@ -41,6 +43,7 @@ TEST(a_late_reader)
 {
 	int out[2], begin[2], status = 0;
 	char byte;
+
 	assert_int_equal(pipe(out), 0);
 	assert_int_equal(pipe(begin), 0);
 	pid_t child = fork();
@@ -85,6 +88,7 @@ TEST(no_reader)
 {
 	int out[2], begin[2], status = 0, count = 0, lost = 0;
 	char text[2 * sizeof(line)] = "", byte;
+
 	assert_int_equal(pipe(out), 0);
 	assert_int_equal(pipe(begin), 0);
 	pid_t child = fork();

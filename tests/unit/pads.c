@@ -46,6 +46,7 @@ static const struct driver *driver(void)
 static struct pad_state read_pad(size_t pad)
 {
 	struct pad_state state;
+
 	driver()->pad_state(rig.device, pad, &state);
 	return state;
 }
@@ -59,6 +60,7 @@ static void timed(time_ms begin)
 static void step(void)
 {
 	time_ms begin;
+
 	rig.now += STEP_MS;
 	if (rig.ops->send_reports != NULL)
 		rig.ops->send_reports(&rig);
@@ -91,6 +93,7 @@ static enum err send_order(size_t pad,
 		.is_arrival = is_arrival, .until = rig.now + for_ms};
 	time_ms begin = clock_monotonic();
 	enum err err;
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	err = order == NULL ? ERR_OK : order(rig.device, pad, &movement);
 	timed(begin);
@@ -113,6 +116,7 @@ static enum err clear_arrival(const char *aircraft)
 void rig_set(struct rig *self, const char *name, const char *value)
 {
 	struct setting *setting = self->settings;
+
 	while (strcmp(setting->name, name) != 0)
 		setting++;
 	setting->value = value;
@@ -323,6 +327,7 @@ static void lands_when_cleared(void)
 static void goes_around(void)
 {
 	uint32_t before = read_pad(0).broken_off;
+
 	if (rig.ops->break_off == NULL)
 		return;
 	fly_here(A);
@@ -529,6 +534,7 @@ TEST(restarts_during_a_landing)
 {
 	const struct movement landing = {
 		.aircraft = "JA01", .is_arrival = true, .until = INT64_MAX};
+
 	begin(&rig_mavlink);
 	fly_here(A);
 	assert_int_equal(clear_arrival(A), ERR_OK);
@@ -549,6 +555,7 @@ TEST(restarts_during_a_landing)
 TEST(restarts_during_a_take_off)
 {
 	struct movement departure = {.aircraft = "JA01", .until = INT64_MAX};
+
 	begin(&rig_mavlink);
 	roll_in(A);
 	close_driver();
@@ -570,6 +577,7 @@ TEST(random_faults)
 	struct pad_state seen;
 	time_ms now = LONG_MS;
 	int home, away;
+
 	world_start(&world, 1, 1);
 	home = world_pad(&world, "haneda", "A");
 	away = world_pad(&world, "naha", "A");
@@ -603,6 +611,7 @@ static void lands_in(struct world *world, int pad, const char *name, time_ms at)
 {
 	struct movement movement = {.is_arrival = true, .until = at + SECOND};
 	struct pad_state seen;
+
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", name);
 	(void)world_prepare(world, pad, &movement, at);
 	world_step(world, at);
@@ -624,6 +633,7 @@ TEST(flights_to_and_from_other_drivers)
 	struct movement movement = {.aircraft = "JA000"};
 	int haneda, naha;
 	time_ms now = 0;
+
 	world_start(&world, 1, WORLD_SPEED_MAX);
 	haneda = world_pad(&world, "haneda", "A");
 	naha = world_pad(&world, "naha", "A");
@@ -652,6 +662,7 @@ TEST(every_driver_has_a_rig)
 	static const struct rig_ops *const rigs[] = {
 		&rig_sim, &rig_mavlink, &rig_program, &rig_dji};
 	size_t count = 0;
+
 	for (size_t i = 0; drivers[i] != NULL; i++, count++) {
 		bool has_rig = false;
 		for (size_t j = 0; j < 4; j++)
@@ -687,8 +698,10 @@ TEST(a_flickering_sensor)
 		{PAD_UNKNOWN, PAD_UNKNOWN},
 		{PAD_EMPTY, PAD_UNKNOWN},
 	};
+
 	for (size_t i = 0; i < sizeof(seconds) / sizeof(seconds[0]); i++) {
 		struct pad_state state = {.is = seconds[i][0]};
+
 		driver_settle(&real, &settling, &state,
 			LONG_MS + (time_ms)i * SECOND);
 		assert_int_equal(state.is, seconds[i][1]);

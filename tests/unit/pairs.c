@@ -69,6 +69,7 @@ static uint64_t draw(struct test_run *t, uint64_t bound)
 static struct genesis *six_ports(void)
 {
 	struct genesis *genesis = genesis_new();
+
 	genesis->port_count = 0;
 	add_port(genesis, "one", "abcd", 0, 0, 0);
 	add_port(genesis, "two", "aabb", 0, MINUTE, 0);
@@ -87,6 +88,7 @@ static struct genesis *six_ports(void)
 static struct test_run *test_run_new(void)
 {
 	struct test_run *t = calloc(1, sizeof(*t));
+
 	assert_non_null(t);
 	t->genesis = six_ports();
 	chain_fixture_open(&t->fixture, t->genesis, &limits);
@@ -123,6 +125,7 @@ static struct naive_window some_window(struct test_run *t, time_ms start)
 {
 	static const time_ms misses[] = {-1000, -1, 1, 1000};
 	struct naive_window at = {.port = draw(t, t->genesis->port_count)};
+
 	at.pad = draw(t, t->genesis->ports[at.port].pads_count);
 	at.start = start / MINUTE * MINUTE;
 	if (draw(t, 3) == 0)
@@ -147,6 +150,7 @@ static void add_half(struct test_run *t, const struct naive_window *at,
 		.movement = movement,
 		.tier = tier,
 	};
+
 	if (draw(t, 2) == 0) {
 		port = &t->genesis->ports[draw(t, t->genesis->port_count)];
 		op.alternate_port = port->name;
@@ -163,8 +167,10 @@ static void add_pair(struct test_run *t, enum who who)
 	char aircraft[8];
 	struct naive_window departure =
 		some_window(t, soonest + (time_ms)draw(t, AHEAD) * MINUTE);
+
 	if (draw(t, 4) == 0) {
 		struct naive_window rival = some_rival(t);
+
 		departure = rival.start >= soonest ? rival : departure;
 	}
 	struct naive_window arrival = some_window(
@@ -178,10 +184,12 @@ static void add_pair(struct test_run *t, enum who who)
 static void submit_random_tx(struct test_run *t)
 {
 	enum who who = (enum who)draw(t, TIERS);
+
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
 	if (t->naive.count > 40 && draw(t, 12) == 0) {
 		const struct naive_entry *at =
 			&t->naive.list[draw(t, t->naive.count)];
+
 		who = draw(t, 8) ? owner_of(at) : who;
 		t->builder.tx.wallet = keys_of(who)->key;
 		add_cancel(&t->builder, &at->id);
@@ -202,6 +210,7 @@ static struct naive_window window_of(struct test_run *t, const struct op *op,
 	struct op_reserve in;
 	struct naive_window at;
 	char aircraft[33] = "";
+
 	assert_int_equal(op_reserve_decode(&in, op->body), ERR_OK);
 	assert_true(naive_pad(&t->naive, in.port, in.pad, &at));
 	at.start = (time_ms)in.start;
@@ -215,6 +224,7 @@ static struct naive_window window_of(struct test_run *t, const struct op *op,
 static size_t displaced_by(const struct op_receipt *receipt)
 {
 	struct detail_granted detail;
+
 	assert_int_equal(
 		detail_granted_decode(&detail, receipt->details), ERR_OK);
 	return detail.displaced;
@@ -233,6 +243,7 @@ static void check_pair(struct test_run *t, const struct tx_view *tx,
 		window_of(t, &tx->body.ops[0], &tx->body.wallet, &is_free[0]);
 	window_of(t, &tx->body.ops[1], &tx->body.wallet, &is_free[1]);
 	bool displaces = naive_conflict(&t->naive, &departure, NULL) != NULL;
+
 	check_tx(&t->naive, tx, index, receipt);
 	counts->pairs++;
 	if (ops[0].code == REFUSAL_GRANTED || ops[1].code == REFUSAL_GRANTED) {
@@ -261,6 +272,7 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 	struct tx_view tx;
 	struct receipt receipt;
 	size_t before = t->naive.count;
+
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
 	assert_int_equal(body.txs_count, TXS);
 	naive_begin(&t->naive, t->now);
@@ -283,6 +295,7 @@ static void one_block(struct test_run *t)
 	struct hash root = root_of(&t->fixture);
 	time_ms then = t->now;
 	uint64_t height = chain_tip(t->fixture.chain).height;
+
 	naive_copy(&t->before, &t->naive);
 	t->now += 1 + (time_ms)draw(t, 8 * MINUTE);
 	t->planned_count = 0;
@@ -307,6 +320,7 @@ static void one_block(struct test_run *t)
 static void report(const struct test_run *t)
 {
 	const struct counts *c = &t->counts;
+
 	printf("%zu pairs: %zu granted, %zu refused: with one end free %zu, "
 	       "with none %zu, in their own way %zu\n",
 		c->pairs, c->granted, c->pairs - c->granted, c->one_free,
@@ -333,6 +347,7 @@ TEST(competing_pairs)
 	const char *given = getenv("PERCH_PAIRS");
 	size_t most = given != NULL ? strtoul(given, NULL, 10) : PAIRS;
 	const struct counts *c = &t->counts;
+
 	while (c->pairs < most)
 		one_block(t);
 	report(t);

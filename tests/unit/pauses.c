@@ -29,6 +29,7 @@ static struct id reserve_at(time_ms start, time_ms length)
 static void assert_copied(void)
 {
 	struct state_memory copy;
+
 	ledger_copy(&copy);
 	assert_int_equal(
 		state_deadline(copy.state), state_deadline(f->memory.state));
@@ -42,6 +43,7 @@ static void assert_copied(void)
 TEST(an_outage_costs_no_slot)
 {
 	struct id id = reserve_at(f->now + HOUR, HOUR);
+
 	next_block(HOUR - 10 * SECOND);
 	next_block_after_outage(3 * MINUTE);
 	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
@@ -57,6 +59,7 @@ TEST(an_outage_costs_no_slot)
 TEST(a_late_end_of_an_outage)
 {
 	struct id id = reserve_at(f->now + HOUR, HOUR);
+
 	next_block(HOUR + 20 * SECOND);
 	next_block_after_outage(38 * SECOND);
 	next_block(GRACE - 1);
@@ -68,6 +71,7 @@ TEST(a_late_end_of_an_outage)
 TEST(a_window_within_an_outage)
 {
 	time_ms at = f->now + HOUR;
+
 	ledger_restart_hold(0, 0);
 	new_flight_tx(TX_MODE_ALL, at, at + HOUR, "X1");
 	assert_int_equal(submit_op(), 0);
@@ -83,6 +87,7 @@ TEST(a_window_within_an_outage)
 TEST(a_hold_outlasts_an_outage)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(ALICE, "west", "b", at, at + HOUR), 0);
 	struct id held = granted_id();
 	next_block_after_outage(11 * MINUTE);
@@ -101,6 +106,7 @@ TEST(a_hold_outlasts_an_outage)
 TEST(repeated_outages)
 {
 	struct id id = reserve_at(f->now + HOUR, HOUR);
+
 	next_block(HOUR);
 	for (int i = 0; i < 30; i++) {
 		if (i == 27)
@@ -117,6 +123,7 @@ TEST(an_idle_time_is_no_outage)
 {
 	time_ms start = f->now + 10 * HOUR;
 	struct id id = reserve_at(start, HOUR);
+
 	assert_int_equal(state_deadline(f->memory.state), start + MINUTE);
 	assert_int_equal(state_block_due(f->memory.state), start - 5 * MINUTE);
 	next_block(10 * HOUR - 5 * MINUTE + SECOND); /* a little late */
@@ -152,6 +159,7 @@ TEST(clocks_that_were_ahead)
 	time_ms now = f->now + 8 * MINUTE;
 	struct id ids[] = {reserve_at(now + 10 * MINUTE, HOUR),
 		reserve_at(now + 8 * HOUR, HOUR)};
+
 	next_block(4 * MINUTE);
 	next_block(4 * MINUTE);
 	struct op_cancel cancel_none = {0};
@@ -188,6 +196,7 @@ TEST(clocks_that_are_ahead_again)
 {
 	struct id id = reserve_at(f->now + 10 * MINUTE, HOUR);
 	time_ms now = f->now;
+
 	next_block_after_outage(9 * HOUR);
 	next_block_after_outage(6 * MINUTE);
 	assert_int_equal(set_time(now), 0);
@@ -203,6 +212,7 @@ TEST(clocks_that_are_ahead_again)
 TEST(two_authorities_correct_the_time)
 {
 	time_ms now = f->now;
+
 	ledger_restart_two_keys();
 	next_block_after_outage(9 * HOUR);
 	assert_int_equal(
@@ -216,6 +226,7 @@ TEST(two_authorities_correct_the_time)
 TEST(too_late)
 {
 	time_ms now = f->now;
+
 	next_block_after_outage(9 * HOUR);
 	next_block(GRACE);
 	assert_int_equal(set_time(now + MINUTE), REFUSAL_NO_JUMP);
@@ -228,6 +239,7 @@ TEST(too_many_transactions)
 	struct state_limits limits = state_limits_small;
 	struct op_cancel nothing = {0};
 	time_ms now = f->now;
+
 	limits.seen_max = 8;
 	ledger_restart(&limits);
 	next_block_after_outage(9 * HOUR);

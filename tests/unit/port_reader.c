@@ -65,9 +65,11 @@ enum perch_err perch_proof_check(const struct perch_proof *proof,
 static void change_ledger(struct random *random)
 {
 	size_t count = (size_t)random_below(random, LIST_MAX);
+
 	ledger = (struct ledger){.version = ledger.version + 1, .count = count};
 	for (size_t i = 0; i < count; i++) {
 		struct perch_reservation *r = &ledger.list[i];
+
 		memcpy(r->id.bytes, &ledger.version, sizeof(ledger.version));
 		memcpy(r->id.bytes + 8, &i, sizeof(i));
 		r->start = 1 + (int64_t)(i / PADS) * LENGTH / 2;
@@ -79,6 +81,7 @@ static enum port_read_result send_proof(void)
 {
 	static struct perch_proof proof;
 	struct perch_event event = {.type = PERCH_EVENT_PROOF, .proof = &proof};
+
 	proved = ledger;
 	proof.height = ledger.version;
 	memcpy(&proof.buckets[9], &ledger.version, sizeof(ledger.version));
@@ -92,6 +95,7 @@ static enum port_read_result send_page(size_t without)
 	static struct perch_timetable page;
 	struct perch_event event = {
 		.type = PERCH_EVENT_TIMETABLE, .timetable = &page};
+
 	page = (struct perch_timetable){.as_of.height = ledger.version};
 	for (size_t i = 0; i < ledger.count; i++) {
 		if (i == without || ledger.list[i].end <= page_from)
@@ -109,12 +113,14 @@ TEST(any_timetable)
 {
 	size_t results[PORT_READ_FALSE + 1] = {0};
 	struct random random;
+
 	random_seed(&random, 3);
 	port_reader.port = "haneda";
 	for (int round = 0; round < ROUNDS; round++) {
 		enum port_read_result result;
 		size_t hidden = LIST_MAX;
 		bool moves = random_chance(&random, 300);
+
 		change_ledger(&random);
 		if (random_chance(&random, 300) && ledger.count > 0)
 			hidden = (size_t)random_below(&random, ledger.count);
@@ -151,6 +157,7 @@ TEST(anothers_proof)
 {
 	static struct perch_proof proof = {.height = 1, .port.name = "naha"};
 	struct perch_event event = {.type = PERCH_EVENT_PROOF, .proof = &proof};
+
 	port_reader.port = "haneda";
 	assert_int_equal(port_reader_on_answer(&port_reader, NULL, &event),
 		PORT_READ_FALSE);

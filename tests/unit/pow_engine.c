@@ -28,6 +28,7 @@ TEST(forged_headers)
 	world_make_chain(blocks, 3, NULL, INTERVAL, 0);
 	world_announce_all(1, blocks, 3);
 	assert_int_equal(world->tip, 3);
+
 	mine_block(&one, &blocks[2], INTERVAL, 1, 9);
 	for (uint8_t i = 1; pow_meets_target(
 		     view_of(one.header, one.header_size), one.field_at);
@@ -35,6 +36,7 @@ TEST(forged_headers)
 		one.header[one.field_at + POW_FIELD_NONCE_AT] ^= i;
 	mined_block_sign(&one, 1);
 	expect(ENGINE_FAULT_NONCE);
+
 	mine_block_bits(&one, &blocks[2], blocks[2].past.time + INTERVAL,
 		0x207fffff, 1, 0);
 	expect(ENGINE_FAULT_TARGET);
@@ -44,6 +46,7 @@ TEST(forged_headers)
 		WALL + world->now + POW_FUTURE_MS + 5000 - blocks[2].past.time,
 		1, 0);
 	expect(ENGINE_FAULT_TIME);
+
 	mine_block(&one, &blocks[2], INTERVAL, 1, 0);
 	mined_block_sign(&one, 2);
 	expect(ENGINE_FAULT_SIGNATURE);

@@ -43,6 +43,7 @@ TEST(compact_form)
 	};
 	static const uint32_t bad[] = {0, 0x01000000, 0x1d800000, 0x1dffffff,
 		0x00123456, 0x22123456, 0xff00ffff, 0x1d000000};
+
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		struct number target, mantissa = number_of(good[i].mantissa);
 		struct number want = number_shift(&mantissa, good[i].shift);
@@ -61,6 +62,7 @@ TEST(compact_form)
 TEST(arithmetic)
 {
 	struct random random;
+
 	random_seed(&random, 7);
 	for (int i = 0; i < 20000; i++) {
 		uint64_t a = random_next(&random) >> 33;
@@ -92,6 +94,7 @@ TEST(arithmetic)
 TEST(work)
 {
 	struct number work = work_of_bits(0x1d00ffff);
+
 	assert_int_equal(work.words[0], 4295032833);
 	work = work_of_bits(0x207fffff);
 	assert_int_equal(work.words[0], 2);
@@ -112,6 +115,7 @@ TEST(bitcoins_retarget_cases)
 		{1279008237, 1279297671, 0x1c05a3f4, 0x1c0168fd},
 		{1263163443, 1269211443, 0x1c387f6f, 0x1d00e1fd},
 	};
+
 	for (size_t i = 0; i < 4; i++)
 		assert_int_equal(pow_window(cases[i].bits,
 					 cases[i].last - cases[i].first,
@@ -123,6 +127,7 @@ TEST(asert)
 {
 	const uint32_t bits = 0x1c008000;
 	uint64_t before = 0;
+
 	assert_int_equal(pow_asert(bits, 2000, 2000, 10000), bits);
 	assert_int_equal(pow_asert(bits, 12000, 2000, 10000), 0x1c010000);
 	assert_int_equal(pow_asert(bits, 22000, 2000, 10000), 0x1c020000);
@@ -159,6 +164,7 @@ TEST(rules_of_a_chain)
 		.bits = 0x1d00ffff,
 		.half_life_ms = 10000,
 	};
+
 	rules.retarget = POW_RETARGET_FIXED;
 	assert_int_equal(chain_of(&rules, 5000, 100).bits, rules.bits);
 	rules.retarget = POW_RETARGET_WINDOW;
@@ -233,6 +239,7 @@ TEST(bitcoins_first_blocks)
 	static uint8_t headers[HEADERS_MAX][80];
 	size_t count = headers_of("bitcoin_blocks_1-255.bz2", headers, 0);
 	struct number work = {{0}};
+
 	if (count == 0) {
 		print_message("skipped: no vectors in " PERCH_VECTORS "\n");
 		skip();
@@ -273,6 +280,7 @@ TEST(bitcoins_fork_in_a_tree)
 	struct pow_tree *tree = calloc(1, pow_tree_bytes(8));
 	struct hash genesis;
 	pow_index at[8] = {0};
+
 	if (count == 0) {
 		free(tree);
 		print_message("skipped: no vectors in " PERCH_VECTORS "\n");

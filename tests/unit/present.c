@@ -27,6 +27,7 @@ static void offer_state(void)
 {
 	const struct state *state = scene.maker.memory.state;
 	uint8_t *bytes = malloc(state_save_bytes(state));
+
 	assert_non_null(bytes);
 	for (int i = 1; i <= HEIGHT; i++) {
 		scene.head = build(&scene.maker, T0 + i, true);
@@ -54,6 +55,7 @@ static void certify_state(void)
 	struct checkpoint_statement statement = checkpoint_of(&scene.head);
 	struct certificate certificate = {0};
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+
 	certificate.statement = view_of(bytes,
 		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
 	for (size_t i = 0; i < FAKE_NODES; i++)
@@ -69,6 +71,7 @@ static void setup(void)
 {
 	struct evaluator *evaluator = &scene.evaluator;
 	char why[WHY_MAX];
+
 	net_setup();
 	memset(&scene, 0, sizeof(scene));
 	scene.genesis = genesis_new();
@@ -127,6 +130,7 @@ static void until_present(void)
 TEST(signed_state)
 {
 	struct evaluator *evaluator = &scene.evaluator;
+
 	certify_state();
 	evaluator->parties.next = 1;
 	until_present();
@@ -151,6 +155,7 @@ TEST(proof_and_timetable)
 		.alternate_port = TABLE_NONE,
 	};
 	enum port_read_result result;
+
 	certify_state();
 	until_present();
 	struct state *state = scene.evaluator.newest->state;
@@ -174,6 +179,7 @@ TEST(proof_and_timetable)
 TEST(unsigned_state)
 {
 	struct evaluator *evaluator = &scene.evaluator;
+
 	while (evaluator->present.node + evaluator->present.since == 0)
 		step();
 	assert_ptr_equal(evaluator->newest, &evaluator->replay);
@@ -187,6 +193,7 @@ static void offer_part(uint64_t height, size_t offset, size_t size)
 	struct state_chunk chunk;
 	enum err err = state_chunk_decode(
 		&chunk, view_of(scene.chunk, net.nodes[1].chunk.size));
+
 	assert_int_equal(err, ERR_OK);
 	chunk.height = height;
 	chunk.offset = offset;
@@ -199,6 +206,7 @@ static void offer_part(uint64_t height, size_t offset, size_t size)
 TEST(incomplete_state)
 {
 	struct present *present = &scene.evaluator.present;
+
 	certify_state();
 	offer_part(HEIGHT, 0, 100);
 	while (present->download.bytes == NULL)
@@ -221,6 +229,7 @@ TEST(old_state)
 TEST(one_client_writes_the_members)
 {
 	struct evaluator *evaluator = &scene.evaluator;
+
 	step();
 	assert_string_not_equal(
 		perch_network_of(evaluator->client)->genesis, "");
@@ -232,6 +241,7 @@ TEST(one_client_writes_the_members)
 static void until_asked(size_t node, unsigned count)
 {
 	const unsigned *counts = net.nodes[node].request_counts;
+
 	until_present();
 	count += counts[MESSAGE_HEAD_QUERY];
 	while (counts[MESSAGE_HEAD_QUERY] < count)
@@ -275,6 +285,7 @@ TEST(history_with_missing_blocks_is_refused)
 	static const struct perch_key nobody;
 	const struct perch_key somebody = {{1}};
 	uint64_t refused, answered_first;
+
 	certify_state();
 	until_present();
 	enum perch_err err =

@@ -53,6 +53,7 @@ static void open_script(const char *text)
 	static char command[3 * PATH_SIZE];
 	char path[PATH_SIZE];
 	FILE *file = fopen(path_of(path, top, "script"), "w");
+
 	assert_true(fputs(text, file) >= 0 && fclose(file) == 0);
 	snprintf(command, sizeof(command), "sh %s %s", path, top);
 	settings[0].value = command;
@@ -62,6 +63,7 @@ static void open_script(const char *text)
 static struct pad_state poll_pad(size_t pad)
 {
 	struct pad_state state;
+
 	driver->poll(device, now);
 	driver->pad_state(device, pad, &state);
 	return state;
@@ -73,6 +75,7 @@ static struct pad_state wait_pad(size_t pad, enum pad_is is, time_ms step)
 {
 	time_ms begin = clock_monotonic();
 	struct pad_state state;
+
 	while ((state = poll_pad(pad)).is != is) {
 		assert_true(clock_monotonic() - begin < DEADLINE_MS);
 		poll(NULL, 0, STEP_MS);
@@ -84,6 +87,7 @@ static struct pad_state wait_pad(size_t pad, enum pad_is is, time_ms step)
 static bool exists(const char *name)
 {
 	char path[PATH_SIZE];
+
 	return access(path_of(path, top, name), F_OK) == 0;
 }
 
@@ -92,6 +96,7 @@ static void create(const char *name)
 {
 	char path[PATH_SIZE];
 	FILE *file = fopen(path_of(path, top, name), "w");
+
 	assert_true(file && fclose(file) == 0);
 }
 
@@ -100,6 +105,7 @@ static void assert_commands(const char *expected)
 {
 	char path[PATH_SIZE], text[200] = "";
 	FILE *file;
+
 	driver->end(device);
 	file = fopen(path_of(path, top, "commands"), "r");
 	assert_non_null(file);
@@ -192,6 +198,7 @@ TEST(reads_lines)
 		"A occupied 123456789012345678901234567890123",
 		"A occupied JA01\x1b", "A occupied \xff", "\x01 A empty"};
 	struct pad_report report;
+
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		assert_null(pad_report_read(
 			&report, &setup, view_text(good[i].line)));
@@ -223,6 +230,7 @@ TEST(ignores_nonsense)
 TEST(ignores_old_lines)
 {
 	time_ms begin = clock_monotonic();
+
 	open_script("echo A empty; touch $1/printed; exec cat");
 	while (!exists("printed")) {
 		assert_true(clock_monotonic() - begin < DEADLINE_MS);
@@ -257,6 +265,7 @@ static bool runs(pid_t pid)
 	char path[64], line[256] = "";
 	const char *name_end;
 	FILE *file;
+
 	snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
 	file = fopen(path, "r");
 	if (file == NULL)
@@ -273,6 +282,7 @@ TEST(no_second_program)
 {
 	char path[PATH_SIZE], id[32] = "";
 	FILE *file;
+
 	open_script("if [ -e $1/helper ]; then echo A empty; exec cat; fi\n"
 		    "sh -c 'echo $$ >$0/new; mv $0/new $0/helper\n"
 		    "exec sleep 1000' $1 3<&- 2<&- &\n"
@@ -291,6 +301,7 @@ TEST(no_second_program)
 TEST(no_late_take_off)
 {
 	struct movement order = {.aircraft = "JA01", .until = now + 9 * SECOND};
+
 	open_script("if [ -e $1/hangs ]; then echo A empty; exec cat; fi\n"
 		    "mkfifo $1/hangs; echo A occupied JA01\n"
 		    "read line <$1/hangs; cat >$1/obeyed");
@@ -309,6 +320,7 @@ TEST(no_late_take_off)
 TEST(no_late_take_off_despite_reports)
 {
 	struct movement order = {.aircraft = "JA01", .until = now + 9 * SECOND};
+
 	open_script("if [ -e $1/hangs ]; then echo B empty; exec cat; fi\n"
 		    "mkfifo $1/hangs\n"
 		    "while echo A occupied JA01; do sleep 0.01; done &\n"
@@ -327,6 +339,7 @@ TEST(sends_commands)
 {
 	struct movement order = {
 		.aircraft = "JA01", .is_arrival = true, .until = now + 60999};
+
 	open_script("read a; read b; echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
 	assert_int_equal(driver->clear_arrival(device, 0, &order), ERR_OK);
@@ -342,6 +355,7 @@ TEST(stops_before_the_next_order)
 {
 	struct movement order = {
 		.aircraft = "JA01", .is_arrival = true, .until = now + 60999};
+
 	open_script("read a; read b; echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
 	assert_int_equal(driver->clear_arrival(device, 0, &order), ERR_OK);
@@ -357,6 +371,7 @@ TEST(no_command_in_a_name)
 {
 	struct movement order = {
 		.aircraft = "X 9\ndepart B JA02", .until = now + 60 * SECOND};
+
 	order.is_arrival = true;
 	open_script("echo A empty; exec cat >$1/commands");
 	wait_pad(0, PAD_EMPTY, 0);
@@ -375,10 +390,12 @@ TEST(no_orphan)
 	time_ms begin = clock_monotonic();
 	pid_t program = 0, controller;
 	int ends[2], status;
+
 	assert_int_equal(pipe(ends), 0);
 	controller = fork();
 	if (controller == 0) {
 		struct child child;
+
 		(void)!child_start(&child, "sleep 1000");
 		(void)!write(ends[1], &child.pid, sizeof(child.pid));
 		raise(SIGKILL);
@@ -412,11 +429,13 @@ TEST(a_flight_during_a_restart)
 		{"A occupied JA02", true, false, 0},
 		{"A empty", true, false, 0},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct movement order = {.aircraft = "JA01",
 			.is_arrival = cases[i].is_arrival,
 			.until = now - cases[i].since};
 		char script[200];
+
 		snprintf(script, sizeof(script),
 			"while read word pad; do echo %s; done",
 			cases[i].report);
@@ -441,6 +460,7 @@ TEST(a_flicker_at_take_off)
 {
 	struct movement order = {
 		.aircraft = "JA01", .until = now + 60 * SECOND};
+
 	open_script("echo A occupied JA01\n"
 		    "while read word pad; do\n"
 		    "[ $word != depart ] || break\n"

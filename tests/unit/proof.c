@@ -14,6 +14,7 @@ TEST(published)
 	static struct proof proof;
 	struct record_reservation records[3];
 	struct hash root;
+
 	vectors_find(&bytes[0], "proof", "narita");
 	vectors_find(&bytes[1], "", "proof_state_root");
 	assert_int_equal(bytes[1].size, sizeof(root));
@@ -43,6 +44,7 @@ static size_t timetable(
 {
 	uint64_t cursor = 0;
 	size_t count = 0;
+
 	while (count < RECORDS_MAX &&
 		state_timetable_next(state, port, 0, &cursor, &out[count]))
 		count++;
@@ -66,6 +68,7 @@ static void forge_timetable(const struct hash buckets[256],
 static void forge_proof(struct proof *proof, struct hash root)
 {
 	struct proof good = *proof;
+
 	assert_int_equal(proof_check(proof, &root), ERR_OK);
 	proof->buckets[7].bytes[0] ^= 1;
 	assert_int_equal(proof_check(proof, &root), ERR_ROOT);
@@ -103,6 +106,7 @@ TEST(own)
 	struct record_reservation records[RECORDS_MAX];
 	struct random random;
 	size_t sum = 0;
+
 	ledger_open();
 	random_seed(&random, test_seed("proof"));
 	for (int i = 0; i < 300; i++) {
@@ -115,6 +119,7 @@ TEST(own)
 	for (size_t port = 0; port < state_port_count(f->memory.state);
 		port++) {
 		size_t count = timetable(f->memory.state, port, records);
+
 		assert_true(count > 10);
 		sum += count;
 		state_proof(f->memory.state, port, &proof, port_bytes);

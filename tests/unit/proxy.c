@@ -18,6 +18,7 @@ static struct client client_state(enum standing standing)
 {
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
 	struct client found = {0};
+
 	pthread_mutex_lock(&proxy->lock);
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
 		const struct client *client = &proxy->clients[i];
@@ -32,6 +33,7 @@ static struct client client_state(enum standing standing)
 static bool is_logged(const char *words)
 {
 	char text[BUS_TEXT_SIZE];
+
 	while (bus_next_notice(fixture.buses[SERVER], text)) {
 		if (strstr(text, words) != NULL)
 			return strncmp(text, "127.0.0.1 ", 10) == 0;
@@ -44,6 +46,7 @@ static size_t hostile_flood(
 	struct hostile *hostile, const void *bytes, size_t size)
 {
 	size_t sent = 0;
+
 	while (zmq_send(hostile->socket, bytes, size, ZMQ_DONTWAIT) >= 0)
 		sent++;
 	return sent;
@@ -55,6 +58,7 @@ static size_t full_windows(void)
 {
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
 	size_t full = 0;
+
 	pthread_mutex_lock(&proxy->lock);
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
 		const struct client *client = &proxy->clients[i];
@@ -78,6 +82,7 @@ TEST(what_is_never_taken_is_bounded)
 	struct hostile first = hostile_open(ZMQ_DEALER, ALICE);
 	struct hostile hostile[2] = {
 		hostile_open(ZMQ_DEALER, BOB), hostile_open(ZMQ_DEALER, BOB)};
+
 	fixture.admits_unknown = true;
 	zmq_setsockopt(first.socket, ZMQ_ROUTING_ID, "same", 4);
 	zmq_connect(first.socket, fixture.bound);
@@ -93,6 +98,7 @@ TEST(what_is_never_taken_is_bounded)
 	/* libzmq sends nothing before it has the last frame. */
 	zmq_send(hostile[0].socket, bytes, FRAME, 0);
 	UNTIL(full_windows() == 2);
+
 	struct bus_socket *alice = connect_client(ALICE, BUS_REQUEST_CLIENT);
 	round_trip(server, alice, &fixture.pairs[ALICE].key);
 	for (size_t i = 0; i < 2; i++) {
@@ -107,6 +113,7 @@ static size_t receive_all(struct bus_socket *server)
 {
 	struct bus_message message;
 	size_t count = 0;
+
 	while (bus_receive(server, &message) == ERR_OK)
 		count++;
 	return count;
@@ -119,6 +126,7 @@ TEST(flood_is_slowed)
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
 	struct hostile bob = hostile_open(ZMQ_DEALER, BOB);
 	size_t sent = 0, taken = 0;
+
 	fixture.admits_unknown = true;
 	zmq_connect(bob.socket, fixture.bound);
 	UNTIL(hostile_saw(&bob, IS_UP));
@@ -141,6 +149,7 @@ TEST(clients_that_do_not_read_are_cut)
 	struct bus_message message;
 	enum err err = ERR_OK;
 	int few = 1;
+
 	zmq_setsockopt(requester.socket, ZMQ_RCVHWM, &few, sizeof(few));
 	zmq_connect(requester.socket, fixture.bound);
 	hostile_send(&requester, 1, 10);
@@ -149,6 +158,7 @@ TEST(clients_that_do_not_read_are_cut)
 		ERR_UNREACHABLE);
 	assert_true(is_logged("does not read"));
 	hostile_close(&requester);
+
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	bus_add_topic(publisher, "topic");
 	zmq_setsockopt(subscriber.socket, ZMQ_RCVHWM, &few, sizeof(few));
@@ -174,6 +184,7 @@ TEST(expensive_client_waits)
 	const struct key *keys[BUSES] = {[ALICE] = &fixture.pairs[ALICE].key};
 	struct bus_message message;
 	bool ready = false;
+
 	fixture.admits_unknown = true;
 	for (size_t who = ALICE; who <= BOB; who++) {
 		size_t other = ALICE + BOB - who;
@@ -186,6 +197,7 @@ TEST(expensive_client_waits)
 		assert_int_equal(send_text(clients[who], "two"), ERR_OK);
 		for (size_t i = 0; i < 2; i++)
 			round_trip(server, clients[other], keys[other]);
+
 		assert_true(bus_wait(fixture.buses[SERVER], &server, &ready, 1,
 			-1, NULL, DEADLINE_MS));
 		UNTIL(bus_receive(server, &message) == ERR_OK);
@@ -204,6 +216,7 @@ TEST(connection_limits)
 	static struct hostile hostile[PROXY_UNKNOWN_MAX + 1];
 	const unsigned refused = ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
 	struct bus_socket *server = bind_server(BUS_REQUEST_SERVER);
+
 	fixture.admits_unknown = true;
 	for (size_t who = ALICE; who <= BOB; who++) {
 		const struct key *key =
@@ -247,6 +260,7 @@ static int connect_silently(const struct sockaddr_in *to, in_addr_t from)
 	struct sockaddr_in address = {
 		.sin_family = AF_INET, .sin_addr.s_addr = htonl(from)};
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
+
 	assert_int_equal(
 		bind(fd, (struct sockaddr *)&address, sizeof(address)), 0);
 	assert_int_equal(
@@ -265,6 +279,7 @@ TEST(silent_connections)
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
 		.sin_port = htons((uint16_t)strtoul(
 			strrchr(fixture.bound, ':') + 1, NULL, 10))};
+
 	int slow = connect_silently(&address, INADDR_LOOPBACK + 1);
 	for (size_t i = 0; i < 2 * PROXY_PENDING_MAX; i++)
 		fds[i] = connect_silently(&address, INADDR_LOOPBACK);
@@ -282,6 +297,7 @@ TEST(silent_connections)
 	close(slow);
 	for (size_t i = 0; i < 2 * PROXY_PENDING_MAX; i++)
 		close(fds[i]);
+
 	/* The rate of new connections from one address is limited. */
 	for (size_t i = 0; !is_logged("connects more than"); i++) {
 		int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -301,6 +317,7 @@ TEST(only_the_proxy_connects)
 		server->socket, ZMQ_LAST_ENDPOINT, fixture.bound, &size);
 	assert_int_equal(rc, 0);
 	struct bus_socket *alice = connect_client(ALICE, BUS_REQUEST_CLIENT);
+
 	UNTIL(bus_link_state(alice) == BUS_LINK_REFUSED);
 }
 
@@ -311,6 +328,7 @@ TEST(useless_subscriptions)
 	uint8_t topic[400];
 	struct bus_socket *publisher = bind_server(BUS_PUBLISH);
 	struct hostile alice = hostile_open(ZMQ_SUB, ALICE);
+
 	bus_add_topic(publisher, "block");
 	zmq_connect(alice.socket, fixture.bound);
 	UNTIL(hostile_saw(&alice, IS_UP));
@@ -332,6 +350,7 @@ TEST(heartbeats_are_forgiven)
 	struct bus_socket *bob = connect_client(BOB, BUS_REQUEST_CLIENT);
 	struct proxy *proxy = fixture.buses[SERVER]->proxy;
 	size_t seconds = 0;
+
 	fixture.admits_unknown = true;
 	round_trip(server, bob, NULL);
 	uint32_t id = client_state(UNKNOWN).id;

@@ -14,6 +14,7 @@ static struct envelope receive(struct bus_socket *subscriber, const char *topic,
 {
 	struct bus_message message;
 	struct envelope envelope;
+
 	UNTIL(bus_receive(subscriber, &message) == ERR_OK);
 	assert_true(frame_is(&message, 0, topic));
 	assert_int_equal(message.frames[1].size, 16);
@@ -33,6 +34,7 @@ TEST(a_full_queue_is_sent_in_order)
 	struct node_chain *chain = &node->chains[0];
 	struct output output = {.block.bytes = view_of(bytes, sizeof(bytes))};
 	const uint64_t count = 2 * PUBLICATIONS_MAX + 1, blocks = 10;
+
 	*chain = (struct node_chain){.node = node, .number = 1};
 	output.block.header.chain = 1;
 	node->self = &fixture.pairs[SERVER];
@@ -44,6 +46,7 @@ TEST(a_full_queue_is_sent_in_order)
 	bus_subscribe(subscriber, "block");
 	UNTIL(bus_has_subscriber(node->publisher.socket, "block"));
 	assert_int_equal(publish_timeout(node), INT64_MAX);
+
 	for (uint64_t i = 1; i <= count; i++)
 		publish_chain(
 			chain, 1, i, &(struct hash){0}, &(struct hash){0});
@@ -51,6 +54,7 @@ TEST(a_full_queue_is_sent_in_order)
 		publish_block(node, &output);
 	publish_queued(node);
 	assert_int_equal(publish_timeout(node), INT64_MAX);
+
 	for (uint64_t i = 1; i <= count; i++) {
 		struct topic_chain body;
 		struct envelope envelope =

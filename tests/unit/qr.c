@@ -14,6 +14,7 @@ static char path[] = "/tmp/perch-qr-XXXXXX.svg";
 static void set_up(void)
 {
 	int file = mkstemps(path, 4);
+
 	assert_true(file >= 0);
 	close(file);
 }
@@ -31,6 +32,7 @@ static int version_for(size_t size)
 {
 	static uint8_t pass[PERCH_PASS_BYTES_MAX];
 	char head[128], *end;
+
 	memset(pass, 0xff, sizeof(pass));
 	assert_int_equal(qr_output(&wallet, path, pass, size), 0);
 	FILE *file = fopen(path, "r");
@@ -61,6 +63,7 @@ TEST(versions)
 TEST(too_large)
 {
 	uint8_t pass[2865] = {0};
+
 	unlink(path);
 	assert_int_equal(qr_output(&wallet, path, pass, sizeof(pass)), 2);
 	assert_int_equal(access(path, F_OK), -1);

@@ -10,6 +10,7 @@ enum { DAY = 24 * HOUR };
 static uint64_t used(enum who who)
 {
 	struct record_party party;
+
 	assert_true(state_party(f->memory.state, &keys_of(who)->key, &party));
 	return party.live;
 }
@@ -19,6 +20,7 @@ TEST(whole_days)
 {
 	time_ms at = f->now;
 	uint64_t days = 0;
+
 	for (; reserve(ALICE, "east", "a", at, at + DAY) == 0; at += DAY)
 		days++;
 	assert_int_equal(f->result.receipt.ops[0].code, REFUSAL_QUOTA);
@@ -43,8 +45,10 @@ TEST(begun_hours)
 	} windows[] = {
 		{1, 1}, {HOUR, 1}, {HOUR + 1, 2}, {DAY - 1, 24}, {DAY, 24}};
 	time_ms at = f->now;
+
 	for (size_t i = 0; i < 5; i++, at += DAY) {
 		uint64_t before = used(ALICE);
+
 		assert_int_equal(
 			reserve(ALICE, "east", "a", at, at + windows[i].length),
 			0);
@@ -65,6 +69,7 @@ TEST(begun_hours)
 TEST(longer_window)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(reserve(CAROL, "east", "a", at, at + HOUR), 0);
 	struct id id = granted_id();
 	assert_int_equal(amend(CAROL, &id, 1, "a", at, at + 2 * HOUR + 1),
@@ -88,6 +93,7 @@ TEST(go_around_and_emergency)
 {
 	struct flight_plan flight = take_off();
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 0, 1), 0);
 	assert_int_equal(used(ALICE), 1);
 	assert_int_equal(go_around(ALICE, &flight.arrival, "east", "c", at,
@@ -109,6 +115,7 @@ TEST(rules_begin)
 {
 	struct state_memory copy;
 	time_ms at = f->now + HOUR;
+
 	f->genesis->rules = 10;
 	ledger_restart(&state_limits_small);
 	assert_int_equal(reserve(CAROL, "east", "a", at, at + DAY), 0);
@@ -125,6 +132,7 @@ TEST(rules_begin)
 	assert_int_equal(set_rules(11, f->height + 1), 0);
 	struct hash before = state_root(f->memory.state);
 	arena_mark mark = arena_now(&f->memory.arena);
+
 	next_block(1);
 	assert_int_equal(used(CAROL), 25);
 	assert_int_equal(used(BOB), 2);

@@ -12,6 +12,7 @@ TEST(words)
 	for (int code = REFUSAL_GRANTED; code <= REFUSAL_LAST; code++) {
 		const char *english = refusal_text(code, "en");
 		const char *japanese = refusal_text(code, "ja");
+
 		assert_true(strlen(refusal_name(code)) > 0);
 		/* Each text names the cause of the refusal, then the remedy. */
 		assert_true(code == REFUSAL_GRANTED ||
@@ -39,6 +40,7 @@ TEST(a_code_of_a_later_release)
 TEST(slot_taken)
 {
 	struct detail_slot_taken detail;
+
 	time_ms start = f->now + HOUR;
 	/* Pads a and b share an approach, c has its own. */
 	assert_int_equal(reserve(ALICE, "east", "a", start, start + HOUR),
@@ -78,6 +80,7 @@ TEST(slot_taken)
 TEST(window_guards)
 {
 	time_ms now = f->now, month = 30 * 24 * HOUR;
+
 	assert_int_equal(reserve(ALICE, "west", "a", now, now + HOUR),
 		REFUSAL_PAD_CLOSED);
 	assert_int_equal(reserve(ALICE, "east", "z", now, now + HOUR),
@@ -146,6 +149,7 @@ TEST(aircraft_busy)
 TEST(whole_transaction)
 {
 	struct record_seen seen;
+
 	add_reservation(new_tx(DOWN, TX_MODE_ALL), "east");
 	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
 	assert_int_equal(f->result.receipt.ops_count, 0);
@@ -182,6 +186,7 @@ TEST(whole_transaction)
 TEST(roles)
 {
 	struct id id = {{1}};
+
 	for (enum who who = AUTHORITY; who <= OBSERVER; who++) {
 		assert_int_equal(
 			reserve(who, "east", "a", f->now, f->now + HOUR),
@@ -201,10 +206,12 @@ TEST(malformed)
 	for (uint64_t kind = 0; kind <= OP_LAST + 1; kind++) {
 		const struct op_kind *op = op_find(kind);
 		enum who who = ALICE;
+
 		if (op != NULL && (op->roles >> ROLE_OPERATOR & 1) == 0)
 			who = op->roles >> ROLE_AUTHORITY & 1 ? AUTHORITY
 							      : TOWER;
 		struct tx_builder *builder = new_tx(who, TX_MODE_ALL);
+
 		if (op != NULL && op->roles == 1u << ROLE_NODE)
 			builder->tx.wallet = node_keys(0)->key;
 		memset(builder->bodies[0], 0xc0, 4);
@@ -228,6 +235,7 @@ TEST(malformed)
 TEST(pair_time)
 {
 	time_ms at = f->now + HOUR;
+
 	new_flight_tx(TX_MODE_ALL, at, at + MINUTE - 1, "X1");
 	assert_int_equal(submit_op(), REFUSAL_PAIR_TIME);
 	assert_int_equal(f->result.receipt.ops[1].code, REFUSAL_ROLLED_BACK);
@@ -258,6 +266,7 @@ TEST(pair_time)
 		builder, "east", "b", at, at + HOUR, "", 1, MOVEMENT_DEPARTURE);
 	assert_int_equal(submit_op(), REFUSAL_PAIR_TIME);
 	assert_int_equal(state_live_count(f->memory.state), 0);
+
 	/* A flight's take-off and landing windows are allowed to overlap. */
 	new_flight_tx(TX_MODE_ALL, at, at + MINUTE, "X1");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
@@ -268,6 +277,7 @@ TEST(pair_time)
 	assert_true(view_equal(record.pair, view_of(&second, ID_SIZE)));
 	assert_true(state_reservation(f->memory.state, &second, &record));
 	assert_true(view_equal(record.pair, view_of(&first, ID_SIZE)));
+
 	/* An amended reservation must still fit the other one of its flight. */
 	assert_int_equal(amend(ALICE, &first, 1, "a", at + 1, at + HOUR),
 		REFUSAL_PAIR_TIME);
@@ -283,10 +293,12 @@ TEST(amend)
 {
 	time_ms at = f->now + HOUR;
 	struct record_reservation record;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	struct id id = granted_id(), none = {{9}};
 	assert_int_equal(
 		reserve(BOB, "east", "a", at + HOUR, at + 2 * HOUR), 0);
+
 	assert_int_equal(amend(ALICE, &none, 1, "a", at, at + 1),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(
@@ -302,6 +314,7 @@ TEST(amend)
 	assert_int_equal(record.start, at);
 	assert_int_equal(record.end, at + HOUR);
 	assert_int_equal(record.version, 1);
+
 	f->moves->count = 0;
 	assert_int_equal(amend(ALICE, &id, 1, "c", at + MINUTE, at + 2 * HOUR),
 		REFUSAL_GRANTED);
@@ -311,6 +324,7 @@ TEST(amend)
 	assert_int_equal(f->moves->items[0].from, RESERVATION_CONFIRMED);
 	assert_int_equal(f->moves->items[0].to, RESERVATION_CONFIRMED);
 	assert_int_equal(reserve(BOB, "east", "b", at, at + HOUR), 0);
+
 	uint32_t index = reservation_find(f->memory.state, &id);
 	arena_mark mark = arena_now(&f->memory.arena);
 	struct cause cause = {.moves = NULL};
@@ -327,11 +341,13 @@ TEST(cancel)
 {
 	time_ms at = f->now + HOUR;
 	struct id none = {{9}};
+
 	new_flight_tx(TX_MODE_ALL, at, at + HOUR, "X1");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
 	struct id first = receipt_id(&f->result.receipt, 0);
 	struct id second = receipt_id(&f->result.receipt, 1);
 	uint32_t departure = reservation_find(f->memory.state, &first);
+
 	assert_int_equal(cancel(ALICE, &none), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(cancel(BOB, &first), REFUSAL_NOT_OWNER);
 	/* A cleared flight can no longer be cancelled by its operator. */
@@ -352,6 +368,7 @@ TEST(cancel)
 		f->memory.state, reservation_find(f->memory.state, &second))
 		->flags = 0;
 	arena_rollback(&f->memory.arena, before);
+
 	/* The authority may cancel a flight: both of its reservations end. */
 	f->moves->count = 0;
 	assert_int_equal(cancel(AUTHORITY, &second), REFUSAL_GRANTED);
@@ -373,6 +390,7 @@ TEST(cancel)
 TEST(full)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.reservations_max = 3;
 	limits.group_max = 2;
 	limits.seen_max = 14;
@@ -414,6 +432,7 @@ TEST(id_in_use)
 TEST(reset_nodes)
 {
 	struct record_node node;
+
 	assert_int_equal(reset_nodes(&node_keys(9)->key), REFUSAL_UNKNOWN_NODE);
 	f->member_free = true;
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 9, "ten", 1);
@@ -433,6 +452,7 @@ TEST(reset_nodes)
 TEST(membership)
 {
 	struct record_node node;
+
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 9, "ten", 0);
 	assert_int_equal(submit_op(), REFUSAL_UNKNOWN_NODE);
 	f->member_free = false;
@@ -446,6 +466,7 @@ TEST(membership)
 	assert_int_equal(node.role, 1);
 	assert_true(view_equal(node.peer, view_text("tcp://127.0.0.1:9")));
 	assert_int_equal(state_node_count(f->memory.state), 4);
+
 	/* One transaction cannot change two nodes: both changes are refused. */
 	f->member_free = true;
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 0, "one", 1);
@@ -455,6 +476,7 @@ TEST(membership)
 	assert_true(f->member_free);
 	assert_true(state_node(f->memory.state, &node_keys(0)->key, &node));
 	assert_int_equal(node.role, 2);
+
 	/* The last voter cannot be removed. */
 	for (int i = 0; i < NODES; i++) {
 		f->member_free = true;
@@ -492,6 +514,7 @@ TEST(flight)
 {
 	struct flight_plan flight = plan_flight(HOUR);
 	const struct id *id = &flight.departure;
+
 	assert_int_equal(request_clearance(ALICE, id, 0), REFUSAL_NONCE);
 	assert_int_equal(request_clearance(ALICE, id, 1), 0);
 	assert_int_equal(clear(TOWER, id, 1), REFUSAL_WINDOW);
@@ -519,11 +542,13 @@ TEST(destination)
 {
 	ledger_restart_hold(0, 30 * MINUTE);
 	struct flight_plan flight = plan_flight(10 * MINUTE);
+
 	assert_int_equal(confirm(ALICE, &flight.arrival, 1), 0);
 	next_block(10 * MINUTE);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
 		REFUSAL_GROUNDED);
+
 	/* A take-off clearance must end before the landing slot does. */
 	ledger_restart_hold(0, 0);
 	time_ms at = f->now + HOUR;
@@ -546,6 +571,7 @@ TEST(priority)
 {
 	time_ms at = f->now + HOUR;
 	struct key nobody = keys_of(UNKNOWN_KEY)->key;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	assert_int_equal(reserve_tier(BOB, "east", "a", at, at + HOUR, 1),
 		REFUSAL_TIER_NOT_GRANTED);
@@ -581,6 +607,7 @@ TEST(approvals)
 TEST(aircraft)
 {
 	char serial[16];
+
 	for (int i = 0; i <= AIRCRAFT_MAX; i++) {
 		snprintf(serial, sizeof(serial), "X%d", i);
 		assert_int_equal(register_aircraft(BOB, serial, BOB),

@@ -45,6 +45,7 @@ static void take_evidence(const struct output *output)
 static void record_output(const struct output *output)
 {
 	struct signed_checkpoint checkpoint;
+
 	if (output->type == OUTPUT_CERTIFIED) {
 		bench.certified++;
 		bench.certificate_size = output->bytes.size;
@@ -112,6 +113,7 @@ static void reset_counts(void)
 static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
 {
 	struct checkpoint_statement statement = {.height = height};
+
 	memset(&statement.hash, which, sizeof(statement.hash));
 	return statement;
 }
@@ -128,6 +130,7 @@ static enum err deliver_checkpoint(
 	int by, int from, const struct checkpoint_statement *statement)
 {
 	struct signed_checkpoint checkpoint = signed_by(by, statement);
+
 	reset_counts();
 	return deliver_signed(from, &checkpoint);
 }
@@ -136,6 +139,7 @@ static enum err deliver_checkpoint(
 static void sign_own(const struct checkpoint_statement *statement)
 {
 	struct signed_checkpoint own = signed_by(0, statement);
+
 	reset_counts();
 	replica_signed(self.replica, &self.tick, &own, &self.out);
 	carry_out();
@@ -147,6 +151,7 @@ static void assert_certifies(
 	struct signers signers;
 	struct certificate certificate;
 	struct checkpoint_statement out;
+
 	replica_signers(self.replica, &signers);
 	assert_int_equal(
 		certificate_decode(&certificate,
@@ -164,6 +169,7 @@ static void assert_certifies(
 TEST(a_certificate)
 {
 	struct checkpoint_statement at = statement_at(3, 1);
+
 	begin("ordered");
 	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified + bench.passed, 0);
@@ -187,6 +193,7 @@ TEST(what_is_refused)
 {
 	struct checkpoint_statement at = statement_at(3, 1), other = at;
 	uint8_t message[CHECKPOINT_BYTES_MAX];
+
 	begin("ordered");
 	other.chain = 1;
 	assert_int_equal(deliver_checkpoint(1, 1, &other), ERR_NETWORK);
@@ -222,6 +229,7 @@ TEST(a_double_signer)
 	struct checkpoint_statement one = statement_at(3, 1);
 	struct checkpoint_statement two = statement_at(3, 2);
 	struct checkpoint_statement three = statement_at(3, 3);
+
 	begin("ordered");
 	assert_int_equal(deliver_checkpoint(1, 1, &one), ERR_OK);
 	assert_int_equal(deliver_checkpoint(1, 2, &two), ERR_OK);
@@ -241,6 +249,7 @@ TEST(a_double_signer)
 static void mine(void)
 {
 	uint64_t tip = tip_height();
+
 	assert_true(bench.header_size > 0);
 	for (uint32_t nonce = 0; nonce < TRIES; nonce++) {
 		self.tick.now += 1000;
@@ -267,6 +276,7 @@ static void announce_tips(void)
 	};
 	struct view block;
 	size_t size = pow_message_encode(bytes, sizeof(bytes), &message);
+
 	assert_true(replica_block(self.replica, tip.height, &block));
 	block = view_of(header, replica_header_only(header, block));
 	for (int from = 1; from < 4; from++) {
@@ -287,6 +297,7 @@ static enum err deliver_attestation(
 	size_t size = checkpoint_to_bytes(message, attestation);
 	enum err err = replica_attestation(self.replica, &self.tick,
 		&node_keys(by)->key, view_of(message, size), &self.out);
+
 	if (err == ERR_OK) {
 		carry_out();
 		keep_justified();
@@ -304,6 +315,7 @@ static struct signed_checkpoint attested_by(int node)
 static void attest(int by)
 {
 	struct signed_checkpoint attestation = attested_by(by);
+
 	assert_int_equal(deliver_attestation(by, &attestation), ERR_OK);
 }
 
@@ -378,6 +390,7 @@ TEST(finality)
 TEST(a_contradiction)
 {
 	struct replica_head head;
+
 	begin("pow");
 	mine_until_signed(1);
 	struct checkpoint_statement at = bench.wanted, other = at;
@@ -408,6 +421,7 @@ static void restart(void)
 	void *memory = self.memory;
 	uint64_t tip = tip_height();
 	struct view bytes;
+
 	open_replica("pow", MINE_ALWAYS);
 	for (uint64_t height = 1; height <= tip; height++) {
 		assert_true(replica_block(old, height, &bytes));
@@ -423,6 +437,7 @@ static void restart(void)
 TEST(the_highest_proof_stays_after_a_restart)
 {
 	static uint8_t proof[CERTIFICATE_BYTES_MAX];
+
 	begin("pow");
 	mine_until_signed(1);
 	struct checkpoint_statement low = bench.wanted;
@@ -455,6 +470,7 @@ TEST(a_change_of_members)
 {
 	static struct tx_builder builder;
 	struct genesis *genesis = self.genesis;
+
 	genesis->nodes[3] = genesis->nodes[0];
 	genesis->nodes[3].key = node_keys(3)->key;
 	genesis->nodes[3].name = view_text("fourth");
@@ -480,6 +496,7 @@ TEST(a_change_of_weights)
 {
 	static struct tx_builder builder;
 	struct op_set_weight op = {node_keys(2)->key, 5};
+
 	begin("pow");
 	state_set_chain(chain_state(replica_chain(self.replica)), CHAIN_BFT);
 	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);

@@ -32,9 +32,11 @@ static struct {
 static void write_disk(const struct output *output)
 {
 	struct disk *disk = &bench.disk;
+
 	for (size_t i = 0; i < output->block_count; i++) {
 		const struct block_ref *block = &output->blocks[i].ref;
 		uint64_t height = block->header.height;
+
 		if (height > DISK_BLOCKS_MAX)
 			continue;
 		disk->sizes[height] = block->bytes.size;
@@ -50,6 +52,7 @@ static void write_disk(const struct output *output)
 static void record_output(const struct output *output)
 {
 	struct era_message message;
+
 	if (output->type == OUTPUT_SEND) {
 		bench.announced += era_message_decode(&message,
 					   output->message) == ERR_OK &&
@@ -93,6 +96,7 @@ static void claim_era(int from, uint64_t since, uint64_t state)
 {
 	uint8_t bytes[ERA_MESSAGE_BYTES_MAX];
 	struct era_message claim = {.since = since, .state = state};
+
 	deliver(from, view_of(bytes, era_message_encode(
 					     bytes, sizeof(bytes), &claim)));
 }
@@ -108,6 +112,7 @@ static void offer_state(int from, uint64_t height)
 		.height = height,
 		.commit = height,
 	};
+
 	deliver(from, view_of(bytes, ordered_message_encode(
 					     bytes, sizeof(bytes), &offer)));
 }
@@ -131,6 +136,7 @@ static struct tx_builder *plan_engine(uint64_t engine, uint64_t height)
 {
 	static struct tx_builder builder;
 	struct op_set_engine op = {.engine = engine, .height = height};
+
 	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);
 	ADD_OP(&builder, op_set_engine, &op);
 	return &builder;
@@ -141,6 +147,7 @@ static struct tx_builder *report_engines(int node)
 {
 	static struct tx_builder builder;
 	struct op_know_engines op = {.engines = 15};
+
 	start_tx(&builder, ALICE, 2, self.tick.wall + MINUTE, 0);
 	builder.tx.wallet = node_keys(node)->key;
 	ADD_OP(&builder, op_know_engines, &op);
@@ -154,6 +161,7 @@ static const struct header made = {.height = 1};
 TEST(an_invented_change)
 {
 	const struct state *old = chain_state(self.maker.chain);
+
 	begin("ordered");
 	claim_era(2, 1, 1);
 	let_pass(ELECTION_MS);
@@ -166,6 +174,7 @@ TEST(an_invented_change)
 TEST(an_invented_change_and_a_true_state)
 {
 	const struct state *offered = chain_state(self.maker.chain);
+
 	begin("ordered");
 	claim_era(2, 1, 1);
 	let_pass(ELECTION_MS);
@@ -185,6 +194,7 @@ TEST(a_state_from_another_member)
 	let_pass(ELECTION_MS);
 	for (int turn = 0; turn < 4; turn++) {
 		struct key before = bench.fetched_from;
+
 		let_pass((10 << (turn + 1)) * ELECTION_MS);
 		assert_false(key_equal(&bench.fetched_from, &before));
 	}
@@ -195,6 +205,7 @@ TEST(a_state_from_another_member)
 static void plan_change_to(uint64_t engine)
 {
 	struct tx_builder *plan = plan_engine(engine, 2);
+
 	assert_int_equal(
 		pool_put(&self.maker, plan, AUTHORITY, self.genesis), ERR_OK);
 	for (int i = 0; i < NODES; i++)
@@ -212,6 +223,7 @@ static void plan_change(void)
 TEST(a_missed_change)
 {
 	const struct state *state = chain_state(self.maker.chain);
+
 	begin("ordered");
 	plan_change();
 	(void)build_as(&self.maker, 1, self.tick.wall + 1, true);
@@ -240,6 +252,7 @@ static void append_signed(uint64_t height)
 		.commit = height,
 	};
 	size_t size = ordered_message_encode(bytes, sizeof(bytes), &append);
+
 	assert_int_equal(
 		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
 			view_of(bytes, size), &block.bytes, 1, &self.out),
@@ -256,6 +269,7 @@ static void append_signed(uint64_t height)
 TEST(a_read_during_the_change)
 {
 	struct event read = {.type = EVENT_READ, .read.task = 5};
+
 	begin("ordered");
 	plan_change();
 	append_signed(1);
@@ -298,6 +312,7 @@ static void submit(struct tx_builder *builder, const struct keypair *signer)
 	struct event event = {.type = EVENT_SUBMIT};
 	size_t size =
 		tx_sign(bytes, &builder->tx, signer, &self.genesis->network);
+
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	assert_int_equal(
 		replica_submit(self.replica, &self.tick, &tx, true, &self.out),
@@ -310,6 +325,7 @@ static void submit(struct tx_builder *builder, const struct keypair *signer)
 static void reserve(uint64_t number)
 {
 	static struct tx_builder builder;
+
 	start_tx(&builder, ALICE, number, self.tick.wall + MINUTE, 0);
 	add_reservation(&builder, "east");
 	submit(&builder, keys_of(ALICE));
@@ -321,6 +337,7 @@ static void reserve(uint64_t number)
 TEST(a_snapshot_just_before_the_last_block)
 {
 	const uint64_t last = SNAPSHOT_EVERY + 1;
+
 	self.genesis->node_count = 1;
 	begin("bft");
 	submit(plan_engine(CHAIN_ORDERED, last), keys_of(AUTHORITY));
@@ -349,6 +366,7 @@ static void sign_own(void)
 		struct signed_checkpoint own =
 			checkpoint_sign(MESSAGE_CHECKPOINT, &at, node_keys(0),
 				&self.genesis->network);
+
 		bench.sign = 0;
 		replica_signed(self.replica, &self.tick, &own, &self.out);
 		carry_out();
@@ -361,6 +379,7 @@ static void sign_own(void)
 static uint64_t restart(const struct disk *disk, uint64_t count)
 {
 	uint64_t height = 0;
+
 	free(self.memory);
 	self.record = view_of(disk->record, disk->record_size);
 	open_replica("ordered", MINE_NEVER);
@@ -377,6 +396,7 @@ static uint64_t restart(const struct disk *disk, uint64_t count)
 TEST(a_restart_after_the_change)
 {
 	static struct disk before, after;
+
 	self.genesis->node_count = 1;
 	begin("ordered");
 	sign_own();
@@ -394,6 +414,7 @@ TEST(a_restart_after_the_change)
 	assert_int_equal(tip_height(), 5);
 	after = bench.disk;
 	self.is_slow = false;
+
 	/* Perhaps node 0 has voted for block 5, so it must keep the block. */
 	assert_int_equal(restart(&after, 5), 5);
 	assert_false(replica_lost_era(self.replica));
@@ -455,6 +476,7 @@ TEST(a_deceived_node_signs_no_second_block)
 TEST(lost_blocks_of_the_earlier_engine)
 {
 	struct engine_status status;
+
 	self.genesis->node_count = 1;
 	begin("bft");
 	self.replica->config.lost_height = 40;
@@ -472,6 +494,7 @@ TEST(lost_blocks_of_the_earlier_engine)
 TEST(a_late_message_of_the_earlier_engine)
 {
 	struct view late = view_text("late");
+
 	begin("ordered");
 	plan_change();
 	append_signed(1);

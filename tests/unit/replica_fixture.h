@@ -53,6 +53,7 @@ static void tear_down(void)
 static void carry_out(void)
 {
 	uint64_t before = self.saved;
+
 	do {
 		for (size_t i = 0; i < self.out.count; i++) {
 			if (self.out.items[i].type == OUTPUT_SAVE)
@@ -84,6 +85,7 @@ static void open_replica(const char *engine, enum replica_mine mine)
 		.record = self.record,
 	};
 	size_t size = (replica_bytes(&config) + 63) / 64 * 64;
+
 	self.memory = aligned_alloc(64, size);
 	assert_non_null(self.memory);
 	memset(self.memory, 0, size);
@@ -108,6 +110,7 @@ UNUSED static struct block_ref block_at(uint64_t height)
 {
 	struct block_ref block;
 	struct view bytes;
+
 	assert_true(replica_block(self.replica, height, &bytes));
 	assert_int_equal(
 		block_open(&block, bytes, &self.genesis->network), ERR_OK);
@@ -121,6 +124,7 @@ UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
 	struct tx_view tx;
 	size_t size = tx_sign(
 		bytes, &builder->tx, keys_of(who), &self.genesis->network);
+
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	assert_int_equal(
 		replica_submit(self.replica, &self.tick, &tx, true, &self.out),
@@ -136,6 +140,7 @@ static enum err deliver_signed(
 	size_t size = checkpoint_to_bytes(message, checkpoint);
 	enum err err = replica_checkpoint(self.replica, &self.tick,
 		&node_keys(from)->key, view_of(message, size), &self.out);
+
 	if (err == ERR_OK)
 		carry_out();
 	return err;
@@ -147,6 +152,7 @@ UNUSED static void sign_as(int by, const struct checkpoint_statement *statement)
 	struct signed_checkpoint checkpoint =
 		checkpoint_sign(MESSAGE_CHECKPOINT, statement, node_keys(by),
 			&self.genesis->network);
+
 	assert_int_equal(deliver_signed(by, &checkpoint), ERR_OK);
 }
 

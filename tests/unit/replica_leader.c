@@ -56,6 +56,7 @@ static enum err deliver(
 	int from, struct ordered_message message, const struct block_ref *block)
 {
 	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+
 	message.round = ++bench.round;
 	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
 	return replica_receive(self.replica, &self.tick, &node_keys(from)->key,
@@ -72,6 +73,7 @@ static enum err deliver_append(int from, const struct block_ref *block)
 		.term = 7, /* term of the blocks that build_as() makes */
 		.hash = self.genesis->network,
 	};
+
 	return deliver(from, message, block);
 }
 
@@ -80,6 +82,7 @@ static enum err deliver_append(int from, const struct block_ref *block)
 static enum err append_of(int from, int proposer, time_ms ahead)
 {
 	struct block_ref block = {0};
+
 	if (ahead > 0)
 		block = build_as(
 			&self.maker, proposer, self.tick.wall + ahead, true);
@@ -101,6 +104,7 @@ static enum err append(int from, time_ms ahead)
 static bool follows(void)
 {
 	struct engine_status status;
+
 	replica_status(self.replica, &status);
 	return status.has_leader &&
 	       key_equal(&status.leader, &node_keys(1)->key);
@@ -145,6 +149,7 @@ static void let_pass(time_ms ms)
 static void submit_many(uint64_t number, size_t count)
 {
 	static struct tx_builder builder;
+
 	start_tx(&builder, ALICE, number, self.tick.wall + MINUTE, 0);
 	time_ms start = self.tick.wall + HOUR;
 	for (size_t i = 0; i < count; i++)
@@ -194,6 +199,7 @@ TEST(a_block_without_an_enrolled_key_is_not_restored)
 TEST(an_invalid_block_leaves_the_log)
 {
 	static struct genesis other;
+
 	other = *self.genesis;
 	other.parties[0].quota++;
 	chain_fixture_close(&self.maker);
@@ -275,6 +281,7 @@ static void extend(const struct block_ref *block, uint64_t commit)
 		.log_term = tip.height > 0 ? 7 : 0,
 		.commit = commit,
 	};
+
 	assert_int_equal(deliver(1, message, block), ERR_OK);
 	carry_out();
 }
@@ -301,6 +308,7 @@ static void extend_by_alice(uint64_t number)
 {
 	static struct tx_builder builder;
 	const struct op_vacated op = {view_text("e"), view_text("a")};
+
 	for (uint64_t i = 0; i < BLOCK_TURNS_MAX; i++) {
 		start_tx(&builder, ALICE, 1000 * (number + 1) + i,
 			self.tick.wall + MINUTE, TX_MODE_ALL);
@@ -413,6 +421,7 @@ TEST(a_signature_that_is_enough_later)
 {
 	struct op_reset_nodes op = {.node = node_keys(1)->key};
 	struct tx_builder builder;
+
 	begin();
 	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, TX_MODE_ALL);
 	ADD_OP(&builder, op_reset_nodes, &op);
@@ -436,6 +445,7 @@ static void remove_node(int node, time_ms later)
 {
 	struct tx_builder builder;
 	time_ms now = self.tick.wall + later;
+
 	start_tx(&builder, AUTHORITY, (uint64_t)node, now + MINUTE, 0);
 	add_set_node(&builder, node, "gone", MEMBER_LEAVES);
 	assert_int_equal(
@@ -449,6 +459,7 @@ static void remove_node(int node, time_ms later)
 static void report_saved(void)
 {
 	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
+
 	replica_event(self.replica, &self.tick, saved, &self.out);
 	carry_out();
 }
@@ -460,6 +471,7 @@ static void report_saved(void)
 TEST(the_moves_of_another_block)
 {
 	struct block_ref block;
+
 	begin();
 	self.is_slow = true;
 	submit(1);
@@ -504,6 +516,7 @@ static void pool_forged(uint64_t number)
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_builder builder;
 	struct tx_view tx;
+
 	start_tx(&builder, ALICE, number, self.tick.wall + MINUTE, 0);
 	add_reservation(&builder, "east");
 	size_t size = tx_sign(
@@ -521,6 +534,7 @@ TEST(a_forged_transaction_does_not_wait_again)
 	struct tx_builder builder;
 	struct hash hash;
 	struct id id = id_of(1);
+
 	begin();
 	self.is_slow = true;
 	start_tx(&builder, ALICE, 1, self.tick.wall + MINUTE, 0);
@@ -565,6 +579,7 @@ TEST(a_late_result_of_a_replaced_block)
 	struct ordered_message append = {.kind = ORDERED_APPEND,
 		.term = 8,
 		.hash = self.genesis->network};
+
 	begin();
 	self.is_slow = true;
 	pool_forged(2);
@@ -606,6 +621,7 @@ static void lead_alone(void)
 static void build_if_due(void)
 {
 	struct event event = {.type = EVENT_SUBMIT};
+
 	replica_event(self.replica, &self.tick, event, &self.out);
 	carry_out();
 }
@@ -649,6 +665,7 @@ TEST(large_transactions_do_not_wait_for_the_disk)
 TEST(a_node_returns_when_that_is_final)
 {
 	struct tx_view tx;
+
 	self.must_recover = true;
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);

@@ -50,6 +50,7 @@ static void add_random_reserve(struct ledger *l)
 		.wait = draw(l, 4) == 0,
 		.tier = draw(l, 8) == 0,
 	};
+
 	ADD_OP(&l->builder, op_reserve, &op);
 }
 
@@ -58,6 +59,7 @@ static void add_random_op(struct ledger *l)
 	const struct id *id = &l->ids[draw(l, IDS)];
 	uint64_t kind = draw(l, 12);
 	time_ms start = l->now + (time_ms)draw(l, 1500) * MINUTE;
+
 	if (kind == 0) {
 		add_cancel(&l->builder, id);
 	} else if (kind == 1) {
@@ -77,6 +79,7 @@ static void store_granted(struct ledger *l, const struct block_ref *block)
 {
 	struct receipt receipt;
 	struct block body;
+
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
 	for (size_t i = 0; i < body.receipts_count; i++) {
 		assert_int_equal(
@@ -97,6 +100,7 @@ static void one_block(struct ledger *l)
 	uint64_t height = chain_tip(l->fixture.chain).height;
 	struct mempool_item item;
 	uint64_t cursor = 0;
+
 	l->now += 1 + (time_ms)draw(l, 2 * (uint64_t)MINUTE);
 	enum who who = draw(l, 2) ? ALICE : BOB;
 	for (uint64_t i = draw(l, TXS); i > 0; i--) {
@@ -111,6 +115,7 @@ static void one_block(struct ledger *l)
 	struct block_ref block = build(&l->fixture, l->now, false);
 	if (draw(l, 8) == 0) {
 		struct hash root = block.header.state_root;
+
 		chain_disconnect(l->fixture.chain, height);
 		if (draw(l, 2))
 			root_of(&l->fixture);
@@ -133,6 +138,7 @@ TEST(same_as_older_releases)
 {
 	struct ledger *l = calloc(1, sizeof(*l));
 	char hex[2 * HASH_SIZE + 1];
+
 	assert_non_null(l);
 	l->genesis = genesis_new();
 	l->genesis->rules = RULES;

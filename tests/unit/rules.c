@@ -12,6 +12,7 @@ TEST(hold)
 	ledger_restart_hold(MINUTE, 5 * MINUTE);
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
+
 	/* A reservation expires if it is not confirmed within the port's hold
 	 * time. For a flight, the longer hold time of its two ports applies. */
 	assert_int_equal(grant_detail().state, RESERVATION_HELD);
@@ -26,6 +27,7 @@ TEST(hold)
 	assert_int_equal(confirm(ALICE, &flight.departure, 2), REFUSAL_STATE);
 	next_block(HOUR / 2);
 	assert_int_equal(state_live_count(f->memory.state), 2);
+
 	flight = plan_flight(2 * HOUR);
 	next_block(5 * MINUTE);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_NONE);
@@ -68,6 +70,7 @@ TEST(waiting)
 	time_ms at = f->now + HOUR;
 	struct id waits[3];
 	struct record_party party;
+
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	struct id first = granted_id();
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(CAROL)->key, 2), 0);
@@ -124,6 +127,7 @@ TEST(waiting)
 TEST(tiers)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(
 		grant_tier(ALICE, &keys_of(BOB)->key, 1), REFUSAL_ROLE);
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 2), 0);
@@ -165,6 +169,7 @@ TEST(tiers)
 TEST(alternate_taken)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1), 0);
 	struct op_reserve op = reserve_op("east", "a", at, at + HOUR);
 	op.alternate_port = view_text("east");
@@ -182,6 +187,7 @@ TEST(alternate_taken)
 TEST(closures)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(
 		close_pad(ALICE, "east", "a", 0, 0, "ice"), REFUSAL_ROLE);
 	assert_int_equal(close_pad(WEST_TOWER, "east", "a", 0, 0, "ice"),
@@ -228,6 +234,7 @@ TEST(closures)
 TEST(a_closure_opens_nothing)
 {
 	time_ms at = f->now + HOUR;
+
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
 	assert_int_equal(close_pad(AUTHORITY, "east", "a", at + 5 * HOUR,
 				 at + 6 * HOUR, ""),
@@ -255,6 +262,7 @@ TEST(a_closure_opens_nothing)
 TEST(closed_in_flight)
 {
 	struct flight_plan flight = take_off();
+
 	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "fire"), 0);
 	assert_int_equal(closure_detail().diverted, 1);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
@@ -271,6 +279,7 @@ TEST(closed_in_flight)
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
 	assert_int_equal(landed(TOWER, "east", "c", &flight.arrival, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 1);
+
 	/* An aircraft that is cleared to land keeps a place to land, although
 	 * no take-off was reported. */
 	ledger_restart(&state_limits_small);
@@ -289,6 +298,7 @@ TEST(closed_in_flight)
 	assert_true(state_reservation(f->memory.state, &id, &record));
 	assert_int_equal(record.state, RESERVATION_CONFIRMED);
 	assert_int_equal(record.flags, RECORD_AIRBORNE);
+
 	/* The clearance of a departure is revoked, and the flight ends. */
 	ledger_restart(&state_limits_small);
 	flight = plan_flight(HOUR);
@@ -298,12 +308,14 @@ TEST(closed_in_flight)
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
 	assert_int_equal(closure_detail().ended, 2);
 	assert_int_equal(state_live_count(f->memory.state), 0);
+
 	/* Also in a block that has used up its effort. */
 	ledger_restart(&state_limits_small);
 	flight = begin_flight();
 	f->memory.state->effort = UINT32_MAX;
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
 	assert_int_equal(closure_detail().ended, 2);
+
 	/* The landing's pad is closed when the departure is cleared already.
 	 * The aircraft may be on its way, so it keeps a slot. */
 	ledger_restart(&state_limits_small);
@@ -324,6 +336,7 @@ TEST(go_around)
 	struct flight_plan flight = plan_flight(HOUR);
 	struct id none = {{9}};
 	const struct id *id = &flight.arrival;
+
 	assert_int_equal(go_around(ALICE, &none, NULL, NULL, 0, 0),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(go_around(ALICE, id, NULL, NULL, 0, 0), REFUSAL_STATE);
@@ -358,6 +371,7 @@ TEST(go_around)
 TEST(alternate)
 {
 	time_ms at = f->now + HOUR;
+
 	struct op_reserve op = reserve_op("west", "b", at, at + 10 * MINUTE);
 	op.aircraft = view_text("X1");
 	op.movement = MOVEMENT_ARRIVAL;
@@ -381,6 +395,7 @@ static struct keypair numbered_pair(uint8_t number)
 {
 	struct keypair pair;
 	uint8_t seed[32] = {77, number};
+
 	keypair_from_seed(&pair, seed);
 	return pair;
 }
@@ -389,6 +404,7 @@ TEST(parties)
 {
 	struct keypair other = numbered_pair(0);
 	const struct key *unknown = &keys_of(UNKNOWN_KEY)->key;
+
 	assert_int_equal(
 		register_party(AUTHORITY, unknown, "someone", ROLE_OPERATOR),
 		0);
@@ -422,6 +438,7 @@ TEST(down_in_flight)
 {
 	struct flight_plan flight = take_off();
 	const struct id *id = &flight.arrival;
+
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
 	assert_int_equal(
 		set_party(AUTHORITY, &keys_of(WEST_TOWER)->key, 0, 0), 0);
@@ -458,6 +475,7 @@ static void assert_loads(void)
 {
 	struct state_memory copy;
 	size_t index;
+
 	ledger_copy(&copy);
 	assert_true(state_port_find(copy.state, view_text("Central"), &index));
 	assert_int_equal(index, 0);
@@ -475,6 +493,7 @@ TEST(ports)
 		.pads = {{view_text("A"), view_text("g")},
 			{view_text("A"), view_text("g")}},
 	};
+
 	struct hash before = state_root(f->memory.state);
 	arena_mark mark = arena_now(&f->memory.arena);
 	assert_int_equal(register_port(&op), REFUSAL_MALFORMED);
@@ -507,6 +526,7 @@ TEST(encrypted_details)
 	struct detail_slot_taken taken;
 	struct record_reservation record;
 	uint8_t commitment[32] = {1, 2, 3};
+
 	op.commitment = view_of(commitment, 31);
 	assert_int_equal(reserve_as(ALICE, &op), REFUSAL_MALFORMED);
 	/* Encrypted details without a hash are refused, because nobody could
@@ -521,6 +541,7 @@ TEST(encrypted_details)
 	assert_true(view_equal(record.commitment, op.commitment));
 	for (int i = 0; i < 2; i++) {
 		const char *pad = i == 0 ? "a" : "c";
+
 		assert_int_equal(reserve(BOB, "east", pad, f->now + HOUR,
 					 f->now + 2 * HOUR),
 			i == 0 ? REFUSAL_SLOT_TAKEN : REFUSAL_GRANTED);

@@ -175,6 +175,7 @@ UNUSED static void make_segments_small(void)
 	struct disk disk;
 	uint64_t bad;
 	size_t size;
+
 	path_of(is, top, "log");
 	path_of(was, top, "was");
 	path_of(old, top, "was/log");

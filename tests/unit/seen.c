@@ -12,12 +12,14 @@ static bool is_seen(enum who who, uint64_t number)
 {
 	struct id id = id_of(number);
 	struct record_seen seen;
+
 	return state_seen(f->memory.state, &keys_of(who)->key, &id, &seen);
 }
 
 static void submit_empty(uint64_t number, time_ms valid_until)
 {
 	struct id none = {{9}};
+
 	start_tx(&f->builder, ALICE, number, valid_until, TX_MODE_ALL);
 	add_cancel(&f->builder, &none);
 	assert_int_equal(submit(), REFUSAL_GRANTED);
@@ -31,6 +33,7 @@ TEST(dropped_in_time)
 	enum { COUNT = 500 };
 	time_ms until[COUNT];
 	size_t stored = 0;
+
 	random_seed(&random, test_seed("seen"));
 	for (uint64_t i = 0; i < COUNT; i++) {
 		if (random_chance(&random, 300))
@@ -40,6 +43,7 @@ TEST(dropped_in_time)
 		submit_empty(i, until[i]);
 		for (uint64_t k = 0; k <= i; k++) {
 			bool seen = is_seen(ALICE, k);
+
 			assert_true(seen || until[k] <= f->now);
 			assert_true(!seen || until[k] + SEEN_SLOT_MS > f->now);
 			assert_false(is_seen(BOB, k));
@@ -57,6 +61,7 @@ TEST(bounded)
 {
 	enum { COUNT = 1300 };
 	size_t left = COUNT;
+
 	for (uint64_t i = 0; i < COUNT; i++)
 		submit_empty(i, f->now + MINUTE);
 	struct hash full = state_root(f->memory.state);
@@ -64,6 +69,7 @@ TEST(bounded)
 	next_block(2 * MINUTE);
 	while (left > 0) {
 		size_t now = 0;
+
 		for (uint64_t i = 0; i < COUNT; i++)
 			now += is_seen(ALICE, i);
 		assert_int_equal(left - now,
@@ -94,6 +100,7 @@ TEST(base_is_covered)
 	time_ms until = f->now + MINUTE;
 	uint32_t slot_index = (uint32_t)(until / SEEN_SLOT_MS % SEEN_SLOTS);
 	struct seen_slot *slot = &state->seen_slots[slot_index];
+
 	submit_empty(1, until);
 	submit_empty(2, until);
 	assert_int_equal(slot->count, 2);
@@ -111,6 +118,7 @@ static uint32_t flood(enum who who, time_ms valid_until)
 {
 	struct id none = {{9}};
 	uint32_t count = 0;
+
 	for (;; count++) {
 		start_tx(&f->builder, who, ++f->number, valid_until,
 			TX_MODE_ALL);
@@ -126,6 +134,7 @@ static uint32_t flood(enum who who, time_ms valid_until)
 TEST(shares)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.seen_max = 100;
 	ledger_restart(&limits);
 	time_ms until = f->now + MINUTE;
@@ -141,6 +150,7 @@ TEST(shares_are_free_again)
 {
 	struct state_limits limits = state_limits_small;
 	struct state_memory copy;
+
 	limits.seen_max = 1000;
 	ledger_restart(&limits);
 	arena_mark mark = arena_now(&f->memory.arena);
@@ -165,6 +175,7 @@ TEST(shares_are_free_again)
 TEST(no_shares_before)
 {
 	struct state_limits limits = state_limits_small;
+
 	limits.seen_max = 100;
 	f->genesis->rules = 10;
 	ledger_restart(&limits);
@@ -176,6 +187,7 @@ TEST(no_shares_before)
 TEST(round)
 {
 	time_ms round = (time_ms)SEEN_SLOTS * SEEN_SLOT_MS;
+
 	for (uint64_t i = 0; i < 700; i++)
 		submit_empty(i, f->now + MINUTE);
 	/* This block drops 512 of the 700 expired ids. The new id goes to the
@@ -197,6 +209,7 @@ TEST(time_is_bounded)
 {
 	struct state_limits limits = state_limits_small;
 	enum { COUNT = TIME_EFFECTS_MAX + 300 };
+
 	limits.reservations_max = 2 * COUNT;
 	limits.group_max = 2 * COUNT;
 	f->genesis->parties[0].quota = 2 * COUNT;

@@ -28,6 +28,7 @@ static enum claim send_from(uint16_t port)
 {
 	const struct mavlink_frame frame = {.version = 2};
 	const struct sockaddr_in from = address(port);
+
 	return senders_check(&senders, &frame, &from, now, false);
 }
 
@@ -38,6 +39,7 @@ static enum claim send_signed(uint8_t link, time_ms signed_at)
 		.link = link,
 		.stamp = mavlink_stamp(signed_at)};
 	const struct sockaddr_in from = address(1);
+
 	return senders_check(&senders, &frame, &from, now, true);
 }
 
@@ -97,6 +99,7 @@ TEST(unsigned_messages)
 {
 	const struct mavlink_frame frame = {.version = 2};
 	const struct sockaddr_in from = address(2);
+
 	for (int i = 0; i < 10; i++) {
 		now += SECOND;
 		assert_int_equal(send_signed(0, now), CLAIM_VALID);

@@ -31,6 +31,7 @@ AROUND_ALL(set_up, NULL);
 static void check_hash(struct view bytes, const char *expected)
 {
 	uint8_t hash[32], digest[32];
+
 	assert_int_equal(hex_decode(digest, 32, expected), ERR_OK);
 	sha256d(hash, bytes);
 	assert_memory_equal(hash, digest, 32);
@@ -41,6 +42,7 @@ static void check_hash(struct view bytes, const char *expected)
 TEST(published)
 {
 	static uint8_t million[1000000];
+
 	check_hash(view_of(NULL, 0), "5df6e0e2761359d30a8275058e299fcc"
 				     "0381534545f55cf43e41983f5d4c9456");
 	check_hash(view_text("abc"), "4f8b42c22dd3729b519ba6f68d2da7cc"
@@ -70,6 +72,7 @@ TEST(bitcoin)
 	static uint8_t rest[1 << 20];
 	size_t count = 0;
 	FILE *file = fopen(PERCH_VECTORS "/bitcoin_blocks_1-255.bz2", "r");
+
 	if (file == NULL)
 		skip();
 	fclose(file);
@@ -81,6 +84,7 @@ TEST(bitcoin)
 	sha256d(before, view_of(genesis, MINED_HEADER_SIZE));
 	while (fread(start, 1, 8, file) == 8) {
 		uint32_t size, nonce, found;
+
 		memcpy(&size, start + 4, 4);
 		assert_true(size >= MINED_HEADER_SIZE &&
 			    size - MINED_HEADER_SIZE <= sizeof(rest));
@@ -106,6 +110,7 @@ TEST(bitcoin)
 TEST(compare)
 {
 	uint8_t a[32] = {0}, b[32] = {0};
+
 	assert_true(sha256d_meets(a, b));
 	for (size_t i = 0; i < 32; i++) {
 		memset(a, 0, 32);
@@ -126,6 +131,7 @@ TEST(compare)
 TEST(range)
 {
 	uint32_t nonce = 7;
+
 	assert_true(sha256d_search(
 		genesis, first_target, GENESIS_NONCE, 1, &nonce));
 	assert_int_equal(nonce, GENESIS_NONCE);
@@ -147,6 +153,7 @@ TEST(exact)
 {
 	uint8_t target[32];
 	uint32_t nonce;
+
 	sha256d(target, view_of(genesis, MINED_HEADER_SIZE));
 	assert_true(sha256d_search(genesis, target, GENESIS_NONCE, 1, &nonce));
 	target[0]--;
@@ -159,11 +166,13 @@ TEST(any)
 {
 	struct random random;
 	uint8_t header[MINED_HEADER_SIZE], hash[32], target[32];
+
 	random_seed(&random, 1);
 	for (unsigned round = 0; round < 300; round++) {
 		uint32_t from = (uint32_t)random_next(&random), found = 0;
 		uint32_t naive = 0;
 		bool expected = false;
+
 		if (round % 3 == 0)
 			from = UINT32_MAX - from % 64;
 		for (size_t i = 0; i < MINED_HEADER_SIZE; i++)

@@ -27,6 +27,7 @@ static const char *const pads[] = {"a", "b", "c"};
 static struct state_pair *state_pair_new(const char *what)
 {
 	struct state_pair *p = calloc(1, sizeof(*p));
+
 	p->genesis = genesis_new();
 	p->builder = malloc(sizeof(*p->builder));
 	p->result = malloc(sizeof(*p->result));
@@ -60,6 +61,7 @@ static void write_random(struct state_pair *p, time_ms now)
 	time_ms start =
 		(now / MINUTE + 1 + (time_ms)random_below(random, 700)) *
 		MINUTE;
+
 	if (p->id_count > 0)
 		id = p->ids[random_below(random, p->id_count)];
 	switch (random_below(random, 8)) {
@@ -91,8 +93,10 @@ static void step(struct state_pair *p, int count)
 	time_ms now = state_time(states[0]) + 1 +
 		      (time_ms)random_below(&p->random, 20000);
 	uint64_t txs = random_below(&p->random, 12);
+
 	if (random_chance(&p->random, 50))
 		now += 2 * HOUR;
+
 	for (int i = 0; i < count; i++) {
 		p->moves[i]->count = 0;
 		contract_begin(states[i], state_height(states[i]) + 1, now,
@@ -100,6 +104,7 @@ static void step(struct state_pair *p, int count)
 	}
 	for (uint64_t t = 0; t < txs; t++) {
 		bool member_free = true;
+
 		start_tx(p->builder, random_below(&p->random, 3), ++p->number,
 			now + 1 +
 				(time_ms)random_below(
@@ -121,6 +126,7 @@ static void step(struct state_pair *p, int count)
 static uint8_t *save(const struct state *state, size_t *size)
 {
 	uint8_t *bytes = malloc(state_save_bytes(state));
+
 	assert_non_null(bytes);
 	*size = state_save(state, bytes);
 	assert_true(*size > 0 && *size <= state_save_bytes(state));
@@ -131,6 +137,7 @@ static void assert_same(struct state_pair *p)
 {
 	struct hash a = state_root(p->one.state);
 	struct hash b = state_root(p->two.state);
+
 	assert_true(hash_equal(&a, &b));
 	assert_int_equal(
 		state_height(p->one.state), state_height(p->two.state));
@@ -144,6 +151,7 @@ static void assert_same_moves(struct state_pair *p)
 	for (size_t i = 0; i < p->moves[0]->count; i++) {
 		const struct move *x = &p->moves[0]->items[i];
 		const struct move *y = &p->moves[1]->items[i];
+
 		assert_int_equal(x->to, y->to);
 		assert_true(id_equal(&x->record.id, &y->record.id));
 	}
@@ -153,6 +161,7 @@ TEST(round)
 {
 	struct state_pair *p = state_pair_new("snapshot");
 	size_t size, again_size;
+
 	for (int round = 0; round < 5; round++) {
 		for (int i = 0; i < 60; i++)
 			step(p, 1);
@@ -191,6 +200,7 @@ TEST(round)
 static void assert_genesis(struct state_pair *p, const struct hash *start)
 {
 	struct hash root = state_root(p->two.state);
+
 	assert_int_equal(state_height(p->two.state), 0);
 	assert_true(hash_equal(&root, start));
 }
@@ -201,11 +211,13 @@ TEST(hostile)
 	struct state_pair *p = state_pair_new("hostile snapshot");
 	struct hash start = state_root(p->two.state);
 	size_t size, refused = 0;
+
 	for (int i = 0; i < 40; i++)
 		step(p, 1);
 	struct hash root = state_root(p->one.state);
 	uint8_t *good = save(p->one.state, &size);
 	uint8_t *bad = malloc(size + 1);
+
 	memcpy(bad, good, size);
 	bad[size] = 0;
 	assert_int_equal(state_load(p->two.state, p->genesis,
@@ -246,6 +258,7 @@ static size_t timetable(const struct state *state, size_t port,
 {
 	uint64_t cursor = 0;
 	size_t count = 0;
+
 	while (count < max &&
 		state_timetable_next(state, port, 0, &cursor, &out[count]))
 		count++;
@@ -256,6 +269,7 @@ TEST(timetable)
 {
 	struct state_pair *p = state_pair_new("timetable");
 	struct record_reservation records[512], later;
+
 	for (int i = 0; i < 60; i++)
 		step(p, 1);
 	for (size_t port = 0; port < state_port_count(p->one.state); port++) {
@@ -263,6 +277,7 @@ TEST(timetable)
 		time_ms middle = (time_ms)records[count / 2].end;
 		size_t after = 0;
 		uint64_t cursor = 0;
+
 		for (size_t i = 1; i < count; i++) {
 			bool ordered =
 				records[i - 1].start < records[i].start ||
@@ -288,6 +303,7 @@ TEST(timetable)
 static size_t record_at(const uint8_t *bytes, size_t index)
 {
 	size_t at = 0;
+
 	for (size_t i = 0; i < index; i++)
 		at += 2 + ((size_t)bytes[at] << 8 | bytes[at + 1]);
 	return at;
@@ -299,6 +315,7 @@ TEST(order)
 {
 	struct state_pair *p = state_pair_new("order");
 	size_t size;
+
 	for (int i = 0; i < 40; i++)
 		step(p, 1);
 	struct hash root = state_root(p->one.state);
@@ -311,6 +328,7 @@ TEST(order)
 		size_t a = record_at(good, first + i);
 		size_t b = record_at(good, first + i + 1);
 		size_t end = record_at(good, first + i + 2);
+
 		memcpy(bad, good, size);
 		memcpy(bad + a, good + b, end - b);
 		memcpy(bad + a + (end - b), good + a, b - a);
@@ -333,6 +351,7 @@ TEST(locations)
 			{view_text("north"), 7, 8}},
 	};
 	size_t size, again_size;
+
 	ledger_open();
 	struct state *state = f->memory.state;
 	assert_int_equal(state_add_locations(state, &locations), ERR_OK);
@@ -345,6 +364,7 @@ TEST(locations)
 	uint8_t *again = save(state, &again_size);
 	assert_int_equal(size, again_size);
 	assert_memory_equal(bytes, again, size);
+
 	locations.ports[0].port = view_text("north");
 	assert_int_equal(state_add_locations(state, &locations), ERR_ENCODING);
 	locations.ports[0].port = view_text("west");
@@ -363,6 +383,7 @@ TEST(unused_record)
 	/* No engine has changed, no change is planned, no node has reported. */
 	static const uint8_t unused[] = {0x95, 0, 0, 0, 0, 0x93, 0, 0, 0};
 	size_t size;
+
 	ledger_open();
 	struct state *state = f->memory.state;
 	struct hash root = state_root(state);
@@ -393,6 +414,7 @@ TEST(keys_version)
 	arena_mark mark = arena_now(&f->memory.arena);
 	uint32_t versions[4] = {state_keys_version(state)};
 	size_t size;
+
 	for (int i = 1; i <= 2; i++) {
 		arena_rollback(&f->memory.arena, mark);
 		assert_int_equal(

@@ -24,6 +24,7 @@ static void assert_block(
 {
 	static uint8_t out[LOG_BLOCK_MAX];
 	size_t size = 0;
+
 	assert_int_equal(block_log_read(log, height, out, &size), ERR_OK);
 	assert_int_equal(size, strlen(text));
 	assert_memory_equal(out, text, size);
@@ -34,6 +35,7 @@ TEST(a_new_log_is_empty)
 	struct fake_disk *fake = fake_disk_new(1);
 	struct block_log *log = must_open(fake);
 	uint8_t record[LOG_VOTE_MAX];
+
 	assert_int_equal(block_log_base(log), 0);
 	assert_int_equal(block_log_tip(log), 0);
 	assert_int_equal(block_log_load_vote(log, record), 0);
@@ -49,6 +51,7 @@ TEST(blocks_and_record_come_back)
 	struct fake_disk *fake = fake_disk_new(2);
 	struct block_log *log = must_open(fake);
 	uint8_t record[LOG_VOTE_MAX];
+
 	append(log, 1, "one");
 	append(log, 2, "two");
 	assert_block(log, 2, "two"); /* block 2 is not durable yet */
@@ -71,6 +74,7 @@ TEST(the_largest_and_the_smallest_block)
 	struct fake_disk *fake = fake_disk_new(3);
 	struct block_log *log = must_open(fake);
 	size_t size;
+
 	memset(large, 'x', sizeof(large));
 	for (uint64_t height = 1; height <= 8; height++)
 		block_log_append(log, height,
@@ -90,6 +94,7 @@ TEST(truncated_blocks_do_not_come_back)
 {
 	struct fake_disk *fake = fake_disk_new(4);
 	struct block_log *log = must_open(fake);
+
 	/* The new block 2 equals the removed one. Only the epoch, which each
 	 * truncation increases, shows that the old block 3 behind it is no
 	 * longer valid. */
@@ -119,6 +124,7 @@ TEST(missing_blocks_are_reported)
 {
 	struct fake_disk *fake = fake_disk_new(4);
 	struct block_log *log = must_open(fake);
+
 	append(log, 1, "one");
 	append(log, 2, "two");
 	append(log, 3, "three");
@@ -141,6 +147,7 @@ TEST(after_a_reset_the_log_begins_higher)
 {
 	struct fake_disk *fake = fake_disk_new(5);
 	struct block_log *log = must_open(fake);
+
 	append(log, 1, "one");
 	block_log_reset(log, 1000);
 	assert_int_equal(block_log_base(log), 1000);
@@ -163,6 +170,7 @@ static void append_wrongly(void *argument)
 {
 	static uint8_t block[LOG_BLOCK_MAX + 1];
 	const struct wrong_append *wrong = argument;
+
 	block_log_append(
 		wrong->log, wrong->height, view_of(block, wrong->size));
 }
@@ -175,6 +183,7 @@ TEST(misuse_aborts)
 	struct wrong_append empty = {log, 1, 0};
 	struct wrong_append large = {log, 1, LOG_BLOCK_MAX + 1};
 	struct wrong_append fine = {log, 1, 1};
+
 	assert_true(unit_aborts(append_wrongly, &gap));
 	assert_true(unit_aborts(append_wrongly, &empty));
 	assert_true(unit_aborts(append_wrongly, &large));
@@ -191,6 +200,7 @@ TEST(the_model_agrees_over_reopening)
 		struct log_model model = {0};
 		struct random random;
 		uint64_t next = 1;
+
 		fake->short_writes = seed % 2;
 		log = must_open(fake);
 		random_seed(&random, seed);
@@ -216,6 +226,7 @@ static bool is_tidy(const struct fake_disk *fake, struct block_log *log)
 	for (size_t i = 0; i < fake->names.count; i++) {
 		unsigned long long first =
 			strtoull(fake->names.items[i].text, NULL, 10);
+
 		if (first > 0 && (first <= block_log_base(log) ||
 					 first > block_log_tip(log) + 1))
 			return false;
@@ -233,6 +244,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 	struct random random;
 	uint64_t next = 1;
 	bool fits = true;
+
 	memset(&model, 0, sizeof(model));
 	random_seed(&random, seed);
 	fake->ignores_sync = ignores_sync;
@@ -240,6 +252,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 	for (unsigned cut = 0; cut < cuts && fits; cut++) {
 		struct block_log *log;
 		struct fake_disk *swap;
+
 		fake->image = image;
 		fake->calls = 0;
 		fake->cut_at = 1 + random_below(&random, 60);
@@ -291,6 +304,7 @@ static void assert_record(struct fake_disk *fake, const char *a, const char *b)
 	struct block_log *log = must_open(fake);
 	uint8_t record[LOG_VOTE_MAX];
 	struct view got = view_of(record, block_log_load_vote(log, record));
+
 	assert_true(
 		view_equal(got, view_text(a)) || view_equal(got, view_text(b)));
 	block_log_close(&log);
@@ -301,6 +315,7 @@ static void assert_record(struct fake_disk *fake, const char *a, const char *b)
 static struct block_log *open_and_note(struct fake_disk *fake)
 {
 	struct block_log *log = must_open(fake);
+
 	block_log_save_vote(log, view_text("old"));
 	append(log, 1, "block");
 	block_log_sync(log);
@@ -317,6 +332,7 @@ static bool cut_save(uint64_t seed, uint64_t k)
 	struct fake_disk *left = fake_disk_new(seed);
 	struct block_log *log = open_and_note(fake);
 	bool reached;
+
 	fake->image = left;
 	fake->cut_at = k;
 	block_log_save_vote(log, view_text("new"));
@@ -339,6 +355,7 @@ static bool cut_open(uint64_t seed, uint64_t k)
 	struct fake_disk *left = fake_disk_new(seed);
 	struct block_log *log = open_and_note(fake);
 	bool reached;
+
 	fake_disk_copy(killed, fake);
 	block_log_close(&log);
 	killed->image = left;
@@ -361,6 +378,7 @@ TEST(no_cut_takes_both_pairs)
 {
 	for (uint64_t seed = 1; seed <= 20; seed++) {
 		uint64_t k = 1;
+
 		while (cut_save(seed, k))
 			k++;
 		/* A save makes three calls (two writes and one sync), so there
@@ -377,6 +395,7 @@ TEST(no_cut_takes_both_pairs)
 TEST(power_cuts_find_a_disk_that_never_syncs)
 {
 	unsigned found = 0;
+
 	for (uint64_t seed = 1; seed <= 20; seed++)
 		found += !survives_cuts(seed, 20, true);
 	assert_true(found >= 18);
@@ -401,6 +420,7 @@ static void run_until_failure(void *argument)
 	struct random random;
 	struct block_log *log;
 	uint64_t next = 1;
+
 	random_seed(&random, run->seed);
 	if (try_open(&log, run->fake))
 		_exit(1);
@@ -417,11 +437,13 @@ static void assert_left(struct fake_disk *fake, struct progress *progress)
 {
 	struct fake_disk *image = fake_disk_new(1);
 	struct fake_disk *left[] = {image, fake};
+
 	fake->fail_at = 0;
 	fake->fail_reserve = false;
 	fake_disk_cut(fake, image, 500);
 	for (size_t i = 0; i < 2; i++) {
 		struct block_log *log = must_open(left[i]);
+
 		assert_true(model_fits(&progress->before, log) ||
 			    model_fits(&progress->current, log));
 		block_log_close(&log);
@@ -436,10 +458,12 @@ TEST(every_call_that_fails_stops_the_process)
 		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	bool stopped = true;
 	uint64_t k = 0;
+
 	assert_true(progress != MAP_FAILED);
 	while (stopped) {
 		struct fake_disk *fake = fake_disk_new(7);
 		struct failing_run run = {fake, progress, 7, STEPS};
+
 		memset(progress, 0, sizeof(*progress));
 		fake->fail_at = ++k;
 		fake->fail_with = k % 2 ? -EIO : -ENOSPC;
@@ -467,6 +491,7 @@ static void append_until_full(void *argument)
 {
 	const struct filling *filling = argument;
 	struct block_log *log = must_open(filling->fake);
+
 	dup2(filling->error_pipe, STDERR_FILENO);
 	append(log, 1, "the first makes a file");
 	filling->fake->fail_reserve = true;
@@ -483,6 +508,7 @@ TEST(a_full_disk_stops_the_process)
 	struct block_log *log;
 	char message[400] = "";
 	int ends[2];
+
 	assert_int_equal(pipe(ends), 0);
 	filling.error_pipe = ends[1];
 	assert_true(unit_aborts(append_until_full, &filling));

@@ -23,6 +23,7 @@ static struct block_log *must_open(const char *directory)
 	struct block_log *log = NULL;
 	uint64_t bad = 0;
 	enum err err = block_log_open(&log, directory, &bad, why);
+
 	if (err)
 		print_error("%s\n", why);
 	assert_int_equal(err, ERR_OK);
@@ -34,6 +35,7 @@ static struct view block_of(
 	uint8_t out[LOG_BLOCK_MAX], uint64_t height, uint64_t number)
 {
 	size_t size = 16 + (height * 2654435761U + number) % 4000;
+
 	memset(out, (int)(height & 0xff), size);
 	memcpy(out, &height, 8);
 	memcpy(out + 8, &number, 8);
@@ -47,6 +49,7 @@ static bool read_number(
 	uint8_t got[LOG_BLOCK_MAX];
 	uint8_t want[LOG_BLOCK_MAX];
 	size_t size;
+
 	if (block_log_read(log, height, got, &size) != ERR_OK || size < 16)
 		return false;
 	memcpy(number, got + 8, 8);
@@ -58,6 +61,7 @@ TEST(one_owner_at_a_time)
 	struct block_log *log;
 	struct block_log *other = NULL;
 	uint64_t bad;
+
 	directory_make(top);
 	log = must_open(top);
 	assert_int_equal(block_log_open(&other, top, &bad, why), ERR_IN_USE);
@@ -75,6 +79,7 @@ TEST(a_directory_that_cannot_be)
 {
 	struct block_log *log = NULL;
 	uint64_t bad;
+
 	assert_int_equal(
 		block_log_open(&log, "/nowhere/at/all", &bad, why), ERR_IO);
 	assert_non_null(strstr(why, "/nowhere/at/all"));
@@ -87,6 +92,7 @@ TEST(a_missing_directory_is_made_private)
 	char path[PATH_SIZE];
 	struct stat status;
 	struct block_log *log;
+
 	directory_make(top);
 	path_of(path, top, "new");
 	log = must_open(path);
@@ -103,6 +109,7 @@ TEST(a_shortened_file_is_named_and_repaired)
 	struct block_log *log;
 	uint64_t number;
 	uint64_t bad = 0;
+
 	directory_make(top);
 	log = must_open(top);
 	for (uint64_t height = 1; height <= 20; height++)
@@ -132,12 +139,15 @@ static _Noreturn void append_until_killed(uint64_t number, int pipe_end)
 	uint8_t block[LOG_BLOCK_MAX];
 	struct block_log *log = must_open(top);
 	struct random random;
+
 	random_seed(&random, number);
 	for (;;) {
 		uint64_t group = 1 + random_below(&random, 5);
 		uint64_t progress[2];
+
 		for (uint64_t i = 0; i < group; i++) {
 			uint64_t height = block_log_tip(log) + 1;
+
 			block_log_append(
 				log, height, block_of(block, height, number));
 		}
@@ -156,6 +166,7 @@ TEST(kill_9_loses_nothing_acknowledged)
 {
 	uint64_t acknowledged = 0;
 	struct random random;
+
 	directory_make(top);
 	random_seed(&random, clock_random());
 	for (uint64_t round = 1; round <= RUNS_OF(50); round++) {
@@ -166,6 +177,7 @@ TEST(kill_9_loses_nothing_acknowledged)
 		int ends[2];
 		int status;
 		pid_t child;
+
 		assert_int_equal(pipe(ends), 0);
 		child = fork();
 		assert_true(child >= 0);
@@ -212,6 +224,7 @@ static void *read_all_the_time(void *argument)
 	struct reading *reading = argument;
 	uint8_t out[LOG_BLOCK_MAX];
 	struct random random;
+
 	random_seed(&random, 5);
 	while (!atomic_load(&reading->stop)) {
 		uint64_t base = block_log_base(reading->log);
@@ -220,10 +233,12 @@ static void *read_all_the_time(void *argument)
 		uint64_t number;
 		size_t size;
 		enum err err;
+
 		height = base + 1 + random_below(&random, tip - base + 1);
 		err = block_log_read(reading->log, height, out, &size);
 		if (err == ERR_OK) {
 			uint8_t want[LOG_BLOCK_MAX];
+
 			memcpy(&number, out + 8, 8);
 			if (!view_equal(block_of(want, height, number),
 				    view_of(out, size)))
@@ -244,6 +259,7 @@ TEST(readers_beside_the_writer)
 	struct random random;
 	pthread_t thread;
 	uint64_t bad;
+
 	directory_make(top);
 	random_seed(&random, 6);
 	assert_int_equal(disk_open(&disk, top, "log", why), ERR_OK);
@@ -256,6 +272,7 @@ TEST(readers_beside_the_writer)
 		i++) {
 		uint64_t tip = block_log_tip(reading.log);
 		uint64_t block_count = tip - block_log_base(reading.log);
+
 		block_log_append(
 			reading.log, tip + 1, block_of(block, tip + 1, i));
 		if (random_chance(&random, 60))
@@ -275,6 +292,7 @@ TEST(readers_beside_the_writer)
 static void append_one(struct block_log *log)
 {
 	uint8_t bytes[LOG_BLOCK_MAX];
+
 	block_log_append(log, block_log_tip(log) + 1,
 		block_of(bytes, block_log_tip(log) + 1, 7));
 	block_log_sync(log);
@@ -284,6 +302,7 @@ static bool must_recover(const char *directory)
 {
 	struct block_log *log = must_open(directory);
 	bool must = block_log_must_recover(log);
+
 	block_log_close(&log);
 	return must;
 }
@@ -291,6 +310,7 @@ static bool must_recover(const char *directory)
 TEST(a_new_log_must_recover)
 {
 	struct block_log *log;
+
 	directory_make(top);
 	assert_true(must_recover(top));
 	assert_true(must_recover(top));
@@ -304,6 +324,7 @@ TEST(a_new_log_must_recover)
 TEST(a_log_is_prepared_once)
 {
 	struct block_log *log;
+
 	directory_make(top);
 	assert_int_equal(block_log_init(top, why), ERR_OK);
 	/* Until the log is used, calling block_log_init again is allowed. */
@@ -318,11 +339,13 @@ TEST(a_log_is_prepared_once)
 	assert_int_equal(block_log_tip(log), 1);
 	assert_false(block_log_must_recover(log));
 	block_log_close(&log);
+
 	/* Mark the log as restored from an old copy. Such a copy lacks the
 	 * node's newest votes and signatures. */
 	assert_int_equal(block_log_mark_rolled_back(top, why), ERR_OK);
 	assert_true(must_recover(top));
 	directory_remove(top);
+
 	/* If there is no log, block_log_open makes an empty one. The real log
 	 * may be lost, so block_log_init rejects the empty one. */
 	directory_make(top);
@@ -339,6 +362,7 @@ TEST(a_bad_vote_file_has_its_cause)
 	enum err (*const verbs[])(const char *, char[200]) = {
 		block_log_init, block_log_adopt, block_log_mark_rolled_back};
 	char path[PATH_SIZE];
+
 	directory_make(top);
 	assert_int_equal(block_log_init(top, why), ERR_OK);
 	path_of(path, top, "log/vote");
@@ -359,6 +383,7 @@ TEST(a_bad_vote_file_has_its_cause)
 static void copy(const char *from, const char *to)
 {
 	char command[3 * PATH_SIZE];
+
 	snprintf(command, sizeof(command), "cp -a %s/log/. %s/log", from, to);
 	assert_int_equal(system(command), 0);
 }
@@ -367,6 +392,7 @@ static void assert_owner(const char *directory, const struct key *owner)
 {
 	struct block_log *log = must_open(directory);
 	struct key found = block_log_owner(log);
+
 	assert_true(key_equal(&found, owner));
 	block_log_close(&log);
 }
@@ -376,6 +402,7 @@ TEST(a_copy_must_recover)
 	static const struct key owner = {{7}}, unknown;
 	char backup[PATH_SIZE], path[PATH_SIZE];
 	struct block_log *log;
+
 	directory_make(top);
 	directory_make(backup);
 	path_of(path, backup, "log");
@@ -395,12 +422,14 @@ TEST(a_copy_must_recover)
 	assert_true(must_recover(top));
 	assert_true(must_recover(backup));
 	assert_owner(backup, &owner);
+
 	/* The backup replaces the original log, whose node was stopped. Any
 	 * node may use it. */
 	assert_int_equal(block_log_adopt(backup, why), ERR_OK);
 	assert_owner(backup, &unknown);
 	assert_false(must_recover(backup));
 	assert_int_equal(block_log_adopt(backup, why), ERR_EXISTS);
+
 	/* block_log_adopt accepts no log that was rolled back, nor a copy of
 	 * such a log. */
 	assert_int_equal(block_log_mark_rolled_back(backup, why), ERR_OK);

@@ -22,6 +22,7 @@ static void make_specimen(struct specimen *out, uint64_t seed, bool clean)
 	struct block_log *log = must_open(live);
 	struct random random;
 	uint64_t next = seed * 100000;
+
 	memset(out, 0, sizeof(*out));
 	out->clean = clean;
 	out->fake = fake_disk_new(seed);
@@ -68,6 +69,7 @@ static bool damage_file(struct fake_disk *fake, struct random *random,
 	uint32_t at;
 	uint32_t from;
 	bool changed;
+
 	switch (rot) {
 	case ROT_FLIP:
 		/* Prefer bytes that are not zero: the log has written them. */
@@ -113,10 +115,12 @@ static uint64_t first_damaged(
 	static uint8_t got[LOG_BLOCK_MAX];
 	uint64_t first = 0;
 	size_t size;
+
 	for (uint64_t height = block_log_base(log) + 1;
 		height <= block_log_tip(log); height++) {
 		size_t want_size = model_block(model->content[height], want);
 		enum err err = block_log_read(log, height, got, &size);
+
 		if (err == ERR_DAMAGED && first == 0)
 			first = height;
 		if (err == ERR_DAMAGED)
@@ -136,6 +140,7 @@ static void repair_log(
 	const struct log_model *model = &specimen->content;
 	struct disk disk = fake_disk_of(fake);
 	struct block_log *log;
+
 	assert_int_equal(block_log_repair_on(&disk, bad, open_why), ERR_OK);
 	assert_int_equal(try_open(&log, fake), ERR_OK);
 	uint64_t tip = block_log_tip(log);
@@ -150,6 +155,7 @@ static void repair_log(
 		block_log_reset(log, model->base);
 	while (block_log_tip(log) < model->tip) {
 		uint64_t height = block_log_tip(log) + 1;
+
 		block_log_append(log, height,
 			view_of(block,
 				model_block(model->content[height], block)));
@@ -175,6 +181,7 @@ static void check_damage(const struct specimen *specimen, struct random *random,
 {
 	const struct log_model *model = &specimen->content;
 	struct block_log *log;
+
 	fake_disk_copy(fake, specimen->fake);
 	size_t name = random_below(random, fake->names.count);
 	bool vote = is_vote(fake, name);
@@ -212,11 +219,13 @@ TEST(rot_is_reported_and_repaired)
 	struct fake_disk *fake = fake_disk_new(1);
 	struct tally tally = {0};
 	struct random random;
+
 	random_seed(&random, 11);
 	for (uint64_t seed = 1; seed <= 14; seed++) {
 		make_specimen(&specimen, seed, seed % 2);
 		for (unsigned i = 0; i < 150; i++) {
 			enum rot rot = ROT_FLIP;
+
 			if (i >= 90)
 				rot = ROT_SHORTEN;
 			/* Remove sectors and files only from a closed log.
@@ -249,6 +258,7 @@ static void make_small(struct fake_disk *left)
 	static uint8_t block[400];
 	struct fake_disk *live = fake_disk_new(1);
 	struct block_log *log = must_open(live);
+
 	for (uint64_t height = 1; height <= 6; height++) {
 		memset(block, (int)height, sizeof(block));
 		block_log_append(log, height, view_of(block, sizeof(block)));
@@ -275,6 +285,7 @@ static struct fake_file *segment_file(struct fake_disk *fake)
 static void assert_bad(struct fake_disk *fake, uint64_t height)
 {
 	struct block_log *log;
+
 	assert_int_equal(try_open(&log, fake), ERR_DAMAGED);
 	assert_int_equal(open_bad, height);
 }
@@ -283,6 +294,7 @@ static void assert_bad(struct fake_disk *fake, uint64_t height)
 static void assert_tip(struct fake_disk *fake, uint64_t height)
 {
 	struct block_log *log;
+
 	assert_int_equal(try_open(&log, fake), ERR_OK);
 	assert_int_equal(block_log_tip(log), height);
 	block_log_close(&log);
@@ -291,6 +303,7 @@ static void assert_tip(struct fake_disk *fake, uint64_t height)
 TEST(a_later_block_is_a_witness)
 {
 	struct fake_disk *fake = fake_disk_new(7);
+
 	/* Block 3 was synced before blocks 5 and 6, so its loss is an error. */
 	make_small(fake);
 	memset(segment_file(fake)->now + small_at(2), 0, 64);
@@ -305,6 +318,7 @@ TEST(a_later_block_is_a_witness)
 TEST(rot_is_not_a_torn_write)
 {
 	struct fake_disk *fake = fake_disk_new(8);
+
 	make_small(fake);
 	segment_file(fake)->now[small_at(5) + 100] ^= 4;
 	assert_bad(fake, 6);
@@ -325,6 +339,7 @@ TEST(an_old_copy_of_a_file_is_named)
 	struct fake_disk *fake = fake_disk_new(9);
 	static struct fake_file copy;
 	struct block_log *log = must_open(fake);
+
 	/* Seven blocks of this size fill a segment, before and after the
 	 * truncation. */
 	for (uint64_t height = 1; height <= 7; height++)
@@ -357,6 +372,7 @@ static void try_to_use(struct fake_disk *fake)
 	struct block_log *log;
 	size_t size;
 	enum err err = try_open(&log, fake);
+
 	if (err != ERR_OK &&
 		block_log_repair_on(&disk, open_bad, open_why) == ERR_OK)
 		err = try_open(&log, fake);
@@ -379,11 +395,13 @@ TEST(random_bytes_do_no_harm)
 	static struct specimen specimen;
 	struct fake_disk *fake = fake_disk_new(2);
 	struct random random;
+
 	random_seed(&random, 12);
 	make_specimen(&specimen, 3, true);
 	for (unsigned i = 0; i < 400; i++) {
 		struct fake_file *file;
 		uint32_t from;
+
 		fake_disk_copy(fake, specimen.fake);
 		file = file_of(fake, random_below(&random, fake->names.count));
 		from = (uint32_t)random_below(&random, file->size);
@@ -402,6 +420,7 @@ TEST(false_heads_do_no_harm)
 	static struct specimen specimen;
 	struct fake_disk *fake = fake_disk_new(3);
 	struct random random;
+
 	random_seed(&random, 13);
 	make_specimen(&specimen, 4, true);
 	for (unsigned i = 0; i < 600; i++) {
@@ -409,6 +428,7 @@ TEST(false_heads_do_no_harm)
 		uint8_t *head;
 		const uint8_t *salt = NULL;
 		size_t name = random_below(&random, specimen.fake->names.count);
+
 		fake_disk_copy(fake, specimen.fake);
 		if (is_vote(fake, name))
 			continue;
@@ -422,6 +442,7 @@ TEST(false_heads_do_no_harm)
 			n--) {
 			uint64_t value = random_below(&random, 3) - 1;
 			uint8_t *field = head + 4 * random_below(&random, 10);
+
 			if (random_chance(&random, 300))
 				value = random_next(&random);
 			if (random_chance(&random, 500))
@@ -448,6 +469,7 @@ static void assert_content(
 	const struct specimen *specimen, struct fake_disk *fake)
 {
 	struct block_log *log = must_open(fake);
+
 	assert_true(model_fits(&specimen->content, log));
 	block_log_close(&log);
 }
@@ -456,6 +478,7 @@ TEST(a_torn_vote_falls_back_to_the_other)
 {
 	static struct specimen specimen;
 	struct fake_disk *fake = fake_disk_new(4);
+
 	make_specimen(&specimen, 5, true);
 	assert_true(specimen.content.record != 0);
 	for (uint32_t sector = 0; sector < 4; sector++) {
@@ -475,6 +498,7 @@ TEST(the_vote_of_an_older_release)
 	static struct specimen specimen;
 	struct fake_disk *fake = fake_disk_new(4);
 	struct fake_disk *left = fake_disk_new(4);
+
 	make_specimen(&specimen, 5, true);
 	for (uint64_t cut_at = 0; cut_at < 12; cut_at++) {
 		fake_disk_copy(fake, specimen.fake);
@@ -503,6 +527,7 @@ TEST(a_lost_vote_is_named)
 	struct disk disk = fake_disk_of(fake);
 	struct block_log *log;
 	uint8_t record[LOG_VOTE_MAX];
+
 	make_specimen(&specimen, 6, true);
 	fake_disk_copy(fake, specimen.fake);
 	fake_remove(fake, "vote");

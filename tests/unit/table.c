@@ -41,6 +41,7 @@ static void key_of(uint8_t key[20], uint32_t number)
 static void fixture_init(struct fixture *f, uint32_t capacity)
 {
 	size_t size = 128 + table_bytes(sizeof(struct record), capacity);
+
 	f->memory = calloc(1, size);
 	f->journal = malloc(JOURNAL);
 	assert_non_null(f->memory);
@@ -59,9 +60,11 @@ static void fixture_free(struct fixture *f)
 static void compare(const struct table *table, const struct model *model)
 {
 	uint32_t walked = 0, last = 0;
+
 	assert_int_equal(table->count, model->count);
 	for (uint32_t i = 0; i < KEYS; i++) {
 		uint8_t key[20];
+
 		key_of(key, i);
 		uint32_t index = table_find(table, key);
 		assert_int_equal(
@@ -88,9 +91,11 @@ static void random_step(
 	uint32_t value = (uint32_t)random_next(random) | 1;
 	struct table *table = f->table;
 	uint8_t key[20];
+
 	key_of(key, number);
 	if (!model->here[number]) {
 		uint32_t index = table_put(table, key);
+
 		assert_int_equal(index == TABLE_NONE, model->count == CAPACITY);
 		if (index == TABLE_NONE)
 			return;
@@ -103,6 +108,7 @@ static void random_step(
 		model->count++;
 	} else if (random_chance(random, 500)) {
 		struct record *record = table_at(table, model->index[number]);
+
 		table_touch(table, model->index[number]);
 		record->value = value;
 		model->value[number] = value;
@@ -120,6 +126,7 @@ TEST(random_against_model)
 	struct fixture f;
 	arena_mark mark;
 	bool was_full = false;
+
 	random_seed(&random, 2);
 	fixture_init(&f, CAPACITY);
 	mark = arena_now(&f.arena);
@@ -146,6 +153,7 @@ TEST(random_against_model)
 static void put_twice(void *table)
 {
 	uint8_t key[20] = {1};
+
 	table_put(table, key);
 	table_put(table, key);
 }
@@ -164,6 +172,7 @@ TEST(misuse_aborts)
 {
 	uint8_t key[20] = {5};
 	struct fixture f;
+
 	fixture_init(&f, 3);
 	assert_true(unit_aborts(put_twice, f.table));
 	assert_true(unit_aborts(remove_absent, f.table));
@@ -179,6 +188,7 @@ TEST(capacity_of_one)
 {
 	uint8_t a[20] = {1}, b[20] = {2};
 	struct fixture f;
+
 	fixture_init(&f, 1);
 	assert_int_equal(table_put(f.table, a), 0);
 	assert_int_equal(table_put(f.table, b), TABLE_NONE);

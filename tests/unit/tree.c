@@ -20,6 +20,7 @@ struct fixture {
 static void fixture_init(struct fixture *f, uint32_t count)
 {
 	size_t size = 128 + tree_bytes(CAPACITY);
+
 	f->memory = calloc(1, size);
 	f->journal = malloc(JOURNAL);
 	arena_init(&f->arena, f->memory, size, f->journal, JOURNAL);
@@ -37,6 +38,7 @@ static void fixture_free(struct fixture *f)
 static struct hash refresh(struct fixture *f, uint32_t *set)
 {
 	uint32_t leaf, count = 0;
+
 	for (uint32_t from = 0; tree_next_marked(f->tree, from, &leaf);
 		from = leaf + 1) {
 		tree_set(f->tree, leaf, &f->leaves[leaf]);
@@ -50,6 +52,7 @@ static struct hash refresh(struct fixture *f, uint32_t *set)
 static void change(struct fixture *f, struct random *random, uint32_t leaf)
 {
 	uint64_t value = random_next(random);
+
 	memcpy(&f->leaves[leaf], &value, sizeof(value));
 	tree_mark(f->tree, leaf);
 }
@@ -58,16 +61,19 @@ static void assert_fresh(struct fixture *f, uint32_t count)
 {
 	struct hash kept = refresh(f, NULL);
 	struct hash anew = merkle_root(f->leaves, count);
+
 	assert_true(hash_equal(&kept, &anew));
 }
 
 TEST(every_count)
 {
 	struct random random;
+
 	random_seed(&random, 7);
 	for (uint32_t count = 0; count <= CAPACITY; count += 1 + count / 20) {
 		struct fixture f = {.tree = NULL};
 		uint32_t set;
+
 		fixture_init(&f, count);
 		for (uint32_t i = 0; i < count; i++)
 			change(&f, &random, i);
@@ -87,6 +93,7 @@ TEST(every_count)
 			struct hash kept[MERKLE_PATH_MAX];
 			struct hash anew[MERKLE_PATH_MAX];
 			size_t length = tree_path(f.tree, i, kept);
+
 			assert_int_equal(
 				length, merkle_path(anew, f.leaves, count, i));
 			assert_memory_equal(
@@ -106,6 +113,7 @@ TEST(rollback)
 	struct fixture f = {.tree = NULL};
 	struct hash before[COUNT];
 	struct random random;
+
 	random_seed(&random, 11);
 	fixture_init(&f, COUNT);
 	for (int round = 0; round < 2000; round++) {

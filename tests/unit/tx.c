@@ -22,6 +22,7 @@ static struct tx body_of(size_t ops)
 		.mode = 1,
 		.ops_count = ops,
 	};
+
 	for (size_t i = 0; i < ops; i++)
 		tx.ops[i] = (struct op){
 			.kind = i + 1,
@@ -42,6 +43,7 @@ static void forge(struct forged *f)
 {
 	struct tx tx = body_of(3);
 	size_t size = tx_encode(f->body, sizeof(f->body), &tx);
+
 	assert_true(size > 0);
 	memset(&f->signature, 1, sizeof(f->signature));
 	f->envelope = (struct envelope){
@@ -58,6 +60,7 @@ static enum err open_bytes(const uint8_t *bytes, size_t size)
 {
 	static struct tx_view tx, before;
 	uint8_t *exact = malloc(size > 0 ? size : 1);
+
 	/* An exact copy on the heap, so that a sanitizer detects an overrun. */
 	assert_non_null(exact);
 	memcpy(exact, bytes, size);
@@ -73,6 +76,7 @@ static enum err open_bytes(const uint8_t *bytes, size_t size)
 static enum err open_forged(struct forged *f)
 {
 	size_t size = envelope_encode(f->bytes, sizeof(f->bytes), &f->envelope);
+
 	assert_true(size > 0);
 	return open_bytes(f->bytes, size);
 }
@@ -80,10 +84,12 @@ static enum err open_forged(struct forged *f)
 TEST(sign_and_open)
 {
 	uint8_t bytes[TX_BYTES_MAX];
+
 	for (size_t ops = 1; ops <= TX_OPS_MAX; ops++) {
 		struct tx body = body_of(ops);
 		struct tx_view tx;
 		size_t size = tx_sign(bytes, &body, &alice, &network);
+
 		assert_true(size > 0);
 		assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 		assert_int_equal(tx_verify(&tx, &network), ERR_OK);
@@ -114,6 +120,7 @@ TEST(largest_fits)
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx body = body_of(TX_OPS_MAX);
 	struct tx_view tx;
+
 	body.valid_until = 4102444800000;
 	for (size_t i = 0; i < TX_OPS_MAX; i++)
 		body.ops[i] =
@@ -127,6 +134,7 @@ TEST(largest_fits)
 static void sign_for_another(void *bytes)
 {
 	struct tx body = body_of(1);
+
 	tx_sign(bytes, &body, &bob, &network);
 }
 
@@ -134,6 +142,7 @@ TEST(sign_refuses)
 {
 	uint8_t bytes[TX_BYTES_MAX];
 	struct tx body = body_of(0);
+
 	assert_int_equal(tx_sign(bytes, &body, &alice, &network), 0);
 	body = body_of(1);
 	body.mode = 2;
@@ -147,26 +156,32 @@ TEST(sign_refuses)
 TEST(open_refuses)
 {
 	static struct forged f;
+
 	forge(&f);
 	assert_int_equal(open_forged(&f), ERR_OK);
+
 	f.envelope.version = 0;
 	assert_int_equal(open_forged(&f), ERR_VERSION);
 	f.envelope.version = 2;
 	assert_int_equal(open_forged(&f), ERR_VERSION);
 	f.envelope.version = 1;
+
 	f.envelope.type = MESSAGE_BLOCK;
 	assert_int_equal(open_forged(&f), ERR_TYPE);
 	f.envelope.type = 0;
 	assert_int_equal(open_forged(&f), ERR_TYPE);
 	f.envelope.type = MESSAGE_TX;
+
 	f.envelope.sender = bob.key;
 	assert_int_equal(open_forged(&f), ERR_KEY);
 	f.envelope.sender = alice.key;
+
 	f.envelope.signature.size = 63;
 	assert_int_equal(open_forged(&f), ERR_SIGNATURE);
 	f.envelope.signature.size = 0;
 	assert_int_equal(open_forged(&f), ERR_SIGNATURE);
 	f.envelope.signature.size = 64;
+
 	/* A body with an extra byte, a missing byte or no byte is refused. */
 	f.envelope.body.size++;
 	assert_int_equal(open_forged(&f), ERR_ENCODING);
@@ -186,6 +201,7 @@ TEST(open_refuses_cuts_and_tails)
 	uint8_t bytes[TX_BYTES_MAX + 1] = {0};
 	struct tx body = body_of(2);
 	size_t size = tx_sign(bytes, &body, &alice, &network);
+
 	assert_int_equal(open_bytes(bytes, size), ERR_OK);
 	for (size_t cut = 0; cut < size; cut++)
 		assert_int_equal(open_bytes(bytes, cut), ERR_ENCODING);
@@ -201,8 +217,10 @@ TEST(every_bit_counts)
 	struct tx body = body_of(2);
 	size_t size = tx_sign(bytes, &body, &alice, &network);
 	unsigned opened = 0;
+
 	for (size_t bit = 0; bit < 8 * size; bit++) {
 		struct tx_view tx;
+
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 		if (tx_open(&tx, view_of(bytes, size)) == ERR_OK) {
 			assert_int_equal(
@@ -219,6 +237,7 @@ static enum err verify_forged(struct forged *f)
 {
 	struct tx_view tx;
 	size_t size = envelope_encode(f->bytes, sizeof(f->bytes), &f->envelope);
+
 	assert_int_equal(tx_open(&tx, view_of(f->bytes, size)), ERR_OK);
 	return tx_verify(&tx, &network);
 }
@@ -231,9 +250,11 @@ TEST(verify_refuses)
 	struct hash elsewhere = {{0x4f}};
 	struct tx_view tx;
 	size_t size = tx_sign(bytes, &body, &alice, &network);
+
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	assert_int_equal(tx_verify(&tx, &network), ERR_OK);
 	assert_int_equal(tx_verify(&tx, &elsewhere), ERR_SIGNATURE);
+
 	/* A signature for another message type or by another key is invalid. */
 	forge(&f);
 	signature_make(
@@ -253,6 +274,7 @@ TEST(hash_is_of_the_body)
 	struct tx body = body_of(3);
 	struct tx_view signed_tx, forged;
 	size_t size = tx_sign(bytes, &body, &alice, &network);
+
 	assert_int_equal(tx_open(&signed_tx, view_of(bytes, size)), ERR_OK);
 	forge(&f);
 	size = envelope_encode(f.bytes, sizeof(f.bytes), &f.envelope);

@@ -17,6 +17,7 @@ struct tx_builder {
 UNUSED static struct id id_of(uint64_t number)
 {
 	struct id id = {{0}};
+
 	memcpy(&id, &number, sizeof(number));
 	return id;
 }
@@ -42,6 +43,7 @@ UNUSED static void add_encoded_op(
 	struct tx_builder *builder, uint64_t kind, size_t size)
 {
 	struct op *op = &builder->tx.ops[builder->tx.ops_count];
+
 	assert_true(size > 0);
 	op->kind = kind;
 	op->body = view_of(builder->bodies[builder->tx.ops_count], size);
@@ -80,12 +82,14 @@ UNUSED static void add_amend(struct tx_builder *builder, const struct id *id,
 UNUSED static void add_cancel(struct tx_builder *builder, const struct id *id)
 {
 	struct op_cancel op = {.reservation = *id};
+
 	ADD_OP(builder, op_cancel, &op);
 }
 
 UNUSED static void add_reservation(struct tx_builder *builder, const char *port)
 {
 	struct op_reservation op = {.port = view_text(port)};
+
 	ADD_OP(builder, op_reservation, &op);
 }
 
@@ -119,6 +123,7 @@ UNUSED static void add_slash(struct tx_builder *builder, int node,
 						   sizeof(bytes[0]), &vote)),
 		.first_signature = first.signature,
 	};
+
 	vote.hash.bytes[0] ^= 1;
 	evidence.second = view_of(bytes[1],
 		checkpoint_statement_encode(bytes[1], sizeof(bytes[1]), &vote));
@@ -140,6 +145,7 @@ UNUSED static struct tx_view builder_view(struct tx_builder *builder)
 		.body = builder->tx,
 		.signed_bytes = view_of(builder->signed_bytes, size),
 	};
+
 	assert_true(size > 0);
 	view.hash = hash_bytes(view.signed_bytes);
 	return view;
@@ -157,6 +163,7 @@ UNUSED static void execute_tx(struct state *state, struct tx_builder *builder,
 	struct moves *moves)
 {
 	struct tx_view view = builder_view(builder);
+
 	result->fresh = contract_execute(state, &view, tx_index, member_free,
 		&result->receipt, result->scratch, moves);
 }
@@ -164,6 +171,7 @@ UNUSED static void execute_tx(struct state *state, struct tx_builder *builder,
 UNUSED static struct id receipt_id(const struct receipt *receipt, size_t op)
 {
 	struct id id;
+
 	assert_int_equal(receipt->ops[op].reservation.size, sizeof(id));
 	memcpy(&id, receipt->ops[op].reservation.data, sizeof(id));
 	return id;

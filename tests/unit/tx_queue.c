@@ -29,6 +29,7 @@ static enum err put(enum who who, uint64_t number)
 {
 	static struct tx_view tx;
 	static uint8_t bytes[TX_BYTES_MAX];
+
 	if (tx.bytes.size == 0) {
 		start_tx(&bench.builder, ALICE, 1, T0, TX_MODE_ALL);
 		add_reservation(&bench.builder, "east");
@@ -43,6 +44,7 @@ static enum err put(enum who who, uint64_t number)
 static void expect_tokens(const uint64_t *tokens, size_t count)
 {
 	struct verify_job *job = verify_job_new(&bench.network, 0);
+
 	tx_queue_take(bench.queue, job, count);
 	assert_int_equal(job->count, count);
 	for (size_t i = 0; i < count; i++) {
@@ -71,6 +73,7 @@ TEST(senders_take_turns)
 TEST(shares)
 {
 	uint32_t alice = 0, bob = 0;
+
 	while (put(ALICE, 0) == ERR_OK)
 		alice++;
 	while (put(BOB, 0) == ERR_OK)

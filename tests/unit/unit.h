@@ -80,10 +80,12 @@ __attribute__((noinline, unused)) static int unit_run(
 {
 	int status = 0;
 	pid_t child = fork();
+
 	assert_true(child >= 0);
 	if (child == 0) {
 		struct rlimit no_core = {0, 0};
 		int quiet = open("/dev/null", O_WRONLY);
+
 		setrlimit(RLIMIT_CORE, &no_core);
 		dup2(quiet, STDERR_FILENO);
 		signal(SIGABRT, SIG_DFL);

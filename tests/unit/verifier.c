@@ -17,6 +17,7 @@ static struct {
 static void set_up(void)
 {
 	memset(&bench, 0, sizeof(bench));
+
 	enum err err = bus_open(&bench.bus, node_keys(0));
 	assert_int_equal(err, ERR_OK);
 	verifier_start(&bench.verifier, bench.bus);
@@ -35,6 +36,7 @@ static struct verify_job *job_of(uint64_t number)
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct verify_job *job = verify_job_new(&bench.network, number);
 	size_t count = number % 10 == 0 ? VERIFY_ITEMS_MAX : number % 3;
+
 	start_tx(&bench.builder, ALICE, number, T0, TX_MODE_ALL);
 	add_reservation(&bench.builder, "east");
 	size_t size = tx_sign(
@@ -52,6 +54,7 @@ static struct verify_job *job_of(uint64_t number)
 static struct verify_job *take(void)
 {
 	struct verify_job *job;
+
 	while ((job = verifier_take(&bench.verifier)) == NULL)
 		assert_true(bus_wait(
 			bench.bus, NULL, NULL, 0, -1, NULL, DEADLINE_MS));
@@ -89,6 +92,7 @@ TEST(verified)
 	struct verified *verified = calloc(1, sizeof(*verified));
 	struct tx_view one = {.hash = {{1}}, .signature = {{2}}};
 	struct tx_view content = one, signature = one;
+
 	assert_non_null(verified);
 	content.hash.bytes[HASH_SIZE - 1] ^= 1;
 	signature.signature.bytes[SIGNATURE_SIZE - 1] ^= 1;

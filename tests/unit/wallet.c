@@ -69,8 +69,10 @@ TEST(usage)
 		{"set-engine pow --config %C", "takes no part"},
 		{"set-engine bft --at soon --config %C", "not a number"},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		int code = run(cases[i].args);
+
 		if (code != 2)
 			fail_msg("%s ends with %d: %s", cases[i].args, code,
 				fixture.err);
@@ -91,6 +93,7 @@ TEST(help)
 static void write_file(const char *path, const char *bytes, size_t size)
 {
 	FILE *file = fopen(path, "w");
+
 	assert_non_null(file);
 	assert_int_equal(fwrite(bytes, 1, size, file), size);
 	fclose(file);
@@ -100,6 +103,7 @@ static void write_file(const char *path, const char *bytes, size_t size)
 TEST(verify)
 {
 	char big[PATH_SIZE], args[512];
+
 	assert_out("verify %G --genesis %G --json", 1,
 		"\"result\":\"refused\",\"code\":\"encoding\"");
 	assert_out("verify %G --genesis %G --lang ja", 1, "無効");
@@ -139,6 +143,7 @@ TEST(keys)
 	char args[512], made[OUTPUT_MAX], path[PATH_SIZE], secret[PATH_SIZE];
 	struct stat stat_now;
 	FILE *file;
+
 	path_in(path, "new.key");
 	snprintf(args, sizeof(args), "key new --out %s --json", path);
 	assert_out(args, 0, "{\"key\":\"");
@@ -184,6 +189,7 @@ TEST(a_passphrase_in_utf16_is_refused)
 		{"\xd1\x30\xb9\x30\r\0\n", 8}, /* パス in UTF-16LE */
 	};
 	char args[512], path[PATH_SIZE], secret[PATH_SIZE];
+
 	path_in(path, "new.key");
 	path_in(secret, "secret");
 	snprintf(args, sizeof(args), "key new %s --passphrase-file %s", path,
@@ -222,6 +228,7 @@ static void assert_valid_ms(uint64_t height, time_ms expected)
 	static struct block block;
 	struct tx_view tx;
 	const struct fake_chain *chain = &fixture.net.chain;
+
 	assert_int_equal(
 		block_decode(&block, view_of(chain->blocks[height].bytes,
 					     chain->blocks[height].size)),
@@ -245,6 +252,7 @@ TEST(valid_as_long_as_waited)
 TEST(the_named_node)
 {
 	const unsigned *seen = fixture.net.nodes[2].request_counts;
+
 	for (int i = 0; i < 5 && seen[MESSAGE_SUBMIT] == 0; i++)
 		assert_int_equal(run(RESERVE " --node node_2 --config %C"), 0);
 	assert_int_equal(seen[MESSAGE_SUBMIT], 1);
@@ -267,6 +275,7 @@ static void take_slot(struct fake_chain *chain)
 			.end = 1769848800000,
 		}},
 	};
+
 	chain->code = 1;
 	chain->details_size = detail_slot_taken_encode(
 		chain->details, sizeof(chain->details), &taken);
@@ -276,6 +285,7 @@ static void take_slot(struct fake_chain *chain)
 TEST(refused)
 {
 	size_t blocks;
+
 	take_slot(&fixture.net.chain);
 	assert_out(RESERVE " --config %C", 1,
 		"refused: slot_taken: another reservation");
@@ -329,6 +339,7 @@ TEST(local_times)
 		{"2027-10-31T03:00", "2027-10-31 03:00:00 CET (02:00:00Z)"},
 	};
 	char args[128];
+
 	setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		snprintf(args, sizeof(args),
@@ -434,6 +445,7 @@ TEST(in_a_block_that_is_not_final)
 TEST(ask_again_with_the_same_options)
 {
 	char plain[PATH_SIZE], expected[2 * PATH_SIZE];
+
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].mute = true;
 	memcpy(plain, fixture.config, sizeof(plain));
@@ -476,6 +488,7 @@ TEST(another_network)
 TEST(interrupted)
 {
 	pid_t child;
+
 	for (int i = 0; i < FAKE_NODES; i++)
 		fixture.net.nodes[i].mute = true;
 	child = start(RESERVE " --timeout 60s --config %C");
@@ -494,6 +507,7 @@ TEST(a_crash_writes_no_core)
 {
 	struct rlimit limit;
 	int status = 0;
+
 	assert_int_equal(getrlimit(RLIMIT_CORE, &limit), 0);
 	limit.rlim_cur = limit.rlim_max;
 	assert_int_equal(setrlimit(RLIMIT_CORE, &limit), 0);
@@ -514,6 +528,7 @@ TEST(free_pad)
 	struct perch_block block = {0};
 	struct perch_op op;
 	struct perch_outcome outcome;
+
 	assert_int_equal(run("reserve --port haneda --config %C"), 0);
 	block.bytes = chain->blocks[1].bytes;
 	block.size = chain->blocks[1].size;
@@ -524,6 +539,7 @@ TEST(free_pad)
 TEST(by_id)
 {
 	char id[33], args[256];
+
 	assert_int_equal(run(RESERVE " --json --config %C"), 0);
 	snprintf(id, sizeof(id), "%.32s", fixture.out + strlen("{\"id\":\""));
 	snprintf(args, sizeof(args), "status %s --json --config %%C", id);
@@ -560,6 +576,7 @@ TEST(a_split_history)
 	static const char ask[] =
 		"status 11220000000000000000000000000000 --config %C";
 	struct fake_chain *other = malloc(sizeof(*other));
+
 	fake_chain_add(&fixture.net.chain, (struct view){0});
 	*other = fixture.net.chain;
 	fixture.net.nodes[2].chain = other;
@@ -576,6 +593,7 @@ TEST(a_split_history)
 TEST(reading_without_a_key)
 {
 	char args[512], hex[65];
+
 	snprintf(args, sizeof(args),
 		"inquiry --port haneda --from now --genesis %%G --evaluator "
 		"%s@%s",
@@ -605,6 +623,7 @@ TEST(watch)
 {
 	char hex[65], expected[80];
 	pid_t child;
+
 	assert_int_equal(run("set-approvals --keys 2 --config %C"), 0);
 	fake_chain_add(&fixture.net.chain, (struct view){0});
 	child = start("watch --height 1 --json --genesis %G");

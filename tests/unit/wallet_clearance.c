@@ -17,6 +17,7 @@ static void grant_the_past(struct fake_chain *chain)
 		.version = 1,
 		.state = PERCH_CONFIRMED,
 	};
+
 	chain->details_size = detail_granted_encode(
 		chain->details, sizeof(chain->details), &granted);
 	assert_true(chain->details_size > 0);
@@ -26,6 +27,7 @@ static void grant_the_past(struct fake_chain *chain)
 TEST(an_old_clearance)
 {
 	char id[33], path[PATH_SIZE], args[512];
+
 	grant_the_past(&fixture.net.chain);
 	path_in(path, "old.pass");
 	assert_int_equal(run(RESERVE " --json --config %C"), 0);
@@ -45,6 +47,7 @@ TEST(too_large_for_a_clearance_file)
 	char hex[33], args[256], why[PERCH_WHY_MAX];
 	struct perch_tx tx;
 	size_t size;
+
 	grant_the_past(&fixture.net.chain);
 	assert_int_equal(
 		perch_key_read(fixture.key, NULL, seed, why), PERCH_OK);

@@ -41,6 +41,7 @@ static void read_output(const char *name, char out[OUTPUT_MAX])
 	char path[PATH_SIZE];
 	FILE *file;
 	size_t size;
+
 	path_in(path, name);
 	file = fopen(path, "r");
 	assert_non_null(file);
@@ -61,6 +62,7 @@ static pid_t start(const char *args)
 	size_t count = 1;
 	posix_spawn_file_actions_t actions;
 	pid_t child;
+
 	snprintf(words, sizeof(words), "%s", args);
 	while ((word = strsep(&rest, " ")) != NULL) {
 		if (word[0] == '\0')
@@ -91,6 +93,7 @@ static pid_t start(const char *args)
 static int finish(pid_t child)
 {
 	int status = 0;
+
 	while (waitpid(child, &status, WNOHANG) == 0)
 		fake_network_step(&fixture.net);
 	read_output("out", fixture.out);
@@ -135,6 +138,7 @@ static void assert_err(const char *args, int code, const char *text)
 static void write_node(FILE *file, const char *name, const struct fake *fake)
 {
 	char hex[65];
+
 	fprintf(file,
 		"    %s\n        key = %s\n        request = %s\n"
 		"        publish = %s\n        peer = tcp://127.0.0.1:1\n",
@@ -147,6 +151,7 @@ static void write_genesis(const char *observers)
 	struct perch_network network;
 	char hex[65], why[PERCH_WHY_MAX];
 	FILE *file = fopen(fixture.genesis, "w");
+
 	assert_non_null(file);
 	fprintf(file,
 		"perch\n    name = test\n    time = 2026-01-31T08:30:00Z\n"
@@ -171,6 +176,7 @@ static void write_config(void)
 	const struct fake *evaluator = &fixture.net.evaluator;
 	char hex[65];
 	FILE *file = fopen(fixture.config, "w");
+
 	assert_non_null(file);
 	fprintf(file, "genesis = \"%s\"\nkey = \"%s\"\nevaluator = \"%s@%s\"\n",
 		fixture.genesis, fixture.key,
@@ -184,6 +190,7 @@ static void setup(void)
 	memset(&fixture, 0, sizeof(fixture));
 	struct perch_key key;
 	char why[PERCH_WHY_MAX];
+
 	unsetenv("LC_ALL");
 	unsetenv("LC_MESSAGES");
 	setenv("LANG", "C.UTF-8", 1);
@@ -204,6 +211,7 @@ static void teardown(void)
 	static const char *const names[] = {"wallet.conf", "genesis.zpl",
 		"wallet.key", "out", "err", "new.key", "secret"};
 	char path[PATH_SIZE];
+
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		path_in(path, names[i]);
 		unlink(path);

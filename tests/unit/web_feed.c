@@ -36,6 +36,7 @@ TEST(readers_get_every_byte_once)
 	char got[200] = "";
 	size_t size = 0;
 	struct position position = {0};
+
 	add_blocks(7, 7);
 	feed_add(&feed, 0, "node", "{\"up\":true}");
 	/* Each read has room for a part of a message only. */
@@ -51,6 +52,7 @@ TEST(readers_get_every_byte_once)
 TEST(readers_start_at_a_height)
 {
 	uint64_t number;
+
 	assert_true(feed_find(&feed, 1, &number)); /* a new ledger */
 	assert_false(feed_find(&feed, 2, &number));
 	feed_restart(&feed, 49);
@@ -71,6 +73,7 @@ TEST(a_slow_reader_loses_its_place)
 	char byte;
 	uint64_t number;
 	struct position slow = {0}, quick;
+
 	add_blocks(1, 1);
 	assert_int_equal(feed_read(&feed, &slow, &byte, 1), 1);
 	add_blocks(2, 100);
@@ -88,6 +91,7 @@ TEST(nobody_continues_after_blocks_that_are_left_out)
 	char byte;
 	uint64_t number;
 	struct position position = {0};
+
 	add_blocks(1, 2);
 	position.number = feed.next;
 	assert_int_equal(feed_read(&feed, &position, &byte, 1), 0);

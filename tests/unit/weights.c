@@ -64,6 +64,7 @@ TEST(when_the_nodes_change)
 	assert_int_equal(weight_of(1), 1);
 	assert_int_equal(set_node(1, 2), 0);
 	assert_int_equal(weight_of(1), 1);
+
 	/* The last voter whose vote counts cannot leave. */
 	assert_int_equal(set_weight(1, 0), 0);
 	assert_int_equal(set_weight(2, 0), 0);
@@ -87,12 +88,14 @@ TEST(slash)
 	assert_false(f->member_free);
 	next_block(1);
 	assert_int_equal(slash(0, 2, &vote), REFUSAL_EVIDENCE);
+
 	/* Two prevotes are a proof, too. */
 	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(2)->key;
 	add_slash(&f->builder, 1, MESSAGE_ATTESTATION, vote,
 		&f->genesis->network);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(weight_of(1), 0);
+
 	/* The last voter is spared. A new weight does not help the others. */
 	next_block(1);
 	assert_int_equal(slash(1, 0, &vote), REFUSAL_UNBALANCED);
@@ -141,6 +144,7 @@ TEST(after_slashes)
 TEST(no_proof)
 {
 	struct checkpoint_statement other = vote;
+
 	other.round = 0;
 	assert_int_equal(slash(1, 2, &other), REFUSAL_EVIDENCE);
 	other = vote;
@@ -150,6 +154,7 @@ TEST(no_proof)
 	assert_int_equal(set_node(2, 1), 0);
 	next_block(1);
 	assert_int_equal(slash(1, 2, &vote), REFUSAL_EVIDENCE);
+
 	/* The last byte of the operation is in the second signature. */
 	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(1)->key;
 	add_slash(
@@ -157,6 +162,7 @@ TEST(no_proof)
 	f->builder.bodies[0][f->builder.tx.ops[0].body.size - 1] ^= 1;
 	assert_int_equal(submit_op(), REFUSAL_EVIDENCE);
 	assert_true(f->member_free);
+
 	/* The ledger verifies one proof in a block. */
 	f->member_free = false;
 	assert_int_equal(slash(1, 0, &vote), REFUSAL_EVIDENCE);
@@ -194,6 +200,7 @@ TEST(root_and_snapshot)
 	struct state *state = f->memory.state;
 	struct hash one = state_root(state);
 	struct state_memory copy;
+
 	assert_int_equal(snapshot_version(), 3);
 	weight_set(state, 2, 9);
 	struct hash nine = state_root(state);

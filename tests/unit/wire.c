@@ -17,6 +17,7 @@ static struct view from_hex(uint8_t *out, const char *text)
 {
 	char digits[256];
 	size_t count = 0;
+
 	for (; *text != '\0'; text++) {
 		if (*text != ' ' && *text != '-')
 			digits[count++] = *text;
@@ -77,11 +78,13 @@ TEST(uint)
 		{"80", UINT64_MAX, 0, ERR_ENCODING},
 		{"d4 0110", UINT64_MAX, 0, ERR_ENCODING},
 	};
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		uint8_t bytes[32];
 		struct wire_reader reader =
 			wire_reader_of(from_hex(bytes, rows[i].bytes));
 		uint64_t value = wire_read_uint(&reader, rows[i].max);
+
 		assert_int_equal(wire_read_end(&reader), rows[i].err);
 		if (rows[i].err == ERR_OK)
 			assert_int_equal(value, rows[i].value);
@@ -102,6 +105,7 @@ static void check_run(const struct run_row *row, bool is_text)
 	struct view head = from_hex(bytes, row->head);
 	struct wire_reader reader;
 	struct view body;
+
 	memset(bytes + head.size, 'x', row->body);
 	reader = wire_reader_of(view_of(bytes, head.size + row->body));
 	if (is_text)
@@ -139,6 +143,7 @@ TEST(bytes)
 		{"a1", 1, 0, 9, ERR_ENCODING},
 		{"", 0, 0, 9, ERR_ENCODING},
 	};
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		check_run(&rows[i], false);
 }
@@ -163,6 +168,7 @@ TEST(text)
 		{"c4 01", 1, 0, 9, ERR_ENCODING},
 		{"", 0, 0, 9, ERR_ENCODING},
 	};
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		check_run(&rows[i], true);
 }
@@ -204,6 +210,7 @@ TEST(utf8)
 		{"e7a9ba41", true},
 		{"41e7a9", false},
 	};
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		uint8_t bytes[16];
 		uint8_t encoded[16] = {0};
@@ -211,6 +218,7 @@ TEST(utf8)
 		struct wire_writer writer =
 			wire_writer_of(encoded, sizeof(encoded));
 		struct wire_reader reader;
+
 		assert_int_equal(text_is_utf8(text), rows[i].good);
 		encoded[0] = (uint8_t)(0xa0 | text.size);
 		memcpy(encoded + 1, bytes, text.size);
@@ -230,6 +238,7 @@ TEST(fixed)
 	uint8_t out[4] = {9, 9, 9, 9}, same[4] = {9, 9, 9, 9};
 	uint8_t bytes[16];
 	struct wire_reader reader;
+
 	reader = wire_reader_of(from_hex(bytes, "c4 03 010203"));
 	wire_read_fixed(&reader, out, 4);
 	assert_int_equal(wire_read_end(&reader), ERR_LENGTH);
@@ -267,10 +276,12 @@ TEST(lists)
 		{"", 0, 0, 9, ERR_ENCODING},
 	};
 	static uint8_t bytes[BYTES_MAX];
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct view head = from_hex(bytes, rows[i].head);
 		struct wire_reader reader;
 		size_t count;
+
 		memset(bytes + head.size, 0, rows[i].body);
 		reader = wire_reader_of(
 			view_of(bytes, head.size + rows[i].body));
@@ -295,6 +306,7 @@ TEST(stops_for_good)
 	uint8_t bytes[16], out[2] = {7, 7};
 	struct wire_reader reader =
 		wire_reader_of(from_hex(bytes, "95 c0 01 c4 01 05 a1 61 91"));
+
 	wire_read_array(&reader, 5);
 	assert_int_equal(wire_read_uint(&reader, 9), 0);
 	assert_int_equal(reader.err, ERR_ENCODING);
@@ -316,6 +328,7 @@ TEST(writer_limits)
 {
 	uint8_t out[8];
 	struct wire_writer writer;
+
 	for (size_t size = 0; size < 6; size++) {
 		memset(out, 0xee, sizeof(out));
 		writer = wire_writer_of(out, size);
@@ -349,10 +362,12 @@ TEST(writer_shortest)
 	static const uint64_t borders[] = {0, 127, 128, 255, 256, 65535, 65536,
 		UINT32_MAX, UINT64_C(1) << 32, UINT64_MAX};
 	static const size_t sizes[] = {1, 1, 2, 2, 3, 3, 5, 5, 9, 9};
+
 	for (size_t i = 0; i < sizeof(borders) / sizeof(*borders); i++) {
 		uint8_t out[9];
 		struct wire_writer writer = wire_writer_of(out, sizeof(out));
 		struct wire_reader reader;
+
 		wire_write_uint(&writer, borders[i], UINT64_MAX);
 		assert_int_equal(wire_write_end(&writer), sizes[i]);
 		reader = wire_reader_of(view_of(out, sizes[i]));
@@ -370,6 +385,7 @@ static bool in_profile(const char *line)
 	static const char *const always[] = {
 		"   \"binary\":", "   \"string\":", "   \"array\":"};
 	const char *colon = strchr(line, ':');
+
 	for (size_t i = 0; i < sizeof(always) / sizeof(*always); i++) {
 		if (strncmp(line, always[i], strlen(always[i])) == 0)
 			return true;
@@ -383,6 +399,7 @@ static bool accepts(const char *hex)
 	uint8_t bytes[128], again[128];
 	struct view view = from_hex(bytes, hex);
 	struct wire_writer writer = wire_writer_of(again, sizeof(again));
+
 	if (!wire_any(view, &writer))
 		return false;
 	assert_int_equal(wire_write_end(&writer), view.size);
@@ -396,6 +413,7 @@ TEST(suite)
 	unsigned values = 0, encodings = 0, accepted = 0, supported = 0;
 	bool profile = false, inside = false;
 	char line[1024], hex[512];
+
 	if (file == NULL) {
 		print_message("skipped: no %s\n",
 			PERCH_VECTORS "/msgpack-test-suite.json");
@@ -450,9 +468,11 @@ TEST(invisible_characters)
 		{"\xf3\xa0\x80\xa1", "?"},            /* tag character */
 		{"\xff\xe3\x81", "???"},              /* invalid UTF-8 */
 	};
+
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		char text[64];
 		const char *shown = rows[i].shown;
+
 		snprintf(text, sizeof(text), "%s", rows[i].text);
 		assert_int_equal(text_is_plain(view_text(text)), shown == NULL);
 		text_make_plain(text);

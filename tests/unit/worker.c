@@ -29,6 +29,7 @@ static struct {
 static void square(void *context, void *const *jobs, size_t count)
 {
 	(void)context;
+
 	pthread_mutex_lock(&bench.lock);
 	if (count > bench.batch_max)
 		bench.batch_max = count;
@@ -44,6 +45,7 @@ static void set_up(void)
 {
 	static struct keypair pair;
 	memset(&bench, 0, sizeof(bench));
+
 	pair = pair_of(1);
 	pthread_mutex_init(&bench.lock, NULL);
 	bench.in_order = true;
@@ -71,6 +73,7 @@ AROUND_EACH(set_up, tear_down);
 static struct job *take(void)
 {
 	struct job *job;
+
 	while ((job = worker_take(bench.worker)) == NULL)
 		assert_true(bus_wait(
 			bench.bus, NULL, NULL, 0, -1, NULL, DEADLINE_MS));
@@ -81,6 +84,7 @@ TEST(in_order)
 {
 	struct job *jobs = calloc(JOBS, sizeof(*jobs));
 	size_t given = 0, taken = 0;
+
 	assert_null(worker_take(bench.worker));
 	while (taken < JOBS) {
 		while (given < JOBS &&
@@ -106,6 +110,7 @@ TEST(batches)
 {
 	struct job jobs[2 * WORKER_BATCH_MAX] = {0};
 	const size_t count = sizeof(jobs) / sizeof(jobs[0]);
+
 	pthread_mutex_lock(&bench.lock);
 	for (size_t i = 0; i < count; i++) {
 		jobs[i].number = i;
@@ -125,6 +130,7 @@ TEST(added_jobs)
 {
 	struct job jobs[2 + WORKER_BATCH_MAX] = {0};
 	const size_t count = sizeof(jobs) / sizeof(jobs[0]);
+
 	for (size_t i = 0; i < count; i++)
 		jobs[i].number = i;
 	worker_add(bench.worker, &jobs[0]);
@@ -154,6 +160,7 @@ TEST(stop)
 {
 	struct job jobs[1000] = {0};
 	struct worker *none = NULL;
+
 	left_count = 0;
 	for (size_t i = 0; i < 1000; i++) {
 		jobs[i].number = i;
@@ -172,6 +179,7 @@ TEST(stop)
 TEST(full)
 {
 	struct job *jobs = calloc(WORKER_JOBS_MAX, sizeof(*jobs));
+
 	pthread_mutex_lock(&bench.lock);
 	for (size_t i = 0; i < WORKER_JOBS_MAX; i++) {
 		jobs[i].number = i;

@@ -30,6 +30,7 @@ static int64_t setting_of(void *socket, int option)
 	bool is_wide = option == ZMQ_MAXMSGSIZE;
 	size_t size = is_wide ? sizeof(wide) : sizeof(narrow);
 	void *value = is_wide ? (void *)&wide : &narrow;
+
 	assert_int_equal(zmq_getsockopt(socket, option, value, &size), 0);
 	return is_wide ? wide : narrow;
 }
@@ -45,6 +46,7 @@ TEST(settings)
 	struct bus *bus = fixture.buses[SERVER];
 	uint8_t curve[32];
 	enum err err = curve_from_key(curve, &fixture.pairs[ALICE].key);
+
 	assert_int_equal(err, ERR_OK);
 	bind_server(BUS_PUBLISH); /* opens the context of publishers */
 	for (enum bus_kind kind = BUS_REQUEST_SERVER; kind < BUS_KINDS;
@@ -122,6 +124,7 @@ TEST(zap_decide)
 		{1, 0, "1.0", NULL, NULL},
 		{0, 0, "1.0", NULL, NULL},
 	};
+
 	assert_int_equal(curve_from_key(alice, &fixture.pairs[ALICE].key), 0);
 	assert_int_equal(curve_from_key(bob, &fixture.pairs[BOB].key), 0);
 	zap_decide(&answer, good, 7, &bus->policy);
@@ -130,6 +133,7 @@ TEST(zap_decide)
 	assert_true(zap_sender(&sender, answer.user, &bus->keys));
 	assert_true(key_equal(&sender, &fixture.pairs[ALICE].key));
 	assert_false(zap_sender(&sender, "", &bus->keys));
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		memcpy(bad, good, sizeof(good));
 		bad[cases[i].index] = view_text(cases[i].value);
@@ -166,6 +170,7 @@ TEST(zap_random)
 		view_text("peer"), view_text(""), view_text(""),
 		view_text("CURVE"), view_of(alice, 32), view_text("")};
 	size_t admitted = 0;
+
 	assert_int_equal(curve_from_key(alice, &fixture.pairs[ALICE].key), 0);
 	random_seed(&random, 1);
 	for (size_t i = 0; i < 200000; i++) {
@@ -193,6 +198,7 @@ TEST(known)
 	struct key_table table = {0};
 	uint8_t curve[KEY_SIZE] = {0};
 	struct key key = {{0}};
+
 	assert_null(key_table_find(&table, curve));
 	for (uint32_t i = 0; i < BUS_KEYS_MAX; i++) {
 		memcpy(curve, &i, sizeof(i));
