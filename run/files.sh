@@ -4,9 +4,6 @@
 # not a command.
 # shellcheck disable=SC2154 # variables of cluster.sh
 
-# The newest version of the ledger's rules; unit_genesis checks this file.
-newest_rules=$(sed -n 's/^ *rules = //p' "$root/run/conf/genesis.example.zpl")
-
 # make_key NAME: create a key unless it exists.
 make_key() {
 	[ -f "$dir/keys/$1.key" ] ||
@@ -34,10 +31,8 @@ write_port() {
 	shift 3
 	echo "    $name"
 	echo "        controller = $(key_of "$name")"
-	if [ "${rules:-$newest_rules}" -ge 6 ]; then
-		echo "        latitude = $latitude"
-		echo "        longitude = $longitude"
-	fi
+	echo "        latitude = $latitude"
+	echo "        longitude = $longitude"
 	echo "        pads"
 	for pad; do echo "            $pad"; done
 }
@@ -56,7 +51,6 @@ write_genesis() {
 	echo "    time = $(date -u +%Y-%m-%dT%H:%M:%SZ)"
 	echo "    observers = anyone"
 	echo "    liars = ${liars:-0}"
-	echo "    rules = ${rules:-$newest_rules}"
 	case $engine in pow | compare) write_rules ;; esac
 	echo "authority"
 	echo "    authority"

@@ -6,7 +6,6 @@ perch
     name = example
     time = 2026-01-01T00:00:00Z
     observers = anyone
-    rules = 13
 pow
     interval = 2s
     bits = 1e010000

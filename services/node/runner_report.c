@@ -27,8 +27,6 @@ enum {
 	WARN_MS = 60 * 60 * 1000,
 	CROWD_WARN_MS = 5 * 60 * 1000,
 	SLASH_AGAIN_MS = 5000,
-	SLASH_RULES = 7,  /* first version of the rules with `slash` */
-	ENGINE_RULES = 8, /* first version with `know_engines` */
 };
 
 uint8_t runner_rules(const struct runner *runner)
@@ -133,7 +131,6 @@ static void report_engines(struct runner *runner, time_ms now)
 		now < runner->reports.engines_at ||
 		state_node_engines(state, &runner->config.self->key) ==
 			op.engines ||
-		state_rules(state).version < ENGINE_RULES ||
 		!runner_is_member(runner) || runner->recovers)
 		return;
 	size_t size = op_know_engines_encode(bytes, sizeof(bytes), &op);
@@ -299,7 +296,7 @@ void runner_slash_work(struct runner *runner, time_ms now)
 		state_era(state).engine != CHAIN_BFT)
 		return;
 	slash->at = now + SLASH_AGAIN_MS;
-	if (state_rules(state).version < SLASH_RULES || runner->recovers)
+	if (runner->recovers)
 		return;
 	if (state_node_weight(state, &slash->culprit) == 0) {
 		slash->size = 0;

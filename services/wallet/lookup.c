@@ -271,36 +271,6 @@ const struct perch_chain_status *lookup_status(
 	return NULL;
 }
 
-int lookup_rules(struct wallet *wallet, unsigned needed,
-	const struct perch_chain_status **found)
-{
-	uint64_t version = 0;
-	char reason[PERCH_WHY_MAX];
-
-	for (size_t i = 0; i < wallet->network->node_count; i++) {
-		*found = lookup_status(wallet, i);
-		if (*found == NULL)
-			continue;
-		if (perch_status_number(*found, "rules") >= needed)
-			return EXIT_GRANTED;
-		if (perch_status_number(*found, "rules") > version)
-			version = perch_status_number(*found, "rules");
-	}
-	*found = NULL;
-	if (version == 0)
-		return EXIT_GRANTED;
-	snprintf(reason, sizeof(reason),
-		wallet_localize(wallet,
-			"the ledger follows version %" PRIu64 " of its rules, "
-			"and this needs version %u; run `perch-wallet "
-			"set-rules --rules %u` first",
-			"台帳の規則は版 %" PRIu64 " で、版 %u が必要です。先に"
-			" perch-wallet set-rules --rules %u "
-			"を実行してください"),
-		version, needed, needed);
-	return wallet_print_error(wallet, EXIT_REFUSED, "rules", reason);
-}
-
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event)
 {
 	uint64_t request;

@@ -77,13 +77,6 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node);
 
-/* Check that the ledger's rules have this version or a later one. Return
- * EXIT_GRANTED, or the exit code after printing what to do. `found`: a status
- * as from lookup_status, or NULL if no node answers. Then try the operation all
- * the same: sending it prints the reason. */
-int lookup_rules(struct wallet *wallet, unsigned needed,
-	const struct perch_chain_status **found);
-
 /* Ask for the head of the ledger; `fresh` as in perch_ask_head. Return
  * EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event);

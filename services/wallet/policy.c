@@ -47,15 +47,6 @@ int policy_ask(struct wallet *wallet, const char *port,
 	return code;
 }
 
-int policy_open(struct wallet *wallet, unsigned needs)
-{
-	const struct perch_chain_status *chain;
-	wallet_open(wallet, needs);
-	return (needs & NEED_NODES) != 0
-		       ? lookup_rules(wallet, POLICY_RULES, &chain)
-		       : EXIT_GRANTED;
-}
-
 /* ---- the port's local time ---- */
 
 static unsigned offset_at(const struct perch_policy *policy, int64_t time)
@@ -277,9 +268,11 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	if (change->expression != NULL)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
-	int code = policy_open(wallet, needs);
-	if (code != EXIT_GRANTED || change->expression == NULL)
-		return code;
+	wallet_open(wallet, needs);
+	if (change->expression == NULL)
+		return EXIT_GRANTED;
+
+	int code = EXIT_GRANTED;
 	if (wallet->has_evaluator) {
 		wallet_await_evaluator(wallet);
 		code = policy_ask(wallet, change->port, &answer);

@@ -40,8 +40,6 @@ _Noreturn void policy_refuse_at(const struct wallet *wallet, const char *option,
 	const char *why, const char *text, struct text_span span);
 /* Return the language of expressions, for --help. */
 const char *policy_help(void);
-/* Connect, and check that the ledger's rules know policies. Return as above. */
-int policy_open(struct wallet *wallet, unsigned needs);
 /* Ask the evaluator for a port's policy, which is valid until the next request.
  * Return as above. */
 int policy_ask(struct wallet *wallet, const char *port,

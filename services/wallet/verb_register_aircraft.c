@@ -6,8 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RULES_NEEDED = 11 }; /* first version with `register_aircraft` */
-
 static const struct setting own[] = {
 	{"party", "KEY",
 		"the authority: public key of the operator that has the "
@@ -53,7 +51,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	unsigned class = mass == 0 ? 0
 				   : (unsigned)options_number(
 					     &wallet->options, "class", 0, 15);
-	const struct perch_chain_status *chain;
 	struct perch_key party = {{0}};
 
 	if (ends && names_party)
@@ -64,10 +61,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (!names_party)
 		party = perch_self(wallet->client);
-	int code = lookup_rules(
-		wallet, mass > 0 ? POLICY_RULES : RULES_NEEDED, &chain);
-	if (code != EXIT_GRANTED)
-		return code;
 	if (perch_tx_register_aircraft(tx, wallet->options.args[0],
 		    ends ? NULL : &party) != PERCH_OK ||
 		(mass > 0 &&

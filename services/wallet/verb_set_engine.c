@@ -9,8 +9,6 @@
 #include "client/host.h"
 #include "ledger/block.h"
 
-enum { RULES_NEEDED = 8 }; /* first version of the rules with `set_engine` */
-
 static const struct setting own[] = {
 	{"at", "HEIGHT",
 		"last block of the present engine (default: 10 blocks from "
@@ -68,18 +66,21 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	unsigned engine = read_engine(wallet), present = CHAINS;
-	const struct perch_chain_status *chain;
+	const struct perch_chain_status *chain = NULL;
 	uint64_t height = 0;
 
 	if (wallet_text(wallet, "at") != NULL)
 		height = options_number(
 			&wallet->options, "at", 1, INT64_MAX >> 10);
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	int code = lookup_rules(wallet, RULES_NEEDED, &chain);
-	if (code == EXIT_GRANTED && chain != NULL)
+	for (size_t i = 0; chain == NULL && i < wallet->network->node_count;
+		i++)
+		chain = lookup_status(wallet, i);
+	if (chain != NULL)
 		present = (unsigned)perch_status_number(chain, "engine");
-	if (code == EXIT_GRANTED && height == 0)
-		code = lookup_planned_height(wallet, &height);
+
+	int code = height == 0 ? lookup_planned_height(wallet, &height)
+			       : EXIT_GRANTED;
 	if (code != EXIT_GRANTED)
 		return code;
 	announce(wallet, engine, engine == present ? 0 : height);

@@ -133,7 +133,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				"時に再実行してください"),
 			utc_format(last, zone.changes[zone.count - 1].at));
 	wallet->granted = granted;
-	return policy_open(wallet, NEED_NODES | NEED_KEY);
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	return EXIT_GRANTED;
 }
 
 const struct verb verb_set_local_time = {

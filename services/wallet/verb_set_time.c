@@ -4,7 +4,6 @@
 #include "lookup.h"
 
 enum {
-	RULES_NEEDED = 9, /* first version of the rules with `set_time` */
 	VALID_MS = 60 * 1000,
 };
 
@@ -17,13 +16,10 @@ static const struct setting own[] = {
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	int64_t at = wallet_time(wallet, "at");
-	const struct perch_chain_status *chain;
 	struct perch_event event;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	int code = lookup_rules(wallet, RULES_NEEDED, &chain);
-	if (code == EXIT_GRANTED)
-		code = lookup_head(wallet, false, &event);
+	int code = lookup_head(wallet, false, &event);
 	if (code != EXIT_GRANTED)
 		return code;
 	if (event.head->time > perch_now())

@@ -14,8 +14,7 @@
 #include "config/duration.h"
 #include "config/zpl.h"
 
-enum { LOCATION_RULES = 6 }; /* first rules that have locations of ports */
-enum { QUOTA_HOUR_RULES = 11, QUOTA_NOT_GIVEN = 1000000 };
+enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
 
 /* The file that is being read, and the current position in it. */
 struct genesis_reader {
@@ -218,8 +217,8 @@ static bool read_perch(struct genesis_reader *reader, zconfig_t *section)
 		return refuse(reader, "name and time are needed");
 	return out->rules <= RULES_SUPPORTED ||
 	       refuse_below(reader, "rules",
-		       "this release does not know these rules; install a "
-		       "newer one");
+		       "this release lacks these rules; remove the line for a "
+		       "new network, or change the release");
 }
 
 static bool read_bits(
@@ -327,7 +326,7 @@ static bool read_party(
 	struct genesis_reader *reader, zconfig_t *entry, enum party_role role)
 {
 	struct record_party party = {.role = role,
-		.quota = role == ROLE_OPERATOR ? QUOTA_NOT_GIVEN : 0};
+		.quota = role == ROLE_OPERATOR ? QUOTA_DEFAULT : 0};
 	if (!read_items(reader, entry, read_party_item, &party))
 		return false;
 	if (is_missing(&party.key))
@@ -497,31 +496,6 @@ static bool check_liars(struct genesis_reader *reader)
 		       "need 10");
 }
 
-/* A ledger that follows older rules has no locations. */
-static bool check_locations(struct genesis_reader *reader)
-{
-	const struct genesis *out = reader->out;
-	for (size_t i = 0; i < out->port_count; i++) {
-		if (out->locations[i].port.size > 0 &&
-			out->rules < LOCATION_RULES)
-			return refuse_below(reader, "perch/rules",
-				"a port with a latitude needs rules = 6 or "
-				"later");
-	}
-	return true;
-}
-
-/* The ledger of an earlier genesis keeps the default of its release. Since
- * version 11 of the rules, a quota counts pad-hours, not reservations. */
-static void set_default_quotas(struct genesis *out)
-{
-	for (size_t i = 0; i < out->party_count; i++) {
-		if (out->parties[i].quota == QUOTA_NOT_GIVEN)
-			out->parties[i].quota =
-				out->rules < QUOTA_HOUR_RULES ? 1000 : 100;
-	}
-}
-
 static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 {
 	struct genesis *out = reader->out;
@@ -531,11 +505,10 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 		return refuse_below(reader, "perch", "this section is missing");
 	if (out->node_count == 0)
 		return refuse_below(reader, "nodes", "at least one is needed");
-	set_default_quotas(out);
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
-	return check_liars(reader) && check_locations(reader);
+	return check_liars(reader);
 }
 
 enum err genesis_load(struct genesis *out, const char *path, char *why)

@@ -50,7 +50,7 @@ bool aircraft_is_free(
 bool aircraft_is_usable(
 	const struct state *state, struct view serial, uint32_t party)
 {
-	if (state->rules.version < 11 || serial.size == 0)
+	if (serial.size == 0)
 		return true;
 	uint32_t registrant = aircraft_registrant(state, serial);
 

@@ -2,8 +2,7 @@
  *
  * For shared/contract only; state.h has the query for other folders. An
  * aircraft belongs to the operator that registered it. If nobody did, it
- * belongs to the one that has live reservations for it. Before version 11 of
- * the rules, any operator could reserve for any aircraft.
+ * belongs to the one that has live reservations for it.
  */
 #ifndef PERCH_CONTRACT_AIRCRAFT_H
 #define PERCH_CONTRACT_AIRCRAFT_H
@@ -27,8 +26,8 @@ uint32_t aircraft_registrant(const struct state *state, struct view serial);
 bool aircraft_is_free(
 	const struct state *state, struct view serial, uint32_t party);
 /* True if the party may use the aircraft. That is so, too, if several operators
- * have live reservations for it since before version 11 of the rules, and this
- * is one of them. */
+ * have live reservations for it after its registration has ended, and this is
+ * one of them. */
 bool aircraft_is_usable(
 	const struct state *state, struct view serial, uint32_t party);
 

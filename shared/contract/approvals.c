@@ -16,7 +16,6 @@ enum {
 	/* Limit of pending approvals per key, so that no key fills the list. */
 	BEGUN_MAX = 2,
 	WAIT_MS = 24 * 60 * 60 * 1000,
-	SINCE_MIN = 7,
 };
 
 uint32_t authority_key_count(const struct state *state)
@@ -63,9 +62,8 @@ static bool sets_policy(uint64_t kind)
 }
 
 /* True if the transaction has an operation that only the authority may sign, or
- * one that sets a port's policy. An operation that begins with later rules
- * counts only if it is older than SINCE_MIN: the releases that do not have the
- * others must do the same. */
+ * one that sets a port's policy. An operation of later rules does not count: a
+ * release that lacks it must do the same. */
 static bool needs_authority(const struct state *state, const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
@@ -73,8 +71,7 @@ static bool needs_authority(const struct state *state, const struct tx *tx)
 		if (kind != NULL &&
 			(kind->roles == 1u << ROLE_AUTHORITY ||
 				sets_policy(tx->ops[i].kind)) &&
-			(kind->since < SINCE_MIN ||
-				kind->since <= state->rules.version))
+			kind->since <= state->rules.version)
 			return true;
 	}
 	return false;

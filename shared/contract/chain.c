@@ -250,8 +250,7 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 
 	/* Each wallet has a share of the stored transactions. With the keys of
 	 * strangers, a lying leader could fill all shares. */
-	if (state_rules(chain->state).version >= 11 &&
-		!state_may_send(chain->state, &tx->body.wallet))
+	if (!state_may_send(chain->state, &tx->body.wallet))
 		return ERR_ROLE;
 	if (!contract_execute(chain->state, tx, (uint16_t)tx_index,
 		    &member_free, &receipt, chain->scratch, moves) ||

@@ -74,8 +74,7 @@ static void savepoint_restore(
 }
 
 /* Return the role in which the signer acts. The genesis registers its nodes as
- * parties. Before version 7 of the rules, such a node kept its role when it was
- * removed, and then acted for another node. */
+ * parties. A removed node loses its role, or it would act for another node. */
 static uint8_t role_of(const struct op_context *context)
 {
 	const struct state *state = context->state;
@@ -84,9 +83,8 @@ static uint8_t role_of(const struct op_context *context)
 	if (context->party == TABLE_NONE)
 		return ROLE_NODE;
 	uint8_t role = state_party_at(state, context->party)->role;
-	return role == ROLE_NODE && state->rules.version >= 7 &&
-			       !state_node(
-				       state, &context->tx->body.wallet, &node)
+	return role == ROLE_NODE && !state_node(state,
+					    &context->tx->body.wallet, &node)
 		       ? ROLE_NONE
 		       : role;
 }
@@ -209,14 +207,12 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 	return state_node(state, &tx->wallet, &node);
 }
 
-/* True if a suspended party may send this operation. Before version 11 of the
- * rules, it could also declare emergencies. */
-static bool is_for_suspended(const struct state *state, uint64_t kind)
+/* True if a suspended party may send this operation. */
+static bool is_for_suspended(uint64_t kind)
 {
 	const struct op_kind *found = op_find(kind);
 
-	return (found != NULL && found->when_party_down) ||
-	       (kind == OP_DECLARE_EMERGENCY && state->rules.version < 11);
+	return found != NULL && found->when_party_down;
 }
 
 /* Check that the signer is allowed to act now. Refusals: ROLE, PARTY_DOWN. */
@@ -228,7 +224,7 @@ static enum refusal check_party(
 	if (state_party_at(state, party)->up)
 		return REFUSAL_GRANTED;
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!is_for_suspended(state, tx->ops[i].kind))
+		if (!is_for_suspended(tx->ops[i].kind))
 			return REFUSAL_PARTY_DOWN;
 	}
 	return REFUSAL_GRANTED;

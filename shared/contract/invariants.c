@@ -167,16 +167,6 @@ bool violation_in_port(
 
 /* ---- checks of aircraft and parties ---- */
 
-/* True if one operator has both reservations. Others may have some for an
- * aircraft that was registered while it was in the air with them. Before
- * version 11 of the rules, all reservations for an aircraft count as one
- * operator's. */
-static bool have_one_party(const struct state *state,
-	const struct reservation *a, const struct reservation *b)
-{
-	return a->party == b->party || state->rules.version < 11;
-}
-
 static bool times_overlap(
 	const struct reservation *a, const struct reservation *b)
 {
@@ -185,6 +175,8 @@ static bool times_overlap(
 	       b->start < a->end && !(a->paired && id_equal(&a->pair, &b->id));
 }
 
+/* Only the reservations of one operator must not overlap. Others may have some
+ * for an aircraft that was registered while it was in the air with them. */
 bool violation_in_aircraft(
 	const struct state *state, uint32_t first, struct violation *found)
 {
@@ -199,7 +191,7 @@ bool violation_in_aircraft(
 
 			next = other->aircraft_next;
 			if (times_overlap(self, other) &&
-				have_one_party(state, self, other))
+				self->party == other->party)
 				return violation_report(found, 14, &self->id);
 		}
 	}
@@ -225,9 +217,7 @@ static bool violation_in_parties(
 		at = table_next(&state->reservations, at + 1)) {
 		const struct reservation *self = reservation_at(state, at);
 
-		counted += state->rules.version < 11
-				   ? 1
-				   : hours_begun(self->end - self->start);
+		counted += hours_begun(self->end - self->start);
 	}
 	return used != counted && violation_report(found, 17, NULL);
 }

@@ -36,8 +36,7 @@ static size_t slot_of(const void *bytes)
 	return (size_t)(number % RECENT_EVENTS_MAX);
 }
 
-/* Return when this port has last reported a movement of the aircraft. Before
- * version 11 of the rules, a report counted at all ports. */
+/* Return when this port has last reported a movement of the aircraft. */
 static uint64_t *last_movement(
 	const struct block_check *check, struct view port, struct view aircraft)
 {
@@ -46,8 +45,7 @@ static uint64_t *last_movement(
 	uint64_t key;
 
 	memcpy(text, aircraft.data, aircraft.size);
-	if (check->state->rules.version >= 11)
-		memcpy(text + NAME_BYTES_MAX + 1, port.data, port.size);
+	memcpy(text + NAME_BYTES_MAX + 1, port.data, port.size);
 	struct hash hash = hash_bytes(view_of(text, sizeof(text)));
 	size_t slot = slot_of(&hash);
 	memcpy(&key, &hash, sizeof(key));
@@ -228,7 +226,6 @@ static bool violation_in_reports(
 		if (move->tx_index == check->tx_index &&
 			(move->cause == OP_LANDED ||
 				move->cause == OP_VACATED) &&
-			check->state->rules.version >= 11 &&
 			!check->drops_keys &&
 			(move->from != move->to ||
 				(move->record.flags & RECORD_DISPUTED) == 0) &&
@@ -377,8 +374,7 @@ static bool takes_aircraft(
 static bool may_end_in_flight(
 	const struct block_check *check, const struct move *move)
 {
-	return check->state->rules.version >= 11 &&
-	       (move->cause == OP_CANCEL || move->cause == OP_REVOKE) &&
+	return (move->cause == OP_CANCEL || move->cause == OP_REVOKE) &&
 	       ((move->record.flags & RECORD_DISPUTED) != 0 ||
 		       (time_ms)move->record.end + 3600000 <= check->time);
 }

@@ -9,8 +9,7 @@
 bool landing_is_doubtful(
 	const struct state *state, const struct reservation *self)
 {
-	return state->rules.version >= 11 &&
-	       (self->flags & FLAG_AIRBORNE) != 0 &&
+	return (self->flags & FLAG_AIRBORNE) != 0 &&
 	       ((self->flags & FLAG_DISPUTED) != 0 ||
 		       self->end + OVERDUE_MS <= state->time);
 }

@@ -83,9 +83,8 @@ static void close_one(
 		self->movement == MOVEMENT_DEPARTURE)
 		reservation_set_state(
 			state, index, RESERVATION_CONFIRMED, &context->cause);
-	/* An aircraft that is cleared to land may be on its way. Before version
-	 * 5 of the rules, it could lose its landing place. */
-	if (self->state == RESERVATION_CLEARED && state->rules.version >= 5) {
+	/* An aircraft that is cleared to land may be on its way. */
+	if (self->state == RESERVATION_CLEARED) {
 		reservation_begin_edit(state, index)->flags |= FLAG_AIRBORNE;
 		reservation_end_edit(state, index, RESERVATION_CLEARED, NULL);
 	}
@@ -104,11 +103,10 @@ static void close_one(
 }
 
 /* True if the closure must handle this reservation even in a block that has
- * done much already: nobody may land on a closed pad. Before version 10 of the
- * rules, such a clearance could stay. */
-static bool is_urgent(const struct state *state, const struct reservation *self)
+ * done much already: nobody may land on a closed pad. */
+static bool is_urgent(const struct reservation *self)
 {
-	return self->state == RESERVATION_CLEARED && state->rules.version >= 10;
+	return self->state == RESERVATION_CLEARED;
 }
 
 /* Find the reservations that overlap the closure, in order of start. */
@@ -129,7 +127,7 @@ static size_t find_inside(
 		if (one->pad != window->pad || one->end <= window->start)
 			continue;
 		if (count < CLOSED_MAX &&
-			(is_urgent(state, one) || effort_spend(state)))
+			(is_urgent(one) || effort_spend(state)))
 			out[count++] = one->id;
 		else
 			closure->detail.left++;

@@ -26,48 +26,6 @@ static time_ms free_start(
 	return start;
 }
 
-/* ---- before version 11 of the rules ---- */
-
-/* Set a reservation to CONTINGENT, the state of an emergency. Before the
- * take-off, the flight's other reservation is part of the same emergency. */
-static void declare(struct op_context *context, uint32_t index)
-{
-	struct state *state = context->state;
-	uint32_t half = reservation_half(state, reservation_at(state, index));
-	struct reservation *self = reservation_begin_edit(state, index);
-	enum reservation_state from = self->state;
-
-	if (from == RESERVATION_OCCUPIED || from == RESERVATION_OVERSTAY)
-		self->flags |= FLAG_ON_PAD;
-	self->state = RESERVATION_CONTINGENT;
-	self->asked = 0;
-	self->until = 0;
-	reservation_end_edit(state, index, from, &context->cause);
-	if (half != TABLE_NONE &&
-		reservation_at(state, half)->state != RESERVATION_CONTINGENT)
-		reservation_set_state(
-			state, half, RESERVATION_CONTINGENT, &context->cause);
-}
-
-/* Move the reservation to the wanted pad, starting now. */
-static void move_to_pad(
-	struct op_context *context, uint32_t index, const struct window *wanted)
-{
-	struct state *state = context->state;
-	const struct reservation *self = reservation_at(state, index);
-	const struct group *group = group_of(state, wanted->port, wanted->pad);
-	struct window to = *wanted;
-
-	if (reservation_on_pad(self) || group->count >= state->limits.group_max)
-		return;
-	to.start = free_start(context, group);
-	to.end = to.start + (self->end - self->start);
-	reservation_set_window(
-		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
-}
-
-/* ---- since version 11 of the rules ---- */
-
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
  * a clearance. That may have ended minutes ago, and the report may be late. */
 static bool can_move(
@@ -175,8 +133,6 @@ static uint32_t declare_flying(
 	return index;
 }
 
-/* ---- any version ---- */
-
 static void count_emergency(struct op_context *context)
 {
 	struct party *party = state_party_at(context->state, context->party);
@@ -200,18 +156,11 @@ enum refusal op_declare_emergency_apply(
 	if (op->port.size > 0 && window_find_pad(state, op->port, op->pad,
 					 &wanted) != REFUSAL_GRANTED)
 		return REFUSAL_UNKNOWN_PAD;
-	if (state->rules.version >= 11) {
-		index = declare_flying(
-			context, index, op->port.size > 0 ? &wanted : NULL);
-		if (index == TABLE_NONE)
-			return REFUSAL_GROUNDED;
-	} else {
-		if (reservation_at(state, index)->state !=
-			RESERVATION_CONTINGENT)
-			declare(context, index);
-		if (op->port.size > 0)
-			move_to_pad(context, index, &wanted);
-	}
+
+	index = declare_flying(
+		context, index, op->port.size > 0 ? &wanted : NULL);
+	if (index == TABLE_NONE)
+		return REFUSAL_GROUNDED;
 	count_emergency(context);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;

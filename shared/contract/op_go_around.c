@@ -39,8 +39,7 @@ static bool is_too_long(const struct op_context *context,
 {
 	const struct state *state = context->state;
 
-	return state->rules.version >= 11 && to->port != self->port &&
-	       to->end - to->start > EMERGENCY_MS &&
+	return to->port != self->port && to->end - to->start > EMERGENCY_MS &&
 	       state_party_at(state, context->party)->role == ROLE_CONTROLLER;
 }
 

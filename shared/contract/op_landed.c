@@ -3,14 +3,13 @@
 
 #include "gen/operations.h"
 
-/* True if the other port of this flight has not reported a take-off. Before
- * version 11 of the rules, a landing ended the reservation there. */
+/* True if the other port of this flight has not reported a take-off. */
 static bool is_on_ground_elsewhere(
 	const struct state *state, const struct reservation *self)
 {
 	uint32_t departure = reservation_half(state, self);
 
-	return state->rules.version >= 11 && departure != TABLE_NONE &&
+	return departure != TABLE_NONE &&
 	       reservation_at(state, departure)->port != self->port;
 }
 
@@ -70,7 +69,7 @@ static void land_cleared(struct op_context *context, uint32_t index)
 
 /* An aircraft that has landed needs no other landing place at this port. Let
  * such a reservation end with its window, not at once, in case the report was a
- * mistake. Before version 11 of the rules, this held for all ports. */
+ * mistake. */
 static void release_landings(
 	struct op_context *context, const struct fact *fact)
 {
@@ -82,8 +81,7 @@ static void release_landings(
 		const struct reservation *one = reservation_at(state, at);
 
 		if ((one->flags & FLAG_AIRBORNE) == 0 ||
-			(one->port != fact->where.port &&
-				state->rules.version >= 11))
+			one->port != fact->where.port)
 			continue;
 		struct reservation *self = reservation_begin_edit(state, at);
 		enum reservation_state from = self->state;
@@ -117,8 +115,7 @@ enum refusal op_landed_apply(
 	if (!fact.cleared && !fact.was_cleared)
 		fact_record_incursion(context, &fact);
 	release_landings(context, &fact);
-	if (context->state->rules.version >= 11)
-		fact_dispute(context, &fact, true);
+	fact_dispute(context, &fact, true);
 	aircraft_void_requests(context->state, op->aircraft, fact.where.port);
 	fact_write_details(context, &fact, became);
 	return REFUSAL_GRANTED;

@@ -21,9 +21,7 @@ enum refusal op_register_party_apply(
 	if (!is_role(op->role) || !is_name(op->name) ||
 		!key_is_valid(&op->party))
 		return REFUSAL_MALFORMED;
-	/* Before version 5 of the rules, a node's key was accepted, too. */
-	if (table_find(&state->parties, &op->party) != TABLE_NONE ||
-		(state->rules.version >= 5 && key_is_used(state, &op->party)))
+	if (key_is_used(state, &op->party))
 		return REFUSAL_EXISTS;
 	struct record_party record = {
 		.key = op->party,

@@ -25,7 +25,7 @@ enum refusal op_revoke_apply(
 			state, index, RESERVATION_CONFIRMED, &context->cause);
 	else if (landing_is_doubtful(state, self))
 		landing_end(state, index, RESERVATION_REVOKED, &context->cause);
-	else if (state->rules.version >= 11 && contingent_blocks(state, self))
+	else if (contingent_blocks(state, self))
 		contingent_end_window(state, index, &context->cause);
 	else
 		return REFUSAL_STATE;

@@ -43,10 +43,8 @@ static enum refusal may_set(const struct op_context *context,
 		return REFUSAL_UNKNOWN_NODE;
 	if (exists && op->role != NODE_VOTER && !has_other_voter(state, place))
 		return REFUSAL_MEMBERSHIP;
-	/* Before version 5 of the rules, the key could have another role. Such
-	 * a node cannot report which rules it supports. */
-	if (!exists && state->rules.version >= 5 &&
-		has_other_role(state, &op->node))
+	/* A key with another role could not report which rules it supports. */
+	if (!exists && has_other_role(state, &op->node))
 		return REFUSAL_EXISTS;
 	if (!exists && state->node_count == state->limits.nodes_max)
 		return REFUSAL_FULL;

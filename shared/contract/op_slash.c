@@ -6,7 +6,7 @@
  *
  * After all nodes have restored a backup, honest voters sign other blocks at
  * the same heights, and whoever has the old certificates can "prove" that each
- * has signed twice. So since version 11 of the rules, enough voters keep their
+ * has signed twice. So enough voters keep their
  * weight in any case.
  *
  * To verify signatures takes time. So the ledger verifies one proof in a block

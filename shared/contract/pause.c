@@ -34,8 +34,7 @@ enum {
 /* With `pow`, nobody knows how long the next block takes. */
 static bool is_watched(const struct state *state)
 {
-	return state->rules.version >= 9 &&
-	       era_of_block(state).engine != CHAIN_POW;
+	return era_of_block(state).engine != CHAIN_POW;
 }
 
 time_ms state_block_due(const struct state *state)

@@ -10,8 +10,6 @@
 #include "contract/local_time.h"
 #include "contract/state.h"
 
-/* First version of the ledger's rules in which ports have a policy. */
-enum { POLICY_RULES = 13 };
 /* How long a report of the weather counts. */
 enum { WEATHER_MS_MAX = 60 * 60 * 1000 };
 

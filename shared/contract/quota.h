@@ -17,8 +17,5 @@ void quota_count(
  * details in the context. */
 enum refusal quota_check(struct op_context *context,
 	const struct reservation *self, const struct window *window);
-/* Count the reservations of all operators again, if a later version of the
- * rules begins that counts in another way. */
-void quota_begin(struct state *state, uint8_t rules_before);
 
 #endif

@@ -27,9 +27,6 @@ uint32_t reservation_half(
 
 /* ---- pad groups ---- */
 
-/* First version of the rules that finds windows longer than WINDOW_MS_MAX. */
-enum { LONG_STAY_RULES = 12 };
-
 static uint32_t *ring_slot(
 	const struct state *state, const struct group *group, uint32_t place)
 {
@@ -60,7 +57,7 @@ uint32_t group_search_start(const struct state *state,
 	 * early one can end last. Search back by the longest window. An
 	 * emergency on the pad can be longer, but then it ends within minutes.
 	 */
-	if (state->rules.version >= LONG_STAY_RULES && oldest < state->time)
+	if (oldest < state->time)
 		oldest = INT64_MIN;
 	while (place > 0) {
 		const struct reservation *before = reservation_at(
@@ -630,8 +627,6 @@ void reservation_lapse(struct state *state, uint32_t index,
 	enum reservation_state from = self->state;
 
 	self->state = (uint8_t)to;
-	if (state->rules.version < 10)
-		self->until = 0;
 	reservation_end_edit(state, index, from, cause);
 }
 
@@ -696,8 +691,7 @@ void aircraft_void_requests(
 		at = reservation_at(state, at)->aircraft_next) {
 		struct reservation *self = reservation_at(state, at);
 
-		if (self->asked == 0 ||
-			(self->port != port && state->rules.version >= 11))
+		if (self->asked == 0 || self->port != port)
 			continue;
 		table_touch(&state->reservations, at);
 		self->asked = 0;

@@ -45,8 +45,7 @@ void reservation_set_end(
 void reservation_set_state(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause);
 /* The same, but keep the end of a clearance that nobody has reported as used:
- * the report may still come (fact.h). Before version 10 of the rules, it is
- * forgotten. */
+ * the report may still come (fact.h). */
 void reservation_lapse(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause);
 /* Move a reservation to another window, and perhaps to another state. If its
@@ -79,7 +78,7 @@ uint32_t reservation_half(
  * leads to the next one. */
 uint32_t aircraft_first(const struct state *state, struct view aircraft);
 /* Void the aircraft's open requests for a clearance at this port, because it
- * has moved. Before version 11 of the rules, at all ports. */
+ * has moved. */
 void aircraft_void_requests(
 	struct state *state, struct view aircraft, uint32_t port);
 /* Name the aircraft of a reservation that had none. */

@@ -9,7 +9,6 @@
 #include "contract/rules.h"
 
 #include "contract/node_change.h"
-#include "contract/quota.h"
 
 const struct contract_node *rules_unready(
 	const struct state *state, uint64_t version)
@@ -45,12 +44,9 @@ void rules_begin(struct state *state)
 		.version = state_rules_at(state, state->height),
 	};
 
-	uint8_t before = state->rules.version;
-
 	if (state->rules.next == 0 || state->height < state->rules.height)
 		return;
 	rules_set(state, rules);
-	quota_begin(state, before);
 }
 
 struct rules state_rules(const struct state *state)

@@ -17,8 +17,6 @@
 
 #include "base/check.h"
 
-enum { SHARE_RULES = 11 }; /* first version of the rules with shares */
-
 struct hash seen_chain(const struct hash *before, const struct seen *seen)
 {
 	uint8_t bytes[HASH_SIZE + RECORD_SEEN_BYTES_MAX];
@@ -74,8 +72,7 @@ bool state_share_is_used(
 {
 	uint32_t free = state->limits.seen_max - state->seen.count;
 
-	return state->rules.version >= SHARE_RULES &&
-	       count_sent(state, wallet) + waiting >= free;
+	return count_sent(state, wallet) + waiting >= free;
 }
 
 struct seen_use state_seen_use(const struct state *state)

@@ -86,7 +86,7 @@ struct genesis {
 /* The version of the rules that the ledger follows, and the planned next one
  * with the height at which it starts (next 0: none is planned). This release
  * supports versions 1 to RULES_SUPPORTED. */
-enum { RULES_SUPPORTED = 13 };
+enum { RULES_SUPPORTED = 1 };
 struct rules {
 	uint8_t version, next;
 	uint64_t height;

@@ -57,8 +57,7 @@ bool weight_can_end(const struct state *state, uint32_t place)
 	for (uint32_t i = 0; i < state->node_count; i++)
 		ended += i != place && state->nodes[i].role == NODE_VOTER &&
 			 state->nodes[i].weight == 0;
-	return state->rules.version < 11 || ended <= state->liars ||
-	       weight_is_tolerable(state, place, 0);
+	return ended <= state->liars || weight_is_tolerable(state, place, 0);
 }
 
 bool state_can_slash(const struct state *state, const struct key *key)

@@ -18,8 +18,7 @@ bool voter_find(
 bool weight_is_tolerable(
 	const struct state *state, uint32_t place, uint32_t weight);
 /* True if the voter at `place` can be slashed: no more voters are without a
- * weight then than may lie, or the network still tolerates its lying voters.
- * Always true before version 11 of the rules. */
+ * weight then than may lie, or the network still tolerates its lying voters. */
 bool weight_can_end(const struct state *state, uint32_t place);
 void weight_set(struct state *state, uint32_t place, uint32_t weight);
 /* True if this transaction, a `slash`, proves that a voter with a weight has

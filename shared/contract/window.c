@@ -178,8 +178,7 @@ enum refusal window_check_aircraft(const struct state *state,
 		const struct reservation *at = reservation_at(state, index);
 
 		if (at->start < window->end && window->start < at->end &&
-			index != without &&
-			(at->party == party || state->rules.version < 11) &&
+			index != without && at->party == party &&
 			(pair == NULL || !id_equal(&at->id, pair)))
 			return REFUSAL_AIRCRAFT_BUSY;
 		index = at->aircraft_next;

@@ -53,8 +53,7 @@ void window_write_conflicts(struct op_context *context,
 
 /* Return REFUSAL_AIRCRAFT_BUSY if this party has reserved for the aircraft in
  * this window. `without` and `pair` (the flight's other half, or NULL) do not
- * count. Before version 11 of the rules, reservations of other parties count.
- */
+ * count. */
 enum refusal window_check_aircraft(const struct state *state,
 	struct view serial, uint32_t party, const struct window *window,
 	uint32_t without, const struct id *pair);
@@ -93,8 +92,7 @@ void window_reserve(
 /* ---- landing.c: when people end what time does not ---- */
 
 /* True if an aircraft in the air is probably not coming: another port reports
- * that it has landed there, or its window ended an hour ago. Before version 11
- * of the rules, always false. */
+ * that it has landed there, or its window ended an hour ago. */
 bool landing_is_doubtful(
 	const struct state *state, const struct reservation *self);
 /* End the landing place of such an aircraft in the state `to`. A contingent one

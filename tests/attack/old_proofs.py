@@ -6,15 +6,14 @@ After all nodes have restored a backup, honest voters sign other blocks at the
 same heights. They do so in later rounds, so the old votes prove nothing.
 
 Should there be proofs all the same, the network must go on. The test has the
-keys of the nodes, and makes them itself. With earlier rules the network stops,
-and the authority must be able to repair it.
+keys of the nodes, and makes them itself.
 """
 import os
 import shutil
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
 from member import Member  # noqa: E402
 from pyclient import Refused, h, pack, unpack  # noqa: E402
 from signer import Signer  # noqa: E402
@@ -143,19 +142,5 @@ def the_network_goes_on():
         c.wait_agreement()
 
 
-def the_authority_repairs_it():
-    with Cluster(rules=10, **OPTIONS) as c:
-        reserve(c, 1)
-        words = slash_all(c)
-        expect(words == 4 * ["granted"], words)
-        stays = c.json["nodes"][0]["name"]
-        command = [os.path.join(BIN, "perch-wallet"), "reset-nodes", "--name",
-                   stays, "--config", c.wallet_conf("authority")]
-        until(lambda: run(*command)[0] == 0, 30, "it says what is lost")
-        code, out, err = run(*command, "--yes", "--timeout", "60s")
-        expect(code == 0, out + err)
-        reserve(c, 2)
-
-
 if __name__ == "__main__":
-    main(old_votes_prove_nothing, the_network_goes_on, the_authority_repairs_it)
+    main(old_votes_prove_nothing, the_network_goes_on)

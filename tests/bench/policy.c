@@ -39,7 +39,6 @@ static void make_genesis(void)
 {
 	static const char *const pads[] = {"a", "b", "c", "d"};
 	genesis.time = T0;
-	genesis.rules = RULES_SUPPORTED;
 	for (int i = 0; i <= OPERATORS; i++) {
 		keypair_from_seed(&keys[i], (uint8_t[32]){(uint8_t)(i + 1)});
 		genesis.parties[genesis.party_count++] =

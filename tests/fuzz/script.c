@@ -47,7 +47,6 @@ static const char *const pad_names[] = {"a", "b", "c", "d"};
 static void fill_genesis(struct genesis *genesis)
 {
 	genesis->time = INT64_C(1700000000000);
-	genesis->rules = RULES_SUPPORTED;
 	for (uint8_t i = 0; i < 3; i++) {
 		struct record_port *port = &genesis->ports[i];
 

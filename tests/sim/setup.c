@@ -113,7 +113,6 @@ void setup_open(struct setup *setup)
 	setup->genesis = genesis;
 	genesis->network = hash_bytes(view_text("a simulated network"));
 	memcpy(genesis->name, "sim", 4);
-	genesis->rules = RULES_SUPPORTED;
 	genesis->time = 1800000000000;
 	setup->start = genesis->time + 5000;
 	add_ports(genesis, setup->controllers);

@@ -235,28 +235,24 @@ TEST(shares)
 	state_memory_close(&copy);
 }
 
-/* The state root and snapshots are those of older releases while no aircraft is
- * registered. */
+/* The state root covers who has registered an aircraft. */
 TEST(state_root_and_snapshot)
 {
 	struct state *state = f->memory.state;
 	arena_mark mark = arena_now(&f->memory.arena);
 	struct hash root = state_root(state);
-	uint8_t version = snapshot_version();
 
 	uint32_t alice = table_find(&state->parties, &keys_of(ALICE)->key);
 	uint32_t bob = table_find(&state->parties, &keys_of(BOB)->key);
 	aircraft_register(state, view_text("X1"), alice);
 	struct hash with = state_root(state);
 	assert_false(hash_equal(&root, &with));
-	assert_int_equal(snapshot_version(), 9);
 	aircraft_register(state, view_text("X1"), bob);
 	struct hash moved = state_root(state);
 	assert_false(hash_equal(&moved, &with) || hash_equal(&moved, &root));
 	aircraft_register(state, view_text("X1"), TABLE_NONE);
 	struct hash without = state_root(state);
 	assert_true(hash_equal(&root, &without));
-	assert_int_equal(snapshot_version(), version);
 	aircraft_register(state, view_text("X1"), alice);
 	arena_rollback(&f->memory.arena, mark);
 	without = state_root(state);
@@ -282,27 +278,4 @@ TEST(hostile_snapshot)
 	record.aircraft_count = 1;
 	record.aircraft[0] = view_text("");
 	assert_int_equal(state_add_registered(state, 1, &record), ERR_ENCODING);
-}
-
-/* Old blocks are executed as before. Operators that share an aircraft when the
- * rules change keep it, until the authority decides. */
-TEST(older_rules)
-{
-	f->genesis->rules = 10;
-	ledger_restart(&state_limits_small);
-	assert_int_equal(
-		register_aircraft(ALICE, "X1", ALICE), REFUSAL_MALFORMED);
-	assert_int_equal(reserve_hour(ALICE, 0, "X1"), 0);
-	assert_int_equal(reserve_hour(BOB, 1, "X1"), 0);
-	struct op_reserve op =
-		reserve_op("west", "b", f->now + 24 * HOUR, f->now + 25 * HOUR);
-	op.aircraft = view_text("X1");
-	assert_int_equal(reserve_as(BOB, &op), REFUSAL_AIRCRAFT_BUSY);
-	f->memory.state->rules.version = 11;
-	assert_int_equal(reserve_hour(ALICE, 2, "X1"), 0);
-	assert_int_equal(reserve_hour(BOB, 3, "X1"), 0);
-	assert_int_equal(reserve_hour(CAROL, 4, "X1"), TAKEN);
-	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), TAKEN);
-	assert_int_equal(register_aircraft(AUTHORITY, "X1", ALICE), 0);
-	assert_int_equal(reserve_hour(BOB, 1, "X1"), TAKEN);
 }

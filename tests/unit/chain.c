@@ -203,16 +203,24 @@ TEST(full_share)
 	end();
 }
 
-/* Return the result of a block that a lying leader makes, because it ignores
- * the rules of version 11. */
+/* Return the result of a block that a lying leader makes: it has room for more
+ * transactions than `limits` give, and takes a stranger for a party. */
 static enum err connect_lie(const struct state_limits *limits, enum who who)
 {
 	struct chain_fixture honest;
+	struct record_party stranger = {
+		.key = keys_of(UNKNOWN_KEY)->key,
+		.name = view_text("stranger"),
+		.role = ROLE_OPERATOR,
+		.up = 1,
+	};
 
 	genesis = genesis_new();
 	chain_fixture_open(&honest, genesis, limits);
-	genesis->rules = 10;
-	chain_fixture_open(&fixture, genesis, limits);
+	chain_fixture_open(&fixture, genesis, &state_limits_small);
+	assert_int_equal(
+		state_add_party(fixture.memory.state, &stranger), ERR_OK);
+
 	for (uint64_t i = 0; i < 3; i++)
 		put_cancel(who, i);
 	struct block_ref block = build(&fixture, T0 + 1, false);
@@ -494,10 +502,11 @@ TEST(journal)
 
 	genesis = genesis_new();
 	genesis->parties[0].quota = 3 * FLIGHTS;
-	genesis->rules = 8; /* a pause delays no deadline */
 	chain_fixture_open(&fixture, genesis, &state_limits_default);
 	reserve_flights(ids);
 	assert_int_equal(state_live_count(fixture.memory.state), 2 * FLIGHTS);
+
+	state_set_chain(fixture.memory.state, CHAIN_POW); /* it has no pauses */
 
 	uint64_t height = chain_tip(fixture.chain).height;
 	arena_mark mark = arena_now(&fixture.memory.arena);
@@ -506,7 +515,7 @@ TEST(journal)
 	assert_int_equal(fixture.moves->count, MOVES_MAX);
 	chain_disconnect(fixture.chain, height);
 
-	fixture.memory.state->rules.version = RULES_SUPPORTED;
+	state_set_chain(fixture.memory.state, CHAIN_ORDERED);
 	mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_pause = arena_now(&fixture.memory.arena) - mark;

@@ -132,7 +132,6 @@ UNUSED static struct genesis *genesis_new(void)
 	assert_non_null(genesis);
 	memset(&genesis->network, 0x55, sizeof(genesis->network));
 	genesis->time = T0;
-	genesis->rules = RULES_SUPPORTED;
 	add_port(genesis, "west", "Ab", 0, 0, 0);
 	add_port(genesis, "east", "aab", 0, 0, 0);
 	add_port(genesis, "north", "a", 5 * MINUTE, 2 * MINUTE, MINUTE);

@@ -206,17 +206,12 @@ TEST(a_suspended_operator_has_none)
 		.port = view_text(""),
 		.pad = view_text("")};
 
-	for (uint8_t version = 11; version >= 10; version--) {
-		f->genesis->rules = version;
-		ledger_restart(&state_limits_small);
-		flight = take_off();
-		op.reservation = flight.arrival;
-		assert_int_equal(
-			set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
-		ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_declare_emergency, &op);
-		assert_int_equal(
-			submit(), version == 11 ? REFUSAL_PARTY_DOWN : 0);
-	}
+	ledger_restart(&state_limits_small);
+	flight = take_off();
+	op.reservation = flight.arrival;
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_declare_emergency, &op);
+	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
 }
 
 /* If no more reservations fit into the wanted group, the aircraft has its own
@@ -235,75 +230,17 @@ TEST(a_full_group)
 	assert_int_equal(record_at(&flight.arrival).start, f->now);
 }
 
-/* ---- before version 11 of the rules ---- */
-
-TEST(emergency_once)
-{
-	f->genesis->rules = 10;
-	ledger_restart(&state_limits_small);
-	struct flight_plan flight = take_off();
-	struct id none = {{9}};
-	struct record_party party;
-	struct record_reservation record;
-
-	assert_int_equal(emergency(ALICE, &none, NULL, NULL),
-		REFUSAL_UNKNOWN_RESERVATION);
-	assert_int_equal(
-		emergency(BOB, &flight.arrival, NULL, NULL), REFUSAL_NOT_OWNER);
-	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "z"),
-		REFUSAL_UNKNOWN_PAD);
-	add_reserve(new_tx(BOB, TX_MODE_ALL), "east", "c", f->now,
-		f->now + HOUR, "X7", 0, MOVEMENT_ANY);
-	assert_int_equal(submit_op(), 0);
-	struct id other = granted_id();
-	assert_int_equal(request_clearance(BOB, &other, 1), 0);
-	/* The emergency takes a slot that another operator has reserved, and
-	 * that operator's aircraft must wait. */
-	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
-	assert_true(
-		state_reservation(f->memory.state, &flight.arrival, &record));
-	assert_int_equal(record.state, RESERVATION_CONTINGENT);
-	assert_true(view_equal(record.pad, view_text("c")));
-	assert_int_equal(record.start, f->now + 1);
-	/* The emergency's slot begins 1 ms from now, so the other aircraft
-	 * still gets its clearance. */
-	assert_int_equal(clear(TOWER, &other, 2), 0);
-	assert_int_equal(revoke_clearance(TOWER, &other), 0);
-	next_block(MINUTE);
-	assert_int_equal(request_clearance(BOB, &other, 2), 0);
-	assert_int_equal(clear(TOWER, &other, 2), REFUSAL_PAD_BUSY);
-	assert_true(state_party(f->memory.state, &keys_of(ALICE)->key, &party));
-	assert_int_equal(party.emergencies, 1);
-	assert_int_equal(landed(TOWER, "east", "c", &flight.arrival, "X1"), 0);
-	next_block(HOUR / 2);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
-	assert_int_equal(vacated(TOWER, "east", "c"), 0);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
-	assert_int_equal(state_of(&other), RESERVATION_CONFIRMED);
-
-	/* An emergency before the departure holds both slots until they end. */
-	flight = plan_flight(HOUR);
-	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);
-	assert_int_equal(state_of(&flight.departure), RESERVATION_CONTINGENT);
-	next_block(2 * HOUR);
-	assert_int_equal(state_live_count(f->memory.state), 0);
-}
-
 /* The window of an aircraft that stands on the pad can last more than a day.
- * Before version 12 of the rules, others could reserve its end. */
+ * Others cannot reserve its end. */
 TEST(after_a_day_on_the_pad)
 {
-	for (uint8_t rules = 11; rules <= 12; rules++) {
-		f->genesis->rules = rules;
-		ledger_restart(&state_limits_small);
-		struct id id = reserve_a_day();
-		assert_int_equal(request_clearance(BOB, &id, 1), 0);
-		assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
-		assert_int_equal(landed(TOWER, "east", "c", &id, "X7"), 0);
-		next_block(25 * HOUR);
-		assert_int_equal(emergency(BOB, &id, NULL, NULL), 0);
-		assert_int_equal(reserve(ALICE, "east", "c", f->now + MINUTE,
-					 f->now + 2 * MINUTE),
-			rules == 12 ? REFUSAL_SLOT_TAKEN : REFUSAL_GRANTED);
-	}
+	struct id id = reserve_a_day();
+	assert_int_equal(request_clearance(BOB, &id, 1), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
+	assert_int_equal(landed(TOWER, "east", "c", &id, "X7"), 0);
+	next_block(25 * HOUR);
+	assert_int_equal(emergency(BOB, &id, NULL, NULL), 0);
+	assert_int_equal(reserve(ALICE, "east", "c", f->now + MINUTE,
+				 f->now + 2 * MINUTE),
+		REFUSAL_SLOT_TAKEN);
 }

@@ -151,23 +151,6 @@ TEST(cancelled)
 	assert_era(CHAIN_ORDERED, 0);
 }
 
-TEST(refused)
-{
-	assert_int_equal(set_engine(CHAIN_POW, 9), REFUSAL_ENGINE);
-	assert_int_equal(set_engine(CHAIN_ETCD + 1, 9), REFUSAL_ENGINE);
-	assert_int_equal(set_engine(CHAIN_BFT, 1), REFUSAL_PAST);
-	assert_int_equal(know_engines(0, 0), REFUSAL_MALFORMED);
-	state_set_chain(f->memory.state, CHAIN_POW);
-	assert_int_equal(set_engine(CHAIN_BFT, 9), REFUSAL_ENGINE);
-	assert_int_equal(set_engine(CHAIN_POW, 9), REFUSAL_ENGINE);
-	assert_plan(0, 0);
-
-	f->genesis->rules = 7;
-	ledger_restart(&state_limits_small);
-	assert_int_equal(set_engine(CHAIN_BFT, 9), REFUSAL_MALFORMED);
-	assert_int_equal(know_engines(0, 1), REFUSAL_MALFORMED);
-}
-
 /* A report belongs to a node as long as that is in the ledger, wherever its
  * place is among the others. */
 TEST(when_the_nodes_change)
@@ -212,26 +195,21 @@ static void assert_copied(void)
 	state_memory_close(&copy);
 }
 
-/* Until this is used, the state root and snapshots are those of older
- * releases. */
+/* The state root and snapshots cover the engine and a planned change. */
 TEST(root_and_snapshot)
 {
 	struct state *state = f->memory.state;
 	struct hash plain = state_root(state);
 
-	assert_int_equal(snapshot_version(), 3);
 	engine_plan_set(state, (struct engine_plan){CHAIN_BFT, 3});
-	assert_int_equal(snapshot_version(), 7);
 	struct hash planned = state_root(state);
 	assert_false(hash_equal(&planned, &plain));
 	assert_copied();
 	engine_plan_set(state, (struct engine_plan){.height = 0});
-	assert_int_equal(snapshot_version(), 3);
 	struct hash cancelled = state_root(state);
 	assert_true(hash_equal(&cancelled, &plain));
 
 	report(NODES, ORDERED_OR_BFT);
-	assert_int_equal(snapshot_version(), 7);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(3);
 	assert_copied();

@@ -25,7 +25,7 @@ static const char good[] = "# a comment\n"
 			   "    time = 2026-01-31T08:30:00Z\n"
 			   "    observers = enrolled\n"
 			   "    liars = 0\n"
-			   "    rules = 6\n"
+			   "    rules = 1\n"
 			   "pow\n"
 			   "    interval = 10s\n"
 			   "    bits = 1d00ffff\n"
@@ -202,7 +202,7 @@ TEST(every_party_has_its_role)
 		{"haneda", ROLE_CONTROLLER, 0, 3},
 		{"naha", ROLE_CONTROLLER, 0, 4},
 		{"alice", ROLE_OPERATOR, 7, 5},
-		{"bob", ROLE_OPERATOR, 1000, 6},
+		{"bob", ROLE_OPERATOR, 100, 6},
 		{"eve", ROLE_OBSERVER, 0, 7},
 	};
 	char why[GENESIS_WHY];
@@ -221,32 +221,22 @@ TEST(every_party_has_its_role)
 	genesis_free(&genesis);
 }
 
-/* A quota counts hours since version 11 of the rules, so its default is another
- * one. An earlier genesis keeps the default that its ledger began with. */
 TEST(default_quota)
 {
-	static const struct {
-		const char *rules;
-		uint64_t quota;
-	} cases[] = {{"10", 1000}, {"11", 100}};
-	char pattern[TEXT_MAX], why[GENESIS_WHY];
+	char why[GENESIS_WHY];
 
-	for (size_t i = 0; i < 2; i++) {
-		/* The parties come first: the file may have any order. */
-		snprintf(pattern, sizeof(pattern),
-			"operators\n    bob\n        key = $6\n"
-			"nodes\n    one\n        key = $1\n"
-			"        request = tcp://127.0.0.1:1\n"
-			"        publish = tcp://127.0.0.1:2\n"
-			"        peer = tcp://127.0.0.1:3\n"
-			"perch\n    name = demo\n"
-			"    time = 2026-01-01T00:00:00Z\n    rules = %s\n",
-			cases[i].rules);
-		assert_int_equal(load_pattern(pattern, why), ERR_OK);
-		assert_text(genesis.parties[0].name, "bob");
-		assert_int_equal(genesis.parties[0].quota, cases[i].quota);
-		genesis_free(&genesis);
-	}
+	/* The parties come first: the file may have any order. */
+	const char *pattern = "operators\n    bob\n        key = $6\n"
+			      "nodes\n    one\n        key = $1\n"
+			      "        request = tcp://127.0.0.1:1\n"
+			      "        publish = tcp://127.0.0.1:2\n"
+			      "        peer = tcp://127.0.0.1:3\n"
+			      "perch\n    name = demo\n"
+			      "    time = 2026-01-01T00:00:00Z\n";
+	assert_int_equal(load_pattern(pattern, why), ERR_OK);
+	assert_text(genesis.parties[0].name, "bob");
+	assert_int_equal(genesis.parties[0].quota, 100);
+	genesis_free(&genesis);
 }
 
 /* Replace `from` by `to` in the valid file: the error must contain `words`. */
@@ -320,8 +310,7 @@ static const struct {
 	{"= 35.5494", "= .5", "haneda/latitude: degrees are like"},
 	{"= -0.12345678", "= -180.1", "haneda/longitude: degrees are like"},
 	{"        latitude = 35.5494\n", "", "haneda: give latitude and"},
-	{"rules = 6", "rules = 5", "perch/rules: a port with a latitude"},
-	{"rules = 6", "rules = 99", "perch/rules: this release does not"},
+	{"rules = 1", "rules = 99", "perch/rules: this release lacks"},
 	{"role = standby", "role = leader", "nodes/white/role: expected"},
 	{"tcp://a.example:1\n", "udp://a.example:1\n", "nodes/white/request"},
 	{"tcp://a.example:1\n", "tcp://a.example\n", "nodes/white/request"},
@@ -419,7 +408,6 @@ TEST(the_example_is_good)
 	assert_int_equal(genesis.node_count, 3);
 	assert_int_equal(genesis.port_count, 2);
 	assert_int_equal(genesis.party_count, 9);
-	assert_int_equal(genesis.rules, RULES_SUPPORTED);
 	genesis_free(&genesis);
 }
 

@@ -19,12 +19,6 @@ static void assert_sound(void)
 	state_memory_close(&copy);
 }
 
-static void ledger_restart_old_rules(void)
-{
-	f->genesis->rules = 0;
-	ledger_restart(&state_limits_small);
-}
-
 static void announce_rules(uint64_t version)
 {
 	for (int i = 0; i < NODES; i++)
@@ -35,18 +29,15 @@ static void announce_rules(uint64_t version)
  * version is in force. */
 TEST(a_later_version)
 {
-	ledger_restart_old_rules();
 	const struct key *alice = &keys_of(ALICE)->key;
 	const struct key *fresh = &keys_of(UNKNOWN_KEY)->key;
 
-	assert_int_equal(replace_key(alice, fresh), REFUSAL_MALFORMED);
 	announce_rules(2);
 	assert_int_equal(set_rules(2, 3), 0);
 	assert_int_equal(state_rules(f->memory.state).next, 2);
 	assert_sound();
 	next_block(1);
 	assert_int_equal(state_rules(f->memory.state).version, 1);
-	assert_int_equal(replace_key(alice, fresh), REFUSAL_MALFORMED);
 	next_block(1);
 	assert_int_equal(state_rules(f->memory.state).version, 2);
 	assert_int_equal(state_rules(f->memory.state).next, 0);
@@ -58,7 +49,6 @@ TEST(a_later_version)
  * force. */
 TEST(a_voter_is_downgraded)
 {
-	ledger_restart_old_rules();
 	announce_rules(2);
 	assert_int_equal(set_rules(2, 3), 0);
 	assert_int_equal(know_rules(1, 1), 0);
@@ -70,7 +60,6 @@ TEST(a_voter_is_downgraded)
 
 TEST(the_rules_are_not_changed)
 {
-	ledger_restart_old_rules();
 	announce_rules(2);
 	assert_int_equal(set_rules(2, 3), 0);
 	assert_int_equal(set_rules(0, 0), 0);
@@ -79,22 +68,8 @@ TEST(the_rules_are_not_changed)
 	assert_int_equal(state_rules(f->memory.state).version, 1);
 }
 
-/* Until a node announces which rules it supports, the state root is the same as
- * in older releases. */
-TEST(nothing_changes_without_new_rules)
-{
-	ledger_restart_old_rules();
-	struct hash before = state_root(f->memory.state);
-	assert_false(rules_are_used(f->memory.state));
-	announce_rules(2);
-	struct hash after = state_root(f->memory.state);
-	assert_true(rules_are_used(f->memory.state));
-	assert_false(hash_equal(&before, &after));
-}
-
 TEST(names_unready_voters)
 {
-	ledger_restart_old_rules();
 	struct detail_unready detail;
 
 	assert_int_equal(know_rules(0, 2), 0);

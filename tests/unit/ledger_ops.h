@@ -144,18 +144,6 @@ UNUSED static uint64_t set_time(time_ms now)
 	return set_time_as(AUTHORITY, now);
 }
 
-/* Return the version of the ledger's snapshot. */
-UNUSED static uint8_t snapshot_version(void)
-{
-	uint8_t *bytes = malloc(state_save_bytes(f->memory.state));
-	size_t size = state_save(f->memory.state, bytes);
-
-	assert_true(size > 3);
-	uint8_t version = bytes[3]; /* after a size and the head's length */
-	free(bytes);
-	return version;
-}
-
 #define UNCHANGED ((UINT64_C(1) << 53) - 1)
 
 /* Return a set_port operation that changes nothing until the test sets a

@@ -136,20 +136,16 @@ TEST(an_idle_time_is_no_outage)
 	assert_int_equal(state_block_due(f->memory.state), INT64_MAX);
 }
 
-/* Without a pause, as under earlier rules and with `pow`, nothing is kept. */
+/* With `pow` there is no pause, so nothing is kept. */
 TEST(not_always)
 {
-	for (int i = 0; i < 2; i++) {
-		f->genesis->rules = i == 0 ? 8 : 9;
-		ledger_restart_hold(0, 0);
-		state_set_chain(
-			f->memory.state, i == 0 ? CHAIN_ORDERED : CHAIN_POW);
-		struct id id = reserve_at(f->now + HOUR, HOUR);
-		assert_int_equal(state_block_due(f->memory.state),
-			f->now + HOUR + MINUTE);
-		next_block_after_outage(HOUR + MINUTE);
-		assert_int_equal(state_of(&id), RESERVATION_NONE);
-	}
+	ledger_restart_hold(0, 0);
+	state_set_chain(f->memory.state, CHAIN_POW);
+	struct id id = reserve_at(f->now + HOUR, HOUR);
+	assert_int_equal(
+		state_block_due(f->memory.state), f->now + HOUR + MINUTE);
+	next_block_after_outage(HOUR + MINUTE);
+	assert_int_equal(state_of(&id), RESERVATION_NONE);
 }
 
 /* All clocks were nine hours ahead for some seconds. Then the authority takes

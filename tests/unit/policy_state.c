@@ -136,19 +136,6 @@ TEST(the_authority_needs_its_keys)
 		set_local_time(AUTHORITY, "east", 9, 0, 0), REFUSAL_APPROVALS);
 }
 
-/* An earlier release refuses these operations, and makes no proposal of them.
- */
-TEST(earlier_rules_have_no_policy)
-{
-	f->genesis->rules = POLICY_RULES - 1;
-	ledger_restart_two_keys();
-	assert_int_equal(set_rule(AUTHORITY, "east", "curfew", CURFEW),
-		REFUSAL_MALFORMED);
-	assert_int_equal(
-		report_wind(TOWER, "east", 1, f->now), REFUSAL_MALFORMED);
-	assert_true(snapshot_version() < 10);
-}
-
 TEST(the_root_has_every_part_and_a_rollback_restores_it)
 {
 	struct state *state = f->memory.state;
@@ -201,5 +188,4 @@ TEST(a_trial_changes_nothing)
 	query.when = view_text("wind >");
 	assert_int_equal(
 		state_try_rule(f->memory.state, &query, &trial), ERR_ENCODING);
-	assert_int_equal(snapshot_version(), 3);
 }

@@ -1,6 +1,4 @@
-/* tests/unit/quota.c -- how much an operator may reserve: pad-hours since
- * version 11 of the rules, and before it a number of reservations.
- */
+/* tests/unit/quota.c -- how much an operator may reserve, in pad-hours. */
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);
@@ -107,42 +105,4 @@ TEST(go_around_and_emergency)
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(used(ALICE), 0);
-}
-
-/* When version 11 of the rules begins, all reservations are counted again. A
- * rollback restores the old counts, and a snapshot has the new ones. */
-TEST(rules_begin)
-{
-	struct state_memory copy;
-	time_ms at = f->now + HOUR;
-
-	f->genesis->rules = 10;
-	ledger_restart(&state_limits_small);
-	assert_int_equal(reserve(CAROL, "east", "a", at, at + DAY), 0);
-	struct id id = granted_id();
-	assert_int_equal(reserve(CAROL, "east", "c", at, at + HOUR), 0);
-	assert_int_equal(reserve(CAROL, "east", "c", at + DAY, at + DAY + 1),
-		REFUSAL_QUOTA);
-	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
-	assert_int_equal(amend(CAROL, &id, 1, "a", at + 1, at + DAY), 0);
-	assert_int_equal(reserve_wait(BOB, "east", "a", at, at + 2 * HOUR), 0);
-	assert_int_equal(used(CAROL), 2);
-	for (int i = 0; i < NODES; i++)
-		assert_int_equal(know_rules(i, 11), 0);
-	assert_int_equal(set_rules(11, f->height + 1), 0);
-	struct hash before = state_root(f->memory.state);
-	arena_mark mark = arena_now(&f->memory.arena);
-
-	next_block(1);
-	assert_int_equal(used(CAROL), 25);
-	assert_int_equal(used(BOB), 2);
-	assert_int_equal(used(ALICE), 0);
-	ledger_copy(&copy);
-	state_memory_close(&copy);
-	assert_int_equal(cancel(CAROL, &id), 0);
-	assert_int_equal(used(CAROL), 1);
-	arena_rollback(&f->memory.arena, mark);
-	struct hash after = state_root(f->memory.state);
-	assert_true(hash_equal(&before, &after));
-	assert_int_equal(used(CAROL), 2);
 }

@@ -171,18 +171,6 @@ TEST(shares_are_free_again)
 	assert_int_equal(flood(ALICE, f->now + MINUTE), 375);
 }
 
-/* Before version 11 of the rules, one wallet can fill the list. */
-TEST(no_shares_before)
-{
-	struct state_limits limits = state_limits_small;
-
-	limits.seen_max = 100;
-	f->genesis->rules = 10;
-	ledger_restart(&limits);
-	assert_int_equal(flood(ALICE, f->now + MINUTE), 100);
-	assert_int_equal(flood(BOB, f->now + MINUTE), 0);
-}
-
 /* When a time slot is used again, old ids are dropped and new ones stay. */
 TEST(round)
 {
@@ -213,8 +201,8 @@ TEST(time_is_bounded)
 	limits.reservations_max = 2 * COUNT;
 	limits.group_max = 2 * COUNT;
 	f->genesis->parties[0].quota = 2 * COUNT;
-	f->genesis->rules = 8; /* a pause delays no deadline */
 	ledger_restart(&limits);
+	state_set_chain(f->memory.state, CHAIN_POW); /* it has no pauses */
 	for (int i = 0; i < COUNT; i++)
 		assert_int_equal(
 			reserve(ALICE, "east", "a", f->now + MINUTE + i,

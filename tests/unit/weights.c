@@ -124,23 +124,6 @@ TEST(enough_voters_stay)
 	}
 }
 
-/* Three of five voters lose their weight, so the one that may still lie has
- * half of all votes. The authority can make that better, but not worse. */
-TEST(after_slashes)
-{
-	f->genesis->rules = 10; /* later ones refuse the second slash */
-	restart_with_liar();
-	for (int i = 2; i < 5; i++) {
-		assert_int_equal(slash(1, i, &vote), 0);
-		next_block(1);
-	}
-	assert_int_equal(set_weight(0, 2), REFUSAL_UNBALANCED);
-	assert_int_equal(set_weight(2, 1), 0);
-	assert_int_equal(set_weight(2, 0), REFUSAL_UNBALANCED);
-	assert_int_equal(set_weight(3, 1), 0);
-	assert_int_equal(set_weight(3, 0), REFUSAL_UNBALANCED);
-}
-
 TEST(no_proof)
 {
 	struct checkpoint_statement other = vote;
@@ -191,45 +174,21 @@ TEST(who_may_slash)
 	assert_int_equal(submit(), REFUSAL_ROLE);
 }
 
-/* ---- the state, and older releases ---- */
+/* ---- state root and snapshots ---- */
 
-/* The state root and snapshots have the weights only while one is not 1. So an
- * older release reads the snapshots of a network without weights. */
 TEST(root_and_snapshot)
 {
 	struct state *state = f->memory.state;
 	struct hash one = state_root(state);
 	struct state_memory copy;
 
-	assert_int_equal(snapshot_version(), 3);
 	weight_set(state, 2, 9);
 	struct hash nine = state_root(state);
 	assert_false(hash_equal(&nine, &one));
-	assert_int_equal(snapshot_version(), 6);
 	ledger_copy(&copy);
 	assert_int_equal(copy.state->nodes[2].weight, 9);
 	state_memory_close(&copy);
 	weight_set(state, 2, 1);
 	struct hash again = state_root(state);
 	assert_true(hash_equal(&again, &one));
-	assert_int_equal(snapshot_version(), 3);
-}
-
-/* Below version 7 of the rules, the ledger does what releases without this
- * operation do. That includes an authority with two keys: it is not asked for
- * its second one. */
-TEST(older_rules)
-{
-	f->genesis->rules = 6;
-	add_voters();
-	ledger_restart_two_keys();
-	state_set_chain(f->memory.state, CHAIN_BFT);
-	assert_int_equal(set_weight(0, 2), REFUSAL_MALFORMED);
-	assert_int_equal(weight_of(0), 1);
-	assert_int_equal(f->memory.state->approval_count, 0);
-	assert_int_equal(slash(1, 0, &vote), REFUSAL_MALFORMED);
-	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(3)->key;
-	add_slash(
-		&f->builder, 0, MESSAGE_CHECKPOINT, vote, &f->genesis->network);
-	assert_int_equal(submit(), REFUSAL_ROLE); /* node 3 is no party */
 }
