@@ -73,4 +73,11 @@ void policy_print_price(
 const char *policy_refusal_text(
 	const struct wallet *wallet, const struct perch_outcome *outcome);
 
+/* ---- verb_approve.c ---- */
+
+/* Write the transaction that agrees to a proposal. Return false if it needs a
+ * command of its own, or if its operations do not have its hash: the evaluator
+ * lacks some, or lies. */
+bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
+
 #endif

@@ -8,6 +8,8 @@
 #include "service/op_text.h"
 #include "service/output.h"
 
+static struct perch_tx copy; /* too large for the stack */
+
 static const char *text_of(char out[OP_TEXT_SIZE], const struct perch_op *op)
 {
 	return op_text(out, op->kind, view_of(op->body.data, op->body.size));
@@ -41,6 +43,18 @@ static void print_proposal(const struct wallet *wallet,
 			proposal->approvers[i].name,
 			perch_hex(hex, &proposal->approvers[i].key,
 				sizeof(struct perch_key)));
+
+	if (proposal_copy(&copy, proposal))
+		printf("  %s perch-wallet approve %s\n",
+			wallet_localize(wallet, "to agree:", "同意するには:"),
+			perch_hex(
+				hex, &proposal->hash, sizeof(proposal->hash)));
+	else
+		puts(wallet_localize(wallet,
+			"  to agree, run the same command as the first key did",
+			"  "
+			"同意するには、最初の鍵と同じコマンドを実行してくださ"
+			"い"));
 }
 
 static void json_proposal(
@@ -50,6 +64,7 @@ static void json_proposal(
 	json_object(json, NULL);
 	json_hex(
 		json, "hash", view_of(&proposal->hash, sizeof(proposal->hash)));
+	json_bool(json, "approvable", proposal_copy(&copy, proposal));
 	json_number(json, "until", proposal->until);
 	json_array(json, "approvers");
 	for (size_t i = 0; i < proposal->approvers_count; i++) {
@@ -112,9 +127,9 @@ const struct verb verb_proposals = {
 	.summary = "list the changes that wait for more authorities",
 	.doc = "List the changes that too few keys of the authority have "
 	       "signed so far (see set-approvals): what they are, who has "
-	       "agreed, and until when others can. To agree, run the same "
-	       "command as the first key did, with your own key, and with "
-	       "times as they are shown here. A key can begin two proposals: "
+	       "agreed, and until when others can. To agree, run the `approve` "
+	       "command that is shown here, with your own key. A key can begin "
+	       "two proposals: "
 	       "its third one drops its oldest.",
 	.examples = "  perch-wallet proposals --config authority.conf",
 	.run = run_verb,

@@ -21,15 +21,13 @@ const struct verb verb_set_approvals = {
 	.name = "set-approvals",
 	.group = GROUP_AUTHORITY,
 	.summary = "set how many authorities must agree",
-	.doc = "Set how many keys of the authority must sign a change that "
-	       "only the authority may make, like replace-key or set-node, and "
-	       "a rule or price that it sets for a port. "
-	       "One stolen key is then not enough for it. Each authority runs "
-	       "the same command with its own key, all within a day. The last "
-	       "one takes effect; those before are refused with the code "
-	       "approvals; `perch-wallet proposals` lists them. Closing a pad, "
-	       "revoking and cancelling still need "
-	       "one key.",
+	.doc = "Set how many keys of the authority must sign whatever it does, "
+	       "also close-pad, cancel and register-aircraft. One stolen key "
+	       "then changes nothing. The first key runs the command, which is "
+	       "refused with the code approvals. `perch-wallet proposals` "
+	       "lists it, and the other keys agree within a day, with "
+	       "`perch-wallet approve` or the same command. A port's "
+	       "controller still closes its pads alone.",
 	.examples = "  perch-wallet set-approvals --keys 2 --config "
 		    "authority.conf",
 	.settings = own,

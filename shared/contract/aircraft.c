@@ -109,20 +109,30 @@ void aircraft_register(struct state *state, struct view serial, uint32_t party)
 	if (index != TABLE_NONE &&
 		registration_at(state, index)->party == party)
 		return;
+
+	struct record_description kept;
+	bool keeps = state_aircraft_description(state, serial, &kept) &&
+		     kept.by_authority;
 	if (index != TABLE_NONE)
 		drop(state, index);
 	if (party == TABLE_NONE)
 		return;
+
 	name_set(&name, serial);
 	index = table_put(&state->registrations, &name);
 	CHECK(index != TABLE_NONE);
 	uint32_t *link = link_to(state, party, serial);
 	struct registration *self = registration_at(state, index);
 	self->mass = 0;
+	self->by_authority = false;
 	self->party = party;
 	self->next = *link;
 	set_u32(state, link, index);
 	mark_party(state, party);
+
+	kept.aircraft = serial;
+	if (keeps)
+		aircraft_describe(state, &kept);
 }
 
 bool state_aircraft_party(const struct state *state, struct view serial,
@@ -152,14 +162,15 @@ void aircraft_describe(
 	table_touch(&state->registrations, index);
 	self->aircraft_class = (uint8_t)description->aircraft_class;
 	self->mass = (uint32_t)description->mass;
+	self->by_authority = description->by_authority != 0;
 	mark_party(state, self->party);
 }
 
 static bool description_of(
 	const struct registration *self, struct record_description *out)
 {
-	*out = (struct record_description){
-		name_view(&self->serial), self->aircraft_class, self->mass};
+	*out = (struct record_description){name_view(&self->serial),
+		self->aircraft_class, self->mass, self->by_authority};
 	return self->mass != 0;
 }
 

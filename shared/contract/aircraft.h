@@ -14,7 +14,8 @@
 struct registration {
 	struct name serial;
 	uint8_t aircraft_class;
-	uint32_t mass; /* grams; 0: it has no description */
+	bool by_authority; /* the authority has signed class and mass */
+	uint32_t mass;     /* grams; 0: it has no description */
 	uint32_t party;
 	uint32_t next; /* the party's next one, or TABLE_NONE */
 };
@@ -34,7 +35,7 @@ bool aircraft_is_usable(
 /* Return how many aircraft a party has registered. */
 uint32_t aircraft_count(const struct state *state, uint32_t party);
 /* Register an aircraft for a party, which has room for it, instead of any other
- * one. TABLE_NONE: end its registration. */
+ * one. The authority's description stays. TABLE_NONE: end its registration. */
 void aircraft_register(struct state *state, struct view serial, uint32_t party);
 /* Set the class and the mass of a registered aircraft. */
 void aircraft_describe(

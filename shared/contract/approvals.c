@@ -54,23 +54,16 @@ struct hash approval_hash(const struct tx *tx)
 	return hash_end(&hasher);
 }
 
-/* True for the operations with which the authority overrules a port. */
-static bool sets_policy(uint64_t kind)
-{
-	return kind == OP_SET_PORT_RULE || kind == OP_SET_PRICE ||
-	       kind == OP_SET_LOCAL_TIME;
-}
-
-/* True if the transaction has an operation that only the authority may sign, or
- * one that sets a port's policy. An operation of later rules does not count: a
- * release that lacks it must do the same. */
+/* True if the authority may sign one of the operations. None is exempt: a key
+ * that can close pads or cancel reservations alone can stop the network. An
+ * operation of later rules does not count: a release that lacks it must do the
+ * same. */
 static bool needs_authority(const struct state *state, const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
-		if (kind != NULL &&
-			(kind->roles == 1u << ROLE_AUTHORITY ||
-				sets_policy(tx->ops[i].kind)) &&
+
+		if (kind != NULL && (kind->roles >> ROLE_AUTHORITY & 1) != 0 &&
 			kind->since <= state->rules.version)
 			return true;
 	}
@@ -160,7 +153,7 @@ enum refusal approvals_check(const struct op_context *context)
 		return REFUSAL_GRANTED;
 	const struct party *signer = state_party_at(state, context->party);
 	if (signer->role != ROLE_AUTHORITY)
-		return REFUSAL_GRANTED; /* run_op will refuse the signer */
+		return REFUSAL_GRANTED;
 	struct hash ops = approval_hash(tx);
 	touch(state);
 	drop_old(state, context->now);

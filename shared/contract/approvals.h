@@ -7,9 +7,9 @@
 
 #include "contract/internal.h"
 
-/* If only the authority may send this transaction, record which of its keys has
- * signed. GRANTED: the transaction can be executed now. APPROVALS: more keys
- * must sign the same operations. */
+/* If the authority has signed this transaction, record with which of its keys.
+ * GRANTED: the transaction can be executed now. APPROVALS: more keys must sign
+ * the same operations. */
 enum refusal approvals_check(const struct op_context *context);
 /* Return how many keys the authority has. */
 uint32_t authority_key_count(const struct state *state);

@@ -1,7 +1,8 @@
 /* contract/op_describe_aircraft.c -- `describe_aircraft`: say the class and the
  * mass of a registered aircraft.
  *
- * The ledger cannot weigh it. It records what the operator has signed.
+ * The ledger cannot weigh it. It records what the operator has signed, until
+ * the authority signs a description: only the authority changes that one.
  */
 #include "contract/aircraft.h"
 
@@ -12,14 +13,28 @@ enum refusal op_describe_aircraft_apply(
 {
 	struct state *state = context->state;
 	uint32_t owner = aircraft_registrant(state, op->aircraft);
+	bool by_authority =
+		state_party_at(state, context->party)->role == ROLE_AUTHORITY;
+	struct record_description old;
+
 	if (op->mass == 0)
 		return REFUSAL_MALFORMED;
 	if (owner == TABLE_NONE)
 		return REFUSAL_UNREGISTERED;
-	if (owner != context->party &&
-		state_party_at(state, context->party)->role != ROLE_AUTHORITY)
+	if (owner != context->party && !by_authority)
 		return REFUSAL_AIRCRAFT_TAKEN;
-	aircraft_describe(state, &(struct record_description){op->aircraft,
-					 op->aircraft_class, op->mass});
+
+	/* The operator may repeat the authority's values, without an effect. */
+	if (!by_authority &&
+		state_aircraft_description(state, op->aircraft, &old) &&
+		old.by_authority)
+		return old.aircraft_class == op->aircraft_class &&
+				       old.mass == op->mass
+			       ? REFUSAL_GRANTED
+			       : REFUSAL_AUTHORITY_MASS;
+
+	aircraft_describe(
+		state, &(struct record_description){op->aircraft,
+			       op->aircraft_class, op->mass, by_authority});
 	return REFUSAL_GRANTED;
 }

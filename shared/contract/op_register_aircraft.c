@@ -84,6 +84,7 @@ enum refusal op_register_aircraft_apply(
 {
 	struct state *state = context->state;
 	const struct party *signer = state_party_at(state, context->party);
+	struct record_description kind;
 	uint32_t party;
 
 	enum refusal code = find_party(state, op, &party);
@@ -94,6 +95,12 @@ enum refusal op_register_aircraft_apply(
 			return REFUSAL_ROLE;
 		if (!aircraft_is_free(state, op->aircraft, context->party))
 			return REFUSAL_AIRCRAFT_TAKEN;
+		/* A new registration would let it sign another mass. */
+		if (party == TABLE_NONE &&
+			state_aircraft_description(
+				state, op->aircraft, &kind) &&
+			kind.by_authority)
+			return REFUSAL_AUTHORITY_MASS;
 	}
 	if (party != TABLE_NONE &&
 		aircraft_registrant(state, op->aircraft) != party &&

@@ -1,6 +1,6 @@
 /* contract/op_set_approvals.c -- `set_approvals`: set how many keys must sign.
  *
- * Operations that only the authority may sign then need that many of its keys.
+ * Each operation that the authority signs then needs that many of its keys.
  * A number above that of the existing keys is refused, because nothing could be
  * changed after that.
  */

@@ -42,9 +42,11 @@ static void add_number(struct op_line *line, const struct schema_member *member)
 	if (strcmp(member->type, "utc_offset") == 0) {
 		add(line, " %s=%+dmin", member->name, (int)value - OFFSET_UTC);
 	} else if (strcmp(member->type, "time") == 0 && value >= DATE_MIN) {
-		strftime(
-			date, sizeof(date), "%FT%TZ", gmtime_r(&seconds, &utc));
+		strftime(date, sizeof(date), "%FT%T", gmtime_r(&seconds, &utc));
 		add(line, " %s=%s", member->name, date);
+		if (value % 1000 != 0)
+			add(line, ".%03u", (unsigned)(value % 1000));
+		add(line, "Z");
 	} else if (value != 0 || strcmp(member->type, "time") != 0) {
 		add(line, " %s=%" PRIu64, member->name, value);
 	}

@@ -66,6 +66,7 @@ struct naive {
 		char aircraft[33];
 		struct key owner;
 		uint64_t aircraft_class, mass; /* mass 0: no description */
+		bool by_authority;
 	} registrations[NAIVE_AIRCRAFT];
 	size_t tx_count; /* transactions in this block; set by the test */
 	size_t freed_count;

@@ -108,8 +108,14 @@ enum refusal naive_register_aircraft(
 	if (!is_authority &&
 		(old != NULL ? !key_equal(&old->owner, signer) : others > 0))
 		return REFUSAL_AIRCRAFT_TAKEN;
-	if (old != NULL && key_equal(&old->owner, &new.owner))
+	if (!is_authority && op.party.size == 0 && old != NULL &&
+		old->by_authority)
+		return REFUSAL_AUTHORITY_MASS;
+	if (old != NULL &&
+		(key_equal(&old->owner, &new.owner) || old->by_authority)) {
+		old->owner = new.owner;
 		new = *old; /* the description stays */
+	}
 	if (old != NULL)
 		*old = naive->registrations[--naive->registration_count];
 	if (op.party.size == 0)
@@ -141,6 +147,12 @@ enum refusal naive_describe_aircraft(
 	if (context->signer->role != ROLE_AUTHORITY &&
 		!key_equal(&own->owner, &context->tx->wallet))
 		return REFUSAL_AIRCRAFT_TAKEN;
+	if (context->signer->role == ROLE_AUTHORITY)
+		own->by_authority = true;
+	else if (own->by_authority &&
+		 (own->mass != op.mass ||
+			 own->aircraft_class != op.aircraft_class))
+		return REFUSAL_AUTHORITY_MASS;
 	own->aircraft_class = op.aircraft_class;
 	own->mass = op.mass;
 	return REFUSAL_GRANTED;
@@ -153,6 +165,8 @@ static bool description_differs(struct naive *naive, const struct state *state,
 	if (!state_aircraft_description(state, view_text(own->aircraft), &got))
 		return naive_differs(naive, "a described mass", own->mass, 0);
 	return naive_differs(naive, "mass", own->mass, got.mass) ||
+	       naive_differs(naive, "signer of the mass", own->by_authority,
+		       got.by_authority) ||
 	       naive_differs(
 		       naive, "class", own->aircraft_class, got.aircraft_class);
 }

@@ -239,6 +239,35 @@ def votes(c):
     expect(c.wallet("naha", *rule, code=1)["code"] == "authority_rule", "port")
 
 
+def proposed(c, *command):
+    """Let the first key sign. Return the proposal."""
+    expect(c.wallet("authority", *command, code=1)["code"] == "approvals",
+           command)
+    one, = c.wallet("bob", "proposals")["proposals"]
+    return one
+
+
+def every_command_needs_votes(c):
+    """The second key agrees by the hash, or with the time that is shown."""
+    pad = "--port", "haneda", "--pad", "A"
+    made = c.wallet("alice", "reserve", *pad, "--from", "+5h")
+    close = "close-pad", *pad, "--reason", "ice", "--until"
+    for command in (("cancel", made["receipts"][0]["reservation"]),
+                    (*close, "+3h"), ("open-pad", *pad),
+                    ("register-aircraft", "JA01", "--party", c.public_key("bob"),
+                     "--class", 2, "--mass", "30kg")):
+        one = proposed(c, *command)
+        expect("approve " + one["hash"] in text(c, "bob", "proposals"), one)
+        c.wallet("second", "approve", one["hash"])
+        c.wallet("second", "approve", one["hash"], code=1)
+    expect(c.wallet("bob", "register-aircraft", "JA01", "--class", 2, "--mass",
+                    "1kg", code=1)["code"] == "authority_mass", "a lower mass")
+
+    shown = proposed(c, *close, "+3h")["ops"][0]
+    c.wallet("second", *close, shown.split("until=")[1].split()[0])
+
+
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
-        main(curfew, summer_time, prices, examples, votes, arguments=[cluster])
+        main(curfew, summer_time, prices, examples, votes,
+             every_command_needs_votes, arguments=[cluster])

@@ -238,9 +238,6 @@ TEST(one_key_changes_nothing)
 	assert_false(is_party(alice));
 	assert_true(is_party(&fresh));
 	assert_sound();
-	/* Closing a pad is urgent, so one key is enough. */
-	assert_int_equal(close_pad(AUTHORITY, "east", "a", 0, 0, "ice"), 0);
-	assert_false(pad_at("east", 0).closed_until == 0);
 
 	assert_int_equal(set_approvals(AUTHORITY, 3), REFUSAL_APPROVALS);
 	assert_int_equal(set_approvals(AUTHORITY_2, 3), REFUSAL_TOO_FEW_KEYS);
@@ -248,6 +245,48 @@ TEST(one_key_changes_nothing)
 	assert_int_equal(set_approvals(AUTHORITY, 1), 0);
 	assert_int_equal(replace_key(&fresh, alice), 0);
 	assert_true(is_party(alice));
+	assert_sound();
+}
+
+/* The body does not matter: a transaction waits before its operations are read.
+ */
+TEST(every_operation_of_the_authority_needs_its_keys)
+{
+	ledger_restart_two_keys();
+
+	for (unsigned number = 1; number <= OP_LAST; number++) {
+		const struct op_kind *kind = op_find(number);
+
+		if (kind == NULL || (kind->roles >> ROLE_AUTHORITY & 1) == 0)
+			continue;
+		struct tx_builder *builder = new_tx(AUTHORITY, TX_MODE_EACH);
+		ADD_OP(builder, op_set_approvals,
+			&(struct op_set_approvals){1});
+		builder->tx.ops[0].kind = number;
+		assert_int_equal(submit(), REFUSAL_APPROVALS);
+	}
+}
+
+static uint64_t close_for_ever(enum who who)
+{
+	struct op_close_pad op = {.port = view_text("east"),
+		.pad = view_text("a"),
+		.reason = view_text("ice")};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_close_pad, &op);
+	return submit_authority_op();
+}
+
+TEST(one_key_closes_no_pad)
+{
+	ledger_restart_two_keys();
+	assert_int_equal(close_for_ever(AUTHORITY), REFUSAL_APPROVALS);
+	assert_true(pad_at("east", 0).closed_until == 0);
+	assert_int_equal(close_for_ever(AUTHORITY_2), 0);
+	assert_false(pad_at("east", 0).closed_until == 0);
+
+	/* The port's own controller needs nobody's vote. */
+	assert_int_equal(close_pad(TOWER, "east", "b", 0, 0, "ice"), 0);
 	assert_sound();
 }
 

@@ -261,11 +261,50 @@ TEST(an_unknown_aircraft_is_not_light)
 	assert_int_equal(describe_aircraft(AUTHORITY, "X1", 2, 25001), 0);
 	assert_int_equal(reserve_as(ALICE, &op), REFUSED);
 	assert_int_equal(refusal().free_count, 0);
-	assert_int_equal(describe_aircraft(ALICE, "X1", 2, 25000), 0);
+	assert_int_equal(describe_aircraft(AUTHORITY, "X1", 2, 25000), 0);
 	assert_int_equal(reserve_as(ALICE, &op), 0);
-	assert_int_equal(register_aircraft(AUTHORITY, "X1", BOB), 0);
-	assert_int_equal(reserve_as(BOB, &op), REFUSED);
 	reload();
+}
+
+static uint64_t mass_of(const char *aircraft)
+{
+	struct record_description kind;
+
+	return state_aircraft_description(
+		       f->memory.state, view_text(aircraft), &kind)
+		       ? kind.mass
+		       : 0;
+}
+
+TEST(only_the_authority_changes_the_mass_that_it_has_signed)
+{
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	assert_int_equal(describe_aircraft(ALICE, "X1", 2, 900), 0);
+	assert_int_equal(describe_aircraft(AUTHORITY, "X1", 2, 30000), 0);
+	assert_int_equal(describe_aircraft(ALICE, "X1", 2, 30000), 0);
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	reload();
+
+	assert_int_equal(
+		describe_aircraft(ALICE, "X1", 2, 900), REFUSAL_AUTHORITY_MASS);
+	assert_int_equal(describe_aircraft(ALICE, "X1", 1, 30000),
+		REFUSAL_AUTHORITY_MASS);
+	assert_int_equal(
+		register_aircraft(ALICE, "X1", NOBODY), REFUSAL_AUTHORITY_MASS);
+
+	/* A sale does not change the mass. */
+	assert_int_equal(register_aircraft(AUTHORITY, "X1", BOB), 0);
+	assert_int_equal(
+		describe_aircraft(BOB, "X1", 2, 900), REFUSAL_AUTHORITY_MASS);
+	assert_int_equal(mass_of("X1"), 30000);
+	reload();
+
+	/* An operator's own description does not pass to another one. */
+	assert_int_equal(register_aircraft(AUTHORITY, "X1", NOBODY), 0);
+	assert_int_equal(register_aircraft(BOB, "X1", BOB), 0);
+	assert_int_equal(describe_aircraft(BOB, "X1", 2, 900), 0);
+	assert_int_equal(register_aircraft(AUTHORITY, "X1", ALICE), 0);
+	assert_int_equal(mass_of("X1"), 0);
 }
 
 TEST(wind_decides_about_the_clearance)

@@ -140,6 +140,11 @@ UNUSED static void refuse_policies(void)
 	assert_int_equal(register_aircraft(BOB, "X9", BOB), 0);
 	assert_int_equal(
 		describe_aircraft(ALICE, "X9", 1, 1), REFUSAL_AIRCRAFT_TAKEN);
+	assert_int_equal(describe_aircraft(AUTHORITY, "X9", 1, 2), 0);
+	assert_int_equal(
+		describe_aircraft(BOB, "X9", 1, 1), REFUSAL_AUTHORITY_MASS);
+	assert_int_equal(
+		register_aircraft(BOB, "X9", NOBODY), REFUSAL_AUTHORITY_MASS);
 	assert_int_equal(reserve(ALICE, "east", "a", WEDNESDAY, WEDNESDAY + 1),
 		REFUSAL_PORT_RULE);
 }

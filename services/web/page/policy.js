@@ -27,9 +27,12 @@ async function getForbidden(port) {
 const changesTimes = (op) => op.code === "granted" &&
   ["set_port_rule", "set_local_time"].includes(op.kind);
 
-// A proposal ends when its operations are executed, or a key is replaced.
-const mayEndProposal = (op) => op.reservation === null && !op.start &&
-  op.kind !== "report_weather";
+// Any operation of the authority may end a proposal. These frequent ones are
+// never the authority's.
+const OF_OTHERS = ["reserve", "reservation", "amend", "extend", "confirm",
+  "request_clearance", "clear", "departed", "landed", "vacated",
+  "report_weather"];
+const mayEndProposal = (op) => !OF_OTHERS.includes(op.kind);
 
 // onEvent(type, data): a `forbidden` or `proposals` event for model.js. Return
 // a function that takes the events of stream.js.
