@@ -269,11 +269,17 @@ foreach(lie false_timetable:evaluator:timetable_write
 	target_link_options(perch-${name} PRIVATE -Wl,--wrap=${function})
 endforeach()
 
-# A node that supports only version 1 of the ledger's rules, to test a rolling
-# upgrade.
-add_executable(perch-older_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
-target_compile_definitions(perch-older_node PRIVATE PERCH_RULES_SUPPORTED=1)
-target_link_libraries(perch-older_node perch_node)
+# A later release, with a version 2 of the ledger's rules that only tests have.
+add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/later/rules.c)
+target_link_libraries(perch_later PUBLIC perch_contract)
+target_link_options(perch_later INTERFACE
+	-Wl,--wrap=rules_supported,--wrap=op_find,--wrap=op_apply)
+target_link_libraries(unit_later_rules perch_later)
+add_executable(perch-later_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
+target_link_libraries(perch-later_node perch_later perch_node)
+add_executable(perch-later_contract
+	${CMAKE_SOURCE_DIR}/services/evaluator/main.c)
+target_link_libraries(perch-later_contract perch_later perch_evaluator)
 
 # Programs that measure or load a cluster, for the scripts in run/ and for
 # people.

@@ -1,9 +1,9 @@
 /* controller/rule_reader.h -- finds out whether a rule of the port reads the
  * weather.
  *
- * Only then does the controller report the weather: a ledger with rules before
- * version 13 has no such operation. The evaluator is asked at the start, and
- * after each block that changes a rule.
+ * Only then does the controller report the weather: other reports would only
+ * fill blocks. The evaluator is asked at the start, and after each block that
+ * changes a rule.
  */
 #ifndef PERCH_CONTROLLER_RULE_READER_H
 #define PERCH_CONTROLLER_RULE_READER_H

@@ -338,23 +338,20 @@ void links_flush(struct links *links)
 /* Optional texts in a hello message. Older releases ignore them. */
 #define CLOCK_FEATURE "clock-"
 #define RECOVERS_FEATURE "recovers"
-#define RULES_FEATURE "rules-"
 
 static void send_hello(struct links *links)
 {
-	char clock[33], rules[33];
+	char clock[33];
 	struct hello hello = {
 		.protocol = PROTOCOL_VERSION,
 		.release = view_text(PERCH_RELEASE),
 		.network = links->network,
 		.key = links->self->key,
-		.features_count = 2,
+		.features_count = 1,
 	};
 	snprintf(clock, sizeof(clock), CLOCK_FEATURE "%lld",
 		(long long)clock_wall());
-	snprintf(rules, sizeof(rules), RULES_FEATURE "%u", links->rules);
 	hello.features[0] = view_text(clock);
-	hello.features[1] = view_text(rules);
 	if (links->recovers)
 		hello.features[hello.features_count++] =
 			view_text(RECOVERS_FEATURE);
@@ -368,16 +365,13 @@ static void send_hello(struct links *links)
 
 void links_read_features(struct peer *peer, const struct hello *hello)
 {
-	size_t begin = strlen(CLOCK_FEATURE), rules = strlen(RULES_FEATURE);
+	size_t begin = strlen(CLOCK_FEATURE);
 	peer->recovers = false;
-	peer->rules = 0;
 	for (size_t i = 0; i < hello->features_count; i++) {
 		char text[33] = "", *end;
 		const struct view *feature = &hello->features[i];
 		memcpy(text, feature->data, feature->size);
 		peer->recovers |= strcmp(text, RECOVERS_FEATURE) == 0;
-		if (strncmp(text, RULES_FEATURE, rules) == 0)
-			peer->rules = (uint8_t)strtoul(text + rules, NULL, 10);
 		if (strncmp(text, CLOCK_FEATURE, begin) != 0)
 			continue;
 		long long theirs = strtoll(text + begin, &end, 10);

@@ -88,7 +88,6 @@ struct peer {
 	bool recovers;    /* the peer must recover, or sent no hello yet */
 	uint32_t forged;  /* transactions with false signatures from it */
 	uint64_t dropped; /* messages dropped: not connected, or queue full */
-	uint8_t rules;    /* newest rules that the peer supports; 0: unknown */
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
 	/* Newest signature from this peer; height 0: none. */
 	struct signed_checkpoint last_signed;
@@ -113,7 +112,6 @@ struct links {
 	bool joining;       /* this node is not in its own ledger */
 	bool standby;       /* this node has no vote in its ledger */
 	bool recovers;      /* this node lost the record of its votes */
-	uint8_t rules;      /* newest rules version that this node supports */
 	bool has_nearest;
 	struct key nearest;
 	/* When to measure the round-trip times next, and when the current
@@ -126,8 +124,7 @@ struct links {
  * clocks, in ms; negative if it is behind. 0 if too few voters have sent their
  * time. */
 time_ms links_clock_ahead(const struct links *links, time_ms now);
-/* Read from a peer's hello its clock, the version of the rules that it
- * supports, and whether it must recover. */
+/* Read from a peer's hello its clock, and whether it must recover. */
 void links_read_features(struct peer *peer, const struct hello *hello);
 
 void links_init(struct links *links, struct bus *bus,

@@ -21,12 +21,6 @@
 #include "service/process.h"
 #include "store/backup.h"
 
-/* Newest version of the ledger's rules that this node supports. A test
- * overrides it to build a node that acts like an older release. */
-#ifndef PERCH_RULES_SUPPORTED
-#define PERCH_RULES_SUPPORTED RULES_SUPPORTED
-#endif
-
 static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
 		true},
@@ -305,7 +299,6 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 		.finder = &node->finder,
 		.first = node->chain_count == 0 ? NULL : node->chains[0].runner,
 		.mesh = is_mesh(),
-		.rules = PERCH_RULES_SUPPORTED,
 		.etcd = read_etcd(engine),
 		.mine = read_mine(),
 		.miners = options_number(

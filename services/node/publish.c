@@ -287,7 +287,7 @@ static void put_rules(struct node_chain *chain, struct chain_status *status)
 	const struct state *state = runner_ledger(chain->runner);
 	struct rules rules = state_rules(state);
 	put_number(status, "rules", rules.version);
-	put_number(status, "rules_known", runner_rules(chain->runner));
+	put_number(status, "rules_known", rules_supported());
 	put_number(status, "rules_said",
 		state_node_rules(state, &chain->node->self->key));
 	put_number(status, "rules_next", rules.next);

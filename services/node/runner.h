@@ -39,7 +39,6 @@ struct runner_config {
 	 * closed first. NULL: this is the only or the first chain. */
 	struct runner *first;
 	bool mesh;
-	uint8_t rules; /* newest supported rules version; 0: RULES_SUPPORTED */
 	/* Settings of an engine that mines: */
 	enum replica_mine mine;
 	size_t miners; /* threads, at most MINER_THREADS_MAX */
@@ -130,8 +129,6 @@ MUST_CHECK enum err runner_add_block(struct runner *runner, uint64_t height,
 	struct view certificate, uint8_t out[CERTIFIED_BYTES_MAX],
 	size_t *size);
 
-/* Return the newest version of the ledger's rules that this node supports. */
-uint8_t runner_rules(const struct runner *runner);
 /* True if this node's ledger lists it as a member, and the other members do not
  * refuse it. */
 bool runner_is_member(const struct runner *runner);

@@ -78,8 +78,6 @@ void runner_finalise(struct runner *runner, const struct output *output)
 	if (!is_old)
 		index_block(runner, output->height, output->block.bytes,
 			&output->block.hash);
-	if (output->moves != NULL && output->moves->wants_rules_report)
-		runner->reports.rules_asked = true;
 	runner->handled_final = output->height;
 }
 

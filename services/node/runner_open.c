@@ -98,7 +98,6 @@ static enum err open_replica(struct runner *runner, char why[300])
 		.final_height = find_final_height(runner),
 		.must_recover = block_log_must_recover(runner->log),
 		.restored = block_log_restored(runner->log),
-		.rules = runner_rules(runner),
 		.record = view_of(
 			record, block_log_load_vote(runner->log, record)),
 	};
@@ -373,6 +372,14 @@ static enum err try_state(struct runner *runner, bool *repaired, char why[300])
 	if (err != ERR_OK)
 		return err;
 	err = restore_snapshot(runner);
+	if (err == ERR_VERSION) {
+		snprintf(why, 300,
+			"the snapshot in %.120s has the format of another "
+			"release; run that release, or start with an empty "
+			"directory",
+			runner->config.directory);
+		return err;
+	}
 	if (err != ERR_OK && block_log_base(runner->log) > 0) {
 		clear_log(runner, why);
 		*repaired = true;
@@ -479,7 +486,6 @@ enum err runner_open(
 	runner->links = &runner->own_links;
 	links_init(runner->links, config->bus, config->self,
 		&config->genesis->network, config->finder);
-	runner->links->rules = runner_rules(runner);
 	if (config->first != NULL) {
 		CHECK(config->first->second == NULL);
 		runner->links = config->first->links;

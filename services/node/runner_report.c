@@ -1,10 +1,7 @@
 /* node/runner_report.c -- a node's own reports on the ledger.
  *
- * A node announces its rules when the authority wants to introduce newer rules,
- * or when another node has made an announcement. An announcement is an
- * operation that older releases would execute differently. So a node first
- * waits until the hello of every other member shows that it supports
- * announcements. After that, no node can go back to such an old release.
+ * A node announces which rules its release supports as soon as they are later
+ * than those in force, and again after a downgrade.
  */
 #include "runner_state.h"
 #include "runner_verify.h"
@@ -29,37 +26,15 @@ enum {
 	SLASH_AGAIN_MS = 5000,
 };
 
-uint8_t runner_rules(const struct runner *runner)
-{
-	return runner->config.rules != 0 ? runner->config.rules
-					 : RULES_SUPPORTED;
-}
-
-static bool all_support(const struct runner *runner, time_ms now)
-{
-	const struct state *state = runner_ledger(runner);
-	for (size_t i = 0; i < state_node_count(state); i++) {
-		struct record_node node;
-		state_node_at(state, i, &node);
-		const struct peer *peer = links_find(runner->links, &node.key);
-		if (!key_equal(&node.key, &runner->config.self->key) &&
-			(peer == NULL || peer->rules == 0 ||
-				!links_is_up(peer, now)))
-			return false;
-	}
-	return true;
-}
-
-/* True if this node must announce which rules it supports: announcements have
- * begun, and the ledger has another version for it. A lower version matters
- * only if this release supports newer rules than those in force. */
+/* True if this node must announce which rules it supports: the ledger has
+ * another version for it. A lower version matters only if this release supports
+ * newer rules than those in force. */
 static bool must_announce(const struct runner *runner)
 {
 	const struct state *state = runner_ledger(runner);
-	uint8_t supported = runner_rules(runner);
+	uint8_t supported = rules_supported();
 	uint8_t announced = state_node_rules(state, &runner->config.self->key);
-	return (runner->reports.rules_asked || state_rules_reported(state)) &&
-	       announced != supported &&
+	return announced != supported &&
 	       (supported > state_rules(state).version ||
 		       announced > supported);
 }
@@ -87,7 +62,7 @@ static bool submit(
 static void announce(struct runner *runner, time_ms now)
 {
 	uint8_t bytes[OP_KNOW_RULES_BYTES_MAX];
-	struct op_know_rules op = {.version = runner_rules(runner)};
+	struct op_know_rules op = {.version = rules_supported()};
 	size_t size = op_know_rules_encode(bytes, sizeof(bytes), &op);
 	/* Without success, this is repeated after CHECK_MS. */
 	if (submit(runner, OP_KNOW_RULES, view_of(bytes, size)))
@@ -97,7 +72,7 @@ static void announce(struct runner *runner, time_ms now)
 static void warn(struct runner *runner, time_ms now)
 {
 	struct rules rules = state_rules(runner_ledger(runner));
-	if (rules.next <= runner_rules(runner) ||
+	if (rules.next <= rules_supported() ||
 		now < runner->reports.rules_warn_at)
 		return;
 	runner->reports.rules_warn_at = now + WARN_MS;
@@ -106,7 +81,7 @@ static void warn(struct runner *runner, time_ms now)
 		"and this release knows %u. This node stops then. Install a "
 		"newer release before",
 		(unsigned long long)rules.height, rules.next,
-		runner_rules(runner));
+		rules_supported());
 }
 
 /* Return the engines that this node can run, as the ledger stores them: the sum
@@ -193,7 +168,7 @@ void runner_rules_work(struct runner *runner, time_ms now)
 	runner->reports.rules_at = now + CHECK_MS;
 	warn(runner, now);
 	if (must_announce(runner) && runner_is_member(runner) &&
-		!runner->recovers && all_support(runner, now))
+		!runner->recovers)
 		announce(runner, now);
 }
 

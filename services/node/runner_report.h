@@ -20,8 +20,7 @@ struct slash {
 
 /* When this node reports, and what it has logged. */
 struct reports {
-	bool rules_asked; /* the authority asks which rules nodes support */
-	time_ms rules_at; /* next check of the rules */
+	time_ms rules_at;        /* next check of the rules */
 	time_ms rules_warn_at;   /* next warning about newer rules */
 	time_ms far_since;       /* when the other voters were last near */
 	time_ms far_warn_at;     /* next warning that they are far away */

@@ -23,7 +23,7 @@ static const struct setting own[] = {
 		"(north) share an approach"},
 	{"at", "LAT,LON",
 		"port: latitude and longitude in degrees, like "
-		"35.5494,139.7798, for maps; needs rules 6"},
+		"35.5494,139.7798, for maps"},
 	{"lead", "TIME",
 		"port: how long before its start a slot must be reserved "
 		"(default: 0s)",

@@ -10,7 +10,7 @@ static const struct setting own[] = {
 		"of one group share an approach"},
 	{"at", "LAT,LON",
 		"latitude and longitude in degrees, like 35.5494,139.7798, for "
-		"maps; needs rules 6"},
+		"maps"},
 	{"lead", "TIME", "how long before its start a slot must be reserved"},
 	{"before", "TIME", "time that a pad stays free before a reservation"},
 	{"after", "TIME", "time that a pad stays free after a reservation"},

@@ -20,11 +20,18 @@ static const struct setting own[] = {
 	{0},
 };
 
+/* True if the node supports this version, and has reported that on the ledger.
+ * It reports no version that is in force already. */
+static bool is_ready(const struct perch_chain_status *chain, uint64_t version)
+{
+	return perch_status_number(chain, "rules_known") >= version &&
+	       (perch_status_number(chain, "rules_said") >= version ||
+		       perch_status_number(chain, "rules") >= version);
+}
+
 /* Return the name of a node that does not answer, or that supports only older
- * versions; NULL: there is none. `number`: name of the status value that has
- * the node's version, like "rules_known". */
-static const char *find_outdated_node(
-	struct wallet *wallet, const char *number, uint64_t version)
+ * versions; NULL: there is none. */
+static const char *find_outdated_node(struct wallet *wallet, uint64_t version)
 {
 	const struct perch_network *network = wallet->network;
 
@@ -32,8 +39,7 @@ static const char *find_outdated_node(
 		const struct perch_chain_status *chain =
 			lookup_status(wallet, i);
 
-		if (chain == NULL ||
-			perch_status_number(chain, number) < version)
+		if (chain == NULL || !is_ready(chain, version))
 			return network->nodes[i].name;
 	}
 	return NULL;
@@ -41,33 +47,18 @@ static const char *find_outdated_node(
 
 /* Wait until every node supports this version of the rules, or the time is up.
  * Return NULL, or the name of a node that does not support it. */
-static const char *wait_for_all(struct wallet *wallet, const char *number,
-	uint64_t version, int64_t until)
+static const char *wait_for_all(
+	struct wallet *wallet, uint64_t version, int64_t until)
 {
 	struct perch_event event;
 	const char *name;
 
 	perch_set_timeout(wallet->client, STATUS_MS);
-	while ((name = find_outdated_node(wallet, number, version)) != NULL &&
+	while ((name = find_outdated_node(wallet, version)) != NULL &&
 		perch_now() < until)
 		perch_next(wallet->client, &event, RETRY_MS);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	return name;
-}
-
-/* Make the nodes write to the ledger which rules they support. They do so when
- * they execute the first set_rules transaction, which is itself refused. */
-static bool ask_nodes(struct wallet *wallet, uint64_t version)
-{
-	struct perch_event event;
-	struct perch_tx tx;
-	uint64_t request;
-
-	perch_tx_start(&tx, PERCH_ALL);
-	return perch_tx_set_rules(&tx, (unsigned)version, 1) == PERCH_OK &&
-	       perch_submit(wallet->client, &tx, PERCH_FINAL, &request) ==
-		       PERCH_OK &&
-	       wallet_wait(wallet, request, &event);
 }
 
 /* Wait until every node supports these rules, at most for --timeout. Return 0,
@@ -76,14 +67,8 @@ static int wait_until_ready(struct wallet *wallet, uint64_t version)
 {
 	int64_t until = perch_now() + wallet->timeout_ms;
 	char reason[PERCH_WHY_MAX];
-	const char *name = wait_for_all(wallet, "rules_known", version, until);
+	const char *name = wait_for_all(wallet, version, until);
 
-	if (name == NULL &&
-		find_outdated_node(wallet, "rules_said", version) != NULL) {
-		if (!ask_nodes(wallet, version))
-			return EXIT_UNKNOWN;
-		name = wait_for_all(wallet, "rules_said", version, until);
-	}
 	if (name == NULL)
 		return 0;
 	snprintf(reason, sizeof(reason),

@@ -199,12 +199,13 @@ static bool read_perch_item(
 		out->observers_anyone = true;
 	else if (streq(name, "liars") && is_number(text, 1))
 		out->liars = (uint32_t)strtoul(text, NULL, 10);
-	else if (streq(name, "rules") && is_number(text, 2))
+	else if (streq(name, "rules") && is_number(text, 2) &&
+		 strtoul(text, NULL, 10) > 0)
 		out->rules = (uint8_t)strtoul(text, NULL, 10);
 	else if (!streq(name, "observers") || !streq(text, "enrolled"))
 		return refuse(reader,
 			"expected name, time, observers (anyone or enrolled), "
-			"liars (0 to 5) or rules");
+			"liars (0 to 5) or rules (from 1 on)");
 	return true;
 }
 
@@ -215,7 +216,7 @@ static bool read_perch(struct genesis_reader *reader, zconfig_t *section)
 		return false;
 	if (out->name[0] == '\0' || out->time == 0)
 		return refuse(reader, "name and time are needed");
-	return out->rules <= RULES_SUPPORTED ||
+	return out->rules <= rules_supported() ||
 	       refuse_below(reader, "rules",
 		       "this release lacks these rules; remove the line for a "
 		       "new network, or change the release");

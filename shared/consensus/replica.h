@@ -39,7 +39,6 @@ struct replica_config {
 	struct restored restored;
 	/* The newest record of an OUTPUT_SAVE, or empty. It is copied. */
 	struct view record;
-	uint8_t rules; /* newest contract rules to run; 0: RULES_SUPPORTED */
 	bool mesh; /* send transactions to all members, not only the leader */
 	enum replica_mine mine; /* when to mine, if the engine mines */
 };

@@ -150,7 +150,6 @@ static struct moves *clear_moves(
 		reported->moves = NULL;
 	heights[slot] = height;
 	moves->count = moves->lost = 0;
-	moves->wants_rules_report = false;
 	return moves;
 }
 

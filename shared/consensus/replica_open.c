@@ -124,8 +124,6 @@ enum err replica_init(
 	at += align(limits->snapshot_bytes_max);
 	replica->chain = chain_init(
 		at, replica->state, config->genesis, config->engine->chain);
-	if (config->rules != 0)
-		chain_limit_rules(replica->chain, config->rules);
 	at += align(chain_bytes());
 	replica->certify = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));

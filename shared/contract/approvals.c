@@ -176,7 +176,7 @@ enum refusal approvals_check(const struct op_context *context)
 void state_proposals(
 	const struct state *state, time_ms now, struct proposals *out)
 {
-	out->needed = state->approvals_needed > 1 ? state->approvals_needed : 1;
+	out->needed = state->approvals_needed;
 	out->waiting_count = 0;
 	for (uint32_t i = 0; i < state->approval_count; i++) {
 		struct approval approval = state->approvals[i];
@@ -200,16 +200,10 @@ void state_proposals(
 
 /* ---- state root and snapshots ---- */
 
-bool approvals_are_used(const struct state *state)
-{
-	return state->approvals_needed > 1 || state->approval_count > 0;
-}
-
 void record_of_approvals(
 	const struct state *state, struct record_approvals *out)
 {
-	/* 1 means the same as 0, and a state has only one valid snapshot. */
-	out->needed = approvals_are_used(state) ? state->approvals_needed : 0;
+	out->needed = state->approvals_needed;
 	out->waiting_count = state->approval_count;
 	for (uint32_t i = 0; i < state->approval_count; i++) {
 		const struct approval *approval = &state->approvals[i];
@@ -226,6 +220,9 @@ void record_of_approvals(
 enum err state_add_approvals(
 	struct state *state, const struct record_approvals *record)
 {
+	if (record->needed == 0)
+		return ERR_ENCODING;
+
 	state->approvals_needed = (uint32_t)record->needed;
 	state->approval_count = (uint32_t)record->waiting_count;
 	for (size_t i = 0; i < record->waiting_count; i++) {

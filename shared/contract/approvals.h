@@ -14,9 +14,6 @@ enum refusal approvals_check(const struct op_context *context);
 /* Return how many keys the authority has. */
 uint32_t authority_key_count(const struct state *state);
 
-/* True if several keys of the authority must sign. Only then do the state root
- * and snapshots include approvals. */
-bool approvals_are_used(const struct state *state);
 void record_of_approvals(
 	const struct state *state, struct record_approvals *out);
 MUST_CHECK enum err state_add_approvals(

@@ -31,7 +31,6 @@ struct chain {
 	struct state *state;
 	const struct genesis *genesis;
 	uint8_t number;
-	uint8_t rules; /* latest supported version of the rules */
 	struct chain_tip tip;
 	uint64_t base; /* blocks up to this height cannot be reverted */
 	struct undo_point undo_points[UNDO_POINTS_MAX];
@@ -57,7 +56,6 @@ struct chain *chain_init(void *memory, struct state *state,
 	chain->genesis = genesis;
 	chain->number = number;
 	state_set_chain(state, number);
-	chain->rules = RULES_SUPPORTED;
 	chain_reset(chain, (struct chain_tip){
 				   .height = 0,
 				   .hash = genesis->network,
@@ -74,15 +72,10 @@ void chain_reset(struct chain *chain, struct chain_tip tip)
 	chain->base = tip.height;
 }
 
-void chain_limit_rules(struct chain *chain, uint8_t rules)
-{
-	chain->rules = rules;
-}
-
 bool chain_supports_next(const struct chain *chain)
 {
 	return state_rules_at(chain->state, chain->tip.height + 1) <=
-	       chain->rules;
+	       rules_supported();
 }
 
 struct chain_tip chain_tip(const struct chain *chain)

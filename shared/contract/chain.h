@@ -31,9 +31,6 @@ size_t chain_bytes(void);
 struct chain *chain_init(void *memory, struct state *state,
 	const struct genesis *genesis, uint8_t number);
 
-/* Make the chain support rules only up to this version, like an older
- * release. */
-void chain_limit_rules(struct chain *chain, uint8_t rules);
 /* False if the next block follows rules that this release does not support.
  * Only a newer release can continue then. */
 bool chain_supports_next(const struct chain *chain);

@@ -48,7 +48,6 @@ enum { MOVES_MAX = 2048 };
 struct moves {
 	size_t count;
 	size_t lost;
-	bool wants_rules_report; /* nodes must report the rules they support */
 	struct move items[MOVES_MAX];
 };
 

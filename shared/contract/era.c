@@ -88,15 +88,6 @@ uint8_t state_node_engines(const struct state *state, const struct key *key)
 
 /* ---- state root and snapshots ---- */
 
-bool engines_are_used(const struct state *state)
-{
-	for (uint32_t i = 0; i < state->node_count; i++) {
-		if (state->nodes[i].engines != 0)
-			return true;
-	}
-	return state->era.since != 0 || state->engine_plan.height != 0;
-}
-
 void record_of_engines(const struct state *state, struct record_engines *out)
 {
 	out->engine = state->era.engine;

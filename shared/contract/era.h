@@ -18,9 +18,6 @@ struct era era_of_block(const struct state *state);
 bool era_suits_weights(const struct state *state, uint8_t engine);
 void engine_plan_set(struct state *state, struct engine_plan plan);
 
-/* True if the engine has changed, a change is planned, or a node has reported
- * its engines. Only then do the state root and snapshots include this. */
-bool engines_are_used(const struct state *state);
 void record_of_engines(const struct state *state, struct record_engines *out);
 /* Load the engines of a snapshot, after all its nodes. ERR_ENCODING. */
 MUST_CHECK enum err state_add_engines(

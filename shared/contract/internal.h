@@ -110,7 +110,6 @@ struct state {
 	uint32_t *port_order; /* indexes of ports, in order of name */
 	uint8_t *port_parts;  /* each port's rings, buckets, tree, policy */
 	struct tree ports_tree;
-	uint32_t location_count; /* number of ports that have a location */
 	struct tree locations_tree;
 	uint32_t policy_count; /* number of ports that have a policy */
 	struct tree policies_tree;

@@ -1,7 +1,6 @@
 /* contract/location.c -- the locations of the ports.
  *
- * They have no effect on reservations: maps show them. They are not part of
- * record_port, because programs of older releases read that record.
+ * They have no effect on reservations: maps show them.
  */
 #include "contract/location.h"
 
@@ -16,8 +15,6 @@ void location_set(struct state *state, uint32_t port, uint64_t latitude,
 		arena_touch(state->arena, &self->is_located,
 			sizeof(self->is_located));
 		self->is_located = true;
-		set_u32(state, &state->location_count,
-			state->location_count + 1);
 	}
 	set_u32(state, &self->latitude, (uint32_t)latitude);
 	set_u32(state, &self->longitude, (uint32_t)longitude);

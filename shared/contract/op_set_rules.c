@@ -1,11 +1,7 @@
 /* contract/op_set_rules.c -- `set_rules`: plan a later version of the rules.
  *
- * The ledger follows the new version from a given height on. Older releases do
- * not have this operation and refuse it as malformed. This release does the
- * same until a node has reported which rules it supports (`know_rules`). The
- * refused operation asks the nodes to report, which they do when no older
- * release is among them. Until then, a node can still go back to an older
- * release.
+ * The ledger follows the new version from a given height on. Each voter must
+ * have reported that its release supports that version (`know_rules`).
  */
 #include "contract/rules.h"
 #include "contract/window.h"
@@ -31,19 +27,16 @@ enum refusal op_set_rules_apply(
 	struct state *state = context->state;
 	struct rules rules = state->rules;
 
-	if (!state_rules_reported(state)) {
-		if (context->cause.moves != NULL)
-			context->cause.moves->wants_rules_report = true;
-		return REFUSAL_MALFORMED;
-	}
 	if (op->version != 0) {
 		const struct contract_node *node =
 			rules_unready(state, op->version);
 
-		if (node != NULL)
-			write_unready(context, node);
-		if (node != NULL || op->version <= rules.version)
+		if (op->version <= rules.version)
 			return REFUSAL_RULES;
+		if (node != NULL) {
+			write_unready(context, node);
+			return REFUSAL_RULES;
+		}
 		if (op->height <= context->height)
 			return REFUSAL_PAST;
 	}

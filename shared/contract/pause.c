@@ -149,11 +149,6 @@ bool pause_keeps_executed(struct state *state)
 
 /* ---- state root and snapshots ---- */
 
-bool pause_is_used(const struct state *state)
-{
-	return state->pause.height != 0;
-}
-
 void record_of_pause(const struct state *state, struct record_pause *out)
 {
 	out->since = (uint64_t)state->pause.since;

@@ -22,9 +22,6 @@ bool pause_keeps_executed(struct state *state);
  * earliest one that is safe. False: that is not earlier. */
 bool pause_take_back(struct state *state, time_ms time);
 
-/* True if the ledger has noticed a pause. Only then do the state root and
- * snapshots include it. */
-bool pause_is_used(const struct state *state);
 void record_of_pause(const struct state *state, struct record_pause *out);
 void state_add_pause(struct state *state, const struct record_pause *record);
 

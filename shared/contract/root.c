@@ -3,17 +3,17 @@
  *   state root = H("perch/state" || root over ports || rest)
  *   a port     = leaf(record_port || root over 256 buckets)
  *   a bucket   = H(its live reservations, in order of id), or zero
- *   a party    = leaf(record_party [|| record_registered
- *                  [|| record_described]])
+ *   a party    = leaf(record_party || record_registered || record_described)
  *   rest       = H(root over parties || nodes || root over seen slots ||
- *                  root over the waiting lists of each port || height ||
- *                  time || seen_swept [|| rules] [|| approvals]
- *                  [|| root over the ports' locations] [|| weights]
- *                  [|| engines] [|| pause] [|| root over the ports' policies])
+ *                  root over the waiting lists of each port ||
+ *                  root over the ports' locations ||
+ *                  root over the ports' policies || height || time ||
+ *                  seen_swept || record_rules || record_approvals ||
+ *                  record_weights || record_engines || record_pause)
  *
- * The parts in brackets are included only if they are in use. This structure
- * gives the timetable of one port a short proof, and after a change of a
- * reservation, only its bucket and the two paths above it are hashed again.
+ * This structure gives the timetable of one port a short proof, and after a
+ * change of a reservation, only its bucket and the two paths above it are
+ * hashed again.
  */
 #include "contract/aircraft.h"
 #include "contract/approvals.h"
@@ -122,36 +122,27 @@ static struct hash ports_root(struct state *state)
 	return tree_root(&state->ports_tree);
 }
 
-/* Hash a party's record, followed by those of its aircraft if it has registered
- * any. */
+/* Hash a party's record, followed by those of its aircraft. */
 static struct hash party_leaf(const struct state *state, uint32_t index)
 {
 	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_REGISTERED_BYTES_MAX +
 		      RECORD_DESCRIBED_BYTES_MAX];
-	const struct party *party = state_party_at(state, index);
-	struct record_party record;
+	struct record_party party;
+	struct record_registered registered;
+	struct record_described described;
 
-	record_of_party(party, &record);
-	size_t size = record_party_encode(bytes, sizeof(bytes), &record);
-	CHECK(size > 0);
-	if (party->aircraft != TABLE_NONE) {
-		struct record_registered registered;
+	record_of_party(state_party_at(state, index), &party);
+	record_of_registered(state, index, &registered);
+	record_of_described(state, index, &described);
 
-		record_of_registered(state, index, &registered);
-		size_t more = record_registered_encode(
-			bytes + size, sizeof(bytes) - size, &registered);
-		CHECK(more > 0);
-		size += more;
-	}
-	if (party->aircraft != TABLE_NONE && state->described_count > 0) {
-		struct record_described described;
-		record_of_described(state, index, &described);
-		size_t more = record_described_encode(
-			bytes + size, sizeof(bytes) - size, &described);
-		CHECK(more > 0);
-		size += described.aircraft_count > 0 ? more : 0;
-	}
-	return merkle_leaf(view_of(bytes, size));
+	size_t first =
+		record_party_encode(bytes, RECORD_PARTY_BYTES_MAX, &party);
+	size_t second = record_registered_encode(
+		bytes + first, RECORD_REGISTERED_BYTES_MAX, &registered);
+	size_t third = record_described_encode(
+		bytes + first + second, RECORD_DESCRIBED_BYTES_MAX, &described);
+	CHECK(first > 0 && second > 0 && third > 0);
+	return merkle_leaf(view_of(bytes, first + second + third));
 }
 
 static struct hash parties_root(struct state *state)
@@ -237,94 +228,44 @@ struct hash nodes_hash(const struct state *state)
 	return hash_end(&hasher);
 }
 
-/* Return the encoded record_engines, or nothing if it is not used. */
-static struct view encode_engines(
-	const struct state *state, uint8_t bytes[RECORD_ENGINES_BYTES_MAX])
-{
-	struct record_engines record;
-
-	if (!engines_are_used(state))
-		return view_of(bytes, 0);
-	record_of_engines(state, &record);
-	size_t size =
-		record_engines_encode(bytes, RECORD_ENGINES_BYTES_MAX, &record);
-	CHECK(size > 0);
-	return view_of(bytes, size);
-}
-
-/* Return the encoded record_pause, or nothing if it is not used. */
-static struct view encode_pause(
-	const struct state *state, uint8_t bytes[RECORD_PAUSE_BYTES_MAX])
-{
-	struct record_pause record;
-
-	if (!pause_is_used(state))
-		return view_of(bytes, 0);
-	record_of_pause(state, &record);
-	size_t size =
-		record_pause_encode(bytes, RECORD_PAUSE_BYTES_MAX, &record);
-	CHECK(size > 0);
-	return view_of(bytes, size);
-}
+/* Add the state's only record of type record_`name` to a hash. */
+#define ADD_RECORD(hasher, state, name, bytes_max)                             \
+	do {                                                                   \
+		uint8_t bytes[bytes_max];                                      \
+		struct record_##name record;                                   \
+		record_of_##name(state, &record);                              \
+		size_t size =                                                  \
+			record_##name##_encode(bytes, bytes_max, &record);     \
+		CHECK(size > 0);                                               \
+		hash_add(hasher, view_of(bytes, size));                        \
+	} while (0)
 
 struct hash state_rest(struct state *state)
 {
-	struct hash parties = parties_root(state), seen = seen_root(state);
-	struct hash waiting = waiting_root(state);
-	uint8_t numbers[3 * sizeof(uint64_t)], rules[RECORD_RULES_BYTES_MAX];
-	uint8_t approvals[RECORD_APPROVALS_BYTES_MAX];
-	uint8_t weights[RECORD_WEIGHTS_BYTES_MAX];
-	uint8_t engines[RECORD_ENGINES_BYTES_MAX];
-	uint8_t pause[RECORD_PAUSE_BYTES_MAX];
-	size_t rules_size = 0, approvals_size = 0, weights_size = 0;
-	struct hash locations = {{0}}, policies = {{0}};
-	bool has_locations = state->location_count > 0;
+	struct hash roots[] = {
+		parties_root(state),
+		state->nodes_hash,
+		seen_root(state),
+		waiting_root(state),
+		locations_root(state),
+		policies_root(state),
+	};
+	uint8_t numbers[3 * sizeof(uint64_t)];
+	struct hasher hasher;
 
 	big_put64(numbers, state->height);
 	big_put64(numbers + 8, (uint64_t)state->time);
 	big_put64(numbers + 16, state->seen_swept);
-	if (rules_are_used(state)) {
-		struct record_rules record;
 
-		record_of_rules(state, &record);
-		rules_size = record_rules_encode(rules, sizeof(rules), &record);
-		CHECK(rules_size > 0);
-	}
-	if (approvals_are_used(state)) {
-		struct record_approvals record;
-
-		record_of_approvals(state, &record);
-		approvals_size = record_approvals_encode(
-			approvals, sizeof(approvals), &record);
-		CHECK(approvals_size > 0);
-	}
-	if (has_locations)
-		locations = locations_root(state);
-	if (state->policy_count > 0)
-		policies = policies_root(state);
-	if (weights_are_used(state)) {
-		struct record_weights record;
-
-		record_of_weights(state, &record);
-		weights_size = record_weights_encode(
-			weights, sizeof(weights), &record);
-		CHECK(weights_size > 0);
-	}
-	struct view parts[] = {
-		view_of(&parties, HASH_SIZE),
-		view_of(&state->nodes_hash, HASH_SIZE),
-		view_of(&seen, HASH_SIZE),
-		view_of(&waiting, HASH_SIZE),
-		view_of(numbers, sizeof(numbers)),
-		view_of(rules, rules_size),
-		view_of(approvals, approvals_size),
-		view_of(&locations, has_locations ? HASH_SIZE : 0),
-		view_of(weights, weights_size),
-		encode_engines(state, engines),
-		encode_pause(state, pause),
-		view_of(&policies, state->policy_count > 0 ? HASH_SIZE : 0),
-	};
-	return hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+	hash_start(&hasher);
+	hash_add(&hasher, view_of(roots, sizeof(roots)));
+	hash_add(&hasher, view_of(numbers, sizeof(numbers)));
+	ADD_RECORD(&hasher, state, rules, RECORD_RULES_BYTES_MAX);
+	ADD_RECORD(&hasher, state, approvals, RECORD_APPROVALS_BYTES_MAX);
+	ADD_RECORD(&hasher, state, weights, RECORD_WEIGHTS_BYTES_MAX);
+	ADD_RECORD(&hasher, state, engines, RECORD_ENGINES_BYTES_MAX);
+	ADD_RECORD(&hasher, state, pause, RECORD_PAUSE_BYTES_MAX);
+	return hash_end(&hasher);
 }
 
 struct hash state_root_of(const struct hash *ports, const struct hash *rest)

@@ -1,14 +1,22 @@
 /* contract/rules.c -- the version of the rules that the ledger follows.
  *
- * A release supports all versions up to RULES_SUPPORTED, so that it can execute
- * old blocks. Each voter reports on the ledger which version its release
- * supports. The authority plans a later version for a height. The ledger
- * switches to it there if every voter supports it; otherwise the plan is
+ * A release supports all versions up to rules_supported(), so that it can
+ * execute old blocks. Each voter reports on the ledger which version its
+ * release supports. The authority plans a later version for a height. The
+ * ledger switches to it there if every voter supports it; otherwise the plan is
  * dropped.
+ *
+ * So far there is only version 1. tests/later has a version 2, with which the
+ * tests run an upgrade.
  */
 #include "contract/rules.h"
 
 #include "contract/node_change.h"
+
+uint8_t rules_supported(void)
+{
+	return 1;
+}
 
 const struct contract_node *rules_unready(
 	const struct state *state, uint64_t version)
@@ -62,21 +70,6 @@ uint8_t state_node_rules(const struct state *state, const struct key *key)
 			       key_equal(&state->nodes[place].key, key)
 		       ? state->nodes[place].rules
 		       : 0;
-}
-
-bool state_rules_reported(const struct state *state)
-{
-	for (uint32_t i = 0; i < state->node_count; i++) {
-		if (state->nodes[i].rules != 0)
-			return true;
-	}
-	return false;
-}
-
-bool rules_are_used(const struct state *state)
-{
-	return state->rules.version != 1 || state->rules.next != 0 ||
-	       state_rules_reported(state);
 }
 
 void record_of_rules(const struct state *state, struct record_rules *out)

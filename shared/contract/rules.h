@@ -14,8 +14,6 @@ void rules_set(struct state *state, struct rules rules);
 /* Return a voter that does not support this version of the rules, or NULL. */
 const struct contract_node *rules_unready(
 	const struct state *state, uint64_t version);
-/* True if the state root and snapshots include the version of the rules. */
-bool rules_are_used(const struct state *state);
 void record_of_rules(const struct state *state, struct record_rules *out);
 /* Load the rules of a snapshot, after all its nodes. ERR_ENCODING. */
 MUST_CHECK enum err state_add_rules(

@@ -19,39 +19,10 @@
 #include "base/check.h"
 #include "gen/snapshot.h"
 
-/* Versions of the snapshot format. Each has one more record than the version
- * before: record_rules, record_approvals, record_locations, record_weights,
- * record_engines, record_pause, a record_registered for each party, and the
- * records of policy.cddl. */
 enum {
-	SNAPSHOT_PLAIN = 2,
-	SNAPSHOT_RULES,
-	SNAPSHOT_APPROVALS,
-	SNAPSHOT_LOCATIONS,
-	SNAPSHOT_WEIGHTS,
-	SNAPSHOT_ENGINES,
-	SNAPSHOT_PAUSE,
-	SNAPSHOT_REGISTERED,
-	SNAPSHOT_POLICIES,
+	SNAPSHOT_FORMAT = 11, /* releases 0.x wrote the formats up to 10 */
+	SIZE_BYTES = 2,
 };
-
-enum { SIZE_BYTES = 2 };
-
-/* Return the version of a state's snapshot: the first one that has all records
- * in use. */
-static uint8_t version_of(const struct state *state)
-{
-	if (state->policy_count > 0 || state->described_count > 0)
-		return SNAPSHOT_POLICIES;
-	return state->registrations.count > 0 ? SNAPSHOT_REGISTERED
-	       : pause_is_used(state)         ? SNAPSHOT_PAUSE
-	       : engines_are_used(state)      ? SNAPSHOT_ENGINES
-	       : weights_are_used(state)      ? SNAPSHOT_WEIGHTS
-	       : state->location_count > 0    ? SNAPSHOT_LOCATIONS
-	       : approvals_are_used(state)    ? SNAPSHOT_APPROVALS
-	       : rules_are_used(state)        ? SNAPSHOT_RULES
-					      : SNAPSHOT_PLAIN;
-}
 
 /* ---- saving a snapshot ---- */
 
@@ -223,10 +194,35 @@ static uint8_t *save_fixed(const struct state *state, uint8_t *at)
 	return at;
 }
 
+/* Save the records of which a state has exactly one. */
+static uint8_t *save_singles(const struct state *state, uint8_t *at)
+{
+	struct record_rules rules;
+	struct record_approvals approvals;
+	struct record_locations locations;
+	struct record_weights weights;
+	struct record_engines engines;
+	struct record_pause pause;
+
+	record_of_rules(state, &rules);
+	record_of_approvals(state, &approvals);
+	record_of_locations(state, &locations);
+	record_of_weights(state, &weights);
+	record_of_engines(state, &engines);
+	record_of_pause(state, &pause);
+
+	at = SAVE(record_rules, at, &rules);
+	at = SAVE(record_approvals, at, &approvals);
+	at = SAVE(record_locations, at, &locations);
+	at = SAVE(record_weights, at, &weights);
+	at = SAVE(record_engines, at, &engines);
+	return SAVE(record_pause, at, &pause);
+}
+
 size_t state_save(const struct state *state, uint8_t *out)
 {
 	struct snapshot_head head = {
-		.version = version_of(state),
+		.version = SNAPSHOT_FORMAT,
 		.height = state->height,
 		.time = (uint64_t)state->time,
 		.swept = state->seen_swept,
@@ -240,40 +236,10 @@ size_t state_save(const struct state *state, uint8_t *out)
 	};
 	uint8_t *at = SAVE(snapshot_head, out, &head);
 	at = save_fixed(state, at);
-	if (head.version >= SNAPSHOT_RULES) {
-		struct record_rules record;
-		record_of_rules(state, &record);
-		at = SAVE(record_rules, at, &record);
-	}
-	if (head.version >= SNAPSHOT_APPROVALS) {
-		struct record_approvals record;
-		record_of_approvals(state, &record);
-		at = SAVE(record_approvals, at, &record);
-	}
-	if (head.version >= SNAPSHOT_LOCATIONS) {
-		struct record_locations record;
-		record_of_locations(state, &record);
-		at = SAVE(record_locations, at, &record);
-	}
-	if (head.version >= SNAPSHOT_WEIGHTS) {
-		struct record_weights record;
-		record_of_weights(state, &record);
-		at = SAVE(record_weights, at, &record);
-	}
-	if (head.version >= SNAPSHOT_ENGINES) {
-		struct record_engines record;
-		record_of_engines(state, &record);
-		at = SAVE(record_engines, at, &record);
-	}
-	if (head.version >= SNAPSHOT_PAUSE) {
-		struct record_pause record;
-		record_of_pause(state, &record);
-		at = SAVE(record_pause, at, &record);
-	}
-	if (head.version >= SNAPSHOT_REGISTERED)
-		at = save_registered(state, at);
-	if (head.version >= SNAPSHOT_POLICIES)
-		at = save_policies(state, at);
+	at = save_singles(state, at);
+	at = save_registered(state, at);
+	at = save_policies(state, at);
+
 	for (uint32_t i = 0; i < state->port_count; i++)
 		at = save_port(state, port_ranked(state, i), at);
 	for (uint32_t i = 0; i < state->port_count; i++)
@@ -334,46 +300,43 @@ static enum err load_fixed(struct state *state,
 			!key_equal(&state->nodes[i].key, &record.key))
 			err = ERR_ENCODING;
 	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_RULES) {
-		struct record_rules record;
-		err = LOAD(record_rules, rest, &record);
-		if (err == ERR_OK)
-			err = state_add_rules(state, &record);
-	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_APPROVALS) {
-		struct record_approvals record;
-		err = LOAD(record_approvals, rest, &record);
-		if (err == ERR_OK)
-			err = state_add_approvals(state, &record);
-		/* 1 means the same as 0, and earlier releases wrote it. */
-		if (err == ERR_OK && head->version >= SNAPSHOT_PAUSE &&
-			record.needed != 0 && !approvals_are_used(state))
-			err = ERR_ENCODING;
-	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_LOCATIONS) {
-		struct record_locations record;
-		err = LOAD(record_locations, rest, &record);
-		if (err == ERR_OK)
-			err = state_add_locations(state, &record);
-	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_WEIGHTS) {
-		struct record_weights record;
-		err = LOAD(record_weights, rest, &record);
-		if (err == ERR_OK)
-			err = state_add_weights(state, &record);
-	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_ENGINES) {
-		struct record_engines record;
-		err = LOAD(record_engines, rest, &record);
-		if (err == ERR_OK)
-			err = state_add_engines(state, &record);
-	}
-	if (err == ERR_OK && head->version >= SNAPSHOT_PAUSE) {
-		struct record_pause record;
-		err = LOAD(record_pause, rest, &record);
-		if (err == ERR_OK)
-			state_add_pause(state, &record);
-	}
+	return err;
+}
+
+/* Load the records of which a state has exactly one. */
+static enum err load_singles(struct state *state, struct view *rest)
+{
+	struct record_rules rules;
+	struct record_approvals approvals;
+	struct record_locations locations;
+	struct record_weights weights;
+	struct record_engines engines;
+	struct record_pause pause;
+
+	enum err err = LOAD(record_rules, rest, &rules);
+	if (err == ERR_OK)
+		err = LOAD(record_approvals, rest, &approvals);
+	if (err == ERR_OK)
+		err = LOAD(record_locations, rest, &locations);
+	if (err == ERR_OK)
+		err = LOAD(record_weights, rest, &weights);
+	if (err == ERR_OK)
+		err = LOAD(record_engines, rest, &engines);
+	if (err == ERR_OK)
+		err = LOAD(record_pause, rest, &pause);
+
+	if (err == ERR_OK)
+		err = state_add_rules(state, &rules);
+	if (err == ERR_OK)
+		err = state_add_approvals(state, &approvals);
+	if (err == ERR_OK)
+		err = state_add_locations(state, &locations);
+	if (err == ERR_OK)
+		err = state_add_weights(state, &weights);
+	if (err == ERR_OK)
+		err = state_add_engines(state, &engines);
+	if (err == ERR_OK)
+		state_add_pause(state, &pause);
 	return err;
 }
 
@@ -601,18 +564,18 @@ static enum err load(struct state *state, struct view bytes)
 	enum err err = LOAD(snapshot_head, &rest, &head);
 	if (err != ERR_OK)
 		return err;
-	if (head.version < SNAPSHOT_PLAIN || head.version > SNAPSHOT_POLICIES)
+	if (head.version != SNAPSHOT_FORMAT)
 		return ERR_VERSION;
 	state->height = head.height;
 	state->time = (time_ms)head.time;
 	state->seen_swept = head.swept;
 	err = load_fixed(state, &head, &rest);
-	if (err == ERR_OK && head.version >= SNAPSHOT_REGISTERED)
+	if (err == ERR_OK)
+		err = load_singles(state, &rest);
+	if (err == ERR_OK)
 		err = load_registered(state, &rest);
-	if (err == ERR_OK && head.version >= SNAPSHOT_POLICIES)
+	if (err == ERR_OK)
 		err = load_policies(state, &rest);
-	if (err == ERR_OK && head.version != version_of(state))
-		err = ERR_ENCODING; /* some records are not in use */
 	if (err != ERR_OK)
 		return err;
 	state->nodes_hash = nodes_hash(state);

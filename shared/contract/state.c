@@ -120,6 +120,7 @@ void state_clear(struct state *state)
 	state->ring_size = ring_size(&limits);
 	state->keys_version = version + 1;
 	state->rules.version = 1;
+	state->approvals_needed = 1;
 	state->ports =
 		arena_take(arena, limits.ports_max * sizeof(struct port));
 	memset(state->ports, 0, limits.ports_max * sizeof(struct port));

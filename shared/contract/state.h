@@ -84,9 +84,7 @@ struct genesis {
 };
 
 /* The version of the rules that the ledger follows, and the planned next one
- * with the height at which it starts (next 0: none is planned). This release
- * supports versions 1 to RULES_SUPPORTED. */
-enum { RULES_SUPPORTED = 1 };
+ * with the height at which it starts (next 0: none is planned). */
 struct rules {
 	uint8_t version, next;
 	uint64_t height;
@@ -133,13 +131,12 @@ time_ms state_block_due(const struct state *state);
  * an earlier one after `set_time`. */
 time_ms state_time_floor(const struct state *state);
 
+/* Return the latest version of the rules that this release supports. */
+uint8_t rules_supported(void);
 struct rules state_rules(const struct state *state);
 /* Return the version of the rules for a block of this height, if the planned
  * version and the voters stay as they are. */
 uint8_t state_rules_at(const struct state *state, uint64_t height);
-/* True if any node has reported which version of the rules its release supports
- * (`know_rules`). */
-bool state_rules_reported(const struct state *state);
 /* Return the version of the rules that a node supports; 0: not reported. */
 uint8_t state_node_rules(const struct state *state, const struct key *key);
 /* Return how much the vote of a node counts (`set_weight`): 1 at first. */

@@ -84,15 +84,6 @@ uint32_t state_node_weight(const struct state *state, const struct key *key)
 
 /* ---- state root and snapshots ---- */
 
-bool weights_are_used(const struct state *state)
-{
-	for (uint32_t i = 0; i < state->node_count; i++) {
-		if (state->nodes[i].weight != 1)
-			return true;
-	}
-	return false;
-}
-
 void record_of_weights(const struct state *state, struct record_weights *out)
 {
 	out->weights_count = state->node_count;

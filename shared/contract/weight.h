@@ -25,9 +25,6 @@ void weight_set(struct state *state, uint32_t place, uint32_t weight);
  * signed twice (op_slash.c). */
 bool slash_is_due(const struct state *state, const struct tx *tx);
 
-/* True if any weight is not 1. Only then do the state root and snapshots
- * include the weights. */
-bool weights_are_used(const struct state *state);
 void record_of_weights(const struct state *state, struct record_weights *out);
 /* Load the weights of a snapshot, after all its nodes. ERR_ENCODING. */
 MUST_CHECK enum err state_add_weights(

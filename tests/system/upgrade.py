@@ -18,14 +18,15 @@ RATE = 50 if LONG else 15
 ORDERED, BFT = 0, 2  # numbers of engines
 
 
-def older_release(c):
-    """Return a directory of programs, in which the node supports only version 1
-    of the rules."""
-    where = os.path.join(c.base, "older")
+def later_release(c):
+    """Return a directory of programs that support version 2 of the rules, which
+    tests/later/rules.c defines."""
+    where = os.path.join(c.base, "later")
     os.mkdir(where)
     for name in os.listdir(BIN):
-        os.symlink(os.path.join(BIN, "perch-older_node" if name == "perch-node"
-                                else name), os.path.join(where, name))
+        later = os.path.join(BIN, name.replace("perch-", "perch-later_"))
+        os.symlink(later if os.path.exists(later) else os.path.join(BIN, name),
+                   os.path.join(where, name))
     return where
 
 
@@ -33,10 +34,10 @@ def numbers(c, name):
     return c.chains(name)[0]["numbers"]
 
 
-def replace_bob(c, code=0):
-    """Replace bob's key, as after a theft."""
-    return c.wallet("authority", "replace-key", "--party", c.public_key("bob"),
-                    "--by", c.public_key("bobby"), code=code)
+def reserve_long(c, day, code=0):
+    """Reserve a window that only version 1 permits."""
+    return c.wallet("bob", "reserve", "--port", "naha", "--pad", "A",
+                    "--from", "+%dd" % day, "--for", "13h", code=code)
 
 
 def set_rules(c, *more, code=0):
@@ -44,22 +45,21 @@ def set_rules(c, *more, code=0):
 
 
 def rolling():
-    c = Cluster(nodes=3, rules=1)
-    os.environ["PERCH_BIN"] = older_release(c)
-    with c:
+    os.environ["PERCH_BIN"] = BIN
+    with Cluster(nodes=3) as c:
         names = [n["name"] for n in c.json["nodes"]]
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)
-            c.new_wallet("bobby")
-            answer = replace_bob(c, code=1)
-            expect(answer["code"] == "malformed", answer)
-            os.environ["PERCH_BIN"] = BIN
+            os.environ["PERCH_BIN"] = later_release(c)
+            c.script("stop", "contract")
+            c.script("restart", "contract")
             for name in names:
                 answer = set_rules(c, "--timeout", "1s", code=1)
                 expect(answer["code"] == "not_ready", answer)
                 c.script("stop", name)
                 c.script("restart", name)
                 wait_finals(watched, RATE)
+            made = reserve_long(c, 20)
             set_rules(c)
             until(lambda: all(numbers(c, name)["rules"] == 2
                               for name in names), 30, "version 2 holds")
@@ -72,32 +72,28 @@ def rolling():
         expect(not bad, "refused or lost: %s" % bad[:3])
         ledger = c.ledger(max(row["height"] for _, row in rows))
         expect(all(row["id"] in ledger for _, row in rows), "one is gone")
-        made = c.wallet("bob", "reserve", "--port", "naha", "--pad", "A",
-                        "--from", "+20d")
-        replace_bob(c)
-        answer = c.wallet("bob", "cancel", made["receipts"][0]["reservation"],
-                          code=1)
-        expect(answer["code"] == "role", answer)
-        c.wallet("bobby", "cancel", made["receipts"][0]["reservation"])
-
-
-def wait_version(c, version):
-    until(lambda: numbers(c, "fourth").get("rules_said") == version, 30,
-          "it says what it knows")
+        answer = reserve_long(c, 22, code=1)
+        expect(answer["code"] == "bad_window", answer)
+        last = c.wallet("bob", "cancel", made["receipts"][0]["reservation"])
+        c.wait_agreement()
+        until(lambda: c.wallet("bob", "inquire", "naha")["as_of"]["height"] >=
+              last["height"], 20, "the evaluator follows version 2")
 
 
 def left_behind():
     """A stand-by of the older release stops before the block that needs newer
     rules. The newer release goes on from there."""
-    os.environ["PERCH_BIN"] = BIN
-    with Cluster(nodes=3, rules=1) as c:
+    c = Cluster(nodes=3)
+    os.environ["PERCH_BIN"] = later_release(c)
+    with c:
         fourth = Joiner(c, "fourth")
+        fourth.stop()
+        fourth.start("perch-later_node")
         height = fourth.change("standby")["height"]
         until(lambda: fourth.has(height), 20, "the stand-by has the ledger")
         planned = set_rules(c, "--height", height + 20)["height"]
-        wait_version(c, numbers(c, "fourth")["rules_known"])
         fourth.stop()
-        fourth.start("perch-older_node")
+        fourth.start()
         until(lambda: "knows 1. This node stops then" in fourth.log(), 20,
               "it warns")
         for minute in range(10, 10 + height + 20 - planned):
@@ -106,7 +102,7 @@ def left_behind():
         until(lambda: c.processes["fourth"].poll() == 1, 20, "it stops")
         expect("stops before block %d" % (height + 20) in fourth.log(),
                fourth.log())
-        fourth.start()
+        fourth.start("perch-later_node")
         until(lambda: fourth.has(last["height"]), 20, "a newer one goes on")
         fourth.stop()
         fourth.close()
@@ -114,17 +110,11 @@ def left_behind():
 
 def plans_an_engine():
     """The authority plans another engine, and each node reports by itself which
-    ones it can run. Older rules do not have this."""
-    with Cluster(nodes=3, rules=7) as c:
+    ones it can run."""
+    os.environ["PERCH_BIN"] = BIN
+    with Cluster(nodes=3) as c:
         names = [n["name"] for n in c.json["nodes"]]
         plan = partial(c.wallet, "authority", "set-engine")
-        answer = plan("bft", code=1)
-        expect(answer["code"] == "rules" and "--rules 8" in answer["text"],
-               answer)
-        with c.traffic(RATE):
-            c.wallet("authority", "set-rules", "--rules", "8")
-            until(lambda: all(numbers(c, name)["rules"] == 8
-                              for name in names), 30, "version 8 holds")
         plan("bft", "--at", 1000000)
         until(lambda: all(numbers(c, name).get("engines_said") ==
                           1 << ORDERED | 1 << BFT for name in names), 30,
@@ -137,43 +127,5 @@ def plans_an_engine():
                           for name in names), 30, "the change is cancelled")
 
 
-def from_last_release():
-    """Replace all programs of the last release, one after the other. A stand-by
-    that goes back to it stops before new rules. See tests/install/last_release.sh."""
-    os.environ["PERCH_BIN"] = os.environ["PERCH_LAST"]
-    before = int(os.environ["PERCH_LAST_RULES"])
-    with Cluster(nodes=3, rules=before) as c:
-        names = [n["name"] for n in c.json["nodes"]]
-        old = Joiner(c, "old")
-        old.change("standby")
-        with c.traffic(RATE) as watched:
-            wait_finals(watched, RATE)
-            os.environ["PERCH_BIN"] = BIN
-            for name in [*names, "contract"]:
-                c.script("stop", name)
-                c.script("restart", name)
-                wait_finals(watched, RATE)
-            expect(numbers(c, names[0])["rules"] == before, "other rules")
-            newest = numbers(c, names[0])["rules_known"]
-            if newest > before:
-                c.wallet("authority", "set-rules", "--rules", newest, "--height",
-                         c.chains(names[0])[0]["height"] + 5 * RATE)
-                old.stop()
-                old.start(os.path.join(os.environ["PERCH_LAST"], "perch-node"))
-                until(lambda: all(numbers(c, name)["rules"] == newest
-                                  for name in names), 30, "the new rules hold")
-                wait_finals(watched, RATE)
-                until(lambda: c.processes["old"].poll() == 1, 20, "it stops")
-                expect("stops before block" in old.log(), old.log())
-        old.stop()
-        old.close()
-        print_gap(watched)
-        bad = [row for _, row in watched.rows
-               if row["code"] not in ("granted", "slot_taken")]
-        expect(not bad, "refused or lost: %s" % bad[:3])
-        c.wait_agreement(names=names)
-
-
 if __name__ == "__main__":
-    main(rolling, left_behind, plans_an_engine, *(
-        [from_last_release] if "PERCH_LAST" in os.environ else []))
+    main(rolling, left_behind, plans_an_engine)

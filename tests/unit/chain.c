@@ -204,13 +204,13 @@ TEST(full_share)
 }
 
 /* Return the result of a block that a lying leader makes: it has room for more
- * transactions than `limits` give, and takes a stranger for a party. */
+ * transactions than `limits` give, and takes an unknown key for a party. */
 static enum err connect_lie(const struct state_limits *limits, enum who who)
 {
 	struct chain_fixture honest;
-	struct record_party stranger = {
+	struct record_party unknown = {
 		.key = keys_of(UNKNOWN_KEY)->key,
-		.name = view_text("stranger"),
+		.name = view_text("unknown"),
 		.role = ROLE_OPERATOR,
 		.up = 1,
 	};
@@ -219,7 +219,7 @@ static enum err connect_lie(const struct state_limits *limits, enum who who)
 	chain_fixture_open(&honest, genesis, limits);
 	chain_fixture_open(&fixture, genesis, &state_limits_small);
 	assert_int_equal(
-		state_add_party(fixture.memory.state, &stranger), ERR_OK);
+		state_add_party(fixture.memory.state, &unknown), ERR_OK);
 
 	for (uint64_t i = 0; i < 3; i++)
 		put_cancel(who, i);
@@ -247,7 +247,7 @@ TEST(leader_ignores_shares)
 }
 
 /* A node refuses a client's transaction if a name has a hidden character. But
- * it executes a block with such a name, as earlier releases do. */
+ * it executes a block with such a name. */
 TEST(hidden_characters)
 {
 	begin(&state_limits_small);
@@ -506,7 +506,7 @@ TEST(journal)
 	reserve_flights(ids);
 	assert_int_equal(state_live_count(fixture.memory.state), 2 * FLIGHTS);
 
-	state_set_chain(fixture.memory.state, CHAIN_POW); /* it has no pauses */
+	state_set_chain(fixture.memory.state, CHAIN_POW); /* no pauses */
 
 	uint64_t height = chain_tip(fixture.chain).height;
 	arena_mark mark = arena_now(&fixture.memory.arena);

@@ -381,13 +381,13 @@ TEST(closing)
 /* The authority changes the rules and replaces keys while the network runs. */
 TEST(rules_and_keys)
 {
-	enum { NEXT = RULES_SUPPORTED + 1 };
+	enum { NEXT = 2 };
 	const struct key *alice = &keys_of(ALICE)->key;
 	struct key fresh = {{1}};
 
 	while (!key_is_valid(&fresh))
 		fresh.bytes[0]++;
-	assert_int_equal(set_rules(NEXT, 9), REFUSAL_MALFORMED);
+	assert_int_equal(set_rules(NEXT, 9), REFUSAL_RULES);
 	assert_int_equal(know_rules(0, NEXT), 0);
 	assert_int_equal(set_rules(NEXT, 9), REFUSAL_RULES);
 	for (int i = 1; i < NODES; i++)

@@ -1,8 +1,7 @@
-/* tests/unit/ledger_changes.c -- changes in the life of a ledger: the version
- * of its rules, the keys of its parties, and its ports.
+/* tests/unit/ledger_changes.c -- changes in the life of a ledger: the keys of
+ * its parties, and its ports.
  */
 #include "contract/reservation.h"
-#include "contract/rules.h"
 #include "ledger_ops.h"
 #include "support/keys.h"
 
@@ -17,81 +16,6 @@ static void assert_sound(void)
 	assert_int_equal(
 		state_deadline(copy.state), state_deadline(f->memory.state));
 	state_memory_close(&copy);
-}
-
-static void announce_rules(uint64_t version)
-{
-	for (int i = 0; i < NODES; i++)
-		assert_int_equal(know_rules(i, version), 0);
-}
-
-/* An operation that a later version of the rules adds is refused until that
- * version is in force. */
-TEST(a_later_version)
-{
-	const struct key *alice = &keys_of(ALICE)->key;
-	const struct key *fresh = &keys_of(UNKNOWN_KEY)->key;
-
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
-	assert_int_equal(state_rules(f->memory.state).next, 2);
-	assert_sound();
-	next_block(1);
-	assert_int_equal(state_rules(f->memory.state).version, 1);
-	next_block(1);
-	assert_int_equal(state_rules(f->memory.state).version, 2);
-	assert_int_equal(state_rules(f->memory.state).next, 0);
-	assert_int_equal(replace_key(alice, fresh), 0);
-	assert_sound();
-}
-
-/* A voter goes back to an older release, so the planned rules never come into
- * force. */
-TEST(a_voter_is_downgraded)
-{
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
-	assert_int_equal(know_rules(1, 1), 0);
-	next_block(1);
-	next_block(1);
-	assert_int_equal(state_rules(f->memory.state).version, 1);
-	assert_int_equal(state_rules(f->memory.state).next, 0);
-}
-
-TEST(the_rules_are_not_changed)
-{
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
-	assert_int_equal(set_rules(0, 0), 0);
-	next_block(1);
-	next_block(1);
-	assert_int_equal(state_rules(f->memory.state).version, 1);
-}
-
-TEST(names_unready_voters)
-{
-	struct detail_unready detail;
-
-	assert_int_equal(know_rules(0, 2), 0);
-	assert_int_equal(know_rules(2, 2), 0);
-	assert_int_equal(set_rules(2, 9), REFUSAL_RULES);
-	assert_int_equal(detail_unready_decode(
-				 &detail, f->result.receipt.ops[0].details),
-		ERR_OK);
-	assert_true(view_equal(detail.node, view_text("two")));
-}
-
-/* The genesis registers its nodes as parties, and a removed node remains one.
- * It must not report in the name of the node that has its place now. */
-TEST(a_removed_node_reports_nothing)
-{
-	for (int gone = 0; gone < NODES; gone++) {
-		ledger_restart(&state_limits_small);
-		add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), gone, "gone", 0);
-		assert_int_equal(submit_op(), 0);
-		assert_int_equal(know_rules(gone, 9), REFUSAL_ROLE);
-		assert_false(state_rules_reported(f->memory.state));
-	}
 }
 
 /* A new key takes over all reservations of the old one, also waiting ones. */

@@ -96,7 +96,7 @@ TEST(a_transaction_has_a_limit_of_work)
 	assert_int_equal(last.free_count, 0);
 }
 
-/* Release 0.14 offers no slots for a window of more than a day. */
+/* No slots are offered for a window of more than a day. */
 TEST(a_long_emergency_gets_no_slots)
 {
 	struct application stay = {.window = {.end = DAY + 1},

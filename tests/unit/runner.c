@@ -289,6 +289,36 @@ TEST(the_index_shows_which_blocks_it_lacks)
 	index_close(&index);
 }
 
+/* A snapshot in another format is not damaged: the node keeps its blocks, and
+ * does not start. */
+TEST(a_snapshot_of_another_release)
+{
+	static uint8_t bytes[1 << 16];
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+	size_t header_size, size = sizeof(bytes);
+	uint64_t height = 0, total;
+	struct signature signature;
+	struct index *index;
+
+	bench.keep_blocks = 10;
+	make_ledger();
+	bench.keep_blocks = 0;
+
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	assert_true(index_find_snapshot(index, &height, header, &header_size,
+		&signature, 0, bytes, &size, &total));
+	assert_int_equal(size, total);
+	bytes[3]--; /* the format, after a size and the head's length */
+	index_put_snapshot(index, height, view_of(header, header_size),
+		&signature, view_of(bytes, size));
+	index_commit(index, index_applied(index));
+	index_close(&index);
+
+	assert_int_equal(open_runner(), ERR_VERSION);
+	assert_non_null(strstr(bench.why, "format of another release"));
+	assert_log(BLOCKS + 1, 0);
+}
+
 /* Nodes that lack the blocks before the engine's log fetch a state there, so it
  * must be one of the two that the index keeps. */
 TEST(the_engine_offers_a_state_that_exists)

@@ -202,7 +202,7 @@ TEST(time_is_bounded)
 	limits.group_max = 2 * COUNT;
 	f->genesis->parties[0].quota = 2 * COUNT;
 	ledger_restart(&limits);
-	state_set_chain(f->memory.state, CHAIN_POW); /* it has no pauses */
+	state_set_chain(f->memory.state, CHAIN_POW); /* no pauses */
 	for (int i = 0; i < COUNT; i++)
 		assert_int_equal(
 			reserve(ALICE, "east", "a", f->now + MINUTE + i,

@@ -309,6 +309,21 @@ static size_t record_at(const uint8_t *bytes, size_t index)
 	return at;
 }
 
+/* Return the number of the first record of a snapshot that is a reservation. */
+static size_t first_reservation(const uint8_t *bytes)
+{
+	struct record_reservation record;
+
+	for (size_t i = 0;; i++) {
+		size_t at = record_at(bytes, i) + 2;
+		struct view one =
+			view_of(bytes + at, record_at(bytes, i + 1) - at);
+
+		if (record_reservation_decode(&record, one) == ERR_OK)
+			return i;
+	}
+}
+
 /* A snapshot with its records in another order is refused, although the state
  * root is the same. */
 TEST(order)
@@ -321,9 +336,7 @@ TEST(order)
 	struct hash root = state_root(p->one.state);
 	uint8_t *good = save(p->one.state, &size);
 	uint8_t *bad = malloc(size);
-	/* Order of a snapshot: head, ports, parties, nodes, reservations. */
-	size_t first = 1 + p->genesis->port_count + p->genesis->party_count +
-		       p->genesis->node_count;
+	size_t first = first_reservation(good);
 	for (size_t i = 0; i < 10; i++) {
 		size_t a = record_at(good, first + i);
 		size_t b = record_at(good, first + i + 1);
@@ -341,8 +354,7 @@ TEST(order)
 	state_pair_free(p);
 }
 
-/* A state whose ports have locations has only one valid snapshot, too. The
- * number of keys that must sign is 0 or 1 if one key is enough. */
+/* A state whose ports have locations has only one valid snapshot, too. */
 TEST(locations)
 {
 	struct record_locations locations = {
@@ -360,7 +372,6 @@ TEST(locations)
 	assert_int_equal(
 		state_load(state, f->genesis, view_of(bytes, size), &root),
 		ERR_OK);
-	state->approvals_needed = 1;
 	uint8_t *again = save(state, &again_size);
 	assert_int_equal(size, again_size);
 	assert_memory_equal(bytes, again, size);
@@ -376,30 +387,24 @@ TEST(locations)
 	ledger_close();
 }
 
-/* A snapshot with a record that the state does not need is refused, although
- * the state root is the same. */
-TEST(unused_record)
+/* Only one format is loaded: none of the releases 0.x, and no later one. */
+TEST(other_formats)
 {
-	/* No engine has changed, no change is planned, no node has reported. */
-	static const uint8_t unused[] = {0x95, 0, 0, 0, 0, 0x93, 0, 0, 0};
 	size_t size;
 
 	ledger_open();
 	struct state *state = f->memory.state;
 	struct hash root = state_root(state);
-	engine_plan_set(state, (struct engine_plan){CHAIN_BFT, 3});
 	uint8_t *bytes = save(state, &size);
-	/* The records of rules, approvals, locations and weights come before.
-	 */
-	uint8_t *engines = bytes + 2 +
-			   record_at(bytes, 5 + f->genesis->port_count +
-						    f->genesis->party_count +
-						    f->genesis->node_count);
-	assert_int_equal(engines[-1], sizeof(unused));
-	memcpy(engines, unused, sizeof(unused));
-	assert_int_equal(
-		state_load(state, f->genesis, view_of(bytes, size), &root),
-		ERR_ENCODING);
+	uint8_t *format = &bytes[3]; /* after a size and the head's length */
+	uint8_t own = *format;
+
+	assert_true(own > 10);
+	for (*format = 0; *format <= own + 1; ++*format)
+		assert_int_equal(state_load(state, f->genesis,
+					 view_of(bytes, size), &root),
+			*format == own ? ERR_OK : ERR_VERSION);
+
 	free(bytes);
 	ledger_close();
 }

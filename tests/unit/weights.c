@@ -174,6 +174,23 @@ TEST(who_may_slash)
 	assert_int_equal(submit(), REFUSAL_ROLE);
 }
 
+/* Three of five voters have no weight, so the one that may still lie has half
+ * of all votes. The authority can make that better, but not worse. */
+TEST(too_few_with_a_weight)
+{
+	restart_with_liar();
+	for (int i = 2; i < 5; i++)
+		weight_set(f->memory.state,
+			state_node_place(f->memory.state, &node_keys(i)->key),
+			0);
+
+	assert_int_equal(set_weight(0, 2), REFUSAL_UNBALANCED);
+	assert_int_equal(set_weight(2, 1), 0);
+	assert_int_equal(set_weight(2, 0), REFUSAL_UNBALANCED);
+	assert_int_equal(set_weight(3, 1), 0);
+	assert_int_equal(set_weight(3, 0), REFUSAL_UNBALANCED);
+}
+
 /* ---- state root and snapshots ---- */
 
 TEST(root_and_snapshot)
