@@ -254,6 +254,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	core->height = core->read_height = event->height;
 	core->has_ledger = true;
 	core->port = *event->port;
+	core->weather.is_expected = event->expects_landing;
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		core->pads[i].ledger = core->port.pads[i];
 	core->count = 0;
@@ -368,6 +369,7 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 		pad->closed_until = 0;
 		pad->ledger.closed_from = pad->ledger.closed_until = 0;
 		return;
+	case CORE_TX_WEATHER:
 	case CORE_TX_NONE:
 		return;
 	}
@@ -388,7 +390,10 @@ static struct pending_submit *find_pending(
 		if (pending->is_sent && same_id(&pending->tx.id, id))
 			return pending;
 	}
-	return NULL;
+	return core->weather_report.is_sent &&
+			       same_id(&core->weather_report.tx.id, id)
+		       ? &core->weather_report
+		       : NULL;
 }
 
 /* The transaction is in no final block up to the event's height, except perhaps
@@ -474,7 +479,7 @@ static void on_fate(struct core *core, const struct core_event *event,
 		return;
 	}
 	if (event->code == REFUSAL_PORT_RULE)
-		core_rule_refused(core, pending);
+		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
 	pending->retry_at = core->now + CORE_RETRY_MS;
 }
@@ -562,6 +567,8 @@ static void decide(struct core *core, struct core_actions *out)
 		core_report_dispute(&core->reservations[i], out);
 	}
 	core_decide_movements(core, out);
+	repeat(core, &core->weather_report, out);
+	core_report_weather(core, out);
 }
 
 void core_step(struct core *core, const struct core_event *event,
@@ -596,7 +603,7 @@ void core_step(struct core *core, const struct core_event *event,
 		core_certified(core, event);
 		break;
 	case CORE_RULES:
-		core_rules_changed(core, event->needs_weather);
+		core_rules_changed(core, event);
 		break;
 	}
 	decide(core, out);

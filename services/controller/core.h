@@ -53,6 +53,7 @@ enum core_tx_kind {
 	CORE_TX_DEPARTED,
 	CORE_TX_LANDED,
 	CORE_TX_VACATED,
+	CORE_TX_WEATHER,
 	CORE_TX_CLOSE,
 	CORE_TX_OPEN,
 };
@@ -76,7 +77,7 @@ struct core_tx {
 	/* A go-around: the new slot, or pad "". A closure: the planned one that
 	 * takes its place at once, or start 0. */
 	struct perch_slot slot;
-	struct core_weather weather; /* reported before a `clear` */
+	struct core_weather weather; /* alone, or before a `clear` */
 };
 
 enum core_action_type {
@@ -88,9 +89,10 @@ enum core_action_type {
 	ACTION_MOVE,
 	ACTION_ABORT,
 	ACTION_CLOSE,
-	ACTION_OBSTACLE, /* report why this reservation is not cleared now */
-	ACTION_REFUSED,  /* report that the ledger refused the transaction */
-	ACTION_DONE,     /* report that the transaction is final and granted */
+	ACTION_OBSTACLE,   /* report why this reservation is not cleared now */
+	ACTION_UNMEASURED, /* report that rules read weather that is missing */
+	ACTION_REFUSED,    /* report that the ledger refused the transaction */
+	ACTION_DONE, /* report that the transaction is final and granted */
 };
 
 struct core_action {
@@ -99,7 +101,7 @@ struct core_action {
 	struct core_tx tx;
 	struct movement movement;
 	enum core_obstacle obstacle;
-	unsigned code;
+	unsigned code; /* a refusal; ACTION_UNMEASURED: bits of the kinds */
 	/* ACTION_REFUSED: the receipt, borrowed from the event, or NULL */
 	const struct perch_outcome *outcome;
 	uint64_t height;
@@ -137,6 +139,7 @@ struct core_event {
 	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
 	const struct perch_reservation *reservations;
 	size_t count;
+	bool expects_landing; /* CORE_LEDGER: one is booked for soon */
 	struct perch_id id;   /* reservation id; CORE_FATE: transaction id */
 	uint64_t nonce;       /* CORE_REQUEST: number of the request */
 	const char *aircraft; /* CORE_REQUEST: the aircraft to clear */
@@ -146,12 +149,15 @@ struct core_event {
 	bool is_expired;  /* FATE_REFUSED: its time limit is over on the ledger
 			   */
 	const struct perch_outcome *outcome; /* operation's receipt, or NULL */
-	bool needs_weather; /* CORE_RULES: a rule may read the weather */
+	bool needs_weather;      /* CORE_RULES: a rule may read the weather */
+	unsigned weather_fields; /* as in struct weather_watch; 0: not known */
+	struct core_weather weather; /* CORE_RULES: the last report */
 };
 
 struct core_config {
 	char port[DRIVER_NAME_SIZE];
 	int64_t clearance_ms;              /* how long a clearance lasts */
+	int64_t weather_ms;                /* span of a weather report */
 	const struct interlock *interlock; /* open orders */
 };
 
@@ -221,8 +227,8 @@ struct core {
 	uint64_t read_height; /* height at which the port was last read */
 	bool has_ledger;
 	struct perch_port port;
-	bool needs_weather; /* a rule of the port may read the weather */
-	struct core_weather weather;
+	struct weather_watch weather;
+	struct pending_submit weather_report;
 	struct core_pad pads[PERCH_PADS_MAX];
 	size_t count;
 	struct core_reservation reservations[CORE_RESERVATIONS_MAX];

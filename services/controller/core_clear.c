@@ -113,6 +113,9 @@ static enum core_obstacle find_obstacle(
 	if (r->has_pair && movement_of(core, reservation) == PERCH_ARRIVAL &&
 		(r->flags & PERCH_AIRBORNE) == 0)
 		return OBSTACLE_GROUND;
+	if (movement_of(core, reservation) == PERCH_DEPARTURE &&
+		core_weather_is_new(core))
+		return OBSTACLE_WEATHER;
 	if (group_is_cleared(core, reservation))
 		return OBSTACLE_GROUP;
 	if (interlock_find_blocking(core->config.interlock, reservation->pad,
@@ -191,8 +194,10 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	tx.state = core->pads[reservation->pad].state;
 	tx.weather = core_weather_to_report(core);
 	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
-	if (core_submit(core, &reservation->pending, &tx, 0, out))
-		reservation->ruled_at = 0;
+	if (!core_submit(core, &reservation->pending, &tx, 0, out))
+		return;
+	reservation->ruled_at = 0;
+	core_weather_sent(core, &tx.weather);
 }
 
 /* Grant requests for clearances: the highest tier first, then the longest
@@ -411,8 +416,8 @@ void core_decide_movements(struct core *core, struct core_actions *out)
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
-		"go_around", "departed", "landed", "vacated", "close_pad",
-		"open_pad"};
+		"go_around", "departed", "landed", "vacated", "report_weather",
+		"close_pad", "open_pad"};
 
 	return names[kind];
 }

@@ -46,6 +46,11 @@ static const struct {
 		"予約の残り時間が足りません"},
 	[OBSTACLE_GROUND] = {"ground", "its departure has not left",
 		"まだ離陸していません"},
+	[OBSTACLE_WEATHER] = {"weather",
+		"the weather is measured for too short a time, so this may be "
+		"a lull; take-offs wait for --weather-span",
+		"天候の計測時間が短く、一時的な凪かもしれません。"
+		"離陸は --weather-span の間待ちます"},
 	[OBSTACLE_NO_NAME] = {"no_name", "no aircraft is named",
 		"機体の名前がありません"},
 	[OBSTACLE_REFUSED] = {"refused", "the pad's device refuses",

@@ -44,16 +44,23 @@ static uint64_t newest_height(const struct loop *loop)
 
 /* ---- carrying out the core's actions (core.h) ---- */
 
+static enum perch_err add_weather(struct perch_tx *tx, const char *port,
+	const struct core_weather *weather)
+{
+	struct perch_report_weather report = {port, weather->measured,
+		weather->has, weather->values[WEATHER_WIND],
+		weather->values[WEATHER_GUST], weather->values[WEATHER_RAIN],
+		weather->values[WEATHER_VISIBILITY]};
+
+	return weather->measured == 0 ? PERCH_OK
+				      : perch_tx_report_weather(tx, &report);
+}
+
 /* Add a `clear`, and the weather before it. */
 static enum perch_err add_clear(
 	struct perch_tx *tx, const char *port, const struct core_tx *core_tx)
 {
 	const struct pad_state *state = &core_tx->state;
-	const struct core_weather *weather = &core_tx->weather;
-	struct perch_report_weather report = {port, weather->measured,
-		weather->has, weather->values[WEATHER_WIND],
-		weather->values[WEATHER_GUST], weather->values[WEATHER_RAIN],
-		weather->values[WEATHER_VISIBILITY]};
 	struct perch_clear clear = {
 		.reservation = &core_tx->reservation,
 		.nonce = core_tx->nonce,
@@ -63,9 +70,7 @@ static enum perch_err add_clear(
 		.on_pad = state->is == PAD_OCCUPIED ? state->aircraft : NULL,
 		.measured = state->measured,
 	};
-	enum perch_err err = weather->measured == 0
-				     ? PERCH_OK
-				     : perch_tx_report_weather(tx, &report);
+	enum perch_err err = add_weather(tx, port, &core_tx->weather);
 	return err == PERCH_OK ? perch_tx_clear(tx, &clear) : err;
 }
 
@@ -116,6 +121,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 			core_tx->aircraft, core_tx->time);
 	case CORE_TX_VACATED:
 		return perch_tx_vacated(tx, port, pad, core_tx->time);
+	case CORE_TX_WEATHER:
+		return add_weather(tx, port, &core_tx->weather);
 	case CORE_TX_CLOSE:
 		return add_close(tx, port, pad, core_tx);
 	case CORE_TX_OPEN:
@@ -209,6 +216,9 @@ static void act(struct loop *loop, const struct core_action *action)
 	case ACTION_REFUSED:
 		print_tx(loop, "refused", action);
 		mark_outdated(loop);
+		break;
+	case ACTION_UNMEASURED:
+		print_unmeasured(loop, action->code);
 		break;
 	case ACTION_OBSTACLE:
 		print_obstacle(loop, action);
@@ -401,6 +411,8 @@ static void on_timetable(struct loop *loop)
 		.port = &proof->port,
 		.reservations = loop->port_reader.list,
 		.count = count_near(&loop->port_reader),
+		.expects_landing = rule_reader_expects_landing(
+			&loop->port_reader, clock_wall()),
 	};
 
 	/* At a busy port, newer blocks come while the timetable is read. Then
@@ -467,8 +479,7 @@ static void on_answer(struct loop *loop, const struct perch_event *event)
 static void on_rules(struct loop *loop, const struct perch_event *answer)
 {
 	struct core_event event = {.type = CORE_RULES};
-	if (rule_reader_on_answer(
-		    &loop->rule_reader, &event.needs_weather, answer))
+	if (rule_reader_on_answer(&loop->rule_reader, &event, answer))
 		feed(loop, &event);
 	on_synced(loop);
 }

@@ -31,6 +31,10 @@ static const struct setting own[] = {
 	{"clearance", "TIME",
 		"how long a clearance is valid, 15s to 290s (default: 60s)",
 		"60s"},
+	{"weather-span", "TIME",
+		"report the worst weather of this time, 1s to 30m (default: "
+		"2m)",
+		"2m"},
 	{"data", "DIR",
 		"directory for open orders, in PORT.pads (default: where the "
 		"key file is)"},
@@ -343,6 +347,10 @@ static int run(struct controller *controller)
 		clearance < CORE_CLEARANCE_MIN || clearance > 290000)
 		options_refuse(&options, "clearance", "from 15s to 290s");
 	config.clearance_ms = clearance;
+	if (duration_parse(options_text(&options, "weather-span"),
+		    &config.weather_ms) != ERR_OK ||
+		config.weather_ms < 1000 || config.weather_ms > 30 * 60000)
+		options_refuse(&options, "weather-span", "from 1s to 30m");
 	snprintf(config.port, sizeof(config.port), "%s",
 		options_text(&options, "port"));
 	loop.controller = controller;

@@ -86,16 +86,17 @@ static void put_rule(struct json *json, char text[LINE_BYTES / 2],
 	const char *words = controller->japanese && rule->text_ja[0] != '\0'
 				    ? rule->text_ja
 				    : rule->text;
+	json_text(json, "rule_port", rule->port);
 	json_text(json, "rule", rule->rule);
 	json_text(json, "text", words);
 	json_text(json, "unknown", rule->unknown);
 	snprintf(text, LINE_BYTES / 2,
 		rule->unknown[0] == '\0'
-			? "%s: %s%s"
+			? "%s/%s: %s%s"
 			: controller_localize(controller,
-				  "%s: %s (the port has not measured `%s`)",
-				  "%s: %s (%s の計測がありません)"),
-		rule->rule, words, rule->unknown);
+				  "%s/%s: %s (the port has not measured `%s`)",
+				  "%s/%s: %s (%s の計測がありません)"),
+		rule->port, rule->rule, words, rule->unknown);
 	text_make_plain(text);
 }
 
@@ -165,6 +166,37 @@ void print_obstacle(const struct loop *loop, const struct core_action *a)
 		a->obstacle >= OBSTACLE_DISPUTED ? "in doubt" : "not cleared",
 		loop->core.config.port, pad_name(loop, a->pad), a->tx.aircraft,
 		why);
+}
+
+void print_unmeasured(const struct loop *loop, unsigned kinds)
+{
+	for (size_t i = 0; i < WEATHER_KINDS; i++) {
+		const char *name = field_kinds[FIELD_WIND + i].name;
+		char text[LINE_BYTES / 2];
+
+		if ((kinds >> i & 1) == 0)
+			continue;
+		snprintf(text, sizeof(text),
+			controller_localize(loop->controller,
+				"a rule reads `%s`, which no device here "
+				"measures, so it can refuse clearances, also "
+				"take-offs to here; connect a sensor, or "
+				"change the rule. A port without any sensor "
+				"uses perch-wallet report-weather",
+				"規則が読む %s をどの装置も計測していないため、"
+				"ここへ向かう離陸も含めて"
+				"許可が拒否されることがあります。"
+				"センサーをつなぐか、規則を変えてください。"
+				"センサーが全くないポートは "
+				"perch-wallet report-weather を使います"),
+			name);
+
+		struct json json = begin("doubt");
+		json_text(&json, "code", "not_measured");
+		json_text(&json, "field", name);
+		json_text(&json, "text", text);
+		end(loop->controller, &json, "warning: %s", text);
+	}
 }
 
 void print_pad(const struct controller *controller, size_t pad)

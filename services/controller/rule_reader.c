@@ -4,6 +4,7 @@
 
 #include <perch/policy.h>
 
+#include "contract/contract.h"
 #include "contract/expression.h"
 
 enum { ASK_AGAIN_MS = 2000 };
@@ -18,32 +19,53 @@ void rule_reader_step(struct rule_reader *reader, struct perch *client,
 		reader->has_tried = true;
 }
 
-/* A rule that does not parse is of a later release, and may read anything. */
-static bool reads_weather(const struct perch_clause *rule)
+/* Return the bits of the weather that a rule reads. A rule that does not parse
+ * is of a later release, and may read anything. */
+static unsigned weather_read(const struct perch_clause *rule)
 {
 	struct expression expression;
 	struct expression_error error;
-	return !expression_parse(&expression, &error,
-		       view_text(rule->expression), EXPRESSION_RULE) ||
-	       (expression.fields & FIELDS_WEATHER) != 0;
+	uint32_t fields = expression_parse(&expression, &error,
+				  view_text(rule->expression), EXPRESSION_RULE)
+				  ? expression.fields
+				  : FIELDS_WEATHER;
+
+	return (fields & FIELDS_WEATHER) >> FIELD_WIND;
 }
 
-bool rule_reader_on_answer(struct rule_reader *reader, bool *needs_weather,
+bool rule_reader_on_answer(struct rule_reader *reader, struct core_event *out,
 	const struct perch_event *event)
 {
 	reader->request = 0;
 	reader->has_tried = true;
-	/* An evaluator without this query follows only a ledger that has no
-	 * rules of ports. */
-	if (event->err == PERCH_ERR_TYPE)
-		reader->height = 0;
 	if (event->type != PERCH_EVENT_POLICY ||
 		event->policy->as_of.height < reader->height)
 		return false;
+
 	const struct perch_policy *policy = &event->policy->policy;
+	const struct perch_weather *last = &policy->weather;
 	reader->height = 0;
-	*needs_weather = false;
 	for (size_t i = 0; i < policy->rules_count; i++)
-		*needs_weather |= reads_weather(&policy->rules[i]);
+		out->weather_fields |= weather_read(&policy->rules[i]);
+	out->needs_weather = out->weather_fields != 0;
+	out->weather = (struct core_weather){last->measured, last->has,
+		{last->wind, last->gust, last->rain, last->visibility}};
 	return true;
+}
+
+/* A landing begins up to a day after the end of its take-off's window, which
+ * itself can last a day. */
+bool rule_reader_expects_landing(
+	const struct port_reader *timetable, int64_t now)
+{
+	for (size_t i = 0; i < timetable->count; i++) {
+		const struct perch_reservation *r = &timetable->list[i];
+
+		if (r->movement != PERCH_DEPARTURE &&
+			r->state != PERCH_OCCUPIED &&
+			r->state != PERCH_OVERSTAY &&
+			r->start <= now + 2 * WINDOW_MS_MAX)
+			return true;
+	}
+	return false;
 }

@@ -1,14 +1,15 @@
-/* controller/rule_reader.h -- finds out whether a rule of the port reads the
- * weather.
+/* controller/rule_reader.h -- finds out which weather the port's rules read,
+ * and whether a take-off elsewhere may depend on them.
  *
- * Only then does the controller report the weather: other reports would only
- * fill blocks. The evaluator is asked at the start, and after each block that
- * changes a rule.
+ * Without such a rule, the controller reports no weather.
+ * The evaluator is asked at the start, and
+ * after each block that changes a rule.
  */
 #ifndef PERCH_CONTROLLER_RULE_READER_H
 #define PERCH_CONTROLLER_RULE_READER_H
 
-#include <perch/client.h>
+#include "client/port_reader.h"
+#include "core.h"
 
 struct rule_reader {
 	uint64_t height;  /* an answer needs this height; 0: none is wanted */
@@ -21,8 +22,12 @@ struct rule_reader {
 void rule_reader_step(struct rule_reader *reader, struct perch *client,
 	const char *port, int64_t now);
 /* Process the answer to the open request, or its failure. Return true if it
- * has set `needs_weather`. */
-bool rule_reader_on_answer(struct rule_reader *reader, bool *needs_weather,
+ * has filled in the event CORE_RULES. */
+bool rule_reader_on_answer(struct rule_reader *reader, struct core_event *out,
 	const struct perch_event *event);
+/* True if the timetable may have the landing of a flight that is in the air, or
+ * can take off now. */
+bool rule_reader_expects_landing(
+	const struct port_reader *timetable, int64_t now);
 
 #endif

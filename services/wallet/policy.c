@@ -251,6 +251,33 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 			change->port, change->port);
 }
 
+/* Name the values of the weather that a rule reads, and the port lacks. */
+static void warn_of_weather(const struct wallet *wallet,
+	const struct perch_weather *last, const struct clause_change *change)
+{
+	unsigned has =
+		perch_now() - last->measured <= WEATHER_MS_MAX ? last->has : 0;
+
+	for (unsigned i = FIELD_WIND; i < FIELD_WEATHER_AGE; i++) {
+		if ((change->fields >> i & 1) == 0 ||
+			(has >> (i - FIELD_WIND) & 1) != 0)
+			continue;
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"%s has not reported `%s` in the last hour. "
+				"Until it does, this rule can refuse "
+				"clearances, also take-offs to there. Its "
+				"controller reports what it measures, and logs "
+				"what it cannot.\n",
+				"%s はこの1時間 %s を報告していません。"
+				"報告されるまで、そこへ向かう離陸も含めて"
+				"許可が拒否されることがあります。"
+				"コントローラーは計測できる値を報告し、"
+				"できない値をログに出します。\n"),
+			change->port, field_kinds[i].name);
+	}
+}
+
 int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	const char *option, unsigned needs)
 {
@@ -296,6 +323,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 				sizeof(change->currency));
 		check_replacement(wallet, policy, change);
 		warn(wallet, policy, change);
+		warn_of_weather(wallet, &policy->weather, change);
 	}
 	return EXIT_GRANTED;
 }

@@ -15,7 +15,7 @@
 #include "service/log.h"
 #include "service/translate.h"
 
-enum { SETTINGS_MAX = 40, KEY_FIRST = 1000, KEY_CONFIG = 999 };
+enum { SETTINGS_MAX = 48, KEY_FIRST = 1000, KEY_CONFIG = 999 };
 enum { FILE_SIZE_MAX = 64 << 10 };
 
 /* The state that argp's callback works on. */

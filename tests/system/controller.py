@@ -385,10 +385,13 @@ def wind_and_curfew():
     with start_cluster() as c:
         wait_ready(c, "haneda")
         rule = "haneda", "set-rule", "--port", "haneda", "--name"
-        c.wallet(*rule, "storm", "--when", "wind > 8", "--text", "Too windy")
+        code, _, err = c.try_wallet(*rule, "storm", "--when", "wind > 8",
+                                    "--text", "Too windy")
+        expect(code == 0 and "has not reported `wind`" in err, err)
         c.wallet("haneda", "set-price", "--port", "haneda", "--name", "fee",
                  "--price", "300")
         fault(c, "haneda", "A", "wind", "10m")
+        c.set_conf("haneda", "weather-span = 2s")
         c.script("restart", "haneda")  # it must read the rule, not only see it
         out = os.path.join(c.dir, "take-off.pass")
         flight = "fly", "--from", "haneda", "--to", "kansai"
@@ -398,7 +401,7 @@ def wind_and_curfew():
         expect((refused["rule"], refused["text"], refused["unknown"]) ==
                ("storm", "Too windy", ""), refused)
         weather = c.wallet("alice", "rules", "haneda")["weather"]
-        expect(weather == refused["weather"] and weather["wind"] == 15, weather)
+        expect(weather["wind"] == refused["weather"]["wind"] == 15, weather)
         c.wait_rows("fly", not_cleared=refused["reservation"],
                     text="haneda/storm: Too windy")
         for verb in ["history"], ["clearance", "--out", out]:

@@ -139,6 +139,7 @@ static void cause_obstacle(
 	case OBSTACLE_UNPROVED:
 	case OBSTACLE_REFUSED: /* see controller_refusal.c */
 	case OBSTACLE_UNREADY:
+	case OBSTACLE_WEATHER: /* see controller_weather.c */
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
 	case OBSTACLES:

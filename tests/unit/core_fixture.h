@@ -28,6 +28,7 @@ static struct {
 	struct perch_reservation reservations[RESERVATIONS_MAX];
 	struct core_actions actions; /* the core's actions; tests clear them */
 	bool no_certificates;        /* the nodes certify no block */
+	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 } fixture;
 
@@ -84,7 +85,8 @@ UNUSED static void send_ledger(void)
 		.height = ++fixture.height,
 		.port = &fixture.port,
 		.reservations = fixture.reservations,
-		.count = fixture.count});
+		.count = fixture.count,
+		.expects_landing = fixture.expects_landing});
 }
 
 UNUSED static void send_sync(void)
@@ -107,6 +109,7 @@ UNUSED static void restart_core(void)
 {
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
+		.weather_ms = 2 * MINUTE,
 		.interlock = &fixture.interlock};
 
 	core_start(&fixture.core, &config);
