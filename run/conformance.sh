@@ -13,7 +13,7 @@
 #
 # Each case starts the command again, and takes some seconds. All cases run with
 # each consensus engine, at the same time, which takes two to three minutes. The
-# engine etcd needs Debian's package etcd-server. Exit codes: 0 the client passed
+# engine etcd needs etcd: run/setup.sh etcd. Exit codes: 0 the client passed
 # all cases, 1 it did not, 2 wrong usage.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)

@@ -67,7 +67,7 @@ print_routes() {
 write_docks() {
 	local program name
 	program=$(PATH=$PATH:/usr/sbin command -v mosquitto) ||
-		fail "there is no mosquitto; apt-get install mosquitto"
+		fail "there is no mosquitto; run/setup.sh docks installs it"
 	[ -f "$dir/mqtt/port" ] || {
 		mkdir -p "$dir/mqtt" && ln -sf "$program" "$dir/mqtt/perch-broker" &&
 			free_ports 1 >"$dir/mqtt/port" || return

@@ -271,8 +271,8 @@ END
 make_etcd() {
 	local program port
 	program=$(command -v etcd) ||
-		fail "there is no etcd; apt-get install etcd-server, or give" \
-			"the address of one with --etcd"
+		fail "there is no etcd; run/setup.sh etcd installs it. Or" \
+			"give the address of one with --etcd"
 	[ -f "$dir/etcd/port" ] || {
 		mkdir -p "$dir/etcd" && ln -s "$program" "$dir/etcd/perch-etcd" &&
 			free_ports 1 >"$dir/etcd/port" || unwritable

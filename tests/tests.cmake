@@ -117,6 +117,10 @@ foreach(file ${traces})
 	set_tests_properties(trace_${name} PROPERTIES LABELS trace)
 endforeach()
 
+# run/setup.sh leaves no service behind.
+add_test(NAME install_setup COMMAND ${CMAKE_SOURCE_DIR}/tests/install/setup.sh)
+set_tests_properties(install_setup PROPERTIES LABELS system)
+
 # Make the Debian packages and install them.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
 	add_test(NAME install_package COMMAND

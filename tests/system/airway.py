@@ -11,6 +11,7 @@ import json
 import os
 import re
 import resource
+import shutil
 import signal
 import socket
 import sys
@@ -601,7 +602,8 @@ def prepare(c):
                  c.new_wallet(name), "--pads", "A", *more)
     c.new_wallet("dave")  # not on the ledger
     c.broker = c.free_ports(1)
-    c.start("broker", "/usr/sbin/mosquitto", "-p", str(c.broker))
+    c.start("broker", shutil.which("mosquitto") or "/usr/sbin/mosquitto",
+            "-p", str(c.broker))
 
     def listens():
         with socket.socket() as probe:

@@ -320,7 +320,7 @@ def all_conform(commands, engines):
     """Run all cases with each client and engine, at the same time. Return True
     if all pass."""
     if "etcd" in engines and not shutil.which("etcd"):
-        print("engine etcd: left out: install Debian's etcd-server")
+        print("engine etcd: left out: run/setup.sh etcd installs etcd")
         engines = [engine for engine in engines if engine != "etcd"]
     runs = [(command, engine) for command in commands for engine in engines]
     with concurrent.futures.ThreadPoolExecutor() as pool:
