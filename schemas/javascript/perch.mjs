@@ -10,7 +10,7 @@ import { Identity, check, engines, h, hex, must, openBlock, openDetails,
 } from "./messages.mjs";
 
 export { hex, states };
-const TEMPORARY = ["behind", "busy", "disk_full", "full", "rate", "signers",
+const TEMPORARY = ["behind", "busy", "disk_full", "full", "signers",
 	"timeout", "waits"];
 // Another node can have the answer. One of an earlier release refuses new types.
 const ELSEWHERE = ["damaged", "expired", "io", "not_found", "type"];
@@ -131,8 +131,8 @@ export class Client extends Identity {
 			link = this.connect(Dealer, server.request, unhex(server.key));
 			this.links.set(server.key, link);
 			this.read(link).catch(() => {}); // it ends when the link is closed
-			await this.exchange(server, "hello", { protocol: 1,
-				release: "perch.mjs", features: ["since", "more"],
+			await this.exchange(server, "hello", { protocol: 2,
+				release: "perch.mjs", features: [],
 				network: this.network, key: this.key });
 			this.helloMs = ANSWER_MS;
 		}

@@ -18,14 +18,13 @@ from perch_messages import open_block, open_details, open_message, pack
 from perch_messages import refusal, unpack
 
 __all__ = ["Client", "Refused", "STATES"]
-TEMPORARY = "behind busy disk_full full rate signers timeout waits".split()
+TEMPORARY = "behind busy disk_full full signers timeout waits".split()
 # Another node can have the answer. One of an earlier release refuses new types.
 ELSEWHERE = "damaged expired io not_found type".split()
 ANSWER_S = 3    # a server that has not answered by then is down
 HELLO_S = 12    # over a slow link, the first answer takes longer
 PATIENCE_S = 60  # then a caller gets a TimeoutError
 WAIT_MS = 1000  # how long a node waits for the next block
-FEATURES = ["since", "more"]  # members that earlier clients do not read
 VALID_MS = 300000  # a block can have a transaction so long before valid_until
 
 
@@ -158,7 +157,7 @@ class Client(Identity):
             self.links[key] = self.connect(self.context.socket(
                 zmq.DEALER), server["request"], bytes.fromhex(key))
             self.exchange(server, "hello", {
-                "protocol": 1, "release": "perch.py", "features": FEATURES,
+                "protocol": 2, "release": "perch.py", "features": [],
                 "network": self.network, "key": self.key})
             self.hello_s = ANSWER_S
         link, request, answered = self.links[key], os.urandom(8), None

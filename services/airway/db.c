@@ -5,9 +5,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/format.h"
 #include "service/log.h"
 
-enum { STATEMENTS_MAX = 32, BUSY_MS = 2000, SCHEMA_VERSION = 1 };
+enum { STATEMENTS_MAX = 32, BUSY_MS = 2000, SCHEMA_VERSION = 2 };
 #define KEPT_MS (INT64_C(90) * 24 * 60 * 60 * 1000)
 
 /* A note has the ids that came with a reservation. `until` is the end of its
@@ -32,7 +33,7 @@ static const char schema[] =
 	" dronePortId TEXT, priceType, pricePerUnit, price, effectiveStartTime,"
 	" effectiveEndTime, priority, operatorId);"
 	"CREATE INDEX IF NOT EXISTS by_port ON prices (dronePortId);"
-	"PRAGMA user_version = 1; COMMIT";
+	"PRAGMA user_version = 2; COMMIT";
 
 static sqlite3 *db;
 static sqlite3_stmt *statements[STATEMENTS_MAX]; /* the last ones used */
@@ -190,13 +191,15 @@ void db_purge(time_ms now)
 	cJSON_Delete(values);
 }
 
-static bool is_newer(void)
+/* Return the version of the database's tables; 0: it is new, or unreadable. */
+static int read_version(void)
 {
 	sqlite3_stmt *statement = prepare("PRAGMA user_version");
-	bool is = statement != NULL && sqlite3_step(statement) == SQLITE_ROW &&
-		  sqlite3_column_int(statement, 0) > SCHEMA_VERSION;
+	int version = statement != NULL && sqlite3_step(statement) == SQLITE_ROW
+			      ? sqlite3_column_int(statement, 0)
+			      : 0;
 	sqlite3_reset(statement);
-	return is;
+	return version;
 }
 
 bool db_open(struct airway *airway, const char *directory, char *why)
@@ -212,9 +215,11 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 	}
 	int code = sqlite3_open(path, &db);
 	sqlite3_busy_timeout(db, BUSY_MS);
-	if (code == SQLITE_OK && is_newer()) {
-		snprintf(why, PERCH_WHY_MAX,
-			"%.150s is of a later release; install that one", path);
+	int version = code == SQLITE_OK ? read_version() : 0;
+	if (version != 0 && version != SCHEMA_VERSION) {
+		snprintf(why, PERCH_WHY_MAX, "%.120s %s", path,
+			format_refusal((unsigned)version));
+		db_close();
 		return false;
 	}
 	if (code == SQLITE_OK)

@@ -219,7 +219,7 @@ static void sim_end(void *self)
 /* ---- functions of the driver ---- */
 
 /* Return the place in the file that has the end of a storm at this pad. It is
- * after the world, so that the file of an earlier release stays valid. */
+ * after the world. */
 static off_t storm_place(const struct sim *sim, size_t pad)
 {
 	return (off_t)(sizeof(sim->image) +

@@ -12,9 +12,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/format.h"
 #include "crypto/crypto.h"
 
-static const char magic[16] = "perch-orders 1\n";
+#define NAME "perch-orders "
+static const char magic[16] = NAME "2\n";
 
 struct image {
 	char magic[16];
@@ -51,6 +53,19 @@ static bool is_whole(const struct image *image)
 	return true;
 }
 
+/* Return the version of a file that ends with its hash; 0: it is damaged. */
+static unsigned version_of(struct view file)
+{
+	if (file.size < sizeof(magic) + HASH_SIZE)
+		return 0;
+	size_t size = file.size - HASH_SIZE;
+	struct hash hash = hash_bytes(view_of(file.data, size));
+
+	return memcmp(&hash, file.data + size, HASH_SIZE) == 0
+		       ? (unsigned)(file.data[strlen(NAME)] - '0')
+		       : 0;
+}
+
 /* Load the orders. The buffer is one byte too long, to detect a longer file. */
 static enum err load(struct orders *orders, char *why)
 {
@@ -77,6 +92,15 @@ static enum err load(struct orders *orders, char *why)
 		interlock_start(&orders->interlock, &file.image.record);
 		return ERR_OK;
 	}
+
+	unsigned version = version_of(view_of(file.bytes, (size_t)got));
+	if (version != 0 && memcmp(file.bytes, magic, sizeof(magic)) != 0) {
+		snprintf(why, ORDERS_WHY,
+			"%s %s, when nothing moves on any pad of this port",
+			orders->path, format_refusal(version));
+		return ERR_VERSION;
+	}
+
 	snprintf(why, ORDERS_WHY,
 		"%s is damaged, so nobody knows which aircraft are on their "
 		"way here; go and see that nothing moves on any pad of this "

@@ -75,8 +75,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 				!view_equal(asked->pad, record.pad)))
 			continue;
 		if (found.reservations_count == LIST_MAX) {
-			found.more = server_member(&evaluator->server,
-				&query->origin, SERVER_MORE, 1);
+			found.more = 1;
 			break;
 		}
 		found.reservations[found.reservations_count++] = record;
@@ -114,8 +113,7 @@ static enum err on_history(struct evaluator *evaluator,
 	found.moves_count = archive_find(evaluator->archive, name, asked->after,
 		found.moves, LIST_MAX, &more);
 	found.more = more;
-	found.since = server_member(&evaluator->server, &query->origin,
-		SERVER_SINCE, archive_since(evaluator->archive));
+	found.since = archive_since(evaluator->archive);
 	history_write(out, &found);
 	return ERR_OK;
 }
@@ -188,8 +186,7 @@ static enum err on_ports(struct evaluator *evaluator, const struct query *query,
 	for (size_t i = 0; i < found.ports_count; i++)
 		state_port_at(state, skip + i, &found.ports[i]);
 	for (;;) {
-		found.more = server_member(&evaluator->server, &query->origin,
-			SERVER_MORE, found.ports_count < left);
+		found.more = found.ports_count < left;
 		ports_write(out, &found);
 		if (!out->failed)
 			return ERR_OK;

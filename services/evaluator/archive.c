@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/format.h"
 #include "base/integers.h"
 #include "service/log.h"
 #include "store/directory.h"
@@ -29,7 +30,7 @@ enum {
 	KEY_BYTES_MAX = ARCHIVE_PREFIX_MAX + 8,
 	CHUNK_BYTES = 1 << 20,
 	SNAPSHOT_CHUNKS_MAX = 512,
-	CHECKED_MAX = 10000, /* entries that read_since checks */
+	ARCHIVE_FORMAT = 2,
 };
 #define MAP_SIZE_STEP ((uint64_t)64 << 30)
 #define MAP_SIZE_MAX ((uint64_t)16 << 40)
@@ -273,32 +274,17 @@ static int open_env(struct archive *archive, const char *path)
 	return code;
 }
 
-/* Return the time after which the archive has every block. Earlier releases did
- * not store it. Their archive has all blocks if each of its first reservations
- * begins there with its grant. */
-static uint64_t read_since(const struct archive *archive)
+/* Return the version of the archive's format. Version 1 has a height, but no
+ * number of its own. */
+static uint64_t read_format(const struct archive *archive)
 {
-	uint8_t key[9], prefix[ARCHIVE_PREFIX_MAX];
-	struct history_entry entry, first = {0};
-	uint64_t since = get_number(archive, "since");
-	bool more;
-	if (since > 0)
-		return since;
-	for (uint64_t i = 1; i <= archive->sequence && i <= CHECKED_MAX; i++) {
-		enum err err = history_entry_decode(
-			&entry, archive_get(archive, entry_key(key, i)));
-		if (err != ERR_OK)
-			break;
-		if (entry.from == 0)
-			continue;
-		archive_find(archive,
-			archive_prefix(prefix, 'r',
-				view_of(entry.reservation.id.bytes, ID_SIZE)),
-			0, &first, 1, &more);
-		if (first.from != 0)
-			return first.time;
-	}
-	return 1;
+	uint64_t format = get_number(archive, "format");
+
+	if (format != 0)
+		return format;
+	return archive_get(archive, view_text("height")).size > 0
+		       ? 1
+		       : ARCHIVE_FORMAT;
 }
 
 enum err archive_open(struct archive **out, const char *directory, char *why)
@@ -328,9 +314,17 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 		archive_close(&archive);
 		return ERR_IO;
 	}
+	uint64_t format = read_format(archive);
+	if (format != ARCHIVE_FORMAT) {
+		snprintf(why, WHY_MAX, "%.85s %s", directory,
+			format_refusal(format));
+		archive_close(&archive);
+		return ERR_VERSION;
+	}
+
 	archive->sequence = get_number(archive, "sequence");
 	archive->height = get_number(archive, "height");
-	archive->since = read_since(archive);
+	archive->since = archive->height > 0 ? get_number(archive, "since") : 1;
 	*out = archive;
 	return ERR_OK;
 }
@@ -462,6 +456,7 @@ static void put_snapshot(struct archive *archive, const struct block_ref *head,
 void archive_commit(struct archive *archive, const struct block_ref *head,
 	struct view snapshot)
 {
+	put_number(archive, "format", ARCHIVE_FORMAT);
 	put_number(archive, "sequence", archive->sequence);
 	put_number(archive, "height", archive->height);
 	put_number(archive, "since", archive->since);

@@ -74,8 +74,7 @@ MUST_CHECK enum err endpoint_parse(
 MUST_CHECK enum err endpoint_parse_name(
 	struct endpoint *out, struct view text, char why[120]);
 /* Return true if the genesis has an address to which nobody can connect, and
- * write a sentence about it. Earlier releases accept such a genesis, so it must
- * still load. */
+ * write a sentence about it. */
 bool endpoint_find_fault(const struct genesis *genesis, char out[300]);
 /* Write the endpoint at which a node listens whose address in the genesis is
  * `text`. That is the same, or all addresses of this machine if its host is a

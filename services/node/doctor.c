@@ -20,6 +20,7 @@
 #include "address_book.h"
 #include "base/check.h"
 #include "config/keyfile.h"
+#include "store/log_format.h"
 
 /* ---- check the genesis and the key file ---- */
 
@@ -98,8 +99,13 @@ static void check_disk(struct diagnosis *diagnosis, const char *directory)
 
 static void check_directory(struct diagnosis *diagnosis, const char *directory)
 {
-	char path[4200];
+	char path[4200], why[200];
 	struct stat status;
+	if (log_format_check(directory, why) != ERR_OK) {
+		doctor_fault(diagnosis, "%s", why);
+		return;
+	}
+
 	snprintf(path, sizeof(path), "%s/log/vote", directory);
 	if (stat(path, &status) != 0 && errno != EACCES) {
 		doctor_fault(diagnosis,

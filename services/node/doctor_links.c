@@ -186,7 +186,7 @@ static void report_large(struct diagnosis *diagnosis, const struct probe *probe)
 			"packets of %u bytes vanish on the way to %s, and "
 			"smaller ones arrive. %s",
 			traffic.packet_size, probe->peer->name,
-			links_lossy_text(traffic.packet_size));
+			links_lossy_text);
 	else
 		doctor_fault(diagnosis,
 			"the way to %s is too slow: a message of %llu bytes "
@@ -309,8 +309,7 @@ static void check_reports(struct diagnosis *diagnosis)
 			"some seconds ago, packets of %llu bytes vanished on "
 			"the way from %s to another node. %s",
 			(unsigned long long)size,
-			diagnosis->network->nodes[i].name,
-			links_lossy_text(size));
+			diagnosis->network->nodes[i].name, links_lossy_text);
 	}
 }
 

@@ -77,8 +77,7 @@ void answer_fate(struct node_chain *chain, const struct origin *origin,
 		fate.index = found.index;
 	} else {
 		struct index_extent searched = searched_blocks(chain);
-		fate.since = server_member(
-			server, origin, SERVER_SINCE, searched.since);
+		fate.since = searched.since;
 		fate.as_of = searched.height;
 		fate.as_of_time = searched.until;
 	}

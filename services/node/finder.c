@@ -73,8 +73,6 @@ enum err finder_set_sources(
 	struct view word;
 	while (next_word(&text, &word)) {
 		size_t source = 0;
-		if (view_equal(word, view_text("lan")))
-			continue; /* from before release 0.10.0 */
 		while (source < ADDRESS_SOURCES &&
 			!view_equal(
 				word, view_text(address_source_name(source))))

@@ -248,16 +248,45 @@ bool links_all_refuse(const struct links *links)
 static void send_to(struct links *links, struct peer *peer,
 	enum message_type type, struct view body);
 
-/* Send the peer its own newest signature, as the first message on each new
- * connection. If its disk was rolled back, it must see that signature before it
- * copies the missing blocks (core/rollback.c). */
-static void return_signature(struct links *links, struct peer *peer)
+/* The texts in a node's hello. Its other members are those of a client's. */
+#define CLOCK_FEATURE "clock-"
+#define RECOVERS_FEATURE "recovers"
+
+static void send_hello(struct links *links, struct peer *peer)
+{
+	char clock[33];
+	struct hello hello = {
+		.protocol = PROTOCOL_VERSION,
+		.release = view_text(PERCH_RELEASE),
+		.network = links->network,
+		.key = links->self->key,
+		.features_count = 1,
+	};
+	snprintf(clock, sizeof(clock), CLOCK_FEATURE "%lld",
+		(long long)clock_wall());
+	hello.features[0] = view_text(clock);
+	if (links->recovers)
+		hello.features[hello.features_count++] =
+			view_text(RECOVERS_FEATURE);
+	uint8_t body[512];
+	size_t size = hello_encode(body, sizeof(body), &hello);
+	CHECK(size > 0);
+	send_to(links, peer, MESSAGE_HELLO, view_of(body, size));
+}
+
+/* Send the first messages of a new connection. The peer ignores this node until
+ * it has accepted its `hello`. Then it gets its own newest signature: if its
+ * disk was rolled back, it must see that before it copies the missing blocks
+ * (core/rollback.c). */
+static void greet(struct links *links, struct peer *peer)
 {
 	uint8_t message[CHECKPOINT_BYTES_MAX];
 	uint32_t connection = bus_link_count(peer->socket);
-	if (peer->returned_on == connection)
+	if (peer->greeted_on == connection)
 		return;
-	peer->returned_on = connection;
+	peer->greeted_on = connection;
+	send_hello(links, peer);
+
 	if (peer->last_signed.statement.height == 0)
 		return;
 	size_t size = checkpoint_to_bytes(message, &peer->last_signed);
@@ -273,7 +302,7 @@ static void send_to(struct links *links, struct peer *peer,
 		peer->dropped++;
 		return;
 	}
-	return_signature(links, peer);
+	greet(links, peer);
 	size_t size = envelope_build(
 		bytes, sizeof(bytes), type, body, links->self, &links->network);
 	CHECK(size > 0);
@@ -333,34 +362,6 @@ void links_flush(struct links *links)
 {
 	for (size_t i = 0; i < links->count; i++)
 		flush(links, links->items[i]);
-}
-
-/* Optional texts in a hello message. Older releases ignore them. */
-#define CLOCK_FEATURE "clock-"
-#define RECOVERS_FEATURE "recovers"
-
-static void send_hello(struct links *links)
-{
-	char clock[33];
-	struct hello hello = {
-		.protocol = PROTOCOL_VERSION,
-		.release = view_text(PERCH_RELEASE),
-		.network = links->network,
-		.key = links->self->key,
-		.features_count = 1,
-	};
-	snprintf(clock, sizeof(clock), CLOCK_FEATURE "%lld",
-		(long long)clock_wall());
-	hello.features[0] = view_text(clock);
-	if (links->recovers)
-		hello.features[hello.features_count++] =
-			view_text(RECOVERS_FEATURE);
-	uint8_t body[512];
-	size_t size = hello_encode(body, sizeof(body), &hello);
-	CHECK(size > 0);
-	for (size_t i = 0; i < links->count; i++)
-		send_to(links, links->items[i], MESSAGE_HELLO,
-			view_of(body, size));
 }
 
 void links_read_features(struct peer *peer, const struct hello *hello)
@@ -463,7 +464,8 @@ void links_work(struct links *links, time_ms now)
 	if (now >= links->hello_at) {
 		links->hello_at = clock_next_multiple(now, PEER_HELLO_MS);
 		links_watch_packets(links, now);
-		send_hello(links);
+		for (size_t i = 0; i < links->count; i++)
+			send_hello(links, links->items[i]);
 	}
 	if (now >= links->ping_at) {
 		links->ping_at =

@@ -88,11 +88,12 @@ struct peer {
 	bool recovers;    /* the peer must recover, or sent no hello yet */
 	uint32_t forged;  /* transactions with false signatures from it */
 	uint64_t dropped; /* messages dropped: not connected, or queue full */
+	bool is_accepted; /* its last hello had this protocol and network */
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
 	/* Newest signature from this peer; height 0: none. */
 	struct signed_checkpoint last_signed;
-	/* Connection on which the peer was sent its own signature; 0: none. */
-	uint32_t returned_on;
+	/* Connection on which the peer was sent `hello`; 0: none. */
+	uint32_t greeted_on;
 	/* Transactions to forward to this peer, all of one chain: */
 	uint8_t forward_chain;
 	size_t forward_count, forward_used;
@@ -169,8 +170,8 @@ struct peer *links_nearest(struct links *links);
 /* Connect to members, try other addresses, and close connections that are not
  * needed. */
 void links_connect(struct links *links, time_ms now);
-/* Return why packets of this size do not arrive at a member, and the cure. */
-const char *links_lossy_text(uint64_t size);
+/* Why large packets do not arrive at a member, and the cure. */
+extern const char links_lossy_text[];
 /* Find links that lose all large packets, and log them. */
 void links_watch_packets(struct links *links, time_ms now);
 /* Return the size of packets that did not arrive at some member lately,

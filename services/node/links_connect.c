@@ -82,7 +82,7 @@ static void connect_to(
 	if (peer->socket != NULL && strcmp(peer->address, endpoint) == 0)
 		return; /* same address: the bus reconnects by itself */
 	bus_drop(links->bus, &peer->socket);
-	peer->returned_on = 0;
+	peer->greeted_on = 0;
 	snprintf(peer->address, sizeof(peer->address), "%s", endpoint);
 	enum err err = bus_connect(links->bus, &socket, BUS_PEER_CLIENT,
 		peer->address, &peer->key);
@@ -179,15 +179,10 @@ static void check_link(struct links *links, struct peer *peer, time_ms now)
 
 /* ---- links that lose large packets ---- */
 
-const char *links_lossy_text(uint64_t size)
-{
-	if (size > BUS_PACKET_MAX)
-		return "A tunnel or VPN between drops them. Install this "
-		       "release on both machines: its packets are smaller";
-	return "A tunnel or VPN between drops them. Set the MTU of both "
-	       "machines to what it can carry, or let their kernels find out: "
-	       "sysctl -w net.ipv4.tcp_mtu_probing=2";
-}
+const char links_lossy_text[] =
+	"A tunnel or VPN between drops them. Set the MTU of both machines to "
+	"what it can carry, or let their kernels find out: sysctl -w "
+	"net.ipv4.tcp_mtu_probing=2";
 
 void links_watch_packets(struct links *links, time_ms now)
 {
@@ -203,7 +198,7 @@ void links_watch_packets(struct links *links, time_ms now)
 				"packets of %u bytes vanish on the way to %s, "
 				"and smaller ones arrive. %s",
 				traffic.packet_size, peer->name,
-				links_lossy_text(traffic.packet_size));
+				links_lossy_text);
 		peer->lost_size = traffic.packet_size;
 		peer->lossy_until = now + LINKS_LOSSY_MS;
 	}

@@ -67,10 +67,6 @@ static struct setting settings[] = {
 	{"dns", "HOST:PORT...",
 		"look for the other nodes at all addresses of this host name; "
 		"may be repeated"},
-	{"beacon", "PORT",
-		"has no effect since release 0.10.0: name the other nodes with "
-		"--peer or --dns"},
-	{"beacon-interface", "NAME", "has no effect since release 0.10.0"},
 	{"discover", "SOURCE...",
 		"sources of the other nodes' addresses: command, saved, dns, "
 		"genesis, peers; may be repeated (default: all of them)"},
@@ -92,9 +88,6 @@ static struct setting settings[] = {
 	{"keep-blocks", "N",
 		"in place of --keep-gb: keep at least the newest N blocks, and "
 		"delete older ones; 0: keep all"},
-	{"rate", "N",
-		"has no effect since release 0.9.0: each client has a share of "
-		"the node's time"},
 	{"disk-limit", "PERCENT",
 		"refuse new transactions when the disk is this full, in "
 		"percent (default: 90)",

@@ -53,26 +53,23 @@ static uint64_t find_final_height(struct runner *runner)
 	return applied;
 }
 
-/* Read which blocks are indexed. An earlier release does not store that, so
- * after one, count only on the blocks that the log still has. */
+/* Read which blocks are indexed. A new index can get only the blocks that the
+ * log still has. */
 static void open_indexer(struct runner *runner)
 {
 	struct indexer *indexer = &runner->indexer;
 	struct index_extent *extent = &indexer->extent;
-	uint64_t applied = index_applied(runner->index);
 	uint64_t base = block_log_base(runner->log);
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	struct block_ref block;
 	indexer->index = runner->index;
 	indexer->log = runner->log;
 	indexer->deleted = 0;
-	if (index_find_extent(runner->index, extent) &&
-		extent->height == applied)
+	if (index_find_extent(runner->index, extent))
 		return;
-	*extent = (struct index_extent){.height = applied, .since = 1};
-	if (read_block(runner, applied, bytes, &block) == ERR_OK)
-		extent->until = block.header.time;
-	if (base > 0 || applied > block_log_tip(runner->log))
+
+	*extent = (struct index_extent){.since = 1};
+	if (base > 0)
 		extent->since =
 			read_block(runner, base + 1, bytes, &block) == ERR_OK
 				? block.header.time - 1
@@ -336,29 +333,6 @@ static void clear_log(struct runner *runner, char why[300])
 	block_log_clear(runner->log);
 }
 
-/* After a restart at certain heights, release 0.4.0 wrongly found that a node
- * that mines had lost its disk. Often this hit all nodes, and then nothing
- * became final any more. Remove that mark, and the record, which has lost its
- * content since. A node that really loses its disk loses its signatures in the
- * index, too, and signs nothing before it has recovered. */
-static void clear_false_mark(struct runner *runner)
-{
-	uint8_t bytes[CHECKPOINT_BYTES_MAX];
-	size_t size;
-	uint64_t cursor = 0;
-	if (!runner->config.engine->mines ||
-		!block_log_was_marked_whole(runner->log) ||
-		!index_next(runner->index, INDEX_SIGNED, &cursor, bytes, &size,
-			sizeof(bytes)))
-		return;
-	log_info("store",
-		"%s/log is complete, although release 0.4.0 took it for a lost "
-		"one. This node votes again",
-		runner->config.directory);
-	block_log_save_vote(runner->log, view_of(bytes, 0));
-	block_log_set_recovered(runner->log);
-}
-
 static enum err try_state(struct runner *runner, bool *repaired, char why[300])
 {
 	enum err err = open_log(runner, why);
@@ -367,7 +341,6 @@ static enum err try_state(struct runner *runner, bool *repaired, char why[300])
 	if (err != ERR_OK)
 		return err;
 	open_indexer(runner);
-	clear_false_mark(runner);
 	err = open_replica(runner, why);
 	if (err != ERR_OK)
 		return err;

@@ -180,6 +180,7 @@ static void receive_hello(
 		err = ERR_NETWORK;
 	else if (err == ERR_OK && !key_equal(&hello.key, &peer->key))
 		err = ERR_KEY;
+	peer->is_accepted = err == ERR_OK;
 	if (err == ERR_OK)
 		links_read_features(peer, &hello);
 	else
@@ -217,20 +218,23 @@ void runner_receive(struct runner *runner, const struct bus_message *message)
 			err_text(err));
 		return;
 	}
-	peer->received_at = clock_monotonic();
+
+	/* A peer of another protocol or network must not vote here. */
 	enum message_type type = (enum message_type)envelope.type;
+	if (type == MESSAGE_HELLO)
+		receive_hello(runner, peer, envelope.body);
+	if (type == MESSAGE_REFUSED)
+		receive_refusal(peer, envelope.body);
+	if (!peer->is_accepted)
+		return;
+	peer->received_at = clock_monotonic();
+
 	switch (envelope.type) {
 	case MESSAGE_RELAY:
 		receive_relay(runner, peer, envelope.body);
 		break;
 	case MESSAGE_FORWARD:
 		receive_forward(runner, peer, envelope.body);
-		break;
-	case MESSAGE_HELLO:
-		receive_hello(runner, peer, envelope.body);
-		break;
-	case MESSAGE_REFUSED:
-		receive_refusal(peer, envelope.body);
 		break;
 	case MESSAGE_CHECKPOINT:
 	case MESSAGE_ATTESTATION:

@@ -19,8 +19,8 @@ struct space {
 /* Set *limit to the number of bytes of blocks that a node keeps by default: as
  * many as fit an ordinary disk, in half of it at most. Return the limit that
  * holds for this log. 0: none, because the log is larger already. Then it was
- * made with another setting, or by a release that kept all blocks. Deleting
- * cannot be undone, so its owner has to decide. */
+ * made with another setting. Deleting cannot be undone, so its owner has to
+ * decide. */
 uint64_t space_default(uint64_t disk_size, uint64_t log_size, uint64_t *limit);
 /* Find out how much space the log may take. */
 void runner_space_start(struct runner *runner);

@@ -24,14 +24,7 @@ int policy_await(struct wallet *wallet, enum perch_err err,
 		return EXIT_UNKNOWN;
 	if (event->type != PERCH_EVENT_FAILED)
 		return EXIT_GRANTED;
-	if (event->err != PERCH_ERR_TYPE)
-		return wallet_print_failure(wallet, event);
-	return wallet_print_error(wallet, EXIT_UNKNOWN, event->failure->code,
-		wallet_localize(wallet,
-			"the evaluator does not know this question; upgrade it "
-			"to release 0.15 or later",
-			"評価器がこの問い合わせに対応していません。"
-			"0.15 以降に更新してください"));
+	return wallet_print_failure(wallet, event);
 }
 
 int policy_ask(struct wallet *wallet, const char *port,

@@ -58,8 +58,6 @@ static const char *const err_japanese[] = {
 			     "別のものを使ってください",
 	[PERCH_ERR_SIGNERS] = "このネットワークの署名者の署名が足りません。"
 			      "ノードが戻ってからやり直してください",
-	[PERCH_ERR_RATE] = "この鍵の要求が多すぎます。間隔をあけるか、"
-			   "別のノードを使ってください",
 	[PERCH_ERR_DISK] = "ノードのディスクに空きがありません。空けるか、"
 			   "別のノードを使ってください",
 	[PERCH_ERR_CHAIN] = "このネットワークにその台帳はありません。"
@@ -563,9 +561,9 @@ static const char *missing_text(
 	if (fate->since == 0)
 		return wallet_localize(wallet,
 			"no node that answers has it, and none says whether it "
-			"has all old blocks; upgrade the nodes, then ask again",
+			"has all old blocks; ask again later",
 			"応答したノードにはありません。古いブロックをすべて"
-			"持つかどうかも不明です。ノードを更新してから"
+			"持つかどうかも不明です。しばらくしてから"
 			"問い合わせ直してください");
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,

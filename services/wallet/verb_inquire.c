@@ -65,7 +65,7 @@ static const char *closed_now(
 		       : "";
 }
 
-/* Read the ports' locations. An evaluator of an older release has none. */
+/* Read the ports' locations. */
 static int read_locations(struct wallet *wallet, struct perch_locations *out)
 {
 	struct perch_event event;
@@ -76,7 +76,7 @@ static int read_locations(struct wallet *wallet, struct perch_locations *out)
 		return EXIT_UNKNOWN;
 	if (event.type == PERCH_EVENT_LOCATIONS)
 		*out = *event.locations;
-	return event.type == PERCH_EVENT_FAILED && event.err != PERCH_ERR_TYPE
+	return event.type == PERCH_EVENT_FAILED
 		       ? wallet_print_failure(wallet, &event)
 		       : EXIT_GRANTED;
 }
@@ -251,11 +251,7 @@ static bool print_new(const struct wallet *wallet, struct json *json,
 		else
 			wallet_print_reservation(wallet, r);
 	}
-	/* An evaluator of release 0.5.0 does not say `more`. */
-	return found &&
-	       (answer->more || answer->reservations_count ==
-					sizeof(answer->reservations) /
-						sizeof(*answer->reservations));
+	return found && answer->more;
 }
 
 /* An answer has a part of a long list. So ask again from the start of its last
@@ -440,7 +436,6 @@ static int run_verb(struct wallet *wallet)
 
 const struct verb verb_inquire = {
 	.name = "inquire",
-	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
 	.doc = "List all ports and their pads. With PORT, list its "

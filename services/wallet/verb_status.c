@@ -74,7 +74,6 @@ static int run_verb(struct wallet *wallet)
 
 const struct verb verb_status = {
 	.name = "status",
-	.alias = "state",
 	.group = GROUP_ASK,
 	.summary = "look up a transaction or a reservation",
 	.doc = "Show the outcome of a transaction, or with --evaluator the "

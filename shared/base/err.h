@@ -89,9 +89,6 @@ enum again {
 	X(SIGNERS, "signers", LATER,                                           \
 		"too few signatures of this network's signers; ask again "     \
 		"when more nodes are up")                                      \
-	X(RATE, "rate", OTHER_OR_LATER,                                        \
-		"this key asks more than its share of this node; send "        \
-		"slower, or use another node")                                 \
 	X(DISK, "disk_full", OTHER_OR_LATER,                                   \
 		"this node's disk is nearly full and it takes nothing new; "   \
 		"make room there, or use another node")                        \

@@ -102,8 +102,6 @@ static enum err hello_send(struct perch *client, struct conn *conn)
 		.release = view_text(PERCH_RELEASE),
 		.network = client->network,
 		.key = client->pair.key,
-		.features_count = 2,
-		.features = {view_text("since"), view_text("more")},
 	};
 	uint8_t frame[HELLO_BYTES_MAX + 128];
 	struct view frames[2];
@@ -134,8 +132,7 @@ static const char *unreached_text(const struct conn *conn)
 
 /* Return why the node is not connected yet, and set `err` to the error of that
  * name. */
-static const char *unconnected_text(
-	const struct conn *conn, time_ms now, enum err *err)
+static const char *unconnected_text(const struct conn *conn, enum err *err)
 {
 	*err = ERR_UNREACHABLE;
 	switch (bus_link_state(conn->request_socket)) {
@@ -163,14 +160,9 @@ static const char *unconnected_text(
 		break;
 	}
 	*err = ERR_KEY;
-	if (now - conn->since < CLIENT_OLD_HANDSHAKE_MS)
-		return "who listens there does not shake hands: it has another "
-		       "key, is no node of Perch, or forwards (Docker, ssh -L) "
-		       "to a stopped node; correct address and key, or start "
-		       "the node";
-	return "who listens there has ended the handshake: it has another key, "
-	       "is no node of Perch, forwards to a stopped node, or has "
-	       "release 0.5 or older, which is too impatient for a slow link";
+	return "who listens there does not shake hands: it has another key, is "
+	       "no node of Perch, or forwards (Docker, ssh -L) to a stopped "
+	       "node; correct address and key, or start the node";
 }
 
 const char *conn_why(const struct conn *conn)
@@ -179,7 +171,7 @@ const char *conn_why(const struct conn *conn)
 
 	if (conn->why[0] != '\0' || conn->state != PERCH_CONNECTING)
 		return conn->why;
-	return unconnected_text(conn, clock_monotonic(), &err);
+	return unconnected_text(conn, &err);
 }
 
 /* True while the node's name is being looked up. That takes 5 s if the first
@@ -210,7 +202,7 @@ static void connecting_tick(
 
 	if (now >= connect_until(conn) || state > BUS_LINK_UP ||
 		(conn->hello_at != 0 && state != BUS_LINK_UP)) {
-		const char *why = unconnected_text(conn, now, &err);
+		const char *why = unconnected_text(conn, &err);
 
 		conn_fail(client, conn, err, why);
 		return;

@@ -34,7 +34,6 @@ enum {
 	CLIENT_PATIENCE_MS = 2000,
 	CLIENT_REACH_MS = 3000, /* time until a node's machine has answered */
 	CLIENT_HANDSHAKE_MS = 10000, /* time until it has also shaken hands */
-	CLIENT_OLD_HANDSHAKE_MS = 1000, /* limit of release 0.5 */
 	CLIENT_PREFER_MS = 150,
 	CLIENT_BACKOFF_MIN_MS = 200,
 	CLIENT_BACKOFF_MAX_MS = 5000,

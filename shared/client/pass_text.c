@@ -1,15 +1,13 @@
 /* client/pass_text.c -- read the text of a clearance's QR code.
  *
  * The first byte shows the form: a file begins with a byte above 0x90 (msgpack
- * array), base45 with ASCII, and the text of an old code with the letter U+0099
- * or U+009A.
+ * array), and base45 with ASCII.
  */
 #include "client/pass_text.h"
 
 #include <string.h>
 
 #include "base/base45.h"
-#include "gen/checkpoint.h"
 
 /* The length of the longest file's text: the last byte alone has 2 letters. */
 enum { TEXT_MAX = PERCH_PASS_BYTES_MAX / 2 * 3 + 2 };
@@ -43,33 +41,6 @@ static size_t read_base45(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
 		       : 0;
 }
 
-/* Undo what readers do with the codes of release 0.5, which hold the file's
- * bytes: each byte became the letter with this number, in UTF-8. A line end
- * after them is not counted, unless it is the file's last byte. */
-static size_t read_letters(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
-{
-	struct clearance_file file;
-	size_t size = 0;
-
-	for (size_t i = 0; i < text.size; i++) {
-		uint8_t byte = text.data[i];
-
-		if (byte >= 0x80) {
-			if ((byte != 0xc2 && byte != 0xc3) ||
-				++i == text.size || text.data[i] >> 6 != 2)
-				return 0;
-			byte = (uint8_t)(byte << 6 | (text.data[i] & 0x3f));
-		}
-		if (size == PERCH_PASS_BYTES_MAX)
-			return 0;
-		room[size++] = byte;
-	}
-	bool has_end =
-		room[size - 1] == '\n' &&
-		clearance_file_decode(&file, view_of(room, size)) != ERR_OK;
-	return has_end ? size - 1 : size;
-}
-
 static struct view skip(struct view text, const char *start)
 {
 	size_t size = strlen(start);
@@ -85,8 +56,7 @@ struct view pass_text_read(
 	given = skip(
 		given, "\xef\xbb\xbf");  /* the byte order mark of Windows */
 	given = skip(given, "QR-Code:"); /* printed by zbarimg */
-	if (given.size == 0 || (given.data[0] >= 0x80 && given.data[0] != 0xc2))
+	if (given.size == 0 || given.data[0] >= 0x80)
 		return given;
-	return view_of(room, given.data[0] == 0xc2 ? read_letters(room, given)
-						   : read_base45(room, given));
+	return view_of(room, read_base45(room, given));
 }

@@ -183,10 +183,9 @@ static enum err report_new_fate(struct perch *client, struct request *request,
 	struct watched_tx *watched, struct conn *conn, const struct fate *fate,
 	struct perch_event *event, time_ms now)
 {
-	/* An earlier release gives no `since`. */
 	bool expired = fate->status == PERCH_UNKNOWN &&
 		       fate->as_of_time > watched->tx.valid_until &&
-		       missing_since(&watched->tx, fate) <= SEARCHED_ALL;
+		       missing_since(&watched->tx, fate) == SEARCHED_ALL;
 
 	if (fate->status < PERCH_ORDERED && !expired) {
 		watched->ask_at = now + RETRY_MS;

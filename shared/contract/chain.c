@@ -341,7 +341,7 @@ static struct header header_of(struct chain *chain,
 	const struct block *body = &chain->body;
 
 	return (struct header){
-		.version = PROTOCOL_VERSION,
+		.version = ENCODING_VERSION,
 		.network = chain->genesis->network,
 		.chain = chain->number,
 		.height = chain->tip.height + 1,

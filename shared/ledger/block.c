@@ -17,7 +17,7 @@ enum err block_open_header(struct block_ref *out, struct view header_bytes,
 
 	if (err != ERR_OK)
 		return err;
-	if (header.version != PROTOCOL_VERSION)
+	if (header.version != ENCODING_VERSION)
 		return ERR_VERSION;
 	if (!hash_equal(&header.network, network))
 		return ERR_NETWORK;

@@ -12,7 +12,7 @@ size_t envelope_build(uint8_t *out, size_t size, enum message_type type,
 	const char *name = message_name((uint8_t)type);
 	struct signature signature;
 	struct envelope envelope = {
-		.version = PROTOCOL_VERSION,
+		.version = ENCODING_VERSION,
 		.type = type,
 		.sender = pair->key,
 		.body = body,
@@ -45,7 +45,7 @@ enum err envelope_open_unverified(struct envelope *out, struct view bytes)
 	enum err err = envelope_decode(&envelope, bytes);
 	if (err != ERR_OK)
 		return err;
-	if (envelope.version != PROTOCOL_VERSION)
+	if (envelope.version != ENCODING_VERSION)
 		return ERR_VERSION;
 	if (envelope.type == MESSAGE_TX ||
 		message_name((uint8_t)envelope.type) == NULL)

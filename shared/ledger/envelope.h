@@ -10,7 +10,13 @@
 #include "gen/common.h"
 #include "gen/table.h"
 
-enum { PROTOCOL_VERSION = 1 };
+enum {
+	/* Programs work together only if their `hello` has this version. */
+	PROTOCOL_VERSION = 2,
+	/* Envelopes and headers have this one. It changes only with their
+	 * layout, so a program of another protocol can read its refusal. */
+	ENCODING_VERSION = 1,
+};
 
 /* Encode a message, and sign it if its type is signed. Return the size, or 0 if
  * it does not fit. */

@@ -24,7 +24,7 @@ static enum err decode(struct tx_view *tx, struct view bytes)
 	err = envelope_decode(&envelope, bytes);
 	if (err != ERR_OK)
 		return err;
-	if (envelope.version != PROTOCOL_VERSION)
+	if (envelope.version != ENCODING_VERSION)
 		return ERR_VERSION;
 	if (envelope.type != MESSAGE_TX)
 		return ERR_TYPE;

@@ -199,7 +199,7 @@ static _Noreturn void refuse_file(
  * line, so a file that has them has a mistake. */
 static const char file_settings[] =
 	" "
-	"again aircraft api-key beacon beacon-interface chain clearance "
+	"again aircraft api-key chain clearance "
 	"company control controller data dialect discover disk-limit dji "
 	"dns driver election emergency engine etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator for from genesis "
@@ -209,7 +209,7 @@ static const char file_settings[] =
 	"mavlink-pads mavlink-radius mavlink-system mavlink-vehicles mine "
 	"miners mqtt-broker mqtt-ca mqtt-devices mqtt-password "
 	"mqtt-telemetry mqtt-user node other owner pad pads page "
-	"passphrase-file peer port port-id program publish rate request "
+	"passphrase-file peer port port-id program publish request "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
 	"token topology wait ";
 

@@ -80,22 +80,6 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 		server_refuse(server, origin, err);
 }
 
-static bool has_feature(const struct hello *hello, const char *name)
-{
-	for (size_t i = 0; i < hello->features_count; i++) {
-		if (view_equal(hello->features[i], view_text(name)))
-			return true;
-	}
-	return false;
-}
-
-uint64_t server_member(const struct server *server, const struct origin *origin,
-	enum server_member member, uint64_t value)
-{
-	uint8_t reads = server->reads[origin->client % BUS_CLIENTS_MAX];
-	return (reads & member) != 0 ? value : 0;
-}
-
 static enum err serve_hello(struct server *server, const struct query *query)
 {
 	struct hello hello;
@@ -106,9 +90,6 @@ static enum err serve_hello(struct server *server, const struct query *query)
 		return ERR_VERSION;
 	if (!hash_equal(&hello.network, server->network))
 		return ERR_NETWORK;
-	server->reads[query->origin.client % BUS_CLIENTS_MAX] =
-		(has_feature(&hello, "since") ? SERVER_SINCE : 0) |
-		(has_feature(&hello, "more") ? SERVER_MORE : 0);
 	hello = (struct hello){
 		.protocol = PROTOCOL_VERSION,
 		.release = view_text(PERCH_RELEASE),

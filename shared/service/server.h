@@ -13,17 +13,10 @@
 #include "gen/request.h"
 #include "ledger/envelope.h"
 
-/* Members that earlier releases do not have. A client lists those that it reads
- * in its hello. */
-enum server_member { SERVER_SINCE = 1, SERVER_MORE = 2 };
-
 struct server {
 	struct bus_socket *socket; /* a BUS_REQUEST_SERVER */
 	const struct keypair *self;
 	const struct hash *network;
-	/* The last members of answers that the client reads, as bits of enum
-	 * server_member. Index: client % BUS_CLIENTS_MAX. */
-	uint8_t reads[BUS_CLIENTS_MAX];
 	/* The service encodes an answer here, and then calls server_answer. */
 	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
 };
@@ -84,10 +77,6 @@ MUST_CHECK enum err query_decode(struct query *query);
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context);
 
-/* Return `value` if the client reads this member of answers. Earlier releases
- * refuse an answer that has it: then return 0, which leaves it out. */
-uint64_t server_member(const struct server *server, const struct origin *origin,
-	enum server_member member, uint64_t value);
 /* Send an answer, whose body_size bytes are in server->body. */
 void server_answer(struct server *server, const struct origin *origin,
 	enum message_type type, size_t body_size);

@@ -24,6 +24,7 @@
 #include "store/block_log.h"
 #include "store/directory.h"
 #include "store/index.h"
+#include "store/log_format.h"
 #include "store/segment.h"
 #include "store/vote_file.h"
 
@@ -387,8 +388,7 @@ static enum err open_parts(
 	if (err != ERR_OK || faccessat(out->index.fd, "CURRENT", F_OK, 0) == 0)
 		return err;
 	snprintf(why, 200,
-		"%.90s/index is missing, or of an older release: start the "
-		"node once with this release",
+		"%.90s/index is missing: start the node once, which fills it",
 		directory);
 	return ERR_NOT_FOUND;
 }
@@ -473,9 +473,13 @@ enum err backup_make(const char *directory, const char *to, time_ms now,
 		.last = {.log = {-1, -1}, .index = {-1, -1}},
 	};
 	struct directory whole = {-1, -1};
-	enum err err = open_parts(&backup.from, directory, why);
+	enum err err = log_format_check(directory, why);
 
 	snprintf(backup.draft, sizeof(backup.draft), "%s/new", to);
+	if (err == ERR_OK)
+		err = log_format_check(to, why);
+	if (err == ERR_OK)
+		err = open_parts(&backup.from, directory, why);
 	if (err == ERR_OK)
 		err = directory_lock(&whole, to, ".", why);
 	if (err == ERR_OK)

@@ -449,14 +449,6 @@ bool block_log_is_copy(const struct block_log *log)
 	return log->vote_file.data.is_copy;
 }
 
-bool block_log_was_marked_whole(const struct block_log *log)
-{
-	const struct vote_data *data = &log->vote_file.data;
-
-	return data->must_recover && data->is_old_mark && !data->is_copy &&
-	       data->lost_tip == 0;
-}
-
 void block_log_set_recovered(struct block_log *log)
 {
 	log->vote_file.data.must_recover = false;

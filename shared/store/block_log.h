@@ -119,16 +119,12 @@ bool block_log_must_recover(const struct block_log *log);
 /* True if block_log_must_recover is set only because the log is a copy.
  * block_log_adopt clears it. */
 bool block_log_is_copy(const struct block_log *log);
-/* True if release 0.4.0 or an older one has set block_log_must_recover,
- * although the log is no copy and lacks no block that this node acknowledged.
- */
-bool block_log_was_marked_whole(const struct block_log *log);
 /* Set block_log_must_recover to false and block_log_lost_tip to 0, after the
  * node has recovered with the help of its peers. Durable when this returns. */
 void block_log_set_recovered(struct block_log *log);
 
 /* Return the key of the node that has cast the votes in this log; zeros: a new
- * log, an adopted copy, or one that an older release wrote last. */
+ * log, or an adopted copy. */
 struct key block_log_owner(const struct block_log *log);
 /* Record that the votes are from this node. Durable when this returns. */
 void block_log_set_owner(struct block_log *log, const struct key *owner);

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "store/log_format.h"
 #include "store/block_log_state.h"
 
 struct opening {
@@ -347,11 +348,19 @@ enum err block_log_open_on(struct block_log **out, const struct disk *disk,
 	return open_on(out, disk, segment_size, false, first_bad, why);
 }
 
+static enum err open_disk(
+	struct disk *out, const char *directory, char why[200])
+{
+	enum err err = log_format_check(directory, why);
+
+	return err ? err : disk_open(out, directory, "log", why);
+}
+
 static enum err open_directory(struct block_log **out, const char *directory,
 	bool whole, uint64_t *first_bad, char why[200])
 {
 	struct disk disk;
-	enum err err = disk_open(&disk, directory, "log", why);
+	enum err err = open_disk(&disk, directory, why);
 
 	if (err)
 		return err;
@@ -402,7 +411,6 @@ static enum err set_trust(struct opening *opening, enum trust trust)
 	if (trust == TRUST_COPY && !vote_file->data.is_copy)
 		return ERR_EXISTS;
 	vote_file->data.must_recover = trust == TRUST_NONE;
-	vote_file->data.is_old_mark = false;
 	vote_file->data.is_copy = false;
 	if (trust == TRUST_COPY) /* perhaps a copy of another node's log */
 		vote_file->data.owner = (struct key){0};
@@ -419,7 +427,7 @@ static enum err trust_directory(
 {
 	struct opening opening;
 	struct disk disk;
-	enum err err = disk_open(&disk, directory, "log", why);
+	enum err err = open_disk(&disk, directory, why);
 
 	if (err)
 		return err;
@@ -551,7 +559,7 @@ enum err block_log_repair(
 	const char *directory, uint64_t first_bad, char why[200])
 {
 	struct disk disk;
-	enum err err = disk_open(&disk, directory, "log", why);
+	enum err err = open_disk(&disk, directory, why);
 
 	if (err)
 		return err;

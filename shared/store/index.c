@@ -20,7 +20,7 @@
 
 /* Format of the index. Change this text whenever the format of any record
  * changes. */
-#define FORMAT "perch-index 3"
+#define FORMAT "perch-index 4"
 #define DAMAGED "damaged"
 
 enum { FILTER_BITS = 10 }; /* Bloom filter bits per key: 1 % false positives */
@@ -380,14 +380,6 @@ enum err index_open(struct index **out, const char *directory, char why[200])
 	make_options(index);
 	if (faccessat(index->directory.fd, DAMAGED, F_OK, 0) == 0) {
 		err = refuse(index, "Corruption: a record is damaged", why);
-		goto out;
-	}
-	if (faccessat(index->directory.fd, "data.mdb", F_OK, 0) == 0) {
-		snprintf(why, 200,
-			"%.80s is of a release before 0.2.0: start the node "
-			"once with release 0.9.0",
-			index->where);
-		err = ERR_CONFIG;
 		goto out;
 	}
 	error = open_or_repair(index, path, why);

@@ -95,7 +95,7 @@ void index_put_extent(struct index *index, const struct index_extent *extent);
 
 /* Reads return only committed data. Any thread may call them. */
 uint64_t index_applied(struct index *index);
-/* Return false if no extent was stored, as by an earlier release. */
+/* Return false if the index is new, and has no extent yet. */
 bool index_find_extent(struct index *index, struct index_extent *out);
 bool index_find_tx(struct index *index, const struct key *wallet,
 	const struct id *id, struct hash *tx, uint64_t *height,

@@ -9,8 +9,8 @@
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "store/log_format.h"
 
-#define MAGIC 0x31474553U /* "SEG1", little-endian */
 #define NAME_NEW "segment.new"
 
 enum {
@@ -56,7 +56,7 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	int error;
 	int file;
 
-	little_put32(head + AT_MAGIC, MAGIC);
+	little_put32(head + AT_MAGIC, SEGMENT_MAGIC);
 	little_put32(head + AT_SIZE, segment->size);
 	little_put64(head + AT_FIRST, segment->first);
 	little_put64(head + AT_EPOCH, segment->epoch);
@@ -158,7 +158,7 @@ bool segment_walk_head(
 		!head_is_valid(head, walk->rules.salt))
 		return false;
 	size = little_get32(head + AT_SIZE);
-	if (little_get32(head + AT_MAGIC) != MAGIC ||
+	if (little_get32(head + AT_MAGIC) != SEGMENT_MAGIC ||
 		little_get64(head + AT_FIRST) != segment->first ||
 		little_get64(head + AT_EPOCH) != segment->epoch ||
 		size < SEGMENT_SIZE_MIN || size > SEGMENT_SIZE_MAX)

@@ -11,16 +11,14 @@
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "store/log_format.h"
 
 #define VOTE_NAME "vote"
 #define VOTE_NAME_NEW "vote.new"
-#define MAGIC 0x31544f56U /* "VOT1", little-endian */
 
 enum {
 	SECTOR_SIZE = DISK_SECTOR,
-	SECTOR_STRIDE = 4096,
-	SECTORS = 4,
-	VOTE_FILE_SIZE = SECTORS * SECTOR_STRIDE,
+	VOTE_FILE_SIZE = VOTE_SECTORS * VOTE_STRIDE,
 	AT_MAGIC = 0,
 	AT_RECORD_SIZE = 4,
 	AT_COUNTER = 8,
@@ -43,10 +41,6 @@ enum {
 
 _Static_assert(AT_RESTORED + 16 <= AT_CHECK, "the data fits in a sector");
 
-/* Values of AT_MUST_RECOVER. Older releases write OLD_MARK, and treat each
- * value but NO_MARK alike. */
-enum { NO_MARK, OLD_MARK, MARK };
-
 static void put_restored(uint8_t out[16], const struct restored *restored)
 {
 	little_put64(out, restored->height);
@@ -63,7 +57,7 @@ static void sector_encode(
 	uint8_t out[SECTOR_SIZE], const struct vote_data *data)
 {
 	memset(out, 0, SECTOR_SIZE);
-	little_put32(out + AT_MAGIC, MAGIC);
+	little_put32(out + AT_MAGIC, VOTE_MAGIC);
 	little_put32(out + AT_RECORD_SIZE, data->record_size);
 	little_put64(out + AT_COUNTER, data->counter);
 	little_put64(out + AT_EPOCH, data->epoch);
@@ -74,8 +68,7 @@ static void sector_encode(
 	memcpy(out + AT_SALT, data->salt, RECORD_SALT);
 	memcpy(out + AT_RECORD, data->record, data->record_size);
 	little_put64(out + AT_IDENTITY, data->identity);
-	if (data->must_recover)
-		out[AT_MUST_RECOVER] = data->is_old_mark ? OLD_MARK : MARK;
+	out[AT_MUST_RECOVER] = data->must_recover;
 	out[AT_IS_COPY] = data->is_copy;
 	memcpy(out + AT_OWNER, &data->owner, KEY_SIZE);
 	out[AT_IS_ADOPTED] = data->is_adopted;
@@ -90,7 +83,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 	uint8_t check[32];
 
 	CHECK(crypto_generichash(check, 32, in, AT_CHECK, NULL, 0) == 0);
-	if (little_get32(in + AT_MAGIC) != MAGIC ||
+	if (little_get32(in + AT_MAGIC) != VOTE_MAGIC ||
 		memcmp(check, in + AT_CHECK, 32) != 0)
 		return false;
 	*out = (struct vote_data){
@@ -101,10 +94,8 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 		.base = little_get64(in + AT_BASE),
 		.acked = little_get64(in + AT_ACKED),
 		.lost_tip = little_get64(in + AT_LOST_TIP),
-		/* Older releases wrote zeros for these fields. */
 		.identity = little_get64(in + AT_IDENTITY),
-		.must_recover = in[AT_MUST_RECOVER] != NO_MARK,
-		.is_old_mark = in[AT_MUST_RECOVER] == OLD_MARK,
+		.must_recover = in[AT_MUST_RECOVER] != 0,
 		.is_copy = in[AT_IS_COPY] != 0,
 		.is_adopted = in[AT_IS_ADOPTED] != 0,
 		.backup = get_restored(in + AT_BACKUP),
@@ -125,7 +116,7 @@ static void write_sector(struct vote_file *vote_file, int i)
 
 	sector_encode(bytes, &vote_file->data);
 	error = disk_write(vote_file->disk, vote_file->file, bytes, SECTOR_SIZE,
-		(uint64_t)i * SECTOR_STRIDE);
+		(uint64_t)i * VOTE_STRIDE);
 	if (error)
 		disk_failed(vote_file->disk, "write", VOTE_NAME, error);
 }
@@ -154,9 +145,9 @@ static int write_vote_file(
 	int error = disk->ops->reserve(disk->context, file, VOTE_FILE_SIZE);
 
 	sector_encode(bytes, data);
-	for (uint64_t i = 0; i < SECTORS && !error; i++)
+	for (uint64_t i = 0; i < VOTE_SECTORS && !error; i++)
 		error = disk_write(
-			disk, file, bytes, SECTOR_SIZE, i * SECTOR_STRIDE);
+			disk, file, bytes, SECTOR_SIZE, i * VOTE_STRIDE);
 	return error ? error : disk->ops->sync(disk->context, file);
 }
 
@@ -195,13 +186,13 @@ static bool read_newest(struct vote_file *vote_file)
 {
 	bool found = false;
 
-	for (int i = 0; i < SECTORS; i++) {
+	for (int i = 0; i < VOTE_SECTORS; i++) {
 		uint8_t bytes[SECTOR_SIZE];
 		struct vote_data data;
 
 		/* An unreadable sector counts as damaged. */
 		if (disk_read(vote_file->disk, vote_file->file, bytes,
-			    SECTOR_SIZE, (uint64_t)i * SECTOR_STRIDE) != 0 ||
+			    SECTOR_SIZE, (uint64_t)i * VOTE_STRIDE) != 0 ||
 			!sector_decode(&data, bytes))
 			continue;
 		if (!found || data.counter > vote_file->data.counter)
@@ -220,10 +211,10 @@ enum err vote_file_open(struct vote_file *out, const struct disk *disk)
 		errno = -vote_file.file;
 		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
 	}
-	/* A file of less than two pages counts as damaged: its newest sector
-	 * may be missing. */
+	/* A file of less than two pages counts as damaged: it lacks both
+	 * sectors of one pair, which may be the newest. */
 	bool is_whole = disk->ops->size(disk->context, vote_file.file) >=
-				2 * SECTOR_STRIDE &&
+				2 * VOTE_STRIDE &&
 			read_newest(&vote_file);
 	uint64_t here = identity(&vote_file);
 	vote_file_close(&vote_file);
@@ -231,7 +222,6 @@ enum err vote_file_open(struct vote_file *out, const struct disk *disk)
 		return ERR_DAMAGED;
 	if (vote_file.data.identity != 0 && here != 0 &&
 		vote_file.data.identity != here) {
-		vote_file.data.is_old_mark = false;
 		vote_file.data.is_copy |= !vote_file.data.must_recover;
 		vote_file.data.must_recover = true;
 	}

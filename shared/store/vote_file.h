@@ -6,9 +6,6 @@
  * writes the older pair, and syncs once. So one pair is complete at any moment,
  * and damage to two neighbouring sectors loses nothing. vote_file_save_async
  * writes one sector of the older pair, and does not wait for the disk.
- *
- * Older releases use only the first two sectors. Each pair has one of these, so
- * an older release finds the newest data, too.
  */
 #ifndef PERCH_STORE_VOTE_FILE_H
 #define PERCH_STORE_VOTE_FILE_H
@@ -17,7 +14,11 @@
 #include "store/disk.h"
 #include "store/record.h"
 
-enum { VOTE_RECORD_MAX = 256 };
+enum {
+	VOTE_RECORD_MAX = 256,
+	VOTE_SECTORS = 4,
+	VOTE_STRIDE = 4096, /* bytes from one sector to the next */
+};
 
 /* Content of one sector. */
 struct vote_data {
@@ -28,7 +29,6 @@ struct vote_data {
 	uint64_t acked;    /* blocks were acknowledged at least up to here */
 	uint64_t lost_tip; /* highest acknowledged block now lost; 0: none */
 	bool must_recover; /* earlier votes and signatures are unknown */
-	bool is_old_mark;  /* release 0.4.0 or older has set must_recover */
 	bool is_copy;      /* must_recover is set only because this is a copy */
 	uint64_t identity; /* the file's identity (disk.h) when written */
 	struct key owner;  /* node that has cast the votes; zeros: unknown */

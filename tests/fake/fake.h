@@ -116,7 +116,7 @@ struct fake {
 	size_t blocks_max;     /* block limit of an answer; 0: all that fit */
 	uint64_t first_height; /* height of the oldest block on this node */
 	/* The node has indexed all blocks after this time; 1: all. 0: it does
-	 * not say, as an earlier release. */
+	 * not say. */
 	uint64_t since;
 	bool lacks_txs; /* the node finds no transaction */
 	bool keeps_txs; /* the node has them on disk, and in no block */

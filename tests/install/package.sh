@@ -35,31 +35,6 @@ for name in node contract controller web airway; do
 		fail "there is no user perch-$name"
 done
 
-# After an upgrade, services with one user and one directory keep them.
-rm -rf "$root"/var/lib/perch-*
-mkdir "$root/var/lib/perch"
-touch "$root/var/lib/perch/web.key" "$root/var/lib/perch/controller.key"
-upgrade() {
-	DPKG_ROOT=$root DPKG_MAINTSCRIPT_PACKAGE=perch \
-		"$root/var/lib/dpkg/info/perch.postinst" configure "$1" \
-		>"$root/log" 2>&1 || {
-		cat "$root/log" >&2
-		fail "it cannot replace $1"
-	}
-}
-upgrade 0.7.0-1
-units=$root/etc/systemd/system
-[ -e "$root/var/lib/perch-web/web.key" ] &&
-	grep -q '^User=perch$' "$units/perch-web.service.d/old.conf" &&
-	grep -q '=file:/var/lib/perch/controller.key$' \
-		"$units/perch-controller.service.d/old.conf" ||
-	fail "an upgrade takes the keys from the services"
-[ ! -e "$units/perch-node.service.d" ] && [ ! -L "$root/var/lib/perch-node" ] ||
-	fail "a service that was never used has no user of its own"
-rm -rf "$root"/var/lib/perch* "$root/etc/tmpfiles.d" "$units"/perch-*
-upgrade 0.8.0-1
-[ ! -e "$units/perch-web.service.d" ] || fail "a later upgrade changes the users"
-
 PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
 	/usr/bin/python3 -B -c "import perch" || fail "its Python client does not work"
 

@@ -96,8 +96,8 @@ local function ask(kind, body)
 	return body
 end
 
-local hello = ask(HELLO, members(uint(1), text "client.lua",
-	members(text "since"), bytes(network), bytes(key)))
+local hello = ask(HELLO, members(uint(2), text "client.lua",
+	members(), bytes(network), bytes(key)))
 must(hello[4] == network and hello[5] == node, "this is another network or node")
 local status = ask(STATUS_QUERY, members(uint(0)))
 

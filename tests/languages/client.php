@@ -68,8 +68,8 @@ foreach ([
 	$socket->setSockOpt($option, $value);
 $socket->connect($endpoint);
 
-$hello = ask(HELLO, members(msgpack_pack(1), msgpack_pack('client.php'),
-	msgpack_pack(['since']), bytes($network), bytes($key)));
+$hello = ask(HELLO, members(msgpack_pack(2), msgpack_pack('client.php'),
+	msgpack_pack([]), bytes($network), bytes($key)));
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
 [$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));
 

@@ -74,7 +74,7 @@ sub ask($type, @members) {
 	return @body;
 }
 
-my @hello = ask(HELLO, uint(1), text('client.pl'), members(text('since')),
+my @hello = ask(HELLO, uint(2), text('client.pl'), members(),
 	bytes($network, $key));
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
 my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));

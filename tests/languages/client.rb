@@ -63,7 +63,7 @@ def ask(type, *members)
   body
 end
 
-hello = ask(HELLO, 1, "client.rb", ["since"], network, KEY)
+hello = ask(HELLO, 2, "client.rb", [], network, KEY)
 must(hello[3, 2] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)
 

@@ -476,7 +476,7 @@ void net_disk_put(struct net *net, size_t at, uint64_t term, size_t count)
 void net_disk_record(struct net *net, size_t at, uint64_t term)
 {
 	struct net_node *node = &net->nodes[at];
-	node->record_size = 8 + 1 + KEY_SIZE + 8;
+	node->record_size = 8 + 1 + KEY_SIZE + 8 + 16;
 	memset(node->record, 0, sizeof(node->record));
 	big_put64(node->record, term);
 	big_put64(node->record + 9 + KEY_SIZE, term);

@@ -19,12 +19,12 @@ class Member:
         self.context = zmq.Context()
         self.sockets = {}
 
-    def link(self, name, *features):
+    def link(self, name):
         node = self.nodes[name]
         return pyclient.Link(self.context, self.identity, node["request"],
-                             bytes.fromhex(node["key"]), features=features)
+                             bytes.fromhex(node["key"]))
 
-    def connect(self, name):
+    def connect(self, name, protocol=pyclient.PROTOCOL):
         """Connect to the socket on which a node receives messages
         of other members."""
         key = bytes.fromhex(self.nodes[name]["key"])
@@ -33,6 +33,7 @@ class Member:
         socket = self.identity.connect(self.context, zmq.DEALER, at, key)
         pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT),
                       "no connection")
+        socket.send(self.identity.hello(protocol))
         self.sockets[name] = socket
 
     def double_signing(self, chain):
@@ -124,7 +125,7 @@ class Server(Member):
 
     def hello(self, _):
         return "hello", pyclient.pack(
-            "hello", protocol=1, release="0.1.0", features=[],
+            "hello", protocol=pyclient.PROTOCOL, release="0.1.0", features=[],
             network=self.identity.network, key=self.identity.key)
 
     def endorse(self, statement, signers):

@@ -20,6 +20,7 @@ import perch_messages as messages  # noqa: E402
 from perch_messages import NAMES, RULES, h, merkle_top, pack  # noqa: E402
 from perch_messages import signed_bytes  # noqa: E402
 
+PROTOCOL = 2
 PATIENCE_MS = 45000
 
 
@@ -89,6 +90,12 @@ def open_envelope(network, data):
 
 
 class Identity(messages.Identity):
+    def hello(self, protocol=PROTOCOL):
+        """Return the envelope with which a node greets another one."""
+        return self.envelope("hello", pack(
+            "hello", protocol=protocol, release="pyclient", features=[],
+            network=self.network, key=self.key))
+
     def connect(self, context, kind, endpoint, server):
         socket = context.socket(kind)
         socket.immediate = kind == zmq.DEALER
@@ -113,15 +120,14 @@ class Link:
     """A DEALER socket after the exchange of `hello`. ask() waits for the answer
     to its request."""
 
-    def __init__(self, context, identity, endpoint, server, network=None,
-                 features=()):
+    def __init__(self, context, identity, endpoint, server, network=None):
         self.identity, self.server = identity, server
         self.socket = identity.connect(context, zmq.DEALER, endpoint, server)
         self.requests = 0
         self.waiting = {}
         must(self.socket.poll(PATIENCE_MS, zmq.POLLOUT), "no connection")
         name, hello = self.ask(
-            "hello", protocol=1, release="pyclient", features=list(features),
+            "hello", protocol=PROTOCOL, release="pyclient", features=[],
             network=network or identity.network, key=identity.key)
         must(name == "hello" and hello["network"] == identity.network and
              hello["key"] == server, "hello of somebody else")

@@ -150,6 +150,7 @@ def sign_twice(world, name, other, height, chain=0):
     to = next(p for p in peers["peers"] if p["key"] == world.keys[other])
     socket = liar.connect(world.context, zmq.DEALER, to["peer"], to["key"])
     must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
+    socket.send(liar.hello())
     for which in (b"one", b"two"):
         statement = pack("checkpoint_statement", chain=chain, height=height,
                          hash=pyclient.h(which), state_root=bytes(32))
@@ -404,15 +405,12 @@ def check_qr(running, reservation):
 def check_texts(running, data):
     """`verify` accepts what phones and QR readers return as text."""
     text = pyclient.base45(data)
-    letters = data.decode("latin-1")  # of a code that release 0.5 has drawn
     file = os.path.join(running.base, "text")
     for given, code in (
             (text, "valid"), (" \n%s\r\n" % text.lower(), "valid"),
-            (letters, "valid"), (letters + "\n", "valid"),
             (text[:-1], "encoding"), (text + "0", "encoding"),
             (text[:300] + "\n" + text[300:], "encoding"),
-            (letters + "\n\n", "encoding"), (letters[:-1], "encoding"),
-            (letters + "\u20ac", "encoding")):
+            (data.decode("latin-1"), "encoding")):
         with open(file, "w", encoding="utf-8", newline="") as out:
             out.write(given)
         verify(running, file, "--genesis", running.json["genesis"], code=code)

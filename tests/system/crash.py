@@ -73,20 +73,17 @@ def catches_up(setting, log_says):
 def lacks_old_blocks(c, name, alice, old, lacks):
     """A transaction has expired, so its id is only in the index of a node that has
     its block. A node without that block says so, and the wallet asks the next
-    node. A client of an earlier release cannot read when a node's blocks begin."""
+    node."""
     final = c.chains(name)[0]["final_height"]
     until(lambda: alice.link(name).ask(
         "tx_query", chain=0, wallet=alice.identity.key,
         id=bytes(16))[1]["as_of"] >= final, 30, "the index to have each block")
-    for features in ("since",), ():
-        link = alice.link(name, *features)
-        _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key,
-                           id=old)
-        expect((fate["status"] == 0) == lacks and
-               (fate["since"] > 1) == (lacks and bool(features)), fate)
-        _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key,
-                           id=bytes(16))
-        expect(lacks or fate["since"] == len(features), fate)
+    link = alice.link(name)
+    _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key, id=old)
+    expect((fate["status"] == 0) == lacks == (fate["since"] > 1), fate)
+    _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key,
+                       id=bytes(16))
+    expect(lacks or fate["since"] == 1, fate)
     row = c.wallet("alice", "status", old.hex(), "--node", name, code=1)
     expect(row["status"] == "final" and row["proved"], row)
 

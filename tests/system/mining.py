@@ -4,9 +4,8 @@
 Blocks come at their interval, and are published at once. The status shows hash
 rates, and all nodes have the same final blocks. The network does not need a miner that was killed. A
 miner that was down catches up. On demand, miners work only while transactions
-wait. A network that release 0.4.0 has stopped goes on.
+wait.
 """
-import hashlib
 import os
 import sys
 import time
@@ -129,38 +128,6 @@ def down_meanwhile():
         c.wait_agreement(60)
 
 
-def mark_as_lost(c, name):
-    """Change a stopped node's vote file as release 0.4.0 did, after it had
-    taken the engine's record for one of another engine: the node has to recover,
-    and its record has no final block (see shared/store/vote_file.c)."""
-    path = os.path.join(c.dir, "data", name, "log", "vote")
-    with open(path, "r+b") as file:
-        for page in range(0, os.path.getsize(path), 4096):
-            file.seek(page)
-            sector = bytearray(file.read(480))
-            sector[72:72 + 49] = bytes(49)
-            sector[336] = 1
-            file.seek(page)
-            file.write(sector + hashlib.blake2b(
-                sector, digest_size=32).digest())
-
-
-def stopped_by_an_old_release():
-    """Release 0.4.0 made all nodes wait for each other after a restart. They go
-    on without a person, and no final block is lost."""
-    with Cluster(nodes=3, **RULES) as c:
-        expect(reserve(c, "alice", 60)["result"] == "granted", "refused")
-        c.wait_agreement(60)
-        before = final_height(c)
-        c.script("stop", "all")
-        for node in c.json["nodes"]:
-            mark_as_lost(c, node["name"])
-        c.script("restart", "all")
-        until(lambda: final_height(c) > before, 60, "new final blocks")
-        expect(reserve(c, "bob", 62, code=1)["result"] == "refused",
-               "the reservation is lost")
-
-
 def demand():
     """Miners work only while transactions wait."""
     with Cluster(nodes=3, mine="demand", miners=2, **RULES) as c:
@@ -177,4 +144,4 @@ def demand():
 
 
 if __name__ == "__main__":
-    main(steady, killed, down_meanwhile, stopped_by_an_old_release, demand)
+    main(steady, killed, down_meanwhile, demand)

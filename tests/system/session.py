@@ -45,7 +45,7 @@ def session(c, node):
     expect((receipt["port"], receipt["pad"]) == ("haneda", "A"), made)
     reservation = receipt["reservation"]
     wait_moves(c, reservation, [("none", "confirmed")])
-    state = c.wallet("alice", "state", made["id"], *at)
+    state = c.wallet("alice", "status", made["id"], *at)
     expect((state["status"], state["result"], state["height"]) == (
         "final", "granted", made["height"]), state)
     gone = c.wallet("alice", "cancel", reservation, *at)
@@ -102,7 +102,7 @@ def words_for_people(c):
     expect(code == 0 and text.startswith("reserved\n"), text)
 
     def is_there():
-        code, text = people("inquiry", "naha")
+        code, text = people("inquire", "naha")
         expect(code == 0, text)
         return "naha A" in text and "confirmed" in text
     until(is_there, 10, "the evaluator has it")

@@ -225,15 +225,12 @@ def long_lists(c, web):
     expect(found == slots, found)
     web.refuses(400, "GET", "/api/v1/reservations?after=kansai")
     evaluator = c.json["evaluator"]
-    for features, more in ((), 0), (("more",), 1):
-        link = Link(zmq.Context.instance(), alice.identity,
-                    evaluator["request"], bytes.fromhex(evaluator["key"]),
-                    features=features)
-        _, answer = link.ask("inquire_query", port="kansai", start=begin,
-                             end=begin + 10**7)
-        link.close()
-        expect((len(answer["reservations"]), answer["more"]) == (64, more),
-               "%s: %s" % (features, answer))
+    link = Link(zmq.Context.instance(), alice.identity, evaluator["request"],
+                bytes.fromhex(evaluator["key"]))
+    _, answer = link.ask("inquire_query", port="kansai", start=begin,
+                         end=begin + 10**7)
+    link.close()
+    expect((len(answer["reservations"]), answer["more"]) == (64, 1), answer)
 
 
 def no_gaps(c, web):

@@ -417,22 +417,6 @@ TEST(pass_check)
 			perch_verdict_text((enum perch_verdict)i, "ja"));
 }
 
-/* Write the letters that readers return for the bytes of an old QR code: each
- * byte is the number of a letter, in UTF-8. Return their size. */
-static size_t write_letters(char *out)
-{
-	size_t size = 0;
-
-	for (size_t i = 0; i < scene.file_size; i++) {
-		uint8_t byte = scene.file[i];
-
-		if (byte >= 0x80)
-			out[size++] = (char)(0xc0 | byte >> 6);
-		out[size++] = (char)(byte < 0x80 ? byte : 0x80 | (byte & 0x3f));
-	}
-	return size;
-}
-
 static enum perch_verdict check_text(const char *text, size_t size)
 {
 	return perch_pass_check(
@@ -468,13 +452,6 @@ TEST(the_text_of_a_qr_code)
 		for (size_t i = 0; i < size; i++)
 			text[i] = (char)tolower(text[i]);
 		assert_int_equal(check_text(text, size), PERCH_PASS_VALID);
-		assert_int_equal(
-			check_text(text, size - 1), PERCH_PASS_ENCODING);
-
-		size = write_letters(text);
-		assert_int_equal(check_text(text, size), PERCH_PASS_VALID);
-		text[size] = '\n';
-		assert_int_equal(check_text(text, size + 1), PERCH_PASS_VALID);
 		assert_int_equal(
 			check_text(text, size - 1), PERCH_PASS_ENCODING);
 	}

@@ -132,13 +132,13 @@ TEST(long_delay_is_kept)
 	uint64_t request;
 
 	for (size_t i = 0; i < FAKE_NODES; i++) {
-		net.nodes[i].refusal = "rate";
+		net.nodes[i].refusal = "busy";
 		net.nodes[i].retry_ms = 60000;
 	}
 	perch_set_timeout(net.client, 2000);
 	assert_int_equal(perch_ask_peers(net.client, &request), PERCH_OK);
 	await(PERCH_EVENT_FAILED);
-	assert_string_equal(net.event.failure->code, "rate");
+	assert_string_equal(net.event.failure->code, "busy");
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		sent += net.nodes[i].request_counts[MESSAGE_PEERS_QUERY];
 	assert_int_equal(sent, 1);

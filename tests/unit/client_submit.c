@@ -551,7 +551,7 @@ TEST(evaluator)
 	await(PERCH_EVENT_FAILED);
 	assert_int_equal(net.event.request, again);
 	assert_string_equal(net.event.failure->code, "unknown_pad");
-	/* An older evaluator does not know this query. */
+	/* The evaluator does not know this query. */
 	net.evaluator.refusal = "type";
 	assert_int_equal(perch_locations(net.client, &again), PERCH_OK);
 	await(PERCH_EVENT_FAILED);

@@ -332,20 +332,6 @@ static void commit_without_room(void)
 	index_commit(index, TXS + 5);
 }
 
-TEST(a_very_old_index_is_not_touched)
-{
-	char path[PATH_SIZE];
-	struct index *index = must_open();
-
-	index_close(&index);
-	path_of(path, top, "index/data.mdb");
-	FILE *file = fopen(path, "w");
-	assert_non_null(file);
-	fclose(file);
-	assert_int_equal(index_open(&index, top, why), ERR_CONFIG);
-	assert_non_null(strstr(why, "start the node once with release 0.9.0"));
-}
-
 TEST(a_full_disk_loses_nothing)
 {
 	assert_int_equal(run_child(fill_some), 0);

@@ -132,7 +132,7 @@ static enum message_type receives(struct bus_socket *socket)
 }
 
 /* If a peer receives its own signature of a block that it does not have, its
- * disk was rolled back. So the first message on each connection is the newest
+ * disk was rolled back. So `hello` is followed on each connection by the newest
  * signature that came from that peer, even after a very short interruption. */
 TEST(a_signature_comes_first)
 {
@@ -148,6 +148,7 @@ TEST(a_signature_comes_first)
 		UNTIL(bus_link_count(peer->socket) == connection);
 		links_send(&links, key, MESSAGE_RELAY, nothing);
 		links_send(&links, key, MESSAGE_RELAY, nothing);
+		assert_int_equal(receives(socket), MESSAGE_HELLO);
 		assert_int_equal(receives(socket), MESSAGE_CHECKPOINT);
 		assert_int_equal(receives(socket), MESSAGE_RELAY);
 		assert_int_equal(receives(socket), MESSAGE_RELAY);

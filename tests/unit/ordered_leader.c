@@ -633,7 +633,8 @@ TEST(a_follower_counts_no_block_of_an_earlier_term)
 	assert_int_equal(commit_after(A, B, 3, 2), 0);
 }
 
-/* A follower of an older release waits for the commit height. */
+/* A follower that cannot count the quorum itself waits for the commit height.
+ */
 TEST(a_follower_that_does_not_count_gets_the_commit_height)
 {
 	write_at_b();

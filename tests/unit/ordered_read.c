@@ -110,20 +110,6 @@ TEST(answers_from_before_a_restart)
 	assert_answer(C, 2, true, 1);
 }
 
-/* Nodes of an older release answer without a height. Such an answer must not
- * count as "this node has signed nothing". */
-TEST(an_older_release_confirms_nothing)
-{
-	net_read(&net, C, 1);
-	struct ordered_message old = {
-		.kind = 11, .term = 1, .round = engine(C)->reads.round};
-	send_as(A, C, old);
-	send_as(B, C, old);
-	assert_null(answer_to(C, 1));
-	net_settle(&net);
-	assert_answer(C, 1, true, 1);
-}
-
 /* After its log was repaired, B lacks a block that it signed. Its answer still
  * names that block's height. */
 TEST(what_was_signed_and_is_lost)

@@ -178,7 +178,7 @@ TEST(the_promise_does_not_wait_for_a_dead_leader)
 	assert_int_equal(saved_promise(B), 3);
 }
 
-/* An older release may start next. It trusts the saved promise. */
+/* The saved promise is exact after a clean stop. */
 TEST(a_node_saves_its_promise_before_it_stops)
 {
 	commit_with_slow_disk();

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "controller/orders.h"
+#include "crypto/crypto.h"
 #include "directory.h"
 
 #define BEGIN INT64_C(1800000000000)
@@ -178,6 +179,26 @@ TEST(what_is_not_saved_is_not_ordered)
 	assert_int_equal(rmdir(path), 0);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
 	assert_int_equal(bench->device.on_disk, 1);
+	finish(bench);
+}
+
+TEST(a_file_of_an_earlier_release_is_refused)
+{
+	struct bench *bench = begin();
+	const char old[64] = "perch-orders 1\n";
+	struct hash hash = hash_bytes(view_of(old, sizeof(old)));
+	char path[PATH_SIZE];
+
+	orders_close(&bench->orders);
+	path_of(path, bench->folder, "haneda.pads/orders");
+	FILE *file = fopen(path, "wb");
+	assert_non_null(file);
+	fwrite(old, sizeof(old), 1, file);
+	fwrite(&hash, sizeof(hash), 1, file);
+	fclose(file);
+
+	assert_int_equal(try_open(bench), ERR_VERSION);
+	assert_non_null(strstr(bench->why, "Perch 0.16 or earlier"));
 	finish(bench);
 }
 

@@ -196,22 +196,7 @@ TEST(a_final_block_beside_the_justified_one)
 	assert_attested(&others[5]);
 }
 
-/* ---- earlier releases, which sign in one round ---- */
-
-TEST(attests_when_a_quorum_has_two_rounds)
-{
-	const struct mined_block *tip = &blocks[3];
-	struct pow_message old = {
-		.kind = POW_TIP, .height = 4, .heights_count = 1};
-	world_make_chain(blocks, 6, NULL, INTERVAL, 0);
-	for (size_t who = 1; who < 4; who++)
-		world_receive(who, &old, &tip, 1);
-	world_announce_all(4, blocks, 5);
-	assert_int_equal(world->tip, 5);
-	assert_int_equal(world->attested_count, 0);
-	world_announce(3, &blocks[5]);
-	assert_true(world->attested_count > 0);
-}
+/* ---- a restart without the record ---- */
 
 /* The record is lost, but the index has the final height. The node votes on
  * from there, without new blocks: miners may be waiting until something is
@@ -228,26 +213,4 @@ TEST(a_lost_record)
 	assert_attested(&blocks[9]);
 	world_quorum_vote(EVENT_CERTIFIED, &blocks[9]);
 	assert_int_equal(world->final, 10);
-}
-
-/* An earlier release signed in one round, and its record has up to three signed
- * blocks. */
-TEST(an_older_record)
-{
-	world_make_chain(blocks, 6, NULL, INTERVAL, 0);
-	world->record_size = 49 + 2 * 66;
-	memset(world->record, 0, world->record_size);
-	world->record[40] = 3; /* the highest signed height */
-	world->record[48] = 2; /* two entries: heights 2 and 3 */
-	world->record[49] = 1;
-	memcpy(&world->record[51], blocks[1].block.ref.hash.bytes, HASH_SIZE);
-	memcpy(&world->record[49 + 66 + 2], blocks[2].block.ref.hash.bytes,
-		HASH_SIZE);
-	world_restart(blocks, 5);
-	assert_int_equal(world->pow->justified.height, 3);
-	assert_true(hash_equal(
-		&world->pow->justified.hash, &blocks[2].block.ref.hash));
-	assert_int_equal(world->attested_count, 0);
-	world_announce(1, &blocks[5]);
-	assert_attested(&blocks[3]);
 }

@@ -147,7 +147,7 @@ UNUSED static void mine_block_bits(struct mined_block *out,
 	struct pow_field raw = {.bits = bits, .extra = tag};
 	pow_field_put(field, &raw);
 	struct header header = {
-		.version = PROTOCOL_VERSION,
+		.version = ENCODING_VERSION,
 		.network = NETWORK,
 		.chain = 1,
 		.height = above->height + 1,

@@ -255,21 +255,15 @@ TEST(a_new_index_has_every_block)
 	index_close(&index);
 }
 
-/* After an earlier release has written blocks, the log shows which ones are
- * indexed. If the node fetches a state, the index lacks the blocks before it.
- */
+/* If the node fetches a state, the index lacks the blocks before it. */
 TEST(the_index_shows_which_blocks_it_lacks)
 {
 	static uint8_t bytes[BLOCK_BYTES_MAX];
-	struct index_extent extent = {.height = 1, .since = 5};
+	struct index_extent extent;
 	struct block_ref block;
 	struct index_job *job;
 	struct index *index;
 	make_ledger();
-	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
-	index_put_extent(index, &extent);
-	index_commit(index, BLOCKS + 1);
-	index_close(&index);
 	start_runner();
 	assert_true(index_find_extent(bench.runner->index, &extent));
 	assert_int_equal(extent.height, BLOCKS + 1);

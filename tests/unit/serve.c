@@ -32,15 +32,6 @@ void server_refuse_because(struct server *server, const struct origin *origin,
 	server_refuse(server, origin, err);
 }
 
-uint64_t server_member(const struct server *server, const struct origin *origin,
-	enum server_member member, uint64_t value)
-{
-	(void)server;
-	(void)origin;
-	(void)member;
-	return value;
-}
-
 bool server_work(struct server *server, size_t requests_max,
 	enum err (*serve)(void *context, struct query *query), void *context)
 {

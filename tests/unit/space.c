@@ -110,7 +110,7 @@ TEST(a_new_default_deletes_nothing)
 	assert_int_equal(space_default(1000 * GB, 50 * GB, &limit), 50 * GB);
 	assert_int_equal(space_default(0, 50 * GB, &limit), 50 * GB);
 	assert_int_equal(space_default(20 * GB, 10 * GB, &limit), 10 * GB);
-	/* An older release kept all blocks. */
+	/* Another setting has kept all blocks. */
 	assert_int_equal(space_default(1000 * GB, 51 * GB, &limit), 0);
 	assert_int_equal(limit, 50 * GB);
 	bench.keep_bytes = KEEP_DEFAULT;

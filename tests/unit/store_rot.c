@@ -490,10 +490,9 @@ TEST(a_torn_vote_falls_back_to_the_other)
 	fake_disk_free(fake);
 }
 
-/* Older releases use only the first two sectors of the file `vote`. They find
- * the newest record there. This release finds the record that they have left,
- * even if the power fails while it opens the log. */
-TEST(the_vote_of_an_older_release)
+/* The first two sectors of the file `vote` have the newest record. It is not
+ * lost even if the power fails while the log is opened. */
+TEST(a_vote_file_that_is_cut_in_half)
 {
 	static struct specimen specimen;
 	struct fake_disk *fake = fake_disk_new(4);

@@ -595,7 +595,7 @@ TEST(reading_without_a_key)
 	char args[512], hex[65];
 
 	snprintf(args, sizeof(args),
-		"inquiry --port haneda --from now --genesis %%G --evaluator "
+		"inquire --port haneda --from now --genesis %%G --evaluator "
 		"%s@%s",
 		perch_hex(hex, &fixture.net.evaluator.pair.key, 32),
 		fixture.net.evaluator.request_at);

@@ -44,11 +44,11 @@ void ordered_send_voters(const struct ordered *o, struct effects *out,
 /* Layout of the record that this engine persists: the term, this node's vote in
  * it (RAFT figure 2), the highest term of any block here (in case the blocks
  * are lost), and two heights that limit what this node signs (`promised` and
- * `sign_above`). Older releases did not write these heights. The last two
- * fields are there only after ordered_renew_last. */
+ * `sign_above`). The last two fields are there only after ordered_renew_last.
+ */
 enum {
-	RECORD_OLD_SIZE = 8 + 1 + KEY_SIZE + 8,
-	RECORD_SIZE = 16 + RECORD_OLD_SIZE,
+	RECORD_PROMISED_AT = 8 + 1 + KEY_SIZE + 8,
+	RECORD_SIZE = 16 + RECORD_PROMISED_AT,
 	RECORD_LAST_SIZE = RECORD_SIZE + 8 + HASH_SIZE,
 };
 
@@ -58,8 +58,8 @@ static struct view record_put(const struct ordered *o, uint8_t *bytes)
 	bytes[8] = o->has_vote;
 	memcpy(bytes + 9, o->vote.bytes, KEY_SIZE);
 	big_put64(bytes + 9 + KEY_SIZE, o->log_term);
-	big_put64(bytes + RECORD_OLD_SIZE, o->promised);
-	big_put64(bytes + RECORD_OLD_SIZE + 8, o->sign_above);
+	big_put64(bytes + RECORD_PROMISED_AT, o->promised);
+	big_put64(bytes + RECORD_PROMISED_AT + 8, o->sign_above);
 	if (o->renewed_term == 0)
 		return view_of(bytes, RECORD_SIZE);
 	big_put64(bytes + RECORD_SIZE, o->renewed_term);
@@ -70,17 +70,14 @@ static struct view record_put(const struct ordered *o, uint8_t *bytes)
 static void record_get(struct ordered *o, struct view record)
 {
 	struct hash tip;
-	CHECK(record.size == RECORD_SIZE || record.size == RECORD_OLD_SIZE ||
-		record.size == RECORD_LAST_SIZE);
+	CHECK(record.size == RECORD_SIZE || record.size == RECORD_LAST_SIZE);
 	CHECK(record.data[8] <= 1);
 	o->term = big_get64(record.data);
 	o->has_vote = record.data[8] == 1;
 	memcpy(o->vote.bytes, record.data + 9, KEY_SIZE);
 	o->log_term = big_get64(record.data + 9 + KEY_SIZE);
-	if (record.size == RECORD_OLD_SIZE)
-		return;
-	o->promised = big_get64(record.data + RECORD_OLD_SIZE);
-	o->sign_above = big_get64(record.data + RECORD_OLD_SIZE + 8);
+	o->promised = big_get64(record.data + RECORD_PROMISED_AT);
+	o->sign_above = big_get64(record.data + RECORD_PROMISED_AT + 8);
 	if (record.size < RECORD_LAST_SIZE)
 		return;
 	o->renewed_term = big_get64(record.data + RECORD_SIZE);
@@ -535,8 +532,8 @@ static uint64_t signed_height(struct view record)
 		return 0;
 	if (record.size < RECORD_SIZE)
 		return UINT64_MAX;
-	uint64_t promised = big_get64(record.data + RECORD_OLD_SIZE);
-	uint64_t above = big_get64(record.data + RECORD_OLD_SIZE + 8);
+	uint64_t promised = big_get64(record.data + RECORD_PROMISED_AT);
+	uint64_t above = big_get64(record.data + RECORD_PROMISED_AT + 8);
 	return promised > above ? promised : above;
 }
 

@@ -21,8 +21,6 @@ enum ordered_kind {
 	ORDERED_SNAPSHOT,
 	ORDERED_SNAPSHOT_REPLY,
 	ORDERED_TIMEOUT_NOW,
-	/* Older releases use the numbers 10 and 11, for a read query and a
-	 * reply with less content. */
 	ORDERED_SUCCESSOR = 12,
 	ORDERED_READ,
 	ORDERED_READ_REPLY,

@@ -107,23 +107,6 @@ static bool is_on_best_chain(const struct pow *pow)
 				    &pow_entry_of(pow, pow->active)->work) <= 0;
 }
 
-/* True if a quorum of voters runs a release that votes in two rounds. Until
- * then, this node attests nothing, so that its operator can still go back to a
- * release with one round: that one would sign no block up to the last attested
- * height. */
-static bool two_rounds_supported(const struct pow *pow)
-{
-	size_t voters = 0, count = 1;
-	for (size_t i = 0; i < pow->member_count; i++)
-		voters += pow->members[i].role == MEMBER_VOTER;
-	for (size_t i = 0; i < POW_PEERS_MAX; i++) {
-		const struct pow_peer *peer = &pow->peers[i];
-		count += peer->used && peer->justified != UINT64_MAX &&
-			 pow_is_voter(pow, &peer->key);
-	}
-	return count >= quorum_of(voters, pow->config.liars);
-}
-
 /* Return the next block to attest, above the last one that this node attested;
  * 0: the chain is not long enough. */
 static pow_index next_to_attest(const struct pow *pow)
@@ -151,7 +134,7 @@ void pow_attest(struct pow *pow, struct effects *out)
 		pow->attest_task != 0 || pow->missing_certified.height != 0 ||
 		!pow_is_voter(pow, &pow->config.self) ||
 		!pow_is_on_chain(pow, &pow->justified) ||
-		!is_on_best_chain(pow) || !two_rounds_supported(pow))
+		!is_on_best_chain(pow))
 		return;
 	pow_index at = next_to_attest(pow);
 	const struct pow_entry *entry = pow_entry_at(tree, at);

@@ -17,8 +17,7 @@
 /* ---- the record, which must survive a crash ---- */
 
 /* Layout of the record. At RECORD_JUSTIFIED_AT is the block that a quorum
- * attested. Earlier releases stored up to three signed blocks there, the
- * highest last. They can read this record, too. */
+ * attested. */
 enum {
 	RECORD_JUSTIFIED_AT = 49, /* position of the attested block */
 	RECORD_OFF_CHAIN =
@@ -26,7 +25,6 @@ enum {
 	/* Size of the attested block's data: its distance below this node's
 	 * last attested height (2 bytes), its hash and its state root. */
 	RECORD_JUSTIFIED = 2 + 2 * HASH_SIZE,
-	RECORD_JUSTIFIED_MAX = 3,
 	RECORD_FINAL = 8, /* final height; present only with RECORD_OFF_CHAIN */
 	RECORD_SIZE = RECORD_JUSTIFIED_AT + RECORD_JUSTIFIED + RECORD_FINAL,
 };
@@ -80,7 +78,7 @@ uint64_t pow_read_record(struct pow *pow, struct view record)
 	const uint8_t *at = record.data + RECORD_JUSTIFIED_AT;
 	size_t count = record.data[48] % RECORD_OFF_CHAIN;
 	pow->off_chain = (record.data[48] & RECORD_OFF_CHAIN) != 0;
-	CHECK(count <= RECORD_JUSTIFIED_MAX &&
+	CHECK(count <= 1 &&
 		record.size == RECORD_JUSTIFIED_AT + count * RECORD_JUSTIFIED +
 				       (pow->off_chain ? RECORD_FINAL : 0));
 	pow->certified.height = little_get64(record.data);
@@ -88,7 +86,7 @@ uint64_t pow_read_record(struct pow *pow, struct view record)
 	pow->justified = pow->certified;
 	pow->attested.height = little_get64(record.data + 40);
 	pow->abandoned_height = pow->attested.height;
-	for (size_t i = 0; i < count; i++) {
+	if (count == 1) {
 		pow->justified.height =
 			pow->attested.height -
 			((uint64_t)at[0] | (uint64_t)at[1] << 8);

@@ -93,10 +93,8 @@ static void on_final_heights(
 	struct pow *pow, struct effects *out, const struct incoming *incoming)
 {
 	struct pow_peer *peer = &pow->peers[incoming->slot];
-	if (incoming->message->heights_count != 2) { /* an earlier release */
-		peer->justified = UINT64_MAX;
+	if (incoming->message->heights_count != 2)
 		return;
-	}
 	uint64_t final = incoming->message->heights[0];
 	uint64_t justified = incoming->message->heights[1];
 	bool lacks = (final < pow->final && final == peer->final) ||

@@ -41,8 +41,7 @@ enum {
 	POW_MESSAGES_MAX = 200, /* max. messages from a peer a second */
 	POW_SERVED_MAX = 1024,  /* max. blocks or headers to a peer a second */
 	/* Request fewer from a peer: its seconds begin at other times than this
-	 * node's, and this node may have restarted. Earlier releases send up to
-	 * 512. */
+	 * node's, and this node may have restarted. */
 	POW_REQUESTED_MAX = 256,
 	POW_ATTEST_BACK = 3,    /* max. old blocks to attest after a pause */
 	POW_READ_PAUSE_MS = 50, /* least time between two read queries */
@@ -70,7 +69,7 @@ struct pow_peer {
 	bool behind;                  /* more headers must be requested */
 	struct pow_checkpoint common; /* last header that the peer sent */
 	/* Heights that the peer reported last. `justified` is UINT64_MAX if
-	 * there was no report, or if the peer runs an earlier release. */
+	 * there was no report. */
 	uint64_t final, justified, tip;
 	time_ms proof_sent_at; /* when signatures were last sent to the peer */
 	time_ms next_request_at; /* request no headers before this time */

@@ -211,8 +211,7 @@ enum perch_err perch_prove_port(
 enum perch_err perch_ports(struct perch *client, uint64_t *request);
 enum perch_err perch_ports_after(
 	struct perch *client, unsigned skip, uint64_t *request);
-/* Ask for the ports' locations, or whose an aircraft is. Older evaluators
- * answer PERCH_ERR_TYPE. */
+/* Ask for the ports' locations, or whose an aircraft is. */
 enum perch_err perch_locations(struct perch *client, uint64_t *request);
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request);

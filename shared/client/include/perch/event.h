@@ -33,7 +33,7 @@ struct perch_fate {
 	 * no block after this time, up to as_of_time. An older block may have
 	 * it, because no node that answers has all of them. 1: no block up to
 	 * as_of_time has it. If valid_until is not after that, it can no longer
-	 * take effect. 0: earlier releases do not say what they searched. */
+	 * take effect. 0: no node has said what it searched. */
 	int64_t since;
 	struct perch_bytes receipt;
 };

@@ -2,8 +2,8 @@
  * that wait for more keys of the authority. schemas/policy.md explains them.
  *
  * The queries go to the evaluator. Without one, they return PERCH_ERR_CONFIG.
- * An evaluator of release 0.14 or earlier answers PERCH_ERR_TYPE. Its answers
- * have no proof, but a receipt does: ask for the transaction of a charge.
+ * Its answers have no proof, but a receipt does: ask for the transaction of a
+ * charge.
  */
 #ifndef PERCH_POLICY_H
 #define PERCH_POLICY_H
