@@ -200,31 +200,83 @@ static bool check_status(struct api_call *call)
 	return false;
 }
 
-/* Build the operations that give the pad the closure that the call wants. There
- * are none if it has that one already. */
+/* Return the port's own immediate or planned closure, unless it is over. */
+static const struct perch_closure *own_closure(
+	const struct perch_pad *pad, bool is_planned, time_ms now)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+		if (!one->by_authority && one->planned == is_planned &&
+			now < one->until)
+			return one;
+	}
+	return NULL;
+}
+
+/* True if the pad has this closure already, by anybody. */
+static bool has_closure(
+	const struct perch_pad *pad, time_ms from, time_ms until, time_ms now)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+		if (one->until == until &&
+			(one->from == from ||
+				(from <= now && one->from <= now)))
+			return true;
+	}
+	return false;
+}
+
+/* End the port's closures that are in force, or else cancel its plan. If only
+ * the authority has closed the pad, the ledger refuses and says why. */
+static enum perch_err write_opening(struct perch_tx *tx, const char *port,
+	const struct perch_pad *pad, time_ms now)
+{
+	const struct perch_closure *plan = own_closure(pad, true, now);
+	bool has_begun = plan != NULL && plan->from <= now;
+	bool is_closed =
+		!pad->open || perch_pad_closure(pad, now, now + 1) != NULL;
+	enum perch_err err = PERCH_OK;
+
+	if (own_closure(pad, false, now) != NULL || (is_closed && !has_begun))
+		err = perch_tx_open_pad(tx, port, pad->name, false);
+	if (err == PERCH_OK && (has_begun || (plan != NULL && !is_closed)))
+		err = perch_tx_open_pad(tx, port, pad->name, true);
+	return err;
+}
+
+/* Build the operations that give the pad the closure that the call wants. It
+ * replaces the port's own one of the same kind. But a plan never opens a pad:
+ * the ledger refuses it while the port's earlier plan is in force. */
 static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	const struct named_pad *named)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
+	const char *port = named->port.name;
 	time_ms now = clock_wall();
 	time_ms from = member_integer(call->values, "inactiveTimeFrom", -1);
 	time_ms until =
 		member_integer(call->values, "inactiveTimeTo", FOR_EVER);
 	int64_t status = member_integer(call->values, "activeStatus", 0);
-	bool has = !pad->open || pad->closed_until > now;
-	bool wants = status >= STATUS_NOT_USABLE && until > now;
-	enum perch_err err = PERCH_OK;
+
 	perch_tx_start(tx, PERCH_ALL);
-	if (status == 0 || call->is_granted ||
-		(has && wants && pad->closed_until == until &&
-			(pad->closed_from == from ||
-				(from <= now && pad->closed_from <= now))))
+	if (status == 0 || call->is_granted)
 		return;
-	if (has)
-		err = perch_tx_open_pad(tx, named->port.name, pad->name);
-	if (wants && err == PERCH_OK)
-		err = perch_tx_close_pad(tx, named->port.name, pad->name,
-			from <= now ? 0 : from, until == FOR_EVER ? 0 : until,
+	if (status < STATUS_NOT_USABLE) {
+		CHECK(write_opening(tx, port, pad, now) == PERCH_OK);
+		return;
+	}
+	if (until <= now || has_closure(pad, from, until, now))
+		return;
+
+	bool is_planned = from > now;
+	const struct perch_closure *old = own_closure(pad, is_planned, now);
+	enum perch_err err = PERCH_OK;
+	if (old != NULL && (!is_planned || old->from > now))
+		err = perch_tx_open_pad(tx, port, pad->name, is_planned);
+	if (err == PERCH_OK)
+		err = perch_tx_close_pad(tx, port, pad->name,
+			is_planned ? from : 0, until == FOR_EVER ? 0 : until,
 			status == STATUS_MAINTENANCE ? "maintenance"
 						     : "not usable");
 	CHECK(err == PERCH_OK);

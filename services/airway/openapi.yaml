@@ -192,7 +192,8 @@ paths:
       description: >-
         The owner changes the members that it sends; dronePortId is needed. An
         empty text removes a value. activeStatus 3 and 4 close the pad on the
-        ledger, which ends the reservations in that time; 1 and 2 open it.
+        ledger, which ends the reservations in that time; 1 and 2 end the port's
+        own closure, or else its plan, but never a closure of the authority.
       requestBody:
         required: true
         content:

@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "clock/clock.h"
 
 /* The columns, in the order of their CREATE TABLE below. */
 enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };
@@ -209,6 +210,19 @@ static void put_live(
 	}
 }
 
+/* The API has room for one closure: the present one, or else the next. */
+static struct perch_closure next_closure(const struct record_pad *record)
+{
+	struct perch_pad pad = {0};
+
+	record_pad_export(&pad, record);
+	const struct perch_closure *closure =
+		perch_pad_closure(&pad, clock_wall(), FOR_EVER);
+	if (!pad.open)
+		return (struct perch_closure){.until = FOR_EVER};
+	return closure == NULL ? (struct perch_closure){0} : *closure;
+}
+
 static void put_pad(
 	sqlite3_context *out, const struct state_cursor *cursor, int column)
 {
@@ -216,11 +230,9 @@ static void put_pad(
 	struct record_location record;
 	struct perch_location location;
 	if (column == PADS_FROM) {
-		sqlite3_result_int64(
-			out, pad->open ? (int64_t)pad->closed_from : 0);
+		sqlite3_result_int64(out, next_closure(pad).from);
 	} else if (column == PADS_UNTIL) {
-		sqlite3_result_int64(
-			out, pad->open ? (int64_t)pad->closed_until : FOR_EVER);
+		sqlite3_result_int64(out, next_closure(pad).until);
 	} else if (state_location_at(cursor->state, cursor->index, &record)) {
 		record_location_export(&location, &record);
 		sqlite3_result_double(out, column == PADS_LAT

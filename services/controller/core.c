@@ -115,7 +115,8 @@ bool core_may_rest(const struct core *core)
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct core_pad *pad = &core->pads[i];
 		if (pad->state.is == PAD_UNKNOWN ||
-			pad->state.refusal[0] != '\0' || pad->closed_by_us ||
+			pad->state.refusal[0] != '\0' ||
+			core_is_reported(pad) || pad->outage.pending.is_sent ||
 			pad->has_flown || pad->pending.is_sent ||
 			core->now < pad->pending.retry_at)
 			return false;
@@ -358,16 +359,9 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_VACATED:
 		on_fact(core, tx, event->outcome);
 		return;
-	case CORE_TX_CLOSE:
-		if (tx->slot.start != 0)
-			return; /* the pad is open again already */
-		pad->closed_by_us = true;
-		pad->closed_until = tx->until;
-		return;
-	case CORE_TX_OPEN:
-		pad->closed_by_us = false;
-		pad->closed_until = 0;
-		pad->ledger.closed_from = pad->ledger.closed_until = 0;
+	case CORE_TX_UNUSABLE:
+	case CORE_TX_USABLE:
+		core_on_report(core, tx);
 		return;
 	case CORE_TX_WEATHER:
 	case CORE_TX_NONE:
@@ -381,6 +375,9 @@ static struct pending_submit *find_pending(
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct pending_submit *pending = &core->pads[i].pending;
 
+		if (pending->is_sent && same_id(&pending->tx.id, id))
+			return pending;
+		pending = &core->pads[i].outage.pending;
 		if (pending->is_sent && same_id(&pending->tx.id, id))
 			return pending;
 	}
@@ -433,6 +430,17 @@ static void report_elsewhere(const struct core_tx *tx,
 	action->obstacle = OBSTACLE_ELSEWHERE;
 }
 
+/* The trouble at a destination can last for hours, and each refused `clear`
+ * takes a block. So wait longer each time. */
+static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
+{
+	int64_t longer = (int64_t)pending->attempt * CORE_RETRY_MS;
+
+	if (code != REFUSAL_DESTINATION)
+		return CORE_RETRY_MS;
+	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
+}
+
 /* Process the result of a transaction. Retry a refused transaction under
  * another id, with one exception: if another transaction has used the id, an
  * earlier process of this controller has sent it. Then ask for the result of
@@ -481,7 +489,7 @@ static void on_fate(struct core *core, const struct core_event *event,
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
-	pending->retry_at = core->now + CORE_RETRY_MS;
+	pending->retry_at = core->now + retry_delay(pending, event->code);
 }
 
 bool core_is_unusable(const struct core_pad *pad)
@@ -558,6 +566,7 @@ static void decide(struct core *core, struct core_actions *out)
 		return;
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		repeat(core, &core->pads[i].pending, out);
+		repeat(core, &core->pads[i].outage.pending, out);
 		core_guard(core, i, out);
 		core_facts(core, i, out);
 	}

@@ -27,15 +27,16 @@ enum {
 	CORE_RESERVATIONS_MAX = 512,
 	CORE_ACTIONS_MAX = 64,
 	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
-	CORE_UNKNOWN_MS = 5000,  /* time until a pad without data is closed */
+	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
 	CORE_SYNCED_MS = 4000, /* how long the ledger counts as current after a
 				  majority confirmed it */
-	CORE_PREPARE_MS = 60000,  /* lead time to prepare a pad for a slot */
-	CORE_RETRY_MS = 1000,     /* delay before an order, a query or a refused
-				     transaction is sent again */
-	CORE_ASK_MS = 3000,       /* delay before asking for a missing result */
-	CORE_VALID_MS = 30000,    /* how long a transaction is valid */
-	CORE_CLOSE_MS = 60000,    /* how long a pad without data is closed */
+	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */
+	CORE_RETRY_MS = 1000,    /* delay before an order, a query or a refused
+				    transaction is sent again */
+	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
+	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
+	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
+	CORE_HOLDING_MS = 30000,  /* wait in the air for an unusable pad */
 	CORE_STRANDED_MS = 10000, /* wait before an emergency flight that cannot
 				     use its pad gets another slot */
 	CORE_ABORT_MS = 2000,   /* after an abort, a take-off may still show */
@@ -54,8 +55,8 @@ enum core_tx_kind {
 	CORE_TX_LANDED,
 	CORE_TX_VACATED,
 	CORE_TX_WEATHER,
-	CORE_TX_CLOSE,
-	CORE_TX_OPEN,
+	CORE_TX_UNUSABLE,
+	CORE_TX_USABLE,
 };
 
 /* A transaction about one event. Its id is a hash of its kind, its pad and
@@ -70,13 +71,10 @@ struct core_tx {
 	char aircraft[DRIVER_NAME_SIZE];
 	enum perch_movement movement;
 	uint64_t nonce;
-	int64_t until; /* end of the clearance or closure */
-	struct pad_state
-		state; /* the pad as measured; a closure: its refusal */
-	int64_t time;  /* when a reported event was measured */
-	/* A go-around: the new slot, or pad "". A closure: the planned one that
-	 * takes its place at once, or start 0. */
-	struct perch_slot slot;
+	int64_t until;          /* end of the clearance */
+	struct pad_state state; /* the pad as measured; unusable: its refusal */
+	int64_t time;           /* when a reported event was measured */
+	struct perch_slot slot; /* a go-around: the new slot, or pad "" */
 	struct core_weather weather; /* alone, or before a `clear` */
 };
 
@@ -191,12 +189,22 @@ struct core_reservation {
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
 	int64_t ordered_at;
 	int64_t stranded_since; /* emergency: pad unusable since; 0: usable */
+	int64_t hindered_since; /* start of its holding; 0: none */
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
 	int64_t ruled_at; /* when a rule refused pending.tx; 0: none did */
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
 	bool dispute_reported;
+};
+
+/* The reports that a pad is unusable (core_unusable.c). */
+struct outage {
+	struct pending_submit pending;
+	int64_t sent_at;   /* when the last report or withdrawal was sent */
+	int64_t seen_at;   /* when the pad was last seen in trouble */
+	int64_t ended_at;  /* when the report was withdrawn; 0: it was not */
+	unsigned relapses; /* troubles that came soon after the one before */
 };
 
 struct core_pad {
@@ -206,8 +214,8 @@ struct core_pad {
 	uint32_t broken_off;   /* count of broken-off approaches handled */
 	int64_t unknown_since; /* when the state became unknown; 0: known */
 	int64_t refused_since; /* 0: the device does not refuse */
-	bool closed_by_us;
-	int64_t closed_until;
+	bool is_shut;          /* the driver has blocked the unknown pad */
+	struct outage outage;
 	bool has_flown; /* a take-off is measured and not on the ledger yet */
 	/* Its aircraft. Before the first measurement: the one that an earlier
 	 * process has ordered to take off. */

@@ -106,7 +106,7 @@ static enum core_obstacle find_obstacle(
 		return OBSTACLE_EARLY;
 	if (until - core->now < CORE_CLEARANCE_MIN)
 		return OBSTACLE_LATE;
-	if (p->closed_until > core->now && p->closed_from < until)
+	if (perch_pad_closure(p, core->now, until) != NULL)
 		return OBSTACLE_CLOSED;
 	if (p->blocked)
 		return OBSTACLE_BLOCKED;
@@ -122,6 +122,9 @@ static enum core_obstacle find_obstacle(
 		    r->aircraft) != NULL)
 		return OBSTACLE_MOVING;
 	enum core_obstacle obstacle = measured_obstacle(core, reservation);
+	if (obstacle == OBSTACLE_NONE &&
+		core_is_reported(&core->pads[reservation->pad]))
+		return OBSTACLE_RECOVERING;
 	return obstacle == OBSTACLE_NONE && is_unready(core, reservation)
 		       ? OBSTACLE_UNREADY
 		       : obstacle;
@@ -383,7 +386,7 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 			core->now - reservation->prepared_at <
 				PREPARE_RETRY_MS) ||
 		!core_pad_is_fresh(core, reservation->pad) ||
-		pad->closed_by_us || pad->refused_since != 0 ||
+		core_is_reported(pad) || pad->refused_since != 0 ||
 		!needs_preparation(core, reservation))
 		return;
 	action = core_add_action(out, ACTION_PREPARE, reservation->pad);
@@ -417,7 +420,7 @@ const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
 		"go_around", "departed", "landed", "vacated", "report_weather",
-		"close_pad", "open_pad"};
+		"unusable", "usable"};
 
 	return names[kind];
 }

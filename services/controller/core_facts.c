@@ -155,7 +155,7 @@ static int64_t first_free(const struct core *core, size_t pad,
 	return start;
 }
 
-static void find_window(const struct core *core,
+void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out)
 {
 	int64_t length = reservation->ledger.end - reservation->ledger.start;
@@ -166,11 +166,13 @@ static void find_window(const struct core *core,
 		const struct perch_pad *pad = &core->pads[i].ledger;
 		int64_t start;
 		if (pad->blocked || core->pads[i].refused_since != 0 ||
+			core->pads[i].unknown_since != 0 ||
+			core_is_reported(&core->pads[i]) ||
 			(core->pads[i].state.is_bound && i != reservation->pad))
 			continue;
 		start = first_free(core, i, reservation, from, length);
-		if (start >= best || (core->now < pad->closed_until &&
-					     pad->closed_from < start + length))
+		if (start >= best ||
+			perch_pad_closure(pad, start, start + length) != NULL)
 			continue;
 		best = start;
 		memcpy(out->pad, pad->name, sizeof(out->pad));
@@ -193,7 +195,7 @@ static void find_go_around(
 		p->broken_off = p->state.broken_off;
 		return;
 	}
-	find_window(core, reservation, &tx.slot);
+	core_find_window(core, reservation, &tx.slot);
 	if (core_submit(core, &reservation->pending, &tx,
 		    reservation->ledger.version, out)) {
 		/* The aircraft must not repeat its approach. */
@@ -235,7 +237,7 @@ void core_divert(struct core *core, struct core_reservation *reservation,
 		reservation->stranded_since = core->now;
 	if (core->now - reservation->stranded_since < CORE_STRANDED_MS)
 		return;
-	find_window(core, reservation, &tx.slot);
+	core_find_window(core, reservation, &tx.slot);
 	if (tx.slot.pad[0] == '\0')
 		return;
 	tx.nonce = (uint64_t)tx.slot.start; /* a new tx id for each slot */

@@ -1,16 +1,17 @@
-/* controller/core_guard.c -- revokes clearances, and closes pads that are not
- * safe any more, or whose device refuses.
+/* controller/core_guard.c -- stops movements on pads that are not safe any
+ * more, or whose device refuses.
+ *
+ * The controller never closes a pad: most trouble passes within seconds, and a
+ * closure would end reservations of hours. It withdraws the clearance, and
+ * reports the pad as unusable (core_unusable.c). An aircraft in the air that
+ * has waited too long is sent to another pad.
  */
 #include "core_internal.h"
 
-#include <stdio.h>
 #include <string.h>
 
-enum {
-	CLOSE_AHEAD_MS = CORE_CLOSE_MS / 3,
-	/* A closure is planned ten minutes ahead, when its block is made. */
-	PLAN_MS = 10 * 60000 + CORE_VALID_MS,
-};
+/* A reservation that begins within this time makes a pad's state matter. */
+enum { NEAR_MS = 60000 };
 
 static void revoke(struct core *core, size_t pad,
 	struct core_reservation *reservation, struct core_actions *out)
@@ -23,8 +24,7 @@ static void revoke(struct core *core, size_t pad,
 	}
 }
 
-/* True if the reservation is cleared, or its operator waits for that now. */
-static bool is_waiting(
+bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
@@ -40,16 +40,14 @@ static bool is_taking_off(
 	       reservation->ledger.movement == PERCH_DEPARTURE;
 }
 
-/* True if an aircraft could come to a pad without data, or nobody knows what is
- * on it. False: an aircraft was on the pad when its device fell silent, or is
- * to take off from there. It is still there, switched off as in a dock at
- * night, and a closure would end its reservation. But if the driver knows what
- * is wrong, an operator who waits must learn it. */
-static bool needs_closure(struct core *core, size_t pad)
+/* True if the pad is only silent because its aircraft is switched off, as in a
+ * dock at night: nobody is to land there soon, and nobody waits for it. */
+static bool is_asleep(struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	bool is_there = occupant != NULL || core_was_occupied(p);
+
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *reservation =
 			&core->reservations[i];
@@ -59,59 +57,13 @@ static bool needs_closure(struct core *core, size_t pad)
 				? strcmp(r->aircraft, p->state.aircraft) == 0
 				: r->movement == PERCH_DEPARTURE;
 		if (reservation->pad != pad || reservation == occupant ||
-			r->end <= core->now ||
-			r->start > core->now + CORE_CLOSE_MS)
+			r->end <= core->now || r->start > core->now + NEAR_MS)
 			continue;
-		if (!is_departure || core_is_cleared(core, reservation) ||
-			(p->state.refusal[0] != '\0' &&
-				is_waiting(core, reservation)))
-			return true;
+		if (!is_departure || core_is_waiting(core, reservation))
+			return false;
 		is_there = true;
 	}
-	return !is_there;
-}
-
-/* End a refused reservation on a pad whose closure is planned for later. Return
- * false if there is no such plan. */
-static bool end_before_plan(struct core *core,
-	const struct core_reservation *refused, const char *reason,
-	struct core_actions *out)
-{
-	struct core_pad *p = &core->pads[refused->pad];
-	struct core_tx tx = {.kind = CORE_TX_CLOSE,
-		.pad = refused->pad,
-		.until = refused->ledger.end,
-		.slot = {.start = p->ledger.closed_from,
-			.end = p->ledger.closed_until}};
-	if (p->ledger.closed_from < core->now + PLAN_MS)
-		return false;
-	snprintf(tx.state.refusal, sizeof(tx.state.refusal), "%s", reason);
-	if (core->read_height >= core->height)
-		core_submit(core, &p->pending, &tx, (uint64_t)core->now, out);
-	return true;
-}
-
-/* Close a pad on the ledger until `until`. The reservations in that time move
- * to their alternates or end, but an aircraft in the air keeps a landing place.
- * Return false if nothing was sent.
- *
- * A pad has only one closure. If one is planned, or is in force for more than
- * `ahead` ms, keep that one, and revoke the clearance. */
-static bool close_pad(struct core *core, size_t pad, const char *reason,
-	int64_t until, int64_t ahead, struct core_actions *out)
-{
-	struct core_pad *p = &core->pads[pad];
-	struct core_reservation *cleared = core_find_cleared(core, pad);
-	struct core_tx tx = {.kind = CORE_TX_CLOSE, .pad = pad, .until = until};
-	bool is_closed = p->ledger.closed_from > core->now ||
-			 core->now + ahead < p->closed_until ||
-			 core->now + ahead < p->ledger.closed_until;
-	/* An older timetable lacks what our own closure has done. */
-	if (is_closed && cleared != NULL && core->read_height >= core->height)
-		revoke(core, pad, cleared, out);
-	snprintf(tx.state.refusal, sizeof(tx.state.refusal), "%s", reason);
-	return !is_closed &&
-	       core_submit(core, &p->pending, &tx, (uint64_t)core->now, out);
+	return is_there && p->state.refusal[0] == '\0';
 }
 
 /* True if a take-off from this pad is cleared, or was until that lapsed. */
@@ -127,109 +79,156 @@ static bool awaits_take_off(const struct core *core, size_t pad)
 	return false;
 }
 
-/* Close a pad for a minute, because nobody knows its state. */
-static void guard_unknown(
+/* Move a landing to this slot, or else to its alternate. Without
+ * either, the ledger makes it contingent. */
+static void send_around(struct core *core, struct core_reservation *reservation,
+	const struct perch_slot *slot, struct core_actions *out)
+{
+	struct core_tx tx =
+		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
+
+	tx.slot = *slot;
+	if (!core_submit(core, &reservation->pending, &tx,
+		    reservation->ledger.version, out))
+		return;
+	core_add_action(out, ACTION_ABORT, reservation->pad);
+	core->pads[reservation->pad].has_order = false;
+	reservation->hindered_since = 0;
+}
+
+/* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
+ * is unusable. */
+static const char *guard_unknown(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
+	struct core_reservation *cleared = core_find_cleared(core, pad);
 	const char *reason =
 		p->state.refusal[0] != '\0'
 			? p->state.refusal
 			: "state unknown: the pad's device is silent";
-	struct core_reservation *cleared = core_find_cleared(core, pad);
-	/* A closure would take the landing place of an aircraft in the air. So
-	 * would `revoke`, sooner than a clearance that lapses. */
+
+	/* The aircraft may have used its clearance, which the report of the
+	 * take-off then needs. */
 	if (p->state.may_have_left && awaits_take_off(core, pad)) {
 		if (p->has_order)
 			core_add_action(out, ACTION_ABORT, pad);
 		p->has_order = false;
-		return;
+		return reason;
 	}
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *r = &core->reservations[i];
-		if (r->pad == pad && r != cleared && is_waiting(core, r) &&
-			p->state.refusal[0] != '\0' &&
-			end_before_plan(core, r, reason, out))
-			return;
+
+	if (!p->is_shut)
+		p->is_shut = core_add_action(out, ACTION_CLOSE, pad) != NULL;
+	if (cleared == NULL)
+		return reason;
+	if (is_taking_off(core, cleared) ||
+		(cleared->ledger.flags & PERCH_AIRBORNE) != 0) {
+		revoke(core, pad, cleared, out);
+		return reason;
 	}
-	if (!close_pad(core, pad, reason, core->now + CORE_CLOSE_MS,
-		    CLOSE_AHEAD_MS, out))
-		return;
-	core_add_action(out, ACTION_CLOSE, pad);
-	p->has_order = false;
+
+	/* Only the clearance tells the ledger that this aircraft is in the air.
+	 * After `revoke`, anybody could displace it. */
+	send_around(core, cleared, &(struct perch_slot){0}, out);
+	return reason;
 }
 
-/* Let the reservations that wait for this pad keep its device's refusal, until
- * the ledger has ended them. Return the last of them, or NULL. */
-static const struct core_reservation *note_refusal(
-	struct core *core, size_t pad, struct core_actions *out)
+/* Abort a take-off that the device refuses, and revoke its clearance when the
+ * aircraft is seen to stay. The reservation keeps the reason until then, so
+ * that the order is not repeated. */
+static void stop_take_off(struct core *core, struct core_reservation *cleared,
+	struct core_actions *out)
 {
-	struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *refused = NULL;
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *r = &core->reservations[i];
-		if (r->pad != pad)
-			continue;
-		if (!is_waiting(core, r)) {
-			r->refusal[0] = '\0';
-		} else if (r->refusal[0] == '\0' && p->refused_since != 0) {
-			memcpy(r->refusal, p->state.refusal,
-				sizeof(r->refusal));
-			r->refused_at = core->now;
-			if (is_taking_off(core, r))
-				core_add_action(out, ACTION_ABORT, pad);
-		}
-		if (r->refusal[0] != '\0')
-			refused = r;
+	const struct core_pad *p = &core->pads[cleared->pad];
+
+	if (cleared->refusal[0] == '\0' && p->refused_since != 0) {
+		memcpy(cleared->refusal, p->state.refusal,
+			sizeof(cleared->refusal));
+		cleared->refused_at = core->now;
+		core_add_action(out, ACTION_ABORT, cleared->pad);
 	}
-	return refused;
+	if (cleared->refusal[0] != '\0' && !p->has_flown &&
+		p->state.is == PAD_OCCUPIED &&
+		p->state.measured >= cleared->refused_at + CORE_ABORT_MS)
+		revoke(core, cleared->pad, cleared, out);
 }
 
-/* The device refuses. A closure tells the operator why, and ends its
- * reservation without a no-show. It covers only that reservation, unless the
- * refusal lasts. A landing that is ordered goes on: the aircraft must come
- * down. */
-static void guard_refused(
+/* Return why the device refuses, if that lasts or somebody waits; else NULL. A
+ * landing that is ordered goes on: the aircraft must come down. */
+static const char *guard_refused(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *refused = note_refusal(core, pad, out);
-	int64_t until = core->now + CORE_CLOSE_MS;
-	/* A closure would take the landing place of an aircraft that has left
-	 * all the same. So first see that it is still there. */
-	if (p->has_flown ||
-		(refused != NULL && is_taking_off(core, refused) &&
-			(p->state.is != PAD_OCCUPIED ||
-				p->state.measured <
-					refused->refused_at + CORE_ABORT_MS)))
-		return;
-	if (refused != NULL &&
-		end_before_plan(core, refused, refused->refusal, out))
-		return;
+	const char *kept = NULL;
+	bool is_awaited = false;
+
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *r = &core->reservations[i];
+
+		if (r->pad != pad)
+			continue;
+		if (is_taking_off(core, r))
+			stop_take_off(core, r, out);
+		else
+			r->refusal[0] = '\0';
+		if (r->refusal[0] != '\0')
+			kept = r->refusal;
+		is_awaited |= core_is_waiting(core, r);
+	}
+
 	if (p->refused_since != 0 &&
-		core->now - p->refused_since >= CORE_UNKNOWN_MS)
-		close_pad(core, pad, p->state.refusal, until, CLOSE_AHEAD_MS,
-			out);
-	else if (refused != NULL)
-		close_pad(core, pad, refused->refusal,
-			until < refused->ledger.end ? until
-						    : refused->ledger.end,
-			0, out);
+		(is_awaited || core->now - p->refused_since >= CORE_UNKNOWN_MS))
+		return p->state.refusal;
+	return kept;
+}
+
+/* True if an aircraft in the air wants to land now, and its pad keeps it off.
+ * core_divert() serves contingent ones on a pad that is measured. */
+static bool is_kept_off(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_pad *p = &core->pads[reservation->pad];
+
+	if (core_is_cleared(core, reservation))
+		return r->movement == PERCH_ARRIVAL && core_is_unusable(p);
+	if ((r->flags & PERCH_AIRBORNE) == 0 ||
+		(r->flags & PERCH_DISPUTED) != 0)
+		return false;
+	if (r->state == PERCH_CONTINGENT)
+		return p->unknown_since != 0 && r->start <= core->now &&
+		       core->now < r->end;
+	return core_is_reported(p) && core_is_waiting(core, reservation);
+}
+
+/* Send an aircraft elsewhere that has waited in the air for CORE_HOLDING_MS.
+ * If there is no other place, it keeps this one. */
+static void guard_holding(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	struct perch_slot slot = {0};
+
+	if (!is_kept_off(core, reservation)) {
+		reservation->hindered_since = 0;
+		return;
+	}
+	if (reservation->hindered_since == 0)
+		reservation->hindered_since = core->now;
+	if (core->now - reservation->hindered_since < CORE_HOLDING_MS ||
+		!core_is_synced(core))
+		return;
+
+	core_find_window(core, reservation, &slot);
+	if (slot.pad[0] != '\0' || reservation->ledger.alternate_pad[0] != '\0')
+		send_around(core, reservation, &slot, out);
 }
 
 static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
-	struct core_tx tx = {.kind = CORE_TX_OPEN, .pad = pad};
 	bool safe;
-	/* The closure on the ledger ends later than our own: somebody else has
-	 * closed the pad, too. */
-	if (p->ledger.closed_until > p->closed_until)
-		p->closed_by_us = false;
-	if (p->closed_by_us && p->refused_since == 0 && !p->pending.is_sent)
-		core_submit(
-			core, &p->pending, &tx, (uint64_t)p->closed_until, out);
+
 	if (cleared == NULL)
 		return;
 	if (p->state.is == PAD_OCCUPIED)
@@ -271,12 +270,21 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		p->refused_since = 0;
 	else if (p->refused_since == 0 && is_measured)
 		p->refused_since = core->now;
+
+	const char *trouble = NULL;
 	if (is_measured) {
-		guard_refused(core, pad, out);
+		p->is_shut = false;
+		trouble = guard_refused(core, pad, out);
 		guard_known(core, pad, out);
 	} else if (core->now - p->unknown_since >= CORE_UNKNOWN_MS &&
-		   needs_closure(core, pad)) {
-		guard_unknown(core, pad, out);
+		   !is_asleep(core, pad)) {
+		trouble = guard_unknown(core, pad, out);
+	}
+	core_report_trouble(core, pad, trouble, out);
+
+	for (size_t i = 0; i < core->count; i++) {
+		if (core->reservations[i].pad == pad)
+			guard_holding(core, &core->reservations[i], out);
 	}
 	guard_order(core, pad, out);
 }

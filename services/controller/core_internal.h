@@ -1,7 +1,8 @@
 /* controller/core_internal.h -- functions that the files of the core share.
  *
  * core.c processes events, core_facts.c detects what happened on the pads,
- * core_guard.c closes those that are not safe, core_clear.c decides which
+ * core_guard.c stops movements on those that are not safe, core_unusable.c
+ * reports such pads, core_clear.c decides which
  * aircraft may move, core_permit.c keeps the proof that they may, and
  * core_weather.c serves the port's rules about the weather.
  */
@@ -91,9 +92,25 @@ void core_rules_changed(struct core *core, const struct core_event *event);
 bool core_waits_for_weather(
 	const struct core *core, const struct core_reservation *reservation);
 
+/* ---- core_unusable.c: pads that cannot be used now ---- */
+/* True if the ledger has a report that the pad is unusable. */
+bool core_is_reported(const struct core_pad *pad);
+/* Bring the ledger up to date about the pad's trouble; reason NULL: none. */
+void core_report_trouble(struct core *core, size_t pad, const char *reason,
+	struct core_actions *out);
+/* Process a granted CORE_TX_UNUSABLE or CORE_TX_USABLE. */
+void core_on_report(struct core *core, const struct core_tx *tx);
+
+/* True if the reservation is cleared, or its operator waits for that now. */
+bool core_is_waiting(
+	const struct core *core, const struct core_reservation *reservation);
+/* Find the port's earliest window on a usable pad for a go-around. If there is
+ * none, leave `out` as it is. */
+void core_find_window(const struct core *core,
+	const struct core_reservation *reservation, struct perch_slot *out);
 /* Report take-offs, landings and vacated pads to the ledger. */
 void core_facts(struct core *core, size_t pad, struct core_actions *out);
-/* Revoke clearances, abort movements and close the pad if it is not safe. */
+/* Revoke clearances, abort movements and report a pad that is not safe. */
 void core_guard(struct core *core, size_t pad, struct core_actions *out);
 /* Move an emergency flight that cannot use its pad to another slot. */
 void core_divert(struct core *core, struct core_reservation *reservation,

@@ -55,6 +55,11 @@ static const struct {
 		"機体の名前がありません"},
 	[OBSTACLE_REFUSED] = {"refused", "the pad's device refuses",
 		"パッドの装置が拒否しています"},
+	[OBSTACLE_RECOVERING] = {"recovering",
+		"the pad was unusable a moment ago, and has to stay in order "
+		"for a while",
+		"パッドが直前まで使用不可でした。"
+		"正常な状態がしばらく続くのを待ちます"},
 	[OBSTACLE_UNREADY] = {"unready", "the port is not ready for it yet",
 		"ポートの準備がまだ終わっていません"},
 	[OBSTACLE_DISPUTED] = {"disputed",

@@ -21,9 +21,10 @@ enum core_obstacle {
 	OBSTACLE_LATE,     /* too little of the reserved time is left */
 	OBSTACLE_GROUND,   /* the arriving aircraft has not taken off yet */
 	OBSTACLE_WEATHER,
-	OBSTACLE_NO_NAME, /* the reservation names no aircraft */
-	OBSTACLE_REFUSED, /* the pad's device refuses */
-	OBSTACLE_UNREADY, /* the device has not confirmed its preparation */
+	OBSTACLE_NO_NAME,    /* the reservation names no aircraft */
+	OBSTACLE_REFUSED,    /* the pad's device refuses */
+	OBSTACLE_RECOVERING, /* the pad is still reported as unusable */
+	OBSTACLE_UNREADY,    /* the device has not confirmed its preparation */
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* another port reports that it has landed there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */

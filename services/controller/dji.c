@@ -483,7 +483,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	} else if (fault == NULL) {
 		fault = &left_open;
 	}
-	/* A refusal would end a flight that the dock may still start. */
+	/* A refusal would abort a flight that the dock may still start. */
 	if (dock->executed_at != 0)
 		return;
 	out->is_weather = dock->lost == 0 && fault == &rain;

@@ -202,7 +202,7 @@ static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
 	memcpy(dock->stopped, flight, sizeof(dock->stopped));
 }
 
-/* An aircraft that has not reached the dock closes it, until a person has put
+/* An aircraft that has not reached the dock blocks it, until a person has put
  * it in, or has worked on the dock. */
 static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
 {

@@ -57,8 +57,8 @@ struct pad_state {
 	uint32_t broken_off; /* number of broken-off approaches so far */
 	time_ms measured;    /* when the device reported this */
 	/* Why the device refuses movements, or why the pad is unknown; "": no
-	 * reason. The operator reads it on the ledger. A refusal ends the
-	 * reservation that waits. If it lasts for 5 s, it closes the pad. */
+	 * reason. The operator reads it on the ledger. A refusal withdraws
+	 * the clearance for a take-off, but ends no reservation. */
 	char refusal[DRIVER_REASON_SIZE];
 	bool is_weather; /* this refusal does not keep off an emergency */
 	/* The pad is unknown, and its aircraft may have taken off. */

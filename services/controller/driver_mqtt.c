@@ -151,7 +151,7 @@ static void explain_silence(
 
 /* One message must not clear a pad. So a new state counts only when later
  * messages have confirmed it. That replaces settle_ms: with both, a pad would
- * be unknown for so long that it is closed. */
+ * be unknown for so long that it is reported. */
 static bool is_confirmed(struct mqtt_pad *p, const struct pad_state *state)
 {
 	if (state->is != p->is || p->stamp < p->changed_at) {

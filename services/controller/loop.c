@@ -74,26 +74,6 @@ static enum perch_err add_clear(
 	return err == PERCH_OK ? perch_tx_clear(tx, &clear) : err;
 }
 
-/* A closure would be merged with a planned one, and last until its end. So lift
- * the plan, and restore it in the same transaction. */
-static enum perch_err add_close(struct perch_tx *tx, const char *port,
-	const char *pad, const struct core_tx *core_tx)
-{
-	const struct perch_slot *plan = &core_tx->slot;
-	bool has_plan = plan->start != 0;
-	enum perch_err err =
-		has_plan ? perch_tx_open_pad(tx, port, pad) : PERCH_OK;
-	if (err == PERCH_OK)
-		err = perch_tx_close_pad(tx, port, pad, 0, core_tx->until,
-			core_tx->state.refusal);
-	if (err == PERCH_OK && has_plan)
-		err = perch_tx_open_pad(tx, port, pad);
-	if (err == PERCH_OK && has_plan)
-		err = perch_tx_close_pad(
-			tx, port, pad, plan->start, plan->end, "");
-	return err;
-}
-
 static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 	const struct core_tx *core_tx)
 {
@@ -123,10 +103,10 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 		return perch_tx_vacated(tx, port, pad, core_tx->time);
 	case CORE_TX_WEATHER:
 		return add_weather(tx, port, &core_tx->weather);
-	case CORE_TX_CLOSE:
-		return add_close(tx, port, pad, core_tx);
-	case CORE_TX_OPEN:
-		return perch_tx_open_pad(tx, port, pad);
+	case CORE_TX_UNUSABLE:
+	case CORE_TX_USABLE:
+		return perch_tx_report_unusable(
+			tx, port, pad, core_tx->state.refusal);
 	case CORE_TX_NONE:
 		break;
 	}

@@ -116,7 +116,7 @@ void print_tx(
 		put_id(&json, "reservation", &tx->reservation);
 	json_text(&json, "aircraft", tx->aircraft);
 	json_number(&json, "nonce", (int64_t)tx->nonce);
-	if (tx->kind == CORE_TX_CLOSE)
+	if (tx->kind == CORE_TX_UNUSABLE)
 		json_text(&json, "reason", tx->state.refusal);
 	if (refused)
 		json_text(&json, "code", perch_refusal_name(a->code));
@@ -131,7 +131,7 @@ void print_tx(
 						 "en", "ja")));
 	end(loop->controller, &json, "%s %s/%s %s %.8s%s%s%s",
 		core_tx_name(tx->kind), loop->core.config.port, pad,
-		tx->kind == CORE_TX_CLOSE ? tx->state.refusal : tx->aircraft,
+		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,
 		perch_hex(id, &tx->reservation,
 			tx->has_reservation ? sizeof(tx->reservation) : 0),
 		a->type == ACTION_SUBMIT ? "" : " final",

@@ -30,7 +30,8 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_REGISTER_PARTY] = "registered a party",
 		[PERCH_OP_REGISTER_PORT] = "registered a port",
 		[PERCH_OP_CLOSE_PAD] = "closed",
-		[PERCH_OP_OPEN_PAD] = "opened",
+		[PERCH_OP_OPEN_PAD] = "ended its closure of",
+		[PERCH_OP_REPORT_UNUSABLE] = "reported as unusable:",
 		[PERCH_OP_KNOW_RULES] = "reported the rules that it supports",
 		[PERCH_OP_SET_RULES] = "planned new rules",
 		[PERCH_OP_REPLACE_KEY] = "replaced a key",
@@ -58,6 +59,8 @@ static const char *verb_of(const struct perch_op *op)
 		return "removed the rule";
 	if (kind == PERCH_OP_SET_PRICE && op->formula[0] == '\0')
 		return "removed the price";
+	if (kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] == '\0')
+		return "reported as usable:";
 	return verbs[kind < sizeof(verbs) / sizeof(verbs[0]) ? kind : 0];
 }
 

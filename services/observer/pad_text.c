@@ -79,13 +79,18 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 		snprintf(out, PAD_TEXT_COLUMNS, "blocked");
 		return BAD;
 	}
-	if (pad->closed_from > now || pad->closed_until <= now)
+
+	const struct perch_closure *closure =
+		perch_pad_closure(pad, now, now + 1);
+	if (closure == NULL && perch_pad_unusable(pad, now) == NULL)
 		return PLAIN;
-	if (pad->closed_until - now > FOR_EVER_MS)
+	if (closure == NULL)
+		snprintf(out, PAD_TEXT_COLUMNS, "unusable");
+	else if (closure->until - now > FOR_EVER_MS)
 		snprintf(out, PAD_TEXT_COLUMNS, "closed");
 	else
 		snprintf(out, PAD_TEXT_COLUMNS, "closed -%s",
-			clock_text(room, pad->closed_until, true));
+			clock_text(room, closure->until, true));
 	return BAD;
 }
 

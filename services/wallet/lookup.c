@@ -195,8 +195,7 @@ static bool is_unused(const struct perch_port *port,
 				return false;
 		}
 	}
-	return pad->open &&
-	       (start >= pad->closed_until || end <= pad->closed_from);
+	return pad->open && perch_pad_closure(pad, start, end) == NULL;
 }
 
 /* The evaluator calls no pad free that a rule forbids for tier 0. Add these, so

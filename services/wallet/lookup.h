@@ -41,15 +41,16 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
  * nothing if no node has the block any more. */
 void lookup_print_closure(struct wallet *wallet, const struct perch_move *move);
 
-/* ---- uncleared.c: why a port's rules keep a clearance back ---- */
+/* ---- uncleared.c: why a clearance does not come ---- */
 
 /* Searches the blocks for a `clear` of one reservation that a rule refused. */
 struct uncleared {
 	uint64_t height; /* the next block to read; 0: one of the last ones */
 	char text[600];  /* the refusal that was printed last */
 };
-/* Read the new blocks, and print the last such refusal, unless it is the same
- * as before. Print nothing if a node or the evaluator does not answer. */
+/* Print why a pad of the flight is unusable, or else the last such refusal,
+ * unless it is the same as before. Print nothing if a node or the evaluator
+ * does not answer. */
 void uncleared_print(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation);
 

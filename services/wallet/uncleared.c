@@ -1,5 +1,5 @@
-/* wallet/uncleared.c -- tells an operator that a rule of the port has refused
- * the clearance.
+/* wallet/uncleared.c -- tells an operator why its clearance does not come: a
+ * pad is unusable, or a rule of the port has refused it.
  *
  * The refusal is the receipt of the controller's `clear`. It changes no state,
  * so the evaluator's history lacks it, and only the blocks have it.
@@ -100,21 +100,74 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 	fflush(stdout);
 }
 
+/* Write why the reservation's pad cannot be used now. False: it can. */
+static bool explain_pad(struct wallet *wallet,
+	const struct perch_reservation *r, char *out, size_t size)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_timetable(wallet->client, r->port, r->end, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_TIMETABLE)
+		return false;
+
+	const struct perch_port *port = &event.timetable->port;
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const char *reason =
+			perch_pad_unusable(&port->pads[i], perch_now());
+
+		if (reason == NULL || strcmp(port->pads[i].name, r->pad) != 0)
+			continue;
+		snprintf(out, size,
+			wallet_localize(wallet, "%s/%s cannot be used now: %s",
+				"%s/%s は現在使用できません: %s"),
+			r->port, r->pad, reason);
+		return true;
+	}
+	return false;
+}
+
+/* Do the same for the pad on which a take-off's flight is to land. */
+static bool explain_destination(struct wallet *wallet,
+	const struct perch_reservation *r, char *out, size_t size)
+{
+	struct history_reader history = {.reservation = &r->pair};
+	struct perch_reservation landing = {0};
+	const struct perch_move *move;
+
+	if (!r->has_pair || r->movement != PERCH_DEPARTURE)
+		return false;
+	while ((move = history_next(wallet, &history)) != NULL)
+		landing = move->reservation;
+	return landing.state == PERCH_CONFIRMED &&
+	       explain_pad(wallet, &landing, out, size);
+}
+
 void uncleared_print(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation)
 {
 	struct perch_outcome outcome = {0};
 	char text[sizeof(search->text)];
+
 	if (reservation->state != PERCH_CONFIRMED ||
 		perch_now() < reservation->start ||
-		perch_now() >= reservation->end ||
-		!lookup_has_rules(wallet, reservation->port))
+		perch_now() >= reservation->end)
 		return;
-	read_blocks(wallet, &outcome, search, &reservation->id);
-	if (!outcome.has_rule || strcmp(outcome.port, reservation->port) != 0)
-		return;
-	snprintf(text, sizeof(text), "%s",
-		policy_refusal_text(wallet, &outcome));
+
+	if (!explain_pad(wallet, reservation, text, sizeof(text)) &&
+		!explain_destination(wallet, reservation, text, sizeof(text))) {
+		if (!lookup_has_rules(wallet, reservation->port))
+			return;
+		read_blocks(wallet, &outcome, search, &reservation->id);
+		if (!outcome.has_rule ||
+			strcmp(outcome.port, reservation->port) != 0)
+			return;
+		snprintf(text, sizeof(text), "%s",
+			policy_refusal_text(wallet, &outcome));
+	}
+
 	text_make_plain(text);
 	if (strcmp(text, search->text) != 0)
 		print_refusal(wallet, text, &outcome, reservation);

@@ -45,10 +45,10 @@ const struct verb verb_close_pad = {
 	.doc = "Close a pad, at once or later. Reservations during the "
 	       "closure move to their alternates, or end. That of an aircraft "
 	       "in the air never ends: without a free alternate, it becomes "
-	       "contingent. A pad has one closure at a time. If you close it "
-	       "at once while another closure is planned, it stays closed "
-	       "until both are over. To plan another closure, use open-pad "
-	       "first. The port's controller or the authority must sign this.",
+	       "contingent. The port's controller or the authority must sign "
+	       "this. Each of them can have one immediate and one planned "
+	       "closure of a pad, and none changes another. To plan anew, use "
+	       "open-pad --planned first.",
 	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "
 		    "ice \\\n"
 		    "      --config authority.conf\n"

@@ -55,14 +55,21 @@ static void print_as_of(
 		as_of->height, wallet_format_time(when, as_of->time));
 }
 
-static const char *closed_now(
-	const struct wallet *wallet, const struct perch_pad *pad)
+static void print_pad(const struct wallet *wallet, const char *port,
+	const struct perch_pad *pad)
 {
 	int64_t now = perch_now();
+	const char *reason = perch_pad_unusable(pad, now);
 
-	return pad->closed_from <= now && now < pad->closed_until
-		       ? wallet_localize(wallet, "  (closed)", "  (閉鎖中)")
-		       : "";
+	if (perch_pad_closure(pad, now, now + 1) != NULL)
+		output_line("%s %s  (%s)", port, pad->name,
+			wallet_localize(wallet, "closed", "閉鎖中"));
+	else if (reason != NULL)
+		output_line("%s %s  (%s: %s)", port, pad->name,
+			wallet_localize(wallet, "unusable", "使用不可"),
+			reason);
+	else
+		output_line("%s %s", port, pad->name);
 }
 
 /* Read the ports' locations. */
@@ -104,8 +111,7 @@ static void print_port(const struct wallet *wallet, struct json *json,
 	for (size_t i = 0; i < port->pads_count; i++) {
 		json_text(json, NULL, port->pads[i].name);
 		if (!wallet->json)
-			output_line("%s %s%s", port->name, port->pads[i].name,
-				closed_now(wallet, &port->pads[i]));
+			print_pad(wallet, port->name, &port->pads[i]);
 	}
 	json_end(json);
 	json_end(json);

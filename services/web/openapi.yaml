@@ -431,14 +431,25 @@ components:
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}}
     Pad:
       type: object
-      required: [name, group, open, blocked, closed_from, closed_until, incursions]
+      required: [name, group, open, blocked, closures, unusable, unusable_until, incursions]
       properties:
         name: {type: string}
         group: {type: string, nullable: true, description: pads of one group share an approach}
         open: {type: boolean}
         blocked: {type: boolean, description: "after an incursion, until the pad is measured empty"}
-        closed_from: {type: integer, description: "0: not closed"}
-        closed_until: {type: integer}
+        closures:
+          type: array
+          description: the immediate and the planned one of the port and of the authority; each can be over
+          items:
+            type: object
+            required: [by_authority, planned, from, until]
+            properties:
+              by_authority: {type: boolean}
+              planned: {type: boolean}
+              from: {type: integer}
+              until: {type: integer}
+        unusable: {type: string, nullable: true, description: why the pad cannot be used before unusable_until}
+        unusable_until: {type: integer}
         incursions: {type: integer}
     Clause:
       type: object

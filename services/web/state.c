@@ -102,8 +102,20 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	describe_text(json, "group", pad->group);
 	json_bool(json, "open", pad->open);
 	json_bool(json, "blocked", pad->blocked);
-	json_number(json, "closed_from", pad->closed_from);
-	json_number(json, "closed_until", pad->closed_until);
+
+	json_array(json, "closures");
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		json_object(json, NULL);
+		json_bool(json, "by_authority", pad->closures[i].by_authority);
+		json_bool(json, "planned", pad->closures[i].planned);
+		json_number(json, "from", pad->closures[i].from);
+		json_number(json, "until", pad->closures[i].until);
+		json_end(json);
+	}
+	json_end(json);
+
+	describe_text(json, "unusable", pad->unusable);
+	json_number(json, "unusable_until", pad->unusable_until);
 	json_number(json, "incursions", pad->incursions);
 	json_end(json);
 }

@@ -55,6 +55,31 @@ const char *perch_state_name(unsigned state)
 	return names[state];
 }
 
+const struct perch_closure *perch_pad_closure(
+	const struct perch_pad *pad, int64_t from, int64_t until)
+{
+	const struct perch_closure *best = NULL;
+
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
+
+		if (one->until <= from || one->from >= until)
+			continue;
+		if (best == NULL || (one->from <= from && best->from <= from
+						    ? one->until > best->until
+						    : one->from < best->from))
+			best = one;
+	}
+	return best;
+}
+
+const char *perch_pad_unusable(const struct perch_pad *pad, int64_t now)
+{
+	return pad->unusable[0] != '\0' && now < pad->unusable_until
+		       ? pad->unusable
+		       : NULL;
+}
+
 const char *perch_status_name(enum perch_status status)
 {
 	static const char *const names[] = {

@@ -26,6 +26,13 @@ enum {
 	FREED_MAX = 64,   /* entries in state.freed; more groups are ignored */
 };
 
+/* The bits of an index into pad.closures. */
+enum { CLOSURE_PLANNED = 1, CLOSURE_BY_AUTHORITY = 2, CLOSURES_MAX = 4 };
+
+struct pad_closure {
+	time_ms from, until; /* both 0: none */
+};
+
 struct pad {
 	struct name name;
 	uint8_t group;
@@ -33,7 +40,10 @@ struct pad {
 	bool blocked;       /* blocked after an incursion, until found empty */
 	uint32_t occupants; /* count of reservations with aircraft on the pad */
 	uint32_t incursions;
-	time_ms closed_from, closed_until; /* the pad's closure; both 0: none */
+	struct pad_closure closures[CLOSURES_MAX];
+	time_ms unusable_until; /* the end of the last report; 0: none */
+	uint8_t unusable_size;  /* 0: the report was withdrawn */
+	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
 };
 
 /* An entry of a ring is a reservation's index, plus RING_INDEXES times its

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "contract/pad.h"
 #include "contract/reservation.h"
 
 const char *invariant_text(int rule)
@@ -63,8 +64,7 @@ static bool clearance_in_closure(
 	time_ms from = self->start > state->time ? self->start : state->time;
 
 	return self->state == RESERVATION_CLEARED &&
-	       (!pad->open || (pad->closed_from < self->until &&
-				      from < pad->closed_until));
+	       !pad_is_open(pad, from, self->until);
 }
 
 static bool violation_in_reservation(const struct state *state,

@@ -47,14 +47,16 @@ static enum refusal check_window(const struct op_context *context,
 	const struct reservation *self, const struct op_clear *op)
 {
 	const struct port *port = &context->state->ports[self->port];
+	const struct pad *pad = &port->pads[self->pad];
 	time_ms now = context->now, until = (time_ms)op->until;
 
 	if (now < self->start || until <= now || until > self->end ||
 		until - now > CLEARANCE_MS_MAX)
 		return REFUSAL_WINDOW;
-	return pad_is_open(&port->pads[self->pad], now, until)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_PAD_CLOSED;
+	if (!pad_is_open(pad, now, until))
+		return REFUSAL_PAD_CLOSED;
+	return pad_is_unusable(pad, now) ? REFUSAL_PAD_UNUSABLE
+					 : REFUSAL_GRANTED;
 }
 
 /* Check the pad's measurement: a departure needs its aircraft on the pad, an
@@ -124,6 +126,7 @@ static enum refusal check_destination(const struct state *state,
 	if (landing->state != RESERVATION_CONFIRMED ||
 		!pad_is_open(&port->pads[landing->pad], landing->start,
 			landing->end) ||
+		pad_is_unusable(&port->pads[landing->pad], state->time) ||
 		reservation_deadline(state, landing) <= (time_ms)op->until)
 		return REFUSAL_DESTINATION;
 	return REFUSAL_GRANTED;

@@ -6,9 +6,9 @@
  * reservation: if no alternate is free, the reservation becomes contingent, and
  * people decide.
  *
- * A pad has one closure. A new one that starts at once is merged with it: the
- * pad stays closed until both are over. A planned one is refused until the
- * present closure is over, or removed by open_pad.
+ * The port and the authority each have an immediate and a planned closure, and
+ * none of the four changes another. A second immediate closure is merged with
+ * the first. A second plan is refused until the first is over, or ended.
  */
 #include "contract/window.h"
 
@@ -20,6 +20,7 @@ enum { CLOSED_MAX = 256 };
 
 struct closure {
 	struct window window;
+	struct pad_closure *stored; /* its place in the pad */
 	struct detail_closed detail;
 };
 
@@ -35,20 +36,20 @@ static enum refusal read_closure(const struct op_context *context,
 		code = window_check_signer(context, &out->window);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	const struct pad *pad =
-		&state->ports[out->window.port].pads[out->window.pad];
+	struct pad *pad = &state->ports[out->window.port].pads[out->window.pad];
+	out->stored = &pad->closures[closure_of_signer(context, from != 0)];
 	if (from == 0 ? op->reason.size == 0
 		      : from < now + CLOSURE_NOTICE_MS_MIN)
 		return REFUSAL_NOTICE;
-	bool has_closure = now < pad->closed_until;
+	bool has_closure = now < out->stored->until;
 	if (from != 0 && has_closure)
 		return REFUSAL_PAD_CLOSED;
 	out->window.start = from == 0 ? now : from;
 	out->window.end = op->until == 0 ? FOR_EVER : (time_ms)op->until;
 	if (out->window.end <= out->window.start)
 		return REFUSAL_BAD_WINDOW;
-	if (has_closure && out->window.end < pad->closed_until)
-		out->window.end = pad->closed_until;
+	if (has_closure && out->window.end < out->stored->until)
+		out->window.end = out->stored->until;
 	return REFUSAL_GRANTED;
 }
 
@@ -159,11 +160,9 @@ enum refusal op_close_pad_apply(
 	enum refusal code = read_closure(context, op, &closure);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	struct pad *pad =
-		&state->ports[closure.window.port].pads[closure.window.pad];
-	arena_touch(state->arena, pad, sizeof(*pad));
-	pad->closed_from = closure.window.start;
-	pad->closed_until = closure.window.end;
+	arena_touch(state->arena, closure.stored, sizeof(*closure.stored));
+	*closure.stored =
+		(struct pad_closure){closure.window.start, closure.window.end};
 	mark_port(state, closure.window.port);
 	close_window(context, &closure);
 	context->details_size = detail_closed_encode(

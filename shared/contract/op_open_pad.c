@@ -1,5 +1,6 @@
-/* contract/op_open_pad.c -- `open_pad`: end a pad's closure.
+/* contract/op_open_pad.c -- `open_pad`: end one of the signer's closures.
  *
+ * Nobody ends the closure of another party, who may know of another danger.
  * A pad that is blocked after an incursion stays blocked until it is measured
  * empty.
  */
@@ -19,10 +20,15 @@ enum refusal op_open_pad_apply(
 	if (code != REFUSAL_GRANTED)
 		return code;
 	struct pad *pad = &state->ports[where.port].pads[where.pad];
+	struct pad_closure *own =
+		&pad->closures[closure_of_signer(context, op->planned != 0)];
+	if (own->until <= context->now &&
+		pad_closed_until(pad, context->now, context->now + 1) != 0)
+		return REFUSAL_OTHER_CLOSURE;
+
 	arena_touch(state->arena, pad, sizeof(*pad));
 	pad->open = true;
-	pad->closed_from = 0;
-	pad->closed_until = 0;
+	*own = (struct pad_closure){0};
 	mark_port(state, where.port);
 	group_freed(state, where.port, where.pad);
 	return REFUSAL_GRANTED;

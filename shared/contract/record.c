@@ -88,6 +88,20 @@ void record_of_reservation(const struct state *state,
 	}
 }
 
+static void record_closures(const struct pad *pad, struct record_pad *out)
+{
+	for (size_t i = 0; i < CLOSURES_MAX; i++) {
+		if (pad->closures[i].until == 0)
+			continue;
+		out->closures[out->closures_count++] = (struct record_closure){
+			.by_authority = (i & CLOSURE_BY_AUTHORITY) != 0,
+			.planned = (i & CLOSURE_PLANNED) != 0,
+			.from = (uint64_t)pad->closures[i].from,
+			.until = (uint64_t)pad->closures[i].until,
+		};
+	}
+}
+
 void record_of_port(const struct port *port, struct record_port *out)
 {
 	out->name = name_view(&port->name);
@@ -107,10 +121,11 @@ void record_of_port(const struct port *port, struct record_port *out)
 			.group = name_view(&port->groups[pad->group].name),
 			.open = pad->open,
 			.blocked = pad->blocked,
-			.closed_from = (uint64_t)pad->closed_from,
-			.closed_until = (uint64_t)pad->closed_until,
+			.unusable = view_of(pad->unusable, pad->unusable_size),
+			.unusable_until = (uint64_t)pad->unusable_until,
 			.incursions = pad->incursions,
 		};
+		record_closures(pad, &out->pads[i]);
 	}
 }
 

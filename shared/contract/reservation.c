@@ -654,6 +654,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 	self->end = window->end;
 	quota_count(state, self, true);
 	self->asked = 0;
+	self->flags &= (uint8_t)~FLAG_SPARED;
 	if (from != to || to != RESERVATION_HELD)
 		self->until = 0;
 	if (to == RESERVATION_HELD && from != to)

@@ -22,7 +22,9 @@ enum {
 	FLAG_ON_PAD = RECORD_ON_PAD, /* CONTINGENT, aircraft is on the pad */
 	/* Another port reports that this aircraft has landed there. */
 	FLAG_DISPUTED = RECORD_DISPUTED,
-	FLAG_PRIVATE = 8, /* has confidential details; records omit this bit */
+	/* A pad was unusable, so the port's no_show does not apply. */
+	FLAG_SPARED = RECORD_SPARED,
+	FLAG_PRIVATE = 128, /* has confidential details; not in records */
 };
 
 /* All fields that searches read are in the first 64 bytes, one cache line.

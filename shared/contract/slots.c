@@ -53,8 +53,12 @@ static void walk_to_free(const struct state *state, const struct port *port,
 	const struct group *group = &port->groups[pad->group];
 
 	walk_group(state, port, group, duration, walk);
-	if (!pad_is_open(pad, walk->at, walk->at + duration)) {
-		walk->at = pad->closed_until;
+	for (size_t i = 0; i < CLOSURES_MAX && !walk->over; i++) {
+		time_ms end =
+			pad_closed_until(pad, walk->at, walk->at + duration);
+		if (end == 0)
+			break;
+		walk->at = end;
 		walk_group(state, port, group, duration, walk);
 	}
 	if (walk->at + duration - state->time > HORIZON_MS)

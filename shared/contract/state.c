@@ -7,6 +7,7 @@
 #include "contract/aircraft.h"
 #include "contract/location.h"
 #include "contract/policy_state.h"
+#include "contract/pad.h"
 
 const struct state_limits state_limits_default = {
 	.ports_max = 1024,
@@ -168,6 +169,24 @@ static bool find_group(
 	return false;
 }
 
+static void set_outages(struct pad *pad, const struct record_pad *record)
+{
+	for (size_t i = 0; i < record->closures_count; i++) {
+		const struct record_closure *closure = &record->closures[i];
+		size_t at = closure_index(
+			closure->by_authority != 0, closure->planned != 0);
+
+		pad->closures[at].from = (time_ms)closure->from;
+		pad->closures[at].until = (time_ms)closure->until;
+	}
+
+	pad->unusable_until = (time_ms)record->unusable_until;
+	pad->unusable_size = (uint8_t)record->unusable.size;
+	if (record->unusable.size > 0)
+		memcpy(pad->unusable, record->unusable.data,
+			record->unusable.size);
+}
+
 static enum err add_pad(struct port *port, const struct record_pad *record)
 {
 	struct pad *pad = &port->pads[port->pad_count];
@@ -184,8 +203,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	name_set(&pad->name, record->name);
 	pad->open = record->open != 0;
 	pad->blocked = record->blocked != 0;
-	pad->closed_from = (time_ms)record->closed_from;
-	pad->closed_until = (time_ms)record->closed_until;
+	set_outages(pad, record);
 	pad->incursions = (uint32_t)record->incursions;
 	port->pad_count++;
 	return ERR_OK;

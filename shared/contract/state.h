@@ -37,6 +37,10 @@ enum { MOVEMENT_ANY, MOVEMENT_DEPARTURE, MOVEMENT_ARRIVAL };
  * its way here. ON_PAD: it is on the pad, in state CONTINGENT. DISPUTED: it is
  * AIRBORNE, but another port reports that it has landed there. */
 enum { RECORD_AIRBORNE = 1, RECORD_ON_PAD = 2, RECORD_DISPUTED = 4 };
+enum { RECORD_SPARED = 64 };
+
+/* How long a report lasts that a pad is unusable. */
+enum { UNUSABLE_MS = 10 * 60 * 1000 };
 
 enum party_role {
 	ROLE_NONE,

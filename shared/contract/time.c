@@ -4,6 +4,7 @@
  * marks an overstay. It never frees a pad with an aircraft on it, and never
  * takes the landing place of an aircraft in the air.
  */
+#include "contract/pad.h"
 #include "contract/pause.h"
 #include "contract/reservation.h"
 
@@ -32,7 +33,7 @@ static time_ms no_show_deadline(
 {
 	time_ms no_show = state->ports[self->port].no_show;
 
-	if (no_show == 0 || (self->flags & FLAG_AIRBORNE) != 0)
+	if (no_show == 0 || (self->flags & (FLAG_AIRBORNE | FLAG_SPARED)) != 0)
 		return self->end;
 	return earlier_of(self->end, self->start + no_show);
 }
@@ -98,8 +99,8 @@ time_ms reservation_hold_until(
 		self->end, state->time + state->ports[self->port].hold);
 }
 
-/* If a pause took the time in which a reservation could be used, it expires:
- * nobody failed to show up. */
+/* If a pause took the time in which a reservation could be used, or a pad was
+ * unusable, it expires: nobody failed to show up. */
 static enum reservation_state next_state(
 	const struct state *state, const struct reservation *self)
 {
@@ -108,6 +109,8 @@ static enum reservation_state next_state(
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		return RESERVATION_CONTINGENT;
 	time_ms own = own_deadline(state, self);
+	if (flight_was_hindered(state, self, own))
+		return RESERVATION_EXPIRED;
 	return self->end <= state->time && pause_extend(state, self, own) > own
 		       ? RESERVATION_EXPIRED
 		       : RESERVATION_NO_SHOW;
@@ -122,6 +125,8 @@ void time_apply_deadline(
 	enum reservation_state to = next_state(state, self);
 
 	CHECK(to != RESERVATION_NONE);
+	if (flight_spare(state, index, own_deadline(state, self)))
+		return;
 	if (to < RESERVATION_RELEASED) {
 		reservation_lapse(state, index, to, cause);
 		return;

@@ -68,12 +68,6 @@ enum refusal window_check_signer(
 		       : REFUSAL_NOT_CONTROLLER;
 }
 
-bool pad_is_open(const struct pad *pad, time_ms from, time_ms until)
-{
-	return pad->open &&
-	       (from >= pad->closed_until || until <= pad->closed_from);
-}
-
 enum refusal window_check(
 	const struct state *state, const struct window *window)
 {

@@ -7,10 +7,8 @@
 #ifndef PERCH_CONTRACT_WINDOW_H
 #define PERCH_CONTRACT_WINDOW_H
 
+#include "contract/pad.h"
 #include "contract/policy_check.h"
-
-/* True if the pad is open, with no closure, in the whole of [from, until). */
-bool pad_is_open(const struct pad *pad, time_ms from, time_ms until);
 
 /* True if text has only characters that names may have: [a-zA-Z0-9_-]. */
 bool is_name(struct view text);

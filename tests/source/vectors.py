@@ -240,7 +240,8 @@ def proof_example(out, network, node):
               "before": 60000, "after": 60000, "duration": 300000,
               "hold": 0, "no_show": 0,
               "pads": [{"name": pad, "group": "north", "open": 1, "blocked": 0,
-                        "closed_from": 0, "closed_until": 0, "incursions": 0}
+                        "closures": [], "unusable": "", "unusable_until": 0,
+                        "incursions": 0}
                        for pad in ("a", "b2")]}
              for i, name in enumerate((
                  "haneda", "itami", "narita", "sendai", "urayasu"))]

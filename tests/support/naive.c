@@ -71,6 +71,13 @@ static void expire(struct naive *naive, struct naive_entry *entry)
 {
 	time_ms until = entry->until;
 
+	if (entry->state == RESERVATION_CONFIRMED && !entry->spared &&
+		naive->now < entry->end && naive_was_hindered(naive, entry)) {
+		entry->spared = true;
+		if (naive_pair(naive, entry) != NULL)
+			naive_pair(naive, entry)->spared = true;
+		return;
+	}
 	if (entry->state == RESERVATION_CLEARED)
 		naive_set(entry, RESERVATION_CONFIRMED);
 	else if (entry->state == RESERVATION_OCCUPIED)
@@ -197,6 +204,7 @@ static const struct {
 	[OP_GRANT_TIER] = {naive_grant_tier, AUTHORITY},
 	[OP_SET_PARTY] = {naive_set_party, AUTHORITY},
 	[OP_CLOSE_PAD] = {naive_close_pad, CONTROLLER | AUTHORITY},
+	[OP_REPORT_UNUSABLE] = {naive_report_unusable, CONTROLLER},
 	[OP_OPEN_PAD] = {naive_open_pad, CONTROLLER | AUTHORITY},
 	[OP_EXTEND] = {naive_extend, OPERATOR},
 	[OP_SET_LOCATION] = {naive_set_location, CONTROLLER | AUTHORITY},

@@ -33,6 +33,7 @@ struct naive_window {
 struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
+	bool spared;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;
@@ -129,7 +130,7 @@ naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_set_weight, naive_slash, naive_know_engines, naive_set_engine,
 	naive_set_time, naive_register_aircraft;
 naive_op_fn naive_set_port_rule, naive_set_price, naive_set_local_time,
-	naive_report_weather, naive_describe_aircraft;
+	naive_report_weather, naive_report_unusable, naive_describe_aircraft;
 
 /* ---- comparison of a receipt, for naive_run ---- */
 
@@ -154,6 +155,11 @@ struct naive_entry *naive_pair(
 	struct naive *naive, const struct naive_entry *entry);
 bool naive_pad(const struct naive *naive, struct view port, struct view pad,
 	struct naive_window *out);
+bool naive_is_unusable(
+	const struct naive *naive, const struct naive_entry *entry);
+/* True if a pad of the flight was unusable shortly before its deadline. */
+bool naive_was_hindered(
+	const struct naive *naive, const struct naive_entry *entry);
 bool naive_is_open(
 	const struct naive *naive, const struct naive_window *window);
 enum refusal naive_window_check(

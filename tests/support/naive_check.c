@@ -154,7 +154,7 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 {
 	const struct record_port *port = &naive->genesis->ports[at->port];
 	uint64_t flags = (at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
-			 (at->disputed ? 4u : 0u);
+			 (at->disputed ? 4u : 0u) | (at->spared ? 64u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
 
 	return naive_differs(naive, "state", at->state, record->state) ||
@@ -184,6 +184,27 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 		       view_equal(view_text(at->aircraft), record->aircraft)) ||
 	       naive_differs(naive, "owner", 1,
 		       key_equal(&at->owner, &record->operator_key));
+}
+
+static bool outages_differ(struct naive *naive, const struct record_pad *a,
+	const struct record_pad *b)
+{
+	struct record_closure real[4] = {{0}};
+
+	for (size_t i = 0; i < b->closures_count; i++)
+		real[2 * b->closures[i].by_authority + b->closures[i].planned] =
+			b->closures[i];
+	for (size_t i = 0; i < 4; i++) {
+		if (naive_differs(naive, "closed from", a->closures[i].from,
+			    real[i].from) ||
+			naive_differs(naive, "closed until",
+				a->closures[i].until, real[i].until))
+			return true;
+	}
+	return naive_differs(
+		       naive, "unusable", a->unusable.size, b->unusable.size) ||
+	       naive_differs(naive, "unusable until", a->unusable_until,
+		       b->unusable_until);
 }
 
 static bool location_differs(struct naive *naive, const struct state *state,
@@ -221,10 +242,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 			if (naive_differs(naive, "open", a->open, b->open) ||
 				naive_differs(naive, "blocked", a->blocked,
 					b->blocked) ||
-				naive_differs(naive, "closed from",
-					a->closed_from, b->closed_from) ||
-				naive_differs(naive, "closed until",
-					a->closed_until, b->closed_until) ||
+				outages_differ(naive, a, b) ||
 				naive_differs(naive, "incursions",
 					a->incursions, b->incursions))
 				return true;

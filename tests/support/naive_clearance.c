@@ -115,6 +115,8 @@ enum refusal naive_clear(
 	struct naive_window window = {self->port, self->pad, now, until};
 	if (!naive_is_open(naive, &window))
 		return REFUSAL_PAD_CLOSED;
+	if (naive_is_unusable(naive, self))
+		return REFUSAL_PAD_UNUSABLE;
 	if (op.pad_state == 0 || age > 5000 || age < -5000 ||
 		(op.movement == 1 && op.pad_state == 1))
 		return REFUSAL_PAD_STALE;
@@ -130,6 +132,7 @@ enum refusal naive_clear(
 
 		if (half->state != RESERVATION_CONFIRMED ||
 			!naive_is_open(naive, &landing) ||
+			naive_is_unusable(naive, half) ||
 			naive_deadline(naive, half) <= until)
 			return REFUSAL_DESTINATION;
 	}

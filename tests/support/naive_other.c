@@ -214,6 +214,16 @@ static void close_one(struct naive *naive, struct naive_entry *at,
 		naive_set(at, RESERVATION_CONTINGENT);
 }
 
+/* A pad has a fixed place for each of its four closures here. */
+static struct record_closure *own_closure(struct naive *naive,
+	const struct naive_context *context, const struct naive_window *window,
+	bool is_planned)
+{
+	size_t at = context->signer->role == ROLE_AUTHORITY ? 2 : 0;
+	return &naive->pads[window->port][window->pad]
+			.closures[at + is_planned];
+}
+
 enum refusal naive_close_pad(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -232,17 +242,18 @@ enum refusal naive_close_pad(
 		return REFUSAL_NOT_CONTROLLER;
 	if (op.from == 0 ? op.reason.size == 0 : op.from < now + 600000)
 		return REFUSAL_NOTICE;
-	struct record_pad *pad = &naive->pads[window.port][window.pad];
-	if (op.from != 0 && now < pad->closed_until)
+	struct record_closure *own =
+		own_closure(naive, context, &window, op.from != 0);
+	if (op.from != 0 && now < own->until)
 		return REFUSAL_PAD_CLOSED;
 	window.start = op.from == 0 ? naive->now : (time_ms)op.from;
 	window.end = op.until == 0 ? 4102444800000 : (time_ms)op.until;
 	if (window.end <= window.start)
 		return REFUSAL_BAD_WINDOW;
-	if (now < pad->closed_until && (uint64_t)window.end < pad->closed_until)
-		window.end = (time_ms)pad->closed_until;
-	pad->closed_from = (uint64_t)window.start;
-	pad->closed_until = (uint64_t)window.end;
+	if (now < own->until && (uint64_t)window.end < own->until)
+		window.end = (time_ms)own->until;
+	own->from = (uint64_t)window.start;
+	own->until = (uint64_t)window.end;
 	struct naive_entry *at;
 	/* Collect the reservations that are in the window now, in order of
 	 * start. */
@@ -270,10 +281,39 @@ enum refusal naive_open_pad(
 		!naive_controls(naive, context, window.port))
 		return REFUSAL_NOT_CONTROLLER;
 	struct record_pad *pad = &naive->pads[window.port][window.pad];
+	struct record_closure *own =
+		own_closure(naive, context, &window, op.planned != 0);
+	uint64_t now = (uint64_t)naive->now;
+	for (size_t i = 0; i < 4; i++) {
+		if (own->until <= now && pad->closures[i].from <= now &&
+			now < pad->closures[i].until)
+			return REFUSAL_OTHER_CLOSURE;
+	}
 	pad->open = 1;
-	pad->closed_from = 0;
-	pad->closed_until = 0;
+	own->from = own->until = 0;
 	naive_pad_freed(naive, window.port, window.pad);
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_report_unusable(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_report_unusable op;
+	struct naive_window window;
+
+	if (op_report_unusable_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	if (!naive_pad(naive, op.port, op.pad, &window))
+		return REFUSAL_UNKNOWN_PAD;
+	if (!naive_controls(naive, context, window.port))
+		return REFUSAL_NOT_CONTROLLER;
+
+	struct record_pad *pad = &naive->pads[window.port][window.pad];
+	pad->unusable.size = op.reason.size; /* the text is not kept */
+	if (op.reason.size > 0)
+		pad->unusable_until = (uint64_t)naive->now + 600000;
+	else if (pad->unusable_until > (uint64_t)naive->now)
+		pad->unusable_until = (uint64_t)naive->now;
 	return REFUSAL_GRANTED;
 }
 

@@ -22,7 +22,7 @@ static time_ms usual_deadline(
 		return INT64_MAX;
 	time_ms end = entry->end;
 	if (entry->state == RESERVATION_CONFIRMED && !entry->airborne &&
-		no_show > 0 && entry->start + no_show < end)
+		!entry->spared && no_show > 0 && entry->start + no_show < end)
 		end = entry->start + no_show;
 	if (entry->state == RESERVATION_CONFIRMED && entry->until > 0 &&
 		entry->until + 5 * MINUTE > end)
@@ -65,6 +65,26 @@ time_ms naive_deadline(
 	return deadline;
 }
 
+bool naive_was_hindered(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	time_ms start = entry->start;
+	uint64_t until = naive->pads[entry->port][entry->pad].unusable_until;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (!entry->paired || !id_equal(&at->id, &entry->pair))
+			continue;
+		if (at->start < start)
+			start = at->start;
+		if (naive->pads[at->port][at->pad].unusable_until > until)
+			until = naive->pads[at->port][at->pad].unusable_until;
+	}
+	return (time_ms)until > start &&
+	       (time_ms)until > usual_deadline(naive, entry) - 5 * MINUTE;
+}
+
 enum reservation_state naive_last_state(
 	const struct naive *naive, const struct naive_entry *entry)
 {
@@ -72,6 +92,7 @@ enum reservation_state naive_last_state(
 	if (entry->state == RESERVATION_CONTINGENT)
 		return RESERVATION_RELEASED;
 	if (entry->state != RESERVATION_CONFIRMED ||
+		naive_was_hindered(naive, entry) ||
 		(spared && entry->end <= naive->now))
 		return RESERVATION_EXPIRED;
 	return RESERVATION_NO_SHOW;

@@ -185,7 +185,9 @@ static void find_soonest(
 	time_ms gap = (time_ms)(port->before + port->after);
 	try_start(naive, pad, naive->now + (time_ms)port->lead, best);
 	try_start(naive, pad, naive->wanted.start, best);
-	try_start(naive, pad, (time_ms)naive->pads[at][pad].closed_until, best);
+	for (size_t i = 0; i < 4; i++)
+		try_start(naive, pad,
+			(time_ms)naive->pads[at][pad].closures[i].until, best);
 	for (size_t i = 0; i < naive->count; i++) {
 		if (naive->list[i].port == at)
 			try_start(naive, pad, naive->list[i].end + gap, best);

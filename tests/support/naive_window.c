@@ -85,9 +85,21 @@ bool naive_is_open(const struct naive *naive, const struct naive_window *window)
 {
 	const struct record_pad *pad = &naive->pads[window->port][window->pad];
 
-	return pad->open != 0 &&
-	       ((uint64_t)window->start >= pad->closed_until ||
-		       (uint64_t)window->end <= pad->closed_from);
+	for (size_t i = 0; i < 4; i++) {
+		if ((uint64_t)window->start < pad->closures[i].until &&
+			(uint64_t)window->end > pad->closures[i].from)
+			return false;
+	}
+	return pad->open != 0;
+}
+
+bool naive_is_unusable(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_pad *pad = &naive->pads[entry->port][entry->pad];
+
+	return pad->unusable.size > 0 &&
+	       (uint64_t)naive->now < pad->unusable_until;
 }
 
 enum refusal naive_window_check(
@@ -282,6 +294,7 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 			state == RESERVATION_HELD ? naive->now + hold : 0;
 	if (state == RESERVATION_HELD && entry->until > to->end)
 		entry->until = to->end;
+	entry->spared = false;
 	entry->port = to->port;
 	entry->pad = to->pad;
 	entry->start = to->start;

@@ -411,6 +411,19 @@ def closes_pads(c, service):
              "--reason", "ice")
     same(bob.ports(activeStatus="3"), [HOLDING])
 
+    # Neither a plan nor a status of the port ends the authority's closure.
+    c.wallet("authority", "close-pad", "--port", "naha", "--pad", "A",
+             "--reason", "cracked deck")
+    alice.ok("PUT", "/info", {**closure, "inactiveTimeFrom": at(500),
+                              "inactiveTimeTo": at(510)})
+    alice.refused(409, "PUT", "/info",
+                  {"dronePortId": "naha", "activeStatus": 2})
+    has(c.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from",
+                 at(400), code=1), code="pad_closed")
+    c.wallet("authority", "open-pad", "--port", "naha", "--pad", "A")
+    has(bob.ok("GET", "/info/detail/naha"), activeStatus=2, scheduledStatus=4,
+        inactiveTimeFrom=at(500))
+
 
 def weather(c, service):
     alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60

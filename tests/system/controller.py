@@ -175,9 +175,9 @@ def lost_in_a_landing():
         arrival = fly_to_kansai(c, alice, "JA02")
         land_order(c, alice, arrival, "JA02")
         fault(c, "kansai", "A", "lost", "10m")
-        # The state of the pad is unknown, so the controller closes the pad in
-        # the ledger.
-        c.wait_rows("kansai", event="final", op="close_pad")
+        # The state of the pad is unknown, so the controller reports it as
+        # unusable, and sends the aircraft around. That keeps its place.
+        c.wait_rows("kansai", event="final", op="unusable")
         if c.log_rows("kansai", event="pad", pad="A", **{"is": "occupied"}):
             return False
         wait_state(c, arrival, "contingent")
@@ -190,14 +190,14 @@ def lost_in_a_landing():
             "op_reserve", port="kansai", pad="A",
             start=signer.now_ms() + 1000, end=signer.now_ms() + 30000,
             aircraft="JA03", movement=2)
-        expect(word in ("pad_closed", "slot_taken"), word)
+        expect(word == "slot_taken", word)
         # The device works again. The aircraft has landed without a valid
         # clearance. The ledger records that, and the pad is blocked until it is
         # empty.
         fault(c, "kansai", "A", "lost", "0")
         landed = c.wait_rows("kansai", event="final", op="landed")
         expect(landed[0]["aircraft"] == "JA02", landed)
-        c.wait_rows("kansai", event="final", op="open_pad")
+        c.wait_rows("kansai", event="final", op="usable")
         expect(not c.log_rows("kansai", event="pad", pad="A",
                               **{"is": "empty"})[1:], c.log_rows("kansai"))
         alice.close()
@@ -219,10 +219,10 @@ def device_lost_at_a_take_off():
         c.wait_rows("haneda", event="order", order="depart")
         fault(c, "haneda", "A", "lost", "10m")
         fault(c, "haneda", "A", "stuck", "0")
-        c.wait_rows("haneda", event="final", op="close_pad")
+        c.wait_rows("haneda", event="final", op="unusable")
         fault(c, "haneda", "A", "lost", "0")
         c.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
-        c.wait_rows("haneda", event="final", op="open_pad")
+        c.wait_rows("haneda", event="final", op="usable")
         # The clearance was no longer valid, so the ledger has blocked the pad.
         # It is free again only because it was measured empty.
         c.wait_rows("haneda", event="final", op="vacated")

@@ -29,13 +29,19 @@ def wait_pad(c, log, pad, **fields):
     until(last, 20, "%s/%s is %s" % (log, pad, fields))
 
 
+def unusable(c):
+    """Return the lines of `inquire` about pads that cannot be used now."""
+    _, out, _ = run(os.path.join(BIN, "perch-wallet"), "inquire", "--config",
+                    c.wallet_conf("alice"), "--lang", "en")
+    expect("naha A" in out, out)
+    return [line for line in out.splitlines() if "(unusable: " in line]
+
+
 def wait_known(c):
     for port, pads in PADS.items():
         for pad in pads:
             wait_pad(c, port, pad, refusal="", **{"is": "empty"})
-        until(lambda: len(c.log_rows(port, event="final", op="open_pad")) >=
-              len({r["pad"] for r in c.log_rows(port, op="close_pad")}), 20,
-              "open pads")
+    until(lambda: not unusable(c), 60, "usable pads")
 
 
 def fault(c, device, name, how_long="10m"):
@@ -71,37 +77,35 @@ def flights():
         expect("JA02 hovers at haneda" in c.log("haneda"), "it waits")
 
 
-def expect_refused(flight, reason):
-    """The operator reads the reason, and is no no-show."""
-    rows = outcome(flight, 30)
-    expect(rows[-1]["code"] == "revoked", rows)
-    expect([reason in row["reason"] for row in rows if "closed" in row] ==
-           [True], rows)
-    return rows[0]["reservation"]["reservation"]
+def expect_held(flight, reason):
+    """The operator reads the reason, and keeps its flight."""
+    until(lambda: any(reason in row.get("text", "") for _, row in flight.rows
+                      if "not_cleared" in row), 30, reason)
+    expect(not any("result" in row for _, row in flight.rows), flight.rows)
 
 
 def refusals(c):
     for pad in PADS["kansai"]:
         fault(c, "kansai-" + pad, "cover")
-        c.wallet("authority", "close-pad", "--port", "kansai", "--pad", pad,
-                 "--from", "+20h", "--until", "+21h")
     with fly(c, "kansai", "haneda", "JA03") as port, \
-            fly(c, "naha", "kansai", "JA04") as dock:
+            fly(c, "naha", "haneda", "JA04") as dock:
         until(lambda: dock.rows, 20, "a reservation")
         fault(c, "naha-A", "stop")
-        expect_refused(port, "a device of the port has failed")
-        refused = expect_refused(dock, "the dock's emergency stop is pressed")
-    _, out, _ = run(os.path.join(BIN, "perch-wallet"), "history", refused,
-                    "--config", c.wallet_conf("alice"), "--lang", "en")
-    expect("naha/A was closed: the dock's emergency stop" in out, out)
-    # The planned closures are kept, and the dock stays closed.
-    for port, start in ("kansai", "+1230m"), ("naha", "+5s"):
-        for pad in PADS[port]:
-            row = c.wallet("bob", "reserve", "--port", port, "--pad", pad,
-                           "--from", start, "--for", "1m", code=1)
-            expect("pad_closed" in str(row), row)
+        expect_held(port, "a device of the port has failed")
+        expect_held(dock, "the dock's emergency stop is pressed")
+    expect("naha A  (unusable: the dock's emergency stop is pressed)" in
+           unusable(c), unusable(c))
+    c.wallet("bob", "reserve", "--port", "naha", "--from", "+2h")
     fault(c, "naha-A", "stop", "0")
-    c.wait_rows("naha", event="final", op="open_pad")
+
+
+def nothing_ended(c):
+    """No refusal and no outage of the broker has ended a reservation."""
+    for port in PADS:
+        states = [row.get("to") for row in
+                  c.wallet_rows("alice", "history", "--port", port)]
+        expect("confirmed" in states and
+               not {"revoked", "no_show"} & set(states), (port, states))
 
 
 def try_pad(c, name, *options):
@@ -202,6 +206,7 @@ def faults():
         refusals(c)
         second_controller(c)
         broker_fails(c)
+        nothing_ended(c)
         tls(c)
 
 

@@ -83,6 +83,7 @@ TEST(no_such)
 	assert_int_equal(emergency(ALICE, &id, "east", "z"), pad);
 	assert_int_equal(close_pad(TOWER, "east", "z", 0, 0, "ice"), pad);
 	assert_int_equal(open_pad(TOWER, "east", "z"), pad);
+	assert_int_equal(report_unusable(TOWER, "east", "z", ""), pad);
 
 	assert_int_equal(grant_tier(AUTHORITY, nobody, 1), party);
 	assert_int_equal(set_party(AUTHORITY, nobody, 1, 1), party);
@@ -114,6 +115,10 @@ TEST(not_yours)
 	assert_int_equal(
 		close_pad(WEST_TOWER, "east", "a", 0, 0, "ice"), tower);
 	assert_int_equal(open_pad(WEST_TOWER, "east", "a"), tower);
+	assert_int_equal(report_unusable(WEST_TOWER, "east", "a", ""), tower);
+	assert_int_equal(close_pad(AUTHORITY, "east", "c", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "c"), REFUSAL_OTHER_CLOSURE);
+	assert_int_equal(open_pad(AUTHORITY, "east", "c"), 0);
 	assert_int_equal(register_port("new", &keys_of(ALICE)->key), tower);
 }
 
@@ -245,10 +250,12 @@ TEST(clear)
 	uint32_t east;
 	assert_true(port_find(f->memory.state, view_text("east"), &east));
 	struct pad *pad = &f->memory.state->ports[east].pads[0];
-	pad->closed_from = f->now;
-	pad->closed_until = f->now + 1;
+	pad->closures[0] = (struct pad_closure){f->now, f->now + 1};
 	assert_int_equal(clear(TOWER, id, 1), REFUSAL_PAD_CLOSED);
-	pad->closed_from = pad->closed_until = 0;
+	pad->closures[0] = (struct pad_closure){0};
+	assert_int_equal(report_unusable(TOWER, "east", "a", "bird"), 0);
+	assert_int_equal(clear(TOWER, id, 1), REFUSAL_PAD_UNUSABLE);
+	assert_int_equal(report_unusable(TOWER, "east", "a", ""), 0);
 	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
 		REFUSAL_GROUNDED);
 
@@ -373,7 +380,7 @@ TEST(closing)
 		close_pad(TOWER, "east", "a", 0, 0, ""), REFUSAL_NOTICE);
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", at, at, ""), REFUSAL_BAD_WINDOW);
-	assert_int_equal(close_pad(TOWER, "east", "a", 0, at + HOUR, "ice"), 0);
+	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
 	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""),
 		REFUSAL_PAD_CLOSED);
 }

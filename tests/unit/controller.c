@@ -108,8 +108,11 @@ static void cause_obstacle(
 		fixture.port.pads[PAD_A].blocked = true;
 		fixture.pads[PAD_A].is = PAD_OCCUPIED;
 		break;
+	case OBSTACLE_RECOVERING:
+		memcpy(fixture.port.pads[PAD_A].unusable, "rain", 5);
+		break;
 	case OBSTACLE_CLOSED:
-		fixture.port.pads[PAD_A].closed_until = fixture.now + MINUTE;
+		close_pad(PAD_A, fixture.now, fixture.now + MINUTE);
 		break;
 	case OBSTACLE_EARLY:
 		r->start = fixture.now + 1000;
@@ -153,8 +156,9 @@ TEST(every_obstacle)
 {
 	static const enum core_obstacle obstacles[] = {OBSTACLE_CUT_OFF,
 		OBSTACLE_UNMEASURED, OBSTACLE_OCCUPIED, OBSTACLE_BLOCKED,
-		OBSTACLE_CLOSED, OBSTACLE_EARLY, OBSTACLE_LATE, OBSTACLE_GROUND,
-		OBSTACLE_NO_NAME, OBSTACLE_GROUP, OBSTACLE_MOVING};
+		OBSTACLE_RECOVERING, OBSTACLE_CLOSED, OBSTACLE_EARLY,
+		OBSTACLE_LATE, OBSTACLE_GROUND, OBSTACLE_NO_NAME,
+		OBSTACLE_GROUP, OBSTACLE_MOVING};
 
 	for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);

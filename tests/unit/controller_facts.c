@@ -373,36 +373,31 @@ TEST(rolling_is_no_flight)
 
 /* ---- unsafe pads ---- */
 
-/* A pad whose state is unknown is closed. An aircraft that was cleared to land
- * there keeps its reservation, but gets no order to land while the pad is
- * closed. */
-TEST(unknown_is_closed)
+/* A pad whose state is unknown is reported. An aircraft that was cleared to
+ * land there goes around, so the ledger learns that it is in the air. */
+TEST(unknown_is_unusable)
 {
-	struct perch_reservation *r = begin_cleared();
+	begin_cleared();
 
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS - 1000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 	pass_time(2000);
-	struct core_tx close = submitted_tx(CORE_TX_CLOSE);
+	struct core_tx report = submitted_tx(CORE_TX_UNUSABLE);
 	assert_true(has_action(ACTION_CLOSE, CORE_TX_NONE));
-	assert_in_range(close.until, fixture.now + MINUTE / 2,
-		fixture.now + 2 * MINUTE);
-	grant(&close, NULL);
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
+	grant(&report, NULL);
 	pass_time(10000);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	/* The pad is opened when its state is measured again. */
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
-	fixture.actions.count = 0;
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+
 	set_pad(PAD_A, NULL, false);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
+	pass_time(CORE_RECOVER_MS);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
 }
 
 /* JA01 is switched off on its pad, as in a dock at night. It keeps its
- * take-off, also if the controller restarts. An arrival is diverted in time. */
+ * take-off, also if the controller restarts. An arrival is warned in time. */
 TEST(a_silent_aircraft_is_still_there)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
@@ -412,30 +407,27 @@ TEST(a_silent_aircraft_is_still_there)
 	send_ledger();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(2 * CORE_UNKNOWN_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 	restart_core();
 	pass_time(2 * CORE_UNKNOWN_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 	r->movement = PERCH_ARRIVAL;
 	send_ledger();
 	pass_time(CORE_UNKNOWN_MS);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 }
 
-/* If a pad in an unknown state has a closure planned by another party, the
- * controller revokes the clearance, and does not close the pad itself. */
-TEST(unknown_in_a_closure_revokes)
+/* A flight keeps its window, and only loses the clearance. */
+TEST(unknown_revokes)
 {
-	begin_cleared();
+	begin_cleared()->flags = PERCH_AIRBORNE;
 
-	fixture.port.pads[PAD_A].closed_from = fixture.now + MINUTE / 2;
-	fixture.port.pads[PAD_A].closed_until = fixture.now + 10 * MINUTE;
 	send_ledger();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS + 1000);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 }
 
 /* An aircraft takes off while its pad is not measured, and its clearance ends
@@ -449,14 +441,11 @@ TEST(an_unseen_departure_is_reported)
 	clear(r);
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(CORE_UNKNOWN_MS + 1000);
-	struct core_tx tx = submitted_tx(CORE_TX_CLOSE);
-	fixture.count = 0; /* the closure has ended the reservation */
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	fixture.count = 0; /* the reservation has ended */
 	grant(&tx, NULL);
 	send_ledger();
 	set_pad(PAD_A, NULL, true);
-	pass_time(CORE_RETRY_MS);
-	tx = submitted_tx(CORE_TX_OPEN);
-	grant(&tx, NULL);
 	pass_time(CORE_RETRY_MS);
 	tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_string_equal(tx.aircraft, "JA01");
@@ -470,43 +459,6 @@ TEST(an_unseen_departure_is_reported)
 	set_pad(PAD_C, NULL, false);
 	pass_time(CORE_RETRY_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
-}
-
-/* The controller does not open a pad that another party has closed. */
-TEST(anothers_closure_stays)
-{
-	begin();
-
-	send_ledger();
-	fixture.pads[PAD_A].is = PAD_UNKNOWN;
-	pass_time(CORE_UNKNOWN_MS + 1000);
-	struct core_tx close = submitted_tx(CORE_TX_CLOSE);
-	grant(&close, NULL);
-	fixture.port.pads[PAD_A].closed_from = fixture.now;
-	fixture.port.pads[PAD_A].closed_until = fixture.now + 90 * MINUTE;
-	send_ledger();
-	set_pad(PAD_A, NULL, false);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
-}
-
-/* A pad with a planned closure is not closed for an unknown state, because
- * opening it later would delete the planned closure. */
-TEST(a_planned_closure_stays)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	fixture.port.pads[PAD_A].closed_from = fixture.now + 60 * MINUTE;
-	fixture.port.pads[PAD_A].closed_until = fixture.now + 90 * MINUTE;
-	send_ledger();
-	clear(r);
-	fixture.pads[PAD_A].is = PAD_UNKNOWN;
-	pass_time(CORE_UNKNOWN_MS + 1000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
-	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
-	fixture.pads[PAD_A].is = PAD_EMPTY;
-	pass_time(2000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
 }
 
 TEST(another_on_the_pad_revokes)

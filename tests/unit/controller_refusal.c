@@ -3,6 +3,8 @@
  */
 #include "core_fixture.h"
 
+#include "contract/refusal.h"
+
 static void refuse(const char *reason)
 {
 	snprintf(fixture.pads[PAD_A].refusal, DRIVER_REASON_SIZE, "%s", reason);
@@ -19,33 +21,79 @@ static struct perch_reservation *begin_take_off(void)
 	return r;
 }
 
-/* The device says it once. The closure has the reason, and spares the next
- * reservation. */
-TEST(a_refused_take_off_ends_with_its_reason)
+/* Grant the report that pad A is unusable, which must have this reason. */
+static void grant_report(const char *reason)
+{
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+
+	assert_string_equal(tx.state.refusal, reason);
+	grant(&tx, NULL);
+}
+
+/* Let time pass, and grant each report at once. Return how many there were. */
+static size_t count_reports(int64_t how_long)
+{
+	const struct pending_submit *pending =
+		&fixture.core.pads[PAD_A].outage.pending;
+	size_t count = 0;
+
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		fixture.actions.count = 0;
+		pass_time(500);
+		if (!pending->is_sent)
+			continue;
+		struct core_tx tx = pending->tx;
+		grant(&tx, NULL);
+		send_ledger();
+		count++;
+	}
+	return count;
+}
+
+/* JA01 is in the air, and its window on pad A has begun. */
+static struct perch_reservation *begin_in_the_air(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->flags = PERCH_AIRBORNE;
+	r->end = fixture.now + 10 * MINUTE;
+	send_ledger();
+	return r;
+}
+
+/* The device says it once. The order is not repeated, and the operator can ask
+ * again. */
+TEST(a_refused_take_off_keeps_its_reservation)
 {
 	struct perch_reservation *r = begin_take_off();
 	refuse("no route");
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	grant_report("no route");
+
 	refuse("");
 	pass_time(CORE_ABORT_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	struct core_tx tx = submitted_tx(CORE_TX_CLOSE);
-	assert_string_equal(tx.state.refusal, "no route");
-	assert_int_equal(tx.until, r->end);
+	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
+	r->state = PERCH_CONFIRMED;
 	grant(&tx, NULL);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
+
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_RECOVERING);
+	pass_time(CORE_RECOVER_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	tx = submitted_tx(CORE_TX_USABLE);
+	grant(&tx, NULL);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
-/* A closure would end the flight's landing, too. */
-TEST(an_aircraft_that_leaves_all_the_same_keeps_its_landing)
+TEST(an_aircraft_that_leaves_all_the_same_keeps_its_clearance)
 {
 	begin_take_off();
 	refuse("wind");
 	pass_time(CORE_ABORT_MS - 500);
 	set_pad(PAD_A, NULL, true);
 	pass_time(CORE_UNKNOWN_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 }
 
@@ -57,19 +105,19 @@ TEST(a_request_is_not_cleared)
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_REFUSED);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-	assert_string_equal(submitted_tx(CORE_TX_CLOSE).state.refusal, "rain");
+	grant_report("rain");
 }
 
 TEST(a_landing_goes_on)
 {
 	begin_cleared();
 	refuse("rain");
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 	assert_false(has_action(ACTION_CLOSE, CORE_TX_NONE));
 }
 
-/* The closure has made the landing contingent. */
 TEST(nothing_is_sent_to_a_pad_that_refuses)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
@@ -78,17 +126,46 @@ TEST(nothing_is_sent_to_a_pad_that_refuses)
 	r->flags = PERCH_AIRBORNE;
 	send_ledger();
 	pass_time(CORE_UNKNOWN_MS);
-	struct core_tx tx = submitted_tx(CORE_TX_CLOSE);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	grant(&tx, NULL);
+	grant_report("emergency stop");
+
 	fixture.pads[PAD_B].is_bound = true;
-	fixture.port.pads[PAD_C].closed_from = fixture.now + 60 * MINUTE;
-	fixture.port.pads[PAD_C].closed_until = fixture.now + 90 * MINUTE;
+	close_pad(PAD_C, fixture.now + 60 * MINUTE, fixture.now + 90 * MINUTE);
 	send_ledger();
 	pass_time(CORE_STRANDED_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
+TEST(an_aircraft_that_holds_too_long_gets_another_pad)
+{
+	struct perch_reservation *r = begin_in_the_air();
+	refuse("a bird");
+	request_clearance(r);
+	grant_report("a bird");
+
+	fixture.pads[PAD_B].is = PAD_UNKNOWN;
+	pass_time(CORE_HOLDING_MS - 500);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+	pass_time(500);
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "C");
+}
+
+/* The broker is away. A go-around without a window goes to the alternate. */
+TEST(without_another_pad_it_stays_or_gets_its_alternate)
+{
+	struct perch_reservation *r = begin_in_the_air();
+	for (size_t i = 0; i < PADS; i++)
+		fixture.pads[i].is = PAD_UNKNOWN;
+	send_pads();
+	request_clearance(r);
+	count_reports(2 * CORE_HOLDING_MS);
+	assert_false(fixture.core.reservations[0].pending.is_sent);
+
+	memcpy(r->alternate_pad, "A", 2);
+	send_ledger();
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "");
 }
 
 TEST(an_emergency_lands_in_bad_weather)
@@ -102,20 +179,15 @@ TEST(an_emergency_lands_in_bad_weather)
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
-TEST(no_closure_while_the_aircraft_may_be_in_the_air)
+TEST(no_revoke_while_the_aircraft_may_be_in_the_air)
 {
-	struct perch_reservation *r = begin_take_off();
+	begin_take_off();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	fixture.pads[PAD_A].may_have_left = true;
-	pass_time(MINUTE);
-	r->state = PERCH_CONFIRMED; /* its clearance has lapsed */
-	send_ledger();
+	pass_time(2 * CORE_UNKNOWN_MS);
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	fixture.count = 0;
-	add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
-	send_ledger();
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLOSE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 }
 
 TEST(a_dock_is_cleared_only_for_its_task)
@@ -127,54 +199,121 @@ TEST(a_dock_is_cleared_only_for_its_task)
 	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
 }
 
-TEST(a_lasting_refusal_keeps_the_pad_closed)
+/* The report never lapses meanwhile. */
+TEST(a_lasting_refusal_is_repeated_seldom)
 {
 	begin();
 	refuse("rain");
-	pass_time(CORE_UNKNOWN_MS - 500);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	pass_time(500);
-	struct core_tx first = submitted_tx(CORE_TX_CLOSE);
-	assert_int_equal(first.until, fixture.now + CORE_CLOSE_MS);
-	grant(&first, NULL);
-	pass_time(CORE_CLOSE_MS - 1000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
-	struct core_tx next = submitted_tx(CORE_TX_CLOSE);
-	grant(&next, NULL);
+	assert_int_equal(count_reports(CORE_UNKNOWN_MS - 500), 0);
+	assert_int_equal(count_reports(500), 1);
+	for (int minute = 0; minute < 60; minute += 6) {
+		assert_in_range(count_reports(6 * MINUTE), 1, 2);
+		assert_true(fixture.port.pads[PAD_A].unusable_until >
+			    fixture.now + 4 * MINUTE);
+	}
+
 	refuse("");
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_OPEN));
+	assert_int_equal(count_reports(MINUTE), 1);
+	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
 }
 
-/* With the id of the first closure, the ledger would not execute the second. */
-TEST(each_closure_has_its_own_id)
+/* For an hour, the device refuses for 6 s with a new reason each time, and is
+ * in order for 6 s. */
+TEST(a_device_that_flickers_causes_few_blocks)
 {
-	struct core_tx closures[2];
+	char reason[DRIVER_REASON_SIZE];
+	size_t count = 0;
+
+	begin();
+	for (int i = 0; i < 300; i++) {
+		snprintf(reason, sizeof(reason), "gust %d", i);
+		refuse(reason);
+		count += count_reports(6000);
+		refuse("");
+		count += count_reports(6000);
+	}
+	assert_in_range(count, 2, 70);
+}
+
+/* The controller is suspended, for example. */
+TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
+{
+	const struct pending_submit *pending =
+		&fixture.core.pads[PAD_A].outage.pending;
+	size_t count = 0;
+
+	begin();
+	refuse("rain");
+	for (int i = 0; i < 600; i++) {
+		fixture.actions.count = 0;
+		pass_time(1000);
+		count += pending->is_sent;
+		send_event((struct core_event){.type = CORE_FATE,
+			.id = pending->tx.id,
+			.fate = FATE_REFUSED});
+	}
+	assert_in_range(count, 10, 25);
+}
+
+TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	const struct pending_submit *pending =
+		&fixture.core.reservations[0].pending;
+	size_t count = 0;
+
+	r->end = fixture.now + 60 * MINUTE;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	request_clearance(r);
+	for (int i = 0; i < 600; i++) {
+		fixture.actions.count = 0;
+		pass_time(1000);
+		count += pending->is_sent;
+		send_event((struct core_event){.type = CORE_FATE,
+			.id = pending->tx.id,
+			.fate = FATE_REFUSED,
+			.code = REFUSAL_DESTINATION});
+	}
+	assert_in_range(count, 20, 45);
+}
+
+TEST(a_new_process_withdraws_an_old_report)
+{
+	begin();
+	refuse("rain");
+	assert_int_equal(count_reports(MINUTE), 1);
+	fixture.pads[PAD_A].refusal[0] = '\0';
+	restart_core();
+	assert_int_equal(count_reports(MINUTE), 1);
+	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
+}
+
+/* With the id of the first report, the ledger would not execute the second. */
+TEST(each_report_has_its_own_id)
+{
+	struct core_tx reports[2];
 	begin();
 	for (size_t i = 0; i < 2; i++) {
 		refuse("gusts");
 		pass_time(CORE_UNKNOWN_MS);
-		closures[i] = submitted_tx(CORE_TX_CLOSE);
-		grant(&closures[i], NULL);
+		reports[i] = submitted_tx(CORE_TX_UNUSABLE);
+		grant(&reports[i], NULL);
 		refuse("");
-		struct core_tx open = submitted_tx(CORE_TX_OPEN);
-		grant(&open, NULL);
+		assert_int_equal(count_reports(MINUTE), 1);
 	}
 	assert_memory_not_equal(
-		&closures[0].id, &closures[1].id, sizeof(closures[0].id));
+		&reports[0].id, &reports[1].id, sizeof(reports[0].id));
 }
 
-/* The aircraft keeps its take-off until its operator asks for it. */
 TEST(an_unknown_pad_names_its_cause)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	begin_reserved(PERCH_DEPARTURE);
 	set_pad(PAD_A, "JA01", false);
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	refuse("an intruder");
-	pass_time(2 * CORE_UNKNOWN_MS);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	request_clearance(r);
-	assert_string_equal(
-		submitted_tx(CORE_TX_CLOSE).state.refusal, "an intruder");
+	pass_time(CORE_UNKNOWN_MS);
+	grant_report("an intruder");
 }
 
 TEST(no_clearance_before_the_port_is_ready)

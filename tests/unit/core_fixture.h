@@ -187,6 +187,14 @@ UNUSED static void request_clearance(struct perch_reservation *r)
 		.aircraft = ""});
 }
 
+UNUSED static void close_pad(size_t pad, int64_t from, int64_t until)
+{
+	struct perch_pad *p = &fixture.port.pads[pad];
+
+	p->closures[p->closures_count++] =
+		(struct perch_closure){.from = from, .until = until};
+}
+
 UNUSED static void set_pad(size_t pad, const char *aircraft, bool by_air)
 {
 	fixture.pads[pad].is = aircraft == NULL ? PAD_EMPTY : PAD_OCCUPIED;
@@ -266,6 +274,12 @@ UNUSED static void grant(
 
 	if (outcome == NULL && tx->kind == CORE_TX_CLEAR)
 		outcome = &clearance;
+	if (tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_USABLE) {
+		struct perch_pad *pad = &fixture.port.pads[tx->pad];
+
+		memcpy(pad->unusable, tx->state.refusal, sizeof(pad->unusable));
+		pad->unusable_until = fixture.now + 10 * MINUTE;
+	}
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_FATE,
 		.height = ++fixture.height,

@@ -95,8 +95,9 @@ TEST(closure)
 {
 	begin_flight();
 	assert_int_equal(violated_state_rule(), 0);
-	port_ranked(f->memory.state, 0)->pads[0].closed_from = f->now;
-	port_ranked(f->memory.state, 0)->pads[0].closed_until = f->now + HOUR;
+	port_ranked(f->memory.state, 0)->pads[0].closures[0].from = f->now;
+	port_ranked(f->memory.state, 0)->pads[0].closures[0].until =
+		f->now + HOUR;
 	assert_int_equal(violated_state_rule(), 9);
 }
 

@@ -205,9 +205,9 @@ TEST(one_key_closes_no_pad)
 {
 	ledger_restart_two_keys();
 	assert_int_equal(close_for_ever(AUTHORITY), REFUSAL_APPROVALS);
-	assert_true(pad_at("east", 0).closed_until == 0);
+	assert_true(pad_at("east", 0).closures_count == 0);
 	assert_int_equal(close_for_ever(AUTHORITY_2), 0);
-	assert_false(pad_at("east", 0).closed_until == 0);
+	assert_false(pad_at("east", 0).closures_count == 0);
 
 	/* The port's own controller needs nobody's vote. */
 	assert_int_equal(close_pad(TOWER, "east", "b", 0, 0, "ice"), 0);

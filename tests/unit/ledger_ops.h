@@ -285,6 +285,24 @@ UNUSED static uint64_t open_pad(enum who who, const char *port, const char *pad)
 	return submit_op();
 }
 
+UNUSED static uint64_t end_plan(enum who who, const char *port, const char *pad)
+{
+	struct op_open_pad op = {view_text(port), view_text(pad), .planned = 1};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_open_pad, &op);
+	return submit_op();
+}
+
+UNUSED static uint64_t report_unusable(
+	enum who who, const char *port, const char *pad, const char *reason)
+{
+	struct op_report_unusable op = {
+		view_text(port), view_text(pad), view_text(reason)};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_report_unusable, &op);
+	return submit_op();
+}
+
 UNUSED static struct detail_closed closure_detail(void)
 {
 	struct detail_closed detail;

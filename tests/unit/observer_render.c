@@ -322,8 +322,9 @@ TEST(pads_show_who_is_on_them)
 	struct perch_port port = haneda;
 
 	port.pads[1].blocked = true;
-	port.pads[2].closed_from = NOW - MINUTE;
-	port.pads[2].closed_until = NOW + MINUTE;
+	port.pads[2].closures_count = 1;
+	port.pads[2].closures[0].from = NOW - MINUTE;
+	port.pads[2].closures[0].until = NOW + MINUTE;
 	draw(NOW);
 	assert_false(is_shown("on it"));
 	model_add_booking(&model, &booking);

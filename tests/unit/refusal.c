@@ -77,6 +77,18 @@ TEST(slot_taken)
 	assert_int_equal(detail.conflicts_count, 3);
 }
 
+TEST(pad_out_of_use)
+{
+	struct flight_plan flight = plan_flight(0);
+
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	assert_int_equal(report_unusable(TOWER, "east", "a", "bird"), 0);
+	assert_int_equal(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_PAD_UNUSABLE);
+	assert_int_equal(close_pad(AUTHORITY, "east", "a", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "a"), REFUSAL_OTHER_CLOSURE);
+}
+
 TEST(window_guards)
 {
 	time_ms now = f->now, month = 30 * 24 * HOUR;

@@ -211,7 +211,7 @@ TEST(closures)
 	assert_int_equal(closure_detail().ended, 2);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
 	assert_int_equal(state_of(&other), RESERVATION_CONFIRMED);
-	assert_int_equal(pad_at("east", 0).closed_from, at + MINUTE);
+	assert_int_equal(pad_at("east", 0).closures[0].from, at + MINUTE);
 	assert_int_equal(reserve(BOB, "east", "a", at, at + MINUTE + 1),
 		REFUSAL_PAD_CLOSED);
 	assert_int_equal(reserve(BOB, "east", "a", at, at + MINUTE), 0);
@@ -223,38 +223,11 @@ TEST(closures)
 	assert_int_equal(
 		open_pad(WEST_TOWER, "east", "a"), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(open_pad(TOWER, "east", "z"), REFUSAL_UNKNOWN_PAD);
-	assert_int_equal(open_pad(AUTHORITY, "east", "a"), 0);
-	assert_int_equal(pad_at("east", 0).closed_until, 0);
+	assert_int_equal(end_plan(TOWER, "east", "a"), 0);
+	assert_int_equal(pad_at("east", 0).closures_count, 0);
 	/* This pad was closed in the genesis. */
 	assert_int_equal(open_pad(WEST_TOWER, "west", "a"), 0);
 	assert_int_equal(reserve(BOB, "west", "a", f->now, f->now + MINUTE), 0);
-}
-
-/* A new closure never shortens another one: only open_pad opens a pad. */
-TEST(a_closure_opens_nothing)
-{
-	time_ms at = f->now + HOUR;
-
-	assert_int_equal(close_pad(TOWER, "east", "a", at, at + HOUR, ""), 0);
-	assert_int_equal(close_pad(AUTHORITY, "east", "a", at + 5 * HOUR,
-				 at + 6 * HOUR, ""),
-		REFUSAL_PAD_CLOSED);
-	assert_int_equal(close_pad(AUTHORITY, "east", "a", 0,
-				 f->now + 10 * MINUTE, "ice"),
-		0);
-	assert_int_equal(pad_at("east", 0).closed_from, f->now);
-	assert_int_equal(pad_at("east", 0).closed_until, at + HOUR);
-	next_block(MINUTE);
-	assert_int_equal(close_pad(TOWER, "east", "a", 0, at, "snow"), 0);
-	assert_int_equal(pad_at("east", 0).closed_until, at + HOUR);
-	assert_int_equal(
-		close_pad(TOWER, "east", "a", 0, at + 2 * HOUR, "snow"), 0);
-	assert_int_equal(pad_at("east", 0).closed_until, at + 2 * HOUR);
-	/* A closure that is over does not count any more. */
-	next_block(4 * HOUR);
-	at = f->now + HOUR;
-	assert_int_equal(close_pad(TOWER, "east", "a", at, at + MINUTE, ""), 0);
-	assert_int_equal(pad_at("east", 0).closed_until, at + MINUTE);
 }
 
 /* An immediate closure also applies to a cleared aircraft and to one in the

@@ -1,6 +1,7 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
 // Ports without coordinates are placed on a circle.
 import {sizeOf} from "./dom.js";
+import {padState} from "./timetable.js";
 import {countdown, say} from "./words.js";
 
 const d3 = window.d3;
@@ -98,7 +99,7 @@ function drawPorts(root, state, places, now) {
     added.append("text").attr("class", "left").attr("y", -PAD - 7);
     return added;
   }).attr("transform", (d) => `translate(${d.x},0)`)
-    .attr("class", (d) => "pad " + (d.blocked || !d.open ? "closed"
+    .attr("class", (d) => "pad " + (padState(d, now) ? "closed"
       : use(d)?.state ?? "unused"));
   const left = (d) => use(d)?.state === "cleared" ? use(d).until - now : 0;
   pad.select("path").attr("d", (d) => d3.arc()({innerRadius: PAD + 1,

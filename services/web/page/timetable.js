@@ -27,11 +27,14 @@ const describe = (r, now) => [r.port, r.pad, span(r.start, r.end), say(r.state),
   r.disputed ? say("disputed") : ""]
   .filter(Boolean).join(", ");
 
-function padState(pad, now) {
+// Return why nothing is cleared on the pad now, or "".
+export function padState(pad, now) {
   if (pad.blocked)
     return say("blocked");
-  return !pad.open || pad.closed_from && pad.closed_from <= now &&
-    now < pad.closed_until ? say("closed") : "";
+  if (!pad.open || pad.closures.some((c) => c.from <= now && now < c.until))
+    return say("closed");
+  return pad.unusable && now < pad.unusable_until
+    ? `${say("unusable")}: ${pad.unusable}` : "";
 }
 
 function drawTicks(root, scale, now, width) {

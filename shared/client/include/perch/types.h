@@ -113,7 +113,18 @@ enum {
 	PERCH_AIRBORNE = 1, /* an arrival whose aircraft has taken off */
 	PERCH_ON_PAD = 2,   /* a contingent one whose aircraft is on the pad */
 	PERCH_DISPUTED = 4, /* airborne, but another port reports a landing */
+	PERCH_SPARED = 64,  /* a pad was unusable: kept to the window's end */
 };
+
+struct perch_pad;
+
+/* Return the first closure of the pad that overlaps [from, until), or NULL. Of
+ * several that have begun at `from`, return the one that ends last. */
+const struct perch_closure *perch_pad_closure(
+	const struct perch_pad *pad, int64_t from, int64_t until);
+/* Return why the pad cannot be used at this time, or NULL. The port has written
+ * the text: it can have any characters. */
+const char *perch_pad_unusable(const struct perch_pad *pad, int64_t now);
 
 /* A node, or an evaluator, and its addresses. */
 struct perch_node {
