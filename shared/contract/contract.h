@@ -16,14 +16,15 @@ enum {
 	WINDOW_MS_MAX = 24 * 60 * 60 * 1000,
 	/* Minimum time between the starts of a flight's two slots. */
 	PAIR_FLIGHT_MS_MIN = 60 * 1000,
+	/* Maximum time from the end of the first to the start of the second. */
+	PAIR_FLIGHT_MS_MAX = WINDOW_MS_MAX,
 	CLEARANCE_MS_MAX = 5 * 60 * 1000,
 	MEASURED_MS_MAX = 5 * 1000, /* maximum age of a pad measurement */
 	CLOSURE_NOTICE_MS_MIN = 10 * 60 * 1000,
-	/* How long an emergency has a pad, or a controller can send an aircraft
-	 * to another port's pad. */
-	EMERGENCY_MS = 15 * 60 * 1000,
+	EMERGENCY_MS = 15 * 60 * 1000,     /* length of it, or of a go-around */
+	GO_AROUND_MS_MAX = 30 * 60 * 1000, /* from now to its window's end */
 	/* When the landing place of an aircraft in the air can be cancelled:
-	 * so long after its window. */
+	 * so long after its window. A take-off waits as long for its report. */
 	OVERDUE_MS = 60 * 60 * 1000,
 };
 #define HORIZON_MS (INT64_C(30) * 24 * 60 * 60 * 1000)

@@ -3,7 +3,7 @@
  * A tier is a priority. A displaced reservation moves to its alternate pad, if
  * its owner has named one and that is free.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 /* True if two windows are in one pad group and overlap, buffers included. */
 static bool collides(const struct state *state, const struct window *a,
@@ -34,7 +34,7 @@ bool can_divert_to(const struct state *state, uint32_t index,
 	       window_conflicts(state, to, index, &other, 1) == 0 &&
 	       window_check_aircraft(state, name_view(&self->aircraft),
 		       self->party, to, index,
-		       self->paired ? &self->pair : NULL) == REFUSAL_GRANTED;
+		       flight_may_overlap(state, self)) == REFUSAL_GRANTED;
 }
 
 bool rules_permit_diversion(struct state *state, uint32_t index,
@@ -47,31 +47,41 @@ bool rules_permit_diversion(struct state *state, uint32_t index,
 	return policy_permits(state, &application);
 }
 
-bool divert(struct state *state, uint32_t index, const struct window *taken,
-	const struct cause *cause)
+bool divert_to(struct state *state, uint32_t index, const struct window *to,
+	const struct window *taken, const struct cause *cause)
 {
 	struct reservation *self = reservation_at(state, index);
-	struct window to = window_of(self);
 
-	to.port = self->alternate_port;
-	to.pad = self->alternate_pad;
-	if (to.port == TABLE_NONE || !can_divert_to(state, index, &to, taken) ||
-		!rules_permit_diversion(state, index, &to, false))
+	if (!can_divert_to(state, index, to, taken) ||
+		!rules_permit_diversion(state, index, to, false))
 		return false;
+
 	table_touch(&state->reservations, index);
 	self->alternate_port = TABLE_NONE; /* an alternate can be used once */
-	reservation_set_window(state, index, &to,
+	reservation_set_window(state, index, to,
 		self->state == RESERVATION_HELD ? RESERVATION_HELD
 						: RESERVATION_CONFIRMED,
 		cause);
 	return true;
 }
 
+bool divert(struct state *state, uint32_t index, const struct window *taken,
+	const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window to = window_of(self);
+
+	to.port = self->alternate_port;
+	to.pad = self->alternate_pad;
+	return to.port != TABLE_NONE &&
+	       divert_to(state, index, &to, taken, cause);
+}
+
 static bool may_end(const struct reservation *self)
 {
 	return (self->state == RESERVATION_HELD ||
 		       self->state == RESERVATION_CONFIRMED) &&
-	       (self->flags & FLAG_AIRBORNE) == 0;
+	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) == 0;
 }
 
 bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
@@ -88,6 +98,7 @@ void flight_end(struct state *state, uint32_t index, enum reservation_state to,
 {
 	uint32_t half = reservation_half(state, reservation_at(state, index));
 
+	flight_strand(state, index);
 	reservation_end(state, index, to, cause);
 	if (half != TABLE_NONE)
 		reservation_end(state, half, to, cause);

@@ -22,6 +22,15 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 		       : REFUSAL_NOT_CONTROLLER;
 }
 
+/* True if a report can be about this reservation: its window is near, or its
+ * aircraft may be moving or is on the pad. */
+static bool is_due(const struct state *state, const struct reservation *self)
+{
+	return self->start <= state->time + EMERGENCY_MS ||
+	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0 ||
+	       self->state > RESERVATION_CONFIRMED;
+}
+
 enum refusal fact_find_reservation(const struct op_context *context,
 	struct view reservation, struct view aircraft, uint64_t movement,
 	uint64_t time, struct fact *out)
@@ -29,6 +38,7 @@ enum refusal fact_find_reservation(const struct op_context *context,
 	const struct state *state = context->state;
 
 	out->aircraft = aircraft;
+	out->is_fresh = (time_ms)time > context->now - PAIR_FLIGHT_MS_MIN;
 	if (reservation.size == 0)
 		return REFUSAL_GRANTED;
 	if (reservation.size != ID_SIZE)
@@ -38,7 +48,7 @@ enum refusal fact_find_reservation(const struct op_context *context,
 	if (index == TABLE_NONE)
 		return REFUSAL_GRANTED;
 	const struct reservation *self = reservation_at(state, index);
-	if (self->state == RESERVATION_WAITLISTED ||
+	if (self->state == RESERVATION_WAITLISTED || !is_due(state, self) ||
 		self->port != out->where.port || self->pad != out->where.pad ||
 		!view_equal(aircraft, name_view(&self->aircraft)))
 		return REFUSAL_GRANTED;
@@ -70,8 +80,7 @@ void fact_dispute(
 		struct reservation *self = reservation_at(state, at);
 		bool changes = ((self->flags & FLAG_DISPUTED) != 0) != landed;
 
-		if ((self->flags & FLAG_AIRBORNE) == 0 ||
-			self->port == fact->where.port)
+		if ((self->flags & FLAG_AIRBORNE) == 0)
 			continue;
 		if (first == NULL ||
 			memcmp(&self->id, &first->id, sizeof(self->id)) < 0) {

@@ -18,12 +18,16 @@ struct fact {
 	struct window where; /* only `port` and `pad` are set */
 	struct id id;        /* the reservation that the fact names */
 	/* Index of the reservation that the fact names, if it is live and for
-	 * this pad and aircraft; otherwise TABLE_NONE. */
+	 * this pad and aircraft, and its time has come; otherwise TABLE_NONE.
+	 */
 	uint32_t index;
 	struct view aircraft;
 	bool cleared; /* a valid clearance permits this movement */
 	/* A clearance permitted it at its time, and has lapsed since. */
 	bool was_cleared;
+	/* The report is younger than the shortest flight, so the aircraft is
+	 * where it says. */
+	bool is_fresh;
 	bool incursion;
 };
 
@@ -37,9 +41,8 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 enum refusal fact_find_reservation(const struct op_context *context,
 	struct view reservation, struct view aircraft, uint64_t movement,
 	uint64_t time, struct fact *out);
-/* Mark the landing places that the aircraft has at other ports as disputed
- * (`landed`), or not any more (it has departed). Put one of those into the
- * receipt. */
+/* Mark the aircraft's landing places as disputed (it is on the ground), or not
+ * any more (it has departed). Put one of those into the receipt. */
 void fact_dispute(
 	struct op_context *context, const struct fact *fact, bool landed);
 /* Record an incursion (a movement without a clearance), and block the pad. */

@@ -48,12 +48,23 @@ static bool lacks_half(
 {
 	if (!self->paired)
 		return false;
-	uint32_t half = table_find(&state->reservations, &self->pair);
-
-	if (half != TABLE_NONE)
-		return !id_equal(&reservation_at(state, half)->pair, &self->id);
+	if (reservation_half(state, self) != TABLE_NONE)
+		return false;
 	return self->movement == MOVEMENT_DEPARTURE ||
 	       (is_unused(self) && (self->flags & FLAG_AIRBORNE) == 0);
+}
+
+/* True if a take-off is cleared or unreported, and its landing has no
+ * protection. */
+static bool lacks_protection(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t half = reservation_half(state, self);
+	bool may_have_left = (self->flags & FLAG_UNREPORTED) != 0 ||
+			     self->state == RESERVATION_CLEARED;
+
+	return may_have_left && half != TABLE_NONE &&
+	       (reservation_at(state, half)->flags & FLAG_AIRBORNE) == 0;
 }
 
 static bool clearance_in_closure(
@@ -78,6 +89,8 @@ static bool violation_in_reservation(const struct state *state,
 		self->state != RESERVATION_CONFIRMED &&
 		self->state != RESERVATION_CLEARED &&
 		self->state != RESERVATION_CONTINGENT)
+		return violation_report(found, 8, &self->id);
+	if (lacks_protection(state, self))
 		return violation_report(found, 8, &self->id);
 	if (clearance_in_closure(state, self))
 		return violation_report(found, 9, &self->id);

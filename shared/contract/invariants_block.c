@@ -71,6 +71,27 @@ static void store_request(struct block_check *check, struct view body)
 	check->recent->requests[slot].used = false;
 }
 
+/* The clearance of a take-off voids the request to land that was made before
+ * it. */
+static void void_landing_request(struct block_check *check)
+{
+	for (size_t i = 0; i < check->moves->count; i++) {
+		const struct move *move = &check->moves->items[i];
+		struct view pair = move->record.pair;
+
+		if (move->tx_index != check->tx_index ||
+			move->to != RESERVATION_CLEARED ||
+			move->record.movement != MOVEMENT_DEPARTURE ||
+			pair.size != ID_SIZE)
+			continue;
+		size_t slot = slot_of(pair.data);
+		struct view id = view_of(
+			&check->recent->requests[slot].reservation, ID_SIZE);
+		if (view_equal(id, pair))
+			check->recent->requests[slot].used = true;
+	}
+}
+
 static bool violation_in_clear(
 	struct block_check *check, struct view body, struct view details)
 {
@@ -87,6 +108,9 @@ static bool violation_in_clear(
 		(op.movement == MOVEMENT_DEPARTURE &&
 			!view_equal(op.on_pad, detail.aircraft)))
 		return violation_report(check->found, 3, &op.reservation);
+	if (op.movement == MOVEMENT_DEPARTURE)
+		void_landing_request(check);
+
 	size_t slot = slot_of(&op.reservation);
 	if (!id_equal(&check->recent->requests[slot].reservation,
 		    &op.reservation))
@@ -127,24 +151,6 @@ static const struct move *find_used_clearance(const struct block_check *check,
 	return NULL;
 }
 
-/* A take-off voids the request to land that was made before it. */
-static void void_landing_request(struct block_check *check)
-{
-	for (size_t i = 0; i < check->moves->count; i++) {
-		const struct move *move = &check->moves->items[i];
-		struct view pair = move->record.pair;
-
-		if (move->tx_index != check->tx_index ||
-			move->cause != OP_DEPARTED || pair.size != ID_SIZE)
-			continue;
-		size_t slot = slot_of(pair.data);
-		struct view id = view_of(
-			&check->recent->requests[slot].reservation, ID_SIZE);
-		if (view_equal(id, pair))
-			check->recent->requests[slot].used = true;
-	}
-}
-
 static bool violation_in_fact(
 	struct block_check *check, const struct op *op, struct view details)
 {
@@ -169,8 +175,6 @@ static bool violation_in_fact(
 	if (fact.aircraft.size > 0)
 		*last_movement(check, fact.port, fact.aircraft) =
 			check->recent->op_count;
-	if (op->kind == OP_DEPARTED)
-		void_landing_request(check);
 	return false;
 }
 
@@ -389,14 +393,14 @@ static bool violation_in_move(const struct block_check *check, size_t index)
 		return violation_report(check->found, 12, id);
 	if (move->to >= RESERVATION_RELEASED &&
 		(record->flags & RECORD_AIRBORNE) != 0 &&
-		!may_end_in_flight(check, move))
+		move->cause != OP_TERMINATE && !may_end_in_flight(check, move))
 		return violation_report(check->found, 8, id);
 	if (move->to == RESERVATION_PREEMPTED && check->moves->lost == 0 &&
 		!is_valid_displacement(check, move))
 		return violation_report(check->found, 10, id);
 	if (move->from == RESERVATION_OVERSTAY &&
 		move->to == RESERVATION_RELEASED && move->cause != OP_VACATED &&
-		move->cause != OP_DEPARTED)
+		move->cause != OP_DEPARTED && move->cause != OP_TERMINATE)
 		return violation_report(check->found, 11, id);
 	if (move->to == RESERVATION_CLEARED &&
 		move->from != RESERVATION_CLEARED &&

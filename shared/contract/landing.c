@@ -10,8 +10,16 @@ bool landing_is_doubtful(
 	const struct state *state, const struct reservation *self)
 {
 	return (self->flags & FLAG_AIRBORNE) != 0 &&
+	       reservation_half(state, self) == TABLE_NONE &&
 	       ((self->flags & FLAG_DISPUTED) != 0 ||
 		       self->end + OVERDUE_MS <= state->time);
+}
+
+bool landing_may_end_at(
+	const struct state *state, const struct reservation *self, time_ms end)
+{
+	return (self->flags & FLAG_AIRBORNE) == 0 || end <= self->end ||
+	       end <= state->time + OVERDUE_MS;
 }
 
 void landing_end(struct state *state, uint32_t index, enum reservation_state to,

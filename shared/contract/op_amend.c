@@ -2,12 +2,12 @@
  *
  * If the operation is refused, the reservation stays as it is.
  */
+#include "contract/flight.h"
 #include "contract/quota.h"
-#include "contract/window.h"
 
 #include "gen/operations.h"
 
-/* True if the flight's take-off and landing are far enough apart after the
+/* True if the flight's take-off and landing are a flight apart after the
  * reservation `self` moves to `window`. */
 static bool keeps_flight_gap(const struct state *state,
 	const struct reservation *self, const struct window *window)
@@ -16,15 +16,15 @@ static bool keeps_flight_gap(const struct state *state,
 
 	if (index == TABLE_NONE)
 		return true;
-	const struct reservation *half = reservation_at(state, index);
-	time_ms flight = self->movement == MOVEMENT_ARRIVAL
-				 ? window->start - half->start
-				 : half->start - window->start;
-	return flight >= PAIR_FLIGHT_MS_MIN;
+
+	struct window half = window_of(reservation_at(state, index));
+	return self->movement == MOVEMENT_ARRIVAL
+		       ? flight_times_fit(&half, window->start)
+		       : flight_times_fit(window, half.start);
 }
 
-/* True if the reservation is held or confirmed, and the flight's other
- * reservation is not cleared: a clearance relies on both. */
+/* True if the reservation is held or confirmed, and its flight has no take-off
+ * that was cleared and is unreported: that clearance relies on both halves. */
 static bool is_amendable(
 	const struct state *state, const struct reservation *self)
 {
@@ -32,8 +32,8 @@ static bool is_amendable(
 
 	return (self->state == RESERVATION_HELD ||
 		       self->state == RESERVATION_CONFIRMED) &&
-	       (half == TABLE_NONE || reservation_at(state, half)->state !=
-					      RESERVATION_CLEARED);
+	       (self->flags & FLAG_UNREPORTED) == 0 &&
+	       (half == TABLE_NONE || (self->flags & FLAG_AIRBORNE) == 0);
 }
 
 static enum refusal may_amend(const struct op_context *context,
@@ -67,6 +67,9 @@ enum refusal op_amend_apply(
 			state, name_view(&port->name), op->pad, &window);
 	if (code == REFUSAL_GRANTED)
 		code = window_check(state, &window);
+	if (code == REFUSAL_GRANTED &&
+		!landing_may_end_at(state, self, window.end))
+		code = REFUSAL_AIRBORNE;
 	struct application application = application_of(state, index, &window);
 	if (code == REFUSAL_GRANTED)
 		code = window_check_free(context, &application);
@@ -75,7 +78,7 @@ enum refusal op_amend_apply(
 	if (code == REFUSAL_GRANTED)
 		code = window_check_aircraft(state, name_view(&self->aircraft),
 			self->party, &window, index,
-			self->paired ? &self->pair : NULL);
+			flight_may_overlap(state, self));
 	if (code == REFUSAL_GRANTED && !keeps_flight_gap(state, self, &window))
 		code = REFUSAL_PAIR_TIME;
 	if (code == REFUSAL_GRANTED &&

@@ -3,7 +3,7 @@
  * A flight needs both its take-off and its landing, so both are cancelled
  * together.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -22,11 +22,15 @@ static enum refusal may_cancel(const struct op_context *context,
 		return REFUSAL_STATE;
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		return REFUSAL_AIRBORNE;
-	if (half != TABLE_NONE &&
-		!move_allowed(reservation_at(state, half)->state,
-			RESERVATION_CANCELLED))
-		return REFUSAL_STATE;
-	return REFUSAL_GRANTED;
+	if (half == TABLE_NONE)
+		return REFUSAL_GRANTED;
+
+	const struct reservation *other = reservation_at(state, half);
+	if ((other->flags & FLAG_AIRBORNE) != 0)
+		return REFUSAL_AIRBORNE;
+	return move_allowed(other->state, RESERVATION_CANCELLED)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_STATE;
 }
 
 enum refusal op_cancel_apply(
@@ -43,6 +47,8 @@ enum refusal op_cancel_apply(
 	enum refusal code = may_cancel(context, self, half);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (self->party != context->party)
+		flight_strand(state, index);
 	landing_end(state, index, RESERVATION_CANCELLED, &context->cause);
 	if (half != TABLE_NONE)
 		reservation_end(

@@ -5,7 +5,7 @@
  * about this moment: which aircraft is on the pad, measured seconds ago, which
  * other aircraft may be moving, and whether the flight has a place to land.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -17,6 +17,21 @@ static bool is_fresh(time_ms now, time_ms measured)
 {
 	return measured >= now - MEASURED_MS_MAX &&
 	       measured <= now + MEASURED_MS_MAX;
+}
+
+/* True if the flight's take-off permits this movement. A landing waits until
+ * that was cleared, and the clearance is over. */
+static bool follows_departure(const struct state *state,
+	const struct reservation *self, uint64_t movement)
+{
+	uint32_t half = reservation_half(state, self);
+
+	if ((self->flags & FLAG_AIRBORNE) == 0)
+		return !self->paired || movement == MOVEMENT_DEPARTURE;
+	return half == TABLE_NONE ||
+	       (movement == MOVEMENT_ARRIVAL &&
+		       reservation_at(state, half)->state !=
+			       RESERVATION_CLEARED);
 }
 
 static enum refusal check_request(const struct op_context *context,
@@ -32,13 +47,15 @@ static enum refusal check_request(const struct op_context *context,
 		(self->movement != MOVEMENT_ANY &&
 			self->movement != op->movement))
 		return REFUSAL_STATE;
-	/* An aircraft that has not taken off yet cannot land. */
-	if (self->paired && op->movement == MOVEMENT_ARRIVAL &&
-		(self->flags & FLAG_AIRBORNE) == 0)
+	if (!follows_departure(context->state, self, op->movement))
 		return REFUSAL_STATE;
 	if (self->asked == 0 || self->nonce != op->nonce)
 		return REFUSAL_NONCE;
-	return state_party_at(context->state, self->party)->up
+
+	/* A suspended operator still has to bring its aircraft down. */
+	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
+			 op->movement == MOVEMENT_ARRIVAL;
+	return must_land || state_party_at(context->state, self->party)->up
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_PARTY_DOWN;
 }
@@ -112,37 +129,89 @@ static enum refusal check_pad(const struct state *state,
 	return REFUSAL_GRANTED;
 }
 
-/* A departure needs a confirmed landing place on an open pad. The reservation
- * of that place must not lapse before the clearance ends. */
-static enum refusal check_destination(const struct state *state,
-	const struct reservation *self, const struct op_clear *op)
+/* True if another aircraft has outstayed its window on the landing's pad. */
+static bool is_overstayed(
+	const struct state *state, const struct reservation *landing)
 {
-	uint32_t index = reservation_half(state, self);
+	const struct group *group =
+		group_of(state, landing->port, landing->pad);
 
-	if (op->movement != MOVEMENT_DEPARTURE || index == TABLE_NONE)
-		return REFUSAL_GRANTED;
-	const struct reservation *landing = reservation_at(state, index);
+	if (state->ports[landing->port].pads[landing->pad].occupants == 0)
+		return false;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *other =
+			reservation_at(state, group_at(state, group, i));
+
+		if (other->pad == landing->pad && reservation_on_pad(other) &&
+			other->end <= state->time &&
+			!view_equal(name_view(&other->aircraft),
+				name_view(&landing->aircraft)))
+			return true;
+	}
+	return false;
+}
+
+/* True if the landing's port could clear it, as far as that is known now. The
+ * reservation must not lapse before the take-off's clearance ends. */
+static bool can_land(const struct state *state,
+	const struct reservation *landing, time_ms until)
+{
 	const struct port *port = &state->ports[landing->port];
-	if (landing->state != RESERVATION_CONFIRMED ||
-		!pad_is_open(&port->pads[landing->pad], landing->start,
-			landing->end) ||
-		pad_is_unusable(&port->pads[landing->pad], state->time) ||
-		reservation_deadline(state, landing) <= (time_ms)op->until)
-		return REFUSAL_DESTINATION;
-	return REFUSAL_GRANTED;
+	const struct pad *pad = &port->pads[landing->pad];
+	uint32_t controller = table_find(&state->parties, &port->controller);
+
+	return landing->state == RESERVATION_CONFIRMED &&
+	       reservation_deadline(state, landing) > until &&
+	       pad_is_open(pad, landing->start, landing->end) &&
+	       !pad_is_unusable(pad, state->time) && !pad->blocked &&
+	       !is_overstayed(state, landing) && controller != TABLE_NONE &&
+	       state_party_at(state, controller)->up;
 }
 
 /* Apply the port's rules about the weather, for the time of the clearance. */
-static enum refusal check_weather(
-	struct op_context *context, uint32_t index, const struct op_clear *op)
+static enum refusal check_weather(struct op_context *context, uint32_t index,
+	uint64_t movement, time_ms until)
 {
-	struct window window = window_of(reservation_at(context->state, index));
+	const struct reservation *self = reservation_at(context->state, index);
+	struct window window = window_of(self);
 	struct application application =
-		application_of(context->state, index, &window);
-	application.part = (struct period){context->now, (time_ms)op->until};
-	application.movement = (uint8_t)op->movement;
-	application.needed = FIELDS_WEATHER;
+		flight_weather(context->state, index, &window, movement, until);
+
+	if ((self->flags & FLAG_DELAYED) != 0 && movement == MOVEMENT_ARRIVAL)
+		return REFUSAL_GRANTED;
 	return policy_enforce(context, &application);
+}
+
+/* Refuse a take-off for what would refuse its landing now. */
+static enum refusal check_destination(
+	struct op_context *context, uint32_t index, time_ms until)
+{
+	const struct state *state = context->state;
+	uint32_t landing = flight_landing(state, index);
+
+	if (landing == TABLE_NONE)
+		return (reservation_at(state, index)->flags & FLAG_STRANDED) ==
+				       0
+			       ? REFUSAL_GRANTED
+			       : REFUSAL_DESTINATION;
+	if (!can_land(state, reservation_at(state, landing), until))
+		return REFUSAL_DESTINATION;
+	return check_weather(context, landing, MOVEMENT_ARRIVAL, until);
+}
+
+/* From its clearance on, the aircraft may be in the air. */
+static void let_take_off(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	/* The aircraft was expected by air, but is measured on the pad. */
+	if ((self->flags & FLAG_AIRBORNE) != 0)
+		self->paired = false;
+	self->flags &= (uint8_t) ~(FLAGS_IN_AIR | FLAG_STRANDED);
+	self->flags |= FLAG_UNREPORTED;
+	flight_protect(state, index, &context->cause);
 }
 
 static void grant(
@@ -180,6 +249,7 @@ enum refusal op_clear_apply(
 	struct op_context *context, const struct op_clear *op)
 {
 	struct state *state = context->state;
+	time_ms until = (time_ms)op->until;
 
 	if (op->movement == MOVEMENT_ANY)
 		return REFUSAL_MALFORMED;
@@ -195,10 +265,16 @@ enum refusal op_clear_apply(
 	if (code == REFUSAL_GRANTED)
 		code = check_pad(state, self, op->movement);
 	if (code == REFUSAL_GRANTED)
-		code = check_destination(state, self, op);
-	if (code == REFUSAL_GRANTED)
-		code = check_weather(context, index, op);
-	if (code == REFUSAL_GRANTED)
-		grant(context, index, op);
-	return code;
+		code = check_weather(context, index, op->movement, until);
+	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
+		code = check_destination(context, index, until);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	if (op->movement == MOVEMENT_DEPARTURE)
+		let_take_off(context, index);
+	else
+		flight_leave_departure(state, index, &context->cause);
+	grant(context, index, op);
+	return REFUSAL_GRANTED;
 }

@@ -10,7 +10,7 @@
  * none of the four changes another. A second immediate closure is merged with
  * the first. A second plan is refused until the first is over, or ended.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -82,8 +82,13 @@ static void close_one(
 	}
 	if (self->state == RESERVATION_CLEARED &&
 		self->movement == MOVEMENT_DEPARTURE)
-		reservation_set_state(
-			state, index, RESERVATION_CONFIRMED, &context->cause);
+		flight_withdraw_clearance(state, index, &context->cause);
+	/* The aircraft may have left. `stayed` displaces it, if it has not. */
+	if ((self->flags & FLAG_UNREPORTED) != 0) {
+		closure->detail.left++;
+		return;
+	}
+
 	/* An aircraft that is cleared to land may be on its way. */
 	if (self->state == RESERVATION_CLEARED) {
 		reservation_begin_edit(state, index)->flags |= FLAG_AIRBORNE;

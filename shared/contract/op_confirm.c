@@ -3,7 +3,7 @@
  * A hold expires if it is not confirmed in time. A flight's take-off and
  * landing are confirmed together.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -44,6 +44,7 @@ enum refusal op_confirm_apply(
 	if (half != TABLE_NONE)
 		reservation_set_state(
 			state, half, RESERVATION_CONFIRMED, &context->cause);
+	flight_adopt(state, index, &context->cause);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }

@@ -6,7 +6,7 @@
  * So it has one pad for minutes, and only an aircraft that can be moving has
  * one. The port can end its window earlier (`revoke`).
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -34,23 +34,6 @@ static bool can_move(
 	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
 	       (self->state != RESERVATION_HELD &&
 		       context->now < self->until + EMERGENCY_MS);
-}
-
-/* End the reservation for the take-off, and return the one for the landing: the
- * operator says that the aircraft flies. */
-static uint32_t take_off(
-	struct op_context *context, uint32_t index, uint32_t half)
-{
-	struct state *state = context->state;
-	bool leaves =
-		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE;
-	uint32_t departure = leaves ? index : half;
-
-	reservation_set_state(
-		state, departure, RESERVATION_CONTINGENT, &context->cause);
-	reservation_end(
-		state, departure, RESERVATION_RELEASED, &context->cause);
-	return leaves ? half : index;
 }
 
 /* An aircraft has one emergency: its earlier ones no longer block a pad. That
@@ -104,6 +87,7 @@ static void take_pad(
 	to.start = free_start(context, has_room ? group : own);
 	to.end = to.start + EMERGENCY_MS;
 	table_touch(&state->reservations, index);
+	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);
 	self->flags |= FLAG_AIRBORNE;
 	self->movement = MOVEMENT_ARRIVAL;
 	reservation_set_window(
@@ -122,8 +106,13 @@ static uint32_t declare_flying(
 		(half == TABLE_NONE ||
 			!can_move(context, reservation_at(state, half))))
 		return TABLE_NONE;
-	if (half != TABLE_NONE)
-		index = take_off(context, index, half);
+
+	/* The operator says that the aircraft flies. */
+	if (half != TABLE_NONE &&
+		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE)
+		index = half;
+	flight_leave_departure(state, index, &context->cause);
+
 	end_others(context, index);
 	struct window own = window_of(reservation_at(state, index));
 	if (reservation_on_pad(reservation_at(state, index)))

@@ -1,8 +1,10 @@
 /* contract/op_departed.c -- `departed`: an aircraft took off.
  *
- * From then on, its landing place can neither expire nor be cancelled.
+ * Its clearance has protected its landing place already. If it left without
+ * one, or the landing was booked later, this report does.
  */
 #include "contract/fact.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -22,24 +24,6 @@ static void release(struct op_context *context, const struct fact *fact)
 		state, fact->index, RESERVATION_RELEASED, &context->cause);
 }
 
-/* Protect the landing place of an aircraft in the air: it must not expire. A
- * request to land from before the take-off is void. */
-static void begin_flight(struct op_context *context, uint32_t landing)
-{
-	struct reservation *self =
-		reservation_begin_edit(context->state, landing);
-	enum reservation_state from = self->state;
-
-	self->flags |= FLAG_AIRBORNE;
-	self->asked = 0;
-	if (from == RESERVATION_HELD) { /* the hold could expire in flight */
-		self->state = RESERVATION_CONTINGENT;
-		self->until = 0;
-	}
-	reservation_end_edit(context->state, landing, from,
-		from == self->state ? NULL : &context->cause);
-}
-
 /* True if the aircraft can have taken off with this reservation: it was on the
  * pad, or the reservation is not for a landing. */
 static bool is_departure(const struct op_context *context, uint32_t index)
@@ -52,6 +36,19 @@ static bool is_departure(const struct op_context *context, uint32_t index)
 	return reservation_on_pad(self) ||
 	       (self->movement != MOVEMENT_ARRIVAL &&
 		       (self->flags & FLAG_AIRBORNE) == 0);
+}
+
+/* Return the landing that a take-off with this reservation leads to. If the
+ * flight has gone on without its take-off, the next landing is another one's.
+ */
+static uint32_t landing_of(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	return self->state == RESERVATION_CONTINGENT &&
+			       !reservation_on_pad(self)
+		       ? reservation_half(state, self)
+		       : flight_landing(state, index);
 }
 
 enum refusal op_departed_apply(
@@ -70,13 +67,13 @@ enum refusal op_departed_apply(
 	if (!fact.cleared && !fact.was_cleared)
 		fact_record_incursion(context, &fact);
 	if (is_departure(context, fact.index)) {
-		uint32_t landing = reservation_half(
-			state, reservation_at(state, fact.index));
+		uint32_t landing = landing_of(state, fact.index);
 
 		release(context, &fact);
 		became = RESERVATION_RELEASED;
 		if (landing != TABLE_NONE)
-			begin_flight(context, landing);
+			flight_begin(state, landing, (time_ms)op->time,
+				&context->cause);
 	}
 	fact_dispute(context, &fact, false);
 	aircraft_void_requests(state, op->aircraft, fact.where.port);

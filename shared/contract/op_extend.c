@@ -4,8 +4,8 @@
  * start, too, and while its aircraft is on the pad. An open request for a
  * clearance stays open.
  */
+#include "contract/flight.h"
 #include "contract/quota.h"
-#include "contract/window.h"
 
 #include "gen/operations.h"
 
@@ -26,6 +26,8 @@ static enum refusal may_extend(
 		return REFUSAL_BAD_WINDOW;
 	if (more->end - context->now > HORIZON_MS)
 		return REFUSAL_HORIZON;
+	if (!landing_may_end_at(state, self, more->end))
+		return REFUSAL_AIRBORNE;
 	if (!pad_is_open(pad, more->start, more->end))
 		return REFUSAL_PAD_CLOSED;
 	struct application application = application_of(state, index, more);
@@ -35,7 +37,7 @@ static enum refusal may_extend(
 	if (code != REFUSAL_GRANTED)
 		return code;
 	return window_check_aircraft(state, name_view(&self->aircraft),
-		self->party, more, index, self->paired ? &self->pair : NULL);
+		self->party, more, index, flight_may_overlap(state, self));
 }
 
 /* The port's rules check the added time, and the new length. The start stays,

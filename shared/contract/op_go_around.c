@@ -3,12 +3,15 @@
  * The reservation moves to the window that the operation names, or to its
  * alternate pad. If neither is free, it becomes contingent: it is allowed to
  * overlap others. So the aircraft always keeps a place to land.
+ *
+ * No quota applies, so the new window is short and soon. It counts one
+ * pad-hour, which is the least that the old one counted.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
-/* True if the aircraft is in the air: its take-off was reported, or it is
+/* True if the aircraft is in the air: its take-off was cleared, or it is
  * cleared to land here. */
 static bool is_in_air(const struct reservation *self)
 {
@@ -30,17 +33,23 @@ static enum refusal may_go_around(
 	if (signer->role == ROLE_CONTROLLER &&
 		!key_equal(&state->ports[self->port].controller, &signer->key))
 		return REFUSAL_NOT_CONTROLLER;
+
+	/* The port of the landing must not end a clearance at another one. */
+	uint32_t half = reservation_half(state, self);
+	if (signer->role == ROLE_CONTROLLER && half != TABLE_NONE &&
+		reservation_at(state, half)->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
 	return is_in_air(self) ? REFUSAL_GRANTED : REFUSAL_STATE;
 }
 
-/* True if a controller would take a pad of another port for long. */
-static bool is_too_long(const struct op_context *context,
-	const struct reservation *self, const struct window *to)
+/* True if the rules about the weather would let the aircraft land there now. */
+static bool weather_permits(
+	struct state *state, uint32_t index, const struct window *window)
 {
-	const struct state *state = context->state;
+	struct application application = flight_weather(
+		state, index, window, MOVEMENT_ARRIVAL, state->time + 1);
 
-	return to->port != self->port && to->end - to->start > EMERGENCY_MS &&
-	       state_party_at(state, context->party)->role == ROLE_CONTROLLER;
+	return policy_permits(state, &application);
 }
 
 /* True if the rules of the port permit the window. None applies to an aircraft
@@ -72,15 +81,49 @@ static bool take_window(struct op_context *context, uint32_t index,
 	to.start = (time_ms)op->start;
 	to.end = (time_ms)op->end;
 	if (to.start < context->now || to.end <= to.start ||
-		to.end - to.start > WINDOW_MS_MAX ||
-		to.end - context->now > HORIZON_MS ||
-		is_too_long(context, reservation_at(state, index), &to) ||
+		to.end - to.start > EMERGENCY_MS ||
+		to.end - context->now > GO_AROUND_MS_MAX ||
 		!can_divert_to(state, index, &to, NULL) ||
 		!is_permitted(context, index, &to))
 		return false;
 	reservation_set_window(
 		state, index, &to, RESERVATION_CONFIRMED, &context->cause);
 	return true;
+}
+
+/* Move the reservation to its alternate pad: in the same window, or from now on
+ * if that is nearly over. False: it has none, or cannot land there. */
+static bool take_alternate(
+	struct op_context *context, uint32_t index, bool needs_good_weather)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	struct window to = window_of(self);
+
+	if (self->alternate_port == TABLE_NONE)
+		return false;
+	to.port = self->alternate_port;
+	to.pad = self->alternate_pad;
+	if (to.end < context->now + PAIR_FLIGHT_MS_MIN) {
+		to.start = context->now;
+		to.end = context->now + EMERGENCY_MS;
+	}
+
+	return (!needs_good_weather || weather_permits(state, index, &to)) &&
+	       divert_to(state, index, &to, NULL, &context->cause);
+}
+
+/* True if the weather has cost the flight a window: the port's rules refuse the
+ * landing, and the port sends it away or its window is lost. */
+static bool is_delayed(const struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+
+	return (self->party != context->party ||
+		       self->state == RESERVATION_CONTINGENT) &&
+	       !weather_permits(state, index, &window);
 }
 
 /* An operator pays for a window that it chooses. A price without a value must
@@ -107,11 +150,18 @@ enum refusal op_go_around_apply(
 	enum refusal code = may_go_around(context, self);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	bool delayed = is_delayed(context, index);
+	flight_leave_departure(state, index, &context->cause);
 	table_touch(&state->reservations, index);
-	self->flags |= FLAG_AIRBORNE;
+	self->flags |= FLAG_AIRBORNE | (delayed ? FLAG_DELAYED : 0);
+
+	/* A port with bad weather first offers an alternate that has none. */
 	struct window before = window_of(self);
-	if (take_window(context, index, op) ||
-		divert(state, index, NULL, &context->cause))
+	if ((delayed && self->party != context->party &&
+		    take_alternate(context, index, true)) ||
+		take_window(context, index, op) ||
+		take_alternate(context, index, false))
 		add_surcharge(context, index, &before);
 	else if (self->state != RESERVATION_CONTINGENT)
 		reservation_set_state(

@@ -1,5 +1,6 @@
 /* contract/op_landed.c -- `landed`: an aircraft is on the pad. */
 #include "contract/fact.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -28,26 +29,17 @@ static bool is_arrival(const struct op_context *context, uint32_t index)
 }
 
 /* Record a landing without a valid clearance: the aircraft is on the pad all
- * the same. If its take-off was not reported, end the reservation for the
- * take-off. */
+ * the same. */
 static void land_uncleared(struct op_context *context, const struct fact *fact)
 {
 	struct state *state = context->state;
-	uint32_t departure =
-		reservation_half(state, reservation_at(state, fact->index));
 
-	if (departure != TABLE_NONE) {
-		if (reservation_at(state, departure)->state !=
-			RESERVATION_CONTINGENT)
-			reservation_set_state(state, departure,
-				RESERVATION_CONTINGENT, &context->cause);
-		reservation_end(state, departure, RESERVATION_RELEASED,
-			&context->cause);
-	}
+	flight_leave_departure(state, fact->index, &context->cause);
+
 	struct reservation *self = reservation_begin_edit(state, fact->index);
 	enum reservation_state from = self->state;
 	self->state = RESERVATION_CONTINGENT;
-	self->flags &= (uint8_t) ~(FLAG_AIRBORNE | FLAG_DISPUTED);
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
 	self->flags |= FLAG_ON_PAD;
 	if (!fact->was_cleared)
 		self->until = 0;
@@ -61,7 +53,7 @@ static void land_cleared(struct op_context *context, uint32_t index)
 		reservation_begin_edit(context->state, index);
 
 	self->state = RESERVATION_OCCUPIED;
-	self->flags &= (uint8_t) ~(FLAG_AIRBORNE | FLAG_DISPUTED);
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
 	self->until = 0;
 	reservation_end_edit(
 		context->state, index, RESERVATION_CLEARED, &context->cause);
@@ -69,7 +61,7 @@ static void land_cleared(struct op_context *context, uint32_t index)
 
 /* An aircraft that has landed needs no other landing place at this port. Let
  * such a reservation end with its window, not at once, in case the report was a
- * mistake. */
+ * mistake. A round trip whose take-off is unreported may still be ahead. */
 static void release_landings(
 	struct op_context *context, const struct fact *fact)
 {
@@ -81,13 +73,14 @@ static void release_landings(
 		const struct reservation *one = reservation_at(state, at);
 
 		if ((one->flags & FLAG_AIRBORNE) == 0 ||
-			one->port != fact->where.port)
+			one->port != fact->where.port ||
+			reservation_half(state, one) != TABLE_NONE)
 			continue;
 		struct reservation *self = reservation_begin_edit(state, at);
 		enum reservation_state from = self->state;
 
 		self->state = RESERVATION_CONTINGENT;
-		self->flags &= (uint8_t) ~(FLAG_AIRBORNE | FLAG_DISPUTED);
+		self->flags &= (uint8_t)~FLAGS_IN_AIR;
 		self->until = 0;
 		reservation_end_edit(state, at, from, &context->cause);
 	}
@@ -114,7 +107,10 @@ enum refusal op_landed_apply(
 	}
 	if (!fact.cleared && !fact.was_cleared)
 		fact_record_incursion(context, &fact);
-	release_landings(context, &fact);
+
+	/* After an older landing, the aircraft may have left again. */
+	if (fact.is_fresh)
+		release_landings(context, &fact);
 	fact_dispute(context, &fact, true);
 	aircraft_void_requests(context->state, op->aircraft, fact.where.port);
 	fact_write_details(context, &fact, became);

@@ -11,10 +11,11 @@
 #include "gen/operations.h"
 
 /* True if the aircraft may be in the air, on its way here: its take-off was
- * reported, or it was cleared before. */
+ * cleared, or this landing was. */
 static bool may_be_in_air(const struct reservation *self)
 {
-	return (self->flags & FLAG_AIRBORNE) != 0 || self->until != 0;
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->until != 0 && self->movement == MOVEMENT_ARRIVAL);
 }
 
 /* Check the aircraft that the request names. It must be the reservation's own
@@ -51,6 +52,10 @@ enum refusal op_request_clearance_apply(
 	struct reservation *self = reservation_at(state, index);
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
+	/* A suspended operator still has to bring its aircraft down. */
+	if (!state_party_at(state, self->party)->up &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return REFUSAL_PARTY_DOWN;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op->nonce <= self->nonce)

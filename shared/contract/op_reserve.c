@@ -4,7 +4,7 @@
  * flight. If the slot is taken, the reservation can wait for it, or displace
  * one of a lower tier (priority).
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include <string.h>
 
@@ -44,6 +44,10 @@ static bool is_flight(const struct op_context *context,
 	bool first = context->op_index < half_index;
 	const struct op_reserve *departure = first ? self : half;
 	const struct op_reserve *arrival = first ? half : self;
+	struct window leaves = {
+		.start = (time_ms)departure->start,
+		.end = (time_ms)departure->end,
+	};
 
 	return context->tx->body.mode == TX_MODE_ALL &&
 	       departure->movement == MOVEMENT_DEPARTURE &&
@@ -52,7 +56,7 @@ static bool is_flight(const struct op_context *context,
 	       /* Tiers must be equal, or one half of a flight could displace
 		* the other. */
 	       departure->tier == arrival->tier &&
-	       arrival->start >= departure->start + PAIR_FLIGHT_MS_MIN;
+	       flight_times_fit(&leaves, (time_ms)arrival->start);
 }
 
 /* Copy the operation's fields to the draft. Refusals: MALFORMED,

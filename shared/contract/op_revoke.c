@@ -3,7 +3,7 @@
  * That is a clearance until it is used, the landing of an aircraft that is not
  * coming, or an emergency's right to block the pad.
  */
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -21,8 +21,7 @@ enum refusal op_revoke_apply(
 		!key_equal(&state->ports[self->port].controller, &signer->key))
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state == RESERVATION_CLEARED)
-		reservation_set_state(
-			state, index, RESERVATION_CONFIRMED, &context->cause);
+		flight_withdraw_clearance(state, index, &context->cause);
 	else if (landing_is_doubtful(state, self))
 		landing_end(state, index, RESERVATION_REVOKED, &context->cause);
 	else if (contingent_blocks(state, self))

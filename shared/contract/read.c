@@ -162,11 +162,11 @@ static uint64_t cursor_of(const struct reservation *reservation)
 }
 
 /* True if the timetable has this reservation: it ends after `from`, or its
- * aircraft is on the pad or on its way. */
+ * aircraft is on the pad or may be on its way. */
 static bool is_in_timetable(const struct reservation *self, time_ms from)
 {
 	return self->end > from || reservation_on_pad(self) ||
-	       (self->flags & FLAG_AIRBORNE) != 0;
+	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0;
 }
 
 /* Return the first reservation of a group that is in the timetable and not

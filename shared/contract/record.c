@@ -76,9 +76,9 @@ void record_of_reservation(const struct state *state,
 		.nonce = reservation->nonce,
 		.asked = (uint64_t)reservation->asked,
 		.tier = reservation->tier,
-		.flags = reservation->flags & (uint8_t)~FLAG_PRIVATE,
+		.flags = reservation->flags,
 		.commitment = view_of(reservation->commitment.bytes,
-			reservation->flags & FLAG_PRIVATE ? HASH_SIZE : 0),
+			reservation->is_private ? HASH_SIZE : 0),
 	};
 	if (other != NULL) {
 		const struct pad *pad =

@@ -22,7 +22,14 @@ uint32_t reservation_half(
 {
 	if (!reservation->paired)
 		return TABLE_NONE;
-	return reservation_find(state, &reservation->pair);
+
+	uint32_t index = reservation_find(state, &reservation->pair);
+	if (index == TABLE_NONE)
+		return TABLE_NONE;
+	const struct reservation *half = reservation_at(state, index);
+	return half->paired && id_equal(&half->pair, &reservation->id)
+		       ? index
+		       : TABLE_NONE;
 }
 
 /* ---- pad groups ---- */
@@ -487,24 +494,12 @@ static void renew_deadline(struct state *state, uint32_t index)
 		deadline_put(state, index, at);
 }
 
-/* Renew the deadline of the flight's other half: that of a landing depends on
- * the clearance of its take-off. */
-static void renew_half(struct state *state, const struct reservation *self)
-{
-	uint32_t half = reservation_half(state, self);
-
-	if (half != TABLE_NONE)
-		renew_deadline(state, half);
-}
-
 static void attach(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
 
 	self->heap_index = TABLE_NONE;
 	renew_deadline(state, index);
-	if (self->state == RESERVATION_CLEARED)
-		renew_half(state, self);
 	if (self->state == RESERVATION_WAITLISTED) {
 		self->aircraft_index = TABLE_NONE;
 		waiting_insert(state, index);
@@ -598,8 +593,6 @@ void reservation_end_edit(struct state *state, uint32_t index,
 
 	count_in(state, index);
 	renew_deadline(state, index);
-	if (from == RESERVATION_CLEARED || self->state == RESERVATION_CLEARED)
-		renew_half(state, self);
 	mark_reservation(state, self);
 	if (cause == NULL) {
 		CHECK(from == self->state);

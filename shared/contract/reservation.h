@@ -70,7 +70,7 @@ void reservation_end(struct state *state, uint32_t index,
 	enum reservation_state to, const struct cause *cause);
 bool reservation_on_pad(const struct reservation *self);
 /* Return the other half of the flight: its other reservation while that is
- * live, or else TABLE_NONE. */
+ * live and names this one, or else TABLE_NONE. */
 uint32_t reservation_half(
 	const struct state *state, const struct reservation *reservation);
 

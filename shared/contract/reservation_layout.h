@@ -17,14 +17,23 @@ struct name {
 
 /* Bits of reservation.flags. */
 enum {
-	/* The aircraft is in the air and will land with this reservation. */
+	/* The aircraft may be in the air, and lands with this reservation. */
 	FLAG_AIRBORNE = RECORD_AIRBORNE,
 	FLAG_ON_PAD = RECORD_ON_PAD, /* CONTINGENT, aircraft is on the pad */
 	/* Another port reports that this aircraft has landed there. */
 	FLAG_DISPUTED = RECORD_DISPUTED,
+	/* This take-off is paired with its landing only while unreported. */
+	FLAG_PRESUMED = RECORD_PRESUMED,
+	/* The weather has cost this flight a window: it lands in the next. */
+	FLAG_DELAYED = RECORD_DELAYED,
+	/* The landing after this take-off was taken away. */
+	FLAG_STRANDED = RECORD_STRANDED,
+	/* This take-off was cleared, and its port has not said what became of
+	 * that. */
+	FLAG_UNREPORTED = RECORD_UNREPORTED,
 	/* A pad was unusable, so the port's no_show does not apply. */
 	FLAG_SPARED = RECORD_SPARED,
-	FLAG_PRIVATE = 128, /* has confidential details; not in records */
+	FLAGS_IN_AIR = FLAG_AIRBORNE | FLAG_DISPUTED | FLAG_DELAYED,
 };
 
 /* All fields that searches read are in the first 64 bytes, one cache line.
@@ -42,7 +51,8 @@ struct reservation {
 	uint8_t pad;
 	uint8_t state; /* enum reservation_state */
 	uint8_t movement;
-	bool paired;
+	bool paired : 1;
+	bool is_private : 1; /* it has confidential details */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;

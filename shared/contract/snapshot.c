@@ -405,7 +405,7 @@ static bool load_commitment(
 	if (record->commitment.size != HASH_SIZE)
 		return false;
 	memcpy(&draft->commitment, record->commitment.data, HASH_SIZE);
-	draft->flags |= FLAG_PRIVATE;
+	draft->is_private = true;
 	return true;
 }
 

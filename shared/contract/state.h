@@ -33,11 +33,17 @@ enum reservation_state {
 
 enum { MOVEMENT_ANY, MOVEMENT_DEPARTURE, MOVEMENT_ARRIVAL };
 
-/* Bits of record_reservation.flags. AIRBORNE: the aircraft is in the air, on
- * its way here. ON_PAD: it is on the pad, in state CONTINGENT. DISPUTED: it is
- * AIRBORNE, but another port reports that it has landed there. */
-enum { RECORD_AIRBORNE = 1, RECORD_ON_PAD = 2, RECORD_DISPUTED = 4 };
-enum { RECORD_SPARED = 64 };
+/* Bits of record_reservation.flags; contract.cddl explains them. */
+enum {
+	RECORD_AIRBORNE = 1,
+	RECORD_ON_PAD = 2,
+	RECORD_DISPUTED = 4,
+	RECORD_PRESUMED = 8,
+	RECORD_DELAYED = 16,
+	RECORD_STRANDED = 32,
+	RECORD_UNREPORTED = 64,
+	RECORD_SPARED = 128,
+};
 
 /* How long a report lasts that a pad is unusable. */
 enum { UNUSABLE_MS = 10 * 60 * 1000 };

@@ -4,15 +4,14 @@
  * marks an overstay. It never frees a pad with an aircraft on it, and never
  * takes the landing place of an aircraft in the air.
  */
+#include "contract/flight.h"
 #include "contract/pad.h"
 #include "contract/pause.h"
-#include "contract/reservation.h"
 
 #include "base/check.h"
 
 /* How long a reservation is kept after an unused clearance. Perhaps it was
- * used, and the report is late. Then the flight's other half is a landing
- * place. */
+ * used, and the report is late. */
 enum { REPORT_MS = 5 * 60 * 1000 };
 
 static time_ms earlier_of(time_ms a, time_ms b)
@@ -38,23 +37,13 @@ static time_ms no_show_deadline(
 	return earlier_of(self->end, self->start + no_show);
 }
 
-/* Return the earliest deadline that the flight's other half allows: a landing
- * place must not end while its take-off is cleared. */
-static time_ms departure_deadline(
-	const struct state *state, const struct reservation *self)
-{
-	uint32_t half = reservation_half(state, self);
-
-	if (half == TABLE_NONE)
-		return INT64_MIN;
-	const struct reservation *departure = reservation_at(state, half);
-	return departure->state == RESERVATION_CLEARED ? departure->until + 1
-						       : INT64_MIN;
-}
-
 static time_ms own_deadline(
 	const struct state *state, const struct reservation *self)
 {
+	if ((self->flags & FLAG_UNREPORTED) != 0 &&
+		self->state != RESERVATION_CLEARED)
+		return later_of(self->end, self->until + OVERDUE_MS);
+
 	switch ((enum reservation_state)self->state) {
 	case RESERVATION_HELD:
 	case RESERVATION_CLEARED:
@@ -86,10 +75,7 @@ static time_ms own_deadline(
 time_ms reservation_deadline(
 	const struct state *state, const struct reservation *self)
 {
-	time_ms own = pause_extend(state, self, own_deadline(state, self));
-	time_ms other = departure_deadline(state, self);
-
-	return later_of(own, other);
+	return pause_extend(state, self, own_deadline(state, self));
 }
 
 time_ms reservation_hold_until(
@@ -100,7 +86,8 @@ time_ms reservation_hold_until(
 }
 
 /* If a pause took the time in which a reservation could be used, or a pad was
- * unusable, it expires: nobody failed to show up. */
+ * unusable, it expires: nobody failed to show up. So does a take-off that its
+ * port never reported. */
 static enum reservation_state next_state(
 	const struct state *state, const struct reservation *self)
 {
@@ -108,6 +95,9 @@ static enum reservation_state next_state(
 		return move_at_deadline(self->state);
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		return RESERVATION_CONTINGENT;
+	if ((self->flags & FLAG_UNREPORTED) != 0)
+		return RESERVATION_EXPIRED;
+
 	time_ms own = own_deadline(state, self);
 	if (flight_was_hindered(state, self, own))
 		return RESERVATION_EXPIRED;
@@ -116,7 +106,8 @@ static enum reservation_state next_state(
 		       : RESERVATION_NO_SHOW;
 }
 
-/* If the reservation ends, the flight's other half ends, too. */
+/* If the reservation ends, the flight's other half ends, too, unless its
+ * aircraft may be in the air. */
 void time_apply_deadline(
 	struct state *state, uint32_t index, const struct cause *cause)
 {
@@ -132,9 +123,13 @@ void time_apply_deadline(
 		return;
 	}
 	uint32_t half = reservation_half(state, self);
+	if (from == RESERVATION_HELD)
+		flight_strand(state, index);
 	reservation_end(state, index, to, cause);
-	if (half == TABLE_NONE)
+	if (half == TABLE_NONE ||
+		(reservation_at(state, half)->flags & FLAG_AIRBORNE) != 0)
 		return;
+
 	if (reservation_at(state, half)->state != from)
 		to = next_state(state, reservation_at(state, half));
 	CHECK(to >= RESERVATION_RELEASED);

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "contract/aircraft.h"
+#include "contract/flight.h"
 #include "contract/quota.h"
 
 bool is_name(struct view text)
@@ -117,7 +118,7 @@ static struct view public_operator(const struct state *state, uint32_t index)
 {
 	const struct reservation *one = reservation_at(state, index);
 
-	if ((one->flags & FLAG_PRIVATE) != 0)
+	if (one->is_private)
 		return view_of(NULL, 0);
 	return name_view(&state_party_at(state, one->party)->name);
 }
@@ -318,12 +319,15 @@ void window_reserve(
 				     : made.end;
 	if (draft->commitment.size > 0) {
 		memcpy(&made.commitment, draft->commitment.data, HASH_SIZE);
-		made.flags |= FLAG_PRIVATE;
+		made.is_private = true;
 	}
 	if (draft->pair != NULL) {
 		made.pair = *draft->pair;
 		made.paired = true;
 	}
-	window_write_grant(context,
-		reservation_add(context->state, &made, &context->cause));
+
+	uint32_t index =
+		reservation_add(context->state, &made, &context->cause);
+	flight_adopt(context->state, index, &context->cause);
+	window_write_grant(context, index);
 }

@@ -89,10 +89,15 @@ void window_reserve(
 
 /* ---- landing.c: when people end what time does not ---- */
 
-/* True if an aircraft in the air is probably not coming: another port reports
- * that it has landed there, or its window ended an hour ago. */
+/* True if an aircraft in the air is probably not coming: a port reports that it
+ * is on the ground there, or its window ended an hour ago. False while its
+ * take-off waits for a report. */
 bool landing_is_doubtful(
 	const struct state *state, const struct reservation *self);
+/* True if a reservation may get this end. Nobody can displace that of an
+ * aircraft in the air, so it cannot move more than an hour ahead. */
+bool landing_may_end_at(
+	const struct state *state, const struct reservation *self, time_ms end);
 /* End the landing place of such an aircraft in the state `to`. A contingent one
  * is released. */
 void landing_end(struct state *state, uint32_t index, enum reservation_state to,
@@ -117,6 +122,10 @@ bool can_divert_to(const struct state *state, uint32_t index,
  * those that the authority has set. */
 bool rules_permit_diversion(struct state *state, uint32_t index,
 	const struct window *to, bool only_authority);
+/* Move a reservation to the window `to` on its alternate pad. False: that is
+ * not free, or a rule of its port refuses. */
+bool divert_to(struct state *state, uint32_t index, const struct window *to,
+	const struct window *taken, const struct cause *cause);
 /* Move a reservation to its alternate pad, in the same window. False: it has no
  * alternate pad, that pad is not free, or a rule of its port refuses. */
 bool divert(struct state *state, uint32_t index, const struct window *taken,

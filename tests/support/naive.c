@@ -60,10 +60,16 @@ static void end_in_time(struct naive *naive, struct naive_entry *entry)
 {
 	const struct naive_entry *half = naive_pair(naive, entry);
 	naive_count_end(naive, entry, naive_last_state(naive, entry));
-	if (half != NULL)
-		naive_count_end(naive, half,
-			naive_last_state(naive,
-				half->state == entry->state ? entry : half));
+	if (entry->state == RESERVATION_HELD)
+		naive_strand(naive, entry);
+	if (half == NULL || half->airborne) {
+		naive_end(naive, entry);
+		return;
+	}
+
+	naive_count_end(naive, half,
+		naive_last_state(
+			naive, half->state == entry->state ? entry : half));
 	naive_end_flight(naive, entry);
 }
 
@@ -192,7 +198,10 @@ static const struct {
 	[OP_AMEND] = {naive_amend, OPERATOR},
 	[OP_CANCEL] = {naive_cancel, OPERATOR | AUTHORITY},
 	[OP_RESERVATION] = {naive_reservation, OPERATOR},
-	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR},
+	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR, true},
+	[OP_STAYED] = {naive_stayed, CONTROLLER, true},
+	[OP_JOIN] = {naive_join, OPERATOR},
+	[OP_TERMINATE] = {naive_terminate, AUTHORITY},
 	[OP_CLEAR] = {naive_clear, CONTROLLER},
 	[OP_REVOKE] = {naive_revoke, CONTROLLER | AUTHORITY},
 	[OP_DEPARTED] = {naive_departed, CONTROLLER, true},

@@ -33,7 +33,7 @@ struct naive_window {
 struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
-	bool spared;
+	bool presumed, delayed, stranded, unreported, spared;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;
@@ -124,7 +124,7 @@ typedef enum refusal naive_op_fn(
 naive_op_fn naive_reserve, naive_amend, naive_extend, naive_cancel,
 	naive_reservation, naive_confirm;
 naive_op_fn naive_request_clearance, naive_clear, naive_revoke, naive_departed,
-	naive_landed, naive_vacated;
+	naive_landed, naive_vacated, naive_stayed, naive_join, naive_terminate;
 naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_open_pad, naive_set_party, naive_grant_tier, naive_set_location,
 	naive_set_weight, naive_slash, naive_know_engines, naive_set_engine,
@@ -153,6 +153,12 @@ struct naive_entry *naive_find(struct naive *naive, const struct id *id);
 /* Return the other reservation of a flight, or NULL. */
 struct naive_entry *naive_pair(
 	struct naive *naive, const struct naive_entry *entry);
+/* Return the id of the reservation that this one may overlap, or NULL. */
+const struct id *naive_may_overlap(
+	struct naive *naive, const struct naive_entry *entry);
+/* Return the reservation with which a take-off will land, or NULL. */
+struct naive_entry *naive_landing(
+	struct naive *naive, const struct naive_entry *departure);
 bool naive_pad(const struct naive *naive, struct view port, struct view pad,
 	struct naive_window *out);
 bool naive_is_unusable(
@@ -208,8 +214,7 @@ bool naive_may_last(
 	struct naive *naive, const struct naive_entry *entry, time_ms length);
 /* True if people may end the landing place of an aircraft in the air: another
  * port says that it has landed there, or its window ended an hour ago. */
-bool naive_is_doubtful(
-	const struct naive *naive, const struct naive_entry *entry);
+bool naive_is_doubtful(struct naive *naive, const struct naive_entry *entry);
 /* Return the time at which a reservation ends or changes without a
  * transaction. */
 time_ms naive_deadline(
@@ -235,6 +240,18 @@ void naive_release(struct naive *naive, struct naive_entry *entry);
 void naive_give_up(struct naive *naive, struct naive_entry *entry);
 /* End a reservation, and the other one of its flight. */
 void naive_end_flight(struct naive *naive, struct naive_entry *entry);
+/* Mark the take-off that leads to a landing which is taken away. */
+void naive_strand(struct naive *naive, const struct naive_entry *landing);
+/* Give a new or just confirmed reservation to an unreported take-off that leads
+ * to it. */
+void naive_adopt(struct naive *naive, struct naive_entry *landing);
+/* Make two reservations a pair. */
+void naive_link(struct naive_entry *a, struct naive_entry *b);
+/* Part a landing from its take-off. Return its new place in the list. */
+struct naive_entry *naive_fly_on(
+	struct naive *naive, struct naive_entry *landing);
+/* End a clearance now. */
+void naive_withdraw(const struct naive *naive, struct naive_entry *entry);
 void naive_set(struct naive_entry *entry, enum reservation_state state);
 void naive_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, enum reservation_state state);

@@ -51,13 +51,6 @@ bool naive_has_aircraft(
 	return own > 0 || others == 0;
 }
 
-static bool is_cancellable(const struct naive_entry *entry)
-{
-	return (entry->state == RESERVATION_HELD ||
-		       entry->state == RESERVATION_CONFIRMED) &&
-	       !entry->airborne;
-}
-
 /* Return the reservation with the lowest id of those that another operator has
  * for this aircraft, and that can be cancelled; or NULL. */
 static struct naive_entry *first_to_cancel(
@@ -67,11 +60,10 @@ static struct naive_entry *first_to_cancel(
 
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
-		const struct naive_entry *half = naive_pair(naive, at);
 
 		if (strcmp(at->aircraft, aircraft) == 0 &&
-			!key_equal(&at->owner, owner) && is_cancellable(at) &&
-			(half == NULL || is_cancellable(half)) &&
+			!key_equal(&at->owner, owner) &&
+			naive_can_displace(naive, at, 255) &&
 			(first == NULL ||
 				memcmp(&at->id, &first->id, ID_SIZE) < 0))
 			first = at;
@@ -125,9 +117,11 @@ enum refusal naive_register_aircraft(
 	CHECK(count < 256 && naive->registration_count < NAIVE_AIRCRAFT);
 	naive->registrations[naive->registration_count++] = new;
 	struct naive_entry *at;
-	while (is_authority &&
-		(at = first_to_cancel(naive, new.aircraft, &new.owner)) != NULL)
+	while (is_authority && (at = first_to_cancel(naive, new.aircraft,
+					&new.owner)) != NULL) {
+		naive_strand(naive, at);
 		naive_end_flight(naive, at);
+	}
 	return REFUSAL_GRANTED;
 }
 

@@ -24,6 +24,8 @@ enum refusal naive_request_clearance(
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->tx->wallet))
 		return REFUSAL_NOT_OWNER;
+	if (!context->signer->up && !self->airborne)
+		return REFUSAL_PARTY_DOWN;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op.nonce <= self->nonce)
@@ -32,7 +34,8 @@ enum refusal naive_request_clearance(
 		if (op.aircraft.size > 0 && !has_aircraft(self, op.aircraft))
 			return REFUSAL_AIRCRAFT;
 		/* An aircraft that may be in the air has to land. */
-		if (!self->airborne && self->until == 0 &&
+		if (!self->airborne &&
+			(self->until == 0 || self->movement != 2) &&
 			!naive_has_aircraft(
 				naive, self->aircraft, &self->owner))
 			return REFUSAL_AIRCRAFT_TAKEN;
@@ -85,6 +88,68 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 	return false;
 }
 
+/* True if the port of a landing has no reason to refuse it, but the weather. */
+static bool is_ready(
+	struct naive *naive, const struct naive_entry *landing, time_ms until)
+{
+	struct naive_window window = {
+		landing->port, landing->pad, landing->start, landing->end};
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[landing->port].controller);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->port == landing->port && at->pad == landing->pad &&
+			naive_is_on_pad(at) && at->end <= naive->now &&
+			strcmp(at->aircraft, landing->aircraft) != 0)
+			return false;
+	}
+	return landing->state == RESERVATION_CONFIRMED &&
+	       naive_is_open(naive, &window) &&
+	       !naive_is_unusable(naive, landing) &&
+	       !naive->pads[landing->port][landing->pad].blocked &&
+	       controller != NULL && controller->up &&
+	       naive_deadline(naive, landing) > until;
+}
+
+static bool weather_permits(struct naive *naive, const struct naive_entry *self,
+	uint64_t movement, time_ms until)
+{
+	struct naive_entry cleared = *self;
+
+	cleared.movement = movement;
+	naive->verdict.has_no_slots = true;
+	return (movement == 2 && self->delayed) ||
+	       naive_permits(naive, &cleared, NAIVE_CLEAR, naive->now, until,
+		       &naive->verdict);
+}
+
+/* Check the landing of a take-off that nothing else refuses, and protect it. */
+static enum refusal take_off(
+	struct naive *naive, struct naive_entry *self, time_ms until)
+{
+	struct naive_entry *landing = naive_landing(naive, self);
+
+	if (landing == NULL ? self->stranded : !is_ready(naive, landing, until))
+		return REFUSAL_DESTINATION;
+	if (landing != NULL && !weather_permits(naive, landing, 2, until))
+		return REFUSAL_PORT_RULE;
+
+	self->paired &= !self->airborne;
+	self->airborne = self->disputed = self->delayed = self->stranded =
+		false;
+	self->unreported = true;
+	if (landing == NULL)
+		return REFUSAL_GRANTED;
+
+	self->presumed |= !self->paired;
+	naive_link(self, landing);
+	landing->airborne = true;
+	landing->asked = 0;
+	return REFUSAL_GRANTED;
+}
+
 enum refusal naive_clear(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -105,9 +170,14 @@ enum refusal naive_clear(
 		(self->movement != 0 && self->movement != op.movement) ||
 		(self->paired && op.movement == 2 && !self->airborne))
 		return REFUSAL_STATE;
+	struct naive_entry *half = naive_pair(naive, self);
+	if (half != NULL && half->unreported &&
+		(op.movement == 1 || half->state == RESERVATION_CLEARED))
+		return REFUSAL_STATE;
 	if (self->asked == 0 || self->nonce != op.nonce)
 		return REFUSAL_NONCE;
-	if (!naive_party(naive, &self->owner)->up)
+	if (!naive_party(naive, &self->owner)->up &&
+		!(self->airborne && op.movement == 2))
 		return REFUSAL_PARTY_DOWN;
 	if (now < self->start || until <= now || until > self->end ||
 		until - now > 300000)
@@ -125,23 +195,16 @@ enum refusal naive_clear(
 		return REFUSAL_PAD_BUSY;
 	if (is_busy(naive, self, op.movement))
 		return REFUSAL_PAD_BUSY;
-	struct naive_entry *half = naive_pair(naive, self);
-	if (op.movement == 1 && half != NULL) {
-		struct naive_window landing = {
-			half->port, half->pad, half->start, half->end};
-
-		if (half->state != RESERVATION_CONFIRMED ||
-			!naive_is_open(naive, &landing) ||
-			naive_is_unusable(naive, half) ||
-			naive_deadline(naive, half) <= until)
-			return REFUSAL_DESTINATION;
-	}
-	struct naive_entry cleared = *self;
-	cleared.movement = op.movement;
-	naive->verdict.has_no_slots = true;
-	if (!naive_permits(
-		    naive, &cleared, NAIVE_CLEAR, now, until, &naive->verdict))
+	if (!weather_permits(naive, self, op.movement, until))
 		return REFUSAL_PORT_RULE;
+
+	if (op.movement == 2) {
+		self = naive_fly_on(naive, self);
+	} else {
+		enum refusal code = take_off(naive, self, until);
+		if (code != REFUSAL_GRANTED)
+			return code;
+	}
 	naive_set(self, RESERVATION_CLEARED);
 	self->until = until;
 	self->movement = op.movement;
@@ -163,7 +226,7 @@ enum refusal naive_revoke(
 		!naive_controls(naive, context, self->port))
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state == RESERVATION_CLEARED) {
-		naive_set(self, RESERVATION_CONFIRMED);
+		naive_withdraw(naive, self);
 		return REFUSAL_GRANTED;
 	}
 	if (naive_is_doubtful(naive, self)) {
@@ -196,6 +259,7 @@ struct fact {
 	struct view aircraft;
 	size_t port; /* the port that reports it */
 	struct naive_entry *self;
+	time_ms time;
 	bool is_cleared;
 	bool was_cleared; /* at its time, but not when it was reported */
 };
@@ -211,7 +275,17 @@ static enum refusal find_pad(struct naive *naive,
 		       : REFUSAL_NOT_CONTROLLER;
 }
 
-/* Read a departure or a landing. Without a clearance, it is an incursion. */
+/* True if a reservation is so far ahead that no report is about it. */
+static bool is_far(const struct naive *naive, const struct naive_entry *entry)
+{
+	return (entry->state == RESERVATION_HELD ||
+		       entry->state == RESERVATION_CONFIRMED) &&
+	       !entry->airborne && !entry->unreported &&
+	       entry->start - naive->now > 15 * 60000;
+}
+
+/* Read a departure or a landing, or (movement 0) that an aircraft has stayed.
+ * Without a clearance, it is an incursion. */
 static enum refusal begin_fact(struct naive *naive,
 	const struct naive_context *context, uint64_t movement,
 	struct fact *fact)
@@ -230,13 +304,14 @@ static enum refusal begin_fact(struct naive *naive,
 	memcpy(&id, op.reservation.data, op.reservation.size);
 	struct naive_entry *self = naive_find(naive, &id);
 	if (self != NULL &&
-		(self->state == RESERVATION_WAITLISTED ||
+		(self->state == RESERVATION_WAITLISTED || is_far(naive, self) ||
 			self->port != where.port || self->pad != where.pad ||
 			!has_aircraft(self, op.aircraft)))
 		self = NULL;
 	fact->aircraft = op.aircraft;
 	fact->port = where.port;
 	fact->self = self;
+	fact->time = (time_ms)op.time;
 	fact->is_cleared = self != NULL && self->state == RESERVATION_CLEARED &&
 			   self->movement == movement &&
 			   naive->now < self->until;
@@ -246,23 +321,22 @@ static enum refusal begin_fact(struct naive *naive,
 			    self->movement == movement &&
 			    (time_ms)op.time < self->until &&
 			    (time_ms)op.time >= self->until - 300000;
-	if (!fact->is_cleared && !fact->was_cleared) {
+	if (movement != 0 && !fact->is_cleared && !fact->was_cleared) {
 		naive->pads[where.port][where.pad].blocked = 1;
 		naive->pads[where.port][where.pad].incursions++;
 	}
 	return REFUSAL_GRANTED;
 }
 
-/* An aircraft that flies to another port keeps its landing place there,
- * although this port says that it has landed here. */
+/* An aircraft keeps its landing place, although a port says that it is on the
+ * ground. */
 static void dispute(struct naive *naive, const struct fact *fact, bool landed)
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
 		if (fact->aircraft.size > 0 &&
-			has_aircraft(at, fact->aircraft) && at->airborne &&
-			at->port != fact->port)
+			has_aircraft(at, fact->aircraft) && at->airborne)
 			at->disputed = landed;
 	}
 }
@@ -278,11 +352,16 @@ enum refusal naive_departed(
 	struct naive_entry *self = fact.self;
 	if (self != NULL && (naive_is_on_pad(self) ||
 				    (self->movement != 2 && !self->airborne))) {
-		struct naive_entry *half = naive_pair(naive, self);
+		bool has_flown_on =
+			self->state == RESERVATION_CONTINGENT && !self->on_pad;
+		struct naive_entry *half = has_flown_on
+						   ? naive_pair(naive, self)
+						   : naive_landing(naive, self);
 
 		if (half != NULL) {
 			half->airborne = true;
-			half->asked = 0;
+			if (half->asked <= fact.time)
+				half->asked = 0;
 			if (half->state == RESERVATION_HELD)
 				naive_set(half, RESERVATION_CONTINGENT);
 		}
@@ -293,6 +372,11 @@ enum refusal naive_departed(
 	return REFUSAL_GRANTED;
 }
 
+static void bring_down(struct naive_entry *entry)
+{
+	entry->airborne = entry->disputed = entry->delayed = false;
+}
+
 enum refusal naive_landed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -301,38 +385,89 @@ enum refusal naive_landed(
 
 	if (code != REFUSAL_GRANTED)
 		return code;
-	struct naive_entry *self = fact.self, *half = NULL;
-	if (self != NULL)
-		half = naive_pair(naive, self);
+	struct naive_entry *self = fact.self;
+	struct naive_entry *half =
+		self != NULL ? naive_pair(naive, self) : NULL;
 	if (fact.is_cleared) {
 		naive_set(self, RESERVATION_OCCUPIED);
-		self->airborne = self->disputed = false;
-		half = NULL;
+		bring_down(self);
 	} else if (self != NULL && !naive_is_on_pad(self) &&
 		   self->movement != 1 &&
 		   (half == NULL || half->port == fact.port)) {
 		time_ms until = fact.was_cleared ? self->until : 0;
 
+		self = naive_fly_on(naive, self);
 		naive_set(self, RESERVATION_CONTINGENT);
 		self->until = until;
-		self->airborne = self->disputed = false;
+		bring_down(self);
 		self->on_pad = true;
-	} else {
-		half = NULL; /* its other port has not reported a take-off */
 	}
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
 		if (fact.aircraft.size > 0 && has_aircraft(at, fact.aircraft) &&
-			at->airborne && at->port == fact.port) {
+			at->airborne && at->port == fact.port &&
+			naive->now - fact.time < 60000 &&
+			naive_pair(naive, at) == NULL) {
 			naive_set(at, RESERVATION_CONTINGENT);
-			at->airborne = at->disputed = false;
+			bring_down(at);
 		}
 	}
+
 	dispute(naive, &fact, true);
 	clear_requests(naive, fact.aircraft, fact.port);
+	return REFUSAL_GRANTED;
+}
+
+/* The take-off did not happen, so its flight is an ordinary one again. */
+static void stay(struct naive *naive, struct naive_entry *self)
+{
+	struct naive_entry *half = naive_pair(naive, self);
+	struct naive_window rest = {
+		self->port, self->pad, naive->now, self->end};
+
 	if (half != NULL)
-		naive_release(naive, half);
+		bring_down(half);
+	if (self->presumed)
+		self->paired = half->paired = false;
+	self->unreported = self->presumed = false;
+	self->version++;
+
+	if (half != NULL && half->state == RESERVATION_CONTINGENT) {
+		struct id landing = half->id;
+
+		if (half->end <= naive->now)
+			naive_count_end(naive, self, RESERVATION_NO_SHOW);
+		naive_end(naive, self);
+		naive_release(naive, naive_find(naive, &landing));
+	} else if (rest.end > rest.start && !naive_is_open(naive, &rest)) {
+		naive_displace(naive, self, NULL);
+	}
+}
+
+enum refusal naive_stayed(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct fact fact;
+	enum refusal code = begin_fact(naive, context, 0, &fact);
+
+	if (code != REFUSAL_GRANTED)
+		return code;
+	struct naive_entry *self = fact.self;
+	if (self == NULL && naive->now - fact.time < 60000)
+		dispute(naive, &fact, true);
+	if (self == NULL || !self->unreported ||
+		self->state == RESERVATION_CLEARED || fact.time < self->until ||
+		fact.time > naive->now + 5000)
+		return REFUSAL_GRANTED;
+
+	if (self->state == RESERVATION_CONFIRMED) {
+		stay(naive, self);
+	} else {
+		naive_release(naive, self);
+		dispute(naive, &fact, true);
+	}
 	return REFUSAL_GRANTED;
 }
 

@@ -24,12 +24,64 @@ static bool rules_let_go_around(struct naive *naive,
 		to->start, to->end, NULL);
 }
 
+static bool is_calm(struct naive *naive, const struct naive_entry *entry)
+{
+	struct naive_entry landing = *entry;
+
+	landing.movement = 2;
+	return naive_permits(
+		naive, &landing, NAIVE_CLEAR, naive->now, naive->now + 1, NULL);
+}
+
+/* Go around to the alternate; with `if_calm`, only if its weather permits. */
+static bool go_to_alternate(
+	struct naive *naive, struct naive_entry *self, bool if_calm)
+{
+	struct naive_window to = {self->alternate.port, self->alternate.pad,
+		self->start, self->end};
+
+	if (self->end - naive->now < 60000) {
+		to.start = naive->now;
+		to.end = naive->now + EMERGENCY;
+	}
+	struct naive_entry there = naive_moved(self, &to);
+	if (!self->alternate.named || (if_calm && !is_calm(naive, &there)) ||
+		!naive_can_move(naive, self, &to, NULL) ||
+		!naive_may_move(naive, self, &to))
+		return false;
+
+	self->alternate.named = false;
+	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+	return true;
+}
+
+/* Go around to the window that the operation names. */
+static bool go_to_window(struct naive *naive,
+	const struct naive_context *context, struct naive_entry *self,
+	const struct op_go_around *op)
+{
+	struct naive_window to;
+
+	if (op->port.size == 0 || !naive_pad(naive, op->port, op->pad, &to))
+		return false;
+	to.start = (time_ms)op->start;
+	to.end = (time_ms)op->end;
+	if (to.start < naive->now || to.end <= to.start ||
+		to.end - to.start > EMERGENCY ||
+		to.end > naive->now + 2 * EMERGENCY ||
+		!naive_can_move(naive, self, &to, NULL) ||
+		!rules_let_go_around(naive, context, self, &to))
+		return false;
+
+	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+	return true;
+}
+
 enum refusal naive_go_around(
 	struct naive *naive, const struct naive_context *context)
 {
+	bool by_port = context->signer->role == ROLE_CONTROLLER;
 	struct op_go_around op;
-	time_ms day = 24 * 3600 * 1000;
-	struct naive_window to;
 
 	if (op_go_around_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
@@ -46,24 +98,21 @@ enum refusal naive_go_around(
 		!(self->airborne || (self->state == RESERVATION_CLEARED &&
 					    self->movement == 2)))
 		return REFUSAL_STATE;
+	struct naive_entry *half = naive_pair(naive, self);
+	if (by_port && half != NULL && half->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+
+	bool delayed = (by_port || self->state == RESERVATION_CONTINGENT) &&
+		       !is_calm(naive, self);
+	self = naive_fly_on(naive, self);
 	self->airborne = true;
-	bool has_pad =
-		op.port.size > 0 && naive_pad(naive, op.port, op.pad, &to);
-	to.start = (time_ms)op.start;
-	to.end = (time_ms)op.end;
-	/* A controller gets a pad of another port for minutes only. */
-	if (has_pad && context->signer->role == ROLE_CONTROLLER &&
-		to.port != self->port && to.end - to.start > EMERGENCY)
-		has_pad = false;
+	self->delayed |= delayed;
+
 	struct naive_entry before = *self;
-	bool has_moved = true;
-	if (has_pad && to.start >= naive->now && to.end > to.start &&
-		to.end - to.start <= day && to.end - naive->now <= 30 * day &&
-		naive_can_move(naive, self, &to, NULL) &&
-		rules_let_go_around(naive, context, self, &to))
-		naive_move(naive, self, &to, RESERVATION_CONFIRMED);
-	else
-		has_moved = naive_divert(naive, self, NULL);
+	bool has_moved =
+		(delayed && by_port && go_to_alternate(naive, self, true)) ||
+		go_to_window(naive, context, self, &op) ||
+		go_to_alternate(naive, self, false);
 	if (has_moved && context->signer->role == ROLE_OPERATOR)
 		naive_surcharge(naive, self, &before);
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
@@ -124,6 +173,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 		to.start++;
 	to.end = to.start + EMERGENCY;
 	self->airborne = true;
+	self->unreported = self->stranded = false;
 	self->movement = 2;
 	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
 }
@@ -146,11 +196,8 @@ enum refusal naive_declare_emergency(
 	struct naive_entry *half = naive_pair(naive, self);
 	if (!can_move(naive, self) && (half == NULL || !can_move(naive, half)))
 		return REFUSAL_GROUNDED;
-	if (half != NULL) { /* the take-off is over */
-		struct id landing = self->movement == 1 ? half->id : self->id;
-		naive_release(naive, self->movement == 1 ? self : half);
-		self = naive_find(naive, &landing);
-	}
+	self = naive_fly_on(
+		naive, half != NULL && self->movement == 1 ? half : self);
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
@@ -203,10 +250,10 @@ static void close_one(struct naive *naive, struct naive_entry *at,
 	if (at->state > RESERVATION_CLEARED ||
 		(cleared && at->until <= window->start))
 		return;
-	if (cleared && at->movement == 1) {
-		naive_set(at, RESERVATION_CONFIRMED);
-		cleared = false;
-	}
+	if (cleared && at->movement == 1)
+		naive_withdraw(naive, at);
+	if (at->unreported)
+		return;
 	at->airborne |= cleared;
 	if (naive_can_displace(naive, at, 255))
 		naive_displace(naive, at, NULL);

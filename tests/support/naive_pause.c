@@ -13,6 +13,9 @@ static time_ms usual_deadline(
 	if (entry->state == RESERVATION_HELD ||
 		entry->state == RESERVATION_CLEARED)
 		return entry->until;
+	if (entry->unreported)
+		return entry->end > entry->until + HOUR ? entry->end
+							: entry->until + HOUR;
 	if (entry->state == RESERVATION_WAITLISTED)
 		return entry->start;
 	if (entry->state == RESERVATION_OVERSTAY)
@@ -30,8 +33,7 @@ static time_ms usual_deadline(
 	return end;
 }
 
-/* Return the deadline without regard to the flight's other reservation. */
-static time_ms own_deadline(
+time_ms naive_deadline(
 	const struct naive *naive, const struct naive_entry *entry)
 {
 	time_ms usual = usual_deadline(naive, entry);
@@ -48,23 +50,6 @@ static time_ms own_deadline(
 		       : usual;
 }
 
-/* A landing place lasts until the clearance for the take-off is over. */
-time_ms naive_deadline(
-	const struct naive *naive, const struct naive_entry *entry)
-{
-	time_ms deadline = own_deadline(naive, entry);
-
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-
-		if (entry->paired && id_equal(&at->id, &entry->pair) &&
-			at->state == RESERVATION_CLEARED &&
-			at->until >= deadline)
-			deadline = at->until + 1;
-	}
-	return deadline;
-}
-
 bool naive_was_hindered(
 	const struct naive *naive, const struct naive_entry *entry)
 {
@@ -74,7 +59,8 @@ bool naive_was_hindered(
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
-		if (!entry->paired || !id_equal(&at->id, &entry->pair))
+		if (!entry->paired || !at->paired ||
+			!id_equal(&at->id, &entry->pair))
 			continue;
 		if (at->start < start)
 			start = at->start;
@@ -88,10 +74,11 @@ bool naive_was_hindered(
 enum reservation_state naive_last_state(
 	const struct naive *naive, const struct naive_entry *entry)
 {
-	bool spared = own_deadline(naive, entry) > usual_deadline(naive, entry);
+	bool spared =
+		naive_deadline(naive, entry) > usual_deadline(naive, entry);
 	if (entry->state == RESERVATION_CONTINGENT)
 		return RESERVATION_RELEASED;
-	if (entry->state != RESERVATION_CONFIRMED ||
+	if (entry->state != RESERVATION_CONFIRMED || entry->unreported ||
 		naive_was_hindered(naive, entry) ||
 		(spared && entry->end <= naive->now))
 		return RESERVATION_EXPIRED;

@@ -67,6 +67,7 @@ static void make(struct naive *naive, const struct naive_context *context,
 	entry->order = context->tx_index * 64u + context->index;
 	CHECK(naive->count < NAIVE_MAX);
 	naive->list[naive->count++] = *entry;
+	naive_adopt(naive, &naive->list[naive->count - 1]);
 }
 
 /* Displace the reservations in the way, and make the new one. If the port's
@@ -134,7 +135,8 @@ static bool is_flight(const struct naive_context *context,
 	       second->movement == 2 &&
 	       view_equal(first->aircraft, second->aircraft) &&
 	       first->tier == second->tier &&
-	       second->start >= first->start + 60000;
+	       second->start >= first->start + 60000 &&
+	       second->start <= first->end + 24 * 3600 * 1000;
 }
 
 /* Read the pads, the aircraft and the hold time. */
@@ -214,6 +216,14 @@ enum refusal naive_reserve(
 
 /* ---- the operations amend, cancel, reservation and confirm ---- */
 
+/* True if the landing of an aircraft in the air would move too far ahead. */
+static bool is_too_far(
+	const struct naive *naive, const struct naive_entry *entry, time_ms end)
+{
+	return entry->airborne && end > entry->end &&
+	       end > naive->now + 3600 * 1000;
+}
+
 enum refusal naive_amend(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -232,7 +242,7 @@ enum refusal naive_amend(
 	struct naive_entry *half = naive_pair(naive, self);
 	if ((self->state != RESERVATION_HELD &&
 		    self->state != RESERVATION_CONFIRMED) ||
-		(half != NULL && half->state == RESERVATION_CLEARED))
+		self->unreported || (half != NULL && half->unreported))
 		return REFUSAL_STATE;
 	if (!naive_pad(
 		    naive, naive->genesis->ports[self->port].name, op.pad, &to))
@@ -242,6 +252,8 @@ enum refusal naive_amend(
 	enum refusal code = naive_window_check(naive, &to);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (is_too_far(naive, self, to.end))
+		return REFUSAL_AIRBORNE;
 	struct naive_entry amended = naive_moved(self, &to);
 	naive->wanted = to;
 	naive_request(naive, &amended, NAIVE_RESERVE);
@@ -250,11 +262,12 @@ enum refusal naive_amend(
 	if (!naive_may_last(naive, self, to.end - to.start))
 		return REFUSAL_QUOTA;
 	if (naive_busy(naive, self->aircraft, &self->owner, &to, self,
-		    self->paired ? &self->pair : NULL))
+		    naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
-	if (half != NULL &&
-		(self->movement == 1 ? half->start - to.start
-				     : to.start - half->start) < 60000)
+	const struct naive_entry *up = self->movement == 1 ? &amended : half;
+	const struct naive_entry *down = self->movement == 1 ? half : &amended;
+	if (half != NULL && (down->start - up->start < 60000 ||
+				    down->start - up->end > 24 * 3600 * 1000))
 		return REFUSAL_PAIR_TIME;
 	if (!naive_same_group(naive, self->port, self->pad, to.pad) &&
 		naive_group_full(naive, &to))
@@ -288,6 +301,8 @@ enum refusal naive_extend(
 		return REFUSAL_BAD_WINDOW;
 	if (more.end > naive->now + 30 * day)
 		return REFUSAL_HORIZON;
+	if (is_too_far(naive, self, more.end))
+		return REFUSAL_AIRBORNE;
 	if (!naive_is_open(naive, &more))
 		return REFUSAL_PAD_CLOSED;
 	struct naive_entry longer = *self;
@@ -299,7 +314,7 @@ enum refusal naive_extend(
 	if (!naive_may_last(naive, self, more.end - self->start))
 		return REFUSAL_QUOTA;
 	if (naive_busy(naive, self->aircraft, &self->owner, &more, self,
-		    self->paired ? &self->pair : NULL))
+		    naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
 	naive->verdict.has_no_slots = true;
 	if (!naive_permits(naive, &longer, NAIVE_EXTEND, more.start, more.end,
@@ -341,8 +356,12 @@ enum refusal naive_cancel(
 	if (self->airborne)
 		return REFUSAL_AIRBORNE;
 	struct naive_entry *half = naive_pair(naive, self);
+	if (half != NULL && half->airborne)
+		return REFUSAL_AIRBORNE;
 	if (half != NULL && !can_cancel(half))
 		return REFUSAL_STATE;
+	if (context->signer->role == ROLE_AUTHORITY)
+		naive_strand(naive, self);
 	naive_end_flight(naive, self);
 	return REFUSAL_GRANTED;
 }
@@ -409,5 +428,6 @@ enum refusal naive_confirm(
 	naive_set(self, RESERVATION_CONFIRMED);
 	if (half != NULL)
 		naive_set(half, RESERVATION_CONFIRMED);
+	naive_adopt(naive, self);
 	return REFUSAL_GRANTED;
 }

@@ -45,7 +45,12 @@ struct naive_entry *naive_find(struct naive *naive, const struct id *id)
 struct naive_entry *naive_pair(
 	struct naive *naive, const struct naive_entry *entry)
 {
-	return entry->paired ? naive_find(naive, &entry->pair) : NULL;
+	struct naive_entry *half =
+		entry->paired ? naive_find(naive, &entry->pair) : NULL;
+
+	return half != NULL && half->paired && id_equal(&half->pair, &entry->id)
+		       ? half
+		       : NULL;
 }
 
 struct naive_entry naive_moved(
@@ -74,10 +79,9 @@ bool naive_is_on_pad(const struct naive_entry *entry)
 	       (entry->state == RESERVATION_CONTINGENT && entry->on_pad);
 }
 
-bool naive_is_doubtful(
-	const struct naive *naive, const struct naive_entry *entry)
+bool naive_is_doubtful(struct naive *naive, const struct naive_entry *entry)
 {
-	return entry->airborne &&
+	return entry->airborne && naive_pair(naive, entry) == NULL &&
 	       (entry->disputed || naive->now >= entry->end + 3600 * 1000);
 }
 
@@ -315,7 +319,7 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 	       (stays || !naive_group_full(naive, to)) &&
 	       naive_conflict(naive, to, entry) == NULL &&
 	       !naive_busy(naive, entry->aircraft, &entry->owner, to, entry,
-		       entry->paired ? &entry->pair : NULL);
+		       naive_may_overlap(naive, entry));
 }
 
 bool naive_divert(struct naive *naive, struct naive_entry *entry,
@@ -339,7 +343,7 @@ static bool is_on_ground(const struct naive_entry *entry)
 {
 	return (entry->state == RESERVATION_HELD ||
 		       entry->state == RESERVATION_CONFIRMED) &&
-	       !entry->airborne;
+	       !entry->airborne && !entry->unreported;
 }
 
 bool naive_can_displace(
@@ -370,6 +374,8 @@ bool naive_can_displace_all(
 void naive_displace(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *taken)
 {
-	if (!naive_divert(naive, entry, taken))
-		naive_end_flight(naive, entry);
+	if (naive_divert(naive, entry, taken))
+		return;
+	naive_strand(naive, entry);
+	naive_end_flight(naive, entry);
 }

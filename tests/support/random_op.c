@@ -14,6 +14,7 @@ enum { MINUTE_MS = 60 * 1000, NUMBERS = 32, TEXTS = 9 };
 struct sample {
 	const struct op_source *source;
 	struct record_reservation about;
+	struct id partner; /* another reservation, which `join` names */
 	struct record_port port;
 	struct {
 		const char *name;
@@ -60,7 +61,8 @@ static void choose_numbers(struct sample *s)
 	add_number(s, "from", draw(s, 2) * start);
 	add_number(s, "until",
 		about->end > now && until > about->end ? about->end : until);
-	add_number(s, "time", now - (until - now)); /* a late report */
+	/* Half of the reports are late. */
+	add_number(s, "time", now - draw(s, 2) * (until - now));
 	add_number(s, "now", now - draw(s, 3) * 60 * MINUTE_MS);
 	add_number(s, "measured", now - draw(s, 52) * 100);
 	add_number(s, "movement", movement);
@@ -143,6 +145,26 @@ static struct view text_of(
 	return view_text(member->min > 0 ? "new" : "");
 }
 
+/* Choose another reservation for the same aircraft, if there is one. */
+static void choose_partner(struct sample *s)
+{
+	const struct state *state = s->source->state;
+	struct record_reservation one;
+	uint64_t count = 0;
+
+	s->partner = s->about.id;
+	for (size_t port = 0; port < state_port_count(state); port++) {
+		uint64_t cursor = 0;
+
+		while (state_timetable_next(state, port, 0, &cursor, &one)) {
+			if (view_equal(one.aircraft, s->about.aircraft) &&
+				!id_equal(&one.id, &s->about.id) &&
+				draw(s, ++count) == 0)
+				s->partner = one.id;
+		}
+	}
+}
+
 /* Return an id of a reservation, a key, or as little as possible. `node`: room
  * for a key. */
 static struct view bytes_of(const struct sample *s,
@@ -158,6 +180,8 @@ static struct view bytes_of(const struct sample *s,
 	if (member->min == KEY_SIZE ||
 		(strcmp(member->name, "party") == 0 && draw(s, 4) != 0))
 		return view_of(&keys[draw(s, s->source->key_count)], KEY_SIZE);
+	if (strcmp(member->name, "second") == 0)
+		return view_of(&s->partner, ID_SIZE);
 	if (member->max == ID_SIZE && (member->min > 0 || draw(s, 20) != 0))
 		return view_of(&s->about.id, ID_SIZE);
 	return view_of(&s->about.id, member->min); /* 0 bytes, or any */
@@ -223,6 +247,9 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 	}
 	if (about.asked != 0)
 		return OP_CLEAR;
+	if ((about.flags & RECORD_UNREPORTED) != 0 &&
+		about.state != RESERVATION_CLEARED)
+		return OP_STAYED;
 	if (about.state == RESERVATION_CLEARED && about.movement == 2)
 		return OP_LANDED;
 	return next[about.state];
@@ -247,6 +274,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 	if (size > 0)
 		return size;
 	state_port_at(source->state, port, &s.port);
+	if (kind == OP_JOIN)
+		choose_partner(&s);
 	choose_numbers(&s);
 	choose_texts(&s);
 	write_rule(&s, rule);

@@ -122,6 +122,41 @@ TEST(not_yours)
 	assert_int_equal(register_port("new", &keys_of(ALICE)->key), tower);
 }
 
+TEST(flights)
+{
+	struct flight_plan flight = take_off();
+	const struct id *flies = &flight.arrival;
+	time_ms at = f->now + 2 * HOUR;
+	struct op_reserve op = reserve_op("east", "a", at, at + MINUTE);
+
+	assert_int_equal(
+		amend(ALICE, flies, 1, "b", at, at + MINUTE), REFUSAL_AIRBORNE);
+	assert_int_equal(extend(ALICE, flies, at), REFUSAL_AIRBORNE);
+	assert_int_equal(stayed_at(at, TOWER, "east", "z", NULL, "X1"),
+		REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(stayed_at(at, WEST_TOWER, "east", "a", NULL, "X1"),
+		REFUSAL_NOT_CONTROLLER);
+
+	op.aircraft = view_text("X2");
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	struct id id = granted_id();
+	assert_int_equal(
+		reserve(ALICE, "west", "b", at + HOUR, at + 2 * HOUR), 0);
+	struct id other = granted_id();
+	assert_int_equal(
+		join(ALICE, &id, &nothing), REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(join(BOB, &id, &other), REFUSAL_NOT_OWNER);
+	assert_int_equal(join(ALICE, &id, flies), REFUSAL_STATE);
+	assert_int_equal(join(ALICE, &id, &other), REFUSAL_AIRCRAFT);
+	assert_int_equal(join(ALICE, &id, &id), REFUSAL_PAIR_TIME);
+
+	assert_int_equal(
+		terminate(AUTHORITY, &nothing), REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(terminate(AUTHORITY, &id), REFUSAL_STATE);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
+	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_PARTY_DOWN);
+}
+
 TEST(windows)
 {
 	time_ms at = f->now + HOUR, month = 30 * 24 * HOUR;

@@ -65,7 +65,7 @@ TEST(what_a_disputed_flight_can_do)
 	const struct id *id = &flight.arrival;
 
 	assert_int_equal(
-		go_around(ALICE, id, "west", "b", f->now, f->now + 20 * MINUTE),
+		go_around(ALICE, id, "west", "b", f->now, f->now + 15 * MINUTE),
 		0);
 	assert_int_equal(record_at(id).state, RESERVATION_CONFIRMED);
 	assert_int_equal(emergency(ALICE, id, NULL, NULL), 0);

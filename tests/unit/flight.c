@@ -404,7 +404,7 @@ TEST(a_landing_place_outlasts_an_outage)
 		departed_at(at, TOWER, "east", "a", &flight.departure, "X1"),
 		0);
 	assert_int_equal(fact_detail().incursion, 0);
-	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONFIRMED);
+	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
 }
 
 TEST(a_take_off_is_reported_late)

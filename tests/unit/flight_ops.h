@@ -140,6 +140,47 @@ UNUSED static uint64_t landed(enum who who, const char *port, const char *pad,
 	return landed_at(f->now, who, port, pad, id, aircraft);
 }
 
+/* Report that an aircraft was measured on the pad at `time`. */
+UNUSED static uint64_t stayed_at(time_ms time, enum who who, const char *port,
+	const char *pad, const struct id *id, const char *aircraft)
+{
+	struct op_stayed op = {
+		.port = view_text(port),
+		.pad = view_text(pad),
+		.reservation = view_of(id, id == NULL ? 0 : ID_SIZE),
+		.aircraft = view_text(aircraft),
+		.time = (uint64_t)time,
+	};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_stayed, &op);
+	return submit_op();
+}
+
+/* Report that the aircraft of a flight is still on its pad. */
+UNUSED static void stay(const struct flight_plan *flight)
+{
+	assert_int_equal(
+		stayed_at(f->now, TOWER, "east", "a", &flight->departure, "X1"),
+		0);
+}
+
+UNUSED static uint64_t join(
+	enum who who, const struct id *first, const struct id *second)
+{
+	struct op_join op = {*first, *second};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_join, &op);
+	return submit_op();
+}
+
+UNUSED static uint64_t terminate(enum who who, const struct id *id)
+{
+	struct op_terminate op = {*id, view_text("lost")};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_terminate, &op);
+	return submit_op();
+}
+
 UNUSED static uint64_t vacated(enum who who, const char *port, const char *pad)
 {
 	struct op_vacated op = {

@@ -131,9 +131,14 @@ TEST(a_landing_outlasts_a_clearance)
 	assert_int_equal(state_of(&arrival), RESERVATION_CONFIRMED);
 	assert_int_equal(state_deadline(f->memory.state), (time_ms)clear.until);
 	assert_sound();
-	/* The aircraft did not take off, so both reservations end with the
-	 * clearance. */
+
+	/* The aircraft did not take off, so both reservations end with that
+	 * report. */
 	next_block(MINUTE);
+	assert_int_equal(state_live_count(f->memory.state), 2);
+	assert_int_equal(
+		stayed_at(f->now, TOWER, "east", "a", &departure, "X1"), 0);
+	next_block(1);
 	assert_int_equal(state_live_count(f->memory.state), 0);
 }
 

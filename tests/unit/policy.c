@@ -336,13 +336,14 @@ TEST(no_rule_keeps_an_aircraft_in_the_air)
 	const struct id *id = &flight.arrival;
 	leave(&flight);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
-	assert_int_equal(go_around(WEST_TOWER, id, "west", "b", f->now + HOUR,
-				 f->now + 2 * HOUR),
+	assert_int_equal(go_around(WEST_TOWER, id, "west", "b",
+				 f->now + 15 * MINUTE, f->now + 30 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	for (time_ms length = 0; length <= 1; length++) {
-		assert_int_equal(go_around(ALICE, id, "west", "b", f->now,
-					 f->now + 15 * MINUTE + length),
+		assert_int_equal(
+			go_around(ALICE, id, "west", "b", f->now + length,
+				f->now + 15 * MINUTE + length),
 			0);
 		assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
 	}
@@ -363,10 +364,10 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 		set_price(WEST_TOWER, "west", "base", "300 + 20 * length"), 0);
 	assert_int_equal(set_price(TOWER, "east", "base", "9000"), 0);
 	assert_int_equal(
-		go_around(ALICE, id, "west", "b", soon, soon + HOUR), 0);
-	assert_int_equal(price(), 20 * 55);
-	assert_int_equal(
-		go_around(WEST_TOWER, id, "west", "b", soon, soon + 2 * HOUR),
+		go_around(ALICE, id, "west", "b", soon, soon + 15 * MINUTE), 0);
+	assert_int_equal(price(), 20 * 10);
+	assert_int_equal(go_around(WEST_TOWER, id, "west", "b", soon,
+				 soon + 10 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	assert_int_equal(
@@ -375,7 +376,7 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 	assert_int_equal(set_rule(AUTHORITY, "east", "shut", "tier == 0"), 0);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
 	assert_int_equal(
-		go_around(TOWER, id, "east", "c", soon, soon + HOUR), 0);
+		go_around(TOWER, id, "east", "c", soon, soon + 15 * MINUTE), 0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", soon, soon + MINUTE), 0);

@@ -90,15 +90,15 @@ TEST(longer_window)
 TEST(go_around_and_emergency)
 {
 	struct flight_plan flight = take_off();
-	time_ms at = f->now + HOUR;
+	time_ms at = f->now + MINUTE;
 
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 0, 1), 0);
 	assert_int_equal(used(ALICE), 1);
 	assert_int_equal(go_around(ALICE, &flight.arrival, "east", "c", at,
-				 at + 3 * HOUR),
+				 at + 15 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
-	assert_int_equal(used(ALICE), 3);
+	assert_int_equal(used(ALICE), 1);
 	assert_int_equal(emergency(ALICE, &flight.arrival, "west", "b"), 0);
 	assert_int_equal(used(ALICE), 1);
 	assert_int_equal(

@@ -272,14 +272,16 @@ TEST(closed_in_flight)
 	assert_int_equal(record.state, RESERVATION_CONFIRMED);
 	assert_int_equal(record.flags, RECORD_AIRBORNE);
 
-	/* The clearance of a departure is revoked, and the flight ends. */
+	/* The clearance of a departure is revoked. The flight ends when the
+	 * aircraft is found on the pad. */
 	ledger_restart(&state_limits_small);
 	flight = plan_flight(HOUR);
 	next_block(HOUR);
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(clear(TOWER, &flight.departure, 1), 0);
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
-	assert_int_equal(closure_detail().ended, 2);
+	assert_int_equal(closure_detail().ended, 0);
+	stay(&flight);
 	assert_int_equal(state_live_count(f->memory.state), 0);
 
 	/* Also in a block that has used up its effort. */
@@ -287,7 +289,7 @@ TEST(closed_in_flight)
 	flight = begin_flight();
 	f->memory.state->effort = UINT32_MAX;
 	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
-	assert_int_equal(closure_detail().ended, 2);
+	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
 
 	/* The landing's pad is closed when the departure is cleared already.
 	 * The aircraft may be on its way, so it keeps a slot. */
@@ -319,7 +321,8 @@ TEST(go_around)
 		go_around(BOB, id, NULL, NULL, 0, 0), REFUSAL_NOT_OWNER);
 	assert_int_equal(
 		go_around(TOWER, id, NULL, NULL, 0, 0), REFUSAL_NOT_CONTROLLER);
-	assert_int_equal(reserve(BOB, "east", "c", f->now, f->now + HOUR), 0);
+	assert_int_equal(
+		reserve(BOB, "east", "c", f->now, f->now + 5 * MINUTE), 0);
 	/* The requested pad is not free, so the aircraft keeps its old slot, in
 	 * the state `contingent`. */
 	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", f->now + MINUTE,
@@ -327,12 +330,13 @@ TEST(go_around)
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
 	/* A controller gets a pad of another port for minutes only. */
-	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", f->now + HOUR,
-				 f->now + HOUR + 15 * MINUTE + 1),
+	time_ms at = f->now + 10 * MINUTE;
+	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", at,
+				 at + 15 * MINUTE + 1),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
-	assert_int_equal(go_around(WEST_TOWER, id, "east", "c", f->now + HOUR,
-				 f->now + HOUR + 15 * MINUTE),
+	assert_int_equal(
+		go_around(WEST_TOWER, id, "east", "c", at, at + 15 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	struct record_reservation record;

@@ -110,10 +110,14 @@ const char *perch_state_name(unsigned state);
 
 /* Flags of a reservation, in perch_reservation.flags. */
 enum {
-	PERCH_AIRBORNE = 1, /* an arrival whose aircraft has taken off */
-	PERCH_ON_PAD = 2,   /* a contingent one whose aircraft is on the pad */
-	PERCH_DISPUTED = 4, /* airborne, but another port reports a landing */
-	PERCH_SPARED = 64,  /* a pad was unusable: kept to the window's end */
+	PERCH_AIRBORNE = 1,  /* an arrival whose aircraft may be in the air */
+	PERCH_ON_PAD = 2,    /* a contingent one whose aircraft is on the pad */
+	PERCH_DISPUTED = 4,  /* airborne, but a port reports it on the ground */
+	PERCH_PRESUMED = 8,  /* a take-off, paired only while unreported */
+	PERCH_DELAYED = 16,  /* the weather refuses this landing no more */
+	PERCH_STRANDED = 32, /* a take-off whose landing was taken away */
+	PERCH_UNREPORTED = 64, /* cleared: `departed` or `stayed` is due */
+	PERCH_SPARED = 128, /* a pad was unusable: kept to the window's end */
 };
 
 struct perch_pad;

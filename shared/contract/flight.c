@@ -1,0 +1,211 @@
+/* contract/flight.c -- links a take-off with its landing. */
+#include "contract/flight.h"
+
+#include <string.h>
+
+bool flight_times_fit(const struct window *departure, time_ms lands)
+{
+	return lands >= departure->start + PAIR_FLIGHT_MS_MIN &&
+	       lands <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+/* True if `a` starts first. Ids decide a tie, because the order of an
+ * aircraft's list differs on a node that started from a snapshot. */
+static bool is_before(const struct reservation *a, const struct reservation *b)
+{
+	return a->start != b->start ? a->start < b->start
+				    : memcmp(&a->id, &b->id, ID_SIZE) < 0;
+}
+
+/* Return the operator's reservation for the same aircraft that is next after
+ * this one, or next before it. Irregular ones and those that were used do not
+ * count. */
+static uint32_t neighbour(
+	const struct state *state, const struct reservation *self, bool after)
+{
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t best = TABLE_NONE;
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one == self || one->party != self->party ||
+			one->state > RESERVATION_CLEARED ||
+			is_before(self, one) != after)
+			continue;
+		if (best == TABLE_NONE ||
+			is_before(one, reservation_at(state, best)) == after)
+			best = at;
+	}
+	return best;
+}
+
+/* True if two neighbours that nobody has joined can be a flight. */
+static bool look_like_flight(
+	const struct reservation *departure, const struct reservation *landing)
+{
+	return departure->movement != MOVEMENT_ARRIVAL &&
+	       landing->movement != MOVEMENT_DEPARTURE && !landing->paired &&
+	       (landing->flags & FLAG_AIRBORNE) == 0 &&
+	       landing->start <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+uint32_t flight_landing(const struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+	uint32_t half = reservation_half(state, self);
+
+	if (half != TABLE_NONE)
+		return half;
+
+	uint32_t next = neighbour(state, self, true);
+	return next != TABLE_NONE && look_like_flight(
+					     self, reservation_at(state, next))
+		       ? next
+		       : TABLE_NONE;
+}
+
+const struct id *flight_may_overlap(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t index = self->paired ? reservation_find(state, &self->pair)
+				      : TABLE_NONE;
+
+	if (index == TABLE_NONE)
+		return NULL;
+
+	const struct reservation *other = reservation_at(state, index);
+	bool is_joined = reservation_half(state, self) == index &&
+			 ((self->flags | other->flags) & FLAG_PRESUMED) == 0;
+	return is_joined || other->state == RESERVATION_CONTINGENT ? &self->pair
+								   : NULL;
+}
+
+static void name_half(struct state *state, uint32_t index, uint32_t half)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	self->paired = true;
+	self->pair = reservation_at(state, half)->id;
+	mark_reservation(state, self);
+}
+
+void flight_pair(struct state *state, uint32_t departure, uint32_t landing)
+{
+	name_half(state, departure, landing);
+	name_half(state, landing, departure);
+}
+
+void flight_begin(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause)
+{
+	struct reservation *self = reservation_begin_edit(state, landing);
+	enum reservation_state from = self->state;
+
+	self->flags |= FLAG_AIRBORNE;
+	if (self->asked <= since)
+		self->asked = 0;
+	if (from == RESERVATION_HELD) { /* the hold could expire in flight */
+		self->state = RESERVATION_CONTINGENT;
+		self->until = 0;
+	}
+	reservation_end_edit(
+		state, landing, from, from == self->state ? NULL : cause);
+}
+
+void flight_protect(
+	struct state *state, uint32_t departure, const struct cause *cause)
+{
+	struct reservation *self = reservation_at(state, departure);
+	uint32_t landing = flight_landing(state, departure);
+
+	if (landing == TABLE_NONE)
+		return;
+
+	if (!self->paired) {
+		flight_pair(state, departure, landing);
+		self->flags |= FLAG_PRESUMED;
+	}
+	flight_begin(state, landing, INT64_MAX, cause);
+}
+
+void flight_adopt(
+	struct state *state, uint32_t landing, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, landing);
+
+	if (self->state != RESERVATION_CONFIRMED || self->paired)
+		return;
+	uint32_t before = neighbour(state, self, false);
+	if (before == TABLE_NONE)
+		return;
+
+	const struct reservation *departure = reservation_at(state, before);
+	if ((departure->flags & FLAG_UNREPORTED) != 0 && !departure->paired)
+		flight_protect(state, before, cause);
+}
+
+void flight_leave_departure(
+	struct state *state, uint32_t landing, const struct cause *cause)
+{
+	uint32_t index =
+		reservation_half(state, reservation_at(state, landing));
+
+	if (index == TABLE_NONE)
+		return;
+
+	struct reservation *self = reservation_begin_edit(state, index);
+	enum reservation_state from = self->state;
+	self->state = RESERVATION_CONTINGENT;
+	self->paired = false;
+	self->flags &= (uint8_t)~FLAG_PRESUMED;
+	self->asked = 0;
+	reservation_end_edit(state, index, from, cause);
+
+	if ((self->flags & FLAG_UNREPORTED) == 0)
+		reservation_end(state, index, RESERVATION_RELEASED, cause);
+	else if (contingent_blocks(state, self))
+		contingent_end_window(state, index, NULL);
+}
+
+void flight_strand(struct state *state, uint32_t landing)
+{
+	const struct reservation *lost = reservation_at(state, landing);
+
+	if (lost->paired || lost->movement != MOVEMENT_ARRIVAL ||
+		lost->state == RESERVATION_WAITLISTED)
+		return;
+	uint32_t index = neighbour(state, lost, false);
+	if (index == TABLE_NONE)
+		return;
+	struct reservation *self = reservation_at(state, index);
+	if (self->paired || !look_like_flight(self, lost))
+		return;
+
+	table_touch(&state->reservations, index);
+	self->flags |= FLAG_STRANDED;
+	mark_reservation(state, self);
+}
+
+void flight_withdraw_clearance(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	struct reservation *self = reservation_begin_edit(state, index);
+
+	self->state = RESERVATION_CONFIRMED;
+	self->until = self->movement == MOVEMENT_DEPARTURE ? state->time : 0;
+	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
+}
+
+struct application flight_weather(const struct state *state, uint32_t index,
+	const struct window *window, uint64_t movement, time_ms until)
+{
+	struct application application = application_of(state, index, window);
+
+	application.part = (struct period){state->time, until};
+	application.movement = (uint8_t)movement;
+	application.needed = FIELDS_WEATHER;
+	return application;
+}

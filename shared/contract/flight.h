@@ -1,0 +1,55 @@
+/* contract/flight.h -- links a take-off with its landing.
+ *
+ * For shared/contract only. An aircraft flies whether or not a report has
+ * arrived. So its landing has FLAG_AIRBORNE from the take-off's clearance on,
+ * and the take-off has FLAG_UNREPORTED until its port reports `departed` or
+ * `stayed`. Nothing displaces a reservation with either flag.
+ */
+#ifndef PERCH_CONTRACT_FLIGHT_H
+#define PERCH_CONTRACT_FLIGHT_H
+
+#include "contract/window.h"
+
+/* True if a landing that starts at `lands` can follow this take-off. */
+bool flight_times_fit(const struct window *departure, time_ms lands);
+/* Return the landing of a take-off: its other half, or else the operator's next
+ * reservation for the aircraft, if that can be one. TABLE_NONE: it has none. */
+uint32_t flight_landing(const struct state *state, uint32_t departure);
+/* Return the id of the reservation whose window this one may overlap, though it
+ * has the same aircraft, or NULL. A presumed pair can become two again, so its
+ * halves must not overlap. */
+const struct id *flight_may_overlap(
+	const struct state *state, const struct reservation *self);
+/* Make two reservations the halves of a flight. */
+void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
+/* Protect the landing of an unreported take-off, if it has one. They are paired
+ * until the report, unless they are a pair already. */
+void flight_protect(
+	struct state *state, uint32_t departure, const struct cause *cause);
+/* The same for a reservation that was just made or confirmed, if it is the
+ * landing that an unreported take-off lacks. */
+void flight_adopt(
+	struct state *state, uint32_t landing, const struct cause *cause);
+/* Mark a landing as that of an aircraft that may be in the air. A request to
+ * land that was made before `since` is void. */
+void flight_begin(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause);
+/* The operator says that the aircraft flies, or it has arrived: its landing no
+ * longer depends on the take-off. If that is unreported, it gives up its pad
+ * and waits for the report. Otherwise it ends. */
+void flight_leave_departure(
+	struct state *state, uint32_t landing, const struct cause *cause);
+/* Call this before a landing that is no half of a flight is taken away. The
+ * take-off before it then needs another landing. */
+void flight_strand(struct state *state, uint32_t landing);
+/* End a clearance now. An aircraft may have used it already, so a take-off
+ * stays unreported. */
+void flight_withdraw_clearance(
+	struct state *state, uint32_t index, const struct cause *cause);
+
+/* Return the application that lets the weather rules of a window's port decide
+ * about a movement from now to `until`. */
+struct application flight_weather(const struct state *state, uint32_t index,
+	const struct window *window, uint64_t movement, time_ms until);
+
+#endif

@@ -1,0 +1,209 @@
+/* tests/support/naive_flight.c -- the naive contract (naive.h): links a
+ * take-off with its landing, and has the operations join and terminate.
+ */
+#include <string.h>
+
+#include "gen/table.h"
+#include "support/naive.h"
+
+enum { DAY = 24 * 3600 * 1000 };
+
+/* True if `at` is a planned use of the same aircraft by the same operator. */
+static bool is_planned_with(
+	const struct naive_entry *self, const struct naive_entry *at)
+{
+	return at != self && self->aircraft[0] != '\0' &&
+	       strcmp(at->aircraft, self->aircraft) == 0 &&
+	       key_equal(&at->owner, &self->owner) &&
+	       (at->state == RESERVATION_HELD ||
+		       at->state == RESERVATION_CONFIRMED ||
+		       at->state == RESERVATION_CLEARED);
+}
+
+static bool is_earlier(const struct naive_entry *a, const struct naive_entry *b)
+{
+	return a->start < b->start ||
+	       (a->start == b->start && memcmp(&a->id, &b->id, ID_SIZE) < 0);
+}
+
+/* True if `b` can be the landing of `a`, and is the aircraft's next plan. */
+static bool leads_to(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(a, at) && is_earlier(a, at) &&
+			is_earlier(at, b))
+			return false;
+	}
+	return is_earlier(a, b) && a->movement != 2 && b->movement != 1 &&
+	       !b->paired && !b->airborne && b->start - a->end <= DAY;
+}
+
+struct naive_entry *naive_landing(
+	struct naive *naive, const struct naive_entry *departure)
+{
+	if (naive_pair(naive, departure) != NULL)
+		return naive_pair(naive, departure);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(departure, at) &&
+			leads_to(naive, departure, at))
+			return at;
+	}
+	return NULL;
+}
+
+const struct id *naive_may_overlap(
+	struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *other = naive_find(naive, &entry->pair);
+
+	if (!entry->paired || other == NULL)
+		return NULL;
+	if (other->state == RESERVATION_CONTINGENT)
+		return &entry->pair;
+	return naive_pair(naive, entry) != NULL && !entry->presumed &&
+			       !other->presumed
+		       ? &entry->pair
+		       : NULL;
+}
+
+void naive_strand(struct naive *naive, const struct naive_entry *landing)
+{
+	if (landing->movement != 2 || landing->state == RESERVATION_WAITLISTED)
+		return;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(landing, at) && !at->paired &&
+			leads_to(naive, at, landing))
+			at->stranded = true;
+	}
+}
+
+void naive_adopt(struct naive *naive, struct naive_entry *landing)
+{
+	if (landing->state != RESERVATION_CONFIRMED)
+		return;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(landing, at) && at->unreported &&
+			!at->paired && leads_to(naive, at, landing)) {
+			naive_link(at, landing);
+			at->presumed = landing->airborne = true;
+			landing->asked = 0;
+		}
+	}
+}
+
+void naive_link(struct naive_entry *a, struct naive_entry *b)
+{
+	a->paired = b->paired = true;
+	a->pair = b->id;
+	b->pair = a->id;
+}
+
+struct naive_entry *naive_fly_on(
+	struct naive *naive, struct naive_entry *landing)
+{
+	struct naive_entry *departure = naive_pair(naive, landing);
+	struct id id = landing->id;
+
+	if (departure == NULL)
+		return landing;
+
+	departure->state = RESERVATION_CONTINGENT;
+	departure->version++;
+	departure->paired = departure->presumed = false;
+	departure->asked = 0;
+	if (departure->unreported)
+		naive_stop_blocking(naive, departure);
+	else
+		naive_release(naive, departure);
+	return naive_find(naive, &id);
+}
+
+void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
+{
+	naive_set(entry, RESERVATION_CONFIRMED);
+	if (entry->movement == 1)
+		entry->until = naive->now;
+}
+
+enum refusal naive_join(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_join op;
+
+	if (op_join_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *both[2] = {
+		naive_find(naive, &op.first), naive_find(naive, &op.second)};
+	if (both[0] == NULL || both[1] == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	for (size_t i = 0; i < 2; i++) {
+		if (!key_equal(&both[i]->owner, &context->tx->wallet))
+			return REFUSAL_NOT_OWNER;
+		if (both[i]->state != RESERVATION_CONFIRMED ||
+			both[i]->paired || both[i]->airborne ||
+			both[i]->unreported)
+			return REFUSAL_STATE;
+	}
+
+	bool swapped = both[1]->start < both[0]->start;
+	struct naive_entry *up = both[swapped], *down = both[!swapped];
+	if (up->aircraft[0] == '\0' ||
+		strcmp(up->aircraft, down->aircraft) != 0)
+		return REFUSAL_AIRCRAFT;
+	if (up->movement == 2 || down->movement == 1 ||
+		up->tier != down->tier || down->start - up->start < 60000 ||
+		down->start - up->end > DAY)
+		return REFUSAL_PAIR_TIME;
+
+	naive_link(up, down);
+	up->movement = 1;
+	down->movement = 2;
+	up->stranded = down->stranded = false;
+	up->version++;
+	down->version++;
+	return REFUSAL_GRANTED;
+}
+
+static void terminate_one(struct naive *naive, struct naive_entry *entry)
+{
+	if (naive_is_on_pad(entry))
+		naive->pads[entry->port][entry->pad].blocked = 1;
+	if (naive_is_on_pad(entry) || entry->state == RESERVATION_CONTINGENT)
+		naive_release(naive, entry);
+	else
+		naive_end(naive, entry);
+}
+
+enum refusal naive_terminate(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_terminate op;
+
+	if (op_terminate_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (naive_party(naive, &self->owner)->up && !self->airborne &&
+		!self->unreported)
+		return REFUSAL_STATE;
+
+	struct naive_entry ended = *self;
+	naive_strand(naive, self);
+	terminate_one(naive, self);
+	if (naive_pair(naive, &ended) != NULL)
+		terminate_one(naive, naive_pair(naive, &ended));
+	return REFUSAL_GRANTED;
+}
