@@ -122,6 +122,12 @@ class Rule:
         self.roles, self.refusals = [], []  # of an operation
         self.suspended, self.since = False, 1
 
+    @property
+    def reports_aircraft(self):
+        """True for an operation of a controller. The ledger converts the id of
+        an aircraft in it, because a report must not be refused for that."""
+        return self.roles == ["controller"]
+
     def member(self, name):
         return next(m for m in self.members if m.name == name)
 

@@ -405,6 +405,8 @@ OPERATIONS_H = """/* gen/operations.h -- made from schemas/ by gen.py: a functio
 OPERATIONS_C = """/* gen/operations.c -- made from schemas/ by gen.py: the table of operations. */
 #include "gen/operations.h"
 
+#include "wire/aircraft_id.h"
+
 static const struct op_kind kinds[] = {
 %s
 };
@@ -422,6 +424,7 @@ enum refusal op_apply(struct op_context *context, const struct op *op)
 	union {
 %s
 	} in;
+	struct aircraft_id rooms[%d], *room = rooms;
 
 	switch (op->kind) {
 %s
@@ -438,14 +441,31 @@ OPERATION_KIND = """	[%(op)d] = {
 	},"""
 
 OPERATION_CASE = """	case %(op)d:
-		return %(name)s_decode(&in.%(name)s, op->body) == ERR_OK
-			? %(name)s_apply(context, &in.%(name)s)
-			: REFUSAL_MALFORMED;"""
+		if (%(name)s_decode(&in.%(name)s, op->body) != ERR_OK)
+			return REFUSAL_MALFORMED;%(ids)s
+		return %(name)s_apply(context, &in.%(name)s);"""
+
+CHECK_ID = """
+		if (!aircraft_id_is_canonical(%(id)s))
+			return REFUSAL_AIRCRAFT_ID;"""
+
+CONVERT_ID = """
+		%(id)s = aircraft_id_or_text(room++, %(id)s);"""
+
+
+def c_aircraft_ids(rule):
+    """Return the code that lets an operation see each aircraft's id in one form
+    only."""
+    ids = ["in.%s.%s" % (rule.name, m.name) for m in rule.members
+           if m.type_name == "aircraft"]
+    return "".join((CONVERT_ID if rule.reports_aircraft else CHECK_ID) % {
+        "id": each} for each in ids)
 
 
 def c_operations(rules):
     ops = [dict(vars(r), short=r.name.removeprefix("op_"), mask=" | ".join(
         "1u << ROLE_" + role.upper() for role in r.roles),
+        ids=c_aircraft_ids(r),
         down="true" if r.suspended else "false") for r in rules if r.op]
 
     def each(text):
@@ -456,6 +476,7 @@ def c_operations(rules):
         "\tstruct op_context *context, const struct %(name)s *op);"),
         "operations.c": OPERATIONS_C % (
             each(OPERATION_KIND), each("\t\tstruct %(name)s %(name)s;"),
+            max(1, *(op["ids"].count("room") for op in ops)),
             each(OPERATION_CASE))}
 
 
@@ -538,7 +559,8 @@ def json_rules(rules):
     """Return one line of JSON for each rule."""
     return "{\n%s\n}" % ",\n".join('"%s": %s' % (r.name, json.dumps(
         {**{word: getattr(r, word) for word in (
-            "message", "signed", "op", "short") if getattr(r, word)},
+            "message", "signed", "op", "short", "reports_aircraft")
+            if getattr(r, word)},
          "members": json_members(r), "limits": json_limits(r)}))
         for r in rules)
 

@@ -267,6 +267,9 @@ def argument(rule, m):
                 "write_optional_%s(%s)") % (identity(m.item), value)
     if m.item.alias in ("name", "name_or_none", "time"):
         return "write_%s(&err, %s)" % (m.item.alias, value)
+    if m.item.alias == "aircraft":
+        return "write_%s(&err, &(struct aircraft_id){\"\"}, %s)" % (
+            "reported" if rule.reports_aircraft else "aircraft", value)
     if c_type(m.item) == "double":
         return "write_degrees(&err, %s, %d)" % (value, m.item.max)
     if m.item.kind == "text":

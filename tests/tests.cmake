@@ -188,6 +188,7 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/airway.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/differ.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/ed25519.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c
@@ -208,7 +209,7 @@ set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot pass base45
 		mavlink pad_report connect zap etcd mqtt airway_request
-		airway_token ed25519 expression op_text lab_link)
+		airway_token ed25519 expression op_text lab_link aircraft_id)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")

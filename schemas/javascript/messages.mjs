@@ -29,6 +29,34 @@ export function must(condition, text) {
 	if (!condition) throw new Error(text);
 }
 
+// Convert an aircraft's id to the ledger's form (README.md, section 2).
+export function aircraftId(text) {
+	const given = text.replace(/[\uff01-\uff5e]/g,
+		(c) => String.fromCharCode(c.charCodeAt(0) - 0xfee0))
+		.replace(/[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]/g, "");
+	must(text === "" || /^[0-9A-Za-z]{1,32}$/.test(given), `aircraft: ${
+		JSON.stringify(text).slice(0, 60)}, not 1 to 32 letters A to Z and digits`);
+
+	const bare = given.toUpperCase().replace(/^JA(?=JU.{10}$)/, "");
+	const serial = bare.replaceAll("O", "0").replaceAll("I", "1");
+	return bare.length > 5 &&
+		serial[4] === (bare.length - 5).toString(16).toUpperCase() ? serial : bare;
+}
+
+// Convert the aircraft's id in an operation or a query. A controller's report
+// keeps a text that is no id, because it must be sent.
+export function withIds(rule, members) {
+	for (const name of ["aircraft", "on_pad"]) {
+		try {
+			if (typeof members?.[name] === "string")
+				members = { ...members, [name]: aircraftId(members[name]) };
+		} catch (error) {
+			if (!rules[rule]?.reports_aircraft) throw error;
+		}
+	}
+	return members;
+}
+
 const TYPES = {
 	uint: [Number.isInteger, "an integer: see Math.round() and Number()", ""],
 	text: [(value) => typeof value === "string", "a string", " bytes"],

@@ -6,8 +6,10 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Dealer } from "zeromq";
 import { Identity, check, engines, h, hex, must, openBlock, openDetails,
-	openMessage, pack, refusal, rules, same, states, unhex, unpack,
+	openMessage, pack, refusal, rules, same, states, unhex, unpack, withIds,
 } from "./messages.mjs";
+
+export { aircraftId } from "./messages.mjs";
 
 export { hex, states };
 const TEMPORARY = ["behind", "busy", "disk_full", "full", "signers",
@@ -105,6 +107,7 @@ export class Client extends Identity {
 
 	// Send a request to one node after another until one answers it.
 	async request(rule, members, patienceMs = PATIENCE_MS) {
+		members = withIds(rule, members);
 		check(rule, members);
 		if ("chain" in rules[rule].members)
 			members = { chain: this.chain, ...members };
@@ -185,7 +188,7 @@ export class Client extends Identity {
 		const ops = operations.map((operation) => {
 			must(Array.isArray(operation) && operation.length === 2,
 				`an operation is [name, members], not ${operation}`);
-			const [name, members] = operation;
+			const [name, given] = operation, members = withIds(`op_${name}`, given);
 			check(`op_${name}`, members);
 			return { kind: rules[`op_${name}`].op,
 				body: pack(`op_${name}`, members) };

@@ -14,10 +14,10 @@ import time
 
 import zmq
 from perch_messages import ENGINES, RULES, STATES, Identity, check, h, must
-from perch_messages import open_block, open_details, open_message, pack
-from perch_messages import refusal, unpack
+from perch_messages import aircraft_id, open_block, open_details, open_message
+from perch_messages import pack, refusal, unpack, with_ids
 
-__all__ = ["Client", "Refused", "STATES"]
+__all__ = ["Client", "Refused", "STATES", "aircraft_id"]
 TEMPORARY = "behind busy disk_full full signers timeout waits".split()
 # Another node can have the answer. One of an earlier release refuses new types.
 ELSEWHERE = "damaged expired io not_found type".split()
@@ -129,6 +129,7 @@ class Client(Identity):
 
     def request(self, rule, members, patience_s=PATIENCE_S):
         """Send a request to one node after another until one answers it."""
+        members = with_ids(rule, members)
         check(rule, members)
         if "chain" in RULES[rule]["members"]:
             members = {"chain": self.chain, **members}
@@ -197,7 +198,10 @@ class Client(Identity):
             must(isinstance(each, (tuple, list)) and len(each) == 2 and
                  isinstance(each[1], dict),
                  "an operation is (name, members), not %.60r" % (each,))
-            check("op_" + each[0], each[1])
+        operations = [(name, with_ids("op_" + name, members))
+                      for name, members in operations]
+        for name, members in operations:
+            check("op_" + name, members)
         ops = [{"kind": RULES["op_" + name]["op"],
                 "body": pack("op_" + name, **members)}
                for name, members in operations]

@@ -31,6 +31,33 @@ def must(condition, text):
         raise ValueError(text)
 
 
+def aircraft_id(text):
+    """Convert an aircraft's id to the ledger's form (README.md, section 2)."""
+    narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xfee0), text)
+    bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
+    must(not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
+         "aircraft: %.60r, not 1 to 32 letters A to Z and digits" % text)
+
+    bare = re.sub("^JA(?=JU.{10}$)", "", bare.upper())
+    serial = bare.replace("O", "0").replace("I", "1")
+    return serial if len(bare) > 5 and serial[4] == "%X" % (
+        len(bare) - 5) else bare
+
+
+def with_ids(rule, members):
+    """Convert the aircraft's id in an operation or a query. A controller's
+    report keeps a text that is no id, because it must be sent."""
+    members = dict(members)
+    for name in members.keys() & {"aircraft", "on_pad"}:
+        try:
+            if isinstance(members[name], str):
+                members[name] = aircraft_id(members[name])
+        except ValueError:
+            if "reports_aircraft" not in RULES.get(rule, {}):
+                raise
+    return members
+
+
 def plain(members):
     """`from` is a word of Python, so callers write from_."""
     return {name.rstrip("_"): value for name, value in members.items()}

@@ -13,6 +13,7 @@
 #include "crypto/crypto.h"
 #include "mqtt/broker.h"
 #include "overview/overview.h"
+#include "wire/aircraft_id.h"
 #include "token.h"
 
 enum {
@@ -36,7 +37,7 @@ struct company {
 /* The serial number on the ledger for an aircraftId. */
 struct alias {
 	struct id aircraft;
-	const char *serial;
+	struct aircraft_id serial;
 };
 
 /* A dronePortId that a pad had before it came to the ledger. */

@@ -34,7 +34,7 @@
 	OWN("company") " AS reserveProviderId," \
 	OWN("created") " AS createTime," \
 	OWN("changed") " AS updateTime," \
-	OWN("nullif(nullif(serial, ''), replace(aircraft, '-', ''))") \
+	OWN("nullif(nullif(serial, ''), upper(replace(aircraft, '-', '')))") \
 	" AS aircraftName, usage AS usageType, start AS reservationTime," \
 	" start AS reservationTimeFrom, stop AS reservationTimeTo," \
 	" coalesce(dronePortName, b.pad) AS dronePortName," \

@@ -152,14 +152,12 @@ static const char *add_alias(char *word)
 	if (airway.alias_count == ALIASES_MAX)
 		return "one service has 1024 of them at most";
 	struct alias *alias = &airway.aliases[airway.alias_count++];
-	alias->serial = word;
-	return word != NULL && word[0] != '\0' &&
-			       strlen(word) <= PERCH_NAME_MAX &&
-			       text_is_utf8(view_text(word)) &&
-			       uuid_read(&alias->aircraft, uuid)
-		       ? NULL
-		       : "say a UUID, =, and a serial number of 32 bytes at "
-			 "most";
+	if (word == NULL || word[0] == '\0' ||
+		!uuid_read(&alias->aircraft, uuid))
+		return "say a UUID, =, and a serial number";
+
+	enum err err = aircraft_id_read(&alias->serial, view_text(word));
+	return err == ERR_OK ? NULL : aircraft_id_advice(err, false);
 }
 
 static const char *add_pad_alias(char *word)

@@ -2,11 +2,13 @@
  * operators. */
 #include "airway.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/hex.h"
 #include "client/convert.h"
+#include "base/check.h"
 
 /* No name on the ledger has a dot, so an id has one meaning. */
 bool pad_find(
@@ -71,11 +73,13 @@ char *aircraft_serial(char out[PERCH_NAME_MAX + 1], const struct airway *airway,
 	for (size_t i = 0; i < airway->alias_count; i++) {
 		if (id_equal(&airway->aliases[i].aircraft, &id)) {
 			convert_text(out, PERCH_NAME_MAX + 1,
-				view_text(airway->aliases[i].serial));
+				view_text(airway->aliases[i].serial.text));
 			return out;
 		}
 	}
-	return hex_encode(out, view_of(&id, ID_SIZE));
+	CHECK(perch_aircraft_id(out, hex_encode(out, view_of(&id, ID_SIZE))) ==
+		PERCH_OK);
+	return out;
 }
 
 char *aircraft_uuid(
@@ -85,9 +89,12 @@ char *aircraft_uuid(
 	struct id id;
 	convert_text(text, sizeof(text), serial);
 	for (size_t i = 0; i < airway->alias_count; i++) {
-		if (strcmp(airway->aliases[i].serial, text) == 0)
+		if (strcmp(airway->aliases[i].serial.text, text) == 0)
 			return uuid_write(out, &airway->aliases[i].aircraft);
 	}
+
+	for (char *at = text; *at != '\0'; at++)
+		*at = (char)tolower((uint8_t)*at);
 	return hex_decode(id.bytes, ID_SIZE, text) == ERR_OK
 		       ? uuid_write(out, &id)
 		       : NULL;

@@ -7,6 +7,8 @@
 
 #include "interlock.h"
 
+#include "service/log.h"
+
 /* A dock sends some properties only when they change. The broker keeps them
  * here, for the controllers that start later. */
 #define KEPT "perch/device/%s/properties"
@@ -71,12 +73,26 @@ struct dji_dock *dji_find(const struct mqtt *m, const char *serial)
 	return NULL;
 }
 
-const char *dji_name(const struct mqtt *m, const char *serial)
+static struct aircraft_id id_or_none(const char *text)
 {
-	const cJSON *name = cJSON_GetObjectItemCaseSensitive(
-		message_at(((struct dji *)m->own)->settings, "aircraft"),
-		serial);
-	return name == NULL ? serial : name->valuestring;
+	struct aircraft_id id;
+
+	return aircraft_id_read(&id, view_text(text)) == ERR_OK
+		       ? id
+		       : (struct aircraft_id){""};
+}
+
+struct aircraft_id dji_name(const struct mqtt *m, const char *serial)
+{
+	const struct dji *dji = m->own;
+	struct aircraft_id id = id_or_none(serial);
+	const cJSON *name;
+
+	cJSON_ArrayForEach (name, message_at(dji->settings, "aircraft")) {
+		if (strcmp(id_or_none(name->string).text, id.text) == 0)
+			return id_or_none(name->valuestring);
+	}
+	return id;
 }
 
 bool dji_is_final(const struct dji_progress *progress)
@@ -317,6 +333,14 @@ static void on_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	if (message_at(data, "sub_device") != NULL &&
 		is_newer(m, stamp, dock->aircraft_at)) {
 		const char *serial = message_text(data, "sub_device.device_sn");
+		struct aircraft_id id;
+		enum err err = aircraft_id_read(&id, view_text(serial));
+
+		if (err != ERR_OK && strncmp(serial, dock->aircraft,
+					     sizeof(dock->aircraft) - 1) != 0)
+			log_warn("dji",
+				"%s reports a device_sn that is no id: %s",
+				dock->serial, aircraft_id_advice(err, false));
 		snprintf(dock->aircraft, sizeof(dock->aircraft), "%s",
 			mqtt_is_id(serial) ? serial : "");
 		dock->aircraft_at = stamp;
@@ -444,10 +468,10 @@ static const struct phrase *find_fault(
 static void name_aircraft(const struct mqtt *m, const struct dji_dock *dock,
 	struct pad_state *out)
 {
-	const char *text = dji_name(m, dock->aircraft);
-	if (mqtt_is_recent(m, dock->aircraft_at, DIALECT_FRESH_MS) &&
-		strlen(text) < sizeof(out->aircraft))
-		memcpy(out->aircraft, text, strlen(text) + 1);
+	struct aircraft_id id = dji_name(m, dock->aircraft);
+
+	if (mqtt_is_recent(m, dock->aircraft_at, DIALECT_FRESH_MS))
+		memcpy(out->aircraft, id.text, sizeof(id.text));
 }
 
 /* "Outside" does not mean that nothing lies on the pad. It is empty only under

@@ -14,6 +14,8 @@
 
 #include "dialect.h"
 
+#include "wire/aircraft_id.h"
+
 #define DJI_TOPIC "thing/product/%s/%s"
 
 enum {
@@ -108,8 +110,9 @@ struct dji {
 struct dji_dock *dji_dock(const struct mqtt *m, size_t pad);
 /* Return the dock with this serial number, or NULL. */
 struct dji_dock *dji_find(const struct mqtt *m, const char *serial);
-/* Return the ledger's name of the aircraft with this serial number. */
-const char *dji_name(const struct mqtt *m, const char *serial);
+/* Return the id on the ledger of the aircraft with this serial number: the one
+ * in the settings, or else the number itself. "": it is no id. */
+struct aircraft_id dji_name(const struct mqtt *m, const char *serial);
 bool dji_is_final(const struct dji_progress *progress);
 /* Write what an error code of DJI means. */
 void dji_translate(

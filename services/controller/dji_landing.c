@@ -24,9 +24,9 @@ static bool is_return(const struct mqtt *m, size_t pad, const char *flight,
 	const struct perch_reservation *r)
 {
 	const struct mqtt_pad *p = &m->pads[pad];
-	const char *own = p->order.aircraft[0] != '\0'
-				  ? p->order.aircraft
-				  : dji_name(m, dji_dock(m, pad)->aircraft);
+	struct aircraft_id paired = dji_name(m, dji_dock(m, pad)->aircraft);
+	const char *own =
+		p->order.aircraft[0] != '\0' ? p->order.aircraft : paired.text;
 	if (p->has_destination && mqtt_is_uuid(flight, &p->destination.pair))
 		return false;
 	return r->start < m->now + FLIGHT_MS_MAX &&
@@ -105,7 +105,8 @@ static bool only_lands(
 				 : 0;
 	}
 	return roles == 3 && cJSON_GetArraySize(infos) == 2 &&
-	       strcmp(dji_name(m, serial), dock->landing_aircraft) == 0;
+	       dock->landing_aircraft[0] != '\0' &&
+	       strcmp(dji_name(m, serial).text, dock->landing_aircraft) == 0;
 }
 
 static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,

@@ -35,6 +35,25 @@ static cJSON *read_file(const struct driver_setup *setup, const char *path)
 	return json;
 }
 
+/* Check a member of "aircraft": a serial number, and the id on the ledger. */
+static void check_aircraft(const struct driver_setup *setup, const cJSON *item)
+{
+	const char *texts[] = {item->string, cJSON_GetStringValue(item)};
+	struct aircraft_id id;
+
+	for (size_t i = 0; i < 2; i++) {
+		enum err err =
+			texts[i] == NULL || texts[i][0] == '\0'
+				? ERR_ENCODING
+				: aircraft_id_read(&id, view_text(texts[i]));
+
+		if (err != ERR_OK)
+			driver_refuse(setup, "dji",
+				texts[0] == NULL ? "aircraft" : texts[0],
+				aircraft_id_advice(err, false));
+	}
+}
+
 static void add_dock(struct mqtt *m, const char *serial)
 {
 	struct dji *dji = m->own;
@@ -78,13 +97,8 @@ void dji_read_settings(struct mqtt *m)
 		add_dock(m, m->pads[i].device);
 	cJSON_ArrayForEach (item, message_at(dji->settings, "docks"))
 		add_dock(m, cJSON_IsString(item) ? item->valuestring : "");
-	cJSON_ArrayForEach (item, message_at(dji->settings, "aircraft")) {
-		if (!cJSON_IsString(item) ||
-			strlen(item->valuestring) > PERCH_NAME_MAX)
-			driver_refuse(&m->setup, "dji", item->string,
-				"give the aircraft's name on the ledger, of up "
-				"to 32 bytes");
-	}
+	cJSON_ArrayForEach (item, message_at(dji->settings, "aircraft"))
+		check_aircraft(&m->setup, item);
 	cJSON_ArrayForEach (item, message_at(dji->settings, "routes")) {
 		if (message_text(item, "url")[0] == '\0' ||
 			message_text(item, "fingerprint")[0] == '\0')

@@ -52,7 +52,9 @@ struct weather_reading {
 /* A pad as the device measured it. */
 struct pad_state {
 	enum pad_is is;
-	char aircraft[DRIVER_NAME_SIZE]; /* "": an object without a name */
+	/* The id has the ledger's form (wire/aircraft_id.h). "": an object
+	 * without a name. */
+	char aircraft[DRIVER_NAME_SIZE];
 	bool by_air;         /* the last aircraft to come or leave flew */
 	uint32_t broken_off; /* number of broken-off approaches so far */
 	time_ms measured;    /* when the device reported this */

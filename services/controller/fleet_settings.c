@@ -8,17 +8,29 @@
 
 #include "fleet.h"
 
+#include "wire/aircraft_id.h"
+
 /* Read an aircraft such as "1:JA01XY:A": system id, serial number, own pad. */
 static bool read_vehicle(struct fleet *fleet, const struct driver_setup *setup,
 	const char *item, size_t size)
 {
 	struct vehicle *vehicle = &fleet->vehicles[fleet->vehicle_count++];
-	char pad[DRIVER_NAME_SIZE] = "";
+	char serial[128] = "", pad[DRIVER_NAME_SIZE] = "";
+	struct aircraft_id id;
 	unsigned system = 0;
 	int used = 0;
 
-	sscanf(item, "%3u:%32[^:,]%n:%32[^,]%n", &system, vehicle->aircraft,
-		&used, pad, &used);
+	sscanf(item, "%3u:%127[^:,]%n:%32[^,]%n", &system, serial, &used, pad,
+		&used);
+	enum err err = aircraft_id_read(&id, view_text(serial));
+	if (err != ERR_OK)
+		driver_refuse(setup, "mavlink-vehicles", serial,
+			aircraft_id_advice(err, false));
+	if (fleet_find(fleet, id.text) != NULL && id.text[0] != '\0')
+		driver_refuse(setup, "mavlink-vehicles", serial,
+			"this aircraft is in the list twice; name it once");
+
+	memcpy(vehicle->aircraft, id.text, sizeof(id.text));
 	vehicle->system = (uint8_t)system;
 	vehicle->home = pad[0] == '\0' ? -1 : driver_pad(setup, pad);
 	return (size_t)used == size && system >= 1 && system <= 255 &&

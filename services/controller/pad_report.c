@@ -7,6 +7,7 @@
 
 #include "contract/expression.h"
 #include "wire/wire.h"
+#include "wire/aircraft_id.h"
 
 enum { STATE_WORDS_MAX = 3, WORDS_MAX = 1 + 2 * WEATHER_KINDS };
 
@@ -146,11 +147,13 @@ const char *pad_report_read(struct pad_report *out,
 		return "no such state; print empty, occupied, departed, "
 		       "landed, "
 		       "unknown or refused after the pad";
-	if (count == STATE_WORDS_MAX && !pad_report_is_word(words[2]))
-		return "the aircraft's name is too long, or has invisible "
-		       "characters; print up to 32 bytes";
-	if (count == STATE_WORDS_MAX && report.is == PAD_OCCUPIED)
-		memcpy(report.aircraft, words[2].data, words[2].size);
+
+	struct aircraft_id id;
+	enum err err = aircraft_id_read(&id, words[2]);
+	if (err != ERR_OK)
+		return aircraft_id_advice(err, false);
+	if (report.is == PAD_OCCUPIED)
+		memcpy(report.aircraft, id.text, sizeof(id.text));
 	*out = report;
 	return NULL;
 }

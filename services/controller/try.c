@@ -12,6 +12,7 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "service/process.h"
+#include "wire/aircraft_id.h"
 
 enum { LINE_MAX_BYTES = 256 };
 
@@ -45,9 +46,10 @@ static const char *carry_out(struct controller *controller, const char *line)
 		"prepare、expect、depart、land、stop、close の"
 		"あとに PAD AIRCRAFT 時間(30s)");
 	char verb[16] = "", name[DRIVER_NAME_SIZE] = "", how_long[16] = "30s";
+	char aircraft[128] = "";
 	struct movement movement = {0};
-	int words = sscanf(line, "%15s %32s %32s %15s", verb, name,
-		movement.aircraft, how_long);
+	int words = sscanf(
+		line, "%15s %32s %127s %15s", verb, name, aircraft, how_long);
 	int pad = driver_pad(&controller->setup, name);
 
 	if (pad < 0 || duration_parse(how_long, &movement.until) != ERR_OK)
@@ -63,6 +65,10 @@ static const char *carry_out(struct controller *controller, const char *line)
 			controller->device, (size_t)pad));
 	if (words < 3)
 		return usage;
+	enum perch_err err = perch_aircraft_id(movement.aircraft, aircraft);
+	if (err != PERCH_OK)
+		return aircraft_id_advice(
+			(enum err)err, controller->setup.japanese);
 	if (strcmp(verb, "prepare") == 0 || strcmp(verb, "expect") == 0)
 		return err_name(driver_prepare(controller->driver,
 			controller->device, (size_t)pad, &movement));

@@ -145,7 +145,7 @@ void world_fault(struct world *world, int pad, enum fault fault, time_ms now,
 	world->pads[pad].faults[fault] = now + how_long;
 	if (fault != FAULT_INTRUDER || who_is_on(world, pad) != NULL)
 		return;
-	snprintf(name, sizeof(name), "intruder_%u", ++world->intruders);
+	snprintf(name, sizeof(name), "INTRUDER%u", ++world->intruders);
 	drone = add_drone(world, name, world->pads[pad].port);
 	if (drone == NULL)
 		return;

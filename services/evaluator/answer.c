@@ -5,6 +5,7 @@
 #include "evaluator.h"
 
 #include "contract/policy.h"
+#include "wire/aircraft_id.h"
 
 enum {
 	LIST_MAX = 64,
@@ -215,15 +216,22 @@ static enum err on_aircraft(struct evaluator *evaluator,
 	struct aircraft_owner found = {.as_of = answer_as_of(evaluator)};
 	struct record_party party;
 	struct record_description kind;
+	struct aircraft_id id;
 	bool registered;
-	if (state_aircraft_party(evaluator->newest->state,
-		    query->aircraft.aircraft, &party, &registered)) {
+
+	/* A text that is no id must not be called a free aircraft. */
+	enum err err = aircraft_id_read(&id, query->aircraft.aircraft);
+	if (err != ERR_OK)
+		return err;
+
+	if (state_aircraft_party(evaluator->newest->state, view_text(id.text),
+		    &party, &registered)) {
 		found.party = view_of(&party.key, KEY_SIZE);
 		found.name = party.name;
 		found.registered = registered;
 	}
-	if (state_aircraft_description(evaluator->newest->state,
-		    query->aircraft.aircraft, &kind)) {
+	if (state_aircraft_description(
+		    evaluator->newest->state, view_text(id.text), &kind)) {
 		found.aircraft_class = kind.aircraft_class;
 		found.mass = kind.mass;
 	}

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "config/duration.h"
 #include "service/translate.h"
+#include "wire/aircraft_id.h"
 
 static const struct setting common[] = {
 	{"genesis", "FILE", "genesis file, which defines the network"},
@@ -236,6 +237,20 @@ struct perch_key wallet_key(const struct wallet *wallet, const char *name)
 		wallet_refuse(wallet, name, "a key is 64 hex digits",
 			"鍵は16進数64桁です");
 	return key;
+}
+
+const char *wallet_aircraft(const struct wallet *wallet, const char *text)
+{
+	static struct aircraft_id id;
+
+	if (text == NULL)
+		return NULL;
+
+	enum err err = aircraft_id_read(&id, view_text(text));
+	if (err != ERR_OK)
+		wallet_refuse(wallet, text, aircraft_id_advice(err, false),
+			aircraft_id_advice(err, true));
+	return id.text;
 }
 
 struct perch_id wallet_id(const struct wallet *wallet, const char *text)

@@ -466,7 +466,8 @@ static int follow(struct flight *flight)
 
 static void name_aircraft(struct flight *flight)
 {
-	const char *aircraft = wallet_text(flight->wallet, "aircraft");
+	const char *aircraft = wallet_aircraft(
+		flight->wallet, wallet_text(flight->wallet, "aircraft"));
 
 	if (aircraft != NULL)
 		snprintf(flight->aircraft, sizeof(flight->aircraft), "%s",

@@ -409,7 +409,8 @@ static int print_timetable(struct wallet *wallet, const char *port)
 
 static int run_verb(struct wallet *wallet)
 {
-	const char *port, *aircraft = wallet_text(wallet, "aircraft");
+	const char *port, *aircraft = wallet_aircraft(
+				  wallet, wallet_text(wallet, "aircraft"));
 	int64_t start;
 	int code;
 

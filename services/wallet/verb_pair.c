@@ -39,7 +39,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	departure.port = wallet_text(wallet, "port");
 	departure.pad = wallet_text(wallet, "pad");
-	departure.aircraft = wallet_text(wallet, "aircraft");
+	departure.aircraft =
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
 	departure.start = wallet_time(wallet, "from");
 	departure.end = departure.start + duration;
 	arrival.port = wallet_text(wallet, "to-port");

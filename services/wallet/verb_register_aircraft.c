@@ -45,6 +45,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
+	const char *aircraft = wallet_aircraft(wallet, wallet->options.args[0]);
 	bool ends = options_flag(&wallet->options, "end");
 	bool names_party = wallet_text(wallet, "party") != NULL;
 	unsigned mass = read_mass(wallet, ends);
@@ -61,14 +62,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (!names_party)
 		party = perch_self(wallet->client);
-	if (perch_tx_register_aircraft(tx, wallet->options.args[0],
-		    ends ? NULL : &party) != PERCH_OK ||
-		(mass > 0 &&
-			perch_tx_describe_aircraft(tx, wallet->options.args[0],
-				class, mass) != PERCH_OK))
-		wallet_refuse(wallet, "SERIAL",
-			"a serial number has at most 32 characters",
-			"製造番号は32文字までです");
+	if (perch_tx_register_aircraft(tx, aircraft, ends ? NULL : &party) !=
+			PERCH_OK ||
+		(mass > 0 && perch_tx_describe_aircraft(
+				     tx, aircraft, class, mass) != PERCH_OK))
+		return EXIT_USAGE;
 	return EXIT_GRANTED;
 }
 

@@ -17,10 +17,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
 	if (perch_tx_request_clearance(tx, &id, (uint64_t)perch_now(),
-		    wallet_text(wallet, "aircraft")) != PERCH_OK)
-		wallet_refuse(wallet, "--aircraft",
-			"a serial is at most 32 bytes of UTF-8",
-			"機体番号は UTF-8 で32バイト以内です");
+		    wallet_aircraft(wallet, wallet_text(wallet, "aircraft"))) !=
+		PERCH_OK)
+		return EXIT_USAGE;
 	return EXIT_GRANTED;
 }
 

@@ -170,7 +170,8 @@ static int run_verb(struct wallet *wallet)
 
 	want.port = wallet_text(wallet, "port");
 	want.pad = wallet_text(wallet, "pad");
-	want.aircraft = wallet_text(wallet, "aircraft");
+	want.aircraft =
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
 	want.movement = read_movement(wallet);
 	want.wait = options_flag(&wallet->options, "queue");
 	want.tier = (unsigned)options_number(&wallet->options, "tier", 0, 7);

@@ -85,7 +85,8 @@ static int run_verb(struct wallet *wallet)
 	expected = (struct perch_expected){
 		.port = wallet_text(wallet, "port"),
 		.pad = wallet_text(wallet, "pad"),
-		.aircraft = wallet_text(wallet, "aircraft"),
+		.aircraft = wallet_aircraft(
+			wallet, wallet_text(wallet, "aircraft")),
 		.movement = movement_of(wallet),
 		.at = wallet_time(wallet, "at"),
 		.reservation_will_do =

@@ -100,6 +100,9 @@ const char *wallet_text(const struct wallet *wallet, const char *name);
 int64_t wallet_duration(const struct wallet *wallet, const char *name);
 /* Parse an id of 32 hex digits. Exit if it is malformed. */
 struct perch_id wallet_id(const struct wallet *wallet, const char *text);
+/* Convert an aircraft's id to the ledger's form; NULL stays NULL. The
+ * result is valid until the next call. Exit if it is no id. */
+const char *wallet_aircraft(const struct wallet *wallet, const char *text);
 /* Read a setting of the form PORT/PAD. Both names are empty if it is not given.
  * Exit if it is malformed. */
 struct wallet_place {

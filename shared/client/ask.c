@@ -7,6 +7,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
+#include "wire/aircraft_id.h"
 
 /* The target of a request is the index of a node, or one of these constants. */
 enum { ANY_NODE = -1, EVALUATOR = -2 };
@@ -319,8 +320,13 @@ enum perch_err perch_locations(struct perch *client, uint64_t *request)
 enum perch_err perch_aircraft(
 	struct perch *client, const char *aircraft, uint64_t *request)
 {
+	struct aircraft_id id;
+	enum err err = aircraft_id_read(&id, text_or_empty(aircraft));
+
+	if (err != ERR_OK)
+		return (enum perch_err)err;
 	return ASK(EVALUATOR, AIRCRAFT_QUERY, AIRCRAFT_OWNER, aircraft_query,
-		.aircraft = text_or_empty(aircraft));
+		.aircraft = view_text(id.text));
 }
 
 enum perch_err perch_ask_policy(

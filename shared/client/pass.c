@@ -8,6 +8,7 @@
 #include "client/internal.h"
 #include "client/pass_text.h"
 #include "contract/clearance_file.h"
+#include "wire/aircraft_id.h"
 
 _Static_assert((int)PERCH_PASS_BYTES_MAX == (int)CLEARANCE_FILE_BYTES_MAX,
 	"a caller's room for a file is the schema's limit");
@@ -99,6 +100,15 @@ static bool differs(const char *expected, const char *actual)
 	return expected != NULL && strcmp(expected, actual) != 0;
 }
 
+static bool is_other_aircraft(const char *expected, const char *actual)
+{
+	struct aircraft_id id;
+
+	return expected != NULL &&
+	       (aircraft_id_read(&id, view_text(expected)) != ERR_OK ||
+		       differs(id.text, actual));
+}
+
 /* Compare a clearance file with what the reader expects. Valid signatures are
  * not enough: yesterday's clearance, or one for the next pad, has them, too. */
 static enum perch_verdict compare_expected(
@@ -110,7 +120,7 @@ static enum perch_verdict compare_expected(
 		return PERCH_PASS_WRONG_PORT;
 	if (differs(expected->pad, actual->pad))
 		return PERCH_PASS_WRONG_PAD;
-	if (differs(expected->aircraft, actual->aircraft))
+	if (is_other_aircraft(expected->aircraft, actual->aircraft))
 		return PERCH_PASS_WRONG_AIRCRAFT;
 	if (expected->movement != 0 && actual->movement != 0 &&
 		expected->movement != actual->movement)

@@ -54,6 +54,22 @@ struct view write_name(enum err *err, const char *name)
 	return view;
 }
 
+struct view write_aircraft(
+	enum err *err, struct aircraft_id *room, const char *text)
+{
+	fail(err, aircraft_id_read(room, view_text(text == NULL ? "" : text)));
+	return view_text(room->text);
+}
+
+struct view write_reported(
+	enum err *err, struct aircraft_id *room, const char *text)
+{
+	enum err refused = ERR_OK;
+	struct view id = write_aircraft(&refused, room, text);
+
+	return refused == ERR_OK ? id : write_text(err, text, AIRCRAFT_ID_MAX);
+}
+
 void write_both_or_none(enum err *err, struct view port, struct view pad)
 {
 	if ((port.size == 0) != (pad.size == 0))

@@ -11,6 +11,7 @@
 #include "clock/clock.h"
 #include "contract/refusal.h"
 #include "contract/state.h"
+#include "wire/aircraft_id.h"
 
 enum { PERCH_ERR_OK = PERCH_OK };
 #define X(name, word, again, text)                                             \
@@ -96,6 +97,16 @@ char *perch_hex(char *out, const void *bytes, size_t size)
 enum perch_err perch_unhex(void *out, size_t size, const char *text)
 {
 	return (enum perch_err)hex_decode(out, size, text);
+}
+
+enum perch_err perch_aircraft_id(char out[PERCH_NAME_MAX + 1], const char *text)
+{
+	struct aircraft_id id;
+	enum err err = aircraft_id_read(&id, view_text(text));
+
+	if (err == ERR_OK)
+		memcpy(out, id.text, sizeof(id.text));
+	return (enum perch_err)err;
 }
 
 struct perch_key perch_key_of(const uint8_t seed[32])

@@ -8,10 +8,17 @@
 #define PERCH_CLIENT_WRITE_H
 
 #include "client/internal.h"
+#include "wire/aircraft_id.h"
 
 struct view write_name(enum err *err, const char *name);
 struct view write_name_or_none(enum err *err, const char *name);
 struct view write_text(enum err *err, const char *text, size_t size_max);
+/* Convert an aircraft's id, and keep the result in `room`. write_reported also
+ * accepts a text that is no id, because a controller's report must be sent. */
+struct view write_aircraft(
+	enum err *err, struct aircraft_id *room, const char *text);
+struct view write_reported(
+	enum err *err, struct aircraft_id *room, const char *text);
 struct view write_bytes(
 	enum err *err, struct perch_bytes bytes, size_t size_max);
 uint64_t write_time(enum err *err, int64_t time);

@@ -11,6 +11,7 @@
 #include "contract/reservation.h"
 #include "contract/window.h"
 #include "gen/table.h"
+#include "wire/aircraft_id.h"
 
 struct block_check {
 	struct recent_events *recent;
@@ -96,6 +97,7 @@ static bool violation_in_clear(
 	struct block_check *check, struct view body, struct view details)
 {
 	struct detail_clearance detail;
+	struct aircraft_id on_pad;
 	struct op_clear op;
 
 	if (op_clear_decode(&op, body) != ERR_OK ||
@@ -106,7 +108,8 @@ static bool violation_in_clear(
 	if (age > 5000 || age < -5000 ||
 		(op.movement == MOVEMENT_ARRIVAL ? !empty : !occupied) ||
 		(op.movement == MOVEMENT_DEPARTURE &&
-			!view_equal(op.on_pad, detail.aircraft)))
+			!view_equal(aircraft_id_or_text(&on_pad, op.on_pad),
+				detail.aircraft)))
 		return violation_report(check->found, 3, &op.reservation);
 	if (op.movement == MOVEMENT_DEPARTURE)
 		void_landing_request(check);
@@ -156,10 +159,12 @@ static bool violation_in_fact(
 {
 	struct op_departed fact; /* op_landed has the same fields */
 	struct detail_fact detail;
+	struct aircraft_id id;
 
 	if (op_departed_decode(&fact, op->body) != ERR_OK ||
 		detail_fact_decode(&detail, details) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
+	fact.aircraft = aircraft_id_or_text(&id, fact.aircraft);
 	if (detail.incursion != 0) {
 		if (detail.blocked == 0)
 			return violation_report(check->found, 4, NULL);

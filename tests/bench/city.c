@@ -118,7 +118,7 @@ static struct flight flight_of(int pad, int64_t leaves)
 	struct id tx = {{9}};
 
 	flight.lands = leaves + 480 + (late == 0 ? 0 : CYCLE_S - late);
-	snprintf(flight.aircraft, sizeof(flight.aircraft), "F%d-%lld", pad,
+	snprintf(flight.aircraft, sizeof(flight.aircraft), "F%dN%lld", pad,
 		(long long)(leaves % 100000000));
 	memcpy(tx.bytes + 4, &pad, 4);
 	memcpy(tx.bytes + 8, &leaves, 8);

@@ -31,6 +31,8 @@ void fuzz_snapshot(struct view bytes);
  * accepted without its signature and claims. */
 void fuzz_airway_request(struct view bytes);
 void fuzz_airway_token(struct view bytes);
+/* aircraft_id.c: a text is refused, or all its spellings give one id. */
+void fuzz_aircraft_id(struct view bytes);
 /* connect.c: only the block that was built can be connected, and only a known
  * key is admitted. */
 void fuzz_connect(struct view bytes);

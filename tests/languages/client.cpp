@@ -116,7 +116,8 @@ static void reserve(const vector<string> &arguments)
 	auto [name, status_key, release] =
 		unpack<string, bytes, string>(me.ask(STATUS_QUERY, pack(0)));
 
-	string aircraft = hex(random(16)); // a pseudonym
+	string aircraft = hex(random(16)); // a pseudonym, in capitals
+	for (char &c : aircraft) c = char(toupper(c));
 	bytes flight = pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "",
 		bytes(), bytes());
 	std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();

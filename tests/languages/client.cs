@@ -148,7 +148,7 @@ static class Client {
 		Must(Same(hello[3], network) && Same(hello[4], node), "this is another network or node");
 		var status = Ask(STATUS_QUERY, 0);
 
-		var aircraft = Hex(Random(16)); // a pseudonym
+		var aircraft = Hex(Random(16)).ToUpperInvariant(); // a pseudonym
 		var reserve = Pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "", NONE, NONE);
 		var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 		var tx = Pack(Random(16), key, now + 60000, 0, new object[] { new object[] { RESERVE, reserve } });

@@ -147,7 +147,7 @@ func main() {
 		"this is another network or node")
 	status := ask(statusQuery, 0)
 
-	aircraft := hex.EncodeToString(random(16)) // a pseudonym
+	aircraft := fmt.Sprintf("%X", random(16)) // a pseudonym
 	flight := pack("haneda", "A", start, start+300000, aircraft,
 		0, 0, 0, 0, "", "", []byte{}, []byte{})
 	body := pack(random(16), []byte(key), time.Now().UnixMilli()+60000, 0,

@@ -134,7 +134,7 @@ class Client {
 			"this is another network or node");
 		ArrayValue status = ask(STATUS_QUERY, 0);
 
-		String aircraft = hex.formatHex(random(16)); // a pseudonym
+		String aircraft = hex.withUpperCase().formatHex(random(16)); // a pseudonym
 		byte[] reserve = pack("haneda", "A", start, start + 300000, aircraft,
 			0, 0, 0, 0, "", "", NONE, NONE);
 		byte[] tx = pack(random(16), key, System.currentTimeMillis() + 60000, 0,

@@ -101,7 +101,7 @@ local hello = ask(HELLO, members(uint(2), text "client.lua",
 must(hello[4] == network and hello[5] == node, "this is another network or node")
 local status = ask(STATUS_QUERY, members(uint(0)))
 
-local aircraft = hex(random(16)) -- a pseudonym
+local aircraft = hex(random(16)):upper() -- a pseudonym
 local none = uint(0)
 local reserve = members(text "haneda", text "A", uint(start), uint(start + 300000),
 	text(aircraft), none, none, none, none, text "", text "", bytes "", bytes "")

@@ -69,7 +69,7 @@ must(same(hello[3], network) && same(hello[4], node),
 	"this is another network or node");
 const [name, , release] = await ask(STATUS_QUERY, 0);
 
-const aircraft = randomBytes(16).toString("hex"); // a pseudonym
+const aircraft = randomBytes(16).toString("hex").toUpperCase(); // a pseudonym
 const reserve = encode(["haneda", "A", start, start + 300000, aircraft,
 	0, 0, 0, 0, "", "", EMPTY, EMPTY]);
 const tx = encode([randomBytes(16), key.publicKey, Date.now() + 60000, 0,

@@ -73,7 +73,7 @@ $hello = ask(HELLO, members(msgpack_pack(2), msgpack_pack('client.php'),
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
 [$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));
 
-$aircraft = bin2hex(random_bytes(16)); // a pseudonym
+$aircraft = strtoupper(bin2hex(random_bytes(16))); // a pseudonym
 $reserve = members(...array_map('msgpack_pack', ['haneda', 'A', $start,
 	$start + 300000, $aircraft, 0, 0, 0, 0, '', '']), ...[bytes(''), bytes('')]);
 $valid_until = (int)(microtime(true) * 1000) + 60000;

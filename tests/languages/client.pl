@@ -79,7 +79,7 @@ my @hello = ask(HELLO, uint(2), text('client.pl'), members(),
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
 my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));
 
-my $aircraft = random_bytes_hex(16); # a pseudonym
+my $aircraft = uc random_bytes_hex(16); # a pseudonym
 my $reserve = members(text('haneda', 'A'), uint($start, $start + 300000),
 	text($aircraft), uint(0, 0, 0, 0), text('', ''), bytes('', ''));
 my $tx = members(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),

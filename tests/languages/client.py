@@ -57,7 +57,7 @@ hello = ask(HELLO, 2, "client.py", [], network, key)
 must(hello[3:5] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)[:3]
 
-aircraft = os.urandom(16).hex()  # a pseudonym
+aircraft = os.urandom(16).hex().upper()  # a pseudonym
 reserve = msgpack.packb(["haneda", "A", start, start + 300000, aircraft,
                          0, 0, 0, 0, "", "", b"", b""])
 valid_until = int(time.time() * 1000) + 60000

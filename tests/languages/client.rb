@@ -67,7 +67,7 @@ hello = ask(HELLO, 2, "client.rb", [], network, KEY)
 must(hello[3, 2] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)
 
-aircraft = RbNaCl::Random.random_bytes(16).unpack1("H*") # a pseudonym
+aircraft = RbNaCl::Random.random_bytes(16).unpack1("H*").upcase # a pseudonym
 reserve = ["haneda", "A", start, start + 300_000, aircraft,
            0, 0, 0, 0, "", "", NO_BYTES, NO_BYTES].to_msgpack
 valid_until = (Time.now.to_f * 1000).to_i + 60_000

@@ -132,7 +132,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         "this is another network or node")?;
     let status = client.ask(STATUS_QUERY, [0])?;
 
-    let aircraft = hex(&random::<16>()); // a pseudonym
+    let aircraft = hex(&random::<16>()).to_uppercase(); // a pseudonym
     let none = Bytes::new(&[]);
     let reserve = pack(("haneda", "A", start, start + 300_000, aircraft,
         0, 0, 0, 0, "", "", none, none));

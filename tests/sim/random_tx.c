@@ -74,7 +74,7 @@ static void any_window(struct sim_world *world, uint64_t *start, uint64_t *end)
 
 static struct view any_aircraft(struct sim_world *world)
 {
-	static const char *const names[] = {"kite1", "kite2", "kite3"};
+	static const char *const names[] = {"KITE1", "KITE2", "KITE3"};
 	if (world_chance(world, 600))
 		return view_text("");
 	return view_text(names[world_random(world, 3)]);

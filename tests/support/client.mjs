@@ -2,10 +2,10 @@
 //
 // usage: node client.mjs PERCH.MJS CLUSTER_DIRECTORY
 import assert from "node:assert/strict";
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 
 const [perch, directory] = process.argv.slice(2);
-const { Client } = await import(perch);
+const { Client, aircraftId } = await import(perch);
 const client = new Client(`${directory}/cluster.json`,
 	`${directory}/keys/bob.key`);
 const path = `${directory}/javascript.tx`;
@@ -16,6 +16,18 @@ await Promise.all(Array.from({ length: 60 }, async (_, i) => {
 	const { port } = await client.ask("timetable", { port: ports[i % 3] });
 	assert.equal(port.name, ports[i % 3]);
 }));
+
+// Each spelling names an aircraft that alice has registered.
+for (const row of JSON.parse(readFileSync(`${directory}/ids.json`))) {
+	for (const aircraft of row) {
+		assert.equal(aircraftId(aircraft), row.at(-1));
+		assert.equal((await client.ask("aircraft", { aircraft })).name, "alice");
+	}
+	const [{ code }] = await client.submit(path,
+		["register_aircraft", { aircraft: row[0], party: client.key }]);
+	assert.equal(code, "aircraft_taken");
+	rmSync(path);
+}
 
 // A wrong value is named before the file is written. Then the corrected
 // program can use the same file.
@@ -29,6 +41,7 @@ for (const [wrong, text] of [
 	[{ port: "x".repeat(33) }, /^port: 33 bytes, not 1 to 32/],
 	[{ port: "\ud800" }, /^port: "\\ud800" has half a character/],
 	[{ commitment: "a0" }, /^commitment: the string a0, not a Uint8Array/],
+	[{ aircraft: "J\u041001" }, /^aircraft: .*not 1 to 32 letters/],
 	[{ prot: "naha" }, /^no member prot/]])
 	await assert.rejects(
 		client.submit(path, ["reserve", { ...flight, ...wrong }]),

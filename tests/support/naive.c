@@ -263,6 +263,8 @@ static enum refusal run_op(
 		return REFUSAL_MALFORMED;
 	if ((kinds[kind].roles >> context->signer->role & 1) == 0)
 		return REFUSAL_ROLE;
+	if (naive_misspells_aircraft(kind, context->body))
+		return REFUSAL_AIRCRAFT_ID;
 	return kinds[kind].apply(naive, context);
 }
 

@@ -179,6 +179,9 @@ bool naive_collides(const struct naive *naive,
 struct naive_entry *naive_conflict(struct naive *naive,
 	const struct naive_window *window, const struct naive_entry *without);
 /* Return the registration of an aircraft, or NULL. */
+/* True if an operator's or the authority's operation has an id in another form.
+ */
+bool naive_misspells_aircraft(uint64_t kind, struct view body);
 struct naive_registration *naive_registration(
 	struct naive *naive, const char *aircraft);
 /* Return a copy of a reservation that has another window. */

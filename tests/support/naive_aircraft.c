@@ -6,6 +6,29 @@
 #include "base/check.h"
 #include "gen/table.h"
 #include "support/naive.h"
+#include "wire/aircraft_id.h"
+
+bool naive_misspells_aircraft(uint64_t kind, struct view body)
+{
+	struct op_reserve reserve;
+	struct op_request_clearance request;
+	struct op_register_aircraft registration;
+	struct op_describe_aircraft description;
+	struct view id = view_text("");
+
+	if (kind == OP_RESERVE && op_reserve_decode(&reserve, body) == ERR_OK)
+		id = reserve.aircraft;
+	if (kind == OP_REQUEST_CLEARANCE &&
+		op_request_clearance_decode(&request, body) == ERR_OK)
+		id = request.aircraft;
+	if (kind == OP_REGISTER_AIRCRAFT &&
+		op_register_aircraft_decode(&registration, body) == ERR_OK)
+		id = registration.aircraft;
+	if (kind == OP_DESCRIBE_AIRCRAFT &&
+		op_describe_aircraft_decode(&description, body) == ERR_OK)
+		id = description.aircraft;
+	return !aircraft_id_is_canonical(id);
+}
 
 struct naive_registration *naive_registration(
 	struct naive *naive, const char *aircraft)

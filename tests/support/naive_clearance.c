@@ -6,10 +6,14 @@
 #include "base/check.h"
 #include "gen/table.h"
 #include "support/naive.h"
+#include "wire/aircraft_id.h"
 
 static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)
 {
-	return view_equal(view_text(entry->aircraft), aircraft);
+	struct aircraft_id id;
+
+	return view_equal(
+		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
 }
 
 enum refusal naive_request_clearance(

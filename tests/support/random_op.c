@@ -88,6 +88,7 @@ static void choose_numbers(struct sample *s)
 static void choose_texts(struct sample *s)
 {
 	static const char *const serials[] = {"", "X1", "X2", "X3"};
+	static const char *const misspelled[] = {"x1", "X-2", "Ｘ３", "X/3"};
 	const struct state *state = s->source->state;
 	const struct record_pad *pads = s->port.pads;
 	struct record_port other;
@@ -97,6 +98,8 @@ static void choose_texts(struct sample *s)
 	struct view aircraft = s->about.aircraft;
 	if (aircraft.size == 0 || draw(s, 10) == 0)
 		aircraft = view_text(serials[draw(s, 4)]);
+	if (draw(s, 30) == 0)
+		aircraft = view_text(misspelled[draw(s, 4)]);
 	const struct {
 		const char *name;
 		struct view text;

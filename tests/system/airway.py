@@ -50,9 +50,9 @@ def books_changes_cancels(c, service):
                    routeReservationId=new_id())
     [made] = alice.book(sent)
     has(timetable(c, "haneda")[made], pad="B", start=ms(0), end=ms(5),
-        state="confirmed", aircraft="SN-1", operator=c.public_key("alice"))
+        state="confirmed", aircraft="SN1", operator=c.public_key("alice"))
     has(alice.detail(made.upper()), **sent, reservationActiveFlag=True,
-        aircraftName="SN-1", reserveProviderId=COMPANIES["alice"])
+        aircraftName="SN1", reserveProviderId=COMPANIES["alice"])
     same(alice.listed(dronePortId="haneda.B", timeFrom=at(0), timeTo=at(5)),
          [made])
     same(alice.book(sent), [made])

@@ -6,11 +6,14 @@ They also answer many callers at the same time, and name a wrong argument before
 they write a transaction's file. And they set and read a port's rules and prices.
 """
 import concurrent.futures
+import json
 import os
+import re
 import shutil
 import sys
 import tempfile
 import time
+import unittest.mock
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402,F401: it finds the client in Python
@@ -98,6 +101,44 @@ def policy(c):
     expect([each["price"] for each in charges] == [100], charges)
 
 
+def aircraft_ids(c):
+    """The wallet, this client and the evaluator convert as schemas/README.md
+    says. The client in JavaScript reads the same table."""
+    with open(os.path.join(ROOT, "schemas", "README.md")) as file:
+        table = file.read().split("| given | on the ledger |\n")[1]
+    rows = [re.findall("`(.*?)`", row)
+            for row in table.split("\n\n")[0].split("\n")[1:]]
+    expect(len(rows) >= 5, rows)
+    with open(os.path.join(c.dir, "ids.json"), "w") as file:
+        json.dump(rows, file)
+
+    bob = perch.Client(os.path.join(c.dir, "cluster.json"),
+                       os.path.join(c.dir, "keys", "bob.key"))
+    path = os.path.join(c.dir, "twin.tx")
+    for *twins, canonical in rows:
+        c.wallet("alice", "register-aircraft", twins[-1])
+        for twin in twins:
+            expect(perch.aircraft_id(twin) == canonical, twin)
+            owner = c.wallet("bob", "inquire", "--aircraft", twin)
+            expect((owner["aircraft"], owner["name"]) == (canonical, "alice"),
+                   owner)
+        result, = bob.submit(path, ("register_aircraft", {
+            "aircraft": twins[0], "party": bob.key}))
+        expect(result["code"] == "aircraft_taken", result)
+        os.remove(path)
+    refused("not 1 to 32 letters", bob, path,
+            ("register_aircraft", {"aircraft": "J\u041001"}))
+
+    with unittest.mock.patch("perch.with_ids", lambda rule, members: members):
+        expect(bob.ask("aircraft", aircraft="ja-01xy")["name"] == "alice",
+               "the evaluator does not convert")
+        try:
+            answer = bob.ask("aircraft", aircraft="JA/01")
+        except perch.Refused:
+            return
+        expect(False, "no id, but %s" % answer)
+
+
 def javascript(c, schemas):
     code, out, err = run(
         "node", os.path.join(ROOT, "tests", "support", "client.mjs"),
@@ -114,6 +155,7 @@ def each_engine():
             with Cluster(engine=engine, **ENGINES[engine]) as c:
                 python(c)
                 policy(c)
+                aircraft_ids(c)
                 if missing:
                     print("the client in JavaScript: left out: " + missing)
                 else:

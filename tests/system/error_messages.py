@@ -241,8 +241,11 @@ def wallets():
         check(1, ["past"], reserve + ["--from", "-10m"])
         check(1, ["horizon"], reserve + ["--from", "+60d"])
         check(1, ["bad_window"], reserve + ["--for", "2d"])
-        check(1, ["text: byte ", "`aircraft` without U+200B"],
-              reserve + ["--aircraft", "X1\u200b"])
+        check(1, ["text: byte ", "`reason` without U+200B"], [
+            WALLET, "close-pad", *alice, "--port", "naha", "--pad", "A",
+            "--reason", "ice\u200b"])
+        check(2, ["letters A to Z"], reserve + ["--aircraft", "X1\u200b"])
+        check(2, ["at most 32 letters"], reserve + ["--aircraft", 33 * "Ｘ"])
         check(1, ["拒否", "過去"], reserve + ["--from", "2020-01-01T00:00:00Z"],
               {"LC_ALL": "ja_JP.UTF-8"})
         made = c.wallet("alice", "reserve", "--port", "kansai", "--pad", "A")

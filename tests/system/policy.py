@@ -148,7 +148,7 @@ def prices(c):
     hold_back(c)
     released_early(c)
     ids = [reserve(c, "kansai", noon + datetime.timedelta(minutes=5 * i),
-                   "--pad", "A", "--aircraft", "=1,2" if i == 0 else "X")
+                   "--pad", "A", "--aircraft", "ja-01" if i == 0 else "X")
            ["receipts"][0]["reservation"] for i in range(66)]
     c.wallet("alice", "cancel", ids[1])
     amended = c.wallet("alice", "amend", ids[2], "--for", "1m", "--from",
@@ -182,8 +182,13 @@ def prices(c):
     expect("total: 0 JPY due, 400 JPY open" in text(c, "bobby", *month), "bob")
     cells = {row["reservation"]: row for row in csv.DictReader(
         text(c, "alice", *month, "--csv").splitlines())}
-    expect(cells[ids[0]]["aircraft"] == "'=1,2" and
+    expect(cells[ids[0]]["aircraft"] == "JA01" and
            cells[ids[1]]["payment"] == "void", cells[ids[0]])
+
+    c.wallet(*price, "--price", "1", "--currency=-A1")
+    reserve(c, "kansai", noon + datetime.timedelta(hours=1), "--pad", "B")
+    c.wallet(*price, "--remove")
+    expect(",1,'-A1," in text(c, "alice", *month, "--csv"), "a formula")
 
 
 def examples(c):

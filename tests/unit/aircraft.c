@@ -6,6 +6,7 @@
 #include "contract/aircraft.h"
 #include "contract/invariants.h"
 #include "contract/reservation.h"
+#include "wire/aircraft_id.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -63,6 +64,106 @@ TEST(who_uses_it_first)
 	assert_int_equal(submit_op(), TAKEN);
 }
 
+/* Each row has the ledger's form, then other spellings of the same id. */
+static const char *const spellings[][8] = {
+	{"JU1234567890", "ju1234567890", "JA.JU1234567890", "ＪＵ1234567890",
+		"JU1234567890 ", "ja-ju 12345\u300067890",
+		"ＪＡ．ｊｕ１２３４５ー６７８９０"},
+	{"1581F6Q8D245P00EKS87", "1581f6q8d245p00eks87", "1581F6Q8D245POOEKS87",
+		"i58If6q8d245poOeks87"},
+	{"ABCD10", "ABCDIO"},
+	{"0F8FAD5BD9CB469FA16570867728950E",
+		"0f8fad5b-d9cb-469f-a165-70867728950e"},
+	{"JA01", "ja01", "JA.01"},
+	{"JA01XY", "JA_01XY\r\n"},
+	{"LATE123X0"},
+	{"PILOT1", "pilot-1"},
+	{"JAJU123"},
+};
+enum { IDS = sizeof(spellings) / sizeof(spellings[0]) };
+
+TEST(each_spelling_gives_one_id)
+{
+	struct aircraft_id id;
+
+	for (size_t i = 0; i < IDS; i++) {
+		for (size_t k = 0; spellings[i][k] != NULL; k++) {
+			struct view text = view_text(spellings[i][k]);
+
+			assert_int_equal(aircraft_id_read(&id, text), ERR_OK);
+			assert_string_equal(id.text, spellings[i][0]);
+			assert_int_equal(
+				aircraft_id_is_canonical(text), k == 0);
+		}
+	}
+
+	assert_int_equal(aircraft_id_read(&id, view_of("X1\0\0", 4)), ERR_OK);
+	assert_string_equal(id.text, "X1");
+}
+
+TEST(texts_that_are_no_id)
+{
+	/* The third has a Cyrillic letter, the fourth a space of no width. */
+	static const char *const texts[] = {
+		" ", "ドローン1", "J\u041001", "JA\u200b01", "JA/01", "JA\xff"};
+	struct aircraft_id id;
+
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+		assert_int_equal(aircraft_id_read(&id, view_text(texts[i])),
+			ERR_ENCODING);
+	assert_int_equal(
+		aircraft_id_read(
+			&id, view_text("123456789012345678901234567890123")),
+		ERR_LENGTH);
+}
+
+TEST(no_twin_is_registered_or_booked)
+{
+	for (size_t i = 0; i < IDS; i++) {
+		assert_int_equal(
+			register_aircraft(ALICE, spellings[i][0], ALICE), 0);
+
+		for (size_t k = 1; spellings[i][k] != NULL; k++) {
+			const char *twin = spellings[i][k];
+
+			if (strlen(twin) > AIRCRAFT_ID_MAX)
+				continue; /* no operation can hold it */
+			assert_int_equal(register_aircraft(BOB, twin, BOB),
+				REFUSAL_AIRCRAFT_ID);
+			assert_int_equal(
+				register_aircraft(AUTHORITY, twin, BOB),
+				REFUSAL_AIRCRAFT_ID);
+			assert_int_equal(reserve_hour(ALICE, 0, twin),
+				REFUSAL_AIRCRAFT_ID);
+		}
+	}
+}
+
+TEST(a_twin_in_a_report_is_the_same_aircraft)
+{
+	struct flight_plan flight = plan_flight(HOUR);
+
+	next_block(HOUR);
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	struct op_clear op = good_clear(&flight.departure, MOVEMENT_DEPARTURE);
+	op.on_pad = view_text("x1");
+	assert_int_equal(clear_with(TOWER, &op), 0);
+
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "Ｘ-1 "), 0);
+	assert_false(fact_detail().incursion);
+	assert_true(view_equal(fact_detail().aircraft, view_text("X1")));
+	assert_false(is_live(&flight.departure));
+
+	/* The receipt names the landing place that this report disputes. */
+	assert_int_equal(landed(TOWER, "east", "b", NULL, "x1"), 0);
+	assert_true(view_equal(f->result.receipt.ops[0].reservation,
+		view_of(&flight.arrival, ID_SIZE)));
+
+	assert_int_equal(landed(TOWER, "east", "a", NULL, "凧"), 0);
+	assert_true(fact_detail().incursion && fact_detail().blocked);
+}
+
 TEST(registered)
 {
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
@@ -71,7 +172,7 @@ TEST(registered)
 	assert_int_equal(register_aircraft(BOB, "X1", NOBODY), TAKEN);
 	assert_int_equal(register_aircraft(BOB, "X2", ALICE), REFUSAL_ROLE);
 	assert_int_equal(reserve_hour(BOB, 0, "X1"), TAKEN);
-	assert_int_equal(reserve_hour(BOB, 0, "x1"), 0);
+	assert_int_equal(reserve_hour(BOB, 0, "X11"), 0);
 	assert_int_equal(reserve_hour(ALICE, 1, "X1"), 0);
 	assert_int_equal(register_aircraft(ALICE, "X1", NOBODY), 0);
 	assert_true(is_of(ALICE, "X1", false));

@@ -246,8 +246,8 @@ TEST(leader_ignores_shares)
 	assert_int_equal(connect_lie(&state_limits_small, ALICE), ERR_ROOT);
 }
 
-/* A node refuses a client's transaction if a name has a hidden character. But
- * it executes a block with such a name. */
+/* A node refuses a client's transaction if a name has a hidden character. If a
+ * lying leader puts one into a block, no aircraft gets such an id. */
 TEST(hidden_characters)
 {
 	begin(&state_limits_small);
@@ -256,8 +256,7 @@ TEST(hidden_characters)
 		"X1\xe2\x80\x8b", 0, MOVEMENT_ANY);
 	put(ALICE);
 	build(&fixture, T0 + 1, false);
-	assert_int_equal(fixture.moves->count, 1);
-	assert_int_equal(fixture.moves->items[0].record.aircraft.size, 5);
+	assert_int_equal(fixture.moves->count, 0);
 	end();
 }
 

@@ -604,6 +604,22 @@ TEST(set_location)
 	assert_false(state_location_at(state, east, &location));
 }
 
+TEST(aircraft_id)
+{
+	struct op_reserve op =
+		reserve_op("east", "a", f->now + HOUR, f->now + 2 * HOUR);
+	struct op_request_clearance ask = {.aircraft = view_text("x1")};
+
+	op.aircraft = ask.aircraft;
+	assert_int_equal(reserve_as(ALICE, &op), REFUSAL_AIRCRAFT_ID);
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
+	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_ID);
+	assert_int_equal(
+		register_aircraft(ALICE, "x1", ALICE), REFUSAL_AIRCRAFT_ID);
+	assert_int_equal(
+		describe_aircraft(ALICE, "x1", 1, 1), REFUSAL_AIRCRAFT_ID);
+}
+
 /* unit_aircraft tests the rest. */
 TEST(aircraft)
 {

@@ -181,7 +181,8 @@ static void begin(bool are_docks)
 	ports = (struct simulated_ports){.now = now, .checks_bookings = true};
 	assert_true(ports_add(&ports, "haneda-A,kansai-A", are_docks));
 	ports_connect(&ports, NULL);
-	ports_put(&ports, &ports.list[HANEDA], "1581F6Q8D245P00EKS87");
+	/* The settings spell this serial number in another way. */
+	ports_put(&ports, &ports.list[HANEDA], "1581f6q8d245pOOeks87");
 	for (uint8_t i = 0; i < 2; i++) {
 		flight[i] = (struct perch_reservation){.id = {{1 + i}},
 			.pad = "A",

@@ -602,7 +602,7 @@ TEST(random_faults)
 	world_step(&world, now);
 	world_step(&world, now += LONG_MS);
 	world_pad_state(&world, away, now, &seen);
-	assert_string_equal(seen.aircraft, "intruder_1");
+	assert_string_equal(seen.aircraft, "INTRUDER1");
 	assert_int_equal(seen.broken_off, 1);
 }
 

@@ -186,6 +186,8 @@ TEST(reads_lines)
 		{"B occupied", 1, PAD_OCCUPIED, false, ""},
 		{" A\toccupied  JA01XY \r", 0, PAD_OCCUPIED, false, "JA01XY"},
 		{"A landed JA01XY", 0, PAD_OCCUPIED, true, "JA01XY"},
+		{"A landed JA.ｊｕ１２３４５６７８９０", 0, PAD_OCCUPIED, true,
+			"JU1234567890"},
 		{"A departed JA01XY", 0, PAD_EMPTY, true, ""},
 		{"A unknown", 0, PAD_UNKNOWN, false, ""},
 		{"A occupied 12345678901234567890123456789012", 0, PAD_OCCUPIED,

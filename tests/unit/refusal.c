@@ -627,6 +627,8 @@ TEST(aircraft)
 	}
 	assert_int_equal(
 		register_aircraft(ALICE, "X1", ALICE), REFUSAL_AIRCRAFT_TAKEN);
+	assert_int_equal(
+		register_aircraft(ALICE, "x1", ALICE), REFUSAL_AIRCRAFT_ID);
 }
 
 /* unit_policy has more about them. */

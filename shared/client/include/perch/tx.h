@@ -48,8 +48,9 @@ struct perch_tx {
 /* Three functions that add an operation are here, the others in perch/ops.h.
  * They return PERCH_ERR_FULL after 64 operations, PERCH_ERR_LENGTH for a
  * missing or too long name, PERCH_ERR_ENCODING for a name outside [a-zA-Z0-9_-]
- * (aircraft: any UTF-8) or a number out of range, and PERCH_ERR_TIME for a time
- * outside 1970 to 2100. On an error the transaction is unchanged. */
+ * or a number out of range, and PERCH_ERR_TIME for a time
+ * outside 1970 to 2100. On an error the transaction is unchanged. They convert
+ * an aircraft's id as perch_aircraft_id does. */
 
 /* Start an empty transaction with a random id. */
 void perch_tx_start(struct perch_tx *tx, enum perch_mode mode);

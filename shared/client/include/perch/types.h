@@ -153,6 +153,13 @@ char *perch_hex(char *out, const void *bytes, size_t size);
 /* Read exactly size bytes from 2 * size digits; else PERCH_ERR_ENCODING. */
 enum perch_err perch_unhex(void *out, size_t size, const char *text);
 
+/* Convert an aircraft's id to the form that the ledger and its answers have:
+ * "ja.ju1234567890" to "JU1234567890". PERCH_ERR_ENCODING: it has other
+ * characters than letters, digits and separators. PERCH_ERR_LENGTH: it has more
+ * than 32 letters and digits. */
+enum perch_err perch_aircraft_id(
+	char out[PERCH_NAME_MAX + 1], const char *text);
+
 #ifdef __cplusplus
 }
 #endif
