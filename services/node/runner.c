@@ -220,6 +220,9 @@ time_ms runner_timeout(const struct runner *runner)
 		at = runner->index_commit_at;
 	if (node_core_due(&runner->core) < at)
 		at = node_core_due(&runner->core);
+	time_ms share_due = replica_share_due(runner->replica);
+	if (share_due < at)
+		at = share_due;
 	if (runner_fetch_at(runner) < at)
 		at = runner_fetch_at(runner);
 	return at <= now ? 0 : at - now;

@@ -29,7 +29,7 @@ static bool same_members(
 
 static bool is_block_due(const struct replica *replica)
 {
-	return mempool_count(replica->pool) > 0 ||
+	return replica_has_txs(replica) ||
 	       state_block_due(replica->state) <= replica->tick.wall;
 }
 
@@ -129,6 +129,7 @@ void replica_begin(
 {
 	out->count = 0;
 	replica->tick = *tick;
+	replica->shares.now = tick->now;
 	replica->scratch_used = 0;
 	replica->save_count = 0;
 	replica->snapshot_is_lent = false;
@@ -464,8 +465,12 @@ bool replica_bad_signature(struct replica *replica, const struct tick *tick,
  * wallet may use as much as is still free, so that one alone fills half of the
  * pool, and there is always room for another one (Choudhury and Hahne, "Dynamic
  * queue length thresholds", 1998). Room that is reserved for the transactions
- * of reverted blocks does not count. */
-static bool is_full(const struct replica *replica, const struct tx_view *tx)
+ * of reverted blocks does not count.
+ *
+ * The transactions of a wallet that causes much work leave the pool slowly, so
+ * this node takes only a few of them from its clients (`local`). */
+static bool is_full(
+	const struct replica *replica, const struct tx_view *tx, bool local)
 {
 	const struct replica_limits *limits = &replica->config.limits;
 	const struct mempool *pool = replica->pool;
@@ -474,6 +479,9 @@ static bool is_full(const struct replica *replica, const struct tx_view *tx)
 	struct hash unused;
 	if (mempool_find(pool, wallet, &tx->body.id, &unused))
 		return false;
+	if (local && own.items >= HEAVY_WAITING_MAX &&
+		work_is_heavy(&replica->shares, replica->state, wallet))
+		return true;
 	return mempool_count(pool) + own.items >= limits->mempool_txs_max ||
 	       mempool_bytes_used(pool) + own.bytes + tx->bytes.size >
 		       limits->mempool_bytes_max ||
@@ -510,7 +518,7 @@ enum err replica_submit(struct replica *replica, const struct tick *tick,
 	 * cannot say which byte is wrong. */
 	if (local && !tx_ops_are_canonical(tx))
 		return ERR_ENCODING;
-	if (is_full(replica, tx))
+	if (is_full(replica, tx, local))
 		return ERR_BUSY;
 	enum err err = mempool_put(replica->pool, tx, local);
 	replica->txs_added += err == ERR_OK;

@@ -202,6 +202,10 @@ struct replica_head {
 void replica_final_head(
 	const struct replica *replica, struct replica_head *out);
 struct mempool *replica_mempool(struct replica *replica);
+/* If all waiting transactions are of wallets that have used up their share of
+ * work, return when an EVENT_SUBMIT is due for the first one. Else INT64_MAX.
+ */
+time_ms replica_share_due(const struct replica *replica);
 /* Return a recent block from the cache. The bytes are valid until the next
  * step. */
 bool replica_block(

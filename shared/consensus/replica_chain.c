@@ -390,6 +390,35 @@ static bool has_no_room(const struct replica *replica)
 		       chain_tip(replica->chain).height + 1;
 }
 
+/* Return the time from which a block can have a transaction that waits, as far
+ * as the shares of work decide. INT64_MAX: none waits. */
+static time_ms first_tx_at(const struct replica *replica)
+{
+	struct turns_walk walk = mempool_first_turn(replica->pool);
+	struct mempool_item item;
+	time_ms first = INT64_MAX;
+
+	while (first > replica->tick.now &&
+		mempool_next_turn(replica->pool, &walk, &item)) {
+		time_ms at = work_free_at(
+			&replica->shares, replica->state, &item.wallet);
+		first = at < first ? at : first;
+	}
+	return first;
+}
+
+bool replica_has_txs(const struct replica *replica)
+{
+	return first_tx_at(replica) <= replica->tick.now;
+}
+
+time_ms replica_share_due(const struct replica *replica)
+{
+	time_ms at = first_tx_at(replica);
+
+	return at > replica->tick.now ? at : INT64_MAX;
+}
+
 static bool should_build(const struct replica *replica)
 {
 	const struct effect *wanted = &replica->wanted;
@@ -408,9 +437,10 @@ static bool should_build(const struct replica *replica)
 		pending >= BLOCK_TXS_MAX / 4 ||
 		mempool_bytes_used(replica->pool) >= BLOCK_BYTES_MAX / 4;
 	if (uncommitted == 0)
-		return pending > 0 ||
+		return replica_has_txs(replica) ||
 		       state_block_due(replica->state) <= replica->tick.wall;
-	return are_many && uncommitted < BUILD_UNCOMMITTED_MAX;
+	return are_many && uncommitted < BUILD_UNCOMMITTED_MAX &&
+	       replica_has_txs(replica);
 }
 
 /*~ Only one block at a time is uncommitted, until a quarter of a block waits.

@@ -124,6 +124,10 @@ enum err replica_init(
 	at += align(limits->snapshot_bytes_max);
 	replica->chain = chain_init(
 		at, replica->state, config->genesis, config->engine->chain);
+	/* A miner builds the same block again and again, and would charge its
+	 * wallets each time. */
+	if (!config->engine->mines)
+		chain_share_work(replica->chain, &replica->shares);
 	at += align(chain_bytes());
 	replica->certify = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));

@@ -121,13 +121,14 @@ static void begin_overdue(
 
 /* True if the next block may leave this transaction out. The leader's clock may
  * be ahead, so perhaps the transaction is already expired for the leader. Or
- * the wallet has used its share of the executed transactions. */
+ * the wallet has used its share of the executed transactions, or of work. */
 static bool may_be_missing(
 	const struct replica *replica, const struct mempool_item *item)
 {
 	return item->valid_until <=
 		       replica->tick.wall + replica->config.skew_ms ||
-	       state_share_is_used(replica->state, &item->wallet, 0);
+	       state_share_is_used(replica->state, &item->wallet, 0) ||
+	       work_is_heavy(&replica->shares, replica->state, &item->wallet);
 }
 
 static bool is_left_out(

@@ -27,6 +27,9 @@ enum {
 	 * block stays small, and the others do not wait long for the next
 	 * one. */
 	BLOCK_TURNS_MAX = 64,
+	/* Maximum of waiting transactions of a wallet that causes much work
+	 * (work_is_heavy). */
+	HEAVY_WAITING_MAX = 16,
 	OWN_VOTES_MAX = 8, /* maximum of votes that one step makes */
 	ANSWERS_MAX = 4, /* maximum of answers to a peer per ANSWER_AGAIN_MS */
 	ANSWERED_MAX = ANSWERS_MAX * (ENGINE_MEMBERS_MAX + 1),
@@ -95,6 +98,7 @@ struct replica {
 	struct state *state;
 	struct chain *chain;
 	struct mempool *pool;
+	struct work_shares shares;
 	struct cache cache;
 	struct body_store body_store; /* blocks of EFFECT_KEEP */
 	struct connecting connecting;
@@ -225,6 +229,8 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	struct outputs *out);
 void replica_finalise(
 	struct replica *replica, uint64_t height, struct outputs *out);
+/* True if the next block can have a transaction that waits. */
+bool replica_has_txs(const struct replica *replica);
 /* Build the block that the engine requested, unless it must wait for
  * transactions. Return true if `built` is the new block. */
 bool replica_build_block(struct replica *replica, struct engine_block *built,

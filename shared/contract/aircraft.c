@@ -6,6 +6,7 @@
 static struct registration *registration_at(
 	const struct state *state, uint32_t index)
 {
+	work_add(state, WORK_VISIT);
 	return table_at(&state->registrations, index);
 }
 

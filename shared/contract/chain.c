@@ -31,6 +31,7 @@ struct chain {
 	struct state *state;
 	const struct genesis *genesis;
 	uint8_t number;
+	struct work_shares *shares; /* NULL: work has no limit */
 	struct chain_tip tip;
 	uint64_t base; /* blocks up to this height cannot be reverted */
 	struct undo_point undo_points[UNDO_POINTS_MAX];
@@ -76,6 +77,11 @@ bool chain_supports_next(const struct chain *chain)
 {
 	return state_rules_at(chain->state, chain->tip.height + 1) <=
 	       rules_supported();
+}
+
+void chain_share_work(struct chain *chain, struct work_shares *shares)
+{
+	chain->shares = shares;
 }
 
 struct chain_tip chain_tip(const struct chain *chain)
@@ -255,6 +261,9 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 		return ERR_FULL;
 	size_t size = receipt_encode(encoded, RECEIPT_BYTES_MAX, &receipt);
 	CHECK(size > 0);
+	if (chain->shares != NULL)
+		work_charge(chain->shares, chain->state, &tx->body.wallet,
+			tx->bytes.size + size);
 	*out = view_of(encoded, size);
 	return ERR_OK;
 }
@@ -280,6 +289,11 @@ static enum tx_outcome add_tx(struct chain *chain,
 		return state_seen(chain->state, &item->wallet, &item->id, &seen)
 			       ? REJECTED
 			       : POSTPONED;
+	if (chain->shares != NULL &&
+		work_free_at(chain->shares, chain->state, &item->wallet) >
+			chain->shares->now)
+		return POSTPONED;
+
 	tx_open_again(&tx, bytes, &item->hash);
 	bool change = changes_nodes(chain, &tx);
 	if (change &&
@@ -314,9 +328,9 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	struct mempool_item item;
 	enum tx_outcome outcome = ADDED;
 	struct turns_walk walk = mempool_first_turn(pool);
-	uint64_t end = template->turns_max == 0
-			       ? UINT64_MAX
-			       : walk.turn + template->turns_max;
+	uint32_t turns_left =
+		template->turns_max == 0 ? UINT32_MAX : template->turns_max;
+	uint64_t last_turn = UINT64_MAX;
 
 	CHECK(template->txs_max <= BLOCK_TXS_MAX);
 	chain->body.txs_count = 0;
@@ -325,8 +339,15 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	chain->items_used = 0;
 	while (outcome != BLOCK_FULL && outcome != ADDED_LAST &&
 		chain->body.txs_count < template->txs_max &&
-		mempool_next_turn(pool, &walk, &item) && walk.turn < end) {
+		mempool_next_turn(pool, &walk, &item) &&
+		(turns_left > 0 || walk.turn == last_turn)) {
 		outcome = add_tx(chain, &item, template, moves);
+		/* A turn counts only if it is used. Otherwise a wallet that has
+		 * to wait would hold up the later turns of all others. */
+		if (outcome == ADDED && walk.turn != last_turn) {
+			last_turn = walk.turn;
+			turns_left--;
+		}
 		if (outcome == REJECTED) {
 			struct key wallet = item.wallet;
 			struct id id = item.id;

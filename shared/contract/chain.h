@@ -8,6 +8,7 @@
 #define PERCH_CONTRACT_CHAIN_H
 
 #include "contract/contract.h"
+#include "contract/work.h"
 #include "ledger/mempool.h"
 
 struct chain_tip {
@@ -35,6 +36,9 @@ struct chain *chain_init(void *memory, struct state *state,
  * Only a newer release can continue then. */
 bool chain_supports_next(const struct chain *chain);
 
+/* Charge these accounts for each transaction that is executed from now on. */
+void chain_share_work(struct chain *chain, struct work_shares *shares);
+
 struct chain_tip chain_tip(const struct chain *chain);
 /* Find the time that a block on top of this block must exceed. False: the block
  * is not in the chain, or so old that it cannot be reverted any more. */
@@ -59,11 +63,12 @@ struct chain_template {
  * valid. This release must support the block's rules (CHECK).
  *
  * Transactions that can have no effect (executed before, or not valid at this
- * time) are removed from the pool; those in the block stay in the pool. A
- * change of nodes or of their weights gets a block of its own. A `reset_nodes`,
- * which removes all nodes but one, is taken only if the proposer is the node
- * that stays. `out` holds BLOCK_BYTES_MAX, and `block` borrows from it. Changes
- * of reservations are added to `moves`, if that is not NULL.
+ * time) are removed from the pool; those in the block stay in the pool, and so
+ * do those of a wallet that has used up its share of work. A change of nodes or
+ * of their weights gets a block of its own. A `reset_nodes`, which removes all
+ * nodes but one, is taken only if the proposer is the node that stays. `out`
+ * holds BLOCK_BYTES_MAX, and `block` borrows from it. Changes of reservations
+ * are added to `moves`, if that is not NULL.
  */
 void chain_build(struct chain *chain, struct mempool *pool,
 	const struct chain_template *template, uint8_t *out,

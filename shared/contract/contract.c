@@ -246,6 +246,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	struct seen_key key = {tx->body.wallet, tx->body.id};
 	uint32_t seen_index = table_find(&state->seen, &key);
 	state->rules_work = 0;
+	state->work = WORK_OP * tx->body.ops_count;
 	receipt->tx = tx->hash;
 	receipt->ops_count = 0;
 	receipt->code = REFUSAL_REPLAY;

@@ -12,6 +12,7 @@
 #include "contract/contract.h"
 #include "contract/reservation_layout.h"
 #include "contract/tree.h"
+#include "contract/work.h"
 
 enum {
 	PADS_MAX = RECORD_PORT_PADS_MAX,
@@ -154,6 +155,7 @@ struct state {
 	uint32_t waiting_count;
 	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
 	size_t rules_work; /* policy_check.h; no rollback restores it */
+	size_t work;       /* all other work of this transaction (work.h) */
 	/* Pad groups with windows freed since waiting lists were served. */
 	uint32_t freed_count;
 	struct freed freed[FREED_MAX];
@@ -165,6 +167,13 @@ struct state {
 	struct seen_slot seen_slots[SEEN_SLOTS];
 	struct tree seen_tree;
 };
+
+/* Count work of the present transaction. The counter is no part of the ledger,
+ * so code that only reads the state counts, too. */
+static inline void work_add(const struct state *state, size_t steps)
+{
+	((struct state *)state)->work += steps;
+}
 
 /* ---- setting and comparing names ---- */
 

@@ -21,6 +21,7 @@ static bool find_half(const struct op_context *context, uint64_t pair,
 	const struct tx *tx = &context->tx->body;
 	size_t found = 0;
 
+	work_add(context->state, WORK_RECORD * tx->ops_count);
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		struct op_reserve other;
 

@@ -38,6 +38,7 @@ static bool find_culprit(const struct state *state, struct view bytes,
 static bool is_proved(
 	const struct state *state, const struct double_signing *evidence)
 {
+	work_add(state, 2 * WORK_SIGNATURE);
 	return double_signing_verify(evidence, &state->network) == ERR_OK;
 }
 

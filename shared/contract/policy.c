@@ -124,6 +124,8 @@ static enum refusal compile(struct op_context *context, struct view port,
 	enum expression_use use, struct port_clause *clause)
 {
 	struct expression_error error;
+
+	work_add(context->state, WORK_COMPILE);
 	if (expression_check(&clause->expression, &error,
 		    view_of(clause->source, clause->source_size), use))
 		return REFUSAL_GRANTED;

@@ -10,11 +10,13 @@
 #include "contract/internal.h"
 
 /* Return the reservation at a valid index. Unlike table_at, this does not check
- * that the entry is live, which would cost a cache miss in each search step. */
+ * that the entry is live, which would cost a cache miss in each search step.
+ * Every search comes here, so this is where its work is counted. */
 static inline struct reservation *reservation_at(
 	const struct state *state, uint32_t index)
 {
 	CHECK(index < state->reservations.used_max);
+	work_add(state, WORK_VISIT);
 	return (struct reservation *)(void *)state->reservations.records +
 	       index;
 }

@@ -46,6 +46,12 @@ void mark_reservation(
 {
 	struct port *port = &state->ports[reservation->port];
 
+	/* The state root will hash all reservations of its bucket. */
+	size_t live = 0;
+	for (size_t i = 0; i < port->group_count; i++)
+		live += port->groups[i].count;
+	work_add(state, WORK_CHANGE + WORK_RECORD * live / LIVE_BUCKETS);
+
 	tree_mark(&port->live, reservation->id.bytes[0]);
 	mark_port(state, reservation->port);
 }

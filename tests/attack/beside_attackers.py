@@ -3,10 +3,10 @@
 others attack at full speed.
 
 One after the other: an operator and the controller of a port send transactions
-to all nodes without a pause, a member forwards transactions with false
-signatures, and strangers open connections. Each of bob's reservations must be
-final, and the median must take less than SLOWER_MAX times as long as on a quiet
-network.
+to all nodes without a pause, first cheap ones and then those that cost the most
+work. Strangers open connections, and a member forwards transactions with false
+signatures. Each of bob's reservations must be final, and the median must take
+less than SLOWER_MAX times as long as on a quiet network.
 """
 import contextlib
 import multiprocessing
@@ -32,13 +32,14 @@ SLOWER_MAX = 3
 SLOW_QUIET_MS, SLOW_MAX_MS = 4, 100
 ORDERED = 1  # field `wait` of submit: answer when a block has the transaction
 FORWARDED = 64  # transactions in one message
+OPS_MAX, EACH = 64, 1  # of a transaction; its mode in which no refusal ends it
 
 
 # ---- attacks: each goes on after every `yield` ----
 
-def flood(c, name, operations):
+def flood(c, name, operations, copies=1):
     """Send these operations to all nodes in turn, each in a transaction of its
-    own. Read the answers."""
+    own that has so many copies of it. Read the answers."""
     identity = pyclient.Identity(bytes.fromhex(c.json["network"]), c.seed(name))
     links = [pyclient.Link(zmq.Context.instance(), identity, node["request"],
                            bytes.fromhex(node["key"]))
@@ -46,11 +47,12 @@ def flood(c, name, operations):
     while True:
         for link in links:
             for operation in operations:
+                tx = identity.tx([operation] * copies, mode=EACH)[2]
                 with contextlib.suppress(zmq.Again):
                     link.socket.send_multipart([bytes(8), identity.envelope(
                         "submit", pyclient.pack(
-                            "submit", chain=0, wait=ORDERED,
-                            tx=identity.tx([operation])[2]))], zmq.DONTWAIT)
+                            "submit", chain=0, wait=ORDERED, tx=tx))],
+                        zmq.DONTWAIT)
             while link.socket.poll(0):
                 link.socket.recv_multipart()
         yield
@@ -73,6 +75,36 @@ def controller(c):
     return flood(c, "naha", [("op_landed", {
         "port": "naha", "pad": "A", "reservation": b"", "aircraft": "JA02",
         "time": pyclient.now_ms()})])
+
+
+def rule(name, when):
+    return {"port": "naha", "name": name, "when": when, "text": "no"}
+
+
+def set_costly_rules(c):
+    """Give naha seven rules that are evaluated 29 times for a whole day, and a
+    last one that refuses such a window."""
+    naha = Signer(c, "naha")
+    minutes = " + ".join("(minute == %d)" % (100 * i) for i in range(1, 15))
+    rules = [rule(name, minutes + " + per_day > 9999") for name in "abcdefg"]
+    for fields in [*rules, rule("z", "length > 600")]:
+        word, _, details = naha.do("op_set_port_rule", **fields)
+        expect(word == "granted", (word, details))
+    naha.close()
+
+
+def costly_requests(c):
+    """Ask for a whole day at the port with the costly rules."""
+    start = pyclient.now_ms() + 3600000
+    return flood(c, "alice", [("op_reserve", {
+        "port": "naha", "pad": "A", "start": start, "end": start + 86400000})],
+        OPS_MAX)
+
+
+def new_rules(c):
+    """Set a rule whose check uses all the work that it may."""
+    when = " + ".join(["mass - mass"] * 15) + " == 1"
+    return flood(c, "naha", [("op_set_port_rule", rule("a", when))], OPS_MAX)
 
 
 def member(c):
@@ -168,6 +200,9 @@ def an_honest_operator():
         c.wait_leader()
         bob = Signer(c, "bob")
         for attack in (operator, controller, strangers):
+            withstands(c, attack, bob)
+        set_costly_rules(c)
+        for attack in (costly_requests, new_rules):
             withstands(c, attack, bob)
         bob.close()
         leader = c.leader()

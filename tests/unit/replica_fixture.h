@@ -8,6 +8,7 @@
 
 #include "consensus/replica.h"
 #include "gen/peer.h"
+#include "gen/policy.h"
 
 enum { ELECTION_MS = 500, HEARTBEAT_MS = 100, SKEW_MS = 10000 };
 /* Every second hash meets the target EASY_BITS. */
@@ -101,7 +102,7 @@ UNUSED static void start_replica(void)
 	carry_out();
 }
 
-static uint64_t tip_height(void)
+UNUSED static uint64_t tip_height(void)
 {
 	return chain_tip(replica_chain(self.replica)).height;
 }
@@ -118,7 +119,7 @@ UNUSED static struct block_ref block_at(uint64_t height)
 }
 
 /* Sign the transaction with the key of `who`, and submit it. */
-UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
+UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 {
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
@@ -126,10 +127,28 @@ UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
 		bytes, &builder->tx, keys_of(who), &self.genesis->network);
 
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-	assert_int_equal(
-		replica_submit(self.replica, &self.tick, &tx, true, &self.out),
-		ERR_OK);
+	enum err err =
+		replica_submit(self.replica, &self.tick, &tx, true, &self.out);
 	carry_out();
+	return err;
+}
+
+UNUSED static void submit_tx(struct tx_builder *builder, enum who who)
+{
+	assert_int_equal(try_submit_tx(builder, who), ERR_OK);
+}
+
+/* Return a transaction of the tower that costs about 8 ms. */
+UNUSED static struct tx_builder *costly_tx(uint64_t number)
+{
+	static struct tx_builder builder;
+	const struct op_set_port_rule op = {view_text("east"), view_text("a"),
+		.when = view_text("mass > 5"), .text = view_text("no")};
+
+	start_tx(&builder, TOWER, number, self.tick.wall + MINUTE, TX_MODE_ALL);
+	for (size_t i = 0; i < 64; i++)
+		ADD_OP(&builder, op_set_port_rule, &op);
+	return &builder;
 }
 
 /* Deliver a signature for a block, sent by node `from`. */

@@ -660,6 +660,28 @@ TEST(large_transactions_do_not_wait_for_the_disk)
 	assert_true(number < 10);
 }
 
+/* The leader executes other transactions of the wallet as fast as its share
+ * permits. The one that waits here is not left out. */
+TEST(more_than_its_share_of_work)
+{
+	begin();
+	assert_int_equal(append(1, 0), ERR_OK);
+	submit_tx(costly_tx(1), TOWER);
+
+	for (uint64_t i = 2; i < 100; i++) {
+		assert_int_equal(pool_put(&self.maker, costly_tx(i), TOWER,
+					 self.genesis),
+			ERR_OK);
+		struct block_ref block =
+			build_as(&self.maker, 1, self.tick.wall + 1, true);
+		extend(&block, tip_height());
+		self.tick.now += 90;
+		self.tick.wall += 90;
+	}
+	assert_int_equal(bench.reports, 0);
+	assert_true(follows());
+}
+
 /* Node 0 has lost its disk, and announces its return with a transaction. Until
  * the transaction is final, the node must not vote. */
 TEST(a_node_returns_when_that_is_final)

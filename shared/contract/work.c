@@ -1,0 +1,56 @@
+/* contract/work.c -- see work.h. */
+#include "contract/work.h"
+
+#include "contract/internal.h"
+
+static size_t account_of(const struct state *state, const struct key *wallet)
+{
+	uint32_t index = table_find(&state->parties, wallet);
+
+	if (index == TABLE_NONE)
+		index = state->limits.parties_max +
+			state_node_place(state, wallet);
+	return index % WORK_ACCOUNTS_MAX;
+}
+
+/* Return until when an account is used up after more work. It earns one
+ * microsecond of work in `factor` microseconds. */
+static int64_t used_until(
+	int64_t until, time_ms now, int64_t work_us, int64_t factor)
+{
+	int64_t earliest = 1000 * (now - factor * WORK_BURST_MS);
+	int64_t latest = 1000 * (now + WORK_WAIT_MS_MAX);
+
+	until = (until > earliest ? until : earliest) + factor * work_us;
+	return until < latest ? until : latest;
+}
+
+void work_charge(struct work_shares *shares, const struct state *state,
+	const struct key *wallet, size_t bytes)
+{
+	struct work_account *account =
+		&shares->accounts[account_of(state, wallet)];
+	/* After each evaluation of a rule, the search for the next moment at
+	 * which its value changes takes as long again. */
+	size_t steps = WORK_TX + WORK_BYTE * bytes + state->work +
+		       2 * state->rules_work;
+	int64_t work_us = (int64_t)(steps * WORK_STEP_NS / 1000);
+
+	account->whole_until = used_until(
+		account->whole_until, shares->now, work_us, 100 / WORK_PERCENT);
+	account->half_until = used_until(
+		account->half_until, shares->now, work_us, 200 / WORK_PERCENT);
+}
+
+time_ms work_free_at(const struct work_shares *shares,
+	const struct state *state, const struct key *wallet)
+{
+	return shares->accounts[account_of(state, wallet)].whole_until / 1000;
+}
+
+bool work_is_heavy(const struct work_shares *shares, const struct state *state,
+	const struct key *wallet)
+{
+	return shares->accounts[account_of(state, wallet)].half_until / 1000 >
+	       shares->now;
+}

@@ -1,0 +1,65 @@
+/* contract/work.h -- each party's share of the time in which nodes execute
+ * transactions.
+ *
+ * One transaction can cost a thousand times as much as another of the same
+ * size, and only its execution shows that. So the contract counts its work, and
+ * a node charges it to the signer. If a party has used up its share, the node
+ * that builds a block lets its transactions wait. It does not matter to which
+ * node the party has sent them.
+ *
+ * The accounts are no part of the ledger: they decide when a transaction is
+ * executed, never what it does.
+ */
+#ifndef PERCH_CONTRACT_WORK_H
+#define PERCH_CONTRACT_WORK_H
+
+#include "contract/state.h"
+
+/* The work of a transaction, in steps of about 5 ns. A port's rules count their
+ * own steps (policy_check.h). */
+enum {
+	WORK_STEP_NS = 5,
+	WORK_TX = 8000, /* its signature, and hashing a party or a policy */
+	WORK_BYTE = 2,  /* the transaction and its receipt */
+	WORK_OP = 200,
+	WORK_VISIT = 1,       /* reading one reservation or aircraft */
+	WORK_CHANGE = 400,    /* hashing the path above a changed reservation */
+	WORK_RECORD = 40,     /* hashing one reservation */
+	WORK_COMPILE = 24000, /* expression_check, at its limit */
+	WORK_SIGNATURE = 8000, /* one more, inside an operation */
+};
+
+enum {
+	WORK_PERCENT = 10,  /* a party's share of a node's time */
+	WORK_BURST_MS = 10, /* work that it may cause at once */
+	/* A node that catches up executes old blocks much faster than they were
+	 * made. This limits what their parties owe then. */
+	WORK_WAIT_MS_MAX = 2000,
+	WORK_ACCOUNTS_MAX = 4096 + 16, /* for all parties and nodes */
+};
+
+/* Zeroed memory is a valid value. */
+struct work_shares {
+	time_ms now; /* monotonic; the owner keeps it up to date */
+	/* Until when a party has used up its share, and half of it, in us. */
+	struct work_account {
+		int64_t whole_until, half_until;
+	} accounts[WORK_ACCOUNTS_MAX];
+};
+
+/* Charge a wallet for the transaction that `state` has just executed. `bytes`:
+ * its size and that of its receipt. */
+void work_charge(struct work_shares *shares, const struct state *state,
+	const struct key *wallet, size_t bytes);
+
+/* Return the time from which a block may have the wallet's next transaction. */
+time_ms work_free_at(const struct work_shares *shares,
+	const struct state *state, const struct key *wallet);
+
+/* True if the wallet has used more than half of its share lately. Then another
+ * node, which has executed the same blocks at other moments, may find that it
+ * has used all. */
+bool work_is_heavy(const struct work_shares *shares, const struct state *state,
+	const struct key *wallet);
+
+#endif

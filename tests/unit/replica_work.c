@@ -1,0 +1,84 @@
+/* tests/unit/replica_work.c -- a leader gives each wallet a share of work. */
+#include "replica_fixture.h"
+
+#include "consensus/replica_state.h"
+
+AROUND_EACH(set_up, tear_down);
+
+static void record_output(const struct output *output)
+{
+	(void)output;
+}
+
+static void build_if_due(void)
+{
+	struct event event = {.type = EVENT_SUBMIT};
+
+	replica_event(self.replica, &self.tick, event, &self.out);
+	carry_out();
+}
+
+static uint32_t waiting(enum who who)
+{
+	return mempool_used_by(
+		replica_mempool(self.replica), &keys_of(who)->key)
+		.items;
+}
+
+/* Lead alone, and let the tower send more than its share permits at once. */
+static void lead_beside_tower(void)
+{
+	self.genesis->node_count = 1;
+	open_replica("ordered", MINE_NEVER);
+	start_replica();
+	self.tick.now += MINUTE;
+	replica_timer(self.replica, &self.tick, &self.out);
+	carry_out();
+
+	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)
+		submit_tx(costly_tx(i), TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX - 2);
+}
+
+/* The costly transactions wait, and those of another wallet pass them, also
+ * more than one block takes. */
+TEST(a_wallet_that_has_used_its_share_delays_no_other)
+{
+	static struct tx_builder builder;
+
+	lead_beside_tower();
+	for (uint64_t i = 1; i <= BLOCK_TURNS_MAX + 20; i++) {
+		start_tx(&builder, ALICE, i, self.tick.wall + MINUTE, 0);
+		ADD_OP(&builder, op_cancel, &(struct op_cancel){0});
+		submit_tx(&builder, ALICE);
+	}
+	build_if_due();
+	assert_int_equal(waiting(ALICE), 0);
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX - 2);
+}
+
+TEST(a_share_of_work_comes_back_in_time)
+{
+	lead_beside_tower();
+	time_ms begun = self.tick.now;
+
+	for (uint32_t left = waiting(TOWER); left > 0; left--) {
+		self.tick.now = replica_share_due(self.replica) - 1;
+		build_if_due();
+		assert_int_equal(waiting(TOWER), left);
+		self.tick.now++;
+		build_if_due();
+		assert_int_equal(waiting(TOWER), left - 1);
+	}
+	assert_in_range(self.tick.now - begun, 1000, 1300);
+	assert_true(replica_share_due(self.replica) == INT64_MAX);
+}
+
+TEST(few_costly_transactions_wait)
+{
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+	assert_int_equal(try_submit_tx(costly_tx(103), TOWER), ERR_BUSY);
+}
