@@ -441,6 +441,8 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 	if (port->pads_count == 0 || is_missing(&port->controller))
 		return refuse(
 			reader, "controller and at least one pad are needed");
+	if (port->duration < 1000)
+		return refuse(reader, "duration: a window lasts at least 1s");
 	bool has_latitude = zconfig_locate(entry, "latitude") != NULL;
 	if (has_latitude != (zconfig_locate(entry, "longitude") != NULL))
 		return refuse(

@@ -80,7 +80,7 @@ static bool take_window(struct op_context *context, uint32_t index,
 		return false;
 	to.start = (time_ms)op->start;
 	to.end = (time_ms)op->end;
-	if (to.start < context->now || to.end <= to.start ||
+	if (to.start < context->now || to.end - to.start < WINDOW_MS_MIN ||
 		to.end - to.start > EMERGENCY_MS ||
 		to.end - context->now > GO_AROUND_MS_MAX ||
 		!can_divert_to(state, index, &to, NULL) ||

@@ -34,8 +34,8 @@ static enum refusal may_register(
 	return REFUSAL_GRANTED;
 }
 
-/* True if all names are valid, no pad is listed twice, and no time is longer
- * than HORIZON_MS. */
+/* True if all names are valid, no pad is listed twice, no time is longer than
+ * HORIZON_MS, and a window can have the default duration. */
 static bool is_sound(const struct op_register_port *op)
 {
 	uint64_t times[] = {op->lead, op->before, op->after, op->duration,
@@ -53,7 +53,7 @@ static bool is_sound(const struct op_register_port *op)
 				return false;
 		}
 	}
-	return is_name(op->name);
+	return is_name(op->name) && op->duration >= WINDOW_MS_MIN;
 }
 
 enum refusal op_register_port_apply(

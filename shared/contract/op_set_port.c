@@ -29,6 +29,7 @@ static bool set_times(struct port *port, const struct op_set_port *op)
 	       set_time(&port->before, op->before) &&
 	       set_time(&port->after, op->after) &&
 	       set_time(&port->duration, op->duration) &&
+	       op->duration >= WINDOW_MS_MIN &&
 	       set_time(&port->hold, op->hold) &&
 	       set_time(&port->no_show, op->no_show);
 }

@@ -179,7 +179,7 @@ size_t slots_find(struct state *state, const struct application *application,
 	size_t count = 0;
 	/* An emergency can have a longer window than anybody can reserve. */
 	time_ms duration = application->window.end - application->window.start;
-	if (duration <= 0 || duration > WINDOW_MS_MAX)
+	if (duration < WINDOW_MS_MIN || duration > WINDOW_MS_MAX)
 		return 0;
 	search_begin(&search, state, application, on_any_pad,
 		state->rules_work < RULES_WORK_MAX
@@ -204,7 +204,7 @@ size_t contract_free_slots(const struct state *state, size_t port,
 	struct slot_search search;
 	struct slot slot;
 	size_t count = 0;
-	if (duration <= 0 || duration > WINDOW_MS_MAX ||
+	if (duration < WINDOW_MS_MIN || duration > WINDOW_MS_MAX ||
 		(pad.size > 0 && window_find_pad(state, name, pad,
 					 &anybody.window) != REFUSAL_GRANTED))
 		return 0;

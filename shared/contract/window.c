@@ -78,7 +78,7 @@ enum refusal window_check(
 		return REFUSAL_PAD_CLOSED;
 	if (window->start < state->time + port->lead)
 		return REFUSAL_PAST;
-	if (window->end <= window->start ||
+	if (window->end - window->start < WINDOW_MS_MIN ||
 		window->end - window->start > WINDOW_MS_MAX)
 		return REFUSAL_BAD_WINDOW;
 	if (window->end - state->time > HORIZON_MS)

@@ -66,7 +66,7 @@ static bool go_to_window(struct naive *naive,
 		return false;
 	to.start = (time_ms)op->start;
 	to.end = (time_ms)op->end;
-	if (to.start < naive->now || to.end <= to.start ||
+	if (to.start < naive->now || to.end < to.start + 1000 ||
 		to.end - to.start > EMERGENCY ||
 		to.end > naive->now + 2 * EMERGENCY ||
 		!naive_can_move(naive, self, &to, NULL) ||

@@ -116,7 +116,8 @@ enum refusal naive_window_check(
 		return REFUSAL_PAD_CLOSED;
 	if (window->start < naive->now + (time_ms)port->lead)
 		return REFUSAL_PAST;
-	if (window->end <= window->start || window->end - window->start > day)
+	if (window->end < window->start + 1000 ||
+		window->end - window->start > day)
 		return REFUSAL_BAD_WINDOW;
 	return window->end > naive->now + 30 * day ? REFUSAL_HORIZON
 						   : REFUSAL_GRANTED;

@@ -57,7 +57,8 @@ static void choose_numbers(struct sample *s)
 
 	add_number(s, "start", start);
 	add_number(s, "end",
-		start + 1 + draw(s, 9) * (draw(s, 9) ? 1 : 20) * MINUTE_MS);
+		start + 1000 - (draw(s, 8) == 0) +
+			draw(s, 9) * (draw(s, 9) ? 1 : 20) * MINUTE_MS);
 	add_number(s, "from", draw(s, 2) * start);
 	add_number(s, "until",
 		about->end > now && until > about->end ? about->end : until);

@@ -523,6 +523,7 @@ TEST(journal)
 
 	struct op_set_port change = {
 		.port = view_text("east"),
+		.duration = 1000,
 		.no_show = MINUTE / 2,
 		.pads_count = 1,
 		.pads = {{view_text("c"), view_text("alone")}},

@@ -22,6 +22,7 @@ static uint64_t register_port(const char *name, const struct key *controller)
 	struct op_register_port op = {
 		.name = view_text(name),
 		.controller = *controller,
+		.duration = 1000,
 		.pads_count = 1,
 		.pads = {{view_text("A"), view_text("g")}},
 	};
@@ -166,6 +167,7 @@ TEST(windows)
 	} bad[] = {
 		{f->now - 1, at, REFUSAL_PAST},
 		{at, at, REFUSAL_BAD_WINDOW},
+		{at, at + 999, REFUSAL_BAD_WINDOW},
 		{at, at + 24 * HOUR + 1, REFUSAL_BAD_WINDOW},
 		{at + month - HOUR, at + month, REFUSAL_HORIZON},
 		{at + 3 * HOUR, at + 4 * HOUR, REFUSAL_SLOT_TAKEN},
@@ -324,7 +326,7 @@ TEST(who_is_first)
 		REFUSAL_WAITLIST_FULL);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(CAROL)->key, 0, 1), 0);
 	assert_int_equal(
-		reserve(CAROL, "east", "c", at, at + 1), REFUSAL_QUOTA);
+		reserve(CAROL, "east", "c", at, at + 1000), REFUSAL_QUOTA);
 	assert_int_equal(reserve_soon(CAROL, "east"), REFUSAL_QUOTA);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(AUTHORITY)->key, 0, 0),
 		REFUSAL_ROLE);
@@ -343,6 +345,10 @@ TEST(reserve_soon)
 	struct port *port = &f->memory.state->ports[east];
 	port->duration = 25 * HOUR;
 	assert_int_equal(reserve_soon(ALICE, "east"), REFUSAL_BAD_WINDOW);
+	struct op_set_port change = unchanged_port("east");
+	change.duration = 999;
+	next_block(1);
+	assert_int_equal(set_port(&change), REFUSAL_MALFORMED);
 	port->duration = HOUR;
 	port->lead = 30 * 24 * HOUR;
 	assert_int_equal(reserve_soon(ALICE, "east"), REFUSAL_HORIZON);
@@ -683,7 +689,7 @@ TEST(policies)
 	const struct id *id = &flight.departure;
 	refuse_policies();
 	assert_int_equal(
-		amend(ALICE, id, 1, "a", flight.leaves, flight.leaves + 1),
+		amend(ALICE, id, 1, "a", flight.leaves, flight.leaves + 1000),
 		REFUSAL_PORT_RULE);
 	assert_int_equal(extend(ALICE, id, flight.leaves + 6 * MINUTE),
 		REFUSAL_PORT_RULE);

@@ -320,6 +320,7 @@ static const struct {
 	{":65535", ":65536", "nodes/white/peer: an endpoint"},
 	{":65535", ":*", "nodes/white/peer: an endpoint"},
 	{"tier = 3", "tier = 8", "operators/alice/tier: expected"},
+	{"duration = 2h", "duration = 999ms", "a window lasts at least 1s"},
 	{"hold = 3m", "hold = 3", "ports/haneda/hold: a duration"},
 	{"quota = 7", "quota = many", "operators/alice/quota: expected"},
 	{"quota = 7", "quota = 1000000", "operators/alice/quota: expected"},

@@ -29,10 +29,12 @@ TEST(a_curfew_holds_for_the_whole_window)
 	assert_int_equal(
 		extend(ALICE, &last, WEDNESDAY + 22 * HOUR + 1), REFUSED);
 	assert_int_equal(
-		amend(ALICE, &last, 1, "a", WEDNESDAY, WEDNESDAY + 1), REFUSED);
+		amend(ALICE, &last, 1, "a", WEDNESDAY, WEDNESDAY + 1000),
+		REFUSED);
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 6), 0);
 	assert_int_equal(
-		reserve_tier(BOB, "east", "a", WEDNESDAY, WEDNESDAY + 1, 6), 0);
+		reserve_tier(BOB, "east", "a", WEDNESDAY, WEDNESDAY + 1000, 6),
+		0);
 	assert_int_equal(set_rule(TOWER, "east", "curfew", ""), 0);
 	assert_int_equal(book(ALICE, 359, 5), 0);
 }
@@ -236,7 +238,8 @@ TEST(a_refused_tier_displaces_nobody)
 		REFUSED);
 	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
 	assert_int_equal(
-		reserve_tier(BOB, "east", "a", WEDNESDAY, WEDNESDAY + 1, 1), 0);
+		reserve_tier(BOB, "east", "a", WEDNESDAY, WEDNESDAY + 1000, 1),
+		0);
 }
 
 /* ---- aircraft and weather ---- */

@@ -145,7 +145,8 @@ UNUSED static void refuse_policies(void)
 		describe_aircraft(BOB, "X9", 1, 1), REFUSAL_AUTHORITY_MASS);
 	assert_int_equal(
 		register_aircraft(BOB, "X9", NOBODY), REFUSAL_AUTHORITY_MASS);
-	assert_int_equal(reserve(ALICE, "east", "a", WEDNESDAY, WEDNESDAY + 1),
+	assert_int_equal(
+		reserve(ALICE, "east", "a", WEDNESDAY, WEDNESDAY + 1000),
 		REFUSAL_PORT_RULE);
 }
 

@@ -31,7 +31,7 @@ TEST(prices_add_up)
 	assert_int_equal(book(ALICE, 1440, 5), 0);
 	assert_int_equal(price(), 0);
 	assert_int_equal(
-		reserve(ALICE, "west", "b", WEDNESDAY, WEDNESDAY + 1), 0);
+		reserve(ALICE, "west", "b", WEDNESDAY, WEDNESDAY + 1000), 0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
 	assert_int_equal(set_price(TOWER, "east", "base",
 				 "100000000000 + 1 / (length - 5)"),
@@ -81,7 +81,7 @@ TEST(a_transaction_has_a_limit_of_work)
 		f->memory.state->rules_work, TX_WORK_MAX, 2 * TX_WORK_MAX);
 	/* The next transaction has its own limit. Its searches share it. */
 	struct op_reserve op =
-		reserve_op("west", "b", WEDNESDAY, WEDNESDAY + 1);
+		reserve_op("west", "b", WEDNESDAY, WEDNESDAY + 1000);
 	assert_int_equal(
 		set_rule(WEST_TOWER, "west", "grid", "start % 720 != 715"), 0);
 	new_tx(ALICE, TX_MODE_EACH);

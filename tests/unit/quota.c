@@ -41,7 +41,7 @@ TEST(begun_hours)
 		time_ms length;
 		uint64_t count;
 	} windows[] = {
-		{1, 1}, {HOUR, 1}, {HOUR + 1, 2}, {DAY - 1, 24}, {DAY, 24}};
+		{1000, 1}, {HOUR, 1}, {HOUR + 1, 2}, {DAY - 1, 24}, {DAY, 24}};
 	time_ms at = f->now;
 
 	for (size_t i = 0; i < 5; i++, at += DAY) {

@@ -123,13 +123,13 @@ TEST(window_guards)
 TEST(quota)
 {
 	time_ms at = f->now + HOUR;
-	assert_int_equal(reserve(CAROL, "east", "a", at, at + 1), 0);
+	assert_int_equal(reserve(CAROL, "east", "a", at, at + 1000), 0);
 	struct id id = granted_id();
-	assert_int_equal(reserve(CAROL, "east", "a", at + 1, at + 2), 0);
-	assert_int_equal(
-		reserve(CAROL, "east", "a", at + 2, at + 3), REFUSAL_QUOTA);
+	assert_int_equal(reserve(CAROL, "east", "a", at + 1000, at + 2000), 0);
+	assert_int_equal(reserve(CAROL, "east", "a", at + 2000, at + 3000),
+		REFUSAL_QUOTA);
 	assert_int_equal(cancel(CAROL, &id), REFUSAL_GRANTED);
-	assert_int_equal(reserve(CAROL, "east", "a", at + 2, at + 3), 0);
+	assert_int_equal(reserve(CAROL, "east", "a", at + 2000, at + 3000), 0);
 }
 
 static uint64_t reserve_for(
@@ -311,14 +311,14 @@ TEST(amend)
 	assert_int_equal(
 		reserve(BOB, "east", "a", at + HOUR, at + 2 * HOUR), 0);
 
-	assert_int_equal(amend(ALICE, &none, 1, "a", at, at + 1),
+	assert_int_equal(amend(ALICE, &none, 1, "a", at, at + 1000),
 		REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(
-		amend(BOB, &id, 1, "a", at, at + 1), REFUSAL_NOT_OWNER);
+		amend(BOB, &id, 1, "a", at, at + 1000), REFUSAL_NOT_OWNER);
 	assert_int_equal(
-		amend(ALICE, &id, 2, "a", at, at + 1), REFUSAL_VERSION);
+		amend(ALICE, &id, 2, "a", at, at + 1000), REFUSAL_VERSION);
 	assert_int_equal(
-		amend(ALICE, &id, 1, "z", at, at + 1), REFUSAL_UNKNOWN_PAD);
+		amend(ALICE, &id, 1, "z", at, at + 1000), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(amend(ALICE, &id, 1, "a", at, at + HOUR + 1),
 		REFUSAL_SLOT_TAKEN);
 	/* After a refused change, the reservation is as before. */
@@ -342,11 +342,12 @@ TEST(amend)
 	struct cause cause = {.moves = NULL};
 	reservation_set_state(
 		f->memory.state, index, RESERVATION_CLEARED, &cause);
-	assert_int_equal(amend(ALICE, &id, 3, "c", at, at + 1), REFUSAL_STATE);
+	assert_int_equal(
+		amend(ALICE, &id, 3, "c", at, at + 1000), REFUSAL_STATE);
 	arena_rollback(&f->memory.arena, mark);
 	reservation_at(f->memory.state, index)->version = UINT32_MAX;
-	assert_int_equal(
-		amend(ALICE, &id, UINT32_MAX, "c", at, at + 1), REFUSAL_FULL);
+	assert_int_equal(amend(ALICE, &id, UINT32_MAX, "c", at, at + 1000),
+		REFUSAL_FULL);
 }
 
 TEST(cancel)
@@ -408,17 +409,18 @@ TEST(full)
 	limits.seen_max = 14;
 	ledger_restart(&limits);
 	time_ms at = f->now + HOUR;
-	assert_int_equal(reserve(ALICE, "east", "a", at, at + 1), 0);
-	assert_int_equal(reserve(ALICE, "east", "b", at + 1, at + 2), 0);
-	assert_int_equal(
-		reserve(ALICE, "east", "b", at + 2, at + 3), REFUSAL_FULL);
-	assert_int_equal(reserve(ALICE, "east", "c", at, at + 1), 0);
+	assert_int_equal(reserve(ALICE, "east", "a", at, at + 1000), 0);
+	assert_int_equal(reserve(ALICE, "east", "b", at + 1000, at + 2000), 0);
+	assert_int_equal(reserve(ALICE, "east", "b", at + 2000, at + 3000),
+		REFUSAL_FULL);
+	assert_int_equal(reserve(ALICE, "east", "c", at, at + 1000), 0);
 	struct id id = granted_id();
-	assert_int_equal(reserve(ALICE, "west", "b", at, at + 1), REFUSAL_FULL);
 	assert_int_equal(
-		amend(ALICE, &id, 1, "a", at + 2, at + 3), REFUSAL_FULL);
+		reserve(ALICE, "west", "b", at, at + 1000), REFUSAL_FULL);
 	assert_int_equal(
-		amend(ALICE, &id, 1, "c", at + 2, at + 3), REFUSAL_GRANTED);
+		amend(ALICE, &id, 1, "a", at + 2000, at + 3000), REFUSAL_FULL);
+	assert_int_equal(amend(ALICE, &id, 1, "c", at + 2000, at + 3000),
+		REFUSAL_GRANTED);
 	/* The ledger can store 14 transaction ids, and one wallet gets half of
 	 * them: it refuses the eighth transaction. */
 	add_cancel(new_tx(ALICE, TX_MODE_ALL), &id);

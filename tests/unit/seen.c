@@ -205,8 +205,8 @@ TEST(time_is_bounded)
 	state_set_chain(f->memory.state, CHAIN_POW); /* no pauses */
 	for (int i = 0; i < COUNT; i++)
 		assert_int_equal(
-			reserve(ALICE, "east", "a", f->now + MINUTE + i,
-				f->now + MINUTE + i + 1),
+			reserve(ALICE, "east", "a", f->now + MINUTE + 1000 * i,
+				f->now + MINUTE + 1000 * (i + 1)),
 			REFUSAL_GRANTED);
 	time_ms first = state_deadline(f->memory.state);
 	next_block_after_outage(24 * HOUR);
