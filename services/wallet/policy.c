@@ -221,7 +221,7 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 	const struct clause_change *change)
 {
 	uint32_t timed = FIELDS_CALENDAR | FIELD_BIT(START) | FIELDS_COUNTS |
-			 FIELD_BIT(WEEK_HOURS);
+			 FIELDS_OWN_COUNTS | FIELD_BIT(WEEK_HOURS);
 	if ((change->fields & (FIELD_SET(CLASS, MASS) | FIELD_BIT(MOVEMENT))) !=
 		0)
 		fputs(wallet_localize(wallet,
@@ -229,6 +229,17 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 			      "movement, class or mass that it reads.\n",
 			      "必要な movement、class、mass "
 			      "を示さない申請は、拒否されることがあります。\n"),
+			stderr);
+	if (change->use == EXPRESSION_RULE &&
+		(change->fields & FIELDS_COUNTS) != 0 &&
+		(change->fields & FIELDS_OWN_COUNTS) == 0)
+		fputs(wallet_localize(wallet,
+			      "One operator can use up this limit, unless a "
+			      "rule "
+			      "with own_per_hour or own_per_day gives each a "
+			      "share.\n",
+			      "own_per_hour か own_per_day の規則がないと、"
+			      "1つの運航者がこの上限を使い切れます。\n"),
 			stderr);
 	if (!policy->has_local_time &&
 		((change->fields & timed) != 0 || change->from != 0))

@@ -40,6 +40,8 @@ enum rule_field {
 	FIELD_PER_DAY,
 	FIELD_PAD_PER_HOUR,
 	FIELD_PAD_PER_DAY,
+	FIELD_OWN_PER_HOUR,
+	FIELD_OWN_PER_DAY,
 	FIELD_GAP,
 	FIELD_WEEK_HOURS,
 	FIELD_WIND,
@@ -56,7 +58,8 @@ enum { FIELD_COUNT = FIELD_WEATHER_AGE + 1 };
 enum {
 	FIELDS_CALENDAR = FIELD_SET(MINUTE, MONTH),
 	FIELDS_COUNTS = FIELD_SET(PER_HOUR, PAD_PER_DAY),
-	/* Other operators' reservations decide about these. */
+	FIELDS_OWN_COUNTS = FIELD_SET(OWN_PER_HOUR, OWN_PER_DAY),
+	/* The reservations that have a window now decide about these. */
 	FIELDS_TRAFFIC = FIELD_SET(PER_HOUR, GAP),
 	FIELDS_WEATHER = FIELD_SET(WIND, WEATHER_AGE),
 };

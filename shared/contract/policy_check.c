@@ -152,11 +152,13 @@ static time_ms next_other_start(
 	if (rule->expression.computed &
 		(FIELD_BIT(START) | FIELD_BIT(LEAD) | FIELD_BIT(GAP)))
 		next = (start / GRID_MS + 1) * GRID_MS;
-	if (fields & (FIELD_BIT(PER_HOUR) | FIELD_BIT(PAD_PER_HOUR)))
+	if (fields & (FIELD_BIT(PER_HOUR) | FIELD_BIT(PAD_PER_HOUR) |
+			     FIELD_BIT(OWN_PER_HOUR)))
 		next = earlier_of(
 			earlier_of(next, local_next_change(local, start)),
 			local_hour(local, start).until);
-	if (fields & (FIELD_BIT(PER_DAY) | FIELD_BIT(PAD_PER_DAY)))
+	if (fields & (FIELD_BIT(PER_DAY) | FIELD_BIT(PAD_PER_DAY) |
+			     FIELD_BIT(OWN_PER_DAY)))
 		next = earlier_of(next, local_day(local, start).until);
 	if (fields & FIELD_BIT(WEEK_HOURS))
 		next = earlier_of(next, local_week(local, start).until);

@@ -1,8 +1,9 @@
 /* contract/policy_fields.c -- computes the fields that a port's rules read.
  *
  * Only those are computed that a rule needs. Counts come from binary searches
- * in the pad groups, so no index has to be kept for them. Only `week_hours`
- * reads an entry for each reservation of the port in that week.
+ * in the pad groups, so no index has to be kept for them. Only the fields about
+ * the operator read an entry for each reservation of the port in their hour,
+ * day or week.
  */
 #include "contract/policy_check.h"
 
@@ -183,6 +184,34 @@ static void fill_counts(struct policy_check *check)
 	put(check, FIELD_PAD_PER_DAY, day.on_pad);
 }
 
+/* Count the application, and the operator's other reservations at the port that
+ * start in a period. */
+static int64_t own_count(struct policy_check *check, struct period period)
+{
+	const struct application *asked = &check->application;
+	uint32_t mask = check->state->ring_size - 1;
+	int64_t count = 1;
+
+	if (asked->party == TABLE_NONE)
+		return NO_VALUE;
+
+	for (size_t i = 0; i < check->port->group_count; i++) {
+		const struct group *group = &check->port->groups[i];
+		struct places places = places_in(
+			check, group, (struct places){0, group->count}, period);
+
+		for (uint32_t at = places.first; at < places.end; at++) {
+			uint32_t entry =
+				group->ring[(group->first + at) & mask];
+
+			count += entry / RING_INDEXES == asked->party &&
+				 entry % RING_INDEXES != asked->self;
+		}
+		check->work += (places.end - places.first) / 4;
+	}
+	return count;
+}
+
 /* The neighbours are the reservations that start last before the window, and
  * first in or after it. */
 static void fill_gap(struct policy_check *check)
@@ -282,6 +311,9 @@ static void fill_week(struct policy_check *check)
 
 void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 {
+	const struct local_time *local = &check->policy->local;
+	time_ms start = check->application.window.start;
+
 	if ((check->known & FIELDS_CALENDAR) != 0 && check->calendar_at != at)
 		check->known &= ~(uint32_t)FIELDS_CALENDAR;
 	while ((fields & ~check->known) != 0) {
@@ -292,14 +324,17 @@ void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 		else if (field <= FIELD_LEAD)
 			fill_request(check);
 		else if (field == FIELD_START)
-			put(check, field,
-				local_date_at(&check->policy->local,
-					check->application.window.start)
-					.minute);
+			put(check, field, local_date_at(local, start).minute);
 		else if (field <= FIELD_MONTH)
 			fill_calendar(check, at);
 		else if (field <= FIELD_PAD_PER_DAY)
 			fill_counts(check);
+		else if (field == FIELD_OWN_PER_HOUR)
+			put(check, field,
+				own_count(check, local_hour(local, start)));
+		else if (field == FIELD_OWN_PER_DAY)
+			put(check, field,
+				own_count(check, local_day(local, start)));
 		else if (field == FIELD_GAP)
 			fill_gap(check);
 		else if (field == FIELD_WEEK_HOURS)

@@ -14,7 +14,7 @@
 #include "base/random.h"
 #include "contract/expression.h"
 
-#define EXPECTED UINT64_C(0xe4f73e6db4f45f05)
+#define EXPECTED UINT64_C(0xb4f0f7c2d4168138)
 
 enum { CASES = 1000000, CHECKED_EVERY = 16, TRIES = 12 };
 

@@ -89,6 +89,21 @@ static void count_movements(const struct naive *naive,
 	}
 }
 
+static int64_t count_own(const struct naive *naive,
+	const struct naive_entry *entry, enum naive_span span)
+{
+	const struct naive_site *site = &naive->sites[entry->port];
+	int64_t count = 1;
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+		count += is_other(entry, at) &&
+			 key_equal(&at->owner, &entry->owner) &&
+			 at->state != RESERVATION_WAITLISTED &&
+			 naive_same_span(site, span, entry->start, at->start);
+	}
+	return count;
+}
+
 static int64_t week_hours(
 	const struct naive *naive, const struct naive_entry *entry)
 {
@@ -178,6 +193,8 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 		&values[FIELD_PAD_PER_HOUR]);
 	count_movements(naive, entry, NAIVE_DAY, &values[FIELD_PER_DAY],
 		&values[FIELD_PAD_PER_DAY]);
+	values[FIELD_OWN_PER_HOUR] = count_own(naive, entry, NAIVE_HOUR);
+	values[FIELD_OWN_PER_DAY] = count_own(naive, entry, NAIVE_DAY);
 	values[FIELD_GAP] = gap(naive, entry);
 	values[FIELD_WEEK_HOURS] = week_hours(naive, entry);
 	weather_fields(naive, &site->weather, values);
@@ -273,7 +290,8 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 			naive_fields(naive, entry, values);
 		has_values = true;
 		if (occasion == NAIVE_INQUIRE)
-			values[FIELD_WEEK_HOURS] = NO_VALUE;
+			values[FIELD_WEEK_HOURS] = values[FIELD_OWN_PER_HOUR] =
+				values[FIELD_OWN_PER_DAY] = NO_VALUE;
 		int64_t value = naive_rule_value(naive, rule, values, from,
 			until, occasion == NAIVE_INQUIRE);
 		if (value == 0)

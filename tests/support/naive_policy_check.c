@@ -223,7 +223,8 @@ static bool soonest_differs(struct naive *naive, time_ms got)
 			(at->expression.computed & FIELD_BIT(START)) != 0)
 			return false;
 		if (wanted->pad == NAIVE_PADS &&
-			(fields & (FIELDS_COUNTS | FIELD_BIT(WEEK_HOURS))) != 0)
+			(fields & (FIELDS_COUNTS | FIELDS_OWN_COUNTS |
+					  FIELD_BIT(WEEK_HOURS))) != 0)
 			return false;
 		has_rules = true;
 	}

@@ -174,6 +174,29 @@ TEST(movements_that_are_over_still_count)
 	assert_int_equal(book(BOB, 700, 5), 0);
 }
 
+/* Alice asks for all movements of five days, with the shortest windows. */
+TEST(an_operator_has_a_share_of_a_limit)
+{
+	assert_int_equal(set_rule(TOWER, "east", "day",
+				 "per_day > 4 or own_per_day > 2"),
+		0);
+	for (time_ms i = 0; i < 5 * 4; i++) {
+		time_ms start = WEDNESDAY + i / 4 * DAY + i % 4 * HOUR;
+
+		assert_int_equal(reserve(ALICE, "east", "b", start,
+					 start + WINDOW_MS_MIN),
+			i % 4 < 2 ? 0 : REFUSED);
+	}
+	assert_int_equal(first_free(), 5 * 1440);
+
+	assert_int_equal(book(BOB, 600, 5), 0);
+	assert_int_equal(book(BOB, 700, 5), 0);
+	struct id id = granted_id();
+	assert_int_equal(amend(BOB, &id, 1, "c", WEDNESDAY + 9 * HOUR,
+				 WEDNESDAY + 9 * HOUR + MINUTE),
+		0);
+}
+
 TEST(hours_of_a_week_are_those_of_each_operator)
 {
 	assert_int_equal(set_rule(TOWER, "east", "week", "week_hours > 3"), 0);

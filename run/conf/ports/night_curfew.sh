@@ -16,7 +16,10 @@ perch-wallet set-rule "$@" --name curfew \
 perch-wallet set-rule "$@" --name early \
 	--open 'mon-sun 00:00-05:00 06:00-24:00' \
 	--when 'tier < 6 and class != 1 and '\
-'(class != 2 or movement == departure or per_hour > 5)' \
-	--text 'From 05:00 to 06:00: quiet aircraft, and five landings from abroad'
+'(class != 2 or movement == departure or per_hour > 5 or own_per_hour > 2)' \
+	--text 'From 05:00 to 06:00: quiet aircraft, and five landings from abroad, two for each operator'
 perch-wallet set-rule "$@" --name cap --when 'per_hour > 80' \
 	--text 'At most 80 movements an hour'
+# Not in the notice: without it, one operator could reserve all 80.
+perch-wallet set-rule "$@" --name share --when 'tier < 6 and own_per_hour > 20' \
+	--text 'One operator can hold 20 movements of an hour'
