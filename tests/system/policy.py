@@ -126,8 +126,9 @@ def hold_back(c):
 
 
 def released_early(c):
-    """A port reports the take-off of a reservation that has not begun."""
-    start = local("UTC", 9)
+    """A port reports the take-off of a reservation that begins in 10 minutes."""
+    start = datetime.datetime.now(datetime.timezone.utc).replace(
+        microsecond=0) + datetime.timedelta(minutes=10)
     made, = reserve(c, "kansai", start, "--pad", "C", "--aircraft", "E1",
                     "--movement", "departure", who="bob")["receipts"]
     tower = Signer(c, "kansai")
