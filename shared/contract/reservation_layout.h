@@ -52,7 +52,7 @@ struct reservation {
 	uint8_t state; /* enum reservation_state */
 	uint8_t movement;
 	bool paired : 1;
-	bool is_private : 1; /* it has confidential details */
+	bool is_private : 1; /* has confidential details */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;
