@@ -46,14 +46,19 @@ static bool look_like_flight(
 	const struct reservation *departure, const struct reservation *landing)
 {
 	return departure->movement != MOVEMENT_ARRIVAL &&
-	       landing->movement != MOVEMENT_DEPARTURE && !landing->paired &&
-	       (landing->flags & FLAG_AIRBORNE) == 0 &&
+	       landing->movement != MOVEMENT_DEPARTURE &&
 	       landing->start <= departure->end + PAIR_FLIGHT_MS_MAX;
 }
 
-uint32_t flight_landing(const struct state *state, uint32_t departure)
+/* True if no take-off has led to this landing, or was joined with it. */
+static bool is_unclaimed(const struct reservation *landing)
 {
-	const struct reservation *self = reservation_at(state, departure);
+	return !landing->paired && (landing->flags & FLAG_AIRBORNE) == 0;
+}
+
+uint32_t flight_destination(
+	const struct state *state, const struct reservation *self)
+{
 	uint32_t half = reservation_half(state, self);
 
 	if (half != TABLE_NONE)
@@ -64,6 +69,17 @@ uint32_t flight_landing(const struct state *state, uint32_t departure)
 					     self, reservation_at(state, next))
 		       ? next
 		       : TABLE_NONE;
+}
+
+uint32_t flight_landing(const struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+	uint32_t landing = flight_destination(state, self);
+
+	if (landing == reservation_half(state, self))
+		return landing;
+	return is_unclaimed(reservation_at(state, landing)) ? landing
+							    : TABLE_NONE;
 }
 
 const struct id *flight_may_overlap(
@@ -119,16 +135,19 @@ void flight_protect(
 	struct state *state, uint32_t departure, const struct cause *cause)
 {
 	struct reservation *self = reservation_at(state, departure);
-	uint32_t landing = flight_landing(state, departure);
+	uint32_t landing = flight_destination(state, self);
 
 	if (landing == TABLE_NONE)
 		return;
 
-	if (!self->paired) {
+	/* The landing of an earlier take-off stays unpaired, so that no report
+	 * about this one takes its protection away. */
+	if (is_unclaimed(reservation_at(state, landing))) {
 		flight_pair(state, departure, landing);
 		self->flags |= FLAG_PRESUMED;
 	}
 	flight_begin(state, landing, INT64_MAX, cause);
+	reservation_at(state, landing)->flags &= (uint8_t)~FLAG_DISPUTED;
 }
 
 void flight_adopt(
@@ -174,7 +193,7 @@ void flight_strand(struct state *state, uint32_t landing)
 {
 	const struct reservation *lost = reservation_at(state, landing);
 
-	if (lost->paired || lost->movement != MOVEMENT_ARRIVAL ||
+	if (!is_unclaimed(lost) || lost->movement != MOVEMENT_ARRIVAL ||
 		lost->state == RESERVATION_WAITLISTED)
 		return;
 	uint32_t index = neighbour(state, lost, false);

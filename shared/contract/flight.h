@@ -12,8 +12,12 @@
 
 /* True if a landing that starts at `lands` can follow this take-off. */
 bool flight_times_fit(const struct window *departure, time_ms lands);
-/* Return the landing of a take-off: its other half, or else the operator's next
- * reservation for the aircraft, if that can be one. TABLE_NONE: it has none. */
+/* Return where a take-off leads: to its other half, or else to the operator's
+ * next reservation for the aircraft, if that can be a landing. TABLE_NONE:
+ * nowhere. */
+uint32_t flight_destination(
+	const struct state *state, const struct reservation *departure);
+/* The same, unless that is the landing of another take-off. */
 uint32_t flight_landing(const struct state *state, uint32_t departure);
 /* Return the id of the reservation whose window this one may overlap, though it
  * has the same aircraft, or NULL. A presumed pair can become two again, so its
@@ -26,7 +30,7 @@ void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
  * until the report, unless they are a pair already. */
 void flight_protect(
 	struct state *state, uint32_t departure, const struct cause *cause);
-/* The same for a reservation that was just made or confirmed, if it is the
+/* The same for a reservation that has just become CONFIRMED, if it is the
  * landing that an unreported take-off lacks. */
 void flight_adopt(
 	struct state *state, uint32_t landing, const struct cause *cause);

@@ -156,16 +156,13 @@ static bool is_overstayed(
 static bool can_land(const struct state *state,
 	const struct reservation *landing, time_ms until)
 {
-	const struct port *port = &state->ports[landing->port];
-	const struct pad *pad = &port->pads[landing->pad];
-	uint32_t controller = table_find(&state->parties, &port->controller);
+	const struct pad *pad = &state->ports[landing->port].pads[landing->pad];
 
 	return landing->state == RESERVATION_CONFIRMED &&
 	       reservation_deadline(state, landing) > until &&
 	       pad_is_open(pad, landing->start, landing->end) &&
-	       !pad_is_unusable(pad, state->time) && !pad->blocked &&
-	       !is_overstayed(state, landing) && controller != TABLE_NONE &&
-	       state_party_at(state, controller)->up;
+	       pad_is_in_service(state, landing->port, landing->pad) &&
+	       !is_overstayed(state, landing);
 }
 
 /* Apply the port's rules about the weather, for the time of the clearance. */
@@ -177,8 +174,6 @@ static enum refusal check_weather(struct op_context *context, uint32_t index,
 	struct application application =
 		flight_weather(context->state, index, &window, movement, until);
 
-	if ((self->flags & FLAG_DELAYED) != 0 && movement == MOVEMENT_ARRIVAL)
-		return REFUSAL_GRANTED;
 	return policy_enforce(context, &application);
 }
 
@@ -187,14 +182,18 @@ static enum refusal check_destination(
 	struct op_context *context, uint32_t index, time_ms until)
 {
 	const struct state *state = context->state;
-	uint32_t landing = flight_landing(state, index);
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t landing = flight_destination(state, self);
 
 	if (landing == TABLE_NONE)
-		return (reservation_at(state, index)->flags & FLAG_STRANDED) ==
-				       0
-			       ? REFUSAL_GRANTED
-			       : REFUSAL_DESTINATION;
-	if (!can_land(state, reservation_at(state, landing), until))
+		return (self->flags & FLAG_STRANDED) == 0 ? REFUSAL_GRANTED
+							  : REFUSAL_DESTINATION;
+
+	/* The landing of another take-off could end with that one. */
+	uint32_t owner =
+		reservation_half(state, reservation_at(state, landing));
+	if ((owner != TABLE_NONE && owner != index) ||
+		!can_land(state, reservation_at(state, landing), until))
 		return REFUSAL_DESTINATION;
 	return check_weather(context, landing, MOVEMENT_ARRIVAL, until);
 }
@@ -264,7 +263,9 @@ enum refusal op_clear_apply(
 		code = check_measured(context, self, op);
 	if (code == REFUSAL_GRANTED)
 		code = check_pad(state, self, op->movement);
-	if (code == REFUSAL_GRANTED)
+	if (code == REFUSAL_GRANTED &&
+		((self->flags & FLAG_DELAYED) == 0 ||
+			op->movement != MOVEMENT_ARRIVAL))
 		code = check_weather(context, index, op->movement, until);
 	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
 		code = check_destination(context, index, until);

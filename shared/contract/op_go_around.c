@@ -92,9 +92,10 @@ static bool take_window(struct op_context *context, uint32_t index,
 }
 
 /* Move the reservation to its alternate pad: in the same window, or from now on
- * if that is nearly over. False: it has none, or cannot land there. */
+ * if that is nearly over. False: it has none, or that is not free. With
+ * `must_be_ready`, also if it would get no clearance there now. */
 static bool take_alternate(
-	struct op_context *context, uint32_t index, bool needs_good_weather)
+	struct op_context *context, uint32_t index, bool must_be_ready)
 {
 	struct state *state = context->state;
 	const struct reservation *self = reservation_at(state, index);
@@ -109,8 +110,10 @@ static bool take_alternate(
 		to.end = context->now + EMERGENCY_MS;
 	}
 
-	return (!needs_good_weather || weather_permits(state, index, &to)) &&
-	       divert_to(state, index, &to, NULL, &context->cause);
+	if (must_be_ready && !(pad_is_in_service(state, to.port, to.pad) &&
+				     weather_permits(state, index, &to)))
+		return false;
+	return divert_to(state, index, &to, NULL, &context->cause);
 }
 
 /* True if the weather has cost the flight a window: the port's rules refuse the

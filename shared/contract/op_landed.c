@@ -2,6 +2,8 @@
 #include "contract/fact.h"
 #include "contract/flight.h"
 
+#include <string.h>
+
 #include "gen/operations.h"
 
 /* True if the other port of this flight has not reported a take-off. */
@@ -59,14 +61,14 @@ static void land_cleared(struct op_context *context, uint32_t index)
 		context->state, index, RESERVATION_CLEARED, &context->cause);
 }
 
-/* An aircraft that has landed needs no other landing place at this port. Let
- * such a reservation end with its window, not at once, in case the report was a
- * mistake. A round trip whose take-off is unreported may still be ahead. */
-static void release_landings(
-	struct op_context *context, const struct fact *fact)
+/* Return the aircraft's landing place at this port, or TABLE_NONE. Of several,
+ * it is that with the lowest id: the order of the list differs on a node that
+ * started from a snapshot. A round trip whose take-off is unreported may still
+ * be ahead, and does not count. */
+static uint32_t first_landing(
+	const struct state *state, const struct fact *fact)
 {
-	struct state *state = context->state;
-	uint32_t at = aircraft_first(state, fact->aircraft);
+	uint32_t at = aircraft_first(state, fact->aircraft), first = TABLE_NONE;
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
@@ -76,6 +78,24 @@ static void release_landings(
 			one->port != fact->where.port ||
 			reservation_half(state, one) != TABLE_NONE)
 			continue;
+		if (first == TABLE_NONE ||
+			memcmp(&one->id, &reservation_at(state, first)->id,
+				ID_SIZE) < 0)
+			first = at;
+	}
+	return first;
+}
+
+/* An aircraft that has landed needs no other landing place at this port. Let
+ * such a reservation end with its window, not at once, in case the report was a
+ * mistake. */
+static void release_landings(
+	struct op_context *context, const struct fact *fact)
+{
+	struct state *state = context->state;
+	uint32_t at;
+
+	while ((at = first_landing(state, fact)) != TABLE_NONE) {
 		struct reservation *self = reservation_begin_edit(state, at);
 		enum reservation_state from = self->state;
 

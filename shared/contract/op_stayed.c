@@ -30,6 +30,17 @@ static void ground(struct state *state, uint32_t index, bool stays_paired,
 	reservation_end_edit(state, index, self->state, cause);
 }
 
+/* Return how a take-off ends whose landing has lost its window. */
+static enum reservation_state last_state(const struct state *state,
+	const struct reservation *self, const struct reservation *landing)
+{
+	if (landing->end > state->time)
+		return RESERVATION_REVOKED;
+	return flight_was_hindered(state, self, self->end)
+		       ? RESERVATION_EXPIRED
+		       : RESERVATION_NO_SHOW;
+}
+
 /* Do what had to wait for this report: end a flight whose landing has lost its
  * window, and displace a take-off whose pad was closed. Returns the take-off's
  * new state. */
@@ -44,9 +55,7 @@ static enum reservation_state catch_up(
 	if (landing != TABLE_NONE && reservation_at(state, landing)->state ==
 					     RESERVATION_CONTINGENT) {
 		enum reservation_state to =
-			reservation_at(state, landing)->end <= context->now
-				? RESERVATION_NO_SHOW
-				: RESERVATION_REVOKED;
+			last_state(state, self, reservation_at(state, landing));
 
 		reservation_end(state, fact->index, to, cause);
 		reservation_end(state, landing, RESERVATION_RELEASED, cause);

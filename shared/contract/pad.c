@@ -6,6 +6,8 @@
  */
 #include "contract/pad.h"
 
+#include "contract/flight.h"
+
 /* An operator needs this long to get ready after a pad was unusable. */
 enum { RECOVERY_MS = 5 * 60 * 1000 };
 
@@ -44,6 +46,16 @@ bool pad_is_unusable(const struct pad *pad, time_ms now)
 	return pad->unusable_size > 0 && now < pad->unusable_until;
 }
 
+bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad)
+{
+	const struct port *at = &state->ports[port];
+	uint32_t controller = table_find(&state->parties, &at->controller);
+
+	return !pad_is_unusable(&at->pads[pad], state->time) &&
+	       !at->pads[pad].blocked && controller != TABLE_NONE &&
+	       state_party_at(state, controller)->up;
+}
+
 static time_ms unusable_until(
 	const struct state *state, const struct reservation *self)
 {
@@ -53,7 +65,8 @@ static time_ms unusable_until(
 bool flight_was_hindered(
 	const struct state *state, const struct reservation *self, time_ms at)
 {
-	uint32_t index = reservation_half(state, self);
+	uint32_t index = self->paired ? reservation_half(state, self)
+				      : flight_destination(state, self);
 	const struct reservation *half =
 		index == TABLE_NONE ? self : reservation_at(state, index);
 	time_ms since = self->start < half->start ? self->start : half->start;

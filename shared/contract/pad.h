@@ -17,9 +17,13 @@ time_ms pad_closed_until(const struct pad *pad, time_ms from, time_ms until);
 bool pad_is_open(const struct pad *pad, time_ms from, time_ms until);
 /* True if the port reports that the pad cannot be used at this time. */
 bool pad_is_unusable(const struct pad *pad, time_ms now);
+/* True if the port can give a clearance on the pad now: it is neither unusable
+ * nor blocked, and its controller is not suspended. */
+bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad);
 
-/* True if the pad of this reservation or of its other half was unusable after
- * the flight's start, and less than 5 minutes before `at`. */
+/* True if the pad of this reservation, of its other half or of its destination
+ * was unusable after the flight's start, and less than 5 minutes before
+ * `at`. */
 bool flight_was_hindered(
 	const struct state *state, const struct reservation *self, time_ms at);
 /* Keep a hindered flight to the end of its windows, although the port's no_show

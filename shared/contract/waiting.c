@@ -5,7 +5,7 @@
  * every node: by tier (priority), then by height and place in the block.
  */
 #include "contract/aircraft.h"
-#include "contract/window.h"
+#include "contract/flight.h"
 
 static bool can_reserve(const struct state *state,
 	const struct reservation *self, const struct window *window)
@@ -49,11 +49,13 @@ static void serve(struct state *state, const struct freed *freed,
 		const struct reservation *self = reservation_at(state, index);
 		struct window window = window_of(self);
 		if (can_reserve(state, self, &window) &&
-			traffic_permits(state, index, &window))
+			traffic_permits(state, index, &window)) {
 			reservation_set_window(
 				state, index, &window, to, cause);
-		else
+			flight_adopt(state, index, cause);
+		} else {
 			i++;
+		}
 	}
 }
 

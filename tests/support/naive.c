@@ -148,11 +148,13 @@ static void serve_group(struct naive *naive, const struct naive_place *group)
 		last = next;
 		struct naive_window window = {
 			next->port, next->pad, next->start, next->end};
-		if (can_reserve(naive, next, &window))
-			naive_move(naive, next, &window,
-				naive->genesis->ports[next->port].hold > 0
-					? RESERVATION_HELD
-					: RESERVATION_CONFIRMED);
+		if (!can_reserve(naive, next, &window))
+			continue;
+		naive_move(naive, next, &window,
+			naive->genesis->ports[next->port].hold > 0
+				? RESERVATION_HELD
+				: RESERVATION_CONFIRMED);
+		naive_adopt(naive, next);
 	}
 }
 

@@ -156,6 +156,10 @@ struct naive_entry *naive_pair(
 /* Return the id of the reservation that this one may overlap, or NULL. */
 const struct id *naive_may_overlap(
 	struct naive *naive, const struct naive_entry *entry);
+/* Return the place in the list of the aircraft's next plan, if that can be a
+ * landing, or else the list's length. */
+size_t naive_next_landing(
+	const struct naive *naive, const struct naive_entry *departure);
 /* Return the reservation with which a take-off will land, or NULL. */
 struct naive_entry *naive_landing(
 	struct naive *naive, const struct naive_entry *departure);
@@ -166,6 +170,9 @@ bool naive_is_unusable(
 /* True if a pad of the flight was unusable shortly before its deadline. */
 bool naive_was_hindered(
 	const struct naive *naive, const struct naive_entry *entry);
+/* The same for another deadline than its own. */
+bool naive_was_hindered_at(const struct naive *naive,
+	const struct naive_entry *entry, time_ms end);
 bool naive_is_open(
 	const struct naive *naive, const struct naive_window *window);
 enum refusal naive_window_check(

@@ -124,9 +124,8 @@ static bool weather_permits(struct naive *naive, const struct naive_entry *self,
 
 	cleared.movement = movement;
 	naive->verdict.has_no_slots = true;
-	return (movement == 2 && self->delayed) ||
-	       naive_permits(naive, &cleared, NAIVE_CLEAR, naive->now, until,
-		       &naive->verdict);
+	return naive_permits(naive, &cleared, NAIVE_CLEAR, naive->now, until,
+		&naive->verdict);
 }
 
 /* Check the landing of a take-off that nothing else refuses, and protect it. */
@@ -134,7 +133,14 @@ static enum refusal take_off(
 	struct naive *naive, struct naive_entry *self, time_ms until)
 {
 	struct naive_entry *landing = naive_landing(naive, self);
+	size_t next = naive_next_landing(naive, self);
+	bool is_inherited = landing == NULL && next < naive->count;
 
+	if (is_inherited) {
+		landing = &naive->list[next];
+		if (naive_pair(naive, landing) != NULL)
+			return REFUSAL_DESTINATION;
+	}
 	if (landing == NULL ? self->stranded : !is_ready(naive, landing, until))
 		return REFUSAL_DESTINATION;
 	if (landing != NULL && !weather_permits(naive, landing, 2, until))
@@ -147,9 +153,12 @@ static enum refusal take_off(
 	if (landing == NULL)
 		return REFUSAL_GRANTED;
 
-	self->presumed |= !self->paired;
-	naive_link(self, landing);
+	if (!is_inherited) {
+		self->presumed |= !self->paired;
+		naive_link(self, landing);
+	}
 	landing->airborne = true;
+	landing->disputed = false;
 	landing->asked = 0;
 	return REFUSAL_GRANTED;
 }
@@ -199,7 +208,8 @@ enum refusal naive_clear(
 		return REFUSAL_PAD_BUSY;
 	if (is_busy(naive, self, op.movement))
 		return REFUSAL_PAD_BUSY;
-	if (!weather_permits(naive, self, op.movement, until))
+	if (!(op.movement == 2 && self->delayed) &&
+		!weather_permits(naive, self, op.movement, until))
 		return REFUSAL_PORT_RULE;
 
 	if (op.movement == 2) {
@@ -441,7 +451,8 @@ static void stay(struct naive *naive, struct naive_entry *self)
 	if (half != NULL && half->state == RESERVATION_CONTINGENT) {
 		struct id landing = half->id;
 
-		if (half->end <= naive->now)
+		if (half->end <= naive->now &&
+			!naive_was_hindered_at(naive, self, self->end))
 			naive_count_end(naive, self, RESERVATION_NO_SHOW);
 		naive_end(naive, self);
 		naive_release(naive, naive_find(naive, &landing));

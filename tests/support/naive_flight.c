@@ -27,7 +27,7 @@ static bool is_earlier(const struct naive_entry *a, const struct naive_entry *b)
 }
 
 /* True if `b` can be the landing of `a`, and is the aircraft's next plan. */
-static bool leads_to(const struct naive *naive, const struct naive_entry *a,
+static bool is_next(const struct naive *naive, const struct naive_entry *a,
 	const struct naive_entry *b)
 {
 	for (size_t i = 0; i < naive->count; i++) {
@@ -38,7 +38,26 @@ static bool leads_to(const struct naive *naive, const struct naive_entry *a,
 			return false;
 	}
 	return is_earlier(a, b) && a->movement != 2 && b->movement != 1 &&
-	       !b->paired && !b->airborne && b->start - a->end <= DAY;
+	       b->start - a->end <= DAY;
+}
+
+/* The same, if `b` belongs to no other take-off. */
+static bool leads_to(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b)
+{
+	return is_next(naive, a, b) && !b->paired && !b->airborne;
+}
+
+size_t naive_next_landing(
+	const struct naive *naive, const struct naive_entry *departure)
+{
+	size_t i = 0;
+
+	while (i < naive->count &&
+		!(is_planned_with(departure, &naive->list[i]) &&
+			is_next(naive, departure, &naive->list[i])))
+		i++;
+	return i;
 }
 
 struct naive_entry *naive_landing(

@@ -33,7 +33,18 @@ static bool is_calm(struct naive *naive, const struct naive_entry *entry)
 		naive, &landing, NAIVE_CLEAR, naive->now, naive->now + 1, NULL);
 }
 
-/* Go around to the alternate; with `if_calm`, only if its weather permits. */
+/* True if the port could clear this landing now. */
+static bool is_welcome(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[entry->port].controller);
+
+	return controller != NULL && controller->up &&
+	       !naive->pads[entry->port][entry->pad].blocked &&
+	       !naive_is_unusable(naive, entry) && is_calm(naive, entry);
+}
+
+/* Go around to the alternate; with `if_calm`, only if it is welcome there. */
 static bool go_to_alternate(
 	struct naive *naive, struct naive_entry *self, bool if_calm)
 {
@@ -45,7 +56,7 @@ static bool go_to_alternate(
 		to.end = naive->now + EMERGENCY;
 	}
 	struct naive_entry there = naive_moved(self, &to);
-	if (!self->alternate.named || (if_calm && !is_calm(naive, &there)) ||
+	if (!self->alternate.named || (if_calm && !is_welcome(naive, &there)) ||
 		!naive_can_move(naive, self, &to, NULL) ||
 		!naive_may_move(naive, self, &to))
 		return false;

@@ -50,25 +50,33 @@ time_ms naive_deadline(
 		       : usual;
 }
 
-bool naive_was_hindered(
-	const struct naive *naive, const struct naive_entry *entry)
+bool naive_was_hindered_at(
+	const struct naive *naive, const struct naive_entry *entry, time_ms end)
 {
+	size_t next = naive_next_landing(naive, entry);
 	time_ms start = entry->start;
 	uint64_t until = naive->pads[entry->port][entry->pad].unusable_until;
 
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
-		if (!entry->paired || !at->paired ||
-			!id_equal(&at->id, &entry->pair))
+		if (entry->paired ? !at->paired ||
+					    !id_equal(&at->id, &entry->pair)
+				  : i != next)
 			continue;
 		if (at->start < start)
 			start = at->start;
 		if (naive->pads[at->port][at->pad].unusable_until > until)
 			until = naive->pads[at->port][at->pad].unusable_until;
 	}
-	return (time_ms)until > start &&
-	       (time_ms)until > usual_deadline(naive, entry) - 5 * MINUTE;
+	return (time_ms)until > start && (time_ms)until > end - 5 * MINUTE;
+}
+
+bool naive_was_hindered(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	return naive_was_hindered_at(
+		naive, entry, usual_deadline(naive, entry));
 }
 
 enum reservation_state naive_last_state(

@@ -281,6 +281,68 @@ TEST(a_landing_that_is_booked_after_the_clearance)
 	assert_true(flies(&flight.arrival));
 }
 
+TEST(a_landing_that_comes_from_the_waiting_list)
+{
+	struct flight_plan flight = book_flight(IN_TWO_CALLS);
+	struct op_reserve op =
+		reserve_op("west", "b", flight.lands, flight.lands + MINUTE);
+
+	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
+	assert_int_equal(reserve_as(BOB, &op), 0);
+	struct id in_the_way = granted_id();
+	op.aircraft = view_text("X1");
+	op.wait = 1;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+
+	assert_int_equal(clear_take_off(&flight), 0);
+	assert_int_equal(cancel(BOB, &in_the_way), 0);
+	assert_int_equal(take_landing(&flight), REFUSAL_PRIORITY);
+	assert_sound();
+}
+
+/* Book and request a second take-off, between the first one and the landing. */
+static struct flight_plan try_again(const struct flight_plan *first)
+{
+	struct flight_plan second = *first;
+
+	next_block(5 * MINUTE);
+	second.departure = book_half("east", "c", f->now, MOVEMENT_DEPARTURE);
+	assert_int_equal(request_clearance(ALICE, &second.departure, 1), 0);
+	return second;
+}
+
+/* A late `stayed` of the first take-off would free the landing in flight. */
+TEST(two_take_offs_do_not_share_a_landing)
+{
+	struct flight_plan first = book_flight(IN_TWO_CALLS);
+
+	assert_int_equal(clear_take_off(&first), 0);
+	struct flight_plan second = try_again(&first);
+	assert_int_equal(clear_take_off(&second), REFUSAL_DESTINATION);
+
+	stay(&first);
+	assert_int_equal(clear_take_off(&second), 0);
+	assert_int_equal(take_landing(&second), REFUSAL_PRIORITY);
+	assert_sound();
+}
+
+TEST(it_turns_back_and_leaves_again)
+{
+	struct flight_plan first = take_off();
+
+	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
+	assert_int_equal(vacated(TOWER, "east", "c"), 0);
+	struct flight_plan second = try_again(&first);
+
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "ice"), 0);
+	assert_int_equal(clear_take_off(&second), REFUSAL_DESTINATION);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", ""), 0);
+
+	assert_int_equal(clear_take_off(&second), 0);
+	assert_int_equal(cancel(AUTHORITY, &first.arrival), REFUSAL_AIRBORNE);
+	assert_sound();
+}
+
 /* They can become two reservations again. */
 TEST(a_presumed_pair_does_not_overlap)
 {
@@ -311,6 +373,28 @@ TEST(a_round_trip)
 	assert_int_equal(vacated(TOWER, "east", "a"), 0);
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
 	assert_int_equal(clear(TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
+}
+
+/* The order of an aircraft's list differs on a node that started from a
+ * snapshot, so it must not show in the moves. */
+TEST(a_landing_releases_other_places_in_order_of_id)
+{
+	for (int i = 0; i < 4; i++) {
+		struct flight_plan flight = book_flight(AS_PAIR);
+		const struct id *ids[2] = {&flight.arrival, &flight.departure};
+
+		assert_int_equal(clear_take_off(&flight), 0);
+		assert_int_equal(emergency(ALICE, ids[0], "west", "b"), 0);
+		assert_int_equal(emergency(ALICE, ids[1], "west", "b"), 0);
+
+		f->moves->count = 0;
+		assert_int_equal(
+			landed(WEST_TOWER, "west", "b", NULL, "X1"), 0);
+		assert_int_equal(f->moves->count, 2);
+		assert_true(
+			memcmp(&f->moves->items[0].record.id,
+				&f->moves->items[1].record.id, ID_SIZE) < 0);
+	}
 }
 
 /* ---- the landing is known to fail ---- */
@@ -404,6 +488,25 @@ TEST(after_a_refused_window_it_gets_its_alternate)
 	expect_text(record_at(&id).port, "north");
 	assert_int_equal(request_clearance(ALICE, &id, 2), 0);
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
+}
+
+TEST(it_is_not_sent_to_an_alternate_that_cannot_clear_it)
+{
+	for (int i = 0; i < 3; i++) {
+		ledger_restart(&state_limits_small);
+		struct id id = fly_into_storm(3);
+
+		assert_int_equal(
+			i == 0   ? report_unusable(TOWER, "north", "a", "ice")
+			: i == 1 ? landed(TOWER, "north", "a", NULL, "X9")
+				 : set_party(AUTHORITY, &keys_of(TOWER)->key, 0,
+					   0),
+			0);
+		assert_int_equal(go_around(WEST_TOWER, &id, "west", "b", f->now,
+					 f->now + MINUTE),
+			0);
+		land(&id);
+	}
 }
 
 TEST(after_a_refused_window_it_lands)

@@ -146,6 +146,46 @@ TEST(a_flight_that_is_kept_waiting_is_no_no_show)
 	assert_int_equal(ended_as(&flight.arrival), RESERVATION_EXPIRED);
 }
 
+/* The port can measure the aircraft again only after the landing's window. */
+TEST(nor_is_one_that_stayed_on_an_unusable_pad)
+{
+	struct flight_plan flight = begin_flight();
+	struct record_reservation landing;
+
+	assert_true(
+		state_reservation(f->memory.state, &flight.arrival, &landing));
+	while (f->now <= (time_ms)landing.end) {
+		assert_int_equal(report_unusable(TOWER, "east", "a", "fog"), 0);
+		next_block(MINUTE);
+	}
+	stay(&flight);
+	assert_int_equal(ended_as(&flight.departure), RESERVATION_EXPIRED);
+}
+
+TEST(a_take_off_that_was_booked_alone_waits_for_its_landing)
+{
+	for (size_t i = 0; i < f->genesis->port_count; i++)
+		f->genesis->ports[i].no_show = (uint64_t)(5 * MINUTE);
+	ledger_restart(&state_limits_small);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now + HOUR,
+		f->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + HOUR, "X1", 0, MOVEMENT_DEPARTURE);
+	assert_int_equal(submit_op(), 0);
+	struct id id = granted_id();
+
+	next_block(5 * MINUTE - 4000);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", "bird"), 0);
+	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_DESTINATION);
+
+	next_block(8000);
+	assert_int_equal(report_unusable(WEST_TOWER, "west", "b", ""), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
+}
+
 /* A bird sits on the pad just when the port's tolerance ends. */
 TEST(seconds_of_trouble_do_not_end_a_long_window)
 {
