@@ -19,15 +19,31 @@ static enum refusal may_join(
 		       : REFUSAL_STATE;
 }
 
+/* Overlapping windows can be booked only if one of them names no aircraft. It
+ * then gets that of the other, which must be free for it. */
+static enum refusal check_aircraft(
+	const struct state *state, uint32_t index, uint32_t half)
+{
+	const struct reservation *self = reservation_at(state, index);
+	const struct reservation *other = reservation_at(state, half);
+	struct view serial = name_view(&other->aircraft);
+	struct window window = window_of(self);
+
+	if (serial.size == 0)
+		return REFUSAL_AIRCRAFT;
+	if (self->aircraft.size > 0)
+		return view_equal(name_view(&self->aircraft), serial)
+			       ? REFUSAL_GRANTED
+			       : REFUSAL_AIRCRAFT;
+	return window_check_aircraft(
+		state, serial, self->party, &window, index, &other->id);
+}
+
 static enum refusal check_flight(
 	const struct reservation *departure, const struct reservation *landing)
 {
 	struct window leaves = window_of(departure);
 
-	if (departure->aircraft.size == 0 ||
-		!view_equal(name_view(&departure->aircraft),
-			name_view(&landing->aircraft)))
-		return REFUSAL_AIRCRAFT;
 	return departure->movement != MOVEMENT_ARRIVAL &&
 			       landing->movement != MOVEMENT_DEPARTURE &&
 			       departure->tier == landing->tier &&
@@ -61,15 +77,25 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 	uint32_t departure = in_order ? first : second;
 	uint32_t landing = in_order ? second : first;
 
+	uint32_t named = reservation_at(state, first)->aircraft.size > 0
+				 ? first
+				 : second;
+	uint32_t other = named == first ? second : first;
+
 	enum refusal code = may_join(context, reservation_at(state, first));
 	if (code == REFUSAL_GRANTED)
 		code = may_join(context, reservation_at(state, second));
+	if (code == REFUSAL_GRANTED)
+		code = check_aircraft(state, other, named);
 	if (code == REFUSAL_GRANTED)
 		code = check_flight(reservation_at(state, departure),
 			reservation_at(state, landing));
 	if (code != REFUSAL_GRANTED)
 		return code;
 
+	if (reservation_at(state, other)->aircraft.size == 0)
+		reservation_set_aircraft(state, other,
+			name_view(&reservation_at(state, named)->aircraft));
 	flight_pair(state, departure, landing);
 	set_movement(context, departure, MOVEMENT_DEPARTURE);
 	set_movement(context, landing, MOVEMENT_ARRIVAL);

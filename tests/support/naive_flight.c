@@ -178,14 +178,23 @@ enum refusal naive_join(
 
 	bool swapped = both[1]->start < both[0]->start;
 	struct naive_entry *up = both[swapped], *down = both[!swapped];
-	if (up->aircraft[0] == '\0' ||
-		strcmp(up->aircraft, down->aircraft) != 0)
+	struct naive_entry *named = up->aircraft[0] != '\0' ? up : down;
+	struct naive_entry *other = named == up ? down : up;
+	struct naive_window window = {
+		other->port, other->pad, other->start, other->end};
+	bool gets_name = other->aircraft[0] == '\0';
+	if (named->aircraft[0] == '\0' ||
+		(!gets_name && strcmp(up->aircraft, down->aircraft) != 0))
 		return REFUSAL_AIRCRAFT;
+	if (gets_name && naive_busy(naive, named->aircraft, &other->owner,
+				 &window, other, &named->id))
+		return REFUSAL_AIRCRAFT_BUSY;
 	if (up->movement == 2 || down->movement == 1 ||
 		up->tier != down->tier || down->start - up->start < 60000 ||
 		down->start - up->end > DAY)
 		return REFUSAL_PAIR_TIME;
 
+	memcpy(other->aircraft, named->aircraft, sizeof(other->aircraft));
 	naive_link(up, down);
 	up->movement = 1;
 	down->movement = 2;

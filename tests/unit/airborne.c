@@ -623,3 +623,27 @@ TEST(a_suspended_operator)
 	assert_int_equal(pad_at("west", 1).blocked, 1);
 	assert_sound();
 }
+
+/* A short flight that is booked in two calls. */
+TEST(join_gives_an_overlapping_half_the_aircraft)
+{
+	for (int is_busy = 0; is_busy < 2; is_busy++) {
+		ledger_restart(&state_limits_small);
+		time_ms leaves = f->now + HOUR;
+		struct id departure = book_half("east", "a", leaves, 1);
+		struct op_reserve op = reserve_op(
+			"west", "b", leaves + 2 * MINUTE, leaves + 7 * MINUTE);
+		assert_int_equal(reserve_as(ALICE, &op), 0);
+		struct id arrival = granted_id();
+
+		if (is_busy)
+			book_half("east", "a", leaves + 6 * MINUTE + 30000, 1);
+		assert_int_equal(join(ALICE, &arrival, &departure),
+			is_busy ? REFUSAL_AIRCRAFT_BUSY : 0);
+
+		struct record_reservation record;
+		assert_true(
+			state_reservation(f->memory.state, &arrival, &record));
+		assert_int_equal(record.aircraft.size, is_busy ? 0 : 2);
+	}
+}

@@ -148,7 +148,11 @@ TEST(flights)
 		join(ALICE, &id, &nothing), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(join(BOB, &id, &other), REFUSAL_NOT_OWNER);
 	assert_int_equal(join(ALICE, &id, flies), REFUSAL_STATE);
-	assert_int_equal(join(ALICE, &id, &other), REFUSAL_AIRCRAFT);
+	assert_int_equal(join(ALICE, &other, &other), REFUSAL_AIRCRAFT);
+	op.start += HOUR;
+	op.end += HOUR;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	assert_int_equal(join(ALICE, &id, &other), REFUSAL_AIRCRAFT_BUSY);
 	assert_int_equal(join(ALICE, &id, &id), REFUSAL_PAIR_TIME);
 
 	assert_int_equal(
