@@ -97,7 +97,7 @@ struct api_call {
 	/* If it is granted, go on before the state has its block. */
 	bool needs_no_state;
 	uint32_t nameless; /* bit n: operation n names no aircraft */
-	bool has_retried;
+	bool has_retried, has_joined;
 	bool is_granted; /* the outcome of its last transaction: granted, */
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;

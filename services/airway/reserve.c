@@ -279,31 +279,90 @@ static bool needs_confirm(
 		       0;
 }
 
-static bool is_single_landing(const struct element *one)
+static bool is_single_end(const struct element *one)
 {
-	return one->op.movement == PERCH_ARRIVAL && one->half == NO_HALF;
+	return one->op.movement != PERCH_ANY && one->half == NO_HALF;
 }
 
 /* The published caller books 15 minutes for each end of a flight, in two calls.
  * For a short flight they overlap, which the ledger allows only in a pair. True
- * if only that has caused the refusal: then the landing can do without the
- * aircraft's name, until its clearance is requested. */
-static bool overlaps_own_take_off(const struct reserve_request *request)
+ * if only that has caused the refusal: then this end can do without the
+ * aircraft's name, until `join` gives it that. */
+static bool overlaps_other_end(const struct reserve_request *request)
 {
 	const struct api_call *call = request->call;
 	size_t place = call->refused_op % request->count;
 	if (call->refusal.code != REFUSAL_AIRCRAFT_BUSY ||
 		(call->nameless >> place & 1) != 0 ||
-		!is_single_landing(request->by_place[place]))
+		!is_single_end(request->by_place[place]))
 		return false;
 	cJSON *row = run_on_note(request, place,
-		"SELECT min(grouped IS :grouped AND usage = 1) AS found"
+		"SELECT min(grouped IS :grouped AND usage = 3 - :usage"
+		" AND iif(:usage = 1, start > :start, start <= :start))"
+		" AS found"
 		" FROM notes AS n WHERE company = :company AND state IS NULL"
 		" AND serial = :serial AND start < :stop AND stop > :start"
 		" AND EXISTS (SELECT 1 FROM live(n.id))");
 	bool found = member_integer(row, "found", 0) > 0;
 	cJSON_Delete(row);
 	return found;
+}
+
+/* True if an earlier call may have booked the other end of this one's flight.
+ * The state may lack that reservation yet. */
+static bool may_have_other_end(const struct reserve_request *request)
+{
+	if (request->count != 1 || !is_single_end(request->by_place[0]))
+		return false;
+
+	cJSON *row = run_on_note(request, 0,
+		"SELECT 1 AS found FROM notes WHERE grouped = :grouped"
+		" AND company = :company AND serial = :serial AND serial != ''"
+		" AND usage = 3 - :usage AND state IS NULL");
+	bool found = member_integer(row, "found", 0) > 0;
+	cJSON_Delete(row);
+	return found;
+}
+
+/* Join a single take-off with the next booking of its group and aircraft, if
+ * that is a single landing; a landing likewise with the booking before it.
+ * Return true if the call waits for that. A refusal leaves both as they are. */
+static bool join_other_end(const struct reserve_request *request)
+{
+	static struct perch_tx tx;
+	struct api_call *call = request->call;
+	struct record_reservation record;
+	struct id ends[2] = {id_of(request, 0)};
+	struct perch_id ids[2];
+
+	if (call->has_joined || !may_have_other_end(request))
+		return false;
+	cJSON *row = run_on_note(request, 0,
+		"SELECT iif(l.usage = 3 - :usage, n.id, '') AS id"
+		" FROM notes AS n, live(n.id) AS l WHERE grouped = :grouped"
+		" AND n.company = :company AND n.serial = :serial"
+		" AND iif(:usage = 1, l.start > :start, l.start < :start)"
+		" ORDER BY abs(l.start - :start) LIMIT 1");
+	const char *other = member_text(row, "id");
+	bool found = other != NULL && uuid_read(&ends[1], other);
+	cJSON_Delete(row);
+
+	for (size_t i = 0; i < 2; i++) {
+		if (!found ||
+			!state_reservation(ledger_state(call->airway), &ends[i],
+				&record) ||
+			record.pair.size > 0 ||
+			record.state != RESERVATION_CONFIRMED)
+			return false;
+		convert_id(&ids[i], &ends[i]);
+	}
+
+	perch_tx_start(&tx, PERCH_ALL);
+	CHECK(perch_tx_join(&tx, &ids[0], &ids[1]) == PERCH_OK);
+	call->has_joined = true;
+	call->needs_no_state = false;
+	ledger_submit(call, &call->company->pair, &tx);
+	return true;
 }
 
 static void submit(struct reserve_request *request)
@@ -336,7 +395,7 @@ static void submit(struct reserve_request *request)
 			err = perch_tx_confirm(&tx, &id, 1);
 	}
 	CHECK(err == PERCH_OK); /* read_request has checked all values */
-	call->needs_no_state = true;
+	call->needs_no_state = !may_have_other_end(request);
 	if (write_notes(request))
 		ledger_submit(call, &call->company->pair, &tx);
 	else
@@ -402,10 +461,10 @@ static void answer_booked(const struct reserve_request *request)
 	} else if (confirms.op_count > 0) {
 		call->needs_no_state = false;
 		ledger_submit(call, &call->company->pair, &confirms);
-	} else if (write_notes(request)) {
-		answer_ids(request);
-	} else {
+	} else if (!write_notes(request)) {
 		call_fail(call);
+	} else if (!join_other_end(request)) {
+		answer_ids(request);
 	}
 }
 
@@ -432,7 +491,7 @@ void serve_reserve(struct api_call *call)
 	if (find_live_round(&request) > 0) {
 		if (ledger_is_fresh(call))
 			answer_booked(&request);
-	} else if (overlaps_own_take_off(&request)) {
+	} else if (overlaps_other_end(&request)) {
 		call->nameless |= UINT32_C(1)
 				  << call->refused_op % request.count;
 		submit(&request);

@@ -140,7 +140,7 @@ def groups_and_holds(c, service):
 def a_short_flight(c, service):
     """The published caller sends each end alone, and their windows overlap."""
     alice, aircraft, group = Caller(service, "alice"), new_id(), new_id()
-    alice.book(element("kansai.B", 3000, 1, group, aircraftId=aircraft))
+    [up] = alice.book(element("kansai.B", 3000, 1, group, aircraftId=aircraft))
     alice.refused(409, "POST", "/reserve", {"data": [
         element("kansai.C", 3002, 2, aircraftId=aircraft)]})
     landing = element("kansai.C", 3002, 2, group, aircraftId=aircraft)
@@ -150,7 +150,10 @@ def a_short_flight(c, service):
         {**landing, "dronePortId": "naha"}]})
     alice.ok("PUT", "/reserve", {**landing, "dronePortReservationId": made})
     has(alice.detail(made), **landing)
-    has(timetable(c, "kansai")[made], state="confirmed", aircraft="")
+    rows = timetable(c, "kansai")
+    has(rows[made], state="confirmed", aircraft=rows[up]["aircraft"],
+        pair=up.replace("-", ""))
+
     # A closure ends it. The caller would take it for a conflict.
     for verb, more in ("close-pad", ["--reason", "wind"]), ("open-pad", []):
         c.wallet("authority", verb, "--port", "kansai", "--pad", "C", *more)
@@ -158,6 +161,23 @@ def a_short_flight(c, service):
     expect(made in alice.listed(groupReservationId=group), "not in its group")
     has(alice.detail(made), aircraftId=aircraft, reservationActiveFlag=False)
     alice.ok("DELETE", "/reserve/" + group)
+
+
+def two_calls_make_a_flight(c, service):
+    """The ends of a round trip come in either order, with and without an
+    overlap. Those of two groups, or in the wrong order of time, stay single."""
+    alice = Caller(service, "alice")
+    for first, lands, groups, joined in ((0, 3120, 1, True), (1, 3120, 1, True),
+                                         (1, 3102, 1, True), (0, 3120, 2, False),
+                                         (0, 3080, 1, False)):
+        aircraft, ids = new_id(), [new_id() for _ in range(groups)]
+        ends = [element("kansai.B", 3100, 1, ids[0], aircraftId=aircraft),
+                element("kansai.C", lands, 2, ids[-1], aircraftId=aircraft)]
+        [one], [other] = alice.book(ends[first]), alice.book(ends[1 - first])
+        same(timetable(c, "kansai")[one].get("pair"),
+             other.replace("-", "") if joined else None)
+        alice.cancel(one)
+        alice.cancel(other)
 
 
 def a_port_begins_to_hold(c, service):
@@ -633,7 +653,8 @@ if __name__ == "__main__":
     with Cluster(nodes=3, airway=True) as cluster:
         main(is_refused_first, the_demo_has_a_token, books_changes_cancels,
              ends_later_after_its_start, all_or_none, groups_and_holds,
-             a_short_flight, a_port_begins_to_hold, lists,
+             a_short_flight, two_calls_make_a_flight, a_port_begins_to_hold,
+             lists,
              wrong_requests, tokens, new_keys, describes_ports, closes_pads,
              weather, nobody_starves_another, wrong_settings, books_once,
              is_tried_again_later, rules_and_prices, all_is_described,
