@@ -74,7 +74,8 @@ endforeach()
 # Tests of one service's files. If a test defines a function that these files
 # call, the linker uses the test's function.
 set(tests_of_controller controller controller_facts controller_refusal
-	controller_weather fleet interlock mavlink dji mqtt orders pads program senders)
+	controller_flight controller_weather
+	fleet interlock mavlink dji mqtt orders pads program senders)
 set(tests_of_evaluator evaluator lists present)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	publish runner search serve space tx_queue waiters)

@@ -121,7 +121,12 @@ bool core_may_rest(const struct core *core)
 			core->now < pad->pending.retry_at)
 			return false;
 	}
-	return core->count == 0;
+	for (size_t i = 0; i < core->count; i++) {
+		if (core->reservations[i].ledger.start <
+			core->now + CORE_NEAR_MS)
+			return false;
+	}
+	return true;
 }
 
 bool core_pad_is_fresh(const struct core *core, size_t pad)
@@ -331,6 +336,29 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 	reservation->ledger.asked = 0;
 }
 
+/* A newer timetable may show the next clearance already. */
+static void on_stayed(struct core *core, struct core_reservation *reservation,
+	const struct core_event *event)
+{
+	if (reservation != NULL && event->outcome != NULL &&
+		event->outcome->state != PERCH_NONE &&
+		event->height > core->read_height)
+		reservation->ledger.flags &= ~(unsigned)PERCH_UNREPORTED;
+}
+
+/* The event CORE_LEDGER brings the new slot. */
+static void on_gone_around(struct core_reservation *reservation)
+{
+	if (reservation->unasked_nonce != reservation->ledger.nonce)
+		reservation->unasked = 0;
+	reservation->unasked_nonce = reservation->ledger.nonce;
+	reservation->unasked++;
+
+	reservation->ledger.state = PERCH_CONTINGENT;
+	reservation->permit.height = 0;
+	reservation->ruled_since = 0;
+}
+
 static void on_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
 {
@@ -347,11 +375,12 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 	case CORE_TX_REVOKE:
 		on_revoked(core, &tx->reservation);
 		return;
-	case CORE_TX_GO_AROUND: /* the event CORE_LEDGER brings the new slot */
-		if (reservation != NULL) {
-			reservation->ledger.state = PERCH_CONTINGENT;
-			reservation->permit.height = 0;
-		}
+	case CORE_TX_STAYED:
+		on_stayed(core, reservation, event);
+		return;
+	case CORE_TX_GO_AROUND:
+		if (reservation != NULL)
+			on_gone_around(reservation);
 		pad->has_order = false;
 		return;
 	case CORE_TX_DEPARTED:
@@ -511,6 +540,8 @@ static void on_pads(struct core *core, const struct core_event *event)
 		struct core_pad *pad = &core->pads[i];
 		const struct pad_state *now = &event->states[i];
 
+		if (!pad->has_flown)
+			pad->flown_at = now->measured;
 		if (!pad->was_measured)
 			pad->broken_off = now->broken_off;
 		/* This aircraft took off before this process began. */
@@ -527,7 +558,6 @@ static void on_pads(struct core *core, const struct core_event *event)
 			/* Keep the last aircraft's name: perhaps it is still on
 			 * the pad. */
 			pad->state.is = PAD_UNKNOWN;
-			pad->state.may_have_left = now->may_have_left;
 			memcpy(pad->state.refusal, now->refusal,
 				sizeof(now->refusal));
 			continue;

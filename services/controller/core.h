@@ -43,6 +43,8 @@ enum {
 	CORE_MARGIN_MS = 10000, /* time at the end of a clearance in which no
 				   movement may start */
 	CORE_CLEARANCE_MIN = 15000,
+	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
+	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
 };
 
 /* Operations that the core sends to the ledger. */
@@ -52,6 +54,7 @@ enum core_tx_kind {
 	CORE_TX_REVOKE,
 	CORE_TX_GO_AROUND,
 	CORE_TX_DEPARTED,
+	CORE_TX_STAYED,
 	CORE_TX_LANDED,
 	CORE_TX_VACATED,
 	CORE_TX_WEATHER,
@@ -192,7 +195,10 @@ struct core_reservation {
 	int64_t hindered_since; /* start of its holding; 0: none */
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
-	int64_t ruled_at; /* when a rule refused pending.tx; 0: none did */
+	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
+	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
+	unsigned unasked;    /* go-arounds since the request `unasked_nonce` */
+	uint64_t unasked_nonce;
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
 	bool dispute_reported;
@@ -216,7 +222,8 @@ struct core_pad {
 	int64_t refused_since; /* 0: the device does not refuse */
 	bool is_shut;          /* the driver has blocked the unknown pad */
 	struct outage outage;
-	bool has_flown; /* a take-off is measured and not on the ledger yet */
+	bool has_flown;   /* a take-off is measured and not on the ledger yet */
+	int64_t flown_at; /* when it was measured */
 	/* Its aircraft. Before the first measurement: the one that an earlier
 	 * process has ordered to take off. */
 	char departed_aircraft[DRIVER_NAME_SIZE];

@@ -111,7 +111,7 @@ static enum core_obstacle find_obstacle(
 	if (p->blocked)
 		return OBSTACLE_BLOCKED;
 	if (r->has_pair && movement_of(core, reservation) == PERCH_ARRIVAL &&
-		(r->flags & PERCH_AIRBORNE) == 0)
+		!core_may_fly(core, reservation))
 		return OBSTACLE_GROUND;
 	if (movement_of(core, reservation) == PERCH_DEPARTURE &&
 		core_weather_is_new(core))
@@ -289,7 +289,7 @@ static void order_contingent(struct core *core,
 {
 	const struct perch_reservation *r = &reservation->ledger;
 
-	if ((r->flags & PERCH_AIRBORNE) != 0 && core->now >= r->start &&
+	if (core_may_fly(core, reservation) && core->now >= r->start &&
 		core->now < r->end &&
 		core_pad_is_fresh(core, reservation->pad) &&
 		core->pads[reservation->pad].state.is == PAD_EMPTY &&
@@ -314,7 +314,8 @@ static bool is_next(struct core *core, const struct core_reservation *self)
 }
 
 /* True if the pad is empty, or if the aircraft on it can be moved away: it did
- * not land there, and has no reservation for the pad any more. */
+ * not land there, has no reservation for the pad soon, and the ledger knows
+ * that it has stayed. */
 static bool has_room(struct core *core, const struct core_reservation *self)
 {
 	const struct core_pad *p = &core->pads[self->pad];
@@ -324,7 +325,9 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 	if (p->state.by_air || p->ledger.blocked ||
 		p->state.aircraft[0] == '\0' ||
 		strcmp(p->state.aircraft, self->ledger.aircraft) == 0 ||
-		core_occupant(core, self->pad) != NULL)
+		core_occupant(core, self->pad) != NULL ||
+		core_find_unreported(core, self->pad, p->state.aircraft) !=
+			NULL)
 		return false;
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
@@ -332,7 +335,8 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 
 		if (core->reservations[i].pad == self->pad &&
 			strcmp(r->aircraft, p->state.aircraft) == 0 &&
-			core->now < r->end)
+			core->now < r->end &&
+			r->start < core->now + CORE_NEAR_MS)
 			return false;
 	}
 	return true;
@@ -365,7 +369,7 @@ static bool needs_preparation(
 	const struct perch_reservation *r = &reservation->ledger;
 	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
 	if ((r->flags & PERCH_ON_PAD) != 0 ||
-		(is_arrival && r->has_pair && (r->flags & PERCH_AIRBORNE) == 0))
+		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
 		return false;
 	if (core->pads[reservation->pad].state.must_be_ready)
 		return is_due(core, reservation);
@@ -419,8 +423,8 @@ void core_decide_movements(struct core *core, struct core_actions *out)
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
-		"go_around", "departed", "landed", "vacated", "report_weather",
-		"unusable", "usable"};
+		"go_around", "departed", "stayed", "landed", "vacated",
+		"report_weather", "unusable", "usable"};
 
 	return names[kind];
 }

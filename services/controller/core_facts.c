@@ -8,11 +8,56 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/contract.h"
+
+enum { SHORT_WINDOW_MS = 5 * 60000 }; /* a go-around at a busy port */
+
 bool core_could_be(
 	const struct core_reservation *reservation, const char *aircraft)
 {
 	return aircraft[0] == '\0' || reservation->ledger.aircraft[0] == '\0' ||
 	       strcmp(reservation->ledger.aircraft, aircraft) == 0;
+}
+
+struct core_reservation *core_find_unreported(
+	struct core *core, size_t pad, const char *aircraft)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (reservation->pad == pad &&
+			(reservation->ledger.flags & PERCH_UNREPORTED) != 0 &&
+			core_could_be(reservation, aircraft))
+			return reservation;
+	}
+	return NULL;
+}
+
+/* True if the take-off's aircraft is measured on its pad now. */
+static bool is_still_there(
+	const struct core *core, const struct core_reservation *departure)
+{
+	const struct core_pad *p = &core->pads[departure->pad];
+
+	return core_pad_is_fresh(core, departure->pad) && !p->has_flown &&
+	       p->state.is == PAD_OCCUPIED &&
+	       strcmp(p->state.aircraft, departure->ledger.aircraft) == 0;
+}
+
+bool core_may_fly(
+	const struct core *core, const struct core_reservation *landing)
+{
+	if ((landing->ledger.flags & PERCH_AIRBORNE) == 0)
+		return false;
+
+	for (size_t i = 0; landing->ledger.has_pair && i < core->count; i++) {
+		const struct core_reservation *half = &core->reservations[i];
+
+		if (memcmp(&half->ledger.id, &landing->ledger.pair,
+			    sizeof(half->ledger.id)) == 0)
+			return !is_still_there(core, half);
+	}
+	return true;
 }
 
 /* Report an event to the ledger, with the time of the last measurement. The
@@ -31,7 +76,7 @@ static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 		if (reservation->ledger.aircraft[0] != '\0')
 			aircraft = reservation->ledger.aircraft;
 	}
-	tx.time = p->state.measured;
+	tx.time = kind == CORE_TX_DEPARTED ? p->flown_at : p->state.measured;
 	snprintf(tx.aircraft, sizeof(tx.aircraft), "%s", aircraft);
 	core_submit(core, &p->pending, &tx, about, out);
 }
@@ -56,21 +101,22 @@ static struct core_reservation *find_planned(struct core *core, size_t pad,
 }
 
 /* True if the ledger has the aircraft on its way here. */
-static bool is_on_its_way(const struct core_reservation *planned)
+static bool is_on_its_way(
+	const struct core *core, const struct core_reservation *planned)
 {
 	return planned != NULL && planned->ledger.has_pair &&
-	       (planned->ledger.flags & PERCH_AIRBORNE) != 0;
+	       core_may_fly(core, planned);
 }
 
 /* True if the aircraft on the pad must have landed there, although its device
  * did not see that. The pad was empty when an earlier process of this
  * controller ordered the landing, or the ledger has the flight's take-off. */
-static bool has_landed_unseen(
-	const struct core_pad *p, const struct core_reservation *planned)
+static bool has_landed_unseen(const struct core *core, const struct core_pad *p,
+	const struct core_reservation *planned)
 {
 	return planned != NULL &&
 	       (strcmp(planned->ledger.aircraft, p->landed_aircraft) == 0 ||
-		       is_on_its_way(planned));
+		       is_on_its_way(core, planned));
 }
 
 static void find_landing(
@@ -86,8 +132,8 @@ static void find_landing(
 	if (cleared != NULL && core_could_be(cleared, p->state.aircraft)) {
 		if (cleared->ledger.movement != PERCH_ARRIVAL)
 			return;
-	} else if ((p->ledger.blocked && !is_on_its_way(planned)) ||
-		   (!p->state.by_air && !has_landed_unseen(p, planned))) {
+	} else if ((p->ledger.blocked && !is_on_its_way(core, planned)) ||
+		   (!p->state.by_air && !has_landed_unseen(core, p, planned))) {
 		/* The aircraft rolled in, or is reported already. Report it
 		 * again if its take-off came to the ledger after that. */
 		return;
@@ -97,19 +143,44 @@ static void find_landing(
 	submit_fact(core, pad, CORE_TX_LANDED, cleared, p->state.aircraft, out);
 }
 
+/* Report that an aircraft has not used its clearance. An abort may come too
+ * late for a take-off, so the interlock must have ended the order. */
+static void find_stay(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct core_reservation *departure =
+		core_find_unreported(core, pad, p->state.aircraft);
+
+	if (departure == NULL || !is_still_there(core, departure) ||
+		departure->ledger.state == PERCH_CLEARED ||
+		p->state.measured < departure->ledger.until ||
+		interlock_may_depart(core->config.interlock, pad))
+		return;
+
+	/* A second report does no harm, so each one gets its own id. */
+	struct core_tx tx = core_tx_of(CORE_TX_STAYED, pad, departure);
+	tx.time = p->state.measured;
+	memcpy(tx.aircraft, departure->ledger.aircraft, sizeof(tx.aircraft));
+	core_submit(core, &p->pending, &tx, (uint64_t)tx.time, out);
+}
+
 static void find_leaving(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
-	const char *aircraft = p->departed_aircraft;
+	const char *aircraft = p->has_flown ? p->departed_aircraft : "";
+	struct core_reservation *departure =
+		cleared != NULL &&
+				cleared->ledger.movement == PERCH_DEPARTURE &&
+				core_could_be(cleared, aircraft)
+			? cleared
+			: core_find_unreported(core, pad, aircraft);
 
-	if (cleared != NULL && cleared->ledger.movement == PERCH_DEPARTURE &&
-		(p->has_flown || p->state.by_air) &&
-		core_could_be(cleared, p->has_flown ? aircraft : "")) {
+	if (departure != NULL && (p->has_flown || p->state.by_air)) {
 		submit_fact(
-			core, pad, CORE_TX_DEPARTED, cleared, aircraft, out);
+			core, pad, CORE_TX_DEPARTED, departure, aircraft, out);
 	} else if (p->has_flown) {
 		if (occupant == NULL || !core_could_be(occupant, aircraft))
 			occupant = find_planned(
@@ -158,9 +229,12 @@ static int64_t first_free(const struct core *core, size_t pad,
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out)
 {
-	int64_t length = reservation->ledger.end - reservation->ledger.start;
+	int64_t old = reservation->ledger.end - reservation->ledger.start;
+	int64_t wanted = old < EMERGENCY_MS ? old : EMERGENCY_MS;
+	int64_t length = old < SHORT_WINDOW_MS ? old : SHORT_WINDOW_MS;
+	int64_t last = core->now + GO_AROUND_MS_MAX - CORE_MEASURED_MS;
 	int64_t from = core->now + core->port.lead + CORE_RETRY_MS;
-	int64_t best = INT64_MAX;
+	int64_t best = last - length;
 
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct perch_pad *pad = &core->pads[i].ledger;
@@ -178,6 +252,11 @@ void core_find_window(const struct core *core,
 		memcpy(out->pad, pad->name, sizeof(out->pad));
 		out->start = start;
 		out->end = start + length;
+		if (start + wanted <= last &&
+			first_free(core, i, reservation, start, wanted) ==
+				start &&
+			perch_pad_closure(pad, start, start + wanted) == NULL)
+			out->end = start + wanted;
 	}
 }
 
@@ -205,6 +284,22 @@ static void find_go_around(
 	}
 }
 
+/* True if a flight whose window is over gets another one. An aircraft that does
+ * not ask gets a few, so that people can end its flight in the end. Before its
+ * first request, its take-off's port has time to report that it has stayed. */
+static bool gets_new_window(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+
+	if (r->has_pair && r->nonce == 0 &&
+		core->now < r->end + INTERLOCK_SETTLE_MS)
+		return false;
+	return core->now < r->end + EMERGENCY_MS &&
+	       (reservation->unasked < CORE_UNASKED_MAX ||
+		       reservation->unasked_nonce != r->nonce);
+}
+
 /* True if an emergency flight cannot use its pad: another aircraft stands
  * there, its device refuses, or its slot is over. */
 static bool is_stranded(
@@ -213,14 +308,35 @@ static bool is_stranded(
 	const struct perch_reservation *r = &reservation->ledger;
 	const struct core_pad *pad = &core->pads[reservation->pad];
 
-	if (r->state != PERCH_CONTINGENT || (r->flags & PERCH_AIRBORNE) == 0 ||
+	if (r->state != PERCH_CONTINGENT || !core_may_fly(core, reservation) ||
 		core->now < r->start || pad->pending.is_sent ||
-		!core_pad_is_fresh(core, reservation->pad))
+		!core_pad_is_fresh(core, reservation->pad) ||
+		(core->now >= r->end && !gets_new_window(core, reservation)))
 		return false;
 	if (pad->state.is == PAD_EMPTY) /* perhaps it has landed elsewhere */
 		return (core->now >= r->end || core_is_unusable(pad)) &&
 		       (r->flags & PERCH_DISPUTED) == 0;
 	return strcmp(pad->state.aircraft, r->aircraft) != 0;
+}
+
+/* Send a flight around that a rule about the weather has kept in the air. The
+ * ledger gives it its alternate, or lets it land in spite of the rule. */
+static void end_holding(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	struct core_tx tx =
+		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
+
+	if (r->state != PERCH_CONFIRMED || r->asked == 0 ||
+		reservation->ruled_at == 0 || reservation->ruled_since == 0 ||
+		core->now - reservation->ruled_since < CORE_RULE_HOLDING_MS ||
+		!core_may_fly(core, reservation) || !core_is_synced(core))
+		return;
+
+	core_find_window(core, reservation, &tx.slot);
+	if (core_submit(core, &reservation->pending, &tx, r->version, out))
+		reservation->ruled_since = 0;
 }
 
 void core_divert(struct core *core, struct core_reservation *reservation,
@@ -229,6 +345,7 @@ void core_divert(struct core *core, struct core_reservation *reservation,
 	struct core_tx tx =
 		core_tx_of(CORE_TX_GO_AROUND, reservation->pad, reservation);
 
+	end_holding(core, reservation, out);
 	if (!is_stranded(core, reservation) || !core_is_synced(core)) {
 		reservation->stranded_since = 0;
 		return;
@@ -252,11 +369,19 @@ void core_divert(struct core *core, struct core_reservation *reservation,
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
-	if (core->pads[pad].pending.is_sent || !core_pad_is_fresh(core, pad))
+	const struct core_pad *p = &core->pads[pad];
+	bool is_fresh = core_pad_is_fresh(core, pad);
+
+	if (p->pending.is_sent)
 		return;
-	if (core->pads[pad].state.is == PAD_OCCUPIED)
-		find_landing(core, pad, out);
-	else
+
+	/* A take-off comes first, whatever has happened on the pad since. */
+	if (p->has_flown || (is_fresh && p->state.is == PAD_EMPTY)) {
 		find_leaving(core, pad, out);
-	find_go_around(core, pad, out);
+	} else if (is_fresh) {
+		find_landing(core, pad, out);
+		find_stay(core, pad, out);
+	}
+	if (is_fresh)
+		find_go_around(core, pad, out);
 }

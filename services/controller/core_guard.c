@@ -66,19 +66,6 @@ static bool is_asleep(struct core *core, size_t pad)
 	return is_there && p->state.refusal[0] == '\0';
 }
 
-/* True if a take-off from this pad is cleared, or was until that lapsed. */
-static bool awaits_take_off(const struct core *core, size_t pad)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct perch_reservation *r =
-			&core->reservations[i].ledger;
-		if (core->reservations[i].pad == pad && r->until != 0 &&
-			r->movement != PERCH_ARRIVAL && r->state != PERCH_HELD)
-			return true;
-	}
-	return false;
-}
-
 /* Move a landing to this slot, or else to its alternate. Without
  * either, the ledger makes it contingent. */
 static void send_around(struct core *core, struct core_reservation *reservation,
@@ -110,7 +97,8 @@ static const char *guard_unknown(
 
 	/* The aircraft may have used its clearance, which the report of the
 	 * take-off then needs. */
-	if (p->state.may_have_left && awaits_take_off(core, pad)) {
+	if (cleared != NULL ? is_taking_off(core, cleared)
+			    : core_find_unreported(core, pad, "") != NULL) {
 		if (p->has_order)
 			core_add_action(out, ACTION_ABORT, pad);
 		p->has_order = false;
@@ -121,8 +109,7 @@ static const char *guard_unknown(
 		p->is_shut = core_add_action(out, ACTION_CLOSE, pad) != NULL;
 	if (cleared == NULL)
 		return reason;
-	if (is_taking_off(core, cleared) ||
-		(cleared->ledger.flags & PERCH_AIRBORNE) != 0) {
+	if ((cleared->ledger.flags & PERCH_AIRBORNE) != 0) {
 		revoke(core, pad, cleared, out);
 		return reason;
 	}
@@ -192,7 +179,7 @@ static bool is_kept_off(
 
 	if (core_is_cleared(core, reservation))
 		return r->movement == PERCH_ARRIVAL && core_is_unusable(p);
-	if ((r->flags & PERCH_AIRBORNE) == 0 ||
+	if (!core_may_fly(core, reservation) ||
 		(r->flags & PERCH_DISPUTED) != 0)
 		return false;
 	if (r->state == PERCH_CONTINGENT)

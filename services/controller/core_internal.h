@@ -32,6 +32,14 @@ bool core_was_occupied(const struct core_pad *pad);
  * matches every name. */
 bool core_could_be(
 	const struct core_reservation *reservation, const char *aircraft);
+/* Return the take-off from this pad that was cleared, and of which the ledger
+ * lacks the outcome, or NULL. aircraft "": any. */
+struct core_reservation *core_find_unreported(
+	struct core *core, size_t pad, const char *aircraft);
+/* True if the aircraft of this landing may be in the air. The ledger says so
+ * from the take-off's clearance on, but the port of a round trip knows more. */
+bool core_may_fly(
+	const struct core *core, const struct core_reservation *landing);
 /* True if the pad's device refuses even an aircraft that must come down. */
 bool core_is_unusable(const struct core_pad *pad);
 /* True if both pads share one approach. */
@@ -104,15 +112,17 @@ void core_on_report(struct core *core, const struct core_tx *tx);
 /* True if the reservation is cleared, or its operator waits for that now. */
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation);
-/* Find the port's earliest window on a usable pad for a go-around. If there is
+/* Find the port's earliest window on a usable pad for a go-around, within the
+ * ledger's bounds. It is as long as the old one if there is room. If there is
  * none, leave `out` as it is. */
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out);
-/* Report take-offs, landings and vacated pads to the ledger. */
+/* Report take-offs, unused clearances, landings and vacated pads. */
 void core_facts(struct core *core, size_t pad, struct core_actions *out);
 /* Revoke clearances, abort movements and report a pad that is not safe. */
 void core_guard(struct core *core, size_t pad, struct core_actions *out);
-/* Move an emergency flight that cannot use its pad to another slot. */
+/* Give a flight another slot if it cannot use its own: it is contingent, or the
+ * weather has refused its landing for too long. */
 void core_divert(struct core *core, struct core_reservation *reservation,
 	struct core_actions *out);
 /* Answer requests for a clearance, order the movements whose permit is proved,

@@ -63,11 +63,11 @@ static const struct {
 	[OBSTACLE_UNREADY] = {"unready", "the port is not ready for it yet",
 		"ポートの準備がまだ終わっていません"},
 	[OBSTACLE_DISPUTED] = {"disputed",
-		"another port reports that it has landed there. It keeps its "
-		"landing place here; if it has landed there, end that with "
+		"a port reports that it is on the ground there. It keeps its "
+		"landing place here; if that is true, end this with "
 		"perch-wallet revoke",
-		"別のポートが着陸を報告しましたが、着陸場所は残します。"
-		"本当に着陸した場合は perch-wallet revoke "
+		"地上にいるとの報告がありますが、着陸場所は残します。"
+		"本当なら perch-wallet revoke "
 		"で終わらせてください"},
 	[OBSTACLE_ELSEWHERE] = {"elsewhere",
 		"it has landed here, but the ledger has it on its way to "

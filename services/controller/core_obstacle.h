@@ -26,7 +26,7 @@ enum core_obstacle {
 	OBSTACLE_RECOVERING, /* the pad is still reported as unusable */
 	OBSTACLE_UNREADY,    /* the device has not confirmed its preparation */
 	/* These two are no obstacles, but a contradiction between ports. */
-	OBSTACLE_DISPUTED,  /* another port reports that it has landed there */
+	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */
 	OBSTACLES,
 };

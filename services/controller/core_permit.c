@@ -38,7 +38,10 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		r->movement = clearance->movement;
 		r->until = clearance->until;
 		r->asked = 0;
+		if (r->movement == PERCH_DEPARTURE)
+			r->flags |= PERCH_UNREPORTED;
 	}
+	reservation->ruled_since = 0;
 	if (pad < 0)
 		return;
 	reservation->permit = (struct permit){

@@ -490,7 +490,6 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	/* The rainfall is a grade from 0 to 3, which gives no mm/h. */
 	out->weather[WEATHER_WIND] = dock->wind;
 	out->by_air = dock->by_air;
-	out->may_have_left = dock->executed_at != 0;
 	out->is_bound = out->ready.is_arrival = true;
 	if (dji_landing_is_coming(dock))
 		memcpy(out->ready.aircraft, dock->landing_aircraft,

@@ -63,8 +63,6 @@ struct pad_state {
 	 * the clearance for a take-off, but ends no reservation. */
 	char refusal[DRIVER_REASON_SIZE];
 	bool is_weather; /* this refusal does not keep off an emergency */
-	/* The pad is unknown, and its aircraft may have taken off. */
-	bool may_have_left;
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

@@ -160,6 +160,19 @@ const struct interlock_order *interlock_find_blocking(
 	return NULL;
 }
 
+bool interlock_may_depart(const struct interlock *interlock, size_t pad)
+{
+	for (size_t i = 0; i < interlock->record.count; i++) {
+		const struct interlock_order *order =
+			&interlock->record.orders[i];
+
+		if (!order->movement.is_arrival &&
+			strcmp(order->pad, interlock->pads[pad].name) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* A landing needs a fresh measurement that shows no other aircraft on the
  * pad. */
 static bool has_room(const struct pad_state *state,

@@ -77,6 +77,8 @@ void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now);
 /* Return the order that blocks this aircraft on this pad, or NULL. */
 const struct interlock_order *interlock_find_blocking(
 	const struct interlock *interlock, size_t pad, const char *aircraft);
+/* True if an order to take off from this pad is open. */
+bool interlock_may_depart(const struct interlock *interlock, size_t pad);
 /* If this movement is permitted, record the order and return true. The caller
  * must save the record to disk before the driver gets the order. `is_new`:
  * whether the record has changed. */

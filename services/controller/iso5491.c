@@ -48,8 +48,6 @@ struct iso_port {
 	bool is_weather;
 	bool has_moved; /* `seen` is the flight that was ordered last */
 	char fault[DRIVER_REASON_SIZE]; /* from the last telemetry */
-	bool may_leave; /* no telemetry has shown how a permitted take-off ended
-			 */
 	struct weather_reading wind, gust, rain;
 	struct preparation preparation;
 };
@@ -191,7 +189,7 @@ static void report_flight(struct mqtt *m, size_t pad)
 	struct iso_port *port = port_of(m, pad);
 	if (!port->has_moved || m->pads[pad].state.is != port->seen.is)
 		return;
-	port->has_moved = port->may_leave = false;
+	port->has_moved = false;
 	port->is_over = true;
 	finish(m, pad, KIND_DONE);
 	mqtt_spend(m, pad);
@@ -211,8 +209,6 @@ static void iso_step(struct mqtt *m, size_t pad)
 	else if (m->has_timetable && !m->pads[pad].order.is_arrival &&
 		 mqtt_reservation(m, pad, &m->pads[pad].order) == NULL)
 		port_of(m, pad)->is_over = true;
-	if (m->pads[pad].is_permitted && !m->pads[pad].order.is_arrival)
-		port_of(m, pad)->may_leave = true;
 	if (!mqtt_is_recent(m, m->pads[pad].state.measured, DIALECT_FRESH_MS))
 		p->session =
 			0; /* the port's own link may have lost an answer */
@@ -350,9 +346,6 @@ static void on_telemetry(struct mqtt *m, size_t pad, const struct telemetry *t)
 		port->rain = (struct weather_reading){t->rain, t->observed};
 	port->is_visible = !t->has_intruder && is_empty != is_occupied;
 	port->fault[0] = '\0';
-	if (is_occupied || (is_empty && !t->has_intruder && port->is_over))
-		port->may_leave = m->pads[pad].is_permitted &&
-				  !m->pads[pad].order.is_arrival;
 	if (port->is_visible)
 		on_seen(m, pad, is_empty ? PAD_EMPTY : PAD_OCCUPIED);
 	port->is_weather = port->is_visible && t->error_code[0] == '\0';
@@ -442,7 +435,6 @@ static void iso_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 		out->is = PAD_UNKNOWN;
 	memcpy(out->refusal, port->fault, sizeof(out->refusal));
 	out->is_weather = port->is_weather;
-	out->may_have_left = port->may_leave;
 	/* The rainfall is in mm, of no stated period. So it gives no mm/h. */
 	out->weather[WEATHER_WIND] = port->wind;
 	out->weather[WEATHER_GUST] = port->gust;
@@ -454,7 +446,6 @@ static void iso_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 /* The port was ready, or the earlier process would have ordered nothing. */
 static void iso_resume(struct mqtt *m, size_t pad)
 {
-	port_of(m, pad)->may_leave = !m->pads[pad].order.is_arrival;
 	port_of(m, pad)->preparation = (struct preparation){
 		.step = ISO_READY, .movement = m->pads[pad].order};
 }

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
+#include "contract/contract.h"
 #include "contract/refusal.h"
 #include "service/process.h"
 
@@ -95,6 +96,9 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 			slot->end);
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(tx, port, pad, reservation,
+			core_tx->aircraft, core_tx->time);
+	case CORE_TX_STAYED:
+		return perch_tx_stayed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);
 	case CORE_TX_LANDED:
 		return perch_tx_landed(tx, port, pad, reservation,
@@ -367,10 +371,11 @@ static void check_key(const struct loop *loop)
 			"it signs is granted; correct --key or --port");
 }
 
-/* Count the reservations, ordered by start, that begin within LOOP_AHEAD_MS. */
+/* Count the reservations, ordered by start, that can be in the way of a
+ * go-around. */
 static size_t count_near(const struct port_reader *reader)
 {
-	int64_t until = clock_wall() + LOOP_AHEAD_MS;
+	int64_t until = clock_wall() + GO_AROUND_MS_MAX;
 	size_t count = 0;
 
 	while (count < reader->count && count < CORE_RESERVATIONS_MAX &&

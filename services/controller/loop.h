@@ -12,9 +12,6 @@
 #include "destination.h"
 #include "rule_reader.h"
 
-/* Reservations that begin more than 10 minutes from now are ignored. */
-enum { LOOP_AHEAD_MS = 10 * 60 * 1000 };
-
 struct loop {
 	struct controller *controller;
 	struct perch *client;

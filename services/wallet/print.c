@@ -244,6 +244,10 @@ void wallet_json_reservation(
 	json_number(json, "tier", r->tier);
 	json_bool(json, "airborne", (r->flags & PERCH_AIRBORNE) != 0);
 	json_bool(json, "disputed", (r->flags & PERCH_DISPUTED) != 0);
+	json_bool(json, "presumed", (r->flags & PERCH_PRESUMED) != 0);
+	json_bool(json, "delayed", (r->flags & PERCH_DELAYED) != 0);
+	json_bool(json, "stranded", (r->flags & PERCH_STRANDED) != 0);
+	json_bool(json, "unreported", (r->flags & PERCH_UNREPORTED) != 0);
 	if (r->has_pair)
 		json_hex(json, "pair", view_of(&r->pair, sizeof(r->pair)));
 	json_number(json, "height", (int64_t)r->height);
@@ -663,10 +667,21 @@ void wallet_print_reservation(
 	if ((r->flags & PERCH_DISPUTED) != 0)
 		output_line("    %s",
 			wallet_localize(wallet,
-				"another port reports that this aircraft has "
-				"landed there; if it has, cancel this",
-				"別のポートがこの機体の着陸を報告しました。"
+				"a port reports that this aircraft is on the "
+				"ground there; if it is, cancel this",
+				"この機体が地上にいるとの報告があります。"
 				"本当なら、この予約を取り消してください"));
+	else if ((r->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
+		output_line(
+			"    %s", wallet_localize(wallet,
+					  "the aircraft may be in the air",
+					  "機体は飛行中の可能性があります"));
+	else if ((r->flags & PERCH_STRANDED) != 0)
+		output_line("    %s", wallet_localize(wallet,
+					      "its landing was taken away; "
+					      "reserve another one",
+					      "着陸の予約が失われました。別の着"
+					      "陸を予約してください"));
 }
 
 void wallet_print_move(

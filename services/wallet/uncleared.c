@@ -93,9 +93,10 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 		text);
 	if ((r->flags & PERCH_AIRBORNE) != 0)
 		printf(wallet_localize(wallet,
-			       "  If the aircraft cannot wait: perch-wallet "
-			       "emergency %s\n",
-			       "  待てないときは: perch-wallet emergency %s\n"),
+			       "  If the aircraft is in the air and cannot "
+			       "wait: perch-wallet emergency %s\n",
+			       "  飛行中で待てないときは: perch-wallet "
+			       "emergency %s\n"),
 			id);
 	fflush(stdout);
 }
@@ -145,6 +146,31 @@ static bool explain_destination(struct wallet *wallet,
 	       explain_pad(wallet, &landing, out, size);
 }
 
+/* Write which rule has refused the clearance. For a take-off, that can be one
+ * of its destination. False: none has. */
+static bool explain_rule(struct wallet *wallet, struct uncleared *search,
+	const struct perch_reservation *r, struct perch_outcome *outcome,
+	char *out)
+{
+	bool is_landing = r->movement == PERCH_ARRIVAL;
+
+	if (is_landing && !lookup_has_rules(wallet, r->port))
+		return false;
+	read_blocks(wallet, outcome, search, &r->id);
+
+	/* A landing may have moved to its alternate since the refusal. */
+	bool is_here = strcmp(outcome->port, r->port) == 0;
+	if (!outcome->has_rule || (is_landing && !is_here))
+		return false;
+	snprintf(out, sizeof(search->text), "%s%s",
+		is_here ? ""
+			: wallet_localize(wallet,
+				  "the destination would refuse the landing: ",
+				  "着陸先が着陸を拒否します: "),
+		policy_refusal_text(wallet, outcome));
+	return true;
+}
+
 void uncleared_print(struct wallet *wallet, struct uncleared *search,
 	const struct perch_reservation *reservation)
 {
@@ -157,16 +183,9 @@ void uncleared_print(struct wallet *wallet, struct uncleared *search,
 		return;
 
 	if (!explain_pad(wallet, reservation, text, sizeof(text)) &&
-		!explain_destination(wallet, reservation, text, sizeof(text))) {
-		if (!lookup_has_rules(wallet, reservation->port))
-			return;
-		read_blocks(wallet, &outcome, search, &reservation->id);
-		if (!outcome.has_rule ||
-			strcmp(outcome.port, reservation->port) != 0)
-			return;
-		snprintf(text, sizeof(text), "%s",
-			policy_refusal_text(wallet, &outcome));
-	}
+		!explain_destination(wallet, reservation, text, sizeof(text)) &&
+		!explain_rule(wallet, search, reservation, &outcome, text))
+		return;
 
 	text_make_plain(text);
 	if (strcmp(text, search->text) != 0)

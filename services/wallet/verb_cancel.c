@@ -48,8 +48,9 @@ const struct verb verb_cancel = {
 	.summary = "cancel a reservation",
 	.doc = "Cancel a reservation, and the other half of its pair. ID is "
 	       "the id of the reservation, or of the transaction that made "
-	       "it. An aircraft in the air keeps its landing place until "
-	       "another port reports that it has landed there, or an hour "
+	       "it. After the clearance of its take-off, an aircraft may be in "
+	       "the air. It keeps its landing place until a port reports that "
+	       "it is on the ground there, or an hour "
 	       "after its window.",
 	.words = "ID",
 	.examples = "  perch-wallet cancel 5f0c... --config alice.conf",

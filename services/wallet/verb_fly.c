@@ -22,14 +22,19 @@ enum {
 	POLL_MS = 250,
 	ASK_AGAIN_MS = 3000, /* minimum time between clearance requests */
 	PAIR_TRIES = 8,
-	TRY_AGAIN = -1,    /* try_pair returns this to be called again */
-	SOON_MS = 2000,    /* minimum time from now to the take-off's window */
+	TRY_AGAIN = -1, /* try_pair returns this to be called again */
+	SOON_MS = 2000, /* minimum time from now to the take-off's window */
+	/* A port needs up to 110 s after a clearance to report that the
+	   aircraft has stayed. */
+	UNREPORTED_MS = 120000,
 	FLIGHT_MS = 60000, /* ledger's minimum time from take-off to landing */
 };
 
 static const struct setting own[] = {
 	{"from", "PORT", "port of the take-off (default: a random one)"},
-	{"to", "PORT", "port of the landing (default: a random one)"},
+	{"to", "PORT",
+		"port of the landing; that of --from for a round trip "
+		"(default: a random other one)"},
 	{"aircraft", "SERIAL",
 		"serial number of the aircraft (default: random)"},
 	{"depart", "TIME",
@@ -212,6 +217,19 @@ static bool store_half(struct leg *leg, const struct perch_outcome *outcome)
 	return true;
 }
 
+/* Both halves of a round trip may need the same pad. So its take-off leaves
+ * half of the time before the landing to the port's buffers. */
+static int64_t take_off_end(
+	const struct flight *flight, int64_t depart, int64_t arrive)
+{
+	int64_t end = depart + wallet_duration(flight->wallet, "for");
+	int64_t middle = depart + (arrive - depart) / 2;
+
+	return strcmp(flight->ports[0], flight->ports[1]) == 0 && middle < end
+		       ? middle
+		       : end;
+}
+
 /* Try once to reserve take-off and landing, on pads that are free now. Return
  * TRY_AGAIN if the ledger refuses because somebody was faster: another try
  * takes other pads and times. If this was the last try, or a port has no free
@@ -234,7 +252,8 @@ static int try_pair(
 		halves[i].port = flight->ports[i];
 		halves[i].pad = pads[i];
 		halves[i].start = i == 0 ? depart : arrive;
-		halves[i].end = halves[i].start + length;
+		halves[i].end = i == 0 ? take_off_end(flight, depart, arrive)
+				       : arrive + length;
 		halves[i].aircraft = flight->aircraft;
 		halves[i].tier = tier;
 		int code = lookup_pad(wallet, halves[i].port, halves[i].start,
@@ -314,8 +333,11 @@ static void on_move(
 	leg->last_sequence = move->sequence;
 	leg->reservation = move->reservation;
 	leg->changed = true;
-	if (move->to != PERCH_CONFIRMED || move->from == PERCH_CLEARED)
+	if (move->to != PERCH_CONFIRMED || move->reservation.asked == 0)
 		leg->nonce = 0;
+	/* The report of the take-off voids an earlier request to land. */
+	if (!leg->is_arrival)
+		flight->legs[1].nonce = 0;
 	if (move->to == PERCH_OCCUPIED ||
 		(move->reservation.flags & PERCH_ON_PAD) != 0)
 		leg->was_on_pad = true;
@@ -346,6 +368,19 @@ static bool read_history(struct flight *flight, struct leg *leg)
 	return history.event.type == PERCH_EVENT_HISTORY;
 }
 
+/* True if the aircraft has taken off, or must be taken to have: its take-off
+ * was cleared, and its port has said nothing for too long. */
+static bool has_left(const struct flight *flight)
+{
+	const struct perch_reservation *r = &flight->legs[0].reservation;
+
+	if (r->state == PERCH_RELEASED || r->state == PERCH_CONTINGENT ||
+		r->state == PERCH_EXPIRED)
+		return true;
+	return (r->flags & PERCH_UNREPORTED) != 0 &&
+	       perch_now() >= r->until + UNREPORTED_MS;
+}
+
 /* Request a clearance if the reservation's window has begun and no request is
  * open. Do not request a landing before the aircraft has taken off. */
 static void request_clearance(struct flight *flight, struct leg *leg)
@@ -358,9 +393,7 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 
 	if (leg->reservation.state != PERCH_CONFIRMED || leg->nonce != 0 ||
 		now < leg->reservation.start || now >= leg->reservation.end ||
-		now < leg->ask_at ||
-		(leg->is_arrival &&
-			flight->legs[0].reservation.state != PERCH_RELEASED))
+		now < leg->ask_at || (leg->is_arrival && !has_left(flight)))
 		return;
 	leg->ask_at = leg->explain_at = now + ASK_AGAIN_MS;
 	perch_tx_start(&tx, PERCH_ALL);
@@ -381,7 +414,7 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 			result.text);
 }
 
-/* If a request stays open, print the rule of the port that refuses it. */
+/* If a request stays open, print the rule that refuses it. */
 static void explain_wait(struct flight *flight, struct leg *leg)
 {
 	struct perch_reservation reservation = leg->reservation;
@@ -403,8 +436,7 @@ static void declare_emergency(struct flight *flight)
 	struct perch_tx tx;
 	uint64_t request;
 
-	if (!flight->has_emergency ||
-		flight->legs[0].reservation.state != PERCH_RELEASED ||
+	if (!flight->has_emergency || !has_left(flight) ||
 		landing->state != PERCH_CONFIRMED ||
 		perch_now() < landing->start ||
 		perch_now() < flight->legs[1].ask_at)

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "contract/contract.h"
+
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: the alternate)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
@@ -13,9 +15,29 @@ static const struct setting own[] = {
 		"start of the new window: +1m (default) or "
 		"2026-01-31T08:30:00Z",
 		"+1m"},
-	{"for", "TIME", "length of the new window (default: 5m)", "5m"},
+	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
+		"5m"},
 	{0},
 };
+
+/* The ledger would ignore such a window, and break off the landing all the
+ * same. */
+static void check_window(
+	const struct wallet *wallet, int64_t start, int64_t end)
+{
+	if (end <= start || end - start > EMERGENCY_MS)
+		wallet_refuse(wallet, "--for",
+			"the window of a go-around lasts up to 15m; give a "
+			"shorter one, longer than 0s",
+			"着陸復行の枠は15分までです。0s より長く、15m "
+			"以下にしてください");
+	if (end > perch_now() + GO_AROUND_MS_MAX)
+		wallet_refuse(wallet, "--from --for",
+			"the window of a go-around ends within 30m from now; "
+			"give an earlier one",
+			"着陸復行の枠は30分以内に終わる必要があります。もっと早"
+			"くしてください");
+}
 
 static int run_verb(struct wallet *wallet)
 {
@@ -24,9 +46,13 @@ static int run_verb(struct wallet *wallet)
 	uint64_t request;
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	int64_t start = wallet_time(wallet, "from");
+	int64_t end = start + wallet_duration(wallet, "for");
+
+	if (port != NULL)
+		check_window(wallet, start, end);
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_go_around(&tx, &id, port, wallet_text(wallet, "pad"),
-		    start, start + wallet_duration(wallet, "for")) != PERCH_OK)
+		    start, end) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
 			"name both, a port and a pad, or neither",
 			"ポートとパッドは両方を指定するか、"
@@ -55,7 +81,8 @@ const struct verb verb_go_around = {
 	.group = GROUP_FLY,
 	.summary = "break off a landing, and get another slot",
 	.doc = "Break off a landing. The aircraft gets the slot that --port "
-	       "and --pad name, or else the reservation's alternate. If "
+	       "and --pad name, or else the reservation's alternate. That slot "
+	       "lasts 15 minutes at most, and ends within 30. If "
 	       "neither is free and permitted by the port's rules, it keeps "
 	       "its slot, and the reservation becomes contingent: people must "
 	       "decide. No rule then refuses a slot at the same port that ends "

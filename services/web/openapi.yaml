@@ -468,7 +468,7 @@ components:
         by_authority: {type: boolean, description: "true: the port's controller cannot change it"}
     Reservation:
       type: object
-      required: [reservation, port, pad, start, end, state, wallet, operator, aircraft, version, movement, pair, tier, until, asked, airborne, on_pad, disputed]
+      required: [reservation, port, pad, start, end, state, wallet, operator, aircraft, version, movement, pair, tier, until, asked, airborne, on_pad, disputed, presumed, delayed, stranded, unreported]
       properties:
         reservation: {$ref: "#/components/schemas/Id"}
         port: {type: string}
@@ -485,9 +485,13 @@ components:
         tier: {type: integer}
         until: {type: integer, description: "held: confirm it before; cleared: end of the clearance; else 0"}
         asked: {type: integer, description: "time of the open request for a clearance, or 0"}
-        airborne: {type: boolean, description: "an arrival whose aircraft is in the air"}
+        airborne: {type: boolean, description: "an arrival whose aircraft may be in the air: its take-off was cleared"}
         on_pad: {type: boolean, description: "a contingent one whose aircraft is on the pad"}
-        disputed: {type: boolean, description: "airborne, but another port reports that the aircraft has landed there"}
+        disputed: {type: boolean, description: "airborne, but a port reports that the aircraft is on the ground there"}
+        presumed: {type: boolean, description: "a take-off that has its pair only while it is unreported"}
+        delayed: {type: boolean, description: "the weather has cost this landing a window, and refuses no further one"}
+        stranded: {type: boolean, description: "a take-off whose landing was taken away"}
+        unreported: {type: boolean, description: "a take-off that was cleared; its port has not reported whether the aircraft left"}
     Change:
       allOf:
         - $ref: "#/components/schemas/Reservation"

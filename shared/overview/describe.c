@@ -218,6 +218,10 @@ void describe_reservation(struct json *json, const struct overview *overview,
 	json_bool(json, "airborne", reservation->flags & PERCH_AIRBORNE);
 	json_bool(json, "on_pad", reservation->flags & PERCH_ON_PAD);
 	json_bool(json, "disputed", reservation->flags & PERCH_DISPUTED);
+	json_bool(json, "presumed", reservation->flags & PERCH_PRESUMED);
+	json_bool(json, "delayed", reservation->flags & PERCH_DELAYED);
+	json_bool(json, "stranded", reservation->flags & PERCH_STRANDED);
+	json_bool(json, "unreported", reservation->flags & PERCH_UNREPORTED);
 }
 
 void describe_move(struct json *json, const struct overview *overview,

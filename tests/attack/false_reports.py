@@ -53,7 +53,7 @@ def a_false_landing(c, naha, landing):
     expect(row["state"] != "contingent" and row["airborne"], row)
     _, text, _ = run(os.path.join(BIN, "perch-wallet"), "status", "--config",
                      c.wallet_conf("alice"), landing.hex())
-    expect("another port reports that this aircraft has landed" in text, text)
+    expect("a port reports that this aircraft is on the ground" in text, text)
     c.wait_rows("kansai", event="doubt", code="disputed")
 
 

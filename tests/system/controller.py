@@ -85,9 +85,12 @@ def use_program(c, port):
 
 def whole_flight():
     """An aircraft leaves a port whose pads a program controls, and lands at a
-    simulated one."""
+    simulated one. Meanwhile another one makes a round trip from one pad."""
     with start_cluster() as c:
         wait_ready(c)
+        c.start("round", os.path.join(BIN, "perch-wallet"), "fly", "--json",
+                "--from", "naha", "--to", "naha", "--config",
+                c.wallet_conf("bob"))
         use_program(c, "haneda")
         out = os.path.join(c.dir, "landing.pass")
         code, text, err = run(
@@ -118,6 +121,10 @@ def whole_flight():
                               out, "--genesis", c.json["genesis"],
                               "--aircraft", aircraft, "--json")
         expect(code == 0, (text, err))
+
+        c.wait_rows("round", 60, result="granted", code="arrived")
+        facts = [row["op"] for row in c.log_rows("naha", event="final")]
+        expect(facts[:4] == ["clear", "departed", "clear", "landed"], facts)
         c.wait_agreement()
 
 
@@ -176,11 +183,12 @@ def lost_in_a_landing():
         land_order(c, alice, arrival, "JA02")
         fault(c, "kansai", "A", "lost", "10m")
         # The state of the pad is unknown, so the controller reports it as
-        # unusable, and sends the aircraft around. That keeps its place.
+        # unusable, and revokes the clearance. The aircraft keeps its place.
         c.wait_rows("kansai", event="final", op="unusable")
         if c.log_rows("kansai", event="pad", pad="A", **{"is": "occupied"}):
             return False
-        wait_state(c, arrival, "contingent")
+        until(lambda: history(c, arrival) == [CONFIRMED, CLEARED, CONFIRMED],
+              30, "a revoked clearance")
         expect(port_pad(c, "kansai", "A")["is"] == "unknown",
                c.log_rows("kansai"))
         free = c.wallet("alice", "inquire", "kansai", "--from", "now")
@@ -213,6 +221,7 @@ def device_lost_at_a_take_off():
         alice = signer.Signer(c, "alice")
         fault(c, "haneda", "A", "stuck", "10m")
         departure = alice.reserve("haneda", "A", 1, 120, "JA07", 1)
+        arrival = alice.reserve("kansai", "A", 200, 260, "JA07", 2)
         c.wait_rows("haneda", event="pad", **{"is": "occupied",
                                               "aircraft": "JA07"})
         request_now(c, alice, departure)
@@ -223,9 +232,11 @@ def device_lost_at_a_take_off():
         fault(c, "haneda", "A", "lost", "0")
         c.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
         c.wait_rows("haneda", event="final", op="usable")
-        # The clearance was no longer valid, so the ledger has blocked the pad.
-        # It is free again only because it was measured empty.
-        c.wait_rows("haneda", event="final", op="vacated")
+        # The take-off has kept its clearance, and the flight its landing.
+        moves = history(c, departure)
+        expect(moves == [CONFIRMED, CLEARED, "released"], moves)
+        code, text, _ = c.try_wallet("alice", "cancel", arrival.hex())
+        expect(code == 1 and "airborne" in text, text)
         alice.close()
         c.wait_agreement()
 
@@ -319,11 +330,30 @@ def cut_off():
                c.log_rows("naha"))
 
 
+def stay_on_the_pad(c):
+    """Let an aircraft at naha not use its clearance. Its landing is booked in a
+    second call. Return that."""
+    c.set_conf("naha", "clearance = 15s")
+    c.script("restart", "naha")
+    fault(c, "naha", "A", "stuck", "10m")
+    bob = signer.Signer(c, "bob")
+    departure = bob.reserve("naha", "A", 1, 120, "JA08", 1)
+    landing = bob.reserve("haneda", "B", 600, 720, "JA08", 2)
+    request_now(c, bob, departure)
+    bob.close()
+
+    c.wait_rows("naha", event="order", order="depart")
+    code, text, _ = c.try_wallet("bob", "cancel", landing.hex())
+    expect(code == 1 and "airborne" in text, text)
+    return landing
+
+
 def goes_around():
     """An aircraft breaks off its landing, gets another window,
-    and lands then."""
+    and lands then. Meanwhile another one does not take off."""
     with start_cluster() as c:
         wait_ready(c)
+        unused = stay_on_the_pad(c)
         alice = signer.Signer(c, "alice")
         arrival = fly_to_kansai(c, alice, "JA06")
         fault(c, "kansai", "A", "goaround", "10m")
@@ -337,6 +367,14 @@ def goes_around():
         wait_state(c, arrival, "released")
         moves = history(c, arrival)
         expect(moves.count(CLEARED) == 2 and OCCUPIED in moves, moves)
+
+        c.wait_rows("naha", 90, event="final", op="stayed", aircraft="JA08")
+        c.wallet("bob", "cancel", unused.hex())
+        for option, why in ("--for", "up to 15m"), ("--from", "within 30m"):
+            code, _, err = c.try_wallet(
+                "alice", "go-around", arrival.hex(), "--port", "naha", "--pad",
+                "A", option, "26m" if option == "--for" else "+26m")
+            expect(code == 2 and why in " ".join(err.split()), err)
         alice.close()
         c.wait_agreement()
 
@@ -379,6 +417,18 @@ def busy_port():
 
 # ---- a port's own rules ----
 
+def refused_for_its_destination(c):
+    """Nobody lands at haneda, but its storm keeps a flight to there at kansai.
+    """
+    c.start("inbound", os.path.join(BIN, "perch-wallet"), "fly", "--json",
+            "--from", "kansai", "--to", "haneda", "--flight", "2h", "--config",
+            c.wallet_conf("bob"))
+    c.wait_rows("inbound", text="the destination would refuse the landing: "
+                "haneda/storm: Too windy")
+    expect(not c.log_rows("kansai", event="order"), c.log_rows("kansai"))
+    c.stop("inbound")
+
+
 def wind_and_curfew():
     """A take-off waits until a storm is over. A curfew begins meanwhile, which
     stops only new flights."""
@@ -410,6 +460,7 @@ def wind_and_curfew():
                              "--config", c.wallet_conf("alice"))
             expect("not cleared yet: haneda/storm: Too windy" in text, text)
         expect(len(c.log_rows("haneda", code="port_rule")) <= 2, "a flood")
+        refused_for_its_destination(c)
         fault(c, "haneda", "A", "wind", "0")
         c.wallet(*rule, "curfew", "--when", "tier < 6", "--text", "Closed")
         code, text, err = c.try_wallet("bob", *flight)

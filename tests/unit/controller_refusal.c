@@ -183,7 +183,6 @@ TEST(no_revoke_while_the_aircraft_may_be_in_the_air)
 {
 	begin_take_off();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
-	fixture.pads[PAD_A].may_have_left = true;
 	pass_time(2 * CORE_UNKNOWN_MS);
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));

@@ -325,17 +325,14 @@ TEST(the_broker_dies)
 TEST(silent_during_a_take_off)
 {
 	FOR_BOTH {
-		assert_false(pad_of(HANEDA).may_have_left);
 		clear_when_named(HANEDA, MINUTE);
 		WAIT_UNTIL(ports.list[HANEDA].aircraft[0] == '\0');
 		fault(HANEDA, PORT_SILENCE);
 		advance(10 * MINUTE);
-		assert_true(pad_of(HANEDA).may_have_left);
 		ports.list[HANEDA].faults[PORT_SILENCE] = 0;
 		WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
 		advance(STEP_MS);
 		assert_true(pad_of(HANEDA).by_air);
-		assert_false(pad_of(HANEDA).may_have_left);
 	}
 }
 

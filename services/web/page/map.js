@@ -53,11 +53,14 @@ function lay(ports, coast, width, height) {
   return {places, path: coast && d3.geoPath(projection)(coast)};
 }
 
-// Return the aircraft in the air, with their estimated places.
+// Return the aircraft that may be in the air, with their estimated places. One
+// whose take-off is not reported yet is shown beside that port.
 function aircraft(state, places, now) {
   return [...state.reservations.values()].filter((r) => r.airborne)
     .map((r) => {
-      const flight = state.flights.get(r.reservation);
+      const departure = state.reservations.get(r.pair);
+      const flight = departure?.unreported ? {port: departure.port, time: now}
+        : state.flights.get(r.reservation);
       const to = places.get(r.port);
       // Nobody knows here where an aircraft comes from that took off long
       // before the page was opened.
@@ -65,7 +68,8 @@ function aircraft(state, places, now) {
       const from = places.get(flight?.port) ??
         [to[0] + 80 * Math.cos(turn), to[1] + 80 * Math.sin(turn)];
       const part = flight && r.start > flight.time
-        ? (now - flight.time) / (r.start - flight.time) : 0.5;
+        ? (now - flight.time) / (r.start - flight.time)
+        : departure?.unreported ? 0 : 0.5;
       const done = Math.max(0.1, Math.min(0.85, part));
       return {...r, from, to, known: Boolean(flight),
         x: from[0] + done * (to[0] - from[0]),

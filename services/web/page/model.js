@@ -109,17 +109,27 @@ function takeRecent(state, data) {
 const isTakeOff = (change) => change.movement === "departure" &&
   change.cause === "departed" && change.pair !== null;
 
+// A take-off changes the flag of its landing. The state of that stays the same,
+// so it is not in the changes.
+function markLanding(state, id, fields) {
+  const landing = state.reservations.get(id);
+  if (landing)
+    state.reservations.set(id, {...landing, ...fields});
+}
+
 function takeChange(state, change, time) {
+  const before = state.reservations.get(change.reservation);
   if (ENDED.has(change.to))
     state.reservations.delete(change.reservation);
   else
     state.reservations.set(change.reservation, change);
-  if (isTakeOff(change)) {
-    const arrival = state.reservations.get(change.pair);
+
+  if (isTakeOff(change))
     state.flights.set(change.pair, {port: change.port, time});
-    if (arrival) // its state stays the same, so it is not in the changes
-      state.reservations.set(change.pair, {...arrival, airborne: true});
-  }
+  if (isTakeOff(change) || change.unreported && change.cause === "clear")
+    markLanding(state, change.pair, {airborne: true, pair: change.reservation});
+  if (change.cause === "stayed" && change.movement === "departure")
+    markLanding(state, before?.pair, {airborne: false});
   if (change.movement === "arrival" && !change.airborne)
     state.flights.delete(change.reservation);
 }

@@ -1,0 +1,310 @@
+/* tests/unit/controller_flight.c -- a controller and an aircraft that may be in
+ * the air: unused clearances, late reports, round trips and go-arounds.
+ */
+#include "core_fixture.h"
+
+#include "contract/contract.h"
+
+/* Begin with JA01 on pad A, ordered to take off. */
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	r->flags = PERCH_UNREPORTED;
+	send_ledger();
+	return r;
+}
+
+/* Let time pass until the core submits this transaction. False: it does not. */
+static bool comes_within(enum core_tx_kind kind, int64_t how_long)
+{
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		if (has_action(ACTION_SUBMIT, kind))
+			return true;
+		fixture.actions.count = 0;
+		pass_time(500);
+	}
+	return has_action(ACTION_SUBMIT, kind);
+}
+
+/* End the clearance on the ledger now, as `revoke` does. */
+static void end_clearance(struct perch_reservation *r)
+{
+	r->state = PERCH_CONFIRMED;
+	r->until = fixture.now;
+	send_ledger();
+}
+
+/* ---- the outcome of a take-off ---- */
+
+TEST(stayed_waits_until_no_order_can_move_the_aircraft)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		struct perch_reservation *r = begin_take_off();
+		int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
+
+		end_clearance(r);
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+		if (restarts > 0)
+			restart_core();
+		assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+		assert_int_equal(tx.time, over);
+		assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+		assert_string_equal(tx.aircraft, "JA01");
+
+		grant(&tx, &(struct perch_outcome){
+				   .has_fact = true, .state = PERCH_CONFIRMED});
+		assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	}
+}
+
+TEST(stayed_needs_a_measurement_of_this_aircraft)
+{
+	static const struct pad_state others[] = {{PAD_UNKNOWN, "JA01"},
+		{PAD_EMPTY}, {PAD_OCCUPIED, ""}, {PAD_OCCUPIED, "JA02"}};
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+		struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+		set_pad(PAD_A, "JA01", false);
+		fixture.pads[PAD_A] = others[i];
+		send_pads();
+		r->flags = PERCH_UNREPORTED;
+		end_clearance(r);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+		assert_false(comes_within(CORE_TX_STAYED, 4000));
+
+		set_pad(PAD_A, "JA01", false);
+		assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	}
+}
+
+TEST(an_old_measurement_is_no_stay)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	r->flags = PERCH_UNREPORTED;
+	fixture.now += 1000;
+	end_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+
+	r->until -= 1000;
+	fixture.now += CORE_MEASURED_MS;
+	send_ledger();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+TEST(an_unreported_aircraft_does_not_make_room)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	end_clearance(r);
+	r->end = fixture.now;
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+	send_ledger();
+	assert_false(has_action(ACTION_PREPARE, CORE_TX_NONE));
+
+	r->flags = 0;
+	send_ledger();
+	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
+}
+
+/* No driver has to say that the aircraft may have left. */
+TEST(a_take_off_in_a_silence_keeps_its_clearance)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_false(comes_within(CORE_TX_REVOKE, 12000));
+
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	assert_true(tx.time < r->until);
+}
+
+/* The orders of the earlier process have expired, or are lost. */
+TEST(the_ledger_shows_which_take_off_lacks_its_report)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->flags = PERCH_UNREPORTED;
+	r->until = fixture.now - 10 * MINUTE;
+	fixture.pads[PAD_A].by_air = true;
+	restart_core();
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+}
+
+/* ---- round trips ---- */
+
+static struct perch_reservation *add_return(
+	const struct perch_reservation *departure, size_t pad)
+{
+	struct perch_reservation *r =
+		add_reservation(pad, "JA01", PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	r->pair = departure->id;
+	r->flags = PERCH_AIRBORNE;
+	return r;
+}
+
+TEST(an_aircraft_that_has_not_left_has_not_landed)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_return(r, PAD_A);
+	end_clearance(r);
+	assert_false(comes_within(CORE_TX_LANDED, MINUTE));
+	assert_true(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+TEST(an_aircraft_that_has_not_left_gets_no_landing)
+{
+	struct perch_reservation *r = begin_take_off();
+	struct perch_reservation *landing = add_return(r, PAD_C);
+
+	end_clearance(r);
+	request_clearance(landing);
+	assert_int_equal(found_obstacle(), OBSTACLE_GROUND);
+
+	landing->state = PERCH_CONTINGENT;
+	landing->end = fixture.now + 1000;
+	send_ledger();
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(comes_within(CORE_TX_GO_AROUND, MINUTE));
+}
+
+/* The ledger is away, and the aircraft is back before it answers. */
+TEST(a_take_off_is_reported_before_the_return)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_return(r, PAD_A);
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	int64_t left_at = fixture.now;
+	struct core_tx first = submitted_tx(CORE_TX_DEPARTED);
+	fixture.now += 2 * MINUTE;
+	end_clearance(r);
+	set_pad(PAD_A, "JA01", true);
+
+	fixture.actions.count = 0;
+	send_event((struct core_event){
+		.type = CORE_FATE, .id = first.id, .fate = FATE_REFUSED});
+	assert_true(comes_within(CORE_TX_DEPARTED, 2000));
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_int_equal(tx.time, left_at);
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_RELEASED});
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
+/* ---- going around ---- */
+
+/* Begin with a flight from another port, whose window of 2 hours is over. */
+static struct perch_reservation *begin_overdue(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->has_pair = true;
+	r->flags = PERCH_AIRBORNE;
+	r->state = PERCH_CONTINGENT;
+	r->start = fixture.now - 120 * MINUTE;
+	r->end = fixture.now;
+	send_ledger();
+	return r;
+}
+
+/* Grant the go-around, and let its window pass unused. */
+static void miss_window(struct perch_reservation *r)
+{
+	struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+
+	grant(&tx, NULL);
+	r->start = tx.slot.start;
+	fixture.now = r->end = tx.slot.end;
+	r->version++;
+	send_ledger();
+}
+
+TEST(the_port_of_the_take_off_has_time_to_report_a_stay)
+{
+	begin_overdue();
+	assert_false(comes_within(CORE_TX_GO_AROUND, INTERLOCK_SETTLE_MS));
+	assert_true(comes_within(CORE_TX_GO_AROUND, CORE_STRANDED_MS + 1000));
+}
+
+TEST(a_new_window_is_short_and_soon)
+{
+	begin_overdue();
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+	struct perch_slot slot = submitted_tx(CORE_TX_GO_AROUND).slot;
+	assert_int_equal(slot.end - slot.start, EMERGENCY_MS);
+
+	/* Both groups are taken for 20 minutes, and then for 30. */
+	for (int64_t taken = 20; taken <= 30; taken += 10) {
+		begin_overdue();
+		add_reservation(PAD_B, "JA02", PERCH_DEPARTURE)->end =
+			BEGIN + taken * MINUTE;
+		add_reservation(PAD_C, "JA03", PERCH_DEPARTURE)->end =
+			BEGIN + taken * MINUTE;
+		send_ledger();
+		assert_int_equal(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE),
+			taken == 20);
+		if (taken == 20)
+			assert_int_equal(
+				submitted_tx(CORE_TX_GO_AROUND).slot.end,
+				BEGIN + 25 * MINUTE);
+	}
+}
+
+TEST(an_aircraft_that_never_asks_gets_few_windows)
+{
+	struct perch_reservation *r = begin_overdue();
+
+	for (int i = 0; i < 2 * CORE_UNASKED_MAX; i++) {
+		assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+		miss_window(r);
+		if (i == CORE_UNASKED_MAX - 1) {
+			r->nonce++;
+			send_ledger();
+		}
+	}
+	assert_false(comes_within(CORE_TX_GO_AROUND, EMERGENCY_MS));
+
+	restart_core();
+	assert_false(comes_within(CORE_TX_GO_AROUND, OVERDUE_MS));
+}
+
+TEST(the_weather_keeps_no_aircraft_in_the_air)
+{
+	for (unsigned flags = 0; flags <= PERCH_AIRBORNE; flags++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		r->flags = flags;
+		r->end = fixture.now + 120 * MINUTE;
+		send_ledger();
+		request_clearance(r);
+		while (fixture.now < BEGIN + CORE_RULE_HOLDING_MS) {
+			assert_false(
+				has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
+			if (has_action(ACTION_SUBMIT, CORE_TX_CLEAR))
+				send_event((struct core_event){
+					.type = CORE_FATE,
+					.id = submitted_tx(CORE_TX_CLEAR).id,
+					.fate = FATE_REFUSED,
+					.code = REFUSAL_PORT_RULE});
+			fixture.actions.count = 0;
+			pass_time(500);
+		}
+		/* Without a take-off on the ledger, it would refuse that. */
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND), flags);
+	}
+}
