@@ -17,7 +17,7 @@ static bool collides(const struct state *state, const struct window *a,
 	       a->start < b->end + gap && b->start < a->end + gap;
 }
 
-bool can_divert_to(const struct state *state, uint32_t index,
+bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -31,7 +31,15 @@ bool can_divert_to(const struct state *state, uint32_t index,
 	       (taken == NULL || !collides(state, to, taken)) &&
 	       (same_group || port->groups[pad->group].count <
 				      state->limits.group_max) &&
-	       window_conflicts(state, to, index, &other, 1) == 0 &&
+	       window_conflicts(state, to, index, &other, 1) == 0;
+}
+
+bool can_divert_to(const struct state *state, uint32_t index,
+	const struct window *to, const struct window *taken)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	return pad_is_free_for(state, index, to, taken) &&
 	       window_check_aircraft(state, name_view(&self->aircraft),
 		       self->party, to, index,
 		       flight_may_overlap(state, self)) == REFUSAL_GRANTED;

@@ -181,20 +181,23 @@ void flight_leave_departure(
 	self->paired = false;
 	self->flags &= (uint8_t)~FLAG_PRESUMED;
 	self->asked = 0;
+	/* The aircraft may still use its clearance, so the approach is taken.
+	 */
+	time_ms end = self->until > state->time ? self->until : state->time;
+	if ((self->flags & FLAG_UNREPORTED) != 0 && end < self->end)
+		reservation_set_end(
+			state, self, end > self->start ? end : self->start + 1);
 	reservation_end_edit(state, index, from, cause);
 
 	if ((self->flags & FLAG_UNREPORTED) == 0)
 		reservation_end(state, index, RESERVATION_RELEASED, cause);
-	else if (contingent_blocks(state, self))
-		contingent_end_window(state, index, NULL);
 }
 
 void flight_strand(struct state *state, uint32_t landing)
 {
 	const struct reservation *lost = reservation_at(state, landing);
 
-	if (!is_unclaimed(lost) || lost->movement != MOVEMENT_ARRIVAL ||
-		lost->state == RESERVATION_WAITLISTED)
+	if (!is_unclaimed(lost) || lost->state == RESERVATION_WAITLISTED)
 		return;
 	uint32_t index = neighbour(state, lost, false);
 	if (index == TABLE_NONE)

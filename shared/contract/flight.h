@@ -39,8 +39,8 @@ void flight_adopt(
 void flight_begin(struct state *state, uint32_t landing, time_ms since,
 	const struct cause *cause);
 /* The operator says that the aircraft flies, or it has arrived: its landing no
- * longer depends on the take-off. If that is unreported, it gives up its pad
- * and waits for the report. Otherwise it ends. */
+ * longer depends on the take-off. If that is unreported, it keeps its pad to
+ * the end of its clearance, and waits for the report. Otherwise it ends. */
 void flight_leave_departure(
 	struct state *state, uint32_t landing, const struct cause *cause);
 /* Call this before a landing that is no half of a flight is taken away. The

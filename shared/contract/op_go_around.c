@@ -83,11 +83,20 @@ static bool take_window(struct op_context *context, uint32_t index,
 	if (to.start < context->now || to.end - to.start < WINDOW_MS_MIN ||
 		to.end - to.start > EMERGENCY_MS ||
 		to.end - context->now > GO_AROUND_MS_MAX ||
-		!can_divert_to(state, index, &to, NULL) ||
+		!pad_is_free_for(state, index, &to, NULL) ||
 		!is_permitted(context, index, &to))
 		return false;
-	reservation_set_window(
-		state, index, &to, RESERVATION_CONFIRMED, &context->cause);
+
+	/* The aircraft's next plan must not keep it in the air. The port can
+	 * give it a contingent window, which may overlap that plan. */
+	bool is_busy = !can_divert_to(state, index, &to, NULL);
+	if (is_busy && !key_equal(&state->ports[to.port].controller,
+			       &context->tx->body.wallet))
+		return false;
+
+	reservation_set_window(state, index, &to,
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED,
+		&context->cause);
 	return true;
 }
 
@@ -117,15 +126,14 @@ static bool take_alternate(
 }
 
 /* True if the weather has cost the flight a window: the port's rules refuse the
- * landing, and the port sends it away or its window is lost. */
+ * landing, and the port sends it away. */
 static bool is_delayed(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 	const struct reservation *self = reservation_at(state, index);
 	struct window window = window_of(self);
 
-	return (self->party != context->party ||
-		       self->state == RESERVATION_CONTINGENT) &&
+	return self->party != context->party &&
 	       !weather_permits(state, index, &window);
 }
 
@@ -161,8 +169,7 @@ enum refusal op_go_around_apply(
 
 	/* A port with bad weather first offers an alternate that has none. */
 	struct window before = window_of(self);
-	if ((delayed && self->party != context->party &&
-		    take_alternate(context, index, true)) ||
+	if ((delayed && take_alternate(context, index, true)) ||
 		take_window(context, index, op) ||
 		take_alternate(context, index, false))
 		add_surcharge(context, index, &before);

@@ -93,7 +93,7 @@ const struct id *naive_may_overlap(
 
 void naive_strand(struct naive *naive, const struct naive_entry *landing)
 {
-	if (landing->movement != 2 || landing->state == RESERVATION_WAITLISTED)
+	if (landing->state == RESERVATION_WAITLISTED)
 		return;
 
 	for (size_t i = 0; i < naive->count; i++) {
@@ -142,10 +142,16 @@ struct naive_entry *naive_fly_on(
 	departure->version++;
 	departure->paired = departure->presumed = false;
 	departure->asked = 0;
-	if (departure->unreported)
-		naive_stop_blocking(naive, departure);
-	else
+
+	time_ms end = departure->start + 1;
+	if (end < naive->now)
+		end = naive->now;
+	if (end < departure->until)
+		end = departure->until;
+	if (!departure->unreported)
 		naive_release(naive, departure);
+	else if (end < departure->end)
+		departure->end = end;
 	return naive_find(naive, &id);
 }
 

@@ -77,14 +77,24 @@ static bool go_to_window(struct naive *naive,
 		return false;
 	to.start = (time_ms)op->start;
 	to.end = (time_ms)op->end;
+
+	/* A port's own pad is given in spite of the aircraft's other plans. */
+	bool is_busy = naive_busy(naive, self->aircraft, &self->owner, &to,
+		self, naive_may_overlap(naive, self));
+	char first = self->aircraft[0];
+	if (naive_controls(naive, context, to.port))
+		self->aircraft[0] = '\0';
+	bool is_free = naive_can_move(naive, self, &to, NULL);
+	self->aircraft[0] = first;
+
 	if (to.start < naive->now || to.end < to.start + 1000 ||
 		to.end - to.start > EMERGENCY ||
-		to.end > naive->now + 2 * EMERGENCY ||
-		!naive_can_move(naive, self, &to, NULL) ||
+		to.end > naive->now + 2 * EMERGENCY || !is_free ||
 		!rules_let_go_around(naive, context, self, &to))
 		return false;
 
-	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+	naive_move(naive, self, &to,
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
 	return true;
 }
 
@@ -113,17 +123,15 @@ enum refusal naive_go_around(
 	if (by_port && half != NULL && half->state == RESERVATION_CLEARED)
 		return REFUSAL_STATE;
 
-	bool delayed = (by_port || self->state == RESERVATION_CONTINGENT) &&
-		       !is_calm(naive, self);
+	bool delayed = by_port && !is_calm(naive, self);
 	self = naive_fly_on(naive, self);
 	self->airborne = true;
 	self->delayed |= delayed;
 
 	struct naive_entry before = *self;
-	bool has_moved =
-		(delayed && by_port && go_to_alternate(naive, self, true)) ||
-		go_to_window(naive, context, self, &op) ||
-		go_to_alternate(naive, self, false);
+	bool has_moved = (delayed && go_to_alternate(naive, self, true)) ||
+			 go_to_window(naive, context, self, &op) ||
+			 go_to_alternate(naive, self, false);
 	if (has_moved && context->signer->role == ROLE_OPERATOR)
 		naive_surcharge(naive, self, &before);
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)

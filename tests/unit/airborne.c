@@ -228,13 +228,15 @@ TEST(a_port_does_not_ground_an_aircraft_that_goes_around)
 
 TEST(a_take_off_whose_landing_was_taken_needs_another)
 {
-	for (int i = 0; i < 3; i++) {
-		struct flight_plan flight = book_flight(IN_TWO_CALLS);
+	for (int i = 0; i < 6; i++) {
+		struct flight_plan flight =
+			book_flight(i < 3 ? IN_TWO_CALLS : ANY);
 
-		assert_int_equal(i == 0   ? take_landing(&flight)
-				 : i == 1 ? cancel(AUTHORITY, &flight.arrival)
-					  : close_pad(WEST_TOWER, "west", "b",
-						    0, 0, "ice"),
+		assert_int_equal(i % 3 == 0 ? take_landing(&flight)
+				 : i % 3 == 1
+					 ? cancel(AUTHORITY, &flight.arrival)
+					 : close_pad(WEST_TOWER, "west", "b", 0,
+						   0, "ice"),
 			0);
 		assert_int_equal(clear_take_off(&flight), REFUSAL_DESTINATION);
 		assert_sound();
@@ -514,6 +516,8 @@ TEST(after_a_refused_window_it_lands)
 	struct id id = fly_into_storm(15);
 
 	/* The operator cannot waive the rule by choosing another window. */
+	assert_int_equal(close_pad(TOWER, "north", "a", 0, 0, "ice"), 0);
+	assert_int_equal(go_around(ALICE, &id, NULL, NULL, 0, 0), 0);
 	assert_int_equal(
 		go_around(ALICE, &id, "west", "b", f->now, f->now + MINUTE), 0);
 	assert_int_equal(request_clearance(ALICE, &id, 2), 0);
@@ -553,6 +557,36 @@ TEST(a_go_around_is_short_and_soon)
 	assert_int_equal(extend(ALICE, &flight.arrival, f->now + HOUR + 1),
 		REFUSAL_AIRBORNE);
 	assert_int_equal(extend(ALICE, &flight.arrival, f->now + HOUR), 0);
+}
+
+TEST(the_next_take_off_keeps_no_aircraft_in_the_air)
+{
+	struct flight_plan flight = take_off();
+	const struct id *id = &flight.arrival;
+	time_ms at = flight.lands + 10 * MINUTE;
+
+	book_half("north", "a", at, MOVEMENT_DEPARTURE);
+	next_block(at - f->now);
+	assert_int_equal(go_around(ALICE, id, "west", "b", at, at + MINUTE), 0);
+	assert_int_equal(record_at(id).start, flight.lands);
+
+	assert_int_equal(
+		go_around(WEST_TOWER, id, "west", "b", at, at + MINUTE), 0);
+	assert_int_equal(record_at(id).start, at);
+	assert_int_equal(record_at(id).state, RESERVATION_CONTINGENT);
+	assert_sound();
+}
+
+TEST(a_go_around_does_not_free_the_approach_of_a_cleared_take_off)
+{
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(
+		go_around(ALICE, &flight.arrival, NULL, NULL, 0, 0), 0);
+	assert_int_equal(
+		reserve(BOB, "east", "a", f->now + 1000, f->now + HOUR),
+		REFUSAL_SLOT_TAKEN);
+	assert_int_equal(record_at(&flight.departure).end, f->now + MINUTE);
 }
 
 TEST(a_report_binds_a_reservation_only_near_its_window)
