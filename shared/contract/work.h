@@ -25,7 +25,7 @@ enum {
 	WORK_VISIT = 1,       /* reading one reservation or aircraft */
 	WORK_CHANGE = 400,    /* hashing the path above a changed reservation */
 	WORK_RECORD = 40,     /* hashing one reservation */
-	WORK_COMPILE = 24000, /* expression_check, at its limit */
+	WORK_COMPILE = 48000, /* expression_check, in its worst case */
 	WORK_SIGNATURE = 8000, /* one more, inside an operation */
 };
 

@@ -146,7 +146,7 @@ UNUSED static struct tx_builder *costly_tx(uint64_t number)
 		.when = view_text("mass > 5"), .text = view_text("no")};
 
 	start_tx(&builder, TOWER, number, self.tick.wall + MINUTE, TX_MODE_ALL);
-	for (size_t i = 0; i < 64; i++)
+	for (size_t i = 0; i < 32; i++)
 		ADD_OP(&builder, op_set_port_rule, &op);
 	return &builder;
 }
