@@ -64,10 +64,10 @@ static const struct {
 		"ポートの準備がまだ終わっていません"},
 	[OBSTACLE_DISPUTED] = {"disputed",
 		"a port reports that it is on the ground there. It keeps its "
-		"landing place here; if that is true, end this with "
-		"perch-wallet revoke",
+		"landing place here; if that is true, its operator ends this "
+		"with perch-wallet cancel",
 		"地上にいるとの報告がありますが、着陸場所は残します。"
-		"本当なら perch-wallet revoke "
+		"本当なら、運航者が perch-wallet cancel "
 		"で終わらせてください"},
 	[OBSTACLE_ELSEWHERE] = {"elsewhere",
 		"it has landed here, but the ledger has it on its way to "

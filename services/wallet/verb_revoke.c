@@ -19,10 +19,9 @@ const struct verb verb_revoke = {
 	.doc = "Withdraw a clearance that was not used yet. Or let an "
 	       "emergency no longer block its pad: the aircraft keeps its "
 	       "reservation, but needs another window. Or end the landing "
-	       "place of an aircraft that is not coming, because it has "
-	       "landed at another port or its window ended an hour ago. ID is "
-	       "the id of the reservation. The port's controller or the "
-	       "authority must sign this.",
+	       "place of an aircraft that has not come an hour after its "
+	       "window. ID is the id of the reservation. The port's "
+	       "controller or the authority must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",
 	.granted = "revoked",

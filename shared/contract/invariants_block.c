@@ -383,9 +383,10 @@ static bool takes_aircraft(
 static bool may_end_in_flight(
 	const struct block_check *check, const struct move *move)
 {
-	return (move->cause == OP_CANCEL || move->cause == OP_REVOKE) &&
-	       ((move->record.flags & RECORD_DISPUTED) != 0 ||
-		       (time_ms)move->record.end + 3600000 <= check->time);
+	if ((time_ms)move->record.end + 3600000 <= check->time)
+		return move->cause == OP_CANCEL || move->cause == OP_REVOKE;
+	return move->cause == OP_CANCEL &&
+	       (move->record.flags & RECORD_DISPUTED) != 0;
 }
 
 static bool violation_in_move(const struct block_check *check, size_t index)

@@ -15,6 +15,13 @@ bool landing_is_doubtful(
 		       self->end + OVERDUE_MS <= state->time);
 }
 
+bool landing_is_overdue(
+	const struct state *state, const struct reservation *self)
+{
+	return landing_is_doubtful(state, self) &&
+	       self->end + OVERDUE_MS <= state->time;
+}
+
 bool landing_may_end_at(
 	const struct state *state, const struct reservation *self, time_ms end)
 {

@@ -1,7 +1,9 @@
 /* contract/op_revoke.c -- `revoke`: withdraw what the port has permitted.
  *
- * That is a clearance until it is used, the landing of an aircraft that is not
- * coming, or an emergency's right to block the pad.
+ * That is a clearance until it is used, the landing of an aircraft that is
+ * overdue, or an emergency's right to block the pad. A dispute is not enough:
+ * any port can raise one, and a `revoke` that was meant for a clearance may
+ * arrive after its end.
  */
 #include "contract/flight.h"
 
@@ -22,7 +24,7 @@ enum refusal op_revoke_apply(
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state == RESERVATION_CLEARED)
 		flight_withdraw_clearance(state, index, &context->cause);
-	else if (landing_is_doubtful(state, self))
+	else if (landing_is_overdue(state, self))
 		landing_end(state, index, RESERVATION_REVOKED, &context->cause);
 	else if (contingent_blocks(state, self))
 		contingent_end_window(state, index, &context->cause);

@@ -98,6 +98,9 @@ bool landing_is_doubtful(
  * aircraft in the air, so it cannot move more than an hour ahead. */
 bool landing_may_end_at(
 	const struct state *state, const struct reservation *self, time_ms end);
+/* True if it is doubtful, and its window ended an hour ago. */
+bool landing_is_overdue(
+	const struct state *state, const struct reservation *self);
 /* End the landing place of such an aircraft in the state `to`. A contingent one
  * is released. */
 void landing_end(struct state *state, uint32_t index, enum reservation_state to,

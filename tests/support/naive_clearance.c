@@ -243,7 +243,8 @@ enum refusal naive_revoke(
 		naive_withdraw(naive, self);
 		return REFUSAL_GRANTED;
 	}
-	if (naive_is_doubtful(naive, self)) {
+	if (naive_is_doubtful(naive, self) &&
+		naive->now >= self->end + 3600 * 1000) {
 		naive_give_up(naive, self);
 		return REFUSAL_GRANTED;
 	}

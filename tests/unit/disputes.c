@@ -85,8 +85,8 @@ TEST(it_flies_on)
 	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
 }
 
-/* If the aircraft has really landed elsewhere, its operator, the port or the
- * authority end the landing place. */
+/* If the aircraft has really landed elsewhere, its operator or the authority
+ * end the landing place. The port can do that when it is overdue. */
 TEST(it_has_landed_elsewhere)
 {
 	static const struct {
@@ -101,9 +101,10 @@ TEST(it_has_landed_elsewhere)
 
 		if (i % 2 != 0) /* its window is over */
 			next_block(HOUR);
-		assert_int_equal(state_of(id), i % 2 != 0
-						       ? RESERVATION_CONTINGENT
-						       : RESERVATION_CONFIRMED);
+		if (!ends[i].cancels)
+			next_block(2 * HOUR);
+		assert_int_equal(state_of(id),
+			i > 0 ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
 		assert_int_equal(cancel(BOB, id), REFUSAL_NOT_OWNER);
 		assert_int_equal(
 			revoke_clearance(TOWER, id), REFUSAL_NOT_CONTROLLER);
@@ -122,6 +123,23 @@ TEST(it_has_landed_elsewhere)
 	assert_int_equal(revoke_clearance(WEST_TOWER, &flight.arrival), 0);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONFIRMED);
 	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
+}
+
+/* Another port's false report must not turn the withdrawal of a clearance into
+ * the end of the landing place, if it comes late or twice. */
+TEST(a_late_revoke_leaves_a_disputed_landing)
+{
+	struct flight_plan flight = dispute_flight();
+	const struct id *id = &flight.arrival;
+
+	next_block(10 * MINUTE);
+	assert_int_equal(request_clearance(ALICE, id, 1), 0);
+	assert_int_equal(clear(WEST_TOWER, id, 2), 0);
+	assert_int_equal(revoke_clearance(WEST_TOWER, id), 0);
+
+	assert_int_equal(revoke_clearance(WEST_TOWER, id), REFUSAL_STATE);
+	assert_int_equal(revoke_clearance(AUTHORITY, id), REFUSAL_STATE);
+	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 }
 
 /* A false take-off must not keep a landing place for ever. */

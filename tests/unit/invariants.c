@@ -290,7 +290,7 @@ static void plant_departed(struct stage *s)
 static void plant_disputed(struct stage *s, const struct id *arrival)
 {
 	struct move *move = &s->fixture.moves->items[0];
-	struct op_revoke revoke = {.reservation = *arrival};
+	struct op_cancel cancel = {.reservation = *arrival};
 	struct op_landed landed = {
 		.port = view_text("north"),
 		.pad = view_text("a"),
@@ -302,9 +302,10 @@ static void plant_disputed(struct stage *s, const struct id *arrival)
 	assert_int_equal(s->fixture.moves->count, 1);
 	EXPECT_RULE(s, move->record.flags, RECORD_AIRBORNE, 8);
 	accept_block(s);
-	ADD_OP(stage_write(s, AUTHORITY), op_revoke, &revoke);
+	ADD_OP(stage_write(s, AUTHORITY), op_cancel, &cancel);
 	stage_block(s, AUTHORITY);
-	assert_int_equal(move->to, RESERVATION_REVOKED);
+	assert_int_equal(move->to, RESERVATION_CANCELLED);
+	EXPECT_RULE(s, move->cause, OP_REVOKE, 8);
 	EXPECT_RULE(s, move->record.flags, RECORD_AIRBORNE, 8);
 	accept_block(s);
 }
