@@ -193,22 +193,35 @@ void flight_leave_departure(
 		reservation_end(state, index, RESERVATION_RELEASED, cause);
 }
 
-void flight_strand(struct state *state, uint32_t landing)
+/* Mark or unmark the take-off that leads to this landing, if nobody has joined
+ * the two. */
+static void set_stranded(struct state *state, uint32_t landing, bool stranded)
 {
-	const struct reservation *lost = reservation_at(state, landing);
+	const struct reservation *arrival = reservation_at(state, landing);
 
-	if (!is_unclaimed(lost) || lost->state == RESERVATION_WAITLISTED)
+	if (!is_unclaimed(arrival) || arrival->state == RESERVATION_WAITLISTED)
 		return;
-	uint32_t index = neighbour(state, lost, false);
+	uint32_t index = neighbour(state, arrival, false);
 	if (index == TABLE_NONE)
 		return;
 	struct reservation *self = reservation_at(state, index);
-	if (self->paired || !look_like_flight(self, lost))
+	if (self->paired || !look_like_flight(self, arrival) ||
+		((self->flags & FLAG_STRANDED) != 0) == stranded)
 		return;
 
 	table_touch(&state->reservations, index);
-	self->flags |= FLAG_STRANDED;
+	self->flags ^= FLAG_STRANDED;
 	mark_reservation(state, self);
+}
+
+void flight_strand(struct state *state, uint32_t landing)
+{
+	set_stranded(state, landing, true);
+}
+
+void flight_rebook(struct state *state, uint32_t landing)
+{
+	set_stranded(state, landing, false);
 }
 
 void flight_withdraw_clearance(

@@ -46,6 +46,9 @@ void flight_leave_departure(
 /* Call this before a landing that is no half of a flight is taken away. The
  * take-off before it then needs another landing. */
 void flight_strand(struct state *state, uint32_t landing);
+/* Call this after a reservation was made. It can be the other landing that such
+ * a take-off needs. An older one cannot: it may be that of the next leg. */
+void flight_rebook(struct state *state, uint32_t landing);
 /* End a clearance now. An aircraft may have used it already, so a take-off
  * stays unreported. */
 void flight_withdraw_clearance(

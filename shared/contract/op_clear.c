@@ -185,9 +185,10 @@ static enum refusal check_destination(
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t landing = flight_destination(state, self);
 
+	if ((self->flags & FLAG_STRANDED) != 0)
+		return REFUSAL_DESTINATION;
 	if (landing == TABLE_NONE)
-		return (self->flags & FLAG_STRANDED) == 0 ? REFUSAL_GRANTED
-							  : REFUSAL_DESTINATION;
+		return REFUSAL_GRANTED;
 
 	/* The landing of another take-off could end with that one. */
 	uint32_t owner =
@@ -208,7 +209,7 @@ static void let_take_off(struct op_context *context, uint32_t index)
 	/* The aircraft was expected by air, but is measured on the pad. */
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		self->paired = false;
-	self->flags &= (uint8_t) ~(FLAGS_IN_AIR | FLAG_STRANDED);
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
 	self->flags |= FLAG_UNREPORTED;
 	flight_protect(state, index, &context->cause);
 }

@@ -328,6 +328,7 @@ void window_reserve(
 
 	uint32_t index =
 		reservation_add(context->state, &made, &context->cause);
+	flight_rebook(context->state, index);
 	flight_adopt(context->state, index, &context->cause);
 	window_write_grant(context, index);
 }

@@ -252,6 +252,8 @@ void naive_give_up(struct naive *naive, struct naive_entry *entry);
 void naive_end_flight(struct naive *naive, struct naive_entry *entry);
 /* Mark the take-off that leads to a landing which is taken away. */
 void naive_strand(struct naive *naive, const struct naive_entry *landing);
+/* Let a new reservation be the landing that such a take-off needs. */
+void naive_rebook(struct naive *naive, const struct naive_entry *made);
 /* Give a new or just confirmed reservation to an unreported take-off that leads
  * to it. */
 void naive_adopt(struct naive *naive, struct naive_entry *landing);

@@ -141,7 +141,8 @@ static enum refusal take_off(
 		if (naive_pair(naive, landing) != NULL)
 			return REFUSAL_DESTINATION;
 	}
-	if (landing == NULL ? self->stranded : !is_ready(naive, landing, until))
+	if (self->stranded ||
+		(landing != NULL && !is_ready(naive, landing, until)))
 		return REFUSAL_DESTINATION;
 	if (landing != NULL && !weather_permits(naive, landing, 2, until))
 		return REFUSAL_PORT_RULE;

@@ -122,6 +122,18 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 	}
 }
 
+void naive_rebook(struct naive *naive, const struct naive_entry *made)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (made->state != RESERVATION_WAITLISTED &&
+			is_planned_with(made, at) && !at->paired &&
+			leads_to(naive, at, made))
+			at->stranded = false;
+	}
+}
+
 void naive_link(struct naive_entry *a, struct naive_entry *b)
 {
 	a->paired = b->paired = true;

@@ -67,6 +67,7 @@ static void make(struct naive *naive, const struct naive_context *context,
 	entry->order = context->tx_index * 64u + context->index;
 	CHECK(naive->count < NAIVE_MAX);
 	naive->list[naive->count++] = *entry;
+	naive_rebook(naive, &naive->list[naive->count - 1]);
 	naive_adopt(naive, &naive->list[naive->count - 1]);
 }
 

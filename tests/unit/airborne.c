@@ -247,6 +247,23 @@ TEST(a_take_off_whose_landing_was_taken_needs_another)
 	}
 }
 
+/* One closure takes the landing and the next take-off. The landing of the next
+ * leg is at another port, so it is no substitute unless the operator says so.
+ */
+TEST(the_landing_of_the_next_leg_is_not_another)
+{
+	struct flight_plan flight = book_flight(IN_TWO_CALLS);
+	book_half("west", "b", flight.lands + 20 * MINUTE, 1);
+	struct id next = book_half("north", "a", flight.lands + HOUR, 2);
+
+	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "ice"), 0);
+	assert_int_equal(clear_take_off(&flight), REFUSAL_DESTINATION);
+
+	assert_int_equal(join(ALICE, &flight.departure, &next), 0);
+	assert_int_equal(clear_take_off(&flight), 0);
+	assert_true(flies(&next));
+}
+
 TEST(a_take_off_protects_the_next_landing_only)
 {
 	struct flight_plan flight = book_flight(IN_TWO_CALLS);
