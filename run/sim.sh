@@ -10,7 +10,8 @@
 #   --fresh          new runs: the first seed is the current time
 #   --nodes N        number of voters; 0: the seed decides (0). With pow and 15 to
 #                    10000 nodes, measure forks and retargeting, without ledgers
-#   --seconds T      simulated seconds with faults in each run (30)
+#   --seconds T      simulated seconds with faults in each run; 0: no cluster (30)
+#   --hours H        simulated hours of flights before the cluster (4)
 #   --mode NAME      live: the faults end, and all transactions must be final soon
 #                    after; harsh: the faults never end; mixed: the seed decides
 #                    (mixed)

@@ -11,7 +11,7 @@ struct bug_row {
 
 static const struct bug_row rows[BUGS] = {
 #define X(name, word, what) [BUG_##name] = {(word), (what)},
-	BUG_LIST(X) BUG_BFT_LIST(X)
+	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X)
 #undef X
 };
 
@@ -42,9 +42,14 @@ bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars)
 		return bug == BUG_ANY_SIGNATURE ||
 		       (bug == BUG_LATE_RESULT &&
 			       engine->chain == CHAIN_ORDERED);
-	return bug < BUG_ANY_SIGNATURE
+	return bug < BUG_ANY_SIGNATURE || bug_is_of_flights(bug)
 		       ? engine->chain != CHAIN_BFT
 		       : bug >= BUG_EARLY_VOTE && engine->chain == CHAIN_BFT;
+}
+
+bool bug_is_of_flights(enum bug bug)
+{
+	return bug >= BUG_LAPSE_GROUNDS;
 }
 
 bool bug_is_planted(const struct sim_world *world, enum bug bug)

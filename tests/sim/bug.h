@@ -3,12 +3,13 @@
  *
  * Some are bugs of the simulated disk or network. The others replace a function
  * of the core or the replica, at link time. The bugs of the last list are in
- * the engine `bft` (bug_bft.c).
+ * the engine `bft` (bug_bft.c), and those of bug_flight.h in the contract.
  */
 #ifndef PERCH_SIM_BUG_H
 #define PERCH_SIM_BUG_H
 
 #include "block_store.h"
+#include "bug_flight.h"
 
 /* X(NAME, word, description of the bug) */
 #define BUG_LIST(X)                                                            \
@@ -73,7 +74,7 @@
 
 enum bug {
 #define X(name, word, what) BUG_##name,
-	BUG_LIST(X) BUG_BFT_LIST(X)
+	BUG_LIST(X) BUG_BFT_LIST(X) BUG_FLIGHT_LIST(X)
 #undef X
 		BUGS
 };
@@ -91,6 +92,9 @@ bool bug_find(const char *name, enum bug *bug);
 /* True if --plant-all plants this bug in runs of this engine, with so many
  * liars. */
 bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars);
+
+/* True if the bug is in the contract's rules for flights. */
+bool bug_is_of_flights(enum bug bug);
 
 /* ---- hooks at the places where a bug can be planted ---- */
 /* Set the bug of this run, for the functions that are replaced at link time. */

@@ -31,7 +31,6 @@ void check_clear(struct sim_world *world)
 			node_of_key(world, &genesis->nodes[i].key);
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
-	checker->flight_count = 0;
 	naive_start(&checker->naive, genesis, world->limits.state);
 	checker->naive.era.engine = world->options->engine->chain;
 }
@@ -283,50 +282,6 @@ static const char *execute_tx(
 		       : naive->why;
 }
 
-/* True if this block cancels the reservation. */
-static bool is_cancelled(const struct sim_block *block, const struct id *id)
-{
-	for (size_t i = 0; i < block->tx_count; i++) {
-		const struct tx *tx = &block->txs[i]->view.body;
-		for (size_t k = 0; k < tx->ops_count; k++) {
-			struct op_cancel op;
-			if (tx->ops[k].kind == OP_CANCEL &&
-				op_cancel_decode(&op, tx->ops[k].body) ==
-					ERR_OK &&
-				id_equal(&op.reservation, id))
-				return true;
-		}
-	}
-	return false;
-}
-
-/* An aircraft in the air keeps its landing place until its operator cancels
- * that. No port reports a landing of these flights truly. */
-static void check_flights(
-	struct sim_world *world, const struct sim_block *block)
-{
-	struct checker *checker = &world->checker;
-	struct naive *naive = &checker->naive;
-	for (size_t i = 0; i < checker->flight_count; i++) {
-		const struct id *id = &checker->flights[i];
-		const struct naive_entry *landing = naive_find(naive, id);
-		if ((!landing || !landing->airborne) &&
-			!is_cancelled(block, id))
-			world_fail(world, RESULT_WRONG,
-				"height %llu: an aircraft in the air loses its "
-				"landing place",
-				(big)naive->height);
-	}
-	checker->flight_count = 0;
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-		if (!at->airborne || checker->flight_count == CHECK_FLIGHTS_MAX)
-			continue;
-		checker->flights[checker->flight_count++] = at->id;
-		world->totals.disputed += at->disputed;
-	}
-}
-
 /* After a long pause, the ledger keeps all executed transactions for 5 minutes.
  * If their list is half full then, it forgets when the pause began
  * (pause_keeps_executed). The naive contract has no such list, so from then on,
@@ -386,7 +341,6 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 				"height %llu, transaction %u: %s", (big)height,
 				block->txs[i]->index, why);
 	}
-	check_flights(world, block);
 }
 
 void check_signed(struct sim_world *world, const struct sim_node *node,

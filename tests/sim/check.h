@@ -18,7 +18,6 @@
 enum {
 	CHECK_TERMS_MAX = 65536,
 	CHECK_SIGNED_MAX = 32768,
-	CHECK_FLIGHTS_MAX = 64,
 };
 
 struct sim_node;
@@ -74,10 +73,6 @@ struct checker {
 	uint64_t since; /* last block before the latest change of the engine */
 	uint8_t engine; /* number of the engine after that block */
 	struct naive naive; /* naive contract after the block at final_tip */
-	/* The landing places of aircraft that are in the air after that
-	 * block. */
-	size_t flight_count;
-	struct id flights[CHECK_FLIGHTS_MAX];
 };
 
 void check_clear(struct sim_world *world);

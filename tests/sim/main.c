@@ -17,8 +17,11 @@ static struct setting settings[] = {
 		"to 10000 nodes, measure forks and retargeting, without "
 		"ledgers",
 		"0"},
-	{"seconds", "T", "simulated seconds with faults in each run (30)",
+	{"seconds", "T",
+		"simulated seconds with faults in each run; 0: no cluster (30)",
 		"30"},
+	{"hours", "H", "simulated hours of flights before the cluster (4)",
+		"4"},
 	{"mode", "NAME",
 		"live: the faults end, and all transactions must be final soon "
 		"after; harsh: the faults never end; mixed (default): the seed "
@@ -90,7 +93,8 @@ int main(int argc, char **argv)
 		.seed = options_number(&given, "seed", 0, UINT64_MAX),
 		.seeds = options_number(&given, "seeds", 0, UINT32_MAX),
 		.nodes = number("nodes", 0, STUDY_NODES_MAX),
-		.seconds = number("seconds", 1, 100000),
+		.seconds = number("seconds", 0, 100000),
+		.hours = number("hours", 0, 48),
 		.mode = read_mode(),
 		.jobs = number("jobs", 1, 64),
 		.faults = (1u << FAULT_KINDS) - 1,

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "gen/table.h"
+#include "sky.h"
 #include "support/random_policy.h"
 #include "world.h"
 
@@ -305,6 +306,10 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))
 		return set_time(world);
+	struct sim_tx *of_sky =
+		world_chance(world, 500) ? sky_next_tx(world) : NULL;
+	if (of_sky)
+		return of_sky;
 	if (world_chance(world, 50))
 		return report(world);
 	if (world_chance(world, 50)) {

@@ -136,6 +136,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 	crypto_start();
 	const struct itimerval limit = {.it_value.tv_sec = HANG_S}, none = {0};
 	setup_open(&setup);
+	setup_add_sky(&setup);
 	world_open(&world, &setup);
 	for (uint64_t i = 0; i < count; i++) {
 		report->seed = from + i * step;
@@ -209,6 +210,8 @@ void print_replay(const struct sim_options *options, uint64_t seed)
 	       " --seeds 1 --seconds %u --mode %s",
 		options->engine->name, seed, options->seconds,
 		modes[options->mode]);
+	if (options->hours != HOURS_DEFAULT)
+		printf(" --hours %u", options->hours);
 	if (options->nodes)
 		printf(" --nodes %u", options->nodes);
 	if (options->liars)

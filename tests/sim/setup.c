@@ -127,6 +127,59 @@ void setup_open(struct setup *setup)
 	add_party(genesis, &setup->authority, ROLE_AUTHORITY, "office", 0);
 }
 
+/* One port has buffers and ends unused slots early, and one needs a
+ * confirmation. The names follow those of the other ports in order. */
+static void add_honest_ports(struct setup *setup)
+{
+	static const char *const names[] = {"willow", "yarrow", "yew"};
+	struct genesis *genesis = setup->genesis;
+
+	for (uint8_t i = SIM_PORTS; i < ALL_PORTS; i++) {
+		struct record_port *port = &genesis->ports[i];
+		const char *name = names[i - SIM_PORTS];
+		make_key(&setup->controllers[i], 2, i);
+		add_party(genesis, &setup->controllers[i], ROLE_CONTROLLER,
+			name, 0);
+		*port = (struct record_port){
+			.name = view_text(name),
+			.controller = setup->controllers[i].key,
+			.duration = 60000,
+		};
+		add_pad(port, "a", "a");
+		add_pad(port, "b", "b");
+		add_pad(port, "c", i == SIM_PORTS ? "b" : "c");
+	}
+
+	genesis->ports[SIM_PORTS + 1].after = 10000;
+	genesis->ports[SIM_PORTS + 1].no_show = 120000;
+	genesis->ports[SIM_PORTS + 2].hold = 300000;
+	genesis->port_count = ALL_PORTS;
+}
+
+void setup_add_sky(struct setup *setup)
+{
+	struct genesis *genesis = setup->genesis;
+	add_honest_ports(setup);
+
+	for (uint8_t i = 0; i < PILOTS; i++) {
+		make_key(&setup->pilots[i], 7, i);
+		add_party(genesis, &setup->pilots[i], ROLE_OPERATOR,
+			i == 0 ? "fay" : "gus", 30);
+	}
+	make_key(&setup->rogue, 8, 0);
+	make_key(&setup->deputy, 6, 1);
+	make_key(&setup->thief, 6, 2);
+	add_party(genesis, &setup->rogue, ROLE_OPERATOR, "eve", 10);
+	add_party(genesis, &setup->deputy, ROLE_AUTHORITY, "deputy", 0);
+	add_party(genesis, &setup->thief, ROLE_AUTHORITY, "thief", 0);
+
+	for (size_t i = 0; i < genesis->party_count; i++) {
+		struct record_party *party = &genesis->parties[i];
+		party->tier = key_equal(&party->key, &setup->rogue.key) ||
+			      key_equal(&party->key, &setup->operators[0].key);
+	}
+}
+
 void setup_close(struct setup *setup)
 {
 	free(setup->genesis);

@@ -7,7 +7,9 @@
 
 enum {
 	OPERATORS = 4,
-	SIM_PORTS = 2,
+	SIM_PORTS = 2,  /* east and west, which the wallets use */
+	ALL_PORTS = 5,  /* with the honest ports of the sky */
+	PILOTS = 2,     /* honest operators of the sky */
 	SKEW_MS = 2000, /* how far a block's time may be ahead of a clock */
 };
 
@@ -17,12 +19,17 @@ struct setup {
 	struct keypair observer;    /* party that may not reserve */
 	struct keypair unknown_key; /* key that the ledger does not have */
 	struct keypair authority;
-	struct keypair controllers[SIM_PORTS];
+	struct keypair controllers[ALL_PORTS];
+	struct keypair pilots[PILOTS];
+	struct keypair rogue;         /* operator that acts in bad faith */
+	struct keypair deputy, thief; /* further keys of the authority */
 	struct genesis *genesis;
 	time_ms start; /* wall clock when a run begins */
 };
 
 void setup_open(struct setup *setup);
+/* Add the ports and parties of the sky (sky.h) to the genesis. */
+void setup_add_sky(struct setup *setup);
 void setup_close(struct setup *setup);
 /* Set the members of the genesis: first the voters, then the stand-bys. */
 void setup_members(struct setup *setup, size_t voters, size_t standbys);

@@ -15,6 +15,12 @@ target_link_options(perch-sim PRIVATE
 	-Wl,--wrap=core_verified,--wrap=signature_make,--wrap=signature_check
 	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record
 	-Wl,--wrap=bft_send_states,--wrap=bft_is_quorum,--wrap=engine_quorum)
+# bug_flight.c names the functions that it replaces.
+set(bug_flight ${CMAKE_CURRENT_LIST_DIR}/bug_flight.c)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${bug_flight})
+file(STRINGS ${bug_flight} wrapped REGEX "^WRAPPED")
+list(TRANSFORM wrapped REPLACE "WRAPPED.([a-z_]+).*" "-Wl,--wrap=\\1")
+target_link_options(perch-sim PRIVATE ${wrapped})
 
 # sim_test(NAME LABELS OPTION...): a test that runs perch-sim.
 function(sim_test name labels)

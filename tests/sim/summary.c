@@ -32,14 +32,18 @@ static void print_summary(const struct sim_options *options,
 	printf("); %" PRIu64 " blocks, %" PRIu64 " transactions, %" PRIu64
 	       " acknowledged, %" PRIu64 " refused, %" PRIu64 " reads; %" PRIu64
 	       " leaders, %" PRIu64 " changes of the engine, %" PRIu64
-	       " of a weight, %" PRIu64 " disputed flights, %" PRIu64
-	       " reverts, %" PRIu64 " snapshots, %" PRIu64
-	       " fetched; slowest end %.1f election timeouts; trace "
-	       "%016" PRIx64 "\n",
+	       " of a weight, %" PRIu64 " reverts, %" PRIu64
+	       " snapshots, %" PRIu64 " fetched; ",
 		totals->blocks, totals->txs, totals->acknowledged,
 		totals->refusals, totals->reads, totals->leaders,
-		totals->changes, totals->weights, totals->disputed,
-		totals->reverts, totals->snapshots, totals->fetches,
+		totals->changes, totals->weights, totals->reverts,
+		totals->snapshots, totals->fetches);
+	printf("%" PRIu64 " take-offs and %" PRIu64
+	       " landings, and in the days %" PRIu64 " and %" PRIu64
+	       " with %" PRIu64 " transactions; slowest end %.1f election "
+	       "timeouts; trace %016" PRIx64 "\n",
+		totals->take_offs[0], totals->landings[0], totals->take_offs[1],
+		totals->landings[1], totals->day_txs,
 		(double)totals->settle_percent / 100, hash);
 }
 
@@ -135,7 +139,10 @@ static bool find_bug(
 	struct run_process process =
 		run_start(&planted, options->seed, 1, options->seeds, true);
 	enum sim_result result = run_wait(&process);
-	bool is_found = result > RESULT_VOID;
+	/* A bug of flights counts only if a check finds it, not if it crashes.
+	 */
+	bool is_found = bug_is_of_flights(bug) ? result == RESULT_WRONG
+					       : result > RESULT_VOID;
 	uint64_t seed = process.report->seed;
 	if (is_found)
 		printf("%-16s found at seed %" PRIu64 ": %d: %s\n",

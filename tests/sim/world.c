@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "gen/peer.h"
+#include "sky.h"
 
 enum {
 	SETTLE_CHECK_US = 20000,
@@ -187,6 +188,7 @@ void world_close(struct sim_world *world)
 	net_free(&world->net);
 	client_free(&world->clients);
 	check_free(&world->checker);
+	sky_free(world->sky);
 	lie_clear(&world->lies);
 }
 
@@ -313,11 +315,9 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 	lie_clear(&world->lies);
 }
 
-static void begin(struct sim_world *world, const struct sim_options *options,
-	uint64_t seed)
+static void begin_cluster(struct sim_world *world)
 {
-	world_reset(world, options, seed);
-	draw_settings(world, options);
+	sky_begin(world);
 	fault_begin(world);
 	etcd_begin(world);
 	begin_nodes(world);
@@ -505,27 +505,47 @@ void world_step(struct sim_world *world, const struct plan *plan)
 	world->liar_acts = false;
 }
 
-static bool is_void(const struct sim_world *world)
+static bool is_void(const struct sim_world *world, bool has_cluster)
 {
 	const struct totals *totals = &world->totals;
+	if (!has_cluster)
+		return totals->landings[1] == 0;
 	return totals->acknowledged < 10 || totals->blocks < 10 ||
 	       world->fault.count < 5;
+}
+
+static void run_cluster(struct sim_world *world)
+{
+	struct plan plan;
+	begin_cluster(world);
+	while (world->result == RESULT_PASSED &&
+		world->now_us < world->end_us &&
+		queue_take(&world->plans, &plan))
+		world_step(world, &plan);
+
+	sky_follow(world);
+	if (world->result == RESULT_PASSED)
+		check_end(world);
 }
 
 enum sim_result world_run(struct sim_world *world,
 	const struct sim_options *options, uint64_t seed)
 {
-	struct plan plan;
-	begin(world, options, seed);
-	while (world->result == RESULT_PASSED &&
-		world->now_us < world->end_us &&
-		queue_take(&world->plans, &plan))
-		world_step(world, &plan);
-	if (world->result == RESULT_PASSED)
-		check_end(world);
+	/* A planted bug has to be found in the part of a run that it is for. */
+	bool is_for_day = bug_is_of_flights(options->bug);
+	bool has_day = options->bug == BUG_NONE || is_for_day;
+	bool has_cluster = options->seconds > 0 && !is_for_day;
+
+	world_reset(world, options, seed);
+	draw_settings(world, options);
+	if (has_day)
+		sky_run_day(world);
+	if (has_cluster && world->result == RESULT_PASSED)
+		run_cluster(world);
+
 	world->totals.runs = 1;
 	world->totals.virtual_us = (uint64_t)world->now_us;
-	if (world->result == RESULT_PASSED && is_void(world))
+	if (world->result == RESULT_PASSED && is_void(world, has_cluster))
 		return RESULT_VOID;
 	return world->result;
 }

@@ -26,11 +26,14 @@ enum sim_result {
 
 enum sim_mode { MODE_LIVE, MODE_HARSH, MODE_MIXED };
 
+enum { HOURS_DEFAULT = 4 };
+
 struct sim_options {
 	const struct engine_ops *engine;
 	uint64_t seed, seeds;
-	unsigned nodes; /* number of nodes; 0: drawn from the seed */
-	unsigned seconds;
+	unsigned nodes;   /* number of nodes; 0: drawn from the seed */
+	unsigned seconds; /* the cluster's time; 0: a run has none */
+	unsigned hours;   /* the day's time (sky.h); 0: a run has none */
 	enum sim_mode mode;
 	unsigned jobs;
 	unsigned faults; /* allowed kinds of faults, as bits */
@@ -51,8 +54,9 @@ struct totals {
 	uint64_t fetches, leaders, reverts;
 	uint64_t changes; /* changes of the engine */
 	uint64_t weights; /* changes of a voter's weight */
-	/* Sum over all blocks: aircraft in the air with a false landing. */
-	uint64_t disputed;
+	/* Real movements of aircraft: beside the cluster, and in the day. */
+	uint64_t take_offs[2], landings[2];
+	uint64_t day_txs;
 	/* Longest time from the last fault to the end of a run, in percent of
 	 * the longest election timeout (2 * election_ms). */
 	uint64_t settle_percent;
@@ -83,6 +87,7 @@ struct sim_world {
 	size_t node_count;
 	struct sim_node nodes[SIM_NODES_MAX];
 	struct clients clients;
+	struct sky *sky; /* NULL in the laboratory */
 	struct fault_state fault;
 	struct lies lies;
 	bool liar_acts; /* the liar makes a step: failed checks do not count */

@@ -1,0 +1,330 @@
+/* sim/sky.c -- the sky's copy of the ledger, and who makes its blocks. */
+#include "sky.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/invariants.h"
+#include "world.h"
+
+enum {
+	JOURNAL_BYTES = 1 << 20,
+	CLUSTER_PACE_MS = 1500,
+	STEP_MS_MAX = 6000,  /* between two steps of a day */
+	RESTART_EVERY = 256, /* blocks of a day between two snapshots */
+};
+
+static const struct state_limits day_limits = {
+	.ports_max = ALL_PORTS,
+	.parties_max = 16,
+	.nodes_max = SIM_NODES_MAX,
+	.reservations_max = 256,
+	.group_max = 64,
+	.seen_max = 2048,
+};
+
+/* ---- the beginning ---- */
+
+void sky_free(struct sky *sky)
+{
+	if (sky) {
+		free(sky->arena.memory);
+		free(sky->arena.journal);
+	}
+	free(sky);
+}
+
+static struct sky *begin(struct sim_world *world, bool is_day)
+{
+	static const char *const names[SKY_AIRCRAFT] = {"JU1234567890",
+		"JU1234567891", "JU1234567892", "1581F6Q8D245P00EKS87",
+		"1581F6Q8D245P00EKS88", "1581F6Q8D245P00EKS89"};
+	const struct state_limits *limits =
+		is_day ? &day_limits : world->limits.state;
+
+	sky_free(world->sky);
+	struct sky *sky = world->sky = calloc(1, sizeof(*sky));
+	void *memory = calloc(1, state_bytes(limits));
+	void *journal = malloc(JOURNAL_BYTES);
+	CHECK(sky && memory && journal);
+	arena_init(&sky->arena, memory, state_bytes(limits), journal,
+		JOURNAL_BYTES);
+	enum err err = state_init(
+		&sky->state, &sky->arena, limits, world->setup->genesis);
+	CHECK(err == ERR_OK);
+	state_set_chain(sky->state, world->options->engine->chain);
+
+	sky->world = world;
+	sky->setup = world->setup;
+	sky->is_day = is_day;
+	sky->now = world->setup->start;
+	sky->pace_ms = is_day ? SKY_MINUTE_MS : CLUSTER_PACE_MS;
+	random_seed(&sky->random, ~(2 * world->seed + is_day));
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
+		sky->aircraft[i] = (struct sky_aircraft){
+			.name = names[i],
+			.owner = &world->setup->pilots[i % PILOTS],
+			.port = sky_honest_port(sky),
+		};
+	return sky;
+}
+
+/* ---- blocks ---- */
+
+static struct moves *moves_to_trace(const struct sky *sky)
+{
+	static struct moves moves;
+	moves.count = 0;
+	return sky->world->trace.out ? &moves : NULL;
+}
+
+static double seconds_of(const struct sky *sky, uint64_t time)
+{
+	return time == 0 ? 0
+			 : (double)((time_ms)time - sky->setup->start) / 1e3;
+}
+
+static void trace_moves(const struct sky *sky, const struct moves *moves)
+{
+	for (size_t i = 0; moves && i < moves->count; i++) {
+		const struct record_reservation *at = &moves->items[i].record;
+		trace_remark(&sky->world->trace,
+			"  %02x%02x%02x %.*s at %.*s %.*s, movement %" PRIu64
+			", %.0f to %.0f: state %d -> %d, flags %" PRIu64
+			", until %.0f",
+			at->id.bytes[0], at->id.bytes[1], at->id.bytes[2],
+			(int)at->aircraft.size, (const char *)at->aircraft.data,
+			(int)at->port.size, (const char *)at->port.data,
+			(int)at->pad.size, (const char *)at->pad.data,
+			at->movement, seconds_of(sky, at->start),
+			seconds_of(sky, at->end), moves->items[i].from,
+			moves->items[i].to, at->flags,
+			seconds_of(sky, at->until));
+	}
+}
+
+static enum refusal code_of(const struct receipt *receipt)
+{
+	return (enum refusal)(
+		receipt->ops_count > 0 ? receipt->ops[0].code : receipt->code);
+}
+
+static void trace_tx(const struct sky *sky, const struct tx *tx,
+	const struct receipt *receipt)
+{
+	struct sim_trace *trace = &sky->world->trace;
+	enum refusal code = code_of(receipt);
+	struct record_party party;
+
+	trace_bytes(trace, &code, sizeof(code));
+	if (trace->out && state_party(sky->state, &tx->wallet, &party))
+		trace_remark(trace, "%.3f %.*s: %s, code %d",
+			seconds_of(sky, (uint64_t)state_time(sky->state)),
+			(int)party.name.size, (const char *)party.name.data,
+			op_find(tx->ops[0].kind)
+				? op_find(tx->ops[0].kind)->name
+				: "?",
+			code);
+}
+
+static enum refusal execute(
+	struct sky *sky, const struct tx_view *tx, size_t index, bool is_trial)
+{
+	static uint8_t scratch[RECEIPT_SCRATCH];
+	struct moves *moves = moves_to_trace(sky);
+	arena_mark mark = arena_now(&sky->arena);
+	struct receipt receipt;
+	bool member_free = true;
+
+	contract_execute(sky->state, tx, (uint16_t)index, &member_free,
+		&receipt, scratch, moves);
+	if (is_trial) {
+		arena_rollback(&sky->arena, mark);
+		return code_of(&receipt);
+	}
+
+	trace_tx(sky, &tx->body, &receipt);
+	trace_moves(sky, moves);
+	sky_check_receipt(sky, &tx->body, &receipt);
+	sky_read_receipt(sky, &tx->body, &receipt);
+	return code_of(&receipt);
+}
+
+static void fill_body(struct tx *body, const struct sky_letter *letter)
+{
+	body->mode = TX_MODE_ALL;
+	body->ops_count = letter->count;
+	for (size_t i = 0; i < letter->count; i++)
+		body->ops[i] = (struct op){letter->ops[i].kind,
+			view_of(letter->ops[i].body, letter->ops[i].size)};
+}
+
+enum refusal sky_execute(
+	struct sky *sky, const struct sky_letter *letter, bool is_trial)
+{
+	static struct tx_view tx;
+
+	sky->serial++;
+	fill_body(&tx.body, letter);
+	tx.body.wallet = letter->signer->key;
+	tx.body.valid_until = (uint64_t)(state_time(sky->state) + SKY_VALID_MS);
+	memcpy(tx.body.id.bytes, &sky->serial, sizeof(sky->serial));
+	memcpy(tx.hash.bytes, &sky->serial, sizeof(sky->serial));
+	return execute(sky, &tx, sky->serial % BLOCK_TXS_MAX, is_trial);
+}
+
+static void begin_block(struct sky *sky, time_ms time)
+{
+	struct moves *moves = moves_to_trace(sky);
+
+	arena_keep(&sky->arena, arena_now(&sky->arena));
+	contract_begin(sky->state, state_height(sky->state) + 1, time, moves);
+	trace_moves(sky, moves);
+}
+
+static void end_block(struct sky *sky)
+{
+	sky->record_count = 0;
+	for (size_t port = 0; port < ALL_PORTS; port++) {
+		uint64_t cursor = 0;
+		while (sky->record_count < SKY_RECORDS_MAX &&
+			state_timetable_next(sky->state, port, 0, &cursor,
+				&sky->records[sky->record_count]))
+			sky->record_count++;
+	}
+	sky_check(sky);
+}
+
+static void let_all_act(struct sky *sky)
+{
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
+		sky_fly(sky, &sky->aircraft[i]);
+	for (size_t port = SIM_PORTS; port < ALL_PORTS; port++)
+		sky_control(sky, port);
+	sky_cheat(sky);
+	if (sky->is_day)
+		sky_govern(sky);
+}
+
+/* ---- the sky of a cluster ---- */
+
+void sky_begin(struct sim_world *world)
+{
+	begin(world, false);
+}
+
+void sky_follow(struct sim_world *world)
+{
+	struct sky *sky = world->sky;
+
+	sky->now = world_wall(world);
+	while (world->result == RESULT_PASSED &&
+		state_height(sky->state) < world->checker.final_tip) {
+		const struct sim_block *block =
+			world->checker.final[state_height(sky->state) + 1];
+		begin_block(sky, (time_ms)block->ref.header.time);
+		for (size_t i = 0; i < block->tx_count; i++)
+			execute(sky, &block->txs[i]->view, i, false);
+		end_block(sky);
+	}
+}
+
+struct sim_tx *sky_next_tx(struct sim_world *world)
+{
+	struct sky *sky = world->sky;
+	struct sky_letter letter;
+	struct tx body = {.mode = TX_MODE_ALL};
+
+	sky_follow(world);
+	let_all_act(sky);
+	if (!sky_take(sky, &letter))
+		return NULL;
+
+	fill_body(&body, &letter);
+	body.valid_until = (uint64_t)(letter.due + SKY_VALID_MS);
+	return client_sign(world, letter.signer, OPERATORS, &body, NULL);
+}
+
+/* ---- a day ---- */
+
+/* Two keys of the authority must sign from now on. */
+static void require_votes(struct sky *sky)
+{
+	struct sky_letter letter = {&sky->setup->authority, .count = 2};
+	struct op_register_aircraft whose = {view_text(SKY_WEIGHED),
+		view_of(&sky->setup->rogue.key, KEY_SIZE)};
+	struct op_describe_aircraft mass = {
+		.aircraft = whose.aircraft, .mass = SKY_SIGNED_MASS};
+	struct op_set_approvals approvals = {.needed = 2};
+
+	begin_block(sky, sky->now);
+	SKY_OP(&letter.ops[0], OP_REGISTER_AIRCRAFT, op_register_aircraft,
+		&whose);
+	SKY_OP(&letter.ops[1], OP_DESCRIBE_AIRCRAFT, op_describe_aircraft,
+		&mass);
+	enum refusal code = sky_execute(sky, &letter, false);
+	CHECK(code == REFUSAL_GRANTED);
+
+	letter.count = 1;
+	SKY_OP(&letter.ops[0], OP_SET_APPROVALS, op_set_approvals, &approvals);
+	code = sky_execute(sky, &letter, false);
+	CHECK(code == REFUSAL_GRANTED);
+}
+
+/* Check the contract's own invariants, and go on from a snapshot. */
+static void restart(struct sky *sky)
+{
+	struct violation violation;
+	if (violation_in_state(sky->state, &violation))
+		world_fail(sky->world, RESULT_WRONG, "day: rule %d: %s",
+			violation.rule, violation.what);
+
+	struct hash root = state_root(sky->state);
+	uint8_t *bytes = malloc(state_save_bytes(sky->state));
+	CHECK(bytes);
+	size_t size = state_save(sky->state, bytes);
+	if (state_load(sky->state, sky->setup->genesis, view_of(bytes, size),
+		    &root) != ERR_OK)
+		world_fail(sky->world, RESULT_WRONG,
+			"day: a snapshot cannot be loaded");
+	free(bytes);
+}
+
+/* Make a block if a transaction or a deadline needs one. */
+static void make_block(struct sky *sky)
+{
+	struct sky_letter letter;
+	bool has_letter = sky_take(sky, &letter);
+	if (!has_letter && sky->now < state_block_due(sky->state))
+		return;
+
+	begin_block(sky, sky->now);
+	for (; has_letter; has_letter = sky_take(sky, &letter)) {
+		sky_execute(sky, &letter, false);
+		sky->world->totals.day_txs++;
+	}
+	/* Only the truth may find a planted bug. */
+	if (state_height(sky->state) % RESTART_EVERY == 0 &&
+		sky->world->options->bug == BUG_NONE)
+		restart(sky);
+	end_block(sky);
+}
+
+void sky_run_day(struct sim_world *world)
+{
+	struct sky *sky = begin(world, true);
+	time_ms end = sky->now + (time_ms)world->options->hours * SKY_HOUR_MS;
+	time_ms outage_until = 0;
+
+	require_votes(sky);
+	while (sky->now < end && world->result == RESULT_PASSED) {
+		sky->now += 1 + (time_ms)sky_random(sky, STEP_MS_MAX);
+		if (sky_chance(sky, 1))
+			outage_until = sky_later(sky, 2, 70);
+		if (sky->now >= outage_until)
+			make_block(sky);
+		let_all_act(sky);
+	}
+}

@@ -1,0 +1,179 @@
+/* sim/sky.h -- the real world beside the ledger: where each aircraft is.
+ *
+ * Honest operators fly between honest ports, whose reports come late, twice or
+ * never. Other parties act at random and in bad faith. All of them read a copy
+ * of the ledger, which executes the final blocks with the real contract. The
+ * checks compare that copy with the truth, and never trust its flags.
+ *
+ * A flight takes longer than a cluster runs. So each run has two skies: one
+ * whose transactions go through the cluster, and a day of some hours in which
+ * the sky makes the blocks itself.
+ */
+#ifndef PERCH_SIM_SKY_H
+#define PERCH_SIM_SKY_H
+
+#include "base/random.h"
+#include "contract/contract.h"
+#include "gen/policy.h"
+#include "gen/table.h"
+#include "setup.h"
+
+enum {
+	SKY_AIRCRAFT = 6,
+	SKY_PADS = 3, /* pads of an honest port */
+	SKY_LETTERS_MAX = 256,
+	SKY_RECORDS_MAX = 1024,
+	SKY_BODY_MAX = 256,
+	SKY_VALID_MS = 60 * 1000, /* how long a transaction is valid */
+	SKY_MINUTE_MS = 60 * 1000,
+	SKY_HOUR_MS = 60 * SKY_MINUTE_MS,
+	SKY_DAY_MS = 24 * SKY_HOUR_MS,
+	SKY_SIGNED_MASS = 25000, /* grams; see SKY_WEIGHED */
+};
+
+/* The authority signs the mass of this aircraft, which a rogue owns. */
+#define SKY_WEIGHED "JU7777777777"
+
+struct sim_tx;
+struct sim_world;
+
+enum sky_phase {
+	SKY_HANGAR,
+	SKY_BOOKING,
+	SKY_READY, /* take-off and landing were granted */
+	SKY_FLYING,
+	SKY_LANDED,
+	SKY_LOST, /* down, but at no port */
+};
+
+/* The truth about an aircraft, and what its honest operator plans. */
+struct sky_aircraft {
+	const char *name;
+	const struct keypair *owner;
+	enum sky_phase phase;
+	size_t port, pad; /* its place, or its last one */
+	bool is_on_pad;
+	time_ms next_at; /* when its operator acts next */
+	/* The requests for the take-off and the landing, and their ids. */
+	struct op_reserve plan[2];
+	struct id take_off, landing;
+	unsigned calls, grants; /* halves that were requested, and granted */
+	size_t first_call;      /* index in `plan` */
+	time_ms answer_by; /* when the open call expires; 0: none is open */
+	/* The last clearance, and when the aircraft uses it (0: it does not).
+	 */
+	time_ms cleared_until, moves_at;
+	size_t to_port, to_pad;
+	time_ms arrives_at, fuel_until;
+};
+
+/* A transaction on its way to the ledger. */
+struct sky_letter {
+	const struct keypair *signer;
+	time_ms due;
+	size_t count;
+	struct sky_op {
+		enum op_number kind;
+		size_t size;
+		uint8_t body[SKY_BODY_MAX];
+	} ops[2];
+};
+
+struct sky {
+	struct sim_world *world;
+	const struct setup *setup;
+	struct random random;
+	bool is_day; /* no cluster makes the blocks */
+	time_ms now; /* the true time */
+	/* People wait for multiples of this time: a minute, or less in a
+	 * cluster. */
+	time_ms pace_ms;
+	uint64_t serial; /* counts nonces and unsigned transactions */
+	struct arena arena;
+	struct state *state;
+	/* The live reservations after the last block. */
+	size_t record_count;
+	struct record_reservation records[SKY_RECORDS_MAX];
+	size_t letter_count;
+	struct sky_letter letters[SKY_LETTERS_MAX];
+	struct sky_aircraft aircraft[SKY_AIRCRAFT];
+	time_ms port_at[ALL_PORTS], rogue_at, authority_at; /* next actions */
+};
+
+/* ---- sky.c: the two skies of a run ---- */
+
+/* Let the day of the run's seed pass. A failed check ends the run. */
+void sky_run_day(struct sim_world *world);
+/* Begin the sky whose transactions go through the cluster. */
+void sky_begin(struct sim_world *world);
+/* Execute and check the blocks that have become final. */
+void sky_follow(struct sim_world *world);
+/* Let everybody act. Sign and return a transaction that is due, or NULL. */
+struct sim_tx *sky_next_tx(struct sim_world *world);
+void sky_free(struct sky *sky);
+
+/* Execute a transaction that nobody has signed. Return the code of the receipt,
+ * or of its first operation. With `is_trial`, undo all of its effects. */
+enum refusal sky_execute(
+	struct sky *sky, const struct sky_letter *letter, bool is_trial);
+
+/* ---- sky_mail.c: what all parties use ---- */
+
+/* Encode an operation, as in SKY_OP(&op, OP_CANCEL, op_cancel, &cancel). */
+#define SKY_OP(out, number, rule, in)                                          \
+	((out)->kind = (number),                                               \
+		(out)->size = rule##_encode((out)->body, SKY_BODY_MAX, in))
+/* Send a transaction with one operation. */
+#define SKY_SEND(sky, signer, number, rule, in)                                \
+	do {                                                                   \
+		struct sky_letter letter_ = {signer, .count = 1};              \
+		SKY_OP(&letter_.ops[0], number, rule, in);                     \
+		sky_send(sky, &letter_);                                       \
+	} while (0)
+
+/* Send a transaction. A report of a port may come late, twice or never. */
+void sky_send(struct sky *sky, const struct sky_letter *letter);
+/* Take the oldest transaction that is due. False: there is none. */
+bool sky_take(struct sky *sky, struct sky_letter *out);
+
+size_t sky_random(struct sky *sky, size_t bound);
+bool sky_chance(struct sky *sky, unsigned permille);
+/* Return a random time from `low` to `high` tenths of the pace from now. */
+time_ms sky_later(struct sky *sky, time_ms low, time_ms high);
+
+struct view sky_port_name(const struct sky *sky, size_t port);
+struct view sky_pad_name(const struct sky *sky, size_t port, size_t pad);
+size_t sky_any_pad(struct sky *sky, size_t port);
+size_t sky_honest_port(struct sky *sky);
+/* Find the indexes of a port and its pad, which exist (CHECK). */
+void sky_locate(const struct sky *sky, struct view port_name,
+	struct view pad_name, size_t *port, size_t *pad);
+/* Return a random live reservation, or NULL. */
+const struct record_reservation *sky_any_record(struct sky *sky);
+/* Return the aircraft that really is on this pad, or NULL. */
+const struct sky_aircraft *sky_on_pad(
+	const struct sky *sky, size_t port, size_t pad);
+
+/* ---- the parties ---- */
+
+/* sky_flight.c: move an aircraft, and let its operator act. */
+void sky_fly(struct sky *sky, struct sky_aircraft *aircraft);
+/* Let the honest operators read the outcome of a final transaction. */
+void sky_read_receipt(
+	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
+/* sky_port.c: let an honest port act. */
+void sky_control(struct sky *sky, size_t port);
+/* Let the authority act, with the votes that it needs. */
+void sky_govern(struct sky *sky);
+/* sky_rogue.c: let a party act in bad faith. */
+void sky_cheat(struct sky *sky);
+
+/* ---- sky_check.c ---- */
+
+/* Check the outcome of a transaction that was just executed. */
+void sky_check_receipt(
+	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
+/* Check the ledger against the truth. */
+void sky_check(struct sky *sky);
+
+#endif
