@@ -160,12 +160,24 @@ void fault_lose_disk(
 	world_note(world, node, NOTE_WIPE, back_up, 0, 0);
 }
 
+/* One of two voters may leave with the only certificate of that change, so the
+ * handbook says to wait for a voter that stays. */
+static bool has_up_to_date_voter(const struct sim_world *world)
+{
+	for (size_t i = 0; i < world->node_count; i++) {
+		if (world->checker.members[i].voter &&
+			world->nodes[i].final == world->checker.final_tip)
+			return true;
+	}
+	return false;
+}
+
 static void wipe(struct sim_world *world, struct sim_node *node)
 {
 	const struct checker *checker = &world->checker;
 	const struct checker_member *member = &checker->members[node->number];
 	if (member->voter || member->standby || world->healed ||
-		may_be_member(world, node))
+		may_be_member(world, node) || !has_up_to_date_voter(world))
 		return;
 	fault_lose_disk(world, node, false);
 	node->gone = true;
