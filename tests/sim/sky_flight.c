@@ -122,6 +122,8 @@ static void plan_flight(struct sky *sky, struct sky_aircraft *self)
 	self->plan[TAKE_OFF].pair = landing->pair = is_pair;
 	if (!is_pair && sky_chance(sky, 200))
 		self->plan[TAKE_OFF].movement = MOVEMENT_ANY;
+	if (!is_pair && sky_chance(sky, 200))
+		landing->movement = MOVEMENT_ANY;
 	if (sky_chance(sky, 300)) {
 		size_t port = sky_honest_port(sky);
 		landing->alternate_port = sky_port_name(sky, port);
@@ -372,7 +374,8 @@ static void read_booking(struct sky_aircraft *self, struct view body,
 		op_reserve_decode(&op, body) != ERR_OK ||
 		!view_equal(op.aircraft, view_text(self->name)))
 		return;
-	size_t half = op.movement == MOVEMENT_ARRIVAL ? LANDING : TAKE_OFF;
+	size_t half =
+		op.start == self->plan[LANDING].start ? LANDING : TAKE_OFF;
 	if (op.start != self->plan[half].start)
 		return;
 
