@@ -38,7 +38,8 @@ static bool can_move(
 
 /* An aircraft has one emergency: its earlier ones no longer block a pad. That
  * is in no moves, because their order would differ on a node that started from
- * a snapshot. */
+ * a snapshot. A take-off keeps its approach, because the aircraft may still use
+ * its clearance. */
 static void end_others(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -50,6 +51,7 @@ static void end_others(const struct op_context *context, uint32_t index)
 		const struct reservation *one = reservation_at(state, at);
 
 		if (at != index && one->party == context->party &&
+			(one->flags & FLAG_UNREPORTED) == 0 &&
 			contingent_blocks(state, one))
 			contingent_end_window(state, at, NULL);
 	}

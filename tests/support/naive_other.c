@@ -222,7 +222,7 @@ enum refusal naive_declare_emergency(
 
 		if (at != self && self->aircraft[0] != '\0' &&
 			strcmp(at->aircraft, self->aircraft) == 0 &&
-			key_equal(&at->owner, &self->owner))
+			key_equal(&at->owner, &self->owner) && !at->unreported)
 			naive_stop_blocking(naive, at);
 	}
 	if (naive_is_on_pad(self)) {

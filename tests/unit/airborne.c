@@ -606,6 +606,18 @@ TEST(a_go_around_does_not_free_the_approach_of_a_cleared_take_off)
 	assert_int_equal(record_at(&flight.departure).end, f->now + MINUTE);
 }
 
+TEST(an_emergency_does_not_free_the_approach_of_a_cleared_take_off)
+{
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);
+	assert_int_equal(
+		reserve(BOB, "east", "a", f->now + 1000, f->now + HOUR),
+		REFUSAL_SLOT_TAKEN);
+	assert_int_equal(record_at(&flight.departure).end, f->now + MINUTE);
+	assert_sound();
+}
+
 TEST(a_report_binds_a_reservation_only_near_its_window)
 {
 	struct flight_plan flight = plan_flight(15 * MINUTE + 1);

@@ -102,11 +102,12 @@ TEST(after_a_clearance_to_take_off)
 			emergency(ALICE, i % 2 ? &flight.departure : id, "east",
 				"c"),
 			0);
-		/* The take-off gives up its pad, and waits for its report. */
+		/* The take-off keeps its pad only while its clearance lasts,
+		 * and waits for its report. */
 		assert_int_equal(
 			state_of(&flight.departure), RESERVATION_CONTINGENT);
-		assert_true((time_ms)record_at(&flight.departure).end <=
-			    f->now + 1);
+		assert_int_equal(record_at(&flight.departure).end,
+			f->now + (i >= 2 ? 0 : MINUTE));
 		assert_int_equal(record_at(id).flags, RECORD_AIRBORNE);
 		assert_int_equal(record_at(id).end, f->now + EMERGENCY);
 		next_block(HOUR);
