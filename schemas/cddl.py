@@ -26,7 +26,7 @@ An operation has these annotations, too:
     ;@ by operator authority   the roles that may sign it
     ;@ by suspended            a party that the authority has suspended may
                                sign it, too
-    ;@ since 5                 first version of the rules that has it
+    ;@ since 2                 first version of the rules that has it
     ;@ refused state version   the refusals of this operation; `role` and
                                `malformed` are left out, because any operation
                                can have them
