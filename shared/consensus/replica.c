@@ -480,7 +480,8 @@ static bool is_full(
 	if (mempool_find(pool, wallet, &tx->body.id, &unused))
 		return false;
 	if (local && own.items >= HEAVY_WAITING_MAX &&
-		work_is_heavy(&replica->shares, replica->state, wallet))
+		work_is_heavy(&replica->shares, replica->state, wallet,
+			tx_is_emergency(tx)))
 		return true;
 	return mempool_count(pool) + own.items >= limits->mempool_txs_max ||
 	       mempool_bytes_used(pool) + own.bytes + tx->bytes.size >

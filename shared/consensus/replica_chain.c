@@ -400,8 +400,8 @@ static time_ms first_tx_at(const struct replica *replica)
 
 	while (first > replica->tick.now &&
 		mempool_next_turn(replica->pool, &walk, &item)) {
-		time_ms at = work_free_at(
-			&replica->shares, replica->state, &item.wallet);
+		time_ms at = work_free_at(&replica->shares, replica->state,
+			&item.wallet, item.is_emergency);
 		first = at < first ? at : first;
 	}
 	return first;

@@ -128,7 +128,8 @@ static bool may_be_missing(
 	return item->valid_until <=
 		       replica->tick.wall + replica->config.skew_ms ||
 	       state_share_is_used(replica->state, &item->wallet, 0) ||
-	       work_is_heavy(&replica->shares, replica->state, &item->wallet);
+	       work_is_heavy(&replica->shares, replica->state, &item->wallet,
+		       item->is_emergency);
 }
 
 static bool is_left_out(

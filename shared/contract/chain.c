@@ -263,7 +263,7 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 	CHECK(size > 0);
 	if (chain->shares != NULL)
 		work_charge(chain->shares, chain->state, &tx->body.wallet,
-			tx->bytes.size + size);
+			tx_is_emergency(tx), tx->bytes.size + size);
 	*out = view_of(encoded, size);
 	return ERR_OK;
 }
@@ -290,8 +290,8 @@ static enum tx_outcome add_tx(struct chain *chain,
 			       ? REJECTED
 			       : POSTPONED;
 	if (chain->shares != NULL &&
-		work_free_at(chain->shares, chain->state, &item->wallet) >
-			chain->shares->now)
+		work_free_at(chain->shares, chain->state, &item->wallet,
+			item->is_emergency) > chain->shares->now)
 		return POSTPONED;
 
 	tx_open_again(&tx, bytes, &item->hash);

@@ -26,10 +26,10 @@ static int64_t used_until(
 }
 
 void work_charge(struct work_shares *shares, const struct state *state,
-	const struct key *wallet, size_t bytes)
+	const struct key *wallet, bool is_emergency, size_t bytes)
 {
 	struct work_account *account =
-		&shares->accounts[account_of(state, wallet)];
+		&shares->accounts[account_of(state, wallet)][is_emergency];
 	/* After each evaluation of a rule, the search for the next moment at
 	 * which its value changes takes as long again. */
 	size_t steps = WORK_TX + WORK_BYTE * bytes + state->work +
@@ -43,14 +43,19 @@ void work_charge(struct work_shares *shares, const struct state *state,
 }
 
 time_ms work_free_at(const struct work_shares *shares,
-	const struct state *state, const struct key *wallet)
+	const struct state *state, const struct key *wallet, bool is_emergency)
 {
-	return shares->accounts[account_of(state, wallet)].whole_until / 1000;
+	const struct work_account *account =
+		&shares->accounts[account_of(state, wallet)][is_emergency];
+
+	return account->whole_until / 1000;
 }
 
 bool work_is_heavy(const struct work_shares *shares, const struct state *state,
-	const struct key *wallet)
+	const struct key *wallet, bool is_emergency)
 {
-	return shares->accounts[account_of(state, wallet)].half_until / 1000 >
-	       shares->now;
+	const struct work_account *account =
+		&shares->accounts[account_of(state, wallet)][is_emergency];
+
+	return account->half_until / 1000 > shares->now;
 }

@@ -5,7 +5,8 @@
  * size, and only its execution shows that. So the contract counts its work, and
  * a node charges it to the signer. If a party has used up its share, the node
  * that builds a block lets its transactions wait. It does not matter to which
- * node the party has sent them.
+ * node the party has sent them. Emergencies have a second account, so that they
+ * do not wait behind the party's other transactions.
  *
  * The accounts are no part of the ledger: they decide when a transaction is
  * executed, never what it does.
@@ -44,22 +45,22 @@ struct work_shares {
 	/* Until when a party has used up its share, and half of it, in us. */
 	struct work_account {
 		int64_t whole_until, half_until;
-	} accounts[WORK_ACCOUNTS_MAX];
+	} accounts[WORK_ACCOUNTS_MAX][2]; /* [1]: for emergencies */
 };
 
 /* Charge a wallet for the transaction that `state` has just executed. `bytes`:
  * its size and that of its receipt. */
 void work_charge(struct work_shares *shares, const struct state *state,
-	const struct key *wallet, size_t bytes);
+	const struct key *wallet, bool is_emergency, size_t bytes);
 
 /* Return the time from which a block may have the wallet's next transaction. */
 time_ms work_free_at(const struct work_shares *shares,
-	const struct state *state, const struct key *wallet);
+	const struct state *state, const struct key *wallet, bool is_emergency);
 
 /* True if the wallet has used more than half of its share lately. Then another
  * node, which has executed the same blocks at other moments, may find that it
  * has used all. */
 bool work_is_heavy(const struct work_shares *shares, const struct state *state,
-	const struct key *wallet);
+	const struct key *wallet, bool is_emergency);
 
 #endif

@@ -31,6 +31,7 @@ struct mempool_entry {
 	uint32_t size;
 	uint32_t slot;
 	bool local;
+	bool is_emergency;
 };
 
 /* An element of the queue. Sequence numbers ascend along the queue and are
@@ -155,6 +156,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 		.size = (uint32_t)tx->bytes.size,
 		.slot = pool->end,
 		.local = local,
+		.is_emergency = tx_is_emergency(tx),
 	};
 	turns_add(pool->turns, &body->wallet, index, tx->bytes.size);
 	pool->queue[pool->end++] = (struct mempool_slot){
@@ -248,6 +250,7 @@ static struct mempool_item item_of(
 		.hash = entry->hash,
 		.valid_until = entry->valid_until,
 		.local = entry->local,
+		.is_emergency = entry->is_emergency,
 	};
 }
 

@@ -55,6 +55,7 @@ struct mempool_item {
 	struct hash hash;
 	time_ms valid_until;
 	bool local;
+	bool is_emergency; /* tx_is_emergency */
 };
 bool mempool_next(
 	const struct mempool *pool, uint64_t *cursor, struct mempool_item *out);

@@ -92,6 +92,15 @@ bool tx_is_plain(const struct tx_view *tx)
 	return true;
 }
 
+bool tx_is_emergency(const struct tx_view *tx)
+{
+	for (size_t i = 0; i < tx->body.ops_count; i++) {
+		if (tx->body.ops[i].kind != OP_DECLARE_EMERGENCY)
+			return false;
+	}
+	return tx->body.ops_count > 0;
+}
+
 bool tx_ops_are_canonical(const struct tx_view *tx)
 {
 	for (size_t i = 0; i < tx->body.ops_count; i++) {

@@ -82,3 +82,38 @@ TEST(few_costly_transactions_wait)
 	submit_tx(costly_tx(102), TOWER);
 	assert_int_equal(try_submit_tx(costly_tx(103), TOWER), ERR_BUSY);
 }
+
+/* Return an emergency of the tower. Its refusal is work, too. */
+static struct tx_builder *emergency_tx(uint64_t number)
+{
+	static struct tx_builder builder;
+
+	start_tx(&builder, TOWER, number, self.tick.wall + MINUTE, 0);
+	for (size_t i = 0; i < 32; i++)
+		ADD_OP(&builder, op_declare_emergency,
+			&(struct op_declare_emergency){0});
+	return &builder;
+}
+
+TEST(an_emergency_passes_the_backlog_of_its_wallet)
+{
+	lead_beside_tower();
+	submit_tx(costly_tx(101), TOWER);
+	submit_tx(costly_tx(102), TOWER);
+
+	submit_tx(emergency_tx(103), TOWER);
+	build_if_due();
+	assert_int_equal(waiting(TOWER), HEAVY_WAITING_MAX);
+}
+
+TEST(emergencies_have_a_share_too)
+{
+	enum err err = ERR_OK;
+
+	lead_beside_tower();
+	for (uint64_t i = 101; i < 300 && err == ERR_OK; i++) {
+		err = try_submit_tx(emergency_tx(i), TOWER);
+		build_if_due();
+	}
+	assert_int_equal(err, ERR_BUSY);
+}
