@@ -215,6 +215,10 @@ def long_lists(c, web):
     for words in window, ():
         found = c.wallet("alice", "inquire", "kansai", *words)
         expect([r["start"] for r in found["reservations"]] == slots, found)
+    # perch-web follows the blocks by itself, and may be behind the evaluator.
+    until(lambda: any(r["start"] == slots[-1] for r in web.ask(
+        "GET", "/api/v1/reservations?port=kansai")[1]["reservations"]),
+          10, "the last reservation")
     found, after = [], ""
     while after is not None:
         _, part = web.ask("GET", "/api/v1/reservations?limit=30" + after)
