@@ -110,6 +110,7 @@ cJSON *booking_find(struct api_call *call, bool is_needed)
 	cJSON *row = db_row(one_booking, call->values);
 	if (member_text(row, "operatorId") != NULL)
 		return row;
+
 	if (row == NULL)
 		call_fail(call);
 	else if (row->child != NULL)
@@ -124,6 +125,7 @@ cJSON *booking_find(struct api_call *call, bool is_needed)
 				"予約 %s はありません。"
 				"GET /reserve/list で確かめてください"),
 			member_text(call->values, "id"));
+
 	cJSON_Delete(row);
 	return NULL;
 }
@@ -146,6 +148,7 @@ cJSON *booking_values(
 		company_of(airway, &record->operator_key);
 	char text[PAD_ID_MAX + 1];
 	cJSON *values = cJSON_CreateObject();
+
 	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
 	cJSON_AddStringToObject(values, "company", company->id);
 	cJSON_AddStringToObject(
@@ -157,6 +160,7 @@ cJSON *booking_values(
 	cJSON_AddNumberToObject(values, "start", (double)record->start);
 	cJSON_AddNumberToObject(values, "stop", (double)record->end);
 	cJSON_AddNumberToObject(values, "usage", usage_of(record->movement));
+
 	return values;
 }
 
@@ -168,10 +172,12 @@ void bookings_keep_ended(const struct airway *airway)
 		if (move->to < RESERVATION_RELEASED ||
 			company_of(airway, &move->record.operator_key) == NULL)
 			continue;
+
 		cJSON *values = booking_values(airway, &move->record);
 		cJSON_AddNumberToObject(values, "state", move->to);
 		cJSON_AddNumberToObject(values, "now",
 			(double)state_time(ledger_state(airway)));
+
 		db_run("INSERT INTO notes (id, company, changed, state, pad,"
 		       " start, stop, aircraft, serial, usage) VALUES (:id,"
 		       " :company, :now, :state, :pad, :start, :stop, "

@@ -96,6 +96,7 @@ static const char *expected(const struct api_call *call, enum field_type type)
 		[FIELD_ARRAY] = {"%s: give an array of %d to %d objects",
 			"%s: %d～%d件の配列を指定してください"},
 	};
+
 	return formats[type][call->is_japanese];
 }
 
@@ -161,6 +162,7 @@ static void append_rule(char text[DETAIL_MAX], const struct api_call *call)
 			call->is_japanese && refusal->text_ja[0] != '\0'
 				? refusal->text_ja
 				: refusal->text);
+
 	if (refusal->unknown[0] != '\0')
 		append(text,
 			TEXT(call, " (`%s` is not known)", "(%s が不明です)"),
@@ -172,11 +174,13 @@ void call_explain(struct api_call *call, const char *id)
 	const struct perch_outcome *refusal = &call->refusal;
 	const char *comma = TEXT(call, ", ", "、");
 	char text[DETAIL_MAX] = "";
+
 	append(text, "%s: %s (%s)", id,
 		perch_refusal_text(refusal->code, TEXT(call, "en", "ja")),
 		perch_refusal_name(refusal->code));
 	if (refusal->has_rule)
 		append_rule(text, call);
+
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {
 		const struct perch_conflict *other = &refusal->conflicts[i];
 		append(text, "%s%s ",
@@ -187,6 +191,7 @@ void call_explain(struct api_call *call, const char *id)
 				: TEXT(call, "(confidential)", "(非公開)"));
 		append_window(text, call, other->start, other->end);
 	}
+
 	for (size_t i = 0; i < refusal->free_count; i++) {
 		append(text, "%s",
 			i > 0 ? comma
@@ -195,5 +200,6 @@ void call_explain(struct api_call *call, const char *id)
 		append_window(text, call, refusal->free[i].start,
 			refusal->free[i].end);
 	}
+
 	call_refuse(call, MHD_HTTP_CONFLICT, "%s", text);
 }

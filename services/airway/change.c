@@ -45,6 +45,7 @@ static bool is_possible(struct api_call *call,
 	int usage = usage_of(record->movement);
 	char serial[PERCH_NAME_MAX + 1];
 	aircraft_serial(serial, call->airway, cJSON_GetStringValue(aircraft));
+
 	/* Only its note has the aircraft of a short flight's landing. */
 	cJSON *note = db_row("SELECT 1 AS same FROM notes WHERE id = :id AND "
 			     "aircraft = :aircraftId",
@@ -52,11 +53,13 @@ static bool is_possible(struct api_call *call,
 	if (member_integer(note, "same", 0) == 1)
 		aircraft = NULL;
 	cJSON_Delete(note);
+
 	if (view_equal(view_text(pad->port.name), record->port) &&
 		member_integer(call->values, "usageType", usage) == usage &&
 		(aircraft == NULL ||
 			view_equal(view_text(serial), record->aircraft)))
 		return true;
+
 	call_refuse(call, MHD_HTTP_CONFLICT,
 		TEXT(call,
 			"a reservation keeps its port, aircraft and usageType; "
@@ -74,6 +77,7 @@ static void answer_changed(
 	cJSON_AddItemToObject(values, "route", cJSON_Duplicate(route, false));
 	cJSON_AddBoolToObject(values, "has_route", route != NULL);
 	cJSON_AddNumberToObject(values, "now", (double)clock_wall());
+
 	if (db_run("INSERT INTO notes (id, company, route, changed, pad, start,"
 		   " stop, aircraft, serial, usage) VALUES (:id, :company,"
 		   " :route, :now, :pad, :start, :stop, :aircraft, :serial,"
@@ -88,6 +92,7 @@ static void answer_changed(
 	} else {
 		call_fail(call);
 	}
+
 	cJSON_Delete(values);
 }
 
@@ -105,6 +110,7 @@ static void move(struct api_call *call, const struct record_reservation *record,
 	bool stays =
 		start == was_start && view_equal(view_text(name), record->pad);
 	struct perch_id id;
+
 	if (call->is_granted || (stays && end == was_end)) {
 		answer_changed(call, record);
 	} else if (call->refusal.code != 0) {
@@ -129,11 +135,14 @@ void serve_change(struct api_call *call)
 	struct record_reservation record;
 	struct named_pad pad;
 	char own_pad[PAD_ID_MAX + 1];
+
 	if (!call_read(call, change_fields) || !ledger_is_fresh(call))
 		return;
+
 	const char *id = member_text(call->values, "dronePortReservationId");
 	const char *pad_id = member_text(call->values, "dronePortId");
 	cJSON_AddStringToObject(call->values, "id", id);
+
 	if (find_own(call, id, &record)) {
 		if (pad_id == NULL)
 			pad_id = pad_name_of(own_pad, call->airway, &record);
@@ -142,6 +151,7 @@ void serve_change(struct api_call *call)
 			move(call, &record, &pad, pad_id);
 		return;
 	}
+
 	cJSON *ended = booking_find(call, true);
 	if (ended != NULL)
 		call_refuse(call, MHD_HTTP_CONFLICT,
@@ -188,12 +198,14 @@ static void cancel_group(
 	struct record_reservation record;
 	const cJSON *note;
 	bool is_open = false;
+
 	cJSON_ArrayForEach (note, notes) {
 		if (find_own(call, member_text(note, "id"), &record))
 			add_cancel(added, &record);
 		else if (member_integer(note, "is_open", 0) != 0)
 			is_open = true;
 	}
+
 	if (tx.op_count > 0)
 		submit_cancels(call, id);
 	else if (is_open)
@@ -224,19 +236,24 @@ void serve_cancel(struct api_call *call)
 		{"dronePortReservationIdFlag", FIELD_FLAG}, {0}};
 	struct record_reservation record;
 	struct id added[PERCH_OPS_MAX];
+
 	if (!call_read(call, fields))
 		return;
+
 	const char *id = member_text(call->values, "id");
 	bool is_single = cJSON_IsTrue(
 		member_of(call->values, "dronePortReservationIdFlag"));
+
 	perch_tx_start(&tx, PERCH_ALL);
 	if (is_single && find_own(call, id, &record)) {
 		add_cancel(added, &record);
 		submit_cancels(call, id);
 		return;
 	}
+
 	if (!ledger_is_fresh(call))
 		return;
+
 	cJSON *found =
 		is_single ? booking_find(call, false)
 			  : db_rows("SELECT id, state IS NULL AND until >"
@@ -249,5 +266,6 @@ void serve_cancel(struct api_call *call)
 		cancel_group(call, id, found);
 	else if (!is_single)
 		call_fail(call);
+
 	cJSON_Delete(found);
 }

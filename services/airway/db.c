@@ -107,14 +107,17 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 {
 	sqlite3_stmt *statement = prepare(sql);
 	int code;
+
 	if (statement == NULL) {
 		log_failure(sqlite3_errmsg(db));
 		return NULL;
 	}
+
 	for (int i = sqlite3_bind_parameter_count(statement); i > 0; i--) {
 		const char *name = sqlite3_bind_parameter_name(statement, i);
 		bind_value(statement, i, member_of(values, name + 1));
 	}
+
 	cJSON *rows = cJSON_CreateArray();
 	while ((code = sqlite3_step(statement)) == SQLITE_ROW)
 		cJSON_AddItemToArray(rows, read_row(statement));
@@ -123,6 +126,7 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 		cJSON_Delete(rows);
 		rows = NULL;
 	}
+
 	sqlite3_reset(statement);
 	sqlite3_clear_bindings(statement);
 	return rows;
@@ -206,6 +210,7 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 {
 	char path[PERCH_PATH_MAX];
 	snprintf(path, sizeof(path), "%s/airway.sqlite", directory);
+
 	if (mkdir(directory, 0700) != 0 && errno != EEXIST) {
 		snprintf(why, PERCH_WHY_MAX,
 			"%.150s: %s; create it, or name another one with "
@@ -213,6 +218,7 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 			directory, strerror(errno));
 		return false;
 	}
+
 	int code = sqlite3_open(path, &db);
 	sqlite3_busy_timeout(db, BUSY_MS);
 	int version = code == SQLITE_OK ? read_version() : 0;
@@ -222,6 +228,7 @@ bool db_open(struct airway *airway, const char *directory, char *why)
 		db_close();
 		return false;
 	}
+
 	if (code == SQLITE_OK)
 		code = sqlite3_exec(db, schema, NULL, NULL, NULL);
 	if (code == SQLITE_OK)

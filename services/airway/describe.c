@@ -131,6 +131,7 @@ static bool write_price(struct api_call *call, cJSON *price)
 	int64_t action = member_integer(price, "processingType", 0);
 	if (action == PRICE_ADD && !add_price(call, price))
 		return false;
+
 	if (!run_for_row(call,
 		    "SELECT 1 FROM prices WHERE priceId = :priceId"
 		    " AND dronePortId = :dronePortId",
@@ -139,6 +140,7 @@ static bool write_price(struct api_call *call, cJSON *price)
 			    "priceId: この離着陸場の料金を"
 			    "指定してください")))
 		return false;
+
 	if (action == PRICE_REMOVE)
 		return run(call, "DELETE FROM prices WHERE priceId = :priceId",
 			price);
@@ -153,6 +155,7 @@ static bool write_prices(struct api_call *call)
 		cJSON_AddStringToObject(price, "company", call->company->id);
 		cJSON_AddStringToObject(price, "dronePortId",
 			member_text(call->values, "dronePortId"));
+
 		bool is_written =
 			call_check(call, price, price_fields, item) &&
 			call_check(call, price, price_columns, item) &&
@@ -161,6 +164,7 @@ static bool write_prices(struct api_call *call)
 		if (!is_written)
 			return false;
 	}
+
 	return run_for_row(call,
 		"SELECT 1 FROM (SELECT count(*) AS count, "
 		"total(effectiveEndTime"
@@ -180,6 +184,7 @@ static bool check_status(struct api_call *call)
 {
 	const cJSON *values = call->values;
 	int64_t status = member_integer(values, "activeStatus", 0);
+
 	if (status >= STATUS_NOT_USABLE)
 		return need(call, values, "inactiveTimeFrom") &&
 		       (status != STATUS_MAINTENANCE ||
@@ -188,9 +193,11 @@ static bool check_status(struct api_call *call)
 			       member_integer(values, "inactiveTimeFrom", 0),
 			       member_integer(
 				       values, "inactiveTimeTo", FOR_EVER));
+
 	if (member_of(values, "inactiveTimeFrom") == NULL &&
 		member_of(values, "inactiveTimeTo") == NULL)
 		return true;
+
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
 		TEXT(call,
 			"inactiveTimeFrom and inactiveTimeTo need activeStatus "
@@ -288,16 +295,19 @@ static void submit_closure(struct api_call *call, const struct named_pad *named,
 	const struct airway *airway = call->airway;
 	const char *id = member_text(call->values, "dronePortId");
 	struct key controller = write_key(&named->port.controller);
+
 	if (call->refusal.code != 0) {
 		call_explain(call, id);
 		return;
 	}
+
 	for (size_t i = 0; i < airway->controller_count; i++) {
 		if (key_equal(&airway->controllers[i].key, &controller)) {
 			ledger_submit(call, &airway->controllers[i], tx);
 			return;
 		}
 	}
+
 	call_refuse(call, MHD_HTTP_CONFLICT,
 		TEXT(call,
 			"only its controller closes or opens %s; use "
@@ -337,10 +347,12 @@ static void describe(struct api_call *call, bool is_new)
 	static struct perch_tx tx;
 	const char *id = member_text(call->values, "dronePortId");
 	struct named_pad pad;
+
 	if (!pad_find(call->airway, id, &pad)) {
 		call_refuse_port(call, id);
 		return;
 	}
+
 	write_closure(&tx, call, &pad);
 	bool is_written =
 		run(call, "BEGIN IMMEDIATE", NULL) &&
@@ -358,6 +370,7 @@ static void describe(struct api_call *call, bool is_new)
 		update(call, "ports", "dronePortId", port_columns,
 			call->values) &&
 		write_prices(call);
+
 	if (finish(call, is_written && tx.op_count == 0)) {
 		cJSON *answer = cJSON_CreateObject();
 		cJSON_AddStringToObject(answer, "dronePortId", id);
@@ -384,9 +397,11 @@ static bool choose_pad(struct api_call *call)
 		" :dronePortManufacturerId || '-')) ORDER BY removed, pad "
 		"LIMIT 1",
 		call->values);
+
 	const char *id = member_text(row, "pad");
 	cJSON_DeleteItemFromObjectCaseSensitive(call->values, "dronePortId");
 	cJSON_AddStringToObject(call->values, "dronePortId", id);
+
 	if (row == NULL)
 		call_fail(call);
 	else if (id == NULL)
@@ -399,6 +414,7 @@ static bool choose_pad(struct api_call *call)
 				"該当する未登録の離着陸場が台帳にありません。"
 				"管理者に 事業者-メーカー-連番 の登録を頼むか、"
 				"dronePortId を指定してください"));
+
 	cJSON_Delete(row);
 	return call->status == 0;
 }

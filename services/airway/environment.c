@@ -30,6 +30,7 @@ static void keep(struct airway *airway, const cJSON *message)
 {
 	struct telemetry read;
 	struct named_pad pad;
+
 	const char *wrong = telemetry_read(&read, message);
 	if (wrong == NULL && read.observed > clock_wall() + AHEAD_MS)
 		wrong = "its observationTime is in the future; set the port's "
@@ -38,11 +39,13 @@ static void keep(struct airway *airway, const cJSON *message)
 		log_warn("telemetry", "ignored a message: %s", wrong);
 		return;
 	}
+
 	if (!pad_find(airway, read.port, &pad) ||
 		read.observed <
 			member_integer(member_of(airway->weather, read.port),
 				"observationTime", 0))
 		return;
+
 	cJSON_DeleteItemFromObjectCaseSensitive(airway->weather, read.port);
 	cJSON *kept = cJSON_AddObjectToObject(airway->weather, read.port);
 	add_number(kept, "windSpeed", read.wind);
@@ -73,13 +76,16 @@ void serve_environment(struct api_call *call)
 	static const char *const names[] = {"windSpeed", "windDirection",
 		"rainfall", "temp", "pressure", "obstacleDetected"};
 	char text[TIME_SIZE];
+
 	cJSON *port = pad_read(call);
 	if (port == NULL)
 		return;
 	cJSON_Delete(port);
+
 	const cJSON *kept = member_of(call->airway->weather, call->id);
 	time_ms observed = member_integer(kept, "observationTime", 0);
 	bool is_fresh = clock_wall() - observed <= FRESH_MS;
+
 	cJSON *answer = cJSON_CreateObject();
 	cJSON_AddStringToObject(answer, "dronePortId", call->id);
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
@@ -92,5 +98,6 @@ void serve_environment(struct api_call *call)
 	cJSON_AddItemToObject(answer, "observationTime",
 		is_fresh ? cJSON_CreateString(rfc3339_write(text, observed))
 			 : cJSON_CreateNull());
+
 	call_answer(call, answer);
 }

@@ -73,9 +73,11 @@ char *rfc3339_write(char out[TIME_SIZE], time_ms time)
 bool order_write(char out[ORDER_SIZE], const char *columns, const char *orders)
 {
 	size_t used = 0;
+
 	out[0] = '\0';
 	if (columns == NULL || orders == NULL)
 		return columns == orders;
+
 	for (;; orders += 2) {
 		int size = (int)strspn(columns, LETTERS);
 		used += (size_t)snprintf(out + used, ORDER_SIZE - used,
@@ -234,6 +236,7 @@ static cJSON *read_value(const struct field *field, const cJSON *value)
 	char uuid[UUID_SIZE];
 	struct id id;
 	time_ms time;
+
 	switch (field->type) {
 	case FIELD_TEXT:
 		return is_text ? read_text(field, text) : NULL;

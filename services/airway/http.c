@@ -69,17 +69,20 @@ static bool make_room(struct airway *airway, const struct company *company)
 {
 	struct guest *oldest = NULL;
 	size_t count = 0;
+
 	for (struct guest *at = airway->guests; at != NULL; at = at->next) {
 		if (at->company != company || at->is_ending)
 			continue;
 		count++;
 		oldest = at->is_busy ? oldest : at;
 	}
+
 	if (count < (company == NULL ? UNKNOWN_CONNECTIONS_MAX
 				     : COMPANY_CONNECTIONS_MAX))
 		return true;
 	if (oldest == NULL)
 		return false;
+
 	/* libmicrohttpd notices this, and closes the connection. */
 	shutdown(oldest->fd, SHUT_RDWR);
 	oldest->is_ending = true;
@@ -91,6 +94,7 @@ static void on_connection(void *context, struct MHD_Connection *connection,
 {
 	struct airway *airway = context;
 	struct guest *guest = *state, **at = &airway->guests;
+
 	if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
 		while (*at != guest)
 			at = &(*at)->next;
@@ -98,12 +102,14 @@ static void on_connection(void *context, struct MHD_Connection *connection,
 		free(guest);
 		return;
 	}
+
 	make_room(airway, NULL);
 	*state = guest = calloc(1, sizeof(*guest));
 	CHECK(guest != NULL);
 	guest->fd = MHD_get_connection_info(
 		connection, MHD_CONNECTION_INFO_CONNECTION_FD)
 			    ->connect_fd;
+
 	guest->next = airway->guests;
 	airway->guests = guest;
 }
@@ -131,6 +137,7 @@ static void admit(struct api_call *call)
 				"応答を待ってください"));
 		return;
 	}
+
 	guest->company = call->company;
 	guest->is_busy = true;
 }
@@ -169,6 +176,7 @@ static void check_token(struct api_call *call, bool needs_owner)
 	struct airway *airway = call->airway;
 	const char *value = header(call, "Authorization");
 	const char *why = "it has no bearer token", *id = NULL;
+
 	if (strncasecmp(value, "Bearer ", 7) == 0)
 		id = tokens_verify(&airway->tokens, strrchr(value, ' ') + 1,
 			clock_wall(), &why);
@@ -176,6 +184,7 @@ static void check_token(struct api_call *call, bool needs_owner)
 		refuse_unknown(call, why);
 		return;
 	}
+
 	for (size_t i = 0; i < airway->company_count; i++) {
 		if (strcmp(airway->companies[i].id, id) == 0)
 			call->company = &airway->companies[i];
@@ -183,6 +192,7 @@ static void check_token(struct api_call *call, bool needs_owner)
 	if (call->company != NULL &&
 		(!needs_owner || call->company == airway->owner))
 		return;
+
 	log_info("token", "refused a call: %s does not name %s",
 		call->company == NULL ? "--company" : "--owner", id);
 	call_forbid(call);
@@ -225,6 +235,7 @@ static void begin(struct api_call *call, const char *method, const char *path)
 	call->is_japanese = language_is_japanese(
 		header(call, "Accept-Language"), call->airway->is_japanese);
 	call->body_max = BODY_MAX;
+
 	if (route == NULL)
 		call_refuse(call, MHD_HTTP_NOT_FOUND,
 			TEXT(call,
@@ -238,6 +249,7 @@ static void begin(struct api_call *call, const char *method, const char *path)
 		check_token(call, route->access == FOR_OWNER);
 	if (call->status != 0)
 		return;
+
 	call->serve = route->serve;
 	if (route->access == FOR_OWNER)
 		call->body_max = PORT_BODY_MAX;
@@ -281,6 +293,7 @@ static void serve(struct api_call *call, const char *method)
 		MHD_get_connection_values(call->connection,
 			MHD_GET_ARGUMENT_KIND, on_parameter, call->input);
 	}
+
 	if (call->input != NULL)
 		ledger_serve(call);
 	else
@@ -295,6 +308,7 @@ static enum MHD_Result queue(struct api_call *call)
 	struct MHD_Response *response = MHD_create_response_from_buffer(
 		call->answer_size, call->answer, MHD_RESPMEM_PERSISTENT);
 	CHECK(response != NULL);
+
 	if (call->answer != NULL)
 		MHD_add_response_header(
 			response, "Content-Type", "application/json");
@@ -304,6 +318,7 @@ static enum MHD_Result queue(struct api_call *call)
 	if (call->status == MHD_HTTP_TOO_MANY_REQUESTS ||
 		call->status == MHD_HTTP_SERVICE_UNAVAILABLE)
 		MHD_add_response_header(response, "Retry-After", "1");
+
 	enum MHD_Result queued =
 		MHD_queue_response(call->connection, call->status, response);
 	MHD_destroy_response(response);
@@ -316,12 +331,14 @@ static enum MHD_Result on_request(void *context,
 {
 	struct api_call *call = *state;
 	(void)version;
+
 	if (call == NULL) {
 		*state = call = calloc(1, sizeof(*call));
 		CHECK(call != NULL);
 		call->airway = context;
 		call->connection = connection;
 		begin(call, method, path);
+
 		if (strtoull(header(call, "Content-Length"), NULL, 10) <=
 			call->body_max)
 			return MHD_YES;
@@ -329,11 +346,13 @@ static enum MHD_Result on_request(void *context,
 			refuse_size(call);
 		return queue(call);
 	}
+
 	if (*size > 0) {
 		bool fits = take_body(call, data, *size);
 		*size = 0;
 		return fits ? MHD_YES : MHD_NO;
 	}
+
 	if (call->status == 0)
 		serve(call, method);
 	return call->status == 0 ? MHD_YES : queue(call);
@@ -345,12 +364,15 @@ static void on_end(void *context, struct MHD_Connection *connection,
 	struct api_call *call = *state;
 	(void)context;
 	(void)code;
+
 	if (call == NULL)
 		return;
+
 	CHECK(!call->waits);
 	guest_of(connection)->is_busy = false;
 	if (call->company != NULL)
 		call->company->unread_bytes -= call->answer_size;
+
 	cJSON_Delete(call->values);
 	cJSON_Delete(call->input);
 	cJSON_free(call->answer);
@@ -380,6 +402,7 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 	size_t limit = 2 * UNKNOWN_CONNECTIONS_MAX +
 		       (airway->company_count + 1) * COMPANY_CONNECTIONS_MAX;
 	struct addrinfo *found = NULL;
+
 	int err = resolve(&found, listen);
 	if (err != 0) {
 		snprintf(why, PERCH_WHY_MAX,
@@ -387,6 +410,7 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 			gai_strerror(err));
 		return false;
 	}
+
 	airway->daemon = MHD_start_daemon(
 		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
 			(found->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0),
@@ -398,6 +422,7 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
 		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
 	freeaddrinfo(found);
+
 	if (airway->daemon == NULL)
 		snprintf(why, PERCH_WHY_MAX,
 			"cannot listen on %s; is the port in use? Say another "

@@ -67,12 +67,14 @@ void ledger_serve(struct api_call *call)
 				"管理者に問い合わせてください"));
 		return;
 	}
+
 	cJSON_Delete(call->values);
 	call->values = cJSON_CreateObject();
 	cJSON_AddNumberToObject(call->values, "now", (double)clock_wall());
 	cJSON_AddStringToObject(call->values, "company", call->company->id);
 	cJSON_AddBoolToObject(
 		call->values, "is_owner", call->company == call->airway->owner);
+
 	call->serve(call);
 	CHECK(call->status != 0 || call->waits);
 }
@@ -103,6 +105,7 @@ time_ms ledger_expire(struct airway *airway, time_ms now)
 	struct overview *overview = &airway->overview;
 	time_ms next = INT64_MAX;
 	bool has_expired = false;
+
 	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
 		if (at->deadline > now) {
 			next = at->deadline < next ? at->deadline : next;
@@ -113,10 +116,12 @@ time_ms ledger_expire(struct airway *airway, time_ms now)
 			"--status");
 		has_expired = true;
 	}
+
 	/* The node may have named a newest block that does not exist. */
 	if (has_expired && overview->model.node_count > 0)
 		perch_prefer(overview->client,
 			overview->state_node++ % overview->model.node_count);
+
 	release_answered(airway);
 	return next;
 }
@@ -157,20 +162,24 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 		.mode = TX_MODE_ALL,
 		.ops_count = tx->op_count,
 	};
+
 	for (size_t i = 0; i < tx->op_count; i++) {
 		body.ops[i].kind = tx->ops[i].kind;
 		body.ops[i].body = view_of(tx->ops[i].body, tx->ops[i].size);
 	}
+
 	size_t size = tx_sign(
 		bytes, &body, signer, &airway->overview.genesis->network);
 	enum err opened = tx_open(&signed_tx, view_of(bytes, size));
 	CHECK(opened == ERR_OK);
+
 	enum perch_err err = perch_submit_signed(airway->overview.client, bytes,
 		size, PERCH_FINAL, &call->request);
 	if (err != PERCH_OK) {
 		give_up(call, err, perch_err_text(err));
 		return;
 	}
+
 	call->has_tx = call->has_sent = true;
 	call->is_granted = false;
 	call->refusal.code = 0;
@@ -214,6 +223,7 @@ static void find_tx(struct api_call *call, const struct perch_block *block)
 {
 	static struct block decoded;
 	struct record_seen seen;
+
 	if (!state_seen(ledger_state(call->airway), &call->wallet, &call->tx_id,
 		    &seen))
 		return;
@@ -222,10 +232,12 @@ static void find_tx(struct api_call *call, const struct perch_block *block)
 		start_again(call);
 		return;
 	}
+
 	enum err err =
 		block_decode(&decoded, view_of(block->bytes, block->size));
 	CHECK(err == ERR_OK && seen.index < decoded.receipts_count);
 	read_receipt(call, decoded.receipts[seen.index]);
+
 	call->has_tx = call->needs_no_state = false;
 	call->is_fresh = true;
 	call->request = 0;
@@ -251,6 +263,7 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 {
 	struct perch *client = call->airway->overview.client;
 	call->request = 0;
+
 	if (event->type == PERCH_EVENT_HEAD) {
 		call->height = event->head->final_height;
 		perch_follow_to(client, event->node, call->height);
@@ -275,11 +288,13 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 void ledger_take(struct airway *airway, const struct perch_event *event)
 {
 	overview_event(&airway->overview, event);
+
 	uint64_t height = state_height(ledger_state(airway));
 	bool is_block = event->type == PERCH_EVENT_BLOCK &&
 			event->block->height == height;
 	if (is_block)
 		bookings_keep_ended(airway);
+
 	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
 		if (event->request != 0 && event->request == at->request)
 			on_answer(at, event);
@@ -290,5 +305,6 @@ void ledger_take(struct airway *airway, const struct perch_event *event)
 			ledger_serve(at);
 		}
 	}
+
 	release_answered(airway);
 }

@@ -29,6 +29,7 @@ static bool write_query(
 	char sql[SQL_MAX], struct api_call *call, const struct listing *listing)
 {
 	char order[ORDER_SIZE];
+
 	if ((member_of(call->values, "page") == NULL) !=
 		(member_of(call->values, "perPage") == NULL)) {
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
@@ -36,6 +37,7 @@ static bool write_query(
 				"page と perPage は両方指定してください"));
 		return false;
 	}
+
 	bool is_sound =
 		order_write(order, member_text(call->values, "sortColumns"),
 			member_text(call->values, "sortOrders"));
@@ -46,6 +48,7 @@ static bool write_query(
 		listing->columns, listing->rows, order, listing->order,
 		ROWS_MAX + 1);
 	CHECK(size < SQL_MAX);
+
 	if (is_sound && (order[0] == '\0' || db_is_valid(sql)))
 		return true;
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
@@ -68,9 +71,11 @@ static bool add_pages(
 		" (SELECT CASE WHEN :page THEN (SELECT count(*) FROM (%s)) END"
 		" AS total)",
 		listing->rows);
+
 	cJSON *row = db_row(sql, values);
 	if (row == NULL)
 		return false;
+
 	while (row->child != NULL) {
 		cJSON *member = cJSON_DetachItemViaPointer(row, row->child);
 		cJSON_AddItemToObject(answer, member->string, member);
@@ -85,6 +90,7 @@ static cJSON *read_page(
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *rows = db_rows(sql, call->values);
 	cJSON_AddItemToObject(answer, "data", rows);
+
 	if (rows == NULL || (call->company->id != NULL &&
 				    !add_pages(answer, call->values, listing)))
 		call_fail(call);
@@ -98,6 +104,7 @@ static cJSON *read_page(
 			ROWS_MAX);
 	else
 		return answer;
+
 	cJSON_Delete(answer);
 	return NULL;
 }
@@ -116,6 +123,7 @@ cJSON *list_read(struct api_call *call, const struct listing *listing)
 	struct company *company = call->company;
 	char sql[SQL_MAX];
 	time_ms begun = clock_monotonic();
+
 	if (company->listed_until > begun + LIST_BURST_MS) {
 		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
 			TEXT(call,
@@ -125,13 +133,16 @@ cJSON *list_read(struct api_call *call, const struct listing *listing)
 				"離着陸場を指定してください"));
 		return NULL;
 	}
+
 	if ((company->id != NULL && !call_read(call, paging)) ||
 		!write_query(sql, call, listing) || !ledger_is_fresh(call))
 		return NULL;
+
 	time_ms before = used_ms();
 	cJSON *answer = read_page(call, listing, sql);
 	if (company->listed_until < begun)
 		company->listed_until = begun;
 	company->listed_until += LIST_SHARE * (used_ms() - before);
+
 	return answer;
 }

@@ -122,6 +122,7 @@ static const char *add_company(char *word)
 	if (airway.company_count == COMPANIES_MAX)
 		return "one service has 64 companies at most; start another "
 		       "one";
+
 	struct company *company = &airway.companies[airway.company_count];
 	company->id = id;
 	read_key(&company->pair, word);
@@ -131,6 +132,7 @@ static const char *add_company(char *word)
 			key_equal(&other->pair.key, &company->pair.key))
 			return "give each company an id and a key of its own";
 	}
+
 	const char *owner = options_text(&options, "owner");
 	if (owner != NULL && strcmp(owner, id) == 0)
 		airway.owner = company;
@@ -165,6 +167,7 @@ static const char *add_pad_alias(char *word)
 	struct pad_alias alias = {.id = strsep(&word, "=")};
 	alias.port = strsep(&word, "/");
 	alias.pad = word;
+
 	if (word == NULL || alias.id[0] == '\0' ||
 		strlen(alias.id) > PAD_ID_MAX ||
 		!text_is_plain(view_text(alias.id)))
@@ -172,6 +175,7 @@ static const char *add_pad_alias(char *word)
 		       "100 bytes at most";
 	if (airway.pad_alias_count == ALIASES_MAX)
 		return "one service has 1024 of them at most";
+
 	for (size_t i = 0; i < airway.pad_alias_count; i++) {
 		const struct pad_alias *other = &airway.pad_aliases[i];
 		if (strcmp(other->id, alias.id) == 0 ||
@@ -179,6 +183,7 @@ static const char *add_pad_alias(char *word)
 				strcmp(other->pad, alias.pad) == 0))
 			return "give each pad one ID of its own";
 	}
+
 	airway.pad_aliases[airway.pad_alias_count++] = alias;
 	return NULL;
 }
@@ -198,10 +203,12 @@ static void read_words(const char *name, const char *(*add)(char *word))
 static void read_settings(void)
 {
 	const char *api_key = options_text(&options, "api-key");
+
 	read_words("company", add_company);
 	read_words("controller", add_controller);
 	read_words("port-id", add_pad_alias);
 	read_words("aircraft", add_alias);
+
 	if (options_text(&options, "owner") != NULL && airway.owner == NULL)
 		options_refuse(&options, "owner", "name an ID of --company");
 	if (api_key != NULL &&
@@ -214,6 +221,7 @@ static void read_settings(void)
 		airway.timeout_ms == 0 || airway.timeout_ms > TIMEOUT_MS_MAX)
 		options_refuse(
 			&options, "timeout", "say a time like 20s, 4m at most");
+
 	airway.is_japanese = options_japanese(&options);
 	airway.tokens.path = options_text(&options, "jwt-keys");
 	airway.tokens.issuer = options_text(&options, "jwt-issuer");
@@ -226,6 +234,7 @@ static void open_ledger(const struct genesis *genesis)
 	struct overview *overview = &airway.overview;
 	const char *name = options_text(&options, "node");
 	char why[PERCH_WHY_MAX];
+
 	overview->only_follows = true;
 	/* A request can stay open for a moment after its call has ended. */
 	overview->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
@@ -234,9 +243,11 @@ static void open_ledger(const struct genesis *genesis)
 		    options_chain(&options), airway.companies[0].pair.secret,
 		    why) != PERCH_OK)
 		end_with(why);
+
 	enum err err = overview_execute(overview, &airway.replay);
 	if (err != ERR_OK)
 		options_refuse(&options, "genesis", err_text(err));
+
 	int node = name == NULL
 			   ? 0
 			   : perch_node_named(
@@ -246,6 +257,7 @@ static void open_ledger(const struct genesis *genesis)
 			"the network has no such node; see perch-observer "
 			"--status");
 	overview->state_node = (size_t)node;
+
 	perch_follow_lazily(overview->client);
 	perch_set_timeout(overview->client, airway.timeout_ms);
 }
@@ -296,12 +308,14 @@ static void tick(time_ms now)
 {
 	static time_ms purge_at;
 	char why[TOKEN_WHY];
+
 	overview_tick(&airway.overview);
 	db_sync();
 	if (airway.was_fresh && now >= purge_at) {
 		db_purge(clock_wall());
 		purge_at = now + PURGE_MS;
 	}
+
 	if (!tokens_are_outdated(&airway.tokens))
 		return;
 	if (tokens_load(&airway.tokens, why))
@@ -321,6 +335,7 @@ static void run(int signal_fd)
 	struct perch_event event;
 	time_ms tick_at = 0;
 	unsigned events = 0; /* since libmicrohttpd has run */
+
 	overview_follow(&airway.overview, 0);
 	for (;;) {
 		time_ms now = clock_monotonic();
@@ -328,6 +343,7 @@ static void run(int signal_fd)
 			tick(now);
 			tick_at = now + TICK_MS;
 		}
+
 		time_ms until = earlier(tick_at, ledger_expire(&airway, now));
 		if (perch_next(airway.overview.client, &event,
 			    earlier(until - now, http_timeout(&airway))) &&
@@ -336,6 +352,7 @@ static void run(int signal_fd)
 			if (!airway.has_answers && ++events < EVENTS_ROUND)
 				continue;
 		}
+
 		environment_take(&airway);
 		http_run(&airway);
 		events = 0;
@@ -348,10 +365,12 @@ int main(int argc, char **argv)
 {
 	static struct genesis genesis;
 	char why[GENESIS_WHY + PERCH_WHY_MAX] = "";
+
 	options_read(&options, argc, argv);
 	options_start_log(&options);
 	limits_set();
 	crypto_start();
+
 	int signal_fd = signals_open();
 	const char *listen = options_text(&options, "listen");
 	read_settings();
@@ -359,16 +378,19 @@ int main(int argc, char **argv)
 			ERR_OK ||
 		!tokens_load(&airway.tokens, why))
 		end_with(why);
+
 	open_broker();
 	open_ledger(&genesis);
 	if (!db_open(&airway, options_text(&options, "data"), why) ||
 		!http_open(&airway, listen, why))
 		end_with(why);
+
 	wake_on(signal_fd);
 	log_info("airway", "the service is at http://%s/asset/api/droneport",
 		listen);
 	systemd_ready();
 	run(signal_fd);
+
 	log_info("airway", "stopping");
 	http_close(&airway);
 	db_close();

@@ -18,14 +18,17 @@ bool pad_find(
 	char name[PAD_ID_MAX + 1];
 	const struct state *state = ledger_state(airway);
 	struct view port_name = view_of(id, strcspn(id, "."));
+
 	for (size_t i = 0; i < airway->pad_alias_count; i++) {
 		if (strcmp(airway->pad_aliases[i].id, id) == 0)
 			port_name = view_text(airway->pad_aliases[i].port);
 	}
+
 	if (!state_port_find(state, port_name, &out->index))
 		return false;
 	state_port_at(state, out->index, &port);
 	record_port_export(&out->port, &port);
+
 	for (out->pad = 0; out->pad < port.pads_count; out->pad++) {
 		pad_name(name, airway, &port, port.pads[out->pad].name);
 		if (strcmp(name, id) == 0)

@@ -151,14 +151,17 @@ bool pad_find_usable(
 			call_refuse_port(call, id);
 		return false;
 	}
+
 	/* The ledger has decided already. */
 	if (call->is_granted)
 		return true;
+
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "id", id);
 	cJSON *port = db_row(
 		"SELECT removed, portType FROM ports WHERE dronePortId = :id",
 		values);
+
 	if (port == NULL)
 		call_fail(call);
 	else if (member_integer(port, "removed", 0) != 0)
@@ -171,6 +174,7 @@ bool pad_find_usable(
 				"%s は緊急着陸地点です。"
 				"別の離着陸場を選んでください"),
 			id);
+
 	cJSON_Delete(port);
 	cJSON_Delete(values);
 	return call->status == 0;

@@ -75,6 +75,7 @@ static bool read_element(
 			member_text(values, "aircraftId")),
 		.movement = movement_of(member_integer(values, "usageType", 0)),
 	};
+
 	if (!call_check_window(call, out->op.start, out->op.end) ||
 		!pad_find_usable(call, out->pad_id, &out->pad))
 		return false;
@@ -87,8 +88,10 @@ static bool read_request(struct reserve_request *request)
 {
 	struct api_call *call = request->call;
 	const cJSON *item;
+
 	if (!call_read(call, request_fields))
 		return false;
+
 	cJSON *checked = cJSON_AddArrayToObject(call->values, "elements");
 	cJSON_ArrayForEach (item, member_of(call->values, "data")) {
 		cJSON *values = cJSON_CreateObject();
@@ -98,6 +101,7 @@ static bool read_request(struct reserve_request *request)
 				&request->elements[request->count++], values))
 			return false;
 	}
+
 	struct hasher hasher;
 	hash_start(&hasher);
 	for (size_t i = 0; i < request->count; i++) {
@@ -112,6 +116,7 @@ static bool read_request(struct reserve_request *request)
 			(long long)one->op.end, one->serial);
 		hash_add(&hasher, view_of(line, (size_t)size));
 	}
+
 	struct hash hash = hash_end(&hasher);
 	memcpy(&request->tx_id, &hash, ID_SIZE);
 	return true;
@@ -154,12 +159,14 @@ static void find_flights(struct reserve_request *request)
 		}
 		request->by_place[one->place] = one;
 	}
+
 	for (size_t place = request->count; place-- > 0;) {
 		struct element *one = request->by_place[place];
 		if (one->op.movement == PERCH_DEPARTURE)
 			one->half = find_landing(request, one);
 		if (one->op.movement != PERCH_DEPARTURE || one->half == NO_HALF)
 			continue;
+
 		struct element *landing = &request->elements[one->half];
 		landing->half = (int)(one - request->elements);
 		landing->op.pair = one->op.pair = (unsigned)place + 1;
@@ -206,6 +213,7 @@ static cJSON *run_on_note(
 		.aircraft = view_text(one->serial),
 		.movement = one->op.movement,
 	};
+
 	cJSON *values = booking_values(call->airway, &record);
 	cJSON_AddStringToObject(values, "grouped", one->group);
 	cJSON_AddStringToObject(values, "route",
@@ -214,6 +222,7 @@ static cJSON *run_on_note(
 		values, "now", (double)member_integer(call->values, "now", 0));
 	cJSON_AddNumberToObject(
 		values, "until", (double)ledger_valid_until(call->airway));
+
 	cJSON *row = db_row(sql, values);
 	cJSON_Delete(values);
 	return row;
@@ -250,11 +259,13 @@ static bool find_free_round(struct reserve_request *request, bool is_choosy)
 {
 	const struct api_call *call = request->call;
 	struct record_seen seen;
+
 	for (uint8_t round = 0; round < ROUNDS_MAX; round++) {
 		request->tx_id.bytes[ID_SIZE - 1] = round;
 		if (state_seen(ledger_state(call->airway),
 			    &call->company->pair.key, &request->tx_id, &seen))
 			continue;
+
 		cJSON *note = run_on_note(
 			request, 0, "SELECT state FROM notes WHERE id = :id");
 		bool has_ended = member_integer(note, "state", 0) != 0;
@@ -370,6 +381,7 @@ static void submit(struct reserve_request *request)
 	static struct perch_tx tx;
 	struct api_call *call = request->call;
 	enum perch_err err = PERCH_OK;
+
 	if (!find_free_round(request, true) &&
 		!find_free_round(request, false)) {
 		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
@@ -379,6 +391,7 @@ static void submit(struct reserve_request *request)
 				"同じ要求が多すぎます。1分お待ちください"));
 		return;
 	}
+
 	tx.op_count = 0;
 	convert_id(&tx.id, &request->tx_id);
 	for (size_t i = 0; i < request->count && err == PERCH_OK; i++) {
@@ -387,6 +400,7 @@ static void submit(struct reserve_request *request)
 			op.aircraft = NULL;
 		err = perch_tx_reserve(&tx, &op);
 	}
+
 	for (size_t i = 0; i < request->count && err == PERCH_OK; i++) {
 		struct id own = id_of(request, i);
 		struct perch_id id;
@@ -425,12 +439,14 @@ static bool is_as_requested(
 		struct id own = id_of(request, place);
 		struct record_reservation record;
 		struct perch_id id;
+
 		if (!state_reservation(ledger_state(request->call->airway),
 			    &own, &record) ||
 			!view_equal(record.pad, view_text(one->op.pad)) ||
 			(time_ms)record.start != one->op.start ||
 			(time_ms)record.end != one->op.end)
 			return false;
+
 		convert_id(&id, &own);
 		if (record.state == RESERVATION_HELD &&
 			(one->half == NO_HALF ||
@@ -446,6 +462,7 @@ static void answer_booked(const struct reserve_request *request)
 {
 	static struct perch_tx confirms;
 	struct api_call *call = request->call;
+
 	perch_tx_start(&confirms, PERCH_ALL);
 	if (!is_as_requested(request, &confirms)) {
 		call_refuse(call, MHD_HTTP_CONFLICT,
@@ -471,23 +488,28 @@ static void answer_booked(const struct reserve_request *request)
 void serve_reserve(struct api_call *call)
 {
 	static struct reserve_request request;
+
 	request.call = call;
 	request.count = 0;
+
 	if ((!call->airway->was_fresh && !ledger_is_fresh(call)) ||
 		!read_request(&request))
 		return;
+
 	find_flights(&request);
 	if (call->is_granted && call->needs_no_state) {
 		request.tx_id = call->tx_id;
 		answer_ids(&request);
 		return;
 	}
+
 	if (call->refusal.code != 0) {
 		request.tx_id = call->tx_id;
 		run_on_notes(&request,
 			"DELETE FROM notes WHERE id = :id AND state IS NULL"
 			" AND NOT EXISTS (SELECT 1 FROM live(:id))");
 	}
+
 	if (find_live_round(&request) > 0) {
 		if (ledger_is_fresh(call))
 			answer_booked(&request);

@@ -69,6 +69,7 @@ static int on_plan(sqlite3_vtab *table, sqlite3_index_info *plan)
 {
 	int code = SQLITE_CONSTRAINT;
 	(void)table;
+
 	for (int i = 0; i < plan->nConstraint; i++) {
 		int column = plan->aConstraint[i].iColumn;
 		if (plan->aConstraint[i].op != SQLITE_INDEX_CONSTRAINT_EQ ||
@@ -76,10 +77,12 @@ static int on_plan(sqlite3_vtab *table, sqlite3_index_info *plan)
 			continue;
 		if (!plan->aConstraint[i].usable)
 			return SQLITE_CONSTRAINT;
+
 		plan->aConstraintUsage[i].argvIndex = column + 1;
 		plan->aConstraintUsage[i].omit = 1;
 		code = SQLITE_OK;
 	}
+
 	plan->estimatedCost = 10;
 	return code;
 }
@@ -143,14 +146,17 @@ static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	const char *key = (const char *)sqlite3_value_text(arguments[0]);
 	struct named_pad pad;
 	struct id id;
+
 	(void)plan;
 	(void)name;
+
 	cursor->after = count == 3 ? sqlite3_value_int64(arguments[1]) : 0;
 	cursor->before =
 		count == 3 ? sqlite3_value_int64(arguments[2]) : FOR_EVER;
 	cursor->state = state;
 	cursor->index = cursor->end = cursor->position = 0;
 	cursor->only_pad = -1;
+
 	cursor->is_single = key != NULL && !cursor->table->is_pads &&
 			    uuid_read(&id, key) &&
 			    state_reservation(state, &id, &cursor->reservation);
@@ -161,6 +167,7 @@ static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 		cursor->end = cursor->index + 1;
 		return SQLITE_OK;
 	}
+
 	if (key == NULL) {
 		cursor->end = state_port_count(state);
 	} else if (pad_find(cursor->table->airway, key, &pad)) {
@@ -189,6 +196,7 @@ static void put_live(
 	const struct airway *airway = cursor->table->airway;
 	const struct company *company;
 	char text[UUID_SIZE];
+
 	if (column == LIVE_ID) {
 		put_text(out, uuid_write(text, &live->id));
 	} else if (column == LIVE_START || column == LIVE_STOP) {
@@ -229,6 +237,7 @@ static void put_pad(
 	const struct record_pad *pad = &cursor->port.pads[cursor->position - 1];
 	struct record_location record;
 	struct perch_location location;
+
 	if (column == PADS_FROM) {
 		sqlite3_result_int64(out, next_closure(pad).from);
 	} else if (column == PADS_UNTIL) {
@@ -277,6 +286,7 @@ int tables_add(sqlite3 *db, struct airway *airway)
 		.xColumn = on_column,
 		.xRowid = on_row_id,
 	};
+
 	int code = sqlite3_create_module(db, "live", &module, airway);
 	return code != SQLITE_OK
 		       ? code

@@ -39,8 +39,10 @@ static cjose_jwk_t *convert_key(const EVP_PKEY *key)
 	ec.crv = size == 32   ? CJOSE_JWK_EC_P_256
 		 : size == 48 ? CJOSE_JWK_EC_P_384
 			      : CJOSE_JWK_EC_P_521;
+
 	if (size > NUMBER_BYTES_MAX)
 		return NULL;
+
 	if (get_number(a, size, key, OSSL_PKEY_PARAM_RSA_N) &&
 		get_number(b, rsa.elen, key, OSSL_PKEY_PARAM_RSA_E))
 		return cjose_jwk_create_RSA_spec(&rsa, NULL);
@@ -103,6 +105,7 @@ bool tokens_load(struct tokens *tokens, char *why)
 {
 	static char text[KEYS_BYTES_MAX];
 	cjose_jwk_t *keys[TOKEN_KEYS_MAX];
+
 	FILE *file = stat(tokens->path, &tokens->file) == 0
 			     ? fopen(tokens->path, "re")
 			     : NULL;
@@ -113,8 +116,10 @@ bool tokens_load(struct tokens *tokens, char *why)
 			tokens->path, strerror(errno));
 		return false;
 	}
+
 	size_t size = fread(text, 1, sizeof(text), file);
 	fclose(file);
+
 	size_t count = read_keys(keys, view_of(text, size));
 	if (count == 0) {
 		snprintf(why, TOKEN_WHY,
@@ -124,6 +129,7 @@ bool tokens_load(struct tokens *tokens, char *why)
 			tokens->path);
 		return false;
 	}
+
 	tokens_close(tokens);
 	memcpy(tokens->keys, keys, count * sizeof(*keys));
 	tokens->key_count = count;
@@ -179,6 +185,7 @@ const char *tokens_read_claims(const struct tokens *tokens,
 	cJSON *json = fields_parse(payload);
 	const char *id = member_text(json, "operator_id"), *wrong = NULL;
 	const cJSON *from = member_of(json, "nbf");
+
 	out->from = 0;
 	if (!is_text(member_of(json, "iss"), tokens->issuer))
 		wrong = "its claim iss is not that of --jwt-issuer";
@@ -191,6 +198,7 @@ const char *tokens_read_claims(const struct tokens *tokens,
 		wrong = "it has no usable claim operator_id";
 	else
 		memcpy(out->operator_id, id, strlen(id) + 1);
+
 	cJSON_Delete(json);
 	return wrong;
 }
@@ -250,11 +258,13 @@ static const char *open_token(const struct tokens *tokens,
 	const char *wrong = "no key of --jwt-keys has signed it";
 	cJSON *header = read_header(token);
 	bool is_signed = false;
+
 	for (size_t i = 0; i < tokens->key_count && !is_signed; i++) {
 		uint8_t *payload;
 		size_t size;
 		if (!fits(tokens->keys[i], header))
 			continue;
+
 		cjose_jws_t *jws = cjose_jws_import(token, strlen(token), NULL);
 		is_signed = jws != NULL &&
 			    cjose_jws_verify(jws, tokens->keys[i], NULL) &&
@@ -264,6 +274,7 @@ static const char *open_token(const struct tokens *tokens,
 				tokens, out, view_of(payload, size));
 		cjose_jws_release(jws);
 	}
+
 	cJSON_Delete(header);
 	return wrong;
 }

@@ -116,14 +116,17 @@ const char *child_windows_fault(const char *command)
 	char path[COMMAND_BYTES], line[FIRST_LINE_BYTES];
 	snprintf(path, sizeof(path), "%.*s", (int)strcspn(command, " "),
 		command);
+
 	FILE *file = fopen(path, "re");
 	if (file == NULL || fgets(line, sizeof(line), file) == NULL)
 		line[0] = '\0';
 	if (file != NULL)
 		fclose(file);
+
 	size_t size = strlen(line);
 	if (windows_is_utf16(view_of(line, size)))
 		return "is UTF-16 (first use iconv -f UTF-16)";
+
 	bool is_marked = line[0] != '#';
 	if (windows_clean(line, size) == size || strncmp(line, "#!", 2) != 0)
 		return NULL;

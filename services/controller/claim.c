@@ -41,6 +41,7 @@ static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 {
 	const char *id = message_text(json, "controller");
 	time_ms sent = message_integer(json, "time");
+
 	if (strcmp(id, m->id) == 0) {
 		if (sent < 0)
 			return; /* the will of our last connection */
@@ -95,17 +96,21 @@ void claim_step(struct mqtt *m, size_t pad)
 {
 	struct mqtt_pad *p = &m->pads[pad];
 	cJSON *claim;
+
 	if (m->session == 0 || mqtt_is_recent(m, p->claim_at, CLAIM_MS))
 		return;
+
 	p->claim_at = m->now;
 	claim = cJSON_CreateObject();
 	cJSON_AddStringToObject(claim, "controller", m->id);
 	cJSON_AddBoolToObject(claim, "online", true);
 	cJSON_AddNumberToObject(claim, "time", (double)m->now);
+
 	if (claim_holds(m, pad) && mqtt_has_next(m, pad))
 		add_movement(claim, "next", &p->next);
 	if (claim_holds(m, pad) && p->is_permitted &&
 		(p->order.is_arrival || p->state.refusal[0] == '\0'))
 		add_movement(claim, "order", &p->order);
+
 	mqtt_publish(m, claim, DELIVER_NOW, TOPIC, p->device);
 }

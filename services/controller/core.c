@@ -494,14 +494,17 @@ static void on_fate(struct core *core, const struct core_event *event,
 		pending->id_was_used = true;
 		return;
 	}
+
 	/* The ledger's time is ahead. Keep the report until it is right: the
 	 * aircraft may have left the pad by then. */
 	if (event->is_expired && (pending->tx.kind == CORE_TX_DEPARTED ||
 					 pending->tx.kind == CORE_TX_LANDED))
 		return;
+
 	pending->is_sent = false;
 	if (event->height > core->height)
 		core->height = event->height;
+
 	action = core_add_action(out,
 		event->fate == FATE_GRANTED ? ACTION_DONE : ACTION_REFUSED,
 		pending->tx.pad);
@@ -510,11 +513,13 @@ static void on_fate(struct core *core, const struct core_event *event,
 		action->code = event->code;
 		action->outcome = event->outcome;
 	}
+
 	if (event->fate == FATE_GRANTED) {
 		report_elsewhere(&pending->tx, event, out);
 		on_granted(core, &pending->tx, event);
 		return;
 	}
+
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
@@ -615,6 +620,7 @@ void core_step(struct core *core, const struct core_event *event,
 {
 	out->count = 0;
 	core->now = event->now;
+
 	switch (event->type) {
 	case CORE_TIME:
 		break;
@@ -645,5 +651,6 @@ void core_step(struct core *core, const struct core_event *event,
 		core_rules_changed(core, event);
 		break;
 	}
+
 	decide(core, out);
 }

@@ -347,6 +347,7 @@ static bool has_room(struct core *core, const struct core_reservation *self)
 static bool is_due(const struct core *core, const struct core_reservation *self)
 {
 	const struct pad_state *state = &core->pads[self->pad].state;
+
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
@@ -356,6 +357,7 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 			core->now < r->end && r->start < self->ledger.start)
 			return false;
 	}
+
 	if (self->ledger.movement == PERCH_ANY && self->ledger.asked == 0)
 		return false;
 	return state->is == PAD_EMPTY ||
@@ -384,6 +386,7 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 	const struct core_pad *pad = &core->pads[reservation->pad];
 	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
 	struct core_action *action;
+
 	if (r->aircraft[0] == '\0' || core->now < r->start - CORE_PREPARE_MS ||
 		core->now >= r->end ||
 		(reservation->prepared_at != 0 &&
@@ -393,6 +396,7 @@ static void prepare(struct core *core, struct core_reservation *reservation,
 		core_is_reported(pad) || pad->refused_since != 0 ||
 		!needs_preparation(core, reservation))
 		return;
+
 	action = core_add_action(out, ACTION_PREPARE, reservation->pad);
 	if (action == NULL)
 		return;

@@ -127,6 +127,7 @@ static void find_landing(
 	struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_reservation *planned =
 		find_planned(core, pad, p->state.aircraft, PERCH_ARRIVAL);
+
 	if (occupant != NULL && core_could_be(occupant, p->state.aircraft))
 		return;
 	if (cleared != NULL && core_could_be(cleared, p->state.aircraft)) {
@@ -140,6 +141,7 @@ static void find_landing(
 	} else {
 		cleared = planned;
 	}
+
 	submit_fact(core, pad, CORE_TX_LANDED, cleared, p->state.aircraft, out);
 }
 

@@ -56,6 +56,7 @@ static bool is_asleep(struct core *core, size_t pad)
 			r->movement == PERCH_ANY
 				? strcmp(r->aircraft, p->state.aircraft) == 0
 				: r->movement == PERCH_DEPARTURE;
+
 		if (reservation->pad != pad || reservation == occupant ||
 			r->end <= core->now || r->start > core->now + NEAR_MS)
 			continue;
@@ -249,10 +250,12 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 	struct core_pad *p = &core->pads[pad];
 	bool is_measured = p->state.is != PAD_UNKNOWN &&
 			   core->now - p->state.measured < CORE_UNKNOWN_MS;
+
 	if (is_measured)
 		p->unknown_since = 0;
 	else if (p->unknown_since == 0)
 		p->unknown_since = core->now;
+
 	if (p->state.refusal[0] == '\0')
 		p->refused_since = 0;
 	else if (p->refused_since == 0 && is_measured)

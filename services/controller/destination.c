@@ -22,6 +22,7 @@ static void find_clearances(struct destinations *self, const struct core *core,
 			(same_id(&self->pads[pad].landing, &r->pair) &&
 				self->pads[pad].nonce == r->nonce))
 			continue;
+
 		self->pads[pad].landing = r->pair;
 		self->pads[pad].nonce = r->nonce;
 		self->pads[pad].height = core->height;
@@ -35,15 +36,18 @@ void destinations_step(struct destinations *self, struct perch *client,
 {
 	if (controller->driver->destination == NULL)
 		return;
+
 	find_clearances(self, core, controller);
 	if (self->request != 0 || self->reader.request != 0 ||
 		(core->now >= self->asked_at &&
 			core->now - self->asked_at < CORE_RETRY_MS / 4))
 		return;
+
 	for (size_t i = 1; i <= PERCH_PADS_MAX; i++) {
 		size_t pad = (self->pad + i) % PERCH_PADS_MAX;
 		if (self->pads[pad].missing_until <= core->now)
 			continue;
+
 		self->pad = pad;
 		self->landing = self->pads[pad].landing;
 		self->asked_at = core->now;

@@ -184,6 +184,7 @@ static cJSON *bind_status(const struct mqtt *m, const cJSON *request)
 	const cJSON *device, *devices = message_at(request, "data.devices");
 	cJSON *output = cJSON_CreateObject();
 	cJSON *list = cJSON_AddArrayToObject(output, "bind_status");
+
 	cJSON_ArrayForEach (device, devices) {
 		cJSON *one = cJSON_CreateObject();
 		cJSON_AddStringToObject(one, "sn", message_text(device, "sn"));
@@ -195,6 +196,7 @@ static cJSON *bind_status(const struct mqtt *m, const cJSON *request)
 			one, "device_callsign", message_text(device, "sn"));
 		cJSON_AddItemToArray(list, one);
 	}
+
 	return output;
 }
 
@@ -233,6 +235,7 @@ static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
 	const char *method = message_text(request, "method");
 	const struct dji *dji = m->own;
 	cJSON *output = NULL;
+
 	if (strcmp(method, "config") == 0)
 		return cJSON_Duplicate(
 			message_at(dji->settings, "config"), true);
@@ -254,6 +257,7 @@ static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
 	} else {
 		return NULL; /* another program on the broker may answer it */
 	}
+
 	return result_of(output);
 }
 
@@ -268,17 +272,20 @@ static bool keep_properties(
 		"heading", "home_position_is_valid", "alternate_land_point",
 		"rtcm_info", "wireless_link_topo", "aircraft_topo"};
 	bool found = false;
+
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		const cJSON *value = message_at(from, names[i]);
 		if (value == NULL || (is_old && message_at(dock->properties,
 							names[i]) != NULL))
 			continue;
+
 		cJSON_DeleteItemFromObjectCaseSensitive(
 			dock->properties, names[i]);
 		cJSON_AddItemToObject(dock->properties, names[i],
 			cJSON_Duplicate(value, true));
 		found = true;
 	}
+
 	return found;
 }
 
@@ -288,10 +295,12 @@ static void on_state(struct mqtt *m, const char *serial, const cJSON *json)
 	struct dji_dock *dock = dji_find(m, message_text(json, "gateway"));
 	const cJSON *data = message_at(json, "data");
 	cJSON *pairing = cJSON_CreateObject();
+
 	if (dock != NULL && strcmp(serial, dock->aircraft) == 0)
 		cJSON_AddItemToObject(pairing, "aircraft_topo",
 			cJSON_Duplicate(
 				message_at(data, "wireless_link_topo"), true));
+
 	if (dock != NULL &&
 		keep_properties(dock,
 			strcmp(serial, dock->serial) == 0 ? data : pairing,
@@ -299,6 +308,7 @@ static void on_state(struct mqtt *m, const char *serial, const cJSON *json)
 		dock < dji_dock(m, m->setup.pad_count))
 		mqtt_publish(m, cJSON_Duplicate(dock->properties, true),
 			DELIVER_RETAINED, KEPT, dock->serial);
+
 	cJSON_Delete(pairing);
 }
 
@@ -326,8 +336,10 @@ static void on_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	const cJSON *data = message_at(json, "data");
 	time_ms stamp = message_integer(json, "timestamp");
 	double wind = message_number(data, "wind_speed"); /* m/s, or NAN */
+
 	if (!mqtt_is_current(m, pad, stamp))
 		return;
+
 	if (wind >= 0 && is_newer(m, stamp, dock->wind.at))
 		dock->wind = (struct weather_reading){wind, stamp};
 	if (message_at(data, "sub_device") != NULL &&
@@ -345,6 +357,7 @@ static void on_osd(struct mqtt *m, size_t pad, const cJSON *json)
 			mqtt_is_id(serial) ? serial : "");
 		dock->aircraft_at = stamp;
 	}
+
 	for (size_t i = 0; i < DJI_FIELDS; i++) {
 		struct dji_reading *field = &dock->fields[i];
 		int64_t value = message_integer(data, field_names[i]);
@@ -368,6 +381,7 @@ static void on_progress(
 		.result = message_integer(json, "data.result"),
 		.at = message_integer(json, "timestamp"),
 	};
+
 	snprintf(progress.flight, sizeof(progress.flight), "%s",
 		message_text(output, "ext.flight_id"));
 	snprintf(progress.status, sizeof(progress.status), "%s",
@@ -375,6 +389,7 @@ static void on_progress(
 	bool goes_on = strcmp(progress.flight, dock->progress.flight) == 0 &&
 		       !dji_is_final(&dock->progress);
 	progress.began_at = goes_on ? dock->progress.began_at : progress.at;
+
 	/* An event may come late and twice, but an older one never counts. */
 	if (progress.at > 0 && progress.status[0] != '\0' &&
 		progress.at < m->now + DIALECT_FRESH_MS &&
@@ -406,6 +421,7 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 	bool is_own = pad < m->setup.pad_count;
 	bool is_event = strcmp(kind, "events") == 0;
 	cJSON *data = NULL;
+
 	if (strcmp(kind, "osd") == 0)
 		keep_properties(dock, message_at(json, "data"), false);
 	if (strcmp(kind, "osd") == 0 && is_own)
@@ -415,10 +431,12 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 		on_progress(m, dock, json);
 	if (strcmp(kind, "services_reply") == 0)
 		on_reply(m, dock, json);
+
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		if (strcmp(kind, "services") == 0 && i != pad)
 			dji_landing_copy(m, i, dock, json);
 	}
+
 	if (!is_own)
 		return;
 	if (strcmp(kind, "requests") == 0)
@@ -482,11 +500,13 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	const struct dji_dock *dock = dji_dock(m, pad);
 	const struct dji_reading *fields = dock->fields;
 	const struct phrase *fault = find_fault(m, fields);
+
 	out->measured = fields[DJI_INSIDE].at;
 	for (size_t i = 0; i < DJI_RAIN; i++) {
 		if (fields[i].at < out->measured)
 			out->measured = fields[i].at;
 	}
+
 	/* The rainfall is a grade from 0 to 3, which gives no mm/h. */
 	out->weather[WEATHER_WIND] = dock->wind;
 	out->by_air = dock->by_air;
@@ -494,6 +514,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	if (dji_landing_is_coming(dock))
 		memcpy(out->ready.aircraft, dock->landing_aircraft,
 			DRIVER_NAME_SIZE);
+
 	if (fields[DJI_INSIDE].value == 1) {
 		out->is = PAD_OCCUPIED;
 		name_aircraft(m, dock, out);
@@ -535,14 +556,17 @@ static void dji_open(struct mqtt *m)
 	static const char *const kinds[] = {
 		"osd", "events", "services", "services_reply"};
 	struct dji *dji = m->own;
+
 	dji_read_settings(m);
 	mqtt_subscribe(m, DJI_TOPIC, "+", "state");
+
 	for (size_t i = 0; i < dji->count; i++) {
 		const char *serial = dji->docks[i].serial;
 		dji->docks[i].properties = cJSON_CreateObject();
 		for (size_t j = 0; j < sizeof(kinds) / sizeof(kinds[0]); j++)
 			mqtt_subscribe(m, DJI_TOPIC, serial, kinds[j]);
 		mqtt_subscribe(m, KEPT, serial);
+
 		if (i >= m->setup.pad_count)
 			continue;
 		mqtt_subscribe(m, DJI_TOPIC, serial, "requests");

@@ -39,6 +39,7 @@ static const struct perch_reservation *find_landing(
 	const struct mqtt *m, size_t pad, const char *flight, bool needs_pair)
 {
 	const struct perch_reservation *single = NULL;
+
 	for (size_t i = 0; i < m->reservation_count; i++) {
 		const struct perch_reservation *r = &m->timetable[i];
 		if (r->movement == PERCH_DEPARTURE || !mqtt_may_move(r) ||
@@ -52,6 +53,7 @@ static const struct perch_reservation *find_landing(
 						   r->aircraft[0] != '\0')))
 			single = r;
 	}
+
 	return single;
 }
 
@@ -95,6 +97,7 @@ static bool only_lands(
 	const char *serial =
 		message_text(task, "wireless_link_topo.center_node.sn");
 	unsigned roles = 0;
+
 	cJSON_ArrayForEach (info, infos) {
 		const char *role = message_text(info, "dock_type");
 		const struct dji_dock *named =
@@ -104,6 +107,7 @@ static bool only_lands(
 				 ? 2u
 				 : 0;
 	}
+
 	return roles == 3 && cJSON_GetArraySize(infos) == 2 &&
 	       dock->landing_aircraft[0] != '\0' &&
 	       strcmp(dji_name(m, serial).text, dock->landing_aircraft) == 0;
@@ -118,6 +122,7 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	const struct perch_reservation *r = find_landing(m, pad, flight, true);
 	bool is_empty =
 		m->pads[pad].state.is == PAD_EMPTY && dock->step == DJI_IDLE;
+
 	if (strcmp(method, "flighttask_prepare") == 0) {
 		if (r == NULL || !is_empty || !can_wait_for(m, pad, r) ||
 			dock->fields[DJI_MODE].value == DJI_AT_WORK)
@@ -129,6 +134,7 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 		dock->is_landing_executed = false;
 		return true;
 	}
+
 	if (from != dock->origin)
 		return false;
 	if (strcmp(method, "flighttask_execute") == 0) {
@@ -139,6 +145,7 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 			return false;
 		return dock->is_landing_executed = true;
 	}
+
 	/* After flighttask_execute, the aircraft may fly in spite of an undo.
 	 */
 	return strcmp(method, "flighttask_undo") == 0 &&
@@ -167,10 +174,12 @@ static const struct dji_progress *peer_progress(
 	const struct dji *dji = m->own;
 	const struct dji_dock *dock = &dji->docks[pad], *peer = NULL;
 	const struct dji_progress *own = &dock->progress;
+
 	if (strcmp(own->flight, dock->flight) == 0)
 		peer = dock->peer != NULL ? dock->peer : dock;
 	else if (strcmp(own->flight, dock->landing) == 0)
 		peer = dock->origin;
+
 	for (size_t i = 0; i < dji->count; i++) {
 		const struct dji_progress *other = &dji->docks[i].progress;
 		if (i != pad && (peer == NULL || peer == &dji->docks[i]) &&
@@ -189,12 +198,14 @@ static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
 	const struct dji_progress *other = peer_progress(m, pad);
 	const char *flight = dock->progress.flight;
 	cJSON *data;
+
 	if (dji_is_final(&dock->progress) || strcmp(dock->stopped, flight) == 0)
 		return;
 	if (other != NULL ? !dji_is_final(other)
 			  : !lands_here || dock->progress.step >= DJI_FLIES ||
 				    find_landing(m, pad, flight, false) != NULL)
 		return;
+
 	data = cJSON_CreateObject();
 	cJSON_AddStringToObject(data, "flight_id", flight);
 	cJSON_AddNumberToObject(data, "reason",
@@ -211,6 +222,7 @@ static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
 	const struct dji_progress *progress = &dock->progress;
 	int64_t code = progress->result, mode = dock->fields[DJI_MODE].value;
 	char reason[DRIVER_REASON_SIZE];
+
 	if (dji_is_final(progress) && code > 0 &&
 		progress->at != dock->noted_at) {
 		dock->noted_at = progress->at;
@@ -224,6 +236,7 @@ static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
 			(code == 316016 || (code >= 316050 && code <= 316053)))
 			dock->lost = code;
 	}
+
 	if (dock->fields[DJI_INSIDE].value == 1 ||
 		(mode != 0 && mode != DJI_AT_WORK))
 		dock->lost = 0;
@@ -249,6 +262,7 @@ static void steer(struct mqtt *m, size_t pad)
 	/* The order may be an earlier process's. */
 	bool was_cleared =
 		p->order.is_arrival && !p->is_spent && m->now < p->order.until;
+
 	if (p->is_permitted && p->order.is_arrival &&
 		strcmp(p->order.aircraft, dock->landing_aircraft) == 0) {
 		/* After a restart, it may hover on an earlier process's word.
@@ -292,12 +306,14 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 		dji_is_final(progress)
 			? NULL
 			: find_landing(m, pad, progress->flight, false);
+
 	if (r != NULL && !dji_landing_is_coming(dock))
 		expect(dock, r, progress->flight, NULL);
 	/* A request for a clearance may name the aircraft only now. */
 	if (r != NULL)
 		memcpy(dock->landing_aircraft, r->aircraft,
 			sizeof(r->aircraft));
+
 	bool lands_here = dock->landing[0] != '\0' &&
 			  strcmp(progress->flight, dock->landing) == 0;
 	note_loss(m, pad, lands_here);
@@ -305,11 +321,13 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 	if (m->pads[pad].state.is == PAD_OCCUPIED && !m->pads[pad].is_spent &&
 		m->pads[pad].order.is_arrival)
 		mqtt_spend(m, pad);
+
 	if (!claim_holds(m, pad))
 		return;
 	if (dji_landing_is_coming(dock) && !is_inside)
 		steer(m, pad);
 	stop_with_peer(m, pad, lands_here);
+
 	/* These commands are repeated as long as the task runs. */
 	dock->call.since = m->now;
 	if (dock->call.own_done || dji_is_final(progress))

@@ -20,15 +20,18 @@ static cJSON *read_file(const struct driver_setup *setup, const char *path)
 	char *text, why[100];
 	size_t line = 1;
 	cJSON *json;
+
 	if (file == NULL)
 		driver_refuse(setup, "dji", path, strerror(errno));
 	CHECK((text = calloc(1, FILE_MAX + 1)) != NULL);
 	(void)!fread(text, 1, FILE_MAX, file);
 	fclose(file);
+
 	json = cJSON_ParseWithOpts(text, &end, true);
 	for (const char *at = text; json == NULL && at < end; at++)
 		line += *at == '\n';
 	free(text);
+
 	snprintf(why, sizeof(why), "no JSON object; correct line %zu", line);
 	if (!cJSON_IsObject(json))
 		driver_refuse(setup, "dji", path, why);
@@ -87,12 +90,14 @@ void dji_read_settings(struct mqtt *m)
 	const char *path = options_text(m->setup.options, "dji");
 	struct dji *dji = m->own;
 	const cJSON *item;
+
 	if (path == NULL)
 		options_refuse(m->setup.options, "dji",
 			"name the file with the routes; the handbook shows "
 			"one in \"Connect a port\"");
 	dji->settings = read_file(&m->setup, path);
 	check_members(&m->setup, dji->settings);
+
 	for (size_t i = 0; i < m->setup.pad_count; i++)
 		add_dock(m, m->pads[i].device);
 	cJSON_ArrayForEach (item, message_at(dji->settings, "docks"))

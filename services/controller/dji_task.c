@@ -94,15 +94,18 @@ static cJSON *prepare_data(const struct mqtt *m, size_t pad)
 	const struct dji_dock *dock = dji_dock(m, pad);
 	cJSON *data = copy_of(((struct dji *)m->own)->settings, "task");
 	cJSON *conditions = copy_of(data, "ready_conditions");
+
 	add_default(conditions, "battery_capacity", 50);
 	set(conditions, "begin_time",
 		cJSON_CreateNumber((double)(m->now - EARLY_MS)));
 	set(conditions, "end_time",
 		cJSON_CreateNumber((double)m->pads[pad].order.until));
 	set(data, "ready_conditions", conditions);
+
 	set(data, "flight_id", cJSON_CreateString(dock->flight));
 	set(data, "task_type", cJSON_CreateNumber(2));
 	set(data, "file", cJSON_Duplicate(dock->route, true));
+
 	add_default(data, "rth_altitude", 100);
 	add_default(data, "rth_mode", 1);
 	add_default(data, "out_of_control_action", 0);
@@ -153,9 +156,11 @@ static cJSON *two_docks(const struct dji_dock *dock)
 	/* The landing dock takes the radio channel that is left. */
 	int source =
 		message_integer(leaf_of(dock), "control_source_index") == 2;
+
 	for (int i = 0; i < 2; i++) {
 		cJSON *info = cJSON_Duplicate(both[i]->properties, true);
 		cJSON *leaf = cJSON_Duplicate(leaf_of(both[i]), true);
+
 		cJSON_DeleteItemFromObject(info, "wireless_link_topo");
 		cJSON_DeleteItemFromObject(info, "aircraft_topo");
 		cJSON_AddStringToObject(info, "sn", both[i]->serial);
@@ -163,10 +168,12 @@ static cJSON *two_docks(const struct dji_dock *dock)
 			info, "dock_type", i == 0 ? "takeoff" : "landing");
 		cJSON_AddNumberToObject(info, "index", i + 1);
 		cJSON_AddItemToArray(infos, info);
+
 		set(leaf, "control_source_index",
 			cJSON_CreateNumber(1 + (source ^ i)));
 		cJSON_AddItemToArray(leaves, leaf);
 	}
+
 	set(topo, "leaf_nodes", leaves);
 	set(task, "wireless_link_topo", topo);
 	return task;
@@ -263,6 +270,7 @@ static void begin(struct mqtt *m, size_t pad)
 	const struct mqtt_pad *p = &m->pads[pad];
 	const struct perch_reservation *r = mqtt_reservation(m, pad, &p->order);
 	const struct phrase *wait = NULL;
+
 	if (dock->fields[DJI_MODE].value == DJI_AT_WORK)
 		wait = &busy;
 	else if (m->has_timetable &&
@@ -272,6 +280,7 @@ static void begin(struct mqtt *m, size_t pad)
 					 memcmp(&r->pair, &p->destination.id,
 						 sizeof(r->pair)) != 0))))
 		wait = &no_destination;
+
 	if (dock->waits_since == 0)
 		dock->waits_since = m->now;
 	if (wait != NULL &&
@@ -279,6 +288,7 @@ static void begin(struct mqtt *m, size_t pad)
 		fail(m, pad, mqtt_localize(m, wait));
 	if (wait != NULL || !choose_route(m, pad))
 		return;
+
 	mqtt_uuid(dock->flight, r == NULL ? NULL : &r->id);
 	dji_call(m, pad, "flighttask_prepare", prepare_data(m, pad));
 	dock->step = DJI_PREPARE;
@@ -292,13 +302,16 @@ void dji_task_answered(
 		from == dock ? &dock->call.own_done : &dock->call.peer_done;
 	char reason[DRIVER_REASON_SIZE], text[2 * DRIVER_REASON_SIZE],
 		method[32];
+
 	snprintf(method, sizeof(method), "%s",
 		message_text(dock->call.message, "method"));
 	if ((from != dock && from != dock->peer) || *done)
 		return; /* a dock may refuse the second copy of a command */
+
 	*done = true;
 	if (result == 0)
 		return;
+
 	dji_translate(m, result, reason);
 	snprintf(text, sizeof(text),
 		from == dock ? "%s" : mqtt_localize(m, &peer_says), reason);
@@ -306,6 +319,7 @@ void dji_task_answered(
 		fail(m, pad, text);
 		return;
 	}
+
 	if (from != dock)
 		return;
 	if (strcmp(method, "flighttask_undo") != 0)
@@ -315,6 +329,7 @@ void dji_task_answered(
 		 !dji_is_final(&dock->progress) &&
 		 dock->progress.step < DJI_FLIES)
 		stop(m, pad);
+
 	/* Repeat a refused command to hover or to land. */
 	if (dock->step == DJI_IDLE && strncmp(method, "return_", 7) == 0)
 		*done = false;
@@ -343,6 +358,7 @@ static void follow_aircraft(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct pad_state *state = &m->pads[pad].state;
+
 	if (dock->executed_at != 0 && state->is == PAD_EMPTY) {
 		mqtt_spend(m, pad);
 		dji_end_call(dock);
@@ -351,12 +367,14 @@ static void follow_aircraft(struct mqtt *m, size_t pad)
 		dock->left_at = m->now;
 		dock->failure[0] = '\0';
 	}
+
 	if (dock->step == DJI_EXECUTE || dock->step == DJI_STARTING)
 		dock->executed_at = m->now;
 	if (state->is == PAD_OCCUPIED &&
 		dock->fields[DJI_MODE].value != DJI_AT_WORK &&
 		state->measured > dock->executed_at + DIALECT_REPEAT_MS)
 		dock->executed_at = 0;
+
 	if (dock->failure[0] != '\0' && dock->executed_at == 0) {
 		mqtt_refuse(m, pad, dock->failure);
 		dock->failure[0] = '\0';
@@ -383,16 +401,19 @@ static void await_answers(struct mqtt *m, size_t pad)
 	struct dji_dock *dock = dji_dock(m, pad);
 	bool agreed = dock->call.own_done &&
 		      (dock->peer == NULL || dock->call.peer_done);
+
 	if (agreed && dock->step == DJI_EXECUTE) {
 		dji_end_call(dock);
 		dock->step = DJI_STARTING;
 	}
+
 	if (!claim_holds(m, pad) || m->pads[pad].state.is != PAD_OCCUPIED)
 		return;
 	if (agreed && dock->step == DJI_PREPARE) {
 		dock->old_progress_at = dock->progress.at;
 		execute(m, pad);
 	}
+
 	if ((dock->step == DJI_PREPARE || dock->step == DJI_EXECUTE) &&
 		!dji_repeat_call(m, pad))
 		fail(m, pad,
@@ -404,8 +425,10 @@ void dji_task_step(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct mqtt_pad *p = &m->pads[pad];
+
 	follow_aircraft(m, pad);
 	adopt(m, pad);
+
 	bool may_start = p->is_permitted && !p->order.is_arrival;
 	bool is_begun = dock->step != DJI_IDLE && dock->step != DJI_UNDO;
 	if (!may_start)
@@ -422,12 +445,14 @@ void dji_task_step(struct mqtt *m, size_t pad)
 		   dock->fields[DJI_INSIDE].value == 0) {
 		undo(m, pad);
 	}
+
 	if (dock->step == DJI_IDLE && may_start && dock->executed_at == 0 &&
 		p->state.is == PAD_OCCUPIED && claim_holds(m, pad))
 		begin(m, pad);
 	if (may_start &&
 		(dock->step == DJI_PREPARE || dock->step == DJI_EXECUTE))
 		await_answers(m, pad);
+
 	if (dock->step == DJI_UNDO && p->state.is == PAD_UNKNOWN)
 		dock->call.since = m->now; /* the dock cannot have answered */
 	if (dock->step == DJI_UNDO &&

@@ -165,6 +165,7 @@ static void measure(struct mqtt *m, size_t pad)
 {
 	struct mqtt_pad *p = &m->pads[pad];
 	struct pad_state state = {0};
+
 	m->dialect->measure(m, pad, &state);
 	if (!mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS)) {
 		state.is = PAD_UNKNOWN;
@@ -180,11 +181,13 @@ static void measure(struct mqtt *m, size_t pad)
 		   is_confirmed(p, &state)) {
 		set_reason(m, &state, &no_echo);
 	}
+
 	if (mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS) &&
 		!is_confirmed(p, &state))
 		state.is = PAD_UNKNOWN;
 	if (state.measured > m->now)
 		state.measured = m->now;
+
 	p->state = state;
 }
 
@@ -222,14 +225,17 @@ static void mqtt_poll(void *self, time_ms now)
 	struct mqtt *m = self;
 	struct broker_message message;
 	bool is_set_back = now < m->now; /* a permission would last too long */
+
 	m->now = now;
 	m->session = broker_session(m->broker);
 	for (size_t i = 0;
 		i < BROKER_QUEUE_MAX && broker_next(m->broker, &message); i++)
 		receive(m, &message);
+
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		const struct movement *order = &m->pads[i].order;
 		bool is_over = now + ORDER_MS_MIN > order->until;
+
 		if (is_over && m->pads[i].is_permitted)
 			log_warn("mqtt",
 				"pad %s has not seen %s %s while it was "
@@ -238,6 +244,7 @@ static void mqtt_poll(void *self, time_ms now)
 				order->is_arrival ? "land" : "take off");
 		if (is_over || is_set_back || claim_has_rival(m, i))
 			(void)mqtt_abort(m, i);
+
 		measure(m, i);
 		m->dialect->step(m, i);
 		claim_step(m, i);
@@ -249,9 +256,11 @@ static time_ms mqtt_rest(const void *self, int *fd)
 {
 	const struct mqtt *m = self;
 	time_ms until = INT64_MAX;
+
 	if (m->reservation_count > 0 &&
 		m->timetable[0].start < m->now + AHEAD_MS)
 		return 0;
+
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		const struct mqtt_pad *p = &m->pads[i];
 		if (p->is_permitted || !claim_holds(m, i))
@@ -261,6 +270,7 @@ static time_ms mqtt_rest(const void *self, int *fd)
 		if (p->state.measured + DIALECT_FRESH_MS < until)
 			until = p->state.measured + DIALECT_FRESH_MS;
 	}
+
 	*fd = broker_fd(m->broker);
 	return until;
 }
@@ -322,6 +332,7 @@ static enum err mqtt_clear(
 	void *self, size_t pad, const struct movement *movement)
 {
 	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+
 	if (p->state.is == PAD_UNKNOWN)
 		return ERR_UNREACHABLE;
 	if ((p->is_permitted || p->is_spent) &&
@@ -331,6 +342,7 @@ static enum err mqtt_clear(
 		(p->state.is != PAD_OCCUPIED ||
 			strcmp(p->state.aircraft, movement->aircraft) != 0))
 		return ERR_NOT_FOUND;
+
 	p->order = p->next = *movement;
 	p->is_permitted = true;
 	p->is_spent = false;

@@ -205,6 +205,7 @@ static void on_line(struct program *p, struct view line)
 	struct pad_report report;
 	const char *why = pad_report_read(&report, &p->setup, line);
 	char text[LINE_BYTES + 1] = "";
+
 	if (why == NULL && report.refusal[0] != '\0') {
 		struct program_pad *pad = &p->pads[report.pad];
 		memcpy(pad->state.refusal, report.refusal,
@@ -212,6 +213,7 @@ static void on_line(struct program *p, struct view line)
 		pad->refused_at = p->now;
 		return;
 	}
+
 	if (why == NULL && report.has_weather != 0) {
 		on_weather(p, &report);
 		return;
@@ -220,6 +222,7 @@ static void on_line(struct program *p, struct view line)
 		on_report(p, &report);
 		return;
 	}
+
 	memcpy(text, line.data, line.size);
 	text_make_plain(text);
 	log_warn("program", "\"%s\" is ignored: %s", text, why);

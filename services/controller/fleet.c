@@ -145,18 +145,22 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 
 	if (value > LANDING)
 		return;
+
 	/* Some autopilots go on reporting that they land. */
 	if (landed == LANDING && vehicle->is_disarmed)
 		landed = ON_GROUND;
+
 	if (vehicle->reported_at == 0 || landed != vehicle->reported)
 		vehicle->reported_since = fleet->now;
 	vehicle->reported = landed;
 	vehicle->reported_at = fleet->now;
 	if (landed == ON_GROUND)
 		vehicle->ground_at = fleet->now;
+
 	if (fleet->now - vehicle->reported_since < FLEET_SETTLE_MS &&
 		landed != vehicle->landed)
 		return;
+
 	switch (landed) {
 	case UNDEFINED:
 		if (vehicle->place != PLACE_PAD)

@@ -166,6 +166,7 @@ static void choose_preparation(struct mqtt *m, size_t pad)
 	bool is_wanted = mqtt_has_next(m, pad);
 	bool is_other = strcmp(p->movement.aircraft, next->aircraft) != 0 ||
 			p->movement.is_arrival != next->is_arrival;
+
 	if (p->step != ISO_NONE &&
 		((is_wanted && is_other) ||
 			(m->has_timetable &&
@@ -173,6 +174,7 @@ static void choose_preparation(struct mqtt *m, size_t pad)
 					mqtt_reservation(m, pad,
 						&p->movement) == NULL))))
 		finish(m, pad, KIND_CANCEL);
+
 	if (p->step != ISO_NONE || !is_wanted)
 		return;
 	*p = (struct preparation){.step = ISO_ASKED,
@@ -200,9 +202,11 @@ static void iso_step(struct mqtt *m, size_t pad)
 	struct preparation *p = &port_of(m, pad)->preparation;
 	const struct perch_reservation *r =
 		mqtt_reservation(m, pad, &p->movement);
+
 	if (p->step != ISO_NONE && p->reservation[0] == '\0' && r != NULL)
 		mqtt_uuid(p->reservation, &r->id);
 	report_flight(m, pad);
+
 	/* After its reservation, the port may put an aircraft away. */
 	if (m->pads[pad].is_permitted)
 		port_of(m, pad)->is_over = false;
@@ -216,6 +220,7 @@ static void iso_step(struct mqtt *m, size_t pad)
 		p->since = m->now; /* the port cannot have answered */
 		return;
 	}
+
 	choose_preparation(m, pad);
 	/* Ask again if "ready" may have been lost. */
 	if (p->step == ISO_ACCEPTED && p->session != m->session)
@@ -225,6 +230,7 @@ static void iso_step(struct mqtt *m, size_t pad)
 	if (p->step == ISO_ASKED &&
 		!mqtt_is_recent(m, p->since, DIALECT_ANSWER_MS))
 		refuse(m, pad, &no_answer, "");
+
 	if (p->step != ISO_ASKED ||
 		mqtt_is_recent(m, p->sent_at, DIALECT_REPEAT_MS))
 		return;
@@ -239,6 +245,7 @@ static void on_refusal(struct mqtt *m, size_t pad, const char *info)
 {
 	const struct iso_port *port = port_of(m, pad);
 	char weather[DRIVER_REASON_SIZE] = "";
+
 	if (strstr(info, "判定NG") != NULL &&
 		mqtt_is_recent(m, port->wind.at, WEATHER_MS) &&
 		mqtt_is_recent(m, port->rain.at, WEATHER_MS))
@@ -246,6 +253,7 @@ static void on_refusal(struct mqtt *m, size_t pad, const char *info)
 			m->setup.japanese ? "風 %.3g m/s 雨 %.3g mm"
 					  : "wind %.3g m/s, rain %.3g mm",
 			port->wind.value, port->rain.value);
+
 	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
 		if (strstr(info, refusals[i].info) != NULL) {
 			refuse(m, pad, &refusals[i].reason, weather);
@@ -263,12 +271,14 @@ static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 	/* 0: accepted; 1: ready */
 	int64_t kind = message_integer(json, "request_kind") -
 		       2 * p->movement.is_arrival;
+
 	if (p->step == ISO_NONE || !cJSON_IsBool(result) || kind < 0 ||
 		kind > 1 ||
 		message_integer(json, "seq_number") != p->sequence ||
 		strcasecmp(message_text(json, "dronePortReservationId"),
 			p->reservation) != 0)
 		return;
+
 	if (strstr(info, "受付済み") != NULL && kind == 0) {
 		/* "Already accepted". If we have missed the first answer, we
 		 * may have missed "ready", too. So begin anew. */
@@ -311,6 +321,7 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 		    order->is_arrival == (is == PAD_OCCUPIED) &&
 		    order->until != 0 &&
 		    port->visible_at < order->until + INTERLOCK_SETTLE_MS;
+
 	port->visible_at = m->now;
 	if (is != seen->is) {
 		seen->is = is;
@@ -318,6 +329,7 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 		snprintf(seen->aircraft, sizeof(seen->aircraft), "%s",
 			fits && order->is_arrival ? order->aircraft : "");
 	}
+
 	if (is == PAD_OCCUPIED && seen->aircraft[0] == '\0' &&
 		p->step == ISO_READY && !p->movement.is_arrival)
 		memcpy(seen->aircraft, p->movement.aircraft,
@@ -329,6 +341,7 @@ static void on_telemetry(struct mqtt *m, size_t pad, const struct telemetry *t)
 	struct iso_port *port = port_of(m, pad);
 	bool is_empty = is_listed(m, "iso5491-empty", t->status);
 	bool is_occupied = is_listed(m, "iso5491-occupied", t->status);
+
 	if (!mqtt_is_current(m, pad, t->observed) ||
 		(t->observed < port->seen.measured &&
 			mqtt_is_recent(
@@ -337,6 +350,7 @@ static void on_telemetry(struct mqtt *m, size_t pad, const struct telemetry *t)
 	/* Whole seconds cannot order two messages. The second may only warn. */
 	if (t->observed == port->seen.measured && !t->has_intruder && is_empty)
 		return;
+
 	port->seen.measured = t->observed;
 	if (!isnan(t->wind))
 		port->wind = (struct weather_reading){t->wind, t->observed};
@@ -344,10 +358,12 @@ static void on_telemetry(struct mqtt *m, size_t pad, const struct telemetry *t)
 		port->gust = (struct weather_reading){t->gust, t->observed};
 	if (!isnan(t->rain))
 		port->rain = (struct weather_reading){t->rain, t->observed};
+
 	port->is_visible = !t->has_intruder && is_empty != is_occupied;
 	port->fault[0] = '\0';
 	if (port->is_visible)
 		on_seen(m, pad, is_empty ? PAD_EMPTY : PAD_OCCUPIED);
+
 	port->is_weather = port->is_visible && t->error_code[0] == '\0';
 	if (t->has_intruder)
 		write_reason(m, port->fault, &intruder, "");
@@ -372,6 +388,7 @@ static void on_question(struct mqtt *m, size_t pad, const cJSON *json)
 	const struct perch_reservation *found = NULL;
 	cJSON *answer = cJSON_CreateObject();
 	char text[DIALECT_UUID_SIZE];
+
 	for (size_t i = 0; i < m->reservation_count && found == NULL; i++) {
 		const struct perch_reservation *r = &m->timetable[i];
 		if (strcmp(r->pad, m->setup.pads[pad]) == 0 &&
@@ -379,6 +396,7 @@ static void on_question(struct mqtt *m, size_t pad, const cJSON *json)
 			mqtt_is_uuid(id, &r->id))
 			found = r;
 	}
+
 	cJSON_AddStringToObject(answer, "droneport_id", m->pads[pad].device);
 	cJSON_AddBoolToObject(answer, "response_status", found != NULL);
 	if (found == NULL) {
@@ -397,6 +415,7 @@ static void on_question(struct mqtt *m, size_t pad, const cJSON *json)
 			info);
 		cJSON_AddNullToObject(answer, "info");
 	}
+
 	mqtt_publish(m, answer, DELIVER_NOW, ANSWER, m->pads[pad].device);
 }
 
@@ -405,15 +424,18 @@ static void iso_receive(
 {
 	const struct iso *iso = m->own;
 	bool is_telemetry = strcmp(message->topic, iso->telemetry_topic) == 0;
+
 	for (size_t i = 0; i < m->setup.pad_count && !message->is_retained;
 		i++) {
 		const char *device = m->pads[i].device, *why;
 		struct telemetry telemetry;
+
 		if (mqtt_is_topic(message->topic, COMMAND "Res",
 			    iso->operator_id, device))
 			on_result(m, i, json);
 		if (mqtt_is_topic(message->topic, QUESTION, device))
 			on_question(m, i, json);
+
 		if (!is_telemetry ||
 			strcmp(message_text(json, "droneportId"), device) != 0)
 			continue;
@@ -456,19 +478,23 @@ static void iso_open(struct mqtt *m)
 		"iso5491-utm", "iso5491-empty", "iso5491-occupied"};
 	const struct options *options = m->setup.options;
 	struct iso *iso = m->own;
+
 	iso->operator_id = options_text(options, "iso5491-operator");
 	iso->telemetry_topic = telemetry_topic(options);
 	if (iso->operator_id == NULL || !mqtt_is_id(iso->operator_id))
 		options_refuse(options, "iso5491-operator",
 			"say the id that follows airway/operator/ in the "
 			"port's topics");
+
 	for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
 		if (options_text(options, needed[i]) == NULL)
 			options_refuse(options, needed[i],
 				"is needed; ask the maker of the port");
 	}
+
 	/* The port must not take a new command for one of the last process. */
 	iso->sequence = m->now / 100 % INT32_MAX;
+
 	mqtt_subscribe(m, "%s", iso->telemetry_topic);
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		mqtt_subscribe(

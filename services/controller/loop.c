@@ -208,6 +208,7 @@ static void act(struct loop *loop, const struct core_action *action)
 		print_obstacle(loop, action);
 		break;
 	}
+
 	if (err != PERCH_OK)
 		print_event(loop, "not_sent", perch_err_text(err));
 }
@@ -512,15 +513,18 @@ static void on_fate(struct loop *loop, const struct perch_event *from)
 		.height = fate->status == PERCH_FINAL ? fate->height : 0,
 	};
 	bool was_executed = fate->has_receipt && fate->op_count > 0;
+
 	/* The last operation decides, unless an earlier one has undone it. */
 	size_t last = was_executed ? fate->op_count - 1 : 0;
 	while (last > 0 && fate->ops[last].code == REFUSAL_ROLLED_BACK)
 		last--;
+
 	/* If the receipt was not verified, it may be the claim of a single
 	 * node. Leave the event's block hash empty then, so that no certificate
 	 * matches it. */
 	if (fate->proved)
 		event.block = fate->block;
+
 	if (fate->status == PERCH_FINAL && fate->has_receipt) {
 		event.code = fate->code != 0 ? fate->code
 			     : was_executed  ? fate->ops[last].code
@@ -536,6 +540,7 @@ static void on_fate(struct loop *loop, const struct perch_event *from)
 		event.height = fate->as_of;
 		event.since = fate->since;
 	}
+
 	if (event.fate == FATE_REFUSED && from->failure != NULL)
 		print_event(loop, "refused_by_node", from->failure->text);
 	feed(loop, &event);
@@ -558,8 +563,10 @@ static void send_due_requests(struct loop *loop, int64_t now)
 		loop->next_head =
 			now + (may_rest(loop) ? HEAD_REST_MS : HEAD_MS);
 	}
+
 	rule_reader_step(
 		&loop->rule_reader, loop->client, loop->core.config.port, now);
+
 	if (loop->timetable_outdated &&
 		loop->next_timetable > now + TIMETABLE_SOON_MS)
 		loop->next_timetable = now + TIMETABLE_SOON_MS;
@@ -618,6 +625,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	if (destinations_on_event(
 		    &loop->destinations, loop->client, event, loop->controller))
 		return;
+
 	if (event->request != 0 && event->request == loop->rule_reader.request)
 		on_rules(loop, event);
 	else if (event->type == PERCH_EVENT_FATE)
@@ -647,11 +655,14 @@ static time_ms rest_ms(struct loop *loop, int64_t now)
 {
 	const struct controller *controller = loop->controller;
 	int fd = -1;
+
 	if (controller->driver->rest == NULL || !may_rest(loop))
 		return 0;
+
 	int64_t until = controller->driver->rest(controller->device, &fd);
 	if (until != 0 && loop->rest_fd == 0)
 		loop->rest_fd = signals_join(controller->signals, fd);
+
 	if (until > loop->core.synced_at + CORE_SYNCED_MS)
 		until = loop->core.synced_at + CORE_SYNCED_MS + 1;
 	if (loop->head_request == 0 && until > loop->next_head)

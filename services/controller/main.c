@@ -373,6 +373,7 @@ int main(int argc, char **argv)
 	options_read(&options, argc, argv);
 	log_start(LOG_LEVEL_INFO, options_flag(&options, "json"));
 	limits_set();
+
 	controller = (struct controller){
 		.json = options_flag(&options, "json"),
 		.japanese = options_japanese(&options),
@@ -384,6 +385,7 @@ int main(int argc, char **argv)
 	if (controller.driver == NULL)
 		options_refuse(&options, "driver",
 			"say program, mqtt, mavlink or sim");
+
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");
 	controller.signals = signals_open();
@@ -391,9 +393,11 @@ int main(int argc, char **argv)
 		read_pads(&controller.setup);
 		return make_fault(&controller, fault);
 	}
+
 	open_orders(&controller);
 	if (pad == NULL)
 		output_in_background(controller.json);
+
 	if (pad != NULL) {
 		code = free_pad(&controller, pad);
 	} else if (!options_flag(&options, "try")) {
@@ -404,6 +408,7 @@ int main(int argc, char **argv)
 		code = controller_try(&controller);
 		controller_close(&controller);
 	}
+
 	orders_close(&controller.orders);
 	return code;
 }

@@ -128,21 +128,26 @@ const char *pad_report_read(struct pad_report *out,
 	size_t count = split(words, line);
 	struct pad_report report = {0};
 	bool is_refusal = view_equal(words[1], view_text("refused"));
+
 	/* A pad may be named "weather", but no state is named like "wind". */
 	if (view_equal(words[0], view_text("weather")) &&
 		find_weather(words[1]) < WEATHER_KINDS)
 		return read_weather(out, words, count);
+
 	if (count < 2 || (count > STATE_WORDS_MAX && !is_refusal))
 		return "print a pad, its state and the aircraft's name, like "
 		       "\"A occupied JA01XY\"";
+
 	while (report.pad < setup->pad_count &&
 		!view_equal(view_text(setup->pads[report.pad]), words[0]))
 		report.pad++;
 	if (report.pad == setup->pad_count)
 		return "the port has no such pad; print a pad of the port "
 		       "first, or add this one (perch-wallet set-port)";
+
 	if (is_refusal)
 		return read_refusal(out, report.pad, line, words[2]);
+
 	if (!read_state(&report, words[1]))
 		return "no such state; print empty, occupied, departed, "
 		       "landed, "

@@ -260,6 +260,7 @@ static bool step_drone(struct world *world, struct drone *drone, time_ms now)
 		return try_land(world, drone, now);
 	if (now < at)
 		return false;
+
 	switch ((enum drone_phase)drone->phase) {
 	case DRONE_ROLLING:
 		world->pads[drone->pad].by_air = 0;

@@ -54,6 +54,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 	struct record_reservation record;
 	size_t index;
 	uint64_t cursor = 0;
+
 	if (asked->end <= asked->start)
 		return ERR_TIME;
 	if (!state_port_find(evaluator->newest->state, asked->port, &index))
@@ -61,6 +62,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 	state_port_at(evaluator->newest->state, index, &port);
 	if (asked->pad.size > 0 && !has_pad(&port, asked->pad))
 		return ERR_NOT_FOUND;
+
 	for (size_t i = 0; i < port.pads_count; i++) {
 		struct view pad = port.pads[i].name;
 		if ((asked->pad.size == 0 || view_equal(asked->pad, pad)) &&
@@ -68,6 +70,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 				(time_ms)asked->end))
 			found.free[found.free_count++] = pad;
 	}
+
 	while (state_timetable_next(evaluator->newest->state, index,
 		       (time_ms)asked->start, &cursor, &record) &&
 		record.start < asked->end) {
@@ -81,6 +84,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 		}
 		found.reservations[found.reservations_count++] = record;
 	}
+
 	inquire_write(out, &found);
 	return ERR_OK;
 }
@@ -95,6 +99,7 @@ static enum err on_history(struct evaluator *evaluator,
 	bool more;
 	struct view name;
 	size_t index;
+
 	if (asked->reservation.size == ID_SIZE)
 		name = archive_prefix(prefix, 'r', asked->reservation);
 	else if (asked->wallet.size == KEY_SIZE)
@@ -106,11 +111,13 @@ static enum err on_history(struct evaluator *evaluator,
 		return ERR_NOT_FOUND;
 	else
 		name = archive_prefix(prefix, 'p', asked->port);
+
 	/* The archive lacks blocks. But wallets ask for the history of the key
 	 * 0, which nobody has, to learn the evaluator's height. */
 	if (evaluator->newest != &evaluator->replay &&
 		!view_equal(asked->wallet, view_of(&nobody, sizeof(nobody))))
 		return ERR_BEHIND;
+
 	found.moves_count = archive_find(evaluator->archive, name, asked->after,
 		found.moves, LIST_MAX, &more);
 	found.more = more;
@@ -129,6 +136,7 @@ static enum err on_simulate(struct evaluator *evaluator,
 	struct receipt receipt;
 	uint8_t scratch[RECEIPT_SCRATCH], bytes[RECEIPT_SCRATCH];
 	bool member_free = false;
+
 	enum err err = tx_open(&tx, query->simulate.tx);
 	if (err == ERR_OK)
 		err = tx_verify(&tx, &evaluator->genesis->network);
@@ -139,15 +147,18 @@ static enum err on_simulate(struct evaluator *evaluator,
 		err = ERR_ENCODING;
 	if (err != ERR_OK)
 		return err;
+
 	struct arena *arena = state_arena(evaluator->newest->state);
 	arena_mark mark = arena_now(arena);
 	struct chain_tip tip = chain_tip(evaluator->newest->chain);
 	contract_begin(
 		evaluator->newest->state, tip.height + 1, tip.time + 1, NULL);
+
 	bool done = contract_execute(evaluator->newest->state, &tx, 0,
 		&member_free, &receipt, scratch, NULL);
 	size_t size = done ? receipt_encode(bytes, sizeof(bytes), &receipt) : 0;
 	arena_rollback(arena, mark);
+
 	if (size == 0)
 		return ERR_EXISTS;
 	found.receipt = view_of(bytes, size);
@@ -164,10 +175,12 @@ static enum err on_proof(struct evaluator *evaluator, const struct query *query,
 	};
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	size_t index;
+
 	if (!state_port_find(
 		    evaluator->newest->state, query->proof.port, &index) ||
 		chain_tip(evaluator->newest->chain).height == 0)
 		return ERR_NOT_FOUND;
+
 	state_proof(evaluator->newest->state, index, &proof, port);
 	proof_write(out, &proof);
 	/* The client reads the reservations next, which must match. */
@@ -183,9 +196,11 @@ static enum err on_ports(struct evaluator *evaluator, const struct query *query,
 	const struct state *state = evaluator->newest->state;
 	size_t count = state_port_count(state), skip = query->ports.skip;
 	size_t left = skip < count ? count - skip : 0;
+
 	found.ports_count = left < PORTS_PORTS_MAX ? left : PORTS_PORTS_MAX;
 	for (size_t i = 0; i < found.ports_count; i++)
 		state_port_at(state, skip + i, &found.ports[i]);
+
 	for (;;) {
 		found.more = found.ports_count < left;
 		ports_write(out, &found);
@@ -235,6 +250,7 @@ static enum err on_aircraft(struct evaluator *evaluator,
 		found.aircraft_class = kind.aircraft_class;
 		found.mass = kind.mass;
 	}
+
 	aircraft_owner_write(out, &found);
 	return ERR_OK;
 }
@@ -303,30 +319,37 @@ static enum err serve(void *context, struct query *query)
 	struct server *server = &evaluator->server;
 	struct wire_writer out =
 		wire_writer_of(server->body, sizeof(server->body));
+
 	/* The signatures of executed blocks are verified later. Wait for the
 	 * results: an answer from a forged block would be wrong. For the blocks
 	 * of the present state, a quorum's signatures must do meanwhile. */
 	if (evaluator->newest == &evaluator->replay)
 		signatures_wait(evaluator);
+
 	if (evaluator->alarm != ERR_OK)
 		return evaluator->alarm;
 	if (evaluator->is_ahead)
 		return ERR_BEHIND;
+
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
 		if (handlers[i].type != query->type)
 			continue;
+
 		enum err err = query_decode(query);
 		if (err != ERR_OK)
 			return err;
+
 		err = handlers[i].handle(evaluator, query, &out);
 		const char *why = wrong_query(query, err);
 		if (why != NULL) {
 			server_refuse_because(server, &query->origin, err, why);
 			return ERR_OK;
 		}
+
 		if (err == ERR_OK)
 			server_answer(server, &query->origin,
 				handlers[i].answer_type, wire_write_end(&out));
+
 		/* An evaluator that has just started does not have the newest
 		 * blocks yet, which may have what it does not find. */
 		if (err == ERR_NOT_FOUND && evaluator->present.is_needed &&

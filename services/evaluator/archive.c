@@ -147,12 +147,14 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 	uint8_t from[KEY_BYTES_MAX], key_bytes[9];
 	size_t count = 0;
 	MDB_cursor *cursor;
+
 	*more = false;
 	memcpy(from, prefix.data, prefix.size);
 	big_put64(from + prefix.size, after + 1);
 	MDB_val key = {prefix.size + 8, from}, value;
 	must(archive, mdb_cursor_open(archive->txn, archive->dbi, &cursor),
 		"read");
+
 	int code = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
 	while (code == 0 && key.mv_size == prefix.size + 8 &&
 		memcmp(key.mv_data, prefix.data, prefix.size) == 0) {
@@ -169,6 +171,7 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 		count++;
 		code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT);
 	}
+
 	mdb_cursor_close(cursor);
 	if (code != MDB_NOTFOUND)
 		must(archive, code, "read");
@@ -183,12 +186,15 @@ bool archive_snapshot(const struct archive *archive, struct block_ref *head,
 	struct view signature =
 		archive_get(archive, view_text("snapshot signature"));
 	size_t got = 0;
+
 	if (total == 0 || signature.size != SIGNATURE_SIZE ||
 		block_open_header(head, header, (const void *)signature.data,
 			network) != ERR_OK)
 		return false;
+
 	uint8_t *all = malloc(total);
 	CHECK(all != NULL);
+
 	for (unsigned i = 0; got < total; i++) {
 		char name[32];
 		snprintf(name, sizeof(name), "snapshot %08u", i);
@@ -200,6 +206,7 @@ bool archive_snapshot(const struct archive *archive, struct block_ref *head,
 		memcpy(all + got, chunk.data, chunk.size);
 		got += chunk.size;
 	}
+
 	*bytes = view_of(all, total);
 	return true;
 }
@@ -239,16 +246,19 @@ static int extend(const struct archive *archive)
 	struct stat status;
 	MDB_envinfo info;
 	MDB_stat pages;
+
 	int code = file < 0 ? errno : mdb_env_info(archive->env, &info);
 	if (code == 0)
 		code = mdb_env_stat(archive->env, &pages);
 	if (code == 0 && fstat(file, &status) != 0)
 		code = errno;
+
 	if (code == 0) {
 		off_t size = (off_t)(info.me_last_pgno + 1) * pages.ms_psize;
 		if (status.st_size < size && ftruncate(file, size) != 0)
 			code = errno;
 	}
+
 	if (file >= 0)
 		close(file);
 	return code;
@@ -265,6 +275,7 @@ static int open_env(struct archive *archive, const char *path)
 		code = mdb_env_set_assert(archive->env, on_contradiction);
 	if (code == 0)
 		code = mdb_env_open(archive->env, path, MDB_NOTLS, 0600);
+
 	if (code == 0)
 		code = extend(archive);
 	if (code == 0)
@@ -293,9 +304,11 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 	enum err err = directory_lock(&locked, directory, ".", why);
 	if (err != ERR_OK)
 		return err;
+
 	struct archive *archive = calloc(1, sizeof(*archive));
 	CHECK(archive != NULL);
 	archive->directory = locked;
+
 	int code = open_env(archive, directory);
 	if (is_damage(code) && archive_move_aside(archive)) {
 		log_warn("archive",
@@ -307,6 +320,7 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 		mdb_env_close(archive->env);
 		code = open_env(archive, directory);
 	}
+
 	if (code != 0) {
 		snprintf(why, WHY_MAX,
 			"%.150s: %s; check the disk and its rights", directory,
@@ -390,10 +404,12 @@ static void add_move(struct archive *archive, const struct block_ref *block,
 		.cause = move->cause,
 		.reservation = *record,
 	};
+
 	size_t size = history_entry_encode(bytes, sizeof(bytes), &entry);
 	CHECK(size > 0);
 	archive_put(
 		archive, entry_key(key, entry.sequence), view_of(bytes, size));
+
 	add_index_key(archive, 'r', view_of(record->id.bytes, ID_SIZE));
 	add_index_key(
 		archive, 'w', view_of(record->operator_key.bytes, KEY_SIZE));
@@ -440,6 +456,7 @@ static void put_snapshot(struct archive *archive, const struct block_ref *head,
 	archive_put(archive, view_text("snapshot signature"),
 		view_of(&head->signature, sizeof(head->signature)));
 	put_number(archive, "snapshot size", snapshot.size);
+
 	CHECK(snapshot.size <= (size_t)CHUNK_BYTES * SNAPSHOT_CHUNKS_MAX);
 	for (unsigned i = 0; (size_t)i * CHUNK_BYTES < snapshot.size; i++) {
 		char name[32];
@@ -447,6 +464,7 @@ static void put_snapshot(struct archive *archive, const struct block_ref *head,
 		size_t size = snapshot.size - at < CHUNK_BYTES
 				      ? snapshot.size - at
 				      : CHUNK_BYTES;
+
 		snprintf(name, sizeof(name), "snapshot %08u", i);
 		archive_put(archive, view_text(name),
 			view_of(snapshot.data + at, size));

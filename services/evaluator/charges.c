@@ -71,6 +71,7 @@ static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
 	struct view names[] = {
 		view_of(&charge->operator_key, KEY_SIZE), charge->port};
 	uint8_t keys[2][LIST_KEY_BYTES];
+
 	/* A write can move the bytes that the charge borrows. */
 	for (size_t i = 0; i < 2; i++) {
 		write_month(keys[i], "WP"[i], names[i], charge -> month);
@@ -78,6 +79,7 @@ static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
 		memcpy(keys[i] + MONTH_BYTES + 8, key + 1,
 			CHARGE_KEY_BYTES - 1);
 	}
+
 	for (size_t i = 0; i < 2; i++) {
 		if (adds)
 			archive_put(archive, view_of(keys[i], LIST_KEY_BYTES),
@@ -132,10 +134,12 @@ static struct charge charge_of(const struct state *state, const struct tx *tx,
 {
 	struct record_party party = {.name = view_text("")};
 	size_t port;
+
 	CHECK(state_port_find(state, priced->port, &port));
 	(void)state_party(state, &tx->wallet, &party);
 	struct local_date date =
 		state_local_date(state, port, (time_ms)priced->start);
+
 	return (struct charge){
 		.reservation = record->id,
 		.port = priced->port,
@@ -162,28 +166,34 @@ void charges_add_op(struct archive *archive, const struct replay *replay,
 	struct op_replace_key change;
 	struct detail_priced priced;
 	struct id id;
+
 	if (receipt->code != REFUSAL_GRANTED)
 		return;
+
 	if (op->kind == OP_REPLACE_KEY &&
 		op_replace_key_decode(&change, op->body) == ERR_OK)
 		archive_put(archive,
 			former_key(key, view_of(&change.by, KEY_SIZE)),
 			view_of(&change.party, KEY_SIZE));
+
 	bool is_priced =
 		detail_priced_decode(&priced, receipt->details) == ERR_OK;
 	if (receipt->reservation.size != ID_SIZE ||
 		(!is_priced && op->kind != OP_AMEND))
 		return;
+
 	memcpy(&id, receipt->reservation.data, ID_SIZE);
 	struct record_reservation record =
 		find_reservation(replay, tx_index, op, &id);
 	if (op->kind == OP_AMEND)
 		remove_charges(archive, &record);
+
 	if (!is_priced)
 		return;
 	struct charge charge = charge_of(replay->state, tx, &record, &priced);
 	size_t size = charge_encode(bytes, sizeof(bytes), &charge);
 	CHECK(size > 0);
+
 	name_key(key, 'c', &record);
 	big_put64(key + NAME_KEY_BYTES,
 		(charge.height * BLOCK_TXS_MAX + tx_index) * TX_OPS_MAX +
@@ -219,6 +229,7 @@ void charges_add_moves(struct archive *archive, const struct replay *replay)
 		if (record->state < RESERVATION_RELEASED ||
 			!first_charge(archive, record, key))
 			continue;
+
 		/* A port can report any take-off, and so release a reservation
 		 * that its operator could still cancel. */
 		ending.excused =
@@ -227,6 +238,7 @@ void charges_add_moves(struct archive *archive, const struct replay *replay)
 				: record->state == RESERVATION_RELEASED &&
 					  state_time(replay->state) <
 						  (time_ms)record->start;
+
 		archive_prefix(ending.port, 'p', record->port);
 		archive_put(archive, name_key(key, 'z', record),
 			view_of(&ending, sizeof(ending)));
@@ -241,10 +253,12 @@ static bool read_listed(const struct evaluator *evaluator,
 {
 	uint8_t key[CHARGE_KEY_BYTES] = {'c'}, port[ARCHIVE_PREFIX_MAX];
 	struct record_reservation live;
+
 	memcpy(key + 1, place + 8, sizeof(key) - 1);
 	if (charge_decode(out, archive_get(evaluator->archive,
 				       view_of(key, sizeof(key)))) != ERR_OK)
 		return false;
+
 	key[0] = 'z';
 	struct view end =
 		archive_get(evaluator->archive, view_of(key, NAME_KEY_BYTES));
@@ -273,6 +287,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 	uint8_t key[LIST_KEY_BYTES + 1] = {0};
 	size_t port, size = MONTH_BYTES + asked->next.size;
 	bool of_wallet = asked->wallet.size == KEY_SIZE;
+
 	if (!of_wallet && asked->port.size == 0)
 		return ERR_LENGTH;
 	if (!of_wallet &&
@@ -280,13 +295,16 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 		return ERR_NOT_FOUND;
 	if (evaluator->newest != &evaluator->replay)
 		return ERR_BEHIND;
+
 	if (of_wallet)
 		found.former = archive_get(
 			evaluator->archive, former_key(key, asked->wallet));
+
 	write_month(key, of_wallet ? 'W' : 'P',
 		of_wallet ? asked->wallet : asked->port, asked->month);
 	if (asked->next.size > 0)
 		memcpy(key + MONTH_BYTES, asked->next.data, asked->next.size);
+
 	for (;; size = sizeof(key)) { /* a key and a zero: the one after it */
 		struct view next = archive_next_key(
 			evaluator->archive, view_of(key, size));
@@ -301,6 +319,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 		found.charges_count += read_listed(evaluator, key + MONTH_BYTES,
 			&found.charges[found.charges_count]);
 	}
+
 	statement_write(out, &found);
 	return ERR_OK;
 }

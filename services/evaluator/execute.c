@@ -18,9 +18,11 @@ static enum err restore(struct evaluator *evaluator, char *why)
 {
 	struct block_ref head;
 	struct view snapshot;
+
 	if (!archive_snapshot(evaluator->archive, &head,
 		    &evaluator->genesis->network, &snapshot))
 		return ERR_OK;
+
 	enum err err = replay_restore(&evaluator->replay, &head, snapshot);
 	free((void *)snapshot.data);
 	if (err != ERR_OK) {
@@ -34,6 +36,7 @@ static enum err restore(struct evaluator *evaluator, char *why)
 				"from the blocks");
 		return err;
 	}
+
 	evaluator->saved_height = head.header.height;
 	log_info("state", "goes on from height %llu",
 		(unsigned long long)head.header.height);
@@ -73,6 +76,7 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 	struct block *body = &evaluator->block_body;
 	struct receipt receipt;
 	struct tx_view tx;
+
 	CHECK(block_decode(body, bytes) == ERR_OK);
 	for (size_t i = 0; i < body->txs_count; i++) {
 		CHECK(tx_open(&tx, body->txs[i]) == ERR_OK &&
@@ -84,6 +88,7 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 			charges_add_op(evaluator->archive, &evaluator->replay,
 				&tx.body, i, k, &receipt.ops[k]);
 	}
+
 	charges_add_moves(evaluator->archive, &evaluator->replay);
 }
 

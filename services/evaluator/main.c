@@ -67,9 +67,11 @@ static bool open_client(struct evaluator *evaluator, char *why)
 	static struct perch_network network;
 	struct perch_config config = {0};
 	char cause[PERCH_WHY_MAX];
+
 	if (perch_genesis_read(options_text(&options, "genesis"), &network,
 		    cause) != PERCH_OK)
 		goto failed;
+
 	config.network = &network;
 	config.seed = evaluator->self->secret;
 	config.chain = evaluator->chain_number;
@@ -79,6 +81,7 @@ static bool open_client(struct evaluator *evaluator, char *why)
 		evaluator->bus = perch_bus(evaluator->client);
 		return true;
 	}
+
 failed:
 	snprintf(why, WHY_MAX, "%s", cause);
 	return false;
@@ -88,10 +91,12 @@ static bool listen(struct evaluator *evaluator, char *why)
 {
 	char bound[128];
 	const char *where = options_text(&options, "request");
+
 	bus_set_admission(evaluator->bus, may_connect, evaluator);
 	while (parties_add_keys(
 		&evaluator->parties, evaluator->bus, evaluator->newest->state))
 		continue;
+
 	struct server *server = &evaluator->server;
 	server->self = evaluator->self;
 	server->network = &evaluator->genesis->network;
@@ -102,6 +107,7 @@ static bool listen(struct evaluator *evaluator, char *why)
 		log_info("contract", "answers on %s", bound);
 		return true;
 	}
+
 	snprintf(why, WHY_MAX, "cannot listen on %s: %s", where,
 		bus_bind_text(err));
 	return false;
@@ -163,6 +169,7 @@ static void on_event(
 static int run(struct evaluator *evaluator, int signal_fd)
 {
 	struct perch_event event;
+
 	present_open(evaluator);
 	perch_wake_on(evaluator->client, signal_fd);
 	while (signals_take(signal_fd) == 0) {
@@ -172,11 +179,13 @@ static int run(struct evaluator *evaluator, int signal_fd)
 		else if (perch_next(evaluator->client, &event,
 				 present_wait(evaluator, SAVE_MS)))
 			on_event(evaluator, &event);
+
 		present_work(evaluator);
 		check_nodes(evaluator);
 		answer_requests(evaluator);
 		parties_add_keys(&evaluator->parties, evaluator->bus,
 			evaluator->newest->state);
+
 		time_ms now = clock_monotonic();
 		if (now >= evaluator->save_at) {
 			server_log_refused(evaluator->bus);
@@ -184,6 +193,7 @@ static int run(struct evaluator *evaluator, int signal_fd)
 			evaluator->save_at = now + SAVE_MS;
 		}
 	}
+
 	log_info("contract", "stopping");
 	execute_save(evaluator, true);
 	return evaluator->alarm == ERR_OK ? 0 : ALARM_CODE;
@@ -195,14 +205,17 @@ int main(int argc, char **argv)
 	static struct evaluator evaluator;
 	static struct keypair pair;
 	char why[WHY_MAX] = "";
+
 	options_read(&options, argc, argv);
 	options_start_log(&options);
 	limits_set();
 	crypto_start();
 	int fd = signals_open();
+
 	evaluator.self = &pair;
 	evaluator.genesis = &genesis;
 	evaluator.chain_number = options_chain(&options);
+
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
 		keyfile_load(options_text(&options, "key"),
@@ -210,6 +223,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-contract: %s\n", why);
 		return EXIT_USAGE;
 	}
+
 	int code = 1;
 	if (archive_open(&evaluator.archive, options_text(&options, "data"),
 		    why) == ERR_OK &&
@@ -221,6 +235,7 @@ int main(int argc, char **argv)
 	} else {
 		fprintf(stderr, "perch-contract: %s\n", why);
 	}
+
 	verifier_stop(&evaluator.verifier);
 	free(evaluator.next_job);
 	present_close(&evaluator);

@@ -218,11 +218,13 @@ static void connect(struct evaluator *evaluator)
 	};
 	char why[PERCH_WHY_MAX];
 	uint64_t request;
+
 	network.genesis[0] = '\0'; /* the other client writes GENESIS.members */
 	if (perch_open(&present->client, &config, why) != PERCH_OK) {
 		fail(present, why);
 		return;
 	}
+
 	perch_prefer(present->client, present->node % network.node_count);
 	if (present->since > 0)
 		follow(present);
@@ -278,6 +280,7 @@ void present_work(struct evaluator *evaluator)
 	struct present *present = &evaluator->present;
 	time_ms wait_ms = evaluator->follows ? 0 : WAIT_MS;
 	struct perch_event event;
+
 	if (present->is_needed && present->client == NULL &&
 		clock_monotonic() >= present->open_at)
 		connect(evaluator);
@@ -285,8 +288,10 @@ void present_work(struct evaluator *evaluator)
 			perch_next(present->client, &event, wait_ms);
 		i++)
 		on_event(evaluator, &event);
+
 	if (!evaluator->follows)
 		start_archive(evaluator);
+
 	if (present->since == 0)
 		return;
 	if (evaluator->follows)

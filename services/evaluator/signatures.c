@@ -61,6 +61,7 @@ void signatures_submit(
 	struct block *body = &evaluator->block_body;
 	enum err err = block_decode(body, block->bytes);
 	CHECK(err == ERR_OK);
+
 	for (size_t i = 0; i < body->txs_count; i++) {
 		do {
 			if (evaluator->next_job == NULL)

@@ -124,12 +124,14 @@ static struct copy *copy_timetable(
 	struct record_port port_record;
 	struct record_reservation record;
 	uint64_t cursor = 0;
+
 	CHECK(copy != NULL);
 	state_port_at(state, port, &port_record);
 	struct wire_writer writer = extend(&copy, RECORD_PORT_BYTES_MAX);
 	record_port_write(&writer, &port_record);
 	extended(copy, &writer);
 	copy->at = copy->size;
+
 	size_t late = count_late(state, port, from);
 	while (state_timetable_next(state, port, from, &cursor, &record)) {
 		if ((time_ms)record.end <= from && late-- > LATE_MAX)
@@ -138,6 +140,7 @@ static struct copy *copy_timetable(
 		record_reservation_write(&writer, &record);
 		extended(copy, &writer);
 	}
+
 	copy->next = from;
 	return copy;
 }
@@ -181,6 +184,7 @@ enum err timetable_answer(struct evaluator *evaluator,
 	struct copy **place = place_of(evaluator, &query->origin);
 	struct timetable found = {0};
 	size_t port;
+
 	if (!continues(*place, query)) {
 		if (!state_port_find(evaluator->newest->state,
 			    query->timetable.port, &port))
@@ -188,18 +192,22 @@ enum err timetable_answer(struct evaluator *evaluator,
 		timetable_copy(
 			evaluator, query, port, (time_ms)query->timetable.from);
 	}
+
 	struct copy *copy = *place;
 	struct wire_reader reader =
 		wire_reader_of(view_of(copy->bytes, copy->size));
 	found.as_of = copy->as_of;
 	record_port_read(&reader, &found.port);
+
 	reader.at = copy->bytes + copy->at;
 	while (reader.at < reader.end && found.reservations_count < PAGE_MAX)
 		record_reservation_read(&reader,
 			&found.reservations[found.reservations_count++]);
 	CHECK(reader.err == ERR_OK);
+
 	found.more = reader.at < reader.end;
 	timetable_write(out, &found);
+
 	copy->at = (size_t)(reader.at - copy->bytes);
 	copy->used_at = clock_monotonic();
 	if (found.more)

@@ -47,11 +47,13 @@ enum err endpoint_parse_name(
 	struct endpoint endpoint = {.port = 0};
 	size_t colon = text.size;
 	uint32_t port = 0;
+
 	while (colon > 0 && text.data[colon - 1] != ':')
 		colon--;
 	if (colon < 2 || colon == text.size || text.size - colon > 5 ||
 		text.size + 7 > ENDPOINT_SIZE)
 		return refuse(why, text, "say HOST:PORT, as in 10.0.0.5:7003");
+
 	for (size_t i = colon; i < text.size; i++) {
 		if (text.data[i] < '0' || text.data[i] > '9')
 			return refuse(why, text, "the port is not a number");
@@ -59,6 +61,7 @@ enum err endpoint_parse_name(
 	}
 	if (port == 0 || port > 65535)
 		return refuse(why, text, "ports are 1 to 65535");
+
 	memcpy(endpoint.host, text.data, colon - 1);
 	endpoint.port = (uint16_t)port;
 	endpoint.numeric = resolver_is_numeric(endpoint.host);
@@ -66,6 +69,7 @@ enum err endpoint_parse_name(
 		strlen(endpoint.host) != colon - 1)
 		return refuse(why, text,
 			"no host name, and no IPv4 address to connect to");
+
 	*out = endpoint;
 	return ERR_OK;
 }
@@ -91,6 +95,7 @@ bool endpoint_find_fault(const struct genesis *genesis, char out[300])
 			char why[120];
 			if (endpoint_parse(&endpoint, texts[j], why) == ERR_OK)
 				continue;
+
 			snprintf(out, 300,
 				"nobody can connect to %.*s at %s. Correct the "
 				"genesis of a new network; in a running one, "
@@ -163,6 +168,7 @@ enum err address_book_put(struct address_book *book, enum address_source source,
 	const struct address_member *member, const struct endpoint *endpoint)
 {
 	size_t *count = &book->counts[source];
+
 	for (size_t i = 0; i < *count; i++) {
 		const struct peer_address *address =
 			&book->addresses[source][i];
@@ -171,10 +177,12 @@ enum err address_book_put(struct address_book *book, enum address_source source,
 			strcmp(address->endpoint.host, endpoint->host) == 0)
 			return ERR_EXISTS;
 	}
+
 	if (member->has_key || member->name[0] != '\0')
 		make_room(book, source, member);
 	if (*count == SOURCE_ADDRESSES_MAX)
 		return ERR_FULL;
+
 	struct peer_address *address = &book->addresses[source][(*count)++];
 	*address = (struct peer_address){
 		.member = *member,
@@ -224,10 +232,12 @@ bool address_book_next(const struct address_book *book, const struct key *key,
 		size_t i = at % RESOLVER_ADDRESSES_MAX;
 		const struct peer_address *address =
 			&book->addresses[source][index];
+
 		if (index >= book->counts[source] ||
 			i >= address->resolved.count ||
 			!is_about(address, key, name))
 			continue;
+
 		endpoint_print(endpoint, address->resolved.addresses[i],
 			address->endpoint.port);
 		*cursor = at + 1;

@@ -20,6 +20,7 @@ static void send_certificate(struct node_chain *chain,
 	enum message_type type = MESSAGE_CERTIFICATE;
 	size_t size = certificate.size;
 	enum err err = ERR_OK;
+
 	if (query->type == MESSAGE_CERTIFIED_QUERY) {
 		type = MESSAGE_CERTIFIED;
 		err = runner_add_block(chain->runner, query->certificate.height,
@@ -27,6 +28,7 @@ static void send_certificate(struct node_chain *chain,
 	} else {
 		memcpy(server->body, certificate.data, size);
 	}
+
 	if (err == ERR_OK)
 		server_answer(server, &query->origin, type, size);
 	else
@@ -40,14 +42,17 @@ enum err serve_certificate(struct node_chain *chain, const struct query *query)
 	uint64_t height = query->certificate.height;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
+
 	if (runner_certificate(chain->runner, height, bytes, &size)) {
 		send_certificate(chain, query, view_of(bytes, size));
 		return ERR_OK;
 	}
+
 	struct waiting_query *wait =
 		waiting_add(node->certificates, CERTIFICATES_MAX, chain, query);
 	if (wait == NULL)
 		return ERR_BUSY;
+
 	enum err err = runner_certify(chain->runner, height);
 	if (err != ERR_OK)
 		wait->chain = NULL;
@@ -59,16 +64,19 @@ enum err serve_change(struct node_chain *chain, const struct query *query)
 	struct server *server = &chain->node->server;
 	uint64_t after = query->change.after;
 	size_t size;
+
 	/* If this node lacks an earlier change of the members, do not answer: a
 	 * client that received a later change first would never ask for the
 	 * missing one. */
 	if (!runner_has_all_proofs(chain->runner))
 		return ERR_BUSY;
+
 	if (!index_find_change(chain->runner->index, after, server->body, &size,
 		    sizeof(server->body)))
 		return after < chain->runner->proved.current.height
 			       ? ERR_BUSY
 			       : ERR_NOT_FOUND;
+
 	server_answer(server, &query->origin, MESSAGE_CERTIFIED, size);
 	return ERR_OK;
 }
@@ -76,12 +84,14 @@ enum err serve_change(struct node_chain *chain, const struct query *query)
 void answer_certificates(struct node_chain *chain, const struct output *output)
 {
 	struct node *node = chain->node;
+
 	for (size_t i = 0; i < CERTIFICATES_MAX; i++) {
 		struct waiting_query *wait = &node->certificates[i];
 		const struct query *query = &wait->query;
 		if (wait->chain != chain ||
 			query->certificate.height != output->height)
 			continue;
+
 		wait->chain = NULL;
 		if (output->bytes.size == 0)
 			server_refuse(&node->server, &query->origin,
@@ -99,10 +109,12 @@ enum err serve_evidence(struct node_chain *chain, const struct query *query)
 	struct evidence evidence = {.count = 0};
 	uint8_t room[EVIDENCE_ITEMS_MAX][DOUBLE_SIGNING_BYTES_MAX];
 	uint64_t skip = query->evidence.from;
+
 	for (size_t i = 0; i < node->chain_count; i++) {
 		struct index *index = node->chains[i].runner->index;
 		uint64_t count = index_evidence_count(index), cursor = skip;
 		size_t size, at = evidence.items_count;
+
 		skip -= count < skip ? count : skip;
 		while (at < EVIDENCE_ITEMS_MAX &&
 			index_next(index, INDEX_EVIDENCE, &cursor, room[at],
@@ -110,6 +122,7 @@ enum err serve_evidence(struct node_chain *chain, const struct query *query)
 			double_signing_decode(&evidence.items[at],
 				view_of(room[at], size)) == ERR_OK)
 			at++;
+
 		/* The indexer may have added evidence since `count` was read:
 		 * count that evidence, too. */
 		if (at > evidence.items_count && cursor > count)
@@ -117,6 +130,7 @@ enum err serve_evidence(struct node_chain *chain, const struct query *query)
 		evidence.count += count;
 		evidence.items_count = at;
 	}
+
 	server_answer(server, &query->origin, MESSAGE_EVIDENCE,
 		evidence_encode(server->body, sizeof(server->body), &evidence));
 	return ERR_OK;

@@ -35,9 +35,11 @@ static void on_reverted(struct node_chain *chain, uint64_t height)
 			&chain->recent[gone % RECENT_KEPT];
 		struct hash hash = recent_hash(chain, gone);
 		struct hash parent = recent_hash(chain, gone - 1);
+
 		if (recent->height == gone)
 			recent->height = 0;
 		publish_chain(chain, CHAIN_DISCONNECTED, gone, &hash, &parent);
+
 		/* Publish that the block's transactions wait for a block
 		 * again. */
 		struct topic_tx *txs = &chain->recent_txs[gone % RECENT_KEPT];
@@ -50,10 +52,12 @@ static void on_reverted(struct node_chain *chain, uint64_t height)
 static void on_new_tip(struct node_chain *chain, const struct output *output)
 {
 	const struct block_ref *block = &output->block;
+
 	set_recent(chain, block);
 	chain->connected_height = output->height;
 	publish_chain(chain, CHAIN_CONNECTED, output->height, &block->hash,
 		&block->header.parent);
+
 	/* With mining, a block is ordered long before it is final, so publish
 	 * that its transactions are ordered, too. */
 	if (chain->mines) {
@@ -63,6 +67,7 @@ static void on_new_tip(struct node_chain *chain, const struct output *output)
 		fill_tx_topic(chain->node, block, txs);
 		publish_txs(chain->node, txs, TX_ORDERED);
 	}
+
 	waiters_block(chain, block, TX_ORDERED);
 }
 
@@ -96,6 +101,7 @@ static void on_halt(struct node *node, const struct output *output)
 			"have its memory tested",
 			(unsigned long long)output->height,
 			err_name(output->err));
+
 	node->halted = true;
 }
 

@@ -28,14 +28,17 @@ static bool check_files(struct diagnosis *diagnosis)
 {
 	char why[300];
 	const struct doctor_config *config = diagnosis->config;
+
 	if (genesis_load(&diagnosis->genesis, config->genesis, why) != ERR_OK) {
 		doctor_fault(diagnosis, "%s", why);
 		return false;
 	}
+
 	doctor_good("%s is the network %s", config->genesis,
 		diagnosis->genesis.name);
 	if (endpoint_find_fault(&diagnosis->genesis, why))
 		printf("note   %s\n", why);
+
 	if (keyfile_load(config->key, getenv("PERCH_PASSPHRASE"),
 		    &diagnosis->self, why) != ERR_OK) {
 		doctor_fault(diagnosis, "%s", why);
@@ -59,12 +62,14 @@ static bool check_owner(struct diagnosis *diagnosis, const char *directory)
 	char *paths[] = {(char *)(uintptr_t)directory, NULL};
 	FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
 	bool all = true;
+
 	CHECK(tree != NULL);
 	for (const FTSENT *entry = fts_read(tree); entry != NULL && all;
 		entry = fts_read(tree)) {
 		if (entry->fts_info == FTS_NS || entry->fts_info == FTS_DP ||
 			entry->fts_statp->st_uid == geteuid())
 			continue;
+
 		char owner[64];
 		snprintf(owner, sizeof(owner), "%s",
 			user_name(entry->fts_statp->st_uid));
@@ -76,6 +81,7 @@ static bool check_owner(struct diagnosis *diagnosis, const char *directory)
 			user_name(geteuid()));
 		all = false;
 	}
+
 	fts_close(tree);
 	return all;
 }
@@ -129,6 +135,7 @@ static bool check_endpoint(
 	char any_port[140], bound[128];
 	struct bus_socket *socket;
 	const char *colon = strrchr(endpoint, ':');
+
 	snprintf(any_port, sizeof(any_port), "%.*s:*",
 		colon == NULL ? 0 : (int)(colon - endpoint), endpoint);
 	enum err err = bus_bind(
@@ -138,9 +145,11 @@ static bool check_endpoint(
 			bus_bind_text(err));
 		return false;
 	}
+
 	bus_drop(perch_bus(diagnosis->client), &socket);
 	if (doctor_connect(endpoint) != 0)
 		return true;
+
 	doctor_fault(diagnosis,
 		"%s is in use, but this node does not answer. Look for the "
 		"program: ss -ltnp. If it is this node, read its log; else "
@@ -155,6 +164,7 @@ static void check_endpoints(struct diagnosis *diagnosis)
 	static const enum bus_kind kinds[] = {
 		BUS_REQUEST_SERVER, BUS_PUBLISH, BUS_PEER_SERVER};
 	struct view own[3] = {{0}};
+
 	for (size_t i = 0; i < diagnosis->genesis.node_count; i++) {
 		const struct record_node *node = &diagnosis->genesis.nodes[i];
 		if (key_equal(&node->key, &diagnosis->self.key)) {
@@ -163,6 +173,7 @@ static void check_endpoints(struct diagnosis *diagnosis)
 			own[2] = node->peer;
 		}
 	}
+
 	for (size_t i = 0; i < 3; i++) {
 		char endpoint[ENDPOINT_SIZE];
 		const char *text = diagnosis->config->endpoints[i];
@@ -173,6 +184,7 @@ static void check_endpoints(struct diagnosis *diagnosis)
 				"publish and listen");
 			return;
 		}
+
 		endpoint_to_listen(endpoint, own[i]);
 		if (!check_endpoint(diagnosis, kinds[i],
 			    text == NULL ? endpoint : text))
@@ -225,12 +237,14 @@ static bool open_client(struct diagnosis *diagnosis)
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];
+
 	if (perch_genesis_read(diagnosis->config->genesis, &network, why) ==
 			PERCH_OK &&
 		perch_open(&diagnosis->client, &config, why) == PERCH_OK) {
 		diagnosis->network = perch_network_of(diagnosis->client);
 		return true;
 	}
+
 	doctor_fault(diagnosis, "%s", why);
 	return false;
 }
@@ -238,6 +252,7 @@ static bool open_client(struct diagnosis *diagnosis)
 int doctor(const struct doctor_config *config)
 {
 	static struct diagnosis diagnosis; /* too large for the stack */
+
 	diagnosis.config = config;
 	if (check_files(&diagnosis)) {
 		for (size_t i = 0; i < config->count; i++)
@@ -247,6 +262,7 @@ int doctor(const struct doctor_config *config)
 			perch_close(&diagnosis.client);
 		}
 	}
+
 	if (diagnosis.faults == 0)
 		printf("Nothing is wrong%s.\n",
 			diagnosis.runs ? ""

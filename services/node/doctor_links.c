@@ -43,6 +43,7 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 {
 	const char *why = "";
 	int error;
+
 	switch (bus_link_state(probe->socket)) {
 	case BUS_LINK_UP:
 		return;
@@ -65,6 +66,7 @@ static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 				   "with another key. Correct the address";
 		break;
 	}
+
 	doctor_fault(diagnosis,
 		"%s answers requests, but there is no link to its peer address "
 		"%s: %s",
@@ -126,6 +128,7 @@ static size_t make_large(const struct diagnosis *diagnosis,
 {
 	static struct peers peers;
 	static uint8_t body[ENVELOPE_BODY_BYTES_MAX];
+
 	for (size_t i = 0; i < known->peers_count; i++) {
 		const struct perch_peer *own = &known->peers[i];
 		if (!doctor_is_self(diagnosis, &own->key))
@@ -142,6 +145,7 @@ static size_t make_large(const struct diagnosis *diagnosis,
 				.peer = view_text(own->peer),
 			};
 	}
+
 	size_t size = peers_encode(body, sizeof(body), &peers);
 	CHECK(size > 0);
 	return envelope_build(out, BUS_FRAME_MAX, MESSAGE_PEERS,
@@ -181,6 +185,7 @@ static void report_large(struct diagnosis *diagnosis, const struct probe *probe)
 	if (traffic.arrived >= probe->until ||
 		bus_link_state(probe->socket) != BUS_LINK_UP)
 		return;
+
 	if (traffic.arrived < probe->from + traffic.packet_size)
 		doctor_fault(diagnosis,
 			"packets of %u bytes vanish on the way to %s, and "
@@ -274,14 +279,17 @@ static void check_silent(
 	time_ms until = clock_monotonic() + LINK_MS, now;
 	const struct perch_peer *own = peers->peers;
 	struct perch_event event;
+
 	while (count_silent(diagnosis, peers) > 0 &&
 		(now = clock_monotonic()) < until) {
 		perch_next(diagnosis->client, &event, ASK_PEERS_MS);
 		if (!ask_peers(diagnosis, self, peers))
 			return;
 	}
+
 	if (count_silent(diagnosis, peers) == 0)
 		return;
+
 	while (!doctor_is_self(diagnosis, &own->key))
 		own++; /* this node has named itself in its list */
 	if (doctor_connect(own->peer) == ECONNREFUSED)
@@ -301,6 +309,7 @@ static void check_reports(struct diagnosis *diagnosis)
 		const struct perch_node_status *status = &diagnosis->answers[i];
 		if (!diagnosis->answered[i] || status->chains_count == 0)
 			continue;
+
 		uint64_t size =
 			perch_status_number(status->chains, "lost_packets");
 		if (size == 0)
@@ -319,18 +328,22 @@ void doctor_check_links(struct diagnosis *diagnosis, size_t self)
 	struct perch_peers peers;
 	unsigned faults = diagnosis->faults;
 	bool answered = false;
+
 	for (size_t i = 0; i < diagnosis->network->node_count; i++)
 		answered |= diagnosis->answered[i];
 	if (!answered || !ask_peers(diagnosis, self, &peers))
 		return;
+
 	open_probes(diagnosis, &probes, &peers);
 	check_connections(diagnosis, &probes);
 	/* While this node is down, a message with its key would let the others
 	 * believe that it is up. */
 	if (diagnosis->runs)
 		check_large(diagnosis, &probes, &peers);
+
 	for (size_t i = 0; i < probes.count; i++)
 		bus_drop(perch_bus(diagnosis->client), &probes.items[i].socket);
+
 	if (diagnosis->faults == faults)
 		check_reports(diagnosis);
 	if (diagnosis->runs && diagnosis->faults == faults)

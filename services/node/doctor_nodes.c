@@ -73,15 +73,18 @@ static void query_nodes(struct diagnosis *diagnosis)
 	const struct perch_network *network = diagnosis->network;
 	struct perch_event event;
 	uint64_t request;
+
 	for (size_t i = 0; i < network->node_count; i++)
 		diagnosis->errors[i] =
 			doctor_connect(network->nodes[i].request);
+
 	time_ms until = clock_monotonic() + ANSWER_MS, now;
 	memset(diagnosis->answered, 0, sizeof(diagnosis->answered));
 	for (size_t i = 0;
 		perch_ask_status(diagnosis->client, i, &request) == PERCH_OK;
 		i++)
 		continue;
+
 	while (count_open(diagnosis) > 0 && (now = clock_monotonic()) < until) {
 		perch_next(diagnosis->client, &event, until - now);
 		take_answer(diagnosis, &event);
@@ -108,12 +111,14 @@ static void check_clock(struct diagnosis *diagnosis, size_t self)
 {
 	time_ms ahead[PERCH_NODES_MAX];
 	size_t count = 0;
+
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
 		if (diagnosis->answered[i] && i != self)
 			ahead[count++] = diagnosis->clock_ahead[i];
 	}
 	if (count == 0)
 		return;
+
 	qsort(ahead, count, sizeof(ahead[0]), compare_times);
 	time_ms median = ahead[count / 2];
 	if (llabs(median) > diagnosis->config->skew_ms)
@@ -164,6 +169,7 @@ static void check_chain(struct diagnosis *diagnosis, size_t self,
 	const struct perch_chain_status *own)
 {
 	uint64_t best = 0, next = perch_status_number(own, "rules_next");
+
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
 		const struct perch_node_status *other = &diagnosis->answers[i];
 		for (size_t j = 0; diagnosis->answered[i] && i != self &&
@@ -176,12 +182,14 @@ static void check_chain(struct diagnosis *diagnosis, size_t self,
 				best = other->chains[j].final_height;
 		}
 	}
+
 	if (next > perch_status_number(own, "rules_known"))
 		doctor_fault(diagnosis,
 			"from block %llu on the ledger follows rules that this "
 			"release does not know. Install a newer release before",
 			(unsigned long long)perch_status_number(
 				own, "rules_from"));
+
 	if (perch_status_number(own, "contradiction") != 0)
 		doctor_fault(diagnosis,
 			"this node has stopped taking part: two final blocks "
@@ -224,6 +232,7 @@ static void check_others(struct diagnosis *diagnosis, size_t self)
 		if (i == self ||
 			!perch_node_at(diagnosis->client, (int)i, &info))
 			continue;
+
 		if (diagnosis->answered[i]) {
 			doctor_good("%s answers at %s%s", info.node.name,
 				info.node.request,
@@ -233,6 +242,7 @@ static void check_others(struct diagnosis *diagnosis, size_t self)
 					: "");
 			continue;
 		}
+
 		int error = diagnosis->errors[i];
 		doctor_fault(diagnosis, "%s does not answer at %s: %s",
 			info.node.name, info.node.request,
@@ -255,6 +265,7 @@ static struct votes count_votes(const struct diagnosis *diagnosis)
 {
 	const struct perch_network *network = diagnosis->network;
 	struct votes votes = {0};
+
 	for (size_t i = 0; i < network->signer_count; i++) {
 		const struct perch_node_status *status =
 			doctor_answer(diagnosis, &network->signers[i]);
@@ -265,6 +276,7 @@ static struct votes count_votes(const struct diagnosis *diagnosis)
 			votes.recovering += weight;
 		else
 			votes.others += weight;
+
 		for (size_t j = 0; status != NULL && j < status->chains_count;
 			j++)
 			votes.has_blocks |= status->chains[j].final_height > 0;
@@ -277,6 +289,7 @@ static struct votes count_votes(const struct diagnosis *diagnosis)
 static void check_recovery(struct diagnosis *diagnosis, size_t self)
 {
 	struct votes votes = count_votes(diagnosis);
+
 	if (votes.recovering > 0 && votes.down == 0 &&
 		votes.others < diagnosis->network->signers_needed)
 		doctor_fault(diagnosis,
@@ -305,6 +318,7 @@ static void check_recovery(struct diagnosis *diagnosis, size_t self)
 static void check_distance(struct diagnosis *diagnosis)
 {
 	uint64_t needed = 0;
+
 	for (size_t i = 0; i < diagnosis->network->node_count; i++) {
 		const struct perch_node_status *answer = &diagnosis->answers[i];
 		if (!diagnosis->answered[i] || answer->chains_count == 0)
@@ -313,6 +327,7 @@ static void check_distance(struct diagnosis *diagnosis)
 			perch_status_number(answer->chains, "election_needed");
 		needed = number > needed ? number : needed;
 	}
+
 	if (needed > 0)
 		doctor_fault(diagnosis,
 			"the voters are far apart, so elections do not end, or "

@@ -163,15 +163,18 @@ static cJSON *post(struct etcd_client *etcd, const char *path, const char *body)
 		if (etcd->config.user != NULL && etcd->token == NULL &&
 			!log_in(etcd))
 			return NULL;
+
 		status = http_request(
 			etcd->http, path, body, etcd->token, &etcd->answer);
 		if (status == 200)
 			return parse(etcd);
+
 		if (status != 401 || etcd->token == NULL)
 			break;
 		free(etcd->token); /* expired: log in again */
 		etcd->token = NULL;
 	}
+
 	report(etcd, status);
 	return NULL;
 }
@@ -183,8 +186,10 @@ static bool log_in(struct etcd_client *etcd)
 	cJSON_AddStringToObject(body, "password", etcd->password);
 	char *text = cJSON_PrintUnformatted(body);
 	CHECK(text != NULL);
+
 	long status = http_request(
 		etcd->http, "/v3/auth/authenticate", text, NULL, &etcd->answer);
+
 	cJSON *answer = cJSON_Parse(etcd->answer.bytes);
 	const char *token =
 		cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
@@ -192,6 +197,7 @@ static bool log_in(struct etcd_client *etcd)
 		etcd->token = strdup(token);
 	else
 		report(etcd, status);
+
 	cJSON_Delete(answer);
 	cJSON_Delete(body);
 	free(text);
@@ -311,6 +317,7 @@ static struct etcd_result *carry_out(
 	struct etcd_client *etcd, const struct call *call)
 {
 	const struct etcd_request *request = &call->request;
+
 	etcd->has_changed = false;
 	if (request->since != etcd->last.since)
 		etcd->lease = 0; /* the old lease will expire */
@@ -318,11 +325,14 @@ static struct etcd_result *carry_out(
 		renew(etcd);
 	else if (etcd->lease != 0)
 		revoke(etcd);
+
 	if (request->put)
 		return put(etcd, call);
+
 	struct etcd_result *out = view(etcd, request);
 	if (out == NULL || !should_lead(etcd, request, &out->answer))
 		return out;
+
 	lead(etcd, request->since, out->answer.term);
 	free(out);
 	return view(etcd, request);
@@ -340,12 +350,15 @@ static double metric(const char *text, const char *name)
 static void check_room(struct etcd_client *etcd)
 {
 	time_ms now = clock_monotonic();
+
 	if (etcd->lease == 0 || now < etcd->check_at)
 		return;
 	etcd->check_at = now + CHECK_MS;
+
 	if (http_request(etcd->http, "/metrics", NULL, NULL, &etcd->answer) !=
 		200)
 		return;
+
 	const char *text = etcd->answer.bytes;
 	double quota = metric(text, "\netcd_server_quota_backend_bytes ");
 	double size = metric(text, "\netcd_mvcc_db_total_size_in_bytes ");
@@ -353,6 +366,7 @@ static void check_room(struct etcd_client *etcd)
 		metric(text, "\netcd_debugging_mvcc_current_revision ");
 	double compacted =
 		metric(text, "\netcd_debugging_mvcc_compact_revision ");
+
 	if (quota > 0 && size * 100 >= quota * QUOTA_PERCENT)
 		log_warn("etcd",
 			"%.0f %% of etcd's quota is used, and it takes no new "
@@ -449,12 +463,14 @@ static enum err read_password(struct etcd_client *etcd, char why[300])
 	const char *path = etcd->config.password;
 	if (path == NULL)
 		return ERR_OK;
+
 	FILE *file = fopen(path, "re");
 	enum err err = file == NULL ? ERR_NOT_FOUND
 				    : secret_read(file, etcd->password,
 					      sizeof(etcd->password));
 	if (file != NULL)
 		fclose(file);
+
 	if (err == ERR_OK)
 		return ERR_OK;
 	if (err == ERR_ENCODING)
@@ -470,11 +486,13 @@ enum err etcd_start(struct etcd_client **out, const struct etcd_config *config,
 {
 	struct etcd_client *etcd = calloc(1, sizeof(*etcd));
 	CHECK(etcd != NULL);
+
 	etcd->config = *config;
 	etcd->self = self;
 	etcd->bus = bus;
 	etcd->head = UINT64_MAX;
 	etcd_prefix(etcd->prefix, network);
+
 	const struct http_config http = {
 		.endpoints = config->endpoints,
 		.ca = config->ca,
@@ -482,6 +500,7 @@ enum err etcd_start(struct etcd_client **out, const struct etcd_config *config,
 		.key = config->key,
 		.stops = &etcd->stops,
 	};
+
 	enum err err = read_password(etcd, why);
 	if (err == ERR_OK)
 		err = http_open(&etcd->http, &http, why);
@@ -489,9 +508,11 @@ enum err etcd_start(struct etcd_client **out, const struct etcd_config *config,
 		free(etcd);
 		return err;
 	}
+
 	pthread_mutex_init(&etcd->lock, NULL);
 	int failed = pthread_create(&etcd->thread, NULL, work, etcd);
 	CHECK(failed == 0);
+
 	*out = etcd;
 	return ERR_OK;
 }

@@ -64,6 +64,7 @@ static enum err load_curl(struct http *http, char why[300])
 			dlerror());
 		return ERR_NOT_FOUND;
 	}
+
 	/* A function pointer cannot be assigned from a void * directly. */
 #define X(name)                                                                \
 	*(void **)&http->curl.name = dlsym(http->library, "curl_" #name);
@@ -89,6 +90,7 @@ static enum err read_endpoints(struct http *http, char why[300])
 				text, ENDPOINTS_MAX);
 			return ERR_CONFIG;
 		}
+
 		while (size > 0 && text[size - 1] == '/')
 			size--;
 		memcpy(http->endpoints[http->count++], text, size);
@@ -110,6 +112,7 @@ static CURL *new_handle(struct http *http)
 	const struct http_config *config = &http->config;
 	CURL *curl = http->curl.easy_init();
 	CHECK(curl != NULL);
+
 	http->curl.easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
 	http->curl.easy_setopt(curl, CURLOPT_TCP_NODELAY, 1L);
 	http->curl.easy_setopt(curl, CURLOPT_PROXY, "");
@@ -118,6 +121,7 @@ static CURL *new_handle(struct http *http)
 	http->curl.easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
 	http->curl.easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
 	http->curl.easy_setopt(curl, CURLOPT_XFERINFODATA, http);
+
 	if (config->ca != NULL)
 		http->curl.easy_setopt(curl, CURLOPT_CAINFO, config->ca);
 	if (config->certificate != NULL)
@@ -134,6 +138,7 @@ enum err http_open(
 	struct http *http = calloc(1, sizeof(*http));
 	CHECK(http != NULL);
 	http->config = *config;
+
 	enum err err = read_endpoints(http, why);
 	if (err == ERR_OK)
 		err = load_curl(http, why);
@@ -141,6 +146,7 @@ enum err http_open(
 		free(http);
 		return err;
 	}
+
 	http->request = new_handle(http);
 	http->watch = new_handle(http);
 	http->multi = http->curl.multi_init();
@@ -224,15 +230,18 @@ long http_request(struct http *http, const char *path, const char *body,
 	struct curl_slist *headers = new_headers(http, token);
 	long status = 0;
 	CURL *curl = http->request;
+
 	http->curl.easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
 	http->curl.easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)REQUEST_MS);
 	http->curl.easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_answer);
 	http->curl.easy_setopt(curl, CURLOPT_WRITEDATA, answer);
+
 	for (size_t tries = 0; tries < http->count; tries++) {
 		aim(http, curl, path, body);
 		/* An answer can be without a body. */
 		answer->size = 0;
 		on_answer("", 1, 0, answer);
+
 		CURLcode code = http->curl.easy_perform(curl);
 		if (code == CURLE_OK)
 			http->curl.easy_getinfo(
@@ -240,6 +249,7 @@ long http_request(struct http *http, const char *path, const char *body,
 		/* 5xx: this member has lost the others. */
 		if (status != 0 && status < 500)
 			break;
+
 		snprintf(why, sizeof(why), "%s: %s",
 			http->endpoints[http->current],
 			code == CURLE_OK ? answer->bytes
@@ -247,8 +257,10 @@ long http_request(struct http *http, const char *path, const char *body,
 		http->current = (http->current + 1) % http->count;
 		status = 0;
 	}
+
 	http->curl.easy_setopt(curl, CURLOPT_HTTPHEADER, NULL);
 	http->curl.slist_free_all(headers);
+
 	if (status == 0) {
 		answer->size = 0;
 		on_answer(why, 1, strlen(why), answer);
@@ -280,15 +292,18 @@ void http_watch(struct http *http, const char *path, const char *body,
 {
 	if (http->is_watching)
 		return;
+
 	free(http->watch_body);
 	http->watch_body = strdup(body);
 	CHECK(http->watch_body != NULL);
+
 	http->watch_headers = new_headers(http, token);
 	aim(http, http->watch, path, http->watch_body);
 	http->curl.easy_setopt(
 		http->watch, CURLOPT_HTTPHEADER, http->watch_headers);
 	http->curl.easy_setopt(http->watch, CURLOPT_WRITEFUNCTION, on_data);
 	http->curl.easy_setopt(http->watch, CURLOPT_WRITEDATA, http);
+
 	http->curl.multi_add_handle(http->multi, http->watch);
 	http->is_watching = true;
 	int running;

@@ -166,15 +166,18 @@ static void write_changes(struct json *json, const char *prefix,
 	const struct etcd_request *request, struct view block)
 {
 	uint64_t height = request->from + 1;
+
 	json_array(json, "success");
 	begin_operation(json, "request_put");
 	write_block_key(json, "key", prefix, height);
 	write_bytes(json, "value", block);
 	end_operation(json);
+
 	begin_operation(json, "request_put");
 	write_era_key(json, prefix, "head", request->since);
 	write_head(json, height, &request->next);
 	end_operation(json);
+
 	if (height > ETCD_KEEP) {
 		begin_operation(json, "request_delete_range");
 		write_key(json, "key", prefix, "block/");
@@ -204,11 +207,13 @@ const char *etcd_lead_body(char *body, const char *prefix, uint64_t since,
 {
 	char hex[2 * KEY_SIZE + 1];
 	struct json json = json_of(body, ETCD_BODY_MAX);
+
 	hex_encode(hex, view_of(self->bytes, KEY_SIZE));
 	json_object(&json, NULL);
 	json_array(&json, "compare");
 	write_is_term(&json, prefix, since, term);
 	json_end(&json);
+
 	json_array(&json, "success");
 	begin_operation(&json, "request_put");
 	write_era_key(&json, prefix, "leader", since);
@@ -347,10 +352,12 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 	char why[ETCD_WHY_MAX])
 {
 	char name[ERA_KEY_MAX];
+
 	if (cJSON_GetArraySize(cJSON_GetObjectItem(answer, "responses")) != 3) {
 		snprintf(why, ETCD_WHY_MAX, "it does not have three responses");
 		return NULL;
 	}
+
 	const cJSON *first = range_of(answer, 2);
 	size_t room = 0;
 	for (const cJSON *key = first;
@@ -359,6 +366,7 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 		room += BLOCK_BYTES_MAX;
 	struct etcd_result *out = calloc(1, sizeof(*out) + room);
 	CHECK(out != NULL);
+
 	const char *wrong = read_keys(answer, request, &out->answer, lease);
 	if (wrong != NULL) {
 		wrong = era_key(name, wrong, request->since);
@@ -369,6 +377,7 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 		free(out);
 		return NULL;
 	}
+
 	out->answer.ok = true;
 	read_blocks(first, prefix, out);
 	return out;

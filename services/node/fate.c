@@ -63,6 +63,7 @@ void answer_fate(struct node_chain *chain, const struct origin *origin,
 	struct server *server = &chain->node->server;
 	struct replica_fate found;
 	struct replica_head head;
+
 	replica_final_head(chain->runner->replica, &head);
 	struct fate fate = {
 		.wallet = *wallet,
@@ -71,6 +72,7 @@ void answer_fate(struct node_chain *chain, const struct origin *origin,
 		.as_of = head.tip.height,
 		.as_of_time = (uint64_t)head.tip.time,
 	};
+
 	if (find_fate(chain, wallet, id, &found)) {
 		fate.status = found.status;
 		fate.height = found.height;
@@ -81,11 +83,13 @@ void answer_fate(struct node_chain *chain, const struct origin *origin,
 		fate.as_of = searched.height;
 		fate.as_of_time = searched.until;
 	}
+
 	if (fate.status >= TX_ORDERED &&
 		!find_receipt(chain, &found, &fate.block, &fate.receipt)) {
 		server_refuse(server, origin, ERR_NOT_FOUND);
 		return;
 	}
+
 	server_answer(server, origin, MESSAGE_FATE,
 		fate_encode(server->body, sizeof(server->body), &fate));
 }

@@ -28,6 +28,7 @@ static enum err ask(struct fetch *fetch, const struct keypair *self,
 	const struct hash *network, time_ms now)
 {
 	uint8_t body[64], bytes[256];
+
 	size_t size = encode_query(fetch, body);
 	CHECK(size > 0);
 	size = envelope_build(bytes, sizeof(bytes),
@@ -35,6 +36,7 @@ static enum err ask(struct fetch *fetch, const struct keypair *self,
 				    : MESSAGE_CERTIFICATE_QUERY,
 		view_of(body, size), self, network);
 	CHECK(size > 0);
+
 	fetch->request++;
 	fetch->deadline = now + FETCH_TIMEOUT_MS;
 	struct view frames[2] = {
@@ -63,12 +65,14 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus,
 		bus, &fetch->socket, BUS_REQUEST_CLIENT, endpoint, peer);
 	if (err != ERR_OK)
 		return err;
+
 	fetch->active = true;
 	fetch->signers = *signers;
 	fetch->task = task;
 	fetch->chain = chain;
 	fetch->height = height;
 	fetch->give_up_at = now + FETCH_SILENT_MS;
+
 	/* The connection may not be up yet: fetch_work then sends the
 	 * request. */
 	if (ask(fetch, self, network, now) != ERR_OK)
@@ -81,15 +85,18 @@ static enum err take_certificate(
 {
 	struct certificate certificate;
 	struct checkpoint_statement statement;
+
 	enum err err = certificate_decode(&certificate, body);
 	if (err == ERR_OK)
 		err = certificate_verify(
 			&statement, &certificate, network, &fetch->signers);
 	if (err != ERR_OK)
 		return err;
+
 	if (statement.chain != fetch->chain ||
 		statement.height != fetch->height)
 		return ERR_NOT_FOUND;
+
 	fetch->hash = statement.hash;
 	fetch->is_certified = true;
 	fetch->deadline = 0;
@@ -106,6 +113,7 @@ static enum err take(struct fetch *fetch, const struct state_chunk *chunk)
 			chunk->header.size == 0 ||
 			chunk->signature.size != sizeof(fetch->signature))
 			return ERR_LENGTH;
+
 		fetch->total = chunk->total;
 		fetch->bytes = malloc(chunk->total + 1);
 		CHECK(fetch->bytes != NULL);
@@ -114,11 +122,13 @@ static enum err take(struct fetch *fetch, const struct state_chunk *chunk)
 		memcpy(&fetch->signature, chunk->signature.data,
 			chunk->signature.size);
 	}
+
 	if (chunk->chain != fetch->chain || chunk->height != fetch->height ||
 		chunk->total != fetch->total || chunk->offset != fetch->got ||
 		chunk->bytes.size == 0 ||
 		chunk->bytes.size > fetch->total - fetch->got)
 		return ERR_LENGTH;
+
 	memcpy(fetch->bytes + fetch->got, chunk->bytes.data, chunk->bytes.size);
 	fetch->got += chunk->bytes.size;
 	fetch->deadline = 0;
@@ -130,17 +140,21 @@ static enum err answer(struct fetch *fetch, const struct bus_message *message,
 {
 	struct envelope envelope;
 	struct state_chunk chunk;
+
 	if (message->frame_count != 2 ||
 		!view_equal(message->frames[0],
 			view_of(&fetch->request, sizeof(fetch->request))))
 		return ERR_BUSY; /* answer to an older request */
+
 	enum err err = envelope_open(&envelope, message->frames[1], network);
 	if (err != ERR_OK)
 		return err;
+
 	if (!fetch->is_certified && envelope.type == MESSAGE_CERTIFICATE)
 		return take_certificate(fetch, envelope.body, network);
 	if (!fetch->is_certified || envelope.type != MESSAGE_STATE_CHUNK)
 		return ERR_NOT_FOUND;
+
 	err = state_chunk_decode(&chunk, envelope.body);
 	return err == ERR_OK ? take(fetch, &chunk) : err;
 }
@@ -149,17 +163,20 @@ enum err fetch_work(struct fetch *fetch, const struct keypair *self,
 	const struct hash *network, time_ms now)
 {
 	struct bus_message message;
+
 	while (bus_receive(fetch->socket, &message) == ERR_OK) {
 		enum err err = answer(fetch, &message, network);
 		if (err != ERR_BUSY)
 			return err;
 	}
+
 	if (fetch->deadline == 0)
 		fetch->give_up_at = now + FETCH_SILENT_MS;
 	if (now >= fetch->give_up_at)
 		return ERR_UNREACHABLE;
 	if (now < fetch->deadline)
 		return ERR_BUSY;
+
 	if (ask(fetch, self, network, now) != ERR_OK)
 		fetch->deadline = now + 100; /* not connected yet: retry soon */
 	return ERR_BUSY;

@@ -71,6 +71,7 @@ enum err finder_set_sources(
 {
 	bool uses[ADDRESS_SOURCES] = {false};
 	struct view word;
+
 	while (next_word(&text, &word)) {
 		size_t source = 0;
 		while (source < ADDRESS_SOURCES &&
@@ -83,6 +84,7 @@ enum err finder_set_sources(
 				"and peers");
 		uses[source] = true;
 	}
+
 	memcpy(finder->uses, uses, sizeof(uses));
 	return ERR_OK;
 }
@@ -125,12 +127,14 @@ enum err finder_set_peers(
 		struct address_member member;
 		const uint8_t *equals = memchr(word.data, '=', word.size);
 		size_t size = equals == NULL ? 0 : (size_t)(equals - word.data);
+
 		if (equals == NULL ||
 			parse_member(&member, view_of(word.data, size)) !=
 				ERR_OK)
 			return refuse(why, ERR_CONFIG, word,
 				"say NAME=tcp://HOST:PORT; where this node "
 				"itself listens is the setting listen");
+
 		enum err err = endpoint_parse(&endpoint,
 			view_of(equals + 1, word.size - size - 1), why);
 		if (err == ERR_OK)
@@ -199,6 +203,7 @@ static void ask_next(struct finder *finder, time_ms now)
 {
 	const struct address_book *book = &finder->address_book;
 	const struct peer_address *next = NULL;
+
 	for (size_t source = 0; source < ADDRESS_SOURCES; source++) {
 		for (size_t i = 0; i < book->counts[source]; i++) {
 			const struct peer_address *address =
@@ -210,6 +215,7 @@ static void ask_next(struct finder *finder, time_ms now)
 				next = address;
 		}
 	}
+
 	if (next == NULL)
 		return;
 	memcpy(finder->asked, next->endpoint.host, sizeof(finder->asked));

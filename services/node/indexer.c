@@ -49,12 +49,14 @@ static void forget(struct indexer *indexer)
 	struct block block;
 	struct header header;
 	size_t size;
+
 	if (base == indexer->deleted ||
 		block_log_read(indexer->log, base + 1, bytes, &size) !=
 			ERR_OK ||
 		block_decode(&block, view_of(bytes, size)) != ERR_OK ||
 		header_decode(&header, block.header) != ERR_OK)
 		return;
+
 	if (extent->since < header.time - 1)
 		extent->since = header.time - 1;
 	indexer->deleted = base;
@@ -64,8 +66,10 @@ static void forget(struct indexer *indexer)
 static void put_block(struct indexer *indexer, const struct index_job *job)
 {
 	struct block block;
+
 	if (job->height <= indexer->extent.height)
 		return;
+
 	enum err err = block_decode(&block, view_of(job->bytes, job->size));
 	CHECK(err == ERR_OK); /* an executed block decodes */
 	for (size_t i = 0; i < block.txs_count; i++) {
@@ -77,6 +81,7 @@ static void put_block(struct indexer *indexer, const struct index_job *job)
 		index_remove_received(
 			indexer->index, &tx.body.wallet, &tx.body.id);
 	}
+
 	index_put_block(indexer->index, &job->hash, job->height);
 	extend(indexer, block.header, job->height, job->height);
 	forget(indexer);

@@ -85,12 +85,14 @@ static struct peer *update_peer(
 {
 	char why[200];
 	struct peer *peer = links_find(links, &node->key);
+
 	if (key_equal(&node->key, &links->self->key))
 		return NULL;
 	if (peer == NULL && make_room(links))
 		peer = add(links, &node->key);
 	if (peer == NULL)
 		return NULL;
+
 	bool moved = !view_equal(node->peer, view_text(peer->endpoint));
 	peer->role = (uint8_t)node->role;
 	peer->vouched = false;
@@ -100,6 +102,7 @@ static struct peer *update_peer(
 	copy_text(peer->endpoint, sizeof(peer->endpoint), node->peer);
 	copy_text(peer->request, sizeof(peer->request), node->request);
 	copy_text(peer->publish, sizeof(peer->publish), node->publish);
+
 	if (!moved)
 		return peer;
 	enum err err = finder_replace_address(
@@ -123,9 +126,11 @@ static bool stays(const struct links *links, const struct peer *peer,
 void links_update(struct links *links, const struct state *state)
 {
 	struct record_node node;
+
 	links->joining =
 		!state_node(state, &links->self->key, &node) || node.role == 0;
 	links->standby = links->joining || node.role != 2;
+
 	for (size_t i = links->count; i-- > 0;) {
 		struct peer *peer = links->items[i];
 		if (stays(links, peer, state) || peer->leaves_at != 0)
@@ -137,6 +142,7 @@ void links_update(struct links *links, const struct state *state)
 		peer->role = 0;
 		peer->leaves_at = clock_monotonic() + LINKS_LEAVE_MS;
 	}
+
 	for (size_t i = 0; i < state_node_count(state); i++) {
 		state_node_at(state, i, &node);
 		/* Admit this node's own key, too: `doctor` connects with it. */
@@ -147,6 +153,7 @@ void links_update(struct links *links, const struct state *state)
 		else if (node.role != 0)
 			update_peer(links, &node);
 	}
+
 	links->check_at = 0;
 }
 
@@ -179,9 +186,11 @@ struct peer *links_add_vouched(struct links *links, const char *by_name,
 		key_equal(&entry->key, &links->self->key) ||
 		!may_vouch(links, by))
 		return peer;
+
 	peer = add(links, &entry->key);
 	if (peer == NULL)
 		return NULL;
+
 	peer->vouched = true;
 	peer->vouched_by = *by;
 	peer->role = (uint8_t)entry->role;
@@ -196,8 +205,10 @@ void links_add_address(struct links *links, const struct peer *by,
 	const struct peer_entry *entry)
 {
 	char why[200];
+
 	if (!links->finder->uses[ADDRESS_PEERS])
 		return;
+
 	struct peer *peer;
 	if (by->vouched)
 		peer = links_find(links, &entry->key);
@@ -205,6 +216,7 @@ void links_add_address(struct links *links, const struct peer *by,
 		peer = links_add_vouched(links, by->name, &by->key, entry);
 	if (peer == NULL)
 		return;
+
 	enum err err = finder_add_address(
 		links->finder, ADDRESS_PEERS, &entry->key, entry->peer, why);
 	if (err == ERR_CONFIG)
@@ -297,6 +309,7 @@ static void send_to(struct links *links, struct peer *peer,
 	enum message_type type, struct view body)
 {
 	uint8_t bytes[BUS_FRAME_MAX];
+
 	if (peer->socket == NULL ||
 		bus_link_state(peer->socket) != BUS_LINK_UP) {
 		peer->dropped++;
@@ -306,11 +319,13 @@ static void send_to(struct links *links, struct peer *peer,
 	size_t size = envelope_build(
 		bytes, sizeof(bytes), type, body, links->self, &links->network);
 	CHECK(size > 0);
+
 	struct view frame = view_of(bytes, size);
 	if (bus_send(peer->socket, &frame, 1) != ERR_OK) {
 		peer->dropped++;
 		return;
 	}
+
 	links->sent++;
 	links->sent_bytes += size;
 }
@@ -371,6 +386,7 @@ void links_read_features(struct peer *peer, const struct hello *hello)
 	for (size_t i = 0; i < hello->features_count; i++) {
 		char text[33] = "", *end;
 		const struct view *feature = &hello->features[i];
+
 		memcpy(text, feature->data, feature->size);
 		peer->recovers |= strcmp(text, RECOVERS_FEATURE) == 0;
 		if (strncmp(text, CLOCK_FEATURE, begin) != 0)
@@ -388,6 +404,7 @@ time_ms links_clock_ahead(const struct links *links, time_ms now)
 	/* This node's clock minus each voter's, sorted. Its own entry is 0. */
 	time_ms all[LINKS_MAX + 1] = {0};
 	size_t count = 1, voters = 1;
+
 	for (size_t i = 0; i < links->count; i++) {
 		const struct peer *peer = links->items[i];
 		if (peer->role != MEMBER_VOTER)
@@ -396,11 +413,13 @@ time_ms links_clock_ahead(const struct links *links, time_ms now)
 		if (peer->clock_at == 0 ||
 			now - peer->clock_at > CLOCK_VALID_MS)
 			continue;
+
 		size_t at = count++;
 		for (; at > 0 && all[at - 1] > peer->clock_ahead; at--)
 			all[at] = all[at - 1];
 		all[at] = peer->clock_ahead;
 	}
+
 	/* Two clocks that differ do not show which one is right, so at least
 	 * three are needed. */
 	if (count < 3 || 2 * count <= voters)
@@ -456,17 +475,20 @@ static void drop_removed(struct links *links, time_ms now)
 void links_work(struct links *links, time_ms now)
 {
 	drop_removed(links, now);
+
 	if (now >= links->check_at) {
 		links->check_at = now + LINKS_CHECK_MS;
 		finder_work(links->finder, now);
 		links_connect(links, now);
 	}
+
 	if (now >= links->hello_at) {
 		links->hello_at = clock_next_multiple(now, PEER_HELLO_MS);
 		links_watch_packets(links, now);
 		for (size_t i = 0; i < links->count; i++)
 			send_hello(links, links->items[i]);
 	}
+
 	if (now >= links->ping_at) {
 		links->ping_at =
 			links->measure_until != 0
@@ -474,6 +496,7 @@ void links_work(struct links *links, time_ms now)
 				: clock_next_multiple(now, LINKS_PING_MS);
 		ping(links);
 	}
+
 	if (now >= links->ask_at && links->finder->uses[ADDRESS_PEERS]) {
 		bool asked = ask_for_peers(links);
 		links->ask_at =

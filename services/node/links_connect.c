@@ -98,10 +98,12 @@ static void try_next_address(
 {
 	char endpoint[ENDPOINT_SIZE];
 	bool found = next_address(links, peer, endpoint);
+
 	/* The member may have moved. */
 	address_book_hurry(&links->finder->address_book, &peer->key, peer->name,
 		now + FINDER_RETRY_MS);
 	peer->next_at = now + LINKS_TRY_MS;
+
 	if (!found && peer->cursor > 0) {
 		warn_unreached(peer, peer->socket != NULL, now);
 		peer->cursor = 0;
@@ -111,6 +113,7 @@ static void try_next_address(
 		warn_unreached(peer, false, now);
 		return;
 	}
+
 	peer->source = address_book_source(peer->cursor);
 	log_debug("discover", "looking for %s at %s, from %s", peer->name,
 		endpoint, address_source_text(peer->source));
@@ -162,16 +165,19 @@ static void check_link(struct links *links, struct peer *peer, time_ms now)
 	enum bus_link link = peer->socket == NULL
 				     ? BUS_LINK_DOWN
 				     : bus_link_state(peer->socket);
+
 	if (link == BUS_LINK_UP) {
 		peer->refuses = false;
 		if (!peer->reached)
 			on_reached(peer);
 		return;
 	}
+
 	if (peer->reached)
 		on_lost(peer, now);
 	if (now < peer->next_at - LINKS_TRY_MS + time_to_try(link))
 		return;
+
 	peer->refuses = link == BUS_LINK_REFUSED;
 	peer->hangs = link == BUS_LINK_SHAKING;
 	try_next_address(links, peer, now);
@@ -193,6 +199,7 @@ void links_watch_packets(struct links *links, time_ms now)
 			traffic = bus_link_traffic(peer->socket);
 		if (!traffic.loses_large)
 			continue;
+
 		if (now >= peer->lossy_until)
 			log_warn("link",
 				"packets of %u bytes vanish on the way to %s, "
@@ -246,16 +253,19 @@ static void measure(struct links *links, time_ms now)
 static void choose_nearest(struct links *links, time_ms now)
 {
 	struct peer *best = NULL;
+
 	for (size_t i = 0; i < links->count; i++) {
 		struct peer *peer = links->items[i];
 		if (peer->reached && peer->rtt_us > 0 &&
 			(best == NULL || peer->rtt_us < best->rtt_us))
 			best = peer;
 	}
+
 	if (best == NULL) { /* no member has answered a ping */
 		links->measure_until = now + LINKS_MEASURE_MS;
 		return;
 	}
+
 	links->measure_until = 0;
 	if (!links->has_nearest || !key_equal(&links->nearest, &best->key))
 		log_info("discover", "the nearest member is %s, %llu us",

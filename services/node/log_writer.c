@@ -22,16 +22,19 @@ void log_writer_run(struct block_log *log, void *const *jobs, size_t count)
 	/* The newest job with an engine's record (such as Raft's vote). */
 	const struct log_job *latest = NULL;
 	bool appended = false, recovered = false;
+
 	for (size_t i = 0; i < count; i++) {
 		const struct log_job *job = jobs[i];
 		if (job->kind == LOG_JOB_SAVE && job->record_size > 0)
 			latest = job;
 	}
+
 	/* Save the record first: it says what this node has promised about
 	 * blocks that are removed from the log below. */
 	if (latest != NULL)
 		block_log_save_vote(
 			log, view_of(latest->record, latest->record_size));
+
 	for (size_t i = 0; i < count; i++) {
 		const struct log_job *job = jobs[i];
 		switch (job->kind) {
@@ -58,6 +61,7 @@ void log_writer_run(struct block_log *log, void *const *jobs, size_t count)
 			break;
 		}
 	}
+
 	if (appended)
 		block_log_sync(log);
 	if (recovered)
@@ -79,10 +83,12 @@ struct log_job *log_job_save(uint64_t task, struct view record,
 	const struct engine_block *blocks, size_t block_count)
 {
 	size_t size = 0;
+
 	CHECK(block_count <= ENGINE_ATTACH_MAX &&
 		record.size <= ENGINE_RECORD_MAX);
 	for (size_t i = 0; i < block_count; i++)
 		size += blocks[i].ref.bytes.size;
+
 	struct log_job *job = malloc(sizeof(*job) + size);
 	CHECK(job != NULL);
 	memset(job, 0, sizeof(*job));
@@ -91,6 +97,7 @@ struct log_job *log_job_save(uint64_t task, struct view record,
 	job->record_size = record.size;
 	if (record.size > 0)
 		memcpy(job->record, record.data, record.size);
+
 	job->block_count = block_count;
 	uint8_t *at = job->bytes;
 	for (size_t i = 0; i < block_count; i++) {

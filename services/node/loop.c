@@ -63,6 +63,7 @@ static bool wait(struct node *node, int signal_fd, time_ms most)
 	bool ready[NODE_CHAINS_MAX * RUNNER_SOCKETS_MAX + 1], signalled = false;
 	size_t count = 0;
 	time_ms publish_due = publish_timeout(node);
+
 	most = publish_due < most ? publish_due : most;
 	for (size_t i = 0; i < node->chain_count; i++) {
 		struct runner *runner = node->chains[i].runner;
@@ -73,6 +74,7 @@ static bool wait(struct node *node, int signal_fd, time_ms most)
 		if (due < now + most)
 			most = due > now ? due - now : 0;
 	}
+
 	sockets[count++] = node->server.socket;
 	bus_wait(node->bus, sockets, ready, count, signal_fd, &signalled, most);
 	return signalled;
@@ -95,18 +97,22 @@ int node_run(struct node *node, int signal_fd)
 {
 	bool stop = false, more = true;
 	time_ms sweep_at = 0, leave_at = INT64_MAX;
+
 	for (size_t i = 0; i < node->chain_count; i++)
 		runner_start(node->chains[i].runner);
 	while (add_party_keys(node))
 		continue;
+
 	while (!node->halted && clock_monotonic() < leave_at) {
 		bool signalled = wait(node, signal_fd, more ? 0 : ROUND_MS_MAX);
 		more = work(node);
 		add_party_keys(node);
+
 		time_ms now = clock_monotonic();
 		publish_status(node, now);
 		if (publish_timeout(node) == 0)
 			publish_queued(node);
+
 		bool leads = is_leader(node);
 		for (size_t i = 0; i < node->chain_count; i++) {
 			log_role(&node->chains[i]);
@@ -119,10 +125,12 @@ int node_run(struct node *node, int signal_fd)
 			if (node->chains[i].runner->core.rolled_back)
 				node->halted = node->restart = true;
 		}
+
 		if (now >= sweep_at) {
 			server_log_refused(node->bus);
 			sweep_at = now + SWEEP_MS;
 		}
+
 		if (signalled && !stop) {
 			/* Hand over leadership before stopping, so that the
 			 * network need not wait for an election. */
@@ -134,6 +142,7 @@ int node_run(struct node *node, int signal_fd)
 		}
 		if (stop && !is_leader(node))
 			break;
+
 		if (leave_at == INT64_MAX &&
 			runner_was_removed(node->chains[0].runner)) {
 			log_warn("node",
@@ -142,6 +151,7 @@ int node_run(struct node *node, int signal_fd)
 			leave_at = now + REMOVED_MS;
 		}
 	}
+
 	for (size_t i = 0; stop && i < node->chain_count; i++) {
 		/* The engine now saves what it has put off. */
 		runner_transfer(node->chains[i].runner);

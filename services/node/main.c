@@ -278,9 +278,11 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 {
 	char why[300];
 	struct node_chain *chain = &node->chains[node->chain_count];
+
 	chain->node = node;
 	chain->number = engine->chain;
 	chain->mines = engine->mines;
+
 	struct runner_config config = {
 		.engine = engine,
 		.genesis = node->genesis,
@@ -307,6 +309,7 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 		.disk_percent =
 			(int)options_number(&options, "disk-limit", 1, 100),
 	};
+
 	node_set_callbacks(chain, &config);
 	mkdir(directory, 0700);
 	enum err err = runner_open(&chain->runner, &config, why);
@@ -338,12 +341,14 @@ static size_t read_chain_configs(struct chain_config configs[NODE_CHAINS_MAX])
 	static const char *const both[NODE_CHAINS_MAX] = {"ordered", "pow"};
 	const char *name = options_text(&options, "engine");
 	const char *data = options_text(&options, "data");
+
 	if (strcmp(name, "compare") != 0) {
 		configs[0].engine = find_engine(name);
 		snprintf(configs[0].directory, sizeof(configs[0].directory),
 			"%s", data);
 		return 1;
 	}
+
 	mkdir(data, 0700);
 	for (size_t i = 0; i < NODE_CHAINS_MAX; i++) {
 		configs[i].engine = find_engine(both[i]);
@@ -372,22 +377,26 @@ static int run_backup(const char *to)
 	struct chain_config configs[NODE_CHAINS_MAX];
 	size_t count = read_chain_configs(configs);
 	size_t data_size = strlen(options_text(&options, "data"));
+
 	if (to == NULL) {
 		fprintf(stderr, "perch-node: backup needs the directory that "
 				"the copy goes to\n");
 		return EXIT_USAGE;
 	}
+
 	mkdir(to, 0700);
 	for (size_t i = 0; i < count; i++) {
 		const char *from = configs[i].directory;
 		char path[4096], why[200];
 		uint64_t first, tip;
+
 		snprintf(path, sizeof(path), "%s%s", to, from + data_size);
 		if (backup_make(from, path, clock_wall(), &first, &tip, why) !=
 			ERR_OK) {
 			fprintf(stderr, "perch-node: %s\n", why);
 			return 1;
 		}
+
 		printf("%s has the blocks up to %llu", path,
 			(unsigned long long)tip);
 		if (first > 1)
@@ -413,6 +422,7 @@ static int run_doctor(void)
 		.skew_ms =
 			(int64_t)options_number(&options, "skew", 1, 3600000),
 	};
+
 	for (size_t i = 0; i < config.count; i++) {
 		config.directories[i] = configs[i].directory;
 		config.chains[i] = configs[i].engine->chain;
@@ -448,6 +458,7 @@ static int run_verb(const char *word)
 	};
 	struct chain_config configs[NODE_CHAINS_MAX];
 	size_t verb = 0;
+
 	while (verb < 3 && strcmp(word, verbs[verb].word) != 0)
 		verb++;
 	if (verb == 3) {
@@ -455,14 +466,17 @@ static int run_verb(const char *word)
 			word);
 		return EXIT_USAGE;
 	}
+
 	if (verb == 0)
 		warn_of_addresses();
+
 	size_t count = read_chain_configs(configs);
 	for (size_t i = 0; i < count; i++) {
 		char why[200];
 		enum err err = verbs[verb].run(configs[i].directory, why);
 		if (err == ERR_OK)
 			continue;
+
 		fprintf(stderr, "perch-node: %s%s\n", why,
 			err == ERR_EXISTS || err == ERR_NOT_FOUND ||
 					err == ERR_DAMAGED
@@ -486,6 +500,7 @@ static void read_finder_settings(struct finder *finder)
 		{"peer", finder_set_peers},
 		{"dns", finder_set_dns},
 	};
+
 	for (size_t i = 0; i < 3; i++) {
 		const char *text = options_text(&options, readers[i].name);
 		char why[200];
@@ -506,16 +521,19 @@ static int serve(struct node *node, int fd)
 	char room[3][ENDPOINT_SIZE];
 	struct record_node none = {0};
 	const struct record_node *self = find_self(node);
+
 	if (self == NULL)
 		self = &none;
 	const char *request = endpoint("request", self->request, room[0]);
 	const char *publish = endpoint("publish", self->publish, room[1]);
 	const char *peer = endpoint("listen", self->peer, room[2]);
+
 	char name[33] = "standby";
 	if (self->name.size > 0)
 		snprintf(name, sizeof(name), "%.*s", (int)self->name.size,
 			(const char *)self->name.data);
 	node->name = name;
+
 	bus_set_admission(node->bus, may_connect, node);
 	int code = 1;
 	if (open_chains(node, peer) &&
@@ -530,6 +548,7 @@ static int serve(struct node *node, int fd)
 		systemd_ready();
 		code = node_run(node, fd);
 	}
+
 	close_chains(node);
 	return code;
 }
@@ -548,8 +567,10 @@ int main(int argc, char **argv)
 	static struct node node;
 	static struct keypair pair;
 	char why[300];
+
 	options_read(&options, argc, argv);
 	check_ports();
+
 	if (options.arg_count > 0) {
 		crypto_start();
 		const char *word = options.args[0];
@@ -565,11 +586,13 @@ int main(int argc, char **argv)
 			return run_doctor();
 		return run_verb(word);
 	}
+
 	options_start_log(&options);
 	limits_set();
 	/* restart_process() changes the process name to "exe". Set the usual
 	 * name, so that the process can be found. */
 	(void)prctl(PR_SET_NAME, program_invocation_short_name);
+
 	crypto_start();
 	int fd = signals_open();
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
@@ -579,24 +602,29 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-node: %s\n", why);
 		return EXIT_USAGE;
 	}
+
 	node.self = &pair;
 	node.genesis = &genesis;
 	node.server.self = &pair;
 	node.server.network = &genesis.network;
 	finder_init(&node.finder, &pair.key);
 	read_finder_settings(&node.finder);
+
 	node.started_at = clock_monotonic();
 	node.publisher.boot = clock_random();
 	node.read_next = 1;
 	node.waiters = waiters_new();
+
 	if (bus_open(&node.bus, &pair) != ERR_OK) {
 		fprintf(stderr, "perch-node: cannot open sockets\n");
 		return 1;
 	}
+
 	int code = serve(&node, fd);
 	finder_close(&node.finder);
 	bus_close(&node.bus);
 	waiters_free(&node.waiters);
+
 	if (node.restart)
 		restart_process(argv);
 	return code;

@@ -124,6 +124,7 @@ bool members_match(const struct members *members, const struct state *state)
 {
 	if (state_node_count(state) != members->count)
 		return false;
+
 	for (size_t i = 0; i < members->count; i++) {
 		struct record_node node;
 		state_node_at(state, i, &node);

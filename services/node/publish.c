@@ -73,10 +73,12 @@ static void send_publication(struct node *node,
 {
 	struct publisher *publisher = &node->publisher;
 	uint8_t sequence[16], bytes[BUS_FRAME_MAX];
+
 	size_t size = envelope_build(bytes, sizeof(bytes), publication->type,
 		view_of(body, publication->body_size), node->self,
 		&node->genesis->network);
 	CHECK(size > 0);
+
 	big_put64(sequence, publisher->boot);
 	big_put64(sequence + 8, publication->sequence);
 	struct view frames[3] = {
@@ -84,6 +86,7 @@ static void send_publication(struct node *node,
 		view_of(sequence, sizeof(sequence)),
 		view_of(bytes, size),
 	};
+
 	/* A slow subscriber loses messages, and sees a gap in the counter. */
 	enum err err = bus_send(publisher->socket, frames, 3);
 	if (err != ERR_OK)
@@ -121,13 +124,16 @@ static void publish_moves(struct node *node, const struct output *output)
 	const struct moves *moves = output->moves;
 	size_t count = moves == NULL ? 0 : moves->count;
 	struct topic_slot slot;
+
 	if (count == 0 || !has_subscriber(node, TOPIC_SLOT))
 		return;
+
 	for (size_t first = 0; first < count; first += MOVES_MESSAGE_MAX) {
 		memset(&slot, 0, sizeof(slot));
 		slot.chain = output->block.header.chain;
 		slot.height = output->height;
 		slot.time = output->block.header.time;
+
 		for (size_t i = first;
 			i < count && i < first + MOVES_MESSAGE_MAX; i++) {
 			const struct move *move = &moves->items[i];
@@ -141,6 +147,7 @@ static void publish_moves(struct node *node, const struct output *output)
 				.reservation = move->record,
 			};
 		}
+
 		publish(node, TOPIC_SLOT, MESSAGE_TOPIC_SLOT,
 			topic_slot_encode(
 				node->body, sizeof(node->body), &slot));
@@ -185,8 +192,10 @@ void fill_tx_topic(
 {
 	enum err err = block_decode(&node->decoded, block->bytes);
 	CHECK(err == ERR_OK); /* an executed block is valid */
+
 	out->chain = block->header.chain;
 	out->steps_count = 0;
+
 	for (size_t i = 0; i < node->decoded.txs_count; i++) {
 		struct tx_step *step = &out->steps[out->steps_count++];
 		struct receipt receipt;
@@ -317,8 +326,10 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	struct chain_tip tip = chain_tip(replica_chain(replica));
 	struct engine_status engine;
 	struct replica_head final;
+
 	replica_status(replica, &engine);
 	replica_final_head(replica, &final);
+
 	status->chain = chain->number;
 	status->height = tip.height;
 	status->hash = tip.hash;
@@ -326,23 +337,27 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	status->final_height = final.tip.height;
 	status->final_hash = final.tip.hash;
 	status->state_root = final.state_root;
+
 	put_recent(chain, status);
 	status->numbers_count =
 		runner_mining_stats(chain->runner, status->numbers);
 	for (size_t i = 0; i < STEPS; i++)
 		put_number(status, latency_names[i],
 			latencies_median(&chain->latencies[i]));
+
 	put_number(status, "recovering", engine.sign_above == UINT64_MAX);
 	put_clock(chain, status);
 	put_number(status, "lost_packets",
 		links_lost_packets(chain->runner->links, clock_monotonic()));
 	put_number(status, "election_needed",
 		(uint64_t)chain->runner->reports.election_needed);
+
 	put_number(status, "kept_percent", chain->runner->reports.kept_percent);
 	put_number(status, "disk_free", chain->runner->space.free);
 	put_number(status, "disk_full", chain->runner->space.is_low);
 	put_number(status, "log_bytes", block_log_bytes(chain->runner->log));
 	put_number(status, "log_bytes_max", chain->runner->space.log_max);
+
 	put_rules(chain, status);
 	put_engines(chain, status);
 	put_number(status, "contradiction", chain->runner->contradiction);
@@ -355,8 +370,10 @@ size_t encode_status(struct node *node, uint8_t out[STATUS_BYTES_MAX])
 {
 	struct runner *runner = node->chains[0].runner;
 	struct engine_status engine;
+
 	replica_status(runner->replica, &engine);
 	time_ms now = clock_monotonic();
+
 	struct status status = {
 		.name = view_text(node->name),
 		.key = node->self->key,
@@ -371,6 +388,7 @@ size_t encode_status(struct node *node, uint8_t out[STATUS_BYTES_MAX])
 		.sent = runner->links->sent,
 		.sent_bytes = runner->links->sent_bytes,
 	};
+
 	if (engine.has_leader)
 		status.leader = view_of(&engine.leader, sizeof(engine.leader));
 	for (size_t i = 0; i < node->chain_count; i++)
@@ -382,6 +400,7 @@ void publish_status(struct node *node, time_ms now)
 {
 	struct publisher *publisher = &node->publisher;
 	struct engine_status engine;
+
 	replica_status(node->chains[0].runner->replica, &engine);
 	time_ms due =
 		publisher->new_tip
@@ -389,6 +408,7 @@ void publish_status(struct node *node, time_ms now)
 			: clock_next_multiple(publisher->status_at, STATUS_MS);
 	if (now < due && engine.role == publisher->published_role)
 		return;
+
 	publisher->status_at = now;
 	publisher->new_tip = false;
 	publisher->published_role = engine.role;

@@ -17,9 +17,11 @@ static void give_engine(struct runner *runner, struct event event)
 static void take_later(struct runner *runner)
 {
 	uint8_t before[CHECKPOINT_BYTES_MAX];
+
 	for (size_t i = 0; i < runner->later_count; i++)
 		give_engine(runner, runner->later[i]);
 	runner->later_count = 0;
+
 	for (size_t i = 0; i < runner->certify_count; i++) {
 		const struct checkpoint_statement *next = &runner->certify[i];
 		struct node_event event = {
@@ -124,12 +126,14 @@ static void take_etcd_answer(struct runner *runner)
 		runner->etcd == NULL ? NULL : etcd_take(runner->etcd);
 	if (result == NULL)
 		return;
+
 	struct node_event event = {
 		.type = NODE_ETCD,
 		.etcd = &result->answer,
 		.blocks = result->blocks,
 		.block_count = result->block_count,
 	};
+
 	enum err err = runner_give(runner, &event);
 	if (err != ERR_OK)
 		log_warn("etcd", "a block in etcd is not used yet: %s",
@@ -143,6 +147,7 @@ bool runner_work(struct runner *runner)
 {
 	struct bus_message message;
 	struct verify_job *job;
+
 	take_log_jobs(runner);
 	while ((job = verifier_take(&runner->verifier)) != NULL) {
 		runner_on_verified(runner, job);
@@ -151,6 +156,7 @@ bool runner_work(struct runner *runner)
 	take_index_jobs(runner);
 	take_nonces(runner);
 	take_etcd_answer(runner);
+
 	size_t taken = 0;
 	bool receives = runner->peer_server != NULL &&
 			!bus_is_empty(runner->peer_server);
@@ -162,6 +168,7 @@ bool runner_work(struct runner *runner)
 		if (err == ERR_OK)
 			runner_receive(runner, &message);
 	}
+
 	runner_fetch_work(runner);
 	if (clock_monotonic() >= runner->timer_at && !runner->core.halted) {
 		runner->timer_at = INT64_MAX;
@@ -173,15 +180,18 @@ bool runner_work(struct runner *runner)
 void runner_flush(struct runner *runner)
 {
 	time_ms time = clock_monotonic();
+
 	take_later(runner);
 	if (runner->core.halted)
 		return;
+
 	runner_verify_queued(runner);
 	runner_take_verified(runner);
 	give_engine(runner, (struct event){.type = EVENT_SUBMIT});
 	links_flush(runner->links);
 	while (runner->core.sign_count > 0 && !runner->core.halted)
 		runner_give(runner, &(struct node_event){.type = NODE_SIGN});
+
 	runner_peers_work(runner, time);
 	runner_members_work(runner, time);
 	runner_rules_work(runner, time);
@@ -189,6 +199,7 @@ void runner_flush(struct runner *runner)
 	runner_crowd_work(runner, time);
 	runner_slash_work(runner, time);
 	runner_space_work(runner, time);
+
 	take_later(runner);
 	if (time >= runner->index_commit_at)
 		runner_index(runner,

@@ -54,6 +54,7 @@ void runner_on_contradiction(struct runner *runner, const struct output *output)
 	uint8_t own[CERTIFICATE_BYTES_MAX];
 	char path[PATH_SIZE];
 	size_t size;
+
 	path_of(runner, path);
 	FILE *file = fopen(path, "we");
 	if (file != NULL) {
@@ -64,11 +65,13 @@ void runner_on_contradiction(struct runner *runner, const struct output *output)
 			    output->height, own, &size, sizeof(own)))
 			put_hex(file, "own-certificate", view_of(own, size));
 	}
+
 	if (file == NULL || fflush(file) != 0 || fsync(fileno(file)) != 0 ||
 		!sync_parent_directory(path))
 		log_error("node", "%s cannot be written", path);
 	if (file != NULL)
 		fclose(file);
+
 	stop(runner, output->height);
 }
 

@@ -23,10 +23,12 @@ void runner_etcd_contradicted(
 {
 	char prefix[ETCD_PREFIX_MAX], hash[2 * HASH_SIZE + 1], head[32];
 	uint64_t since = state_era(runner_ledger(runner)).since;
+
 	etcd_prefix(prefix, &runner->config.genesis->network);
 	hex_encode(hash, view_of(output->hash.bytes, HASH_SIZE));
 	snprintf(head, sizeof(head), since == 0 ? "head" : "head/%016llu",
 		(unsigned long long)since);
+
 	log_error("etcd",
 		"etcd_rolled_back: after block %llu, etcd does not have the "
 		"blocks of this node. It was restored from a backup, is "

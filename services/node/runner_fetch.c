@@ -33,6 +33,7 @@ static void begin(struct runner *runner)
 {
 	const struct runner_config *config = &runner->config;
 	struct wanted_state *wanted = &runner->wanted;
+
 	/* A stand-by asks its nearest member first. If that fails, it asks the
 	 * member that the engine named, and so on by turns. Other nodes ask
 	 * only the named member. */
@@ -43,6 +44,7 @@ static void begin(struct runner *runner)
 	wanted->again_at = clock_monotonic() + FETCH_AGAIN_MS;
 	if (peer == NULL)
 		return;
+
 	log_info("snapshot", "fetching the state at height %llu from %s",
 		(unsigned long long)wanted->height, peer->name);
 	struct signers signers;
@@ -116,6 +118,7 @@ static enum err work(struct runner *runner)
 void runner_fetch_work(struct runner *runner)
 {
 	struct fetch *fetch = &runner->fetch;
+
 	/* The engine requests a snapshot only once, so restart a failed
 	 * download. */
 	if (!fetch->active && is_wanted(runner) && !runner->core.halted &&
@@ -123,6 +126,7 @@ void runner_fetch_work(struct runner *runner)
 		begin(runner);
 	if (!fetch->active || fetch->socket == NULL)
 		return;
+
 	enum err err = work(runner);
 	if (err == ERR_BUSY)
 		return;
@@ -134,11 +138,13 @@ void runner_fetch_work(struct runner *runner)
 		runner_fetch_stop(runner);
 		return;
 	}
+
 	struct index_job *job = index_job_new(INDEX_SNAPSHOT, fetch->height,
 		view_of(fetch->bytes, fetch->total));
 	memcpy(job->header, fetch->header, fetch->header_size);
 	job->header_size = fetch->header_size;
 	job->signature = fetch->signature;
+
 	bus_drop(runner->config.bus, &fetch->socket);
 	runner_index(runner, job);
 }

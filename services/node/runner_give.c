@@ -53,6 +53,7 @@ static void on_tx_verified(
 		};
 		err = give(runner, &event);
 	}
+
 	if (item->local)
 		runner->config.on_submit_result(
 			runner->config.context, item->token, &item->tx, err);
@@ -66,6 +67,7 @@ static void on_save_verified(
 	struct runner *runner, const struct verify_job *job)
 {
 	struct node_event *result = &runner->verify_result;
+
 	for (size_t i = 0; i < job->count; i++) {
 		const struct verify_item *item = &job->items[i];
 		if (item->is_block && !runner->has_invalid) {
@@ -77,6 +79,7 @@ static void on_save_verified(
 		else if (!item->is_block)
 			verified_add(runner->verified, &item->tx);
 	}
+
 	if (!job->is_last)
 		return;
 	result->type = NODE_VERIFIED;

@@ -52,8 +52,10 @@ static void index_from_log(struct runner *runner, uint64_t height)
 {
 	if (runner->handled_final >= height)
 		return;
+
 	uint8_t *bytes = malloc(BLOCK_BYTES_MAX);
 	CHECK(bytes != NULL);
+
 	uint64_t applied = index_applied(runner->index);
 	for (uint64_t h = runner->handled_final + 1; h <= height; h++) {
 		size_t size;
@@ -66,6 +68,7 @@ static void index_from_log(struct runner *runner, uint64_t height)
 		CHECK(err == ERR_OK);
 		index_block(runner, h, block.bytes, &block.hash);
 	}
+
 	free(bytes);
 }
 

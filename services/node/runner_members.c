@@ -81,9 +81,11 @@ static void apply_from_file(struct runner *runner)
 	struct member_changes changes;
 	struct view certified;
 	size_t cursor = 0;
+
 	if (member_changes_path(path, config->genesis_file,
 		    config->engine->chain) != ERR_OK)
 		return;
+
 	member_changes_read(&changes, path);
 	while (member_changes_next(&changes, &cursor, &certified)) {
 		if (members_apply_change(members, certified,
@@ -91,6 +93,7 @@ static void apply_from_file(struct runner *runner)
 			    &config->genesis->network) == ERR_OK)
 			keep(runner, members->height, certified);
 	}
+
 	if (members->height > chain_tip(replica_chain(runner->replica)).height)
 		add_peers(runner, &changes);
 	member_changes_free(&changes);
@@ -129,8 +132,10 @@ static void ask(struct runner *runner, time_ms now)
 		.after = proved->rebuilt.height,
 	};
 	uint8_t body[CHANGE_QUERY_BYTES_MAX];
+
 	size_t size = change_query_encode(body, sizeof(body), &query);
 	CHECK(size > 0);
+
 	proved->step_at = now + SEARCH_STEP_MS;
 	struct links *links = runner->links;
 	for (size_t i = 0; i < links->count; i++) {
@@ -156,11 +161,13 @@ void runner_members_work(struct runner *runner, time_ms now)
 	struct proved_members *proved = &runner->proved;
 	if (now < proved->step_at)
 		return;
+
 	proved->step_at = now + SEARCH_STEP_MS;
 	if (runner->links->joining || runner_has_all_proofs(runner)) {
 		proved->missing_at = 0;
 		return;
 	}
+
 	if (proved->missing_at == 0) {
 		proved->missing_at = now;
 		proved->warned = false;
@@ -168,6 +175,7 @@ void runner_members_work(struct runner *runner, time_ms now)
 	}
 	if (now < proved->missing_at + SEARCH_LATE_MS)
 		return;
+
 	if (!proved->warned && now >= proved->missing_at + SEARCH_WARN_MS) {
 		proved->warned = true;
 		log_warn("members",
@@ -178,6 +186,7 @@ void runner_members_work(struct runner *runner, time_ms now)
 			(unsigned long long)proved->rebuilt.height,
 			runner->config.genesis_file);
 	}
+
 	/* The peer has not answered. Continue the search in this node's own
 	 * index. If that has no further member change, restart the search at
 	 * the genesis with another peer. */
@@ -213,10 +222,12 @@ static enum err apply_next_change(struct runner *runner, struct view certified)
 	struct members received = *rebuilt;
 	uint8_t own[CERTIFIED_BYTES_MAX];
 	size_t size;
+
 	enum err err = members_apply_change(
 		&received, certified, runner->config.engine->chain, network);
 	if (err == ERR_OK)
 		err = check_reset(runner, &received);
+
 	if (err == ERR_OK &&
 		(!index_find_change(runner->index, rebuilt->height, own, &size,
 			 sizeof(own)) ||
@@ -235,16 +246,19 @@ static void take_change(
 	struct proved_members *proved = &runner->proved;
 	if (proved->missing_at == 0)
 		return;
+
 	enum err err = apply_next_change(runner, certified);
 	if (err != ERR_OK) {
 		log_debug("members", "%s shows no next change: %s", peer->name,
 			err_text(err));
 		return;
 	}
+
 	if (!members_match(&proved->rebuilt, runner_ledger(runner))) {
 		ask(runner, clock_monotonic());
 		return;
 	}
+
 	proved->current = proved->rebuilt;
 	proved->missing_at = 0;
 	log_info("members", "every change of the members is proved here");

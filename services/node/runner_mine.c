@@ -77,8 +77,10 @@ size_t runner_mining_stats(
 	struct miner *miner = runner->miner;
 	struct engine_status status;
 	const struct mining_stats *stats = &status.mining_stats;
+
 	if (!runner->config.engine->mines)
 		return 0;
+
 	replica_status(runner->replica, &status);
 	const struct {
 		const char *name;
@@ -100,6 +102,7 @@ size_t runner_mining_stats(
 		{"doubled", stats->bodies_repeated},
 		{"faults", faults_of(stats)},
 	};
+
 	for (size_t i = 0; i < RUNNER_STATS_MAX; i++)
 		out[i] = (struct named_number){
 			.name = view_text(all[i].name),

@@ -62,6 +62,7 @@ static void open_indexer(struct runner *runner)
 	uint64_t base = block_log_base(runner->log);
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	struct block_ref block;
+
 	indexer->index = runner->index;
 	indexer->log = runner->log;
 	indexer->deleted = 0;
@@ -74,12 +75,14 @@ static void open_indexer(struct runner *runner)
 			read_block(runner, base + 1, bytes, &block) == ERR_OK
 				? block.header.time - 1
 				: (uint64_t)clock_wall();
+
 	indexer_commit(indexer);
 }
 
 static enum err open_replica(struct runner *runner, char why[300])
 {
 	uint8_t record[LOG_VOTE_MAX];
+
 	block_log_settle_backup(runner->log);
 	struct replica_config config = {
 		.engine = runner->config.engine,
@@ -98,10 +101,12 @@ static enum err open_replica(struct runner *runner, char why[300])
 		.record = view_of(
 			record, block_log_load_vote(runner->log, record)),
 	};
+
 	if (runner->config.keep_blocks > 0)
 		config.limits.snapshot_every = runner->config.keep_blocks;
 	runner->memory_size = replica_bytes(&config);
 	runner->memory = memory_new(runner->memory_size);
+
 	enum err err = replica_init(&runner->replica, runner->memory, &config);
 	if (err != ERR_OK)
 		snprintf(why, 300, "the genesis cannot be used: %s",
@@ -135,13 +140,16 @@ static enum err restore_snapshot(struct runner *runner)
 	size_t header_size, size = sizeof(small);
 	struct signature signature;
 	uint64_t height = block_log_tip(runner->log), total;
+
 	if (height == 0 ||
 		!index_find_snapshot(runner->index, &height, header,
 			&header_size, &signature, 0, small, &size, &total) ||
 		height < block_log_base(runner->log))
 		return ERR_NOT_FOUND;
+
 	uint8_t *bytes = malloc(total);
 	CHECK(bytes != NULL);
+
 	size_t got = 0;
 	enum err err = ERR_OK;
 	while (got < total && err == ERR_OK) {
@@ -154,6 +162,7 @@ static enum err restore_snapshot(struct runner *runner)
 		else
 			got += size;
 	}
+
 	struct block_ref block;
 	if (err == ERR_OK)
 		err = block_open_header(&block, view_of(header, header_size),
@@ -162,6 +171,7 @@ static enum err restore_snapshot(struct runner *runner)
 		err = replica_restore_snapshot(
 			runner->replica, &block, view_of(bytes, total));
 	free(bytes);
+
 	if (err == ERR_OK) {
 		drop_other_branch(runner, &block);
 		runner->snapshot_height = height;
@@ -178,17 +188,20 @@ static enum err reverify_block(struct runner *runner, struct view bytes)
 	const struct hash *network = &runner->config.genesis->network;
 	struct block *body = malloc(sizeof(*body));
 	CHECK(body != NULL);
+
 	enum err err = block_open(&block, bytes, network);
 	if (err == ERR_OK)
 		err = block_verify(&block, network);
 	if (err == ERR_OK)
 		err = block_decode(body, block.bytes);
+
 	for (size_t i = 0; err == ERR_OK && i < body->txs_count; i++) {
 		struct tx_view tx;
 		err = tx_open(&tx, body->txs[i]);
 		if (err == ERR_OK)
 			err = tx_verify(&tx, network);
 	}
+
 	free(body);
 	return err;
 }
@@ -231,20 +244,24 @@ static bool cut_unchecked(
 {
 	uint8_t record[LOG_VOTE_MAX];
 	const struct engine_ops *engine = runner->config.engine;
+
 	if (engine->mines || err == ERR_IO || err == ERR_DAMAGED ||
 		err == ERR_VERSION || err == ERR_NETWORK ||
 		height <= find_final_height(runner) ||
 		height + NODE_UNVERIFIED_MAX <= block_log_tip(runner->log))
 		return false;
+
 	size_t size = block_log_load_vote(runner->log, record);
 	if (height <= replica_signed_height(engine, view_of(record, size)))
 		return false;
+
 	if (runner->config.genesis->liars > 0 || err == ERR_ROLE)
 		block_log_truncate(runner->log, height - 1);
 	else if (!is_own_block(runner, height))
 		block_log_discard(runner->log, height - 1);
 	else
 		return false;
+
 	snprintf(why, 300,
 		"block %llu of the log in %.120s is invalid (%s); it is not "
 		"known to be final, and is removed",
@@ -259,6 +276,7 @@ static enum err replay(struct runner *runner, bool *repaired, char why[300])
 	uint64_t from = chain_tip(replica_chain(runner->replica)).height + 1;
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	enum err err = ERR_OK;
+
 	for (uint64_t height = from; height <= tip; height++) {
 		size_t size;
 		err = block_log_read(runner->log, height, bytes, &size);
@@ -269,6 +287,7 @@ static enum err replay(struct runner *runner, bool *repaired, char why[300])
 				runner->replica, view_of(bytes, size));
 		if (err == ERR_OK)
 			continue;
+
 		snprintf(why, 300,
 			"block %llu of the log in %s does not replay (%s); "
 			"start the release that wrote it, or move the "
@@ -281,11 +300,13 @@ static enum err replay(struct runner *runner, bool *repaired, char why[300])
 				"engine; say the one that wrote it, or "
 				"another directory",
 				runner->config.directory);
+
 		*repaired = cut_unchecked(runner, height, err, why);
 		if (!*repaired && (err == ERR_DAMAGED || err == ERR_SIGNATURE))
 			*repaired = repair_log(runner, height, err, why);
 		break;
 	}
+
 	if (err == ERR_OK && tip > 0)
 		log_info("store", "replayed blocks %llu to %llu",
 			(unsigned long long)from, (unsigned long long)tip);
@@ -340,10 +361,12 @@ static enum err try_state(struct runner *runner, bool *repaired, char why[300])
 		err = open_index(runner, why);
 	if (err != ERR_OK)
 		return err;
+
 	open_indexer(runner);
 	err = open_replica(runner, why);
 	if (err != ERR_OK)
 		return err;
+
 	err = restore_snapshot(runner);
 	if (err == ERR_VERSION) {
 		snprintf(why, 300,
@@ -358,6 +381,7 @@ static enum err try_state(struct runner *runner, bool *repaired, char why[300])
 		*repaired = true;
 		return ERR_DAMAGED;
 	}
+
 	return replay(runner, repaired, why);
 }
 
@@ -404,6 +428,7 @@ static void open_core(struct runner *runner)
 			record, block_log_load_vote(runner->log, record)),
 		.log_tip = tip > lost ? tip : lost,
 	};
+
 	node_core_open(&runner->core, &core, runner->replica);
 }
 
@@ -422,18 +447,22 @@ static enum err open_all(struct runner *runner, char why[300])
 	enum err err = open_state(runner, why);
 	if (err != ERR_OK)
 		return err;
+
 	struct chain_tip tip = chain_tip(replica_chain(runner->replica));
 	if (tip.height > 0)
 		clock_guard_start(
 			&runner->clock_guard, tip.time, clock_uptime());
+
 	err = runner_check_owner(runner, why);
 	if (err == ERR_OK)
 		err = runner_etcd_start(runner, why);
 	if (err != ERR_OK)
 		return err;
+
 	open_core(runner);
 	runner_space_start(runner);
 	start_workers(runner);
+
 	if (runner->config.first != NULL)
 		return ERR_OK;
 	err = bus_bind(runner->config.bus, &runner->peer_server,
@@ -449,6 +478,7 @@ enum err runner_open(
 {
 	struct runner *runner = calloc(1, sizeof(*runner));
 	CHECK(runner != NULL);
+
 	runner->config = *config;
 	runner->timer_at = INT64_MAX;
 	runner->index_commit_at = INT64_MAX;
@@ -456,6 +486,7 @@ enum err runner_open(
 	runner->verified = memory_new(sizeof(*runner->verified));
 	runner->relay = calloc(1, sizeof(*runner->relay));
 	CHECK(runner->relay != NULL);
+
 	runner->links = &runner->own_links;
 	links_init(runner->links, config->bus, config->self,
 		&config->genesis->network, config->finder);
@@ -464,6 +495,7 @@ enum err runner_open(
 		runner->links = config->first->links;
 		config->first->second = runner;
 	}
+
 	why[0] = '\0';
 	enum err err = open_all(runner, why);
 	if (err == ERR_OK)
@@ -479,16 +511,19 @@ void runner_close(struct runner **closed)
 	*closed = NULL;
 	if (runner == NULL)
 		return;
+
 	fetch_stop(&runner->fetch, runner->config.bus);
 	CHECK(runner->second == NULL);
 	if (runner->config.first != NULL)
 		runner->config.first->second = NULL;
+
 	links_close(&runner->own_links);
 	miner_stop(&runner->miner);
 	etcd_stop(&runner->etcd);
 	verifier_stop(&runner->verifier);
 	worker_stop(&runner->log_writer, free);
 	worker_stop(&runner->index_worker, free);
+
 	while (runner->verified_jobs != NULL) {
 		struct verify_job *job = runner->verified_jobs;
 		runner->verified_jobs = job->next;
@@ -499,10 +534,12 @@ void runner_close(struct runner **closed)
 		runner->indexed_jobs = job->next;
 		free(job);
 	}
+
 	if (runner->peer_server != NULL)
 		bus_drop(runner->config.bus, &runner->peer_server);
 	close_state(runner);
 	runner_rollback_close(runner);
+
 	tx_queue_free(&runner->unverified);
 	memory_free(runner->verified, sizeof(*runner->verified));
 	free(runner->relay);
@@ -572,6 +609,7 @@ void runner_start(struct runner *runner)
 	if (runner->config.first == NULL)
 		runner_peers_start(runner);
 	runner_members_start(runner);
+
 	if (runner->core.rolled_back) {
 		log_error("store",
 			"%s has lost blocks from before a change of the "
@@ -579,6 +617,7 @@ void runner_start(struct runner *runner)
 			runner->config.directory);
 		return;
 	}
+
 	runner_give(runner, &(struct node_event){.type = NODE_START});
 	if (block_log_must_recover(runner->log))
 		log_warn("store",
@@ -588,10 +627,12 @@ void runner_start(struct runner *runner)
 			runner->config.directory,
 			block_log_is_copy(runner->log) ? "a copy"
 						       : "new or was damaged");
+
 	runner_check_reset(runner);
 	runner_restore_halt(runner);
 	if (runner->core.halted)
 		return;
+
 	load_certificates(runner);
 	resubmit_received(runner);
 }

@@ -42,12 +42,14 @@ static void send_relay(struct runner *runner, const struct output *output)
 		.message = output->message,
 		.blocks_count = output->block_count,
 	};
+
 	CHECK(output->block_count <= ENGINE_ATTACH_MAX);
 	for (size_t i = 0; i < output->block_count; i++) {
 		if (!attach(runner, output, i, buffer->room[i],
 			    &relay.blocks[i]))
 			return;
 	}
+
 	size_t size = relay_encode(buffer->body, sizeof(buffer->body), &relay);
 	CHECK(size > 0);
 	links_send(runner->links, &output->to, MESSAGE_RELAY,
@@ -86,8 +88,10 @@ static void keep_certificate(struct runner *runner, const struct output *output)
 {
 	uint8_t proof[CERTIFIED_BYTES_MAX];
 	size_t size;
+
 	if (output->bytes.size == 0)
 		return; /* too few voters have signed */
+
 	/* Store the certificate of a member change together with its block.
 	 * With both, a client that has the earlier members can verify the new
 	 * ones. */
@@ -96,11 +100,13 @@ static void keep_certificate(struct runner *runner, const struct output *output)
 		runner_keep_change(
 			runner, output->height, view_of(proof, size));
 	keep(runner, INDEX_CERTIFICATE, output);
+
 	/* If blocks are mined, a block is final only with its certificate, so
 	 * write the certificate to disk at once. */
 	if (runner->config.engine->mines)
 		runner_index(runner,
 			index_job_new(INDEX_COMMIT, 0, view_of(NULL, 0)));
+
 	if (output->height > runner->certified_height)
 		runner->certified_height = output->height;
 }
@@ -137,6 +143,7 @@ static void log_fault(struct runner *runner, const struct output *output)
 	char hash[2 * HASH_SIZE + 1];
 	const struct peer *peer = links_find(runner->links, &output->to);
 	const char *name = peer == NULL ? "an unknown node" : peer->name;
+
 	hex_encode(hash, view_of(output->hash.bytes, HASH_SIZE));
 	if (output->fault == ENGINE_FAULT_ETCD)
 		runner_etcd_contradicted(runner, output);
@@ -182,11 +189,13 @@ static void ask_signature(struct runner *runner, const struct output *output)
 static void send(struct runner *runner, const struct output *output)
 {
 	struct links *links = runner->links;
+
 	/* `bft` asks the members in turn. If most of its requests were dropped,
 	 * a stand-by would never catch up. `pow` asks only members that it is
 	 * connected to (runner_receive.c). */
 	if (links->standby && !runner->config.engine->mines)
 		links_keep(links, &output->to, clock_monotonic());
+
 	if (output->type == OUTPUT_SEND)
 		send_relay(runner, output);
 	else if (output->type == OUTPUT_FORWARD)

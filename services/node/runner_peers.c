@@ -51,6 +51,7 @@ static void check_peer_setting(const struct runner *runner)
 		const struct address_member *member = &address->member;
 		const char *name =
 			member->has_key ? "of this key" : member->name;
+
 		if (is_self(runner, member))
 			log_warn("discover",
 				"peer: %s at %s is this node itself; it is "
@@ -81,12 +82,14 @@ static void take_saved(struct runner *runner, struct view bytes)
 	struct links *links = runner->links;
 	struct peer_entry entry;
 	char why[200];
+
 	enum err err = peer_entry_decode(&entry, bytes);
 	if (err != ERR_OK) {
 		log_warn("discover", "a saved peer cannot be read: %s",
 			err_text(err));
 		return;
 	}
+
 	/* A joining node's ledger may lack members, so it accepts saved
 	 * ones. */
 	if (links_add_vouched(links, "the index", &runner->config.self->key,
@@ -95,6 +98,7 @@ static void take_saved(struct runner *runner, struct view bytes)
 			remove_saved(runner, &entry.key);
 		return;
 	}
+
 	err = finder_add_address(
 		links->finder, ADDRESS_SAVED, &entry.key, entry.peer, why);
 	if (err == ERR_CONFIG)
@@ -131,8 +135,10 @@ static void save(struct runner *runner, struct peer *peer)
 		.peer = view_text(peer->address),
 		.up = 1,
 	};
+
 	size_t size = peer_entry_encode(bytes, sizeof(bytes), &entry);
 	CHECK(size > 0);
+
 	struct index_job *job =
 		index_job_new(INDEX_PEER, 0, view_of(bytes, size));
 	job->key = peer->key;
@@ -172,18 +178,21 @@ static void watch_clock(struct runner *runner, time_ms now)
 	if (now < runner->clock_at)
 		return;
 	runner->clock_at = now + CLOCK_CHECK_MS;
+
 	time_ms ahead = links_clock_ahead(runner->links, now);
 	enum clock_fault fault = CLOCK_RIGHT, before = runner->clock_fault;
 	if (llabs(ahead) > runner->config.skew_ms / 2)
 		fault = CLOCK_DIFFERS;
 	else if (runner->clock_guard.since != 0)
 		fault = CLOCK_UNCONFIRMED;
+
 	if (fault != before && runner->config.first == NULL)
 		log_clock(fault, ahead);
 	if (fault != CLOCK_RIGHT || before != CLOCK_RIGHT)
 		runner_later(
 			runner, (struct event){.type = EVENT_ABSTAIN,
 					.abstain.on = fault != CLOCK_RIGHT});
+
 	runner->clock_fault = fault;
 }
 
@@ -234,6 +243,7 @@ bool runner_was_removed(const struct runner *runner)
 	const struct members *members = &runner->proved.current;
 	const struct state *state = runner_ledger(runner);
 	struct record_node self;
+
 	/* A member change that is newer than this node's ledger may have
 	 * removed this node while it was down. If the members have added it
 	 * again since, they accept its connections. After a reset to one voter,
@@ -244,6 +254,7 @@ bool runner_was_removed(const struct runner *runner)
 		state_node(state, &runner->config.self->key, &self))
 		return !members_has_key(members, &self.key) &&
 		       links_all_refuse(runner->links);
+
 	return runner->removed_height != 0 &&
 	       runner->removed_height <= replica_final(runner->replica);
 }
@@ -262,13 +273,16 @@ void runner_peers_work(struct runner *runner, time_ms now)
 {
 	struct links *links = runner->links;
 	struct engine_status engine;
+
 	replica_status(runner->replica, &engine);
 	if (engine.has_leader)
 		links_keep(links, &engine.leader, now);
 	runner->recovers = engine.sign_above == UINT64_MAX;
 	watch_clock(runner, now);
+
 	if (runner->config.first != NULL)
 		return;
+
 	links->recovers = false;
 	for (const struct runner *at = runner; at != NULL; at = at->second)
 		links->recovers |= at->recovers;
@@ -276,8 +290,10 @@ void runner_peers_work(struct runner *runner, time_ms now)
 		runner->members_changed = false;
 		update_members(runner);
 	}
+
 	links_work(links, now);
 	watch_recovery(runner, now);
+
 	for (size_t i = 0; i < links->count; i++) {
 		struct peer *peer = links->items[i];
 		if (peer->unsaved && links->finder->uses[ADDRESS_SAVED] &&
@@ -292,6 +308,7 @@ void runner_peers(struct runner *runner, struct peers *out)
 {
 	const struct state *state = runner_ledger(runner);
 	time_ms now = clock_monotonic();
+
 	out->peers_count = 0;
 	for (size_t i = 0; i < state_node_count(state) && i < LINKS_MAX; i++) {
 		struct record_node record;
@@ -299,6 +316,7 @@ void runner_peers(struct runner *runner, struct peers *out)
 		const struct peer *peer =
 			links_find(runner->links, &record.key);
 		bool self = key_equal(&record.key, &runner->config.self->key);
+
 		out->peers[out->peers_count++] = (struct peer_entry){
 			.key = record.key,
 			.name = record.name,
@@ -355,6 +373,7 @@ void runner_peers_receive(struct runner *runner, struct peer *peer,
 	struct pong pong;
 	struct peers_query query;
 	enum err err = ERR_TYPE;
+
 	if (type == MESSAGE_PING) {
 		err = ping_decode(&ping, body);
 		if (err == ERR_OK)
@@ -371,6 +390,7 @@ void runner_peers_receive(struct runner *runner, struct peer *peer,
 	} else if (type == MESSAGE_PEERS) {
 		err = take_peers(runner, peer, body);
 	}
+
 	if (err != ERR_OK)
 		log_warn("peer", "refused a message of %s: %s", peer->name,
 			err_text(err));

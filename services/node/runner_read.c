@@ -71,6 +71,7 @@ enum err runner_add_block(struct runner *runner, uint64_t height,
 	struct certified certified = {.endorsements_count = 0};
 	uint8_t block[BLOCK_BYTES_MAX];
 	size_t block_size;
+
 	enum err err = certificate_decode(&decoded, certificate);
 	if (err == ERR_OK)
 		err = checkpoint_statement_decode(
@@ -79,11 +80,13 @@ enum err runner_add_block(struct runner *runner, uint64_t height,
 		err = runner_block(runner, height, block, &block_size);
 	if (err != ERR_OK)
 		return err;
+
 	certified.block = view_of(block, block_size);
 	certified.endorsements_count = decoded.endorsements_count;
 	memcpy(certified.endorsements, decoded.endorsements,
 		sizeof(certified.endorsements));
 	certified.round = statement.round;
+
 	*size = certified_encode(out, CERTIFIED_BYTES_MAX, &certified);
 	CHECK(*size > 0);
 	return ERR_OK;

@@ -38,6 +38,7 @@ static void receive_relay(
 		runner = runner_of(runner, relay.chain);
 		err = runner == NULL ? ERR_NETWORK : ERR_OK;
 	}
+
 	if (err == ERR_OK) {
 		if (must_ignore(runner, peer))
 			return;
@@ -50,6 +51,7 @@ static void receive_relay(
 		};
 		err = runner_give(runner, &event);
 	}
+
 	if (err != ERR_OK)
 		log_warn("peer", "refused a message of %s: %s", peer->name,
 			err_text(err));
@@ -61,9 +63,11 @@ static void receive_forward(
 	struct forward forward;
 	if (forward_decode(&forward, body) != ERR_OK)
 		return;
+
 	runner = runner_of(runner, forward.chain);
 	if (runner == NULL)
 		return;
+
 	for (size_t i = 0; i < forward.txs_count; i++) {
 		/* If the transaction is refused, only log that: the node to
 		 * which the wallet sent it still has it. */
@@ -82,9 +86,11 @@ static void receive_signature(struct runner *runner, struct peer *peer,
 	struct signed_checkpoint checkpoint;
 	if (checkpoint_open(&checkpoint, body) != ERR_OK)
 		return;
+
 	runner = runner_of(runner, checkpoint.statement.chain);
 	if (runner == NULL)
 		return;
+
 	/* The peer gets its last signature back when it connects again
 	 * (core/rollback.c). */
 	if (type == MESSAGE_CHECKPOINT && !runner->config.engine->mines &&
@@ -92,6 +98,7 @@ static void receive_signature(struct runner *runner, struct peer *peer,
 		checkpoint.statement.height >
 			peer->last_signed.statement.height)
 		peer->last_signed = checkpoint;
+
 	struct node_event event = {
 		.type = type == MESSAGE_CHECKPOINT ? NODE_CHECKPOINT
 						   : NODE_ATTESTATION,
@@ -172,6 +179,7 @@ static void receive_hello(
 	struct runner *runner, struct peer *peer, struct view body)
 {
 	struct hello hello;
+
 	enum err err = hello_decode(&hello, body);
 	if (err == ERR_OK && hello.protocol != PROTOCOL_VERSION)
 		err = ERR_VERSION;
@@ -185,6 +193,7 @@ static void receive_hello(
 		links_read_features(peer, &hello);
 	else
 		refuse_peer(runner, peer, err);
+
 	if (err != ERR_OK && strcmp(peer->fault, err_name(err)) != 0)
 		log_warn(
 			"peer", "%s is refused: %s", peer->name, err_text(err));
@@ -204,11 +213,13 @@ static void receive_refusal(struct peer *peer, struct view body)
 void runner_receive(struct runner *runner, const struct bus_message *message)
 {
 	struct envelope envelope;
+
 	if (!message->has_sender || message->frame_count != 1)
 		return;
 	struct peer *peer = links_find(runner->links, &message->sender);
 	if (peer == NULL)
 		return;
+
 	enum err err = envelope_open(&envelope, message->frames[0],
 		&runner->config.genesis->network);
 	if (err == ERR_OK && !key_equal(&envelope.sender, &message->sender))

@@ -118,6 +118,7 @@ static void log_dropped(const struct runner *runner, struct engine_plan plan)
 {
 	const struct state *state = runner_ledger(runner);
 	char why[100] = "the nodes were not ready for it in time";
+
 	for (size_t i = 0; i < state_node_count(state); i++) {
 		struct record_node node;
 		state_node_at(state, i, &node);
@@ -134,6 +135,7 @@ static void log_dropped(const struct runner *runner, struct engine_plan plan)
 				(int)node.name.size,
 				(const char *)node.name.data);
 	}
+
 	log_warn("engine",
 		"after block %llu, %s should have made the blocks, but %s. The "
 		"present engine goes on. Cure that, and say perch-wallet "
@@ -194,11 +196,13 @@ void runner_distance_work(struct runner *runner, time_ms now)
 {
 	struct reports *reports = &runner->reports;
 	time_ms needed = election_needed(runner);
+
 	if (needed == 0)
 		reports->far_since = now;
 	/* A busy node may have answered one ping late: wait for the next. */
 	bool far = now > reports->far_since + LINKS_PING_MS + 1000;
 	reports->election_needed = far ? needed : 0;
+
 	if (!far || now < reports->far_warn_at)
 		return;
 	reports->far_warn_at = now + WARN_MS;
@@ -230,14 +234,18 @@ void runner_crowd_work(struct runner *runner, time_ms now)
 {
 	struct reports *reports = &runner->reports;
 	char name[40];
+
 	if (now < reports->kept_at)
 		return;
 	reports->kept_at = now + CHECK_MS;
+
 	const struct state *state = runner_ledger(runner);
 	struct seen_use use = state_seen_use(state);
 	reports->kept_percent = (uint64_t)use.count * 100 / use.max;
+
 	if (!is_crowded(reports->kept_percent) || now < reports->kept_warn_at)
 		return;
+
 	reports->kept_warn_at = now + CROWD_WARN_MS;
 	name_party(state, &use.most, name);
 	log_warn("crowd",
@@ -267,6 +275,7 @@ void runner_slash_work(struct runner *runner, time_ms now)
 	struct slash *slash = &runner->slash;
 	const struct state *state = runner_ledger(runner);
 	uint8_t bytes[OP_SLASH_BYTES_MAX];
+
 	if (slash->size == 0 || now < slash->at ||
 		state_era(state).engine != CHAIN_BFT)
 		return;
@@ -279,6 +288,7 @@ void runner_slash_work(struct runner *runner, time_ms now)
 	}
 	if (!state_can_slash(state, &slash->culprit))
 		return; /* perhaps later, when there are more voters */
+
 	struct op_slash op = {
 		.evidence = view_of(slash->evidence, slash->size)};
 	size_t size = op_slash_encode(bytes, sizeof(bytes), &op);

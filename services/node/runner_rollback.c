@@ -63,6 +63,7 @@ enum err runner_check_owner(struct runner *runner, char why[300])
 	const struct key *self = &runner->config.self->key;
 	struct key owner = block_log_owner(runner->log);
 	char names[2][33];
+
 	if (key_equal(&owner, self))
 		return ERR_OK;
 	if (!key_equal(&owner, &unknown) &&
@@ -76,6 +77,7 @@ enum err runner_check_owner(struct runner *runner, char why[300])
 			name_of(runner, self, names[1]));
 		return ERR_KEY;
 	}
+
 	block_log_set_owner(runner->log, self);
 	return ERR_OK;
 }

@@ -72,6 +72,7 @@ static bool delete_blocks(struct runner *runner, uint64_t height)
 {
 	if (runner->config.keep_blocks == 0 && runner->space.log_max == 0)
 		return false;
+
 	if (runner->config.keep_blocks == 0) {
 		uint64_t surplus =
 			block_log_surplus(runner->log, runner->space.log_max);
@@ -83,6 +84,7 @@ static bool delete_blocks(struct runner *runner, uint64_t height)
 		log_info("disk", "the blocks up to %llu are deleted",
 			(unsigned long long)height);
 	}
+
 	worker_give(runner->log_writer, log_job_new(LOG_JOB_COMPACT, height));
 	return true;
 }
@@ -113,9 +115,11 @@ void runner_space_work(struct runner *runner, time_ms now)
 	if (runner->config.disk_percent == 0 || now < runner->space.check_at)
 		return;
 	runner->space.check_at = now + CHECK_MS;
+
 	struct disk_space space = block_log_disk_space(runner->log);
 	int used = space.used_percent;
 	bool low = used >= runner->config.disk_percent;
+
 	if (low && !runner->space.is_low)
 		log_warn("disk",
 			"%d %% of the disk of %s is used: nothing new is taken "
@@ -123,6 +127,7 @@ void runner_space_work(struct runner *runner, time_ms now)
 			used, runner->config.directory);
 	if (!low && runner->space.is_low)
 		log_info("disk", "there is room again: %d %% used", used);
+
 	runner->space.is_low = low;
 	runner->space.free = space.free;
 }

@@ -116,11 +116,13 @@ static bool add_block(struct runner *runner, struct verify_job **job,
 {
 	struct block *body = malloc(sizeof(*body));
 	CHECK(body != NULL);
+
 	enum err err = verify_job_add_block(*job, block);
 	if (err == ERR_FULL) {
 		*job = next_job(runner, *job);
 		err = verify_job_add_block(*job, block);
 	}
+
 	if (err == ERR_OK)
 		err = block_decode(body, block->bytes);
 	for (size_t i = 0; err == ERR_OK && i < body->txs_count; i++) {
@@ -131,6 +133,7 @@ static bool add_block(struct runner *runner, struct verify_job **job,
 		*job = next_job(runner, *job);
 		err = add_tx(runner, *job, tx);
 	}
+
 	free(body);
 	return err == ERR_OK;
 }

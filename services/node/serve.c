@@ -51,12 +51,15 @@ static enum err serve_blocks(
 	struct node *node = chain->node;
 	struct server *server = &node->server;
 	uint64_t final = replica_final(chain->runner->replica);
+
 	if (query->blocks.from < runner_first_height(chain->runner))
 		return ERR_NOT_FOUND;
+
 	static const size_t room_max = ENVELOPE_BODY_BYTES_MAX - 1024;
 	uint8_t room[ENVELOPE_BODY_BYTES_MAX];
 	struct blocks blocks = {.chain = chain->number, .final_height = final};
 	size_t used = 0;
+
 	for (uint64_t height = query->blocks.from;
 		height <= final &&
 		blocks.blocks_count < query->blocks.blocks_max;
@@ -66,6 +69,7 @@ static enum err serve_blocks(
 			runner_block(chain->runner, height, node->block, &size);
 		if (err != ERR_OK)
 			return err;
+
 		if (used + size + 5 > room_max)
 			break;
 		memcpy(room + used, node->block, size);
@@ -73,10 +77,12 @@ static enum err serve_blocks(
 			view_of(room + used, size);
 		used += size;
 	}
+
 	/* The voters still have the newest block. */
 	if (query->blocks.from + blocks.blocks_count <= final)
 		blocks.blocks_count = count_provable(
 			chain->runner, query->blocks.from, blocks.blocks_count);
+
 	server_answer(server, &query->origin, MESSAGE_BLOCKS,
 		blocks_encode(server->body, sizeof(server->body), &blocks));
 	return ERR_OK;
@@ -87,12 +93,15 @@ static enum err serve_next(struct node_chain *chain, const struct query *query)
 	uint32_t client = query->origin.client;
 	struct next_waiter *waiter =
 		&chain->next_waiters[client % BUS_CLIENTS_MAX];
+
 	if (query->next.wait == 0 ||
 		query->next.from <= replica_final(chain->runner->replica))
 		return serve_blocks(chain, query);
+
 	/* If another connection has left a query here, it has ended. */
 	if (waiter->until > 0 && waiter->query.origin.client == client)
 		return ERR_WAITS;
+
 	*waiter = (struct next_waiter){
 		.until = clock_monotonic() + (time_ms)query->next.wait,
 		.query = *query,
@@ -107,6 +116,7 @@ static enum err serve_next(struct node_chain *chain, const struct query *query)
 void answer_next(struct node_chain *chain, time_ms now)
 {
 	uint64_t final = replica_final(chain->runner->replica);
+
 	if (chain->next_due == INT64_MAX ||
 		(final == chain->next_final && now < chain->next_due))
 		return;
@@ -114,9 +124,11 @@ void answer_next(struct node_chain *chain, time_ms now)
 		chain->next_due = chain->next_pause;
 		return;
 	}
+
 	chain->next_pause = now + NEXT_PAUSE_MS;
 	chain->next_final = final;
 	chain->next_due = INT64_MAX;
+
 	for (size_t i = 0; i < BUS_CLIENTS_MAX; i++) {
 		struct next_waiter *waiter = &chain->next_waiters[i];
 		const struct query *query = &waiter->query;
@@ -127,6 +139,7 @@ void answer_next(struct node_chain *chain, time_ms now)
 				chain->next_due = waiter->until;
 			continue;
 		}
+
 		waiter->until = 0;
 		enum err err = serve_blocks(chain, query);
 		if (err != ERR_OK)
@@ -141,11 +154,14 @@ static enum err serve_headers(
 	struct node *node = chain->node;
 	struct server *server = &node->server;
 	uint64_t final = replica_final(chain->runner->replica);
+
 	if (query->headers.from < runner_first_height(chain->runner))
 		return ERR_NOT_FOUND;
+
 	uint8_t room[128 * BLOCK_HEADER_BYTES_MAX];
 	struct headers headers = {
 		.chain = chain->number, .final_height = final};
+
 	for (uint64_t height = query->headers.from;
 		height <= final &&
 		headers.headers_count < query->headers.headers_max;
@@ -155,6 +171,7 @@ static enum err serve_headers(
 			chain->runner, height, node->block, &block);
 		if (err != ERR_OK)
 			return err;
+
 		size_t index = headers.headers_count++;
 		uint8_t *at = room + index * BLOCK_HEADER_BYTES_MAX;
 		memcpy(at, block.header_bytes.data, block.header_bytes.size);
@@ -162,6 +179,7 @@ static enum err serve_headers(
 			view_of(at, block.header_bytes.size);
 		headers.headers[index].signature = block.signature;
 	}
+
 	server_answer(server, &query->origin, MESSAGE_HEADERS,
 		headers_encode(server->body, sizeof(server->body), &headers));
 	return ERR_OK;
@@ -195,11 +213,13 @@ static enum err serve_state(struct node_chain *chain, const struct query *query)
 	size_t header_size, size = sizeof(bytes);
 	struct signature signature;
 	uint64_t height = query->state.height, total;
+
 	if (!index_find_snapshot(chain->runner->index, &height, header,
 		    &header_size, &signature, query->state.offset, bytes, &size,
 		    &total) ||
 		(query->state.height != 0 && query->state.height != height))
 		return ERR_NOT_FOUND;
+
 	struct state_chunk chunk = {
 		.chain = chain->number,
 		.height = height,
@@ -211,6 +231,7 @@ static enum err serve_state(struct node_chain *chain, const struct query *query)
 		chunk.header = view_of(header, header_size);
 		chunk.signature = view_of(&signature, sizeof(signature));
 	}
+
 	server_answer(server, &query->origin, MESSAGE_STATE_CHUNK,
 		state_chunk_encode(server->body, sizeof(server->body), &chunk));
 	return ERR_OK;
@@ -264,17 +285,21 @@ static enum err serve(void *context, struct query *query)
 {
 	struct node *node = context;
 	struct node_chain *chain = &node->chains[0];
+
 	/* A node that is no member may lack the newest blocks, so clients have
 	 * to ask another one. */
 	if (!runner_is_member(chain->runner) &&
 		query->type != MESSAGE_STATUS_QUERY)
 		return ERR_BEHIND;
+
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
 		if (handlers[i].type != query->type)
 			continue;
+
 		enum err err = query_decode(query);
 		if (err != ERR_OK)
 			return err;
+
 		if (handlers[i].names_chain)
 			chain = find_chain(node, query->chain);
 		if (query->type == MESSAGE_SUBMIT)

@@ -51,10 +51,12 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 	if (queue->count + turns_used_by(queue->turns, sender).items >=
 		TX_QUEUE_MAX)
 		return ERR_BUSY;
+
 	uint32_t index = queue->free_first;
 	struct queued_tx *queued = &queue->txs[index];
 	queue->free_first = queued->next_free;
 	queue->count++;
+
 	*queued = (struct queued_tx){
 		.bytes = malloc(tx->bytes.size),
 		.size = tx->bytes.size,
@@ -66,6 +68,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 	memcpy(queued->bytes, tx->bytes.data, tx->bytes.size);
 	if (member != NULL)
 		queued->member = *member;
+
 	turns_add(queue->turns, sender, index, tx->bytes.size);
 	return ERR_OK;
 }

@@ -209,9 +209,11 @@ enum err serve_submit(struct node_chain *chain, const struct query *query)
 		take_slot(waiters, TX_RECEIVED + submit->wait, &query->sender);
 	if (token == 0)
 		return ERR_BUSY;
+
 	struct waiter *waiter = by_token(waiters, token);
 	waiter->origin = query->origin;
 	waiter->chain = chain;
+
 	enum err err =
 		runner_submit(chain->runner, &query->sender, submit->tx, token);
 	if (err == ERR_OK)
@@ -241,6 +243,7 @@ static void refuse_tx(struct node_chain *chain, const struct origin *origin,
 	char ahead_room[AHEAD_TEXT_SIZE], text[EXPLAIN_TEXT_SIZE];
 	struct chain_tip tip = chain_tip(replica_chain(chain->runner->replica));
 	int64_t ahead = ledger_ahead(&tip.time, 1, clock_wall());
+
 	if (err == ERR_EXPIRED && ahead > 0)
 		server_refuse_because(&chain->node->server, origin, err,
 			ahead_text(ahead_room, ahead));
@@ -270,13 +273,16 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 	struct node_chain *chain = context;
 	struct node *node = chain->node;
 	struct replica_fate fate;
+
 	if (token == 0)
 		return; /* no client waits for the result on this chain */
+
 	struct waiter *waiter = by_token(node->waiters, token);
 	waiter->key.wallet = tx->body.wallet;
 	waiter->key.id = tx->body.id;
 	waiter->key.chain = chain->number;
 	waiter->valid_until = (time_ms)tx->body.valid_until;
+
 	if (result == ERR_EXPIRED || result == ERR_REPLAY) {
 		/* An old transaction may be in the ledger already: then answer
 		 * with its status. */
@@ -286,12 +292,14 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 		else if (result == ERR_EXPIRED && may_be_older(chain, tx))
 			result = ERR_BEHIND;
 	}
+
 	if (result != ERR_OK && result != ERR_EXISTS) {
 		struct origin origin = waiter->origin;
 		free_slot(node->waiters, waiter);
 		refuse_tx(chain, &origin, result, tx);
 		return;
 	}
+
 	bool found = find_fate(chain, &tx->body.wallet, &tx->body.id, &fate);
 	if (found && fate.status >= TX_ORDERED && fate.status >= waiter->wait)
 		answer_waiter(node, waiter);
@@ -314,6 +322,7 @@ static void answer_step(struct node *node, struct waiter *waiter,
 {
 	struct server *server = &node->server;
 	struct replica_head head;
+
 	replica_final_head(waiter->chain->runner->replica, &head);
 	struct fate fate = {
 		.wallet = waiter->key.wallet,
@@ -327,6 +336,7 @@ static void answer_step(struct node *node, struct waiter *waiter,
 		.as_of = head.tip.height,
 		.as_of_time = (uint64_t)head.tip.time,
 	};
+
 	struct origin origin = waiter->origin;
 	free_slot(node->waiters, waiter);
 	server_answer(server, &origin, MESSAGE_FATE,
@@ -337,16 +347,20 @@ void waiters_block(struct node_chain *chain, const struct block_ref *block,
 	enum tx_status status)
 {
 	struct node *node = chain->node;
+
 	if (node->waiters->tree == NULL)
 		return;
+
 	enum err err = block_decode(&node->decoded, block->bytes);
 	CHECK(err == ERR_OK); /* an executed block is valid */
+
 	for (size_t i = 0; i < node->decoded.txs_count; i++) {
 		struct waiter_key key = {.chain = chain->number};
 		tx_read_id(&key.wallet, &key.id, node->decoded.txs[i]);
 		struct waiter *waiter = by_key(node->waiters, &key);
 		if (waiter == NULL)
 			continue;
+
 		if (status == TX_FINAL || !waiter->was_ordered)
 			add_latency(waiter, status);
 		waiter->was_ordered = true;

@@ -38,6 +38,7 @@ void answer_head(struct node_chain *chain, const struct origin *origin)
 	const struct replica *replica = chain->runner->replica;
 	struct chain_tip tip = chain_tip(replica_chain(replica));
 	struct replica_head final;
+
 	replica_final_head(replica, &final);
 	struct head head = {
 		.chain = chain->number,
@@ -49,6 +50,7 @@ void answer_head(struct node_chain *chain, const struct origin *origin)
 		.state_root = final.state_root,
 		.first_height = runner_first_height(chain->runner),
 	};
+
 	server_answer(server, origin, MESSAGE_HEAD,
 		head_encode(server->body, sizeof(server->body), &head));
 }

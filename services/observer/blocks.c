@@ -55,9 +55,11 @@ static bool is_forked(const struct model *model, unsigned chain,
 {
 	const struct final_block *final_block =
 		&model->final_blocks[chain][height % MODEL_FINAL_MAX];
+
 	if (final_block->height == height &&
 		!same_hash(&final_block->hash, hash))
 		return true;
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_chain *seen_chain =
 			&model->nodes[i].chains[chain];
@@ -110,8 +112,10 @@ void blocks_draw(struct line_writer *line, const struct model *model,
 	const struct block_range *range)
 {
 	uint64_t height = range->first;
+
 	if (!seen_chain->is_reported || range->first > range->last)
 		return;
+
 	if (seen_chain->height < range->first) {
 		char text[48];
 		draw_block(line, model, seen_chain, chain, seen_chain->height);
@@ -120,6 +124,7 @@ void blocks_draw(struct line_writer *line, const struct model *model,
 		line_put_words(line, NOTICE, text, "");
 		return;
 	}
+
 	draw_block(line, model, seen_chain, chain, height);
 	while (height++ < range->last) {
 		bool linked = seen_chain_block(seen_chain, height) != NULL &&

@@ -31,6 +31,7 @@ static struct columns columns_of(
 	struct columns columns;
 	size_t name = 0;
 	int score = 3;
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
 		size_t size = strlen(node->name);
@@ -39,6 +40,7 @@ static struct columns columns_of(
 		name = size > name ? size : name;
 		score = digits > score ? digits : score;
 	}
+
 	columns.state = MARK_COLUMNS + (unsigned)name + 1 + (unsigned)score + 1;
 	columns.blocks = columns.state + STATE_COLUMNS;
 	if (columns.blocks + BLOCKS_MIN * BLOCK_COLUMNS > frame->columns + 1)
@@ -108,6 +110,7 @@ static void draw_head(
 	uint64_t reorganisations = 0, deepest = 0;
 	char room[16];
 	struct line_writer line = line_begin(frame);
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_chain *seen_chain =
 			&model->nodes[i].chains[chain];
@@ -115,11 +118,13 @@ static void draw_head(
 		if (seen_chain->deepest > deepest)
 			deepest = seen_chain->deepest;
 	}
+
 	draw_total(&line, model, chain);
 	if (engine->next_from > 0)
 		pieces_add(&pieces, 0, NOTICE, "  %s from block %llu on",
 			chain_name(engine->next),
 			(unsigned long long)engine->next_from);
+
 	pieces_add(&pieces, 1, model->forks[chain] > 0 ? NOTICE : PLAIN,
 		"  forks %llu", (unsigned long long)model->forks[chain]);
 	pieces_add(&pieces, 1, reorganisations > 0 ? NOTICE : PLAIN,
@@ -127,12 +132,14 @@ static void draw_head(
 	if (deepest > 0)
 		pieces_add(&pieces, 4, NOTICE, " (deepest %llu)",
 			(unsigned long long)deepest);
+
 	for (size_t i = 0; i < 3; i++) {
 		uint64_t us = median_wait(model, chain, steps[i].number);
 		if (us > 0)
 			pieces_add(&pieces, steps[i].rank, PLAIN, "  %s in %s",
 				steps[i].name, duration_text(room, us));
 	}
+
 	line_put_pieces(&line, &pieces);
 	line_end(&line);
 }
@@ -204,12 +211,14 @@ static void draw_details(struct line_writer *line, const struct model *model,
 	struct pieces pieces = {0};
 	const struct seen_chain *seen_chain = &node->chains[chain];
 	unsigned engine = seen_chain_engine(seen_chain, chain).now;
+
 	if (node->seen != SEEN_UP) {
 		if (seen_chain->is_reported)
 			line_put(line, DIM, "was at height %llu",
 				(unsigned long long)seen_chain->height);
 		return;
 	}
+
 	if (engine == CHAIN_POW)
 		add_work(&pieces, seen_chain);
 	else if (engine != CHAIN_BFT)
@@ -218,20 +227,24 @@ static void draw_details(struct line_writer *line, const struct model *model,
 	else if (node->term > 1)
 		pieces_add(&pieces, 6, NOTICE, "round %llu  ",
 			(unsigned long long)node->term);
+
 	pieces_add(&pieces, 1, PLAIN, "height %llu",
 		(unsigned long long)seen_chain->height);
 	pieces_add(&pieces, 0, PLAIN, "  final %llu",
 		(unsigned long long)seen_chain->final_height);
+
 	uint64_t lag =
 		blocks_highest(model, chain, true) - seen_chain->final_height;
 	if (lag > 0)
 		pieces_add(&pieces, 0, NOTICE, "  lag %llu",
 			(unsigned long long)lag);
+
 	if (seen_chain->reorganisations > 0)
 		pieces_add(&pieces, 5, NOTICE, "  reorganised %llu",
 			(unsigned long long)seen_chain->reorganisations);
 	pieces_add(&pieces, 2, PLAIN, "  mempool %u", node->mempool);
 	pieces_add(&pieces, 3, PLAIN, "  peers %u", node->peers);
+
 	line_put_pieces(line, &pieces);
 }
 
@@ -253,6 +266,7 @@ static void draw_label(struct line_writer *line, const struct model *model,
 	size_t index = (size_t)(node - model->nodes);
 	unsigned end = columns_of(line->frame, model).state - 1;
 	char score[24];
+
 	if (chain != 0 && is_drawn(node, 0)) {
 		line_pad(line, MARK_COLUMNS);
 		line_put(
@@ -261,6 +275,7 @@ static void draw_label(struct line_writer *line, const struct model *model,
 		line_put(line, node_style(index), "%c", node_mark(index));
 		line_put(line, BOLD, " %s", node->name);
 	}
+
 	if (chain != model->chain)
 		return;
 	unsigned size = (unsigned)snprintf(
@@ -276,8 +291,10 @@ static void draw_node(struct frame *frame, const struct model *model,
 	struct block_range range =
 		blocks_range(frame, model, chain, columns.blocks);
 	struct line_writer line = line_begin(frame);
+
 	draw_label(&line, model, node, chain);
 	line_pad(&line, columns.state);
+
 	if (node->seen != SEEN_UP) {
 		draw_down(&line, node);
 	} else {
@@ -286,6 +303,7 @@ static void draw_node(struct frame *frame, const struct model *model,
 		line_pad(&line, columns.blocks);
 		blocks_draw(&line, model, &node->chains[chain], chain, &range);
 	}
+
 	line_end(&line);
 }
 

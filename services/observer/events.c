@@ -71,6 +71,7 @@ static void draw_happenings(struct frame *frame, const struct model *model)
 	uint64_t oldest = number < MODEL_HAPPENINGS_MAX
 				  ? 0
 				  : number - MODEL_HAPPENINGS_MAX;
+
 	while (number-- > oldest && frame->count < end) {
 		char text[HAPPENING_TEXT_SIZE];
 		const struct happening *happening =

@@ -48,12 +48,15 @@ void line_put(
 {
 	char text[512];
 	va_list arguments;
+
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
+
 	if (style != line->style)
 		put_raw(line, escape(line, style), strlen(escape(line, style)));
 	line->style = style;
+
 	for (const char *at = text; *at != '\0'; at++) {
 		/* Text from other parties must not control the terminal. */
 		char letter = *at < ' ' || *at > '~' ? '?' : *at;

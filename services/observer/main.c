@@ -102,11 +102,13 @@ static void print_notes(struct observer *observer)
 	struct model *model = &observer->overview.model;
 	char room[12];
 	uint64_t count = model->note_count - observer->printed_notes;
+
 	if (count > MODEL_NOTES_MAX) {
 		output_line("%llu lines are left out; --json has everything",
 			(unsigned long long)count - MODEL_NOTES_MAX);
 		observer->printed_notes = model->note_count - MODEL_NOTES_MAX;
 	}
+
 	while (observer->printed_notes < model->note_count) {
 		const struct note *note =
 			&model->notes[observer->printed_notes++ %
@@ -149,19 +151,23 @@ static void show(struct observer *observer)
 {
 	static struct frame frame;
 	struct overview *overview = &observer->overview;
+
 	if (observer->json_events != 0)
 		return;
 	if (!observer->screen && !observer->chains_only) {
 		print_notes(observer);
 		return;
 	}
+
 	if (overview->replay != NULL)
 		replay_timetable(
 			overview->replay, &overview->model, clock_wall());
+
 	screen_size(&frame.columns, &frame.rows);
 	frame.chains_only = observer->chains_only;
 	frame.directory = options_text(&options, "directory");
 	frame.page = options_text(&options, "page");
+
 	if (observer->screen) {
 		show_screen(observer, &frame);
 		return;
@@ -204,34 +210,41 @@ static void run(struct observer *observer, int64_t seconds)
 		observer->chains_only && !observer->screen ? LINES_MS : DRAW_MS;
 	time_ms until =
 		seconds == 0 ? INT64_MAX : clock_monotonic() + 1000 * seconds;
+
 	output_on_blocked(skip, observer);
 	if (options_text(&options, "from") != NULL)
 		observer->print_from =
 			options_number(&options, "from", 1, INT64_MAX);
 	overview_follow(&observer->overview, observer->print_from);
+
 	while (signals_take(observer->signal_fd) == 0) {
 		time_ms now = clock_monotonic();
 		char key = screen_key();
+
 		if (key == 'q')
 			break;
 		if (key == 'p')
 			observer->paused = !observer->paused;
 		if (key != '\0')
 			draw_at = now;
+
 		time_ms next = draw_at < until ? draw_at : until;
 		if (now >= until || ferror(stdout))
 			break;
 		if (perch_next(observer->overview.client, &event,
 			    next > now ? next - now : 0))
 			take_event(observer, &event);
+
 		overview_tick(&observer->overview);
 		print_alarm(observer);
+
 		now = clock_monotonic();
 		if (now >= draw_at) {
 			show(observer);
 			draw_at = now + every;
 		}
 	}
+
 	show(observer);
 }
 
@@ -258,20 +271,24 @@ int main(int argc, char **argv)
 	static struct observer observer;
 	struct overview *overview = &observer.overview;
 	char why[GENESIS_WHY + PERCH_WHY_MAX] = "";
+
 	options_read(&options, argc, argv);
 	limits_set();
 	crypto_start();
 	observer.signal_fd = signals_open();
+
 	int64_t seconds = 0;
 	if (options_text(&options, "seconds") != NULL)
 		seconds = (int64_t)options_number(
 			&options, "seconds", 1, 1000000000);
+
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
 		open_overview(overview, &genesis, why) != PERCH_OK) {
 		fprintf(stderr, "perch-observer: %s\n", why);
 		return EXIT_USAGE;
 	}
+
 	perch_wake_on(overview->client, observer.signal_fd);
 	int code;
 	if (options_flag(&options, "status")) {
@@ -291,6 +308,7 @@ int main(int argc, char **argv)
 				"perch-observer: no node answered; are they "
 				"running, and is this their genesis?\n");
 	}
+
 	overview_close(overview);
 	return output_flush("perch-observer") ? code : EXIT_SILENCE;
 }

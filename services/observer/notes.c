@@ -58,6 +58,7 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_DESCRIBE_AIRCRAFT] = "described an aircraft",
 	};
 	unsigned kind = op->kind;
+
 	if (kind == PERCH_OP_SET_PORT_RULE && op->when[0] == '\0')
 		return "removed the rule";
 	if (kind == PERCH_OP_SET_PRICE && op->formula[0] == '\0')
@@ -135,6 +136,7 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 					 also[200] = "";
 	bool refused = outcome->code != 0;
 	const char *verb = verb_of(op);
+
 	if ((op->kind == PERCH_OP_CANCEL || op->kind == PERCH_OP_AMEND) &&
 		find_changed(overview, &op->reservation, &old)) {
 		port = old.port;
@@ -146,11 +148,13 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 	}
 	if (op->kind == PERCH_OP_CLOSE_PAD && start == 0)
 		start = block->time; /* the pad closes at once */
+
 	if (!refused && outcome->displaced > 0)
 		snprintf(also, sizeof(also), ", displaces %u",
 			outcome->displaced);
 	write_contradiction(overview, outcome, also, sizeof(also));
 	write_policy(outcome, also, sizeof(also));
+
 	if (op->kind == PERCH_OP_SET_PORT_RULE ||
 		op->kind == PERCH_OP_SET_PRICE)
 		snprintf(where, sizeof(where), " %s/%s", port, op->name);
@@ -165,6 +169,7 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 	else if (memcmp(&op->reservation, &none, sizeof(none)) != 0)
 		snprintf(where, sizeof(where), " %.8s",
 			perch_hex(id, &op->reservation, 16));
+
 	model_note(model, block->time, refused, "%s %s%s%s%s%s",
 		model_name(model, &tx->wallet, room),
 		refused ? "refused:" : verb, where, refused ? " " : "",
@@ -179,17 +184,20 @@ void note_block(struct overview *overview, const struct perch_block *block)
 	struct perch_block_tx tx;
 	struct perch_op op;
 	struct perch_outcome outcome;
+
 	while (first > 0 && ops < MODEL_NOTES_MAX / 4 &&
 		perch_block_tx_at(block, first - 1, &tx)) {
 		ops += tx.op_count;
 		first--;
 	}
+
 	for (size_t i = 0; i < first && perch_block_tx_at(block, i, &tx); i++)
 		others += tx.op_count;
 	if (others > 0)
 		model_note(&overview->model, block->time, false,
 			"%zu more operations in block %llu", others,
 			(unsigned long long)block->height);
+
 	for (size_t i = first; i < block->tx_count; i++) {
 		if (!perch_block_tx_at(block, i, &tx))
 			return;

@@ -15,6 +15,7 @@ static enum style reservation_text(const struct perch_reservation *r,
 	char room[12];
 	const char *name = r->aircraft[0] != '\0' ? r->aircraft : "?";
 	bool on_pad = (r->flags & PERCH_ON_PAD) != 0;
+
 	switch (r->state) {
 	case PERCH_CONFIRMED:
 		if ((r->flags & PERCH_DISPUTED) == 0)
@@ -59,20 +60,24 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	enum style style = PLAIN;
 	int best = 0;
 	char room[12];
+
 	out[0] = '\0';
 	for (size_t i = 0; i < model->booking_count; i++) {
 		const struct perch_reservation *r =
 			&model->bookings[i].reservation;
 		char text[PAD_TEXT_COLUMNS] = "";
+
 		if (model->bookings[i].row != row || priority(r->state) <= best)
 			continue;
 		enum style found = reservation_text(r, now, text);
 		if (text[0] == '\0')
 			continue;
+
 		snprintf(out, PAD_TEXT_COLUMNS, "%s", text);
 		style = found;
 		best = priority(r->state);
 	}
+
 	if (best > 0)
 		return style;
 	if (pad->blocked) {

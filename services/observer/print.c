@@ -74,6 +74,7 @@ static void print_chain(
 	static const char *const words[] = {
 		"unknown", "connected", "disconnected", "final"};
 	const struct perch_chain_hint *hint = event->chain_hint;
+
 	struct json json = begin("chain");
 	json_text(&json, "node",
 		observer->overview.model.nodes[event->node].name);
@@ -83,6 +84,7 @@ static void print_chain(
 	json_number(&json, "height", (int64_t)hint->height);
 	describe_hash(&json, "hash", &hint->hash);
 	describe_hash(&json, "parent", &hint->parent);
+
 	if (event->lost == UINT64_MAX)
 		json_null(&json, "lost");
 	else
@@ -98,6 +100,7 @@ static void print_status(
 	const struct perch_node_status *status = event->status;
 	const struct seen_node *node = &overview->model.nodes[event->node];
 	char room[PERCH_NAME_MAX + 1];
+
 	struct json json = begin("status");
 	json_text(&json, "node", node->name);
 	json_text(&json, "release", status->release);
@@ -107,6 +110,7 @@ static void print_status(
 		status->has_leader
 			? overview_name(overview, &status->leader, room)
 			: NULL);
+
 	json_array(&json, "chains");
 	for (size_t i = 0; i < status->chains_count; i++) {
 		unsigned chain = status->chains[i].chain;
@@ -115,6 +119,7 @@ static void print_status(
 		json_end(&json);
 	}
 	json_end(&json);
+
 	json_number(&json, "mempool", status->mempool);
 	json_number(&json, "peers", status->peers);
 	json_number(&json, "time", status->time);
@@ -128,20 +133,24 @@ static void print_status(
 static void print_happenings(struct observer *observer)
 {
 	const struct model *model = &observer->overview.model;
+
 	if (model->happening_count - observer->printed_happenings >
 		MODEL_HAPPENINGS_MAX)
 		observer->printed_happenings =
 			model->happening_count - MODEL_HAPPENINGS_MAX;
+
 	while (observer->printed_happenings < model->happening_count) {
 		const struct happening *happening =
 			&model->happenings[observer->printed_happenings++ %
 					   MODEL_HAPPENINGS_MAX];
 		char text[HAPPENING_TEXT_SIZE], time[12];
+
 		if (observer->json_events == 0 && !observer->screen &&
 			!observer->chains_only)
 			output_line("%s %s",
 				clock_text(time, happening->time, true),
 				happening_text(text, happening));
+
 		bool is_chain = happening->kind == HAPPENED_FORK ||
 				happening->kind == HAPPENED_REORGANISATION ||
 				happening->kind == HAPPENED_ENGINE;

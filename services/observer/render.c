@@ -31,6 +31,7 @@ static void draw_head(
 	char room[12];
 	struct pieces pieces = {0};
 	struct line_writer line = line_begin(frame);
+
 	pieces_add(&pieces, 0, BOLD, "Perch %s", model->network);
 	pieces_add(&pieces, 1, PLAIN, "  %s UTC", clock_text(room, now, true));
 	if (!frame->chains_only)
@@ -40,21 +41,25 @@ static void draw_head(
 		pieces_add(&pieces, 2, PLAIN, "  %s", frame->directory);
 	line_put_pieces(&line, &pieces);
 	line_end(&line);
+
 	if (frame->page != NULL) {
 		line = line_begin(frame);
 		line_put(&line, PLAIN, "%s", frame->page);
 		line_end(&line);
 	}
+
 	if (model->alarms > 0) {
 		char alarm[ALARM_SIZE + 8];
 		snprintf(alarm, sizeof(alarm), "ALARM %s", model->alarm);
 		lines_put(frame, ALARM, alarm, ALARM_ROWS);
 	}
+
 	int64_t ahead = model_ahead(model, now);
 	if (ahead > 0) {
 		char text[AHEAD_TEXT_SIZE];
 		lines_put(frame, ALARM, ahead_text(text, ahead), ALARM_ROWS);
 	}
+
 	unsigned crowd = model_crowd(model);
 	if (crowd > 0) {
 		char text[CROWD_TEXT_SIZE];
@@ -66,9 +71,11 @@ static void draw_operators(struct frame *frame, const struct model *model)
 {
 	struct line_writer line = line_begin(frame);
 	unsigned left = 0;
+
 	line_put(&line, PLAIN, "granted %llu  refused %llu",
 		(unsigned long long)model->granted,
 		(unsigned long long)model->refused);
+
 	for (size_t i = 0; i < model->party_count; i++) {
 		const struct seen_party *party = &model->parties[i];
 		if (!party->is_operator)
@@ -83,6 +90,7 @@ static void draw_operators(struct frame *frame, const struct model *model)
 		line_put(&line, PLAIN, "  %s %llu", party->name,
 			(unsigned long long)party->granted);
 	}
+
 	struct pieces rest = {0};
 	if (left > 0)
 		pieces_add(&rest, 1, DIM, "  and %u more", left);
@@ -118,12 +126,14 @@ static void draw_axis(struct frame *frame, const struct model *model,
 {
 	char room[12];
 	struct line_writer line = line_begin(frame);
+
 	if (model->first_height == 0 && model->is_stale)
 		line_put(&line, DIM, "waiting");
 	else if (model->is_stale)
 		line_put(&line, BAD, "STALE");
 	else
 		line_put(&line, PLAIN, "pads");
+
 	unsigned cells = frame->columns - table->hour_column;
 	for (unsigned minute = 0; minute < 60; minute += TICK_MIN) {
 		unsigned at = table->hour_column + minute * cells / 60;
@@ -191,15 +201,18 @@ static void draw_row(struct frame *frame, const struct model *model,
 	char text[RENDER_COLUMNS_MAX];
 	enum style styles[RENDER_COLUMNS_MAX];
 	unsigned cells = frame->columns - table->hour_column, first, last;
+
 	memset(text, '.', sizeof(text));
 	for (unsigned i = 0; i < cells; i++)
 		styles[i] = DIM;
+
 	for (size_t i = 0; i < model->booking_count; i++) {
 		const struct booking *booking = &model->bookings[i];
 		if (booking->row != index ||
 			!cells_of(&booking->reservation, table->from, cells,
 				&first, &last))
 			continue;
+
 		int party = booking->party;
 		enum style style = booking->reservation.state == PERCH_CONFIRMED
 					   ? PLAIN
@@ -208,6 +221,7 @@ static void draw_row(struct frame *frame, const struct model *model,
 			party < 0 ? "?" : model->parties[party].name, style,
 			first, last);
 	}
+
 	struct line_writer line = line_begin(frame);
 	draw_pad(&line, model, index, table);
 	for (unsigned i = 0; i < cells; i++)
@@ -226,13 +240,16 @@ static void draw_timetable(struct frame *frame, const struct model *model,
 		pad_text_any(model, now) && frame->columns >= wide + CELLS_MIN;
 	size_t shown = model->row_count;
 	size_t hidden = model->rows_left_out;
+
 	table.hour_column = shows_state ? wide : table.state_column;
 	if (rows < 2 || frame->columns < table.hour_column + CELLS_MIN)
 		return;
+
 	if (shown + 1 + (hidden > 0) > rows) {
 		hidden += shown - (rows - 2);
 		shown = rows - 2;
 	}
+
 	draw_axis(frame, model, &table);
 	for (size_t i = 0; i < shown; i++)
 		draw_row(frame, model, i, &table);
@@ -250,16 +267,19 @@ void render(struct frame *frame, const struct model *model, int64_t now)
 		frame->columns = RENDER_COLUMNS_MAX;
 	if (frame->rows > RENDER_ROWS_MAX)
 		frame->rows = RENDER_ROWS_MAX;
+
 	draw_head(frame, model, now);
 	if (!frame->chains_only)
 		draw_operators(frame, model);
 	chains_draw_heads(frame, model);
+
 	/* Use two lines for each node if that leaves room for the timetable and
 	 * the last events. */
 	unsigned others = frame->chains_only ? 0 : PADS_MIN + 1 + ROWS_MIN;
 	unsigned nodes = chains_rows(frame, model, now);
 	chains_draw_nodes(frame, model,
 		frame->count + 2 * nodes + others <= frame->rows, now);
+
 	unsigned left = frame->rows - frame->count;
 	if (!frame->chains_only && left > ROWS_MIN)
 		draw_timetable(frame, model, left - ROWS_MIN, now);

@@ -23,16 +23,19 @@ static void report_json(const struct model *model, struct quorum quorum)
 {
 	static char buffer[REPORT_BYTES];
 	struct json json = json_of(buffer, sizeof(buffer));
+
 	json_object(&json, NULL);
 	json_array(&json, "nodes");
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
 		bool up = node->seen == SEEN_UP;
+
 		json_object(&json, NULL);
 		json_text(&json, "name", node->name);
 		json_bool(&json, "up", up);
 		describe_text(
 			&json, "role", up ? model_role(node->role) : NULL);
+
 		json_array(&json, "chains");
 		for (unsigned chain = 0; up && chain < CHAINS; chain++) {
 			if (!node->chains[chain].is_reported)
@@ -42,17 +45,20 @@ static void report_json(const struct model *model, struct quorum quorum)
 			json_end(&json);
 		}
 		json_end(&json);
+
 		json_number(&json, "mempool", up ? node->mempool : 0);
 		json_number(&json, "peers", up ? node->peers : 0);
 		json_end(&json);
 	}
 	json_end(&json);
+
 	json_object(&json, "final");
 	json_number(&json, "signatures_needed", (int64_t)quorum.needed);
 	json_number(&json, "voters", (int64_t)quorum.voters);
 	json_number(&json, "voters_up", (int64_t)quorum.up);
 	json_end(&json);
 	json_end(&json);
+
 	enum err err = json_print(&json, stdout);
 	if (err == ERR_FULL)
 		fprintf(stderr, "perch-observer: %s\n", err_text(err));
@@ -90,6 +96,7 @@ static void report_table(const struct model *model)
 	printf("%-20s %-9s %-8s %10s %10s %-10s %-10s %7s %5s %8s %12s\n",
 		"node", "role", "engine", "height", "final", "hash",
 		"state root", "mempool", "peers", "hashes/s", "blocks");
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
 		if (node->seen != SEEN_UP)
@@ -98,6 +105,7 @@ static void report_table(const struct model *model)
 		else if (node->invented != 0)
 			printf("%-20s %-9s false report\n", node->name,
 				model_role(node->role));
+
 		for (unsigned chain = 0; chain < CHAINS; chain++) {
 			const struct seen_chain *seen_chain =
 				&node->chains[chain];
@@ -105,6 +113,7 @@ static void report_table(const struct model *model)
 				seen_chain_engine(seen_chain, chain);
 			const char *silent = overview_why_silent(node);
 			char hash[11], root[11], rate[12], size[24];
+
 			if (node->seen != SEEN_UP || !seen_chain->is_reported)
 				continue;
 			printf("%-20s %-9s %-8s %10llu %10llu %-10s %-10s "
@@ -131,8 +140,10 @@ static bool report_weights(const struct overview *overview)
 		perch_network_of(overview->client);
 	char room[PERCH_NAME_MAX + 1];
 	bool all_are_one = true;
+
 	for (size_t i = 0; i < network->signer_count; i++)
 		all_are_one &= network->weights[i] == 1;
+
 	for (size_t i = 0; !all_are_one && i < network->signer_count; i++) {
 		const char *name =
 			overview_name(overview, &network->signers[i], room);
@@ -153,6 +164,7 @@ static void report_quorum(const struct overview *overview, struct quorum quorum)
 	bool is_leaderless = overview_is_leaderless(overview, 0);
 	size_t down = quorum.voters - quorum.up;
 	bool has_weights = report_weights(overview);
+
 	printf("\nFinal needs %zu of %zu %s; ", quorum.needed, quorum.voters,
 		has_weights ? "votes" : "signatures");
 	if (down == 0)
@@ -160,6 +172,7 @@ static void report_quorum(const struct overview *overview, struct quorum quorum)
 	else
 		printf("%zu %s%s missing", down, has_weights ? "vote" : "voter",
 			down == 1 ? " is" : "s are");
+
 	if (quorum.up >= quorum.needed && is_leaderless)
 		printf(", but no node leads");
 	printf("%s.\n", quorum.up < quorum.needed || is_leaderless
@@ -188,12 +201,14 @@ static bool report_clock(const struct seen_node *node)
 	bool differs = seen_chain_number(seen_chain, "clock_wrong") != 0;
 	bool unconfirmed =
 		seen_chain_number(seen_chain, "clock_unconfirmed") != 0;
+
 	if (differs)
 		fprintf(stderr,
 			"perch-observer: the clock of %s is %llu s %s those of "
 			"the others; it does not lead until it is set\n",
 			node->name, (unsigned long long)(ahead + behind) / 1000,
 			ahead > 0 ? "ahead of" : "behind");
+
 	if (unconfirmed)
 		fprintf(stderr,
 			"perch-observer: the clock of %s may be far ahead; it "
@@ -225,12 +240,14 @@ static bool report_clocks(const struct model *model)
 static bool report_lost_packets(const struct model *model)
 {
 	bool good = true;
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
 		uint64_t size = seen_chain_number(
 			model_first_chain(node), "lost_packets");
 		if (node->seen != SEEN_UP || size == 0)
 			continue;
+
 		fprintf(stderr,
 			"perch-observer: packets of %llu bytes vanish on the "
 			"way from %s to another node. Run perch-node doctor "
@@ -294,6 +311,7 @@ static bool ask_nodes(struct observer *observer, uint64_t nodes)
 {
 	struct overview *overview = &observer->overview;
 	struct perch_event event;
+
 	for (size_t i = 0; i < overview->model.node_count; i++) {
 		uint64_t request;
 		if ((nodes >> i & 1) != 0 &&
@@ -302,6 +320,7 @@ static bool ask_nodes(struct observer *observer, uint64_t nodes)
 				PERCH_OK)
 			overview->unanswered++;
 	}
+
 	while (overview->unanswered > 0) {
 		perch_next(overview->client, &event, -1);
 		if (event.type == PERCH_EVENT_WAKE)
@@ -331,14 +350,17 @@ static void ask_all_nodes(struct observer *observer)
 {
 	struct overview *overview = &observer->overview;
 	struct perch_node_info info;
+
 	if (!ask_nodes(observer, UINT64_MAX))
 		return;
+
 	uint64_t late = find_late(overview);
 	if (late != 0) {
 		perch_set_timeout(overview->client, SLOW_MS);
 		if (!ask_nodes(observer, late))
 			return;
 	}
+
 	for (size_t i = 0; i < overview->model.node_count; i++) {
 		if (overview->model.nodes[i].seen != SEEN_UP &&
 			perch_node_at(overview->client, (int)i, &info))
@@ -354,11 +376,13 @@ int report_status(struct observer *observer, bool as_json)
 {
 	const struct overview *overview = &observer->overview;
 	const struct model *model = &overview->model;
+
 	perch_set_timeout(overview->client, ANSWER_MS);
 	ask_all_nodes(observer);
 	if (overview->answered && await_members(&observer->overview))
 		ask_all_nodes(observer);
 	print_alarm(observer);
+
 	struct quorum quorum = overview_quorum(overview);
 	if (as_json)
 		report_json(model, quorum);
@@ -369,6 +393,7 @@ int report_status(struct observer *observer, bool as_json)
 	if (!as_json)
 		report_plans(model);
 	fflush(stdout);
+
 	if (model->alarms > 0)
 		return 1;
 	if (!overview->answered)
@@ -379,6 +404,7 @@ int report_status(struct observer *observer, bool as_json)
 			"the nodes' logs if it stays so\n");
 		return 1;
 	}
+
 	bool good = report_clocks(model);
 	good &= report_lost_packets(model);
 	good &= report_impossible(model);

@@ -83,6 +83,7 @@ static bool read_word(struct opening_hours *self, const char *word, size_t size)
 	unsigned days = days_of(word, size);
 	bool had_days = self->has_days;
 	size_t first = strcspn(word, "-");
+
 	if (days != 0) {
 		/* "06:00-22:00 mon-fri" would open those days wholly. */
 		if (self->has_times && !self->has_days)
@@ -93,12 +94,14 @@ static bool read_word(struct opening_hours *self, const char *word, size_t size)
 		self->has_times = false;
 		return true;
 	}
+
 	if (first >= size)
 		return false;
 	int from = minute_of(word, first);
 	int until = minute_of(word + first + 1, size - first - 1);
 	if (from < 0 || until < 0 || from == until || from == DAY_MINUTES)
 		return false;
+
 	mark(self, from, until > from ? until : until + DAY_MINUTES);
 	return true;
 }
@@ -173,12 +176,14 @@ bool hours_closed(
 {
 	struct opening_hours self = {.days = EVERY_DAY, .out = out};
 	const char *word = hours + strspn(hours, " ,;");
+
 	do {
 		size_t size = strcspn(word, " ,;");
 		*error = (struct text_span){
 			(uint16_t)(word - hours), (uint16_t)size};
 		if (!read_word(&self, word, size))
 			return false;
+
 		word += size;
 		/* "sat; sun 10:00-12:00" opens the whole of Saturday. */
 		if (!self.has_times &&
@@ -186,8 +191,10 @@ bool hours_closed(
 			mark(&self, 0, DAY_MINUTES);
 		word += strspn(word, " ,;");
 	} while (*word != '\0');
+
 	if (!self.has_times)
 		mark(&self, 0, DAY_MINUTES);
+
 	out[0] = '\0';
 	for (int first = 0, last = 0; last < DAYS; last++) {
 		if (last + 1 < DAYS &&

@@ -137,6 +137,7 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 	struct perch_outcome outcome;
 	struct perch_op op;
 	size_t count = 0;
+
 	for (size_t i = 0; perch_block_op_at(block, i, 0, &op, &outcome); i++) {
 		for (size_t j = 0;
 			perch_block_op_at(block, i, j, &op, &outcome); j++) {
@@ -150,6 +151,7 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 				return true;
 		}
 	}
+
 	return count == 1;
 }
 

@@ -40,6 +40,7 @@ static void help(FILE *file)
 	fprintf(file, "Usage: perch-wallet VERB [OPTION...]\n"
 		      "Manage keys, and send signed transactions and queries "
 		      "to a Perch network.\n\n");
+
 	for (int group = 0; group < VERB_GROUPS; group++) {
 		fprintf(file, "%s%s:\n", group == 0 ? "" : "\n", groups[group]);
 		for (size_t i = 0; verbs[i] != NULL; i++) {
@@ -47,6 +48,7 @@ static void help(FILE *file)
 				print_verb(file, verbs[i]);
 		}
 	}
+
 	fprintf(file,
 		"\nRun `perch-wallet VERB --help` for the options of a "
 		"verb.\n\n"
@@ -94,10 +96,12 @@ static int without_verb(int argc, char **argv)
 			return 0;
 		}
 	}
+
 	if (argc == 1) {
 		help(stderr);
 		return EXIT_USAGE;
 	}
+
 	fprintf(stderr,
 		uses_japanese() ? "perch-wallet: %s: 動詞がありません"
 				  " (perch-wallet --help を参照)\n"

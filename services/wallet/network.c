@@ -97,12 +97,14 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 			"which network? give its genesis file, or --config",
 			"ネットワークが不明です。genesis ファイルか --config "
 			"を指定してください");
+
 	if ((needs & NEED_EVALUATOR) && !wallet->has_evaluator)
 		wallet_refuse(wallet, "--evaluator",
 			"this needs the evaluator; give its "
 			"KEY@tcp://host:port",
 			"評価器が必要です。KEY@tcp://host:port "
 			"で指定してください");
+
 	if ((needs & NEED_KEY) && !wallet->has_key)
 		wallet_refuse(wallet, "--key",
 			"this is signed; give the wallet's key file "
@@ -141,6 +143,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	wallet->has_key = wallet_text(wallet, "key") != NULL;
 	wallet->has_evaluator = wallet_text(wallet, "evaluator") != NULL;
 	check_needs(wallet, needs | (wallet->is_dry_run ? NEED_EVALUATOR : 0u));
+
 	if (perch_genesis_read(wallet_text(wallet, "genesis"), &network, why) !=
 		PERCH_OK)
 		refuse(wallet, why);
@@ -148,11 +151,13 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 		wallet_refuse(wallet, "--key",
 			"this network admits enrolled keys only",
 			"このネットワークには登録済みの鍵が必要です");
+
 	config.network = &network;
 	if (needs & NEED_EVERY_NODE)
 		config.links_max = PERCH_NODES_MAX;
 	config.timeout_ms = wallet->timeout_ms;
 	config.chain = options_chain(&wallet->options);
+
 	if (wallet->has_evaluator) {
 		if (!perch_evaluator_parse(
 			    &evaluator, wallet_text(wallet, "evaluator")))
@@ -163,14 +168,17 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 				"の形で書いてください");
 		config.evaluator = &evaluator;
 	}
+
 	if (wallet->has_key) {
 		wallet_seed(wallet, wallet_text(wallet, "key"), seed);
 		config.seed = seed;
 	}
+
 	wallet->signals = signals_open();
 	if (perch_open(&wallet->client, &config, why) != PERCH_OK)
 		refuse(wallet, why);
 	explicit_bzero(seed, sizeof(seed));
+
 	wallet->network = perch_network_of(wallet->client);
 	perch_wake_on(wallet->client, wallet->signals);
 	wallet_prefer(wallet);

@@ -20,10 +20,12 @@ static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
 	json_text(&json, "text",
 		perch_verdict_text(
 			verdict, wallet_localize(wallet, "en", "ja")));
+
 	if (path != NULL)
 		json_text(&json, "file", path);
 	if (picture != NULL)
 		json_text(&json, "picture", picture);
+
 	if (pass != NULL) {
 		json_text(&json, "kind",
 			pass->is_clearance ? "clearance" : "reservation");
@@ -35,6 +37,7 @@ static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
 		json_text(&json, "movement", movement_name(pass->movement));
 		json_number(&json, "from", pass->from);
 		json_number(&json, "until", pass->until);
+
 		json_hex(&json, "operator",
 			view_of(&pass->operator_key,
 				sizeof(pass->operator_key)));
@@ -46,6 +49,7 @@ static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
 			view_of(&pass->block, sizeof(pass->block)));
 		json_number(&json, "signers", (int64_t)pass->signer_count);
 	}
+
 	wallet_json_print(&json);
 }
 

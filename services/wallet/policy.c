@@ -20,6 +20,7 @@ int policy_await(struct wallet *wallet, enum perch_err err,
 		wallet_refuse(wallet, "--port --pad",
 			"names are 1 to 32 letters, digits, _ or -",
 			"名前は英数字と _ - で1から32文字です");
+
 	if (!wallet_wait(wallet, *request, event))
 		return EXIT_UNKNOWN;
 	if (event->type != PERCH_EVENT_FAILED)
@@ -80,15 +81,18 @@ static int64_t day_begins(const struct perch_policy *policy, const char *day)
 	struct local_time local = {.is_set = false};
 	char text[32];
 	time_ms noon;
+
 	snprintf(text, sizeof(text), "%sT12:00:00Z", day);
 	if (utc_parse(text, &noon) != ERR_OK)
 		return -1;
+
 	for (size_t i = 0; i < policy->changes_count; i++)
 		changes[i] =
 			(struct offset_change){(uint64_t)policy->changes[i].at,
 				policy->changes[i].offset};
 	(void)local_time_set(
 		&local, policy->offset, changes, policy->changes_count);
+
 	noon -= ((int)offset_at(policy, noon) - PERCH_OFFSET_UTC) *
 		LOCAL_MINUTE_MS;
 	return local_day(&local, noon).from;
@@ -100,8 +104,10 @@ static int64_t read_time(const struct wallet *wallet,
 	const struct perch_policy *policy, const char *option)
 {
 	const char *name = option + 2, *text = wallet_text(wallet, name);
+
 	if (text == NULL)
 		return 0;
+
 	if (strchr(text, 'T') != NULL &&
 		strpbrk(strchr(text, 'T'), "Z+-") == NULL)
 		wallet_refuse(wallet, option,
@@ -109,6 +115,7 @@ static int64_t read_time(const struct wallet *wallet,
 			"offset, as in 2027-01-31T06:00+09:00",
 			"手元の時刻かポートの時刻か分かりません。2027-01-31T06:"
 			"00+09:00 のように時差を付けてください");
+
 	if (strlen(text) != strlen("2027-01-01") || text[4] != '-')
 		return wallet_time(wallet, name);
 	if (policy == NULL)
@@ -117,6 +124,7 @@ static int64_t read_time(const struct wallet *wallet,
 			"or a time like 2026-12-31T15:00:00Z",
 			"日付にはポートの現地時刻が必要です。--evaluator か、"
 			"2026-12-31T15:00:00Z のような時刻を指定してください");
+
 	int64_t time = day_begins(policy, text);
 	if (time < 0)
 		wallet_refuse(wallet, option,
@@ -241,6 +249,7 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 			      "own_per_hour か own_per_day の規則がないと、"
 			      "1つの運航者がこの上限を使い切れます。\n"),
 			stderr);
+
 	if (!policy->has_local_time &&
 		((change->fields & timed) != 0 || change->from != 0))
 		fprintf(stderr,
@@ -286,6 +295,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	const char *option, unsigned needs)
 {
 	const struct perch_policy_answer *answer = NULL;
+
 	change->port = wallet_text(wallet, "port");
 	change->pad = wallet_text(wallet, "pad");
 	if (change->expression == NULL &&
@@ -296,6 +306,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 			"it again with --until",
 			"すぐに全体を削除します。後で終わらせるには、--until "
 			"を付けて設定し直してください");
+
 	if (change->expression != NULL)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
@@ -310,6 +321,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	}
 	if (code != EXIT_GRANTED)
 		return code;
+
 	const struct perch_policy *policy =
 		answer != NULL ? &answer->policy : NULL;
 	change->from = read_time(wallet, policy, "--from");
@@ -321,6 +333,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 			"later one",
 			"終了が開始より後でないか、過去です。もっと後にしてくだ"
 			"さい");
+
 	if (policy != NULL) {
 		if (policy->prices_count > 0)
 			memcpy(change->currency, policy->prices[0].currency,
@@ -341,11 +354,13 @@ const char *policy_help(void)
 		"comparison counts 1 if it is true, and else 0. A division "
 		"drops its remainder: for each 15 minutes begun, write (length "
 		"+ 14) / 15.\n\n";
+
 	size_t used = strlen(text);
 	for (size_t i = 0; i < FIELD_COUNT; i++)
 		used += (size_t)snprintf(text + used, sizeof(text) - used,
 			"  %-13s %s\n", field_kinds[i].name,
 			field_kinds[i].meaning);
+
 	snprintf(text + used, sizeof(text) - used,
 		"\nEach reservation is one movement. A rule must permit every "
 		"minute of a window: `minute >= 22:00` also refuses 21:55 to "

@@ -174,6 +174,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 		json_hex(json, "reservation",
 			view_of(&outcome->reservation,
 				sizeof(outcome->reservation)));
+
 	if (outcome->has_slot) {
 		json_text(json, "port", outcome->port);
 		json_text(json, "pad", outcome->pad);
@@ -184,6 +185,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 		json_number(json, "until", outcome->until);
 		json_number(json, "displaced", outcome->displaced);
 	}
+
 	if (outcome->has_fact) {
 		json_text(json, "port", outcome->port);
 		json_text(json, "pad", outcome->pad);
@@ -191,6 +193,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 		json_bool(json, "blocked", outcome->blocked);
 		json_text(json, "state", perch_state_name(outcome->state));
 	}
+
 	if (outcome->has_closed) {
 		json_number(json, "ended", outcome->ended);
 		json_number(json, "diverted", outcome->diverted);
@@ -200,6 +203,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 		json_number(json, "quota", outcome->quota);
 		json_number(json, "used", outcome->used);
 	}
+
 	describe_policy_outcome(json, outcome);
 	if (outcome->conflicts_count + outcome->free_count > 0) {
 		json_array(json, "conflicts");
@@ -218,11 +222,13 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 			json_end(json);
 		}
 		json_end(json);
+
 		json_array(json, "free");
 		for (size_t i = 0; i < outcome->free_count; i++)
 			json_slot(json, NULL, &outcome->free[i]);
 		json_end(json);
 	}
+
 	json_end(json);
 }
 
@@ -235,6 +241,7 @@ void wallet_json_reservation(
 	json_text(json, "pad", r->pad);
 	json_number(json, "start", r->start);
 	json_number(json, "end", r->end);
+
 	json_hex(json, "operator",
 		view_of(&r->operator_key, sizeof(r->operator_key)));
 	json_text(json, "aircraft", r->aircraft);
@@ -242,6 +249,7 @@ void wallet_json_reservation(
 	json_number(json, "version", r->version);
 	json_number(json, "until", r->until);
 	json_number(json, "tier", r->tier);
+
 	json_bool(json, "airborne", (r->flags & PERCH_AIRBORNE) != 0);
 	json_bool(json, "disputed", (r->flags & PERCH_DISPUTED) != 0);
 	json_bool(json, "presumed", (r->flags & PERCH_PRESUMED) != 0);
@@ -463,6 +471,7 @@ static void print_unknown(
 			result->reason, result->text);
 		return;
 	}
+
 	fprintf(stderr, "%s: %s: %s\n",
 		wallet_localize(wallet, "outcome unknown", "結果は不明"),
 		result->reason, result->text);
@@ -482,6 +491,7 @@ static void print_unknown(
 				"none will",
 				"期限が切れました。今どのブロックにもなければ、"
 				"今後も載りません"));
+
 	fprintf(stderr, "%s: perch-wallet status %s",
 		wallet_localize(wallet, "ask again", "問い合わせ"),
 		perch_hex(hex, &result->id, sizeof(result->id)));

@@ -48,6 +48,7 @@ const char *policy_refusal_text(
 	const char *words = wallet->japanese && outcome->text_ja[0] != '\0'
 				    ? outcome->text_ja
 				    : outcome->text;
+
 	if (outcome->has_fault) {
 		snprintf(text, sizeof(text),
 			wallet_localize(
@@ -55,11 +56,13 @@ const char *policy_refusal_text(
 			outcome->at, fault_text(wallet, outcome->fault));
 		return text;
 	}
+
 	if (!outcome->has_rule)
 		return NULL;
 	if (outcome->is_price)
 		words = wallet_localize(wallet, "this price cannot be computed",
 			"この料金を計算できません");
+
 	size_t size = (size_t)snprintf(text, sizeof(text), "%s/%s: %s",
 		outcome->port, outcome->rule, words);
 	if (outcome->unknown[0] != '\0')

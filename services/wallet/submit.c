@@ -129,6 +129,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 
 	if (event->failure == NULL)
 		return answered_result(wallet, tx, event->fate);
+
 	failure = *event->failure;
 	result = unknown_result(wallet, tx, err, failure.code,
 		wallet_failure_text(wallet, err, &failure));
@@ -137,6 +138,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 		result.valid_until = 0;
 		return result;
 	}
+
 	/* If no node was reachable, none has the transaction. */
 	result.not_sent = err == PERCH_ERR_UNREACHABLE;
 	if (result.not_sent)
@@ -145,9 +147,11 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 		(event->fate->status == PERCH_UNKNOWN &&
 			!has_expired(tx, event->fate)))
 		return result;
+
 	result = answered_result(wallet, tx, event->fate);
 	if (result.exit_code == EXIT_REFUSED || result.status >= wallet->wait)
 		return result;
+
 	result.reason = failure.code;
 	if (result.fate == NULL) {
 		result.text = wallet_localize(wallet,
@@ -156,6 +160,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 			"まだ台帳にありません");
 		return result;
 	}
+
 	result.fate = NULL; /* the block can still be reverted */
 	result.exit_code = EXIT_UNKNOWN;
 	result.text = wallet_localize(wallet,
@@ -234,9 +239,11 @@ struct result wallet_send(
 	struct perch_event event;
 	struct result result;
 	enum perch_err err;
+
 	*request = 0;
 	if (wallet->is_dry_run)
 		return wallet_simulate(wallet, tx);
+
 	extend_validity(wallet, tx);
 	err = perch_submit(wallet->client, tx, wallet->wait, request);
 	if (err != PERCH_OK) {
@@ -246,6 +253,7 @@ struct result wallet_send(
 		result.valid_until = 0;
 		return result;
 	}
+
 	if (wallet_wait(wallet, *request, &event))
 		return result_of(wallet, tx, &event);
 	return unknown_result(wallet, tx, PERCH_ERR_TIMEOUT, "interrupted",

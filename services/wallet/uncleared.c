@@ -43,10 +43,12 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 {
 	struct perch_event event;
 	uint64_t request;
+
 	if (perch_ask_head(wallet->client, false, &request) != PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
 		event.type != PERCH_EVENT_HEAD)
 		return;
+
 	uint64_t last = event.head->final_height;
 	int64_t since = event.head->time - REFUSAL_MS;
 	int64_t until = perch_now() + READ_MS;
@@ -56,9 +58,11 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 		search->height = event.head->first_height;
 	if (search->height == 0)
 		search->height = 1;
+
 	if (search->height > last ||
 		perch_follow(wallet->client, search->height, NULL) != PERCH_OK)
 		return;
+
 	while (search->height <= last && event.type != PERCH_EVENT_WAKE &&
 		perch_now() < until) {
 		perch_next(wallet->client, &event, until - perch_now());
@@ -68,6 +72,7 @@ static void read_blocks(struct wallet *wallet, struct perch_outcome *out,
 		if (event.block->time >= since)
 			find_clear(out, event.block, id);
 	}
+
 	perch_unfollow(wallet->client);
 }
 
@@ -76,6 +81,7 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 {
 	char id[2 * sizeof(r->id) + 1];
 	struct json json;
+
 	perch_hex(id, &r->id, sizeof(r->id));
 	if (wallet->json) {
 		json = wallet_json();
@@ -85,6 +91,7 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 		wallet_json_print(&json);
 		return;
 	}
+
 	printf(wallet_localize(wallet,
 		       "not cleared yet: %s\n  The port tries again while the "
 		       "request is open.\n",

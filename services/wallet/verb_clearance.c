@@ -355,17 +355,20 @@ static int run_verb(struct wallet *wallet)
 	if (read_qr(wallet) == NULL && wallet_text(wallet, "out") == NULL)
 		wallet_refuse(wallet, "--out", "which file? or --qr",
 			"ファイルか --qr を指定してください");
+
 	wallet_open(wallet, NEED_NODES);
 	until = perch_now() + wallet->timeout_ms;
 	code = find_block(wallet, &id, until, &block);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
+
 	if (!wallet->json)
 		uncleared_print(wallet, &(struct uncleared){0}, &block.last);
 	if (!block.found)
 		return wallet_close(
 			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
 					NULL, NULL));
+
 	code = make_pass(wallet, &block, until, pass, &size, &err);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
@@ -373,6 +376,7 @@ static int run_verb(struct wallet *wallet)
 		return wallet_close(
 			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
 					NULL, NULL));
+
 	if (err == PERCH_ERR_LENGTH)
 		return wallet_close(wallet,
 			wallet_print_error(wallet, EXIT_REFUSED,
@@ -393,6 +397,7 @@ static int run_verb(struct wallet *wallet)
 			wallet_err_text(wallet, err));
 		return wallet_close(wallet, EXIT_UNKNOWN);
 	}
+
 	return wallet_close(wallet, output_pass(wallet, pass, size));
 }
 

@@ -356,11 +356,13 @@ static bool read_history(struct flight *flight, struct leg *leg)
 	};
 	const struct perch_move *move;
 	struct perch_move closure = {0};
+
 	while ((move = history_next(flight->wallet, &history)) != NULL) {
 		on_move(flight, leg, move);
 		if (move->cause == PERCH_OP_CLOSE_PAD)
 			closure = *move;
 	}
+
 	if (closure.height > flight->closure_height) {
 		flight->closure_height = closure.height;
 		lookup_print_closure(flight->wallet, &closure);

@@ -57,8 +57,10 @@ static int run_verb(struct wallet *wallet)
 			"name both, a port and a pad, or neither",
 			"ポートとパッドは両方を指定するか、"
 			"どちらも省いてください");
+
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	struct result result = wallet_send(wallet, &tx, &request);
+
 	/* A go-around is never refused, so its receipt names no rule. */
 	if (port != NULL && result.exit_code == EXIT_GRANTED &&
 		result.fate != NULL &&
@@ -73,6 +75,7 @@ static int run_verb(struct wallet *wallet)
 				"す。perch-wallet rules %s "
 				"で確かめてください。\n"),
 			port);
+
 	return wallet_finish(wallet, &tx, request, &result);
 }
 

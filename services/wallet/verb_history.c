@@ -30,11 +30,13 @@ static int run_verb(struct wallet *wallet)
 		key = wallet_key(wallet, "wallet");
 		history.wallet = &key;
 	}
+
 	subjects = (history.reservation != NULL) + (history.wallet != NULL) +
 		   (history.port != NULL);
 	if (subjects > 1)
 		wallet_refuse(wallet, "ID --port --wallet",
 			"one of them at a time", "どれか一つにしてください");
+
 	wallet_open(wallet,
 		NEED_EVALUATOR | (subjects == 0 ? (unsigned)NEED_KEY : 0));
 	wallet_await_evaluator(wallet);
@@ -42,6 +44,7 @@ static int run_verb(struct wallet *wallet)
 		key = perch_self(wallet->client);
 		history.wallet = &key;
 	}
+
 	while ((move = history_next(wallet, &history)) != NULL) {
 		wallet_print_move(wallet, move);
 		last = move->reservation;
@@ -52,10 +55,12 @@ static int run_verb(struct wallet *wallet)
 		lookup_print_closure(wallet, &closure);
 		uncleared_print(wallet, &(struct uncleared){0}, &last);
 	}
+
 	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
 		wallet_refuse(wallet, "--port",
 			"a name is 1 to 32 letters, digits, _ or -",
 			"名前は英数字と _ - で1から32文字です");
+
 	code = history_check(wallet, &history);
 	if (code == EXIT_GRANTED && history.after == 0 &&
 		history.reservation != NULL)
@@ -68,6 +73,7 @@ static int run_verb(struct wallet *wallet)
 				: wallet_localize(wallet,
 					  "the evaluator has no changes",
 					  "評価器に変更の記録はありません"));
+
 	if (code == EXIT_GRANTED && history.since > 1)
 		fprintf(stderr,
 			wallet_localize(wallet,

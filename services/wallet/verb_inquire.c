@@ -167,6 +167,7 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 
 	if (code != EXIT_GRANTED)
 		return code;
+
 	const struct perch_aircraft_owner *owner = event.owner;
 	if (!wallet->json) {
 		output_line("%s: %s%s", serial,
@@ -186,6 +187,7 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 		print_as_of(wallet, &owner->as_of);
 		return EXIT_GRANTED;
 	}
+
 	struct json json = wallet_json();
 	json_text(&json, "aircraft", serial);
 	wallet_json_as_of(&json, &owner->as_of);
@@ -216,6 +218,7 @@ static void print_free(const struct wallet *wallet, struct json *json,
 				wallet_localize(wallet, "free:", "空き:"), port,
 				answer->free[i]);
 	}
+
 	if (!wallet->json &&
 		answer->free_count + answer->reservations_count == 0)
 		output_line(
@@ -368,6 +371,7 @@ static int print_timetable(struct wallet *wallet, const char *port)
 	code = read_port(wallet, &reader, &event);
 	if (code != EXIT_GRANTED)
 		return code;
+
 	as_of = event.timetable->as_of;
 	if (proved) { /* the evaluator may have claimed another block */
 		as_of.height = reader.proof.height;
@@ -375,15 +379,18 @@ static int print_timetable(struct wallet *wallet, const char *port)
 		as_of.hash = reader.proof.hash;
 		as_of.state_root = reader.proof.state_root;
 	}
+
 	if (pad != NULL && !has_pad(&event.timetable->port, pad))
 		return wallet_print_not_found(wallet,
 			"this port has no such pad; see `perch-wallet inquire`",
 			"このポートにそのパッドはありません。"
 			"perch-wallet inquire で確かめてください");
+
 	json = wallet_json();
 	json_text(&json, "port", port);
 	wallet_json_as_of(&json, &as_of);
 	json_bool(&json, "proved", proved);
+
 	json_array(&json, "reservations");
 	for (size_t i = 0; i < reader.count; i++) {
 		if (pad != NULL && strcmp(pad, reader.list[i].pad) != 0)
@@ -394,10 +401,12 @@ static int print_timetable(struct wallet *wallet, const char *port)
 			wallet_print_reservation(wallet, &reader.list[i]);
 	}
 	json_end(&json);
+
 	if (wallet->json) {
 		wallet_json_print(&json);
 		return EXIT_GRANTED;
 	}
+
 	if (proved)
 		printf("%s\n",
 			wallet_localize(wallet,

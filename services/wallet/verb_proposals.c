@@ -24,6 +24,7 @@ static void print_proposal(const struct wallet *wallet,
 		       "%zu / %u の鍵が同意済みです。期限は %s です\n"),
 		proposal->approvers_count, needed,
 		wallet_format_time(when, proposal->until));
+
 	for (size_t i = 0; i < proposal->ops_count; i++)
 		printf("  %s\n", text_of(text, &proposal->ops[i]));
 	if (proposal->op_count == 0)
@@ -37,6 +38,7 @@ static void print_proposal(const struct wallet *wallet,
 		printf(wallet_localize(wallet, "  and %zu more operations\n",
 			       "  ほかに %zu 件の操作\n"),
 			proposal->op_count - proposal->ops_count);
+
 	for (size_t i = 0; i < proposal->approvers_count; i++)
 		output_line("  %s %s %s",
 			wallet_localize(wallet, "agreed:", "同意:"),
@@ -61,11 +63,13 @@ static void json_proposal(
 	struct json *json, const struct perch_proposal *proposal)
 {
 	char text[OP_TEXT_SIZE];
+
 	json_object(json, NULL);
 	json_hex(
 		json, "hash", view_of(&proposal->hash, sizeof(proposal->hash)));
 	json_bool(json, "approvable", proposal_copy(&copy, proposal));
 	json_number(json, "until", proposal->until);
+
 	json_array(json, "approvers");
 	for (size_t i = 0; i < proposal->approvers_count; i++) {
 		const struct perch_approver *at = &proposal->approvers[i];
@@ -75,6 +79,7 @@ static void json_proposal(
 		json_end(json);
 	}
 	json_end(json);
+
 	json_number(json, "op_count", proposal->op_count);
 	json_array(json, "ops");
 	for (size_t i = 0; i < proposal->ops_count; i++)
@@ -97,6 +102,7 @@ static void print_all(
 		wallet_json_print(&json);
 		return;
 	}
+
 	if (all->waiting_count == 0)
 		printf(wallet_localize(wallet,
 			       "nothing waits; keys that a change needs: %u\n",

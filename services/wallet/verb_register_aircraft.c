@@ -25,6 +25,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 {
 	const char *text = wallet_text(wallet, "mass");
 	char *unit;
+
 	if ((text == NULL) != (wallet_text(wallet, "class") == NULL) ||
 		(text != NULL && ends))
 		wallet_refuse(wallet, "--mass --class",
@@ -33,6 +34,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 			"とは使えません");
 	if (text == NULL)
 		return 0;
+
 	double grams = strtod(text, &unit);
 	grams *= strcmp(unit, "kg") == 0 ? 1000 : strcmp(unit, "g") == 0;
 	if (!(grams >= 1 && grams <= (double)field_kinds[FIELD_MASS].max))

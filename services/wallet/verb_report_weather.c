@@ -23,8 +23,10 @@ static unsigned read_measure(
 	const struct field_kind *kind = &field_kinds[field];
 	const char *text = wallet_text(wallet, kind->name);
 	char *end;
+
 	if (text == NULL)
 		return 0;
+
 	double value = strtod(text, &end);
 	if (*end != '\0' || !(value >= 0 && value <= (double)kind->max))
 		wallet_refuse(wallet, kind->name,
@@ -32,6 +34,7 @@ static unsigned read_measure(
 			"the unit",
 			"4.5 のように単位なしの数を書いてください。単位は "
 			"--help にあります");
+
 	unsigned whole = (unsigned)value;
 	*has |= 1u << (field - FIELD_WIND);
 	return whole + (field != FIELD_VISIBILITY && value > whole);
@@ -43,6 +46,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.port = wallet_text(wallet, "port"),
 		.measured = wallet_time(wallet, "measured"),
 	};
+
 	report.wind = read_measure(wallet, FIELD_WIND, &report.has);
 	report.gust = read_measure(wallet, FIELD_GUST, &report.has);
 	report.rain = read_measure(wallet, FIELD_RAIN, &report.has);
@@ -51,6 +55,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		wallet_refuse(wallet, "--wind --gust --rain --visibility",
 			"give at least one of them",
 			"少なくとも一つ指定してください");
+
 	if (perch_tx_report_weather(tx, &report) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
 			"a name is 1 to 32 letters, digits, _ or -",

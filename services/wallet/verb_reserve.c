@@ -108,12 +108,14 @@ static int choose_pad(struct wallet *wallet, struct perch_reserve *want,
 	static char pad[PERCH_NAME_MAX + 1];
 	char first[PERCH_NAME_MAX + 1] = "";
 	bool has_rules = lookup_has_rules(wallet, want->port);
+
 	want->pad = pad;
 	for (unsigned i = 0;; i++, (*pick)++) {
 		int code = lookup_pad(wallet, want->port, want->start,
 			want->end, *pick, pad, is_free);
 		if (code != EXIT_GRANTED)
 			return code;
+
 		make_tx(wallet, want, tx);
 		if (!has_rules || i == PERCH_PADS_MAX ||
 			strcmp(pad, first) == 0 ||

@@ -49,6 +49,7 @@ static int check_reset(
 	status = lookup_status(wallet, survivor);
 	/* Over a slow link, the other nodes need as much time as this one. */
 	perch_set_timeout(wallet->client, STATUS_MS + perch_now() - begun);
+
 	if (!can_vote(status) || !signers_have(&signers, &key))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
@@ -58,6 +59,7 @@ static int check_reset(
 				"このノードは投票者でないか、復旧中か、"
 				"応答しません。起動するか、別のノードを"
 				"指定してください"));
+
 	*out = *status;
 	uint64_t highest = status->height;
 	for (size_t i = 0; i < network->node_count; i++) {
@@ -72,6 +74,7 @@ static int check_reset(
 		}
 	}
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
 	if (votes >= network->signers_needed)
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
@@ -79,6 +82,7 @@ static int check_reset(
 				"replace the others with set-node",
 				"投票者は足りています。他のノードは set-node "
 				"で交換してください"));
+
 	if (best == survivor)
 		return 0;
 	snprintf(reason, sizeof(reason),

@@ -33,6 +33,7 @@ static void print_clause(const struct wallet *wallet,
 			clause->currency[0] != '\0' ? "  " : "",
 			clause->currency);
 	}
+
 	if (clause->pad[0] != '\0')
 		printf(wallet_localize(
 			       wallet, "  on pad %s\n", "  パッド %s のみ\n"),
@@ -79,6 +80,7 @@ static void print_policy(
 			? ""
 			: wallet_localize(wallet, " (not set, so UTC)",
 				  " (未設定のため UTC)"));
+
 	for (size_t i = 0; i < policy->changes_count; i++) {
 		int64_t at = policy->changes[i].at;
 		/* The next year's changes, and the last one that is known. */
@@ -95,6 +97,7 @@ static void print_policy(
 						  " (the last known change)",
 						  " (登録済みの最後)"));
 	}
+
 	if (policy->rules_count + policy->prices_count == 0)
 		puts(wallet_localize(wallet, "no rules and no prices",
 			"規則も料金もありません"));
@@ -121,11 +124,13 @@ static int run_verb(struct wallet *wallet)
 	const char *port = wallet->options.arg_count == 1
 				   ? wallet->options.args[0]
 				   : wallet_text(wallet, "port");
+
 	if (port == NULL)
 		wallet_refuse(wallet, "PORT",
 			"name a port; `perch-wallet inquire` lists them",
 			"ポートを指定してください。perch-wallet inquire "
 			"に一覧があります");
+
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
 	int code = policy_ask(wallet, port, &answer);

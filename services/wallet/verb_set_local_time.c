@@ -106,6 +106,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	static char granted[400];
 	struct zone zone;
 	char offset[16], last[32];
+
 	if (!read_zone(&zone, wallet_text(wallet, "zone")))
 		wallet_refuse(wallet, "--zone",
 			"this machine has no such zone; give one like "
@@ -114,11 +115,13 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"このタイムゾーンはありません。Asia/Tokyo のような名前"
 			"(tzdata が必要)か、+09:00 "
 			"のような時差を指定してください");
+
 	if (perch_tx_set_local_time(tx, wallet_text(wallet, "port"),
 		    zone.offset, zone.changes, zone.count) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
 			"a name is 1 to 32 letters, digits, _ or -",
 			"名前は英数字と _ - で1から32文字です");
+
 	int size = snprintf(granted, sizeof(granted),
 		wallet_localize(wallet, "the port's local time is UTC%s",
 			"ポートの現地時刻は UTC%s です"),
@@ -132,6 +135,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				"までの切り替えを含みます。その前と、制度の変更"
 				"時に再実行してください"),
 			utc_format(last, zone.changes[zone.count - 1].at));
+
 	wallet->granted = granted;
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	return EXIT_GRANTED;

@@ -33,14 +33,17 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.name = wallet_text(wallet, "name"),
 		.expression = policy_expression(wallet, "price"),
 	};
+
 	if (options_flag(&wallet->options, "remove") ==
 		(change.expression != NULL))
 		wallet_refuse(wallet, "--price --remove", "give one of the two",
 			"どちらか一つを指定してください");
+
 	int code = policy_prepare(
 		wallet, &change, "--price", NEED_NODES | NEED_KEY);
 	if (code != EXIT_GRANTED)
 		return code;
+
 	struct perch_set_price price = {
 		.port = change.port,
 		.name = change.name,
@@ -52,6 +55,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.from = change.from,
 		.until = change.until,
 	};
+
 	if ((price.currency != NULL &&
 		    price.currency[strspn(price.currency, NAME_LETTERS)] !=
 			    '\0') ||
@@ -61,6 +65,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"has 8 of them at most",
 			"名前は英数字と _ - "
 			"で1から32文字、通貨は8文字までです");
+
 	if (change.expression == NULL)
 		wallet->granted = wallet_localize(
 			wallet, "the price is removed", "料金を削除しました");

@@ -44,8 +44,10 @@ static const char *read_condition(const struct wallet *wallet)
 	const char *hours = wallet_text(wallet, "open");
 	char closed[HOURS_TEXT_SIZE];
 	struct text_span error;
+
 	if (hours == NULL)
 		return when;
+
 	if (!hours_closed(closed, &error, hours))
 		policy_refuse_at(wallet, "--open",
 			wallet_localize(wallet,
@@ -59,6 +61,7 @@ static const char *read_condition(const struct wallet *wallet)
 			"the port never closes, so this rule never applies; "
 			"it needs none",
 			"常に開いているため、この規則は不要です");
+
 	if (when != NULL)
 		policy_parse(wallet, "--when", when, EXPRESSION_RULE, false);
 	snprintf(both, sizeof(both), when != NULL ? "(%s) and (%s)" : "%s%s",
@@ -92,12 +95,14 @@ static void print_trial_end(const struct wallet *wallet, struct json *json,
 		wallet_json_print(json);
 		return;
 	}
+
 	printf(wallet_localize(wallet,
 		       "The rule would have refused %zu of %zu reservations. "
 		       "They would stay. Nothing was sent.\n",
 		       "この規則では予約 %zu 件 (全 %zu 件) が拒否されます。"
 		       "既存の予約は残ります。何も送信していません。\n"),
 		refused, checked);
+
 	if ((change->fields & (FIELDS_WEATHER | FIELD_BIT(LEAD))) != 0)
 		puts(wallet_localize(wallet,
 			"`lead` and the weather are not known for them, so "
@@ -117,12 +122,14 @@ static int try_rule(struct wallet *wallet, const struct clause_change *change,
 	struct json json = wallet_json();
 	size_t refused = 0, checked = 0;
 	uint64_t next = 0, before, request;
+
 	json_text(&json, "when", rule->when);
 	json_array(&json, "refused");
 	if (!wallet->json)
 		output_line("%s %s",
 			wallet_localize(wallet, "refuse when", "拒否する条件:"),
 			rule->when);
+
 	do {
 		struct perch_event event;
 		int code = policy_await(wallet,
@@ -130,6 +137,7 @@ static int try_rule(struct wallet *wallet, const struct clause_change *change,
 			&request, &event);
 		if (code != EXIT_GRANTED)
 			return code;
+
 		for (size_t i = 0; i < event.trial->reservations_count; i++) {
 			if (wallet->json)
 				wallet_json_reservation(&json, NULL,
@@ -138,11 +146,13 @@ static int try_rule(struct wallet *wallet, const struct clause_change *change,
 				wallet_print_reservation(
 					wallet, &event.trial->reservations[i]);
 		}
+
 		refused += event.trial->reservations_count;
 		checked += event.trial->checked;
 		before = next;
 		next = event.trial->next;
 	} while (next > before);
+
 	print_trial_end(wallet, &json, change, refused, checked);
 	return EXIT_GRANTED;
 }
@@ -153,6 +163,7 @@ static void check_settings(const struct wallet *wallet,
 	const struct clause_change *change, const char *text)
 {
 	bool removes = options_flag(&wallet->options, "remove");
+
 	if (removes == (change->expression != NULL) ||
 		(removes && wallet->is_dry_run))
 		wallet_refuse(wallet, "--when --open --remove",
@@ -160,6 +171,7 @@ static void check_settings(const struct wallet *wallet,
 			"alone",
 			"条件か運用時間、または --remove "
 			"だけを指定してください");
+
 	if (wallet->is_dry_run)
 		return;
 	if (change->name == NULL)
@@ -189,21 +201,26 @@ static int run_verb(struct wallet *wallet)
 			sizeof(text_ja)),
 	};
 	struct perch_tx tx;
+
 	if (change.name == NULL && has_hours)
 		change.name = "hours";
 	check_settings(wallet, &change, rule.text);
+
 	int code = policy_prepare(wallet, &change,
 		has_hours ? "--open" : "--when",
 		wallet->is_dry_run ? NEED_EVALUATOR : NEED_NODES | NEED_KEY);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
+
 	rule.port = change.port;
 	rule.name = change.name;
 	rule.pad = change.pad;
 	rule.from = change.from;
 	rule.until = change.until;
+
 	if (wallet->is_dry_run)
 		return wallet_close(wallet, try_rule(wallet, &change, &rule));
+
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_set_port_rule(&tx, &rule) != PERCH_OK)
 		wallet_refuse(wallet, "--port --name --pad --text --text-ja",
@@ -211,6 +228,7 @@ static int run_verb(struct wallet *wallet)
 			"110 bytes at most, a Japanese one 150 (50 characters)",
 			"名前は英数字と _ - で1から32文字、--text は110バイト、"
 			"--text-ja は150バイト(50文字)までです");
+
 	if (change.expression == NULL)
 		wallet->granted = wallet_localize(
 			wallet, "the rule is removed", "規則を削除しました");

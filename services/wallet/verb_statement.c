@@ -79,11 +79,13 @@ static void add_to(struct statement_run *run, const char *name,
 	struct perch_key key, const struct perch_charge *charge)
 {
 	struct subtotal *sum = run->sums;
+
 	while (sum != run->sums + run->count &&
 		(strcmp(sum->name, name) != 0 ||
 			strcmp(sum->currency, charge->currency) != 0 ||
 			memcmp(&sum->key, &key, sizeof(key)) != 0))
 		sum++;
+
 	if (sum == run->sums + run->count) {
 		run->sums =
 			reallocarray(run->sums, run->count + 1, sizeof(*sum));
@@ -93,6 +95,7 @@ static void add_to(struct statement_run *run, const char *name,
 		snprintf(sum->name, sizeof(sum->name), "%s", name);
 		memcpy(sum->currency, charge->currency, sizeof(sum->currency));
 	}
+
 	sum->amounts[payment_of(charge)] += charge->price;
 }
 
@@ -144,9 +147,11 @@ static void print_sums(
 {
 	const struct wallet *wallet = run->wallet;
 	struct json json = wallet_json();
+
 	json_text(&json, "month", wallet_text(wallet, "month"));
 	wallet_json_as_of(&json, &last->as_of);
 	json_number(&json, "since", last->since);
+
 	for (int totals = 0; totals <= 1; totals++) {
 		json_array(&json, totals ? "totals" : "sums");
 		for (size_t i = 0; i < run->count; i++) {
@@ -158,6 +163,7 @@ static void print_sums(
 		}
 		json_end(&json);
 	}
+
 	if (wallet->json)
 		wallet_json_print(&json);
 	else if (run->count == 0)
@@ -184,6 +190,7 @@ static void print_cell(const char *text)
 static void print_csv(const struct perch_charge *charge)
 {
 	char start[32], end[32], id[33], key[65], tx[33];
+
 	printf("%s,%s,", utc_format(start, charge->start),
 		utc_format(end, charge->end));
 	print_cell(charge->port);
@@ -193,6 +200,7 @@ static void print_csv(const struct perch_charge *charge)
 	printf("%s,%s,%" PRIu64 ",", state_of(charge),
 		payments[payment_of(charge)], charge->price);
 	print_cell(charge->currency);
+
 	printf("%s,%s,%s,%" PRIu64 "\r\n",
 		perch_hex(
 			id, &charge->reservation, sizeof(charge->reservation)),
@@ -204,6 +212,7 @@ static void print_csv(const struct perch_charge *charge)
 static void print_json(const struct perch_charge *charge)
 {
 	struct json json = wallet_json();
+
 	json_number(&json, "start", charge->start);
 	json_number(&json, "end", charge->end);
 	json_text(&json, "port", charge->port);
@@ -214,6 +223,7 @@ static void print_json(const struct perch_charge *charge)
 	json_text(&json, "payment", payments[payment_of(charge)]);
 	json_number(&json, "price", (int64_t)charge->price);
 	json_text(&json, "currency", charge->currency);
+
 	json_hex(&json, "reservation",
 		view_of(&charge->reservation, sizeof(charge->reservation)));
 	json_hex(&json, "operator",
@@ -221,6 +231,7 @@ static void print_json(const struct perch_charge *charge)
 	json_hex(
 		&json, "transaction", view_of(&charge->tx, sizeof(charge->tx)));
 	json_number(&json, "height", (int64_t)charge->height);
+
 	wallet_json_print(&json);
 }
 
@@ -281,6 +292,7 @@ static int print_lines(struct statement_run *run, const struct perch_key *key,
 {
 	uint8_t place[40];
 	struct perch_bytes next = {place, 0};
+
 	for (;;) {
 		struct perch_event event;
 		uint64_t request;
@@ -290,6 +302,7 @@ static int print_lines(struct statement_run *run, const struct perch_key *key,
 			&request, &event);
 		if (code != EXIT_GRANTED)
 			return code;
+
 		const struct perch_statement *part = event.statement;
 		if (run->csv && *last == NULL)
 			fputs("start,end,port,pad,operator_name,aircraft,state,"
@@ -297,10 +310,12 @@ static int print_lines(struct statement_run *run, const struct perch_key *key,
 			      "transaction,height\r\n",
 				stdout);
 		*last = part;
+
 		for (size_t i = 0; i < part->charges_count; i++) {
 			print_charge(run, &part->charges[i]);
 			add_up(run, &part->charges[i]);
 		}
+
 		if (part->next.size != sizeof(place) ||
 			(next.size > 0 &&
 				memcmp(part->next.data, place, next.size) <= 0))
@@ -316,6 +331,7 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 {
 	struct perch_key seen[KEYS_MAX];
 	const struct perch_statement *last = NULL;
+
 	for (size_t count = 0; count < KEYS_MAX; key = last->former) {
 		size_t i = 0;
 		while (i < count && memcmp(&seen[i], &key, sizeof(key)) != 0)
@@ -323,6 +339,7 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 		if (i < count)
 			break; /* an old key was taken again */
 		seen[count++] = key;
+
 		int code = print_lines(
 			run, run->port == NULL ? &key : NULL, month, &last);
 		if (code != EXIT_GRANTED)
@@ -330,6 +347,7 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 		if (!last->has_former)
 			break;
 	}
+
 	if (!run->csv)
 		print_sums(run, last);
 	return check_since(run->wallet, last->since, begins);
@@ -345,15 +363,18 @@ static int run_verb(struct wallet *wallet)
 	bool is_own = !has_wallet && run.port == NULL;
 	time_ms begins;
 	unsigned month = read_month(wallet, &begins);
+
 	if ((has_wallet && run.port != NULL) || (run.csv && wallet->json))
 		wallet_refuse(wallet,
 			run.csv && wallet->json ? "--csv --json"
 						: "--port --wallet",
 			"give one of the two", "どちらか一つにしてください");
+
 	wallet_open(wallet, NEED_EVALUATOR | (is_own ? NEED_KEY : 0u));
 	wallet_await_evaluator(wallet);
 	if (is_own)
 		key = perch_self(wallet->client);
+
 	int code = print_statement(&run, key, month, begins);
 	free(run.sums);
 	return wallet_close(wallet, code);

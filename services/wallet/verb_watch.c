@@ -178,11 +178,13 @@ static int run_verb(struct wallet *wallet)
 	output_on_blocked(skip, wallet);
 	if (perch_follow(wallet->client, height, NULL) != PERCH_OK)
 		return wallet_close(wallet, EXIT_USAGE);
+
 	steps = wallet->wait == PERCH_ORDERED;
 	if (steps && wallet_text(wallet, "node") != NULL)
 		node = wallet_node(wallet, wallet_text(wallet, "node"));
 	if (steps)
 		subscribe(wallet, &node, false);
+
 	for (;;) {
 		perch_next(wallet->client, &event, -1);
 		if (steps && event.type == PERCH_EVENT_HINT_TX &&
@@ -193,6 +195,7 @@ static int run_verb(struct wallet *wallet)
 			perch_node_at(wallet->client, event.node, &info) &&
 			info.link == PERCH_DOWN)
 			subscribe(wallet, &node, true);
+
 		if (event.type == PERCH_EVENT_BLOCK)
 			print_block(wallet, event.block);
 		else if (event.type == PERCH_EVENT_STALLED)

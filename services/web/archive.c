@@ -39,18 +39,22 @@ static void answer(struct archive_reader *reader)
 {
 	static const char none[] = "{\"blocks\":[]}";
 	struct exchange *exchange = reader->exchange;
+
 	if (reader->text == NULL)
 		append(reader, none, sizeof(none) - 1);
 	else
 		append(reader, "]}", 2);
+
 	perch_close(&reader->client);
 	size_t size = reader->size;
 	char *text = reader->text;
 	memset(reader, 0, sizeof(*reader));
+
 	if (!http_has_room(exchange, size)) {
 		free(text);
 		return;
 	}
+
 	struct MHD_Response *response = MHD_create_response_from_buffer(
 		size, text, MHD_RESPMEM_MUST_FREE);
 	CHECK(response != NULL);
@@ -84,6 +88,7 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];
+
 	network.genesis[0] = '\0'; /* the other client writes its changes */
 	enum perch_err err = perch_open(&reader->client, &config, why);
 	if (err == PERCH_OK)
@@ -94,6 +99,7 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 			perch_err_name(err), "%s", perch_err_text(err));
 		return;
 	}
+
 	reader->exchange = exchange;
 	reader->next = from;
 	reader->end = from + limit;
@@ -105,6 +111,7 @@ void serve_blocks(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
 	uint64_t from = 0, limit = BLOCKS_MAX, number;
+
 	if (!http_number(exchange, "from", INT64_MAX, &from) ||
 		!http_number(exchange, "limit", BLOCKS_MAX, &limit))
 		return;
@@ -113,6 +120,7 @@ void serve_blocks(struct exchange *exchange)
 			"from: say the height of the first block, 1 or more");
 		return;
 	}
+
 	if (limit == 0 || from > web->blocks.height) {
 		answer_from_feed(exchange, web->blocks.next, 0);
 		return;
@@ -121,12 +129,14 @@ void serve_blocks(struct exchange *exchange)
 		answer_from_feed(exchange, number, limit);
 		return;
 	}
+
 	for (size_t i = 0; i < ARCHIVE_READERS_MAX; i++) {
 		if (web->readers[i].exchange == NULL) {
 			start(&web->readers[i], exchange, from, limit);
 			return;
 		}
 	}
+
 	http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",
 		"%d other requests read old blocks; ask again in a second",
 		ARCHIVE_READERS_MAX);
@@ -150,6 +160,7 @@ static void fail(struct archive_reader *reader, enum perch_err err)
 static void read_blocks(struct web *web, struct archive_reader *reader)
 {
 	struct perch_event event;
+
 	while (perch_next(reader->client, &event, 0)) {
 		if (event.type == PERCH_EVENT_STALLED) {
 			fail(reader, event.err);
@@ -157,6 +168,7 @@ static void read_blocks(struct web *web, struct archive_reader *reader)
 		}
 		if (event.type != PERCH_EVENT_BLOCK)
 			continue;
+
 		const char *block = events_block(web, event.block, NULL);
 		append_block(reader, view_text(block));
 		reader->next = event.block->height + 1;
@@ -167,6 +179,7 @@ static void read_blocks(struct web *web, struct archive_reader *reader)
 			return;
 		}
 	}
+
 	if (clock_monotonic() > reader->until)
 		fail(reader, PERCH_ERR_TIMEOUT);
 }

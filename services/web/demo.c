@@ -78,10 +78,12 @@ void serve_demo(struct exchange *exchange)
 	int names = count_names(exchange->rest);
 	const char *words[CONTROL_WORDS_MAX + 1] = {exchange->rest};
 	char list[(DEMO_NAMES_MAX + 1) * (PERCH_NAME_MAX + 1)];
+
 	snprintf(list, sizeof(list), "%s", a == NULL ? "" : a);
 	size_t count = names > 0 ? split_names(list, words + 1) : 0;
 	if (names > 1)
 		words[count + 1] = b;
+
 	if (!has_token(exchange))
 		http_refuse(exchange, MHD_HTTP_FORBIDDEN, "role",
 			"only a demo cluster can be changed here, with the "

@@ -29,8 +29,10 @@ const char *events_block(struct web *web, const struct perch_block *block,
 {
 	struct json *json = json_start();
 	size_t granted, refused;
+
 	overview_count_ops(block, NULL, &granted, &refused);
 	describe_block(json, &web->overview, block, granted, refused);
+
 	json_array(json, "transactions");
 	for (size_t i = 0; i < block->tx_count; i++) {
 		json_object(json, NULL);
@@ -38,6 +40,7 @@ const char *events_block(struct web *web, const struct perch_block *block,
 		json_end(json);
 	}
 	json_end(json);
+
 	if (changes == NULL)
 		json_null(json, "changes");
 	else
@@ -50,6 +53,7 @@ const char *events_block(struct web *web, const struct perch_block *block,
 	if (changes != NULL)
 		json_end(json);
 	json_end(json);
+
 	const char *line = json_line(json);
 	CHECK(line != NULL); /* the buffer has room for the largest block */
 	return line;
@@ -81,12 +85,14 @@ void describe_node(
 	const struct model *model = &web->overview.model;
 	char room[PERCH_NAME_MAX + 1];
 	bool up = node->seen == SEEN_UP;
+
 	json_text(json, "node", node->name);
 	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
 	json_bool(json, "up", up);
 	describe_text(json, "why", up ? overview_why_silent(node) : node->why);
 	json_number(json, "since", node->since);
 	json_text(json, "release", node->release);
+
 	describe_text(json, "role", up ? model_role(node->role) : NULL);
 	json_number(json, "term", (int64_t)node->term);
 	describe_text(json, "leader",
@@ -95,14 +101,17 @@ void describe_node(
 			: NULL);
 	json_number(json, "mempool", node->mempool);
 	json_number(json, "peers", node->peers);
+
 	json_array(json, "links");
 	for (size_t i = 0; i < model->node_count; i++) {
 		if ((node->links >> i & 1) != 0)
 			json_text(json, NULL, model->nodes[i].name);
 	}
 	json_end(json);
+
 	json_number(json, "uptime", node->uptime);
 	json_number(json, "score", (int64_t)node->score);
+
 	json_array(json, "chains");
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (!node->chains[chain].is_reported)
@@ -134,15 +143,18 @@ static void put_recent(struct json *json, const struct model *model,
 {
 	const struct branch *branch = &seen->reverted;
 	const struct perch_hash *hash;
+
 	json_text(json, "chain", chain_name(chain));
 	json_number(json, "height", (int64_t)seen->height);
 	json_number(json, "final_height", (int64_t)seen->final_height);
+
 	json_array(json, "blocks");
 	for (uint64_t height = seen->lowest; height <= seen->height; height++) {
 		if ((hash = seen_chain_block(seen, height)) != NULL)
 			put_recent_block(json, model, chain, height, hash);
 	}
 	json_end(json);
+
 	json_number(json, "reverted_above", (int64_t)branch->above);
 	json_array(json, "reverted");
 	for (uint64_t height = branch->above + 1;
@@ -327,6 +339,7 @@ char *events_greeting(const struct web *web)
 		model->happening_count < MODEL_HAPPENINGS_MAX
 			? 0
 			: model->happening_count - MODEL_HAPPENINGS_MAX;
+
 	CHECK(text.bytes != NULL);
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
@@ -337,6 +350,7 @@ char *events_greeting(const struct web *web)
 					recent_line(web, node, chain));
 		}
 	}
+
 	for (uint64_t i = first; i < web->sent_happenings; i++)
 		append(&text, happening_event(web, i), happening_line(web, i));
 	if (web->sent_alarms > 0)

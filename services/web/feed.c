@@ -38,11 +38,13 @@ void feed_add(
 	struct feed *feed, uint64_t height, const char *event, const char *data)
 {
 	char id[32] = "", head[100];
+
 	if (height > 0)
 		snprintf(id, sizeof(id), "id: %llu\n",
 			(unsigned long long)height);
 	int before =
 		snprintf(head, sizeof(head), "%sevent: %s\ndata: ", id, event);
+
 	size_t size = (size_t)before + strlen(data) + 2;
 	struct feed_message *message = malloc(sizeof(*message) + size + 1);
 	CHECK(message != NULL);
@@ -51,10 +53,12 @@ void feed_add(
 		feed->height = height;
 	message->size = size;
 	snprintf(message->text, size + 1, "%s%s\n\n", head, data);
+
 	while (feed->first < feed->next &&
 		(feed->next - feed->first == FEED_MESSAGES_MAX ||
 			feed->bytes + size > feed->bytes_max))
 		drop_first(feed);
+
 	*slot(feed, feed->next++) = message;
 	feed->bytes += size;
 }
@@ -81,13 +85,16 @@ int64_t feed_read(const struct feed *feed, struct position *position, char *out,
 	size_t size)
 {
 	size_t used = 0;
+
 	if (position->number < feed->first)
 		return -1;
+
 	while (position->number < feed->next && used < size) {
 		const struct feed_message *message =
 			*slot(feed, position->number);
 		size_t left = message->size - position->offset;
 		size_t part = left < size - used ? left : size - used;
+
 		memcpy(out + used, message->text + position->offset, part);
 		used += part;
 		position->offset += part;

@@ -228,15 +228,19 @@ static void check_host(struct exchange *exchange)
 	const char *host = header(exchange, "Host");
 	bool is_v6 = host[0] == '[';
 	char name[256];
+
 	host += is_v6;
 	snprintf(name, sizeof(name), "%.*s",
 		(int)strcspn(host, is_v6 ? "]" : ":"), host);
+
 	if (is_own_name(exchange->web, name))
 		return;
+
 	http_refuse(exchange, MHD_HTTP_MISDIRECTED_REQUEST, "host",
 		"the request is for %.100s; if this is a name of this server, "
 		"start perch-web with --host %.100s",
 		name, name);
+
 	if (clock_monotonic() < exchange->web->host_log_at)
 		return;
 	exchange->web->host_log_at = clock_monotonic() + HOST_LOG_MS;
@@ -259,8 +263,10 @@ static void find_route(
 	struct exchange *exchange, const char *method, const char *path)
 {
 	const struct route *other = NULL;
+
 	if (strcmp(method, "HEAD") == 0)
 		method = "GET";
+
 	for (size_t i = 0; i < sizeof(routes) / sizeof(*routes); i++) {
 		if (!matches(&routes[i], path))
 			continue;
@@ -271,6 +277,7 @@ static void find_route(
 		}
 		other = other == NULL ? &routes[i] : other;
 	}
+
 	http_refuse(exchange, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
 		"%.10s is not possible here; use %s", method,
 		other == NULL ? "GET" : other->method);
@@ -285,13 +292,16 @@ static struct exchange *begin(struct web *web,
 {
 	struct exchange *exchange = calloc(1, sizeof(*exchange));
 	CHECK(exchange != NULL);
+
 	exchange->web = web;
 	exchange->connection = connection;
 	exchange->visitor = visitors_find(connection);
 	exchange->visitor->since = clock_monotonic();
+
 	check_host(exchange);
 	if (exchange->response == NULL)
 		find_route(exchange, method, path);
+
 	if (exchange->response == NULL && strcmp(method, "POST") == 0) {
 		uint64_t size =
 			strtoull(header(exchange, "Content-Length"), NULL, 10);
@@ -330,10 +340,12 @@ static enum MHD_Result on_request(void *context,
 {
 	struct exchange *exchange = *state;
 	(void)version;
+
 	if (exchange == NULL) {
 		*state = exchange = begin(context, connection, method, path);
 		return exchange->response == NULL ? MHD_YES : queue(exchange);
 	}
+
 	if (*size > 0) {
 		if (exchange->body == NULL ||
 			*size > BODY_MAX - exchange->body_size)
@@ -343,6 +355,7 @@ static enum MHD_Result on_request(void *context,
 		*size = 0;
 		return MHD_YES;
 	}
+
 	if (exchange->response == NULL)
 		exchange->route->serve(exchange);
 	return exchange->response == NULL ? MHD_YES : queue(exchange);
@@ -395,6 +408,7 @@ bool http_open(struct web *web, const char *listen, char *why)
 {
 	char host[256], port[16];
 	struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
+
 	split(listen, host, port);
 	int err = getaddrinfo(
 		host[0] == '\0' ? "127.0.0.1" : host, port, &hints, &found);
@@ -404,6 +418,7 @@ bool http_open(struct web *web, const char *listen, char *why)
 			gai_strerror(err));
 		return false;
 	}
+
 	web->daemon = MHD_start_daemon(
 		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
 			(found->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0),
@@ -415,6 +430,7 @@ bool http_open(struct web *web, const char *listen, char *why)
 		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
 		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
 	freeaddrinfo(found);
+
 	if (web->daemon == NULL)
 		snprintf(why, PERCH_WHY_MAX,
 			"cannot listen on %s; is the port in use? Say another "

@@ -76,14 +76,17 @@ static bool open_overview(const struct genesis *genesis, char *why)
 {
 	static uint8_t seed[32];
 	const char *key = options_text(&options, "key");
+
 	if (key != NULL && perch_key_read(key, getenv("PERCH_PASSPHRASE"), seed,
 				   why) != PERCH_OK)
 		return false;
 	web.seed = key != NULL ? seed : NULL;
+
 	if (overview_open(&web.overview, genesis,
 		    options_text(&options, "genesis"), options_chain(&options),
 		    web.seed, why) != PERCH_OK)
 		return false;
+
 	enum err err = overview_execute(&web.overview, &web.replay);
 	if (err != ERR_OK)
 		snprintf(why, PERCH_WHY_MAX, "the genesis cannot be used: %s",
@@ -179,18 +182,21 @@ static void run(int signal_fd, int wake_fd)
 {
 	struct perch_event event;
 	int count = 0;
+
 	overview_follow(&web.overview, 0);
 	while (signals_take(signal_fd) == 0) {
 		time_ms wait_ms = next_timeout();
 		/* After a full round, more events are waiting. */
 		if (count == EVENTS_ROUND || gather(wake_fd, wait_ms))
 			wait_ms = 0;
+
 		for (count = 0; count < EVENTS_ROUND &&
 				perch_next(web.overview.client, &event,
 					count == 0 ? wait_ms : 0) &&
 				event.type != PERCH_EVENT_WAKE;
 			count++)
 			take_event(&event);
+
 		overview_tick(&web.overview);
 		archive_work(&web);
 		demo_work(&web);
@@ -203,11 +209,13 @@ int main(int argc, char **argv)
 {
 	static struct genesis genesis;
 	char why[GENESIS_WHY + PERCH_WHY_MAX] = "";
+
 	options_read(&options, argc, argv);
 	options_start_log(&options);
 	limits_set();
 	crypto_start();
 	int signal_fd = signals_open();
+
 	const char *listen = options_text(&options, "listen");
 	web.control.program = options_text(&options, "control");
 	web.token = options_text(&options, "token");
@@ -217,6 +225,7 @@ int main(int argc, char **argv)
 			"say only the name, without http:// and the port");
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
+
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
 		!open_overview(&genesis, why) ||
@@ -224,11 +233,13 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}
+
 	int wake_fd = signals_join(signal_fd, http_fd(&web));
 	perch_wake_on(web.overview.client, wake_fd);
 	log_info("web", "the page is at http://%s/", listen);
 	systemd_ready();
 	run(signal_fd, wake_fd);
+
 	log_info("web", "stopping");
 	http_close(&web);
 	overview_close(&web.overview);

@@ -40,6 +40,7 @@ __attribute__((sentinel)) static void put_sample(
 {
 	const char *label, *separator = "{";
 	va_list labels;
+
 	fputs(name, out);
 	va_start(labels, value);
 	while ((label = va_arg(labels, const char *)) != NULL) {
@@ -54,6 +55,7 @@ __attribute__((sentinel)) static void put_sample(
 		separator = ",";
 	}
 	va_end(labels);
+
 	fprintf(out, "%s %.15g\n", separator[0] == ',' ? "}" : "", value);
 }
 
@@ -126,12 +128,14 @@ static void count_results(
 	enum err err =
 		block_decode(&decoded, view_of(block->bytes, block->size));
 	CHECK(err == ERR_OK); /* the client library has verified the block */
+
 	for (size_t i = 0; i < decoded.txs_count; i++) {
 		struct tx_view tx;
 		struct receipt receipt;
 		if (tx_open(&tx, decoded.txs[i]) != ERR_OK ||
 			receipt_decode(&receipt, decoded.receipts[i]) != ERR_OK)
 			continue;
+
 		unsigned code = known_code(receipt.code);
 		metrics->transactions[code]++;
 		if (receipt.code != 0)
@@ -196,6 +200,7 @@ static void put_final_times(
 		"verified it as final."};
 	uint64_t count = 0;
 	char limit[20];
+
 	put_family(out, &family);
 	for (size_t i = 0; i < FINAL_BUCKETS; i++) {
 		count += metrics->final_times[i];
@@ -203,6 +208,7 @@ static void put_final_times(
 		put_sample(out, "perch_block_final_seconds_bucket",
 			(double)count, "chain", chain, "le", limit, NULL);
 	}
+
 	put_sample(out, "perch_block_final_seconds_bucket",
 		(double)metrics->blocks, "chain", chain, "le", "+Inf", NULL);
 	put_sample(out, "perch_block_final_seconds_sum", metrics->final_seconds,
@@ -306,11 +312,14 @@ static struct measured measure_node(
 {
 	struct measured out = measured_start(node->name, NULL);
 	const struct seen_chain *chain = model_first_chain(node);
+
 	out.values[NODE_UP] = node->seen == SEEN_UP;
 	out.values[NODE_DOUBLE_SIGNINGS] =
 		count_double_signings(&web->overview, node);
+
 	if (node->seen != SEEN_UP)
 		return out;
+
 	out.values[NODE_TERM] = (double)node->term;
 	out.values[NODE_MEMPOOL] = node->mempool;
 	out.values[NODE_PEERS] = node->peers;
@@ -333,6 +342,7 @@ static void put_states(FILE *out, const struct model *model)
 		"standby, miner, voter, alone, recovers, stopped or down."};
 	static const struct family info = {
 		"perch_node_info", "gauge", "1, with the node's release."};
+
 	put_family(out, &state);
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
@@ -343,6 +353,7 @@ static void put_states(FILE *out, const struct model *model)
 					      : model_role(node->role),
 			NULL);
 	}
+
 	put_family(out, &info);
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
@@ -408,6 +419,7 @@ static void put_nodes(FILE *out, const struct web *web)
 	struct measured nodes[PERCH_NODES_MAX],
 		chains[PERCH_NODES_MAX * CHAINS];
 	size_t count = 0;
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
 		nodes[i] = measure_node(web, node);
@@ -416,6 +428,7 @@ static void put_nodes(FILE *out, const struct web *web)
 				chains[count++] = measure_chain(node, chain);
 		}
 	}
+
 	put_states(out, model);
 	put_measured(
 		out, node_families, NODE_FAMILIES, nodes, model->node_count);
@@ -428,6 +441,7 @@ static void put_network(FILE *out, const struct web *web)
 {
 	const struct overview *overview = &web->overview;
 	struct quorum quorum = overview_quorum(overview);
+
 	put_single(out, "perch_voters", "gauge", "Nodes that may vote.",
 		(double)quorum.voters);
 	put_single(out, "perch_voters_up", "gauge",
@@ -436,6 +450,7 @@ static void put_network(FILE *out, const struct web *web)
 		"Signatures that a final block needs. With fewer voters, "
 		"nothing new becomes final.",
 		(double)quorum.needed);
+
 	put_single(out, "perch_contradictions_total", "counter",
 		"Contradictions between final blocks, state roots or the rules "
 		"of the ledger. Always 0 if all is well.",
@@ -448,6 +463,7 @@ static void put_network(FILE *out, const struct web *web)
 		"Used part of the ledger's list of executed transactions, from "
 		"about half on. Always 0 if all is well.",
 		(double)model_crowd(&overview->model) / 100);
+
 	put_single(out, "perch_state_height", "gauge",
 		"Newest final block that perch-web has verified and executed.",
 		(double)chain_tip(web->replay.chain).height);
@@ -477,9 +493,11 @@ static void put_server(FILE *out, const struct web *web)
 		web->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
 				       ->num_connections;
 	char code[12];
+
 	put_family(out, &info);
 	put_sample(out, info.name, 1, "release", PERCH_RELEASE, "network",
 		web->overview.model.network, NULL);
+
 	put_family(out, &answers);
 	for (unsigned status = 0; status < HTTP_STATUS_MAX; status++) {
 		if (web->metrics.answers[status] == 0)
@@ -489,6 +507,7 @@ static void put_server(FILE *out, const struct web *web)
 			(double)web->metrics.answers[status], "code", code,
 			NULL);
 	}
+
 	_Static_assert(CONNECTIONS_MAX == 1000 && STREAMS_MAX == 500,
 		"correct the limits in these texts");
 	put_single(out, "perch_web_connections", "gauge",
@@ -511,8 +530,10 @@ void serve_metrics(struct exchange *exchange)
 	const char *chain = chain_name(web->overview.chain);
 	char *text = NULL;
 	size_t size = 0;
+
 	FILE *out = open_memstream(&text, &size);
 	CHECK(out != NULL);
+
 	put_network(out, web);
 	put_nodes(out, web);
 	put_forks(out, &web->overview.model);
@@ -522,6 +543,7 @@ void serve_metrics(struct exchange *exchange)
 	put_server(out, web);
 	int err = fclose(out);
 	CHECK(err == 0);
+
 	struct MHD_Response *response = MHD_create_response_from_buffer(
 		size, text, MHD_RESPMEM_MUST_FREE);
 	CHECK(response != NULL);
@@ -559,6 +581,7 @@ void serve_health(struct exchange *exchange)
 		has_quorum && overview_is_leaderless(&web->overview, LEADER_MS);
 	int64_t ahead = model_ahead(&web->overview.model, clock_wall());
 	unsigned crowd = model_crowd(&web->overview.model);
+
 	if (age <= FRESH_S && has_quorum && !is_leaderless && ahead == 0) {
 		json_text(json, "status", "ok");
 		/* One operator that sends too much must not make a load
@@ -572,8 +595,10 @@ void serve_health(struct exchange *exchange)
 		http_json(exchange, MHD_HTTP_OK, json);
 		return;
 	}
+
 	json_text(json, "status", "unhealthy");
 	json_array(json, "reasons");
+
 	if (isinf(age))
 		put_reason(json, "behind",
 			"no block has come from the nodes yet; if this lasts, "
@@ -584,6 +609,7 @@ void serve_health(struct exchange *exchange)
 			"no news of the ledger for %.0f s; check the network "
 			"between this machine and the nodes",
 			age);
+
 	if (!has_quorum)
 		put_reason(json, "quorum",
 			"a final block needs %zu voters, but only %zu can "
@@ -596,6 +622,7 @@ void serve_health(struct exchange *exchange)
 			"network between the nodes, and their clocks");
 	if (ahead > 0)
 		put_reason(json, "time", "%s", ahead_text(text, ahead));
+
 	json_end(json);
 	http_json(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, json);
 }

@@ -47,23 +47,28 @@ void serve_page(struct exchange *exchange)
 {
 	const struct page_file *file = find(exchange->rest);
 	char tag[2 * HASH_SIZE + 3] = "\"";
+
 	if (file == NULL) {
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
 			"nothing is here; the page is at / and the "
 			"description of the API at /openapi.yaml");
 		return;
 	}
+
 	size_t size = (size_t)(file->end - file->begin);
 	struct hash hash = hash_bytes(view_of(file->begin, size));
 	hex_encode(tag + 1, view_of(&hash, sizeof(hash)));
 	memcpy(tag + 1 + 2 * HASH_SIZE, "\"", 2);
+
 	const char *had = MHD_lookup_connection_value(exchange->connection,
 		MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_NONE_MATCH);
 	bool is_same = had != NULL && strcmp(had, tag) == 0;
+
 	struct MHD_Response *response =
 		MHD_create_response_from_buffer(is_same ? 0 : size,
 			(void *)file->begin, MHD_RESPMEM_PERSISTENT);
 	CHECK(response != NULL);
+
 	MHD_add_response_header(response, "Content-Type", type_of(file->name));
 	MHD_add_response_header(response, "Cache-Control", "no-cache");
 	MHD_add_response_header(response, "ETag", tag);
@@ -78,9 +83,11 @@ static int open_lab(uint64_t *size)
 	static const char lab[] = "/../share/perch/lab.html";
 	char path[PATH_MAX + sizeof(lab)] = "";
 	struct stat status;
+
 	if (readlink("/proc/self/exe", path, PATH_MAX) <= 0)
 		return -1;
 	memcpy(strrchr(path, '/'), lab, sizeof(lab));
+
 	int file = open(path, O_RDONLY | O_CLOEXEC);
 	if (file < 0)
 		return -1;
@@ -88,6 +95,7 @@ static int open_lab(uint64_t *size)
 		close(file);
 		return -1;
 	}
+
 	*size = (uint64_t)status.st_size;
 	return file;
 }
@@ -103,6 +111,7 @@ void serve_lab(struct exchange *exchange)
 			"restart is needed");
 		return;
 	}
+
 	struct MHD_Response *response =
 		MHD_create_response_from_fd64(size, file);
 	CHECK(response != NULL);

@@ -44,12 +44,14 @@ static size_t put_rule(struct json *json, const struct policy_record *policy,
 {
 	const struct clause *rule = &policy->rules[times[0].rule];
 	size_t i = 0;
+
 	json_object(json, NULL);
 	json_view(json, "port", policy->port);
 	json_view(json, "name", rule->name);
 	json_view(json, "pad", rule->pad);
 	json_view(json, "text", rule->text);
 	json_view(json, "text_ja", rule->text_ja);
+
 	json_array(json, "times");
 	for (; i < count && times[i].rule == times[0].rule; i++) {
 		json_object(json, NULL);
@@ -70,6 +72,7 @@ static size_t put_rules(struct json *json, const struct state *state,
 	static struct forbidden times[PORT_TIMES_MAX];
 	struct policy_record policy;
 	size_t ports = 0, total = 0;
+
 	json_array(json, "rules");
 	for (; port < end && ports < ANSWER_PORTS_MAX &&
 		total < ANSWER_TIMES_MAX;
@@ -77,6 +80,7 @@ static size_t put_rules(struct json *json, const struct state *state,
 		if (!state_policy_at(state, port, &policy) ||
 			policy.rules_count == 0)
 			continue;
+
 		size_t count = state_forbidden(
 			state, port, range, times, PORT_TIMES_MAX);
 		for (size_t i = 0; i < count;)
@@ -84,6 +88,7 @@ static size_t put_rules(struct json *json, const struct state *state,
 		ports++;
 		total += count;
 	}
+
 	json_end(json);
 	return port;
 }
@@ -94,16 +99,19 @@ static bool read_range(struct exchange *exchange, struct period *out)
 	/* The year 2100 ends then. The calendar must not overflow. */
 	const uint64_t time_max = UINT64_C(4133980800000);
 	uint64_t from = (uint64_t)clock_wall();
+
 	if (!http_number(exchange, "from", time_max, &from))
 		return false;
 	uint64_t to = from + RANGE_MS_MAX;
 	if (!http_number(exchange, "to", INT64_MAX, &to))
 		return false;
+
 	if (to < from || to - from > RANGE_MS_MAX) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
 			"to: say a time within 24 hours after `from`");
 		return false;
 	}
+
 	*out = (struct period){(time_ms)from, (time_ms)to};
 	return true;
 }
@@ -117,14 +125,18 @@ void serve_forbidden(struct exchange *exchange)
 	struct record_port next;
 	struct period range;
 	size_t port = 0;
+
 	if (!read_range(exchange, &range))
 		return;
+
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json) ||
 		(first != NULL && !find_port(exchange, first, &port)))
 		return;
+
 	size_t end = only != NULL ? port + 1 : state_port_count(state);
 	port = put_rules(json, state, range, port, end);
+
 	json_bool(json, "more", port < end);
 	if (port < end) {
 		state_port_at(state, port, &next);
@@ -132,5 +144,6 @@ void serve_forbidden(struct exchange *exchange)
 	} else {
 		json_null(json, "next");
 	}
+
 	http_json(exchange, MHD_HTTP_OK, json);
 }

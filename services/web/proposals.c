@@ -53,15 +53,18 @@ static void keep_tx(
 	struct hash ops = approval_hash(&tx->body);
 	if (!is_waiting(all, &ops) || find_tx(web, &ops) != NULL)
 		return;
+
 	if (web->proposed == NULL)
 		web->proposed =
 			calloc(PROPOSALS_WAITING_MAX, sizeof(*web->proposed));
 	CHECK(web->proposed != NULL && tx->bytes.size <= TX_BYTES_MAX);
+
 	struct proposed_tx *place = web->proposed;
 	while (place->size > 0 && is_waiting(all, &place->ops)) {
 		place++;
 		CHECK(place < web->proposed + PROPOSALS_WAITING_MAX);
 	}
+
 	place->ops = ops;
 	place->size = tx->bytes.size;
 	memcpy(place->bytes, tx->bytes.data, tx->bytes.size);
@@ -73,9 +76,11 @@ void proposals_take(struct web *web, const struct perch_block *block)
 	struct receipt receipt;
 	struct proposals all;
 	struct tx_view tx;
+
 	state_proposals(web->replay.state, block->time, &all);
 	if (all.waiting_count == 0)
 		return;
+
 	CHECK(block_decode(&body, view_of(block->bytes, block->size)) ==
 		ERR_OK);
 	for (size_t i = 0; i < body.txs_count; i++) {
@@ -110,6 +115,7 @@ static void put_proposal(struct json *json, const struct web *web,
 	json_hex(
 		json, "hash", view_of(&proposal->hash, sizeof(proposal->hash)));
 	json_number(json, "until", (int64_t)proposal->until);
+
 	json_array(json, "approvers");
 	for (size_t i = 0; i < proposal->approvers_count; i++) {
 		const struct approver *at = &proposal->approvers[i];
@@ -119,6 +125,7 @@ static void put_proposal(struct json *json, const struct web *web,
 		json_end(json);
 	}
 	json_end(json);
+
 	put_ops(json, find_tx(web, &proposal->hash));
 	json_end(json);
 }

@@ -20,12 +20,14 @@ bool put_as_of(struct exchange *exchange, struct json *json)
 {
 	struct web *web = exchange->web;
 	struct chain_tip tip = chain_tip(web->replay.chain);
+
 	if (web->overview.model.is_stale && tip.height == 0) {
 		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
 			"no block has come from the nodes yet; ask again in a "
 			"second");
 		return false;
 	}
+
 	json_object(json, "as_of");
 	json_number(json, "height", (int64_t)tip.height);
 	json_hex(json, "hash", view_of(&tip.hash, sizeof(tip.hash)));
@@ -63,11 +65,13 @@ void serve_status(struct exchange *exchange)
 	const struct model *model = &web->overview.model;
 	struct quorum quorum = overview_quorum(&web->overview);
 	struct json *json = json_start();
+
 	json_object(json, "network");
 	json_text(json, "name", model->network);
 	json_hex(json, "id",
 		view_of(&web->overview.genesis->network, sizeof(struct hash)));
 	json_end(json);
+
 	json_text(json, "release", PERCH_RELEASE);
 	json_text(json, "chain", chain_name(web->overview.chain));
 	put_engine(json, &model->engines[web->overview.chain]);
@@ -75,14 +79,17 @@ void serve_status(struct exchange *exchange)
 	json_bool(json, "stale", model->is_stale);
 	json_number(json, "ahead", model_ahead(model, clock_wall()));
 	json_number(json, "crowded", model_crowd(model));
+
 	json_object(json, "final");
 	json_number(json, "signatures_needed", (int64_t)quorum.needed);
 	json_number(json, "voters", (int64_t)quorum.voters);
 	json_number(json, "voters_up", (int64_t)quorum.up);
 	json_end(json);
+
 	json_number(json, "alarms", model->alarms);
 	describe_text(json, "alarm", model->alarm);
 	json_bool(json, "demo", web->token != NULL);
+
 	json_array(json, "nodes");
 	for (size_t i = 0; i < model->node_count; i++) {
 		json_object(json, NULL);
@@ -90,6 +97,7 @@ void serve_status(struct exchange *exchange)
 		json_end(json);
 	}
 	json_end(json);
+
 	http_json(exchange, MHD_HTTP_OK, json);
 }
 
@@ -124,6 +132,7 @@ static void put_port(struct json *json, const struct perch_port *port,
 	const struct record_location *located)
 {
 	struct perch_location location;
+
 	json_object(json, NULL);
 	json_text(json, "name", port->name);
 	json_hex(json, "controller",
@@ -134,11 +143,13 @@ static void put_port(struct json *json, const struct perch_port *port,
 	json_number(json, "duration", port->duration);
 	json_number(json, "hold", port->hold);
 	json_number(json, "no_show", port->no_show);
+
 	if (located != NULL) {
 		record_location_export(&location, located);
 		json_degrees(json, "latitude", location.latitude);
 		json_degrees(json, "longitude", location.longitude);
 	}
+
 	json_array(json, "pads");
 	for (size_t i = 0; i < port->pads_count; i++)
 		put_pad(json, &port->pads[i]);
@@ -150,13 +161,16 @@ void serve_ports(struct exchange *exchange)
 {
 	const struct state *state = exchange->web->replay.state;
 	struct json *json = json_start();
+
 	if (!put_as_of(exchange, json))
 		return;
+
 	json_array(json, "ports");
 	for (size_t i = 0; i < state_port_count(state); i++) {
 		struct record_port record;
 		struct record_location location;
 		struct perch_port port;
+
 		state_port_at(state, i, &record);
 		record_port_export(&port, &record);
 		put_port(json, &port,
@@ -164,6 +178,7 @@ void serve_ports(struct exchange *exchange)
 							       : NULL);
 	}
 	json_end(json);
+
 	http_json(exchange, MHD_HTTP_OK, json);
 }
 
@@ -194,6 +209,7 @@ static bool put_next(
 	const struct state *state = web->replay.state;
 	struct record_reservation record;
 	uint64_t cursor = selection->cursor;
+
 	for (; selection->port < selection->end; selection->port++) {
 		if (state_timetable_next(state, selection->port,
 			    (time_ms)selection->from, &cursor, &record) &&
@@ -201,9 +217,11 @@ static bool put_next(
 			break;
 		cursor = selection->cursor = 0;
 	}
+
 	if (selection->port == selection->end ||
 		selection->count == selection->limit)
 		return false;
+
 	put_reservation(json, web, &record);
 	selection->cursor = cursor;
 	selection->count++;
@@ -218,14 +236,17 @@ static bool select_ports(struct exchange *exchange, struct selection *selection)
 	const char *name = http_parameter(exchange, "port");
 	const char *after = http_parameter(exchange, "after");
 	const char *slash = after == NULL ? NULL : strchr(after, '/');
+
 	selection->end = state_port_count(state);
 	if (name != NULL) {
 		if (!find_port(exchange, name, &selection->port))
 			return false;
 		selection->end = selection->port + 1;
 	}
+
 	if (after == NULL)
 		return true;
+
 	size_t first = selection->port;
 	char *rest = NULL;
 	if (slash != NULL)
@@ -267,18 +288,22 @@ void serve_reservations(struct exchange *exchange)
 		.to = INT64_MAX,
 		.limit = RESERVATIONS_MAX,
 	};
+
 	if (!http_number(exchange, "from", INT64_MAX, &selection.from) ||
 		!http_number(exchange, "to", INT64_MAX, &selection.to) ||
 		!http_number(
 			exchange, "limit", RESERVATIONS_MAX, &selection.limit))
 		return;
+
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json) || !select_ports(exchange, &selection))
 		return;
+
 	json_array(json, "reservations");
 	while (put_next(json, web, &selection))
 		;
 	json_end(json);
+
 	put_rest(json, web->replay.state, &selection);
 	http_json(exchange, MHD_HTTP_OK, json);
 }
@@ -288,19 +313,23 @@ void serve_reservation(struct exchange *exchange)
 	struct web *web = exchange->web;
 	struct record_reservation record;
 	struct id id;
+
 	if (perch_unhex(&id, sizeof(id), exchange->rest) != PERCH_OK) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
 			"the id of a reservation has 32 hexadecimal digits");
 		return;
 	}
+
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json))
 		return;
+
 	if (!state_reservation(web->replay.state, &id, &record)) {
 		http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
 			"no live reservation has this id; it may have ended");
 		return;
 	}
+
 	json_array(json, "reservations");
 	put_reservation(json, web, &record);
 	json_end(json);

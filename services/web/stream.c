@@ -70,11 +70,13 @@ static ssize_t on_read(void *context, uint64_t offset, char *out, size_t size)
 {
 	struct event_reader *reader = context;
 	(void)offset;
+
 	int64_t got = read_greeting(reader, out, size);
 	if (got == 0)
 		got = read_feeds(reader, out, size);
 	if (got == 0)
 		got = read_sign_of_life(reader, out, size);
+
 	if (got < 0) /* too slow: it connects again, and says where it was */
 		return MHD_CONTENT_READER_END_WITH_ERROR;
 	if (got > 0)
@@ -119,13 +121,16 @@ static bool find_start(struct exchange *exchange, uint64_t *number)
 	const char *last = MHD_lookup_connection_value(
 		exchange->connection, MHD_HEADER_KIND, "Last-Event-ID");
 	uint64_t from = 0;
+
 	if (last != NULL)
 		from = strtoull(last, NULL, 10) + 1;
 	else if (!http_number(exchange, "from", INT64_MAX, &from))
 		return false;
+
 	*number = blocks->next;
 	if (from == 0 || feed_find(blocks, from, number))
 		return true;
+
 	if (from > blocks->height)
 		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
 			"the newest block is %llu, so block %llu has not come "
@@ -144,6 +149,7 @@ void serve_events(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
 	uint64_t number;
+
 	if (!find_start(exchange, &number))
 		return;
 	if (!visitors_take_reader(web, exchange->visitor)) {
@@ -153,6 +159,7 @@ void serve_events(struct exchange *exchange)
 			STREAMS_MAX);
 		return;
 	}
+
 	struct event_reader *reader = calloc(1, sizeof(*reader));
 	CHECK(reader != NULL);
 	*reader = (struct event_reader){
@@ -164,10 +171,12 @@ void serve_events(struct exchange *exchange)
 		.next = web->streams,
 	};
 	reader->greeting_size = strlen(reader->greeting);
+
 	if (reader->next != NULL)
 		reader->next->previous = reader;
 	web->streams = reader;
 	web->stream_count++;
+
 	struct MHD_Response *response = MHD_create_response_from_callback(
 		MHD_SIZE_UNKNOWN, BLOCK_SIZE, on_read, reader, on_free);
 	CHECK(response != NULL);

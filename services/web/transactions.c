@@ -50,12 +50,14 @@ void serve_submit(struct exchange *exchange)
 	const char *type = MHD_lookup_connection_value(exchange->connection,
 		MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_TYPE);
 	unsigned step = PERCH_FINAL;
+
 	if (type == NULL || strcmp(type, "application/octet-stream") != 0) {
 		http_refuse(exchange, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "type",
 			"send the signed transaction as it is, with the header "
 			"`Content-Type: application/octet-stream`");
 		return;
 	}
+
 	while (wait != NULL && step > 0 && strcmp(wait, steps[step]) != 0)
 		step--;
 	if (step == 0) {
@@ -63,8 +65,10 @@ void serve_submit(struct exchange *exchange)
 			"wait: say received, ordered or final");
 		return;
 	}
+
 	if (!may_ask(exchange))
 		return;
+
 	perch_set_timeout(client, FINAL_MS);
 	enum perch_err err = check(exchange);
 	if (err == PERCH_OK)
@@ -72,6 +76,7 @@ void serve_submit(struct exchange *exchange)
 			exchange->body_size, (enum perch_status)step,
 			&exchange->request);
 	perch_set_timeout(client, OVERVIEW_TIMEOUT_MS);
+
 	if (err != PERCH_OK)
 		fail(exchange, err);
 	else
@@ -95,6 +100,7 @@ void serve_transaction(struct exchange *exchange)
 {
 	struct perch_key wallet;
 	struct perch_id id;
+
 	if (!read_name(exchange->rest, &wallet, &id)) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
 			"say /api/v1/transactions/WALLET/ID, with the wallet's "
@@ -102,8 +108,10 @@ void serve_transaction(struct exchange *exchange)
 			"(32)");
 		return;
 	}
+
 	if (!may_ask(exchange))
 		return;
+
 	enum perch_err err = perch_ask_tx(exchange->web->overview.client,
 		&wallet, &id, &exchange->request);
 	if (err != PERCH_OK)
@@ -117,11 +125,13 @@ static void put_fate(struct json *json, const struct perch_fate *fate)
 	json_hex(json, "id", view_of(&fate->id, sizeof(fate->id)));
 	json_hex(json, "wallet", view_of(&fate->wallet, sizeof(fate->wallet)));
 	json_text(json, "status", perch_status_name(fate->status));
+
 	if (fate->has_receipt) {
 		json_text(json, "code", perch_refusal_name(fate->code));
 		json_number(json, "height", (int64_t)fate->height);
 		describe_hash(json, "block", &fate->block);
 		json_bool(json, "proved", fate->proved);
+
 		json_array(json, "ops");
 		for (size_t i = 0; i < fate->op_count; i++) {
 			const struct perch_outcome *outcome = &fate->ops[i];
@@ -136,6 +146,7 @@ static void put_fate(struct json *json, const struct perch_fate *fate)
 		}
 		json_end(json);
 	}
+
 	json_number(json, "as_of", (int64_t)fate->as_of);
 	json_number(json, "as_of_time", fate->as_of_time);
 	if (fate->status == PERCH_UNKNOWN)
@@ -148,6 +159,7 @@ void transactions_take(struct web *web, const struct perch_event *event)
 		event->type == PERCH_EVENT_FATE && event->request != 0
 			? http_waiting(web, event->request)
 			: NULL;
+
 	if (exchange == NULL)
 		return;
 	if (event->failure != NULL) {
@@ -157,6 +169,7 @@ void transactions_take(struct web *web, const struct perch_event *event)
 			event->failure->code, "%s", event->failure->text);
 		return;
 	}
+
 	struct json *json = json_start();
 	put_fate(json, event->fate);
 	http_json(exchange, MHD_HTTP_OK, json);

@@ -68,10 +68,12 @@ static bool is_proxy(const struct host *host)
 static struct visitor *most_of(struct web *web, enum visitor_kind kind)
 {
 	struct visitor *found = NULL;
+
 	for (size_t i = 0; i < web->visitor_count; i++)
 		web->visitors[i]->host->count = 0;
 	for (size_t i = 0; i < web->visitor_count; i++)
 		web->visitors[i]->host->count += web->visitors[i]->kind == kind;
+
 	for (size_t i = 0; i < web->visitor_count; i++) {
 		struct visitor *visitor = web->visitors[i];
 		unsigned most = found == NULL ? 0 : found->host->count;
@@ -100,6 +102,7 @@ static void add(struct web *web, struct visitor *visitor)
 	const union MHD_ConnectionInfo *info = MHD_get_connection_info(
 		visitor->connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
 	size_t used = 1;
+
 	for (size_t i = 0; i < web->visitor_count; i++)
 		used += web->visitors[i]->kind != VISITOR_ENDS;
 	if (used > CONNECTIONS_MAX) {
@@ -107,6 +110,7 @@ static void add(struct web *web, struct visitor *visitor)
 		struct visitor *idle = most_of(web, VISITOR_IDLE);
 		end(idle != NULL ? idle : visitor);
 	}
+
 	visitor->host = take_host(web, info->client_addr);
 	visitor->since = clock_monotonic();
 	visitor->index = web->visitor_count;

@@ -298,6 +298,7 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 	if (kind == BUS_PUBLISH &&
 		!publish_context_open(&bus->contexts[CONTEXT_PUBLISH]))
 		return ERR_IO;
+
 	struct bus_socket *socket = socket_new(bus, kind);
 	socket->socket = settings_socket(bus, kind, NULL);
 	int error = is_public(kind) ? bind_public(socket, endpoint, bound)
@@ -306,11 +307,13 @@ enum err bus_bind(struct bus *bus, struct bus_socket **out, enum bus_kind kind,
 		socket_free(socket);
 		return bind_error(error);
 	}
+
 	socket->fd = settings_fd(socket->socket);
 	/* A publisher needs no monitor: its subscribers also connect to a
 	 * request server, which reports their failed handshakes. */
 	if (kind != BUS_PUBLISH)
 		accepted_watch(socket);
+
 	socket_register(socket);
 	*out = socket;
 	return ERR_OK;
@@ -324,6 +327,7 @@ enum err bus_connect(struct bus *bus, struct bus_socket **out,
 		return ERR_CONFIG;
 	if (bus->socket_count == BUS_SOCKETS_MAX)
 		return ERR_FULL;
+
 	struct bus_socket *socket = socket_new(bus, kind);
 	socket->server = *server;
 	snprintf(socket->endpoint, sizeof(socket->endpoint), "%s", endpoint);
@@ -334,6 +338,7 @@ enum err bus_connect(struct bus *bus, struct bus_socket **out,
 		socket_free(socket);
 		return err;
 	}
+
 	socket->retry_at = clock_monotonic() + LINK_RETRY_MS;
 	socket_register(socket);
 	*out = socket;

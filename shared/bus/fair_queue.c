@@ -134,6 +134,7 @@ struct queued_request *fair_queue_next(struct fair_queue *queue, uint32_t *id,
 			(queue->last_served + 1) % PROXY_CLIENTS_MAX;
 		struct client_queue *client =
 			&queue->clients[queue->last_served];
+
 		if (client->first != NULL &&
 			!proxy_is_connected(proxy, client->id))
 			drop_all(queue, client);
@@ -141,6 +142,7 @@ struct queued_request *fair_queue_next(struct fair_queue *queue, uint32_t *id,
 		if (request == NULL ||
 			queue->waits_until[request->account] > now_us)
 			continue;
+
 		client->first = request->next;
 		queue->waiting--;
 		*id = client->id;

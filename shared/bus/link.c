@@ -106,6 +106,7 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 	default: /* LINK_EVENTS excludes all other events */
 		return;
 	}
+
 	socket->connected_at = 0;
 	socket->retry_at = clock_monotonic() + pause;
 }

@@ -170,6 +170,7 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 					listener->fd, NULL);
 			return;
 		}
+
 		struct newcomer newcomer;
 		struct client *client = NULL;
 		if (newcomers_add(&proxy->newcomers, &newcomer,
@@ -177,6 +178,7 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 			client = free_client_slot(proxy, &newcomer);
 		else
 			notice_rate(proxy, from.sin_addr);
+
 		if (client == NULL)
 			close(fd);
 		else

@@ -70,17 +70,20 @@ static void ask_system(const char *host, struct resolver_answer *out)
 		.ai_socktype = SOCK_STREAM,
 	};
 	struct addrinfo *found = NULL;
+
 	int code = getaddrinfo(host, NULL, &wanted, &found);
 	if (code != 0) {
 		out->failed = gai_strerror(code);
 		return;
 	}
+
 	/* An address can come twice: glibc reads "::1 localhost" in /etc/hosts
 	 * as 127.0.0.1, too. */
 	for (const struct addrinfo *one = found; one != NULL;
 		one = one->ai_next) {
 		struct sockaddr_in address;
 		char text[RESOLVER_ADDRESS_SIZE];
+
 		if (one->ai_addrlen != sizeof(address))
 			continue;
 		memcpy(&address, one->ai_addr, sizeof(address));
@@ -88,6 +91,7 @@ static void ask_system(const char *host, struct resolver_answer *out)
 			NULL)
 			resolver_add(out, text);
 	}
+
 	freeaddrinfo(found);
 	if (out->count == 0)
 		out->failed = "it has no IPv4 address";
@@ -108,10 +112,12 @@ void resolver_open(
 	struct resolver *resolver = calloc(1, sizeof(*resolver));
 	sigset_t all, before;
 	pthread_t thread;
+
 	CHECK(resolver != NULL && strlen(host) < sizeof(resolver->host));
 	resolver->ask = ask == NULL ? ask_system : ask;
 	snprintf(resolver->host, sizeof(resolver->host), "%s", host);
 	*out = resolver;
+
 	/* The owner's thread receives the signals of the process. */
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
@@ -122,6 +128,7 @@ void resolver_open(
 		resolver->state = DONE;
 		return;
 	}
+
 	failed = pthread_detach(thread);
 	CHECK(failed == 0);
 }

@@ -84,6 +84,7 @@ static int pause_of(const struct bus *bus, time_ms now, time_ms deadline)
 			socket->looked_at + UNREAD_SOON_MS < deadline)
 			deadline = socket->looked_at + UNREAD_SOON_MS;
 	}
+
 	if (deadline == INT64_MAX)
 		return -1;
 	if (deadline <= now)

@@ -66,6 +66,7 @@ static enum err fate_fill(struct perch_fate *out, const struct fate *fate,
 	out->as_of = fate->as_of;
 	out->as_of_time = (int64_t)fate->as_of_time;
 	out->since = (int64_t)since;
+
 	if (fate->status < PERCH_ORDERED)
 		return ERR_OK;
 	out->height = fate->height;
@@ -84,12 +85,14 @@ enum err fate_report(struct perch *client, struct request *request,
 	enum err err = fate_check(client, request, fate, receipt);
 	if (err != ERR_OK)
 		return err;
+
 	fate_clear(&client->answer->fate,
 		request->tx.has_content ? request->tx.op_count : PERCH_OPS_MAX);
 	err = fate_fill(&client->answer->fate, fate, receipt, proved,
 		missing_since(&request->tx, fate));
 	if (err != ERR_OK)
 		return err;
+
 	if (fate->status == PERCH_ORDERED && request->tx.has_content)
 		watch_start(client, request, conn, fate);
 	/* Copy the receipt, because ending the request frees the original. */
@@ -97,6 +100,7 @@ enum err fate_report(struct perch *client, struct request *request,
 		memcpy(client->scratch, fate->receipt.data, fate->receipt.size);
 		client->answer->fate.receipt.data = client->scratch;
 	}
+
 	report_answer(client, request, conn, PERCH_EVENT_FATE, event);
 	return ERR_OK;
 }

@@ -159,6 +159,7 @@ static const char *unconnected_text(const struct conn *conn, enum err *err)
 	case BUS_LINK_WRONG_SERVER:
 		break;
 	}
+
 	*err = ERR_KEY;
 	return "who listens there does not shake hands: it has another key, is "
 	       "no node of Perch, or forwards (Docker, ssh -L) to a stopped "

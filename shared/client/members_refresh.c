@@ -181,6 +181,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 		search->reset_at = now;
 		err = ERR_RESET;
 	}
+
 	if (err == ERR_OK) {
 		search->shown++;
 		if (search->bytes == NULL ||
@@ -193,6 +194,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 			search->height = change.statement.height;
 		}
 	}
+
 	/* For a reset, one answer is enough: no other node is left. */
 	if (err != ERR_OK || (change.node.role != NODE_ALONE &&
 				     !is_enough(client, search->shown))) {
@@ -200,6 +202,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 			search_end(client, now);
 		return err;
 	}
+
 	key = conn->key; /* `conn` may belong to another node afterwards */
 	apply_earliest(client);
 	search_clear(client);

@@ -58,6 +58,7 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		(envelope->type == MESSAGE_REFUSED ||
 			!request_was_sent(pending, conn)))
 		return false; /* another node has the request now */
+
 	if (envelope->type == MESSAGE_REFUSED) {
 		err = refused_decode(&refused, envelope->body);
 		if (err == ERR_OK)
@@ -86,6 +87,7 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 			members_refresh_retry(client, pending, conn, now))
 			return false;
 	}
+
 	if (err != ERR_OK)
 		conn_distrust(client, conn, err,
 			err == ERR_RESET ? err_text(err)

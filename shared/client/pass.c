@@ -66,11 +66,13 @@ static void convert_pass(
 	convert_text(out->aircraft, sizeof(out->aircraft), in->aircraft);
 	convert_key(&out->operator_key, &in->operator_key);
 	convert_key(&out->signed_by, &in->tx.body.wallet);
+
 	out->movement = (unsigned)in->movement;
 	out->from = in->from;
 	out->until = in->until;
 	out->nonce = in->nonce;
 	out->version = (uint32_t)in->version;
+
 	out->chain = (unsigned)in->block.header.chain;
 	out->height = in->block.header.height;
 	out->time = (int64_t)in->block.header.time;
@@ -125,6 +127,7 @@ static enum perch_verdict compare_expected(
 	if (expected->movement != 0 && actual->movement != 0 &&
 		expected->movement != actual->movement)
 		return PERCH_PASS_WRONG_MOVEMENT;
+
 	if (expected->at < actual->from)
 		return PERCH_PASS_EARLY;
 	return expected->at < actual->until ? PERCH_PASS_VALID

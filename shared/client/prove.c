@@ -162,6 +162,7 @@ static void record_of(
 		.alternate_port = view_text(in->alternate_port),
 		.alternate_pad = view_text(in->alternate_pad),
 	};
+
 	if (in->has_pair)
 		out->pair = view_of(&in->pair, sizeof(in->pair));
 	if (in->has_commitment)

@@ -534,6 +534,7 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		request_requeue(client, request, now + retry_delay(refused));
 		return false;
 	}
+
 	if (request->purpose == REQUEST_BLOCKS) {
 		request_end(client, request);
 		stream_on_refusal(client, conn, err, now);
@@ -543,11 +544,13 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		request_fail_own(client, request, err, now);
 		return false;
 	}
+
 	is_deleted =
 		request_is_tx(request) &&
 		view_equal(refused->code, view_text(err_name(ERR_NOT_FOUND)));
 	if (is_deleted && !request->checking)
 		return missing_on_deleted(client, request, conn, event);
+
 	request->expired += err == ERR_EXPIRED;
 	if (try_another_node(client, request, err, now))
 		return false;
@@ -555,6 +558,7 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		return true;
 	if (err == ERR_EXPIRED && missing_report(client, request, event))
 		return true;
+
 	read_refusal(&failure, refused);
 	request_fail(client, request, err, &failure, true, event);
 	return true;

@@ -502,16 +502,19 @@ static enum err blocks_join(struct perch *client, const struct conn *conn,
 	struct view last = stream->blocks[stream->count - 1];
 	size_t used = (size_t)(last.data - stream->buffer) + last.size;
 	struct block_ref ref;
+
 	if (stream->is_proved || stream->source != conn->index ||
 		topic->height != stream->last.height + 1 ||
 		stream->count == sizeof(stream->blocks) / sizeof(last) ||
 		topic->block.size > BUS_FRAME_MAX - used)
 		return ERR_OK;
+
 	enum err err = block_open(&ref, topic->block, &client->network);
 	if (err != ERR_OK)
 		return err;
 	if (!hash_equal(&ref.header.parent, &stream->last.hash))
 		return ERR_PARENT;
+
 	memcpy(stream->buffer + used, topic->block.data, topic->block.size);
 	stream->blocks[stream->count++] =
 		view_of(stream->buffer + used, topic->block.size);

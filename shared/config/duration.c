@@ -24,14 +24,17 @@ enum err duration_parse(const char *text, time_ms *out)
 	};
 	static const time_ms most = (time_ms)366 * 24 * 60 * 60 * 1000;
 	size_t digits = strspn(text, "0123456789");
+
 	if (digits == 0 || digits > DIGITS_MAX)
 		return ERR_ENCODING;
+
 	time_ms value = strtoll(text, NULL, 10);
 	const char *unit = text + digits;
 	if (value == 0 && *unit == '\0') {
 		*out = 0;
 		return ERR_OK;
 	}
+
 	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
 		if (strcmp(unit, units[i].unit) != 0)
 			continue;
@@ -49,9 +52,11 @@ enum err utc_parse(const char *text, time_ms *out)
 	struct tm utc = {0};
 	time_ms ms = 0;
 	char again[32];
+
 	const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &utc);
 	if (rest == NULL)
 		return ERR_ENCODING;
+
 	if (*rest == '.' && strspn(rest + 1, "0123456789") == 3) {
 		ms = strtol(rest + 1, NULL, 10);
 		rest += 4;
@@ -59,10 +64,12 @@ enum err utc_parse(const char *text, time_ms *out)
 	ms += (time_ms)timegm(&utc) * 1000;
 	if (strcmp(rest, "Z") != 0 || ms < 0 || ms > TIME_MAX_MS)
 		return ERR_ENCODING;
+
 	/* strptime accepts spaces and short numbers, timegm the 30th of
 	 * February. So format the result and compare. */
 	if (strncmp(utc_format(again, ms), text, SECONDS) != 0)
 		return ERR_ENCODING;
+
 	*out = ms;
 	return ERR_OK;
 }
@@ -88,8 +95,10 @@ enum err rfc3339_parse(const char *text, time_ms *out)
 	char utc[] = "0000-00-00T00:00:00.000Z";
 	size_t size = strlen(text), at;
 	time_ms local, offset;
+
 	if (size <= MINUTES || (text[DAY] != 'T' && text[DAY] != 't'))
 		return ERR_ENCODING;
+
 	at = text[MINUTES] == ':' && size > SECONDS ? SECONDS : MINUTES;
 	memcpy(utc, text, at);
 	utc[DAY] = 'T';
@@ -98,6 +107,7 @@ enum err rfc3339_parse(const char *text, time_ms *out)
 		memcpy(utc + at + 1, text + at + 1, digits < 3 ? digits : 3);
 		at += digits == 0 ? 0 : digits + 1;
 	}
+
 	if (utc_parse(utc, &local) != ERR_OK ||
 		!read_offset(text + at, &offset) || local < offset ||
 		local - offset > TIME_MAX_MS)

@@ -171,11 +171,13 @@ static bool read_degrees(struct genesis_reader *reader, const char *text,
 	const char *at = start + strspn(start, "0123456789");
 	uint64_t value = strtoull(start, NULL, 10) * unit;
 	bool is_whole = at > start && at - start <= 3;
+
 	if (*at == '.') {
 		for (uint64_t digit = unit / 10; *++at >= '0' && *at <= '9';
 			digit /= 10)
 			value += digit * (uint64_t)(*at - '0');
 	}
+
 	if (!is_whole || *at != '\0' || value > limit * unit)
 		return refuse(reader,
 			"degrees are like 35.5494 or -43; a latitude is up to "
@@ -191,8 +193,10 @@ static bool read_perch_item(
 {
 	struct genesis *out = to;
 	const char *name = zconfig_name(item), *text = value_of(item);
+
 	if (streq(name, "time"))
 		return read_time(reader, text, &out->time);
+
 	if (streq(name, "name") && is_name(text))
 		snprintf(out->name, sizeof(out->name), "%s", text);
 	else if (streq(name, "observers") && streq(text, "anyone"))
@@ -261,6 +265,7 @@ static bool read_pow_item(
 	struct pow_rules *rules = to;
 	const char *name = zconfig_name(item), *text = value_of(item);
 	uint64_t duration = 0;
+
 	if (streq(name, "bits"))
 		return read_bits(reader, text, &rules->bits);
 	if (streq(name, "retarget"))
@@ -270,14 +275,17 @@ static bool read_pow_item(
 		rules->depth = (uint32_t)strtoul(text, NULL, 10);
 		return true;
 	}
+
 	if (!streq(name, "interval") && !streq(name, "half-life"))
 		return refuse(reader,
 			"expected interval, bits, retarget, half-life, depth "
 			"(0 to 100)");
+
 	if (!read_duration(reader, text, &duration))
 		return false;
 	if (duration == 0)
 		return refuse(reader, "it must not be zero");
+
 	if (streq(name, "interval"))
 		rules->interval_ms = (time_ms)duration;
 	else
@@ -309,8 +317,10 @@ static bool read_party_item(
 	struct record_party *party = to;
 	const char *name = zconfig_name(item), *text = value_of(item);
 	bool is_operator = party->role == ROLE_OPERATOR;
+
 	if (streq(name, "key"))
 		return read_key(reader, text, &party->key);
+
 	if (streq(name, "quota") && is_operator && is_number(text, 6))
 		party->quota = strtoull(text, NULL, 10);
 	else if (streq(name, "tier") && is_operator && is_number(text, 1) &&
@@ -340,6 +350,7 @@ static bool read_node_item(
 {
 	struct record_node *node = to;
 	const char *name = zconfig_name(item), *text = value_of(item);
+
 	if (streq(name, "key"))
 		return read_key(reader, text, &node->key);
 	if (streq(name, "request"))
@@ -348,6 +359,7 @@ static bool read_node_item(
 		return read_endpoint(reader, text, &node->publish);
 	if (streq(name, "peer"))
 		return read_endpoint(reader, text, &node->peer);
+
 	if (!streq(name, "role") ||
 		(!streq(text, "voter") && !streq(text, "standby")))
 		return refuse(reader,
@@ -379,11 +391,13 @@ static bool read_pad(struct genesis_reader *reader, zconfig_t *entry, void *to)
 	struct record_port *port = to;
 	if (port->pads_count == 16)
 		return refuse(reader, "a port has at most 16 pads");
+
 	struct record_pad *pad = &port->pads[port->pads_count++];
 	pad->open = 1;
 	if (!read_name(reader, zconfig_name(entry), &pad->name))
 		return false;
 	pad->group = pad->name;
+
 	zconfig_t *item = zconfig_child(entry);
 	if (item == NULL && *value_of(entry) == '\0')
 		return true;
@@ -411,10 +425,12 @@ static bool read_port_item(
 	const char *name = zconfig_name(item), *text = value_of(item);
 	struct record_location *location =
 		&reader->out->locations[reader->out->port_count - 1];
+
 	for (size_t i = 0; i < sizeof(durations) / sizeof(durations[0]); i++) {
 		if (streq(name, durations[i].name))
 			return read_duration(reader, text, durations[i].to);
 	}
+
 	if (streq(name, "latitude"))
 		return read_degrees(reader, text, 90, &location->latitude);
 	if (streq(name, "longitude"))
@@ -423,6 +439,7 @@ static bool read_port_item(
 		return read_key(reader, text, &port->controller);
 	if (streq(name, "pads"))
 		return read_items(reader, item, read_pad, port);
+
 	return refuse(reader,
 		"expected controller, latitude, longitude, lead, before, "
 		"after, duration, hold, no-show, pads");
@@ -433,11 +450,13 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 	struct genesis *out = reader->out;
 	if (out->port_count == GENESIS_PORTS_MAX)
 		return refuse(reader, "too many ports");
+
 	struct record_port *port = &out->ports[out->port_count++];
 	port->duration = 5 * 60 * 1000;
 	if (!read_name(reader, zconfig_name(entry), &port->name) ||
 		!read_items(reader, entry, read_port_item, port))
 		return false;
+
 	if (port->pads_count == 0 || is_missing(&port->controller))
 		return refuse(
 			reader, "controller and at least one pad are needed");
@@ -449,6 +468,7 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 			reader, "give latitude and longitude, or neither");
 	if (has_latitude)
 		out->locations[out->port_count - 1].port = port->name;
+
 	return add_party(reader, entry,
 		&(struct record_party){
 			.key = port->controller, .role = ROLE_CONTROLLER});
@@ -542,12 +562,14 @@ void genesis_free(struct genesis *genesis)
 {
 	for (size_t i = 0; i < genesis->party_count; i++)
 		free_text(&genesis->parties[i].name);
+
 	for (size_t i = 0; i < genesis->node_count; i++) {
 		free_text(&genesis->nodes[i].name);
 		free_text(&genesis->nodes[i].request);
 		free_text(&genesis->nodes[i].publish);
 		free_text(&genesis->nodes[i].peer);
 	}
+
 	for (size_t i = 0; i < genesis->port_count; i++) {
 		struct record_port *port = &genesis->ports[i];
 		free_text(&port->name);

@@ -112,6 +112,7 @@ enum err keyfile_save(const char *path, const struct keypair *pair,
 {
 	char text[FILE_MAX] = FORMAT "\n";
 	put(text, "public", pair->key.bytes, KEY_SIZE);
+
 	if (passphrase != NULL) {
 		struct encrypted_seed encrypted;
 		if (!encrypt_seed(&encrypted, pair->secret, passphrase))
@@ -123,8 +124,10 @@ enum err keyfile_save(const char *path, const struct keypair *pair,
 	} else {
 		put(text, "seed", pair->secret, SEED_SIZE);
 	}
+
 	int error = write_durably(path, view_text(text), 0600, false);
 	sodium_memzero(text, sizeof(text));
+
 	if (error == EEXIST)
 		return fail(ERR_EXISTS, why, path,
 			"exists already; a key is never overwritten");
@@ -208,6 +211,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 {
 	struct stat info;
 	const char *cause;
+
 	int fd = strcmp(path, "-") == 0
 			 ? take_input()
 			 : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -218,6 +222,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	if (fd < 0)
 		return fail(errno == ENOENT ? ERR_NOT_FOUND : ERR_IO, why, path,
 			strerror(errno));
+
 	enum err err = ERR_OK;
 	ssize_t size = -1;
 	if (fstat(fd, &info) != 0)
@@ -231,6 +236,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	if (err == ERR_OK && size < 0)
 		err = fail(ERR_IO, why, path, strerror(errno));
 	close(fd);
+
 	if (err != ERR_OK)
 		return err;
 	if (windows_is_utf16(view_of(text, (size_t)size)))
@@ -248,14 +254,17 @@ static enum err parse(const char *path, const char *text,
 	static const char *const malformed = "not a key file of this format";
 	struct encrypted_seed encrypted;
 	size_t length = strlen(FORMAT "\n");
+
 	if (strncmp(text, FORMAT "\n", length) != 0)
 		return fail(ERR_ENCODING, why, path, malformed);
 	text += length;
 	if (!get(&text, "public", key->bytes, KEY_SIZE))
 		return fail(ERR_ENCODING, why, path, malformed);
+
 	if (get(&text, "seed", seed, SEED_SIZE))
 		return *text == '\0' ? ERR_OK
 				     : fail(ERR_ENCODING, why, path, malformed);
+
 	if (!get(&text, "salt", encrypted.salt, sizeof(encrypted.salt)) ||
 		!get(&text, "nonce", encrypted.nonce,
 			sizeof(encrypted.nonce)) ||
@@ -263,6 +272,7 @@ static enum err parse(const char *path, const char *text,
 			sizeof(encrypted.bytes)) ||
 		*text != '\0')
 		return fail(ERR_ENCODING, why, path, malformed);
+
 	if (passphrase == NULL)
 		return fail(ERR_PASSPHRASE, why, path,
 			"needs its passphrase: set PERCH_PASSPHRASE");
@@ -278,10 +288,12 @@ enum err keyfile_load(const char *path, const char *passphrase,
 	uint8_t seed[SEED_SIZE];
 	struct key key;
 	struct keypair pair;
+
 	enum err err = read_text(path, text, why);
 	if (err == ERR_OK)
 		err = parse(path, text, passphrase, &key, seed, why);
 	sodium_memzero(text, sizeof(text));
+
 	if (err == ERR_OK) {
 		keypair_from_seed(&pair, seed);
 		if (!key_equal(&pair.key, &key))
@@ -289,6 +301,7 @@ enum err keyfile_load(const char *path, const char *passphrase,
 				"public key and secret do not belong together");
 	}
 	sodium_memzero(seed, sizeof(seed));
+
 	if (err == ERR_OK)
 		hand_over(out, &pair);
 	sodium_memzero(&pair, sizeof(pair));

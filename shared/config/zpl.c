@@ -28,12 +28,14 @@ static char *read_bytes(const char *path, size_t *size)
 	FILE *file = fopen(path, "rb");
 	if (file == NULL)
 		return NULL;
+
 	char *bytes = malloc(ZPL_BYTES_MAX);
 	CHECK(bytes != NULL);
 	errno = 0;
 	*size = fread(bytes, 1, ZPL_BYTES_MAX, file);
 	int error = ferror(file) == 0 ? 0 : errno;
 	fclose(file);
+
 	if (*size == ZPL_BYTES_MAX)
 		error = EFBIG;
 	if (error == 0) {
@@ -86,6 +88,7 @@ static const char *check_line(const char *line, size_t *depth)
 		if ((unsigned char)*at < ' ' || *at == 0x7f)
 			return "tabs and control characters are not allowed; "
 			       "indent by 4 spaces";
+
 	size_t indent = strspn(line, " ");
 	if (indent % INDENT == 0 && is_end(line))
 		return NULL;
@@ -93,6 +96,7 @@ static const char *check_line(const char *line, size_t *depth)
 		return "indent by 4 spaces, one level at a time";
 	if (indent / INDENT >= DEPTH_MAX)
 		return "too deep";
+
 	size_t name = strspn(line + indent, NAME_BYTES);
 	if (name == 0)
 		return "a name is of a-z A-Z 0-9 _ -";
@@ -110,6 +114,7 @@ static const char *check_lines(char *text, size_t *number)
 		char *end = strchr(text, '\n');
 		if (end != NULL)
 			*end = '\0';
+
 		(*number)++;
 		const char *wrong = check_line(text, &depth);
 		if (wrong != NULL)
@@ -129,11 +134,13 @@ static const char *check_tree(zconfig_t *item, char path[PATH_BYTES])
 {
 	size_t length = strlen(path);
 	size_t count = 0;
+
 	for (zconfig_t *child = zconfig_child(item); child != NULL;
 		child = zconfig_next(child)) {
 		const char *value = zconfig_value(child);
 		snprintf(path + length, PATH_BYTES - length, "%s%.33s",
 			length == 0 ? "" : "/", zconfig_name(child));
+
 		if (zconfig_child(child) != NULL && value != NULL &&
 			*value != '\0')
 			return "this has settings below it and takes no value";
@@ -143,6 +150,7 @@ static const char *check_tree(zconfig_t *item, char path[PATH_BYTES])
 			other = zconfig_next(other))
 			if (streq(zconfig_name(child), zconfig_name(other)))
 				return "this is here twice; remove one";
+
 		const char *wrong = check_tree(child, path);
 		if (wrong != NULL)
 			return wrong;
@@ -170,6 +178,7 @@ static enum err parse(
 		snprintf(why, ZPL_WHY, "%.90s: %s", path, wrong);
 		return ERR_CONFIG;
 	}
+
 	zchunk_t *chunk = zchunk_new(bytes, size);
 	CHECK(chunk != NULL);
 	wrong = check_lines(bytes, &line);
@@ -180,6 +189,7 @@ static enum err parse(
 			wrong == NULL ? "not ZPL" : wrong);
 		return ERR_CONFIG;
 	}
+
 	char at[PATH_BYTES] = "";
 	wrong = check_tree(root, at);
 	if (wrong != NULL) {
@@ -187,6 +197,7 @@ static enum err parse(
 		zconfig_destroy(&root);
 		return ERR_CONFIG;
 	}
+
 	*out = root;
 	return ERR_OK;
 }

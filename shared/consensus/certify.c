@@ -257,12 +257,14 @@ static enum certify_result classify(const struct certify *certify,
 {
 	const struct certify_entry *entry =
 		find_entry(slot, &checkpoint->signer);
+
 	if (entry == NULL)
 		return slot != NULL && slot->count == CERTIFY_SIGNERS_MAX
 			       ? CERTIFY_FULL
 			       : CERTIFY_NEW;
 	if (statement_equal(&entry->stored.statement, &checkpoint->statement))
 		return CERTIFY_REPEATED;
+
 	if (entry->stored.statement.round != checkpoint->statement.round)
 		return is_later(checkpoint->statement.round,
 			       entry->stored.statement.round) &&
@@ -270,6 +272,7 @@ static enum certify_result classify(const struct certify *certify,
 					       &checkpoint->statement)
 			       ? CERTIFY_REPLACED
 			       : CERTIFY_REPEATED;
+
 	if (entry->double_signed ||
 		has_enough_evidence(certify, &checkpoint->signer))
 		return others_signed(slot, checkpoint) ? CERTIFY_REPLACED
@@ -296,6 +299,7 @@ enum certify_result certify_add(struct certify *certify,
 	struct certify_slot *slot =
 		add_slot(certify, checkpoint->statement.height);
 	enum certify_result result = classify(certify, slot, checkpoint);
+
 	switch (result) {
 	case CERTIFY_NEW:
 		slot->entries[slot->count++] =
@@ -306,6 +310,7 @@ enum certify_result certify_add(struct certify *certify,
 			find_entry(slot, &checkpoint->signer);
 		struct double_signer *offender =
 			find_double_signer(certify, &checkpoint->signer);
+
 		entry->double_signed = true;
 		offender->key = checkpoint->signer;
 		offender->count++;
@@ -350,8 +355,10 @@ size_t certify_build(struct certify *certify,
 	struct certificate certificate = {.endorsements_count = 0};
 	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
 	size_t weight = 0, other_weight = 0;
+
 	if (slot == NULL || is_certified(certify, slot, statement))
 		return 0;
+
 	for (size_t i = 0; i < slot->count; i++) {
 		const struct signed_checkpoint *stored =
 			&slot->entries[i].stored;
@@ -359,6 +366,7 @@ size_t certify_build(struct certify *certify,
 		size_t other = also != NULL
 				       ? signers_weight(also, &stored->signer)
 				       : 0;
+
 		if (!statement_equal(&stored->statement, statement) ||
 			(counts == 0 && other == 0))
 			continue;
@@ -366,15 +374,18 @@ size_t certify_build(struct certify *certify,
 		weight += counts;
 		other_weight += other;
 	}
+
 	if (!signers_suffice(signers, weight) ||
 		(also != NULL && !signers_suffice(also, other_weight)))
 		return 0;
+
 	size_t size =
 		checkpoint_statement_encode(bytes, sizeof(bytes), statement);
 	CHECK(size > 0);
 	certificate.statement = view_of(bytes, size);
 	size = certificate_encode(out, CERTIFICATE_BYTES_MAX, &certificate);
 	CHECK(size > 0);
+
 	slot->returned = true;
 	slot->hash = statement->hash;
 	slot->round = statement->round;

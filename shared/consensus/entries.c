@@ -82,10 +82,12 @@ void entries_truncate(struct entries *entries, uint64_t height)
 void entries_compact(struct entries *entries, uint64_t height)
 {
 	CHECK(height >= entries->base && height <= entries->tip);
+
 	uint64_t term = 0;
 	struct hash hash = {{0}};
 	bool has_term = entries_term(entries, height, &term);
 	(void)entries_hash(entries, height, &hash);
+
 	uint32_t drop = 0;
 	while (drop + 1 < entries->run_count &&
 		entries->runs[drop + 1].first <= height + 1)
@@ -93,10 +95,12 @@ void entries_compact(struct entries *entries, uint64_t height)
 	memmove(entries->runs, entries->runs + drop,
 		(entries->run_count - drop) * sizeof(entries->runs[0]));
 	entries->run_count -= drop;
+
 	if (height == entries->tip)
 		entries->run_count = 0;
 	if (entries->ring_first <= height)
 		entries->ring_first = height + 1;
+
 	entries->base = height;
 	entries->has_base_term = has_term;
 	entries->base_term = term;
@@ -124,6 +128,7 @@ bool entries_term(
 {
 	if (height < entries->base || height > entries->tip)
 		return false;
+
 	if (height == entries->tip) {
 		*term = entries->tip_term;
 		return true;
@@ -136,6 +141,7 @@ bool entries_term(
 		*term = entries->ring[height % ENTRIES_RING_MAX].term;
 		return true;
 	}
+
 	const struct term_run *run = find_run(entries, height);
 	if (run == NULL)
 		return false;
@@ -177,6 +183,7 @@ bool entries_back_off(const struct entries *entries, uint64_t height,
 			*out = at;
 			return true;
 		}
+
 		/* Skip a whole term in each step (RAFT §5.3). */
 		const struct term_run *run = find_run(entries, at);
 		if (run == NULL)
@@ -194,11 +201,13 @@ bool entries_are_consistent(const struct entries *entries)
 		entries->ring_first <= entries->tip + 1 &&
 		entries->tip - entries->ring_first + 1 <= ENTRIES_RING_MAX &&
 		entries->run_count <= ENTRIES_RUNS_MAX;
+
 	for (uint32_t i = 1; i < entries->run_count; i++) {
 		const struct term_run *run = &entries->runs[i];
 		holds = holds && run[-1].first < run->first &&
 			run[-1].term < run->term && run->first <= entries->tip;
 	}
+
 	if (entries->run_count > 0)
 		holds = holds && entries->runs[entries->run_count - 1].term ==
 					 entries->tip_term;

@@ -43,6 +43,7 @@ bool engine_change_members(struct engine_member *list, size_t *count,
 	size_t at = 0;
 	while (at < *count && !key_equal(&list[at].key, &change->key))
 		at++;
+
 	if (change->role == MEMBER_ALONE) {
 		*count = 1;
 		list[0] = (struct engine_member){

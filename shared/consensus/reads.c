@@ -80,11 +80,13 @@ static void answer_reads(struct reads *reads, struct effects *out,
 	const struct reads_context *context)
 {
 	size_t kept = 0;
+
 	for (size_t i = 0; i < reads->voter_count; i++) {
 		struct reads_voter *voter = &reads->voters[i];
 		if (voter->height <= context->final)
 			voter->confirmed = voter->round;
 	}
+
 	for (size_t i = 0; i < reads->count; i++) {
 		struct reads_item item = reads->items[i];
 		bool confirmed = is_confirmed(reads, context, item.round);
@@ -102,6 +104,7 @@ static void ask(struct reads *reads, const struct reads_context *context)
 {
 	struct reads_voter voters[ENGINE_MEMBERS_MAX];
 	size_t count = 0;
+
 	for (size_t i = 0; i < context->member_count; i++) {
 		const struct engine_member *member = &context->members[i];
 		if (member->role != MEMBER_VOTER)
@@ -112,8 +115,10 @@ static void ask(struct reads *reads, const struct reads_context *context)
 				? *previous
 				: (struct reads_voter){.key = member->key};
 	}
+
 	memcpy(reads->voters, voters, count * sizeof(voters[0]));
 	reads->voter_count = count;
+
 	reads->round++;
 	reads->asked_at = context->now;
 	reads_answer(

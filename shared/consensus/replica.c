@@ -38,23 +38,28 @@ static void step_once(
 {
 	if (replica->halted)
 		return;
+
 	event->now = replica->tick.now;
 	event->wall = replica->tick.wall;
 	event->random = replica->tick.random;
 	replica->tick.random += 0x9e3779b97f4a7c15u; /* one number per event */
 	event->is_last = replica_era_ends(replica);
+
 	struct engine_member members[ENGINE_MEMBERS_MAX];
 	if (!replica->ops->leads && !replica->ops->mines) {
 		event->due = is_block_due(replica);
 		event->members = members;
 		replica_members(replica, members, &event->member_count);
 	}
+
 	effects_clear(&replica->effects);
 	replica->ops->step(replica->engine, &replica->effects, event);
+
 	struct engine_status before = replica->status;
 	replica->ops->status(replica->engine, &replica->status);
 	if (!same_members(&before, &replica->status))
 		outputs_add(out, OUTPUT_MEMBERS);
+
 	for (size_t i = 0; i < replica->effects.count; i++) {
 		if (replica->halted)
 			return;
@@ -71,6 +76,7 @@ static void answer_effects(struct replica *replica, struct outputs *out)
 		refused.reject_leader.height = replica->refused.height;
 		step_once(replica, &refused, out);
 	}
+
 	while (replica->own_vote_count > 0 && !replica->halted) {
 		struct engine_vote vote = replica->own_votes[0];
 		struct event own = {.type = EVENT_VOTE, .vote.vote = &vote};
@@ -78,6 +84,7 @@ static void answer_effects(struct replica *replica, struct outputs *out)
 			--replica->own_vote_count * sizeof(vote));
 		step_once(replica, &own, out);
 	}
+
 	while (replica->connecting.event_due && !replica->halted) {
 		struct engine_member members[ENGINE_MEMBERS_MAX];
 		struct event answer = {.type = EVENT_CONNECTED};
@@ -102,13 +109,16 @@ void replica_step(
 void replica_finish_step(struct replica *replica, struct outputs *out)
 {
 	struct engine_block built;
+
 	replica_change_engine(replica, out);
 	replica_recover(replica, out);
+
 	if (replica->ops->mines) {
 		replica_update_template(replica, out);
 		replica_sweep_pool(replica, out);
 		return;
 	}
+
 	while (!replica->halted && out->count < OUTPUTS_MAX / 2 &&
 		replica->save_count < REPLICA_SAVES_MAX / 2 &&
 		replica_build_block(replica, &built, out)) {
@@ -117,6 +127,7 @@ void replica_finish_step(struct replica *replica, struct outputs *out)
 		event.obtained.block = &built;
 		replica_step(replica, &event, out);
 	}
+
 	replica_sweep_pool(replica, out);
 	replica_watch_leader(replica, out);
 	replica_watch_reset(replica, out);
@@ -144,18 +155,21 @@ void replica_event(struct replica *replica, const struct tick *tick,
 	CHECK(event.type == EVENT_SUBMIT || event.type == EVENT_SAVED ||
 		event.type == EVENT_READ || event.type == EVENT_COMPACTED ||
 		event.type == EVENT_TRANSFER || event.type == EVENT_ABSTAIN);
+
 	replica_begin(replica, tick, out);
 	if (event.type == EVENT_READ && replica->read_count < READS_MAX)
 		replica->reads[replica->read_count++] = event.read.task;
 	if (event.type == EVENT_COMPACTED &&
 		event.compacted.height > replica->log_base)
 		replica->log_base = event.compacted.height;
+
 	bool is_old = event.type == EVENT_SAVED &&
 		      event.saved.task <= replica->save_base;
 	if (event.type == EVENT_SAVED)
 		event.saved.task -= replica->save_base;
 	if (!is_old) /* else an earlier engine has requested it */
 		replica_step(replica, &event, out);
+
 	replica_finish_step(replica, out);
 }
 
@@ -182,22 +196,26 @@ bool replica_execute(struct replica *replica, struct outputs *out)
 	size_t count = replica->save_count, next = 0;
 	struct tick tick = replica->tick;
 	uint64_t tip = chain_tip(replica->chain).height;
+
 	while (next < count && (blocks[next].ref.header.height <= tip ||
 				       is_replaced(replica, next, count)))
 		next++;
 	if (next == count || replica->halted || replica->ops->mines)
 		return false;
+
 	replica_begin(replica, &tick, out);
 	while (next < count &&
 		(is_replaced(replica, next, count) ||
 			replica_connect(replica, &blocks[next], out) == ERR_OK))
 		next++;
+
 	if (next < count) {
 		uint64_t height = blocks[next].ref.header.height;
 		outputs_add(out, OUTPUT_UNSAVE)->height = height - 1;
 		if (!replica->halted)
 			replica_refuse(replica, &blocks[next].ref, out);
 	}
+
 	answer_effects(replica, out);
 	replica_finish_step(replica, out);
 	return true;
@@ -290,11 +308,13 @@ static enum err open_blocks(struct replica *replica, const struct view *blocks,
 	*opened = 0;
 	if (block_count > ENGINE_ATTACH_MAX)
 		return ERR_LENGTH;
+
 	for (size_t i = 0; i < block_count; i++) {
 		enum err err = replica_open_block(
 			replica, &replica->received[i], blocks[i]);
 		if (err != ERR_OK)
 			return err;
+
 		struct engine_block *block = &replica->received[i];
 		if (block->whole &&
 			is_false_copy(replica, &block->ref, block_count))
@@ -361,13 +381,16 @@ enum err replica_receive(struct replica *replica, const struct tick *tick,
 		replica_finish_step(replica, out);
 		return ERR_OK;
 	}
+
 	enum err err = open_blocks(replica, blocks, block_count, &opened);
 	if (err != ERR_OK) {
 		reject_leader(replica, from, err, opened, out);
 		return err;
 	}
+
 	if (block_count > 0 && key_equal(&replica->early_leader.leader, from))
 		replica->early_leader.since = 0;
+
 	struct event event = {.type = EVENT_RECEIVE};
 	event.receive.from = *from;
 	event.receive.message = message;
@@ -402,6 +425,7 @@ void replica_fetched(struct replica *replica, const struct tick *tick,
 	replica_begin(replica, tick, out);
 	CHECK(task != 0 && task == replica_fetching(replica));
 	replica->wanted.obtain.kind = OBTAIN_NONE;
+
 	/* The blocks that are not final are reverted, so their transactions
 	 * return to the mempool. */
 	replica_revert(replica, replica->final, 0, out);
@@ -411,12 +435,14 @@ void replica_fetched(struct replica *replica, const struct tick *tick,
 		replica_halt(replica, err, block, out);
 		return;
 	}
+
 	replica_install(replica, block);
 	if (replica->newer.fetch_task != 0 || replica_era_ends(replica)) {
 		replica_enter_era(replica, block->header.engine, out);
 		replica_finish_step(replica, out);
 		return;
 	}
+
 	struct engine_block fetched = {.ref = *block};
 	struct engine_member members[ENGINE_MEMBERS_MAX];
 	struct event event = {.type = EVENT_OBTAINED};
@@ -424,6 +450,7 @@ void replica_fetched(struct replica *replica, const struct tick *tick,
 	event.obtained.block = &fetched;
 	event.obtained.members = members;
 	replica_members(replica, members, &event.obtained.member_count);
+
 	replica_step(replica, &event, out);
 	replica_finish_step(replica, out);
 }
@@ -498,9 +525,11 @@ enum err replica_submit(struct replica *replica, const struct tick *tick,
 	time_ms latest = state_time(replica->state);
 	if (latest < tick->wall)
 		latest = tick->wall;
+
 	if (state_seen(replica->state, &tx->body.wallet, &tx->body.id, &seen))
 		return hash_equal(&seen.tx, &tx->hash) ? ERR_EXISTS
 						       : ERR_REPLAY;
+
 	/* The time of later blocks is never much behind this node's clock, so
 	 * none of them could contain an expired transaction. While the clock is
 	 * unconfirmed, only the ledger decides. */
@@ -509,6 +538,7 @@ enum err replica_submit(struct replica *replica, const struct tick *tick,
 			(valid_until <= latest ||
 				valid_until > latest + TX_VALID_MS_MAX)))
 		return ERR_EXPIRED;
+
 	if (!state_may_send(replica->state, &tx->body.wallet))
 		return ERR_ROLE;
 	/* Refuse hidden characters here and not when a block is executed,
@@ -521,6 +551,7 @@ enum err replica_submit(struct replica *replica, const struct tick *tick,
 		return ERR_ENCODING;
 	if (is_full(replica, tx, local))
 		return ERR_BUSY;
+
 	enum err err = mempool_put(replica->pool, tx, local);
 	replica->txs_added += err == ERR_OK;
 	if (err == ERR_OK && local)

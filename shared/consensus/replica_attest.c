@@ -35,6 +35,7 @@ static void collect(struct replica *replica, const struct key *from,
 		certify_may_be_echo(replica->attestations, from, attestation);
 	enum certify_result result =
 		certify_add(replica->attestations, attestation, &before);
+
 	/* The signer signed two statements at one height. Send both, because
 	 * other nodes may have received only one. */
 	if (result == CERTIFY_DOUBLE_SIGNED)
@@ -44,9 +45,11 @@ static void collect(struct replica *replica, const struct key *from,
 		(result == CERTIFY_NEW && !is_echo))
 		replica_pass_on(
 			replica, OUTPUT_ATTESTATION, from, attestation, out);
+
 	size_t size = gather(replica, &attestation->statement, bytes);
 	if (size == 0 || attestation->statement.height <= replica->justified)
 		return;
+
 	replica->justified = attestation->statement.height;
 	struct output *output = outputs_add(out, OUTPUT_JUSTIFIED);
 	output->height = attestation->statement.height;
@@ -64,12 +67,14 @@ void replica_attest(struct replica *replica, const struct effect *effect,
 		.state_root = effect->sign.state_root,
 	};
 	struct signed_checkpoint attestation;
+
 	if (certify_find(replica->attestations, statement.height, &self->key,
 		    &attestation)) {
 		replica_pass_on(
 			replica, OUTPUT_ATTESTATION, NULL, &attestation, out);
 		return;
 	}
+
 	attestation = checkpoint_sign(MESSAGE_ATTESTATION, &statement, self,
 		&replica->config.genesis->network);
 	collect(replica, NULL, &attestation, out);
@@ -79,12 +84,14 @@ enum err replica_attestation(struct replica *replica, const struct tick *tick,
 	const struct key *from, struct view message, struct outputs *out)
 {
 	struct signed_checkpoint attestation;
+
 	replica_begin(replica, tick, out);
 	enum err err = checkpoint_open(&attestation, message);
 	if (err != ERR_OK)
 		return err;
 	if (attestation.statement.chain != replica->config.engine->chain)
 		return ERR_NETWORK;
+
 	uint64_t height = attestation.statement.height;
 	if (replica_counts_votes(replica, height))
 		return replica_on_vote(replica, false, &attestation, out);
@@ -93,10 +100,12 @@ enum err replica_attestation(struct replica *replica, const struct tick *tick,
 	if (!replica_collects(replica, replica->attestations, height) ||
 		!replica_may_sign(replica, height, &attestation.signer))
 		return ERR_OK;
+
 	enum certify_result result =
 		certify_classify(replica->attestations, &attestation);
 	if (result == CERTIFY_REPEATED || result == CERTIFY_NOT_NEEDED)
 		return ERR_OK;
+
 	err = checkpoint_verify(&attestation, MESSAGE_ATTESTATION,
 		&replica->config.genesis->network);
 	if (err == ERR_OK)
@@ -110,6 +119,7 @@ enum err replica_justified(struct replica *replica, const struct tick *tick,
 	struct certificate certificate;
 	struct signed_checkpoint attestation, before;
 	uint8_t again[CERTIFICATE_BYTES_MAX];
+
 	replica_begin(replica, tick, out);
 	enum err err = certificate_decode(&certificate, bytes);
 	if (err == ERR_OK)
@@ -118,6 +128,7 @@ enum err replica_justified(struct replica *replica, const struct tick *tick,
 	if (err == ERR_OK && attestation.statement.round > 0)
 		return replica_restore_prevotes(
 			replica, &certificate, &attestation.statement, out);
+
 	for (size_t i = 0; err == ERR_OK && i < certificate.endorsements_count;
 		i++) {
 		attestation.signer = certificate.endorsements[i].signer;
@@ -130,12 +141,14 @@ enum err replica_justified(struct replica *replica, const struct tick *tick,
 	}
 	if (err != ERR_OK)
 		return err;
+
 	certify_allow_again(
 		replica->attestations, attestation.statement.height);
 	if (gather(replica, &attestation.statement, again) == 0)
 		return ERR_OK; /* too few signatures: the voters have changed */
 	if (attestation.statement.height > replica->justified)
 		replica->justified = attestation.statement.height;
+
 	struct event event = {.type = EVENT_JUSTIFIED};
 	event.certified.height = attestation.statement.height;
 	event.certified.hash = attestation.statement.hash;

@@ -73,6 +73,7 @@ static enum err find_change(struct replica *replica, struct engine_block *out)
 	enum err err = block_decode(body, out->ref.bytes);
 	if (err != ERR_OK)
 		return err;
+
 	if (!replica->ops->leads)
 		out->whole = block_is_whole(&out->ref.header, body);
 	if (node_change_find(body, &change)) {
@@ -135,6 +136,7 @@ static struct moves *clear_moves(
 {
 	uint64_t *heights = replica->moves_heights;
 	size_t slot = 0;
+
 	drop_moves(replica, height);
 	for (size_t i = 0; i < replica->config.limits.moves_blocks; i++) {
 		bool is_free = heights[i] <= replica->final &&
@@ -144,10 +146,12 @@ static struct moves *clear_moves(
 		if (is_free)
 			break;
 	}
+
 	struct moves *moves = &replica->moves[slot];
 	struct output *reported = output_with(out, moves);
 	if (reported != NULL)
 		reported->moves = NULL;
+
 	heights[slot] = height;
 	moves->count = moves->lost = 0;
 	return moves;
@@ -162,10 +166,12 @@ void replica_take_snapshot(
 	 * that lack earlier blocks fetch the state there. */
 	bool is_due = (every != 0 && height % every == 0) ||
 		      state_era(replica->state).since == height;
+
 	if (!is_due || replica->snapshot_is_lent ||
 		state_save_bytes(replica->state) >
 			replica->config.limits.snapshot_bytes_max)
 		return;
+
 	replica->snapshot_size = state_save(replica->state, replica->snapshot);
 	replica->snapshot_height = height;
 	replica->snapshot_header_size = block->header_bytes.size;
@@ -231,26 +237,31 @@ enum err replica_connect(struct replica *replica,
 			hash_equal(&tip.hash, &block->ref.hash));
 		return ERR_OK; /* this node built and executed the block */
 	}
+
 	if (!replica_is_voter(replica, &block->ref.header.proposer) ||
 		replica_era_ends(replica))
 		return ERR_ROLE;
 	if (replica_halt_outdated(replica, out))
 		return ERR_VERSION;
+
 	struct moves *moves = clear_moves(replica, tip.height + 1, out);
 	struct signers before;
 	replica_signers(replica, &before);
 	enum err err = chain_connect(replica->chain, &block->ref, moves);
 	if (err != ERR_OK)
 		return err;
+
 	replica_note_change(replica, block, &before);
 	if (block_decode(&replica->body, block->ref.bytes) == ERR_OK)
 		unpool(replica, &replica->body);
+
 	replica->block_at = replica->tick.now;
 	/* With fewer transactions, no wallet has had all its turns. */
 	if (block->ref.bytes.size < BLOCK_BYTES_MAX / 4 &&
 		replica->body.txs_count < BLOCK_TURNS_MAX &&
 		replica->body.txs_count < replica->config.limits.block_txs_max)
 		replica->had_room_at = replica->tick.now;
+
 	note_tip(replica, &block->ref, out);
 	return ERR_OK;
 }
@@ -300,12 +311,15 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 {
 	struct chain_tip tip = chain_tip(replica->chain);
 	CHECK(height >= replica->final);
+
 	/* This step has saved them, and replica_execute has not run yet. */
 	for (size_t i = 0; i < replica->save_count; i++)
 		replica->is_save_reverted[i] |=
 			replica->saves[i].ref.header.height > height;
+
 	if (tip.height <= height)
 		return;
+
 	chain_disconnect(replica->chain, height);
 	for (uint64_t h = height + 1; h <= tip.height; h++) {
 		repool(replica, h);
@@ -314,6 +328,7 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 		cache_drop(&replica->cache, h);
 		drop_moves(replica, h);
 	}
+
 	if (replica->snapshot_height > height)
 		replica->snapshot_height = 0;
 	if (replica->change.height > height)
@@ -321,6 +336,7 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	if (replica->recovery.height > height)
 		replica->recovery.height = 0;
 	replica->forward_at = 0;
+
 	struct output *output = outputs_add(out, OUTPUT_REVERTED);
 	output->height = height;
 }
@@ -430,12 +446,14 @@ static bool should_build(const struct replica *replica)
 		return false; /* this node is no longer a voter */
 	if (wanted->obtain.empty)
 		return true;
+
 	uint64_t uncommitted =
 		chain_tip(replica->chain).height - replica->status.commit;
 	uint32_t pending = mempool_count(replica->pool);
 	bool are_many =
 		pending >= BLOCK_TXS_MAX / 4 ||
 		mempool_bytes_used(replica->pool) >= BLOCK_BYTES_MAX / 4;
+
 	if (uncommitted == 0)
 		return replica_has_txs(replica) ||
 		       state_block_due(replica->state) <= replica->tick.wall;
@@ -453,9 +471,11 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 	struct effect *wanted = &replica->wanted;
 	uint64_t height = wanted->obtain.height;
 	struct chain_tip tip = chain_tip(replica->chain);
+
 	if (!should_build(replica) || tip.height + 1 != height ||
 		replica_halt_outdated(replica, out))
 		return false;
+
 	bool due = state_block_due(replica->state) <= replica->tick.wall;
 	struct chain_template template = {
 		.now = replica->tick.wall,
@@ -468,15 +488,18 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 		.txs_max = replica->config.limits.block_txs_max,
 		.turns_max = BLOCK_TURNS_MAX,
 	};
+
 	struct block_ref block;
 	struct signers before;
 	replica_signers(replica, &before);
 	struct moves *moves = clear_moves(replica, height, out);
 	chain_build(replica->chain, replica->pool, &template,
 		cache_room(&replica->cache), &block, moves);
+
 	struct view bytes = cache_put(&replica->cache, height, block.bytes);
 	enum err err = replica_open_block(replica, built, bytes);
 	CHECK(err == ERR_OK);
+
 	if (replica->body.txs_count == 0 && !wanted->obtain.empty && !due) {
 		/* None of the waiting transactions could go into this block:
 		 * discard it. */
@@ -484,6 +507,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 		cache_drop(&replica->cache, height);
 		return false;
 	}
+
 	wanted->obtain.kind = OBTAIN_NONE;
 	replica->built_hash = built->ref.hash;
 	replica->built_signature = built->ref.signature;

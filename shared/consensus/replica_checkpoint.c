@@ -129,6 +129,7 @@ static bool build_certificate(struct replica *replica,
 	const struct signers *also = NULL;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	bool is_change = statement->height == replica->change.height;
+
 	replica_signers(replica, &now);
 	/* This block changes the members. Clients that know only the earlier
 	 * members must be able to verify its certificate. */
@@ -138,10 +139,12 @@ static bool build_certificate(struct replica *replica,
 		also = &replica->change.before;
 	else if (strict && genesis_voters(replica, &genesis))
 		also = &genesis;
+
 	size_t size =
 		certify_build(replica->certify, statement, &now, also, bytes);
 	if (size == 0)
 		return false;
+
 	if (hash_equal(&statement->hash, &replica->refused.hash)) {
 		/* This node refused the block as invalid, but a quorum has
 		 * signed it. So the error is in this node. */
@@ -150,11 +153,13 @@ static bool build_certificate(struct replica *replica,
 		replica_halt(replica, ERR_ROOT, &block, out);
 		return false;
 	}
+
 	bool is_good = !contradicts(replica, statement);
 	if (is_good && statement->height > replica->certified) {
 		replica->certified = statement->height;
 		replica->certified_hash = statement->hash;
 	}
+
 	struct output *output = outputs_add(
 		out, is_good ? OUTPUT_CERTIFIED : OUTPUT_CONTRADICTION);
 	output->height = statement->height;
@@ -210,12 +215,14 @@ void replica_pass_on(struct replica *replica, enum output_type type,
 	const struct engine_status *status = &replica->status;
 	const struct key *to[ENGINE_MEMBERS_MAX + 1];
 	size_t count = 0;
+
 	for (size_t i = 0; i < status->member_count; i++)
 		to[count++] = &status->members[i].key;
 	/* A removed member needs the proof of its removal. */
 	if (checkpoint->statement.height == replica->change.height &&
 		removed_voter(replica) != NULL)
 		to[count++] = removed_voter(replica);
+
 	for (size_t i = 0; i < count; i++) {
 		if (key_equal(to[i], &replica->config.self->key) ||
 			(from != NULL && key_equal(to[i], from)))
@@ -250,6 +257,7 @@ void replica_sign(struct replica *replica, const struct effect *effect,
 {
 	struct signed_checkpoint checkpoint;
 	uint64_t height = effect->sign.height;
+
 	if (certify_find(replica->certify, height, &replica->config.self->key,
 		    &checkpoint) &&
 		hash_equal(&checkpoint.statement.hash, &effect->sign.hash)) {
@@ -257,9 +265,11 @@ void replica_sign(struct replica *replica, const struct effect *effect,
 			replica, OUTPUT_CHECKPOINT, NULL, &checkpoint, out);
 		return;
 	}
+
 	struct hash state_root;
 	if (!find_state_root(replica, effect, &state_root))
 		return;
+
 	struct output *output = outputs_add(out, OUTPUT_SIGN);
 	output->height = height;
 	output->hash = effect->sign.hash;
@@ -291,6 +301,7 @@ static bool may_answer(
 {
 	struct answered *free = NULL;
 	size_t count = 0;
+
 	for (size_t i = 0; i < ANSWERED_MAX; i++) {
 		struct answered *last = &replica->answered[i];
 		bool is_over = replica->tick.now >= last->again_at;
@@ -300,6 +311,7 @@ static bool may_answer(
 			 (last->height == height || ++count == ANSWERS_MAX))
 			return false;
 	}
+
 	if (free == NULL)
 		return false;
 	*free = (struct answered){
@@ -327,6 +339,7 @@ void replica_report_double_signing(struct replica *replica,
 	};
 	size_t size = double_signing_encode(bytes, sizeof(bytes), &evidence);
 	CHECK(size > 0);
+
 	struct output *output = outputs_add(out, OUTPUT_EVIDENCE);
 	output->height = first->statement.height;
 	output->to = first->signer;
@@ -354,6 +367,7 @@ static void collect(struct replica *replica, const struct key *from,
 {
 	struct signed_checkpoint before, own;
 	bool passes_on = must_pass_on(replica, from, checkpoint);
+
 	switch (certify_add(replica->certify, checkpoint, &before)) {
 	case CERTIFY_NEW:
 		if (passes_on)
@@ -440,20 +454,24 @@ enum err replica_checkpoint(struct replica *replica, const struct tick *tick,
 	const struct key *from, struct view message, struct outputs *out)
 {
 	struct signed_checkpoint checkpoint;
+
 	replica_begin(replica, tick, out);
 	enum err err = checkpoint_open(&checkpoint, message);
 	if (err != ERR_OK)
 		return err;
 	if (checkpoint.statement.chain != replica->config.engine->chain)
 		return ERR_NETWORK;
+
 	if (is_about_lost_block(replica, &checkpoint.statement))
 		return ERR_OK;
 	if (checkpoint.statement.round > 0 &&
 		replica_counts_votes(replica, checkpoint.statement.height))
 		return replica_on_vote(replica, true, &checkpoint, out);
+
 	if (!replica_collects(
 		    replica, replica->certify, checkpoint.statement.height))
 		return ERR_OK;
+
 	enum certify_result result =
 		certify_classify(replica->certify, &checkpoint);
 	if (result == CERTIFY_REPEATED) {
@@ -465,6 +483,7 @@ enum err replica_checkpoint(struct replica *replica, const struct tick *tick,
 	}
 	if (result == CERTIFY_REPEATED || result == CERTIFY_NOT_NEEDED)
 		return ERR_OK;
+
 	/* A signature of a non-voter is no error: its signer may have become a
 	 * voter by a block that is not here yet. */
 	if (!replica_may_sign(
@@ -474,6 +493,7 @@ enum err replica_checkpoint(struct replica *replica, const struct tick *tick,
 		&replica->config.genesis->network);
 	if (err != ERR_OK)
 		return err;
+
 	collect(replica, from, &checkpoint, out);
 	return ERR_OK;
 }
@@ -516,12 +536,15 @@ void replica_ask_signatures(struct replica *replica, struct outputs *out)
 	time_ms now = replica->tick.now;
 	bool waits = status->commit > status->final &&
 		     status->final == replica->ask_above;
+
 	if (waits && now < replica->ask_at)
 		return;
+
 	replica->ask_above = status->final;
 	replica->ask_at = now + replica->config.election_ms;
 	if (!waits)
 		return;
+
 	for (size_t i = 0; i < status->member_count; i++) {
 		const struct engine_member *member = &status->members[i];
 		if (member->role != MEMBER_VOTER ||
@@ -548,6 +571,7 @@ enum err replica_restore_certificate(struct replica *replica,
 	const struct hash *network = &replica->config.genesis->network;
 	struct certificate certificate;
 	struct signed_checkpoint checkpoint;
+
 	replica_begin(replica, tick, out);
 	enum err err = certificate_decode(&certificate, bytes);
 	if (err == ERR_OK)
@@ -556,6 +580,7 @@ enum err replica_restore_certificate(struct replica *replica,
 	if (err == ERR_OK &&
 		checkpoint.statement.chain != replica->config.engine->chain)
 		err = ERR_NETWORK;
+
 	for (size_t i = 0; err == ERR_OK && i < certificate.endorsements_count;
 		i++) {
 		checkpoint.signer = certificate.endorsements[i].signer;

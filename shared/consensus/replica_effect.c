@@ -98,6 +98,7 @@ static void keep_block(struct replica *replica, struct engine_block *kept,
 {
 	uint64_t height = block->ref.header.height;
 	struct view bytes;
+
 	if (block->ref.bytes.size == 0) {
 		bool found = body_store_find(
 			&replica->body_store, &block->ref.hash, &bytes);
@@ -111,6 +112,7 @@ static void keep_block(struct replica *replica, struct engine_block *kept,
 				&kept->ref, cache_copy(replica, height, bytes));
 		return;
 	}
+
 	*kept = *block;
 	if (!cache_find(&replica->cache, height, &bytes) ||
 		bytes.data != block->ref.bytes.data)
@@ -132,6 +134,7 @@ static void save(struct replica *replica, const struct effect *effect,
 {
 	struct engine_block *kept = &replica->saves[replica->save_count];
 	size_t count = effect->save.block_count;
+
 	CHECK(replica->save_count + count <= REPLICA_SAVES_MAX);
 	replica->save_count += count;
 	for (size_t i = 0; i < count; i++) {
@@ -139,6 +142,7 @@ static void save(struct replica *replica, const struct effect *effect,
 		kept[i].is_own = is_own(replica, &kept[i].ref);
 	}
 	memset(&replica->is_save_reverted[kept - replica->saves], 0, count);
+
 	struct output *output = outputs_add(out, OUTPUT_SAVE);
 	output->task = replica->save_base + effect->save.task;
 	replica->save_task = output->task;

@@ -93,8 +93,10 @@ bool replica_lost_era(const struct replica *replica)
 struct view replica_keep_record(struct replica *replica, struct view record)
 {
 	size_t head = replica->era.since == 0 ? 0 : RECORD_HEAD;
+
 	CHECK(head > 0 || record.size == 0 || replica->ops->mines ||
 		record.data[0] < RECORD_MARK);
+
 	if (head > 0) {
 		replica->record[0] = RECORD_MARK + replica->era.engine;
 		big_put64(replica->record + 1, replica->era.since);
@@ -104,6 +106,7 @@ struct view replica_keep_record(struct replica *replica, struct view record)
 		big_put64(replica->record + head, replica->signed_lost);
 		head += 8;
 	}
+
 	CHECK(head + record.size <= sizeof(replica->record));
 	if (record.size > 0)
 		memcpy(replica->record + head, record.data, record.size);
@@ -143,10 +146,12 @@ void replica_engine_init(
 	struct replica *replica, struct view field, bool leads_first)
 {
 	struct chain_tip tip = chain_tip(replica->chain);
+
 	replica->era = state_era(replica->state);
 	replica->ops = replica->era.since == 0 ? replica->config.engine
 					       : engine_of(replica->era.engine);
 	replica->log_base = tip.height;
+
 	struct engine_config config = {
 		.self = replica->config.self->key,
 		.chain = replica->config.engine->chain,
@@ -167,6 +172,7 @@ void replica_engine_init(
 		.must_recover = replica->recovery.needed,
 		.restored = replica_restored(replica),
 	};
+
 	replica_members(replica, config.members, &config.member_count);
 	replica->ops->init(replica->engine, &config);
 	replica->engine_ready = true;
@@ -188,10 +194,12 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 {
 	struct view record = view_of(replica->record, replica->record_size);
 	struct event event = {.type = EVENT_START};
+
 	event.start.undo_limit = chain_undo_limit(replica->chain);
 	struct era_head head = open_record(replica->config.engine, &record);
 	const struct engine_ops *writer = engine_of(head.era.engine);
 	note_lost(replica, head.signed_lost);
+
 	if (head.era.since == replica->era.since) {
 		event.start.record = record;
 	} else if (replica->era.since > 0) {
@@ -200,12 +208,14 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 			note_lost(replica, writer->signed_height(record));
 		save_era(replica, out);
 	}
+
 	/* The engine numbers its tasks from 1 on. */
 	replica->save_base = replica->save_task;
 	replica->task_base += (uint64_t)1 << 40;
 	if (replica->log_base > replica->final)
 		replica_finalise(replica, replica->log_base, out);
 	replica_step(replica, &event, out);
+
 	if (replica->era.since == 0 || replica->certified < replica->log_base)
 		return;
 	/* Other nodes may have signed blocks of this era already. */
@@ -307,19 +317,23 @@ static void note_claim(struct replica *replica, const struct key *from,
 {
 	struct newer_era *newer = &replica->newer;
 	size_t at = 0;
+
 	if (message->state < message->since)
 		return;
+
 	while (at < newer->claim_count &&
 		!key_equal(&newer->claims[at].from, from))
 		at++;
 	if (at == ENGINE_MEMBERS_MAX)
 		return;
+
 	/* The peer may have deleted the state that is being fetched. */
 	if (at < newer->claim_count && newer->fetch_task != 0 &&
 		key_equal(from, &newer->fetch_from) &&
 		newer->claims[at].state != message->state)
 		newer->fetch_at = replica->tick.now;
 	newer->claims[at] = (struct era_claim){*from, message->state};
+
 	if (at < newer->claim_count)
 		return;
 	if (newer->claim_count++ == 0) {
@@ -346,11 +360,14 @@ bool replica_unwrap(
 static void announce_era(struct replica *replica, struct outputs *out)
 {
 	const struct engine_status *status = &replica->status;
+
 	if (replica->era.since == 0 ||
 		replica->tick.now < replica->newer.announce_at)
 		return;
+
 	replica->newer.announce_at =
 		replica->tick.now + 2 * replica->config.election_ms;
+
 	struct view message = replica_wrap(replica, view_of(NULL, 0));
 	for (size_t i = 0; i < status->member_count; i++) {
 		const struct key *to = &status->members[i].key;
@@ -403,12 +420,14 @@ static void fetch_state(struct replica *replica, struct outputs *out)
 	const struct era_claim *claim =
 		&newer->claims[newer->task_count % newer->claim_count];
 	uint64_t tip = chain_tip(replica->chain).height;
+
 	if (tip > replica->final) {
 		struct output *query =
 			outputs_add(out, OUTPUT_CHECKPOINT_QUERY);
 		query->to = claim->from;
 		query->height = tip;
 	}
+
 	newer->fetch_task = FETCH_TASKS + ++newer->task_count;
 	newer->fetch_from = claim->from;
 	struct output *output = outputs_add(out, OUTPUT_FETCH);
@@ -444,11 +463,13 @@ static void take_turns(struct replica *replica, struct outputs *out)
 void replica_follow_era(struct replica *replica, struct outputs *out)
 {
 	struct newer_era *newer = &replica->newer;
+
 	announce_era(replica, out);
 	/* Liars alone must not keep this node from fetching another state. */
 	if (newer->claim_count <= replica->config.genesis->liars ||
 		replica->halted)
 		return;
+
 	if (newer->final != replica->final) {
 		/* This engine still makes blocks final. */
 		newer->final = replica->final;

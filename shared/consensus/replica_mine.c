@@ -33,8 +33,10 @@ static enum err connect_stored(
 {
 	struct engine_block block;
 	struct view bytes;
+
 	if (!body_store_find(&replica->body_store, hash, &bytes))
 		return ERR_NOT_FOUND; /* the block was reverted and not kept */
+
 	enum err err = replica_open_block(replica, &block, bytes);
 	if (err == ERR_OK)
 		err = check_signatures(replica, &block);
@@ -42,6 +44,7 @@ static enum err connect_stored(
 		err = replica_connect(replica, &block, out);
 	if (err != ERR_OK)
 		return err;
+
 	uint64_t height = block.ref.header.height;
 	cache_put(&replica->cache, height, bytes);
 	if (replica->body.txs_count > 0)
@@ -69,6 +72,7 @@ static bool should_mine(const struct replica *replica)
 		!chain_supports_next(replica->chain) ||
 		!replica_is_voter(replica, &replica->config.self->key))
 		return false;
+
 	switch (replica->config.mine) {
 	case MINE_NEVER:
 		return false;
@@ -77,6 +81,7 @@ static bool should_mine(const struct replica *replica)
 	case MINE_DEMAND:
 		break;
 	}
+
 	return mempool_count(replica->pool) > 0 ||
 	       replica->nonempty_height > replica->final ||
 	       state_block_due(replica->state) <= replica->tick.wall;
@@ -121,9 +126,11 @@ static void make_template(struct replica *replica, struct outputs *out)
 		.txs_max = replica->config.limits.block_txs_max,
 	};
 	struct block_ref block;
+
 	chain_build(replica->chain, replica->pool, &wanted, template->bytes,
 		&block, NULL);
 	chain_disconnect(replica->chain, tip.height);
+
 	template->active = true;
 	template->task++;
 	template->parent = tip.hash;
@@ -135,6 +142,7 @@ static void make_template(struct replica *replica, struct outputs *out)
 	template->header_size = block.header_bytes.size;
 	template->field_at =
 		(size_t)(block.header.engine.data - block.header_bytes.data);
+
 	struct output *output = outputs_add(out, OUTPUT_MINE);
 	output->task = template->task;
 	output->height = block.header.height;
@@ -183,9 +191,11 @@ bool replica_mined(struct replica *replica, const struct tick *tick,
 {
 	struct mining_template *template = &replica->template;
 	uint8_t *header = template->bytes + template->header_at;
+
 	replica_begin(replica, tick, out);
 	if (!template->active || task != template->task)
 		return true;
+
 	struct pow_field field = pow_field_of(header + template->field_at);
 	field.extra = extra;
 	field.nonce = nonce;
@@ -194,11 +204,13 @@ bool replica_mined(struct replica *replica, const struct tick *tick,
 	if (!pow_meets_target(
 		    view_of(header, template->header_size), template->field_at))
 		return false;
+
 	struct engine_block mined;
 	enum err err =
 		replica_open_block(replica, &mined, view_of(bytes, size));
 	CHECK(err == ERR_OK);
 	template->active = false;
+
 	struct event event = {.type = EVENT_OBTAINED};
 	event.obtained.task = replica->wanted.obtain.task;
 	event.obtained.block = &mined;

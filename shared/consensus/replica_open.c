@@ -93,10 +93,12 @@ enum err replica_init(
 	const struct replica_limits *limits = &config->limits;
 	uint8_t *at = memory;
 	struct replica *replica = memory;
+
 	CHECK(limits->journal_bytes >= CHAIN_JOURNAL_BYTES_MIN ||
 		limits->block_bytes_max < BLOCK_BYTES_MAX);
 	CHECK(limits->moves_blocks > 0 &&
 		limits->moves_blocks <= REPLICA_MOVES_MAX);
+
 	at += align(sizeof(*replica));
 	replica->config = *config;
 	replica->ops = config->engine;
@@ -115,6 +117,7 @@ enum err replica_init(
 		limits->state, config->genesis);
 	if (err != ERR_OK)
 		return err;
+
 	cache_init(&replica->cache, at, limits->cache_bytes);
 	at += align(limits->cache_bytes);
 	replica->pool =
@@ -122,6 +125,7 @@ enum err replica_init(
 	at += align(pool_bytes(limits));
 	replica->snapshot = at;
 	at += align(limits->snapshot_bytes_max);
+
 	replica->chain = chain_init(
 		at, replica->state, config->genesis, config->engine->chain);
 	/* A miner builds the same block again and again, and would charge its
@@ -129,6 +133,7 @@ enum err replica_init(
 	if (!config->engine->mines)
 		chain_share_work(replica->chain, &replica->shares);
 	at += align(chain_bytes());
+
 	replica->certify = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));
 	replica->attestations = certify_init(at, limits->certify_heights);
@@ -138,6 +143,7 @@ enum err replica_init(
 	replica->moves = (void *)at;
 	at += align(limits->moves_blocks * sizeof(struct moves));
 	body_store_init(&replica->body_store, at, limits->block_bytes_max);
+
 	replica->final_head.tip = chain_tip(replica->chain);
 	replica->final_head.state_root = state_root(replica->state);
 	replica->timer_at = INT64_MAX;
@@ -153,15 +159,18 @@ void replica_install(struct replica *replica, const struct block_ref *block)
 		.hash = block->hash,
 		.time = (time_ms)block->header.time,
 	};
+
 	chain_reset(replica->chain, tip);
 	/* The cache can hold blocks that were proposed but never final. One of
 	 * them would pass for this replica's block at that height. */
 	cache_drop_all(&replica->cache);
+
 	replica->final = tip.height;
 	certify_set_final(replica->certify, tip.height);
 	certify_set_final(replica->attestations, tip.height);
 	replica->final_head.tip = tip;
 	replica->final_head.state_root = block->header.state_root;
+
 	replica->snapshot_height = 0;
 	replica->change.height = 0;
 	replica->recovery.height = 0;
@@ -184,6 +193,7 @@ enum err replica_restore_block(struct replica *replica, struct view bytes)
 {
 	if (!replica_engine_restore(replica))
 		return ERR_ROLE;
+
 	struct engine_block block;
 	struct signers before;
 	replica_signers(replica, &before);
@@ -195,9 +205,11 @@ enum err replica_restore_block(struct replica *replica, struct view bytes)
 		err = chain_connect(replica->chain, &block.ref, NULL);
 	if (err != ERR_OK)
 		return err;
+
 	bytes = cache_put(&replica->cache, block.ref.header.height, bytes);
 	err = replica_open_block(replica, &block, bytes);
 	CHECK(err == ERR_OK);
+
 	replica_note_change(replica, &block, &before);
 	replica_take_snapshot(replica, &block.ref);
 	replica->ops->restore(replica->engine, &block);

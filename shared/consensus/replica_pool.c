@@ -40,17 +40,20 @@ void replica_forward(
 static bool should_resend(struct replica *replica)
 {
 	const struct engine_status *status = &replica->status;
+
 	if (!replica->ops->leads) {
 		if (replica->tick.now < replica->forward_at)
 			return false;
 		replica->forward_at = replica->tick.now + FORWARD_RETRY_MS;
 		return true;
 	}
+
 	if (!status->has_leader || status->role == ENGINE_LEADER)
 		return false;
 	if (key_equal(&status->leader, &replica->forward_to) &&
 		replica->tick.now < replica->forward_at)
 		return false;
+
 	if (!key_equal(&status->leader, &replica->forward_to))
 		replica->forward_cursor = 0;
 	replica->forward_to = status->leader;
@@ -76,6 +79,7 @@ void replica_sweep_pool(struct replica *replica, struct outputs *out)
 	bool resend = should_resend(replica);
 	if (!resend && replica->tick.now < replica->forward_at)
 		return;
+
 	struct mempool_item item;
 	size_t resent = 0;
 	while (resent < FORWARD_BATCH_MAX &&
@@ -89,6 +93,7 @@ void replica_sweep_pool(struct replica *replica, struct outputs *out)
 			resent++;
 		}
 	}
+
 	if (resent == FORWARD_BATCH_MAX) {
 		replica->forward_at = replica->tick.now + FORWARD_STEP_MS;
 		return;
@@ -176,6 +181,7 @@ void replica_watch_leader(struct replica *replica, struct outputs *out)
 	const struct engine_status *status = &replica->status;
 	struct overdue_tx *overdue = &replica->overdue_tx;
 	struct mempool_item item;
+
 	/* A node that recovers from a lost disk executes old blocks. They
 	 * cannot contain the transaction that announces its return, so the
 	 * leader has not left it out. */
@@ -185,6 +191,7 @@ void replica_watch_leader(struct replica *replica, struct outputs *out)
 		overdue->since = 0;
 		return;
 	}
+
 	if (overdue->since == 0 ||
 		!key_equal(&overdue->leader, &status->leader) ||
 		((!id_equal(&overdue->id, &item.id) ||
@@ -193,18 +200,22 @@ void replica_watch_leader(struct replica *replica, struct outputs *out)
 		begin_overdue(replica, &item);
 		return;
 	}
+
 	/* Without a new block, the one before has expired, and the leader still
 	 * owes a block. */
 	overdue->wallet = item.wallet;
 	overdue->id = item.id;
+
 	time_ms waited = replica->tick.now - overdue->since;
 	if (waited < censorship_timeout(replica) ||
 		!is_left_out(replica, &item))
 		return;
+
 	if (!overdue->reported)
 		report(replica, &item, out);
 	if (item.local && waited < 2 * censorship_timeout(replica))
 		return;
+
 	struct event event = {.type = EVENT_REJECT_LEADER};
 	overdue->since = 0;
 	replica_step(replica, &event, out);

@@ -58,6 +58,7 @@ static void announce(struct replica *replica, struct outputs *out)
 		.ops_count = 1,
 	};
 	uint64_t random[2] = {replica->tick.random, body.valid_until};
+
 	memcpy(body.id.bytes, random, sizeof(random));
 	size_t size = tx_sign(bytes, &body, replica->config.self,
 		&replica->config.genesis->network);
@@ -65,6 +66,7 @@ static void announce(struct replica *replica, struct outputs *out)
 	enum err err =
 		tx_open(&tx, replica_copy_bytes(replica, view_of(bytes, size)));
 	CHECK(err == ERR_OK);
+
 	if (mempool_put(replica->pool, &tx, true) != ERR_OK)
 		return;
 	replica->txs_added++;
@@ -78,8 +80,10 @@ void replica_recover(struct replica *replica, struct outputs *out)
 	struct recovery *recovery = &replica->recovery;
 	const struct key *self = &replica->config.self->key;
 	struct record_seen seen;
+
 	if (!recovery->needed || replica->halted)
 		return;
+
 	if (recovery->height == 0 && recovery->until != 0 &&
 		state_seen(replica->state, self, &recovery->id, &seen))
 		recovery->height = seen.height;
@@ -89,6 +93,7 @@ void replica_recover(struct replica *replica, struct outputs *out)
 			announce(replica, out);
 		return;
 	}
+
 	if (recovery->height > replica->final)
 		return;
 	struct event event = {.type = EVENT_RECOVERED};

@@ -29,14 +29,17 @@ void replica_watch_reset(struct replica *replica, struct outputs *out)
 {
 	struct event event = {.type = EVENT_LEAD_ALONE};
 	time_ms wait = replica->config.election_ms;
+
 	if (!may_reset(replica) || replica->halted) {
 		replica->reset_at = 0;
 		return;
 	}
+
 	if (replica->reset_at == 0)
 		replica->reset_at = replica->tick.now + RESET_TIMEOUTS * wait;
 	if (replica->tick.now < replica->reset_at)
 		return;
+
 	replica->reset_at = replica->tick.now + wait;
 	if (!chain_has_reset_nodes(replica->chain, replica->pool,
 		    &replica->config.self->key, replica->tick.wall))

@@ -26,12 +26,14 @@ static void sign_vote(struct replica *replica, const struct effect *effect,
 {
 	struct block_ref block;
 	struct engine_vote *own = &replica->own_votes[replica->own_vote_count];
+
 	CHECK(replica->own_vote_count < OWN_VOTES_MAX);
 	if (!replica_open_recent(replica, effect->vote.height, &block)) {
 		/* Only its state was fetched. Other nodes have the block. */
 		CHECK(effect->vote.height <= replica->final);
 		return;
 	}
+
 	CHECK(hash_equal(&block.hash, &effect->vote.hash));
 	struct checkpoint_statement statement = checkpoint_of(&block);
 	statement.round = effect->vote.round;
@@ -39,6 +41,7 @@ static void sign_vote(struct replica *replica, const struct effect *effect,
 	own->body = checkpoint_sign(type_of(own), &statement,
 		replica->config.self, &replica->config.genesis->network);
 	replica->own_vote_count++;
+
 	replica_pass_on(replica, output_of(own), NULL, &own->body, out);
 }
 
@@ -84,11 +87,13 @@ static void keep_prevote(struct replica *replica, const struct effect *effect,
 	struct signed_checkpoint before;
 	struct signers signers;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
 	if (effect->given.first)
 		certify_clear(replica->attestations, vote->statement.height);
 	certify_add(replica->attestations, vote, &before);
 	if (!effect->given.last)
 		return;
+
 	/* The newest block may be the one that has this proof. Its change of
 	 * the members does not concern its own votes. */
 	replica_signers(replica, &signers);
@@ -98,6 +103,7 @@ static void keep_prevote(struct replica *replica, const struct effect *effect,
 		replica->attestations, &vote->statement, &signers, NULL, bytes);
 	if (size == 0)
 		return;
+
 	struct output *output = outputs_add(out, OUTPUT_JUSTIFIED);
 	output->height = vote->statement.height;
 	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
@@ -108,8 +114,10 @@ enum err replica_restore_prevotes(struct replica *replica,
 	const struct checkpoint_statement *statement, struct outputs *out)
 {
 	enum err err = ERR_OK;
+
 	if (!replica_counts_votes(replica, statement->height))
 		return ERR_OK; /* that height was decided meanwhile */
+
 	struct event event = {
 		.type = EVENT_JUSTIFIED,
 		.certified.height = statement->height,
@@ -118,6 +126,7 @@ enum err replica_restore_prevotes(struct replica *replica,
 	};
 	/* The engine counts only votes of rounds that it still needs. */
 	replica_step(replica, &event, out);
+
 	for (size_t i = 0; err == ERR_OK && i < certificate->endorsements_count;
 		i++) {
 		const struct endorsement *by = &certificate->endorsements[i];

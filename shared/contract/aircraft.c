@@ -107,6 +107,7 @@ void aircraft_register(struct state *state, struct view serial, uint32_t party)
 {
 	uint32_t index = find(state, serial);
 	struct name name;
+
 	if (index != TABLE_NONE &&
 		registration_at(state, index)->party == party)
 		return;
@@ -122,6 +123,7 @@ void aircraft_register(struct state *state, struct view serial, uint32_t party)
 	name_set(&name, serial);
 	index = table_put(&state->registrations, &name);
 	CHECK(index != TABLE_NONE);
+
 	uint32_t *link = link_to(state, party, serial);
 	struct registration *self = registration_at(state, index);
 	self->mass = 0;

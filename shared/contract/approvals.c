@@ -178,9 +178,11 @@ void state_proposals(
 {
 	out->needed = state->approvals_needed;
 	out->waiting_count = 0;
+
 	for (uint32_t i = 0; i < state->approval_count; i++) {
 		struct approval approval = state->approvals[i];
 		struct proposal *proposal = &out->waiting[out->waiting_count];
+
 		drop_former(state, &approval);
 		*proposal = (struct proposal){
 			.hash = approval.ops,
@@ -193,6 +195,7 @@ void state_proposals(
 			proposal->approvers[k] = (struct approver){
 				party->key, name_view(&party->name)};
 		}
+
 		out->waiting_count +=
 			approval.count > 0 && approval.until > now;
 	}

@@ -245,6 +245,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	};
 	struct seen_key key = {tx->body.wallet, tx->body.id};
 	uint32_t seen_index = table_find(&state->seen, &key);
+
 	state->rules_work = 0;
 	state->work = WORK_OP * tx->body.ops_count;
 	receipt->tx = tx->hash;
@@ -254,6 +255,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		const struct seen *seen = table_at(&state->seen, seen_index);
 		return !hash_equal(&seen->tx, &tx->hash);
 	}
+
 	receipt->code = record_executed(state, tx, tx_index);
 	if (receipt->code == REFUSAL_GRANTED)
 		receipt->code = check_party(state, context.party, &tx->body);

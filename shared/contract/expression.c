@@ -54,6 +54,7 @@ int64_t expression_run(
 {
 	int64_t stack[STACK_MAX], *below = stack, top = 0;
 	const struct expression_step *step = self->steps;
+
 	for (; step < self->steps + self->count; step++) {
 		if (step->kind <= STEP_FIELD) {
 			*below++ = top;
@@ -80,8 +81,10 @@ bool expression_threshold(
 	static const uint8_t mirrored[] = {STEP_GREATER, STEP_AT_LEAST,
 		STEP_LESS, STEP_AT_MOST, STEP_EQUAL, STEP_UNEQUAL};
 	uint8_t kind = self->steps[index].kind;
+
 	if (!step_compares(kind))
 		return false;
+
 	struct expression_step a = self->steps[index - 2];
 	struct expression_step b = self->steps[index - 1];
 	if (a.kind == STEP_FIELD && b.kind == STEP_NUMBER)

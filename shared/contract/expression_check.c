@@ -112,6 +112,7 @@ static struct interval combined(
 			most(a.low, b.low), most(a.high, b.high)};
 	if (a.low > a.high || b.low > b.high)
 		return none;
+
 	switch (kind) {
 	case STEP_SUBTRACT:
 		return corners(STEP_ADD, a, negated(b));
@@ -139,6 +140,7 @@ static struct interval evaluate(struct value_search *search)
 {
 	const struct expression *self = search->expression;
 	struct interval stack[STACK_MAX], *below = stack, top = none;
+
 	for (size_t i = search->first; i <= search->last; i++) {
 		struct expression_step step = self->steps[i];
 		if (step.kind <= STEP_FIELD)
@@ -154,6 +156,7 @@ static struct interval evaluate(struct value_search *search)
 		else
 			top = combined(step.kind, *--below, top);
 	}
+
 	search->work += search->last + 1 - search->first;
 	return top;
 }
@@ -168,6 +171,7 @@ static bool choose_split(
 {
 	const struct expression *self = search->expression;
 	struct threshold threshold;
+
 	for (size_t i = search->first; i <= search->last; i++) {
 		if (!expression_threshold(self, i, &threshold))
 			continue;
@@ -177,6 +181,7 @@ static bool choose_split(
 		if (*upper <= search->fields[*field].high)
 			return true;
 	}
+
 	for (size_t i = search->first; i <= search->last; i++) {
 		if (self->steps[i].kind != STEP_FIELD)
 			continue;
@@ -194,13 +199,16 @@ static bool may_be(struct value_search *search, int64_t value, unsigned splits)
 {
 	uint8_t field;
 	int64_t upper;
+
 	if (search->work > WORK_MAX || splits == SPLITS_MAX)
 		return true;
+
 	struct interval result = evaluate(search);
 	if (value < result.low || value > result.high)
 		return false;
 	if (result.low == result.high || !choose_split(search, &field, &upper))
 		return true;
+
 	struct interval whole = search->fields[field];
 	search->fields[field].high = upper - 1;
 	bool found = may_be(search, value, splits + 1);
@@ -216,6 +224,7 @@ static bool find_fault(struct value_search *search,
 	enum expression_fault *fault)
 {
 	const struct expression *self = search->expression;
+
 	*fault = FAULT_NEVER_TRUE;
 	for (size_t i = 0; i < self->count; i++) {
 		uint8_t kind = self->steps[i].kind;
@@ -227,10 +236,12 @@ static bool find_fault(struct value_search *search,
 			!may_be(search, 1, 0))
 			return true;
 	}
+
 	if (use == EXPRESSION_RULE) {
 		*fault = FAULT_NEVER_FALSE;
 		return !may_be(search, 0, 0);
 	}
+
 	struct interval price = evaluate(search);
 	*fault = FAULT_NO_VALUE;
 	return price.low > price.high;
@@ -243,8 +254,10 @@ bool expression_check(struct expression *out, struct expression_error *error,
 	struct expression parsed;
 	struct value_search search = {.expression = &parsed};
 	enum expression_fault fault;
+
 	if (!expression_parse_parts(&parsed, parts, error, text, use))
 		return false;
+
 	for (size_t i = 0; i < FIELD_COUNT; i++)
 		search.fields[i] = (struct interval){
 			field_kinds[i].min, field_kinds[i].max};
@@ -253,6 +266,7 @@ bool expression_check(struct expression *out, struct expression_error *error,
 			fault, parts[search.last].span};
 		return false;
 	}
+
 	*out = parsed;
 	return true;
 }

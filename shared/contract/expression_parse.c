@@ -197,16 +197,19 @@ static void read_name(
 	} constants[] = {{"mon", 1}, {"tue", 2}, {"wed", 3}, {"thu", 4},
 		{"fri", 5}, {"sat", 6}, {"sun", 7}, {"departure", 1},
 		{"arrival", 2}};
+
 	for (size_t i = 0; i < sizeof(constants) / sizeof(constants[0]); i++) {
 		if (is_token(p, token, constants[i].name)) {
 			add_number(p, from, constants[i].value);
 			return;
 		}
 	}
+
 	size_t field = 0;
 	while (field < FIELD_COUNT &&
 		!is_token(p, token, field_kinds[field].name))
 		field++;
+
 	if (is_token(p, token, "and") || is_token(p, token, "or") ||
 		is_token(p, token, "not"))
 		fail(p, FAULT_NO_OPERAND, token);
@@ -287,15 +290,18 @@ static void read_comparison(struct parser *p)
 {
 	struct beginning from = begin(p);
 	enum step_kind kind;
+
 	if (take(p, "not")) {
 		nest(p, from, read_comparison);
 		need_condition(p);
 		add_step(p, from, STEP_NOT, 0);
 		return;
 	}
+
 	read_sum(p);
 	if (!take_operator(p, STEP_LESS, STEP_UNEQUAL, &kind))
 		return;
+
 	read_sum(p);
 	add_step(p, from, kind, 0);
 	struct text_span next = peek(p);
@@ -340,20 +346,24 @@ bool expression_parse_parts(struct expression *out,
 	enum expression_use use)
 {
 	struct parser p = {.text = text, .use = use, .parts = parts};
+
 	if (text.size > EXPRESSION_BYTES_MAX) {
 		*error = (struct expression_error){
 			FAULT_TOO_LONG, {EXPRESSION_BYTES_MAX, 0}};
 		return false;
 	}
+
 	read_or(&p);
 	if (peek(&p).size > 0)
 		fail(&p, FAULT_NO_OPERATOR, peek(&p));
 	if (use == EXPRESSION_RULE)
 		need_condition(&p);
+
 	if (p.failed) {
 		*error = p.error;
 		return false;
 	}
+
 	find_fields(&p.out);
 	*out = p.out;
 	return true;

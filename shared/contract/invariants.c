@@ -83,6 +83,7 @@ static bool violation_in_reservation(const struct state *state,
 {
 	if (lacks_half(state, self))
 		return violation_report(found, 7, &self->id);
+
 	/* The landing place of an aircraft in the air is confirmed, cleared or
 	 * contingent. */
 	if ((self->flags & FLAG_AIRBORNE) != 0 &&
@@ -92,6 +93,7 @@ static bool violation_in_reservation(const struct state *state,
 		return violation_report(found, 8, &self->id);
 	if (lacks_protection(state, self))
 		return violation_report(found, 8, &self->id);
+
 	if (clearance_in_closure(state, self))
 		return violation_report(found, 9, &self->id);
 	if (self->state < RESERVATION_HELD ||

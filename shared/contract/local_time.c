@@ -82,6 +82,7 @@ struct local_date local_date_at(const struct local_time *self, time_ms at)
 		365;
 	int64_t of_year = of_era - (365 * year + year / 4 - year / 100);
 	int64_t month = (5 * of_year + 2) / 153;
+
 	return (struct local_date){
 		.year = era * 400 + year + (month >= 10),
 		.month = (month + 2) % 12 + 1,

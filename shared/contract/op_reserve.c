@@ -165,16 +165,19 @@ enum refusal op_reserve_apply(
 		draft.pair = &pair;
 		extend_hold(context->state, &half, &draft);
 	}
+
 	if (code == REFUSAL_GRANTED)
 		code = window_check(context->state, &draft.window);
 	if (code == REFUSAL_GRANTED)
 		code = find_conflicts(context, &draft, &conflicts);
+
 	/* Only a reservation without a pair can join the waiting list. */
 	if ((code == REFUSAL_SLOT_TAKEN || code == REFUSAL_PRIORITY) &&
 		op->wait != 0 && op->pair == 0) {
 		draft.waits = true;
 		code = REFUSAL_GRANTED;
 	}
+
 	if (code == REFUSAL_GRANTED)
 		code = window_may_reserve(context, &draft);
 	if (code == REFUSAL_GRANTED && op->pair != 0 && !is_pair)
@@ -185,6 +188,7 @@ enum refusal op_reserve_apply(
 		code = REFUSAL_FULL;
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	if (!draft.waits)
 		displace_conflicts(context, &draft, &conflicts);
 	/* The port's rules see the traffic without the displaced reservations.

@@ -23,15 +23,18 @@ enum refusal op_set_local_time_apply(
 {
 	struct state *state = context->state;
 	struct window where = {.pad = 0};
+
 	if (!port_find(state, op->port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
 	enum refusal code = window_check_signer(context, &where);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	struct policy *policy = policy_edit(state, where.port);
 	if (state_party_at(state, context->party)->role != ROLE_AUTHORITY &&
 		has_clause_of_authority(policy))
 		return REFUSAL_AUTHORITY_RULE;
+
 	arena_touch(state->arena, &policy->local, sizeof(policy->local));
 	return local_time_set(&policy->local, op->offset, op->changes,
 		       op->changes_count)

@@ -9,12 +9,15 @@ struct policy *policy_edit(struct state *state, uint32_t port)
 {
 	struct port *self = &state->ports[port];
 	struct policy *policy = self->policy;
+
 	tree_mark(&state->policies_tree, self->rank);
 	if (self->has_policy)
 		return policy;
+
 	arena_touch(state->arena, &self->has_policy, sizeof(self->has_policy));
 	self->has_policy = true;
 	set_u32(state, &state->policy_count, state->policy_count + 1);
+
 	/* A rollback needs none of these bytes: the port had no policy. */
 	memset(policy, 0, offsetof(struct policy, clauses));
 	memset(&policy->usage, 0, offsetof(struct usage, users));
@@ -39,12 +42,14 @@ enum refusal port_clause_read(const struct state *state, uint32_t port,
 	const struct clause *record, struct port_clause *out)
 {
 	struct window where = {.pad = PAD_ANY};
+
 	if (record->pad.size > 0 &&
 		window_find_pad(state, name_view(&state->ports[port].name),
 			record->pad, &where) != REFUSAL_GRANTED)
 		return REFUSAL_UNKNOWN_PAD;
 	if (!is_name(record->name) || !is_name(record->currency))
 		return REFUSAL_MALFORMED;
+
 	*out = (struct port_clause){
 		.time = {(time_ms)record->from,
 			record->until == 0 ? INT64_MAX
@@ -52,6 +57,7 @@ enum refusal port_clause_read(const struct state *state, uint32_t port,
 		.pad = where.pad,
 		.by_authority = record->by_authority != 0,
 	};
+
 	name_set(&out->name, record->name);
 	name_set(&out->currency, record->currency);
 	out->source_size =
@@ -129,6 +135,7 @@ static enum refusal compile(struct op_context *context, struct view port,
 	if (expression_check(&clause->expression, &error,
 		    view_of(clause->source, clause->source_size), use))
 		return REFUSAL_GRANTED;
+
 	struct detail_bad_rule detail = {
 		.port = port,
 		.rule = name_view(&clause->name),
@@ -136,6 +143,7 @@ static enum refusal compile(struct op_context *context, struct view port,
 		.at = error.span.at,
 		.size = error.span.size,
 	};
+
 	context->details_size = detail_bad_rule_encode(
 		context->details, sizeof(context->details), &detail);
 	CHECK(context->details_size > 0);
@@ -182,6 +190,7 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 	struct window where = {.pad = 0};
 	struct port_clause clause;
 	size_t place;
+
 	if (!port_find(state, port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
 	enum refusal code = window_check_signer(context, &where);
@@ -189,6 +198,7 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 		code = port_clause_read(state, where.port, record, &clause);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	clause.by_authority =
 		state_party_at(state, context->party)->role == ROLE_AUTHORITY;
 	struct policy *policy = policy_edit(state, where.port);
@@ -196,11 +206,13 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 	if (exists && policy_clause(policy, use, place)->by_authority &&
 		!clause.by_authority)
 		return REFUSAL_AUTHORITY_RULE;
+
 	if (clause.source_size == 0) {
 		if (exists)
 			drop(state, policy, use, place);
 		return exists ? REFUSAL_GRANTED : REFUSAL_UNKNOWN_RULE;
 	}
+
 	code = check_clause(context, policy, use, &clause, !exists);
 	if (code == REFUSAL_GRANTED)
 		code = compile(context, port, use, &clause);

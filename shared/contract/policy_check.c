@@ -70,12 +70,15 @@ int64_t policy_check_rule(struct policy_check *check,
 {
 	const struct application *asked = &check->application;
 	struct period part = asked->part;
+
 	if (!is_on_pad(rule, &asked->window))
 		return 0;
+
 	if (part.until == 0)
 		part = (struct period){asked->window.start, asked->window.end};
 	time_ms end = earlier_of(part.until, rule->time.until);
 	time_ms at = part.from > rule->time.from ? part.from : rule->time.from;
+
 	for (; at < end; at = *until) {
 		int64_t value = run(check, rule, at);
 		*until = policy_check_next_change(check, rule, at);
@@ -98,15 +101,18 @@ static struct verdict first_refusal(struct policy_check *check)
 	const struct application *asked = &check->application;
 	uint32_t skipped = (asked->skipped | FIELDS_WEATHER) & ~asked->needed;
 	struct verdict verdict = {.clause = NULL};
+
 	for (size_t i = 0; i < check->policy->lists[EXPRESSION_RULE].count;
 		i++) {
 		const struct port_clause *rule =
 			policy_clause(check->policy, EXPRESSION_RULE, i);
 		uint32_t fields = rule->expression.fields;
+
 		if ((fields & skipped) != 0 ||
 			(asked->only_authority && !rule->by_authority) ||
 			(asked->needed != 0 && (fields & asked->needed) == 0))
 			continue;
+
 		verdict.value = policy_check_rule(check, rule, &verdict.until);
 		if (verdict.value != 0) {
 			verdict.clause = rule;
@@ -149,6 +155,7 @@ static time_ms next_other_start(
 	time_ms soon =
 		(check->state->time / LOCAL_MINUTE_MS + 2) * LOCAL_MINUTE_MS;
 	uint32_t fields = rule->expression.fields;
+
 	if (rule->expression.computed &
 		(FIELD_BIT(START) | FIELD_BIT(LEAD) | FIELD_BIT(GAP)))
 		next = (start / GRID_MS + 1) * GRID_MS;
@@ -162,6 +169,7 @@ static time_ms next_other_start(
 		next = earlier_of(next, local_day(local, start).until);
 	if (fields & FIELD_BIT(WEEK_HOURS))
 		next = earlier_of(next, local_week(local, start).until);
+
 	if (fields & FIELD_BIT(LEAD))
 		next = earlier_of(
 			next, start_at_edge(check, rule, FIELD_LEAD, soon));
@@ -175,6 +183,7 @@ static time_ms next_other_start(
 				start_at_edge(
 					check, rule, FIELD_START, midnight)));
 	}
+
 	if (fields & FIELD_BIT(GAP))
 		next = earlier_of(next, start_at_edge(check, rule, FIELD_GAP,
 						start - check->gap));
@@ -223,6 +232,7 @@ static enum refusal refuse(struct op_context *context,
 					     ? unknown_field(check, clause)
 					     : ""),
 	};
+
 	/* Nobody waits for a free slot, so all rules decide about it. */
 	struct application anew = *asked;
 	anew.skipped = 0;
@@ -231,6 +241,7 @@ static enum refusal refuse(struct op_context *context,
 	if (asked->part.until == 0 && !is_price && context->displaced == 0)
 		detail.free_count =
 			slots_find(context->state, &anew, false, detail.free);
+
 	_Static_assert(DETAIL_PORT_RULE_BYTES_MAX <= sizeof(context->details),
 		"the details fit");
 	context->details_size = detail_port_rule_encode(
@@ -248,6 +259,7 @@ static const struct port_clause *add_prices(
 {
 	const struct window *window = &check->application.window;
 	int64_t sums[2] = {0, 0};
+
 	context->has_price = false;
 	for (size_t i = 0; i < check->policy->lists[EXPRESSION_PRICE].count;
 		i++) {
@@ -257,13 +269,16 @@ static const struct port_clause *add_prices(
 			window->start < price->time.from ||
 			window->start >= price->time.until)
 			continue;
+
 		int64_t value = run(check, price, window->start);
 		if (value < -PRICE_MAX || value > PRICE_MAX)
 			return price;
+
 		sums[price->by_authority] += value;
 		context->has_price = true;
 		context->currency = name_view(&price->currency);
 	}
+
 	context->price = (uint64_t)((sums[0] > 0 ? sums[0] : 0) +
 				    (sums[1] > 0 ? sums[1] : 0));
 	return NULL;
@@ -275,8 +290,10 @@ static enum refusal apply(struct op_context *context,
 {
 	struct policy_check check;
 	struct verdict verdict = {.clause = NULL};
+
 	if (!context->state->ports[application->window.port].has_policy)
 		return REFUSAL_GRANTED;
+
 	policy_check_begin(&check, context->state, application);
 	if (with_rules)
 		verdict = first_refusal(&check);
@@ -284,6 +301,7 @@ static enum refusal apply(struct op_context *context,
 	if (is_price)
 		verdict =
 			(struct verdict){add_prices(context, &check), NO_VALUE};
+
 	context->state->rules_work += check.work;
 	return verdict.clause == NULL
 		       ? REFUSAL_GRANTED

@@ -169,6 +169,7 @@ static void fill_counts(struct policy_check *check)
 	/* Only a change of the clock lets an hour reach out of its day. */
 	bool is_inside = day.period.from <= hour.period.from &&
 			 hour.period.until <= day.period.until;
+
 	for (size_t i = 0; i < check->port->group_count; i++) {
 		const struct group *group = &check->port->groups[i];
 		struct places all = {0, group->count};
@@ -178,6 +179,7 @@ static void fill_counts(struct policy_check *check)
 			places_in(check, group, is_inside ? of_day : all,
 				hour.period));
 	}
+
 	put(check, FIELD_PER_HOUR, hour.at_port);
 	put(check, FIELD_PER_DAY, day.at_port);
 	put(check, FIELD_PAD_PER_HOUR, hour.on_pad);
@@ -223,11 +225,13 @@ static void fill_gap(struct policy_check *check)
 	uint32_t after = group_place(state, group, window->start);
 	uint32_t before = after;
 	time_ms gap = LOCAL_DAY_MS;
+
 	if (before > 0 && group_at(state, group, before - 1) == asked->self)
 		before--;
 	if (after < group->count &&
 		group_at(state, group, after) == asked->self)
 		after++;
+
 	if (before > 0)
 		gap = window->start -
 		      reservation_at(state, group_at(state, group, before - 1))
@@ -238,6 +242,7 @@ static void fill_gap(struct policy_check *check)
 				->start;
 		gap = next - window->end < gap ? next - window->end : gap;
 	}
+
 	check->work += SEARCH_WORK;
 	check->gap = gap;
 	put(check, FIELD_GAP, gap / LOCAL_MINUTE_MS);
@@ -275,6 +280,7 @@ static time_ms time_in_group(struct policy_check *check,
 	uint32_t before_end = count < size - first ? count : size - first;
 	time_ms sum = time_in_entries(check, group->ring + first, before_end) +
 		      time_in_entries(check, group->ring, count - before_end);
+
 	for (uint32_t i = 0; i < group->waiting_count; i++) {
 		const struct reservation *at =
 			reservation_at(check->state, group->waiting[i]);
@@ -283,6 +289,7 @@ static time_ms time_in_group(struct policy_check *check,
 			week.from <= at->start && at->start < week.until)
 			sum += at->end - at->start;
 	}
+
 	check->work += count / 4;
 	return sum;
 }
@@ -292,10 +299,12 @@ static void fill_week(struct policy_check *check)
 	const struct application *asked = &check->application;
 	const struct window *window = &asked->window;
 	struct period week = local_week(&check->policy->local, window->start);
+
 	if (asked->party == TABLE_NONE) {
 		put(check, FIELD_WEEK_HOURS, NO_VALUE);
 		return;
 	}
+
 	if (week.from != check->week.from || week.until != check->week.until) {
 		check->week = week;
 		check->week_time =
@@ -304,6 +313,7 @@ static void fill_week(struct policy_check *check)
 			check->week_time += time_in_group(
 				check, &check->port->groups[i], week);
 	}
+
 	put(check, FIELD_WEEK_HOURS,
 		rounded_up(check->week_time + window->end - window->start,
 			LOCAL_HOUR_MS));
@@ -316,6 +326,7 @@ void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 
 	if ((check->known & FIELDS_CALENDAR) != 0 && check->calendar_at != at)
 		check->known &= ~(uint32_t)FIELDS_CALENDAR;
+
 	while ((fields & ~check->known) != 0) {
 		enum rule_field field =
 			(enum rule_field)__builtin_ctz(fields & ~check->known);

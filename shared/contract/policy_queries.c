@@ -28,14 +28,17 @@ static size_t add_forbidden(struct policy_check *check, size_t place,
 		range.from > rule->time.from ? range.from : rule->time.from;
 	time_ms end =
 		range.until < rule->time.until ? range.until : rule->time.until;
+
 	if ((rule->expression.fields & FIELDS_WEATHER) != 0)
 		return count;
+
 	for (time_ms next; at < end; at = next) {
 		policy_check_fill(check, rule->expression.fields, at);
 		next = policy_check_next_change(check, rule, at);
 		next = next < end ? next : end;
 		if (expression_run(&rule->expression, check->values) != 1)
 			continue;
+
 		if (count > 0 && out[count - 1].rule == place &&
 			out[count - 1].time.until == at)
 			out[count - 1].time.until = next;
@@ -71,13 +74,16 @@ static bool would_refuse(const struct state *state,
 	struct application application = application_of(state, index, &window);
 	struct policy_check check;
 	time_ms until;
+
 	policy_check_begin(&check, state, &application);
 	policy_check_fill(&check, rule->expression.fields, window.start);
 	forget(&check, lost);
+
 	/* With a lost field, a minute without a value permits, as it does for
 	 * anybody. A later minute can still refuse. */
 	if ((rule->expression.fields & lost) != 0)
 		check.application.party = TABLE_NONE;
+
 	int64_t value = policy_check_rule(&check, rule, &until);
 	*work += check.work;
 	return value != 0;
@@ -94,6 +100,7 @@ enum err state_try_rule(const struct state *state,
 	uint64_t cursor = query->next;
 	size_t work = 0;
 	uint32_t port;
+
 	if (!port_find(state, query->port, &port) ||
 		port_clause_read(state, port, &record, &rule) !=
 			REFUSAL_GRANTED)
@@ -101,6 +108,7 @@ enum err state_try_rule(const struct state *state,
 	if (!expression_parse(
 		    &rule.expression, &error, query->when, EXPRESSION_RULE))
 		return ERR_ENCODING;
+
 	out->checked = out->next = out->reservations_count = 0;
 	while (out->next == 0 &&
 		state_timetable_next(

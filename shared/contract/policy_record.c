@@ -38,8 +38,10 @@ bool state_policy_at(
 	const struct policy *policy = self->policy;
 	*out = (struct policy_record){
 		.port = name_view(&self->name), .offset = OFFSET_UTC};
+
 	if (!self->has_policy)
 		return false;
+
 	if (policy->local.is_set) {
 		out->has_local_time = 1;
 		out->offset = policy->local.offset;
@@ -47,6 +49,7 @@ bool state_policy_at(
 		memcpy(out->changes, policy->local.changes,
 			sizeof(out->changes));
 	}
+
 	out->rules_count = record_of_list(self, EXPRESSION_RULE, out->rules);
 	out->prices_count = record_of_list(self, EXPRESSION_PRICE, out->prices);
 	out->weather = policy->weather;
@@ -139,6 +142,7 @@ static bool add_usage(const struct state *state, struct usage *usage,
 		usage->hour.counts[i] = (uint32_t)record->in_hour[i];
 		usage->day.counts[i] = (uint32_t)record->in_day[i];
 	}
+
 	for (size_t i = 0; i < record->in_week_count; i++) {
 		const struct record_use *use = &record->in_week[i];
 		uint32_t party = table_find(&state->parties, &use->party);
@@ -156,9 +160,11 @@ enum err state_add_policy(struct state *state, size_t *rank,
 	size_t found;
 	if (!state_port_find(state, record->port, &found) || found < *rank)
 		return ERR_ENCODING;
+
 	*rank = found + 1;
 	uint32_t port = state->port_order[found];
 	struct policy *policy = policy_edit(state, port);
+
 	bool has_time =
 		record->has_local_time != 0
 			? local_time_set(&policy->local, record->offset,
@@ -166,6 +172,7 @@ enum err state_add_policy(struct state *state, size_t *rank,
 			: record->offset == OFFSET_UTC &&
 				  record->changes_count == 0;
 	policy->weather = record->weather;
+
 	return has_time && add_usage(state, &policy->usage, usage) &&
 			       add_list(state, port, EXPRESSION_RULE,
 				       record->rules, record->rules_count) &&

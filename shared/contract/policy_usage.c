@@ -94,14 +94,17 @@ void usage_count(struct state *state, const struct reservation *self)
 {
 	const struct port *port = &state->ports[self->port];
 	bool was_used = self->state == RESERVATION_RELEASED;
+
 	if (!port->has_policy ||
 		(!was_used && self->state != RESERVATION_NO_SHOW) ||
 		(port->policy->fields &
 			(FIELDS_COUNTS | FIELD_BIT(WEEK_HOURS))) == 0)
 		return;
+
 	struct policy *policy = policy_edit(state, self->port);
 	const struct local_time *local = &policy->local;
 	struct usage *usage = &policy->usage;
+
 	if (was_used && (policy->fields & FIELDS_COUNTS) != 0) {
 		tally_add(state, &usage->hour, local_hour(local, state->time),
 			self);

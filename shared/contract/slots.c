@@ -88,6 +88,7 @@ static void walk_next(
 	const struct port *port = check->port;
 	const struct window *window = &check->application.window;
 	time_ms duration = window->end - window->start;
+
 	walk_to_free(state, port, &port->pads[pad], duration, walk);
 	while (!walk->over && has_rules(port)) {
 		policy_check_move(check, pad, walk->at);
@@ -96,11 +97,13 @@ static void walk_next(
 				       ? INT64_MAX
 				       : policy_check_next_start(check);
 		walk->work += check->work - before;
+
 		if (next == walk->at)
 			return;
 		walk->over = next - state->time > HORIZON_MS;
 		if (walk->over)
 			return;
+
 		walk->at = next;
 		walk->place = group_search_start(state,
 			&port->groups[port->pads[pad].group], next,
@@ -133,8 +136,10 @@ static void search_begin(struct slot_search *search, const struct state *state,
 {
 	const struct window *window = &application->window;
 	const struct port *port = &state->ports[window->port];
+
 	policy_check_begin(&search->check, state, application);
 	search->last = PAD_ANY;
+
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		search->walks[i] = (struct walk){
 			.over = !port->pads[i].open ||
@@ -155,15 +160,18 @@ static bool search_next(struct slot_search *search, struct slot *out)
 	time_ms duration = window->end - window->start;
 	struct walk *walks = search->walks;
 	uint8_t best = PAD_ANY;
+
 	if (search->last != PAD_ANY) {
 		walks[search->last].at += duration + port->before + port->after;
 		walk_next(&search->check, search->last, &walks[search->last]);
 	}
+
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		if (!walks[i].over &&
 			(best == PAD_ANY || walks[i].at < walks[best].at))
 			best = i;
 	}
+
 	search->last = best;
 	if (best != PAD_ANY)
 		*out = (struct slot){name_view(&port->pads[best].name),
@@ -208,10 +216,12 @@ size_t contract_free_slots(const struct state *state, size_t port,
 		(pad.size > 0 && window_find_pad(state, name, pad,
 					 &anybody.window) != REFUSAL_GRANTED))
 		return 0;
+
 	anybody.window.start = start;
 	anybody.window.end = start + duration;
 	search_begin(
 		&search, state, &anybody, pad.size == 0, RULES_WORK_MAX / 4);
+
 	for (; count < slots_max && search_next(&search, &slot); count++) {
 		memcpy(slots[count].pad, slot.pad.data, slot.pad.size);
 		slots[count].pad[slot.pad.size] = '\0';

@@ -119,17 +119,20 @@ static uint8_t *save_registered(const struct state *state, uint8_t *at)
 static uint8_t *save_policies(const struct state *state, uint8_t *at)
 {
 	struct snapshot_policies head = {state->policy_count};
+
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_described record;
 		record_of_described(state, state->party_order[i], &record);
 		at = SAVE(record_described, at, &record);
 	}
+
 	at = SAVE(snapshot_policies, at, &head);
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		struct policy_record record;
 		struct record_usage usage;
 		if (!state_policy_at(state, i, &record))
 			continue;
+
 		record_of_usage(
 			state, &port_ranked(state, i)->policy->usage, &usage);
 		at = SAVE(policy_record, at, &record);
@@ -180,12 +183,14 @@ static uint8_t *save_fixed(const struct state *state, uint8_t *at)
 		record_of_port(port_ranked(state, i), &record);
 		at = SAVE(record_port, at, &record);
 	}
+
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_party record;
 		record_of_party(
 			state_party_at(state, state->party_order[i]), &record);
 		at = SAVE(record_party, at, &record);
 	}
+
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		struct record_node record;
 		record_of_node(&state->nodes[i], &record);
@@ -234,6 +239,7 @@ size_t state_save(const struct state *state, uint8_t *out)
 		.waiting = state->waiting_count,
 		.slots = slots_in_use(state),
 	};
+
 	uint8_t *at = SAVE(snapshot_head, out, &head);
 	at = save_fixed(state, at);
 	at = save_singles(state, at);
@@ -283,6 +289,7 @@ static enum err load_fixed(struct state *state,
 		if (err == ERR_OK && state->port_order[i] != i)
 			err = ERR_ENCODING;
 	}
+
 	for (uint64_t i = 0; err == ERR_OK && i < head->parties; i++) {
 		struct record_party record;
 		err = LOAD(record_party, rest, &record);
@@ -291,6 +298,7 @@ static enum err load_fixed(struct state *state,
 		if (err == ERR_OK && state->party_order[i] != i)
 			err = ERR_ENCODING;
 	}
+
 	for (uint64_t i = 0; err == ERR_OK && i < head->nodes; i++) {
 		struct record_node record;
 		err = LOAD(record_node, rest, &record);
@@ -360,6 +368,7 @@ static enum err load_policies(struct state *state, struct view *rest)
 	struct snapshot_policies head;
 	size_t rank = 0;
 	enum err err = ERR_OK;
+
 	for (uint32_t i = 0; err == ERR_OK && i < state->parties.count; i++) {
 		struct record_described record;
 		err = LOAD(record_described, rest, &record);
@@ -367,6 +376,7 @@ static enum err load_policies(struct state *state, struct view *rest)
 			err = state_add_described(
 				state, state->party_order[i], &record);
 	}
+
 	if (err == ERR_OK)
 		err = LOAD(snapshot_policies, rest, &head);
 	for (uint64_t i = 0; err == ERR_OK && i < head.count; i++) {

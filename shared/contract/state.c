@@ -112,6 +112,7 @@ void state_clear(struct state *state)
 	memset(state, 0, sizeof(*state));
 	arena->used = from;
 	CHECK(arena_take(arena, sizeof(*state)) == state);
+
 	state->arena = arena;
 	state->arena_from = from;
 	state->limits = limits;
@@ -129,6 +130,7 @@ void state_clear(struct state *state)
 		arena_take(arena, limits.ports_max * sizeof(uint32_t));
 	state->port_parts =
 		arena_take(arena, limits.ports_max * port_part_bytes(&limits));
+
 	table_init(&state->parties, arena, sizeof(struct key),
 		sizeof(struct party), limits.parties_max);
 	state->party_order =
@@ -137,18 +139,22 @@ void state_clear(struct state *state)
 		arena_take(arena, limits.parties_max * sizeof(uint32_t));
 	table_init(&state->registrations, arena, sizeof(struct name),
 		sizeof(struct registration), limits.parties_max * AIRCRAFT_MAX);
+
 	state->nodes = arena_take(
 		arena, limits.nodes_max * sizeof(struct contract_node));
+
 	table_init(&state->reservations, arena, sizeof(struct id),
 		sizeof(struct reservation), limits.reservations_max);
 	table_init(&state->aircraft, arena, sizeof(struct name),
 		sizeof(struct aircraft), limits.reservations_max);
 	state->deadlines = arena_take(
 		arena, limits.reservations_max * sizeof(struct deadline));
+
 	table_init(&state->seen, arena, sizeof(struct seen_key),
 		sizeof(struct seen), limits.seen_max);
 	table_init(&state->senders, arena, sizeof(struct key),
 		sizeof(struct sender), limits.seen_max);
+
 	tree_init(&state->seen_tree, arena, SEEN_SLOTS, SEEN_SLOTS);
 	tree_init(&state->ports_tree, arena, limits.ports_max, 0);
 	tree_init(&state->waiting_tree, arena, limits.ports_max, 0);

@@ -64,6 +64,7 @@ void core_certify(struct node_core *core, const struct node_event *event,
 	uint64_t height = event->statement->height;
 	if (find(core, height) != NULL)
 		return;
+
 	struct node_certificate *waiting = find(core, 0);
 	if (waiting == NULL) {
 		struct output *refusal = outputs_add(out, OUTPUT_CERTIFIED);
@@ -71,16 +72,19 @@ void core_certify(struct node_core *core, const struct node_event *event,
 		refusal->err = ERR_BUSY;
 		return;
 	}
+
 	core->certificate_count++;
 	*waiting = (struct node_certificate){
 		.statement = *event->statement,
 		.until = core->tick.now + GATHER_MS,
 		.again_at = core->tick.now + AGAIN_MS,
 	};
+
 	replica_certify(
 		core->replica, &core->tick, event->statement, true, out);
 	if (is_certified(out, height))
 		return; /* this node already had enough signatures */
+
 	ask_voters(core, height, out);
 	waiting->has_own = core_sign(
 		core, event->statement, event->bytes, &waiting->own, out);
@@ -92,11 +96,13 @@ static bool go_on(struct node_core *core, struct node_certificate *waiting,
 {
 	uint64_t height = waiting->statement.height;
 	const struct tick *tick = &core->tick;
+
 	if (waiting->has_own) {
 		waiting->has_own = false;
 		replica_signed(core->replica, tick, &waiting->own, out);
 		return true;
 	}
+
 	if (height == 0 || tick->now < waiting->again_at)
 		return false;
 	if (tick->now < waiting->until) {
@@ -104,6 +110,7 @@ static bool go_on(struct node_core *core, struct node_certificate *waiting,
 		ask_voters(core, height, out);
 		return true;
 	}
+
 	replica_certify(core->replica, tick, &waiting->statement, false, out);
 	if (!is_certified(out, height)) /* too few voters have signed in time */
 		outputs_add(out, OUTPUT_CERTIFIED)->height = height;

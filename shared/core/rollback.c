@@ -53,6 +53,7 @@ bool core_find_rollback(struct node_core *core, const struct node_event *event,
 {
 	const struct node_core_config *config = &core->config;
 	struct signed_checkpoint own;
+
 	/* Look for a valid signature of this node, for a block above all that
 	 * it has stored or signed. */
 	if (config->engine->mines ||
@@ -63,6 +64,7 @@ bool core_find_rollback(struct node_core *core, const struct node_event *event,
 			&config->genesis->network) != ERR_OK ||
 		was_lost(core, &event->from, &own.statement))
 		return false;
+
 	struct output *output = outputs_add(out, OUTPUT_ROLLED_BACK);
 	output->to = event->from;
 	output->height = own.statement.height;

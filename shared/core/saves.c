@@ -35,18 +35,22 @@ void core_note_save(struct node_core *core, const struct output *output,
 	struct outputs *out)
 {
 	struct node_save *save = save_of(core, output->task);
+
 	if (core->saves_next == 0)
 		core->saves_first = output->task;
 	CHECK(core->saves_next == 0 || output->task == core->saves_next);
 	CHECK(output->task - core->saves_first < NODE_SAVES_MAX);
 	core->saves_next = output->task + 1;
+
 	*save = (struct node_save){.height = 0};
 	if (output->block_count == 0)
 		return;
+
 	save->height = output->blocks[0].ref.header.height;
 	/* With the engine `bft`, a node signs a block as soon as it is on
 	 * disk. */
 	core_raise_signed(core, save->height + output->block_count - 1);
+
 	if (!must_verify(core, output))
 		return;
 	save->unverified = output->block_count;

@@ -98,12 +98,14 @@ static void on_message(struct mosquitto *client, void *self,
 	struct broker *b = self;
 	struct mosquitto_message copy = {0}, dropped = {0};
 	(void)client;
+
 	if (message->payloadlen > BROKER_MESSAGE_MAX) {
 		log_warn("mqtt",
 			"a message of %d bytes is too long, and dropped",
 			message->payloadlen);
 		return;
 	}
+
 	CHECK(mosquitto_message_copy(&copy, message) == MOSQ_ERR_SUCCESS);
 	pthread_mutex_lock(&b->lock);
 	if (b->count == BROKER_QUEUE_MAX) {
@@ -116,6 +118,7 @@ static void on_message(struct mosquitto *client, void *self,
 	if (b->count == 1)
 		eventfd_write(b->fd, 1);
 	pthread_mutex_unlock(&b->lock);
+
 	mosquitto_message_free_contents(&dropped);
 }
 
@@ -149,12 +152,14 @@ static void *run(void *self)
 			if (b->session == 0)
 				poll(NULL, 0, HANDSHAKE_MS);
 		}
+
 		b->session = 0;
 		if (b->shall_end)
 			break;
 		log_failure(b, code);
 		poll(NULL, 0, RETRY_MS);
 	}
+
 	/* Send what is left. No DISCONNECT follows, so the will is published.
 	 */
 	(void)mosquitto_loop_write(b->client, 1);
@@ -171,20 +176,24 @@ static bool read_url(struct broker *b, const struct options *options)
 	const char *at = options_text(options, "mqtt-broker");
 	bool has_tls = at != NULL && strncmp(at, "mqtts://", 8) == 0;
 	int size = 0;
+
 	if (!has_tls && (at == NULL || strncmp(at, "mqtt://", 7) != 0))
 		options_refuse(options, "mqtt-broker", why);
+
 	at += has_tls ? 8 : 7;
 	if (*at == '[') /* IPv6 */
 		sscanf(at, "[%255[^]]]%n", b->host, &size);
 	else
 		sscanf(at, "%255[^:/@ ]%n", b->host, &size);
 	at += size;
+
 	b->port = has_tls ? 8883 : 1883;
 	if (*at == ':') {
 		size_t digits = strspn(++at, "0123456789");
 		b->port = digits <= 5 ? (int)strtol(at, NULL, 10) : 0;
 		at += digits;
 	}
+
 	if (size == 0 || *at != '\0' || b->port <= 0 || b->port > UINT16_MAX)
 		options_refuse(options, "mqtt-broker", why);
 	return has_tls;
@@ -195,6 +204,7 @@ static void set_user(struct broker *b, const struct options *options)
 	const char *user = options_text(options, "mqtt-user");
 	const char *path = options_text(options, "mqtt-password");
 	char password[4096] = "";
+
 	if (path != NULL) {
 		FILE *file = fopen(path, "re");
 		if (user == NULL)
@@ -208,6 +218,7 @@ static void set_user(struct broker *b, const struct options *options)
 		fclose(file);
 		password[strcspn(password, "\r\n")] = '\0';
 	}
+
 	if (mosquitto_username_pw_set(b->client, user,
 		    path == NULL ? NULL : password) != MOSQ_ERR_SUCCESS)
 		options_refuse(options, "mqtt-user", "is no valid UTF-8");
@@ -244,29 +255,35 @@ struct broker *broker_open(const struct broker_setup *setup)
 	struct broker *b = calloc(1, sizeof(*b));
 	char id[24]; /* each broker accepts 23 letters and digits */
 	CHECK(b != NULL && setup->topic_count > 0);
+
 	bool has_tls = read_url(b, setup->options);
 	snprintf(id, sizeof(id), "perch%016" PRIx64, clock_random());
+
 	mosquitto_lib_init();
 	b->client = mosquitto_new(id, true, b);
 	b->topics = calloc(setup->topic_count, sizeof(*b->topics));
 	b->fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	CHECK(b->client != NULL && b->topics != NULL && b->fd >= 0);
+
 	for (; b->topic_count < setup->topic_count; b->topic_count++) {
 		const char *topic = setup->topics[b->topic_count];
 		CHECK((b->topics[b->topic_count] = strdup(topic)) != NULL);
 	}
+
 	set_user(b, setup->options);
 	set_tls(b, setup->options, has_tls);
 	if (setup->will != NULL)
 		CHECK(mosquitto_will_set(b->client, setup->will_topic,
 			      (int)strlen(setup->will), setup->will, 1,
 			      false) == MOSQ_ERR_SUCCESS);
+
 	mosquitto_threaded_set(b->client, true);
 	mosquitto_int_option(b->client, MOSQ_OPT_TCP_NODELAY, 1);
 	mosquitto_connect_callback_set(b->client, on_connect);
 	mosquitto_subscribe_callback_set(b->client, on_subscribe);
 	mosquitto_message_callback_set(b->client, on_message);
 	mosquitto_log_callback_set(b->client, on_log);
+
 	pthread_mutex_init(&b->lock, NULL);
 	start_thread(b);
 	return b;
@@ -277,17 +294,21 @@ void broker_close(struct broker **broker)
 	struct broker *b = *broker;
 	struct broker_message unread;
 	struct timespec limit = {.tv_sec = clock_wall() / 1000 + 1 + END_S};
+
 	if (b == NULL)
 		return;
+
 	*broker = NULL;
 	b->shall_end = true;
 	if (b->session != 0) /* any packet to send wakes the thread */
 		(void)mosquitto_unsubscribe(b->client, NULL, b->topics[0]);
+
 	/* A dead network holds the thread for minutes. It keeps its memory. */
 	if (pthread_timedjoin_np(b->thread, NULL, &limit) != 0) {
 		pthread_detach(b->thread);
 		return;
 	}
+
 	while (broker_next(b, &unread))
 		;
 	mosquitto_destroy(b->client);
@@ -312,8 +333,10 @@ int broker_fd(const struct broker *broker)
 bool broker_next(struct broker *b, struct broker_message *out)
 {
 	eventfd_t signals;
+
 	mosquitto_message_free_contents(&b->taken);
 	b->taken = (struct mosquitto_message){0};
+
 	pthread_mutex_lock(&b->lock);
 	if (b->count > 0) {
 		b->taken = b->queue[b->first];
@@ -322,6 +345,7 @@ bool broker_next(struct broker *b, struct broker_message *out)
 			eventfd_read(b->fd, &signals);
 	}
 	pthread_mutex_unlock(&b->lock);
+
 	if (b->taken.topic == NULL)
 		return false;
 	*out = (struct broker_message){

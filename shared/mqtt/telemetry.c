@@ -45,11 +45,13 @@ const char *telemetry_read(struct telemetry *out, const cJSON *message)
 		.temperature = message_number(message, "temp"),
 		.pressure = message_number(message, "pressure"),
 	};
+
 	if (t.port[0] == '\0')
 		return "it has no droneportId";
 	if (rfc3339_parse(message_text(message, "observationTime"),
 		    &t.observed) != ERR_OK)
 		return "its observationTime is not like 2026-01-31T08:30:00Z";
+
 	if (t.error_code[strspn(t.error_code, "0")] == '\0')
 		t.error_code = t.error_reason = "";
 	*out = t;

@@ -92,6 +92,7 @@ static void put_conflicts(
 		json_end(json);
 	}
 	json_end(json);
+
 	json_array(json, "free");
 	for (size_t i = 0; i < outcome->free_count; i++) {
 		const struct perch_slot *slot = &outcome->free[i];
@@ -116,6 +117,7 @@ void describe_outcome(struct json *json, const struct perch_outcome *outcome)
 			outcome->end);
 	if (outcome->has_slot && outcome->state != 0)
 		json_text(json, "state", perch_state_name(outcome->state));
+
 	if (outcome->has_fact) {
 		json_text(json, "port", outcome->port);
 		json_text(json, "pad", outcome->pad);
@@ -123,6 +125,7 @@ void describe_outcome(struct json *json, const struct perch_outcome *outcome)
 	}
 	if (describe_contradicts(outcome))
 		put_id(json, "contradicts", &outcome->reservation);
+
 	if (outcome->until != 0)
 		json_number(json, "until", outcome->until);
 	if (outcome->displaced != 0)
@@ -131,6 +134,7 @@ void describe_outcome(struct json *json, const struct perch_outcome *outcome)
 		json_number(json, "quota", outcome->quota);
 		json_number(json, "used", outcome->used);
 	}
+
 	describe_policy_outcome(json, outcome);
 	if (outcome->conflicts_count > 0 || outcome->free_count > 0)
 		put_conflicts(json, outcome);
@@ -155,12 +159,14 @@ static void put_op(struct json *json, const struct perch_op *op,
 {
 	json_object(json, NULL);
 	json_text(json, "kind", kind_word(op->kind));
+
 	if (outcome->has_reservation && !describe_contradicts(outcome))
 		put_id(json, "reservation", &outcome->reservation);
 	else if (op->has_reservation)
 		put_id(json, "reservation", &op->reservation);
 	else
 		json_null(json, "reservation");
+
 	describe_outcome(json, outcome);
 	if (!outcome->has_slot && op->end > 0)
 		put_slot(json, op->port, op->pad, op->start, op->end);
@@ -176,13 +182,16 @@ bool describe_tx(struct json *json, const struct overview *overview,
 	struct perch_block_tx tx;
 	struct perch_op op;
 	struct perch_outcome outcome;
+
 	if (!perch_block_tx_at(block, index, &tx))
 		return false;
+
 	put_id(json, "id", &tx.id);
 	describe_hash(json, "hash", &tx.hash);
 	put_party(json, overview, "wallet", "operator", &tx.wallet);
 	json_text(json, "mode", tx.mode == PERCH_ALL ? "all" : "each");
 	json_text(json, "code", perch_refusal_name(tx.code));
+
 	json_array(json, "ops");
 	for (size_t i = 0; perch_block_op_at(block, index, i, &op, &outcome);
 		i++)
@@ -197,6 +206,7 @@ void describe_reservation(struct json *json, const struct overview *overview,
 	const struct perch_reservation *reservation)
 {
 	static const char *const movements[] = {"any", "departure", "arrival"};
+
 	put_id(json, "reservation", &reservation->id);
 	put_slot(json, reservation->port, reservation->pad, reservation->start,
 		reservation->end);
@@ -204,6 +214,7 @@ void describe_reservation(struct json *json, const struct overview *overview,
 	put_party(json, overview, "wallet", "operator",
 		&reservation->operator_key);
 	describe_text(json, "aircraft", reservation->aircraft);
+
 	json_number(json, "version", reservation->version);
 	json_text(json, "movement",
 		movements[reservation->movement < 3 ? reservation->movement
@@ -212,6 +223,7 @@ void describe_reservation(struct json *json, const struct overview *overview,
 		put_id(json, "pair", &reservation->pair);
 	else
 		json_null(json, "pair");
+
 	json_number(json, "tier", reservation->tier);
 	json_number(json, "until", reservation->until);
 	json_number(json, "asked", reservation->asked);
@@ -249,8 +261,10 @@ const char *happening_text(
 {
 	const struct happening *h = happening;
 	char hash[7], other[7];
+
 	perch_hex(hash, &h->hash, 3);
 	perch_hex(other, &h->other, 3);
+
 	switch (h->kind) {
 	case HAPPENED_FORK:
 		snprintf(room, HAPPENING_TEXT_SIZE,
@@ -288,6 +302,7 @@ void describe_happening(struct json *json, const struct happening *happening)
 {
 	if (happening->kind != HAPPENED_ENGINE)
 		json_text(json, "node", happening->node);
+
 	switch (happening->kind) {
 	case HAPPENED_FORK:
 		json_text(json, "chain", chain_name(happening->chain));
@@ -316,6 +331,7 @@ void describe_happening(struct json *json, const struct happening *happening)
 		json_number(json, "from", (int64_t)happening->height);
 		break;
 	}
+
 	json_number(json, "time", happening->time);
 }
 
@@ -330,11 +346,13 @@ void describe_chain(
 	json_number(json, "final_height", (int64_t)seen_chain->final_height);
 	describe_hash(json, "final_hash", &seen_chain->final_hash);
 	describe_hash(json, "state_root", &seen_chain->state_root);
+
 	json_object(json, "numbers");
 	for (size_t i = 0; i < seen_chain->number_count; i++)
 		json_number(json, seen_chain->numbers[i].name,
 			(int64_t)seen_chain->numbers[i].value);
 	json_end(json);
+
 	json_number(
 		json, "reorganisations", (int64_t)seen_chain->reorganisations);
 	json_number(json, "deepest", (int64_t)seen_chain->deepest);

@@ -14,11 +14,13 @@ void describe_policy_outcome(
 		json_number(json, "price", (int64_t)outcome->price);
 		json_text(json, "currency", outcome->currency);
 	}
+
 	if (outcome->has_fault) {
 		json_text(json, "fault", outcome->fault);
 		json_number(json, "at", outcome->at);
 		json_number(json, "size", outcome->size);
 	}
+
 	if (!outcome->has_rule)
 		return;
 	json_object(json, "rule");
@@ -46,6 +48,7 @@ static void put_clauses(struct json *json, bool are_rules,
 		} else {
 			json_text(json, "currency", at->currency);
 		}
+
 		json_text(json, "pad", at->pad);
 		json_number(json, "from", at->from);
 		json_number(json, "until", at->until);

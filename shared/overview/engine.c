@@ -33,6 +33,7 @@ void engine_update(
 	struct seen_engine reported =
 		seen_chain_engine(&model->nodes[node].chains[chain], chain);
 	size_t running = 0, agreeing = 0;
+
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *other = &model->nodes[i];
 		if (other->seen != SEEN_UP)
@@ -41,8 +42,10 @@ void engine_update(
 		agreeing += same_engine(reported,
 			seen_chain_engine(&other->chains[chain], chain));
 	}
+
 	if (2 * agreeing <= running)
 		return;
+
 	if (engine->from > 0 && reported.from > engine->from) {
 		struct happening *happening =
 			model_happening(model, HAPPENED_ENGINE, node, now);

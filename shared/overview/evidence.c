@@ -44,10 +44,12 @@ void evidence_event(struct overview *overview, const struct perch_event *event)
 	struct seen_node *node = &overview->model.nodes[event->node];
 	const struct perch_evidence *evidence = event->evidence;
 	char room[12], a[11], b[11];
+
 	/* Ignore an older request's answer: the newest answer has the same
 	 * cases. */
 	if (event->request != node->evidence_request)
 		return;
+
 	for (size_t i = 0; i < evidence->count; i++) {
 		const struct perch_double_signing *item = &evidence->items[i];
 		if (!is_new(overview, item))
@@ -60,5 +62,6 @@ void evidence_event(struct overview *overview, const struct perch_event *event)
 			perch_hex(a, &item->first, 5),
 			perch_hex(b, &item->second, 5));
 	}
+
 	node->evidence += evidence->count;
 }

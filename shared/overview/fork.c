@@ -158,14 +158,17 @@ void fork_connect_block(struct model *model, unsigned chain, size_t node,
 {
 	struct seen_chain *seen_chain = &model->nodes[node].chains[chain];
 	struct branch *reverted = &seen_chain->reverted;
+
 	if (!reverted->open)
 		return;
 	reverted->open = false;
+
 	uint64_t depth = reverted->top - reverted->above;
 	const struct perch_hash *old = branch_at(reverted, reverted->above + 1);
 	seen_chain->reorganisations++;
 	if (depth > seen_chain->deepest)
 		seen_chain->deepest = depth;
+
 	struct happening *happening =
 		model_happening(model, HAPPENED_REORGANISATION, node, now);
 	happening->chain = chain;

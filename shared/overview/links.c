@@ -131,6 +131,7 @@ static void update_alone(struct overview *overview)
 	for (size_t i = 0; i < model->node_count; i++) {
 		uint64_t group = find_group(model, i);
 		model->nodes[i].is_hidden = is_hidden(model, i);
+
 		size_t votes = 0;
 		bool is_voter = false;
 		for (size_t j = 0; j < network->signer_count; j++) {
@@ -142,6 +143,7 @@ static void update_alone(struct overview *overview)
 			if ((group >> (voter - model->nodes) & 1) != 0)
 				votes += network->weights[j];
 		}
+
 		model->nodes[i].is_alone =
 			is_voter && votes < network->signers_needed;
 	}
@@ -157,6 +159,7 @@ void links_event(struct overview *overview, const struct perch_event *event)
 		if (event->type == PERCH_EVENT_PEERS)
 			on_peers(model, i, event->peers);
 	}
+
 	if (event->type == PERCH_EVENT_MEMBERS)
 		on_members(overview);
 	if (event->type == PERCH_EVENT_STATUS ||

@@ -169,16 +169,19 @@ static bool check_final(struct model *model, unsigned chain,
 {
 	struct final_block *final_block =
 		&model->final_blocks[chain][height % MODEL_FINAL_MAX];
+
 	if (height == 0 || !is_plausible(model, chain, height) ||
 		(height < final_block->height &&
 			is_plausible(model, chain, final_block->height)))
 		return true;
+
 	if (height != final_block->height)
 		*final_block = (struct final_block){
 			.height = height, .hash = *hash, .node = *reporter};
 	if (!same_hash(&final_block->hash, hash))
 		return report_contradiction(model, final_block, reporter,
 			"blocks", &final_block->hash, hash);
+
 	if (root != NULL && !final_block->has_root) {
 		final_block->has_root = true;
 		final_block->state_root = *root;
@@ -195,8 +198,10 @@ void model_set_members(struct model *model, const struct perch_network *network)
 {
 	struct seen_node *old = malloc(sizeof(model->nodes));
 	size_t count = model->node_count;
+
 	CHECK(old != NULL);
 	memcpy(old, model->nodes, sizeof(model->nodes));
+
 	memset(model->nodes, 0, sizeof(model->nodes));
 	model->node_count = network->node_count;
 	for (size_t i = 0; i < network->node_count; i++) {
@@ -209,6 +214,7 @@ void model_set_members(struct model *model, const struct perch_network *network)
 		memcpy(node->name, from->name, sizeof(node->name));
 		node->key = from->key;
 	}
+
 	free(old);
 }
 
@@ -268,17 +274,20 @@ static void find_reverted(struct model *model, size_t node,
 	struct seen_chain *seen_chain =
 		&model->nodes[node].chains[status->chain];
 	uint64_t first = status->height - status->recent_count + 1, differs = 0;
+
 	for (uint64_t height = first; height <= status->height; height++) {
 		const struct perch_hash *stored =
 			seen_chain_block(seen_chain, height);
 		const struct perch_hash *reported =
 			&status->recent[height - first];
+
 		fork_add_block(
 			model, status->chain, node, height, reported, now);
 		if (differs == 0 && stored != NULL &&
 			!same_hash(stored, reported))
 			differs = height;
 	}
+
 	if (differs == 0)
 		return;
 	for (uint64_t height = seen_chain->height; height >= differs; height--)
@@ -325,8 +334,10 @@ static bool update_chain(struct model *model, size_t node,
 		&model->nodes[node].chains[status->chain];
 	uint64_t alarmed_height =
 		seen_chain_number(seen_chain, "contradiction");
+
 	find_reverted(model, node, status, now);
 	add_proposers(model, status);
+
 	seen_chain->is_reported = false;
 	for (size_t i = 0; i < status->recent_count; i++)
 		seen_chain_put(seen_chain,
@@ -334,6 +345,7 @@ static bool update_chain(struct model *model, size_t node,
 			&status->recent[i]);
 	if (status->recent_count == 0)
 		seen_chain->lowest = status->height + 1;
+
 	seen_chain->is_reported = true;
 	seen_chain->height = status->height;
 	seen_chain->time = status->time;
@@ -345,6 +357,7 @@ static bool update_chain(struct model *model, size_t node,
 	memcpy(seen_chain->numbers, status->numbers,
 		sizeof(seen_chain->numbers));
 	engine_update(model, node, status->chain, now);
+
 	/* The node reports a height at which it and a quorum have signed
 	 * different blocks. */
 	uint64_t height = seen_chain_number(seen_chain, "contradiction");
@@ -355,6 +368,7 @@ static bool update_chain(struct model *model, size_t node,
 			"a quorum signed another one; stop granting and read "
 			"its log",
 			model->nodes[node].name, (unsigned long long)height);
+
 	return check_final(model, status->chain, &model->nodes[node].key,
 		       status->final_height, &status->final_hash,
 		       &status->state_root) &&
@@ -366,12 +380,14 @@ bool model_status(struct model *model, size_t node,
 {
 	struct seen_node *seen = &model->nodes[node];
 	bool good = true;
+
 	if (seen->seen == SEEN_UP && seen->role != status->role) {
 		struct happening *happening =
 			model_happening(model, HAPPENED_ROLE, node, now);
 		happening->role = status->role;
 		happening->term = status->term;
 	}
+
 	seen->role = status->role;
 	seen->term = status->term;
 	seen->mempool = status->mempool;
@@ -381,6 +397,7 @@ bool model_status(struct model *model, size_t node,
 	seen->leader = status->leader;
 	seen->uptime = status->uptime;
 	model_link(model, node, true, "", now);
+
 	for (size_t i = 0; i < status->chains_count; i++) {
 		const struct perch_chain_status *chain = &status->chains[i];
 		if (chain->chain < CHAINS &&
@@ -399,6 +416,7 @@ bool model_chain(struct model *model, size_t node,
 	if (hint->chain >= CHAINS || hint->height == 0 ||
 		!is_possible(model, node, hint->height, now))
 		return true;
+
 	struct seen_chain *seen_chain = &model->nodes[node].chains[hint->chain];
 	switch (hint->event) {
 	case CONNECTED:
@@ -435,16 +453,19 @@ bool model_block(struct model *model, const struct perch_block *block,
 {
 	int64_t second = block->time / 1000;
 	const struct seen_node *proposer = model_node(model, &block->proposer);
+
 	if (proposer != NULL)
 		model->nodes[proposer - model->nodes].score++;
 	fork_set_proposer(model, block->chain, block->height, &block->hash,
 		&block->proposer);
+
 	if (model->first_height == 0)
 		model->first_height = block->height;
 	model->height = block->height;
 	model->txs += block->tx_count;
 	model->granted += granted;
 	model->refused += refused;
+
 	if (second - model->rate_second >= MODEL_RATE_SECONDS)
 		memset(model->rate, 0, sizeof(model->rate));
 	else
@@ -452,6 +473,7 @@ bool model_block(struct model *model, const struct perch_block *block,
 			model->rate[i % MODEL_RATE_SECONDS] = 0;
 	model->rate_second = second;
 	model->rate[second % MODEL_RATE_SECONDS] += (unsigned)block->tx_count;
+
 	return check_final(model, block->chain, &no_node, block->height,
 		&block->hash, &block->state_root);
 }
@@ -508,6 +530,7 @@ void model_add_booking(
 		leave_out_port(model, reservation->port);
 		return;
 	}
+
 	for (size_t i = 0; i < model->row_count; i++) {
 		const struct row *row = &model->rows[i];
 		if (strcmp(row->port, reservation->port) != 0 ||

@@ -71,10 +71,12 @@ enum perch_err overview_open(struct overview *overview,
 		.requests_max = overview->requests_max,
 		.prove = true,
 	};
+
 	if (err == PERCH_OK)
 		err = perch_open(&overview->client, &config, why);
 	if (err != PERCH_OK)
 		return err;
+
 	overview->genesis = genesis;
 	overview->chain = overview->model.chain = chain;
 	overview->ask_at = INT64_MAX;
@@ -184,22 +186,27 @@ void overview_count_ops(const struct perch_block *block, struct model *model,
 {
 	static struct block decoded;
 	*granted = *refused = 0;
+
 	/* The client library has verified the block, so decoding succeeds. */
 	if (block_decode(&decoded, view_of(block->bytes, block->size)) !=
 		ERR_OK)
 		return;
+
 	for (size_t i = 0; i < decoded.txs_count; i++) {
 		struct tx_view tx;
 		struct receipt receipt;
 		struct perch_key key;
 		size_t before = *granted;
+
 		if (tx_open(&tx, decoded.txs[i]) != ERR_OK ||
 			receipt_decode(&receipt, decoded.receipts[i]) != ERR_OK)
 			continue;
+
 		if (receipt.code != 0)
 			*refused += tx.body.ops_count;
 		for (size_t j = 0; j < receipt.ops_count; j++)
 			*(receipt.ops[j].code == 0 ? granted : refused) += 1;
+
 		convert_key(&key, &tx.body.wallet);
 		int party = model == NULL ? -1 : model_party(model, &key);
 		if (party >= 0)
@@ -241,13 +248,16 @@ static void on_restored(struct overview *overview)
 		"quorum has signed them. If the nodes were restored from a "
 		"backup, restart this program. If not, stop all landings: the "
 		"nodes lie");
+
 	memset(model->final_blocks[overview->chain], 0,
 		sizeof(model->final_blocks[overview->chain]));
 	model->height = 0;
+
 	if (overview->replay == NULL) {
 		follow(overview, 0, NULL);
 		return;
 	}
+
 	perch_unfollow(overview->client);
 	replay_close(overview->replay);
 	enum err err = replay_open(
@@ -392,6 +402,7 @@ void overview_event(struct overview *overview, const struct perch_event *event)
 		overview->led_at = clock_monotonic();
 	if (event->request != 0 && overview->unanswered > 0)
 		overview->unanswered--;
+
 	if (event->type == PERCH_EVENT_NODE)
 		on_node(overview, event->node);
 	else if (event->type == PERCH_EVENT_MEMBERS)
@@ -415,6 +426,7 @@ void overview_event(struct overview *overview, const struct perch_event *event)
 	else if (event->type == PERCH_EVENT_FAILED &&
 		 event->request == overview->state_request)
 		on_no_state(overview, event->err);
+
 	links_event(overview, event);
 }
 
@@ -449,6 +461,7 @@ struct quorum overview_quorum(const struct overview *overview)
 	struct quorum quorum = {
 		.needed = network->signers_needed,
 	};
+
 	for (size_t i = 0; i < network->signer_count; i++) {
 		const struct seen_node *node =
 			model_node(&overview->model, &network->signers[i]);

@@ -40,12 +40,14 @@ static enum err take_first(struct state_download *download,
 		chunk->header.size > sizeof(download->header) ||
 		chunk->signature.size != SIGNATURE_SIZE)
 		return ERR_LENGTH;
+
 	memcpy(download->header, chunk->header.data, chunk->header.size);
 	enum err err = block_open_header(&download->head,
 		view_of(download->header, chunk->header.size),
 		(const void *)chunk->signature.data, network);
 	if (err != ERR_OK)
 		return err;
+
 	download->total = chunk->total;
 	download->chunk = download->asked = chunk->bytes.size;
 	download->bytes = calloc(1, chunk->total);
@@ -59,19 +61,23 @@ enum err state_download_take(struct state_download *download,
 {
 	enum err err = ERR_OK;
 	uint64_t request;
+
 	if (download->bytes == NULL)
 		err = take_first(download, chunk, network);
 	if (err != ERR_OK)
 		return err;
+
 	if (chunk->height != download->head.header.height ||
 		chunk->offset > download->total ||
 		chunk->bytes.size > download->total - chunk->offset)
 		return ERR_LENGTH;
+
 	memcpy(download->bytes + chunk->offset, chunk->bytes.data,
 		chunk->bytes.size);
 	/* Count a chunk of the wrong size as well: the state's root shows the
 	 * fault as soon as every query is answered. */
 	download->got += download->chunk;
+
 	if (download->got >= download->total)
 		return (enum err)perch_ask_certificate(
 			client, chunk->height, &request);

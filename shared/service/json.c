@@ -71,9 +71,11 @@ static void append_quoted(struct json *json, struct view text)
 {
 	struct character next;
 	size_t plain = count_plain(text.data, text.size);
+
 	append(json, "\"", 1);
 	if (plain > 0)
 		append(json, (const char *)text.data, plain);
+
 	for (size_t i = plain; i < text.size && !json->failed; i += next.size) {
 		const char *at = (const char *)text.data + i;
 		next = text_first(view_of(at, text.size - i));
@@ -86,6 +88,7 @@ static void append_quoted(struct json *json, struct view text)
 		else
 			append(json, at, next.size);
 	}
+
 	append(json, "\"", 1);
 }
 

@@ -37,8 +37,10 @@ static void add_number(struct op_line *line, const struct schema_member *member)
 	time_t seconds = (time_t)(value / 1000);
 	struct tm utc;
 	char date[32];
+
 	if (strcmp(member->type, "new_time") == 0 && value == member->max)
 		return; /* no change */
+
 	if (strcmp(member->type, "utc_offset") == 0) {
 		add(line, " %s=%+dmin", member->name, (int)value - OFFSET_UTC);
 	} else if (strcmp(member->type, "time") == 0 && value >= DATE_MIN) {
@@ -61,11 +63,13 @@ static void add_text(struct op_line *line, const struct schema_member *member)
 		add(line, " (remove it)");
 	if (text.size == 0)
 		return;
+
 	const char *quote =
 		memchr(text.data, ' ', text.size) != NULL ||
 				memchr(text.data, '"', text.size) != NULL
 			? "\""
 			: "";
+
 	add(line, " %s=%s", member->name, quote);
 	for (size_t i = 0; i < text.size; i++) {
 		char c = (char)text.data[i];

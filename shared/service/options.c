@@ -97,6 +97,7 @@ static void keep(struct setting *setting, const char *text, bool again)
 static error_t on_option(int key, char *text, struct argp_state *state)
 {
 	struct options_parser *parser = state->input;
+
 	if (key == KEY_CONFIG) {
 		parser->options->config = text;
 		return 0;
@@ -105,9 +106,11 @@ static error_t on_option(int key, char *text, struct argp_state *state)
 		take_argument(parser->options, text);
 		return 0;
 	}
+
 	size_t index = (size_t)(key - KEY_FIRST);
 	if (key < KEY_FIRST || index >= count_settings(parser->options))
 		return ARGP_ERR_UNKNOWN;
+
 	struct setting *setting = &parser->options->settings[index];
 	if (repeats(setting))
 		keep(setting, text, setting->given);
@@ -124,8 +127,10 @@ static error_t on_option(int key, char *text, struct argp_state *state)
 static size_t distance(const char *a, const char *b)
 {
 	size_t row[64], m = strlen(a), n = strlen(b);
+
 	if (m >= 64 || n >= 64)
 		return 64;
+
 	for (size_t j = 0; j <= n; j++)
 		row[j] = j;
 	for (size_t i = 1; i <= m; i++) {
@@ -225,6 +230,7 @@ static bool is_of_other(const struct options *options, const char *name)
 static void take_setting(struct options_parser *parser, zconfig_t *item)
 {
 	struct setting *setting = find(parser->options, zconfig_name(item));
+
 	if (setting == NULL && is_of_other(parser->options, zconfig_name(item)))
 		return;
 	if (setting == NULL)
@@ -234,11 +240,13 @@ static void take_setting(struct options_parser *parser, zconfig_t *item)
 		refuse_file(parser, setting->name,
 			"nothing belongs below it; begin the next line "
 			"without spaces");
+
 	size_t index = (size_t)(setting - parser->options->settings);
 	bool again = parser->written[index];
 	if (again && !repeats(setting))
 		refuse_file(parser, setting->name, "is there twice");
 	parser->written[index] = true;
+
 	if (setting->given)
 		return; /* the command line has priority */
 	const char *value = zconfig_value(item);
@@ -308,6 +316,7 @@ static void check_required(const struct options *options)
 {
 	char names[512] = "";
 	size_t used = 0;
+
 	for (const struct setting *s = options->settings; s->name != NULL;
 		s++) {
 		if (!s->required || (s->value != NULL && s->value[0] != '\0'))
@@ -317,6 +326,7 @@ static void check_required(const struct options *options)
 		CHECK(size > 0 && used + (size_t)size < sizeof(names));
 		used += (size_t)size;
 	}
+
 	if (used > 0)
 		options_refuse(options, names, "missing");
 	if (options->arg_count < options->args_min)
@@ -357,12 +367,14 @@ static void check_option_names(const struct options *options,
 		{"version", no_argument, NULL, 1},
 	};
 	int found;
+
 	for (size_t i = 0; known[i].name != NULL; i++)
 		names[3 + i] = (struct option){known[i].name,
 			known[i].arg == NULL  ? no_argument
 			: known[i].flags != 0 ? optional_argument
 					      : required_argument,
 			NULL, known[i].key};
+
 	optind = 0; /* begin anew: a wallet may read its options twice */
 	opterr = 0;
 	while ((found = getopt_long(argc, argv, "-:", names, NULL)) != -1) {
@@ -371,6 +383,7 @@ static void check_option_names(const struct options *options,
 			options_refuse(options, word, "it needs a value");
 		if (found != '?' || optopt != 0)
 			continue;
+
 		char *name = strndup(word + 2, strcspn(word + 2, "="));
 		for (const struct option *o = names; o->name != NULL; o++) {
 			if (strncmp(o->name, name, strlen(name)) == 0)
@@ -386,6 +399,7 @@ void options_read(struct options *options, int argc, char **argv)
 	struct options_parser parser = {.options = options};
 	char doc[8192];
 	size_t count = count_settings(options);
+
 	options->config = NULL;
 	for (size_t i = 0; i < count; i++) {
 		options->settings[i].given = false;
@@ -396,6 +410,7 @@ void options_read(struct options *options, int argc, char **argv)
 		if (options->settings[i].optional)
 			table[i].flags = OPTION_ARG_OPTIONAL;
 	}
+
 	if (options->has_config) {
 		table[count].name = "config";
 		table[count].key = KEY_CONFIG;
@@ -404,6 +419,7 @@ void options_read(struct options *options, int argc, char **argv)
 				   "value\" in each line; the command line "
 				   "has priority";
 	}
+
 	snprintf(doc, sizeof(doc), "%s\v%s%s", options->doc,
 		options->notes != NULL ? options->notes : "",
 		options->examples != NULL ? options->examples : "");
@@ -413,11 +429,13 @@ void options_read(struct options *options, int argc, char **argv)
 		.args_doc = options->args_doc,
 		.doc = doc,
 	};
+
 	argp_program_version_hook = version;
 	argp_err_exit_status = EXIT_USAGE;
 	argc = join_optional(options, argc, argv);
 	check_option_names(options, table, argc, argv);
 	argp_parse(&argp, argc, argv, 0, NULL, &parser);
+
 	if (options->config != NULL)
 		read_file(&parser);
 	check_required(options);

@@ -99,6 +99,7 @@ enum err replay_block(struct replay *replay, struct view bytes,
 	struct violation violation;
 	char hash[2 * HASH_SIZE + 1], proposer[2 * KEY_SIZE + 1];
 	const char *what = NULL;
+
 	alarm[0] = '\0';
 	enum err err = block_open(block, bytes, &replay->genesis->network);
 	if (err != ERR_OK) {
@@ -106,6 +107,7 @@ enum err replay_block(struct replay *replay, struct view bytes,
 			"a final block does not open: %s", err_text(err));
 		return err;
 	}
+
 	err = execute(replay, block);
 	if (err == ERR_VERSION)
 		snprintf(alarm, REPLAY_ALARM_MAX,
@@ -118,6 +120,7 @@ enum err replay_block(struct replay *replay, struct view bytes,
 	else if (violation_in_block(&replay->recent, replay->state, block,
 			 &replay->moves, &violation))
 		what = violation.what;
+
 	if (what != NULL)
 		snprintf(alarm, REPLAY_ALARM_MAX,
 			"block %llu (%.10s) by %.10s is not what it says: %s. "

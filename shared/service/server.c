@@ -14,12 +14,14 @@ void server_answer(struct server *server, const struct origin *origin,
 {
 	uint8_t bytes[BUS_FRAME_MAX];
 	struct bus_message to = {.route_size = origin->route_size};
+
 	CHECK(body_size > 0);
 	memcpy(to.route, origin->route, origin->route_size);
 	size_t size = envelope_build(bytes, sizeof(bytes), type,
 		view_of(server->body, body_size), server->self,
 		server->network);
 	CHECK(size > 0);
+
 	struct view frames[2] = {
 		view_of(origin->request, sizeof(origin->request)),
 		view_of(bytes, size),
@@ -83,6 +85,7 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 static enum err serve_hello(struct server *server, const struct query *query)
 {
 	struct hello hello;
+
 	enum err err = hello_decode(&hello, query->body);
 	if (err != ERR_OK)
 		return err;
@@ -167,12 +170,14 @@ bool server_work(struct server *server, size_t requests_max,
 		struct query query;
 		struct origin *origin = &query.origin;
 		struct envelope envelope;
+
 		enum err err = bus_receive(server->socket, &message);
 		if (err == ERR_TIMEOUT)
 			return false;
 		if (err != ERR_OK || message.frame_count != 2 ||
 			message.frames[0].size != sizeof(origin->request))
 			continue; /* malformed message: no answer is possible */
+
 		query.cost_us = 0;
 		memcpy(origin->route, message.route, message.route_size);
 		origin->route_size = message.route_size;
@@ -181,6 +186,7 @@ bool server_work(struct server *server, size_t requests_max,
 			message.has_sender ? message.sender : (struct key){{0}};
 		memcpy(origin->request, message.frames[0].data,
 			sizeof(origin->request));
+
 		err = envelope_open(
 			&envelope, message.frames[1], server->network);
 		if (err == ERR_OK) {
@@ -190,6 +196,7 @@ bool server_work(struct server *server, size_t requests_max,
 				      ? serve_hello(server, &query)
 				      : serve(context, &query);
 		}
+
 		if (err != ERR_OK)
 			refuse_frame(server, origin, err, message.frames[1]);
 		bus_charge(server->socket, query.cost_us);

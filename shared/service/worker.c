@@ -151,6 +151,7 @@ static void join(pthread_t thread)
 		.tv_sec = until / 1000,
 		.tv_nsec = until % 1000 * 1000000,
 	};
+
 	/* Use the monotonic clock for the time limit, because the wall clock
 	 * may be changed meanwhile. */
 	int failed = JOIN(thread, &at);

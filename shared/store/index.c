@@ -375,9 +375,11 @@ enum err index_open(struct index **out, const char *directory, char why[200])
 		free(index);
 		return err;
 	}
+
 	snprintf(index->where, sizeof(index->where), "%.90s/index", directory);
 	snprintf(path, sizeof(path), "%s/index", directory);
 	make_options(index);
+
 	if (faccessat(index->directory.fd, DAMAGED, F_OK, 0) == 0) {
 		err = refuse(index, "Corruption: a record is damaged", why);
 		goto out;
@@ -388,11 +390,13 @@ enum err index_open(struct index **out, const char *directory, char why[200])
 	else if (!check_format(index))
 		err = refuse(index, "Corruption: it is incomplete", why);
 	leveldb_free(error);
+
 out:
 	if (err) {
 		index_close(&index);
 		return err;
 	}
+
 	index_load_received(index);
 	/* Check the limits at the next commit, for existing records, too. */
 	index->unchecked = SURPLUS_MAX;

@@ -67,6 +67,7 @@ static void sector_encode(
 	little_put64(out + AT_LOST_TIP, data->lost_tip);
 	memcpy(out + AT_SALT, data->salt, RECORD_SALT);
 	memcpy(out + AT_RECORD, data->record, data->record_size);
+
 	little_put64(out + AT_IDENTITY, data->identity);
 	out[AT_MUST_RECOVER] = data->must_recover;
 	out[AT_IS_COPY] = data->is_copy;
@@ -74,6 +75,7 @@ static void sector_encode(
 	out[AT_IS_ADOPTED] = data->is_adopted;
 	put_restored(out + AT_BACKUP, &data->backup);
 	put_restored(out + AT_RESTORED, &data->restored);
+
 	CHECK(crypto_generichash(out + AT_CHECK, 32, out, AT_CHECK, NULL, 0) ==
 		0);
 }

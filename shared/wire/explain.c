@@ -324,6 +324,7 @@ static bool walk_part(struct table_walk *walk, const char *part,
 	walk->reader = wire_reader_of(bytes);
 	walk->begin = walk->reader.at;
 	walk->part = part;
+
 	if (!walk_rule(walk, rule))
 		return false;
 	if (walk->reader.at < walk->reader.end)
@@ -331,6 +332,7 @@ static bool walk_part(struct table_walk *walk, const char *part,
 			"nothing may follow the last member");
 	if (bytes.size <= rule->bytes_max || rule->members_max == SIZE_MAX)
 		return true;
+
 	if (walk->text != NULL)
 		snprintf(walk->text, EXPLAIN_TEXT_SIZE,
 			"%s has %zu bytes, but %zu are the limit", part,

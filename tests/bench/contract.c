@@ -87,12 +87,14 @@ static void add_tx(
 	memcpy(&tx.id, &number, sizeof(number));
 	tx.valid_until = (uint64_t)(now + MINUTE);
 	tx.mode = TX_MODE_EACH;
+
 	for (size_t i = 0; i < ops; i++) {
 		char serial[16],
 			pad[2] = {(char)('a' + random_below(random, PADS)), 0};
 		time_ms start =
 			now + MINUTE +
 			(time_ms)random_below(random, 29 * 24 * 60) * MINUTE;
+
 		snprintf(serial, sizeof(serial), "JA%04u",
 			(unsigned)random_below(random, 5000));
 		struct op_reserve op = {
@@ -102,11 +104,13 @@ static void add_tx(
 			.end = (uint64_t)(start + 5 * MINUTE),
 			.aircraft = view_text(serial),
 		};
+
 		size_t size = op_reserve_encode(bodies[i], 512, &op);
 		CHECK(size > 0);
 		tx.ops[tx.ops_count++] = (struct op){
 			.kind = OP_RESERVE, .body = view_of(bodies[i], size)};
 	}
+
 	size_t size = tx_sign(bytes, &tx, who, &genesis.network);
 	CHECK(size > 0);
 	enum err err = tx_open(&view, view_of(bytes, size));

@@ -29,9 +29,11 @@ static void measure(const char *name, void (*once)(void *context),
 {
 	if (only != NULL && strcmp(only, name) != 0)
 		return;
+
 	uint64_t start = clock_monotonic_us(), now = start;
 	uint64_t cpu = cpu_us();
 	size_t count = 0;
+
 	while (now - start < 1000000 && count < SAMPLES_MAX) {
 		for (uint64_t i = 0; i < group; i++)
 			once(context);
@@ -40,6 +42,7 @@ static void measure(const char *name, void (*once)(void *context),
 		now = after;
 	}
 	cpu = cpu_us() - cpu;
+
 	qsort(samples, count, sizeof(samples[0]), by_value);
 	double per_second =
 		(double)(count * group) * 1e6 / (double)(now - start);
@@ -149,24 +152,29 @@ int main(int argc, char **argv)
 {
 	static struct work work;
 	static const uint8_t seed[32] = {1};
+
 	if (argc < 2 || argc > 3 || argv[1][0] == '-') {
 		fprintf(stderr, "usage: perch-limits DIRECTORY [LIMIT]\n");
 		return 2;
 	}
+
 	only = argc > 2 ? argv[2] : NULL;
 	crypto_start();
 	keypair_from_seed(&work.pair, seed);
 	start_echo(&work);
 	once_sign(&work);
+
 	measure("ed25519_sign", once_sign, &work, 10);
 	measure("ed25519_verify", once_verify, &work, 10);
 	measure("blake2b_200", once_hash, &work, 100);
 	measure("process_wake_up_pair", once_wake, &work, 1);
+
 	open_file(&work, argv[1]);
 	work.size = 4096;
 	measure("fdatasync_4k", once_append, &work, 1);
 	work.size = 200 * 1000;
 	measure("fdatasync_200k", once_append, &work, 1);
+
 	close(work.fd);
 	free(work.bytes);
 	return 0;

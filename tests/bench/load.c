@@ -201,6 +201,7 @@ static void send_one(struct load *load)
 		.cancels = !has_room(load),
 		.ops = options.ops,
 	};
+
 	/* perch_tx_start would clear 80 KB each time. */
 	tx.id = perch_id_random();
 	tx.valid_until = 0;
@@ -211,6 +212,7 @@ static void send_one(struct load *load)
 	} else {
 		write_reserves(load, &tx);
 	}
+
 	pending->sent_us = clock_monotonic_us();
 	enum perch_err err = perch_submit(
 		pending->client, &tx, PERCH_FINAL, &pending->request);
@@ -244,6 +246,7 @@ static unsigned count_ops(struct load *load, const struct pending_tx *pending,
 {
 	struct counts *counts = &load->counts;
 	unsigned granted = 0;
+
 	if (fate->code != 0)
 		counts->refused_by[fate->code] += pending->ops;
 	for (size_t i = 0; fate->code == 0 && i < fate->op_count; i++) {
@@ -260,6 +263,7 @@ static unsigned count_ops(struct load *load, const struct pending_tx *pending,
 			(struct live_reservation){
 				outcome->reservation, pending->client};
 	}
+
 	counts->ops_refused += pending->ops - granted;
 	if (pending->cancels)
 		counts->ops_cancelled += granted;
@@ -273,22 +277,26 @@ static void on_fate(struct load *load, const struct perch *client,
 {
 	struct counts *counts = &load->counts;
 	size_t i = 0;
+
 	while (i < load->pending_count &&
 		(load->pending[i].client != client ||
 			load->pending[i].request != event->request))
 		i++;
 	if (i == load->pending_count)
 		return;
+
 	struct pending_tx pending = load->pending[i];
 	uint64_t took = clock_monotonic_us() - pending.sent_us;
 	memmove(load->pending + i, load->pending + i + 1,
 		(--load->pending_count - i) * sizeof(pending));
 	load->pending_ops -= pending.ops;
+
 	const struct perch_fate *fate = event->fate;
 	if (event->type != PERCH_EVENT_FATE || fate->status != PERCH_FINAL) {
 		count_failure(counts, event->failure);
 		return;
 	}
+
 	unsigned granted = count_ops(load, &pending, fate);
 	if (granted == 0)
 		counts->refused++;
@@ -298,6 +306,7 @@ static void on_fate(struct load *load, const struct perch *client,
 		counts->cancels++;
 	else
 		counts->granted++;
+
 	if (granted == pending.ops && !pending.cancels &&
 		load->latency_count < LATENCIES_MAX)
 		load->latencies[load->latency_count++] = (uint32_t)took;
@@ -328,6 +337,7 @@ static void report(struct load *load, double seconds)
 {
 	const struct counts *counts = &load->counts;
 	size_t count = load->latency_count;
+
 	qsort(load->latencies, count, sizeof(load->latencies[0]), by_value);
 	double ms[3] = {0};
 	if (count > 0) {
@@ -335,6 +345,7 @@ static void report(struct load *load, double seconds)
 		ms[1] = load->latencies[count * 99 / 100] / 1000.0;
 		ms[2] = load->latencies[count - 1] / 1000.0;
 	}
+
 	printf("{\"name\":\"%s\",\"seconds\":%.2f,\"sent\":%" PRIu64
 	       ",\"granted\":%" PRIu64 ",\"cancels\":%" PRIu64
 	       ",\"partly\":%" PRIu64 ",\"refused\":%" PRIu64
@@ -344,6 +355,7 @@ static void report(struct load *load, double seconds)
 		counts->cancels, counts->partly, counts->refused, counts->lost,
 		counts->ops_granted, counts->ops_cancelled,
 		counts->ops_refused);
+
 	report_codes(counts);
 	printf(",\"tx_per_second\":%.0f,\"reservations_per_second\":%.0f,"
 	       "\"cancels_per_second\":%.0f,\"p50_ms\":%.2f,\"p99_ms\":%.2f,"
@@ -387,23 +399,27 @@ static void run(struct load *load)
 	uint64_t start = clock_monotonic_us();
 	uint64_t end = start + (uint64_t)(options.seconds * 1e6);
 	uint64_t now = start;
+
 	while (now < end || load->pending_count > 0) {
 		uint64_t due = options.rate > 0
 				       ? (uint64_t)((double)(now - start) /
 						    1e6 * options.rate) +
 						 1
 				       : UINT64_MAX;
+
 		if (options.fill && !has_room(load))
 			end = now;
 		while (now < end && may_send(load) && load->counts.sent < due) {
 			send_one(load);
 			now = clock_monotonic_us();
 		}
+
 		receive(load);
 		now = clock_monotonic_us();
 		if (now > end + 15000000)
 			break;
 	}
+
 	for (; load->pending_count > 0; load->pending_count--)
 		count_failure(&load->counts, NULL);
 	report(load, (double)(now - start) / 1e6);
@@ -431,18 +447,21 @@ static void read_options(const struct options *given)
 	options.ports = (unsigned)options_number(given, "ports", 1, 1000);
 	options.pads = (unsigned)options_number(given, "pads", 1, 16);
 	options.ops = (unsigned)options_number(given, "ops", 1, PERCH_OPS_MAX);
+
 	/* --live must allow two transactions. Otherwise, there could be no room
 	 * for a new one, and too few live reservations to cancel. */
 	options.live = (unsigned)options_number(
 		given, "live", 2 * options.ops, LIVE_MAX);
 	options.conflicts = options_flag(given, "conflicts");
 	options.fill = options_flag(given, "fill");
+
 	options.wallets =
 		(unsigned)options_number(given, "wallets", 1, WALLETS_MAX);
 	/* Some of a transaction's reservations may be refused, so the next
 	 * ones to cancel together can be those of two wallets. */
 	if (options.wallets > 1 && options.ops > 1 && !options.fill)
 		options_refuse(given, "wallets", "needs --fill or --ops 1");
+
 	options.proves = options_flag(given, "prove");
 	options.rate = strtod(options_text(given, "rate"), NULL);
 	options.seconds = strtod(options_text(given, "seconds"), NULL);
@@ -477,6 +496,7 @@ static bool open_wallets(struct load *load, const char *key,
 		.prove = options.proves,
 		.chain = chain,
 	};
+
 	for (unsigned i = 0; i < options.wallets; i++) {
 		char path[PERCH_PATH_MAX];
 		snprintf(path, sizeof(path), i > 0 ? "%s.%u" : "%s", key, i);
@@ -485,6 +505,7 @@ static bool open_wallets(struct load *load, const char *key,
 			return false;
 		warm_up(load, options.wallets > 1 ? 1 : 20);
 	}
+
 	load->counts = (struct counts){.sent = 0};
 	load->latency_count = 0;
 	return true;
@@ -500,9 +521,11 @@ int main(int argc, char **argv)
 	static struct load load;
 	static struct perch_network network;
 	char why[PERCH_WHY_MAX];
+
 	options_read(&given, argc, argv);
 	read_options(&given);
 	limits_set();
+
 	if (perch_genesis_read(options_text(&given, "genesis"), &network,
 		    why) != PERCH_OK) {
 		fprintf(stderr, "perch-load: %s\n", why);
@@ -511,17 +534,21 @@ int main(int argc, char **argv)
 	if (options_text(&given, "node") != NULL &&
 		!keep_node(&network, options_text(&given, "node")))
 		options_refuse(&given, "node", "the genesis has no such node");
+
 	load.latencies = malloc(LATENCIES_MAX * sizeof(uint32_t));
 	CHECK(load.latencies != NULL);
 	load.next_window = options_number(&given, "seed", 0, UINT32_MAX);
 	load.epoch = next_epoch();
+
 	if (!open_wallets(&load, options_text(&given, "key"), &network,
 		    options_chain(&given), why)) {
 		fprintf(stderr, "perch-load: %s\n", why);
 		return 2;
 	}
+
 	fprintf(stderr, "perch-load: connected, measuring\n");
 	run(&load);
+
 	for (unsigned i = 0; i < options.wallets; i++)
 		perch_close(&load.clients[i]);
 	free(load.latencies);

@@ -136,9 +136,11 @@ static void add_reservation(char serials[OPERATORS][8])
 static void reserve(size_t rule_count, size_t live)
 {
 	char serials[OPERATORS][8], name[2] = "0";
+
 	ledger_open(&maker, &genesis);
 	ledger_open(&checker, &genesis);
 	pool = open_pool();
+
 	for (size_t i = 0; i < OPERATORS; i++) {
 		snprintf(serials[i], sizeof(serials[i]), "JA%zu", i);
 		ADD(i, OP_REGISTER_AIRCRAFT, op_register_aircraft,
@@ -146,17 +148,20 @@ static void reserve(size_t rule_count, size_t live)
 		ADD(i, OP_DESCRIBE_AIRCRAFT, op_describe_aircraft,
 			view_text(serials[i]), 2, 4000);
 	}
+
 	for (size_t i = 0; i < rule_count; i++, name[0]++)
 		ADD(OPERATORS, OP_SET_PORT_RULE, op_set_port_rule,
 			view_text("port"), view_text(name),
 			.when = view_text(rules[i]), .text = view_text("no"));
 	make_block(false);
+
 	for (size_t done = 0; done < live + BLOCKS * BLOCK_TXS;
 		done += BLOCK_TXS) {
 		for (size_t i = 0; i < BLOCK_TXS; i++)
 			add_reservation(serials);
 		make_block(done >= live);
 	}
+
 	struct policy_record policy;
 	state_policy_at(checker.state, 0, &policy);
 	CHECK(policy.rules_count == rule_count);
@@ -208,12 +213,14 @@ static void fill_ports(void)
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct arena arena;
 	struct state *state;
+
 	limits.ports_max = limits.parties_max = PORTS;
 	size_t size = state_bytes(&limits) + 64;
 	arena_init(&arena, calloc(1, size), size, journal, sizeof(journal));
 	genesis.party_count = 1;
 	genesis.parties[0] = genesis.parties[OPERATORS];
 	CHECK(state_init(&state, &arena, &limits, &genesis) == ERR_OK);
+
 	for (unsigned i = 1; i < PORTS; i++) {
 		struct keypair tower;
 		keypair_from_seed(&tower,
@@ -226,8 +233,10 @@ static void fill_ports(void)
 			.pads_count = 1,
 			.pads = {{view_text("a"), view_text("a")}});
 	}
+
 	state_root(state);
 	double before = resident_mb();
+
 	for (unsigned i = 0; i < PORTS * PORT_RULES_MAX; i++)
 		EXECUTE(state, OP_SET_PORT_RULE, op_set_port_rule,
 			view_text(names[i / PORT_RULES_MAX]),
@@ -235,6 +244,7 @@ static void fill_ports(void)
 			.when = view_text(rules[i % PORT_RULES_MAX]),
 			.text = view_text("no"));
 	state_root(state);
+
 	printf("%d ports: %.0f MB without rules, %.0f MB with 8 rules each\n",
 		PORTS, before, resident_mb());
 }

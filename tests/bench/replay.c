@@ -162,13 +162,16 @@ static void send_item(struct item *item)
 		.end = options.epoch + item->start + item->length,
 	};
 	uint8_t bytes[PERCH_TX_BYTES_MAX];
+
 	perch_tx_start(&tx, PERCH_ALL);
 	tx.id = item->id;
 	CHECK(perch_tx_reserve(&tx, &reserve) == PERCH_OK);
 	CHECK(perch_sign(replay.client, &tx, bytes, &item->size) == PERCH_OK);
+
 	item->bytes = malloc(item->size);
 	CHECK(item->bytes != NULL);
 	memcpy(item->bytes, bytes, item->size);
+
 	print_event(item, "sent", PERCH_UNKNOWN, "", 0);
 	replay.open++;
 	submit(item);
@@ -233,9 +236,11 @@ static void run(void)
 {
 	struct perch_event event;
 	int64_t offset = replay.wall_us / 1000, give_up = INT64_MAX;
+
 	for (;;) {
 		int64_t now = clock_monotonic() + offset;
 		int64_t wait = give_up - now;
+
 		for (; replay.next < replay.count; replay.next++) {
 			struct item *item = &replay.items[replay.next];
 			wait = options.begin + item->at - now;
@@ -243,6 +248,7 @@ static void run(void)
 				break;
 			send_item(item);
 		}
+
 		if (replay.next == replay.count) {
 			if (give_up == INT64_MAX)
 				give_up = now + options.patience_ms;
@@ -250,6 +256,7 @@ static void run(void)
 				return;
 			wait = give_up - now;
 		}
+
 		if (perch_next(replay.client, &event, wait))
 			on_event(&event);
 		fflush(stdout);
@@ -266,6 +273,7 @@ int main(int argc, char **argv)
 	static struct perch_network network;
 	uint8_t seed[32];
 	char why[PERCH_WHY_MAX];
+
 	options_read(&given, argc, argv);
 	options.workload = options_text(&given, "workload");
 	options.wallet = options_text(&given, "wallet");
@@ -275,6 +283,7 @@ int main(int argc, char **argv)
 		(int64_t)options_number(&given, "begin", 0, INT64_MAX / 2);
 	options.patience_ms =
 		1000 * (int64_t)options_number(&given, "patience", 1, 86400);
+
 	read_workload();
 	if (perch_genesis_read(options_text(&given, "genesis"), &network,
 		    why) != PERCH_OK ||
@@ -283,6 +292,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-replay: %s\n", why);
 		return 2;
 	}
+
 	struct perch_config config = {
 		.network = &network,
 		.seed = seed,
@@ -294,8 +304,10 @@ int main(int argc, char **argv)
 		fprintf(stderr, "perch-replay: %s\n", why);
 		return 2;
 	}
+
 	replay.wall_us = 1000 * clock_wall() - (int64_t)clock_monotonic_us();
 	run();
+
 	for (size_t i = 0; i < replay.count; i++) {
 		if (replay.items[i].request != 0)
 			print_event(&replay.items[i], "failed", PERCH_UNKNOWN,

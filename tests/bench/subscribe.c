@@ -98,9 +98,11 @@ int main(int argc, char **argv)
 	char why[PERCH_WHY_MAX];
 	struct keypair pair;
 	struct bus *bus;
+
 	options_read(&given, argc, argv);
 	size_t count =
 		options_number(&given, "connections", 1, BUS_SOCKETS_MAX);
+
 	if (perch_genesis_read(options_text(&given, "genesis"), &network,
 		    why) != PERCH_OK) {
 		fprintf(stderr, "perch-subscribe: %s\n", why);
@@ -110,19 +112,23 @@ int main(int argc, char **argv)
 		find_node(&network, options_text(&given, "node"));
 	if (node == NULL)
 		options_refuse(&given, "node", "the genesis has no such node");
+
 	crypto_start();
 	limits_set();
 	keypair_from_seed(&pair, (const uint8_t[32]){1});
 	CHECK(bus_open(&bus, &pair) == ERR_OK);
+
 	for (size_t i = 0; i < count; i++)
 		subscribe(bus, &subscribers[i], node);
 	run(bus, subscribers, count);
+
 	uint64_t fewest = subscribers[0].messages;
 	for (size_t i = 0; i < count; i++)
 		fewest = subscribers[i].messages < fewest
 				 ? subscribers[i].messages
 				 : fewest;
 	printf("%llu\n", (unsigned long long)fewest);
+
 	bus_close(&bus);
 	return 0;
 }

@@ -159,6 +159,7 @@ static void open_wallets(struct traffic *traffic)
 		.seed = seed,
 		.chain = options_chain(&options),
 	};
+
 	if (duration_parse(options_text(&options, "timeout"),
 		    &config.timeout_ms) != ERR_OK)
 		options_refuse(&options, "timeout", "say how long, like 10s");
@@ -166,6 +167,7 @@ static void open_wallets(struct traffic *traffic)
 		genesis_load(&traffic->genesis, path, why) != ERR_OK ||
 		traffic->genesis.port_count == 0)
 		options_refuse(&options, "genesis", why);
+
 	for (size_t i = 0; i < WALLETS; i++) {
 		struct perch **client = &traffic->actors[i].client;
 		config.prove = i == 0; /* nodes get both kinds of requests */

@@ -70,6 +70,7 @@ static bool is_less(struct value a, struct value b)
 static struct value apply(const char *sign, struct value a, struct value b)
 {
 	bool differ = a.is_negative != b.is_negative;
+
 	if (sign[0] == 'a' || sign[0] == 'o') {
 		uint64_t decides = sign[0] == 'o';
 		if ((a.exists && a.size == decides) ||
@@ -77,6 +78,7 @@ static struct value apply(const char *sign, struct value a, struct value b)
 			return value_of(false, decides);
 		return a.exists && b.exists ? a : no_value;
 	}
+
 	if (!a.exists || !b.exists)
 		return no_value;
 	switch (sign[0]) {
@@ -95,6 +97,7 @@ static struct value apply(const char *sign, struct value a, struct value b)
 		return b.size == 0 ? no_value
 				   : value_of(a.is_negative, a.size % b.size);
 	}
+
 	if (is_less(a, b))
 		return value_of(false, sign[0] == '<' || sign[0] == '!');
 	if (is_less(b, a))
@@ -146,6 +149,7 @@ static const struct node *some_tree(bool is_condition, size_t steps)
 	static const char *const signs[] = {"+", "-", "*", "/", "%", "<",
 		"<=", ">", ">=", "==", "!=", "and", "or"};
 	struct node node = {.field = -1};
+
 	if (!is_condition && steps >= 3 && draw(8) == 0)
 		is_condition = true;
 	if (steps == 1 || (steps == 2 && draw(2) == 0)) {
@@ -185,12 +189,14 @@ static int level_of(const struct node *node)
 static char *write_node(char *at, const struct node *node, int least)
 {
 	int level = level_of(node);
+
 	if (level < least || draw(30) == 0) {
 		*at++ = '(';
 		at = write_node(at, node, 0);
 		*at++ = ')';
 		return at;
 	}
+
 	if (node->sign == NULL && node->field >= 0)
 		return at +
 		       snprintf(at, 32, "%s", field_kinds[node->field].name);
@@ -200,6 +206,7 @@ static char *write_node(char *at, const struct node *node, int least)
 				    (int)node->number % 60);
 	if (node->sign == NULL)
 		return at + snprintf(at, 32, "%" PRIu64, node->number);
+
 	if (node->left != NULL)
 		at = write_node(at, node->left, level + (level == 3));
 	at += snprintf(
@@ -271,6 +278,7 @@ static const struct node *some_expression(
 	char *text, enum expression_use use, struct expression *out)
 {
 	struct expression_error error;
+
 	for (;;) {
 		size_t steps =
 			3 + (size_t)draw(draw(10) == 0
@@ -281,9 +289,11 @@ static const struct node *some_expression(
 			fields[i] =
 				(int)draw(use == EXPRESSION_RULE ? FIELD_COUNT
 								 : FIELD_WIND);
+
 		const struct node *root =
 			some_tree(use == EXPRESSION_RULE, steps);
 		*write_node(text, root, 0) = '\0';
+
 		if (expression_parse(out, &error, view_text(text), use))
 			return root;
 		if (error.fault != FAULT_TOO_DEEP &&
@@ -296,6 +306,7 @@ int main(void)
 {
 	static char text[8192];
 	unsigned none = 0, ones = 0, faults = 0;
+
 	random_seed(&dice, 1);
 	for (int i = 0; i < CASES; i++) {
 		enum expression_use use =
@@ -303,6 +314,7 @@ int main(void)
 		struct expression expression;
 		const struct node *root =
 			some_expression(text, use, &expression);
+
 		choose_inputs();
 		struct value naive = evaluate(root);
 		int64_t value = expression_run(&expression, inputs);
@@ -310,12 +322,14 @@ int main(void)
 				     : naive.is_negative ? -(int64_t)naive.size
 							 : (int64_t)naive.size))
 			fail(text, "the naive evaluator has another value");
+
 		mix((uint64_t)value);
 		none += value == NO_VALUE;
 		ones += value == 1;
 		if (i % CHECKED_EVERY == 0)
 			faults += try_check(text, use);
 	}
+
 	printf("%d cases: %u true, %u without a value, %u faults; hash "
 	       "%016" PRIx64 "\n",
 		CASES, ones, none, faults, hash);

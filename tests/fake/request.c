@@ -538,6 +538,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		i++;
 		CHECK(i < sizeof(answers) / sizeof(answers[0]));
 	}
+
 	if (answers[i].answer != NULL)
 		answers[i].answer(fake, to, envelope->body);
 	else

@@ -22,6 +22,7 @@ static void damage(struct odd_signature *signature, uint8_t how, uint8_t place)
 {
 	static const uint8_t one[32] = {1};
 	uint8_t bit = (uint8_t)(1 << place % 8), order[32];
+
 	switch (how % 8) {
 	case 0:
 		signature->key.bytes[place / 8] ^= bit;

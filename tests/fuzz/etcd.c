@@ -64,9 +64,11 @@ static cJSON *make_answer(struct view input)
 {
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *responses = cJSON_AddArrayToObject(answer, "responses");
+
 	cJSON *range = add_range(responses);
 	if (input.size > 0)
 		add(add_key(range), "value", true, &input);
+
 	range = add_range(responses);
 	if (input.size > 0) {
 		cJSON *key = add_key(range);
@@ -74,6 +76,7 @@ static cJSON *make_answer(struct view input)
 		add(key, "mod_revision", false, &input);
 		add(key, "lease", false, &input);
 	}
+
 	range = add_range(responses);
 	while (input.size > 0) {
 		cJSON *key = add_key(range);
@@ -91,13 +94,16 @@ void fuzz_etcd(struct view input)
 	const struct etcd_request request = {.from = 3};
 	char why[ETCD_WHY_MAX] = "";
 	uint64_t lease;
+
 	cJSON *answer = make_answer(input);
 	struct etcd_result *result =
 		etcd_read_view(answer, "p/", &request, &lease, why);
 	cJSON_Delete(answer);
+
 	CHECK((result == NULL) == (why[0] != '\0'));
 	if (result == NULL)
 		return;
+
 	CHECK(result->answer.head <= most && result->answer.term <= most);
 	CHECK(lease <= INT64_MAX && result->block_count <= ENGINE_ATTACH_MAX);
 	const uint8_t *end = result->bytes;
@@ -106,5 +112,6 @@ void fuzz_etcd(struct view input)
 		CHECK(result->blocks[i].size <= BLOCK_BYTES_MAX);
 		end += result->blocks[i].size;
 	}
+
 	free(result);
 }

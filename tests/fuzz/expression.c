@@ -33,16 +33,19 @@ static void try_text(struct view text, enum expression_use use)
 	struct expression self;
 	struct expression_error error = {.span = {0, 0}}, again;
 	int64_t values[FIELD_COUNT];
+
 	bool is_good = expression_check(&self, &error, text, use);
 	CHECK((size_t)error.span.at + error.span.size <= text.size);
 	CHECK(expression_parse(&self, &again, text, use) ==
 		(is_good || error.fault >= FAULT_NEVER_TRUE));
 	if (!is_good && error.fault < FAULT_NEVER_TRUE)
 		return;
+
 	if (!is_good)
 		CHECK(expression_parse(&self, &again,
 			view_of(text.data + error.span.at, error.span.size),
 			use));
+
 	for (uint32_t i = 0; i < 16; i++) {
 		choose_values(values, &self, i);
 		int64_t value = expression_run(&self, values);

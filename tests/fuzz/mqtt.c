@@ -97,6 +97,7 @@ static void fly(const struct driver *driver, void *device,
 			.movement = PERCH_ARRIVAL}};
 	struct movement movement = {"JA01", false, ports->now + 60000};
 	struct pad_state state;
+
 	for (size_t i = 0; i < 2; i++) {
 		snprintf(both[i].port, sizeof(both[i].port), "haneda");
 		snprintf(both[i].aircraft, sizeof(both[i].aircraft), "JA01");
@@ -104,18 +105,22 @@ static void fly(const struct driver *driver, void *device,
 		both[i].state = PERCH_CLEARED;
 		both[i].end = movement.until;
 	}
+
 	driver->timetable(device, both, 2);
 	driver->destination(device, 0, &both[1]);
 	ports_put(ports, &ports->list[0], "JA01");
+
 	for (size_t i = 0; i < 2 * STEPS; i++) {
 		size_t pad = i % 2;
 		if (pad == 0)
 			ports_step(ports, ports->now + STEP_MS);
 		driver->poll(device, ports->now);
+
 		movement.is_arrival = pad == 1;
 		(void)driver->prepare(device, pad, &movement);
 		if (pad == 0 || i > STEPS)
 			(void)driver->clear_departure(device, pad, &movement);
+
 		driver->pad_state(device, pad, &state);
 		CHECK(text_is_plain(view_text(state.refusal)));
 		CHECK(state.is == PAD_UNKNOWN ||
@@ -146,21 +151,26 @@ void fuzz_mqtt(struct view bytes)
 	const struct driver *driver = driver_find("mqtt");
 	void *device = calloc(1, driver->size);
 	bool are_docks = bytes.size % 2 == 0;
+
 	if (!is_quiet)
 		log_start(LOG_LEVEL_ERROR, false);
 	is_quiet = true;
+
 	read_time(bytes);
 	input = bytes;
 	skipped = 0;
 	memory_broker.passes = passes;
+
 	settings[0].value = are_docks ? "dji" : "iso5491";
 	ports = (struct simulated_ports){
 		.now = 1800000000000, .checks_bookings = true};
 	CHECK(device != NULL &&
 		ports_add(&ports, "haneda-A,haneda-B", are_docks));
 	ports_connect(&ports, &options);
+
 	driver->open(device, &setup, ports.now);
 	fly(driver, device, &ports);
+
 	driver->end(device);
 	ports_close(&ports);
 	free(device);

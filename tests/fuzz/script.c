@@ -69,6 +69,7 @@ static void fill_genesis(struct genesis *genesis)
 			};
 	}
 	genesis->port_count = 3;
+
 	for (uint8_t i = 0; i < 9; i++) /* the last party controls no port */
 		genesis->parties[i] = (struct record_party){
 			.key = key_of(i),
@@ -82,6 +83,7 @@ static void fill_genesis(struct genesis *genesis)
 			.up = i != 2,
 		};
 	genesis->party_count = 9;
+
 	genesis->nodes[0] = (struct record_node){.key = key_of(NODE),
 		.name = view_text("node"),
 		.role = 2,

@@ -89,9 +89,11 @@ void lab_click(struct lab *lab, const struct click *click)
 	};
 	struct sim_world *world = &lab->world;
 	int32_t a = click->arguments[0], b = click->arguments[1];
+
 	world_note(
 		world, NULL, NOTE_FAULT, click->verb, (uint32_t)a, (uint32_t)b);
 	trace_remark(&world->trace, "(click: %s)", words[click->verb]);
+
 	switch (click->verb) {
 	case CLICK_CUT:
 	case CLICK_JOIN:

@@ -75,16 +75,19 @@ static void begin_nodes(struct sim_world *world)
 static void begin(struct lab *lab, bool trace)
 {
 	struct sim_world *world = &lab->world;
+
 	if (!lab->setup.genesis) {
 		setup_open(&lab->setup);
 		world_open(world, &lab->setup);
 	}
+
 	lab->options = (struct sim_options){
 		.engine = lab->link.engine, .by_hand = true, .trace = trace};
 	lab->clicks_done = lab->steps = 0;
 	lab->step_us = lab->step_before_us = 0;
 	set_genesis(lab);
 	world_reset(world, &lab->options, lab->link.seed);
+
 	/* Clocks may be very wrong, and no fault comes by itself. */
 	world->harsh = world->healed = true;
 	world->node_count = lab->link.nodes;
@@ -94,10 +97,12 @@ static void begin(struct lab *lab, bool trace)
 	world->mesh = false;
 	if (lab->link.engine->mines)
 		set_mining(world);
+
 	etcd_begin(world);
 	world->etcd.keep = ETCD_BLOCKS_MAX;
 	world->etcd.can_lose = false;
 	lab_set_slowness(lab, 1);
+
 	begin_nodes(world);
 	check_clear(world);
 	lab_begin_requests(lab);
@@ -129,6 +134,7 @@ static void run_event(struct lab *lab)
 {
 	struct sim_world *world = &lab->world;
 	struct plan plan;
+
 	if (next_click_us(lab) < world->plans.items[0].at_us) {
 		world->now_us = next_click_us(lab);
 		lab_click(lab, &lab->link.clicks[lab->clicks_done++]);
@@ -140,9 +146,11 @@ static void run_event(struct lab *lab)
 		else
 			world_step(world, &plan);
 	}
+
 	lab_watch(lab);
 	if (!lab->watch.is_step && world->result == RESULT_PASSED)
 		return;
+
 	lab->steps++;
 	if (lab->step_us < world->now_us)
 		lab->step_before_us = lab->step_us;

@@ -180,12 +180,15 @@ bool lab_link_read(
 {
 	int64_t seed = 1, nodes = 5, liars = 0;
 	struct view clicks;
+
 	if (text.size > 0 && memchr(text.data, '#', text.size))
 		take(&text, '#');
+
 	out->engine = engine_find("ordered");
 	out->second_engine = NULL;
 	out->at_us = 0;
 	out->click_count = 0;
+
 	if (!read_engine(&out->engine, error, text, "engine") ||
 		!read_engine(&out->second_engine, error, text, "vs") ||
 		!read_setting(&seed, error, text, "seed", 0, UINT32_MAX) ||
@@ -194,6 +197,7 @@ bool lab_link_read(
 			&liars, error, text, "liars", 0, (nodes - 1) / 3) ||
 		!read_setting(&out->at_us, error, text, "at", 0, LAB_END_US))
 		return false;
+
 	out->seed = (uint32_t)seed;
 	out->nodes = (uint32_t)nodes;
 	out->liars = (uint32_t)liars;

@@ -84,19 +84,23 @@ static void write_node(
 	const struct lab_node *seen = &lab->watch.nodes[number];
 	enum lie_way way = world->lies.ways[number];
 	uint64_t score = 0;
+
 	for (uint64_t height = 1; height <= world->checker.final_tip; height++)
 		score += proposer_of(lab, world->checker.final[height]) ==
 			 number;
+
 	json_object(json, NULL);
 	write_party(json, "node", number);
 	json_bool(json, "up", seen->up);
 	json_number(json, "since", seen->down_us);
 	json_text(json, "role", roles[node->status.role]);
 	write_count(json, "term", node->status.term);
+
 	write_hash(json, "tip", hash_of(seen->tip));
 	write_count(json, "height", node->disk.written.tip);
 	write_count(json, "final", node->status.final);
 	write_links(json, world, number);
+
 	if (way == LIE_NO)
 		json_null(json, "lie");
 	else
@@ -106,6 +110,7 @@ static void write_node(
 	write_count(json, "score", score);
 	write_count(json, "share",
 		lab->link.engine->mines ? 100 / world->node_count : 0);
+
 	if (seen->vote) {
 		json_object(json, "vote");
 		write_count(json, "height", seen->vote->ref.header.height);
@@ -145,16 +150,19 @@ static void write_chain(struct json *json, const struct lab *lab)
 	size_t first = watch->block_count > BLOCKS_MAX
 			       ? watch->block_count - BLOCKS_MAX
 			       : 0;
+
 	for (size_t i = 0; i < watch->block_count; i++) {
 		if (top < watch->blocks[i].block->ref.header.height)
 			top = watch->blocks[i].block->ref.header.height;
 	}
+
 	write_count(json, "top", top);
 	write_count(json, "final", checker->final_tip);
 	write_hash(json, "final_hash",
 		checker->final_tip > 0
 			? hash_of(checker->final[checker->final_tip])
 			: NULL);
+
 	json_array(json, "blocks");
 	for (size_t i = first; i < watch->block_count; i++) {
 		if (watch->blocks[i].block->ref.header.height + HEIGHTS_MAX >
@@ -308,6 +316,7 @@ static void write_outcome(struct json *json, const struct lab *lab,
 {
 	static struct receipt receipt;
 	const struct sim_tx *tx = request->tx;
+
 	if (!tx->final) {
 		uint64_t height = ordered_at(&lab->world, tx);
 		json_text(json, "state",
@@ -319,9 +328,11 @@ static void write_outcome(struct json *json, const struct lab *lab,
 		json_null(json, "took");
 		return;
 	}
+
 	enum err err =
 		receipt_decode(&receipt, tx->final->receipts[tx->final_index]);
 	CHECK(err == ERR_OK);
+
 	json_text(json, "state", "final");
 	write_count(json, "height", tx->final->ref.header.height);
 	json_text(json, "code",
@@ -379,6 +390,7 @@ static void write_figures(struct json *json, const struct lab *lab)
 {
 	int64_t took[LAB_REQUESTS_MAX];
 	size_t final = 0, lost = 0;
+
 	for (size_t i = 0; i < lab->requests.count; i++) {
 		const struct lab_request *request = &lab->requests.items[i];
 		if (request->tx->final)
@@ -388,6 +400,7 @@ static void write_figures(struct json *json, const struct lab *lab)
 				ordered_at(&lab->world, request->tx) == 0;
 	}
 	qsort(took, final, sizeof(*took), by_size);
+
 	json_object(json, "figures");
 	if (final > 0)
 		json_number(json, "to_final", took[final / 2]);
@@ -484,6 +497,7 @@ void lab_write_view(char out[LAB_VIEW_BYTES], const struct lab *lab)
 {
 	const struct engine_ops *engine = lab->link.engine;
 	struct json json = json_of(out, LAB_VIEW_BYTES);
+
 	json_object(&json, NULL);
 	write_moment(&json, lab);
 	json_text(&json, "engine", engine->name);
@@ -492,10 +506,12 @@ void lab_write_view(char out[LAB_VIEW_BYTES], const struct lab *lab)
 	write_count(
 		&json, "quorum", quorum_of(lab->link.nodes, lab->link.liars));
 	json_number(&json, "slow", lab->slowness);
+
 	json_array(&json, "nodes");
 	for (uint32_t i = 0; i < lab->link.nodes; i++)
 		write_node(&json, lab, i);
 	json_end(&json);
+
 	write_chain(&json, lab);
 	write_messages(&json, lab);
 	write_ports(&json, lab->setup.genesis);
@@ -503,6 +519,7 @@ void lab_write_view(char out[LAB_VIEW_BYTES], const struct lab *lab)
 	write_requests(&json, lab);
 	write_figures(&json, lab);
 	write_news(&json, &lab->watch);
+
 	json_end(&json);
 	CHECK(json_line(&json) != NULL);
 }

@@ -53,8 +53,10 @@ static void on_note(struct sim_world *world, const struct sim_node *node,
 {
 	struct lab *lab = (struct lab *)world;
 	uint32_t self = node->number, other = (uint32_t)numbers[0];
+
 	if (is_liar(world, self))
 		return;
+
 	if (note == NOTE_RECOVERED)
 		add_news(lab, "recovered", self, numbers[0], 0);
 	else if (note == NOTE_HALT)
@@ -99,11 +101,13 @@ static bool add_block(struct lab *lab, const struct sim_block *block)
 	struct lab_watch *watch = &lab->watch;
 	const struct header *header = &block->ref.header;
 	struct lab_block *had = find(watch, &block->ref.hash);
+
 	/* Only the store's copy lists the transactions. */
 	if (had && block->txs)
 		had->block = block;
 	if (had)
 		return false;
+
 	size_t siblings = 0;
 	for (size_t i = 0; i < watch->block_count; i++)
 		siblings +=
@@ -113,6 +117,7 @@ static bool add_block(struct lab *lab, const struct sim_block *block)
 		add_news(lab, "fork",
 			node_of_key(&lab->world, &header->proposer)->number,
 			header->height, 0);
+
 	watch->blocks = grow(watch->blocks, &watch->block_room,
 		watch->block_count + 1, sizeof(*watch->blocks));
 	watch->blocks[watch->block_count++] = (struct lab_block){
@@ -146,6 +151,7 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 	uint64_t height = node->disk.written.tip;
 	const struct sim_block *tip = disk_written(&node->disk, height);
 	bool is_up = node->up || node->incarnation == 0;
+
 	if (is_up != seen->up) {
 		add_news(lab, is_up ? "up" : "down", node->number, height, 0);
 		seen->down_us = is_up ? 0 : lab->world.now_us;
@@ -155,6 +161,7 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 		seen->led_term = node->status.term;
 		add_news(lab, "role", node->number, height, seen->led_term);
 	}
+
 	if (tip != seen->tip) {
 		while (height > node->disk.written.base &&
 			add_block(lab, disk_written(&node->disk, height)))
@@ -164,6 +171,7 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 			mark_undone(lab, node, seen->tip);
 		lab->watch.is_step = true;
 	}
+
 	if (!tip && !node->up)
 		seen->vote = NULL;
 	seen->up = is_up;

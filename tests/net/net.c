@@ -14,6 +14,7 @@ void net_init(struct net *net, size_t voters, size_t standbys, size_t others)
 	memset(net, 0, sizeof(*net));
 	net->node_count = voters + standbys + others;
 	CHECK(net->node_count <= NET_NODES_MAX);
+
 	net->election_ms = 1000;
 	net->heartbeat_ms = 100;
 	net->now = 1000000;
@@ -22,9 +23,11 @@ void net_init(struct net *net, size_t voters, size_t standbys, size_t others)
 	net->proposes_own = true;
 	net->payload = 1;
 	random_seed(&net->random, 1);
+
 	net->messages = calloc(NET_MESSAGES_MAX, sizeof(*net->messages));
 	net->blocks = net_blocks_new();
 	CHECK(net->messages != NULL);
+
 	for (size_t i = 0; i < net->node_count; i++) {
 		struct net_node *node = &net->nodes[i];
 		node->engine = calloc(1, sizeof(struct ordered));
@@ -32,6 +35,7 @@ void net_init(struct net *net, size_t voters, size_t standbys, size_t others)
 		node->timer_at = INT64_MAX;
 		if (i >= voters + standbys)
 			continue;
+
 		struct engine_member *member =
 			&net->genesis.list[net->genesis.count++];
 		member->key = net_key(i);
@@ -92,10 +96,12 @@ static uint32_t number_of(const struct engine_block *block)
 static void carry_send(struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
+
 	net_check_send(net, at, effect);
 	size_t to = net_find(net, &effect->send.to);
 	if (to == net->node_count || net->cut[at][to])
 		return;
+
 	CHECK(net->message_count < NET_MESSAGES_MAX);
 	struct net_message *message = &net->messages[net->message_count++];
 	memset(message, 0, sizeof(*message));
@@ -104,6 +110,7 @@ static void carry_send(struct net *net, size_t at, const struct effect *effect)
 	message->to = (uint8_t)to;
 	message->size = effect->send.message.size;
 	memcpy(message->bytes, effect->send.message.data, message->size);
+
 	message->first_height = effect->send.blocks_from;
 	message->count = effect->send.block_count;
 	CHECK(message->count <= ENGINE_ATTACH_MAX);
@@ -118,19 +125,23 @@ static void carry_send(struct net *net, size_t at, const struct effect *effect)
 static void carry_save(struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
+
 	CHECK(node->save_count < NET_SAVES_MAX);
 	struct net_save *save = &node->saves[node->save_count++];
 	memset(save, 0, sizeof(*save));
 	save->task = effect->save.task;
+
 	save->record_size = effect->save.record.size;
 	CHECK(save->record_size <= NET_RECORD_MAX);
 	if (save->record_size > 0)
 		memcpy(save->record, effect->save.record.data,
 			save->record_size);
+
 	save->count = effect->save.block_count;
 	CHECK(save->count <= ENGINE_ATTACH_MAX);
 	if (save->count > 0)
 		save->first_height = effect->save.blocks[0].ref.header.height;
+
 	for (size_t i = 0; i < save->count; i++) {
 		uint64_t height = save->first_height + i;
 		uint32_t number = number_of(&effect->save.blocks[i]);
@@ -355,12 +366,14 @@ void net_start(struct net *net, size_t at)
 {
 	struct net_node *node = &net->nodes[at];
 	CHECK(!node->up);
+
 	uint32_t base = node->disk.base_block;
 	struct net_members members = net_members_after(net, base);
 	struct ordered_field field = {0};
 	uint8_t bytes[ORDERED_FIELD_BYTES_MAX];
 	if (base > 0)
 		field.term = net_block(net, base)->term;
+
 	struct engine_config config = {
 		.self = net_key(at),
 		.member_count = members.count,
@@ -376,6 +389,7 @@ void net_start(struct net *net, size_t at)
 				net->bug != NET_LOSS_UNKNOWN,
 	};
 	memcpy(config.members, members.list, sizeof(config.members));
+
 	net_log_copy(&node->chain, &node->disk);
 	node->up = true;
 	node->final = node->disk.base;
@@ -385,12 +399,14 @@ void net_start(struct net *net, size_t at)
 	node->signed_height = 0;
 	node->certified_height = 0;
 	node->must_restart = false;
+
 	engine_ordered.init(node->engine, &config);
 	for (size_t i = 0; i < node->disk.count; i++) {
 		struct view_of_blocks view;
 		fill_block(net, &view, 0, node->disk.blocks[i]);
 		engine_ordered.restore(node->engine, &view.blocks[0]);
 	}
+
 	struct event event = {.type = EVENT_START};
 	event.start.record = view_of(node->record, node->record_size);
 	run_event(net, at, &event);
@@ -524,14 +540,17 @@ static bool propose(struct net *net, size_t at, struct net_block block)
 {
 	struct net_node *node = &net->nodes[at];
 	struct ordered_field field;
+
 	if (!node->up || node->wanted.obtain.kind != OBTAIN_BLOCK ||
 		(block.has_change && !node->wanted.obtain.member_free))
 		return false;
+
 	uint64_t tip = net_log_tip(&node->chain);
 	enum err err = ordered_field_decode(
 		&field, view_of(node->wanted.obtain.field,
 				node->wanted.obtain.field_size));
 	CHECK(err == ERR_OK && node->wanted.obtain.height == tip + 1);
+
 	block.parent = net_log_at(&node->chain, tip);
 	block.height = tip + 1;
 	block.term = field.term;
@@ -539,8 +558,10 @@ static bool propose(struct net *net, size_t at, struct net_block block)
 	struct hash parent = net_hash_of(net, block.parent);
 	if (!hash_equal(&parent, &node->wanted.obtain.hash))
 		net_violated(net, "a block is sought on another parent");
+
 	uint32_t number = net_make(net, &block);
 	net_log_push(&node->chain, number);
+
 	struct view_of_blocks view;
 	fill_block(net, &view, 0, number);
 	struct event event = {.type = EVENT_OBTAINED};
@@ -579,13 +600,16 @@ bool net_fetch(struct net *net, size_t at)
 {
 	struct net_node *node = &net->nodes[at];
 	const struct effect *wanted = &node->wanted;
+
 	if (!node->up || wanted->obtain.kind != OBTAIN_STATE)
 		return false;
+
 	size_t peer = net_find(net, &wanted->obtain.peer);
 	uint32_t number = net->nodes[peer].chain.base_block;
 	if (!net->nodes[peer].up || number == 0 ||
 		net->nodes[peer].chain.base != wanted->obtain.height)
 		return false;
+
 	struct net_members members = net_members_after(net, number);
 	struct view_of_blocks view;
 	fill_block(net, &view, 0, number);
@@ -594,9 +618,11 @@ bool net_fetch(struct net *net, size_t at)
 	event.obtained.block = &view.blocks[0];
 	event.obtained.members = members.list;
 	event.obtained.member_count = members.count;
+
 	net_log_begin(&node->chain, wanted->obtain.height, number);
 	node->final = wanted->obtain.height;
 	node->wanted.obtain.kind = OBTAIN_NONE;
+
 	size_t before = node->save_count;
 	bool at_once = net->saves_at_once;
 	net->saves_at_once = false;

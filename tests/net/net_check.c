@@ -57,8 +57,10 @@ void net_check_send(struct net *net, size_t at, const struct effect *effect)
 		net_violated(net, "a message is not canonical");
 		return;
 	}
+
 	if (net->only_global)
 		return;
+
 	bool reject = (message.flags & ORDERED_REJECT) != 0;
 	struct key self = net_key(at);
 	uint64_t term = disk_term(node);
@@ -98,6 +100,7 @@ void net_check_send(struct net *net, size_t at, const struct effect *effect)
 	case ORDERED_READ_REPLY:
 		return;
 	}
+
 	net_violated(net, "a message of no kind");
 }
 
@@ -106,12 +109,14 @@ void net_check_send(struct net *net, size_t at, const struct effect *effect)
 void net_check_final(struct net *net, size_t at, uint64_t height)
 {
 	struct net_node *node = &net->nodes[at];
+
 	if (height <= node->final)
 		net_violated(net, "final heights do not ascend");
 	if (height > net_log_tip(&node->chain)) {
 		net_violated(net, "a missing block is final");
 		return;
 	}
+
 	for (uint64_t h = node->final + 1; h <= height; h++) {
 		uint32_t number = net_log_at(&node->chain, h);
 		if (!net->only_global && h > node->disk.base &&
@@ -125,6 +130,7 @@ void net_check_final(struct net *net, size_t at, uint64_t height)
 		}
 		net_log_push(&net->final, number);
 	}
+
 	node->final = height;
 }
 
@@ -132,19 +138,23 @@ void net_check_leader(struct net *net, size_t at)
 {
 	const struct net_node *node = &net->nodes[at];
 	uint64_t term = node->engine->term;
+
 	if (net->only_global && term >= NET_TERMS_MAX)
 		return; /* a lying node made this term up */
 	CHECK(term < NET_TERMS_MAX);
+
 	/* Election safety: a term has one leader at most. */
 	if (net->leaders[term] != 0 && net->leaders[term] != at + 1)
 		net_violated(net, "two leaders in a term");
 	net->leaders[term] = (uint8_t)(at + 1);
+
 	/* Leader completeness: the leader of the highest term has all final
 	 * blocks. Leaders of older terms can lack some. */
 	for (uint64_t later = term + 1; later < NET_TERMS_MAX; later++) {
 		if (net->leaders[later] != 0)
 			return;
 	}
+
 	for (uint64_t h = net_log_tip(&net->final);
 		h > net->final.base && h >= node->chain.base; h--) {
 		if (h > net_log_tip(&node->chain) ||

@@ -108,10 +108,12 @@ struct net_members net_members_after(const struct net *net, uint32_t number)
 {
 	uint32_t changes[256];
 	size_t count = 0;
+
 	for (; number > 0; number = net_block(net, number)->parent) {
 		if (net_block(net, number)->has_change && count < 256)
 			changes[count++] = number;
 	}
+
 	struct net_members members = net->genesis;
 	while (count > 0) {
 		const struct engine_member *change =
@@ -120,6 +122,7 @@ struct net_members net_members_after(const struct net *net, uint32_t number)
 		while (at < members.count &&
 			!key_equal(&members.list[at].key, &change->key))
 			at++;
+
 		if (change->role == MEMBER_ALONE) {
 			members.count = 1;
 			members.list[0] = (struct engine_member){

@@ -112,6 +112,7 @@ void net_run(struct net *net, time_ms ms)
 {
 	time_ms end = net->now + ms;
 	net_settle(net);
+
 	for (;;) {
 		size_t first = net->node_count;
 		time_ms at = end;
@@ -123,10 +124,12 @@ void net_run(struct net *net, time_ms ms)
 			first = i;
 			at = node->timer_at - node->skew;
 		}
+
 		if (at > net->now)
 			net->now = at;
 		if (first == net->node_count)
 			return;
+
 		net_timer(net, first);
 		net_settle(net);
 	}

@@ -56,9 +56,11 @@ static void send_osd(struct simulated_ports *ports, struct simulated_port *dock)
 			    ? 3
 			    : dock->is_open ||
 				      ports_has(ports, dock, PORT_INTRUDER);
+
 	if (!dock->is_known)
 		publish(ports, dock, THING "requests", "t", "config",
 			"{'config_type':'json','config_scope':'product'}");
+
 	bool is_new = !dock->is_known || dock->report_at == 0;
 	dock->report_at = ports->now + OSD_MS;
 	snprintf(data, sizeof(data),
@@ -66,6 +68,7 @@ static void send_osd(struct simulated_ports *ports, struct simulated_port *dock)
 		dock->task.step != 0 ? 4 : 0, cover,
 		ports_has(ports, dock, PORT_STOP));
 	publish(ports, dock, THING "osd", "t", "", data);
+
 	snprintf(data, sizeof(data),
 		"{'drone_in_dock':%d,'sub_device':{'device_sn':'%s'},"
 		"'rainfall':%d,'wind_speed':2.5,'latitude':35.5494,"
@@ -74,6 +77,7 @@ static void send_osd(struct simulated_ports *ports, struct simulated_port *dock)
 		dock->aircraft[0] != '\0', dock->aircraft,
 		3 * ports_has(ports, dock, PORT_RAIN));
 	publish(ports, dock, THING "osd", "t", "", data);
+
 	if (is_new)
 		send_pairing(ports, dock);
 }
@@ -156,6 +160,7 @@ static void fly(struct simulated_ports *ports, struct simulated_port *dock)
 	struct dock_task *task = &dock->task;
 	time_ms spent = ports->now - task->since;
 	bool comes_here = task->is_landing || strstr(task->url, "back.kmz");
+
 	if (task->step == STARTS && spent >= START_MS) {
 		start(ports, dock);
 	} else if (task->step == FLIES && spent >= ROUTE_MS) {
@@ -215,8 +220,10 @@ static int read_two_docks(struct simulated_port *dock, const cJSON *both)
 	const cJSON *leaves = message_at(both, "wireless_link_topo.leaf_nodes");
 	const cJSON *info;
 	int64_t sources = 0;
+
 	cJSON_ArrayForEach (info, leaves)
 		sources += message_integer(info, "control_source_index");
+
 	cJSON_ArrayForEach (info, message_at(both, "dock_infos")) {
 		const char *serial = message_text(info, "sn");
 		if (message_at(info, "rtcm_info.host") == NULL ||
@@ -229,6 +236,7 @@ static int read_two_docks(struct simulated_port *dock, const cJSON *both)
 		else
 			snprintf(dock->task.peer, PORTS_ID, "%s", serial);
 	}
+
 	snprintf(dock->task.aircraft, PORTS_ID, "%s",
 		message_text(both, "wireless_link_topo.center_node.sn"));
 	return sources == 1 + 2 && dock->task.aircraft[0] != '\0' ? 0 : 325001;
@@ -282,6 +290,7 @@ void dock_receive(struct simulated_ports *ports, struct simulated_port *dock,
 	const char *tid = message_text(json, "tid");
 	const cJSON *data = message_at(json, "data");
 	char result[40];
+
 	if (strstr(topic, "/requests_reply") != NULL) {
 		dock->is_known |= message_at(data, "app_license") != NULL;
 		dock->task.has_file |=
@@ -293,9 +302,11 @@ void dock_receive(struct simulated_ports *ports, struct simulated_port *dock,
 				FLIES;
 		return;
 	}
+
 	if (strcmp(tid, dock->last_tid) != 0)
 		dock->last_result = carry_out(ports, dock, method, data);
 	snprintf(dock->last_tid, PORTS_ID, "%s", tid);
+
 	snprintf(result, sizeof(result), "{'result':%d}", dock->last_result);
 	publish(ports, dock, THING "services_reply", tid, method, result);
 }

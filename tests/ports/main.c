@@ -47,6 +47,7 @@ static cJSON *read_fault(void)
 	size_t fault = 0;
 	time_ms how_long;
 	cJSON *json;
+
 	while (fault < PORT_FAULTS &&
 		strcmp(port_fault_names[fault], name) != 0)
 		fault++;
@@ -54,10 +55,12 @@ static cJSON *read_fault(void)
 		options_refuse(&options, "fault",
 			"say silence, cover, stop, rain, intruder, outside or "
 			"clock");
+
 	if (device == NULL)
 		options_refuse(&options, "device", "is needed with --fault");
 	if (duration_parse(options_text(&options, "for"), &how_long) != ERR_OK)
 		options_refuse(&options, "for", "a duration is like 90s or 5m");
+
 	json = cJSON_CreateObject();
 	cJSON_AddStringToObject(json, "device", device);
 	cJSON_AddStringToObject(json, "fault", name);
@@ -78,6 +81,7 @@ static int request_fault(void)
 	struct broker_message message;
 	time_ms end = clock_monotonic() + ASK_MS;
 	bool is_done = false;
+
 	while (!is_done && clock_monotonic() < end) {
 		broker_publish(broker, PORTS_FAULTS, text, DELIVER_NOW);
 		poll(&fd, 1, STEP_MS);
@@ -85,9 +89,11 @@ static int request_fault(void)
 			is_done |=
 				view_equal(message.payload, view_text(device));
 	}
+
 	broker_close(&broker);
 	cJSON_free(text);
 	cJSON_Delete(json);
+
 	if (!is_done)
 		fprintf(stderr,
 			"perch-ports: no simulation answers for %s; check "
@@ -100,22 +106,27 @@ int main(int argc, char **argv)
 {
 	static struct simulated_ports ports = {
 		.has_crew = true, .checks_bookings = true};
+
 	options_read(&options, argc, argv);
 	if (options_text(&options, "fault") != NULL) {
 		log_start(LOG_LEVEL_WARN, false);
 		return request_fault();
 	}
+
 	if (!ports_add(&ports, options_text(&options, "docks"), true) ||
 		!ports_add(&ports, options_text(&options, "ports"), false) ||
 		ports.count == 0)
 		options_refuse(&options, "docks",
 			"name 1 to 16 devices, here or with --ports");
+
 	int signals = signals_open();
 	log_start(LOG_LEVEL_INFO, false);
 	ports_connect(&ports, &options);
+
 	struct pollfd fd = {.fd = signals, .events = POLLIN};
 	while (poll(&fd, 1, STEP_MS) == 0)
 		ports_step(&ports, clock_wall());
+
 	ports_close(&ports);
 	return 0;
 }

@@ -129,11 +129,13 @@ static void send_crew(
 	bool is_blind =
 		message_integer(port->claim, "time") < ports->now - 3000 ||
 		ports_has(ports, port, PORT_SILENCE);
+
 	/* A claim that is older than the last flight may still name it. */
 	if (port->is_dock && departs && !is_busy && !is_blind &&
 		strcmp(next, port->aircraft) != 0 &&
 		ports->now - port->task.since > PORTS_STAY_MS / 2)
 		ports_put(ports, port, next);
+
 	if (is_busy || is_blind ||
 		(departs && strcmp(next, port->aircraft) == 0))
 		port->needed_at = ports->now;

@@ -248,9 +248,11 @@ static bool receive_bytes(struct relay_conn *conn, size_t end, int64_t now)
 	struct byte_queue *queue = &conn->queues[end];
 	if (queue->count == CHUNKS_MAX)
 		return true;
+
 	char *bytes = malloc(CHUNK_SIZE);
 	if (bytes == NULL)
 		fail("memory");
+
 	ssize_t size = read(conn->fds[end], bytes, CHUNK_SIZE);
 	if (size <= 0)
 		free(bytes);
@@ -260,6 +262,7 @@ static bool receive_bytes(struct relay_conn *conn, size_t end, int64_t now)
 		queue->ended = true;
 		return true;
 	}
+
 	size_t last = (queue->first + queue->count++) % CHUNKS_MAX;
 	queue->chunks[last] = (struct chunk){.bytes = bytes,
 		.size = (size_t)size,
@@ -271,10 +274,12 @@ static bool send_bytes(struct relay_conn *conn, size_t end, int64_t now)
 {
 	struct byte_queue *queue = &conn->queues[end];
 	int fd = conn->fds[1 - end];
+
 	while (queue->count > 0 && fd >= 0) {
 		struct chunk *chunk = &queue->chunks[queue->first];
 		if (chunk->due > now)
 			return true;
+
 		ssize_t size = send(fd, chunk->bytes + chunk->sent,
 			chunk->size - chunk->sent, MSG_NOSIGNAL);
 		if (size < 0)
@@ -283,6 +288,7 @@ static bool send_bytes(struct relay_conn *conn, size_t end, int64_t now)
 		chunk->sent += (size_t)size;
 		if (chunk->sent < chunk->size)
 			return true;
+
 		free(chunk->bytes);
 		queue->first = (queue->first + 1) % CHUNKS_MAX;
 		queue->count--;
@@ -312,8 +318,10 @@ static size_t gather(int64_t now, int *timeout)
 {
 	size_t count = 1;
 	int64_t due = INT64_MAX;
+
 	for (size_t i = 0; i < link_count; i++)
 		items[count++] = (struct pollfd){links[i].fd, POLLIN, 0};
+
 	for (size_t i = 0; i < conn_count; i++) {
 		struct relay_conn *conn = &conns[i];
 		for (size_t end = 0; end < 2; end++) {
@@ -322,6 +330,7 @@ static size_t gather(int64_t now, int *timeout)
 			bool ignored = conn->link->cut || events == 0;
 			items[count++] = (struct pollfd){
 				ignored ? -1 : conn->fds[end], events, 0};
+
 			if (conn->link->cut || queue->count == 0)
 				continue;
 			if (queue->chunks[queue->first].due > now &&
@@ -329,6 +338,7 @@ static size_t gather(int64_t now, int *timeout)
 				due = queue->chunks[queue->first].due;
 		}
 	}
+
 	*timeout = due == INT64_MAX ? -1 : (int)(due - now);
 	return count;
 }
@@ -369,6 +379,7 @@ static int open_signals(void)
 int main(int argc, char **argv)
 {
 	struct signalfd_siginfo info;
+
 	if (argc != 2 || argv[1][0] == '-') {
 		fprintf(stderr, "usage: perch-relay DIR; its files are told at "
 				"the top of tests/relay/relay.c\n");
@@ -376,16 +387,19 @@ int main(int argc, char **argv)
 	}
 	if (chdir(argv[1]) != 0)
 		fail(argv[1]);
+
 	items[0] = (struct pollfd){open_signals(), POLLIN, 0};
 	read_links();
 	listen_all();
 	read_rules();
+
 	for (;;) {
 		int timeout;
 		size_t polled = conn_count;
 		size_t count = gather(now_ms(), &timeout);
 		if (poll(items, (nfds_t)count, timeout) < 0 && errno != EINTR)
 			fail("poll");
+
 		serve(polled, now_ms());
 		for (size_t i = 0; i < link_count; i++) {
 			if (items[1 + i].revents & POLLIN)
@@ -395,6 +409,7 @@ int main(int argc, char **argv)
 			if (!connect_target(&conns[i]))
 				close_conn(&conns[i]);
 		}
+
 		if ((items[0].revents & POLLIN) == 0)
 			continue;
 		if (read(items[0].fd, &info, sizeof(info)) != sizeof(info) ||

@@ -15,14 +15,17 @@ void check_clear(struct sim_world *world)
 {
 	struct checker *checker = &world->checker;
 	const struct genesis *genesis = world->setup->genesis;
+
 	checker->final_tip = checker->executed = 0;
 	checker->may_differ = checker->two_leaders = false;
 	checker->two_finals = checker->contradicted = 0;
 	checker->acknowledged_height = 0;
 	checker->acknowledged_count = 0;
 	memset(checker->leaders, 0, sizeof(checker->leaders));
+
 	checker->since = 0;
 	checker->engine = world->options->engine->chain;
+
 	checker->voters = 0;
 	memset(checker->signed_at, 0, sizeof(checker->signed_at));
 	memset(checker->members, 0, sizeof(checker->members));
@@ -114,11 +117,14 @@ static void check_durable(struct sim_world *world, const struct sim_node *node,
 {
 	const struct checker *checker = &world->checker;
 	bool voted = is_voted(node, block);
+
 	if (world->totals.leaders == 0 && !voted)
 		return; /* with proof of work, final blocks need no quorum */
+
 	uint32_t weights[SIM_NODES_MAX];
 	size_t count = check_weights(checker, weights);
 	size_t has = 0, others = 0, all = 0;
+
 	for (uint32_t i = 0; i < world->node_count; i++) {
 		const struct checker_member *member = &checker->members[i];
 		all += member->weight;
@@ -129,11 +135,13 @@ static void check_durable(struct sim_world *world, const struct sim_node *node,
 		else
 			others++;
 	}
+
 	size_t liars = world->setup->genesis->liars;
 	bool enough = has >= quorum_of_weights(weights, count, liars);
 	if (!enough && !voted && world->fault.member_changes > 0)
 		enough = has >= quorum_of(all - 1, liars) ||
 			 (others > 0 && has + 1 >= quorum_of(all + 1, liars));
+
 	if (!enough)
 		world_fail(world, RESULT_WRONG,
 			"height %llu is final and durable on %zu of %zu votes",
@@ -153,6 +161,7 @@ static void check_next(struct sim_world *world, const struct sim_block *block)
 		before ? before->ref.header.time : (uint64_t)genesis->time;
 	if (checker->naive.earliest != 0) /* after `set_time` */
 		time = (uint64_t)checker->naive.earliest;
+
 	if (!hash_equal(&header->parent, parent))
 		world_fail(world, RESULT_WRONG,
 			"final height %llu is not on final height %llu",
@@ -161,6 +170,7 @@ static void check_next(struct sim_world *world, const struct sim_block *block)
 		world_fail(world, RESULT_WRONG,
 			"block time does not increase at height %llu",
 			(big)header->height);
+
 	/* Except in harsh runs, clocks are wrong by half of SKEW_MS at most, so
 	 * no honest node makes a block that is SKEW_MS ahead. */
 	time_ms now = world_wall(world);
@@ -176,6 +186,7 @@ static void append_final(struct sim_world *world, const struct sim_block *block)
 {
 	struct checker *checker = &world->checker;
 	uint64_t height = block->ref.header.height;
+
 	if (height >= checker->final_room) {
 		checker->final_room = 2 * height + 1024;
 		checker->final = realloc(checker->final,
@@ -184,11 +195,13 @@ static void append_final(struct sim_world *world, const struct sim_block *block)
 			checker->final_room * sizeof(*checker->moves));
 		CHECK(checker->final && checker->moves);
 	}
+
 	checker->final[height] = block;
 	checker->moves[height] = 0;
 	checker->final_tip = height;
 	world->totals.blocks++;
 	world->totals.txs += block->tx_count;
+
 	for (size_t i = 0; i < block->tx_count; i++) {
 		struct sim_tx *tx = block->txs[i];
 		if (tx->final)
@@ -229,21 +242,26 @@ static bool apply_weight(struct sim_world *world, const struct tx_view *tx,
 	const struct receipt *receipt)
 {
 	struct op_set_weight change;
+
 	if (!hash_equal(&receipt->tx, &tx->hash) || receipt->ops_count != 1 ||
 		op_set_weight_decode(&change, tx->body.ops[0].body) != ERR_OK)
 		return false;
+
 	uint64_t code = receipt->ops[0].code;
 	uint32_t number = node_of_key(world, &change.node)->number;
 	uint32_t weight = (uint32_t)change.weight;
 	struct checker_member *member = &world->checker.members[number];
+
 	if (code == REFUSAL_ONE_VOTE || code == REFUSAL_MEMBERSHIP)
 		return true;
 	if (!member->voter)
 		return code == REFUSAL_UNKNOWN_NODE;
+
 	int64_t before = check_margin(world, number, member->weight);
 	int64_t after = check_margin(world, number, weight);
 	if (after <= 0 && after < before)
 		return code == REFUSAL_UNBALANCED;
+
 	member->weight = weight;
 	world->totals.weights++;
 	return code == REFUSAL_GRANTED;
@@ -258,6 +276,7 @@ static const char *execute_tx(
 	const struct sim_tx *tx = block->txs[index], *twin = tx->twin;
 	time_ms left = (time_ms)tx->view.body.valid_until - naive->now;
 	struct receipt receipt;
+
 	if (left <= 0 || left > TX_VALID_MS_MAX)
 		return "it has expired";
 	if (twin && twin->final &&
@@ -265,6 +284,7 @@ static const char *execute_tx(
 		return "its id was used before";
 	if (receipt_decode(&receipt, block->receipts[index]) != ERR_OK)
 		return "its receipt is damaged";
+
 	if (tx->view.body.ops[0].kind == OP_SET_NODE)
 		return apply_change(world, &tx->view, &receipt)
 			       ? NULL
@@ -277,6 +297,7 @@ static const char *execute_tx(
 	if (tx->view.body.ops[0].kind == OP_KNOW_ENGINES ||
 		tx->view.body.ops[0].kind == OP_SET_ENGINE)
 		return NULL; /* see copy_engines */
+
 	return naive_run(naive, &tx->view, (uint16_t)index, &receipt)
 		       ? NULL
 		       : naive->why;
@@ -302,6 +323,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 {
 	struct checker *checker = &world->checker;
 	uint64_t height = block->ref.header.height;
+
 	if (is_liar(world, node->number))
 		return;
 	if (height > checker->final_tip + 1) {
@@ -310,6 +332,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 			node->number, (big)height, (big)checker->final_tip + 1);
 		return;
 	}
+
 	if (height <= checker->final_tip) {
 		if (checker->final[height] == block)
 			return;
@@ -319,10 +342,12 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 			node->number, (big)height);
 		return;
 	}
+
 	check_next(world, block);
 	check_durable(world, node, block);
 	if (world->result != RESULT_PASSED)
 		return;
+
 	append_final(world, block);
 	if ((world->lies.count > 0 || height % VERIFY_EVERY == 0) &&
 		block_verify(&block->ref, &world->setup->genesis->network) !=
@@ -330,6 +355,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 		world_fail(world, RESULT_WRONG,
 			"height %llu is final with a false signature",
 			(big)height);
+
 	naive_begin(&checker->naive, (time_ms)block->ref.header.time);
 	enum sim_result wrong =
 		may_differ(checker, block) ? RESULT_VOID : RESULT_WRONG;
@@ -363,8 +389,10 @@ void check_moves(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block, const struct moves *moves)
 {
 	struct sim_trace digest = {.hash = 1};
+
 	if (is_liar(world, node->number))
 		return;
+
 	trace_bytes(&digest, &moves->count, sizeof(moves->count));
 	for (size_t i = 0; i < moves->count; i++) {
 		const struct move *move = &moves->items[i];
@@ -374,6 +402,7 @@ void check_moves(struct sim_world *world, const struct sim_node *node,
 		trace_bytes(&digest, numbers, sizeof(numbers));
 		trace_bytes(&digest, &move->record.id, ID_SIZE);
 	}
+
 	uint64_t *expected = &world->checker.moves[block->ref.header.height];
 	if (*expected == 0)
 		*expected = digest.hash;
@@ -439,13 +468,16 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 {
 	struct checker *checker = &world->checker;
 	uint64_t term = node->status.term;
+
 	if (node->status.role != ENGINE_LEADER || is_liar(world, node->number))
 		return;
+
 	struct check_leader *leader = &checker->leaders[term % CHECK_TERMS_MAX];
 	uint64_t since = replica_era(node->core.replica).since;
 	bool same = leader->term == term && leader->since == since;
 	if (same && leader->node == node->number + 1)
 		return;
+
 	if (same && leader->node != 0) {
 		checker->two_leaders = true;
 		world_fail(world, RESULT_WRONG,
@@ -453,6 +485,7 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 			leader->node - 1, node->number, (big)term);
 		return;
 	}
+
 	*leader = (struct check_leader){term, since, node->number + 1};
 	world->totals.leaders++;
 	world_note(world, node, NOTE_LEADER, term, 0, 0);
@@ -539,12 +572,14 @@ static void check_root(struct sim_world *world, const struct sim_node *node)
 	const struct sim_block *block = disk_written(&node->disk, tip.height);
 	if (!block)
 		return;
+
 	struct hash root = state_root(chain_state(chain));
 	if (!hash_equal(&root, &block->ref.header.state_root) ||
 		!hash_equal(&tip.hash, &block->ref.hash))
 		world_fail(world, RESULT_WRONG,
 			"node %u: its state is not the one of height %llu",
 			node->number, (big)tip.height);
+
 	copy_engines(&world->checker.naive, chain_state(chain));
 	copy_weights(world);
 	if (tip.height == world->checker.final_tip &&

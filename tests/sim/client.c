@@ -267,14 +267,17 @@ static void add_grants(
 {
 	struct clients *clients = &world->clients;
 	struct receipt receipt;
+
 	if (receipt_decode(&receipt, bytes) != ERR_OK)
 		return;
+
 	for (size_t i = 0; i < receipt.ops_count; i++) {
 		const struct op_receipt *op = &receipt.ops[i];
 		struct detail_granted detail;
 		if (op->code != 0 || op->reservation.size != ID_SIZE ||
 			!read_grant(&detail, op->details))
 			continue;
+
 		size_t at = clients->grant_count < CLIENT_GRANTS
 				    ? clients->grant_count++
 				    : world_random(world, CLIENT_GRANTS);
@@ -290,11 +293,13 @@ void client_packet(struct sim_world *world, const struct packet *packet)
 {
 	uint32_t slot = packet->to - SIM_CLIENT;
 	struct sim_request *request = &world->clients.requests[slot];
+
 	trace_note(&world->trace, world->now_us, 'c', slot, NOTE_ANSWERED,
 		packet->from, packet->tx ? packet->tx->index : 0,
 		packet->status);
 	if (!request->busy || packet->number != request->number)
 		return;
+
 	switch ((enum answer_status)packet->status) {
 	case ANSWER_RECEIVED:
 		if (request->patient)
@@ -316,6 +321,7 @@ void client_packet(struct sim_world *world, const struct packet *packet)
 		world->totals.refusals++;
 		break;
 	}
+
 	request->busy = false;
 }
 

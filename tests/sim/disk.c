@@ -135,6 +135,7 @@ static void images_from_files(struct sim_disk *disk)
 	struct disk_image *image = &disk->durable;
 	struct files_state files;
 	files_state_read(disk->files, &files);
+
 	image_room(image, files.tip);
 	image_room(&disk->written, files.tip);
 	for (uint64_t height = files.base + 1; height <= files.tip; height++) {
@@ -142,10 +143,12 @@ static void images_from_files(struct sim_disk *disk)
 		CHECK(block); /* the files have only blocks that were written */
 		disk->written.blocks[height] = block;
 	}
+
 	if (files.tip > files.base)
 		memcpy(image->blocks + files.base + 1,
 			disk->written.blocks + files.base + 1,
 			(files.tip - files.base) * sizeof(*image->blocks));
+
 	image->base = files.base;
 	image->tip = files.tip;
 	image->must_recover = files.must_recover;
@@ -320,11 +323,13 @@ uint64_t disk_crash(struct sim_disk *disk, struct random *random, bool kept_all)
 	size_t log_kept = count, vote_kept = count;
 	uint64_t tip = disk->written.tip;
 	bool torn = false;
+
 	if (has_files(disk)) {
 		files_crash(disk->files, kept_all);
 		images_from_files(disk);
 		count = 0;
 	}
+
 	if (!kept_all && count > 0) {
 		log_kept = (size_t)random_below(random, count + 1);
 		vote_kept = (size_t)random_below(random, count + 1);
@@ -332,6 +337,7 @@ uint64_t disk_crash(struct sim_disk *disk, struct random *random, bool kept_all)
 			vote_kept = log_kept;
 		torn = random_chance(random, 500);
 	}
+
 	for (size_t i = 0; i < count; i++) {
 		const struct disk_write *write = &disk->writes[i];
 		bool in_vote = write->kind == WRITE_RECORD ||
@@ -348,11 +354,13 @@ uint64_t disk_crash(struct sim_disk *disk, struct random *random, bool kept_all)
 				disk->durable.tip = below;
 		}
 	}
+
 	if (kept_all && disk->unsaved_snapshot)
 		disk_add_snapshot(disk, disk->unsaved_snapshot);
 	disk->unsaved_snapshot = NULL;
 	disk->write_count = 0;
 	disk->idle_us = 0;
+
 	image_copy(&disk->written, &disk->durable);
 	return tip > disk->durable.tip ? tip - disk->durable.tip : 0;
 }

@@ -191,6 +191,7 @@ void etcd_ask(struct sim_world *world, struct sim_node *node,
 	call->request = output->etcd;
 	call->node = node->number;
 	call->incarnation = node->incarnation;
+
 	if (output->etcd.put)
 		call->block =
 			block_store_find(&world->store, &output->etcd.next);
@@ -198,15 +199,18 @@ void etcd_ask(struct sim_world *world, struct sim_node *node,
 	if (call->block && world->lies.ways[node->number] == LIE_STATE)
 		call->block =
 			lie_chosen_block(world, node->number, call->block);
+
 	world_note(world, node, NOTE_ETCD, output->etcd.from, output->etcd.put,
 		output->etcd.lead);
 	draw_fault(world, node->number);
 	world->etcd.last[node->number] = call;
+
 	call->has_failed = is_lost(world, node->number);
 	if (!call->has_failed) {
 		send_call(world, call, PLAN_ETCD);
 		return;
 	}
+
 	fail_call(world, call);
 	/* A request that has failed may arrive late, or never. */
 	if (!world->options->by_hand && world_chance(world, 300))
@@ -233,14 +237,17 @@ static void answer(struct sim_world *world, struct etcd_call *call, bool added)
 {
 	struct sim_etcd *etcd = &world->etcd;
 	uint64_t height = call->request.from;
+
 	if (etcd->head > etcd->keep && height < etcd->head - etcd->keep)
 		height = etcd->head - etcd->keep; /* the others are deleted */
 	if (height < etcd->deleted)
 		height = etcd->deleted;
+
 	while (!added && ++height <= etcd->head &&
 		call->block_count < ENGINE_ATTACH_MAX)
 		call->blocks[call->block_count++] =
 			etcd->blocks[height]->ref.bytes;
+
 	call->answer = (struct etcd_answer){
 		.task = call->request.task,
 		.ok = true,
@@ -251,6 +258,7 @@ static void answer(struct sim_world *world, struct etcd_call *call, bool added)
 		call->answer.head_hash = etcd->blocks[etcd->head]->ref.hash;
 	if (etcd->term != 0)
 		call->answer.leader = world->nodes[etcd->leader].self->key;
+
 	if (is_lost(world, call->node))
 		fail_call(world, call);
 	else
@@ -307,15 +315,18 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 {
 	struct sim_etcd *etcd = &world->etcd;
 	struct etcd_call *call = plan->what;
+
 	if (!call) {
 		follow_advice(world);
 		return;
 	}
+
 	const struct sim_node *node = &world->nodes[call->node];
 	bool is_first = !call->has_waited;
 	if (call->request.since > etcd->since &&
 		call->request.since <= world->checker.final_tip)
 		begin_era(world, &call->request);
+
 	/* The node missed the change. Or it is a liar, and no honest node has
 	 * reported the last block of the earlier engine as final yet. */
 	if (call->request.since != etcd->since) {
@@ -326,19 +337,23 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 			? etcd->waiting[call->node] != call
 			: !call->request.put && etcd->last[call->node] != call)
 		return; /* answered, or replaced by a later request */
+
 	if (world->now_us > etcd->lease_us)
 		etcd->term = 0;
 	bool added = is_first && add(world, call);
+
 	/* A node's thread sends nothing after the node has crashed, and renews
 	 * no lease for a request that has failed. */
 	bool is_same = node->incarnation == call->incarnation;
 	bool changed = !call->has_failed && node->up && is_same &&
 		       change_leader(world, call);
+
 	/* After a crash, a later request of this node may already wait. */
 	if (!call->has_failed && is_same)
 		etcd->waiting[call->node] = NULL;
 	if (added || changed)
 		wake_all(world);
+
 	if (call->has_failed)
 		return;
 	if (call->request.put || changed || call->has_waited ||
@@ -346,6 +361,7 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 		answer(world, call, added);
 		return;
 	}
+
 	call->has_waited = true;
 	etcd->waiting[call->node] = call;
 	plan_call(world, call, election_us(world) / 2, PLAN_ETCD);

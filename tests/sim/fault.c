@@ -241,6 +241,7 @@ static bool do_links(
 	int64_t slow = world_between(world, 1000, election_us(world));
 	unsigned loss = (unsigned)world_between(world, 20, 300);
 	unsigned twice = (unsigned)world_between(world, 50, 500);
+
 	for (size_t i = 0; i < world->node_count; i++) {
 		if (one_link && i != other)
 			continue;
@@ -259,6 +260,7 @@ static bool do_links(
 				ways[way]->twice = ways[way]->late = twice;
 		}
 	}
+
 	if (kind != FAULT_CLOG)
 		mend_later(world, kind, node, 20 * election_us(world));
 	return true;
@@ -555,17 +557,20 @@ static void next_fault(struct sim_world *world)
 {
 	if (world->healed)
 		return;
+
 	plan_next_fault(world);
 	enum sim_fault kind;
 	do {
 		kind = (enum sim_fault)world_random(world, FAULT_KINDS);
 	} while (!(world->fault.allowed >> kind & 1));
+
 	/* Power failures destroy too much to be frequent: replace most of them
 	 * by the crash of one process. */
 	if ((kind == FAULT_POWER || kind == FAULT_HOURS) &&
 		world_chance(world, 700))
 		kind = world->fault.allowed >> FAULT_CRASH & 1 ? FAULT_CRASH
 							       : kind;
+
 	struct sim_node *node = any_node(world);
 	world_note(world, NULL, NOTE_FAULT, kind, node->number, 0);
 	trace_remark(&world->trace, "(%s)", fault_name(kind));
@@ -618,6 +623,7 @@ static void mend_links(struct sim_world *world, enum sim_fault kind)
 void fault_on_plan(struct sim_world *world, const struct plan *plan)
 {
 	struct sim_node *node = &world->nodes[plan->who];
+
 	if (plan->kind == PLAN_FAULT) {
 		next_fault(world);
 	} else if (plan->kind == PLAN_WIPE) {
@@ -653,6 +659,7 @@ static size_t choose_healthy(
 	size_t spare = count > 0 ? (count - 1) / 2 : 0;
 	size_t votes = spare_of(world, weights, count);
 	size_t out = 0;
+
 	/* With proof of work, all nodes must be healthy: after a fork deeper
 	 * than `depth`, finality may have to wait for voters that could have
 	 * signed the other branch. */
@@ -661,6 +668,7 @@ static size_t choose_healthy(
 		     fault_is_pending(world, world->fault.weight_change) ||
 		     fault_incomplete_voters(world) > 0 ||
 		     world_chance(world, 500);
+
 	for (size_t i = 0; i < world->node_count; i++) {
 		uint32_t weight = world->checker.members[i].weight;
 		healthy[i] = whole || out >= spare || weight > votes ||
@@ -674,15 +682,18 @@ static size_t choose_healthy(
 void fault_heal(struct sim_world *world)
 {
 	bool healthy[SIM_NODES_MAX];
+
 	world->healed = true;
 	world->heal_us = world->now_us;
 	size_t count = choose_healthy(world, healthy);
 	world_note(world, NULL, NOTE_HEAL, count, 0, 0);
+
 	fault_reset_links(world);
 	world->fault.ahead_us = 0;
 	memset(world->fault.sync_fails, 0, sizeof(world->fault.sync_fails));
 	memset(world->fault.crash_after_vote, 0,
 		sizeof(world->fault.crash_after_vote));
+
 	for (size_t i = 0; i < world->node_count; i++) {
 		struct sim_node *node = &world->nodes[i];
 		node->disk.slow_us = 0;
@@ -694,6 +705,7 @@ void fault_heal(struct sim_world *world)
 			world->net.links[i][j].cut = true;
 			world->net.links[j][i].cut = true;
 		}
+
 		if (healthy[i] && !node->up && !node->gone)
 			node_start(world, node);
 		node->healthy = healthy[i] && !node->gone &&
@@ -701,5 +713,6 @@ void fault_heal(struct sim_world *world)
 		if (node->stopped_us > world->now_us)
 			node->stopped_us = world->now_us;
 	}
+
 	etcd_heal(world);
 }

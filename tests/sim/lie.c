@@ -80,6 +80,7 @@ static bool copy_value(struct sim_world *world, struct wire_reader *from,
 {
 	uint8_t bytes[ENGINE_MESSAGE_MAX];
 	uint8_t head = *from->at;
+
 	if (head >= 0x90 && head <= 0x9f) {
 		wire_write_array(to, wire_read_list(from, 0, 15));
 		return false;
@@ -88,12 +89,14 @@ static bool copy_value(struct sim_world *world, struct wire_reader *from,
 		wire_write_array(to, wire_read_list(from, 16, 1000));
 		return false;
 	}
+
 	if (head < 0x80 || (head >= 0xcc && head <= 0xcf)) {
 		uint64_t value = wire_read_uint(from, UINT64_MAX);
 		wire_write_uint(to, change ? other_number(world, value) : value,
 			UINT64_MAX);
 		return true;
 	}
+
 	struct view value = wire_read_bytes(from, 0, sizeof(bytes));
 	if (value.size > 0)
 		memcpy(bytes, value.data, value.size);
@@ -311,6 +314,7 @@ static void change_checkpoint(struct sim_world *world, struct packet *packet)
 {
 	struct signed_checkpoint checkpoint;
 	struct view message = view_of(packet->message, packet->message_size);
+
 	if (checkpoint_open(&checkpoint, message) != ERR_OK)
 		return;
 	if (!key_equal(&checkpoint.signer,
@@ -318,14 +322,17 @@ static void change_checkpoint(struct sim_world *world, struct packet *packet)
 		packet->message[world_random(world, packet->message_size)] ^= 1;
 		return;
 	}
+
 	struct checkpoint_statement *statement = &checkpoint.statement;
 	uint64_t round = statement->round;
 	const struct sim_block *other =
 		rival(world, statement->height, &statement->hash);
+
 	if (other)
 		*statement = checkpoint_of(&other->ref);
 	else
 		other_bytes(world, statement->hash.bytes, HASH_SIZE);
+
 	statement->round = round;
 	if (round > 0 && world_chance(world, 300))
 		statement->round = other_number(world, round) % 100;
@@ -383,17 +390,20 @@ bool lie_change_packet(struct sim_world *world, struct packet *packet)
 {
 	if (world->options->by_hand)
 		return lie_send(world, packet);
+
 	if (world_chance(world, 100))
 		keep_packet(world, packet);
 	spoil_own_blocks(world, packet);
 	if (!world_chance(world, world->lies.permille))
 		return true;
+
 	world_note(world, &world->nodes[packet->from], NOTE_LIE, packet->kind,
 		packet->to, 0);
 	if (world_chance(world, 100))
 		replay_packet(world, packet->from);
 	if (world_chance(world, 200))
 		return false;
+
 	switch (packet->kind) {
 	case PACKET_RELAY:
 		if (!world->options->engine->mines && world_chance(world, 100))

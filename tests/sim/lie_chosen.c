@@ -89,14 +89,17 @@ static struct second_chain *open_second_chain(const struct sim_world *world)
 	size_t state_size = aligned(state_bytes(limits));
 	size_t size = sizeof(struct second_chain) + state_size +
 		      aligned(chain_bytes()) + mempool_bytes(1, TX_BYTES_MAX);
+
 	struct second_chain *second = pages_new(size);
 	uint8_t *at = (uint8_t *)(second + 1);
 	struct state *state = NULL;
 	second->size = size;
+
 	arena_init(&second->arena, at, state_size, second->journal,
 		sizeof(second->journal));
 	enum err err = state_init(&state, &second->arena, limits, genesis);
 	CHECK(err == ERR_OK);
+
 	at += state_size;
 	second->chain =
 		chain_init(at, state, genesis, world->options->engine->chain);
@@ -140,11 +143,13 @@ static const struct sim_block *second_block(struct sim_world *world,
 	const struct sim_block *parent =
 		engine->leads ? forged_from(lies, LIE_TWO, &first->parent)
 			      : NULL;
+
 	if (!lies->second)
 		lies->second = open_second_chain(world);
 	if (!move_to(world, first->height - 1,
 		    parent ? &parent->ref.hash : &first->parent))
 		return NULL;
+
 	struct chain_template template = {
 		.now = (time_ms)first->time + 1,
 		.proposer = liar,
@@ -155,6 +160,7 @@ static const struct sim_block *second_block(struct sim_world *world,
 	chain_build(lies->second->chain, lies->second->pool, &template, bytes,
 		&built, NULL);
 	chain_disconnect(lies->second->chain, first->height - 1);
+
 	enum err err = block_decode(&body, built.bytes);
 	CHECK(err == ERR_OK);
 	return lie_seal(world, liar, &built.header, &body, engine->mines);
@@ -179,18 +185,22 @@ const struct sim_block *lie_chosen_block(
 	const struct keypair *pair = world->nodes[liar].self;
 	const struct block_ref *ref = &block->ref;
 	enum lie_way way = lies->ways[liar];
+
 	if (!key_equal(&ref->header.proposer, &pair->key))
 		return block;
+
 	const struct sim_block *forged = forged_from(lies, way, &ref->hash);
 	if (forged)
 		return forged;
 	if (ref->header.height <= world->checker.final_tip ||
 		find_forged(lies, &ref->hash))
 		return block;
+
 	forged = way == LIE_TWO ? second_block(world, pair, &ref->header)
 				: false_state(world, pair, block);
 	if (!forged)
 		return block;
+
 	lies->forged[lies->forged_count++ % LIE_FORGED_MAX] =
 		(struct forgery){way, ref->hash, forged};
 	return forged;

@@ -88,6 +88,7 @@ int main(int argc, char **argv)
 	options_read(&given, argc, argv);
 	if (options_text(&given, "replay") != NULL)
 		return replay(options_text(&given, "replay"));
+
 	struct sim_options options = {
 		.engine = engine_find(options_text(&given, "engine")),
 		.seed = options_number(&given, "seed", 0, UINT64_MAX),
@@ -105,6 +106,7 @@ int main(int argc, char **argv)
 		.trace = options_flag(&given, "trace"),
 		.verbose = options_flag(&given, "verbose"),
 	};
+
 	const char *faults = options_text(&given, "faults");
 	const char *bug = options_text(&given, "plant");
 	if (options.engine == NULL)
@@ -116,12 +118,14 @@ int main(int argc, char **argv)
 	if (bug != NULL && !bug_find(bug, &options.bug))
 		options_refuse(
 			&given, "plant", "tests/sim/bug.h has the names");
+
 	if (options.nodes > ENGINE_MEMBERS_MAX - 2) {
 		if (!options.engine->mines)
 			options_refuse(&given, "nodes",
 				"only engine pow can have so many");
 		return study_run(&options);
 	}
+
 	if (options.trace)
 		options.jobs = 1;
 	return options.planted ? run_planted(&options) : run_all(&options);

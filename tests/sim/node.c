@@ -106,6 +106,7 @@ static struct replica *fresh_replica(
 		.record = view_of(node->disk.durable.record,
 			node->disk.durable.record_size),
 	};
+
 	struct replica *replica = NULL;
 	void *memory = fresh_memory(node, replica_bytes(&config));
 	enum err err = replica_init(&replica, memory, &config);
@@ -159,6 +160,7 @@ static void restore(struct sim_world *world, struct sim_node *node)
 	const struct sim_snapshot *snapshot = boot_snapshot(world, node);
 	uint64_t height = 0;
 	enum err err = ERR_OK;
+
 	if (snapshot) {
 		height = snapshot->block->ref.header.height;
 		err = replica_restore_snapshot(node->core.replica,
@@ -167,6 +169,7 @@ static void restore(struct sim_world *world, struct sim_node *node)
 	node->final = height;
 	if (snapshot)
 		check_snapshot(world, node, snapshot->block);
+
 	while (err == ERR_OK && height < node->disk.durable.tip) {
 		const struct sim_block *block =
 			disk_durable(&node->disk, ++height);
@@ -181,6 +184,7 @@ static void restore(struct sim_world *world, struct sim_node *node)
 		if (err == ERR_OK && block)
 			disk_list(&node->disk, block);
 	}
+
 	if (err != ERR_OK && forget_refused(world, node, height, err)) {
 		node->core.replica = fresh_replica(world, node);
 		restore(world, node);
@@ -216,25 +220,30 @@ static void open_core(struct sim_world *world, struct sim_node *node)
 void node_start(struct sim_world *world, struct sim_node *node)
 {
 	CHECK(!node->up);
+
 	node->must_restart = false;
 	node->up = true;
 	node->stopped_us = 0;
 	node->started_before_us = node->started_us;
 	node->started_us = world->now_us;
 	node->incarnation++;
+
 	node->build_planned = false;
 	node->fetch_task = 0;
 	node->revert_floor = UINT64_MAX;
 	node->waiter_count = 0;
 	node->read_count = 0;
 	memset(&node->status, 0, sizeof(node->status));
+
 	node->core.replica = fresh_replica(world, node);
 	restore(world, node);
 	struct disk_image *disk = &node->disk.durable;
 	world_note(world, node, NOTE_START, disk->tip, disk->base,
 		disk->record_size);
+
 	if (world->result != RESULT_PASSED)
 		return;
+
 	open_core(world, node);
 	if (node->core.rolled_back) {
 		/* The log lacks blocks from before a change of the engine. */
@@ -242,6 +251,7 @@ void node_start(struct sim_world *world, struct sim_node *node)
 		node_start(world, node);
 		return;
 	}
+
 	node_give(world, node, &(struct node_event){.type = NODE_START});
 	node_load_certificates(world, node);
 	node_resubmit(world, node);
@@ -251,8 +261,10 @@ void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
 {
 	if (!node->up)
 		return;
+
 	uint64_t lost = disk_crash(&node->disk, &world->random, kept_all);
 	bug_after_crash(world, node);
+
 	size_t kept = 0;
 	for (size_t i = 0; i < node->received_count; i++) {
 		const struct sim_received *one = &node->received[i];
@@ -260,9 +272,11 @@ void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
 			node->received[kept++] = *one;
 	}
 	node->received_count = kept;
+
 	if (node->final > node->durable_final)
 		node->durable_final += world_random(
 			world, node->final - node->durable_final + 1);
+
 	node->up = false;
 	node->stopped_us = 0;
 	node->incarnation++;

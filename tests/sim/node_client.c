@@ -155,12 +155,14 @@ void node_submit(struct sim_world *world, struct sim_node *node,
 		.request = packet->number,
 		.tx = tx,
 	};
+
 	if (tx->final && tx->final->ref.header.height <= node->final) {
 		/* A real node finds final transactions in its index. Here, the
 		 * checker finds them. */
 		answer_final(world, node, &waiter, tx->final, tx->final_index);
 		return;
 	}
+
 	enum err err = submit(world, node, &tx->view, true);
 	world_note(world, node, NOTE_SUBMIT, packet->from, tx->index, err);
 	if (err != ERR_OK && err != ERR_EXISTS) {
@@ -168,6 +170,7 @@ void node_submit(struct sim_world *world, struct sim_node *node,
 		node_carry_out(world, node);
 		return;
 	}
+
 	add_waiter(node, &waiter);
 	keep_received(world, node, tx);
 	node_carry_out(world, node);
@@ -194,11 +197,13 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 	const struct state *state =
 		chain_state(replica_chain(node->core.replica));
 	struct tick tick = node_tick(world, node);
+
 	if (world->result != RESULT_PASSED || tick.now < node->engines_at ||
 		state_engine_plan(state).height == 0 ||
 		state_node_engines(state, &node->self->key) == ENGINES ||
 		node->status.sign_above == UINT64_MAX)
 		return;
+
 	uint8_t op[OP_KNOW_ENGINES_BYTES_MAX], bytes[TX_BYTES_MAX];
 	const struct op_know_engines report = {.engines = ENGINES};
 	struct tx body = {
@@ -208,6 +213,7 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 		.ops[0].kind = OP_KNOW_ENGINES,
 	};
 	struct tx_view tx;
+
 	body.ops[0].body =
 		view_of(op, op_know_engines_encode(op, sizeof(op), &report));
 	memcpy(body.id.bytes, &tick.random, sizeof(tick.random));
@@ -215,6 +221,7 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 		bytes, &body, node->self, &world->setup->genesis->network);
 	enum err err = tx_open(&tx, view_of(bytes, size));
 	CHECK(err == ERR_OK);
+
 	node->engines_at = tick.now + 2 * world->election_ms;
 	struct node_event event = {
 		.type = NODE_SUBMIT,

@@ -255,10 +255,12 @@ void node_report_fault(struct sim_world *world, struct sim_node *node,
 		[ENGINE_FAULT_CENSORSHIP] = true,
 	};
 	const struct sim_node *accused = node_of_key(world, &output->to);
+
 	if (output->fault == ENGINE_FAULT_ETCD && world->etcd.can_lose) {
 		etcd_on_advice(world, output);
 		return;
 	}
+
 	world_note(world, node, NOTE_BLAME, accused ? accused->number : 99,
 		output->fault, output->height);
 	/* With a liar, nodes can blame an honest node for any fault, because

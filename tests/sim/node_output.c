@@ -113,6 +113,7 @@ static void on_save(struct sim_world *world, struct sim_node *node,
 	const struct output *output)
 {
 	struct sim_disk *disk = &node->disk;
+
 	if (output->message.size > 0)
 		disk_record(disk, output->message);
 	for (uint32_t i = 0; i < output->block_count; i++) {
@@ -131,6 +132,7 @@ static void on_save(struct sim_world *world, struct sim_node *node,
 		}
 		disk_append(disk, block);
 	}
+
 	disk_sync(disk, output->task, output->message, output->blocks,
 		output->block_count);
 	world_note(world, node, NOTE_SAVE, output->task, output->block_count,
@@ -181,6 +183,7 @@ static void on_final(struct sim_world *world, struct sim_node *node,
 		uint64_t height = ++node->final;
 		const struct sim_block *block =
 			disk_written(&node->disk, height);
+
 		if (!block || (height == output->height &&
 				      output->block.bytes.size > 0 &&
 				      !hash_equal(&block->ref.hash,
@@ -192,10 +195,12 @@ static void on_final(struct sim_world *world, struct sim_node *node,
 				block ? "another" : "no");
 			return;
 		}
+
 		world_note(world, node, NOTE_FINAL, height, block->number, 0);
 		check_final(world, node, block);
 		if (world->result != RESULT_PASSED)
 			return;
+
 		if (height == output->height && output->moves)
 			check_moves(world, node, block, output->moves);
 		node_answer_final(world, node, block);

@@ -58,22 +58,26 @@ static void on_timer(
 static void on_disk(struct sim_world *world, struct sim_node *node)
 {
 	uint64_t task;
+
 	if (fault_sync_fails(world, node)) {
 		/* A failed sync is fatal: the process stops. */
 		node_crash(world, node, false);
 		fault_restart_later(world, node);
 		return;
 	}
+
 	bool voted;
 	bool done = disk_finish_sync(&node->disk, &task, &voted);
 	CHECK(done);
 	world_note(world, node, NOTE_SAVED, task, node->disk.durable.tip, 0);
+
 	/* Sometimes do not report this write: the report of the next write
 	 * covers both. */
 	if (!bug_allows_saved(world, node, &task) ||
 		(disk_pending_syncs(&node->disk) > 0 &&
 			world_chance(world, 200)))
 		return;
+
 	node_give(world, node,
 		&(struct node_event){.type = NODE_SAVED, .task = task});
 	if (voted)
@@ -155,13 +159,16 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 	 * meanwhile. */
 	if (replica_fetching(node->core.replica) != task)
 		return;
+
 	const struct block_ref *ref = &state->block->ref;
 	struct block_ref header;
 	enum err err = block_open_header(&header, ref->header_bytes,
 		&ref->signature, &world->setup->genesis->network);
 	CHECK(err == ERR_OK);
+
 	world_note(world, node, NOTE_FETCHED, ref->header.height, 0, task);
 	check_snapshot(world, node, state->block);
+
 	struct node_event event = {
 		.type = NODE_FETCHED,
 		.task = task,
@@ -196,18 +203,21 @@ static void on_relay(
 {
 	struct view blocks[ENGINE_ATTACH_MAX];
 	static uint8_t headers[ENGINE_ATTACH_MAX][REPLICA_HEADER_MAX];
+
 	for (size_t i = 0; i < packet->block_count; i++) {
 		blocks[i] = packet->blocks[i]->ref.bytes;
 		if (packet->headers)
 			blocks[i] = view_of(headers[i],
 				replica_header_only(headers[i], blocks[i]));
 	}
+
 	uint32_t from = bug_change_sender(world, packet);
 	struct view message = view_of(packet->message, packet->message_size);
 	world_note(world, node, NOTE_RECEIVE, from, message.size,
 		packet->block_count);
 	trace_bytes(&world->trace, message.data, message.size);
 	world_trace_message(world, message);
+
 	struct node_event event = {
 		.type = NODE_RECEIVE,
 		.from = world->nodes[from].self->key,
@@ -218,6 +228,7 @@ static void on_relay(
 	enum err err = node_give(world, node, &event);
 	if (err == ERR_OK)
 		return;
+
 	world_note(world, node, NOTE_REFUSE, from, err, 0);
 	if (err != ERR_TIME && !is_liar(world, from))
 		world_fail(world, RESULT_WRONG,
@@ -271,6 +282,7 @@ void node_on_plan(
 {
 	if (plan->incarnation != node->incarnation || !node->up)
 		return;
+
 	if (plan->kind == PLAN_TIMER)
 		on_timer(world, node, plan->value);
 	else if (plan->kind == PLAN_DISK)

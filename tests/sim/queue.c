@@ -41,9 +41,11 @@ bool queue_take(struct plan_queue *queue, struct plan *out)
 {
 	if (queue->count == 0)
 		return false;
+
 	*out = queue->items[0];
 	struct plan last = queue->items[--queue->count];
 	size_t i = 0;
+
 	for (;;) {
 		size_t child = 2 * i + 1;
 		if (child >= queue->count)

@@ -249,6 +249,7 @@ static struct sim_tx *report(struct sim_world *world)
 		.port = port_name(0),
 		.time = (uint64_t)world_wall(world),
 	};
+
 	if (departure && world_chance(world, 500)) {
 		op.pad = view_text(pads[0][departure->pad]);
 		op.reservation = view_of(&departure->id, ID_SIZE);
@@ -263,6 +264,7 @@ static struct sim_tx *report(struct sim_world *world)
 		};
 		ADD_OP(&draft, OP_LANDED, op_landed, &lie);
 	}
+
 	draft.body.valid_until = (uint64_t)valid_until(world);
 	return client_sign(world, &world->setup->controllers[0], OPERATORS,
 		&draft.body, NULL);
@@ -288,6 +290,7 @@ static struct sim_tx *change_policy(
 		.draw = draw,
 		.context = world,
 	};
+
 	size_t port = world_random(world, SIM_PORTS);
 	uint8_t kind = kinds[world_random(world, sizeof(kinds))];
 	size_t size = random_policy_op(&source, kind, port, body);
@@ -296,6 +299,7 @@ static struct sim_tx *change_policy(
 		.ops_count = 1,
 		.ops = {{kind, view_of(body, size)}},
 	};
+
 	return client_sign(world,
 		world_chance(world, 200) ? &world->setup->authority
 					 : &world->setup->controllers[port],
@@ -318,6 +322,7 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 		if (node->up)
 			return change_policy(world, node);
 	}
+
 	struct draft draft = {.body = {.mode = world_random(world, 2)}};
 	uint32_t owner = any_operator(world);
 	const struct keypair *pair = &world->setup->operators[owner];
@@ -325,6 +330,7 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 	for (size_t i = 0; i < ops; i++)
 		any_op(world, &draft);
 	draft.body.valid_until = (uint64_t)valid_until(world);
+
 	if (world_chance(world, 10)) {
 		owner = OPERATORS;
 		pair = &world->setup->observer;
@@ -332,6 +338,7 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 		owner = OPERATORS;
 		pair = &world->setup->unknown_key;
 	}
+
 	return client_sign(
 		world, pair, owner, &draft.body, replayed(world, pair));
 }
@@ -356,6 +363,7 @@ static bool change_weight(struct sim_world *world)
 {
 	struct draft draft = {.body = {.mode = 0}};
 	uint32_t number, weight;
+
 	do {
 		number = (uint32_t)world_random(world, world->node_count);
 		weight = world_chance(world, 400)
@@ -363,17 +371,20 @@ static bool change_weight(struct sim_world *world)
 				 : (uint32_t)world_random(world, 6);
 	} while (check_margin(world, number, weight) <= 0 &&
 		 world_chance(world, 900));
+
 	const struct checker_member *member = &world->checker.members[number];
 	/* Voters that lack acknowledged blocks must not get more votes. */
 	if (!member->voter || member->weight == weight ||
 		fault_incomplete_voters(world) > 0)
 		return false;
+
 	struct op_set_weight op = {
 		.node = world->nodes[number].self->key,
 		.weight = weight,
 	};
 	ADD_OP(&draft, OP_SET_WEIGHT, op_set_weight, &op);
 	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
+
 	struct sim_tx *tx = client_sign(
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 	client_submit(world, tx);
@@ -384,6 +395,7 @@ static bool change_weight(struct sim_world *world)
 bool client_change_members(struct sim_world *world)
 {
 	struct checker *checker = &world->checker;
+
 	/* With weights, two changes together could break a rule that each of
 	 * them keeps. */
 	if (checker->engine == CHAIN_BFT) {
@@ -393,11 +405,13 @@ bool client_change_members(struct sim_world *world)
 		if (world_chance(world, 600))
 			return change_weight(world);
 	}
+
 	struct draft draft = {.body = {.mode = 0}};
 	uint32_t number = (uint32_t)world_random(world, world->node_count);
 	struct sim_node *node = &world->nodes[number];
 	const struct checker_member *member = &checker->members[number];
 	uint64_t role = world_random(world, 3);
+
 	if (role == (member->voter ? 2u : member->standby ? 1u : 0u))
 		return false;
 	/* A node recovers as a stand-by: as a voter, it might be needed for the
@@ -410,6 +424,7 @@ bool client_change_members(struct sim_world *world)
 		(too_few_voters(world) || fault_incomplete_voters(world) > 0 ||
 			check_margin(world, number, 0) <= 0))
 		return false;
+
 	struct op_set_node op = {
 		.node = node->self->key,
 		.name = setup_node_name(number),
@@ -417,11 +432,13 @@ bool client_change_members(struct sim_world *world)
 	};
 	ADD_OP(&draft, OP_SET_NODE, op_set_node, &op);
 	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
+
 	struct sim_tx *tx = client_sign(
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 	client_submit(world, tx);
 	world->fault.member_changes++;
 	world->fault.member_change = tx;
+
 	if (role > 0 && !node->up && node->gone) {
 		node->gone = false;
 		node_start(world, node);

@@ -84,11 +84,13 @@ static void run_one(struct sim_world *world, const struct sim_options *options,
 		snprintf(world->why, sizeof(world->why),
 			"the same seed made another trace");
 	}
+
 	memcpy(report->why, world->why, sizeof(report->why));
 	report->hash += world->trace.hash;
 	world->totals.voids = report->result == RESULT_VOID;
 	world->totals.failures = report->result > RESULT_VOID;
 	totals_add(&report->totals, &world->totals);
+
 	if (options->verbose)
 		printf("seed %" PRIu64 ": trace %016" PRIx64 " (%" PRIu64
 		       " events), %" PRIu64
@@ -131,13 +133,16 @@ static void run_here(const struct sim_options *options, struct report *report,
 {
 	static struct sim_world world;
 	static struct setup setup;
+
 	running = report;
 	run_catch_crashes();
 	crypto_start();
 	const struct itimerval limit = {.it_value.tv_sec = HANG_S}, none = {0};
+
 	setup_open(&setup);
 	setup_add_sky(&setup);
 	world_open(&world, &setup);
+
 	for (uint64_t i = 0; i < count; i++) {
 		report->seed = from + i * step;
 		setitimer(ITIMER_VIRTUAL, &limit, NULL);
@@ -145,6 +150,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 			report->seed % TWICE_EVERY == 0);
 		if (report->result <= RESULT_VOID)
 			continue;
+
 		if (!options->go_on)
 			break;
 		print_failure(options, report);
@@ -153,6 +159,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 			report->failed_seed = report->seed;
 		}
 	}
+
 	setitimer(ITIMER_VIRTUAL, &none, NULL);
 	report->done = true;
 	world_close(&world);
@@ -206,6 +213,7 @@ void run_end(struct run_process *process)
 void print_replay(const struct sim_options *options, uint64_t seed)
 {
 	static const char *const modes[] = {"live", "harsh", "mixed"};
+
 	printf("  run/sim.sh --engine %s --seed %" PRIu64
 	       " --seeds 1 --seconds %u --mode %s",
 		options->engine->name, seed, options->seconds,
@@ -226,5 +234,6 @@ void print_replay(const struct sim_options *options, uint64_t seed)
 					fault_name((enum sim_fault)i));
 		}
 	}
+
 	printf(" --trace\n");
 }

@@ -51,6 +51,7 @@ static void add_ports(struct genesis *genesis, const struct keypair *controller)
 {
 	struct record_port *east = &genesis->ports[0];
 	struct record_port *west = &genesis->ports[1];
+
 	*east = (struct record_port){
 		.name = view_text("east"),
 		.controller = controller[0].key,
@@ -59,6 +60,7 @@ static void add_ports(struct genesis *genesis, const struct keypair *controller)
 	add_pad(east, "a", "north");
 	add_pad(east, "b", "north"); /* shares the approach path of pad a */
 	add_pad(east, "c", "south");
+
 	*west = (struct record_port){
 		.name = view_text("west"),
 		.controller = controller[1].key,
@@ -69,6 +71,7 @@ static void add_ports(struct genesis *genesis, const struct keypair *controller)
 	};
 	add_pad(west, "x", "x");
 	add_pad(west, "y", "y");
+
 	genesis->port_count = SIM_PORTS;
 }
 

@@ -87,6 +87,7 @@ static void open_study(
 		.retarget = POW_RETARGET_FIXED,
 	};
 	study->scale = 1;
+
 	size_t ends = (size_t)nodes * DEGREE_MAX;
 	study->blocks = calloc(study->block_room, sizeof(*study->blocks));
 	study->tips = calloc(nodes, sizeof(*study->tips));
@@ -96,6 +97,7 @@ static void open_study(
 	study->degree = calloc(nodes, sizeof(*study->degree));
 	CHECK(study->blocks && study->tips && study->has && study->links &&
 		study->delays && study->degree);
+
 	/* Link all nodes in a ring, so that they are connected, and add random
 	 * links. */
 	for (uint32_t i = 0; i < nodes; i++) {
@@ -189,6 +191,7 @@ static void run(struct study *study)
 {
 	struct plan plan;
 	int64_t next = 0;
+
 	while (study->block_count + 1 < study->block_room) {
 		next += (int64_t)exponential(
 			&study->random, (double)INTERVAL_US);
@@ -199,11 +202,13 @@ static void run(struct study *study)
 			receive_block(study, plan.who, (uint32_t)plan.value,
 				plan.at_us);
 		}
+
 		mine_block(study,
 			(uint32_t)random_below(
 				&study->random, study->node_count),
 			next);
 	}
+
 	while (queue_take(&study->plans, &plan))
 		receive_block(
 			study, plan.who, (uint32_t)plan.value, plan.at_us);
@@ -312,16 +317,19 @@ static double interval_after(struct random *random, double factor,
 	struct number first = work_of_bits(rules.bits);
 	double rate = number_double(&first) / POW_INTERVAL_MS_DEFAULT;
 	double now = 0, began = 0;
+
 	for (unsigned i = 0; i < 100 + from + count; i++) {
 		uint32_t bits = pow_next_bits(&rules, &past);
 		struct number work = work_of_bits(bits);
 		double took = exponential(
 			random, number_double(&work) /
 					(i < 100 ? rate : rate * factor));
+
 		if (i >= 100 && took > *longest)
 			*longest = took;
 		if (i == 100 + from)
 			began = now;
+
 		now += took;
 		time_ms time = (time_ms)now;
 		past = pow_child_info(

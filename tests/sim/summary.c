@@ -21,6 +21,7 @@ static void print_summary(const struct sim_options *options,
 	uint64_t faults = 0;
 	for (int i = 0; i < FAULT_KINDS; i++)
 		faults += totals->faults[i];
+
 	printf("sim %s: %" PRIu64 " seeds, %" PRIu64 " failed, %" PRIu64
 	       " void; %.2f virtual hours in %.1f s; %" PRIu64 " faults (",
 		options->engine->name, totals->runs, totals->failures,
@@ -29,6 +30,7 @@ static void print_summary(const struct sim_options *options,
 	for (int i = 0; i < FAULT_KINDS; i++)
 		printf("%s%s %" PRIu64, i ? ", " : "",
 			fault_name((enum sim_fault)i), totals->faults[i]);
+
 	printf("); %" PRIu64 " blocks, %" PRIu64 " transactions, %" PRIu64
 	       " acknowledged, %" PRIu64 " refused, %" PRIu64 " reads; %" PRIu64
 	       " leaders, %" PRIu64 " changes of the engine, %" PRIu64
@@ -84,6 +86,7 @@ static bool collect(
 {
 	enum sim_result result = run_wait(&job->process);
 	const struct report *report = job->process.report;
+
 	totals_add(&sum->totals, &report->totals);
 	sum->hash += report->hash;
 	if (report->worst > sum->worst) {
@@ -92,6 +95,7 @@ static bool collect(
 	}
 	if (result > sum->worst)
 		sum->worst = result;
+
 	bool more = false;
 	if (result > RESULT_VOID && !(report->done && options->go_on)) {
 		print_failure(options, report);
@@ -101,6 +105,7 @@ static bool collect(
 		job->left -= seen;
 		more = options->go_on && job->left > 0;
 	}
+
 	run_end(&job->process);
 	return more;
 }

@@ -33,13 +33,16 @@ void trace_note(struct sim_trace *trace, int64_t now_us, char who,
 	uint64_t c)
 {
 	const uint64_t values[3] = {a, b, c};
+
 	mix(trace, (uint64_t)now_us);
 	mix(trace, (uint64_t)number << 16 | (uint64_t)note);
 	for (int i = 0; i < 3; i++)
 		mix(trace, values[i]);
 	trace->count++;
+
 	if (!trace->out)
 		return;
+
 	const struct note_text *text = &note_texts[note];
 	fprintf(trace->out, "%12.6f  ", (double)now_us / 1e6);
 	if (who == '-')
@@ -47,6 +50,7 @@ void trace_note(struct sim_trace *trace, int64_t now_us, char who,
 	else
 		fprintf(trace->out, "%c%-3" PRIu32, who, number);
 	fprintf(trace->out, "%s", text->word);
+
 	for (int i = 0; i < 3; i++) {
 		if (text->names[i][0])
 			fprintf(trace->out, "  %s %" PRIu64, text->names[i],

@@ -146,8 +146,10 @@ const struct sim_block *world_block(
 	unsigned long long height = ref->header.height;
 	const struct sim_block *listed =
 		block_store_find(&world->store, &ref->hash);
+
 	if (listed && view_equal(listed->ref.bytes, ref->bytes))
 		return listed;
+
 	/* A liar's block with a false signature can have the hash of another
 	 * one, so do not list it. */
 	if (world->lies.count > 0 && block_verify(ref, network) != ERR_OK) {
@@ -155,12 +157,14 @@ const struct sim_block *world_block(
 			block_store_unlisted(&world->store, ref, network);
 		return open_body(world, block) ? block : NULL;
 	}
+
 	struct sim_block *block = block_store_put(&world->store, ref, network);
 	if (!block)
 		world_fail(world, RESULT_WRONG,
 			"two blocks at height %llu have one hash", height);
 	if (!block)
 		return NULL;
+
 	if (!open_body(world, block)) {
 		world_fail(world, RESULT_WRONG,
 			"a block at height %llu holds a transaction that "
@@ -248,11 +252,13 @@ static void draw_settings(
 	world->limits = replica_limits_small;
 	world->limits.snapshot_every = (uint64_t)world_between(world, 4, 40);
 	world->end_us = (int64_t)options->seconds * 1000000;
+
 	if (options->engine->mines) {
 		time_ms interval_ms = world_between(world, 150, 600);
 		world_set_mining(world, interval_ms,
 			(uint32_t)world_between(world, 1, 5));
 	}
+
 	size_t voters = options->nodes ? options->nodes : draw_voters(world);
 	size_t others = voters + 2 <= SIM_NODES_MAX
 				? (size_t)world_between(world, 0, 2)
@@ -261,6 +267,7 @@ static void draw_settings(
 		others > 0 ? (size_t)world_random(world, others + 1) : 0;
 	world->node_count = voters + others;
 	setup_members(world->setup, voters, standbys);
+
 	world->setup->genesis->liars = options->liars;
 	if (options->liars > 0)
 		lie_begin(world, voters);
@@ -270,17 +277,20 @@ static void begin_nodes(struct sim_world *world)
 {
 	size_t members = world->setup->genesis->node_count;
 	int64_t most = SKEW_MS * 1000 / 2;
+
 	for (uint32_t i = 0; i < world->node_count; i++) {
 		struct sim_node *node = &world->nodes[i];
 		node_clear(world, node, i);
 		node->drift_ppm = world_between(world, -2000, 2000);
 		node->wall_us = world_between(world, -most, most);
 		node->gone = i >= members;
+
 		/* The liar's clock is ahead. */
 		if (is_liar(world, i) && !world->lies.are_eager)
 			node->wall_us = world_between(world, 0, 4 * most);
 		if (world->options->engine->mines)
 			node->mining.rate = draw_rate(world);
+
 		/* All nodes have just been restored from an empty backup, in a
 		 * third of the networks that vote in rounds. */
 		if (world->options->engine->chain == CHAIN_BFT &&
@@ -288,6 +298,7 @@ static void begin_nodes(struct sim_world *world)
 			node->restored.round =
 				rounds_first_at(world->setup->start);
 	}
+
 	check_clear(world);
 	for (uint32_t i = 0; i < members; i++)
 		world_plan(world, world_between(world, 0, 100000), PLAN_START,

@@ -106,6 +106,7 @@ enum refusal naive_register_aircraft(
 	if (op_register_aircraft_decode(&op, context->body) != ERR_OK ||
 		op.aircraft.size == 0 || op.party.size % KEY_SIZE != 0)
 		return REFUSAL_MALFORMED;
+
 	memcpy(new.aircraft, op.aircraft.data, op.aircraft.size);
 	if (op.party.size > 0) {
 		memcpy(&new.owner, op.party.data, KEY_SIZE);
@@ -117,6 +118,7 @@ enum refusal naive_register_aircraft(
 			(!is_authority && !key_equal(&new.owner, signer)))
 			return REFUSAL_ROLE;
 	}
+
 	struct naive_registration *old =
 		naive_registration(naive, new.aircraft);
 	count_users(naive, new.aircraft, signer, &own, &others);
@@ -135,10 +137,12 @@ enum refusal naive_register_aircraft(
 		*old = naive->registrations[--naive->registration_count];
 	if (op.party.size == 0)
 		return REFUSAL_GRANTED;
+
 	for (size_t i = 0; i < naive->registration_count; i++)
 		count += key_equal(&naive->registrations[i].owner, &new.owner);
 	CHECK(count < 256 && naive->registration_count < NAIVE_AIRCRAFT);
 	naive->registrations[naive->registration_count++] = new;
+
 	struct naive_entry *at;
 	while (is_authority && (at = first_to_cancel(naive, new.aircraft,
 					&new.owner)) != NULL) {

@@ -117,6 +117,7 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 	struct detail_quota quota;
 	struct detail_priced priced;
 	struct detail_port_rule rule;
+
 	if (receipt->code == REFUSAL_PORT_RULE)
 		return !naive_differs(naive, "readable details", 1,
 			       detail_port_rule_decode(
@@ -124,12 +125,14 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 		       !naive_rule_differs(naive, &rule);
 	if (receipt->code == REFUSAL_BAD_RULE)
 		return !naive_fault_differs(naive, receipt->details);
+
 	if (detail_priced_decode(&priced, receipt->details) == ERR_OK)
 		return is_as_priced(naive, receipt, &priced);
 	if (naive_differs(naive, "a price", naive->verdict.has_price, 0))
 		return false;
 	if (detail_granted_decode(&granted, receipt->details) == ERR_OK)
 		return is_as_granted(naive, receipt, &granted);
+
 	if (receipt->code == REFUSAL_QUOTA)
 		return !naive_differs(naive, "readable details", 1,
 			       detail_quota_decode(&quota, receipt->details) ==
@@ -138,6 +141,7 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 			       naive, "a quota", signer->quota, quota.quota) &&
 		       !naive_differs(naive, "the used quota",
 			       naive_used(naive, &signer->key), quota.used);
+
 	if (receipt->code != REFUSAL_SLOT_TAKEN &&
 		receipt->code != REFUSAL_PRIORITY)
 		return true;

@@ -171,9 +171,11 @@ enum refusal naive_clear(
 
 	if (op_clear_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
+
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	time_ms until = (time_ms)op.until, now = naive->now;
 	time_ms age = now - (time_ms)op.measured;
+
 	if (op.movement == 0)
 		return REFUSAL_MALFORMED;
 	if (self == NULL)
@@ -196,6 +198,7 @@ enum refusal naive_clear(
 	if (now < self->start || until <= now || until > self->end ||
 		until - now > 300000)
 		return REFUSAL_WINDOW;
+
 	struct naive_window window = {self->port, self->pad, now, until};
 	if (!naive_is_open(naive, &window))
 		return REFUSAL_PAD_CLOSED;

@@ -69,6 +69,7 @@ static void count_movements(const struct naive *naive,
 {
 	const struct naive_site *site = &naive->sites[entry->port];
 	time_ms begin = naive_span_begin(site, span, entry->start);
+
 	*at_port = *on_pad = 1;
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
@@ -79,6 +80,7 @@ static void count_movements(const struct naive *naive,
 			*on_pad += at->pad == entry->pad;
 		}
 	}
+
 	for (size_t i = 0; i < naive->ended_count; i++) {
 		const struct naive_ended *at = &naive->ended[i];
 		if (at->port == entry->port && at->span == span &&
@@ -110,6 +112,7 @@ static int64_t week_hours(
 	const struct naive_site *site = &naive->sites[entry->port];
 	time_ms begin = naive_span_begin(site, NAIVE_WEEK, entry->start);
 	time_ms sum = entry->end - entry->start;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		if (is_other(entry, at) &&
@@ -118,6 +121,7 @@ static int64_t week_hours(
 				site, NAIVE_WEEK, entry->start, at->start))
 			sum += at->end - at->start;
 	}
+
 	for (size_t i = 0; i < naive->ended_count; i++) {
 		const struct naive_ended *at = &naive->ended[i];
 		if (at->port == entry->port && at->span == NAIVE_WEEK &&
@@ -132,6 +136,7 @@ static int64_t gap(const struct naive *naive, const struct naive_entry *entry)
 {
 	const struct naive_entry *before = NULL, *after = NULL;
 	time_ms least = 1440 * MINUTE;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		if (!is_other(entry, at) ||
@@ -145,6 +150,7 @@ static int64_t gap(const struct naive *naive, const struct naive_entry *entry)
 			after = at;
 		}
 	}
+
 	if (before != NULL && entry->start - before->end < least)
 		least = entry->start - before->end;
 	if (after != NULL && after->start - entry->end < least)
@@ -175,8 +181,10 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_site *site = &naive->sites[entry->port];
 	const struct naive_registration *aircraft =
 		naive_registration(naive, entry->aircraft);
+
 	for (size_t i = 0; i < FIELD_COUNT; i++)
 		values[i] = NO_VALUE;
+
 	if (entry->movement != 0)
 		values[FIELD_MOVEMENT] = (int64_t)entry->movement;
 	values[FIELD_TIER] = (int64_t)entry->tier;
@@ -184,11 +192,13 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 		values[FIELD_CLASS] = (int64_t)aircraft->aircraft_class;
 		values[FIELD_MASS] = (int64_t)aircraft->mass;
 	}
+
 	values[FIELD_LENGTH] =
 		(entry->end - entry->start + MINUTE - 1) / MINUTE;
 	values[FIELD_LEAD] = (entry->start - naive->now) / MINUTE;
 	naive_calendar(site, entry->start, values);
 	values[FIELD_START] = values[FIELD_MINUTE];
+
 	count_movements(naive, entry, NAIVE_HOUR, &values[FIELD_PER_HOUR],
 		&values[FIELD_PAD_PER_HOUR]);
 	count_movements(naive, entry, NAIVE_DAY, &values[FIELD_PER_DAY],
@@ -198,6 +208,7 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 	values[FIELD_GAP] = gap(naive, entry);
 	values[FIELD_WEEK_HOURS] = week_hours(naive, entry);
 	weather_fields(naive, &site->weather, values);
+
 	for (size_t i = 0; i < FIELD_COUNT; i++) {
 		if (values[i] != NO_VALUE && values[i] < field_kinds[i].min)
 			values[i] = field_kinds[i].min;
@@ -222,6 +233,7 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 	bool weather = (rule->expression.fields & FIELDS_WEATHER) != 0;
 	bool traffic = (rule->expression.fields & FIELDS_TRAFFIC) != 0;
 	bool lead = (rule->expression.fields & FIELD_BIT(LEAD)) != 0;
+
 	switch (when) {
 	case NAIVE_RESERVE:
 	case NAIVE_INQUIRE:
@@ -281,11 +293,13 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 {
 	int64_t values[FIELD_COUNT];
 	bool has_values = false;
+
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *rule = &naive->clauses[i];
 		if (rule->is_price || !decides(rule, occasion) ||
 			!naive_clause_covers(naive, rule, entry))
 			continue;
+
 		if (!has_values)
 			naive_fields(naive, entry, values);
 		has_values = true;
@@ -296,6 +310,7 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 			until, occasion == NAIVE_INQUIRE);
 		if (value == 0)
 			continue;
+
 		if (verdict != NULL) {
 			verdict->clause = i;
 			verdict->unknown =
@@ -321,6 +336,7 @@ static bool add_prices(struct naive *naive, const struct naive_entry *entry)
 {
 	struct naive_verdict *verdict = &naive->verdict;
 	int64_t values[FIELD_COUNT], own = 0, imposed = 0;
+
 	verdict->has_price = false;
 	verdict->price = 0;
 	for (size_t i = 0; i < naive->clause_count; i++) {
@@ -330,6 +346,7 @@ static bool add_prices(struct naive *naive, const struct naive_entry *entry)
 			entry->start < price->from ||
 			(price->until != 0 && entry->start >= price->until))
 			continue;
+
 		if (!verdict->has_price)
 			naive_fields(naive, entry, values);
 		int64_t value = expression_run(&price->expression, values);
@@ -339,11 +356,13 @@ static bool add_prices(struct naive *naive, const struct naive_entry *entry)
 			verdict->has_price = false;
 			return false;
 		}
+
 		verdict->has_price = true;
 		*(price->by_authority ? &imposed : &own) += value;
 		memcpy(verdict->currency, price->currency,
 			sizeof(price->currency));
 	}
+
 	verdict->price = (own < 0 ? 0 : own) + (imposed < 0 ? 0 : imposed);
 	return true;
 }

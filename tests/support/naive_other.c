@@ -106,6 +106,7 @@ enum refusal naive_go_around(
 
 	if (op_go_around_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
+
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;

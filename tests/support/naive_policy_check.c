@@ -212,6 +212,7 @@ static bool soonest_differs(struct naive *naive, time_ms got)
 	const struct record_port *port = &naive->genesis->ports[wanted->port];
 	bool has_rules = false;
 	time_ms best = got;
+
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *at = &naive->clauses[i];
 		uint32_t fields = at->expression.fields;
@@ -228,12 +229,14 @@ static bool soonest_differs(struct naive *naive, time_ms got)
 			return false;
 		has_rules = true;
 	}
+
 	if (has_rules && got > wanted->start + 2 * HOUR)
 		best = got = wanted->start + 2 * HOUR;
 	for (size_t i = 0; i < port->pads_count; i++) {
 		if (wanted->pad == i || wanted->pad == NAIVE_PADS)
 			find_soonest(naive, i, has_rules, &best);
 	}
+
 	return naive_differs(
 		naive, "the next free window", (uint64_t)best, (uint64_t)got);
 }
@@ -300,10 +303,12 @@ bool naive_forbidden_differs(struct naive *naive, const struct state *state,
 	size_t count =
 		state_forbidden(state, port_in(naive, state, range->port),
 			(struct period){range->start, range->end}, got, 256);
+
 	for (size_t i = 0; i < naive->clause_count && count < 256; i++) {
 		const struct naive_clause *rule = &naive->clauses[i];
 		if (rule->port != range->port || rule->is_price)
 			continue;
+
 		for (time_ms at = range->start; at < range->end;
 			at = naive_next_minute(at + 1) - (at % MINUTE == 0)) {
 			size_t found = 0;
@@ -349,6 +354,7 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 		.until = (uint64_t)range->end,
 	};
 	size_t count = 0;
+
 	bool is_rule = expression_parse(
 		&rule.expression, &error, when, EXPRESSION_RULE);
 	if (naive_differs(naive, "a rule to try", is_rule,
@@ -356,6 +362,7 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 		return true;
 	if (!is_rule || got.next != 0)
 		return false;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		size_t found = 0;
@@ -364,12 +371,14 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 			(range->pad == NAIVE_PADS || range->pad == at->pad) &&
 			at->state != RESERVATION_WAITLISTED &&
 			would_refuse(naive, &rule, at);
+
 		for (size_t k = 0; k < got.reservations_count; k++)
 			found += id_equal(&got.reservations[k].id, &at->id);
 		if (naive_differs(naive, "refused in a trial", own, found))
 			return true;
 		count += own;
 	}
+
 	return naive_differs(
 		naive, "refusals of a trial", count, got.reservations_count);
 }

@@ -83,10 +83,12 @@ static enum refusal decide_and_make(struct naive *naive,
 	bool waits = entry->state == RESERVATION_WAITLISTED;
 	bool displaces = !waits && naive_conflict(naive, &window, NULL) != NULL;
 	struct naive_entry *at;
+
 	if (displaces)
 		naive_copy(&before, naive);
 	while (!waits && (at = naive_conflict(naive, &window, NULL)) != NULL)
 		naive_displace(naive, at, &window);
+
 	naive->wanted = window;
 	enum refusal code = naive_decide(
 		naive, entry, waits ? NAIVE_JOIN : NAIVE_RESERVE, entry->start);
@@ -178,6 +180,7 @@ enum refusal naive_reserve(
 	enum refusal code = read_entry(naive, &op, &entry, &hold);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	if (op.pair != 0 && other_half(context, &op, &half, &index)) {
 		entry.paired = true;
 		entry.pair = id_of(context, index);
@@ -185,12 +188,14 @@ enum refusal naive_reserve(
 			(time_ms)naive->genesis->ports[other.port].hold > hold)
 			hold = (time_ms)naive->genesis->ports[other.port].hold;
 	}
+
 	entry.start = (time_ms)op.start;
 	entry.end = (time_ms)op.end;
 	entry.owner = context->tx->wallet;
 	entry.movement = op.movement;
 	entry.tier = op.tier;
 	entry.state = hold > 0 ? RESERVATION_HELD : RESERVATION_CONFIRMED;
+
 	struct naive_window window = {
 		entry.port, entry.pad, entry.start, entry.end};
 	code = naive_window_check(naive, &window);
@@ -198,6 +203,7 @@ enum refusal naive_reserve(
 		return code;
 	if (op.tier > context->signer->tier)
 		return REFUSAL_TIER_NOT_GRANTED;
+
 	naive->wanted = window;
 	naive_request(naive, &entry, NAIVE_RESERVE);
 	if (!naive_can_displace_all(naive, &window, op.tier)) {
@@ -206,6 +212,7 @@ enum refusal naive_reserve(
 					   : REFUSAL_SLOT_TAKEN;
 		entry.state = RESERVATION_WAITLISTED;
 	}
+
 	code = may_make(naive, context, &entry);
 	if (code != REFUSAL_GRANTED)
 		return code;
@@ -233,6 +240,7 @@ enum refusal naive_amend(
 
 	if (op_amend_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
+
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
@@ -240,11 +248,13 @@ enum refusal naive_amend(
 		return REFUSAL_NOT_OWNER;
 	if (self->version != op.version)
 		return REFUSAL_VERSION;
+
 	struct naive_entry *half = naive_pair(naive, self);
 	if ((self->state != RESERVATION_HELD &&
 		    self->state != RESERVATION_CONFIRMED) ||
 		self->unreported || (half != NULL && half->unreported))
 		return REFUSAL_STATE;
+
 	if (!naive_pad(
 		    naive, naive->genesis->ports[self->port].name, op.pad, &to))
 		return REFUSAL_UNKNOWN_PAD;
@@ -262,6 +272,7 @@ enum refusal naive_amend(
 		return REFUSAL_SLOT_TAKEN;
 	if (!naive_may_last(naive, self, to.end - to.start))
 		return REFUSAL_QUOTA;
+
 	if (naive_busy(naive, self->aircraft, &self->owner, &to, self,
 		    naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
@@ -273,6 +284,7 @@ enum refusal naive_amend(
 	if (!naive_same_group(naive, self->port, self->pad, to.pad) &&
 		naive_group_full(naive, &to))
 		return REFUSAL_FULL;
+
 	code = naive_decide(naive, &amended, NAIVE_RESERVE, to.start);
 	if (code != REFUSAL_GRANTED)
 		return code;
@@ -288,6 +300,7 @@ enum refusal naive_extend(
 
 	if (op_extend_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
+
 	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
@@ -296,6 +309,7 @@ enum refusal naive_extend(
 	if (self->state != RESERVATION_CONFIRMED &&
 		self->state != RESERVATION_OCCUPIED)
 		return REFUSAL_STATE;
+
 	struct naive_window more = {
 		self->port, self->pad, self->end, (time_ms)op.end};
 	if (more.end <= more.start || more.end - self->start > day)
@@ -306,6 +320,7 @@ enum refusal naive_extend(
 		return REFUSAL_AIRBORNE;
 	if (!naive_is_open(naive, &more))
 		return REFUSAL_PAD_CLOSED;
+
 	struct naive_entry longer = *self;
 	longer.end = more.end;
 	naive->wanted = more;
@@ -317,11 +332,13 @@ enum refusal naive_extend(
 	if (naive_busy(naive, self->aircraft, &self->owner, &more, self,
 		    naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
+
 	naive->verdict.has_no_slots = true;
 	if (!naive_permits(naive, &longer, NAIVE_EXTEND, more.start, more.end,
 		    &naive->verdict) ||
 		!naive_surcharge(naive, &longer, self))
 		return REFUSAL_PORT_RULE;
+
 	self->end = more.end;
 	self->version++;
 	return REFUSAL_GRANTED;

@@ -73,11 +73,13 @@ static enum refusal check_clause(struct naive *naive, struct naive_clause *new,
 	const struct naive_clause *old)
 {
 	size_t others = 0;
+
 	if (!new->is_price &&new->text[0] == '\0')
 		return REFUSAL_MALFORMED;
 	if (new->until != 0 &&
 		(new->until <= new->from || new->until <= naive->now))
 		return REFUSAL_BAD_WINDOW;
+
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *at = &naive->clauses[i];
 		if (at == old || at->port != new->port ||
@@ -87,6 +89,7 @@ static enum refusal check_clause(struct naive *naive, struct naive_clause *new,
 			return REFUSAL_CURRENCY;
 		others++;
 	}
+
 	if (others == (new->is_price ? 4 : 8))
 		return REFUSAL_TOO_MANY_RULES;
 	return expression_check(&new->expression, &naive->verdict.error,
@@ -101,6 +104,7 @@ static enum refusal set_clause(struct naive *naive,
 	struct naive_clause *new)
 {
 	struct naive_window pad;
+
 	enum refusal code = find_port(naive, context, port, &new->port);
 	if (code != REFUSAL_GRANTED)
 		return code;
@@ -109,16 +113,19 @@ static enum refusal set_clause(struct naive *naive,
 		return REFUSAL_UNKNOWN_PAD;
 	if (!is_plain(new->name) || !is_plain(new->currency))
 		return REFUSAL_MALFORMED;
+
 	new->by_authority = context->signer->role == ROLE_AUTHORITY;
 	struct naive_clause *old = find_clause(naive, new);
 	if (old != NULL && old->by_authority && !new->by_authority)
 		return REFUSAL_AUTHORITY_RULE;
+
 	if (new->source[0] != '\0')
 		code = check_clause(naive, new, old);
 	else if (old == NULL)
 		code = REFUSAL_UNKNOWN_RULE;
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	if (old != NULL)
 		remove_clause(naive, old);
 	if (new->source[0] != '\0')
@@ -168,23 +175,27 @@ enum refusal naive_set_local_time(
 {
 	struct op_set_local_time op;
 	size_t port;
+
 	if (op_set_local_time_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	enum refusal code = find_port(naive, context, op.port, &port);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		if (naive->clauses[i].port == port &&
 			naive->clauses[i].by_authority &&
 			context->signer->role != ROLE_AUTHORITY)
 			return REFUSAL_AUTHORITY_RULE;
 	}
+
 	for (size_t i = 0; i < op.changes_count; i++) {
 		if (op.changes[i].at % MINUTE != 0 ||
 			(i > 0 && op.changes[i].at < op.changes[i - 1].at +
 							     24 * 60 * MINUTE))
 			return REFUSAL_MALFORMED;
 	}
+
 	struct naive_site *site = &naive->sites[port];
 	site->has_policy = site->has_local_time = true;
 	site->offset = op.offset;

@@ -158,25 +158,31 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 	struct policy_record policy;
 	struct record_port record;
 	struct clause clause = {.name = view_text(PICK(source, names))};
+
 	state_policy_at(source->state, port, &policy);
 	state_port_at(source->state, port, &record);
 	const struct clause *old = is_price ? policy.prices : policy.rules;
 	size_t count = is_price ? policy.prices_count : policy.rules_count;
+
 	/* Ports collect as many clauses as they can in one hour of eight. */
 	bool collects = source->now / HOUR % 8 == 0;
 	bool removes = !collects && draw(source, 6) <= count;
+
 	if (count > 0 && !collects && draw(source, removes ? 10 : 2) != 0)
 		clause.name = old[draw(source, count)].name;
 	if (draw(source, 50) == 0)
 		clause.name = view_text("a b");
+
 	if (draw(source, 4) == 0)
 		clause.pad = record.pads[draw(source, record.pads_count)].name;
 	if (draw(source, 50) == 0)
 		clause.pad = view_text("none");
+
 	if (draw(source, 4) == 0)
 		clause.from = some_time(source);
 	if (draw(source, 4) == 0)
 		clause.until = some_time(source);
+
 	if (!removes)
 		clause.expression = fill_in(source, port,
 			is_price ? PICK(source, prices) : PICK(source, rules),
@@ -245,12 +251,14 @@ static size_t write_local_time(
 		.changes_count = draw(source, 20) ? draw(source, 4) : 16,
 	};
 	uint64_t offset = op.offset;
+
 	for (size_t i = 0; i < op.changes_count; i++) {
 		uint64_t step = PICK(source, steps);
 		at += draw(source, 60) * MINUTE;
 		at += draw(source, 60) == 0;
 		if (i > 0 && draw(source, 20) != 0)
 			at += 24 * 60 * MINUTE;
+
 		if (draw(source, 4) == 0)
 			offset = some_offset(source, at);
 		else if (offset < step ||
@@ -260,6 +268,7 @@ static size_t write_local_time(
 			offset -= step;
 		op.changes[i] = (struct offset_change){at, offset};
 	}
+
 	return op_set_local_time_encode(out, OP_BODY_BYTES_MAX, &op);
 }
 

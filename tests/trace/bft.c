@@ -114,11 +114,13 @@ static void put_event(
 {
 	struct bft_message message;
 	enum err err;
+
 	if (event->type == EVENT_CONNECTED ||
 		(event->type == EVENT_VOTE &&
 			key_equal(
 				&event->vote.vote->body.signer, &m->bft.self)))
 		return;
+
 	fprintf(out, "    %c", 'A' + m->at);
 	switch (event->type) {
 	case EVENT_START:
@@ -163,6 +165,7 @@ static void put_event(
 	case EVENT_REJECT_LEADER:
 		CHECK(!"a script cannot cause this event");
 	}
+
 	fprintf(out, "\n");
 }
 
@@ -271,6 +274,7 @@ static void put_effect(
 {
 	char name = (char)('A' + m->at);
 	struct hash hash;
+
 	switch (effect->type) {
 	case EFFECT_SAVE:
 		put_save(out, name, effect);
@@ -337,17 +341,21 @@ static void put_lock(FILE *out, const struct member *m)
 {
 	const struct bft_lock *lock = &m->bft.locked;
 	const struct bft_lock before = printed[m->at].locked;
+
 	printed[m->at].locked = *lock;
 	if (lock->round <= before.round)
 		return;
+
 	const struct bft_round *round =
 		bft_find_round(&m->bft, m->bft.final + 1, lock->round);
 	char name = (char)('A' + m->at);
+
 	fprintf(out, "      ");
 	put_members(out, bft_votes(&round->prevotes, &lock->hash));
 	fprintf(out, " have prevoted ");
 	put_block(out, &lock->hash);
 	fprintf(out, " in round %lu, so %c ", lock->round, name);
+
 	if (before.round > 0 && !hash_equal(&before.hash, &lock->hash)) {
 		fprintf(out, "releases its lock on ");
 		put_block(out, &before.hash);
@@ -364,10 +372,12 @@ static void put_step(const struct member *m, const struct event *event,
 	char *text;
 	size_t size, event_size, count;
 	FILE *out = open_memstream(&text, &size);
+
 	CHECK(out != NULL);
 	put_event(out, m, event);
 	fflush(out);
 	event_size = size;
+
 	put_lock(out, m);
 	for (size_t i = 0; i < effects->count; i += count) {
 		count = count_same(effects, i);
@@ -377,6 +387,7 @@ static void put_step(const struct member *m, const struct event *event,
 			put_effect(out, m, &effects->items[i]);
 	}
 	fclose(out);
+
 	bool is_printed = prints_all || event->type == EVENT_START;
 	if (is_printed || size > event_size)
 		fputs(text, trace->out);
@@ -401,8 +412,10 @@ static bool do_message(const char *line)
 {
 	char from, to;
 	bool lose = sscanf(line, "lose %c -> %c", &from, &to) == 2;
+
 	if (!lose && sscanf(line, "deliver %c -> %c", &from, &to) != 2)
 		return false;
+
 	size_t a = member_of(from), b = member_of(to), i = 0;
 	while (i < net->count &&
 		(net->queue[i].from != a || net->queue[i].to != b))
@@ -411,10 +424,12 @@ static bool do_message(const char *line)
 		fprintf(trace->out, "    there is no message\n");
 		return true;
 	}
+
 	prints_all = true;
 	if (!lose)
 		deliver(&net->queue[i]); /* its answers come after it */
 	prints_all = false;
+
 	memmove(net->queue + i, net->queue + i + 1,
 		(--net->count - i) * sizeof(*net->queue));
 	return true;
@@ -425,9 +440,11 @@ static bool do_lie(const char *line)
 {
 	char from, to, act[10], builder;
 	unsigned height;
+
 	if (sscanf(line, "%c lies to %c: I %9s block %c%u", &from, &to, act,
 		    &builder, &height) != 5)
 		return false;
+
 	const struct member *liar = &net->members[member_of(from)];
 	const struct key key = key_of(member_of(to));
 	const struct bft_message proposal = {
@@ -435,8 +452,10 @@ static bool do_lie(const char *line)
 		.height = height,
 		.round = liar->bft.round,
 	};
+
 	if (height != liar->final + 1u)
 		return false;
+
 	uint8_t number = make_block(
 		liar->chain[liar->final], (uint8_t)(builder - 'A' + 1));
 	if (strcmp(act, "propose") == 0) {

@@ -166,6 +166,7 @@ static void add_event(
 {
 	FILE *out = trace->out;
 	char name = (char)('A' + node);
+
 	fprintf(out, "    ");
 	switch (event->type) {
 	case EVENT_START:
@@ -225,6 +226,7 @@ static void add_event(
 	case EVENT_ETCD:
 		break; /* events of engines without a leader */
 	}
+
 	fprintf(out, "\n");
 }
 
@@ -232,6 +234,7 @@ static void add_save(FILE *out, char name, const struct effect *effect)
 {
 	size_t count = effect->save.block_count;
 	const struct view *record = &effect->save.record;
+
 	fprintf(out, "%c writes to its disk:", name);
 	if (record->size > 9) {
 		fprintf(out, " term %lu", big_get64(record->data));
@@ -241,6 +244,7 @@ static void add_save(FILE *out, char name, const struct effect *effect)
 			fprintf(out, ", signs up to %lu",
 				engine_ordered.signed_height(*record));
 	}
+
 	if (record->size > 9 && count > 0)
 		fprintf(out, ";");
 	if (count > 0) {
@@ -275,8 +279,10 @@ static void add_obtain(FILE *out, char name, const struct effect *effect)
 static void add_effect(FILE *out, size_t node, const struct effect *effect)
 {
 	char name = (char)('A' + node);
+
 	if (effect->type == EFFECT_TIMER)
 		return;
+
 	fprintf(out, "      ");
 	switch (effect->type) {
 	case EFFECT_SEND:
@@ -326,6 +332,7 @@ static void add_effect(FILE *out, size_t node, const struct effect *effect)
 	case EFFECT_DOUBLE_VOTE:
 		break; /* effects of engines without a leader */
 	}
+
 	fprintf(out, "\n");
 }
 
@@ -385,16 +392,19 @@ void trace_show(struct trace *trace)
 	for (size_t i = 0; i < net->node_count; i++) {
 		const struct net_node *node = &net->nodes[i];
 		struct engine_status status;
+
 		if (!node->up) {
 			fprintf(trace->out, "    %c is down\n",
 				(char)('A' + i));
 			continue;
 		}
+
 		engine_ordered.status(node->engine, &status);
 		fprintf(trace->out,
 			"    %c is %s, term %lu; log:", (char)('A' + i),
 			engine_role_name(status.role), status.term);
 		add_log(trace->out, net, i);
+
 		fprintf(trace->out, "; final up to %lu; members", status.final);
 		for (size_t m = 0; m < status.member_count; m++)
 			fprintf(trace->out, " %c%s",

@@ -50,6 +50,7 @@ static bool do_disk(struct trace *trace, const char *line)
 	char name, terms[64];
 	unsigned term;
 	struct net *net = &trace->net;
+
 	if (sscanf(line, "disk of %c holds %63[0-9], term %u", &name, terms,
 		    &term) == 3) {
 		size_t node = node_of(trace, name);
@@ -57,16 +58,19 @@ static bool do_disk(struct trace *trace, const char *line)
 		net_disk_record(net, node, term);
 		return true;
 	}
+
 	if (strncmp(line, "disk of ", 8) == 0 &&
 		strcmp(line + 9, " is lost") == 0) {
 		net_lose(net, node_of(trace, line[8]));
 		return true;
 	}
+
 	if (strncmp(line, "disk of ", 8) == 0 &&
 		strcmp(line + 9, " is done") == 0) {
 		net_saved_all(net, node_of(trace, line[8]));
 		return true;
 	}
+
 	if (strcmp(line, "disks are slow") == 0)
 		net->saves_at_once = false;
 	else if (strcmp(line, "disks are fast") == 0)
@@ -189,6 +193,7 @@ static bool do_node(struct trace *trace, const char *line)
 	char name;
 	unsigned height;
 	struct net *net = &trace->net;
+
 	if (sscanf(line, "start %c", &name) == 1)
 		net_start(net, node_of(trace, name));
 	else if (sscanf(line, "timer of %c", &name) == 1)
@@ -237,17 +242,21 @@ static bool play(struct trace *trace, const char *path, FILE *expected)
 	char line[512];
 	unsigned number = 0;
 	bool good = file != NULL;
+
 	if (!good)
 		fprintf(stderr, "%s: cannot be read\n", path);
+
 	while (good && fgets(line, sizeof(line), file) != NULL) {
 		number++;
 		fputs(line, expected);
 		line[strcspn(line, "\n")] = '\0';
 		if (line[0] == ' ')
 			continue; /* an expected event */
+
 		fprintf(trace->out, "%s\n", line);
 		if (line[0] == '#' || line[0] == '\0')
 			continue;
+
 		good = do_line(trace, line);
 		if (!good)
 			fprintf(stderr, "%s:%u: no such command: %s\n", path,
@@ -258,6 +267,7 @@ static bool play(struct trace *trace, const char *path, FILE *expected)
 			good = false;
 		}
 	}
+
 	if (file != NULL)
 		fclose(file);
 	return good;
@@ -299,17 +309,21 @@ static bool run(const char *path, bool update)
 	char *expected, *actual;
 	size_t expected_size, actual_size;
 	FILE *script = open_memstream(&expected, &expected_size);
+
 	CHECK(trace != NULL && script != NULL);
 	trace->out = open_memstream(&actual, &actual_size);
 	CHECK(trace->out != NULL);
+
 	bool good = play(trace, path, script);
 	fclose(script);
 	fclose(trace->out);
+
 	bool same = good && strcmp(expected, actual) == 0;
 	if (good && !same && update)
 		good = rewrite_script(path, actual);
 	else if (good && !same)
 		print_difference(path, expected, actual);
+
 	if (trace->net.node_count > 0)
 		net_free(&trace->net);
 	if (trace->is_bft)

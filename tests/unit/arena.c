@@ -114,20 +114,24 @@ static size_t change_and_keep(size_t open)
 	static struct fixture f;
 	arena_mark marks[200];
 	size_t used = JOURNAL;
+
 	fixture_init(&f);
 	memset(f.arena.journal, 0xee, JOURNAL);
 	uint8_t *bytes = arena_take(&f.arena, 64);
+
 	for (size_t i = 0; i < 200; i++) {
 		marks[i] = arena_now(&f.arena);
 		arena_touch(&f.arena, bytes, 28);
 		bytes[0] = (uint8_t)(i + 1);
 		if (i + 1 < open)
 			continue;
+
 		size_t first = i + 1 - open;
 		arena_keep(&f.arena, open ? marks[first] : arena_now(&f.arena));
 		if (first > 0)
 			assert_false(
 				arena_can_rollback(&f.arena, marks[first - 1]));
+
 		struct fixture before = f;
 		for (size_t back = i + 1; back-- > first;) {
 			arena_rollback(&f.arena, marks[back]);
@@ -135,6 +139,7 @@ static size_t change_and_keep(size_t open)
 		}
 		f = before;
 	}
+
 	while (f.arena.journal[used - 1] == 0xee)
 		used--;
 	return used;

@@ -380,26 +380,32 @@ TEST(a_backup_adds_to_the_last_one)
 	assert_int_equal(block_log_init(from, why), ERR_OK);
 	make_index(from, 0);
 	struct block_log *log = open_small();
+
 	append_large(log, 9);
 	must_copy(1, 9);
 	ino_t file = first_file();
+
 	append_large(log, 15);
 	must_copy(1, 15);
 	assert_int_equal(first_file(), file);
+
 	/* The node still has the damaged block, so it is copied again. */
 	damage_first_file();
 	must_copy(1, 15);
 	assert_int_not_equal(first_file(), file);
+
 	/* The node has deleted its oldest blocks. */
 	append_large(log, 19);
 	block_log_compact(log, 12);
 	assert_int_equal(block_log_base(log), 12);
 	must_copy(1, 19);
+
 	/* The node has also deleted blocks that are in no backup. */
 	append_large(log, 31);
 	block_log_compact(log, 24);
 	must_refuse("ends with block 19");
 	check_blocks(1, 19);
+
 	block_log_close(&log);
 }
 

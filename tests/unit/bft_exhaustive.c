@@ -224,8 +224,10 @@ static bool step_catch_up(struct member *m, int choice)
 {
 	const struct bft_message blocks = {.kind = BFT_BLOCKS, .height = 1};
 	uint8_t number = (uint8_t)(choice + 1), decided = now->decided;
+
 	if (decided == 0)
 		return false;
+
 	for (int i = 0; i < 4 && m->final == 0; i++) {
 		for (size_t from = 0; from < MEMBERS; from++) {
 			bool lies = from == scenario.liar;
@@ -233,6 +235,7 @@ static bool step_catch_up(struct member *m, int choice)
 				get_progress(m, from, 2, 1, BFT_PROPOSE, 0,
 					lies ? number : decided);
 		}
+
 		m->bft.peers[scenario.liar].asked_height = 1;
 		if (m->final == 0)
 			member_receive(m, scenario.liar, &blocks,
@@ -240,6 +243,7 @@ static bool step_catch_up(struct member *m, int choice)
 		while (m->pending_count > 0)
 			member_saved(m);
 	}
+
 	if (m->final == 0)
 		violated("a member that is behind does not catch up");
 	return true;
@@ -383,6 +387,7 @@ static void enter(int depth, size_t at)
 {
 	struct bft_world *world = &search->worlds[depth];
 	const struct member *m = world->members[at];
+
 	search->steps++;
 	if (!scenario.slow_disks)
 		finish_writes(depth, at);
@@ -390,6 +395,7 @@ static void enter(int depth, size_t at)
 		violated("a member's state is inconsistent");
 	if (m->final == 0 && m->bft.round > world->sent[at].round)
 		world->sent[at].round = (uint8_t)m->bft.round;
+
 	if (is_over())
 		return;
 	search->decides = search->decides || m->final > 0;
@@ -397,9 +403,11 @@ static void enter(int depth, size_t at)
 		try_steps(depth, at, &restarts);
 		return;
 	}
+
 	world->digests[at] = digest_member(m);
 	if (!explored_add(&search->explored, digest(world)))
 		return;
+
 	if (depth > search->deepest)
 		search->deepest = depth;
 	explore(depth);
@@ -413,12 +421,15 @@ static void begin_search(void)
 	CHECK(search != NULL);
 	explored_begin(&search->explored,
 		scenario.bug == NO_BUG ? STATES_MAX : PLANTED_MAX);
+
 	now = &search->worlds[0];
 	now->crashes = scenario.crashes;
 	violation = NULL;
+
 	made_count = 1;
 	(void)make_block(0, 1);
 	(void)make_block(0, 2);
+
 	for (uint8_t i = 0; i < MEMBERS; i++) {
 		struct member *m = calloc(1, sizeof(*m));
 		CHECK(m != NULL);

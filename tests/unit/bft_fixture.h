@@ -185,9 +185,11 @@ static inline void deliver_proof(struct member *m, uint8_t number)
 static inline void deliver(struct bft_packet *packet)
 {
 	struct member *m = &net->members[packet->to];
+
 	if (!net->up[m->at] || net->cut[m->at] || net->cut[packet->from] ||
 		net->mute[packet->from] || net->loses[packet->kind])
 		return;
+
 	m->now = net->now;
 	if (packet->kind == PACKET_VOTE) {
 		member_vote(m, &packet->vote);
@@ -199,6 +201,7 @@ static inline void deliver(struct bft_packet *packet)
 	} else {
 		deliver_proof(m, packet->blocks[0]);
 	}
+
 	const struct member *peer = &net->members[packet->from];
 	if (m->wanted.obtain.kind == OBTAIN_STATE &&
 		m->wanted.obtain.height <= peer->final)
@@ -233,8 +236,10 @@ static inline void run(time_ms ms)
 				(next == NULL || m->timer_at < next->timer_at))
 				next = m;
 		}
+
 		if (next == NULL)
 			break;
+
 		if (next->timer_at > net->now)
 			net->now = next->timer_at;
 		next->timer_at = INT64_MAX;
@@ -242,6 +247,7 @@ static inline void run(time_ms ms)
 		finish_writes(next);
 		settle();
 	}
+
 	net->now = end;
 }
 

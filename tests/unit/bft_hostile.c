@@ -53,20 +53,24 @@ static void lie_in_message(struct member *m)
 		.nil = draw(4),
 		.seen_count = draw(4) == 0 ? draw(13) : 0,
 	};
+
 	for (size_t i = 0; i < message.seen_count; i++)
 		message.seen[i] = (struct bft_seen){.round = near(1 + i),
 			.prevotes = draw(16),
 			.precommits = draw(16)};
+
 	if (draw(4) == 0)
 		hash = (struct hash){{0}};
 	if (draw(4) > 0)
 		message.hash = view_of(hash.bytes, HASH_SIZE);
+
 	uint8_t blocks[3] = {some_block(m)};
 	size_t count = 1;
 	while (count < 3 && draw(4) == 0 && made_count < BLOCKS_MAX / 2) {
 		blocks[count] = make_block(blocks[count - 1], MEMBERS);
 		count++;
 	}
+
 	member_receive(m, LIAR, &message, blocks, draw(8) == 0 ? 0 : count);
 }
 

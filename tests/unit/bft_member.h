@@ -287,6 +287,7 @@ static inline void carry_out(
 	case EFFECT_ETCD:
 		CHECK(!"an effect of another engine");
 	}
+
 	on_output(m, effect, NULL);
 }
 
@@ -349,6 +350,7 @@ static inline void member_step(struct member *m, struct event *event)
 {
 	struct answers answers = {.vote_count = 0};
 	size_t first = m->pending_count;
+
 	step_once(m, event, &answers);
 	do {
 		while (answers.vote_count > 0) {
@@ -368,10 +370,12 @@ static inline void member_step(struct member *m, struct event *event)
 		}
 	} while (m->replay_to == 0 &&
 		 (build_block(m, &answers) || answers.vote_count > 0));
+
 	if (m->replay_to > 0) {
 		replay(m);
 		return;
 	}
+
 	execute(m, first);
 	CHECK(m->tip == m->bft.entries.tip && m->final == m->bft.final);
 }
@@ -532,9 +536,11 @@ static inline void member_start(struct member *m)
 		.restored = disk->restored,
 	};
 	struct event event = {.type = EVENT_START};
+
 	memcpy(config.members, all_members(),
 		MEMBERS * sizeof(*config.members));
 	engine_bft.init(&m->bft, &config);
+
 	m->base = m->final = disk->base;
 	m->tip = disk->tip;
 	memcpy(m->chain, disk->blocks, sizeof(m->chain));
@@ -544,10 +550,12 @@ static inline void member_start(struct member *m)
 	m->replay_to = 0;
 	m->wanted.obtain.kind = OBTAIN_NONE;
 	m->timer_at = INT64_MAX;
+
 	for (uint8_t h = disk->base + 1; h <= disk->tip; h++) {
 		struct engine_block block = block_of(disk->blocks[h]);
 		engine_bft.restore(&m->bft, &block);
 	}
+
 	event.start.record = view_of(disk->record, disk->record_size);
 	member_step(m, &event);
 	load_proof(m);

@@ -52,13 +52,16 @@ TEST(a_restored_member_votes_in_new_rounds)
 TEST(lost_votes_and_blocks_count_for_nothing)
 {
 	const uint8_t blocks[1] = {a};
+
 	restore();
 	all_vote(PREVOTE, 1, a);
 	all_vote(PRECOMMIT, 1, a);
 	assert_null(bft_find_round(&m->bft, 1, 1));
+
 	propose(bft_proposer(&m->bft, 1, first), first, a);
 	finish_writes(m);
 	assert_int_equal(signed_in(first, PREVOTE), 0);
+
 	report(1, 4, 1, BFT_PROPOSE);
 	report(2, 4, 1, BFT_PROPOSE);
 	send_blocks(3, blocks, 1);
@@ -66,6 +69,7 @@ TEST(lost_votes_and_blocks_count_for_nothing)
 	assert_int_equal(m->tip, 0);
 	/* But two members have them, so one honest one was not restored. */
 	assert_int_equal(net->faults, 1);
+
 	made_in = first;
 	send_blocks(3, blocks, 1);
 	finish_writes(m);

@@ -97,19 +97,23 @@ TEST(a_restarted_member_helps_in_later_rounds_only)
 {
 	propose(2, 1, a);
 	finish_writes(m);
+
 	go_to_round(2);
 	propose(3, 2, b);
 	finish_writes(m);
 	assert_int_equal(signed_in(2, PREVOTE), b);
+
 	all_vote(PRECOMMIT, 1, a);
 	finish_writes(m);
 	assert_int_equal(m->final, 1);
+
 	m->disk.certified = 0;
 	member_restart(m, 0, false);
 	report(1, 1, 2, BFT_PROPOSE);
 	report(2, 1, 2, BFT_PROPOSE);
 	assert_int_equal(signed_in(2, PREVOTE), b);
 	assert_int_equal(signed_in(2, PRECOMMIT), 0);
+
 	m->now += 1000;
 	report(1, 1, 3, BFT_PROPOSE);
 	report(2, 1, 3, BFT_PROPOSE);
@@ -125,16 +129,19 @@ TEST(a_proof_that_is_newer_than_the_lock)
 	propose(2, 1, a);
 	all_vote(PREVOTE, 1, a);
 	finish_writes(m);
+
 	go_to_round(2);
 	propose(3, 2, a);
 	finish_writes(m);
 	all_vote(PREVOTE, 2, a);
 	member_proved(m);
+
 	member_restart(m, 0, false);
 	go_to_round(10);
 	propose(3, 10, a);
 	finish_writes(m);
 	assert_int_equal(signed_in(10, PREVOTE), a);
+
 	member_restart(m, 0, false);
 	struct event timer = {.type = EVENT_TIMER}; /* the height begins */
 	member_step(m, &timer);
@@ -509,17 +516,20 @@ TEST(a_fetched_state_empties_the_log)
 	const uint8_t sent[2] = {a, make_block(a, 1)};
 	struct engine_block state = block_of(a);
 	struct event event = {.type = EVENT_OBTAINED};
+
 	report(1, 4, 1, BFT_PROPOSE);
 	report(2, 4, 1, BFT_PROPOSE);
 	send_blocks(3, sent, 2);
 	finish_writes(m);
 	assert_int_equal(m->disk.tip, 2);
+
 	member_receive(m, 1, &offer, NULL, 0);
 	event.obtained.task = m->bft.obtain_task;
 	event.obtained.block = &state;
 	m->tip = m->final = m->disk.tip = 1;
 	member_step(m, &event);
 	finish_writes(m);
+
 	all_vote(PRECOMMIT, 1, sent[1]);
 	member_receive(m, 1, &body, &sent[1], 1);
 	finish_writes(m);

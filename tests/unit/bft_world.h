@@ -142,6 +142,7 @@ static void on_output(struct member *m, const struct effect *effect,
 	if (effect->type == EFFECT_VOTE &&
 		!hash_equal(&effect->vote.hash, &vote->body.statement.hash))
 		violated("a member signs another block than it means");
+
 	if (effect->type == EFFECT_VOTE)
 		on_vote(m, vote);
 	else if (effect->type == EFFECT_SEND)
@@ -257,11 +258,13 @@ static void copy_engine(struct bft *out, const struct bft *in)
 		WANTED = offsetof(struct bft, wanted),
 		READS = offsetof(struct bft, reads), /* there are none */
 	};
+
 	memcpy(out, in, RUNS + sizeof(struct term_run));
 	memcpy(out->entries.ring, in->entries.ring,
 		3 * sizeof(struct log_entry));
 	memcpy((uint8_t *)out + FINAL, (const uint8_t *)in + FINAL,
 		ROUNDS - FINAL);
+
 	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
 		out->rounds[i].height = in->rounds[i].height;
 		out->rounds[i].round = in->rounds[i].round;
@@ -271,11 +274,13 @@ static void copy_engine(struct bft *out, const struct bft *in)
 		copy_poll(
 			&out->rounds[i].precommits, &in->rounds[i].precommits);
 	}
+
 	for (size_t i = 0; i < BFT_BLOCKS_MAX; i++) {
 		out->blocks[i].height = in->blocks[i].height;
 		if (in->blocks[i].height != 0)
 			out->blocks[i] = in->blocks[i];
 	}
+
 	memcpy((uint8_t *)out + WANTED, (const uint8_t *)in + WANTED,
 		READS - WANTED);
 }

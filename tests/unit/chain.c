@@ -270,17 +270,21 @@ TEST(useless)
 		add_reservation(&builder, "east");
 		put(ALICE);
 	}
+
 	build(&fixture, T0 + 100, false);
 	assert_int_equal(fixture.moves->count, 1);
 	assert_int_equal(mempool_count(fixture.pool), 1);
+
 	/* The transaction in the block stays in the pool until the next block
 	 * is built, so it is not lost if its block is reverted. */
 	chain_disconnect(fixture.chain, 0);
 	build(&fixture, T0 + 50, false);
 	assert_int_equal(fixture.moves->count, 1);
+
 	build(&fixture, T0 + 51, false);
 	assert_int_equal(fixture.moves->count, 0);
 	assert_int_equal(mempool_count(fixture.pool), 0);
+
 	end();
 }
 
@@ -310,17 +314,21 @@ TEST(change_alone)
 			add_set_node(&builder, 9, "ten", 1);
 		put(who);
 	}
+
 	struct block_ref block = build(&fixture, T0 + 1, true);
 	assert_int_equal(txs_in(&block), 3);
 	assert_int_equal(chain_connect(other.chain, &block, NULL), ERR_OK);
 	assert_int_equal(state_node_count(fixture.memory.state), NODES);
+
 	block = build(&fixture, T0 + 2, false);
 	assert_int_equal(txs_in(&block), 0);
 	assert_int_equal(chain_connect(other.chain, &block, NULL), ERR_OK);
+
 	block = build(&fixture, T0 + 3, true);
 	assert_int_equal(txs_in(&block), 1);
 	assert_int_equal(chain_connect(other.chain, &block, NULL), ERR_OK);
 	assert_int_equal(state_node_count(other.memory.state), NODES + 1);
+
 	/* A change of nodes does not share its block with later
 	 * transactions. */
 	for (uint64_t i = 4; i < 6; i++) {
@@ -331,11 +339,13 @@ TEST(change_alone)
 			add_reservation(&builder, "east");
 		put(AUTHORITY);
 	}
+
 	block = build(&fixture, T0 + 4, true);
 	assert_int_equal(txs_in(&block), 1);
 	assert_int_equal(chain_connect(other.chain, &block, NULL), ERR_OK);
 	assert_int_equal(state_node_count(other.memory.state), NODES);
 	assert_same(&fixture, &other);
+
 	chain_fixture_close(&other);
 	end();
 }
@@ -622,6 +632,7 @@ TEST(walk)
 	begin(&state_limits_small);
 	chain_fixture_open(&checker, genesis, &state_limits_small);
 	roots[0] = root_of(&fixture);
+
 	for (int step = 0; step < WALK_BLOCKS_MAX; step++) {
 		struct chain_tip tip = chain_tip(fixture.chain);
 		time_ms now =
@@ -638,6 +649,7 @@ TEST(walk)
 			write_random(&random, now, fixture.moves);
 			put(who);
 		}
+
 		struct block_ref block = build(&fixture, now, true);
 		checker.moves->count = 0;
 		assert_int_equal(
@@ -645,6 +657,7 @@ TEST(walk)
 			ERR_OK);
 		assert_same(&fixture, &checker);
 		assert_same_moves(fixture.moves, checker.moves);
+
 		tip = chain_tip(fixture.chain);
 		roots[tip.height] = root_of(&fixture);
 		if (random_chance(&random, 100)) {
@@ -659,6 +672,7 @@ TEST(walk)
 				hash_equal(&root, &roots[tip.height - back]));
 		}
 	}
+
 	assert_true(state_live_count(fixture.memory.state) > 0);
 	chain_fixture_close(&checker);
 	free(roots);

@@ -113,6 +113,7 @@ static void add_clear(uint64_t number, uint64_t code, size_t ops)
 			.until = (uint64_t)(T0 + 2 * MINUTE),
 			.version = 3,
 		};
+
 		add_encoded_op(&builder, OP_CLEAR,
 			op_clear_encode(builder.bodies[builder.tx.ops_count],
 				512, &op));
@@ -124,6 +125,7 @@ static void add_clear(uint64_t number, uint64_t code, size_t ops)
 			.details = view_of(details[i], code == 0 ? size : 0),
 		};
 	}
+
 	add(&builder, receipts, 0);
 }
 

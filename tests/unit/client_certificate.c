@@ -147,27 +147,32 @@ TEST(certificate)
 	open_connected();
 	for (size_t i = 0; i < FAKE_NODES; i++)
 		net.nodes[i].certificate = view_of(bytes, size);
+
 	assert_int_equal(
 		perch_ask_certificate(net.client, 9, &request), PERCH_OK);
 	const struct perch_event *event = answered(request);
 	assert_int_equal(event->type, PERCH_EVENT_CERTIFICATE);
 	assert_int_equal(event->certificate->height, 9);
 	assert_int_equal(event->certificate->signer_count, 2);
+
 	assert_int_equal(
 		perch_certificate_check(&network, event->certificate->bytes,
 			event->certificate->size, &proved),
 		PERCH_OK);
 	assert_int_equal(proved.height, 9);
 	assert_int_equal(proved.signer_count, 2);
+
 	bytes[size - 1] ^= 1;
 	assert_int_equal(
 		perch_certificate_check(&network, bytes, size, &proved),
 		PERCH_ERR_SIGNATURE);
 	bytes[size - 1] ^= 1;
+
 	network.signers_needed = 3;
 	assert_int_equal(
 		perch_certificate_check(&network, bytes, size, &proved),
 		PERCH_ERR_SIGNERS);
+
 	/* If node 0 has no certificate, because it is cut off from the signers,
 	 * the client asks another node. */
 	net.nodes[0].refusal = "signers";
@@ -175,10 +180,12 @@ TEST(certificate)
 		perch_ask_certificate(net.client, 9, &request), PERCH_OK);
 	assert_int_equal(answered(request)->type, PERCH_EVENT_CERTIFICATE);
 	net.nodes[0].refusal = NULL;
+
 	/* A certificate of another height does not answer the request. */
 	assert_int_equal(
 		perch_ask_certificate(net.client, 8, &request), PERCH_OK);
 	assert_int_equal(answered(request)->type, PERCH_EVENT_FAILED);
+
 	/* A certificate of another chain than the client's is refused. */
 	size = make_certificate(1, bytes);
 	for (size_t i = 0; i < FAKE_NODES; i++)

@@ -90,6 +90,7 @@ static void setup(void)
 {
 	ledger_open();
 	memset(&scene, 0, sizeof(scene));
+
 	new_flight_tx(0, T0 + HOUR, T0 + 2 * HOUR, "X1");
 	assert_int_equal(submit(), 0);
 	assert_int_equal(
@@ -99,9 +100,11 @@ static void setup(void)
 	add_reserve(new_tx(BOB, 0), "east", "a", T0 + 7 * HOUR, T0 + 8 * HOUR,
 		"X2", 0, 0);
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
+
 	make_proof("east");
 	make_list("east");
 	assert_true(scene.count >= 4);
+
 	net_setup();
 	net.chain.network = f->genesis->network;
 	memcpy(&net.network.id, &f->genesis->network, sizeof(net.network.id));

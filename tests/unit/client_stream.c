@@ -437,17 +437,21 @@ TEST(hints_are_counted)
 	perch_unfollow(net.client);
 	publish_until(PERCH_EVENT_HINT_STATUS);
 	assert_int_equal(next_heartbeat(), 0);
+
 	net.nodes[0].counters[1] += 7;
 	assert_int_equal(next_heartbeat(), 7);
 	assert_int_equal(net.event.status->chains_count, 1);
+
 	net.nodes[0].boot++;
 	net.nodes[0].counters[1] = 0;
 	fake_publish_status(&net.nodes[0]);
 	await(PERCH_EVENT_HINT_STATUS);
 	assert_true(net.event.lost == UINT64_MAX);
+
 	fake_publish_status(&net.nodes[0]);
 	await(PERCH_EVENT_HINT_STATUS);
 	assert_int_equal(net.event.lost, 0);
+
 	/* Messages that perch_skip drops count as lost, too. */
 	for (int i = 0; i < 1000 && net.event.lost == 0; i++) {
 		fake_publish_status(&net.nodes[0]);

@@ -523,26 +523,32 @@ TEST(evaluator)
 	taken = &net.event.inquire->reservations[0];
 	assert_string_equal(taken->port, "haneda");
 	assert_int_equal(taken->state, PERCH_CONFIRMED);
+
 	assert_int_equal(perch_ports(net.client, &request), PERCH_OK);
 	await(PERCH_EVENT_PORTS);
 	assert_int_equal(net.event.ports->ports[0].pads_count, 2);
+
 	assert_int_equal(perch_locations(net.client, &request), PERCH_OK);
 	await(PERCH_EVENT_LOCATIONS);
 	assert_string_equal(net.event.locations->ports[0].port, "haneda");
 	assert_true(net.event.locations->ports[0].latitude == 35.5494);
+
 	assert_int_equal(perch_aircraft(net.client, "X1", &request), PERCH_OK);
 	await(PERCH_EVENT_AIRCRAFT);
 	assert_true(net.event.owner->has_party && net.event.owner->registered);
 	assert_string_equal(net.event.owner->name, "alice");
+
 	assert_int_equal(
 		perch_timetable(net.client, "haneda", 0, &request), PERCH_OK);
 	await(PERCH_EVENT_TIMETABLE);
 	assert_int_equal(net.event.timetable->reservations_count, 1);
+
 	assert_int_equal(
 		perch_history(net.client, NULL, NULL, "haneda", 0, &request),
 		PERCH_OK);
 	await(PERCH_EVENT_HISTORY);
 	assert_int_equal(net.event.history->moves[0].to, PERCH_CONFIRMED);
+
 	/* The evaluator's refusal is returned unchanged. */
 	net.evaluator.refusal = "unknown_pad";
 	assert_int_equal(

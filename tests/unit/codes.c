@@ -187,6 +187,7 @@ TEST(windows)
 	assert_int_equal(close_pad(TOWER, "east", "a", at + 40 * HOUR,
 				 at + 42 * HOUR, ""),
 		0);
+
 	op = reserve_op("west", "b", at + 9 * HOUR, at + 10 * HOUR);
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
@@ -196,6 +197,7 @@ TEST(windows)
 	assert_int_equal(
 		amend(ALICE, &id, 1, "a", at + 9 * HOUR, at + 10 * HOUR),
 		REFUSAL_AIRCRAFT_BUSY);
+
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		assert_int_equal(
 			reserve(ALICE, "east", "a", bad[i].start, bad[i].end),
@@ -204,6 +206,7 @@ TEST(windows)
 			amend(ALICE, &id, 1, "a", bad[i].start, bad[i].end),
 			bad[i].code);
 	}
+
 	new_flight_tx(TX_MODE_ALL, at + HOUR, at + HOUR, "X1");
 	assert_int_equal(submit_op(), REFUSAL_PAIR_TIME);
 	struct flight_plan flight = plan_flight(20 * HOUR);
@@ -344,6 +347,7 @@ TEST(reserve_soon)
 	assert_int_equal(reserve_soon(ALICE, "west"), REFUSAL_SLOT_TAKEN);
 	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "ice"), 0);
 	assert_int_equal(reserve_soon(ALICE, "west"), REFUSAL_PAD_CLOSED);
+
 	uint32_t east;
 	assert_true(port_find(f->memory.state, view_text("east"), &east));
 	struct port *port = &f->memory.state->ports[east];
@@ -357,6 +361,7 @@ TEST(reserve_soon)
 	port->lead = 30 * 24 * HOUR;
 	assert_int_equal(reserve_soon(ALICE, "east"), REFUSAL_HORIZON);
 	port->lead = 0;
+
 	/* The state drops the ids of expired transactions. A new transaction
 	 * with such an id would make the same reservation ids again, so it is
 	 * refused. */
@@ -364,6 +369,7 @@ TEST(reserve_soon)
 	next_block(2 * MINUTE);
 	f->number--;
 	assert_int_equal(reserve_soon(ALICE, "east"), REFUSAL_REPLAY);
+
 	next_block(2 * MINUTE);
 	f->number--;
 	assert_int_equal(reserve(ALICE, "east", "c", f->now + 2 * HOUR,
@@ -380,11 +386,13 @@ TEST(full)
 	keypair_from_seed(&tower, seed);
 	seed[1] = 1;
 	keypair_from_seed(&other, seed);
+
 	limits.reservations_max = 1;
 	limits.parties_max = 9 + NODES;
 	limits.ports_max = 3;
 	limits.nodes_max = NODES;
 	ledger_restart(&limits);
+
 	assert_int_equal(register_party(AUTHORITY, &keys_of(BOB)->key, "bob",
 				 ROLE_OPERATOR),
 		REFUSAL_EXISTS);
@@ -397,12 +405,14 @@ TEST(full)
 	assert_int_equal(register_party(AUTHORITY, &node_keys(0)->key, "node",
 				 ROLE_OPERATOR),
 		REFUSAL_EXISTS);
+
 	assert_int_equal(register_port("east", &tower.key), REFUSAL_EXISTS);
 	assert_int_equal(register_port("new", &tower.key), REFUSAL_FULL);
 	assert_int_equal(set_node(9, 1), REFUSAL_FULL);
 	f->member_free = false;
 	add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), 9, "node", 1);
 	assert_int_equal(submit_op(), REFUSAL_MEMBERSHIP);
+
 	assert_int_equal(
 		reserve(ALICE, "east", "a", f->now + HOUR, f->now + 2 * HOUR),
 		0);
@@ -410,6 +420,7 @@ TEST(full)
 	assert_int_equal(reserve(ALICE, "east", "c", f->now, f->now + HOUR),
 		REFUSAL_FULL);
 	assert_int_equal(reserve_soon(ALICE, "east"), REFUSAL_FULL);
+
 	reservation_at(f->memory.state, reservation_find(f->memory.state, &id))
 		->version = UINT32_MAX;
 	assert_int_equal(

@@ -135,6 +135,7 @@ UNUSED static struct genesis *genesis_new(void)
 	add_port(genesis, "west", "Ab", 0, 0, 0);
 	add_port(genesis, "east", "aab", 0, 0, 0);
 	add_port(genesis, "north", "a", 5 * MINUTE, 2 * MINUTE, MINUTE);
+
 	add_party(genesis, ALICE, "alice", ROLE_OPERATOR, 100, true);
 	add_party(genesis, BOB, "bob", ROLE_OPERATOR, 100, true);
 	add_party(genesis, CAROL, "carol", ROLE_OPERATOR, 2, true);
@@ -143,6 +144,7 @@ UNUSED static struct genesis *genesis_new(void)
 	add_party(genesis, OBSERVER, "observer", ROLE_OBSERVER, 0, true);
 	add_party(genesis, TOWER, "tower", ROLE_CONTROLLER, 0, true);
 	add_party(genesis, WEST_TOWER, "west_tower", ROLE_CONTROLLER, 0, true);
+
 	for (int i = 0; i < NODES; i++) {
 		genesis->parties[genesis->party_count++] =
 			(struct record_party){
@@ -160,6 +162,7 @@ UNUSED static struct genesis *genesis_new(void)
 			.peer = view_text("tcp://127.0.0.1:3"),
 		};
 	}
+
 	return genesis;
 }
 

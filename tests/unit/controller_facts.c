@@ -101,21 +101,26 @@ TEST(a_landing_without_an_answer)
 	begin_cleared();
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+
 	pass_time(CORE_VALID_MS);
 	assert_int_equal(landings_sent(tx.valid_until), 0);
 	pass_time(2 * CORE_SYNCED_MS);
 	assert_true(has_action(ACTION_ASK, CORE_TX_LANDED));
+
 	answer_unknown(&tx, 0, 1); /* no node has answered */
 	answer_unknown(
 		&tx, fixture.height - 1, 1); /* a node that lacks a block */
+
 	/* Controller and node are cut off, so both may lack the block. */
 	fixture.now += 2 * CORE_SYNCED_MS;
 	answer_unknown(&tx, fixture.height, 1);
 	assert_int_equal(landings_sent(tx.valid_until), 0);
+
 	answer_unknown(&tx, fixture.height, 0);
 	assert_int_equal(landings_sent(tx.valid_until), 0);
 	answer_unknown(&tx, fixture.height, tx.valid_until - 1000);
 	assert_int_equal(landings_sent(tx.valid_until), 0);
+
 	answer_unknown(&tx, fixture.height, 1);
 	assert_true(landings_sent(tx.valid_until) > 0);
 }

@@ -322,17 +322,21 @@ TEST(no_clearance_before_the_port_is_ready)
 	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->start += 30000;
 	pad->must_be_ready = true;
 	set_pad(PAD_A, "", false);
+
 	send_ledger();
 	assert_int_equal(fixture.actions.count, 1);
 	assert_string_equal(
 		find_action(ACTION_PREPARE, CORE_TX_NONE)->movement.aircraft,
 		"JA01");
+
 	set_pad(PAD_A, "JA01", false);
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+
 	pad->ready = (struct movement){.aircraft = "JA01", .is_arrival = true};
 	send_pads();
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
 	pad->ready.is_arrival = false;
 	send_pads();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));

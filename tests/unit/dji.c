@@ -242,16 +242,19 @@ TEST(faults_of_a_dock)
 		[PORT_OUTSIDE] =
 			"the aircraft has landed outside the dock (DJI 316051)",
 		[PORT_CLOCK] = "the device's clock is 30 s ahead; set it"};
+
 	begin(true);
 	for (enum port_fault i = 0; i < PORT_FAULTS; i++) {
 		if (i == PORT_OUTSIDE) {
 			take_off();
 			clear(KANSAI);
 		}
+
 		fault(KANSAI, i);
 		wait_refusal(KANSAI, reasons[i]);
 		advance(MINUTE);
 		assert_string_equal(pad_of(KANSAI).refusal, reasons[i]);
+
 		ports.list[KANSAI].faults[i] = 0;
 		ports_put(&ports, &ports.list[KANSAI],
 			i == PORT_OUTSIDE ? "JA01" : "");
@@ -314,16 +317,20 @@ TEST(restarts_during_a_flight)
 	kill_side(HANEDA); /* the next one has not seen the docks' pairing */
 	start(HANEDA);
 	advance(5000);
+
 	struct movement movement = clear(HANEDA);
 	WAIT_UNTIL(ports.list[HANEDA].task.step != 0);
+
 	kill_side(HANEDA);
 	start(HANEDA);
 	forget_sent();
 	driver->resume(sides[HANEDA].device, 0, &movement);
 	WAIT_UNTIL(order(HANEDA, &movement) == ERR_OK);
+
 	WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
 	assert_true(pad_of(HANEDA).by_air);
 	assert_int_equal(count_sent("haneda-A/services", "flighttask_"), 0);
+
 	WAIT_UNTIL(ports.list[KANSAI].task.is_held);
 	kill_side(KANSAI);
 	start(KANSAI);

@@ -455,6 +455,7 @@ static enum who write_east_tx(struct test_run *t)
 		OP_CANCEL, OP_CANCEL, OP_EXTEND, OP_EXTEND, OP_AMEND};
 	struct naive_entry at = some_entry(t);
 	struct op_reserve op = some_reserve(t);
+
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
 	if (t->naive.count > 0 && draw(t, 3) == 0) {
 		at = t->naive.list[draw(t, t->naive.count)];
@@ -463,6 +464,7 @@ static enum who write_east_tx(struct test_run *t)
 	if (t->naive.count > 0 && draw(t, 2) == 0)
 		return add_op_on(
 			t, &at, next_op(t->fixture.memory.state, &at.id));
+
 	op.port = view_text("east");
 	op.pad = view_text(pads[draw(t, 3)]);
 	op.aircraft = view_text("");

@@ -93,10 +93,12 @@ TEST(times_of_other_programs)
 		"2026-01-31T08:30:00+24:00", "2026-01-31T08:30:00Z ",
 		"1970-01-01T00:00:00+09:00"};
 	time_ms got;
+
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		assert_int_equal(rfc3339_parse(good[i].text, &got), ERR_OK);
 		assert_int_equal(got, 1769848200000 + good[i].ms);
 	}
+
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		if (rfc3339_parse(bad[i], &got) != ERR_ENCODING)
 			fail_msg("%s is a time", bad[i]);

@@ -63,10 +63,12 @@ static void check_at(uint64_t height)
 	bool has_term = entries_term(&entries, height, &term);
 	bool has_hash = entries_hash(&entries, height, &hash);
 	bool has_size = entries_size(&entries, height, &size);
+
 	if (!is_in) {
 		assert_false(has_term || has_hash || has_size);
 		return;
 	}
+
 	if (has_term)
 		assert_int_equal(term, model.terms[height]);
 	if (has_size)
@@ -75,6 +77,7 @@ static void check_at(uint64_t height)
 		struct hash expected = hash_of(model.marks[height]);
 		assert_true(hash_equal(&hash, &expected));
 	}
+
 	if (height == model.tip)
 		assert_true(has_term);
 	if (height > model.base && height >= entries.ring_first)
@@ -122,6 +125,7 @@ static void walk(unsigned term_permille, unsigned cut_permille,
 		if (term == 0 || random_chance(&chance, term_permille))
 			term++;
 		append(term);
+
 		uint64_t room = model.tip - model.base;
 		if (random_chance(&chance, cut_permille)) {
 			/* Remove 40 blocks at most, as a new leader may do. */
@@ -134,6 +138,7 @@ static void walk(unsigned term_permille, unsigned cut_permille,
 				model.tip = to;
 			}
 		}
+
 		room = model.tip - model.base;
 		if (random_chance(&chance, compact_permille)) {
 			uint64_t by = random_below(&chance, room + 1);
@@ -145,6 +150,7 @@ static void walk(unsigned term_permille, unsigned cut_permille,
 				assert_true(
 					hash_equal(&entries.base_hash, &hash));
 		}
+
 		check();
 	}
 }
@@ -179,14 +185,17 @@ TEST(a_log_that_is_compacted)
 TEST(a_ring_exactly_full)
 {
 	struct hash hash;
+
 	begin(10, 3);
 	for (int i = 0; i < ENTRIES_RING_MAX; i++)
 		append(3);
 	assert_int_equal(entries.ring_first, 11);
 	assert_true(entries_hash(&entries, 11, &hash));
+
 	append(3);
 	assert_int_equal(entries.ring_first, 12);
 	assert_false(entries_hash(&entries, 11, &hash));
+
 	/* Overwritten entries do not come back when the log gets shorter. */
 	entries_truncate(&entries, 100);
 	model.tip = 100;
@@ -194,6 +203,7 @@ TEST(a_ring_exactly_full)
 	check();
 	append(4);
 	check();
+
 	entries_truncate(&entries, 10); /* below all stored entries */
 	model.tip = 10;
 	check();

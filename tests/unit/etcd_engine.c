@@ -59,12 +59,14 @@ static void note(const struct effect *effect)
 	if (effect->type == EFFECT_FINALISE)
 		final = effect->finalise.height;
 	halted = halted || effect->type == EFFECT_REPLAY;
+
 	if (effect->type == EFFECT_OBTAIN)
 		wanted = *effect;
 	if (effect->type == EFFECT_OBTAIN)
 		wanted_task = effect->obtain.kind == OBTAIN_BLOCK
 				      ? effect->obtain.task
 				      : 0;
+
 	if (effect->type == EFFECT_FAULT)
 		fault = *effect;
 	faults += effect->type == EFFECT_FAULT;
@@ -125,17 +127,21 @@ static void setup(void)
 	for (size_t i = 0; i < member_count; i++)
 		config.members[i] = (struct engine_member){
 			.key = key_of(i), .role = MEMBER_VOTER, .weight = 1};
+
 	ops = engine_find("etcd");
 	engine = calloc(1, ops->size);
+
 	memset(blocks, 0, sizeof(blocks));
 	memset(blocks[0][0].ref.hash.bytes, 99, HASH_SIZE); /* the genesis */
 	blocks[1][0] = blocks[0][0];
 	config.base_hash = config.network = blocks[0][0].ref.hash;
 	make_chains(10);
+
 	now = 1000;
 	saved = reported = signed_height = final = wanted_task = 0;
 	votes = reverts = faults = asks_of_peers = 0;
 	halted = false;
+
 	ops->init(engine, &config);
 	step((struct event){.type = EVENT_START});
 	save_all();
@@ -378,6 +384,7 @@ static bool has_leader(void)
 TEST(a_node_replaces_the_leader_only_with_the_votes_of_a_quorum)
 {
 	struct event reject = {.type = EVENT_REJECT_LEADER};
+
 	answer(B, 0, 2, 0);
 	step(reject);
 	assert_int_equal(vote_height, 2);
@@ -385,13 +392,16 @@ TEST(a_node_replaces_the_leader_only_with_the_votes_of_a_quorum)
 	assert_int_equal(asked.replace, 0);
 	assert_false(
 		has_leader()); /* so the authority may let it go on alone */
+
 	agree(C);
 	assert_int_not_equal(asked.replace, 0);
+
 	/* The leader stays if the cause has gone. */
 	for (time_ms until = now + 80 * HEARTBEAT; now < until; beat())
 		answer(B, 0, 2, 0);
 	assert_int_equal(asked.replace, 0);
 	assert_true(has_leader());
+
 	/* The votes were for this term. */
 	answer(C, 0, 2, 0);
 	step(reject);
@@ -546,16 +556,19 @@ static void receive_anything(void)
 	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
 	struct event event = {.type = EVENT_RECEIVE};
 	struct engine_status status;
+
 	ops->status(engine, &status);
 	struct ordered_message message = {.kind = ORDERED_PRE_VOTE_REPLY,
 		.term = 1,
 		.round = status.term};
+
 	if (draw(2) == 0) {
 		event.receive.blocks = some_blocks(&event.receive.block_count);
 		message.kind = ORDERED_APPEND;
 		message.height = event.receive.blocks->ref.header.height - 1;
 		message.hash = event.receive.blocks->ref.header.parent;
 	}
+
 	event.receive.message = view_of(
 		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
 	for (size_t peer = B; peer <= C; peer++) {

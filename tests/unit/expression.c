@@ -49,6 +49,7 @@ TEST(values)
 		{"mass > 5 or length > 5", 1},
 		{"length < 5 or mass > 5", NO_VALUE},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		if (value_of(cases[i].text) != cases[i].value)
 			fail_msg("%s has another value", cases[i].text);
@@ -112,8 +113,10 @@ TEST(faults_and_their_places)
 		{"[weekday != sat or weekday != sun]", "never_false"},
 		{"[per_hour >= 1]", "never_false"},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
 		expect_fault(cases[i][0], EXPRESSION_RULE, cases[i][1]);
+
 	expect_fault("100 * [wind]", EXPRESSION_PRICE, "weather");
 	expect_fault("[1 + length / (2 - 2)]", EXPRESSION_PRICE, "no_value");
 	expect_fault("5 * [(month == 13)]", EXPRESSION_PRICE, "never_true");

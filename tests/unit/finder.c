@@ -82,6 +82,7 @@ TEST(bad_endpoints)
 		"tcp://[::1]:7003", "tcp://a:1\n", "tcp://-a:1", "tcp://.a:1",
 		"tcp://a\x01:1", "ipc:///tmp/x:1", "inproc://a:1",
 		"tcp://127.0.0.1;10.0.0.1:1"};
+
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		struct endpoint e = {.port = 7};
 		char why[120] = "";
@@ -89,6 +90,7 @@ TEST(bad_endpoints)
 		if (err != ERR_CONFIG || e.port != 7 || why[0] == '\0')
 			fail_msg("\"%s\" passes: %s", bad[i], why);
 	}
+
 	char longest[400];
 	memset(longest, 'a', sizeof(longest));
 	memcpy(longest, "tcp://", 6);
@@ -97,6 +99,7 @@ TEST(bad_endpoints)
 	char why[120];
 	assert_int_equal(
 		endpoint_parse(&e, view_text(longest), why), ERR_CONFIG);
+
 	struct view nul = view_of("tcp://a\0b:1", 11);
 	assert_int_equal(endpoint_parse(&e, nul, why), ERR_CONFIG);
 }
@@ -211,11 +214,13 @@ TEST(wrong_settings)
 		 "000000=tcp://a:1",
 			"NAME"},
 	};
+
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		enum err err = finder_set_peers(&finder, bad[i].text, why);
 		if (err != ERR_CONFIG || strstr(why, bad[i].error) == NULL)
 			fail_msg("%s: %s", bad[i].text, why);
 	}
+
 	assert_int_equal(finder_set_dns(&finder, "seed", why), ERR_CONFIG);
 	assert_int_equal(finder_set_dns(&finder, "a:1 a:1", why), ERR_CONFIG);
 }
@@ -225,6 +230,7 @@ TEST(wrong_settings)
 TEST(endless_churn)
 {
 	char text[64], why[200];
+
 	for (int i = 0; i < 10000; i++) {
 		snprintf(text, sizeof(text), "tcp://10.1.%d.%d:1", i / 256,
 			i % 256);
@@ -235,6 +241,7 @@ TEST(endless_churn)
 	assert_order(&blue, "blue",
 		"peers tcp://10.1.39.12:1\npeers tcp://10.1.39.13:1\n"
 		"peers tcp://10.1.39.14:1\npeers tcp://10.1.39.15:1\n");
+
 	/* If one source has reached its limit of addresses, other sources still
 	 * add theirs. */
 	enum err err = ERR_OK;
@@ -247,6 +254,7 @@ TEST(endless_churn)
 	assert_int_equal(finder.address_book.counts[ADDRESS_PEERS],
 		SOURCE_ADDRESSES_MAX);
 	add(ADDRESS_SAVED, &white, "tcp://10.0.0.9:1", ERR_OK);
+
 	/* Addresses with a host name count towards the limit, too. */
 	err = ERR_OK;
 	for (int i = 0; i < 1000 && err != ERR_FULL; i++) {
@@ -257,6 +265,7 @@ TEST(endless_churn)
 	assert_int_equal(err, ERR_FULL);
 	assert_int_equal(finder.address_book.counts[ADDRESS_GENESIS],
 		SOURCE_ADDRESSES_MAX);
+
 	address_book_remove_key(
 		&finder.address_book, ADDRESS_GENESIS, &(struct key){{8, 7}});
 	add(ADDRESS_GENESIS, &white, "tcp://b.example:1", ERR_OK);
@@ -333,10 +342,12 @@ TEST(a_name_that_fails)
 TEST(nobody_waits)
 {
 	char why[200];
+
 	finder.ask = resolve;
 	atomic_store(&resolved_count, 0);
 	pthread_mutex_lock(&resolver_lock);
 	add(ADDRESS_GENESIS, &blue, "tcp://seed.example:1", ERR_OK);
+
 	/* Measure the fastest of many calls: a call that blocks would always be
 	 * slow. */
 	uint64_t least = UINT64_MAX;
@@ -348,12 +359,14 @@ TEST(nobody_waits)
 	}
 	assert_true(least < 1000);
 	assert_non_null(finder.resolver);
+
 	assert_int_equal(finder_replace_address(&finder, ADDRESS_GENESIS, &blue,
 				 view_text("tcp://10.0.0.1:1"), why),
 		ERR_OK);
 	pthread_mutex_unlock(&resolver_lock);
 	work_until(1, 1);
 	assert_order(&blue, "blue", "genesis tcp://10.0.0.1:1\n");
+
 	/* finder_close does not wait for a name that is being resolved. */
 	pthread_mutex_lock(&resolver_lock);
 	add(ADDRESS_GENESIS, &white, "tcp://seed.example:1", ERR_OK);

@@ -148,6 +148,7 @@ TEST(forged_body)
 		view_of(bytes, receipt_encode(bytes, sizeof(bytes), &receipt));
 	assert_int_equal(connect_forged(f, true), ERR_ROOT);
 	*body = good;
+
 	/* Refused: transactions in another order, a missing one, a missing
 	 * receipt. */
 	body->txs[0] = good.txs[1];
@@ -160,6 +161,7 @@ TEST(forged_body)
 	body->txs_count = 3;
 	assert_int_equal(connect_forged(f, true), ERR_ENCODING);
 	*body = good;
+
 	/* Refused: a transaction that occurs twice, or whose id was used. */
 	body->txs[1] = good.txs[0];
 	assert_int_equal(connect_forged(f, true), ERR_REPLAY);
@@ -168,6 +170,7 @@ TEST(forged_body)
 	body->txs[1] = signed_tx(f);
 	assert_int_equal(connect_forged(f, true), ERR_REPLAY);
 	*body = good;
+
 	/* Refused: a transaction that has expired, or is valid for too long. */
 	start_tx(f->builder, ALICE, 9, T0 + 10, TX_MODE_ALL);
 	add_reservation(f->builder, "east");
@@ -178,10 +181,12 @@ TEST(forged_body)
 	body->txs[2] = signed_tx(f);
 	assert_int_equal(connect_forged(f, true), ERR_EXPIRED);
 	*body = good;
+
 	/* Refused: bytes that are no transaction. */
 	body->txs[2] = view_of("not a transaction", 17);
 	assert_int_equal(connect_forged(f, true), ERR_ENCODING);
 	*body = good;
+
 	assert_int_equal(connect_forged(f, true), ERR_OK);
 	forgery_free(f);
 }

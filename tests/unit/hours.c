@@ -40,6 +40,7 @@ TEST(examples)
 		{"06:00-24:01", "wrong: 06:00-24:01"},
 		{" , ", "wrong: "},
 	};
+
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
 		assert_string_equal(closed(cases[i][0]), cases[i][1]);
 }
@@ -69,12 +70,14 @@ TEST(random_hours)
 {
 	struct random random;
 	size_t tried = 0;
+
 	random_seed(&random, 1);
 	for (int i = 0; i < 2000; i++) {
 		bool is_open[7 * 24] = {false};
 		char hours[100];
 		struct expression rule;
 		struct expression_error error;
+
 		some_hours(&random, hours, is_open);
 		if (!expression_check(&rule, &error, view_text(closed(hours)),
 			    EXPRESSION_RULE)) {
@@ -82,6 +85,7 @@ TEST(random_hours)
 				    closed(hours)[0] == '\0');
 			continue;
 		}
+
 		for (int64_t at = 0; at < 7 * 24 * 60;
 			at += at % 60 == 0 ? 59 : 1) {
 			int64_t values[FIELD_COUNT] = {
@@ -92,5 +96,6 @@ TEST(random_hours)
 		}
 		tried++;
 	}
+
 	assert_true(tried > 1000);
 }

@@ -77,21 +77,26 @@ TEST(the_key_decides)
 	const struct key *key = &fixture.pairs[SERVER].key;
 	char wrong[128];
 	struct bus_socket *wrong_server;
+
 	bind_server(BUS_PEER_SERVER);
 	enum err err = bus_bind(fixture.buses[BOB], &wrong_server,
 		BUS_PEER_SERVER, "tcp://127.0.0.1:*", wrong);
 	assert_int_equal(err, ERR_OK);
+
 	struct peer *peer = add_member(&fixture.pairs[SERVER], "blue");
 	assert_non_null(peer);
 	add_address(ADDRESS_COMMAND, key, "tcp://127.0.0.1:1");
 	add_address(ADDRESS_SAVED, key, wrong);
 	add_address(ADDRESS_GENESIS, key, fixture.bound);
+
 	UNTIL(run_links() && peer->reached);
 	assert_string_equal(peer->address, fixture.bound);
 	assert_int_equal(peer->source, ADDRESS_GENESIS);
 	assert_true(peer->unsaved);
+
 	/* A member is not up before it has sent a message. */
 	assert_int_equal(links_up(&links, clock_monotonic()), 0);
+
 	/* Only the first pong to the last ping sets the round-trip time. */
 	UNTIL(run_links() && peer->pinged_us != 0);
 	links_pong(&links, peer, peer->pinged_us + 1);
@@ -102,6 +107,7 @@ TEST(the_key_decides)
 	assert_true(rtt > 0);
 	links_pong(&links, peer, round);
 	assert_int_equal(peer->rtt_us, rtt);
+
 	UNTIL(run_links() && links_nearest(&links) == peer);
 }
 
@@ -212,18 +218,21 @@ TEST(reported_members_are_bounded)
 	entry = entry_of(&liar, "liar");
 	struct peer *by = links_add_vouched(&links, "a test", &voucher, &entry);
 	by->vouched = false; /* pretend that the ledger lists the liar */
+
 	for (uint8_t i = 0; i < 200; i++) {
 		struct keypair pair = pair_of(20u + i);
 		entry = entry_of(&pair, "nobody");
 		links_add_address(&links, by, &entry);
 	}
 	assert_int_equal(links.count, 2 + LINKS_VOUCHED_MAX);
+
 	/* A member that only a lying member vouched for cannot vouch for
 	 * others. */
 	struct keypair pair = pair_of(19);
 	entry = entry_of(&pair, "nobody");
 	links_add_address(&links, links.items[links.count - 1], &entry);
 	assert_null(links_find(&links, &pair.key));
+
 	/* A member that has left, this node itself and an invalid key are
 	 * refused. */
 	entry.role = 0;
@@ -233,6 +242,7 @@ TEST(reported_members_are_bounded)
 	entry = entry_of(&pair, "nobody");
 	memset(&entry.key, 0, sizeof(entry.key));
 	assert_null(links_add_vouched(&links, "a test", &honest.key, &entry));
+
 	/* A member can only add a limited number of addresses. */
 	entry = entry_of(&honest, "honest");
 	for (int i = 1; i < 5000; i++) {
@@ -287,10 +297,12 @@ TEST(whose_clock_is_wrong)
 	assert_ahead(0); /* with only two clocks, either may be wrong */
 	add_clock_report(1, 3601000);
 	assert_ahead(3600000);
+
 	/* Three of the five clocks agree, this node's among them. */
 	add_clock_report(2, 0);
 	add_clock_report(3, 100);
 	assert_ahead(0);
+
 	/* A reported time that is not a number is ignored. */
 	struct hello hello = {.features_count = 1};
 	struct peer *peer = links.items[0];
@@ -298,6 +310,7 @@ TEST(whose_clock_is_wrong)
 	peer->clock_at = 0;
 	links_read_features(peer, &hello);
 	assert_int_equal(peer->clock_at, 0);
+
 	for (size_t i = 0; i < links.count; i++)
 		free(links.items[i]);
 	links.count = 0;

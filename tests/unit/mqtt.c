@@ -44,6 +44,7 @@ TEST(the_port_asks_for_a_reservation)
 {
 	static const char question[] =
 		"{\"droneport_reservation_id\":\"" TAKE_OFF "\"}";
+
 	begin(false);
 	memory_broker_deliver(
 		"cmd/dadc/hitachi/droneport/booking/list/haneda-A", question,
@@ -52,6 +53,7 @@ TEST(the_port_asks_for_a_reservation)
 		"cmd/dadc/hitachi/droneport/booking/list/kansai-A", question,
 		false);
 	advance(STEP_MS);
+
 	assert_int_equal(
 		count_sent("res/dadc/vis/droneport/booking/list/haneda-A",
 			"\"response_status\":true,\"reservation_info\":[{"
@@ -73,6 +75,7 @@ TEST(faults_of_a_port)
 			"the port judges it unsafe: wind 2.5 m/s, rain 12 mm",
 		[PORT_INTRUDER] = "an intruder is on the pad",
 		[PORT_CLOCK] = "the device's clock is 30 s ahead; set it"};
+
 	begin(false);
 	for (enum port_fault i = 0; i < PORT_FAULTS; i++) {
 		if (reasons[i] == NULL)

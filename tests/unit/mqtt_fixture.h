@@ -178,6 +178,7 @@ static void begin(bool are_docks)
 	now = 1800000000000;
 	memory_broker = (struct memory_broker){.session = 1, .passes = passes};
 	lost = NULL;
+
 	ports = (struct simulated_ports){.now = now, .checks_bookings = true};
 	assert_true(ports_add(&ports, "haneda-A,kansai-A", are_docks));
 	ports_connect(&ports, NULL);
@@ -196,6 +197,7 @@ static void begin(bool are_docks)
 		snprintf(flight[i].port, sizeof(flight[i].port),
 			i == 0 ? "haneda" : "kansai");
 	}
+
 	start(HANEDA);
 	start(KANSAI);
 	/* A longer time would close the pads at each start of a controller. */

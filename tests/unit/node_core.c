@@ -23,9 +23,11 @@ static struct {
 static void record_output(const struct output *output)
 {
 	struct core_seen *seen = &bench.seen;
+
 	seen->acks += output->type == OUTPUT_SEND;
 	seen->faults += output->type == OUTPUT_FAULT;
 	seen->rollbacks += output->type == OUTPUT_ROLLED_BACK;
+
 	if (output->type == OUTPUT_VERIFY)
 		seen->verify = output->task;
 	if (output->type == OUTPUT_SIGNED)
@@ -34,6 +36,7 @@ static void record_output(const struct output *output)
 		seen->missing = output->height;
 	if (output->type == OUTPUT_CERTIFIED)
 		seen->why_missing = output->err;
+
 	if (output->type != OUTPUT_SAVE)
 		return;
 	seen->save = output->task;
@@ -91,6 +94,7 @@ static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 		.commit = commit,
 		.hash = *parent,
 	};
+
 	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
 	assert_int_equal(give((struct node_event){
 				 .type = NODE_RECEIVE,

@@ -140,11 +140,14 @@ TEST(a_reorganisation_is_reported_once)
 {
 	struct perch_node_status reported = status(10, 1);
 	assert_true(model_status(&model, 0, &reported, NOW));
+
 	for (uint64_t height = 10; height > 7; height--)
 		assert_true(send_hint(0, 2, height, height));
 	assert_int_equal(model.happening_count, 1); /* the node is up */
+
 	for (uint64_t height = 8; height < 13; height++)
 		assert_true(send_hint(0, 1, height, 100 + height));
+
 	const struct seen_chain *chain = &model.nodes[0].chains[0];
 	assert_int_equal(chain->reorganisations, 1);
 	assert_int_equal(chain->deepest, 3);
@@ -155,6 +158,7 @@ TEST(a_reorganisation_is_reported_once)
 	}
 	assert_null(branch_at(&chain->reverted, 7));
 	assert_null(branch_at(&chain->reverted, 11));
+
 	/* The model has three competing blocks and one reorganisation. */
 	assert_int_equal(model.forks[0], 3);
 	assert_int_equal(model.happening_count, 5);
@@ -165,6 +169,7 @@ TEST(a_reorganisation_is_reported_once)
 	assert_int_equal(event->depth, 3);
 	assert_memory_equal(&event->other, &left, sizeof(left));
 	assert_memory_equal(&event->hash, &joined, sizeof(joined));
+
 	/* A heartbeat after the reorganisation adds no more events. */
 	reported = status(12, 1);
 	reported.chains[0].final_height = 0;
@@ -442,8 +447,10 @@ static void add_port(const char *name)
 TEST(bookings_are_of_one_port)
 {
 	struct perch_reservation one = {.port = "a", .pad = "1", .end = 9};
+
 	add_port("a");
 	add_port("b");
+
 	model_add_booking(&model, &one);
 	memcpy(one.port, "b", 2);
 	model_add_booking(&model, &one);
@@ -451,16 +458,19 @@ TEST(bookings_are_of_one_port)
 	model_add_booking(&model, &one); /* ignored: the model has no port c */
 	assert_int_equal(model.booking_count, 2);
 	assert_int_equal(model.bookings[1].row, 1);
+
 	for (size_t i = 0; i < 2 * MODEL_BOOKINGS_MAX; i++)
 		model_add_booking(&model, &one);
 	memcpy(one.port, "b", 2);
 	for (size_t i = 0; i < 2 * MODEL_BOOKINGS_MAX; i++)
 		model_add_booking(&model, &one);
 	assert_int_equal(model.booking_count, MODEL_BOOKINGS_MAX);
+
 	/* No pad is shown without all its bookings. */
 	add_port("c");
 	assert_int_equal(model.row_count, 1);
 	assert_int_equal(model.rows_left_out, 2);
+
 	model_clear_timetable(&model);
 	assert_int_equal(model.booking_count + model.row_count, 0);
 }

@@ -35,11 +35,13 @@ static void setup(void)
 	memset(&frame, 0, sizeof(frame));
 	memcpy(model.network, "demo", 5);
 	model.first_height = 1;
+
 	for (size_t i = 0; i < 5; i++) {
 		struct seen_node *node = &model.nodes[model.node_count++];
 		memcpy(node->name, names[i], strlen(names[i]) + 1);
 		node->key.bytes[0] = (uint8_t)(100 + i);
 	}
+
 	for (size_t i = 0; i < 5; i++) {
 		struct perch_node_status status = {.role = i == 0 ? 2 : 0,
 			.term = 3,
@@ -57,6 +59,7 @@ static void setup(void)
 		memset(&chain->final_hash, 19, 32);
 		assert_true(model_status(&model, i, &status, NOW));
 	}
+
 	add_ports(&haneda);
 	for (size_t i = 0; i < 2; i++) {
 		struct seen_party *party = &model.parties[model.party_count++];
@@ -64,6 +67,7 @@ static void setup(void)
 		party->is_operator = true;
 		party->key.bytes[0] = (uint8_t)(i + 1);
 	}
+
 	frame.columns = 80;
 	frame.rows = 24;
 }
@@ -144,10 +148,12 @@ TEST(a_fork_is_seen_at_its_height)
 {
 	struct perch_chain_hint back = {.event = 2, .height = 20};
 	struct perch_chain_hint other = {.event = 1, .height = 20};
+
 	memset(&other.hash, 0xfe, 32);
 	assert_true(model_chain(&model, 3, &back, NOW));
 	assert_true(model_chain(&model, 3, &other, NOW));
 	draw(NOW);
+
 	const char *forked = line_with("yellow_submarine");
 	const char *honest = line_with("the_blue_sky");
 	/* The new block's proposer is not known until the next status. */
@@ -157,6 +163,7 @@ TEST(a_fork_is_seen_at_its_height)
 		strchr(forked, '{') - forked, strchr(honest, '{') - honest);
 	assert_line("forks ", "forks 1");
 	assert_false(is_shown("loses"));
+
 	/* When one of the two blocks is final, the other one loses. */
 	struct perch_chain_hint final = {.event = 3, .height = 20};
 	memset(&final.hash, 20, 32);
@@ -173,19 +180,23 @@ TEST(a_branch_that_was_left_stands_below)
 {
 	struct perch_chain_hint back = {.event = 2, .height = 20};
 	struct perch_chain_hint other = {.event = 1, .height = 20};
+
 	memset(&back.hash, 20, 32);
 	memset(&other.hash, 0xfe, 32);
 	assert_true(model_chain(&model, 2, &back, NOW));
 	assert_true(model_chain(&model, 2, &other, NOW));
+
 	other.height = 21;
 	memset(&other.hash, 0xef, 32);
 	assert_true(model_chain(&model, 2, &other, NOW));
 	draw(NOW);
+
 	unsigned at = 0;
 	while (strstr(frame.lines[at], "white_noise") == NULL)
 		at++;
 	const char *chain = frame.lines[at];
 	const char *branch = frame.lines[at + 1];
+
 	assert_non_null(strstr(chain, "[5:131]-{fefef}-<efefe>"));
 	assert_string_equal(branch,
 		"  reverted 16:40:00"
@@ -194,6 +205,7 @@ TEST(a_branch_that_was_left_stands_below)
 		strstr(branch, "x1:141x") - branch);
 	assert_line("forks", "reorganised 1 (deepest 1)");
 	line_with("white_noise reverted 1 block above 19, 14141 is now fefef");
+
 	draw(NOW + 61000);
 	assert_false(is_shown("x1:141x"));
 }
@@ -202,6 +214,7 @@ TEST(a_branch_that_was_left_stands_below)
 TEST(two_chains_are_two_lines)
 {
 	struct perch_node_status status = {.role = 2, .chains_count = 2};
+
 	status.chains[0].height = status.chains[1].height = 1;
 	status.chains[0].recent_count = status.chains[1].recent_count = 1;
 	status.chains[1].chain = 1;
@@ -211,13 +224,16 @@ TEST(two_chains_are_two_lines)
 		(struct perch_number){"ordered_us", 2100000};
 	status.chains[1].numbers[2] =
 		(struct perch_number){"hash_rate", 5120000};
+
 	status.chains[0].numbers_count = 2;
 	status.chains[0].numbers[0] = (struct perch_number){"ordered_us", 420};
 	status.chains[0].numbers[1] = (struct perch_number){"final_us", 919800};
 	memset(&status.chains[1].recent[0], 0x77, 32);
+
 	model.node_count = 1;
 	frame.columns = 120;
 	frame.rows = 40;
+
 	assert_true(model_status(&model, 0, &status, NOW));
 	draw(NOW);
 	assert_line("pow  ", "ordered in 2.1 s");
@@ -225,6 +241,7 @@ TEST(two_chains_are_two_lines)
 	assert_line("ordered  ", "final in 920 ms");
 	line_with("1 the_leader_node   0 leader    <00000>");
 	line_with("  pow                           <77777>");
+
 	model.chain = 1;
 	draw(NOW);
 	line_with("1 the_leader_node     leader    <00000>");
@@ -289,6 +306,7 @@ TEST(important_events_stay)
 {
 	struct perch_node_status status = {.role = 2, .term = 4};
 	assert_true(model_status(&model, 1, &status, NOW));
+
 	for (uint64_t height = 21; height < 24; height++) {
 		for (size_t node = 0; node < 2; node++) {
 			struct perch_chain_hint hint = {
@@ -297,8 +315,10 @@ TEST(important_events_stay)
 			assert_true(model_chain(&model, node, &hint, NOW));
 		}
 	}
+
 	for (int i = 0; i < 100; i++)
 		model_note(&model, NOW, false, "note %d", i);
+
 	draw(NOW);
 	line_with("16:40:00 ordered: fork at 21, the_blue_sky has 55555 "
 		  "beside 15151");
@@ -351,15 +371,19 @@ TEST(bookings_stand_at_their_minutes)
 		.start = NOW + 10 * MINUTE,
 		.end = NOW + 20 * MINUTE,
 		.state = PERCH_CONFIRMED};
+
 	booking.operator_key.bytes[0] = 1;
 	model_add_booking(&model, &booking);
+
 	booking.start = NOW - 5 * MINUTE; /* the slot has already begun */
 	booking.end = NOW + 1 * MINUTE;
 	booking.operator_key.bytes[0] = 2;
 	model_add_booking(&model, &booking);
+
 	booking.start = NOW + 60 * MINUTE; /* after the end of the timetable */
 	booking.end = NOW + 61 * MINUTE;
 	model_add_booking(&model, &booking);
+
 	frame.columns = 69; /* at this width, a character is a minute */
 	draw(NOW + 30000);
 	assert_string_equal(line_with("haneda/B"),
@@ -367,6 +391,7 @@ TEST(bookings_stand_at_their_minutes)
 		"...........");
 	const char *axis = line_with("pads");
 	assert_int_equal(strstr(axis, "16:50") - axis, 19);
+
 	model.is_stale = true;
 	draw(NOW + 30000);
 	assert_true(is_shown("STALE"));
@@ -395,6 +420,7 @@ static void make_wordy(void)
 		{"ordered_us", 2100000}, {"final_us", 13000000}};
 	struct perch_node_status status = {
 		.role = 0, .chains_count = 2, .mempool = 1234, .peers = 15};
+
 	for (unsigned chain = 0; chain < 2; chain++) {
 		struct perch_chain_status *one = &status.chains[chain];
 		one->chain = (uint8_t)chain;
@@ -404,11 +430,13 @@ static void make_wordy(void)
 		one->numbers_count = 5;
 		memcpy(one->numbers, numbers, sizeof(numbers));
 	}
+
 	for (size_t i = 0; i < 5; i++) {
 		assert_true(model_status(&model, i, &status, NOW));
 		model.nodes[i].chains[1].reorganisations = 3;
 		model.nodes[i].chains[1].deepest = 2;
 	}
+
 	model_link(&model, 2, false, "nobody listens there", NOW);
 	model_alarm(&model,
 		"two blocks final at 20: white_noise 1111111111, green_planet "

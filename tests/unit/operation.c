@@ -124,6 +124,7 @@ TEST(reservation)
 		assert_int_equal(granted.start, f->now);
 		assert_int_equal(granted.end, f->now + 10 * MINUTE);
 	}
+
 	add_reservation(new_tx(BOB, TX_MODE_ALL), "east");
 	assert_int_equal(submit_op(), REFUSAL_SLOT_TAKEN);
 	assert_int_equal(detail_slot_taken_decode(
@@ -132,14 +133,17 @@ TEST(reservation)
 	assert_int_equal(taken.conflicts_count, 2);
 	assert_int_equal(taken.free_count, 3);
 	assert_int_equal(taken.free[0].start, f->now + 10 * MINUTE);
+
 	add_reservation(new_tx(BOB, TX_MODE_ALL), "north");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
 	assert_int_equal(detail_granted_decode(
 				 &granted, f->result.receipt.ops[0].details),
 		ERR_OK);
 	assert_int_equal(granted.start, f->now + 5 * MINUTE);
+
 	add_reservation(new_tx(BOB, TX_MODE_ALL), "south");
 	assert_int_equal(submit_op(), REFUSAL_UNKNOWN_PAD);
+
 	/* Pad a of port west is closed, so the reservation gets pad b. */
 	add_reservation(new_tx(BOB, TX_MODE_ALL), "west");
 	assert_int_equal(submit_op(), REFUSAL_GRANTED);
@@ -314,11 +318,13 @@ TEST(free_slots)
 
 	assert_true(state_port_find(state, view_text("north"), &north));
 	assert_true(state_port_find(state, view_text("east"), &east));
+
 	/* No slot starts before the port's lead time. */
 	assert_int_equal(contract_free_slots(state, north, view_text("a"), 0,
 				 MINUTE, slots, 1),
 		1);
 	assert_int_equal(slots[0].start, f->now + 5 * MINUTE);
+
 	/* No slot ends beyond the horizon of 30 days. */
 	time_ms last = f->now + month - HOUR;
 	assert_int_equal(contract_free_slots(state, east, view_text("a"), last,
@@ -328,6 +334,7 @@ TEST(free_slots)
 	assert_int_equal(contract_free_slots(state, east, view_text("a"),
 				 last + 1, HOUR, slots, 4),
 		0);
+
 	/* The slots of all pads are sorted by start, then by pad. */
 	assert_int_equal(reserve(ALICE, "east", "b", f->now, f->now + HOUR),
 		REFUSAL_GRANTED);
@@ -339,6 +346,7 @@ TEST(free_slots)
 	assert_string_equal(slots[1].pad, "a");
 	assert_int_equal(slots[1].start, f->now + HOUR);
 	assert_string_equal(slots[2].pad, "b");
+
 	/* No free slot: unknown pad, a length over a day, a length of 0. */
 	assert_int_equal(contract_free_slots(state, east, view_text("z"),
 				 f->now, HOUR, slots, 4),

@@ -83,9 +83,11 @@ TEST(appends)
 	size_t count = sizeof(append_cases) / sizeof(append_cases[0]);
 	for (size_t i = 0; i < count; i++) {
 		const struct append_case *row = &append_cases[i];
+
 		begin_case(row);
 		net_append(&net, A, B, row->term, row->prev, row->count,
 			row->commit);
+
 		struct ordered_message reply = answer();
 		char text[256];
 		bool good = !(reply.flags & ORDERED_REJECT) == row->accepted &&
@@ -102,6 +104,7 @@ TEST(appends)
 				row->what, reply.height, reply.hint,
 				reply.hint_term, net.nodes[B].final, text);
 		assert_true(good);
+
 		/* The same message again changes neither log nor answer. */
 		net_drop_all(&net);
 		net_append(&net, A, B, row->term, row->prev, row->count,
@@ -117,6 +120,7 @@ TEST(figure_7)
 {
 	const char *logs[] = {"111445566", "1114", "11144556666",
 		"111445566677", "1114444", "11122233333"};
+
 	for (size_t i = 0; i < sizeof(logs) / sizeof(logs[0]); i++) {
 		teardown();
 		setup();
@@ -125,11 +129,13 @@ TEST(figure_7)
 		net_disk_write(&net, C, "1114");
 		for (size_t n = 0; n < 3; n++)
 			net_disk_record(&net, n, 7);
+
 		net_start(&net, A);
 		net_start(&net, C);
 		net_elect(&net, A);
 		net_start(&net, B);
 		net_run(&net, 300);
+
 		assert_log(B, "11144556668");
 		assert_log(C, "11144556668");
 		assert_int_equal(net.nodes[B].final, 11);
@@ -141,22 +147,26 @@ TEST(the_answer_waits_for_the_disk)
 	net.saves_at_once = false;
 	net_disk_write(&net, A, "111");
 	net_start(&net, B);
+
 	net_append(&net, A, B, 1, 0, 2, 2);
 	/* B saves its new term with the blocks, and answers after that. */
 	assert_int_equal(net.nodes[B].save_count, 1);
 	assert_true(net.nodes[B].saves[0].record_size > 0);
 	assert_int_equal(net.message_count, 0);
 	assert_int_equal(net.nodes[B].final, 0);
+
 	net_append(&net, A, B, 1, 2, 1, 2);
 	assert_int_equal(net.message_count, 0);
 	net_saved(&net, B, 1);
 	assert_int_equal(answer().height, 2);
 	assert_int_equal(net.nodes[B].final, 2);
 	net_drop_all(&net);
+
 	/* A heartbeat is answered at once, with the durable height. */
 	net_append(&net, A, B, 1, 3, 0, 3);
 	assert_int_equal(answer().height, 2);
 	net_drop_all(&net);
+
 	net_saved(&net, B, 1);
 	assert_int_equal(answer().height, 3);
 	assert_int_equal(net.nodes[B].final, 3);
@@ -285,27 +295,33 @@ static bool is_appended(uint32_t first, uint32_t second, struct hash hash)
 TEST(what_is_no_chain_is_ignored)
 {
 	struct hash none = {{0}}, other = {{1}};
+
 	net_disk_write(&net, B, "11");
 	net_disk_record(&net, B, 3);
 	net_start(&net, B);
+
 	uint32_t one = net_log_at(&net.nodes[B].chain, 1);
 	uint32_t two = net_log_at(&net.nodes[B].chain, 2);
 	struct hash hash = net_hash_of(&net, two);
 	uint32_t three = make_block(two, 3, 2), four = make_block(three, 4, 3);
+
 	assert_false(is_appended(
 		make_block(two, 4, 2), four, hash)); /* wrong height */
 	assert_false(is_appended(three, make_block(three, 5, 3), hash));
 	assert_false(is_appended(
 		make_block(one, 3, 2), four, hash)); /* wrong parent */
 	assert_false(is_appended(three, make_block(two, 4, 3), hash));
+
 	uint32_t other_three = make_block(one, 3, 2);
 	assert_false(
 		is_appended(other_three, make_block(other_three, 4, 3), none));
 	assert_false(is_appended(three, four, other));
+
 	assert_false(is_appended(
 		three, make_block(three, 4, 1), hash)); /* wrong term */
 	assert_false(is_appended(three, make_block(three, 4, 4), hash));
 	assert_false(is_appended(make_block(two, 3, 0), four, hash));
+
 	assert_int_equal(net.message_count, 0);
 	assert_true(is_appended(three, four, hash));
 	assert_log(B, "1123");
@@ -314,10 +330,12 @@ TEST(what_is_no_chain_is_ignored)
 TEST(a_field_of_another_engine_is_ignored)
 {
 	net_start(&net, B);
+
 	struct engine_block block = {0};
 	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
 	struct ordered_message message = {.kind = ORDERED_APPEND, .term = 1};
 	struct event event = {.type = EVENT_RECEIVE, .now = net.now};
+
 	event.receive.from = net_key(A);
 	event.receive.message = view_of(
 		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
@@ -325,6 +343,7 @@ TEST(a_field_of_another_engine_is_ignored)
 	event.receive.block_count = 1;
 	block.ref.header.height = 1;
 	block.ref.header.parent = net_hash_of(&net, 0);
+
 	const char *fields[] = {"", "x", "\x91", "\x91\x01\x01", "\x92\x01\x01",
 		"\x91\xcc\x01"};
 	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
@@ -333,6 +352,7 @@ TEST(a_field_of_another_engine_is_ignored)
 		engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
 		assert_int_equal(net.effects.count, 0);
 	}
+
 	block.ref.header.engine = view_text("\x91\x01");
 	engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
 	assert_int_equal(net.effects.items[0].type, EFFECT_SAVE);
@@ -479,6 +499,7 @@ TEST(unknown_nodes_are_ignored)
 	net_start(&net, B);
 	net_append(&net, A, B, 1, 0, 1, 0);
 	net_drop_all(&net);
+
 	net_append(&net, C, B, 2, 0, 1, 0);
 	struct ordered_message message = {
 		.kind = ORDERED_VOTE, .term = 9, .height = 9, .log_term = 9};
@@ -486,9 +507,11 @@ TEST(unknown_nodes_are_ignored)
 	message.kind = ORDERED_PRE_VOTE;
 	send_as(C, B, message);
 	send_kind(C, B, ORDERED_READ, 9);
+
 	assert_int_equal(net.message_count, 0);
 	assert_log(B, "1");
 	assert_int_equal(engine(B)->term, 1);
+
 	/* Without a leader, B accepts messages of C, which is not in its list
 	 * of members: perhaps no other node can lead. */
 	net_run(&net, 3000);

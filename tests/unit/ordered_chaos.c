@@ -102,6 +102,7 @@ static void move(struct chaos *chaos)
 	uint64_t dice = random_below(&net->random, 1000);
 	size_t at = pick(net);
 	struct net_node *node = &net->nodes[at];
+
 	if (dice < 600) {
 		move_message(net);
 	} else if (dice < 750) {
@@ -146,6 +147,7 @@ static void fetch_all(struct net *net)
 static void calm_down(struct chaos *chaos)
 {
 	struct net *net = &chaos->net;
+
 	for (size_t i = 0; i < net->node_count; i++) {
 		net_cut(net, i, false);
 		net->nodes[i].skew = 0;
@@ -153,6 +155,7 @@ static void calm_down(struct chaos *chaos)
 		if (net->nodes[i].up)
 			net_crash(net, i, net->nodes[i].save_count);
 	}
+
 	net->message_count = 0;
 	net->saves_at_once = true;
 	net_start_all(net);
@@ -160,12 +163,14 @@ static void calm_down(struct chaos *chaos)
 		net_run(net, net->election_ms / 2);
 		fetch_all(net);
 	}
+
 	size_t leader = net_leader(net);
 	assert_true(leader < net->node_count);
 	assert_true(net_propose(net, leader));
 	net_run(net, net->election_ms);
 	const struct net_log *log = &net->nodes[leader].chain;
 	assert_int_equal(net->nodes[leader].final, (long)net_log_tip(log));
+
 	struct engine_status status;
 	engine_ordered.status(net->nodes[leader].engine, &status);
 	for (size_t i = 0; i < status.member_count; i++) {
@@ -185,6 +190,7 @@ static bool finds_fault(enum net_bug fault)
 	for (uint64_t seed = 1; seed <= 2000; seed++) {
 		struct chaos *chaos = calloc(1, sizeof(*chaos));
 		struct net *net = &chaos->net;
+
 		assert_non_null(chaos);
 		net_init(net, 3, 0, 0);
 		random_seed(&net->random, seed);
@@ -193,9 +199,11 @@ static bool finds_fault(enum net_bug fault)
 		net->bug = fault;
 		net->only_global = true;
 		chaos->calm = 10;
+
 		net_start_all(net);
 		for (int i = 0; i < MOVES && net->violation == NULL; i++)
 			move(chaos);
+
 		const char *violation = net->violation;
 		net_free(net);
 		free(chaos);
@@ -221,6 +229,7 @@ static uint64_t run(
 {
 	struct chaos *chaos = calloc(1, sizeof(*chaos));
 	struct net *net = &chaos->net;
+
 	assert_non_null(chaos);
 	net_init(net, voters, standbys, others);
 	random_seed(&net->random, seed);
@@ -228,14 +237,17 @@ static uint64_t run(
 	net->certificates = NET_SIGNED;
 	chaos->calm = (unsigned)(seed % 3) * 5;
 	net->saves_at_once = seed % 4 == 3;
+
 	net_start_all(net);
 	for (int i = 0; i < MOVES && net->violation == NULL; i++)
 		move(chaos);
 	if (net->violation == NULL)
 		calm_down(chaos);
+
 	if (net->violation != NULL)
 		print_message("seed %lu: %s\n", seed, net->violation);
 	assert_null(net->violation);
+
 	uint64_t final = net_log_tip(&net->final);
 	net_free(net);
 	free(chaos);

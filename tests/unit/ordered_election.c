@@ -307,14 +307,17 @@ TEST(a_single_voter_leads_by_itself)
 	net.saves_at_once = false;
 	net_start(&net, A);
 	assert_false(leads(A));
+
 	/* The vote becomes durable, then the first block. */
 	net_saved_all(&net, A);
 	assert_true(leads(A));
 	assert_int_equal(net.nodes[A].final, 1);
+
 	assert_true(net_propose(&net, A));
 	assert_int_equal(net.nodes[A].final, 1);
 	net_saved_all(&net, A);
 	assert_int_equal(net.nodes[A].final, 2);
+
 	restart(A);
 	/* After a restart, nothing is final until A leads again. */
 	assert_int_equal(net.nodes[A].final, 0);
@@ -365,15 +368,18 @@ TEST(a_stale_leader_gives_way)
 	net_elect(&net, B);
 	net.nodes[A].skew -= net.now - begun; /* A was paused */
 	net_cut(&net, A, false);
+
 	assert_true(leads(A));
 	net_timer(&net, A); /* A sends a heartbeat */
 	assert_true(net_deliver(&net, A, C));
 	struct ordered_message message = pending(C, A, ORDERED_APPEND_REPLY);
 	assert_int_equal(message.flags, ORDERED_REJECT);
 	assert_int_equal(message.term, engine(B)->term);
+
 	assert_true(net_deliver(&net, C, A));
 	/* A ignores a single rejection, because C may lie. */
 	assert_true(leads(A));
+
 	uint64_t term = engine(B)->term;
 	net_run(&net, 2 * net.election_ms);
 	assert_false(leads(A));
@@ -426,17 +432,20 @@ TEST(nonsense_is_ignored)
 	send_kind(B, B, ORDERED_VOTE, 9); /* B ignores messages from itself */
 	send_kind(B, B, ORDERED_APPEND, 9);
 	assert_int_equal(engine(B)->term, 0);
+
 	net_elect(&net, A);
 	struct ordered before = *engine(B);
 	send_kind(A, B, ORDERED_APPEND, ORDERED_TERM_MAX + 1);
 	send_kind(A, B, 31, 1);
 	send_kind(A, B, 0, 1);
+
 	struct event event = {.type = EVENT_RECEIVE, .now = net.now};
 	event.receive.from = net_key(A);
 	event.receive.message = view_text("no msgpack");
 	effects_clear(&net.effects);
 	engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
 	assert_int_equal(net.effects.count, 0);
+
 	assert_int_equal(engine(B)->term, before.term);
 	assert_int_equal(engine(B)->role, before.role);
 	assert_int_equal(engine(B)->entries.tip, before.entries.tip);

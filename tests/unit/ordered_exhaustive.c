@@ -112,6 +112,7 @@ static uint64_t mix_engine(
 	sum = mix(sum, (uint64_t)o->pre_vote << 3 |
 			       (uint64_t)o->votes_requested << 2 |
 			       (uint64_t)o->vote_due << 1 | o->reply_due);
+
 	if (o->role == ENGINE_FOLLOWER) {
 		sum = mix(sum, o->leader_match << 32 | o->acked);
 		sum = mix(sum, o->leader_durable << 32 | o->reply_round);
@@ -120,6 +121,7 @@ static uint64_t mix_engine(
 					       o->reply_term << 1 |
 					       o->reply_reject);
 	}
+
 	if (o->role == ENGINE_LEADER)
 		sum = mix(sum, o->term_start << 32 | o->round);
 	if (o->role != ENGINE_FOLLOWER)
@@ -177,6 +179,7 @@ static uint64_t digest_nodes(const struct net *net, const uint8_t *names)
 static uint64_t digest(const struct net *net, const struct budget *budget)
 {
 	uint64_t contents[NET_MESSAGES_MAX];
+
 	for (size_t i = 0; i < net->message_count; i++) {
 		const struct net_message *message = &net->messages[i];
 		uint64_t one = message->size;
@@ -184,6 +187,7 @@ static uint64_t digest(const struct net *net, const struct budget *budget)
 			one = mix(one, message->bytes[b]);
 		contents[i] = mix_blocks(one, message->blocks, message->count);
 	}
+
 	uint64_t least = UINT64_MAX;
 	for (size_t n = 0; n < NAMINGS; n++) {
 		const uint8_t *names = namings[n];
@@ -198,6 +202,7 @@ static uint64_t digest(const struct net *net, const struct budget *budget)
 		if (sum < least)
 			least = sum;
 	}
+
 	least = mix(least, (uint64_t)budget->elections << 32 |
 				   (uint64_t)budget->entries << 24 |
 				   (uint64_t)budget->crashes << 16 |
@@ -432,22 +437,26 @@ static void act_each(struct exploration *search, int depth, size_t at,
 	const struct net_node *node = &search->nets[depth]->nodes[at];
 	bool leads = node->engine->role == ENGINE_LEADER;
 	struct budget left = *budget;
+
 	if (node->save_count > node->reported_count) {
 		net_saved(next(search, depth), at, node->reported_count + 1);
 		enter(search, depth + 1, budget);
 	}
+
 	if (!leads && budget->elections > 0 && !is_over(search)) {
 		left.elections--;
 		if (time_out(next(search, depth), at))
 			enter(search, depth + 1, &left);
 		left = *budget;
 	}
+
 	if (leads && budget->entries > 0 && !is_over(search)) {
 		left.entries--;
 		if (net_propose(next(search, depth), at))
 			enter(search, depth + 1, &left);
 		left = *budget;
 	}
+
 	if (leads && !is_over(search))
 		return_each(search, depth, at, budget);
 	if (leads && budget->heartbeats > 0 && !is_over(search)) {
@@ -461,6 +470,7 @@ static void explore(
 	struct exploration *search, int depth, const struct budget *budget)
 {
 	size_t count = search->nets[depth]->node_count;
+
 	for (size_t at = 0; at < count && !budget->slow_disks; at++) {
 		const struct net_node *node = &search->nets[depth]->nodes[at];
 		if (node->save_count == node->reported_count)
@@ -472,9 +482,11 @@ static void explore(
 		crash_each(search, depth, at, budget);
 		return;
 	}
+
 	if (deliver_idle(search, depth, budget))
 		return;
 	deliver_each(search, depth, budget);
+
 	for (size_t at = 0; at < count && !is_over(search); at++)
 		act_each(search, depth, at, budget);
 	for (size_t at = 0; at < count && !is_over(search); at++)
@@ -509,6 +521,7 @@ static struct result try_all(const char *name, const struct budget *budget,
 	assert_non_null(search->nets[0]);
 	explored_begin(&search->explored,
 		fault == NET_NO_BUG ? STATES_MAX : PLANTED_MAX);
+
 	struct net *net = search->nets[0];
 	net_init(net, NODES, 0, 0);
 	net->saves_at_once = false;
@@ -518,16 +531,19 @@ static struct result try_all(const char *name, const struct budget *budget,
 	if (old_terms)
 		set_old_terms(net);
 	net_start_all(net);
+
 	clock_t begun = clock();
 	enter(search, 0, budget);
 	struct result result = {
 		search->violation, !explored_is_full(&search->explored)};
+
 	print_message("%s: %lu states, %lu steps, %d deep, %.1f s%s; %s\n",
 		name, search->explored.count, search->steps, search->deepest,
 		(double)(clock() - begun) / CLOCKS_PER_SEC,
 		result.exhausted ? "" : " (stopped there)",
 		result.violation != NULL ? result.violation
 					 : "nothing is wrong");
+
 	for (int i = 0; i < DEPTH_MAX && search->nets[i] != NULL; i++) {
 		net_free(search->nets[i]);
 		free(search->nets[i]);

@@ -64,6 +64,7 @@ static void lie(size_t from, size_t to)
 	const struct ordered *o = node->engine;
 	uint64_t tip = net_log_tip(&node->chain);
 	uint64_t prev = near(tip), term = 0;
+
 	(void)entries_term(&o->entries, prev, &term);
 	struct ordered_message message = {
 		.kind = draw(13),
@@ -78,10 +79,12 @@ static void lie(size_t from, size_t to)
 		.hint = near(tip),
 		.hint_term = near(term),
 	};
+
 	uint32_t blocks[ENGINE_ATTACH_MAX];
 	size_t count = draw(3) == 0 ? draw(3) : 0;
 	for (size_t i = 0; i < count; i++)
 		blocks[i] = some_block(node);
+
 	if (count > 0 && draw(2) == 0) {
 		const struct net_block *first = net_block(&net, blocks[0]);
 		message.kind = ORDERED_APPEND;
@@ -89,6 +92,7 @@ static void lie(size_t from, size_t to)
 		message.hash = net_hash_of(&net, first->parent);
 		message.log_term = draw(2) == 0 ? 0 : message.log_term;
 	}
+
 	if (o->reads.count > 0 && draw(3) == 0)
 		message.round = o->reads.round;
 	net_inject(&net, from, to, &message, blocks, count);
@@ -116,8 +120,10 @@ static void move(uint64_t *reads)
 {
 	size_t from = draw(net.node_count), to = draw(net.node_count);
 	uint64_t dice = draw(100);
+
 	if (net.message_count > 1000)
 		net_drop_all(&net);
+
 	if (dice < 35) {
 		lie(from, to);
 	} else if (dice < 70 && net.message_count > 0) {

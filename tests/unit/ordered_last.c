@@ -105,12 +105,14 @@ static void take_over(struct ordered *o, size_t node, bool leads_first)
 		.heartbeat_ms = net.heartbeat_ms,
 	};
 	struct event event = {.type = EVENT_START, .now = net.now};
+
 	memcpy(config.members, net.genesis.list, sizeof(config.members));
 	engine_ordered.init(o, &config);
 	effects_clear(&effects);
 	engine_ordered.step(o, &effects, &event);
 	assert_int_equal(
 		o->role, leads_first ? ENGINE_CANDIDATE : ENGINE_FOLLOWER);
+
 	event = (struct event){.type = EVENT_SAVED, .now = net.now};
 	event.saved.task = o->save_task;
 	effects_clear(&effects);

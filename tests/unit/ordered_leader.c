@@ -75,12 +75,14 @@ TEST(a_leader_counts_its_own_disk_like_others)
 {
 	start_led_by_a();
 	net.saves_at_once = false;
+
 	assert_true(net_propose(&net, A));
 	assert_true(net_deliver(&net, A, B));
 	net_saved_all(&net, B);
 	assert_true(net_deliver(&net, B, A));
 	/* Only one of three disks has the block, so it is not committed. */
 	assert_int_equal(engine(A)->commit, 1);
+
 	assert_true(net_deliver(&net, A, C));
 	net_saved_all(&net, C);
 	assert_true(net_deliver(&net, C, A));
@@ -88,6 +90,7 @@ TEST(a_leader_counts_its_own_disk_like_others)
 	 * leader makes it final only when its own disk has it. */
 	assert_int_equal(engine(A)->commit, 2);
 	assert_int_equal(net.nodes[A].final, 1);
+
 	net_saved_all(&net, A);
 	assert_int_equal(net.nodes[A].final, 2);
 	net_settle(&net);
@@ -124,6 +127,7 @@ TEST(figure_8)
 	net.proposes_own = false;
 	for (size_t i = A; i <= D; i++)
 		net_start(&net, i);
+
 	/* RAFT figure 8 (c): S1 leads in term 4, sends block 2 to S3 and S4. */
 	net_elect(&net, A);
 	net_run(&net, 500);
@@ -132,6 +136,7 @@ TEST(figure_8)
 	/* Four of five servers have the block of term 2. It is not final. */
 	assert_int_equal(engine(A)->commit, 0);
 	assert_int_equal(net.nodes[A].final, 0);
+
 	/* RAFT figure 8 (d): S2 and S3 elect S5, whose last term is later. */
 	for (size_t i = A; i <= D; i++)
 		net_crash(&net, i, 0);
@@ -140,6 +145,7 @@ TEST(figure_8)
 	net_start(&net, B);
 	net_start(&net, C);
 	net.proposes_own = true;
+
 	net_elect(&net, E);
 	net_run(&net, 500);
 	assert_log(B, "135");
@@ -201,8 +207,10 @@ static void catch_up(uint32_t block_size, size_t per_message)
 	net_disk_put(&net, A, 1, 600);
 	net_disk_put(&net, B, 1, 600);
 	start_c_late(1);
+
 	while (net_deliver(&net, A, B) || net_deliver(&net, B, A))
 		;
+
 	size_t most = 0;
 	for (int i = 0; i < 10000 && net.message_count > 0; i++) {
 		for (size_t m = 0; m < net.message_count; m++) {
@@ -216,6 +224,7 @@ static void catch_up(uint32_t block_size, size_t per_message)
 			    ORDERED_INFLIGHT_MAX + 2);
 		net_deliver_at(&net, 0, false);
 	}
+
 	assert_int_equal(most, per_message);
 	assert_int_equal(net.nodes[C].final, 601);
 	teardown();
@@ -278,6 +287,7 @@ TEST(back_off_is_a_term_at_a_time)
 	net_disk_put(&net, B, 4, 300);
 	net_disk_put(&net, C, 2, 150);
 	net_disk_put(&net, C, 3, 150);
+
 	start_c_late(4);
 	size_t rejections = 0;
 	while (net.message_count > 0) {
@@ -291,6 +301,7 @@ TEST(back_off_is_a_term_at_a_time)
 			      reply.flags == ORDERED_REJECT;
 		net_deliver_at(&net, 0, false);
 	}
+
 	assert_int_equal(net.nodes[C].final, 401);
 	assert_in_range(rejections, 1, 3);
 }
@@ -299,16 +310,19 @@ TEST(what_is_lost_is_sent_again)
 {
 	start_led_by_a();
 	net.saves_at_once = false;
+
 	for (int i = 0; i < 5; i++) {
 		assert_true(net_propose(&net, A));
 		if (i % 2 == 0)
 			net_drop(&net, A, B);
 	}
+
 	net_settle(&net);
 	assert_int_equal(net.nodes[A].final, 6);
 	/* B rejected the blocks after each gap, so A sent the lost ones
 	 * again. */
 	assert_int_equal(net.nodes[B].final, 6);
+
 	assert_true(net_propose(&net, A));
 	/* Only the next heartbeat shows B that it lacks the last block. */
 	net_drop(&net, A, B);
@@ -324,10 +338,12 @@ TEST(answers_in_any_order)
 	start_led_by_a();
 	for (int i = 0; i < 8; i++)
 		assert_true(net_propose(&net, A));
+
 	/* A sends each block at once, without waiting for answers. */
 	while (net_deliver(&net, A, B))
 		;
 	assert_int_equal(net_count(&net, B, A, ORDERED_APPEND_REPLY), 8);
+
 	for (int i = 0; i < 8; i++) {
 		/* Deliver the newest answer first. Older ones must not lower
 		 * `match`, the height that B has acknowledged. */
@@ -339,6 +355,7 @@ TEST(answers_in_any_order)
 		}
 		assert_int_equal(engine(A)->peers[0].match, 9);
 	}
+
 	net_run(&net, 300);
 	assert_int_equal(net.nodes[C].final, 9);
 }
@@ -348,6 +365,7 @@ TEST(impossible_answers_are_ignored)
 	start_led_by_a();
 	net_cut(&net, A, true);
 	assert_true(net_propose(&net, A));
+
 	const struct {
 		uint64_t term, round, height, flags;
 	} answers[] = {
@@ -357,6 +375,7 @@ TEST(impossible_answers_are_ignored)
 		{1, 1, 99, ORDERED_REJECT},
 		{1, 1, 0, ORDERED_REJECT},
 	};
+
 	for (size_t i = 0; i < 5; i++) {
 		struct ordered_message message = {.kind = ORDERED_APPEND_REPLY,
 			.term = answers[i].term,
@@ -377,6 +396,7 @@ TEST(a_repaired_follower_gets_its_blocks)
 	for (int i = 0; i < 9; i++) {
 		add_block(A);
 	}
+
 	struct ordered_message late = {.kind = ORDERED_APPEND_REPLY,
 		.term = 1,
 		.height = 5,
@@ -387,6 +407,7 @@ TEST(a_repaired_follower_gets_its_blocks)
 	send_as(C, A, late);
 	assert_int_equal(engine(A)->peers[1].match, 10);
 	assert_int_equal(engine(A)->peers[1].state, PEER_REPLICATE);
+
 	net_crash(&net, C, 0);
 	net_log_cut(&net.nodes[C].disk, 4);
 	net_start(&net, C);

@@ -353,6 +353,7 @@ TEST(a_state_is_fetched)
 	assert_true(net_propose_change(&net, A, D, MEMBER_VOTER));
 	propose_many(5);
 	net_compact(&net, A, 24);
+
 	net_start(&net, C);
 	net.saves_at_once = false;
 	net_run(&net, 300);
@@ -360,18 +361,22 @@ TEST(a_state_is_fetched)
 	assert_int_equal(wanted->obtain.kind, OBTAIN_STATE);
 	assert_int_equal(wanted->obtain.height, 24);
 	assert_int_equal(wanted->obtain.peer.bytes[0], 'A');
+
 	uint64_t task = wanted->obtain.task;
 	net_run(&net, 500); /* the download of the state is not restarted */
 	assert_int_equal(wanted->obtain.task, task);
+
 	assert_true(net_fetch(&net, C));
 	/* C acknowledges the state only when it is durable. */
 	assert_int_equal(net.nodes[C].final, 24);
 	assert_int_equal(net_count(&net, C, A, ORDERED_APPEND_REPLY), 0);
 	net_saved_all(&net, C);
 	assert_int_equal(net_count(&net, C, A, ORDERED_APPEND_REPLY), 1);
+
 	net_settle(&net);
 	assert_int_equal(net.nodes[C].final, 27);
 	assert_members(C, "A2 B2 C2 D2");
+
 	/* After a restart C begins with the state that it received. */
 	restart(C);
 	assert_int_equal(net.nodes[C].final, 24);
@@ -437,6 +442,7 @@ TEST(a_snapshot_that_cannot_be_compared)
 		net_disk_put(&net, B, term, 15);
 	net_disk_record(&net, B, 400);
 	net_start(&net, B);
+
 	struct ordered_message message = {
 		.kind = ORDERED_SNAPSHOT,
 		.term = 401,
@@ -446,10 +452,12 @@ TEST(a_snapshot_that_cannot_be_compared)
 	};
 	send_as(A, B, message);
 	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_NONE);
+
 	message.height = 5990;
 	message.log_term = 0;
 	send_as(A, B, message);
 	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_NONE);
+
 	message.log_term = 401; /* B has no block of this term */
 	send_as(A, B, message);
 	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_STATE);

@@ -84,19 +84,23 @@ TEST(an_invalid_block_is_dropped)
 	start_led_by_a();
 	add_block(A);
 	uint64_t good = net.nodes[B].final;
+
 	net_cut(&net, A, true);
 	net.cut[A][B] = net.cut[B][A] = false;
 	net.saves_at_once = false;
 	assert_true(net_propose(&net, A));
 	assert_true(net_deliver(&net, A, B));
+
 	net_reject_leader(&net, B, good + 1);
 	assert_int_equal(net_log_tip(&net.nodes[B].chain), good);
 	net.saves_at_once = true;
 	net_settle(&net);
+
 	/* B ignores A from now on and supports another leader. */
 	net_cut(&net, A, false);
 	net_run(&net, net.election_ms / 2);
 	assert_false(engine(B)->has_leader);
+
 	for (size_t i = C; i <= E; i++)
 		net_reject_leader(&net, i, 0);
 	net_run(&net, 5 * net.election_ms);

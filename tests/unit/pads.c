@@ -146,11 +146,14 @@ static void begin(const struct rig_ops *ops)
 		.options = &options};
 	slow = 0;
 	may_be_empty = true;
+
 	snprintf(
 		rig.directory, sizeof(rig.directory), "/tmp/perch-pads-XXXXXX");
 	assert_non_null(mkdtemp(rig.directory));
+
 	ops->begin(&rig, &setup);
 	open_driver();
+
 	/* All pads are unknown until the device has reported something. */
 	for (size_t i = 0; i < RIG_PADS; i++)
 		assert_int_equal(read_pad(i).is, PAD_UNKNOWN);

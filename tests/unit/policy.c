@@ -15,15 +15,18 @@ TEST(a_curfew_holds_for_the_whole_window)
 	struct id old = granted_id();
 	assert_int_equal(set_rule(TOWER, "east", "curfew", CURFEW), 0);
 	assert_int_equal(state_of(&old), RESERVATION_CONFIRMED);
+
 	assert_int_equal(book(ALICE, 359, 5), REFUSED);
 	expect_text(refusal().rule, "curfew");
 	expect_text(refusal().text_ja, "今は不可");
 	expect_text(refusal().unknown, "");
 	assert_int_equal(first_free(), 360);
+
 	assert_int_equal(book(ALICE, 1316, 5), REFUSED);
 	assert_int_equal(first_free(), 1440 + 360);
 	assert_int_equal(cancel(ALICE, &old), 0);
 	assert_int_equal(book(ALICE, 21 * 60, 10 * 60), REFUSED);
+
 	assert_int_equal(book(ALICE, 1315, 5), 0);
 	struct id last = granted_id();
 	assert_int_equal(
@@ -272,18 +275,22 @@ TEST(an_unknown_aircraft_is_not_light)
 	struct op_reserve op = reserve_op(
 		"east", "a", WEDNESDAY + 9 * MINUTE, WEDNESDAY + HOUR);
 	op.aircraft = view_text("X1");
+
 	assert_int_equal(book(BOB, 0, 5), 0);
 	assert_int_equal(set_rule(TOWER, "east", "fit",
 				 "mass > 25000 or class >= 3 and gap < 10"),
 		0);
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+
 	assert_int_equal(reserve_as(ALICE, &op), REFUSED);
 	expect_text(refusal().unknown, "class");
+
 	assert_int_equal(describe_aircraft(ALICE, "X1", 3, 25000), 0);
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
 	reload();
 	assert_int_equal(reserve_as(ALICE, &op), REFUSED);
 	assert_int_equal(first_free(), 15);
+
 	assert_int_equal(describe_aircraft(AUTHORITY, "X1", 2, 25001), 0);
 	assert_int_equal(reserve_as(ALICE, &op), REFUSED);
 	assert_int_equal(refusal().free_count, 0);
@@ -337,19 +344,23 @@ TEST(wind_decides_about_the_clearance)
 {
 	assert_int_equal(set_rule(TOWER, "east", "wind", "wind > 8"), 0);
 	struct flight_plan flight = plan_flight(2 * HOUR);
+
 	next_block(HOUR - 1);
 	assert_int_equal(report_wind(TOWER, "east", 0, f->now), 0);
 	next_block(HOUR + 1);
+
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	assert_int_equal(
 		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), REFUSED);
 	expect_text(refusal().unknown, "wind");
+
 	assert_int_equal(report_wind(TOWER, "east", 9, f->now - 1), 0);
 	assert_int_equal(report_wind(TOWER, "east", 0, f->now - 2), 0);
 	reload();
 	assert_int_equal(
 		clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE), REFUSED);
 	expect_text(refusal().unknown, "");
+
 	assert_int_equal(report_wind(TOWER, "east", 8, f->now), 0);
 	assert_int_equal(set_rule(TOWER, "east", "new", "tier == 0"), 0);
 	assert_int_equal(
@@ -360,12 +371,14 @@ TEST(no_rule_keeps_an_aircraft_in_the_air)
 {
 	struct flight_plan flight = plan_flight(MINUTE);
 	const struct id *id = &flight.arrival;
+
 	leave(&flight);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
 	assert_int_equal(go_around(WEST_TOWER, id, "west", "b",
 				 f->now + 15 * MINUTE, f->now + 30 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+
 	for (time_ms length = 0; length <= 1; length++) {
 		assert_int_equal(
 			go_around(ALICE, id, "west", "b", f->now + length,
@@ -373,6 +386,7 @@ TEST(no_rule_keeps_an_aircraft_in_the_air)
 			0);
 		assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
 	}
+
 	assert_int_equal(emergency(ALICE, id, "west", "b"), 0);
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", f->now, f->now + 15 * MINUTE),
@@ -384,11 +398,13 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 {
 	struct flight_plan flight = plan_flight(MINUTE);
 	const struct id *id = &flight.arrival;
+
 	leave(&flight);
 	time_ms soon = f->now + MINUTE;
 	assert_int_equal(
 		set_price(WEST_TOWER, "west", "base", "300 + 20 * length"), 0);
 	assert_int_equal(set_price(TOWER, "east", "base", "9000"), 0);
+
 	assert_int_equal(
 		go_around(ALICE, id, "west", "b", soon, soon + 15 * MINUTE), 0);
 	assert_int_equal(price(), 20 * 10);
@@ -396,9 +412,11 @@ TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 				 soon + 10 * MINUTE),
 		0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+
 	assert_int_equal(
 		go_around(ALICE, id, "east", "c", soon, soon + MINUTE), 0);
 	assert_int_equal(price(), 9000);
+
 	assert_int_equal(set_rule(AUTHORITY, "east", "shut", "tier == 0"), 0);
 	assert_int_equal(set_rule(WEST_TOWER, "west", "shut", "tier == 0"), 0);
 	assert_int_equal(

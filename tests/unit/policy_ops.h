@@ -107,6 +107,7 @@ UNUSED static void refuse_policies(void)
 			set(TOWER, "east", "r", "day > 31"), REFUSAL_BAD_RULE);
 		assert_int_equal(
 			set(TOWER, "east", "r", ""), REFUSAL_UNKNOWN_RULE);
+
 		assert_int_equal(set(AUTHORITY, "east", "r", "day > 1"), 0);
 		assert_int_equal(
 			set(TOWER, "east", "r", ""), REFUSAL_AUTHORITY_RULE);
@@ -116,6 +117,7 @@ UNUSED static void refuse_policies(void)
 		assert_int_equal(set(TOWER, "east", "s", "day > 1"),
 			REFUSAL_TOO_MANY_RULES);
 	}
+
 	struct op_set_port_rule rule = rule_op("east", "1", "day > 1");
 	struct op_set_price price = price_op("east", "1", "5");
 	price.currency = view_text("EUR");
@@ -123,18 +125,21 @@ UNUSED static void refuse_policies(void)
 	rule.until = price.until = (uint64_t)f->now;
 	assert_int_equal(set_rule_as(TOWER, &rule), REFUSAL_BAD_WINDOW);
 	assert_int_equal(set_price_as(TOWER, &price), REFUSAL_BAD_WINDOW);
+
 	assert_int_equal(
 		set_local_time(TOWER, "south", 9, 0, 0), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(
 		set_local_time(TOWER, "west", 9, 0, 0), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(
 		set_local_time(TOWER, "east", 9, 0, 0), REFUSAL_AUTHORITY_RULE);
+
 	assert_int_equal(
 		report_wind(TOWER, "south", 1, f->now), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(
 		report_wind(TOWER, "west", 1, f->now), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(
 		report_wind(TOWER, "east", 1, f->now + 5001), REFUSAL_MEASURED);
+
 	assert_int_equal(
 		describe_aircraft(ALICE, "X9", 1, 1), REFUSAL_UNREGISTERED);
 	assert_int_equal(register_aircraft(BOB, "X9", BOB), 0);

@@ -13,14 +13,17 @@ TEST(prices_add_up)
 {
 	struct op_set_price later = price_op("east", "sale", "-450");
 	later.from = WEDNESDAY + DAY;
+
 	assert_int_equal(
 		set_price(TOWER, "east", "base", "300 + 20 * length"), 0);
 	assert_int_equal(
 		set_price(TOWER, "east", "evening", "500 * (minute >= 18:00)"),
 		0);
 	assert_int_equal(set_price_as(TOWER, &later), 0);
+
 	assert_int_equal(book(ALICE, 1079, 5), 0);
 	assert_int_equal(price(), 400);
+
 	struct id id = granted_id();
 	assert_int_equal(extend(ALICE, &id, WEDNESDAY + 1089 * MINUTE + 1), 0);
 	assert_int_equal(price(), 120); /* the difference */
@@ -28,11 +31,13 @@ TEST(prices_add_up)
 				 WEDNESDAY + 19 * HOUR),
 		0);
 	assert_int_equal(price(), 2000);
+
 	assert_int_equal(book(ALICE, 1440, 5), 0);
 	assert_int_equal(price(), 0);
 	assert_int_equal(
 		reserve(ALICE, "west", "b", WEDNESDAY, WEDNESDAY + 1000), 0);
 	assert_int_equal(grant_detail().state, RESERVATION_CONFIRMED);
+
 	assert_int_equal(set_price(TOWER, "east", "base",
 				 "100000000000 + 1 / (length - 5)"),
 		0);
@@ -59,6 +64,7 @@ TEST(a_transaction_has_a_limit_of_work)
 	struct op_open_pad open = {view_text("east"), view_text("a")};
 	struct detail_port_rule first, last;
 	char when[512] = "gap < 1 and (minute == 1";
+
 	assert_int_equal(set_party(AUTHORITY, &keys_of(BOB)->key, 1000, 1), 0);
 	assert_int_equal(book(BOB, 0, 1), 0);
 	struct id id = granted_id();
@@ -66,6 +72,7 @@ TEST(a_transaction_has_a_limit_of_work)
 		assert_int_equal(reserve_wait(BOB, "east", "a", WEDNESDAY,
 					 WEDNESDAY + DAY),
 			0);
+
 	for (int i = 3; i < 30; i += 2)
 		snprintf(when + strlen(when), 32, " or minute == %d%s", i,
 			i == 29 ? ")" : "");
@@ -73,21 +80,25 @@ TEST(a_transaction_has_a_limit_of_work)
 		assert_int_equal(set_rule(TOWER, "east", name, when), 0);
 	assert_int_equal(set_rule(TOWER, "east", "9", "gap > 5"), 0);
 	assert_int_equal(cancel(BOB, &id), 0);
+
 	new_tx(TOWER, TX_MODE_EACH);
 	for (int i = 0; i < 64; i++)
 		ADD_OP(&f->builder, op_open_pad, &open);
 	assert_int_equal(submit_op(), 0);
 	assert_in_range(
 		f->memory.state->rules_work, TX_WORK_MAX, 2 * TX_WORK_MAX);
+
 	/* The next transaction has its own limit. Its searches share it. */
 	struct op_reserve op =
 		reserve_op("west", "b", WEDNESDAY, WEDNESDAY + 1000);
 	assert_int_equal(
 		set_rule(WEST_TOWER, "west", "grid", "start % 720 != 715"), 0);
+
 	new_tx(ALICE, TX_MODE_EACH);
 	for (int i = 0; i < 64; i++)
 		ADD_OP(&f->builder, op_reserve, &op);
 	assert_int_equal(submit_op(), REFUSED);
+
 	first = refusal();
 	assert_int_equal(detail_port_rule_decode(
 				 &last, f->result.receipt.ops[63].details),
@@ -113,6 +124,7 @@ TEST(a_long_emergency_gets_no_slots)
 TEST(the_authority_needs_its_keys)
 {
 	struct proposals waiting;
+
 	ledger_restart_two_keys();
 	assert_int_equal(set_rule(TOWER, "east", "own", "day == 1"), 0);
 	assert_int_equal(
@@ -121,12 +133,14 @@ TEST(the_authority_needs_its_keys)
 		REFUSAL_APPROVALS);
 	struct hash hash = approval_hash(&f->builder.tx);
 	assert_int_equal(book(ALICE, 0, 5), 0);
+
 	state_proposals(f->memory.state, f->now + DAY - 1, &waiting);
 	assert_int_equal(waiting.waiting_count, 2);
 	assert_true(hash_equal(&waiting.waiting[1].hash, &hash));
 	expect_text(waiting.waiting[1].approvers[0].name, "authority");
 	state_proposals(f->memory.state, f->now + DAY, &waiting);
 	assert_int_equal(waiting.waiting_count, 0);
+
 	assert_int_equal(set_rule(AUTHORITY_2, "east", "curfew", CURFEW), 0);
 	reload();
 	assert_int_equal(book(ALICE, 5, 5), REFUSED);
@@ -141,6 +155,7 @@ TEST(the_root_has_every_part_and_a_rollback_restores_it)
 	struct state *state = f->memory.state;
 	struct hash roots[9];
 	arena_mark marks[9];
+
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
 	for (int i = 0; i < 8; i++) {
 		roots[i] = state_root(state);
@@ -159,6 +174,7 @@ TEST(the_root_has_every_part_and_a_rollback_restores_it)
 		struct hash after = policies_root(state);
 		assert_int_equal(hash_equal(&before, &after), i == 0);
 	}
+
 	for (int i = 7; i >= 0; i--) {
 		arena_rollback(state_arena(state), marks[i]);
 		struct hash root = state_root(state);
@@ -171,20 +187,25 @@ TEST(a_trial_changes_nothing)
 	static struct rule_trial trial;
 	struct rule_trial_query query = {
 		view_text("east"), .when = view_text("minute < 01:10")};
+
 	for (time_ms i = 0; i < 90; i++)
 		assert_int_equal(book(ALICE, i, 1), 0);
+
 	assert_int_equal(
 		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
 	assert_int_equal(trial.reservations_count, 64);
+
 	query.next = trial.next;
 	assert_int_equal(
 		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
 	assert_true(trial.reservations_count == 6 && trial.checked == 26 &&
 		    trial.next == 0);
+
 	query.when = view_text("wind > 5 or lead < 43200");
 	assert_int_equal(
 		state_try_rule(f->memory.state, &query, &trial), ERR_OK);
 	assert_int_equal(trial.reservations_count, 0);
+
 	query.when = view_text("wind >");
 	assert_int_equal(
 		state_try_rule(f->memory.state, &query, &trial), ERR_ENCODING);

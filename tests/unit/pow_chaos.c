@@ -141,6 +141,7 @@ static void run(struct chaos *chaos)
 	memset(chaos->attested, 0, sizeof(chaos->attested));
 	memset(chaos->signed_by, 0, sizeof(chaos->signed_by));
 	memset(chaos->seen, 0, sizeof(chaos->seen));
+
 	for (size_t i = 0; i < HONEST; i++) {
 		world_open();
 		chaos->nodes[i] = world;
@@ -151,9 +152,11 @@ static void run(struct chaos *chaos)
 		world_begin();
 		world_start();
 	}
+
 	for (size_t i = 0; i < 900; i++)
 		step(chaos);
 	check_run(chaos);
+
 	for (size_t i = 0; i < HONEST; i++) {
 		world = chaos->nodes[i];
 		world_close();

@@ -134,8 +134,10 @@ TEST(nobody_mines_far_ahead_of_what_is_final)
 	const size_t most = 2 + (POW_REORG_MAX - 2) / 2;
 	static struct mined_block chain[POW_REORG_MAX];
 	time_ms before = 0;
+
 	world->now += 100000000;
 	world_make_chain(chain, POW_REORG_MAX, NULL, INTERVAL, 0);
+
 	for (size_t i = 0; i < POW_REORG_MAX; i++) {
 		world->now += 10;
 		world_announce(1, &chain[i]);
@@ -144,6 +146,7 @@ TEST(nobody_mines_far_ahead_of_what_is_final)
 			i + 1 <= most ? OBTAIN_BLOCK : OBTAIN_NONE);
 		if (i + 1 <= most)
 			continue;
+
 		/* Mining waits longer, the further the final block is
 		 * behind. */
 		time_ms wait = world->pow->mine_at - world->now;
@@ -151,6 +154,7 @@ TEST(nobody_mines_far_ahead_of_what_is_final)
 		before = wait;
 	}
 	assert_true(before > 10000 * INTERVAL);
+
 	/* Mining slows down, but never stops. */
 	world->now = world->pow->mine_at - 1;
 	world_wait(0);
@@ -256,19 +260,23 @@ TEST(no_way_back_from_an_invalid_branch)
 TEST(a_checkpoint_too_deep_to_undo)
 {
 	const size_t fork = 35, late = 40;
+
 	world_make_chain(blocks, late, NULL, INTERVAL, 0);
 	world_make_chain(others, 2, &blocks[fork - 1], INTERVAL, 1);
 	world_announce_all(1, blocks, late - 1);
 	world_announce_all(2, others, 2);
 	world->undo_limit = late - 1;
+
 	/* With a slow disk, the node drops the branch's parent block later. */
 	world->slow_disk = true;
 	world_announce(1, &blocks[late - 1]);
 	assert_int_equal(world->tip, late);
+
 	certify(&others[0]);
 	assert_int_equal(world->reverts, 0);
 	assert_int_equal(world->replays, 1);
 	assert_int_equal(world->replay_height, fork);
+
 	world->undo_limit = 0;
 	world->slow_disk = false;
 	world_restart(blocks, fork);

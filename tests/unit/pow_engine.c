@@ -312,21 +312,25 @@ TEST(the_next_body_arrives_last)
 {
 	enum { LOGGED = 200, ALL = LOGGED + POW_AHEAD };
 	static struct mined_block many[ALL];
+
 	world_make_chain(many, ALL, NULL, INTERVAL, 0);
 	world->now += (time_ms)ALL * INTERVAL;
 	world_announce_all(1, many, LOGGED);
 	assert_int_equal(world->tip, LOGGED);
+
 	world->now += POW_SECOND_MS;
 	for (size_t i = LOGGED; i < ALL; i++) {
 		world->now += 2;
 		without_body(&many[i]);
 		world_announce(1 + i % 4, &many[i]);
 	}
+
 	for (size_t i = LOGGED + 1; i < ALL; i++) {
 		world->now += 2;
 		send_body(1 + i % 4, &many[i]);
 	}
 	assert_int_equal(world->tip, LOGGED);
+
 	send_body(1, &many[LOGGED]);
 	assert_int_equal(world->tip, ALL);
 }

@@ -55,19 +55,23 @@ TEST(an_old_answer_confirms_nothing)
 	for (size_t who = 1; who < PEERS; who++)
 		reply(who, round, 3);
 	assert_int_equal(world->reads_confirmed, 1);
+
 	ask();
 	for (size_t who = 1; who < PEERS; who++)
 		reply(who, round, 3);
 	assert_int_equal(world->reads_confirmed, 1);
+
 	/* One request serves all reads that came before it was sent. */
 	ask();
 	assert_int_equal(round_asked(1), round);
 	world_wait(READS_REPEAT_MS);
 	assert_int_equal(round_asked(1), round + 1);
+
 	reply(1, round + 1, 3);
 	reply(1, round + 1, 3);
 	reply(9, round + 1, 3); /* node 9 is not a member */
 	assert_int_equal(world->reads_confirmed, 1);
+
 	reply(2, round + 1, 2);
 	assert_int_equal(world->reads_confirmed, 3);
 	assert_int_equal(world->reads_failed, 0);

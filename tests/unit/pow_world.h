@@ -143,9 +143,11 @@ UNUSED static void mine_block_bits(struct mined_block *out,
 		.bits = HARD_BITS,
 	};
 	const struct pow_block_info *above = parent ? &parent->past : &first;
+
 	uint8_t field[POW_FIELD_SIZE];
 	struct pow_field raw = {.bits = bits, .extra = tag};
 	pow_field_put(field, &raw);
+
 	struct header header = {
 		.version = ENCODING_VERSION,
 		.network = NETWORK,
@@ -158,12 +160,14 @@ UNUSED static void mine_block_bits(struct mined_block *out,
 		.receipt_root = block_items_root(NULL, 0),
 		.engine = view_of(field, sizeof(field)),
 	};
+
 	memset(out, 0, sizeof(*out));
 	out->past = pow_child_info(above, time, bits);
 	out->header_size =
 		header_encode(out->header, sizeof(out->header), &header);
 	CHECK(out->header_size > 0);
 	out->field_at = out->header_size - POW_FIELD_SIZE;
+
 	mined_block_solve(out);
 	mined_block_sign(out, who);
 }
@@ -299,10 +303,12 @@ static void world_step(struct event *event)
 {
 	struct effect connect = {0};
 	uint64_t saved = world->save_task;
+
 	event->now = world->now;
 	event->wall = WALL + world->now - world->wall_lag;
 	effects_clear(&world->effects);
 	engine_find("pow")->step(world->pow, &world->effects, event);
+
 	for (size_t i = 0; i < world->effects.count; i++) {
 		world_apply_effect(&world->effects.items[i]);
 		if (world->effects.items[i].type == EFFECT_CONNECT)
@@ -310,6 +316,7 @@ static void world_step(struct event *event)
 	}
 	assert_true(connect.type == EFFECT_CONNECT ||
 		    engine_find("pow")->is_consistent(world->pow));
+
 	if (connect.type == EFFECT_CONNECT)
 		world_connect(&connect);
 	if (!world->slow_disk && world->save_task != saved) {

@@ -155,12 +155,15 @@ TEST(reads_the_weather)
 		"weather wind 1 wind 2", "weather wind 1 snow 2",
 		"weather wind 1 gust 1 rain 1 visibility 1 wind"};
 	struct pad_report report;
+
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
 		assert_non_null(
 			pad_report_read(&report, &odd, view_text(bad[i])));
+
 	assert_null(pad_report_read(
 		&report, &odd, view_text("weather occupied wind")));
 	assert_true(report.is == PAD_OCCUPIED && report.has_weather == 0);
+
 	open_script("echo weather visibility 5000 wind 2 gust 7\n"
 		    "echo weather wind 4.5 gust unknown\n"
 		    "while read command pad; do echo $pad empty; done\n");
@@ -170,6 +173,7 @@ TEST(reads_the_weather)
 	assert_true(state.weather[WEATHER_VISIBILITY].value == 5000);
 	assert_true(state.weather[WEATHER_VISIBILITY].at > 0);
 	assert_int_equal(state.weather[WEATHER_RAIN].at, 0);
+
 	driver->end(device);
 }
 

@@ -223,12 +223,14 @@ TEST(connection_limits)
 			who == ALICE ? &fixture.pairs[ALICE].key : NULL;
 		size_t most =
 			who == ALICE ? PROXY_PER_KEY_MAX : PROXY_UNKNOWN_MAX;
+
 		for (size_t i = 0; i <= most; i++) {
 			hostile[i] = hostile_open(ZMQ_DEALER, who);
 			zmq_connect(hostile[i].socket, fixture.bound);
 			if (i < most)
 				UNTIL(hostile_saw(&hostile[i], IS_UP));
 		}
+
 		struct bus_socket *late =
 			connect_client(who, BUS_REQUEST_CLIENT);
 		UNTIL(hostile_saw(&hostile[most], refused));
@@ -238,12 +240,14 @@ TEST(connection_limits)
 		assert_false(hostile_saw(&hostile[most], IS_UP));
 		assert_true(is_logged(who == ALICE ? "too many connections"
 						   : "too many clients"));
+
 		if (who == BOB) {
 			struct bus_socket *alice =
 				connect_client(ALICE, BUS_REQUEST_CLIENT);
 			round_trip(server, alice, &fixture.pairs[ALICE].key);
 			bus_drop(fixture.buses[ALICE], &alice);
 		}
+
 		for (size_t i = 0; i < most; i++)
 			hostile_close(&hostile[i]);
 		UNTIL(hostile_saw(&hostile[most], IS_UP));

@@ -147,11 +147,13 @@ TEST(an_old_answer_confirms_nothing)
 	assert_false(work());
 	answer(1, 7);
 	assert_int_equal(result(1), -1);
+
 	struct key key = key_of(2);
 	reads_answer(&reads, &key, round, 7);
 	assert_true(work()); /* the query for read 2 is sent */
 	assert_int_equal(result(1), 1);
 	assert_int_equal(result(2), -1);
+
 	for (size_t i = 1; i < VOTERS; i++) {
 		key = key_of(i);
 		reads_answer(&reads, &key, round, 7);
@@ -160,6 +162,7 @@ TEST(an_old_answer_confirms_nothing)
 	}
 	assert_false(work());
 	assert_int_equal(result(2), -1);
+
 	answer(3, 7);
 	answer(4, 7);
 	assert_int_equal(result(2), 1);
@@ -216,15 +219,18 @@ TEST(the_voters_change)
 	query(1);
 	answer(1, 8);
 	answer(2, 8);
+
 	/* Block 8 adds two voters. */
 	context.final = 8;
 	context.member_count = VOTERS + 2;
 	assert_false(work());
 	assert_int_equal(result(1), -1);
+
 	context.now += READS_REPEAT_MS;
 	assert_true(work());
 	answer(VOTERS, 8);
 	assert_int_equal(result(1), 1);
+
 	/* The answer of a former voter does not count. */
 	context.now += READS_REPEAT_MS;
 	query(2);

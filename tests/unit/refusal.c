@@ -46,21 +46,25 @@ TEST(slot_taken)
 	assert_int_equal(reserve(ALICE, "east", "a", start, start + HOUR),
 		REFUSAL_GRANTED);
 	struct id first = granted_id();
+
 	assert_int_equal(
 		reserve(BOB, "east", "b", start + HOUR - 1, start + 2 * HOUR),
 		REFUSAL_SLOT_TAKEN);
 	assert_int_equal(detail_slot_taken_decode(
 				 &detail, f->result.receipt.ops[0].details),
 		ERR_OK);
+
 	assert_int_equal(f->result.receipt.ops[0].reservation.size, 0);
 	assert_int_equal(detail.conflicts_count, 1);
 	assert_true(id_equal(&detail.conflicts[0].reservation, &first));
 	assert_int_equal(detail.conflicts[0].start, start);
+
 	assert_int_equal(detail.free_count, 3);
 	assert_true(view_equal(detail.free[0].pad, view_text("b")));
 	assert_int_equal(detail.free[0].start, start + HOUR);
 	assert_int_equal(detail.free[0].end, start + 2 * HOUR + 1);
 	assert_int_equal(detail.free[1].start, detail.free[0].end);
+
 	assert_int_equal(reserve(BOB, "east", "c", start, start + HOUR),
 		REFUSAL_GRANTED);
 	assert_int_equal(
@@ -68,6 +72,7 @@ TEST(slot_taken)
 		REFUSAL_GRANTED);
 	assert_int_equal(reserve(BOB, "east", "b", start - HOUR, start),
 		REFUSAL_GRANTED);
+
 	assert_int_equal(
 		reserve(BOB, "east", "a", start - HOUR, start + 3 * HOUR),
 		REFUSAL_SLOT_TAKEN);

@@ -339,17 +339,21 @@ TEST(justified_when_that_is_durable)
 		announce_tips();
 	}
 	assert_int_equal(tip_height(), 3);
+
 	struct signed_checkpoint checkpoint = attested_by(1);
 	checkpoint.signature.bytes[9] ^= 1;
 	assert_int_equal(deliver_attestation(1, &checkpoint), ERR_SIGNATURE);
 	assert_int_equal(bench.justified_size, 0);
+
 	bench.is_slow = true;
 	attest(1);
 	assert_true(bench.justified_size > 0);
 	assert_false(bench.sign);
+
 	bench.is_slow = false;
 	keep_justified();
 	assert_true(bench.sign);
+
 	/* An attestation does not count as a signature, nor vice versa. */
 	checkpoint = attested_by(2);
 	assert_int_equal(deliver_signed(2, &checkpoint), ERR_SIGNATURE);
@@ -363,10 +367,12 @@ TEST(finality)
 	begin("pow");
 	mine_until_signed(1);
 	struct checkpoint_statement at = bench.wanted;
+
 	sign_own(&at);
 	assert_int_equal(bench.passed, 2); /* sent to both other nodes */
 	assert_int_equal(bench.certified, 0);
 	assert_int_equal(bench.final, 0);
+
 	/* The second signature is passed on, and makes the block final. */
 	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.passed, 1);
@@ -374,9 +380,11 @@ TEST(finality)
 	assert_certifies(&at, 2);
 	assert_int_equal(bench.final, 1);
 	assert_int_equal(replica_final(self.replica), 1);
+
 	/* The same signature is not passed on again. */
 	assert_int_equal(deliver_checkpoint(1, 2, &at), ERR_OK);
 	assert_int_equal(bench.passed, 0);
+
 	/* A signature for another block at a final height is still evidence of
 	 * double signing. */
 	struct checkpoint_statement other = at;

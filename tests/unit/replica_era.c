@@ -440,15 +440,18 @@ TEST(lost_signatures_outlive_their_engine)
 	static struct disk after;
 	struct engine_ops outside = engine_ordered;
 	outside.is_ordered_outside = true;
+
 	begin("ordered");
 	self.replica->ops = &outside;
 	((struct ordered *)self.replica->engine)->sign_above = 3;
 	plan_change_to(CHAIN_BFT);
+
 	append_signed(1);
 	append_signed(2);
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_era(self.replica).since, 2);
 	assert_true(replica_signed_another(self.replica, 2));
+
 	after = bench.disk;
 	assert_int_equal(restart(&after, 2), 2);
 	start_replica();

@@ -28,6 +28,7 @@ static void record_output(const struct output *output)
 	bench.answers += output->type == OUTPUT_CHECKPOINT;
 	bench.questions += output->type == OUTPUT_CHECKPOINT_QUERY;
 	bench.signs += output->type == OUTPUT_SIGN;
+
 	if (output->moves != NULL)
 		bench.moves += output->moves->count;
 	if (output->type == OUTPUT_SAVE && output->block_count > 0)
@@ -36,6 +37,7 @@ static void record_output(const struct output *output)
 	if (output->type == OUTPUT_UNSAVE)
 		bench.saved_to = output->height;
 	bench.acknowledged |= output->type == OUTPUT_SEND;
+
 	if (output->type != OUTPUT_FAULT ||
 		output->fault == ENGINE_FAULT_INVALID)
 		return;
@@ -115,9 +117,11 @@ TEST(a_leader_with_a_wrong_clock)
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);
 	assert_true(follows());
+
 	/* A wrong block from another node does not count against the leader. */
 	assert_int_equal(append(2, SKEW_MS + 1), ERR_TIME);
 	assert_true(follows());
+
 	/* The leader has some time to send a good block, and blocks that other
 	 * nodes made do not count against it. */
 	time_ms end = self.tick.now + 3 * ELECTION_MS;
@@ -126,10 +130,12 @@ TEST(a_leader_with_a_wrong_clock)
 		assert_int_equal(append(1, SKEW_MS + 1), ERR_TIME);
 		assert_true(follows());
 	}
+
 	assert_int_equal(append_of(1, 2, SKEW_MS + 1), ERR_TIME);
 	assert_true(follows());
 	assert_int_equal(append(1, SKEW_MS + 1), ERR_TIME);
 	assert_false(follows());
+
 	/* The follower also ignores the former leader's next message. */
 	assert_int_equal(append(1, 0), ERR_OK);
 	assert_false(follows());
@@ -227,6 +233,7 @@ TEST(a_leader_that_leaves_something_out)
 	assert_int_equal(append(1, 0), ERR_OK);
 	submit(1);
 	assert_int_equal(bench.forwarded, 1);
+
 	/* The leader may have made this block before it received the
 	 * transaction. */
 	self.tick.now += 5;
@@ -234,6 +241,7 @@ TEST(a_leader_that_leaves_something_out)
 	assert_int_equal(tip_height(), 1);
 	let_pass(3 * ELECTION_MS);
 	assert_int_equal(bench.reports, 0);
+
 	unsigned before = bench.forwarded;
 	for (int i = 0; i < 100 && bench.reports == 0; i++)
 		let_pass(HEARTBEAT_MS);
@@ -241,6 +249,7 @@ TEST(a_leader_that_leaves_something_out)
 	assert_true(follows());
 	/* This node has sent the transaction to all other nodes. */
 	assert_true(bench.forwarded >= before + 2);
+
 	/* The other nodes now wait for the transaction, too. Later, this node
 	 * stops following the leader. */
 	time_ms reported_at = self.tick.now;
@@ -372,20 +381,24 @@ TEST(missing_signatures_are_asked_for)
 	begin();
 	assert_int_equal(append(1, 1), ERR_OK);
 	commit();
+
 	let_pass(ELECTION_MS / 2);
 	assert_int_equal(bench.questions, 0);
 	let_pass(ELECTION_MS);
 	assert_int_equal(bench.questions, 2); /* sent to nodes 1 and 2 */
+
 	(void)sign_by_others(1);
 	assert_int_equal(replica_final(self.replica), 1);
 	let_pass(3 * ELECTION_MS);
 	assert_int_equal(bench.questions, 2);
+
 	/* Node 2 requests signatures from this node. */
 	bench.answers = 0;
 	replica_checkpoint_query(
 		self.replica, &self.tick, &node_keys(2)->key, 2, &self.out);
 	carry_out();
 	assert_int_equal(bench.answers, 0); /* height 2 is not final here */
+
 	replica_checkpoint_query(
 		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
 	carry_out();

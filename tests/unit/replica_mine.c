@@ -48,6 +48,7 @@ static void record_output(const struct output *output)
 		   output->type == OUTPUT_ATTESTATION) {
 		bench.passed_on++;
 	}
+
 	assert_true(output->type != OUTPUT_HALT &&
 		    output->type != OUTPUT_FAULT &&
 		    output->type != OUTPUT_ETCD);
@@ -238,6 +239,7 @@ TEST(demand)
 	open_with(MINE_DEMAND);
 	advance(5000);
 	assert_int_equal(bench.job.size, 0);
+
 	submit(1);
 	advance(1000);
 	for (uint64_t i = 1; i <= 6; i++) {
@@ -246,11 +248,13 @@ TEST(demand)
 		advance(1000);
 	}
 	assert_true(bench.job.size > 0); /* block 1 is not final yet */
+
 	uint32_t jobs = bench.job.count;
 	sign_all(1);
 	assert_int_equal(replica_final(self.replica), 1);
 	assert_int_equal(bench.job.count, jobs + 1);
 	assert_int_equal(bench.job.size, 0);
+
 	submit(2);
 	advance(200);
 	assert_true(bench.job.size > 0);
@@ -285,17 +289,20 @@ static void deliver_other_branch(uint64_t at)
 	uint8_t bytes[1024];
 	struct block_ref block = block_at(at);
 	struct pow_message headers = {.kind = 2, .height = at};
+
 	block.header.parent.bytes[0] ^= 1;
 	size_t size = header_encode(head, sizeof(head), &block.header);
 	body.header = view_of(head, size);
 	body.signature = block.signature;
 	size = block_encode(bytes, sizeof(bytes), &body);
 	struct view blocks = view_of(bytes, size);
+
 	size = pow_message_encode(message, sizeof(message), &headers);
 	assert_int_equal(
 		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
 			view_of(message, size), &blocks, 1, &self.out),
 		ERR_OK);
+
 	for (size_t i = 0; i < self.out.count; i++) {
 		if (self.out.items[i].type == OUTPUT_FAULT)
 			self.out.items[i].type = OUTPUT_READ_DONE;
@@ -312,19 +319,24 @@ TEST(restarts_from_the_final_block)
 	mine_until(9);
 	sign_all(2);
 	assert_int_equal(replica_final(self.replica), 2);
+
 	fill_journal();
 	mine_until(12);
 	assert_int_equal(chain_undo_limit(replica_chain(self.replica)), 9);
+
 	struct block_ref block = block_at(6);
 	struct checkpoint_statement statement = checkpoint_of(&block);
 	statement.hash.bytes[0] ^= 1;
 	sign(&statement);
+
 	deliver_other_branch(10);
 	assert_int_equal(bench.replays, 0);
+
 	self.tick.now += 10000;
 	deliver_other_branch(10);
 	assert_int_equal(bench.replays, 1);
 	assert_int_equal(bench.replay_at, 2);
+
 	unsigned jobs = bench.job.count;
 	advance(5000);
 	assert_int_equal(bench.job.count, jobs);
@@ -340,6 +352,7 @@ static unsigned deliver_signatures(int by, int via, uint64_t last)
 		.hash = {{(uint8_t)by}}, /* no quorum agrees */
 	};
 	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+
 	bench.passed_on = 0;
 	while (++statement.height <= last) {
 		struct signed_checkpoint attestation =
@@ -350,6 +363,7 @@ static unsigned deliver_signatures(int by, int via, uint64_t last)
 					 from, view_of(bytes, size), &self.out),
 			ERR_OK);
 		carry_out();
+
 		struct signed_checkpoint checkpoint =
 			checkpoint_sign(MESSAGE_CHECKPOINT, &statement,
 				node_keys(by), &self.genesis->network);

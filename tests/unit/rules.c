@@ -74,11 +74,13 @@ TEST(waiting)
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);
 	struct id first = granted_id();
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(CAROL)->key, 2), 0);
+
 	assert_int_equal(reserve_wait(BOB, "east", "b", at, at + MINUTE), 0);
 	waits[0] = granted_id();
 	assert_int_equal(grant_detail().state, RESERVATION_WAITLISTED);
 	assert_int_equal(reserve_wait(ALICE, "east", "a", at, at + MINUTE), 0);
 	waits[1] = granted_id();
+
 	/* A waiting reservation has no slot, but counts for the quota. */
 	next_block(30 * MINUTE);
 	assert_int_equal(
@@ -86,6 +88,7 @@ TEST(waiting)
 	assert_int_equal(state_live_count(f->memory.state), 1);
 	assert_true(state_party(f->memory.state, &keys_of(BOB)->key, &party));
 	assert_int_equal(party.live, 1);
+
 	add_cancel(new_tx(ALICE, TX_MODE_ALL), &first);
 	f->moves->count = 0;
 	assert_int_equal(submit_op(), 0);
@@ -95,15 +98,18 @@ TEST(waiting)
 	assert_int_equal(f->moves->items[1].cause, 0);
 	assert_int_equal(state_of(&waits[0]), RESERVATION_CONFIRMED);
 	assert_int_equal(state_of(&waits[1]), RESERVATION_WAITLISTED);
+
 	/* A cancellation that is rolled back gives its slot to nobody. */
 	add_cancel(new_tx(BOB, TX_MODE_ALL), &waits[0]);
 	add_cancel(&f->builder, &first);
 	assert_int_equal(submit_op(), REFUSAL_ROLLED_BACK);
 	assert_int_equal(state_of(&waits[0]), RESERVATION_CONFIRMED);
+
 	/* A reservation that still waits when its slot begins expires. */
 	next_block(at - f->now);
 	assert_int_equal(state_of(&waits[1]), RESERVATION_NONE);
 	assert_int_equal(f->moves->items[0].to, RESERVATION_EXPIRED);
+
 	/* The owner may cancel a reservation on the waiting list. */
 	assert_int_equal(
 		reserve(ALICE, "east", "c", at + HOUR, at + 2 * HOUR), 0);
@@ -113,6 +119,7 @@ TEST(waiting)
 	assert_int_equal(cancel(BOB, &waits[2]), 0);
 	assert_true(state_party(f->memory.state, &keys_of(BOB)->key, &party));
 	assert_int_equal(party.live, 1);
+
 	/* A flight's pair of reservations cannot join the waiting list. */
 	new_flight_tx(TX_MODE_ALL, at + HOUR, at + 2 * HOUR, "X1");
 	assert_int_equal(submit_op(), 0);
@@ -131,6 +138,7 @@ TEST(tiers)
 	assert_int_equal(
 		grant_tier(ALICE, &keys_of(BOB)->key, 1), REFUSAL_ROLE);
 	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 2), 0);
+
 	/* Three reservations are in the way: one with a free alternate pad, one
 	 * without an alternate, and half of a flight. */
 	struct op_reserve op = reserve_op("east", "a", at, at + 10 * MINUTE);
@@ -138,15 +146,18 @@ TEST(tiers)
 	op.alternate_pad = view_text("c");
 	assert_int_equal(reserve_as(ALICE, &op), 0);
 	struct id moved = granted_id();
+
 	assert_int_equal(
 		reserve(CAROL, "east", "b", at + 10 * MINUTE, at + 20 * MINUTE),
 		0);
 	struct id ended = granted_id();
 	struct flight_plan flight = plan_flight(HOUR + 20 * MINUTE);
+
 	f->moves->count = 0;
 	assert_int_equal(reserve_tier(BOB, "east", "a", at, at + HOUR, 2), 0);
 	assert_int_equal(grant_detail().displaced, 3);
 	assert_int_equal(state_of(&moved), RESERVATION_CONFIRMED);
+
 	struct record_reservation record;
 	assert_true(state_reservation(f->memory.state, &moved, &record));
 	assert_true(view_equal(record.pad, view_text("c")));
@@ -155,6 +166,7 @@ TEST(tiers)
 	assert_int_equal(state_of(&ended), RESERVATION_NONE);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
 	assert_int_equal(f->moves->items[1].to, RESERVATION_PREEMPTED);
+
 	/* No priority tier displaces a flight that is in the air. */
 	ledger_restart(&state_limits_small);
 	flight = take_off();
@@ -201,11 +213,13 @@ TEST(closures)
 		REFUSAL_NOTICE);
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", at, at, ""), REFUSAL_BAD_WINDOW);
+
 	struct flight_plan flight = plan_flight(HOUR);
 	assert_int_equal(
 		reserve(BOB, "east", "b", at + 30 * MINUTE, at + 40 * MINUTE),
 		0);
 	struct id other = granted_id();
+
 	assert_int_equal(
 		close_pad(TOWER, "east", "a", at + MINUTE, at + HOUR, ""), 0);
 	assert_int_equal(closure_detail().ended, 2);
@@ -217,9 +231,11 @@ TEST(closures)
 	assert_int_equal(reserve(BOB, "east", "a", at, at + MINUTE), 0);
 	assert_int_equal(
 		reserve(BOB, "east", "a", at + HOUR, at + 2 * HOUR), 0);
+
 	next_block(HOUR + 2 * MINUTE);
 	assert_int_equal(close_pad(TOWER, "east", "a", at + 2 * HOUR, 0, ""),
 		REFUSAL_PAD_CLOSED);
+
 	assert_int_equal(
 		open_pad(WEST_TOWER, "east", "a"), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(open_pad(TOWER, "east", "z"), REFUSAL_UNKNOWN_PAD);

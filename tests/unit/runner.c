@@ -45,12 +45,15 @@ TEST(rot_in_an_old_segment_is_cut)
 	struct engine_status status;
 	struct block_log *log;
 	uint64_t bad;
+
 	make_ledger();
 	make_segments_small();
 	flip_in_first_segment();
+
 	assert_int_equal(open_runner(), ERR_OK);
 	uint64_t tip = chain_tip(replica_chain(bench.runner->replica)).height;
 	assert_true(tip > 1 && tip < BLOCKS / 2);
+
 	/* The node had acknowledged the blocks that it lost. It does not vote
 	 * before it has them again. */
 	runner_start(bench.runner);
@@ -59,6 +62,7 @@ TEST(rot_in_an_old_segment_is_cut)
 	replica_status(bench.runner->replica, &status);
 	assert_int_not_equal(status.role, ENGINE_LEADER);
 	runner_close(&bench.runner);
+
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
 	assert_int_equal(block_log_tip(log), tip);
 	assert_int_equal(block_log_lost_tip(log), BLOCKS + 1);
@@ -197,9 +201,11 @@ TEST(stored_prevotes_are_loaded)
 		.endorsements = {{vote.signer, vote.signature}},
 	};
 	size_t size = certificate_encode(bytes, sizeof(bytes), &proof);
+
 	watched.step = watch_step;
 	bench.engine = &watched;
 	start_runner();
+
 	runner_index(bench.runner,
 		index_job_new(INDEX_JUSTIFIED, 1, view_of(bytes, size)));
 	time_ms until = clock_monotonic() + DEADLINE_MS;
@@ -207,6 +213,7 @@ TEST(stored_prevotes_are_loaded)
 		assert_true(clock_monotonic() < until);
 		work();
 	}
+
 	runner_close(&bench.runner);
 	justified_round = 0;
 	start_runner();
@@ -226,6 +233,7 @@ TEST(a_new_index_has_every_block)
 	struct index *index;
 	struct hash hash;
 	uint16_t place;
+
 	bench.keep_blocks = every;
 	start_runner();
 	until_final(1);
@@ -236,11 +244,13 @@ TEST(a_new_index_has_every_block)
 		until_final(i);
 	}
 	runner_close(&bench.runner);
+
 	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
 	bench.final = 0;
 	start_runner();
 	until_final(tip);
 	runner_close(&bench.runner);
+
 	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
 	for (uint64_t i = 2; i <= tip; i++) {
 		struct id id = id_of(i);
@@ -248,6 +258,7 @@ TEST(a_new_index_has_every_block)
 			index, alice, &id, &hash, &height, &place));
 		assert_int_equal(height, i);
 	}
+
 	height = 0;
 	assert_true(index_find_snapshot(index, &height, header, &header_size,
 		&signature, 0, small, &size, &total));
@@ -263,11 +274,13 @@ TEST(the_index_shows_which_blocks_it_lacks)
 	struct block_ref block;
 	struct index_job *job;
 	struct index *index;
+
 	make_ledger();
 	start_runner();
 	assert_true(index_find_extent(bench.runner->index, &extent));
 	assert_int_equal(extent.height, BLOCKS + 1);
 	assert_int_equal(extent.since, 1);
+
 	assert_int_equal(
 		runner_open_block(bench.runner, 2, bytes, &block), ERR_OK);
 	job = index_job_new(INDEX_SNAPSHOT, BLOCKS + 9, view_text("a state"));
@@ -275,6 +288,7 @@ TEST(the_index_shows_which_blocks_it_lacks)
 	memcpy(job->header, block.header_bytes.data, job->header_size);
 	runner_index(bench.runner, job);
 	runner_close(&bench.runner);
+
 	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
 	assert_true(index_find_extent(index, &extent));
 	assert_int_equal(extent.height, BLOCKS + 9);
@@ -321,15 +335,18 @@ TEST(the_engine_offers_a_state_that_exists)
 	make_ledger();
 	bench.keep_blocks = 0;
 	start_runner();
+
 	const struct replica *replica = bench.runner->replica;
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	assert_int_equal(replica_log_base(replica), BLOCKS);
+
 	for (uint64_t i = 1; i <= 20; i++) {
 		assert_int_equal(runner_submit(bench.runner, NULL,
 					 small_signed_tx(BLOCKS + i), i),
 			ERR_OK);
 		until_final(bench.final + 1);
 	}
+
 	for (uint64_t height = BLOCKS + 5; height <= BLOCKS + 10; height += 5)
 		runner_index(bench.runner, index_job_new(INDEX_SNAPSHOT, height,
 						   view_text("a state")));
@@ -414,16 +431,19 @@ TEST(it_reports_its_engines)
 	const struct key *self = &node_keys(0)->key;
 	struct op_set_engine op = {.engine = CHAIN_BFT, .height = 1000};
 	time_ms until = clock_monotonic() + DEADLINE_MS;
+
 	make_ledger();
 	start_runner();
 	const struct state *state = runner_ledger(bench.runner);
 	assert_int_equal(state_node_engines(state, self), 0);
+
 	start_tx(&bench.builder, AUTHORITY, 1, clock_wall() + MINUTE,
 		TX_MODE_ALL);
 	ADD_OP(&bench.builder, op_set_engine, &op);
 	assert_int_equal(
 		runner_submit(bench.runner, NULL, signed_tx(AUTHORITY), 1),
 		ERR_OK);
+
 	while (state_node_engines(state, self) == 0) {
 		assert_true(clock_monotonic() < until);
 		work();
@@ -523,27 +543,32 @@ TEST(a_reset_of_any_round)
 	struct op_reset_nodes op = {.node = node_keys(0)->key};
 	struct peer peer = {.name = "peer"};
 	uint8_t *bytes = malloc(CERTIFIED_BYTES_MAX);
+
 	assert_non_null(bytes);
 	bench.genesis->node_count = 2;
 	start_runner();
+
 	start_tx(&bench.builder, AUTHORITY, 1, clock_wall() + MINUTE,
 		TX_MODE_ALL);
 	ADD_OP(&bench.builder, op_reset_nodes, &op);
 	assert_int_equal(
 		runner_submit(bench.runner, NULL, signed_tx(AUTHORITY), 1),
 		ERR_OK);
+
 	struct proved_members *proved = &bench.runner->proved;
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	while (proved->current.reset.height == 0) {
 		assert_true(clock_monotonic() < until);
 		work();
 	}
+
 	size_t size = certify_in_round(proved->current.reset.height, bytes);
 	proved->missing_at = 1; /* a proof of a change of members is missing */
 	members_from_genesis(&proved->rebuilt, bench.genesis);
 	runner_members_receive(
 		bench.runner, &peer, MESSAGE_CERTIFIED, view_of(bytes, size));
 	assert_int_equal(proved->missing_at, 0);
+
 	free(bytes);
 }
 

@@ -93,23 +93,28 @@ TEST(finds)
 {
 	struct bench *bench = bench_new();
 	uint64_t least = 0;
+
 	for (unsigned i = 0; i < THREADS; i++) {
 		bench->jobs[i] = job_of(i, 0x0f);
 		begin(bench, i);
 	}
+
 	for (unsigned i = 0; i < THREADS; i++) {
 		struct search_job *job = &bench->jobs[i];
 		struct search_job asked = job_of(i, 0x0f);
 		uint8_t bytes[MINED_HEADER_SIZE], hash[32];
+
 		pthread_join(bench->threads[i], NULL);
 		assert_true(job->found);
 		assert_int_equal(job->extra, asked.extra);
+
 		make_header(bytes, view_of(job->header, 64), 40, job->extra);
 		memcpy(bytes + POW_NONCE_AT, &job->nonce, 4);
 		sha256d(hash, view_of(bytes, MINED_HEADER_SIZE));
 		assert_true(sha256d_meets(hash, job->target));
 		least += job->nonce - asked.nonce + 1;
 	}
+
 	assert_int_equal(atomic_load(&bench->search.hashes), least);
 	free(bench);
 }
@@ -159,21 +164,25 @@ TEST(stops)
 		struct bench *bench = bench_new();
 		struct start *start = calloc(1, sizeof(*start));
 		void *end;
+
 		start->bench = bench;
 		bench->jobs[0] = job_of(round, 0);
 		memset(bench->jobs[0].target, 0, 32);
 		assert_int_equal(pthread_create(&bench->threads[0], NULL,
 					 run_timed, start),
 			0);
+
 		wait_hashes(bench, 10 * SEARCH_SLICE);
 		int64_t before = cpu_us(bench->threads[0]);
 		atomic_store(&bench->search.round, 2);
 		pthread_join(bench->threads[0], &end);
 		used[round] = *(int64_t *)end - before;
 		assert_false(bench->jobs[0].found);
+
 		free(end);
 		free(bench);
 	}
+
 	qsort(used, ROUNDS, sizeof(used[0]), compare);
 	assert_true(used[ROUNDS / 2] < STOP_MS * 1000);
 }

@@ -169,18 +169,21 @@ TEST(round)
 			i++)
 			step(p, 1);
 		assert_true(state_live_count(p->one.state) > 20);
+
 		struct hash root = state_root(p->one.state);
 		uint8_t *bytes = save(p->one.state, &size);
 		assert_int_equal(state_load(p->two.state, p->genesis,
 					 view_of(bytes, size), &root),
 			ERR_OK);
 		assert_same(p);
+
 		/* Saving the loaded state gives the same bytes. */
 		uint8_t *again = save(p->two.state, &again_size);
 		assert_int_equal(size, again_size);
 		assert_memory_equal(bytes, again, size);
 		free(again);
 		free(bytes);
+
 		/* Loading clears the journal: only later changes can be
 		 * reverted. */
 		arena_mark mark = arena_now(&p->two.arena);
@@ -190,10 +193,12 @@ TEST(round)
 			assert_same(p);
 			assert_same_moves(p);
 		}
+
 		arena_rollback(&p->two.arena, mark);
 		struct hash back = state_root(p->two.state);
 		assert_true(hash_equal(&root, &back));
 	}
+
 	state_pair_free(p);
 }
 
@@ -224,10 +229,12 @@ TEST(hostile)
 				 view_of(bad, size + 1), &root),
 		ERR_ENCODING);
 	assert_genesis(p, &start);
+
 	assert_int_equal(state_load(p->two.state, p->genesis,
 				 view_of(good, size), &start),
 		ERR_ROOT);
 	assert_genesis(p, &start);
+
 	for (int i = 0; i < 3000; i++) {
 		size_t cut = size;
 		memcpy(bad, good, size);
@@ -236,6 +243,7 @@ TEST(hostile)
 		else
 			bad[random_below(&p->random, size)] ^=
 				(uint8_t)(1u << random_below(&p->random, 8));
+
 		enum err err = state_load(
 			p->two.state, p->genesis, view_of(bad, cut), &root);
 		assert_int_not_equal(err, ERR_OK);
@@ -244,10 +252,12 @@ TEST(hostile)
 	}
 	assert_int_equal(refused, 3000);
 	assert_genesis(p, &start);
+
 	assert_int_equal(state_load(p->two.state, p->genesis,
 				 view_of(good, size), &root),
 		ERR_OK);
 	assert_same(p);
+
 	free(good);
 	free(bad);
 	state_pair_free(p);

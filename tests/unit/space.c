@@ -25,19 +25,23 @@ TEST(a_full_disk_takes_nothing_new)
 {
 	struct replica_fate fate;
 	struct id id = id_of(1);
+
 	make_ledger();
 	bench.disk_percent = 1;
 	start_runner();
+
 	/* The block that a new leader adds is still written. */
 	until_final(BLOCKS + 2);
 	assert_int_equal(
 		runner_submit(bench.runner, NULL, large_signed_tx(900), 1),
 		ERR_DISK);
 	assert_true(bench.runner->space.free > 0);
+
 	assert_true(replica_fate(
 		bench.runner->replica, &keys_of(ALICE)->key, &id, &fate));
 	assert_int_equal(fate.status, TX_FINAL);
 	runner_close(&bench.runner);
+
 	bench.disk_percent = 100;
 	start_runner();
 	until_final(BLOCKS + 3);
@@ -70,12 +74,14 @@ TEST(old_blocks_are_deleted)
 	assert_int_equal(open_runner(), ERR_OK);
 	block_log_set_recovered(bench.runner->log);
 	runner_close(&bench.runner);
+
 	start_runner();
 	const struct block_log *log = bench.runner->log;
 	uint64_t bytes = block_log_bytes(log);
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	until_final(BLOCKS + 1);
 	assert_true(bytes >= 4 * SMALL_SEGMENT);
+
 	make_states(BLOCKS / 2, BLOCKS);
 	while (block_log_base(log) == 0) {
 		assert_true(clock_monotonic() < until);
@@ -84,6 +90,7 @@ TEST(old_blocks_are_deleted)
 	assert_in_range(block_log_base(log), 1, BLOCKS / 2);
 	assert_true(block_log_bytes(log) < bytes);
 	assert_int_equal(replica_log_base(bench.runner->replica), BLOCKS / 2);
+
 	/* The index says from when on it knows the transactions. */
 	struct index_extent extent;
 	struct block_ref oldest;
@@ -91,6 +98,7 @@ TEST(old_blocks_are_deleted)
 	assert_int_equal(runner_open_block(bench.runner,
 				 block_log_base(log) + 1, room, &oldest),
 		ERR_OK);
+
 	assert_int_equal(
 		runner_submit(bench.runner, NULL, small_signed_tx(900), 1),
 		ERR_OK);

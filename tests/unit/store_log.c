@@ -257,11 +257,13 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 		fake->calls = 0;
 		fake->cut_at = 1 + random_below(&random, 60);
 		before = model;
+
 		/* The power may fail while the log is being opened. */
 		if (try_open(&log, fake)) {
 			fits = false;
 			break;
 		}
+
 		if (fake->calls < fake->cut_at) {
 			fits = model_fits(&model, log);
 			model_settle(&model, log);
@@ -271,6 +273,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 			model_step(&model, log, &random, &next);
 		}
 		block_log_close(&log);
+
 		swap = fake;
 		fake = image;
 		image = swap;
@@ -278,6 +281,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 			fits = false;
 			break;
 		}
+
 		if (model_fits(&before, log))
 			model = before;
 		else
@@ -287,6 +291,7 @@ static bool survives_cuts(uint64_t seed, unsigned cuts, bool ignores_sync)
 		       is_tidy(fake, log);
 		block_log_close(&log);
 	}
+
 	fake_disk_free(fake);
 	fake_disk_free(image);
 	return fits;

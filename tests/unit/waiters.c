@@ -148,6 +148,7 @@ TEST(more_than_the_disk_takes_is_busy)
 {
 	enum { SHARE = DISK_WAITERS_MAX / 2 };
 	struct node *node = fixture;
+
 	for (size_t round = 1; round <= 3; round++) {
 		for (size_t i = 0; i < MANY; i++)
 			submit(node, 0);
@@ -157,12 +158,14 @@ TEST(more_than_the_disk_takes_is_busy)
 		write_all(node);
 		assert_int_equal(calls.fates, round * SHARE);
 	}
+
 	for (size_t i = 0; i < MANY; i++)
 		submit(node, 0);
 	calls.busy = 0;
 	for (size_t i = 0; i < SHARE / 2; i++)
 		submit_as(node, 0, 1);
 	assert_int_equal(calls.busy, 0);
+
 	submit_as(node, 0, 1);
 	assert_int_equal(calls.busy, 1);
 	submit_as(node, 0, 2);

@@ -79,6 +79,7 @@ TEST(usage)
 		assert_has(fixture.err, cases[i].error);
 		assert_string_equal(fixture.out, "");
 	}
+
 	assert_int_equal(fixture.net.chain.count, 0);
 }
 

@@ -220,12 +220,14 @@ TEST(utf8)
 		struct wire_reader reader;
 
 		assert_int_equal(text_is_utf8(text), rows[i].good);
+
 		encoded[0] = (uint8_t)(0xa0 | text.size);
 		memcpy(encoded + 1, bytes, text.size);
 		reader = wire_reader_of(view_of(encoded, 1 + text.size));
 		text = wire_read_text(&reader, 0, 9);
 		assert_int_equal(wire_read_end(&reader),
 			rows[i].good ? ERR_OK : ERR_ENCODING);
+
 		wire_write_text(&writer, view_of(bytes, text.size), 0, 9);
 		if (rows[i].good)
 			assert_int_equal(

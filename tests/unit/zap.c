@@ -49,6 +49,7 @@ TEST(settings)
 
 	assert_int_equal(err, ERR_OK);
 	bind_server(BUS_PUBLISH); /* opens the context of publishers */
+
 	for (enum bus_kind kind = BUS_REQUEST_SERVER; kind < BUS_KINDS;
 		kind++) {
 		bool server = zap_domain(kind) != NULL;
@@ -56,6 +57,7 @@ TEST(settings)
 		bool is_public = server && kind != BUS_PEER_SERVER;
 		void *socket = open_socket =
 			settings_socket(bus, kind, server ? NULL : curve);
+
 		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_IVL),
 			is_public ? 30000 : 3500);
 		assert_int_equal(setting_of(socket, ZMQ_HEARTBEAT_TIMEOUT),
@@ -66,6 +68,7 @@ TEST(settings)
 			assert_int_equal(
 				setting_of(socket, everywhere[i].option),
 				everywhere[i].value);
+
 		assert_int_equal(setting_of(socket, ZMQ_HANDSHAKE_IVL),
 			kind == BUS_PEER_SERVER ? 3000 : 10000);
 		assert_int_equal(setting_of(socket, ZMQ_RCVHWM),
@@ -76,6 +79,7 @@ TEST(settings)
 			setting_of(socket, ZMQ_LINGER), server ? 1000 : 0);
 		assert_int_equal(
 			setting_of(socket, ZMQ_CURVE_SERVER), server ? 1 : 0);
+
 		if (server)
 			assert_int_equal(setting_of(socket, ZMQ_BACKLOG), 512);
 		if (kind == BUS_REQUEST_CLIENT || peer)
@@ -90,6 +94,7 @@ TEST(settings)
 				setting_of(socket, ZMQ_RECONNECT_IVL_MAX),
 				peer ? 1000 : 5000);
 		}
+
 		close_socket();
 	}
 }

@@ -48,21 +48,26 @@ static bool begin_height(
 	const struct bft_record *record = &b->record;
 	if (b->entries.tip > b->final || b->has_cut)
 		return false;
+
 	b->begins_height = false;
 	bft_set_members(b, event->members, event->member_count);
 	b->first_round = bft_height_begins(b, b->final + 1);
+
 	uint64_t round = max(b->first_round, b->restored.round);
 	if (b->final < b->voted)
 		round++;
+
 	b->locked = b->valid = (struct bft_lock){.round = 0};
 	b->missing = (struct hash){{0}};
 	b->proved = b->proof_asked = 0;
 	bft_next_votes(b);
+
 	if (record->height == b->final + 1) {
 		/* This node was restarted, and may have voted in that round. */
 		round = max(round, record->round + 1);
 		b->locked = record->locked;
 	}
+
 	b->state_at = b->now + b->heartbeat_ms;
 	begin_round(b, out, round);
 	return true;
@@ -115,6 +120,7 @@ void bft_send_proposal(
 		bft_find_proposal(b, height, round);
 	if (proposal == NULL)
 		return;
+
 	struct bft_message message = {
 		.kind = BFT_PROPOSAL,
 		.height = height,
@@ -159,9 +165,11 @@ static bool propose(struct bft *b, struct effects *out)
 		bft_proposer(b, height, b->round) != b->self_at ||
 		bft_find_proposal(b, height, b->round) != NULL)
 		return false;
+
 	if (b->valid.round == 0 && b->locked.round > 0 &&
 		bft_find_block(b, &b->locked.hash) != NULL)
 		b->valid = b->locked;
+
 	if (b->valid.round > 0) {
 		struct bft_proposal proposal = {
 			.height = height,
@@ -177,6 +185,7 @@ static bool propose(struct bft *b, struct effects *out)
 		announce(b, out);
 		return true;
 	}
+
 	if (b->locked.round > 0) {
 		b->missing = b->locked.hash; /* lost with a part of the log */
 		return false;
@@ -186,6 +195,7 @@ static bool propose(struct bft *b, struct effects *out)
 	if (b->wanted.obtain.kind == OBTAIN_BLOCK ||
 		prevoted(b, b->round) != NULL)
 		return false;
+
 	if (b->entries.tip > b->final)
 		bft_cut(b, out);
 	struct bft_field field = {.round = b->round};
@@ -206,6 +216,7 @@ void bft_on_built_block(
 		.round = b->round,
 		.hash = block->ref.hash,
 	};
+
 	b->wanted.obtain.kind = OBTAIN_NONE;
 	/* A node that is left alone decides only the authority's order. */
 	bool is_order = block->has_change && block->change.role == MEMBER_ALONE;
@@ -214,6 +225,7 @@ void bft_on_built_block(
 		bft_cut(b, out);
 		return;
 	}
+
 	announce(b, out);
 	/* The ledger has executed the block already. */
 	bft_append(b, &block->ref);
@@ -248,10 +260,12 @@ void bft_on_proposal(struct bft *b, struct effects *out, size_t from,
 		.valid_round = message->valid_round,
 		.hash = block->ref.hash,
 	};
+
 	if (!is_right(b, from, message, block) ||
 		bft_find_proposal(b, message->height, message->round) != NULL ||
 		!bft_keep(b, out, block) || !add_proposal(b, &proposal))
 		return;
+
 	b->peers[from].was_late = false;
 	const struct bft_round *round =
 		bft_find_round(b, message->height, message->valid_round);
@@ -293,6 +307,7 @@ static bool prevote(struct bft *b, struct effects *out)
 	const struct bft_proposal *proposal =
 		bft_find_proposal(b, b->final + 1, b->round);
 	struct hash parent;
+
 	if (b->step != BFT_PROPOSE || proposal == NULL)
 		return false;
 	/* The log has room for one proposed block: the one that this node can
@@ -300,6 +315,7 @@ static bool prevote(struct bft *b, struct effects *out)
 	const struct hash *agreed = prevoted(b, b->round);
 	if (agreed != NULL && !hash_equal(agreed, &proposal->hash))
 		return false;
+
 	bool fits = b->locked.round == 0 ||
 		    hash_equal(&b->locked.hash, &proposal->hash);
 	if (proposal->valid_round > 0) {
@@ -307,6 +323,7 @@ static bool prevote(struct bft *b, struct effects *out)
 			return false; /* the votes are on their way */
 		fits = fits || b->locked.round <= proposal->valid_round;
 	}
+
 	const struct bft_block *block = bft_find_block(b, &proposal->hash);
 	if (block != NULL && proposal->valid_round == 0 &&
 		b->locked.round == 0 && is_too_early(b, block))
@@ -317,10 +334,12 @@ static bool prevote(struct bft *b, struct effects *out)
 			!entries_hash(&b->entries, b->final, &parent) ||
 			!hash_equal(&block->parent, &parent)))
 		fits = false;
+
 	if (!fits) {
 		vote(b, out, BFT_PREVOTED, NULL);
 		return true;
 	}
+
 	if (!bft_load(b, out, &proposal->hash) || !bft_store_record(b, out))
 		return false;
 	vote(b, out, BFT_PREVOTED, &proposal->hash);
@@ -351,10 +370,12 @@ static bool precommit(struct bft *b, struct effects *out)
 		bft_find_round(b, b->final + 1, b->round);
 	const struct hash *agreed =
 		round == NULL ? NULL : bft_agreed(&round->prevotes);
+
 	/* The block may replace another one in the log, on which this node is
 	 * locked. So the proof that this is right must be on disk before. */
 	if (agreed == NULL || !is_proved(b, out, round))
 		return false;
+
 	if (b->valid.round < b->round) {
 		if (bft_find_block(b, agreed) == NULL && !bft_in_log(b, agreed))
 			b->missing = *agreed;
@@ -362,6 +383,7 @@ static bool precommit(struct bft *b, struct effects *out)
 			return false;
 		b->valid = (struct bft_lock){b->round, *agreed};
 	}
+
 	if (b->step == BFT_PRECOMMITTED)
 		return false;
 	b->locked = b->valid;
@@ -409,6 +431,7 @@ static uint32_t members_at(
 					(peer->round > round ||
 						(peer->round == round &&
 							peer->step >= step)));
+
 		if (nil != 0)
 			is_there = is_there && peer->height == b->final + 1 &&
 				   peer->round == round &&
@@ -470,6 +493,7 @@ static bool end_step(struct bft *b, struct effects *out)
 {
 	if (!bft_may_vote(b))
 		return false; /* such a node only follows the others */
+
 	if (b->step == BFT_PROPOSE) {
 		if (b->step_at == 0 && is_due(b))
 			b->step_at = b->now;
@@ -480,6 +504,7 @@ static bool end_step(struct bft *b, struct effects *out)
 		vote(b, out, BFT_PREVOTED, NULL);
 		return true;
 	}
+
 	uint8_t nil =
 		b->step == BFT_PREVOTED ? BFT_NIL_PREVOTE : BFT_NIL_PRECOMMIT;
 	if (b->quorum_at == 0 &&
@@ -488,6 +513,7 @@ static bool end_step(struct bft *b, struct effects *out)
 	if (b->now < step_deadline(b) &&
 		!bft_is_quorum(b, members_at(b, b->round, b->step, nil)))
 		return false;
+
 	if (b->step == BFT_PREVOTED)
 		vote(b, out, BFT_PRECOMMITTED, NULL);
 	else
@@ -529,10 +555,12 @@ void bft_advance(struct bft *b, struct effects *out, const struct event *event)
 			b->alone = false;
 			b->begins_height = true;
 		}
+
 		if (b->begins_height && !begin_height(b, out, event)) {
 			bft_clear_top(b, out);
 			return;
 		}
+
 		if (is_decided(b))
 			return;
 		if (!skip_rounds(b, out) && !propose(b, out) &&

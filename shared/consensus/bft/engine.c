@@ -13,6 +13,7 @@ static void init(void *state, const struct engine_config *config)
 {
 	struct bft *b = state;
 	CHECK(config->election_ms > 0 && config->heartbeat_ms > 0);
+
 	memset(b, 0, sizeof(*b));
 	b->self = config->self;
 	b->chain = config->chain;
@@ -22,9 +23,11 @@ static void init(void *state, const struct engine_config *config)
 	b->must_recover = config->must_recover;
 	b->voted = b->lost = config->lost_height;
 	b->final_before = config->final_height;
+
 	b->timer_at = INT64_MAX;
 	b->first_round = 1;
 	b->restored = config->restored;
+
 	/* Another engine may have made the last block. */
 	uint64_t made_in = config->base_height > config->since
 				   ? bft_made_in(config->base_field)
@@ -54,6 +57,7 @@ static void resume(struct bft *b, struct effects *out)
 		height = b->entries.tip; /* a repair has shortened the log */
 	if (height <= b->final)
 		return;
+
 	b->final = height;
 	/* Without a record, this node has voted there in the first round only.
 	 */
@@ -62,6 +66,7 @@ static void resume(struct bft *b, struct effects *out)
 		b->final_round = b->record.round;
 	else if (b->record.height > height)
 		b->final_round = b->record.final_round;
+
 	effects_add(out, EFFECT_FINALISE)->finalise.height = height;
 }
 
@@ -70,6 +75,7 @@ static void on_start(struct bft *b, struct effects *out, struct view record)
 	CHECK(!b->started);
 	b->started = true;
 	b->started_at = b->now;
+
 	(void)bft_read_record(&b->record, record);
 	/* The record is from before the restore. All nodes have the blocks of
 	 * the backup, so these stay. */
@@ -78,12 +84,15 @@ static void on_start(struct bft *b, struct effects *out, struct view record)
 			.round = b->restored.round,
 			.final = b->restored.height,
 		};
+
 	if (b->entries.tip > b->voted)
 		b->voted = b->entries.tip;
 	if (b->record.voted > b->voted)
 		b->voted = b->record.voted;
+
 	resume(b, out);
 	bft_save_gap(b, out);
+
 	/* The stored prevotes arrive before the height begins. */
 	if (b->record.height == b->final + 1)
 		b->round = b->record.round;

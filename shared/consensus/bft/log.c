@@ -80,6 +80,7 @@ static bool renew_record(struct bft *b)
 		.final = b->final,
 	};
 	struct bft_record *record = &b->record;
+
 	if (!bft_may_vote(b) || b->begins_height ||
 		(b->round == b->first_round && b->locked.round == 0 &&
 			now.voted == 0) ||
@@ -87,6 +88,7 @@ static bool renew_record(struct bft *b)
 			record->locked.round == now.locked.round &&
 			record->voted == now.voted))
 		return false;
+
 	*record = now;
 	return true;
 }
@@ -230,12 +232,14 @@ bool bft_keep(
 {
 	if (bft_find_block(b, &block->ref.hash) != NULL)
 		return true;
+
 	/* The hash is only that of the header. */
 	struct bft_block *room = block->whole ? make_room(b, out) : NULL;
 	struct bft_field field;
 	if (room == NULL ||
 		bft_field_decode(&field, block->ref.header.engine) != ERR_OK)
 		return false;
+
 	*room = (struct bft_block){
 		.height = block->ref.header.height,
 		.parent = block->ref.header.parent,
@@ -301,6 +305,7 @@ void bft_clear_top(struct bft *b, struct effects *out)
 	uint64_t height = b->final + 1;
 	if (b->entries.tip < height || b->has_cut || bft_is_behind(b))
 		return;
+
 	if (b->entries.tip > height + 1) {
 		/* These blocks came from a peer, but no other one knows them.
 		 */
@@ -308,6 +313,7 @@ void bft_clear_top(struct bft *b, struct effects *out)
 			bft_cut(b, out);
 		return;
 	}
+
 	struct bft_block *block = make_room(b, out);
 	if (block == NULL)
 		return;
@@ -316,6 +322,7 @@ void bft_clear_top(struct bft *b, struct effects *out)
 	(void)entries_hash(&b->entries, b->final, &block->parent);
 	(void)entries_hash(&b->entries, height, &block->block.ref.hash);
 	(void)entries_size(&b->entries, height, &block->size);
+
 	b->stored_height = height;
 	b->stored = block->block.ref.hash;
 	bft_cut(b, out);
@@ -326,12 +333,15 @@ bool bft_load(struct bft *b, struct effects *out, const struct hash *hash)
 {
 	if (bft_in_log(b, hash))
 		return b->saved_task >= b->tip_task;
+
 	struct bft_block *block = bft_find_block(b, hash);
 	if (block == NULL || block->invalid)
 		return false;
+
 	bft_cut(b, out);
 	bft_cancel(b, out, OBTAIN_BLOCK);
 	append(b, hash, block->made_in, block->size);
+
 	if (b->stored_height == b->final + 1 && hash_equal(&b->stored, hash)) {
 		/* The disk still has this block. Do not write it again: a power
 		 * failure meanwhile would remove a block on which others
@@ -362,6 +372,7 @@ bool bft_finalise(struct bft *b, struct effects *out)
 {
 	struct hash here;
 	uint64_t height = b->decided;
+
 	if (height == b->final + 1 && !bft_load(b, out, &b->decided_hash)) {
 		const struct bft_block *block =
 			bft_find_block(b, &b->decided_hash);
@@ -375,6 +386,7 @@ bool bft_finalise(struct bft *b, struct effects *out)
 			collect(b, out); /* the replica stops this node */
 		return false;
 	}
+
 	if (!entries_hash(&b->entries, height, &here) ||
 		b->saved_task < b->tip_task)
 		return false;
@@ -382,6 +394,7 @@ bool bft_finalise(struct bft *b, struct effects *out)
 		bft_cut(b, out); /* a peer sent false blocks */
 		return false;
 	}
+
 	if (height == b->final + 1)
 		collect(b, out);
 	effects_add(out, EFFECT_FINALISE)->finalise.height = height;
@@ -389,6 +402,7 @@ bool bft_finalise(struct bft *b, struct effects *out)
 	b->has_proof = true;
 	b->final = height;
 	b->final_at = b->now;
+
 	bft_cancel(b, out, OBTAIN_STATE);
 	drop_old_blocks(b, out);
 	return true;

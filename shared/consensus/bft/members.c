@@ -21,6 +21,7 @@ void bft_set_members(
 	struct bft_peer peers[ENGINE_MEMBERS_MAX] = {{0}};
 	bool moved = false;
 	CHECK(count <= ENGINE_MEMBERS_MAX);
+
 	for (size_t i = 0; i < count; i++) {
 		size_t before = bft_find(b, &list[i].key);
 		if (before < b->member_count)
@@ -30,9 +31,11 @@ void bft_set_members(
 			list[i].weight != b->members[before].weight;
 	}
 	memcpy(b->peers, peers, sizeof(peers));
+
 	/* Votes are stored by the member's index. Peers send them again. */
 	if (moved || count < b->member_count)
 		memset(b->rounds, 0, sizeof(b->rounds));
+
 	if (count > 0)
 		memmove(b->members, list, count * sizeof(*list));
 	b->member_count = count;
@@ -86,11 +89,13 @@ size_t bft_proposer(const struct bft *b, uint64_t height, uint64_t round)
 	uint64_t voters = weight_of(b, UINT32_MAX);
 	if (b->alone || voters == 0)
 		return b->self_at;
+
 	uint64_t fraction = (height * UINT64_C(0x9e3779b97f4a7c15)) >> 32;
 	uint64_t ticket = fraction * voters >> 32;
 	size_t at = 0;
 	while (ticket >= weight(b, at))
 		ticket -= weight(b, at++);
+
 	for (uint64_t turns = (round - 1) % b->member_count; turns > 0;
 		turns--) {
 		do

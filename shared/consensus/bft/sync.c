@@ -34,10 +34,12 @@ static void list_votes(const struct bft *b, struct bft_message *message)
 {
 	const struct bft_proposal *proposal =
 		bft_find_proposal(b, b->final + 1, b->round);
+
 	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
 		const struct bft_round *round = &b->rounds[i];
 		if (round->height != b->final + 1)
 			continue;
+
 		bool releases = proposal != NULL &&
 				proposal->valid_round == round->round &&
 				!round->prevotes.has_quorum;
@@ -59,11 +61,13 @@ static struct bft_message state_message(const struct bft *b, struct hash *final)
 		.height = b->final + 1,
 		.round = b->round,
 	};
+
 	/* Others count the steps of this node as its votes. */
 	if (bft_may_vote(b) && !b->begins_height) {
 		message.step = self->step;
 		message.nil = self->nil;
 	}
+
 	list_votes(b, &message);
 	if (entries_hash(&b->entries, b->final, final))
 		message.hash = view_of(final->bytes, HASH_SIZE);
@@ -113,15 +117,18 @@ static void send_missing(const struct bft *b, struct effects *out, size_t to,
 {
 	static const struct bft_seen none = {.round = 0};
 	size_t sent = 0;
+
 	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
 		const struct bft_round *round = &b->rounds[i];
 		const struct bft_seen *seen = &none;
 		if (round->height != b->final + 1)
 			continue;
+
 		for (size_t s = 0; s < message->seen_count; s++) {
 			if (message->seen[s].round == round->round)
 				seen = &message->seen[s];
 		}
+
 		pass_votes(b, out, to, round, true, (uint32_t)seen->precommits,
 			&sent);
 		if (bft_is_voter(b, to))
@@ -140,10 +147,13 @@ static void accept_claim(
 	uint32_t mask = 0;
 	struct hash here;
 	uint64_t height = claim->height - 1;
+
 	if (claim->hash.size != HASH_SIZE || claim->height == 0)
 		return;
+
 	peer->final_height = height;
 	memcpy(peer->final.bytes, claim->hash.data, HASH_SIZE);
+
 	for (size_t i = 0; i < b->member_count; i++)
 		mask |= (uint32_t)(b->peers[i].final_height == height &&
 				   hash_equal(&b->peers[i].final, &peer->final))
@@ -176,22 +186,26 @@ static void on_state(struct bft *b, struct effects *out, size_t from,
 	const struct bft_message *message)
 {
 	uint64_t height = b->final + 1;
+
 	/* A member that was restarted may have forgotten its last decision. */
 	if (message->height < b->peers[from].height)
 		b->peers[from].height = 0;
 	bft_note(b, from, message->height, message->round,
 		(enum bft_step)message->step, (uint8_t)message->nil);
 	accept_claim(b, from, message);
+
 	/* The answers are long, so a member gets only a few. */
 	if (b->now < b->peers[from].answered_at + b->heartbeat_ms / 4)
 		return;
 	b->peers[from].answered_at = b->now;
+
 	if (message->height == b->final && b->has_proof)
 		effects_add(out, EFFECT_PROVE)->prove.to = b->members[from].key;
 	else if (message->height == b->final && bft_is_voter(b, from))
 		help(b, out);
 	if (message->height < height)
 		bft_send_state(b, out, from); /* the peer asks for blocks */
+
 	if (message->height != height || b->begins_height)
 		return;
 	send_missing(b, out, from, message);
@@ -277,17 +291,20 @@ static void ask(struct bft *b, struct effects *out)
 				  ? b->entries.tip + 1
 				  : b->final + 1,
 	};
+
 	if (!bft_is_behind(b)) {
 		message.kind = BFT_WANT;
 		message.height = b->final + 1;
 		message.hash = view_of(b->missing.bytes, HASH_SIZE);
 		ahead = 0;
 	}
+
 	if (bft_is_behind(b) && ahead == 0) {
 		b->newcomer_asked = message.height;
 		bft_send(out, &b->newcomer, &message);
 		return;
 	}
+
 	for (size_t i = 0; i < b->member_count; i++) {
 		size_t to = ++b->ask_turn % b->member_count;
 		if (to == b->self_at || (ahead != 0 && (ahead >> to & 1) == 0))
@@ -315,6 +332,7 @@ static bool is_idle(const struct bft *b)
 static void watch_restore(struct bft *b, struct effects *out)
 {
 	uint32_t mask = 0;
+
 	for (size_t i = 0; i < b->member_count; i++) {
 		const struct bft_peer *peer = &b->peers[i];
 		/* The round is 0 until a member has begun its height. */
@@ -323,8 +341,10 @@ static void watch_restore(struct bft *b, struct effects *out)
 				bft_is_lost(b, peer->height, peer->round);
 		mask |= (uint32_t)is_later << i;
 	}
+
 	if (b->is_alone_restored || !bft_has_honest(b, mask))
 		return;
+
 	b->is_alone_restored = true;
 	struct effect *effect = effects_add(out, EFFECT_FAULT);
 	effect->fault.fault = ENGINE_FAULT_RESTORED;
@@ -339,6 +359,7 @@ void bft_sync(struct bft *b, struct effects *out)
 		if (is_idle(b))
 			b->state_at = b->now + b->election_ms;
 	}
+
 	/* A vote of a peer may arrive before the votes that it is based on. So
 	 * wait a little before asking. */
 	if (!lacks_something(b)) {
@@ -361,23 +382,27 @@ static void on_get(const struct bft *b, struct effects *out,
 	const struct key *from, uint64_t height)
 {
 	struct bft_message message = {.kind = BFT_BLOCKS, .height = height};
+
 	if (height == 0)
 		return;
 	if (height > b->final) { /* the peer has all blocks, but no proof */
 		effects_add(out, EFFECT_PROVE)->prove.to = *from;
 		return;
 	}
+
 	if (height <= b->entries.base) {
 		message.kind = BFT_SNAPSHOT;
 		message.height = b->entries.base;
 		bft_send(out, from, &message);
 		return;
 	}
+
 	uint32_t count = entries_batch(&b->entries, height, b->final);
 	bft_send(out, from, &message);
 	struct effect *effect = &out->items[out->count - 1];
 	effect->send.blocks_from = height;
 	effect->send.block_count = count;
+
 	/* The signatures under the newest block prove all blocks below it. */
 	if (height + count > b->final)
 		effects_add(out, EFFECT_PROVE)->prove.to = *from;
@@ -414,8 +439,10 @@ static void on_blocks(struct bft *b, struct effects *out,
 {
 	struct hash hash;
 	size_t first = 0;
+
 	if (!bft_is_behind(b) || !is_chain(b, blocks, count, height))
 		return;
+
 	while (first < count &&
 		entries_hash(&b->entries, height + first, &hash) &&
 		hash_equal(&hash, &blocks[first].ref.hash))
@@ -423,10 +450,12 @@ static void on_blocks(struct bft *b, struct effects *out,
 	b->has_conflict = false;
 	if (first == count)
 		return;
+
 	if (height == b->final + 1 && height + first <= b->entries.tip) {
 		bft_cut(b, out); /* other blocks came from a peer before */
 		first = 0;
 	}
+
 	if (height + first != b->entries.tip + 1 ||
 		!entries_hash(&b->entries, b->entries.tip, &hash))
 		return;
@@ -436,9 +465,11 @@ static void on_blocks(struct bft *b, struct effects *out,
 		b->has_conflict = true;
 		return;
 	}
+
 	for (size_t i = first; i < count; i++)
 		bft_append(b, &blocks[i].ref);
 	bft_save(b, out, blocks + first, count - first);
+
 	bft_cancel(b, out, OBTAIN_STATE);
 	bft_cancel(b, out, OBTAIN_BLOCK);
 	b->ask_at = b->now + 2 * BFT_SERVE_MS; /* ask for the next ones */
@@ -488,8 +519,10 @@ static void on_want(const struct bft *b, struct effects *out,
 {
 	struct hash wanted, here;
 	struct bft_message message = {.kind = BFT_BODY, .height = want->height};
+
 	if (want->hash.size != HASH_SIZE)
 		return;
+
 	memcpy(wanted.bytes, want->hash.data, HASH_SIZE);
 	bool is_final = want->height > b->entries.base &&
 			want->height <= b->final &&
@@ -497,6 +530,7 @@ static void on_want(const struct bft *b, struct effects *out,
 			hash_equal(&here, &wanted);
 	if (!is_final && bft_find_block(b, &wanted) == NULL)
 		return;
+
 	bft_send(out, from, &message);
 	struct effect *effect = &out->items[out->count - 1];
 	effect->send.block_count = 1;
@@ -543,8 +577,10 @@ void bft_update_reads(struct bft *b, struct effects *out)
 		.signed_height =
 			b->must_recover ? UINT64_MAX : bft_signed_height(b),
 	};
+
 	if (!reads_update(&b->reads, out, &context))
 		return;
+
 	struct bft_message message = {
 		.kind = BFT_READ, .round = b->reads.round};
 	for (size_t i = 0; i < b->member_count; i++) {
@@ -593,15 +629,18 @@ void bft_on_message(
 	size_t count = event->receive.block_count;
 	size_t member = bft_find(b, from);
 	struct bft_message message;
+
 	if (bft_message_decode(&message, event->receive.message) != ERR_OK ||
 		key_equal(from, &b->self))
 		return;
+
 	if (member < b->member_count)
 		b->peers[member].received_at = b->now;
 	if (member == b->member_count) {
 		on_newcomer(b, out, event, &message);
 		return;
 	}
+
 	switch (message.kind) {
 	case BFT_GET:
 		if (may_serve(b, member))

@@ -54,6 +54,7 @@ static struct bft_round *add_round(
 {
 	struct bft_round *found = bft_find_round(b, height, round);
 	struct bft_round *oldest = NULL;
+
 	for (size_t i = 0; found == NULL && i < BFT_ROUNDS_MAX; i++) {
 		struct bft_round *at = &b->rounds[i];
 		if (at->height != 0 && is_needed(b, at->height, at->round))
@@ -63,6 +64,7 @@ static struct bft_round *add_round(
 				at->round < oldest->round))
 			oldest = at;
 	}
+
 	if (found != NULL || oldest == NULL)
 		return found;
 	*oldest = (struct bft_round){.height = height, .round = round};
@@ -178,11 +180,13 @@ bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 	const struct bft_round *round =
 		bft_find_round(b, at->height, at->round);
 	size_t member = bft_find(b, &vote->body.signer);
+
 	if (!bft_is_voter(b, member) || !is_near(b, vote) ||
 		(!vote->precommit && !bft_is_voter(b, b->self_at)))
 		return false;
 	if (round == NULL)
 		return true;
+
 	const struct bft_poll *poll =
 		vote->precommit ? &round->precommits : &round->prevotes;
 	const struct bft_vote *known = &poll->votes[member];
@@ -215,10 +219,12 @@ static bool replaces(struct bft *b, struct effects *out,
 	struct bft_poll *poll =
 		vote->precommit ? &round->precommits : &round->prevotes;
 	struct bft_vote *known = &poll->votes[member];
+
 	if (!known->here)
 		return true;
 	if (is_same(known, &at->hash, &at->state_root))
 		return false;
+
 	struct bft_peer *peer = &b->peers[member];
 	if (!known->doubled && peer->doubled < BFT_CASES_MAX) {
 		peer->doubled++;
@@ -228,6 +234,7 @@ static bool replaces(struct bft *b, struct effects *out,
 		effect->double_vote[1] = vote->body;
 	}
 	known->doubled = true;
+
 	bool claims_new = is_claimed(b, round, &at->hash);
 	if (!vote->precommit &&
 		claims_new != is_claimed(b, round, &known->hash))
@@ -241,11 +248,14 @@ void bft_on_vote(
 {
 	const struct checkpoint_statement *at = &vote->body.statement;
 	size_t member = bft_find(b, &vote->body.signer);
+
 	if (!bft_is_voter(b, member) || !is_near(b, vote))
 		return;
+
 	struct bft_round *round = add_round(b, at->height, at->round);
 	if (round == NULL || !replaces(b, out, round, member, vote))
 		return;
+
 	struct bft_poll *poll =
 		vote->precommit ? &round->precommits : &round->prevotes;
 	bool doubled = poll->votes[member].doubled;
@@ -256,6 +266,7 @@ void bft_on_vote(
 		.state_root = at->state_root,
 		.signature = vote->body.signature,
 	};
+
 	count(b, poll);
 	bft_note(b, member, at->height, at->round,
 		vote->precommit ? BFT_PRECOMMITTED : BFT_PREVOTED, 0);

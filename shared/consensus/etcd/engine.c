@@ -126,6 +126,7 @@ static bool contradicts(const struct etcd *e, const struct etcd_answer *answer,
 		(answer->head == e->floor && answer->head > 0 &&
 			etcd_differs(e, answer->head, &answer->head_hash)))
 		return true;
+
 	for (size_t i = 0; i < count; i++) {
 		const struct header *header = &blocks[i].ref.header;
 		if (etcd_is_invalid(e, &blocks[i]) ||
@@ -175,16 +176,19 @@ static void follow(struct etcd *e, struct effects *out,
 	const struct engine_block *blocks, size_t count)
 {
 	uint64_t from = e->asked.from;
+
 	while (count > 0 && !etcd_differs(e, blocks->ref.header.height,
 				    &blocks->ref.hash)) {
 		from = blocks->ref.header.height;
 		blocks++;
 		count--;
 	}
+
 	bool fits = count > 0 && blocks->ref.header.height == from + 1 &&
 		    !etcd_differs(e, from, &blocks->ref.header.parent);
 	bool was_behind = e->is_behind;
 	e->is_behind = !fits && from == e->asked.from;
+
 	if (fits)
 		cut(e, out, from);
 	if (!e->is_behind)
@@ -203,8 +207,10 @@ static void on_answer(
 	const struct etcd_answer *answer = &event->etcd.answer;
 	const struct engine_block *blocks = event->etcd.blocks;
 	size_t count = event->etcd.block_count;
+
 	if (!e->waiting || answer->task != e->asked.task)
 		return;
+
 	e->waiting = e->is_current = false;
 	/* A block may have been refused since this request. */
 	e->floor = min(e->floor, locked_height(e));
@@ -212,10 +218,12 @@ static void on_answer(
 		etcd_begin_term(e);
 	e->term = answer->ok ? answer->term : 0;
 	e->leader = answer->leader;
+
 	if (!answer->ok) {
 		e->ask_at = e->log.now + e->log.heartbeat_ms;
 		return;
 	}
+
 	bool is_contradicted = contradicts(e, answer, blocks, count);
 	/* If a quorum has signed a later block than this node has, it has all
 	 * final blocks. So the last ones here need not stay. */
@@ -224,6 +232,7 @@ static void on_answer(
 		effects_add(out, EFFECT_REPLAY)->replay.height = e->log.final;
 		return;
 	}
+
 	if (is_contradicted && let_go(e, out))
 		is_contradicted = contradicts(e, answer, blocks, count);
 	if (is_contradicted) {
@@ -232,17 +241,20 @@ static void on_answer(
 		e->ask_at = e->log.now + e->log.heartbeat_ms;
 		return;
 	}
+
 	e->is_contradicted = false;
 	while (count > 0 && blocks[count - 1].ref.header.height > answer->head)
 		count--;
 	if (answer->head < e->log.commit)
 		return; /* a quorum has signed newer blocks since */
+
 	if (etcd_differs(e, answer->head, &answer->head_hash)) {
 		follow(e, out, event, answer->head, blocks, count);
 	} else {
 		append(e, out, event, answer->head, answer->head, NULL, 0);
 		e->is_behind = false;
 	}
+
 	e->is_current = !etcd_differs(e, answer->head, &answer->head_hash);
 	/* Etcd gets one block at a time. Of several, this node may no longer
 	 * have the first one's bytes. They can only be from a peer. */
@@ -268,16 +280,19 @@ static void ask(struct etcd *e, struct effects *out)
 		.lead = etcd_may_lead(e) || (has_more && etcd_leads(e)),
 		.replace = etcd_may_replace(e) ? e->term : 0,
 	};
+
 	if (!entries_hash(&log->entries, request.from, &request.hash) ||
 		(request.put && !entries_hash(&log->entries, request.from + 1,
 					&request.next)))
 		return;
+
 	bool is_new = request.put || request.lead != e->asked.lead ||
 		      request.replace != e->asked.replace;
 	if (e->waiting ? e->asked.put || !is_new
 		       : log->now < e->ask_at ||
 				 log->entries.tip > log->durable + AHEAD_MAX)
 		return;
+
 	request.task = ++e->request_task;
 	e->asked = request;
 	e->floor = locked_height(e);
@@ -351,10 +366,12 @@ static void step(void *state, struct effects *out, const struct event *event)
 {
 	struct etcd *e = state;
 	struct event idle = *event;
+
 	e->log.now = event->now;
 	e->log.wall = event->wall;
 	e->log.random = event->random;
 	idle.type = EVENT_SUBMIT;
+
 	switch (event->type) {
 	case EVENT_ETCD:
 		on_answer(e, out, event);
@@ -391,6 +408,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		idle = *event;
 		break;
 	}
+
 	step_log(e, out, &idle);
 	etcd_count_voters(e);
 	ordered_sign(&e->log, out);

@@ -102,16 +102,19 @@ void etcd_request_block(struct etcd *e, struct effects *out)
 	uint64_t tip = log->entries.tip;
 	bool member_free = is_alone(e) || log->members.height <= log->final;
 	const struct effect *current = &log->wanted;
+
 	if (!etcd_may_add(e) || !etcd_may_lead(e) || tip > log->commit ||
 		(tip - log->final >= ORDERED_WINDOW && !is_alone(e))) {
 		if (current->obtain.kind == OBTAIN_BLOCK)
 			ordered_cancel_obtain(log, out);
 		return;
 	}
+
 	if (current->obtain.kind == OBTAIN_BLOCK &&
 		current->obtain.height == tip + 1 &&
 		current->obtain.member_free == member_free)
 		return;
+
 	struct effect *wanted = ordered_obtain(log, OBTAIN_BLOCK);
 	const struct ordered_field field = {.term = 1};
 	wanted->obtain.height = tip + 1;

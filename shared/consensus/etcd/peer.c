@@ -23,9 +23,11 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 	struct ordered *log = &e->log;
 	bool fetches = log->wanted.obtain.kind == OBTAIN_STATE;
 	bool is_alone = log->peer_count == 0 && (e->term == 0 || etcd_leads(e));
+
 	if (!e->is_behind || log->now < e->source_at || is_alone ||
 		log->entries.tip > log->durable)
 		return;
+
 	if (e->asks >= (fetches ? e->patience : 1)) {
 		if (fetches)
 			e->patience *= 2;
@@ -33,10 +35,12 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 		e->source = choose_source(e);
 		e->asks = 0;
 	}
+
 	struct ordered_message message =
 		ordered_new_message(log, ORDERED_APPEND_REPLY);
 	message.height = log->entries.tip;
 	ordered_send(out, &e->source, &message, 0, 0);
+
 	e->asks++;
 	e->source_at = log->now + log->election_ms;
 }
@@ -49,8 +53,10 @@ static void on_blocks(struct etcd *e, struct effects *out,
 	const struct engine_block *blocks = event->receive.blocks;
 	size_t count = event->receive.block_count;
 	uint64_t tip = e->log.entries.tip;
+
 	if (!e->is_behind || !key_equal(&event->receive.from, &e->source))
 		return;
+
 	message.commit = e->log.commit;
 	for (size_t i = 0; i < count; i++) {
 		if (etcd_is_invalid(e, &blocks[i]))
@@ -59,6 +65,7 @@ static void on_blocks(struct etcd *e, struct effects *out,
 	if (message.kind == ORDERED_SNAPSHOT ? message.height <= tip
 					     : message.height != tip)
 		return;
+
 	/* The peers do not agree. At least one of them has last blocks that
 	 * etcd never got, so ask again for all of them. */
 	if (message.kind == ORDERED_APPEND && !hash_is_zero(&message.hash) &&
@@ -66,9 +73,11 @@ static void on_blocks(struct etcd *e, struct effects *out,
 		etcd_cut_tail(e, out);
 		return;
 	}
+
 	etcd_receive(e, out, event, message, blocks, count);
 	if (e->log.entries.tip == tip)
 		return;
+
 	e->peer_tip = e->log.entries.tip;
 	e->asks = 0;
 	e->patience = ETCD_PATIENCE;

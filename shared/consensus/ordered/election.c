@@ -40,6 +40,7 @@ void ordered_become_follower(struct ordered *o, struct effects *out,
 	bool fresh = term > o->term || o->role != ENGINE_FOLLOWER ||
 		     (!same && (leader != NULL || o->has_leader));
 	bool role_changed = o->role != ENGINE_FOLLOWER;
+
 	if (term > o->term) {
 		o->term = term;
 		o->has_vote = false;
@@ -47,10 +48,12 @@ void ordered_become_follower(struct ordered *o, struct effects *out,
 		o->has_successor = false;
 		o->record_dirty = true;
 	}
+
 	if (o->role == ENGINE_LEADER) {
 		ordered_cancel_obtain(o, out);
 		o->transferring = false;
 	}
+
 	o->alone_until = 0;
 	set_role(o, ENGINE_FOLLOWER);
 	o->pre_vote = o->votes_requested = false;
@@ -61,12 +64,14 @@ void ordered_become_follower(struct ordered *o, struct effects *out,
 		if (!same)
 			ordered_reset_votes(o);
 	}
+
 	if (fresh) {
 		o->leader_match = o->leader_durable = o->acked = 0;
 		o->reply_due = false;
 		o->reply_round = 0;
 		ordered_drop_removed(o);
 	}
+
 	if (role_changed || leader != NULL)
 		ordered_election_reset(o);
 }
@@ -213,12 +218,14 @@ void ordered_election_timeout(struct ordered *o, struct effects *out)
 {
 	o->has_leader = false;
 	ordered_election_reset(o);
+
 	if (!ordered_may_campaign(o))
 		return;
 	if (o->self_role == MEMBER_VOTER && ordered_quorum(o) == 1) {
 		ordered_campaign(o);
 		return;
 	}
+
 	/* ONGARO §9.6: first ask whether this node could win. So an election
 	 * that cannot be won uses up no term. */
 	set_role(o, ENGINE_CANDIDATE);
@@ -287,10 +294,12 @@ static void on_vote(struct ordered *o, struct effects *out,
 {
 	if (!ordered_may_lead(o, from))
 		return;
+
 	ordered_see_term(o, message->term);
 	bool good = up_to_date(o, message);
 	if (message->term > o->term && good && ordered_count_vote(o, from))
 		ordered_become_follower(o, out, message->term, NULL);
+
 	bool granted = message->term == o->term && o->role == ENGINE_FOLLOWER &&
 		       !o->has_leader && good &&
 		       (!o->has_vote || key_equal(&o->vote, from));
@@ -298,11 +307,13 @@ static void on_vote(struct ordered *o, struct effects *out,
 		ordered_refuse(o, out, from, ORDERED_VOTE_REPLY);
 		return;
 	}
+
 	if (!o->has_vote) {
 		o->has_vote = true;
 		o->vote = *from;
 		o->record_dirty = true;
 	}
+
 	/* RAFT §5.1: term and vote are durable before the answer. */
 	o->vote_due = true;
 	ordered_election_reset(o);

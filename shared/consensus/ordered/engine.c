@@ -72,6 +72,7 @@ static void record_get(struct ordered *o, struct view record)
 	struct hash tip;
 	CHECK(record.size == RECORD_SIZE || record.size == RECORD_LAST_SIZE);
 	CHECK(record.data[8] <= 1);
+
 	o->term = big_get64(record.data);
 	o->has_vote = record.data[8] == 1;
 	memcpy(o->vote.bytes, record.data + 9, KEY_SIZE);
@@ -100,6 +101,7 @@ void ordered_save(struct ordered *o, struct effects *out,
 	effect->save.task = ++o->save_task;
 	effect->save.blocks = blocks;
 	effect->save.block_count = count;
+
 	bool later = o->entries.tip_term > o->log_term;
 	if (later)
 		o->log_term = o->entries.tip_term;
@@ -108,6 +110,7 @@ void ordered_save(struct ordered *o, struct effects *out,
 		effect->save.record = effects_bytes(out, record_put(o, bytes));
 		o->promise_at = INT64_MAX;
 	}
+
 	if (o->record_dirty) {
 		o->record_task = o->save_task;
 		o->record_dirty = false;
@@ -116,6 +119,7 @@ void ordered_save(struct ordered *o, struct effects *out,
 		o->promise_task = o->save_task;
 		o->promise_dirty = false;
 	}
+
 	/* If the table of unfinished saves is full, this save replaces the last
 	 * one. The blocks of the replaced save then count as durable a little
 	 * later, never too early. */
@@ -178,6 +182,7 @@ static void init(void *state, const struct engine_config *config)
 {
 	struct ordered *o = state;
 	CHECK(config->election_ms > 0 && config->heartbeat_ms > 0);
+
 	memset(o, 0, sizeof(*o));
 	o->self = config->self;
 	o->election_ms = config->election_ms;
@@ -190,6 +195,7 @@ static void init(void *state, const struct engine_config *config)
 	o->role = ENGINE_FOLLOWER;
 	o->timer_at = o->promise_at = INT64_MAX;
 	o->leads_first = config->leads_first;
+
 	/* Another engine made the first blocks. They count as term 1. */
 	uint64_t term = config->since > 0;
 	if (config->base_height > config->since) {
@@ -198,6 +204,7 @@ static void init(void *state, const struct engine_config *config)
 		CHECK(err == ERR_OK);
 		term = field.term;
 	}
+
 	entries_init(
 		&o->entries, config->base_height, &config->base_hash, term);
 	ordered_members_set(
@@ -234,6 +241,7 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 {
 	CHECK(!o->started);
 	o->started = true;
+
 	if (record.size > 0)
 		record_get(o, record);
 	if (o->term < o->entries.tip_term) {
@@ -244,6 +252,7 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 		o->vote = o->self;
 		o->record_dirty = true;
 	}
+
 	if (o->promised > o->entries.tip) {
 		/* The log no longer has all blocks that this node promised to
 		 * sign. So it is unknown which blocks it signed at these
@@ -252,6 +261,7 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 		o->promised = o->entries.tip;
 		o->promise_dirty = true;
 	}
+
 	o->lost_term = record.size > 0 ? o->log_term : ORDERED_TERM_MAX;
 	if (o->entries.tip_term > o->log_term)
 		o->record_dirty = true; /* store the log's new term on disk */
@@ -261,9 +271,11 @@ static void on_start(struct ordered *o, struct effects *out, struct view record)
 		if (o->lost_height > o->entries.tip)
 			o->unsure_term = max(o->unsure_term, o->log_term);
 	}
+
 	resume(o, out);
 	reads_start(&o->reads, o->random, 0);
 	ordered_election_reset(o);
+
 	if (!ordered_may_campaign(o) || o->self_role != MEMBER_VOTER)
 		return;
 	if (o->leads_first && record.size == 0)
@@ -304,6 +316,7 @@ static void on_saved(struct ordered *o, struct effects *out, uint64_t task)
 	if (task <= o->saved_task)
 		return;
 	o->saved_task = task;
+
 	uint32_t done = 0;
 	while (done < o->save_count && o->saves[done].task <= task) {
 		if (o->saves[done].tip > o->durable)
@@ -312,6 +325,7 @@ static void on_saved(struct ordered *o, struct effects *out, uint64_t task)
 	}
 	o->save_count -= done;
 	memmove(o->saves, o->saves + done, o->save_count * sizeof(o->saves[0]));
+
 	/* Sign before ordered_finalise promises to sign a later block. */
 	ordered_sign(o, out);
 	ordered_finalise(o, out);
@@ -335,6 +349,7 @@ static void on_obtained(
 			break;
 		}
 	}
+
 	/* The request for this block was cancelled or replaced, but the ledger
 	 * has executed the block: revert it. */
 	effects_add(out, EFFECT_REVERT)->revert.height = o->entries.tip;
@@ -354,6 +369,7 @@ static bool is_accepted(
 		return false;
 	if (engine_find_member(o->members.list, o->members.count, from) != NULL)
 		return true;
+
 	switch (kind) {
 	case ORDERED_PRE_VOTE:
 	case ORDERED_VOTE:
@@ -378,6 +394,7 @@ static void on_receive(
 	struct ordered_message message;
 	const struct key *from = &event->receive.from;
 	size_t count = event->receive.block_count;
+
 	if (ordered_message_decode(&message, event->receive.message) !=
 			ERR_OK ||
 		!ordered_term_is_sane(o, message.term) ||
@@ -385,6 +402,7 @@ static void on_receive(
 		(count > 0 && message.kind != ORDERED_APPEND) ||
 		!is_accepted(o, from, message.kind))
 		return;
+
 	switch (message.kind) {
 	case ORDERED_APPEND:
 		ordered_on_append(
@@ -425,6 +443,7 @@ static void set_timer(struct ordered *o, struct effects *out)
 	time_ms at = reads_deadline(&o->reads);
 	if (o->promise_at < at)
 		at = o->promise_at;
+
 	time_ms other = INT64_MAX;
 	if (o->role == ENGINE_LEADER)
 		other = ordered_leader_deadline(o);
@@ -432,9 +451,11 @@ static void set_timer(struct ordered *o, struct effects *out)
 		other = o->election_at;
 	if (other < at)
 		at = other;
+
 	bool is_idle = o->has_leader && o->final == o->entries.tip;
 	if (at == o->timer_at || (at > o->timer_at && !is_idle))
 		return;
+
 	o->timer_at = at;
 	effects_add(out, EFFECT_TIMER)->timer.at = at;
 }
@@ -442,10 +463,12 @@ static void set_timer(struct ordered *o, struct effects *out)
 static void step(void *state, struct effects *out, const struct event *event)
 {
 	struct ordered *o = state;
+
 	o->now = event->now;
 	o->wall = event->wall;
 	o->random = event->random;
 	o->is_last = event->is_last;
+
 	CHECK(o->started || event->type == EVENT_START);
 	switch (event->type) {
 	case EVENT_START:
@@ -501,6 +524,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	case EVENT_VOTE:
 		break;
 	}
+
 	ordered_update_reads(o, out);
 	if (must_save_record(o))
 		ordered_save(o, out, NULL, 0);
@@ -510,13 +534,16 @@ static void step(void *state, struct effects *out, const struct event *event)
 static void status(const void *state, struct engine_status *out)
 {
 	const struct ordered *o = state;
+
 	memset(out, 0, sizeof(*out));
 	out->role = o->role;
 	if (o->role == ENGINE_FOLLOWER && o->self_role != MEMBER_VOTER)
 		out->role = ENGINE_STANDBY;
+
 	out->term = o->term;
 	out->has_leader = o->has_leader;
 	out->leader = o->leader;
+
 	out->tip = o->entries.tip;
 	out->commit = o->commit;
 	out->final = o->final;

@@ -93,6 +93,7 @@ void ordered_follower_reply(struct ordered *o, struct effects *out)
 {
 	if (o->role == ENGINE_FOLLOWER)
 		ordered_renew_last(o);
+
 	if (o->role != ENGINE_FOLLOWER || !o->has_leader ||
 		!ordered_record_durable(o))
 		return;
@@ -100,6 +101,7 @@ void ordered_follower_reply(struct ordered *o, struct effects *out)
 		send_rejection(o, out);
 		return;
 	}
+
 	uint64_t match = min(o->leader_match, o->durable);
 	if (o->reply_due || match > o->acked) {
 		struct ordered_message reply = append_reply(o);
@@ -109,6 +111,7 @@ void ordered_follower_reply(struct ordered *o, struct effects *out)
 		o->acked = match;
 		o->reply_due = false;
 	}
+
 	commit_with_leader(o, out);
 }
 
@@ -130,6 +133,7 @@ static bool is_chain(const struct ordered_message *message,
 {
 	uint64_t before = message->log_term;
 	const struct hash *parent = &message->hash;
+
 	for (size_t i = 0; i < count; i++) {
 		const struct block_ref *ref = &blocks[i].ref;
 		uint64_t term;
@@ -140,6 +144,7 @@ static bool is_chain(const struct ordered_message *message,
 		if ((i > 0 || !hash_is_zero(parent)) &&
 			!hash_equal(&ref->header.parent, parent))
 			return false;
+
 		before = term;
 		parent = &ref->hash;
 	}
@@ -218,6 +223,7 @@ static bool append_blocks(struct ordered *o, struct effects *out,
 {
 	size_t first = 0;
 	bool certain = true;
+
 	while (first < count && is_here(o, &blocks[first], &certain))
 		first++;
 	*grew = first < count;
@@ -225,10 +231,12 @@ static bool append_blocks(struct ordered *o, struct effects *out,
 		return false;
 	if (first == count)
 		return true;
+
 	const struct header *header = &blocks[first].ref.header;
 	uint64_t prev = header->height - 1;
 	uint64_t before, term;
 	struct hash hash;
+
 	if (prev < locked_height(o)) {
 		/* A leader has every block that a quorum committed (RAFT
 		 * §5.4.3), and nodes promise to sign only such blocks. So a
@@ -237,17 +245,20 @@ static bool append_blocks(struct ordered *o, struct effects *out,
 		ordered_reject_leader(o, out, 0);
 		return false;
 	}
+
 	if (prev > o->entries.tip || !entries_hash(&o->entries, prev, &hash) ||
 		!hash_equal(&hash, &header->parent) ||
 		!entries_term(&o->entries, prev, &before) ||
 		!ordered_block_term(&blocks[first], &term) || term < before)
 		return false;
+
 	/* The blocks after `prev` are from an earlier leader: replace them
 	 * (RAFT §5.3). But never replace blocks that this leader has confirmed,
 	 * because a leader's log only grows. */
 	if (prev < o->entries.tip &&
 		(prev < o->leader_match || !ordered_cut(o, out, prev)))
 		return false;
+
 	for (size_t i = first; i < count; i++)
 		ordered_append_entry(o, &blocks[i]);
 	ordered_save(o, out, blocks + first, count - first);
@@ -261,16 +272,19 @@ void ordered_on_append(struct ordered *o, struct effects *out,
 	if (!is_chain(message, blocks, count) ||
 		!follow(o, out, from, message, ORDERED_APPEND_REPLY))
 		return;
+
 	if (!matches(o, message, blocks, count)) {
 		schedule_reply(o, message, true);
 		ordered_follower_reply(o, out);
 		return;
 	}
+
 	bool grew;
 	if (!append_blocks(o, out, blocks, count, &grew))
 		return;
 	if (o->wanted.obtain.kind == OBTAIN_STATE)
 		ordered_cancel_obtain(o, out);
+
 	/* This message proved that the logs are equal up to `end`. Later blocks
 	 * in this node's log may still differ from the leader's. */
 	uint64_t end = message->height + count;
@@ -278,10 +292,12 @@ void ordered_on_append(struct ordered *o, struct effects *out,
 		o->leader_match = end;
 	if (count > 0)
 		o->has_successor = false; /* leadership was not handed over */
+
 	o->leader_commit = message->commit;
 	o->leader_durable = max(o->leader_durable, message->hint);
 	if (min(message->commit, end) > o->commit)
 		o->commit = min(message->commit, end);
+
 	ordered_finalise(o, out);
 	ordered_sign(o, out);
 	if (!grew && (message->flags & ORDERED_NO_REPLY) == 0)
@@ -310,6 +326,7 @@ void ordered_on_snapshot(struct ordered *o, struct effects *out,
 {
 	if (!follow(o, out, from, message, ORDERED_SNAPSHOT_REPLY))
 		return;
+
 	if (matches(o, message, NULL, 0)) {
 		/* Up to this height, the log equals the leader's, and is
 		 * committed. So this node need not fetch a state. */
@@ -324,6 +341,7 @@ void ordered_on_snapshot(struct ordered *o, struct effects *out,
 		ordered_follower_reply(o, out);
 		return;
 	}
+
 	uint64_t term;
 	if (message->height <= locked_height(o))
 		return;
@@ -331,9 +349,11 @@ void ordered_on_snapshot(struct ordered *o, struct effects *out,
 		(message->log_term == 0 ||
 			!entries_term(&o->entries, message->height, &term)))
 		return; /* cannot compare: the log may equal the leader's */
+
 	request_state(o, out, from, message);
 	if (!ordered_record_durable(o))
 		return;
+
 	struct ordered_message reply =
 		ordered_new_message(o, ORDERED_SNAPSHOT_REPLY);
 	reply.flags = ORDERED_REJECT; /* the state is not here yet */
@@ -346,24 +366,29 @@ void ordered_on_fetched_state(
 {
 	const struct block_ref *ref = &event->obtained.block->ref;
 	uint64_t term;
+
 	CHECK(ref->header.height == o->wanted.obtain.height);
 	CHECK(ordered_block_term(event->obtained.block, &term));
 	CHECK(ref->header.height > o->final);
+
 	o->wanted.obtain.kind = OBTAIN_NONE;
 	if (o->role == ENGINE_CANDIDATE || term > o->term)
 		ordered_become_follower(
 			o, out, term > o->term ? term : o->term, NULL);
+
 	uint64_t height = ref->header.height;
 	entries_init(&o->entries, height, &ref->hash, term);
 	ordered_members_set(o, height, event->obtained.members,
 		event->obtained.member_count);
 	o->commit = o->certified = o->final = o->leader_match = height;
+
 	if (height > o->promised) {
 		o->promised = height;
 		o->promise_dirty = true;
 	}
 	o->reply_due = false;
 	o->acked = 0;
+
 	/* A fetched state is not durable until the save below is done. */
 	o->durable = 0;
 	for (uint32_t i = 0; i < o->save_count; i++)

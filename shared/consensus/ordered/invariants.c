@@ -35,16 +35,19 @@ static bool members_hold(const struct ordered *o)
 	bool holds = o->members.count <= ENGINE_MEMBERS_MAX &&
 		     o->members.height <= o->entries.tip &&
 		     o->previous.height <= o->members.height;
+
 	for (size_t i = 0; i < o->members.count; i++) {
 		voters += o->members.list[i].role == MEMBER_VOTER;
 		others += !key_equal(&o->members.list[i].key, &o->self);
 	}
+
 	for (size_t i = 0; i < o->peer_count; i++) {
 		if (o->peers[i].role == MEMBER_LEAVES)
 			holds = holds && o->role == ENGINE_LEADER;
 		else
 			others--;
 	}
+
 	return holds && voters == o->voter_count && others == 0;
 }
 
@@ -83,10 +86,12 @@ static bool leader_holds(const struct ordered *o)
 		o->term_start <= o->entries.tip + 1 &&
 		o->wanted.obtain.kind != OBTAIN_STATE &&
 		!(o->transferring && o->wanted.obtain.kind == OBTAIN_BLOCK);
+
 	if (o->entries.tip >= o->term_start)
 		holds = holds && o->entries.tip_term == o->term;
 	if (o->wanted.obtain.kind == OBTAIN_BLOCK)
 		holds = holds && o->wanted.obtain.height == o->entries.tip + 1;
+
 	for (size_t i = 0; i < o->peer_count; i++)
 		holds = holds && peer_holds(o, &o->peers[i]);
 	return holds;
@@ -102,6 +107,7 @@ bool ordered_is_consistent(const void *state)
 {
 	const struct ordered *o = state;
 	bool holds = ordered_log_is_consistent(o);
+
 	if (!o->started)
 		return holds;
 	switch (o->role) {

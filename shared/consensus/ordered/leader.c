@@ -19,22 +19,27 @@ static uint64_t quorum_value(const struct ordered *o, uint64_t self,
 {
 	uint64_t values[ENGINE_MEMBERS_MAX + 1];
 	size_t count = 0;
+
 	if (o->alone_until != 0)
 		return self;
+
 	for (size_t i = 0; i <= o->peer_count; i++) {
 		bool is_self = i == o->peer_count;
 		uint8_t role = is_self ? o->self_role : o->peers[i].role;
 		if (role != MEMBER_VOTER)
 			continue;
+
 		uint64_t value = self;
 		if (!is_self)
 			value = o->peers[i].must_recover ? 0
 							 : get(&o->peers[i]);
+
 		size_t at = count++;
 		for (; at > 0 && values[at - 1] < value; at--)
 			values[at] = values[at - 1];
 		values[at] = value;
 	}
+
 	CHECK(count == o->voter_count);
 	return values[ordered_quorum(o) - 1];
 }
@@ -114,9 +119,11 @@ static void request_block(struct ordered *o, struct effects *out)
 	 * become final before this node is the only voter. */
 	bool alone = o->alone_until != 0;
 	uint64_t unfinal = alone ? 0 : o->entries.tip - o->final;
+
 	if (o->transferring || (has_own_block && unfinal >= ORDERED_WINDOW) ||
 		(!has_own_block && o->self_role != MEMBER_VOTER))
 		return;
+
 	/* ONGARO §4.1 and its erratum: no change of members before a block of
 	 * this term is committed, and none while an earlier change is not
 	 * final. */
@@ -126,6 +133,7 @@ static void request_block(struct ordered *o, struct effects *out)
 		o->wanted.obtain.height == o->entries.tip + 1 &&
 		o->wanted.obtain.member_free == member_free)
 		return;
+
 	struct effect *wanted = ordered_obtain(o, OBTAIN_BLOCK);
 	struct ordered_field field = {.term = o->term};
 	wanted->obtain.height = o->entries.tip + 1;
@@ -135,12 +143,14 @@ static void request_block(struct ordered *o, struct effects *out)
 	CHECK(wanted->obtain.field_size > 0);
 	wanted->obtain.empty = !has_own_block;
 	wanted->obtain.member_free = member_free;
+
 	ordered_obtain_emit(o, out);
 }
 
 void ordered_lead(struct ordered *o, struct effects *out)
 {
 	ordered_cancel_obtain(o, out);
+
 	o->has_leader = true;
 	o->leader = o->self;
 	o->has_successor = false;
@@ -150,9 +160,11 @@ void ordered_lead(struct ordered *o, struct effects *out)
 	o->round = 0;
 	o->idle_ms = 0;
 	o->transferring = false;
+
 	ordered_add_removed(o);
 	for (size_t i = 0; i < o->peer_count; i++)
 		ordered_peer_reset(&o->peers[i], o->term_start, o->now);
+
 	heartbeat(o, out);
 	/* RAFT §8: request a block of the new term at once. Blocks of earlier
 	 * terms are known to be committed only when this one is. */
@@ -164,14 +176,17 @@ void ordered_on_built_block(struct ordered *o, struct effects *out,
 {
 	uint64_t term;
 	const struct header *header = &block->ref.header;
+
 	CHECK(ordered_block_term(block, &term) && term == o->term);
 	CHECK(header->height == o->entries.tip + 1);
 	CHECK(hash_equal(&header->parent, &o->wanted.obtain.hash));
 	CHECK(!block->has_change || o->wanted.obtain.member_free);
+
 	o->wanted.obtain.kind = OBTAIN_NONE;
 	ordered_append_entry(o, block);
 	if (o->heartbeat_at > o->now + o->heartbeat_ms) /* no longer idle */
 		o->heartbeat_at = o->now + o->heartbeat_ms;
+
 	/*~ Send the block before saving it, so that followers write it to their
 	 * disks while the leader writes it to its own (ONGARO §10.2.1). The
 	 * leader counts itself only once its own save is done, like any
@@ -179,6 +194,7 @@ void ordered_on_built_block(struct ordered *o, struct effects *out,
 	for (size_t i = 0; i < o->peer_count; i++)
 		(void)ordered_replicate(o, out, &o->peers[i]);
 	ordered_save(o, out, block, 1);
+
 	ordered_advance(o, out);
 }
 
@@ -305,20 +321,24 @@ void ordered_advance(struct ordered *o, struct effects *out)
 {
 	if (o->role != ENGINE_LEADER)
 		return;
+
 	ordered_renew_last(o);
 	bool committed = commit(o);
 	ordered_finalise(o, out);
+
 	for (size_t i = 0; i < o->peer_count; i++) {
 		struct raft_peer *peer = &o->peers[i];
 		if (committed ? !ordered_replicate(o, out, peer) : peer->counts)
 			ordered_peer_send_commit(o, out, peer);
 	}
+
 	if (o->members.height <= o->final)
 		ordered_drop_removed(o);
 	if (is_removed(o) || can_retire(o)) {
 		step_down(o, out);
 		return;
 	}
+
 	request_block(o, out);
 }
 
@@ -328,15 +348,19 @@ void ordered_on_reply(struct ordered *o, struct effects *out,
 	struct raft_peer *peer = ordered_find_peer(o, from);
 	if (peer == NULL)
 		return;
+
 	ordered_see_term(o, message->term);
 	if (message->term > o->term && o->renew_round == 0)
 		o->renew_round = o->round + 1;
+
 	if (o->role != ENGINE_LEADER || message->term != o->term ||
 		message->round > o->round)
 		return;
+
 	peer->received_at = o->now;
 	if (message->round > peer->round)
 		peer->round = message->round;
+
 	if (message->kind != ORDERED_SNAPSHOT_REPLY) {
 		peer->must_recover = message->kind == ORDERED_COPY_REPLY;
 		peer->counts = (message->flags & ORDERED_COUNTS) != 0;
@@ -347,6 +371,7 @@ void ordered_on_reply(struct ordered *o, struct effects *out,
 		if (!ordered_replicate(o, out, peer))
 			ordered_peer_send_commit(o, out, peer);
 	}
+
 	if (o->transferring && key_equal(&o->transfer_to, from))
 		try_transfer(o, out);
 	ordered_advance(o, out);
@@ -375,17 +400,20 @@ void ordered_leader_timer(struct ordered *o, struct effects *out)
 		ordered_become_follower(o, out, o->term, NULL);
 		return;
 	}
+
 	if (o->transferring && o->now >= o->transfer_until)
 		o->transferring = o->has_successor = false;
 	if (must_renew(o)) {
 		renew(o, out);
 		return;
 	}
+
 	if (o->now >= o->heartbeat_at) {
 		ordered_sign(o, out);
 		heartbeat(o, out);
 		if (o->transferring)
 			try_transfer(o, out);
 	}
+
 	request_block(o, out);
 }

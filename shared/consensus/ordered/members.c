@@ -53,8 +53,10 @@ static void update_peers(struct ordered *o)
 		engine_find_member(o->members.list, o->members.count, &o->self);
 	o->self_role = self == NULL ? MEMBER_LEAVES : self->role;
 	o->voter_count = count_voters(&o->members);
+
 	for (size_t i = 0; i < o->peer_count; i++)
 		o->peers[i].role = MEMBER_LEAVES;
+
 	for (size_t i = 0; i < o->members.count; i++) {
 		const struct engine_member *member = &o->members.list[i];
 		if (member == self)
@@ -70,6 +72,7 @@ static void update_peers(struct ordered *o)
 		}
 		peer->role = member->role;
 	}
+
 	if (o->role != ENGINE_LEADER)
 		ordered_drop_removed(o);
 }

@@ -45,6 +45,7 @@ static bool promise(struct ordered *o)
 	uint64_t height = min(o->commit, o->durable);
 	uint64_t change = o->members.height;
 	bool is_behind = o->role != ENGINE_LEADER && height < o->leader_commit;
+
 	if (change > o->final && change >= o->promised && change < height)
 		height = change;
 	if (o->must_recover || is_behind || o->alone_until != 0 ||
@@ -52,6 +53,7 @@ static bool promise(struct ordered *o)
 		o->wanted.obtain.kind == OBTAIN_STATE ||
 		height <= o->promised || height <= o->sign_above)
 		return false;
+
 	o->promised = height;
 	if (!o->trusts_commit)
 		o->promise_dirty = true;
@@ -99,6 +101,7 @@ static void certified(struct ordered *o, struct effects *out, uint64_t height,
 	const struct hash *hash)
 {
 	struct hash here;
+
 	if (height <= o->certified)
 		return;
 	if (height > o->entries.tip) {
@@ -108,12 +111,14 @@ static void certified(struct ordered *o, struct effects *out, uint64_t height,
 		}
 		return;
 	}
+
 	if (!entries_hash(&o->entries, height, &here))
 		return; /* block too old to compare: wait for a newer one */
 	if (!hash_equal(&here, hash)) {
 		restart_from_final(o, out);
 		return;
 	}
+
 	o->certified = height;
 	if (o->wanted.obtain.kind == OBTAIN_STATE &&
 		o->wanted.obtain.height <= height)

@@ -107,6 +107,7 @@ bool ordered_replicate(
 		send_snapshot(o, out, peer);
 		return true;
 	}
+
 	switch (peer->state) {
 	case PEER_PROBE:
 		if (peer->waiting)
@@ -176,12 +177,14 @@ void ordered_peer_accepted(struct ordered *o, struct raft_peer *peer,
 		peer->match = reply->height;
 		peer->match_round = reply->round;
 	}
+
 	while (peer->inflight_count > 0 &&
 		peer->inflight[peer->inflight_first] <= peer->match) {
 		peer->inflight_first =
 			(peer->inflight_first + 1) % ORDERED_INFLIGHT_MAX;
 		peer->inflight_count--;
 	}
+
 	bool is_matched = peer->state == PEER_PROBE
 				  ? peer->match + 1 >= peer->next
 				  : peer->state == PEER_SNAPSHOT &&
@@ -199,10 +202,12 @@ void ordered_peer_rejected(struct ordered *o, struct raft_peer *peer,
 	const struct ordered_message *reply)
 {
 	uint64_t prev = reply->height;
+
 	if (peer->state == PEER_SNAPSHOT || prev == 0 || prev > o->entries.tip)
 		return;
 	if (peer->state == PEER_PROBE && prev != peer->next - 1)
 		return; /* reply to an older probe */
+
 	if (prev <= peer->match) {
 		/* Either a later reply has overtaken this one, or the follower
 		 * has lost blocks that it had. In the second case, send them
@@ -211,9 +216,11 @@ void ordered_peer_rejected(struct ordered *o, struct raft_peer *peer,
 			return;
 		peer->match = 0;
 	}
+
 	uint64_t at = min(reply->hint, prev - 1);
 	if (reply->hint_term > 0)
 		(void)entries_back_off(&o->entries, at, reply->hint_term, &at);
+
 	peer->next = at + 1 > peer->match ? at + 1 : peer->match + 1;
 	peer->state = PEER_PROBE;
 	peer->waiting = false;

@@ -128,6 +128,7 @@ static pow_index next_to_attest(const struct pow *pow)
 void pow_attest(struct pow *pow, struct effects *out)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
+
 	/* Attest nothing while a final block is missing here: this chain may be
 	 * the losing branch. */
 	if (pow->must_recover || pow->config.pow.depth == 0 ||
@@ -136,12 +137,14 @@ void pow_attest(struct pow *pow, struct effects *out)
 		!pow_is_on_chain(pow, &pow->justified) ||
 		!is_on_best_chain(pow))
 		return;
+
 	pow_index at = next_to_attest(pow);
 	const struct pow_entry *entry = pow_entry_at(tree, at);
 	/* Log and record are separate files. Wait until the log has the block:
 	 * a power failure must not leave the attestation without it. */
 	if (at == 0 || entry->save_task > pow->saved_task)
 		return;
+
 	pow_index last = pow_tree_find(tree, &pow->attested.hash);
 	if (last == 0 || !pow_tree_descends(tree, at, last))
 		pow->abandoned_height = pow->attested.height;

@@ -123,17 +123,21 @@ static bool make_room(struct pow *pow, struct effects *out, pow_index at)
 	const struct pow_tree *tree = pow_tree_of(pow);
 	bool needed[POW_TREE_MAX + 1] = {false};
 	pow_index drop = at;
+
 	if (pow->bodies < POW_BODIES_MAX)
 		return true;
+
 	for (pow_index on = pow_best_header(pow); on != 0;
 		on = pow_entry_at(tree, on)->parent)
 		needed[on] = true;
+
 	for (pow_index i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->body && i != pow->connecting &&
 			is_dropped_before(tree, needed, i, drop))
 			drop = i;
 	}
+
 	if (drop != at)
 		pow_drop_body(pow, out, drop);
 	return drop != at;
@@ -178,15 +182,19 @@ static void revert(struct pow *pow, struct effects *out, pow_index fork)
 	uint64_t depth = pow_height_of(pow, pow->active) - height;
 	uint64_t room = POW_BODIES_MAX - pow->bodies;
 	uint64_t keep_to = last_unstored(pow, fork);
+
 	CHECK(height >= pow->final && pow->bodies <= POW_BODIES_MAX);
 	if (keep_to > height + room)
 		keep_to = height + room;
+
 	struct effect *effect = effects_add(out, EFFECT_REVERT);
 	effect->revert.height = height;
 	effect->revert.keep_to = keep_to;
+
 	pow->mining_stats.reverts++;
 	if (depth > pow->mining_stats.deepest)
 		pow->mining_stats.deepest = depth;
+
 	while (pow->active != fork) {
 		struct pow_entry *entry = pow_entry_at(tree, pow->active);
 		bool kept = !entry->body && entry->block.height <= keep_to;
@@ -233,6 +241,7 @@ static time_ms mining_delay(const struct pow *pow)
 	uint64_t half = (POW_REORG_MAX - depth) / 2;
 	uint64_t unfinal = pow_height_of(pow, pow->active) - pow->final;
 	uint64_t doublings = POW_DOUBLINGS_MAX;
+
 	if (depth == 0 || unfinal <= depth + POW_LAG)
 		return 0;
 	if (pow->undo_limit <= pow->final) {
@@ -240,6 +249,7 @@ static time_ms mining_delay(const struct pow *pow)
 			return 0;
 		doublings = (unfinal - depth - half) * POW_DOUBLINGS_MAX / half;
 	}
+
 	if (doublings > POW_DOUBLINGS_MAX)
 		doublings = POW_DOUBLINGS_MAX;
 	time_ms wait = pow->config.pow.interval_ms << doublings;
@@ -258,15 +268,18 @@ static void pause_mining(struct pow *pow, struct effects *out, time_ms wait)
 static void on_best_tip(struct pow *pow, struct effects *out)
 {
 	const struct hash *tip = &pow_entry_of(pow, pow->active)->hash;
+
 	pow->connect_count = 0;
 	pow_finalise(pow, out);
 	pow_attest(pow, out);
+
 	time_ms wait = mining_delay(pow);
 	if (hash_equal(&pow->mined_parent, tip) && pow->build_task > 0) {
 		if (pow->mine_at > 0 && (wait == 0 || pow->now >= pow->mine_at))
 			request_block(pow, out);
 		return;
 	}
+
 	pow->mined_parent = *tip;
 	if (wait > 0)
 		pause_mining(pow, out, wait);
@@ -301,13 +314,16 @@ static bool is_too_deep(struct pow *pow, pow_index best, pow_index fork)
 void pow_advance(struct pow *pow, struct effects *out)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
+
 	if (pow->connecting != 0 || pow->repair_task > pow->saved_task ||
 		pow->save_task - pow->saved_task >= POW_SAVES_MAX)
 		return;
+
 	pow_index best = find_best(pow, pow_required_block(pow), true);
 	CHECK(best != 0);
 	const struct pow_entry *from = pow_entry_at(tree, pow->active);
 	const struct pow_entry *to = pow_entry_at(tree, best);
+
 	/* Equal work is no reason to leave the current chain. */
 	if (best == pow->active ||
 		(may_stay(pow) &&
@@ -315,10 +331,12 @@ void pow_advance(struct pow *pow, struct effects *out)
 		on_best_tip(pow, out);
 		return;
 	}
+
 	if (pow->connect_count >= POW_CONNECT_ROUND) {
 		pow->more_to_do = true;
 		return;
 	}
+
 	pow_index fork = pow_tree_fork(tree, pow->active, best);
 	if (is_too_deep(pow, best, fork)) {
 		pow->more_to_do = true;
@@ -328,12 +346,14 @@ void pow_advance(struct pow *pow, struct effects *out)
 		pow_replay(pow, out, pow_height_of(pow, fork));
 		return;
 	}
+
 	if (fork != pow->active)
 		revert(pow, out, fork);
 	if (fork == best) {
 		on_best_tip(pow, out);
 		return;
 	}
+
 	pow_index next =
 		pow_tree_ancestor(tree, best, pow_height_of(pow, fork) + 1);
 	struct effect *effect = effects_add(out, EFFECT_CONNECT);
@@ -350,6 +370,7 @@ void pow_connected(
 	struct pow_entry *entry = pow_entry_of(pow, at);
 	CHECK(at != 0 && hash_equal(&entry->hash, &event->connected.hash));
 	pow->connecting = 0;
+
 	if (event->connected.err == ERR_NOT_FOUND) {
 		pow_drop_body(pow, out, at); /* request the body again */
 		return;
@@ -362,14 +383,17 @@ void pow_connected(
 		pow->has_dead = true;
 		return;
 	}
+
 	pow->active = at;
 	pow->deep_fork_at = 0;
 	pow->undo_limit = event->connected.undo_limit;
 	entry->logged = true;
+
 	pow->member_count = event->connected.member_count;
 	for (size_t i = 0; i < pow->member_count; i++)
 		pow->members[i] = event->connected.members[i];
 	pow_follow_members(pow);
+
 	entry->save_task = ++pow->save_task;
 	pow->saving = (struct engine_block){.ref.hash = entry->hash};
 	pow->saving.ref.header.height = entry->block.height;
@@ -387,6 +411,7 @@ void pow_mark_dead(struct pow *pow)
 	pow_index certified = pow_tree_find(tree, &pow->certified.hash);
 	if (certified == 0)
 		return;
+
 	/* Mark each branch that leaves the path from the root to the certified
 	 * block. */
 	for (pow_index on = certified; on != tree->root;
@@ -399,6 +424,7 @@ void pow_mark_dead(struct pow *pow)
 				mark_below(pow, child, MARK_DEAD);
 		}
 	}
+
 	pow->has_dead = true;
 }
 
@@ -442,6 +468,7 @@ static bool advance_root(struct pow *pow, struct effects *out)
 	uint64_t height = pow_height_of(pow, tree->root);
 	if (height >= root_height(pow))
 		return false;
+
 	pow_index next = pow_tree_ancestor(tree, pow->active, height + 1);
 	bool alone = true;
 	for (pow_index child = pow_entry_at(tree, tree->root)->first_child;
@@ -451,10 +478,12 @@ static bool advance_root(struct pow *pow, struct effects *out)
 		mark_below(pow, child, MARK_DEAD);
 		alone = false;
 	}
+
 	if (!alone) {
 		pow->has_dead = true;
 		return false;
 	}
+
 	pow_drop_body(pow, out, tree->root);
 	pow_tree_advance(tree, next);
 	return true;
@@ -463,6 +492,7 @@ static bool advance_root(struct pow *pow, struct effects *out)
 void pow_sweep(struct pow *pow, struct effects *out)
 {
 	size_t left = POW_SWEEP_ROUND;
+
 	if (pow->connecting != 0)
 		return;
 	while (left-- > 0) {

@@ -51,13 +51,16 @@ static size_t write_record(struct pow *pow, uint8_t out[RECORD_SIZE])
 	uint8_t *at = out + RECORD_JUSTIFIED_AT;
 	const struct pow_checkpoint *certified = &pow->certified;
 	uint64_t attested = pow->attested.height;
+
 	if (pow->missing_certified.height > certified->height)
 		certified = &pow->missing_certified;
 	if (pow->justified.height > attested)
 		attested = pow->justified.height;
+
 	bool above = pow->justified.height > certified->height;
 	pow->off_chain = certified->height > pow->final &&
 			 !pow_is_on_chain(pow, certified);
+
 	little_put64(out, certified->height);
 	memcpy(out + 8, certified->hash.bytes, HASH_SIZE);
 	little_put64(out + 40, attested);
@@ -75,12 +78,14 @@ uint64_t pow_read_record(struct pow *pow, struct view record)
 {
 	if (record.size < RECORD_JUSTIFIED_AT)
 		return 0;
+
 	const uint8_t *at = record.data + RECORD_JUSTIFIED_AT;
 	size_t count = record.data[48] % RECORD_OFF_CHAIN;
 	pow->off_chain = (record.data[48] & RECORD_OFF_CHAIN) != 0;
 	CHECK(count <= 1 &&
 		record.size == RECORD_JUSTIFIED_AT + count * RECORD_JUSTIFIED +
 				       (pow->off_chain ? RECORD_FINAL : 0));
+
 	pow->certified.height = little_get64(record.data);
 	memcpy(pow->certified.hash.bytes, record.data + 8, HASH_SIZE);
 	pow->justified = pow->certified;
@@ -93,6 +98,7 @@ uint64_t pow_read_record(struct pow *pow, struct view record)
 		memcpy(pow->justified.hash.bytes, at + 2, HASH_SIZE);
 		at += RECORD_JUSTIFIED;
 	}
+
 	pow->best_justified = pow->signed_block = pow->justified;
 	return pow->off_chain ? little_get64(at) : pow->certified.height;
 }
@@ -118,6 +124,7 @@ void pow_certified(struct pow *pow, struct effects *out, uint64_t height,
 	struct pow_tree *tree = pow_tree_of(pow);
 	if (height <= pow->certified.height)
 		return;
+
 	pow_index at = pow_tree_find(tree, hash);
 	if (at == 0) {
 		if (height > pow->missing_certified.height) {
@@ -127,9 +134,11 @@ void pow_certified(struct pow *pow, struct effects *out, uint64_t height,
 		}
 		return;
 	}
+
 	if (pow_height_of(pow, at) != height || pow_entry_at(tree, at)->dead ||
 		pow_entry_at(tree, at)->invalid)
 		return;
+
 	pow->certified = (struct pow_checkpoint){height, *hash};
 	if (pow->missing_certified.height <= height)
 		pow->missing_certified = (struct pow_checkpoint){0};

@@ -15,12 +15,14 @@ static void init(void *state, const struct engine_config *config)
 {
 	struct pow *pow = state;
 	CHECK(config->base_height == 0); /* the log begins at the genesis */
+
 	memset(pow, 0, sizeof(*pow));
 	pow->config = *config;
 	pow->config.base_field = view_of(NULL, 0);
 	pow->must_recover = config->must_recover;
 	pow->member_count = config->member_count;
 	memcpy(pow->members, config->members, sizeof(pow->members));
+
 	struct pow_block_info genesis = {
 		.time = config->base_time,
 		.parent_time = config->base_time,
@@ -40,12 +42,15 @@ static void restore(void *state, const struct engine_block *block)
 	const struct pow_block_info *parent =
 		&pow_entry_at(tree, pow->active)->block;
 	uint32_t bits = pow_next_bits(&pow->config.pow, parent);
+
 	if (header->height > POW_REORG_MAX)
 		pow_tree_advance(tree, pow_tree_ancestor(tree, pow->active,
 					       header->height - POW_REORG_MAX));
+
 	pow->active = pow_tree_add(tree, pow->active, &block->ref.hash,
 		(time_ms)header->time, bits);
 	CHECK(pow->active != 0);
+
 	struct pow_entry *entry = pow_entry_at(tree, pow->active);
 	entry->state_root = header->state_root;
 	entry->ready = entry->logged = true;
@@ -89,19 +94,23 @@ static void on_start(
 	const struct pow_tree *tree = pow_tree_of(pow);
 	uint64_t tip = pow_height_of(pow, pow->active);
 	uint64_t final = pow_read_record(pow, event->start.record);
+
 	pow_follow_members(pow);
 	reads_start(&pow->reads, event->random, POW_READ_PAUSE_MS);
 	pow->undo_limit = event->start.undo_limit;
 	if (event->start.record.size == 0)
 		start_without_record(pow, out);
+
 	struct pow_checkpoint certified = pow->certified;
 	if (certified.height <= pow->final)
 		return;
+
 	pow_index at = pow_tree_ancestor(tree, pow->active, certified.height);
 	if (pow_is_on_chain(pow, &certified)) {
 		pow_finalise(pow, out);
 		return;
 	}
+
 	if (pow->off_chain || at != 0 || certified.height > tip) {
 		/* The certified block is not in the log. Wait for it. */
 		pow->certified = (struct pow_checkpoint){0};
@@ -109,6 +118,7 @@ static void on_start(
 	}
 	if (pow->off_chain || at == 0)
 		resume(pow, out, final);
+
 	if (final <= tip)
 		return;
 	/* The log was repaired and has lost final blocks. Save a new record, so
@@ -187,11 +197,13 @@ static void set_timer(struct pow *pow, struct effects *out)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	time_ms at = pow->more_to_do ? pow->now : pow->tip_at;
+
 	if (pow->mine_at > 0 && pow->mine_at < at &&
 		pow->save_task - pow->saved_task < POW_SAVES_MAX)
 		at = pow->mine_at;
 	if (reads_deadline(&pow->reads) < at)
 		at = reads_deadline(&pow->reads);
+
 	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->asked && entry->asked_until < at)
@@ -201,6 +213,7 @@ static void set_timer(struct pow *pow, struct effects *out)
 		if (entry->used && pow_is_early(pow, entry) && due < at)
 			at = due;
 	}
+
 	for (size_t i = 0; i < POW_PEERS_MAX; i++) {
 		const struct pow_peer *peer = &pow->peers[i];
 		if (peer->used && peer->behind && peer->next_request_at < at &&
@@ -211,6 +224,7 @@ static void set_timer(struct pow *pow, struct effects *out)
 			again_at > pow->now && again_at < at)
 			at = again_at;
 	}
+
 	effects_add(out, EFFECT_TIMER)->timer.at = at;
 }
 
@@ -219,23 +233,27 @@ static void step(void *state, struct effects *out, const struct event *event)
 	struct pow *pow = state;
 	if (pow->replaying)
 		return;
+
 	pow->now = event->now;
 	pow->wall = event->wall;
 	pow->random = event->random;
 	if (event->type != EVENT_CONNECTED)
 		pow->connect_count = 0;
 	pow->more_to_do = false;
+
 	handle_event(pow, out, event);
 	if (pow->must_restart) {
 		pow_replay(pow, out, pow->final);
 		return;
 	}
+
 	pow_vote(pow, out);
 	pow_expire(pow, out);
 	pow_advance(pow, out);
 	pow_sweep(pow, out);
 	if (pow->connecting != 0)
 		return; /* go on when EVENT_CONNECTED has come */
+
 	pow_fetch(pow, out);
 	pow_request_headers(pow, out);
 	if (event->now >= pow->tip_at) {
@@ -243,6 +261,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		pow_announce_tip(pow, out, true);
 		pow_vote_again(pow, out);
 	}
+
 	pow_update_reads(pow, out);
 	set_timer(pow, out);
 }
@@ -252,6 +271,7 @@ static void status(const void *state, struct engine_status *out)
 	const struct pow *pow = state;
 	const struct pow_tree *tree = pow_tree_of(pow);
 	const struct pow_entry *tip = pow_entry_at(tree, pow->active);
+
 	memset(out, 0, sizeof(*out));
 	out->role = pow_is_voter(pow, &pow->config.self) ? ENGINE_MINER
 							 : ENGINE_STANDBY;
@@ -260,6 +280,7 @@ static void status(const void *state, struct engine_status *out)
 	out->sign_above = pow->must_recover ? UINT64_MAX : 0;
 	out->member_count = pow->member_count;
 	memcpy(out->members, pow->members, sizeof(out->members));
+
 	out->mining_stats = pow->mining_stats;
 	out->mining_stats.bits = pow_next_bits(&pow->config.pow, &tip->block);
 	number_big(&tip->work, out->mining_stats.work);

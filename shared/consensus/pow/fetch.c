@@ -16,11 +16,13 @@ static size_t missing(
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	size_t found = 0;
+
 	for (pow_index at = best; at != 0 && !pow_entry_at(tree, at)->ready;
 		at = pow_entry_at(tree, at)->parent) {
 		const struct pow_entry *entry = pow_entry_at(tree, at);
 		if (entry->body)
 			continue;
+
 		if (found == count) {
 			memmove(list + 1, list, (count - 1) * sizeof(*list));
 			found--;
@@ -104,8 +106,10 @@ static void ask(struct pow *pow, struct effects *out, const pow_index *list,
 		message.hashes[n] = entry->hash;
 		message.heights[n] = entry->block.height;
 	}
+
 	if (message.hashes_count == 0)
 		return;
+
 	pow->peers[slot].requested_count += (uint32_t)message.hashes_count;
 	uint32_t *awaited = &pow->peers[slot].awaited;
 	*awaited += (uint32_t)message.hashes_count;
@@ -119,29 +123,34 @@ void pow_fetch(struct pow *pow, struct effects *out)
 	pow_index list[POW_FETCH_MAX];
 	pow_index best = pow_best_header(pow);
 	size_t under_way = asked_count(pow);
+
 	/* Do not send a request for each block that arrives: peers limit the
 	 * number of messages. */
 	if (best == 0 || pow_entry_of(pow, best)->ready ||
 		under_way > POW_FETCH_MAX / 2)
 		return;
+
 	size_t count = missing(pow, best, list, POW_FETCH_MAX);
 	uint32_t chosen = 0;
 	for (size_t i = 0; i < count && under_way < POW_FETCH_MAX; i++) {
 		struct pow_entry *entry = pow_entry_of(pow, list[i]);
 		if (entry->asked)
 			continue;
+
 		int slot = choose_peer(
 			pow, holders(pow, list[i], best), entry->tried);
 		if (slot == PEER_NONE)
 			ignore_branch(pow, list[i]);
 		if (slot < 0)
 			break;
+
 		entry->asked = true;
 		entry->asked_until = pow->now + POW_FETCH_MS;
 		entry->from = (uint8_t)(slot + 1);
 		chosen |= 1u << i;
 		under_way++;
 	}
+
 	for (int slot = 0; slot < POW_PEERS_MAX && chosen != 0; slot++)
 		ask(pow, out, list, chosen, slot);
 }
@@ -170,6 +179,7 @@ static void fill_locators(const struct pow *pow, const struct pow_peer *peer,
 	struct pow_message *message)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
+
 	if (peer->common.height > 0 &&
 		pow_tree_find(tree, &peer->common.hash) != 0) {
 		message->hashes[0] = peer->common.hash;
@@ -177,10 +187,12 @@ static void fill_locators(const struct pow *pow, const struct pow_peer *peer,
 		message->hashes_count = message->heights_count = 1;
 		return;
 	}
+
 	pow_index at = pow_best_header(pow);
 	uint64_t step = 1;
 	if (at == 0)
 		at = pow->active;
+
 	while (message->hashes_count < 16) {
 		const struct pow_entry *entry = pow_entry_at(tree, at);
 		uint64_t height = entry->block.height;
@@ -189,6 +201,7 @@ static void fill_locators(const struct pow *pow, const struct pow_peer *peer,
 		message->heights[n] = height;
 		if (at == tree->root)
 			break;
+
 		uint64_t root = pow_height_of(pow, tree->root);
 		uint64_t next = height - root > step ? height - step : root;
 		if (n == 14)
@@ -206,12 +219,14 @@ void pow_request_headers(struct pow *pow, struct effects *out)
 	pow_index best = pow_best_header(pow);
 	if (best != 0 && pow_height_of(pow, best) >= tip + POW_AHEAD)
 		return; /* higher headers are not kept */
+
 	for (int slot = 0; slot < POW_PEERS_MAX; slot++) {
 		struct pow_peer *peer = &pow->peers[slot];
 		if (!peer->used || !peer->behind ||
 			peer->next_request_at > pow->now ||
 			!pow_may_request(pow, slot))
 			continue;
+
 		struct pow_message message = {.kind = POW_GETHEADERS};
 		fill_locators(pow, peer, &message);
 		peer->next_request_at = pow->now + POW_GETHEADERS_MS;

@@ -36,6 +36,7 @@ static enum engine_fault check_ancestors(const struct pow *pow,
 	const struct pow_tree *tree = pow_tree_of(pow);
 	const struct pow_entry *parent_entry = pow_entry_at(tree, parent);
 	time_ms time = (time_ms)header->time;
+
 	if (parent_entry->block.height + 1 != header->height)
 		return ENGINE_FAULT_PARENT;
 	if (parent_entry->invalid)
@@ -45,6 +46,7 @@ static enum engine_fault check_ancestors(const struct pow *pow,
 	if (field->bits !=
 		pow_next_bits(&pow->config.pow, &parent_entry->block))
 		return ENGINE_FAULT_TARGET;
+
 	/* Bitcoin requires a time later than the median of eleven blocks. The
 	 * contract needs a clock that always advances, so the time must also be
 	 * later than the parent's. */
@@ -109,8 +111,10 @@ static bool make_room(
 {
 	struct pow_tree *tree = pow_tree_of(pow);
 	pow_index worst = 0;
+
 	if (tree->free != 0)
 		return true;
+
 	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (!entry->used || entry->first_child != 0 || entry->logged ||
@@ -123,11 +127,13 @@ static bool make_room(
 		if (entry->dead)
 			break;
 	}
+
 	if (worst == 0)
 		return false;
 	const struct pow_entry *entry = pow_entry_at(tree, worst);
 	if (!entry->dead && number_compare(&entry->work, work) >= 0)
 		return false;
+
 	pow_drop_body(pow, out, worst);
 	pow_tree_remove(tree, worst);
 	return true;
@@ -142,12 +148,14 @@ static pow_index add(struct pow *pow, struct effects *out,
 	struct number work = work_of_bits(bits);
 	work = number_add(&parent_entry->work, &work);
 	bool leaf = parent_entry->first_child == 0 && !parent_entry->logged;
+
 	if (!make_room(pow, out, &work) ||
 		(leaf && !pow_entry_at(tree, parent)->used)) {
 		pow_fault(pow, out, slot, ENGINE_FAULT_WORK, ref->header.height,
 			&ref->hash);
 		return 0;
 	}
+
 	pow_index at = pow_tree_add(
 		tree, parent, &ref->hash, (time_ms)ref->header.time, bits);
 	pow_entry_at(tree, at)->state_root = ref->header.state_root;
@@ -160,6 +168,7 @@ pow_index pow_accept_header(struct pow *pow, struct effects *out,
 	struct pow_tree *tree = pow_tree_of(pow);
 	const struct block_ref *ref = &block->ref;
 	uint64_t tip = pow_height_of(pow, pow->active);
+
 	pow_index at = pow_tree_find(tree, &ref->hash);
 	if (at != 0) {
 		const struct pow_entry *entry = pow_entry_at(tree, at);
@@ -170,17 +179,20 @@ pow_index pow_accept_header(struct pow *pow, struct effects *out,
 				ref->header.height, &ref->hash);
 		return at;
 	}
+
 	if (ref->header.height > tip + POW_AHEAD) {
 		if (slot >= 0)
 			pow->peers[slot].behind = true;
 		return 0; /* the header is requested again later */
 	}
+
 	pow_index parent = pow_tree_find(tree, &ref->header.parent);
 	enum engine_fault fault = check_header(pow, ref, parent);
 	if (fault != ENGINE_FAULTS) {
 		refuse(pow, out, ref, fault, slot);
 		return 0;
 	}
+
 	at = add(pow, out, ref, parent, slot);
 	if (at != 0 && slot >= 0)
 		pow->peers[slot].orphans = 0;

@@ -5,6 +5,7 @@ static bool chain_holds(const struct pow *pow)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	size_t logged = 0;
+
 	for (pow_index at = pow->active; at != 0;
 		at = pow_entry_at(tree, at)->parent) {
 		const struct pow_entry *entry = pow_entry_at(tree, at);
@@ -12,6 +13,7 @@ static bool chain_holds(const struct pow *pow)
 			return false;
 		logged++;
 	}
+
 	for (size_t i = 1; i <= tree->highest; i++) {
 		const struct pow_entry *entry = &tree->entries[i];
 		if (entry->used && entry->logged)

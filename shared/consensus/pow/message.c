@@ -41,13 +41,16 @@ void pow_announce_tip(struct pow *pow, struct effects *out, bool all)
 	struct pow_message message = {.kind = POW_TIP, .heights_count = 2};
 	message.heights[0] = pow->final;
 	message.heights[1] = pow->justified.height;
+
 	if (tip->block.height == 0)
 		return;
+
 	struct view bytes = {0};
 	for (int slot = 0; slot < POW_PEERS_MAX; slot++) {
 		if (!pow->peers[slot].used ||
 			(!all && (tip->holders >> slot & 1) != 0))
 			continue;
+
 		if (bytes.size == 0)
 			bytes = encode(pow, out, &message);
 		struct effect *effect = add_send(pow, out, slot, bytes);
@@ -100,12 +103,14 @@ static void on_final_heights(
 	bool lacks = (final < pow->final && final == peer->final) ||
 		     (justified < pow->justified.height &&
 			     justified == peer->justified);
+
 	if (lacks && pow->now - peer->proof_sent_at >= POW_SECOND_MS) {
 		peer->proof_sent_at = pow->now;
 		struct effect *effect = effects_add(out, EFFECT_PROVE);
 		effect->prove.to = peer->key;
 		effect->prove.justified = pow->justified.height;
 	}
+
 	peer->final = final;
 	peer->justified = justified;
 }
@@ -116,20 +121,25 @@ static void on_tip(
 	const struct pow_tree *tree = pow_tree_of(pow);
 	struct pow_peer *peer = &pow->peers[incoming->slot];
 	uint64_t root = pow_height_of(pow, tree->root);
+
 	peer->tip = incoming->message->height;
 	on_final_heights(pow, out, incoming);
+
 	if (incoming->count != 1) {
 		pow_fault(pow, out, incoming->slot, ENGINE_FAULT_ENCODING, 0,
 			NULL);
 		return;
 	}
+
 	const struct engine_block *block = &incoming->blocks[0];
 	if (block->ref.header.height <= root && root > 0)
 		return; /* the peer is behind, and will receive our tip */
+
 	bool repeated = pow_tree_find(tree, &block->ref.hash) != 0;
 	pow_index at = pow_accept_header(pow, out, block, incoming->slot);
 	if (at == 0)
 		return;
+
 	struct pow_entry *entry = pow_entry_at(tree, at);
 	entry->holders |= (uint16_t)(1u << incoming->slot);
 	if (repeated)
@@ -182,6 +192,7 @@ static void on_headers(
 {
 	struct pow_peer *peer = &pow->peers[incoming->slot];
 	peer->tip = incoming->message->height;
+
 	for (size_t i = 0; i < incoming->count; i++) {
 		const struct engine_block *block = &incoming->blocks[i];
 		pow_index at =
@@ -194,6 +205,7 @@ static void on_headers(
 			(uint16_t)(1u << incoming->slot);
 		keep_if_whole(pow, out, at, block, incoming->slot);
 	}
+
 	if (incoming->count > 0)
 		continue_after(
 			pow, peer, &incoming->blocks[incoming->count - 1].ref);
@@ -236,12 +248,14 @@ static void on_body(
 				pow, incoming->slot, block->ref.header.height);
 		if (at == 0)
 			continue; /* block was removed, or never requested */
+
 		struct pow_entry *entry = pow_entry_at(tree, at);
 		entry->holders |= (uint16_t)(1u << incoming->slot);
 		if (entry->body || entry->logged) {
 			pow->mining_stats.bodies_repeated++;
 			continue;
 		}
+
 		if (!is_whole(pow, block)) {
 			pow_fault(pow, out, incoming->slot,
 				ENGINE_FAULT_INVALID, entry->block.height,
@@ -250,6 +264,7 @@ static void on_body(
 			entry->asked = false;
 			continue;
 		}
+
 		entry->from = (uint8_t)(incoming->slot + 1);
 		pow_keep_body(pow, out, at, block);
 	}
@@ -310,8 +325,10 @@ static bool send_block(struct pow *pow, struct effects *out, int slot,
 	pow_index at = pow_tree_find(tree, hash);
 	bool by_height = at != 0 ? pow_entry_at(tree, at)->logged
 				 : height > 0 && height < root;
+
 	if (!by_height && (at == 0 || !pow_entry_at(tree, at)->body))
 		return false;
+
 	struct effect *effect =
 		add_send(pow, out, slot, encode(pow, out, &message));
 	effect->send.block_count = 1;
@@ -319,6 +336,7 @@ static bool send_block(struct pow *pow, struct effects *out, int slot,
 		effect->send.blocks_from = height;
 	else
 		effect->send.stored = *hash;
+
 	if (at != 0)
 		pow_entry_at(tree, at)->holders |= (uint16_t)(1u << slot);
 	pow->mining_stats.sent++;
@@ -330,6 +348,7 @@ static void on_getdata(
 {
 	const struct pow_message *asked = incoming->message;
 	struct pow_message absent = {.kind = POW_ABSENT};
+
 	if (asked->hashes_count != asked->heights_count) {
 		pow_fault(pow, out, incoming->slot, ENGINE_FAULT_ENCODING, 0,
 			NULL);
@@ -337,6 +356,7 @@ static void on_getdata(
 	}
 	if (!pow_count_served(pow, out, incoming->slot, asked->hashes_count))
 		return;
+
 	for (size_t i = 0; i < asked->hashes_count; i++) {
 		if (send_block(pow, out, incoming->slot, asked->heights[i],
 			    &asked->hashes[i]))
@@ -346,6 +366,7 @@ static void on_getdata(
 		absent.heights[n] = asked->heights[i];
 		absent.heights_count++;
 	}
+
 	if (absent.hashes_count > 0)
 		pow_send(pow, out, incoming->slot, &absent);
 }
@@ -371,6 +392,7 @@ void pow_receive(
 		.blocks = event->receive.blocks,
 		.count = event->receive.block_count,
 	};
+
 	if (incoming.slot < 0 || !pow_count_message(pow, out, incoming.slot))
 		return;
 	if (pow_message_decode(&message, event->receive.message) != ERR_OK) {
@@ -378,6 +400,7 @@ void pow_receive(
 			NULL);
 		return;
 	}
+
 	switch (message.kind) {
 	case POW_TIP:
 		on_tip(pow, out, &incoming);
@@ -404,5 +427,6 @@ void pow_receive(
 		pow_on_read_reply(pow, out, incoming.slot, &message);
 		return;
 	}
+
 	pow_fault(pow, out, incoming.slot, ENGINE_FAULT_ENCODING, 0, NULL);
 }

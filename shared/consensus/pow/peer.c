@@ -17,6 +17,7 @@ static void init_peer(struct pow *pow, int slot, const struct key *key)
 	struct pow_peer *peer = &pow->peers[slot];
 	struct pow_tree *tree = pow_tree_of(pow);
 	uint16_t others = (uint16_t) ~(1u << slot);
+
 	*peer = (struct pow_peer){
 		.key = *key,
 		.used = true,
@@ -26,6 +27,7 @@ static void init_peer(struct pow *pow, int slot, const struct key *key)
 	};
 	for (size_t i = 0; i < ENGINE_FAULTS; i++)
 		peer->reported_at[i] = pow->now - POW_SECOND_MS;
+
 	/* Clear the state of the peer that used this slot before. */
 	for (size_t i = 1; i <= tree->highest; i++) {
 		struct pow_entry *entry = &tree->entries[i];

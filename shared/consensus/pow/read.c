@@ -41,8 +41,10 @@ void pow_update_reads(struct pow *pow, struct effects *out)
 		.signed_height = pow_signed_height(pow),
 	};
 	struct pow_message message = {.kind = POW_READ, .heights_count = 1};
+
 	if (!reads_update(&pow->reads, out, &context))
 		return;
+
 	message.heights[0] = pow->reads.round;
 	for (int slot = 0; slot < POW_PEERS_MAX; slot++) {
 		if (pow->peers[slot].used &&

@@ -57,16 +57,19 @@ uint32_t pow_asert(
 	struct number target;
 	bool good = target_of_bits(&target, bits);
 	CHECK(good && half_life > 0);
+
 	time_ms late = took - interval;
 	time_ms whole = late / half_life, rest = late % half_life;
 	if (rest < 0) {
 		rest += half_life;
 		whole--;
 	}
+
 	if (whole > EXPONENT_MAX)
 		whole = EXPONENT_MAX;
 	if (whole < -EXPONENT_MAX)
 		whole = -EXPONENT_MAX;
+
 	uint32_t fraction = (uint32_t)(((uint64_t)rest << FRACTION_BITS) /
 				       (uint64_t)half_life);
 	target = number_scale(&target, power(fraction), (uint64_t)1 << 32);
@@ -104,6 +107,7 @@ uint32_t pow_next_bits(
 	uint64_t next = parent->height + 1;
 	if (parent->height == 0)
 		return rules->bits;
+
 	switch (rules->retarget) {
 	case POW_RETARGET_ASERT: {
 		time_ms took = parent->time - parent->parent_time;

@@ -59,6 +59,7 @@ struct number number_scale(
 	struct number scaled = {{0}};
 	wide carry = 0;
 	CHECK(divisor > 0);
+
 	for (int i = 0; i < 4; i++) {
 		carry += (wide)a->words[i] * factor;
 		product[i] = (uint64_t)carry;
@@ -67,6 +68,7 @@ struct number number_scale(
 	product[4] = (uint64_t)carry;
 	if (product[4] >= divisor)
 		return most;
+
 	/* Divide one bit at a time. For a 128-bit division the compiler would
 	 * call its run-time library, which the pure layers may not use. */
 	uint64_t rest = product[4];
@@ -84,6 +86,7 @@ struct number number_shift(const struct number *a, int shift)
 {
 	struct number out = *a;
 	uint64_t *words = out.words;
+
 	for (int by; shift > 0; shift -= by) {
 		by = shift < 63 ? shift : 63;
 		if (words[3] >> (64 - by) != 0)
@@ -92,6 +95,7 @@ struct number number_shift(const struct number *a, int shift)
 			words[i] = words[i] << by | words[i - 1] >> (64 - by);
 		words[0] <<= by;
 	}
+
 	for (int by; shift < 0; shift += by) {
 		by = -shift < 63 ? -shift : 63;
 		for (int i = 0; i < 3; i++)
@@ -163,8 +167,10 @@ struct number work_of_bits(uint32_t bits)
 {
 	static const struct number one = {{1}};
 	struct number target, rest = {{0}}, quotient = {{0}};
+
 	if (!target_of_bits(&target, bits))
 		return rest;
+
 	struct number divisor = number_add(&target, &one);
 	struct number dividend = number_subtract(&most, &target);
 	for (int bit = 255; bit >= 0; bit--) {

@@ -46,16 +46,20 @@ static pow_index alloc_entry(struct pow_tree *tree, const struct hash *hash)
 	pow_index at = tree->free;
 	if (at == 0)
 		return 0;
+
 	struct pow_entry *entry = pow_entry_at(tree, at);
 	pow_index bucket = entry->bucket;
 	tree->free = entry->next;
+
 	memset(entry, 0, sizeof(*entry));
 	entry->bucket = bucket;
 	entry->hash = *hash;
 	entry->used = true;
+
 	pow_index *head = bucket_of(tree, hash);
 	entry->next = *head;
 	*head = at;
+
 	tree->count++;
 	if (at > tree->highest)
 		tree->highest = at;
@@ -93,12 +97,15 @@ pow_index pow_tree_add(struct pow_tree *tree, pow_index parent,
 	pow_index at = alloc_entry(tree, hash);
 	if (at == 0)
 		return 0;
+
 	struct pow_entry *entry = pow_entry_at(tree, at);
 	struct pow_entry *parent_entry = pow_entry_at(tree, parent);
 	struct number work = work_of_bits(bits);
+
 	entry->parent = parent;
 	entry->next_sibling = parent_entry->first_child;
 	parent_entry->first_child = at;
+
 	entry->block = pow_child_info(&parent_entry->block, time, bits);
 	entry->work = number_add(&parent_entry->work, &work);
 	entry->invalid = parent_entry->invalid;

@@ -129,6 +129,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 {
 	struct boss *e = state;
 	enum event_type type = event->type;
+
 	if (type == EVENT_START || type == EVENT_TIMER) {
 		effects_add(out, EFFECT_TIMER)->timer.at =
 			event->now + e->config.heartbeat_ms;
@@ -155,6 +156,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	} else if (type == EVENT_RECOVERED) {
 		e->config.must_recover = false;
 	}
+
 	finalise(e, out);
 }
 
