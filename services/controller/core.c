@@ -336,23 +336,26 @@ static void on_fact(struct core *core, const struct core_tx *tx,
 	reservation->ledger.asked = 0;
 }
 
-/* A newer timetable may show the next clearance already. */
-static void on_stayed(struct core *core, struct core_reservation *reservation,
-	const struct core_event *event)
+/* A newer timetable may show the next clearance already. If the ledger has
+ * ignored the report, the clock is wrong, and each repetition takes a block. */
+static void on_stayed(struct core *core, struct core_pad *pad,
+	struct core_reservation *reservation, const struct core_event *event)
 {
-	if (reservation != NULL && event->outcome != NULL &&
-		event->outcome->state != PERCH_NONE &&
-		event->height > core->read_height)
+	if (event->outcome == NULL || event->outcome->state == PERCH_NONE)
+		pad->pending.retry_at = core->now + CORE_IGNORED_MS;
+	else if (reservation != NULL && event->height > core->read_height)
 		reservation->ledger.flags &= ~(unsigned)PERCH_UNREPORTED;
 }
 
 /* The event CORE_LEDGER brings the new slot. */
-static void on_gone_around(struct core_reservation *reservation)
+static void on_gone_around(
+	struct core_reservation *reservation, const struct core_tx *tx)
 {
 	if (reservation->unasked_nonce != reservation->ledger.nonce)
 		reservation->unasked = 0;
 	reservation->unasked_nonce = reservation->ledger.nonce;
-	reservation->unasked++;
+	if (tx->slot.pad[0] != '\0')
+		reservation->unasked++;
 
 	reservation->ledger.state = PERCH_CONTINGENT;
 	reservation->permit.height = 0;
@@ -376,11 +379,11 @@ static void on_granted(struct core *core, const struct core_tx *tx,
 		on_revoked(core, &tx->reservation);
 		return;
 	case CORE_TX_STAYED:
-		on_stayed(core, reservation, event);
+		on_stayed(core, pad, reservation, event);
 		return;
 	case CORE_TX_GO_AROUND:
 		if (reservation != NULL)
-			on_gone_around(reservation);
+			on_gone_around(reservation, tx);
 		pad->has_order = false;
 		return;
 	case CORE_TX_DEPARTED:
@@ -569,6 +572,8 @@ static void on_pads(struct core *core, const struct core_event *event)
 		}
 		pad->was_measured = true;
 		pad->state = *now;
+		if (now->is == PAD_OCCUPIED && !pad->has_flown)
+			pad->departed_aircraft[0] = '\0';
 		if (now->is == PAD_EMPTY ||
 			strcmp(now->aircraft, pad->landed_aircraft) != 0)
 			pad->landed_aircraft[0] = '\0';

@@ -39,9 +39,10 @@ enum {
 	CORE_HOLDING_MS = 30000,  /* wait in the air for an unusable pad */
 	CORE_STRANDED_MS = 10000, /* wait before an emergency flight that cannot
 				     use its pad gets another slot */
-	CORE_ABORT_MS = 2000,   /* after an abort, a take-off may still show */
-	CORE_MARGIN_MS = 10000, /* time at the end of a clearance in which no
-				   movement may start */
+	CORE_ABORT_MS = 2000,    /* after an abort, a take-off may still show */
+	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
+				    movement may start */
+	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
 	CORE_CLEARANCE_MIN = 15000,
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */

@@ -145,8 +145,23 @@ static void find_landing(
 	submit_fact(core, pad, CORE_TX_LANDED, cleared, p->state.aircraft, out);
 }
 
-/* Report that an aircraft has not used its clearance. An abort may come too
- * late for a take-off, so the interlock must have ended the order. */
+/* True if the aircraft can still take off. An abort may come too late, so the
+ * interlock must have ended the order. A clock that was ahead for a moment ends
+ * it too early, and a device can be slower than the interlock expects. */
+static bool may_still_leave(
+	const struct core *core, const struct core_reservation *departure)
+{
+	const struct pad_state *state = &core->pads[departure->pad].state;
+
+	return state->may_leave ||
+	       interlock_may_depart(core->config.interlock, departure->pad) ||
+	       (departure->ordered_at != 0 &&
+		       !departure->permit.movement.is_arrival &&
+		       state->measured < departure->permit.movement.until +
+						 INTERLOCK_SETTLE_MS);
+}
+
+/* Report that an aircraft has not used its clearance. */
 static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -156,7 +171,7 @@ static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 	if (departure == NULL || !is_still_there(core, departure) ||
 		departure->ledger.state == PERCH_CLEARED ||
 		p->state.measured < departure->ledger.until ||
-		interlock_may_depart(core->config.interlock, pad))
+		may_still_leave(core, departure))
 		return;
 
 	/* A second report does no harm, so each one gets its own id. */
@@ -172,7 +187,7 @@ static void find_leaving(
 	const struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	struct core_reservation *occupant = core_occupant(core, pad);
-	const char *aircraft = p->has_flown ? p->departed_aircraft : "";
+	const char *aircraft = p->departed_aircraft;
 	struct core_reservation *departure =
 		cleared != NULL &&
 				cleared->ledger.movement == PERCH_DEPARTURE &&
@@ -286,10 +301,10 @@ static void find_go_around(
 	}
 }
 
-/* True if a flight whose window is over gets another one. An aircraft that does
- * not ask gets a few, so that people can end its flight in the end. Before its
- * first request, its take-off's port has time to report that it has stayed. */
-static bool gets_new_window(
+/* An aircraft that does not ask gets a few windows, so that people can end its
+ * flight in the end. Before its first request, its take-off's port has time to
+ * report that it has stayed. */
+bool core_gets_new_window(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
@@ -313,7 +328,8 @@ static bool is_stranded(
 	if (r->state != PERCH_CONTINGENT || !core_may_fly(core, reservation) ||
 		core->now < r->start || pad->pending.is_sent ||
 		!core_pad_is_fresh(core, reservation->pad) ||
-		(core->now >= r->end && !gets_new_window(core, reservation)))
+		(core->now >= r->end &&
+			!core_gets_new_window(core, reservation)))
 		return false;
 	if (pad->state.is == PAD_EMPTY) /* perhaps it has landed elsewhere */
 		return (core->now >= r->end || core_is_unusable(pad)) &&

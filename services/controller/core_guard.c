@@ -185,7 +185,8 @@ static bool is_kept_off(
 		return false;
 	if (r->state == PERCH_CONTINGENT)
 		return p->unknown_since != 0 && r->start <= core->now &&
-		       core->now < r->end;
+		       (core->now < r->end ||
+			       core_gets_new_window(core, reservation));
 	return core_is_reported(p) && core_is_waiting(core, reservation);
 }
 

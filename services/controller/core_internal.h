@@ -117,6 +117,9 @@ bool core_is_waiting(
  * none, leave `out` as it is. */
 void core_find_window(const struct core *core,
 	const struct core_reservation *reservation, struct perch_slot *out);
+/* True if a flight whose window is over gets another one. */
+bool core_gets_new_window(
+	const struct core *core, const struct core_reservation *reservation);
 /* Report take-offs, unused clearances, landings and vacated pads. */
 void core_facts(struct core *core, size_t pad, struct core_actions *out);
 /* Revoke clearances, abort movements and report a pad that is not safe. */

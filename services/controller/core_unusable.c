@@ -88,6 +88,9 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_pad *p = &core->pads[pad];
 	struct outage *outage = &p->outage;
 
+	if (core->now < outage->seen_at) /* the clock was set back */
+		outage->seen_at = core->now;
+
 	if (reason != NULL) {
 		if (is_outdated(core, p, reason))
 			submit(core, pad, reason, out);

@@ -517,6 +517,9 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 
 	if (fields[DJI_INSIDE].value == 1) {
 		out->is = PAD_OCCUPIED;
+		out->may_leave = dock->step != DJI_IDLE ||
+				 dock->executed_at != 0 ||
+				 fields[DJI_MODE].value == DJI_AT_WORK;
 		name_aircraft(m, dock, out);
 	} else if (fields[DJI_COVER].value == COVER_CLOSED ||
 		   dock->executed_at != 0 ||

@@ -63,6 +63,9 @@ struct pad_state {
 	 * the clearance for a take-off, but ends no reservation. */
 	char refusal[DRIVER_REASON_SIZE];
 	bool is_weather; /* this refusal does not keep off an emergency */
+	/* The aircraft on the pad can leave without another order: its motors
+	 * run, or its dock has begun a start. */
+	bool may_leave;
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

@@ -272,6 +272,8 @@ void fleet_pad_state(
 			      !may_have_rolled(fleet, vehicle);
 		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)pad) {
 			out->is = PAD_OCCUPIED;
+			out->may_leave = !vehicle->is_disarmed ||
+					 vehicle->reported != ON_GROUND;
 			memcpy(out->aircraft, vehicle->aircraft,
 				sizeof(out->aircraft));
 		}

@@ -125,14 +125,30 @@ static void send_command(struct mqtt *m, size_t pad, int kind, int64_t sequence)
 		((struct iso *)m->own)->operator_id, m->pads[pad].device);
 }
 
+/* Drop a name that only a reservation has given to the aircraft. It stays while
+ * the ledger waits for the outcome of its take-off: `stayed` needs it. */
+static void forget_name(struct mqtt *m, size_t pad)
+{
+	struct pad_state *seen = &port_of(m, pad)->seen;
+
+	for (size_t i = 0; i < m->reservation_count; i++) {
+		const struct perch_reservation *r = &m->timetable[i];
+
+		if ((r->flags & PERCH_UNREPORTED) != 0 &&
+			strcmp(r->pad, m->setup.pads[pad]) == 0 &&
+			strcmp(r->aircraft, seen->aircraft) == 0)
+			return;
+	}
+	if (!seen->by_air)
+		seen->aircraft[0] = '\0';
+}
+
 /* Tell the port that the movement is done or cancelled. */
 static void finish(struct mqtt *m, size_t pad, int kind)
 {
 	struct preparation *p = &port_of(m, pad)->preparation;
-	struct pad_state *seen = &port_of(m, pad)->seen;
-	/* Only this reservation has named the aircraft. */
-	if (kind == KIND_CANCEL && !p->movement.is_arrival && !seen->by_air)
-		seen->aircraft[0] = '\0';
+	if (kind == KIND_CANCEL && !p->movement.is_arrival)
+		forget_name(m, pad);
 	if (p->reservation[0] != '\0' && !claim_has_rival(m, pad))
 		send_command(m, pad, kind, next_sequence(m));
 	*p = (struct preparation){0};
@@ -206,6 +222,8 @@ static void iso_step(struct mqtt *m, size_t pad)
 	if (p->step != ISO_NONE && p->reservation[0] == '\0' && r != NULL)
 		mqtt_uuid(p->reservation, &r->id);
 	report_flight(m, pad);
+	if (p->step == ISO_NONE)
+		forget_name(m, pad);
 
 	/* After its reservation, the port may put an aircraft away. */
 	if (m->pads[pad].is_permitted)

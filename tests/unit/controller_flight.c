@@ -98,6 +98,64 @@ TEST(an_old_measurement_is_no_stay)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 }
 
+TEST(an_aircraft_that_can_still_leave_has_not_stayed)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	fixture.pads[PAD_A].may_leave = true;
+	end_clearance(r);
+	assert_false(comes_within(CORE_TX_STAYED, 10 * MINUTE));
+
+	fixture.pads[PAD_A].may_leave = false;
+	assert_true(comes_within(CORE_TX_STAYED, 1000));
+}
+
+/* The clock is wrong for one measurement, which ends the interlock's order. */
+TEST(a_step_of_the_clock_does_not_shorten_the_wait)
+{
+	struct perch_reservation *r = begin_take_off();
+	int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
+
+	fixture.now += 5 * MINUTE;
+	send_pads();
+	fixture.now -= 5 * MINUTE;
+	send_pads();
+	end_clearance(r);
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_STAYED).time, over);
+}
+
+/* The ledger ignores a measurement from a clock that is ahead. */
+TEST(an_ignored_stay_is_seldom_repeated)
+{
+	end_clearance(begin_take_off());
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+
+	grant(&tx, &(struct perch_outcome){.has_fact = true});
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE - 1000));
+	assert_true(comes_within(CORE_TX_STAYED, 2000));
+}
+
+/* JA02 was carried away before its port could report that it has stayed. */
+TEST(one_take_off_is_reported_for_one_aircraft)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->flags =
+		PERCH_UNREPORTED;
+	send_ledger();
+	set_pad(PAD_A, NULL, true);
+	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+	assert_string_equal(tx.aircraft, "JA01");
+
+	*r = fixture.reservations[--fixture.count];
+	send_ledger();
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_RELEASED});
+	assert_false(comes_within(CORE_TX_DEPARTED, MINUTE));
+}
+
 TEST(an_unreported_aircraft_does_not_make_room)
 {
 	struct perch_reservation *r = begin_take_off();
@@ -280,6 +338,48 @@ TEST(an_aircraft_that_never_asks_gets_few_windows)
 
 	restart_core();
 	assert_false(comes_within(CORE_TX_GO_AROUND, OVERDUE_MS));
+}
+
+TEST(a_window_that_ends_on_a_silent_pad_is_replaced)
+{
+	begin_overdue();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+	assert_string_equal(submitted_tx(CORE_TX_GO_AROUND).slot.pad, "B");
+}
+
+/* All pads are silent, and the alternate is taken. */
+TEST(a_go_around_without_a_window_uses_up_none)
+{
+	struct perch_reservation *r = begin_overdue();
+
+	r->end = fixture.now + 5 * MINUTE;
+	snprintf(r->alternate_pad, sizeof(r->alternate_pad), "Z");
+	for (size_t i = 0; i < PADS; i++)
+		fixture.pads[i].is = PAD_UNKNOWN;
+	send_ledger();
+	for (int i = 0; i < CORE_UNASKED_MAX; i++) {
+		assert_true(comes_within(CORE_TX_GO_AROUND, MINUTE));
+		struct core_tx tx = submitted_tx(CORE_TX_GO_AROUND);
+		grant(&tx, NULL);
+	}
+
+	fixture.now = r->end;
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_GO_AROUND, 2 * MINUTE));
+}
+
+TEST(a_pad_recovers_after_the_clock_was_set_back)
+{
+	begin();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_true(comes_within(CORE_TX_UNUSABLE, MINUTE));
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSABLE);
+	grant(&tx, NULL);
+
+	fixture.now -= 24 * 60 * MINUTE;
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_USABLE, MINUTE));
 }
 
 TEST(the_weather_keeps_no_aircraft_in_the_air)

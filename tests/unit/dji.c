@@ -141,6 +141,7 @@ TEST(withdrawn_during_the_start)
 	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
 	assert_int_equal(driver->abort(sides[HANEDA].device, 0), ERR_OK);
 	assert_stays();
+	assert_false(pad_of(HANEDA).may_leave);
 	assert_int_equal(ports.list[KANSAI].task.step, 0);
 }
 
@@ -306,9 +307,26 @@ TEST(a_slow_start)
 	lost = "/services";
 	while (pad_of(HANEDA).is != PAD_EMPTY) {
 		assert_string_equal(pad_of(HANEDA).refusal, "");
+		assert_true(pad_of(HANEDA).is != PAD_OCCUPIED ||
+			    pad_of(HANEDA).may_leave);
 		advance(STEP_MS);
 	}
 	assert_true(pad_of(HANEDA).by_air);
+}
+
+/* The order has expired, so the next process does not resume it. */
+TEST(a_restart_during_a_slow_start)
+{
+	begin(true);
+	assert_false(pad_of(HANEDA).may_leave);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
+	ports.list[HANEDA].task.since = now + 90000;
+
+	kill_side(HANEDA);
+	start(HANEDA);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+	assert_true(pad_of(HANEDA).may_leave);
 }
 
 TEST(restarts_during_a_flight)

@@ -105,6 +105,33 @@ TEST(landing_without_motors)
 	assert_int_equal(pad_is(), PAD_OCCUPIED);
 }
 
+static bool may_leave(void)
+{
+	struct pad_state state;
+
+	fleet_pad_state(&fleet, PAD, &state);
+	assert_int_equal(state.is, PAD_OCCUPIED);
+	return state.may_leave;
+}
+
+/* An armed aircraft needs no authorisation any more. */
+TEST(only_a_disarmed_aircraft_on_the_ground_stays)
+{
+	begin_arrival();
+	report(ON_GROUND, 3 * SECOND);
+	assert_true(may_leave());
+	fleet.vehicles[0].is_disarmed = true;
+	assert_false(may_leave());
+
+	/* The heartbeats are lost. */
+	report(TAKEOFF, 120 * SECOND);
+	assert_true(may_leave());
+	report(UNDEFINED, 120 * SECOND);
+	assert_true(may_leave());
+	report(IN_AIR, SECOND);
+	assert_true(may_leave());
+}
+
 /* An aircraft that lands at another port does not block this one's pads. */
 TEST(landing_elsewhere)
 {

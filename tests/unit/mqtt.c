@@ -174,6 +174,38 @@ TEST(a_name_ends_with_its_reservation)
 	WAIT_UNTIL(pad_of(HANEDA).aircraft[0] == '\0');
 }
 
+/* Without its name, nobody could report that the aircraft has stayed. */
+TEST(a_name_lasts_until_the_take_off_is_reported)
+{
+	begin(false);
+	prepare(HANEDA);
+	WAIT_UNTIL(pad_of(HANEDA).aircraft[0] != '\0');
+	flight[0].flags = PERCH_UNREPORTED;
+	driver->timetable(sides[HANEDA].device, flight, 1);
+
+	char *command = NULL, text[300];
+	assert_true(find_sent("haneda-A/cmd", "", &command));
+	cJSON *json = cJSON_Parse(command);
+	snprintf(text, sizeof(text),
+		"{\"result\":false,\"request_kind\":1,\"seq_number\":%lld,"
+		"\"dronePortReservationId\":\"" TAKE_OFF "\"}",
+		(long long)message_integer(json, "seq_number"));
+	cJSON_Delete(json);
+	for (size_t i = sent_count; i-- > 0;) {
+		if (ends_with(sent[i].topic, "haneda-A/cmdRes")) {
+			memory_broker_deliver(sent[i].topic, text, false);
+			break;
+		}
+	}
+	wait_refusal(HANEDA, "the port refuses");
+	advance(5000);
+	assert_string_equal(pad_of(HANEDA).aircraft, "JA01");
+
+	flight[0].flags = 0;
+	driver->timetable(sides[HANEDA].device, flight, 1);
+	WAIT_UNTIL(pad_of(HANEDA).aircraft[0] == '\0');
+}
+
 /* The answer is for an earlier command about the same reservation. */
 TEST(an_old_answer)
 {
