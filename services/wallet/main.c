@@ -32,6 +32,8 @@ static const char examples[] =
 static void print_verb(FILE *file, const struct verb *verb)
 {
 	fprintf(file, "  %-17s  %s", verb->name, verb->summary);
+	if (verb->alias != NULL)
+		fprintf(file, " (also: %s)", verb->alias);
 	fputc('\n', file);
 }
 
@@ -61,7 +63,9 @@ static void help(FILE *file)
 static const struct verb *find(const char *name)
 {
 	for (size_t i = 0; verbs[i] != NULL; i++) {
-		if (strcmp(verbs[i]->name, name) == 0)
+		if (strcmp(verbs[i]->name, name) == 0 ||
+			(verbs[i]->alias != NULL &&
+				strcmp(verbs[i]->alias, name) == 0))
 			return verbs[i];
 	}
 	return NULL;

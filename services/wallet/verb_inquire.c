@@ -452,6 +452,7 @@ static int run_verb(struct wallet *wallet)
 
 const struct verb verb_inquire = {
 	.name = "inquire",
+	.alias = "inquiry",
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
 	.doc = "List all ports and their pads. With PORT, list its "

@@ -54,7 +54,7 @@ enum verb_group {
 };
 
 struct verb {
-	const char *name;
+	const char *name, *alias; /* alias: a second name, or NULL */
 	enum verb_group group;
 	const char *summary; /* for `perch-wallet --help` */
 	/* For `perch-wallet VERB --help`. `words`: the arguments, like "ID

@@ -546,7 +546,7 @@ TEST(by_id)
 	snprintf(args, sizeof(args), "status %s --json --config %%C", id);
 	assert_out(args, 0, id);
 	assert_has(fixture.out, "\"status\":\"final\",\"result\":\"granted\"");
-	assert_out("state 11220000000000000000000000000000 "
+	assert_out("status 11220000000000000000000000000000 "
 		   "--config %C",
 		0, "confirmed");
 	assert_out("history 11220000000000000000000000000000 "
@@ -596,7 +596,7 @@ TEST(reading_without_a_key)
 	char args[512], hex[65];
 
 	snprintf(args, sizeof(args),
-		"inquire --port haneda --from now --genesis %%G --evaluator "
+		"inquiry --port haneda --from now --genesis %%G --evaluator "
 		"%s@%s",
 		perch_hex(hex, &fixture.net.evaluator.pair.key, 32),
 		fixture.net.evaluator.request_at);
