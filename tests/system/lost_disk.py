@@ -207,13 +207,16 @@ def a_wrong_init():
     it to alice."""
     with Cluster(nodes=3) as c:
         first, second, third = (n["name"] for n in c.json["nodes"])
+        c.wallet("alice", "reserve", "--port", "naha", "--from", "+5h")
         c.wait_agreement()
         c.script("stop", third)
         made = c.wallet("alice", "reserve", *SLOT)
         c.script("kill", second)
         empty(c, second)
         c.run_node(second, "init")
-        c.script("kill", first)
+        # A node stores that a block is final a moment after the block itself.
+        # This one must know it when it comes back, so it is not killed.
+        c.script("stop", first)
         c.script("restart", second)
         c.script("restart", third)
         c.wallet("bob", "reserve", *SLOT)
