@@ -541,6 +541,10 @@ static bool lacks_a_case(const struct test_run *t)
 		if (naive_has(kind) && t->kinds[kind] == 0)
 			return true;
 	}
+	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++) {
+		if (t->codes[frequent[i]] == 0)
+			return true;
+	}
 	return t->eras == 0 || t->disputed == 0;
 }
 
