@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/contract.h"
 #include "contract/refusal.h"
 #include "core_internal.h"
 #include "ledger/block.h"
@@ -243,6 +244,34 @@ static void take_over_orders(struct core *core)
 	}
 }
 
+/* Note until when an unreported take-off was cleared. After a `revoke`, the
+ * ledger shows only the time of that. If the order is lost, too, assume the
+ * longest clearance: the earlier process may have had other settings. */
+static void note_clearance(
+	const struct core *core, struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct movement *ordered;
+
+	if ((r->flags & PERCH_UNREPORTED) == 0) {
+		reservation->cleared_until = 0;
+		reservation->unidentified_reported = false;
+		return;
+	}
+	if (r->state == PERCH_CLEARED && r->until > reservation->cleared_until)
+		reservation->cleared_until = r->until;
+	if (reservation->cleared_until != 0)
+		return;
+
+	int64_t ended = r->until != 0 ? r->until : core->now;
+	ordered = find_ordered(core, r);
+	if (ordered != NULL && !ordered->is_arrival &&
+		ordered->until + CORE_MARGIN_MS >= ended)
+		reservation->cleared_until = ordered->until + CORE_MARGIN_MS;
+	else
+		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
+}
+
 /* Store the port and its reservations as just read from the ledger. Ignore
  * reservations at other ports. Keep the permit and the unanswered transaction
  * of each reservation that still exists. */
@@ -280,6 +309,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		}
 		reservation->ledger = *r;
 		reservation->pad = (size_t)pad;
+		note_clearance(core, reservation);
 		core_permit_emergency(core, reservation, event);
 	}
 	if (is_first)

@@ -203,6 +203,10 @@ struct core_reservation {
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
 	bool dispute_reported;
+	/* An unreported take-off: the latest end that any of its clearances can
+	 * have had before a `revoke`. */
+	int64_t cleared_until;
+	bool unidentified_reported;
 };
 
 /* The reports that a pad is unusable (core_unusable.c). */

@@ -130,7 +130,7 @@ static enum core_obstacle find_obstacle(
 		       : obstacle;
 }
 
-static bool add_obstacle(const struct core_reservation *reservation, size_t pad,
+bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
 	enum core_obstacle obstacle, struct core_actions *out)
 {
 	struct core_action *action = core_add_action(out, ACTION_OBSTACLE, pad);
@@ -153,7 +153,7 @@ void core_report_obstacle(struct core_reservation *reservation, size_t pad,
 	reservation->reported_obstacle = obstacle;
 	reservation->obstacle_nonce = reservation->ledger.nonce;
 	if (obstacle != OBSTACLE_NONE)
-		add_obstacle(reservation, pad, obstacle, out);
+		core_add_obstacle(reservation, pad, obstacle, out);
 }
 
 void core_report_dispute(
@@ -162,7 +162,7 @@ void core_report_dispute(
 	bool is_disputed = (reservation->ledger.flags & PERCH_DISPUTED) != 0;
 
 	if (is_disputed && !reservation->dispute_reported &&
-		!add_obstacle(
+		!core_add_obstacle(
 			reservation, reservation->pad, OBSTACLE_DISPUTED, out))
 		return; /* no room: try again in the next step */
 	reservation->dispute_reported = is_disputed;

@@ -146,8 +146,9 @@ static void find_landing(
 }
 
 /* True if the aircraft can still take off. An abort may come too late, so the
- * interlock must have ended the order. A clock that was ahead for a moment ends
- * it too early, and a device can be slower than the interlock expects. */
+ * interlock must have ended the order. That is not enough: the file of orders
+ * can be lost, a clock that was ahead for a moment ends an order too early, and
+ * a device can be slower than the interlock expects. */
 static bool may_still_leave(
 	const struct core *core, const struct core_reservation *departure)
 {
@@ -155,24 +156,29 @@ static bool may_still_leave(
 
 	return state->may_leave ||
 	       interlock_may_depart(core->config.interlock, departure->pad) ||
-	       (departure->ordered_at != 0 &&
-		       !departure->permit.movement.is_arrival &&
-		       state->measured < departure->permit.movement.until +
-						 INTERLOCK_SETTLE_MS);
+	       state->measured < departure->cleared_until - CORE_MARGIN_MS +
+					 INTERLOCK_SETTLE_MS;
 }
 
-/* Report that an aircraft has not used its clearance. */
+/* Report that an aircraft has not used its clearance. Only a person can say
+ * that about an object without a name. */
 static void find_stay(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *departure =
+	struct core_reservation *departure =
 		core_find_unreported(core, pad, p->state.aircraft);
 
-	if (departure == NULL || !is_still_there(core, departure) ||
-		departure->ledger.state == PERCH_CLEARED ||
+	if (departure == NULL || departure->ledger.state == PERCH_CLEARED ||
 		p->state.measured < departure->ledger.until ||
 		may_still_leave(core, departure))
 		return;
+
+	if (!is_still_there(core, departure)) {
+		if (!departure->unidentified_reported)
+			departure->unidentified_reported = core_add_obstacle(
+				departure, pad, OBSTACLE_UNIDENTIFIED, out);
+		return;
+	}
 
 	/* A second report does no harm, so each one gets its own id. */
 	struct core_tx tx = core_tx_of(CORE_TX_STAYED, pad, departure);

@@ -55,6 +55,9 @@ bool core_is_cleared(
 /* Return the index of a pad of this port, or -1. */
 int core_pad_named(const struct core *core, const char *name);
 
+/* Append an ACTION_OBSTACLE. Return false if the list is full. */
+bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
+	enum core_obstacle obstacle, struct core_actions *out);
 /* Report why the reservation's aircraft must not move now, unless the last
  * report for the same request gave the same reason. */
 void core_report_obstacle(struct core_reservation *reservation, size_t pad,

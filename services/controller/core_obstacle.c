@@ -74,6 +74,13 @@ static const struct {
 		"another port; check the aircraft's serial number",
 		"ここに着陸しましたが、台帳では別のポートへ飛行中です。"
 		"機体の番号を確かめてください"},
+	[OBSTACLE_UNIDENTIFIED] = {"unidentified",
+		"it may have left unseen: the device cannot identify what is "
+		"on the pad. It keeps its landing; if you see this aircraft "
+		"there, report that with perch-wallet stayed",
+		"パッド上の物体を装置が識別できず、離陸した可能性があります。"
+		"着陸場所は残します。この機体を目で確認したら、"
+		"perch-wallet stayed で報告してください"},
 };
 
 const char *core_obstacle_name(enum core_obstacle obstacle)

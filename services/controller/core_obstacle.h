@@ -28,6 +28,8 @@ enum core_obstacle {
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */
+	/* An object without a name is where a cleared take-off stood. */
+	OBSTACLE_UNIDENTIFIED,
 	OBSTACLES,
 };
 

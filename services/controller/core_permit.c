@@ -41,6 +41,8 @@ void core_permit_clear(struct core *core, struct core_reservation *reservation,
 		if (r->movement == PERCH_DEPARTURE)
 			r->flags |= PERCH_UNREPORTED;
 	}
+	if (clearance->until > reservation->cleared_until)
+		reservation->cleared_until = clearance->until;
 	reservation->ruled_since = 0;
 	if (pad < 0)
 		return;

@@ -53,7 +53,9 @@ struct weather_reading {
 struct pad_state {
 	enum pad_is is;
 	/* The id has the ledger's form (wire/aircraft_id.h). "": an object
-	 * without a name. */
+	 * without a name. The name proves that a cleared aircraft has stayed.
+	 * So a device that cannot identify aircraft gives it only to an object
+	 * that it has watched without a gap since before that clearance. */
 	char aircraft[DRIVER_NAME_SIZE];
 	bool by_air;         /* the last aircraft to come or leave flew */
 	uint32_t broken_off; /* number of broken-off approaches so far */

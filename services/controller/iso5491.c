@@ -5,7 +5,8 @@
  * a reservation; the port answers "accepted", then "ready"; only then is the
  * aircraft cleared. No message here moves an aircraft: its operator flies it.
  * The telemetry names no aircraft, so the one on the pad is the one for which
- * the port is ready.
+ * the port is ready. Such a name lasts only while the pad is watched, and a
+ * take-off that was cleared gives none: its aircraft may have left.
  */
 #include "dialect.h"
 
@@ -50,6 +51,7 @@ struct iso_port {
 	char fault[DRIVER_REASON_SIZE]; /* from the last telemetry */
 	struct weather_reading wind, gust, rain;
 	struct preparation preparation;
+	struct movement listed; /* last order that the timetable has shown */
 };
 
 struct iso {
@@ -125,21 +127,41 @@ static void send_command(struct mqtt *m, size_t pad, int kind, int64_t sequence)
 		((struct iso *)m->own)->operator_id, m->pads[pad].device);
 }
 
+static bool is_unreported(
+	const struct mqtt *m, size_t pad, const char *aircraft)
+{
+	for (size_t i = 0; i < m->reservation_count; i++) {
+		const struct perch_reservation *r = &m->timetable[i];
+
+		if ((r->flags & PERCH_UNREPORTED) != 0 &&
+			strcmp(r->pad, m->setup.pads[pad]) == 0 &&
+			strcmp(r->aircraft, aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* True if the ledger waits for the outcome of this aircraft's take-off. The
+ * order can come before the timetable that shows its clearance. */
+static bool is_outcome_due(
+	const struct mqtt *m, size_t pad, const char *aircraft)
+{
+	const struct iso_port *port = port_of(m, pad);
+	const struct movement *order = &m->pads[pad].order;
+
+	return is_unreported(m, pad, aircraft) ||
+	       (m->has_timetable && !port->is_over && !order->is_arrival &&
+		       strcmp(order->aircraft, aircraft) == 0 &&
+		       !driver_same_movement(order, &port->listed));
+}
+
 /* Drop a name that only a reservation has given to the aircraft. It stays while
  * the ledger waits for the outcome of its take-off: `stayed` needs it. */
 static void forget_name(struct mqtt *m, size_t pad)
 {
 	struct pad_state *seen = &port_of(m, pad)->seen;
 
-	for (size_t i = 0; i < m->reservation_count; i++) {
-		const struct perch_reservation *r = &m->timetable[i];
-
-		if ((r->flags & PERCH_UNREPORTED) != 0 &&
-			strcmp(r->pad, m->setup.pads[pad]) == 0 &&
-			strcmp(r->aircraft, seen->aircraft) == 0)
-			return;
-	}
-	if (!seen->by_air)
+	if (!seen->by_air && !is_outcome_due(m, pad, seen->aircraft))
 		seen->aircraft[0] = '\0';
 }
 
@@ -221,6 +243,8 @@ static void iso_step(struct mqtt *m, size_t pad)
 
 	if (p->step != ISO_NONE && p->reservation[0] == '\0' && r != NULL)
 		mqtt_uuid(p->reservation, &r->id);
+	if (is_unreported(m, pad, m->pads[pad].order.aircraft))
+		port_of(m, pad)->listed = m->pads[pad].order;
 	report_flight(m, pad);
 	if (p->step == ISO_NONE)
 		forget_name(m, pad);
@@ -340,6 +364,13 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 		    order->until != 0 &&
 		    port->visible_at < order->until + INTERLOCK_SETTLE_MS;
 
+	/* The object may have been exchanged in a gap. */
+	if (is == PAD_OCCUPIED && !port->has_moved &&
+		!mqtt_is_recent(m, port->visible_at, DIALECT_FRESH_MS)) {
+		seen->aircraft[0] = '\0';
+		seen->by_air = false;
+	}
+
 	port->visible_at = m->now;
 	if (is != seen->is) {
 		seen->is = is;
@@ -349,7 +380,8 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 	}
 
 	if (is == PAD_OCCUPIED && seen->aircraft[0] == '\0' &&
-		p->step == ISO_READY && !p->movement.is_arrival)
+		p->step == ISO_READY && !p->movement.is_arrival &&
+		!is_outcome_due(m, pad, p->movement.aircraft))
 		memcpy(seen->aircraft, p->movement.aircraft,
 			sizeof(seen->aircraft));
 }

@@ -145,6 +145,7 @@ static void cause_obstacle(
 	case OBSTACLE_WEATHER: /* see controller_weather.c */
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
+	case OBSTACLE_UNIDENTIFIED:
 	case OBSTACLES:
 		break;
 	}

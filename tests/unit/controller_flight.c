@@ -67,12 +67,11 @@ TEST(stayed_needs_a_measurement_of_this_aircraft)
 		{PAD_EMPTY}, {PAD_OCCUPIED, ""}, {PAD_OCCUPIED, "JA02"}};
 
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-		struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+		struct perch_reservation *r = begin_take_off();
 
-		set_pad(PAD_A, "JA01", false);
 		fixture.pads[PAD_A] = others[i];
+		fixture.now += 2 * MINUTE;
 		send_pads();
-		r->flags = PERCH_UNREPORTED;
 		end_clearance(r);
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 		assert_false(comes_within(CORE_TX_STAYED, 4000));
@@ -82,12 +81,63 @@ TEST(stayed_needs_a_measurement_of_this_aircraft)
 	}
 }
 
+/* The ledger does not show when a revoked clearance would have ended, and the
+ * earlier process may have had other settings. */
+TEST(without_its_orders_a_controller_assumes_that_it_has_ordered)
+{
+	enum { STILL_CLEARED, REVOKED, WITHOUT_END, OLDER_FILE, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *r = begin_take_off();
+		int64_t end = i == STILL_CLEARED
+				      ? r->until
+				      : fixture.now + CLEARANCE_MS_MAX;
+
+		if (i != STILL_CLEARED)
+			end_clearance(r);
+		if (i == WITHOUT_END)
+			r->until = 0;
+		if (i == OLDER_FILE)
+			fixture.interlock.record.orders[0].movement.until -=
+				MINUTE + 1000;
+		else
+			fixture.interlock.record.count = 0;
+		restart_core();
+		if (i == STILL_CLEARED)
+			end_clearance(r);
+
+		assert_true(comes_within(CORE_TX_STAYED, 10 * MINUTE));
+		assert_int_equal(submitted_tx(CORE_TX_STAYED).time,
+			end - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
+	}
+}
+
+TEST(people_learn_once_that_a_stay_cannot_be_proved)
+{
+	struct perch_reservation *r = begin_take_off();
+	size_t count = 0;
+
+	set_pad(PAD_A, "", false);
+	end_clearance(r);
+	request_clearance(r);
+	while (fixture.now < BEGIN + 4 * MINUTE) {
+		fixture.actions.count = 0;
+		pass_time(500);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+		if (found_obstacle() != OBSTACLE_UNIDENTIFIED)
+			continue;
+		assert_false(interlock_may_depart(&fixture.interlock, PAD_A));
+		count++;
+	}
+	assert_int_equal(count, 1);
+}
+
 TEST(an_old_measurement_is_no_stay)
 {
-	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+	struct perch_reservation *r = begin_take_off();
 
-	set_pad(PAD_A, "JA01", false);
-	r->flags = PERCH_UNREPORTED;
+	fixture.now += 2 * MINUTE;
+	send_pads();
 	fixture.now += 1000;
 	end_clearance(r);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));

@@ -206,6 +206,86 @@ TEST(a_name_lasts_until_the_take_off_is_reported)
 	WAIT_UNTIL(pad_of(HANEDA).aircraft[0] == '\0');
 }
 
+/* Show on the ledger whether the outcome of the take-off is due. */
+static void set_unreported(bool is_unreported)
+{
+	flight[0].flags = is_unreported ? PERCH_UNREPORTED : 0;
+	driver->timetable(sides[HANEDA].device, flight, 1);
+	advance(STEP_MS);
+}
+
+static void clear_when_named(size_t side, time_ms for_ms)
+{
+	prepare(side);
+	WAIT_UNTIL(pad_of(side).aircraft[0] != '\0');
+	struct movement movement = movement_of(side, for_ms);
+	assert_int_equal(order(side, &movement), ERR_OK);
+}
+
+enum gap { GAP_SILENCE, GAP_INTRUDER, GAP_RESTART, GAP_NO_ORDERS, GAPS };
+
+/* Replace what is on haneda's pad while its controller cannot see that. */
+static void exchange_unseen(enum gap gap, const struct movement *ordered)
+{
+	if (gap >= GAP_RESTART)
+		kill_side(HANEDA);
+	else
+		fault(HANEDA,
+			gap == GAP_SILENCE ? PORT_SILENCE : PORT_INTRUDER);
+	advance(10000);
+	ports_put(&ports, &ports.list[HANEDA], "a crate");
+	memset(ports.list[HANEDA].faults, 0, sizeof(ports.list[0].faults));
+
+	if (gap >= GAP_RESTART)
+		start(HANEDA);
+	if (gap == GAP_RESTART)
+		driver->resume(sides[HANEDA].device, 0, ordered);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+}
+
+/* With the aircraft's name, the crate would prove that it has stayed. */
+TEST(a_take_off_gives_no_name_after_a_gap)
+{
+	begin(false);
+	for (int i = 0; i < 2 * GAPS - 1; i++, again(false)) {
+		bool is_timetable_late = i >= GAPS;
+
+		clear_when_named(HANEDA, 10000);
+		struct movement ordered = movement_of(HANEDA, 10000);
+		set_unreported(!is_timetable_late);
+		exchange_unseen((enum gap)(i % GAPS), &ordered);
+		for (int step = 0; step < 3 * MINUTE; step += STEP_MS) {
+			assert_string_equal(pad_of(HANEDA).aircraft, "");
+			prepare(HANEDA);
+			advance(STEP_MS);
+		}
+
+		/* A person has looked, and has reported the stay. */
+		set_unreported(true);
+		set_unreported(false);
+		WAIT_UNTIL(pad_of(HANEDA).aircraft[0] != '\0');
+	}
+}
+
+TEST(a_landed_aircraft_loses_its_name_in_a_gap)
+{
+	begin(false);
+	take_off();
+	land();
+	fault(KANSAI, PORT_SILENCE);
+	advance(2000);
+	ports.list[KANSAI].faults[PORT_SILENCE] = 0;
+	advance(5000);
+	assert_string_equal(pad_of(KANSAI).aircraft, "JA01");
+
+	fault(KANSAI, PORT_SILENCE);
+	advance(10000);
+	ports.list[KANSAI].faults[PORT_SILENCE] = 0;
+	WAIT_UNTIL(pad_of(KANSAI).is == PAD_OCCUPIED);
+	assert_string_equal(pad_of(KANSAI).aircraft, "");
+	assert_false(pad_of(KANSAI).by_air);
+}
+
 /* The answer is for an earlier command about the same reservation. */
 TEST(an_old_answer)
 {
@@ -335,24 +415,19 @@ TEST(one_message_clears_no_pad)
 	}
 }
 
-static void clear_when_named(size_t side, time_ms for_ms)
-{
-	prepare(side);
-	WAIT_UNTIL(pad_of(side).aircraft[0] != '\0');
-	struct movement movement = movement_of(side, for_ms);
-	assert_int_equal(order(side, &movement), ERR_OK);
-}
-
 TEST(the_broker_dies)
 {
 	FOR_BOTH {
 		clear_when_named(HANEDA, 10000);
+		flight[0].flags = PERCH_UNREPORTED;
+		driver->timetable(sides[HANEDA].device, flight, 1);
 		memory_broker.session = 0;
 		wait_refusal(HANEDA, "no link to the MQTT broker");
 		assert_int_equal(pad_of(HANEDA).is, PAD_UNKNOWN);
 		advance(10000);
 		memory_broker.session = 2;
 		assert_stays();
+		set_unreported(false);
 		take_off();
 	}
 }
