@@ -30,7 +30,7 @@ enum {
 	KEY_BYTES_MAX = ARCHIVE_PREFIX_MAX + 8,
 	CHUNK_BYTES = 1 << 20,
 	SNAPSHOT_CHUNKS_MAX = 512,
-	ARCHIVE_FORMAT = 2,
+	ARCHIVE_FORMAT = 3,
 };
 #define MAP_SIZE_STEP ((uint64_t)64 << 30)
 #define MAP_SIZE_MAX ((uint64_t)16 << 40)

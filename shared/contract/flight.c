@@ -3,6 +3,11 @@
 
 #include <string.h>
 
+#include "contract/loose_end.h"
+
+/* How long after a take-off without a landing its aircraft counts as flying. */
+enum { ENDURANCE_MS = 3 * 3600 * 1000 };
+
 bool flight_times_fit(const struct window *departure, time_ms lands)
 {
 	return lands >= departure->start + PAIR_FLIGHT_MS_MIN &&
@@ -114,7 +119,13 @@ void flight_pair(struct state *state, uint32_t departure, uint32_t landing)
 	name_half(state, landing, departure);
 }
 
-void flight_begin(struct state *state, uint32_t landing, time_ms since,
+static void forget_departure(struct state *state, uint32_t index)
+{
+	loose_end_drop(state, LOOSE_DEPARTURE, reservation_at(state, index), 0,
+		INT64_MAX);
+}
+
+static void set_airborne(struct state *state, uint32_t landing, time_ms since,
 	const struct cause *cause)
 {
 	struct reservation *self = reservation_begin_edit(state, landing);
@@ -131,12 +142,20 @@ void flight_begin(struct state *state, uint32_t landing, time_ms since,
 		state, landing, from, from == self->state ? NULL : cause);
 }
 
+void flight_begin(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause)
+{
+	forget_departure(state, landing);
+	set_airborne(state, landing, since, cause);
+}
+
 void flight_protect(
 	struct state *state, uint32_t departure, const struct cause *cause)
 {
 	struct reservation *self = reservation_at(state, departure);
 	uint32_t landing = flight_destination(state, self);
 
+	forget_departure(state, departure);
 	if (landing == TABLE_NONE)
 		return;
 
@@ -150,6 +169,68 @@ void flight_protect(
 	reservation_at(state, landing)->flags &= (uint8_t)~FLAG_DISPUTED;
 }
 
+/* True if the operator has a landing place for this aircraft in the air. */
+static bool has_landing_place(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == self->party &&
+			(one->flags & FLAG_AIRBORNE) != 0)
+			return true;
+	}
+	return false;
+}
+
+void flight_note_departure(struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+
+	if (has_landing_place(state, self))
+		return;
+	forget_departure(state, departure);
+	loose_end_add(state, LOOSE_DEPARTURE, self, state->time);
+}
+
+bool flight_is_guessed(
+	const struct state *state, const struct reservation *landing)
+{
+	return (landing->flags & FLAG_AIRBORNE) != 0 &&
+	       loose_end_exists(state, LOOSE_DEPARTURE, landing, 0, INT64_MAX);
+}
+
+void flight_drop_guess(struct state *state, uint32_t landing)
+{
+	struct reservation *self = reservation_begin_edit(state, landing);
+
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	reservation_end_edit(state, landing, self->state, NULL);
+}
+
+/* The aircraft has a new first plan. If it has left without a landing, it lands
+ * with this one, and no longer with a later one. */
+static void guess_landing(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!loose_end_exists(state, LOOSE_DEPARTURE, self,
+		    self->start - ENDURANCE_MS, INT64_MAX))
+		return;
+
+	uint32_t next = neighbour(state, self, true);
+	if (next != TABLE_NONE &&
+		flight_is_guessed(state, reservation_at(state, next)))
+		flight_drop_guess(state, next);
+	if (self->movement != MOVEMENT_DEPARTURE &&
+		!has_landing_place(state, self))
+		set_airborne(state, index, INT64_MAX, cause);
+}
+
 void flight_adopt(
 	struct state *state, uint32_t landing, const struct cause *cause)
 {
@@ -158,8 +239,10 @@ void flight_adopt(
 	if (self->state != RESERVATION_CONFIRMED || self->paired)
 		return;
 	uint32_t before = neighbour(state, self, false);
-	if (before == TABLE_NONE)
+	if (before == TABLE_NONE) {
+		guess_landing(state, landing, cause);
 		return;
+	}
 
 	const struct reservation *departure = reservation_at(state, before);
 	if ((departure->flags & FLAG_UNREPORTED) != 0 && !departure->paired)
@@ -172,6 +255,7 @@ void flight_leave_departure(
 	uint32_t index =
 		reservation_half(state, reservation_at(state, landing));
 
+	forget_departure(state, landing);
 	if (index == TABLE_NONE)
 		return;
 
@@ -193,6 +277,15 @@ void flight_leave_departure(
 		reservation_end(state, index, RESERVATION_RELEASED, cause);
 }
 
+static void flip_stranded(struct state *state, uint32_t index)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	self->flags ^= FLAG_STRANDED;
+	mark_reservation(state, self);
+}
+
 /* Mark or unmark the take-off that leads to this landing, if nobody has joined
  * the two. */
 static void set_stranded(struct state *state, uint32_t landing, bool stranded)
@@ -204,24 +297,54 @@ static void set_stranded(struct state *state, uint32_t landing, bool stranded)
 	uint32_t index = neighbour(state, arrival, false);
 	if (index == TABLE_NONE)
 		return;
-	struct reservation *self = reservation_at(state, index);
-	if (self->paired || !look_like_flight(self, arrival) ||
-		((self->flags & FLAG_STRANDED) != 0) == stranded)
-		return;
 
-	table_touch(&state->reservations, index);
-	self->flags ^= FLAG_STRANDED;
-	mark_reservation(state, self);
+	const struct reservation *self = reservation_at(state, index);
+	if (!self->paired && look_like_flight(self, arrival) &&
+		((self->flags & FLAG_STRANDED) != 0) != stranded)
+		flip_stranded(state, index);
 }
 
 void flight_strand(struct state *state, uint32_t landing)
 {
+	const struct reservation *self = reservation_at(state, landing);
+
 	set_stranded(state, landing, true);
+	if (self->movement != MOVEMENT_DEPARTURE && is_unclaimed(self) &&
+		self->state <= RESERVATION_CONFIRMED)
+		loose_end_add(state, LOOSE_LANDING, self, self->start);
 }
 
-void flight_rebook(struct state *state, uint32_t landing)
+/* Mark a new take-off if its next plan was a landing that is lost already. */
+static void strand_new(struct state *state, uint32_t departure)
 {
-	set_stranded(state, landing, false);
+	const struct reservation *self = reservation_at(state, departure);
+	time_ms from = self->start + 1, to = self->end + PAIR_FLIGHT_MS_MAX;
+
+	if (!loose_end_exists(state, LOOSE_LANDING, self, from, to))
+		return;
+
+	uint32_t next = neighbour(state, self, true);
+	if (next != TABLE_NONE && reservation_at(state, next)->start <= to)
+		to = reservation_at(state, next)->start - 1;
+	if (loose_end_exists(state, LOOSE_LANDING, self, from, to))
+		flip_stranded(state, departure);
+}
+
+void flight_rebook(struct state *state, uint32_t made)
+{
+	const struct reservation *self = reservation_at(state, made);
+
+	set_stranded(state, made, false);
+	if (self->paired)
+		return;
+
+	if (self->movement != MOVEMENT_ARRIVAL)
+		strand_new(state, made);
+	if (self->movement != MOVEMENT_DEPARTURE &&
+		self->state != RESERVATION_WAITLISTED)
+		loose_end_drop(state, LOOSE_LANDING, self,
+			self->start - PAIR_FLIGHT_MS_MAX,
+			self->start + PAIR_FLIGHT_MS_MAX);
 }
 
 void flight_withdraw_clearance(

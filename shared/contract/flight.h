@@ -31,24 +31,34 @@ void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
 void flight_protect(
 	struct state *state, uint32_t departure, const struct cause *cause);
 /* The same for a reservation that has just become CONFIRMED, if it is the
- * landing that an unreported take-off lacks. */
+ * landing that an unreported take-off lacks, or an aircraft that has left. */
 void flight_adopt(
 	struct state *state, uint32_t landing, const struct cause *cause);
 /* Mark a landing as that of an aircraft that may be in the air. A request to
  * land that was made before `since` is void. */
 void flight_begin(struct state *state, uint32_t landing, time_ms since,
 	const struct cause *cause);
+/* Remember that the aircraft of this take-off has left, or may have, unless it
+ * has a landing place. */
+void flight_note_departure(struct state *state, uint32_t departure);
+/* True if a landing is protected only because it was booked after its aircraft
+ * had left. That may be on a field by now, so its operator can still say so. */
+bool flight_is_guessed(
+	const struct state *state, const struct reservation *landing);
+/* Make such a landing an ordinary reservation again. */
+void flight_drop_guess(struct state *state, uint32_t landing);
 /* The operator says that the aircraft flies, or it has arrived: its landing no
  * longer depends on the take-off. If that is unreported, it keeps its pad to
  * the end of its clearance, and waits for the report. Otherwise it ends. */
 void flight_leave_departure(
 	struct state *state, uint32_t landing, const struct cause *cause);
 /* Call this before a landing that is no half of a flight is taken away. The
- * take-off before it then needs another landing. */
+ * take-off before it then needs another landing, also if it is booked later. */
 void flight_strand(struct state *state, uint32_t landing);
 /* Call this after a reservation was made. It can be the other landing that such
- * a take-off needs. An older one cannot: it may be that of the next leg. */
-void flight_rebook(struct state *state, uint32_t landing);
+ * a take-off needs. An older one cannot: it may be that of the next leg. Or it
+ * is the take-off for a landing that is lost. */
+void flight_rebook(struct state *state, uint32_t made);
 /* End a clearance now. An aircraft may have used it already, so a take-off
  * stays unreported. */
 void flight_withdraw_clearance(

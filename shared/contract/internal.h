@@ -13,6 +13,7 @@
 #include "contract/reservation_layout.h"
 #include "contract/tree.h"
 #include "contract/work.h"
+#include "gen/snapshot.h"
 
 enum {
 	PADS_MAX = RECORD_PORT_PADS_MAX,
@@ -42,6 +43,9 @@ struct pad {
 	uint32_t occupants; /* count of reservations with aircraft on the pad */
 	uint32_t incursions;
 	struct pad_closure closures[CLOSURES_MAX];
+	/* The end of a take-off's clearance whose reservation an emergency has
+	 * moved; 0: none, or the take-off was reported. */
+	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report; 0: none */
 	uint8_t unusable_size;  /* 0: the report was withdrawn */
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
@@ -81,6 +85,22 @@ struct port {
 	struct policy *policy; /* policy_state.h; valid if has_policy */
 };
 
+/* loose_end.h explains these. */
+enum loose_end_kind {
+	LOOSE_DEPARTURE, /* the aircraft left at `time`, and had no landing */
+	LOOSE_LANDING,   /* its landing that starts at `time` was taken away */
+	LOOSE_KINDS,
+};
+enum { LOOSE_ENDS_MAX = RECORD_LOOSE_ENDS_DEPARTURES_MAX };
+
+struct loose_ends {
+	uint32_t count;
+	struct loose_end {
+		struct name aircraft;
+		time_ms time;
+	} items[LOOSE_ENDS_MAX]; /* the oldest first */
+};
+
 struct party {
 	struct key key;
 	struct name name;
@@ -89,6 +109,7 @@ struct party {
 	uint8_t tier;
 	uint32_t quota, live, emergencies;
 	uint32_t aircraft; /* the first one that it registered, or TABLE_NONE */
+	struct loose_ends loose_ends[LOOSE_KINDS];
 };
 
 /* A pad group in which a window has become free. */

@@ -15,6 +15,8 @@ static enum refusal may_cancel(const struct op_context *context,
 
 	if (self->party != context->party && party->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
+	if (self->party == context->party && flight_is_guessed(state, self))
+		return REFUSAL_GRANTED;
 	if (landing_is_doubtful(state, self) &&
 		self->state != RESERVATION_CLEARED)
 		return REFUSAL_GRANTED;
@@ -49,6 +51,8 @@ enum refusal op_cancel_apply(
 		return code;
 	if (self->party != context->party)
 		flight_strand(state, index);
+	else if (flight_is_guessed(state, self))
+		flight_drop_guess(state, index);
 	landing_end(state, index, RESERVATION_CANCELLED, &context->cause);
 	if (half != TABLE_NONE)
 		reservation_end(

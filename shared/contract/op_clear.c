@@ -6,6 +6,7 @@
  * other aircraft may be moving, and whether the flight has a place to land.
  */
 #include "contract/flight.h"
+#include "contract/pad.h"
 
 #include "gen/operations.h"
 
@@ -103,7 +104,8 @@ static enum refusal check_pad(const struct state *state,
 	const struct group *group = &port->groups[pad->group];
 	uint32_t occupants = 0;
 
-	if (pad->blocked || group->cleared != TABLE_NONE)
+	if (pad->blocked || group->cleared != TABLE_NONE ||
+		group_has_departing(port, pad->group, state->time))
 		return REFUSAL_PAD_BUSY;
 	if (pad->occupants == 0 && group->contingent == 0)
 		return REFUSAL_GRANTED;

@@ -7,6 +7,7 @@
  * one. The port can end its window earlier (`revoke`).
  */
 #include "contract/flight.h"
+#include "contract/pad.h"
 
 #include "gen/operations.h"
 
@@ -85,6 +86,10 @@ static void take_pad(
 	const struct group *group = group_of(state, wanted->port, wanted->pad);
 	bool has_room = group == own || group->count < state->limits.group_max;
 	struct window to = has_room ? *wanted : window_of(self);
+
+	/* The aircraft may still use the clearance of this take-off. */
+	if ((self->flags & FLAG_UNREPORTED) != 0 && self->until > context->now)
+		pad_set_departing(state, self->port, self->pad, self->until);
 
 	to.start = free_start(context, has_room ? group : own);
 	to.end = to.start + EMERGENCY_MS;

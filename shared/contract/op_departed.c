@@ -5,6 +5,7 @@
  */
 #include "contract/fact.h"
 #include "contract/flight.h"
+#include "contract/pad.h"
 
 #include "gen/operations.h"
 
@@ -38,17 +39,23 @@ static bool is_departure(const struct op_context *context, uint32_t index)
 		       (self->flags & FLAG_AIRBORNE) == 0);
 }
 
-/* Return the landing that a take-off with this reservation leads to. If the
- * flight has gone on without its take-off, the next landing is another one's.
- */
-static uint32_t landing_of(const struct state *state, uint32_t index)
+/* End the take-off, and protect its landing. If the flight has gone on without
+ * its take-off, the next landing is another one's. */
+static void depart(
+	struct op_context *context, const struct fact *fact, time_ms time)
 {
-	const struct reservation *self = reservation_at(state, index);
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, fact->index);
+	bool has_flown_on = self->state == RESERVATION_CONTINGENT &&
+			    !reservation_on_pad(self);
+	uint32_t landing = has_flown_on ? reservation_half(state, self)
+					: flight_landing(state, fact->index);
 
-	return self->state == RESERVATION_CONTINGENT &&
-			       !reservation_on_pad(self)
-		       ? reservation_half(state, self)
-		       : flight_landing(state, index);
+	if (landing == TABLE_NONE && !has_flown_on)
+		flight_note_departure(state, fact->index);
+	release(context, fact);
+	if (landing != TABLE_NONE)
+		flight_begin(state, landing, time, &context->cause);
 }
 
 enum refusal op_departed_apply(
@@ -67,14 +74,11 @@ enum refusal op_departed_apply(
 	if (!fact.cleared && !fact.was_cleared)
 		fact_record_incursion(context, &fact);
 	if (is_departure(context, fact.index)) {
-		uint32_t landing = landing_of(state, fact.index);
-
-		release(context, &fact);
+		depart(context, &fact, (time_ms)op->time);
 		became = RESERVATION_RELEASED;
-		if (landing != TABLE_NONE)
-			flight_begin(state, landing, (time_ms)op->time,
-				&context->cause);
 	}
+	if (fact.is_fresh)
+		pad_set_departing(state, fact.where.port, fact.where.pad, 0);
 	fact_dispute(context, &fact, false);
 	aircraft_void_requests(state, op->aircraft, fact.where.port);
 	fact_write_details(context, &fact, became);

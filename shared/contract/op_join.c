@@ -12,9 +12,12 @@ static enum refusal may_join(
 {
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
+
+	bool is_flying =
+		(self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0 &&
+		!flight_is_guessed(context->state, self);
 	return self->state == RESERVATION_CONFIRMED && !self->paired &&
-			       (self->flags &
-				       (FLAG_AIRBORNE | FLAG_UNREPORTED)) == 0
+			       !is_flying
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_STATE;
 }
@@ -59,7 +62,7 @@ static void set_movement(
 		reservation_begin_edit(context->state, index);
 
 	self->movement = movement;
-	self->flags &= (uint8_t)~FLAG_STRANDED;
+	self->flags &= (uint8_t) ~(FLAG_STRANDED | FLAGS_IN_AIR);
 	reservation_end_edit(
 		context->state, index, RESERVATION_CONFIRMED, &context->cause);
 }

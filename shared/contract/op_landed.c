@@ -106,6 +106,19 @@ static void release_landings(
 	}
 }
 
+/* True if the report is about a landing that the ledger has seen already: the
+ * reservation that it names is on its pad, or over. */
+static bool is_repeated(const struct state *state, const struct op_landed *op,
+	const struct fact *fact)
+{
+	if (op->reservation.size == 0)
+		return false;
+
+	uint32_t index = reservation_find(state, &fact->id);
+	return index == TABLE_NONE ||
+	       reservation_on_pad(reservation_at(state, index));
+}
+
 enum refusal op_landed_apply(
 	struct op_context *context, const struct op_landed *op)
 {
@@ -118,6 +131,8 @@ enum refusal op_landed_apply(
 			op->aircraft, MOVEMENT_ARRIVAL, op->time, &fact);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	bool is_news = fact.is_fresh && !is_repeated(context->state, op, &fact);
 	if (fact.cleared) {
 		land_cleared(context, fact.index);
 		became = RESERVATION_OCCUPIED;
@@ -129,7 +144,7 @@ enum refusal op_landed_apply(
 		fact_record_incursion(context, &fact);
 
 	/* After an older landing, the aircraft may have left again. */
-	if (fact.is_fresh)
+	if (is_news)
 		release_landings(context, &fact);
 	fact_dispute(context, &fact, true);
 	aircraft_void_requests(context->state, op->aircraft, fact.where.port);

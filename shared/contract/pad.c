@@ -100,3 +100,26 @@ bool flight_spare(struct state *state, uint32_t index, time_ms deadline)
 		spare(state, half);
 	return true;
 }
+
+void pad_set_departing(
+	struct state *state, uint32_t port, uint8_t pad, time_ms until)
+{
+	time_ms *at = &state->ports[port].pads[pad].departing_until;
+
+	if (*at == until)
+		return;
+
+	arena_touch(state->arena, at, sizeof(*at));
+	*at = until;
+	mark_port(state, port);
+}
+
+bool group_has_departing(const struct port *port, uint8_t group, time_ms now)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (port->pads[i].group == group &&
+			now < port->pads[i].departing_until)
+			return true;
+	}
+	return false;
+}

@@ -30,4 +30,11 @@ bool flight_was_hindered(
  * has run out at `deadline`. False: it does not apply, and nothing changed. */
 bool flight_spare(struct state *state, uint32_t index, time_ms deadline);
 
+/* Keep the approach of a pad for a take-off whose reservation has moved away.
+ * `until`: the end of its clearance, or 0 when the take-off is reported. */
+void pad_set_departing(
+	struct state *state, uint32_t port, uint8_t pad, time_ms until);
+/* True if such a take-off can happen in this pad group. */
+bool group_has_departing(const struct port *port, uint8_t group, time_ms now);
+
 #endif

@@ -123,6 +123,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 			.blocked = pad->blocked,
 			.unusable = view_of(pad->unusable, pad->unusable_size),
 			.unusable_until = (uint64_t)pad->unusable_until,
+			.departing_until = (uint64_t)pad->departing_until,
 			.incursions = pad->incursions,
 		};
 		record_closures(pad, &out->pads[i]);

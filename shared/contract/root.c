@@ -3,7 +3,8 @@
  *   state root = H("perch/state" || root over ports || rest)
  *   a port     = leaf(record_port || root over 256 buckets)
  *   a bucket   = H(its live reservations, in order of id), or zero
- *   a party    = leaf(record_party || record_registered || record_described)
+ *   a party    = leaf(record_party || record_registered || record_described ||
+ *                     record_loose_ends)
  *   rest       = H(root over parties || nodes || root over seen slots ||
  *                  root over the waiting lists of each port ||
  *                  root over the ports' locations ||
@@ -19,6 +20,7 @@
 #include "contract/approvals.h"
 #include "contract/era.h"
 #include "contract/location.h"
+#include "contract/loose_end.h"
 #include "contract/pause.h"
 #include "contract/policy_state.h"
 #include "contract/reservation.h"
@@ -132,14 +134,16 @@ static struct hash ports_root(struct state *state)
 static struct hash party_leaf(const struct state *state, uint32_t index)
 {
 	uint8_t bytes[RECORD_PARTY_BYTES_MAX + RECORD_REGISTERED_BYTES_MAX +
-		      RECORD_DESCRIBED_BYTES_MAX];
+		      RECORD_DESCRIBED_BYTES_MAX + RECORD_LOOSE_ENDS_BYTES_MAX];
 	struct record_party party;
 	struct record_registered registered;
 	struct record_described described;
+	struct record_loose_ends loose_ends;
 
 	record_of_party(state_party_at(state, index), &party);
 	record_of_registered(state, index, &registered);
 	record_of_described(state, index, &described);
+	record_of_loose_ends(state, index, &loose_ends);
 
 	size_t first =
 		record_party_encode(bytes, RECORD_PARTY_BYTES_MAX, &party);
@@ -147,8 +151,10 @@ static struct hash party_leaf(const struct state *state, uint32_t index)
 		bytes + first, RECORD_REGISTERED_BYTES_MAX, &registered);
 	size_t third = record_described_encode(
 		bytes + first + second, RECORD_DESCRIBED_BYTES_MAX, &described);
-	CHECK(first > 0 && second > 0 && third > 0);
-	return merkle_leaf(view_of(bytes, first + second + third));
+	size_t fourth = record_loose_ends_encode(bytes + first + second + third,
+		RECORD_LOOSE_ENDS_BYTES_MAX, &loose_ends);
+	CHECK(first > 0 && second > 0 && third > 0 && fourth > 0);
+	return merkle_leaf(view_of(bytes, first + second + third + fourth));
 }
 
 static struct hash parties_root(struct state *state)

@@ -8,6 +8,7 @@
 #include "contract/approvals.h"
 #include "contract/era.h"
 #include "contract/location.h"
+#include "contract/loose_end.h"
 #include "contract/pause.h"
 #include "contract/policy_state.h"
 #include "contract/rules.h"
@@ -20,7 +21,7 @@
 #include "gen/snapshot.h"
 
 enum {
-	SNAPSHOT_FORMAT = 11, /* releases 0.x wrote the formats up to 10 */
+	SNAPSHOT_FORMAT = 12, /* releases 0.x wrote the formats up to 11 */
 	SIZE_BYTES = 2,
 };
 
@@ -44,9 +45,9 @@ size_t state_save_bytes(const struct state *state)
 	       RECORD_LOCATIONS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_WEIGHTS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_ENGINES_BYTES_MAX + SIZE_BYTES + RECORD_PAUSE_BYTES_MAX +
-	       state->parties.count * 2 * SIZE_BYTES + registered_bytes(state) +
-	       SIZE_BYTES + SNAPSHOT_POLICIES_BYTES_MAX +
-	       policies_bytes(state) +
+	       state->parties.count * 3 * SIZE_BYTES + registered_bytes(state) +
+	       loose_ends_bytes(state) + SIZE_BYTES +
+	       SNAPSHOT_POLICIES_BYTES_MAX + policies_bytes(state) +
 	       state->reservations.count *
 		       (SIZE_BYTES + RECORD_RESERVATION_BYTES_MAX) +
 	       SEEN_SLOTS * (SIZE_BYTES + SNAPSHOT_SLOT_BYTES_MAX) +
@@ -109,9 +110,12 @@ static uint8_t *save_registered(const struct state *state, uint8_t *at)
 {
 	for (uint32_t i = 0; i < state->parties.count; i++) {
 		struct record_registered record;
+		struct record_loose_ends loose_ends;
 
 		record_of_registered(state, state->party_order[i], &record);
+		record_of_loose_ends(state, state->party_order[i], &loose_ends);
 		at = SAVE(record_registered, at, &record);
+		at = SAVE(record_loose_ends, at, &loose_ends);
 	}
 	return at;
 }
@@ -353,12 +357,17 @@ static enum err load_registered(struct state *state, struct view *rest)
 	enum err err = ERR_OK;
 
 	for (uint32_t i = 0; err == ERR_OK && i < state->parties.count; i++) {
+		uint32_t party = state->party_order[i];
 		struct record_registered record;
+		struct record_loose_ends loose_ends;
 
 		err = LOAD(record_registered, rest, &record);
 		if (err == ERR_OK)
-			err = state_add_registered(
-				state, state->party_order[i], &record);
+			err = state_add_registered(state, party, &record);
+		if (err == ERR_OK)
+			err = LOAD(record_loose_ends, rest, &loose_ends);
+		if (err == ERR_OK)
+			state_set_loose_ends(state, party, &loose_ends);
 	}
 	return err;
 }

@@ -211,6 +211,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	pad->blocked = record->blocked != 0;
 	set_outages(pad, record);
 	pad->incursions = (uint32_t)record->incursions;
+	pad->departing_until = (time_ms)record->departing_until;
 	port->pad_count++;
 	return ERR_OK;
 }

@@ -125,6 +125,9 @@ void time_apply_deadline(
 	uint32_t half = reservation_half(state, self);
 	if (from == RESERVATION_HELD)
 		flight_strand(state, index);
+	if (from == RESERVATION_CONFIRMED &&
+		(self->flags & FLAG_UNREPORTED) != 0)
+		flight_note_departure(state, index);
 	reservation_end(state, index, to, cause);
 	if (half == TABLE_NONE ||
 		(reservation_at(state, half)->flags & FLAG_AIRBORNE) != 0)

@@ -192,7 +192,6 @@ static void act_in_hangar(struct sky *sky, struct sky_aircraft *self)
 
 static void act_in_booking(struct sky *sky, struct sky_aircraft *self)
 {
-	struct record_reservation record;
 	if (sky->now < self->answer_by)
 		return;
 	if (self->grants < self->calls) {
@@ -201,13 +200,6 @@ static void act_in_booking(struct sky *sky, struct sky_aircraft *self)
 	}
 	if (self->calls < 2) {
 		call(sky, self);
-		return;
-	}
-
-	/* The ledger cannot relate a take-off to a landing that had ended
-	 * before, so the operator looks once. */
-	if (!state_reservation(sky->state, &self->landing, &record)) {
-		put_away(self);
 		return;
 	}
 

@@ -241,6 +241,7 @@ def proof_example(out, network, node):
               "hold": 0, "no_show": 0,
               "pads": [{"name": pad, "group": "north", "open": 1, "blocked": 0,
                         "closures": [], "unusable": "", "unusable_until": 0,
+                        "departing_until": 0,
                         "incursions": 0}
                        for pad in ("a", "b2")]}
              for i, name in enumerate((

@@ -62,6 +62,8 @@ static void end_in_time(struct naive *naive, struct naive_entry *entry)
 	naive_count_end(naive, entry, naive_last_state(naive, entry));
 	if (entry->state == RESERVATION_HELD)
 		naive_strand(naive, entry);
+	if (entry->state == RESERVATION_CONFIRMED && entry->unreported)
+		naive_note_left(naive, entry);
 	if (half == NULL || half->airborne) {
 		naive_end(naive, entry);
 		return;

@@ -69,6 +69,15 @@ struct naive {
 		uint64_t aircraft_class, mass; /* mass 0: no description */
 		bool by_authority;
 	} registrations[NAIVE_AIRCRAFT];
+	/* Each party has aircraft that left without a landing, and landings
+	 * that were taken away. */
+	struct naive_notes {
+		size_t count;
+		struct naive_note {
+			char aircraft[33];
+			time_ms time;
+		} list[32];
+	} left[NAIVE_PARTIES], lost[NAIVE_PARTIES];
 	size_t tx_count; /* transactions in this block; set by the test */
 	size_t freed_count;
 	struct naive_place freed[NAIVE_PORTS * NAIVE_PADS];
@@ -253,7 +262,13 @@ void naive_end_flight(struct naive *naive, struct naive_entry *entry);
 /* Mark the take-off that leads to a landing which is taken away. */
 void naive_strand(struct naive *naive, const struct naive_entry *landing);
 /* Let a new reservation be the landing that such a take-off needs. */
-void naive_rebook(struct naive *naive, const struct naive_entry *made);
+void naive_rebook(struct naive *naive, struct naive_entry *made);
+/* Note that the aircraft of a take-off has left, unless it has a landing. */
+void naive_note_left(struct naive *naive, const struct naive_entry *departure);
+/* Remove that note. */
+void naive_forget_left(struct naive *naive, const struct naive_entry *entry);
+/* True if only that note makes this the landing of an aircraft in the air. */
+bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry);
 /* Give a new or just confirmed reservation to an unreported take-off that leads
  * to it. */
 void naive_adopt(struct naive *naive, struct naive_entry *landing);

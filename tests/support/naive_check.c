@@ -210,7 +210,9 @@ static bool outages_differ(struct naive *naive, const struct record_pad *a,
 	return naive_differs(
 		       naive, "unusable", a->unusable.size, b->unusable.size) ||
 	       naive_differs(naive, "unusable until", a->unusable_until,
-		       b->unusable_until);
+		       b->unusable_until) ||
+	       naive_differs(naive, "departing until", a->departing_until,
+		       b->departing_until);
 }
 
 static bool location_differs(struct naive *naive, const struct state *state,

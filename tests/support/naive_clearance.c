@@ -72,6 +72,13 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 
 	if (naive->pads[self->port][self->pad].blocked)
 		return true;
+	for (size_t i = 0; i < naive->genesis->ports[self->port].pads_count;
+		i++) {
+		if (naive_same_group(naive, self->port, i, self->pad) &&
+			(uint64_t)naive->now <
+				naive->pads[self->port][i].departing_until)
+			return true;
+	}
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 		bool same = strcmp(at->aircraft, self->aircraft) == 0;
@@ -151,6 +158,7 @@ static enum refusal take_off(
 	self->airborne = self->disputed = self->delayed = self->stranded =
 		false;
 	self->unreported = true;
+	naive_forget_left(naive, self);
 	if (landing == NULL)
 		return REFUSAL_GRANTED;
 
@@ -276,10 +284,12 @@ static void clear_requests(
  * reservation has another pad or aircraft. */
 struct fact {
 	struct view aircraft;
-	size_t port; /* the port that reports it */
+	size_t port, pad; /* the port that reports it */
 	struct naive_entry *self;
 	time_ms time;
 	bool is_cleared;
+	bool is_repeated; /* its reservation is over, or on the pad
+			   */
 	bool was_cleared; /* at its time, but not when it was reported */
 };
 
@@ -322,6 +332,8 @@ static enum refusal begin_fact(struct naive *naive,
 		return REFUSAL_MALFORMED;
 	memcpy(&id, op.reservation.data, op.reservation.size);
 	struct naive_entry *self = naive_find(naive, &id);
+	fact->is_repeated = op.reservation.size > 0 &&
+			    (self == NULL || naive_is_on_pad(self));
 	if (self != NULL &&
 		(self->state == RESERVATION_WAITLISTED || is_far(naive, self) ||
 			self->port != where.port || self->pad != where.pad ||
@@ -329,6 +341,7 @@ static enum refusal begin_fact(struct naive *naive,
 		self = NULL;
 	fact->aircraft = op.aircraft;
 	fact->port = where.port;
+	fact->pad = where.pad;
 	fact->self = self;
 	fact->time = (time_ms)op.time;
 	fact->is_cleared = self != NULL && self->state == RESERVATION_CLEARED &&
@@ -377,7 +390,10 @@ enum refusal naive_departed(
 						   ? naive_pair(naive, self)
 						   : naive_landing(naive, self);
 
+		if (half == NULL && !has_flown_on)
+			naive_note_left(naive, self);
 		if (half != NULL) {
+			naive_forget_left(naive, half);
 			half->airborne = true;
 			if (half->asked <= fact.time)
 				half->asked = 0;
@@ -386,6 +402,8 @@ enum refusal naive_departed(
 		}
 		naive_release(naive, self);
 	}
+	if (naive->now - fact.time < 60000)
+		naive->pads[fact.port][fact.pad].departing_until = 0;
 	dispute(naive, &fact, false);
 	clear_requests(naive, fact.aircraft, fact.port);
 	return REFUSAL_GRANTED;
@@ -427,7 +445,7 @@ enum refusal naive_landed(
 
 		if (fact.aircraft.size > 0 && has_aircraft(at, fact.aircraft) &&
 			at->airborne && at->port == fact.port &&
-			naive->now - fact.time < 60000 &&
+			naive->now - fact.time < 60000 && !fact.is_repeated &&
 			naive_pair(naive, at) == NULL) {
 			naive_set(at, RESERVATION_CONTINGENT);
 			bring_down(at);

@@ -91,6 +91,121 @@ const struct id *naive_may_overlap(
 		       : NULL;
 }
 
+static struct naive_notes *notes_of(struct naive *naive,
+	struct naive_notes *all, const struct naive_entry *entry)
+{
+	return &all[naive_party(naive, &entry->owner) - naive->parties];
+}
+
+static void note(struct naive_notes *notes, const char *aircraft, time_ms time)
+{
+	if (aircraft[0] == '\0')
+		return;
+	if (notes->count == 32)
+		memmove(notes->list, notes->list + 1,
+			--notes->count * sizeof(notes->list[0]));
+	memcpy(notes->list[notes->count].aircraft, aircraft,
+		strlen(aircraft) + 1);
+	notes->list[notes->count++].time = time;
+}
+
+/* Return the notes without those of this aircraft in [from, to]. */
+static struct naive_notes without(const struct naive_notes *notes,
+	const char *aircraft, time_ms from, time_ms to)
+{
+	struct naive_notes rest = {0};
+
+	for (size_t i = 0; i < notes->count; i++) {
+		const struct naive_note *at = &notes->list[i];
+
+		if (strcmp(at->aircraft, aircraft) != 0 || at->time < from ||
+			at->time > to)
+			rest.list[rest.count++] = *at;
+	}
+	return rest;
+}
+
+static bool has_note(const struct naive_notes *notes, const char *aircraft,
+	time_ms from, time_ms to)
+{
+	return without(notes, aircraft, from, to).count < notes->count;
+}
+
+static bool is_expected(
+	const struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->airborne && key_equal(&at->owner, &self->owner) &&
+			strcmp(at->aircraft, self->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+void naive_forget_left(struct naive *naive, const struct naive_entry *entry)
+{
+	struct naive_notes *left = notes_of(naive, naive->left, entry);
+
+	*left = without(left, entry->aircraft, 0, INT64_MAX);
+}
+
+void naive_note_left(struct naive *naive, const struct naive_entry *departure)
+{
+	if (is_expected(naive, departure))
+		return;
+	naive_forget_left(naive, departure);
+	note(notes_of(naive, naive->left, departure), departure->aircraft,
+		naive->now);
+}
+
+bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
+{
+	return entry->airborne && has_note(notes_of(naive, naive->left, entry),
+					  entry->aircraft, 0, INT64_MAX);
+}
+
+/* Return the aircraft's first plan after `self`, or NULL. */
+static struct naive_entry *next_plan(
+	struct naive *naive, const struct naive_entry *self)
+{
+	struct naive_entry *first = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(self, at) && is_earlier(self, at) &&
+			(first == NULL || is_earlier(at, first)))
+			first = at;
+	}
+	return first;
+}
+
+/* An aircraft that left three hours before at most lands with its first plan.
+ */
+static void guess(struct naive *naive, struct naive_entry *self)
+{
+	struct naive_entry *next = next_plan(naive, self);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		if (is_planned_with(self, &naive->list[i]) &&
+			is_earlier(&naive->list[i], self))
+			return;
+	}
+	if (self->paired ||
+		!has_note(notes_of(naive, naive->left, self), self->aircraft,
+			self->start - DAY / 8, INT64_MAX))
+		return;
+
+	if (next != NULL)
+		next->airborne = next->disputed = next->delayed = false;
+	if (self->movement != 1 && !is_expected(naive, self)) {
+		self->airborne = true;
+		self->asked = 0;
+	}
+}
+
 void naive_strand(struct naive *naive, const struct naive_entry *landing)
 {
 	if (landing->state == RESERVATION_WAITLISTED)
@@ -103,6 +218,10 @@ void naive_strand(struct naive *naive, const struct naive_entry *landing)
 			leads_to(naive, at, landing))
 			at->stranded = true;
 	}
+	if (landing->movement != 1 && !landing->paired && !landing->airborne &&
+		landing->state <= RESERVATION_CONFIRMED)
+		note(notes_of(naive, naive->lost, landing), landing->aircraft,
+			landing->start);
 }
 
 void naive_adopt(struct naive *naive, struct naive_entry *landing)
@@ -120,10 +239,25 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 			landing->asked = 0;
 		}
 	}
+	guess(naive, landing);
 }
 
-void naive_rebook(struct naive *naive, const struct naive_entry *made)
+void naive_rebook(struct naive *naive, struct naive_entry *made)
 {
+	struct naive_notes *lost = notes_of(naive, naive->lost, made);
+	const struct naive_entry *next = next_plan(naive, made);
+
+	if (!made->paired && made->movement != 2)
+		made->stranded = has_note(lost, made->aircraft, made->start + 1,
+					 made->end + DAY) &&
+				 (next == NULL || has_note(lost, made->aircraft,
+							  made->start + 1,
+							  next->start - 1));
+	if (!made->paired && made->movement != 1 &&
+		made->state != RESERVATION_WAITLISTED)
+		*lost = without(lost, made->aircraft, made->start - DAY,
+			made->start + DAY);
+
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
@@ -147,6 +281,7 @@ struct naive_entry *naive_fly_on(
 	struct naive_entry *departure = naive_pair(naive, landing);
 	struct id id = landing->id;
 
+	naive_forget_left(naive, landing);
 	if (departure == NULL)
 		return landing;
 
@@ -189,7 +324,9 @@ enum refusal naive_join(
 		if (!key_equal(&both[i]->owner, &context->tx->wallet))
 			return REFUSAL_NOT_OWNER;
 		if (both[i]->state != RESERVATION_CONFIRMED ||
-			both[i]->paired || both[i]->airborne ||
+			both[i]->paired ||
+			(both[i]->airborne &&
+				!naive_is_guessed(naive, both[i])) ||
 			both[i]->unreported)
 			return REFUSAL_STATE;
 	}
@@ -217,6 +354,7 @@ enum refusal naive_join(
 	up->movement = 1;
 	down->movement = 2;
 	up->stranded = down->stranded = false;
+	up->airborne = down->airborne = up->disputed = down->disputed = false;
 	up->version++;
 	down->version++;
 	return REFUSAL_GRANTED;

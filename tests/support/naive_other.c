@@ -192,6 +192,10 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	while (start_is_taken(naive, &to))
 		to.start++;
 	to.end = to.start + EMERGENCY;
+
+	if (self->unreported && self->until > naive->now)
+		naive->pads[self->port][self->pad].departing_until =
+			(uint64_t)self->until;
 	self->airborne = true;
 	self->unreported = self->stranded = false;
 	self->movement = 2;

@@ -364,8 +364,10 @@ enum refusal naive_cancel(
 	if (!key_equal(&self->owner, &context->tx->wallet) &&
 		context->signer->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
-	if (naive_is_doubtful(naive, self) &&
-		self->state != RESERVATION_CLEARED) {
+	bool is_own = context->signer->role != ROLE_AUTHORITY;
+	if ((is_own && naive_is_guessed(naive, self)) ||
+		(naive_is_doubtful(naive, self) &&
+			self->state != RESERVATION_CLEARED)) {
 		naive_give_up(naive, self);
 		return REFUSAL_GRANTED;
 	}
@@ -378,7 +380,7 @@ enum refusal naive_cancel(
 		return REFUSAL_AIRBORNE;
 	if (half != NULL && !can_cancel(half))
 		return REFUSAL_STATE;
-	if (context->signer->role == ROLE_AUTHORITY)
+	if (!is_own)
 		naive_strand(naive, self);
 	naive_end_flight(naive, self);
 	return REFUSAL_GRANTED;

@@ -43,10 +43,10 @@ def old_logs(c, name):
     data, backup = pathlib.Path(c.dir, "data", name), pathlib.Path(c.base, "b")
     node = "--config", c.conf(name)
     c.run_node(name, "backup", backup)
-    replace(backup, "log/*", (b"VOT2", b"VOT1"), (b"SEG2", b"SEG1"))
+    replace(backup, "log/*", (b"VOT3", b"VOT1"), (b"SEG3", b"SEG1"))
     refuses(backup, OLD, "node", "backup", backup, *node)
 
-    replace(data, "log/*", (b"VOT2", b"VOT1"), (b"SEG2", b"SEG1"))
+    replace(data, "log/*", (b"VOT3", b"VOT1"), (b"SEG3", b"SEG1"))
     for words in ([], ["init"], ["adopt"], ["restore"], ["doctor"],
                   ["backup", c.base + "/new"]):
         refuses(data, OLD, "node", *words, *node)
@@ -54,7 +54,7 @@ def old_logs(c, name):
     # Without the vote file, a log of this release would be emptied.
     (data / "log" / "vote").unlink()
     refuses(data, OLD, "node", *node)
-    replace(data, "log/*", (b"SEG1", b"SEG3"))
+    replace(data, "log/*", (b"SEG1", b"SEG4"))
     refuses(data, "by another release", "node", *node)
 
 
