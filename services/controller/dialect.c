@@ -79,6 +79,19 @@ const char *mqtt_localize(const struct mqtt *m, const struct phrase *reason)
 	return m->setup.japanese ? reason->japanese : reason->english;
 }
 
+void mqtt_name_unclear(
+	const struct mqtt *m, char out[DRIVER_REASON_SIZE], const char *path)
+{
+	static const struct phrase unclear = {
+		"unreadable value of the device", "装置の値を解釈できません"};
+	const char *dot = strrchr(path, '.');
+	char text[4 * DRIVER_REASON_SIZE];
+
+	snprintf(text, sizeof(text), "%s: %s", mqtt_localize(m, &unclear),
+		dot == NULL ? path : dot + 1);
+	driver_copy_reason(out, view_text(text));
+}
+
 void mqtt_spend(struct mqtt *m, size_t pad)
 {
 	m->pads[pad].is_permitted = false;

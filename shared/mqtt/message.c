@@ -2,6 +2,8 @@
 #include "mqtt/message.h"
 
 #include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 cJSON *message_parse(struct view bytes)
@@ -67,4 +69,172 @@ bool message_is_ambiguous(const cJSON *json)
 			return true;
 	}
 	return false;
+}
+
+/* ---- values of a device ---- */
+
+enum message_value message_reject(
+	struct message_reader *reader, const char *path)
+{
+	if (reader->unclear == NULL)
+		reader->unclear = path;
+	return VALUE_UNCLEAR;
+}
+
+/* Find a member that is not null. Of two with one name, cJSON would take the
+ * first and Jackson the last. */
+static enum message_value find(
+	struct message_reader *reader, const cJSON **out, const char *path)
+{
+	const cJSON *at = reader->object;
+
+	for (const char *name = path; at != NULL && !cJSON_IsNull(at);) {
+		const cJSON *member, *found = NULL;
+		size_t size = strcspn(name, ".");
+
+		if (!cJSON_IsObject(at))
+			return message_reject(reader, path);
+		cJSON_ArrayForEach (member, at) {
+			if (!view_equal(view_text(member->string),
+				    view_of(name, size)))
+				continue;
+			if (found != NULL)
+				return message_reject(reader, path);
+			found = member;
+		}
+
+		at = found;
+		if (name[size] == '\0')
+			break;
+		name += size + 1;
+	}
+
+	*out = at;
+	return at == NULL || cJSON_IsNull(at) ? VALUE_ABSENT : VALUE_READ;
+}
+
+static struct view trim(const char *text)
+{
+	static const char blanks[] = " \t\r\n";
+	const char *start = text + strspn(text, blanks);
+	size_t size = strlen(start);
+
+	while (size > 0 && strchr(blanks, start[size - 1]) != NULL)
+		size--;
+	return view_of(start, size);
+}
+
+/* Find a number or a flag. There, a blank text and "null" count as null. */
+static enum message_value find_scalar(
+	struct message_reader *reader, const cJSON **out, const char *path)
+{
+	enum message_value found = find(reader, out, path);
+	if (found != VALUE_READ || !cJSON_IsString(*out))
+		return found;
+
+	struct view text = trim((*out)->valuestring);
+	return text.size == 0 || view_equal(text, view_text("null"))
+		       ? VALUE_ABSENT
+		       : VALUE_READ;
+}
+
+/* Return the value of a number or of a decimal text, or NAN. */
+static double number_of(const cJSON *member)
+{
+	if (!cJSON_IsString(member))
+		return cJSON_IsNumber(member) ? member->valuedouble : NAN;
+
+	struct view text = trim(member->valuestring);
+	const char *start = (const char *)text.data;
+	char *end;
+	double number = strtod(start, &end);
+	return end == start + text.size &&
+			       strspn(start, "+-.0123456789eE") == text.size
+		       ? number
+		       : NAN;
+}
+
+static bool is_whole(double number)
+{
+	return number >= -0x1p53 && number <= 0x1p53 &&
+	       number == (double)(int64_t)number;
+}
+
+enum message_value message_read_number(
+	struct message_reader *reader, double *out, const char *path)
+{
+	const cJSON *member;
+	enum message_value found = find_scalar(reader, &member, path);
+	if (found != VALUE_READ)
+		return found;
+
+	double number = number_of(member);
+	if (!isfinite(number))
+		return message_reject(reader, path);
+	*out = number;
+	return VALUE_READ;
+}
+
+enum message_value message_read_integer(
+	struct message_reader *reader, int64_t *out, const char *path)
+{
+	double number;
+	enum message_value found = message_read_number(reader, &number, path);
+	if (found != VALUE_READ)
+		return found;
+
+	if (!is_whole(number))
+		return message_reject(reader, path);
+	*out = (int64_t)number;
+	return VALUE_READ;
+}
+
+enum message_value message_read_flag(
+	struct message_reader *reader, bool *out, const char *path)
+{
+	static const char *const words[] = {
+		"false", "true", "False", "True", "FALSE", "TRUE"};
+	const cJSON *member;
+	enum message_value found = find_scalar(reader, &member, path);
+	if (found != VALUE_READ)
+		return found;
+
+	if (cJSON_IsBool(member) ||
+		(cJSON_IsNumber(member) && is_whole(member->valuedouble))) {
+		*out = cJSON_IsBool(member) ? cJSON_IsTrue(member)
+					    : member->valuedouble != 0;
+		return VALUE_READ;
+	}
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
+		if (cJSON_IsString(member) &&
+			view_equal(trim(member->valuestring),
+				view_text(words[i]))) {
+			*out = i % 2 == 1;
+			return VALUE_READ;
+		}
+	}
+	return message_reject(reader, path);
+}
+
+enum message_value message_read_text(struct message_reader *reader,
+	const char **out, char digits[MESSAGE_DIGITS_SIZE], const char *path)
+{
+	const cJSON *member;
+	enum message_value found = find(reader, &member, path);
+	if (found != VALUE_READ)
+		return found;
+
+	if (cJSON_IsString(member)) {
+		*out = member->valuestring;
+	} else if (cJSON_IsBool(member)) {
+		*out = cJSON_IsTrue(member) ? "true" : "false";
+	} else if (cJSON_IsNumber(member)) {
+		snprintf(digits, MESSAGE_DIGITS_SIZE, "%.16g",
+			member->valuedouble);
+		*out = digits;
+	} else {
+		return message_reject(reader, path);
+	}
+	return VALUE_READ;
 }
