@@ -155,7 +155,6 @@ void flight_protect(
 	struct reservation *self = reservation_at(state, departure);
 	uint32_t landing = flight_destination(state, self);
 
-	forget_departure(state, departure);
 	if (landing == TABLE_NONE)
 		return;
 
@@ -211,6 +210,21 @@ void flight_drop_guess(struct state *state, uint32_t landing)
 	reservation_end_edit(state, landing, self->state, NULL);
 }
 
+void flight_end_guesses(struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == self->party && flight_is_guessed(state, one))
+			flight_drop_guess(state, at);
+	}
+	forget_departure(state, index);
+}
+
 /* The aircraft has a new first plan. If it has left without a landing, it lands
  * with this one, and no longer with a later one. */
 static void guess_landing(
@@ -236,7 +250,7 @@ void flight_adopt(
 {
 	const struct reservation *self = reservation_at(state, landing);
 
-	if (self->state != RESERVATION_CONFIRMED || self->paired)
+	if (self->state != RESERVATION_CONFIRMED || !is_unclaimed(self))
 		return;
 	uint32_t before = neighbour(state, self, false);
 	if (before == TABLE_NONE) {
@@ -247,6 +261,20 @@ void flight_adopt(
 	const struct reservation *departure = reservation_at(state, before);
 	if ((departure->flags & FLAG_UNREPORTED) != 0 && !departure->paired)
 		flight_protect(state, before, cause);
+}
+
+void flight_guess_again(struct state *state, const struct reservation *changed,
+	const struct cause *cause)
+{
+	struct reservation earliest = *changed;
+
+	if (!loose_end_exists(state, LOOSE_DEPARTURE, changed, 0, INT64_MAX))
+		return;
+
+	earliest.start = INT64_MIN;
+	uint32_t first = neighbour(state, &earliest, true);
+	if (first != TABLE_NONE)
+		flight_adopt(state, first, cause);
 }
 
 void flight_leave_departure(
@@ -314,13 +342,13 @@ void flight_strand(struct state *state, uint32_t landing)
 		loose_end_add(state, LOOSE_LANDING, self, self->start);
 }
 
-/* Mark a new take-off if its next plan was a landing that is lost already. */
-static void strand_new(struct state *state, uint32_t departure)
+void flight_strand_new(struct state *state, uint32_t departure)
 {
 	const struct reservation *self = reservation_at(state, departure);
 	time_ms from = self->start + 1, to = self->end + PAIR_FLIGHT_MS_MAX;
 
-	if (!loose_end_exists(state, LOOSE_LANDING, self, from, to))
+	if (self->movement == MOVEMENT_ARRIVAL ||
+		!loose_end_exists(state, LOOSE_LANDING, self, from, to))
 		return;
 
 	uint32_t next = neighbour(state, self, true);
@@ -335,13 +363,11 @@ void flight_rebook(struct state *state, uint32_t made)
 	const struct reservation *self = reservation_at(state, made);
 
 	set_stranded(state, made, false);
-	if (self->paired)
+	if (self->paired || self->state == RESERVATION_WAITLISTED)
 		return;
 
-	if (self->movement != MOVEMENT_ARRIVAL)
-		strand_new(state, made);
-	if (self->movement != MOVEMENT_DEPARTURE &&
-		self->state != RESERVATION_WAITLISTED)
+	flight_strand_new(state, made);
+	if (self->movement != MOVEMENT_DEPARTURE)
 		loose_end_drop(state, LOOSE_LANDING, self,
 			self->start - PAIR_FLIGHT_MS_MAX,
 			self->start + PAIR_FLIGHT_MS_MAX);

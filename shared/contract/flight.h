@@ -30,8 +30,9 @@ void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
  * until the report, unless they are a pair already. */
 void flight_protect(
 	struct state *state, uint32_t departure, const struct cause *cause);
-/* The same for a reservation that has just become CONFIRMED, if it is the
- * landing that an unreported take-off lacks, or an aircraft that has left. */
+/* The same for a reservation that has just become CONFIRMED, has moved, or got
+ * its aircraft, if it is the landing that an unreported take-off lacks, or an
+ * aircraft that has left. */
 void flight_adopt(
 	struct state *state, uint32_t landing, const struct cause *cause);
 /* Mark a landing as that of an aircraft that may be in the air. A request to
@@ -47,6 +48,13 @@ bool flight_is_guessed(
 	const struct state *state, const struct reservation *landing);
 /* Make such a landing an ordinary reservation again. */
 void flight_drop_guess(struct state *state, uint32_t landing);
+/* Forget that the aircraft of this reservation has left, and drop the guess: it
+ * is measured on a pad, or the authority has ended its flight. */
+void flight_end_guesses(struct state *state, uint32_t index);
+/* Call this after a reservation was cancelled (with a copy) or has moved.
+ * Another one may now be the first of an aircraft that has left. */
+void flight_guess_again(struct state *state, const struct reservation *changed,
+	const struct cause *cause);
 /* The operator says that the aircraft flies, or it has arrived: its landing no
  * longer depends on the take-off. If that is unreported, it keeps its pad to
  * the end of its clearance, and waits for the report. Otherwise it ends. */
@@ -55,6 +63,9 @@ void flight_leave_departure(
 /* Call this before a landing that is no half of a flight is taken away. The
  * take-off before it then needs another landing, also if it is booked later. */
 void flight_strand(struct state *state, uint32_t landing);
+/* Call this when a reservation without a pair first has both a window and an
+ * aircraft. If it can be the take-off for a lost landing, it needs another. */
+void flight_strand_new(struct state *state, uint32_t departure);
 /* Call this after a reservation was made. It can be the other landing that such
  * a take-off needs. An older one cannot: it may be that of the next leg. Or it
  * is the take-off for a landing that is lost. */

@@ -61,14 +61,16 @@ enum refusal op_amend_apply(
 	window.start = (time_ms)op->start;
 	window.end = (time_ms)op->end;
 
+	/* The operator could cancel a guessed landing, and book it again. */
+	bool is_postponed = !landing_may_end_at(state, self, window.end);
 	enum refusal code = may_amend(context, self, op->version);
 	if (code == REFUSAL_GRANTED)
 		code = window_find_pad(
 			state, name_view(&port->name), op->pad, &window);
 	if (code == REFUSAL_GRANTED)
 		code = window_check(state, &window);
-	if (code == REFUSAL_GRANTED &&
-		!landing_may_end_at(state, self, window.end))
+	if (code == REFUSAL_GRANTED && is_postponed &&
+		!flight_is_guessed(state, self))
 		code = REFUSAL_AIRBORNE;
 	struct application application = application_of(state, index, &window);
 	if (code == REFUSAL_GRANTED)
@@ -90,8 +92,13 @@ enum refusal op_amend_apply(
 		code = policy_admit(context, &application);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	if (is_postponed)
+		flight_drop_guess(state, index);
 	reservation_set_window(
 		state, index, &window, self->state, &context->cause);
+	flight_adopt(state, index, &context->cause);
+	flight_guess_again(state, self, &context->cause);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }

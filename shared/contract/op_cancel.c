@@ -49,6 +49,8 @@ enum refusal op_cancel_apply(
 	enum refusal code = may_cancel(context, self, half);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	const struct reservation ended = *self;
 	if (self->party != context->party)
 		flight_strand(state, index);
 	else if (flight_is_guessed(state, self))
@@ -57,6 +59,8 @@ enum refusal op_cancel_apply(
 	if (half != TABLE_NONE)
 		reservation_end(
 			state, half, RESERVATION_CANCELLED, &context->cause);
+	flight_guess_again(state, &ended, &context->cause);
+
 	context->reservation = op->reservation;
 	context->has_reservation = true;
 	return REFUSAL_GRANTED;

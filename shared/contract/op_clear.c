@@ -213,6 +213,7 @@ static void let_take_off(struct op_context *context, uint32_t index)
 		self->paired = false;
 	self->flags &= (uint8_t)~FLAGS_IN_AIR;
 	self->flags |= FLAG_UNREPORTED;
+	flight_end_guesses(state, index);
 	flight_protect(state, index, &context->cause);
 }
 

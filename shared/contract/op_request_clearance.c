@@ -6,7 +6,7 @@
  * movement. PX4 had this bug (its issue 12685).
  */
 #include "contract/aircraft.h"
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include "gen/operations.h"
 
@@ -63,8 +63,13 @@ enum refusal op_request_clearance_apply(
 	enum refusal code = check_aircraft(state, index, self, op->aircraft);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (self->aircraft.size == 0)
+
+	if (self->aircraft.size == 0) {
 		reservation_set_aircraft(state, index, op->aircraft);
+		flight_strand_new(state, index);
+		flight_adopt(state, index, &context->cause);
+	}
+
 	table_touch(&state->reservations, index);
 	self->nonce = op->nonce;
 	self->asked = context->now;

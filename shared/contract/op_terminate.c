@@ -57,6 +57,8 @@ enum refusal op_terminate_apply(
 
 	uint32_t half = reservation_half(state, reservation_at(state, index));
 	flight_strand(state, index);
+	if ((reservation_at(state, index)->flags & FLAG_AIRBORNE) != 0)
+		flight_end_guesses(state, index);
 	end_one(state, index, &context->cause);
 	if (half != TABLE_NONE)
 		end_one(state, half, &context->cause);

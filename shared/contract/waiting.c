@@ -52,6 +52,7 @@ static void serve(struct state *state, const struct freed *freed,
 			traffic_permits(state, index, &window)) {
 			reservation_set_window(
 				state, index, &window, to, cause);
+			flight_strand_new(state, index);
 			flight_adopt(state, index, cause);
 		} else {
 			i++;

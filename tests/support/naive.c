@@ -156,6 +156,7 @@ static void serve_group(struct naive *naive, const struct naive_place *group)
 			naive->genesis->ports[next->port].hold > 0
 				? RESERVATION_HELD
 				: RESERVATION_CONFIRMED);
+		naive_strand_new(naive, next);
 		naive_adopt(naive, next);
 	}
 }

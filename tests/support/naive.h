@@ -267,6 +267,12 @@ void naive_rebook(struct naive *naive, struct naive_entry *made);
 void naive_note_left(struct naive *naive, const struct naive_entry *departure);
 /* Remove that note. */
 void naive_forget_left(struct naive *naive, const struct naive_entry *entry);
+/* Remove that note, and the protection that only it has given. */
+void naive_end_guesses(struct naive *naive, const struct naive_entry *self);
+/* Let the aircraft's first plan be its landing, after a change of its plans. */
+void naive_guess_again(struct naive *naive, struct naive_entry ended);
+/* Mark a take-off that would have led to a landing which is lost already. */
+void naive_strand_new(struct naive *naive, struct naive_entry *made);
 /* True if only that note makes this the landing of an aircraft in the air. */
 bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry);
 /* Give a new or just confirmed reservation to an unreported take-off that leads

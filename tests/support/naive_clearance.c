@@ -57,6 +57,8 @@ enum refusal naive_request_clearance(
 			    naive, aircraft, &self->owner, &window, self, NULL))
 			return REFUSAL_AIRCRAFT_BUSY;
 		memcpy(self->aircraft, aircraft, sizeof(aircraft));
+		naive_strand_new(naive, self);
+		naive_adopt(naive, self);
 	}
 	self->nonce = op.nonce;
 	self->asked = naive->now;
@@ -154,11 +156,13 @@ static enum refusal take_off(
 	if (landing != NULL && !weather_permits(naive, landing, 2, until))
 		return REFUSAL_PORT_RULE;
 
+	if (is_inherited && naive_is_guessed(naive, landing))
+		is_inherited = false;
 	self->paired &= !self->airborne;
 	self->airborne = self->disputed = self->delayed = self->stranded =
 		false;
 	self->unreported = true;
-	naive_forget_left(naive, self);
+	naive_end_guesses(naive, self);
 	if (landing == NULL)
 		return REFUSAL_GRANTED;
 

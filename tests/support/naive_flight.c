@@ -166,6 +166,19 @@ bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
 					  entry->aircraft, 0, INT64_MAX);
 }
 
+void naive_end_guesses(struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (key_equal(&at->owner, &self->owner) &&
+			strcmp(at->aircraft, self->aircraft) == 0 &&
+			naive_is_guessed(naive, at))
+			at->airborne = at->disputed = at->delayed = false;
+	}
+	naive_forget_left(naive, self);
+}
+
 /* Return the aircraft's first plan after `self`, or NULL. */
 static struct naive_entry *next_plan(
 	struct naive *naive, const struct naive_entry *self)
@@ -226,7 +239,7 @@ void naive_strand(struct naive *naive, const struct naive_entry *landing)
 
 void naive_adopt(struct naive *naive, struct naive_entry *landing)
 {
-	if (landing->state != RESERVATION_CONFIRMED)
+	if (landing->state != RESERVATION_CONFIRMED || landing->airborne)
 		return;
 
 	for (size_t i = 0; i < naive->count; i++) {
@@ -235,6 +248,7 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 		if (is_planned_with(landing, at) && at->unreported &&
 			!at->paired && leads_to(naive, at, landing)) {
 			naive_link(at, landing);
+			naive_forget_left(naive, landing);
 			at->presumed = landing->airborne = true;
 			landing->asked = 0;
 		}
@@ -242,7 +256,16 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 	guess(naive, landing);
 }
 
-void naive_rebook(struct naive *naive, struct naive_entry *made)
+void naive_guess_again(struct naive *naive, struct naive_entry ended)
+{
+	ended.start = -1;
+	struct naive_entry *first = next_plan(naive, &ended);
+
+	if (first != NULL)
+		naive_adopt(naive, first);
+}
+
+void naive_strand_new(struct naive *naive, struct naive_entry *made)
 {
 	struct naive_notes *lost = notes_of(naive, naive->lost, made);
 	const struct naive_entry *next = next_plan(naive, made);
@@ -253,6 +276,14 @@ void naive_rebook(struct naive *naive, struct naive_entry *made)
 				 (next == NULL || has_note(lost, made->aircraft,
 							  made->start + 1,
 							  next->start - 1));
+}
+
+void naive_rebook(struct naive *naive, struct naive_entry *made)
+{
+	struct naive_notes *lost = notes_of(naive, naive->lost, made);
+
+	if (made->state != RESERVATION_WAITLISTED)
+		naive_strand_new(naive, made);
 	if (!made->paired && made->movement != 1 &&
 		made->state != RESERVATION_WAITLISTED)
 		*lost = without(lost, made->aircraft, made->start - DAY,
@@ -386,6 +417,8 @@ enum refusal naive_terminate(
 
 	struct naive_entry ended = *self;
 	naive_strand(naive, self);
+	if (self->airborne)
+		naive_end_guesses(naive, self);
 	terminate_one(naive, self);
 	if (naive_pair(naive, &ended) != NULL)
 		terminate_one(naive, naive_pair(naive, &ended));

@@ -263,7 +263,8 @@ enum refusal naive_amend(
 	enum refusal code = naive_window_check(naive, &to);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	if (is_too_far(naive, self, to.end))
+	bool is_postponed = is_too_far(naive, self, to.end);
+	if (is_postponed && !naive_is_guessed(naive, self))
 		return REFUSAL_AIRBORNE;
 	struct naive_entry amended = naive_moved(self, &to);
 	naive->wanted = to;
@@ -288,7 +289,11 @@ enum refusal naive_amend(
 	code = naive_decide(naive, &amended, NAIVE_RESERVE, to.start);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (is_postponed)
+		self->airborne = self->disputed = false;
 	naive_move(naive, self, &to, (enum reservation_state)self->state);
+	naive_adopt(naive, self);
+	naive_guess_again(naive, *self);
 	return REFUSAL_GRANTED;
 }
 
@@ -365,10 +370,12 @@ enum refusal naive_cancel(
 		context->signer->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
 	bool is_own = context->signer->role != ROLE_AUTHORITY;
+	const struct naive_entry ended = *self;
 	if ((is_own && naive_is_guessed(naive, self)) ||
 		(naive_is_doubtful(naive, self) &&
 			self->state != RESERVATION_CLEARED)) {
 		naive_give_up(naive, self);
+		naive_guess_again(naive, ended);
 		return REFUSAL_GRANTED;
 	}
 	if (!can_cancel(self))
@@ -383,6 +390,7 @@ enum refusal naive_cancel(
 	if (!is_own)
 		naive_strand(naive, self);
 	naive_end_flight(naive, self);
+	naive_guess_again(naive, ended);
 	return REFUSAL_GRANTED;
 }
 

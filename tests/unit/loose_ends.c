@@ -117,6 +117,127 @@ TEST(after_its_landing_the_aircraft_is_down)
 	assert_false(flies(&next));
 }
 
+TEST(it_can_book_the_other_one_first)
+{
+	leave_without_landing();
+	struct id first = book_half("west", "b", f->now + HOUR, 2);
+	struct id second = book_half("west", "b", f->now + 2 * HOUR, 2);
+
+	assert_int_equal(cancel(ALICE, &first), 0);
+	assert_true(flies(&second));
+
+	/* A take-off that was booked by mistake does no lasting harm. */
+	struct id take_off = book_half("east", "a", f->now + HOUR, 1);
+	assert_int_equal(cancel(ALICE, &take_off), 0);
+	assert_true(flies(&second));
+	assert_sound();
+}
+
+TEST(it_can_move_a_later_landing_forward)
+{
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + 5 * HOUR, 2);
+	time_ms start = f->now + HOUR;
+
+	assert_int_equal(
+		amend(ALICE, &landing, 1, "b", start, start + MINUTE), 0);
+	assert_true(flies(&landing));
+}
+
+/* The aircraft is on a field, and this was meant as its next take-off. */
+TEST(it_can_postpone_what_the_ledger_took_for_a_landing)
+{
+	leave_without_landing();
+	time_ms start = f->now + 2 * HOUR;
+	struct id id = book_half("east", "a", f->now + HOUR, MOVEMENT_ANY);
+
+	assert_int_equal(amend(ALICE, &id, 1, "a", start, start + MINUTE), 0);
+	assert_true(flies(&id));
+
+	start += 2 * HOUR;
+	assert_int_equal(amend(ALICE, &id, 2, "a", start, start + MINUTE), 0);
+	assert_false(flies(&id));
+	assert_sound();
+}
+
+/* Reserve five minutes, and name no aircraft. */
+static struct id book_unnamed(
+	const char *port, const char *pad, time_ms start, uint64_t movement)
+{
+	struct op_reserve op = reserve_op(port, pad, start, start + 5 * MINUTE);
+
+	op.movement = movement;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	return granted_id();
+}
+
+static void request_for_x1(const struct id *id)
+{
+	struct op_request_clearance op = {
+		.reservation = *id, .nonce = 1, .aircraft = view_text("X1")};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	assert_int_equal(submit_op(), 0);
+}
+
+TEST(a_landing_is_protected_when_its_request_names_the_aircraft)
+{
+	for (int is_reported = 0; is_reported < 2; is_reported++) {
+		if (is_reported)
+			leave_without_landing();
+		else
+			clear_lone_take_off();
+		struct id landing =
+			book_unnamed("west", "b", f->now + 10 * MINUTE, 2);
+
+		next_block(10 * MINUTE);
+		request_for_x1(&landing);
+		assert_true(flies(&landing));
+		assert_sound();
+		assert_int_equal(
+			clear(WEST_TOWER, &landing, MOVEMENT_ARRIVAL), 0);
+	}
+}
+
+/* The aircraft was brought from a field, and is measured on a pad. */
+TEST(the_next_take_off_ends_the_guess)
+{
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + 2 * HOUR, 2);
+	struct id take_off = book_unnamed("east", "a", f->now + HOUR, 1);
+
+	next_block(HOUR);
+	request_for_x1(&take_off);
+	assert_int_equal(clear(TOWER, &take_off, MOVEMENT_DEPARTURE), 0);
+	assert_int_equal(cancel(ALICE, &landing), REFUSAL_AIRBORNE);
+
+	next_block(2 * MINUTE);
+	assert_int_equal(
+		stayed_at(f->now, TOWER, "east", "a", &take_off, "X1"), 0);
+	assert_int_equal(cancel(ALICE, &landing), 0);
+}
+
+TEST(so_does_that_of_a_pair)
+{
+	leave_without_landing();
+	struct id later = book_half("west", "b", f->now + 150 * MINUTE, 2);
+	struct flight_plan flight = begin_flight();
+
+	assert_true(flies(&flight.arrival));
+	assert_false(flies(&later));
+	assert_sound();
+}
+
+TEST(a_flight_that_the_authority_has_ended_cannot_be_booked_again)
+{
+	leave_without_landing();
+	struct id first = book_half("west", "b", f->now + HOUR, 2);
+	assert_int_equal(terminate(AUTHORITY, &first), 0);
+
+	struct id second = book_half("west", "b", f->now + HOUR, 2);
+	assert_false(flies(&second));
+}
+
 /* The aircraft has left again within a minute, and will return. */
 TEST(a_repeated_report_of_a_landing_does_not_end_the_next_one)
 {
@@ -181,6 +302,50 @@ TEST(or_it_was_that_of_a_later_leg)
 	lose_landing();
 
 	assert_int_equal(take_off_in_an_hour(), 0);
+}
+
+TEST(it_stops_a_take_off_whose_request_names_the_aircraft)
+{
+	struct id id = book_unnamed("east", "a", f->now + HOUR, 1);
+
+	lose_landing();
+	next_block(HOUR);
+	request_for_x1(&id);
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_DESTINATION);
+}
+
+TEST(a_take_off_from_the_waiting_list_is_checked_when_it_is_served)
+{
+	for (int is_replaced = 0; is_replaced < 2; is_replaced++) {
+		ledger_restart(&state_limits_small);
+		time_ms start = f->now + HOUR;
+		struct op_reserve op =
+			reserve_op("east", "a", start, start + 5 * MINUTE);
+
+		assert_int_equal(reserve_as(BOB, &op), 0);
+		struct id in_the_way = granted_id();
+
+		if (is_replaced)
+			lose_landing();
+		op.aircraft = view_text("X1");
+		op.movement = MOVEMENT_DEPARTURE;
+		op.wait = 1;
+		assert_int_equal(reserve_as(ALICE, &op), 0);
+		struct id id = granted_id();
+
+		if (is_replaced)
+			book_half("west", "b", f->now + 3 * HOUR, 2);
+		else
+			lose_landing();
+		assert_int_equal(cancel(BOB, &in_the_way), 0);
+		assert_sound();
+
+		next_block(HOUR);
+		assert_int_equal(request_clearance(ALICE, &id, 1), 0);
+		assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE),
+			is_replaced ? 0 : REFUSAL_DESTINATION);
+	}
 }
 
 /* Others can fill an operator's list of lost landings, but not the other one.
