@@ -47,7 +47,11 @@ struct broker {
 	pthread_mutex_t lock;           /* guards the queue */
 	struct mosquitto_message queue[BROKER_QUEUE_MAX];
 	size_t first, count;
+	/* The lock also guards these. */
+	char followed[BROKER_PLACES][BROKER_TOPIC_SIZE];
+	bool is_accepted; /* the broker has accepted this connection */
 	/* Only the thread uses these. */
+	int subscription; /* id of the packet with `topics` */
 	unsigned sessions;
 	char why[WHY_SIZE], logged[WHY_SIZE]; /* why the link has failed */
 };
@@ -57,19 +61,33 @@ struct broker {
 static void on_connect(struct mosquitto *client, void *self, int code)
 {
 	struct broker *b = self;
-	if (code != 0)
+	if (code != 0) {
 		snprintf(b->why, sizeof(b->why), "%s",
 			mosquitto_connack_string(code));
-	else
-		mosquitto_subscribe_multiple(client, NULL, (int)b->topic_count,
-			b->topics, 1, 0, NULL);
+		return;
+	}
+
+	pthread_mutex_lock(&b->lock);
+	b->is_accepted = true;
+	for (size_t i = 0; i < BROKER_PLACES; i++) {
+		if (b->followed[i][0] != '\0')
+			mosquitto_subscribe(client, NULL, b->followed[i], 1);
+	}
+	pthread_mutex_unlock(&b->lock);
+
+	mosquitto_subscribe_multiple(client, &b->subscription,
+		(int)b->topic_count, b->topics, 1, 0, NULL);
 }
 
 static void on_subscribe(struct mosquitto *client, void *self, int id,
 	int count, const int *granted)
 {
 	struct broker *b = self;
-	(void)client, (void)id;
+	(void)client;
+	if (id != b->subscription)
+		return;
+
+	b->subscription = 0;
 	for (size_t i = 0; i < (size_t)count && i < b->topic_count; i++) {
 		if (granted[i] == REFUSED_TOPIC)
 			log_warn("mqtt",
@@ -153,6 +171,9 @@ static void *run(void *self)
 				poll(NULL, 0, HANDSHAKE_MS);
 		}
 
+		pthread_mutex_lock(&b->lock);
+		b->is_accepted = false;
+		pthread_mutex_unlock(&b->lock);
 		b->session = 0;
 		if (b->shall_end)
 			break;
@@ -355,6 +376,23 @@ bool broker_next(struct broker *b, struct broker_message *out)
 		.is_retained = b->taken.retain,
 	};
 	return true;
+}
+
+void broker_follow(struct broker *b, size_t place, const char *topic)
+{
+	size_t copies = 0;
+	CHECK(place < BROKER_PLACES && strlen(topic) < BROKER_TOPIC_SIZE);
+	char *old = b->followed[place];
+
+	pthread_mutex_lock(&b->lock);
+	for (size_t i = 0; i < BROKER_PLACES; i++)
+		copies += strcmp(b->followed[i], old) == 0;
+	if (b->is_accepted && old[0] != '\0' && copies == 1)
+		(void)mosquitto_unsubscribe(b->client, NULL, old);
+	if (b->is_accepted && topic[0] != '\0')
+		(void)mosquitto_subscribe(b->client, NULL, topic, 1);
+	snprintf(old, BROKER_TOPIC_SIZE, "%s", topic);
+	pthread_mutex_unlock(&b->lock);
 }
 
 void broker_publish(struct broker *broker, const char *topic, const char *text,

@@ -16,6 +16,7 @@ enum {
 	BROKER_QUEUE_MAX =
 		512, /* unread messages; then the oldest is dropped */
 	BROKER_TOPIC_SIZE = 256,
+	BROKER_PLACES = 64, /* topics that can change (broker_follow) */
 };
 
 /* Rows for a program's table of settings. */
@@ -68,6 +69,9 @@ int broker_fd(const struct broker *broker);
 /* Take the oldest message, which is valid until the next call. Return false if
  * there is none. */
 bool broker_next(struct broker *broker, struct broker_message *out);
+/* Subscribe to a topic that was not known at the start, instead of the one that
+ * had this place. "": none. Several places may have the same topic. */
+void broker_follow(struct broker *broker, size_t place, const char *topic);
 void broker_publish(struct broker *broker, const char *topic, const char *text,
 	enum delivery delivery);
 

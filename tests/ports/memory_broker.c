@@ -2,6 +2,7 @@
 #include "ports/memory_broker.h"
 
 #include <mosquitto.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,6 +19,7 @@ struct broker {
 	const char *const *topics; /* borrowed: the tests keep them */
 	size_t topic_count;
 	struct letter *unread, *taken;
+	char followed[BROKER_PLACES][BROKER_TOPIC_SIZE];
 };
 
 struct memory_broker memory_broker = {.session = 1};
@@ -49,6 +51,8 @@ static void offer(struct broker *client, const char *topic, const char *text,
 	bool matches = false;
 	for (size_t i = 0; i < client->topic_count && !matches; i++)
 		mosquitto_topic_matches_sub(client->topics[i], topic, &matches);
+	for (size_t i = 0; i < BROKER_PLACES && !matches; i++)
+		matches = strcmp(client->followed[i], topic) == 0;
 	for (int i = 0; matches && i <= memory_broker.doubles; i++)
 		append(&client->unread, topic, text, is_retained);
 }
@@ -109,6 +113,12 @@ bool broker_next(struct broker *b, struct broker_message *out)
 	*out = (struct broker_message){b->taken->topic,
 		view_text(b->taken->text), b->taken->is_retained};
 	return true;
+}
+
+void broker_follow(struct broker *broker, size_t place, const char *topic)
+{
+	CHECK(place < BROKER_PLACES);
+	snprintf(broker->followed[place], BROKER_TOPIC_SIZE, "%s", topic);
 }
 
 void broker_publish(struct broker *broker, const char *topic, const char *text,
