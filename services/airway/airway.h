@@ -45,9 +45,19 @@ struct pad_alias {
 	const char *id, *port, *pad;
 };
 
+/* The key of the connections to the nodes. */
+struct identity {
+	bool has_own;
+	struct keypair own;   /* --key */
+	size_t index;         /* number of the key in use */
+	size_t refusals;      /* keys that were refused in a row */
+	time_ms paused_until; /* monotonic */
+};
+
 struct airway {
 	struct overview overview;
 	struct replay replay;
+	struct identity identity;
 	bool was_fresh; /* the state has been the newest one at least once */
 	time_ms timeout_ms;
 	bool is_japanese; /* language without Accept-Language */
@@ -74,6 +84,7 @@ struct api_call {
 	void (*serve)(struct api_call *call);
 	struct company *company;
 	bool is_japanese;
+	bool needs_key; /* it is about the reservations of the company's key */
 	const char *id; /* last part of the path, or NULL */
 	char *body;
 	size_t body_size, body_max;
@@ -152,6 +163,13 @@ time_ms ledger_valid_until(const struct airway *airway);
 void ledger_take(struct airway *airway, const struct perch_event *event);
 /* End the calls whose deadline is not after `now`. Return the next deadline. */
 time_ms ledger_expire(struct airway *airway, time_ms now);
+
+/* ---- identity.c: the key of the connections ---- */
+
+const struct keypair *identity_key(const struct airway *airway);
+/* Change the key if the nodes refuse it, or a block has put it out of force. */
+void identity_take(struct airway *airway, const struct perch_event *event);
+void identity_tick(struct airway *airway);
 
 /* ---- names.c: the airways' names for the ledger's things ---- */
 

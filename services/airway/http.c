@@ -251,6 +251,8 @@ static void begin(struct api_call *call, const char *method, const char *path)
 		return;
 
 	call->serve = route->serve;
+	call->needs_key = route->access == FOR_COMPANY &&
+			  strstr(route->path, "/reserve") != NULL;
 	if (route->access == FOR_OWNER)
 		call->body_max = PORT_BODY_MAX;
 	admit(call);

@@ -56,8 +56,28 @@ static void release_answered(struct airway *airway)
 	}
 }
 
+/* Without its key, a company's reservations would look like those of others,
+ * and a DELETE would find nothing to cancel. */
+static void refuse_key(struct api_call *call)
+{
+	log_warn("key",
+		"the ledger does not have the key of %s; if it was replaced, "
+		"give the new one to --company",
+		call->company->id);
+	call_refuse(call, MHD_HTTP_FORBIDDEN,
+		TEXT(call,
+			"the ledger does not have this company's key: it was "
+			"replaced, or never enrolled; ask the authority, and "
+			"give the valid key to this service's administrator",
+			"この事業者の鍵は台帳にありません(交換済みか未登録)。"
+			"台帳の管理者に確かめ、有効な鍵をこのサービスの"
+			"管理者に渡してください"));
+}
+
 void ledger_serve(struct api_call *call)
 {
+	struct record_party party;
+
 	if (call->airway->overview.model.alarms > 0) {
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
 			TEXT(call,
@@ -65,6 +85,13 @@ void ledger_serve(struct api_call *call)
 				"service's administrator",
 				"台帳で警報が発生しました。"
 				"管理者に問い合わせてください"));
+		return;
+	}
+
+	if (call->needs_key && !state_party(ledger_state(call->airway),
+				       &call->company->pair.key, &party)) {
+		if (ledger_is_fresh(call))
+			refuse_key(call);
 		return;
 	}
 
@@ -269,10 +296,9 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 		perch_follow_to(client, event->node, call->height);
 	} else if (event->err == PERCH_ERR_REPLAY) {
 		start_again(call);
-	} else if (event->err == PERCH_ERR_ROLE &&
+	} else if (event->err == PERCH_ERR_ROLE && call->needs_key &&
 		   event->type == PERCH_EVENT_FATE && event->fate->refused) {
-		call->refusal = (struct perch_outcome){.code = REFUSAL_ROLE};
-		call_explain(call, call->company->id);
+		refuse_key(call);
 	} else if (event->err != PERCH_OK) {
 		give_up(call, event->err,
 			event->failure != NULL ? event->failure->text

@@ -31,6 +31,9 @@ static struct setting settings[] = {
 		"operator_id in a company's tokens, and the key file of its "
 		"operator; once for each company",
 		NULL, true},
+	{"key", "FILE",
+		"key file of an enrolled observer, for the connections to the "
+		"nodes (default: that of a company)"},
 	{"data", "DIR", "directory for what the ledger lacks, such as prices",
 		NULL, true},
 	{"jwt-keys", "FILE",
@@ -204,6 +207,9 @@ static void read_settings(void)
 {
 	const char *api_key = options_text(&options, "api-key");
 
+	airway.identity.has_own = options_text(&options, "key") != NULL;
+	if (airway.identity.has_own)
+		read_key(&airway.identity.own, options_text(&options, "key"));
 	read_words("company", add_company);
 	read_words("controller", add_controller);
 	read_words("port-id", add_pad_alias);
@@ -228,7 +234,6 @@ static void read_settings(void)
 	airway.tokens.audience = options_text(&options, "jwt-audience");
 }
 
-/* Connect with the first company's key. */
 static void open_ledger(const struct genesis *genesis)
 {
 	struct overview *overview = &airway.overview;
@@ -240,7 +245,7 @@ static void open_ledger(const struct genesis *genesis)
 	overview->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
 				 ((unsigned)airway.company_count + 1);
 	if (overview_open(overview, genesis, options_text(&options, "genesis"),
-		    options_chain(&options), airway.companies[0].pair.secret,
+		    options_chain(&options), identity_key(&airway)->secret,
 		    why) != PERCH_OK)
 		end_with(why);
 
@@ -295,6 +300,7 @@ static void take_event(const struct perch_event *event)
 	const struct model *model = &airway.overview.model;
 	unsigned alarms = model->alarms;
 	ledger_take(&airway, event);
+	identity_take(&airway, event);
 	if (event->type == PERCH_EVENT_STALLED)
 		log_warn("follow", "blocks do not come: %s",
 			event->failure->text);
@@ -307,22 +313,15 @@ static void take_event(const struct perch_event *event)
 static void tick(time_ms now)
 {
 	static time_ms purge_at;
-	char why[TOKEN_WHY];
 
 	overview_tick(&airway.overview);
+	identity_tick(&airway);
+	tokens_refresh(&airway.tokens);
 	db_sync();
 	if (airway.was_fresh && now >= purge_at) {
 		db_purge(clock_wall());
 		purge_at = now + PURGE_MS;
 	}
-
-	if (!tokens_are_outdated(&airway.tokens))
-		return;
-	if (tokens_load(&airway.tokens, why))
-		log_info(
-			"token", "read the new keys of %s", airway.tokens.path);
-	else
-		log_error("token", "the old keys stay in use: %s", why);
 }
 
 static time_ms earlier(time_ms a, time_ms b)
@@ -376,7 +375,7 @@ int main(int argc, char **argv)
 	read_settings();
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
-		!tokens_load(&airway.tokens, why))
+		!tokens_open(&airway.tokens, why))
 		end_with(why);
 
 	open_broker();

@@ -1,110 +1,49 @@
-/* airway/token.c -- verify bearer tokens, and read the issuer's keys. */
+/* airway/token.c -- verify bearer tokens with the issuer's newest keys. */
 #include "token.h"
 
 #include <errno.h>
-#include <openssl/core_names.h>
-#include <openssl/pem.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "client/convert.h"
 #include "crypto/crypto.h"
+#include "service/log.h"
 
 enum {
 	KEYS_BYTES_MAX = 256 << 10,
-	TOKEN_BYTES_MAX = 8192,
-	NUMBER_BYTES_MAX = 1024, /* an RSA modulus of 8,192 bits */
+	PART_BYTES_MAX = 24 << 10, /* of each of a token's three parts */
 	/* A token is used at once, and its issuer's clock may be ahead. */
 	AHEAD_MS = 30000,
 };
 
-/* ---- keys ---- */
+#define KNOWN_KEYS                                                             \
+	"give a JWKS, a JWK or a public key in PEM: RSA of 2048 bits or "      \
+	"more, P-256, P-384, P-521, or a secret of 256 bits or more"
 
-/* Write one number of a key in `size` bytes. False: the key has none. */
-static bool get_number(
-	uint8_t *out, size_t size, const EVP_PKEY *key, const char *name)
+/* ---- the file of keys ---- */
+
+static void log_left_out(const struct tokens *tokens)
 {
-	BIGNUM *number = NULL;
-	bool is_there = EVP_PKEY_get_bn_param(key, name, &number) == 1 &&
-			BN_bn2binpad(number, out, (int)size) > 0;
-	BN_free(number);
-	return is_there;
+	const struct issuer *issuer = &tokens->keys;
+	for (size_t i = 0; i < issuer->count; i++) {
+		if (issuer->keys[i].jwk == NULL)
+			log_warn("token", "left out the key %s of %s: %s",
+				issuer->keys[i].name, tokens->path,
+				issuer->keys[i].wrong);
+	}
+	if (issuer->surplus_count > 0)
+		log_warn("token",
+			"left out the last %zu keys of %s: it may have %d; "
+			"remove old ones",
+			issuer->surplus_count, tokens->path, ISSUER_KEYS_MAX);
 }
 
-static cjose_jwk_t *convert_key(const EVP_PKEY *key)
-{
-	uint8_t a[NUMBER_BYTES_MAX], b[NUMBER_BYTES_MAX];
-	size_t size = ((size_t)EVP_PKEY_get_bits(key) + 7) / 8;
-	cjose_jwk_rsa_keyspec rsa = {.n = a, .nlen = size, .e = b, .elen = 4};
-	cjose_jwk_ec_keyspec ec = {.x = a, .xlen = size, .y = b, .ylen = size};
-	ec.crv = size == 32   ? CJOSE_JWK_EC_P_256
-		 : size == 48 ? CJOSE_JWK_EC_P_384
-			      : CJOSE_JWK_EC_P_521;
-
-	if (size > NUMBER_BYTES_MAX)
-		return NULL;
-
-	if (get_number(a, size, key, OSSL_PKEY_PARAM_RSA_N) &&
-		get_number(b, rsa.elen, key, OSSL_PKEY_PARAM_RSA_E))
-		return cjose_jwk_create_RSA_spec(&rsa, NULL);
-	if (get_number(a, size, key, OSSL_PKEY_PARAM_EC_PUB_X) &&
-		get_number(b, size, key, OSSL_PKEY_PARAM_EC_PUB_Y))
-		return cjose_jwk_create_EC_spec(&ec, NULL);
-	return NULL;
-}
-
-static cjose_jwk_t *read_pem(struct view text)
-{
-	BIO *source = BIO_new_mem_buf(text.data, (int)text.size);
-	EVP_PKEY *key = PEM_read_bio_PUBKEY(source, NULL, NULL, "");
-	cjose_jwk_t *converted = key == NULL ? NULL : convert_key(key);
-	EVP_PKEY_free(key);
-	BIO_free(source);
-	return converted;
-}
-
-/* An issuer's set also has keys for encryption. */
-static cjose_jwk_t *read_jwk(const cJSON *json)
-{
-	const char *use = member_text(json, "use");
-	if (use != NULL && strcmp(use, "sig") != 0)
-		return NULL;
-	char *text = cJSON_PrintUnformatted(json);
-	cjose_jwk_t *key = cjose_jwk_import(text, strlen(text), NULL);
-	cJSON_free(text);
-	return key;
-}
-
-/* Keep a key that is long enough (RFC 7518, sections 3.2 and 3.3). */
-static void add_key(cjose_jwk_t **keys, size_t *count, cjose_jwk_t *key)
-{
-	if (key == NULL)
-		return;
-	bool is_rsa = cjose_jwk_get_kty(key, NULL) == CJOSE_JWK_KTY_RSA;
-	if (*count < TOKEN_KEYS_MAX &&
-		cjose_jwk_get_keysize(key, NULL) >= (is_rsa ? 2048 : 256))
-		keys[(*count)++] = key;
-	else
-		cjose_jwk_release(key);
-}
-
-static size_t read_keys(cjose_jwk_t **keys, struct view text)
-{
-	size_t count = 0;
-	cJSON *json = fields_parse(text);
-	const cJSON *set = member_of(json, "keys"), *item;
-	if (set == NULL)
-		add_key(keys, &count,
-			json == NULL ? read_pem(text) : read_jwk(json));
-	cJSON_ArrayForEach (item, set)
-		add_key(keys, &count, read_jwk(item));
-	cJSON_Delete(json);
-	return count;
-}
-
-bool tokens_load(struct tokens *tokens, char *why)
+/* Replace the keys, also by none: the issuer may have withdrawn them all.
+ * False: the file is unreadable or damaged, and the earlier keys stay. */
+static bool load(struct tokens *tokens, char *why)
 {
 	static char text[KEYS_BYTES_MAX];
-	cjose_jwk_t *keys[TOKEN_KEYS_MAX];
+	static struct issuer keys;
 
 	FILE *file = stat(tokens->path, &tokens->file) == 0
 			     ? fopen(tokens->path, "re")
@@ -114,42 +53,72 @@ bool tokens_load(struct tokens *tokens, char *why)
 			"%s: %s; --jwt-keys names the keys of the tokens' "
 			"issuer",
 			tokens->path, strerror(errno));
+		tokens->file =
+			(struct stat){0}; /* try again at the next look */
 		return false;
 	}
 
 	size_t size = fread(text, 1, sizeof(text), file);
 	fclose(file);
-
-	size_t count = read_keys(keys, view_of(text, size));
-	if (count == 0) {
+	if (size == sizeof(text) || !issuer_read(&keys, view_of(text, size))) {
 		snprintf(why, TOKEN_WHY,
-			"%s has no usable key; give a JWKS, a JWK or a public "
-			"key in PEM: RSA of 2048 bits or more, P-256, P-384, "
-			"P-521, or a secret of 256 bits or more",
+			"%s is damaged, has no keys, or has 256 KB or "
+			"more; " KNOWN_KEYS,
 			tokens->path);
 		return false;
 	}
 
 	tokens_close(tokens);
-	memcpy(tokens->keys, keys, count * sizeof(*keys));
-	tokens->key_count = count;
+	tokens->keys = keys;
+	log_left_out(tokens);
 	return true;
 }
 
-bool tokens_are_outdated(const struct tokens *tokens)
+bool tokens_open(struct tokens *tokens, char *why)
+{
+	if (!load(tokens, why))
+		return false;
+	if (tokens->keys.usable_count == 0)
+		snprintf(why, TOKEN_WHY, "%s has no usable key; " KNOWN_KEYS,
+			tokens->path);
+	return tokens->keys.usable_count > 0;
+}
+
+static bool is_outdated(const struct tokens *tokens)
 {
 	struct stat now;
-	return stat(tokens->path, &now) == 0 &&
-	       (now.st_ino != tokens->file.st_ino ||
-		       now.st_size != tokens->file.st_size ||
-		       now.st_ctim.tv_sec != tokens->file.st_ctim.tv_sec ||
-		       now.st_ctim.tv_nsec != tokens->file.st_ctim.tv_nsec);
+	return stat(tokens->path, &now) != 0 ||
+	       now.st_ino != tokens->file.st_ino ||
+	       now.st_size != tokens->file.st_size ||
+	       now.st_ctim.tv_sec != tokens->file.st_ctim.tv_sec ||
+	       now.st_ctim.tv_nsec != tokens->file.st_ctim.tv_nsec;
+}
+
+void tokens_refresh(struct tokens *tokens)
+{
+	char why[TOKEN_WHY];
+	bool was_missing = tokens->file.st_ino == 0;
+
+	if (!is_outdated(tokens))
+		return;
+
+	if (!load(tokens, why)) {
+		if (!was_missing || tokens->file.st_ino != 0)
+			log_error("token", "the old keys stay in use: %s", why);
+	} else if (tokens->keys.usable_count == 0) {
+		log_error("token",
+			"%s has no usable key, so every token is "
+			"refused; " KNOWN_KEYS,
+			tokens->path);
+	} else {
+		log_info("token", "read the new keys of %s: %zu are in use",
+			tokens->path, tokens->keys.usable_count);
+	}
 }
 
 void tokens_close(struct tokens *tokens)
 {
-	while (tokens->key_count > 0)
-		cjose_jwk_release(tokens->keys[--tokens->key_count]);
+	issuer_close(&tokens->keys);
 	memset(tokens->cache, 0, sizeof(tokens->cache));
 }
 
@@ -187,7 +156,9 @@ const char *tokens_read_claims(const struct tokens *tokens,
 	const cJSON *from = member_of(json, "nbf");
 
 	out->from = 0;
-	if (!is_text(member_of(json, "iss"), tokens->issuer))
+	if (json == NULL)
+		wrong = "its claims are no JSON object";
+	else if (!is_text(member_of(json, "iss"), tokens->issuer))
 		wrong = "its claim iss is not that of --jwt-issuer";
 	else if (!has_audience(member_of(json, "aud"), tokens->audience))
 		wrong = "its claim aud is not that of --jwt-audience";
@@ -212,31 +183,12 @@ static bool is_compact(const char *token)
 		size_t size =
 			strspn(token, "abcdefghijklmnopqrstuvwxyz-_"
 				      "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
-		if (size == 0 || size > TOKEN_BYTES_MAX ||
+		if (size == 0 || size > PART_BYTES_MAX ||
 			token[size] != (part < 2 ? '.' : '\0'))
 			return false;
 		token += size + 1;
 	}
 	return true;
-}
-
-/* The key decides the kind of algorithm, not the token (RFC 8725, 3.1). No
- * extension is known, so a header with `crit` fits no key. */
-static bool fits(const cjose_jwk_t *key, const cJSON *header)
-{
-	const char *algorithm = member_text(header, "alg");
-	const char *wanted = member_text(header, "kid");
-	const char *own = cjose_jwk_get_kid(key, NULL);
-	cjose_jwk_kty_t type = cjose_jwk_get_kty(key, NULL);
-	const char *known = type == CJOSE_JWK_KTY_RSA
-				    ? "RS256 RS384 RS512 PS256 PS384 PS512"
-			    : type == CJOSE_JWK_KTY_EC ? "ES256 ES384 ES512"
-						       : "HS256 HS384 HS512";
-	return algorithm != NULL && strlen(algorithm) == 5 &&
-	       strchr(algorithm, ' ') == NULL &&
-	       strstr(known, algorithm) != NULL &&
-	       member_of(header, "crit") == NULL &&
-	       (wanted == NULL || own == NULL || strcmp(wanted, own) == 0);
 }
 
 static cJSON *read_header(const char *token)
@@ -252,22 +204,78 @@ static cJSON *read_header(const char *token)
 	return header;
 }
 
-static const char *open_token(const struct tokens *tokens,
-	struct token_claims *out, const char *token)
+/* Return why no key can verify a token with this header, or NULL. */
+static const char *check_header(struct tokens *tokens, const cJSON *header)
 {
-	const char *wrong = "no key of --jwt-keys has signed it";
-	cJSON *header = read_header(token);
+	const char *algorithm = member_text(header, "alg");
+	char name[16];
+
+	if (header == NULL)
+		return "it is no signed JWT: three parts in base64url, of 24 "
+		       "KB at most";
+	if (member_of(header, "crit") != NULL)
+		return "its header has crit, and no extension is known here";
+	if (issuer_key_type(algorithm) != 0)
+		return NULL;
+
+	convert_printable(name, sizeof(name),
+		view_text(algorithm == NULL ? "(missing)" : algorithm));
+	snprintf(tokens->why, TOKEN_WHY,
+		"its alg %s is not known here; let the issuer sign with RS256, "
+		"PS256, ES256, HS256 or a longer form",
+		name);
+	return tokens->why;
+}
+
+/* The key decides the kind of algorithm, not the token (RFC 8725, 3.1). */
+static bool fits(const struct issuer_key *key, const cJSON *header)
+{
+	const char *kid = member_text(header, "kid");
+	return key->jwk != NULL &&
+	       cjose_jwk_get_kty(key->jwk, NULL) ==
+		       issuer_key_type(member_text(header, "alg")) &&
+	       (kid == NULL || key->kid == NULL || strcmp(kid, key->kid) == 0);
+}
+
+/* Say why no key has verified a token that names this kid, or none. */
+static const char *explain_unsigned(struct tokens *tokens, const char *kid)
+{
+	const char *wrong = "the file has no such key; was it withdrawn, or is "
+			    "the file old?";
+	char name[KEY_NAME_SIZE];
+
+	if (kid == NULL)
+		return "no key of --jwt-keys has signed it";
+
+	for (size_t i = 0; i < tokens->keys.count; i++) {
+		const struct issuer_key *key = &tokens->keys.keys[i];
+		if (key->kid != NULL && strcmp(key->kid, kid) == 0)
+			wrong = key->jwk == NULL ? key->wrong
+						 : "that key has not signed it";
+	}
+
+	convert_printable(name, sizeof(name), view_text(kid));
+	snprintf(tokens->why, TOKEN_WHY,
+		"it names the key %s of --jwt-keys: %s", name, wrong);
+	return tokens->why;
+}
+
+static const char *open_signed(struct tokens *tokens, struct token_claims *out,
+	const char *token, const cJSON *header)
+{
+	const char *wrong = NULL;
 	bool is_signed = false;
 
-	for (size_t i = 0; i < tokens->key_count && !is_signed; i++) {
+	for (size_t i = 0; i < tokens->keys.count && !is_signed; i++) {
+		const struct issuer_key *key = &tokens->keys.keys[i];
 		uint8_t *payload;
 		size_t size;
-		if (!fits(tokens->keys[i], header))
+		if (!fits(key, header))
 			continue;
 
 		cjose_jws_t *jws = cjose_jws_import(token, strlen(token), NULL);
 		is_signed = jws != NULL &&
-			    cjose_jws_verify(jws, tokens->keys[i], NULL) &&
+			    cjose_jws_verify(jws, key->jwk, NULL) &&
 			    cjose_jws_get_plaintext(jws, &payload, &size, NULL);
 		if (is_signed)
 			wrong = tokens_read_claims(
@@ -275,6 +283,17 @@ static const char *open_token(const struct tokens *tokens,
 		cjose_jws_release(jws);
 	}
 
+	return is_signed ? wrong
+			 : explain_unsigned(tokens, member_text(header, "kid"));
+}
+
+static const char *open_token(
+	struct tokens *tokens, struct token_claims *out, const char *token)
+{
+	cJSON *header = read_header(token);
+	const char *wrong = check_header(tokens, header);
+	if (wrong == NULL)
+		wrong = open_signed(tokens, out, token, header);
 	cJSON_Delete(header);
 	return wrong;
 }

@@ -6,15 +6,13 @@
 #ifndef PERCH_AIRWAY_TOKEN_H
 #define PERCH_AIRWAY_TOKEN_H
 
-#include <cjose/cjose.h>
 #include <sys/stat.h>
 
-#include "fields.h"
+#include "issuer.h"
 
 enum {
-	TOKEN_KEYS_MAX = 16,
 	TOKEN_CACHE_MAX = 1024,
-	TOKEN_WHY = 300,
+	TOKEN_WHY = 400,
 	OPERATOR_ID_MAX = 100, /* bytes */
 };
 
@@ -28,18 +26,19 @@ struct tokens {
 	/* The caller sets these three. The file has a JWKS, one JWK, or a
 	 * public key in PEM. */
 	const char *path, *issuer, *audience;
-	struct stat file; /* at the last tokens_load */
-	size_t key_count;
-	cjose_jwk_t *keys[TOKEN_KEYS_MAX];
+	struct stat file; /* when it was last read; all 0: that has failed */
+	struct issuer keys;
+	char why[TOKEN_WHY]; /* room for the reason of a refusal */
 	/* Verified tokens, by their hash. A new one replaces an old one. */
 	struct token_claims cache[TOKEN_CACHE_MAX];
 };
 
-/* Read the keys, and forget the verified tokens. After an error, `why`
- * (TOKEN_WHY bytes) has cause and cure, and the earlier keys stay. */
-bool tokens_load(struct tokens *tokens, char *why);
-/* True if the file has changed since tokens_load. */
-bool tokens_are_outdated(const struct tokens *tokens);
+/* Read the keys. False: none is usable; `why` (TOKEN_WHY bytes) has cause and
+ * cure. */
+bool tokens_open(struct tokens *tokens, char *why);
+/* If the file has changed, read it again, and forget the verified tokens. Only
+ * a file that is unreadable or damaged leaves the earlier keys in use. */
+void tokens_refresh(struct tokens *tokens);
 void tokens_close(struct tokens *tokens);
 
 /* Return the operator_id of a token that is valid now. It is borrowed until the

@@ -99,6 +99,11 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	return ERR_OK;
 }
 
+void bus_set_identity(struct bus *bus, const struct keypair *pair)
+{
+	curve_from_keypair(&bus->curve, pair);
+}
+
 static void socket_free(struct bus_socket *socket)
 {
 	message_free(socket);

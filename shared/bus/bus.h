@@ -36,6 +36,9 @@ MUST_CHECK enum err bus_open(struct bus **out, const struct keypair *pair);
  * for a limited time. */
 void bus_close(struct bus **bus);
 
+/* Give this identity to the sockets that are opened from now on. */
+void bus_set_identity(struct bus *bus, const struct keypair *pair);
+
 /* Choose which clients may connect to the servers of this process. bus_wait
  * calls `admits` for each handshake. `enrolled` is the client's Ed25519 key if
  * bus_add_key has added it, else NULL. Without `admits`, only the keys from

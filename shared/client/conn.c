@@ -68,6 +68,23 @@ void conn_distrust(
 	conn_fail(client, conn, err, why);
 }
 
+void perch_change_key(struct perch *client, const struct keypair *pair)
+{
+	client->pair = *pair;
+	bus_set_identity(client->bus, pair);
+
+	for (size_t i = 0; i < client->conn_count; i++) {
+		struct conn *conn = &client->conns[i];
+
+		if (conn->state == PERCH_IDLE)
+			continue;
+		conn->backoff = CLIENT_BACKOFF_MIN_MS;
+		conn_fail(client, conn, ERR_UNREACHABLE,
+			"the client connects with another key");
+		conn_open(client, conn);
+	}
+}
+
 void conn_retry_reset(struct conn *conn, time_ms now)
 {
 	if (conn->err != ERR_RESET)

@@ -15,6 +15,10 @@ struct bus *perch_bus(const struct perch *client);
  * NULL: no socket. */
 void perch_wake_on_socket(struct perch *client, struct bus_socket *socket);
 
+/* Connect to the nodes anew, with this key. Open requests are sent again.
+ * Subscriptions keep the old key, so this is for perch_follow_lazily. */
+void perch_change_key(struct perch *client, const struct keypair *pair);
+
 /* Parse the address of an evaluator, KEY@tcp://host:port. Return false if it is
  * malformed. */
 bool perch_evaluator_parse(struct perch_node *out, const char *text);

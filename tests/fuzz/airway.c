@@ -69,6 +69,17 @@ void fuzz_airway_request(struct view input)
 	free(text);
 }
 
+/* Each key of a file is usable, or has a reason. */
+static void check_keys(struct view input)
+{
+	static struct issuer issuer;
+	(void)issuer_read(&issuer, input);
+	for (size_t i = 0; i < issuer.count; i++)
+		CHECK((issuer.keys[i].jwk == NULL) !=
+			(issuer.keys[i].wrong == NULL));
+	issuer_close(&issuer);
+}
+
 /* No input has the signature of this key. Claims that are accepted have all
  * that is needed. */
 void fuzz_airway_token(struct view input)
@@ -77,8 +88,8 @@ void fuzz_airway_token(struct view input)
 	struct token_claims claims;
 	const char *why = NULL;
 	char *text = text_of(input);
-	if (tokens.key_count == 0)
-		tokens.keys[tokens.key_count++] =
+	if (tokens.keys.count == 0)
+		tokens.keys.keys[tokens.keys.count++].jwk =
 			cjose_jwk_create_oct_random(256, NULL);
 	CHECK(tokens_verify(&tokens, text, 0, &why) == NULL && why != NULL);
 	if (tokens_read_claims(&tokens, &claims, input) == NULL) {
@@ -91,4 +102,5 @@ void fuzz_airway_token(struct view input)
 		cJSON_Delete(json);
 	}
 	free(text);
+	check_keys(input);
 }

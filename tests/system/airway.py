@@ -298,7 +298,7 @@ def tokens(_, service):
     same(status_with(service, token("alice", aud=["other", "asset"])), 200)
     same(status_with(service, token("carol")), 403)
     text = Caller(service, "dave").refused(
-        409, "POST", "/reserve", {"data": [element("naha", 220)]})
+        403, "POST", "/reserve", {"data": [element("naha", 220)]})
     expect("ask the authority" in text, text)
     texts = {bob.refused(403, "GET", "/reserve/detail/" + made),
              bob.refused(403, "PUT", "/reserve", {
