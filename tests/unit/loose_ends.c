@@ -87,6 +87,11 @@ TEST(the_operator_can_give_it_back_and_book_another)
 	struct id first = book_half("west", "b", f->now + HOUR, 2);
 	assert_int_equal(cancel(ALICE, &first), 0);
 
+	/* The observer raises an alarm if an airborne landing is cancelled. */
+	const struct move *last = &f->moves->items[f->moves->count - 1];
+	assert_int_equal(last->to, RESERVATION_CANCELLED);
+	assert_int_equal(last->record.flags & RECORD_AIRBORNE, 0);
+
 	struct id second = book_half("west", "b", f->now + 2 * HOUR, 2);
 	assert_true(flies(&second));
 }
@@ -99,6 +104,7 @@ TEST(a_later_flight_can_be_booked_with_its_landing_first)
 	struct id take_off = book_half("east", "a", f->now + HOUR, 1);
 
 	assert_false(flies(&landing));
+	assert_false(flies(&take_off));
 	assert_int_equal(join(ALICE, &landing, &take_off), 0);
 	assert_sound();
 }
@@ -110,7 +116,9 @@ TEST(after_its_landing_the_aircraft_is_down)
 
 	next_block(HOUR);
 	assert_int_equal(request_clearance(ALICE, &landing, 1), 0);
+	assert_sound(); /* computes the root, which must change next */
 	assert_int_equal(clear(WEST_TOWER, &landing, MOVEMENT_ARRIVAL), 0);
+	assert_sound();
 	assert_int_equal(landed(WEST_TOWER, "west", "b", &landing, "X1"), 0);
 
 	struct id next = book_half("west", "b", f->now + HOUR, 2);
@@ -135,13 +143,18 @@ TEST(it_can_book_the_other_one_first)
 
 TEST(it_can_move_a_later_landing_forward)
 {
-	leave_without_landing();
-	struct id landing = book_half("west", "b", f->now + 5 * HOUR, 2);
-	time_ms start = f->now + HOUR;
+	for (int is_reported = 0; is_reported < 2; is_reported++) {
+		if (is_reported)
+			leave_without_landing();
+		else
+			clear_lone_take_off();
+		struct id id = book_half("west", "b", f->now + 30 * HOUR, 2);
+		time_ms start = f->now + HOUR;
 
-	assert_int_equal(
-		amend(ALICE, &landing, 1, "b", start, start + MINUTE), 0);
-	assert_true(flies(&landing));
+		assert_int_equal(
+			amend(ALICE, &id, 1, "b", start, start + MINUTE), 0);
+		assert_true(flies(&id));
+	}
 }
 
 /* The aircraft is on a field, and this was meant as its next take-off. */
@@ -154,9 +167,11 @@ TEST(it_can_postpone_what_the_ledger_took_for_a_landing)
 	assert_int_equal(amend(ALICE, &id, 1, "a", start, start + MINUTE), 0);
 	assert_true(flies(&id));
 
+	struct id next = book_half("west", "b", start + 30 * MINUTE, 2);
 	start += 2 * HOUR;
 	assert_int_equal(amend(ALICE, &id, 2, "a", start, start + MINUTE), 0);
 	assert_false(flies(&id));
+	assert_true(flies(&next));
 	assert_sound();
 }
 
@@ -199,6 +214,63 @@ TEST(a_landing_is_protected_when_its_request_names_the_aircraft)
 	}
 }
 
+TEST(a_guessed_landing_can_be_joined_with_a_take_off)
+{
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + 2 * HOUR, 2);
+	struct id take_off = book_unnamed("east", "a", f->now + HOUR, 1);
+
+	assert_int_equal(join(ALICE, &take_off, &landing), 0);
+	assert_false(flies(&landing));
+}
+
+TEST(a_guessed_landing_on_a_closed_pad_is_the_only_one)
+{
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + HOUR, 2);
+	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "fire"), 0);
+
+	struct id other = book_half("east", "a", f->now + 2 * HOUR, 2);
+	assert_true(flies(&landing));
+	assert_false(flies(&other));
+}
+
+/* Otherwise, its operator could cancel the landing of a known flight. */
+TEST(an_aircraft_with_a_landing_leaves_no_loose_end)
+{
+	struct flight_plan flight = take_off();
+	struct id id = book_half("east", "a", f->now + MINUTE, 1);
+
+	assert_int_equal(departed(TOWER, "east", "a", &id, "X1"), 0);
+	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
+}
+
+/* Declare an emergency in a transaction whose next operation is refused. */
+static void take_emergency_back(const struct id *id)
+{
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+	struct op_declare_emergency op = {.reservation = *id};
+
+	ADD_OP(tx, op_declare_emergency, &op);
+	add_cancel(tx, &(struct id){0});
+	assert_int_equal(submit(), 0);
+	assert_int_equal(
+		f->result.receipt.ops[1].code, REFUSAL_UNKNOWN_RESERVATION);
+	assert_sound();
+}
+
+TEST(a_refused_transaction_leaves_no_trace)
+{
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + HOUR, 2);
+	take_emergency_back(&landing);
+	assert_int_equal(cancel(ALICE, &landing), 0);
+
+	struct id take_off = clear_lone_take_off();
+	take_emergency_back(&take_off);
+	assert_int_equal(pad_at("east", 0).departing_until, 0);
+}
+
 /* The aircraft was brought from a field, and is measured on a pad. */
 TEST(the_next_take_off_ends_the_guess)
 {
@@ -236,6 +308,16 @@ TEST(a_flight_that_the_authority_has_ended_cannot_be_booked_again)
 
 	struct id second = book_half("west", "b", f->now + HOUR, 2);
 	assert_false(flies(&second));
+}
+
+TEST(a_take_off_without_a_clearance_ends_the_entry_too)
+{
+	leave_without_landing();
+	struct flight_plan flight = plan_flight(10 * MINUTE);
+
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
 }
 
 /* The aircraft has left again within a minute, and will return. */
@@ -346,6 +428,25 @@ TEST(a_take_off_from_the_waiting_list_is_checked_when_it_is_served)
 		assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE),
 			is_replaced ? 0 : REFUSAL_DESTINATION);
 	}
+}
+
+TEST(the_oldest_lost_landing_gives_way)
+{
+	lose_landing();
+	for (time_ms i = 0; i < 32; i++) {
+		time_ms start = f->now + 50 * HOUR + i * 25 * HOUR / 2;
+		struct op_reserve op =
+			reserve_op("west", "b", start, start + MINUTE);
+
+		op.aircraft = view_text(i % 3 == 0   ? "X2"
+					: i % 3 == 1 ? "X3"
+						     : "X4");
+		assert_int_equal(reserve_as(ALICE, &op), 0);
+		struct id lost = granted_id();
+		assert_int_equal(cancel(AUTHORITY, &lost), 0);
+	}
+
+	assert_int_equal(take_off_in_an_hour(), 0);
 }
 
 /* Others can fill an operator's list of lost landings, but not the other one.
