@@ -73,7 +73,7 @@ endforeach()
 
 # Tests of one service's files. If a test defines a function that these files
 # call, the linker uses the test's function.
-set(tests_of_controller controller controller_facts controller_refusal
+set(tests_of_controller autopilots controller controller_facts controller_refusal
 	controller_flight controller_weather
 	fleet interlock mavlink dji mqtt orders pads program senders)
 set(tests_of_evaluator evaluator lists present)
@@ -89,6 +89,8 @@ foreach(service controller evaluator node observer wallet web)
 endforeach()
 file(GLOB rigs CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/pads/*.c)
 target_sources(unit_pads PRIVATE ${rigs})
+target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/pads/bench.c
+	${CMAKE_SOURCE_DIR}/tests/pads/rig_mavlink.c)
 
 # Simulated docks and ports: perch-ports for a real broker, and the same with a
 # broker in memory for unit tests.

@@ -579,7 +579,8 @@ static void on_pads(struct core *core, const struct core_event *event)
 		const struct pad_state *now = &event->states[i];
 
 		if (!pad->has_flown)
-			pad->flown_at = now->measured;
+			pad->flown_at = now->lifted_at != 0 ? now->lifted_at
+							    : now->measured;
 		if (!pad->was_measured)
 			pad->broken_off = now->broken_off;
 		/* This aircraft took off before this process began. */

@@ -228,7 +228,7 @@ struct core_pad {
 	bool is_shut;          /* the driver has blocked the unknown pad */
 	struct outage outage;
 	bool has_flown;   /* a take-off is measured and not on the ledger yet */
-	int64_t flown_at; /* when it was measured */
+	int64_t flown_at; /* when it lifted off, or else was measured */
 	/* Its aircraft. Before the first measurement: the one that an earlier
 	 * process has ordered to take off. */
 	char departed_aircraft[DRIVER_NAME_SIZE];

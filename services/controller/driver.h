@@ -58,6 +58,7 @@ struct pad_state {
 	 * that it has watched without a gap since before that clearance. */
 	char aircraft[DRIVER_NAME_SIZE];
 	bool by_air;         /* the last aircraft to come or leave flew */
+	time_ms lifted_at;   /* when the last one lifted off; 0: not known */
 	uint32_t broken_off; /* number of broken-off approaches so far */
 	time_ms measured;    /* when the device reported this */
 	/* Why the device refuses movements, or why the pad is unknown; "": no
@@ -133,7 +134,9 @@ struct driver {
 	 * movement. It only lets the driver recognize the flight (`by_air`).
 	 * NULL: the device itself stores how aircraft came and left. */
 	void (*resume)(void *self, size_t pad, const struct movement *movement);
-	/* Withdraw the permission to move. A landing aircraft goes around. */
+	/* Withdraw the permission to move. A landing aircraft goes around.
+	 * Neither this nor any other call may stop motors: the aircraft can be
+	 * in the air, whatever the device has last reported. */
 	enum err (*abort)(void *self, size_t pad);
 	/* Block the pad until it is prepared or cleared again. */
 	enum err (*close)(void *self, size_t pad);

@@ -1,5 +1,5 @@
 /* controller/driver_mavlink.c -- `mavlink`: aircraft that speak MAVLink over
- * UDP, such as those with PX4.
+ * UDP, such as those with PX4 or ArduPilot.
  *
  * The message EXTENDED_SYS_STATE reports whether an aircraft is on the ground.
  * From these reports fleet.h finds out what is on each pad.
@@ -7,8 +7,9 @@
  * PX4's arm authorisation holds back a departure (mavlink.io, "Arm
  * Authorization Protocol"; parameters COM_ARM_AUTH_REQ 1, COM_ARM_AUTH_ID our
  * system id): before it arms, the aircraft sends COMMAND_LONG 3001 and waits
- * for COMMAND_ACK, one second by default. MAVLink has no such message for a
- * landing: the operator waits for the clearance on the ledger.
+ * for COMMAND_ACK, one second by default. ArduPilot arms without asking, and
+ * MAVLink has no such message for a landing. Then only the operator waits for
+ * the clearance on the ledger.
  *
  * Only the autopilot speaks for an aircraft. Its companion computer, camera and
  * others send messages with the same system id. senders.h decides whether a
@@ -28,52 +29,18 @@
 #include "base/hex.h"
 #include "base/windows.h"
 #include "config/secret.h"
-#include "fleet.h"
-#include "mavlink.h"
-#include "senders.h"
+#include "mavlink_send.h"
 #include "service/log.h"
 
 enum {
 	DATAGRAMS_MAX = 256, /* maximum number of datagrams per poll */
 	DATAGRAM_MAX = 2048,
-	HEARTBEAT_MS = 1000,
 	SECONDS_MAX = 254, /* largest value of `progress`; 255: unknown */
-	REQUEST_MS = 3000, /* pause between two requests for missing reports */
-	REQUESTS_MAX = 3,  /* requests without success before a warning */
-	INTERVAL_US = 500000, /* time between two reports that are requested */
-	TEXT_MS = 10000, /* shortest pause before the same text is repeated */
 };
 
-/* MAVLink's numbers of commands, types and results (common.xml). */
-enum {
-	CMD_GO_AROUND = 191,
-	CMD_ARM_DISARM = 400,
-	CMD_SET_MESSAGE_INTERVAL = 511,
-	CMD_ARM_AUTH = 3001,
-};
-enum { COMPONENT_AUTOPILOT = 1, MODE_ARMED = 128 };
-enum { COMPONENT_ONBOARD = 191, TYPE_ONBOARD = 18, AUTOPILOT_INVALID = 8 };
-enum { STATE_ACTIVE = 4, SEVERITY_WARNING = 4 };
-enum auth_result { ACCEPTED, TEMPORARILY_REJECTED, DENIED };
+/* MAVLink's numbers of commands, flags and reasons (common.xml). */
+enum { CMD_ARM_AUTH = 3001, MODE_ARMED = 128, AUTOPILOT_ARDUPILOT = 3 };
 enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
-struct mav {
-	int fd;
-	uint8_t system, sequence;
-	struct hash key_bytes;
-	const struct hash *key; /* key of all signatures; NULL: none */
-	time_ms beat_at;
-	struct fleet fleet;
-	struct vehicle_link {
-		struct senders senders;
-		struct sockaddr_in address; /* the address of the aircraft */
-		time_ms at;     /* time of the last valid message; 0: none */
-		uint64_t stamp; /* time in our last signature */
-		time_ms request_at;  /* when to request missing reports */
-		unsigned requests;   /* requests without success */
-		const char *refusal; /* the last text, and when it applied */
-		time_ms refused_at;
-	} links[FLEET_VEHICLES_MAX];
-};
 
 static const struct setting settings[] = {
 	{"mavlink-listen", "HOST:PORT",
@@ -101,132 +68,6 @@ static const struct setting settings[] = {
 	{0},
 };
 
-/* ---- sending messages ---- */
-
-/* Return the time for the next signature. It must be later than the last one,
- * and not a minute before that of the aircraft, whose clock may be ahead. */
-static uint64_t next_stamp(const struct mav *mav, struct vehicle_link *link)
-{
-	uint64_t stamp = mavlink_stamp(mav->fleet.now);
-
-	if (stamp < link->senders.newest)
-		stamp = link->senders.newest;
-	link->stamp = stamp > link->stamp ? stamp : link->stamp + 1;
-	return link->stamp;
-}
-
-static void send_to(struct mav *mav, const struct vehicle *to,
-	const struct sockaddr_in *address, struct mavlink_frame *frame)
-{
-	uint8_t bytes[MAVLINK_FRAME_MAX];
-	size_t size;
-
-	frame->version = 2; /* version 1 lacks ack fields that PX4 reads */
-	frame->sequence = mav->sequence++;
-	frame->system = mav->system;
-	frame->component = COMPONENT_ONBOARD;
-	frame->stamp = next_stamp(mav, &mav->links[to - mav->fleet.vehicles]);
-	size = mavlink_write(bytes, frame, mav->key);
-	/* Ignore errors: an aircraft asks again if a datagram was lost, and
-	 * counts as silent if the socket is broken. */
-	(void)!sendto(mav->fd, bytes, size, MSG_DONTWAIT,
-		(const struct sockaddr *)address, sizeof(*address));
-}
-
-static void send_frame(
-	struct mav *mav, const struct vehicle *to, struct mavlink_frame *frame)
-{
-	send_to(mav, to, &mav->links[to - mav->fleet.vehicles].address, frame);
-}
-
-static void send_heartbeat(struct mav *mav, const struct vehicle *to,
-	const struct sockaddr_in *address)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_HEARTBEAT};
-
-	frame.payload[4] = TYPE_ONBOARD;
-	frame.payload[5] = AUTOPILOT_INVALID;
-	frame.payload[7] = STATE_ACTIVE;
-	frame.payload[8] = 3; /* protocol version */
-	send_to(mav, to, address, &frame);
-}
-
-static void send_heartbeats(struct mav *mav)
-{
-	if (mav->fleet.now < mav->beat_at)
-		return;
-	mav->beat_at = mav->fleet.now + HEARTBEAT_MS;
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++) {
-		if (mav->links[i].at != 0)
-			send_heartbeat(mav, &mav->fleet.vehicles[i],
-				&mav->links[i].address);
-	}
-}
-
-/* Send a command with two parameters; the others are 0. */
-static void send_command(struct mav *mav, const struct vehicle *to,
-	uint16_t command, float first, float second)
-{
-	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_LONG};
-
-	mavlink_put_float(frame.payload, first);
-	mavlink_put_float(frame.payload + 4, second);
-	mavlink_put_u16(frame.payload + 28, command);
-	frame.payload[30] = to->system;
-	frame.payload[31] = COMPONENT_AUTOPILOT;
-	send_frame(mav, to, &frame);
-}
-
-/* Request the reports that an aircraft does not send by itself. ArduPilot sends
- * EXTENDED_SYS_STATE only on request. */
-static void request_reports(struct mav *mav, size_t index)
-{
-	const struct vehicle *vehicle = &mav->fleet.vehicles[index];
-	struct vehicle_link *link = &mav->links[index];
-
-	if (link->at == 0 || mav->fleet.now - link->at > FLEET_SILENT_MS ||
-		!fleet_is_silent(&mav->fleet, vehicle)) {
-		link->request_at = mav->fleet.now + REQUEST_MS;
-		link->requests = 0;
-		return;
-	}
-	if (mav->fleet.now < link->request_at)
-		return;
-	link->request_at = mav->fleet.now + REQUEST_MS;
-	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
-		MAVLINK_EXTENDED_SYS_STATE, INTERVAL_US);
-	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
-		MAVLINK_GLOBAL_POSITION_INT, INTERVAL_US);
-	if (++link->requests == REQUESTS_MAX)
-		log_warn("mavlink",
-			"%s does not report whether it is on the ground, so "
-			"its pad is unknown. Let its autopilot send "
-			"EXTENDED_SYS_STATE to this controller every second",
-			vehicle->aircraft);
-}
-
-/* Tell the pilot why the aircraft must not arm. PX4 asks every second, also
- * while nobody wants to arm: do not repeat the text then. */
-static void send_text(
-	struct mav *mav, const struct vehicle *to, const char *text)
-{
-	struct vehicle_link *link = &mav->links[to - mav->fleet.vehicles];
-	struct mavlink_frame frame = {.message = MAVLINK_STATUSTEXT};
-	size_t size = strlen(text);
-	bool is_repeated = link->refusal != NULL &&
-			   strcmp(link->refusal, text) == 0 &&
-			   mav->fleet.now - link->refused_at < TEXT_MS;
-
-	link->refusal = text;
-	link->refused_at = mav->fleet.now;
-	if (is_repeated)
-		return;
-	frame.payload[0] = SEVERITY_WARNING;
-	memcpy(frame.payload + 1, text,
-		size < MAVLINK_TEXT_MAX ? size : MAVLINK_TEXT_MAX);
-	send_frame(mav, to, &frame);
-}
-
 /* ---- arm authorisation ---- */
 
 /*~ An answer can have two numbers: for how many seconds the aircraft may arm,
@@ -239,7 +80,7 @@ static void send_text(
  * number to both fields. Seconds are rounded down, because the authorisation
  * must not outlast the clearance on the ledger. */
 static void send_auth_result(struct mav *mav, const struct vehicle *to,
-	uint8_t component, enum auth_result result, uint32_t number)
+	uint8_t component, enum mav_result result, uint32_t number)
 {
 	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
 
@@ -250,7 +91,15 @@ static void send_auth_result(struct mav *mav, const struct vehicle *to,
 	mavlink_put_i32(frame.payload + 4, (int32_t)number);
 	frame.payload[8] = to->system;
 	frame.payload[9] = component;
-	send_frame(mav, to, &frame);
+	mav_send_frame(mav, to, &frame);
+}
+
+static bool may_depart(const struct mav *mav, const struct vehicle *vehicle)
+{
+	const struct fleet_pad *pad = &mav->fleet.pads[vehicle->pad];
+
+	return pad->is_cleared && !pad->movement.is_arrival &&
+	       strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
 }
 
 static void authorise(
@@ -261,30 +110,32 @@ static void authorise(
 
 	if (vehicle->place != PLACE_PAD) {
 		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
-		send_text(mav, vehicle, "perch: not on a pad of this port");
+		mav_send_text(mav, vehicle, "perch: not on a pad of this port");
 		return;
 	}
 	pad = &mav->fleet.pads[vehicle->pad];
-	same = pad->is_cleared && !pad->movement.is_arrival &&
-	       strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
+	same = may_depart(mav, vehicle);
 	if (pad->closed) {
 		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
-		send_text(mav, vehicle, "perch: the pad is closed");
+		mav_send_text(mav, vehicle, "perch: the pad is closed");
+	} else if (vehicle->reported == UNDEFINED) {
+		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
+		mav_send_text(mav, vehicle, "perch: unknown landed state");
 	} else if (same && pad->movement.until - mav->fleet.now >= 1000) {
 		send_auth_result(mav, vehicle, component, ACCEPTED,
 			(uint32_t)((pad->movement.until - mav->fleet.now) /
 				   1000));
 	} else if (same) {
 		send_auth_result(mav, vehicle, component, DENIED, TIMEOUT);
-		send_text(mav, vehicle, "perch: the clearance is over");
+		mav_send_text(mav, vehicle, "perch: the clearance is over");
 	} else if (pad->is_cleared) {
 		send_auth_result(
 			mav, vehicle, component, DENIED, AIRSPACE_IN_USE);
-		send_text(mav, vehicle, "perch: the pad is another's");
+		mav_send_text(mav, vehicle, "perch: the pad is another's");
 	} else {
 		send_auth_result(
 			mav, vehicle, component, TEMPORARILY_REJECTED, GENERIC);
-		send_text(mav, vehicle, "perch: not cleared");
+		mav_send_text(mav, vehicle, "perch: not cleared");
 	}
 }
 
@@ -343,6 +194,15 @@ static struct vehicle *find_system(struct fleet *fleet, uint8_t system)
 	return NULL;
 }
 
+/* True if a sender that does not count needs a signed frame from us. An
+ * autopilot without a clock takes the time from it. ArduPilot with a new key
+ * goes on in version 1, which has no signatures, until it gets version 2. */
+static bool needs_greeting(const struct mavlink_frame *frame, enum claim claim)
+{
+	return claim == CLAIM_LATE ||
+	       (claim == CLAIM_UNSIGNED && frame->version == 1);
+}
+
 /* Return the aircraft that sent a message, or NULL if it does not count. */
 static struct vehicle *find_sender(struct mav *mav,
 	const struct mavlink_frame *frame, const struct sockaddr_in *from)
@@ -353,7 +213,7 @@ static struct vehicle *find_sender(struct mav *mav,
 
 	if (vehicle == NULL)
 		return NULL;
-	link = &mav->links[vehicle - mav->fleet.vehicles];
+	link = mav_link(mav, vehicle);
 	claim = senders_check(
 		&link->senders, frame, from, mav->fleet.now, mav->key != NULL);
 	if (claim == CLAIM_VALID) {
@@ -363,12 +223,52 @@ static struct vehicle *find_sender(struct mav *mav,
 	}
 	if (claim == CLAIM_DISPUTED)
 		vehicle->reported_at = 0; /* as if it had never reported */
-	/* An autopilot without a clock takes the time from our signature. */
-	if (claim == CLAIM_LATE)
-		send_heartbeat(mav, vehicle, from);
+	if (needs_greeting(frame, claim) &&
+		senders_may_greet(&link->senders, from, mav->fleet.now))
+		mav_send_heartbeat(mav, vehicle, from);
 	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
 		log_fault(vehicle, &link->senders, claim, from);
 	return NULL;
+}
+
+/* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
+ * read as "disarmed". A whole one has a status or a version after its mode. */
+static void on_heartbeat(
+	struct mav *mav, struct vehicle *vehicle, const uint8_t *payload)
+{
+	struct vehicle_link *link = mav_link(mav, vehicle);
+	bool is_armed = (payload[6] & MODE_ARMED) != 0;
+	bool has_armed = is_armed && vehicle->disarmed_at != 0;
+	bool is_whole = payload[7] != 0 || payload[8] != 0;
+
+	vehicle->disarmed_at = !is_armed && is_whole ? mav->fleet.now : 0;
+	if (!is_armed && !is_whole && !link->was_cut_short) {
+		link->was_cut_short = true;
+		log_warn("mavlink",
+			"a HEARTBEAT of %s lacks system_status and "
+			"mavlink_version, so it counts as armed. Let its "
+			"autopilot fill in all fields",
+			vehicle->aircraft);
+	}
+
+	if (payload[5] == AUTOPILOT_ARDUPILOT && !link->is_ardupilot) {
+		link->is_ardupilot = true;
+		log_info("mavlink",
+			"%s has ArduPilot, which arms without asking. Only its "
+			"operator can keep it on the ground until it is "
+			"cleared",
+			vehicle->aircraft);
+	}
+
+	if (has_armed && vehicle->place == PLACE_PAD &&
+		(!may_depart(mav, vehicle) ||
+			mav->fleet.pads[vehicle->pad].movement.until <
+				mav->fleet.now)) {
+		mav_send_text(
+			mav, vehicle, "perch: not cleared, do not take off");
+		log_info("mavlink", "%s has armed on a pad without a clearance",
+			vehicle->aircraft);
+	}
 }
 
 static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
@@ -381,7 +281,9 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 	if (vehicle == NULL)
 		return;
 	if (frame->message == MAVLINK_HEARTBEAT)
-		vehicle->is_disarmed = (frame->payload[6] & MODE_ARMED) == 0;
+		on_heartbeat(mav, vehicle, frame->payload);
+	else if (frame->message == MAVLINK_COMMAND_ACK)
+		mav_read_answer(mav, vehicle, frame->payload);
 	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
 		fleet_landed(&mav->fleet, vehicle, frame->payload[1]);
 	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
@@ -414,9 +316,7 @@ static void mav_poll(void *self, time_ms now)
 			       mav->key) == ERR_OK)
 			on_frame(mav, &frame, &from);
 	}
-	send_heartbeats(mav);
-	for (size_t i = 0; i < mav->fleet.vehicle_count; i++)
-		request_reports(mav, i);
+	mav_send_due(mav);
 }
 
 /* ---- functions of the driver ---- */
@@ -458,6 +358,8 @@ static enum err mav_clear(
 	mav->fleet.pads[pad].closed = false;
 	mav->fleet.pads[pad].is_cleared = true;
 	mav->fleet.pads[pad].movement = *movement;
+	/* A go-around that is still being repeated must not undo this. */
+	mav_end_go_around(mav, fleet_find(&mav->fleet, movement->aircraft));
 	return ERR_OK;
 }
 
@@ -471,9 +373,8 @@ static void mav_resume(void *self, size_t pad, const struct movement *movement)
 	p->movement = *movement;
 }
 
-/* MAVLink cannot withdraw an authorisation. Instead, order an aircraft on the
- * pad to disarm, which PX4 refuses in the air, and order a landing aircraft to
- * go around. */
+/* MAVLink cannot withdraw an authorisation, so an armed aircraft is left to its
+ * pilot. It gets no order to disarm: it may lift off before that arrives. */
 static enum err mav_abort(void *self, size_t pad)
 {
 	struct mav *mav = self;
@@ -486,11 +387,13 @@ static enum err mav_abort(void *self, size_t pad)
 	vehicle = fleet_find(&mav->fleet, p->movement.aircraft);
 	if (vehicle == NULL)
 		return ERR_UNREACHABLE;
+
 	/* An aircraft that sends nothing may still receive this. */
-	if (p->movement.is_arrival && vehicle->place == PLACE_AIR)
-		send_command(mav, vehicle, CMD_GO_AROUND, 0, 0);
-	else if (!p->movement.is_arrival && vehicle->place == PLACE_PAD)
-		send_command(mav, vehicle, CMD_ARM_DISARM, 0, 0);
+	if (p->movement.is_arrival)
+		mav_go_around(mav, vehicle);
+	else if (vehicle->reported == ON_GROUND)
+		mav_send_text(
+			mav, vehicle, "perch: not cleared, do not take off");
 	return fleet_is_silent(&mav->fleet, vehicle) ? ERR_UNREACHABLE : ERR_OK;
 }
 
@@ -576,6 +479,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	struct mav *mav = self;
 
 	mav->fleet.now = now;
+	snprintf(mav->port, sizeof(mav->port), "%s", setup->port);
 	fleet_read_settings(&mav->fleet, setup);
 	mav->system = (uint8_t)options_number(
 		setup->options, "mavlink-system", 1, 255);

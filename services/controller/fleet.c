@@ -2,6 +2,7 @@
  */
 #include "fleet.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static int cleared_to_land(
@@ -81,8 +82,10 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 		fleet->pads[vehicle->pad].by_air = false;
 	vehicle->place = pad < 0 ? PLACE_ELSEWHERE : PLACE_PAD;
 	vehicle->pad = pad;
-	if (pad >= 0)
+	if (pad >= 0) {
 		fleet->pads[pad].by_air = by_air;
+		fleet->pads[pad].lifted_at = 0;
+	}
 }
 
 /* Find out on which pad an aircraft on the ground is: by its position, if
@@ -121,7 +124,8 @@ static void has_departed_before(
 	}
 }
 
-static void in_air(struct fleet *fleet, struct vehicle *vehicle)
+static void in_air(
+	struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
 {
 	int cleared = cleared_to_land(fleet, vehicle);
 
@@ -129,8 +133,10 @@ static void in_air(struct fleet *fleet, struct vehicle *vehicle)
 		struct fleet_pad *pad = &fleet->pads[vehicle->pad];
 
 		pad->by_air = true;
+		pad->lifted_at = vehicle->air_since;
 		pad->is_cleared = false; /* the clearance is used up */
-	} else if (vehicle->landed == LANDING && cleared >= 0) {
+	} else if (vehicle->landed == LANDING && landed != LANDING &&
+		   cleared >= 0) {
 		fleet->pads[cleared].broken_off++;
 	} else if (vehicle->landed == UNDEFINED && !vehicle->has_flown) {
 		has_departed_before(fleet, vehicle);
@@ -139,60 +145,81 @@ static void in_air(struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->has_flown = true;
 }
 
-void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
+static bool is_airborne(enum landed landed)
 {
-	enum landed landed = (enum landed)value;
+	return landed != UNDEFINED && landed != ON_GROUND;
+}
 
-	if (value > LANDING)
-		return;
+/* An old heartbeat proves nothing: the later ones may be lost. */
+static bool is_disarmed(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->disarmed_at != 0 &&
+	       fleet->now - vehicle->disarmed_at <= FLEET_SILENT_MS;
+}
 
-	/* Some autopilots go on reporting that they land. */
-	if (landed == LANDING && vehicle->is_disarmed)
-		landed = ON_GROUND;
+/* Record a report. Return true if its state has lasted long enough to count. */
+static bool record_report(
+	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
+{
+	bool is_first = vehicle->reported_at == 0;
 
-	if (vehicle->reported_at == 0 || landed != vehicle->reported)
+	if (is_first || landed != vehicle->reported)
 		vehicle->reported_since = fleet->now;
+	if (is_first || !is_airborne(vehicle->reported))
+		vehicle->air_since = fleet->now;
 	vehicle->reported = landed;
 	vehicle->reported_at = fleet->now;
 	if (landed == ON_GROUND)
 		vehicle->ground_at = fleet->now;
 
-	if (fleet->now - vehicle->reported_since < FLEET_SETTLE_MS &&
-		landed != vehicle->landed)
+	/* A lift-off counts whichever states in the air follow each other. */
+	time_ms since = is_airborne(landed) && !is_airborne(vehicle->landed)
+				? vehicle->air_since
+				: vehicle->reported_since;
+	return landed == vehicle->landed ||
+	       fleet->now - since >= FLEET_SETTLE_MS;
+}
+
+void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
+{
+	enum landed landed = value > LANDING ? UNDEFINED : (enum landed)value;
+
+	/* Some autopilots go on reporting that they land. */
+	if (landed == LANDING && is_disarmed(fleet, vehicle))
+		landed = ON_GROUND;
+	vehicle->reported_value = value;
+	if (!record_report(fleet, vehicle, landed))
 		return;
 
-	switch (landed) {
-	case UNDEFINED:
-		if (vehicle->place != PLACE_PAD)
-			vehicle->place = PLACE_UNKNOWN;
-		break;
-	case ON_GROUND:
+	if (is_airborne(landed))
+		in_air(fleet, vehicle, landed);
+	else if (landed == ON_GROUND)
 		on_ground(fleet, vehicle);
-		break;
-	case IN_AIR:
-		in_air(fleet, vehicle);
-		break;
-	case LANDING:
-		if (vehicle->place != PLACE_PAD) {
-			vehicle->place = PLACE_AIR;
-			vehicle->has_flown = true;
-		}
-		break;
-	case TAKEOFF: /* still over the pad */
-		break;
-	}
+	else if (vehicle->place != PLACE_PAD)
+		vehicle->place = PLACE_UNKNOWN;
 	vehicle->landed = landed;
+}
+
+/* Autopilots without a position send 0 or INT32_MAX. The missing fields of a
+ * frame that is cut short are 0, too. */
+static bool is_coordinate(int32_t value, int32_t degrees_max)
+{
+	return value != 0 && value >= -degrees_max * 10000000 &&
+	       value <= degrees_max * 10000000;
 }
 
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude)
 {
 	bool is_new = vehicle->position_at == 0;
+	bool is_valid =
+		is_coordinate(latitude, 90) && is_coordinate(longitude, 180);
 	int near;
 
 	vehicle->latitude = latitude;
 	vehicle->longitude = longitude;
-	vehicle->position_at = latitude != 0 || longitude != 0 ? fleet->now : 0;
+	vehicle->position_at = is_valid ? fleet->now : 0;
 	near = pad_at(fleet, vehicle);
 	if (is_new || near != vehicle->near)
 		vehicle->near_since = fleet->now;
@@ -246,6 +273,33 @@ static bool may_have_landed(
 	       vehicle->near == pad;
 }
 
+/* True if the reports of an aircraft lack something that its pads need. Write
+ * that to `reason`. Only positions show that an aircraft stays elsewhere. */
+static bool name_defect(const struct fleet *fleet,
+	const struct vehicle *vehicle, char reason[DRIVER_REASON_SIZE])
+{
+	bool needs_position = vehicle->landed == ON_GROUND &&
+			      vehicle->place != PLACE_PAD &&
+			      !is_located(fleet, vehicle);
+	char text[2 * DRIVER_REASON_SIZE];
+
+	if (vehicle->reported == UNDEFINED)
+		snprintf(text, sizeof(text),
+			fleet->japanese ? "landed_state %u が不明です: %s"
+					: "unknown landed_state %u from %s",
+			vehicle->reported_value, vehicle->aircraft);
+	else if (needs_position)
+		snprintf(text, sizeof(text),
+			fleet->japanese ? "機体の位置が不明です: %s"
+					: "no usable position of %s",
+			vehicle->aircraft);
+	else
+		return false;
+
+	driver_copy_reason(reason, view_text(text));
+	return true;
+}
+
 /* Write a pad's state to `out`. The state is unknown unless at least one
  * aircraft could be on the pad, and each of these has reported where it is. */
 void fleet_pad_state(
@@ -256,6 +310,7 @@ void fleet_pad_state(
 	*out = (struct pad_state){
 		.is = PAD_EMPTY,
 		.by_air = fleet->pads[pad].by_air,
+		.lifted_at = fleet->pads[pad].lifted_at,
 		.broken_off = fleet->pads[pad].broken_off,
 	};
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
@@ -267,12 +322,13 @@ void fleet_pad_state(
 			out->measured = vehicle->reported_at;
 		measured = true;
 		all_located = all_located && !fleet_is_silent(fleet, vehicle) &&
+			      !name_defect(fleet, vehicle, out->refusal) &&
 			      vehicle->place != PLACE_UNKNOWN &&
 			      !may_have_landed(fleet, vehicle, (int)pad) &&
 			      !may_have_rolled(fleet, vehicle);
 		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)pad) {
 			out->is = PAD_OCCUPIED;
-			out->may_leave = !vehicle->is_disarmed ||
+			out->may_leave = !is_disarmed(fleet, vehicle) ||
 					 vehicle->reported != ON_GROUND;
 			memcpy(out->aircraft, vehicle->aircraft,
 				sizeof(out->aircraft));

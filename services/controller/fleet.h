@@ -6,7 +6,10 @@
  * them is silent, or has landed at an unknown place, the pad is unknown. A new
  * state of an aircraft counts after FLEET_SETTLE_MS: at touchdown, some bounce.
  * So does a new place on the ground, because single positions can be far off.
- * These functions use no socket and no clock.
+ *
+ * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
+ * only in the air, and TAKEOFF until they have their height, however long that
+ * takes. These functions use no socket and no clock.
  */
 #ifndef PERCH_CONTROLLER_FLEET_H
 #define PERCH_CONTROLLER_FLEET_H
@@ -31,11 +34,14 @@ struct vehicle {
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool has_flown;
 	enum place place;
-	int pad;              /* index of the pad, if place is PLACE_PAD */
-	bool is_disarmed;     /* the motors are off */
-	enum landed landed;   /* the last state that counts */
+	int pad;             /* index of the pad, if place is PLACE_PAD */
+	time_ms disarmed_at; /* its last heartbeat, if the motors were off; or 0
+			      */
+	enum landed landed;  /* the last state that counts */
 	enum landed reported; /* the newest state, and since when it lasts */
 	time_ms reported_since;
+	uint8_t reported_value; /* the same as it came, also if it is unknown */
+	time_ms air_since;   /* the first of the present reports from the air */
 	time_ms reported_at; /* time of the last landed-state report; 0: none */
 	time_ms ground_at;   /* time of the last one from the ground */
 	time_ms position_at; /* time of the last position; 0: none */
@@ -48,11 +54,13 @@ struct fleet_pad {
 	bool is_cleared, closed, by_air, has_position;
 	struct movement movement;
 	uint32_t broken_off;
+	time_ms lifted_at;
 	int32_t latitude, longitude;
 };
 
 struct fleet {
 	time_ms now;
+	bool japanese; /* the language of reasons */
 	double radius; /* metres within which an aircraft is on a pad */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
@@ -62,7 +70,9 @@ struct fleet {
 /* Read the aircraft and the pads. A wrong setting ends the program. */
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup);
 
-/* Process a report of an aircraft. Ignore values outside of enum landed. */
+/* Process a report of an aircraft. A value outside of enum landed counts as
+ * UNDEFINED. A coordinate of 0 or out of range means that it has no position.
+ */
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t landed);
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude);

@@ -98,6 +98,7 @@ static double read_radius(const struct options *options)
 void fleet_read_settings(struct fleet *fleet, const struct driver_setup *setup)
 {
 	fleet->pad_count = setup->pad_count;
+	fleet->japanese = setup->japanese;
 	fleet->radius = read_radius(setup->options);
 	read_vehicles(fleet, setup);
 	read_positions(fleet, setup);

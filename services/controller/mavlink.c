@@ -166,8 +166,7 @@ static bool decode_frame(struct mavlink_frame *out, const uint8_t *at,
 	size_t head = is_version_2 ? HEAD_2 : HEAD_1, size = at[1];
 	const uint8_t *ids = is_version_2 ? at + 4 : at + 2;
 
-	if (size > message->size_max ||
-		(!is_version_2 && size != message->size_min))
+	if (!is_version_2 && size != message->size_min)
 		return false;
 	if (checksum(at + 1, head - 1 + size, message->crc_extra) !=
 		mavlink_u16(at + head + size))
@@ -179,7 +178,9 @@ static bool decode_frame(struct mavlink_frame *out, const uint8_t *at,
 		.component = ids[2],
 		.message = message->id,
 	};
-	memcpy(out->payload, at + head, size);
+	/* A later release of MAVLink may have added fields at the end. */
+	memcpy(out->payload, at + head,
+		size < message->size_max ? size : message->size_max);
 	if (key != NULL && is_version_2 && (at[2] & FLAG_SIGNED) != 0)
 		read_signature(out, at, head + size + CHECKSUM, key);
 	return true;

@@ -55,6 +55,33 @@ enum claim senders_check(struct senders *senders,
 		       : CLAIM_VALID;
 }
 
+static bool is_within(const struct sender_seen *seen, time_ms now, time_ms span)
+{
+	return seen->at != 0 && seen->at <= now && now - seen->at < span;
+}
+
+bool senders_may_greet(
+	struct senders *senders, const struct sockaddr_in *to, time_ms now)
+{
+	struct sender_seen *unused = NULL;
+
+	if (is_within(&senders->last[0], now, SENDERS_SILENT_MS) ||
+		is_within(&senders->last[1], now, SENDERS_SILENT_MS))
+		return false;
+
+	for (size_t i = 0; i < SENDERS_GREETED_MAX; i++) {
+		struct sender_seen *seen = &senders->greeted[i];
+
+		if (!is_within(seen, now, SENDERS_GREET_MS))
+			unused = seen;
+		else if (is_same(&seen->address, to))
+			return false;
+	}
+	if (unused != NULL)
+		*unused = (struct sender_seen){*to, now};
+	return unused != NULL;
+}
+
 bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now)
 {

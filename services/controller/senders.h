@@ -15,7 +15,9 @@
 enum {
 	SENDERS_SILENT_MS = 3000, /* after this, another one may take over */
 	SENDERS_QUIET_MS = 60000, /* a fault is new again after this pause */
-	SENDERS_LINKS = 256,      /* number of link ids in signatures */
+	SENDERS_GREET_MS = 1000, /* pause between two greetings to an address */
+	SENDERS_GREETED_MAX = 8, /* addresses that get one in that time */
+	SENDERS_LINKS = 256,     /* number of link ids in signatures */
 };
 
 enum claim {
@@ -32,7 +34,7 @@ struct senders {
 	struct sender_seen {
 		struct sockaddr_in address;
 		time_ms at; /* time of its last message; 0: none */
-	} last[2];
+	} last[2], greeted[SENDERS_GREETED_MAX];
 	uint64_t newest;                /* newest time in a signature */
 	uint64_t stamps[SENDERS_LINKS]; /* the same for each link id */
 	time_ms faults[CLAIMS];         /* last time of each fault; 0: never */
@@ -42,6 +44,10 @@ struct senders {
 enum claim senders_check(struct senders *senders,
 	const struct mavlink_frame *frame, const struct sockaddr_in *from,
 	time_ms now, bool needs_signature);
+/* True if this address, whose messages do not count, may get a signed frame
+ * now. A stranger gets few, and none while the aircraft itself sends. */
+bool senders_may_greet(
+	struct senders *senders, const struct sockaddr_in *to, time_ms now);
 /* Record a fault. Return true if it is new, so that it is logged once. */
 bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now);

@@ -38,6 +38,9 @@ struct rig_ops {
 	/* Stop all reports of the device, or resume them. NULL: send_reports
 	 * obeys rig->is_silent. */
 	void (*silence)(struct rig *rig, bool is_silent);
+	/* True if the device has only got commands that are known to leave all
+	 * motors running. Called when the driver has ended. */
+	bool (*spares_motors)(struct rig *rig);
 };
 
 struct rig {
@@ -62,5 +65,21 @@ void rig_impersonate(struct rig *rig, const char *aircraft);
 /* Let the aircraft send from its second address, and then from its first one
  * again. */
 void rig_change_address(struct rig *rig, const char *aircraft);
+
+enum { RIG_NO_ANSWER = -1 };
+
+/* The part of an aircraft that a test may read and change. */
+struct rig_autopilot {
+	char text[64];       /* the last text to the pilot */
+	unsigned go_arounds; /* number of such commands so far */
+	/* Its MAV_RESULT for each command, or RIG_NO_ANSWER. */
+	int go_around_result, interval_result;
+	bool reports; /* the aircraft sends its position and its landed state */
+	bool is_armed;
+};
+
+struct rig_autopilot *rig_autopilot(struct rig *rig, const char *aircraft);
+/* Send these bytes from the aircraft's address. */
+void rig_send(struct rig *rig, const char *aircraft, struct view bytes);
 
 #endif

@@ -125,6 +125,27 @@ static void intrude(struct rig *rig, size_t pad, const char *aircraft)
 	put(rig, pad, aircraft, true);
 }
 
+/* An order is a name and a time. The station knows no other command. */
+static bool spares_motors(struct rig *rig)
+{
+	bool is_safe = true;
+
+	for (size_t i = 0; i < RIG_PADS; i++) {
+		char path[128], line[80], rest;
+		long long until;
+
+		path_of(rig, i, ".order", path);
+		FILE *file = fopen(path, "r");
+		if (file == NULL)
+			continue;
+		while (fgets(line, sizeof(line), file) != NULL)
+			is_safe &=
+				sscanf(line, "%*s %lld %c", &until, &rest) == 1;
+		fclose(file);
+	}
+	return is_safe;
+}
+
 extern const struct driver driver_file;
 
 const struct rig_ops rig_file = {
@@ -137,4 +158,5 @@ const struct rig_ops rig_file = {
 	.fly_here = fly_here,
 	.land = land,
 	.intrude = intrude,
+	.spares_motors = spares_motors,
 };

@@ -6,7 +6,11 @@
  * and reads the answer as PX4 does. Its companion computer has a socket of its
  * own and the same system id, and is up first.
  *
- * rig_signed does the same with signatures in all messages.
+ * The rest follows ArduCopter 4.1. An aircraft speaks version 1 until it gets a
+ * frame, reports TAKEOFF for 26 s after its lift-off, and answers a go-around
+ * with "unsupported".
+ *
+ * rig_signed does the same with signatures in all messages of version 2.
  */
 #include "pads/rig.h"
 
@@ -23,16 +27,18 @@
 #include "controller/mavlink.h"
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
-enum { SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
+enum { CLIMB_MS = 26000 };
+enum { GO_AROUND = 191, SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
+enum { ACCEPTED = 0, UNSUPPORTED = 3 };
 enum { AUTOPILOT = 1, COMPANION = 191 };
-enum { ON_GROUND = 1, IN_AIR = 2, LANDING = 4 };
+enum { ON_GROUND = 1, IN_AIR = 2, TAKEOFF = 3, LANDING = 4 };
 
 struct craft {
 	char name[DRIVER_NAME_SIZE];
 	int fd, companion;
-	bool reports;                    /* whether it is on the ground */
-	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
-	time_ms text_at;
+	struct rig_autopilot autopilot;
+	bool has_version_2;
+	time_ms text_at, lifted_at;
 	uint8_t landed;
 	bool is_far; /* far from the pads of this port */
 	int pad;
@@ -47,6 +53,7 @@ struct mav_rig {
 	struct hash key_bytes;
 	const struct hash *key; /* NULL: without signatures */
 	uint64_t stamp;
+	bool has_unsafe_command;
 };
 
 static int32_t latitude(const struct craft *craft)
@@ -85,7 +92,8 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 		own->crafts[i] = (struct craft){
 			.fd = socket(AF_INET, SOCK_DGRAM, 0),
 			.companion = socket(AF_INET, SOCK_DGRAM, 0),
-			.reports = i == 0,
+			.autopilot = {.reports = i == 0,
+				.go_around_result = UNSUPPORTED},
 			.landed = ON_GROUND,
 			.is_far = true,
 		};
@@ -153,7 +161,7 @@ static uint64_t next_stamp(struct rig *rig)
 }
 
 /* Send a frame as MAVLink version 1 or 2, by turns: the driver accepts both.
- * Only version 2 has signatures. */
+ * Only version 2 has signatures, and only a frame of it switches that on. */
 static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 	struct mavlink_frame *frame)
 {
@@ -163,11 +171,14 @@ static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 
 	frame->version =
 		own->key != NULL ? 2 : (uint8_t)(1 + own->sequence % 2);
+	if (!craft->has_version_2)
+		frame->version = 1;
 	frame->stamp = next_stamp(rig);
 	frame->sequence = own->sequence++;
 	frame->system = (uint8_t)(1 + (craft - own->crafts));
 	frame->component = component;
-	size = mavlink_write(bytes, frame, own->key);
+	size = mavlink_write(
+		bytes, frame, frame->version == 2 ? own->key : NULL);
 	CHECK(send(component == AUTOPILOT ? craft->fd : craft->companion, bytes,
 		      size, 0) == (ssize_t)size);
 }
@@ -175,10 +186,35 @@ static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 /* A pilot reads each refusal, but not again and again. */
 static void check_text(struct craft *craft, const char *text, time_ms now)
 {
-	CHECK(strcmp(craft->text, text) != 0 ||
+	CHECK(strcmp(craft->autopilot.text, text) != 0 ||
 		now - craft->text_at >= TEXT_PAUSE_MS);
-	snprintf(craft->text, sizeof(craft->text), "%.50s", text);
+	snprintf(craft->autopilot.text, sizeof(craft->autopilot.text), "%.50s",
+		text);
 	craft->text_at = now;
+}
+
+/* Carry out a command, and answer it. Any other one may stop the motors. */
+static void obey(struct rig *rig, struct craft *craft, uint16_t command)
+{
+	struct mav_rig *own = rig->own;
+	struct rig_autopilot *autopilot = &craft->autopilot;
+	struct mavlink_frame answer = {.message = MAVLINK_COMMAND_ACK};
+	int result = RIG_NO_ANSWER;
+
+	if (command == SET_MESSAGE_INTERVAL) {
+		result = autopilot->interval_result;
+		autopilot->reports |= result == ACCEPTED;
+	} else if (command == GO_AROUND) {
+		result = autopilot->go_around_result;
+		autopilot->go_arounds++;
+	} else {
+		own->has_unsafe_command = true;
+	}
+
+	mavlink_put_u16(answer.payload, command);
+	answer.payload[2] = (uint8_t)result;
+	if (result != RIG_NO_ANSWER && !rig->is_silent)
+		send_frame(rig, craft, AUTOPILOT, &answer);
 }
 
 /* Read what the controller has sent. True if the authoriser's last answer to
@@ -199,6 +235,7 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
 			       own->key) == ERR_OK) {
 			CHECK(frame.is_signed == (own->key != NULL));
+			craft->has_version_2 |= frame.version == 2;
 			if (frame.message == MAVLINK_COMMAND_ACK &&
 				mavlink_u16(frame.payload) == ARM_AUTH &&
 				frame.payload[8] == system)
@@ -208,10 +245,9 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 				check_text(craft,
 					(const char *)frame.payload + 1,
 					rig->now);
-			if (frame.message == MAVLINK_COMMAND_LONG &&
-				mavlink_u16(frame.payload + 28) ==
-					SET_MESSAGE_INTERVAL)
-				craft->reports = true;
+			if (frame.message == MAVLINK_COMMAND_LONG)
+				obey(rig, craft,
+					mavlink_u16(frame.payload + 28));
 		}
 	}
 	return accepted;
@@ -221,21 +257,28 @@ static void send_reports(struct rig *rig)
 {
 	struct mav_rig *own = rig->own;
 
-	for (size_t i = 0; i < RIG_AIRCRAFT_MAX && !rig->is_silent; i++) {
+	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++) {
 		struct craft *craft = &own->crafts[i];
 		struct mavlink_frame at = {
 			.message = MAVLINK_GLOBAL_POSITION_INT};
 		struct mavlink_frame state = {
 			.message = MAVLINK_EXTENDED_SYS_STATE};
-		struct mavlink_frame beat = {
-			.message = MAVLINK_HEARTBEAT, .payload = {[6] = 128}};
+		bool is_armed =
+			craft->autopilot.is_armed || craft->landed != ON_GROUND;
+		struct mavlink_frame beat = {.message = MAVLINK_HEARTBEAT,
+			.payload = {[6] = is_armed ? 128 : 0, [8] = 3}};
 
+		(void)read_frames(rig, craft, 0);
+		if (rig->is_silent)
+			continue;
 		send_frame(rig, craft, COMPANION, &beat);
 		send_frame(rig, craft, AUTOPILOT, &beat);
-		if (!craft->reports)
-			(void)read_frames(rig, craft, 0);
-		if (!craft->reports)
+		if (!craft->autopilot.reports)
 			continue;
+
+		if (craft->landed == TAKEOFF &&
+			rig->now - craft->lifted_at >= CLIMB_MS)
+			craft->landed = IN_AIR;
 		mavlink_put_i32(at.payload + 4, latitude(craft));
 		mavlink_put_i32(at.payload + 8, 1390000000);
 		send_frame(rig, craft, AUTOPILOT, &at);
@@ -267,8 +310,10 @@ static void depart(struct rig *rig, size_t pad, const char *aircraft)
 	send_reports(rig);
 	send_frame(rig, craft, AUTOPILOT, &frame);
 	rig->ops->driver->poll(rig->device, rig->now);
-	if (read_frames(rig, craft, (uint8_t)(1 + (craft - own->crafts))))
-		craft->landed = IN_AIR;
+	if (read_frames(rig, craft, (uint8_t)(1 + (craft - own->crafts)))) {
+		craft->landed = TAKEOFF;
+		craft->lifted_at = rig->now;
+	}
 }
 
 static void fly_here(struct rig *rig, const char *aircraft)
@@ -289,6 +334,27 @@ static void break_off(struct rig *rig, size_t pad, const char *aircraft)
 {
 	(void)pad;
 	find_craft(rig, aircraft)->landed = IN_AIR;
+}
+
+static bool spares_motors(struct rig *rig)
+{
+	struct mav_rig *own = rig->own;
+
+	rig->is_silent = true; /* nobody is left to read an answer */
+	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++)
+		(void)read_frames(rig, &own->crafts[i], 0);
+	return !own->has_unsafe_command;
+}
+
+struct rig_autopilot *rig_autopilot(struct rig *rig, const char *aircraft)
+{
+	return &find_craft(rig, aircraft)->autopilot;
+}
+
+void rig_send(struct rig *rig, const char *aircraft, struct view bytes)
+{
+	CHECK(send(find_craft(rig, aircraft)->fd, bytes.data, bytes.size, 0) ==
+		(ssize_t)bytes.size);
 }
 
 void rig_impersonate(struct rig *rig, const char *aircraft)
@@ -327,6 +393,7 @@ const struct rig_ops rig_mavlink = {
 	.land = land,
 	.intrude = roll_in, /* the driver sees no difference */
 	.break_off = break_off,
+	.spares_motors = spares_motors,
 };
 
 const struct rig_ops rig_signed = {
@@ -340,4 +407,5 @@ const struct rig_ops rig_signed = {
 	.land = land,
 	.intrude = roll_in,
 	.break_off = break_off,
+	.spares_motors = spares_motors,
 };

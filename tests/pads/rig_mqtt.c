@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "controller/dialect.h"
+#include "ports/memory_broker.h"
 #include "ports/settings.h"
 
 struct mqtt_rig {
@@ -21,11 +22,61 @@ static struct simulated_ports *ports_of(const struct rig *rig)
 	return &((struct mqtt_rig *)rig->own)->ports;
 }
 
+static bool has_unsafe_command;
+
+/* A dock has many more services, such as drone_close, device_reboot and
+ * drone_emergency_stop. These ones only change a task or its route. */
+static bool is_safe_service(const char *method)
+{
+	static const char *const methods[] = {"flighttask_prepare",
+		"flighttask_execute", "flighttask_undo", "flighttask_stop",
+		"return_home", "return_home_cancel", "return_specific_home"};
+
+	for (size_t i = 0; i < sizeof(methods) / sizeof(methods[0]); i++) {
+		if (strcmp(method, methods[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Check each message at the broker that commands a device. */
+static bool watch(const char *topic, const char *text)
+{
+	const char *last = strrchr(topic, '/');
+	cJSON *json = cJSON_Parse(text);
+	const cJSON *kind = cJSON_GetObjectItem(json, "request_kind");
+	const char *method =
+		cJSON_GetStringValue(cJSON_GetObjectItem(json, "method"));
+	bool is_safe = strstr(topic, "/drc/") == NULL &&
+		       strstr(topic, "/property/set") == NULL;
+
+	if (strcmp(last, "/services") == 0)
+		is_safe = method != NULL && is_safe_service(method);
+	else if (strcmp(last, "/cmd") ==
+		 0) /* ISO 5491: prepare, done, cancel */
+		is_safe = kind != NULL && kind->valueint >= 0 &&
+			  kind->valueint <= 5;
+	if (!is_safe)
+		fprintf(stderr, "may stop motors: %s %s\n", topic, text);
+
+	has_unsafe_command |= !is_safe;
+	cJSON_Delete(json);
+	return true;
+}
+
+static bool spares_motors(struct rig *rig)
+{
+	(void)rig;
+	return !has_unsafe_command;
+}
+
 static void begin(struct rig *rig, const struct driver_setup *setup)
 {
 	static const struct setting settings[] = {PORTS_SETTINGS};
 	bool are_docks = rig->ops == &rig_dji;
 	rig->own = calloc(1, sizeof(struct mqtt_rig));
+	has_unsafe_command = false;
+	memory_broker.passes = watch;
 	rig_set(rig, "dialect", are_docks ? "dji" : "iso5491");
 	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
 		rig_set(rig, settings[i].name, settings[i].value);
@@ -103,7 +154,7 @@ extern const struct driver driver_mqtt;
 		.driver = &driver_mqtt, .begin = begin, .end = end,            \
 		.send_reports = send_reports, .roll_in = roll_in,              \
 		.depart = move, .fly_here = fly_here, .land = move,            \
-		.intrude = intrude,                                            \
+		.intrude = intrude, .spares_motors = spares_motors,            \
 	}
 
 const struct rig_ops rig_dji = RIG_MQTT, rig_iso5491 = RIG_MQTT;

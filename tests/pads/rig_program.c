@@ -22,6 +22,8 @@ enum { DEADLINE_MS = 60000, ANSWER_MS = 20, FRESH_MS = 2000 };
 
 struct program_rig {
 	char command[256];
+	char script[128],
+		commands[128];       /* paths: the script copies all commands */
 	char sensors[RIG_PADS][128]; /* paths of the sensors' files */
 	/* While the program hangs: the aircraft on each pad, and the FIFOs. */
 	char aircraft[RIG_PADS][DRIVER_NAME_SIZE];
@@ -34,8 +36,16 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 
 	signal(SIGPIPE, SIG_IGN); /* as signals_open() does */
 	rig->own = own;
-	snprintf(own->command, sizeof(own->command),
-		"env -C %s " PERCH_SOURCE "/services/controller/pads.py",
+	snprintf(own->script, sizeof(own->script), "%s/run", rig->directory);
+	snprintf(own->commands, sizeof(own->commands), "%s/commands",
+		rig->directory);
+	FILE *file = fopen(own->script, "w");
+	CHECK(file != NULL && fputs("tee -a commands | '" PERCH_SOURCE
+				    "/services/controller/pads.py'\n",
+				      file) >= 0);
+	CHECK(fclose(file) == 0);
+
+	snprintf(own->command, sizeof(own->command), "env -C %s sh run",
 		rig->directory);
 	rig_set(rig, "program", own->command);
 	for (size_t i = 0; i < RIG_PADS; i++)
@@ -49,7 +59,28 @@ static void end(struct rig *rig)
 
 	for (size_t i = 0; i < RIG_PADS; i++)
 		remove(own->sensors[i]);
+	remove(own->script);
+	remove(own->commands);
 	free(own);
+}
+
+/* The README forbids a program to stop motors for any of these commands. */
+static bool spares_motors(struct rig *rig)
+{
+	const struct program_rig *own = rig->own;
+	FILE *file = fopen(own->commands, "r");
+	char line[128], word[32];
+	bool is_safe = true;
+
+	CHECK(file != NULL);
+	while (is_safe && fgets(line, sizeof(line), file) != NULL) {
+		snprintf(word, sizeof(word), " %.*s ", (int)strcspn(line, " "),
+			line);
+		is_safe = strstr(" measure prepare expect depart land stop ",
+				  word) != NULL;
+	}
+	fclose(file);
+	return is_safe;
 }
 
 static bool is_fresh(const struct rig *rig)
@@ -180,4 +211,5 @@ const struct rig_ops rig_program = {
 	.land = land,
 	.intrude = put,
 	.silence = silence,
+	.spares_motors = spares_motors,
 };

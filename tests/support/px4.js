@@ -8,6 +8,10 @@
 // authorisation; "ground", "takeoff", "air", "landing" are the landed state;
 // "silent" and "speak". Each frame that comes is printed as one JSON line, with
 // `signed`: whether it has a valid signature.
+//
+// A go-around is accepted and not flown, as in a multicopter. After the line
+// "ardupilot", it is "unsupported". Version 1 with a passphrase is an ArduPilot
+// with a new key: it begins to sign when it gets a signed frame.
 const dgram = require('dgram');
 const readline = require('readline');
 const { PassThrough } = require('stream');
@@ -18,8 +22,9 @@ const {
 
 const [port, system, authoriser, version] = process.argv.slice(2).map(Number);
 const key = process.argv[6] && MavLinkPacketSignature.key(process.argv[6]);
-const protocol = version === 1 ? new MavLinkProtocolV1(system, 1)
-  : new MavLinkProtocolV2(system, 1, key ? MavLinkProtocolV2.IFLAG_SIGNED : 0);
+const second = new MavLinkProtocolV2(system, 1, key ? MavLinkProtocolV2.IFLAG_SIGNED : 0);
+let protocol = version === 1 ? new MavLinkProtocolV1(system, 1) : second;
+let goAround = common.MavResult.ACCEPTED;
 const registry = { ...minimal.REGISTRY, ...common.REGISTRY };
 const socket = dgram.createSocket('udp4');
 const input = new PassThrough();
@@ -28,7 +33,7 @@ let landed = 1, silent = false, sequence = 0, signedAt = 0;
 
 function send(message) {
   let bytes = protocol.serialize(message, sequence++ % 256);
-  if (key) {
+  if (key && protocol === second) {
     signedAt = Math.max(Date.now(), signedAt + 1); // each time only once
     bytes = protocol.sign(bytes, 0, key, signedAt);
   }
@@ -55,20 +60,31 @@ function arm() {
   send(command);
 }
 
+function answer(command) {
+  const ack = new common.CommandAck();
+  ack.command = command;
+  ack.result = goAround;
+  ack.targetSystem = authoriser;
+  send(ack);
+}
+
 input.pipe(new MavLinkPacketSplitter()).pipe(new MavLinkPacketParser())
   .on('data', (packet) => {
     const type = registry[packet.header.msgid];
     const data = type && packet.protocol.data(packet.payload, type);
+    const signed = Boolean(key && packet.signature && packet.signature.matches(key));
+    if (signed) protocol = second;
+    if (type === common.CommandLong && data.command === common.MavCmd.DO_GO_AROUND) answer(data.command);
     console.log(JSON.stringify({
       name: type ? type.MSG_NAME : packet.header.msgid,
-      system: packet.header.sysid, ...data,
-      signed: Boolean(key && packet.signature && packet.signature.matches(key)),
+      system: packet.header.sysid, ...data, signed,
     }));
   });
 socket.on('message', (bytes) => input.write(bytes));
 socket.bind(0, '127.0.0.1', () => setInterval(speak, 100));
 readline.createInterface({ input: process.stdin }).on('line', (line) => {
   if (line === 'arm') arm();
+  else if (line === 'ardupilot') goAround = common.MavResult.UNSUPPORTED;
   else if (line === 'silent') silent = true;
   else if (line === 'speak') silent = false;
   else landed = states[line];

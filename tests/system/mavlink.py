@@ -211,6 +211,30 @@ def signed():
     whole(2, "correct horse")
 
 
+def new_key():
+    """The aircraft counts although it begins in version 1."""
+    with Airfield(1, "correct horse") as field:
+        field.craft.wait_row(name="HEARTBEAT", signed=True)
+
+
+def refused_go_around():
+    """The pilot and the log get a warning, with either autopilot."""
+    for line, why in ("landing", "not flown"), ("ardupilot", "unsupported"):
+        with Airfield(2) as field:
+            pad, craft = field.pad, field.craft
+            wait_pad(pad, "empty", craft, "takeoff")
+            order(pad, "land A JA01 30s")
+            craft.send_line(line)
+            arm(craft, DENIED)  # the aircraft has read the line
+
+            begin = len(craft.rows)
+            order(pad, "stop A")
+            craft.wait_row(begin, name="STATUSTEXT",
+                           text="perch: go-around refused, fly it by hand")
+            until(lambda: any(why in text for text in field.warnings()), 10,
+                  "a warning with " + why)
+
+
 def impersonate(field):
     """Let an impostor, who has no key, say for some seconds that the parked
     aircraft is in the air. He goes on. Return him, and what the controller has
@@ -254,4 +278,5 @@ if __name__ == "__main__":
             print("skipped: " + missing)
             sys.exit(77)
         os.environ["NODE_PATH"] = os.path.join(packages, "node_modules")
-        main(version_1, version_2, signed, impostor, impostor_without_key)
+        main(version_1, version_2, signed, new_key, refused_go_around,
+             impostor, impostor_without_key)

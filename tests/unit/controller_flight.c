@@ -235,6 +235,18 @@ TEST(a_take_off_in_a_silence_keeps_its_clearance)
 	assert_true(tx.time < r->until);
 }
 
+/* A lift-off counts some seconds later, perhaps after the clearance's end. */
+TEST(the_take_off_has_the_time_of_the_lift_off)
+{
+	begin_take_off();
+	pass_time(3000);
+	time_ms lifted_at = fixture.now - 2000;
+
+	fixture.pads[PAD_A].lifted_at = lifted_at;
+	set_pad(PAD_A, NULL, true);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, lifted_at);
+}
+
 /* The orders of the earlier process have expired, or are lost. */
 TEST(the_ledger_shows_which_take_off_lacks_its_report)
 {

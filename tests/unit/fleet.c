@@ -7,9 +7,17 @@
 
 #include "controller/fleet.h"
 
-enum { SECOND = 1000, REPORT_MS = 200, PAD = 0 };
+enum { SECOND = 1000, REPORT_MS = 200, PAD = 0, EAST = 1390000000 };
 
 static struct fleet fleet;
+static bool is_disarmed; /* the heartbeats of the first aircraft say so */
+
+static void set_up(void)
+{
+	is_disarmed = false;
+}
+
+AROUND_EACH(set_up, NULL);
 
 static struct vehicle *add(uint8_t system, const char *aircraft, int home)
 {
@@ -25,6 +33,8 @@ static void report(enum landed landed, time_ms how_long)
 {
 	for (time_ms end = fleet.now + how_long; fleet.now < end;) {
 		fleet.now += REPORT_MS;
+		if (is_disarmed)
+			fleet.vehicles[0].disarmed_at = fleet.now;
 		fleet_landed(&fleet, &fleet.vehicles[0], (uint8_t)landed);
 	}
 }
@@ -33,7 +43,7 @@ static void report(enum landed landed, time_ms how_long)
 static void report_at(int32_t latitude, enum landed landed, time_ms how_long)
 {
 	for (time_ms i = 0; i < how_long; i += REPORT_MS) {
-		fleet_position(&fleet, &fleet.vehicles[0], latitude, 0);
+		fleet_position(&fleet, &fleet.vehicles[0], latitude, EAST);
 		report(landed, REPORT_MS);
 	}
 }
@@ -100,7 +110,7 @@ TEST(landing_without_motors)
 {
 	begin_arrival();
 	report(LANDING, 5 * SECOND);
-	fleet.vehicles[0].is_disarmed = true;
+	is_disarmed = true;
 	report(LANDING, 3 * SECOND);
 	assert_int_equal(pad_is(), PAD_OCCUPIED);
 }
@@ -120,24 +130,104 @@ TEST(only_a_disarmed_aircraft_on_the_ground_stays)
 	begin_arrival();
 	report(ON_GROUND, 3 * SECOND);
 	assert_true(may_leave());
-	fleet.vehicles[0].is_disarmed = true;
+	is_disarmed = true;
+	report(ON_GROUND, SECOND);
 	assert_false(may_leave());
+	report(TAKEOFF, SECOND);
+	assert_true(may_leave());
 
-	/* The heartbeats are lost. */
-	report(TAKEOFF, 120 * SECOND);
+	is_disarmed = false; /* the heartbeats are lost */
+	report(ON_GROUND, 4 * SECOND);
 	assert_true(may_leave());
-	report(UNDEFINED, 120 * SECOND);
-	assert_true(may_leave());
-	report(IN_AIR, SECOND);
-	assert_true(may_leave());
+}
+
+/* Each state of the air is a lift-off, also if they follow each other fast. */
+TEST(a_lift_off)
+{
+	for (enum landed first = IN_AIR; first <= LANDING; first++) {
+		struct fleet_pad *pad = begin_arrival();
+
+		report(ON_GROUND, 3 * SECOND);
+		time_ms lifted_at = fleet.now + REPORT_MS;
+		report(first, 1600);
+		assert_int_equal(pad_is(), PAD_OCCUPIED);
+		report(TAKEOFF, SECOND);
+		assert_int_equal(pad_is(), PAD_EMPTY);
+		assert_int_equal(pad->lifted_at, lifted_at);
+	}
+}
+
+/* The last heartbeat before the flight does not put the aircraft down. */
+TEST(landing_without_heartbeats)
+{
+	begin_arrival();
+	fleet.vehicles[0].disarmed_at = fleet.now;
+	report(IN_AIR, 60 * SECOND);
+	report(LANDING, 5 * SECOND);
+	assert_int_equal(pad_is(), PAD_EMPTY);
+}
+
+static void assert_unknown(const char *reason)
+{
+	struct pad_state state;
+
+	fleet_pad_state(&fleet, PAD, &state);
+	assert_int_equal(state.is, PAD_UNKNOWN);
+	assert_string_equal(state.refusal, reason);
+}
+
+TEST(a_state_that_is_not_understood)
+{
+	for (enum landed good = ON_GROUND; good <= IN_AIR; good++) {
+		begin_arrival();
+		report(good, 3 * SECOND);
+		enum pad_is before = pad_is();
+
+		report(UNDEFINED, REPORT_MS);
+		assert_unknown("unknown landed_state 0 from JA01");
+		report((enum landed)7, 5 * SECOND);
+		assert_unknown("unknown landed_state 7 from JA01");
+		report(good, 3 * SECOND);
+		assert_int_equal(pad_is(), before);
+	}
+}
+
+/* No such position shows that JA01 has left its pad, or stays elsewhere. */
+TEST(a_position_that_is_not_understood)
+{
+	const int32_t pad = 350000000;
+	const int32_t wrong[][2] = {{INT32_MAX, INT32_MAX}, {pad, INT32_MIN},
+		{900000001, EAST}, {pad, 0}, {0, 0}};
+
+	for (size_t i = 0; i < 2 * sizeof(wrong) / sizeof(wrong[0]); i++) {
+		bool is_on_pad = i % 2 == 0;
+
+		fleet = (struct fleet){
+			.now = SECOND, .radius = 5, .pad_count = 1};
+		fleet.pads[PAD] = (struct fleet_pad){.has_position = true,
+			.latitude = pad,
+			.longitude = EAST};
+		struct vehicle *vehicle = add(1, "JA01", -1);
+		report_at(is_on_pad ? pad : 360000000, ON_GROUND, 4 * SECOND);
+
+		for (int j = 0; j < 5; j++) {
+			fleet_position(&fleet, vehicle, wrong[i / 2][0],
+				wrong[i / 2][1]);
+			report(ON_GROUND, SECOND);
+		}
+		if (is_on_pad)
+			assert_int_equal(pad_is(), PAD_OCCUPIED);
+		else
+			assert_unknown("no usable position of JA01");
+	}
 }
 
 /* An aircraft that lands at another port does not block this one's pads. */
 TEST(landing_elsewhere)
 {
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
-	fleet.pads[PAD] =
-		(struct fleet_pad){.has_position = true, .latitude = 350000000};
+	fleet.pads[PAD] = (struct fleet_pad){
+		.has_position = true, .latitude = 350000000, .longitude = EAST};
 	add(1, "JA01", -1);
 	report_at(360000000, IN_AIR, 3 * SECOND);
 	report_at(360000000, LANDING, 3 * SECOND);
@@ -162,9 +252,9 @@ TEST(silent_at_touchdown)
 TEST(an_old_position)
 {
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
-	fleet.pads[PAD] =
-		(struct fleet_pad){.has_position = true, .latitude = 350000000};
-	fleet_position(&fleet, add(1, "JA01", -1), 360000000, 0);
+	fleet.pads[PAD] = (struct fleet_pad){
+		.has_position = true, .latitude = 350000000, .longitude = EAST};
+	fleet_position(&fleet, add(1, "JA01", -1), 360000000, EAST);
 	report(IN_AIR, 2 * FLEET_POSITION_MS);
 	report(ON_GROUND, 3 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
@@ -177,8 +267,8 @@ TEST(a_wrong_position)
 	const int32_t pad = 350000000, far = 350010000;
 
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
-	fleet.pads[PAD] =
-		(struct fleet_pad){.has_position = true, .latitude = pad};
+	fleet.pads[PAD] = (struct fleet_pad){
+		.has_position = true, .latitude = pad, .longitude = EAST};
 	add(1, "JA01", -1);
 	report_at(pad, ON_GROUND, 4 * SECOND);
 	assert_int_equal(pad_is(), PAD_OCCUPIED);
@@ -199,8 +289,8 @@ TEST(a_wrong_position_at_touchdown)
 	const int32_t pad = 350000000, far = 350010000;
 
 	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
-	fleet.pads[PAD] =
-		(struct fleet_pad){.has_position = true, .latitude = pad};
+	fleet.pads[PAD] = (struct fleet_pad){
+		.has_position = true, .latitude = pad, .longitude = EAST};
 	add(1, "JA01", -1);
 	report_at(pad, IN_AIR, 4 * SECOND);
 	report_at(pad, ON_GROUND, 1900);

@@ -112,6 +112,19 @@ TEST(every_cut_is_seen)
 	}
 }
 
+/* node-mavlink has written this EXTENDED_SYS_STATE with a third field. */
+TEST(a_field_of_a_later_release)
+{
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+	struct mavlink_frame frame;
+	size_t at = 0, size = unhex(bytes, "fd030000000101f50000000209e950");
+
+	assert_int_equal(
+		mavlink_read(&frame, &at, view_of(bytes, size), NULL), ERR_OK);
+	assert_int_equal(frame.payload[1], 2);
+	assert_int_equal(frame.payload[2], 0);
+}
+
 /* A signed frame is accepted, and its signature is skipped. A frame with any
  * other flag is rejected, because its format is unknown. */
 TEST(flags)

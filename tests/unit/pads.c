@@ -5,231 +5,16 @@
  *
  * The suite checks what the ledger relies on: a driver reports only what its
  * device has measured, no aircraft moves without a clearance, and a silent
- * device never counts as an empty pad.
+ * device never counts as an empty pad. After each test, the rig confirms that
+ * no command could have stopped a motor.
  */
 #include "unit.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "base/check.h"
-#include "clock/clock.h"
 #include "controller/world.h"
-#include "pads/rig.h"
-
-/* A driver call must not wait. Up to SLOW_MAX calls may take CALL_MS or more,
- * because a busy machine can delay any call. */
-enum {
-	SECOND = 1000,
-	SOON_MS = 15000,
-	LONG_MS = 60000,
-	CALL_MS = 200,
-	SLOW_MAX = 3
-};
-
-static const char A[] = "JA01", B[] = "JA02";
-
-static struct rig rig;
-static struct options options = {
-	.program = "unit_pads", .settings = rig.settings};
-static struct driver_setup setup;
-static unsigned slow;     /* driver calls of CALL_MS or more, in real time */
-static bool may_be_empty; /* false: reporting pad 0 as empty is an error */
-
-/* ---- driver calls, and how long they take ---- */
-
-static const struct driver *driver(void)
-{
-	return rig.ops->driver;
-}
-
-static struct pad_state read_pad(size_t pad)
-{
-	struct pad_state state;
-
-	driver()->pad_state(rig.device, pad, &state);
-	return state;
-}
-
-static void timed(time_ms begin)
-{
-	slow += clock_monotonic() - begin >= CALL_MS;
-}
-
-/* Advance the clock by one step and poll the driver. */
-static void step(void)
-{
-	time_ms begin;
-
-	rig.now += STEP_MS;
-	if (rig.ops->send_reports != NULL)
-		rig.ops->send_reports(&rig);
-	begin = clock_monotonic();
-	driver()->poll(rig.device, rig.now);
-	timed(begin);
-	if (!may_be_empty)
-		assert_int_not_equal(read_pad(0).is, PAD_EMPTY);
-}
-
-static void advance(time_ms how_long)
-{
-	for (time_ms i = 0; i < how_long; i += STEP_MS)
-		step();
-}
-
-static void wait_for(size_t pad, enum pad_is is)
-{
-	for (time_ms i = 0; read_pad(pad).is != is; i += STEP_MS) {
-		assert_true(i < SOON_MS);
-		step();
-	}
-}
-
-static enum err send_order(size_t pad,
-	enum err (*order)(void *, size_t, const struct movement *),
-	const char *aircraft, bool is_arrival, time_ms for_ms)
-{
-	struct movement movement = {
-		.is_arrival = is_arrival, .until = rig.now + for_ms};
-	time_ms begin = clock_monotonic();
-	enum err err;
-
-	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
-	err = order == NULL ? ERR_OK : order(rig.device, pad, &movement);
-	timed(begin);
-	return err;
-}
-
-static enum err clear_departure(const char *aircraft, time_ms for_ms)
-{
-	return send_order(
-		0, driver()->clear_departure, aircraft, false, for_ms);
-}
-
-static enum err clear_arrival(const char *aircraft)
-{
-	return send_order(0, driver()->clear_arrival, aircraft, true, LONG_MS);
-}
-
-/* ---- opening a driver with its device ---- */
-
-void rig_set(struct rig *self, const char *name, const char *value)
-{
-	struct setting *setting = self->settings;
-
-	while (strcmp(setting->name, name) != 0)
-		setting++;
-	setting->value = value;
-}
-
-static void open_driver(void)
-{
-	rig.device = calloc(1, driver()->size);
-	driver()->open(rig.device, &setup, rig.now);
-}
-
-static void close_driver(void)
-{
-	if (driver()->end != NULL)
-		driver()->end(rig.device);
-	free(rig.device);
-}
-
-static void begin(const struct rig_ops *ops)
-{
-	rig = (struct rig){.ops = ops, .now = clock_wall()};
-	for (size_t i = 0; ops->driver->settings[i].name != NULL; i++)
-		rig.settings[i] = ops->driver->settings[i];
-	setup = (struct driver_setup){.port = "haneda",
-		.pad_count = RIG_PADS,
-		.pads = {"A", "B"},
-		.options = &options};
-	slow = 0;
-	may_be_empty = true;
-
-	snprintf(
-		rig.directory, sizeof(rig.directory), "/tmp/perch-pads-XXXXXX");
-	assert_non_null(mkdtemp(rig.directory));
-
-	ops->begin(&rig, &setup);
-	open_driver();
-
-	/* All pads are unknown until the device has reported something. */
-	for (size_t i = 0; i < RIG_PADS; i++)
-		assert_int_equal(read_pad(i).is, PAD_UNKNOWN);
-	wait_for(0, PAD_EMPTY);
-	wait_for(1, PAD_EMPTY);
-}
-
-static void finish(void)
-{
-	assert_true(slow <= SLOW_MAX);
-	close_driver();
-	rig.ops->end(&rig);
-	assert_int_equal(rmdir(rig.directory), 0);
-}
-
-static void set_silent(bool is_silent)
-{
-	rig.is_silent = is_silent;
-	if (rig.ops->silence != NULL)
-		rig.ops->silence(&rig, is_silent);
-}
-
-/* A device may name an aircraft later than it sees it, but never wrongly. */
-static void wait_for_aircraft(const char *aircraft)
-{
-	wait_for(0, PAD_OCCUPIED);
-	for (time_ms i = 0; read_pad(0).aircraft[0] == '\0'; i += STEP_MS) {
-		assert_true(i < SOON_MS && read_pad(0).must_be_ready);
-		step();
-	}
-	assert_string_equal(read_pad(0).aircraft, aircraft);
-}
-
-static void roll_in(const char *aircraft)
-{
-	rig.ops->roll_in(&rig, 0, aircraft);
-	wait_for_aircraft(aircraft);
-}
-
-/* Let the aircraft try to depart for a minute. It must stay on the pad. */
-static void cannot_depart(const char *aircraft)
-{
-	may_be_empty = false;
-	for (time_ms i = 0; i < LONG_MS; i += 5 * SECOND) {
-		rig.ops->depart(&rig, 0, aircraft);
-		advance(5 * SECOND);
-		assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
-	}
-	may_be_empty = true;
-}
-
-static void departs(const char *aircraft)
-{
-	for (time_ms i = 0; read_pad(0).is != PAD_EMPTY; i += STEP_MS) {
-		assert_true(i < SOON_MS);
-		rig.ops->depart(&rig, 0, aircraft);
-		step();
-	}
-	assert_true(read_pad(0).by_air);
-}
-
-/* Let an aircraft fly near this port, long enough that it counts. */
-static void fly_here(const char *aircraft)
-{
-	rig.ops->fly_here(&rig, aircraft);
-	advance(3 * SECOND);
-}
-
-static void lands(const char *aircraft)
-{
-	for (time_ms i = 0; read_pad(0).is != PAD_OCCUPIED; i += STEP_MS) {
-		assert_true(i < SOON_MS);
-		rig.ops->land(&rig, 0, aircraft);
-		step();
-	}
-}
+#include "pads/bench.h"
 
 /* ---- the tests that each driver must pass ---- */
 
@@ -439,6 +224,62 @@ static const struct {
 	{"measured anew after a restart", measured_anew_after_a_restart},
 };
 
+/* ---- no driver stops the motors of an aircraft that may be in the air ---- */
+
+enum trouble { NO_TROUBLE, SILENCE, RESTART, LOST_ORDERS, TROUBLES };
+
+/* Let an aircraft move for this long, and then withdraw its permission in every
+ * way. The driver may still believe that it stands on the pad. */
+static void withdraw_in_flight(
+	bool is_arrival, time_ms after, enum trouble trouble)
+{
+	struct movement movement = {
+		.aircraft = "JA01", .is_arrival = is_arrival};
+
+	(is_arrival ? fly_here : roll_in)(A);
+	movement.until = rig.now + SOON_MS;
+	assert_int_equal(
+		is_arrival ? clear_arrival(A) : clear_departure(A, SOON_MS),
+		ERR_OK);
+	(is_arrival ? rig.ops->land : rig.ops->depart)(&rig, 0, A);
+	advance(after);
+
+	if (trouble == SILENCE) {
+		set_silent(true);
+		wait_for(0, PAD_UNKNOWN);
+	} else if (trouble != NO_TROUBLE) {
+		close_driver();
+		open_driver();
+	}
+	if (trouble == RESTART && driver()->resume != NULL)
+		driver()->resume(rig.device, 0, &movement);
+
+	(void)driver()->abort(rig.device, 0);
+	advance(SECOND);
+	(void)(is_arrival ? clear_arrival(A) : clear_departure(A, SECOND));
+	(void)driver()->close(rig.device, 0);
+	advance(SECOND);
+	(void)send_order(0, driver()->prepare, B, false, LONG_MS);
+	advance(SOON_MS);
+	if (trouble == SILENCE)
+		set_silent(false);
+	advance(SECOND);
+}
+
+static void motors_keep_running(const struct rig_ops *ops)
+{
+	const time_ms delays[] = {0, SECOND, 8 * SECOND};
+
+	print_message("  %s: motors keep running\n", ops->driver->name);
+	for (enum trouble trouble = 0; trouble < TROUBLES; trouble++) {
+		for (size_t i = 0; i < 2 * 3; i++) {
+			begin(ops);
+			withdraw_in_flight(i % 2 == 1, delays[i / 2], trouble);
+			finish();
+		}
+	}
+}
+
 static void run_suite(const struct rig_ops *ops)
 {
 	for (size_t i = 0; i < sizeof(suite) / sizeof(suite[0]); i++) {
@@ -447,6 +288,7 @@ static void run_suite(const struct rig_ops *ops)
 		suite[i].run();
 		finish();
 	}
+	motors_keep_running(ops);
 }
 
 TEST(sim)
@@ -482,92 +324,6 @@ TEST(iso5491)
 TEST(example)
 {
 	run_suite(&rig_file);
-}
-
-/* An impostor says once a second that the aircraft on the pad is in the air. */
-static void impersonate(time_ms how_long, enum pad_is is)
-{
-	may_be_empty = false;
-	for (time_ms i = 0; i < how_long; i += SECOND) {
-		rig_impersonate(&rig, A);
-		advance(SECOND);
-		assert_int_equal(read_pad(0).is, is);
-	}
-}
-
-TEST(an_impostor)
-{
-	begin(&rig_mavlink);
-	roll_in(A);
-	impersonate(LONG_MS, PAD_UNKNOWN);
-	wait_for(0, PAD_OCCUPIED);
-	assert_string_equal(read_pad(0).aircraft, A);
-	may_be_empty = true;
-	finish();
-}
-
-TEST(an_impostor_without_the_key)
-{
-	begin(&rig_signed);
-	roll_in(A);
-	impersonate(LONG_MS, PAD_OCCUPIED);
-	may_be_empty = true;
-	finish();
-}
-
-/* An autopilot goes on from another port. It counts when its old one has been
- * silent. */
-TEST(a_new_address)
-{
-	begin(&rig_mavlink);
-	roll_in(A);
-	rig_change_address(&rig, A);
-	may_be_empty = false;
-	step();
-	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
-	advance(4 * SECOND);
-	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
-	may_be_empty = true;
-	finish();
-}
-
-/* The controller restarts while an aircraft is on its approach. The pad is
- * still empty, because the open orders name this aircraft. */
-TEST(restarts_during_a_landing)
-{
-	const struct movement landing = {
-		.aircraft = "JA01", .is_arrival = true, .until = INT64_MAX};
-
-	begin(&rig_mavlink);
-	fly_here(A);
-	assert_int_equal(clear_arrival(A), ERR_OK);
-	rig.ops->land(&rig, 0, A);
-	advance(3 * SECOND);
-	close_driver();
-	open_driver();
-	driver()->resume(rig.device, 0, &landing);
-	advance(10 * SECOND);
-	assert_int_equal(read_pad(0).is, PAD_EMPTY);
-	lands(A);
-	assert_string_equal(read_pad(0).aircraft, A);
-	finish();
-}
-
-/* The controller restarts while an aircraft takes off. The pad's new state is
- * the result of a flight, not of rolling. */
-TEST(restarts_during_a_take_off)
-{
-	struct movement departure = {.aircraft = "JA01", .until = INT64_MAX};
-
-	begin(&rig_mavlink);
-	roll_in(A);
-	close_driver();
-	rig.ops->fly_here(&rig, A);
-	open_driver();
-	driver()->resume(rig.device, 0, &departure);
-	wait_for(0, PAD_EMPTY);
-	assert_true(read_pad(0).by_air);
-	finish();
 }
 
 /* With a chance of 1000 permille, the simulation causes a fault at the next

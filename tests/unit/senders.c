@@ -122,3 +122,27 @@ TEST(new_faults)
 	now += 2 * MINUTE;
 	assert_true(senders_is_new_fault(&senders, CLAIM_DISPUTED, now));
 }
+
+static bool may_greet(uint16_t port)
+{
+	const struct sockaddr_in to = address(port);
+
+	return senders_may_greet(&senders, &to, now);
+}
+
+/* A flood of unsigned messages gets a few signed frames a second, and none
+ * while the aircraft itself sends. */
+TEST(greetings_are_rare)
+{
+	for (uint16_t port = 1; port <= 2 * SENDERS_GREETED_MAX; port++) {
+		assert_int_equal(may_greet(port), port <= SENDERS_GREETED_MAX);
+		assert_false(may_greet(port));
+	}
+	now += SECOND;
+	assert_true(may_greet(1));
+
+	assert_int_equal(send_signed(0, now), CLAIM_VALID);
+	assert_false(may_greet(2));
+	now += SENDERS_SILENT_MS;
+	assert_true(may_greet(2));
+}

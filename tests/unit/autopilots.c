@@ -1,0 +1,351 @@
+/* tests/unit/autopilots.c -- the driver `mavlink` with simulated autopilots,
+ * and with the recorded flight of a real one. pads.c has the tests of all
+ * drivers.
+ */
+#include "unit.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "controller/mavlink.h"
+#include "pads/bench.h"
+
+/* An impostor says once a second that the aircraft on the pad is in the air. */
+static void impersonate(time_ms how_long, enum pad_is is)
+{
+	may_be_empty = false;
+	for (time_ms i = 0; i < how_long; i += SECOND) {
+		rig_impersonate(&rig, A);
+		advance(SECOND);
+		assert_int_equal(read_pad(0).is, is);
+	}
+}
+
+TEST(an_impostor)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	impersonate(LONG_MS, PAD_UNKNOWN);
+	wait_for(0, PAD_OCCUPIED);
+	assert_string_equal(read_pad(0).aircraft, A);
+	may_be_empty = true;
+	finish();
+}
+
+TEST(an_impostor_without_the_key)
+{
+	begin(&rig_signed);
+	roll_in(A);
+	impersonate(LONG_MS, PAD_OCCUPIED);
+	may_be_empty = true;
+	finish();
+}
+
+/* An autopilot goes on from another port. It counts when its old one has been
+ * silent. */
+TEST(a_new_address)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	rig_change_address(&rig, A);
+	may_be_empty = false;
+	step();
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	advance(4 * SECOND);
+	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
+	may_be_empty = true;
+	finish();
+}
+
+/* The controller restarts while an aircraft is on its approach. The pad is
+ * still empty, because the open orders name this aircraft. */
+TEST(restarts_during_a_landing)
+{
+	const struct movement landing = {
+		.aircraft = "JA01", .is_arrival = true, .until = INT64_MAX};
+
+	begin(&rig_mavlink);
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->land(&rig, 0, A);
+	advance(3 * SECOND);
+	close_driver();
+	open_driver();
+	driver()->resume(rig.device, 0, &landing);
+	advance(10 * SECOND);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+	lands(A);
+	assert_string_equal(read_pad(0).aircraft, A);
+	finish();
+}
+
+/* The controller restarts while an aircraft takes off. The pad's new state is
+ * the result of a flight, not of rolling. */
+TEST(restarts_during_a_take_off)
+{
+	struct movement departure = {.aircraft = "JA01", .until = INT64_MAX};
+
+	begin(&rig_mavlink);
+	roll_in(A);
+	close_driver();
+	rig.ops->fly_here(&rig, A);
+	open_driver();
+	driver()->resume(rig.device, 0, &departure);
+	wait_for(0, PAD_EMPTY);
+	assert_true(read_pad(0).by_air);
+	finish();
+}
+
+/* The take-off is the lift-off, long before the aircraft has its height. */
+TEST(a_long_climb)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	assert_int_equal(clear_departure(A, 5 * SECOND), ERR_OK);
+	rig.ops->depart(&rig, 0, A);
+	time_ms lifted_at = rig.now + STEP_MS;
+
+	advance(3 * SECOND);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+	assert_true(read_pad(0).by_air);
+	assert_int_equal(read_pad(0).lifted_at, lifted_at);
+	finish();
+}
+
+/* ---- commands and their answers ---- */
+
+/* Advance the clock, and return the log of that time. */
+static const char *log_of(time_ms how_long)
+{
+	static char text[4096];
+	FILE *file = tmpfile();
+	int saved = dup(STDERR_FILENO);
+
+	assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
+	advance(how_long);
+	assert_true(dup2(saved, STDERR_FILENO) >= 0);
+	close(saved);
+
+	rewind(file);
+	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
+	fclose(file);
+	return text;
+}
+
+TEST(answers_to_a_go_around)
+{
+	static const struct {
+		int result;
+		unsigned copies;
+		const char *log, *text;
+	} cases[] = {
+		{0, 1, "go-around (accepted, but not flown)",
+			"refused"}, /* PX4 */
+		{3, 1, "go-around (result 3: unsupported)", "refused"},
+		{200, 1, "go-around (result 200: not understood)", "refused"},
+		{5, 4, "go-around (no answer)", "refused"}, /* IN_PROGRESS */
+		{RIG_NO_ANSWER, 4, "go-around (no answer)", "refused"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		begin(&rig_signed);
+		struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+		autopilot->go_around_result = cases[i].result;
+		fly_here(A);
+		assert_int_equal(clear_arrival(A), ERR_OK);
+		rig.ops->land(&rig, 0, A);
+
+		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+		assert_non_null(strstr(log_of(SOON_MS), cases[i].log));
+		assert_non_null(strstr(autopilot->text, cases[i].text));
+		assert_int_equal(autopilot->go_arounds, cases[i].copies);
+		finish();
+	}
+}
+
+TEST(a_go_around_that_is_flown)
+{
+	begin(&rig_mavlink);
+	rig_autopilot(&rig, A)->go_around_result = 0;
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->land(&rig, 0, A);
+	assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+	advance(SECOND);
+
+	rig.ops->break_off(&rig, 0, A);
+	assert_string_equal(log_of(SOON_MS), "");
+	assert_string_equal(
+		rig_autopilot(&rig, A)->text, "perch: do not land at haneda");
+	finish();
+}
+
+/* The clearance is revoked before the new process has got any message. */
+TEST(a_go_around_after_a_restart)
+{
+	const struct movement landing = {
+		.aircraft = "JA01", .is_arrival = true};
+
+	begin(&rig_mavlink);
+	fly_here(A);
+	close_driver();
+	open_driver();
+	driver()->resume(rig.device, 0, &landing);
+	(void)driver()->abort(rig.device, 0);
+	advance(SOON_MS);
+	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, 1);
+	finish();
+}
+
+TEST(a_new_clearance_ends_a_go_around)
+{
+	begin(&rig_mavlink);
+	rig_autopilot(&rig, A)->go_around_result = RIG_NO_ANSWER;
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	advance(SOON_MS);
+	assert_int_equal(rig_autopilot(&rig, A)->go_arounds, 1);
+	finish();
+}
+
+TEST(a_refused_request_for_reports)
+{
+	begin(&rig_mavlink);
+	struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+	autopilot->reports = false;
+	autopilot->interval_result = 2;
+
+	assert_non_null(strstr(log_of(SOON_MS), "reports (result 2: denied)"));
+	assert_non_null(strstr(autopilot->text, "reports refused"));
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	finish();
+}
+
+TEST(arming_without_asking)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	assert_false(read_pad(0).may_leave);
+	rig_autopilot(&rig, A)->is_armed = true;
+
+	assert_non_null(strstr(log_of(SECOND), "without a clearance"));
+	assert_non_null(
+		strstr(rig_autopilot(&rig, A)->text, "do not take off"));
+	assert_true(read_pad(0).may_leave);
+	finish();
+}
+
+/* The frame ends before the flag "armed", which then reads as 0. */
+TEST(a_heartbeat_that_is_cut_short)
+{
+	const struct mavlink_frame beat = {.version = 2,
+		.system = 1,
+		.component = 1,
+		.message = MAVLINK_HEARTBEAT,
+		.payload = {[4] = 2}};
+	uint8_t bytes[MAVLINK_FRAME_MAX];
+
+	begin(&rig_mavlink);
+	roll_in(A);
+	set_silent(true);
+	rig_send(&rig, A, view_of(bytes, mavlink_write(bytes, &beat, NULL)));
+	assert_non_null(strstr(log_of(STEP_MS), "counts as armed"));
+	assert_true(read_pad(0).may_leave);
+	finish();
+}
+
+/* ---- a recorded flight of ArduCopter 4.1 ---- */
+
+/* The aircraft lifts off from pad A at 90 s, climbs until 116 s, and is on pad
+ * B, 33 m away, at 182 s. Each frame follows its time: 8 bytes, big-endian, in
+ * µs. Each replay withdraws the take-off's permission at another time. */
+struct replay {
+	time_ms begin, left_at, landed_at;
+	struct pad_state left;
+};
+
+static time_ms read_time(const uint8_t *at)
+{
+	uint64_t time = 0;
+
+	for (size_t i = 0; i < 8; i++)
+		time = time << 8 | at[i];
+	return (time_ms)(time / 1000);
+}
+
+/* Play the controller for one step of the recorded flight. */
+static void control(struct replay *replay, time_ms abort_at)
+{
+	time_ms at = rig.now - replay->begin;
+
+	if (at == 85 * SECOND) {
+		assert_string_equal(read_pad(0).aircraft, A);
+		assert_false(read_pad(0).may_leave);
+		assert_int_equal(clear_departure(A, 10 * SECOND), ERR_OK);
+	}
+	if (at == abort_at)
+		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
+	if (at == 150 * SECOND)
+		assert_int_equal(send_order(1, driver()->clear_arrival, A, true,
+					 LONG_MS),
+			ERR_OK);
+	step();
+
+	if (replay->left_at == 0 && read_pad(0).is == PAD_EMPTY) {
+		replay->left_at = at;
+		replay->left = read_pad(0);
+	}
+	if (replay->landed_at == 0 && read_pad(1).is == PAD_OCCUPIED)
+		replay->landed_at = at;
+}
+
+static void replay_flight(struct view tlog, time_ms abort_at)
+{
+	begin(&rig_mavlink);
+	close_driver();
+	set_silent(true);
+	rig_set(&rig, "mavlink-vehicles", "1:JA01");
+	rig_set(&rig, "mavlink-pads", "A@35.5494:139.7798,B@35.5497:139.7798");
+	open_driver();
+
+	struct replay replay = {.begin = rig.now};
+	size_t count = 0;
+	for (size_t at = 0; at < tlog.size; count++) {
+		time_ms due = read_time(tlog.data + at) - read_time(tlog.data);
+		size_t first = at += 8;
+		struct mavlink_frame frame;
+
+		assert_int_equal(mavlink_read(&frame, &at, tlog, NULL), ERR_OK);
+		while (rig.now - replay.begin < due)
+			control(&replay, abort_at);
+		rig_send(&rig, A, view_of(tlog.data + first, at - first));
+	}
+
+	assert_int_equal(count, 935);
+	assert_in_range(replay.left_at, 92 * SECOND, 93 * SECOND);
+	assert_true(replay.left.by_air);
+	assert_in_range(replay.left.lifted_at - replay.begin, 90000, 90300);
+	assert_in_range(replay.landed_at, 184 * SECOND, 185 * SECOND);
+	assert_true(read_pad(1).by_air && !read_pad(1).may_leave);
+	assert_int_equal(read_pad(1).broken_off, 0);
+	assert_int_equal(read_pad(0).is, PAD_EMPTY);
+	finish();
+}
+
+TEST(a_recorded_flight)
+{
+	static uint8_t bytes[1 << 16];
+	FILE *file = fopen(PERCH_VECTORS "/arducopter_flight.tlog", "r");
+
+	if (file == NULL) {
+		print_message("skipped: no vectors in " PERCH_VECTORS "\n");
+		skip();
+	}
+	size_t size = fread(bytes, 1, sizeof(bytes), file);
+	fclose(file);
+
+	for (time_ms at = 88 * SECOND; at <= 118 * SECOND; at += 2 * SECOND)
+		replay_flight(view_of(bytes, size), at);
+}
