@@ -25,6 +25,7 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_VACATED] = "reported as empty:",
 		[PERCH_OP_STAYED] = "reported an unused take-off:",
 		[PERCH_OP_JOIN] = "joined a flight:",
+		[PERCH_OP_SPLIT] = "split a flight:",
 		[PERCH_OP_TERMINATE] = "terminated",
 		[PERCH_OP_GO_AROUND] = "reported a go-around:",
 		[PERCH_OP_DECLARE_EMERGENCY] = "declared an emergency:",

@@ -32,8 +32,6 @@ static enum refusal check_aircraft(
 	struct view serial = name_view(&other->aircraft);
 	struct window window = window_of(self);
 
-	if (serial.size == 0)
-		return REFUSAL_AIRCRAFT;
 	if (self->aircraft.size > 0)
 		return view_equal(name_view(&self->aircraft), serial)
 			       ? REFUSAL_GRANTED

@@ -18,17 +18,41 @@ static bool may_be_in_air(const struct reservation *self)
 	       (self->until != 0 && self->movement == MOVEMENT_ARRIVAL);
 }
 
+/* Check that a reservation without an aircraft can get this one. */
+static enum refusal check_free(
+	const struct state *state, uint32_t index, struct view aircraft)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+
+	return window_check_aircraft(
+		state, aircraft, self->party, &window, index, NULL);
+}
+
+/* Both halves of a flight have one aircraft. */
+static void name_aircraft(
+	struct state *state, uint32_t index, struct view aircraft)
+{
+	uint32_t half = reservation_half(state, reservation_at(state, index));
+
+	reservation_set_aircraft(state, index, aircraft);
+	if (half == TABLE_NONE)
+		return;
+	reservation_set_aircraft(state, half, aircraft);
+	mark_reservation(state, reservation_at(state, half));
+}
+
 /* Check the aircraft that the request names. It must be the reservation's own
  * or, if that has none, an aircraft that is not reserved elsewhere at that
  * time. It must belong to the operator, unless it may be in the air. */
 static enum refusal check_aircraft(const struct state *state, uint32_t index,
 	const struct reservation *self, struct view aircraft)
 {
-	struct window window = window_of(self);
+	uint32_t half = reservation_half(state, self);
 	struct view own = name_view(&self->aircraft);
 
 	if (own.size > 0 ? aircraft.size > 0 && !view_equal(aircraft, own)
-			 : aircraft.size == 0 || self->paired)
+			 : aircraft.size == 0)
 		return REFUSAL_AIRCRAFT;
 	if (own.size > 0)
 		return may_be_in_air(self) || aircraft_is_usable(
@@ -37,8 +61,11 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 			       : REFUSAL_AIRCRAFT_TAKEN;
 	if (!aircraft_is_usable(state, aircraft, self->party))
 		return REFUSAL_AIRCRAFT_TAKEN;
-	return window_check_aircraft(
-		state, aircraft, self->party, &window, index, NULL);
+
+	enum refusal code = check_free(state, index, aircraft);
+	return code == REFUSAL_GRANTED && half != TABLE_NONE
+		       ? check_free(state, half, aircraft)
+		       : code;
 }
 
 enum refusal op_request_clearance_apply(
@@ -65,8 +92,9 @@ enum refusal op_request_clearance_apply(
 		return code;
 
 	if (self->aircraft.size == 0) {
-		reservation_set_aircraft(state, index, op->aircraft);
-		flight_strand_new(state, index);
+		name_aircraft(state, index, op->aircraft);
+		if (!self->paired)
+			flight_strand_new(state, index);
 		flight_adopt(state, index, &context->cause);
 	}
 

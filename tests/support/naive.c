@@ -206,6 +206,7 @@ static const struct {
 	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR, true},
 	[OP_STAYED] = {naive_stayed, CONTROLLER, true},
 	[OP_JOIN] = {naive_join, OPERATOR},
+	[OP_SPLIT] = {naive_split, OPERATOR},
 	[OP_TERMINATE] = {naive_terminate, AUTHORITY},
 	[OP_CLEAR] = {naive_clear, CONTROLLER},
 	[OP_REVOKE] = {naive_revoke, CONTROLLER | AUTHORITY},

@@ -133,7 +133,8 @@ typedef enum refusal naive_op_fn(
 naive_op_fn naive_reserve, naive_amend, naive_extend, naive_cancel,
 	naive_reservation, naive_confirm;
 naive_op_fn naive_request_clearance, naive_clear, naive_revoke, naive_departed,
-	naive_landed, naive_vacated, naive_stayed, naive_join, naive_terminate;
+	naive_landed, naive_vacated, naive_stayed, naive_join, naive_split,
+	naive_terminate;
 naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_open_pad, naive_set_party, naive_grant_tier, naive_set_location,
 	naive_set_weight, naive_slash, naive_know_engines, naive_set_engine,

@@ -48,7 +48,7 @@ enum refusal naive_request_clearance(
 			self->port, self->pad, self->start, self->end};
 		char aircraft[33] = "";
 
-		if (op.aircraft.size == 0 || self->paired)
+		if (op.aircraft.size == 0)
 			return REFUSAL_AIRCRAFT;
 		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
 		if (!naive_has_aircraft(naive, aircraft, &self->owner))
@@ -56,6 +56,16 @@ enum refusal naive_request_clearance(
 		if (naive_busy(
 			    naive, aircraft, &self->owner, &window, self, NULL))
 			return REFUSAL_AIRCRAFT_BUSY;
+
+		struct naive_entry *half = naive_pair(naive, self);
+		if (half != NULL) {
+			window = (struct naive_window){
+				half->port, half->pad, half->start, half->end};
+			if (naive_busy(naive, aircraft, &self->owner, &window,
+				    half, NULL))
+				return REFUSAL_AIRCRAFT_BUSY;
+			memcpy(half->aircraft, aircraft, sizeof(aircraft));
+		}
 		memcpy(self->aircraft, aircraft, sizeof(aircraft));
 		naive_strand_new(naive, self);
 		naive_adopt(naive, self);

@@ -1,5 +1,6 @@
 /* tests/support/naive_flight.c -- the naive contract (naive.h): links a
- * take-off with its landing, and has the operations join and terminate.
+ * take-off with its landing, and has the operations join, split and
+ * terminate.
  */
 #include <string.h>
 
@@ -369,8 +370,7 @@ enum refusal naive_join(
 	struct naive_window window = {
 		other->port, other->pad, other->start, other->end};
 	bool gets_name = other->aircraft[0] == '\0';
-	if (named->aircraft[0] == '\0' ||
-		(!gets_name && strcmp(up->aircraft, down->aircraft) != 0))
+	if (!gets_name && strcmp(up->aircraft, down->aircraft) != 0)
 		return REFUSAL_AIRCRAFT;
 	if (gets_name && naive_busy(naive, named->aircraft, &other->owner,
 				 &window, other, &named->id))
@@ -380,7 +380,7 @@ enum refusal naive_join(
 		down->start - up->end > DAY)
 		return REFUSAL_PAIR_TIME;
 
-	memcpy(other->aircraft, named->aircraft, sizeof(other->aircraft));
+	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
 	naive_link(up, down);
 	up->movement = 1;
 	down->movement = 2;
@@ -388,6 +388,33 @@ enum refusal naive_join(
 	up->airborne = down->airborne = up->disputed = down->disputed = false;
 	up->version++;
 	down->version++;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_split(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_split op;
+
+	if (op_split_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *a = naive_find(naive, &op.reservation);
+	if (a == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&a->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+
+	struct naive_entry *b = naive_pair(naive, a);
+	if (b == NULL || a->state != RESERVATION_CONFIRMED ||
+		b->state != RESERVATION_CONFIRMED || a->airborne ||
+		b->airborne || a->unreported || b->unreported)
+		return REFUSAL_STATE;
+	if (a->aircraft[0] != '\0' && a->start < b->end && b->start < a->end)
+		return REFUSAL_AIRCRAFT_BUSY;
+
+	a->paired = b->paired = false;
+	a->version++;
+	b->version++;
 	return REFUSAL_GRANTED;
 }
 

@@ -226,6 +226,52 @@ TEST(the_landing_of_the_next_leg_is_not_another)
 	assert_true(flies(&next));
 }
 
+TEST(a_flight_is_split_only_before_its_take_off)
+{
+	struct flight_plan flight = book_flight(AS_PAIR);
+	struct id other = book_half("north", "a", f->now + HOUR, 2);
+
+	assert_int_equal(split(ALICE, &flight.arrival), 0);
+	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
+	assert_int_equal(join(ALICE, &flight.departure, &other), 0);
+	assert_sound();
+
+	assert_int_equal(clear_take_off(&flight), 0);
+	assert_int_equal(split(ALICE, &other), REFUSAL_STATE);
+	assert_true(flies(&other));
+}
+
+TEST(a_request_names_the_aircraft_of_both_halves)
+{
+	time_ms at = f->now + HOUR;
+	struct flight_plan flight;
+
+	assert_int_equal(reserve(ALICE, "east", "a", at, at + 5 * MINUTE), 0);
+	flight.departure = granted_id();
+	assert_int_equal(
+		reserve(ALICE, "west", "b", at + MINUTE, at + 20 * MINUTE), 0);
+	flight.arrival = granted_id();
+	assert_int_equal(join(ALICE, &flight.arrival, &flight.departure), 0);
+	struct id in_the_way = book_half("north", "a", at + 10 * MINUTE, 1);
+	next_block(HOUR);
+
+	struct op_request_clearance op = {.reservation = flight.departure,
+		.nonce = 1,
+		.aircraft = view_text("X1")};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+
+	assert_int_equal(cancel(ALICE, &in_the_way), 0);
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	assert_int_equal(submit_op(), 0);
+	assert_sound();
+
+	assert_int_equal(clear_take_off(&flight), 0);
+	assert_true(flies(&flight.arrival));
+	assert_true(
+		view_equal(record_at(&flight.arrival).aircraft, op.aircraft));
+}
+
 TEST(a_take_off_protects_the_next_landing_only)
 {
 	struct flight_plan flight = book_flight(IN_TWO_CALLS);

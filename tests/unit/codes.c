@@ -148,12 +148,27 @@ TEST(flights)
 		join(ALICE, &id, &nothing), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(join(BOB, &id, &other), REFUSAL_NOT_OWNER);
 	assert_int_equal(join(ALICE, &id, flies), REFUSAL_STATE);
-	assert_int_equal(join(ALICE, &other, &other), REFUSAL_AIRCRAFT);
+	struct op_reserve foreign = op;
+	foreign.aircraft = view_text("X3");
+	foreign.start += 5 * HOUR;
+	foreign.end += 5 * HOUR;
+	assert_int_equal(reserve_as(ALICE, &foreign), 0);
+	struct id third = granted_id();
+	assert_int_equal(join(ALICE, &id, &third), REFUSAL_AIRCRAFT);
 	op.start += HOUR;
 	op.end += HOUR;
 	assert_int_equal(reserve_as(ALICE, &op), 0);
 	assert_int_equal(join(ALICE, &id, &other), REFUSAL_AIRCRAFT_BUSY);
 	assert_int_equal(join(ALICE, &id, &id), REFUSAL_PAIR_TIME);
+
+	assert_int_equal(split(ALICE, &nothing), REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(split(BOB, &id), REFUSAL_NOT_OWNER);
+	assert_int_equal(split(ALICE, &id), REFUSAL_STATE);
+	assert_int_equal(
+		reserve(ALICE, "north", "a", at + 4 * HOUR, at + 6 * HOUR), 0);
+	other = granted_id();
+	assert_int_equal(join(ALICE, &other, &third), 0);
+	assert_int_equal(split(ALICE, &third), REFUSAL_AIRCRAFT_BUSY);
 
 	assert_int_equal(
 		terminate(AUTHORITY, &nothing), REFUSAL_UNKNOWN_RESERVATION);

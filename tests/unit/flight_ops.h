@@ -173,6 +173,14 @@ UNUSED static uint64_t join(
 	return submit_op();
 }
 
+UNUSED static uint64_t split(enum who who, const struct id *id)
+{
+	struct op_split op = {*id};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_split, &op);
+	return submit_op();
+}
+
 UNUSED static uint64_t terminate(enum who who, const struct id *id)
 {
 	struct op_terminate op = {*id, view_text("lost")};
