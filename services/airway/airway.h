@@ -97,21 +97,25 @@ struct api_call {
 	bool waits;
 	struct api_call *next;
 	time_ms deadline;
-	uint64_t request; /* the open request of libperch, or 0 */
-	uint64_t height;  /* the awaited block; UINT64_MAX: none */
-	bool is_fresh;    /* the state is not older than the call */
-	bool has_sent;    /* a transaction of the call may take effect */
-	bool has_tx;      /* the call waits for this transaction: */
+	uint64_t request;    /* the open request of libperch, or 0 */
+	uint64_t height;     /* the awaited block; UINT64_MAX: none */
+	uint64_t had_height; /* of the state, when it asked for the newest */
+	bool is_fresh;       /* the state is not older than the call */
+	bool has_sent;       /* a transaction of the call may take effect */
+	bool has_tx;         /* the call waits for this transaction: */
 	struct key wallet;
 	struct id tx_id;
 	struct hash tx_hash;
 	/* If it is granted, go on before the state has its block. */
 	bool needs_no_state;
-	uint32_t nameless; /* bit n: operation n names no aircraft */
-	bool has_retried, has_joined;
+	struct hash operations; /* of its last transaction */
 	bool is_granted; /* the outcome of its last transaction: granted, */
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;
+	/* reserve.c owns these. */
+	bool is_booking;        /* the call has sent a `reserve` */
+	bool is_one_way;        /* a take-off gets no landing on its own pad */
+	unsigned withdrawn_for; /* a refusal that has undone its booking */
 };
 
 /* Choose a text or a format in the language of a call. */
@@ -158,6 +162,7 @@ bool ledger_is_fresh(struct api_call *call);
 /* Sign and send a transaction. The call waits for its final block. */
 void ledger_submit(struct api_call *call, const struct keypair *signer,
 	const struct perch_tx *tx);
+struct hash ledger_hash_operations(const struct perch_tx *tx);
 /* Return when a transaction that is signed now expires. */
 time_ms ledger_valid_until(const struct airway *airway);
 void ledger_take(struct airway *airway, const struct perch_event *event);
@@ -183,6 +188,8 @@ struct named_pad {
 };
 bool pad_find(
 	const struct airway *airway, const char *id, struct named_pad *out);
+bool pad_find_of(const struct airway *airway,
+	const struct record_reservation *reservation, struct named_pad *out);
 char *pad_name(char out[PAD_ID_MAX + 1], const struct airway *airway,
 	const struct record_port *port, struct view pad);
 /* Write the dronePortId of a reservation. */
@@ -233,7 +240,10 @@ cJSON *booking_find(struct api_call *call, bool is_needed);
 cJSON *booking_values(
 	const struct airway *airway, const struct record_reservation *record);
 /* Store the companies' reservations that the last block has ended. */
-void bookings_keep_ended(const struct airway *airway);
+void bookings_keep_ended(
+	const struct airway *airway, const struct perch_block *block);
+/* Mark the bookings as lost whose end this service has not seen. */
+void bookings_mark_missing(void);
 /* Read the telemetry that has arrived. */
 void environment_take(struct airway *airway);
 /* Return the port that the call's path names, if the company may see it. NULL:

@@ -4,19 +4,25 @@
  * A company sees when a pad is taken. But it sees the ids and the operator of
  * its own reservations only. The filters get no more than the answer shows.
  */
-#include "db.h"
+#include "groups.h"
 
+#include <string.h>
+
+#include "base/check.h"
 #include "client/convert.h"
+#include "clock/clock.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
 
-/* Some live reservations (db.h), and the notes of some ended ones. */
+/* Some live reservations (db.h), and the notes of some ended ones. The take-off
+ * of a round trip stands for both halves. */
 #define SOURCE(arguments, ended) \
 	"SELECT id, l.pad, l.start, l.stop, l.state, l.usage," \
 	" coalesce(l.aircraft, notes.aircraft) AS aircraft," \
-	" l.serial, l.company, grouped, route, created, changed" \
+	" l.serial, l.company, l.grouped, route, created, changed" \
 	" FROM live(" arguments ") AS l LEFT JOIN notes USING (id)" \
+	" WHERE NOT is_return" \
 	" UNION ALL SELECT id, pad, start, stop, state, usage, aircraft," \
 	" serial, company, grouped, route, created, changed FROM notes AS n" \
 	" WHERE " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
@@ -164,29 +170,91 @@ cJSON *booking_values(
 	return values;
 }
 
-void bookings_keep_ended(const struct airway *airway)
+/* True if the company itself has cancelled the reservation, or has used it. */
+static bool is_own_end(const struct move *move, const struct perch_block *block)
+{
+	static struct block decoded;
+	struct tx_view tx;
+
+	if (move->to != RESERVATION_CANCELLED || move->cause != PERCH_OP_CANCEL)
+		return move->to == RESERVATION_RELEASED;
+
+	/* The replay has opened the block and its transactions. */
+	CHECK(block_decode(&decoded, view_of(block->bytes, block->size)) ==
+		ERR_OK);
+	CHECK(tx_open(&tx, decoded.txs[move->tx_index]) == ERR_OK);
+	return key_equal(&tx.body.wallet, &move->record.operator_key);
+}
+
+static void keep_ended(const struct airway *airway, const struct move *move,
+	const struct perch_block *block)
+{
+	const struct state *state = ledger_state(airway);
+	char group[UUID_SIZE];
+	cJSON *values = booking_values(airway, &move->record);
+	bool has_group = group_name(group, &move->record) != NULL;
+
+	cJSON_AddStringToObject(values, "grouped", has_group ? group : NULL);
+	cJSON_AddBoolToObject(
+		values, "lost", has_group && !is_own_end(move, block));
+	cJSON_AddNumberToObject(values, "state", move->to);
+	cJSON_AddNumberToObject(values, "now", (double)state_time(state));
+
+	db_run("INSERT INTO notes VALUES (:id, :company, :grouped, NULL, NULL,"
+	       " :now, :lost, :state, :pad, :start, :stop, :aircraft, :serial,"
+	       " :usage) ON CONFLICT DO UPDATE SET changed = :now, lost ="
+	       " iif(state IS NULL OR changed < :now, :lost, lost), state ="
+	       " :state, pad = :pad, start = :start, stop = :stop, serial ="
+	       " :serial, aircraft = :aircraft",
+		values);
+	cJSON_Delete(values);
+}
+
+/* A round trip has one note for both halves. */
+static void keep_return(const struct record_reservation *landing)
+{
+	char text[UUID_SIZE];
+	struct id take_off;
+
+	if (landing->pair.size != ID_SIZE)
+		return;
+	memcpy(&take_off, landing->pair.data, ID_SIZE);
+
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "id", uuid_write(text, &take_off));
+	cJSON_AddNumberToObject(values, "stop", (double)landing->end);
+	db_run("UPDATE notes SET stop = :stop WHERE id = :id", values);
+	cJSON_Delete(values);
+}
+
+void bookings_keep_ended(
+	const struct airway *airway, const struct perch_block *block)
 {
 	const struct moves *moves = &airway->replay.moves;
+
 	for (size_t i = 0; i < moves->count; i++) {
 		const struct move *move = &moves->items[i];
-		if (move->to < RESERVATION_RELEASED ||
-			company_of(airway, &move->record.operator_key) == NULL)
-			continue;
-
-		cJSON *values = booking_values(airway, &move->record);
-		cJSON_AddNumberToObject(values, "state", move->to);
-		cJSON_AddNumberToObject(values, "now",
-			(double)state_time(ledger_state(airway)));
-
-		db_run("INSERT INTO notes (id, company, changed, state, pad,"
-		       " start, stop, aircraft, serial, usage) VALUES (:id,"
-		       " :company, :now, :state, :pad, :start, :stop, "
-		       ":aircraft,"
-		       " :serial, :usage) ON CONFLICT DO UPDATE SET changed ="
-		       " :now, state = :state, pad = :pad, start = :start,"
-		       " stop = :stop, serial = :serial,"
-		       " aircraft = coalesce(:aircraft, aircraft)",
-			values);
-		cJSON_Delete(values);
+		if (move->to >= RESERVATION_RELEASED &&
+			!is_return(&move->record) &&
+			company_of(airway, &move->record.operator_key) != NULL)
+			keep_ended(airway, move, block);
 	}
+
+	for (size_t i = 0; i < moves->count; i++) {
+		const struct move *move = &moves->items[i];
+		if (move->to >= RESERVATION_RELEASED &&
+			is_return(&move->record))
+			keep_return(&move->record);
+	}
+}
+
+/* They have ended while the service was off, or the ledger was restored. */
+void bookings_mark_missing(void)
+{
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddNumberToObject(values, "now", (double)clock_wall());
+	db_run("UPDATE notes SET lost = 1 WHERE state IS NULL AND lost IS NULL"
+	       " AND stop > :now AND NOT EXISTS (SELECT 1 FROM live(notes.id))",
+		values);
+	cJSON_Delete(values);
 }

@@ -3,7 +3,7 @@
  * Both compare the ledger with what the caller wants, and send a transaction
  * only if they differ. So a repeated call succeeds, and changes nothing.
  */
-#include "db.h"
+#include "groups.h"
 
 #include <string.h>
 
@@ -46,14 +46,6 @@ static bool is_possible(struct api_call *call,
 	char serial[PERCH_NAME_MAX + 1];
 	aircraft_serial(serial, call->airway, cJSON_GetStringValue(aircraft));
 
-	/* Only its note has the aircraft of a short flight's landing. */
-	cJSON *note = db_row("SELECT 1 AS same FROM notes WHERE id = :id AND "
-			     "aircraft = :aircraftId",
-		call->values);
-	if (member_integer(note, "same", 0) == 1)
-		aircraft = NULL;
-	cJSON_Delete(note);
-
 	if (view_equal(view_text(pad->port.name), record->port) &&
 		member_integer(call->values, "usageType", usage) == usage &&
 		(aircraft == NULL ||
@@ -73,14 +65,19 @@ static void answer_changed(
 	struct api_call *call, const struct record_reservation *record)
 {
 	const cJSON *route = member_of(call->values, "routeReservationId");
+	char group[UUID_SIZE];
 	cJSON *values = booking_values(call->airway, record);
+
+	cJSON_AddStringToObject(values, "grouped", group_name(group, record));
 	cJSON_AddItemToObject(values, "route", cJSON_Duplicate(route, false));
 	cJSON_AddBoolToObject(values, "has_route", route != NULL);
 	cJSON_AddNumberToObject(values, "now", (double)clock_wall());
 
-	if (db_run("INSERT INTO notes (id, company, route, changed, pad, start,"
+	if (db_run("INSERT INTO notes (id, company, grouped, route, changed, "
+		   "pad, start,"
 		   " stop, aircraft, serial, usage) VALUES (:id, :company,"
-		   " :route, :now, :pad, :start, :stop, :aircraft, :serial,"
+		   " :grouped, :route, :now, :pad, :start, :stop, :aircraft, "
+		   ":serial,"
 		   " :usage) ON CONFLICT DO UPDATE SET changed = :now,"
 		   " route = iif(:has_route, :route, route), pad = :pad,"
 		   " start = :start, stop = :stop",
@@ -96,13 +93,29 @@ static void answer_changed(
 	cJSON_Delete(values);
 }
 
+static void move_round_trip(struct api_call *call,
+	const struct record_reservation *record, const struct named_pad *pad,
+	time_ms start, time_ms end)
+{
+	static struct flight_end wanted;
+
+	end_read(&wanted, call->airway, record);
+	wanted.pad = *pad;
+	wanted.start = start;
+	wanted.end = end;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	flight_write_move(&tx, call, &wanted);
+	ledger_submit(call, &call->company->pair, &tx);
+}
+
 /* After its start, a reservation cannot move, but it can end later. */
 static void move(struct api_call *call, const struct record_reservation *record,
 	const struct named_pad *pad, const char *pad_id)
 {
 	const char *name = pad->port.pads[pad->pad].name;
 	time_ms was_start = (time_ms)record->start;
-	time_ms was_end = (time_ms)record->end;
+	time_ms was_end = booking_end(ledger_state(call->airway), record);
 	time_ms start =
 		member_integer(call->values, "reservationTimeFrom", was_start);
 	time_ms end =
@@ -115,7 +128,11 @@ static void move(struct api_call *call, const struct record_reservation *record,
 		answer_changed(call, record);
 	} else if (call->refusal.code != 0) {
 		call_explain(call, pad_id);
-	} else if (call_check_window(call, start, end)) {
+	} else if (!call_check_window(call, start, end)) {
+		return;
+	} else if (was_end != (time_ms)record->end) {
+		move_round_trip(call, record, pad, start, end);
+	} else {
 		convert_id(&id, &record->id);
 		perch_tx_start(&tx, PERCH_ALL);
 		enum perch_err err =
@@ -190,43 +207,97 @@ static void submit_cancels(struct api_call *call, const char *id)
 		ledger_submit(call, &call->company->pair, &tx);
 }
 
-/* A group with more reservations than one transaction holds takes several. */
-static void cancel_group(
-	struct api_call *call, const char *id, const cJSON *notes)
+/* True if a transaction that books for the group may still take effect. */
+static bool has_open_attempt(const struct api_call *call, const cJSON *attempts)
 {
-	struct id added[PERCH_OPS_MAX];
-	struct record_reservation record;
-	const cJSON *note;
-	bool is_open = false;
+	const cJSON *attempt;
+	struct record_seen seen;
+	struct id id;
 
-	cJSON_ArrayForEach (note, notes) {
-		if (find_own(call, member_text(note, "id"), &record))
-			add_cancel(added, &record);
-		else if (member_integer(note, "is_open", 0) != 0)
-			is_open = true;
+	cJSON_ArrayForEach (attempt, attempts) {
+		if (uuid_read(&id, member_text(attempt, "tx")) &&
+			!state_seen(ledger_state(call->airway),
+				&call->company->pair.key, &id, &seen))
+			return true;
 	}
+	return false;
+}
 
-	if (tx.op_count > 0)
-		submit_cancels(call, id);
-	else if (is_open)
+/* Answer the DELETE of a group that has no live reservation. */
+static void answer_empty(struct api_call *call, const char *id)
+{
+	cJSON *attempts = db_rows("SELECT tx FROM attempts WHERE grouped = :id"
+				  " AND company = :company AND until > :now",
+		call->values);
+	cJSON *note = db_row("UPDATE notes SET lost = 0, changed = iif(lost,"
+			     " :now, changed) WHERE grouped = :id AND company ="
+			     " :company RETURNING 1",
+		call->values);
+
+	if (attempts == NULL || note == NULL)
+		call_fail(call);
+	else if (has_open_attempt(call, attempts))
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
 			TEXT(call,
 				"a booking of this group may still take "
 				"effect; try again",
 				"この一括予約には処理中の予約があります。"
 				"やり直してください"));
-	else if (notes->child != NULL)
+	else if (note->child != NULL || call->has_sent)
 		call_answer(call, NULL);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call,
-				"this service has booked no group %s for this "
-				"company; for one reservation, add "
+				"this company has no group %s; for one "
+				"reservation, add "
 				"?dronePortReservationIdFlag=true",
 				"一括予約 %s はありません。個別の予約には "
 				"?dronePortReservationIdFlag=true を"
 				"付けてください"),
 			id);
+
+	cJSON_Delete(attempts);
+	cJSON_Delete(note);
+}
+
+/* A group with more reservations than one transaction holds takes several. */
+static void cancel_group(struct api_call *call, const char *id)
+{
+	struct id added[PERCH_OPS_MAX];
+	struct record_reservation record;
+	cJSON *members = group_members(call, id);
+	const cJSON *member;
+
+	if (members == NULL)
+		return;
+	cJSON_ArrayForEach (member, members) {
+		if (member_read(call, member, &record))
+			add_cancel(added, &record);
+	}
+	cJSON_Delete(members);
+
+	if (tx.op_count > 0)
+		submit_cancels(call, id);
+	else
+		answer_empty(call, id);
+}
+
+/* The caller has given up a reservation that has ended. If that was lost, the
+ * other end of its flight may be booked again. */
+static void cancel_ended(struct api_call *call)
+{
+	cJSON *found = booking_find(call, false);
+
+	if (found == NULL)
+		return;
+	cJSON_Delete(found);
+
+	if (db_run("UPDATE notes SET lost = 0, changed = :now WHERE id = :id"
+		   " AND lost",
+		    call->values))
+		call_answer(call, NULL);
+	else
+		call_fail(call);
 }
 
 void serve_cancel(struct api_call *call)
@@ -253,19 +324,8 @@ void serve_cancel(struct api_call *call)
 
 	if (!ledger_is_fresh(call))
 		return;
-
-	cJSON *found =
-		is_single ? booking_find(call, false)
-			  : db_rows("SELECT id, state IS NULL AND until >"
-				    " :now AS is_open FROM notes WHERE"
-				    " grouped = :id AND company = :company",
-				    call->values);
-	if (found != NULL && is_single)
-		call_answer(call, NULL);
-	else if (found != NULL)
-		cancel_group(call, id, found);
-	else if (!is_single)
-		call_fail(call);
-
-	cJSON_Delete(found);
+	if (is_single)
+		cancel_ended(call);
+	else
+		cancel_group(call, id);
 }

@@ -8,22 +8,28 @@
 #include "base/format.h"
 #include "service/log.h"
 
-enum { STATEMENTS_MAX = 32, BUSY_MS = 2000, SCHEMA_VERSION = 2 };
+enum { STATEMENTS_MAX = 64, BUSY_MS = 2000, SCHEMA_VERSION = 3 };
 #define KEPT_MS (INT64_C(90) * 24 * 60 * 60 * 1000)
 
-/* A note has the ids that came with a reservation. `until` is the end of its
- * transaction's validity. The ledger's state forgets a reservation when it
- * ends: then the note gets the columns of live(), from `state` on. */
+/* A note has the route that came with a reservation. The ledger's state forgets
+ * a reservation when it ends: then the note gets the columns of live(), from
+ * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
+ * An attempt is a transaction whose outcome is not known yet. groups.c keeps
+ * `members`. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
 	"CREATE TABLE IF NOT EXISTS notes (id TEXT PRIMARY KEY, company TEXT,"
-	" grouped TEXT, route TEXT, created, changed, until,"
+	" grouped TEXT, route TEXT, created, changed, lost,"
 	" state, pad TEXT, start, stop, aircraft, serial, usage)"
 	" WITHOUT ROWID;"
 	"CREATE INDEX IF NOT EXISTS by_group ON notes (grouped);"
 	"CREATE INDEX IF NOT EXISTS ended ON notes (pad, start)"
 	" WHERE state != 9;"
+	"CREATE TABLE IF NOT EXISTS attempts (grouped TEXT, company TEXT,"
+	" tx TEXT, until, PRIMARY KEY (grouped, company, tx)) WITHOUT ROWID;"
+	"CREATE TEMP TABLE members (grouped TEXT, id TEXT,"
+	" PRIMARY KEY (grouped, id)) WITHOUT ROWID;"
 	"CREATE TABLE IF NOT EXISTS ports (dronePortId TEXT PRIMARY KEY,"
 	" removed, dronePortName, address, manufacturer, serialNumber,"
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"
@@ -33,7 +39,7 @@ static const char schema[] =
 	" dronePortId TEXT, priceType, pricePerUnit, price, effectiveStartTime,"
 	" effectiveEndTime, priority, operatorId);"
 	"CREATE INDEX IF NOT EXISTS by_port ON prices (dronePortId);"
-	"PRAGMA user_version = 2; COMMIT";
+	"PRAGMA user_version = 3; COMMIT";
 
 static sqlite3 *db;
 static sqlite3_stmt *statements[STATEMENTS_MAX]; /* the last ones used */
@@ -186,6 +192,9 @@ void db_purge(time_ms now)
 {
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddNumberToObject(values, "before", (double)(now - KEPT_MS));
+	cJSON_AddNumberToObject(values, "now", (double)now);
+
+	db_run("DELETE FROM attempts WHERE until < :now", values);
 	db_run("DELETE FROM notes WHERE id IN (SELECT id FROM (SELECT id,"
 	       " changed, row_number() OVER (PARTITION BY company ORDER BY"
 	       " changed DESC) AS place FROM notes) AS old"

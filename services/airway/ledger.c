@@ -9,7 +9,7 @@
  * does not: the ledger refuses whatever an old state would let pass, or its
  * receipt shows the difference.
  */
-#include "airway.h"
+#include "groups.h"
 
 #include <string.h>
 
@@ -159,6 +159,8 @@ bool ledger_is_fresh(struct api_call *call)
 {
 	if (call->is_fresh)
 		return true;
+
+	call->had_height = state_height(ledger_state(call->airway));
 	enum perch_err err = perch_ask_head(
 		call->airway->overview.client, true, &call->request);
 	if (err == PERCH_OK)
@@ -173,6 +175,19 @@ time_ms ledger_valid_until(const struct airway *airway)
 	return clock_wall() + (airway->timeout_ms > VALID_MS_MIN
 					      ? airway->timeout_ms
 					      : VALID_MS_MIN);
+}
+
+struct hash ledger_hash_operations(const struct perch_tx *tx)
+{
+	struct hasher hasher;
+
+	hash_start(&hasher);
+	for (size_t i = 0; i < tx->op_count; i++) {
+		hash_add(&hasher,
+			view_of(&tx->ops[i].kind, sizeof(tx->ops[i].kind)));
+		hash_add(&hasher, view_of(tx->ops[i].body, tx->ops[i].size));
+	}
+	return hash_end(&hasher);
 }
 
 /* One client sends for all companies, so the transaction is signed here. */
@@ -212,6 +227,7 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	call->refusal.code = 0;
 	call->wallet = signer->key;
 	call->tx_id = body.id;
+	call->operations = ledger_hash_operations(tx);
 	call->tx_hash = signed_tx.hash;
 	start_wait(call);
 }
@@ -284,6 +300,19 @@ static bool is_granted(const struct perch_fate *fate)
 	       fate->has_receipt && fate->code == REFUSAL_GRANTED;
 }
 
+/* True if the newest block does not continue this service's state. A
+ * longer chain shows that when its blocks arrive. */
+static bool lacks_ours(
+	const struct api_call *call, const struct perch_head *head)
+{
+	struct chain_tip tip = chain_tip(call->airway->replay.chain);
+	struct hash newest = write_hash(&head->hash);
+
+	return head->height < call->had_height ||
+	       (head->height == tip.height && tip.height > 0 &&
+		       !hash_equal(&newest, &tip.hash));
+}
+
 /* A new reservation is answered from its proof. All else needs the block. After
  * `replay`, that is the block of an earlier attempt. */
 static void on_answer(struct api_call *call, const struct perch_event *event)
@@ -291,7 +320,11 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 	struct perch *client = call->airway->overview.client;
 	call->request = 0;
 
-	if (event->type == PERCH_EVENT_HEAD) {
+	if (event->type == PERCH_EVENT_HEAD && lacks_ours(call, event->head)) {
+		give_up(call, PERCH_ERR_RESTORED,
+			"the ledger lacks blocks that were final. If it was "
+			"restored from a backup, restart this service");
+	} else if (event->type == PERCH_EVENT_HEAD) {
 		call->height = event->head->final_height;
 		perch_follow_to(client, event->node, call->height);
 	} else if (event->err == PERCH_ERR_REPLAY) {
@@ -318,8 +351,10 @@ void ledger_take(struct airway *airway, const struct perch_event *event)
 	uint64_t height = state_height(ledger_state(airway));
 	bool is_block = event->type == PERCH_EVENT_BLOCK &&
 			event->block->height == height;
-	if (is_block)
-		bookings_keep_ended(airway);
+	if (is_block) {
+		groups_follow(airway);
+		bookings_keep_ended(airway, event->block);
+	}
 
 	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
 		if (event->request != 0 && event->request == at->request)
@@ -327,6 +362,8 @@ void ledger_take(struct airway *airway, const struct perch_event *event)
 		else if (is_block && at->has_tx)
 			find_tx(at, event->block);
 		if (at->status == 0 && at->height <= height) {
+			if (!airway->was_fresh)
+				bookings_mark_missing();
 			at->is_fresh = airway->was_fresh = true;
 			ledger_serve(at);
 		}

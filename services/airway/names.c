@@ -37,6 +37,24 @@ bool pad_find(
 	return false;
 }
 
+bool pad_find_of(const struct airway *airway,
+	const struct record_reservation *reservation, struct named_pad *out)
+{
+	struct record_port port;
+	const struct state *state = ledger_state(airway);
+
+	if (!state_port_find(state, reservation->port, &out->index))
+		return false;
+	state_port_at(state, out->index, &port);
+	record_port_export(&out->port, &port);
+
+	for (out->pad = 0; out->pad < port.pads_count; out->pad++) {
+		if (view_equal(port.pads[out->pad].name, reservation->pad))
+			return true;
+	}
+	return false;
+}
+
 char *pad_name(char out[PAD_ID_MAX + 1], const struct airway *airway,
 	const struct record_port *port, struct view pad)
 {

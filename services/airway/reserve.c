@@ -1,14 +1,14 @@
 /* airway/reserve.c -- POST /reserve: book all elements in one transaction.
  *
  * The same request must not book twice, also after a crash or through another
- * service. So the transaction's id is a hash of the request, and the ledger
- * derives the reservations' ids from that: any service can look them up. And an
- * element names one pad, so two copies of it can never both be live.
+ * service. So each reservation has a hash of the request in its tag (groups.h),
+ * and that is the transaction's id, too. And an element names one pad, so two
+ * copies of it can never both be live.
  *
  * The ledger takes an id once. But a request may come again after a refusal or
  * a DELETE, and has to be tried anew. So the id's last byte counts the rounds.
  */
-#include "db.h"
+#include "groups.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -20,6 +20,9 @@ enum {
 	ELEMENTS_MAX = PERCH_OPS_MAX / 2, /* each may need a `confirm`, too */
 	ROUNDS_MAX = 64,
 	NO_HALF = -1,
+	/* The published caller books this long for each end of a flight. A
+	 * shorter window is that of the whole flight. */
+	END_WINDOW_MS = 15 * 60 * 1000,
 };
 
 static const struct field request_fields[] = {
@@ -41,11 +44,9 @@ static const struct field element_fields[] = {
 struct element {
 	const cJSON *values;
 	const char *group, *pad_id;
-	char serial[PERCH_NAME_MAX + 1];
-	struct named_pad pad;
-	struct perch_reserve op;
-	int half;     /* index of the flight's other element, or NO_HALF */
-	size_t place; /* index of its operation in the transaction */
+	struct flight_end end;
+	int half;      /* index of the flight's other element, or NO_HALF */
+	unsigned pair; /* of its operation */
 };
 
 struct reserve_request {
@@ -56,34 +57,62 @@ struct reserve_request {
 	struct id tx_id; /* the last byte is the present round */
 };
 
+static struct perch_tx tx;
+
 /* ---- the request ---- */
 
 static bool read_element(
 	struct api_call *call, struct element *out, cJSON *values)
 {
+	struct flight_end *end = &out->end;
+
 	*out = (struct element){
 		.values = values,
 		.group = member_text(values, "groupReservationId"),
 		.pad_id = member_text(values, "dronePortId"),
 		.half = NO_HALF,
 	};
-	out->op = (struct perch_reserve){
-		.port = out->pad.port.name,
-		.start = member_integer(values, "reservationTimeFrom", 0),
-		.end = member_integer(values, "reservationTimeTo", 0),
-		.aircraft = aircraft_serial(out->serial, call->airway,
-			member_text(values, "aircraftId")),
-		.movement = movement_of(member_integer(values, "usageType", 0)),
-	};
+	end->start = member_integer(values, "reservationTimeFrom", 0);
+	end->end = member_integer(values, "reservationTimeTo", 0);
+	end->movement = movement_of(member_integer(values, "usageType", 0));
+	aircraft_serial(
+		end->serial, call->airway, member_text(values, "aircraftId"));
+	CHECK(uuid_read(&end->tag.group, out->group));
 
-	if (!call_check_window(call, out->op.start, out->op.end) ||
-		!pad_find_usable(call, out->pad_id, &out->pad))
-		return false;
-	out->op.pad = out->pad.port.pads[out->pad.pad].name;
-	return true;
+	return call_check_window(call, end->start, end->end) &&
+	       pad_find_usable(call, out->pad_id, &end->pad);
 }
 
-/* Read the elements, and derive the transaction's id from them. */
+/* Derive the transaction's id and the tags from the elements. */
+static void hash_request(struct reserve_request *request)
+{
+	struct hasher hasher;
+
+	hash_start(&hasher);
+	for (size_t i = 0; i < request->count; i++) {
+		const struct element *one = &request->elements[i];
+		const struct flight_end *end = &one->end;
+		const char *route =
+			member_text(one->values, "routeReservationId");
+		char line[300];
+		int size = snprintf(line, sizeof(line),
+			"perch/airway %s %s %s/%s %u %lld %lld %s\n",
+			one->group, route == NULL ? "-" : route,
+			end->pad.port.name,
+			end->pad.port.pads[end->pad.pad].name, end->movement,
+			(long long)end->start, (long long)end->end,
+			end->serial);
+		hash_add(&hasher, view_of(line, (size_t)size));
+	}
+
+	struct hash hash = hash_end(&hasher);
+	memcpy(&request->tx_id, &hash, ID_SIZE);
+	for (size_t i = 0; i < request->count; i++) {
+		struct group_tag *tag = &request->elements[i].end.tag;
+		memcpy(tag->request, &hash, sizeof(tag->request));
+	}
+}
+
 static bool read_request(struct reserve_request *request)
 {
 	struct api_call *call = request->call;
@@ -102,116 +131,134 @@ static bool read_request(struct reserve_request *request)
 			return false;
 	}
 
-	struct hasher hasher;
-	hash_start(&hasher);
-	for (size_t i = 0; i < request->count; i++) {
-		const struct element *one = &request->elements[i];
-		const char *route =
-			member_text(one->values, "routeReservationId");
-		char line[300];
-		int size = snprintf(line, sizeof(line),
-			"perch/airway %s %s %s/%s %u %lld %lld %s\n",
-			one->group, route == NULL ? "-" : route, one->op.port,
-			one->op.pad, one->op.movement, (long long)one->op.start,
-			(long long)one->op.end, one->serial);
-		hash_add(&hasher, view_of(line, (size_t)size));
-	}
-
-	struct hash hash = hash_end(&hasher);
-	memcpy(&request->tx_id, &hash, ID_SIZE);
+	hash_request(request);
 	return true;
 }
 
-/* ---- flights ---- */
-
-/* Return the earliest element without a half that can be the landing of this
- * take-off, or NO_HALF. */
-static int find_landing(
-	const struct reserve_request *request, const struct element *take_off)
-{
-	int found = NO_HALF;
-	for (int i = 0; i < (int)request->count; i++) {
-		const struct element *one = &request->elements[i];
-		if (one->op.movement == PERCH_ARRIVAL && one->half == NO_HALF &&
-			strcmp(one->group, take_off->group) == 0 &&
-			strcmp(one->serial, take_off->serial) == 0 &&
-			one->op.start >=
-				take_off->op.start + PAIR_FLIGHT_MS_MIN &&
-			(found == NO_HALF ||
-				one->op.start <
-					request->elements[found].op.start))
-			found = i;
-	}
-	return found;
-}
+/* ---- flights within the request ---- */
 
 /* Order the operations by their start: a take-off has to come before its
- * landing. The latest take-off chooses its landing first, so that no flight
- * spans another one. */
-static void find_flights(struct reserve_request *request)
+ * landing. */
+static void sort_elements(struct reserve_request *request)
 {
 	for (size_t i = 0; i < request->count; i++) {
-		struct element *one = &request->elements[i];
+		struct flight_end *one = &request->elements[i].end;
+		time_ms rank = rank_of(one->start, one->movement);
 		for (size_t k = 0; k < request->count; k++) {
-			time_ms other = request->elements[k].op.start;
-			one->place += other < one->op.start ||
-				      (other == one->op.start && k < i);
+			const struct flight_end *end =
+				&request->elements[k].end;
+			time_ms other = rank_of(end->start, end->movement);
+			if (other < rank || (other == rank && k < i))
+				one->tag.place++;
 		}
-		request->by_place[one->place] = one;
+		request->by_place[one->tag.place] = &request->elements[i];
 	}
+}
 
-	for (size_t place = request->count; place-- > 0;) {
-		struct element *one = request->by_place[place];
-		if (one->op.movement == PERCH_DEPARTURE)
-			one->half = find_landing(request, one);
-		if (one->op.movement != PERCH_DEPARTURE || one->half == NO_HALF)
+/* Return the next take-off or landing of this one's group and aircraft. */
+static struct element *next_end(
+	const struct reserve_request *request, const struct element *self)
+{
+	for (size_t i = self->end.tag.place + 1u; i < request->count; i++) {
+		struct element *one = request->by_place[i];
+		if (one->end.movement != PERCH_ANY &&
+			strcmp(one->group, self->group) == 0 &&
+			strcmp(one->end.serial, self->end.serial) == 0)
+			return one;
+	}
+	return NULL;
+}
+
+static void find_flights(struct reserve_request *request)
+{
+	sort_elements(request);
+	for (size_t i = 0; i < request->count; i++) {
+		struct element *one = &request->elements[i];
+		struct element *next = next_end(request, one);
+		if (one->end.movement != PERCH_DEPARTURE || next == NULL ||
+			next->end.movement != PERCH_ARRIVAL)
 			continue;
 
-		struct element *landing = &request->elements[one->half];
-		landing->half = (int)(one - request->elements);
-		landing->op.pair = one->op.pair = (unsigned)place + 1;
+		one->half = (int)(next - request->elements);
+		next->half = (int)i;
+		one->pair = next->pair = one->end.tag.place + 1u;
+		flight_fit(&one->end, &next->end);
 	}
 }
 
-/* ---- rounds ---- */
-
-static struct id id_of(const struct reserve_request *request, size_t place)
+static bool is_single_end(const struct element *one)
 {
-	return reservation_id_of(
-		&request->call->company->pair.key, &request->tx_id, place);
+	return one->end.movement != PERCH_ANY && one->half == NO_HALF;
 }
 
-/* Go to the round that has live reservations. Return their number, or 0. */
-static size_t find_live_round(struct reserve_request *request)
+static bool has_single_end(const struct reserve_request *request)
 {
-	const struct state *state = ledger_state(request->call->airway);
-	struct record_reservation record;
-	size_t count = 0;
-	for (uint8_t round = 0; round < ROUNDS_MAX && count == 0; round++) {
-		request->tx_id.bytes[ID_SIZE - 1] = round;
-		for (size_t place = 0; place < request->count; place++) {
-			struct id id = id_of(request, place);
-			count += state_reservation(state, &id, &record);
+	for (size_t i = 0; i < request->count; i++) {
+		if (is_single_end(&request->elements[i]))
+			return true;
+	}
+	return false;
+}
+
+/* ---- the state ---- */
+
+/* Look for an element's live reservation. False: the call is refused. */
+static bool find_booked(struct api_call *call, struct element *one)
+{
+	struct flight_end *end = &one->end;
+	struct perch_hash tag = tag_write(end->tag);
+	cJSON *members = group_members(call, one->group);
+	const cJSON *member;
+
+	cJSON_ArrayForEach (member, members) {
+		end->exists = member_read(call, member, &end->record) &&
+			      view_equal(end->record.commitment,
+				      view_of(&tag, sizeof(tag)));
+		if (end->exists) {
+			end->id = end->record.id;
+			break;
 		}
 	}
-	return count;
+
+	cJSON_Delete(members);
+	return call->status == 0;
 }
 
-/* Run a statement about the note of one operation, and return its row. */
-static cJSON *run_on_note(
-	const struct reserve_request *request, size_t place, const char *sql)
+/* True if an element is booked, and has not moved since. A flight may have
+ * shortened its window (flight_fit). */
+static bool is_as_requested(
+	const struct state *state, const struct flight_end *end)
 {
-	const struct element *one = request->by_place[place];
-	const struct api_call *call = request->call;
+	const struct record_reservation *record = &end->record;
+	if (!end->exists ||
+		!view_equal(record->pad,
+			view_text(end->pad.port.pads[end->pad.pad].name)))
+		return false;
+
+	time_ms start = (time_ms)record->start;
+	time_ms stop = booking_end(state, record);
+	if (record->pair.size == 0 || stop != (time_ms)record->end)
+		return start == end->start && stop == end->end;
+	return end->movement == PERCH_DEPARTURE
+		       ? start == end->start && stop <= end->end
+		       : start >= end->start && stop == end->end;
+}
+
+/* ---- notes ---- */
+
+/* Store what the ledger lacks about a booked element. */
+static bool write_note(const struct api_call *call, const struct element *one)
+{
+	const struct flight_end *end = &one->end;
 	const struct record_reservation record = {
-		.id = id_of(request, place),
-		.port = view_text(one->op.port),
-		.pad = view_text(one->op.pad),
-		.start = (uint64_t)one->op.start,
-		.end = (uint64_t)one->op.end,
+		.id = end->id,
+		.port = view_text(end->pad.port.name),
+		.pad = view_text(end->pad.port.pads[end->pad.pad].name),
+		.start = (uint64_t)end->start,
+		.end = (uint64_t)end->end,
 		.operator_key = call->company->pair.key,
-		.aircraft = view_text(one->serial),
-		.movement = one->op.movement,
+		.aircraft = view_text(end->serial),
+		.movement = end->movement,
 	};
 
 	cJSON *values = booking_values(call->airway, &record);
@@ -220,42 +267,130 @@ static cJSON *run_on_note(
 		member_text(one->values, "routeReservationId"));
 	cJSON_AddNumberToObject(
 		values, "now", (double)member_integer(call->values, "now", 0));
-	cJSON_AddNumberToObject(
-		values, "until", (double)ledger_valid_until(call->airway));
 
-	cJSON *row = db_row(sql, values);
+	bool has_run = db_run(
+		"INSERT INTO notes VALUES (:id, :company, :grouped, :route,"
+		" :now, :now, NULL, NULL, :pad, :start, :stop, :aircraft,"
+		" :serial, :usage) ON CONFLICT DO UPDATE SET state = NULL,"
+		" lost = NULL, route = iif(created IS NULL, :route, route),"
+		" created = coalesce(created, :now)",
+		values);
 	cJSON_Delete(values);
-	return row;
+	return has_run;
 }
 
-static bool run_on_notes(const struct reserve_request *request, const char *sql)
+/* Run a statement about a transaction, for each group of the request. */
+static bool run_on_attempts(const struct reserve_request *request,
+	const struct id *tx_id, const char *sql)
 {
+	const struct api_call *call = request->call;
+	char text[UUID_SIZE];
 	bool has_run = true;
-	for (size_t place = 0; has_run && place < request->count; place++) {
-		cJSON *row = run_on_note(request, place, sql);
-		has_run = row != NULL;
-		cJSON_Delete(row);
+
+	for (size_t i = 0; has_run && i < request->count; i++) {
+		cJSON *values = cJSON_CreateObject();
+		cJSON_AddStringToObject(values, "company", call->company->id);
+		cJSON_AddStringToObject(
+			values, "grouped", request->elements[i].group);
+		cJSON_AddStringToObject(values, "tx", uuid_write(text, tx_id));
+		cJSON_AddNumberToObject(values, "until",
+			(double)ledger_valid_until(call->airway));
+		has_run = db_run(sql, values);
+		cJSON_Delete(values);
 	}
 	return has_run;
 }
 
-static bool write_notes(const struct reserve_request *request)
+static bool has_ended(const struct id *id)
 {
-	return run_on_notes(request,
-		"INSERT INTO notes VALUES (:id, :company, :grouped, :route, "
-		":now,"
-		" :now, :until, NULL, :pad, :start, :stop, :aircraft, :serial,"
-		" :usage) ON CONFLICT DO UPDATE SET until = :until, state = "
-		"NULL,"
-		" grouped = :grouped, route = iif(grouped IS NULL, :route, "
-		"route)");
+	char text[UUID_SIZE];
+	cJSON *values = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(values, "id", uuid_write(text, id));
+	cJSON *note = db_row("SELECT state FROM notes WHERE id = :id", values);
+	bool found = member_integer(note, "state", 0) != 0;
+
+	cJSON_Delete(note);
+	cJSON_Delete(values);
+	return found;
 }
 
-/* Go to the first round that the ledger would take. All services choose the
- * same one, so that an attempt with an unknown outcome cannot take effect after
- * its successor. Avoid the ids of reservations that have ended: a late DELETE
- * may still name them. False: all rounds are used. */
-static bool find_free_round(struct reserve_request *request, bool is_choosy)
+/* ---- transactions ---- */
+
+/* True if the ledger has just refused the operations of `tx`. Otherwise the
+ * state has changed meanwhile, and another attempt makes sense. */
+static bool was_refused(const struct api_call *call)
+{
+	struct hash operations = ledger_hash_operations(&tx);
+	return call->refusal.code != 0 &&
+	       hash_equal(&operations, &call->operations);
+}
+
+/* The airways know no holds. So at a port that holds reservations, the same
+ * transaction confirms them. One `confirm` is for both halves of a flight. */
+static bool needs_confirm(
+	const struct reserve_request *request, const struct element *one)
+{
+	time_ms hold = one->end.pad.port.hold;
+	if (one->half == NO_HALF)
+		return hold > 0;
+	return one->end.movement == PERCH_DEPARTURE &&
+	       hold + request->elements[one->half].end.pad.port.hold > 0;
+}
+
+/* The published caller books a round trip of less than 15 minutes as one
+ * take-off. That looks like the first call of a flight to another port, so it
+ * gets a landing on its own pad until the group has another one. */
+static bool may_be_round_trip(const struct reserve_request *request)
+{
+	const struct flight_end *end = &request->elements[0].end;
+	return request->count == 1 && end->movement == PERCH_DEPARTURE &&
+	       end->end - end->start < END_WINDOW_MS &&
+	       !request->call->is_one_way;
+}
+
+/* Write the transaction that books the request, and return the id of its first
+ * reservation. other: the end that its only element joins, or NULL. */
+static struct id write_booking(struct reserve_request *request,
+	const struct id *tx_id, const struct flight_end *other)
+{
+	static struct flight_end first, second;
+	const struct api_call *call = request->call;
+
+	tx.op_count = 0;
+	convert_id(&tx.id, tx_id);
+	first = request->elements[0].end;
+
+	if (other != NULL) {
+		second = *other;
+		flight_write_join(&tx, call, &first, &second);
+		return first.id;
+	}
+
+	if (may_be_round_trip(request) && flight_add_return(&first, &second)) {
+		end_reserve(&tx, call, &first, 1);
+		end_reserve(&tx, call, &second, 1);
+		if (first.pad.port.hold > 0)
+			end_confirm(&tx, &first.id, 1);
+		return first.id;
+	}
+
+	for (size_t i = 0; i < request->count; i++) {
+		struct element *one = request->by_place[i];
+		end_reserve(&tx, call, &one->end, one->pair);
+	}
+	for (size_t i = 0; i < request->count; i++) {
+		if (needs_confirm(request, request->by_place[i]))
+			end_confirm(&tx, &request->by_place[i]->end.id, 1);
+	}
+	return request->by_place[0]->end.id;
+}
+
+/* Write the transaction for the first round that the ledger would take. Avoid
+ * the ids of reservations that have ended: a late DELETE may still name them.
+ * False: all rounds are used. */
+static bool write_free_round(struct reserve_request *request,
+	const struct flight_end *other, bool is_choosy)
 {
 	const struct api_call *call = request->call;
 	struct record_seen seen;
@@ -266,124 +401,20 @@ static bool find_free_round(struct reserve_request *request, bool is_choosy)
 			    &call->company->pair.key, &request->tx_id, &seen))
 			continue;
 
-		cJSON *note = run_on_note(
-			request, 0, "SELECT state FROM notes WHERE id = :id");
-		bool has_ended = member_integer(note, "state", 0) != 0;
-		cJSON_Delete(note);
-		if (!has_ended || !is_choosy)
+		struct id id = write_booking(request, &request->tx_id, other);
+		if (!is_choosy || !has_ended(&id))
 			return true;
 	}
 	return false;
 }
 
-/* ---- the transaction and the answer ---- */
-
-/* The airways know no holds. So at a port that holds reservations, the same
- * transaction confirms them. One `confirm` is for both halves of a flight. */
-static bool needs_confirm(
-	const struct reserve_request *request, const struct element *one)
+static void submit(
+	struct reserve_request *request, const struct flight_end *other)
 {
-	if (one->half == NO_HALF)
-		return one->pad.port.hold > 0;
-	return one->op.movement == PERCH_DEPARTURE &&
-	       one->pad.port.hold + request->elements[one->half].pad.port.hold >
-		       0;
-}
-
-static bool is_single_end(const struct element *one)
-{
-	return one->op.movement != PERCH_ANY && one->half == NO_HALF;
-}
-
-/* The published caller books 15 minutes for each end of a flight, in two calls.
- * For a short flight they overlap, which the ledger allows only in a pair. True
- * if only that has caused the refusal: then this end can do without the
- * aircraft's name, until `join` gives it that. */
-static bool overlaps_other_end(const struct reserve_request *request)
-{
-	const struct api_call *call = request->call;
-	size_t place = call->refused_op % request->count;
-	if (call->refusal.code != REFUSAL_AIRCRAFT_BUSY ||
-		(call->nameless >> place & 1) != 0 ||
-		!is_single_end(request->by_place[place]))
-		return false;
-	cJSON *row = run_on_note(request, place,
-		"SELECT min(grouped IS :grouped AND usage = 3 - :usage"
-		" AND iif(:usage = 1, start > :start, start <= :start))"
-		" AS found"
-		" FROM notes AS n WHERE company = :company AND state IS NULL"
-		" AND serial = :serial AND start < :stop AND stop > :start"
-		" AND EXISTS (SELECT 1 FROM live(n.id))");
-	bool found = member_integer(row, "found", 0) > 0;
-	cJSON_Delete(row);
-	return found;
-}
-
-/* True if an earlier call may have booked the other end of this one's flight.
- * The state may lack that reservation yet. */
-static bool may_have_other_end(const struct reserve_request *request)
-{
-	if (request->count != 1 || !is_single_end(request->by_place[0]))
-		return false;
-
-	cJSON *row = run_on_note(request, 0,
-		"SELECT 1 AS found FROM notes WHERE grouped = :grouped"
-		" AND company = :company AND serial = :serial AND serial != ''"
-		" AND usage = 3 - :usage AND state IS NULL");
-	bool found = member_integer(row, "found", 0) > 0;
-	cJSON_Delete(row);
-	return found;
-}
-
-/* Join a single take-off with the next booking of its group and aircraft, if
- * that is a single landing; a landing likewise with the booking before it.
- * Return true if the call waits for that. A refusal leaves both as they are. */
-static bool join_other_end(const struct reserve_request *request)
-{
-	static struct perch_tx tx;
 	struct api_call *call = request->call;
-	struct record_reservation record;
-	struct id ends[2] = {id_of(request, 0)};
-	struct perch_id ids[2];
 
-	if (call->has_joined || !may_have_other_end(request))
-		return false;
-	cJSON *row = run_on_note(request, 0,
-		"SELECT iif(l.usage = 3 - :usage, n.id, '') AS id"
-		" FROM notes AS n, live(n.id) AS l WHERE grouped = :grouped"
-		" AND n.company = :company AND n.serial = :serial"
-		" AND iif(:usage = 1, l.start > :start, l.start < :start)"
-		" ORDER BY abs(l.start - :start) LIMIT 1");
-	const char *other = member_text(row, "id");
-	bool found = other != NULL && uuid_read(&ends[1], other);
-	cJSON_Delete(row);
-
-	for (size_t i = 0; i < 2; i++) {
-		if (!found ||
-			!state_reservation(ledger_state(call->airway), &ends[i],
-				&record) ||
-			record.pair.size > 0 ||
-			record.state != RESERVATION_CONFIRMED)
-			return false;
-		convert_id(&ids[i], &ends[i]);
-	}
-
-	perch_tx_start(&tx, PERCH_ALL);
-	CHECK(perch_tx_join(&tx, &ids[0], &ids[1]) == PERCH_OK);
-	call->has_joined = true;
-	call->needs_no_state = false;
-	ledger_submit(call, &call->company->pair, &tx);
-	return true;
-}
-
-static void submit(struct reserve_request *request)
-{
-	static struct perch_tx tx;
-	struct api_call *call = request->call;
-	enum perch_err err = PERCH_OK;
-
-	if (!find_free_round(request, true) &&
-		!find_free_round(request, false)) {
+	if (!write_free_round(request, other, true) &&
+		!write_free_round(request, other, false)) {
 		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
 			TEXT(call,
 				"the same request came too often; wait a "
@@ -392,79 +423,136 @@ static void submit(struct reserve_request *request)
 		return;
 	}
 
-	tx.op_count = 0;
-	convert_id(&tx.id, &request->tx_id);
-	for (size_t i = 0; i < request->count && err == PERCH_OK; i++) {
-		struct perch_reserve op = request->by_place[i]->op;
-		if ((call->nameless >> i & 1) != 0)
-			op.aircraft = NULL;
-		err = perch_tx_reserve(&tx, &op);
-	}
-
-	for (size_t i = 0; i < request->count && err == PERCH_OK; i++) {
-		struct id own = id_of(request, i);
-		struct perch_id id;
-		convert_id(&id, &own);
-		if (needs_confirm(request, request->by_place[i]))
-			err = perch_tx_confirm(&tx, &id, 1);
-	}
-	CHECK(err == PERCH_OK); /* read_request has checked all values */
-	call->needs_no_state = !may_have_other_end(request);
-	if (write_notes(request))
+	/* The other end of a flight may be booked at the same time. */
+	call->needs_no_state = !has_single_end(request);
+	call->is_booking = true;
+	if (run_on_attempts(request, &request->tx_id,
+		    "REPLACE INTO attempts VALUES (:grouped, :company, :tx,"
+		    " :until)"))
 		ledger_submit(call, &call->company->pair, &tx);
 	else
 		call_fail(call);
 }
 
+static void refuse_lost(struct api_call *call, const struct element *one)
+{
+	call_refuse(call, MHD_HTTP_CONFLICT,
+		TEXT(call,
+			"%s: the other end of this flight was booked, but has "
+			"lost its slot; cancel it, and book both again",
+			"%s: この飛行のもう一方の予約が失われました。"
+			"取り消して、両方を予約し直してください"),
+		one->pad_id);
+}
+
+/* Book a request that has no live reservation. A single end is joined in the
+ * same transaction, so a flight that the ledger refuses books nothing. */
+static void book(struct reserve_request *request)
+{
+	static struct flight_end found;
+	struct api_call *call = request->call;
+	const struct flight_end *other = NULL;
+
+	for (size_t i = 0; i < request->count; i++) {
+		const struct element *one = &request->elements[i];
+		enum other_end kind =
+			is_single_end(one)
+				? flight_find_other(call, &one->end, &found)
+				: OTHER_NONE;
+		if (kind == OTHER_LOST)
+			refuse_lost(call, one);
+		if (call->status != 0)
+			return;
+		if (kind == OTHER_FOUND && request->count == 1)
+			other = &found;
+	}
+
+	/* A port's rule may permit the take-off, but no round trip. */
+	if (call->refusal.code == REFUSAL_PORT_RULE)
+		call->is_one_way = true;
+
+	(void)write_booking(request, &call->tx_id, other);
+	if (was_refused(call))
+		call_explain(call,
+			request->by_place[call->refused_op % request->count]
+				->pad_id);
+	else
+		submit(request, other);
+}
+
+/* ---- the answer ---- */
+
 static void answer_ids(const struct reserve_request *request)
 {
 	char text[UUID_SIZE];
+
+	for (size_t i = 0; i < request->count; i++) {
+		if (!write_note(request->call, &request->elements[i])) {
+			call_fail(request->call);
+			return;
+		}
+	}
+
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *ids = cJSON_AddArrayToObject(answer, "dronePortReservationIds");
-	for (size_t i = 0; i < request->count; i++) {
-		struct id id = id_of(request, request->elements[i].place);
+	for (size_t i = 0; i < request->count; i++)
 		cJSON_AddItemToArray(
-			ids, cJSON_CreateString(uuid_write(text, &id)));
-	}
+			ids, cJSON_CreateString(uuid_write(
+				     text, &request->elements[i].end.id)));
 	call_answer(request->call, answer);
 }
 
-/* True if each reservation is as the request wants it. Add a `confirm` for
- * those that are held: their port has got a hold time since our last block. */
-static bool is_as_requested(
-	const struct reserve_request *request, struct perch_tx *confirms)
+/* Write what a booked element still needs: a `confirm` if its port has got a
+ * hold time since our last block, or a `join` if the other end came at the same
+ * time. */
+static void write_repair(struct api_call *call, const struct element *one)
 {
-	for (size_t place = 0; place < request->count; place++) {
-		const struct element *one = request->by_place[place];
-		struct id own = id_of(request, place);
-		struct record_reservation record;
-		struct perch_id id;
+	static struct flight_end self, other;
+	const struct record_reservation *record = &one->end.record;
+	struct record_reservation half;
 
-		if (!state_reservation(ledger_state(request->call->airway),
-			    &own, &record) ||
-			!view_equal(record.pad, view_text(one->op.pad)) ||
-			(time_ms)record.start != one->op.start ||
-			(time_ms)record.end != one->op.end)
-			return false;
-
-		convert_id(&id, &own);
-		if (record.state == RESERVATION_HELD &&
-			(one->half == NO_HALF ||
-				one->op.movement == PERCH_DEPARTURE))
-			CHECK(perch_tx_confirm(confirms, &id,
-				      (unsigned)record.version) == PERCH_OK);
+	if (record->state == RESERVATION_HELD) {
+		end_confirm(&tx, &record->id, record->version);
+		return;
 	}
-	return true;
+
+	if (!is_single_end(one) ||
+		(half_find(ledger_state(call->airway), record, &half) &&
+			!is_return(&half)))
+		return;
+	end_read(&self, call->airway, record);
+	if (flight_find_other(call, &self, &other) == OTHER_FOUND)
+		flight_write_join(&tx, call, &self, &other);
 }
 
-/* Answer a request whose reservations are in the state. */
+/* The caller gets no id with a refusal, so it could not cancel what this call
+ * has booked. */
+static void withdraw(const struct reserve_request *request)
+{
+	struct api_call *call = request->call;
+	struct perch_id id;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < request->count; i++) {
+		const struct element *one = &request->elements[i];
+		convert_id(&id, &one->end.id);
+		if (one->half < (int)i)
+			CHECK(perch_tx_cancel(&tx, &id) == PERCH_OK);
+	}
+
+	call->withdrawn_for = call->refusal.code;
+	ledger_submit(call, &call->company->pair, &tx);
+}
+
+/* Answer a request that has reservations in the state. */
 static void answer_booked(const struct reserve_request *request)
 {
-	static struct perch_tx confirms;
 	struct api_call *call = request->call;
 
-	perch_tx_start(&confirms, PERCH_ALL);
-	if (!is_as_requested(request, &confirms)) {
+	for (size_t i = 0; i < request->count; i++) {
+		if (is_as_requested(ledger_state(call->airway),
+			    &request->elements[i].end))
+			continue;
 		call_refuse(call, MHD_HTTP_CONFLICT,
 			TEXT(call,
 				"this request was booked before, and a part of "
@@ -473,59 +561,66 @@ static void answer_booked(const struct reserve_request *request)
 				"この要求は予約済みで、一部は変更または終了して"
 				"います。残りを取り消すか、"
 				"その分だけを送ってください"));
-	} else if (confirms.op_count > 0 && call->refusal.code != 0) {
-		call_explain(call, request->elements[0].pad_id);
-	} else if (confirms.op_count > 0) {
-		call->needs_no_state = false;
-		ledger_submit(call, &call->company->pair, &confirms);
-	} else if (!write_notes(request)) {
-		call_fail(call);
-	} else if (!join_other_end(request)) {
-		answer_ids(request);
+		return;
 	}
+
+	perch_tx_start(&tx, PERCH_ALL);
+	for (size_t i = 0; i < request->count && tx.op_count == 0; i++)
+		write_repair(call, &request->elements[i]);
+	if (call->status != 0)
+		return;
+
+	call->needs_no_state = false;
+	if (tx.op_count == 0)
+		answer_ids(request);
+	else if (!was_refused(call))
+		ledger_submit(call, &call->company->pair, &tx);
+	else if (call->is_booking)
+		withdraw(request);
+	else
+		call_explain(call, request->elements[0].pad_id);
 }
 
 void serve_reserve(struct api_call *call)
 {
 	static struct reserve_request request;
+	bool is_booked = false;
 
 	request.call = call;
 	request.count = 0;
-
 	if ((!call->airway->was_fresh && !ledger_is_fresh(call)) ||
 		!read_request(&request))
 		return;
 
 	find_flights(&request);
+	if (call->is_granted || call->refusal.code != 0)
+		run_on_attempts(&request, &call->tx_id,
+			"DELETE FROM attempts WHERE grouped = :grouped"
+			" AND company = :company AND tx = :tx");
+
+	if (call->withdrawn_for != 0) {
+		call->refusal =
+			(struct perch_outcome){.code = call->withdrawn_for};
+		call_explain(call, request.elements[0].pad_id);
+		return;
+	}
+
 	if (call->is_granted && call->needs_no_state) {
-		request.tx_id = call->tx_id;
+		(void)write_booking(&request, &call->tx_id, NULL);
 		answer_ids(&request);
 		return;
 	}
 
-	if (call->refusal.code != 0) {
-		request.tx_id = call->tx_id;
-		run_on_notes(&request,
-			"DELETE FROM notes WHERE id = :id AND state IS NULL"
-			" AND NOT EXISTS (SELECT 1 FROM live(:id))");
+	if (has_single_end(&request) && !ledger_is_fresh(call))
+		return;
+	for (size_t i = 0; i < request.count; i++) {
+		if (!find_booked(call, &request.elements[i]))
+			return;
+		is_booked = is_booked || request.elements[i].end.exists;
 	}
 
-	if (find_live_round(&request) > 0) {
-		if (ledger_is_fresh(call))
-			answer_booked(&request);
-	} else if (overlaps_other_end(&request)) {
-		call->nameless |= UINT32_C(1)
-				  << call->refused_op % request.count;
-		submit(&request);
-	} else if (call->refusal.code != 0 &&
-		   call->refused_op >= request.count && !call->has_retried) {
-		call->has_retried = true; /* the port holds no longer */
-		submit(&request);
-	} else if (call->refusal.code != 0) {
-		call_explain(
-			call, request.by_place[call->refused_op % request.count]
-				      ->pad_id);
-	} else {
-		submit(&request);
-	}
+	if (!is_booked)
+		book(&request);
+	else if (ledger_is_fresh(call))
+		answer_booked(&request);
 }

@@ -3,7 +3,7 @@
  * So one SQL statement joins, filters and sorts what the ledger has and what
  * only this service has, and no copy can be out of date.
  */
-#include "db.h"
+#include "groups.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +16,7 @@
 enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };
 enum { LIVE_ID = COLUMN_PAD + 1, LIVE_START, LIVE_STOP, LIVE_STATE };
 enum { LIVE_USAGE = LIVE_STATE + 1, LIVE_AIRCRAFT, LIVE_SERIAL, LIVE_COMPANY };
+enum { LIVE_GROUP = LIVE_COMPANY + 1, LIVE_IS_RETURN };
 enum { PADS_FROM = COLUMN_PAD + 1, PADS_UNTIL, PADS_LAT, PADS_LON };
 
 #define FIRST_COLUMNS "key HIDDEN, after HIDDEN, before HIDDEN, pad TEXT,"
@@ -55,7 +56,8 @@ static int on_connect(sqlite3 *db, void *airway, int count,
 				     " longitude)"
 				   : "CREATE TABLE live (" FIRST_COLUMNS
 				     " id TEXT, start, stop, state, usage,"
-				     " aircraft, serial, company)");
+				     " aircraft, serial, company, grouped,"
+				     " is_return)");
 }
 
 static int on_disconnect(sqlite3_vtab *table)
@@ -195,14 +197,16 @@ static void put_live(
 	const struct record_reservation *live = &cursor->reservation;
 	const struct airway *airway = cursor->table->airway;
 	const struct company *company;
+	struct record_reservation take_off;
 	char text[UUID_SIZE];
 
 	if (column == LIVE_ID) {
 		put_text(out, uuid_write(text, &live->id));
 	} else if (column == LIVE_START || column == LIVE_STOP) {
 		sqlite3_result_int64(
-			out, (int64_t)(column == LIVE_START ? live->start
-							    : live->end));
+			out, column == LIVE_START
+				     ? (time_ms)live->start
+				     : booking_end(cursor->state, live));
 	} else if (column == LIVE_STATE) {
 		sqlite3_result_int(out, (int)live->state);
 	} else if (column == LIVE_USAGE) {
@@ -215,6 +219,12 @@ static void put_live(
 	} else if (column == LIVE_COMPANY) {
 		company = company_of(airway, &live->operator_key);
 		put_text(out, company == NULL ? NULL : company->id);
+	} else if (column == LIVE_GROUP) {
+		put_text(out, group_name(text, live));
+	} else if (column == LIVE_IS_RETURN) {
+		sqlite3_result_int(
+			out, is_return(live) &&
+				     half_find(cursor->state, live, &take_off));
 	}
 }
 

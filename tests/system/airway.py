@@ -46,7 +46,7 @@ def ms(minute):
 
 def books_changes_cancels(c, service):
     alice = Caller(service, "alice")
-    sent = element("haneda.B", 0, 1, aircraftId=DOCK,
+    sent = element("haneda.B", 0, 2, aircraftId=DOCK,
                    routeReservationId=new_id())
     [made] = alice.book(sent)
     has(timetable(c, "haneda")[made], pad="B", start=ms(0), end=ms(5),
@@ -65,7 +65,7 @@ def books_changes_cancels(c, service):
     alice.refused(409, "POST", "/reserve", {"data": [sent]})  # it has moved
     alice.book(element("haneda", 10))
     for wrong in ({"reservationTimeTo": at(11)}, {"dronePortId": "naha"},
-                  {"usageType": 2}, {"aircraftId": new_id()}):
+                  {"usageType": 1}, {"aircraftId": new_id()}):
         alice.refused(409, "PUT", "/reserve", {**change, **wrong})
     has(alice.detail(made), reservationTimeTo=at(7))
     for _ in range(2):
@@ -171,7 +171,8 @@ def two_calls_make_a_flight(c, service):
                                          (1, 3102, 1, True), (0, 3120, 2, False),
                                          (0, 3080, 1, False)):
         aircraft, ids = new_id(), [new_id() for _ in range(groups)]
-        ends = [element("kansai.B", 3100, 1, ids[0], aircraftId=aircraft),
+        ends = [element("kansai.B", 3100, 1, ids[0], aircraftId=aircraft,
+                        reservationTimeTo=at(3115)),
                 element("kansai.C", lands, 2, ids[-1], aircraftId=aircraft)]
         [one], [other] = alice.book(ends[first]), alice.book(ends[1 - first])
         same(timetable(c, "kansai")[one].get("pair"),

@@ -1,0 +1,142 @@
+/* airway/groups.c -- find the live reservations of a group.
+ *
+ * The index is a table in memory. It follows the blocks, and is built anew from
+ * the state if it has missed one.
+ */
+#include "groups.h"
+
+#include <string.h>
+
+_Static_assert(sizeof(struct group_tag) == HASH_SIZE, "a tag is a commitment");
+
+static const uint8_t mark[4] = {'a', 'w', 'a', 'y'};
+static uint64_t indexed_height; /* UINT64_MAX: the index is incomplete */
+
+/* ---- tags ---- */
+
+struct perch_hash tag_write(struct group_tag tag)
+{
+	struct perch_hash commitment;
+	memcpy(tag.mark, mark, sizeof(mark));
+	memcpy(&commitment, &tag, sizeof(commitment));
+	return commitment;
+}
+
+bool tag_read(struct group_tag *out, const struct record_reservation *record)
+{
+	if (record->commitment.size != sizeof(*out) ||
+		memcmp(record->commitment.data, mark, sizeof(mark)) != 0)
+		return false;
+	memcpy(out, record->commitment.data, sizeof(*out));
+	return true;
+}
+
+char *group_name(char out[UUID_SIZE], const struct record_reservation *record)
+{
+	struct group_tag tag;
+	return tag_read(&tag, record) ? uuid_write(out, &tag.group) : NULL;
+}
+
+bool half_find(const struct state *state,
+	const struct record_reservation *record, struct record_reservation *out)
+{
+	struct id id;
+	if (record->pair.size != ID_SIZE)
+		return false;
+	memcpy(&id, record->pair.data, ID_SIZE);
+	return state_reservation(state, &id, out);
+}
+
+bool is_return(const struct record_reservation *record)
+{
+	struct group_tag tag;
+	return tag_read(&tag, record) && tag.is_return != 0;
+}
+
+time_ms booking_end(
+	const struct state *state, const struct record_reservation *record)
+{
+	struct record_reservation half;
+	return (time_ms)(half_find(state, record, &half) && is_return(&half)
+				 ? half.end
+				 : record->end);
+}
+
+/* ---- the index ---- */
+
+static bool index_one(const struct record_reservation *record, bool is_live)
+{
+	char text[UUID_SIZE];
+	if (group_name(text, record) == NULL)
+		return true;
+
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "grouped", text);
+	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
+
+	bool has_run = db_run(
+		is_live ? "INSERT OR IGNORE INTO members VALUES (:grouped, :id)"
+			: "DELETE FROM members WHERE grouped = :grouped"
+			  " AND id = :id",
+		values);
+	cJSON_Delete(values);
+	return has_run;
+}
+
+static bool index_all(const struct state *state)
+{
+	struct record_reservation record;
+	bool is_whole = db_run("DELETE FROM members", NULL);
+
+	for (size_t port = 0; port < state_port_count(state); port++) {
+		uint64_t cursor = 0;
+		while (is_whole &&
+			state_timetable_next(state, port, 0, &cursor, &record))
+			is_whole = index_one(&record, true);
+	}
+
+	indexed_height = is_whole ? state_height(state) : UINT64_MAX;
+	return is_whole;
+}
+
+void groups_follow(const struct airway *airway)
+{
+	const struct moves *moves = &airway->replay.moves;
+	uint64_t height = state_height(ledger_state(airway));
+	bool is_whole = indexed_height == height - 1 && moves->lost == 0;
+
+	for (size_t i = 0; is_whole && i < moves->count; i++) {
+		const struct move *move = &moves->items[i];
+		bool is_live = move->to < RESERVATION_RELEASED;
+		if (move->from == RESERVATION_NONE || !is_live)
+			is_whole = index_one(&move->record, is_live);
+	}
+
+	indexed_height = is_whole ? height : UINT64_MAX;
+}
+
+cJSON *group_members(struct api_call *call, const char *group)
+{
+	const struct state *state = ledger_state(call->airway);
+	cJSON *values = cJSON_CreateObject(), *rows = NULL;
+
+	cJSON_AddStringToObject(values, "grouped", group);
+	if (indexed_height == state_height(state) || index_all(state))
+		rows = db_rows(
+			"SELECT id FROM members WHERE grouped = :grouped",
+			values);
+	cJSON_Delete(values);
+
+	if (rows == NULL)
+		call_fail(call);
+	return rows;
+}
+
+bool member_read(const struct api_call *call, const cJSON *member,
+	struct record_reservation *out)
+{
+	struct id id;
+	return uuid_read(&id, member_text(member, "id")) &&
+	       state_reservation(ledger_state(call->airway), &id, out) &&
+	       key_equal(&out->operator_key, &call->company->pair.key);
+}

@@ -1,0 +1,239 @@
+#!/usr/bin/env python3
+"""tests/system/airway_groups.py -- the ends of a group become flights on the
+ledger, whichever of two services gets them, and in whichever order.
+
+The services have separate data, and follow different nodes.
+"""
+import itertools
+import shutil
+import sys
+import time
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from airways import (EPOCH, Caller, Service, at, element,  # noqa: E402
+                     new_id, timetable)
+from cluster import LONG, Cluster, expect, main, until  # noqa: E402
+
+PORTS = "haneda", "kansai", "naha", "slow"
+hours = itertools.count()
+
+
+def same(got, wanted):
+    expect(got == wanted, "%s, not %s" % (got, wanted))
+
+
+def ends(start, end, minutes, aircraft=True, minute=None, group=None):
+    """Return the take-off and the landing as the published caller makes them:
+    15 minutes each, or the whole of a shorter flight."""
+    minute = 120 * next(hours) if minute is None else minute
+    group, length = group or new_id(), min(minutes, 15)
+    more = {"aircraftId": new_id()} if aircraft is True else (
+        {"aircraftId": aircraft} if aircraft else {})
+    return [element(port, first, usage, group,
+                    reservationTimeTo=at(first + length), **more)
+            for port, first, usage in ((start, minute, 1),
+                                       (end, minute + minutes - length, 2))]
+
+
+def post(one):
+    return "POST", "/reserve", {"data": [one]}
+
+
+def ledger(c):
+    return {name: row for port in PORTS
+            for name, row in timetable(c, port).items()}
+
+
+def flights(c):
+    """Return {take-off: landing}. The ledger has nothing else."""
+    rows = {name.replace("-", ""): (name, row)
+            for name, row in ledger(c).items()}
+    expect(all(row.get("pair") and row["state"] == "confirmed"
+               for _, row in rows.values()), rows)
+    return {name: rows[row["pair"]][0] for name, row in rows.values()
+            if row["start"] < rows[row["pair"]][1]["start"]}
+
+
+def callers(services):
+    return [Caller(service, "alice") for service in services]
+
+
+def book_both(pair, both, way):
+    """Return the ids of a take-off and a landing."""
+    if way == "at once":
+        for caller, one in zip(pair, both):
+            caller.send(*post(one))
+        answers = [caller.receive() for caller in pair]
+        same([status for status, _ in answers], [200, 200])
+        return [value["dronePortReservationIds"][0] for _, value in answers]
+    made = {i: pair[i].book(both[i])[0] for i in way}
+    return [made[0], made[1]]
+
+
+def every_flight_is_one(c, services):
+    pair = callers(services)
+    for start, end in (("haneda", "naha"), ("naha", "naha"), ("slow", "slow"),
+                       ("naha", "slow")):
+        wanted, groups = {}, []
+        for minutes, aircraft, way in itertools.product(
+                (10, 15, 16, 20, 30, 60), (True, False),
+                ((0, 1), (1, 0), "at once")):
+            if start == end and minutes <= 15:  # the caller sends one call
+                continue
+            both = ends(start, end, minutes, aircraft)
+            up, down = book_both(pair, both, way)
+            same(book_both(pair[::-1], both, (0, 1)), [up, down])
+            wanted[up] = down
+            groups.append(both[0]["groupReservationId"])
+        same(flights(c), wanted)
+        for number, group in enumerate(groups):
+            pair[number % 2].ok("DELETE", "/reserve/" + group)
+        same(ledger(c), {})
+
+
+def legs_in_any_order(c, services):
+    pair, wanted = callers(services), {}
+    for order in itertools.permutations(range(4)):
+        minute = 120 * next(hours)
+        both = {"aircraft": new_id(), "group": new_id()}
+        legs = (ends("haneda", "slow", 10, minute=minute, **both) +
+                ends("slow", "naha", 20, minute=minute + 30, **both))
+        made = {i: pair[i % 2].book(legs[i])[0] for i in order}
+        wanted.update({made[0]: made[1], made[2]: made[3]})
+    same(flights(c), wanted)
+    for up in wanted:
+        pair[0].cancel(up)
+
+
+def a_round_trip_is_one_booking(c, services):
+    here, there = callers(services)
+    for port in "naha", "slow":
+        minute = 120 * next(hours)
+        sent = ends(port, port, 10, minute=minute)[0]
+        [made] = here.book(sent)
+        same(list(flights(c)), [made])
+        same(there.book(sent), [made])
+        same(there.listed(dronePortId=port), [made])
+        same({name: there.detail(made)[name] for name in sent}, sent)
+
+        there.ok("PUT", "/reserve", {
+            "dronePortReservationId": made,
+            "reservationTimeFrom": at(minute + 5),
+            "reservationTimeTo": at(minute + 17)})
+        same(list(flights(c)), [made])
+        here.cancel(made)
+        same(ledger(c), {})
+        same(there.detail(made)["reservationTimeTo"], at(minute + 17))
+
+
+def a_round_trip_is_flown(c, services):
+    """The pilot names the aircraft. With PERCH_LONG=1, it lands, too."""
+    here, _ = callers(services)
+    c.wait_rows("kansai", event="sure", sure=True)
+
+    def book_now():
+        status, answer = here.ask(*post(ends(
+            "kansai", "kansai", 3, False,
+            minute=(time.time() + 2 - EPOCH) / 60)[0]))
+        return status == 200 and answer["dronePortReservationIds"][0]
+    made = until(book_now, 20, "a round trip that starts in a moment")
+    landing = flights(c)[made]
+
+    c.wallet("alice", "request-clearance", made.replace("-", ""), "--aircraft",
+             "SN9")
+    c.wait_rows("kansai", event="final", op="departed", aircraft="SN9")
+    row = ledger(c)[landing]
+    expect(row["airborne"] and row["aircraft"] == "SN9", row)
+    c.wallet("authority", "cancel", row["reservation"], code=1)
+
+    if LONG:
+        until(lambda: 1000 * time.time() > row["start"], 100, "its window")
+        c.wallet("alice", "request-clearance", row["reservation"])
+        c.wait_rows("kansai", 60, event="final", op="landed", aircraft="SN9")
+
+
+def a_lost_end_refuses_the_other(c, services):
+    here, there = callers(services)
+    for first, verb in itertools.product((0, 1), ("cancel", "close-pad")):
+        both = ends("naha", "haneda", 40)
+        [made] = here.book(both[first])
+        pad = "--port", both[first]["dronePortId"], "--pad", "A"
+        if verb == "cancel":
+            c.wallet("authority", verb, made.replace("-", ""))
+        else:
+            c.wallet("authority", verb, *pad, "--reason", "ice")
+            c.wallet("authority", "open-pad", *pad)
+        for caller in here, there:
+            text = caller.refused(409, *post(both[1 - first]))
+            expect("lost its slot" in text, text)
+        same(ledger(c), {})
+
+        # The caller rolls back, and tries again in the other order.
+        here.cancel(made)
+        up, down = book_both((here, here), both, (1 - first, first))
+        same(flights(c), {up: down})
+        here.cancel(up)
+
+
+def a_refused_flight_books_nothing(c, services):
+    """The aircraft is busy, which only `join` finds out."""
+    here, there = callers(services)
+    minute, aircraft = 120 * next(hours), new_id()
+    up, down = ends("haneda", "naha", 20, aircraft, minute)
+    made = here.book(element("kansai", minute + 17, aircraftId=aircraft))
+    made += here.book(up)
+    text = there.refused(409, *post(down))
+    expect("aircraft_busy" in text, text)
+    same(set(ledger(c)), set(made))
+    for one in made:
+        here.cancel(one)
+
+
+def a_cancellation_is_taken_back(c, services):
+    """The caller posts the details that it has read, without the aircraft."""
+    here, there = callers(services)
+    for minutes, end in (10, "naha"), (20, "haneda"), (45, "naha"):
+        made = book_both((here, here), ends("haneda", end, minutes), (1, 0))
+        details = []
+        for one in made:
+            details.append({name: value for name, value in there.detail(
+                one).items() if name in element("", 0)})
+            there.cancel(one)
+        up, down = book_both((there, there), details, (1, 0))
+        same(flights(c), {up: down})
+        here.ok("DELETE", "/reserve/" + details[0]["groupReservationId"])
+        same(ledger(c), {})
+
+
+def the_database_is_lost(c, services):
+    both = ends("haneda", "naha", 20)
+    [down] = callers(services)[0].book(both[1])
+    services[0].stop()
+    shutil.rmtree(c.base + "/" + services[0].name)
+    services[0].start()
+
+    here = callers(services)[0]
+    [up] = here.book(both[0])
+    same(flights(c), {up: down})
+    group = both[0]["groupReservationId"]
+    same(here.listed(groupReservationId=group), [up, down])
+    here.ok("DELETE", "/reserve/" + group)
+    same(ledger(c), {})
+
+
+def prepare(c):
+    c.wallet("authority", "register", "port", "--name", "slow", "--party",
+             c.new_wallet("slow"), "--pads", "A", "--hold", "1m", "--before",
+             "1m", "--after", "2m")
+    return [Service(c, name, "--node", node["name"], "--timeout", "60s", *more)
+            for name, node, more in zip(("here", "there"), c.json["nodes"], (
+                ["--controller", c.dir + "/keys/kansai.key"], []))]
+
+
+if __name__ == "__main__":
+    with Cluster(nodes=3, controllers="sim", speed=30) as cluster:
+        main(every_flight_is_one, legs_in_any_order,
+             a_round_trip_is_one_booking, a_lost_end_refuses_the_other,
+             a_refused_flight_books_nothing, a_cancellation_is_taken_back,
+             the_database_is_lost, a_round_trip_is_flown,
+             arguments=[cluster, prepare(cluster)])
