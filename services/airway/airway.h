@@ -99,7 +99,7 @@ struct api_call {
 	time_ms deadline;
 	uint64_t request;    /* the open request of libperch, or 0 */
 	uint64_t height;     /* the awaited block; UINT64_MAX: none */
-	uint64_t had_height; /* of the state, when it asked for the newest */
+	uint64_t had_height; /* the state's height when the call asked */
 	bool is_fresh;       /* the state is not older than the call */
 	bool has_sent;       /* a transaction of the call may take effect */
 	bool has_tx;         /* the call waits for this transaction: */
@@ -108,7 +108,7 @@ struct api_call {
 	struct hash tx_hash;
 	/* If it is granted, go on before the state has its block. */
 	bool needs_no_state;
-	struct hash operations; /* of its last transaction */
+	struct hash operations; /* the last transaction's hash, less its id */
 	bool is_granted; /* the outcome of its last transaction: granted, */
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;

@@ -13,7 +13,7 @@ struct group_tag {
 	uint8_t mark[4]; /* distinguishes it from a hash */
 	struct id group;
 	uint8_t request[10]; /* start of the request's hash */
-	uint8_t place;       /* of its element, in order of time */
+	uint8_t place;       /* the element's position in order of time */
 	uint8_t is_return;   /* 1: the service has added this landing */
 };
 

@@ -46,7 +46,7 @@ struct element {
 	const char *group, *pad_id;
 	struct flight_end end;
 	int half;      /* index of the flight's other element, or NO_HALF */
-	unsigned pair; /* of its operation */
+	unsigned pair; /* the flight's number in the transaction, or 0 */
 };
 
 struct reserve_request {
