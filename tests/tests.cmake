@@ -73,6 +73,7 @@ endforeach()
 
 # Tests of one service's files. If a test defines a function that these files
 # call, the linker uses the test's function.
+set(tests_of_airway turns)
 set(tests_of_controller autopilots controller controller_facts controller_refusal
 	controller_flight controller_weather
 	fleet interlock mavlink dji mqtt orders pads program senders)
@@ -82,7 +83,7 @@ set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet hours qr)
 set(tests_of_web control web_feed)
-foreach(service controller evaluator node observer wallet web)
+foreach(service airway controller evaluator node observer wallet web)
 	foreach(name ${tests_of_${service}})
 		target_link_libraries(unit_${name} perch_${service})
 	endforeach()

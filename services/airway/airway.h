@@ -15,6 +15,7 @@
 #include "overview/overview.h"
 #include "wire/aircraft_id.h"
 #include "token.h"
+#include "turns.h"
 
 enum {
 	COMPANIES_MAX = 64,
@@ -29,9 +30,6 @@ struct company {
 	const char *id; /* operator_id; NULL: the readers of open data */
 	struct keypair pair;
 	size_t unread_bytes; /* answers that it has not taken yet */
-	/* Monotonic time up to which its lists have used its share of the
-	 * processor. */
-	time_ms listed_until;
 };
 
 /* The serial number on the ledger for an aircraftId. */
@@ -71,6 +69,7 @@ struct airway {
 	struct hash api_key;   /* SHA-256; zero: no key is accepted */
 	struct broker *broker; /* NULL: there is no telemetry */
 	cJSON *weather;        /* the last measurements, by dronePortId */
+	struct turns turns;
 	struct MHD_Daemon *daemon;
 	bool has_answers;         /* libmicrohttpd has to run to send them */
 	struct guest *guests;     /* all connections, the newest first */
@@ -79,6 +78,7 @@ struct airway {
 
 /* One HTTP request. */
 struct api_call {
+	struct turn turn; /* first member: a queued turn is also its call */
 	struct airway *airway;
 	struct MHD_Connection *connection;
 	void (*serve)(struct api_call *call);
@@ -88,8 +88,9 @@ struct api_call {
 	const char *id; /* last part of the path, or NULL */
 	char *body;
 	size_t body_size, body_max;
-	cJSON *input;  /* the body, or the query's parameters */
-	cJSON *values; /* the members of `input` that call_read has checked */
+	cJSON *input;   /* the body, or the query's parameters */
+	cJSON *values;  /* the members of `input` that call_read has checked */
+	bool is_served; /* the handler has begun; its answer needs no turn */
 	unsigned status;
 	char *answer; /* JSON; NULL: none */
 	size_t answer_size;
@@ -132,6 +133,10 @@ void http_run(struct airway *airway);
 
 /* ---- call.c: input and answers ---- */
 
+/* Like turn_take and turn_charge, at the present time. */
+bool call_take_turn(struct api_call *call);
+void call_charge(struct api_call *call, uint64_t cost_us);
+
 /* Answer with status 200 and this object, which is taken. NULL: no body. */
 void call_answer(struct api_call *call, cJSON *object);
 void call_refuse(struct api_call *call, unsigned status, const char *format,
@@ -156,6 +161,8 @@ void call_explain(struct api_call *call, const char *id);
 const struct state *ledger_state(const struct airway *airway);
 /* Run the call's handler. */
 void ledger_serve(struct api_call *call);
+/* Go on with a call that has waited for the ledger, and then for its turn. */
+void ledger_resume(struct api_call *call);
 /* True if the state has every block that was final when the call arrived.
  * Otherwise the call waits for that, and its handler has to return. */
 bool ledger_is_fresh(struct api_call *call);

@@ -8,8 +8,21 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "clock/clock.h"
 
 enum { DETAIL_MAX = 2048 }; /* more than the longest sentence needs */
+
+bool call_take_turn(struct api_call *call)
+{
+	return turn_take(
+		&call->airway->turns, &call->turn, clock_monotonic_us());
+}
+
+void call_charge(struct api_call *call, uint64_t cost_us)
+{
+	turn_charge(&call->airway->turns, &call->turn, cost_us,
+		clock_monotonic_us());
+}
 
 static void finish(struct api_call *call, unsigned status, cJSON *object)
 {

@@ -4,6 +4,9 @@
  * company has its own places for connections, and so have all connections
  * without a token together. A new connection takes the place of an old one of
  * the same kind only. So nobody can keep a company out.
+ *
+ * A call's token is checked at once. Each further step waits for its company's
+ * turn (turns.h): a part of the body, the handler, or a refusal.
  */
 #include "airway.h"
 
@@ -25,6 +28,8 @@ enum {
 	BODY_MAX = 64 << 10,
 	PORT_BODY_MAX = 3 << 20, /* has a picture of 2 MB in base64 */
 	UNREAD_BYTES_MAX = 16 << 20,
+	QUEUED_US_MAX = 5000000, /* then a call is refused */
+	CALL_US = 100, /* the cost of a call in libmicrohttpd and the kernel */
 };
 
 enum api_access { FOR_COMPANY, FOR_OWNER, FOR_API_KEY };
@@ -61,7 +66,29 @@ struct guest {
 	const struct company *company; /* NULL: it has shown no token */
 	bool is_busy;                  /* a call of its company is open */
 	bool is_ending;
+	struct api_call *call; /* the open one, or NULL */
 };
+
+/* Let a queued call go on. */
+static void give_turn(struct api_call *call)
+{
+	turn_leave(&call->airway->turns, &call->turn);
+	if (call->waits) {
+		ledger_resume(call);
+		return;
+	}
+	call->airway->has_answers = true;
+	MHD_resume_connection(call->connection);
+}
+
+static void end_guest(struct guest *guest)
+{
+	/* libmicrohttpd notices this, and closes the connection. */
+	shutdown(guest->fd, SHUT_RDWR);
+	guest->is_ending = true;
+	if (guest->call != NULL && guest->call->turn.is_queued)
+		give_turn(guest->call);
+}
 
 /* Make room for one more connection of a company, or of nobody: end its oldest
  * idle one. False: all are busy. */
@@ -83,9 +110,7 @@ static bool make_room(struct airway *airway, const struct company *company)
 	if (oldest == NULL)
 		return false;
 
-	/* libmicrohttpd notices this, and closes the connection. */
-	shutdown(oldest->fd, SHUT_RDWR);
-	oldest->is_ending = true;
+	end_guest(oldest);
 	return true;
 }
 
@@ -121,6 +146,15 @@ static struct guest *guest_of(struct MHD_Connection *connection)
 		->socket_context;
 }
 
+static void refuse_busy(struct api_call *call)
+{
+	call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
+		TEXT(call,
+			"too many calls of this company are open; wait for "
+			"their answers",
+			"処理中の要求が多すぎます。応答を待ってください"));
+}
+
 /* Count the call's connection as its company's, unless that has too many. */
 static void admit(struct api_call *call)
 {
@@ -129,12 +163,7 @@ static void admit(struct api_call *call)
 		call->company->unread_bytes > UNREAD_BYTES_MAX ||
 		(guest->company != call->company &&
 			!make_room(call->airway, call->company))) {
-		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-			TEXT(call,
-				"too many calls of this company are open; "
-				"wait for their answers",
-				"処理中の要求が多すぎます。"
-				"応答を待ってください"));
+		refuse_busy(call);
 		return;
 	}
 
@@ -217,6 +246,12 @@ static const struct api_route *find_route(
 		}
 	}
 	return NULL;
+}
+
+static bool is_too_long(const struct api_call *call)
+{
+	return strtoull(header(call, "Content-Length"), NULL, 10) >
+	       call->body_max;
 }
 
 static void refuse_size(struct api_call *call)
@@ -327,26 +362,42 @@ static enum MHD_Result queue(struct api_call *call)
 	return queued;
 }
 
-static enum MHD_Result on_request(void *context,
-	struct MHD_Connection *connection, const char *path, const char *method,
-	const char *version, const char *data, size_t *size, void **state)
+/* Return the account that pays for a call whose headers are checked. */
+static size_t account_of(const struct api_call *call)
 {
-	struct api_call *call = *state;
-	(void)version;
+	const struct airway *airway = call->airway;
+	if (!guest_of(call->connection)->is_busy) /* it is not admitted */
+		return TURN_STRANGERS;
+	if (call->company == &airway->open_data)
+		return TURN_STRANGERS + 1;
+	return TURN_STRANGERS + 2 + (size_t)(call->company - airway->companies);
+}
 
-	if (call == NULL) {
-		*state = call = calloc(1, sizeof(*call));
-		CHECK(call != NULL);
-		call->airway = context;
-		call->connection = connection;
-		begin(call, method, path);
+static struct api_call *new_call(struct airway *airway,
+	struct MHD_Connection *connection, const char *method, const char *path)
+{
+	struct api_call *call = calloc(1, sizeof(*call));
+	CHECK(call != NULL);
+	call->airway = airway;
+	call->connection = connection;
+	guest_of(connection)->call = call;
 
-		if (strtoull(header(call, "Content-Length"), NULL, 10) <=
-			call->body_max)
-			return MHD_YES;
-		if (call->status == 0)
-			refuse_size(call);
-		return queue(call);
+	begin(call, method, path);
+	turn_start(&airway->turns, &call->turn, account_of(call));
+	call_charge(call, CALL_US);
+	return call;
+}
+
+/* Take the next step of a call, or let it wait for its turn. After a wait,
+ * libmicrohttpd offers the same step again. */
+static enum MHD_Result step(struct api_call *call, const char *method,
+	const char *data, size_t *size)
+{
+	if (guest_of(call->connection)->is_ending)
+		return MHD_NO;
+	if (!call_take_turn(call)) {
+		MHD_suspend_connection(call->connection);
+		return MHD_YES;
 	}
 
 	if (*size > 0) {
@@ -355,9 +406,33 @@ static enum MHD_Result on_request(void *context,
 		return fits ? MHD_YES : MHD_NO;
 	}
 
+	if (call->status == 0 && is_too_long(call))
+		refuse_size(call);
 	if (call->status == 0)
 		serve(call, method);
+	call->is_served = true;
 	return call->status == 0 ? MHD_YES : queue(call);
+}
+
+static enum MHD_Result on_request(void *context,
+	struct MHD_Connection *connection, const char *path, const char *method,
+	const char *version, const char *data, size_t *size, void **state)
+{
+	uint64_t begun = clock_monotonic_us();
+	struct api_call *call = *state;
+	enum MHD_Result result = MHD_YES;
+	bool is_new = call == NULL;
+	(void)version;
+
+	if (is_new)
+		*state = call = new_call(context, connection, method, path);
+	if (call->is_served)
+		result = queue(call);
+	else if (!is_new || is_too_long(call))
+		result = step(call, method, data, size);
+
+	call_charge(call, clock_monotonic_us() - begun);
+	return result;
 }
 
 static void on_end(void *context, struct MHD_Connection *connection,
@@ -370,7 +445,8 @@ static void on_end(void *context, struct MHD_Connection *connection,
 	if (call == NULL)
 		return;
 
-	CHECK(!call->waits);
+	CHECK(!call->waits && !call->turn.is_queued);
+	guest_of(connection)->call = NULL;
 	guest_of(connection)->is_busy = false;
 	if (call->company != NULL)
 		call->company->unread_bytes -= call->answer_size;
@@ -437,9 +513,15 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 void http_close(struct airway *airway)
 {
 	do {
+		for (struct guest *at = airway->guests; at != NULL;
+			at = at->next) {
+			if (at->call != NULL && at->call->turn.is_queued)
+				end_guest(at);
+		}
 		ledger_expire(airway, INT64_MAX);
 		http_run(airway);
-	} while (airway->waiting != NULL);
+	} while (airway->waiting != NULL ||
+		 turns_next_at(&airway->turns) != UINT64_MAX);
 	MHD_stop_daemon(airway->daemon);
 }
 
@@ -451,19 +533,53 @@ int http_fd(const struct airway *airway)
 
 time_ms http_timeout(const struct airway *airway)
 {
+	uint64_t at = turns_next_at(&airway->turns), now = clock_monotonic_us();
 	MHD_UNSIGNED_LONG_LONG timeout;
-	if (airway->has_answers)
+
+	if (airway->has_answers || at <= now)
 		return 0;
-	return MHD_get_timeout(airway->daemon, &timeout) == MHD_YES
+	time_ms turn_ms = at == UINT64_MAX ? INT64_MAX
+					   : (time_ms)((at - now + 999) / 1000);
+	return MHD_get_timeout(airway->daemon, &timeout) == MHD_YES &&
+			       (time_ms)timeout < turn_ms
 		       ? (time_ms)timeout
-		       : INT64_MAX;
+		       : turn_ms;
+}
+
+/* Refuse a company's calls that have waited too long, unless they have begun to
+ * change the ledger. */
+static void refuse_overdue(struct airway *airway, size_t account, uint64_t now)
+{
+	struct api_call *call;
+	while ((call = (struct api_call *)airway->turns.accounts[account]
+			       .queue) != NULL &&
+		now > call->turn.queued_at + QUEUED_US_MAX && !call->has_sent) {
+		refuse_busy(call);
+		give_turn(call);
+		turn_start(&airway->turns, &call->turn, TURN_STRANGERS);
+	}
+}
+
+/* Each company takes one step. Then the nodes' answers are read again. */
+static void give_turns(struct airway *airway)
+{
+	for (size_t i = 0; i < airway->turns.count; i++) {
+		uint64_t now = clock_monotonic_us();
+		struct turn *due = turns_due(&airway->turns, i, now);
+		if (due != NULL)
+			give_turn((struct api_call *)due);
+		if (i != TURN_STRANGERS)
+			refuse_overdue(airway, i, now);
+	}
 }
 
 void http_run(struct airway *airway)
 {
+	give_turns(airway);
+
 	/* One answer takes two rounds. A third one is left to the main loop. */
-	airway->has_answers = false;
 	for (int i = 0; i == 0 || (i == 1 && http_timeout(airway) == 0); i++) {
+		airway->has_answers = false;
 		enum MHD_Result ran = MHD_run(airway->daemon);
 		CHECK(ran == MHD_YES);
 	}

@@ -19,7 +19,16 @@
 #include "clock/clock.h"
 #include "service/log.h"
 
-enum { VALID_MS_MIN = 10000 }; /* the nodes' clocks may be ahead of this one */
+enum {
+	VALID_MS_MIN = 10000, /* the nodes' clocks may be ahead of this one */
+	/* A request to the nodes costs its company this much, and a transaction
+	 * 1 us more for each byte. That is more than a node charges. */
+	QUESTION_US = 300,
+	SUBMISSION_US = 500,
+	/* A call that needs the state executes the blocks of other companies
+	 * first. So they are fetched when there are this many. */
+	BEHIND_BLOCKS_MAX = 4,
+};
 
 const struct state *ledger_state(const struct airway *airway)
 {
@@ -106,6 +115,22 @@ void ledger_serve(struct api_call *call)
 	CHECK(call->status != 0 || call->waits);
 }
 
+/* Run the handler after a wait, at its company's cost. */
+static void serve_again(struct api_call *call)
+{
+	uint64_t begun = clock_monotonic_us();
+	ledger_serve(call);
+	call_charge(call, clock_monotonic_us() - begun);
+}
+
+void ledger_resume(struct api_call *call)
+{
+	call->deadline = clock_monotonic() + call->airway->timeout_ms;
+	if (call->status == 0)
+		serve_again(call);
+	release_answered(call->airway);
+}
+
 /* The cause may name the nodes' addresses, so only the log has all of it. */
 static void give_up(struct api_call *call, enum perch_err err, const char *why)
 {
@@ -134,6 +159,8 @@ time_ms ledger_expire(struct airway *airway, time_ms now)
 	bool has_expired = false;
 
 	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
+		if (at->turn.is_queued)
+			continue;
 		if (at->deadline > now) {
 			next = at->deadline < next ? at->deadline : next;
 			continue;
@@ -161,6 +188,7 @@ bool ledger_is_fresh(struct api_call *call)
 		return true;
 
 	call->had_height = state_height(ledger_state(call->airway));
+	call_charge(call, QUESTION_US);
 	enum perch_err err = perch_ask_head(
 		call->airway->overview.client, true, &call->request);
 	if (err == PERCH_OK)
@@ -215,6 +243,7 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	enum err opened = tx_open(&signed_tx, view_of(bytes, size));
 	CHECK(opened == ERR_OK);
 
+	call_charge(call, SUBMISSION_US + size);
 	enum perch_err err = perch_submit_signed(airway->overview.client, bytes,
 		size, PERCH_FINAL, &call->request);
 	if (err != PERCH_OK) {
@@ -284,7 +313,7 @@ static void find_tx(struct api_call *call, const struct perch_block *block)
 	call->has_tx = call->needs_no_state = false;
 	call->is_fresh = true;
 	call->request = 0;
-	ledger_serve(call);
+	serve_again(call);
 }
 
 /* True if a quorum has signed that all operations are granted, and that no
@@ -338,7 +367,12 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 					       : perch_err_text(event->err));
 	} else if (call->needs_no_state && is_granted(event->fate)) {
 		call->is_granted = true;
-		ledger_serve(call);
+		serve_again(call);
+		if (event->fate->height >=
+			state_height(ledger_state(call->airway)) +
+				BEHIND_BLOCKS_MAX)
+			perch_follow_to(
+				client, event->node, event->fate->height);
 	} else {
 		perch_follow_to(client, event->node, event->fate->height);
 	}
@@ -365,7 +399,9 @@ void ledger_take(struct airway *airway, const struct perch_event *event)
 			if (!airway->was_fresh)
 				bookings_mark_missing();
 			at->is_fresh = airway->was_fresh = true;
-			ledger_serve(at);
+			at->height = UINT64_MAX;
+			if (call_take_turn(at))
+				serve_again(at);
 		}
 	}
 

@@ -2,18 +2,12 @@
 #include "db.h"
 
 #include <stdio.h>
-#include <sys/resource.h>
 
 #include "base/check.h"
-#include "clock/clock.h"
 
 enum {
 	ROWS_MAX = 10000, /* limits an answer without pages */
 	SQL_MAX = 8192,
-	/* A company's lists may take a quarter of the time, and a second at
-	 * once. */
-	LIST_SHARE = 4,
-	LIST_BURST_MS = LIST_SHARE * 1000,
 };
 
 static const struct field paging[] = {
@@ -109,40 +103,12 @@ static cJSON *read_page(
 	return NULL;
 }
 
-/* Return the processor time that this thread has used. */
-static time_ms used_ms(void)
-{
-	struct rusage used;
-	getrusage(RUSAGE_THREAD, &used);
-	return (used.ru_utime.tv_sec + used.ru_stime.tv_sec) * 1000 +
-	       (used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1000;
-}
-
 cJSON *list_read(struct api_call *call, const struct listing *listing)
 {
-	struct company *company = call->company;
 	char sql[SQL_MAX];
-	time_ms begun = clock_monotonic();
 
-	if (company->listed_until > begun + LIST_BURST_MS) {
-		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-			TEXT(call,
-				"the lists of this company take too long; ask "
-				"less often, or name a port",
-				"一覧の取得が多すぎます。間隔を空けるか、"
-				"離着陸場を指定してください"));
-		return NULL;
-	}
-
-	if ((company->id != NULL && !call_read(call, paging)) ||
+	if ((call->company->id != NULL && !call_read(call, paging)) ||
 		!write_query(sql, call, listing) || !ledger_is_fresh(call))
 		return NULL;
-
-	time_ms before = used_ms();
-	cJSON *answer = read_page(call, listing, sql);
-	if (company->listed_until < begun)
-		company->listed_until = begun;
-	company->listed_until += LIST_SHARE * (used_ms() - before);
-
-	return answer;
+	return read_page(call, listing, sql);
 }

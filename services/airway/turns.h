@@ -1,0 +1,66 @@
+/* airway/turns.h -- companies take turns.
+ *
+ * All companies share this thread, and the time that the nodes give to the
+ * service's key (bus/fair_queue.h). So each call is charged to its company, and
+ * a company that has used up its share waits. All busy companies together get
+ * a quarter of the time. The rest stays free for a company that calls now and
+ * then: its call waits for one step of another call at most.
+ *
+ * Times are microseconds of the monotonic clock, which the caller reads.
+ */
+#ifndef PERCH_AIRWAY_TURNS_H
+#define PERCH_AIRWAY_TURNS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	TURN_ACCOUNTS_MAX = 128,
+	TURN_STRANGERS = 0, /* the account of all calls that are not admitted */
+	TURN_SHARE = 4,     /* a company gets one part in so many */
+	TURN_STRANGERS_SHARE = 16,
+	TURN_BURST_US = 25000, /* work that a rested company gets at once */
+	/* A longer step holds others up. So while another company has called
+	 * lately, a company with a queue pays several times for it. */
+	TURN_LONG_US = 10000,
+	TURN_LONG_FACTOR = 4,
+	TURN_LATELY_US = 10000000,
+	/* A longer step means that the process was stopped. */
+	TURN_COST_US_MAX = 500000,
+};
+
+/* The place of one call. */
+struct turn {
+	size_t account;
+	uint64_t arrival; /* an earlier call of an account goes first */
+	bool is_queued;
+	uint64_t queued_at;
+	struct turn *next;
+};
+
+struct turn_account {
+	uint64_t used_until; /* the account has used its share up to then */
+	struct turn *queue;
+};
+
+struct turns {
+	size_t count; /* accounts in use */
+	uint64_t arrivals;
+	struct turn_account accounts[TURN_ACCOUNTS_MAX];
+};
+
+void turn_start(struct turns *turns, struct turn *out, size_t account);
+/* True if the call may take its next step now. Otherwise it is queued. */
+bool turn_take(struct turns *turns, struct turn *turn, uint64_t now);
+void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
+	uint64_t now);
+/* Take a queued call out of its queue. */
+void turn_leave(struct turns *turns, struct turn *turn);
+
+/* Return the queued call whose turn has come in this account, or NULL. */
+struct turn *turns_due(const struct turns *turns, size_t account, uint64_t now);
+/* Return when the next turn comes. UINT64_MAX: no call is queued. */
+uint64_t turns_next_at(const struct turns *turns);
+
+#endif

@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""tests/attack/airway_flood.py -- a company that floods perch-airway gets its
+share, and no more.
+
+No test here depends on the machine's speed: a slow one serves a flood even
+less. unit/turns.c has the order of the turns, and bench/airway_turns.py
+measures what is left for another company.
+"""
+import collections
+import contextlib
+import itertools
+import resource
+import sys
+import time
+
+sys.path.insert(0, sys.path[0] + "/../support")
+import airway_floods as floods  # noqa: E402
+from airways import Caller, Service, element  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
+
+BURST_S = 0.1  # of services/airway/turns.h, times the share
+# For each flood: its status, the answers to wait for, and the least time that
+# each one costs, times the share.
+SHARES = {
+    floods.bookings: (200, 400, 4 * 700e-6),
+    floods.refused_bookings: (409, 400, 4 * 700e-6),
+    floods.long_bookings: (409, 100, 4 * 2000e-6),
+    floods.deletes: (200, 400, 4 * 400e-6),
+    floods.small_questions: (200, 1000, 4 * 400e-6),
+    floods.too_big_bodies: (413, 4000, 4 * 100e-6),
+    floods.bad_tokens: (401, 1000, 16 * 100e-6),
+}
+
+
+def bob_books(service):
+    bob = Caller(service, "bob")
+    bob.cancel(*bob.book(element("naha", 0)))
+
+
+@contextlib.contextmanager
+def answers_to(service, flood):
+    """The calls of a flood keep their places until they are served. They go in
+    order, so a later call is answered after them."""
+    with contextlib.closing(floods.answers(service, flood)) as answers:
+        yield answers
+    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
+          120, "the flood is over")
+
+
+def a_flood_gets_its_share(_, service):
+    for flood, (status, count, cost_s) in SHARES.items():
+        begun = time.monotonic()
+        with answers_to(service, flood) as answers:
+            got = collections.Counter(itertools.islice(answers, count))
+            took = time.monotonic() - begun
+            bob_books(service)
+
+        expect(got[status] > 0 and set(got) <= {status, 429}, (flood, got))
+        expect(took > (got[status] - floods.CONNECTIONS) * cost_s - BURST_S,
+               "%s: %s in %.2f s" % (flood.__name__, got, took))
+
+
+def a_long_queue_is_refused(_, service):
+    with answers_to(service, floods.lists) as answers:
+        for status in itertools.islice(answers, 1000):
+            bob_books(service)
+            if status != 200:
+                break
+    expect(status == 429, status)
+
+
+def waiting_strangers_keep_nobody_out(_, service):
+    """Their connections end while their refusals wait for a turn."""
+    resource.setrlimit(resource.RLIMIT_NOFILE,
+                       2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])
+    request = next(floods.bad_tokens(0))
+    with contextlib.ExitStack() as stack:
+        for _ in range(2000):
+            stack.enter_context(service.connect()).sendall(request)
+        bob_books(service)
+
+
+def it_stops_with_full_queues(_, service):
+    with contextlib.ExitStack() as stack:
+        for flood in floods.lists, floods.bad_tokens:
+            next(stack.enter_context(
+                contextlib.closing(floods.answers(service, flood))))
+        service.stop()
+
+
+if __name__ == "__main__":
+    with Cluster(nodes=1) as cluster:
+        flooded = Service(cluster)
+        floods.fill(Caller(flooded, "alice"))
+        main(a_flood_gets_its_share, a_long_queue_is_refused,
+             waiting_strangers_keep_nobody_out, it_stops_with_full_queues,
+             arguments=[cluster, flooded])

@@ -1,0 +1,86 @@
+#!/usr/bin/python3
+"""tests/bench/airway_turns.py -- measures a booking through perch-airway while
+another company calls at its full speed.
+
+    tests/bench/airway_turns.py [NODES [FLOOD...]]
+
+Alice has 3,072 reservations, and floods over 60 connections, in one way after
+the other (support/airway_floods.py). Bob books 100 times, 20 ms apart: first on
+the quiet service, then beside the flood. The cluster has NODES nodes (3).
+
+Prints a line of JSON for each flood, and ends with 1 if a `ratio` of the medians
+is above the target, 3. PERCH_BIN: directory of the programs.
+"""
+import json
+import os
+import statistics
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "support"))
+import airway_floods as floods  # noqa: E402
+from airways import Caller, Service, element, token  # noqa: E402
+from cluster import Cluster, expect, until  # noqa: E402
+
+BOOKINGS, PAUSE, RATIO_MAX = 100, 0.02, 3
+BOB = token("bob")
+
+
+def ask(link, request):
+    link.sendall(request)
+    data = b""
+    while not floods.split_answer(data):
+        part = link.recv(4096)
+        expect(part, "the service has closed the connection")
+        data += part
+    status, body = floods.split_answer(data)
+    expect(status == 200, data)
+    return body
+
+
+def times_ms(service):
+    """The client is a bare socket, so that Python's HTTP is not measured."""
+    took = []
+    with service.connect() as link:
+        for _ in range(BOOKINGS):
+            request = floods.post(element("naha", 0), bearer=BOB)
+            time.sleep(PAUSE)
+            begun = time.monotonic()
+            answer = ask(link, request)
+            took.append(1000 * (time.monotonic() - begun))
+            ask(link, floods.cancel(answer, bearer=BOB))
+    return sorted(took)
+
+
+def measure(service, flood):
+    quiet = statistics.median(times_ms(service))
+    with floods.flooded(service, flood) as statuses:
+        begun = time.monotonic()
+        beside = times_ms(service)
+        seconds = time.monotonic() - begun
+
+    # A company's calls go in order, so this one is answered after the flood.
+    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
+          120, "the flood is over")
+    median = statistics.median(beside)
+    print(json.dumps({
+        "flood": flood.__name__, "ratio": round(median / quiet, 2),
+        "quiet_ms": round(quiet, 1), "beside_ms": round(median, 1),
+        "p90_ms": round(beside[BOOKINGS * 9 // 10], 1),
+        "max_ms": round(beside[-1], 1),
+        "flood_per_s": {status: round(count / seconds)
+                        for status, count in statuses.items()}}), flush=True)
+    return median / quiet
+
+
+def main(nodes=3, *names):
+    with Cluster(nodes=int(nodes)) as c:
+        service = Service(c)
+        floods.fill(Caller(service, "alice"))
+        return max([measure(service, flood) for flood in floods.FLOODS
+                    if not names or flood.__name__ in names]) > RATIO_MAX
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
