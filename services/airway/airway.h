@@ -84,7 +84,7 @@ struct api_call {
 	void (*serve)(struct api_call *call);
 	struct company *company;
 	bool is_japanese;
-	bool needs_key; /* it is about the reservations of the company's key */
+	bool needs_key; /* the call is about its company's reservations */
 	const char *id; /* last part of the path, or NULL */
 	char *body;
 	size_t body_size, body_max;
@@ -213,6 +213,14 @@ int usage_of(uint64_t movement);
 unsigned movement_of(int64_t usage);
 const struct company *company_of(
 	const struct airway *airway, const struct key *key);
+
+/* ---- bans.c: pads that nobody may book ---- */
+
+enum ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
+enum ban ban_of(const struct state *state, size_t port, size_t pad);
+/* Add the operations that give a pad this ban. Its controller signs them. */
+void ban_write(struct perch_tx *tx, const struct api_call *call,
+	const struct named_pad *pad, enum ban wanted);
 
 /* ---- list.c: sorting and pages ---- */
 

@@ -31,7 +31,7 @@ static const char schema[] =
 	"CREATE TEMP TABLE members (grouped TEXT, id TEXT,"
 	" PRIMARY KEY (grouped, id)) WITHOUT ROWID;"
 	"CREATE TABLE IF NOT EXISTS ports (dronePortId TEXT PRIMARY KEY,"
-	" removed, dronePortName, address, manufacturer, serialNumber,"
+	" dronePortName, address, manufacturer, serialNumber,"
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"
 	" supportDroneType, activeStatus, publicFlag, operatorId, updateTime,"
 	" imageData);"

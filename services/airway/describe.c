@@ -340,6 +340,24 @@ static bool finish(struct api_call *call, bool keeps)
 	return false;
 }
 
+/* Only POST brings a removed port back. Another service may have removed it, so
+ * this one may still have its description. */
+static bool check_removed(
+	struct api_call *call, const struct named_pad *pad, bool is_new)
+{
+	if (ban_of(ledger_state(call->airway), pad->index, pad->pad) !=
+		BAN_REMOVED)
+		return true;
+	if (is_new)
+		return forget(call);
+
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call, "this port was removed; POST adds it again",
+			"削除された離着陸場です。"
+			"POST で登録し直してください"));
+	return false;
+}
+
 /* The description is written first, so that a wrong one closes no pad. But it
  * is kept only when the ledger has the closure. */
 static void describe(struct api_call *call, bool is_new)
@@ -353,20 +371,25 @@ static void describe(struct api_call *call, bool is_new)
 		return;
 	}
 
+	if (!check_removed(call, &pad, is_new))
+		return;
+
 	write_closure(&tx, call, &pad);
+	if (is_new || member_of(call->values, "portType") != NULL)
+		ban_write(&tx, call, &pad,
+			member_integer(call->values, "portType", 1) == 0
+				? BAN_EMERGENCY
+				: BAN_NONE);
+
 	bool is_written =
 		run(call, "BEGIN IMMEDIATE", NULL) &&
 		(!is_new || forget(call)) &&
-		run_for_row(call,
+		run(call,
 			"INSERT INTO ports (dronePortId, operatorId, "
 			"updateTime)"
 			" VALUES (:dronePortId, :company, :now) ON CONFLICT DO"
-			" UPDATE SET operatorId = :company, updateTime = :now"
-			" WHERE removed IS NULL RETURNING 1",
-			call->values,
-			TEXT(call, "this port was removed; POST adds it again",
-				"削除された離着陸場です。"
-				"POST で登録し直してください")) &&
+			" UPDATE SET operatorId = :company, updateTime = :now",
+			call->values) &&
 		update(call, "ports", "dronePortId", port_columns,
 			call->values) &&
 		write_prices(call);
@@ -392,9 +415,9 @@ static bool choose_pad(struct api_call *call)
 {
 	cJSON *row = db_row(
 		"SELECT pad FROM pads(:dronePortId) LEFT JOIN ports ON"
-		" dronePortId = pad WHERE (updateTime IS NULL OR removed) AND"
+		" dronePortId = pad WHERE (updateTime IS NULL OR ban = 2) AND"
 		" (:dronePortId IS NOT NULL OR instr(pad, '-' ||"
-		" :dronePortManufacturerId || '-')) ORDER BY removed, pad "
+		" :dronePortManufacturerId || '-')) ORDER BY ban = 2, pad "
 		"LIMIT 1",
 		call->values);
 
@@ -441,18 +464,26 @@ void serve_change_pad(struct api_call *call)
 		describe(call, false);
 }
 
+/* The description goes when the ledger has the ban. */
 void serve_remove_pad(struct api_call *call)
 {
+	static struct perch_tx tx;
+	struct named_pad pad;
+
+	cJSON_AddStringToObject(call->values, "dronePortId", call->id);
+	if (call->is_granted) {
+		if (forget(call))
+			call_answer(call, NULL);
+		return;
+	}
+
 	cJSON *port = pad_read(call);
 	if (port == NULL)
 		return;
 	cJSON_Delete(port);
-	cJSON_AddStringToObject(call->values, "dronePortId", call->id);
-	if (finish(call,
-		    run(call, "BEGIN IMMEDIATE", NULL) && forget(call) &&
-			    run(call,
-				    "INSERT INTO ports (dronePortId, removed)"
-				    " VALUES (:dronePortId, 1)",
-				    call->values)))
-		call_answer(call, NULL);
+
+	CHECK(pad_find(call->airway, call->id, &pad)); /* as pad_read did */
+	perch_tx_start(&tx, PERCH_ALL);
+	ban_write(&tx, call, &pad, BAN_REMOVED);
+	submit_closure(call, &pad, &tx);
 }

@@ -17,9 +17,10 @@ paths:
       operationId: reserve
       description: >-
         Book all elements, or none. The answer comes when a quorum of the nodes
-        has signed the block. A take-off and a landing of one group and aircraft
-        become a flight, if the landing starts at least a minute later. While
-        the reservations are live, the same request gets the same ids.
+        has signed the block. A take-off and a landing of one group become a
+        flight, also in two calls. A single take-off of less than 15 minutes is
+        a round trip, until its group has a landing. While the reservations are
+        live, the same request gets the same ids.
       requestBody:
         required: true
         content:
@@ -194,6 +195,7 @@ paths:
         empty text removes a value. activeStatus 3 and 4 close the pad on the
         ledger, which ends the reservations in that time; 1 and 2 end the port's
         own closure, or else its plan, but never a closure of the authority.
+        portType 0 is a rule on the ledger that refuses new reservations.
       requestBody:
         required: true
         content:
@@ -217,8 +219,8 @@ paths:
     delete:
       operationId: removePort
       description: >-
-        The owner removes a port from this service. The ledger keeps the pad and
-        its reservations.
+        The owner removes a port: a rule on the ledger refuses new reservations.
+        Those that exist stay.
       parameters:
         - $ref: "#/components/parameters/port"
       responses:

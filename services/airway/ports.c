@@ -2,7 +2,7 @@
  * /info/publicDataExtract and /environment.
  *
  * Every pad of the ledger is a port here, also if nobody has described it. The
- * ledger says when it is closed.
+ * ledger says when it is closed, removed, or for emergencies only.
  */
 #include "db.h"
 
@@ -12,11 +12,12 @@
 /* A closure is "not usable" (3) or "maintenance" (4), which has an end. */
 #define CLOSURE "iif(closed_until = 4102444800000 OR activeStatus = 3, 3, 4)"
 
-/* Only the owner sees a port that is not public. */
+/* Only the owner sees a port that is not public. `ban` is an enum ban. */
 #define ROWS(key) \
 	"SELECT pad AS dronePortId, coalesce(dronePortName, pad) AS" \
 	" dronePortName, address, manufacturer, serialNumber," \
-	" coalesce(portType, 1) AS portType, visDronePortCompanyId," \
+	" iif(ban = 1, 0, max(coalesce(portType, 1), 1)) AS portType," \
+	" visDronePortCompanyId," \
 	" storedAircraftId, coalesce(lat, latitude) AS lat," \
 	" coalesce(lon, longitude) AS lon, alt, supportDroneType," \
 	" CASE WHEN closed_from <= :now AND :now < closed_until THEN " CLOSURE \
@@ -27,7 +28,7 @@
 	" AS inactiveTimeTo, operatorId, coalesce(publicFlag, 1) AS" \
 	" publicFlag, updateTime, imageData" \
 	" FROM pads(" key ") LEFT JOIN ports ON dronePortId = pad" \
-	" WHERE removed IS NULL AND (:is_owner OR coalesce(ports.publicFlag, 1))"
+	" WHERE ban != 2 AND (:is_owner OR coalesce(ports.publicFlag, 1))"
 
 #define COLUMNS \
 	"dronePortId, dronePortName, address, manufacturer, serialNumber," \
@@ -146,36 +147,14 @@ void serve_pad(struct api_call *call)
 bool pad_find_usable(
 	struct api_call *call, const char *id, struct named_pad *out)
 {
-	if (!pad_find(call->airway, id, out)) {
-		if (ledger_is_fresh(call))
-			call_refuse_port(call, id);
-		return false;
-	}
-
-	/* The ledger has decided already. */
-	if (call->is_granted)
+	/* The ledger enforces a ban. This only chooses the refusal's words. */
+	if (pad_find(call->airway, id, out) &&
+		(call->refusal.code != REFUSAL_PORT_RULE ||
+			ban_of(ledger_state(call->airway), out->index,
+				out->pad) != BAN_REMOVED))
 		return true;
 
-	cJSON *values = cJSON_CreateObject();
-	cJSON_AddStringToObject(values, "id", id);
-	cJSON *port = db_row(
-		"SELECT removed, portType FROM ports WHERE dronePortId = :id",
-		values);
-
-	if (port == NULL)
-		call_fail(call);
-	else if (member_integer(port, "removed", 0) != 0)
+	if (ledger_is_fresh(call))
 		call_refuse_port(call, id);
-	else if (member_integer(port, "portType", 1) == 0)
-		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"%s is for emergencies only; choose another "
-				"port",
-				"%s は緊急着陸地点です。"
-				"別の離着陸場を選んでください"),
-			id);
-
-	cJSON_Delete(port);
-	cJSON_Delete(values);
-	return call->status == 0;
+	return false;
 }

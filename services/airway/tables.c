@@ -17,7 +17,7 @@ enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };
 enum { LIVE_ID = COLUMN_PAD + 1, LIVE_START, LIVE_STOP, LIVE_STATE };
 enum { LIVE_USAGE = LIVE_STATE + 1, LIVE_AIRCRAFT, LIVE_SERIAL, LIVE_COMPANY };
 enum { LIVE_GROUP = LIVE_COMPANY + 1, LIVE_IS_RETURN };
-enum { PADS_FROM = COLUMN_PAD + 1, PADS_UNTIL, PADS_LAT, PADS_LON };
+enum { PADS_FROM = COLUMN_PAD + 1, PADS_UNTIL, PADS_LAT, PADS_LON, PADS_BAN };
 
 #define FIRST_COLUMNS "key HIDDEN, after HIDDEN, before HIDDEN, pad TEXT,"
 
@@ -53,7 +53,7 @@ static int on_connect(sqlite3 *db, void *airway, int count,
 	return sqlite3_declare_vtab(
 		db, table->is_pads ? "CREATE TABLE pads (" FIRST_COLUMNS
 				     " closed_from, closed_until, latitude,"
-				     " longitude)"
+				     " longitude, ban)"
 				   : "CREATE TABLE live (" FIRST_COLUMNS
 				     " id TEXT, start, stop, state, usage,"
 				     " aircraft, serial, company, grouped,"
@@ -252,6 +252,10 @@ static void put_pad(
 		sqlite3_result_int64(out, next_closure(pad).from);
 	} else if (column == PADS_UNTIL) {
 		sqlite3_result_int64(out, next_closure(pad).until);
+	} else if (column == PADS_BAN) {
+		sqlite3_result_int(
+			out, (int)ban_of(cursor->state, cursor->index,
+				     cursor->position - 1));
 	} else if (state_location_at(cursor->state, cursor->index, &record)) {
 		record_location_export(&location, &record);
 		sqlite3_result_double(out, column == PADS_LAT

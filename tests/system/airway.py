@@ -645,6 +645,7 @@ def prepare(c):
     until(listens, 20, "the broker listens")
     return Service(c, "first", "--aircraft", DOCK + "=SN-1", "--timeout", "60s",
                    "--controller", c.dir + "/keys/naha.key",
+                   "--controller", c.dir + "/keys/chichibu.key",
                    "--company", "dave=%s/keys/dave.key" % c.dir,
                    "--port-id", NEW_PORT + "=chichibu/A",
                    "--mqtt-broker", "mqtt://127.0.0.1:%d" % c.broker)

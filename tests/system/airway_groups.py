@@ -58,16 +58,16 @@ def callers(services):
     return [Caller(service, "alice") for service in services]
 
 
-def book_both(pair, both, way):
-    """Return the ids of a take-off and a landing."""
+def book_ends(pair, both, way):
+    """Send each end through its caller, in this order. Return their ids."""
     if way == "at once":
         for caller, one in zip(pair, both):
             caller.send(*post(one))
         answers = [caller.receive() for caller in pair]
-        same([status for status, _ in answers], [200, 200])
+        same([status for status, _ in answers], len(both) * [200])
         return [value["dronePortReservationIds"][0] for _, value in answers]
     made = {i: pair[i].book(both[i])[0] for i in way}
-    return [made[0], made[1]]
+    return [made[i] for i in sorted(made)]
 
 
 def every_flight_is_one(c, services):
@@ -81,8 +81,8 @@ def every_flight_is_one(c, services):
             if start == end and minutes <= 15:  # the caller sends one call
                 continue
             both = ends(start, end, minutes, aircraft)
-            up, down = book_both(pair, both, way)
-            same(book_both(pair[::-1], both, (0, 1)), [up, down])
+            up, down = book_ends(pair, both, way)
+            same(book_ends(pair[::-1], both, (0, 1)), [up, down])
             wanted[up] = down
             groups.append(both[0]["groupReservationId"])
         same(flights(c), wanted)
@@ -92,17 +92,15 @@ def every_flight_is_one(c, services):
 
 
 def legs_in_any_order(c, services):
-    pair, wanted = callers(services), {}
-    for order in itertools.permutations(range(4)):
+    four = callers(2 * services)
+    for order in (*itertools.permutations(range(4)), *20 * ["at once"]):
         minute = 120 * next(hours)
         both = {"aircraft": new_id(), "group": new_id()}
         legs = (ends("haneda", "slow", 10, minute=minute, **both) +
                 ends("slow", "naha", 20, minute=minute + 30, **both))
-        made = {i: pair[i % 2].book(legs[i])[0] for i in order}
-        wanted.update({made[0]: made[1], made[2]: made[3]})
-    same(flights(c), wanted)
-    for up in wanted:
-        pair[0].cancel(up)
+        made = book_ends(four, legs, order)
+        same(flights(c), {made[0]: made[1], made[2]: made[3]})
+        four[0].ok("DELETE", "/reserve/" + both["group"])
 
 
 def a_round_trip_is_one_booking(c, services):
@@ -170,7 +168,7 @@ def a_lost_end_refuses_the_other(c, services):
 
         # The caller rolls back, and tries again in the other order.
         here.cancel(made)
-        up, down = book_both((here, here), both, (1 - first, first))
+        up, down = book_ends((here, here), both, (1 - first, first))
         same(flights(c), {up: down})
         here.cancel(up)
 
@@ -193,13 +191,13 @@ def a_cancellation_is_taken_back(c, services):
     """The caller posts the details that it has read, without the aircraft."""
     here, there = callers(services)
     for minutes, end in (10, "naha"), (20, "haneda"), (45, "naha"):
-        made = book_both((here, here), ends("haneda", end, minutes), (1, 0))
+        made = book_ends((here, here), ends("haneda", end, minutes), (1, 0))
         details = []
         for one in made:
             details.append({name: value for name, value in there.detail(
                 one).items() if name in element("", 0)})
             there.cancel(one)
-        up, down = book_both((there, there), details, (1, 0))
+        up, down = book_ends((there, there), details, (1, 0))
         same(flights(c), {up: down})
         here.ok("DELETE", "/reserve/" + details[0]["groupReservationId"])
         same(ledger(c), {})
@@ -221,6 +219,62 @@ def the_database_is_lost(c, services):
     same(ledger(c), {})
 
 
+def a_ban_binds_every_service(c, services):
+    here, there = callers(services)
+    path, request = "/info/detail/kansai.C", post(element("kansai.C", 0))
+    emergency = {"dronePortId": "kansai.C", "portType": 0}
+    expect("--controller" in there.refused(409, "PUT", "/info", emergency),
+           "a service without the key cannot keep that promise")
+
+    here.ok("PUT", "/info", emergency)
+    for caller in there, here:
+        expect("emergencies only" in caller.refused(409, *request), "reason")
+        same(caller.ok("GET", path)["portType"], 0)
+    c.wallet("bob", "reserve", "--port", "kansai", "--pad", "C", "--from",
+             at(0), code=1)
+    there.cancel(*there.book(element("kansai.B", 0)))
+
+    here.ok("DELETE", "/info/kansai.C")
+    for caller in there, here:
+        caller.refused(400, *request)
+        caller.refused(400, "GET", path)
+
+    here.ok("POST", "/info", {
+        "dronePortId": "kansai.C", "dronePortName": "C", "lat": 34, "lon": 135,
+        "dronePortManufacturerId": "M", "activeStatus": 2, "publicFlag": True})
+    same(there.ok("GET", path)["portType"], 1)
+    there.cancel(*there.ok(*request)["dronePortReservationIds"])
+
+
+def the_ledger_is_restored(*_):
+    """The service has followed more blocks than the ledger has now."""
+    with Cluster(nodes=1, engine="bft") as c:
+        node, backup = c.json["nodes"][0]["name"], c.base + "/backup"
+        service = Service(c)
+        alice = Caller(service, "alice")
+        alice.book(element("kansai", 0))
+        c.run_node(node, "backup", backup)
+        up, down = ends("haneda", "naha", 40)
+        alice.book(down)
+
+        c.script("stop", node, "contract")
+        for name in node, "contract":
+            shutil.rmtree(c.dir + "/data/" + name)
+        shutil.copytree(backup, c.dir + "/data/" + node)
+        c.run_node(node, "adopt")
+        c.script("restart", node, "contract")
+        until(lambda: "restored" in alice.refused(503, *post(down)), 30,
+              "the service notices the restore")
+
+        service.stop()
+        service.start()
+        alice = Caller(service, "alice")
+        same(alice.insist(*post(up))[0], 409)
+        same(alice.listed(dronePortId="naha"), [])
+        made = book_ends((alice, alice), (up, down), (1, 0))
+        expect(made[1] in timetable(c, "naha"), "it is not booked anew")
+
+
 def prepare(c):
     c.wallet("authority", "register", "port", "--name", "slow", "--party",
              c.new_wallet("slow"), "--pads", "A", "--hold", "1m", "--before",
@@ -235,5 +289,6 @@ if __name__ == "__main__":
         main(every_flight_is_one, legs_in_any_order,
              a_round_trip_is_one_booking, a_lost_end_refuses_the_other,
              a_refused_flight_books_nothing, a_cancellation_is_taken_back,
-             the_database_is_lost, a_round_trip_is_flown,
+             the_database_is_lost, a_ban_binds_every_service,
+             a_round_trip_is_flown, the_ledger_is_restored,
              arguments=[cluster, prepare(cluster)])

@@ -1,0 +1,80 @@
+/* airway/bans.c -- pads that nobody may book: those for emergencies only, and
+ * those that their owner has removed.
+ *
+ * A ban is a rule of the port on the ledger, so it binds every service and
+ * every wallet. An emergency needs no rule's permission.
+ */
+#include "airway.h"
+
+#include <stdio.h>
+
+#include "base/check.h"
+#include "contract/policy.h"
+
+/* The ledger takes no rule that refuses everybody, so the highest tier passes.
+ * A rule that reads `lead` does not apply to a go-around. */
+#define BAN_WHEN "tier < 7 and lead >= 0"
+
+static const struct {
+	const char *name, *text, *text_ja;
+} bans[] = {
+	[BAN_EMERGENCY] = {"emergency-only",
+		"This pad is for emergencies only; choose another one",
+		"緊急着陸地点です。別の離着陸場を選んでください"},
+	[BAN_REMOVED] = {"removed",
+		"Its owner has removed this pad; choose another one",
+		"削除された離着陸場です。別の離着陸場を選んでください"},
+};
+
+/* A pad's name may be too long for that of a rule, so this has its number. */
+static char *rule_name(char out[PERCH_NAME_MAX + 1], enum ban ban, size_t pad)
+{
+	snprintf(out, PERCH_NAME_MAX + 1, "%s-%zu", bans[ban].name, pad + 1);
+	return out;
+}
+
+enum ban ban_of(const struct state *state, size_t port, size_t pad)
+{
+	static struct policy_record policy;
+	char name[PERCH_NAME_MAX + 1];
+
+	if (!state_policy_at(state, port, &policy))
+		return BAN_NONE;
+
+	for (enum ban ban = BAN_REMOVED; ban != BAN_NONE; ban--) {
+		for (size_t i = 0; i < policy.rules_count; i++) {
+			if (view_equal(policy.rules[i].name,
+				    view_text(rule_name(name, ban, pad))))
+				return ban;
+		}
+	}
+	return BAN_NONE;
+}
+
+static void write_rule(struct perch_tx *tx, const struct named_pad *pad,
+	enum ban ban, const char *when)
+{
+	char name[PERCH_NAME_MAX + 1];
+	const struct perch_set_port_rule rule = {
+		.port = pad->port.name,
+		.name = rule_name(name, ban, pad->pad),
+		.pad = pad->port.pads[pad->pad].name,
+		.when = when,
+		.text = bans[ban].text,
+		.text_ja = bans[ban].text_ja,
+	};
+	CHECK(perch_tx_set_port_rule(tx, &rule) == PERCH_OK);
+}
+
+void ban_write(struct perch_tx *tx, const struct api_call *call,
+	const struct named_pad *pad, enum ban wanted)
+{
+	enum ban old = ban_of(ledger_state(call->airway), pad->index, pad->pad);
+
+	if (call->is_granted || old == wanted)
+		return;
+	if (old != BAN_NONE)
+		write_rule(tx, pad, old, "");
+	if (wanted != BAN_NONE)
+		write_rule(tx, pad, wanted, BAN_WHEN);
+}
