@@ -21,7 +21,7 @@ enum {
 	DIALECT_FRESH_MS = 5000,   /* how long a measurement counts */
 	DIALECT_REPEAT_MS = 2000,  /* an unanswered command is sent again */
 	DIALECT_ANSWER_MS = 10000, /* then the device counts as refusing */
-	DIALECT_TOPICS_MAX = 600,
+	DIALECT_TOPICS_MAX = 700,
 	CLAIM_MS = 1000, /* time between two claims */
 };
 

@@ -5,18 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "interlock.h"
-
-#include "service/log.h"
-
-/* A dock sends some properties only when they change. The broker keeps them
- * here, for the controllers that start later. */
-#define KEPT "perch/device/%s/properties"
-
-enum { COVER_CLOSED = 0, COVER_FAULTY = 3, HEAVY_RAIN = 3, RAIN_MS = 60000 };
-
-static const char *const field_names[DJI_FIELDS] = {"drone_in_dock",
-	"cover_state", "mode_code", "emergency_stop_state", "rainfall"};
+enum { COVER_CLOSED = 0, COVER_FAULTY = 3, HEAVY_RAIN = 3 };
 
 static const struct {
 	int64_t code;
@@ -37,6 +26,8 @@ static const struct {
 	{316053, {"a pilot has landed the aircraft outside",
 			 "操縦者がドック外に着陸"}},
 	{319001, {"the dock is busy with another task", "ドックは別の作業中"}},
+	{322283, {"somebody has called the aircraft back",
+			 "帰還の指示で経路を中断"}},
 	{514107, {"the dock's cover does not open", "ドックの蓋が開きません"}},
 	{514108, {"the dock's cover does not close", "ドックの蓋が閉じません"}},
 	{514121,
@@ -95,13 +86,6 @@ struct aircraft_id dji_name(const struct mqtt *m, const char *serial)
 	return id;
 }
 
-bool dji_is_final(const struct dji_progress *progress)
-{
-	return strcmp(progress->status, "sent") != 0 &&
-	       strcmp(progress->status, "in_progress") != 0 &&
-	       strcmp(progress->status, "paused") != 0;
-}
-
 void dji_translate(
 	const struct mqtt *m, int64_t code, char out[DRIVER_REASON_SIZE])
 {
@@ -110,7 +94,7 @@ void dji_translate(
 		if (errors[i].code == code)
 			reason = &errors[i].reason;
 	}
-	snprintf(out, DRIVER_REASON_SIZE, "%s (DJI %lld)",
+	snprintf(out, DRIVER_REASON_SIZE, code > 0 ? "%s (DJI %lld)" : "%s",
 		mqtt_localize(m, reason), (long long)code);
 }
 
@@ -147,10 +131,17 @@ void dji_call(struct mqtt *m, size_t pad, const char *method, cJSON *data)
 bool dji_repeat_call(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
+	const char *method = message_text(dock->call.message, "method");
+
 	if (!mqtt_is_recent(m, dock->call.since, DIALECT_ANSWER_MS))
 		return false;
+	/* DJI does not say what this command does to an aircraft in the air. */
+	if (strcmp(method, "flighttask_stop") == 0 &&
+		dji_aircraft_flies(m, pad))
+		return true;
 	if (mqtt_is_recent(m, dock->call.sent_at, DIALECT_REPEAT_MS))
 		return true;
+
 	dock->call.sent_at = m->now;
 	mqtt_publish(m, cJSON_Duplicate(dock->call.message, true), DELIVER_NOW,
 		DJI_TOPIC, dock->serial, "services");
@@ -200,11 +191,17 @@ static cJSON *bind_status(const struct mqtt *m, const cJSON *request)
 	return output;
 }
 
-static cJSON *progress_of(const struct dji_dock *dock)
+/* Dock 2 names the other dock in target_sn, and Dock 3 in sn. */
+static cJSON *progress_of(const struct mqtt *m, const cJSON *request)
 {
+	const char *target = message_text(request, "data.target_sn");
+	const struct dji_dock *dock = dji_find(m,
+		target[0] != '\0' ? target : message_text(request, "data.sn"));
 	cJSON *output, *progress;
-	if (dock == NULL || dock->progress.at == 0)
+
+	if (dock == NULL || dock->progress.flight[0] == '\0')
 		return NULL;
+
 	output = cJSON_CreateObject();
 	cJSON_AddStringToObject(output, "flight_id", dock->progress.flight);
 	cJSON_AddStringToObject(output, "status", dock->progress.status);
@@ -252,8 +249,7 @@ static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
 		output = file_of(
 			m, pad, message_text(request, "data.flight_id"));
 	} else if (strcmp(method, "flighttask_progress_get") == 0) {
-		output = progress_of(
-			dji_find(m, message_text(request, "data.target_sn")));
+		output = progress_of(m, request);
 	} else {
 		return NULL; /* another program on the broker may answer it */
 	}
@@ -261,189 +257,94 @@ static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
 	return result_of(output);
 }
 
-/* ---- measurements ---- */
+/* ---- messages ---- */
 
-/* Copy members of `from` to the dock's properties. Return true if it has any.
+/* A dock sends some properties only when they change, so the broker keeps them.
  */
-static bool keep_properties(
-	struct dji_dock *dock, const cJSON *from, bool is_old)
-{
-	static const char *const names[] = {"latitude", "longitude", "height",
-		"heading", "home_position_is_valid", "alternate_land_point",
-		"rtcm_info", "wireless_link_topo", "aircraft_topo"};
-	bool found = false;
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		const cJSON *value = message_at(from, names[i]);
-		if (value == NULL || (is_old && message_at(dock->properties,
-							names[i]) != NULL))
-			continue;
-
-		cJSON_DeleteItemFromObjectCaseSensitive(
-			dock->properties, names[i]);
-		cJSON_AddItemToObject(dock->properties, names[i],
-			cJSON_Duplicate(value, true));
-		found = true;
-	}
-
-	return found;
-}
-
-/* A dock, or its aircraft, reports properties that have changed. */
-static void on_state(struct mqtt *m, const char *serial, const cJSON *json)
-{
-	struct dji_dock *dock = dji_find(m, message_text(json, "gateway"));
-	const cJSON *data = message_at(json, "data");
-	cJSON *pairing = cJSON_CreateObject();
-
-	if (dock != NULL && strcmp(serial, dock->aircraft) == 0)
-		cJSON_AddItemToObject(pairing, "aircraft_topo",
-			cJSON_Duplicate(
-				message_at(data, "wireless_link_topo"), true));
-
-	if (dock != NULL &&
-		keep_properties(dock,
-			strcmp(serial, dock->serial) == 0 ? data : pairing,
-			false) &&
-		dock < dji_dock(m, m->setup.pad_count))
-		mqtt_publish(m, cJSON_Duplicate(dock->properties, true),
-			DELIVER_RETAINED, KEPT, dock->serial);
-
-	cJSON_Delete(pairing);
-}
-
-/* True if an aircraft that has come or left has flown. */
-static bool has_flown(const struct mqtt *m, size_t pad, bool is_inside)
-{
-	const struct dji_dock *dock = dji_dock(m, pad);
-	const struct movement *order = &m->pads[pad].order;
-	time_ms known_at = dock->fields[DJI_INSIDE].at;
-	if (known_at != 0 && dock->fields[DJI_MODE].value == DJI_AT_WORK)
-		return true;
-	return is_inside ? order->is_arrival && !m->pads[pad].is_spent &&
-				   known_at < order->until + INTERLOCK_SETTLE_MS
-			 : dock->executed_at != 0;
-}
-
-static bool is_newer(const struct mqtt *m, time_ms stamp, time_ms last)
-{
-	return stamp > last || !mqtt_is_recent(m, last, DIALECT_FRESH_MS);
-}
-
-static void on_osd(struct mqtt *m, size_t pad, const cJSON *json)
+static void keep_properties(struct mqtt *m, size_t pad, const cJSON *from)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
-	const cJSON *data = message_at(json, "data");
-	time_ms stamp = message_integer(json, "timestamp");
-	double wind = message_number(data, "wind_speed"); /* m/s, or NAN */
 
-	if (!mqtt_is_current(m, pad, stamp))
+	if (dji_read_properties(m, dock, from, false) &&
+		pad < m->setup.pad_count)
+		mqtt_publish(m, cJSON_Duplicate(dock->properties, true),
+			DELIVER_RETAINED, DJI_KEPT, dock->serial, "properties");
+}
+
+/* A dock repeats such a message until it is answered. A needless reply does no
+ * harm, so an unclear need_reply gets one. */
+static void confirm(struct mqtt *m, const char *topic, const cJSON *json)
+{
+	struct message_reader reader = {.object = json};
+	bool is_needed = true;
+
+	if (message_read_flag(&reader, &is_needed, "need_reply") !=
+			VALUE_ABSENT &&
+		is_needed)
+		reply(m, topic, json, result_of(cJSON_CreateObject()));
+}
+
+/* Process a message on thing/product/SERIAL/`kind` of the pad's aircraft. */
+static void on_aircraft(struct mqtt *m, size_t pad, const char *topic,
+	const char *kind, const cJSON *json)
+{
+	const cJSON *topo = message_at(json, "data.wireless_link_topo");
+
+	if (strcmp(kind, "osd") == 0) {
+		dji_aircraft_read_osd(m, pad, json);
 		return;
-
-	if (wind >= 0 && is_newer(m, stamp, dock->wind.at))
-		dock->wind = (struct weather_reading){wind, stamp};
-	if (message_at(data, "sub_device") != NULL &&
-		is_newer(m, stamp, dock->aircraft_at)) {
-		const char *serial = message_text(data, "sub_device.device_sn");
-		struct aircraft_id id;
-		enum err err = aircraft_id_read(&id, view_text(serial));
-
-		if (err != ERR_OK && strncmp(serial, dock->aircraft,
-					     sizeof(dock->aircraft) - 1) != 0)
-			log_warn("dji",
-				"%s reports a device_sn that is no id: %s",
-				dock->serial, aircraft_id_advice(err, false));
-		snprintf(dock->aircraft, sizeof(dock->aircraft), "%s",
-			mqtt_is_id(serial) ? serial : "");
-		dock->aircraft_at = stamp;
 	}
 
-	for (size_t i = 0; i < DJI_FIELDS; i++) {
-		struct dji_reading *field = &dock->fields[i];
-		int64_t value = message_integer(data, field_names[i]);
-		if (value < 0 || (i == DJI_INSIDE && value > 1) ||
-			!is_newer(m, stamp, field->at))
-			continue;
-		if (i == DJI_INSIDE &&
-			(field->at == 0 || value != field->value))
-			dock->by_air = has_flown(m, pad, value == 1);
-		*field = (struct dji_reading){value, stamp};
+	/* Between two docks, the one that relays a message has it answered. */
+	if (strcmp(message_text(json, "gateway"), dji_dock(m, pad)->serial) !=
+		0)
+		return;
+	confirm(m, topic, json);
+
+	if (topo != NULL && strcmp(kind, "state") == 0) {
+		cJSON *pairing = cJSON_CreateObject();
+		cJSON_AddItemToObject(
+			pairing, "aircraft_topo", cJSON_Duplicate(topo, true));
+		keep_properties(m, pad, pairing);
+		cJSON_Delete(pairing);
 	}
 }
 
-static void on_progress(
-	struct mqtt *m, struct dji_dock *dock, const cJSON *json)
-{
-	const cJSON *output = message_at(json, "data.output");
-	struct dji_progress progress = {
-		.step = message_integer(output, "progress.current_step"),
-		.percent = message_integer(output, "progress.percent"),
-		.result = message_integer(json, "data.result"),
-		.at = message_integer(json, "timestamp"),
-	};
-
-	snprintf(progress.flight, sizeof(progress.flight), "%s",
-		message_text(output, "ext.flight_id"));
-	snprintf(progress.status, sizeof(progress.status), "%s",
-		message_text(output, "status"));
-	bool goes_on = strcmp(progress.flight, dock->progress.flight) == 0 &&
-		       !dji_is_final(&dock->progress);
-	progress.began_at = goes_on ? dock->progress.began_at : progress.at;
-
-	/* An event may come late and twice, but an older one never counts. */
-	if (progress.at > 0 && progress.status[0] != '\0' &&
-		progress.at < m->now + DIALECT_FRESH_MS &&
-		(progress.at > dock->progress.at ||
-			(progress.at == dock->progress.at &&
-				dji_is_final(&progress)) ||
-			dock->progress.at >= m->now + DIALECT_FRESH_MS))
-		dock->progress = progress;
-}
-
-static void on_reply(
-	struct mqtt *m, const struct dji_dock *from, const cJSON *json)
-{
-	int64_t result = message_integer(json, "data.result");
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
-		const cJSON *call = dji_dock(m, i)->call.message;
-		if (call != NULL && result >= 0 &&
-			strcmp(message_text(call, "tid"),
-				message_text(json, "tid")) == 0)
-			dji_task_answered(m, i, from, result);
-	}
-}
-
-/* Process a message on thing/product/SERIAL/`kind`. */
+/* Do the same for a dock. */
 static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 	const char *kind, const cJSON *json)
 {
 	size_t pad = (size_t)(dock - dji_dock(m, 0));
-	bool is_own = pad < m->setup.pad_count;
 	bool is_event = strcmp(kind, "events") == 0;
+	bool is_state = strcmp(kind, "state") == 0;
 	cJSON *data = NULL;
 
 	if (strcmp(kind, "osd") == 0)
-		keep_properties(dock, message_at(json, "data"), false);
-	if (strcmp(kind, "osd") == 0 && is_own)
-		on_osd(m, pad, json);
+		(void)dji_read_properties(
+			m, dock, message_at(json, "data"), false);
+	if (is_state)
+		keep_properties(m, pad, message_at(json, "data"));
 	if (is_event && strcmp(message_text(json, "method"),
 				"flighttask_progress") == 0)
-		on_progress(m, dock, json);
+		dji_read_progress(m, dock, json);
 	if (strcmp(kind, "services_reply") == 0)
-		on_reply(m, dock, json);
+		dji_read_reply(m, dock, json);
 
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		if (strcmp(kind, "services") == 0 && i != pad)
 			dji_landing_copy(m, i, dock, json);
 	}
 
-	if (!is_own)
+	if (pad >= m->setup.pad_count)
 		return;
-	if (strcmp(kind, "requests") == 0)
+	if (strcmp(kind, "osd") == 0)
+		dji_read_osd(m, pad, json);
+	else if (strcmp(kind, "requests") == 0)
 		data = answer(m, pad, json);
-	else if (strcmp(kind, "status") == 0 ||
-		 (is_event && message_integer(json, "need_reply") == 1))
+	else if (strcmp(kind, "status") == 0)
 		data = result_of(cJSON_CreateObject());
+	else if (is_event || is_state)
+		confirm(m, topic, json);
 	if (data != NULL)
 		reply(m, topic, json, data);
 }
@@ -452,23 +353,35 @@ static void dji_receive(
 	struct mqtt *m, const struct broker_message *message, const cJSON *json)
 {
 	char family[8] = "", serial[DIALECT_ID_SIZE] = "", kind[24] = "";
+	const char *topic = message->topic;
 	struct dji_dock *dock;
-	if (sscanf(message->topic, "%7[^/]/%*[^/]/%64[^/]/%23s", family, serial,
-		    kind) != 3)
+
+	if (sscanf(topic, "%7[^/]/%*[^/]/%64[^/]/%23s", family, serial, kind) !=
+		3)
 		return;
 	dock = dji_find(m, serial);
-	if (dock != NULL && mqtt_is_topic(message->topic, KEPT, serial))
-		keep_properties(dock, json, message->is_retained);
-	else if (!message->is_retained && strcmp(kind, "state") == 0)
-		on_state(m, serial, json);
-	else if (!message->is_retained && dock != NULL)
-		on_dock(m, dock, message->topic, kind, json);
+
+	if (dock != NULL &&
+		mqtt_is_topic(topic, DJI_KEPT, serial, "properties"))
+		(void)dji_read_properties(m, dock, json, message->is_retained);
+	else if (dock != NULL && !message->is_retained)
+		on_dock(m, dock, topic, kind, json);
+
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const struct dji_dock *own = dji_dock(m, i);
+
+		if (message->is_retained &&
+			mqtt_is_topic(topic, DJI_KEPT, own->serial, "landing"))
+			dji_landing_resume(m, i, json);
+		if (!message->is_retained && dock == NULL &&
+			strcmp(serial, own->followed.serial) == 0)
+			on_aircraft(m, i, topic, kind, json);
+	}
 }
 
 /* ---- functions of the dialect ---- */
 
-static const struct phrase *find_fault(
-	const struct mqtt *m, const struct dji_reading *fields)
+static const struct phrase *find_fault(const struct dji_reading *fields)
 {
 	if (fields[DJI_STOP].value != 0)
 		return &stopped;
@@ -477,8 +390,7 @@ static const struct phrase *find_fault(
 	if (fields[DJI_MODE].value != 0 &&
 		fields[DJI_MODE].value != DJI_AT_WORK)
 		return &serviced;
-	if (fields[DJI_RAIN].value == HEAVY_RAIN &&
-		mqtt_is_recent(m, fields[DJI_RAIN].at, RAIN_MS))
+	if (fields[DJI_RAIN].value == HEAVY_RAIN)
 		return &rain;
 	return NULL;
 }
@@ -499,10 +411,10 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 {
 	const struct dji_dock *dock = dji_dock(m, pad);
 	const struct dji_reading *fields = dock->fields;
-	const struct phrase *fault = find_fault(m, fields);
+	const struct phrase *fault = find_fault(fields);
 
 	out->measured = fields[DJI_INSIDE].at;
-	for (size_t i = 0; i < DJI_RAIN; i++) {
+	for (size_t i = 0; i < DJI_FIELDS; i++) {
 		if (fields[i].at < out->measured)
 			out->measured = fields[i].at;
 	}
@@ -514,6 +426,12 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	if (dji_landing_is_coming(dock))
 		memcpy(out->ready.aircraft, dock->landing_aircraft,
 			DRIVER_NAME_SIZE);
+
+	if (mqtt_is_recent(m, dock->unclear_at, DIALECT_FRESH_MS)) {
+		out->measured = dock->unclear_at;
+		mqtt_name_unclear(m, out->refusal, dock->unclear);
+		return;
+	}
 
 	if (fields[DJI_INSIDE].value == 1) {
 		out->is = PAD_OCCUPIED;
@@ -530,6 +448,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	} else if (fault == NULL) {
 		fault = &left_open;
 	}
+
 	/* A refusal would abort a flight that the dock may still start. */
 	if (dock->executed_at != 0)
 		return;
@@ -543,6 +462,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 
 static void dji_step(struct mqtt *m, size_t pad)
 {
+	dji_aircraft_follow(m, pad);
 	dji_task_step(m, pad);
 	if (dji_dock(m, pad)->step == DJI_IDLE)
 		dji_landing_step(m, pad);
@@ -557,22 +477,22 @@ static void dji_resume(struct mqtt *m, size_t pad)
 static void dji_open(struct mqtt *m)
 {
 	static const char *const kinds[] = {
-		"osd", "events", "services", "services_reply"};
+		"osd", "state", "events", "services", "services_reply"};
 	struct dji *dji = m->own;
 
 	dji_read_settings(m);
-	mqtt_subscribe(m, DJI_TOPIC, "+", "state");
 
 	for (size_t i = 0; i < dji->count; i++) {
 		const char *serial = dji->docks[i].serial;
 		dji->docks[i].properties = cJSON_CreateObject();
 		for (size_t j = 0; j < sizeof(kinds) / sizeof(kinds[0]); j++)
 			mqtt_subscribe(m, DJI_TOPIC, serial, kinds[j]);
-		mqtt_subscribe(m, KEPT, serial);
+		mqtt_subscribe(m, DJI_KEPT, serial, "properties");
 
 		if (i >= m->setup.pad_count)
 			continue;
 		mqtt_subscribe(m, DJI_TOPIC, serial, "requests");
+		mqtt_subscribe(m, DJI_KEPT, serial, "landing");
 		mqtt_subscribe(m, "sys/product/%s/status", serial);
 	}
 }
@@ -584,6 +504,7 @@ static void dji_end(struct mqtt *m)
 		dji_end_call(&dji->docks[i]);
 		cJSON_Delete(dji->docks[i].properties);
 		cJSON_Delete(dji->docks[i].landing_file);
+		cJSON_Delete(dji->docks[i].kept_landing);
 	}
 	cJSON_Delete(dji->settings);
 }

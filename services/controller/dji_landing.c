@@ -12,7 +12,7 @@
 
 #include "service/log.h"
 
-enum { FLIGHT_MS_MAX = 3600000 }; /* no aircraft of a dock flies longer */
+enum { SILENCE_MS = 30000 }; /* between warnings of a silent aircraft */
 
 static const struct phrase no_task = {
 	"the dock takes only an aircraft that has started in a dock",
@@ -29,7 +29,7 @@ static bool is_return(const struct mqtt *m, size_t pad, const char *flight,
 		p->order.aircraft[0] != '\0' ? p->order.aircraft : paired.text;
 	if (p->has_destination && mqtt_is_uuid(flight, &p->destination.pair))
 		return false;
-	return r->start < m->now + FLIGHT_MS_MAX &&
+	return r->start < m->now + DJI_FLIGHT_MS_MAX &&
 	       !mqtt_is_uuid(flight, &r->id) &&
 	       (r->aircraft[0] == '\0' || strcmp(r->aircraft, own) == 0);
 }
@@ -63,6 +63,7 @@ static void expect(struct dji_dock *dock, const struct perch_reservation *r,
 	snprintf(dock->landing, sizeof(dock->landing), "%s", flight);
 	memcpy(dock->landing_aircraft, r->aircraft, sizeof(r->aircraft));
 	dock->origin = origin;
+	dock->guest[0] = '\0';
 	dock->steering = DJI_SENT_NOTHING;
 }
 
@@ -85,7 +86,12 @@ static bool can_wait_for(const struct mqtt *m, size_t pad,
 			r->end > m->now && mqtt_may_move(r))
 			return false;
 	}
-	return landing->start < m->now + FLIGHT_MS_MAX;
+	return landing->start < m->now + DJI_FLIGHT_MS_MAX;
+}
+
+static const char *guest_of(const cJSON *task)
+{
+	return message_text(task, "wireless_link_topo.center_node.sn");
 }
 
 /* True if the task only lets the reserved aircraft land here. Any other one
@@ -94,8 +100,7 @@ static bool only_lands(
 	const struct mqtt *m, const struct dji_dock *dock, const cJSON *task)
 {
 	const cJSON *infos = message_at(task, "dock_infos"), *info;
-	const char *serial =
-		message_text(task, "wireless_link_topo.center_node.sn");
+	const char *serial = guest_of(task);
 	unsigned roles = 0;
 
 	cJSON_ArrayForEach (info, infos) {
@@ -109,7 +114,7 @@ static bool only_lands(
 	}
 
 	return roles == 3 && cJSON_GetArraySize(infos) == 2 &&
-	       dock->landing_aircraft[0] != '\0' &&
+	       mqtt_is_id(serial) && dock->landing_aircraft[0] != '\0' &&
 	       strcmp(dji_name(m, serial).text, dock->landing_aircraft) == 0;
 }
 
@@ -125,7 +130,8 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 
 	if (strcmp(method, "flighttask_prepare") == 0) {
 		if (r == NULL || !is_empty || !can_wait_for(m, pad, r) ||
-			dock->fields[DJI_MODE].value == DJI_AT_WORK)
+			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
+			!dji_share_rtk(dock, from))
 			return false;
 		expect(dock, r, flight, from);
 		cJSON_Delete(dock->landing_file);
@@ -138,11 +144,14 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	if (from != dock->origin)
 		return false;
 	if (strcmp(method, "flighttask_execute") == 0) {
+		const cJSON *task = message_at(data, "multi_dock_task");
+
 		if (r == NULL || !is_empty ||
 			strcmp(flight, dock->landing) != 0 ||
-			!only_lands(
-				m, dock, message_at(data, "multi_dock_task")))
+			!only_lands(m, dock, task))
 			return false;
+		snprintf(
+			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
 		return dock->is_landing_executed = true;
 	}
 
@@ -190,8 +199,44 @@ static const struct dji_progress *peer_progress(
 	return NULL;
 }
 
-/* End a task for two docks when the other dock has ended it. If that one has
- * never begun, the end of the landing's reservation shows it. */
+/* True if the aircraft may still need this dock. The other dock's word that the
+ * task has failed says nothing about where the aircraft is. */
+static bool is_needed(const struct mqtt *m, size_t pad, bool lands_here,
+	const struct dji_progress *other)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *r =
+		find_landing(m, pad, dock->progress.flight, false);
+
+	if (dji_aircraft_flies(m, pad) || dock->fields[DJI_INSIDE].at == 0 ||
+		mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS))
+		return true;
+	if (dock->fields[DJI_INSIDE].value == 1)
+		return false;
+	if (lands_here)
+		return r != NULL && (r->flags & PERCH_AIRBORNE) != 0;
+
+	/* An aircraft that cannot land returns to the dock of its take-off. */
+	return strcmp(other->status, "ok") != 0 &&
+	       dji_aircraft_phase(m, pad) != DJI_ON_GROUND &&
+	       mqtt_is_recent(m, other->at, DJI_FLIGHT_MS_MAX);
+}
+
+/* True if a task for two docks is over: the other dock has ended it. If that
+ * one has never begun, the end of the landing's reservation shows it. */
+static bool is_over(const struct mqtt *m, size_t pad, bool lands_here)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *other = peer_progress(m, pad);
+
+	if (other != NULL ? !dji_is_final(other)
+			  : !lands_here || dock->origin == NULL ||
+				    find_landing(m, pad, dock->landing,
+					    false) != NULL)
+		return false;
+	return !is_needed(m, pad, lands_here, other);
+}
+
 static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -199,11 +244,9 @@ static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
 	const char *flight = dock->progress.flight;
 	cJSON *data;
 
-	if (dji_is_final(&dock->progress) || strcmp(dock->stopped, flight) == 0)
-		return;
-	if (other != NULL ? !dji_is_final(other)
-			  : !lands_here || dock->progress.step >= DJI_FLIES ||
-				    find_landing(m, pad, flight, false) != NULL)
+	if (dji_is_final(&dock->progress) ||
+		strcmp(dock->stopped, flight) == 0 ||
+		!is_over(m, pad, lands_here))
 		return;
 
 	data = cJSON_CreateObject();
@@ -242,6 +285,19 @@ static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
 		dock->lost = 0;
 }
 
+/* True if a command to hover or to land is not answered yet. */
+static bool is_steering(const struct dji_dock *dock)
+{
+	return strncmp(message_text(dock->call.message, "method"), "return_",
+		       7) == 0;
+}
+
+static void end_steering(struct dji_dock *dock)
+{
+	if (is_steering(dock))
+		dji_end_call(dock);
+}
+
 static void call_home(struct mqtt *m, size_t pad)
 {
 	const struct dji_dock *dock = dji_dock(m, pad);
@@ -253,24 +309,62 @@ static void call_home(struct mqtt *m, size_t pad)
 		data);
 }
 
+/* Let an aircraft land that was told to hover. */
+static void release(struct mqtt *m, size_t pad, enum dji_phase phase)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+
+	/* An aircraft that lands anyway must not climb for a new return. */
+	if (phase == DJI_LANDS) {
+		end_steering(dock);
+		return;
+	}
+
+	call_home(m, pad);
+	dock->steering = DJI_SENT_LAND;
+}
+
+static void warn_of_silence(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	struct dji_aircraft *aircraft = &dock->followed;
+
+	if (mqtt_is_recent(m, aircraft->at, SILENCE_MS) ||
+		mqtt_is_recent(m, aircraft->missed_at, SILENCE_MS))
+		return;
+
+	aircraft->missed_at = m->now;
+	log_warn("dji",
+		"%s reports no mode_code, so it may land at %s without a "
+		"clearance; check its radio link, and let this user read "
+		"thing/product/%s/osd",
+		dock->landing_aircraft, dock->serial, aircraft->serial);
+}
+
 static void steer(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct mqtt_pad *p = &m->pads[pad];
-	bool returns = dock->progress.step == DJI_RETURNS;
-	bool lands = dock->progress.step == DJI_LANDS;
+	enum dji_phase phase = dji_aircraft_phase(m, pad);
+	bool returns = phase == DJI_RETURNS, lands = phase == DJI_LANDS;
 	/* The order may be an earlier process's. */
 	bool was_cleared =
 		p->order.is_arrival && !p->is_spent && m->now < p->order.until;
 
-	if (p->is_permitted && p->order.is_arrival &&
-		strcmp(p->order.aircraft, dock->landing_aircraft) == 0) {
-		/* After a restart, it may hover on an earlier process's word.
-		 */
-		if (dock->steering == DJI_SENT_HOLD ||
-			(dock->steering == DJI_SENT_NOTHING && returns))
-			call_home(m, pad);
-		if (dock->steering == DJI_SENT_HOLD || returns || lands)
+	warn_of_silence(m, pad);
+
+	/* A dock sees a landed aircraft only when its cover has closed. Neither
+	 * that aircraft gets a command, nor one that is back on its route. */
+	if (dock->followed.phase == DJI_ON_GROUND || phase == DJI_MUST_LAND ||
+		phase == DJI_ON_ROUTE) {
+		end_steering(dock);
+		if (phase == DJI_ON_ROUTE)
+			dock->steering = DJI_SENT_NOTHING;
+	} else if (p->is_permitted && p->order.is_arrival &&
+		   strcmp(p->order.aircraft, dock->landing_aircraft) == 0) {
+		if (dock->steering == DJI_SENT_HOLD)
+			release(m, pad, phase);
+		else if (returns || lands)
 			dock->steering = DJI_SENT_LAND;
 	} else if ((returns && dock->steering != DJI_SENT_HOLD) ||
 		   (lands && dock->steering == DJI_SENT_NOTHING &&
@@ -281,6 +375,60 @@ static void steer(struct mqtt *m, size_t pad)
 		dji_call(m, pad, "return_home_cancel", cJSON_CreateObject());
 	}
 }
+
+/* ---- restarts ---- */
+
+/* A dock reports no progress while its aircraft hovers, and the aircraft's mode
+ * does not say who has stopped it. So the broker keeps the landing. */
+static void keep_landing(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	cJSON *json = cJSON_CreateObject();
+
+	if (dji_landing_is_coming(dock)) {
+		cJSON_AddStringToObject(json, "flight_id", dock->landing);
+		cJSON_AddStringToObject(json, "guest", dock->guest);
+		cJSON_AddStringToObject(json, "origin",
+			dock->origin != NULL ? dock->origin->serial : "");
+		cJSON_AddBoolToObject(json, "is_held",
+			dock->steering == DJI_SENT_HOLD || is_steering(dock));
+	}
+
+	if (dock->landing[0] != '\0' &&
+		(dock->kept_session != m->session ||
+			!cJSON_Compare(json, dock->kept_landing, true)))
+		mqtt_publish(m, cJSON_Duplicate(json, true), DELIVER_RETAINED,
+			DJI_KEPT, dock->serial, "landing");
+	cJSON_Delete(dock->kept_landing);
+	dock->kept_landing = json;
+	dock->kept_session = m->session;
+}
+
+void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const char *flight = message_text(kept, "flight_id");
+	const char *guest = message_text(kept, "guest");
+
+	if (dock->landing[0] != '\0' || !mqtt_is_id(flight))
+		return;
+
+	snprintf(dock->landing, sizeof(dock->landing), "%s", flight);
+	snprintf(dock->guest, sizeof(dock->guest), "%s",
+		mqtt_is_id(guest) ? guest : "");
+	dock->origin = dji_find(m, message_text(kept, "origin"));
+	dock->is_landing_executed = true;
+	if (cJSON_IsTrue(message_at(kept, "is_held")))
+		dock->steering = DJI_SENT_HOLD;
+
+	/* The next event replaces this, and an idle dock ends it. */
+	if (dock->progress.at == 0) {
+		dock->progress = (struct dji_progress){.status = "paused"};
+		memcpy(dock->progress.flight, dock->landing, DIALECT_ID_SIZE);
+	}
+}
+
+/* ---- each poll ---- */
 
 /* Refuse an aircraft that comes without a task, as from another kind of port.
  */
@@ -313,6 +461,10 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 	if (r != NULL)
 		memcpy(dock->landing_aircraft, r->aircraft,
 			sizeof(r->aircraft));
+	if (dji_is_final(progress) &&
+		(is_inside ||
+			find_landing(m, pad, dock->landing, true) == NULL))
+		dock->guest[0] = '\0';
 
 	bool lands_here = dock->landing[0] != '\0' &&
 			  strcmp(progress->flight, dock->landing) == 0;
@@ -330,8 +482,10 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 
 	/* These commands are repeated as long as the task runs. */
 	dock->call.since = m->now;
-	if (dock->call.own_done || dji_is_final(progress))
+	if (dock->call.own_done || dji_is_final(progress) ||
+		(is_inside && is_steering(dock)))
 		dji_end_call(dock);
 	if (dock->call.message != NULL)
 		(void)dji_repeat_call(m, pad);
+	keep_landing(m, pad);
 }

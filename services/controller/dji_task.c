@@ -29,6 +29,8 @@ static const struct phrase
 		"着陸先のドックが応答しません"},
 	no_pairing = {"a dock has not sent its position or pairing; restart it",
 		"ドックの位置か無線設定が不明です"},
+	other_rtk = {"calibrate both docks with the same network RTK source",
+		"両ドックのRTK補正元が同じではありません"},
 	too_slow = {"the dock did not start in time; allow a longer clearance",
 		"許可の時間内に離陸しませんでした"},
 	peer_says = {"at the landing: %s", "着陸先: %s"};
@@ -142,9 +144,22 @@ static const char *pairing_of(const struct dji_dock *dock)
 
 static bool is_described(const struct dji_dock *dock)
 {
+	static const char *const names[] = {"latitude", "longitude", "height",
+		"heading", "alternate_land_point", "rtcm_info"};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		if (message_at(dock->properties, names[i]) == NULL)
+			return false;
+	}
 	return leaf_of(dock) != NULL &&
-	       message_at(dock->properties, "latitude") != NULL &&
-	       message_at(dock->properties, "rtcm_info") != NULL;
+	       message_integer(dock->properties, "home_position_is_valid") == 1;
+}
+
+/* Return the dock's radio channel, 1 or 2; anything else: it is not known. */
+static int64_t channel_of(const struct dji_dock *dock)
+{
+	return dji_read_code(&(struct message_reader){.object = leaf_of(dock)},
+		"control_source_index", 2);
 }
 
 static cJSON *two_docks(const struct dji_dock *dock)
@@ -154,8 +169,7 @@ static cJSON *two_docks(const struct dji_dock *dock)
 	cJSON *infos = cJSON_AddArrayToObject(task, "dock_infos");
 	cJSON *topo = copy_of(dock->properties, pairing_of(dock));
 	/* The landing dock takes the radio channel that is left. */
-	int source =
-		message_integer(leaf_of(dock), "control_source_index") == 2;
+	int source = channel_of(dock) == 2;
 
 	for (int i = 0; i < 2; i++) {
 		cJSON *info = cJSON_Duplicate(both[i]->properties, true);
@@ -179,11 +193,16 @@ static cJSON *two_docks(const struct dji_dock *dock)
 	return task;
 }
 
-static bool can_pair(const struct dji_dock *dock)
+/* Return why the aircraft cannot fly to the landing dock, or NULL. With another
+ * RTK source, it would miss that dock. */
+static const struct phrase *find_mismatch(const struct dji_dock *dock)
 {
-	return dock->peer == NULL ||
-	       (is_described(dock) && is_described(dock->peer) &&
-		       pairing_of(dock) != NULL);
+	if (dock->peer == NULL)
+		return NULL;
+	if (!is_described(dock) || !is_described(dock->peer) ||
+		pairing_of(dock) == NULL || channel_of(dock) < 1)
+		return &no_pairing;
+	return dji_share_rtk(dock, dock->peer) ? NULL : &other_rtk;
 }
 
 /* ---- steps ---- */
@@ -220,11 +239,14 @@ static void fail(struct mqtt *m, size_t pad, const char *reason)
 static void execute(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
+	const struct phrase *mismatch = find_mismatch(dock);
 	cJSON *data;
-	if (!can_pair(dock)) {
-		fail(m, pad, mqtt_localize(m, &no_pairing));
+
+	if (mismatch != NULL) {
+		fail(m, pad, mqtt_localize(m, mismatch));
 		return;
 	}
+
 	data = cJSON_CreateObject();
 	cJSON_AddStringToObject(data, "flight_id", dock->flight);
 	if (dock->peer != NULL)
@@ -280,13 +302,17 @@ static void begin(struct mqtt *m, size_t pad)
 					 memcmp(&r->pair, &p->destination.id,
 						 sizeof(r->pair)) != 0))))
 		wait = &no_destination;
+	else if (choose_route(m, pad))
+		wait = find_mismatch(dock);
+	else
+		return;
 
 	if (dock->waits_since == 0)
 		dock->waits_since = m->now;
 	if (wait != NULL &&
 		!mqtt_is_recent(m, dock->waits_since, DIALECT_ANSWER_MS))
 		fail(m, pad, mqtt_localize(m, wait));
-	if (wait != NULL || !choose_route(m, pad))
+	if (wait != NULL)
 		return;
 
 	mqtt_uuid(dock->flight, r == NULL ? NULL : &r->id);
@@ -326,8 +352,7 @@ void dji_task_answered(
 		log_warn("dji", "%s at %s: %s", method, dock->serial, text);
 	else if (dock->executed_at != 0 &&
 		 m->pads[pad].state.is == PAD_OCCUPIED &&
-		 !dji_is_final(&dock->progress) &&
-		 dock->progress.step < DJI_FLIES)
+		 !dji_is_final(&dock->progress))
 		stop(m, pad);
 
 	/* Repeat a refused command to hover or to land. */
@@ -346,7 +371,7 @@ static void follow_progress(struct mqtt *m, size_t pad)
 		progress->at == dock->old_progress_at)
 		return;
 	dock->call.own_done = true;
-	if (!dji_is_final(progress) || progress->result <= 0)
+	if (!dji_is_final(progress) || progress->result == 0)
 		return;
 	dji_translate(m, progress->result, reason);
 	fail(m, pad, reason);

@@ -27,7 +27,7 @@ static unsigned skipped;
 static cJSON *false_value(uint8_t choice)
 {
 	static const double numbers[] = {
-		0, 1, 2, 3, 4, 24, 26, -1, 0.5, 316051, 0x1p53, 1e300};
+		0, 1, 2, 3, 4, 9, 10, -1, 0.5, 316051, 0x1p53, 1e300};
 	static const char *const texts[] = {"", "ok", "failed", "EMPTY", "%s",
 		"a/+/#", "\x1b\xff", "haneda-B", "受付済み",
 		"判定NG 0123456789012345678901234567890123456789012345678901234"

@@ -135,9 +135,10 @@ static void fly_here(struct rig *rig, const char *aircraft)
 	snprintf(landing.aircraft, sizeof(landing.aircraft), "%s", aircraft);
 	rig->ops->driver->timetable(rig->device, &landing, 1);
 	dock->task = (struct dock_task){
-		.step = 24, .is_landing = true, .since = rig->now};
+		.step = DOCK_FLIES, .is_landing = true, .since = rig->now};
 	mqtt_uuid(dock->task.flight, &landing.pair);
 	snprintf(dock->task.aircraft, PORTS_ID, "%s", aircraft);
+	snprintf(dock->paired, PORTS_ID, "%s", aircraft);
 }
 
 static void intrude(struct rig *rig, size_t pad, const char *aircraft)

@@ -45,16 +45,31 @@ static void drop(struct letter **list)
 	free(first);
 }
 
-static void offer(struct broker *client, const char *topic, const char *text,
-	bool is_retained)
+static bool is_subscribed(const struct broker *client, const char *topic)
 {
 	bool matches = false;
 	for (size_t i = 0; i < client->topic_count && !matches; i++)
 		mosquitto_topic_matches_sub(client->topics[i], topic, &matches);
 	for (size_t i = 0; i < BROKER_PLACES && !matches; i++)
 		matches = strcmp(client->followed[i], topic) == 0;
-	for (int i = 0; matches && i <= memory_broker.doubles; i++)
+	return matches;
+}
+
+static void offer(struct broker *client, const char *topic, const char *text,
+	bool is_retained)
+{
+	if (!is_subscribed(client, topic))
+		return;
+	for (int i = 0; i <= memory_broker.doubles; i++)
 		append(&client->unread, topic, text, is_retained);
+}
+
+size_t memory_broker_count(const char *topic)
+{
+	size_t count = 0;
+	for (struct broker *b = clients; b != NULL; b = b->next)
+		count += is_subscribed(b, topic);
+	return count;
 }
 
 void memory_broker_deliver(

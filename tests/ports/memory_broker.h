@@ -17,6 +17,8 @@ struct memory_broker {
 
 extern struct memory_broker memory_broker;
 
+/* Return the number of clients that have subscribed to this topic. */
+size_t memory_broker_count(const char *topic);
 /* Deliver a message to all subscribers. */
 void memory_broker_deliver(
 	const char *topic, const char *text, bool is_retained);

@@ -15,6 +15,8 @@ bool ports_add(struct simulated_ports *ports, const char *list, bool are_docks)
 		if (size == 0 || size >= PORTS_ID || ports->count == PORTS_MAX)
 			return false;
 		memcpy(ports->list[ports->count].id, list, size);
+		ports->list[ports->count].model = 3;
+		ports->list[ports->count].rtk_port = 8002;
 		ports->list[ports->count++].is_dock = are_docks;
 		list += size + (list[size] == ',');
 	}
@@ -24,7 +26,7 @@ bool ports_add(struct simulated_ports *ports, const char *list, bool are_docks)
 void ports_connect(struct simulated_ports *ports, const struct options *options)
 {
 	static const char *const topics[] = {"thing/product/+/services",
-		"thing/product/+/requests_reply",
+		"thing/product/+/requests_reply", "thing/product/+/state_reply",
 		"airway/operator/" PORTS_OPERATOR "/vis/droneport/+/cmd",
 		"res/dadc/vis/droneport/booking/list/+", "perch/device/+",
 		PORTS_FAULTS};
@@ -72,6 +74,8 @@ void ports_put(struct simulated_ports *ports, struct simulated_port *port,
 	const char *aircraft)
 {
 	snprintf(port->aircraft, sizeof(port->aircraft), "%s", aircraft);
+	snprintf(port->paired, sizeof(port->paired), "%s",
+		port->is_dock ? aircraft : "");
 	port->needed_at = ports->now;
 	port->report_at = 0;
 }
@@ -107,7 +111,8 @@ static void receive(struct simulated_ports *ports, struct simulated_port *port,
 	if (strcmp(topic, PORTS_FAULTS) == 0 &&
 		strcmp(message_text(json, "device"), port->id) == 0)
 		on_fault(ports, port, json);
-	if (!names(topic, port->id))
+	if (!names(topic, port->id) &&
+		(port->paired[0] == '\0' || !names(topic, port->paired)))
 		return;
 	if (strncmp(topic, "perch/", 6) == 0) {
 		cJSON_Delete(port->claim);
@@ -124,7 +129,7 @@ static void send_crew(
 	const char *next = message_text(port->claim, "next.aircraft");
 	bool departs = strcmp(message_text(port->claim, "next.movement"),
 			       "depart") == 0;
-	bool is_busy = port->is_dock ? port->task.step != 0
+	bool is_busy = port->is_dock ? port->task.step != DOCK_IDLE
 				     : port->booking.step != BOOKING_NONE;
 	bool is_blind =
 		message_integer(port->claim, "time") < ports->now - 3000 ||

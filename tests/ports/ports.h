@@ -30,12 +30,25 @@ enum port_fault {
 
 extern const char *const port_fault_names[PORT_FAULTS];
 
+enum dock_step {
+	DOCK_IDLE, /* no task is executed */
+	DOCK_STARTS,
+	DOCK_FLIES,
+	DOCK_RETURNS,
+	DOCK_LANDS,
+	DOCK_CLOSES, /* the aircraft is down, but not yet measured */
+	DOCK_ENDS,
+	DOCK_STEPS,
+};
+
 struct dock_task {
 	char flight[PORTS_ID], aircraft[PORTS_ID], peer[PORTS_ID];
 	char url[200];
 	time_ms begin, end; /* its ready_conditions */
-	int step;           /* DJI's current_step; 0: not executed */
+	enum dock_step step;
 	bool is_landing, has_file, is_held, peer_has_left;
+	bool was_held;       /* the task then ends as "failed" */
+	bool is_handed_over; /* the landing dock relays the aircraft */
 	time_ms since, asked_at;
 };
 
@@ -62,7 +75,12 @@ struct simulated_port {
 	time_ms report_at;           /* time of the next measurement */
 	/* a dock */
 	struct dock_task task;
-	bool is_open, is_known; /* its cover; its `config` was answered */
+	int model;             /* 1, 2 or 3 */
+	int rtk_port;          /* names its RTK service */
+	bool is_known;         /* its `config` was answered */
+	char paired[PORTS_ID]; /* its aircraft, inside or not */
+	time_ms relay_at;      /* time of that aircraft's next measurement */
+	time_ms pairing_at, pairing_ms; /* next repetition; 0: answered */
 	char last_tid[PORTS_ID];
 	int last_result;
 	/* a port */
@@ -74,6 +92,7 @@ struct simulated_ports {
 	struct broker *broker;
 	time_ms now;
 	bool has_crew, checks_bookings;
+	bool is_real_time; /* a dock's flight is as slow as the recorded one */
 	size_t count;
 	struct simulated_port list[PORTS_MAX];
 };

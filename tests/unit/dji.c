@@ -23,6 +23,8 @@ TEST(from_dock_to_dock)
 	assert_int_equal(count_sent("haneda-A/services", "flighttask_stop"), 1);
 	assert_int_equal(
 		count_sent("/events_reply", ""), count_sent("/events", ""));
+	assert_int_equal(ports.list[HANEDA].pairing_at, 0);
+	assert_int_equal(ports.list[KANSAI].pairing_at, 0);
 }
 
 TEST(back_to_the_same_dock)

@@ -1,0 +1,375 @@
+/* tests/unit/dji_reports.c -- tests how the pad driver `mqtt` reads the reports
+ * of DJI's docks and aircraft.
+ */
+#include "mqtt_fixture.h"
+
+AROUND_EACH(nothing, finish);
+
+#define CRAFT "1581f6q8d245pOOeks87"
+#define UNCLEAR "unreadable value of the device: "
+
+/* Deliver a message of this moment. In `members`, ' stands for ". */
+static void deliver(const char *serial, const char *kind, const char *members)
+{
+	char topic[100], text[600];
+
+	snprintf(topic, sizeof(topic), "thing/product/%s/%s", serial, kind);
+	snprintf(text, sizeof(text), "{'timestamp':%lld,%s}",
+		(long long)now + 1, members);
+	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
+		*at = '"';
+	memory_broker_deliver(topic, text, false);
+	advance(STEP_MS);
+}
+
+#define PROGRESS(result, status)                                               \
+	"'method':'flighttask_progress','data':{'result':" result              \
+	",'output':{'status':" status ",'ext':{'flight_id':'" TAKE_OFF "'}}}"
+
+/* Begin with a flight that ends where it starts, at the recorded pace. */
+static void begin_round_trip(int model)
+{
+	begin(true);
+	ports.list[HANEDA].model = model;
+	ports.is_real_time = true;
+	snprintf(flight[1].port, sizeof(flight[1].port), "haneda");
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	driver->destination(sides[HANEDA].device, 0, &flight[1]);
+	stop(KANSAI);
+	take_off();
+	forget_sent();
+}
+
+static void clear_return(void)
+{
+	struct movement landing = movement_of(KANSAI, 3 * MINUTE);
+
+	assert_int_equal(
+		driver->clear_arrival(sides[HANEDA].device, 0, &landing),
+		ERR_OK);
+}
+
+static void wait_step(size_t side, enum dock_step step)
+{
+	for (time_ms end = now + 3 * MINUTE;
+		ports.list[side].task.step != step;) {
+		assert_true(now < end);
+		advance(STEP_MS);
+	}
+}
+
+static void assert_lands(void)
+{
+	wait_step(HANEDA, DOCK_IDLE);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+	assert_true(pad_of(HANEDA).by_air);
+	assert_string_equal(pad_of(HANEDA).refusal, "");
+}
+
+/* ---- the aircraft's mode ---- */
+
+TEST(each_model_holds_only_a_returning_aircraft)
+{
+	for (int model = 1; model <= 3; model++) {
+		if (model > 1)
+			finish();
+		begin_round_trip(model);
+		advance(50000);
+		assert_int_equal(count_sent("/services", ""), 0);
+
+		wait_step(HANEDA, DOCK_RETURNS);
+		advance(MINUTE);
+		assert_true(ports.list[HANEDA].task.is_held);
+
+		clear_return();
+		assert_lands();
+		assert_int_equal(count_sent("/services", ""), 2);
+	}
+}
+
+TEST(a_clearance_does_not_cut_the_route_short)
+{
+	begin_round_trip(3);
+	clear_return();
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+/* The command to hover is lost, and the clearance comes when it is too late. */
+TEST(no_command_to_an_aircraft_that_is_down)
+{
+	begin_round_trip(3);
+	lost = "/services";
+	wait_step(HANEDA, DOCK_CLOSES);
+	advance(STEP_MS);
+	forget_sent();
+	clear_return();
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(no_new_return_during_a_landing)
+{
+	begin_round_trip(3);
+	lost = "/services";
+	wait_step(HANEDA, DOCK_LANDS);
+	forget_sent();
+	clear_return();
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+/* A hovering aircraft looks like one that a pilot has taken over. */
+TEST(a_restart_calls_back_no_pilot)
+{
+	begin_round_trip(3);
+	advance(5000);
+	ports.list[HANEDA].task.is_held = true;
+	kill_side(HANEDA);
+	start(HANEDA);
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	advance(5000);
+
+	clear_return();
+	advance(MINUTE);
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(an_idle_dock_expects_no_aircraft)
+{
+	begin_round_trip(3);
+	fault(HANEDA, PORT_OUTSIDE);
+	clear_return();
+	wait_step(HANEDA, DOCK_CLOSES);
+	assert_string_equal(pad_of(HANEDA).ready.aircraft, "JA01");
+
+	lost = "/events";
+	wait_step(HANEDA, DOCK_IDLE);
+	WAIT_UNTIL(pad_of(HANEDA).ready.aircraft[0] == '\0');
+}
+
+/* ---- two docks ---- */
+
+/* The aircraft is on its way to kansai. */
+static void begin_crossing(void)
+{
+	begin(true);
+	ports.is_real_time = true;
+	take_off();
+	wait_step(KANSAI, DOCK_FLIES);
+	advance(15000);
+}
+
+/* End a dock's task with this event, and let it report nothing more. */
+static void end_task(size_t side, const char *event)
+{
+	ports.list[side].task.was_held = true;
+	deliver(ports.list[side].id, "events", event);
+	advance(20000);
+}
+
+TEST(the_ledger_keeps_the_landing_dock)
+{
+	begin(true);
+	lost = CRAFT "/osd";
+	ports.is_real_time = true;
+	flight[1].flags = PERCH_AIRBORNE;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	take_off();
+	end_task(HANEDA, PROGRESS("314000", "'failed'"));
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
+
+	flight[1].flags = 0;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	WAIT_UNTIL(ports.list[KANSAI].task.step == DOCK_IDLE);
+}
+
+TEST(the_aircraft_keeps_the_landing_dock)
+{
+	begin_crossing();
+	driver->timetable(sides[KANSAI].device, NULL, 0);
+	end_task(HANEDA, PROGRESS("0", "'ok'"));
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
+}
+
+TEST(the_aircraft_keeps_the_dock_that_it_may_return_to)
+{
+	begin_crossing();
+	end_task(KANSAI, PROGRESS("314000", "'failed'"));
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
+}
+
+/* The aircraft reports its take-off before the dock misses it. */
+TEST(no_stop_after_the_lift_off)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.has_file);
+	lost = CRAFT "/osd";
+	deliver(CRAFT, "osd", "'data':{'mode_code':4}");
+	assert_int_equal(driver->abort(sides[HANEDA].device, 0), ERR_OK);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
+}
+
+TEST(dock_2_asks_for_progress_in_its_own_way)
+{
+	begin(true);
+	ports.list[HANEDA].model = ports.list[KANSAI].model = 2;
+	take_off();
+	land();
+}
+
+TEST(two_rtk_sources)
+{
+	begin(true);
+	ports.list[KANSAI].rtk_port++;
+	ports_put(&ports, &ports.list[KANSAI], "");
+	advance(STEP_MS);
+	clear(HANEDA);
+	wait_refusal(HANEDA,
+		"calibrate both docks with the same network RTK source");
+
+	again(true);
+	deliver("kansai-A", "state",
+		"'data':{'rtcm_info':{'host':'localhost','port':'8002',"
+		"'mount_point':'M','source_type':2}}");
+	clear(HANEDA);
+	assert_stays();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+/* ---- topics ---- */
+
+static size_t count_subscribers(const char *serial)
+{
+	char topic[100];
+	size_t count = 0;
+
+	for (size_t i = 0; i < 3; i++) {
+		snprintf(topic, sizeof(topic), "thing/product/%s/%s", serial,
+			(const char *[]){"osd", "state", "events"}[i]);
+		count += memory_broker_count(topic);
+	}
+	return count;
+}
+
+TEST(only_the_own_aircraft_is_read)
+{
+	begin(true);
+	assert_int_equal(count_subscribers("STRANGER"), 0);
+	assert_int_equal(count_subscribers(CRAFT), 3);
+
+	take_off();
+	assert_int_equal(count_subscribers(CRAFT), 6);
+
+	land();
+	advance(MINUTE);
+	ports_put(&ports, &ports.list[HANEDA], "");
+	ports_put(&ports, &ports.list[KANSAI], "");
+	advance(5000);
+	assert_int_equal(count_subscribers(CRAFT), 0);
+}
+
+TEST(replies_to_the_aircraft)
+{
+	begin(true);
+	forget_sent();
+	deliver(CRAFT, "state",
+		"'gateway':'haneda-A','tid':'x','need_reply':'1'");
+	deliver(CRAFT, "events",
+		"'gateway':'haneda-A','tid':'y','need_reply':1");
+	deliver(CRAFT, "state", "'gateway':'haneda-A','need_reply':0");
+	deliver(CRAFT, "state", "'gateway':'kansai-A','need_reply':1");
+
+	assert_int_equal(count_sent(CRAFT "/state_reply", ""), 1);
+	assert_int_equal(count_sent(CRAFT "/state_reply", "\"x\""), 1);
+	assert_int_equal(count_sent(CRAFT "/events_reply", "\"y\""), 1);
+}
+
+/* ---- values ---- */
+
+TEST(values_are_converted)
+{
+	begin(true);
+	deliver("haneda-A", "osd",
+		"'data':{'wind_speed':'21.5','rainfall':'3'}");
+	assert_true(pad_of(HANEDA).weather[WEATHER_WIND].value == 21.5);
+	assert_string_equal(pad_of(HANEDA).refusal, "heavy rain at the dock");
+}
+
+static void assert_named(const char *name)
+{
+	char reason[100];
+
+	snprintf(reason, sizeof(reason), UNCLEAR "%s", name);
+	assert_int_equal(pad_of(HANEDA).is, PAD_UNKNOWN);
+	assert_string_equal(pad_of(HANEDA).refusal, reason);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+	forget_sent();
+}
+
+TEST(unclear_measurements_are_named)
+{
+	static const char *const names[] = {"drone_in_dock", "cover_state",
+		"mode_code", "emergency_stop_state", "rainfall", "wind_speed"};
+	static const char *const values[] = {
+		"null", "''", "'high'", "-1", "true", "[0]", "{}", "0.5", "99"};
+	char members[100];
+
+	begin(true);
+	for (size_t i = 0; i < 6; i++) {
+		for (size_t j = 0; j < (i == 5 ? 7 : 9); j++) {
+			snprintf(members, sizeof(members), "'data':{'%s':%s}",
+				names[i], values[j]);
+			deliver("haneda-A", "osd", members);
+			assert_named(names[i]);
+		}
+	}
+}
+
+TEST(other_unclear_members_are_named)
+{
+	static const char *const cases[][4] = {
+		{"haneda-A", "osd", "'timestamp':1", "timestamp"},
+		{"haneda-A", "osd", "'data':{'sub_device':[]}", "device_sn"},
+		{"haneda-A", "osd", "'data':{'latitude':'north'}", "latitude"},
+		{"haneda-A", "state", "'data':{'rtcm_info':3}", "rtcm_info"},
+		{"haneda-A", "events", PROGRESS("0", "'new'"), "status"},
+		{"haneda-A", "events", PROGRESS("'?'", "'ok'"), "result"},
+		{CRAFT, "osd", "'data':{'mode_code':22}", "mode_code"},
+	};
+
+	begin(true);
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		deliver(cases[i][0], cases[i][1], cases[i][2]);
+		assert_named(cases[i][3]);
+	}
+}
+
+TEST(an_unknown_status_ends_no_task)
+{
+	begin_crossing();
+	deliver("kansai-A", "events", PROGRESS("0", "'new'"));
+	ports.list[KANSAI].task.was_held = true;
+	WAIT_UNTIL(pad_of(KANSAI).is == PAD_EMPTY);
+	assert_string_equal(pad_of(KANSAI).ready.aircraft, "JA01");
+}
+
+TEST(another_ports_dock_makes_no_pad_unknown)
+{
+	begin(true);
+	deliver("kansai-A", "osd", "'data':{'latitude':'north'}");
+	deliver("kansai-A", "events", PROGRESS("0", "'new'"));
+	assert_int_equal(pad_of(HANEDA).is, PAD_OCCUPIED);
+}
+
+TEST(a_failure_without_a_code)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[HANEDA].task.step == DOCK_STARTS);
+	ports.list[HANEDA].task = (struct dock_task){0};
+	deliver("haneda-A", "events", PROGRESS("0", "'rejected'"));
+	wait_refusal(HANEDA, "the dock refuses");
+}
