@@ -155,6 +155,15 @@ static cJSON *parse(struct etcd_client *etcd)
 	return json;
 }
 
+/* True if etcd takes the token no longer. It has expired, or it is a JWT from
+ * before a change of any user or role, for which the status is not 401. */
+static bool is_token_old(const struct etcd_client *etcd, long status)
+{
+	return etcd->token != NULL &&
+	       (status == 401 || strstr(etcd->answer.bytes,
+					 "revision of auth store") != NULL);
+}
+
 /* Return etcd's answer, which the caller deletes, or NULL. */
 static cJSON *post(struct etcd_client *etcd, const char *path, const char *body)
 {
@@ -169,9 +178,9 @@ static cJSON *post(struct etcd_client *etcd, const char *path, const char *body)
 		if (status == 200)
 			return parse(etcd);
 
-		if (status != 401 || etcd->token == NULL)
+		if (!is_token_old(etcd, status))
 			break;
-		free(etcd->token); /* expired: log in again */
+		free(etcd->token);
 		etcd->token = NULL;
 	}
 

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """tests/system/etcd.py -- three nodes whose blocks are ordered by an etcd.
 
-The leader and etcd are killed, etcd is full, asks for a password, is restored
-from a backup, and sends answers that make no sense. Each time, the nodes name
-the cause and the cure. No final transaction is lost or there twice.
+The leader and etcd are killed, etcd is full, asks for a password, voids its
+tokens, is restored from a backup, and sends answers that make no sense. Each
+time, the nodes go on, or name the cause and the cure. No final transaction is
+lost or there twice.
 """
 import base64
 import http.server
@@ -31,13 +32,14 @@ KILLS_S = 600
 SKIPPED = 77
 
 
-def call(c, path, **body):
+def call(c, path, token=None, **body):
     """Send a request to etcd, as its operators do with etcdctl."""
     with open(c.conf("white_noise")) as file:
         url = re.search('etcd = "(.*)"', file.read()).group(1)
     try:
         with urllib.request.urlopen(urllib.request.Request(
-                url + "/v3/" + path, json.dumps(body).encode()), None,
+                url + "/v3/" + path, json.dumps(body).encode(),
+                {"Authorization": token} if token else {}), None,
                 20) as answer:
             return json.load(answer)
     except urllib.error.HTTPError as error:
@@ -95,6 +97,27 @@ def asks_for_passwords(c):
             says(c, fault)
 
 
+def takes_jwts(c):
+    """Let etcd give JWTs. Each change of its users makes them all invalid."""
+    key = os.path.join(c.base, "jwt.key")
+    subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True,
+                   stderr=subprocess.DEVNULL)
+    c.script("kill", "etcd")
+    os.environ["ETCD_AUTH_TOKEN"] = (
+        "jwt,priv-key=%s,sign-method=RS256,ttl=1h" % key)
+    try:
+        c.script("restart", "etcd")
+    finally:
+        del os.environ["ETCD_AUTH_TOKEN"]
+
+
+def gets_a_user(c, name):
+    token = call(c, "auth/authenticate", name="root",
+                 password="secret")["token"]
+    expect(token.count(".") == 2, "a JWT")
+    call(c, "auth/user/add", token, name=name, password="secret")
+
+
 def is_restored(c, backup):
     """Give etcd an old copy of its data. Then do what the nodes advise."""
     data = os.path.join(c.dir, "etcd", "data")
@@ -130,6 +153,11 @@ def survives():
             is_restored(c, backup)
             wait_finals(watched, RATE)
             asks_for_passwords(c)
+            wait_finals(watched, RATE)
+            takes_jwts(c)
+            for name in "first", "second":
+                wait_finals(watched, RATE)
+                gets_a_user(c, name)
             wait_finals(watched, RATE)
         final = finals(watched)
         c.expect_all([row for _, row in final])
