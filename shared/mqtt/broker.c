@@ -21,10 +21,14 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "service/interrupt.h"
 #include "service/log.h"
 
 enum {
 	KEEP_ALIVE_S = 5, /* a silent link is noticed after twice this time */
+	CONNECT_S = 4,    /* time for one address to accept a connection */
+	GREETING_MS =
+		10000, /* time from then until the topics are subscribed */
 	RETRY_MS = 500,
 	HANDSHAKE_MS = 10,
 	END_S = 2,
@@ -149,27 +153,54 @@ static void log_failure(struct broker *b, int code)
 	if (strcmp(b->why, b->logged) != 0)
 		log_warn("mqtt",
 			"no link to the broker %s:%d (%s); see that it runs, "
-			"and check mqtt-broker, mqtt-user, mqtt-password and "
-			"mqtt-ca",
+			"and check mqtt-broker, mqtt-user, mqtt-password, "
+			"mqtt-ca, mqtt-cert and mqtt-key",
 			b->host, b->port, b->why);
 	memcpy(b->logged, b->why, sizeof(b->logged));
 	b->why[0] = '\0';
 }
 
+/* On a silent link, the kernel tries for two minutes, with pauses of up to one.
+ * The library has no limit for that. Each interruption sends it to the next
+ * address.
+ */
+static int connect_briefly(struct broker *b)
+{
+	timer_t timer = interrupt_begin(CONNECT_S);
+	int code = mosquitto_connect(b->client, b->host, b->port, KEEP_ALIVE_S);
+	if (code == MOSQ_ERR_ERRNO && errno == EINTR)
+		code = MOSQ_ERR_KEEPALIVE;
+
+	interrupt_end(timer);
+	return code;
+}
+
+/* Receive until the link fails. Return the cause. */
+static int serve(struct broker *b)
+{
+	time_ms limit = clock_monotonic() + GREETING_MS;
+	int code = MOSQ_ERR_SUCCESS;
+
+	while (code == MOSQ_ERR_SUCCESS && !b->shall_end) {
+		if (b->session == 0 && clock_monotonic() > limit)
+			return MOSQ_ERR_KEEPALIVE;
+		code = mosquitto_loop(
+			b->client, b->session == 0 ? RETRY_MS : WAIT_MS, 1);
+		/* Version 2.0.11 does not wait during a TLS handshake. */
+		if (b->session == 0)
+			poll(NULL, 0, HANDSHAKE_MS);
+	}
+	return code;
+}
+
 static void *run(void *self)
 {
 	struct broker *b = self;
+
 	while (!b->shall_end) {
-		int code = mosquitto_connect(
-			b->client, b->host, b->port, KEEP_ALIVE_S);
-		while (code == MOSQ_ERR_SUCCESS && !b->shall_end) {
-			code = mosquitto_loop(b->client,
-				b->session == 0 ? RETRY_MS : WAIT_MS, 1);
-			/* Version 2.0.11 does not wait during a TLS handshake.
-			 */
-			if (b->session == 0)
-				poll(NULL, 0, HANDSHAKE_MS);
-		}
+		int code = connect_briefly(b);
+		if (code == MOSQ_ERR_SUCCESS)
+			code = serve(b);
 
 		pthread_mutex_lock(&b->lock);
 		b->is_accepted = false;
@@ -246,16 +277,43 @@ static void set_user(struct broker *b, const struct options *options)
 	explicit_bzero(password, sizeof(password));
 }
 
+/* Without this, OpenSSL would ask on the terminal. */
+static int give_no_passphrase(char *out, int size, int is_writing, void *self)
+{
+	(void)out, (void)size, (void)is_writing, (void)self;
+	return 0;
+}
+
+/* Return the file of a setting for TLS, or NULL. */
+static const char *tls_file(
+	const struct options *options, const char *setting, bool has_tls)
+{
+	const char *file = options_text(options, setting);
+
+	if (file != NULL && !has_tls)
+		options_refuse(options, setting,
+			"needs TLS: let mqtt-broker begin with mqtts://");
+	if (file != NULL && access(file, R_OK) != 0)
+		options_refuse(options, setting,
+			"name a readable file in the format PEM");
+	return file;
+}
+
 static void set_tls(
 	struct broker *b, const struct options *options, bool has_tls)
 {
-	const char *file = options_text(options, "mqtt-ca");
-	if (!has_tls && file != NULL)
-		options_refuse(options, "mqtt-ca",
-			"needs TLS: let mqtt-broker begin with mqtts://");
-	if (has_tls && mosquitto_tls_set(b->client, file,
-			       file == NULL ? "/etc/ssl/certs" : NULL, NULL,
-			       NULL, NULL) != MOSQ_ERR_SUCCESS)
+	const char *ca = tls_file(options, "mqtt-ca", has_tls);
+	const char *certificate = tls_file(options, "mqtt-cert", has_tls);
+	const char *key = tls_file(options, "mqtt-key", has_tls);
+
+	if ((certificate == NULL) != (key == NULL))
+		options_refuse(options, key == NULL ? "mqtt-key" : "mqtt-cert",
+			"a certificate needs its key: set mqtt-cert and "
+			"mqtt-key");
+	if (has_tls &&
+		mosquitto_tls_set(b->client, ca,
+			ca == NULL ? "/etc/ssl/certs" : NULL, certificate, key,
+			give_no_passphrase) != MOSQ_ERR_SUCCESS)
 		options_refuse(options, "mqtt-ca",
 			"name a readable file with certificates (PEM)");
 }
@@ -324,7 +382,7 @@ void broker_close(struct broker **broker)
 	if (b->session != 0) /* any packet to send wakes the thread */
 		(void)mosquitto_unsubscribe(b->client, NULL, b->topics[0]);
 
-	/* A dead network holds the thread for minutes. It keeps its memory. */
+	/* A dead network can hold the thread longer. It keeps its memory. */
 	if (pthread_timedjoin_np(b->thread, NULL, &limit) != 0) {
 		pthread_detach(b->thread);
 		return;

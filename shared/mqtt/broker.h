@@ -4,7 +4,7 @@
  * name server or a dead link. Each connection is a clean session of MQTT 3.1.1
  * with a random client id: the broker keeps no old messages for it, and two
  * programs never throw each other out. The log says when the link fails, and
- * why.
+ * why. The thread takes the signal SIGRTMIN for itself.
  */
 #ifndef PERCH_MQTT_BROKER_H
 #define PERCH_MQTT_BROKER_H
@@ -28,7 +28,10 @@ enum {
 	{"mqtt-user", "NAME", "user at the broker"}, \
 	{"mqtt-password", "FILE", "file with this user's password"}, \
 	{"mqtt-ca", "FILE", \
-		"certificates that sign the broker's (default: the system's)"}
+		"certificates that sign the broker's (default: the system's)"}, \
+	{"mqtt-cert", "FILE", \
+		"this client's certificate, if the broker asks for one"}, \
+	{"mqtt-key", "FILE", "key of that certificate, without a passphrase"}
 /* clang-format on */
 
 struct broker;
