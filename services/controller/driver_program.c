@@ -48,6 +48,7 @@ struct program_pad {
 	time_ms flight_until;
 	time_ms known_at;   /* time of the last report that was not "unknown" */
 	time_ms refused_at; /* time of the last refusal */
+	time_ms unclear_at; /* time of the last line that was not understood */
 };
 
 struct program {
@@ -144,7 +145,8 @@ static void check_input(struct program *p)
 /* True if the pad's new state is the result of the ordered flight. Nobody may
  * have watched the pad for a while, because the program or the controller was
  * down. Then the aircraft that was ordered to take off has left by air. But
- * another one than that ordered to land may have rolled onto the pad. */
+ * another one than that ordered to land may have rolled onto the pad, and an
+ * object without a name may be anything. */
 static bool is_flight(const struct program *p, const struct program_pad *pad,
 	const struct pad_report *report)
 {
@@ -154,6 +156,8 @@ static bool is_flight(const struct program *p, const struct program_pad *pad,
 		return false;
 	if (!order->is_arrival)
 		return pad->known_at < pad->flight_until;
+	if (report->aircraft[0] == '\0' && p->now - pad->known_at > FRESH_MS)
+		return false;
 	return p->now < pad->flight_until &&
 	       (pad->known_at != 0 ||
 		       strcmp(report->aircraft, order->aircraft) == 0);
@@ -200,32 +204,52 @@ static void on_weather(struct program *p, const struct pad_report *report)
 	}
 }
 
+static void on_refusal(struct program *p, size_t index, struct view reason)
+{
+	struct program_pad *pad = &p->pads[index];
+
+	driver_copy_reason(pad->state.refusal, reason);
+	pad->refused_at = p->now;
+}
+
+/* A line that is not understood may be a warning. So the values before it count
+ * no more, and a pad's next state does not at once. */
+static void on_wrong_line(struct program *p, struct view line, const char *why)
+{
+	char text[LINE_BYTES + 1] = "", reason[2 * LINE_BYTES];
+	struct pad_report report;
+
+	memcpy(text, line.data, line.size);
+	text_make_plain(text);
+	log_warn("program", "\"%s\" is not understood: %s", text, why);
+
+	if (!pad_report_unknown(&report, &p->setup, line))
+		return;
+	if (report.has_weather != 0) {
+		on_weather(p, &report);
+		return;
+	}
+
+	snprintf(reason, sizeof(reason), "%s: %s",
+		p->setup.japanese ? "解釈できない行" : "unreadable line", text);
+	on_refusal(p, report.pad, view_text(reason));
+	p->pads[report.pad].unclear_at = p->now;
+	p->pads[report.pad].state.measured = 0;
+}
+
 static void on_line(struct program *p, struct view line)
 {
 	struct pad_report report;
 	const char *why = pad_report_read(&report, &p->setup, line);
-	char text[LINE_BYTES + 1] = "";
 
-	if (why == NULL && report.refusal[0] != '\0') {
-		struct program_pad *pad = &p->pads[report.pad];
-		memcpy(pad->state.refusal, report.refusal,
-			sizeof(report.refusal));
-		pad->refused_at = p->now;
-		return;
-	}
-
-	if (why == NULL && report.has_weather != 0) {
+	if (why != NULL)
+		on_wrong_line(p, line, why);
+	else if (report.refusal[0] != '\0')
+		on_refusal(p, report.pad, view_text(report.refusal));
+	else if (report.has_weather != 0)
 		on_weather(p, &report);
-		return;
-	}
-	if (why == NULL) {
+	else
 		on_report(p, &report);
-		return;
-	}
-
-	memcpy(text, line.data, line.size);
-	text_make_plain(text);
-	log_warn("program", "\"%s\" is ignored: %s", text, why);
 }
 
 static void read_lines(struct program *p)
@@ -408,6 +432,7 @@ static void on_set_back(struct program *p)
 
 		pad->order.until = p->now;
 		pad->state.measured = pad->ask_at = pad->refused_at = 0;
+		pad->unclear_at = 0;
 		if (pad->react_by != 0)
 			pad->react_by = p->now + FRESH_MS;
 	}
@@ -446,7 +471,8 @@ static void program_pad_state(
 
 	*out = p->pads[pad].state;
 	memcpy(out->weather, p->weather, sizeof(out->weather));
-	if (p->now - out->measured > FRESH_MS)
+	if (p->now - out->measured > FRESH_MS ||
+		p->now - p->pads[pad].unclear_at < DRIVER_REFUSAL_MS)
 		out->is = PAD_UNKNOWN;
 	if (p->now - p->pads[pad].refused_at >= DRIVER_REFUSAL_MS)
 		out->refusal[0] = '\0';

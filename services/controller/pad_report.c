@@ -121,6 +121,16 @@ static const char *read_weather(
 	return NULL;
 }
 
+/* Return the index of the pad with this name; pad_count: none. */
+static size_t find_pad(const struct driver_setup *setup, struct view word)
+{
+	size_t pad = 0;
+	while (pad < setup->pad_count &&
+		!view_equal(view_text(setup->pads[pad]), word))
+		pad++;
+	return pad;
+}
+
 const char *pad_report_read(struct pad_report *out,
 	const struct driver_setup *setup, struct view line)
 {
@@ -138,9 +148,7 @@ const char *pad_report_read(struct pad_report *out,
 		return "print a pad, its state and the aircraft's name, like "
 		       "\"A occupied JA01XY\"";
 
-	while (report.pad < setup->pad_count &&
-		!view_equal(view_text(setup->pads[report.pad]), words[0]))
-		report.pad++;
+	report.pad = find_pad(setup, words[0]);
 	if (report.pad == setup->pad_count)
 		return "the port has no such pad; print a pad of the port "
 		       "first, or add this one (perch-wallet set-port)";
@@ -161,4 +169,23 @@ const char *pad_report_read(struct pad_report *out,
 		memcpy(report.aircraft, id.text, sizeof(id.text));
 	*out = report;
 	return NULL;
+}
+
+bool pad_report_unknown(struct pad_report *out,
+	const struct driver_setup *setup, struct view line)
+{
+	struct view words[WORDS_MAX] = {0};
+
+	split(words, line);
+	*out = (struct pad_report){.pad = find_pad(setup, words[0])};
+	if (!view_equal(words[0], view_text("weather")) ||
+		(out->pad < setup->pad_count &&
+			find_weather(words[1]) == WEATHER_KINDS))
+		return out->pad < setup->pad_count;
+
+	for (size_t kind = 0; kind < WEATHER_KINDS; kind++) {
+		out->has_weather |= 1u << kind;
+		out->weather[kind] = -1;
+	}
+	return true;
 }

@@ -28,6 +28,12 @@ struct pad_report {
 const char *pad_report_read(struct pad_report *out,
 	const struct driver_setup *setup, struct view line);
 
+/* Write what follows from a line that pad_report_read has refused. If its first
+ * word is a pad, that pad is unknown; if it is "weather", all weather is.
+ * Return false if the line is about neither. */
+bool pad_report_unknown(struct pad_report *out,
+	const struct driver_setup *setup, struct view line);
+
 /* True if the text can be a word of a line: 1 to 32 bytes, all visible, and no
  * space. */
 bool pad_report_is_word(struct view text);

@@ -28,7 +28,8 @@ static unsigned read_measure(
 		return 0;
 
 	double value = strtod(text, &end);
-	if (*end != '\0' || !(value >= 0 && value <= (double)kind->max))
+	if (end == text || *end != '\0' ||
+		!(value >= 0 && value <= (double)kind->max))
 		wallet_refuse(wallet, kind->name,
 			"give a number without a unit, like 4.5; --help has "
 			"the unit",

@@ -232,6 +232,48 @@ TEST(ignores_nonsense)
 	assert_true(exists("commands"));
 }
 
+/* The lines that are not understood are the only ones with a warning. */
+TEST(a_wrong_line_is_no_all_clear)
+{
+	open_script("echo weather wind 2 gust 3\n"
+		    "echo weather wind 21,5\n"
+		    "echo A empty; echo A ocupied; echo A empty\n"
+		    "while read command pad; do echo $pad empty; done\n");
+	struct pad_state other = wait_pad(1, PAD_EMPTY, 0);
+	assert_true(other.weather[WEATHER_WIND].value < 0);
+	assert_true(other.weather[WEATHER_GUST].value < 0);
+
+	assert_int_equal(poll_pad(0).is, PAD_UNKNOWN);
+	assert_string_equal(poll_pad(0).refusal, "unreadable line: A ocupied");
+	now += DRIVER_REFUSAL_MS;
+	assert_string_equal(wait_pad(0, PAD_EMPTY, STEP_MS).refusal, "");
+	driver->end(device);
+}
+
+TEST(an_object_from_a_gap_has_not_landed)
+{
+	for (int gap = 0; gap < 2; gap++) {
+		struct movement order = {"JA01", true, now + 60 * SECOND};
+		char script[200], name[] = {(char)('0' + gap), '\0'};
+
+		snprintf(script, sizeof(script),
+			"echo A empty; until [ -e $1/%s ]; do sleep 0.01; "
+			"done\n"
+			"echo A occupied; exec cat >/dev/null",
+			name);
+		memset(device, 0, driver->size);
+		open_script(script);
+		wait_pad(0, PAD_EMPTY, 0);
+		driver->resume(device, 0, &order);
+
+		now += gap * 10 * SECOND;
+		poll_pad(0);
+		create(name);
+		assert_int_equal(wait_pad(0, PAD_OCCUPIED, 0).by_air, !gap);
+		driver->end(device);
+	}
+}
+
 /* A line can wait while the controller's process or its machine is paused. */
 TEST(ignores_old_lines)
 {
