@@ -19,6 +19,12 @@ bool core_could_be(
 	       strcmp(reservation->ledger.aircraft, aircraft) == 0;
 }
 
+bool core_is_mere_object(const struct pad_state *state)
+{
+	return state->is == PAD_OCCUPIED && state->aircraft[0] == '\0' &&
+	       !state->by_air;
+}
+
 struct core_reservation *core_find_unreported(
 	struct core *core, size_t pad, const char *aircraft)
 {
@@ -133,6 +139,8 @@ static void find_landing(
 	if (cleared != NULL && core_could_be(cleared, p->state.aircraft)) {
 		if (cleared->ledger.movement != PERCH_ARRIVAL)
 			return;
+		if (core_is_mere_object(&p->state))
+			return; /* core_guard withdraws the clearance */
 	} else if ((p->ledger.blocked && !is_on_its_way(core, planned)) ||
 		   (!p->state.by_air && !has_landed_unseen(core, p, planned))) {
 		/* The aircraft rolled in, or is reported already. Report it

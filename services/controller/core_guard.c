@@ -84,6 +84,17 @@ static void send_around(struct core *core, struct core_reservation *reservation,
 	reservation->hindered_since = 0;
 }
 
+/* Without the flag, only the clearance tells the ledger that this aircraft is
+ * in the air. After `revoke`, anybody could displace it. */
+static void withdraw_landing(struct core *core,
+	struct core_reservation *cleared, struct core_actions *out)
+{
+	if ((cleared->ledger.flags & PERCH_AIRBORNE) != 0)
+		revoke(core, cleared->pad, cleared, out);
+	else
+		send_around(core, cleared, &(struct perch_slot){0}, out);
+}
+
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
  * is unusable. */
 static const char *guard_unknown(
@@ -108,16 +119,8 @@ static const char *guard_unknown(
 
 	if (!p->is_shut)
 		p->is_shut = core_add_action(out, ACTION_CLOSE, pad) != NULL;
-	if (cleared == NULL)
-		return reason;
-	if ((cleared->ledger.flags & PERCH_AIRBORNE) != 0) {
-		revoke(core, pad, cleared, out);
-		return reason;
-	}
-
-	/* Only the clearance tells the ledger that this aircraft is in the air.
-	 * After `revoke`, anybody could displace it. */
-	send_around(core, cleared, &(struct perch_slot){0}, out);
+	if (cleared != NULL)
+		withdraw_landing(core, cleared, out);
 	return reason;
 }
 
@@ -220,6 +223,17 @@ static void guard_known(struct core *core, size_t pad, struct core_actions *out)
 
 	if (cleared == NULL)
 		return;
+
+	/* The object may be the aircraft, or may be in its way. */
+	if (cleared->ledger.movement == PERCH_ARRIVAL &&
+		core_is_mere_object(&p->state)) {
+		if (!cleared->unidentified_reported)
+			cleared->unidentified_reported = core_add_obstacle(
+				cleared, pad, OBSTACLE_OBJECT, out);
+		withdraw_landing(core, cleared, out);
+		return;
+	}
+
 	if (p->state.is == PAD_OCCUPIED)
 		safe = core_could_be(cleared, p->state.aircraft);
 	else /* empty: safe for an arrival, or after a take-off */

@@ -32,6 +32,8 @@ bool core_was_occupied(const struct core_pad *pad);
  * matches every name. */
 bool core_could_be(
 	const struct core_reservation *reservation, const char *aircraft);
+/* True if the device has neither named what is on the pad, nor seen it land. */
+bool core_is_mere_object(const struct pad_state *state);
 /* Return the take-off from this pad that was cleared, and of which the ledger
  * lacks the outcome, or NULL. aircraft "": any. */
 struct core_reservation *core_find_unreported(

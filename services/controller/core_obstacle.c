@@ -81,6 +81,13 @@ static const struct {
 		"パッド上の物体を装置が識別できず、離陸した可能性があります。"
 		"着陸場所は残します。この機体を目で確認したら、"
 		"perch-wallet stayed で報告してください"},
+	[OBSTACLE_OBJECT] = {"object",
+		"it may still be in the air: the device has not seen the "
+		"object on the pad land. It keeps a landing place; if you see "
+		"this aircraft there, report that with perch-wallet landed",
+		"パッド上の物体の着陸を装置が確認しておらず、飛行中の可能性があ"
+		"ります。着陸場所は残します。この機体を目で確認したら、"
+		"perch-wallet landed で報告してください"},
 };
 
 const char *core_obstacle_name(enum core_obstacle obstacle)

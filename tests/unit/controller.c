@@ -146,6 +146,7 @@ static void cause_obstacle(
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
 	case OBSTACLE_UNIDENTIFIED:
+	case OBSTACLE_OBJECT:
 	case OBSTACLES:
 		break;
 	}

@@ -178,6 +178,28 @@ TEST(a_landing_is_reported_after_its_clearance)
 	assert_int_equal(tx.time, fixture.now);
 }
 
+/* `landed` would end the landing place of an aircraft that may be in the air.
+ */
+TEST(a_mere_object_has_not_landed)
+{
+	for (int is_flight = 0; is_flight < 2; is_flight++) {
+		struct perch_reservation *r = begin_cleared();
+
+		r->flags = is_flight ? PERCH_AIRBORNE : 0;
+		send_ledger();
+		set_pad(PAD_A, "", false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+		assert_true(has_action(ACTION_SUBMIT,
+			is_flight ? CORE_TX_REVOKE : CORE_TX_GO_AROUND));
+		assert_int_equal(found_obstacle(), OBSTACLE_OBJECT);
+	}
+
+	begin_cleared();
+	set_pad(PAD_A, "", true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
 /* The ledger shows that the aircraft on the pad is in the air, so it has
  * landed. Before its take-off, it has not. */
 TEST(an_aircraft_on_the_pad_is_not_in_the_air)
