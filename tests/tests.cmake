@@ -76,7 +76,8 @@ endforeach()
 set(tests_of_airway turns)
 set(tests_of_controller autopilots controller controller_facts controller_refusal
 	controller_flight controller_weather
-	fleet interlock mavlink dji dji_reports mqtt orders pads program senders)
+	fleet interlock mavlink dji dji_reports iso5491 mqtt
+	orders pads program senders)
 set(tests_of_evaluator evaluator lists present)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	publish runner search serve space tx_queue waiters)
@@ -105,7 +106,7 @@ add_dependencies(programs perch-ports)
 add_library(perch_memory_broker OBJECT ${ports}/memory_broker.c)
 target_link_libraries(perch_memory_broker PUBLIC perch_ports)
 target_link_libraries(unit_message perch_mqtt)
-foreach(name dji dji_reports mqtt pads)
+foreach(name dji dji_reports iso5491 mqtt pads)
 	target_link_libraries(unit_${name} perch_memory_broker)
 endforeach()
 

@@ -66,9 +66,10 @@ struct airway {
 	struct keypair controllers[CONTROLLER_KEYS_MAX];
 	struct alias aliases[ALIASES_MAX];
 	struct pad_alias pad_aliases[ALIASES_MAX];
-	struct hash api_key;   /* SHA-256; zero: no key is accepted */
-	struct broker *broker; /* NULL: there is no telemetry */
-	cJSON *weather;        /* the last measurements, by dronePortId */
+	struct hash api_key;         /* SHA-256; zero: no key is accepted */
+	struct broker *broker;       /* NULL: there is no telemetry */
+	const char *telemetry_topic; /* may have a level + for a port's id */
+	cJSON *weather;              /* the last measurements, by dronePortId */
 	struct turns turns;
 	struct MHD_Daemon *daemon;
 	bool has_answers;         /* libmicrohttpd has to run to send them */

@@ -1,11 +1,13 @@
 /* airway/environment.c -- GET /environment: a port's last telemetry.
  *
- * A value that is missing or old is null, as the published service answers for
- * a port without telemetry. It is never 0: unknown wind is not calm.
+ * A value that is missing, old or not understood is null, as the published
+ * service answers for a port without telemetry. It is never 0: unknown wind is
+ * not calm.
  */
 #include "airway.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "clock/clock.h"
 #include "mqtt/telemetry.h"
@@ -17,46 +19,101 @@ enum {
 	MESSAGES_ROUND = 64,
 };
 
-static void add_number(cJSON *object, const char *name, double number)
+/* Set a member. NAN is null. */
+static void set_number(cJSON *object, const char *name, double number)
 {
+	cJSON_DeleteItemFromObjectCaseSensitive(object, name);
 	cJSON_AddItemToObject(object, name,
 		isnan(number) ? cJSON_CreateNull()
 			      : cJSON_CreateNumber(number));
 }
 
-/* Keep the newest measurements of each pad of the ledger. They may arrive in
- * any order, and a retained message may be years old. */
-static void keep(struct airway *airway, const cJSON *message)
+/* Some sensors send a negative number when they have failed. */
+static double amount(double number)
 {
+	return number >= 0 ? number : NAN;
+}
+
+static cJSON *object_in(cJSON *parent, const char *name)
+{
+	cJSON *object = cJSON_GetObjectItemCaseSensitive(parent, name);
+	return object != NULL ? object : cJSON_AddObjectToObject(parent, name);
+}
+
+/* Keep a value of which more is worse. A worse one counts even from an older
+ * message, and no better one replaces it at once. */
+static void keep_warning(
+	cJSON *kept, const char *name, double value, bool is_newest)
+{
+	cJSON *arrivals = object_in(kept, "arrivals");
+	double last = message_number(kept, name);
+	time_ms now = clock_monotonic();
+	bool is_held = last > 0 && now - member_integer(arrivals, name, 0) <
+					   TELEMETRY_WARNING_MS;
+
+	if ((value > 0 && !(value < last)) || (is_newest && !is_held)) {
+		set_number(kept, name, value);
+		set_number(arrivals, name, (double)now);
+	}
+}
+
+/* Keep the newest measurements of a pad. They may arrive in any order, and a
+ * retained message may be years old. One that is dated ahead counts as of its
+ * arrival, or it would hide those that follow. */
+static void keep(cJSON *kept, const struct telemetry *read)
+{
+	time_ms now = clock_wall();
+	time_ms at = read->observed < now ? read->observed : now;
+	bool is_newest = at >= member_integer(kept, "at", 0);
+
+	if (now - at > FRESH_MS)
+		return;
+	keep_warning(kept, "windSpeed", amount(read->wind), is_newest);
+	keep_warning(kept, "rainfall", amount(read->rain), is_newest);
+	keep_warning(kept, "obstacleDetected",
+		read->detects_intruders ? (double)read->has_intruder : NAN,
+		is_newest);
+	if (!is_newest)
+		return;
+
+	set_number(kept, "windDirection", amount(read->wind_direction));
+	set_number(kept, "temp", read->temperature);
+	set_number(kept, "pressure", read->pressure);
+	set_number(kept, "observationTime", (double)read->observed);
+	set_number(kept, "at", (double)at);
+}
+
+static void take(struct airway *airway, const struct broker_message *received,
+	const cJSON *message)
+{
+	char topic[BROKER_TOPIC_SIZE];
 	struct telemetry read;
 	struct named_pad pad;
 
-	const char *wrong = telemetry_read(&read, message);
-	if (wrong == NULL && read.observed > clock_wall() + AHEAD_MS)
-		wrong = "its observationTime is in the future; set the port's "
-			"clock";
-	if (wrong != NULL) {
-		log_warn("telemetry", "ignored a message: %s", wrong);
-		return;
-	}
-
-	if (!pad_find(airway, read.port, &pad) ||
-		read.observed <
-			member_integer(member_of(airway->weather, read.port),
-				"observationTime", 0))
+	telemetry_read(&read, message);
+	if (read.unclear != NULL)
+		log_warn("telemetry",
+			"the %s of a message is not understood, and counts as "
+			"unknown; ask the maker of the port",
+			read.unclear);
+	if (!pad_find(airway, read.port, &pad))
 		return;
 
-	cJSON_DeleteItemFromObjectCaseSensitive(airway->weather, read.port);
-	cJSON *kept = cJSON_AddObjectToObject(airway->weather, read.port);
-	add_number(kept, "windSpeed", read.wind);
-	add_number(kept, "windDirection", read.wind_direction);
-	add_number(kept, "rainfall", read.rain);
-	add_number(kept, "temp", read.temperature);
-	add_number(kept, "pressure", read.pressure);
-	add_number(kept, "observationTime", (double)read.observed);
-	if (message_at(message, "invasionFlag") != NULL)
-		cJSON_AddBoolToObject(
-			kept, "obstacleDetected", read.has_intruder);
+	telemetry_topic_of(topic, airway->telemetry_topic, read.port);
+	if (strcmp(topic, received->topic) != 0)
+		log_warn("telemetry",
+			"ignored a message about %s on another port's topic; "
+			"check that port's droneportId",
+			read.port);
+	else if (read.observed > clock_wall() + AHEAD_MS)
+		log_warn("telemetry",
+			"ignored a message: its observationTime is in the "
+			"future; set the port's clock");
+	else if (read.observed == 0) /* the last values may be wrong by now */
+		cJSON_DeleteItemFromObjectCaseSensitive(
+			airway->weather, read.port);
+	else
+		keep(object_in(airway->weather, read.port), &read);
 }
 
 void environment_take(struct airway *airway)
@@ -66,15 +123,15 @@ void environment_take(struct airway *airway)
 			broker_next(airway->broker, &received);
 		i++) {
 		cJSON *message = message_parse(received.payload);
-		keep(airway, message);
+		take(airway, &received, message);
 		cJSON_Delete(message);
 	}
 }
 
 void serve_environment(struct api_call *call)
 {
-	static const char *const names[] = {"windSpeed", "windDirection",
-		"rainfall", "temp", "pressure", "obstacleDetected"};
+	static const char *const names[] = {
+		"windSpeed", "windDirection", "rainfall", "temp", "pressure"};
 	char text[TIME_SIZE];
 
 	cJSON *port = pad_read(call);
@@ -84,17 +141,19 @@ void serve_environment(struct api_call *call)
 
 	const cJSON *kept = member_of(call->airway->weather, call->id);
 	time_ms observed = member_integer(kept, "observationTime", 0);
-	bool is_fresh = clock_wall() - observed <= FRESH_MS;
+	bool is_fresh =
+		clock_wall() - member_integer(kept, "at", 0) <= FRESH_MS;
+	double obstacle =
+		is_fresh ? message_number(kept, "obstacleDetected") : NAN;
 
 	cJSON *answer = cJSON_CreateObject();
 	cJSON_AddStringToObject(answer, "dronePortId", call->id);
-	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
-		const cJSON *value = member_of(kept, names[i]);
-		cJSON_AddItemToObject(answer, names[i],
-			is_fresh && value != NULL
-				? cJSON_Duplicate(value, false)
-				: cJSON_CreateNull());
-	}
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
+		set_number(answer, names[i],
+			is_fresh ? message_number(kept, names[i]) : NAN);
+	cJSON_AddItemToObject(answer, "obstacleDetected",
+		isnan(obstacle) ? cJSON_CreateNull()
+				: cJSON_CreateBool(obstacle > 0));
 	cJSON_AddItemToObject(answer, "observationTime",
 		is_fresh ? cJSON_CreateString(rfc3339_write(text, observed))
 			 : cJSON_CreateNull());

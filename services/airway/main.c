@@ -269,9 +269,10 @@ static void open_ledger(const struct genesis *genesis)
 
 static void open_broker(void)
 {
-	const char *topic = telemetry_topic(&options);
-	const struct broker_setup setup = {
-		.options = &options, .topics = &topic, .topic_count = 1};
+	airway.telemetry_topic = telemetry_topic(&options);
+	const struct broker_setup setup = {.options = &options,
+		.topics = &airway.telemetry_topic,
+		.topic_count = 1};
 	airway.weather = cJSON_CreateObject();
 	if (options_text(&options, "mqtt-broker") != NULL)
 		airway.broker = broker_open(&setup);

@@ -48,7 +48,7 @@ static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 		if (!mqtt_is_recent(m, pad->echo_at, CLAIM_LASTS_MS))
 			pad->echo_since = m->now;
 		pad->echo_at = sent;
-	} else if (cJSON_IsTrue(message_at(json, "online"))) {
+	} else if (!cJSON_IsFalse(message_at(json, "online"))) {
 		snprintf(pad->rival, sizeof(pad->rival), "%s", id);
 		pad->rival_at = m->now;
 	} else {

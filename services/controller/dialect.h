@@ -77,6 +77,8 @@ struct dialect {
 	void (*end)(struct mqtt *m); /* NULL: nothing to release */
 	void (*receive)(struct mqtt *m, const struct broker_message *message,
 		const cJSON *json);
+	/* `receive` also gets messages that are no JSON object, as NULL. */
+	bool reads_garbage;
 	/* Write what the device last measured, however old it is. */
 	void (*measure)(
 		const struct mqtt *m, size_t pad, struct pad_state *out);

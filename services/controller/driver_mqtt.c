@@ -203,10 +203,12 @@ static void receive(struct mqtt *m, const struct broker_message *message)
 		cJSON_Delete(json);
 		return;
 	}
+
+	if (m->dialect->reads_garbage)
+		m->dialect->receive(m, message, NULL);
 	snprintf(topic, sizeof(topic), "%s", message->topic);
 	text_make_plain(topic);
-	log_warn("mqtt", "a message on %s is no JSON object, and is ignored",
-		topic);
+	log_warn("mqtt", "a message on %s is no JSON object", topic);
 }
 
 static enum err mqtt_abort(void *self, size_t pad)

@@ -6,27 +6,24 @@
  * aircraft cleared. No message here moves an aircraft: its operator flies it.
  * The telemetry names no aircraft, so the one on the pad is the one for which
  * the port is ready. Such a name lasts only while the pad is watched, and a
- * take-off that was cleared gives none: its aircraft may have left.
+ * take-off that was cleared gives none: its aircraft may have left. An object
+ * is the aircraft that was ordered to land only if it came while the pad was
+ * watched.
  */
 #include "dialect.h"
 
-#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "config/duration.h"
 #include "interlock.h"
-#include "mqtt/telemetry.h"
-#include "service/log.h"
+#include "iso5491_sensors.h"
 
 #define COMMAND "airway/operator/%s/vis/droneport/%s/cmd"
 #define QUESTION "cmd/dadc/hitachi/droneport/booking/list/%s"
 #define ANSWER "res/dadc/vis/droneport/booking/list/%s"
 
-enum {
-	READY_MS = 60000,        /* time for a port to become ready */
-	WEATHER_MS = 10 * 60000, /* how long wind and rain count */
-};
+enum { READY_MS = 60000 }; /* time for a port to become ready */
 
 /* request_kind of a take-off's command. That of a landing is one more. */
 enum { KIND_PREPARE = 0, KIND_DONE = 2, KIND_CANCEL = 4 };
@@ -42,14 +39,11 @@ struct preparation {
 };
 
 struct iso_port {
+	struct iso_sensors sensors;
 	struct pad_state seen; /* the last known state; perhaps too old */
-	bool is_visible;       /* the last telemetry has shown `seen` */
-	time_ms visible_at;
-	bool is_over; /* the last order cannot be flown any more */
-	bool is_weather;
-	bool has_moved; /* `seen` is the flight that was ordered last */
-	char fault[DRIVER_REASON_SIZE]; /* from the last telemetry */
-	struct weather_reading wind, gust, rain;
+	time_ms visible_at;    /* when the port has last measured `seen` */
+	bool is_over;          /* the last order cannot be flown any more */
+	bool has_moved;        /* `seen` is the flight that was ordered last */
 	struct preparation preparation;
 	struct movement listed; /* last order that the timetable has shown */
 };
@@ -75,12 +69,6 @@ static const struct {
 };
 
 static const struct phrase
-	intruder = {"an intruder is on the pad", "パッドに侵入物があります"},
-	storm = {"the wind is above the port's limit",
-		"風速が上限を超えています"},
-	no_wind = {"the port does not measure the wind", "風速が不明です"},
-	strange = {"unknown droneportStatus", "不明なdroneportStatus"},
-	failed = {"the port reports an error", "ポートの異常"},
 	declined = {"the port refuses", "ポートが拒否"},
 	no_answer = {"the port does not accept the preparation in time",
 		"ポートが準備指示に応答しません"},
@@ -90,16 +78,6 @@ static const struct phrase
 static struct iso_port *port_of(const struct mqtt *m, size_t pad)
 {
 	return &((struct iso *)m->own)->ports[pad];
-}
-
-/* Write a reason, and after it a text of the port, if there is one. */
-static void write_reason(const struct mqtt *m, char out[DRIVER_REASON_SIZE],
-	const struct phrase *reason, const char *detail)
-{
-	char text[4 * DRIVER_REASON_SIZE];
-	snprintf(text, sizeof(text), "%s%s%s", mqtt_localize(m, reason),
-		detail[0] == '\0' ? "" : ": ", detail);
-	driver_copy_reason(out, view_text(text));
 }
 
 /* ---- commands ---- */
@@ -180,7 +158,7 @@ static void refuse(struct mqtt *m, size_t pad, const struct phrase *reason,
 	const char *detail)
 {
 	char text[DRIVER_REASON_SIZE];
-	write_reason(m, text, reason, detail);
+	iso_write_reason(m, text, reason, detail);
 	finish(m, pad, KIND_CANCEL);
 	mqtt_refuse(m, pad, text);
 }
@@ -283,54 +261,102 @@ static void iso_step(struct mqtt *m, size_t pad)
 
 /* ---- messages of the port ---- */
 
+static const struct phrase *find_refusal(const char *info)
+{
+	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+		if (strstr(info, refusals[i].info) != NULL)
+			return &refusals[i].reason;
+	}
+	return NULL;
+}
+
 static void on_refusal(struct mqtt *m, size_t pad, const char *info)
 {
-	const struct iso_port *port = port_of(m, pad);
+	const struct iso_sensors *sensors = &port_of(m, pad)->sensors;
+	const struct phrase *reason = find_refusal(info);
 	char weather[DRIVER_REASON_SIZE] = "";
 
 	if (strstr(info, "判定NG") != NULL &&
-		mqtt_is_recent(m, port->wind.at, WEATHER_MS) &&
-		mqtt_is_recent(m, port->rain.at, WEATHER_MS))
+		iso_is_measured(m, &sensors->wind) &&
+		iso_is_measured(m, &sensors->rain))
 		snprintf(weather, sizeof(weather),
 			m->setup.japanese ? "風 %.3g m/s 雨 %.3g mm"
 					  : "wind %.3g m/s, rain %.3g mm",
-			port->wind.value, port->rain.value);
+			sensors->wind.value, sensors->rain.value);
 
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
-		if (strstr(info, refusals[i].info) != NULL) {
-			refuse(m, pad, &refusals[i].reason, weather);
-			return;
-		}
-	}
-	refuse(m, pad, &declined, info);
+	if (reason == NULL)
+		refuse(m, pad, &declined, info);
+	else
+		refuse(m, pad, reason, weather);
+}
+
+/* The port's answer to a preparation. */
+struct port_answer {
+	int64_t kind; /* 0: accepted; 1: ready. For a landing, 2 more */
+	bool result;
+	const char *info;
+	char digits[MESSAGE_DIGITS_SIZE];
+};
+
+/* Return false if the answer is surely for another command. */
+static bool read_answer(struct port_answer *out, struct message_reader *reader,
+	const struct preparation *p)
+{
+	const char *id = p->reservation;
+	int64_t sequence = p->sequence;
+
+	if (message_read_text(reader, &id, out->digits,
+		    "dronePortReservationId") != VALUE_READ)
+		message_reject(reader, "dronePortReservationId");
+	if (message_read_integer(reader, &sequence, "seq_number") != VALUE_READ)
+		message_reject(reader, "seq_number");
+	if (sequence != p->sequence || strcasecmp(id, p->reservation) != 0)
+		return false;
+
+	if (message_read_integer(reader, &out->kind, "request_kind") !=
+			VALUE_READ ||
+		out->kind < 0 || out->kind > 3 ||
+		(out->kind >= 2) != p->movement.is_arrival)
+		message_reject(reader, "request_kind");
+	if (message_read_flag(reader, &out->result, "result") != VALUE_READ)
+		message_reject(reader, "result");
+	message_read_text(reader, &out->info, out->digits, "info");
+	return true;
+}
+
+/* An answer that is not understood may be a refusal, so it ends "ready". */
+static void reject_answer(struct mqtt *m, size_t pad, const char *member)
+{
+	char text[DRIVER_REASON_SIZE];
+
+	iso_sensors_reject(&port_of(m, pad)->sensors, m, member);
+	mqtt_name_unclear(m, text, member);
+	finish(m, pad, KIND_CANCEL);
+	mqtt_refuse(m, pad, text);
 }
 
 static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 {
 	struct preparation *p = &port_of(m, pad)->preparation;
-	const cJSON *result = message_at(json, "result");
-	const char *info = message_text(json, "info");
-	/* 0: accepted; 1: ready */
-	int64_t kind = message_integer(json, "request_kind") -
-		       2 * p->movement.is_arrival;
+	struct message_reader reader = {.object = json};
+	struct port_answer answer = {.info = ""};
 
-	if (p->step == ISO_NONE || !cJSON_IsBool(result) || kind < 0 ||
-		kind > 1 ||
-		message_integer(json, "seq_number") != p->sequence ||
-		strcasecmp(message_text(json, "dronePortReservationId"),
-			p->reservation) != 0)
+	if (p->step == ISO_NONE || !read_answer(&answer, &reader, p))
 		return;
 
-	if (strstr(info, "受付済み") != NULL && kind == 0) {
+	bool is_second = answer.kind % 2 == 1;
+	if (reader.unclear != NULL) {
+		reject_answer(m, pad, reader.unclear);
+	} else if (strstr(answer.info, "受付済み") != NULL && !is_second) {
 		/* "Already accepted". If we have missed the first answer, we
 		 * may have missed "ready", too. So begin anew. */
 		if (p->step != ISO_ASKED)
 			return;
 		send_command(m, pad, KIND_CANCEL, next_sequence(m));
 		p->sequence = next_sequence(m);
-	} else if (cJSON_IsFalse(result)) {
-		on_refusal(m, pad, info);
-	} else if (kind == 1) {
+	} else if (!answer.result || find_refusal(answer.info) != NULL) {
+		on_refusal(m, pad, answer.info);
+	} else if (is_second) {
 		p->step = ISO_READY;
 	} else if (p->step == ISO_ASKED) {
 		p->step = ISO_ACCEPTED;
@@ -338,21 +364,33 @@ static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 	}
 }
 
-static bool is_listed(
-	const struct mqtt *m, const char *setting, const char *word)
+/* True if the ledger waits for this aircraft's landing here. */
+static bool is_expected(const struct mqtt *m, const char *aircraft)
 {
-	const char *at = options_text(m->setup.options, setting);
-	while (*at != '\0') {
-		size_t size = strcspn(at, ",");
-		if (view_equal(view_of(at, size), view_text(word)))
+	for (size_t i = 0; i < m->reservation_count; i++) {
+		const struct perch_reservation *r = &m->timetable[i];
+		bool may_land = r->state == PERCH_CLEARED ||
+				(r->state == PERCH_CONTINGENT &&
+					(r->flags & PERCH_ON_PAD) == 0);
+
+		if (strcmp(r->aircraft, aircraft) == 0 &&
+			((r->flags & PERCH_AIRBORNE) != 0 ||
+				(may_land && r->movement == PERCH_ARRIVAL)))
 			return true;
-		at += size + (at[size] == ',');
 	}
 	return false;
 }
 
-/* A change is the flight that was ordered. Nobody may have watched the pad for
- * a while, so its last measurement counts, not the present time. */
+/* Take the name from an object that may not be the aircraft. */
+static void drop_identity(struct iso_port *port)
+{
+	port->seen.aircraft[0] = '\0';
+	port->seen.by_air = port->has_moved = false;
+}
+
+/* A change is the flight that was ordered. A take-off counts even after a gap,
+ * because the aircraft may be in the air. For that same reason, a landing does
+ * not. */
 static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 {
 	const struct movement *order = &m->pads[pad].order;
@@ -364,14 +402,6 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 		    order->until != 0 &&
 		    port->visible_at < order->until + INTERLOCK_SETTLE_MS;
 
-	/* The object may have been exchanged in a gap. */
-	if (is == PAD_OCCUPIED && !port->has_moved &&
-		!mqtt_is_recent(m, port->visible_at, DIALECT_FRESH_MS)) {
-		seen->aircraft[0] = '\0';
-		seen->by_air = false;
-	}
-
-	port->visible_at = m->now;
 	if (is != seen->is) {
 		seen->is = is;
 		seen->by_air = port->has_moved = fits;
@@ -379,56 +409,64 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 			fits && order->is_arrival ? order->aircraft : "");
 	}
 
+	/* The object may have come, or have been exchanged, in a gap. */
+	if (is == PAD_OCCUPIED &&
+		(!mqtt_is_recent(m, port->visible_at, DIALECT_FRESH_MS) ||
+			(port->has_moved &&
+				iso_sensors_were_blind(
+					&port->sensors, port->visible_at))))
+		drop_identity(port);
+	port->visible_at = port->sensors.measured;
+
 	if (is == PAD_OCCUPIED && seen->aircraft[0] == '\0' &&
 		p->step == ISO_READY && !p->movement.is_arrival &&
-		!is_outcome_due(m, pad, p->movement.aircraft))
+		!is_outcome_due(m, pad, p->movement.aircraft) &&
+		!is_expected(m, p->movement.aircraft))
 		memcpy(seen->aircraft, p->movement.aircraft,
 			sizeof(seen->aircraft));
 }
 
-static void on_telemetry(struct mqtt *m, size_t pad, const struct telemetry *t)
+/* True if the message is this pad's telemetry, or could be. */
+static bool is_telemetry(
+	const struct mqtt *m, size_t pad, const struct broker_message *message)
+{
+	char topic[BROKER_TOPIC_SIZE];
+
+	telemetry_topic_of(topic, ((struct iso *)m->own)->telemetry_topic,
+		m->pads[pad].device);
+	return strcmp(message->topic, topic) == 0;
+}
+
+/* True if a message without a readable droneportId is from this pad's port: it
+ * is on that port's own topic, or has the id somewhere in its text. */
+static bool is_sender(
+	const struct mqtt *m, size_t pad, const struct broker_message *message)
+{
+	char id[DIALECT_ID_SIZE + 2];
+	int size = snprintf(id, sizeof(id), "\"%s\"", m->pads[pad].device);
+
+	return strchr(((struct iso *)m->own)->telemetry_topic, '+') != NULL ||
+	       (message->payload.size > 0 &&
+		       memmem(message->payload.data, message->payload.size, id,
+			       (size_t)size) != NULL);
+}
+
+static void on_telemetry(struct mqtt *m, size_t pad,
+	const struct broker_message *message, const cJSON *json)
 {
 	struct iso_port *port = port_of(m, pad);
-	bool is_empty = is_listed(m, "iso5491-empty", t->status);
-	bool is_occupied = is_listed(m, "iso5491-occupied", t->status);
+	struct telemetry telemetry;
 
-	if (!mqtt_is_current(m, pad, t->observed) ||
-		(t->observed < port->seen.measured &&
-			mqtt_is_recent(
-				m, port->seen.measured, DIALECT_FRESH_MS)))
-		return;
-	/* Whole seconds cannot order two messages. The second may only warn. */
-	if (t->observed == port->seen.measured && !t->has_intruder && is_empty)
-		return;
-
-	port->seen.measured = t->observed;
-	if (!isnan(t->wind))
-		port->wind = (struct weather_reading){t->wind, t->observed};
-	if (!isnan(t->gust))
-		port->gust = (struct weather_reading){t->gust, t->observed};
-	if (!isnan(t->rain))
-		port->rain = (struct weather_reading){t->rain, t->observed};
-
-	port->is_visible = !t->has_intruder && is_empty != is_occupied;
-	port->fault[0] = '\0';
-	if (port->is_visible)
-		on_seen(m, pad, is_empty ? PAD_EMPTY : PAD_OCCUPIED);
-
-	port->is_weather = port->is_visible && t->error_code[0] == '\0';
-	if (t->has_intruder)
-		write_reason(m, port->fault, &intruder, "");
-	else if (t->error_code[0] != '\0')
-		write_reason(m, port->fault, &failed,
-			t->error_reason[0] != '\0' ? t->error_reason
-						   : t->error_code);
-	else if (!port->is_visible)
-		write_reason(m, port->fault, &strange, t->status);
-	else if (t->wind_limit > 0 &&
-		 !mqtt_is_recent(m, port->wind.at, WEATHER_MS))
-		write_reason(m, port->fault, &no_wind, "");
-	else if (t->wind_limit > 0 &&
-		 (port->wind.value > t->wind_limit || t->gust > t->wind_limit))
-		write_reason(m, port->fault, &storm, "");
+	telemetry_read(&telemetry, json);
+	if (strcmp(telemetry.port, m->pads[pad].device) == 0) {
+		enum pad_is is =
+			iso_sensors_take(&port->sensors, m, pad, &telemetry);
+		if (is != PAD_UNKNOWN)
+			on_seen(m, pad, is);
+	} else if (telemetry.port[0] == '\0' && is_sender(m, pad, message)) {
+		iso_sensors_reject(&port->sensors, m,
+			json == NULL ? "no JSON" : "droneportId");
+	}
 }
 
 /* Answer for this pad's reservations only. */
@@ -473,27 +511,18 @@ static void iso_receive(
 	struct mqtt *m, const struct broker_message *message, const cJSON *json)
 {
 	const struct iso *iso = m->own;
-	bool is_telemetry = strcmp(message->topic, iso->telemetry_topic) == 0;
 
 	for (size_t i = 0; i < m->setup.pad_count && !message->is_retained;
 		i++) {
-		const char *device = m->pads[i].device, *why;
-		struct telemetry telemetry;
+		const char *device = m->pads[i].device;
 
 		if (mqtt_is_topic(message->topic, COMMAND "Res",
 			    iso->operator_id, device))
 			on_result(m, i, json);
 		if (mqtt_is_topic(message->topic, QUESTION, device))
 			on_question(m, i, json);
-
-		if (!is_telemetry ||
-			strcmp(message_text(json, "droneportId"), device) != 0)
-			continue;
-		if ((why = telemetry_read(&telemetry, json)) == NULL)
-			on_telemetry(m, i, &telemetry);
-		else
-			log_warn("iso5491", "telemetry of %s is ignored: %s",
-				device, why);
+		if (is_telemetry(m, i, message))
+			on_telemetry(m, i, message, json);
 	}
 }
 
@@ -503,13 +532,7 @@ static void iso_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 {
 	const struct iso_port *port = port_of(m, pad);
 	*out = port->seen;
-	if (!port->is_visible)
-		out->is = PAD_UNKNOWN;
-	memcpy(out->refusal, port->fault, sizeof(out->refusal));
-	out->is_weather = port->is_weather;
-	/* The rainfall is in mm, of no stated period. So it gives no mm/h. */
-	out->weather[WEATHER_WIND] = port->wind;
-	out->weather[WEATHER_GUST] = port->gust;
+	iso_sensors_measure(&port->sensors, out);
 	out->must_be_ready = true;
 	if (port->preparation.step == ISO_READY)
 		out->ready = port->preparation.movement;
@@ -545,8 +568,13 @@ static void iso_open(struct mqtt *m)
 	/* The port must not take a new command for one of the last process. */
 	iso->sequence = m->now / 100 % INT32_MAX;
 
-	mqtt_subscribe(m, "%s", iso->telemetry_topic);
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		char topic[BROKER_TOPIC_SIZE];
+
+		if (i == 0 || strchr(iso->telemetry_topic, '+') != NULL)
+			mqtt_subscribe(m, "%s",
+				telemetry_topic_of(topic, iso->telemetry_topic,
+					m->pads[i].device));
 		mqtt_subscribe(
 			m, COMMAND "Res", iso->operator_id, m->pads[i].device);
 		mqtt_subscribe(m, QUESTION, m->pads[i].device);
@@ -558,6 +586,7 @@ const struct dialect dialect_iso5491 = {
 	.size = sizeof(struct iso),
 	.open = iso_open,
 	.receive = iso_receive,
+	.reads_garbage = true,
 	.measure = iso_measure,
 	.step = iso_step,
 	.resume = iso_resume,

@@ -2,58 +2,124 @@
 #include "mqtt/telemetry.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "config/duration.h"
-#include "mqtt/broker.h"
 #include "wire/wire.h"
 
-/* Some sensors send a negative number when they have failed. */
-static double amount(const cJSON *message, const char *name)
-{
-	double number = message_number(message, name);
-	return number >= 0 ? number : NAN;
-}
+/* This leaves room for a port's id. */
+enum { TOPIC_BYTES_MAX = BROKER_TOPIC_SIZE - 66 };
 
 const char *telemetry_topic(const struct options *options)
 {
 	const char *topic = options_text(options, "mqtt-telemetry");
+	const char *plus = strchr(topic, '+');
 	size_t size = strlen(topic);
-	if (size == 0 || size >= BROKER_TOPIC_SIZE ||
-		strcspn(topic, "+#") != size ||
-		!text_is_plain(view_text(topic)))
+	bool is_level =
+		plus == NULL || ((plus == topic || plus[-1] == '/') &&
+					(plus[1] == '\0' || plus[1] == '/') &&
+					plus == strrchr(topic, '+'));
+
+	if (size == 0 || size > TOPIC_BYTES_MAX || !is_level ||
+		strchr(topic, '#') != NULL || !text_is_plain(view_text(topic)))
 		options_refuse(options, "mqtt-telemetry",
-			"say one topic, without + and #");
+			"say one topic without #. One level may be + for the "
+			"port's id, like dt/droneport/+");
 	return topic;
 }
 
-const char *telemetry_read(struct telemetry *out, const cJSON *message)
+char *telemetry_topic_of(
+	char out[BROKER_TOPIC_SIZE], const char *topic, const char *port)
 {
-	const cJSON *flag = message_at(message, "invasionFlag");
-	struct telemetry t = {
-		.port = message_text(message, "droneportId"),
-		.status = message_text(message, "droneportStatus"),
-		.error_code = message_text(message, "errorCode"),
-		.error_reason = message_text(message, "errorReason"),
-		/* A port without this sensor leaves the flag out. */
-		.has_intruder = flag != NULL && !cJSON_IsFalse(flag),
-		.wind = amount(message, "windSpeed"),
-		.gust = amount(message, "maxinstWindSpeed"),
-		.wind_limit = amount(message, "thresholdWindSpeed"),
-		.wind_direction = amount(message, "windDirection"),
-		.rain = amount(message, "rainfall"),
-		.temperature = message_number(message, "temp"),
-		.pressure = message_number(message, "pressure"),
-	};
+	const char *plus = strchr(topic, '+');
 
-	if (t.port[0] == '\0')
-		return "it has no droneportId";
-	if (rfc3339_parse(message_text(message, "observationTime"),
-		    &t.observed) != ERR_OK)
-		return "its observationTime is not like 2026-01-31T08:30:00Z";
+	if (plus == NULL)
+		snprintf(out, BROKER_TOPIC_SIZE, "%s", topic);
+	else
+		snprintf(out, BROKER_TOPIC_SIZE, "%.*s%s%s",
+			(int)(plus - topic), topic, port, plus + 1);
+	return out;
+}
 
-	if (t.error_code[strspn(t.error_code, "0")] == '\0')
-		t.error_code = t.error_reason = "";
-	*out = t;
-	return NULL;
+static double number(struct message_reader *reader, const char *name)
+{
+	double value = NAN;
+	message_read_number(reader, &value, name);
+	return value;
+}
+
+static const char *text(struct message_reader *reader,
+	char digits[MESSAGE_DIGITS_SIZE], const char *name)
+{
+	const char *value = "";
+	message_read_text(reader, &value, digits, name);
+	return value;
+}
+
+/* Java may write the zone's name after the offset, like "[Asia/Tokyo]". */
+static time_ms read_time(struct message_reader *reader)
+{
+	char digits[MESSAGE_DIGITS_SIZE], bare[64];
+	const char *written = text(reader, digits, "observationTime");
+	time_ms time;
+
+	snprintf(bare, sizeof(bare), "%.*s", (int)strcspn(written, "["),
+		written);
+	if (rfc3339_parse(bare, &time) == ERR_OK && time > 0)
+		return time;
+	message_reject(reader, "observationTime");
+	return 0;
+}
+
+/* Perch uses none of these. But a port that garbles one may garble others, and
+ * the published service drops its message. */
+static void check_others(struct message_reader *reader)
+{
+	static const char *const numbers[] = {"usage", "droneportLat",
+		"droneportLon", "droneportAlt", "maxinstWindDirection",
+		"humidity", "illuminance", "ultraviolet"};
+	static const char *const texts[] = {"visStatus", "invasionCategory",
+		"droneportIpAddress", "droneportName", "baseId", "baseAddress",
+		"baseName", "baseStatus"};
+	char digits[MESSAGE_DIGITS_SIZE];
+
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
+		number(reader, numbers[i]);
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+		text(reader, digits, texts[i]);
+}
+
+void telemetry_read(struct telemetry *t, const cJSON *message)
+{
+	struct message_reader reader = {.object = message};
+
+	*t = (struct telemetry){0};
+	t->port = text(&reader, t->digits[0], "droneportId");
+	if (t->port[0] == '\0')
+		message_reject(&reader, "droneportId");
+	t->observed = read_time(&reader);
+
+	t->status = text(&reader, t->digits[1], "droneportStatus");
+	t->error_code = text(&reader, t->digits[2], "errorCode");
+	t->error_reason = text(&reader, t->digits[3], "errorReason");
+	if (t->error_code[strspn(t->error_code, "0")] == '\0')
+		t->error_code = t->error_reason = "";
+	t->detects_intruders = message_read_flag(&reader, &t->has_intruder,
+				       "invasionFlag") == VALUE_READ;
+
+	t->wind = number(&reader, "windSpeed");
+	t->gust = number(&reader, "maxinstWindSpeed");
+	t->wind_limit = number(&reader, "thresholdWindSpeed");
+	if (t->wind_limit < 0) {
+		message_reject(&reader, "thresholdWindSpeed");
+		t->wind_limit = NAN;
+	}
+	t->wind_direction = number(&reader, "windDirection");
+	t->rain = number(&reader, "rainfall");
+	t->temperature = number(&reader, "temp");
+	t->pressure = number(&reader, "pressure");
+
+	check_others(&reader);
+	t->unclear = reader.unclear;
 }

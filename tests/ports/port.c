@@ -11,23 +11,34 @@
 
 enum { TELEMETRY_MS = 1000, PREPARE_MS = 1000, MOVE_MS = 1000 };
 
+/* The message has each member of the published TelemetryInfo, with its type. */
 static void send_telemetry(
 	struct simulated_ports *ports, struct simulated_port *port)
 {
 	bool is_stopped = ports_has(ports, port, PORT_STOP);
+	bool has_intruder = ports_has(ports, port, PORT_INTRUDER);
 	char time[32];
+
 	port->report_at = ports->now + TELEMETRY_MS;
-	ports_publish(ports, port, PORTS_TELEMETRY,
-		"{'droneportId':'%s','droneportStatus':'%s','usage':1,"
-		"'errorCode':'%s','errorReason':'%s','invasionFlag':%s,"
-		"'windSpeed':2.5,'windDirection':270,'maxinstWindSpeed':4.1,"
-		"'thresholdWindSpeed':10,'rainfall':%d,'temp':12.5,"
-		"'pressure':1013.2,'observationTime':'%s'}",
+	ports_publish(ports, port,
+		ports->has_own_topics ? PORTS_TELEMETRY "/%s" : PORTS_TELEMETRY,
+		"{'droneportId':'%s','droneportIpAddress':'192.0.2.1',"
+		"'droneportName':'demo','droneportStatus':'%s',"
+		"'visStatus':'UP','droneportLat':35.55,'droneportLon':139.78,"
+		"'droneportAlt':0.5,'windDirection':270.0,'windSpeed':2.5,"
+		"'maxinstWindDirection':265.0,'maxinstWindSpeed':4.1,"
+		"'rainfall':%d.0,'temp':12.5,'humidity':60.0,'pressure':1013.2,"
+		"'illuminance':null,'ultraviolet':null,'observationTime':'%s',"
+		"'invasionFlag':%s,'invasionCategory':%s,"
+		"'thresholdWindSpeed':10.0,'baseId':'demo','baseAddress':null,"
+		"'baseName':null,'baseStatus':'UP','usage':1,%s}",
 		port->id, port->aircraft[0] == '\0' ? "EMPTY" : "OCCUPIED",
-		is_stopped ? "E001" : "", is_stopped ? "emergency stop" : "",
-		ports_has(ports, port, PORT_INTRUDER) ? "true" : "false",
 		12 * ports_has(ports, port, PORT_RAIN),
-		utc_format(time, ports_clock(ports, port)));
+		utc_format(time, ports_clock(ports, port)),
+		has_intruder ? "true" : "false",
+		has_intruder ? "'person'" : "null",
+		is_stopped ? "'errorCode':'E001','errorReason':'emergency stop'"
+			   : "'errorCode':null,'errorReason':null");
 }
 
 /* `refusal` NULL: the result is true. */

@@ -92,6 +92,7 @@ struct simulated_ports {
 	struct broker *broker;
 	time_ms now;
 	bool has_crew, checks_bookings;
+	bool has_own_topics; /* a port adds its id to PORTS_TELEMETRY */
 	bool is_real_time; /* a dock's flight is as slow as the recorded one */
 	size_t count;
 	struct simulated_port list[PORTS_MAX];

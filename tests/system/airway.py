@@ -29,7 +29,7 @@ from cryptography.hazmat.primitives import serialization  # noqa: E402
 from cryptography.hazmat.primitives.asymmetric import ec, rsa  # noqa: E402
 
 DOCK, NEW_PORT, HOLDING = new_id(), new_id() + "-MAKER-101", "holding"
-TOPIC = "dt/dadc/hitachi/droneport/information"
+TOPIC = "dt/dadc/hitachi/droneport/information/"
 
 
 def same(got, wanted):
@@ -449,9 +449,9 @@ def closes_pads(c, service):
 def weather(c, service):
     alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60
 
-    def publish(port, minute, **values):
+    def publish(port, minute, sender=None, **values):
         with contextlib.suppress(OSError):  # the broker may not listen yet
-            paho.mqtt.publish.single(TOPIC, json.dumps({
+            paho.mqtt.publish.single(TOPIC + (sender or port), json.dumps({
                 "droneportId": port, "observationTime": at(minute), **values}),
                 qos=1, retain=True, hostname="127.0.0.1", port=c.broker)
 
@@ -466,11 +466,24 @@ def weather(c, service):
     publish("naha", now - 1, windSpeed=0)
     publish("naha", now + 60, windSpeed=0)
     publish("kansai", now - 6, windSpeed=0)
+    publish("kansai", now, sender="naha", windSpeed=0)
     has(until(lambda: arrives("haneda.B"), 30, "telemetry"), windSpeed=None,
         obstacleDetected=None)
     has(alice.ok("GET", "/environment/naha"), windSpeed=41.5)
     has(alice.ok("GET", "/environment/kansai"), windSpeed=None,
         observationTime=None)
+
+    def shows(name, value):
+        until(lambda: alice.ok("GET", "/environment/kansai")[name] == value,
+              20, "%s is %s" % (name, value))
+        return alice.ok("GET", "/environment/kansai")
+    publish("kansai", now + 0.3, windSpeed="1.5", temp="warm", invasionFlag=None)
+    has(shows("windSpeed", 1.5), temp=None, obstacleDetected=None)
+    publish("kansai", now + 0.4, windSpeed=2, invasionFlag="false")
+    shows("obstacleDetected", False)
+    publish("kansai", now - 1, windSpeed="21.5", invasionFlag=1)
+    has(shows("windSpeed", 21.5), obstacleDetected=True)
+
 
 
 def nobody_starves_another(_, service):
@@ -648,6 +661,7 @@ def prepare(c):
                    "--controller", c.dir + "/keys/chichibu.key",
                    "--company", "dave=%s/keys/dave.key" % c.dir,
                    "--port-id", NEW_PORT + "=chichibu/A",
+                   "--mqtt-telemetry", TOPIC + "+",
                    "--mqtt-broker", "mqtt://127.0.0.1:%d" % c.broker)
 
 

@@ -5,16 +5,24 @@ MQTT broker.
 haneda and naha have docks, and kansai has ports. unit_dji and unit_mqtt try each
 fault on their own clock; here the ledger, the wallet and mosquitto are real.
 """
+import json
 import os
+import re
 import signal
+import socket
 import subprocess
 import sys
+import time
+
+import paho.mqtt.publish
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 CONTROLLER = os.path.join(BIN, "perch-controller")
 PADS = {"haneda": "AB", "kansai": "ABC", "naha": "A"}
+DEVICE = "OPERATOR-MAKER-101"  # the port in the handbook
+TELEMETRY = "dt/dadc/hitachi/droneport/information/"
 
 
 def start_cluster():
@@ -99,6 +107,46 @@ def refusals(c):
     fault(c, "naha-A", "stop", "0")
 
 
+def unseen_landing(c):
+    """An object comes while the port is silent. Only a person can say that it
+    is the aircraft."""
+    def moves():
+        return [row for row in c.wallet_rows("alice", "history", landing)
+                if "to" in row]
+
+    def is_occupied():
+        paho.mqtt.publish.single(TELEMETRY[:-1], json.dumps({
+            "droneportId": "kansai-C", "droneportStatus": "OCCUPIED",
+            "observationTime": time.strftime("%FT%TZ", time.gmtime())}),
+            hostname="127.0.0.1", port=port)
+        return c.log_rows("kansai", event="pad", pad="C")[-1]["is"] == "occupied"
+
+    with open(os.path.join(c.dir, "mqtt", "port")) as file:
+        port = int(file.read())
+    fault(c, "kansai-C", "outside")
+    landing = c.wallet_rows(
+        "alice", "reserve", "--port", "kansai", "--pad", "C", "--movement",
+        "arrival", "--aircraft", "JA05", "--from", "+2s",
+        "--for", "2m")[-1]["receipts"][0]["reservation"]
+    c.wallet("alice", "request-clearance", landing)
+    c.wait_rows("kansai", event="order", order="land", aircraft="JA05")
+    fault(c, "kansai-C", "silence")
+    wait_pad(c, "kansai", "C", **{"is": "unknown"})
+
+    until(is_occupied, 20, "an object on the pad")
+    until(lambda: is_occupied() and moves()[-1]["to"] == "contingent", 20,
+          "the clearance is withdrawn")
+    expect(not c.log_rows("kansai", event="wish", op="landed"), moves())
+    sign = (os.path.join(BIN, "perch-wallet"), "landed", landing, "--config",
+            c.conf("kansai"), "--lang", "en")
+    expect(run(*sign)[0] == 0, "the report")
+    for name in "silence", "outside":
+        fault(c, "kansai-C", name, "0")
+    c.wait_rows("kansai", event="final", op="vacated", pad="C")
+    until(lambda: moves()[-1]["to"] == "released", 20, "the landing's end")
+    expect(run(*sign)[0] != 0, "a second report")
+
+
 def nothing_ended(c):
     """No refusal and no outage of the broker has ended a reservation."""
     for port in PADS:
@@ -108,11 +156,11 @@ def nothing_ended(c):
                not {"revoked", "no_show"} & set(states), (port, states))
 
 
-def try_pad(c, name, *options):
-    """Start a controller for naha's dock, without a ledger."""
+def try_pad(c, name, *options, port="naha"):
+    """Start a controller for a port's devices, without a ledger."""
     with open(os.path.join(c.dir, "logs", name + ".log"), "a") as log:
         c.processes[name] = subprocess.Popen(
-            [CONTROLLER, "--config", c.conf("naha"), "--try", "--json",
+            [CONTROLLER, "--config", c.conf(port), "--try", "--json",
              "--data", os.path.join(c.dir, name), *options],
             stdin=subprocess.PIPE, stdout=log, stderr=log)
 
@@ -181,6 +229,77 @@ def tls(c):
         expect("connected to" not in c.log(name), c.log(name))
 
 
+def start_strict_broker(c, port):
+    """Start a broker that knows its users by their certificates, and has the
+    handbook's rules. A neighbour has the same rules for another port."""
+    with open(sys.path[1] + "/../../run/operating.md") as file:
+        rules = re.search("```\n(user .*?)```", file.read(), re.S).group(1)
+    with open(os.path.join(c.dir, "acl"), "w") as file:
+        file.write(rules + rules.split("\n\n")[0].replace(DEVICE, "neighbour"))
+    for user in "haneda", DEVICE, "neighbour":
+        expect(run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes",
+                   "-subj", "/CN=" + user, "-CA", "own.pem", "-CAkey",
+                   "own.key", "-keyout", user + ".key", "-out", user + ".pem",
+                   cwd=c.dir)[0] == 0, user)
+    with open(c.conf("strict"), "w") as file:
+        file.write("listener {0} 127.0.0.1\ncafile {1}/own.pem\n"
+                   "certfile {1}/own.pem\nkeyfile {1}/own.key\n"
+                   "require_certificate true\nuse_identity_as_username true\n"
+                   "acl_file {1}/acl\nuser root\n".format(port, c.dir))
+    c.start("strict", os.path.join(c.dir, "mqtt", "perch-broker"), "-c",
+            c.conf("strict"))
+
+
+def own_topics(c):
+    """Only a port itself can report on its pad."""
+    port = c.free_ports(1)
+
+    def file(name):
+        return os.path.join(c.dir, name)
+
+    def report(user, topic, **members):
+        paho.mqtt.publish.single(
+            TELEMETRY + topic, json.dumps({
+                "droneportId": DEVICE, "droneportStatus": "EMPTY",
+                "observationTime": time.strftime("%FT%TZ", time.gmtime()),
+                **members}), qos=1, hostname="localhost", port=port,
+            tls={"ca_certs": file("own.pem"), "certfile": file(user + ".pem"),
+                 "keyfile": file(user + ".key")})
+
+    def shows(refusal, state, **members):
+        for topic in DEVICE, "neighbour":
+            report("neighbour", topic, invasionFlag=True)
+        report(DEVICE, DEVICE, **members)
+        return any(row["refusal"] == refusal and row["is"] == state
+                   for row in c.log_rows("certified", event="pad"))
+
+    start_strict_broker(c, port)
+    common = ["--mqtt-broker", "mqtts://localhost:%d" % port, "--mqtt-ca",
+              file("own.pem"), "--pads", "A", "--mqtt-devices", "A:" + DEVICE,
+              "--mqtt-telemetry", TELEMETRY + "+"]
+    try_pad(c, "certified", *common, "--mqtt-cert", file("haneda.pem"),
+            "--mqtt-key", file("haneda.key"), port="kansai")
+    until(lambda: "connected to" in c.log("certified"), 20, "a connection")
+    try_pad(c, "uncertified", *common, port="kansai")
+    until(lambda: "no link" in c.log("uncertified"), 20, "a refusal")
+
+    until(lambda: shows("", "empty"), 20, "an empty pad")
+    until(lambda: shows("the port reports an error: 503", "empty",
+                        errorCode=503), 20, "the port's own error")
+    expect("intruder" not in c.log("certified"), c.log("certified"))
+    expect("connected to" not in c.log("uncertified"), c.log("uncertified"))
+
+
+def link_swallows_packets(c):
+    """A listener with a full queue answers no packet. The controller gives up
+    within seconds, so it also connects soon after the link is back."""
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as hole, \
+            socket.create_connection(hole.getsockname()):
+        try_pad(c, "cut-off", "--mqtt-broker",
+                "mqtt://%s:%d" % hole.getsockname())
+        until(lambda: "(it is silent)" in c.log("cut-off"), 20, "a new try")
+
+
 def wrong_settings(c):
     for port, option, value, text in [
             ("naha", "dialect", "px4", "say iso5491 or dji"),
@@ -191,6 +310,9 @@ def wrong_settings(c):
             ("naha", "mqtt-devices", "A:#", "like A:DOCK1"),
             ("naha", "pads", "A,B", "this pad has no device"),
             ("naha", "dji", c.conf("naha"), "correct line 1"),
+            ("naha", "mqtt-cert", c.conf("naha"), "needs TLS"),
+            ("kansai", "mqtt-telemetry", "a/b+", "say one topic"),
+            ("kansai", "mqtt-telemetry", "a/+/+", "say one topic"),
             ("kansai", "mqtt-telemetry", "a/#/b", "say one topic")]:
         code, _, err = run(CONTROLLER, "--config", c.conf(port), "--try",
                            "--data", os.path.join(c.dir, "wrong"), "--pads",
@@ -203,11 +325,15 @@ def faults():
     with start_cluster() as c:
         wrong_settings(c)
         wait_known(c)
+        unseen_landing(c)
+        wait_known(c)
         refusals(c)
         second_controller(c)
         broker_fails(c)
         nothing_ended(c)
         tls(c)
+        own_topics(c)
+        link_swallows_packets(c)
 
 
 if __name__ == "__main__":

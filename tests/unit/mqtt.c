@@ -90,18 +90,6 @@ TEST(faults_of_a_port)
 	}
 }
 
-static void send_telemetry(const char *members)
-{
-	char text[300];
-	advance(1000);
-	snprintf(text, sizeof(text),
-		"{\"droneportId\":\"kansai-A\",\"observationTime\":"
-		"\"2027-01-15T17:%02d:%02d+09:00\",%s}",
-		(int)(now / MINUTE % 60), (int)(now / 1000 % 60), members);
-	memory_broker_deliver(PORTS_TELEMETRY, text, false);
-	driver->poll(sides[KANSAI].device, now);
-}
-
 TEST(ports_and_docks_measure_the_wind)
 {
 	begin(false);
@@ -116,24 +104,6 @@ TEST(ports_and_docks_measure_the_wind)
 	assert_in_range(state.weather[WEATHER_WIND].at, now - 3000, now);
 	assert_int_equal(state.weather[WEATHER_GUST].at, 0);
 	assert_int_equal(state.weather[WEATHER_RAIN].at, 0);
-}
-
-TEST(wind_has_an_age)
-{
-#define EMPTY "\"droneportStatus\":\"EMPTY\",\"thresholdWindSpeed\":10"
-	begin(false);
-	fault(KANSAI, PORT_SILENCE);
-	send_telemetry(EMPTY ",\"windSpeed\":45.5");
-	send_telemetry(EMPTY ",\"windSpeed\":null");
-	wait_refusal(KANSAI, "the wind is above the port's limit");
-	send_telemetry(EMPTY ",\"windSpeed\":3,\"errorCode\":\"0000\"");
-	assert_string_equal(pad_of(KANSAI).refusal, "");
-	advance(10 * MINUTE);
-	send_telemetry(EMPTY ",\"windSpeed\":-9999");
-	wait_refusal(KANSAI, "the port does not measure the wind");
-	send_telemetry("\"droneportStatus\":\"EMPT\"");
-	wait_refusal(KANSAI, "unknown droneportStatus: EMPT");
-	assert_int_equal(pad_of(KANSAI).is, PAD_UNKNOWN);
 }
 
 /* A person stands on the pad, or carries an aircraft away. */

@@ -134,7 +134,8 @@ static void advance(time_ms how_long)
 		advance(STEP_MS);                                              \
 	}
 
-static void wait_refusal(size_t side, const char *reason)
+__attribute__((unused)) static void wait_refusal(
+	size_t side, const char *reason)
 {
 	WAIT_UNTIL(pad_of(side).refusal[0] != '\0');
 	assert_string_equal(pad_of(side).refusal, reason);
@@ -226,7 +227,7 @@ __attribute__((unused)) static void again(bool are_docks)
 	begin(are_docks);
 }
 
-static void take_off(void)
+__attribute__((unused)) static void take_off(void)
 {
 	if (pad_of(HANEDA).must_be_ready) {
 		prepare(HANEDA);
@@ -245,7 +246,7 @@ static void land(void)
 	assert_string_equal(pad_of(KANSAI).aircraft, "JA01");
 }
 
-static void assert_stays(void)
+__attribute__((unused)) static void assert_stays(void)
 {
 	advance(2 * MINUTE);
 	assert_string_not_equal(ports.list[HANEDA].aircraft, "");
