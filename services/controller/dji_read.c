@@ -224,6 +224,14 @@ static bool is_newer(const struct mqtt *m, time_ms stamp, time_ms last)
 	return stamp > last || !mqtt_is_recent(m, last, DIALECT_FRESH_MS);
 }
 
+/* True for a value that counts even if it is older than the last one. Else one
+ * message from a clock that was ahead would hide it. */
+static bool is_warning(enum dji_field field, int64_t value)
+{
+	return field != DJI_INSIDE &&
+	       (field != DJI_MODE || value != DJI_AT_WORK);
+}
+
 static void read_wind(const struct mqtt *m, struct dji_dock *dock,
 	struct message_reader *reader, time_ms stamp)
 {
@@ -237,6 +245,8 @@ static void read_wind(const struct mqtt *m, struct dji_dock *dock,
 		(void)message_reject(reader, path);
 	if (is_newer(m, stamp, dock->wind.at))
 		dock->wind = (struct weather_reading){wind, stamp};
+	else if (wind > dock->wind.value)
+		dock->wind.value = wind;
 }
 
 static void read_paired(const struct mqtt *m, struct dji_dock *dock,
@@ -273,11 +283,13 @@ void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 
 	read_wind(m, dock, &reader, stamp);
 	read_paired(m, dock, &reader, stamp);
-	for (size_t i = 0; i < DJI_FIELDS; i++) {
+	for (enum dji_field i = 0; i < DJI_FIELDS; i++) {
 		struct dji_reading *field = &dock->fields[i];
 		int64_t value =
 			dji_read_code(&reader, codes[i].path, codes[i].last);
 
+		if (value > field->value && is_warning(i, value))
+			field->value = value;
 		if (value < 0 || !is_newer(m, stamp, field->at))
 			continue;
 		if (i == DJI_INSIDE &&

@@ -9,7 +9,8 @@ AROUND_EACH(nothing, finish);
 #define UNCLEAR "unreadable value of the device: "
 
 /* Deliver a message of this moment. In `members`, ' stands for ". */
-static void deliver(const char *serial, const char *kind, const char *members)
+static void deliver_only(
+	const char *serial, const char *kind, const char *members)
 {
 	char topic[100], text[600];
 
@@ -19,6 +20,12 @@ static void deliver(const char *serial, const char *kind, const char *members)
 	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
 		*at = '"';
 	memory_broker_deliver(topic, text, false);
+}
+
+/* Do the same, and let the controllers read it. */
+static void deliver(const char *serial, const char *kind, const char *members)
+{
+	deliver_only(serial, kind, members);
 	advance(STEP_MS);
 }
 
@@ -296,6 +303,22 @@ TEST(values_are_converted)
 		"'data':{'wind_speed':'21.5','rainfall':'3'}");
 	assert_true(pad_of(HANEDA).weather[WEATHER_WIND].value == 21.5);
 	assert_string_equal(pad_of(HANEDA).refusal, "heavy rain at the dock");
+}
+
+TEST(an_older_warning_counts)
+{
+	begin(true);
+	now += 2500;
+	deliver_only("haneda-A", "osd",
+		"'data':{'wind_speed':1,'emergency_stop_state':0}");
+	now -= 2500;
+
+	deliver("haneda-A", "osd",
+		"'data':{'wind_speed':20,'emergency_stop_state':1}");
+	assert_true(pad_of(HANEDA).weather[WEATHER_WIND].value == 20);
+	assert_string_equal(
+		pad_of(HANEDA).refusal, "the dock's emergency stop is pressed");
+	WAIT_UNTIL(pad_of(HANEDA).refusal[0] == '\0');
 }
 
 static void assert_named(const char *name)
