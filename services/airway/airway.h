@@ -217,11 +217,11 @@ const struct company *company_of(
 
 /* ---- bans.c: pads that nobody may book ---- */
 
-enum ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
-enum ban ban_of(const struct state *state, size_t port, size_t pad);
+enum pad_ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
+enum pad_ban ban_of(const struct state *state, size_t port, size_t pad);
 /* Add the operations that give a pad this ban. Its controller signs them. */
 void ban_write(struct perch_tx *tx, const struct api_call *call,
-	const struct named_pad *pad, enum ban wanted);
+	const struct named_pad *pad, enum pad_ban wanted);
 
 /* ---- list.c: sorting and pages ---- */
 

@@ -27,13 +27,14 @@ static const struct {
 };
 
 /* A pad's name may be too long for that of a rule, so this has its number. */
-static char *rule_name(char out[PERCH_NAME_MAX + 1], enum ban ban, size_t pad)
+static char *rule_name(
+	char out[PERCH_NAME_MAX + 1], enum pad_ban ban, size_t pad)
 {
 	snprintf(out, PERCH_NAME_MAX + 1, "%s-%zu", bans[ban].name, pad + 1);
 	return out;
 }
 
-enum ban ban_of(const struct state *state, size_t port, size_t pad)
+enum pad_ban ban_of(const struct state *state, size_t port, size_t pad)
 {
 	static struct policy_record policy;
 	char name[PERCH_NAME_MAX + 1];
@@ -41,7 +42,7 @@ enum ban ban_of(const struct state *state, size_t port, size_t pad)
 	if (!state_policy_at(state, port, &policy))
 		return BAN_NONE;
 
-	for (enum ban ban = BAN_REMOVED; ban != BAN_NONE; ban--) {
+	for (enum pad_ban ban = BAN_REMOVED; ban != BAN_NONE; ban--) {
 		for (size_t i = 0; i < policy.rules_count; i++) {
 			if (view_equal(policy.rules[i].name,
 				    view_text(rule_name(name, ban, pad))))
@@ -52,7 +53,7 @@ enum ban ban_of(const struct state *state, size_t port, size_t pad)
 }
 
 static void write_rule(struct perch_tx *tx, const struct named_pad *pad,
-	enum ban ban, const char *when)
+	enum pad_ban ban, const char *when)
 {
 	char name[PERCH_NAME_MAX + 1];
 	const struct perch_set_port_rule rule = {
@@ -67,9 +68,10 @@ static void write_rule(struct perch_tx *tx, const struct named_pad *pad,
 }
 
 void ban_write(struct perch_tx *tx, const struct api_call *call,
-	const struct named_pad *pad, enum ban wanted)
+	const struct named_pad *pad, enum pad_ban wanted)
 {
-	enum ban old = ban_of(ledger_state(call->airway), pad->index, pad->pad);
+	enum pad_ban old =
+		ban_of(ledger_state(call->airway), pad->index, pad->pad);
 
 	if (call->is_granted || old == wanted)
 		return;

@@ -310,11 +310,12 @@ static void submit_closure(struct api_call *call, const struct named_pad *named,
 
 	call_refuse(call, MHD_HTTP_CONFLICT,
 		TEXT(call,
-			"only its controller closes or opens %s; use "
-			"perch-wallet close-pad or open-pad, or start this "
+			"only its controller closes, opens or bans %s; use "
+			"perch-wallet close-pad, open-pad or set-rule, or "
+			"start this "
 			"service with --controller",
-			"%s の閉鎖と再開には管制者の鍵が必要です。"
-			"perch-wallet close-pad か open-pad を使うか、"
+			"%s の閉鎖、再開、予約停止には管制者の鍵が必要です。"
+			"perch-wallet close-pad、open-pad、set-rule を使うか、"
 			"--controller を設定してください"),
 		id);
 }

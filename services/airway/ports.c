@@ -12,7 +12,7 @@
 /* A closure is "not usable" (3) or "maintenance" (4), which has an end. */
 #define CLOSURE "iif(closed_until = 4102444800000 OR activeStatus = 3, 3, 4)"
 
-/* Only the owner sees a port that is not public. `ban` is an enum ban. */
+/* Only the owner sees a port that is not public. `ban` is an enum pad_ban. */
 #define ROWS(key) \
 	"SELECT pad AS dronePortId, coalesce(dronePortName, pad) AS" \
 	" dronePortName, address, manufacturer, serialNumber," \
