@@ -40,21 +40,37 @@ static cJSON *object_in(cJSON *parent, const char *name)
 	return object != NULL ? object : cJSON_AddObjectToObject(parent, name);
 }
 
+/* Return the worst value of a member that has just arrived, or NAN. */
+static double recent_peak(const cJSON *kept, const char *name)
+{
+	const cJSON *peak = member_of(member_of(kept, "peaks"), name);
+	time_ms age = clock_monotonic() - member_integer(peak, "at", 0);
+
+	return age < TELEMETRY_WARNING_MS ? message_number(peak, "value") : NAN;
+}
+
 /* Keep a value of which more is worse. A worse one counts even from an older
- * message, and no better one replaces it at once. */
+ * message, and outlasts a better one for a while. */
 static void keep_warning(
 	cJSON *kept, const char *name, double value, bool is_newest)
 {
-	cJSON *arrivals = object_in(kept, "arrivals");
-	double last = message_number(kept, name);
-	time_ms now = clock_monotonic();
-	bool is_held = last > 0 && now - member_integer(arrivals, name, 0) <
-					   TELEMETRY_WARNING_MS;
-
-	if ((value > 0 && !(value < last)) || (is_newest && !is_held)) {
+	if (is_newest || (value > 0 && !(value < message_number(kept, name))))
 		set_number(kept, name, value);
-		set_number(arrivals, name, (double)now);
-	}
+	if (!(value > 0) || value < recent_peak(kept, name))
+		return;
+
+	cJSON *peak = object_in(object_in(kept, "peaks"), name);
+	set_number(peak, "value", value);
+	set_number(peak, "at", (double)clock_monotonic());
+}
+
+/* Return the value to report. A low wind a moment ago does not replace an
+ * unknown one. */
+static double value_of(const cJSON *kept, const char *name)
+{
+	double value = message_number(kept, name),
+	       peak = recent_peak(kept, name);
+	return peak > value ? peak : value;
 }
 
 /* Keep the newest measurements of a pad. They may arrive in any order, and a
@@ -143,14 +159,16 @@ void serve_environment(struct api_call *call)
 	time_ms observed = member_integer(kept, "observationTime", 0);
 	bool is_fresh =
 		clock_wall() - member_integer(kept, "at", 0) <= FRESH_MS;
-	double obstacle =
-		is_fresh ? message_number(kept, "obstacleDetected") : NAN;
+	if (!is_fresh)
+		kept = NULL;
+	double obstacle = recent_peak(kept, "obstacleDetected") > 0
+				  ? 1
+				  : message_number(kept, "obstacleDetected");
 
 	cJSON *answer = cJSON_CreateObject();
 	cJSON_AddStringToObject(answer, "dronePortId", call->id);
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
-		set_number(answer, names[i],
-			is_fresh ? message_number(kept, names[i]) : NAN);
+		set_number(answer, names[i], value_of(kept, names[i]));
 	cJSON_AddItemToObject(answer, "obstacleDetected",
 		isnan(obstacle) ? cJSON_CreateNull()
 				: cJSON_CreateBool(obstacle > 0));

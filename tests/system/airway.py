@@ -483,6 +483,11 @@ def weather(c, service):
     shows("obstacleDetected", False)
     publish("kansai", now - 1, windSpeed="21.5", invasionFlag=1)
     has(shows("windSpeed", 21.5), obstacleDetected=True)
+    publish("kansai", now + 0.4, windSpeed=3, invasionFlag=False)
+    shows("obstacleDetected", False)
+    shows("windSpeed", 3)
+    publish("kansai", now + 0.4, windSpeed="21,5")
+    shows("windSpeed", None)
 
 
 
