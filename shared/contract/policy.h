@@ -23,6 +23,30 @@ struct local_date state_local_date(
 bool state_aircraft_description(const struct state *state, struct view serial,
 	struct record_description *out);
 
+/* The sum of a port's prices for one window. */
+struct price_sum {
+	bool applies; /* false: the port has no price for it */
+	uint64_t amount;
+	struct view currency;
+	uint32_t fields; /* set of the fields that these prices read */
+};
+
+/* A reservation of tier 0 that somebody thinks of. */
+struct price_question {
+	size_t port, pad; /* the pad's position in its port */
+	struct period window;
+	struct key operator_key; /* that of no party: anybody */
+	struct view aircraft;
+	uint8_t movement;
+};
+/* Compute what `reserve` would charge now. False: a price has no value. */
+bool state_price(const struct state *state,
+	const struct price_question *question, struct price_sum *out);
+/* Return the next start after the window's at which other prices apply, or at
+ * which the calendar changes the result of one; INT64_MAX: there is none. */
+time_ms state_price_next_change(
+	const struct state *state, const struct price_question *question);
+
 /* A time in which a rule refuses every request of tier 0. */
 struct forbidden {
 	size_t rule; /* position in policy_record.rules */

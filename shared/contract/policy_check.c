@@ -250,24 +250,27 @@ static enum refusal refuse(struct op_context *context,
 	return REFUSAL_PORT_RULE;
 }
 
-/* Add up the prices, and put the sum into the context. A negative price is a
- * discount. The port's prices and those of the authority each add up to at
- * least 0, so that a port cannot cancel the latter. Return the first price that
- * has no value, or NULL. */
-static const struct port_clause *add_prices(
-	struct op_context *context, struct policy_check *check)
+bool policy_price_applies(
+	const struct port_clause *price, const struct window *window)
+{
+	return is_on_pad(price, window) && price->time.from <= window->start &&
+	       window->start < price->time.until;
+}
+
+/* A negative price is a discount. The port's prices and those of the authority
+ * each add up to at least 0, so that a port cannot cancel the latter. */
+const struct port_clause *policy_check_price(
+	struct policy_check *check, struct price_sum *out)
 {
 	const struct window *window = &check->application.window;
 	int64_t sums[2] = {0, 0};
 
-	context->has_price = false;
+	*out = (struct price_sum){0};
 	for (size_t i = 0; i < check->policy->lists[EXPRESSION_PRICE].count;
 		i++) {
 		const struct port_clause *price =
 			policy_clause(check->policy, EXPRESSION_PRICE, i);
-		if (!is_on_pad(price, window) ||
-			window->start < price->time.from ||
-			window->start >= price->time.until)
+		if (!policy_price_applies(price, window))
 			continue;
 
 		int64_t value = run(check, price, window->start);
@@ -275,13 +278,27 @@ static const struct port_clause *add_prices(
 			return price;
 
 		sums[price->by_authority] += value;
-		context->has_price = true;
-		context->currency = name_view(&price->currency);
+		out->applies = true;
+		out->currency = name_view(&price->currency);
+		out->fields |= price->expression.fields;
 	}
 
-	context->price = (uint64_t)((sums[0] > 0 ? sums[0] : 0) +
-				    (sums[1] > 0 ? sums[1] : 0));
+	out->amount = (uint64_t)((sums[0] > 0 ? sums[0] : 0) +
+				 (sums[1] > 0 ? sums[1] : 0));
 	return NULL;
+}
+
+/* Put the sum of the prices into the context. Return as policy_check_price. */
+static const struct port_clause *add_prices(
+	struct op_context *context, struct policy_check *check)
+{
+	struct price_sum sum;
+	const struct port_clause *failed = policy_check_price(check, &sum);
+
+	context->has_price = sum.applies;
+	context->currency = sum.currency;
+	context->price = sum.amount;
+	return failed;
 }
 
 static enum refusal apply(struct op_context *context,

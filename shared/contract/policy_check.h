@@ -95,6 +95,14 @@ time_ms policy_check_next_change(const struct policy_check *check,
  * start that is worth a try, or INT64_MAX. */
 time_ms policy_check_next_start(struct policy_check *check);
 
+/* True if a price is for this window's pad and start. */
+bool policy_price_applies(
+	const struct port_clause *price, const struct window *window);
+/* Add up the prices for the application. Return the first one that has no
+ * value, or NULL. */
+const struct port_clause *policy_check_price(
+	struct policy_check *check, struct price_sum *out);
+
 /* ---- slots.c ---- */
 
 /* Write the next free windows that the port's rules permit, as

@@ -63,6 +63,72 @@ size_t state_forbidden(const struct state *state, size_t port,
 	return count;
 }
 
+static void begin_price(struct policy_check *check, const struct state *state,
+	const struct price_question *question)
+{
+	CHECK(question->port < state->port_count);
+	const struct application application = {
+		.window = {.port = state->port_order[question->port],
+			.pad = (uint8_t)question->pad,
+			.start = question->window.from,
+			.end = question->window.until},
+		.party = table_find(&state->parties, &question->operator_key),
+		.self = TABLE_NONE,
+		.aircraft = question->aircraft,
+		.movement = question->movement,
+	};
+
+	policy_check_begin(check, state, &application);
+}
+
+bool state_price(const struct state *state,
+	const struct price_question *question, struct price_sum *out)
+{
+	struct policy_check check;
+
+	begin_price(&check, state, question);
+	return policy_check_price(&check, out) == NULL;
+}
+
+static void read_minute_for_start(struct expression *expression)
+{
+	for (size_t i = 0; i < expression->count; i++) {
+		struct expression_step *step = &expression->steps[i];
+
+		if (step->kind == STEP_FIELD && step->index == FIELD_START) {
+			step->index = FIELD_MINUTE;
+			expression->fields |= FIELD_BIT(MINUTE);
+		}
+	}
+}
+
+time_ms state_price_next_change(
+	const struct state *state, const struct price_question *question)
+{
+	time_ms at = question->window.from, next = INT64_MAX;
+	struct policy_check check;
+
+	begin_price(&check, state, question);
+	policy_check_fill(&check, FIELDS_CALENDAR, at);
+	for (size_t i = 0; i < check.policy->lists[EXPRESSION_PRICE].count;
+		i++) {
+		struct port_clause price =
+			*policy_clause(check.policy, EXPRESSION_PRICE, i);
+		time_ms change =
+			price.time.from > at ? price.time.from : INT64_MAX;
+
+		/* In a price, `start` and `minute` have the same value. */
+		if (policy_price_applies(&price, &check.application.window)) {
+			read_minute_for_start(&price.expression);
+			change = policy_check_next_change(&check, &price, at);
+			change = change < price.time.until ? change
+							   : price.time.until;
+		}
+		next = change < next ? change : next;
+	}
+	return next;
+}
+
 /* True if the rule would refuse this reservation. Adds to *work. */
 static bool would_refuse(const struct state *state,
 	const struct port_clause *rule, const struct id *id, size_t *work)
