@@ -26,6 +26,27 @@ uint32_t aircraft_registrant(const struct state *state, struct view serial)
 				   : registration_at(state, index)->party;
 }
 
+uint32_t aircraft_hirer(const struct state *state, struct view serial)
+{
+	uint32_t index = find(state, serial);
+
+	return index == TABLE_NONE ? TABLE_NONE
+				   : registration_at(state, index)->hirer;
+}
+
+uint32_t aircraft_partner(
+	const struct state *state, struct view serial, uint32_t party)
+{
+	uint32_t index = find(state, serial);
+
+	if (index == TABLE_NONE)
+		return TABLE_NONE;
+	const struct registration *self = registration_at(state, index);
+	return party == self->party   ? self->hirer
+	       : party == self->hirer ? self->party
+				      : TABLE_NONE;
+}
+
 /* True if this party has a live reservation for the aircraft, or, with
  * `others`, if another party has one. */
 static bool is_in_use(const struct state *state, struct view serial,
@@ -58,7 +79,8 @@ bool aircraft_is_usable(
 	return registrant == TABLE_NONE
 		       ? is_in_use(state, serial, party, false) ||
 				 aircraft_first(state, serial) == TABLE_NONE
-		       : registrant == party;
+		       : registrant == party ||
+				 aircraft_hirer(state, serial) == party;
 }
 
 /* ---- registrations ---- */
@@ -129,6 +151,7 @@ void aircraft_register(struct state *state, struct view serial, uint32_t party)
 	self->mass = 0;
 	self->by_authority = false;
 	self->party = party;
+	self->hirer = TABLE_NONE;
 	self->next = *link;
 	set_u32(state, link, index);
 	mark_party(state, party);
@@ -150,6 +173,64 @@ bool state_aircraft_party(const struct state *state, struct view serial,
 	if (party != TABLE_NONE)
 		record_of_party(state_party_at(state, party), out);
 	return party != TABLE_NONE;
+}
+
+bool state_aircraft_is_usable(
+	const struct state *state, struct view serial, const struct key *key)
+{
+	uint32_t party = table_find(&state->parties, key);
+
+	return party != TABLE_NONE && aircraft_is_usable(state, serial, party);
+}
+
+bool state_aircraft_booking_next(const struct state *state, struct view serial,
+	uint64_t *cursor, struct record_reservation *out)
+{
+	uint32_t index =
+		*cursor == 0 ? aircraft_first(state, serial)
+			     : reservation_at(state, (uint32_t)(*cursor - 1))
+				       ->aircraft_next;
+
+	if (index == TABLE_NONE)
+		return false;
+	*cursor = (uint64_t)index + 1;
+	return state_reservation(state, &reservation_at(state, index)->id, out);
+}
+
+void state_registered(const struct state *state, const struct key *key,
+	struct record_registered *out)
+{
+	uint32_t party = table_find(&state->parties, key);
+
+	out->aircraft_count = out->loans_count = 0;
+	if (party != TABLE_NONE)
+		record_of_registered(state, party, out);
+}
+
+/* ---- loans ---- */
+
+void aircraft_lend(struct state *state, struct view serial, uint32_t hirer)
+{
+	uint32_t index = find(state, serial);
+	struct registration *self = registration_at(state, index);
+
+	table_touch(&state->registrations, index);
+	self->hirer = hirer;
+	mark_party(state, self->party);
+}
+
+void aircraft_mark_lenders(struct state *state, uint32_t hirer)
+{
+	uint32_t index = table_next(&state->registrations, 0);
+
+	for (; index != TABLE_NONE;
+		index = table_next(&state->registrations, index + 1)) {
+		const struct registration *at =
+			table_at(&state->registrations, index);
+
+		if (at->hirer == hirer)
+			mark_party(state, at->party);
+	}
 }
 
 /* ---- descriptions ---- */
@@ -192,10 +273,17 @@ void record_of_registered(const struct state *state, uint32_t party,
 {
 	uint32_t at = state_party_at(state, party)->aircraft;
 
-	out->aircraft_count = 0;
-	for (; at != TABLE_NONE; at = registration_at(state, at)->next)
-		out->aircraft[out->aircraft_count++] =
-			name_view(&registration_at(state, at)->serial);
+	out->aircraft_count = out->loans_count = 0;
+	for (; at != TABLE_NONE; at = registration_at(state, at)->next) {
+		const struct registration *self = registration_at(state, at);
+		struct view serial = name_view(&self->serial);
+
+		out->aircraft[out->aircraft_count++] = serial;
+		if (self->hirer != TABLE_NONE)
+			out->loans[out->loans_count++] = (struct record_loan){
+				serial,
+				state_party_at(state, self->hirer)->key};
+	}
 }
 
 void record_of_described(
@@ -212,13 +300,14 @@ void record_of_described(
 size_t registered_bytes(const struct state *state)
 {
 	enum {
-		/* The heads of the record and of its list, and of a text. */
-		HEADS = 1 + 3,
+		/* The heads of the record and of its lists, and of a text. */
+		HEADS = 1 + 3 + 3,
 		SERIAL = 2 + NAME_BYTES_MAX,
 	};
 	return (size_t)state->parties.count * 2 * HEADS +
 	       (size_t)state->described_count * RECORD_DESCRIPTION_BYTES_MAX +
-	       (size_t)state->registrations.count * SERIAL;
+	       (size_t)state->registrations.count *
+		       (SERIAL + RECORD_LOAN_BYTES_MAX);
 }
 
 enum err state_add_registered(struct state *state, uint32_t party,
@@ -233,6 +322,20 @@ enum err state_add_registered(struct state *state, uint32_t party,
 					  0))
 			return ERR_ENCODING;
 		aircraft_register(state, serial, party);
+	}
+
+	for (size_t i = 0; i < record->loans_count; i++) {
+		const struct record_loan *at = &record->loans[i];
+		uint32_t hirer;
+
+		if (aircraft_find_operator(state, view_of(&at->hirer, KEY_SIZE),
+			    &hirer) != REFUSAL_GRANTED ||
+			hirer == party ||
+			aircraft_registrant(state, at->aircraft) != party ||
+			(i > 0 &&
+				view_order(at[-1].aircraft, at->aircraft) >= 0))
+			return ERR_ENCODING;
+		aircraft_lend(state, at->aircraft, hirer);
 	}
 	return ERR_OK;
 }

@@ -363,7 +363,7 @@ static bool violation_in_new(
 }
 
 /* True if a reservation got its pad in this move, and another operator has
- * registered the aircraft. */
+ * registered the aircraft and has not lent it to this one. */
 static bool takes_aircraft(
 	const struct block_check *check, const struct move *move)
 {
@@ -374,7 +374,7 @@ static bool takes_aircraft(
 		       move->from == RESERVATION_WAITLISTED) &&
 	       move->to < RESERVATION_WAITLISTED && party != TABLE_NONE &&
 	       !check->registers && !check->drops_keys &&
-	       !key_equal(&state_party_at(state, party)->key,
+	       !state_aircraft_is_usable(state, move->record.aircraft,
 		       &move->record.operator_key);
 }
 
@@ -461,7 +461,8 @@ static void find_changes(struct block_check *check, const struct block *body)
 			check->exceeds_quotas |= kind == OP_SET_PARTY ||
 						 kind == OP_GO_AROUND ||
 						 kind == OP_DECLARE_EMERGENCY;
-			check->registers |= kind == OP_REGISTER_AIRCRAFT;
+			check->registers |= kind == OP_REGISTER_AIRCRAFT ||
+					    kind == OP_LEND_AIRCRAFT;
 			check->drops_keys |= kind == OP_REPLACE_KEY ||
 					     kind == OP_SET_NODE ||
 					     kind == OP_RESET_NODES;

@@ -14,18 +14,16 @@
 
 enum { CANCELLED_MAX = 256 };
 
-/* Find the party of the operation; TABLE_NONE: it has none. Refusals:
- * MALFORMED, UNKNOWN_PARTY, ROLE. */
-static enum refusal find_party(const struct state *state,
-	const struct op_register_aircraft *op, uint32_t *party)
+enum refusal aircraft_find_operator(
+	const struct state *state, struct view key, uint32_t *party)
 {
 	*party = TABLE_NONE;
-	if (op->aircraft.size == 0 ||
-		(op->party.size != 0 && op->party.size != KEY_SIZE))
-		return REFUSAL_MALFORMED;
-	if (op->party.size == 0)
+	if (key.size == 0)
 		return REFUSAL_GRANTED;
-	*party = table_find(&state->parties, op->party.data);
+	if (key.size != KEY_SIZE)
+		return REFUSAL_MALFORMED;
+
+	*party = table_find(&state->parties, key.data);
 	if (*party == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
 	return state_party_at(state, *party)->role == ROLE_OPERATOR
@@ -37,8 +35,10 @@ static enum refusal find_party(const struct state *state,
  * which it may be in the air or on a pad. Writes the lowest ids in order, which
  * is the same on all nodes, and returns how many: at most CANCELLED_MAX. */
 static size_t find_others(const struct state *state, struct view serial,
-	uint32_t party, struct id out[CANCELLED_MAX + 1])
+	struct id out[CANCELLED_MAX + 1])
 {
+	uint32_t owner = aircraft_registrant(state, serial);
+	uint32_t hirer = aircraft_hirer(state, serial);
 	uint32_t index = aircraft_first(state, serial);
 	size_t count = 0;
 
@@ -47,7 +47,7 @@ static size_t find_others(const struct state *state, struct view serial,
 		const struct reservation *at = reservation_at(state, index);
 		size_t place = count;
 
-		if (at->party == party ||
+		if (at->party == owner || at->party == hirer ||
 			!can_displace(state, index, UINT8_MAX))
 			continue;
 		for (; place > 0 &&
@@ -60,14 +60,11 @@ static size_t find_others(const struct state *state, struct view serial,
 	return count;
 }
 
-/* Cancel the reservations of other parties for this aircraft. Those that are
- * too many for one block stay, but get no clearance. */
-static void cancel_others(
-	struct op_context *context, struct view serial, uint32_t party)
+void aircraft_cancel_others(struct op_context *context, struct view serial)
 {
 	struct state *state = context->state;
 	struct id ids[CANCELLED_MAX + 1];
-	size_t count = find_others(state, serial, party, ids);
+	size_t count = find_others(state, serial, ids);
 
 	for (size_t i = 0; i < count; i++) {
 		uint32_t index = reservation_find(state, &ids[i]);
@@ -87,13 +84,19 @@ enum refusal op_register_aircraft_apply(
 	struct record_description kind;
 	uint32_t party;
 
-	enum refusal code = find_party(state, op, &party);
+	if (op->aircraft.size == 0)
+		return REFUSAL_MALFORMED;
+	enum refusal code = aircraft_find_operator(state, op->party, &party);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (signer->role == ROLE_OPERATOR) {
 		if (party != TABLE_NONE && party != context->party)
 			return REFUSAL_ROLE;
 		if (!aircraft_is_free(state, op->aircraft, context->party))
+			return REFUSAL_AIRCRAFT_TAKEN;
+		/* The two would no longer keep out of each other's times. */
+		if (party == TABLE_NONE &&
+			aircraft_hirer(state, op->aircraft) != TABLE_NONE)
 			return REFUSAL_AIRCRAFT_TAKEN;
 		/* A new registration would let it sign another mass. */
 		if (party == TABLE_NONE &&
@@ -108,6 +111,6 @@ enum refusal op_register_aircraft_apply(
 		return REFUSAL_TOO_MANY_AIRCRAFT;
 	aircraft_register(state, op->aircraft, party);
 	if (party != TABLE_NONE && signer->role == ROLE_AUTHORITY)
-		cancel_others(context, op->aircraft, party);
+		aircraft_cancel_others(context, op->aircraft);
 	return REFUSAL_GRANTED;
 }

@@ -4,6 +4,7 @@
  * by its index in the table, so they stay the same. Their records show the key,
  * so their hashes must be recomputed.
  */
+#include "contract/aircraft.h"
 #include "contract/window.h"
 
 #include "gen/operations.h"
@@ -71,6 +72,7 @@ enum refusal op_replace_key_apply(
 	state_replace_key(state, party, &op->by);
 	mark_reservations(state, party);
 	mark_policies(state);
+	aircraft_mark_lenders(state, party);
 	replace_controller(state, op);
 	return REFUSAL_GRANTED;
 }

@@ -181,6 +181,17 @@ struct key state_party_key(const struct state *state, uint32_t rank);
  * else one that has a live reservation for it. False: there is none. */
 bool state_aircraft_party(const struct state *state, struct view serial,
 	struct record_party *out, bool *registered);
+/* True if this party may reserve for the aircraft: it is its owner or its
+ * hirer, or the aircraft is nobody's. */
+bool state_aircraft_is_usable(
+	const struct state *state, struct view serial, const struct key *key);
+/* Write the next live reservation for an aircraft to `out`, in no order; false
+ * after the last one. `cursor` starts at 0. */
+bool state_aircraft_booking_next(const struct state *state, struct view serial,
+	uint64_t *cursor, struct record_reservation *out);
+/* Write the aircraft that a party has registered, and their loans. */
+void state_registered(const struct state *state, const struct key *key,
+	struct record_registered *out);
 bool state_node(const struct state *state, const struct key *key,
 	struct record_node *out);
 /* Ports are numbered in order of name: [0, state_port_count). */

@@ -168,12 +168,16 @@ enum refusal window_check_aircraft(const struct state *state,
 	uint32_t without, const struct id *pair)
 {
 	uint32_t index = aircraft_first(state, serial);
+	uint32_t partner = index == TABLE_NONE
+				   ? TABLE_NONE
+				   : aircraft_partner(state, serial, party);
 
 	while (index != TABLE_NONE) {
 		const struct reservation *at = reservation_at(state, index);
 
 		if (at->start < window->end && window->start < at->end &&
-			index != without && at->party == party &&
+			index != without &&
+			(at->party == party || at->party == partner) &&
 			(pair == NULL || !id_equal(&at->id, pair)))
 			return REFUSAL_AIRCRAFT_BUSY;
 		index = at->aircraft_next;

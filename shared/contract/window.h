@@ -49,9 +49,9 @@ void window_write_conflicts(struct op_context *context,
 	const struct application *application, bool on_any_pad,
 	const uint32_t *conflicts, size_t count);
 
-/* Return REFUSAL_AIRCRAFT_BUSY if this party has reserved for the aircraft in
- * this window. `without` and `pair` (the flight's other half, or NULL) do not
- * count. */
+/* Return REFUSAL_AIRCRAFT_BUSY if this party, or the one that it shares the
+ * aircraft with, has reserved for it in this window. `without` and `pair` (the
+ * flight's other half, or NULL) do not count. */
 enum refusal window_check_aircraft(const struct state *state,
 	struct view serial, uint32_t party, const struct window *window,
 	uint32_t without, const struct id *pair);

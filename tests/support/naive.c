@@ -228,6 +228,7 @@ static const struct {
 	[OP_KNOW_ENGINES] = {naive_know_engines, NODE},
 	[OP_SET_ENGINE] = {naive_set_engine, AUTHORITY},
 	[OP_SET_TIME] = {naive_set_time, AUTHORITY},
+	[OP_LEND_AIRCRAFT] = {naive_lend_aircraft, OPERATOR},
 	[OP_REGISTER_AIRCRAFT] = {naive_register_aircraft,
 		OPERATOR | AUTHORITY},
 	[OP_SET_PORT_RULE] = {naive_set_port_rule, CONTROLLER | AUTHORITY},

@@ -65,7 +65,7 @@ struct naive {
 	size_t registration_count;
 	struct naive_registration {
 		char aircraft[33];
-		struct key owner;
+		struct key owner, hirer;       /* hirer zero: it is not lent */
 		uint64_t aircraft_class, mass; /* mass 0: no description */
 		bool by_authority;
 	} registrations[NAIVE_AIRCRAFT];
@@ -138,7 +138,7 @@ naive_op_fn naive_request_clearance, naive_clear, naive_revoke, naive_departed,
 naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_open_pad, naive_set_party, naive_grant_tier, naive_set_location,
 	naive_set_weight, naive_slash, naive_know_engines, naive_set_engine,
-	naive_set_time, naive_register_aircraft;
+	naive_set_time, naive_register_aircraft, naive_lend_aircraft;
 naive_op_fn naive_set_port_rule, naive_set_price, naive_set_local_time,
 	naive_report_weather, naive_report_unusable, naive_describe_aircraft;
 
@@ -195,6 +195,9 @@ bool naive_collides(const struct naive *naive,
  * NULL. Ignore the reservation `without`. */
 struct naive_entry *naive_conflict(struct naive *naive,
 	const struct naive_window *window, const struct naive_entry *without);
+/* True if one of the two operators has lent the aircraft to the other. */
+bool naive_share(const struct naive *naive, const char *aircraft,
+	const struct key *one, const struct key *other);
 /* Return the registration of an aircraft, or NULL. */
 /* True if an operator's or the authority's operation has an id in another form.
  */

@@ -8,12 +8,15 @@
 #include "support/naive.h"
 #include "wire/aircraft_id.h"
 
+static const struct key nobody;
+
 bool naive_misspells_aircraft(uint64_t kind, struct view body)
 {
 	struct op_reserve reserve;
 	struct op_request_clearance request;
 	struct op_register_aircraft registration;
 	struct op_describe_aircraft description;
+	struct op_lend_aircraft loan;
 	struct view id = view_text("");
 
 	if (kind == OP_RESERVE && op_reserve_decode(&reserve, body) == ERR_OK)
@@ -27,6 +30,9 @@ bool naive_misspells_aircraft(uint64_t kind, struct view body)
 	if (kind == OP_DESCRIBE_AIRCRAFT &&
 		op_describe_aircraft_decode(&description, body) == ERR_OK)
 		id = description.aircraft;
+	if (kind == OP_LEND_AIRCRAFT &&
+		op_lend_aircraft_decode(&loan, body) == ERR_OK)
+		id = loan.aircraft;
 	return !aircraft_id_is_canonical(id);
 }
 
@@ -38,6 +44,21 @@ struct naive_registration *naive_registration(
 			return &naive->registrations[i];
 	}
 	return NULL;
+}
+
+bool naive_share(const struct naive *naive, const char *aircraft,
+	const struct key *one, const struct key *other)
+{
+	for (size_t i = 0; i < naive->registration_count; i++) {
+		const struct naive_registration *at = &naive->registrations[i];
+
+		if (strcmp(at->aircraft, aircraft) == 0)
+			return (key_equal(&at->owner, one) &&
+				       key_equal(&at->hirer, other)) ||
+			       (key_equal(&at->owner, other) &&
+				       key_equal(&at->hirer, one));
+	}
+	return false;
 }
 
 /* Count the live reservations for the aircraft: those of this operator, and
@@ -69,7 +90,8 @@ bool naive_has_aircraft(
 	if (aircraft[0] == '\0')
 		return true;
 	if (registration != NULL)
-		return key_equal(&registration->owner, owner);
+		return key_equal(&registration->owner, owner) ||
+		       key_equal(&registration->hirer, owner);
 	count_users(naive, aircraft, owner, &own, &others);
 	return own > 0 || others == 0;
 }
@@ -86,12 +108,24 @@ static struct naive_entry *first_to_cancel(
 
 		if (strcmp(at->aircraft, aircraft) == 0 &&
 			!key_equal(&at->owner, owner) &&
+			!naive_share(naive, aircraft, &at->owner, owner) &&
 			naive_can_displace(naive, at, 255) &&
 			(first == NULL ||
 				memcmp(&at->id, &first->id, ID_SIZE) < 0))
 			first = at;
 	}
 	return first;
+}
+
+static void cancel_others(
+	struct naive *naive, const char *aircraft, const struct key *owner)
+{
+	struct naive_entry *at;
+
+	while ((at = first_to_cancel(naive, aircraft, owner)) != NULL) {
+		naive_strand(naive, at);
+		naive_end_flight(naive, at);
+	}
 }
 
 enum refusal naive_register_aircraft(
@@ -126,8 +160,13 @@ enum refusal naive_register_aircraft(
 		(old != NULL ? !key_equal(&old->owner, signer) : others > 0))
 		return REFUSAL_AIRCRAFT_TAKEN;
 	if (!is_authority && op.party.size == 0 && old != NULL &&
+		!key_equal(&old->hirer, &nobody))
+		return REFUSAL_AIRCRAFT_TAKEN;
+	if (!is_authority && op.party.size == 0 && old != NULL &&
 		old->by_authority)
 		return REFUSAL_AUTHORITY_MASS;
+	if (old != NULL && !key_equal(&old->owner, &new.owner))
+		old->hirer = nobody;
 	if (old != NULL &&
 		(key_equal(&old->owner, &new.owner) || old->by_authority)) {
 		old->owner = new.owner;
@@ -143,12 +182,39 @@ enum refusal naive_register_aircraft(
 	CHECK(count < 256 && naive->registration_count < NAIVE_AIRCRAFT);
 	naive->registrations[naive->registration_count++] = new;
 
-	struct naive_entry *at;
-	while (is_authority && (at = first_to_cancel(naive, new.aircraft,
-					&new.owner)) != NULL) {
-		naive_strand(naive, at);
-		naive_end_flight(naive, at);
-	}
+	if (is_authority)
+		cancel_others(naive, new.aircraft, &new.owner);
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_lend_aircraft(
+	struct naive *naive, const struct naive_context *context)
+{
+	const struct key *signer = &context->tx->wallet;
+	struct op_lend_aircraft op;
+	struct key hirer = *signer;
+	char aircraft[33] = "";
+
+	if (op_lend_aircraft_decode(&op, context->body) != ERR_OK ||
+		op.party.size % KEY_SIZE != 0)
+		return REFUSAL_MALFORMED;
+	if (op.party.size > 0)
+		memcpy(&hirer, op.party.data, KEY_SIZE);
+	if (naive_party(naive, &hirer) == NULL)
+		return REFUSAL_UNKNOWN_PARTY;
+	if (naive_party(naive, &hirer)->role != ROLE_OPERATOR)
+		return REFUSAL_ROLE;
+
+	if (op.aircraft.size > 0)
+		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
+	struct naive_registration *own = naive_registration(naive, aircraft);
+	if (own == NULL)
+		return REFUSAL_UNREGISTERED;
+	if (!key_equal(&own->owner, signer))
+		return REFUSAL_AIRCRAFT_TAKEN;
+
+	own->hirer = key_equal(&hirer, signer) ? nobody : hirer;
+	cancel_others(naive, aircraft, signer);
 	return REFUSAL_GRANTED;
 }
 
@@ -205,6 +271,11 @@ bool naive_aircraft_differ(struct naive *naive, const struct state *state)
 				    &registered) &&
 				    registered &&
 				    key_equal(&party.key, &own->owner)) ||
+			naive_differs(naive, "hirer of an aircraft",
+				!key_equal(&own->hirer, &nobody),
+				state_aircraft_is_usable(state,
+					view_text(own->aircraft),
+					&own->hirer)) ||
 			description_differs(naive, state, own))
 			return true;
 	}

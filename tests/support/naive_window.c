@@ -174,7 +174,9 @@ bool naive_busy(const struct naive *naive, const char *aircraft,
 		const struct naive_entry *at = &naive->list[i];
 
 		if (aircraft[0] != '\0' && at != without &&
-			key_equal(&at->owner, owner) &&
+			(key_equal(&at->owner, owner) ||
+				naive_share(
+					naive, aircraft, &at->owner, owner)) &&
 			at->state != RESERVATION_WAITLISTED &&
 			!(pair != NULL && id_equal(&at->id, pair)) &&
 			strcmp(at->aircraft, aircraft) == 0 &&

@@ -243,6 +243,87 @@ TEST(a_dispute_after_the_clearance)
 	assert_int_equal(request_clearance(ALICE, &id, 2), 0);
 }
 
+TEST(a_loan)
+{
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), REFUSAL_UNREGISTERED);
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	assert_int_equal(lend_aircraft(BOB, "X1", BOB), TAKEN);
+	assert_int_equal(lend_aircraft(ALICE, "X1", TOWER), REFUSAL_ROLE);
+	assert_int_equal(
+		lend_aircraft(ALICE, "X1", UNKNOWN_KEY), REFUSAL_UNKNOWN_PARTY);
+	assert_int_equal(reserve_hour(BOB, 0, "X1"), TAKEN);
+
+	/* The hirer flies it, but gets none of the owner's rights. */
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
+	assert_int_equal(reserve_hour(BOB, 0, "X1"), 0);
+	struct id hired = granted_id();
+	assert_true(is_of(ALICE, "X1", true));
+	assert_int_equal(register_aircraft(BOB, "X1", BOB), TAKEN);
+	assert_int_equal(register_aircraft(BOB, "X1", NOBODY), TAKEN);
+	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), TAKEN);
+
+	/* The aircraft is in one place at a time. */
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now + 24 * HOUR,
+		f->now + 25 * HOUR, "X1", 0, MOVEMENT_ANY);
+	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+	assert_int_equal(reserve_hour(ALICE, 2, "X1"), 0);
+	struct id own = granted_id();
+	add_reserve(new_tx(BOB, TX_MODE_ALL), "east", "a", f->now + 26 * HOUR,
+		f->now + 27 * HOUR, "X1", 0, MOVEMENT_ANY);
+	assert_int_equal(submit_op(), REFUSAL_AIRCRAFT_BUSY);
+
+	/* The loan lasts until the owner ends it. */
+	assert_int_equal(register_aircraft(ALICE, "X1", NOBODY), TAKEN);
+	assert_int_equal(register_aircraft(AUTHORITY, "X1", ALICE), 0);
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
+	assert_true(is_live(&hired));
+	assert_int_equal(lend_aircraft(ALICE, "X1", NOBODY), 0);
+	assert_true(is_live(&own) && !is_live(&hired));
+	assert_int_equal(reserve_hour(BOB, 0, "X1"), TAKEN);
+}
+
+/* The end of a loan does not take the landing place of a flight. */
+TEST(a_loan_ends_after_the_clearance)
+{
+	time_ms at = f->now + HOUR;
+
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
+	add_reserve(new_tx(BOB, TX_MODE_ALL), "east", "c", at, at + HOUR, "X1",
+		0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	struct id id = granted_id();
+	next_block(HOUR);
+	assert_int_equal(request_clearance(BOB, &id, 1), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
+
+	assert_int_equal(lend_aircraft(ALICE, "X1", NOBODY), 0);
+	next_block(2 * MINUTE);
+	assert_int_equal(request_clearance(BOB, &id, 2), 0);
+}
+
+/* The owner's leaf of the state root has the hirer's key. A snapshot loads only
+ * if its root is right. */
+TEST(a_hirer_gets_a_new_key)
+{
+	struct state_memory copy;
+	struct op_replace_key op = {
+		keys_of(BOB)->key, keys_of(UNKNOWN_KEY)->key};
+
+	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
+	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
+	next_block(MINUTE);
+	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_replace_key, &op);
+	assert_int_equal(submit_op(), 0);
+
+	ledger_copy(&copy);
+	assert_true(
+		state_aircraft_is_usable(copy.state, view_text("X1"), &op.by));
+	assert_false(state_aircraft_is_usable(
+		copy.state, view_text("X1"), &op.party));
+	state_memory_close(&copy);
+}
+
 /* A party that has reserved more often than one block can cancel gets no
  * clearance with what is left. */
 TEST(many_reservations)

@@ -373,6 +373,17 @@ UNUSED static uint64_t register_aircraft(
 	return submit_op();
 }
 
+UNUSED static uint64_t lend_aircraft(
+	enum who who, const char *aircraft, int hirer)
+{
+	struct op_lend_aircraft op = {.aircraft = view_text(aircraft)};
+
+	if (hirer != NOBODY)
+		op.party = view_of(&keys_of((enum who)hirer)->key, KEY_SIZE);
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_lend_aircraft, &op);
+	return submit_op();
+}
+
 /* Start the ledger again. Its authority has two keys, AUTHORITY and
  * AUTHORITY_2, and both must sign. */
 UNUSED static void ledger_restart_two_keys(void)
