@@ -223,6 +223,8 @@ listen_port() {
 # Write the settings of perch-airway, and the secret that signs its tokens. The
 # relay has the same port, but at other addresses.
 write_airway() {
+	local name controller_keys=()
+	for name in "${ports[@]}"; do controller_keys+=("$dir/keys/$name.key"); done
 	rm -f "$dir/conf/airway.conf"
 	[ -n "$airway" ] || return 0
 	[ -s "$dir/keys/airway.jwk" ] ||
@@ -237,6 +239,9 @@ chain = $1
 company = "alice=$dir/keys/alice.key"
 company = "bob=$dir/keys/bob.key"
 owner = alice
+# Alice is also the airway's operator, and Bob lets her withdraw his flights.
+rescind = "bob=alice"
+$(printf 'controller = "%s"\n' "${controller_keys[@]}")
 jwt-keys = "$dir/keys/airway.jwk"
 jwt-issuer = demo
 jwt-audience = airway

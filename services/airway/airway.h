@@ -21,6 +21,7 @@ enum {
 	COMPANIES_MAX = 64,
 	CONTROLLER_KEYS_MAX = 64,
 	ALIASES_MAX = 1024,
+	USERS_MAX = 4096,
 	COMPANY_CONNECTIONS_MAX = 64, /* each has one call at a time */
 	UNKNOWN_CONNECTIONS_MAX = 256,
 	PAD_ID_MAX = 100, /* bytes of a dronePortId */
@@ -29,7 +30,14 @@ enum {
 struct company {
 	const char *id; /* operator_id; NULL: the readers of open data */
 	struct keypair pair;
-	size_t unread_bytes; /* answers that it has not taken yet */
+	uint64_t may_rescind; /* bit n: company n lets it withdraw flights */
+	size_t unread_bytes;  /* answers that it has not taken yet */
+};
+
+/* A token's operator_id that stands for a company. */
+struct api_user {
+	const char *id;
+	struct company *company;
 };
 
 /* The serial number on the ledger for an aircraftId. */
@@ -63,6 +71,9 @@ struct airway {
 	size_t company_count, controller_count, alias_count, pad_alias_count;
 	struct company companies[COMPANIES_MAX], open_data;
 	const struct company *owner; /* may change ports; NULL: nobody */
+	size_t user_count;
+	struct api_user users[USERS_MAX];
+	time_ms healthy_until; /* monotonic; see health.c */
 	struct keypair controllers[CONTROLLER_KEYS_MAX];
 	struct alias aliases[ALIASES_MAX];
 	struct pad_alias pad_aliases[ALIASES_MAX];
@@ -152,6 +163,8 @@ bool call_check(struct api_call *call, cJSON *to, const struct field *table,
 	const cJSON *from);
 /* Check the call's input, and add it to call->values. */
 bool call_read(struct api_call *call, const struct field *table);
+/* The same for a UUID in the call's path, which becomes `id`. */
+bool call_read_id(struct api_call *call);
 /* Refuse the call and return false if these times are no window. */
 bool call_check_window(struct api_call *call, time_ms start, time_ms end);
 /* Refuse the call with call->refusal, after the id that it concerns. */
@@ -215,6 +228,22 @@ unsigned movement_of(int64_t usage);
 const struct company *company_of(
 	const struct airway *airway, const struct key *key);
 
+/* Write a UUID that depends only on these two texts. */
+char *uuid_derive(char out[UUID_SIZE], const char *kind, const char *name);
+/* Write a company's id as a UUID: the caller accepts no other operatorId. */
+char *company_uuid(char out[UUID_SIZE], const char *id);
+
+/* ---- access.c: users, and calls for another company ---- */
+
+/* Return the company of a token's operator_id, or NULL. */
+struct company *access_company(struct airway *airway, const char *operator_id);
+/* Read a word of --user or --rescind. Return what is wrong with it, or NULL. */
+const char *access_add_user(struct airway *airway, char *word);
+const char *access_add_rescind(struct airway *airway, char *word);
+/* Make the call one of this company, which may be NULL. False: that does not
+ * let the caller withdraw its flights. */
+bool access_act_for(struct api_call *call, struct company *company);
+
 /* ---- bans.c: pads that nobody may book ---- */
 
 enum pad_ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
@@ -247,6 +276,16 @@ void serve_environment(struct api_call *call);
 void serve_add_pad(struct api_call *call);
 void serve_change_pad(struct api_call *call);
 void serve_remove_pad(struct api_call *call);
+void serve_booking_of_any(struct api_call *call);
+void serve_cancel_of_any(struct api_call *call);
+void serve_prices(struct api_call *call);
+void serve_fleet(struct api_call *call);
+void serve_aircraft(struct api_call *call);
+void serve_aircraft_reserve(struct api_call *call);
+void serve_aircraft_cancel(struct api_call *call);
+void serve_aircraft_bookings(struct api_call *call);
+void serve_aircraft_booking(struct api_call *call);
+void serve_health(struct api_call *call);
 
 /* Return the live or ended reservation that `id` in call->values names, if it
  * is the company's. Otherwise refuse the call, and return NULL. is_needed
@@ -265,6 +304,12 @@ void environment_take(struct airway *airway);
 /* Return the port that the call's path names, if the company may see it. NULL:
  * the call is refused or waits. */
 cJSON *pad_read(struct api_call *call);
+/* True if the group of an element of POST /reserve has reserved its aircraft
+ * for exactly the element's window. */
+bool aircraft_is_claimed(const cJSON *element);
+/* Write a port's operatorId. False: the database has failed. */
+bool pad_operator(
+	char out[UUID_SIZE], const char *id, const struct named_pad *pad);
 /* Find a pad that may be reserved. Otherwise the call is refused or waits. */
 bool pad_find_usable(
 	struct api_call *call, const char *id, struct named_pad *out);

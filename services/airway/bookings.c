@@ -138,9 +138,7 @@ cJSON *booking_find(struct api_call *call, bool is_needed)
 
 void serve_booking(struct api_call *call)
 {
-	static const struct field fields[] = {
-		{"id", FIELD_UUID, .is_required = true}, {0}};
-	if (!call_read(call, fields) || !ledger_is_fresh(call))
+	if (!call_read_id(call) || !ledger_is_fresh(call))
 		return;
 	cJSON *booking = booking_find(call, true);
 	if (booking != NULL)

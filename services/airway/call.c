@@ -130,6 +130,13 @@ bool call_read(struct api_call *call, const struct field *table)
 	return call_check(call, call->values, table, call->input);
 }
 
+bool call_read_id(struct api_call *call)
+{
+	static const struct field fields[] = {
+		{"id", FIELD_UUID, .is_required = true}, {0}};
+	return call_read(call, fields);
+}
+
 bool call_check_window(struct api_call *call, time_ms start, time_ms end)
 {
 	if (start < end)

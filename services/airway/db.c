@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "base/format.h"
 #include "service/log.h"
 
@@ -15,7 +16,7 @@ enum { STATEMENTS_MAX = 64, BUSY_MS = 2000, SCHEMA_VERSION = 3 };
  * a reservation when it ends: then the note gets the columns of live(), from
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
- * `members`. */
+ * `members`, and aircraft.c `claims`. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
@@ -35,10 +36,11 @@ static const char schema[] =
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"
 	" supportDroneType, activeStatus, publicFlag, operatorId, updateTime,"
 	" imageData);"
-	"CREATE TABLE IF NOT EXISTS prices (priceId TEXT PRIMARY KEY,"
-	" dronePortId TEXT, priceType, pricePerUnit, price, effectiveStartTime,"
-	" effectiveEndTime, priority, operatorId);"
-	"CREATE INDEX IF NOT EXISTS by_port ON prices (dronePortId);"
+	"CREATE TABLE IF NOT EXISTS claims (id TEXT PRIMARY KEY, company TEXT,"
+	" grouped TEXT, aircraft TEXT, serial TEXT, start, stop) WITHOUT ROWID;"
+	"CREATE INDEX IF NOT EXISTS of_aircraft ON claims (serial, stop);"
+	"CREATE INDEX IF NOT EXISTS of_company ON claims (company, stop);"
+	"CREATE INDEX IF NOT EXISTS of_group ON claims (grouped, company);"
 	"PRAGMA user_version = 3; COMMIT";
 
 static sqlite3 *db;
@@ -154,6 +156,16 @@ bool db_run(const char *sql, const cJSON *values)
 	bool has_run = rows != NULL;
 	cJSON_Delete(rows);
 	return has_run;
+}
+
+void db_add_list(cJSON *values, const char *name, cJSON *list)
+{
+	char *text = cJSON_PrintUnformatted(list);
+
+	CHECK(text != NULL);
+	cJSON_AddStringToObject(values, name, text);
+	cJSON_free(text);
+	cJSON_Delete(list);
 }
 
 bool db_is_valid(const char *sql)

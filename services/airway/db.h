@@ -24,6 +24,8 @@ cJSON *db_rows(const char *sql, const cJSON *values);
 /* Return the first row; an empty object if there is none; NULL: an error. */
 cJSON *db_row(const char *sql, const cJSON *values);
 bool db_run(const char *sql, const cJSON *values);
+/* Add an array, which is taken, as a parameter for json_each. */
+void db_add_list(cJSON *values, const char *name, cJSON *list);
 /* True if the statement is valid: all its columns exist. */
 bool db_is_valid(const char *sql);
 /* Undo the open transaction, if there is one. */

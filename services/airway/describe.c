@@ -1,10 +1,12 @@
 /* airway/describe.c -- POST, PUT and DELETE /info: the owner describes a port.
  *
  * Only the authority adds a pad to the ledger, and nobody removes one. So these
- * calls change a description in the database. The exception is a closure, which
- * binds all companies: the port's controller key signs it for the ledger.
+ * calls change a description in the database. The exceptions are closures and
+ * prices, which bind all companies: the port's controller key signs them for
+ * the ledger.
  */
 #include "db.h"
+#include "prices.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -13,10 +15,9 @@
 #include "client/convert.h"
 #include "clock/clock.h"
 
-enum { PRICES_MAX = 100, STATUS_NOT_USABLE = 3, STATUS_MAINTENANCE = 4 };
-enum { PRICE_ADD = 1, PRICE_CHANGE, PRICE_REMOVE };
+enum { STATUS_NOT_USABLE = 3, STATUS_MAINTENANCE = 4 };
 
-/* These are columns of the tables `ports` and `prices`. */
+/* These are columns of the table `ports`. */
 static const struct field port_columns[] = {
 	{"dronePortName", FIELD_TEXT, 1, 24},
 	{"address", FIELD_TEXT, 0, 50},
@@ -34,27 +35,13 @@ static const struct field port_columns[] = {
 	{"publicFlag", FIELD_FLAG},
 	{0},
 };
-static const struct field price_columns[] = {
-	{"priceType", FIELD_INTEGER, 1, 7},
-	{"pricePerUnit", FIELD_INTEGER, 1, INT32_MAX},
-	{"price", FIELD_INTEGER, 0, INT32_MAX},
-	{"effectiveStartTime", FIELD_TIME},
-	{"effectiveEndTime", FIELD_TIME},
-	{"priority", FIELD_INTEGER, 1, 100},
-	{0},
-};
 
 static const struct field port_fields[] = {
 	{"dronePortId", FIELD_TEXT, 0, PAD_ID_MAX},
 	{"dronePortManufacturerId", FIELD_TEXT, 0, 100},
 	{"inactiveTimeFrom", FIELD_TIME},
 	{"inactiveTimeTo", FIELD_TIME},
-	{"priceInfos", FIELD_ARRAY, 0, PRICES_MAX},
-	{0},
-};
-static const struct field price_fields[] = {
-	{"processingType", FIELD_INTEGER, PRICE_ADD, PRICE_REMOVE, true},
-	{"priceId", FIELD_UUID},
+	{"priceInfos", FIELD_ARRAY, 0, PRICE_CHANGES_MAX},
 	{0},
 };
 
@@ -78,104 +65,20 @@ static bool run(struct api_call *call, const char *sql, const cJSON *values)
 	return false;
 }
 
-/* Run a statement that must give a row. Otherwise refuse with this sentence. */
-static bool run_for_row(struct api_call *call, const char *sql,
-	const cJSON *values, const char *sentence)
+/* Store the columns of the port that the call has. */
+static bool update(struct api_call *call)
 {
-	cJSON *row = db_row(sql, values);
-	if (row == NULL)
-		call_fail(call);
-	else if (row->child == NULL)
-		call_refuse(call, MHD_HTTP_BAD_REQUEST, "%s", sentence);
-	cJSON_Delete(row);
-	return call->status == 0;
-}
-
-/* Store the columns that `values` has in the row that its `key` names. */
-static bool update(struct api_call *call, const char *table, const char *key,
-	const struct field *columns, const cJSON *values)
-{
-	for (; columns->name != NULL; columns++) {
+	for (const struct field *at = port_columns; at->name != NULL; at++) {
 		char sql[200];
 		snprintf(sql, sizeof(sql),
-			"UPDATE %s SET %s = :%s WHERE %s = :%s", table,
-			columns->name, columns->name, key, key);
-		if (member_of(values, columns->name) != NULL &&
-			!run(call, sql, values))
+			"UPDATE ports SET %s = :%s WHERE dronePortId = "
+			":dronePortId",
+			at->name, at->name);
+		if (member_of(call->values, at->name) != NULL &&
+			!run(call, sql, call->values))
 			return false;
 	}
 	return true;
-}
-
-/* ---- prices ---- */
-
-static bool add_price(struct api_call *call, cJSON *price)
-{
-	struct perch_id random = perch_id_random();
-	struct id id = write_id(&random);
-	char text[UUID_SIZE];
-	for (const struct field *at = price_columns; at->name != NULL; at++) {
-		if (!need(call, price, at->name))
-			return false;
-	}
-	cJSON_DeleteItemFromObjectCaseSensitive(price, "priceId");
-	cJSON_AddStringToObject(price, "priceId", uuid_write(text, &id));
-	return run(call,
-		"INSERT INTO prices (priceId, dronePortId, operatorId)"
-		" VALUES (:priceId, :dronePortId, :company)",
-		price);
-}
-
-static bool write_price(struct api_call *call, cJSON *price)
-{
-	int64_t action = member_integer(price, "processingType", 0);
-	if (action == PRICE_ADD && !add_price(call, price))
-		return false;
-
-	if (!run_for_row(call,
-		    "SELECT 1 FROM prices WHERE priceId = :priceId"
-		    " AND dronePortId = :dronePortId",
-		    price,
-		    TEXT(call, "priceId: name a price of this port",
-			    "priceId: この離着陸場の料金を"
-			    "指定してください")))
-		return false;
-
-	if (action == PRICE_REMOVE)
-		return run(call, "DELETE FROM prices WHERE priceId = :priceId",
-			price);
-	return update(call, "prices", "priceId", price_columns, price);
-}
-
-static bool write_prices(struct api_call *call)
-{
-	const cJSON *item;
-	cJSON_ArrayForEach (item, member_of(call->values, "priceInfos")) {
-		cJSON *price = cJSON_CreateObject();
-		cJSON_AddStringToObject(price, "company", call->company->id);
-		cJSON_AddStringToObject(price, "dronePortId",
-			member_text(call->values, "dronePortId"));
-
-		bool is_written =
-			call_check(call, price, price_fields, item) &&
-			call_check(call, price, price_columns, item) &&
-			write_price(call, price);
-		cJSON_Delete(price);
-		if (!is_written)
-			return false;
-	}
-
-	return run_for_row(call,
-		"SELECT 1 FROM (SELECT count(*) AS count, "
-		"total(effectiveEndTime"
-		" <= effectiveStartTime) AS wrong FROM prices WHERE dronePortId"
-		" = :dronePortId) WHERE count <= 100 AND wrong = 0",
-		call->values,
-		TEXT(call,
-			"priceInfos: a port has 100 prices at most, and each "
-			"ends after its start",
-			"priceInfos: 料金は100件までで、"
-			"終了日時は開始日時より後にしてください"));
 }
 
 /* ---- closures ---- */
@@ -289,7 +192,7 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	CHECK(err == PERCH_OK);
 }
 
-static void submit_closure(struct api_call *call, const struct named_pad *named,
+static void submit(struct api_call *call, const struct named_pad *named,
 	const struct perch_tx *tx)
 {
 	const struct airway *airway = call->airway;
@@ -310,13 +213,13 @@ static void submit_closure(struct api_call *call, const struct named_pad *named,
 
 	call_refuse(call, MHD_HTTP_CONFLICT,
 		TEXT(call,
-			"only its controller closes, opens or bans %s; use "
-			"perch-wallet close-pad, open-pad or set-rule, or "
-			"start this "
-			"service with --controller",
-			"%s の閉鎖、再開、予約停止には管制者の鍵が必要です。"
-			"perch-wallet close-pad、open-pad、set-rule を使うか、"
-			"--controller を設定してください"),
+			"only its controller closes, opens, bans or prices %s; "
+			"use perch-wallet close-pad, open-pad, set-rule or "
+			"set-price, or start this service with --controller",
+			"%s の閉鎖、再開、使用禁止、料金設定には"
+			"管制者の鍵が必要です。"
+			"perch-wallet close-pad、open-pad、set-rule、set-price "
+			"を使うか、--controller を設定してください"),
 		id);
 }
 
@@ -324,10 +227,8 @@ static void submit_closure(struct api_call *call, const struct named_pad *named,
 
 static bool forget(struct api_call *call)
 {
-	return run(call, "DELETE FROM prices WHERE dronePortId = :dronePortId",
-		       call->values) &&
-	       run(call, "DELETE FROM ports WHERE dronePortId = :dronePortId",
-		       call->values);
+	return run(call, "DELETE FROM ports WHERE dronePortId = :dronePortId",
+		call->values);
 }
 
 /* End a transaction of the database. Keep it if `keeps`. */
@@ -360,7 +261,7 @@ static bool check_removed(
 }
 
 /* The description is written first, so that a wrong one closes no pad. But it
- * is kept only when the ledger has the closure. */
+ * is kept only when the ledger has the closure and the prices. */
 static void describe(struct api_call *call, bool is_new)
 {
 	static struct perch_tx tx;
@@ -391,16 +292,14 @@ static void describe(struct api_call *call, bool is_new)
 			" VALUES (:dronePortId, :company, :now) ON CONFLICT DO"
 			" UPDATE SET operatorId = :company, updateTime = :now",
 			call->values) &&
-		update(call, "ports", "dronePortId", port_columns,
-			call->values) &&
-		write_prices(call);
+		update(call) && prices_write(&tx, call, &pad);
 
 	if (finish(call, is_written && tx.op_count == 0)) {
 		cJSON *answer = cJSON_CreateObject();
 		cJSON_AddStringToObject(answer, "dronePortId", id);
 		call_answer(call, answer);
 	} else if (call->status == 0) {
-		submit_closure(call, &pad, &tx);
+		submit(call, &pad, &tx);
 	}
 }
 
@@ -486,5 +385,5 @@ void serve_remove_pad(struct api_call *call)
 	CHECK(pad_find(call->airway, call->id, &pad)); /* as pad_read did */
 	perch_tx_start(&tx, PERCH_ALL);
 	ban_write(&tx, call, &pad, BAN_REMOVED);
-	submit_closure(call, &pad, &tx);
+	submit(call, &pad, &tx);
 }

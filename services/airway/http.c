@@ -20,7 +20,8 @@
 #include "clock/clock.h"
 #include "service/log.h"
 
-#define BASE "/asset/api/droneport"
+#define PORTS "/asset/api/droneport"
+#define AIRCRAFT "/asset/api/aircraft"
 
 enum {
 	IDLE_S = 120, /* more than the 90 s for which Go keeps a connection */
@@ -32,30 +33,38 @@ enum {
 	CALL_US = 100, /* the cost of a call in libmicrohttpd and the kernel */
 };
 
-enum api_access { FOR_COMPANY, FOR_OWNER, FOR_API_KEY };
+enum api_access { FOR_COMPANY, FOR_OWNER, FOR_API_KEY, FOR_ANYBODY };
 
 struct api_route {
 	const char *method;
-	const char
-		*path; /* after BASE; if it ends with a slash, an id follows */
+	const char *path; /* if it ends with a slash, an id follows */
 	void (*serve)(struct api_call *call);
 	enum api_access access;
 };
 
 static const struct api_route routes[] = {
-	{"POST", "/reserve", serve_reserve},
-	{"PUT", "/reserve", serve_change},
-	{"DELETE", "/reserve/", serve_cancel},
-	{"GET", "/reserve/list", serve_bookings},
-	{"GET", "/reserve/detail/", serve_booking},
-	{"GET", "/reserve/publicDataExtract", serve_bookings, FOR_API_KEY},
-	{"POST", "/info", serve_add_pad, FOR_OWNER},
-	{"PUT", "/info", serve_change_pad, FOR_OWNER},
-	{"DELETE", "/info/", serve_remove_pad, FOR_OWNER},
-	{"GET", "/info/list", serve_pads},
-	{"GET", "/info/detail/", serve_pad},
-	{"GET", "/info/publicDataExtract", serve_pads, FOR_API_KEY},
-	{"GET", "/environment/", serve_environment},
+	{"POST", PORTS "/reserve", serve_reserve},
+	{"PUT", PORTS "/reserve", serve_change},
+	{"DELETE", PORTS "/reserve/", serve_cancel_of_any},
+	{"GET", PORTS "/reserve/list", serve_bookings},
+	{"GET", PORTS "/reserve/detail/", serve_booking_of_any},
+	{"GET", PORTS "/reserve/publicDataExtract", serve_bookings,
+		FOR_API_KEY},
+	{"POST", PORTS "/info", serve_add_pad, FOR_OWNER},
+	{"PUT", PORTS "/info", serve_change_pad, FOR_OWNER},
+	{"DELETE", PORTS "/info/", serve_remove_pad, FOR_OWNER},
+	{"GET", PORTS "/info/list", serve_pads},
+	{"GET", PORTS "/info/detail/", serve_pad},
+	{"GET", PORTS "/info/publicDataExtract", serve_pads, FOR_API_KEY},
+	{"GET", PORTS "/environment/", serve_environment},
+	{"GET", "/asset/api/price/info/resourcePriceList", serve_prices},
+	{"POST", AIRCRAFT "/reserve", serve_aircraft_reserve},
+	{"DELETE", AIRCRAFT "/reserve/", serve_aircraft_cancel},
+	{"GET", AIRCRAFT "/reserve/list", serve_aircraft_bookings},
+	{"GET", AIRCRAFT "/reserve/detail/", serve_aircraft_booking},
+	{"GET", AIRCRAFT "/info/list", serve_fleet},
+	{"GET", AIRCRAFT "/info/detail/", serve_aircraft},
+	{"GET", "/awshealth/check.html", serve_health, FOR_ANYBODY},
 };
 
 /* ---- connections ---- */
@@ -214,16 +223,13 @@ static void check_token(struct api_call *call, bool needs_owner)
 		return;
 	}
 
-	for (size_t i = 0; i < airway->company_count; i++) {
-		if (strcmp(airway->companies[i].id, id) == 0)
-			call->company = &airway->companies[i];
-	}
+	call->company = access_company(airway, id);
 	if (call->company != NULL &&
 		(!needs_owner || call->company == airway->owner))
 		return;
 
 	log_info("token", "refused a call: %s does not name %s",
-		call->company == NULL ? "--company" : "--owner", id);
+		call->company == NULL ? "--company or --user" : "--owner", id);
 	call_forbid(call);
 }
 
@@ -232,9 +238,6 @@ static void check_token(struct api_call *call, bool needs_owner)
 static const struct api_route *find_route(
 	struct api_call *call, const char *method, const char *path)
 {
-	if (strncmp(path, BASE, strlen(BASE)) != 0)
-		return NULL;
-	path += strlen(BASE);
 	for (size_t i = 0; i < sizeof(routes) / sizeof(*routes); i++) {
 		size_t size = strlen(routes[i].path);
 		bool has_id = routes[i].path[size - 1] == '/';
@@ -278,6 +281,8 @@ static void begin(struct api_call *call, const char *method, const char *path)
 				"its path",
 				"該当するAPIはありません。"
 				"メソッドとパスを確かめてください"));
+	else if (route->access == FOR_ANYBODY)
+		call->company = &call->airway->open_data;
 	else if (route->access == FOR_API_KEY)
 		check_api_key(call);
 	else
@@ -290,7 +295,8 @@ static void begin(struct api_call *call, const char *method, const char *path)
 			  strstr(route->path, "/reserve") != NULL;
 	if (route->access == FOR_OWNER)
 		call->body_max = PORT_BODY_MAX;
-	admit(call);
+	if (route->access != FOR_ANYBODY)
+		admit(call);
 }
 
 /* Keep a part of the body. That of a refused call is only counted: a client

@@ -28,13 +28,21 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
 		true},
 	{"company", "ID=FILE...",
-		"operator_id in a company's tokens, and the key file of its "
+		"id of a company, which its tokens may have as operator_id, "
+		"and the key file of its "
 		"operator; once for each company",
 		NULL, true},
+	{"user", "USER=ID...",
+		"operator_id in a user's tokens, and the user's company; once "
+		"for each user"},
+	{"rescind", "ID=BY...",
+		"the company ID lets the company BY, an airway's operator, "
+		"read and cancel its reservations"},
 	{"key", "FILE",
 		"key file of an enrolled observer, for the connections to the "
 		"nodes (default: that of a company)"},
-	{"data", "DIR", "directory for what the ledger lacks, such as prices",
+	{"data", "DIR",
+		"directory for what the ledger lacks, such as descriptions",
 		NULL, true},
 	{"jwt-keys", "FILE",
 		"keys of the tokens' issuer: a JWKS, a JWK, or a public key in "
@@ -52,7 +60,7 @@ static struct setting settings[] = {
 		"public"},
 	{"controller", "FILE...",
 		"key file of a port's controller, with which the owner closes "
-		"and opens its pads"},
+		"and opens its pads, and sets their prices"},
 	{"port-id", "ID=PORT/PAD...",
 		"dronePortId of a pad (default: PORT for a port's first pad, "
 		"and PORT.PAD for the others)"},
@@ -143,6 +151,16 @@ static const char *add_company(char *word)
 	return NULL;
 }
 
+static const char *add_user(char *word)
+{
+	return access_add_user(&airway, word);
+}
+
+static const char *add_rescind(char *word)
+{
+	return access_add_rescind(&airway, word);
+}
+
 static const char *add_controller(char *word)
 {
 	if (airway.controller_count == CONTROLLER_KEYS_MAX)
@@ -211,6 +229,8 @@ static void read_settings(void)
 	if (airway.identity.has_own)
 		read_key(&airway.identity.own, options_text(&options, "key"));
 	read_words("company", add_company);
+	read_words("user", add_user);
+	read_words("rescind", add_rescind);
 	read_words("controller", add_controller);
 	read_words("port-id", add_pad_alias);
 	read_words("aircraft", add_alias);

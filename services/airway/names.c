@@ -121,6 +121,27 @@ char *aircraft_uuid(
 		       : NULL;
 }
 
+char *uuid_derive(char out[UUID_SIZE], const char *kind, const char *name)
+{
+	const struct view parts[] = {
+		view_of(kind, strlen(kind) + 1), view_text(name)};
+	struct hash hash = sha256_parts(parts, 2);
+	struct id id;
+
+	/* RFC 9562 has version 8 for UUIDs of one's own design. */
+	memcpy(&id, &hash, ID_SIZE);
+	id.bytes[6] = (id.bytes[6] & 0x0f) | 0x80;
+	id.bytes[8] = (id.bytes[8] & 0x3f) | 0x80;
+	return uuid_write(out, &id);
+}
+
+char *company_uuid(char out[UUID_SIZE], const char *id)
+{
+	struct id uuid;
+	return uuid_read(&uuid, id) ? uuid_write(out, &uuid)
+				    : uuid_derive(out, "company", id);
+}
+
 int usage_of(uint64_t movement)
 {
 	return movement == PERCH_ANY ? 3 : (int)movement;

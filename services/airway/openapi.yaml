@@ -1,4 +1,4 @@
-# openapi.yaml -- the API of perch-airway. tests/system/airway.py checks every
+# openapi.yaml -- the API of perch-airway. The system tests check every
 # answer against it. README.md says where it differs from the published service.
 openapi: 3.0.3
 info:
@@ -146,7 +146,8 @@ paths:
     get:
       operationId: readReservation
       description: >-
-        Read a reservation of this company, also one that has ended.
+        Read a reservation of this company, or of one that lets it withdraw
+        flights; also one that has ended.
       parameters:
         - $ref: "#/components/parameters/uuid"
       responses:
@@ -337,22 +338,234 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "500": {$ref: "#/components/responses/Failed"}
         "503": {$ref: "#/components/responses/NoAnswer"}
+  /price/info/resourcePriceList:
+    get:
+      operationId: listPrices
+      servers: &api [{url: "http://127.0.0.1:8081/asset/api"}]
+      description: >-
+        Read the ledger's prices of ports. For a window of a day at most, a port
+        has one rate, which gives the amount that the ledger would charge now.
+        Otherwise it has the rates of priceInfos. An aircraft, or a port that is
+        not on the ledger, has no element. 409: the price is no amount of yen.
+      parameters:
+        - $ref: "#/components/parameters/resourceId"
+        - $ref: "#/components/parameters/resourceType"
+        - $ref: "#/components/parameters/effectiveStartTime"
+        - $ref: "#/components/parameters/effectiveEndTime"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Resources"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Refused"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/reserve:
+    post:
+      operationId: reserveAircraft
+      servers: *api
+      description: >-
+        Reserve an aircraft that the company may fly, and that is not busy. Only
+        this service stores that. The ledger decides when the ports are booked.
+        The same request gets the same id.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AircraftBooking"}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AircraftBooked"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Refused"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/reserve/{id}:
+    delete:
+      operationId: cancelAircraft
+      servers: *api
+      description: >-
+        Cancel the reservation of an aircraft, or those of a group. The
+        reservations of ports stay. A second call succeeds.
+      parameters:
+        - $ref: "#/components/parameters/uuid"
+        - $ref: "#/components/parameters/aircraftReservationIdFlag"
+      responses:
+        "200":
+          description: Done.
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Refused"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/reserve/list:
+    get:
+      operationId: listAircraftReservations
+      servers: *api
+      description: >-
+        List an aircraft's reservations, and its flights on the ledger, that
+        overlap the time asked for (default: from now on). Those of other
+        companies have no group and operator.
+      parameters:
+        - $ref: "#/components/parameters/neededAircraftId"
+        - $ref: "#/components/parameters/timeFrom"
+        - $ref: "#/components/parameters/timeTo"
+        - $ref: "#/components/parameters/perPage"
+        - $ref: "#/components/parameters/page"
+        - $ref: "#/components/parameters/sortOrders"
+        - $ref: "#/components/parameters/sortColumns"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AircraftReservationPage"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/reserve/detail/{id}:
+    get:
+      operationId: readAircraftReservation
+      servers: *api
+      description: >-
+        Read a reservation of this company, or of one that lets it withdraw
+        flights. If this service has not stored it, or it is cancelled, it has
+        no group and aircraft.
+      parameters:
+        - $ref: "#/components/parameters/uuid"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AircraftReservation"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/info/list:
+    get:
+      operationId: listAircraft
+      servers: *api
+      description: >-
+        List the registered aircraft that the company owns, or has hired from a
+        company of this service.
+      parameters:
+        - $ref: "#/components/parameters/isRequiredPriceInfo"
+        - $ref: "#/components/parameters/perPage"
+        - $ref: "#/components/parameters/page"
+        - $ref: "#/components/parameters/sortOrders"
+        - $ref: "#/components/parameters/sortColumns"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AircraftPage"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /aircraft/info/detail/{id}:
+    get:
+      operationId: readAircraft
+      servers: *api
+      description: >-
+        Read one of these aircraft.
+      parameters:
+        - $ref: "#/components/parameters/uuid"
+        - $ref: "#/components/parameters/isRequiredPriceInfo"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Aircraft"}
+        "400": {$ref: "#/components/responses/Wrong"}
+        "401": {$ref: "#/components/responses/Unknown"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "500": {$ref: "#/components/responses/Failed"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
+  /awshealth/check.html:
+    get:
+      operationId: checkHealth
+      servers: [{url: "http://127.0.0.1:8081"}]
+      description: Check that the service gets the ledger's newest state.
+      security: []
+      responses:
+        "200":
+          description: Healthy.
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/NoAnswer"}
 components:
   securitySchemes:
     token:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: Needs exp, iss and aud. operator_id names the company.
+      description: Needs exp, iss and aud. operator_id names a company or its user.
     apiKey: {type: apiKey, in: header, name: ASSET-API-Key}
   parameters:
     uuid:
       {name: id, in: path, required: true, schema: {type: string, format: uuid}}
     port: {name: id, in: path, required: true, schema: {type: string}}
+    aircraftReservationIdFlag:
+      name: aircraftReservationIdFlag
+      in: query
+      description: The id is that of one reservation, not of a group.
+      schema: {type: boolean}
+    neededAircraftId:
+      name: aircraftId
+      in: query
+      required: true
+      schema: {type: string, format: uuid}
+    resourceId:
+      name: resourceId
+      in: query
+      required: true
+      description: Up to 16 dronePortIds, separated by commas.
+      schema: {type: string}
+    resourceType:
+      name: resourceType
+      in: query
+      description: 20 port, 30 aircraft.
+      schema: {type: integer, minimum: 20, maximum: 30}
+    effectiveStartTime:
+      name: effectiveStartTime
+      in: query
+      schema: {type: string, format: date-time}
+    effectiveEndTime:
+      name: effectiveEndTime
+      in: query
+      schema: {type: string, format: date-time}
     dronePortReservationIdFlag:
       name: dronePortReservationIdFlag
       in: query
-      description: The id is that of one reservation, not of a group.
+      description: >-
+        The id is that of one reservation, not of a group. It may be of a company
+        that lets this one withdraw its flights.
       schema: {type: boolean}
     groupReservationId:
       name: groupReservationId
@@ -665,7 +878,8 @@ components:
         publicFlag: {type: boolean}
         priceInfos:
           type: array
-          maxItems: 100
+          maxItems: 8
+          description: Prices on the ledger. Their times must not overlap.
           items: {$ref: "#/components/schemas/PriceChange"}
     PriceChange:
       type: object
@@ -675,13 +889,15 @@ components:
           type: integer
           minimum: 1
           maximum: 3
-          description: 1 add, with all members but priceId; 2 change; 3 remove.
+          description: 1 add; 2 change; 3 remove.
         priceId: {type: string, format: uuid}
         priceType:
           type: integer
           minimum: 1
           maximum: 7
-          description: Second, minute, hour, day, week, month or year.
+          description: >-
+            Second, minute, hour, day, week, month or year. Give it together with
+            pricePerUnit, for a unit of whole minutes.
         pricePerUnit: {type: integer, minimum: 1, maximum: 2147483647}
         price:
           type: integer
@@ -694,7 +910,7 @@ components:
           type: integer
           minimum: 1
           maximum: 100
-          description: The smallest number wins.
+          description: Ignored.
     Price:
       type: object
       additionalProperties: false
@@ -702,8 +918,8 @@ components:
         pricePerUnit, price, effectiveStartTime, effectiveEndTime, priority]
       properties:
         priceId: {type: string, format: uuid}
-        primaryRouteOperatorId: {type: string}
-        operatorId: {type: string}
+        primaryRouteOperatorId: {type: string, format: uuid}
+        operatorId: {type: string, format: uuid}
         priceType: {type: integer, minimum: 1, maximum: 7}
         pricePerUnit: {type: integer, minimum: 1, maximum: 2147483647}
         price: {type: integer, minimum: 0, maximum: 2147483647}
@@ -750,7 +966,7 @@ components:
         scheduledStatus: {type: integer, minimum: 3, maximum: 4, nullable: true}
         inactiveTimeFrom: {type: string, format: date-time, nullable: true}
         inactiveTimeTo: {type: string, format: date-time, nullable: true}
-        operatorId: {type: string, nullable: true}
+        operatorId: {type: string, format: uuid}
         publicFlag: {type: boolean}
         updateTime: {type: string, format: date-time, nullable: true}
         priceInfos: {type: array, items: {$ref: "#/components/schemas/Price"}}
@@ -770,6 +986,102 @@ components:
       required: [data, perPage, currentPage, lastPage, total]
       properties:
         data: {type: array, items: {$ref: "#/components/schemas/Port"}}
+        perPage: {type: integer, nullable: true}
+        currentPage: {type: integer, nullable: true}
+        lastPage: {type: integer, nullable: true}
+        total: {type: integer, nullable: true}
+    Resources:
+      type: object
+      additionalProperties: false
+      required: [resources]
+      properties:
+        resources: {type: array, items: {$ref: "#/components/schemas/Resource"}}
+    Resource:
+      type: object
+      additionalProperties: false
+      required: [resourceId, resourceType, priceInfos]
+      properties:
+        resourceId: {type: string}
+        resourceType: {type: integer, enum: [20]}
+        priceInfos: {type: array, items: {$ref: "#/components/schemas/Price"}}
+        isExact:
+          type: boolean
+          description: >-
+            Only for a window; not in the published service. False: the amount
+            depends on the movement or the aircraft, and this is the highest one.
+    AircraftBooking:
+      type: object
+      required: [groupReservationId, aircraftId, reservationTimeFrom,
+        reservationTimeTo]
+      properties:
+        groupReservationId: {type: string, format: uuid}
+        aircraftId: {type: string, format: uuid}
+        reservationTimeFrom: {type: string, format: date-time}
+        reservationTimeTo: {type: string, format: date-time}
+    AircraftBooked:
+      type: object
+      additionalProperties: false
+      required: [aircraftReservationId]
+      properties:
+        aircraftReservationId: {type: string, format: uuid}
+    AircraftReservation:
+      type: object
+      additionalProperties: false
+      required: [aircraftReservationId, groupReservationId, aircraftId,
+        aircraftName, reservationTimeFrom, reservationTimeTo, reserveProviderId,
+        operatorId]
+      properties:
+        aircraftReservationId: {type: string, format: uuid}
+        groupReservationId: {type: string, format: uuid, nullable: true}
+        aircraftId: {type: string, format: uuid, nullable: true}
+        aircraftName: {type: string, nullable: true}
+        reservationTimeFrom: {type: string, format: date-time}
+        reservationTimeTo: {type: string, format: date-time}
+        reserveProviderId: {type: string, nullable: true}
+        operatorId: {type: string, nullable: true}
+    AircraftReservationPage:
+      type: object
+      additionalProperties: false
+      required: [data, perPage, currentPage, lastPage, total]
+      properties:
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/AircraftReservation"}
+        perPage: {type: integer, nullable: true}
+        currentPage: {type: integer, nullable: true}
+        lastPage: {type: integer, nullable: true}
+        total: {type: integer, nullable: true}
+    Aircraft:
+      type: object
+      additionalProperties: false
+      required: [aircraftId, aircraftName, maxTakeoffWeight, ownerType, ownerId,
+        operatorId, publicFlag, priceInfos, payloadInfos]
+      properties:
+        aircraftId: {type: string, format: uuid}
+        aircraftName:
+          type: string
+          description: The serial number on the ledger.
+        maxTakeoffWeight:
+          type: number
+          nullable: true
+          description: kg
+        ownerType:
+          type: integer
+          enum: [1, 2]
+          description: 1 the company's own, 2 hired.
+        ownerId: {type: string, format: uuid}
+        operatorId: {type: string, format: uuid}
+        publicFlag: {type: boolean}
+        priceInfos: {type: array, maxItems: 0, items: {}}
+        payloadInfos: {type: array, maxItems: 0, items: {}}
+    AircraftPage:
+      type: object
+      additionalProperties: false
+      required: [data, perPage, currentPage, lastPage, total]
+      properties:
+        data:
+          type: array
+          items: {$ref: "#/components/schemas/Aircraft"}
         perPage: {type: integer, nullable: true}
         currentPage: {type: integer, nullable: true}
         lastPage: {type: integer, nullable: true}

@@ -5,6 +5,7 @@
  * ledger says when it is closed, removed, or for emergencies only.
  */
 #include "db.h"
+#include "prices.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
@@ -70,20 +71,53 @@ static const struct field filters[] = {
 	{0},
 };
 
-static bool add_prices(const struct api_call *call, cJSON *port)
+/* A port belongs to the company that has described it. Without one, its
+ * operatorId is made from its name on the ledger. */
+static char *write_operator(
+	char out[UUID_SIZE], const cJSON *row, const struct named_pad *pad)
 {
-	cJSON *prices =
-		cJSON_IsTrue(member_of(call->values, "isRequiredPriceInfo"))
-			? db_rows("SELECT priceId, operatorId AS"
-				  " primaryRouteOperatorId, priceType,"
-				  " pricePerUnit, price, effectiveStartTime,"
-				  " effectiveEndTime, priority, operatorId FROM"
-				  " prices WHERE dronePortId = :dronePortId"
-				  " ORDER BY priority, effectiveStartTime, "
-				  "priceId",
-				  port)
-			: cJSON_CreateArray();
-	return cJSON_AddItemToObject(port, "priceInfos", prices);
+	const char *company = member_text(row, "operatorId");
+	return company != NULL ? company_uuid(out, company)
+			       : uuid_derive(out, "port", pad->port.name);
+}
+
+bool pad_operator(
+	char out[UUID_SIZE], const char *id, const struct named_pad *pad)
+{
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "id", id);
+	cJSON *row = db_row(
+		"SELECT operatorId FROM ports WHERE dronePortId = :id", values);
+	bool has_run = row != NULL;
+
+	write_operator(out, row, pad);
+	cJSON_Delete(row);
+	cJSON_Delete(values);
+	return has_run;
+}
+
+/* Add the members that SQL cannot compute. */
+static cJSON *complete(const struct api_call *call, cJSON *port)
+{
+	const char *id = member_text(port, "dronePortId");
+	bool has_prices =
+		cJSON_IsTrue(member_of(call->values, "isRequiredPriceInfo"));
+	char operator_id[UUID_SIZE];
+	struct named_pad pad;
+
+	/* --port-id may have given this pad's name to another one. */
+	if (!pad_find(call->airway, id, &pad)) {
+		pad = (struct named_pad){0};
+		has_prices = false;
+	}
+
+	write_operator(operator_id, port, &pad);
+	cJSON_ReplaceItemInObjectCaseSensitive(
+		port, "operatorId", cJSON_CreateString(operator_id));
+	cJSON_AddItemToObject(port, "priceInfos",
+		has_prices ? prices_of(call, &pad, id, operator_id)
+			   : cJSON_CreateArray());
+	return port;
 }
 
 static bool check_box(struct api_call *call)
@@ -105,18 +139,12 @@ static bool check_box(struct api_call *call)
 void serve_pads(struct api_call *call)
 {
 	cJSON *answer, *port;
-	bool is_whole = true;
 	if (!call_read(call, filters) || !check_box(call) ||
 		(answer = list_read(call, &listing)) == NULL)
 		return;
 	cJSON_ArrayForEach (port, member_of(answer, "data"))
-		is_whole = is_whole && add_prices(call, port);
-	if (is_whole) {
-		call_answer(call, answer);
-		return;
-	}
-	cJSON_Delete(answer);
-	call_fail(call);
+		complete(call, port);
+	call_answer(call, answer);
 }
 
 cJSON *pad_read(struct api_call *call)
@@ -129,10 +157,10 @@ cJSON *pad_read(struct api_call *call)
 	cJSON *port = db_row(ROWS(":id"), call->values);
 	if (port != NULL && port->child == NULL)
 		call_refuse_port(call, call->id);
-	else if (port == NULL || !add_prices(call, port))
+	else if (port == NULL)
 		call_fail(call);
 	else
-		return port;
+		return complete(call, port);
 	cJSON_Delete(port);
 	return NULL;
 }

@@ -340,13 +340,18 @@ static bool needs_confirm(
 
 /* The published caller books a round trip of less than 15 minutes as one
  * take-off. That looks like the first call of a flight to another port, so it
- * gets a landing on its own pad until the group has another one. */
+ * gets a landing on its own pad until the group has another one. For exactly
+ * 15 minutes, only the aircraft's reservation shows that the flight ends then.
+ */
 static bool may_be_round_trip(const struct reserve_request *request)
 {
 	const struct flight_end *end = &request->elements[0].end;
 	return request->count == 1 && end->movement == PERCH_DEPARTURE &&
-	       end->end - end->start < END_WINDOW_MS &&
-	       !request->call->is_one_way;
+	       !request->call->is_one_way &&
+	       (end->end - end->start < END_WINDOW_MS ||
+		       (end->end - end->start == END_WINDOW_MS &&
+			       aircraft_is_claimed(
+				       request->elements[0].values)));
 }
 
 /* Write the transaction that books the request, and return the id of its first

@@ -58,12 +58,38 @@ def resolve(item):
     return API["components"][kind][name]
 
 
-def check_answer(method, path, query, status, value):
-    """The description has this call, its parameters, and its answer."""
-    operation = next(
+def operation_of(method, path):
+    """Return the description of a call, or None."""
+    return next((
         item[method.lower()] for pattern, item in API["paths"].items()
         if re.fullmatch(pattern.replace("{id}", "[^/]+"), path)
-        and method.lower() in item)
+        and method.lower() in item), None)
+
+
+def base_of(method, path):
+    """Return what stands before the path of a call."""
+    servers = (operation_of(method, path) or {}).get("servers", API["servers"])
+    return urllib.parse.urlparse(servers[0]["url"]).path
+
+
+def expect_tested(is_about_ports):
+    """The tests have used each call, and each of its parameters: those under
+    /droneport, or the others."""
+    for item in API["paths"].values():
+        for operation in item.values():
+            name = operation["operationId"]
+            if ("servers" in operation) == is_about_ports:
+                continue
+            expect(name in succeeded, name + " is not tested")
+            for parameter in map(resolve, operation.get("parameters", [])):
+                expect(parameter["in"] == "path" or "extract" in name or
+                       (name, parameter["name"]) in used,
+                       "%s: %s is not tested" % (name, parameter["name"]))
+
+
+def check_answer(method, path, query, status, value):
+    """The description has this call, its parameters, and its answer."""
+    operation = operation_of(method, path)
     name = operation["operationId"]
     expect(str(status) in operation["responses"],
            "%s: %d is not described: %s" % (name, status, value))
@@ -78,6 +104,14 @@ def check_answer(method, path, query, status, value):
         expect(set(query) <= known, "%s: %s is not described" % (name, query))
         succeeded.add(name)
         used.update((name, parameter) for parameter in query)
+
+
+def same(got, wanted):
+    expect(got == wanted, "%s, not %s" % (got, wanted))
+
+
+def has(row, **wanted):
+    same({name: row[name] for name in wanted}, wanted)
 
 
 def at(minute):
@@ -206,8 +240,9 @@ class Caller:
             body = json.dumps(body).encode()
         self.sent = method, path, query
         self.link.request(
-            method, BASE + path + "?" + urllib.parse.urlencode(query), body,
-            {"Content-Type": "application/json", **self.headers})
+            method,
+            base_of(method, path) + path + "?" + urllib.parse.urlencode(query),
+            body, {"Content-Type": "application/json", **self.headers})
 
     def receive(self):
         """Return the status and the object of the answer."""

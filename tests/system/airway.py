@@ -20,8 +20,8 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import airways  # noqa: E402
 from airways import (API_KEY, BASE, COMPANIES, EPOCH, Caller,  # noqa: E402
-                     Service, at, element, flight, jwk, new_id, timetable,
-                     token)
+                     Service, at, element, flight, has, jwk, new_id, same,
+                     timetable, token)
 from cluster import Cluster, expect, main, run, until  # noqa: E402
 
 import paho.mqtt.publish  # noqa: E402
@@ -30,14 +30,6 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa  # noqa: E402
 
 DOCK, NEW_PORT, HOLDING = new_id(), new_id() + "-MAKER-101", "holding"
 TOPIC = "dt/dadc/hitachi/droneport/information/"
-
-
-def same(got, wanted):
-    expect(got == wanted, "%s, not %s" % (got, wanted))
-
-
-def has(row, **wanted):
-    same({name: row[name] for name in wanted}, wanted)
 
 
 def ms(minute):
@@ -342,7 +334,7 @@ def new_keys(c, service):
         same(status_with(service, token("alice", key, algorithm)), 200)
 
 
-PRICE = {"priceType": 2, "pricePerUnit": 10, "price": 500, "priority": 5,
+PRICE = {"priceType": 2, "pricePerUnit": 10, "price": 500, "priority": 1,
          "effectiveStartTime": "2026-01-01T00:00:00Z",
          "effectiveEndTime": "2030-01-01T00:00:00Z"}
 PORT = {"dronePortName": 24 * "港", "address": "埼玉県秩父市", "lat": 35.99,
@@ -391,7 +383,7 @@ def describes_ports(c, service):
         "GET", "/info/publicDataExtract", portType="0",
         isRequiredPriceInfo="true")["data"]
     has(row, address=None, serialNumber="SN7")
-    has(row["priceInfos"][0], price=600, priority=5)
+    has(row["priceInfos"][0], price=600, pricePerUnit=10)
     bob.refused(409, "POST", "/reserve", {"data": [element(NEW_PORT, 0)]})
     alice.ok("PUT", "/info", {"dronePortId": NEW_PORT, "priceInfos": [
         {**price, "processingType": 3}]})
@@ -593,6 +585,9 @@ def wrong_settings(c, service):
     for words, cure in ((["--company", "carol"], "OPERATOR_ID=alice.key"),
                         (["--company", "carol=%s/keys/bob.key" % c.dir], "own"),
                         (["--owner", "carol"], "--company"),
+                        (["--user", "ann=carol"], "USER=ID"),
+                        (["--user", "dave=dave"], "once"),
+                        (["--rescind", "dave=carol"], "AIRWAY_OPERATOR"),
                         (["--api-key", "secret"], "sha256sum"),
                         (["--aircraft", "x=y"], "UUID"),
                         (["--port-id", "x=y"], "haneda/A"),
@@ -637,15 +632,7 @@ def rules_and_prices(c, service):
 def all_is_described(_, service):
     """The tests above have used each call and each parameter."""
     service.stop()
-    for item in airways.API["paths"].values():
-        for operation in item.values():
-            name = operation["operationId"]
-            expect(name in airways.succeeded, name + " is not tested")
-            for parameter in map(airways.resolve,
-                                 operation.get("parameters", [])):
-                expect(parameter["in"] == "path" or "extract" in name or
-                       (name, parameter["name"]) in airways.used,
-                       "%s: %s is not tested" % (name, parameter["name"]))
+    airways.expect_tested(is_about_ports=True)
 
 
 def prepare(c):

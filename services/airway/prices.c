@@ -1,0 +1,386 @@
+/* airway/prices.c -- the ledger's prices in the airways' form: GET
+ * /price/info/resourcePriceList, and priceInfos of a port.
+ *
+ * The airways know one kind of price: so many yen for each unit of time that
+ * has begun. The ledger knows formulas. Before a booking, the caller asks about
+ * exactly its window, and a rate can always give the ledger's amount for that.
+ * A list without a window is exact only where the formulas are such rates.
+ */
+#include "prices.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "client/convert.h"
+#include "clock/clock.h"
+
+enum {
+	RATES_MAX = 128,
+	STRETCHES_MAX = 1024, /* limits the work for the rates of one pad */
+	USUAL_MINUTES = 15,   /* the caller's window for one end of a flight */
+	RESOURCES_MAX = 16,
+	RESOURCE_PORT = 20,
+	RESOURCE_AIRCRAFT = 30,
+	/* The airways do not name these when they ask for a price. */
+	FIELDS_UNNAMED =
+		FIELD_BIT(MOVEMENT) | FIELD_BIT(CLASS) | FIELD_BIT(MASS),
+};
+
+struct pricing {
+	const struct state *state;
+	const struct named_pad *pad;
+	const char *pad_id, *operator_id;
+	struct price_question question;
+	/* The company's aircraft, one for each class and mass. */
+	size_t kind_count;
+	struct record_description kinds[AIRCRAFT_MAX];
+};
+
+/* The amounts that the ledger may charge for one window. */
+struct quote {
+	bool applies;
+	bool is_known; /* it has an amount, in yen, that the caller can store */
+	int64_t least, most;
+	uint32_t fields;
+};
+
+/* ---- amounts ---- */
+
+static void add_kinds(struct pricing *self, const struct key *owner)
+{
+	static struct record_registered fleet;
+	struct record_description kind;
+
+	state_registered(self->state, owner, &fleet);
+	for (size_t i = 0; i < fleet.aircraft_count; i++) {
+		bool is_new =
+			self->kind_count < AIRCRAFT_MAX &&
+			state_aircraft_is_usable(self->state, fleet.aircraft[i],
+				&self->question.operator_key) &&
+			state_aircraft_description(
+				self->state, fleet.aircraft[i], &kind);
+
+		for (size_t k = 0; is_new && k < self->kind_count; k++)
+			is_new = self->kinds[k].mass != kind.mass ||
+				 self->kinds[k].aircraft_class !=
+					 kind.aircraft_class;
+		if (is_new)
+			self->kinds[self->kind_count++] = kind;
+	}
+}
+
+/* Prepare to compute a pad's prices for the call's company. The result is valid
+ * until the next call of this function. */
+static struct pricing *pricing_of(const struct api_call *call,
+	const struct named_pad *pad, const char *pad_id,
+	const char *operator_id)
+{
+	static struct pricing self;
+
+	self.state = ledger_state(call->airway);
+	self.pad = pad;
+	self.pad_id = pad_id;
+	self.operator_id = operator_id;
+	self.kind_count = 0;
+	self.question = (struct price_question){.port = pad->index,
+		.pad = pad->pad,
+		.operator_key = call->company->pair.key};
+	return &self;
+}
+
+static bool is_yen(struct view currency)
+{
+	return currency.size == 0 || view_equal(currency, view_text(YEN));
+}
+
+/* Try both movements with each kind of aircraft. A combination without an
+ * amount does not count: the ledger refuses its reservation. */
+static struct quote quote_of(struct pricing *self, time_ms from, time_ms until)
+{
+	struct quote quote = {.least = INT64_MAX};
+	struct price_sum sum;
+
+	self->question.window = (struct period){from, until};
+	for (size_t i = 0; i < 2 * (self->kind_count + 1); i++) {
+		self->question.movement =
+			i % 2 ? PERCH_ARRIVAL : PERCH_DEPARTURE;
+		self->question.aircraft =
+			i < 2 ? view_text("") : self->kinds[i / 2 - 1].aircraft;
+		bool has_amount =
+			state_price(self->state, &self->question, &sum);
+		int64_t amount = (int64_t)sum.amount;
+
+		quote.applies |= sum.applies || !has_amount;
+		if (!has_amount)
+			continue;
+		quote.fields |= sum.fields;
+		quote.least = amount < quote.least ? amount : quote.least;
+		quote.most = amount > quote.most ? amount : quote.most;
+		quote.is_known =
+			is_yen(sum.currency) && quote.most <= INT32_MAX;
+		if ((sum.fields & FIELDS_UNNAMED) == 0)
+			break;
+	}
+	return quote;
+}
+
+static int64_t amount_of(struct pricing *self, time_ms from, int64_t minutes)
+{
+	return quote_of(self, from, from + minutes * LOCAL_MINUTE_MS).most;
+}
+
+/* ---- rates ---- */
+
+/* Return what the caller computes from a rate. */
+static int64_t charged(const struct rate *rate, time_ms length)
+{
+	time_ms unit = rate->minutes * LOCAL_MINUTE_MS;
+
+	return rate->yen * ((length + unit - 1) / unit);
+}
+
+/* Find the rate of windows that start at `from`. Its unit is the longest window
+ * that costs as much as the shortest one. If samples show that the price is no
+ * such rate, return the one that is right for the caller's usual window. */
+static struct rate rate_at(struct pricing *self, time_ms from)
+{
+	struct rate rate = {.yen = amount_of(self, from, 1), .minutes = 1};
+
+	for (int64_t step = 1024; step > 0; step /= 2) {
+		if (rate.minutes + step <= DAY_MINUTES &&
+			amount_of(self, from, rate.minutes + step) == rate.yen)
+			rate.minutes += step;
+	}
+
+	const int64_t samples[] = {rate.minutes + 1, 2 * rate.minutes,
+		2 * rate.minutes + 1, USUAL_MINUTES, DAY_MINUTES};
+	for (size_t i = 0; i < sizeof(samples) / sizeof(*samples); i++) {
+		if (samples[i] <= DAY_MINUTES &&
+			amount_of(self, from, samples[i]) !=
+				charged(&rate, samples[i] * LOCAL_MINUTE_MS))
+			return (struct rate){
+				.yen = amount_of(self, from, USUAL_MINUTES),
+				.minutes = USUAL_MINUTES};
+	}
+	return rate;
+}
+
+static void add_rate(
+	cJSON *list, const struct pricing *self, const struct rate *rate)
+{
+	static const int64_t units[] = {
+		[PER_MINUTE] = 1, [PER_HOUR] = 60, [PER_DAY] = DAY_MINUTES};
+	char text[UUID_SIZE], name[TIME_SIZE];
+	cJSON *row = cJSON_CreateObject();
+	int type = PER_DAY;
+
+	while (rate->minutes % units[type] != 0)
+		type--;
+	if (!price_id_at(text, self->state, self->pad, rate->time.from))
+		uuid_derive(text, self->pad_id,
+			rfc3339_write(name, rate->time.from));
+
+	cJSON_AddStringToObject(row, "priceId", text);
+	cJSON_AddStringToObject(
+		row, "primaryRouteOperatorId", self->operator_id);
+	cJSON_AddStringToObject(row, "operatorId", self->operator_id);
+	cJSON_AddNumberToObject(row, "priceType", type);
+	cJSON_AddNumberToObject(
+		row, "pricePerUnit", (double)(rate->minutes / units[type]));
+	cJSON_AddNumberToObject(row, "price", (double)rate->yen);
+	cJSON_AddStringToObject(row, "effectiveStartTime",
+		rfc3339_write(name, rate->time.from));
+	cJSON_AddStringToObject(
+		row, "effectiveEndTime", rfc3339_write(name, rate->time.until));
+	cJSON_AddNumberToObject(row, "priority", 1);
+	cJSON_AddItemToArray(list, row);
+}
+
+/* Return since when the same prices apply as at this time. */
+static time_ms last_change(const struct policy_record *policy, time_ms at)
+{
+	time_ms last = 0;
+
+	for (size_t i = 0; i < 2 * policy->prices_count; i++) {
+		const struct clause *price = &policy->prices[i / 2];
+		time_ms edge = (time_ms)(i % 2 ? price->until : price->from);
+
+		last = edge <= at && edge > last ? edge : last;
+	}
+	return last;
+}
+
+/* List the rates that overlap a range. One that depends on the calendar is
+ * listed only as far as the ledger takes reservations. */
+static cJSON *rates_in(struct pricing *self, struct period range)
+{
+	static struct policy_record policy;
+	cJSON *list = cJSON_CreateArray();
+	time_ms at = range.from - range.from % LOCAL_MINUTE_MS, next;
+
+	state_policy_at(self->state, self->pad->index, &policy);
+	for (size_t i = 0; i < STRETCHES_MAX && at < range.until &&
+			   cJSON_GetArraySize(list) < RATES_MAX;
+		i++, at = next) {
+		struct quote usual = quote_of(
+			self, at, at + USUAL_MINUTES * LOCAL_MINUTE_MS);
+		bool is_steady =
+			(usual.fields & (FIELDS_CALENDAR | FIELD_BIT(START))) ==
+			0;
+
+		next = state_price_next_change(self->state, &self->question);
+		if (!is_steady && at > range.from + HORIZON_MS)
+			break;
+		if (!usual.applies || !usual.is_known)
+			continue;
+
+		struct rate rate = rate_at(self, at);
+		rate.time.from = is_steady ? last_change(&policy, at) : at;
+		rate.time.until = next < FOR_EVER ? next : FOR_EVER;
+		if (rate.yen <= INT32_MAX)
+			add_rate(list, self, &rate);
+	}
+	return list;
+}
+
+/* Add the kinds of aircraft that the company may fly, if a price needs them. */
+static void add_fleet(struct pricing *self, const struct airway *airway)
+{
+	static struct policy_record policy;
+	struct expression formula;
+	struct expression_error error;
+	uint32_t fields = 0;
+
+	state_policy_at(self->state, self->pad->index, &policy);
+	for (size_t i = 0; i < policy.prices_count; i++) {
+		if (expression_parse(&formula, &error,
+			    policy.prices[i].expression, EXPRESSION_PRICE))
+			fields |= formula.fields;
+	}
+
+	if ((fields & (FIELD_BIT(CLASS) | FIELD_BIT(MASS))) == 0)
+		return;
+	for (size_t i = 0; i < airway->company_count; i++)
+		add_kinds(self, &airway->companies[i].pair.key);
+}
+
+/* A list has many pads, so it tries no aircraft. */
+cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,
+	const char *pad_id, const char *operator_id)
+{
+	return rates_in(pricing_of(call, pad, pad_id, operator_id),
+		(struct period){clock_wall(), FOR_EVER});
+}
+
+/* ---- resourcePriceList ---- */
+
+/* Add the one rate from which the caller computes the ledger's amount for this
+ * window. Without an amount, refuse the call: an empty list would mean "free".
+ */
+static void add_quote(struct api_call *call, cJSON *resource,
+	struct pricing *self, struct period window)
+{
+	cJSON *list = cJSON_AddArrayToObject(resource, "priceInfos");
+
+	add_fleet(self, call->airway);
+	struct quote quote = quote_of(self, window.from, window.until);
+	if (quote.applies && !quote.is_known) {
+		call_refuse(call, MHD_HTTP_CONFLICT,
+			TEXT(call,
+				"%s has a price that is no amount of yen for "
+				"this "
+				"company; see perch-wallet rules, and give the "
+				"aircraft's class and mass with "
+				"register-aircraft",
+				"%s の料金を円で計算できません。"
+				"perch-wallet rules "
+				"で確かめ、register-aircraft "
+				"で機体の区分と重量を登録してください"),
+			self->pad_id);
+		return;
+	}
+
+	cJSON_AddBoolToObject(resource, "isExact", quote.least == quote.most);
+	if (!quote.applies)
+		return;
+
+	struct rate rate = rate_at(self, window.from);
+	if (charged(&rate, window.until - window.from) != quote.most)
+		rate = (struct rate){.yen = quote.most, .minutes = DAY_MINUTES};
+	rate.time = window;
+	add_rate(list, self, &rate);
+}
+
+/* Add a port's element to the list, unless the ledger has no such pad. */
+static void add_resource(struct api_call *call, cJSON *list, const char *id)
+{
+	const cJSON *values = call->values;
+	time_ms from =
+		member_integer(values, "effectiveStartTime", clock_wall());
+	time_ms until = member_integer(values, "effectiveEndTime", FOR_EVER);
+	char operator_id[UUID_SIZE];
+	struct named_pad pad;
+
+	if (!call_check_window(call, from, until) ||
+		!pad_find(call->airway, id, &pad))
+		return;
+	if (!pad_operator(operator_id, id, &pad)) {
+		call_fail(call);
+		return;
+	}
+
+	struct pricing *self = pricing_of(call, &pad, id, operator_id);
+	cJSON *resource = cJSON_CreateObject();
+	cJSON_AddItemToArray(list, resource);
+	cJSON_AddStringToObject(resource, "resourceId", id);
+	cJSON_AddNumberToObject(resource, "resourceType", RESOURCE_PORT);
+
+	if (until - from <= LOCAL_DAY_MS)
+		add_quote(call, resource, self, (struct period){from, until});
+	else
+		cJSON_AddItemToObject(resource, "priceInfos",
+			rates_in(self, (struct period){from, until}));
+}
+
+/* The ledger has no price for an aircraft. */
+void serve_prices(struct api_call *call)
+{
+	static const struct field fields[] = {
+		{"resourceId", FIELD_TEXT, 1, RESOURCES_MAX * PAD_ID_MAX, true},
+		{"resourceType", FIELD_INTEGER, RESOURCE_PORT,
+			RESOURCE_AIRCRAFT},
+		{"effectiveStartTime", FIELD_TIME},
+		{"effectiveEndTime", FIELD_TIME},
+		{0},
+	};
+	char id[PAD_ID_MAX + 2];
+
+	if (!call_read(call, fields) || !ledger_is_fresh(call))
+		return;
+
+	const char *rest = member_text(call->values, "resourceId");
+	bool has_ports = member_integer(call->values, "resourceType",
+				 RESOURCE_PORT) == RESOURCE_PORT;
+	cJSON *answer = cJSON_CreateObject();
+	cJSON *list = cJSON_AddArrayToObject(answer, "resources");
+
+	for (size_t i = 0; has_ports && *rest != '\0' && call->status == 0;
+		i++) {
+		size_t size = strcspn(rest, ",");
+
+		snprintf(id, sizeof(id), "%.*s", (int)size, rest);
+		rest += size + (rest[size] == ',');
+		if (i < RESOURCES_MAX)
+			add_resource(call, list, id);
+		else
+			call_refuse(call, MHD_HTTP_BAD_REQUEST,
+				TEXT(call, "resourceId: name %d ports at most",
+					"resourceId: %d件までにしてください"),
+				RESOURCES_MAX);
+	}
+
+	if (call->status == 0)
+		call_answer(call, answer);
+	else
+		cJSON_Delete(answer);
+}

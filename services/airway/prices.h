@@ -1,0 +1,40 @@
+/* airway/prices.h -- the ledger's prices as the airways' rates: prices.c reads
+ * them, and set_prices.c changes them.
+ */
+#ifndef PERCH_AIRWAY_PRICES_H
+#define PERCH_AIRWAY_PRICES_H
+
+#include "airway.h"
+#include "contract/policy.h"
+
+#define YEN "JPY"
+
+enum { DAY_MINUTES = 24 * 60 }; /* the ledger's longest window */
+enum {
+	PER_SECOND = 1,
+	PER_MINUTE,
+	PER_HOUR,
+	PER_DAY,
+	PER_YEAR = 7
+}; /* priceType */
+enum { PRICE_CHANGES_MAX = 2 * POLICY_RECORD_PRICES_MAX };
+
+/* So many yen for each unit of so many minutes that has begun. */
+struct rate {
+	int64_t yen, minutes;
+	struct period time; /* when it applies */
+};
+
+/* Return the priceInfos of a port, from now on. */
+cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,
+	const char *pad_id, const char *operator_id);
+/* Write the priceId of the rate that this API has set for a pad at this time.
+ * False: there is none. */
+bool price_id_at(char out[UUID_SIZE], const struct state *state,
+	const struct named_pad *pad, time_ms at);
+/* Add the operations that make the call's priceInfos the pad's prices on the
+ * ledger. False: the call is refused. */
+bool prices_write(struct perch_tx *tx, struct api_call *call,
+	const struct named_pad *pad);
+
+#endif

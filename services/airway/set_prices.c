@@ -1,0 +1,297 @@
+/* airway/set_prices.c -- put the priceInfos of POST and PUT /info on the
+ * ledger.
+ *
+ * Each rate becomes one price of its pad, whose name is the priceId. The
+ * airways choose among overlapping rates by their priority, but the ledger
+ * would add them up. So the rates of a pad must not overlap.
+ */
+#include "prices.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/hex.h"
+#include "client/convert.h"
+#include "clock/clock.h"
+
+#define FORMULA "%" PRId64 " * ((length + %" PRId64 ") / %" PRId64 ")"
+
+enum { PRICE_ADD = 1, PRICE_CHANGE, PRICE_REMOVE };
+enum { FORMULA_SIZE = 100 };
+
+static const struct field fields[] = {
+	{"processingType", FIELD_INTEGER, PRICE_ADD, PRICE_REMOVE, true},
+	{"priceId", FIELD_UUID},
+	{"priceType", FIELD_INTEGER, PER_SECOND, PER_YEAR},
+	{"pricePerUnit", FIELD_INTEGER, 1, INT32_MAX},
+	{"price", FIELD_INTEGER, 0, INT32_MAX},
+	{"effectiveStartTime", FIELD_TIME},
+	{"effectiveEndTime", FIELD_TIME},
+	{"priority", FIELD_INTEGER, 1, 100},
+	{0},
+};
+
+/* The rates of a pad: those of the ledger, with the call's changes so far. */
+struct tariff {
+	const struct named_pad *pad;
+	const char *currency;
+	size_t count;
+	struct tariff_row {
+		struct id id;
+		struct rate rate; /* minutes 0: it is removed */
+	} rows[POLICY_RECORD_PRICES_MAX + PRICE_CHANGES_MAX];
+};
+
+/* ---- the ledger's prices ---- */
+
+static void write_formula(char out[FORMULA_SIZE], const struct rate *rate)
+{
+	snprintf(out, FORMULA_SIZE, FORMULA, rate->yen, rate->minutes - 1,
+		rate->minutes);
+}
+
+/* Read a price of the ledger. False: this API has not set it for this pad. */
+static bool read_row(struct tariff_row *out, const struct clause *price,
+	const struct named_pad *pad)
+{
+	char name[PERCH_NAME_MAX + 1], text[FORMULA_SIZE];
+	struct rate *rate = &out->rate;
+	int64_t rest;
+
+	convert_text(name, sizeof(name), price->name);
+	snprintf(text, sizeof(text), "%.*s", (int)price->expression.size,
+		price->expression.data);
+	if (price->by_authority ||
+		!view_equal(
+			price->pad, view_text(pad->port.pads[pad->pad].name)) ||
+		hex_decode(out->id.bytes, ID_SIZE, name) != ERR_OK ||
+		sscanf(text, FORMULA, &rate->yen, &rest, &rate->minutes) != 3 ||
+		rate->minutes < 1 || rate->minutes > DAY_MINUTES)
+		return false;
+
+	rate->time.from = (time_ms)price->from;
+	rate->time.until = price->until == 0 || price->until > FOR_EVER
+				   ? FOR_EVER
+				   : (time_ms)price->until;
+	write_formula(text, rate);
+	return view_equal(view_text(text), price->expression);
+}
+
+static void read_tariff(struct tariff *out, const struct state *state,
+	const struct named_pad *pad)
+{
+	static struct policy_record policy;
+
+	state_policy_at(state, pad->index, &policy);
+	*out = (struct tariff){.pad = pad, .currency = YEN};
+	for (size_t i = 0; i < policy.prices_count; i++) {
+		out->count += read_row(
+			&out->rows[out->count], &policy.prices[i], pad);
+		if (policy.prices[i].currency.size == 0)
+			out->currency = "";
+	}
+}
+
+bool price_id_at(char out[UUID_SIZE], const struct state *state,
+	const struct named_pad *pad, time_ms at)
+{
+	struct tariff tariff;
+
+	read_tariff(&tariff, state, pad);
+	for (size_t i = 0; i < tariff.count; i++) {
+		const struct tariff_row *row = &tariff.rows[i];
+
+		if (row->rate.time.from <= at && at < row->rate.time.until) {
+			uuid_write(out, &row->id);
+			return true;
+		}
+	}
+	return false;
+}
+
+static void add_operation(struct perch_tx *tx, const struct tariff *tariff,
+	const struct tariff_row *row)
+{
+	char name[2 * ID_SIZE + 1], formula[FORMULA_SIZE] = "";
+	const struct perch_port *port = &tariff->pad->port;
+
+	if (row->rate.minutes > 0)
+		write_formula(formula, &row->rate);
+	enum perch_err err = perch_tx_set_price(tx,
+		&(struct perch_set_price){
+			.port = port->name,
+			.name = hex_encode(name, view_of(&row->id, ID_SIZE)),
+			.pad = port->pads[tariff->pad->pad].name,
+			.formula = formula,
+			.currency = tariff->currency,
+			.from = row->rate.time.from,
+			.until = row->rate.time.until == FOR_EVER
+					 ? 0
+					 : row->rate.time.until,
+		});
+	CHECK(err == PERCH_OK);
+}
+
+/* ---- the call's changes; a function returns false if it has refused ---- */
+
+/* Change a rate by the members that the call has. */
+static bool read_rate(
+	struct api_call *call, struct rate *rate, const cJSON *change)
+{
+	static const int64_t seconds[] = {[PER_SECOND] = 1,
+		60,
+		3600,
+		86400,
+		7 * 86400,
+		30 * 86400,
+		365 * 86400};
+	int64_t type = member_integer(change, "priceType", 0);
+	int64_t count = member_integer(change, "pricePerUnit", 0);
+	int64_t unit =
+		type + count == 0 ? 60 * rate->minutes : seconds[type] * count;
+
+	rate->minutes = unit / 60 < DAY_MINUTES ? unit / 60 : DAY_MINUTES;
+	rate->yen = member_integer(change, "price", rate->yen);
+	rate->time.from =
+		member_integer(change, "effectiveStartTime", rate->time.from);
+	rate->time.until =
+		member_integer(change, "effectiveEndTime", rate->time.until);
+
+	if (unit > 0 && unit % 60 == 0 && rate->yen >= 0 &&
+		rate->time.from >= 0)
+		return call_check_window(
+			call, rate->time.from, rate->time.until);
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call,
+			"priceInfos: give price, effectiveStartTime, and both "
+			"priceType and "
+			"pricePerUnit, for a unit of whole minutes",
+			"priceInfos: "
+			"price、effectiveStartTime、priceType、pricePerUnit "
+			"を指定し、課金単位は分の整数倍にしてください"));
+	return false;
+}
+
+/* Return the row that a change is about. A repeated addition finds its rate. */
+static struct tariff_row *find_row(
+	struct api_call *call, struct tariff *tariff, const cJSON *change)
+{
+	bool adds = member_integer(change, "processingType", 0) == PRICE_ADD;
+	const char *name = member_text(change, "priceId");
+	struct perch_id random = perch_id_random();
+	struct tariff_row wanted = {
+		write_id(&random), {.yen = -1, .time = {-1, FOR_EVER}}};
+
+	if (adds && !read_rate(call, &wanted.rate, change))
+		return NULL;
+	if (!adds && name != NULL)
+		CHECK(uuid_read(&wanted.id, name));
+
+	for (struct tariff_row *row = tariff->rows;
+		row < tariff->rows + tariff->count; row++) {
+		if (adds ? memcmp(&row->rate, &wanted.rate,
+				   sizeof(wanted.rate)) == 0
+			 : row->rate.minutes > 0 &&
+					id_equal(&row->id, &wanted.id))
+			return row;
+	}
+
+	if (adds) {
+		tariff->rows[tariff->count] = wanted;
+		return &tariff->rows[tariff->count++];
+	}
+	call_refuse(call, MHD_HTTP_BAD_REQUEST,
+		TEXT(call,
+			"priceId: name a price that this API has set for this "
+			"port; "
+			"perch-wallet set-price changes the others",
+			"priceId: このAPIで設定した料金を指定してください。"
+			"ほかの料金は perch-wallet set-price で変更します"));
+	return NULL;
+}
+
+static bool apply(
+	struct api_call *call, struct tariff *tariff, const cJSON *item)
+{
+	cJSON *change = cJSON_CreateObject();
+	struct tariff_row *row = call_check(call, change, fields, item)
+					 ? find_row(call, tariff, change)
+					 : NULL;
+	int64_t action = member_integer(change, "processingType", 0);
+
+	if (row != NULL && action == PRICE_REMOVE)
+		row->rate.minutes = 0;
+	else if (row != NULL && action == PRICE_CHANGE)
+		read_rate(call, &row->rate, change);
+
+	cJSON_Delete(change);
+	return call->status == 0;
+}
+
+static bool check_overlaps(struct api_call *call, const struct tariff *tariff)
+{
+	for (size_t i = 0; i < tariff->count; i++) {
+		for (size_t k = 0; k < i; k++) {
+			const struct rate *a = &tariff->rows[i].rate,
+					  *b = &tariff->rows[k].rate;
+
+			if (a->minutes == 0 || b->minutes == 0 ||
+				a->time.until <= b->time.from ||
+				b->time.until <= a->time.from)
+				continue;
+			call_refuse(call, MHD_HTTP_CONFLICT,
+				TEXT(call,
+					"priceInfos: the ledger adds up prices "
+					"and has no "
+					"priority; give each one a time of its "
+					"own",
+					"priceInfos: "
+					"台帳は料金を合算し、優先度はありません"
+					"。"
+					"適用期間が重ならないようにしてくださ"
+					"い"));
+			return false;
+		}
+	}
+	return true;
+}
+
+bool prices_write(
+	struct perch_tx *tx, struct api_call *call, const struct named_pad *pad)
+{
+	const cJSON *changes = member_of(call->values, "priceInfos"), *item;
+	struct tariff before, tariff;
+
+	if (call->is_granted || cJSON_GetArraySize(changes) == 0)
+		return true;
+
+	read_tariff(&before, ledger_state(call->airway), pad);
+	tariff = before;
+	cJSON_ArrayForEach (item, changes) {
+		if (!apply(call, &tariff, item))
+			return false;
+	}
+
+	/* A port has few places for prices. So the removals come first, and
+	 * those of the rates whose time is over. */
+	for (size_t i = 0; i < tariff.count; i++) {
+		struct tariff_row *row = &tariff.rows[i];
+
+		if (row->rate.time.until <= clock_wall())
+			row->rate.minutes = 0;
+		if (row->rate.minutes == 0 && i < before.count)
+			add_operation(tx, &tariff, row);
+	}
+
+	for (size_t i = 0; i < tariff.count; i++) {
+		const struct tariff_row *row = &tariff.rows[i];
+
+		if (row->rate.minutes > 0 &&
+			(i >= before.count || memcmp(row, &before.rows[i],
+						      sizeof(*row)) != 0))
+			add_operation(tx, &tariff, row);
+	}
+	return check_overlaps(call, &tariff);
+}
