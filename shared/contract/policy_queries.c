@@ -117,7 +117,7 @@ time_ms state_price_next_change(
 		time_ms change =
 			price.time.from > at ? price.time.from : INT64_MAX;
 
-		/* In a price, `start` and `minute` have the same value. */
+		/* A price has one value for `start` and `minute`. */
 		if (policy_price_applies(&price, &check.application.window)) {
 			read_minute_for_start(&price.expression);
 			change = policy_check_next_change(&check, &price, at);

@@ -654,12 +654,13 @@ TEST(aircraft_id)
 		register_aircraft(ALICE, "x1", ALICE), REFUSAL_AIRCRAFT_ID);
 	assert_int_equal(
 		describe_aircraft(ALICE, "x1", 1, 1), REFUSAL_AIRCRAFT_ID);
+	assert_int_equal(lend_aircraft(ALICE, "x1", BOB), REFUSAL_AIRCRAFT_ID);
 }
 
 /* unit_aircraft tests the rest. */
 TEST(aircraft)
 {
-	const enum refusal taken = REFUSAL_AIRCRAFT_TAKEN;
+	enum { taken = REFUSAL_AIRCRAFT_TAKEN, nobody = REFUSAL_UNKNOWN_PARTY };
 	char serial[16];
 
 	for (int i = 0; i <= AIRCRAFT_MAX; i++) {
@@ -668,8 +669,11 @@ TEST(aircraft)
 			i < AIRCRAFT_MAX ? 0 : REFUSAL_TOO_MANY_AIRCRAFT);
 	}
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), taken);
-	assert_int_equal(register_aircraft(AUTHORITY, "X1", UNKNOWN_KEY),
-		REFUSAL_UNKNOWN_PARTY);
+	assert_int_equal(lend_aircraft(ALICE, "X1", ALICE), taken);
+	assert_int_equal(lend_aircraft(BOB, "Y1", ALICE), REFUSAL_UNREGISTERED);
+	assert_int_equal(lend_aircraft(BOB, "X1", UNKNOWN_KEY), nobody);
+	assert_int_equal(
+		register_aircraft(AUTHORITY, "X1", UNKNOWN_KEY), nobody);
 	struct op_reserve op =
 		reserve_op("east", "a", f->now + HOUR, f->now + 2 * HOUR);
 	assert_int_equal(reserve_as(ALICE, &op), 0);

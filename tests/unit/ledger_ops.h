@@ -6,6 +6,8 @@
 
 #include "flight_ops.h"
 
+#include "gen/policy.h"
+
 /* Start the ledger again. `east`, `west`: how long these ports hold an
  * unconfirmed reservation, in ms. */
 UNUSED static void ledger_restart_hold(time_ms east, time_ms west)
