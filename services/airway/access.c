@@ -1,14 +1,10 @@
-/* airway/access.c -- the company of a token's user, and who may withdraw the
- * flights of another company.
- *
- * The published service lets an airway's operator cancel for every company.
- * Here that takes the company's key, so the company has to allow it
- * (--rescind).
- */
-#include "db.h"
+/* airway/access.c -- see access.h. */
+#include "access.h"
 
 #include <string.h>
 
+#include "db.h"
+#include "handlers.h"
 #include "service/log.h"
 
 _Static_assert(COMPANIES_MAX <= 64, "company.may_rescind has a bit for each");

@@ -13,12 +13,13 @@
 
 #include <string.h>
 
+#include "access.h"
 #include "base/check.h"
 #include "client/convert.h"
 #include "contract/local_time.h"
 #include "contract/refusal.h"
 
-enum { CLAIMS_MAX = 10000 }; /* of one company */
+enum { CLAIMS_MAX = 10000 }; /* limit for one company */
 
 /* An id: start and end in seconds, a hash of what is reserved, the checksum. */
 enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
@@ -151,7 +152,7 @@ static bool read_id(struct api_call *call, struct id *id)
 	return false;
 }
 
-/* ---- what the ledger has ---- */
+/* ---- flights on the ledger ---- */
 
 /* Add a reservation to the list: both halves of a flight as one element. */
 static void add_flight(cJSON *list, const struct airway *airway,

@@ -233,17 +233,6 @@ char *uuid_derive(char out[UUID_SIZE], const char *kind, const char *name);
 /* Write a company's id as a UUID: the caller accepts no other operatorId. */
 char *company_uuid(char out[UUID_SIZE], const char *id);
 
-/* ---- access.c: users, and calls for another company ---- */
-
-/* Return the company of a token's operator_id, or NULL. */
-struct company *access_company(struct airway *airway, const char *operator_id);
-/* Read a word of --user or --rescind. Return what is wrong with it, or NULL. */
-const char *access_add_user(struct airway *airway, char *word);
-const char *access_add_rescind(struct airway *airway, char *word);
-/* Make the call one of this company, which may be NULL. False: that does not
- * let the caller withdraw its flights. */
-bool access_act_for(struct api_call *call, struct company *company);
-
 /* ---- bans.c: pads that nobody may book ---- */
 
 enum pad_ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
@@ -263,29 +252,7 @@ struct listing {
  * call is refused or waits. */
 cJSON *list_read(struct api_call *call, const struct listing *listing);
 
-/* ---- the handlers, and what they share ---- */
-
-void serve_reserve(struct api_call *call);
-void serve_change(struct api_call *call);
-void serve_cancel(struct api_call *call);
-void serve_bookings(struct api_call *call);
-void serve_booking(struct api_call *call);
-void serve_pads(struct api_call *call);
-void serve_pad(struct api_call *call);
-void serve_environment(struct api_call *call);
-void serve_add_pad(struct api_call *call);
-void serve_change_pad(struct api_call *call);
-void serve_remove_pad(struct api_call *call);
-void serve_booking_of_any(struct api_call *call);
-void serve_cancel_of_any(struct api_call *call);
-void serve_prices(struct api_call *call);
-void serve_fleet(struct api_call *call);
-void serve_aircraft(struct api_call *call);
-void serve_aircraft_reserve(struct api_call *call);
-void serve_aircraft_cancel(struct api_call *call);
-void serve_aircraft_bookings(struct api_call *call);
-void serve_aircraft_booking(struct api_call *call);
-void serve_health(struct api_call *call);
+/* ---- shared by the handlers (handlers.h) ---- */
 
 /* Return the live or ended reservation that `id` in call->values names, if it
  * is the company's. Otherwise refuse the call, and return NULL. is_needed
@@ -304,12 +271,6 @@ void environment_take(struct airway *airway);
 /* Return the port that the call's path names, if the company may see it. NULL:
  * the call is refused or waits. */
 cJSON *pad_read(struct api_call *call);
-/* True if the group of an element of POST /reserve has reserved its aircraft
- * for exactly the element's window. */
-bool aircraft_is_claimed(const cJSON *element);
-/* Write a port's operatorId. False: the database has failed. */
-bool pad_operator(
-	char out[UUID_SIZE], const char *id, const struct named_pad *pad);
 /* Find a pad that may be reserved. Otherwise the call is refused or waits. */
 bool pad_find_usable(
 	struct api_call *call, const char *id, struct named_pad *out);

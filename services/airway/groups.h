@@ -85,4 +85,10 @@ void flight_write_join(struct perch_tx *tx, const struct api_call *call,
 void flight_write_move(struct perch_tx *tx, const struct api_call *call,
 	struct flight_end *wanted);
 
+/* ---- aircraft.c ---- */
+
+/* True if the group of an element of POST /reserve has reserved its aircraft
+ * for exactly the element's window. */
+bool aircraft_is_claimed(const cJSON *element);
+
 #endif

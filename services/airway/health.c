@@ -7,6 +7,7 @@
 #include "airway.h"
 
 #include "clock/clock.h"
+#include "handlers.h"
 
 enum { ASKING_MAX = 4, RESULT_MS = 5000 };
 

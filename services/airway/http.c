@@ -16,8 +16,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "access.h"
 #include "base/check.h"
 #include "clock/clock.h"
+#include "handlers.h"
 #include "service/log.h"
 
 #define PORTS "/asset/api/droneport"

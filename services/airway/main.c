@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "access.h"
 #include "base/check.h"
 #include "base/hex.h"
 #include "client/host.h"

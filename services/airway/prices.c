@@ -39,7 +39,7 @@ struct pricing {
 /* The amounts that the ledger may charge for one window. */
 struct quote {
 	bool applies;
-	bool is_known; /* it has an amount, in yen, that the caller can store */
+	bool is_known; /* the amount is in yen, and has 31 bits at most */
 	int64_t least, most;
 	uint32_t fields;
 };

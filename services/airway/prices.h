@@ -22,8 +22,12 @@ enum { PRICE_CHANGES_MAX = 2 * POLICY_RECORD_PRICES_MAX };
 /* So many yen for each unit of so many minutes that has begun. */
 struct rate {
 	int64_t yen, minutes;
-	struct period time; /* when it applies */
+	struct period time; /* the rate applies then */
 };
+
+/* ports.c: write a port's operatorId. False: the database has failed. */
+bool pad_operator(
+	char out[UUID_SIZE], const char *id, const struct named_pad *pad);
 
 /* Return the priceInfos of a port, from now on. */
 cJSON *prices_of(const struct api_call *call, const struct named_pad *pad,

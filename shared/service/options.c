@@ -215,9 +215,9 @@ static const char file_settings[] =
 	"miners mqtt-broker mqtt-ca mqtt-cert mqtt-devices mqtt-key "
 	"mqtt-password "
 	"mqtt-telemetry mqtt-user node other owner pad pads page "
-	"passphrase-file peer port port-id program publish request "
+	"passphrase-file peer port port-id program publish request rescind "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
-	"token topology wait ";
+	"token topology user wait ";
 
 /* True if the file may be that of another program, which has this setting. */
 static bool is_of_other(const struct options *options, const char *name)

@@ -20,7 +20,7 @@ FOLDERS = ["services/node", "services/evaluator", "services/web",
 OWN = {
     # The program itself, its settings, or the authority decides about these.
     "APPROVALS_MAX", "APPROVALS_WAITING_MAX", "BUS_SOCKETS_MAX", "CONTEXTS",
-    "ALIASES_MAX", "COMPANIES_MAX", "CONTROLLER_KEYS_MAX",
+    "ALIASES_MAX", "COMPANIES_MAX", "CONTROLLER_KEYS_MAX", "USERS_MAX",
     "ENGINE_MEMBERS_MAX",
     "GENESIS_PARTIES_MAX", "GENESIS_PORTS_MAX", "GUARDS", "LINKS_MAX",
     "MEMBERS_MAX", "MINER_THREADS_MAX", "NAMES_MAX", "NODE_CHAINS_MAX",
