@@ -17,15 +17,15 @@
 
 /* Some live reservations (db.h), and the notes of some ended ones. The take-off
  * of a round trip stands for both halves. */
-#define SOURCE(arguments, ended) \
-	"SELECT id, l.pad, l.start, l.stop, l.state, l.usage," \
-	" coalesce(l.aircraft, notes.aircraft) AS aircraft," \
-	" l.serial, l.company, l.grouped, route, created, changed" \
-	" FROM live(" arguments ") AS l LEFT JOIN notes USING (id)" \
-	" WHERE NOT is_return" \
-	" UNION ALL SELECT id, pad, start, stop, state, usage, aircraft," \
-	" serial, company, grouped, route, created, changed FROM notes AS n" \
-	" WHERE " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
+#define SOURCE(live_from, live, ended_from, ended) \
+	"SELECT l.id, l.pad, l.start, l.stop, l.state, l.usage," \
+	" coalesce(l.aircraft, n.aircraft) AS aircraft," \
+	" l.serial, l.company, l.grouped, n.route, n.created, n.changed" \
+	" FROM " live_from " AS l LEFT JOIN notes AS n ON n.id = l.id" \
+	" WHERE " live " AND NOT is_return" \
+	" UNION ALL SELECT id, n.pad, start, stop, state, usage, aircraft," \
+	" serial, company, grouped, route, created, changed FROM " ended_from \
+	" AS n WHERE " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
 
 /* Without :company, the call is for open data, which has all companies. */
 #define OWN(column) \
@@ -66,28 +66,62 @@
  * before their time. Without a start or pages, it goes back one day only, or it
  * would grow too long. As published, an element lies wholly between
  * timeFrom and timeTo. */
-static const struct listing listing = {
-	.rows = "SELECT * FROM (" ROWS(SOURCE(
-		":dronePortId, coalesce(:timeFrom, 0),"
-		" coalesce(:timeTo, 4102444800000)",
-		"state != 9 AND (:groupReservationId IS NOT NULL"
-		" OR stop <= :now AND (stop > :now - 86400000"
-		" OR coalesce(:timeFrom, :perPage) IS NOT NULL))"
-		" AND pad BETWEEN coalesce(:dronePortId, '')"
-		" AND coalesce(:dronePortId, char(1114111))")) ")"
-		" WHERE reservationTimeFrom >= coalesce(:timeFrom, 0)"
-		" AND (:timeTo IS NULL OR reservationTimeTo <= :timeTo)"
-		" AND (:dronePortName IS NULL"
-		" OR instr(dronePortName, :dronePortName))"
-		EQUALS("dronePortId") EQUALS("groupReservationId")
-		EQUALS("aircraftId") EQUALS("routeReservationId")
-		EQUALS("reserveProviderId"),
-	.columns = COLUMNS ", inactiveTimeFrom, inactiveTimeTo",
-	.order = "reservationTimeFrom, dronePortId, dronePortReservationId",
+#define ENDED \
+	" AND state != 9 AND stop <= min(:now, coalesce(:timeTo, :now))" \
+	" AND stop > coalesce(:timeFrom, iif(:perPage, 0, :now - 86400000))"
+
+#define LISTING(source) { \
+	.rows = "SELECT * FROM (" ROWS(source) ")" \
+		" WHERE reservationTimeFrom >= coalesce(:timeFrom, 0)" \
+		" AND (:timeTo IS NULL OR reservationTimeTo <= :timeTo)" \
+		" AND (:dronePortName IS NULL" \
+		" OR instr(dronePortName, :dronePortName))" \
+		EQUALS("dronePortId") EQUALS("groupReservationId") \
+		EQUALS("aircraftId") EQUALS("routeReservationId") \
+		EQUALS("reserveProviderId"), \
+	.columns = COLUMNS ", inactiveTimeFrom, inactiveTimeTo", \
+	.order = "reservationTimeFrom, dronePortId, dronePortReservationId", \
+}
+
+/* CROSS JOIN makes SQLite read its left side first. */
+#define NAMED_PADS \
+	"(SELECT pad FROM pads(:dronePortId) LEFT JOIN ports" \
+	" ON dronePortId = pad WHERE :dronePortName IS NULL" \
+	" OR instr(coalesce(dronePortName, pad), :dronePortName) LIMIT -1)" \
+	" AS p CROSS JOIN "
+#define AT_PADS LISTING(SOURCE( \
+	NAMED_PADS "live(p.pad, coalesce(:timeFrom, 0)," \
+	" coalesce(:timeTo, 4102444800000))", "1", \
+	NAMED_PADS "notes", "n.pad = p.pad" ENDED))
+#define IS_OWN " AND coalesce(:company = :reserveProviderId, 1)"
+#define MEMBERS "members AS m CROSS JOIN live(m.id)"
+
+/* A list begins at the index of the first of these filters that it has. */
+static const struct {
+	const char *filter; /* NULL: any */
+	struct listing listing;
+} listings[] = {
+	{"groupReservationId", LISTING(SOURCE(
+		MEMBERS, "m.grouped = :groupReservationId",
+		"notes", "grouped = :groupReservationId AND state != 9"))},
+	{"routeReservationId", LISTING(SOURCE(
+		"notes AS m CROSS JOIN live(m.id)",
+		"m.route = :routeReservationId",
+		"notes", "route = :routeReservationId" ENDED))},
+	{"aircraftId", LISTING(SOURCE(
+		"live('" AIRCRAFT_KEY "' || :aircraftId)", "1",
+		"notes", "aircraft = :aircraftId" ENDED))},
+	{"dronePortId", AT_PADS},
+	{"timeTo", AT_PADS},
+	{"reserveProviderId", LISTING(SOURCE(
+		MEMBERS, "m.grouped = '" COMPANY_KEY "' || :reserveProviderId"
+		IS_OWN, "notes", "company = :reserveProviderId" IS_OWN ENDED))},
+	{NULL, AT_PADS},
 };
 
 static const char one_booking[] =
-	"SELECT " COLUMNS " FROM (" ROWS(SOURCE(":id", "id = :id")) ")"
+	"SELECT " COLUMNS " FROM ("
+	ROWS(SOURCE("live(:id)", "1", "notes", "id = :id")) ")"
 	" WHERE dronePortReservationId = :id";
 /* clang-format on */
 
@@ -105,8 +139,16 @@ static const struct field filters[] = {
 
 void serve_bookings(struct api_call *call)
 {
-	cJSON *answer =
-		call_read(call, filters) ? list_read(call, &listing) : NULL;
+	size_t i = 0;
+
+	if (!call_read(call, filters) ||
+		(call->is_fresh && !groups_index(call)))
+		return;
+	while (listings[i].filter != NULL &&
+		member_of(call->values, listings[i].filter) == NULL)
+		i++;
+
+	cJSON *answer = list_read(call, &listings[i].listing);
 	if (answer != NULL)
 		call_answer(call, answer);
 }
@@ -251,8 +293,10 @@ void bookings_mark_missing(void)
 {
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddNumberToObject(values, "now", (double)clock_wall());
-	db_run("UPDATE notes SET lost = 1 WHERE state IS NULL AND lost IS NULL"
-	       " AND stop > :now AND NOT EXISTS (SELECT 1 FROM live(notes.id))",
+	db_sweep(
+		"UPDATE notes SET lost = 1 WHERE state IS NULL AND lost IS NULL"
+		" AND stop > :now AND NOT EXISTS (SELECT 1 FROM "
+		"live(notes.id))",
 		values);
 	cJSON_Delete(values);
 }

@@ -10,6 +10,9 @@
 #include "service/log.h"
 
 enum { STATEMENTS_MAX = 64, BUSY_MS = 2000, SCHEMA_VERSION = 3 };
+/* Steps of SQLite's machine that a statement may take, and more for each row
+ * that it returns or changes. 50,000 take about a millisecond. */
+enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
 #define KEPT_MS (INT64_C(90) * 24 * 60 * 60 * 1000)
 
 /* A note has the route that came with a reservation. The ledger's state forgets
@@ -25,8 +28,18 @@ static const char schema[] =
 	" state, pad TEXT, start, stop, aircraft, serial, usage)"
 	" WITHOUT ROWID;"
 	"CREATE INDEX IF NOT EXISTS by_group ON notes (grouped);"
-	"CREATE INDEX IF NOT EXISTS ended ON notes (pad, start)"
+	"CREATE INDEX IF NOT EXISTS by_route ON notes (route)"
+	" WHERE route IS NOT NULL;"
+	"CREATE INDEX IF NOT EXISTS ended_at_pad ON notes (pad, stop)"
 	" WHERE state != 9;"
+	"CREATE INDEX IF NOT EXISTS ended_of_aircraft ON notes (aircraft, stop)"
+	" WHERE state != 9;"
+	"CREATE INDEX IF NOT EXISTS ended_of_company ON notes (company, stop)"
+	" WHERE state != 9;"
+	"CREATE INDEX IF NOT EXISTS ended_by_age ON notes (company, changed)"
+	" WHERE state IS NOT NULL;"
+	"CREATE INDEX IF NOT EXISTS open_by_age ON notes (changed)"
+	" WHERE state IS NULL;"
 	"CREATE TABLE IF NOT EXISTS attempts (grouped TEXT, company TEXT,"
 	" tx TEXT, until, PRIMARY KEY (grouped, company, tx)) WITHOUT ROWID;"
 	"CREATE TEMP TABLE members (grouped TEXT, id TEXT,"
@@ -47,6 +60,7 @@ static sqlite3 *db;
 static sqlite3_stmt *statements[STATEMENTS_MAX]; /* the last ones used */
 static size_t next_statement;
 static sqlite3_int64 synced_changes;
+static bool is_sweeping;
 
 static sqlite3_stmt *prepare(const char *sql)
 {
@@ -111,6 +125,20 @@ static void log_failure(const char *cause)
 		sqlite3_db_filename(db, "main"), cause);
 }
 
+/* A page of a list needs all rows that pass its filters, for their number. */
+static void check_steps(
+	sqlite3_stmt *statement, const cJSON *values, int64_t rows)
+{
+	int steps =
+		sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_VM_STEP, 1);
+	if (steps > STEPS_MAX + ROW_STEPS_MAX * rows && !is_sweeping &&
+		member_of(values, "perPage") == NULL)
+		log_warn("database",
+			"a statement has taken %d steps for %lld rows, while "
+			"other calls waited: %.200s",
+			steps, (long long)rows, sqlite3_sql(statement));
+}
+
 cJSON *db_rows(const char *sql, const cJSON *values)
 {
 	sqlite3_stmt *statement = prepare(sql);
@@ -126,6 +154,7 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 		bind_value(statement, i, member_of(values, name + 1));
 	}
 
+	int64_t changes = sqlite3_total_changes64(db);
 	cJSON *rows = cJSON_CreateArray();
 	while ((code = sqlite3_step(statement)) == SQLITE_ROW)
 		cJSON_AddItemToArray(rows, read_row(statement));
@@ -136,6 +165,9 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 	}
 
 	sqlite3_reset(statement);
+	check_steps(statement, values,
+		cJSON_GetArraySize(rows) + sqlite3_total_changes64(db) -
+			changes);
 	sqlite3_clear_bindings(statement);
 	return rows;
 }
@@ -168,6 +200,14 @@ void db_add_list(cJSON *values, const char *name, cJSON *list)
 	cJSON_Delete(list);
 }
 
+bool db_sweep(const char *sql, const cJSON *values)
+{
+	is_sweeping = true;
+	bool has_run = db_run(sql, values);
+	is_sweeping = false;
+	return has_run;
+}
+
 bool db_is_valid(const char *sql)
 {
 	return prepare(sql) != NULL;
@@ -198,21 +238,39 @@ bool db_sync(void)
 	return true;
 }
 
-/* No company can fill the disk: it keeps its newest 100,000 notes, and those of
- * live reservations. */
+/* No company can fill the disk: it keeps the notes of its last 100,000 ended
+ * reservations. The companies take turns, and each turn is short. */
 void db_purge(time_ms now)
 {
+	static char company[OPERATOR_ID_MAX + 1];
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddNumberToObject(values, "before", (double)(now - KEPT_MS));
 	cJSON_AddNumberToObject(values, "now", (double)now);
+	cJSON_AddStringToObject(values, "company", company);
 
-	db_run("DELETE FROM attempts WHERE until < :now", values);
-	db_run("DELETE FROM notes WHERE id IN (SELECT id FROM (SELECT id,"
-	       " changed, row_number() OVER (PARTITION BY company ORDER BY"
-	       " changed DESC) AS place FROM notes) AS old"
-	       " WHERE (changed < :before OR place > 100000)"
-	       " AND NOT EXISTS (SELECT 1 FROM live(old.id)))",
+	db_sweep("DELETE FROM attempts WHERE until < :now", values);
+	db_run("DELETE FROM notes WHERE id IN (SELECT id FROM notes AS n"
+	       " WHERE state IS NULL AND changed < :before"
+	       " AND NOT EXISTS (SELECT 1 FROM live(n.id)) LIMIT 1000)",
 		values);
+	db_sweep("DELETE FROM notes WHERE id IN (SELECT id FROM notes"
+		 " WHERE company = :company AND state IS NOT NULL"
+		 " AND changed <= max(:before, coalesce((SELECT changed"
+		 " FROM notes WHERE company = :company AND state IS NOT NULL"
+		 " ORDER BY changed DESC LIMIT 1 OFFSET 100000), 0))"
+		 " LIMIT 1000)",
+		values);
+
+	if (sqlite3_changes(db) < 1000) {
+		cJSON *row = db_row("SELECT coalesce(min(company), '') AS next"
+				    " FROM notes WHERE company > :company"
+				    " AND state IS NOT NULL",
+			values);
+		const char *next = member_text(row, "next");
+		snprintf(company, sizeof(company), "%s",
+			next == NULL ? "" : next);
+		cJSON_Delete(row);
+	}
 	cJSON_Delete(values);
 }
 

@@ -5,6 +5,9 @@
  * ends with Flag becomes true or false, and one whose name contains Time
  * becomes a text of RFC 3339.
  *
+ * No statement may scan a table: other companies wait meanwhile. The log names
+ * one that takes many more steps than its rows need, and the tests fail then.
+ *
  * A write survives the end of the process at once, and a power cut after
  * db_sync. So no reservation waits for this disk.
  */
@@ -26,19 +29,23 @@ cJSON *db_row(const char *sql, const cJSON *values);
 bool db_run(const char *sql, const cJSON *values);
 /* Add an array, which is taken, as a parameter for json_each. */
 void db_add_list(cJSON *values, const char *name, cJSON *list);
+/* Like db_run, for a statement that reads many rows on purpose. */
+bool db_sweep(const char *sql, const cJSON *values);
 /* True if the statement is valid: all its columns exist. */
 bool db_is_valid(const char *sql);
 /* Undo the open transaction, if there is one. */
 void db_roll_back(void);
 /* Force all writes to the disk. */
 bool db_sync(void);
-/* Delete old notes of reservations. */
+/* Delete some old notes of reservations. Call this once a second. */
 void db_purge(time_ms now);
 
-/* tables.c: offer the ledger's state to SQL, without a copy. live(KEY) has the
- * live reservations, and pads(KEY) the pads. KEY is a dronePortId, the UUID of
- * a reservation, or NULL for all. live(KEY, AFTER, BEFORE) may leave out those
- * that are not between these times. Return a code of SQLite. */
+/* tables.c: offer the ledger's state to SQL, without a copy. pads(KEY) has the
+ * pad with this dronePortId, or all for NULL. live(KEY) has the live
+ * reservations of a dronePortId, of AIRCRAFT_KEY and an aircraftId, or the one
+ * with this UUID; NULL gives none. live(KEY, AFTER, BEFORE) may leave out
+ * those that are not between these times. Return a code of SQLite. */
+#define AIRCRAFT_KEY "aircraft "
 int tables_add(sqlite3 *db, struct airway *airway);
 
 #endif

@@ -5,6 +5,7 @@
  */
 #include "groups.h"
 
+#include <stdio.h>
 #include <string.h>
 
 _Static_assert(sizeof(struct group_tag) == HASH_SIZE, "a tag is a commitment");
@@ -64,14 +65,12 @@ time_ms booking_end(
 
 /* ---- the index ---- */
 
-static bool index_one(const struct record_reservation *record, bool is_live)
+static bool index_under(
+	const char *key, const struct record_reservation *record, bool is_live)
 {
 	char text[UUID_SIZE];
-	if (group_name(text, record) == NULL)
-		return true;
-
 	cJSON *values = cJSON_CreateObject();
-	cJSON_AddStringToObject(values, "grouped", text);
+	cJSON_AddStringToObject(values, "grouped", key);
 	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
 
 	bool has_run = db_run(
@@ -83,8 +82,25 @@ static bool index_one(const struct record_reservation *record, bool is_live)
 	return has_run;
 }
 
-static bool index_all(const struct state *state)
+static bool index_one(const struct airway *airway,
+	const struct record_reservation *record, bool is_live)
 {
+	const struct company *company =
+		company_of(airway, &record->operator_key);
+	char key[sizeof(COMPANY_KEY) + OPERATOR_ID_MAX];
+
+	if (group_name(key, record) != NULL &&
+		!index_under(key, record, is_live))
+		return false;
+	if (company == NULL)
+		return true;
+	snprintf(key, sizeof(key), COMPANY_KEY "%s", company->id);
+	return index_under(key, record, is_live);
+}
+
+static bool index_all(const struct airway *airway)
+{
+	const struct state *state = ledger_state(airway);
 	struct record_reservation record;
 	bool is_whole = db_run("DELETE FROM members", NULL);
 
@@ -92,7 +108,7 @@ static bool index_all(const struct state *state)
 		uint64_t cursor = 0;
 		while (is_whole &&
 			state_timetable_next(state, port, 0, &cursor, &record))
-			is_whole = index_one(&record, true);
+			is_whole = index_one(airway, &record, true);
 	}
 
 	indexed_height = is_whole ? state_height(state) : UINT64_MAX;
@@ -109,22 +125,30 @@ void groups_follow(const struct airway *airway)
 		const struct move *move = &moves->items[i];
 		bool is_live = move->to < RESERVATION_RELEASED;
 		if (move->from == RESERVATION_NONE || !is_live)
-			is_whole = index_one(&move->record, is_live);
+			is_whole = index_one(airway, &move->record, is_live);
 	}
 
 	indexed_height = is_whole ? height : UINT64_MAX;
 }
 
+bool groups_index(struct api_call *call)
+{
+	if (indexed_height == state_height(ledger_state(call->airway)) ||
+		index_all(call->airway))
+		return true;
+	call_fail(call);
+	return false;
+}
+
 cJSON *group_members(struct api_call *call, const char *group)
 {
-	const struct state *state = ledger_state(call->airway);
-	cJSON *values = cJSON_CreateObject(), *rows = NULL;
+	if (!groups_index(call))
+		return NULL;
 
+	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "grouped", group);
-	if (indexed_height == state_height(state) || index_all(state))
-		rows = db_rows(
-			"SELECT id FROM members WHERE grouped = :grouped",
-			values);
+	cJSON *rows = db_rows(
+		"SELECT id FROM members WHERE grouped = :grouped", values);
 	cJSON_Delete(values);
 
 	if (rows == NULL)

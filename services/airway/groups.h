@@ -36,6 +36,10 @@ time_ms booking_end(
 
 /* Update the index of groups after a block. */
 void groups_follow(const struct airway *airway);
+/* Make sure that the table `members` has the present state. False: the call is
+ * refused. It also has each company's reservations, under this and its id. */
+#define COMPANY_KEY "company "
+bool groups_index(struct api_call *call);
 /* Return the ids of a group's live reservations, for member_read. NULL: the
  * call is refused. */
 cJSON *group_members(struct api_call *call, const char *group);

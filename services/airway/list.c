@@ -35,12 +35,17 @@ static bool write_query(
 	bool is_sound =
 		order_write(order, member_text(call->values, "sortColumns"),
 			member_text(call->values, "sortOrders"));
+
+	/* A list that is too long is refused, so it need not be read to its
+	 * end. */
+	char limit[32] = "";
+	if (member_of(call->values, "page") == NULL)
+		snprintf(limit, sizeof(limit), " LIMIT %d", ROWS_MAX + 1);
 	int size = snprintf(sql, SQL_MAX,
-		"SELECT %s FROM (%s) AS list ORDER BY %s%s"
-		" LIMIT coalesce(:perPage, %d)"
+		"SELECT %s FROM (SELECT * FROM (%s)%s) AS list ORDER BY %s%s"
+		" LIMIT coalesce(:perPage, -1)"
 		" OFFSET coalesce((:page - 1) * :perPage, 0)",
-		listing->columns, listing->rows, order, listing->order,
-		ROWS_MAX + 1);
+		listing->columns, listing->rows, limit, order, listing->order);
 	CHECK(size < SQL_MAX);
 
 	if (is_sound && (order[0] == '\0' || db_is_valid(sql)))

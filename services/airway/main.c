@@ -19,7 +19,6 @@
 
 enum {
 	TICK_MS = 1000,
-	PURGE_MS = 60 * 60 * 1000,
 	TIMEOUT_MS_MAX =
 		4 * 60 * 1000, /* a transaction is valid for 5 minutes */
 	EVENTS_ROUND = 64,
@@ -332,18 +331,14 @@ static void take_event(const struct perch_event *event)
 
 /* Do the work that is due once a second. Only a state that has been the newest
  * one shows which notes are no longer needed. */
-static void tick(time_ms now)
+static void tick(void)
 {
-	static time_ms purge_at;
-
 	overview_tick(&airway.overview);
 	identity_tick(&airway);
 	tokens_refresh(&airway.tokens);
 	db_sync();
-	if (airway.was_fresh && now >= purge_at) {
+	if (airway.was_fresh)
 		db_purge(clock_wall());
-		purge_at = now + PURGE_MS;
-	}
 }
 
 static time_ms earlier(time_ms a, time_ms b)
@@ -361,7 +356,7 @@ static void run(int signal_fd)
 	for (;;) {
 		time_ms now = clock_monotonic();
 		if (now >= tick_at) {
-			tick(now);
+			tick();
 			tick_at = now + TICK_MS;
 		}
 

@@ -35,6 +35,7 @@ struct state_cursor {
 	int only_pad;      /* index of the pad that the key names, or -1 */
 	uint64_t position; /* the next row in this port */
 	bool is_single;    /* the key names a reservation */
+	char serial[PERCH_NAME_MAX + 1]; /* of the aircraft that it names */
 	time_ms after, before;
 	struct record_port port;
 	struct record_reservation reservation;
@@ -112,14 +113,36 @@ static struct view pad_of(const struct state_cursor *cursor)
 		       : cursor->reservation.pad;
 }
 
+static void read_port_of_reservation(struct state_cursor *cursor)
+{
+	state_port_find(
+		cursor->state, cursor->reservation.port, &cursor->index);
+	state_port_at(cursor->state, cursor->index, &cursor->port);
+	cursor->end = cursor->index + 1;
+}
+
+static bool next_of_aircraft(struct state_cursor *cursor)
+{
+	if (!state_aircraft_booking_next(cursor->state,
+		    view_text(cursor->serial), &cursor->position,
+		    &cursor->reservation))
+		return false;
+	read_port_of_reservation(cursor);
+	return true;
+}
+
 static bool next_in_port(struct state_cursor *cursor)
 {
 	if (cursor->position == 0)
 		state_port_at(cursor->state, cursor->index, &cursor->port);
 	if (cursor->table->is_pads)
 		return cursor->position++ < cursor->port.pads_count;
-	return !cursor->is_single &&
-	       state_timetable_next(cursor->state, cursor->index, cursor->after,
+	if (cursor->is_single)
+		return false;
+	if (cursor->serial[0] != '\0')
+		return next_of_aircraft(cursor);
+	return state_group_next(cursor->state, cursor->index,
+		       (size_t)cursor->only_pad, cursor->after,
 		       &cursor->position, &cursor->reservation) &&
 	       (time_ms)cursor->reservation.start < cursor->before;
 }
@@ -158,20 +181,26 @@ static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	cursor->state = state;
 	cursor->index = cursor->end = cursor->position = 0;
 	cursor->only_pad = -1;
+	cursor->serial[0] = '\0';
 
 	cursor->is_single = key != NULL && !cursor->table->is_pads &&
 			    uuid_read(&id, key) &&
 			    state_reservation(state, &id, &cursor->reservation);
 	if (cursor->is_single) {
-		state_port_find(
-			state, cursor->reservation.port, &cursor->index);
-		state_port_at(state, cursor->index, &cursor->port);
-		cursor->end = cursor->index + 1;
+		read_port_of_reservation(cursor);
 		return SQLITE_OK;
 	}
 
+	if (key == NULL && !cursor->table->is_pads)
+		return SQLITE_OK;
 	if (key == NULL) {
 		cursor->end = state_port_count(state);
+	} else if (!cursor->table->is_pads &&
+		   strncmp(key, AIRCRAFT_KEY, strlen(AIRCRAFT_KEY)) == 0) {
+		aircraft_serial(cursor->serial, cursor->table->airway,
+			key + strlen(AIRCRAFT_KEY));
+		cursor->end = cursor->serial[0] != '\0' &&
+			      state_port_count(state) > 0;
 	} else if (pad_find(cursor->table->airway, key, &pad)) {
 		cursor->index = pad.index;
 		cursor->end = pad.index + 1;

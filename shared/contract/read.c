@@ -208,6 +208,22 @@ bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 	return true;
 }
 
+bool state_group_next(const struct state *state, size_t port, size_t pad,
+	time_ms from, uint64_t *cursor, struct record_reservation *out)
+{
+	const struct port *at = port_ranked(state, (uint32_t)port);
+	uint64_t first = (uint64_t)from * CURSOR_PADS;
+	const struct reservation *next =
+		group_next(state, &at->groups[at->pads[pad].group], 0,
+			*cursor > first ? *cursor : first);
+
+	if (next == NULL)
+		return false;
+	*cursor = cursor_of(next) + 1;
+	record_of_reservation(state, next, out);
+	return true;
+}
+
 bool state_may_send(const struct state *state, const struct key *wallet)
 {
 	struct record_node node;

@@ -212,6 +212,10 @@ void state_node_at(
  * starts at 0. */
 bool state_timetable_next(const struct state *state, size_t port, time_ms from,
 	uint64_t *cursor, struct record_reservation *out);
+/* The same for the live reservations that start at `from` or later, in the
+ * group of the port's pad with this index. */
+bool state_group_next(const struct state *state, size_t port, size_t pad,
+	time_ms from, uint64_t *cursor, struct record_reservation *out);
 size_t state_live_count(const struct state *state);
 
 /* True if this key may send transactions: that of a party or of a node. */

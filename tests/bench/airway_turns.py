@@ -5,11 +5,12 @@ another company calls at its full speed.
     tests/bench/airway_turns.py [NODES [FLOOD...]]
 
 Alice has 3,072 reservations, and floods over 60 connections, in one way after
-the other (support/airway_floods.py). Bob books 100 times, 20 ms apart: first on
-the quiet service, then beside the flood. The cluster has NODES nodes (3).
+the other (support/airway_floods.py). Bob books 100 landings, 20 ms apart: first
+on the quiet service, then beside the flood. The cluster has NODES nodes (3).
 
 Prints a line of JSON for each flood, and ends with 1 if a `ratio` of the medians
-is above the target, 3. PERCH_BIN: directory of the programs.
+is above the target, 3. PERCH_BIN: directory of the programs. PERCH_PAUSE: the
+seconds before each booking.
 """
 import json
 import os
@@ -23,7 +24,8 @@ import airway_floods as floods  # noqa: E402
 from airways import Caller, Service, element, token  # noqa: E402
 from cluster import Cluster, expect, until  # noqa: E402
 
-BOOKINGS, PAUSE, RATIO_MAX = 100, 0.02, 3
+BOOKINGS, RATIO_MAX = 100, 3
+PAUSE = float(os.environ.get("PERCH_PAUSE", 0.02))
 BOB = token("bob")
 
 
@@ -44,7 +46,7 @@ def times_ms(service):
     took = []
     with service.connect() as link:
         for _ in range(BOOKINGS):
-            request = floods.post(element("naha", 0), bearer=BOB)
+            request = floods.post(element("naha", 0, 2), bearer=BOB)
             time.sleep(PAUSE)
             begun = time.monotonic()
             answer = ask(link, request)
@@ -67,6 +69,7 @@ def measure(service, flood):
     print(json.dumps({
         "flood": flood.__name__, "ratio": round(median / quiet, 2),
         "quiet_ms": round(quiet, 1), "beside_ms": round(median, 1),
+        "mean_ms": round(statistics.mean(beside), 1),
         "p90_ms": round(beside[BOOKINGS * 9 // 10], 1),
         "max_ms": round(beside[-1], 1),
         "flood_per_s": {status: round(count / seconds)

@@ -3,6 +3,7 @@
 A Caller knows the published description only: paths, members and tokens. It
 checks every answer against services/airway/openapi.yaml.
 """
+import contextlib
 import datetime
 import hashlib
 import http.client
@@ -10,6 +11,7 @@ import json
 import os
 import re
 import socket
+import sqlite3
 import time
 import urllib.parse
 import uuid
@@ -172,6 +174,28 @@ def timetable(cluster, port):
         inquire, 30, "the evaluator follows")["reservations"]}
 
 
+BALLAST = 20000
+
+
+def add_ballast(path):
+    """Give each table of a service's database many rows that no call wants. A
+    statement that scans one is then named in the log. Notes are those of
+    cancelled reservations of alice and bob."""
+    special = {"changed": str(1000 * EPOCH), "until": str(2000 * EPOCH),
+               "state": "9", "lost": "0"}
+    with contextlib.closing(sqlite3.connect(path, timeout=120)) as db, db:
+        for table, in db.execute("SELECT name FROM sqlite_master WHERE type = "
+                                 "'table'").fetchall():
+            special["company"] = "i" if table != "notes" else (
+                "iif(i %% 2, '%(alice)s', '%(bob)s')" % COMPANIES)
+            values = [special.get(column[1], "'ballast ' || i") for column
+                      in db.execute("PRAGMA table_info(%s)" % table)]
+            db.execute(
+                "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+                " WHERE i < %d) INSERT OR IGNORE INTO %s SELECT %s FROM n" % (
+                    BALLAST, table, ", ".join(values)))
+
+
 class Service:
     """perch-airway with the keys of alice, who is the owner, and of bob."""
 
@@ -192,7 +216,17 @@ class Service:
             self.command += ["--company", "%s=%s/keys/%s.key" % (
                 operator_id, cluster.dir, company)]
         self.command += options
+        self.checked = 0  # characters of the log
         self.start()
+        data = self.command[::-1]  # the last --data counts
+        self.database = data[data.index("--data") - 1] + "/airway.sqlite"
+        add_ballast(self.database)
+
+    def expect_no_scan(self):
+        log = self.cluster.log(self.name)
+        new, self.checked = log[self.checked:], log.rfind("\n") + 1
+        scans = re.findall("a statement has taken .*", new)
+        expect(not scans, scans)
 
     def set_keys(self, text):
         with open(self.keys + ".new", "w") as file:
@@ -222,12 +256,14 @@ class Service:
     def stop(self):
         self.cluster.stop(self.name)
         expect(self.process.returncode == 0, self.cluster.log(self.name))
+        self.expect_no_scan()
 
 
 class Caller:
     """A company's system, with one connection."""
 
     def __init__(self, service, company=None, **headers):
+        self.service = service
         self.link = http.client.HTTPConnection("127.0.0.1", service.port,
                                                timeout=120)
         self.headers = {name.replace("_", "-"): value
@@ -248,6 +284,8 @@ class Caller:
         """Return the status and the object of the answer."""
         answer = self.link.getresponse()
         value = json.loads(answer.read() or "null")
+        if isinstance(self.service, Service):
+            self.service.expect_no_scan()
         if answer.status != 404:
             check_answer(*self.sent, answer.status, value)
         return answer.status, value

@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""tests/system/airway_scans.py -- no call of perch-airway scans a table.
+
+The service counts the steps of each statement, and logs one that takes too
+many. A Caller then fails, in every test. This one adds tens of thousands of
+live and ended reservations, of which each call wants a few.
+"""
+import contextlib
+import itertools
+import sqlite3
+import sys
+import time
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from airways import (API_KEY, COMPANIES, EPOCH, Caller, Service,  # noqa: E402
+                     at, element, flight, new_id)
+from cluster import Cluster, expect, main, until  # noqa: E402
+
+PADS = ["big"] + ["big." + name for name in "BCDEFGHIJ"]
+ON_PAD, ENDED, DAY = 2016, 30000, 24 * 60
+RELEASED, CANCELLED = 8, 9
+
+
+def add_notes(service, count, state, pad, first_minute, changed):
+    """Add ended reservations of alice: a minute each, back from this one."""
+    with contextlib.closing(sqlite3.connect(service.database, 120)) as db, db:
+        db.executemany(
+            "INSERT INTO notes (id, company, grouped, route, aircraft, serial,"
+            " usage, state, pad, start, stop, changed)"
+            " VALUES (?, ?, ?, ?, ?, '', 3, ?, ?, ?, ?, ?)",
+            [(new_id(), COMPANIES["alice"], new_id(), new_id(), new_id(), state,
+              pad, start, start + 60000, changed + i) for i in range(count)
+             for start in [1000 * (EPOCH + 60 * (first_minute - i))]])
+
+
+def prepare(c):
+    c.wallet("authority", "register", "port", "--name", "big", "--party",
+             c.new_wallet("big"), "--pads", ",".join("ABCDEFGHIJ"))
+    service = Service(c, "airway", "--timeout", "2m")
+    alice = Caller(service, "alice")
+    for pad, first in itertools.product(PADS, range(0, ON_PAD, 32)):
+        alice.book(*[element(pad, 5 * (first + i), routeReservationId=new_id())
+                     for i in range(32)])
+    add_notes(service, ENDED, RELEASED, "naha", -3 * DAY, 1000 * EPOCH)
+    return service
+
+
+def a_flight_in_two_calls(_, service):
+    for company, step in itertools.product(COMPANIES, (1, -1)):
+        caller, ends = Caller(service, company), flight("kansai", "naha", 100)
+        made = [caller.book(end)[0] for end in ends[::step]]
+        Caller(service, company).refused(409, "POST", "/reserve", {
+            "data": [element("big", 0, 1, aircraftId=new_id())]})
+        caller.ok("PUT", "/reserve", {"dronePortReservationId": made[0],
+                                      "routeReservationId": new_id()})
+        caller.detail(made[1])
+        caller.cancel(made[0])
+        caller.cancel(made[0])
+        caller.detail(made[0])
+        caller.ok("DELETE", "/reserve/" + ends[0]["groupReservationId"])
+
+
+def each_filter_has_an_index(_, service):
+    bob = Caller(service, "bob")
+    ids = {"groupReservationId": new_id(), "routeReservationId": new_id(),
+           "aircraftId": new_id()}
+    [made] = bob.book({**element("naha", 20000), **ids})
+    later = {"timeFrom": at(20000), "timeTo": at(20005)}
+
+    for query in (*[{name: value} for name, value in ids.items()], later,
+                  {"timeFrom": at(20000)}, {"dronePortId": "naha"},
+                  {"dronePortName": "aha"}, {**later, "dronePortId": "naha"},
+                  {"reserveProviderId": COMPANIES["bob"]},
+                  {**later, "reserveProviderId": COMPANIES["bob"]}):
+        expect(bob.listed(**query) == [made], query)
+        rows = Caller(service, ASSET_API_Key=API_KEY).ok(
+            "GET", "/reserve/publicDataExtract", **query)["data"]
+        expect(len(rows) == 1, query)
+
+    past = {"timeFrom": at(-4 * DAY), "timeTo": at(-4 * DAY + 7)}
+    for query, count in (
+            (past, 7), ({**past, "dronePortId": "naha"}, 7),
+            ({"timeTo": at(10)}, 2 * len(PADS)),
+            ({"dronePortId": "big.C", "timeFrom": at(9000),
+              "timeTo": at(9015)}, 3),
+            ({"reserveProviderId": COMPANIES["alice"]}, 0)):
+        expect(len(bob.listed(**query)) == count, query)
+
+    bob.refused(400, "GET", "/reserve/list")
+    page = bob.ok("GET", "/reserve/list", page=2, perPage=10)
+    expect(page["total"] == len(PADS) * ON_PAD + ENDED + 1, page["total"])
+
+
+def old_notes_go(_, service):
+    def count(pad):
+        with contextlib.closing(sqlite3.connect(service.database, 120)) as db:
+            return db.execute("SELECT count(*) FROM notes WHERE pad = ?",
+                              [pad]).fetchone()[0]
+    now = int(1000 * time.time())
+    add_notes(service, 1500, CANCELLED, "old", 0, now - 91 * DAY * 60000)
+    add_notes(service, 10, None, "old", 0, now - 91 * DAY * 60000)
+    add_notes(service, 10, CANCELLED, "recent", 0, now - 89 * DAY * 60000)
+    until(lambda: count("old") == 0, 120, "notes go after 90 days")
+    expect(count("recent") == 10, "younger ones have gone, too")
+
+    add_notes(service, 60000, CANCELLED, "many", 0, now)
+    until(lambda: count("recent") == 0, 120, "a company has 100,000 at most")
+    expect(count("naha") >= ENDED and count("big") == ON_PAD, "too many went")
+    service.stop()
+
+
+if __name__ == "__main__":
+    with Cluster(nodes=1) as cluster:
+        main(a_flight_in_two_calls, each_filter_has_an_index, old_notes_go,
+             arguments=[cluster, prepare(cluster)])
