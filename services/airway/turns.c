@@ -29,11 +29,11 @@ bool turn_take(struct turns *turns, struct turn *turn, uint64_t now)
 	return false;
 }
 
-/* Companies with a queue divide one share among all that are busy. */
-static uint64_t share_of(
-	const struct turns *turns, size_t own, uint64_t cost, uint64_t now)
+/* Companies with a queue divide one share among all that are busy. Even a whole
+ * share would slow the nodes down for the others. */
+static uint64_t share_of(const struct turns *turns, size_t own, uint64_t now)
 {
-	uint64_t busy = 1, factor = 1;
+	uint64_t busy = 1, least = 1;
 
 	if (own == TURN_STRANGERS)
 		return TURN_STRANGERS_SHARE;
@@ -45,11 +45,10 @@ static uint64_t share_of(
 		if (i == own)
 			continue;
 		busy += other->queue != NULL || other->used_until > now;
-		if (cost > TURN_LONG_US &&
-			other->used_until + TURN_LATELY_US > now)
-			factor = TURN_LONG_FACTOR;
+		if (other->used_until + TURN_LATELY_US > now)
+			least = TURN_CROWD_MIN;
 	}
-	return TURN_SHARE * busy * factor;
+	return TURN_SHARE * (busy > least ? busy : least);
 }
 
 void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
@@ -60,7 +59,7 @@ void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
 
 	if (*used_until + burst < now)
 		*used_until = now - burst;
-	*used_until += share_of(turns, turn->account, cost, now) *
+	*used_until += share_of(turns, turn->account, now) *
 		       (cost < TURN_COST_US_MAX ? cost : TURN_COST_US_MAX);
 }
 

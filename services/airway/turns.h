@@ -2,9 +2,9 @@
  *
  * All companies share this thread, and the time that the nodes give to the
  * service's key (bus/fair_queue.h). So each call is charged to its company, and
- * a company that has used up its share waits. All busy companies together get
- * a quarter of the time. The rest stays free for a company that calls now and
- * then: its call waits for one step of another call at most.
+ * a company that has used up its share waits. All companies with a queue get
+ * a quarter of the time together. The rest stays free for a company that calls
+ * now and then: its call waits for one step of another call at most.
  *
  * Times are microseconds of the monotonic clock, which the caller reads.
  */
@@ -21,10 +21,9 @@ enum {
 	TURN_SHARE = 4,     /* a company gets one part in so many */
 	TURN_STRANGERS_SHARE = 16,
 	TURN_BURST_US = 25000, /* work that a rested company gets at once */
-	/* A longer step holds others up. So while another company has called
-	 * lately, a company with a queue pays several times for it. */
-	TURN_LONG_US = 10000,
-	TURN_LONG_FACTOR = 4,
+	/* While another company has called lately, one with a queue gets this
+	 * part of its share at most. */
+	TURN_CROWD_MIN = 4,
 	TURN_LATELY_US = 10000000,
 	/* A longer step means that the process was stopped. */
 	TURN_COST_US_MAX = 500000,

@@ -7,7 +7,7 @@
 
 #include "airway/turns.h"
 
-enum { ALICE = 1, BOB, CAROL, ACCOUNTS, CALLS = 60, STEP_US = 100 };
+enum { ALICE = 1, BOB, ACCOUNTS = 9, CALLS = 60, STEP_US = 100 };
 #define SECOND UINT64_C(1000000)
 
 static struct turns turns;
@@ -76,21 +76,20 @@ TEST(a_quiet_company_never_waits)
 		assert_true(turn_take(&turns, &call, now));
 		turn_charge(&turns, &call, 2000, now);
 	}
-	assert_in_range(percent(ALICE), 24, 25);
+	assert_in_range(percent(ALICE), 5, 6);
 	assert_in_range(percent(TURN_STRANGERS), 5, 6);
 }
 
 TEST(busy_companies_divide_one_share_by_cost)
 {
-	flood(ALICE, 100);
-	flood(BOB, 1000);
-	flood(CAROL, 9000);
-	run(30 * SECOND);
-	for (size_t i = ALICE; i <= CAROL; i++)
-		assert_in_range(percent(i), 7, 9);
+	for (size_t i = ALICE; i < ACCOUNTS; i++)
+		flood(i, 100 << i);
+	run(60 * SECOND);
+	for (size_t i = ALICE; i < ACCOUNTS; i++)
+		assert_in_range(percent(i), 2, 3);
 }
 
-TEST(long_steps_are_rare_beside_another_company)
+TEST(a_company_gets_more_when_it_is_alone)
 {
 	struct turn call;
 
