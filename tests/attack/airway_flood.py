@@ -16,7 +16,7 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import airway_floods as floods  # noqa: E402
 from airways import Caller, Service, element  # noqa: E402
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import Cluster, expect, main  # noqa: E402
 
 BURST_S = 0.1  # of services/airway/turns.h, times the share
 # For each flood: its status, the answers to wait for, and the least time that
@@ -39,12 +39,9 @@ def bob_books(service):
 
 @contextlib.contextmanager
 def answers_to(service, flood):
-    """The calls of a flood keep their places until they are served. They go in
-    order, so a later call is answered after them."""
     with contextlib.closing(floods.answers(service, flood)) as answers:
         yield answers
-    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
-          120, "the flood is over")
+    floods.wait_for_end(service)
 
 
 def a_flood_gets_its_share(_, service):

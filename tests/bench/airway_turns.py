@@ -5,13 +5,15 @@ another company calls at its full speed.
     tests/bench/airway_turns.py [NODES [FLOOD...]]
 
 Alice has 3,072 reservations, and floods over 60 connections, in one way after
-the other (support/airway_floods.py). Bob books 100 landings, 20 ms apart: first
-on the quiet service, then beside the flood. The cluster has NODES nodes (3).
+the other (support/airway_floods.py). Bob books 50 landings, 20 ms apart: on the
+quiet service and beside the flood, three times each. The cluster has NODES nodes
+(3).
 
 Prints a line of JSON for each flood, and ends with 1 if a `ratio` of the medians
 is above the target, 3. PERCH_BIN: directory of the programs. PERCH_PAUSE: the
 seconds before each booking.
 """
+import collections
 import json
 import os
 import statistics
@@ -22,9 +24,9 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import airway_floods as floods  # noqa: E402
 from airways import Caller, Service, element, token  # noqa: E402
-from cluster import Cluster, expect, until  # noqa: E402
+from cluster import Cluster, expect  # noqa: E402
 
-BOOKINGS, RATIO_MAX = 100, 3
+ROUNDS, BOOKINGS, RATIO_MAX = 3, 50, 3
 PAUSE = float(os.environ.get("PERCH_PAUSE", 0.02))
 BOB = token("bob")
 
@@ -52,25 +54,28 @@ def times_ms(service):
             answer = ask(link, request)
             took.append(1000 * (time.monotonic() - begun))
             ask(link, floods.cancel(answer, bearer=BOB))
-    return sorted(took)
+    return took
 
 
 def measure(service, flood):
-    quiet = statistics.median(times_ms(service))
-    with floods.flooded(service, flood) as statuses:
-        begun = time.monotonic()
-        beside = times_ms(service)
-        seconds = time.monotonic() - begun
+    """Quiet and flood alternate, so a change of the machine's load hits both."""
+    calm, beside, statuses, seconds = [], [], collections.Counter(), 0
+    for _ in range(ROUNDS):
+        calm += times_ms(service)
+        with floods.flooded(service, flood) as counted:
+            seconds -= time.monotonic()
+            beside += times_ms(service)
+            seconds += time.monotonic()
+        statuses.update(counted)
+        floods.wait_for_end(service)
 
-    # A company's calls go in order, so this one is answered after the flood.
-    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
-          120, "the flood is over")
-    median = statistics.median(beside)
+    beside.sort()
+    quiet, median = statistics.median(calm), statistics.median(beside)
     print(json.dumps({
         "flood": flood.__name__, "ratio": round(median / quiet, 2),
         "quiet_ms": round(quiet, 1), "beside_ms": round(median, 1),
         "mean_ms": round(statistics.mean(beside), 1),
-        "p90_ms": round(beside[BOOKINGS * 9 // 10], 1),
+        "p90_ms": round(beside[len(beside) * 9 // 10], 1),
         "max_ms": round(beside[-1], 1),
         "flood_per_s": {status: round(count / seconds)
                         for status, count in statuses.items()}}), flush=True)

@@ -13,8 +13,8 @@ import os
 import re
 import selectors
 
-from airways import BASE, element, token
-from cluster import expect
+from airways import BASE, Caller, element, token
+from cluster import expect, until
 
 from cryptography.hazmat.primitives.asymmetric import ec
 
@@ -169,6 +169,13 @@ def answers(service, flood):
         finally:
             for line in lines:
                 line.link.close()
+
+
+def wait_for_end(service):
+    """The calls of a closed flood keep their places until they are served. They
+    go in order, so a later call is answered after them."""
+    until(lambda: Caller(service, "alice").ask("GET", "/info/list")[0] == 200,
+          120, "the flood is over")
 
 
 def go_on(service, flood, begun, ends, results):
