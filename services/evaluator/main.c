@@ -58,8 +58,13 @@ static bool may_connect(
 	void *context, enum bus_kind kind, const struct key *party_key)
 {
 	struct evaluator *evaluator = context;
+	struct record_party party;
 	(void)kind;
-	return evaluator->genesis->observers_anyone || party_key != NULL;
+
+	/* The bus keeps a key that was replaced. */
+	return evaluator->genesis->observers_anyone ||
+	       (party_key != NULL && state_party(evaluator->newest->state,
+					     party_key, &party));
 }
 
 static bool open_client(struct evaluator *evaluator, char *why)
