@@ -81,7 +81,7 @@ struct airway {
 	struct broker *broker;       /* NULL: there is no telemetry */
 	const char *telemetry_topic; /* may have a level + for a port's id */
 	cJSON *weather;              /* the last measurements, by dronePortId */
-	struct turns turns;
+	struct schedule turns;
 	struct MHD_Daemon *daemon;
 	bool has_answers;         /* libmicrohttpd has to run to send them */
 	struct guest *guests;     /* all connections, the newest first */

@@ -374,11 +374,11 @@ static enum MHD_Result queue(struct api_call *call)
 static size_t account_of(const struct api_call *call)
 {
 	const struct airway *airway = call->airway;
-	if (!guest_of(call->connection)->is_busy) /* it is not admitted */
-		return TURN_STRANGERS;
+	if (!guest_of(call->connection)->is_busy) /* the call is not admitted */
+		return TURN_UNKNOWN;
 	if (call->company == &airway->open_data)
-		return TURN_STRANGERS + 1;
-	return TURN_STRANGERS + 2 + (size_t)(call->company - airway->companies);
+		return TURN_UNKNOWN + 1;
+	return TURN_UNKNOWN + 2 + (size_t)(call->company - airway->companies);
 }
 
 static struct api_call *new_call(struct airway *airway,
@@ -564,7 +564,7 @@ static void refuse_overdue(struct airway *airway, size_t account, uint64_t now)
 		now > call->turn.queued_at + QUEUED_US_MAX && !call->has_sent) {
 		refuse_busy(call);
 		give_turn(call);
-		turn_start(&airway->turns, &call->turn, TURN_STRANGERS);
+		turn_start(&airway->turns, &call->turn, TURN_UNKNOWN);
 	}
 }
 
@@ -576,7 +576,7 @@ static void give_turns(struct airway *airway)
 		struct turn *due = turns_due(&airway->turns, i, now);
 		if (due != NULL)
 			give_turn((struct api_call *)due);
-		if (i != TURN_STRANGERS)
+		if (i != TURN_UNKNOWN)
 			refuse_overdue(airway, i, now);
 	}
 }

@@ -4,7 +4,6 @@
 #include <openssl/core_names.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,15 +98,27 @@ static const char *make_rsa(
 static struct key_number *decode(
 	struct key_number *out, const cJSON *json, const char *name)
 {
-	const char *text = member_text(json, name);
-	if (text == NULL ||
-		sodium_base642bin(out->bytes, sizeof(out->bytes), text,
-			strlen(text), "=\r\n", &out->size, NULL,
-			strpbrk(text, "+/") != NULL
-				? sodium_base64_VARIANT_ORIGINAL_NO_PADDING
-				: sodium_base64_VARIANT_URLSAFE_NO_PADDING) !=
-			0)
-		out->size = 0;
+	const char *from = member_text(json, name);
+	char text[NUMBER_BYTES_MAX * 4 / 3 + 8];
+	uint8_t *bytes;
+	size_t length = 0, size;
+
+	out->size = 0;
+	if (from == NULL || strlen(from) > sizeof(text))
+		return out;
+	for (; *from != '\0' && *from != '='; from++)
+		text[length++] = *from == '+'   ? '-'
+				 : *from == '/' ? '_'
+						: *from;
+
+	if (length == 0 ||
+		!cjose_base64url_decode(text, length, &bytes, &size, NULL))
+		return out;
+	if (size <= sizeof(out->bytes)) {
+		memcpy(out->bytes, bytes, size);
+		out->size = size;
+	}
+	cjose_get_dealloc()(bytes);
 	return out;
 }
 

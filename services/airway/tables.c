@@ -35,7 +35,7 @@ struct state_cursor {
 	int only_pad;      /* index of the pad that the key names, or -1 */
 	uint64_t position; /* the next row in this port */
 	bool is_single;    /* the key names a reservation */
-	char serial[PERCH_NAME_MAX + 1]; /* of the aircraft that it names */
+	char serial[PERCH_NAME_MAX + 1]; /* the key names this aircraft */
 	time_ms after, before;
 	struct record_port port;
 	struct record_reservation reservation;

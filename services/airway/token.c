@@ -11,7 +11,7 @@
 
 enum {
 	KEYS_BYTES_MAX = 256 << 10,
-	PART_BYTES_MAX = 24 << 10, /* of each of a token's three parts */
+	PART_BYTES_MAX = 24 << 10, /* a token has three parts */
 	/* A token is used at once, and its issuer's clock may be ahead. */
 	AHEAD_MS = 30000,
 };

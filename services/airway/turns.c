@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 
-void turn_start(struct turns *turns, struct turn *out, size_t account)
+void turn_start(struct schedule *turns, struct turn *out, size_t account)
 {
 	CHECK(account < TURN_ACCOUNTS_MAX);
 	if (turns->count <= account)
@@ -11,7 +11,7 @@ void turn_start(struct turns *turns, struct turn *out, size_t account)
 	*out = (struct turn){.account = account, .arrival = turns->arrivals++};
 }
 
-bool turn_take(struct turns *turns, struct turn *turn, uint64_t now)
+bool turn_take(struct schedule *turns, struct turn *turn, uint64_t now)
 {
 	struct turn_account *account = &turns->accounts[turn->account];
 	struct turn **at = &account->queue;
@@ -31,16 +31,16 @@ bool turn_take(struct turns *turns, struct turn *turn, uint64_t now)
 
 /* Companies with a queue divide one share among all that are busy. Even a whole
  * share would slow the nodes down for the others. */
-static uint64_t share_of(const struct turns *turns, size_t own, uint64_t now)
+static uint64_t share_of(const struct schedule *turns, size_t own, uint64_t now)
 {
 	uint64_t busy = 1, least = 1;
 
-	if (own == TURN_STRANGERS)
-		return TURN_STRANGERS_SHARE;
+	if (own == TURN_UNKNOWN)
+		return TURN_UNKNOWN_SHARE;
 	if (turns->accounts[own].queue == NULL)
 		return TURN_SHARE;
 
-	for (size_t i = TURN_STRANGERS + 1; i < turns->count; i++) {
+	for (size_t i = TURN_UNKNOWN + 1; i < turns->count; i++) {
 		const struct turn_account *other = &turns->accounts[i];
 		if (i == own)
 			continue;
@@ -51,7 +51,7 @@ static uint64_t share_of(const struct turns *turns, size_t own, uint64_t now)
 	return TURN_SHARE * (busy > least ? busy : least);
 }
 
-void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
+void turn_charge(struct schedule *turns, const struct turn *turn, uint64_t cost,
 	uint64_t now)
 {
 	uint64_t *used_until = &turns->accounts[turn->account].used_until;
@@ -63,7 +63,7 @@ void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
 		       (cost < TURN_COST_US_MAX ? cost : TURN_COST_US_MAX);
 }
 
-void turn_leave(struct turns *turns, struct turn *turn)
+void turn_leave(struct schedule *turns, struct turn *turn)
 {
 	struct turn **at = &turns->accounts[turn->account].queue;
 
@@ -74,13 +74,14 @@ void turn_leave(struct turns *turns, struct turn *turn)
 	turn->is_queued = false;
 }
 
-struct turn *turns_due(const struct turns *turns, size_t account, uint64_t now)
+struct turn *turns_due(
+	const struct schedule *turns, size_t account, uint64_t now)
 {
 	const struct turn_account *at = &turns->accounts[account];
 	return at->used_until <= now ? at->queue : NULL;
 }
 
-uint64_t turns_next_at(const struct turns *turns)
+uint64_t turns_next_at(const struct schedule *turns)
 {
 	uint64_t next = UINT64_MAX;
 	for (size_t i = 0; i < turns->count; i++) {

@@ -17,9 +17,9 @@
 
 enum {
 	TURN_ACCOUNTS_MAX = 128,
-	TURN_STRANGERS = 0, /* the account of all calls that are not admitted */
-	TURN_SHARE = 4,     /* a company gets one part in so many */
-	TURN_STRANGERS_SHARE = 16,
+	TURN_UNKNOWN = 0, /* the account of all calls that are not admitted */
+	TURN_SHARE = 4,   /* a company gets one part in so many */
+	TURN_UNKNOWN_SHARE = 16,
 	TURN_BURST_US = 25000, /* work that a rested company gets at once */
 	/* While another company has called lately, one with a queue gets this
 	 * part of its share at most. */
@@ -43,23 +43,24 @@ struct turn_account {
 	struct turn *queue;
 };
 
-struct turns {
+struct schedule {
 	size_t count; /* accounts in use */
 	uint64_t arrivals;
 	struct turn_account accounts[TURN_ACCOUNTS_MAX];
 };
 
-void turn_start(struct turns *turns, struct turn *out, size_t account);
+void turn_start(struct schedule *turns, struct turn *out, size_t account);
 /* True if the call may take its next step now. Otherwise it is queued. */
-bool turn_take(struct turns *turns, struct turn *turn, uint64_t now);
-void turn_charge(struct turns *turns, const struct turn *turn, uint64_t cost,
+bool turn_take(struct schedule *turns, struct turn *turn, uint64_t now);
+void turn_charge(struct schedule *turns, const struct turn *turn, uint64_t cost,
 	uint64_t now);
 /* Take a queued call out of its queue. */
-void turn_leave(struct turns *turns, struct turn *turn);
+void turn_leave(struct schedule *turns, struct turn *turn);
 
 /* Return the queued call whose turn has come in this account, or NULL. */
-struct turn *turns_due(const struct turns *turns, size_t account, uint64_t now);
+struct turn *turns_due(
+	const struct schedule *turns, size_t account, uint64_t now);
 /* Return when the next turn comes. UINT64_MAX: no call is queued. */
-uint64_t turns_next_at(const struct turns *turns);
+uint64_t turns_next_at(const struct schedule *turns);
 
 #endif

@@ -66,7 +66,7 @@ def a_long_queue_is_refused(_, service):
     expect(status == 429, status)
 
 
-def waiting_strangers_keep_nobody_out(_, service):
+def unknown_clients_keep_nobody_out(_, service):
     """Their connections end while their refusals wait for a turn."""
     resource.setrlimit(resource.RLIMIT_NOFILE,
                        2 * resource.getrlimit(resource.RLIMIT_NOFILE)[1:])
@@ -90,5 +90,5 @@ if __name__ == "__main__":
         flooded = Service(cluster)
         floods.fill(Caller(flooded, "alice"))
         main(a_flood_gets_its_share, a_long_queue_is_refused,
-             waiting_strangers_keep_nobody_out, it_stops_with_full_queues,
+             unknown_clients_keep_nobody_out, it_stops_with_full_queues,
              arguments=[cluster, flooded])

@@ -4,13 +4,13 @@ it with the reason. And the fate of one company's key harms no other company."""
 import base64
 import json
 import os
-import shutil
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import airways  # noqa: E402
 from airways import Caller, Service, element, jwk, new_id, token  # noqa: E402
-from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
+from keys import change_genesis  # noqa: E402
 
 from cryptography.hazmat.primitives import serialization  # noqa: E402
 from cryptography.hazmat.primitives.asymmetric import (ec, ed25519,  # noqa: E402
@@ -121,27 +121,12 @@ def names_what_it_cannot_use(c, _):
     service.stop()
 
 
-def admit_only_enrolled_keys(c):
-    c.script("stop", "all")
-    with open(c.json["genesis"]) as file:
-        genesis = file.read()
-    expect("    observers = anyone\n" in genesis, genesis)
-    with open(c.json["genesis"], "w") as file:
-        file.write(genesis.replace("    observers = anyone\n", ""))
-    for name in os.listdir(c.dir + "/data"):
-        shutil.rmtree(c.dir + "/data/" + name)
-    node = c.json["nodes"][0]["name"]
-    code, _, err = run(os.path.join(BIN, "perch-node"), "init", "--config",
-                       "%s/conf/%s.conf" % (c.dir, node))
-    expect(code == 0, err)
-    c.script("restart", node, "contract")
-    return node
-
-
 def one_key_is_suspended_and_replaced(c, first):
     """Alice is the first company, whose key the service connects with."""
     first.stop()
-    node = admit_only_enrolled_keys(c)
+    change_genesis(c, "observers = anyone", "observers = enrolled")
+    c.script("restart", "contract")
+    node = c.json["nodes"][0]["name"]
     service, minutes = Service(c, "closed"), iter(range(0, 1000, 10))
 
     def post(company, group=None):
@@ -163,6 +148,10 @@ def one_key_is_suspended_and_replaced(c, first):
 
     c.wallet("authority", "replace-key", "--party", old, "--by",
              c.new_wallet("alice2"))
+    until(lambda: c.try_wallet("alice2", "history")[0] == 0, 20,
+          "the evaluator admits the new key")
+    until(lambda: "does not admit" in "".join(
+        c.try_wallet("alice", "history")[1:]), 20, "and the old one no longer")
     for restart in (lambda: None, lambda: c.script("restart", node),
                     lambda: (service.stop(), service.start())):
         restart()

@@ -10,7 +10,7 @@
 enum { ALICE = 1, BOB, ACCOUNTS = 9, CALLS = 60, STEP_US = 100 };
 #define SECOND UINT64_C(1000000)
 
-static struct turns turns;
+static struct schedule turns;
 static struct turn calls[ACCOUNTS][CALLS];
 static uint64_t now, worked[ACCOUNTS], costs[ACCOUNTS];
 
@@ -69,7 +69,7 @@ TEST(a_quiet_company_never_waits)
 	struct turn call;
 
 	flood(ALICE, 1000);
-	flood(TURN_STRANGERS, 200);
+	flood(TURN_UNKNOWN, 200);
 	for (int i = 0; i < 500; i++) {
 		run(20000);
 		turn_start(&turns, &call, BOB);
@@ -77,7 +77,7 @@ TEST(a_quiet_company_never_waits)
 		turn_charge(&turns, &call, 2000, now);
 	}
 	assert_in_range(percent(ALICE), 5, 6);
-	assert_in_range(percent(TURN_STRANGERS), 5, 6);
+	assert_in_range(percent(TURN_UNKNOWN), 5, 6);
 }
 
 TEST(busy_companies_divide_one_share_by_cost)
