@@ -29,7 +29,8 @@ enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
 #define FLIGHT(name) "json_extract(f.value, '$." name "')"
 
 /* The claims of those who may fly the aircraft, and its flights on the ledger
- * that no claim of their company covers. Each overlaps the time asked for. */
+ * that no claim of their company covers. Each overlaps the time asked for. A
+ * company's claims do not overlap, so only one of them can cover a flight. */
 #define BUSY \
 	"SELECT * FROM (SELECT id, grouped, company, start, stop FROM claims" \
 	" WHERE serial = :serial" \
@@ -37,9 +38,10 @@ enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
 	" UNION ALL SELECT " FLIGHT("id") ", " FLIGHT("grouped") ", " \
 	FLIGHT("company") ", " FLIGHT("start") ", " FLIGHT("stop") \
 	" FROM json_each(:flights) AS f" \
-	" WHERE NOT EXISTS (SELECT 1 FROM claims AS c WHERE c.serial = :serial" \
-	" AND c.company = " FLIGHT("company") " AND c.start <= " FLIGHT("start") \
-	" AND c.stop >= " FLIGHT("stop") "))" \
+	" WHERE NOT coalesce((SELECT c.start <= " FLIGHT("start") \
+	" FROM claims AS c WHERE c.serial = :serial" \
+	" AND c.company = " FLIGHT("company") " AND c.stop >= " FLIGHT("stop") \
+	" ORDER BY c.stop LIMIT 1), 0))" \
 	" WHERE stop > coalesce(:timeFrom, :now)" \
 	" AND (:timeTo IS NULL OR start < :timeTo)"
 

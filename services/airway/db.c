@@ -51,7 +51,8 @@ static const char schema[] =
 	" imageData);"
 	"CREATE TABLE IF NOT EXISTS claims (id TEXT PRIMARY KEY, company TEXT,"
 	" grouped TEXT, aircraft TEXT, serial TEXT, start, stop) WITHOUT ROWID;"
-	"CREATE INDEX IF NOT EXISTS of_aircraft ON claims (serial, stop);"
+	"CREATE INDEX IF NOT EXISTS of_aircraft ON claims (serial, company, "
+	"stop);"
 	"CREATE INDEX IF NOT EXISTS of_company ON claims (company, stop);"
 	"CREATE INDEX IF NOT EXISTS of_group ON claims (grouped, company);"
 	"PRAGMA user_version = 3; COMMIT";

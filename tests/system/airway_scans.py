@@ -91,6 +91,33 @@ def each_filter_has_an_index(_, service):
     expect(page["total"] == len(PADS) * ON_PAD + ENDED + 1, page["total"])
 
 
+def many_reservations_of_aircraft(_, service):
+    """Alice has 9,000, a third of them for one aircraft that often flies."""
+    alice, aircraft = Caller(service, "alice"), new_id()
+    serial = aircraft.replace("-", "").upper()
+    with contextlib.closing(sqlite3.connect(service.database, 120)) as db, db:
+        db.executemany(
+            "INSERT INTO claims (id, company, grouped, serial, start, stop)"
+            " VALUES (?, ?, ?, ?, ?, ?)",
+            [(new_id(), COMPANIES["alice"], new_id(), i % 3 or serial, start,
+              start + 30000) for i in range(9000)
+             for start in [1000 * (EPOCH + 60 * i)]])
+    for first in range(0, 320, 32):
+        alice.book(*[element("kansai", 30 * (first + i), aircraftId=aircraft)
+                     for i in range(32)])
+
+    window = {"timeFrom": at(30000), "timeTo": at(30005)}
+    claim = {"groupReservationId": new_id(), "aircraftId": aircraft,
+             "reservationTimeFrom": at(30000), "reservationTimeTo": at(30005)}
+    made = alice.ok("POST", "/aircraft/reserve", claim)["aircraftReservationId"]
+    rows = alice.ok("GET", "/aircraft/reserve/list", aircraftId=aircraft,
+                    **window)["data"]
+    expect(len(rows) == 1, rows)
+    alice.ok("GET", "/aircraft/reserve/list", aircraftId=aircraft)
+    alice.ok("GET", "/aircraft/reserve/detail/" + made)
+    alice.ok("DELETE", "/aircraft/reserve/" + claim["groupReservationId"])
+
+
 def old_notes_go(_, service):
     def count(pad):
         with contextlib.closing(sqlite3.connect(service.database, 120)) as db:
@@ -111,5 +138,6 @@ def old_notes_go(_, service):
 
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
-        main(a_flight_in_two_calls, each_filter_has_an_index, old_notes_go,
+        main(a_flight_in_two_calls, each_filter_has_an_index,
+             many_reservations_of_aircraft, old_notes_go,
              arguments=[cluster, prepare(cluster)])
