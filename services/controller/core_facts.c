@@ -66,9 +66,23 @@ bool core_may_fly(
 	return true;
 }
 
-/* Report an event to the ledger, with the time of the last measurement. The
- * number of incursions on the pad and the reservation's version are part of the
- * transaction's id, so that a later event of the same kind gets another id. */
+/* Return the time of an event. A touchdown counts some seconds later, perhaps
+ * after its clearance has ended. */
+static int64_t time_of(const struct core_pad *p, enum core_tx_kind kind,
+	const struct core_reservation *reservation)
+{
+	if (kind == CORE_TX_DEPARTED)
+		return p->flown_at;
+	if (kind == CORE_TX_LANDED && reservation != NULL &&
+		p->state.landed_at != 0 &&
+		p->state.landed_at < reservation->ledger.until)
+		return p->state.landed_at;
+	return p->state.measured;
+}
+
+/* Report an event to the ledger. The number of incursions on the pad and the
+ * reservation's version are part of the transaction's id, so that a later event
+ * of the same kind gets another id. */
 static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 	const struct core_reservation *reservation, const char *aircraft,
 	struct core_actions *out)
@@ -82,7 +96,7 @@ static void submit_fact(struct core *core, size_t pad, enum core_tx_kind kind,
 		if (reservation->ledger.aircraft[0] != '\0')
 			aircraft = reservation->ledger.aircraft;
 	}
-	tx.time = kind == CORE_TX_DEPARTED ? p->flown_at : p->state.measured;
+	tx.time = time_of(p, kind, reservation);
 	snprintf(tx.aircraft, sizeof(tx.aircraft), "%s", aircraft);
 	core_submit(core, &p->pending, &tx, about, out);
 }

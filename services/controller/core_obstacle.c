@@ -29,9 +29,10 @@ static const struct {
 	[OBSTACLE_GROUP] = {"group", "another movement in the pad's group",
 		"同じ進入路で別の離着陸があります"},
 	[OBSTACLE_MOVING] = {"moving",
-		"another aircraft was ordered to move there, and the pad has "
-		"not shown yet that it did, or cannot any more; if its device "
-		"is broken for good, see perch-controller --free",
+		"another aircraft climbs or descends there, or was ordered to "
+		"move and may still do so; if its pad's device is broken for "
+		"good, see perch-controller --free",
+		"別の機体が上空で昇降中か、"
 		"先に指示した別の機体の離着陸が終わったと、"
 		"まだ計測されていません。装置が直らないときは "
 		"perch-controller --free を見てください"},

@@ -25,6 +25,8 @@ enum {
 	DRIVER_REFUSAL_MS = 3000, /* how long to report a refused order */
 };
 
+#define DRIVER_SEVERAL "several aircraft" /* no id has a space */
+
 enum pad_is { PAD_UNKNOWN, PAD_EMPTY, PAD_OCCUPIED };
 
 /* A movement of one aircraft. The device must not begin it after `until`. */
@@ -59,6 +61,7 @@ struct pad_state {
 	char aircraft[DRIVER_NAME_SIZE];
 	bool by_air;         /* the last aircraft to come or leave flew */
 	time_ms lifted_at;   /* when the last one lifted off; 0: not known */
+	time_ms landed_at;   /* when this one touched down; 0: not known */
 	uint32_t broken_off; /* number of broken-off approaches so far */
 	time_ms measured;    /* when the device reported this */
 	/* Why the device refuses movements, or why the pad is unknown; "": no
@@ -69,6 +72,10 @@ struct pad_state {
 	/* The aircraft on the pad can leave without another order: its motors
 	 * run, or its dock has begun a start. */
 	bool may_leave;
+	/* The aircraft that climbs or descends above the pad, with or without
+	 * an order, and also if the pad is unknown. No other one may move in
+	 * the pad's group. "": none is known; DRIVER_SEVERAL: more than one. */
+	char overhead[DRIVER_NAME_SIZE];
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

@@ -280,6 +280,9 @@ static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
 
 	if (vehicle == NULL)
 		return;
+	if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
+		mav_link(mav, vehicle)->position_at = mav->fleet.now;
+
 	if (frame->message == MAVLINK_HEARTBEAT)
 		on_heartbeat(mav, vehicle, frame->payload);
 	else if (frame->message == MAVLINK_COMMAND_ACK)

@@ -51,18 +51,22 @@ static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 	return -1;
 }
 
-/* True if positions show on which pad an aircraft is. An old position does not:
- * it may have lost its satellites before it landed. */
-static bool is_located(const struct fleet *fleet, const struct vehicle *vehicle)
+bool fleet_has_positions(const struct fleet *fleet)
 {
-	if (vehicle->position_at == 0 ||
-		fleet->now - vehicle->position_at > FLEET_POSITION_MS)
-		return false;
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		if (fleet->pads[i].has_position)
 			return true;
 	}
 	return false;
+}
+
+/* True if positions show on which pad an aircraft is. An old position does not:
+ * it may have lost its satellites before it landed. */
+static bool is_located(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->position_at != 0 &&
+	       fleet->now - vehicle->position_at <= FLEET_POSITION_MS &&
+	       fleet_has_positions(fleet);
 }
 
 /* True if the last positions agree for long enough. */
@@ -85,15 +89,18 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 	if (pad >= 0) {
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
+		fleet->pads[pad].landed_at =
+			by_air ? vehicle->reported_since : 0;
 	}
 }
 
 /* Find out on which pad an aircraft on the ground is: by its position, if
  * known; by its own pad, if it was never seen to fly; else by the pad that it
- * was cleared to. If none of these applies, its place is unknown. */
+ * was cleared to when it began to land. Otherwise its place is unknown. */
 static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 {
-	int pad = cleared_to_land(fleet, vehicle);
+	int pad = vehicle->is_descending ? vehicle->descent_pad
+					 : cleared_to_land(fleet, vehicle);
 
 	if (is_located(fleet, vehicle)) {
 		if (is_settled(vehicle))
@@ -181,6 +188,84 @@ static bool record_report(
 	       fleet->now - since >= FLEET_SETTLE_MS;
 }
 
+/* True if this aircraft could be on that pad. */
+static bool could_be(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return (vehicle->place == PLACE_PAD && vehicle->pad == pad) ||
+	       vehicle->home == pad || vehicle->home < 0 ||
+	       (is_located(fleet, vehicle) && vehicle->near == pad) ||
+	       cleared_to_land(fleet, vehicle) == pad;
+}
+
+/* True if the newest report is of a movement above this pad. An aircraft that
+ * only waits there does not count: two of them would block each other. */
+static bool moves_above(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	bool is_changing_height =
+		vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
+	bool has_position =
+		is_located(fleet, vehicle) && fleet->pads[pad].has_position;
+	bool is_near = has_position && vehicle->near == pad;
+
+	if (!is_airborne(vehicle->reported))
+		return false;
+	if (vehicle->place == PLACE_PAD && vehicle->pad == pad)
+		return true;
+	if (fleet->now < vehicle->overhead_until[pad])
+		return is_changing_height || is_near;
+	return is_changing_height &&
+	       (has_position ? is_near : could_be(fleet, vehicle, pad));
+}
+
+/* A movement above a pad ends on the ground, or at a position elsewhere. */
+static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	bool is_down =
+		vehicle->reported == ON_GROUND && vehicle->landed == ON_GROUND;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		bool is_away = fleet->pads[i].has_position &&
+			       is_located(fleet, vehicle) &&
+			       is_settled(vehicle) && vehicle->near != (int)i;
+
+		if (moves_above(fleet, vehicle, (int)i))
+			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
+		else if (is_down || is_away)
+			vehicle->overhead_until[i] = 0;
+	}
+}
+
+/* A descent can outlast its clearance. After a silence, it may be another. */
+static void note_descent(
+	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
+{
+	int cleared = cleared_to_land(fleet, vehicle);
+
+	if (cleared >= 0 && (landed == LANDING || landed == ON_GROUND)) {
+		vehicle->is_descending = true;
+		vehicle->descent_pad = cleared;
+	} else if (fleet_is_silent(fleet, vehicle)) {
+		vehicle->is_descending = false;
+	}
+}
+
+/* Apply a state that has lasted long enough. */
+static void count_state(
+	struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
+{
+	if (is_airborne(landed))
+		in_air(fleet, vehicle, landed);
+	else if (landed == ON_GROUND)
+		on_ground(fleet, vehicle);
+	else if (vehicle->place != PLACE_PAD)
+		vehicle->place = PLACE_UNKNOWN;
+
+	vehicle->landed = landed;
+	vehicle->is_descending &= landed == LANDING;
+}
+
 void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 {
 	enum landed landed = value > LANDING ? UNDEFINED : (enum landed)value;
@@ -189,16 +274,10 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	if (landed == LANDING && is_disarmed(fleet, vehicle))
 		landed = ON_GROUND;
 	vehicle->reported_value = value;
-	if (!record_report(fleet, vehicle, landed))
-		return;
-
-	if (is_airborne(landed))
-		in_air(fleet, vehicle, landed);
-	else if (landed == ON_GROUND)
-		on_ground(fleet, vehicle);
-	else if (vehicle->place != PLACE_PAD)
-		vehicle->place = PLACE_UNKNOWN;
-	vehicle->landed = landed;
+	note_descent(fleet, vehicle, landed);
+	if (record_report(fleet, vehicle, landed))
+		count_state(fleet, vehicle, landed);
+	note_overhead(fleet, vehicle);
 }
 
 /* Autopilots without a position send 0 or INT32_MAX. The missing fields of a
@@ -230,16 +309,6 @@ bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	return vehicle->reported_at == 0 ||
 	       fleet->now - vehicle->reported_at > FLEET_SILENT_MS;
-}
-
-/* True if this aircraft could be on that pad. */
-static bool could_be(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	return (vehicle->place == PLACE_PAD && vehicle->pad == pad) ||
-	       vehicle->home == pad || vehicle->home < 0 ||
-	       (is_located(fleet, vehicle) && vehicle->near == pad) ||
-	       cleared_to_land(fleet, vehicle) == pad;
 }
 
 /* True if the last position of an aircraft on the ground is not at its place.
@@ -311,11 +380,16 @@ void fleet_pad_state(
 		.is = PAD_EMPTY,
 		.by_air = fleet->pads[pad].by_air,
 		.lifted_at = fleet->pads[pad].lifted_at,
+		.landed_at = fleet->pads[pad].landed_at,
 		.broken_off = fleet->pads[pad].broken_off,
 	};
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
+		if (fleet->now < vehicle->overhead_until[pad])
+			snprintf(out->overhead, sizeof(out->overhead), "%s",
+				out->overhead[0] == '\0' ? vehicle->aircraft
+							 : DRIVER_SEVERAL);
 		if (!could_be(fleet, vehicle, (int)pad))
 			continue;
 		if (!measured || vehicle->reported_at < out->measured)

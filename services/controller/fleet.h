@@ -9,7 +9,8 @@
  *
  * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
  * only in the air, and TAKEOFF until they have their height, however long that
- * takes. These functions use no socket and no clock.
+ * takes. The pad is empty then, but the aircraft is `overhead` until it has
+ * flown away. These functions use no socket and no clock.
  */
 #ifndef PERCH_CONTROLLER_FLEET_H
 #define PERCH_CONTROLLER_FLEET_H
@@ -21,6 +22,7 @@ enum {
 	FLEET_SILENT_MS = 3000, /* longest pause between reports; usual: 1 s */
 	FLEET_SETTLE_MS = 2000,
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
+	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 };
 
 /* MAVLink's MAV_LANDED_STATE (common.xml). */
@@ -48,13 +50,17 @@ struct vehicle {
 	int32_t latitude, longitude; /* unit: 1e-7 degrees */
 	int near;           /* index of the pad at this position, or -1 */
 	time_ms near_since; /* time of the first position there */
+	/* The aircraft has begun a cleared landing on `descent_pad`. */
+	bool is_descending;
+	int descent_pad;
+	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
 };
 
 struct fleet_pad {
 	bool is_cleared, closed, by_air, has_position;
 	struct movement movement;
 	uint32_t broken_off;
-	time_ms lifted_at;
+	time_ms lifted_at, landed_at;
 	int32_t latitude, longitude;
 };
 
@@ -77,6 +83,8 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t landed);
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	int32_t latitude, int32_t longitude);
 
+/* True if the position of at least one pad is set. */
+bool fleet_has_positions(const struct fleet *fleet);
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
 /* Return the aircraft with this serial, or NULL. */
 const struct vehicle *fleet_find(

@@ -56,13 +56,16 @@ static bool is_done(
 }
 
 /* A device begins no movement after `until`, so INTERLOCK_SETTLE_MS later the
- * movement is over or will never happen. An order to land ends earlier if the
- * device has accepted an abort after a go-around. */
+ * movement is over or will never happen, unless the aircraft can leave by
+ * itself. An order to land ends earlier if the device has accepted an abort
+ * after a go-around. */
 static bool has_expired(
 	const struct interlock_order *order, const struct pad_state *state)
 {
 	const struct movement *movement = &order->movement;
 
+	if (!movement->is_arrival && state->may_leave)
+		return false;
 	return state->is != PAD_UNKNOWN &&
 	       (state->measured >= movement->until + INTERLOCK_SETTLE_MS ||
 		       (movement->is_arrival && order->is_called_off));
@@ -144,7 +147,7 @@ static const char *group_of(const struct interlock *interlock, const char *pad)
 /* An aircraft is not blocked by movements that were ordered for itself. An
  * order for a pad that the port no longer has blocks every pad group, because
  * the pad's group is unknown. */
-const struct interlock_order *interlock_find_blocking(
+const char *interlock_find_blocking(
 	const struct interlock *interlock, size_t pad, const char *aircraft)
 {
 	for (size_t i = 0; i < interlock->record.count; i++) {
@@ -155,7 +158,16 @@ const struct interlock_order *interlock_find_blocking(
 		if (strcmp(order->movement.aircraft, aircraft) != 0 &&
 			(group == NULL ||
 				strcmp(group, interlock->pads[pad].group) == 0))
-			return order;
+			return order->movement.aircraft;
+	}
+
+	for (size_t i = 0; i < interlock->pad_count; i++) {
+		const struct interlock_pad *other = &interlock->pads[i];
+		const char *overhead = other->state.overhead;
+
+		if (overhead[0] != '\0' && strcmp(overhead, aircraft) != 0 &&
+			strcmp(other->group, interlock->pads[pad].group) == 0)
+			return overhead;
 	}
 	return NULL;
 }
@@ -205,7 +217,7 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	struct interlock_record *record = &interlock->record;
 	const struct interlock_pad *p = &interlock->pads[pad];
 	struct interlock_order *order = find(interlock, p->name, movement);
-	const struct interlock_order *blocking =
+	const char *blocking =
 		interlock_find_blocking(interlock, pad, movement->aircraft);
 
 	if (blocking != NULL || !has_room(&p->state, movement, now) ||

@@ -3,7 +3,7 @@
  *
  * The interlock does not depend on the ledger. An order blocks its pad's group
  * for every other aircraft until the pad's own device has shown that the
- * movement is over.
+ * movement is over. So does an aircraft that climbs or descends above a pad.
  *
  * These functions use no disk, clock or driver. orders.h keeps the record of
  * open orders on disk, and calls these functions before it calls a driver.
@@ -74,8 +74,8 @@ enum interlock_end interlock_measured(
 /* Process an abort that the device at this pad has accepted. */
 void interlock_aborted(struct interlock *interlock, size_t pad, time_ms now);
 
-/* Return the order that blocks this aircraft on this pad, or NULL. */
-const struct interlock_order *interlock_find_blocking(
+/* Return the aircraft that blocks this one on this pad, or NULL. */
+const char *interlock_find_blocking(
 	const struct interlock *interlock, size_t pad, const char *aircraft);
 /* True if an order to take off from this pad is open. */
 bool interlock_may_depart(const struct interlock *interlock, size_t pad);

@@ -129,27 +129,36 @@ static void send_command(struct mav *mav, const struct vehicle *to,
 	mav_send_frame(mav, to, &frame);
 }
 
-/* Request the reports that an aircraft does not send by itself. ArduPilot sends
- * EXTENDED_SYS_STATE only on request. */
+/* Request the reports that an aircraft does not send by itself, or too seldom.
+ * ArduPilot sends both only on request, and a ground station on the same link
+ * may have asked for one of them. */
 static void request_reports(struct mav *mav, size_t index)
 {
 	const struct vehicle *vehicle = &mav->fleet.vehicles[index];
 	struct vehicle_link *link = &mav->links[index];
+	time_ms now = mav->fleet.now;
+	bool has_link = link->at != 0 && now - link->at <= FLEET_SILENT_MS;
+	bool lacks_state = fleet_is_silent(&mav->fleet, vehicle);
+	bool lacks_position = fleet_has_positions(&mav->fleet) &&
+			      now - link->position_at > FLEET_SILENT_MS;
 
-	if (link->at == 0 || mav->fleet.now - link->at > FLEET_SILENT_MS ||
-		!fleet_is_silent(&mav->fleet, vehicle)) {
-		link->request_at = mav->fleet.now + REQUEST_MS;
+	if (!has_link)
+		link->request_at = now + REQUEST_MS;
+	if (!has_link || !lacks_state) {
 		link->requests = 0;
 		link->was_request_refused = false;
-		return;
 	}
-	if (mav->fleet.now < link->request_at)
+	if (now < link->request_at || (!lacks_state && !lacks_position))
 		return;
-	link->request_at = mav->fleet.now + REQUEST_MS;
-	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
-		MAVLINK_EXTENDED_SYS_STATE, INTERVAL_US, 0);
+
+	link->request_at = now + REQUEST_MS;
 	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
 		MAVLINK_GLOBAL_POSITION_INT, INTERVAL_US, 0);
+	if (!lacks_state)
+		return;
+
+	send_command(mav, vehicle, CMD_SET_MESSAGE_INTERVAL,
+		MAVLINK_EXTENDED_SYS_STATE, INTERVAL_US, 0);
 	if (++link->requests == REQUESTS_MAX)
 		log_warn("mavlink",
 			"%s does not report whether it is on the ground, so "

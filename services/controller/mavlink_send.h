@@ -19,12 +19,13 @@ enum mav_result { ACCEPTED, TEMPORARILY_REJECTED, DENIED, IN_PROGRESS = 5 };
 struct vehicle_link {
 	struct senders senders;
 	struct sockaddr_in address; /* the address of the aircraft */
-	time_ms at;         /* time of the last valid message; 0: none */
-	uint64_t stamp;     /* time in our last signature */
-	time_ms request_at; /* when to request missing reports */
-	unsigned requests;  /* requests without success */
-	unsigned tries;     /* copies of a go-around that has no answer yet */
-	time_ms try_at;     /* when to send the next one */
+	time_ms at;          /* time of the last valid message; 0: none */
+	time_ms position_at; /* that of the last position, usable or not */
+	uint64_t stamp;      /* time in our last signature */
+	time_ms request_at;  /* when to request missing reports */
+	unsigned requests;   /* requests without success */
+	unsigned tries;      /* copies of a go-around that has no answer yet */
+	time_ms try_at;      /* when to send the next one */
 	time_ms check_at; /* when an accepted one must show; 0: there is none */
 	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
 	time_ms text_at;                 /* when it last applied */

@@ -203,14 +203,14 @@ enum err orders_give(struct orders *orders, size_t pad,
 
 	why[0] = '\0';
 	if (!interlock_order(interlock, pad, movement, now, &is_new)) {
-		const struct interlock_order *other = interlock_find_blocking(
+		const char *other = interlock_find_blocking(
 			interlock, pad, movement->aircraft);
 
 		snprintf(why, ORDERS_WHY, "pad %s is not given to %s: %s %s",
 			interlock->pads[pad].name, movement->aircraft,
 			other == NULL ? "it was not measured empty"
 				      : "first wait for",
-			other == NULL ? "" : other->movement.aircraft);
+			other == NULL ? "" : other);
 		return ERR_BUSY;
 	}
 	if ((is_new || orders->is_unsaved) && !save(orders))

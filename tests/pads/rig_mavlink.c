@@ -38,7 +38,7 @@ struct craft {
 	int fd, companion;
 	struct rig_autopilot autopilot;
 	bool has_version_2;
-	time_ms text_at, lifted_at;
+	time_ms text_at, lifted_at, reported_at;
 	uint8_t landed;
 	bool is_far; /* far from the pads of this port */
 	int pad;
@@ -204,6 +204,8 @@ static void obey(struct rig *rig, struct craft *craft, uint16_t command)
 	if (command == SET_MESSAGE_INTERVAL) {
 		result = autopilot->interval_result;
 		autopilot->reports |= result == ACCEPTED;
+		autopilot->omits_position = false;
+		autopilot->pause_ms = 0;
 	} else if (command == GO_AROUND) {
 		result = autopilot->go_around_result;
 		autopilot->go_arounds++;
@@ -273,15 +275,19 @@ static void send_reports(struct rig *rig)
 			continue;
 		send_frame(rig, craft, COMPANION, &beat);
 		send_frame(rig, craft, AUTOPILOT, &beat);
-		if (!craft->autopilot.reports)
+		if (!craft->autopilot.reports ||
+			rig->now - craft->reported_at <
+				craft->autopilot.pause_ms)
 			continue;
+		craft->reported_at = rig->now;
 
 		if (craft->landed == TAKEOFF &&
 			rig->now - craft->lifted_at >= CLIMB_MS)
 			craft->landed = IN_AIR;
 		mavlink_put_i32(at.payload + 4, latitude(craft));
 		mavlink_put_i32(at.payload + 8, 1390000000);
-		send_frame(rig, craft, AUTOPILOT, &at);
+		if (!craft->autopilot.omits_position)
+			send_frame(rig, craft, AUTOPILOT, &at);
 		state.payload[1] = craft->landed;
 		send_frame(rig, craft, AUTOPILOT, &state);
 	}

@@ -223,6 +223,30 @@ TEST(a_refused_request_for_reports)
 	finish();
 }
 
+/* A ground station has switched on only the landed state. */
+TEST(missing_positions_are_requested)
+{
+	begin(&rig_mavlink);
+	rig_autopilot(&rig, A)->omits_position = true;
+	advance(SOON_MS);
+	roll_in(A);
+	finish();
+}
+
+/* PX4 slows its reports down on a narrow link. */
+TEST(slow_reports_are_requested)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	rig_autopilot(&rig, A)->pause_ms = 5 * SECOND;
+	advance(SOON_MS);
+	for (int i = 0; i < 10; i++) {
+		advance(SECOND);
+		assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
+	}
+	finish();
+}
+
 TEST(arming_without_asking)
 {
 	begin(&rig_mavlink);
@@ -285,6 +309,10 @@ static void control(struct replay *replay, time_ms abort_at)
 		assert_false(read_pad(0).may_leave);
 		assert_int_equal(clear_departure(A, 10 * SECOND), ERR_OK);
 	}
+	if (at == 91 * SECOND || at == 124 * SECOND)
+		assert_string_equal(read_pad(0).overhead, A);
+	if (at == 135 * SECOND)
+		assert_string_equal(read_pad(0).overhead, "");
 	if (at == abort_at)
 		assert_int_equal(driver()->abort(rig.device, 0), ERR_OK);
 	if (at == 150 * SECOND)

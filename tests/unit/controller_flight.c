@@ -247,6 +247,31 @@ TEST(the_take_off_has_the_time_of_the_lift_off)
 	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, lifted_at);
 }
 
+/* A touchdown also counts some seconds later. */
+TEST(the_landing_has_the_time_of_the_touchdown)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	fixture.now = r->until + 1000;
+	fixture.pads[PAD_A].landed_at = r->until - 1000;
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).time, r->until - 1000);
+}
+
+TEST(nobody_is_cleared_below_a_climbing_aircraft)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	memcpy(fixture.pads[PAD_B].overhead, "JA02", sizeof("JA02"));
+	send_pads();
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
+	assert_false(comes_within(CORE_TX_CLEAR, 26000));
+
+	fixture.pads[PAD_B].overhead[0] = '\0';
+	assert_true(comes_within(CORE_TX_CLEAR, 1000));
+}
+
 /* The orders of the earlier process have expired, or are lost. */
 TEST(the_ledger_shows_which_take_off_lacks_its_report)
 {

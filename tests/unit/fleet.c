@@ -302,3 +302,124 @@ TEST(a_wrong_position_at_touchdown)
 	assert_int_equal(pad_is(), PAD_OCCUPIED);
 	assert_true(fleet.pads[PAD].by_air);
 }
+
+/* ---- the air above a pad ---- */
+
+enum { HERE = 350000000, AWAY = 350010000 };
+
+static struct pad_state read_pad(void)
+{
+	struct pad_state state;
+
+	fleet_pad_state(&fleet, PAD, &state);
+	return state;
+}
+
+static void assert_overhead(const char *aircraft)
+{
+	struct pad_state state = read_pad();
+
+	assert_string_equal(state.overhead, aircraft);
+}
+
+/* The pad has a position, and JA01 has not reported yet. */
+static void begin_located(void)
+{
+	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
+	fleet.pads[PAD] = (struct fleet_pad){
+		.has_position = true, .latitude = HERE, .longitude = EAST};
+	add(1, "JA01", -1);
+}
+
+/* An aircraft that a pilot flies by hand reports IN_AIR from its lift-off. */
+TEST(a_take_off_lasts_until_the_aircraft_has_flown_away)
+{
+	for (enum landed climb = IN_AIR; climb <= TAKEOFF; climb++) {
+		begin_located();
+		report_at(HERE, ON_GROUND, 4 * SECOND);
+		assert_overhead("");
+		report_at(HERE, climb, REPORT_MS);
+		assert_overhead("JA01");
+		report_at(HERE, climb, 120 * SECOND);
+		report_at(HERE, IN_AIR, 120 * SECOND);
+		assert_int_equal(pad_is(), PAD_EMPTY);
+		assert_overhead("JA01");
+
+		report_at(AWAY, IN_AIR, SECOND);
+		assert_overhead("JA01");
+		report_at(AWAY, IN_AIR, 2 * SECOND);
+		assert_overhead("");
+	}
+}
+
+TEST(without_positions_an_aircraft_gets_time_to_fly_away)
+{
+	begin_arrival()->is_cleared = false;
+	report(ON_GROUND, 3 * SECOND);
+	report(TAKEOFF, 120 * SECOND);
+	report(IN_AIR, 29 * SECOND);
+	assert_overhead("JA01");
+	report(IN_AIR, 2 * SECOND);
+	assert_overhead("");
+}
+
+/* A new process sees aircraft that climb or descend without its order. */
+TEST(only_movements_above_the_pad_count)
+{
+	for (enum landed landed = IN_AIR; landed <= LANDING; landed++) {
+		begin_located();
+		report_at(AWAY, landed, 4 * SECOND);
+		assert_overhead("");
+		/* Two aircraft that wait must not block each other. */
+		report_at(HERE, landed, 4 * SECOND);
+		assert_overhead(landed == IN_AIR ? "" : "JA01");
+	}
+
+	fleet_landed(&fleet, add(2, "JA02", PAD), LANDING);
+	assert_overhead(DRIVER_SEVERAL);
+}
+
+/* The pilot takes over for the last metres, which looks like a go-around. */
+TEST(a_landing_that_is_finished_by_hand)
+{
+	begin_located();
+	report_at(HERE, LANDING, 4 * SECOND);
+	report_at(HERE, IN_AIR, 60 * SECOND);
+	assert_overhead("JA01");
+	report_at(HERE, ON_GROUND, 3 * SECOND);
+	assert_overhead("");
+}
+
+/* ---- landings near the end of a clearance ---- */
+
+TEST(the_time_of_a_touchdown)
+{
+	begin_arrival();
+	time_ms landed_at = fleet.now + REPORT_MS;
+
+	report(ON_GROUND, 10 * SECOND);
+	assert_int_equal(read_pad().landed_at, landed_at);
+}
+
+/* No position shows the pad, and the clearance ends before the landing counts.
+ * After a go-around or a silence, the aircraft may be anywhere. */
+TEST(a_landing_that_outlasts_its_clearance)
+{
+	enum { TOUCHES, DESCENDS, GOES_AROUND, IS_SILENT, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct fleet_pad *pad = begin_arrival();
+
+		report(i == TOUCHES ? ON_GROUND : LANDING, SECOND);
+		pad->is_cleared = false;
+		if (i == GOES_AROUND)
+			report(IN_AIR, 3 * SECOND);
+		if (i == IS_SILENT)
+			fleet.now += 60 * SECOND;
+		if (i != TOUCHES)
+			report(LANDING, 60 * SECOND);
+		report(ON_GROUND, 3 * SECOND);
+		assert_int_equal(
+			pad_is(), i <= DESCENDS ? PAD_OCCUPIED : PAD_UNKNOWN);
+	}
+}

@@ -494,3 +494,43 @@ TEST(a_pad_that_is_gone_blocks_all)
 	assert_true(interlock_remove_orders(&interlock, "D"));
 	assert_true(land(&interlock, FAR_C, "JA02", BEGIN));
 }
+
+/* ---- movements that last longer than their orders ---- */
+
+TEST(an_aircraft_above_a_pad_blocks_its_group)
+{
+	struct interlock interlock;
+	struct pad_state pad = {
+		.is = PAD_EMPTY, .measured = BEGIN, .overhead = "JA01"};
+
+	open_port(&interlock);
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_false(land(&interlock, NEAR_A, "JA02", BEGIN));
+	pad.is = PAD_UNKNOWN;
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_false(land(&interlock, NEAR_B, "JA02", BEGIN));
+	assert_true(land(&interlock, FAR_C, "JA02", BEGIN));
+	assert_true(land(&interlock, NEAR_B, "JA01", BEGIN));
+}
+
+TEST(an_armed_aircraft_keeps_its_order)
+{
+	struct interlock interlock;
+	struct movement departure = {.aircraft = "JA01", .until = BEGIN};
+	struct pad_state pad = {.is = PAD_OCCUPIED,
+		.aircraft = "JA01",
+		.measured = BEGIN + LONG_AGO_MS,
+		.may_leave = true};
+	bool is_new;
+
+	open_port(&interlock);
+	assert_true(interlock_order(
+		&interlock, NEAR_A, &departure, BEGIN, &is_new));
+	interlock_aborted(&interlock, NEAR_A, BEGIN);
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_false(land(&interlock, NEAR_B, "JA02", BEGIN));
+
+	pad.may_leave = false;
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_true(land(&interlock, NEAR_B, "JA02", BEGIN));
+}
