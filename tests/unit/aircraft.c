@@ -306,22 +306,28 @@ TEST(a_loan_ends_after_the_clearance)
  * if its root is right. */
 TEST(a_hirer_gets_a_new_key)
 {
+	struct op_replace_key op = {.by = keys_of(BOB)->key};
 	struct state_memory copy;
-	struct op_replace_key op = {
-		keys_of(BOB)->key, keys_of(UNKNOWN_KEY)->key};
+	struct keypair fresh;
 
 	assert_int_equal(register_aircraft(ALICE, "X1", ALICE), 0);
 	assert_int_equal(lend_aircraft(ALICE, "X1", BOB), 0);
-	next_block(MINUTE);
-	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_replace_key, &op);
-	assert_int_equal(submit_op(), 0);
 
-	ledger_copy(&copy);
-	assert_true(
-		state_aircraft_is_usable(copy.state, view_text("X1"), &op.by));
-	assert_false(state_aircraft_is_usable(
-		copy.state, view_text("X1"), &op.party));
-	state_memory_close(&copy);
+	/* Some new keys move the owner's leaf, which renews it in any case. */
+	for (uint8_t i = 0; i < 16; i++) {
+		keypair_from_seed(&fresh, (uint8_t[32]){i, 0xa5, 0x5a});
+		op = (struct op_replace_key){op.by, fresh.key};
+		next_block(MINUTE);
+		ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_replace_key, &op);
+		assert_int_equal(submit_op(), 0);
+
+		ledger_copy(&copy);
+		assert_true(state_aircraft_is_usable(
+			copy.state, view_text("X1"), &op.by));
+		assert_false(state_aircraft_is_usable(
+			copy.state, view_text("X1"), &op.party));
+		state_memory_close(&copy);
+	}
 }
 
 /* A party that has reserved more often than one block can cancel gets no
