@@ -11,15 +11,11 @@ import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from airways import (EPOCH, Caller, Service, at, element,  # noqa: E402
-                     new_id, timetable)
+                     new_id, same, timetable)
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
 
 PORTS = "haneda", "kansai", "naha", "slow"
 hours = itertools.count()
-
-
-def same(got, wanted):
-    expect(got == wanted, "%s, not %s" % (got, wanted))
 
 
 def ends(start, end, minutes, aircraft=True, minute=None, group=None):
