@@ -38,9 +38,8 @@ const struct verb verb_lend_aircraft = {
 	       "cancelled, except while it is in the air or on a pad.",
 	.words = "SERIAL",
 	.examples = "  perch-wallet lend-aircraft 1581F4BND223Q00A --party "
-		    "b1c4... --config alice.conf\n"
-		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end "
-		    "--config alice.conf",
+		    "b1c4...\n"
+		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end",
 	.settings = own,
 	.granted = "done",
 	.granted_ja = "完了しました",
