@@ -192,24 +192,25 @@ static cJSON *bind_status(const struct mqtt *m, const cJSON *request)
 }
 
 /* Dock 2 names the other dock in target_sn, and Dock 3 in sn. */
-static cJSON *progress_of(const struct mqtt *m, const cJSON *request)
+static cJSON *progress_of(
+	const struct mqtt *m, size_t pad, const cJSON *request)
 {
 	const char *target = message_text(request, "data.target_sn");
 	const struct dji_dock *dock = dji_find(m,
 		target[0] != '\0' ? target : message_text(request, "data.sn"));
+	const struct dji_progress *known =
+		dock == NULL ? NULL : dji_landing_progress(m, pad, dock);
 	cJSON *output, *progress;
 
-	if (dock == NULL || dock->progress.flight[0] == '\0')
+	if (known == NULL || known->flight[0] == '\0' || known->at == 0)
 		return NULL;
 
 	output = cJSON_CreateObject();
-	cJSON_AddStringToObject(output, "flight_id", dock->progress.flight);
-	cJSON_AddStringToObject(output, "status", dock->progress.status);
+	cJSON_AddStringToObject(output, "flight_id", known->flight);
+	cJSON_AddStringToObject(output, "status", known->status);
 	progress = cJSON_AddObjectToObject(output, "progress");
-	cJSON_AddNumberToObject(
-		progress, "current_step", (double)dock->progress.step);
-	cJSON_AddNumberToObject(
-		progress, "percent", (double)dock->progress.percent);
+	cJSON_AddNumberToObject(progress, "current_step", (double)known->step);
+	cJSON_AddNumberToObject(progress, "percent", (double)known->percent);
 	return output;
 }
 
@@ -249,7 +250,7 @@ static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
 		output = file_of(
 			m, pad, message_text(request, "data.flight_id"));
 	} else if (strcmp(method, "flighttask_progress_get") == 0) {
-		output = progress_of(m, request);
+		output = progress_of(m, pad, request);
 	} else {
 		return NULL; /* another program on the broker may answer it */
 	}
@@ -294,6 +295,9 @@ static void on_aircraft(struct mqtt *m, size_t pad, const char *topic,
 		dji_aircraft_read_osd(m, pad, json);
 		return;
 	}
+
+	if (strcmp(kind, "state") == 0)
+		dji_aircraft_read_state(m, pad, json);
 
 	/* Between two docks, the one that relays a message has it answered. */
 	if (strcmp(message_text(json, "gateway"), dji_dock(m, pad)->serial) !=
@@ -360,6 +364,15 @@ static void dji_receive(
 		3)
 		return;
 	dock = dji_find(m, serial);
+
+	if (json == NULL) {
+		if (dock != NULL && !message->is_retained &&
+			(strcmp(kind, "osd") == 0 ||
+				strcmp(kind, "events") == 0))
+			dji_note_unclear(m, dock,
+				&(struct message_reader){.unclear = "no JSON"});
+		return;
+	}
 
 	if (dock != NULL &&
 		mqtt_is_topic(topic, DJI_KEPT, serial, "properties"))
@@ -515,6 +528,7 @@ const struct dialect dialect_dji = {
 	.open = dji_open,
 	.end = dji_end,
 	.receive = dji_receive,
+	.reads_garbage = true,
 	.measure = dji_measure,
 	.step = dji_step,
 	.resume = dji_resume,

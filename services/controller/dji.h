@@ -60,6 +60,9 @@ struct dji_progress {
 	int64_t step, percent; /* only passed on to the other dock */
 	int64_t result;        /* -1: an error without a code */
 	time_ms at, began_at;  /* this event, and the first one of the task */
+	/* The dock's own word on the route counts for a silent aircraft. */
+	bool is_on_route;
+	time_ms route_ended_at; /* 0: not yet */
 };
 
 /* A command that is repeated until it is answered. */
@@ -78,12 +81,20 @@ enum dji_step {
 	DJI_UNDO,
 };
 
+enum dji_steering {
+	DJI_SENT_NOTHING,
+	DJI_SENT_HOLD,
+	DJI_SENT_UNANSWERED, /* by an earlier process: the aircraft may hover */
+	DJI_SENT_LAND,
+};
+
 /* The aircraft whose topics the controller has subscribed to for a dock. */
 struct dji_aircraft {
 	char serial[DIALECT_ID_SIZE];
 	enum dji_phase phase; /* the last one that it has reported */
 	time_ms at;
 	time_ms missed_at; /* its silence was last logged */
+	time_ms urged_at;  /* last report that it cannot wait; 0: none */
 };
 
 /* The members after `progress` are used for this port's docks only. */
@@ -122,7 +133,9 @@ struct dji_dock {
 	time_ms no_task_since; /* an aircraft comes that the dock cannot take */
 	cJSON *landing_file;
 	bool is_landing_executed;
-	enum { DJI_SENT_NOTHING, DJI_SENT_HOLD, DJI_SENT_LAND } steering;
+	enum dji_steering steering;
+	struct dji_progress
+		origin_progress;       /* the last one without a failure */
 	int64_t lost;                  /* error code: it is outside; 0: not */
 	time_ms noted_at;              /* the last failure that was logged */
 	char stopped[DIALECT_ID_SIZE]; /* flight_id of the last flighttask_stop
@@ -176,7 +189,9 @@ bool dji_share_rtk(const struct dji_dock *a, const struct dji_dock *b);
 /* Subscribe to the aircraft that the pad's dock has or expects. */
 void dji_aircraft_follow(struct mqtt *m, size_t pad);
 void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
-/* Return the phase that the aircraft has reported in the last seconds. */
+void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json);
+/* Return the phase that the aircraft has reported in the last seconds. If it is
+ * silent, its last report and the dock's state of the route may show it. */
 enum dji_phase dji_aircraft_phase(const struct mqtt *m, size_t pad);
 /* True if the aircraft last said that it flies, and may still do so. */
 bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
@@ -199,6 +214,9 @@ void dji_landing_copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	const cJSON *command);
 /* Continue the landing that an earlier process has kept at the broker. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
+/* Return the progress of `other` for the pad's dock to read, or NULL. */
+const struct dji_progress *dji_landing_progress(
+	const struct mqtt *m, size_t pad, const struct dji_dock *other);
 /* True if the dock's task brings `landing_aircraft` here now. */
 bool dji_landing_is_coming(const struct dji_dock *dock);
 

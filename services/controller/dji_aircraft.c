@@ -15,6 +15,7 @@ static const char *const kinds[] = {"osd", "state", "events"};
 enum {
 	KINDS = sizeof(kinds) / sizeof(kinds[0]),
 	MODE_LAST = 21, /* the M4D's; the M3D's codes end with 20 */
+	REASON_LAST = 23,
 };
 
 static_assert(KINDS * PERCH_PADS_MAX <= BROKER_PLACES, "topics of aircraft");
@@ -68,6 +69,14 @@ static enum dji_phase phase_of(int64_t mode)
 	}
 }
 
+/* An aircraft that has gone to another dock says nothing of this pad. */
+static void note_unclear(const struct mqtt *m, struct dji_dock *dock,
+	const struct message_reader *reader)
+{
+	if (dock->fields[DJI_INSIDE].value == 1 || dji_landing_is_coming(dock))
+		dji_note_unclear(m, dock, reader);
+}
+
 void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -77,26 +86,74 @@ void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	enum dji_phase phase =
 		phase_of(dji_read_code(&reader, "data.mode_code", MODE_LAST));
 
-	/* An aircraft that has gone to another dock says nothing of this pad.
-	 */
-	if (dock->fields[DJI_INSIDE].value == 1 || dji_landing_is_coming(dock))
-		dji_note_unclear(m, dock, &reader);
+	note_unclear(m, dock, &reader);
 
-	if (phase == DJI_SILENT ||
-		!mqtt_is_recent(m, stamp, DIALECT_FRESH_MS) ||
-		(stamp <= aircraft->at &&
-			mqtt_is_recent(m, aircraft->at, DIALECT_FRESH_MS)))
+	/* A late report counts, and one that is dated ahead hides no other. */
+	if (stamp > m->now)
+		stamp = m->now;
+	if (stamp == 0 || (stamp < aircraft->at && aircraft->at <= m->now))
 		return;
+	/* A mode that is not understood may be one of flight. */
+	if (phase == DJI_SILENT &&
+		(reader.unclear == NULL || dji_aircraft_flies(m, pad)))
+		return;
+
 	aircraft->phase = phase;
 	aircraft->at = stamp;
+	if ((phase == DJI_ON_GROUND || phase == DJI_ON_ROUTE) &&
+		stamp > aircraft->urged_at + DIALECT_FRESH_MS)
+		aircraft->urged_at = 0;
+}
+
+static bool is_urgent(int64_t reason)
+{
+	switch (reason) {
+	case 1:  /* low battery */
+	case 2:  /* low voltage */
+	case 3:  /* very low voltage */
+	case 15: /* other traffic */
+	case 16: /* failed control of the height */
+	case 17: /* landing after a return for a low battery */
+	case 19: /* failed hardware */
+	case 23: /* strong wind */
+		return true;
+	default:
+		return false;
+	}
+}
+
+void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	struct message_reader reader = {.object = json};
+
+	if (is_urgent(dji_read_code(
+		    &reader, "data.mode_code_reason", REASON_LAST)))
+		dock->followed.urged_at = m->now;
+	note_unclear(m, dock, &reader);
 }
 
 enum dji_phase dji_aircraft_phase(const struct mqtt *m, size_t pad)
 {
+	const struct dji_progress *task = &dji_dock(m, pad)->progress;
 	const struct dji_aircraft *aircraft = &dji_dock(m, pad)->followed;
+	enum dji_phase last =
+		aircraft->at > task->began_at ? aircraft->phase : DJI_SILENT;
 
-	return mqtt_is_recent(m, aircraft->at, DIALECT_FRESH_MS)
-		       ? aircraft->phase
+	if (aircraft->phase != DJI_SILENT &&
+		mqtt_is_recent(m, aircraft->at, DIALECT_FRESH_MS))
+		return aircraft->phase;
+	if (last == DJI_RETURNS)
+		return last;
+
+	/* The route says nothing of an aircraft that has left it. */
+	if (last != DJI_SILENT && last != DJI_ON_ROUTE &&
+		(last != DJI_ON_GROUND || aircraft->at > task->route_ended_at))
+		return DJI_SILENT;
+	if (task->route_ended_at != 0)
+		return DJI_RETURNS;
+	return task->is_on_route && strcmp(task->status, "in_progress") == 0
+		       ? DJI_ON_ROUTE
 		       : DJI_SILENT;
 }
 

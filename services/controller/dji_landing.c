@@ -3,7 +3,8 @@
  * A dock receives only the aircraft of its own task, and that aircraft lands by
  * itself at the end of its route. If it has no clearance by then, the dock is
  * told to let it hover. That is said once for a flight: an aircraft that
- * returns again has a pilot's command, or a low battery.
+ * returns again has a pilot's command, or a low battery. An aircraft that
+ * reports a reason why it cannot wait is never held.
  */
 #include "dji.h"
 
@@ -175,6 +176,13 @@ void dji_landing_copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
 
 /* ---- the flight ---- */
 
+/* True if a command whose method begins so is not answered yet. */
+static bool is_calling(const struct dji_dock *dock, const char *method)
+{
+	return strncmp(message_text(dock->call.message, "method"), method,
+		       strlen(method)) == 0;
+}
+
 /* Return the progress of the other dock of this one's task, or NULL. After a
  * restart, that is any dock which reports this task. */
 static const struct dji_progress *peer_progress(
@@ -197,6 +205,13 @@ static const struct dji_progress *peer_progress(
 			return other;
 	}
 	return NULL;
+}
+
+/* True if the progress is this flight's, and no failure. */
+static bool is_sound(const struct dji_progress *progress, const char *flight)
+{
+	return strcmp(progress->flight, flight) == 0 &&
+	       (!dji_is_final(progress) || strcmp(progress->status, "ok") == 0);
 }
 
 /* True if the aircraft may still need this dock. The other dock's word that the
@@ -222,6 +237,21 @@ static bool is_needed(const struct mqtt *m, size_t pad, bool lands_here,
 	       mqtt_is_recent(m, other->at, DJI_FLIGHT_MS_MAX);
 }
 
+/* A dock may end its task when it reads that the other one has failed. So the
+ * landing dock reads the last progress before that, while it is needed. */
+const struct dji_progress *dji_landing_progress(
+	const struct mqtt *m, size_t pad, const struct dji_dock *other)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *kept = &dock->origin_progress;
+
+	if (!dji_landing_is_coming(dock) ||
+		is_sound(&other->progress, dock->landing) ||
+		!is_needed(m, pad, true, NULL))
+		return &other->progress;
+	return is_sound(kept, dock->landing) ? kept : NULL;
+}
+
 /* True if a task for two docks is over: the other dock has ended it. If that
  * one has never begun, the end of the landing's reservation shows it. */
 static bool is_over(const struct mqtt *m, size_t pad, bool lands_here)
@@ -244,9 +274,21 @@ static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
 	const char *flight = dock->progress.flight;
 	cJSON *data;
 
-	if (dji_is_final(&dock->progress) ||
-		strcmp(dock->stopped, flight) == 0 ||
-		!is_over(m, pad, lands_here))
+	if (other != NULL && is_sound(other, flight))
+		dock->origin_progress = *other;
+
+	/* A task that only the broker has kept may be an earlier flight's. */
+	if (dji_is_final(&dock->progress) || dock->progress.at == 0)
+		return;
+
+	if (!is_over(m, pad, lands_here)) {
+		if (is_calling(dock, "flighttask_stop")) {
+			dji_end_call(dock);
+			dock->stopped[0] = '\0';
+		}
+		return;
+	}
+	if (strcmp(dock->stopped, flight) == 0)
 		return;
 
 	data = cJSON_CreateObject();
@@ -288,8 +330,13 @@ static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
 /* True if a command to hover or to land is not answered yet. */
 static bool is_steering(const struct dji_dock *dock)
 {
-	return strncmp(message_text(dock->call.message, "method"), "return_",
-		       7) == 0;
+	return is_calling(dock, "return_");
+}
+
+static bool may_hover(const struct dji_dock *dock)
+{
+	return dock->steering == DJI_SENT_HOLD ||
+	       dock->steering == DJI_SENT_UNANSWERED;
 }
 
 static void end_steering(struct dji_dock *dock)
@@ -315,7 +362,8 @@ static void release(struct mqtt *m, size_t pad, enum dji_phase phase)
 	struct dji_dock *dock = dji_dock(m, pad);
 
 	/* An aircraft that lands anyway must not climb for a new return. */
-	if (phase == DJI_LANDS) {
+	if (phase == DJI_LANDS ||
+		(phase == DJI_RETURNS && dock->followed.urged_at != 0)) {
 		end_steering(dock);
 		return;
 	}
@@ -350,19 +398,21 @@ static void steer(struct mqtt *m, size_t pad)
 	/* The order may be an earlier process's. */
 	bool was_cleared =
 		p->order.is_arrival && !p->is_spent && m->now < p->order.until;
+	bool is_cleared =
+		p->is_permitted && p->order.is_arrival &&
+		strcmp(p->order.aircraft, dock->landing_aircraft) == 0;
 
 	warn_of_silence(m, pad);
 
 	/* A dock sees a landed aircraft only when its cover has closed. Neither
 	 * that aircraft gets a command, nor one that is back on its route. */
-	if (dock->followed.phase == DJI_ON_GROUND || phase == DJI_MUST_LAND ||
-		phase == DJI_ON_ROUTE) {
+	if ((dock->followed.phase == DJI_ON_GROUND && !returns) ||
+		phase == DJI_MUST_LAND || phase == DJI_ON_ROUTE) {
 		end_steering(dock);
 		if (phase == DJI_ON_ROUTE)
 			dock->steering = DJI_SENT_NOTHING;
-	} else if (p->is_permitted && p->order.is_arrival &&
-		   strcmp(p->order.aircraft, dock->landing_aircraft) == 0) {
-		if (dock->steering == DJI_SENT_HOLD)
+	} else if (is_cleared || dock->followed.urged_at != 0) {
+		if (may_hover(dock))
 			release(m, pad, phase);
 		else if (returns || lands)
 			dock->steering = DJI_SENT_LAND;
@@ -390,8 +440,10 @@ static void keep_landing(struct mqtt *m, size_t pad)
 		cJSON_AddStringToObject(json, "guest", dock->guest);
 		cJSON_AddStringToObject(json, "origin",
 			dock->origin != NULL ? dock->origin->serial : "");
-		cJSON_AddBoolToObject(json, "is_held",
-			dock->steering == DJI_SENT_HOLD || is_steering(dock));
+		cJSON_AddBoolToObject(
+			json, "is_held", may_hover(dock) || is_steering(dock));
+		cJSON_AddBoolToObject(json, "is_answered",
+			dock->steering == DJI_SENT_HOLD && !is_steering(dock));
 	}
 
 	if (dock->landing[0] != '\0' &&
@@ -419,7 +471,9 @@ void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	dock->origin = dji_find(m, message_text(kept, "origin"));
 	dock->is_landing_executed = true;
 	if (cJSON_IsTrue(message_at(kept, "is_held")))
-		dock->steering = DJI_SENT_HOLD;
+		dock->steering = cJSON_IsTrue(message_at(kept, "is_answered"))
+					 ? DJI_SENT_HOLD
+					 : DJI_SENT_UNANSWERED;
 
 	/* The next event replaces this, and an idle dock ends it. */
 	if (dock->progress.at == 0) {

@@ -13,6 +13,8 @@
 #include "service/log.h"
 
 enum { NETWORK_RTK = 3 }; /* source_type */
+/* wayline_mission_state, which Dock 1 and 2 number alike */
+enum { TO_THE_ROUTE = 5, ON_THE_ROUTE = 6, ROUTE_ENDED = 9 };
 
 static const struct {
 	const char *path;
@@ -191,7 +193,9 @@ bool dji_share_rtk(const struct dji_dock *a, const struct dji_dock *b)
 			read_text(&docks[j], texts[j], sizeof(texts[j]),
 				paths[i]);
 		if (strcmp(texts[0], texts[1]) != 0 ||
-			(i == 0 && texts[0][0] == '\0'))
+			(i == 0 && texts[0][0] == '\0') ||
+			cJSON_IsNull(message_at(a->properties, paths[i])) ||
+			cJSON_IsNull(message_at(b->properties, paths[i])))
 			return false;
 	}
 
@@ -290,6 +294,9 @@ void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 
 		if (value > field->value && is_warning(i, value))
 			field->value = value;
+		if (i == DJI_INSIDE && value >= 0 && value != field->value &&
+			field->at > m->now && !is_newer(m, stamp, field->at))
+			(void)message_reject(&reader, codes[i].path);
 		if (value < 0 || !is_newer(m, stamp, field->at))
 			continue;
 		if (i == DJI_INSIDE &&
@@ -317,6 +324,21 @@ static bool replaces(const struct mqtt *m, const struct dji_progress *event,
 		       last->at >= m->now + DIALECT_FRESH_MS);
 }
 
+/* Only a route that was seen to begin can end: before the take-off, the state
+ * may be the last flight's. */
+static void follow_route(struct dji_progress *event,
+	const struct dji_progress *last, int64_t state)
+{
+	if (state == TO_THE_ROUTE || state == ON_THE_ROUTE) {
+		event->is_on_route = true;
+	} else if (state == ROUTE_ENDED && last->is_on_route) {
+		event->route_ended_at = event->at;
+	} else {
+		event->is_on_route = last->is_on_route;
+		event->route_ended_at = last->route_ended_at;
+	}
+}
+
 void dji_read_progress(
 	const struct mqtt *m, struct dji_dock *dock, const cJSON *json)
 {
@@ -338,11 +360,15 @@ void dji_read_progress(
 		&reader, &event.step, "data.output.progress.current_step");
 	(void)message_read_integer(
 		&reader, &event.percent, "data.output.progress.percent");
+	int64_t route = dji_read_code(
+		&reader, "data.output.ext.wayline_mission_state", ROUTE_ENDED);
 	dji_note_unclear(m, dock, &reader);
 
 	bool goes_on = strcmp(event.flight, dock->progress.flight) == 0 &&
 		       !dji_is_final(&dock->progress);
 	event.began_at = goes_on ? dock->progress.began_at : event.at;
+	follow_route(&event,
+		goes_on ? &dock->progress : &(struct dji_progress){0}, route);
 	if (is_usable && replaces(m, &event, &dock->progress))
 		dock->progress = event;
 }

@@ -27,12 +27,13 @@ static const struct {
 	int mode;         /* the aircraft's mode_code */
 	int cover;        /* cover_state */
 	time_ms lasts[2]; /* the demo's time, and the recorded one */
+	int route;        /* wayline_mission_state, as documented */
 } steps[DOCK_STEPS] = {
-	[DOCK_STARTS] = {{7, 7, 7}, 1, 1, {2500, 2500}},
-	[DOCK_FLIES] = {{23, 25, 27}, 5, 0, {2000, 62000}},
-	[DOCK_RETURNS] = {{24, 26, 27}, 9, 0, {3000, 31000}},
-	[DOCK_LANDS] = {{25, 27, 27}, 10, 1, {1500, 37000}},
-	[DOCK_CLOSES] = {{26, 28, 27}, 0, 2, {500, 19000}},
+	[DOCK_STARTS] = {{7, 7, 7}, 1, 1, {2500, 2500}, 2},
+	[DOCK_FLIES] = {{23, 25, 27}, 5, 0, {2000, 62000}, 6},
+	[DOCK_RETURNS] = {{24, 26, 27}, 9, 0, {3000, 31000}, 9},
+	[DOCK_LANDS] = {{25, 27, 27}, 10, 1, {1500, 37000}, 9},
+	[DOCK_CLOSES] = {{26, 28, 27}, 0, 2, {500, 19000}, 9},
 	[DOCK_ENDS] = {{33, 35, 36}},
 };
 
@@ -170,13 +171,14 @@ static void report(struct simulated_ports *ports, struct simulated_port *dock,
 	char data[400];
 
 	snprintf(data, sizeof(data),
-		"{'result':%d,'output':{'status':'%s','ext':{'flight_id':'%s'},"
+		"{'result':%d,'output':{'status':'%s','ext':{'flight_id':'%s',"
+		"'wayline_mission_state':%d},"
 		"'progress':{'current_step':%d,'percent':%d}}}",
 		result,
 		step != DOCK_ENDS ? running
 		: result == 0     ? "ok"
 				  : "failed",
-		dock->task.flight, number_of(dock, step),
+		dock->task.flight, steps[step].route, number_of(dock, step),
 		(int)step * 100 / DOCK_ENDS);
 
 	/* The recorded dock sent no progress during a pause. */

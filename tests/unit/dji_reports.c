@@ -47,13 +47,12 @@ static void begin_round_trip(int model)
 	forget_sent();
 }
 
-static void clear_return(void)
+static void clear_landing(size_t side)
 {
 	struct movement landing = movement_of(KANSAI, 3 * MINUTE);
 
 	assert_int_equal(
-		driver->clear_arrival(sides[HANEDA].device, 0, &landing),
-		ERR_OK);
+		driver->clear_arrival(sides[side].device, 0, &landing), ERR_OK);
 }
 
 static void wait_step(size_t side, enum dock_step step)
@@ -88,7 +87,7 @@ TEST(each_model_holds_only_a_returning_aircraft)
 		advance(MINUTE);
 		assert_true(ports.list[HANEDA].task.is_held);
 
-		clear_return();
+		clear_landing(HANEDA);
 		assert_lands();
 		assert_int_equal(count_sent("/services", ""), 2);
 	}
@@ -97,7 +96,7 @@ TEST(each_model_holds_only_a_returning_aircraft)
 TEST(a_clearance_does_not_cut_the_route_short)
 {
 	begin_round_trip(3);
-	clear_return();
+	clear_landing(HANEDA);
 	assert_lands();
 	assert_int_equal(count_sent("/services", ""), 0);
 }
@@ -110,7 +109,7 @@ TEST(no_command_to_an_aircraft_that_is_down)
 	wait_step(HANEDA, DOCK_CLOSES);
 	advance(STEP_MS);
 	forget_sent();
-	clear_return();
+	clear_landing(HANEDA);
 	assert_lands();
 	assert_int_equal(count_sent("/services", ""), 0);
 }
@@ -121,7 +120,7 @@ TEST(no_new_return_during_a_landing)
 	lost = "/services";
 	wait_step(HANEDA, DOCK_LANDS);
 	forget_sent();
-	clear_return();
+	clear_landing(HANEDA);
 	assert_lands();
 	assert_int_equal(count_sent("/services", ""), 0);
 }
@@ -137,7 +136,7 @@ TEST(a_restart_calls_back_no_pilot)
 	driver->timetable(sides[HANEDA].device, flight, 2);
 	advance(5000);
 
-	clear_return();
+	clear_landing(HANEDA);
 	advance(MINUTE);
 	assert_int_equal(count_sent("/services", ""), 0);
 }
@@ -146,13 +145,118 @@ TEST(an_idle_dock_expects_no_aircraft)
 {
 	begin_round_trip(3);
 	fault(HANEDA, PORT_OUTSIDE);
-	clear_return();
+	clear_landing(HANEDA);
 	wait_step(HANEDA, DOCK_CLOSES);
 	assert_string_equal(pad_of(HANEDA).ready.aircraft, "JA01");
 
 	lost = "/events";
 	wait_step(HANEDA, DOCK_IDLE);
 	WAIT_UNTIL(pad_of(HANEDA).ready.aircraft[0] == '\0');
+}
+
+TEST(a_silent_aircraft_hovers_after_its_route)
+{
+	begin_round_trip(2);
+	lost = CRAFT "/osd";
+	advance(50000);
+	assert_int_equal(count_sent("/services", ""), 0);
+
+	wait_step(HANEDA, DOCK_RETURNS);
+	advance(10000);
+	assert_true(ports.list[HANEDA].task.is_held);
+	clear_landing(HANEDA);
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 2);
+}
+
+/* A dock may still report the end of the route before this one. */
+TEST(a_route_that_never_began_has_not_ended)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[KANSAI].task.step == DOCK_STARTS);
+	ports.list[KANSAI].task.since = now + MINUTE;
+	lost = CRAFT "/osd";
+	advance(10000);
+
+	deliver("kansai-A", "events",
+		"'method':'flighttask_progress','data':{'result':0,'output':{"
+		"'status':'in_progress','ext':{'flight_id':'" TAKE_OFF "',"
+		"'wayline_mission_state':9}}}");
+	assert_int_equal(count_sent("/services", "return_"), 0);
+}
+
+/* Deliver a mode of the aircraft whose time is `ahead` of the clock. */
+static void deliver_mode(const char *mode, time_ms ahead)
+{
+	char members[60];
+
+	snprintf(members, sizeof(members), "'data':{'mode_code':%s}", mode);
+	now += ahead;
+	deliver_only(CRAFT, "osd", members);
+	now -= ahead;
+	advance(STEP_MS);
+}
+
+TEST(a_late_return_counts)
+{
+	begin_round_trip(3);
+	lost = CRAFT "/osd";
+	advance(20000);
+	deliver_mode("9", -8000);
+	assert_int_equal(count_sent("/services", "return_home_cancel"), 1);
+}
+
+TEST(a_mode_that_is_dated_ahead_hides_no_return)
+{
+	begin_round_trip(3);
+	lost = CRAFT "/osd";
+	deliver_mode("5", 4500);
+	deliver_mode("9", 0);
+	assert_int_equal(count_sent("/services", "return_home_cancel"), 1);
+}
+
+TEST(a_low_battery_is_not_held)
+{
+	begin_round_trip(3);
+	wait_step(HANEDA, DOCK_FLIES);
+	ports.list[HANEDA].task.since = now - MINUTE;
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':12}");
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(a_low_battery_ends_the_hovering)
+{
+	begin_round_trip(3);
+	wait_step(HANEDA, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':'1'}");
+	assert_lands();
+}
+
+TEST(an_old_low_battery_excuses_no_landing)
+{
+	begin_round_trip(3);
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	wait_step(HANEDA, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+}
+
+TEST(a_restart_repeats_a_lost_command_to_hover)
+{
+	begin_round_trip(3);
+	lost = "/services";
+	wait_step(HANEDA, DOCK_RETURNS);
+	advance(3000);
+
+	kill_side(HANEDA);
+	start(HANEDA);
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+	clear_landing(HANEDA);
+	assert_lands();
 }
 
 /* ---- two docks ---- */
@@ -206,6 +310,133 @@ TEST(the_aircraft_keeps_the_dock_that_it_may_return_to)
 	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
 }
 
+/* True if kansai's dock is given this status for haneda's. */
+static bool is_answered(const char *status)
+{
+	forget_sent();
+	deliver("kansai-A", "requests",
+		"'method':'flighttask_progress_get','data':{'sn':'haneda-A'}");
+	return count_sent("kansai-A/requests_reply", status) > 0;
+}
+
+TEST(the_landing_dock_is_answered_no_failure_during_the_flight)
+{
+	begin_crossing();
+	flight[1].flags = PERCH_AIRBORNE;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	end_task(HANEDA, PROGRESS("314000", "'failed'"));
+	assert_true(is_answered("in_progress"));
+
+	lost = CRAFT "/osd";
+	deliver_mode("0", 0);
+	assert_true(is_answered("in_progress"));
+
+	flight[1].flags = 0;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	assert_true(is_answered("failed"));
+}
+
+/* The take-off has failed, and the ledger has the aircraft on the ground. */
+static void fail_on_the_ground(void)
+{
+	begin(true);
+	advance(10000);
+	clear(HANEDA);
+	WAIT_UNTIL(ports.list[KANSAI].task.step == DOCK_STARTS);
+	ports.list[HANEDA].task.since = now + 2 * MINUTE;
+	ports.list[HANEDA].task.was_held = true;
+	advance(5000);
+}
+
+TEST(a_lost_stop_is_not_repeated_into_a_flight)
+{
+	fail_on_the_ground();
+	lost = "/services";
+	deliver("haneda-A", "events", PROGRESS("314000", "'failed'"));
+	assert_int_equal(count_sent("kansai-A/services", "flighttask_stop"), 1);
+
+	flight[1].flags = PERCH_AIRBORNE;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	advance(10000);
+	assert_int_equal(count_sent("kansai-A/services", "flighttask_stop"), 1);
+
+	lost = NULL;
+	driver->timetable(sides[KANSAI].device, NULL, 0);
+	WAIT_UNTIL(ports.list[KANSAI].task.step == DOCK_IDLE);
+}
+
+TEST(an_unknown_mode_is_not_the_ground)
+{
+	fail_on_the_ground();
+	lost = CRAFT "/osd";
+	deliver_mode("'?'", 0);
+	deliver("haneda-A", "events", PROGRESS("314000", "'failed'"));
+	assert_int_equal(count_sent("kansai-A/services", "flighttask_stop"), 0);
+}
+
+/* After a power cut, the broker has the landing of an earlier flight. */
+TEST(a_stale_landing_stops_no_dock)
+{
+	begin_crossing();
+	wait_step(KANSAI, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[KANSAI].task.is_held);
+
+	kill_side(KANSAI);
+	broker_publish(ports.broker, "perch/device/kansai-A/landing",
+		"{\"flight_id\":\"old\",\"guest\":\"OTHER\","
+		"\"origin\":\"haneda-A\"}",
+		DELIVER_RETAINED);
+	start(KANSAI);
+	advance(MINUTE);
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 0);
+}
+
+enum mishap { FAILS, FAILS_SILENTLY, RESTARTS, BROKER_RESTARTS, MISHAPS };
+
+static void cause(enum mishap mishap, size_t side)
+{
+	if (mishap == RESTARTS) {
+		kill_side(side);
+		start(side);
+	} else if (mishap == BROKER_RESTARTS) {
+		memory_broker.session = 0;
+		advance(8000);
+		memory_broker.session = 2;
+	} else {
+		lost = mishap == FAILS_SILENTLY ? CRAFT "/osd" : NULL;
+		ports.list[HANEDA].task.was_held = true;
+		deliver("haneda-A", "events", PROGRESS("314000", "'failed'"));
+	}
+	advance(15000);
+}
+
+TEST(each_mishap_in_each_phase)
+{
+	for (unsigned i = 0; i < 3 * 2 * MISHAPS; i++) {
+		enum dock_step step = DOCK_FLIES + i % 3;
+
+		if (i > 0)
+			finish();
+		begin_crossing();
+		flight[1].flags = PERCH_AIRBORNE;
+		driver->timetable(sides[KANSAI].device, &flight[1], 1);
+		if (step == DOCK_LANDS)
+			clear_landing(KANSAI);
+		wait_step(KANSAI, step);
+		cause(i / 6, i / 3 % 2);
+
+		if (step != DOCK_LANDS) {
+			advance(MINUTE);
+			assert_true(ports.list[KANSAI].task.is_held);
+			clear_landing(KANSAI);
+		}
+		wait_step(KANSAI, DOCK_IDLE);
+		assert_string_not_equal(ports.list[KANSAI].aircraft, "");
+		assert_int_equal(
+			count_sent("kansai-A/services", "flighttask_stop"), 0);
+	}
+}
+
 /* The aircraft reports its take-off before the dock misses it. */
 TEST(no_stop_after_the_lift_off)
 {
@@ -243,6 +474,18 @@ TEST(two_rtk_sources)
 		"'mount_point':'M','source_type':2}}");
 	clear(HANEDA);
 	assert_stays();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(two_unknown_rtk_sources_are_not_one)
+{
+	begin(true);
+	for (size_t i = 0; i < 2; i++)
+		deliver(ports.list[i].id, "state",
+			"'data':{'rtcm_info':{'host':'localhost','port':'8002',"
+			"'mount_point':null,'source_type':3}}");
+	clear(HANEDA);
+	advance(20000);
 	assert_int_equal(count_sent("/services", ""), 0);
 }
 
@@ -361,6 +604,8 @@ TEST(other_unclear_members_are_named)
 		{"haneda-A", "events", PROGRESS("0", "'new'"), "status"},
 		{"haneda-A", "events", PROGRESS("'?'", "'ok'"), "result"},
 		{CRAFT, "osd", "'data':{'mode_code':22}", "mode_code"},
+		{CRAFT, "state", "'data':{'mode_code_reason':[]}",
+			"mode_code_reason"},
 	};
 
 	begin(true);
@@ -368,6 +613,26 @@ TEST(other_unclear_members_are_named)
 		deliver(cases[i][0], cases[i][1], cases[i][2]);
 		assert_named(cases[i][3]);
 	}
+}
+
+TEST(a_message_that_is_no_json_is_named)
+{
+	begin(true);
+	deliver("kansai-A", "osd", "'data':{'wind_speed':NaN}");
+	assert_int_equal(pad_of(HANEDA).is, PAD_OCCUPIED);
+	deliver("haneda-A", "osd", "'data':{'wind_speed':NaN}");
+	assert_named("no JSON");
+}
+
+TEST(an_empty_dock_that_is_dated_ahead_hides_no_aircraft)
+{
+	begin(true);
+	now += 2500;
+	deliver_only("kansai-A", "osd", "'data':{'drone_in_dock':0}");
+	now -= 2500;
+
+	deliver("kansai-A", "osd", "'data':{'drone_in_dock':1}");
+	assert_int_equal(pad_of(KANSAI).is, PAD_UNKNOWN);
 }
 
 TEST(an_unknown_status_ends_no_task)
