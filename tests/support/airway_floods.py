@@ -22,6 +22,7 @@ CONNECTIONS = 60
 PADS = "kansai", "kansai.B", "kansai.C"  # the other company books elsewhere
 FILLED = 1024  # reservations on each of them
 ALICE = token("alice")
+booked = multiprocessing.RawValue("i")  # by all floods, one after the other
 
 
 def request(method, path, body=b"", bearer=ALICE, size=None):
@@ -49,10 +50,11 @@ def fill(alice):
 
 # ---- the floods; `number` is that of the connection ----
 
-def bookings(number):
-    for i in itertools.count():
-        yield post(element(PADS[number % 3], 5 * (
-            FILLED + 100 + (20 * i + number // 3) % 7000)))
+def bookings(_):
+    while True:
+        booked.value += 1
+        yield post(element(PADS[booked.value % 3],
+                           5 * (FILLED + 100 + booked.value // 3)))
 
 
 def refused_bookings(number):
