@@ -46,6 +46,8 @@ struct mqtt_pad {
 	time_ms stamp;  /* the device's time in its newest measurement */
 	enum pad_is is; /* the state since `changed_at`, perhaps unconfirmed */
 	time_ms changed_at;
+	enum pad_is known; /* the last state that was not PAD_UNKNOWN */
+	time_ms moved_at;  /* time of the first message that showed it */
 	/* claim.c */
 	time_ms claim_at;            /* time of the last claim; 0: one is due */
 	time_ms echo_since, echo_at; /* first and last of ours that came back */

@@ -46,6 +46,12 @@ void driver_settle(const struct driver *driver, struct settling *settling,
 		state->is = PAD_UNKNOWN;
 }
 
+void driver_set_moved(struct pad_state *state, time_ms at)
+{
+	state->lifted_at = state->is == PAD_EMPTY ? at : 0;
+	state->landed_at = state->is == PAD_OCCUPIED ? at : 0;
+}
+
 bool driver_same_movement(const struct movement *a, const struct movement *b)
 {
 	return strcmp(a->aircraft, b->aircraft) == 0 &&

@@ -170,6 +170,8 @@ struct settling {
 /* Replace the state by PAD_UNKNOWN while it is too new to count. */
 void driver_settle(const struct driver *driver, struct settling *settling,
 	struct pad_state *state, time_ms now);
+/* Set `lifted_at` or `landed_at`: the device first showed the state then. */
+void driver_set_moved(struct pad_state *state, time_ms at);
 bool driver_same_movement(const struct movement *a, const struct movement *b);
 /* Copy a device's text to a refusal: whole characters, and no hidden ones. */
 void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);

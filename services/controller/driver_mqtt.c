@@ -161,12 +161,25 @@ static bool is_confirmed(struct mqtt_pad *p, const struct pad_state *state)
 	return state->measured >= p->changed_at + CONFIRM_MS;
 }
 
+/* A movement counts some seconds late, perhaps after its clearance has ended.
+ * So it gets the time of its first message. */
+static void date_movement(
+	const struct mqtt *m, struct mqtt_pad *p, struct pad_state *state)
+{
+	if (state->is != PAD_UNKNOWN && state->is != p->known) {
+		p->known = state->is;
+		p->moved_at = p->stamp < m->now ? p->stamp : m->now;
+	}
+	driver_set_moved(state, p->moved_at);
+}
+
 static void measure(struct mqtt *m, size_t pad)
 {
 	struct mqtt_pad *p = &m->pads[pad];
 	struct pad_state state = {0};
 
 	m->dialect->measure(m, pad, &state);
+	date_movement(m, p, &state);
 	if (!mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS)) {
 		state.is = PAD_UNKNOWN;
 		explain_silence(m, p, &state);

@@ -186,8 +186,10 @@ static void on_report(struct program *p, const struct pad_report *report)
 	state->measured = pad->known_at = p->read_at;
 	state->is = report->is;
 	memcpy(state->aircraft, report->aircraft, sizeof(state->aircraft));
-	if (is_new)
+	if (is_new) {
 		state->by_air = fits_order;
+		driver_set_moved(state, p->read_at);
+	}
 	/* The sensor may flicker once more before the new state counts. */
 	if (is_new && fits_order)
 		pad->flight_until = p->now + SETTLE_MS;

@@ -28,6 +28,23 @@ TEST(from_port_to_port)
 	assert_int_equal(count_sent("kansai-A/cmd", "\"request_kind\":3"), 1);
 }
 
+/* A later time could be after the end of the clearance. */
+TEST(a_movement_has_the_time_of_its_first_message)
+{
+	begin(false);
+	for (int are_docks = 0; are_docks < 2; are_docks++, again(true)) {
+		take_off();
+		struct pad_state left = pad_of(HANEDA);
+		land();
+		struct pad_state landed = pad_of(KANSAI);
+
+		assert_in_range(left.measured - left.lifted_at, 500, 3000);
+		assert_in_range(landed.measured - landed.landed_at, 500, 3000);
+		advance(10000);
+		assert_int_equal(pad_of(KANSAI).landed_at, landed.landed_at);
+	}
+}
+
 TEST(a_reservation_that_ends_is_cancelled)
 {
 	begin(false);

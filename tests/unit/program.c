@@ -250,6 +250,24 @@ TEST(a_wrong_line_is_no_all_clear)
 	driver->end(device);
 }
 
+/* A new state counts 2 s later, perhaps after the end of the clearance. */
+TEST(a_movement_has_the_time_of_its_first_line)
+{
+	time_ms moved_at = now;
+
+	open_script("echo A landed JA01; echo B departed\n"
+		    "until [ -e $1/later ]; do sleep 0.01; done\n"
+		    "echo A occupied JA01; echo B empty; exec cat >/dev/null");
+	wait_pad(1, PAD_EMPTY, 0);
+	now += 4 * SECOND;
+	wait_pad(1, PAD_UNKNOWN, 0);
+	create("later");
+
+	assert_int_equal(wait_pad(1, PAD_EMPTY, 0).lifted_at, moved_at);
+	assert_int_equal(poll_pad(0).landed_at, moved_at);
+	driver->end(device);
+}
+
 TEST(an_object_from_a_gap_has_not_landed)
 {
 	for (int gap = 0; gap < 2; gap++) {
