@@ -426,34 +426,10 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 			sizeof(seen->aircraft));
 }
 
-/* True if the message is this pad's telemetry, or could be. */
-static bool is_telemetry(
-	const struct mqtt *m, size_t pad, const struct broker_message *message)
-{
-	char topic[BROKER_TOPIC_SIZE];
-
-	telemetry_topic_of(topic, ((struct iso *)m->own)->telemetry_topic,
-		m->pads[pad].device);
-	return strcmp(message->topic, topic) == 0;
-}
-
-/* True if a message without a readable droneportId is from this pad's port: it
- * is on that port's own topic, or has the id somewhere in its text. */
-static bool is_sender(
-	const struct mqtt *m, size_t pad, const struct broker_message *message)
-{
-	char id[DIALECT_ID_SIZE + 2];
-	int size = snprintf(id, sizeof(id), "\"%s\"", m->pads[pad].device);
-
-	return strchr(((struct iso *)m->own)->telemetry_topic, '+') != NULL ||
-	       (message->payload.size > 0 &&
-		       memmem(message->payload.data, message->payload.size, id,
-			       (size_t)size) != NULL);
-}
-
 static void on_telemetry(struct mqtt *m, size_t pad,
 	const struct broker_message *message, const cJSON *json)
 {
+	const char *topic = ((struct iso *)m->own)->telemetry_topic;
 	struct iso_port *port = port_of(m, pad);
 	struct telemetry telemetry;
 
@@ -463,7 +439,8 @@ static void on_telemetry(struct mqtt *m, size_t pad,
 			iso_sensors_take(&port->sensors, m, pad, &telemetry);
 		if (is != PAD_UNKNOWN)
 			on_seen(m, pad, is);
-	} else if (telemetry.port[0] == '\0' && is_sender(m, pad, message)) {
+	} else if (telemetry.port[0] == '\0' &&
+		   telemetry_seems_from(message, topic, m->pads[pad].device)) {
 		iso_sensors_reject(&port->sensors, m,
 			json == NULL ? "no JSON" : "droneportId");
 	}
@@ -521,7 +498,8 @@ static void iso_receive(
 			on_result(m, i, json);
 		if (mqtt_is_topic(message->topic, QUESTION, device))
 			on_question(m, i, json);
-		if (is_telemetry(m, i, message))
+		if (telemetry_is_on_topic(
+			    message, iso->telemetry_topic, device))
 			on_telemetry(m, i, message, json);
 	}
 }

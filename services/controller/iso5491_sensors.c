@@ -78,20 +78,30 @@ static void keep_reading(struct weather_reading *kept, const struct mqtt *m,
 		*kept = (struct weather_reading){value, at};
 }
 
-/* A message may leave out any of the three members. Then the last value of the
- * wind or of the limit counts. */
+/* Return the message's value, or else the last one that counts, or NAN. */
+static double value_or_last(
+	const struct mqtt *m, double value, const struct weather_reading *last)
+{
+	return isnan(value) && iso_is_measured(m, last) ? last->value : value;
+}
+
+/* A message may leave out any of the three members. Then its last value counts.
+ * The wind is not above its gusts, so a port may measure only those. */
 static void check_wind(
 	struct iso_sensors *s, const struct mqtt *m, const struct telemetry *t)
 {
 	double limit = isnan(t->wind_limit) ? s->wind_limit : t->wind_limit;
-	double wind = !isnan(t->wind)                ? t->wind
-		      : iso_is_measured(m, &s->wind) ? s->wind.value
-						     : -1;
+	double wind = value_or_last(m, t->wind, &s->wind);
+	double gust = value_or_last(m, t->gust, &s->gust);
 
-	if (limit > 0 && (wind > limit || t->gust > limit))
+	if (limit == 0)
+		return;
+	if (wind > limit || gust > limit)
 		warn(s, m, WARNING_WEATHER, &storm, "");
-	else if (limit > 0 && (wind < 0 || t->gust < 0))
-		warn(s, m, WARNING_WEATHER, &no_wind, "");
+	else if (wind < 0 || (isnan(wind) && isnan(gust)))
+		warn(s, m, WARNING_WEATHER, &no_wind, "windSpeed");
+	else if (gust < 0)
+		warn(s, m, WARNING_WEATHER, &no_wind, "maxinstWindSpeed");
 }
 
 /* ---- the state of the pad ---- */
@@ -109,15 +119,24 @@ static bool is_listed(
 	return false;
 }
 
+/* True if the sensor has fallen silent while it saw an intruder. A port that
+ * never says "false" leaves the flag out as its all-clear. */
+static bool has_lost_intruder(const struct iso_sensors *s, const struct mqtt *m,
+	const struct telemetry *t)
+{
+	return !t->detects_intruders && s->says_no_intruder &&
+	       mqtt_is_recent(m, s->intruder_at, WEATHER_MS);
+}
+
 /* Note the message's warnings. Return the state that it shows. */
 static enum pad_is read_state(
 	struct iso_sensors *s, const struct mqtt *m, const struct telemetry *t)
 {
 	bool is_empty = is_listed(m, "iso5491-empty", t->status);
 	bool is_occupied = is_listed(m, "iso5491-occupied", t->status);
-	bool has_error = t->error_code[0] != '\0';
 	const char *error =
 		t->error_reason[0] != '\0' ? t->error_reason : t->error_code;
+	bool has_error = error[0] != '\0';
 
 	check_wind(s, m, t);
 	if (has_error)
@@ -127,6 +146,8 @@ static enum pad_is read_state(
 		warn(s, m, WARNING_BLIND, &intruder, "");
 	else if (t->unclear != NULL)
 		iso_sensors_reject(s, m, t->unclear);
+	else if (has_lost_intruder(s, m, t))
+		iso_sensors_reject(s, m, "invasionFlag");
 	else if (is_empty != is_occupied)
 		return is_empty ? PAD_EMPTY : PAD_OCCUPIED;
 	else if (has_error)
@@ -165,6 +186,13 @@ enum pad_is iso_sensors_take(struct iso_sensors *s, struct mqtt *m, size_t pad,
 	keep_reading(&s->wind, m, t->wind, at, is_newest);
 	keep_reading(&s->gust, m, t->gust, at, is_newest);
 	keep_reading(&s->rain, m, t->rain, at, is_newest);
+
+	if (t->has_intruder) {
+		s->intruder_at = at;
+	} else if (t->detects_intruders && is_newest) {
+		s->intruder_at = 0;
+		s->says_no_intruder = true;
+	}
 
 	if (is_newest) {
 		s->newest = t->observed;

@@ -29,6 +29,8 @@ struct iso_sensors {
 	enum pad_is is;   /* as that message has shown the pad */
 	struct weather_reading wind, gust, rain;
 	double wind_limit; /* the last one that the port has stated; 0: none */
+	time_ms intruder_at;   /* the last "true"; 0: "false" has followed */
+	bool says_no_intruder; /* the port has ever sent "false" */
 	struct iso_warning warnings[WARNING_KINDS];
 };
 

@@ -6,13 +6,26 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* True if only blanks follow. Some devices also send their text's final 0. */
+static bool is_at_end(struct view bytes, const char *at)
+{
+	const char *end = (const char *)bytes.data + bytes.size;
+
+	while (at < end && (uint8_t)*at <= ' ')
+		at++;
+	return at == end;
+}
+
 cJSON *message_parse(struct view bytes)
 {
-	cJSON *json = bytes.size == 0
-			      ? NULL
-			      : cJSON_ParseWithLength(
-					(const char *)bytes.data, bytes.size);
-	if (cJSON_IsObject(json))
+	const char *end;
+
+	if (bytes.size == 0)
+		return NULL;
+
+	cJSON *json = cJSON_ParseWithLengthOpts(
+		(const char *)bytes.data, bytes.size, &end, false);
+	if (cJSON_IsObject(json) && is_at_end(bytes, end))
 		return json;
 	cJSON_Delete(json);
 	return NULL;
@@ -200,7 +213,8 @@ enum message_value message_read_flag(
 		return found;
 
 	if (cJSON_IsBool(member) ||
-		(cJSON_IsNumber(member) && is_whole(member->valuedouble))) {
+		(cJSON_IsNumber(member) && (member->valuedouble == 0 ||
+						   member->valuedouble == 1))) {
 		*out = cJSON_IsBool(member) ? cJSON_IsTrue(member)
 					    : member->valuedouble != 0;
 		return VALUE_READ;

@@ -11,7 +11,7 @@
 
 #include "base/view.h"
 
-/* Return the object for cJSON_Delete, or NULL if the bytes are none. */
+/* Return the object for cJSON_Delete, or NULL if the bytes are not just one. */
 cJSON *message_parse(struct view bytes);
 /* Return the member, or NULL. */
 const cJSON *message_at(const cJSON *object, const char *path);
@@ -55,8 +55,8 @@ enum message_value message_read_number(
  * fraction off: a code of 0.5 is not the code 0. */
 enum message_value message_read_integer(
 	struct message_reader *reader, int64_t *out, const char *path);
-/* Read true or false, also from "true", "False" or a whole number (0: false).
- */
+/* Read true or false, also from "true", "False" 0 or 1. Unlike Jackson, take no
+ * other number for true: a result of -1 is no success. */
 enum message_value message_read_flag(
 	struct message_reader *reader, bool *out, const char *path);
 /* Borrow a text. A number or a flag is written as text to `digits`. */

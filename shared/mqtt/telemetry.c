@@ -42,6 +42,29 @@ char *telemetry_topic_of(
 	return out;
 }
 
+bool telemetry_is_on_topic(const struct broker_message *message,
+	const char *topic, const char *port)
+{
+	char own[BROKER_TOPIC_SIZE];
+
+	return strcmp(message->topic, telemetry_topic_of(own, topic, port)) ==
+	       0;
+}
+
+bool telemetry_seems_from(const struct broker_message *message,
+	const char *topic, const char *port)
+{
+	char id[BROKER_TOPIC_SIZE];
+
+	snprintf(id, sizeof(id), "\"%s\"", port);
+	return telemetry_is_on_topic(message, topic, port) &&
+	       (strchr(topic, '+') != NULL ||
+		       (message->payload.size > 0 &&
+			       memmem(message->payload.data,
+				       message->payload.size, id,
+				       strlen(id)) != NULL));
+}
+
 static double number(struct message_reader *reader, const char *name)
 {
 	double value = NAN;
@@ -55,6 +78,16 @@ static const char *text(struct message_reader *reader,
 	const char *value = "";
 	message_read_text(reader, &value, digits, name);
 	return value;
+}
+
+/* Read a text in which a blank and "null" stand for none. */
+static const char *text_or_none(struct message_reader *reader,
+	char digits[MESSAGE_DIGITS_SIZE], const char *name)
+{
+	const char *value = text(reader, digits, name);
+
+	value += strspn(value, " ");
+	return strcmp(value, "null") == 0 ? "" : value;
 }
 
 /* Java may write the zone's name after the offset, like "[Asia/Tokyo]". */
@@ -101,9 +134,10 @@ void telemetry_read(struct telemetry *t, const cJSON *message)
 	t->observed = read_time(&reader);
 
 	t->status = text(&reader, t->digits[1], "droneportStatus");
-	t->error_code = text(&reader, t->digits[2], "errorCode");
-	t->error_reason = text(&reader, t->digits[3], "errorReason");
-	if (t->error_code[strspn(t->error_code, "0")] == '\0')
+	t->error_code = text_or_none(&reader, t->digits[2], "errorCode");
+	t->error_reason = text_or_none(&reader, t->digits[3], "errorReason");
+	if (t->error_code[0] == '0' &&
+		t->error_code[strspn(t->error_code, "0")] == '\0')
 		t->error_code = t->error_reason = "";
 	t->detects_intruders = message_read_flag(&reader, &t->has_intruder,
 				       "invasionFlag") == VALUE_READ;

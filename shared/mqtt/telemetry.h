@@ -50,5 +50,12 @@ const char *telemetry_topic(const struct options *options);
 char *telemetry_topic_of(
 	char out[BROKER_TOPIC_SIZE], const char *topic, const char *port);
 void telemetry_read(struct telemetry *out, const cJSON *message);
+/* True if the message came on the topic of this port's telemetry. */
+bool telemetry_is_on_topic(const struct broker_message *message,
+	const char *topic, const char *port);
+/* True if a message without a readable droneportId is from this port: it is on
+ * that port's own topic, or has the id somewhere in its text. */
+bool telemetry_seems_from(const struct broker_message *message,
+	const char *topic, const char *port);
 
 #endif

@@ -11,7 +11,7 @@ AROUND_EACH(nothing, finish);
 #define EMPTY "'droneportStatus':'EMPTY'"
 #define LIMIT EMPTY ",'thresholdWindSpeed':10"
 #define STORM "the wind is above the port's limit"
-#define NO_WIND "the port does not measure the wind"
+#define NO_WIND "the port does not measure the wind: windSpeed"
 #define INTRUDER "an intruder is on the pad"
 #define UNCLEAR "unreadable value of the device: "
 
@@ -59,6 +59,12 @@ TEST(values_are_converted)
 		{LIMIT ",'windSpeed':3,'maxinstWindSpeed':' 30 '", STORM},
 		{EMPTY ",'windSpeed':21.5,'thresholdWindSpeed':null", STORM},
 		{LIMIT ",'windSpeed':-9999", NO_WIND},
+		{LIMIT ",'windSpeed':3,'maxinstWindSpeed':-1",
+			"the port does not measure the wind: maxinstWindSpeed"},
+		{EMPTY ",'errorCode':null,'errorReason':'cover stuck'",
+			"the port reports an error: cover stuck"},
+		{EMPTY ",'errorCode':0,'errorReason':'no error'", ""},
+		{EMPTY ",'errorCode':' ','errorReason':'null'", ""},
 		{EMPTY ",'errorCode':503", "the port reports an error: 503"},
 		{EMPTY ",'errorCode':0,'invasionFlag':null,'temp':''", ""},
 		{EMPTY ",'errorCode':'0000','invasionFlag':'false'", ""},
@@ -104,6 +110,55 @@ TEST(each_unclear_member_is_named)
 	cJSON_Delete(good);
 }
 
+/* Send the port's message for 5 s, with this text in place of one member. */
+static void send_without(const cJSON *good, const char *name, const char *text)
+{
+	cJSON *rest = cJSON_Duplicate(good, true);
+	char message[1000], time[32];
+
+	fault(KANSAI, PORT_SILENCE);
+	for (int i = 0; i < 5; i++) {
+		advance(1000);
+		cJSON_DeleteItemFromObject(rest, "observationTime");
+		cJSON_AddStringToObject(
+			rest, "observationTime", utc_format(time, now));
+		cJSON_DeleteItemFromObject(rest, name);
+
+		char *members = cJSON_PrintUnformatted(rest);
+		snprintf(message, sizeof(message), "{%s%s", text, members + 1);
+		cJSON_free(members);
+		deliver(PORTS_TELEMETRY, message);
+	}
+	cJSON_Delete(rest);
+}
+
+TEST(only_three_members_are_needed)
+{
+	char *text = NULL, null[100];
+	const cJSON *member;
+
+	begin(false);
+	assert_true(find_sent(PORTS_TELEMETRY, "kansai-A", &text));
+	cJSON *good = cJSON_Parse(text);
+
+	cJSON_ArrayForEach (member, good) {
+		const char *name = member->string;
+		bool is_needed = strcmp(name, "droneportId") == 0 ||
+				 strcmp(name, "droneportStatus") == 0 ||
+				 strcmp(name, "observationTime") == 0;
+
+		snprintf(null, sizeof(null), "'%s':null,", name);
+		for (int i = 0; i < 2; i++) {
+			send_without(good, name, i == 0 ? null : "");
+			assert_int_equal(pad_of(KANSAI).is,
+				is_needed ? PAD_UNKNOWN : PAD_EMPTY);
+			assert_int_equal(
+				pad_of(KANSAI).refusal[0] != '\0', is_needed);
+		}
+	}
+	cJSON_Delete(good);
+}
+
 TEST(unclear_wind_is_not_the_last_wind)
 {
 	begin(false);
@@ -141,6 +196,49 @@ TEST(wind_has_an_age)
 	assert_pad(PAD_UNKNOWN, "unknown droneportStatus: EMPT");
 }
 
+TEST(a_gust_that_is_left_out_is_the_last_one)
+{
+	begin(false);
+	send_for(1, LIMIT ",'windSpeed':8,'maxinstWindSpeed':30");
+	send_for(10, LIMIT ",'windSpeed':8,'maxinstWindSpeed':null");
+	assert_pad(PAD_EMPTY, STORM);
+	send_for(4, LIMIT ",'windSpeed':8,'maxinstWindSpeed':9");
+	assert_pad(PAD_EMPTY, "");
+}
+
+TEST(gusts_alone_show_that_the_wind_is_low)
+{
+	begin(false);
+	send_for(11 * 60, LIMIT ",'windSpeed':null,'maxinstWindSpeed':5");
+	assert_pad(PAD_EMPTY, "");
+}
+
+TEST(null_is_no_all_clear_from_a_sensor_that_can_say_false)
+{
+	begin(false);
+	send_for(1, EMPTY ",'invasionFlag':true");
+	send_for(10, EMPTY ",'invasionFlag':null");
+	assert_pad(PAD_UNKNOWN, UNCLEAR "invasionFlag");
+	send_for(5, EMPTY ",'invasionFlag':false");
+	send_for(10, EMPTY ",'invasionFlag':null");
+	assert_pad(PAD_EMPTY, "");
+
+	/* This port leaves out each flag that is false. */
+	fault(KANSAI, PORT_SILENCE);
+	stop(KANSAI);
+	start(KANSAI);
+	send_for(1, EMPTY ",'invasionFlag':true");
+	send_for(5, EMPTY);
+	assert_pad(PAD_EMPTY, "");
+}
+
+TEST(a_warning_after_the_end_of_a_message)
+{
+	begin(false);
+	send_for(1, EMPTY "}{'invasionFlag':true");
+	assert_pad(PAD_UNKNOWN, UNCLEAR "no JSON");
+}
+
 /* Each answer comes when the port was ready. %s is the command's number. */
 TEST(answers_are_converted_or_named)
 {
@@ -153,6 +251,8 @@ TEST(answers_are_converted_or_named)
 		{SAME "'result':true,'info':'使用不可'",
 			"the port is out of service"},
 		{SAME "'result':'NG'", UNCLEAR "result"},
+		{SAME "'result':-1", UNCLEAR "result"},
+		{SAME "'result':503", UNCLEAR "result"},
 		{SAME "'result':null", UNCLEAR "result"},
 		{SAME "'result':true,'info':{}", UNCLEAR "info"},
 		{"'seq_number':%s,'request_kind':4,'result':false",
