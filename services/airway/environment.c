@@ -75,14 +75,18 @@ static double value_of(const cJSON *kept, const char *name)
 
 /* Keep the newest measurements of a pad. They may arrive in any order, and a
  * retained message may be years old. One that is dated ahead counts as of its
- * arrival, or it would hide those that follow. */
+ * arrival, or it would hide those that follow. With a wrong time, only its
+ * warnings count. */
 static void keep(cJSON *kept, const struct telemetry *read)
 {
 	time_ms now = clock_wall();
 	time_ms at = read->observed < now ? read->observed : now;
-	bool is_newest = at >= member_integer(kept, "at", 0);
+	bool is_newest = at != 0 && read->observed <= now + AHEAD_MS &&
+			 at >= member_integer(kept, "at", 0);
 
-	if (now - at > FRESH_MS)
+	if (at == 0) /* the last values may be wrong by now */
+		set_number(kept, "at", 0);
+	else if (now - at > FRESH_MS)
 		return;
 	keep_warning(kept, "windSpeed", amount(read->wind), is_newest);
 	keep_warning(kept, "rainfall", amount(read->rain), is_newest);
@@ -99,10 +103,22 @@ static void keep(cJSON *kept, const struct telemetry *read)
 	set_number(kept, "at", (double)at);
 }
 
+/* The last values of a port that sends unreadable messages may be wrong. */
+static void forget_sender(
+	struct airway *airway, const struct broker_message *received)
+{
+	cJSON *kept;
+
+	cJSON_ArrayForEach (kept, airway->weather) {
+		if (telemetry_seems_from(
+			    received, airway->telemetry_topic, kept->string))
+			set_number(kept, "at", 0);
+	}
+}
+
 static void take(struct airway *airway, const struct broker_message *received,
 	const cJSON *message)
 {
-	char topic[BROKER_TOPIC_SIZE];
 	struct telemetry read;
 	struct named_pad pad;
 
@@ -112,24 +128,26 @@ static void take(struct airway *airway, const struct broker_message *received,
 			"the %s of a message is not understood, and counts as "
 			"unknown; ask the maker of the port",
 			read.unclear);
+	if (read.port[0] == '\0')
+		forget_sender(airway, received);
 	if (!pad_find(airway, read.port, &pad))
 		return;
 
-	telemetry_topic_of(topic, airway->telemetry_topic, read.port);
-	if (strcmp(topic, received->topic) != 0)
+	if (!telemetry_is_on_topic(
+		    received, airway->telemetry_topic, read.port)) {
 		log_warn("telemetry",
 			"ignored a message about %s on another port's topic; "
 			"check that port's droneportId",
 			read.port);
-	else if (read.observed > clock_wall() + AHEAD_MS)
+		return;
+	}
+
+	if (read.observed > clock_wall() + AHEAD_MS)
 		log_warn("telemetry",
-			"ignored a message: its observationTime is in the "
-			"future; set the port's clock");
-	else if (read.observed == 0) /* the last values may be wrong by now */
-		cJSON_DeleteItemFromObjectCaseSensitive(
-			airway->weather, read.port);
-	else
-		keep(object_in(airway->weather, read.port), &read);
+			"only the warnings of a message count: its "
+			"observationTime is in the future; set the port's "
+			"clock");
+	keep(object_in(airway->weather, read.port), &read);
 }
 
 void environment_take(struct airway *airway)

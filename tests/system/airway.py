@@ -481,6 +481,17 @@ def weather(c, service):
     publish("kansai", now + 0.4, windSpeed="21,5")
     shows("windSpeed", None)
 
+    # Neither a wrong time nor broken JSON leaves the last calm standing.
+    publish("kansai", now + 0.4, windSpeed=3, invasionFlag=False)
+    publish("kansai", now + 60, windSpeed=30, invasionFlag=True)
+    has(shows("windSpeed", 30), obstacleDetected=True)
+    publish("kansai", now + 0.4, windSpeed=3, invasionFlag=False)
+    shows("windSpeed", 3)
+    publish("kansai", now + 0.4, windSpeed=float("nan"))
+    has(shows("windSpeed", None), obstacleDetected=None)
+    publish("kansai", now, windSpeed=40, observationTime="soon")
+    publish("kansai", now + 0.4, windSpeed=3)
+    shows("windSpeed", 40)
 
 
 def nobody_starves_another(_, service):
