@@ -14,15 +14,18 @@ import subprocess
 import sys
 import time
 
+import paho.mqtt.client
 import paho.mqtt.publish
 
 sys.path.insert(0, sys.path[0] + "/../support")
+from airways import Caller, Service  # noqa: E402
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 CONTROLLER = os.path.join(BIN, "perch-controller")
 PADS = {"haneda": "AB", "kansai": "ABC", "naha": "A"}
 DEVICE = "OPERATOR-MAKER-101"  # the port in the handbook
 TELEMETRY = "dt/dadc/hitachi/droneport/information/"
+QUESTION = "cmd/dadc/hitachi/droneport/booking/list/"
 
 
 def start_cluster():
@@ -236,7 +239,7 @@ def start_strict_broker(c, port):
         rules = re.search("```\n(user .*?)```", file.read(), re.S).group(1)
     with open(os.path.join(c.dir, "acl"), "w") as file:
         file.write(rules + rules.split("\n\n")[0].replace(DEVICE, "neighbour"))
-    for user in "haneda", DEVICE, "neighbour":
+    for user in "haneda", "airway", DEVICE, "neighbour":
         expect(run("openssl", "req", "-x509", "-newkey", "ed25519", "-nodes",
                    "-subj", "/CN=" + user, "-CA", "own.pem", "-CAkey",
                    "own.key", "-keyout", user + ".key", "-out", user + ".pem",
@@ -248,6 +251,56 @@ def start_strict_broker(c, port):
                    "acl_file {1}/acl\nuser root\n".format(port, c.dir))
     c.start("strict", os.path.join(c.dir, "mqtt", "perch-broker"), "-c",
             c.conf("strict"))
+
+
+class Listener:
+    """A user of the strict broker that subscribes to every topic."""
+
+    def __init__(self, c, user, port):
+        self.got, is_subscribed = [], []
+        version = getattr(paho.mqtt.client, "CallbackAPIVersion", None)
+        self.client = client = paho.mqtt.client.Client(
+            *([version.VERSION2] if version else []))
+        client.tls_set(*(os.path.join(c.dir, name) for name in (
+            "own.pem", user + ".pem", user + ".key")))
+        client.on_message = lambda _, __, message: self.got.append(message)
+        client.on_subscribe = lambda *_: is_subscribed.append(True)
+        client.connect("localhost", port)
+        client.subscribe("#")
+        client.loop_start()
+        until(lambda: is_subscribed, 20, user + " has subscribed")
+
+    def send(self, topic, **members):
+        self.client.publish(topic, json.dumps(members), 1).wait_for_publish()
+
+    def last(self, topic_part):
+        return next((m for m in self.got[::-1] if topic_part in m.topic), None)
+
+
+def own_commands(c, port, shows):
+    """Only a port itself gets its commands, and can answer them."""
+    device, neighbour = (Listener(c, u, port) for u in (DEVICE, "neighbour"))
+    controller = c.processes["certified"].stdin
+
+    def is_commanded():
+        controller.write(b"expect A JA01 60s\n")
+        controller.flush()
+        return shows("", "empty") and device.last("/cmd")
+
+    command = until(is_commanded, 20, "a command")
+    asked = {**json.loads(command.payload), "request_kind": 2, "result": False}
+    neighbour.send(command.topic + "Res", **asked, info="false answer")
+    neighbour.send(command.topic, utm_id="false command")
+    device.send(command.topic + "Res", **asked, info="true answer")
+    until(lambda: shows("the port refuses: true answer", "empty"), 20,
+          "the port's answer")
+
+    device.send(QUESTION + DEVICE, droneport_reservation_id="none")
+    until(lambda: device.last("res/"), 20, "an answer to the port's question")
+    expect(not neighbour.got, [m.topic for m in neighbour.got])
+    expect(not any(b"false command" in m.payload for m in device.got), "forged")
+    for user in device, neighbour:
+        user.client.disconnect()
 
 
 def own_topics(c):
@@ -284,10 +337,18 @@ def own_topics(c):
     until(lambda: "no link" in c.log("uncertified"), 20, "a refusal")
 
     until(lambda: shows("", "empty"), 20, "an empty pad")
+    own_commands(c, port, shows)
     until(lambda: shows("the port reports an error: 503", "empty",
                         errorCode=503), 20, "the port's own error")
     expect("intruder" not in c.log("certified"), c.log("certified"))
     expect("connected to" not in c.log("uncertified"), c.log("uncertified"))
+
+    caller = Caller(Service(
+        c, "airway", *common[:4], *common[-2:], "--mqtt-cert",
+        file("airway.pem"), "--mqtt-key", file("airway.key"), "--port-id",
+        DEVICE + "=kansai/A"), "alice")
+    until(lambda: shows("", "empty", windSpeed=4) and caller.ok(
+        "GET", "/environment/" + DEVICE)["windSpeed"] == 4, 20, "the wind")
 
 
 def link_swallows_packets(c):

@@ -115,6 +115,10 @@ def hold_back(c):
     c.wallet("kansai", "set-rule", "--port", "kansai", "--name", "storm",
              "--when", "wind > 8", "--text", "Too windy")
     c.wallet("kansai", "report-weather", "--port", "kansai", "--wind", "8.1")
+    for wind in "", " ", "nan", "-1", "21,5":  # none of them is calm
+        code, out, err = c.try_wallet("kansai", "report-weather", "--port",
+                                      "kansai", "--wind", wind)
+        expect(code == 2 and "wind" in out + err, (wind, code, out, err))
     bob, tower = Signer(c, "bob"), Signer(c, "kansai")
     made = bob.reserve("kansai", "B", 1, 9, "W1", 2)
     bob.request(made, 1)
