@@ -213,7 +213,7 @@ TEST(gusts_alone_show_that_the_wind_is_low)
 	assert_pad(PAD_EMPTY, "");
 }
 
-TEST(null_is_no_all_clear_from_a_sensor_that_can_say_false)
+TEST(null_is_no_all_clear_from_a_sensor_that_has_sent_false)
 {
 	begin(false);
 	send_for(1, EMPTY ",'invasionFlag':true");
