@@ -195,6 +195,16 @@ void flight_note_departure(struct state *state, uint32_t departure)
 	loose_end_add(state, LOOSE_DEPARTURE, self, state->time);
 }
 
+bool flight_has_left(const struct state *state, struct view serial,
+	uint32_t party, time_ms time)
+{
+	struct reservation landing = {.party = party};
+
+	name_set(&landing.aircraft, serial);
+	return loose_end_exists(state, LOOSE_DEPARTURE, &landing,
+		time - ENDURANCE_MS, INT64_MAX);
+}
+
 bool flight_is_guessed(
 	const struct state *state, const struct reservation *landing)
 {
@@ -232,8 +242,8 @@ static void guess_landing(
 {
 	const struct reservation *self = reservation_at(state, index);
 
-	if (!loose_end_exists(state, LOOSE_DEPARTURE, self,
-		    self->start - ENDURANCE_MS, INT64_MAX))
+	if (!flight_has_left(state, name_view(&self->aircraft), self->party,
+		    self->start))
 		return;
 
 	uint32_t next = neighbour(state, self, true);

@@ -42,6 +42,10 @@ void flight_begin(struct state *state, uint32_t landing, time_ms since,
 /* Remember that the aircraft of this take-off has left, or may have, unless it
  * has a landing place. */
 void flight_note_departure(struct state *state, uint32_t departure);
+/* True if the aircraft has left without a landing for this party, and may still
+ * be in the air at that time. */
+bool flight_has_left(const struct state *state, struct view serial,
+	uint32_t party, time_ms time);
 /* True if a landing is protected only because it was booked after its aircraft
  * had left. That may be on a field by now, so its operator can still say so. */
 bool flight_is_guessed(

@@ -363,14 +363,16 @@ static bool violation_in_new(
 }
 
 /* True if a reservation got its pad in this move, and another operator has
- * registered the aircraft and has not lent it to this one. */
+ * registered the aircraft and has not lent it to this one. A new landing may be
+ * that of an aircraft that had left: the same block can forget that. */
 static bool takes_aircraft(
 	const struct block_check *check, const struct move *move)
 {
 	const struct state *state = check->state;
 	uint32_t party = aircraft_registrant(state, move->record.aircraft);
 
-	return (move->from == RESERVATION_NONE ||
+	return ((move->from == RESERVATION_NONE &&
+			move->record.movement != MOVEMENT_ARRIVAL) ||
 		       move->from == RESERVATION_WAITLISTED) &&
 	       move->to < RESERVATION_WAITLISTED && party != TABLE_NONE &&
 	       !check->registers && !check->drops_keys &&

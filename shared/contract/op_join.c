@@ -34,7 +34,8 @@ static enum refusal check_aircraft(
 
 	if (self->aircraft.size > 0)
 		return view_equal(name_view(&self->aircraft), serial)
-			       ? REFUSAL_GRANTED
+			       ? window_check_partner(state, serial,
+					 self->party, &window, half)
 			       : REFUSAL_AIRCRAFT;
 	return window_check_aircraft(
 		state, serial, self->party, &window, index, &other->id);
@@ -78,10 +79,10 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 	uint32_t departure = in_order ? first : second;
 	uint32_t landing = in_order ? second : first;
 
-	uint32_t named = reservation_at(state, first)->aircraft.size > 0
-				 ? first
-				 : second;
-	uint32_t other = named == first ? second : first;
+	uint32_t named = reservation_at(state, departure)->aircraft.size > 0
+				 ? departure
+				 : landing;
+	uint32_t other = named == departure ? landing : departure;
 
 	enum refusal code = may_join(context, reservation_at(state, first));
 	if (code == REFUSAL_GRANTED)

@@ -163,26 +163,76 @@ enum refusal window_check_free(
 	return REFUSAL_SLOT_TAKEN;
 }
 
+/* Return a window together with the flight's other half, which may be
+ * TABLE_NONE, and the time between them. */
+static struct period flight_time(
+	const struct state *state, struct window window, uint32_t half)
+{
+	struct window other = half == TABLE_NONE
+				      ? window
+				      : window_of(reservation_at(state, half));
+
+	return (struct period){
+		other.start < window.start ? other.start : window.start,
+		other.end > window.end ? other.end : window.end};
+}
+
+enum refusal window_check_partner(const struct state *state, struct view serial,
+	uint32_t party, const struct window *window, uint32_t half)
+{
+	uint32_t partner = aircraft_partner(state, serial, party);
+
+	if (partner == TABLE_NONE ||
+		flight_has_left(state, serial, party, window->start))
+		return REFUSAL_GRANTED;
+
+	struct period own = flight_time(state, *window, half);
+	for (uint32_t index = aircraft_first(state, serial);
+		index != TABLE_NONE;
+		index = reservation_at(state, index)->aircraft_next) {
+		const struct reservation *at = reservation_at(state, index);
+		if (at->party != partner)
+			continue;
+
+		struct period busy = flight_time(
+			state, window_of(at), reservation_half(state, at));
+		if (own.from < busy.until &&
+			(busy.from < own.until ||
+				(at->flags & FLAG_AIRBORNE) != 0))
+			return REFUSAL_AIRCRAFT_BUSY;
+	}
+	return REFUSAL_GRANTED;
+}
+
 enum refusal window_check_aircraft(const struct state *state,
 	struct view serial, uint32_t party, const struct window *window,
 	uint32_t without, const struct id *pair)
 {
 	uint32_t index = aircraft_first(state, serial);
-	uint32_t partner = index == TABLE_NONE
-				   ? TABLE_NONE
-				   : aircraft_partner(state, serial, party);
 
+	if (index == TABLE_NONE)
+		return REFUSAL_GRANTED;
 	while (index != TABLE_NONE) {
 		const struct reservation *at = reservation_at(state, index);
 
 		if (at->start < window->end && window->start < at->end &&
-			index != without &&
-			(at->party == party || at->party == partner) &&
+			index != without && at->party == party &&
 			(pair == NULL || !id_equal(&at->id, pair)))
 			return REFUSAL_AIRCRAFT_BUSY;
 		index = at->aircraft_next;
 	}
-	return REFUSAL_GRANTED;
+
+	if (aircraft_hirer(state, serial) == TABLE_NONE)
+		return REFUSAL_GRANTED;
+
+	const struct reservation *self =
+		without == TABLE_NONE ? NULL : reservation_at(state, without);
+	if (self != NULL && (self->flags & FLAG_AIRBORNE) != 0)
+		return REFUSAL_GRANTED;
+	return window_check_partner(state, serial, party, window,
+		pair != NULL   ? reservation_find(state, pair)
+		: self != NULL ? reservation_half(state, self)
+			       : TABLE_NONE);
 }
 
 static size_t encode_priced(
@@ -263,6 +313,15 @@ struct application window_application(
 	};
 }
 
+/* An operator can lose an aircraft to another one while that is in the air. */
+static bool is_way_down(
+	const struct op_context *context, const struct window_draft *draft)
+{
+	return draft->movement == MOVEMENT_ARRIVAL &&
+	       flight_has_left(context->state, draft->aircraft, context->party,
+		       draft->window.start);
+}
+
 enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft)
 {
@@ -270,7 +329,8 @@ enum refusal window_may_reserve(
 
 	enum refusal code = quota_check(context, NULL, &draft->window);
 	if (code == REFUSAL_GRANTED &&
-		!aircraft_is_usable(state, draft->aircraft, context->party))
+		!aircraft_is_usable(state, draft->aircraft, context->party) &&
+		!is_way_down(context, draft))
 		code = REFUSAL_AIRCRAFT_TAKEN;
 	if (code == REFUSAL_GRANTED)
 		code = window_check_aircraft(state, draft->aircraft,

@@ -49,9 +49,15 @@ void window_write_conflicts(struct op_context *context,
 	const struct application *application, bool on_any_pad,
 	const uint32_t *conflicts, size_t count);
 
-/* Return REFUSAL_AIRCRAFT_BUSY if this party, or the one that it shares the
- * aircraft with, has reserved for it in this window. `without` and `pair` (the
- * flight's other half, or NULL) do not count. */
+/* Return REFUSAL_AIRCRAFT_BUSY if the party that shares the aircraft with this
+ * one needs it in this window, or between that and the flight's other half
+ * (TABLE_NONE: there is none). A flight needs it from take-off to landing. But
+ * no plan of the other party keeps an aircraft in the air. */
+enum refusal window_check_partner(const struct state *state, struct view serial,
+	uint32_t party, const struct window *window, uint32_t half);
+/* The same, and also if this party has reserved for the aircraft in this
+ * window. `without` and `pair` (the flight's other half, or NULL) do not count.
+ */
 enum refusal window_check_aircraft(const struct state *state,
 	struct view serial, uint32_t party, const struct window *window,
 	uint32_t without, const struct id *pair);

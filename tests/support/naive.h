@@ -195,6 +195,15 @@ bool naive_collides(const struct naive *naive,
  * NULL. Ignore the reservation `without`. */
 struct naive_entry *naive_conflict(struct naive *naive,
 	const struct naive_window *window, const struct naive_entry *without);
+/* True if the operator that shares the aircraft needs it in this window, or
+ * between that and `half`, which may be NULL. */
+bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
+	const struct key *owner, const struct naive_window *window,
+	const struct naive_entry *half);
+/* True if the aircraft has left without a landing, three hours before at most.
+ */
+bool naive_has_left(struct naive *naive, const char *aircraft,
+	const struct key *owner, time_ms time);
 /* True if one of the two operators has lent the aircraft to the other. */
 bool naive_share(const struct naive *naive, const char *aircraft,
 	const struct key *one, const struct key *other);
@@ -215,7 +224,7 @@ bool naive_has_aircraft(
 bool naive_aircraft_differ(struct naive *naive, const struct state *state);
 /* True if the operator has another reservation for the aircraft, except
  * `without` and `pair`, at the time of the window. */
-bool naive_busy(const struct naive *naive, const char *aircraft,
+bool naive_busy(struct naive *naive, const char *aircraft,
 	const struct key *owner, const struct naive_window *window,
 	const struct naive_entry *without, const struct id *pair);
 bool naive_group_full(

@@ -161,6 +161,15 @@ void naive_note_left(struct naive *naive, const struct naive_entry *departure)
 		naive->now);
 }
 
+bool naive_has_left(struct naive *naive, const char *aircraft,
+	const struct key *owner, time_ms time)
+{
+	const struct naive_entry entry = {.owner = *owner};
+
+	return has_note(notes_of(naive, naive->left, &entry), aircraft,
+		time - DAY / 8, INT64_MAX);
+}
+
 bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
 {
 	return entry->airborne && has_note(notes_of(naive, naive->left, entry),
@@ -207,9 +216,8 @@ static void guess(struct naive *naive, struct naive_entry *self)
 			is_earlier(&naive->list[i], self))
 			return;
 	}
-	if (self->paired ||
-		!has_note(notes_of(naive, naive->left, self), self->aircraft,
-			self->start - DAY / 8, INT64_MAX))
+	if (self->paired || !naive_has_left(naive, self->aircraft, &self->owner,
+				    self->start))
 		return;
 
 	if (next != NULL)
@@ -372,8 +380,10 @@ enum refusal naive_join(
 	bool gets_name = other->aircraft[0] == '\0';
 	if (!gets_name && strcmp(up->aircraft, down->aircraft) != 0)
 		return REFUSAL_AIRCRAFT;
-	if (gets_name && naive_busy(naive, named->aircraft, &other->owner,
-				 &window, other, &named->id))
+	if (gets_name ? naive_busy(naive, named->aircraft, &other->owner,
+				&window, other, &named->id)
+		      : naive_partner_is_busy(naive, named->aircraft,
+				&other->owner, &window, named))
 		return REFUSAL_AIRCRAFT_BUSY;
 	if (up->movement == 2 || down->movement == 1 ||
 		up->tier != down->tier || down->start - up->start < 60000 ||

@@ -41,7 +41,10 @@ static enum refusal may_make(struct naive *naive,
 			naive_hours(entry->start, entry->end) >
 		context->signer->quota)
 		return REFUSAL_QUOTA;
-	if (!naive_has_aircraft(naive, entry->aircraft, &context->tx->wallet))
+	if (!naive_has_aircraft(naive, entry->aircraft, &context->tx->wallet) &&
+		!(entry->movement == 2 &&
+			naive_has_left(naive, entry->aircraft,
+				&context->tx->wallet, entry->start)))
 		return REFUSAL_AIRCRAFT_TAKEN;
 	if (naive_busy(naive, entry->aircraft, &context->tx->wallet, &window,
 		    NULL, entry->paired ? &entry->pair : NULL))

@@ -166,7 +166,36 @@ struct naive_entry *naive_conflict(struct naive *naive,
 	return first;
 }
 
-bool naive_busy(const struct naive *naive, const char *aircraft,
+bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
+	const struct key *owner, const struct naive_window *window,
+	const struct naive_entry *half)
+{
+	time_ms start = window->start, end = window->end;
+
+	if (naive_has_left(naive, aircraft, owner, start))
+		return false;
+	if (half != NULL && half->start < start)
+		start = half->start;
+	if (half != NULL && half->end > end)
+		end = half->end;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+		const struct naive_entry *other = naive_pair(naive, at);
+
+		if (other == NULL)
+			other = at;
+		if (at->state != RESERVATION_WAITLISTED &&
+			strcmp(at->aircraft, aircraft) == 0 &&
+			naive_share(naive, aircraft, &at->owner, owner) &&
+			(start < at->end || start < other->end) &&
+			(at->airborne || at->start < end || other->start < end))
+			return true;
+	}
+	return false;
+}
+
+bool naive_busy(struct naive *naive, const char *aircraft,
 	const struct key *owner, const struct naive_window *window,
 	const struct naive_entry *without, const struct id *pair)
 {
@@ -174,16 +203,19 @@ bool naive_busy(const struct naive *naive, const char *aircraft,
 		const struct naive_entry *at = &naive->list[i];
 
 		if (aircraft[0] != '\0' && at != without &&
-			(key_equal(&at->owner, owner) ||
-				naive_share(
-					naive, aircraft, &at->owner, owner)) &&
+			key_equal(&at->owner, owner) &&
 			at->state != RESERVATION_WAITLISTED &&
 			!(pair != NULL && id_equal(&at->id, pair)) &&
 			strcmp(at->aircraft, aircraft) == 0 &&
 			at->start < window->end && window->start < at->end)
 			return true;
 	}
-	return false;
+
+	return (without == NULL || !without->airborne) &&
+	       naive_partner_is_busy(naive, aircraft, owner, window,
+		       pair != NULL      ? naive_find(naive, pair)
+		       : without != NULL ? naive_pair(naive, without)
+					 : NULL);
 }
 
 bool naive_group_full(
