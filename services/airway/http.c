@@ -294,7 +294,8 @@ static void begin(struct api_call *call, const char *method, const char *path)
 
 	call->serve = route->serve;
 	call->needs_key = route->access == FOR_COMPANY &&
-			  strstr(route->path, "/reserve") != NULL;
+			  (strstr(route->path, "/reserve") != NULL ||
+				  strstr(route->path, AIRCRAFT) != NULL);
 	if (route->access == FOR_OWNER)
 		call->body_max = PORT_BODY_MAX;
 	if (route->access != FOR_ANYBODY)

@@ -281,8 +281,9 @@ bool issuer_read(struct issuer *out, struct view text)
 	bool is_read = true;
 
 	*out = (struct issuer){0};
-	/* Go writes an empty list as null. */
-	if (cJSON_IsArray(set) || cJSON_IsNull(set)) {
+	/* Go writes an empty list as null, or leaves it out. */
+	if (cJSON_IsArray(set) || cJSON_IsNull(set) ||
+		(json != NULL && json->child == NULL)) {
 		cJSON_ArrayForEach (item, set)
 			add_jwk(out, item);
 	} else if (member_of(json, "kty") != NULL) {

@@ -27,7 +27,8 @@ static void log_left_out(const struct tokens *tokens)
 	const struct issuer *issuer = &tokens->keys;
 	for (size_t i = 0; i < issuer->count; i++) {
 		if (issuer->keys[i].jwk == NULL)
-			log_warn("token", "left out the key %s of %s: %s",
+			log_each(LOG_LEVEL_WARN, "token",
+				"left out the key %s of %s: %s",
 				issuer->keys[i].name, tokens->path,
 				issuer->keys[i].wrong);
 	}

@@ -179,18 +179,37 @@ static bool allowed(const char *name, const char *format)
 	return guard->lines++ < GUARD_LINES;
 }
 
-void log_print(enum log_level level, const char *name, const char *format, ...)
+__attribute__((format(printf, 4, 0))) static void log_line(bool is_limited,
+	enum log_level level, const char *name, const char *format,
+	va_list arguments)
 {
 	char text[LINE_MAX_BYTES];
-	va_list arguments;
+
 	if (level < logger.lowest)
 		return;
-	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
-	va_end(arguments);
+
 	pthread_mutex_lock(&logger.lock);
 	report_lost();
-	if (allowed(name, format))
+	if (!is_limited || allowed(name, format))
 		write_line(level, name, text);
 	pthread_mutex_unlock(&logger.lock);
+}
+
+void log_print(enum log_level level, const char *name, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	log_line(true, level, name, format, arguments);
+	va_end(arguments);
+}
+
+void log_each(enum log_level level, const char *name, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	log_line(false, level, name, format, arguments);
+	va_end(arguments);
 }

@@ -32,6 +32,10 @@ void log_flush(void);
  * times in 10 s. A later line reports how many more there were. */
 void log_print(enum log_level level, const char *name, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
+/* The same without that limit, for lines of which none may be missing. The
+ * caller limits their number. */
+void log_each(enum log_level level, const char *name, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
 
 #define log_debug(...) log_print(LOG_LEVEL_DEBUG, __VA_ARGS__)
 #define log_info(...) log_print(LOG_LEVEL_INFO, __VA_ARGS__)

@@ -46,7 +46,7 @@ def pem(key):
 
 def withdrawn_keys(c, service):
     cached = token("alice")
-    for text in ('{"keys": []}', '{"keys": null}',
+    for text in ('{"keys": []}', '{"keys": null}', "{}",
                  json.dumps({"keys": [jwk(airways.KEY, use="enc")]}),
                  pem(ed25519.Ed25519PrivateKey.generate())):
         service.set_keys(pem(new_key()) + pem(airways.KEY))
@@ -121,6 +121,14 @@ def names_what_it_cannot_use(c, _):
     service.stop()
 
 
+def names_more_keys_than_the_log_repeats(c, service):
+    names = ["old-%d" % i for i in range(40)]
+    publish(service, jwk(airways.KEY),
+            *[{"kty": "OKP", "kid": name} for name in names])
+    for name in names:
+        logs(c, service, "key %s of" % name)
+
+
 def one_key_is_suspended_and_replaced(c, first):
     """Alice is the first company, whose key the service connects with."""
     first.stop()
@@ -161,6 +169,7 @@ def one_key_is_suspended_and_replaced(c, first):
                 alice.refused(403, "POST", "/reserve",
                               {"data": [element("naha", 2000)]}),
                 alice.refused(403, "DELETE", "/reserve/" + group),
+                alice.refused(403, "GET", "/aircraft/info/list"),
                 alice.refused(403, "GET", "/reserve/detail/" + made)):
             expect("it was replaced" in text, text)
         expect("naha" in alice.ports(), "the ports need no key")
@@ -178,5 +187,6 @@ if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(withdrawn_keys, a_failed_download_withdraws_nothing,
              unusual_numbers, names_what_it_cannot_use,
+             names_more_keys_than_the_log_repeats,
              one_key_is_suspended_and_replaced,
              arguments=[cluster, Service(cluster)])
