@@ -74,7 +74,14 @@ bool access_act_for(struct api_call *call, struct company *company)
 				       bit_of(call->airway, company)) == 0)
 		return false;
 
-	log_info("rescind", "%s reads or cancels the reservation %s of %s",
+	if (!key_is_in_force(call->airway, &call->company->pair.key)) {
+		log_warn("rescind", "refused %s: it is suspended",
+			call->company->id);
+		return false;
+	}
+
+	log_each(LOG_LEVEL_INFO, "rescind",
+		"%s reads or cancels the reservation %s of %s",
 		call->company->id, member_text(call->values, "id"),
 		company->id);
 	call->company = company;

@@ -15,7 +15,7 @@ struct company *access_company(struct airway *airway, const char *operator_id);
 const char *access_add_user(struct airway *airway, char *word);
 const char *access_add_rescind(struct airway *airway, char *word);
 /* Make the call one of this company, which may be NULL. False: that does not
- * let the caller withdraw its flights. */
+ * let the caller withdraw its flights, or the caller is suspended. */
 bool access_act_for(struct api_call *call, struct company *company);
 
 #endif

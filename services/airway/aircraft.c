@@ -18,6 +18,7 @@
 #include "client/convert.h"
 #include "contract/local_time.h"
 #include "contract/refusal.h"
+#include "fleet.h"
 
 enum { CLAIMS_MAX = 10000 }; /* limit for one company */
 
@@ -126,7 +127,7 @@ static double time_in(const struct id *id, size_t place)
 }
 
 /* Read the id in the call's path, and act for the company whose it is. False:
- * the call is refused. */
+ * the call is refused or waits. */
 static bool read_id(struct api_call *call, struct id *id)
 {
 	struct airway *airway = call->airway;
@@ -139,6 +140,8 @@ static bool read_id(struct api_call *call, struct id *id)
 		at < airway->companies + airway->company_count; at++) {
 		if (!has_checksum(id, at, false) && !has_checksum(id, at, true))
 			continue;
+		if (at != call->company && !ledger_is_fresh(call))
+			return false;
 		if (!access_act_for(call, at))
 			call_forbid(call);
 		return call->status == 0;
@@ -239,8 +242,16 @@ void serve_aircraft_bookings(struct api_call *call)
 		{0},
 	};
 
-	if (!call_read(call, filters) || read_ledger(call) == NULL)
+	const char *serial =
+		call_read(call, filters) ? read_ledger(call) : NULL;
+	if (serial == NULL)
 		return;
+
+	struct period time = {member_integer(call->values, "timeFrom", 0),
+		member_integer(call->values, "timeTo", 0)};
+	if (time.from > 0)
+		fleet_note_question(call, serial, time);
+
 	cJSON *answer = list_read(call, &listing);
 	if (answer != NULL)
 		call_answer(call, answer);
@@ -295,8 +306,10 @@ static bool check_claim(
 	if (!call_check_window(call, window.from, window.until))
 		return false;
 
-	if (!state_aircraft_is_usable(ledger_state(call->airway),
-		    view_text(serial), &call->company->pair.key))
+	if (!key_is_in_force(call->airway, &call->company->pair.key))
+		call->refusal.code = REFUSAL_PARTY_DOWN;
+	else if (!state_aircraft_is_usable(ledger_state(call->airway),
+			 view_text(serial), &call->company->pair.key))
 		call->refusal.code = REFUSAL_AIRCRAFT_TAKEN;
 	else if (window.until <= now)
 		call->refusal.code = REFUSAL_PAST;

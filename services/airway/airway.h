@@ -96,7 +96,7 @@ struct api_call {
 	void (*serve)(struct api_call *call);
 	struct company *company;
 	bool is_japanese;
-	bool needs_key; /* the call is about its company's reservations */
+	bool needs_key; /* the call is about its company's things */
 	const char *id; /* last part of the path, or NULL */
 	char *body;
 	size_t body_size, body_max;
@@ -193,6 +193,8 @@ time_ms ledger_expire(struct airway *airway, time_ms now);
 /* ---- identity.c: the key of the connections ---- */
 
 const struct keypair *identity_key(const struct airway *airway);
+/* True if the ledger has this key, and its party is not suspended. */
+bool key_is_in_force(const struct airway *airway, const struct key *key);
 /* Change the key if the nodes refuse it, or a block has put it out of force. */
 void identity_take(struct airway *airway, const struct perch_event *event);
 void identity_tick(struct airway *airway);

@@ -1,9 +1,11 @@
 /* airway/fleet.c -- GET /aircraft/info/list and /aircraft/info/detail: the
  * registered aircraft that a company owns or has hired. */
-#include "db.h"
+#include "fleet.h"
 
+#include "base/check.h"
 #include "client/convert.h"
 #include "contract/policy.h"
+#include "db.h"
 
 enum { OWNED = 1, HIRED }; /* ownerType */
 
@@ -24,17 +26,105 @@ static const struct listing listing = {
 static const struct field filters[] = {
 	{"isRequiredPriceInfo", FIELD_FLAG}, {0}};
 
-/* Add an aircraft to the list, if it has an aircraftId. */
-static void add_aircraft(cJSON *list, const struct api_call *call,
-	const struct company *owner, struct view serial)
+/* The last questions of each company; a new one replaces the oldest. */
+static struct fleet_questions {
+	size_t count;
+	struct fleet_question {
+		char serial[PERCH_NAME_MAX + 1];
+		struct period time;
+	} last[COMPANY_CONNECTIONS_MAX];
+} questions[COMPANIES_MAX];
+
+static struct fleet_questions *questions_of(const struct api_call *call)
 {
+	return &questions[call->company - call->airway->companies];
+}
+
+void fleet_note_question(
+	const struct api_call *call, const char *serial, struct period time)
+{
+	struct fleet_questions *own = questions_of(call);
+	struct fleet_question *next =
+		&own->last[own->count++ % COMPANY_CONNECTIONS_MAX];
+
+	convert_text(next->serial, sizeof(next->serial), view_text(serial));
+	next->time = time;
+}
+
+bool fleet_was_asked(const struct api_call *call, struct view serial,
+	struct period window, bool is_exact)
+{
+	for (size_t i = 0; i < COMPANY_CONNECTIONS_MAX; i++) {
+		const struct fleet_question *at = &questions_of(call)->last[i];
+		time_ms before = window.from - at->time.from;
+		time_ms after = at->time.until - window.until;
+
+		if (before >= 0 && after >= 0 &&
+			(!is_exact || before + after == 0) &&
+			(serial.size == 0 ||
+				view_equal(serial, view_text(at->serial))))
+			return true;
+	}
+	return false;
+}
+
+void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context)
+{
+	static struct record_registered record;
+	const struct state *state = ledger_state(call->airway);
+	const struct key *own = &call->company->pair.key;
+
+	state_registered(state, own, &record);
+	for (size_t i = 0; i < record.aircraft_count; i++)
+		visit(context, own, record.aircraft[i]);
+
+	for (uint32_t rank = 0; rank < state_party_count(state); rank++) {
+		struct key owner = state_party_key(state, rank);
+
+		state_registered(state, &owner, &record);
+		for (size_t i = 0; i < record.loans_count; i++) {
+			if (key_equal(&record.loans[i].hirer, own))
+				visit(context, &owner,
+					record.loans[i].aircraft);
+		}
+	}
+}
+
+/* ---- the calls ---- */
+
+/* An operator that is no company of this service gets an id from its name. */
+static char *write_owner(
+	char out[UUID_SIZE], const struct airway *airway, const struct key *key)
+{
+	const struct company *company = company_of(airway, key);
+	char name[PERCH_NAME_MAX + 1];
+	struct record_party party;
+
+	if (company != NULL)
+		return company_uuid(out, company->id);
+	CHECK(state_party(ledger_state(airway), key, &party));
+	convert_text(name, sizeof(name), party.name);
+	return uuid_derive(out, "operator", name);
+}
+
+struct fleet_list {
+	const struct api_call *call;
+	cJSON *rows;
+};
+
+/* Add an aircraft to the list, if it has an aircraftId. */
+static void add_aircraft(
+	void *context, const struct key *owner, struct view serial)
+{
+	const struct fleet_list *list = context;
+	const struct api_call *call = list->call;
 	struct record_description kind;
 	char text[UUID_SIZE];
 
 	if (aircraft_uuid(text, call->airway, serial) == NULL)
 		return;
 	cJSON *row = cJSON_CreateObject();
-	cJSON_AddItemToArray(list, row);
+	cJSON_AddItemToArray(list->rows, row);
 
 	cJSON_AddStringToObject(row, "aircraftId", text);
 	convert_text(text, sizeof(text), serial);
@@ -44,9 +134,10 @@ static void add_aircraft(cJSON *list, const struct api_call *call,
 		cJSON_AddNumberToObject(
 			row, "maxTakeoffWeight", (double)kind.mass / 1000);
 
-	cJSON_AddNumberToObject(
-		row, "ownerType", owner == call->company ? OWNED : HIRED);
-	cJSON_AddStringToObject(row, "ownerId", company_uuid(text, owner->id));
+	cJSON_AddNumberToObject(row, "ownerType",
+		key_equal(owner, &call->company->pair.key) ? OWNED : HIRED);
+	cJSON_AddStringToObject(
+		row, "ownerId", write_owner(text, call->airway, owner));
 	cJSON_AddStringToObject(row, "operatorId", text);
 }
 
@@ -54,29 +145,12 @@ static void add_aircraft(cJSON *list, const struct api_call *call,
  * call is refused or waits. */
 static bool read_fleet(struct api_call *call)
 {
-	static struct record_registered record;
-	const struct airway *airway = call->airway;
-
 	if (!call_read(call, filters) || !ledger_is_fresh(call))
 		return false;
 
-	cJSON *list = cJSON_CreateArray();
-	for (const struct company *owner = airway->companies;
-		owner < airway->companies + airway->company_count; owner++) {
-		state_registered(
-			ledger_state(airway), &owner->pair.key, &record);
-		for (size_t i = 0;
-			owner == call->company && i < record.aircraft_count;
-			i++)
-			add_aircraft(list, call, owner, record.aircraft[i]);
-		for (size_t i = 0; i < record.loans_count; i++) {
-			if (key_equal(&record.loans[i].hirer,
-				    &call->company->pair.key))
-				add_aircraft(list, call, owner,
-					record.loans[i].aircraft);
-		}
-	}
-	db_add_list(call->values, "fleet", list);
+	struct fleet_list list = {call, cJSON_CreateArray()};
+	fleet_visit(call, add_aircraft, &list);
+	db_add_list(call->values, "fleet", list.rows);
 	return true;
 }
 

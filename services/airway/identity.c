@@ -51,20 +51,18 @@ static void change(struct airway *airway, size_t n, const char *why)
 	perch_change_key(airway->overview.client, identity_key(airway));
 }
 
-static bool is_in_force(const struct airway *airway, size_t n)
+bool key_is_in_force(const struct airway *airway, const struct key *key)
 {
 	struct record_party party;
-	return state_party(
-		       ledger_state(airway), &key_at(airway, n)->key, &party) &&
-	       party.up == 1;
+	return state_party(ledger_state(airway), key, &party) && party.up == 1;
 }
 
 static void follow_ledger(struct airway *airway)
 {
-	if (is_in_force(airway, airway->identity.index))
+	if (key_is_in_force(airway, &identity_key(airway)->key))
 		return;
 	for (size_t n = 0; n < key_count(airway); n++) {
-		if (is_in_force(airway, n)) {
+		if (key_is_in_force(airway, &key_at(airway, n)->key)) {
 			change(airway, n, "is not on the ledger, or suspended");
 			return;
 		}

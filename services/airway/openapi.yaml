@@ -1008,7 +1008,8 @@ components:
           type: boolean
           description: >-
             Only for a window; not in the published service. False: the amount
-            depends on the movement or the aircraft, and this is the highest one.
+            depends on the movement, the aircraft, or whether the flight is a round
+            trip, and this is the highest one.
     AircraftBooking:
       type: object
       required: [groupReservationId, aircraftId, reservationTimeFrom,

@@ -13,11 +13,14 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "fleet.h"
+#include "groups.h"
 
 enum {
 	RATES_MAX = 128,
 	STRETCHES_MAX = 1024, /* limits the work for the rates of one pad */
 	USUAL_MINUTES = 15,   /* the caller's window for one end of a flight */
+	KINDS_MAX = 2 * AIRCRAFT_MAX,
 	RESOURCES_MAX = 16,
 	RESOURCE_PORT = 20,
 	RESOURCE_AIRCRAFT = 30,
@@ -27,13 +30,15 @@ enum {
 };
 
 struct pricing {
+	const struct api_call *call;
 	const struct state *state;
 	const struct named_pad *pad;
 	const char *pad_id, *operator_id;
 	struct price_question question;
 	/* The company's aircraft, one for each class and mass. */
 	size_t kind_count;
-	struct record_description kinds[AIRCRAFT_MAX];
+	struct record_description kinds[KINDS_MAX];
+	bool has_more_kinds;
 };
 
 /* The amounts that the ledger may charge for one window. */
@@ -46,27 +51,30 @@ struct quote {
 
 /* ---- amounts ---- */
 
-static void add_kinds(struct pricing *self, const struct key *owner)
+/* Anybody can lend an aircraft to a company. So a hired one does not count for
+ * the question's window if the company has asked about another one. */
+static void add_kind(void *context, const struct key *owner, struct view serial)
 {
-	static struct record_registered fleet;
+	struct pricing *self = context;
+	struct period window = self->question.window;
 	struct record_description kind;
 
-	state_registered(self->state, owner, &fleet);
-	for (size_t i = 0; i < fleet.aircraft_count; i++) {
-		bool is_new =
-			self->kind_count < AIRCRAFT_MAX &&
-			state_aircraft_is_usable(self->state, fleet.aircraft[i],
-				&self->question.operator_key) &&
-			state_aircraft_description(
-				self->state, fleet.aircraft[i], &kind);
+	if (!state_aircraft_description(self->state, serial, &kind) ||
+		(!key_equal(owner, &self->question.operator_key) &&
+			fleet_was_asked(
+				self->call, view_text(""), window, false) &&
+			!fleet_was_asked(self->call, serial, window, false)))
+		return;
 
-		for (size_t k = 0; is_new && k < self->kind_count; k++)
-			is_new = self->kinds[k].mass != kind.mass ||
-				 self->kinds[k].aircraft_class !=
-					 kind.aircraft_class;
-		if (is_new)
-			self->kinds[self->kind_count++] = kind;
+	for (size_t i = 0; i < self->kind_count; i++) {
+		if (self->kinds[i].mass == kind.mass &&
+			self->kinds[i].aircraft_class == kind.aircraft_class)
+			return;
 	}
+	if (self->kind_count < KINDS_MAX)
+		self->kinds[self->kind_count++] = kind;
+	else
+		self->has_more_kinds = true;
 }
 
 /* Prepare to compute a pad's prices for the call's company. The result is valid
@@ -77,11 +85,13 @@ static struct pricing *pricing_of(const struct api_call *call,
 {
 	static struct pricing self;
 
+	self.call = call;
 	self.state = ledger_state(call->airway);
 	self.pad = pad;
 	self.pad_id = pad_id;
 	self.operator_id = operator_id;
 	self.kind_count = 0;
+	self.has_more_kinds = false;
 	self.question = (struct price_question){.port = pad->index,
 		.pad = pad->pad,
 		.operator_key = call->company->pair.key};
@@ -93,9 +103,10 @@ static bool is_yen(struct view currency)
 	return currency.size == 0 || view_equal(currency, view_text(YEN));
 }
 
-/* Try both movements with each kind of aircraft. A combination without an
- * amount does not count: the ledger refuses its reservation. */
-static struct quote quote_of(struct pricing *self, time_ms from, time_ms until)
+/* Try a movement, or both (PERCH_ANY), with each kind of aircraft. A
+ * combination without an amount does not count: the ledger refuses it. */
+static struct quote quote_for(
+	struct pricing *self, time_ms from, time_ms until, uint8_t movement)
 {
 	struct quote quote = {.least = INT64_MAX};
 	struct price_sum sum;
@@ -104,6 +115,10 @@ static struct quote quote_of(struct pricing *self, time_ms from, time_ms until)
 	for (size_t i = 0; i < 2 * (self->kind_count + 1); i++) {
 		self->question.movement =
 			i % 2 ? PERCH_ARRIVAL : PERCH_DEPARTURE;
+		if (movement != PERCH_ANY &&
+			movement != self->question.movement)
+			continue;
+
 		self->question.aircraft =
 			i < 2 ? view_text("") : self->kinds[i / 2 - 1].aircraft;
 		bool has_amount =
@@ -116,12 +131,62 @@ static struct quote quote_of(struct pricing *self, time_ms from, time_ms until)
 		quote.fields |= sum.fields;
 		quote.least = amount < quote.least ? amount : quote.least;
 		quote.most = amount > quote.most ? amount : quote.most;
-		quote.is_known =
-			is_yen(sum.currency) && quote.most <= INT32_MAX;
+		quote.is_known = is_yen(sum.currency) &&
+				 quote.most <= INT32_MAX &&
+				 !self->has_more_kinds;
 		if ((sum.fields & FIELDS_UNNAMED) == 0)
 			break;
 	}
 	return quote;
+}
+
+static struct quote quote_of(struct pricing *self, time_ms from, time_ms until)
+{
+	return quote_for(self, from, until, PERCH_ANY);
+}
+
+/* Let a quote cover another way to book its window, unless the ledger would
+ * refuse that. */
+static void quote_cover(struct quote *quote, struct quote other)
+{
+	if (other.least == INT64_MAX)
+		return;
+
+	quote->applies |= other.applies;
+	quote->least = other.least < quote->least ? other.least : quote->least;
+	quote->most = other.most > quote->most ? other.most : quote->most;
+	quote->is_known &= other.is_known && quote->most <= INT32_MAX;
+}
+
+/* The caller has one window for both ends of a short flight. On the ledger, the
+ * landing starts later; and a round trip is two reservations (flights.c). */
+static void cover_short_flight(
+	struct quote *quote, struct pricing *self, struct period window)
+{
+	static struct flight_end take_off, landing;
+	time_ms lands = window.from + PAIR_FLIGHT_MS_MIN;
+
+	if (lands < window.until)
+		quote_cover(quote,
+			quote_for(self, lands, window.until, PERCH_ARRIVAL));
+
+	take_off = (struct flight_end){
+		.pad = *self->pad, .start = window.from, .end = window.until};
+	if (!flight_add_return(&take_off, &landing))
+		return;
+
+	struct quote sum =
+		quote_for(self, take_off.start, take_off.end, PERCH_DEPARTURE);
+	struct quote back =
+		quote_for(self, landing.start, landing.end, PERCH_ARRIVAL);
+	if (sum.least == INT64_MAX || back.least == INT64_MAX)
+		return;
+
+	sum.applies |= back.applies;
+	sum.is_known &= back.is_known;
+	sum.least += back.least;
+	sum.most += back.most;
+	quote_cover(quote, sum);
 }
 
 static int64_t amount_of(struct pricing *self, time_ms from, int64_t minutes)
@@ -244,7 +309,7 @@ static cJSON *rates_in(struct pricing *self, struct period range)
 }
 
 /* Add the kinds of aircraft that the company may fly, if a price needs them. */
-static void add_fleet(struct pricing *self, const struct airway *airway)
+static void add_fleet(struct pricing *self, struct period window)
 {
 	static struct policy_record policy;
 	struct expression formula;
@@ -258,10 +323,9 @@ static void add_fleet(struct pricing *self, const struct airway *airway)
 			fields |= formula.fields;
 	}
 
-	if ((fields & (FIELD_BIT(CLASS) | FIELD_BIT(MASS))) == 0)
-		return;
-	for (size_t i = 0; i < airway->company_count; i++)
-		add_kinds(self, &airway->companies[i].pair.key);
+	self->question.window = window;
+	if ((fields & (FIELD_BIT(CLASS) | FIELD_BIT(MASS))) != 0)
+		fleet_visit(self->call, add_kind, self);
 }
 
 /* A list has many pads, so it tries no aircraft. */
@@ -281,9 +345,15 @@ static void add_quote(struct api_call *call, cJSON *resource,
 	struct pricing *self, struct period window)
 {
 	cJSON *list = cJSON_AddArrayToObject(resource, "priceInfos");
+	time_ms spare =
+		USUAL_MINUTES * LOCAL_MINUTE_MS - (window.until - window.from);
 
-	add_fleet(self, call->airway);
+	add_fleet(self, window);
 	struct quote quote = quote_of(self, window.from, window.until);
+	if (spare > 0 || (spare == 0 && fleet_was_asked(call, view_text(""),
+						window, true)))
+		cover_short_flight(&quote, self, window);
+
 	if (quote.applies && !quote.is_known) {
 		call_refuse(call, MHD_HTTP_CONFLICT,
 			TEXT(call,

@@ -247,6 +247,79 @@ def the_price_is_the_ledgers(c, service):
     c.wallet("kansai", *price, "fee", "--remove")
 
 
+def a_short_window_may_be_a_round_trip(c, service):
+    """The ledger charges for both halves, but the caller asks once."""
+    bob = AirwaySystem(Caller(service, "bob"))
+    price = "set-price", "--port", "kansai", "--name", "fee"
+
+    for formula, wanted in (("250", 500), ("20 * length", 200),
+                            ("100 + 50 * (movement == arrival)", 250)):
+        c.wallet("kansai", *price, "--price", formula)
+        same(bob.hold(Plan("kansai", "kansai", 9100, 10)), wanted)
+    c.wallet("kansai", *price, "--price", "250")
+    same([bob.hold(Plan("kansai", "naha", 9100, minutes))
+          for minutes in (1, 15, 40)], [250] * 3)
+    same(bob.hold(Plan("kansai", "kansai", 9150, 15, new_id())), 500)
+
+    # The landing of a short flight starts a minute later than was asked.
+    c.wallet("kansai", *price, "--remove")
+    c.wallet("kansai", *price, "--price", "20 * length", "--from", at(9101))
+    same(bob.hold(Plan("naha", "kansai", 9100, 10)), 180)
+    c.wallet("kansai", *price, "--remove")
+
+
+def a_lender_does_not_raise_the_price(c, service):
+    """A loan needs no consent, and its owner needs no place in the service."""
+    bob, heavy = AirwaySystem(Caller(service, "bob")), new_id()
+    serial = heavy.replace("-", "").upper()
+    price = "set-price", "--port", "kansai", "--name", "fee"
+    c.wallet("authority", "register", "operator", "--name", "carol", "--party",
+             c.new_wallet("carol"))
+    c.wallet("carol", "register-aircraft", serial, "--class", 1, "--mass", "90kg")
+    c.wallet("carol", "lend-aircraft", serial, "--party", c.public_key("bob"))
+    has(bob.fleet()[heavy], ownerType=2)
+
+    c.wallet("kansai", *price, "--price", "mass")
+    same(bob.price("kansai", 20, 9200, 9215), 90000)
+    same(bob.hold(Plan("kansai", "naha", 9300, 40, heavy)), 90000)
+    own = new_id()
+    c.wallet("bob", "register-aircraft", own.replace("-", "").upper(),
+             "--class", 1, "--mass", "5kg")
+    same(bob.hold(Plan("kansai", "naha", 9400, 40, own)), 5000)
+    c.wallet("kansai", *price, "--remove")
+
+
+def every_rescind_is_logged(c, service):
+    """Only the log shows who has asked, so its limit for repeats must not
+    apply."""
+    alice, bob = Caller(service, "alice"), Caller(service, "bob")
+    first, last = bob.book(element("naha", 9500), element("naha", 9510))
+
+    for _ in range(30):
+        alice.detail(first)
+    alice.cancel(last)
+    until(lambda: last in c.log(service.name), 5, "the log has the rescind")
+    bob.cancel(first)
+
+
+def a_suspended_company_harms_nobody(c, service):
+    alice, bob = Caller(service, "alice"), Caller(service, "bob")
+    party = "set-party", "--party", c.public_key("alice"), "--quota", 100
+    plan = Plan("haneda", "naha", 9600, 40, new_id())
+    AirwaySystem(bob).confirm(plan)
+
+    c.wallet("authority", *party, "--set", "down")
+    alice.refused(403, "DELETE", "/reserve/" + plan.port_ids[0],
+                  dronePortReservationIdFlag="true")
+    alice.refused(403, "DELETE", CLAIM + "/" + plan.aircraft_id,
+                  aircraftReservationIdFlag="true")
+    text = alice.refused(409, "POST", CLAIM, claim(new_id(), 9600, 9700))
+    expect("party_down" in text, text)
+
+    c.wallet("authority", *party, "--set", "up")
+    AirwaySystem(alice).cancel(plan)
+
+
 def the_owner_sets_prices(c, _):
     alice, bob = demo(c, "alice"), AirwaySystem(demo(c, "bob"))
 
@@ -269,6 +342,8 @@ def the_owner_sets_prices(c, _):
         "resources"][0]["priceInfos"], rates)
     for got, sent in zip(rates, wanted, strict=True):
         has({**got, "processingType": 1}, **sent)
+
+    bob.caller.refused(403, *change(rate(13000, 14000)))
 
     # The service refuses what the ledger would charge in another way.
     alice.refused(409, *change(rate(10500, 10600, price=900)))
@@ -300,5 +375,8 @@ def prepare(c):
 if __name__ == "__main__":
     with Cluster(nodes=3, airway=True) as cluster:
         main(sixty_flights, users_and_rescind, an_aircraft_is_in_one_place,
-             a_rented_aircraft, the_price_is_the_ledgers, the_owner_sets_prices,
+             a_rented_aircraft, the_price_is_the_ledgers,
+             a_short_window_may_be_a_round_trip,
+             a_lender_does_not_raise_the_price, every_rescind_is_logged,
+             a_suspended_company_harms_nobody, the_owner_sets_prices,
              health, arguments=[cluster, prepare(cluster)])

@@ -1,0 +1,27 @@
+/* airway/fleet.h -- the aircraft that a company may fly.
+ *
+ * The question for a price names no aircraft. But just before it, the published
+ * caller asks whether its aircraft is free for the flight. A loan needs no
+ * consent of the hirer, so that question shows which hired one is meant.
+ */
+#ifndef PERCH_AIRWAY_FLEET_H
+#define PERCH_AIRWAY_FLEET_H
+
+#include "airway.h"
+#include "contract/local_time.h"
+
+typedef void fleet_fn(
+	void *context, const struct key *owner, struct view serial);
+/* Call `visit` for each registered aircraft that the call's company owns or has
+ * hired. The owner may be any operator of the ledger. */
+void fleet_visit(const struct api_call *call, fleet_fn *visit, void *context);
+
+/* Note that the company has asked whether an aircraft is free in this time. */
+void fleet_note_question(
+	const struct api_call *call, const char *serial, struct period time);
+/* True if it has lately asked so for a time that contains this window, or that
+ * is this window (is_exact). An empty serial number stands for any aircraft. */
+bool fleet_was_asked(const struct api_call *call, struct view serial,
+	struct period window, bool is_exact);
+
+#endif
