@@ -142,7 +142,7 @@ TEST(the_loan_ends_during_a_flight_without_a_landing)
 	assert_it_can_only_land();
 }
 
-TEST(a_stranger_registers_an_aircraft_that_is_in_the_air)
+TEST(another_operator_registers_an_aircraft_that_is_in_the_air)
 {
 	leave_without_landing();
 	assert_int_equal(register_aircraft(BOB, "X1", BOB), 0);
