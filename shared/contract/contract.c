@@ -89,6 +89,19 @@ static uint8_t role_of(const struct op_context *context)
 		       : role;
 }
 
+/* A transaction that builds a flight may free a window and take it again. The
+ * waiting list gets only what is still free after its `join`. */
+static bool has_later_join(const struct op_context *context)
+{
+	const struct tx *tx = &context->tx->body;
+
+	for (size_t i = context->op_index + 1; i < tx->ops_count; i++) {
+		if (tx->ops[i].kind == OP_JOIN)
+			return tx->mode == TX_MODE_ALL;
+	}
+	return false;
+}
+
 static enum refusal run_op(struct op_context *context, const struct op *op)
 {
 	const struct op_kind *kind = op_find(op->kind);
@@ -100,7 +113,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		return REFUSAL_ROLE;
 	context->cause.kind = (uint8_t)op->kind;
 	enum refusal code = op_apply(context, op);
-	if (code == REFUSAL_GRANTED) {
+	if (code == REFUSAL_GRANTED && !has_later_join(context)) {
 		struct cause freed = context->cause;
 
 		freed.kind = 0;

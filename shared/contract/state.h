@@ -33,6 +33,9 @@ enum reservation_state {
 
 enum { MOVEMENT_ANY, MOVEMENT_DEPARTURE, MOVEMENT_ARRIVAL };
 
+/* A commitment that begins with this many zero bytes is a public label. */
+enum { LABEL_ZEROS = 4 };
+
 /* Bits of record_reservation.flags; contract.cddl explains them. */
 enum {
 	RECORD_AIRBORNE = 1,

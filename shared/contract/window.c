@@ -113,12 +113,14 @@ size_t window_conflicts(const struct state *state, const struct window *window,
 }
 
 /* Return the operator's name, or nothing if the reservation has confidential
- * details. */
+ * details. A label is not confidential. */
 static struct view public_operator(const struct state *state, uint32_t index)
 {
 	const struct reservation *one = reservation_at(state, index);
+	static const uint8_t zeros[LABEL_ZEROS];
 
-	if (one->is_private)
+	if (one->is_private &&
+		memcmp(&one->commitment, zeros, sizeof(zeros)) != 0)
 		return view_of(NULL, 0);
 	return name_view(&state_party_at(state, one->party)->name);
 }

@@ -293,11 +293,20 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		naive_differs(naive, "code", code, receipt->code) ||
 		naive_differs(naive, "operations", count, receipt->ops_count))
 		return false;
+
+	/* The waiting list is served only from this operation on. */
+	size_t last_join = 0;
+	for (size_t i = 0; i < count && tx->body.mode == TX_MODE_ALL; i++) {
+		if (tx->body.ops[i].kind == OP_JOIN)
+			last_join = i;
+	}
+
 	naive_copy(&before, naive);
 	for (size_t i = 0; i < count; i++) {
 		context.index = i;
 		context.body = tx->body.ops[i].body;
-		naive->freed_count = 0;
+		if (i == 0 || i > last_join)
+			naive->freed_count = 0;
 		naive->verdict = (struct naive_verdict){.unknown = ""};
 		naive->is_later_op = i > 0;
 		code = run_op(naive, &context);
@@ -307,7 +316,8 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 				naive, context.signer, &receipt->ops[i]))
 			return false;
 		if (code == REFUSAL_GRANTED) {
-			serve(naive);
+			if (i >= last_join)
+				serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {
 			naive_copy(naive, &before);
 			for (size_t k = 0; k < count; k++)
