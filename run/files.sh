@@ -241,6 +241,7 @@ company = "bob=$dir/keys/bob.key"
 owner = alice
 # Alice is also the airway's operator, and Bob lets her withdraw his flights.
 rescind = "bob=alice"
+no-outside-ports = yes
 $(printf 'controller = "%s"\n' "${controller_keys[@]}")
 jwt-keys = "$dir/keys/airway.jwk"
 jwt-issuer = demo

@@ -222,8 +222,9 @@ bool aircraft_is_claimed(const cJSON *element)
 {
 	cJSON *row = db_row(
 		"SELECT 1 FROM claims WHERE grouped = :groupReservationId"
-		" AND aircraft = :aircraftId AND start = :reservationTimeFrom "
-		"AND stop = :reservationTimeTo",
+		" AND company = :company AND aircraft = :aircraftId"
+		" AND start = :reservationTimeFrom AND stop = "
+		":reservationTimeTo",
 		element);
 	bool found = row != NULL && row->child != NULL;
 

@@ -66,7 +66,9 @@ struct airway {
 	struct identity identity;
 	bool was_fresh; /* the state has been the newest one at least once */
 	time_ms timeout_ms;
-	bool is_japanese; /* language without Accept-Language */
+	bool is_japanese;          /* language without Accept-Language */
+	bool has_no_outside_ports; /* both ends of each flight are booked here
+				    */
 	struct tokens tokens;
 	size_t company_count, controller_count, alias_count, pad_alias_count;
 	struct company companies[COMPANIES_MAX], open_data;
@@ -121,13 +123,13 @@ struct api_call {
 	struct hash tx_hash;
 	/* If it is granted, go on before the state has its block. */
 	bool needs_no_state;
-	struct hash operations; /* the last transaction's hash, less its id */
 	bool is_granted; /* the outcome of its last transaction: granted, */
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;
 	/* reserve.c owns these. */
 	bool is_booking;        /* the call has sent a `reserve` */
-	bool is_one_way;        /* a take-off gets no landing on its own pad */
+	bool is_one_way;        /* a single end gets no half on its own pad */
+	struct hash attempt;    /* the last transaction, less its id */
 	unsigned withdrawn_for; /* a refusal that has undone its booking */
 };
 
@@ -183,7 +185,6 @@ bool ledger_is_fresh(struct api_call *call);
 /* Sign and send a transaction. The call waits for its final block. */
 void ledger_submit(struct api_call *call, const struct keypair *signer,
 	const struct perch_tx *tx);
-struct hash ledger_hash_operations(const struct perch_tx *tx);
 /* Return when a transaction that is signed now expires. */
 time_ms ledger_valid_until(const struct airway *airway);
 void ledger_take(struct airway *airway, const struct perch_event *event);

@@ -15,14 +15,14 @@
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
 
-/* Some live reservations (db.h), and the notes of some ended ones. The take-off
+/* Some live reservations (db.h), and the notes of some ended ones. One half
  * of a round trip stands for both halves. */
 #define SOURCE(live_from, live, ended_from, ended) \
 	"SELECT l.id, l.pad, l.start, l.stop, l.state, l.usage," \
 	" coalesce(l.aircraft, n.aircraft) AS aircraft," \
 	" l.serial, l.company, l.grouped, n.route, n.created, n.changed" \
 	" FROM " live_from " AS l LEFT JOIN notes AS n ON n.id = l.id" \
-	" WHERE " live " AND NOT is_return" \
+	" WHERE " live " AND NOT is_hidden" \
 	" UNION ALL SELECT id, n.pad, start, stop, state, usage, aircraft," \
 	" serial, company, grouped, route, created, changed FROM " ended_from \
 	" AS n WHERE " ended " AND NOT EXISTS (SELECT 1 FROM live(n.id))"
@@ -251,19 +251,22 @@ static void keep_ended(const struct airway *airway, const struct move *move,
 }
 
 /* A round trip has one note for both halves. */
-static void keep_return(const struct record_reservation *landing)
+static void keep_added(const struct record_reservation *added)
 {
 	char text[UUID_SIZE];
-	struct id take_off;
+	struct id half;
 
-	if (landing->pair.size != ID_SIZE)
+	if (added->pair.size != ID_SIZE)
 		return;
-	memcpy(&take_off, landing->pair.data, ID_SIZE);
+	memcpy(&half, added->pair.data, ID_SIZE);
 
 	cJSON *values = cJSON_CreateObject();
-	cJSON_AddStringToObject(values, "id", uuid_write(text, &take_off));
-	cJSON_AddNumberToObject(values, "stop", (double)landing->end);
-	db_run("UPDATE notes SET stop = :stop WHERE id = :id", values);
+	cJSON_AddStringToObject(values, "id", uuid_write(text, &half));
+	cJSON_AddNumberToObject(values, "stop", (double)added->end);
+	cJSON_AddNumberToObject(values, "start", (double)added->start);
+	db_run("UPDATE notes SET start = min(start, :start),"
+	       " stop = max(stop, :stop) WHERE id = :id",
+		values);
 	cJSON_Delete(values);
 }
 
@@ -275,16 +278,15 @@ void bookings_keep_ended(
 	for (size_t i = 0; i < moves->count; i++) {
 		const struct move *move = &moves->items[i];
 		if (move->to >= RESERVATION_RELEASED &&
-			!is_return(&move->record) &&
+			!is_added(&move->record) &&
 			company_of(airway, &move->record.operator_key) != NULL)
 			keep_ended(airway, move, block);
 	}
 
 	for (size_t i = 0; i < moves->count; i++) {
 		const struct move *move = &moves->items[i];
-		if (move->to >= RESERVATION_RELEASED &&
-			is_return(&move->record))
-			keep_return(&move->record);
+		if (move->to >= RESERVATION_RELEASED && is_added(&move->record))
+			keep_added(&move->record);
 	}
 }
 

@@ -1,13 +1,12 @@
 /* airway/call.c -- check the input of a call, and write its answer. Each error
  * is a sentence for people, in English or Japanese. */
-#include "groups.h"
+#include "airway.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
-#include "client/convert.h"
 #include "clock/clock.h"
 
 enum { DETAIL_MAX = 2048 }; /* more than the longest sentence needs */
@@ -190,33 +189,11 @@ static void append_rule(char text[DETAIL_MAX], const struct api_call *call)
 			refusal->unknown);
 }
 
-/* Return the operator of a reservation in the way. A receipt leaves it out if
- * there is a commitment, but a group's tag is not confidential. */
-static const char *holder_of(char room[PERCH_NAME_MAX + 1],
-	const struct api_call *call, const struct perch_conflict *conflict)
-{
-	const struct state *state = ledger_state(call->airway);
-	struct id id = write_id(&conflict->reservation);
-	struct record_reservation record;
-	struct record_party party;
-	struct group_tag tag;
-
-	if (conflict->operator_name[0] != '\0')
-		return conflict->operator_name;
-	if (!state_reservation(state, &id, &record) ||
-		!tag_read(&tag, &record) ||
-		!state_party(state, &record.operator_key, &party))
-		return TEXT(call, "(confidential)", "(非公開)");
-
-	convert_text(room, PERCH_NAME_MAX + 1, party.name);
-	return room;
-}
-
 void call_explain(struct api_call *call, const char *id)
 {
 	const struct perch_outcome *refusal = &call->refusal;
 	const char *comma = TEXT(call, ", ", "、");
-	char text[DETAIL_MAX] = "", name[PERCH_NAME_MAX + 1];
+	char text[DETAIL_MAX] = "";
 
 	append(text, "%s: %s (%s)", id,
 		perch_refusal_text(refusal->code, TEXT(call, "en", "ja")),
@@ -229,7 +206,9 @@ void call_explain(struct api_call *call, const char *id)
 		append(text, "%s%s ",
 			i > 0 ? comma
 			      : TEXT(call, ". In the way: ", "。重なる予約: "),
-			holder_of(name, call, other));
+			other->operator_name[0] != '\0'
+				? other->operator_name
+				: TEXT(call, "(confidential)", "(非公開)"));
 		append_window(text, call, other->start, other->end);
 	}
 

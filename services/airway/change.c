@@ -114,29 +114,29 @@ static void move(struct api_call *call, const struct record_reservation *record,
 	const struct named_pad *pad, const char *pad_id)
 {
 	const char *name = pad->port.pads[pad->pad].name;
-	time_ms was_start = (time_ms)record->start;
-	time_ms was_end = booking_end(ledger_state(call->airway), record);
+	struct period was = booking_window(ledger_state(call->airway), record);
 	time_ms start =
-		member_integer(call->values, "reservationTimeFrom", was_start);
+		member_integer(call->values, "reservationTimeFrom", was.from);
 	time_ms end =
-		member_integer(call->values, "reservationTimeTo", was_end);
+		member_integer(call->values, "reservationTimeTo", was.until);
 	bool stays =
-		start == was_start && view_equal(view_text(name), record->pad);
+		start == was.from && view_equal(view_text(name), record->pad);
 	struct perch_id id;
 
-	if (call->is_granted || (stays && end == was_end)) {
+	if (call->is_granted || (stays && end == was.until)) {
 		answer_changed(call, record);
 	} else if (call->refusal.code != 0) {
 		call_explain(call, pad_id);
 	} else if (!call_check_window(call, start, end)) {
 		return;
-	} else if (was_end != (time_ms)record->end) {
+	} else if (was.from != (time_ms)record->start ||
+		   was.until != (time_ms)record->end) {
 		move_round_trip(call, record, pad, start, end);
 	} else {
 		convert_id(&id, &record->id);
 		perch_tx_start(&tx, PERCH_ALL);
 		enum perch_err err =
-			stays && end > was_end &&
+			stays && end > was.until &&
 					start < clock_wall() + pad->port.lead
 				? perch_tx_extend(&tx, &id, end)
 				: perch_tx_amend(&tx, &id,
@@ -282,19 +282,45 @@ static void cancel_group(struct api_call *call, const char *id)
 		answer_empty(call, id);
 }
 
-/* The caller has given up a reservation that has ended. If that was lost, the
- * other end of its flight may be booked again. */
-static void cancel_ended(struct api_call *call)
+/* Add a `cancel` for the landing that was added to this take-off. */
+static void add_cancel_of_return(
+	struct api_call *call, const char *group, const char *take_off)
+{
+	struct id id, added[PERCH_OPS_MAX];
+	struct record_reservation record;
+	cJSON *members = group == NULL ? NULL : group_members(call, group);
+	const cJSON *member;
+
+	CHECK(uuid_read(&id, take_off));
+	cJSON_ArrayForEach (member, members) {
+		if (member_read(call, member, &record) && is_added(&record) &&
+			view_equal(record.pair, view_of(&id, ID_SIZE)))
+			add_cancel(added, &record);
+	}
+	cJSON_Delete(members);
+}
+
+/* The caller has given up a reservation that has ended. A round trip may still
+ * have its landing. If the reservation was lost, the other end of its flight
+ * may be booked again. */
+static void cancel_ended(struct api_call *call, const char *id)
 {
 	cJSON *found = booking_find(call, false);
 
 	if (found == NULL)
 		return;
+	add_cancel_of_return(
+		call, member_text(found, "groupReservationId"), id);
 	cJSON_Delete(found);
+	if (call->status != 0)
+		return;
 
-	if (db_run("UPDATE notes SET lost = 0, changed = :now WHERE id = :id"
-		   " AND lost",
-		    call->values))
+	if (tx.op_count > 0)
+		submit_cancels(call, id);
+	else if (db_run("UPDATE notes SET lost = 0, changed = :now WHERE id = "
+			":id"
+			" AND lost",
+			 call->values))
 		call_answer(call, NULL);
 	else
 		call_fail(call);
@@ -325,7 +351,7 @@ void serve_cancel(struct api_call *call)
 	if (!ledger_is_fresh(call))
 		return;
 	if (is_single)
-		cancel_ended(call);
+		cancel_ended(call, id);
 	else
 		cancel_group(call, id);
 }

@@ -15,10 +15,12 @@
 void end_read(struct flight_end *out, const struct airway *airway,
 	const struct record_reservation *record)
 {
+	struct period window = booking_window(ledger_state(airway), record);
+
 	*out = (struct flight_end){
 		.movement = (unsigned)record->movement,
-		.start = (time_ms)record->start,
-		.end = booking_end(ledger_state(airway), record),
+		.start = window.from,
+		.end = window.until,
 		.id = record->id,
 		.exists = true,
 		.record = *record,
@@ -68,20 +70,22 @@ void flight_fit(struct flight_end *take_off, struct flight_end *landing)
 		later(landing->start, take_off->start + PAIR_FLIGHT_MS_MIN);
 }
 
-bool flight_add_return(struct flight_end *take_off, struct flight_end *landing)
+bool flight_add_half(struct flight_end *self, struct flight_end *added)
 {
-	time_ms end = take_off->end;
+	struct period window = {self->start, self->end};
+	bool leaves = self->movement == PERCH_DEPARTURE;
 
-	*landing = *take_off;
-	landing->movement = PERCH_ARRIVAL;
-	landing->exists = false;
-	landing->tag.is_return = 1;
-	flight_fit(take_off, landing);
+	*added = *self;
+	added->movement = leaves ? PERCH_ARRIVAL : PERCH_DEPARTURE;
+	added->exists = false;
+	added->tag.is_added = 1;
+	flight_fit(leaves ? self : added, leaves ? added : self);
 
-	if (take_off->end - take_off->start >= WINDOW_MS_MIN &&
-		landing->end - landing->start >= WINDOW_MS_MIN)
+	if (self->end - self->start >= WINDOW_MS_MIN &&
+		added->end - added->start >= WINDOW_MS_MIN)
 		return true;
-	take_off->end = end;
+	self->start = window.from;
+	self->end = window.until;
 	return false;
 }
 
@@ -94,13 +98,14 @@ time_ms rank_of(time_ms start, uint64_t movement)
 
 /* Return how far a reservation is from `self`, in the direction of its other
  * end. Below 0: it is on the other side, or has no part in this flight. */
-static time_ms distance_of(
+static time_ms distance_of(const struct state *state,
 	const struct flight_end *self, const struct record_reservation *record)
 {
-	time_ms distance = rank_of((time_ms)record->start, record->movement) -
+	time_ms start = booking_window(state, record).from;
+	time_ms distance = rank_of(start, record->movement) -
 			   rank_of(self->start, self->movement);
 
-	if (record->movement == PERCH_ANY || is_return(record) ||
+	if (record->movement == PERCH_ANY || is_added(record) ||
 		(self->exists && id_equal(&record->id, &self->id)) ||
 		(record->aircraft.size > 0 && self->serial[0] != '\0' &&
 			!view_equal(record->aircraft, view_text(self->serial))))
@@ -167,6 +172,7 @@ static enum other_end find_lost(
 enum other_end flight_find_other(struct api_call *call,
 	const struct flight_end *self, struct flight_end *out)
 {
+	const struct state *state = ledger_state(call->airway);
 	char group[UUID_SIZE];
 	struct record_reservation record, nearest;
 	time_ms least = INT64_MAX;
@@ -181,7 +187,7 @@ enum other_end flight_find_other(struct api_call *call,
 
 	cJSON_ArrayForEach (member, members) {
 		time_ms distance = member_read(call, member, &record)
-					   ? distance_of(self, &record)
+					   ? distance_of(state, self, &record)
 					   : -1;
 		if (distance >= 0 && distance < least) {
 			least = distance;
@@ -248,7 +254,7 @@ static void write_single(struct perch_tx *tx, const struct api_call *call,
 		struct perch_id half_id = client_id(&half.id);
 		CHECK(perch_tx_split(tx, &id) == PERCH_OK);
 		version++;
-		if (is_return(&half))
+		if (is_added(&half))
 			CHECK(perch_tx_cancel(tx, &half_id) == PERCH_OK);
 	}
 
@@ -294,10 +300,10 @@ void flight_write_join(struct perch_tx *tx, const struct api_call *call,
 void flight_write_move(struct perch_tx *tx, const struct api_call *call,
 	struct flight_end *wanted)
 {
-	static struct flight_end landing;
+	static struct flight_end added;
 
-	if (flight_add_return(wanted, &landing))
-		write_pair(tx, call, &landing, wanted);
+	if (flight_add_half(wanted, &added))
+		write_pair(tx, call, &added, wanted);
 	else
 		write_single(tx, call, wanted);
 }

@@ -10,7 +10,7 @@
 
 _Static_assert(sizeof(struct group_tag) == HASH_SIZE, "a tag is a commitment");
 
-static const uint8_t mark[4] = {'a', 'w', 'a', 'y'};
+static const uint8_t mark[LABEL_ZEROS + 1] = {[LABEL_ZEROS] = 'a'};
 static uint64_t indexed_height; /* UINT64_MAX: the index is incomplete */
 
 /* ---- tags ---- */
@@ -48,19 +48,41 @@ bool half_find(const struct state *state,
 	return state_reservation(state, &id, out);
 }
 
-bool is_return(const struct record_reservation *record)
+bool is_added(const struct record_reservation *record)
 {
 	struct group_tag tag;
-	return tag_read(&tag, record) && tag.is_return != 0;
+	return tag_read(&tag, record) && tag.is_added != 0;
 }
 
-time_ms booking_end(
+/* Any operator can write a tag, so the mark alone must not hide a slot. */
+static bool stands_for(const struct record_reservation *self,
+	const struct record_reservation *half)
+{
+	return is_added(half) && !is_added(self) &&
+	       view_equal(self->port, half->port) &&
+	       view_equal(self->pad, half->pad);
+}
+
+bool is_hidden(
 	const struct state *state, const struct record_reservation *record)
 {
 	struct record_reservation half;
-	return (time_ms)(half_find(state, record, &half) && is_return(&half)
-				 ? half.end
-				 : record->end);
+	return half_find(state, record, &half) && stands_for(&half, record);
+}
+
+struct period booking_window(
+	const struct state *state, const struct record_reservation *record)
+{
+	struct period window = {(time_ms)record->start, (time_ms)record->end};
+	struct record_reservation half;
+
+	if (!half_find(state, record, &half) || !stands_for(record, &half))
+		return window;
+	if (half.start < record->start)
+		window.from = (time_ms)half.start;
+	else
+		window.until = (time_ms)half.end;
+	return window;
 }
 
 /* ---- the index ---- */

@@ -7,14 +7,15 @@
 #define PERCH_AIRWAY_GROUPS_H
 
 #include "db.h"
+#include "contract/local_time.h"
 
 /* The content of a reservation's `commitment`. */
 struct group_tag {
-	uint8_t mark[4]; /* distinguishes it from a hash */
+	uint8_t mark[LABEL_ZEROS + 1]; /* a label, and one of this API */
 	struct id group;
-	uint8_t request[10]; /* start of the request's hash */
-	uint8_t place;       /* the element's position in order of time */
-	uint8_t is_return;   /* 1: the service has added this landing */
+	uint8_t request[9]; /* start of the request's hash */
+	uint8_t place;      /* the element's position in order of time */
+	uint8_t is_added;   /* 1: the service has added this half */
 };
 
 /* ---- groups.c: tags, and the members of a group ---- */
@@ -28,10 +29,13 @@ char *group_name(char out[UUID_SIZE], const struct record_reservation *record);
 bool half_find(const struct state *state,
 	const struct record_reservation *record,
 	struct record_reservation *out);
-/* True for the landing of a round trip, whose id no caller has. */
-bool is_return(const struct record_reservation *record);
-/* Return the end of a booking: for a round trip, that of its landing. */
-time_ms booking_end(
+/* True for the half of a round trip whose id no caller has. */
+bool is_added(const struct record_reservation *record);
+/* True if this half is added to a live one, which stands for both. */
+bool is_hidden(
+	const struct state *state, const struct record_reservation *record);
+/* Return the window of a booking: for a round trip, that of both halves. */
+struct period booking_window(
 	const struct state *state, const struct record_reservation *record);
 
 /* Update the index of groups after a block. */
@@ -68,9 +72,9 @@ void end_read(struct flight_end *out, const struct airway *airway,
 time_ms rank_of(time_ms start, uint64_t movement);
 /* Shorten the windows as far as the ledger demands for a flight. */
 void flight_fit(struct flight_end *take_off, struct flight_end *landing);
-/* Divide a take-off's window into a take-off and a landing. False: it is too
- * short for that, and nothing has changed. */
-bool flight_add_return(struct flight_end *take_off, struct flight_end *landing);
+/* Divide the window of `self` into a take-off and a landing. False: it is too
+ * short for that, and `self` has not changed. */
+bool flight_add_half(struct flight_end *self, struct flight_end *added);
 
 enum other_end { OTHER_NONE, OTHER_FOUND, OTHER_LOST, OTHER_FAILED };
 /* Find the end with which this one is a flight. OTHER_FAILED: the call is
@@ -91,8 +95,8 @@ void flight_write_move(struct perch_tx *tx, const struct api_call *call,
 
 /* ---- aircraft.c ---- */
 
-/* True if the group of an element of POST /reserve has reserved its aircraft
- * for exactly the element's window. */
+/* True if the company and group of an element of POST /reserve have reserved
+ * its aircraft for exactly the element's window. */
 bool aircraft_is_claimed(const cJSON *element);
 
 #endif

@@ -205,19 +205,6 @@ time_ms ledger_valid_until(const struct airway *airway)
 					      : VALID_MS_MIN);
 }
 
-struct hash ledger_hash_operations(const struct perch_tx *tx)
-{
-	struct hasher hasher;
-
-	hash_start(&hasher);
-	for (size_t i = 0; i < tx->op_count; i++) {
-		hash_add(&hasher,
-			view_of(&tx->ops[i].kind, sizeof(tx->ops[i].kind)));
-		hash_add(&hasher, view_of(tx->ops[i].body, tx->ops[i].size));
-	}
-	return hash_end(&hasher);
-}
-
 /* One client sends for all companies, so the transaction is signed here. */
 void ledger_submit(struct api_call *call, const struct keypair *signer,
 	const struct perch_tx *tx)
@@ -256,7 +243,6 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	call->refusal.code = 0;
 	call->wallet = signer->key;
 	call->tx_id = body.id;
-	call->operations = ledger_hash_operations(tx);
 	call->tx_hash = signed_tx.hash;
 	start_wait(call);
 }

@@ -67,6 +67,9 @@ static struct setting settings[] = {
 	{"aircraft", "UUID=SERIAL...",
 		"serial number on the ledger for an aircraftId (default: the "
 		"UUID without dashes)"},
+	{"no-outside-ports", NULL,
+		"every flight begins and ends at a port of the ledger, so a "
+		"single end of up to 15 minutes is a round trip"},
 	{"api-key", "HASH",
 		"SHA-256 of the header ASSET-API-Key, as hex; without it, "
 		"publicDataExtract is refused"},
@@ -249,6 +252,8 @@ static void read_settings(void)
 			&options, "timeout", "say a time like 20s, 4m at most");
 
 	airway.is_japanese = options_japanese(&options);
+	airway.has_no_outside_ports =
+		options_flag(&options, "no-outside-ports");
 	airway.tokens.path = options_text(&options, "jwt-keys");
 	airway.tokens.issuer = options_text(&options, "jwt-issuer");
 	airway.tokens.audience = options_text(&options, "jwt-audience");

@@ -18,8 +18,8 @@ paths:
       description: >-
         Book all elements, or none. The answer comes when a quorum of the nodes
         has signed the block. A take-off and a landing of one group become a
-        flight, also in two calls. A single take-off of less than 15 minutes is
-        a round trip, until its group has a landing. While the reservations are
+        flight, also in two calls. A single end of up to 15 minutes can be a
+        round trip, until its group has the other. While the reservations are
         live, the same request gets the same ids.
       requestBody:
         required: true

@@ -47,6 +47,7 @@ struct element {
 	struct flight_end end;
 	int half;      /* index of the flight's other element, or NO_HALF */
 	unsigned pair; /* the flight's number in the transaction, or 0 */
+	struct hash members; /* the ids and versions that its group has */
 };
 
 struct reserve_request {
@@ -78,6 +79,7 @@ static bool read_element(
 	aircraft_serial(
 		end->serial, call->airway, member_text(values, "aircraftId"));
 	CHECK(uuid_read(&end->tag.group, out->group));
+	cJSON_AddStringToObject(values, "company", call->company->id);
 
 	return call_check_window(call, end->start, end->end) &&
 	       pad_find_usable(call, out->pad_id, &end->pad);
@@ -202,24 +204,32 @@ static bool has_single_end(const struct reserve_request *request)
 
 /* ---- the state ---- */
 
-/* Look for an element's live reservation. False: the call is refused. */
+/* Read an element's group, and look for its live reservation. False: the call
+ * is refused. */
 static bool find_booked(struct api_call *call, struct element *one)
 {
 	struct flight_end *end = &one->end;
 	struct perch_hash tag = tag_write(end->tag);
 	cJSON *members = group_members(call, one->group);
 	const cJSON *member;
+	struct record_reservation record;
+	struct hasher hasher;
 
+	hash_start(&hasher);
 	cJSON_ArrayForEach (member, members) {
-		end->exists = member_read(call, member, &end->record) &&
-			      view_equal(end->record.commitment,
-				      view_of(&tag, sizeof(tag)));
-		if (end->exists) {
-			end->id = end->record.id;
-			break;
+		if (!member_read(call, member, &record))
+			continue;
+		hash_add(&hasher, view_of(&record.id, ID_SIZE));
+		hash_add(&hasher,
+			view_of(&record.version, sizeof(record.version)));
+		if (view_equal(record.commitment, view_of(&tag, sizeof(tag)))) {
+			end->exists = true;
+			end->id = record.id;
+			end->record = record;
 		}
 	}
 
+	one->members = hash_end(&hasher);
 	cJSON_Delete(members);
 	return call->status == 0;
 }
@@ -235,9 +245,10 @@ static bool is_as_requested(
 			view_text(end->pad.port.pads[end->pad.pad].name)))
 		return false;
 
-	time_ms start = (time_ms)record->start;
-	time_ms stop = booking_end(state, record);
-	if (record->pair.size == 0 || stop != (time_ms)record->end)
+	struct period window = booking_window(state, record);
+	time_ms start = window.from, stop = window.until;
+	if (record->pair.size == 0 ||
+		stop - start != (time_ms)(record->end - record->start))
 		return start == end->start && stop == end->end;
 	return end->movement == PERCH_DEPARTURE
 		       ? start == end->start && stop <= end->end
@@ -317,13 +328,45 @@ static bool has_ended(const struct id *id)
 
 /* ---- transactions ---- */
 
-/* True if the ledger has just refused the operations of `tx`. Otherwise the
- * state has changed meanwhile, and another attempt makes sense. */
-static bool was_refused(const struct api_call *call)
+/* Hash the operations of `tx`, and the groups for which they were written.
+ * Other calls can join an end and split it again within one block. */
+static struct hash hash_attempt(const struct reserve_request *request)
 {
-	struct hash operations = ledger_hash_operations(&tx);
-	return call->refusal.code != 0 &&
-	       hash_equal(&operations, &call->operations);
+	struct hasher hasher;
+
+	hash_start(&hasher);
+	for (size_t i = 0; i < tx.op_count; i++) {
+		hash_add(&hasher,
+			view_of(&tx.ops[i].kind, sizeof(tx.ops[i].kind)));
+		hash_add(&hasher, view_of(tx.ops[i].body, tx.ops[i].size));
+	}
+
+	for (size_t i = 0; i < request->count; i++) {
+		if (is_single_end(&request->elements[i]))
+			hash_add(&hasher, view_of(&request->elements[i].members,
+						  HASH_SIZE));
+	}
+	return hash_end(&hasher);
+}
+
+/* True if the ledger has just refused `tx`. Otherwise the state has changed
+ * meanwhile, and another attempt makes sense. */
+static bool was_refused(const struct reserve_request *request)
+{
+	const struct api_call *call = request->call;
+
+	if (call->refusal.code == 0)
+		return false;
+	struct hash attempt = hash_attempt(request);
+	return hash_equal(&attempt, &call->attempt);
+}
+
+static void send_attempt(const struct reserve_request *request)
+{
+	struct api_call *call = request->call;
+
+	call->attempt = hash_attempt(request);
+	ledger_submit(call, &call->company->pair, &tx);
 }
 
 /* The airways know no holds. So at a port that holds reservations, the same
@@ -338,20 +381,29 @@ static bool needs_confirm(
 	       hold + request->elements[one->half].end.pad.port.hold > 0;
 }
 
-/* The published caller books a round trip of less than 15 minutes as one
- * take-off. That looks like the first call of a flight to another port, so it
- * gets a landing on its own pad until the group has another one. For exactly
- * 15 minutes, only the aircraft's reservation shows that the flight ends then.
- */
+/* The published caller books a round trip of up to 15 minutes in one call, as
+ * either end. That looks like the first call of a flight between two ports, so
+ * it gets a second half on its own pad until the group has another end.
+ *
+ * That end never comes if its port is not on the ledger. A landing from there
+ * would then wait for its added take-off, and end with it. So without
+ * --no-outside-ports, only a take-off of a short flight gets a half. */
 static bool may_be_round_trip(const struct reserve_request *request)
 {
-	const struct flight_end *end = &request->elements[0].end;
-	return request->count == 1 && end->movement == PERCH_DEPARTURE &&
-	       !request->call->is_one_way &&
-	       (end->end - end->start < END_WINDOW_MS ||
-		       (end->end - end->start == END_WINDOW_MS &&
-			       aircraft_is_claimed(
-				       request->elements[0].values)));
+	const struct element *one = &request->elements[0];
+	const struct flight_end *end = &one->end;
+	bool is_closed = request->call->airway->has_no_outside_ports;
+	time_ms length = end->end - end->start;
+
+	if (request->count > 1 || request->call->is_one_way ||
+		length > END_WINDOW_MS || end->movement == PERCH_ANY ||
+		(end->movement == PERCH_ARRIVAL && !is_closed))
+		return false;
+
+	/* The aircraft's reservation has the window of the whole flight. */
+	return length < END_WINDOW_MS ||
+	       (end->serial[0] == '\0' ? is_closed
+				       : aircraft_is_claimed(one->values));
 }
 
 /* Write the transaction that books the request, and return the id of its first
@@ -372,9 +424,10 @@ static struct id write_booking(struct reserve_request *request,
 		return first.id;
 	}
 
-	if (may_be_round_trip(request) && flight_add_return(&first, &second)) {
-		end_reserve(&tx, call, &first, 1);
-		end_reserve(&tx, call, &second, 1);
+	if (may_be_round_trip(request) && flight_add_half(&first, &second)) {
+		bool leaves = first.movement == PERCH_DEPARTURE;
+		end_reserve(&tx, call, leaves ? &first : &second, 1);
+		end_reserve(&tx, call, leaves ? &second : &first, 1);
 		if (first.pad.port.hold > 0)
 			end_confirm(&tx, &first.id, 1);
 		return first.id;
@@ -434,7 +487,7 @@ static void submit(
 	if (run_on_attempts(request, &request->tx_id,
 		    "REPLACE INTO attempts VALUES (:grouped, :company, :tx,"
 		    " :until)"))
-		ledger_submit(call, &call->company->pair, &tx);
+		send_attempt(request);
 	else
 		call_fail(call);
 }
@@ -472,12 +525,12 @@ static void book(struct reserve_request *request)
 			other = &found;
 	}
 
-	/* A port's rule may permit the take-off, but no round trip. */
+	/* A port's rule may permit this end, but no round trip. */
 	if (call->refusal.code == REFUSAL_PORT_RULE)
 		call->is_one_way = true;
 
 	(void)write_booking(request, &call->tx_id, other);
-	if (was_refused(call))
+	if (was_refused(request))
 		call_explain(call,
 			request->by_place[call->refused_op % request->count]
 				->pad_id);
@@ -508,25 +561,23 @@ static void answer_ids(const struct reserve_request *request)
 }
 
 /* Write what a booked element still needs: a `confirm` if its port has got a
- * hold time since our last block, or a `join` if the other end came at the same
- * time. */
+ * hold time since our last block, or a `join` if the other end, or a nearer
+ * one, came at the same time. */
 static void write_repair(struct api_call *call, const struct element *one)
 {
 	static struct flight_end self, other;
 	const struct record_reservation *record = &one->end.record;
-	struct record_reservation half;
 
 	if (record->state == RESERVATION_HELD) {
 		end_confirm(&tx, &record->id, record->version);
 		return;
 	}
 
-	if (!is_single_end(one) ||
-		(half_find(ledger_state(call->airway), record, &half) &&
-			!is_return(&half)))
+	if (!is_single_end(one))
 		return;
 	end_read(&self, call->airway, record);
-	if (flight_find_other(call, &self, &other) == OTHER_FOUND)
+	if (flight_find_other(call, &self, &other) == OTHER_FOUND &&
+		!view_equal(record->pair, view_of(&other.id, ID_SIZE)))
 		flight_write_join(&tx, call, &self, &other);
 }
 
@@ -578,8 +629,8 @@ static void answer_booked(const struct reserve_request *request)
 	call->needs_no_state = false;
 	if (tx.op_count == 0)
 		answer_ids(request);
-	else if (!was_refused(call))
-		ledger_submit(call, &call->company->pair, &tx);
+	else if (!was_refused(request))
+		send_attempt(request);
 	else if (call->is_booking)
 		withdraw(request);
 	else

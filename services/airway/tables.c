@@ -16,7 +16,7 @@
 enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };
 enum { LIVE_ID = COLUMN_PAD + 1, LIVE_START, LIVE_STOP, LIVE_STATE };
 enum { LIVE_USAGE = LIVE_STATE + 1, LIVE_AIRCRAFT, LIVE_SERIAL, LIVE_COMPANY };
-enum { LIVE_GROUP = LIVE_COMPANY + 1, LIVE_IS_RETURN };
+enum { LIVE_GROUP = LIVE_COMPANY + 1, LIVE_IS_HIDDEN };
 enum { PADS_FROM = COLUMN_PAD + 1, PADS_UNTIL, PADS_LAT, PADS_LON, PADS_BAN };
 
 #define FIRST_COLUMNS "key HIDDEN, after HIDDEN, before HIDDEN, pad TEXT,"
@@ -58,7 +58,7 @@ static int on_connect(sqlite3 *db, void *airway, int count,
 				   : "CREATE TABLE live (" FIRST_COLUMNS
 				     " id TEXT, start, stop, state, usage,"
 				     " aircraft, serial, company, grouped,"
-				     " is_return)");
+				     " is_hidden)");
 }
 
 static int on_disconnect(sqlite3_vtab *table)
@@ -226,16 +226,14 @@ static void put_live(
 	const struct record_reservation *live = &cursor->reservation;
 	const struct airway *airway = cursor->table->airway;
 	const struct company *company;
-	struct record_reservation take_off;
 	char text[UUID_SIZE];
 
 	if (column == LIVE_ID) {
 		put_text(out, uuid_write(text, &live->id));
 	} else if (column == LIVE_START || column == LIVE_STOP) {
+		struct period window = booking_window(cursor->state, live);
 		sqlite3_result_int64(
-			out, column == LIVE_START
-				     ? (time_ms)live->start
-				     : booking_end(cursor->state, live));
+			out, column == LIVE_START ? window.from : window.until);
 	} else if (column == LIVE_STATE) {
 		sqlite3_result_int(out, (int)live->state);
 	} else if (column == LIVE_USAGE) {
@@ -250,10 +248,8 @@ static void put_live(
 		put_text(out, company == NULL ? NULL : company->id);
 	} else if (column == LIVE_GROUP) {
 		put_text(out, group_name(text, live));
-	} else if (column == LIVE_IS_RETURN) {
-		sqlite3_result_int(
-			out, is_return(live) &&
-				     half_find(cursor->state, live, &take_off));
+	} else if (column == LIVE_IS_HIDDEN) {
+		sqlite3_result_int(out, is_hidden(cursor->state, live));
 	}
 }
 

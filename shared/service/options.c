@@ -214,7 +214,8 @@ static const char file_settings[] =
 	"mavlink-pads mavlink-radius mavlink-system mavlink-vehicles mine "
 	"miners mqtt-broker mqtt-ca mqtt-cert mqtt-devices mqtt-key "
 	"mqtt-password "
-	"mqtt-telemetry mqtt-user node other owner pad pads page "
+	"mqtt-telemetry mqtt-user no-outside-ports node other owner pad pads "
+	"page "
 	"passphrase-file peer port port-id program publish request rescind "
 	"sim-faults sim-seed sim-speed sim-world skew stay tier timeout to "
 	"token topology user wait ";

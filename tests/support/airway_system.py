@@ -53,10 +53,10 @@ class Plan:
         width = min(minutes, END_MINUTES)
         self.ends = [(origin, 1, start, start + width),
                      (goal, 2, self.end - width, self.end)]
-        if origin == goal and minutes <= END_MINUTES:
-            del self.ends[1]  # equal windows at one port are one call
         if landing_first:
             self.ends.reverse()
+        if origin == goal and minutes <= END_MINUTES:
+            del self.ends[1]  # equal windows at one port are one call
         self.aircraft_id, self.port_ids = None, []
 
 

@@ -5,14 +5,17 @@ ledger, whichever of two services gets them, and in whichever order.
 The services have separate data, and follow different nodes.
 """
 import itertools
+import random
 import shutil
 import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
+from airway_system import seconds  # noqa: E402
 from airways import (EPOCH, Caller, Service, at, element,  # noqa: E402
-                     new_id, same, timetable)
+                     has, new_id, same, timetable)
 from cluster import LONG, Cluster, expect, main, until  # noqa: E402
+from signer import Signer  # noqa: E402
 
 PORTS = "haneda", "kansai", "naha", "slow"
 hours = itertools.count()
@@ -89,7 +92,7 @@ def every_flight_is_one(c, services):
 
 def legs_in_any_order(c, services):
     four = callers(2 * services)
-    for order in (*itertools.permutations(range(4)), *20 * ["at once"]):
+    for order in itertools.permutations(range(4)):
         minute = 120 * next(hours)
         both = {"aircraft": new_id(), "group": new_id()}
         legs = (ends("haneda", "slow", 10, minute=minute, **both) +
@@ -99,13 +102,35 @@ def legs_in_any_order(c, services):
         four[0].ok("DELETE", "/reserve/" + both["group"])
 
 
+def legs_at_once(c, services):
+    """Other calls join an end and split it while this one is on its way."""
+    four, chance = callers(2 * services), random.Random(1)
+    for _ in range(40 if LONG else 8):
+        wanted, groups = {}, [new_id() for _ in range(20)]
+        for number, group in enumerate(groups):
+            both = {"aircraft": new_id(), "group": group}
+            minute, minutes = 200 * number, (10, 30)[number % 2]
+            legs = (ends("haneda", "slow", minutes, minute=minute, **both) +
+                    ends("slow", "naha", 20, minute=minute + 60, **both))
+            chance.shuffle(four)
+            made = book_ends(four, legs, "at once")
+            wanted.update({made[0]: made[1], made[2]: made[3]})
+        same(flights(c), wanted)
+        for group in groups:
+            four[0].ok("DELETE", "/reserve/" + group)
+
+
 def a_round_trip_is_one_booking(c, services):
     here, there = callers(services)
-    for port in "naha", "slow":
+    for port, usage, (minutes, aircraft) in itertools.product(
+            ("naha", "slow"), (0, 1),
+            ((10, True), (14, False), (15, True), (15, False))):
         minute = 120 * next(hours)
-        sent = ends(port, port, 10, minute=minute)[0]
+        sent = ends(port, port, minutes, aircraft, minute)[usage]
+        if aircraft:
+            here.ok("POST", "/aircraft/reserve", sent)
         [made] = here.book(sent)
-        same(list(flights(c)), [made])
+        same([flight[usage] for flight in flights(c).items()], [made])
         same(there.book(sent), [made])
         same(there.listed(dronePortId=port), [made])
         same({name: there.detail(made)[name] for name in sent}, sent)
@@ -114,10 +139,73 @@ def a_round_trip_is_one_booking(c, services):
             "dronePortReservationId": made,
             "reservationTimeFrom": at(minute + 5),
             "reservationTimeTo": at(minute + 17)})
-        same(list(flights(c)), [made])
+        same([flight[usage] for flight in flights(c).items()], [made])
         here.cancel(made)
         same(ledger(c), {})
-        same(there.detail(made)["reservationTimeTo"], at(minute + 17))
+        has(there.detail(made), reservationTimeFrom=at(minute + 5),
+            reservationTimeTo=at(minute + 17))
+
+
+def an_end_of_an_outside_flight_stays_single(c, _):
+    service = Service(c, "open")
+    alice = Caller(service, "alice")
+    for usage, minutes in (1, 10), (1, 15), (0, 15):
+        [made] = alice.book(ends("naha", "naha", minutes, False)[usage])
+        same(list(ledger(c)), [made])
+        alice.cancel(made)
+    service.stop()
+
+
+def a_waiting_rival_gets_no_half(c, services):
+    """The added half is cancelled just before its end takes the window back."""
+    here, there = callers(services)
+    for way in (0, 1), (1, 0):
+        both = ends("naha", "haneda", 10)
+        first = both[way[0]]
+        here.book(first)
+        start = both[0]["reservationTimeFrom"]
+        minute = (seconds(start) - EPOCH) / 60 + (6, 2)[way[0]]
+        [receipt] = c.wallet(
+            "bob", "reserve", "--port", first["dronePortId"], "--pad", "A",
+            "--from", at(minute), "--for", "2m", "--queue")["receipts"]
+        up, down = book_ends((there, there), both, way)
+        c.wallet("bob", "cancel", receipt["reservation"])
+        same(flights(c), {up: down})
+        here.cancel(up)
+
+
+def another_company_has_the_same_group(c, services):
+    alice, bob = Caller(services[0], "alice"), Caller(services[1], "bob")
+    up, down = ends("haneda", "naha", 40, False)
+    bob.book({**down, "dronePortId": "kansai"})
+    made = book_ends((alice, alice), (up, down), (0, 1))
+    same(alice.listed(groupReservationId=up["groupReservationId"]), made)
+
+    [receipt] = c.wallet("bob", "reserve", "--port", "naha", "--pad", "A",
+                         "--from", down["reservationTimeFrom"],
+                         code=1)["receipts"]
+    same([one["operator"] for one in receipt["conflicts"]], ["alice"])
+
+    bob.ok("DELETE", "/reserve/" + up["groupReservationId"])
+    same(flights(c), {made[0]: made[1]})
+    alice.cancel(made[0])
+
+
+def a_forged_tag_hides_no_slot(c, services):
+    """Bob marks the landing of a flight as the added half of a round trip."""
+    bob, start = Signer(c, "bob"), 1000 * seconds(at(120 * next(hours)))
+    made = [bob.do("op_reserve", port=port, pad="A", start=start + after,
+                   end=start + after + 60000, aircraft="", pair=0, movement=0,
+                   wait=0, tier=0, alternate_port="", alternate_pad="",
+                   commitment=tag, sealed=b"")[1]
+            for port, after, tag in (
+                ("haneda", 0, b""),
+                ("naha", 600000, b"\0\0\0\0a" + bytes(26) + b"\1"))]
+    same(bob.do("op_join", first=made[0], second=made[1])[0], "granted")
+    listed = callers(services)[0].listed(dronePortId="naha")
+    same(bob.do("op_cancel", reservation=made[0])[0], "granted")
+    bob.close()
+    same([one.replace("-", "") for one in listed], [made[1].hex()])
 
 
 def a_round_trip_is_flown(c, services):
@@ -139,6 +227,9 @@ def a_round_trip_is_flown(c, services):
     row = ledger(c)[landing]
     expect(row["airborne"] and row["aircraft"] == "SN9", row)
     c.wallet("authority", "cancel", row["reservation"], code=1)
+    text = here.refused(409, "DELETE", "/reserve/" + made,
+                        dronePortReservationIdFlag="true")
+    expect("airborne" in text, text)
 
     if LONG:
         until(lambda: 1000 * time.time() > row["start"], 100, "its window")
@@ -197,6 +288,19 @@ def a_cancellation_is_taken_back(c, services):
         same(flights(c), {up: down})
         here.ok("DELETE", "/reserve/" + details[0]["groupReservationId"])
         same(ledger(c), {})
+
+
+def a_service_is_killed_between_steps(c, services):
+    """The kill comes while the second end is on its way."""
+    for minutes, way in itertools.product((10, 15, 30), ((0, 1), (1, 0))):
+        both, here = ends("haneda", "slow", minutes, False), callers(services)[0]
+        here.book(both[way[0]])
+        here.send(*post(both[way[1]]))
+        services[0].kill()
+        services[0].start()
+        up, down = book_ends(callers(services), both, way[::-1])
+        same(flights(c), {up: down})
+        callers(services)[0].cancel(down)
 
 
 def the_database_is_lost(c, services):
@@ -275,16 +379,21 @@ def prepare(c):
     c.wallet("authority", "register", "port", "--name", "slow", "--party",
              c.new_wallet("slow"), "--pads", "A", "--hold", "1m", "--before",
              "1m", "--after", "2m")
-    return [Service(c, name, "--node", node["name"], "--timeout", "60s", *more)
+    return [Service(c, name, "--node", node["name"], "--timeout", "60s",
+                    "--no-outside-ports", *more)
             for name, node, more in zip(("here", "there"), c.json["nodes"], (
                 ["--controller", c.dir + "/keys/kansai.key"], []))]
 
 
 if __name__ == "__main__":
     with Cluster(nodes=3, controllers="sim", speed=30) as cluster:
-        main(every_flight_is_one, legs_in_any_order,
-             a_round_trip_is_one_booking, a_lost_end_refuses_the_other,
+        main(every_flight_is_one, legs_in_any_order, legs_at_once,
+             a_round_trip_is_one_booking,
+             an_end_of_an_outside_flight_stays_single,
+             a_waiting_rival_gets_no_half, another_company_has_the_same_group,
+             a_forged_tag_hides_no_slot, a_lost_end_refuses_the_other,
              a_refused_flight_books_nothing, a_cancellation_is_taken_back,
+             a_service_is_killed_between_steps,
              the_database_is_lost, a_ban_binds_every_service,
              a_round_trip_is_flown, the_ledger_is_restored,
              arguments=[cluster, prepare(cluster)])
