@@ -172,7 +172,7 @@ static void cover_short_flight(
 
 	take_off = (struct flight_end){
 		.pad = *self->pad, .start = window.from, .end = window.until};
-	if (!flight_add_return(&take_off, &landing))
+	if (!flight_add_half(&take_off, &landing))
 		return;
 
 	struct quote sum =
