@@ -170,8 +170,10 @@ static void cover_short_flight(
 		quote_cover(quote,
 			quote_for(self, lands, window.until, PERCH_ARRIVAL));
 
-	take_off = (struct flight_end){
-		.pad = *self->pad, .start = window.from, .end = window.until};
+	take_off = (struct flight_end){.pad = *self->pad,
+		.movement = PERCH_DEPARTURE,
+		.start = window.from,
+		.end = window.until};
 	if (!flight_add_half(&take_off, &landing))
 		return;
 
