@@ -67,8 +67,7 @@ struct airway {
 	bool was_fresh; /* the state has been the newest one at least once */
 	time_ms timeout_ms;
 	bool is_japanese;          /* language without Accept-Language */
-	bool has_no_outside_ports; /* both ends of each flight are booked here
-				    */
+	bool has_no_outside_ports; /* see may_be_round_trip */
 	struct tokens tokens;
 	size_t company_count, controller_count, alias_count, pad_alias_count;
 	struct company companies[COMPANIES_MAX], open_data;
