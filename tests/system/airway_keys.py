@@ -2,6 +2,7 @@
 """tests/system/airway_keys.py -- perch-airway uses each key and token, or names
 it with the reason. And the fate of one company's key harms no other company."""
 import base64
+import datetime
 import json
 import os
 import sys
@@ -12,7 +13,8 @@ from airways import Caller, Service, element, jwk, new_id, token  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 from keys import change_genesis  # noqa: E402
 
-from cryptography.hazmat.primitives import serialization  # noqa: E402
+from cryptography import x509  # noqa: E402
+from cryptography.hazmat.primitives import hashes, serialization  # noqa: E402
 from cryptography.hazmat.primitives.asymmetric import (ec, ed25519,  # noqa: E402
                                                        rsa)
 
@@ -42,6 +44,34 @@ def pem(key):
     return key.public_key().public_bytes(
         serialization.Encoding.PEM,
         serialization.PublicFormat.SubjectPublicKeyInfo).decode()
+
+
+def certificate(key, signer):
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "login")])
+    return x509.CertificateBuilder(
+        name, name, key.public_key(), 1, datetime.datetime(2020, 1, 1),
+        datetime.datetime(2021, 1, 1)).sign(
+            signer, hashes.SHA256()).public_bytes(
+                serialization.Encoding.PEM).decode()
+
+
+def certificates(c, service):
+    """Only a certificate's own key counts: neither its dates nor its signer."""
+    signer, small, big = new_key(), new_key(), rsa.generate_private_key(
+        65537, 2048)
+    service.set_keys(
+        "subject=login\n" + certificate(small, signer) +
+        certificate(big, signer) +
+        certificate(rsa.generate_private_key(65537, 1024), signer) +
+        "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
+
+    until(lambda: status_with(service, token("alice", small)) == 200, 20,
+          "the certificates are read")
+    for text, status in ((token("alice", big, "RS256"), 200),
+                         (token("alice", signer), 401), (token("alice"), 401)):
+        expect(status_with(service, text) == status, text)
+    logs(c, service, "key number 3 of %s: it is too short" % service.keys)
+    logs(c, service, "key number 4 of %s: it is no public key" % service.keys)
 
 
 def withdrawn_keys(c, service):
@@ -185,7 +215,7 @@ def one_key_is_suspended_and_replaced(c, first):
 
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
-        main(withdrawn_keys, a_failed_download_withdraws_nothing,
+        main(certificates, withdrawn_keys, a_failed_download_withdraws_nothing,
              unusual_numbers, names_what_it_cannot_use,
              names_more_keys_than_the_log_repeats,
              one_key_is_suspended_and_replaced,
