@@ -19,6 +19,7 @@
 #include "contract/local_time.h"
 #include "contract/refusal.h"
 #include "fleet.h"
+#include "list.h"
 
 enum { CLAIMS_MAX = 10000 }; /* limit for one company */
 
@@ -57,6 +58,7 @@ enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
 
 static const struct listing listing = {
 	.rows = ROWS,
+	.key = "aircraftReservationId",
 	.columns = "*",
 	.order = "reservationTimeFrom, aircraftReservationId",
 };
@@ -253,9 +255,7 @@ void serve_aircraft_bookings(struct api_call *call)
 	if (time.from > 0)
 		fleet_note_question(call, serial, time);
 
-	cJSON *answer = list_read(call, &listing);
-	if (answer != NULL)
-		call_answer(call, answer);
+	list_serve(call, &listing);
 }
 
 /* Store the claim that the call's values describe, or refuse the call. */

@@ -24,7 +24,8 @@ enum {
 	USERS_MAX = 4096,
 	COMPANY_CONNECTIONS_MAX = 64, /* each has one call at a time */
 	UNKNOWN_CONNECTIONS_MAX = 256,
-	PAD_ID_MAX = 100, /* bytes of a dronePortId */
+	UNREAD_BYTES_MAX = 16 << 20, /* then a company gets no more answers */
+	PAD_ID_MAX = 100,            /* bytes of a dronePortId */
 };
 
 struct company {
@@ -101,12 +102,14 @@ struct api_call {
 	const char *id; /* last part of the path, or NULL */
 	char *body;
 	size_t body_size, body_max;
-	cJSON *input;   /* the body, or the query's parameters */
+	size_t body_marks; /* commas and opening brackets */
+	cJSON *input;      /* the body, or the query's parameters */
 	cJSON *values;  /* the members of `input` that call_read has checked */
 	bool is_served; /* the handler has begun; its answer needs no turn */
 	unsigned status;
 	char *answer; /* JSON; NULL: none */
 	size_t answer_size;
+	struct open_list *list; /* NULL: the call is not writing a list */
 	/* ledger.c owns the rest. */
 	bool waits;
 	struct api_call *next;
@@ -146,17 +149,22 @@ void http_run(struct airway *airway);
 
 /* ---- call.c: input and answers ---- */
 
-/* Like turn_take and turn_charge, at the present time. */
+/* Like turn_take, turn_queue and turn_charge, at the present time. */
 bool call_take_turn(struct api_call *call);
+void call_queue(struct api_call *call);
 void call_charge(struct api_call *call, uint64_t cost_us);
 
 /* Answer with status 200 and this object, which is taken. NULL: no body. */
 void call_answer(struct api_call *call, cJSON *object);
+/* The same with a text of JSON, which is copied. */
+void call_answer_text(struct api_call *call, const char *text);
 void call_refuse(struct api_call *call, unsigned status, const char *format,
 	...) __attribute__((format(printf, 3, 4)));
 /* Refuse because the database has failed, or with 403. */
 void call_fail(struct api_call *call);
 void call_forbid(struct api_call *call);
+/* Refuse with 429. */
+void call_refuse_busy(struct api_call *call);
 /* Refuse because a dronePortId is unknown. */
 void call_refuse_port(struct api_call *call, const char *id);
 /* Like fields_read, but refuse the call and return false if one is wrong. */
@@ -242,17 +250,6 @@ enum pad_ban ban_of(const struct state *state, size_t port, size_t pad);
 /* Add the operations that give a pad this ban. Its controller signs them. */
 void ban_write(struct perch_tx *tx, const struct api_call *call,
 	const struct named_pad *pad, enum pad_ban wanted);
-
-/* ---- list.c: sorting and pages ---- */
-
-struct listing {
-	const char *rows;    /* SQL: the rows that pass the filters */
-	const char *columns; /* those of them that the answer has */
-	const char *order;   /* decides where sortColumns does not */
-};
-/* Return the answer for a list, whose filters are in call->values. NULL: the
- * call is refused or waits. */
-cJSON *list_read(struct api_call *call, const struct listing *listing);
 
 /* ---- shared by the handlers (handlers.h) ---- */
 

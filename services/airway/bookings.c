@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "list.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
@@ -71,14 +72,15 @@
 	" AND stop > coalesce(:timeFrom, iif(:perPage, 0, :now - 86400000))"
 
 #define LISTING(source) { \
-	.rows = "SELECT * FROM (" ROWS(source) ")" \
-		" WHERE reservationTimeFrom >= coalesce(:timeFrom, 0)" \
+	.rows = ROWS(source), \
+	.filter = "reservationTimeFrom >= coalesce(:timeFrom, 0)" \
 		" AND (:timeTo IS NULL OR reservationTimeTo <= :timeTo)" \
 		" AND (:dronePortName IS NULL" \
 		" OR instr(dronePortName, :dronePortName))" \
 		EQUALS("dronePortId") EQUALS("groupReservationId") \
 		EQUALS("aircraftId") EQUALS("routeReservationId") \
 		EQUALS("reserveProviderId"), \
+	.key = "dronePortReservationId", \
 	.columns = COLUMNS ", inactiveTimeFrom, inactiveTimeTo", \
 	.order = "reservationTimeFrom, dronePortId, dronePortReservationId", \
 }
@@ -147,10 +149,7 @@ void serve_bookings(struct api_call *call)
 	while (listings[i].filter != NULL &&
 		member_of(call->values, listings[i].filter) == NULL)
 		i++;
-
-	cJSON *answer = list_read(call, &listings[i].listing);
-	if (answer != NULL)
-		call_answer(call, answer);
+	list_serve(call, &listings[i].listing);
 }
 
 cJSON *booking_find(struct api_call *call, bool is_needed)

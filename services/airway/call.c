@@ -17,24 +17,40 @@ bool call_take_turn(struct api_call *call)
 		&call->airway->turns, &call->turn, clock_monotonic_us());
 }
 
+void call_queue(struct api_call *call)
+{
+	turn_queue(&call->airway->turns, &call->turn, clock_monotonic_us());
+}
+
 void call_charge(struct api_call *call, uint64_t cost_us)
 {
 	turn_charge(&call->airway->turns, &call->turn, cost_us,
 		clock_monotonic_us());
 }
 
+/* The text is taken. */
+static void keep_answer(struct api_call *call, char *text)
+{
+	CHECK(text != NULL);
+	call->answer = text;
+	call->answer_size = strlen(text);
+	if (call->company != NULL)
+		call->company->unread_bytes += call->answer_size;
+}
+
 static void finish(struct api_call *call, unsigned status, cJSON *object)
 {
 	CHECK(call->status == 0);
 	call->status = status;
-	if (object == NULL)
-		return;
-	call->answer = cJSON_PrintUnformatted(object);
-	CHECK(call->answer != NULL);
-	call->answer_size = strlen(call->answer);
-	if (call->company != NULL)
-		call->company->unread_bytes += call->answer_size;
+	if (object != NULL)
+		keep_answer(call, cJSON_PrintUnformatted(object));
 	cJSON_Delete(object);
+}
+
+void call_answer_text(struct api_call *call, const char *text)
+{
+	finish(call, MHD_HTTP_OK, NULL);
+	keep_answer(call, strdup(text));
 }
 
 void call_answer(struct api_call *call, cJSON *object)
@@ -69,6 +85,15 @@ void call_forbid(struct api_call *call)
 {
 	call_refuse(call, MHD_HTTP_FORBIDDEN,
 		TEXT(call, "this is not permitted", "権限がありません"));
+}
+
+void call_refuse_busy(struct api_call *call)
+{
+	call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
+		TEXT(call,
+			"too many calls of this company are open; wait for "
+			"their answers",
+			"処理中の要求が多すぎます。応答を待ってください"));
 }
 
 void call_refuse_port(struct api_call *call, const char *id)

@@ -229,12 +229,17 @@ static void answer_empty(struct api_call *call, const char *id)
 	cJSON *attempts = db_rows("SELECT tx FROM attempts WHERE grouped = :id"
 				  " AND company = :company AND until > :now",
 		call->values);
-	cJSON *note = db_row("UPDATE notes SET lost = 0, changed = iif(lost,"
-			     " :now, changed) WHERE grouped = :id AND company ="
-			     " :company RETURNING 1",
+	cJSON *note = db_row("SELECT 1 FROM notes WHERE grouped = :id"
+			     " AND company = :company LIMIT 1",
 		call->values);
 
-	if (attempts == NULL || note == NULL)
+	if (attempts == NULL || note == NULL ||
+		!db_run("UPDATE notes SET lost = 0, changed = :now WHERE"
+			" grouped = :id AND company = :company AND lost = 1",
+			call->values) ||
+		!db_run("UPDATE notes SET lost = 0 WHERE grouped = :id"
+			" AND company = :company AND lost IS NULL",
+			call->values))
 		call_fail(call);
 	else if (has_open_attempt(call, attempts))
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,

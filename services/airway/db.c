@@ -27,7 +27,10 @@ static const char schema[] =
 	" grouped TEXT, route TEXT, created, changed, lost,"
 	" state, pad TEXT, start, stop, aircraft, serial, usage)"
 	" WITHOUT ROWID;"
-	"CREATE INDEX IF NOT EXISTS by_group ON notes (grouped);"
+	"CREATE INDEX IF NOT EXISTS of_group_company ON notes"
+	" (grouped, company, lost);"
+	"CREATE INDEX IF NOT EXISTS ended_of_group ON notes (grouped)"
+	" WHERE state != 9;"
 	"CREATE INDEX IF NOT EXISTS by_route ON notes (route)"
 	" WHERE route IS NOT NULL;"
 	"CREATE INDEX IF NOT EXISTS ended_at_pad ON notes (pad, stop)"
@@ -42,8 +45,8 @@ static const char schema[] =
 	" WHERE state IS NULL;"
 	"CREATE TABLE IF NOT EXISTS attempts (grouped TEXT, company TEXT,"
 	" tx TEXT, until, PRIMARY KEY (grouped, company, tx)) WITHOUT ROWID;"
-	"CREATE TEMP TABLE members (grouped TEXT, id TEXT,"
-	" PRIMARY KEY (grouped, id)) WITHOUT ROWID;"
+	"CREATE TEMP TABLE members (grouped TEXT, company TEXT, id TEXT,"
+	" PRIMARY KEY (grouped, company, id)) WITHOUT ROWID;"
 	"CREATE TABLE IF NOT EXISTS ports (dronePortId TEXT PRIMARY KEY,"
 	" dronePortName, address, manufacturer, serialNumber,"
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"
@@ -63,6 +66,13 @@ static size_t next_statement;
 static sqlite3_int64 synced_changes;
 static bool is_sweeping;
 
+static sqlite3_stmt *keep(sqlite3_stmt *statement)
+{
+	next_statement = (next_statement + 1) % STATEMENTS_MAX;
+	sqlite3_finalize(statements[next_statement]);
+	return statements[next_statement] = statement;
+}
+
 static sqlite3_stmt *prepare(const char *sql)
 {
 	sqlite3_stmt *statement;
@@ -73,9 +83,7 @@ static sqlite3_stmt *prepare(const char *sql)
 	}
 	if (sqlite3_prepare_v2(db, sql, -1, &statement, NULL) != SQLITE_OK)
 		return NULL;
-	next_statement = (next_statement + 1) % STATEMENTS_MAX;
-	sqlite3_finalize(statements[next_statement]);
-	return statements[next_statement] = statement;
+	return keep(statement);
 }
 
 static void bind_value(sqlite3_stmt *statement, int index, const cJSON *value)
@@ -83,7 +91,7 @@ static void bind_value(sqlite3_stmt *statement, int index, const cJSON *value)
 	double number = cJSON_GetNumberValue(value);
 	if (cJSON_IsString(value))
 		sqlite3_bind_text(statement, index, value->valuestring, -1,
-			SQLITE_STATIC);
+			SQLITE_TRANSIENT);
 	else if (cJSON_IsBool(value))
 		sqlite3_bind_int(statement, index, cJSON_IsTrue(value));
 	else if (cJSON_IsNumber(value) && number == (double)(int64_t)number)
@@ -109,7 +117,7 @@ static cJSON *read_column(sqlite3_stmt *statement, int index, const char *name)
 	return cJSON_CreateNumber(sqlite3_column_double(statement, index));
 }
 
-static cJSON *read_row(sqlite3_stmt *statement)
+cJSON *db_read_row(sqlite3_stmt *statement)
 {
 	cJSON *row = cJSON_CreateObject();
 	for (int i = 0; i < sqlite3_column_count(statement); i++) {
@@ -126,24 +134,19 @@ static void log_failure(const char *cause)
 		sqlite3_db_filename(db, "main"), cause);
 }
 
-/* A page of a list needs all rows that pass its filters, for their number. */
-static void check_steps(
-	sqlite3_stmt *statement, const cJSON *values, int64_t rows)
+void db_check_steps(sqlite3_stmt *statement, int64_t steps, int64_t rows)
 {
-	int steps =
-		sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_VM_STEP, 1);
-	if (steps > STEPS_MAX + ROW_STEPS_MAX * rows && !is_sweeping &&
-		member_of(values, "perPage") == NULL)
+	if (steps > STEPS_MAX + ROW_STEPS_MAX * rows && !is_sweeping)
 		log_warn("database",
-			"a statement has taken %d steps for %lld rows, while "
-			"other calls waited: %.200s",
-			steps, (long long)rows, sqlite3_sql(statement));
+			"a statement has taken %lld steps for %lld rows: "
+			"%.200s",
+			(long long)steps, (long long)rows,
+			sqlite3_sql(statement));
 }
 
-cJSON *db_rows(const char *sql, const cJSON *values)
+static sqlite3_stmt *prepare_with(const char *sql, const cJSON *values)
 {
 	sqlite3_stmt *statement = prepare(sql);
-	int code;
 
 	if (statement == NULL) {
 		log_failure(sqlite3_errmsg(db));
@@ -154,11 +157,48 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 		const char *name = sqlite3_bind_parameter_name(statement, i);
 		bind_value(statement, i, member_of(values, name + 1));
 	}
+	return statement;
+}
+
+sqlite3_stmt *db_borrow(const char *sql, const cJSON *values)
+{
+	sqlite3_stmt *statement = prepare_with(sql, values);
+
+	for (size_t i = 0; i < STATEMENTS_MAX; i++) {
+		if (statements[i] == statement)
+			statements[i] = NULL;
+	}
+	return statement;
+}
+
+void db_give_back(sqlite3_stmt **statement)
+{
+	if (*statement == NULL)
+		return;
+
+	sqlite3_reset(*statement);
+	sqlite3_clear_bindings(*statement);
+	keep(*statement);
+	*statement = NULL;
+}
+
+int db_take_steps(sqlite3_stmt *statement)
+{
+	return sqlite3_stmt_status(statement, SQLITE_STMTSTATUS_VM_STEP, 1);
+}
+
+cJSON *db_rows(const char *sql, const cJSON *values)
+{
+	sqlite3_stmt *statement = prepare_with(sql, values);
+	int code;
+
+	if (statement == NULL)
+		return NULL;
 
 	int64_t changes = sqlite3_total_changes64(db);
 	cJSON *rows = cJSON_CreateArray();
 	while ((code = sqlite3_step(statement)) == SQLITE_ROW)
-		cJSON_AddItemToArray(rows, read_row(statement));
+		cJSON_AddItemToArray(rows, db_read_row(statement));
 	if (code != SQLITE_DONE) {
 		log_failure(sqlite3_errmsg(db));
 		cJSON_Delete(rows);
@@ -166,7 +206,7 @@ cJSON *db_rows(const char *sql, const cJSON *values)
 	}
 
 	sqlite3_reset(statement);
-	check_steps(statement, values,
+	db_check_steps(statement, db_take_steps(statement),
 		cJSON_GetArraySize(rows) + sqlite3_total_changes64(db) -
 			changes);
 	sqlite3_clear_bindings(statement);
@@ -207,11 +247,6 @@ bool db_sweep(const char *sql, const cJSON *values)
 	bool has_run = db_run(sql, values);
 	is_sweeping = false;
 	return has_run;
-}
-
-bool db_is_valid(const char *sql)
-{
-	return prepare(sql) != NULL;
 }
 
 void db_roll_back(void)

@@ -31,14 +31,22 @@ bool db_run(const char *sql, const cJSON *values);
 void db_add_list(cJSON *values, const char *name, cJSON *list);
 /* Like db_run, for a statement that reads many rows on purpose. */
 bool db_sweep(const char *sql, const cJSON *values);
-/* True if the statement is valid: all its columns exist. */
-bool db_is_valid(const char *sql);
 /* Undo the open transaction, if there is one. */
 void db_roll_back(void);
 /* Force all writes to the disk. */
 bool db_sync(void);
 /* Delete some old notes of reservations. Call this once a second. */
 void db_purge(time_ms now);
+
+/* Return a statement that the caller steps through itself, while other ones run
+ * and blocks arrive. NULL: an error, which is logged. */
+sqlite3_stmt *db_borrow(const char *sql, const cJSON *values);
+void db_give_back(sqlite3_stmt **statement);
+cJSON *db_read_row(sqlite3_stmt *statement);
+/* Return the steps of SQLite's machine since the last such call. */
+int db_take_steps(sqlite3_stmt *statement);
+/* Log a statement that has taken too many steps for its rows. */
+void db_check_steps(sqlite3_stmt *statement, int64_t steps, int64_t rows);
 
 /* tables.c: offer the ledger's state to SQL, without a copy. pads(KEY) has the
  * pad with this dronePortId, or all for NULL. live(KEY) has the live

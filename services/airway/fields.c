@@ -81,7 +81,7 @@ bool order_write(char out[ORDER_SIZE], const char *columns, const char *orders)
 	for (;; orders += 2) {
 		int size = (int)strspn(columns, LETTERS);
 		used += (size_t)snprintf(out + used, ORDER_SIZE - used,
-			"list.%.*s %s, ", size, columns,
+			"[%.*s] %s, ", size, columns,
 			orders[0] == '1' ? "DESC" : "ASC");
 		if (size == 0 || columns[size] != orders[1] ||
 			used >= ORDER_SIZE)

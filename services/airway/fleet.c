@@ -6,6 +6,7 @@
 #include "client/convert.h"
 #include "contract/policy.h"
 #include "db.h"
+#include "list.h"
 
 enum { OWNED = 1, HIRED }; /* ownerType */
 
@@ -19,9 +20,6 @@ enum { OWNED = 1, HIRED }; /* ownerType */
 	MEMBER("ownerId") "," MEMBER("operatorId") ", 1 AS publicFlag" \
 	" FROM json_each(:fleet)"
 /* clang-format on */
-
-static const struct listing listing = {
-	.rows = ROWS, .columns = "*", .order = "aircraftName"};
 
 static const struct field filters[] = {
 	{"isRequiredPriceInfo", FIELD_FLAG}, {0}};
@@ -155,8 +153,9 @@ static bool read_fleet(struct api_call *call)
 }
 
 /* The ledger has neither prices nor payloads of an aircraft. */
-static cJSON *add_empty_lists(cJSON *aircraft)
+static cJSON *add_empty_lists(const struct api_call *call, cJSON *aircraft)
 {
+	(void)call;
 	cJSON_AddArrayToObject(aircraft, "priceInfos");
 	cJSON_AddArrayToObject(aircraft, "payloadInfos");
 	return aircraft;
@@ -164,14 +163,16 @@ static cJSON *add_empty_lists(cJSON *aircraft)
 
 void serve_fleet(struct api_call *call)
 {
-	cJSON *answer = read_fleet(call) ? list_read(call, &listing) : NULL,
-	      *row;
+	static const struct listing listing = {
+		.rows = ROWS,
+		.key = "aircraftName",
+		.columns = "*",
+		.order = "aircraftName",
+		.complete = add_empty_lists,
+	};
 
-	if (answer == NULL)
-		return;
-	cJSON_ArrayForEach (row, member_of(answer, "data"))
-		add_empty_lists(row);
-	call_answer(call, answer);
+	if (read_fleet(call))
+		list_serve(call, &listing);
 }
 
 void serve_aircraft(struct api_call *call)
@@ -182,7 +183,7 @@ void serve_aircraft(struct api_call *call)
 	cJSON *row = db_row("SELECT * FROM (" ROWS ") WHERE aircraftId = :id",
 		call->values);
 	if (row != NULL && row->child != NULL) {
-		call_answer(call, add_empty_lists(row));
+		call_answer(call, add_empty_lists(call, row));
 		return;
 	}
 

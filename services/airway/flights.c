@@ -153,7 +153,7 @@ static enum other_end find_lost(
 		"SELECT max(usage = 3 - :usage AND iif(:usage = 1, start >="
 		" :start, start <= :start)) > max(usage = :usage AND start <"
 		" :stop AND stop > :start) AS is_lost FROM notes AS n"
-		" WHERE grouped = :grouped AND company = :company AND lost"
+		" WHERE grouped = :grouped AND company = :company AND lost = 1"
 		" AND (serial IN ('', :serial) OR :serial = '')"
 		" AND NOT EXISTS (SELECT 1 FROM live(n.id))",
 		values);

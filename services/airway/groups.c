@@ -87,19 +87,22 @@ struct period booking_window(
 
 /* ---- the index ---- */
 
-static bool index_under(
-	const char *key, const struct record_reservation *record, bool is_live)
+static bool index_under(const char *key, const struct company *company,
+	const struct record_reservation *record, bool is_live)
 {
 	char text[UUID_SIZE];
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "grouped", key);
+	cJSON_AddStringToObject(
+		values, "company", company == NULL ? "" : company->id);
 	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
 
-	bool has_run = db_run(
-		is_live ? "INSERT OR IGNORE INTO members VALUES (:grouped, :id)"
-			: "DELETE FROM members WHERE grouped = :grouped"
-			  " AND id = :id",
-		values);
+	bool has_run =
+		db_run(is_live ? "INSERT OR IGNORE INTO members"
+				 " VALUES (:grouped, :company, :id)"
+			       : "DELETE FROM members WHERE grouped = :grouped"
+				 " AND company = :company AND id = :id",
+			values);
 	cJSON_Delete(values);
 	return has_run;
 }
@@ -112,12 +115,12 @@ static bool index_one(const struct airway *airway,
 	char key[sizeof(COMPANY_KEY) + OPERATOR_ID_MAX];
 
 	if (group_name(key, record) != NULL &&
-		!index_under(key, record, is_live))
+		!index_under(key, company, record, is_live))
 		return false;
 	if (company == NULL)
 		return true;
 	snprintf(key, sizeof(key), COMPANY_KEY "%s", company->id);
-	return index_under(key, record, is_live);
+	return index_under(key, company, record, is_live);
 }
 
 static bool index_all(const struct airway *airway)
@@ -169,8 +172,11 @@ cJSON *group_members(struct api_call *call, const char *group)
 
 	cJSON *values = cJSON_CreateObject();
 	cJSON_AddStringToObject(values, "grouped", group);
-	cJSON *rows = db_rows(
-		"SELECT id FROM members WHERE grouped = :grouped", values);
+	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddNumberToObject(values, "most", 2 * GROUP_MEMBERS_MAX);
+	cJSON *rows = db_rows("SELECT id FROM members WHERE grouped = :grouped"
+			      " AND company = :company LIMIT :most",
+		values);
 	cJSON_Delete(values);
 
 	if (rows == NULL)

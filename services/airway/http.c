@@ -21,6 +21,7 @@
 #include "clock/clock.h"
 #include "handlers.h"
 #include "service/log.h"
+#include "list.h"
 
 #define PORTS "/asset/api/droneport"
 #define AIRCRAFT "/asset/api/aircraft"
@@ -30,7 +31,9 @@ enum {
 	MEMORY_MAX = 32 << 10,
 	BODY_MAX = 64 << 10,
 	PORT_BODY_MAX = 3 << 20, /* has a picture of 2 MB in base64 */
-	UNREAD_BYTES_MAX = 16 << 20,
+	/* A body may have this many commas and opening brackets. Each begins a
+	 * value, and the parser cannot be interrupted. */
+	BODY_MARKS_MAX = 2048,
 	QUEUED_US_MAX = 5000000, /* then a call is refused */
 	CALL_US = 100, /* the cost of a call in libmicrohttpd and the kernel */
 };
@@ -97,8 +100,12 @@ static void end_guest(struct guest *guest)
 	/* libmicrohttpd notices this, and closes the connection. */
 	shutdown(guest->fd, SHUT_RDWR);
 	guest->is_ending = true;
-	if (guest->call != NULL && guest->call->turn.is_queued)
-		give_turn(guest->call);
+	if (guest->call == NULL || !guest->call->turn.is_queued)
+		return;
+
+	if (guest->call->list != NULL)
+		call_refuse_busy(guest->call);
+	give_turn(guest->call);
 }
 
 /* Make room for one more connection of a company, or of nobody: end its oldest
@@ -157,15 +164,6 @@ static struct guest *guest_of(struct MHD_Connection *connection)
 		->socket_context;
 }
 
-static void refuse_busy(struct api_call *call)
-{
-	call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-		TEXT(call,
-			"too many calls of this company are open; wait for "
-			"their answers",
-			"処理中の要求が多すぎます。応答を待ってください"));
-}
-
 /* Count the call's connection as its company's, unless that has too many. */
 static void admit(struct api_call *call)
 {
@@ -174,7 +172,7 @@ static void admit(struct api_call *call)
 		call->company->unread_bytes > UNREAD_BYTES_MAX ||
 		(guest->company != call->company &&
 			!make_room(call->airway, call->company))) {
-		refuse_busy(call);
+		call_refuse_busy(call);
 		return;
 	}
 
@@ -308,6 +306,18 @@ static bool take_body(struct api_call *call, const char *data, size_t size)
 {
 	if (size > call->body_max - call->body_size)
 		return false;
+
+	for (size_t i = 0; i < size; i++)
+		call->body_marks +=
+			data[i] == ',' || data[i] == '[' || data[i] == '{';
+	if (call->status == 0 && call->body_marks > BODY_MARKS_MAX)
+		call_refuse(call, MHD_HTTP_CONTENT_TOO_LARGE,
+			TEXT(call,
+				"the body has more than %d values; send less",
+				"本文の値が%d個を超えています。"
+				"少なくしてください"),
+			BODY_MARKS_MAX);
+
 	if (call->status == 0) {
 		call->body = realloc(call->body, call->body_size + size);
 		CHECK(call->body != NULL);
@@ -460,6 +470,7 @@ static void on_end(void *context, struct MHD_Connection *connection,
 	if (call->company != NULL)
 		call->company->unread_bytes -= call->answer_size;
 
+	list_close(call);
 	cJSON_Delete(call->values);
 	cJSON_Delete(call->input);
 	cJSON_free(call->answer);
@@ -556,14 +567,20 @@ time_ms http_timeout(const struct airway *airway)
 }
 
 /* Refuse a company's calls that have waited too long, unless they have begun to
- * change the ledger. */
+ * change the ledger, or to write a list. */
 static void refuse_overdue(struct airway *airway, size_t account, uint64_t now)
 {
-	struct api_call *call;
-	while ((call = (struct api_call *)airway->turns.accounts[account]
-			       .queue) != NULL &&
-		now > call->turn.queued_at + QUEUED_US_MAX && !call->has_sent) {
-		refuse_busy(call);
+	struct turn *next = airway->turns.accounts[account].queue;
+
+	while (next != NULL) {
+		struct api_call *call = (struct api_call *)next;
+		next = next->next;
+		if (now <= call->turn.queued_at + QUEUED_US_MAX ||
+			call->has_sent || call->list != NULL ||
+			call->status != 0)
+			continue;
+
+		call_refuse_busy(call);
 		give_turn(call);
 		turn_start(&airway->turns, &call->turn, TURN_UNKNOWN);
 	}

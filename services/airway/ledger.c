@@ -18,6 +18,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "service/log.h"
+#include "list.h"
 
 enum {
 	VALID_MS_MIN = 10000, /* the nodes' clocks may be ahead of this one */
@@ -94,6 +95,17 @@ void ledger_serve(struct api_call *call)
 				"service's administrator",
 				"台帳で警報が発生しました。"
 				"管理者に問い合わせてください"));
+		return;
+	}
+
+	if (call->list != NULL) {
+		list_go_on(call);
+		return;
+	}
+
+	/* Many calls can be admitted before the first one has its answer. */
+	if (call->company->unread_bytes > UNREAD_BYTES_MAX && !call->has_sent) {
+		call_refuse_busy(call);
 		return;
 	}
 

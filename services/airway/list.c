@@ -1,13 +1,37 @@
-/* airway/list.c -- sort the rows of a list, and cut out a page. */
-#include "db.h"
+/* airway/list.c -- sort the rows of a list, and cut out a page.
+ *
+ * A page needs all rows that pass the filters, for their order and their
+ * number. So a list takes a few rows in each turn of its company (turns.h). It
+ * copies them into a temporary database, whose index sorts them, and then
+ * writes the answer from there. Blocks arrive meanwhile: a long list has each
+ * row that exists from its start to its end, and has it once.
+ */
+#include "list.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/check.h"
+#include "db.h"
+#include "service/log.h"
 
 enum {
 	ROWS_MAX = 10000, /* limits an answer without pages */
+	TURN_ROWS = 64,   /* take about half a millisecond */
 	SQL_MAX = 8192,
+};
+
+struct open_list {
+	const struct listing *listing;
+	int64_t page, per_page; /* 0: the list has no pages */
+	/* The first column says if a row passes the filter. NULL: all rows are
+	 * copied. */
+	sqlite3_stmt *source;
+	int64_t steps, total;
+	sqlite3 *copy;
+	sqlite3_stmt *insert, *sorted;
+	int64_t position, first, end; /* the answer has the rows [first, end) */
+	sqlite3_str *answer;
 };
 
 static const struct field paging[] = {
@@ -18,82 +42,222 @@ static const struct field paging[] = {
 	{0},
 };
 
-/* Write the statement for the page. False: the call is refused. */
-static bool write_query(
-	char sql[SQL_MAX], struct api_call *call, const struct listing *listing)
+/* ---- the start ---- */
+
+/* Run a text, which is taken. Return a code of SQLite, as those below do. */
+static int execute(sqlite3 *db, char *sql)
 {
+	CHECK(sql != NULL);
+	int code = sqlite3_exec(db, sql, NULL, NULL, NULL);
+	sqlite3_free(sql);
+	return code;
+}
+
+static int prepare(sqlite3_stmt **out, sqlite3 *db, char *sql)
+{
+	CHECK(sql != NULL);
+	int code = sqlite3_prepare_v2(db, sql, -1, out, NULL);
+	sqlite3_free(sql);
+	return code;
+}
+
+/* SQLite keeps a database without a name in memory, until it has 2 MB. */
+static int open_copy(struct open_list *list)
+{
+	sqlite3_str *create = sqlite3_str_new(NULL);
+	sqlite3_str *insert = sqlite3_str_new(NULL);
+
+	sqlite3_str_appendall(create,
+		"PRAGMA journal_mode = OFF; BEGIN; CREATE TABLE list (");
+	sqlite3_str_appendall(insert, "INSERT OR IGNORE INTO list VALUES (");
+	for (int i = 1; i < sqlite3_column_count(list->source); i++) {
+		sqlite3_str_appendf(
+			create, "[%s], ", sqlite3_column_name(list->source, i));
+		sqlite3_str_appendall(insert, i == 1 ? "?" : ", ?");
+	}
+	sqlite3_str_appendf(create, "UNIQUE (%s))", list->listing->key);
+	sqlite3_str_appendall(insert, ")");
+
+	CHECK(sqlite3_open("", &list->copy) == SQLITE_OK);
+	int created = execute(list->copy, sqlite3_str_finish(create));
+	int code =
+		prepare(&list->insert, list->copy, sqlite3_str_finish(insert));
+	return created != SQLITE_OK ? created : code;
+}
+
+/* SQLITE_ERROR: the call's order is wrong. */
+static int set_order(struct open_list *list, const cJSON *values)
+{
+	const struct listing *listing = list->listing;
 	char order[ORDER_SIZE];
 
-	if ((member_of(call->values, "page") == NULL) !=
-		(member_of(call->values, "perPage") == NULL)) {
-		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "give both page and perPage, or neither",
-				"page と perPage は両方指定してください"));
-		return false;
-	}
+	if (!order_write(order, member_text(values, "sortColumns"),
+		    member_text(values, "sortOrders")))
+		return SQLITE_ERROR;
 
-	bool is_sound =
-		order_write(order, member_text(call->values, "sortColumns"),
-			member_text(call->values, "sortOrders"));
-
-	/* A list that is too long is refused, so it need not be read to its
-	 * end. */
-	char limit[32] = "";
-	if (member_of(call->values, "page") == NULL)
-		snprintf(limit, sizeof(limit), " LIMIT %d", ROWS_MAX + 1);
-	int size = snprintf(sql, SQL_MAX,
-		"SELECT %s FROM (SELECT * FROM (%s)%s) AS list ORDER BY %s%s"
-		" LIMIT coalesce(:perPage, -1)"
-		" OFFSET coalesce((:page - 1) * :perPage, 0)",
-		listing->columns, listing->rows, limit, order, listing->order);
-	CHECK(size < SQL_MAX);
-
-	if (is_sound && (order[0] == '\0' || db_is_valid(sql)))
-		return true;
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call,
-			"sortColumns: name a member of the list's elements for "
-			"each number of sortOrders",
-			"sortColumns: 一覧の項目名を sortOrders と"
-			"同じ数だけ指定してください"));
-	return false;
+	int code = execute(list->copy,
+		sqlite3_mprintf("CREATE INDEX sorted ON list (%s%s)", order,
+			listing->order));
+	if (code != SQLITE_OK)
+		return code;
+	return prepare(&list->sorted, list->copy,
+		sqlite3_mprintf("SELECT %s FROM list ORDER BY %s%s",
+			listing->columns, order, listing->order));
 }
 
-/* Add the numbers about the pages. Without pages, they are null. */
-static bool add_pages(
-	cJSON *answer, const cJSON *values, const struct listing *listing)
+static void fail(struct api_call *call, int code)
 {
+	log_error("database",
+		"cannot make a list: %s; is the disk of --data or of /var/tmp "
+		"full or damaged?",
+		sqlite3_errstr(code));
+	call_fail(call);
+}
+
+static void open_list(struct api_call *call, const struct listing *listing)
+{
+	struct open_list *list = call->list = calloc(1, sizeof(*list));
 	char sql[SQL_MAX];
-	snprintf(sql, sizeof(sql),
-		"SELECT :perPage AS perPage, :page AS currentPage,"
-		" (total + :perPage - 1) / :perPage AS lastPage, total FROM"
-		" (SELECT CASE WHEN :page THEN (SELECT count(*) FROM (%s)) END"
-		" AS total)",
-		listing->rows);
 
-	cJSON *row = db_row(sql, values);
-	if (row == NULL)
-		return false;
+	CHECK(list != NULL);
+	call->turn.is_local = true;
+	list->listing = listing;
+	list->page = member_integer(call->values, "page", 0);
+	list->per_page = member_integer(call->values, "perPage", 0);
+	list->answer = sqlite3_str_new(NULL);
+	sqlite3_str_appendall(list->answer, "{\"data\":[");
 
-	while (row->child != NULL) {
-		cJSON *member = cJSON_DetachItemViaPointer(row, row->child);
-		cJSON_AddItemToObject(answer, member->string, member);
-	}
-	cJSON_Delete(row);
-	return true;
+	int size = snprintf(sql, SQL_MAX, "SELECT %s, * FROM (%s)",
+		listing->filter == NULL ? "1" : listing->filter, listing->rows);
+	CHECK(size < SQL_MAX);
+	list->source = db_borrow(sql, call->values);
+
+	int code = list->source == NULL ? SQLITE_CANTOPEN : open_copy(list);
+	if (code == SQLITE_OK &&
+		(code = set_order(list, call->values)) == SQLITE_ERROR)
+		call_refuse(call, MHD_HTTP_BAD_REQUEST,
+			TEXT(call,
+				"sortColumns: name a member of the list's "
+				"elements for each number of sortOrders",
+				"sortColumns: 一覧の項目名を sortOrders と"
+				"同じ数だけ指定してください"));
+	else if (code != SQLITE_OK)
+		fail(call, code);
 }
 
-static cJSON *read_page(
-	struct api_call *call, const struct listing *listing, const char *sql)
+void list_close(struct api_call *call)
 {
-	cJSON *answer = cJSON_CreateObject();
-	cJSON *rows = db_rows(sql, call->values);
-	cJSON_AddItemToObject(answer, "data", rows);
+	struct open_list *list = call->list;
+	if (list == NULL)
+		return;
 
-	if (rows == NULL || (call->company->id != NULL &&
-				    !add_pages(answer, call->values, listing)))
-		call_fail(call);
-	else if (cJSON_GetArraySize(rows) > ROWS_MAX)
+	db_give_back(&list->source);
+	sqlite3_finalize(list->insert);
+	sqlite3_finalize(list->sorted);
+	sqlite3_close(list->copy);
+	sqlite3_free(sqlite3_str_finish(list->answer));
+	free(list);
+	call->list = NULL;
+}
+
+/* ---- the turns: these return SQLITE_ROW while work is left ---- */
+
+static int copy_row(struct open_list *list)
+{
+	int code = sqlite3_step(list->source);
+	if (code != SQLITE_ROW || !sqlite3_column_int(list->source, 0))
+		return code;
+
+	for (int i = 1; i < sqlite3_column_count(list->source); i++)
+		sqlite3_bind_value(
+			list->insert, i, sqlite3_column_value(list->source, i));
+	code = sqlite3_step(list->insert);
+	sqlite3_reset(list->insert);
+	list->total += sqlite3_changes(list->copy);
+	return code == SQLITE_DONE ? SQLITE_ROW : code;
+}
+
+static int copy_rows(struct open_list *list)
+{
+	int code = SQLITE_ROW;
+	for (int i = 0; i < TURN_ROWS && code == SQLITE_ROW; i++)
+		code = copy_row(list);
+
+	int steps = db_take_steps(list->source);
+	db_check_steps(list->source, steps, 0);
+	list->steps += steps;
+	if (code != SQLITE_DONE)
+		return code;
+
+	db_check_steps(list->source, list->steps, list->total);
+	db_give_back(&list->source);
+	list->first = (list->page - 1) * list->per_page;
+	list->end = list->page == 0 ? ROWS_MAX : list->first + list->per_page;
+	return list->first < list->total ? SQLITE_ROW : SQLITE_DONE;
+}
+
+static void write_row(struct api_call *call, struct open_list *list)
+{
+	cJSON *row = db_read_row(list->sorted);
+	if (list->listing->complete != NULL)
+		list->listing->complete(call, row);
+
+	char *text = cJSON_PrintUnformatted(row);
+	CHECK(text != NULL);
+	if (list->position > list->first)
+		sqlite3_str_appendall(list->answer, ",");
+	sqlite3_str_appendall(list->answer, text);
+	cJSON_free(text);
+	cJSON_Delete(row);
+}
+
+static int write_rows(struct api_call *call, struct open_list *list)
+{
+	int code = SQLITE_ROW;
+
+	for (int i = 0; i < TURN_ROWS && code == SQLITE_ROW; i++) {
+		code = list->position < list->end ? sqlite3_step(list->sorted)
+						  : SQLITE_DONE;
+		if (code == SQLITE_ROW && list->position >= list->first)
+			write_row(call, list);
+		list->position++;
+	}
+
+	db_check_steps(list->sorted, db_take_steps(list->sorted), 0);
+	return code;
+}
+
+/* Open data has no numbers about pages. Without pages, they are null. */
+static void answer(struct api_call *call, struct open_list *list)
+{
+	if (call->company->id == NULL)
+		sqlite3_str_appendall(list->answer, "]}");
+	else if (list->page == 0)
+		sqlite3_str_appendall(list->answer,
+			"],\"perPage\":null,\"currentPage\":null,"
+			"\"lastPage\":null,\"total\":null}");
+	else
+		sqlite3_str_appendf(list->answer,
+			"],\"perPage\":%lld,\"currentPage\":%lld,"
+			"\"lastPage\":%lld,\"total\":%lld}",
+			(long long)list->per_page, (long long)list->page,
+			(long long)((list->total + list->per_page - 1) /
+				    list->per_page),
+			(long long)list->total);
+
+	CHECK(sqlite3_str_errcode(list->answer) == SQLITE_OK);
+	call_answer_text(call, sqlite3_str_value(list->answer));
+}
+
+void list_go_on(struct api_call *call)
+{
+	struct open_list *list = call->list;
+	int code = list->source != NULL ? copy_rows(list) : SQLITE_ROW;
+
+	if (code == SQLITE_ROW && list->source == NULL)
+		code = write_rows(call, list);
+
+	if (list->page == 0 && list->total > ROWS_MAX)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call,
 				"the list has more than %d elements; add a "
@@ -101,19 +265,32 @@ static cJSON *read_page(
 				"該当が%d件を超えています。"
 				"条件かページを指定してください"),
 			ROWS_MAX);
+	else if (code == SQLITE_ROW)
+		call_queue(call);
+	else if (code == SQLITE_DONE)
+		answer(call, list);
 	else
-		return answer;
+		fail(call, code);
 
-	cJSON_Delete(answer);
-	return NULL;
+	if (call->status != 0)
+		list_close(call);
 }
 
-cJSON *list_read(struct api_call *call, const struct listing *listing)
+void list_serve(struct api_call *call, const struct listing *listing)
 {
-	char sql[SQL_MAX];
+	if (call->company->id != NULL && !call_read(call, paging))
+		return;
+	if ((member_of(call->values, "page") == NULL) !=
+		(member_of(call->values, "perPage") == NULL)) {
+		call_refuse(call, MHD_HTTP_BAD_REQUEST,
+			TEXT(call, "give both page and perPage, or neither",
+				"page と perPage は両方指定してください"));
+		return;
+	}
 
-	if ((call->company->id != NULL && !call_read(call, paging)) ||
-		!write_query(sql, call, listing) || !ledger_is_fresh(call))
-		return NULL;
-	return read_page(call, listing, sql);
+	if (!ledger_is_fresh(call))
+		return;
+	open_list(call, listing);
+	if (call->status == 0)
+		list_go_on(call);
 }

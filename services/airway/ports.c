@@ -6,6 +6,7 @@
  */
 #include "db.h"
 #include "prices.h"
+#include "list.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
@@ -40,17 +41,21 @@
 #define CONTAINS(name) " AND (:" name " IS NULL OR instr(" name ", :" name "))"
 #define ONE_OF(name) " AND (:" name " IS NULL OR instr(:" name ", " name "))"
 
+static cJSON *complete(const struct api_call *call, cJSON *port);
+
 static const struct listing listing = {
-	.rows = "SELECT " COLUMNS " FROM (" ROWS("NULL") ")"
-		" WHERE (:minLat IS NULL OR (lat BETWEEN :minLat AND :maxLat"
+	.rows = "SELECT " COLUMNS " FROM (" ROWS("NULL") ")",
+	.filter = "(:minLat IS NULL OR (lat BETWEEN :minLat AND :maxLat"
 		" AND lon BETWEEN :minLon AND :maxLon))"
 		" AND (NOT :is_owner OR coalesce(publicFlag = :publicFlag, 1))"
 		CONTAINS("dronePortName") CONTAINS("address")
 		CONTAINS("manufacturer") CONTAINS("serialNumber")
 		CONTAINS("supportDroneType")
 		ONE_OF("portType") ONE_OF("activeStatus"),
+	.key = "dronePortId",
 	.columns = "*",
 	.order = "dronePortId",
+	.complete = complete,
 };
 /* clang-format on */
 
@@ -138,13 +143,8 @@ static bool check_box(struct api_call *call)
 
 void serve_pads(struct api_call *call)
 {
-	cJSON *answer, *port;
-	if (!call_read(call, filters) || !check_box(call) ||
-		(answer = list_read(call, &listing)) == NULL)
-		return;
-	cJSON_ArrayForEach (port, member_of(answer, "data"))
-		complete(call, port);
-	call_answer(call, answer);
+	if (call_read(call, filters) && check_box(call))
+		list_serve(call, &listing);
 }
 
 cJSON *pad_read(struct api_call *call)

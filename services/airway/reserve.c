@@ -42,6 +42,7 @@ static const struct field element_fields[] = {
 };
 
 struct element {
+	bool is_group_full;
 	const cJSON *values;
 	const char *group, *pad_id;
 	struct flight_end end;
@@ -216,6 +217,7 @@ static bool find_booked(struct api_call *call, struct element *one)
 	struct hasher hasher;
 
 	hash_start(&hasher);
+	one->is_group_full = cJSON_GetArraySize(members) >= GROUP_MEMBERS_MAX;
 	cJSON_ArrayForEach (member, members) {
 		if (!member_read(call, member, &record))
 			continue;
@@ -640,7 +642,7 @@ static void answer_booked(const struct reserve_request *request)
 void serve_reserve(struct api_call *call)
 {
 	static struct reserve_request request;
-	bool is_booked = false;
+	bool is_booked = false, is_full = false;
 
 	request.call = call;
 	request.count = 0;
@@ -673,10 +675,21 @@ void serve_reserve(struct api_call *call)
 		if (!find_booked(call, &request.elements[i]))
 			return;
 		is_booked = is_booked || request.elements[i].end.exists;
+		is_full = is_full || request.elements[i].is_group_full;
 	}
 
-	if (!is_booked)
+	if (!is_booked && (!is_full || call->has_sent))
 		book(&request);
-	else if (ledger_is_fresh(call))
+	else if (!ledger_is_fresh(call))
+		return;
+	else if (is_booked)
 		answer_booked(&request);
+	else
+		call_refuse(call, MHD_HTTP_BAD_REQUEST,
+			TEXT(call,
+				"this group has %d reservations or more; use "
+				"another groupReservationId",
+				"この一括予約は%d件以上あります。"
+				"別の groupReservationId を使ってください"),
+			GROUP_MEMBERS_MAX);
 }

@@ -2,6 +2,9 @@
  *
  * So one SQL statement joins, filters and sorts what the ledger has and what
  * only this service has, and no copy can be out of date.
+ *
+ * A block can arrive between two rows of a list (list.c). So a cursor keeps the
+ * names that it needs to find its place again.
  */
 #include "groups.h"
 
@@ -34,8 +37,11 @@ struct state_cursor {
 	size_t index, end; /* the ports [index, end) are left */
 	int only_pad;      /* index of the pad that the key names, or -1 */
 	uint64_t position; /* the next row in this port */
-	bool is_single;    /* the key names a reservation */
-	char serial[PERCH_NAME_MAX + 1]; /* the key names this aircraft */
+	uint64_t height;   /* the state's height at the present row */
+	/* The key's dronePortId. Without one, the present port's name. */
+	char place[PAD_ID_MAX + 1];
+	struct id *ids; /* the key names these reservations; NULL: a pad */
+	size_t id_count;
 	time_ms after, before;
 	struct record_port port;
 	struct record_reservation reservation;
@@ -101,6 +107,7 @@ static int on_open(sqlite3_vtab *table, sqlite3_vtab_cursor **out)
 
 static int on_close(sqlite3_vtab_cursor *cursor)
 {
+	free(((struct state_cursor *)cursor)->ids);
 	free(cursor);
 	return SQLITE_OK;
 }
@@ -121,35 +128,75 @@ static void read_port_of_reservation(struct state_cursor *cursor)
 	cursor->end = cursor->index + 1;
 }
 
-static bool next_of_aircraft(struct state_cursor *cursor)
+static bool next_of_ids(struct state_cursor *cursor)
 {
-	if (!state_aircraft_booking_next(cursor->state,
-		    view_text(cursor->serial), &cursor->position,
-		    &cursor->reservation))
-		return false;
-	read_port_of_reservation(cursor);
-	return true;
+	while (cursor->position < cursor->id_count) {
+		if (state_reservation(cursor->state,
+			    &cursor->ids[cursor->position++],
+			    &cursor->reservation)) {
+			read_port_of_reservation(cursor);
+			return true;
+		}
+	}
+	return false;
 }
 
 static bool next_in_port(struct state_cursor *cursor)
 {
+	if (cursor->ids != NULL)
+		return next_of_ids(cursor);
+
 	if (cursor->position == 0)
 		state_port_at(cursor->state, cursor->index, &cursor->port);
+	if (cursor->position == 0 && cursor->only_pad < 0)
+		convert_text(cursor->place, sizeof(cursor->place),
+			cursor->port.name);
 	if (cursor->table->is_pads)
 		return cursor->position++ < cursor->port.pads_count;
-	if (cursor->is_single)
-		return false;
-	if (cursor->serial[0] != '\0')
-		return next_of_aircraft(cursor);
 	return state_group_next(cursor->state, cursor->index,
 		       (size_t)cursor->only_pad, cursor->after,
 		       &cursor->position, &cursor->reservation) &&
 	       (time_ms)cursor->reservation.start < cursor->before;
 }
 
+static void find_pad(struct state_cursor *cursor)
+{
+	struct named_pad pad;
+
+	cursor->index = cursor->end = 0;
+	if (!pad_find(cursor->table->airway, cursor->place, &pad))
+		return;
+	cursor->index = pad.index;
+	cursor->end = pad.index + 1;
+	cursor->only_pad = (int)pad.pad;
+}
+
+/* A block may have moved the ports. False: the present one is gone. */
+static bool find_place(struct state_cursor *cursor)
+{
+	if (cursor->only_pad >= 0)
+		find_pad(cursor);
+	else if (state_port_find(cursor->state, view_text(cursor->place),
+			 &cursor->index))
+		cursor->end = state_port_count(cursor->state);
+	else
+		return false;
+
+	if (cursor->index < cursor->end)
+		state_port_at(cursor->state, cursor->index, &cursor->port);
+	return true;
+}
+
 static int on_next(sqlite3_vtab_cursor *base)
 {
 	struct state_cursor *cursor = (struct state_cursor *)base;
+
+	cursor->state = ledger_state(cursor->table->airway);
+	if (cursor->height != state_height(cursor->state) &&
+		cursor->ids == NULL && !find_place(cursor))
+		return SQLITE_ABORT;
+	cursor->height = state_height(cursor->state);
+
 	while (cursor->index < cursor->end) {
 		if (!next_in_port(cursor)) {
 			cursor->index++;
@@ -163,13 +210,38 @@ static int on_next(sqlite3_vtab_cursor *base)
 	return SQLITE_OK;
 }
 
+static void add_id(struct state_cursor *cursor, const struct id *id)
+{
+	size_t count = cursor->id_count++;
+
+	if ((count & (count - 1)) == 0) /* the room doubles */
+		cursor->ids =
+			realloc(cursor->ids, (2 * count + 1) * sizeof(*id));
+	CHECK(cursor->ids != NULL);
+	cursor->ids[count] = *id;
+	cursor->end = 1;
+}
+
+/* A block can break the state's chain of an aircraft's reservations. */
+static void add_ids_of_aircraft(struct state_cursor *cursor, const char *uuid)
+{
+	char serial[PERCH_NAME_MAX + 1];
+	uint64_t position = 0;
+
+	aircraft_serial(serial, cursor->table->airway, uuid);
+	while (serial[0] != '\0' &&
+		state_aircraft_booking_next(cursor->state, view_text(serial),
+			&position, &cursor->reservation))
+		add_id(cursor, &cursor->reservation.id);
+}
+
 static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	int count, sqlite3_value **arguments)
 {
 	struct state_cursor *cursor = (struct state_cursor *)base;
 	const struct state *state = ledger_state(cursor->table->airway);
 	const char *key = (const char *)sqlite3_value_text(arguments[0]);
-	struct named_pad pad;
+	bool is_live = !cursor->table->is_pads;
 	struct id id;
 
 	(void)plan;
@@ -181,30 +253,22 @@ static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	cursor->state = state;
 	cursor->index = cursor->end = cursor->position = 0;
 	cursor->only_pad = -1;
-	cursor->serial[0] = '\0';
+	cursor->height = state_height(state);
+	free(cursor->ids);
+	cursor->ids = NULL;
+	cursor->id_count = 0;
 
-	cursor->is_single = key != NULL && !cursor->table->is_pads &&
-			    uuid_read(&id, key) &&
-			    state_reservation(state, &id, &cursor->reservation);
-	if (cursor->is_single) {
-		read_port_of_reservation(cursor);
-		return SQLITE_OK;
-	}
-
-	if (key == NULL && !cursor->table->is_pads)
-		return SQLITE_OK;
 	if (key == NULL) {
-		cursor->end = state_port_count(state);
-	} else if (!cursor->table->is_pads &&
+		cursor->end = is_live ? 0 : state_port_count(state);
+	} else if (is_live && uuid_read(&id, key) &&
+		   state_reservation(state, &id, &cursor->reservation)) {
+		add_id(cursor, &id);
+	} else if (is_live &&
 		   strncmp(key, AIRCRAFT_KEY, strlen(AIRCRAFT_KEY)) == 0) {
-		aircraft_serial(cursor->serial, cursor->table->airway,
-			key + strlen(AIRCRAFT_KEY));
-		cursor->end = cursor->serial[0] != '\0' &&
-			      state_port_count(state) > 0;
-	} else if (pad_find(cursor->table->airway, key, &pad)) {
-		cursor->index = pad.index;
-		cursor->end = pad.index + 1;
-		cursor->only_pad = (int)pad.pad;
+		add_ids_of_aircraft(cursor, key + strlen(AIRCRAFT_KEY));
+	} else if (strlen(key) <= PAD_ID_MAX) {
+		memcpy(cursor->place, key, strlen(key) + 1);
+		find_pad(cursor);
 	}
 	return on_next(base);
 }
@@ -294,6 +358,11 @@ static int on_column(
 {
 	const struct state_cursor *cursor = (struct state_cursor *)base;
 	char name[PAD_ID_MAX + 1];
+
+	/* The row points into the state that it was read from. */
+	if (cursor->height != state_height(ledger_state(cursor->table->airway)))
+		return SQLITE_ABORT;
+
 	if (column == COLUMN_PAD)
 		put_text(out, pad_name(name, cursor->table->airway,
 				      &cursor->port, pad_of(cursor)));

@@ -13,42 +13,59 @@ void turn_start(struct schedule *turns, struct turn *out, size_t account)
 
 bool turn_take(struct schedule *turns, struct turn *turn, uint64_t now)
 {
-	struct turn_account *account = &turns->accounts[turn->account];
-	struct turn **at = &account->queue;
+	const struct turn_account *account = &turns->accounts[turn->account];
+
+	CHECK(!turn->is_queued);
+	if (account->used_until <= now &&
+		(account->queue == NULL ||
+			account->queue->arrival > turn->arrival))
+		return true;
+
+	turn_queue(turns, turn, now);
+	return false;
+}
+
+void turn_queue(struct schedule *turns, struct turn *turn, uint64_t now)
+{
+	struct turn **at = &turns->accounts[turn->account].queue;
 
 	CHECK(!turn->is_queued);
 	while (*at != NULL && (*at)->arrival < turn->arrival)
 		at = &(*at)->next;
-	if (at == &account->queue && account->used_until <= now)
-		return true;
 
 	turn->is_queued = true;
 	turn->queued_at = now;
 	turn->next = *at;
 	*at = turn;
-	return false;
 }
 
 /* Companies with a queue divide one share among all that are busy. Even a whole
  * share would slow the nodes down for the others. */
-static uint64_t share_of(const struct schedule *turns, size_t own, uint64_t now)
+static uint64_t share_of(
+	const struct schedule *turns, const struct turn *turn, uint64_t now)
 {
-	uint64_t busy = 1, least = 1;
+	const struct turn *queue = turns->accounts[turn->account].queue;
+	uint64_t busy = 1;
+	bool is_alone = true;
 
-	if (own == TURN_UNKNOWN)
+	if (turn->account == TURN_UNKNOWN)
 		return TURN_UNKNOWN_SHARE;
-	if (turns->accounts[own].queue == NULL)
-		return TURN_SHARE;
 
 	for (size_t i = TURN_UNKNOWN + 1; i < turns->count; i++) {
 		const struct turn_account *other = &turns->accounts[i];
-		if (i == own)
+		if (i == turn->account)
 			continue;
 		busy += other->queue != NULL || other->used_until > now;
-		if (other->used_until + TURN_LATELY_US > now)
-			least = TURN_CROWD_MIN;
+		if (other->queue != NULL ||
+			other->used_until + TURN_LATELY_US > now)
+			is_alone = false;
 	}
-	return TURN_SHARE * (busy > least ? busy : least);
+
+	if (is_alone)
+		return turn->is_local ? 1 : TURN_SHARE;
+	if (queue == NULL || (queue == turn && turn->next == NULL))
+		return TURN_SHARE;
+	return TURN_SHARE * (busy > TURN_CROWD_MIN ? busy : TURN_CROWD_MIN);
 }
 
 void turn_charge(struct schedule *turns, const struct turn *turn, uint64_t cost,
@@ -59,7 +76,7 @@ void turn_charge(struct schedule *turns, const struct turn *turn, uint64_t cost,
 
 	if (*used_until + burst < now)
 		*used_until = now - burst;
-	*used_until += share_of(turns, turn->account, now) *
+	*used_until += share_of(turns, turn, now) *
 		       (cost < TURN_COST_US_MAX ? cost : TURN_COST_US_MAX);
 }
 

@@ -6,6 +6,9 @@
  * a quarter of the time together. The rest stays free for a company that calls
  * now and then: its call waits for one step of another call at most.
  *
+ * A company that is alone may use all of this thread for a list. But it gets no
+ * more of the nodes: a newcomer would wait behind the transactions sent.
+ *
  * Times are microseconds of the monotonic clock, which the caller reads.
  */
 #ifndef PERCH_AIRWAY_TURNS_H
@@ -33,6 +36,7 @@ enum {
 struct turn {
 	size_t account;
 	uint64_t arrival; /* an earlier call of an account goes first */
+	bool is_local;    /* its further steps ask nothing of the nodes */
 	bool is_queued;
 	uint64_t queued_at;
 	struct turn *next;
@@ -52,6 +56,8 @@ struct schedule {
 void turn_start(struct schedule *turns, struct turn *out, size_t account);
 /* True if the call may take its next step now. Otherwise it is queued. */
 bool turn_take(struct schedule *turns, struct turn *turn, uint64_t now);
+/* Queue a call that has more to do, so that other companies come first. */
+void turn_queue(struct schedule *turns, struct turn *turn, uint64_t now);
 void turn_charge(struct schedule *turns, const struct turn *turn, uint64_t cost,
 	uint64_t now);
 /* Take a queued call out of its queue. */

@@ -10,14 +10,18 @@ import collections
 import contextlib
 import itertools
 import resource
+import socket
+import struct
 import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import airway_floods as floods  # noqa: E402
-from airways import Caller, Service, element  # noqa: E402
+from airways import (COMPANIES, Caller, Service, element,  # noqa: E402
+                     token)
 from cluster import Cluster, expect, main  # noqa: E402
 
+USERS = ["user%d" % i for i in range(200)]  # of alice
 BURST_S = 0.1  # of services/airway/turns.h, times the share
 # For each flood: its status, the answers to wait for, and the least time that
 # each one costs, times the share.
@@ -66,6 +70,61 @@ def a_long_queue_is_refused(_, service):
     expect(status == 429, status)
 
 
+def status_of(link):
+    with link.makefile("rb", 0) as file:
+        return int(file.read(12)[9:])
+
+
+def a_body_of_many_values_is_not_parsed(_, service):
+    alice = Caller(service, "alice")
+    for method, path, count in ("PUT", "/info", 900000), ("POST", "/reserve",
+                                                          20000):
+        text = alice.refused(413, method, path, {"x": count * [0]})
+        expect("values" in text, text)
+
+
+def slow_readers_fill_no_memory(_, service):
+    """All 60 calls are admitted before the first one has its answer of 2.7 MB,
+    and none is read. The kernel takes up to 4 MB of each connection."""
+    Caller(service, "alice").ok("PUT", "/info", {
+        "dronePortId": "kansai",
+        "imageData": "data:image/png;base64," + 2700000 * "A"})
+    request = floods.request("GET", "/info/detail/kansai", b"xx")
+
+    with contextlib.ExitStack() as stack:
+        links = [stack.enter_context(socket.socket()) for _ in range(60)]
+        for link in links:
+            link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
+            link.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
+            link.settimeout(120)
+            link.connect(("127.0.0.1", service.port))
+            link.sendall(request[:-1])
+        bob_books(service)
+
+        for link in links:
+            link.sendall(request[-1:])
+        got = collections.Counter(map(status_of, links))
+        bob_books(service)
+    expect(0 < got[200] <= 7 and got[200] + got[429] == 60, got)
+    floods.wait_for_end(service)
+
+
+def users_pipeline_and_hang_up(_, service):
+    """Each user of alice sends many calls at once, and resets its connection
+    while they wait: for their turn, for the ledger, or within a list."""
+    for first in range(0, len(USERS), 50):
+        with contextlib.ExitStack() as stack:
+            for user in USERS[first:first + 50]:
+                link, bearer = stack.enter_context(service.connect()), token(user)
+                link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER,
+                                struct.pack("ii", 1, 0))
+                link.sendall(5 * (
+                    floods.request("GET", "/reserve/list", bearer=bearer) +
+                    floods.post(element("kansai", 0), bearer=bearer)))
+            bob_books(service)
+    floods.wait_for_end(service)
+
+
 def unknown_clients_keep_nobody_out(_, service):
     """Their connections end while their refusals wait for a turn."""
     resource.setrlimit(resource.RLIMIT_NOFILE,
@@ -87,8 +146,11 @@ def it_stops_with_full_queues(_, service):
 
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
-        flooded = Service(cluster)
+        flooded = Service(cluster, "airway", *[
+            "--user=%s=%s" % (user, COMPANIES["alice"]) for user in USERS])
         floods.fill(Caller(flooded, "alice"))
         main(a_flood_gets_its_share, a_long_queue_is_refused,
+             a_body_of_many_values_is_not_parsed, slow_readers_fill_no_memory,
+             users_pipeline_and_hang_up,
              unknown_clients_keep_nobody_out, it_stops_with_full_queues,
              arguments=[cluster, flooded])

@@ -7,6 +7,7 @@ live and ended reservations, of which each call wants a few.
 """
 import contextlib
 import itertools
+import select
 import sqlite3
 import sys
 import time
@@ -91,6 +92,79 @@ def each_filter_has_an_index(_, service):
     expect(page["total"] == len(PADS) * ON_PAD + ENDED + 1, page["total"])
 
 
+def is_answered(caller):
+    return bool(select.select([caller.link.sock], [], [], 0)[0])
+
+
+def a_long_list_lets_others_pass(c, service):
+    """Each of bob's calls makes a block, and a new port moves the others. The
+    step check holds each turn of the list to a few rows."""
+    alice, bob = Caller(service, "alice"), Caller(service, "bob")
+    total, passed = len(PADS) * ON_PAD + ENDED + 1, 0
+
+    alice.send("GET", "/reserve/list", page=total // 100 + 1, perPage=100,
+               sortColumns="dronePortId,usageType", sortOrders="1,0",
+               timeTo=at(20005))
+    for passed in itertools.takewhile(lambda _: not is_answered(alice),
+                                      itertools.count(1)):
+        bob.cancel(*bob.book(element("kansai.B", 21000)))
+        if passed == 3:
+            c.wallet("authority", "register", "port", "--name", "aomori",
+                     "--party", c.new_wallet("aomori"), "--pads", "A")
+
+    _, page = alice.receive()
+    expect(passed >= 3, "bob has waited for the list")
+    expect(page["total"] == total, page["total"])
+    expect([(row["dronePortId"], row["reservationTimeFrom"])
+            for row in page["data"]] ==
+           [("big", at(5 * i)) for i in range(ON_PAD - total % 100, ON_PAD)],
+           page)
+
+
+def a_list_outlives_its_rows(_, service):
+    """Bob cancels reservations of an aircraft while they are being listed."""
+    bob, aircraft = Caller(service, "bob"), new_id()
+    open_data = Caller(service, ASSET_API_Key=API_KEY)
+    made = [one for first in range(0, 1600, 32) for one in bob.book(*[
+        element("kansai.C", 10 * (first + i), aircraftId=aircraft)
+        for i in range(32)])]
+
+    while len(made) > 1400:
+        before = len(made)
+        open_data.send("GET", "/reserve/publicDataExtract", aircraftId=aircraft)
+        for _ in range(40):
+            bob.cancel(made.pop(len(made) // 2))
+
+        got = [row["dronePortReservationId"]
+               for row in open_data.receive()[1]["data"]]
+        expect(set(made) <= set(got) and len(set(got)) == len(got) <= before,
+               (before, len(got)))
+
+
+def a_group_stays_small(_, service):
+    """Alice has cancelled 20,000 reservations of one group, and fills it. That
+    takes no room from bob."""
+    alice, bob, group = Caller(service, "alice"), Caller(service, "bob"), new_id()
+    add_notes(service, 20000, CANCELLED, "grouped", 0, 1000 * EPOCH)
+    with contextlib.closing(sqlite3.connect(service.database, 120)) as db, db:
+        db.execute("UPDATE notes SET grouped = ?, lost = 0"
+                   " WHERE pad = 'grouped'", [group])
+
+    requests = [[element("kansai.B", 5 * (first + i), group=group)
+                 for i in range(25)] for first in range(0, 225, 25)]
+    made = [alice.book(*elements) for elements in requests[:-1]]
+    expect(len(alice.listed(groupReservationId=group)) == 200, "some lack")
+    text = alice.refused(400, "POST", "/reserve", {"data": requests[-1]})
+    expect("another groupReservationId" in text, text)
+    expect(alice.book(*requests[0]) == made[0], "a repeat gets other ids")
+    bob.cancel(*bob.book(element("kansai.B", 5000, group=group)))
+
+    alice.ok("DELETE", "/reserve/" + group)
+    alice.cancel(*alice.book(element("kansai.B", 0, 2, group=group)))
+    with contextlib.closing(sqlite3.connect(service.database, 120)) as db, db:
+        db.execute("DELETE FROM notes WHERE grouped = ?", [group])
+
+
 def many_reservations_of_aircraft(_, service):
     """Alice has 9,000, a third of them for one aircraft that often flies."""
     alice, aircraft = Caller(service, "alice"), new_id()
@@ -139,5 +213,6 @@ def old_notes_go(_, service):
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(a_flight_in_two_calls, each_filter_has_an_index,
-             many_reservations_of_aircraft, old_notes_go,
+             a_long_list_lets_others_pass, a_list_outlives_its_rows,
+             a_group_stays_small, many_reservations_of_aircraft, old_notes_go,
              arguments=[cluster, prepare(cluster)])

@@ -105,6 +105,38 @@ TEST(a_company_gets_more_when_it_is_alone)
 	assert_in_range(percent(ALICE), 22, 25);
 }
 
+/* Take the turns of one long list, which has to queue after each. */
+static void write_list(uint64_t time)
+{
+	struct turn call;
+
+	turn_start(&turns, &call, ALICE);
+	call.is_local = true;
+	for (uint64_t end = now + time; now < end;) {
+		now += 500;
+		worked[ALICE] += 500;
+		turn_queue(&turns, &call, now);
+		turn_charge(&turns, &call, 500, now);
+		now = turns_next_at(&turns) > now ? turns_next_at(&turns) : now;
+		turn_leave(&turns, &call);
+	}
+}
+
+TEST(a_list_uses_the_idle_time_until_another_company_calls)
+{
+	struct turn call;
+
+	write_list(SECOND);
+	assert_int_equal(percent(ALICE), 100);
+
+	turn_start(&turns, &call, BOB);
+	assert_true(turn_take(&turns, &call, now));
+	turn_charge(&turns, &call, 2000, now);
+	worked[ALICE] = 0;
+	write_list(9 * SECOND);
+	assert_in_range(percent(ALICE), 22, 23); /* a quarter of 9 s in 10 */
+}
+
 TEST(an_earlier_call_goes_first)
 {
 	struct turn first, second, third;

@@ -1,0 +1,25 @@
+/* airway/list.h -- lists, with their order and their pages. */
+#ifndef PERCH_AIRWAY_LIST_H
+#define PERCH_AIRWAY_LIST_H
+
+#include "airway.h"
+
+struct listing {
+	const char *rows; /* SQL */
+	/* The rows that fail this condition are left out; NULL: none. Unlike a
+	 * WHERE in `rows`, it lets a turn end among them. */
+	const char *filter;
+	const char *key;     /* the column that names a row */
+	const char *columns; /* those that the answer has */
+	const char *order;   /* decides where sortColumns does not */
+	/* Add the members that SQL cannot compute. May be NULL. */
+	cJSON *(*complete)(const struct api_call *call, cJSON *row);
+};
+
+/* Answer with a list, whose filters are in call->values. If that takes more
+ * turns, the call has a `list`, and goes on with list_go_on. */
+void list_serve(struct api_call *call, const struct listing *listing);
+void list_go_on(struct api_call *call);
+void list_close(struct api_call *call);
+
+#endif
