@@ -342,14 +342,26 @@ static bool may_have_landed(
 	       vehicle->near == pad;
 }
 
-/* True if the reports of an aircraft lack something that its pads need. Write
- * that to `reason`. Only positions show that an aircraft stays elsewhere. */
-static bool name_defect(const struct fleet *fleet,
-	const struct vehicle *vehicle, char reason[DRIVER_REASON_SIZE])
+bool fleet_lands_uncleared(
+	const struct fleet *fleet, const struct vehicle *vehicle)
 {
-	bool needs_position = vehicle->landed == ON_GROUND &&
-			      vehicle->place != PLACE_PAD &&
-			      !is_located(fleet, vehicle);
+	return vehicle->landed == LANDING && vehicle->reported == LANDING &&
+	       !fleet_is_silent(fleet, vehicle) && is_located(fleet, vehicle) &&
+	       is_settled(vehicle) && vehicle->near >= 0 &&
+	       vehicle->near != cleared_to_land(fleet, vehicle);
+}
+
+/* True if the reports of an aircraft make this pad unknown. Write the cause to
+ * `reason`. Only positions show that an aircraft stays elsewhere. */
+static bool name_defect(const struct fleet *fleet,
+	const struct vehicle *vehicle, int pad, char reason[DRIVER_REASON_SIZE])
+{
+	bool is_off_pad =
+		vehicle->landed == ON_GROUND && vehicle->place != PLACE_PAD;
+	bool is_coming_down = vehicle->landed == LANDING &&
+			      cleared_to_land(fleet, vehicle) < 0;
+	bool needs_position =
+		(is_off_pad || is_coming_down) && !is_located(fleet, vehicle);
 	char text[2 * DRIVER_REASON_SIZE];
 
 	if (vehicle->reported == UNDEFINED)
@@ -361,6 +373,11 @@ static bool name_defect(const struct fleet *fleet,
 		snprintf(text, sizeof(text),
 			fleet->japanese ? "機体の位置が不明です: %s"
 					: "no usable position of %s",
+			vehicle->aircraft);
+	else if (fleet_lands_uncleared(fleet, vehicle) && vehicle->near == pad)
+		snprintf(text, sizeof(text),
+			fleet->japanese ? "許可なく着陸中です: %s"
+					: "landing without a clearance: %s",
 			vehicle->aircraft);
 	else
 		return false;
@@ -395,11 +412,12 @@ void fleet_pad_state(
 		if (!measured || vehicle->reported_at < out->measured)
 			out->measured = vehicle->reported_at;
 		measured = true;
-		all_located = all_located && !fleet_is_silent(fleet, vehicle) &&
-			      !name_defect(fleet, vehicle, out->refusal) &&
-			      vehicle->place != PLACE_UNKNOWN &&
-			      !may_have_landed(fleet, vehicle, (int)pad) &&
-			      !may_have_rolled(fleet, vehicle);
+		all_located =
+			all_located && !fleet_is_silent(fleet, vehicle) &&
+			!name_defect(fleet, vehicle, (int)pad, out->refusal) &&
+			vehicle->place != PLACE_UNKNOWN &&
+			!may_have_landed(fleet, vehicle, (int)pad) &&
+			!may_have_rolled(fleet, vehicle);
 		if (vehicle->place == PLACE_PAD && vehicle->pad == (int)pad) {
 			out->is = PAD_OCCUPIED;
 			out->may_leave = !is_disarmed(fleet, vehicle) ||

@@ -86,6 +86,10 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 /* True if the position of at least one pad is set. */
 bool fleet_has_positions(const struct fleet *fleet);
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
+/* True if positions show that an aircraft comes down on a pad of this port for
+ * which it has no clearance. */
+bool fleet_lands_uncleared(
+	const struct fleet *fleet, const struct vehicle *vehicle);
 /* Return the aircraft with this serial, or NULL. */
 const struct vehicle *fleet_find(
 	const struct fleet *fleet, const char *aircraft);

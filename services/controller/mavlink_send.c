@@ -175,6 +175,7 @@ static void try_go_around(struct mav *mav, const struct vehicle *vehicle)
 	char text[2 * MAVLINK_TEXT_MAX];
 
 	link->try_at = mav->fleet.now + ANSWER_MS;
+	link->uncleared_at = mav->fleet.now;
 	if (link->at != 0) {
 		snprintf(text, sizeof(text), "perch: do not land at %s",
 			mav->port);
@@ -235,6 +236,28 @@ static void repeat_go_around(struct mav *mav, const struct vehicle *vehicle)
 		try_go_around(mav, vehicle);
 }
 
+/* Warn once of a landing that has no clearance. The aircraft gets no command,
+ * because its autopilot may be landing with an empty battery. */
+static void check_landing(struct mav *mav, const struct vehicle *vehicle)
+{
+	struct vehicle_link *link = mav_link(mav, vehicle);
+	bool is_new = mav->fleet.now - link->uncleared_at >= TEXT_MS;
+
+	if (fleet_is_silent(&mav->fleet, vehicle))
+		link->uncleared_at = 0; /* the last warning may be lost */
+	if (!fleet_lands_uncleared(&mav->fleet, vehicle))
+		return;
+	link->uncleared_at = mav->fleet.now;
+	if (!is_new)
+		return;
+
+	mav_send_text(mav, vehicle, "perch: not cleared to land here");
+	log_warn("mavlink",
+		"%s is landing on a pad without a clearance. Keep the pad "
+		"free, and tell its pilot to break off",
+		vehicle->aircraft);
+}
+
 void mav_send_due(struct mav *mav)
 {
 	send_heartbeats(mav);
@@ -242,6 +265,7 @@ void mav_send_due(struct mav *mav)
 		request_reports(mav, i);
 		repeat_go_around(mav, &mav->fleet.vehicles[i]);
 		check_go_around(mav, &mav->fleet.vehicles[i]);
+		check_landing(mav, &mav->fleet.vehicles[i]);
 	}
 }
 

@@ -29,6 +29,7 @@ struct vehicle_link {
 	time_ms check_at; /* when an accepted one must show; 0: there is none */
 	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
 	time_ms text_at;                 /* when it last applied */
+	time_ms uncleared_at; /* when a warning not to land last applied */
 	/* Each of these is logged once. */
 	bool was_request_refused, was_cut_short, is_ardupilot;
 };
@@ -59,7 +60,8 @@ void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text);
 void mav_go_around(struct mav *mav, const struct vehicle *vehicle);
 /* Stop repeating and watching a go-around. */
 void mav_end_go_around(struct mav *mav, const struct vehicle *vehicle);
-/* Send the heartbeats, requests and repeated commands that are due. */
+/* Send the heartbeats, requests, warnings and repeated commands that are due.
+ */
 void mav_send_due(struct mav *mav);
 /* Process the payload of a COMMAND_ACK. */
 void mav_read_answer(

@@ -28,6 +28,18 @@ static bool is_same(const struct sockaddr_in *a, const struct sockaddr_in *b)
 	       a->sin_port == b->sin_port;
 }
 
+static bool is_within(const struct sender_seen *seen, time_ms now, time_ms span)
+{
+	return seen->at != 0 && seen->at <= now && now - seen->at < span;
+}
+
+/* True if no message has counted for some seconds. */
+static bool is_silent(const struct senders *senders, time_ms now)
+{
+	return !is_within(&senders->last[0], now, SENDERS_SILENT_MS) &&
+	       !is_within(&senders->last[1], now, SENDERS_SILENT_MS);
+}
+
 enum claim senders_check(struct senders *senders,
 	const struct mavlink_frame *frame, const struct sockaddr_in *from,
 	time_ms now, bool needs_signature)
@@ -43,6 +55,11 @@ enum claim senders_check(struct senders *senders,
 		if (claim != CLAIM_VALID)
 			return claim;
 	}
+
+	/* The aircraft has got the key, so another wrong one is a new fault. */
+	if (is_silent(senders, now))
+		senders->faults[CLAIM_UNSIGNED].at = 0;
+
 	/* A third sender takes the place of the one that was silent longer. */
 	if (is_same(&other->address, from) ||
 		(!is_same(&self->address, from) && other->at < self->at)) {
@@ -55,18 +72,12 @@ enum claim senders_check(struct senders *senders,
 		       : CLAIM_VALID;
 }
 
-static bool is_within(const struct sender_seen *seen, time_ms now, time_ms span)
-{
-	return seen->at != 0 && seen->at <= now && now - seen->at < span;
-}
-
 bool senders_may_greet(
 	struct senders *senders, const struct sockaddr_in *to, time_ms now)
 {
 	struct sender_seen *unused = NULL;
 
-	if (is_within(&senders->last[0], now, SENDERS_SILENT_MS) ||
-		is_within(&senders->last[1], now, SENDERS_SILENT_MS))
+	if (!is_silent(senders, now))
 		return false;
 
 	for (size_t i = 0; i < SENDERS_GREETED_MAX; i++) {
@@ -85,8 +96,15 @@ bool senders_may_greet(
 bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now)
 {
-	time_ms last = senders->faults[fault];
+	struct sender_fault *seen = &senders->faults[fault];
 
-	senders->faults[fault] = now;
-	return last == 0 || now - last > SENDERS_QUIET_MS;
+	if (seen->at == 0 || now - seen->at > SENDERS_QUIET_MS)
+		*seen = (struct sender_fault){.since = now};
+	seen->at = now;
+
+	if (seen->is_logged ||
+		(fault == CLAIM_LATE && now - seen->since < SENDERS_SILENT_MS))
+		return false;
+	seen->is_logged = true;
+	return true;
 }

@@ -37,7 +37,10 @@ struct senders {
 	} last[2], greeted[SENDERS_GREETED_MAX];
 	uint64_t newest;                /* newest time in a signature */
 	uint64_t stamps[SENDERS_LINKS]; /* the same for each link id */
-	time_ms faults[CLAIMS];         /* last time of each fault; 0: never */
+	struct sender_fault {
+		time_ms since, at; /* its first and last time; 0: never */
+		bool is_logged;
+	} faults[CLAIMS];
 };
 
 /* Check a message that has come from this address. */
@@ -48,7 +51,9 @@ enum claim senders_check(struct senders *senders,
  * now. A stranger gets few, and none while the aircraft itself sends. */
 bool senders_may_greet(
 	struct senders *senders, const struct sockaddr_in *to, time_ms now);
-/* Record a fault. Return true if it is new, so that it is logged once. */
+/* Record a fault. Return true if it is new, so that it is logged once. Old
+ * signatures count only if they go on: ArduPilot's time stands still while it
+ * receives nothing, and our greeting corrects that. */
 bool senders_is_new_fault(
 	struct senders *senders, enum claim fault, time_ms now);
 

@@ -10,7 +10,9 @@
  * frame, reports TAKEOFF for 26 s after its lift-off, and answers a go-around
  * with "unsupported".
  *
- * rig_signed does the same with signatures in all messages of version 2.
+ * rig_signed does the same with signatures in all messages of version 2. As in
+ * ArduCopter 4.5, their time follows no clock: it counts the frames, and jumps
+ * to the time of a received one.
  */
 #include "pads/rig.h"
 
@@ -38,6 +40,7 @@ struct craft {
 	int fd, companion;
 	struct rig_autopilot autopilot;
 	bool has_version_2;
+	uint64_t stamp; /* the time in its last signature */
 	time_ms text_at, lifted_at, reported_at;
 	uint8_t landed;
 	bool is_far; /* far from the pads of this port */
@@ -52,7 +55,6 @@ struct mav_rig {
 	char key_file[80];
 	struct hash key_bytes;
 	const struct hash *key; /* NULL: without signatures */
-	uint64_t stamp;
 	bool has_unsafe_command;
 };
 
@@ -150,16 +152,6 @@ static struct craft *find_craft(struct rig *rig, const char *aircraft)
 	return NULL;
 }
 
-/* Return the time for the next signature. */
-static uint64_t next_stamp(struct rig *rig)
-{
-	struct mav_rig *own = rig->own;
-	uint64_t stamp = mavlink_stamp(rig->now);
-
-	own->stamp = stamp > own->stamp ? stamp : own->stamp + 1;
-	return own->stamp;
-}
-
 /* Send a frame as MAVLink version 1 or 2, by turns: the driver accepts both.
  * Only version 2 has signatures, and only a frame of it switches that on. */
 static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
@@ -173,7 +165,7 @@ static void send_frame(struct rig *rig, struct craft *craft, uint8_t component,
 		own->key != NULL ? 2 : (uint8_t)(1 + own->sequence % 2);
 	if (!craft->has_version_2)
 		frame->version = 1;
-	frame->stamp = next_stamp(rig);
+	frame->stamp = ++craft->stamp;
 	frame->sequence = own->sequence++;
 	frame->system = (uint8_t)(1 + (craft - own->crafts));
 	frame->component = component;
@@ -238,6 +230,8 @@ static bool read_frames(struct rig *rig, struct craft *craft, uint8_t system)
 			       own->key) == ERR_OK) {
 			CHECK(frame.is_signed == (own->key != NULL));
 			craft->has_version_2 |= frame.version == 2;
+			if (craft->stamp < frame.stamp)
+				craft->stamp = frame.stamp;
 			if (frame.message == MAVLINK_COMMAND_ACK &&
 				mavlink_u16(frame.payload) == ARM_AUTH &&
 				frame.payload[8] == system)

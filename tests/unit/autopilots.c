@@ -197,6 +197,26 @@ TEST(a_go_around_after_a_restart)
 	finish();
 }
 
+/* The go-around and its texts are lost, and then the link returns. */
+TEST(a_warning_after_a_broken_link)
+{
+	begin(&rig_mavlink);
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->land(&rig, 0, A);
+	advance(3 * SECOND);
+	set_silent(true);
+	advance(5 * SECOND);
+	assert_int_equal(driver()->abort(rig.device, 0), ERR_UNREACHABLE);
+	assert_non_null(strstr(log_of(5 * SECOND), "no answer"));
+
+	set_silent(false);
+	advance(SECOND);
+	assert_string_equal(rig_autopilot(&rig, A)->text,
+		"perch: not cleared to land here");
+	finish();
+}
+
 TEST(a_new_clearance_ends_a_go_around)
 {
 	begin(&rig_mavlink);
@@ -258,6 +278,87 @@ TEST(arming_without_asking)
 	assert_non_null(
 		strstr(rig_autopilot(&rig, A)->text, "do not take off"));
 	assert_true(read_pad(0).may_leave);
+	finish();
+}
+
+/* The pilot has not waited for a clearance. The aircraft gets no command,
+ * because its autopilot may be landing with an empty battery. */
+TEST(landing_without_asking)
+{
+	begin(&rig_mavlink);
+	struct rig_autopilot *autopilot = rig_autopilot(&rig, A);
+	fly_here(A);
+	rig.ops->land(&rig, 0, A);
+
+	assert_non_null(strstr(log_of(3 * SECOND), "without a clearance"));
+	assert_string_equal(autopilot->text, "perch: not cleared to land here");
+	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
+	assert_string_equal(
+		read_pad(0).refusal, "landing without a clearance: JA01");
+	assert_string_equal(read_pad(1).refusal, "");
+	assert_string_equal(log_of(LONG_MS), "");
+	assert_int_equal(autopilot->go_arounds, 0);
+
+	rig.ops->land(&rig, 0, A);
+	wait_for_aircraft(A);
+	assert_string_equal(read_pad(0).refusal, "");
+	finish();
+}
+
+TEST(landing_on_the_wrong_pad)
+{
+	begin(&rig_mavlink);
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->land(&rig, 1, A);
+
+	assert_non_null(strstr(log_of(3 * SECOND), "without a clearance"));
+	assert_non_null(strstr(rig_autopilot(&rig, A)->text, "not cleared"));
+	assert_int_equal(read_pad(1).is, PAD_UNKNOWN);
+	finish();
+}
+
+/* The aircraft may be cleared at another port, so its pilot gets no warning. */
+TEST(landing_without_a_position)
+{
+	begin(&rig_mavlink);
+	fly_here(A);
+	close_driver();
+	rig_set(&rig, "mavlink-pads", "");
+	rig_set(&rig, "mavlink-vehicles", "1:JA01:A");
+	open_driver();
+	rig.ops->land(&rig, 0, A);
+
+	assert_string_equal(log_of(SOON_MS), "");
+	assert_string_equal(rig_autopilot(&rig, A)->text, "");
+	assert_string_equal(read_pad(0).refusal, "no usable position of JA01");
+	finish();
+}
+
+TEST(no_warning_for_a_cleared_landing)
+{
+	begin(&rig_mavlink);
+	fly_here(A);
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	rig.ops->land(&rig, 0, A);
+
+	assert_string_equal(log_of(SOON_MS), "");
+	assert_string_equal(rig_autopilot(&rig, A)->text, "");
+	finish();
+}
+
+/* The signatures of an aircraft that had no link for some minutes are old. Our
+ * first heartbeat corrects that, so nobody needs to look for a wrong clock. */
+TEST(old_signatures_after_a_pause)
+{
+	begin(&rig_signed);
+	roll_in(A);
+	close_driver();
+	rig.now += 3 * LONG_MS;
+	open_driver();
+
+	assert_string_equal(log_of(SOON_MS), "");
+	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
 	finish();
 }
 

@@ -123,6 +123,30 @@ TEST(new_faults)
 	assert_true(senders_is_new_fault(&senders, CLAIM_DISPUTED, now));
 }
 
+/* Old signatures are a fault only if they outlast our greetings. */
+TEST(lasting_old_signatures)
+{
+	for (int i = 0; i < 100; i++) {
+		assert_int_equal(
+			senders_is_new_fault(&senders, CLAIM_LATE, now),
+			i * SECOND == SENDERS_SILENT_MS);
+		now += SECOND;
+	}
+}
+
+/* An aircraft gets the right key, and soon afterwards another one. */
+TEST(a_fault_after_its_cure)
+{
+	assert_true(senders_is_new_fault(&senders, CLAIM_UNSIGNED, now));
+	now += SECOND;
+	assert_int_equal(send_signed(0, now), CLAIM_VALID);
+	assert_true(senders_is_new_fault(&senders, CLAIM_UNSIGNED, now));
+
+	now += SECOND;
+	assert_int_equal(send_signed(0, now), CLAIM_VALID);
+	assert_false(senders_is_new_fault(&senders, CLAIM_UNSIGNED, now));
+}
+
 static bool may_greet(uint16_t port)
 {
 	const struct sockaddr_in to = address(port);
