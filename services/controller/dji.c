@@ -516,6 +516,7 @@ static void dji_end(struct mqtt *m)
 	for (size_t i = 0; i < dji->count; i++) {
 		dji_end_call(&dji->docks[i]);
 		cJSON_Delete(dji->docks[i].properties);
+		cJSON_Delete(dji->docks[i].prepare);
 		cJSON_Delete(dji->docks[i].landing_file);
 		cJSON_Delete(dji->docks[i].kept_landing);
 	}

@@ -94,7 +94,6 @@ struct dji_aircraft {
 	enum dji_phase phase; /* the last one that it has reported */
 	time_ms at;
 	time_ms missed_at; /* its silence was last logged */
-	time_ms urged_at;  /* last report that it cannot wait; 0: none */
 };
 
 /* The members after `progress` are used for this port's docks only. */
@@ -103,12 +102,14 @@ struct dji_dock {
 	cJSON *properties;   /* those that a task for two docks needs */
 	const char *unclear; /* the last member that was not understood */
 	time_ms unclear_at;
+	cJSON *prepare; /* the last flighttask_prepare for this dock */
 	struct dji_progress progress;
 	struct dji_reading fields[DJI_FIELDS];
 	struct weather_reading wind;
 	char aircraft[DIALECT_ID_SIZE]; /* serial number of the paired one */
 	time_ms aircraft_at;
 	struct dji_aircraft followed;
+	time_ms urged_at; /* the aircraft cannot wait in this task; 0: it can */
 	bool by_air;
 	struct dji_call call;
 	/* the take-off */
@@ -132,7 +133,7 @@ struct dji_dock {
 	unsigned kept_session; /* a broker may lose it when it restarts */
 	time_ms no_task_since; /* an aircraft comes that the dock cannot take */
 	cJSON *landing_file;
-	bool is_landing_executed;
+	time_ms landing_executed_at; /* 0: only prepared */
 	enum dji_steering steering;
 	struct dji_progress
 		origin_progress;       /* the last one without a failure */
@@ -210,7 +211,7 @@ const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight);
 /* ---- dji_landing.c ---- */
 void dji_landing_step(struct mqtt *m, size_t pad);
 /* Process a command that another controller has sent to its dock. */
-void dji_landing_copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
+void dji_landing_copy(struct mqtt *m, size_t pad, struct dji_dock *from,
 	const cJSON *command);
 /* Continue the landing that an earlier process has kept at the broker. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);

@@ -101,8 +101,8 @@ void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	aircraft->phase = phase;
 	aircraft->at = stamp;
 	if ((phase == DJI_ON_GROUND || phase == DJI_ON_ROUTE) &&
-		stamp > aircraft->urged_at + DIALECT_FRESH_MS)
-		aircraft->urged_at = 0;
+		stamp > dock->urged_at + DIALECT_FRESH_MS)
+		dock->urged_at = 0;
 }
 
 static bool is_urgent(int64_t reason)
@@ -129,7 +129,7 @@ void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json)
 
 	if (is_urgent(dji_read_code(
 		    &reader, "data.mode_code_reason", REASON_LAST)))
-		dock->followed.urged_at = m->now;
+		dock->urged_at = m->now;
 	note_unclear(m, dock, &reader);
 }
 

@@ -134,11 +134,17 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
 			!dji_share_rtk(dock, from))
 			return false;
+		/* The dock's measurements show a new task some seconds late. */
+		if (from != dock->origin &&
+			mqtt_is_recent(
+				m, dock->landing_executed_at, DIALECT_FRESH_MS))
+			return false;
+
 		expect(dock, r, flight, from);
 		cJSON_Delete(dock->landing_file);
 		dock->landing_file =
 			cJSON_Duplicate(message_at(data, "file"), true);
-		dock->is_landing_executed = false;
+		dock->landing_executed_at = 0;
 		return true;
 	}
 
@@ -153,18 +159,20 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 			return false;
 		snprintf(
 			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
-		return dock->is_landing_executed = true;
+		dock->landing_executed_at = m->now;
+		return true;
 	}
 
 	/* After flighttask_execute, the aircraft may fly in spite of an undo.
 	 */
 	return strcmp(method, "flighttask_undo") == 0 &&
-	       !dock->is_landing_executed && cJSON_GetArraySize(undone) == 1 &&
+	       dock->landing_executed_at == 0 &&
+	       cJSON_GetArraySize(undone) == 1 &&
 	       cJSON_IsString(undone->child) &&
 	       strcmp(undone->child->valuestring, dock->landing) == 0;
 }
 
-void dji_landing_copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
+static void copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	const cJSON *command)
 {
 	if (claim_holds(m, pad) && !message_is_ambiguous(command) &&
@@ -172,6 +180,23 @@ void dji_landing_copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
 			message_at(command, "data")))
 		mqtt_publish(m, cJSON_Duplicate(command, true), DELIVER_NOW,
 			DJI_TOPIC, dji_dock(m, pad)->serial, "services");
+}
+
+void dji_landing_copy(
+	struct mqtt *m, size_t pad, struct dji_dock *from, const cJSON *command)
+{
+	const char *method = message_text(command, "method");
+
+	if (strcmp(method, "flighttask_prepare") == 0) {
+		cJSON_Delete(from->prepare);
+		from->prepare = cJSON_Duplicate(command, true);
+	}
+
+	/* A third dock may have prepared the same flight in the meantime. */
+	if (strcmp(method, "flighttask_execute") == 0 &&
+		from != dji_dock(m, pad)->origin)
+		copy(m, pad, from, from->prepare);
+	copy(m, pad, from, command);
 }
 
 /* ---- the flight ---- */
@@ -361,9 +386,12 @@ static void release(struct mqtt *m, size_t pad, enum dji_phase phase)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 
-	/* An aircraft that lands anyway must not climb for a new return. */
+	/* An aircraft that lands anyway must not climb for a new return. A
+	 * silent one only seems to return, and may hover. */
 	if (phase == DJI_LANDS ||
-		(phase == DJI_RETURNS && dock->followed.urged_at != 0)) {
+		(phase == DJI_RETURNS && dock->urged_at != 0 &&
+			mqtt_is_recent(
+				m, dock->followed.at, DIALECT_FRESH_MS))) {
 		end_steering(dock);
 		return;
 	}
@@ -411,7 +439,7 @@ static void steer(struct mqtt *m, size_t pad)
 		end_steering(dock);
 		if (phase == DJI_ON_ROUTE)
 			dock->steering = DJI_SENT_NOTHING;
-	} else if (is_cleared || dock->followed.urged_at != 0) {
+	} else if (is_cleared || dock->urged_at != 0) {
 		if (may_hover(dock))
 			release(m, pad, phase);
 		else if (returns || lands)
@@ -444,6 +472,7 @@ static void keep_landing(struct mqtt *m, size_t pad)
 			json, "is_held", may_hover(dock) || is_steering(dock));
 		cJSON_AddBoolToObject(json, "is_answered",
 			dock->steering == DJI_SENT_HOLD && !is_steering(dock));
+		cJSON_AddBoolToObject(json, "is_urgent", dock->urged_at != 0);
 	}
 
 	if (dock->landing[0] != '\0' &&
@@ -469,7 +498,9 @@ void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	snprintf(dock->guest, sizeof(dock->guest), "%s",
 		mqtt_is_id(guest) ? guest : "");
 	dock->origin = dji_find(m, message_text(kept, "origin"));
-	dock->is_landing_executed = true;
+	dock->landing_executed_at = m->now;
+	if (cJSON_IsTrue(message_at(kept, "is_urgent")))
+		dock->urged_at = m->now;
 	if (cJSON_IsTrue(message_at(kept, "is_held")))
 		dock->steering = cJSON_IsTrue(message_at(kept, "is_answered"))
 					 ? DJI_SENT_HOLD

@@ -369,8 +369,12 @@ void dji_read_progress(
 	event.began_at = goes_on ? dock->progress.began_at : event.at;
 	follow_route(&event,
 		goes_on ? &dock->progress : &(struct dji_progress){0}, route);
-	if (is_usable && replaces(m, &event, &dock->progress))
-		dock->progress = event;
+	if (!is_usable || !replaces(m, &event, &dock->progress))
+		return;
+
+	dock->progress = event;
+	if (!goes_on)
+		dock->urged_at = 0;
 }
 
 void dji_read_reply(struct mqtt *m, struct dji_dock *from, const cJSON *json)

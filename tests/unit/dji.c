@@ -98,6 +98,55 @@ TEST(another_port_starts_no_aircraft_here)
 	assert_int_equal(count_sent("kansai-A/services", ""), 0);
 }
 
+/* A third port's dock claims the flight, with a route of its own. */
+static void send_third_prepare(void)
+{
+	char state[200];
+
+	snprintf(state, sizeof(state),
+		"{\"data\":{\"rtcm_info\":{\"host\":\"localhost\",\"port\":%d,"
+		"\"mount_point\":\"M\",\"source_type\":3}}}",
+		ports.list[KANSAI].rtk_port);
+	memory_broker_deliver("thing/product/itami-A/state", state, false);
+	memory_broker_deliver("thing/product/itami-A/services",
+		"{\"tid\":\"3\",\"method\":\"flighttask_prepare\",\"data\":{"
+		"\"flight_id\":\"" TAKE_OFF "\",\"task_type\":2,"
+		"\"rth_altitude\":50,\"ready_conditions\":{"
+		"\"battery_capacity\":50},\"file\":{\"url\":\"false.kmz\","
+		"\"fingerprint\":\"0\"}}}",
+		false);
+}
+
+TEST(a_third_docks_prepare_blocks_no_take_off)
+{
+	begin(true);
+	send_third_prepare();
+	advance(1000);
+	assert_string_equal(ports.list[KANSAI].task.url, "false.kmz");
+
+	clear(HANEDA);
+	for (time_ms end = now + SOON_MS; pad_of(HANEDA).is != PAD_EMPTY;) {
+		assert_true(now < end);
+		send_third_prepare();
+		advance(STEP_MS);
+	}
+	assert_string_equal(
+		ports.list[KANSAI].task.url, ports.list[HANEDA].task.url);
+	land();
+}
+
+/* The dock has begun the task, and its measurements do not show that yet. */
+TEST(a_third_dock_takes_over_no_task)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(count_sent("kansai-A/services", "flighttask_execute") > 0);
+	lost = "kansai-A/osd";
+	send_third_prepare();
+	advance(1000);
+	assert_int_equal(count_sent("kansai-A/services", "false.kmz"), 0);
+}
+
 TEST(a_landing_takes_no_other_reservations_time)
 {
 	struct perch_reservation both[2];

@@ -244,6 +244,45 @@ TEST(an_old_low_battery_excuses_no_landing)
 	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
 }
 
+TEST(a_silent_aircraft_with_a_low_battery_is_called_in)
+{
+	begin_round_trip(3);
+	lost = CRAFT "/osd";
+	wait_step(HANEDA, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	clear_landing(HANEDA);
+	assert_lands();
+}
+
+TEST(the_last_flights_battery_excuses_no_silent_aircraft)
+{
+	begin(true);
+	lost = CRAFT "/osd";
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	snprintf(flight[1].port, sizeof(flight[1].port), "haneda");
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	driver->destination(sides[HANEDA].device, 0, &flight[1]);
+	take_off();
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+}
+
+/* The aircraft gives its reason only once. */
+TEST(a_restart_holds_no_low_battery)
+{
+	begin_round_trip(3);
+	wait_step(HANEDA, DOCK_FLIES);
+	ports.list[HANEDA].task.since = now - MINUTE;
+	deliver(CRAFT, "state", "'data':{'mode_code_reason':1}");
+	advance(3000);
+
+	kill_side(HANEDA);
+	start(HANEDA);
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
 TEST(a_restart_repeats_a_lost_command_to_hover)
 {
 	begin_round_trip(3);
