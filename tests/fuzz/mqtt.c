@@ -3,8 +3,8 @@
  *
  * Simulated devices fly an aircraft out and back with the driver `mqtt`. Each
  * four bytes of the input spoil one of their messages: they remove a member, or
- * give it another value. The JSON itself is always valid, because cJSON reads
- * it. The whole input is also read as a time.
+ * give it another value. A few also cut the text short. The whole input is also
+ * read as a time, and as a port's message.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,10 +14,13 @@
 #include "config/duration.h"
 #include "controller/dialect.h"
 #include "fuzz/targets.h"
+#include "mqtt/telemetry.h"
 #include "ports/memory_broker.h"
 #include "ports/settings.h"
 #include "service/log.h"
 #include "wire/wire.h"
+
+#define KEPT "perch/device/haneda-B/landing"
 
 enum { STEP_MS = 1000, STEPS = 24 };
 
@@ -74,7 +77,9 @@ static bool passes(const char *topic, const char *text)
 		spoil(json, input.data[1] + 256u * input.data[2],
 			input.data[3]);
 		CHECK((spoilt = cJSON_PrintUnformatted(json)) != NULL);
-		memory_broker_deliver(topic, spoilt, false);
+		if (input.data[0] >= 240)
+			spoilt[input.data[1] % strlen(spoilt)] = '\0';
+		memory_broker_deliver(topic, spoilt, strcmp(topic, KEPT) == 0);
 		cJSON_free(spoilt);
 	}
 	cJSON_Delete(json);
@@ -138,6 +143,18 @@ static void read_time(struct view bytes)
 	CHECK(rfc3339_parse(text, &time) != ERR_OK || time >= 0);
 }
 
+static void read_telemetry(struct view bytes)
+{
+	struct broker_message message = {PORTS_TELEMETRY, bytes, false};
+	struct telemetry telemetry;
+	cJSON *json = message_parse(bytes);
+
+	telemetry_read(&telemetry, json);
+	CHECK(json != NULL || telemetry.unclear != NULL);
+	(void)telemetry_seems_from(&message, PORTS_TELEMETRY, "haneda-A");
+	cJSON_Delete(json);
+}
+
 void fuzz_mqtt(struct view bytes)
 {
 	static struct setting settings[] = {{"dialect"}, PORTS_SETTINGS, {0}};
@@ -157,6 +174,7 @@ void fuzz_mqtt(struct view bytes)
 	is_quiet = true;
 
 	read_time(bytes);
+	read_telemetry(bytes);
 	input = bytes;
 	skipped = 0;
 	memory_broker.passes = passes;
@@ -169,6 +187,12 @@ void fuzz_mqtt(struct view bytes)
 	ports_connect(&ports, &options);
 
 	driver->open(device, &setup, ports.now);
+	/* The broker has kept a spoilt landing of an earlier process. */
+	if (bytes.size % 8 == 0)
+		(void)passes(KEPT,
+			"{\"flight_id\":\"old\",\"guest\":\"JA01\",\"origin\":"
+			"\"haneda-A\",\"is_held\":true,\"is_answered\":false,"
+			"\"is_urgent\":true}");
 	fly(driver, device, &ports);
 
 	driver->end(device);

@@ -75,7 +75,8 @@ static void relay_pairing(
 	char data[200];
 
 	snprintf(data, sizeof(data),
-		"{'wireless_link_topo':{'secret_code':[1,2,3],"
+		"{'mode_code_reason':0,"
+		"'wireless_link_topo':{'secret_code':[1,2,3],"
 		"'center_node':{'sn':'%s','sdr_id':99}}}",
 		dock->paired);
 	relay(ports, dock, "state", data);
