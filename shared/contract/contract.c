@@ -90,11 +90,14 @@ static uint8_t role_of(const struct op_context *context)
 }
 
 /* A transaction that builds a flight may free a window and take it again. The
- * waiting list gets only what is still free after its `join`. */
-static bool has_later_join(const struct op_context *context)
+ * waiting list gets only what is still free after its `join`. But it is served
+ * before state.freed can overflow, or a group would be forgotten. */
+static bool waits_for_join(const struct op_context *context)
 {
 	const struct tx *tx = &context->tx->body;
 
+	if (context->state->freed_count > FREED_MAX / 2)
+		return false;
 	for (size_t i = context->op_index + 1; i < tx->ops_count; i++) {
 		if (tx->ops[i].kind == OP_JOIN)
 			return tx->mode == TX_MODE_ALL;
@@ -113,7 +116,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		return REFUSAL_ROLE;
 	context->cause.kind = (uint8_t)op->kind;
 	enum refusal code = op_apply(context, op);
-	if (code == REFUSAL_GRANTED && !has_later_join(context)) {
+	if (code == REFUSAL_GRANTED && !waits_for_join(context)) {
 		struct cause freed = context->cause;
 
 		freed.kind = 0;

@@ -38,10 +38,10 @@ bool can_divert_to(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken)
 {
 	const struct reservation *self = reservation_at(state, index);
+	struct application application = application_of(state, index, to);
 
 	return pad_is_free_for(state, index, to, taken) &&
-	       window_check_aircraft(state, name_view(&self->aircraft),
-		       self->party, to, index,
+	       window_check_aircraft(state, &application,
 		       flight_may_overlap(state, self)) == REFUSAL_GRANTED;
 }
 

@@ -195,7 +195,9 @@ void flight_note_departure(struct state *state, uint32_t departure)
 	loose_end_add(state, LOOSE_DEPARTURE, self, state->time);
 }
 
-bool flight_has_left(const struct state *state, struct view serial,
+/* True if the aircraft has left without a landing for this party, and may still
+ * be in the air at that time. */
+static bool has_left(const struct state *state, struct view serial,
 	uint32_t party, time_ms time)
 {
 	struct reservation landing = {.party = party};
@@ -203,6 +205,38 @@ bool flight_has_left(const struct state *state, struct view serial,
 	name_set(&landing.aircraft, serial);
 	return loose_end_exists(state, LOOSE_DEPARTURE, &landing,
 		time - ENDURANCE_MS, INT64_MAX);
+}
+
+bool flight_needs_landing(
+	const struct state *state, const struct application *application)
+{
+	time_ms start = application->window.start;
+	uint32_t at = aircraft_first(state, application->aircraft);
+
+	if (application->movement == MOVEMENT_DEPARTURE ||
+		start > state->time + ENDURANCE_MS)
+		return false;
+	if (has_left(state, application->aircraft, application->party, start))
+		return true;
+
+	/* A contingent take-off belongs to a flight that has gone on. */
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == application->party &&
+			(one->flags & FLAG_UNREPORTED) != 0 &&
+			one->state != RESERVATION_CONTINGENT)
+			return !has_landing_place(state, one);
+	}
+	return false;
+}
+
+bool flight_may_be_in_air(const struct reservation *self)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->state != RESERVATION_HELD && self->until != 0 &&
+		       self->movement == MOVEMENT_ARRIVAL);
 }
 
 bool flight_is_guessed(
@@ -242,7 +276,7 @@ static void guess_landing(
 {
 	const struct reservation *self = reservation_at(state, index);
 
-	if (!flight_has_left(state, name_view(&self->aircraft), self->party,
+	if (!has_left(state, name_view(&self->aircraft), self->party,
 		    self->start))
 		return;
 

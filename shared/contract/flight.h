@@ -42,10 +42,13 @@ void flight_begin(struct state *state, uint32_t landing, time_ms since,
 /* Remember that the aircraft of this take-off has left, or may have, unless it
  * has a landing place. */
 void flight_note_departure(struct state *state, uint32_t departure);
-/* True if the aircraft has left without a landing for this party, and may still
- * be in the air at that time. */
-bool flight_has_left(const struct state *state, struct view serial,
-	uint32_t party, time_ms time);
+/* True if this can be the landing of an aircraft that has none: it has left,
+ * or its take-off is cleared and unreported. */
+bool flight_needs_landing(
+	const struct state *state, const struct application *application);
+/* True if the aircraft may be in the air, on its way here: its take-off was
+ * cleared, or this landing was. */
+bool flight_may_be_in_air(const struct reservation *self);
 /* True if a landing is protected only because it was booked after its aircraft
  * had left. That may be on a field by now, so its operator can still say so. */
 bool flight_is_guessed(

@@ -8,6 +8,7 @@
 #include "contract/aircraft.h"
 #include "contract/chain.h"
 #include "contract/invariants.h"
+#include "contract/loose_end.h"
 #include "contract/reservation.h"
 #include "contract/window.h"
 #include "gen/table.h"
@@ -20,11 +21,14 @@ struct block_check {
 	struct violation *found;
 	time_ms time;
 	size_t tx_index;
-	/* The block has close_pad, grant_tier, set_party, register_aircraft, or
-	 * an operation that replaces or removes keys. This rules out some
-	 * checks that use the state after the block. A go_around or an
-	 * emergency may exceed the quota, too. */
-	bool closes_pads, grants_tiers, exceeds_quotas, registers, drops_keys;
+	/* The block has close_pad, grant_tier, set_party, or an operation that
+	 * replaces or removes keys. This rules out some checks that use the
+	 * state after the block. A go_around or an emergency may exceed the
+	 * quota, too. */
+	bool closes_pads, grants_tiers, exceeds_quotas, drops_keys;
+	/* The same for the aircraft that it registers or lends, by their hash.
+	 */
+	bool changes_hands[RECENT_EVENTS_MAX];
 };
 
 /* ---- recent movements and requests ---- */
@@ -35,6 +39,13 @@ static size_t slot_of(const void *bytes)
 
 	memcpy(&number, bytes, sizeof(number));
 	return (size_t)(number % RECENT_EVENTS_MAX);
+}
+
+static size_t slot_of_aircraft(struct view serial)
+{
+	struct hash hash = hash_bytes(serial);
+
+	return slot_of(&hash);
 }
 
 /* Return when this port has last reported a movement of the aircraft. */
@@ -362,22 +373,70 @@ static bool violation_in_new(
 	       violation_report(check->found, 10, &record->id);
 }
 
-/* True if a reservation got its pad in this move, and another operator has
- * registered the aircraft and has not lent it to this one. A new landing may be
- * that of an aircraft that had left: the same block can forget that. */
-static bool takes_aircraft(
-	const struct block_check *check, const struct move *move)
+/* True if the state has an aircraft in the air for this record's operator. */
+static bool has_flight(
+	const struct state *state, const struct record_reservation *record)
 {
-	const struct state *state = check->state;
-	uint32_t party = aircraft_registrant(state, move->record.aircraft);
+	struct reservation own = {
+		.party = table_find(&state->parties, &record->operator_key)};
+	uint32_t at = aircraft_first(state, record->aircraft);
 
-	return ((move->from == RESERVATION_NONE &&
-			move->record.movement != MOVEMENT_ARRIVAL) ||
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == own.party &&
+			(one->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0)
+			return true;
+	}
+
+	name_set(&own.aircraft, record->aircraft);
+	return own.party != TABLE_NONE &&
+	       loose_end_exists(state, LOOSE_DEPARTURE, &own, 0, INT64_MAX);
+}
+
+/* True if a move can be the landing of an aircraft that had left with this
+ * operator. Later in the block, the ledger can forget that flight: by a change
+ * of the aircraft's reservations, or to make room for another take-off. */
+static bool may_be_way_down(const struct block_check *check, size_t index)
+{
+	const struct moves *moves = check->moves;
+	const struct record_reservation *record = &moves->items[index].record;
+
+	if (record->movement != MOVEMENT_ARRIVAL || record->pair.size > 0 ||
+		(time_ms)record->start > check->time + 3 * 3600000)
+		return false;
+
+	for (size_t i = index + 1; i < moves->count; i++) {
+		const struct move *later = &moves->items[i];
+
+		if (later->from != RESERVATION_NONE &&
+			key_equal(&later->record.operator_key,
+				&record->operator_key) &&
+			(later->cause == OP_DEPARTED ||
+				view_equal(later->record.aircraft,
+					record->aircraft)))
+			return true;
+	}
+	return moves->lost > 0 || has_flight(check->state, record);
+}
+
+/* True if a reservation got its pad in this move, and another operator has
+ * registered the aircraft and has not lent it to this one. */
+static bool takes_aircraft(const struct block_check *check, size_t index)
+{
+	const struct move *move = &check->moves->items[index];
+	const struct state *state = check->state;
+	struct view serial = move->record.aircraft;
+
+	return (move->from == RESERVATION_NONE ||
 		       move->from == RESERVATION_WAITLISTED) &&
-	       move->to < RESERVATION_WAITLISTED && party != TABLE_NONE &&
-	       !check->registers && !check->drops_keys &&
-	       !state_aircraft_is_usable(state, move->record.aircraft,
-		       &move->record.operator_key);
+	       move->to < RESERVATION_WAITLISTED && !check->drops_keys &&
+	       aircraft_registrant(state, serial) != TABLE_NONE &&
+	       !state_aircraft_is_usable(
+		       state, serial, &move->record.operator_key) &&
+	       !check->changes_hands[slot_of_aircraft(serial)] &&
+	       !may_be_way_down(check, index);
 }
 
 /* True if people may end the landing place of an aircraft in the air: another
@@ -415,7 +474,7 @@ static bool violation_in_move(const struct block_check *check, size_t index)
 		(move->cause != OP_CLEAR ||
 			!has_destination(check, index, move)))
 		return violation_report(check->found, 6, id);
-	if (takes_aircraft(check, move))
+	if (takes_aircraft(check, index))
 		return violation_report(check->found, 19, id);
 	return move->from == RESERVATION_NONE && violation_in_new(check, move);
 }
@@ -448,6 +507,16 @@ static bool violation_in_changed(const struct block_check *check)
 
 /* ---- the check of a whole block ---- */
 
+static void find_new_hands(struct block_check *check, const struct op *op)
+{
+	struct op_lend_aircraft loan; /* op_register_aircraft has its fields */
+
+	if ((op->kind == OP_REGISTER_AIRCRAFT ||
+		    op->kind == OP_LEND_AIRCRAFT) &&
+		op_lend_aircraft_decode(&loan, op->body) == ERR_OK)
+		check->changes_hands[slot_of_aircraft(loan.aircraft)] = true;
+}
+
 static void find_changes(struct block_check *check, const struct block *body)
 {
 	for (size_t i = 0; i < body->txs_count; i++) {
@@ -463,8 +532,7 @@ static void find_changes(struct block_check *check, const struct block *body)
 			check->exceeds_quotas |= kind == OP_SET_PARTY ||
 						 kind == OP_GO_AROUND ||
 						 kind == OP_DECLARE_EMERGENCY;
-			check->registers |= kind == OP_REGISTER_AIRCRAFT ||
-					    kind == OP_LEND_AIRCRAFT;
+			find_new_hands(check, &tx.body.ops[k]);
 			check->drops_keys |= kind == OP_REPLACE_KEY ||
 					     kind == OP_SET_NODE ||
 					     kind == OP_RESET_NODES;

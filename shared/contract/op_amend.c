@@ -77,10 +77,16 @@ enum refusal op_amend_apply(
 		code = window_check_free(context, &application);
 	if (code == REFUSAL_GRANTED)
 		code = quota_check(context, self, &window);
+
+	/* A postponed landing is checked like any plan. A refusal undoes this.
+	 */
+	if (code == REFUSAL_GRANTED && is_postponed)
+		flight_drop_guess(state, index);
+	if (code == REFUSAL_GRANTED && (self->flags & FLAG_AIRBORNE) == 0)
+		code = window_check_owner(state, &application);
 	if (code == REFUSAL_GRANTED)
-		code = window_check_aircraft(state, name_view(&self->aircraft),
-			self->party, &window, index,
-			flight_may_overlap(state, self));
+		code = window_check_aircraft(
+			state, &application, flight_may_overlap(state, self));
 	if (code == REFUSAL_GRANTED && !keeps_flight_gap(state, self, &window))
 		code = REFUSAL_PAIR_TIME;
 	if (code == REFUSAL_GRANTED &&
@@ -93,8 +99,6 @@ enum refusal op_amend_apply(
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	if (is_postponed)
-		flight_drop_guess(state, index);
 	reservation_set_window(
 		state, index, &window, self->state, &context->cause);
 	flight_adopt(state, index, &context->cause);

@@ -36,8 +36,8 @@ static enum refusal may_extend(
 		code = quota_check(context, self, &whole);
 	if (code != REFUSAL_GRANTED)
 		return code;
-	return window_check_aircraft(state, name_view(&self->aircraft),
-		self->party, more, index, flight_may_overlap(state, self));
+	return window_check_aircraft(
+		state, &application, flight_may_overlap(state, self));
 }
 
 /* The port's rules check the added time, and the new length. The start stays,

@@ -3,6 +3,7 @@
  * Some systems book a take-off and its landing in two calls. Joined, they are
  * what a pair of `reserve` would have made: if one ends, the other ends, too.
  */
+#include "contract/aircraft.h"
 #include "contract/flight.h"
 
 #include "gen/operations.h"
@@ -37,8 +38,12 @@ static enum refusal check_aircraft(
 			       ? window_check_partner(state, serial,
 					 self->party, &window, half)
 			       : REFUSAL_AIRCRAFT;
-	return window_check_aircraft(
-		state, serial, self->party, &window, index, &other->id);
+	if (!aircraft_is_usable(state, serial, self->party))
+		return REFUSAL_AIRCRAFT_TAKEN;
+
+	struct application application = application_of(state, index, &window);
+	application.aircraft = serial;
+	return window_check_aircraft(state, &application, &other->id);
 }
 
 static enum refusal check_flight(

@@ -6,7 +6,7 @@
  * for any operator, which settles a dispute.
  */
 #include "contract/aircraft.h"
-#include "contract/window.h"
+#include "contract/flight.h"
 
 #include <string.h>
 
@@ -48,6 +48,7 @@ static size_t find_others(const struct state *state, struct view serial,
 		size_t place = count;
 
 		if (at->party == owner || at->party == hirer ||
+			flight_may_be_in_air(at) ||
 			!can_displace(state, index, UINT8_MAX))
 			continue;
 		for (; place > 0 &&

@@ -10,23 +10,19 @@
 
 #include "gen/operations.h"
 
-/* True if the aircraft may be in the air, on its way here: its take-off was
- * cleared, or this landing was. */
-static bool may_be_in_air(const struct reservation *self)
-{
-	return (self->flags & FLAG_AIRBORNE) != 0 ||
-	       (self->until != 0 && self->movement == MOVEMENT_ARRIVAL);
-}
-
 /* Check that a reservation without an aircraft can get this one. */
 static enum refusal check_free(
 	const struct state *state, uint32_t index, struct view aircraft)
 {
 	const struct reservation *self = reservation_at(state, index);
 	struct window window = window_of(self);
+	struct application application = application_of(state, index, &window);
 
-	return window_check_aircraft(
-		state, aircraft, self->party, &window, index, NULL);
+	application.aircraft = aircraft;
+	enum refusal code = window_check_owner(state, &application);
+	return code == REFUSAL_GRANTED
+		       ? window_check_aircraft(state, &application, NULL)
+		       : code;
 }
 
 /* Both halves of a flight have one aircraft. */
@@ -55,12 +51,10 @@ static enum refusal check_aircraft(const struct state *state, uint32_t index,
 			 : aircraft.size == 0)
 		return REFUSAL_AIRCRAFT;
 	if (own.size > 0)
-		return may_be_in_air(self) || aircraft_is_usable(
-						      state, own, self->party)
+		return flight_may_be_in_air(self) || aircraft_is_usable(state,
+							     own, self->party)
 			       ? REFUSAL_GRANTED
 			       : REFUSAL_AIRCRAFT_TAKEN;
-	if (!aircraft_is_usable(state, aircraft, self->party))
-		return REFUSAL_AIRCRAFT_TAKEN;
 
 	enum refusal code = check_free(state, index, aircraft);
 	return code == REFUSAL_GRANTED && half != TABLE_NONE

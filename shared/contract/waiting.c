@@ -4,22 +4,20 @@
  * changes that time causes, and after each operation. The order is the same on
  * every node: by tier (priority), then by height and place in the block.
  */
-#include "contract/aircraft.h"
 #include "contract/flight.h"
 
-static bool can_reserve(const struct state *state,
-	const struct reservation *self, const struct window *window)
+static bool can_reserve(
+	const struct state *state, uint32_t index, const struct window *window)
 {
+	struct application application = application_of(state, index, window);
 	uint32_t other;
 
 	return window_check(state, window) == REFUSAL_GRANTED &&
 	       window_conflicts(state, window, TABLE_NONE, &other, 1) == 0 &&
-	       aircraft_is_usable(
-		       state, name_view(&self->aircraft), self->party) &&
-	       window_check_aircraft(state, name_view(&self->aircraft),
-		       self->party, window, TABLE_NONE,
-		       NULL) == REFUSAL_GRANTED &&
-	       group_of(state, self->port, self->pad)->count <
+	       window_check_owner(state, &application) == REFUSAL_GRANTED &&
+	       window_check_aircraft(state, &application, NULL) ==
+		       REFUSAL_GRANTED &&
+	       group_of(state, window->port, window->pad)->count <
 		       state->limits.group_max;
 }
 
@@ -48,7 +46,7 @@ static void serve(struct state *state, const struct freed *freed,
 		uint32_t index = group->waiting[i];
 		const struct reservation *self = reservation_at(state, index);
 		struct window window = window_of(self);
-		if (can_reserve(state, self, &window) &&
+		if (can_reserve(state, index, &window) &&
 			traffic_permits(state, index, &window)) {
 			reservation_set_window(
 				state, index, &window, to, cause);

@@ -184,8 +184,7 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
 {
 	uint32_t partner = aircraft_partner(state, serial, party);
 
-	if (partner == TABLE_NONE ||
-		flight_has_left(state, serial, party, window->start))
+	if (partner == TABLE_NONE)
 		return REFUSAL_GRANTED;
 
 	struct period own = flight_time(state, *window, half);
@@ -207,9 +206,11 @@ enum refusal window_check_partner(const struct state *state, struct view serial,
 }
 
 enum refusal window_check_aircraft(const struct state *state,
-	struct view serial, uint32_t party, const struct window *window,
-	uint32_t without, const struct id *pair)
+	const struct application *application, const struct id *pair)
 {
+	const struct window *window = &application->window;
+	uint32_t party = application->party, without = application->self;
+	struct view serial = application->aircraft;
 	uint32_t index = aircraft_first(state, serial);
 
 	if (index == TABLE_NONE)
@@ -231,10 +232,25 @@ enum refusal window_check_aircraft(const struct state *state,
 		without == TABLE_NONE ? NULL : reservation_at(state, without);
 	if (self != NULL && (self->flags & FLAG_AIRBORNE) != 0)
 		return REFUSAL_GRANTED;
-	return window_check_partner(state, serial, party, window,
-		pair != NULL   ? reservation_find(state, pair)
-		: self != NULL ? reservation_half(state, self)
-			       : TABLE_NONE);
+
+	uint32_t half = pair != NULL   ? reservation_find(state, pair)
+			: self != NULL ? reservation_half(state, self)
+				       : TABLE_NONE;
+	if (half == TABLE_NONE && flight_needs_landing(state, application))
+		return REFUSAL_GRANTED;
+	return window_check_partner(state, serial, party, window, half);
+}
+
+enum refusal window_check_owner(
+	const struct state *state, const struct application *application)
+{
+	if (aircraft_is_usable(
+		    state, application->aircraft, application->party))
+		return REFUSAL_GRANTED;
+	return application->movement == MOVEMENT_ARRIVAL &&
+			       flight_needs_landing(state, application)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_AIRCRAFT_TAKEN;
 }
 
 static size_t encode_priced(
@@ -315,29 +331,17 @@ struct application window_application(
 	};
 }
 
-/* An operator can lose an aircraft to another one while that is in the air. */
-static bool is_way_down(
-	const struct op_context *context, const struct window_draft *draft)
-{
-	return draft->movement == MOVEMENT_ARRIVAL &&
-	       flight_has_left(context->state, draft->aircraft, context->party,
-		       draft->window.start);
-}
-
 enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft)
 {
 	const struct state *state = context->state;
+	struct application application = window_application(context, draft);
 
 	enum refusal code = quota_check(context, NULL, &draft->window);
-	if (code == REFUSAL_GRANTED &&
-		!aircraft_is_usable(state, draft->aircraft, context->party) &&
-		!is_way_down(context, draft))
-		code = REFUSAL_AIRCRAFT_TAKEN;
 	if (code == REFUSAL_GRANTED)
-		code = window_check_aircraft(state, draft->aircraft,
-			context->party, &draft->window, TABLE_NONE,
-			draft->pair);
+		code = window_check_owner(state, &application);
+	if (code == REFUSAL_GRANTED)
+		code = window_check_aircraft(state, &application, draft->pair);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (!reservation_has_room(state, draft->window.port, draft->window.pad))

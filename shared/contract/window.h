@@ -51,16 +51,19 @@ void window_write_conflicts(struct op_context *context,
 
 /* Return REFUSAL_AIRCRAFT_BUSY if the party that shares the aircraft with this
  * one needs it in this window, or between that and the flight's other half
- * (TABLE_NONE: there is none). A flight needs it from take-off to landing. But
- * no plan of the other party keeps an aircraft in the air. */
+ * (TABLE_NONE: there is none). A flight needs it from take-off to landing. */
 enum refusal window_check_partner(const struct state *state, struct view serial,
 	uint32_t party, const struct window *window, uint32_t half);
-/* The same, and also if this party has reserved for the aircraft in this
- * window. `without` and `pair` (the flight's other half, or NULL) do not count.
- */
+/* The same, but no plan of the other party keeps an aircraft in the air. Refuse
+ * also if this party has reserved for the aircraft in this window. The
+ * application's own reservation and `pair` (the flight's other half, or NULL)
+ * do not count. */
 enum refusal window_check_aircraft(const struct state *state,
-	struct view serial, uint32_t party, const struct window *window,
-	uint32_t without, const struct id *pair);
+	const struct application *application, const struct id *pair);
+/* Return REFUSAL_AIRCRAFT_TAKEN if the aircraft is another party's. But an
+ * operator can lose one that is in the air, and then still gets an arrival. */
+enum refusal window_check_owner(
+	const struct state *state, const struct application *application);
 
 /* Write the receipt's details for a grant: the reservation as it is now, and
  * the price in the context. */

@@ -115,9 +115,8 @@ static bool can_reserve(struct naive *naive, const struct naive_entry *entry,
 {
 	return naive_window_check(naive, window) == REFUSAL_GRANTED &&
 	       naive_conflict(naive, window, entry) == NULL &&
-	       naive_has_aircraft(naive, entry->aircraft, &entry->owner) &&
-	       !naive_busy(naive, entry->aircraft, &entry->owner, window, entry,
-		       NULL) &&
+	       naive_may_book(naive, entry) &&
+	       !naive_busy(naive, entry, window, NULL) &&
 	       !naive_group_full(naive, window) &&
 	       naive_permits(naive, entry, NAIVE_SERVE, entry->start,
 		       entry->end, NULL);
@@ -294,7 +293,8 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		naive_differs(naive, "operations", count, receipt->ops_count))
 		return false;
 
-	/* The waiting list is served only from this operation on. */
+	/* The waiting list is served only from this operation on, or for more
+	 * than 32 groups. */
 	size_t last_join = 0;
 	for (size_t i = 0; i < count && tx->body.mode == TX_MODE_ALL; i++) {
 		if (tx->body.ops[i].kind == OP_JOIN)
@@ -316,7 +316,7 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 				naive, context.signer, &receipt->ops[i]))
 			return false;
 		if (code == REFUSAL_GRANTED) {
-			if (i >= last_join)
+			if (i >= last_join || naive->freed_count > 32)
 				serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {
 			naive_copy(naive, &before);

@@ -200,10 +200,11 @@ struct naive_entry *naive_conflict(struct naive *naive,
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	const struct key *owner, const struct naive_window *window,
 	const struct naive_entry *half);
-/* True if the aircraft has left without a landing, three hours before at most.
- */
-bool naive_has_left(struct naive *naive, const char *aircraft,
-	const struct key *owner, time_ms time);
+/* True if this is no take-off, starts within three hours, and its aircraft has
+ * left without a landing, or may have. */
+bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry);
+/* True if its operator has the aircraft, or this arrival brings it down. */
+bool naive_may_book(struct naive *naive, const struct naive_entry *entry);
 /* True if one of the two operators has lent the aircraft to the other. */
 bool naive_share(const struct naive *naive, const char *aircraft,
 	const struct key *one, const struct key *other);
@@ -222,11 +223,10 @@ bool naive_has_aircraft(
 	struct naive *naive, const char *aircraft, const struct key *owner);
 /* True if the ledger's state has not the same registered aircraft. */
 bool naive_aircraft_differ(struct naive *naive, const struct state *state);
-/* True if the operator has another reservation for the aircraft, except
- * `without` and `pair`, at the time of the window. */
-bool naive_busy(struct naive *naive, const char *aircraft,
-	const struct key *owner, const struct naive_window *window,
-	const struct naive_entry *without, const struct id *pair);
+/* True if the operator has another reservation for the entry's aircraft, except
+ * `pair`, at the time of the window. */
+bool naive_busy(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *window, const struct id *pair);
 bool naive_group_full(
 	const struct naive *naive, const struct naive_window *window);
 bool naive_same_group(

@@ -110,6 +110,8 @@ static struct naive_entry *first_to_cancel(
 			!key_equal(&at->owner, owner) &&
 			!naive_share(naive, aircraft, &at->owner, owner) &&
 			naive_can_displace(naive, at, 255) &&
+			(at->until == 0 || at->movement != 2 ||
+				at->state != RESERVATION_CONFIRMED) &&
 			(first == NULL ||
 				memcmp(&at->id, &first->id, ID_SIZE) < 0))
 			first = at;

@@ -16,6 +16,19 @@ static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)
 		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
 }
 
+static enum refusal may_name(
+	struct naive *naive, struct naive_entry entry, const char *aircraft)
+{
+	struct naive_window window = {
+		entry.port, entry.pad, entry.start, entry.end};
+
+	memcpy(entry.aircraft, aircraft, sizeof(entry.aircraft));
+	if (!naive_may_book(naive, &entry))
+		return REFUSAL_AIRCRAFT_TAKEN;
+	return naive_busy(naive, &entry, &window, NULL) ? REFUSAL_AIRCRAFT_BUSY
+							: REFUSAL_GRANTED;
+}
+
 enum refusal naive_request_clearance(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -44,28 +57,20 @@ enum refusal naive_request_clearance(
 				naive, self->aircraft, &self->owner))
 			return REFUSAL_AIRCRAFT_TAKEN;
 	} else {
-		struct naive_window window = {
-			self->port, self->pad, self->start, self->end};
+		struct naive_entry *half = naive_pair(naive, self);
 		char aircraft[33] = "";
 
 		if (op.aircraft.size == 0)
 			return REFUSAL_AIRCRAFT;
 		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
-		if (!naive_has_aircraft(naive, aircraft, &self->owner))
-			return REFUSAL_AIRCRAFT_TAKEN;
-		if (naive_busy(
-			    naive, aircraft, &self->owner, &window, self, NULL))
-			return REFUSAL_AIRCRAFT_BUSY;
+		enum refusal code = may_name(naive, *self, aircraft);
+		if (code == REFUSAL_GRANTED && half != NULL)
+			code = may_name(naive, *half, aircraft);
+		if (code != REFUSAL_GRANTED)
+			return code;
 
-		struct naive_entry *half = naive_pair(naive, self);
-		if (half != NULL) {
-			window = (struct naive_window){
-				half->port, half->pad, half->start, half->end};
-			if (naive_busy(naive, aircraft, &self->owner, &window,
-				    half, NULL))
-				return REFUSAL_AIRCRAFT_BUSY;
+		if (half != NULL)
 			memcpy(half->aircraft, aircraft, sizeof(aircraft));
-		}
 		memcpy(self->aircraft, aircraft, sizeof(aircraft));
 		naive_strand_new(naive, self);
 		naive_adopt(naive, self);

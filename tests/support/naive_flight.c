@@ -161,13 +161,36 @@ void naive_note_left(struct naive *naive, const struct naive_entry *departure)
 		naive->now);
 }
 
-bool naive_has_left(struct naive *naive, const char *aircraft,
+static bool has_left(struct naive *naive, const char *aircraft,
 	const struct key *owner, time_ms time)
 {
 	const struct naive_entry entry = {.owner = *owner};
 
 	return has_note(notes_of(naive, naive->left, &entry), aircraft,
 		time - DAY / 8, INT64_MAX);
+}
+
+bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry)
+{
+	bool is_unreported = false;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		is_unreported |= at->unreported &&
+				 at->state != RESERVATION_CONTINGENT &&
+				 key_equal(&at->owner, &entry->owner) &&
+				 strcmp(at->aircraft, entry->aircraft) == 0;
+	}
+	return entry->movement != 1 && entry->start <= naive->now + DAY / 8 &&
+	       (has_left(naive, entry->aircraft, &entry->owner, entry->start) ||
+		       (is_unreported && !is_expected(naive, entry)));
+}
+
+bool naive_may_book(struct naive *naive, const struct naive_entry *entry)
+{
+	return naive_has_aircraft(naive, entry->aircraft, &entry->owner) ||
+	       (entry->movement == 2 && naive_needs_landing(naive, entry));
 }
 
 bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
@@ -216,8 +239,8 @@ static void guess(struct naive *naive, struct naive_entry *self)
 			is_earlier(&naive->list[i], self))
 			return;
 	}
-	if (self->paired || !naive_has_left(naive, self->aircraft, &self->owner,
-				    self->start))
+	if (self->paired ||
+		!has_left(naive, self->aircraft, &self->owner, self->start))
 		return;
 
 	if (next != NULL)
@@ -380,8 +403,13 @@ enum refusal naive_join(
 	bool gets_name = other->aircraft[0] == '\0';
 	if (!gets_name && strcmp(up->aircraft, down->aircraft) != 0)
 		return REFUSAL_AIRCRAFT;
-	if (gets_name ? naive_busy(naive, named->aircraft, &other->owner,
-				&window, other, &named->id)
+	if (gets_name &&
+		!naive_has_aircraft(naive, named->aircraft, &other->owner))
+		return REFUSAL_AIRCRAFT_TAKEN;
+
+	struct naive_entry renamed = *other;
+	memcpy(renamed.aircraft, named->aircraft, sizeof(renamed.aircraft));
+	if (gets_name ? naive_busy(naive, &renamed, &window, &named->id)
 		      : naive_partner_is_busy(naive, named->aircraft,
 				&other->owner, &window, named))
 		return REFUSAL_AIRCRAFT_BUSY;

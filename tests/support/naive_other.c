@@ -79,8 +79,8 @@ static bool go_to_window(struct naive *naive,
 	to.end = (time_ms)op->end;
 
 	/* A port's own pad is given in spite of the aircraft's other plans. */
-	bool is_busy = naive_busy(naive, self->aircraft, &self->owner, &to,
-		self, naive_may_overlap(naive, self));
+	bool is_busy =
+		naive_busy(naive, self, &to, naive_may_overlap(naive, self));
 	char first = self->aircraft[0];
 	if (naive_controls(naive, context, to.port))
 		self->aircraft[0] = '\0';

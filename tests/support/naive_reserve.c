@@ -41,13 +41,10 @@ static enum refusal may_make(struct naive *naive,
 			naive_hours(entry->start, entry->end) >
 		context->signer->quota)
 		return REFUSAL_QUOTA;
-	if (!naive_has_aircraft(naive, entry->aircraft, &context->tx->wallet) &&
-		!(entry->movement == 2 &&
-			naive_has_left(naive, entry->aircraft,
-				&context->tx->wallet, entry->start)))
+	if (!naive_may_book(naive, entry))
 		return REFUSAL_AIRCRAFT_TAKEN;
-	if (naive_busy(naive, entry->aircraft, &context->tx->wallet, &window,
-		    NULL, entry->paired ? &entry->pair : NULL))
+	if (naive_busy(
+		    naive, entry, &window, entry->paired ? &entry->pair : NULL))
 		return REFUSAL_AIRCRAFT_BUSY;
 	if (naive->count >= naive->limits->reservations_max ||
 		naive_group_full(naive, &window))
@@ -277,8 +274,11 @@ enum refusal naive_amend(
 	if (!naive_may_last(naive, self, to.end - to.start))
 		return REFUSAL_QUOTA;
 
-	if (naive_busy(naive, self->aircraft, &self->owner, &to, self,
-		    naive_may_overlap(naive, self)))
+	struct naive_entry plan = amended;
+	plan.airborne = self->airborne && !is_postponed;
+	if (!plan.airborne && !naive_may_book(naive, &plan))
+		return REFUSAL_AIRCRAFT_TAKEN;
+	if (naive_busy(naive, &plan, &to, naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
 	const struct naive_entry *up = self->movement == 1 ? &amended : half;
 	const struct naive_entry *down = self->movement == 1 ? half : &amended;
@@ -337,8 +337,7 @@ enum refusal naive_extend(
 		return REFUSAL_SLOT_TAKEN;
 	if (!naive_may_last(naive, self, more.end - self->start))
 		return REFUSAL_QUOTA;
-	if (naive_busy(naive, self->aircraft, &self->owner, &more, self,
-		    naive_may_overlap(naive, self)))
+	if (naive_busy(naive, self, &more, naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
 
 	naive->verdict.has_no_slots = true;

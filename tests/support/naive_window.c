@@ -172,8 +172,6 @@ bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 {
 	time_ms start = window->start, end = window->end;
 
-	if (naive_has_left(naive, aircraft, owner, start))
-		return false;
 	if (half != NULL && half->start < start)
 		start = half->start;
 	if (half != NULL && half->end > end)
@@ -195,14 +193,18 @@ bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	return false;
 }
 
-bool naive_busy(struct naive *naive, const char *aircraft,
-	const struct key *owner, const struct naive_window *window,
-	const struct naive_entry *without, const struct id *pair)
+bool naive_busy(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *window, const struct id *pair)
 {
+	const char *aircraft = entry->aircraft;
+	const struct key *owner = &entry->owner;
+
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
-		if (aircraft[0] != '\0' && at != without &&
+		if (aircraft[0] != '\0' &&
+			(entry->version == 0 ||
+				!id_equal(&at->id, &entry->id)) &&
 			key_equal(&at->owner, owner) &&
 			at->state != RESERVATION_WAITLISTED &&
 			!(pair != NULL && id_equal(&at->id, pair)) &&
@@ -211,11 +213,13 @@ bool naive_busy(struct naive *naive, const char *aircraft,
 			return true;
 	}
 
-	return (without == NULL || !without->airborne) &&
-	       naive_partner_is_busy(naive, aircraft, owner, window,
-		       pair != NULL      ? naive_find(naive, pair)
-		       : without != NULL ? naive_pair(naive, without)
-					 : NULL);
+	struct naive_entry moved = naive_moved(entry, window);
+	const struct naive_entry *half = pair != NULL
+						 ? naive_find(naive, pair)
+						 : naive_pair(naive, entry);
+	return !entry->airborne &&
+	       (half != NULL || !naive_needs_landing(naive, &moved)) &&
+	       naive_partner_is_busy(naive, aircraft, owner, window, half);
 }
 
 bool naive_group_full(
@@ -353,8 +357,7 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 	       (taken == NULL || !windows_collide(naive, to, taken)) &&
 	       (stays || !naive_group_full(naive, to)) &&
 	       naive_conflict(naive, to, entry) == NULL &&
-	       !naive_busy(naive, entry->aircraft, &entry->owner, to, entry,
-		       naive_may_overlap(naive, entry));
+	       !naive_busy(naive, entry, to, naive_may_overlap(naive, entry));
 }
 
 bool naive_divert(struct naive *naive, struct naive_entry *entry,

@@ -11,12 +11,6 @@ AROUND_EACH(ledger_open, ledger_close);
 
 static const struct id nothing = {{9}};
 
-static uint64_t reserve_soon(enum who who, const char *port)
-{
-	add_reservation(new_tx(who, TX_MODE_ALL), port);
-	return submit_op();
-}
-
 static uint64_t register_port(const char *name, const struct key *controller)
 {
 	struct op_register_port op = {
@@ -29,14 +23,6 @@ static uint64_t register_port(const char *name, const struct key *controller)
 
 	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_register_port, &op);
 	return submit_op();
-}
-
-static void write_empty(enum who who, uint64_t kind)
-{
-	struct tx_builder *builder = new_tx(who, TX_MODE_ALL);
-
-	memset(builder->bodies[0], 0xc0, 4);
-	add_encoded_op(builder, kind, 4);
 }
 
 TEST(role_and_form)
@@ -687,6 +673,18 @@ TEST(aircraft)
 	op.pad = view_text("c");
 	op.aircraft = view_text("X1");
 	assert_int_equal(reserve_as(ALICE, &op), taken);
+}
+
+TEST(an_aircraft_changes_hands)
+{
+	struct id down = lose_aircraft_with_landing();
+	time_ms at = f->now + 9 * HOUR;
+
+	assert_int_equal(amend(ALICE, &down, 1, "b", at, at + MINUTE),
+		REFUSAL_AIRCRAFT_TAKEN);
+	assert_int_equal(reserve(ALICE, "east", "c", f->now, at), 0);
+	struct id up = granted_id();
+	assert_int_equal(join(ALICE, &up, &down), REFUSAL_AIRCRAFT_TAKEN);
 }
 
 /* unit_weights and unit_eras test the rest. */

@@ -9,6 +9,7 @@
 #include "contract/aircraft.h"
 #include "contract/internal.h"
 #include "contract/invariants.h"
+#include "contract/loose_end.h"
 #include "contract/reservation.h"
 
 AROUND_EACH(ledger_open, ledger_close);
@@ -365,6 +366,64 @@ TEST(blocks_of_a_flight)
 	plant_departed(s);
 	accept_block(s);
 	plant_disputed(s, &arrival);
+	stage_close(s);
+}
+
+/* Only an aircraft that has left gets a landing after it has changed hands. A
+ * loan of another aircraft in the same block is no excuse. */
+TEST(blocks_of_a_landing_for_the_aircraft_of_another)
+{
+	struct stage *s = stage_open();
+	struct state *state = s->fixture.memory.state;
+	struct op_lend_aircraft loan = {.aircraft = view_text("X2")};
+
+	ADD_OP(stage_write(s, BOB), op_lend_aircraft, &loan);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, BOB, s->genesis), ERR_OK);
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + HOUR,
+		s->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	stage_block(s, ALICE);
+	aircraft_register(state, view_text("X1"),
+		table_find(&state->parties, &keys_of(BOB)->key));
+	assert_int_equal(violated_rule(s), 19);
+
+	struct record_reservation *made = &s->fixture.moves->items[0].record;
+	loose_end_add(state, LOOSE_DEPARTURE,
+		reservation_at(state, reservation_find(state, &made->id)),
+		s->now);
+	assert_int_equal(violated_rule(s), 0);
+	EXPECT_RULE(s, made->movement, MOVEMENT_ANY, 19);
+	EXPECT_RULE(s, made->pair, view_of(&made->id, ID_SIZE), 19);
+	EXPECT_RULE(s, made->start, (uint64_t)(s->now + 3 * HOUR + 1), 19);
+	stage_close(s);
+}
+
+/* The state after the block no longer shows that the aircraft had left. */
+TEST(blocks_of_a_landing_that_is_used_at_once)
+{
+	struct stage *s = stage_open();
+	struct state *state = s->fixture.memory.state;
+	struct reservation left = {
+		.party = table_find(&state->parties, &keys_of(ALICE)->key)};
+
+	name_set(&left.aircraft, view_text("X1"));
+	loose_end_add(state, LOOSE_DEPARTURE, &left, s->now);
+	aircraft_register(state, view_text("X1"),
+		table_find(&state->parties, &keys_of(BOB)->key));
+
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + MINUTE,
+		s->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(
+		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
+	struct id id =
+		reservation_id_of(&keys_of(ALICE)->key, &s->builder.tx.id, 0);
+	struct op_landed landed = {view_text("east"), view_text("a"),
+		view_of(&id, ID_SIZE), view_text("X1")};
+	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
+	stage_block(s, TOWER);
+
+	assert_int_equal(violated_rule(s), 0);
+	EXPECT_RULE(s, s->fixture.moves->count, 1, 19);
 	stage_close(s);
 }
 

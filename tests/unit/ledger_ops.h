@@ -386,6 +386,37 @@ UNUSED static uint64_t lend_aircraft(
 	return submit_op();
 }
 
+/* X1 leaves without a landing, and BOB registers it. Return the landing that
+ * ALICE then books. */
+UNUSED static struct id lose_aircraft_with_landing(void)
+{
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + MINUTE, "X1", 0, MOVEMENT_DEPARTURE);
+	assert_int_equal(submit_op(), 0);
+	struct id up = granted_id();
+	assert_int_equal(departed(TOWER, "east", "a", &up, "X1"), 0);
+	assert_int_equal(register_aircraft(BOB, "X1", BOB), 0);
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now + HOUR,
+		f->now + HOUR + MINUTE, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	return granted_id();
+}
+
+UNUSED static uint64_t reserve_soon(enum who who, const char *port)
+{
+	add_reservation(new_tx(who, TX_MODE_ALL), port);
+	return submit_op();
+}
+
+UNUSED static void write_empty(enum who who, uint64_t kind)
+{
+	struct tx_builder *builder = new_tx(who, TX_MODE_ALL);
+
+	memset(builder->bodies[0], 0xc0, 4);
+	add_encoded_op(builder, kind, 4);
+}
+
 /* Start the ledger again. Its authority has two keys, AUTHORITY and
  * AUTHORITY_2, and both must sign. */
 UNUSED static void ledger_restart_two_keys(void)

@@ -113,6 +113,56 @@ TEST(nor_does_it_prevent_a_later_landing)
 	assert_int_equal(record_at(&down).end, at + 17 * MINUTE);
 }
 
+/* The aircraft may be on a field by now, so this is no way down. */
+TEST(an_aircraft_that_has_left_gets_no_flight_in_the_owners_time)
+{
+	lend();
+	leave_without_landing();
+	time_ms at = f->now + HOUR;
+	assert_int_equal(book_x1(BOB, "east", at, HOUR, 0), 0);
+
+	assert_int_equal(book_x1(ALICE, "west", at, MINUTE, 1), BUSY);
+	assert_int_equal(book_flight(at - 30 * MINUTE, at + 90 * MINUTE), BUSY);
+
+	struct id up = book_half("east", "a", at - 30 * MINUTE, 1);
+	struct id down = book_half("west", "b", at + 90 * MINUTE, 2);
+	assert_int_equal(join(ALICE, &up, &down), BUSY);
+}
+
+TEST(a_guessed_landing_is_not_postponed_into_the_owners_time)
+{
+	lend();
+	leave_without_landing();
+	time_ms at = f->now + 48 * HOUR;
+	assert_int_equal(book_x1(BOB, "east", at, HOUR, 0), 0);
+
+	struct id down = book_half("west", "b", f->now + HOUR, 2);
+	assert_int_equal(amend(ALICE, &down, 1, "b", at, at + MINUTE), BUSY);
+	assert_true(flies(&down));
+}
+
+/* The port does not report the take-off. */
+static void leave_unreported(void)
+{
+	struct id id = book_half("east", "a", f->now + HOUR, 1);
+
+	next_block(HOUR);
+	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(the_owners_plan_does_not_keep_an_unreported_flight_in_the_air)
+{
+	lend();
+	leave_unreported();
+	assert_int_equal(
+		book_x1(BOB, "east", f->now + 10 * MINUTE, 2 * HOUR, 0), 0);
+
+	struct id down = book_half("west", "b", f->now + HOUR, 2);
+	assert_true(flies(&down));
+	assert_sound();
+}
+
 /* Alice gets a landing for three hours, and nothing else. */
 static void assert_it_can_only_land(void)
 {
@@ -147,4 +197,88 @@ TEST(another_operator_registers_an_aircraft_that_is_in_the_air)
 	leave_without_landing();
 	assert_int_equal(register_aircraft(BOB, "X1", BOB), 0);
 	assert_it_can_only_land();
+}
+
+TEST(the_loan_ends_before_the_take_off_is_reported)
+{
+	lend();
+	leave_unreported();
+	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), 0);
+	assert_it_can_only_land();
+}
+
+TEST(the_loan_ends_after_a_clearance_to_land_has_lapsed)
+{
+	lend();
+	struct id down = book_half("west", "b", f->now + HOUR, 2);
+	next_block(HOUR);
+	assert_int_equal(request_clearance(ALICE, &down, 1), 0);
+	assert_int_equal(clear(WEST_TOWER, &down, MOVEMENT_ARRIVAL), 0);
+	next_block(2 * MINUTE);
+
+	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), 0);
+	assert_int_equal(request_clearance(ALICE, &down, 2), 0);
+}
+
+static void lose_aircraft_in_the_air(void)
+{
+	leave_without_landing();
+	assert_int_equal(register_aircraft(BOB, "X1", BOB), 0);
+}
+
+TEST(the_waiting_list_serves_its_landing)
+{
+	lose_aircraft_in_the_air();
+	time_ms at = f->now + HOUR;
+	assert_int_equal(reserve(CAROL, "west", "b", at, at + MINUTE), 0);
+	struct id rival = granted_id();
+
+	struct op_reserve op = reserve_op("west", "b", at, at + MINUTE);
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_ARRIVAL;
+	op.wait = 1;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	struct id down = granted_id();
+
+	assert_int_equal(cancel(CAROL, &rival), 0);
+	assert_true(flies(&down));
+}
+
+TEST(a_request_names_it_for_a_landing)
+{
+	time_ms at = f->now + 2 * HOUR;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", at, at + MINUTE,
+		"", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	struct op_request_clearance op = {.reservation = granted_id(),
+		.nonce = 1,
+		.aircraft = view_text("X1")};
+	lose_aircraft_in_the_air();
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &op);
+	assert_int_equal(submit_op(), 0);
+	assert_true(flies(&op.reservation));
+}
+
+TEST(its_landing_does_not_become_a_later_reservation)
+{
+	struct id down = lose_aircraft_with_landing();
+
+	time_ms at = f->now + 48 * HOUR;
+	assert_int_equal(amend(ALICE, &down, 1, "b", at, at + MINUTE), TAKEN);
+	at = f->now + 2 * HOUR;
+	assert_int_equal(amend(ALICE, &down, 1, "b", at, at + MINUTE), 0);
+	assert_true(flies(&down));
+}
+
+TEST(its_landing_does_not_become_a_flight)
+{
+	struct id down = lose_aircraft_with_landing();
+	time_ms at = f->now + 10 * MINUTE;
+	assert_int_equal(reserve(ALICE, "east", "a", at, at + MINUTE), 0);
+	struct id up = granted_id();
+
+	assert_int_equal(join(ALICE, &up, &down), TAKEN);
+	assert_true(flies(&down));
 }

@@ -209,15 +209,15 @@ static struct naive_window window_of(struct test_run *t, const struct op *op,
 {
 	struct op_reserve in;
 	struct naive_window at;
-	char aircraft[33] = "";
+	struct naive_entry entry = {.owner = *owner};
 
 	assert_int_equal(op_reserve_decode(&in, op->body), ERR_OK);
 	assert_true(naive_pad(&t->naive, in.port, in.pad, &at));
 	at.start = (time_ms)in.start;
 	at.end = (time_ms)in.end;
-	memcpy(aircraft, in.aircraft.data, in.aircraft.size);
+	memcpy(entry.aircraft, in.aircraft.data, in.aircraft.size);
 	*is_free = naive_can_displace_all(&t->naive, &at, in.tier) &&
-		   !naive_busy(&t->naive, aircraft, owner, &at, NULL, NULL);
+		   !naive_busy(&t->naive, &entry, &at, NULL);
 	return at;
 }
 
