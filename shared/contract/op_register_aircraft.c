@@ -31,6 +31,19 @@ enum refusal aircraft_find_operator(
 		       : REFUSAL_ROLE;
 }
 
+/* True if an aircraft in the air needs this landing, which is not confirmed
+ * yet. */
+static bool is_held_for_flight(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+	struct application application = application_of(state, index, &window);
+
+	return self->state == RESERVATION_HELD && !self->paired &&
+	       self->movement == MOVEMENT_ARRIVAL &&
+	       flight_needs_landing(state, &application);
+}
+
 /* Find the other parties' reservations for the aircraft, except those with
  * which it may be in the air or on a pad. Writes the lowest ids in order, which
  * is the same on all nodes, and returns how many: at most CANCELLED_MAX. */
@@ -49,6 +62,7 @@ static size_t find_others(const struct state *state, struct view serial,
 
 		if (at->party == owner || at->party == hirer ||
 			flight_may_be_in_air(at) ||
+			is_held_for_flight(state, index) ||
 			!can_displace(state, index, UINT8_MAX))
 			continue;
 		for (; place > 0 &&

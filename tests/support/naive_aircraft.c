@@ -110,6 +110,9 @@ static struct naive_entry *first_to_cancel(
 			!key_equal(&at->owner, owner) &&
 			!naive_share(naive, aircraft, &at->owner, owner) &&
 			naive_can_displace(naive, at, 255) &&
+			!(at->state == RESERVATION_HELD && !at->paired &&
+				at->movement == 2 &&
+				naive_needs_landing(naive, at)) &&
 			(at->until == 0 || at->movement != 2 ||
 				at->state != RESERVATION_CONFIRMED) &&
 			(first == NULL ||

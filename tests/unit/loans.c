@@ -192,6 +192,19 @@ TEST(the_loan_ends_during_a_flight_without_a_landing)
 	assert_it_can_only_land();
 }
 
+TEST(the_loan_ends_before_its_landing_is_confirmed)
+{
+	ledger_restart_hold(0, MINUTE);
+	lend();
+	leave_without_landing();
+	struct id landing = book_half("west", "b", f->now + HOUR, 2);
+
+	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), 0);
+	assert_int_equal(state_of(&landing), RESERVATION_HELD);
+	assert_int_equal(confirm(ALICE, &landing, 1), 0);
+	assert_true(flies(&landing));
+}
+
 TEST(another_operator_registers_an_aircraft_that_is_in_the_air)
 {
 	leave_without_landing();
