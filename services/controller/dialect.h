@@ -39,6 +39,7 @@ struct mqtt_pad {
 	bool is_spent;          /* `order` is done or refused */
 	bool has_destination;
 	struct perch_reservation destination;
+	struct perch_reservation origin;  /* a landing's take-off; id 0: none */
 	char refusal[DRIVER_REASON_SIZE]; /* why an order was refused */
 	time_ms refused_at;
 	time_ms skew; /* how far the device's clock was ahead */

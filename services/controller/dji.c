@@ -333,11 +333,8 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 		dji_read_progress(m, dock, json);
 	if (strcmp(kind, "services_reply") == 0)
 		dji_read_reply(m, dock, json);
-
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
-		if (strcmp(kind, "services") == 0 && i != pad)
-			dji_landing_copy(m, i, dock, json);
-	}
+	if (strcmp(kind, "services") == 0)
+		dji_landing_copy(m, dock, json);
 
 	if (pad >= m->setup.pad_count)
 		return;

@@ -8,7 +8,8 @@
  * A task's flight_id is the id of the take-off's reservation. A controller
  * commands only its own docks. A flight between two docks needs the same
  * commands at both: the landing dock's controller copies them from the broker,
- * if the ledger has that flight's landing on its pad.
+ * if the ledger has that flight's landing on its pad, and its take-off at the
+ * dock that they were sent to.
  */
 #ifndef PERCH_CONTROLLER_DJI_H
 #define PERCH_CONTROLLER_DJI_H
@@ -102,7 +103,9 @@ struct dji_dock {
 	cJSON *properties;   /* those that a task for two docks needs */
 	const char *unclear; /* the last member that was not understood */
 	time_ms unclear_at;
-	cJSON *prepare; /* the last flighttask_prepare for this dock */
+	cJSON *prepare; /* its flighttask_prepare, until that is copied */
+	time_ms prepare_at;
+	time_ms ignored_at; /* a false task of it was last logged */
 	struct dji_progress progress;
 	struct dji_reading fields[DJI_FIELDS];
 	struct weather_reading wind;
@@ -132,6 +135,9 @@ struct dji_dock {
 	cJSON *kept_landing;   /* as last published; NULL: nothing yet */
 	unsigned kept_session; /* a broker may lose it when it restarts */
 	time_ms no_task_since; /* an aircraft comes that the dock cannot take */
+	/* A task has come for this flight, whose take-off is not known. */
+	char no_origin[DIALECT_UUID_SIZE];
+	time_ms no_origin_since; /* 0: none has */
 	cJSON *landing_file;
 	time_ms landing_executed_at; /* 0: only prepared */
 	enum dji_steering steering;
@@ -199,6 +205,13 @@ bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
 
 /* ---- dji_settings.c: a wrong setting ends the program ---- */
 void dji_read_settings(struct mqtt *m);
+/* Return the member of "routes" or "docks" for the reservation's PORT/PAD, or
+ * else for its port, or NULL. `r` is NULL: return the member "*". */
+const cJSON *dji_place(const struct mqtt *m, const char *table,
+	const struct perch_reservation *r);
+/* Return the dock of that place, or NULL. */
+struct dji_dock *dji_dock_at(
+	const struct mqtt *m, const struct perch_reservation *r);
 
 /* ---- dji_task.c ---- */
 void dji_task_step(struct mqtt *m, size_t pad);
@@ -211,8 +224,8 @@ const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight);
 /* ---- dji_landing.c ---- */
 void dji_landing_step(struct mqtt *m, size_t pad);
 /* Process a command that another controller has sent to its dock. */
-void dji_landing_copy(struct mqtt *m, size_t pad, struct dji_dock *from,
-	const cJSON *command);
+void dji_landing_copy(
+	struct mqtt *m, struct dji_dock *from, const cJSON *command);
 /* Continue the landing that an earlier process has kept at the broker. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
 /* Return the progress of `other` for the pad's dock to read, or NULL. */

@@ -13,11 +13,16 @@
 
 #include "service/log.h"
 
-enum { SILENCE_MS = 30000 }; /* between warnings of a silent aircraft */
+enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
+/* A sender repeats its task within this time. */
+enum { KEPT_MS = DIALECT_REPEAT_MS + 1000 };
 
 static const struct phrase no_task = {
 	"the dock takes only an aircraft that has started in a dock",
 	"ドックから離陸した機体しか着陸できません"};
+static const struct phrase no_origin = {
+	"the flight's take-off cannot be read; check the evaluator",
+	"離陸地を台帳から読めません。評価器の確認を"};
 
 /* True if a reservation without a pair is for the return of the dock's own
  * aircraft from this flight. */
@@ -119,7 +124,41 @@ static bool only_lands(
 	       strcmp(dji_name(m, serial).text, dock->landing_aircraft) == 0;
 }
 
-static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
+static bool has_origin(const struct mqtt *m, size_t pad,
+	const struct perch_reservation *landing)
+{
+	return memcmp(&m->pads[pad].origin.id, &landing->pair,
+		       sizeof(landing->pair)) == 0;
+}
+
+/* True if the ledger has the take-off of this landing at that dock. */
+static bool starts_at(struct mqtt *m, size_t pad,
+	const struct perch_reservation *landing, struct dji_dock *from)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *origin = &m->pads[pad].origin;
+
+	if (!has_origin(m, pad, landing)) {
+		mqtt_uuid(dock->no_origin, &landing->pair);
+		if (dock->no_origin_since == 0)
+			dock->no_origin_since = m->now;
+		return false;
+	}
+	if (dji_dock_at(m, origin) == from)
+		return true;
+
+	if (!mqtt_is_recent(m, from->ignored_at, SILENCE_MS)) {
+		from->ignored_at = m->now;
+		log_warn("dji",
+			"%s takes no task from %s, because that flight starts "
+			"at "
+			"%s/%s; if the dock stands there, correct \"docks\"",
+			dock->serial, from->serial, origin->port, origin->pad);
+	}
+	return false;
+}
+
+static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 	const char *method, const cJSON *data)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -132,7 +171,8 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	if (strcmp(method, "flighttask_prepare") == 0) {
 		if (r == NULL || !is_empty || !can_wait_for(m, pad, r) ||
 			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
-			!dji_share_rtk(dock, from))
+			!dji_share_rtk(dock, from) ||
+			!starts_at(m, pad, r, from))
 			return false;
 		/* The dock's measurements show a new task some seconds late. */
 		if (from != dock->origin &&
@@ -155,7 +195,8 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 
 		if (r == NULL || !is_empty ||
 			strcmp(flight, dock->landing) != 0 ||
-			!only_lands(m, dock, task))
+			!only_lands(m, dock, task) ||
+			!starts_at(m, pad, r, from))
 			return false;
 		snprintf(
 			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
@@ -172,31 +213,76 @@ static bool accepts(struct mqtt *m, size_t pad, const struct dji_dock *from,
 	       strcmp(undone->child->valuestring, dock->landing) == 0;
 }
 
-static void copy(struct mqtt *m, size_t pad, const struct dji_dock *from,
-	const cJSON *command)
+/* Return true if the pad's dock gets a copy of the command. */
+static bool copy(
+	struct mqtt *m, size_t pad, struct dji_dock *from, const cJSON *command)
 {
-	if (claim_holds(m, pad) && !message_is_ambiguous(command) &&
-		accepts(m, pad, from, message_text(command, "method"),
+	if (from == dji_dock(m, pad) || !claim_holds(m, pad) ||
+		message_is_ambiguous(command) ||
+		!accepts(m, pad, from, message_text(command, "method"),
 			message_at(command, "data")))
-		mqtt_publish(m, cJSON_Duplicate(command, true), DELIVER_NOW,
-			DJI_TOPIC, dji_dock(m, pad)->serial, "services");
+		return false;
+
+	mqtt_publish(m, cJSON_Duplicate(command, true), DELIVER_NOW, DJI_TOPIC,
+		dji_dock(m, pad)->serial, "services");
+	return true;
+}
+
+static void forget_prepare(struct dji_dock *dock)
+{
+	cJSON_Delete(dock->prepare);
+	dock->prepare = NULL;
 }
 
 void dji_landing_copy(
-	struct mqtt *m, size_t pad, struct dji_dock *from, const cJSON *command)
+	struct mqtt *m, struct dji_dock *from, const cJSON *command)
 {
-	const char *method = message_text(command, "method");
+	bool is_copied = false;
 
-	if (strcmp(method, "flighttask_prepare") == 0) {
-		cJSON_Delete(from->prepare);
+	for (size_t pad = 0; pad < m->setup.pad_count; pad++)
+		is_copied |= copy(m, pad, from, command);
+
+	forget_prepare(from);
+	if (!is_copied && strcmp(message_text(command, "method"),
+				  "flighttask_prepare") == 0) {
 		from->prepare = cJSON_Duplicate(command, true);
+		from->prepare_at = m->now;
 	}
+}
 
-	/* A third dock may have prepared the same flight in the meantime. */
-	if (strcmp(method, "flighttask_execute") == 0 &&
-		from != dji_dock(m, pad)->origin)
-		copy(m, pad, from, from->prepare);
-	copy(m, pad, from, command);
+/* A task can come before the ledger shows its flight here. It is copied as soon
+ * as the ledger does, unless its sender has stopped repeating it. */
+static void copy_kept(struct mqtt *m, size_t pad)
+{
+	struct dji *dji = m->own;
+
+	for (struct dji_dock *from = dji->docks; from < dji->docks + dji->count;
+		from++) {
+		if (from->prepare != NULL &&
+			(!mqtt_is_recent(m, from->prepare_at, KEPT_MS) ||
+				copy(m, pad, from, from->prepare)))
+			forget_prepare(from);
+	}
+}
+
+/* Name the reason when a task has waited for the ledger as long as its sender
+ * waits for an answer. */
+static void check_origin(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *r;
+
+	if (dock->no_origin_since == 0)
+		return;
+
+	r = find_landing(m, pad, dock->no_origin, true);
+	if (r == NULL || has_origin(m, pad, r)) {
+		dock->no_origin_since = 0;
+	} else if (!mqtt_is_recent(
+			   m, dock->no_origin_since, DIALECT_ANSWER_MS)) {
+		dock->no_origin_since = 0;
+		mqtt_refuse(m, pad, mqtt_localize(m, &no_origin));
+	}
 }
 
 /* ---- the flight ---- */
@@ -555,6 +641,8 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 			  strcmp(progress->flight, dock->landing) == 0;
 	note_loss(m, pad, lands_here);
 	check_task(m, pad);
+	copy_kept(m, pad);
+	check_origin(m, pad);
 	if (m->pads[pad].state.is == PAD_OCCUPIED && !m->pads[pad].is_spent &&
 		m->pads[pad].order.is_arrival)
 		mqtt_spend(m, pad);

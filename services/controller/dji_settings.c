@@ -112,3 +112,30 @@ void dji_read_settings(struct mqtt *m)
 				"its MD5 as fingerprint");
 	}
 }
+
+const cJSON *dji_place(const struct mqtt *m, const char *table,
+	const struct perch_reservation *r)
+{
+	const cJSON *places =
+		message_at(((struct dji *)m->own)->settings, table);
+	char place[2 * DRIVER_NAME_SIZE];
+
+	if (r == NULL)
+		return message_at(places, "*");
+	snprintf(place, sizeof(place), "%s/%s", r->port, r->pad);
+	return message_at(places, place) != NULL ? message_at(places, place)
+						 : message_at(places, r->port);
+}
+
+struct dji_dock *dji_dock_at(
+	const struct mqtt *m, const struct perch_reservation *r)
+{
+	const cJSON *serial = dji_place(m, "docks", r);
+	int own = r != NULL && strcmp(r->port, m->setup.port) == 0
+			  ? driver_pad(&m->setup, r->pad)
+			  : -1;
+
+	if (own >= 0)
+		return dji_dock(m, (size_t)own);
+	return serial == NULL ? NULL : dji_find(m, serial->valuestring);
+}

@@ -37,20 +37,9 @@ static const struct phrase
 
 /* ---- the route ---- */
 
-/* Return the member of "routes" or "docks" for the landing's PORT/PAD, or else
- * for its port. */
-static const cJSON *find_place(
-	const struct mqtt *m, size_t pad, const char *table)
+static const struct perch_reservation *destination_of(const struct mqtt_pad *p)
 {
-	const struct perch_reservation *to = &m->pads[pad].destination;
-	const cJSON *places =
-		message_at(((struct dji *)m->own)->settings, table);
-	char place[2 * DRIVER_NAME_SIZE];
-	snprintf(place, sizeof(place), "%s/%s", to->port, to->pad);
-	if (!m->pads[pad].has_destination)
-		return message_at(places, "*");
-	return message_at(places, place) != NULL ? message_at(places, place)
-						 : message_at(places, to->port);
+	return p->has_destination ? &p->destination : NULL;
 }
 
 const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight)
@@ -66,7 +55,7 @@ const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight)
 		return dock->route;
 	/* An earlier process has started it. */
 	return p->has_destination && mqtt_is_uuid(flight, &p->destination.pair)
-		       ? find_place(m, pad, "routes")
+		       ? dji_place(m, "routes", &p->destination)
 		       : NULL;
 }
 
@@ -260,14 +249,10 @@ static void execute(struct mqtt *m, size_t pad)
 static void find_route(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
-	const struct mqtt_pad *p = &m->pads[pad];
-	const cJSON *peer = find_place(m, pad, "docks");
-	int own = driver_pad(&m->setup, p->destination.pad);
-	dock->route = find_place(m, pad, "routes");
-	dock->peer = peer == NULL ? NULL : dji_find(m, peer->valuestring);
-	if (p->has_destination && own >= 0 &&
-		strcmp(p->destination.port, m->setup.port) == 0)
-		dock->peer = dji_dock(m, (size_t)own);
+	const struct perch_reservation *to = destination_of(&m->pads[pad]);
+
+	dock->route = dji_place(m, "routes", to);
+	dock->peer = dji_dock_at(m, to);
 	if (dock->peer == dock)
 		dock->peer = NULL;
 }

@@ -123,6 +123,10 @@ struct driver {
 	 * from this pad; before that, NULL. NULL: the device needs no route. */
 	void (*destination)(void *self, size_t pad,
 		const struct perch_reservation *landing);
+	/* Receive the proved take-off of the pad's next landing that has one,
+	 * again and again. NULL: the device need not know it. */
+	void (*origin)(void *self, size_t pad,
+		const struct perch_reservation *departure);
 	/* The commands below return ERR_UNREACHABLE if the device does not
 	 * answer, and ERR_NOT_FOUND if it does not know the aircraft. Repeating
 	 * a command has no further effect. */

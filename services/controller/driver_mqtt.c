@@ -332,6 +332,12 @@ static void mqtt_destination(
 		p->destination = *landing;
 }
 
+static void mqtt_origin(
+	void *self, size_t pad, const struct perch_reservation *departure)
+{
+	((struct mqtt *)self)->pads[pad].origin = *departure;
+}
+
 static enum err mqtt_prepare(
 	void *self, size_t pad, const struct movement *movement)
 {
@@ -383,6 +389,7 @@ const struct driver driver_mqtt = {
 	.pad_state = mqtt_pad_state,
 	.timetable = mqtt_timetable,
 	.destination = mqtt_destination,
+	.origin = mqtt_origin,
 	.prepare = mqtt_prepare,
 	.clear_departure = mqtt_clear,
 	.clear_arrival = mqtt_clear,

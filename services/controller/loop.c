@@ -622,8 +622,8 @@ static void on_members(struct loop *loop)
 
 static void on_event(struct loop *loop, const struct perch_event *event)
 {
-	if (destinations_on_event(
-		    &loop->destinations, loop->client, event, loop->controller))
+	if (other_halves_on_event(
+		    &loop->other_halves, loop->client, event, loop->controller))
 		return;
 
 	if (event->request != 0 && event->request == loop->rule_reader.request)
@@ -681,7 +681,7 @@ int loop_run(struct loop *loop)
 		int64_t now = clock_wall(), mono = clock_monotonic();
 
 		send_due_requests(loop, now);
-		destinations_step(&loop->destinations, loop->client,
+		other_halves_step(&loop->other_halves, loop->client,
 			&loop->core, loop->controller);
 		if (loop->has_driver && mono >= loop->poll_at)
 			measure(loop);

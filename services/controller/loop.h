@@ -9,7 +9,7 @@
 #include "client/port_reader.h"
 #include "controller.h"
 #include "core.h"
-#include "destination.h"
+#include "other_half.h"
 #include "rule_reader.h"
 
 struct loop {
@@ -36,7 +36,7 @@ struct loop {
 	int rest_fd; /* readable on a signal or news of the device; 0: none */
 	struct port_reader port_reader; /* the timetable and its proof */
 	struct rule_reader rule_reader;
-	struct destinations destinations;
+	struct other_halves other_halves;
 };
 
 /* Run until a signal arrives. Return the exit code. */

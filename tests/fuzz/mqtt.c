@@ -113,6 +113,7 @@ static void fly(const struct driver *driver, void *device,
 
 	driver->timetable(device, both, 2);
 	driver->destination(device, 0, &both[1]);
+	driver->origin(device, 1, &both[0]);
 	ports_put(ports, &ports->list[0], "JA01");
 
 	for (size_t i = 0; i < 2 * STEPS; i++) {

@@ -122,7 +122,7 @@ TEST(a_third_docks_prepare_blocks_no_take_off)
 	begin(true);
 	send_third_prepare();
 	advance(1000);
-	assert_string_equal(ports.list[KANSAI].task.url, "false.kmz");
+	assert_string_equal(ports.list[KANSAI].task.url, "");
 
 	clear(HANEDA);
 	for (time_ms end = now + SOON_MS; pad_of(HANEDA).is != PAD_EMPTY;) {
@@ -133,6 +133,87 @@ TEST(a_third_docks_prepare_blocks_no_take_off)
 	assert_string_equal(
 		ports.list[KANSAI].task.url, ports.list[HANEDA].task.url);
 	land();
+}
+
+TEST(a_third_docks_task_blocks_no_take_off)
+{
+	begin(true);
+	send_third_prepare();
+	advance(1000);
+	memory_broker_deliver("thing/product/itami-A/services",
+		"{\"tid\":\"4\",\"method\":\"flighttask_execute\",\"data\":{"
+		"\"flight_id\":\"" TAKE_OFF "\",\"multi_dock_task\":{"
+		"\"dock_infos\":[{\"sn\":\"itami-A\",\"dock_type\":\"takeoff\"}"
+		","
+		"{\"sn\":\"kansai-A\",\"dock_type\":\"landing\"}],"
+		"\"wireless_link_topo\":{\"center_node\":{\"sn\":\"JA01\"}}}}}",
+		false);
+	advance(1000);
+
+	take_off();
+	land();
+	assert_int_equal(count_sent("kansai-A/services", "false.kmz"), 0);
+	assert_int_equal(count_sent("kansai-A/services", "itami-A"), 0);
+}
+
+/* kansai has only the take-off of an earlier flight, from the third dock. */
+static void begin_without_origin(void)
+{
+	begin(true);
+	driver->origin(sides[KANSAI].device, 0,
+		&(struct perch_reservation){
+			.id = {{9}}, .port = "itami", .pad = "A"});
+	send_third_prepare();
+	clear(HANEDA);
+}
+
+/* The clearance makes the pair, and kansai learns both after the task. */
+TEST(a_late_origin_delays_no_task)
+{
+	for (time_ms late = 500; late < DIALECT_ANSWER_MS; late += 1000) {
+		if (late > 500)
+			finish();
+		begin_without_origin();
+		flight[1].has_pair = false;
+		driver->timetable(sides[KANSAI].device, &flight[1], 1);
+		advance(300);
+		flight[1].has_pair = true;
+		driver->timetable(sides[KANSAI].device, &flight[1], 1);
+		advance(late - 300);
+		assert_int_equal(count_sent("kansai-A/services", ""), 0);
+
+		driver->origin(sides[KANSAI].device, 0, &flight[0]);
+		advance(STEP_MS);
+		assert_int_equal(
+			count_sent("kansai-A/services", "kansai.kmz"), 1);
+		WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
+		land();
+		assert_string_equal(pad_of(KANSAI).refusal, "");
+		assert_int_equal(
+			count_sent("kansai-A/services", "false.kmz"), 0);
+	}
+}
+
+TEST(a_missing_origin_is_named)
+{
+	begin_without_origin();
+	wait_refusal(KANSAI,
+		"the flight's take-off cannot be read; check the evaluator");
+	wait_refusal(HANEDA, "the landing dock does not take the task");
+
+	/* The sender has withdrawn the task. */
+	driver->origin(sides[KANSAI].device, 0, &flight[0]);
+	WAIT_UNTIL(pad_of(KANSAI).refusal[0] == '\0');
+	assert_int_equal(count_sent("kansai-A/services", ""), 0);
+}
+
+TEST(another_pad_of_the_port_is_not_the_origin)
+{
+	begin(true);
+	flight[0].pad[0] = 'B';
+	driver->origin(sides[KANSAI].device, 0, &flight[0]);
+	send_false_task(RIGHT_TASK);
+	assert_int_equal(count_sent("kansai-A/services", ""), 0);
 }
 
 /* The dock has begun the task, and its measurements do not show that yet. */

@@ -92,6 +92,8 @@ static void start(size_t index)
 	driver->open(side->device, &side->setup, now);
 	driver->timetable(side->device, &flight[is_kansai], 1);
 	driver->destination(side->device, 0, is_kansai ? NULL : &flight[1]);
+	if (is_kansai)
+		driver->origin(side->device, 0, &flight[0]);
 }
 
 static void stop(size_t side)
