@@ -271,6 +271,18 @@ static bool choose_route(struct mqtt *m, size_t pad)
 	return false;
 }
 
+/* True if the take-off's landing is read, or it has none. The clearance itself
+ * may give it one, and its order comes before the timetable that shows this. */
+static bool knows_landing(
+	const struct mqtt_pad *p, const struct perch_reservation *r)
+{
+	if (r == NULL || r->state != PERCH_CLEARED)
+		return false;
+	return !r->has_pair ||
+	       (p->has_destination && memcmp(&r->pair, &p->destination.id,
+					      sizeof(r->pair)) == 0);
+}
+
 static void begin(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -280,12 +292,7 @@ static void begin(struct mqtt *m, size_t pad)
 
 	if (dock->fields[DJI_MODE].value == DJI_AT_WORK)
 		wait = &busy;
-	else if (m->has_timetable &&
-		 (r == NULL ||
-			 (r->has_pair &&
-				 (!p->has_destination ||
-					 memcmp(&r->pair, &p->destination.id,
-						 sizeof(r->pair)) != 0))))
+	else if (m->has_timetable && !knows_landing(p, r))
 		wait = &no_destination;
 	else if (choose_route(m, pad))
 		wait = find_mismatch(dock);

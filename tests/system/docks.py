@@ -88,6 +88,27 @@ def flights():
         expect("JA02 hovers at haneda" in c.log("haneda"), "it waits")
 
 
+def paired_by_clearance():
+    """The landing's controller can look for the take-off only after its
+    clearance, because the two were reserved one by one."""
+    def reserve(port, movement, start):
+        return c.wallet_rows(
+            "alice", "reserve", "--port", port, "--pad", "A", "--movement",
+            movement, "--aircraft", "JA06", "--from", start,
+            "--for", "2m")[-1]["receipts"][0]["reservation"]
+
+    with start_cluster() as c:
+        wait_known(c)
+        reserve("naha", "arrival", "+5m")
+        c.wallet("alice", "request-clearance",
+                 reserve("haneda", "departure", "+2s"))
+        until(lambda: c.log_rows("haneda", event="final", op="departed"), 60,
+              "the take-off")
+        expect(not c.log_rows("haneda", event="wish", op="revoke") and
+               len(c.log_rows("haneda", event="final", op="clear")) == 1,
+               c.log("haneda"))
+
+
 def expect_held(flight, reason):
     """The operator reads the reason, and keeps its flight."""
     until(lambda: any(reason in row.get("text", "") for _, row in flight.rows
@@ -398,4 +419,4 @@ def faults():
 
 
 if __name__ == "__main__":
-    main(flights, faults)
+    main(flights, paired_by_clearance, faults)

@@ -194,6 +194,27 @@ TEST(a_late_origin_delays_no_task)
 	}
 }
 
+/* The order comes before the timetable that shows the clearance's pair. */
+TEST(no_route_is_chosen_from_an_older_timetable)
+{
+	struct perch_reservation older;
+
+	begin(true);
+	older = flight[0];
+	older.state = PERCH_CONFIRMED;
+	older.has_pair = false;
+	driver->timetable(sides[HANEDA].device, &older, 1);
+	driver->destination(sides[HANEDA].device, 0, NULL);
+	clear(HANEDA);
+	advance(1000);
+	assert_int_equal(count_sent("/services", ""), 0);
+
+	driver->timetable(sides[HANEDA].device, flight, 1);
+	driver->destination(sides[HANEDA].device, 0, &flight[1]);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
+	land();
+}
+
 TEST(a_missing_origin_is_named)
 {
 	begin_without_origin();

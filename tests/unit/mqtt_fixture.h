@@ -193,7 +193,8 @@ static void begin(bool are_docks)
 			.aircraft = "JA01",
 			.start = now,
 			.end = now + 10 * MINUTE,
-			.state = PERCH_CONFIRMED,
+			.state = are_docks && i == 0 ? PERCH_CLEARED
+						     : PERCH_CONFIRMED,
 			.has_pair = true,
 			.pair = {{2 - i}},
 			.movement = i == 0 ? PERCH_DEPARTURE : PERCH_ARRIVAL};
