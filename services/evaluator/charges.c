@@ -146,6 +146,10 @@ static struct charge charge_of(const struct state *state, const struct tx *tx,
 		.pad = priced->pad,
 		.start = priced->start,
 		.end = priced->end,
+		.start_offset = date.offset,
+		.end_offset =
+			state_local_date(state, port, (time_ms)priced->end)
+				.offset,
 		.month = (uint64_t)(date.year * 100 + date.month),
 		.aircraft = record->aircraft,
 		.operator_key = tx->wallet,

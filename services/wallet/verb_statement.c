@@ -174,6 +174,12 @@ static void print_sums(
 
 /* ---- lines ---- */
 
+/* Format a time as the port's clock shows it, like the statement's month. */
+static const char *format_local(char out[32], int64_t time, unsigned offset)
+{
+	return offset_format(out, time, (int)offset - PERCH_OFFSET_UTC);
+}
+
 /* Print a text from the ledger as a cell. A spreadsheet would compute a cell
  * that begins like a formula, so an apostrophe stands before that. */
 static void print_cell(const char *text)
@@ -191,8 +197,9 @@ static void print_csv(const struct perch_charge *charge)
 {
 	char start[32], end[32], id[33], key[65], tx[33];
 
-	printf("%s,%s,", utc_format(start, charge->start),
-		utc_format(end, charge->end));
+	printf("%s,%s,",
+		format_local(start, charge->start, charge->start_offset),
+		format_local(end, charge->end, charge->end_offset));
 	print_cell(charge->port);
 	print_cell(charge->pad);
 	print_cell(charge->operator_name);
@@ -212,9 +219,14 @@ static void print_csv(const struct perch_charge *charge)
 static void print_json(const struct perch_charge *charge)
 {
 	struct json json = wallet_json();
+	char when[32];
 
 	json_number(&json, "start", charge->start);
 	json_number(&json, "end", charge->end);
+	json_text(&json, "local_start",
+		format_local(when, charge->start, charge->start_offset));
+	json_text(&json, "local_end",
+		format_local(when, charge->end, charge->end_offset));
 	json_text(&json, "port", charge->port);
 	json_text(&json, "pad", charge->pad);
 	json_text(&json, "operator_name", charge->operator_name);
@@ -238,17 +250,17 @@ static void print_json(const struct perch_charge *charge)
 static void print_charge(
 	const struct statement_run *run, const struct perch_charge *charge)
 {
-	char when[64], tx[33];
+	char when[32], tx[33];
 	if (run->csv)
 		print_csv(charge);
 	else if (run->wallet->json)
 		print_json(charge);
 	else
 		output_line("%s  %s/%s  %s  %-9s %-4s %8" PRIu64 " %s  %s",
-			wallet_format_time(when, charge->start), charge->port,
-			charge->pad, charge->operator_name, state_of(charge),
-			payments[payment_of(charge)], charge->price,
-			charge->currency,
+			format_local(when, charge->start, charge->start_offset),
+			charge->port, charge->pad, charge->operator_name,
+			state_of(charge), payments[payment_of(charge)],
+			charge->price, charge->currency,
 			perch_hex(tx, &charge->tx, sizeof(charge->tx)));
 }
 

@@ -124,3 +124,15 @@ char *utc_format(char out[32], time_ms time)
 	strftime(out, 32, "%Y-%m-%dT%H:%M:%SZ", &utc);
 	return out;
 }
+
+char *offset_format(char out[32], time_ms time, int minutes)
+{
+	char *zone = strchr(utc_format(out, time + minutes * 60000), 'Z');
+
+	if (minutes != 0)
+		snprintf(zone, sizeof("+09:00"), "%c%02u:%02u",
+			minutes < 0 ? '-' : '+',
+			(unsigned)abs(minutes) / 60 % 24,
+			(unsigned)abs(minutes) % 60);
+	return out;
+}

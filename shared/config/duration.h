@@ -22,5 +22,8 @@ MUST_CHECK enum err rfc3339_parse(const char *text, time_ms *out);
 
 /* Write a UTC time to `out`, like 2026-01-31T08:30:00Z. Return `out`. */
 char *utc_format(char out[32], time_ms time);
+/* The same as a clock shows it that is so many minutes east of UTC, like
+ * 2026-01-31T17:30:00+09:00. */
+char *offset_format(char out[32], time_ms time, int minutes);
 
 #endif

@@ -89,6 +89,9 @@ struct local_date local_date_at(const struct local_time *self, time_ms at)
 		.day = of_year - (153 * month + 2) / 5 + 1,
 		.weekday = days % 7 + 1,
 		.minute = wall % LOCAL_DAY_MS / LOCAL_MINUTE_MS,
+		.offset = (uint64_t)((wall - at - EPOCH_DAYS * LOCAL_DAY_MS) /
+					     LOCAL_MINUTE_MS +
+				     OFFSET_UTC),
 	};
 }
 

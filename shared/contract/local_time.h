@@ -36,6 +36,7 @@ struct local_date {
 	int64_t year, month, day; /* month and day: from 1 */
 	int64_t weekday;          /* 1 Monday to 7 Sunday (ISO 8601) */
 	int64_t minute;           /* since midnight */
+	uint64_t offset;          /* the clock's utc_offset then */
 };
 struct local_date local_date_at(const struct local_time *self, time_ms at);
 
