@@ -154,6 +154,11 @@ def page_follows(c, view):
     until(lambda: view.read("#pads .forbidden") == ["works: Repairs"] * 2 and
           is_hidden(), 10, "both pads have stripes")
 
+    view.click("#pads .forbidden")
+    view.click("#sheet .port")
+    view.sees("#sheet li .note", time.strftime(
+        "%H:%M UTC+09:00", time.gmtime(BEGIN // 1000 + 9 * 3600)))
+
 
 def page_shows_it(c, web):
     from browser import Page, browser, is_accessible  # exits without Selenium

@@ -3,7 +3,7 @@
 import {get, reason} from "./api.js";
 import {ancestors} from "./model.js";
 import {markOf} from "./marks.js";
-import {clock, date, kindText, money, number, ownerWords, ruleText, say, span}
+import {clock, dateAt, kindText, money, number, ownerWords, ruleText, say, span}
   from "./words.js";
 
 const d3 = window.d3;
@@ -113,7 +113,8 @@ export function showForbidden({port, pad, rules}, when) {
 
 // ---- the policy of a port ----
 
-function clauses(view, title, list) {
+function clauses(view, title, policy) {
+  const list = policy[title], date = (time) => portDate(policy, time);
   if (list.length === 0)
     return;
   view.append("h3").text(say(title));
@@ -128,19 +129,26 @@ function clauses(view, title, list) {
     d.by_authority && say("by_authority")].filter(Boolean).join(", "));
 }
 
-// Return the port's present offset, like UTC+09:00.
-function localTime({offset, changes}) {
-  const minutes = changes.findLast(({at}) => at <= Date.now())?.offset ??
-    offset;
+const offsetAt = ({offset, changes}, time) =>
+  changes.findLast(({at}) => at <= time)?.offset ?? offset;
+
+// Return the port's offset at a time, like UTC+09:00.
+function localTime(policy, time = Date.now()) {
+  const minutes = offsetAt(policy, time);
   const two = (value) => String(Math.floor(value)).padStart(2, "0");
   return minutes === 0 ? "UTC" : `UTC${minutes < 0 ? "−" : "+"}${
     two(Math.abs(minutes) / 60)}:${two(Math.abs(minutes) % 60)}`;
 }
 
-const weatherText = (weather) => ["wind", "gust", "rain", "visibility"]
+// A rule's days are the port's, wherever the browser is.
+const portDate = (policy, time) =>
+  `${dateAt(time, offsetAt(policy, time))} ${localTime(policy, time)}`;
+
+const weatherText = ({weather, ...policy}) =>
+  ["wind", "gust", "rain", "visibility"]
   .filter((name) => name in weather)
   .map((name) => say(name, number(weather[name])))
-  .concat(say("measured", date(weather.measured))).join(", ");
+  .concat(say("measured", portDate(policy, weather.measured))).join(", ");
 
 // The sheet has the present policy, also while the time line shows the past.
 export function showPort(port) {
@@ -149,10 +157,10 @@ export function showPort(port) {
     get("policies/" + encodeURIComponent(port)).then((policy) => {
       if (policy.rules.length + policy.prices.length === 0)
         body.append("p").text(say("no_policy"));
-      clauses(body, "rules", policy.rules);
-      clauses(body, "prices", policy.prices);
+      clauses(body, "rules", policy);
+      clauses(body, "prices", policy);
       facts(body, [["local_time", localTime(policy)],
-        ["weather", policy.weather && weatherText(policy.weather)]]);
+        ["weather", policy.weather && weatherText(policy)]]);
     }, (error) => body.append("p").text(reason(error) || say("no_answer")));
   });
 }

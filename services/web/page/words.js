@@ -302,6 +302,11 @@ export const date = (time) => format(Intl.DateTimeFormat, {dateStyle: "medium",
   timeStyle: "short", hourCycle: "h23",
   ...settings.utc ? {timeZone: "UTC"} : {}}).format(Math.min(time, 8e15));
 
+// Return the date on a clock that is so many minutes east of UTC.
+export const dateAt = (time, minutes) => format(Intl.DateTimeFormat, {
+  dateStyle: "medium", timeStyle: "short", hourCycle: "h23", timeZone: "UTC",
+}).format(Math.min(time + 60000 * minutes, 8e15));
+
 export const money = ({price, currency}) =>
   `${number(price)} ${currency}`.trim();
 
