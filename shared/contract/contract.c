@@ -90,14 +90,11 @@ static uint8_t role_of(const struct op_context *context)
 }
 
 /* A transaction that builds a flight may free a window and take it again. The
- * waiting list gets only what is still free after its `join`. But it is served
- * before state.freed can overflow, or a group would be forgotten. */
+ * waiting list gets only what is still free after its `join`.  */
 static bool waits_for_join(const struct op_context *context)
 {
 	const struct tx *tx = &context->tx->body;
 
-	if (context->state->freed_count > FREED_MAX / 2)
-		return false;
 	for (size_t i = context->op_index + 1; i < tx->ops_count; i++) {
 		if (tx->ops[i].kind == OP_JOIN)
 			return tx->mode == TX_MODE_ALL;
@@ -277,7 +274,11 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		receipt->code = check_party(state, context.party, &tx->body);
 	if (receipt->code == REFUSAL_GRANTED)
 		receipt->code = approvals_check(&context);
-	if (receipt->code == REFUSAL_GRANTED)
-		run_ops(&context, receipt, scratch);
+	if (receipt->code != REFUSAL_GRANTED)
+		return true;
+
+	waiting_serve_before(state, &tx->body, &context.cause);
+	run_ops(&context, receipt, scratch);
+
 	return true;
 }

@@ -25,7 +25,7 @@ enum {
 	SEEN_DROPS_MAX = 512,
 	WAITING_MAX = 8,  /* waitlisted reservations per pad group, at most */
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
-	FREED_MAX = 64,   /* entries in state.freed; more groups are ignored */
+
 };
 
 /* The bits of an index into pad.closures. */
@@ -112,10 +112,10 @@ struct party {
 	struct loose_ends loose_ends[LOOSE_KINDS];
 };
 
-/* A pad group in which a window has become free. */
+/* Pad groups of a port whose waiting lists are to be served. */
 struct freed {
 	uint32_t port;
-	uint8_t group;
+	uint32_t groups; /* one bit for each */
 };
 
 /* Executed transactions whose validity ends in the same interval of
@@ -177,9 +177,9 @@ struct state {
 	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
 	size_t rules_work; /* policy_check.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */
-	/* Pad groups with windows freed since waiting lists were served. */
+	/* Ports with windows freed since waiting lists were served. */
 	uint32_t freed_count;
-	struct freed freed[FREED_MAX];
+	struct freed *freed; /* a port is there once at most */
 
 	struct table seen;
 	struct table senders;

@@ -30,6 +30,6 @@ enum refusal op_open_pad_apply(
 	pad->open = true;
 	*own = (struct pad_closure){0};
 	mark_port(state, where.port);
-	group_freed(state, where.port, where.pad);
+	waiting_note_pad(state, where.port, where.pad);
 	return REFUSAL_GRANTED;
 }

@@ -35,6 +35,7 @@ enum refusal op_set_local_time_apply(
 		has_clause_of_authority(policy))
 		return REFUSAL_AUTHORITY_RULE;
 
+	waiting_note_port(state, where.port);
 	arena_touch(state->arena, &policy->local, sizeof(policy->local));
 	return local_time_set(&policy->local, op->offset, op->changes,
 		       op->changes_count)

@@ -122,7 +122,7 @@ enum refusal op_set_port_apply(
 	if (no_show != port->no_show)
 		deadline_renew(state);
 	for (uint8_t i = 0; i < port->pad_count; i++)
-		group_freed(state, index, i);
+		waiting_note_pad(state, index, i);
 	mark_port(state, index);
 	return REFUSAL_GRANTED;
 }

@@ -199,7 +199,9 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 	if (code != REFUSAL_GRANTED)
 		return code;
 
+	waiting_note_port(state, where.port);
 	clause.by_authority =
+
 		state_party_at(state, context->party)->role == ROLE_AUTHORITY;
 	struct policy *policy = policy_edit(state, where.port);
 	bool exists = policy_find(policy, use, record->name, &place);

@@ -316,22 +316,26 @@ static void touch_waiting(struct state *state, struct group *group)
 		sizeof(*group) - offsetof(struct group, waiting_count));
 }
 
+void waiting_sort_in(
+	const struct state *state, uint32_t *list, size_t count, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	for (; count > 0 &&
+		waits_longer(self, reservation_at(state, list[count - 1]));
+		count--)
+		list[count] = list[count - 1];
+	list[count] = index;
+}
+
 static void waiting_insert(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
 	struct group *group = group_of(state, self->port, self->pad);
-	uint32_t place = group->waiting_count;
 
-	CHECK(place < WAITING_MAX);
+	CHECK(group->waiting_count < WAITING_MAX);
 	touch_waiting(state, group);
-	for (; place > 0; place--) {
-		uint32_t before = group->waiting[place - 1];
-
-		if (!waits_longer(self, reservation_at(state, before)))
-			break;
-		group->waiting[place] = before;
-	}
-	group->waiting[place] = index;
+	waiting_sort_in(state, group->waiting, group->waiting_count, index);
 	update_waiting_count(state, group, self, true);
 }
 
@@ -514,20 +518,6 @@ static void attach(struct state *state, uint32_t index)
 	mark_reservation(state, self);
 }
 
-void group_freed(struct state *state, uint32_t port, uint8_t pad)
-{
-	uint8_t group = state->ports[port].pads[pad].group;
-
-	for (uint32_t i = 0; i < state->freed_count; i++) {
-		if (state->freed[i].port == port &&
-			state->freed[i].group == group)
-			return;
-	}
-	if (state->freed_count < FREED_MAX)
-		state->freed[state->freed_count++] =
-			(struct freed){.port = port, .group = group};
-}
-
 static void detach(struct state *state, uint32_t index)
 {
 	struct reservation *self = reservation_at(state, index);
@@ -544,7 +534,7 @@ static void detach(struct state *state, uint32_t index)
 	CHECK(*link == index);
 	set_u32(state, link, self->bucket_next);
 	mark_reservation(state, self);
-	group_freed(state, self->port, self->pad);
+	waiting_note_pad(state, self->port, self->pad);
 }
 
 /* ---- changing a reservation ---- */

@@ -88,9 +88,10 @@ void reservation_set_aircraft(
 	struct state *state, uint32_t index, struct view aircraft);
 
 struct group *group_of(const struct state *state, uint32_t port, uint8_t pad);
-/* Record that a window became free in this pad's group, for its waiting
- * list. */
-void group_freed(struct state *state, uint32_t port, uint8_t pad);
+/* Add a waitlisted reservation to a list of `count` others, in the order of
+ * service. */
+void waiting_sort_in(const struct state *state, uint32_t *list, size_t count,
+	uint32_t index);
 uint32_t group_at(
 	const struct state *state, const struct group *group, uint32_t place);
 /* Return the position of the group's first reservation that starts at or after
@@ -136,9 +137,16 @@ void time_apply_deadline(
 
 /* ---- waiting.c: the waiting lists ---- */
 
+/* Record that a window has become free on a pad, or that a port's policy has
+ * changed. */
+void waiting_note_pad(struct state *state, uint32_t port, uint8_t pad);
+void waiting_note_port(struct state *state, uint32_t port);
 /* Give windows that have become free to waitlisted reservations. `in_tx`: a
  * transaction has freed them, so its limit of work applies. */
 void waiting_serve(struct state *state, const struct cause *cause, bool in_tx);
+/* Serve the lists of the pad groups in which a transaction asks for windows. */
+void waiting_serve_before(
+	struct state *state, const struct tx *tx, const struct cause *cause);
 
 /* ---- moves.c: allowed changes of state ---- */
 

@@ -54,7 +54,7 @@ static size_t port_part_bytes(const struct state_limits *limits)
 size_t state_bytes(const struct state_limits *limits)
 {
 	size_t port = sizeof(struct port) + port_part_bytes(limits) +
-		      sizeof(uint32_t);
+		      sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
 	       aligned(limits->ports_max * port) +
@@ -128,7 +128,10 @@ void state_clear(struct state *state)
 	memset(state->ports, 0, limits.ports_max * sizeof(struct port));
 	state->port_order =
 		arena_take(arena, limits.ports_max * sizeof(uint32_t));
+	state->freed =
+		arena_take(arena, limits.ports_max * sizeof(struct freed));
 	state->port_parts =
+
 		arena_take(arena, limits.ports_max * port_part_bytes(&limits));
 
 	table_init(&state->parties, arena, sizeof(struct key),

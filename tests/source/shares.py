@@ -33,7 +33,7 @@ OWN = {
     # Parts of one message, one block or one job.
     "BUS_FRAMES_MAX", "CERTIFIED_ENDORSEMENTS_MAX", "ENGINE_ATTACH_MAX",
     "ELEMENTS_MAX", "EXPRESSION_STEPS_MAX", "FIELD_COUNT",
-    "FREED_MAX", "MOVES_MAX", "PUBLICATIONS_MAX", "VERIFY_ITEMS_MAX",
+     "MOVES_MAX", "PUBLICATIONS_MAX", "VERIFY_ITEMS_MAX",
 }
 TABLE = re.compile(r"^\t+(?:struct \w+ |\} )\**\w+\[([A-Z][A-Z0-9_]*)\];")
 

@@ -1,5 +1,5 @@
-/* tests/support/naive.c -- the naive contract (naive.h): expiry, waiting list
- * and transactions.
+/* tests/support/naive.c -- the naive contract (naive.h): expiry and
+ * transactions.
  */
 #include "support/naive.h"
 
@@ -99,74 +99,6 @@ static void expire(struct naive *naive, struct naive_entry *entry)
 	entry->until = until; /* a report of the movement may be late */
 }
 
-/* ---- the waiting list ---- */
-
-static bool goes_before(
-	const struct naive_entry *a, const struct naive_entry *b)
-{
-	if (a->tier != b->tier)
-		return a->tier > b->tier;
-	return a->height != b->height ? a->height < b->height
-				      : a->order < b->order;
-}
-
-static bool can_reserve(struct naive *naive, const struct naive_entry *entry,
-	const struct naive_window *window)
-{
-	return naive_window_check(naive, window) == REFUSAL_GRANTED &&
-	       naive_conflict(naive, window, entry) == NULL &&
-	       naive_may_book(naive, entry) &&
-	       !naive_busy(naive, entry, window, NULL) &&
-	       !naive_group_full(naive, window) &&
-	       naive_permits(naive, entry, NAIVE_SERVE, entry->start,
-		       entry->end, NULL);
-}
-
-/* Go through the waiting reservations of a pad group once, in order. Give each
- * its window if that is free now. */
-static void serve_group(struct naive *naive, const struct naive_place *group)
-{
-	struct naive_entry *last = NULL;
-	struct naive_entry before = {.paired = false};
-
-	for (;;) {
-		struct naive_entry *next = NULL;
-
-		for (size_t i = 0; i < naive->count; i++) {
-			struct naive_entry *at = &naive->list[i];
-
-			if (at->state == RESERVATION_WAITLISTED &&
-				at->port == group->port &&
-				naive_same_group(
-					naive, at->port, at->pad, group->pad) &&
-				(last == NULL || goes_before(&before, at)) &&
-				(next == NULL || goes_before(at, next)))
-				next = at;
-		}
-		if (next == NULL)
-			return;
-		before = *next;
-		last = next;
-		struct naive_window window = {
-			next->port, next->pad, next->start, next->end};
-		if (!can_reserve(naive, next, &window))
-			continue;
-		naive_move(naive, next, &window,
-			naive->genesis->ports[next->port].hold > 0
-				? RESERVATION_HELD
-				: RESERVATION_CONFIRMED);
-		naive_strand_new(naive, next);
-		naive_adopt(naive, next);
-	}
-}
-
-static void serve(struct naive *naive)
-{
-	for (size_t i = 0; i < naive->freed_count; i++)
-		serve_group(naive, &naive->freed[i]);
-	naive->freed_count = 0;
-}
-
 void naive_begin(struct naive *naive, time_ms now)
 {
 	struct naive_entry *due;
@@ -181,7 +113,7 @@ void naive_begin(struct naive *naive, time_ms now)
 	naive->freed_count = 0;
 	while ((due = next_due(naive)) != NULL)
 		expire(naive, due);
-	serve(naive);
+	naive_serve(naive);
 }
 
 /* ---- transactions ---- */
@@ -293,15 +225,17 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 		naive_differs(naive, "operations", count, receipt->ops_count))
 		return false;
 
-	/* The waiting list is served only from this operation on, or for more
-	 * than 32 groups. */
+	/* The waiting list is served only from this operation on. */
 	size_t last_join = 0;
 	for (size_t i = 0; i < count && tx->body.mode == TX_MODE_ALL; i++) {
 		if (tx->body.ops[i].kind == OP_JOIN)
 			last_join = i;
 	}
 
+	if (count > 0)
+		naive_serve_before(naive, &tx->body);
 	naive_copy(&before, naive);
+
 	for (size_t i = 0; i < count; i++) {
 		context.index = i;
 		context.body = tx->body.ops[i].body;
@@ -316,8 +250,8 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 				naive, context.signer, &receipt->ops[i]))
 			return false;
 		if (code == REFUSAL_GRANTED) {
-			if (i >= last_join || naive->freed_count > 32)
-				serve(naive);
+			if (i >= last_join)
+				naive_serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {
 			naive_copy(naive, &before);
 			for (size_t k = 0; k < count; k++)

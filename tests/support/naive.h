@@ -80,7 +80,10 @@ struct naive {
 	} left[NAIVE_PARTIES], lost[NAIVE_PARTIES];
 	size_t tx_count; /* transactions in this block; set by the test */
 	size_t freed_count;
-	struct naive_place freed[NAIVE_PORTS * NAIVE_PADS];
+	struct naive_pads {
+		size_t port;
+		bool has[NAIVE_PADS];
+	} freed[NAIVE_PORTS];
 	/* The wanted window of the last refusal with free slots.
 	 * Its pad is NAIVE_PADS if the request was for any pad of the port. */
 	struct naive_window wanted;
@@ -326,5 +329,11 @@ void naive_displace(struct naive *naive, struct naive_entry *entry,
 /* Record that a pad has become free, for reservations that wait for its
  * group. */
 void naive_pad_freed(struct naive *naive, size_t port, size_t pad);
+/* Do so for all pads of a port whose policy has changed. */
+void naive_port_freed(struct naive *naive, size_t port);
+/* Serve the lists of the pads that have become free. */
+void naive_serve(struct naive *naive);
+/* Serve the lists of the pads that a transaction asks for. */
+void naive_serve_before(struct naive *naive, const struct tx *tx);
 
 #endif

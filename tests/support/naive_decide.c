@@ -11,7 +11,7 @@ enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
 
 /* ---- reservations that have ended ---- */
 
-static bool port_reads(const struct naive *naive, size_t port, uint32_t fields)
+bool naive_port_reads(const struct naive *naive, size_t port, uint32_t fields)
 {
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		if (naive->clauses[i].port == port &&
@@ -45,12 +45,12 @@ void naive_count_end(struct naive *naive, const struct naive_entry *entry,
 	enum reservation_state end)
 {
 	if (end == RESERVATION_RELEASED &&
-		port_reads(naive, entry->port, FIELDS_COUNTS)) {
+		naive_port_reads(naive, entry->port, FIELDS_COUNTS)) {
 		count_in(naive, entry, NAIVE_HOUR);
 		count_in(naive, entry, NAIVE_DAY);
 	}
 	if ((end == RESERVATION_RELEASED || end == RESERVATION_NO_SHOW) &&
-		port_reads(naive, entry->port, FIELD_BIT(WEEK_HOURS)))
+		naive_port_reads(naive, entry->port, FIELD_BIT(WEEK_HOURS)))
 		count_in(naive, entry, NAIVE_WEEK);
 }
 
@@ -240,8 +240,6 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 		return !weather;
 	case NAIVE_JOIN:
 		return !weather && !traffic;
-	case NAIVE_SERVE:
-		return !weather && traffic;
 	case NAIVE_EXTEND:
 	case NAIVE_MOVE:
 		return !weather && !lead;

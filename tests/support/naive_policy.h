@@ -47,9 +47,9 @@ struct naive_ended {
 
 /* The occasion on which rules decide. */
 enum naive_occasion {
-	NAIVE_RESERVE, /* also `reservation` and `amend` */
+	NAIVE_RESERVE, /* also `reservation`, `amend` and the waiting list */
 	NAIVE_JOIN,    /* a reservation joins the waiting list */
-	NAIVE_SERVE,   /* the window of a waiting reservation is free */
+
 	NAIVE_EXTEND,
 	NAIVE_MOVE,
 	NAIVE_OFFER, /* a go-around that the port's own controller signs */
@@ -83,6 +83,9 @@ bool naive_same_span(const struct naive_site *site, enum naive_span span,
 time_ms naive_next_minute(time_ms at);
 
 /* ---- naive_decide.c ---- */
+
+/* True if a rule or price of the port reads one of these fields. */
+bool naive_port_reads(const struct naive *naive, size_t port, uint32_t fields);
 
 /* True if a clause is for this port and pad. */
 bool naive_clause_covers(const struct naive *naive,

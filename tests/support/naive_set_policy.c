@@ -131,6 +131,8 @@ static enum refusal set_clause(struct naive *naive,
 	if (new->source[0] != '\0')
 		insert_clause(naive, new);
 	naive->sites[new->port].has_policy = true;
+	naive_port_freed(naive, new->port);
+
 	return REFUSAL_GRANTED;
 }
 
@@ -199,6 +201,8 @@ enum refusal naive_set_local_time(
 	struct naive_site *site = &naive->sites[port];
 	site->has_policy = site->has_local_time = true;
 	site->offset = op.offset;
+	naive_port_freed(naive, port);
+
 	site->change_count = op.changes_count;
 	memcpy(site->changes, op.changes,
 		op.changes_count * sizeof(op.changes[0]));

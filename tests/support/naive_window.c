@@ -275,18 +275,6 @@ bool naive_may_last(
 
 /* ---- changes of reservations ---- */
 
-void naive_pad_freed(struct naive *naive, size_t port, size_t pad)
-{
-	for (size_t i = 0; i < naive->freed_count; i++) {
-		if (naive->freed[i].port == port &&
-			naive_same_group(naive, port, naive->freed[i].pad, pad))
-			return;
-	}
-	CHECK(naive->freed_count < NAIVE_PORTS * NAIVE_PADS);
-	naive->freed[naive->freed_count++] =
-		(struct naive_place){true, port, pad};
-}
-
 void naive_end(struct naive *naive, struct naive_entry *entry)
 {
 	if (entry->state != RESERVATION_WAITLISTED)

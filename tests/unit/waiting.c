@@ -1,6 +1,7 @@
-/* tests/unit/waiting.c -- the waiting list waits for a transaction's `join`,
- * and then gets all that is still free. */
+/* tests/unit/waiting.c -- the waiting list obeys the rules of the moment, comes
+ * before newcomers, and waits for a transaction's `join`. */
 #include "halves.h"
+#include "policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -34,7 +35,6 @@ TEST(a_window_that_is_taken_again_is_not_given_away)
 	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
 }
 
-/* The state lists 64 pad groups with a free window. These flights have 80. */
 TEST(no_group_is_forgotten_before_a_join)
 {
 	struct state_limits limits = state_limits_small;
@@ -69,5 +69,60 @@ TEST(no_group_is_forgotten_before_a_join)
 		add_cancel(tx, &flights[i]);
 	add_join(tx, halves);
 	assert_int_equal(submit_op(), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+/* ---- the rules of the moment ---- */
+
+/* Let Alice have a window of five minutes, and Bob wait for it. */
+static struct id wait_behind(struct id *holder, time_ms minute)
+{
+	time_ms start = WEDNESDAY + minute * MINUTE;
+
+	assert_int_equal(book(ALICE, minute, 5), 0);
+	*holder = granted_id();
+	assert_int_equal(
+		reserve_wait(BOB, "east", "a", start, start + 5 * MINUTE), 0);
+	return granted_id();
+}
+
+TEST(a_later_curfew_holds_until_it_is_lifted)
+{
+	struct id holder, waits = wait_behind(&holder, 23 * 60);
+
+	assert_int_equal(set_rule(AUTHORITY, "east", "curfew", CURFEW), 0);
+	assert_int_equal(cancel(ALICE, &holder), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+
+	assert_int_equal(set_rule(AUTHORITY, "east", "curfew", ""), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(a_movement_that_ends_on_another_pad_makes_room)
+{
+	struct id holder, waits = wait_behind(&holder, 600);
+
+	assert_int_equal(reserve(ALICE, "east", "c", WEDNESDAY + HOUR,
+				 WEDNESDAY + 2 * HOUR),
+		0);
+	struct id other = granted_id();
+	assert_int_equal(set_rule(TOWER, "east", "day", "per_day > 1"), 0);
+	assert_int_equal(cancel(ALICE, &holder), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+
+	assert_int_equal(cancel(ALICE, &other), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(a_suspended_operator_waits_and_then_comes_before_a_newcomer)
+{
+	struct id holder, waits = wait_behind(&holder, 600);
+
+	assert_int_equal(set_party(AUTHORITY, &keys_of(BOB)->key, 100, 0), 0);
+	assert_int_equal(cancel(ALICE, &holder), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+
+	assert_int_equal(set_party(AUTHORITY, &keys_of(BOB)->key, 100, 1), 0);
+	assert_int_equal(book(ALICE, 600, 5), REFUSAL_SLOT_TAKEN);
 	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
 }
