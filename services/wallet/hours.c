@@ -15,7 +15,7 @@ enum { DAYS = 7, DAY_MINUTES = 24 * 60, EVERY_DAY = (1 << DAYS) - 1 };
 static const char *const day_names[DAYS] = {
 	"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
 
-struct opening_hours {
+struct weekly_hours {
 	bool is_open[DAYS][DAY_MINUTES];
 	unsigned days;  /* one bit for each day that the next times are about */
 	bool has_days;  /* a word has named days */
@@ -68,7 +68,7 @@ static int minute_of(const char *text, size_t size)
 }
 
 /* Mark these minutes of the chosen days. They may reach into the next day. */
-static void mark(struct opening_hours *self, int from, int until)
+static void mark(struct weekly_hours *self, int from, int until)
 {
 	for (int day = 0; day < DAYS; day++) {
 		for (int at = from; at < until && (self->days >> day & 1); at++)
@@ -78,7 +78,7 @@ static void mark(struct opening_hours *self, int from, int until)
 	self->has_times = true;
 }
 
-static bool read_word(struct opening_hours *self, const char *word, size_t size)
+static bool read_word(struct weekly_hours *self, const char *word, size_t size)
 {
 	unsigned days = days_of(word, size);
 	bool had_days = self->has_days;
@@ -109,7 +109,7 @@ static bool read_word(struct opening_hours *self, const char *word, size_t size)
 /* ---- writing the condition ---- */
 
 __attribute__((format(printf, 2, 3))) static void add(
-	struct opening_hours *self, const char *format, ...)
+	struct weekly_hours *self, const char *format, ...)
 {
 	size_t room = HOURS_TEXT_SIZE - self->used;
 	va_list arguments;
@@ -119,7 +119,7 @@ __attribute__((format(printf, 2, 3))) static void add(
 	self->used += (size_t)size < room ? (size_t)size : room - 1;
 }
 
-static void add_days(struct opening_hours *self, int first, int last)
+static void add_days(struct weekly_hours *self, int first, int last)
 {
 	if (first == last)
 		add(self, "weekday == %s", day_names[first]);
@@ -133,7 +133,7 @@ static void add_days(struct opening_hours *self, int first, int last)
 }
 
 /* Write the closed stretches of a day that is open at some time. */
-static void add_times(struct opening_hours *self, const bool *is_open)
+static void add_times(struct weekly_hours *self, const bool *is_open)
 {
 	const char *joint = "";
 	for (int from = 0, until; from < DAY_MINUTES; from = until + 1) {
@@ -153,7 +153,7 @@ static void add_times(struct opening_hours *self, const bool *is_open)
 
 /* Write the condition for days that follow each other and have the same hours.
  */
-static void add_alike(struct opening_hours *self, int first, int last)
+static void add_alike(struct weekly_hours *self, int first, int last)
 {
 	const bool *is_open = self->is_open[first];
 	if (memchr(is_open, false, DAY_MINUTES) == NULL)
@@ -174,7 +174,7 @@ static void add_alike(struct opening_hours *self, int first, int last)
 bool hours_closed(
 	char out[HOURS_TEXT_SIZE], struct text_span *error, const char *hours)
 {
-	struct opening_hours self = {.days = EVERY_DAY, .out = out};
+	struct weekly_hours self = {.days = EVERY_DAY, .out = out};
 	const char *word = hours + strspn(hours, " ,;");
 
 	do {

@@ -39,13 +39,23 @@ time_ms local_next_change(const struct local_time *self, time_ms at)
 	return next < self->count ? (time_ms)self->changes[next].at : INT64_MAX;
 }
 
-/* Return the wall time minus UTC, after so many changes. */
-static time_ms shift_after(const struct local_time *self, size_t changes)
+static int64_t offset_after(const struct local_time *self, size_t changes)
 {
 	uint64_t offset = !self->is_set  ? OFFSET_UTC
 			  : changes == 0 ? self->offset
 					 : self->changes[changes - 1].offset;
-	return ((time_ms)offset - OFFSET_UTC) * LOCAL_MINUTE_MS +
+	return (int64_t)offset - OFFSET_UTC;
+}
+
+int64_t local_offset_minutes(const struct local_time *self, time_ms at)
+{
+	return offset_after(self, changes_until(self, at));
+}
+
+/* Return the wall time minus UTC, after so many changes. */
+static time_ms shift_after(const struct local_time *self, size_t changes)
+{
+	return offset_after(self, changes) * LOCAL_MINUTE_MS +
 	       EPOCH_DAYS * LOCAL_DAY_MS;
 }
 

@@ -30,6 +30,8 @@ bool local_time_set(struct local_time *self, uint64_t offset,
 	const struct offset_change *changes, size_t count);
 /* Return the first change of the offset after `at`, or INT64_MAX. */
 time_ms local_next_change(const struct local_time *self, time_ms at);
+/* Return how many minutes the port's clock is ahead of UTC at this moment. */
+int64_t local_offset_minutes(const struct local_time *self, time_ms at);
 
 /* A moment in the Gregorian calendar. */
 struct local_date {
