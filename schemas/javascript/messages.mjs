@@ -15,8 +15,9 @@ export const { refusals, states, rules, engines } = JSON.parse(readFileSync(
 const names = {}, details = {};
 for (const [name, { message, members }] of Object.entries(rules)) {
 	names[message] = name;
-	if (name.startsWith("detail_")) // each has another number of members
-		details[Object.keys(members).length] = name;
+	const types = Object.values(members);
+	if (name.startsWith("detail_")) // these two facts tell them apart
+		details[[types.length, typeof types[0] !== "string"]] = name;
 }
 const EMPTY = { uint: 0, text: "", bytes: new Uint8Array() };
 const empty = (of) => typeof of === "string" ? EMPTY[of] : [];
@@ -141,7 +142,7 @@ export const refusal = (code) => refusals[code] ?? "unknown";
 
 // Decode the details in the result of an operation.
 export const openDetails = (data) =>
-	data.length ? unpack(details[data[0] & 15], data) : null;
+	data.length ? unpack(details[[data[0] & 15, data[1] >> 4 === 9]], data) : null;
 
 const signedBytes = (name, network, body) =>
 	Buffer.concat([Buffer.from(`perch/1/${name}\0`), network, body]);

@@ -16,8 +16,10 @@ from zmq.utils import z85
 REFUSALS, STATES, RULES, ENGINES = json.loads((pathlib.Path(
     __file__).resolve().parents[1] / "messages.json").read_text()).values()
 NAMES = {rule.get("message"): name for name, rule in RULES.items()}
-DETAILS = {len(rule["members"]): name for name, rule in RULES.items()
-           if name.startswith("detail_")}  # each has another number of members
+# Details differ in their number of members, or in whether the first is an array.
+DETAILS = {(len(types), not isinstance(types[0], str)): name
+           for name, rule in RULES.items() if name.startswith("detail_")
+           for types in [list(rule["members"].values())]}
 EMPTY = {"uint": 0, "text": "", "bytes": b""}
 TYPES = {"uint": (int, "an integer: see int()", ""),
          "text": (str, "a str", " bytes"),
@@ -147,7 +149,7 @@ def refusal(code):
 
 def open_details(data):
     """Decode the details in the result of an operation."""
-    return data and unpack(DETAILS[data[0] & 15], data)
+    return data and unpack(DETAILS[data[0] & 15, data[1] >> 4 == 9], data)
 
 
 def signed_bytes(name, network, body):

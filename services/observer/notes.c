@@ -52,6 +52,7 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_SET_ENGINE] = "planned another engine",
 		[PERCH_OP_SET_TIME] = "corrected the ledger's time",
 		[PERCH_OP_REGISTER_AIRCRAFT] = "registered an aircraft",
+		[PERCH_OP_WITHDRAW] = "withdrew an approval",
 		[PERCH_OP_LEND_AIRCRAFT] = "lent or took back an aircraft",
 		[PERCH_OP_SET_PORT_RULE] = "set the rule",
 		[PERCH_OP_SET_PRICE] = "set the price",

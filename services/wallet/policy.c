@@ -192,39 +192,6 @@ uint32_t policy_parse(const struct wallet *wallet, const char *option,
 		error.span);
 }
 
-static const struct perch_clause *find_clause(
-	const struct perch_policy *policy, const struct clause_change *change)
-{
-	bool is_rule = change->use == EXPRESSION_RULE;
-	const struct perch_clause *all =
-		is_rule ? policy->rules : policy->prices;
-	for (size_t i = 0;
-		i < (is_rule ? policy->rules_count : policy->prices_count);
-		i++) {
-		if (strcmp(all[i].name, change->name) == 0)
-			return &all[i];
-	}
-	return NULL;
-}
-
-/* A clause that begins later would end the one of its name at once. */
-static void check_replacement(const struct wallet *wallet,
-	const struct perch_policy *policy, const struct clause_change *change)
-{
-	const struct perch_clause *old =
-		wallet->is_dry_run ? NULL : find_clause(policy, change);
-	int64_t now = perch_now();
-	if (old != NULL && change->from > now && old->from <= now &&
-		(old->until == 0 || old->until > now))
-		wallet_refuse(wallet, "--name --from",
-			"this would end the present one of this name at once; "
-			"give the new one another name, and set the present "
-			"one again with --until",
-			"同じ名前の現在のものがすぐに無効になります。"
-			"新しいものには別の名前を付け、"
-			"現在のものは --until を付けて設定し直してください");
-}
-
 static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 	const struct clause_change *change)
 {
@@ -338,7 +305,6 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 		if (policy->prices_count > 0)
 			memcpy(change->currency, policy->prices[0].currency,
 				sizeof(change->currency));
-		check_replacement(wallet, policy, change);
 		warn(wallet, policy, change);
 		warn_of_weather(wallet, &policy->weather, change);
 	}

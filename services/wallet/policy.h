@@ -75,6 +75,8 @@ const char *policy_refusal_text(
 
 /* ---- verb_approve.c ---- */
 
+/* Return the hash that the verb's word HASH gives, or exit. */
+struct perch_hash proposal_named(const struct wallet *wallet);
 /* Write the transaction that agrees to a proposal. Return false if it needs a
  * command of its own, or if its operations do not have its hash: the evaluator
  * lacks some, or lies. */

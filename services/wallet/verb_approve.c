@@ -47,11 +47,9 @@ bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal)
 	return false;
 }
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+struct perch_hash proposal_named(const struct wallet *wallet)
 {
-	struct perch_event event;
 	struct perch_hash hash;
-	uint64_t request;
 
 	if (perch_unhex(&hash, sizeof(hash), wallet->options.args[0]) !=
 		PERCH_OK)
@@ -60,6 +58,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"shows",
 			"perch-wallet proposals "
 			"が示す16進数64桁を指定してください");
+	return hash;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_hash hash = proposal_named(wallet);
+	struct perch_event event;
+	uint64_t request;
 
 	wallet_open(wallet, NEED_NODES | NEED_EVALUATOR | NEED_KEY);
 	wallet_await_evaluator(wallet);
@@ -92,7 +98,8 @@ const struct verb verb_approve = {
 	       "proposals`, which shows their HASH. They take effect when "
 	       "enough keys have signed; until then, the code is approvals. "
 	       "This also works if the first command had a time like +3h, "
-	       "which is another time when you run it.",
+	       "which is another time when you run it. `withdraw` takes your "
+	       "approval back.",
 	.words = "HASH",
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
 	.granted = "enough keys have agreed; the change is made",

@@ -57,6 +57,10 @@ static void print_proposal(const struct wallet *wallet,
 			"  "
 			"同意するには、最初の鍵と同じコマンドを実行してくださ"
 			"い"));
+	printf("  %s perch-wallet withdraw %s\n",
+		wallet_localize(wallet,
+			"to take back your approval:", "同意を撤回するには:"),
+		perch_hex(hex, &proposal->hash, sizeof(proposal->hash)));
 }
 
 static void json_proposal(
@@ -134,8 +138,9 @@ const struct verb verb_proposals = {
 	.doc = "List the changes that too few keys of the authority have "
 	       "signed so far (see set-approvals): what they are, who has "
 	       "agreed, and until when others can. To agree, run the `approve` "
-	       "command that is shown here, with your own key. A key can begin "
-	       "two proposals: "
+	       "command that is shown here, with your own key. A corrected "
+	       "proposal does not end the wrong one: take your approval back "
+	       "with the `withdraw` command. A key can begin two proposals: "
 	       "its third one drops its oldest.",
 	.examples = "  perch-wallet proposals --config authority.conf",
 	.run = run_verb,

@@ -26,7 +26,8 @@ const struct verb verb_set_approvals = {
 	       "then changes nothing. The first key runs the command, which is "
 	       "refused with the code approvals. `perch-wallet proposals` "
 	       "lists it, and the other keys agree within a day, with "
-	       "`perch-wallet approve` or the same command. A port's "
+	       "`perch-wallet approve` or the same command. A key can "
+	       "withdraw its approval until then. A port's "
 	       "controller still closes its pads alone.",
 	.examples = "  perch-wallet set-approvals --keys 2 --config "
 		    "authority.conf",

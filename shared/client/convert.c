@@ -100,8 +100,8 @@ void convert_certificate(struct perch_certificate *out,
 		}                                                              \
 	} while (0)
 
-/* Decode the details of a granted operation. Each type of details has another
- * number of fields, so only the right decoder accepts them. */
+/* Decode the details of a granted operation. Each type of details has other
+ * fields, so only the right decoder accepts them. */
 static enum err read_details(struct perch_outcome *out, struct view details)
 {
 	READ(detail_granted);
@@ -109,6 +109,8 @@ static enum err read_details(struct perch_outcome *out, struct view details)
 	READ(detail_clearance);
 	READ(detail_fact);
 	READ(detail_closed);
+	READ(detail_namesakes);
+	READ(detail_former);
 	return ERR_ENCODING;
 }
 

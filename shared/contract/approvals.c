@@ -54,16 +54,17 @@ struct hash approval_hash(const struct tx *tx)
 	return hash_end(&hasher);
 }
 
-/* True if the authority may sign one of the operations. None is exempt: a key
- * that can close pads or cancel reservations alone can stop the network. An
- * operation of later rules does not count: a release that lacks it must do the
- * same. */
+/* True if the authority may sign one of the operations. Only `withdraw` is
+ * exempt: a key that can close pads or cancel reservations alone can stop the
+ * network. An operation of later rules does not count: a release that lacks it
+ * must do the same. */
 static bool needs_authority(const struct state *state, const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
 
-		if (kind != NULL && (kind->roles >> ROLE_AUTHORITY & 1) != 0 &&
+		if (kind != NULL && tx->ops[i].kind != OP_WITHDRAW &&
+			(kind->roles >> ROLE_AUTHORITY & 1) != 0 &&
 			kind->since <= state->rules.version)
 			return true;
 	}
@@ -142,11 +143,42 @@ static bool has_signed(
 	return false;
 }
 
+/* Return the position of a pending approval, or their count if none is this. */
+static uint32_t find(const struct state *state, const struct hash *ops)
+{
+	uint32_t place = 0;
+
+	while (place < state->approval_count &&
+		!hash_equal(&state->approvals[place].ops, ops))
+		place++;
+	return place;
+}
+
+bool approval_withdraw(
+	struct state *state, const struct hash *ops, const struct key *signer)
+{
+	touch(state);
+	drop_old(state, state->time);
+
+	uint32_t place = find(state, ops), kept = 0;
+	struct approval *approval = &state->approvals[place];
+	if (place == state->approval_count || !has_signed(approval, signer))
+		return false;
+
+	for (uint32_t i = 0; i < approval->count; i++) {
+		if (!key_equal(&approval->keys[i], signer))
+			approval->keys[kept++] = approval->keys[i];
+	}
+	approval->count = kept;
+	if (kept == 0)
+		drop(state, place);
+	return true;
+}
+
 enum refusal approvals_check(const struct op_context *context)
 {
 	struct state *state = context->state;
 	const struct tx *tx = &context->tx->body;
-	uint32_t place = 0;
 
 	if (state->approvals_needed <= 1 || context->party == TABLE_NONE ||
 		!needs_authority(state, tx))
@@ -157,9 +189,7 @@ enum refusal approvals_check(const struct op_context *context)
 	struct hash ops = approval_hash(tx);
 	touch(state);
 	drop_old(state, context->now);
-	while (place < state->approval_count &&
-		!hash_equal(&state->approvals[place].ops, &ops))
-		place++;
+	uint32_t place = find(state, &ops);
 	if (place == state->approval_count)
 		place = begin(state, &ops, &signer->key);
 	if (place == APPROVALS_WAITING_MAX)

@@ -11,6 +11,9 @@
  * GRANTED: the transaction can be executed now. APPROVALS: more keys must sign
  * the same operations. */
 enum refusal approvals_check(const struct op_context *context);
+/* Remove a key from a pending approval. False: that has no such key. */
+bool approval_withdraw(
+	struct state *state, const struct hash *ops, const struct key *signer);
 /* Return how many keys the authority has. */
 uint32_t authority_key_count(const struct state *state);
 

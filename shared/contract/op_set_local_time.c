@@ -7,11 +7,14 @@
 #include "gen/operations.h"
 
 /* A controller could escape a curfew of the authority with another clock. */
-static bool has_clause_of_authority(const struct policy *policy)
+static bool has_clause_of_authority(const struct policy *policy, time_ms now)
 {
-	for (unsigned use = EXPRESSION_RULE; use <= EXPRESSION_PRICE; use++) {
+	for (unsigned use = 0; use < CLAUSE_LISTS; use++) {
 		for (size_t i = 0; i < policy->lists[use].count; i++) {
-			if (policy_clause(policy, use, i)->by_authority)
+			const struct port_clause *clause =
+				policy_clause(policy, use, i);
+
+			if (clause->by_authority && now < clause->time.until)
 				return true;
 		}
 	}
@@ -32,7 +35,7 @@ enum refusal op_set_local_time_apply(
 
 	struct policy *policy = policy_edit(state, where.port);
 	if (state_party_at(state, context->party)->role != ROLE_AUTHORITY &&
-		has_clause_of_authority(policy))
+		has_clause_of_authority(policy, context->now))
 		return REFUSAL_AUTHORITY_RULE;
 
 	waiting_note_port(state, where.port);

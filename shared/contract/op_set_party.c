@@ -9,6 +9,8 @@
 
 #include "gen/operations.h"
 
+enum { QUOTA_UNCHANGED = 1000001, UP_UNCHANGED = 2 };
+
 enum refusal op_set_party_apply(
 	struct op_context *context, const struct op_set_party *op)
 {
@@ -21,8 +23,10 @@ enum refusal op_set_party_apply(
 	if (party->role == ROLE_AUTHORITY && op->up == 0)
 		return REFUSAL_ROLE;
 	table_touch(&state->parties, index);
-	party->quota = (uint32_t)op->quota;
-	party->up = op->up != 0;
+	if (op->quota != QUOTA_UNCHANGED)
+		party->quota = (uint32_t)op->quota;
+	if (op->up != UP_UNCHANGED)
+		party->up = op->up != 0;
 	mark_party(state, index);
 	return REFUSAL_GRANTED;
 }

@@ -1,9 +1,34 @@
-/* contract/policy.c -- sets and removes the rules and prices of a port. */
+/* contract/policy.c -- the lists of a port's rules and prices. */
 #include "contract/policy_state.h"
 
 #include <string.h>
 
 #include "contract/window.h"
+
+/* Each party can plan a successor for all its clauses. A controller also has
+ * room for a time with other prices, after which the old ones go on. */
+const struct clause_limits clause_limits[CLAUSE_LISTS] = {
+	[EXPRESSION_RULE] = {8, {16, POLICY_RECORD_RULES_MAX - 16}},
+	[EXPRESSION_PRICE] = {4, {12, POLICY_RECORD_PRICES_MAX - 12}},
+};
+
+_Static_assert(POLICY_ANSWER_BYTES_MAX < 65000,
+	"a policy fits into a frame, and into a record of a snapshot");
+
+static void empty_lists(struct policy *policy)
+{
+	uint8_t slot = 0;
+
+	for (size_t use = 0; use < CLAUSE_LISTS; use++) {
+		struct clause_list *list = &policy->lists[use];
+		const uint8_t *stored = clause_limits[use].stored;
+
+		list->max = (uint8_t)(stored[0] + stored[1]);
+		for (size_t i = 0; i < list->max; i++)
+			list->slots[i] = slot++;
+	}
+	CHECK(slot == PORT_CLAUSES_MAX);
+}
 
 struct policy *policy_edit(struct state *state, uint32_t port)
 {
@@ -21,10 +46,7 @@ struct policy *policy_edit(struct state *state, uint32_t port)
 	/* A rollback needs none of these bytes: the port had no policy. */
 	memset(policy, 0, offsetof(struct policy, clauses));
 	memset(&policy->usage, 0, offsetof(struct usage, users));
-	policy->lists[EXPRESSION_RULE] = (struct clause_list){
-		0, PORT_RULES_MAX, {0, 1, 2, 3, 4, 5, 6, 7}};
-	policy->lists[EXPRESSION_PRICE] =
-		(struct clause_list){0, PORT_PRICES_MAX, {8, 9, 10, 11}};
+	empty_lists(policy);
 	return policy;
 }
 
@@ -56,6 +78,7 @@ enum refusal port_clause_read(const struct state *state, uint32_t port,
 					   : (time_ms)record->until},
 		.pad = where.pad,
 		.by_authority = record->by_authority != 0,
+		.planned = (time_ms)record->planned,
 	};
 
 	name_set(&out->name, record->name);
@@ -68,23 +91,28 @@ enum refusal port_clause_read(const struct state *state, uint32_t port,
 	return REFUSAL_GRANTED;
 }
 
-bool policy_find(const struct policy *policy, enum expression_use use,
-	struct view name, size_t *place)
+int clause_order(const struct port_clause *a, const struct port_clause *b)
 {
-	for (*place = 0; *place < policy->lists[use].count; (*place)++) {
-		int order = view_order(
-			name_view(&policy_clause(policy, use, *place)->name),
-			name);
-		if (order >= 0)
-			return order == 0;
-	}
-	return false;
+	int order = view_order(name_view(&a->name), name_view(&b->name));
+
+	if (order == 0)
+		order = a->pad - b->pad;
+	if (order == 0)
+		order = (a->time.from > b->time.from) -
+			(a->time.from < b->time.from);
+	return order;
+}
+
+bool clause_same_line(const struct port_clause *a, const struct port_clause *b)
+{
+	return a->pad == b->pad &&
+	       view_equal(name_view(&a->name), name_view(&b->name));
 }
 
 static void collect_fields(struct state *state, struct policy *policy)
 {
 	uint32_t fields = 0;
-	for (unsigned use = EXPRESSION_RULE; use <= EXPRESSION_PRICE; use++) {
+	for (unsigned use = 0; use < CLAUSE_LISTS; use++) {
 		for (size_t i = 0; i < policy->lists[use].count; i++)
 			fields |= policy_clause(policy, use, i)
 					  ->expression.fields;
@@ -92,30 +120,36 @@ static void collect_fields(struct state *state, struct policy *policy)
 	set_u32(state, &policy->fields, fields);
 }
 
-void policy_put(struct state *state, struct policy *policy,
+bool policy_put(struct state *state, struct policy *policy,
 	enum expression_use use, const struct port_clause *clause)
 {
 	struct clause_list *list = &policy->lists[use];
-	size_t place;
-	if (!policy_find(policy, use, name_view(&clause->name), &place)) {
-		CHECK(list->count < list->max);
-		uint8_t slot = list->slots[list->count];
-		arena_touch(state->arena, list, sizeof(*list));
-		memmove(&list->slots[place + 1], &list->slots[place],
-			list->count++ - place);
-		list->slots[place] = slot;
-	}
-	struct port_clause *stored = &policy->clauses[list->slots[place]];
-	arena_touch(state->arena, stored, sizeof(*stored));
-	*stored = *clause;
+	size_t place = list->count;
+
+	if (list->count == list->max)
+		return false;
+
+	uint8_t slot = list->slots[place];
+	arena_touch(state->arena, list, sizeof(*list));
+	for (; place > 0 &&
+		clause_order(policy_clause(policy, use, place - 1), clause) > 0;
+		place--)
+		list->slots[place] = list->slots[place - 1];
+	list->slots[place] = slot;
+	list->count++;
+
+	arena_touch(state->arena, &policy->clauses[slot], sizeof(*clause));
+	policy->clauses[slot] = *clause;
 	collect_fields(state, policy);
+	return true;
 }
 
-static void drop(struct state *state, struct policy *policy,
+void policy_drop(struct state *state, struct policy *policy,
 	enum expression_use use, size_t place)
 {
 	struct clause_list *list = &policy->lists[use];
 	uint8_t slot = list->slots[place];
+
 	arena_touch(state->arena, list, sizeof(*list));
 	memmove(&list->slots[place], &list->slots[place + 1],
 		--list->count - place);
@@ -123,102 +157,12 @@ static void drop(struct state *state, struct policy *policy,
 	collect_fields(state, policy);
 }
 
-/* ---- the operations ---- */
-
-/* Compile the clause's expression. Refusal: BAD_RULE, with details. */
-static enum refusal compile(struct op_context *context, struct view port,
-	enum expression_use use, struct port_clause *clause)
+void policy_retime(struct state *state, struct policy *policy,
+	enum expression_use use, size_t place, struct period time)
 {
-	struct expression_error error;
+	struct period *stored =
+		&policy->clauses[policy->lists[use].slots[place]].time;
 
-	work_add(context->state, WORK_COMPILE);
-	if (expression_check(&clause->expression, &error,
-		    view_of(clause->source, clause->source_size), use))
-		return REFUSAL_GRANTED;
-
-	struct detail_bad_rule detail = {
-		.port = port,
-		.rule = name_view(&clause->name),
-		.fault = view_text(fault_kinds[error.fault].name),
-		.at = error.span.at,
-		.size = error.span.size,
-	};
-
-	context->details_size = detail_bad_rule_encode(
-		context->details, sizeof(context->details), &detail);
-	CHECK(context->details_size > 0);
-	return REFUSAL_BAD_RULE;
-}
-
-/* True if all other prices of the port have the currency of this one. */
-static bool has_one_currency(
-	const struct policy *policy, const struct port_clause *price)
-{
-	for (size_t i = 0; i < policy->lists[EXPRESSION_PRICE].count; i++) {
-		const struct port_clause *other =
-			policy_clause(policy, EXPRESSION_PRICE, i);
-		if (!view_equal(
-			    name_view(&other->name), name_view(&price->name)) &&
-			!view_equal(name_view(&other->currency),
-				name_view(&price->currency)))
-			return false;
-	}
-	return true;
-}
-
-/* Check a clause that is not being removed. `is_new`: it replaces none. */
-static enum refusal check_clause(const struct op_context *context,
-	const struct policy *policy, enum expression_use use,
-	const struct port_clause *clause, bool is_new)
-{
-	if (use == EXPRESSION_RULE && clause->text_size == 0)
-		return REFUSAL_MALFORMED;
-	if (clause->time.until <= clause->time.from ||
-		clause->time.until <= context->now)
-		return REFUSAL_BAD_WINDOW;
-	if (use == EXPRESSION_PRICE && !has_one_currency(policy, clause))
-		return REFUSAL_CURRENCY;
-	return is_new && policy->lists[use].count == policy->lists[use].max
-		       ? REFUSAL_TOO_MANY_RULES
-		       : REFUSAL_GRANTED;
-}
-
-enum refusal policy_set_clause(struct op_context *context, struct view port,
-	enum expression_use use, const struct clause *record)
-{
-	struct state *state = context->state;
-	struct window where = {.pad = 0};
-	struct port_clause clause;
-	size_t place;
-
-	if (!port_find(state, port, &where.port))
-		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
-	if (code == REFUSAL_GRANTED)
-		code = port_clause_read(state, where.port, record, &clause);
-	if (code != REFUSAL_GRANTED)
-		return code;
-
-	waiting_note_port(state, where.port);
-	clause.by_authority =
-
-		state_party_at(state, context->party)->role == ROLE_AUTHORITY;
-	struct policy *policy = policy_edit(state, where.port);
-	bool exists = policy_find(policy, use, record->name, &place);
-	if (exists && policy_clause(policy, use, place)->by_authority &&
-		!clause.by_authority)
-		return REFUSAL_AUTHORITY_RULE;
-
-	if (clause.source_size == 0) {
-		if (exists)
-			drop(state, policy, use, place);
-		return exists ? REFUSAL_GRANTED : REFUSAL_UNKNOWN_RULE;
-	}
-
-	code = check_clause(context, policy, use, &clause, !exists);
-	if (code == REFUSAL_GRANTED)
-		code = compile(context, port, use, &clause);
-	if (code == REFUSAL_GRANTED)
-		policy_put(state, policy, use, &clause);
-	return code;
+	arena_touch(state->arena, stored, sizeof(*stored));
+	*stored = time;
 }

@@ -25,6 +25,7 @@ static size_t record_of_list(
 			.until = at->time.until == INT64_MAX
 					 ? 0
 					 : (uint64_t)at->time.until,
+			.planned = (uint64_t)at->planned,
 			.by_authority = at->by_authority,
 		};
 	}
@@ -114,20 +115,32 @@ struct hash policies_root(struct state *state)
 
 /* ---- loading a snapshot ---- */
 
+/* True if a clause may be the next one of a list. */
+static bool may_follow(
+	const struct port_clause *last, const struct port_clause *next)
+{
+	return clause_order(last, next) < 0 &&
+	       (!clause_same_line(last, next) ||
+		       last->time.until <= next->time.from);
+}
+
 static bool add_list(struct state *state, uint32_t port,
 	enum expression_use use, const struct clause *records, size_t count)
 {
+	struct policy *policy = state->ports[port].policy;
+
 	for (size_t i = 0; i < count; i++) {
 		struct expression_error error;
 		struct port_clause clause;
-		if ((i > 0 && view_order(records[i - 1].name,
-				      records[i].name) >= 0) ||
-			port_clause_read(state, port, &records[i], &clause) !=
+
+		if (port_clause_read(state, port, &records[i], &clause) !=
 				REFUSAL_GRANTED ||
+			(i > 0 && !may_follow(policy_clause(policy, use, i - 1),
+					  &clause)) ||
 			!expression_parse(&clause.expression, &error,
-				records[i].expression, use))
+				records[i].expression, use) ||
+			!policy_put(state, policy, use, &clause))
 			return false;
-		policy_put(state, state->ports[port].policy, use, &clause);
 	}
 	return true;
 }

@@ -11,30 +11,41 @@
 #include "contract/reservation.h"
 
 enum {
-	PORT_RULES_MAX = POLICY_RECORD_RULES_MAX,
-	PORT_PRICES_MAX = POLICY_RECORD_PRICES_MAX,
-	PORT_CLAUSES_MAX = PORT_RULES_MAX + PORT_PRICES_MAX,
+	CLAUSE_LISTS = 2, /* one for each enum expression_use */
+	CLAUSE_LIST_MAX = POLICY_RECORD_RULES_MAX, /* the longest one */
+	PORT_CLAUSES_MAX = POLICY_RECORD_RULES_MAX + POLICY_RECORD_PRICES_MAX,
 	WEEK_USERS_MAX = RECORD_USAGE_IN_WEEK_MAX,
 	PAD_ANY = UINT8_MAX,
 };
 
-/* A rule or a price. The members that a decision reads come first. */
+/* A rule or a price, for one stretch of time. The clauses of one name and pad
+ * are a time line: they do not overlap, so a decision needs only `time` to find
+ * the one that applies. The members that it reads come first. */
 struct port_clause {
 	struct period time; /* when it applies */
 	uint8_t pad;        /* index, or PAD_ANY */
 	bool by_authority;
 	struct expression expression;
+	time_ms planned; /* the start that it was set for, if in the future */
 	struct name name, currency;
 	uint16_t source_size, text_size, text_ja_size;
 	char source[EXPRESSION_BYTES_MAX], text[110], text_ja[150];
 };
 
 /* The rules of a port, or its prices. `slots` has positions in policy.clauses:
- * `count` used ones in order of name, then the free ones. */
+ * `count` used ones in the order of clause_order, then the free ones. */
 struct clause_list {
 	uint8_t count, max;
-	uint8_t slots[PORT_RULES_MAX];
+	uint8_t slots[CLAUSE_LIST_MAX];
 };
+
+/* The places of a list. The controller and the authority each have their own.
+ */
+struct clause_limits {
+	uint8_t at_once;   /* clauses that apply at one time, for each */
+	uint8_t stored[2]; /* present and planned ones, by `by_authority` */
+};
+extern const struct clause_limits clause_limits[CLAUSE_LISTS];
 
 /* Reservations that have ended in an hour or a day, for each pad. */
 struct pad_tally {
@@ -56,8 +67,8 @@ struct usage {
 };
 
 struct policy {
-	uint32_t fields;             /* all fields that its clauses read */
-	struct clause_list lists[2]; /* by enum expression_use */
+	uint32_t fields; /* all fields that its clauses read */
+	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
 	struct local_time local;
 	struct weather weather;
 	struct port_clause clauses[PORT_CLAUSES_MAX];
@@ -78,12 +89,21 @@ struct policy *policy_edit(struct state *state, uint32_t port);
 /* Read all of a clause but its expression. Refusals: UNKNOWN_PAD, MALFORMED. */
 enum refusal port_clause_read(const struct state *state, uint32_t port,
 	const struct clause *record, struct port_clause *out);
-/* Find a clause by its name. False: it would be at `place`. */
-bool policy_find(const struct policy *policy, enum expression_use use,
-	struct view name, size_t *place);
-/* Add a clause, for which there is room, or replace the one with its name. */
-void policy_put(struct state *state, struct policy *policy,
+/* Compare by name, pad and start, as strcmp does. */
+int clause_order(const struct port_clause *a, const struct port_clause *b);
+/* True if two clauses have one name and pad. */
+bool clause_same_line(const struct port_clause *a, const struct port_clause *b);
+/* Add a clause at its place in the order. False: the list is full. */
+bool policy_put(struct state *state, struct policy *policy,
 	enum expression_use use, const struct port_clause *clause);
+void policy_drop(struct state *state, struct policy *policy,
+	enum expression_use use, size_t place);
+/* Give a clause another time, which keeps its place in the order. */
+void policy_retime(struct state *state, struct policy *policy,
+	enum expression_use use, size_t place, struct period time);
+
+/* ---- policy_set.c: the time line of a rule or price ---- */
+
 /* Execute `set_port_rule` or `set_price`. */
 enum refusal policy_set_clause(struct op_context *context, struct view port,
 	enum expression_use use, const struct clause *record);

@@ -13,7 +13,7 @@
 #include "gen/table.h"
 #include "ledger_copy.h"
 
-enum { PORT_RULES_MAX = POLICY_RECORD_RULES_MAX };
+enum { PORT_RULES_MAX = 8 }; /* that a controller has in force at one time */
 enum { OPERATORS = 20, BLOCKS = 4, BLOCK_TXS = 50, PORTS = 4096 };
 #define T0 INT64_C(1700000000000)
 

@@ -191,11 +191,13 @@ def check_messages(write):
 
 
 def check_details(rules):
-    """Clients know a rule for details by its number of members."""
+    """Clients know a rule for details by its number of members, and by
+    whether the first one is an array."""
     problems, seen = [], {}
     for name, rule in rules.items():
         if name.startswith("detail_"):
-            other = seen.setdefault(len(rule["members"]), name)
+            types = list(rule["members"].values())
+            other = seen.setdefault((len(types), isinstance(types[0], str)), name)
             if other != name:
                 problems.append("%s has as many members as %s" % (name, other))
     return problems

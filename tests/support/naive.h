@@ -95,7 +95,7 @@ struct naive {
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;
 	struct naive_entry list[NAIVE_MAX];
-	struct naive_clause clauses[NAIVE_PORTS * 12]; /* sorted by name */
+	struct naive_clause clauses[NAIVE_PORTS * 52]; /* each list in order */
 	struct naive_ended ended[NAIVE_MAX];
 };
 

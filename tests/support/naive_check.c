@@ -126,6 +126,9 @@ bool naive_details_equal(struct naive *naive, const struct record_party *signer,
 	if (receipt->code == REFUSAL_BAD_RULE)
 		return !naive_fault_differs(naive, receipt->details);
 
+	if (receipt->code == REFUSAL_GRANTED &&
+		naive_namesakes_differ(naive, receipt->details))
+		return false;
 	if (detail_priced_decode(&priced, receipt->details) == ERR_OK)
 		return is_as_priced(naive, receipt, &priced);
 	if (naive_differs(naive, "a price", naive->verdict.has_price, 0))

@@ -425,8 +425,8 @@ enum refusal naive_set_party(
 		return REFUSAL_UNKNOWN_PARTY;
 	if (party->role == ROLE_AUTHORITY && op.up == 0)
 		return REFUSAL_ROLE;
-	party->quota = op.quota;
-	party->up = op.up;
+	party->quota = op.quota <= 1000000 ? op.quota : party->quota;
+	party->up = op.up <= 1 ? op.up : party->up;
 	return REFUSAL_GRANTED;
 }
 

@@ -17,9 +17,10 @@ struct naive_window;
 
 /* A rule or a price. */
 struct naive_clause {
-	size_t port;
+	size_t port, pad_place; /* NAIVE_PADS: all pads */
 	bool is_price, by_authority;
 	time_ms from, until; /* until 0: no end */
+	time_ms planned;
 	char name[33], pad[33], currency[9];
 	char source[513], text[111], text_ja[151];
 	struct expression expression;
@@ -66,6 +67,7 @@ struct naive_verdict {
 	int64_t price;
 	char currency[9];
 	struct expression_error error; /* bad_rule */
+	size_t namesakes[3]; /* a new clause: their number for each effect */
 };
 
 /* ---- naive_calendar.c ---- */
@@ -81,6 +83,16 @@ bool naive_same_span(const struct naive_site *site, enum naive_span span,
 	time_ms a, time_ms b);
 /* Return the first whole minute after a moment. */
 time_ms naive_next_minute(time_ms at);
+
+/* ---- naive_time_line.c ---- */
+
+/* Return when a clause ends; INT64_MAX: never. */
+time_ms naive_clause_end(const struct naive_clause *clause);
+/* Set a valid clause for its time, or remove for that time if it has no source.
+ * A refusal changes nothing. */
+enum refusal naive_change_line(struct naive *naive, struct naive_clause *new);
+/* Compare the details of a granted operation with the verdict. */
+bool naive_namesakes_differ(struct naive *naive, struct view details);
 
 /* ---- naive_decide.c ---- */
 

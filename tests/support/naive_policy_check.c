@@ -52,6 +52,8 @@ static bool clause_differs(struct naive *naive, const struct naive_clause *own,
 	       naive_differs(naive, "from", (uint64_t)own->from, got->from) ||
 	       naive_differs(
 		       naive, "until", (uint64_t)own->until, got->until) ||
+	       naive_differs(naive, "planned", (uint64_t)own->planned,
+		       got->planned) ||
 	       naive_differs(naive, "by_authority", own->by_authority,
 		       got->by_authority);
 }

@@ -40,65 +40,6 @@ static void copy_text(char *to, struct view text)
 		memcpy(to, text.data, text.size);
 }
 
-static struct naive_clause *find_clause(
-	struct naive *naive, const struct naive_clause *like)
-{
-	for (size_t i = 0; i < naive->clause_count; i++) {
-		struct naive_clause *at = &naive->clauses[i];
-		if (at->port == like->port && at->is_price == like->is_price &&
-			strcmp(at->name, like->name) == 0)
-			return at;
-	}
-	return NULL;
-}
-
-static void remove_clause(struct naive *naive, struct naive_clause *clause)
-{
-	for (naive->clause_count--;
-		clause < &naive->clauses[naive->clause_count]; clause++)
-		clause[0] = clause[1];
-}
-
-static void insert_clause(struct naive *naive, const struct naive_clause *new)
-{
-	size_t at = naive->clause_count++;
-	for (; at > 0 && strcmp(naive->clauses[at - 1].name, new->name) > 0;
-		at--)
-		naive->clauses[at] = naive->clauses[at - 1];
-	naive->clauses[at] = *new;
-}
-
-/* Check a clause that takes the place of `old`, which may be NULL. */
-static enum refusal check_clause(struct naive *naive, struct naive_clause *new,
-	const struct naive_clause *old)
-{
-	size_t others = 0;
-
-	if (!new->is_price &&new->text[0] == '\0')
-		return REFUSAL_MALFORMED;
-	if (new->until != 0 &&
-		(new->until <= new->from || new->until <= naive->now))
-		return REFUSAL_BAD_WINDOW;
-
-	for (size_t i = 0; i < naive->clause_count; i++) {
-		const struct naive_clause *at = &naive->clauses[i];
-		if (at == old || at->port != new->port ||
-			at->is_price != new->is_price)
-			continue;
-		if (strcmp(at->currency, new->currency) != 0)
-			return REFUSAL_CURRENCY;
-		others++;
-	}
-
-	if (others == (new->is_price ? 4 : 8))
-		return REFUSAL_TOO_MANY_RULES;
-	return expression_check(&new->expression, &naive->verdict.error,
-		       view_text(new->source),
-		       new->is_price ? EXPRESSION_PRICE : EXPRESSION_RULE)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_BAD_RULE;
-}
-
 static enum refusal set_clause(struct naive *naive,
 	const struct naive_context *context, struct view port,
 	struct naive_clause *new)
@@ -115,25 +56,24 @@ static enum refusal set_clause(struct naive *naive,
 		return REFUSAL_MALFORMED;
 
 	new->by_authority = context->signer->role == ROLE_AUTHORITY;
-	struct naive_clause *old = find_clause(naive, new);
-	if (old != NULL && old->by_authority && !new->by_authority)
-		return REFUSAL_AUTHORITY_RULE;
+	new->pad_place = new->pad[0] != '\0' ? pad.pad : NAIVE_PADS;
+	new->planned = new->from > naive->now ? new->from : 0;
 
-	if (new->source[0] != '\0')
-		code = check_clause(naive, new, old);
-	else if (old == NULL)
-		code = REFUSAL_UNKNOWN_RULE;
-	if (code != REFUSAL_GRANTED)
-		return code;
+	bool removes = new->source[0] == '\0';
+	if (!removes && !new->is_price &&new->text[0] == '\0')
+		return REFUSAL_MALFORMED;
+	if (new->until != 0 &&
+		(new->until <= new->from || new->until <= naive->now))
+		return REFUSAL_BAD_WINDOW;
+	if (!removes &&
+		!expression_check(&new->expression, &naive->verdict.error,
+			view_text(new->source),
+			new->is_price ? EXPRESSION_PRICE : EXPRESSION_RULE))
+		return REFUSAL_BAD_RULE;
 
-	if (old != NULL)
-		remove_clause(naive, old);
-	if (new->source[0] != '\0')
-		insert_clause(naive, new);
-	naive->sites[new->port].has_policy = true;
-	naive_port_freed(naive, new->port);
-
-	return REFUSAL_GRANTED;
+	code = naive_change_line(naive, new);
+	naive->sites[new->port].has_policy |= code == REFUSAL_GRANTED;
+	return code;
 }
 
 enum refusal naive_set_port_rule(
@@ -187,6 +127,7 @@ enum refusal naive_set_local_time(
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		if (naive->clauses[i].port == port &&
 			naive->clauses[i].by_authority &&
+			naive_clause_end(&naive->clauses[i]) > naive->now &&
 			context->signer->role != ROLE_AUTHORITY)
 			return REFUSAL_AUTHORITY_RULE;
 	}

@@ -168,8 +168,12 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 	bool collects = source->now / HOUR % 8 == 0;
 	bool removes = !collects && draw(source, 6) <= count;
 
-	if (count > 0 && !collects && draw(source, removes ? 10 : 2) != 0)
-		clause.name = old[draw(source, count)].name;
+	if (count > 0 && !collects && draw(source, removes ? 10 : 2) != 0) {
+		old += draw(source, count);
+		clause.name = old->name;
+		if (draw(source, 2) == 0)
+			clause.pad = old->pad;
+	}
 	if (draw(source, 50) == 0)
 		clause.name = view_text("a b");
 
@@ -187,6 +191,8 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 		clause.expression = fill_in(source, port,
 			is_price ? PICK(source, prices) : PICK(source, rules),
 			text);
+	if (!removes && count > 0 && draw(source, 6) == 0)
+		clause.expression = old->expression;
 	return clause;
 }
 

@@ -73,7 +73,8 @@ def curfew(c):
              "--tier", 6)
     reserve(c, "haneda", tokyo(3), "--tier", 6, who="bob")
     later = ("--from", tokyo(0).date().isoformat())
-    expect("another name" in text(c, "haneda", *rule, CURFEW, *later, code=2),
+    c.wallet("haneda", *rule, CURFEW, *later)
+    expect(c.wallet("bob", "rules", "haneda")["rules"][0]["from"] in (0, None),
            "a later rule ends the present one")
     c.wallet("haneda", "set-rule", "--port", "haneda", "--open", "08:00-18:00",
              "--pad", "A", *later)

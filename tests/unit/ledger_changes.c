@@ -186,7 +186,8 @@ TEST(every_operation_of_the_authority_needs_its_keys)
 	for (unsigned number = 1; number <= OP_LAST; number++) {
 		const struct op_kind *kind = op_find(number);
 
-		if (kind == NULL || (kind->roles >> ROLE_AUTHORITY & 1) == 0)
+		if (kind == NULL || number == OP_WITHDRAW ||
+			(kind->roles >> ROLE_AUTHORITY & 1) == 0)
 			continue;
 		struct tx_builder *builder = new_tx(AUTHORITY, TX_MODE_EACH);
 		ADD_OP(builder, op_set_approvals,
@@ -194,6 +195,32 @@ TEST(every_operation_of_the_authority_needs_its_keys)
 		builder->tx.ops[0].kind = number;
 		assert_int_equal(submit(), REFUSAL_APPROVALS);
 	}
+}
+
+/* A key takes back only its own approval, and needs no other key for that. */
+TEST(an_approval_is_withdrawn)
+{
+	ledger_restart_two_keys();
+	const struct key *alice = &keys_of(ALICE)->key;
+	struct key fresh = pair_of(1).key;
+
+	assert_int_equal(
+		replace_as(AUTHORITY, alice, &fresh), REFUSAL_APPROVALS);
+	struct hash hash = f->memory.state->approvals[0].ops;
+	assert_int_equal(withdraw(AUTHORITY_2, &hash), REFUSAL_NO_PROPOSAL);
+	assert_int_equal(withdraw(ALICE, &hash), REFUSAL_ROLE);
+	assert_int_equal(withdraw(AUTHORITY, &hash), 0);
+	assert_int_equal(f->memory.state->approval_count, 0);
+	assert_int_equal(withdraw(AUTHORITY, &hash), REFUSAL_NO_PROPOSAL);
+	assert_int_equal(
+		replace_as(AUTHORITY_2, alice, &fresh), REFUSAL_APPROVALS);
+	assert_sound();
+
+	/* No other operation passes together with it. */
+	struct tx_builder *builder = new_tx(AUTHORITY, TX_MODE_EACH);
+	ADD_OP(builder, op_withdraw, &(struct op_withdraw){hash});
+	ADD_OP(builder, op_set_approvals, &(struct op_set_approvals){1});
+	assert_int_equal(submit(), REFUSAL_APPROVALS);
 }
 
 static uint64_t close_for_ever(enum who who)

@@ -375,6 +375,14 @@ UNUSED static uint64_t register_aircraft(
 	return submit_op();
 }
 
+UNUSED static uint64_t withdraw(enum who who, const struct hash *proposal)
+{
+	struct op_withdraw op = {*proposal};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_withdraw, &op);
+	return submit_op();
+}
+
 UNUSED static uint64_t lend_aircraft(
 	enum who who, const char *aircraft, int hirer)
 {

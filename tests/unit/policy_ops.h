@@ -93,7 +93,7 @@ UNUSED static uint64_t describe_aircraft(
 	return submit_op();
 }
 
-/* Let each operation that sets a part of a policy meet each of its refusals. */
+/* Let each operation of policy.cddl meet each of its refusals. */
 UNUSED static void refuse_policies(void)
 {
 	for (int i = 0; i < 2; i++) {
@@ -111,7 +111,7 @@ UNUSED static void refuse_policies(void)
 		assert_int_equal(set(AUTHORITY, "east", "r", "day > 1"), 0);
 		assert_int_equal(
 			set(TOWER, "east", "r", ""), REFUSAL_AUTHORITY_RULE);
-		for (char name[2] = "1"; name[0] < "84"[i]; name[0]++)
+		for (char name[2] = "1"; name[0] <= "84"[i]; name[0]++)
 			assert_int_equal(
 				set(TOWER, "east", name, "day > 1"), 0);
 		assert_int_equal(set(TOWER, "east", "s", "day > 1"),
@@ -139,6 +139,9 @@ UNUSED static void refuse_policies(void)
 		report_wind(TOWER, "west", 1, f->now), REFUSAL_NOT_CONTROLLER);
 	assert_int_equal(
 		report_wind(TOWER, "east", 1, f->now + 5001), REFUSAL_MEASURED);
+
+	assert_int_equal(
+		withdraw(AUTHORITY, &(struct hash){{1}}), REFUSAL_NO_PROPOSAL);
 
 	assert_int_equal(
 		describe_aircraft(ALICE, "X9", 1, 1), REFUSAL_UNREGISTERED);
