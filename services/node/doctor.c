@@ -226,40 +226,20 @@ static void check_network(struct diagnosis *diagnosis)
 	doctor_check_leader(diagnosis);
 }
 
-static bool open_client(struct diagnosis *diagnosis)
-{
-	static struct perch_network network;
-	struct perch_config config = {
-		.network = &network,
-		/* An Ed25519 secret key begins with its seed (libsodium). */
-		.seed = diagnosis->self.secret,
-		.chain = diagnosis->config->chains[0],
-		.links_max = PERCH_NODES_MAX,
-	};
-	char why[PERCH_WHY_MAX];
-
-	if (perch_genesis_read(diagnosis->config->genesis, &network, why) ==
-			PERCH_OK &&
-		perch_open(&diagnosis->client, &config, why) == PERCH_OK) {
-		diagnosis->network = perch_network_of(diagnosis->client);
-		return true;
-	}
-
-	doctor_fault(diagnosis, "%s", why);
-	return false;
-}
-
 int doctor(const struct doctor_config *config)
 {
 	static struct diagnosis diagnosis; /* too large for the stack */
+	char why[PERCH_WHY_MAX];
 
 	diagnosis.config = config;
 	if (check_files(&diagnosis)) {
 		for (size_t i = 0; i < config->count; i++)
 			check_directory(&diagnosis, config->directories[i]);
-		if (open_client(&diagnosis)) {
+		if (doctor_open_client(&diagnosis, why)) {
 			check_network(&diagnosis);
 			perch_close(&diagnosis.client);
+		} else {
+			doctor_fault(&diagnosis, "%s", why);
 		}
 	}
 

@@ -356,6 +356,25 @@ void doctor_check_leader(struct diagnosis *diagnosis)
 
 /* ---- all checks ---- */
 
+bool doctor_open_client(struct diagnosis *diagnosis, char why[PERCH_WHY_MAX])
+{
+	static struct perch_network network;
+	struct perch_config config = {
+		.network = &network,
+		/* An Ed25519 secret key begins with its seed (libsodium). */
+		.seed = diagnosis->self.secret,
+		.chain = diagnosis->config->chains[0],
+		.links_max = PERCH_NODES_MAX,
+	};
+
+	if (perch_genesis_read(diagnosis->config->genesis, &network, why) !=
+			PERCH_OK ||
+		perch_open(&diagnosis->client, &config, why) != PERCH_OK)
+		return false;
+	diagnosis->network = perch_network_of(diagnosis->client);
+	return true;
+}
+
 size_t doctor_ask_nodes(struct diagnosis *diagnosis)
 {
 	const struct perch_network *network = diagnosis->network;

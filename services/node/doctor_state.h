@@ -47,6 +47,8 @@ const struct perch_node_status *doctor_answer(
 /* True if the node must recover what its disk has lost, and has no vote. */
 bool doctor_recovers(const struct perch_node_status *status);
 
+/* Open the client, with the key of the node. */
+bool doctor_open_client(struct diagnosis *diagnosis, char why[PERCH_WHY_MAX]);
 /* Ask all nodes for their status. Return the index of this node, or the number
  * of nodes if it is none of them. */
 size_t doctor_ask_nodes(struct diagnosis *diagnosis);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backups.h"
 #include "base/check.h"
 #include "clock/clock.h"
 #include "config/genesis.h"
@@ -19,7 +20,6 @@
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
-#include "store/backup.h"
 
 static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
@@ -115,14 +115,16 @@ static struct options options = {
 	       "              that the node need not recover. To move a\n"
 	       "              whole network, stop its nodes, copy and adopt\n"
 	       "              their directories, and never start the old\n"
-	       "              ones again.\n"
+	       "              ones again. It prints the age of the copy.\n"
 	       "  restore     make the node recover at its next start,\n"
 	       "              because its whole disk was rolled back, for\n"
 	       "              example to a VM snapshot\n"
 	       "  backup DIR  copy the directory, also of a running node. If\n"
 	       "              DIR has the last backup, only what is new is\n"
 	       "              copied, and blocks that the node has deleted\n"
-	       "              since stay there\n"
+	       "              since stay there. Exit code 1: nothing was\n"
+	       "              copied; 3: the node is down or behind, so the\n"
+	       "              copy may be old\n"
 	       "  doctor      find out why the node does not start or does\n"
 	       "              not follow the others; this changes nothing",
 	.examples =
@@ -371,45 +373,11 @@ static bool open_chains(struct node *node, const char *peer)
 	return true;
 }
 
-/* Copy the data directory, with the same subdirectories as the original. */
-static int run_backup(const char *to)
+/* Return the settings for the commands that ask the nodes. */
+static struct doctor_config read_doctor_config(void)
 {
-	struct chain_config configs[NODE_CHAINS_MAX];
-	size_t count = read_chain_configs(configs);
-	size_t data_size = strlen(options_text(&options, "data"));
-
-	if (to == NULL) {
-		fprintf(stderr, "perch-node: backup needs the directory that "
-				"the copy goes to\n");
-		return EXIT_USAGE;
-	}
-
-	mkdir(to, 0700);
-	for (size_t i = 0; i < count; i++) {
-		const char *from = configs[i].directory;
-		char path[4096], why[200];
-		uint64_t first, tip;
-
-		snprintf(path, sizeof(path), "%s%s", to, from + data_size);
-		if (backup_make(from, path, clock_wall(), &first, &tip, why) !=
-			ERR_OK) {
-			fprintf(stderr, "perch-node: %s\n", why);
-			return 1;
-		}
-
-		printf("%s has the blocks up to %llu", path,
-			(unsigned long long)tip);
-		if (first > 1)
-			printf(", and none before %llu",
-				(unsigned long long)first);
-		printf("\n");
-	}
-	return 0;
-}
-
-static int run_doctor(void)
-{
-	struct chain_config configs[NODE_CHAINS_MAX];
+	/* Static, because the result points to the directory names. */
+	static struct chain_config configs[NODE_CHAINS_MAX];
 	struct doctor_config config = {
 		.genesis = options_text(&options, "genesis"),
 		.key = options_text(&options, "key"),
@@ -427,7 +395,26 @@ static int run_doctor(void)
 		config.directories[i] = configs[i].directory;
 		config.chains[i] = configs[i].engine->chain;
 	}
+	return config;
+}
+
+static int run_doctor(void)
+{
+	struct doctor_config config = read_doctor_config();
+
 	return doctor(&config);
+}
+
+static int run_backup(const char *to)
+{
+	if (to == NULL || to[0] == '\0') {
+		fprintf(stderr, "perch-node: backup needs the directory that "
+				"the copy goes to\n");
+		return EXIT_USAGE;
+	}
+
+	struct doctor_config config = read_doctor_config();
+	return backups_make(&config, options_text(&options, "data"), to);
 }
 
 /* Warn of a genesis with an address to which nobody can connect: its network
@@ -469,6 +456,11 @@ static int run_verb(const char *word)
 
 	if (verb == 0)
 		warn_of_addresses();
+	if (verb == 1) {
+		struct doctor_config config = read_doctor_config();
+		if (!backups_check_copy(&config))
+			return 1;
+	}
 
 	size_t count = read_chain_configs(configs);
 	for (size_t i = 0; i < count; i++) {

@@ -5,9 +5,11 @@
  * the height up to which the log must have blocks. If the node truncates its
  * log during the copy, the parts do not match, and everything is copied again.
  *
- * The copy is made in TO/new, and then takes the place of TO/log and TO/index.
- * So a backup that is interrupted leaves the last one as it was. Files that
- * have not changed since are links to those of the last backup.
+ * The copy is made in TO/backup.draft, and then takes the place of TO/log and
+ * TO/index. So a backup that is interrupted leaves the last one as it was.
+ * Files that have not changed since are links to those of the last backup, so
+ * nothing here may write to a segment. The last log is removed only if the copy
+ * has each of its blocks.
  */
 #include "store/backup.h"
 
@@ -20,6 +22,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "gen/ledger.h"
 #include "store/backup_files.h"
 #include "store/block_log.h"
 #include "store/directory.h"
@@ -33,6 +36,7 @@
 enum { TRIES = 20, PATH_SIZE = 4096 };
 
 #define VOTE "vote"
+#define KEEP_IT "Keep it, and name another directory"
 
 /* The directories `log` and `index`. */
 struct parts {
@@ -42,14 +46,16 @@ struct parts {
 struct backup {
 	const char *directory; /* the node's */
 	const char *to;
-	char draft[PATH_SIZE]; /* TO/new */
+	char draft[PATH_SIZE]; /* TO/backup.draft */
 	struct parts from;
 	struct parts last;          /* the last backup; -1: none */
 	struct vote_data last_vote; /* its vote file */
-	uint64_t deleted;           /* the node lacks blocks up to here */
-	bool copies_all;     /* a file of the last backup may be damaged */
-	uint64_t first, tip; /* blocks of the new backup */
-	time_ms now;         /* UTC */
+	struct vote_data vote;      /* the node's, as it was copied */
+	bool copies_all;       /* a file of the last backup may be damaged */
+	struct block_log *log; /* the draft's, once it is verified */
+	struct block_log *last_log; /* NULL: none, or it is damaged */
+	uint64_t final;  /* the draft's blocks are final up to here */
+	bool sets_aside; /* the draft may lack blocks of the last backup */
 };
 
 /* ---- copying the log ---- */
@@ -111,75 +117,71 @@ static int add_old_segments(const struct backup *backup, uint64_t base)
 	return error;
 }
 
-static enum err open_vote(struct vote_file *vote, struct disk *disk,
-	const char *directory, char why[200])
+/* Read the vote file of a log that no process uses. */
+static enum err read_vote(
+	struct vote_data *out, const char *directory, char why[BACKUP_WHY])
 {
-	enum err err = disk_open(disk, directory, "log", why);
+	struct disk disk;
+	enum err err = disk_open(&disk, directory, "log", why);
 
 	if (err)
 		return err;
-	err = vote_file_open(vote, disk);
-	if (err) {
-		snprintf(why, 200, "%.120s/log/" VOTE " is missing or damaged",
-			directory);
-		disk->ops->shut(disk->context);
-	}
+	err = vote_file_read(out, &disk);
+	if (err)
+		snprintf(why, BACKUP_WHY,
+			"%.120s/log/" VOTE " is missing or damaged", directory);
+	disk.ops->shut(disk.context);
 	return err;
 }
 
-static void close_vote(struct vote_file *vote, struct disk *disk)
+/* Replace the vote file of the draft. */
+static enum err write_vote(const struct backup *backup,
+	const struct vote_data *data, char why[BACKUP_WHY])
 {
-	vote_file_close(vote);
-	disk->ops->shut(disk->context);
+	struct vote_file vote = {.data = *data};
+	struct disk disk;
+	enum err err = disk_open(&disk, backup->draft, "log", why);
+
+	if (err)
+		return err;
+	vote_file_create(&vote, &disk);
+	vote_file_close(&vote);
+	disk.ops->shut(disk.context);
+	return ERR_OK;
 }
 
-/* Check that the blocks of the last backup and those of the node, which has
- * deleted the blocks up to `base`, are one chain without a gap. */
-static enum err check_join(const struct backup *backup,
-	const struct vote_data *vote, char why[200])
+/* Let the copied log begin with the oldest block of the last backup, if both
+ * are one log without a gap. */
+static enum err join(const struct backup *backup, char why[BACKUP_WHY])
 {
 	const struct vote_data *last = &backup->last_vote;
+	struct vote_data vote = backup->vote;
 
-	if (memcmp(last->salt, vote->salt, RECORD_SALT) != 0)
-		snprintf(why, 200,
-			"%.80s is a backup of another node, or of this one "
-			"before it lost its disk; name another directory",
+	if (memcmp(last->salt, vote.salt, RECORD_SALT) != 0) {
+		snprintf(why, BACKUP_WHY,
+			"%.120s is a backup of another node or network, or of "
+			"this node before it lost its disk. " KEEP_IT,
 			backup->to);
-	else if (last->acked < vote->base)
-		snprintf(why, 200,
-			"%.60s ends with block %llu, and the node has deleted "
-			"the next ones. Keep it, and name another directory",
-			backup->to, (unsigned long long)last->acked);
-	else
-		return ERR_OK;
-	return ERR_EXISTS;
-}
-
-/* Let the copied log begin with the oldest block of the last backup. */
-static enum err join(struct backup *backup, char why[200])
-{
-	struct vote_file vote;
-	struct disk disk;
-	enum err err = open_vote(&vote, &disk, backup->draft, why);
-
-	if (err)
-		return err;
-	err = check_join(backup, &vote.data, why);
-	backup->deleted = vote.data.base;
-	if (!err && backup->last_vote.base < backup->deleted) {
-		int error = add_old_segments(backup, backup->deleted);
-
-		if (error) {
-			snprintf(why, 200, "%.120s cannot be copied: %.50s",
-				backup->to, strerror(error));
-			err = ERR_IO;
-		} else {
-			vote.data.base = backup->last_vote.base;
-			vote_file_save(&vote);
-		}
+		return ERR_EXISTS;
 	}
-	close_vote(&vote, &disk);
-	return err;
+	if (last->acked < vote.base) {
+		snprintf(why, BACKUP_WHY,
+			"%.120s ends with block %llu, and the node has deleted "
+			"or skipped the next ones. " KEEP_IT,
+			backup->to, (unsigned long long)last->acked);
+		return ERR_EXISTS;
+	}
+	if (last->base >= vote.base)
+		return ERR_OK;
+
+	int error = add_old_segments(backup, vote.base);
+	if (error) {
+		snprintf(why, BACKUP_WHY, "%.120s cannot be copied: %.50s",
+			backup->to, strerror(error));
+		return ERR_IO;
+	}
+	vote.base = last->base;
+	return write_vote(backup, &vote, why);
 }
 
 /* ---- copying the index ---- */
@@ -274,46 +276,76 @@ static bool has_state(struct index *index, const struct block_log *log)
 		       height >= block_log_base(log));
 }
 
-static enum err check(struct backup *backup, char why[200])
+/* Explain why the draft is damaged at the height `bad`. ERR_DAMAGED: another
+ * attempt may succeed. */
+static enum err explain_damage(
+	const struct backup *backup, uint64_t bad, char why[BACKUP_WHY])
 {
-	const char *copy = backup->draft;
-	struct index *index = NULL;
-	struct block_log *log = NULL;
-	uint64_t bad = 0;
-	enum err err = block_log_open_whole(&log, copy, &bad, why);
+	const struct vote_data *last = &backup->last_vote;
+	uint64_t deleted = backup->vote.base;
+	bool is_joined = backup->last.log.fd >= 0 && last->base < deleted;
 
-	if (err == ERR_DAMAGED && bad > 0 && bad <= backup->last_vote.acked)
-		backup->copies_all = true;
-	if (err == ERR_DAMAGED && bad > 0 && bad <= backup->deleted) {
-		snprintf(why, 200,
-			"block %llu in %.80s is damaged, and the node has "
-			"deleted it; name another directory",
+	if (is_joined && bad > 0 && bad <= deleted) {
+		snprintf(why, BACKUP_WHY,
+			"block %llu in %.120s is damaged, and the node has "
+			"deleted it. " KEEP_IT,
 			(unsigned long long)bad, backup->to);
-		err = ERR_EXISTS;
+		return ERR_EXISTS;
 	}
+
+	if (is_joined && bad <= last->acked + 1 &&
+		last->epoch != backup->vote.epoch)
+		snprintf(why, BACKUP_WHY,
+			"the node's log has begun anew after block %llu, and "
+			"does not continue the one in %.120s. " KEEP_IT,
+			(unsigned long long)deleted, backup->to);
+	else
+		snprintf(why, BACKUP_WHY,
+			"block %llu in %.120s is damaged, so nothing was "
+			"copied. Check that disk, and back up another node to "
+			"another directory",
+			(unsigned long long)bad, backup->directory);
+	return ERR_DAMAGED;
+}
+
+/* Verify the draft, and leave its log open. */
+static enum err check(struct backup *backup, char why[BACKUP_WHY])
+{
+	struct index *index = NULL;
+	uint64_t bad = 0;
+	enum err err = block_log_open_linked(
+		&backup->log, backup->draft, true, &bad, why);
+
+	if (err == ERR_DAMAGED) {
+		backup->copies_all |= bad > 0 && bad <= backup->last_vote.acked;
+		return explain_damage(backup, bad, why);
+	}
+
 	if (err == ERR_OK) {
-		err = index_open(&index, copy, why);
+		err = index_open(&index, backup->draft, why);
 		backup->copies_all |= err == ERR_DAMAGED;
 	}
-	if (err == ERR_OK && !has_state(index, log)) {
-		snprintf(why, 200,
-			"%.100s: the state before its log is missing", copy);
+	if (err == ERR_OK && !has_state(index, backup->log))
 		err = ERR_DAMAGED;
-	}
-	if (err == ERR_OK) {
-		backup->first = block_log_base(log) + 1;
-		backup->tip = block_log_tip(log);
-		block_log_mark_backup(log, rounds_first_at(backup->now));
-	}
+	if (err == ERR_DAMAGED)
+		snprintf(why, BACKUP_WHY,
+			"%.120s/index is damaged, or lacks the state before "
+			"the log, so nothing was copied. Restart the node, "
+			"which repairs it",
+			backup->directory);
+
+	if (err == ERR_OK)
+		backup->final = index_applied(index);
+	else
+		block_log_close(&backup->log);
 	index_close(&index);
-	block_log_close(&log);
 	return err;
 }
 
 /* Copy the node's files, or take those that have not changed from the last
  * backup. */
-static enum err copy(
-	const struct backup *backup, const struct parts *to, char why[200])
+static enum err copy(const struct backup *backup, const struct parts *to,
+	char why[BACKUP_WHY])
 {
 	bool links = !backup->copies_all;
 	struct folders index = {.from = backup->from.index.fd,
@@ -328,15 +360,18 @@ static enum err copy(
 		error = copy_log(&log);
 	if (error == 0)
 		return ERR_OK;
-	snprintf(why, 200, "%.60s cannot be copied to %.60s: %.50s",
-		backup->directory, backup->to, strerror(error));
+	snprintf(why, BACKUP_WHY, "%.120s cannot be copied to %.120s: %.50s%s",
+		backup->directory, backup->to, strerror(error),
+		error == ENOSPC || error == EDQUOT
+			? ". The last backup is as it was; make room there"
+			: "");
 	/* ENOENT: the node has removed a segment since it was listed. EAGAIN:
 	 * the node changed its index during each attempt. ERR_DAMAGED makes
 	 * backup_make try again. */
 	return error == ENOENT || error == EAGAIN ? ERR_DAMAGED : ERR_IO;
 }
 
-static enum err try_once(struct backup *backup, char why[200])
+static enum err try_once(struct backup *backup, char why[BACKUP_WHY])
 {
 	struct parts parts = {.log = {-1, -1}, .index = {-1, -1}};
 	enum err err = directory_lock(&parts.log, backup->draft, "log", why);
@@ -347,25 +382,149 @@ static enum err try_once(struct backup *backup, char why[200])
 		err = copy(backup, &parts, why);
 	directory_unlock(&parts.index);
 	directory_unlock(&parts.log);
+
+	if (err == ERR_OK) {
+		err = read_vote(&backup->vote, backup->draft, why);
+		if (err == ERR_DAMAGED)
+			snprintf(why, BACKUP_WHY,
+				"%.120s/log/" VOTE " is damaged, so nothing "
+				"was copied. Back up another node to another "
+				"directory",
+				backup->directory);
+	}
 	if (err == ERR_OK && backup->last.log.fd >= 0)
 		err = join(backup, why);
 	return err == ERR_OK ? check(backup, why) : err;
 }
 
-static enum err try_often(struct backup *backup, char why[200])
+static enum err try_often(struct backup *backup, char why[BACKUP_WHY])
 {
 	enum err err = ERR_DAMAGED;
 
-	for (int i = 0; i < TRIES && err == ERR_DAMAGED; i++)
+	for (int i = 0; i < TRIES && err == ERR_DAMAGED; i++) {
+		/* A file can change and keep its time, within one tick. */
+		backup->copies_all |= i == TRIES - 1;
 		err = try_once(backup, why);
+	}
 	return err;
+}
+
+/* ---- comparing the draft with the last backup ---- */
+
+static bool have_same_block(
+	struct block_log *one, struct block_log *other, uint64_t height)
+{
+	uint8_t blocks[2][LOG_BLOCK_MAX];
+	size_t sizes[2];
+
+	return block_log_read(one, height, blocks[0], &sizes[0]) == ERR_OK &&
+	       block_log_read(other, height, blocks[1], &sizes[1]) == ERR_OK &&
+	       sizes[0] == sizes[1] &&
+	       memcmp(blocks[0], blocks[1], sizes[0]) == 0;
+}
+
+/* Return the highest height up to `top` at which both logs have one block. A
+ * block has the hash of its parent, so they share all earlier ones, too. */
+static uint64_t find_common(const struct backup *backup, uint64_t top)
+{
+	while (top > block_log_base(backup->last_log) &&
+		!have_same_block(backup->last_log, backup->log, top))
+		top--;
+	return top;
+}
+
+/* A backup must not follow its node everywhere. The node may have been given
+ * an older backup by mistake, and then tonight's copy is worse than the last.
+ * So the copy is refused if it lacks a block of the last backup. One exception
+ * is routine: an engine replaces blocks that were not final. The last log is
+ * then set aside, not removed, because its final height may be a second old. */
+static enum err compare(struct backup *backup, char why[BACKUP_WHY])
+{
+	const struct vote_data *last = &backup->last_vote;
+	uint64_t bad, held = last->acked, tip = block_log_tip(backup->log);
+	bool is_restored = last->restored.round != backup->vote.restored.round;
+	enum err err = block_log_open_linked(
+		&backup->last_log, backup->to, false, &bad, why);
+
+	if (err != ERR_OK && err != ERR_DAMAGED)
+		return err;
+	CHECK(block_log_base(backup->log) <= last->base);
+	if (err == ERR_OK)
+		held = block_log_tip(backup->last_log);
+
+	/* A damaged log cannot be compared. */
+	uint64_t top = held < tip ? held : tip;
+	uint64_t common = err == ERR_OK ? find_common(backup, top) : top;
+	backup->sets_aside = err != ERR_OK || common < held;
+	if (!backup->sets_aside)
+		return ERR_OK;
+
+	if (common == tip && tip < held)
+		snprintf(why, BACKUP_WHY,
+			"%.120s has the blocks up to %llu, but the node only "
+			"up "
+			"to %llu, so nothing was copied. If the node got an "
+			"older backup by mistake, restore this one. If it "
+			"recovers, try again later. Else keep it, and name "
+			"another directory",
+			backup->to, (unsigned long long)held,
+			(unsigned long long)tip);
+	else if (common < last->backup_final || is_restored)
+		snprintf(why, BACKUP_WHY,
+			"%.120s has the blocks up to %llu, and the node has "
+			"other ones after %llu, so nothing was copied. The "
+			"nodes got an older backup, or were reset. " KEEP_IT,
+			backup->to, (unsigned long long)held,
+			(unsigned long long)common);
+	else
+		return ERR_OK;
+	return ERR_EXISTS;
+}
+
+static struct backup_blocks describe(struct block_log *log)
+{
+	struct backup_blocks blocks = {
+		.first = block_log_base(log) + 1, .tip = block_log_tip(log)};
+	uint8_t bytes[LOG_BLOCK_MAX];
+	struct block block;
+	struct header header;
+	size_t size;
+
+	if (block_log_read(log, blocks.tip, bytes, &size) == ERR_OK &&
+		block_decode(&block, view_of(bytes, size)) == ERR_OK &&
+		header_decode(&header, block.header) == ERR_OK) {
+		blocks.time = (time_ms)header.time;
+		blocks.network = header.network;
+	}
+	return blocks;
+}
+
+/* Close the draft, and mark it as a backup. It can be adopted even if the node
+ * was recovering: the votes in a backup are never the newest. */
+static enum err seal(struct backup *backup, time_ms now, char why[BACKUP_WHY])
+{
+	struct vote_data vote;
+
+	block_log_mark_backup(backup->log, rounds_first_at(now));
+	block_log_close(&backup->log);
+	enum err err = read_vote(&vote, backup->draft, why);
+	if (err)
+		return err;
+
+	vote.must_recover = vote.is_copy = true;
+	vote.is_adopted = false;
+	vote.lost_tip = 0;
+	vote.backup_final = backup->final > backup->last_vote.backup_final
+				    ? backup->final
+				    : backup->last_vote.backup_final;
+	return write_vote(backup, &vote, why);
 }
 
 /* ---- the directories ---- */
 
 /* Open a directory of the node without a lock, because the node may run. */
 static enum err open_part(struct directory *out, const char *directory,
-	const char *name, char why[200])
+	const char *name, char why[BACKUP_WHY])
 {
 	char path[PATH_SIZE];
 
@@ -373,13 +532,13 @@ static enum err open_part(struct directory *out, const char *directory,
 	out->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (out->fd >= 0)
 		return ERR_OK;
-	snprintf(
-		why, 200, "%.120s cannot be opened: %s", path, strerror(errno));
+	snprintf(why, BACKUP_WHY, "%.120s cannot be opened: %s", path,
+		strerror(errno));
 	return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
 }
 
 static enum err open_parts(
-	struct parts *out, const char *directory, char why[200])
+	struct parts *out, const char *directory, char why[BACKUP_WHY])
 {
 	enum err err = open_part(&out->log, directory, "log", why);
 
@@ -387,36 +546,65 @@ static enum err open_parts(
 		err = open_part(&out->index, directory, "index", why);
 	if (err != ERR_OK || faccessat(out->index.fd, "CURRENT", F_OK, 0) == 0)
 		return err;
-	snprintf(why, 200,
+	snprintf(why, BACKUP_WHY,
 		"%.90s/index is missing: start the node once, which fills it",
 		directory);
 	return ERR_NOT_FOUND;
 }
 
-/* Open the last backup, if there is one. A node's own directory is none: its
- * vote file is not marked as a copy. */
-static enum err open_last(struct backup *backup, char why[200])
+static bool has_entry(const char *directory, const char *name)
 {
-	char path[PATH_SIZE];
-	struct vote_file vote;
-	struct disk disk;
-	enum err err;
+	char path[PATH_SIZE + 16];
+	struct stat status;
 
-	snprintf(path, sizeof(path), "%s/log/" VOTE, backup->to);
-	if (access(path, F_OK) != 0)
+	snprintf(path, sizeof(path), "%s/%s", directory, name);
+	return lstat(path, &status) == 0 || errno != ENOENT;
+}
+
+static bool is_same_directory(int one, int other)
+{
+	struct stat a, b;
+
+	return fstat(one, &a) == 0 && fstat(other, &b) == 0 &&
+	       a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+}
+
+/* Open the last backup, if there is one. Refuse any other `log` or `index`,
+ * because they would be replaced. */
+static enum err open_last(struct backup *backup, char why[BACKUP_WHY])
+{
+	const struct vote_data *vote = &backup->last_vote;
+	const char *to = backup->to;
+
+	if (!has_entry(to, "log") && !has_entry(to, "index"))
 		return ERR_OK;
-	err = open_vote(&vote, &disk, backup->to, why);
+
+	enum err err = has_entry(to, "log/" VOTE)
+			       ? read_vote(&backup->last_vote, to, why)
+			       : ERR_DAMAGED;
+	if (err == ERR_DAMAGED) {
+		snprintf(why, BACKUP_WHY,
+			"%.120s has a log or an index, but no valid log/" VOTE
+			": it is no backup, or a damaged one. " KEEP_IT,
+			to);
+		return ERR_EXISTS;
+	}
+	if (err == ERR_OK)
+		err = open_part(&backup->last.log, to, "log", why);
 	if (err)
 		return err;
-	backup->last_vote = vote.data;
-	close_vote(&vote, &disk);
-	if (backup->last_vote.must_recover)
-		return open_parts(&backup->last, backup->to, why);
-	snprintf(why, 200,
-		"%.120s has the log of a node, and no backup; name another "
-		"directory",
-		backup->to);
-	return ERR_EXISTS;
+
+	if (!vote->must_recover || vote->backup.round == 0 ||
+		is_same_directory(backup->last.log.fd, backup->from.log.fd)) {
+		snprintf(why, BACKUP_WHY,
+			"%.120s has the log of a node, and no backup. " KEEP_IT,
+			to);
+		return ERR_EXISTS;
+	}
+
+	/* The first backup may have been interrupted before its index. */
+	err = open_part(&backup->last.index, to, "index", why);
+	return err == ERR_NOT_FOUND ? ERR_OK : err;
 }
 
 static bool is_file(const char *name)
@@ -424,7 +612,6 @@ static bool is_file(const char *name)
 	return strcmp(name, ".") != 0 && strcmp(name, "..") != 0;
 }
 
-/* Remove TO/new. */
 static void remove_draft(const struct backup *backup)
 {
 	static const char *const names[] = {"log", "index"};
@@ -444,38 +631,90 @@ static void remove_draft(const struct backup *backup)
 	rmdir(backup->draft);
 }
 
-/* Let the new log or index take the place of the last one, at one moment. */
-static enum err replace(
-	const struct backup *backup, const char *name, char why[200])
+/* Exchange the log or index in the directory `fresh` for the last one, at one
+ * moment. */
+static enum err replace(const struct backup *backup, const char *fresh,
+	const char *name, char why[BACKUP_WHY])
 {
 	char from[PATH_SIZE + 8], to[PATH_SIZE + 8];
 
-	snprintf(from, sizeof(from), "%s/%s", backup->draft, name);
+	snprintf(from, sizeof(from), "%s/%s", fresh, name);
 	snprintf(to, sizeof(to), "%s/%s", backup->to, name);
 	if ((renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE) == 0 ||
 		    (access(to, F_OK) != 0 && rename(from, to) == 0)) &&
-		sync_parent_directory(to))
+		sync_parent_directory(from) && sync_parent_directory(to))
 		return ERR_OK;
-	snprintf(why, 200, "%.100s cannot be replaced: %.40s%s", to,
+	snprintf(why, BACKUP_WHY, "%.100s cannot be replaced: %.40s%s", to,
 		strerror(errno),
 		errno == EINVAL ? "; name another directory" : "");
 	return ERR_IO;
 }
 
-enum err backup_make(const char *directory, const char *to, time_ms now,
-	uint64_t *first, uint64_t *tip, char why[200])
+/* Replace the last log, and leave it in a new directory. The new log moves
+ * there first, so that the last one is never in the draft. */
+static enum err set_aside(
+	const struct backup *backup, unsigned *number, char why[BACKUP_WHY])
+{
+	char aside[PATH_SIZE], from[PATH_SIZE + 8], to[PATH_SIZE + 8];
+	int made;
+
+	do {
+		snprintf(aside, sizeof(aside), "%s/" BACKUP_ASIDE, backup->to,
+			++*number);
+		made = mkdir(aside, 0700);
+	} while (made != 0 && errno == EEXIST);
+
+	snprintf(from, sizeof(from), "%s/log", backup->draft);
+	snprintf(to, sizeof(to), "%s/log", aside);
+	if (made == 0 && sync_parent_directory(aside) &&
+		rename(from, to) == 0 && sync_parent_directory(from))
+		return replace(backup, aside, "log", why);
+	snprintf(why, BACKUP_WHY, "%.120s cannot be made: %.50s", aside,
+		strerror(errno));
+	return ERR_IO;
+}
+
+static enum err make(struct backup *backup, struct backup_blocks *out,
+	time_ms now, char why[BACKUP_WHY])
+{
+	enum err err = open_last(backup, why);
+
+	if (err == ERR_OK)
+		err = try_often(backup, why);
+	if (err == ERR_OK && backup->last.log.fd >= 0)
+		err = compare(backup, why);
+	if (err)
+		return err;
+
+	struct backup_blocks blocks = describe(backup->log);
+	err = seal(backup, now, why);
+
+	/* The log first: it may have more blocks than the index, but not
+	 * fewer. */
+	if (err == ERR_OK)
+		err = backup->sets_aside
+			      ? set_aside(backup, &blocks.aside, why)
+			      : replace(backup, backup->draft, "log", why);
+	if (err == ERR_OK)
+		err = replace(backup, backup->draft, "index", why);
+	if (err == ERR_OK)
+		*out = blocks;
+	return err;
+}
+
+enum err backup_make(struct backup_blocks *out, const char *directory,
+	const char *to, time_ms now, char why[BACKUP_WHY])
 {
 	struct backup backup = {
 		.directory = directory,
 		.to = to,
-		.now = now,
 		.from = {.log = {-1, -1}, .index = {-1, -1}},
 		.last = {.log = {-1, -1}, .index = {-1, -1}},
 	};
 	struct directory whole = {-1, -1};
 	enum err err = log_format_check(directory, why);
 
-	snprintf(backup.draft, sizeof(backup.draft), "%s/new", to);
+	snprintf(backup.draft, sizeof(backup.draft), "%s/backup.draft", to);
 	if (err == ERR_OK)
 		err = log_format_check(to, why);
 	if (err == ERR_OK)
@@ -483,25 +722,42 @@ enum err backup_make(const char *directory, const char *to, time_ms now,
 	if (err == ERR_OK)
 		err = directory_lock(&whole, to, ".", why);
 	if (err == ERR_OK)
-		err = open_last(&backup, why);
-	if (err == ERR_OK)
-		err = try_often(&backup, why);
-	/* The log first: it may have more blocks than the index, but not
-	 * fewer. */
-	if (err == ERR_OK)
-		err = replace(&backup, "log", why);
-	if (err == ERR_OK)
-		err = replace(&backup, "index", why);
+		err = make(&backup, out, now, why);
+
+	block_log_close(&backup.log);
+	block_log_close(&backup.last_log);
 	if (whole.fd >= 0)
 		remove_draft(&backup);
-	if (err == ERR_OK) {
-		*first = backup.first;
-		*tip = backup.tip;
-	}
 	directory_unlock(&backup.last.index);
 	directory_unlock(&backup.last.log);
 	directory_unlock(&whole);
 	directory_unlock(&backup.from.index);
 	directory_unlock(&backup.from.log);
+	return err;
+}
+
+enum err backup_verify(
+	struct backup_blocks *out, const char *directory, char why[BACKUP_WHY])
+{
+	struct block_log *log = NULL;
+	uint64_t bad;
+
+	if (!has_entry(directory, "log/" VOTE)) {
+		snprintf(why, BACKUP_WHY, "%.120s has no log", directory);
+		return ERR_NOT_FOUND;
+	}
+
+	enum err err = block_log_open_linked(&log, directory, true, &bad, why);
+	if (err == ERR_DAMAGED)
+		snprintf(why, BACKUP_WHY,
+			"%.120s is damaged from block %llu on, and a node "
+			"would "
+			"remove all later blocks. Take another copy. If there "
+			"is none, keep this one, and start the node once with "
+			"a copy of it",
+			directory, (unsigned long long)(bad > 0 ? bad : 1));
+	if (err == ERR_OK)
+		*out = describe(log);
+	block_log_close(&log);
 	return err;
 }

@@ -37,6 +37,10 @@ MUST_CHECK enum err block_log_open(struct block_log **out,
 /* The same, but verify the blocks in all segments. */
 MUST_CHECK enum err block_log_open_whole(struct block_log **out,
 	const char *directory, uint64_t *first_bad, char why[200]);
+/* The same, but never write to a segment, because it may be a link to one of a
+ * backup. Add or remove no block. whole: verify the blocks in all segments. */
+MUST_CHECK enum err block_log_open_linked(struct block_log **out,
+	const char *directory, bool whole, uint64_t *first_bad, char why[200]);
 /* Create DIR/log for a node whose key was never used. Without this call,
  * block_log_open creates a log for which block_log_must_recover is true,
  * because the node's real log may be lost or on a disk that is not mounted.

@@ -18,6 +18,9 @@
 #include "store/log_format.h"
 #include "store/block_log_state.h"
 
+/* How a log is opened; these can be or-ed. */
+enum { OPEN_WHOLE = 1, OPEN_LINKED = 2 };
+
 struct opening {
 	struct block_log *log;
 	struct segment *found; /* segments, from their file names; sorted */
@@ -26,6 +29,7 @@ struct opening {
 	size_t stale_count;
 	uint32_t dirty; /* last segment: end of the bytes that are not zeros */
 	bool whole;     /* verify the blocks of all segments */
+	bool linked;    /* write to no segment */
 	/* Height, cause and errno of the first problem: */
 	uint64_t bad;
 	const char *what;
@@ -263,7 +267,7 @@ static void tidy(struct opening *opening)
 	/* block_log_remove_segments also syncs the directory: the name of a new
 	 * segment is perhaps not durable yet. */
 	block_log_remove_segments(log, opening->stale, opening->stale_count);
-	if (log->segment_count > 0)
+	if (log->segment_count > 0 && !opening->linked)
 		clean_last_segment(log, opening->dirty, "tidying");
 	log->synced = log->tip;
 	log->vote_file.data.acked = log->tip;
@@ -320,12 +324,13 @@ static enum err finish(struct opening *opening, enum err err, char why[200])
 }
 
 static enum err open_on(struct block_log **out, const struct disk *disk,
-	uint32_t segment_size, bool whole, uint64_t *first_bad, char why[200])
+	uint32_t segment_size, unsigned how, uint64_t *first_bad, char why[200])
 {
 	struct opening opening;
 	enum err err = start(&opening, disk, segment_size);
 
-	opening.whole = whole;
+	opening.whole = how & OPEN_WHOLE;
+	opening.linked = how & OPEN_LINKED;
 	if (!err)
 		err = load_vote_file(&opening);
 	if (!err) {
@@ -345,7 +350,7 @@ static enum err open_on(struct block_log **out, const struct disk *disk,
 enum err block_log_open_on(struct block_log **out, const struct disk *disk,
 	uint32_t segment_size, uint64_t *first_bad, char why[200])
 {
-	return open_on(out, disk, segment_size, false, first_bad, why);
+	return open_on(out, disk, segment_size, 0, first_bad, why);
 }
 
 static enum err open_disk(
@@ -357,26 +362,33 @@ static enum err open_disk(
 }
 
 static enum err open_directory(struct block_log **out, const char *directory,
-	bool whole, uint64_t *first_bad, char why[200])
+	unsigned how, uint64_t *first_bad, char why[200])
 {
 	struct disk disk;
 	enum err err = open_disk(&disk, directory, why);
 
 	if (err)
 		return err;
-	return open_on(out, &disk, LOG_SEGMENT_SIZE, whole, first_bad, why);
+	return open_on(out, &disk, LOG_SEGMENT_SIZE, how, first_bad, why);
 }
 
 enum err block_log_open(struct block_log **out, const char *directory,
 	uint64_t *first_bad, char why[200])
 {
-	return open_directory(out, directory, false, first_bad, why);
+	return open_directory(out, directory, 0, first_bad, why);
 }
 
 enum err block_log_open_whole(struct block_log **out, const char *directory,
 	uint64_t *first_bad, char why[200])
 {
-	return open_directory(out, directory, true, first_bad, why);
+	return open_directory(out, directory, OPEN_WHOLE, first_bad, why);
+}
+
+enum err block_log_open_linked(struct block_log **out, const char *directory,
+	bool whole, uint64_t *first_bad, char why[200])
+{
+	return open_directory(out, directory,
+		OPEN_LINKED | (whole ? OPEN_WHOLE : 0), first_bad, why);
 }
 
 /* True if block_log_init created the log and no node has used it since. */

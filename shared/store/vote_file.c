@@ -36,10 +36,11 @@ enum {
 	AT_IS_ADOPTED = AT_OWNER + KEY_SIZE,
 	AT_BACKUP,
 	AT_RESTORED = AT_BACKUP + 16,
+	AT_BACKUP_FINAL = AT_RESTORED + 16,
 	AT_CHECK = SECTOR_SIZE - 32,
 };
 
-_Static_assert(AT_RESTORED + 16 <= AT_CHECK, "the data fits in a sector");
+_Static_assert(AT_BACKUP_FINAL + 8 <= AT_CHECK, "the data fits in a sector");
 
 static void put_restored(uint8_t out[16], const struct restored *restored)
 {
@@ -75,6 +76,7 @@ static void sector_encode(
 	out[AT_IS_ADOPTED] = data->is_adopted;
 	put_restored(out + AT_BACKUP, &data->backup);
 	put_restored(out + AT_RESTORED, &data->restored);
+	little_put64(out + AT_BACKUP_FINAL, data->backup_final);
 
 	CHECK(crypto_generichash(out + AT_CHECK, 32, out, AT_CHECK, NULL, 0) ==
 		0);
@@ -102,6 +104,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 		.is_adopted = in[AT_IS_ADOPTED] != 0,
 		.backup = get_restored(in + AT_BACKUP),
 		.restored = get_restored(in + AT_RESTORED),
+		.backup_final = little_get64(in + AT_BACKUP_FINAL),
 	};
 	if (out->record_size > VOTE_RECORD_MAX)
 		return false;
@@ -204,7 +207,7 @@ static bool read_newest(struct vote_file *vote_file)
 	return found;
 }
 
-enum err vote_file_open(struct vote_file *out, const struct disk *disk)
+enum err vote_file_read(struct vote_data *out, const struct disk *disk)
 {
 	struct vote_file vote_file = {.disk = disk};
 
@@ -227,9 +230,17 @@ enum err vote_file_open(struct vote_file *out, const struct disk *disk)
 		vote_file.data.is_copy |= !vote_file.data.must_recover;
 		vote_file.data.must_recover = true;
 	}
-	vote_file_create(&vote_file, disk);
-	*out = vote_file;
+	*out = vote_file.data;
 	return ERR_OK;
+}
+
+enum err vote_file_open(struct vote_file *out, const struct disk *disk)
+{
+	enum err err = vote_file_read(&out->data, disk);
+
+	if (err == ERR_OK)
+		vote_file_create(out, disk);
+	return err;
 }
 
 void vote_file_close(struct vote_file *vote_file)

@@ -32,9 +32,10 @@ struct vote_data {
 	bool is_copy;      /* must_recover is set only because this is a copy */
 	uint64_t identity; /* the file's identity (disk.h) when written */
 	struct key owner;  /* node that has cast the votes; zeros: unknown */
-	struct restored backup;    /* see block_log_mark_backup */
-	bool is_adopted;           /* all nodes are restored from this backup */
-	struct restored restored;  /* see block_log_set_restored */
+	struct restored backup;   /* see block_log_mark_backup */
+	uint64_t backup_final;    /* the backup's blocks are final up to here */
+	bool is_adopted;          /* all nodes are restored from this backup */
+	struct restored restored; /* see block_log_set_restored */
 	uint8_t salt[RECORD_SALT]; /* random, different for each log */
 	uint32_t record_size;
 	uint8_t record[VOTE_RECORD_MAX]; /* engine's data, e.g. term and vote */
@@ -55,6 +56,9 @@ struct vote_file {
  * is too short; ERR_IO: errno has the cause. */
 MUST_CHECK enum err vote_file_open(
 	struct vote_file *out, const struct disk *disk);
+/* Read the newest valid sector, and change nothing. Errors as above. */
+MUST_CHECK enum err vote_file_read(
+	struct vote_data *out, const struct disk *disk);
 /* Create the file `vote` with the content of `data`, in place of an existing
  * one. */
 void vote_file_create(struct vote_file *vote_file, const struct disk *disk);

@@ -42,7 +42,8 @@ def refuses(directory, text, program, *words):
 def old_logs(c, name):
     data, backup = pathlib.Path(c.dir, "data", name), pathlib.Path(c.base, "b")
     node = "--config", c.conf(name)
-    c.run_node(name, "backup", backup)
+    code, out, err = c.try_node(name, "backup", backup)
+    expect(code == 3, out + err)  # the node is down
     replace(backup, "log/*", (b"VOT3", b"VOT1"), (b"SEG3", b"SEG1"))
     refuses(backup, OLD, "node", "backup", backup, *node)
 

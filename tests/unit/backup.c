@@ -3,10 +3,12 @@
  */
 #include "unit.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -16,13 +18,14 @@
 #include "directory.h"
 #include "store/backup.h"
 #include "store/block_log.h"
+#include "store/directory.h"
 #include "store/index.h"
 
 enum { COPIES = RUNS_OF(10), KEPT = 2, LONGEST = 50 };
 enum { SMALL_SEGMENT = 1 << 17, LARGE_BLOCK = 50000, KILLED = 9 };
 static const time_ms NOW = 1800000000000;
 
-static char from[PATH_SIZE], to[PATH_SIZE], why[200];
+static char from[PATH_SIZE], to[PATH_SIZE], why[BACKUP_WHY];
 
 static void set_up(void)
 {
@@ -32,6 +35,17 @@ static void set_up(void)
 }
 
 AROUND_EACH(set_up, remove_top);
+
+static struct backup_blocks made; /* the result of the last backup */
+
+static enum err make(uint64_t *first, uint64_t *tip)
+{
+	enum err err = backup_make(&made, from, to, NOW, why);
+
+	*first = made.first;
+	*tip = made.tip;
+	return err;
+}
 
 static struct block_log *open_log(const char *directory)
 {
@@ -117,18 +131,22 @@ static void check_recovered(void)
 static enum err copy(uint64_t *tip)
 {
 	uint64_t first;
-	enum err err = backup_make(from, to, NOW, &first, tip, why);
+	enum err err = make(&first, tip);
 
 	if (err != ERR_OK) {
 		assert_true(strlen(why) > 20);
 		return err;
 	}
 	check_blocks(first, *tip);
-	assert_int_equal(backup_make(from, to, NOW, &first, tip, why), ERR_OK);
+	/* The log may have been truncated since. Then the backup stays. */
+	uint64_t held = *tip;
+	if (make(&first, tip) != ERR_OK)
+		assert_non_null(strstr(why, "but the node only up to"));
+	assert_true(*tip >= held);
 	check_blocks(first, *tip);
 	check_restored(*tip);
 	directory_remove(to);
-	assert_int_equal(backup_make(from, to, NOW, &first, tip, why), ERR_OK);
+	assert_int_equal(make(&first, tip), ERR_OK);
 	check_recovered();
 	directory_remove(to);
 	return err;
@@ -264,8 +282,7 @@ TEST(backup_while_the_index_is_written)
 	while (copied < 500) {
 		uint64_t before = index_applied(indexing.index);
 
-		assert_int_equal(
-			backup_make(from, to, NOW, &first, &tip, why), ERR_OK);
+		assert_int_equal(make(&first, &tip), ERR_OK);
 		copied = check_index(to);
 		assert_true(copied >= before);
 		directory_remove(to);
@@ -286,10 +303,17 @@ static void count_call(void)
 		_exit(KILLED);
 }
 
+/* Number of calls of fsync until one finds the disk full; 0: never. */
+static int room_left;
+
 /* Replace these functions of libc in this program. */
 int fsync(int fd)
 {
 	count_call();
+	if (room_left > 0 && --room_left == 0) {
+		errno = ENOSPC;
+		return -1;
+	}
 	return (int)syscall(SYS_fsync, fd);
 }
 
@@ -314,6 +338,9 @@ static struct block_log *open_small(void)
 	return log;
 }
 
+/* The blocks of two branches differ in this byte. */
+static uint8_t branch;
+
 static void append_large(struct block_log *log, uint64_t tip)
 {
 	static uint8_t block[LARGE_BLOCK];
@@ -321,6 +348,7 @@ static void append_large(struct block_log *log, uint64_t tip)
 	for (uint64_t height = block_log_tip(log) + 1; height <= tip;
 		height++) {
 		memcpy(block, &height, sizeof(height));
+		block[sizeof(height)] = branch;
 		block_log_append(log, height, view_of(block, sizeof(block)));
 	}
 	block_log_sync(log);
@@ -330,8 +358,7 @@ static void must_copy(uint64_t first, uint64_t tip)
 {
 	uint64_t got_first, got_tip;
 
-	assert_int_equal(
-		backup_make(from, to, NOW, &got_first, &got_tip, why), ERR_OK);
+	assert_int_equal(make(&got_first, &got_tip), ERR_OK);
 	assert_int_equal(got_first, first);
 	assert_int_equal(got_tip, tip);
 	check_blocks(first, tip);
@@ -341,8 +368,7 @@ static void must_refuse(const char *cause)
 {
 	uint64_t first, tip;
 
-	assert_int_equal(
-		backup_make(from, to, NOW, &first, &tip, why), ERR_EXISTS);
+	assert_int_equal(make(&first, &tip), ERR_EXISTS);
 	assert_non_null(strstr(why, cause));
 	assert_non_null(strstr(why, "name another directory"));
 }
@@ -358,17 +384,20 @@ static ino_t first_file(void)
 	return status.st_ino;
 }
 
-/* Change a byte in block 1 of the backup. */
-static void damage_first_file(void)
+enum { IN_BLOCK = 1000, IN_HEAD = 20 };
+
+/* Change two bytes in the file with block 1. */
+static void damage(const char *directory, off_t at)
 {
 	char path[PATH_SIZE];
 	struct stat status;
 	int file = open(
-		path_of(path, to, "log/0000000000000001-00000001.log"), O_RDWR);
+		path_of(path, directory, "log/0000000000000001-00000001.log"),
+		O_RDWR);
 
 	assert_true(file >= 0);
 	assert_int_equal(fstat(file, &status), 0);
-	assert_int_equal(pwrite(file, "x", 1, 1000), 1);
+	assert_int_equal(pwrite(file, "xy", 2, at), 2);
 	assert_int_equal(futimens(file, (struct timespec[]){status.st_atim,
 						status.st_mtim}),
 		0);
@@ -390,7 +419,7 @@ TEST(a_backup_adds_to_the_last_one)
 	assert_int_equal(first_file(), file);
 
 	/* The node still has the damaged block, so it is copied again. */
-	damage_first_file();
+	damage(to, IN_BLOCK);
 	must_copy(1, 15);
 	assert_int_not_equal(first_file(), file);
 
@@ -417,7 +446,7 @@ TEST(a_backup_that_nothing_can_be_added_to)
 	append_large(log, 9);
 	must_copy(1, 9);
 	block_log_compact(log, 4);
-	damage_first_file();
+	damage(to, IN_BLOCK);
 	must_refuse("block 1 in ");
 	block_log_close(&log);
 	directory_remove(from);
@@ -429,36 +458,251 @@ TEST(a_backup_that_nothing_can_be_added_to)
 	must_refuse("has the log of a node");
 }
 
-/* A process that makes a backup is killed, at each call in turn that makes
- * files durable. The last or the new backup is there then. */
+/* ---- no backup destroys a block ---- */
+
+/* Make a node with the blocks up to `tip`, of which those up to `final` are
+ * final, and a backup of it. */
+static struct block_log *start(uint64_t final, uint64_t tip)
+{
+	assert_int_equal(block_log_init(from, why), ERR_OK);
+	make_index(from, final);
+	struct block_log *log = open_small();
+
+	branch = 0;
+	append_large(log, tip);
+	must_copy(1, tip);
+	return log;
+}
+
+/* Replace the blocks above `common` by other ones. */
+static void fork_at(struct block_log *log, uint64_t common, uint64_t tip)
+{
+	block_log_truncate(log, common);
+	branch++;
+	append_large(log, tip);
+}
+
+/* True if a log in the backup, or one that was set aside, has this block. */
+static bool is_held(uint64_t height, uint8_t of_branch)
+{
+	static uint8_t bytes[LOG_BLOCK_MAX];
+	char name[32], path[PATH_SIZE], folder[PATH_SIZE];
+	bool found = false;
+	size_t size;
+
+	for (unsigned i = 0; i < 100 && !found; i++) {
+		snprintf(name, sizeof(name), i == 0 ? "." : BACKUP_ASIDE, i);
+		path_of(path, to, name);
+		if (access(path_of(folder, path, "log"), F_OK) != 0)
+			continue;
+
+		struct block_log *log = open_log(path);
+		found = block_log_read(log, height, bytes, &size) == ERR_OK &&
+			bytes[sizeof(height)] == of_branch;
+		block_log_close(&log);
+	}
+	return found;
+}
+
+TEST(a_node_that_has_lost_final_blocks)
+{
+	struct block_log *log = start(8, 9);
+
+	block_log_truncate(log, 4);
+	must_refuse("but the node only up to 4");
+	for (uint64_t tip = 8; tip <= 10; tip++) {
+		fork_at(log, 4, tip);
+		must_refuse("other ones after 4");
+	}
+	check_blocks(1, 9);
+	assert_true(is_held(9, 0));
+
+	/* The node has the right blocks again, in other records. */
+	block_log_truncate(log, 4);
+	branch = 0;
+	append_large(log, 11);
+	must_copy(1, 11);
+	assert_int_equal(made.aside, 0);
+	block_log_close(&log);
+}
+
+/* The index, and so the final height, may lack the last blocks. */
+TEST(a_restored_node_that_has_grown_again)
+{
+	char older[PATH_SIZE];
+	struct block_log *log = start(0, 4);
+
+	assert_int_equal(rename(to, path_of(older, top, "older")), 0);
+	append_large(log, 6);
+	must_copy(1, 6);
+	block_log_close(&log);
+
+	directory_remove(from);
+	assert_int_equal(rename(older, from), 0);
+	assert_int_equal(block_log_adopt(from, why), ERR_OK);
+	log = open_small();
+	block_log_settle_backup(log);
+	fork_at(log, 4, 9);
+	must_refuse("other ones after 4");
+	assert_true(is_held(6, 0));
+	block_log_close(&log);
+}
+
+TEST(blocks_that_were_not_final_are_set_aside)
+{
+	struct block_log *log = start(7, 9);
+
+	fork_at(log, 7, 12);
+	must_copy(1, 12);
+	assert_int_equal(made.aside, 1);
+	fork_at(log, 9, 10); /* a shorter branch with more work */
+	must_copy(1, 10);
+	assert_int_equal(made.aside, 2);
+	must_copy(1, 10);
+	assert_int_equal(made.aside, 0);
+	assert_true(is_held(9, 0) && is_held(12, 1) && is_held(10, 2));
+	block_log_close(&log);
+}
+
+/* The draft links the backup's file with the blocks 9 and 10, and its vote file
+ * says that block 10 was removed. */
+TEST(a_node_that_has_fetched_a_snapshot)
+{
+	struct block_log *log = start(9, 10);
+
+	block_log_reset(log, 9);
+	must_refuse("but the node only up to 9");
+	check_blocks(1, 10);
+
+	append_large(log, 14);
+	assert_int_equal(backup_make(&made, from, to, NOW, why), ERR_DAMAGED);
+	assert_non_null(strstr(why, "has begun anew after block 9"));
+	check_blocks(1, 10);
+	block_log_close(&log);
+}
+
+TEST(a_damaged_node)
+{
+	char path[PATH_SIZE];
+	struct block_log *log = start(3, 3);
+
+	block_log_close(&log);
+	damage(from, IN_BLOCK);
+	path_of(path, from, "log/0000000000000001-00000001.log");
+	assert_int_equal(utimensat(AT_FDCWD, path, NULL, 0), 0);
+	assert_int_equal(backup_make(&made, from, to, NOW, why), ERR_DAMAGED);
+	assert_non_null(strstr(why, "/node is damaged"));
+	assert_int_equal(backup_verify(&made, from, why), ERR_DAMAGED);
+
+	assert_int_equal(block_log_repair(from, 1, why), ERR_OK);
+	must_refuse("but the node only up to 0");
+	check_blocks(1, 3);
+}
+
+TEST(a_damaged_backup)
+{
+	char path[PATH_SIZE];
+	struct block_log *log = start(5, 5);
+
+	damage(to, IN_HEAD);
+	must_copy(1, 5);
+	assert_int_equal(made.aside, 1);
+
+	assert_int_equal(unlink(path_of(path, to, "log/vote")), 0);
+	must_refuse("no backup, or a damaged one");
+	first_file();
+	block_log_close(&log);
+}
+
+/* A node that recovers is no backup, but a backup of it can be adopted. */
+TEST(swapped_directories)
+{
+	struct block_log *log = start(3, 3);
+
+	block_log_close(&log);
+	assert_int_equal(block_log_mark_rolled_back(from, why), ERR_OK);
+	assert_int_equal(backup_make(&made, to, from, NOW, why), ERR_EXISTS);
+	assert_int_equal(backup_make(&made, to, to, NOW, why), ERR_EXISTS);
+	must_copy(1, 3);
+	check_restored(3);
+}
+
+TEST(two_backups_at_once)
+{
+	struct block_log *log = start(3, 3);
+	struct directory other;
+
+	assert_int_equal(directory_lock(&other, to, ".", why), ERR_OK);
+	assert_int_equal(backup_make(&made, from, to, NOW, why), ERR_IN_USE);
+	directory_unlock(&other);
+	block_log_close(&log);
+}
+
+/* Make a backup in a process that fails at the call with this number. Return
+ * true if it has succeeded. */
+static bool interrupt(int *counter, int calls)
+{
+	pid_t child = fork();
+	int status;
+
+	if (child == 0) {
+		setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+		*counter = calls;
+		_exit(backup_make(&made, from, to, NOW, why) != ERR_OK ||
+			*counter == 0);
+	}
+	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_true(calls < 200);
+	return status == 0;
+}
+
+/* Each call that makes files durable fails in turn. The last or the new backup
+ * is there then. */
+static void interrupt_each(int *counter, uint64_t common)
+{
+	struct block_log *log = start(3, 5);
+	bool done = false;
+
+	fork_at(log, common, 7);
+	for (int calls = 1; !done; calls++) {
+		done = interrupt(counter, calls);
+
+		struct block_log *copied = open_log(to);
+		uint64_t tip = block_log_tip(copied);
+		block_log_close(&copied);
+		assert_true(tip == 5 || tip == 7);
+		check_blocks(1, tip);
+		assert_true(is_held(5, 0));
+		struct index *index = NULL;
+		assert_int_equal(index_open(&index, to, why), ERR_OK);
+		assert_int_equal(index_applied(index), 3);
+		index_close(&index);
+	}
+	must_copy(1, 7);
+	block_log_close(&log);
+}
+
 TEST(a_killed_backup_leaves_the_last_one)
 {
-	int status = KILLED << 8;
+	interrupt_each(&calls_left, 5);
+}
 
-	assert_int_equal(block_log_init(from, why), ERR_OK);
-	make_index(from, 0);
-	struct block_log *log = open_small();
-	append_large(log, 5);
-	must_copy(1, 5);
-	append_large(log, 11);
-	for (int calls = 1; WEXITSTATUS(status) == KILLED; calls++) {
-		pid_t child = fork();
-		uint64_t first, tip;
+TEST(a_kill_while_blocks_are_set_aside)
+{
+	interrupt_each(&calls_left, 4);
+}
 
-		if (child == 0) {
-			calls_left = calls;
-			_exit(backup_make(from, to, NOW, &first, &tip, why) !=
-				ERR_OK);
-		}
-		assert_int_equal(waitpid(child, &status, 0), child);
-		struct block_log *copied = open_log(to);
-		tip = block_log_tip(copied);
-		block_log_close(&copied);
-		assert_true(tip == 5 || tip == 11);
-		check_blocks(1, tip);
-		check_index(to);
-	}
-	assert_int_equal(WEXITSTATUS(status), 0);
-	must_copy(1, 11);
+TEST(a_full_disk_leaves_the_last_backup)
+{
+	interrupt_each(&room_left, 4);
+}
+
+TEST(a_first_backup_that_was_killed_before_its_index)
+{
+	char path[PATH_SIZE];
+	struct block_log *log = start(3, 3);
+
+	directory_remove(path_of(path, to, "index"));
+	must_copy(1, 3);
 	block_log_close(&log);
 }
