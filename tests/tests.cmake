@@ -170,7 +170,7 @@ set_tests_properties(system_bft system_crash system_engines system_lab_links
 	system_members system_operating system_policy system_session system_undone attack_false_timetable
 	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_invalid_messages system_power_cut
-	system_submit attack_lying_member attack_single_signature
+	system_settings system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
 set_property(TEST system_session system_undone APPEND PROPERTY LABELS threads)
 # These send hostile bytes, so they run with the sanitizers. run/test.sh all

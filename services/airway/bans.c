@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "clock/clock.h"
 #include "contract/policy.h"
 
 /* The ledger takes no rule that refuses everybody, so the highest tier passes.
@@ -34,6 +35,14 @@ static char *rule_name(
 	return out;
 }
 
+/* A wallet can end a ban's rule, or plan one for later. */
+static bool is_in_force(const struct clause *rule)
+{
+	uint64_t now = (uint64_t)clock_wall();
+
+	return rule->from <= now && (rule->until == 0 || now < rule->until);
+}
+
 enum pad_ban ban_of(const struct state *state, size_t port, size_t pad)
 {
 	static struct policy_record policy;
@@ -44,8 +53,11 @@ enum pad_ban ban_of(const struct state *state, size_t port, size_t pad)
 
 	for (enum pad_ban ban = BAN_REMOVED; ban != BAN_NONE; ban--) {
 		for (size_t i = 0; i < policy.rules_count; i++) {
-			if (view_equal(policy.rules[i].name,
-				    view_text(rule_name(name, ban, pad))))
+			const struct clause *rule = &policy.rules[i];
+
+			if (view_equal(rule->name,
+				    view_text(rule_name(name, ban, pad))) &&
+				is_in_force(rule))
 				return ban;
 		}
 	}

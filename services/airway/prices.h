@@ -17,7 +17,8 @@ enum {
 	PER_DAY,
 	PER_YEAR = 7
 }; /* priceType */
-enum { PRICE_CHANGES_MAX = 2 * POLICY_RECORD_PRICES_MAX };
+/* A change needs up to four operations, and all must fit one transaction. */
+enum { PRICE_CHANGES_MAX = 12 };
 
 /* So many yen for each unit of so many minutes that has begun. */
 struct rate {

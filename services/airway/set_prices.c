@@ -3,7 +3,8 @@
  *
  * Each rate becomes one price of its pad, whose name is the priceId. The
  * airways choose among overlapping rates by their priority, but the ledger
- * would add them up. So the rates of a pad must not overlap.
+ * would add them up. So the rates of a pad must not overlap. A priceId can
+ * have several rates: the old one goes on before and after a new one's time.
  */
 #include "prices.h"
 
@@ -41,7 +42,7 @@ struct tariff {
 	struct tariff_row {
 		struct id id;
 		struct rate rate; /* minutes 0: it is removed */
-	} rows[POLICY_RECORD_PRICES_MAX + PRICE_CHANGES_MAX];
+	} rows[POLICY_RECORD_PRICES_MAX + 2 * PRICE_CHANGES_MAX];
 };
 
 /* ---- the ledger's prices ---- */
@@ -189,14 +190,22 @@ static struct tariff_row *find_row(
 	if (!adds && name != NULL)
 		CHECK(uuid_read(&wanted.id, name));
 
+	/* Among the rates of one priceId, prefer that of the named start. */
+	time_ms start = member_integer(change, "effectiveStartTime", 0);
+	struct tariff_row *found = NULL;
 	for (struct tariff_row *row = tariff->rows;
 		row < tariff->rows + tariff->count; row++) {
 		if (adds ? memcmp(&row->rate, &wanted.rate,
-				   sizeof(wanted.rate)) == 0
-			 : row->rate.minutes > 0 &&
-					id_equal(&row->id, &wanted.id))
-			return row;
+				   sizeof(wanted.rate)) != 0
+			 : row->rate.minutes == 0 ||
+					!id_equal(&row->id, &wanted.id))
+			continue;
+		if (found == NULL || (row->rate.time.from <= start &&
+					     start < row->rate.time.until))
+			found = row;
 	}
+	if (found != NULL)
+		return found;
 
 	if (adds) {
 		tariff->rows[tariff->count] = wanted;
@@ -212,6 +221,31 @@ static struct tariff_row *find_row(
 	return NULL;
 }
 
+/* Keep an old rate for the time that its successor leaves. A change of the
+ * dates alone moves the rate. */
+static void keep_rest(
+	struct tariff *tariff, struct tariff_row old, const struct rate *new)
+{
+	struct period time = old.rate.time;
+
+	if (old.rate.yen == new->yen && old.rate.minutes == new->minutes)
+		return;
+
+	if (time.from < new->time.from) {
+		old.rate.time.until = time.until < new->time.from
+					      ? time.until
+					      : new->time.from;
+		tariff->rows[tariff->count++] = old;
+	}
+	if (new->time.until < time.until) {
+		old.rate.time = time;
+		old.rate.time.from = time.from > new->time.until
+					     ? time.from
+					     : new->time.until;
+		tariff->rows[tariff->count++] = old;
+	}
+}
+
 static bool apply(
 	struct api_call *call, struct tariff *tariff, const cJSON *item)
 {
@@ -221,10 +255,18 @@ static bool apply(
 					 : NULL;
 	int64_t action = member_integer(change, "processingType", 0);
 
-	if (row != NULL && action == PRICE_REMOVE)
-		row->rate.minutes = 0;
-	else if (row != NULL && action == PRICE_CHANGE)
-		read_rate(call, &row->rate, change);
+	for (size_t i = 0;
+		row != NULL && action == PRICE_REMOVE && i < tariff->count;
+		i++) {
+		if (id_equal(&tariff->rows[i].id, &row->id))
+			tariff->rows[i].rate.minutes = 0;
+	}
+	if (row != NULL && action == PRICE_CHANGE) {
+		struct tariff_row old = *row;
+
+		if (read_rate(call, &row->rate, change))
+			keep_rest(tariff, old, &row->rate);
+	}
 
 	cJSON_Delete(change);
 	return call->status == 0;
@@ -258,6 +300,14 @@ static bool check_overlaps(struct api_call *call, const struct tariff *tariff)
 	return true;
 }
 
+static bool is_changed(
+	const struct tariff *tariff, const struct tariff *before, size_t row)
+{
+	return row >= before->count ||
+	       memcmp(&tariff->rows[row], &before->rows[row],
+		       sizeof(tariff->rows[row])) != 0;
+}
+
 bool prices_write(
 	struct perch_tx *tx, struct api_call *call, const struct named_pad *pad)
 {
@@ -274,23 +324,24 @@ bool prices_write(
 			return false;
 	}
 
-	/* A port has few places for prices. So the removals come first, and
-	 * those of the rates whose time is over. */
-	for (size_t i = 0; i < tariff.count; i++) {
-		struct tariff_row *row = &tariff.rows[i];
+	/* A port has few places for prices, so the removals come first. The
+	 * ledger itself drops the rates whose time is over. */
+	time_ms now = clock_wall();
+	for (size_t i = 0; i < before.count; i++) {
+		struct tariff_row old = before.rows[i];
 
-		if (row->rate.time.until <= clock_wall())
-			row->rate.minutes = 0;
-		if (row->rate.minutes == 0 && i < before.count)
-			add_operation(tx, &tariff, row);
+		old.rate.minutes = 0;
+		if (now < old.rate.time.until &&
+			is_changed(&tariff, &before, i))
+			add_operation(tx, &tariff, &old);
 	}
 
 	for (size_t i = 0; i < tariff.count; i++) {
-		const struct tariff_row *row = &tariff.rows[i];
+		struct tariff_row *row = &tariff.rows[i];
 
-		if (row->rate.minutes > 0 &&
-			(i >= before.count || memcmp(row, &before.rows[i],
-						      sizeof(*row)) != 0))
+		if (row->rate.time.until <= now)
+			row->rate.minutes = 0;
+		if (row->rate.minutes > 0 && is_changed(&tariff, &before, i))
 			add_operation(tx, &tariff, row);
 	}
 	return check_overlaps(call, &tariff);

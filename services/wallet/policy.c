@@ -265,24 +265,18 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 
 	change->port = wallet_text(wallet, "port");
 	change->pad = wallet_text(wallet, "pad");
-	if (change->expression == NULL &&
-		(change->pad != NULL || wallet_text(wallet, "from") != NULL ||
-			wallet_text(wallet, "until") != NULL))
-		wallet_refuse(wallet, "--remove",
-			"this removes all of it at once; to end it later, set "
-			"it again with --until",
-			"すぐに全体を削除します。後で終わらせるには、--until "
-			"を付けて設定し直してください");
 
 	if (change->expression != NULL)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
 	wallet_open(wallet, needs);
-	if (change->expression == NULL)
-		return EXIT_GRANTED;
 
 	int code = EXIT_GRANTED;
-	if (wallet->has_evaluator) {
+	/* A removal without dates must work while the evaluator is down. */
+	if (wallet->has_evaluator &&
+		(change->expression != NULL ||
+			wallet_text(wallet, "from") != NULL ||
+			wallet_text(wallet, "until") != NULL)) {
 		wallet_await_evaluator(wallet);
 		code = policy_ask(wallet, change->port, &answer);
 	}
@@ -302,9 +296,6 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 			"さい");
 
 	if (policy != NULL) {
-		if (policy->prices_count > 0)
-			memcpy(change->currency, policy->prices[0].currency,
-				sizeof(change->currency));
 		warn(wallet, policy, change);
 		warn_of_weather(wallet, &policy->weather, change);
 	}

@@ -18,8 +18,6 @@ struct clause_change {
 	const char *expression; /* NULL: remove the clause */
 	uint32_t fields;        /* the fields that it reads */
 	int64_t from, until;    /* 0: not given */
-	char currency[sizeof(
-		((struct perch_clause *)0)->currency)]; /* the port's so far */
 };
 
 /* Check the expression, connect, and read --from and --until. Exit if a setting
@@ -67,6 +65,9 @@ bool hours_closed(
 
 /* Print the price in a receipt, if it has one. */
 void policy_print_price(
+	const struct wallet *wallet, const struct perch_outcome *outcome);
+/* Print the settings that an operation has replaced, or that stay beside it. */
+void policy_print_replaced(
 	const struct wallet *wallet, const struct perch_outcome *outcome);
 /* Return why a rule has refused, or an expression is wrong; NULL for any other
  * outcome. The text is valid until the next call. */

@@ -328,6 +328,7 @@ static void print_outcome(
 			wallet_format_slot(slot, outcome->pad, outcome->start,
 				outcome->end));
 	policy_print_price(wallet, outcome);
+	policy_print_replaced(wallet, outcome);
 	if (outcome->has_reservation && !wallet->is_dry_run)
 		printf("  %s %s\n",
 			wallet_localize(wallet, "reservation", "予約番号"),

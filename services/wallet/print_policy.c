@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "service/op_text.h"
+#include "service/output.h"
+
 /* Return what to do about a field that has no value. */
 static const char *cure_for(const struct wallet *wallet, const char *field)
 {
@@ -82,4 +85,59 @@ void policy_print_price(
 			outcome->port, (unsigned long long)outcome->price,
 			outcome->currency[0] != '\0' ? " " : "",
 			outcome->currency);
+}
+
+static void print_namesake(
+	const struct wallet *wallet, const struct perch_namesake *old)
+{
+	static const char *const effects[][2] = {
+		{"no longer applies:", "適用しなくなるもの:"},
+		{"stays for its own time:", "その期間は残るもの:"},
+		{"applies as well:", "あわせて適用するもの:"},
+	};
+	char from[64], until[64];
+
+	output_line("  %s %s%s%s%s%s",
+		wallet_localize(wallet, effects[old->effect][0],
+			effects[old->effect][1]),
+		old->expression, old->currency[0] != '\0' ? " " : "",
+		old->currency,
+		old->pad[0] != '\0'
+			? wallet_localize(wallet, ", on pad ", "、パッド ")
+			: "",
+		old->pad);
+
+	wallet_format_time(from, old->from);
+	if (old->until == 0)
+		printf(wallet_localize(
+			       wallet, "    from %s on\n", "    %s 以降\n"),
+			from);
+	else
+		printf(wallet_localize(wallet, "    from %s until %s\n",
+			       "    %s から %s まで\n"),
+			from, wallet_format_time(until, old->until));
+}
+
+void policy_print_replaced(
+	const struct wallet *wallet, const struct perch_outcome *outcome)
+{
+	const struct perch_former *former = &outcome->former;
+	char text[OP_TEXT_SIZE];
+
+	if (outcome->has_former)
+		output_line("  %s %s",
+			wallet_localize(wallet, "replaced:", "変更前:"),
+			op_text(text, former->kind,
+				view_of(former->body.data, former->body.size)));
+
+	for (size_t i = 0; i < outcome->namesakes_count; i++)
+		print_namesake(wallet, &outcome->namesakes[i]);
+	if (outcome->namesakes_total > outcome->namesakes_count)
+		printf(wallet_localize(wallet,
+			       "  and %zu more of this name; see perch-wallet "
+			       "rules\n",
+			       "  ほかに同じ名前のものが %zu "
+			       "件あります。perch-wallet rules "
+			       "で確かめてください\n"),
+			outcome->namesakes_total - outcome->namesakes_count);
 }

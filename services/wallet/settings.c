@@ -183,8 +183,8 @@ static bool read_pads(struct perch_port *port, const char *list)
 
 		if (port->pads_count == PERCH_PADS_MAX ||
 			!take_name(pad->name, at, name) ||
-			!take_name(pad->group, grouped ? at + name + 1 : at,
-				grouped ? size - name - 1 : name))
+			(grouped && !take_name(pad->group, at + name + 1,
+					    size - name - 1)))
 			return false;
 		port->pads_count++;
 		at += size;

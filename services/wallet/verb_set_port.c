@@ -7,7 +7,8 @@ static const struct setting own[] = {
 	{"name", "NAME", "name of the port", NULL, true},
 	{"pads", "LIST",
 		"pads to add or to move to another group, like C,D/north. Pads "
-		"of one group share an approach"},
+		"of one group share an approach. Without a group, a pad keeps "
+		"the one that it has; A/A gives it its own"},
 	{"at", "LAT,LON",
 		"latitude and longitude in degrees, like 35.5494,139.7798, for "
 		"maps"},

@@ -9,20 +9,23 @@
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
-	{"name", "NAME", "name of the price; it replaces the one of this name",
+	{"name", "NAME",
+		"name of the price; for its time, it replaces the one of this "
+		"name and pad",
 		NULL, true},
 	{"price", "FORMULA",
 		"the price of one reservation, a whole number; see below"},
 	{"currency", "UNIT",
 		"unit of all prices of the port, up to 8 characters: JPY, or "
-		"EUR-cent for hundredths (default: that of its present "
-		"prices)"},
+		"EUR-cent for hundredths (default: that of its other prices)"},
 	{"pad", "NAME", "apply the price to this pad only"},
 	{"from", "DAY",
 		"apply it to windows that start from this day on, like "
 		"2027-01-01 (default: at once)"},
 	{"until", "DAY", "apply it only before this day or time"},
-	{"remove", NULL, "remove the price of this name"},
+	{"remove", NULL,
+		"remove the price of this name and pad, planned ones too; with "
+		"--from or --until, only for that time"},
 	{0},
 };
 
@@ -49,9 +52,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.name = change.name,
 		.pad = change.pad,
 		.formula = change.expression,
-		.currency = wallet_text(wallet, "currency") != NULL
-				    ? wallet_text(wallet, "currency")
-				    : change.currency,
+		.currency = wallet_text(wallet, "currency"),
 		.from = change.from,
 		.until = change.until,
 	};
@@ -76,7 +77,9 @@ const struct verb verb_set_price = {
 	.name = "set-price",
 	.group = GROUP_CONTROL,
 	.summary = "give a port a price",
-	.doc = "Give a port a price. A port has up to 4, and a reservation "
+	.doc = "Give a port a price. A port has up to 4 at one time. An older "
+	       "one of the same name and pad applies until --from, and again "
+	       "after --until; a planned one stays. A reservation "
 	       "costs their sum at its start; a negative one is a discount. "
 	       "The receipt records that sum, and `perch-wallet statement` "
 	       "adds up a month. A take-off and its landing are two "
@@ -90,7 +93,11 @@ const struct verb verb_set_price = {
 		    "  perch-wallet set-price --port haneda --name evening "
 		    "--currency JPY \\\n"
 		    "      --price '500 * (minute >= 18:00 and movement == "
-		    "arrival)'",
+		    "arrival)'\n"
+		    "  perch-wallet set-price --port haneda --name base "
+		    "--price 400 --from 2027-04-01\n"
+		    "  perch-wallet set-price --port haneda --name evening "
+		    "--remove --from 2027-04-01",
 	.notes = policy_help,
 	.settings = own,
 	.granted = "the price is set",

@@ -14,8 +14,9 @@ enum { TEXT_JA_SIZE = sizeof(((struct perch_clause *)0)->text_ja) };
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"name", "NAME",
-		"name of the rule; it replaces the one of this name (default "
-		"with --open: hours)"},
+		"name of the rule; for its time, it replaces the one of this "
+		"name and pad (default "
+		"with --open: hours, and a mark of --when if that is given)"},
 	{"when", "CONDITION", "refuse a request if this is true; see below"},
 	{"open", "HOURS",
 		"refuse outside these hours, like 'mon-fri 06:00-22:00, sat "
@@ -32,7 +33,9 @@ static const struct setting own[] = {
 	{"dry-run", NULL,
 		"send nothing; list the port's reservations that the rule "
 		"would have refused"},
-	{"remove", NULL, "remove the rule of this name"},
+	{"remove", NULL,
+		"remove the rule of this name and pad, planned ones too; with "
+		"--from or --until, only for that time"},
 	{0},
 };
 
@@ -185,6 +188,21 @@ static void check_settings(const struct wallet *wallet,
 			"拒否された運航者に示す文を指定してください");
 }
 
+/* Hours for different conditions, such as summer and winter, must not replace
+ * each other. So the default name has a hash of the condition. */
+static const char *name_of_hours(const struct wallet *wallet)
+{
+	static char name[PERCH_NAME_MAX + 1];
+	const char *when = policy_expression(wallet, "when");
+	char hex[9];
+
+	if (when == NULL)
+		return "hours";
+	struct hash hash = hash_bytes(view_text(when));
+	snprintf(name, sizeof(name), "hours-%s", perch_hex(hex, &hash, 4));
+	return name;
+}
+
 static int run_verb(struct wallet *wallet)
 {
 	char text[TEXT_SIZE], text_ja[TEXT_JA_SIZE];
@@ -203,7 +221,7 @@ static int run_verb(struct wallet *wallet)
 	struct perch_tx tx;
 
 	if (change.name == NULL && has_hours)
-		change.name = "hours";
+		change.name = name_of_hours(wallet);
 	check_settings(wallet, &change, rule.text);
 
 	int code = policy_prepare(wallet, &change,
@@ -240,7 +258,9 @@ const struct verb verb_set_rule = {
 	.group = GROUP_CONTROL,
 	.summary = "give a port a rule, such as a curfew",
 	.doc = "Give a port a rule of its own: opening hours, a curfew, a "
-	       "limit of movements, of mass or of wind. A port has up to 8. A "
+	       "limit of movements, of mass or of wind. A port has up to 8 at "
+	       "one time. An older one of the same name and pad applies until "
+	       "--from, and again after --until; a planned one stays. A "
 	       "rule says when to REFUSE. It decides about new, amended and "
 	       "extended reservations and about go-arounds; if it reads the "
 	       "weather, about clearances instead. Reservations that exist "

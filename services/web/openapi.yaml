@@ -522,6 +522,21 @@ components:
         contradicts: {type: string, description: "a landing was reported here, but the aircraft flies to another port: its reservation there"}
         price: {type: integer, description: "of the reservation, if a price of the port applies"}
         currency: {type: string, description: "of the price; empty: not named"}
+        replaced: {type: string, description: "the operation that would set the former values again"}
+        namesakes_total: {type: integer, description: "other rules or prices of this name that the operation has met"}
+        namesakes:
+          type: array
+          description: the first four of them
+          items:
+            type: object
+            required: [effect, expression, currency, pad, from, until]
+            properties:
+              effect: {type: string, enum: [replaced, stays, beside], description: "in [from, until)"}
+              expression: {type: string, description: "a long one is cut"}
+              currency: {type: string}
+              pad: {type: string}
+              from: {type: integer}
+              until: {type: integer, description: "0: no end"}
         fault: {type: string, description: "of a refusal with `bad_rule`: a word of schemas/policy.md"}
         at: {type: integer, description: "first byte of the wrong part of the expression, from 0"}
         size: {type: integer, description: bytes of that part}

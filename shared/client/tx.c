@@ -161,7 +161,9 @@ static size_t write_pads(
 	}
 	for (size_t i = 0; i < port->pads_count; i++) {
 		out[i].name = write_name(err, port->pads[i].name);
-		out[i].group = write_name(err, port->pads[i].group);
+		out[i].group = port->pads[i].group[0] == '\0'
+				       ? view_text("")
+				       : write_name(err, port->pads[i].group);
 	}
 	return port->pads_count;
 }

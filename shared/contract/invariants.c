@@ -6,6 +6,7 @@
 
 #include "base/hex.h"
 #include "contract/pad.h"
+#include "contract/policy_state.h"
 #include "contract/reservation.h"
 
 const char *invariant_text(int rule)
@@ -168,6 +169,29 @@ static bool miscounted(const struct state *state, const struct port *port)
 	return on_pads != counted;
 }
 
+/* True if two clauses of a list must not apply at one time, but do. */
+static bool clauses_clash(const struct policy *policy, enum expression_use use)
+{
+	for (size_t i = 0; i < policy->lists[use].count; i++) {
+		const struct port_clause *a = policy_clause(policy, use, i);
+
+		for (size_t k = 0; k < i; k++) {
+			const struct port_clause *b =
+				policy_clause(policy, use, k);
+
+			if (a->time.from < b->time.until &&
+				b->time.from < a->time.until &&
+				((a->pad == b->pad &&
+					 view_equal(name_view(&a->name),
+						 name_view(&b->name))) ||
+					!view_equal(name_view(&a->currency),
+						name_view(&b->currency))))
+				return true;
+		}
+	}
+	return false;
+}
+
 bool violation_in_port(
 	const struct state *state, uint32_t index, struct violation *found)
 {
@@ -176,6 +200,10 @@ bool violation_in_port(
 	for (size_t i = 0; i < port->group_count; i++) {
 		if (violation_in_group(state, port, &port->groups[i], found))
 			return true;
+	}
+	for (unsigned use = 0; port->has_policy && use < CLAUSE_LISTS; use++) {
+		if (clauses_clash(port->policy, use))
+			return violation_report(found, 20, NULL);
 	}
 	return miscounted(state, port) && violation_report(found, 11, NULL);
 }

@@ -31,7 +31,9 @@
 	X(14, "one aircraft in two places")                                    \
 	X(15, "one id with two effects")                                       \
 	X(17, "more reserved than the quota")                                  \
-	X(19, "a reservation for an aircraft of another operator")
+	X(19, "a reservation for an aircraft of another operator")             \
+	X(20, "two rules or prices of one name at one time, or two "           \
+	      "currencies")
 
 struct violation {
 	int rule;

@@ -4,6 +4,7 @@
  * The ledger cannot weigh it. It records what the operator has signed, until
  * the authority signs a description: only the authority changes that one.
  */
+#include "contract/former.h"
 #include "contract/aircraft.h"
 
 #include "gen/operations.h"
@@ -25,14 +26,16 @@ enum refusal op_describe_aircraft_apply(
 		return REFUSAL_AIRCRAFT_TAKEN;
 
 	/* The operator may repeat the authority's values, without an effect. */
-	if (!by_authority &&
-		state_aircraft_description(state, op->aircraft, &old) &&
-		old.by_authority)
+	bool has_old = state_aircraft_description(state, op->aircraft, &old);
+	if (!by_authority && has_old && old.by_authority)
 		return old.aircraft_class == op->aircraft_class &&
 				       old.mass == op->mass
 			       ? REFUSAL_GRANTED
 			       : REFUSAL_AUTHORITY_MASS;
 
+	if (has_old)
+		FORMER(context, op_describe_aircraft, op->aircraft,
+			old.aircraft_class, old.mass);
 	aircraft_describe(
 		state, &(struct record_description){op->aircraft,
 			       op->aircraft_class, op->mass, by_authority});

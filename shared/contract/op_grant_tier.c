@@ -3,6 +3,7 @@
  * A tier is a priority: a higher one displaces a lower one. The operator may
  * reserve with tiers up to this one. Its present reservations keep their tier.
  */
+#include "contract/former.h"
 #include "contract/window.h"
 
 #include "gen/operations.h"
@@ -16,6 +17,9 @@ enum refusal op_grant_tier_apply(
 	if (index == TABLE_NONE)
 		return REFUSAL_UNKNOWN_PARTY;
 	struct party *party = state_party_at(state, index);
+
+	if (party->tier != 0)
+		FORMER(context, op_grant_tier, op->party, party->tier);
 	table_touch(&state->parties, index);
 	party->tier = (uint8_t)op->tier;
 	mark_party(state, index);

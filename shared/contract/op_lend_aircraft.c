@@ -5,6 +5,7 @@
  * ports' prices. The owner can take the aircraft back at any time, but a flight
  * that has begun keeps its landing place.
  */
+#include "contract/former.h"
 #include "contract/aircraft.h"
 #include "contract/window.h"
 
@@ -24,6 +25,10 @@ enum refusal op_lend_aircraft_apply(
 	if (owner != context->party)
 		return REFUSAL_AIRCRAFT_TAKEN;
 
+	uint32_t old = aircraft_hirer(state, op->aircraft);
+	if (old != TABLE_NONE)
+		FORMER(context, op_lend_aircraft, op->aircraft,
+			view_of(&state_party_at(state, old)->key, KEY_SIZE));
 	aircraft_lend(state, op->aircraft, hirer == owner ? TABLE_NONE : hirer);
 	aircraft_cancel_others(context, op->aircraft);
 	return REFUSAL_GRANTED;

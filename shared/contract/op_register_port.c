@@ -80,7 +80,8 @@ enum refusal op_register_port_apply(
 	for (size_t i = 0; i < op->pads_count; i++)
 		record.pads[i] = (struct record_pad){
 			.name = op->pads[i].name,
-			.group = op->pads[i].group,
+			.group = op->pads[i].group.size > 0 ? op->pads[i].group
+							    : op->pads[i].name,
 			.open = 1,
 		};
 	if (!effort_spend(state) || state_add_port(state, &record) != ERR_OK)

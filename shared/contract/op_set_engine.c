@@ -2,6 +2,7 @@
  *
  * The nodes report which engines they can run only after this (era.c).
  */
+#include "contract/former.h"
 #include "contract/era.h"
 
 #include "gen/operations.h"
@@ -24,14 +25,16 @@ enum refusal op_set_engine_apply(
 
 	if (!can_change(present) || !can_change(op->engine))
 		return REFUSAL_ENGINE;
-	if (op->engine == present) {
-		engine_plan_set(state, (struct engine_plan){.height = 0});
-		return REFUSAL_GRANTED;
-	}
-	if (op->height <= context->height)
+	if (op->engine == present)
+		plan = (struct engine_plan){.height = 0};
+	else if (op->height <= context->height)
 		return REFUSAL_PAST;
-	if (!era_suits_weights(state, plan.engine))
+	else if (!era_suits_weights(state, plan.engine))
 		return REFUSAL_ONE_VOTE;
+
+	if (state->engine_plan.height != 0)
+		FORMER(context, op_set_engine, state->engine_plan.engine,
+			state->engine_plan.height);
 	engine_plan_set(state, plan);
 	return REFUSAL_GRANTED;
 }

@@ -1,8 +1,11 @@
 /* contract/op_set_local_time.c -- `set_local_time`: set the clock that a port's
  * rules and prices use.
  */
+#include "contract/former.h"
 #include "contract/policy_state.h"
 #include "contract/window.h"
+
+#include <string.h>
 
 #include "gen/operations.h"
 
@@ -19,6 +22,18 @@ static bool has_clause_of_authority(const struct policy *policy, time_ms now)
 		}
 	}
 	return false;
+}
+
+static void write_former(struct op_context *context, struct view port,
+	const struct local_time *old)
+{
+	struct op_set_local_time op = {
+		port, old->offset, .changes_count = old->count};
+	uint8_t body[FORMER_BYTES_MAX];
+
+	memcpy(op.changes, old->changes, sizeof(op.changes));
+	former_write(context, view_of(body, op_set_local_time_encode(
+						    body, sizeof(body), &op)));
 }
 
 enum refusal op_set_local_time_apply(
@@ -39,9 +54,13 @@ enum refusal op_set_local_time_apply(
 		return REFUSAL_AUTHORITY_RULE;
 
 	waiting_note_port(state, where.port);
+	struct local_time old = policy->local;
 	arena_touch(state->arena, &policy->local, sizeof(policy->local));
-	return local_time_set(&policy->local, op->offset, op->changes,
-		       op->changes_count)
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_MALFORMED;
+	if (!local_time_set(
+		    &policy->local, op->offset, op->changes, op->changes_count))
+		return REFUSAL_MALFORMED;
+
+	if (old.is_set)
+		write_former(context, op->port, &old);
+	return REFUSAL_GRANTED;
 }

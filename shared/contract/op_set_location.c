@@ -1,4 +1,5 @@
 /* contract/op_set_location.c -- `set_location`: set the location of a port. */
+#include "contract/former.h"
 #include "contract/location.h"
 #include "contract/window.h"
 
@@ -12,8 +13,13 @@ enum refusal op_set_location_apply(
 	if (!port_find(context->state, op->port, &where.port))
 		return REFUSAL_UNKNOWN_PAD;
 	enum refusal code = window_check_signer(context, &where);
-	if (code == REFUSAL_GRANTED)
-		location_set(context->state, where.port, op->latitude,
-			op->longitude);
-	return code;
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	const struct port *port = &context->state->ports[where.port];
+	if (port->is_located)
+		FORMER(context, op_set_location, op->port, port->latitude,
+			port->longitude);
+	location_set(context->state, where.port, op->latitude, op->longitude);
+	return REFUSAL_GRANTED;
 }

@@ -5,6 +5,7 @@
  * nobody could change that again. A quota below the number of live reservations
  * prevents new ones, but ends no existing one.
  */
+#include "contract/former.h"
 #include "contract/window.h"
 
 #include "gen/operations.h"
@@ -22,11 +23,17 @@ enum refusal op_set_party_apply(
 	struct party *party = state_party_at(state, index);
 	if (party->role == ROLE_AUTHORITY && op->up == 0)
 		return REFUSAL_ROLE;
+
+	uint32_t quota = op->quota == QUOTA_UNCHANGED ? party->quota
+						      : (uint32_t)op->quota;
+	bool up = op->up == UP_UNCHANGED ? party->up : op->up != 0;
+	if (quota != party->quota || up != party->up)
+		FORMER(context, op_set_party, op->party, party->quota,
+			party->up);
+
 	table_touch(&state->parties, index);
-	if (op->quota != QUOTA_UNCHANGED)
-		party->quota = (uint32_t)op->quota;
-	if (op->up != UP_UNCHANGED)
-		party->up = op->up != 0;
+	party->quota = quota;
+	party->up = up;
 	mark_party(state, index);
 	return REFUSAL_GRANTED;
 }

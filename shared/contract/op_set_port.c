@@ -78,10 +78,14 @@ static enum refusal set_pads(struct port *port, const struct op_set_port *op)
 	for (size_t i = 0; i < op->pads_count; i++) {
 		if (!is_name(op->pads[i].name) || !is_name(op->pads[i].group))
 			return REFUSAL_MALFORMED;
+		size_t known = port->pad_count;
 		size_t at = find_or_add_pad(port, op->pads[i].name);
 		if (at == PADS_MAX)
 			return REFUSAL_FULL;
-		name_set(&names[at], op->pads[i].group);
+		if (op->pads[i].group.size > 0)
+			name_set(&names[at], op->pads[i].group);
+		else if (at == known)
+			names[at] = port->pads[at].name;
 	}
 	set_groups(port, names);
 	return REFUSAL_GRANTED;

@@ -3,6 +3,7 @@
  * The ledger follows the new version from a given height on. Each voter must
  * have reported that its release supports that version (`know_rules`).
  */
+#include "contract/former.h"
 #include "contract/rules.h"
 #include "contract/window.h"
 
@@ -40,6 +41,9 @@ enum refusal op_set_rules_apply(
 		if (op->height <= context->height)
 			return REFUSAL_PAST;
 	}
+
+	if (rules.next != 0)
+		FORMER(context, op_set_rules, rules.next, rules.height);
 	rules.next = (uint8_t)op->version;
 	rules.height = op->version == 0 ? 0 : op->height;
 	rules_set(state, rules);

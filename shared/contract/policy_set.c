@@ -71,13 +71,17 @@ static bool same_currency(
 	return view_equal(name_view(&a->currency), name_view(&b->currency));
 }
 
-/* True if two clauses of one time line decide alike. */
-static bool same_meaning(
-	const struct port_clause *a, const struct port_clause *b)
+/* True if two clauses differ only in their time. */
+static bool is_alike(const struct port_clause *a, const struct port_clause *b)
 {
 	return clause_same_line(a, b) && same_currency(a, b) &&
+	       a->by_authority == b->by_authority &&
 	       view_equal(view_of(a->source, a->source_size),
-		       view_of(b->source, b->source_size));
+		       view_of(b->source, b->source_size)) &&
+	       view_equal(view_of(a->text, a->text_size),
+		       view_of(b->text, b->text_size)) &&
+	       view_equal(view_of(a->text_ja, a->text_ja_size),
+		       view_of(b->text_ja, b->text_ja_size));
 }
 
 /* ---- completing the request ---- */
@@ -139,7 +143,7 @@ static bool restates(const struct change *change, time_ms now)
 
 		if (clause_same_line(old, &change->clause))
 			found = start == change->time.from &&
-				same_meaning(old, &change->clause);
+				is_alike(old, &change->clause);
 	}
 	return found;
 }
@@ -351,12 +355,7 @@ static void join_equal(struct change *change)
 		const struct port_clause *a = clause_at(change, i - 1),
 					 *b = clause_at(change, i);
 
-		if (a->time.until != b->time.from || !same_meaning(a, b) ||
-			a->by_authority != b->by_authority ||
-			!view_equal(view_of(a->text, a->text_size),
-				view_of(b->text, b->text_size)) ||
-			!view_equal(view_of(a->text_ja, a->text_ja_size),
-				view_of(b->text_ja, b->text_ja_size)))
+		if (a->time.until != b->time.from || !is_alike(a, b))
 			continue;
 		policy_retime(change->state, change->policy, change->use, i - 1,
 			(struct period){a->time.from, b->time.until});

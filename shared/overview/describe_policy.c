@@ -6,10 +6,43 @@
 #include <perch/policy.h>
 
 #include "contract/expression.h"
+#include "service/op_text.h"
+
+static void put_namesakes(
+	struct json *json, const struct perch_outcome *outcome)
+{
+	static const char *const effects[] = {"replaced", "stays", "beside"};
+
+	json_number(json, "namesakes_total", outcome->namesakes_total);
+	json_array(json, "namesakes");
+	for (size_t i = 0; i < outcome->namesakes_count; i++) {
+		const struct perch_namesake *old = &outcome->namesakes[i];
+
+		json_object(json, NULL);
+		json_text(json, "effect", effects[old->effect]);
+		json_text(json, "expression", old->expression);
+		json_text(json, "currency", old->currency);
+		json_text(json, "pad", old->pad);
+		json_number(json, "from", old->from);
+		json_number(json, "until", old->until);
+		json_end(json);
+	}
+	json_end(json);
+}
 
 void describe_policy_outcome(
 	struct json *json, const struct perch_outcome *outcome)
 {
+	const struct perch_former *former = &outcome->former;
+	char text[OP_TEXT_SIZE];
+
+	if (outcome->has_namesakes)
+		put_namesakes(json, outcome);
+	if (outcome->has_former)
+		json_text(json, "replaced",
+			op_text(text, former->kind,
+				view_of(former->body.data, former->body.size)));
+
 	if (outcome->has_price) {
 		json_number(json, "price", (int64_t)outcome->price);
 		json_text(json, "currency", outcome->currency);

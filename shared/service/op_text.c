@@ -38,7 +38,7 @@ static void add_number(struct op_line *line, const struct schema_member *member)
 	struct tm utc;
 	char date[32];
 
-	if (strcmp(member->type, "new_time") == 0 && value == member->max)
+	if (strncmp(member->type, "new_", 4) == 0 && value == member->max)
 		return; /* no change */
 
 	if (strcmp(member->type, "utc_offset") == 0) {

@@ -43,7 +43,10 @@ static bool in_line(const struct naive_clause *a, const struct naive_clause *b)
 static bool is_alike(const struct naive_clause *a, const struct naive_clause *b)
 {
 	return in_line(a, b) && strcmp(a->source, b->source) == 0 &&
-	       strcmp(a->currency, b->currency) == 0;
+	       strcmp(a->currency, b->currency) == 0 &&
+	       a->by_authority == b->by_authority &&
+	       strcmp(a->text, b->text) == 0 &&
+	       strcmp(a->text_ja, b->text_ja) == 0;
 }
 
 static int compare_clauses(const void *left, const void *right)
@@ -218,10 +221,7 @@ static void join(struct list *list)
 		struct naive_clause *a = &list->at[count > 0 ? count - 1 : 0],
 				    *b = &list->at[i];
 
-		if (count > 0 && is_alike(a, b) && a->until == b->from &&
-			a->by_authority == b->by_authority &&
-			strcmp(a->text, b->text) == 0 &&
-			strcmp(a->text_ja, b->text_ja) == 0)
+		if (count > 0 && is_alike(a, b) && a->until == b->from)
 			a->until = b->until;
 		else
 			memmove(&list->at[count++], b, sizeof(*b));

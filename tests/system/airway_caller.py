@@ -353,6 +353,18 @@ def the_owner_sets_prices(c, _):
                       "price": 800}))
     same([charged(c, "haneda", start, 21) for start in (10000, 11000)], [0, 800])
 
+    # The old rate goes on before and after a new one. New dates alone move it.
+    same_id = {"processingType": 2, "priceId": rates[1]["priceId"]}
+    for _ in range(2):
+        alice.ok(*change({**same_id, "price": 900, "effectiveStartTime":
+                          at(11400), "effectiveEndTime": at(11600)}))
+    same([charged(c, "haneda", start, 21) for start in (11100, 11400, 11700)],
+         [800, 900, 800])
+    alice.ok(*change({**same_id, "effectiveEndTime": at(11200)}))
+    same([charged(c, "haneda", start, 21) for start in (11150, 11300)], [800, 0])
+    alice.ok(*change({**same_id, "processingType": 3}))
+    same(c.wallet("bob", "rules", "haneda")["prices"], [])
+
 
 def health(c, service):
     anybody = Caller(service)

@@ -341,8 +341,7 @@ def no_such_thing(c, alice):
             (["--for", "longer than 0s"], ["fly", "--for", "0s"]),
             (["--prove", "leave out --from"],
              ["inquire", "naha", "--prove", "--from", "+1h"]),
-            (["--quota", "missing", "does not keep"],
-             ["set-party", "--set", "down", "--party", "0" * 64]),
+            (["--quota --set", "missing"], ["set-party", "--party", "0" * 64]),
             (["--at", "LATITUDE,LONGITUDE"],
              ["set-port", "--name", "naha", "--at", "95,0"]),
             (["none.pass", "No such file"], ["verify", "none.pass"])):

@@ -150,6 +150,11 @@ def page_follows(c, view):
              time.strftime("%FT%TZ", time.gmtime(BEGIN // 1000)))
     set_rule(c, *works, code=1)
     view.sees("#proposals", "name=works", 10)
+    one, = c.wallet("alice", "proposals")["proposals"]
+    view.sees("#proposals", "withdraw " + one["hash"])
+    c.wallet("authority", "withdraw", one["hash"])
+    until(is_hidden, 10, "the withdrawn proposal is gone")
+    set_rule(c, *works, code=1)
     set_rule(c, *works, who="second")
     until(lambda: view.read("#pads .forbidden") == ["works: Repairs"] * 2 and
           is_hidden(), 10, "both pads have stripes")

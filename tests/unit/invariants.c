@@ -3,13 +3,14 @@
  * directly, without the contract's operations. contract/invariants.h lists the
  * rules with their numbers.
  */
-#include "ledger_ops.h"
+#include "policy_ops.h"
 
 #include "chain_fixture.h"
 #include "contract/aircraft.h"
 #include "contract/internal.h"
 #include "contract/invariants.h"
 #include "contract/loose_end.h"
+#include "contract/policy_state.h"
 #include "contract/reservation.h"
 
 AROUND_EACH(ledger_open, ledger_close);
@@ -39,6 +40,25 @@ TEST(clean)
 	assert_int_equal(emergency(ALICE, &flight.arrival, "east", "c"), 0);
 	assert_int_equal(violated_state_rule(), 0);
 	assert_null(invariant_text(16));
+}
+
+TEST(prices)
+{
+	assert_int_equal(set_price(TOWER, "east", "a", "1"), 0);
+	assert_int_equal(set_price(TOWER, "east", "b", "2"), 0);
+	assert_int_equal(violated_state_rule(), 0);
+
+	uint32_t port;
+	assert_true(port_find(f->memory.state, view_text("east"), &port));
+	struct policy *policy = f->memory.state->ports[port].policy;
+	struct port_clause *second =
+		&policy->clauses[policy->lists[EXPRESSION_PRICE].slots[1]];
+	name_set(&second->currency, view_text("EUR"));
+	assert_int_equal(violated_state_rule(), 20);
+
+	name_set(&second->currency, view_text("JPY"));
+	name_set(&second->name, view_text("a"));
+	assert_int_equal(violated_state_rule(), 20);
 }
 
 TEST(group)

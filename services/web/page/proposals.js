@@ -20,10 +20,12 @@ export function drawProposals(section, state, now) {
       const added = enter.append("li");
       added.append("div");
       added.append("p");
+      added.append("small");
       return added;
     }).order();
   item.select("div").selectAll("code").data(lines).join("code").label((d) => d);
   item.select("p").label((d) => say("agreed", d.approvers.length, needed,
     d.approvers.map(({name, key}) => `${name} (${key.slice(0, 8)})`).join(", "),
     date(d.until)));
+  item.select("small").label((d) => say("to_withdraw", d.hash));
 }

@@ -173,6 +173,8 @@ const WORDS = {
     "管理者の同意を待っている変更"],
   agreed: ["{0} of {1} keys have agreed: {2}. Others can agree until {3}.",
     "{1}個中{0}個の鍵が同意済み: {2}。期限は {3} です。"],
+  to_withdraw: ["A key takes its approval back with: perch-wallet withdraw {0}",
+    "同意を撤回するには: perch-wallet withdraw {0}"],
   more_ops: ["and {0} more operations", "ほかに {0} 件の操作"],
   ops_unknown: ["This server began later and lacks the operations: " +
     "see perch-wallet proposals",
