@@ -138,10 +138,22 @@ static void move(struct api_call *call, const struct record_reservation *record,
 		enum perch_err err =
 			stays && end > was.until &&
 					start < clock_wall() + pad->port.lead
-				? perch_tx_extend(&tx, &id, end)
-				: perch_tx_amend(&tx, &id,
-					  (unsigned)record->version, name,
-					  start, end);
+				? perch_tx_extend(
+					  &tx, &id, end, PERCH_PRICE_ANY, NULL)
+				: perch_tx_amend(&tx,
+					  &(struct perch_amend){
+						  &id,
+						  (unsigned)record->version,
+						  name,
+						  start,
+						  end,
+						  .price_max = PERCH_PRICE_ANY,
+						  .hourly_max = PERCH_PRICE_ANY,
+						  .alternate_price_max =
+							  PERCH_PRICE_ANY,
+						  .alternate_hourly_max =
+							  PERCH_PRICE_ANY,
+					  });
 		CHECK(err == PERCH_OK);
 		ledger_submit(call, &call->company->pair, &tx);
 	}

@@ -90,10 +90,11 @@ static enum perch_err add_op(struct perch_tx *tx, const struct loop *loop,
 	case CORE_TX_REVOKE:
 		return perch_tx_revoke(tx, reservation);
 	case CORE_TX_GO_AROUND:
-		return perch_tx_go_around(tx, reservation,
-			slot->pad[0] == '\0' ? NULL : port,
-			slot->pad[0] == '\0' ? NULL : slot->pad, slot->start,
-			slot->end);
+		return perch_tx_go_around(
+			tx, &(struct perch_go_around){reservation,
+				    slot->pad[0] == '\0' ? NULL : port,
+				    slot->pad[0] == '\0' ? NULL : slot->pad,
+				    slot->start, slot->end});
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);

@@ -57,6 +57,7 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_SET_PORT_RULE] = "set the rule",
 		[PERCH_OP_SET_PRICE] = "set the price",
 		[PERCH_OP_SET_LOCAL_TIME] = "set the local time of",
+		[PERCH_OP_SET_NOTICE] = "set the notice of a port",
 		[PERCH_OP_REPORT_WEATHER] = "reported the weather at",
 		[PERCH_OP_DESCRIBE_AIRCRAFT] = "described an aircraft",
 	};

@@ -42,8 +42,17 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		start = old.start;
 	if (duration < 0)
 		duration = old.end - old.start;
-	if (perch_tx_amend(tx, &id, old.version, pad, start,
-		    start + duration) != PERCH_OK)
+	if (perch_tx_amend(tx, &(struct perch_amend){
+				       &id,
+				       old.version,
+				       pad,
+				       start,
+				       start + duration,
+				       .price_max = PERCH_PRICE_ANY,
+				       .hourly_max = PERCH_PRICE_ANY,
+				       .alternate_price_max = PERCH_PRICE_ANY,
+				       .alternate_hourly_max = PERCH_PRICE_ANY,
+			       }) != PERCH_OK)
 		wallet_refuse(wallet, pad, "not a name of a pad",
 			"パッドの名前ではありません");
 	return EXIT_GRANTED;

@@ -14,7 +14,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
-	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until")) != PERCH_OK)
+	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until"),
+		    PERCH_PRICE_ANY, NULL) != PERCH_OK)
 		wallet_refuse(wallet, "--until", "the time is before 2100",
 			"時刻は2100年より前です");
 	return EXIT_GRANTED;

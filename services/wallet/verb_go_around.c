@@ -51,8 +51,15 @@ static int run_verb(struct wallet *wallet)
 	if (port != NULL)
 		check_window(wallet, start, end);
 	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_go_around(&tx, &id, port, wallet_text(wallet, "pad"),
-		    start, end) != PERCH_OK)
+	if (perch_tx_go_around(&tx, &(struct perch_go_around){
+					    &id,
+					    port,
+					    wallet_text(wallet, "pad"),
+					    start,
+					    end,
+					    .price_max = PERCH_PRICE_ANY,
+					    .hourly_max = PERCH_PRICE_ANY,
+				    }) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
 			"name both, a port and a pad, or neither",
 			"ポートとパッドは両方を指定するか、"

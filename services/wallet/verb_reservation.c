@@ -17,7 +17,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
-	if (port == NULL || perch_tx_reservation(tx, port) != PERCH_OK)
+	if (port == NULL || perch_tx_reservation(tx, port, PERCH_PRICE_ANY,
+				    PERCH_PRICE_ANY, NULL) != PERCH_OK)
 		wallet_refuse(wallet, "--port", "which port?",
 			"ポートを指定してください");
 	return EXIT_GRANTED;

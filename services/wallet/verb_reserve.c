@@ -90,7 +90,10 @@ static void make_tx(const struct wallet *wallet,
 	const struct perch_reserve *want, struct perch_tx *tx)
 {
 	perch_tx_start(tx, PERCH_ALL);
-	enum perch_err err = perch_tx_reserve(tx, want);
+	struct perch_reserve any = *want;
+	any.price_max = any.hourly_max = PERCH_PRICE_ANY;
+	any.alternate_price_max = any.alternate_hourly_max = PERCH_PRICE_ANY;
+	enum perch_err err = perch_tx_reserve(tx, &any);
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, perch_err_name(err),
 			"a port or pad has a name of 1 to 32 letters, digits, "

@@ -125,6 +125,8 @@ static enum err read_refusal(
 		READ(detail_quota);
 	else if (code == REFUSAL_PORT_RULE)
 		READ(detail_port_rule);
+	else if (code == REFUSAL_PRICE)
+		READ(detail_quote);
 	else if (code == REFUSAL_BAD_RULE)
 		READ(detail_bad_rule);
 	else

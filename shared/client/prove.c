@@ -137,6 +137,42 @@ enum err prove_port(struct perch *client, struct view body,
 	return ERR_OK;
 }
 
+static struct record_rate rate_of(const struct perch_rate *in)
+{
+	return (struct record_rate){view_text(in->currency), in->price,
+		in->least, in->hourly, in->price_max, in->hourly_max,
+		(uint64_t)in->notice, (uint64_t)in->agreed, (uint64_t)in->start,
+		in->minutes, in->pad, in->formulas};
+}
+
+static void add_terms(struct record_terms *out, const struct perch_terms *in)
+{
+	*out = (struct record_terms){
+		.rate_count = in->rate_count > 0,
+		.alternate_count = in->alternate_count > 0,
+		.window = in->window,
+		.kind = in->kind,
+		.carried = in->carried,
+		.booked = (uint64_t)in->booked,
+		.due = in->due,
+		.limit = in->limit,
+		.until = (uint64_t)in->until,
+		.extended = in->extended,
+		.added = in->added,
+		.added_limit = in->added_limit,
+		.backed = in->backed,
+		.claimed = (uint64_t)in->claimed,
+		.asked = (uint64_t)in->asked,
+		.overdue = (uint64_t)in->overdue,
+		.gone = (uint64_t)in->gone,
+	};
+
+	if (in->rate_count > 0)
+		out->rate[0] = rate_of(in->rate);
+	if (in->alternate_count > 0)
+		out->alternate[0] = rate_of(in->alternate);
+}
+
 /* Convert a reservation to the ledger's record, whose hash the proof has. */
 static void record_of(
 	struct record_reservation *out, const struct perch_reservation *in)
@@ -163,6 +199,9 @@ static void record_of(
 		.alternate_pad = view_text(in->alternate_pad),
 	};
 
+	out->terms_count = in->terms_count > 0;
+	if (in->terms_count > 0)
+		add_terms(out->terms, in->terms);
 	if (in->has_pair)
 		out->pair = view_of(&in->pair, sizeof(in->pair));
 	if (in->has_commitment)

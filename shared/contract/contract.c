@@ -22,6 +22,9 @@ void contract_begin(
 
 	CHECK(height == state->height + 1);
 	CHECK(now > state_time_floor(state));
+	if (moves != NULL)
+		moves->due_count = moves->dues_lost = 0;
+
 	era_begin(state);
 	arena_touch(state->arena, &state->height, sizeof(state->height));
 	arena_touch(state->arena, &state->time, sizeof(state->time));
@@ -43,7 +46,7 @@ void contract_begin(
 /* A savepoint within a block, to which the state can be rolled back. */
 struct savepoint {
 	arena_mark mark;
-	size_t move_count, move_lost;
+	size_t move_count, move_lost, due_count, dues_lost;
 	bool member_free;
 };
 
@@ -55,6 +58,8 @@ static struct savepoint savepoint_take(const struct op_context *context)
 		.mark = arena_now(context->state->arena),
 		.move_count = moves != NULL ? moves->count : 0,
 		.move_lost = moves != NULL ? moves->lost : 0,
+		.due_count = moves != NULL ? moves->due_count : 0,
+		.dues_lost = moves != NULL ? moves->dues_lost : 0,
 		.member_free = *context->member_free,
 	};
 }
@@ -70,6 +75,8 @@ static void savepoint_restore(
 	if (moves != NULL) {
 		moves->count = savepoint->move_count;
 		moves->lost = savepoint->move_lost;
+		moves->due_count = savepoint->due_count;
+		moves->dues_lost = savepoint->dues_lost;
 	}
 }
 
@@ -112,6 +119,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 	if ((kind->roles >> role & 1) == 0)
 		return REFUSAL_ROLE;
 	context->cause.kind = (uint8_t)op->kind;
+	context->cause.signer = context->party;
 	enum refusal code = op_apply(context, op);
 	if (code == REFUSAL_GRANTED && !waits_for_join(context)) {
 		struct cause freed = context->cause;

@@ -8,8 +8,7 @@
 #ifndef PERCH_CONTRACT_CONTRACT_H
 #define PERCH_CONTRACT_CONTRACT_H
 
-#include "contract/refusal.h"
-#include "contract/state.h"
+#include "contract/due.h"
 
 /* Time limits, in milliseconds. */
 enum {
@@ -47,12 +46,15 @@ struct move {
 };
 
 /* All changes of reservations' states in a block, in order. Those beyond
- * MOVES_MAX are counted, not stored. */
-enum { MOVES_MAX = 2048 };
+ * MOVES_MAX are counted, not stored. The same holds for the block's lines of
+ * statements, which contract_begin empties. */
+enum { MOVES_MAX = 2048, DUES_MAX = 8192 };
 struct moves {
 	size_t count;
 	size_t lost;
+	size_t due_count, dues_lost;
 	struct move items[MOVES_MAX];
+	struct due dues[DUES_MAX];
 };
 
 /*
@@ -115,6 +117,8 @@ struct cause {
 	struct moves *moves; /* list that gets the change of state, or NULL */
 	uint8_t kind; /* causing operation; 0: time, or a slot became free */
 	uint16_t tx_index;
+	uint32_t signer; /* index of the party, if `kind` is not 0 */
+	struct bid *bid; /* NULL, or that of an operator's go-around */
 };
 
 struct op_context {

@@ -64,12 +64,13 @@ bool divert_to(struct state *state, uint32_t index, const struct window *to,
 		!rules_permit_diversion(state, index, to, false))
 		return false;
 
+	enum reservation_state next = self->state == RESERVATION_HELD
+					      ? RESERVATION_HELD
+					      : RESERVATION_CONFIRMED;
+	deal_relocate(state, index, to, next, cause);
 	table_touch(&state->reservations, index);
 	self->alternate_port = TABLE_NONE; /* an alternate can be used once */
-	reservation_set_window(state, index, to,
-		self->state == RESERVATION_HELD ? RESERVATION_HELD
-						: RESERVATION_CONFIRMED,
-		cause);
+	reservation_set_window(state, index, to, next, cause);
 	return true;
 }
 

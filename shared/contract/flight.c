@@ -164,25 +164,31 @@ void flight_protect(
 		flight_pair(state, departure, landing);
 		self->flags |= FLAG_PRESUMED;
 	}
+	terms_note_backing(state, landing);
 	flight_begin(state, landing, INT64_MAX, cause);
 	reservation_at(state, landing)->flags &= (uint8_t)~FLAG_DISPUTED;
 }
 
-/* True if the operator has a landing place for this aircraft in the air. */
-static bool has_landing_place(
-	const struct state *state, const struct reservation *self)
+bool flight_has_landing_place(
+	const struct state *state, struct view aircraft, uint32_t party)
 {
-	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t at = aircraft_first(state, aircraft);
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
 		const struct reservation *one = reservation_at(state, at);
 
-		if (one->party == self->party &&
-			(one->flags & FLAG_AIRBORNE) != 0)
+		if (one->party == party && (one->flags & FLAG_AIRBORNE) != 0)
 			return true;
 	}
 	return false;
+}
+
+static bool has_landing_place(
+	const struct state *state, const struct reservation *self)
+{
+	return flight_has_landing_place(
+		state, name_view(&self->aircraft), self->party);
 }
 
 void flight_note_departure(struct state *state, uint32_t departure)

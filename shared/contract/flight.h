@@ -86,5 +86,8 @@ void flight_withdraw_clearance(
  * about a movement from now to `until`. */
 struct application flight_weather(const struct state *state, uint32_t index,
 	const struct window *window, uint64_t movement, time_ms until);
+/* True if the operator has a landing place for this aircraft in the air. */
+bool flight_has_landing_place(
+	const struct state *state, struct view aircraft, uint32_t party);
 
 #endif

@@ -168,6 +168,7 @@ struct state {
 	struct approval approvals[APPROVALS_WAITING_MAX];
 
 	struct table reservations;
+	struct stored_terms *terms; /* one for each entry of that table */
 	struct table aircraft;
 	uint32_t deadline_count;
 	struct deadline *deadlines; /* binary heap, earliest deadline first */

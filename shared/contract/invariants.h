@@ -33,7 +33,8 @@
 	X(17, "more reserved than the quota")                                  \
 	X(19, "a reservation for an aircraft of another operator")             \
 	X(20, "two rules or prices of one name at one time, or two "           \
-	      "currencies")
+	      "currencies")                                                    \
+	X(21, "more is due than the operator has signed")
 
 struct violation {
 	int rule;

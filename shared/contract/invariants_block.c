@@ -569,5 +569,12 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 		if (violation_in_move(&check, i))
 			return true;
 	}
+	for (size_t i = 0; i < moves->due_count; i++) {
+		const struct due *line = &moves->dues[i];
+
+		if (line->amount >
+			(due_is_free(line->reason) ? 0 : line->limit))
+			return violation_report(found, 21, &line->reservation);
+	}
 	return violation_in_changed(&check);
 }

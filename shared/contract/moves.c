@@ -98,5 +98,7 @@ void moves_add(const struct state *state, const struct reservation *after,
 	at = copy_text(at, &move->record.alternate_port);
 	at = copy_text(at, &move->record.alternate_pad);
 	at = copy_text(at, &move->record.commitment);
+	at = copy_text(at, &move->record.terms[0].rate[0].currency);
+	at = copy_text(at, &move->record.terms[0].alternate[0].currency);
 	CHECK(at <= move->storage + sizeof(move->storage));
 }

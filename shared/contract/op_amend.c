@@ -36,16 +36,87 @@ static bool is_amendable(
 	       (half == TABLE_NONE || (self->flags & FLAG_AIRBORNE) == 0);
 }
 
+/* True if the operation only shortens a window that has begun, or is so near
+ * that nobody could book it now. */
+static bool gives_rest_back(const struct state *state,
+	const struct reservation *self, const struct op_amend *op)
+{
+	const struct port *port = &state->ports[self->port];
+
+	return view_equal(op->pad, name_view(&port->pads[self->pad].name)) &&
+	       (time_ms)op->start == self->start &&
+	       (time_ms)op->end < self->end &&
+	       self->start < state->time + port->lead;
+}
+
 static enum refusal may_amend(const struct op_context *context,
-	const struct reservation *self, uint64_t version)
+	const struct reservation *self, const struct op_amend *op)
 {
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
-	if (self->version != version)
+	if (self->version != op->version)
 		return REFUSAL_VERSION;
-	if (!is_amendable(context->state, self))
+	if (!is_amendable(context->state, self) &&
+		!(self->state == RESERVATION_OCCUPIED &&
+			gives_rest_back(context->state, self, op)))
 		return REFUSAL_STATE;
 	return self->version == UINT32_MAX ? REFUSAL_FULL : REFUSAL_GRANTED;
+}
+
+/* Agree on the terms of the new window. Refusals: PORT_RULE, PRICE. */
+static enum refusal agree(struct op_context *context, uint32_t index,
+	const struct window *window, const struct op_amend *op,
+	bool keeps_request)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct bid bids[] = {BID_OF(op), ALTERNATE_BID_OF(op)};
+	struct deal deal;
+
+	if (!deal_amend(state, index, window, bids, context->now, &deal)) {
+		struct application application =
+			application_of(state, index, window);
+		struct window alternate = {
+			self->alternate_port, self->alternate_pad};
+
+		return deal_refuse_unknown(context, &application, &alternate);
+	}
+	if (deal.is_too_dear)
+		return deal_refuse(context, &deal, window);
+
+	if (!keeps_request)
+		deal.terms.asked = deal.terms.overdue = 0;
+	deal_close(state, index, &deal, window, self->state, &context->cause);
+	deal_report(context, index, deal.price);
+	return REFUSAL_GRANTED;
+}
+
+/* Giving time back harms nobody, so no rule or closure refuses it. An open
+ * request for a clearance stays open. */
+static enum refusal end_earlier(
+	struct op_context *context, uint32_t index, const struct op_amend *op)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+
+	window.end = (time_ms)op->end;
+	if (window.end <= context->now)
+		return REFUSAL_PAST;
+	if (window.end - window.start < WINDOW_MS_MIN)
+		return REFUSAL_BAD_WINDOW;
+	if (!keeps_flight_gap(state, self, &window))
+		return REFUSAL_PAIR_TIME;
+	CHECK(agree(context, index, &window, op, true) == REFUSAL_GRANTED);
+
+	reservation_begin_edit(state, index);
+	reservation_set_end(state, self, window.end);
+	if (self->state == RESERVATION_HELD && self->until > self->end)
+		self->until = self->end;
+	reservation_end_edit(state, index, self->state, &context->cause);
+	waiting_note_pad(state, self->port, self->pad);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
 }
 
 enum refusal op_amend_apply(
@@ -63,7 +134,9 @@ enum refusal op_amend_apply(
 
 	/* The operator could cancel a guessed landing, and book it again. */
 	bool is_postponed = !landing_may_end_at(state, self, window.end);
-	enum refusal code = may_amend(context, self, op->version);
+	enum refusal code = may_amend(context, self, op);
+	if (code == REFUSAL_GRANTED && gives_rest_back(state, self, op))
+		return end_earlier(context, index, op);
 	if (code == REFUSAL_GRANTED)
 		code = window_find_pad(
 			state, name_view(&port->name), op->pad, &window);
@@ -95,7 +168,9 @@ enum refusal op_amend_apply(
 			state->limits.group_max)
 		code = REFUSAL_FULL;
 	if (code == REFUSAL_GRANTED)
-		code = policy_admit(context, &application);
+		code = policy_enforce(context, &application);
+	if (code == REFUSAL_GRANTED)
+		code = agree(context, index, &window, op, false);
 	if (code != REFUSAL_GRANTED)
 		return code;
 

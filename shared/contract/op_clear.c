@@ -276,6 +276,13 @@ enum refusal op_clear_apply(
 	if (code != REFUSAL_GRANTED)
 		return code;
 
+	/* On this pad, the aircraft has been paid for since this window began.
+	 */
+	struct window window = window_of(self);
+	terms_note_seen(state, name_view(&self->aircraft), &window, self->start,
+		context->now);
+	terms_note_clearance(state, index, until);
+
 	if (op->movement == MOVEMENT_DEPARTURE)
 		let_take_off(context, index);
 	else

@@ -97,6 +97,8 @@ static void take_pad(
 	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);
 	self->flags |= FLAG_AIRBORNE;
 	self->movement = MOVEMENT_ARRIVAL;
+	deal_relocate(
+		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
 	reservation_set_window(
 		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
 }
@@ -121,6 +123,7 @@ static uint32_t declare_flying(
 	flight_leave_departure(state, index, &context->cause);
 
 	end_others(context, index);
+	terms_note_backing(state, index);
 	struct window own = window_of(reservation_at(state, index));
 	if (reservation_on_pad(reservation_at(state, index)))
 		block_pad(context, index);

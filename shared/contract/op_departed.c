@@ -53,6 +53,9 @@ static void depart(
 
 	if (landing == TABLE_NONE && !has_flown_on)
 		flight_note_departure(state, fact->index);
+	if (landing != TABLE_NONE)
+		(self->nonce != 0 ? terms_note_backing : terms_note_claim)(
+			state, landing);
 	release(context, fact);
 	if (landing != TABLE_NONE)
 		flight_begin(state, landing, time, &context->cause);
@@ -73,6 +76,8 @@ enum refusal op_departed_apply(
 		return code;
 	if (!fact.cleared && !fact.was_cleared)
 		fact_record_incursion(context, &fact);
+	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
+		(time_ms)op->time);
 	if (is_departure(context, fact.index)) {
 		depart(context, &fact, (time_ms)op->time);
 		became = RESERVATION_RELEASED;

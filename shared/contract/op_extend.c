@@ -51,10 +51,29 @@ static enum refusal admit_extension(
 	application.window.start = before.start;
 	application.part = (struct period){more->start, more->end};
 	application.skipped = FIELD_BIT(LEAD);
-	enum refusal code = policy_enforce(context, &application);
-	return code != REFUSAL_GRANTED
-		       ? code
-		       : policy_surcharge(context, &application, &before);
+	return policy_enforce(context, &application);
+}
+
+/* The terms price the added time. An aircraft in the air gets it in any case,
+ * and pays what its operator has signed at most. */
+static enum refusal agree(
+	struct op_context *context, uint32_t index, const struct op_extend *op)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct bid bid = {op->price_max, 0, op->currency};
+	struct window whole = window_of(self);
+	struct deal deal;
+
+	whole.end = (time_ms)op->end;
+	deal_extend(state, index, whole.end, &bid, &deal);
+	if (deal.is_too_dear && (self->flags & FLAG_AIRBORNE) == 0)
+		return deal_refuse(context, &deal, &whole);
+
+	uint64_t before = terms_of(state, index).added;
+	deal_close(state, index, &deal, &whole, self->state, &context->cause);
+	deal_report(context, index, deal.terms.added - before);
+	return REFUSAL_GRANTED;
 }
 
 enum refusal op_extend_apply(
@@ -75,8 +94,11 @@ enum refusal op_extend_apply(
 	enum refusal code = may_extend(context, index, &more);
 	if (code == REFUSAL_GRANTED)
 		code = admit_extension(context, index, &more);
+	if (code == REFUSAL_GRANTED)
+		code = agree(context, index, op);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
 	self = reservation_begin_edit(state, index);
 	reservation_set_end(state, self, more.end);
 	reservation_end_edit(state, index, self->state, &context->cause);

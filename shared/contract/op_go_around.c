@@ -94,9 +94,10 @@ static bool take_window(struct op_context *context, uint32_t index,
 			       &context->tx->body.wallet))
 		return false;
 
-	reservation_set_window(state, index, &to,
-		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED,
-		&context->cause);
+	enum reservation_state next =
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
+	deal_relocate(state, index, &to, next, &context->cause);
+	reservation_set_window(state, index, &to, next, &context->cause);
 	return true;
 }
 
@@ -137,18 +138,6 @@ static bool is_delayed(const struct op_context *context, uint32_t index)
 	       !weather_permits(state, index, &window);
 }
 
-/* An operator pays for a window that it chooses. A price without a value must
- * not keep it in the air, so that costs nothing. */
-static void add_surcharge(
-	struct op_context *context, uint32_t index, const struct window *before)
-{
-	struct window window = window_of(reservation_at(context->state, index));
-	struct application application =
-		application_of(context->state, index, &window);
-	if (application.party == context->party)
-		(void)policy_surcharge(context, &application, before);
-}
-
 enum refusal op_go_around_apply(
 	struct op_context *context, const struct op_go_around *op)
 {
@@ -167,15 +156,23 @@ enum refusal op_go_around_apply(
 	table_touch(&state->reservations, index);
 	self->flags |= FLAG_AIRBORNE | (delayed ? FLAG_DELAYED : 0);
 
+	/* Only an operator's own signature can add to its price. */
+	struct bid bid = BID_OF(op);
+	bool is_own = self->party == context->party;
+	context->cause.bid = is_own ? &bid : NULL;
+	(is_own ? terms_note_backing : terms_note_hindrance)(state, index);
+
 	/* A port with bad weather first offers an alternate that has none. */
-	struct window before = window_of(self);
-	if ((delayed && take_alternate(context, index, true)) ||
-		take_window(context, index, op) ||
-		take_alternate(context, index, false))
-		add_surcharge(context, index, &before);
-	else if (self->state != RESERVATION_CONTINGENT)
+	bool has_moved = (delayed && take_alternate(context, index, true)) ||
+			 take_window(context, index, op) ||
+			 take_alternate(context, index, false);
+	context->cause.bid = NULL;
+	if (has_moved && is_own)
+		deal_report(context, index, bid.added);
+	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		reservation_set_state(
 			state, index, RESERVATION_CONTINGENT, &context->cause);
+
 	mark_reservation(state, self);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;

@@ -37,6 +37,7 @@ static void land_uncleared(struct op_context *context, const struct fact *fact)
 	struct state *state = context->state;
 
 	flight_leave_departure(state, fact->index, &context->cause);
+	terms_note_claim(state, fact->index);
 
 	struct reservation *self = reservation_begin_edit(state, fact->index);
 	enum reservation_state from = self->state;
@@ -96,6 +97,8 @@ static void release_landings(
 	uint32_t at;
 
 	while ((at = first_landing(state, fact)) != TABLE_NONE) {
+		terms_note_claim(state, at);
+
 		struct reservation *self = reservation_begin_edit(state, at);
 		enum reservation_state from = self->state;
 
@@ -131,6 +134,9 @@ enum refusal op_landed_apply(
 			op->aircraft, MOVEMENT_ARRIVAL, op->time, &fact);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	terms_note_seen(context->state, op->aircraft, &fact.where, 0,
+		(time_ms)op->time);
 
 	bool is_news = fact.is_fresh && !is_repeated(context->state, op, &fact);
 	if (fact.cleared) {

@@ -92,6 +92,7 @@ enum refusal op_request_clearance_apply(
 		flight_adopt(state, index, &context->cause);
 	}
 
+	terms_note_request(state, index);
 	table_touch(&state->reservations, index);
 	self->nonce = op->nonce;
 	self->asked = context->now;

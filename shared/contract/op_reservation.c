@@ -61,16 +61,12 @@ enum refusal op_reservation_apply(
 		return REFUSAL_UNKNOWN_PAD;
 	const struct port *port = &state->ports[index];
 	draft.window.port = index;
+	draft.bids[0] = BID_OF(op);
 	draft.hold = port->hold;
 	draft.window.start = context->now + port->lead;
 	draft.window.end = draft.window.start + port->duration;
 	enum refusal code = find_pad(context, &draft);
-	struct application application = window_application(context, &draft);
 	if (code == REFUSAL_GRANTED)
 		code = window_may_reserve(context, &draft);
-	if (code == REFUSAL_GRANTED)
-		code = policy_admit(context, &application);
-	if (code == REFUSAL_GRANTED)
-		window_reserve(context, &draft);
-	return code;
+	return code == REFUSAL_GRANTED ? window_reserve(context, &draft) : code;
 }

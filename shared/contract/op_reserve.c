@@ -78,6 +78,8 @@ static enum refusal read_draft(struct op_context *context,
 	draft->movement = (uint8_t)op->movement;
 	draft->tier = (uint8_t)op->tier;
 	draft->commitment = op->commitment;
+	draft->bids[0] = BID_OF(op);
+	draft->bids[1] = ALTERNATE_BID_OF(op);
 	enum refusal code =
 		window_find_pad(state, op->port, op->pad, &draft->window);
 	if (code == REFUSAL_GRANTED && op->alternate_port.size > 0)
@@ -193,9 +195,5 @@ enum refusal op_reserve_apply(
 		displace_conflicts(context, &draft, &conflicts);
 	/* The port's rules see the traffic without the displaced reservations.
 	 * A refusal brings these back. */
-	struct application application = window_application(context, &draft);
-	code = policy_admit(context, &application);
-	if (code == REFUSAL_GRANTED)
-		window_reserve(context, &draft);
-	return code;
+	return window_reserve(context, &draft);
 }

@@ -52,6 +52,7 @@ enum refusal op_vacated_apply(
 
 		fact.id = self->id;
 		became = RESERVATION_RELEASED;
+		terms_note_gone(state, index, (time_ms)op->time);
 		reservation_end(state, index, became, &context->cause);
 	}
 	unblock(state, &fact.where);

@@ -288,36 +288,20 @@ const struct port_clause *policy_check_price(
 	return NULL;
 }
 
-/* Put the sum of the prices into the context. Return as policy_check_price. */
-static const struct port_clause *add_prices(
-	struct op_context *context, struct policy_check *check)
-{
-	struct price_sum sum;
-	const struct port_clause *failed = policy_check_price(check, &sum);
-
-	context->has_price = sum.applies;
-	context->currency = sum.currency;
-	context->price = sum.amount;
-	return failed;
-}
-
 static enum refusal apply(struct op_context *context,
-	const struct application *application, bool with_rules,
-	bool with_prices)
+	const struct application *application, bool is_price)
 {
 	struct policy_check check;
-	struct verdict verdict = {.clause = NULL};
+	struct price_sum sum;
 
 	if (!context->state->ports[application->window.port].has_policy)
 		return REFUSAL_GRANTED;
 
 	policy_check_begin(&check, context->state, application);
-	if (with_rules)
-		verdict = first_refusal(&check);
-	bool is_price = verdict.clause == NULL && with_prices;
-	if (is_price)
-		verdict =
-			(struct verdict){add_prices(context, &check), NO_VALUE};
+	struct verdict verdict =
+		is_price ? (struct verdict){policy_check_price(&check, &sum),
+				   NO_VALUE}
+			 : first_refusal(&check);
 
 	context->state->rules_work += check.work;
 	return verdict.clause == NULL
@@ -328,27 +312,11 @@ static enum refusal apply(struct op_context *context,
 enum refusal policy_enforce(
 	struct op_context *context, const struct application *application)
 {
-	return apply(context, application, true, false);
+	return apply(context, application, false);
 }
 
-enum refusal policy_admit(
+enum refusal policy_check_prices(
 	struct op_context *context, const struct application *application)
 {
-	return apply(context, application, true, true);
-}
-
-enum refusal policy_surcharge(struct op_context *context,
-	const struct application *application, const struct window *before)
-{
-	struct application old = *application;
-	uint64_t paid = 0;
-	old.window = *before;
-	if (before->port == application->window.port &&
-		apply(context, &old, false, true) == REFUSAL_GRANTED &&
-		context->has_price)
-		paid = context->price;
-	enum refusal code = apply(context, application, false, true);
-	context->has_price &= code == REFUSAL_GRANTED;
-	context->price = context->price > paid ? context->price - paid : 0;
-	return code;
+	return apply(context, application, true);
 }

@@ -44,14 +44,9 @@ struct application application_of(
  * operation has displaced a reservation. */
 enum refusal policy_enforce(
 	struct op_context *context, const struct application *application);
-/* Apply the rules, and then put the price into the context. */
-enum refusal policy_admit(
+/* Refuse with PORT_RULE if a price has no value. */
+enum refusal policy_check_prices(
 	struct op_context *context, const struct application *application);
-/* Put into the context how much more a changed reservation costs than it does
- * in the window `before`, by the present prices. At another port, that is the
- * whole price. If a price has no value, refuse as policy_admit does. */
-enum refusal policy_surcharge(struct op_context *context,
-	const struct application *application, const struct window *before);
 /* True if no rule of the port refuses the application. */
 bool policy_permits(struct state *state, const struct application *application);
 

@@ -54,6 +54,7 @@ bool state_policy_at(
 	out->rules_count = record_of_list(self, EXPRESSION_RULE, out->rules);
 	out->prices_count = record_of_list(self, EXPRESSION_PRICE, out->prices);
 	out->weather = policy->weather;
+	out->notice = (uint64_t)policy->notice;
 	return true;
 }
 
@@ -185,6 +186,7 @@ enum err state_add_policy(struct state *state, size_t *rank,
 			: record->offset == OFFSET_UTC &&
 				  record->changes_count == 0;
 	policy->weather = record->weather;
+	policy->notice = (time_ms)record->notice;
 
 	return has_time && add_usage(state, &policy->usage, usage) &&
 			       add_list(state, port, EXPRESSION_RULE,

@@ -71,6 +71,7 @@ struct policy {
 	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
 	struct local_time local;
 	struct weather weather;
+	time_ms notice;
 	struct port_clause clauses[PORT_CLAUSES_MAX];
 	struct usage usage;
 };

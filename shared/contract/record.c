@@ -80,6 +80,14 @@ void record_of_reservation(const struct state *state,
 		.commitment = view_of(reservation->commitment.bytes,
 			reservation->is_private ? HASH_SIZE : 0),
 	};
+	if (reservation->has_terms) {
+		out->terms_count = 1;
+		out->terms[0] =
+			state->terms[reservation -
+				     (const struct reservation *)(const void *)
+					     state->reservations.records]
+				.record;
+	}
 	if (other != NULL) {
 		const struct pad *pad =
 			&other->pads[reservation->alternate_pad];

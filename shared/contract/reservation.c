@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "contract/policy_state.h"
 #include "contract/quota.h"
+#include "contract/terms.h"
 
 uint32_t reservation_find(const struct state *state, const struct id *id)
 {
@@ -559,15 +560,6 @@ uint32_t reservation_insert(
 	return index;
 }
 
-uint32_t reservation_add(struct state *state, const struct reservation *draft,
-	const struct cause *cause)
-{
-	uint32_t index = reservation_insert(state, draft);
-
-	moves_add(state, reservation_at(state, index), RESERVATION_NONE, cause);
-	return index;
-}
-
 struct reservation *reservation_begin_edit(struct state *state, uint32_t index)
 {
 	deadline_remove(state, index);
@@ -656,6 +648,7 @@ void reservation_end(struct state *state, uint32_t index,
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
 
+	terms_end(state, index, to, cause);
 	detach(state, index);
 	quota_count(state, self, false);
 	table_touch(&state->reservations, index);

@@ -21,17 +21,20 @@ static inline struct reservation *reservation_at(
 	       index;
 }
 
+static inline bool cause_is_by(const struct cause *cause, uint32_t party)
+{
+	return cause->kind != 0 && cause->signer == party;
+}
+
 uint32_t reservation_find(const struct state *state, const struct id *id);
 /* True if the pad's group and the state have room for one more reservation. */
 bool reservation_has_room(
 	const struct state *state, uint32_t port, uint8_t pad);
 /* Store a new reservation and return its index. `draft` has all fields but the
  * links to other reservations. There must be room in the tables, and the id
- * must be unused. reservation_add also reports a change from state NONE. */
+ * must be unused. */
 uint32_t reservation_insert(
 	struct state *state, const struct reservation *draft);
-uint32_t reservation_add(struct state *state, const struct reservation *draft,
-	const struct cause *cause);
 /* Change fields other than the pad, the start and the aircraft: call
  * reservation_begin_edit, write to its result, call reservation_end_edit.
  * `from` is the state before the change. If `cause` is NULL, the state must be

@@ -53,6 +53,7 @@ struct reservation {
 	uint8_t movement;
 	bool paired : 1;
 	bool is_private : 1; /* has confidential details */
+	bool has_terms : 1;  /* state->terms has them at its index */
 
 	struct id pair; /* the flight's other reservation, if paired */
 	uint64_t height;
@@ -69,6 +70,12 @@ struct reservation {
 	uint32_t place; /* position in the block: 64 * tx index + op index */
 };
 _Static_assert(sizeof(struct reservation) == 192, "three lines of a cache");
+
+/* The terms of a reservation. The record's texts point into `currencies`. */
+struct stored_terms {
+	struct record_terms record;
+	uint8_t currencies[2][RECORD_RATE_CURRENCY_BYTES_MAX];
+};
 
 /* An entry in the heap of deadlines: the time, and the reservation's index. */
 struct deadline {

@@ -12,6 +12,7 @@
 #include "contract/pause.h"
 #include "contract/policy_state.h"
 #include "contract/rules.h"
+#include "contract/terms.h"
 #include "contract/weight.h"
 #include "contract/window.h"
 
@@ -489,7 +490,9 @@ static enum err load_reservation(struct state *state,
 	name_set(&draft.aircraft, record->aircraft);
 	if (draft.paired)
 		memcpy(&draft.pair, record->pair.data, ID_SIZE);
-	reservation_insert(state, &draft);
+	uint32_t index = reservation_insert(state, &draft);
+	if (record->terms_count > 0)
+		terms_store(state, index, record->terms);
 	return ERR_OK;
 }
 

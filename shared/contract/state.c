@@ -70,6 +70,7 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(table_bytes(
 		       sizeof(struct aircraft), limits->reservations_max)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
+	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
 	       3 * aligned(tree_bytes(limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct seen), limits->seen_max)) +
 	       aligned(table_bytes(sizeof(struct sender), limits->seen_max)) +
@@ -148,6 +149,8 @@ void state_clear(struct state *state)
 
 	table_init(&state->reservations, arena, sizeof(struct id),
 		sizeof(struct reservation), limits.reservations_max);
+	state->terms = arena_take(
+		arena, limits.reservations_max * sizeof(struct stored_terms));
 	table_init(&state->aircraft, arena, sizeof(struct name),
 		sizeof(struct aircraft), limits.reservations_max);
 	state->deadlines = arena_take(

@@ -359,7 +359,7 @@ enum refusal window_may_reserve(
 	return REFUSAL_GRANTED;
 }
 
-void window_reserve(
+static uint32_t insert_draft(
 	struct op_context *context, const struct window_draft *draft)
 {
 	struct reservation made = {
@@ -396,9 +396,47 @@ void window_reserve(
 		made.paired = true;
 	}
 
-	uint32_t index =
-		reservation_add(context->state, &made, &context->cause);
-	flight_rebook(context->state, index);
-	flight_adopt(context->state, index, &context->cause);
+	return reservation_insert(context->state, &made);
+}
+
+/* True if the draft is the only landing place of an aircraft in the air, within
+ * the next hour. No price may keep that from it. */
+static bool brings_down(const struct state *state,
+	const struct window_draft *draft, const struct application *application)
+{
+	return draft->pair == NULL && !draft->waits &&
+	       draft->window.end <= state->time + OVERDUE_MS &&
+	       flight_needs_landing(state, application) &&
+	       !flight_has_landing_place(
+		       state, draft->aircraft, application->party);
+}
+
+enum refusal window_reserve(
+	struct op_context *context, const struct window_draft *draft)
+{
+	struct state *state = context->state;
+	struct application application = window_application(context, draft);
+	struct window alternate = {draft->alternate_port, draft->alternate_pad};
+	struct deal deal;
+
+	enum refusal code = policy_enforce(context, &application);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (!deal_book(state, &application, &alternate, draft->bids,
+		    context->now, &deal))
+		return deal_refuse_unknown(context, &application, &alternate);
+	if (deal.is_too_dear && !brings_down(state, draft, &application))
+		return deal_refuse(context, &deal, &draft->window);
+
+	uint32_t index = insert_draft(context, draft);
+	const struct reservation *self = reservation_at(state, index);
+	deal_close(state, index, &deal, &draft->window, self->state,
+		&context->cause);
+	moves_add(state, self, RESERVATION_NONE, &context->cause);
+
+	flight_rebook(state, index);
+	flight_adopt(state, index, &context->cause);
+	deal_report(context, index, amount_min(deal.price, deal.terms.limit));
 	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
 }

@@ -8,7 +8,7 @@
 #define PERCH_CONTRACT_WINDOW_H
 
 #include "contract/pad.h"
-#include "contract/policy_check.h"
+#include "contract/terms.h"
 
 /* True if text has only characters that names may have: [a-zA-Z0-9_-]. */
 bool is_name(struct view text);
@@ -73,8 +73,8 @@ void window_write_grant(struct op_context *context, uint32_t index);
 struct id window_reservation_id(const struct tx_view *tx, size_t op_index);
 
 /* A reservation to be made. window_may_reserve runs the last checks (quota,
- * aircraft, room, unused id) and sets `id`, and window_reserve makes the
- * change. */
+ * aircraft, room, unused id) and sets `id`, and window_reserve applies the
+ * port's rules and prices, and makes the change. */
 struct window_draft {
 	struct id id;
 	struct window window;
@@ -87,13 +87,14 @@ struct window_draft {
 	uint32_t alternate_port; /* port's index; TABLE_NONE: no alternate */
 	uint8_t alternate_pad;
 	struct view commitment; /* hash of confidential details, or empty */
+	struct bid bids[2];     /* for its port, and for its alternate */
 };
 /* Return what the signer applies for with this draft. */
 struct application window_application(
 	const struct op_context *context, const struct window_draft *draft);
 enum refusal window_may_reserve(
 	struct op_context *context, struct window_draft *draft);
-void window_reserve(
+enum refusal window_reserve(
 	struct op_context *context, const struct window_draft *draft);
 
 /* ---- landing.c: when people end what time does not ---- */

@@ -89,6 +89,8 @@ static void reserve(struct sim_world *world, struct draft *draft)
 		.pad = any_pad(world, port),
 		.aircraft = any_aircraft(world),
 		.movement = world_random(world, 3),
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
 	};
 	any_window(world, &op.start, &op.end);
 	ADD_OP(draft, OP_RESERVE, op_reserve, &op);
@@ -104,6 +106,8 @@ static void pair(struct sim_world *world, struct draft *draft)
 		.aircraft = any_aircraft(world),
 		.pair = 1,
 		.movement = 1,
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
 	};
 	any_window(world, &op.start, &op.end);
 	ADD_OP(draft, OP_RESERVE, op_reserve, &op);
@@ -119,7 +123,7 @@ static void pair(struct sim_world *world, struct draft *draft)
 static void reservation(struct sim_world *world, struct draft *draft)
 {
 	uint32_t port = (uint32_t)world_random(world, SIM_PORTS);
-	struct op_reservation op = {.port = port_name(port)};
+	struct op_reservation op = {port_name(port), PRICE_ANY, PRICE_ANY};
 	ADD_OP(draft, OP_RESERVATION, op_reservation, &op);
 }
 
@@ -142,6 +146,8 @@ static void amend(struct sim_world *world, struct draft *draft)
 		.reservation = grant->id,
 		.version = grant->version,
 		.pad = any_pad(world, grant->port),
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
 	};
 	any_window(world, &op.start, &op.end);
 	ADD_OP(draft, OP_AMEND, op_amend, &op);

@@ -23,7 +23,8 @@ NOTES = "services/observer/notes.c"
 
 def check(root):
     paths = [os.path.join(root, "schemas", name + ".cddl")
-             for name in ("common", "ledger", "contract", "request", "policy")]
+             for name in ("common", "ledger", "terms", "contract",
+                          "request", "policy")]
     services = "".join(repo.read(root, path) for path in repo.files(
         root, ".c", under="services"))
     rows = [line for line in repo.read(root, README).split("\n")

@@ -26,7 +26,8 @@ VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
 REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
 HEADERS = glob.glob(os.path.join(ROOT, "shared", "*", "*.h"))
 CDDL = [os.path.join(ROOT, "schemas", name + ".cddl") for name in (
-    "common", "ledger", "contract", "snapshot", "request", "policy", "topic",
+    "common", "ledger", "terms", "contract",
+    "snapshot", "request", "policy", "topic",
     "peer", "checkpoint")]
 
 # enum again of base/err.h, in words

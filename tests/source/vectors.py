@@ -24,7 +24,8 @@ sys.path.insert(0, os.path.join(ROOT, "schemas"))
 sys.dont_write_bytecode = True
 import cddl  # noqa: E402
 
-SCHEMAS = ["common", "ledger", "contract", "snapshot", "request", "policy",
+SCHEMAS = ["common", "ledger", "terms", "contract",
+           "snapshot", "request", "policy",
            "topic",
            "peer", "checkpoint"]
 FILE = os.path.join(ROOT, "schemas", "vectors.txt")
@@ -170,7 +171,9 @@ def example(out):
                 "end": start + 300000, "aircraft": "JA001P", "pair": 1,
                 "movement": movement, "wait": 0, "tier": 0,
                 "alternate_port": "", "alternate_pad": "", "commitment": b"",
-                "sealed": b""}
+                "sealed": b"", "price_max": 500, "hourly_max": 1200,
+                "currency": "JPY", "alternate_price_max": 0,
+                "alternate_hourly_max": 0, "alternate_currency": ""}
 
     takeoff = out.vector("op_reserve", "takeoff", reserve(
         "haneda", "a", START + 600000, 1))
@@ -256,7 +259,8 @@ def proof_example(out, network, node):
             "aircraft": "", "state": 2, "version": 1, "pair": b"",
             "movement": 0, "height": 2, "place": i * 64, "until": 0,
             "nonce": 0, "asked": 0, "tier": 0, "flags": 0,
-            "alternate_port": "", "alternate_pad": "", "commitment": b""})
+            "alternate_port": "", "alternate_pad": "", "commitment": b"",
+            "terms": []})
         content[first] = content.get(first, b"") + data
     for first, data in content.items():
         buckets[first] = blake2b(data)

@@ -75,6 +75,7 @@ for (const [{ code, reservation }] of results) {
 // clients.py has given naha a rule and a price.
 const reserve = async (minutes) => (await client.submit(`${path}.${minutes}`,
 	["reserve", { ...flight, port: "naha", pad: "A",
+		price_max: 100, hourly_max: 1200, currency: "JPY",
 		end: flight.start + 60000 * minutes }]))[0];
 const { code, details } = await reserve(6);
 assert.deepEqual([code, details.rule, details.text, details.text_ja],

@@ -58,7 +58,7 @@ static struct naive_entry *next_due(struct naive *naive)
 /* The other half of a flight ends alike, if it is in the same state. */
 static void end_in_time(struct naive *naive, struct naive_entry *entry)
 {
-	const struct naive_entry *half = naive_pair(naive, entry);
+	struct naive_entry *half = naive_pair(naive, entry);
 	naive_count_end(naive, entry, naive_last_state(naive, entry));
 	if (entry->state == RESERVATION_HELD)
 		naive_strand(naive, entry);
@@ -110,6 +110,8 @@ void naive_begin(struct naive *naive, time_ms now)
 	naive_pause(naive, now);
 	naive->now = now;
 	naive->weight_changed = false;
+	naive->kind = naive->billed = 0;
+	naive->actor = (struct key){{0}};
 	naive->freed_count = 0;
 	while ((due = next_due(naive)) != NULL)
 		expire(naive, due);
@@ -165,6 +167,7 @@ static const struct {
 	[OP_SET_PORT_RULE] = {naive_set_port_rule, CONTROLLER | AUTHORITY},
 	[OP_SET_PRICE] = {naive_set_price, CONTROLLER | AUTHORITY},
 	[OP_SET_LOCAL_TIME] = {naive_set_local_time, CONTROLLER | AUTHORITY},
+	[OP_SET_NOTICE] = {naive_set_notice, CONTROLLER | AUTHORITY},
 	[OP_REPORT_WEATHER] = {naive_report_weather, CONTROLLER},
 	[OP_DESCRIBE_AIRCRAFT] = {naive_describe_aircraft,
 		OPERATOR | AUTHORITY},
@@ -203,6 +206,10 @@ static enum refusal run_op(
 		return REFUSAL_ROLE;
 	if (naive_misspells_aircraft(kind, context->body))
 		return REFUSAL_AIRCRAFT_ID;
+
+	naive->kind = kind;
+	naive->actor = context->tx->wallet;
+	naive->is_bidding = false;
 	return kinds[kind].apply(naive, context);
 }
 

@@ -14,7 +14,7 @@
 #define PERCH_TESTS_SUPPORT_NAIVE_H
 
 #include "contract/contract.h"
-#include "support/naive_policy.h"
+#include "support/naive_terms.h"
 
 enum {
 	NAIVE_MAX = 4096, /* maximum of reservations */
@@ -43,6 +43,9 @@ struct naive_entry {
 		size_t port, pad;
 	} alternate;
 	char aircraft[33];
+	struct naive_terms terms;
+	/* released, no_show or expired, once it ends so */
+	enum reservation_state last;
 };
 
 struct naive {
@@ -91,6 +94,12 @@ struct naive {
 	enum naive_occasion occasion;
 	bool is_later_op; /* not the first one of its transaction */
 	struct naive_verdict verdict;
+	/* The present operation and its signer; both zero for time. */
+	uint64_t kind;
+	struct key actor;
+	bool is_bidding; /* the operator goes around, with `bid` */
+	struct naive_bid bid;
+	uint64_t billed; /* sum of what this block has settled */
 	struct naive_site sites[NAIVE_PORTS];
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;
@@ -143,7 +152,8 @@ naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_set_weight, naive_slash, naive_know_engines, naive_set_engine,
 	naive_set_time, naive_register_aircraft, naive_lend_aircraft;
 naive_op_fn naive_set_port_rule, naive_set_price, naive_set_local_time,
-	naive_report_weather, naive_report_unusable, naive_describe_aircraft;
+	naive_report_weather, naive_report_unusable, naive_describe_aircraft,
+	naive_set_notice;
 
 /* ---- comparison of a receipt, for naive_run ---- */
 
@@ -206,6 +216,9 @@ bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 /* True if this is no take-off, starts within three hours, and its aircraft has
  * left without a landing, or may have. */
 bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry);
+/* True if its operator has a landing place for the aircraft in the air. */
+bool naive_is_expected(
+	const struct naive *naive, const struct naive_entry *self);
 /* True if its operator has the aircraft, or this arrival brings it down. */
 bool naive_may_book(struct naive *naive, const struct naive_entry *entry);
 /* True if one of the two operators has lent the aircraft to the other. */

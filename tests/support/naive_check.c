@@ -191,6 +191,7 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 		       record->alternate_port.size > 0) ||
 	       naive_differs(naive, "aircraft", 1,
 		       view_equal(view_text(at->aircraft), record->aircraft)) ||
+	       naive_terms_differ(naive, at, record) ||
 	       naive_differs(naive, "owner", 1,
 		       key_equal(&at->owner, &record->operator_key));
 }

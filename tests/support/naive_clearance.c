@@ -16,6 +16,21 @@ static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)
 		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
 }
 
+/* An aircraft is at this place at `time`, so it has left any other pad. It has
+ * left this one at `time_here`, unless that is 0. */
+static void note_seen(struct naive *naive, struct view aircraft, size_t port,
+	size_t pad, time_ms time_here, time_ms time)
+{
+	for (size_t i = 0; i < naive->count && aircraft.size > 0; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (has_aircraft(at, aircraft))
+			naive_note_gone(naive, at,
+				at->port == port && at->pad == pad ? time_here
+								   : time);
+	}
+}
+
 static enum refusal may_name(
 	struct naive *naive, struct naive_entry entry, const char *aircraft)
 {
@@ -75,6 +90,7 @@ enum refusal naive_request_clearance(
 		naive_strand_new(naive, self);
 		naive_adopt(naive, self);
 	}
+	naive_note_request(naive, self);
 	self->nonce = op.nonce;
 	self->asked = naive->now;
 	return REFUSAL_GRANTED;
@@ -186,6 +202,7 @@ static enum refusal take_off(
 		naive_link(self, landing);
 	}
 	landing->airborne = true;
+	landing->terms.backed |= landing->terms.was_priced;
 	landing->disputed = false;
 	landing->asked = 0;
 	return REFUSAL_GRANTED;
@@ -250,6 +267,11 @@ enum refusal naive_clear(
 		if (code != REFUSAL_GRANTED)
 			return code;
 	}
+
+	note_seen(naive, view_text(self->aircraft), self->port, self->pad,
+		self->start, now);
+	if (until >= now + 5000 || until == self->end)
+		self->terms.asked = self->terms.overdue = 0;
 	naive_set(self, RESERVATION_CLEARED);
 	self->until = until;
 	self->movement = op.movement;
@@ -271,6 +293,7 @@ enum refusal naive_revoke(
 		!naive_controls(naive, context, self->port))
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state == RESERVATION_CLEARED) {
+		naive_note_hindrance(naive, self);
 		naive_withdraw(naive, self);
 		return REFUSAL_GRANTED;
 	}
@@ -281,6 +304,7 @@ enum refusal naive_revoke(
 	}
 	if (!naive_stop_blocking(naive, self))
 		return REFUSAL_STATE;
+	naive_note_hindrance(naive, self);
 	self->version++;
 	return REFUSAL_GRANTED;
 }
@@ -400,6 +424,8 @@ enum refusal naive_departed(
 
 	if (code != REFUSAL_GRANTED)
 		return code;
+	note_seen(naive, fact.aircraft, fact.port, fact.pad, fact.time,
+		fact.time);
 	struct naive_entry *self = fact.self;
 	if (self != NULL && (naive_is_on_pad(self) ||
 				    (self->movement != 2 && !self->airborne))) {
@@ -412,6 +438,10 @@ enum refusal naive_departed(
 		if (half == NULL && !has_flown_on)
 			naive_note_left(naive, self);
 		if (half != NULL) {
+			if (self->nonce == 0)
+				naive_note_claim(naive, half);
+			else
+				half->terms.backed |= half->terms.was_priced;
 			naive_forget_left(naive, half);
 			half->airborne = true;
 			if (half->asked <= fact.time)
@@ -444,6 +474,7 @@ enum refusal naive_landed(
 	struct naive_entry *self = fact.self;
 	struct naive_entry *half =
 		self != NULL ? naive_pair(naive, self) : NULL;
+	note_seen(naive, fact.aircraft, fact.port, fact.pad, 0, fact.time);
 	if (fact.is_cleared) {
 		naive_set(self, RESERVATION_OCCUPIED);
 		bring_down(self);
@@ -457,6 +488,7 @@ enum refusal naive_landed(
 		self->until = until;
 		bring_down(self);
 		self->on_pad = true;
+		naive_note_claim(naive, self);
 	}
 
 	for (size_t i = 0; i < naive->count; i++) {
@@ -468,6 +500,7 @@ enum refusal naive_landed(
 			naive_pair(naive, at) == NULL) {
 			naive_set(at, RESERVATION_CONTINGENT);
 			bring_down(at);
+			naive_note_claim(naive, at);
 		}
 	}
 
@@ -543,8 +576,10 @@ enum refusal naive_vacated(
 		struct naive_entry *at = &naive->list[i - 1];
 
 		if (at->port == where.port && at->pad == where.pad &&
-			naive_is_on_pad(at))
+			naive_is_on_pad(at)) {
+			naive_note_gone(naive, at, (time_ms)op.time);
 			naive_release(naive, at);
+		}
 	}
 	naive->pads[where.port][where.pad].blocked = 0;
 	return REFUSAL_GRANTED;

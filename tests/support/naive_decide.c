@@ -41,9 +41,10 @@ static void count_in(struct naive *naive, const struct naive_entry *entry,
 			span, begin, entry->end - entry->start};
 }
 
-void naive_count_end(struct naive *naive, const struct naive_entry *entry,
+void naive_count_end(struct naive *naive, struct naive_entry *entry,
 	enum reservation_state end)
 {
+	entry->last = end;
 	if (end == RESERVATION_RELEASED &&
 		naive_port_reads(naive, entry->port, FIELDS_COUNTS)) {
 		count_in(naive, entry, NAIVE_HOUR);
@@ -329,14 +330,14 @@ bool naive_may_move(struct naive *naive, const struct naive_entry *entry,
 
 /* ---- prices ---- */
 
-/* Add up the prices. Return false if one has no value. */
-static bool add_prices(struct naive *naive, const struct naive_entry *entry)
+bool naive_add_prices(struct naive *naive, const struct naive_entry *entry,
+	time_ms time, int64_t minutes, struct naive_sum *out,
+	struct naive_verdict *verdict)
 {
-	struct naive_verdict *verdict = &naive->verdict;
 	int64_t values[FIELD_COUNT], own = 0, imposed = 0;
+	int64_t lead = (entry->start - time) / MINUTE;
 
-	verdict->has_price = false;
-	verdict->price = 0;
+	*out = (struct naive_sum){.applies = false};
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *price = &naive->clauses[i];
 		if (!price->is_price ||
@@ -345,36 +346,32 @@ static bool add_prices(struct naive *naive, const struct naive_entry *entry)
 			(price->until != 0 && entry->start >= price->until))
 			continue;
 
-		if (!verdict->has_price)
+		if (!out->applies)
 			naive_fields(naive, entry, values);
+		values[FIELD_LENGTH] = minutes;
+		values[FIELD_LEAD] = lead < 0 ? 0 : lead;
 		int64_t value = expression_run(&price->expression, values);
 		if (value < -PRICE_MAX || value > PRICE_MAX) {
 			verdict->clause = i;
 			verdict->unknown = first_unknown(price, values);
-			verdict->has_price = false;
 			return false;
 		}
 
-		verdict->has_price = true;
+		struct view parts[] = {view_of(&out->formulas, HASH_SIZE),
+			view_text(price->by_authority ? "a" : "p"),
+			view_text(price->source)};
+		out->formulas = hash_parts(parts, 3);
+		out->applies = true;
+		out->reads_traffic |=
+			(price->expression.fields &
+				(FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0;
 		*(price->by_authority ? &imposed : &own) += value;
-		memcpy(verdict->currency, price->currency,
-			sizeof(price->currency));
+		memcpy(out->currency, price->currency, sizeof(price->currency));
 	}
 
-	verdict->price = (own < 0 ? 0 : own) + (imposed < 0 ? 0 : imposed);
+	out->amount =
+		(uint64_t)((own < 0 ? 0 : own) + (imposed < 0 ? 0 : imposed));
 	return true;
-}
-
-bool naive_surcharge(struct naive *naive, const struct naive_entry *entry,
-	const struct naive_entry *before)
-{
-	struct naive_verdict *verdict = &naive->verdict;
-	int64_t paid = before->port == entry->port && add_prices(naive, before)
-			       ? verdict->price
-			       : 0;
-	bool has_value = add_prices(naive, entry);
-	verdict->price = verdict->price < paid ? 0 : verdict->price - paid;
-	return has_value;
 }
 
 void naive_request(struct naive *naive, const struct naive_entry *entry,
@@ -388,8 +385,7 @@ enum refusal naive_decide(struct naive *naive, const struct naive_entry *entry,
 	enum naive_occasion occasion, time_ms from)
 {
 	return naive_permits(naive, entry, occasion, from, entry->end,
-		       &naive->verdict) &&
-			       add_prices(naive, entry)
+		       &naive->verdict)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_PORT_RULE;
 }

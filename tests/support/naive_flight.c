@@ -132,7 +132,7 @@ static bool has_note(const struct naive_notes *notes, const char *aircraft,
 	return without(notes, aircraft, from, to).count < notes->count;
 }
 
-static bool is_expected(
+bool naive_is_expected(
 	const struct naive *naive, const struct naive_entry *self)
 {
 	for (size_t i = 0; i < naive->count; i++) {
@@ -154,7 +154,7 @@ void naive_forget_left(struct naive *naive, const struct naive_entry *entry)
 
 void naive_note_left(struct naive *naive, const struct naive_entry *departure)
 {
-	if (is_expected(naive, departure))
+	if (naive_is_expected(naive, departure))
 		return;
 	naive_forget_left(naive, departure);
 	note(notes_of(naive, naive->left, departure), departure->aircraft,
@@ -184,7 +184,7 @@ bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry)
 	}
 	return entry->movement != 1 && entry->start <= naive->now + DAY / 8 &&
 	       (has_left(naive, entry->aircraft, &entry->owner, entry->start) ||
-		       (is_unreported && !is_expected(naive, entry)));
+		       (is_unreported && !naive_is_expected(naive, entry)));
 }
 
 bool naive_may_book(struct naive *naive, const struct naive_entry *entry)
@@ -245,7 +245,7 @@ static void guess(struct naive *naive, struct naive_entry *self)
 
 	if (next != NULL)
 		next->airborne = next->disputed = next->delayed = false;
-	if (self->movement != 1 && !is_expected(naive, self)) {
+	if (self->movement != 1 && !naive_is_expected(naive, self)) {
 		self->airborne = true;
 		self->asked = 0;
 	}
@@ -282,6 +282,7 @@ void naive_adopt(struct naive *naive, struct naive_entry *landing)
 			naive_link(at, landing);
 			naive_forget_left(naive, landing);
 			at->presumed = landing->airborne = true;
+			landing->terms.backed |= landing->terms.was_priced;
 			landing->asked = 0;
 		}
 	}

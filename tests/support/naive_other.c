@@ -61,6 +61,7 @@ static bool go_to_alternate(
 		!naive_may_move(naive, self, &to))
 		return false;
 
+	naive_pay_move(naive, self, &to);
 	self->alternate.named = false;
 	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
 	return true;
@@ -93,6 +94,7 @@ static bool go_to_window(struct naive *naive,
 		!rules_let_go_around(naive, context, self, &to))
 		return false;
 
+	naive_pay_move(naive, self, &to);
 	naive_move(naive, self, &to,
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
 	return true;
@@ -129,12 +131,17 @@ enum refusal naive_go_around(
 	self->airborne = true;
 	self->delayed |= delayed;
 
-	struct naive_entry before = *self;
+	naive->is_bidding = !by_port;
+	naive->bid =
+		(struct naive_bid){op.price_max, op.hourly_max, op.currency};
+	if (by_port)
+		naive_note_hindrance(naive, self);
+	else
+		self->terms.backed |= self->terms.was_priced;
+
 	bool has_moved = (delayed && go_to_alternate(naive, self, true)) ||
 			 go_to_window(naive, context, self, &op) ||
 			 go_to_alternate(naive, self, false);
-	if (has_moved && context->signer->role == ROLE_OPERATOR)
-		naive_surcharge(naive, self, &before);
 	if (!has_moved && self->state != RESERVATION_CONTINGENT)
 		naive_set(self, RESERVATION_CONTINGENT);
 	return REFUSAL_GRANTED;
@@ -199,6 +206,7 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	self->airborne = true;
 	self->unreported = self->stranded = false;
 	self->movement = 2;
+	naive_pay_move(naive, self, &to);
 	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
 }
 
@@ -230,6 +238,7 @@ enum refusal naive_declare_emergency(
 			key_equal(&at->owner, &self->owner) && !at->unreported)
 			naive_stop_blocking(naive, at);
 	}
+	self->terms.backed |= self->terms.was_priced;
 	if (naive_is_on_pad(self)) {
 		naive_set(self, RESERVATION_CONTINGENT);
 		self->on_pad = true;

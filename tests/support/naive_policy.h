@@ -33,6 +33,7 @@ struct naive_site {
 	size_t change_count;
 	struct offset_change changes[16];
 	struct weather weather;
+	uint64_t notice;
 };
 
 enum naive_span { NAIVE_HOUR, NAIVE_DAY, NAIVE_WEEK };
@@ -118,19 +119,16 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 /* Record a request for the comparison of free slots. */
 void naive_request(struct naive *naive, const struct naive_entry *entry,
 	enum naive_occasion occasion);
-/* Let the rules and then the prices decide about a reservation, from this
+/* Let the rules decide about a reservation, from this
  * moment of its window on. Return GRANTED or PORT_RULE, and set the verdict. */
 enum refusal naive_decide(struct naive *naive, const struct naive_entry *entry,
 	enum naive_occasion occasion, time_ms from);
-/* Set the verdict's price to what a changed reservation costs more than it did
- * before. Return false if a price has no value. */
-bool naive_surcharge(struct naive *naive, const struct naive_entry *entry,
-	const struct naive_entry *before);
 /* True if the rules of the port let a reservation move to this window. */
 bool naive_may_move(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_window *to);
-/* Count a reservation that ends now as `released` or `no_show`. */
-void naive_count_end(struct naive *naive, const struct naive_entry *entry,
+/* Note how a reservation ends now. Count it if that is `released` or `no_show`.
+ */
+void naive_count_end(struct naive *naive, struct naive_entry *entry,
 	enum reservation_state end);
 
 /* ---- naive_policy_check.c: comparisons, which set `why` ---- */

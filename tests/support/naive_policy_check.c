@@ -86,6 +86,7 @@ static bool site_differs(struct naive *naive, const struct naive_site *own,
 		       got->changes_count) ||
 	       naive_differs(naive, "the same changes", 1,
 		       memcmp(own->changes, got->changes, size) == 0) ||
+	       naive_differs(naive, "notice", own->notice, got->notice) ||
 	       naive_differs(naive, "the same weather", 1,
 		       memcmp(&own->weather, &got->weather,
 			       sizeof(own->weather)) == 0);

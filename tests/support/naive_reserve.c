@@ -75,7 +75,7 @@ static void make(struct naive *naive, const struct naive_context *context,
  * rules or prices refuse it, the displaced ones come back. */
 static enum refusal decide_and_make(struct naive *naive,
 	const struct naive_context *context, struct naive_entry *entry,
-	time_ms hold)
+	time_ms hold, const struct naive_bid bids[2])
 {
 	static struct naive before;
 	struct naive_window window = {
@@ -92,6 +92,12 @@ static enum refusal decide_and_make(struct naive *naive,
 	naive->wanted = window;
 	enum refusal code = naive_decide(
 		naive, entry, waits ? NAIVE_JOIN : NAIVE_RESERVE, entry->start);
+	if (code == REFUSAL_GRANTED)
+		code = naive_agree(naive, entry, bids,
+			!waits && !entry->paired &&
+				entry->end <= naive->now + 3600 * 1000 &&
+				naive_needs_landing(naive, entry) &&
+				!naive_is_expected(naive, entry));
 	if (code == REFUSAL_GRANTED) {
 		make(naive, context, entry, hold);
 	} else if (displaces) {
@@ -166,6 +172,16 @@ static enum refusal read_entry(struct naive *naive, const struct op_reserve *op,
 	return REFUSAL_GRANTED;
 }
 
+#define BIDS(op)                                                               \
+	(struct naive_bid[])                                                   \
+	{                                                                      \
+		{op.price_max, op.hourly_max, op.currency},                    \
+		{                                                              \
+			op.alternate_price_max, op.alternate_hourly_max,       \
+				op.alternate_currency                          \
+		}                                                              \
+	}
+
 enum refusal naive_reserve(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -219,7 +235,7 @@ enum refusal naive_reserve(
 	if (op.pair != 0 &&
 		(!entry.paired || !is_flight(context, &op, &half, index)))
 		return REFUSAL_PAIR_TIME;
-	return decide_and_make(naive, context, &entry, hold);
+	return decide_and_make(naive, context, &entry, hold, BIDS(op));
 }
 
 /* ---- the operations amend, cancel, reservation and confirm ---- */
@@ -232,34 +248,44 @@ static bool is_too_far(
 	       end > naive->now + 3600 * 1000;
 }
 
-enum refusal naive_amend(
-	struct naive *naive, const struct naive_context *context)
+static bool breaks_flight(
+	const struct naive_entry *amended, const struct naive_entry *half)
 {
-	struct op_amend op;
-	struct naive_window to;
+	const struct naive_entry *up = amended->movement == 1 ? amended : half;
+	const struct naive_entry *down =
+		amended->movement == 1 ? half : amended;
 
-	if (op_amend_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
+	return half != NULL &&
+	       (down->start - up->start < 60000 ||
+		       down->start - up->end > 24 * 3600 * 1000);
+}
 
-	struct naive_entry *self = naive_find(naive, &op.reservation);
-	if (self == NULL)
-		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&self->owner, &context->tx->wallet))
-		return REFUSAL_NOT_OWNER;
-	if (self->version != op.version)
-		return REFUSAL_VERSION;
+/* Give back the rest of a window that nobody could book any more. */
+static enum refusal end_earlier(struct naive *naive, struct naive_entry *self,
+	const struct naive_window *to)
+{
+	struct naive_entry amended = naive_moved(self, to);
 
-	struct naive_entry *half = naive_pair(naive, self);
-	if ((self->state != RESERVATION_HELD &&
-		    self->state != RESERVATION_CONFIRMED) ||
-		self->unreported || (half != NULL && half->unreported))
-		return REFUSAL_STATE;
+	if (to->end <= naive->now)
+		return REFUSAL_PAST;
+	if (to->end < to->start + 1000)
+		return REFUSAL_BAD_WINDOW;
+	if (breaks_flight(&amended, naive_pair(naive, self)))
+		return REFUSAL_PAIR_TIME;
 
-	if (!naive_pad(
-		    naive, naive->genesis->ports[self->port].name, op.pad, &to))
-		return REFUSAL_UNKNOWN_PAD;
-	to.start = (time_ms)op.start;
-	to.end = (time_ms)op.end;
+	naive_agree_again(naive, self, to, (struct naive_bid[2]){{0}});
+	self->end = to->end;
+	if (self->state == RESERVATION_HELD && self->until > to->end)
+		self->until = to->end;
+	self->version++;
+	naive_pad_freed(naive, self->port, self->pad);
+	return REFUSAL_GRANTED;
+}
+
+/* Check a window that is no mere shortening, and move there. */
+static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
+	struct naive_window to, const struct naive_bid bids[2])
+{
 	enum refusal code = naive_window_check(naive, &to);
 	if (code != REFUSAL_GRANTED)
 		return code;
@@ -280,24 +306,63 @@ enum refusal naive_amend(
 		return REFUSAL_AIRCRAFT_TAKEN;
 	if (naive_busy(naive, &plan, &to, naive_may_overlap(naive, self)))
 		return REFUSAL_AIRCRAFT_BUSY;
-	const struct naive_entry *up = self->movement == 1 ? &amended : half;
-	const struct naive_entry *down = self->movement == 1 ? half : &amended;
-	if (half != NULL && (down->start - up->start < 60000 ||
-				    down->start - up->end > 24 * 3600 * 1000))
+	if (breaks_flight(&amended, naive_pair(naive, self)))
 		return REFUSAL_PAIR_TIME;
 	if (!naive_same_group(naive, self->port, self->pad, to.pad) &&
 		naive_group_full(naive, &to))
 		return REFUSAL_FULL;
 
 	code = naive_decide(naive, &amended, NAIVE_RESERVE, to.start);
+	if (code == REFUSAL_GRANTED)
+		code = naive_agree_again(naive, self, &to, bids);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	self->terms.asked = self->terms.overdue = 0;
 	if (is_postponed)
 		self->airborne = self->disputed = false;
 	naive_move(naive, self, &to, (enum reservation_state)self->state);
 	naive_adopt(naive, self);
 	naive_guess_again(naive, *self);
 	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_amend(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_amend op;
+	struct naive_window to;
+
+	if (op_amend_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+	if (self->version != op.version)
+		return REFUSAL_VERSION;
+
+	const struct record_port *port = &naive->genesis->ports[self->port];
+	bool has_pad = naive_pad(naive, port->name, op.pad, &to);
+	to.start = (time_ms)op.start;
+	to.end = (time_ms)op.end;
+	bool is_rest = has_pad && to.pad == self->pad &&
+		       to.start == self->start && to.end < self->end &&
+		       to.start < naive->now + (time_ms)port->lead;
+	if (is_rest && self->state == RESERVATION_OCCUPIED)
+		return end_earlier(naive, self, &to);
+
+	struct naive_entry *half = naive_pair(naive, self);
+	if ((self->state != RESERVATION_HELD &&
+		    self->state != RESERVATION_CONFIRMED) ||
+		self->unreported || (half != NULL && half->unreported))
+		return REFUSAL_STATE;
+	if (!has_pad)
+		return REFUSAL_UNKNOWN_PAD;
+	return is_rest ? end_earlier(naive, self, &to)
+		       : amend_to(naive, self, to, BIDS(op));
 }
 
 enum refusal naive_extend(
@@ -342,9 +407,12 @@ enum refusal naive_extend(
 
 	naive->verdict.has_no_slots = true;
 	if (!naive_permits(naive, &longer, NAIVE_EXTEND, more.start, more.end,
-		    &naive->verdict) ||
-		!naive_surcharge(naive, &longer, self))
+		    &naive->verdict))
 		return REFUSAL_PORT_RULE;
+	if (!naive_pay_longer(naive, self, more.end,
+		    (struct naive_bid){op.price_max, 0, op.currency},
+		    self->airborne))
+		return REFUSAL_PRICE;
 
 	self->end = more.end;
 	self->version++;
@@ -429,7 +497,9 @@ enum refusal naive_reservation(
 			code = may_make(naive, context, &entry);
 			if (code == REFUSAL_GRANTED)
 				code = decide_and_make(naive, context, &entry,
-					(time_ms)port->hold);
+					(time_ms)port->hold,
+					(struct naive_bid[2]){{op.price_max,
+						op.hourly_max, op.currency}});
 			return code;
 		}
 		code = REFUSAL_SLOT_TAKEN;

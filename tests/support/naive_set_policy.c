@@ -171,3 +171,22 @@ enum refusal naive_report_weather(
 			op.gust, op.rain, op.visibility};
 	return REFUSAL_GRANTED;
 }
+
+enum refusal naive_set_notice(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_notice op;
+	size_t port;
+
+	if (op_set_notice_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	enum refusal code = find_port(naive, context, op.port, &port);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (op.notice > UINT64_C(30) * 24 * HOUR)
+		return REFUSAL_MALFORMED;
+
+	naive->sites[port].has_policy = true;
+	naive->sites[port].notice = op.notice;
+	return REFUSAL_GRANTED;
+}

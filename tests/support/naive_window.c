@@ -277,6 +277,7 @@ bool naive_may_last(
 
 void naive_end(struct naive *naive, struct naive_entry *entry)
 {
+	naive_bill_end(naive, entry);
 	if (entry->state != RESERVATION_WAITLISTED)
 		naive_pad_freed(naive, entry->port, entry->pad);
 	*entry = naive->list[--naive->count];
@@ -358,6 +359,7 @@ bool naive_divert(struct naive *naive, struct naive_entry *entry,
 		!naive_can_move(naive, entry, &to, taken) ||
 		!naive_may_move(naive, entry, &to))
 		return false;
+	naive_pay_move(naive, entry, &to);
 	entry->alternate.named = false;
 	naive_move(naive, entry, &to,
 		entry->state == RESERVATION_HELD ? RESERVATION_HELD

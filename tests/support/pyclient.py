@@ -17,11 +17,12 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)),
                                 "..", "..", "schemas", "python"))
 import perch_messages as messages  # noqa: E402
-from perch_messages import NAMES, RULES, h, merkle_top, pack  # noqa: E402
+from perch_messages import NAMES, RULES, h, merkle_top  # noqa: E402
 from perch_messages import signed_bytes  # noqa: E402
 
 PROTOCOL = 2
 PATIENCE_MS = 45000
+PRICE_ANY = 10 ** 12
 
 
 class Wrong(Exception):
@@ -35,6 +36,15 @@ class Refused(Exception):
         super().__init__("%s: %s" % (fields["code"], fields["text"]))
         self.code, self.text = fields["code"], fields["text"]
         self.details = fields["details"]
+
+
+def pack(rule, /, **fields):
+    """Encode a message. An operation agrees to any price, unless it says
+    otherwise."""
+    limits = {name: PRICE_ANY for name in RULES[rule]["members"]
+              if rule.startswith("op_") and name.endswith(
+                  ("price_max", "hourly_max"))}
+    return messages.pack(rule, **{**limits, **fields})
 
 
 def must(condition, text):

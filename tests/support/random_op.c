@@ -46,11 +46,14 @@ static void add_number(struct sample *s, const char *name, uint64_t value)
  * open clearance request or, if there is none, the next one. */
 static void choose_numbers(struct sample *s)
 {
-	static const char *const times[] = {
-		"lead", "before", "after", "duration", "hold", "no_show"};
+	static const char *const times[] = {"lead", "before", "after",
+		"duration", "hold", "no_show", "notice"};
 	const struct record_reservation *about = &s->about;
 	uint64_t now = (uint64_t)s->source->now;
 	uint64_t start = now + draw(s, draw(s, 2) ? 5 : 30) * MINUTE_MS;
+	/* Some changes keep the start. */
+	if (about->start != 0 && draw(s, 4) == 0)
+		start = about->start;
 	uint64_t movement =
 		about->movement != 0 ? about->movement : 1 + draw(s, 2);
 	uint64_t until = now + draw(s, 120) * 1000;
@@ -126,6 +129,8 @@ static uint64_t number_of(
 {
 	uint64_t value = draw(s, 8);
 
+	if (strcmp(member->type, "amount") == 0)
+		return draw(s, 8) != 0 ? PRICE_ANY : draw(s, 3) * draw(s, 3000);
 	if (strcmp(member->type, "new_time") == 0 && draw(s, 2))
 		return member->max; /* the maximum means "no change" */
 	for (size_t i = 0; i < NUMBERS && s->numbers[i].name != NULL; i++) {
@@ -139,6 +144,9 @@ static uint64_t number_of(
 static struct view text_of(
 	const struct sample *s, const struct schema_member *member)
 {
+	if (strcmp(member->type, "currency") == 0)
+		return view_text(draw(s, 8) != 0 ? "JPY" : "");
+
 	for (size_t i = 0; i < TEXTS; i++) {
 		struct view text = s->texts[i].text;
 

@@ -53,7 +53,7 @@ class Signer:
         details = None
         for detail in ("detail_granted", "detail_clearance", "detail_fact",
                        "detail_closed", "detail_priced", "detail_port_rule",
-                       "detail_bad_rule"):
+                       "detail_bad_rule", "detail_quote"):
             try:
                 details = details or unpack(detail, op["details"])
             except (Wrong, ValueError):  # details of another type, or none

@@ -166,7 +166,8 @@ def prices(c):
                    code=1)
     expect(row["code"] == "not_clearance", row)  # it proves the reservation
     c.wallet(*price, "--remove")
-    c.wallet("alice", "amend", ids[3], "--for", "1m")
+    c.wallet("alice", "amend", ids[3], "--for", "1m", "--from",
+             (noon + datetime.timedelta(minutes=16)).isoformat())
     until(lambda: statement(c, "kansai", months, "--port", "kansai")[1] ==
           [320, 65 * 400 + 320], 30, "two no-shows, of which one is free")
     c.script("kill", "contract")

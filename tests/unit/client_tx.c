@@ -90,9 +90,11 @@ TEST(full)
 	assert_int_equal(perch_tx_cancel(&tx, &tx.id), PERCH_OK);
 	assert_int_equal(perch_tx_cancel(&tx, &tx.id), PERCH_ERR_FULL);
 	assert_int_equal(perch_tx_reserve(&tx, &good), PERCH_ERR_FULL);
-	assert_int_equal(perch_tx_reservation(&tx, "haneda"), PERCH_ERR_FULL);
+	assert_int_equal(perch_tx_reservation(&tx, "haneda", 0, 0, NULL),
+		PERCH_ERR_FULL);
 	assert_int_equal(
-		perch_tx_amend(&tx, &tx.id, 1, "a", good.start, good.end),
+		perch_tx_amend(&tx, &(struct perch_amend){&tx.id, 1, "a",
+					    good.start, good.end}),
 		PERCH_ERR_FULL);
 	assert_int_equal(tx.op_count, PERCH_OPS_MAX);
 }
@@ -132,13 +134,15 @@ TEST(others)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(
-		perch_tx_amend(&tx, &tx.id, 7, "b", good.start, good.end),
+		perch_tx_amend(&tx, &(struct perch_amend){&tx.id, 7, "b",
+					    good.start, good.end}),
 		PERCH_OK);
 	assert_int_equal(op_amend_decode(&amend,
 				 view_of(tx.ops[0].body, tx.ops[0].size)),
 		ERR_OK);
 	assert_int_equal(amend.version, 7);
-	assert_int_equal(perch_tx_reservation(&tx, "haneda"), PERCH_OK);
+	assert_int_equal(
+		perch_tx_reservation(&tx, "haneda", 0, 0, NULL), PERCH_OK);
 	assert_int_equal(perch_tx_set_node(&tx, &node), PERCH_OK);
 	assert_int_equal(op_set_node_decode(&set_node,
 				 view_of(tx.ops[2].body, tx.ops[2].size)),

@@ -141,6 +141,12 @@ static struct op_reserve some_reserve(struct test_run *t)
 		.movement = draw(t, 3),
 		.wait = draw(t, 3) == 0,
 		.tier = draw(t, 6) == 0 ? draw(t, 4) : 0,
+		.price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.currency = view_text("JPY"),
+		.alternate_price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
+		.alternate_hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
+		.alternate_currency = view_text("JPY"),
 	};
 
 	if (draw(t, 30) == 0)
@@ -260,7 +266,8 @@ static enum who add_op_on(
 static enum who write_random_tx(struct test_run *t)
 {
 	enum who who = (enum who)draw(t, 3);
-	struct op_reservation short_op = {view_text(ports[draw(t, 5)])};
+	struct op_reservation short_op = {view_text(ports[draw(t, 5)]),
+		draw(t, 4) ? PRICE_ANY : 0, PRICE_ANY};
 
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, draw(t, 2));
 	if (draw(t, 8) == 0) {
@@ -318,6 +325,9 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 	if (violation_in_block(&t->watch, t->fixture.memory.state, block,
 		    t->fixture.moves, &found))
 		fail_msg("must never happen: %s", found.what);
+	if (naive_dues_differ(&t->naive, t->fixture.moves))
+		fail_msg("in block %llu: %s",
+			(unsigned long long)t->naive.height, t->naive.why);
 	check_state(&t->naive, t->fixture.memory.state);
 	for (size_t i = 0; i < t->naive.count; i++)
 		t->disputed += t->naive.list[i].disputed;
@@ -436,7 +446,8 @@ static void put_policy(struct test_run *t)
 {
 	static const uint8_t kinds[] = {OP_SET_PORT_RULE, OP_SET_PORT_RULE,
 		OP_SET_PORT_RULE, OP_SET_PORT_RULE, OP_SET_PRICE, OP_SET_PRICE,
-		OP_SET_LOCAL_TIME, OP_REPORT_WEATHER, OP_REPORT_WEATHER};
+		OP_SET_NOTICE, OP_SET_LOCAL_TIME, OP_REPORT_WEATHER,
+		OP_REPORT_WEATHER};
 	struct naive_entry at = some_entry(t);
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	enum who who = add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);

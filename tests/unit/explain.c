@@ -136,7 +136,7 @@ TEST(an_operation)
 	size = submit_encode(body, sizeof(body), &submit);
 	expect_text(envelope_of(MESSAGE_SUBMIT, view_of(body, size)),
 		ERR_ENCODING,
-		"byte 1 of operation 2 (op_reserve) is c0: nil, but `port` is "
+		"byte 3 of operation 2 (op_reserve) is c0: nil, but `port` is "
 		"a text");
 	assert_true(explain_tx(text, submit.tx, ERR_ENCODING));
 	assert_false(explain_tx(text, submit.tx, ERR_SIGNATURE));

@@ -192,7 +192,7 @@ UNUSED static uint64_t confirm(
 
 UNUSED static uint64_t extend(enum who who, const struct id *id, time_ms end)
 {
-	struct op_extend op = {*id, (uint64_t)end};
+	struct op_extend op = {*id, (uint64_t)end, PRICE_ANY};
 
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_extend, &op);
 	return submit_op();
@@ -206,6 +206,10 @@ UNUSED static struct op_reserve reserve_op(
 		.pad = view_text(pad),
 		.start = (uint64_t)start,
 		.end = (uint64_t)end,
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
+		.alternate_price_max = PRICE_ANY,
+		.alternate_hourly_max = PRICE_ANY,
 	};
 }
 
@@ -255,6 +259,8 @@ UNUSED static uint64_t go_around(enum who who, const struct id *id,
 		.pad = view_text(pad == NULL ? "" : pad),
 		.start = (uint64_t)start,
 		.end = (uint64_t)end,
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
 	};
 
 	ADD_OP(new_tx(who, TX_MODE_ALL), op_go_around, &op);

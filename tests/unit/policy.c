@@ -396,13 +396,14 @@ TEST(no_rule_keeps_an_aircraft_in_the_air)
 
 TEST(a_go_around_is_no_way_around_a_rule_or_a_price)
 {
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "base", "300 + 20 * length"), 0);
 	struct flight_plan flight = plan_flight(MINUTE);
 	const struct id *id = &flight.arrival;
 
 	leave(&flight);
 	time_ms soon = f->now + MINUTE;
-	assert_int_equal(
-		set_price(WEST_TOWER, "west", "base", "300 + 20 * length"), 0);
+	assert_int_equal(set_price(WEST_TOWER, "west", "base", "99999"), 0);
 	assert_int_equal(set_price(TOWER, "east", "base", "9000"), 0);
 
 	assert_int_equal(

@@ -93,9 +93,45 @@ UNUSED static uint64_t describe_aircraft(
 	return submit_op();
 }
 
+UNUSED static uint64_t set_notice(
+	enum who who, const char *port, time_ms notice)
+{
+	struct op_set_notice op = {view_text(port), (uint64_t)notice};
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_notice, &op);
+	return submit_authority_op();
+}
+
+/* Let each operation that names a highest price name too low a one. */
+UNUSED static void refuse_prices(void)
+{
+	time_ms start = WEDNESDAY + DAY;
+	struct op_reserve op = reserve_op("north", "a", start, start + HOUR);
+	struct op_reservation now = {op.port};
+
+	assert_int_equal(set_notice(TOWER, "south", 1), REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(set_notice(TOWER, "west", 1), REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(set_price(AUTHORITY, "north", "p", "length"), 0);
+	assert_int_equal(reserve_as(BOB, &op), 0);
+
+	struct op_extend longer = {granted_id(), op.end + 60000};
+	struct op_amend later = {granted_id(), 1, op.pad, op.start + 1, op.end};
+	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_extend, &longer);
+	assert_int_equal(submit_op(), REFUSAL_PRICE);
+	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_amend, &later);
+	assert_int_equal(submit_op(), REFUSAL_PRICE);
+	ADD_OP(new_tx(BOB, TX_MODE_ALL), op_reservation, &now);
+	assert_int_equal(submit_op(), REFUSAL_PRICE);
+
+	assert_int_equal(cancel(BOB, &later.reservation), 0);
+	op.price_max = 0;
+	assert_int_equal(reserve_as(BOB, &op), REFUSAL_PRICE);
+	assert_int_equal(set_price(AUTHORITY, "north", "p", ""), 0);
+}
+
 /* Let each operation of policy.cddl meet each of its refusals. */
 UNUSED static void refuse_policies(void)
 {
+	refuse_prices();
 	for (int i = 0; i < 2; i++) {
 		uint64_t (*set)(enum who, const char *, const char *,
 			const char *) = i == 0 ? set_rule : set_price;

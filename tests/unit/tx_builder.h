@@ -62,6 +62,8 @@ UNUSED static void add_reserve(struct tx_builder *builder, const char *port,
 		.aircraft = view_text(aircraft),
 		.pair = pair,
 		.movement = movement,
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
 	};
 	ADD_OP(builder, op_reserve, &op);
 }
@@ -75,6 +77,10 @@ UNUSED static void add_amend(struct tx_builder *builder, const struct id *id,
 		.pad = view_text(pad),
 		.start = (uint64_t)start,
 		.end = (uint64_t)end,
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
+		.alternate_price_max = PRICE_ANY,
+		.alternate_hourly_max = PRICE_ANY,
 	};
 	ADD_OP(builder, op_amend, &op);
 }
@@ -88,7 +94,7 @@ UNUSED static void add_cancel(struct tx_builder *builder, const struct id *id)
 
 UNUSED static void add_reservation(struct tx_builder *builder, const char *port)
 {
-	struct op_reservation op = {.port = view_text(port)};
+	struct op_reservation op = {view_text(port), PRICE_ANY, PRICE_ANY};
 
 	ADD_OP(builder, op_reservation, &op);
 }

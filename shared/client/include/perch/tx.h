@@ -32,6 +32,10 @@ enum perch_mode {
 
 enum { PERCH_VALID_MS = 60000, PERCH_OP_BYTES_MAX = 1280 };
 
+/* As a highest price: any price, in any currency. 0 permits only what is free.
+ */
+#define PERCH_PRICE_ANY UINT64_C(1000000000000)
+
 struct perch_tx {
 	struct perch_id id;
 	int64_t valid_until; /* at most 5 min ahead; 0: 60 s after signing */
