@@ -196,6 +196,7 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/ed25519.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/aircraft_id.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/expression.c
+	${CMAKE_SOURCE_DIR}/tests/fuzz/opening_hours.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/script.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/execute.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/connect.c
@@ -215,7 +216,8 @@ set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
 	set(fuzz_names frame differ explain open execute snapshot pass base45
 		mavlink pad_report connect zap etcd mqtt airway_request
-		airway_token ed25519 expression op_text lab_link aircraft_id)
+		airway_token ed25519 expression op_text lab_link aircraft_id
+		opening_hours)
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")
 		string(REPLACE " = [" "" rules "${rules}")
@@ -258,13 +260,19 @@ foreach(name ${tests_of_controller} ${tests_of_libperch} clearance_file details
 	set_property(TEST unit_${name} APPEND PROPERTY LABELS arm64)
 endforeach()
 
-# A million expressions give the same answers in every build.
-add_executable(compilers_expressions
-	${CMAKE_SOURCE_DIR}/tests/compilers/expressions.c)
-target_link_libraries(compilers_expressions perch_contract)
-add_test(NAME compilers_expressions COMMAND compilers_expressions)
-set_tests_properties(compilers_expressions PROPERTIES LABELS "unit;arm64")
-add_dependencies(tests_on_arm64 compilers_expressions)
+# A million expressions, and the sun, give the same answers in every build.
+foreach(name expressions sun)
+	add_executable(compilers_${name}
+		${CMAKE_SOURCE_DIR}/tests/compilers/${name}.c)
+	target_link_libraries(compilers_${name} perch_contract)
+	add_test(NAME compilers_${name} COMMAND compilers_${name})
+	set_tests_properties(compilers_${name} PROPERTIES LABELS "unit;arm64")
+	add_dependencies(tests_on_arm64 compilers_${name})
+endforeach()
+
+# system_opening_hours compares this program's answers with OpenStreetMap's.
+add_executable(open_minutes ${CMAKE_SOURCE_DIR}/tests/osm/open_minutes.c)
+target_link_libraries(open_minutes perch_contract)
 
 # Lying programs for tests/attack: a service in which tests/attack/NAME.c
 # replaces one function.

@@ -187,18 +187,35 @@ static void paint_rule(
 		paint(&scan->open, scan->from, scan->until, !rule->closes);
 }
 
+/* Paint the part of yesterday's or tomorrow's spans that is on this day. */
+static void paint_neighbour(
+	struct hours_scan *scan, const struct opening_rule *rule, int64_t days)
+{
+	bool may_reach =
+		days < 0 && rule->clock_end - MINUTES_A_DAY > scan->from;
+	if (rule->sun_reach > 0) {
+		int64_t noon =
+			scan->mean_noon - scan->midnight + days * MINUTES_A_DAY;
+		may_reach |= days < 0 ? noon + rule->sun_reach > scan->from
+				      : noon - rule->sun_reach < scan->until;
+	}
+
+	if (may_reach && selects(scan->hours, rule,
+				 calendar_day_of(scan->hours, scan->place,
+					 scan->day + days)))
+		paint_rule(scan, rule, days);
+}
+
 static void paint_piece(struct hours_scan *scan)
 {
 	const struct opening_hours *hours = scan->hours;
 	struct calendar_day today =
 		calendar_day_of(hours, scan->place, scan->day);
-	struct calendar_day yesterday = today, tomorrow = today;
-	bool has_neighbours = false;
 
 	size_t first = hours->rule_count;
 	while (first > 0) {
 		const struct opening_rule *rule = &hours->rules[--first];
-		if (rule->replaces && selects(hours, rule, today))
+		if (first > 0 && rule->replaces && selects(hours, rule, today))
 			break;
 	}
 
@@ -207,20 +224,10 @@ static void paint_piece(struct hours_scan *scan)
 		const struct opening_rule *rule = &hours->rules[i];
 		if (selects(hours, rule, today))
 			paint_rule(scan, rule, 0);
-		if (!rule->spills)
-			continue;
-
-		if (!has_neighbours) {
-			yesterday = calendar_day_of(
-				hours, scan->place, scan->day - 1);
-			tomorrow = calendar_day_of(
-				hours, scan->place, scan->day + 1);
-			has_neighbours = true;
+		if (rule->clock_end > MINUTES_A_DAY || rule->sun_reach > 0) {
+			paint_neighbour(scan, rule, -1);
+			paint_neighbour(scan, rule, 1);
 		}
-		if (selects(hours, rule, yesterday))
-			paint_rule(scan, rule, -1);
-		if (selects(hours, rule, tomorrow))
-			paint_rule(scan, rule, 1);
 	}
 }
 
@@ -388,7 +395,7 @@ bool opening_hours_never_open(const struct opening_hours *self)
 					survives(self, i, holiday, 0)))
 				return false;
 			if ((plain.weeks || rule->on_holidays) &&
-				rule->spills && survives(self, i, next, -1))
+				survives(self, i, next, -1))
 				return false;
 		}
 	}

@@ -17,8 +17,8 @@ enum {
 	OPENING_DATES_MAX = 32,
 };
 
-/* Compiled hours. They have no pointer, so they can be copied. Only the three
- * flags are for callers; opening_hours_parts.h explains the rest. */
+/* Compiled hours. They have no pointer, so they can be copied. Only the flags
+ * and counts are for callers; opening_hours_parts.h explains the rest. */
 struct opening_hours {
 	bool uses_sun, uses_holidays, uses_dates;
 	uint8_t rule_count, span_count, dates_count;
@@ -26,7 +26,9 @@ struct opening_hours {
 		uint16_t weeks[7]; /* for each weekday: a set of WEEK_ bits */
 		uint8_t spans_from, spans_until, dates_from, dates_until;
 		bool on_holidays, replaces, closes;
-		bool spills; /* a span may reach into another day */
+		/* These minutes are the latest end by the clock, and how far
+		 * from noon a time by the sun can be. Each is 0 without one. */
+		int16_t clock_end, sun_reach;
 	} rules[OPENING_RULES_MAX];
 	struct opening_span {
 		struct opening_time {

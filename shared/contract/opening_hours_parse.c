@@ -199,7 +199,12 @@ struct hours_parser {
 	size_t taken;             /* the end of the token before it */
 	struct opening_hours hours;
 	struct opening_error error;
+
+	/* These describe the list of dates that is being read. */
+	unsigned forms; /* a set of FORM_ bits */
+	bool has_day, ends_with_month;
 };
+enum { FORM_YEAR = 1, FORM_YEARLY = 2, FORM_ONCE = 4 };
 
 static int take(struct hours_parser *self)
 {
@@ -301,8 +306,7 @@ static bool key_of(uint32_t *key, struct written_date date, bool is_last)
 	       day <= days;
 }
 
-static bool parse_date_range(
-	struct hours_parser *self, const struct opening_rule *rule)
+static bool parse_date_range(struct hours_parser *self)
 {
 	struct opening_hours *hours = &self->hours;
 	size_t at = self->token.at;
@@ -329,11 +333,16 @@ static bool parse_date_range(
 		!key_of(&dates.last, last, true) ||
 		(dates.first > dates.last && !may_wrap))
 		return refuse_from(self, at, OPENING_BAD_DATE);
-	/* The year of "2027 Jan 01,Dec 25" may belong to both, or to one. */
-	if (hours->dates_count > rule->dates_from &&
-		(hours->dates[rule->dates_from].first < KEYS_A_YEAR) !=
-			(first.year == ABSENT))
+
+	/* The year of "2027 Jan 01,Dec 25" may belong to both dates, and the
+	 * month of "2027,2028 Jun" to both years. */
+	self->forms |= first.month == ABSENT  ? FORM_YEAR
+		       : first.year == ABSENT ? FORM_YEARLY
+					      : FORM_ONCE;
+	if (self->forms & (self->forms - 1))
 		return refuse_from(self, at, OPENING_BAD_DATE);
+	self->has_day |= first.day != ABSENT;
+	self->ends_with_month = first.month != ABSENT && first.day == ABSENT;
 	if (hours->dates_count == OPENING_DATES_MAX)
 		return refuse_from(self, at, OPENING_TOO_LONG);
 
@@ -344,14 +353,25 @@ static bool parse_date_range(
 
 static bool parse_dates(struct hours_parser *self, struct opening_rule *rule)
 {
+	self->forms = 0;
+	self->has_day = false;
 	do {
-		if (!parse_date_range(self, rule))
+		if (!parse_date_range(self))
 			return false;
 	} while (take_comma(self, begins_date));
 
 	rule->dates_until = self->hours.dates_count;
-	take_sign(self, ':');
-	return true;
+	if (take_sign(self, ':') || !self->has_day || !self->ends_with_month)
+		return true;
+
+	/* OpenStreetMap reads "Jan 01,Jun We[2]" as two dates. */
+	if (self->token.kind != T_WEEKDAY ||
+		!is_sign(token_from(self->text, self->token.end), '['))
+		return true;
+	size_t at = self->token.at;
+	take(self);
+	take(self);
+	return refuse_from(self, at, OPENING_UNSUPPORTED);
 }
 
 /* ---- weekdays ---- */
@@ -477,6 +497,17 @@ static bool ends_next_day(struct opening_time from, struct opening_time until)
 					  : until.minutes <= NOON;
 }
 
+static void widen_reach(struct opening_rule *rule, struct opening_time time)
+{
+	int reach = SUN_REACH_MINUTES + time.days * MINUTES_A_DAY +
+		    (time.minutes < 0 ? -time.minutes : time.minutes);
+
+	if (time.event == BY_CLOCK && time.minutes > rule->clock_end)
+		rule->clock_end = time.minutes;
+	if (time.event != BY_CLOCK && reach > rule->sun_reach)
+		rule->sun_reach = (int16_t)reach;
+}
+
 static bool parse_span(struct hours_parser *self, struct opening_rule *rule)
 {
 	struct opening_hours *hours = &self->hours;
@@ -501,9 +532,9 @@ static bool parse_span(struct hours_parser *self, struct opening_rule *rule)
 	if (hours->span_count == OPENING_SPANS_MAX)
 		return refuse_from(self, at, OPENING_TOO_LONG);
 
-	bool uses_sun = from.event != BY_CLOCK || until.event != BY_CLOCK;
-	hours->uses_sun |= uses_sun;
-	rule->spills |= uses_sun || until.minutes > MINUTES_A_DAY;
+	widen_reach(rule, from);
+	widen_reach(rule, until);
+	hours->uses_sun |= rule->sun_reach > 0;
 	hours->spans[hours->span_count++] = (struct opening_span){from, until};
 	rule->spans_until = hours->span_count;
 	return true;

@@ -32,7 +32,7 @@ enum {
 	HALF_DAY = 720, /* minutes */
 	DAY = 2 * HALF_DAY,
 	/* The true noon is never further from the mean one, in minutes. */
-	NOON_SWING = 20,
+	NOON_SWING = SUN_REACH_MINUTES - HALF_DAY,
 	/* Up to 60 degrees from the equator, each day has all four events. */
 	TEMPERATE_FROM = 300000000,
 	TEMPERATE_UNTIL = 1500000000,
@@ -210,8 +210,10 @@ int64_t sun_day_event(
 	if (search->high > low && search->low < high) {
 		if (!self->place->is_temperate)
 			search_polar(self, event);
-		probe(self, event, low);
-		probe(self, event, high - 1);
+
+		/* Most windows are in daylight: the first look shows that. */
+		probe(self, event, sun_is_morning(event) ? low : high - 1);
+		probe(self, event, sun_is_morning(event) ? high - 1 : low);
 		while (search->low < search->high && search->high > low &&
 			search->low < high)
 			halve(self, event);

@@ -26,7 +26,11 @@ bool sun_is_up(
 	const struct sun_place *place, enum sun_level level, int64_t second);
 
 enum sun_event { SUN_DAWN, SUN_RISE, SUN_SET, SUN_DUSK };
-enum { SUN_EVENT_COUNT = SUN_DUSK + 1 };
+enum {
+	SUN_EVENT_COUNT = SUN_DUSK + 1,
+	/* No event is further from its mean noon. */
+	SUN_REACH_MINUTES = 12 * 60 + 20,
+};
 
 static inline bool sun_is_morning(enum sun_event event)
 {

@@ -261,6 +261,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"zap", fuzz_zap},
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
+	{"opening_hours", fuzz_opening_hours},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"op_text", fuzz_op_text},
 	{"lab_link", fuzz_lab_link},

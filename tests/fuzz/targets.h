@@ -47,5 +47,8 @@ void fuzz_expression(struct view bytes);
 void fuzz_op_text(struct view bytes);
 /* mqtt.c: a device's false messages leave the driver's reports valid. */
 void fuzz_mqtt(struct view bytes);
+/* opening_hours.c: a text is refused at a place inside it, or its windows agree
+ * with their minutes. */
+void fuzz_opening_hours(struct view bytes);
 
 #endif

@@ -45,8 +45,9 @@ static time_ms midnight_of(const struct opening_place *place, int date)
 		.tm_mon = date / 100 % 100 - 1,
 		.tm_mday = date % 100};
 	time_ms at = timegm(&parts) * INT64_C(1000);
-	return at - local_offset_minutes(place->local_time, at - LOCAL_DAY_MS) *
-			    LOCAL_MINUTE_MS;
+	return at -
+	       local_offset_minutes(place->local_time, at - 3 * LOCAL_HOUR_MS) *
+		       LOCAL_MINUTE_MS;
 }
 
 /* Return the open times of 24 hours, in hours and minutes since midnight. */
@@ -128,6 +129,12 @@ TEST(dates_and_holidays)
 		{"2026 Dec 29-2027 Jan 03", 20280103, ""},
 		{"Nov-Feb: Tu 10:00-12:00", 20280229, "10:00-12:00"},
 		{"Feb 29", 20270301, ""},
+		{"Dec 01-Feb 29", 20270301, ""},
+		{"Feb 22-28", 20270228, ALL_DAY},
+		{"Feb 25-Feb 24", 20270104, ALL_DAY},
+		{"2026,2028-2030", 20290104, ALL_DAY},
+		{"2027 Jan-Mar 10:00-12:00", 20270331, "10:00-12:00"},
+		{"Jun We[2-3]", 20270616, ALL_DAY},
 		{"Dec 31 22:00-02:00", 20270101, "00:00-02:00"},
 		{"Su[-1]", 20270131, ALL_DAY},
 		{"Su[-1]", 20270124, ""},
@@ -247,6 +254,8 @@ TEST(summer_time)
 			"01:00-02:00,03:00-04:00"},
 		{"01:00-02:30,04:00-05:00", 20271031,
 			"01:00-02:30,03:00-03:30,05:00-06:00"},
+		{"Su 22:00-02:00", 20270329, "00:00-02:00"},
+		{"Sa 22:00-02:00", 20270329, ""},
 	};
 	check_days(&(struct opening_place){&berlin}, cases, COUNT(cases));
 }
@@ -291,6 +300,8 @@ TEST(faults_have_a_place)
 		{"Dec 26-24", "bad_date Dec 26-24"},
 		{"2027 Dec 29-Jan 03", "bad_date 2027 Dec 29-Jan 03"},
 		{"2027 Jan 01,Dec 25", "bad_date Dec 25"},
+		{"2027,2028 Jun", "bad_date 2028 Jun"},
+		{"Jan 01,Jun We[2]", "unsupported We["},
 		{"Su[6]", "bad_date 6"},
 		{"Mo-Fr 08:00-12:00; 14:00-18:00", "replaces_all 14:00-18:00"},
 		{"Su off", "never_open Su off"},
