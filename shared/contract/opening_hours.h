@@ -77,7 +77,7 @@ struct opening_place {
 
 /* Return the first closed moment in [from, until), or else `until`. Times are
  * from 0 to 2^62. The cost grows with the days up to the answer, so the caller
- * bounds `until`. */
+ * bounds `until`. The sun follows schemas/hours.md up to the year 10000. */
 time_ms opening_hours_first_closed(const struct opening_hours *self,
 	const struct opening_place *place, time_ms from, time_ms until);
 /* Return the first open moment in the same way. */

@@ -14,8 +14,8 @@
 /* A long window must agree with the single minutes in it. */
 static void try_window(const struct opening_hours *hours, struct random *random)
 {
-	time_ms from = (time_ms)random_below(
-		random, UINT64_C(1) << (random_chance(random, 900) ? 42 : 61));
+	unsigned bits = random_chance(random, 500) ? 42 : 48; /* year 10889 */
+	time_ms from = (time_ms)random_below(random, UINT64_C(1) << bits);
 	time_ms until = from + 3 * LOCAL_DAY_MS;
 	uint32_t holiday = (uint32_t)(from / LOCAL_DAY_MS + 1);
 	struct local_time time = {.is_set = true, .count = 1};
@@ -47,6 +47,10 @@ static void try_window(const struct opening_hours *hours, struct random *random)
 				      samples[i] + 1) == samples[i] + is_open);
 		at = end;
 	}
+
+	from = (time_ms)random_below(random, UINT64_C(1) << 62);
+	CHECK(opening_hours_first_open(
+		      hours, &place, from, from + LOCAL_DAY_MS) >= from);
 }
 
 static void try_hours(struct view text, struct random *random)
