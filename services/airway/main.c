@@ -13,9 +13,11 @@
 #include "config/genesis.h"
 #include "db.h"
 #include "mqtt/telemetry.h"
+#include "overview/node_names.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
+#include "service/translate.h"
 
 enum {
 	TICK_MS = 1000,
@@ -278,15 +280,11 @@ static void open_ledger(const struct genesis *genesis)
 	if (err != ERR_OK)
 		options_refuse(&options, "genesis", err_text(err));
 
-	int node = name == NULL
-			   ? 0
-			   : perch_node_named(
-				     perch_network_of(overview->client), name);
-	if (node < 0)
-		options_refuse(&options, "node",
-			"the network has no such node; see perch-observer "
-			"--status");
-	overview->state_node = (size_t)node;
+	overview->state_node =
+		name == NULL ? 0
+			     : node_names_find(&options,
+				       perch_network_of(overview->client), name,
+				       uses_japanese());
 
 	perch_follow_lazily(overview->client);
 	perch_set_timeout(overview->client, airway.timeout_ms);

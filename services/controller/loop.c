@@ -13,8 +13,10 @@
 #include <string.h>
 
 #include "clock/clock.h"
+#include "config/genesis.h"
 #include "contract/contract.h"
 #include "contract/refusal.h"
+#include "service/nearest.h"
 #include "service/process.h"
 
 enum {
@@ -581,10 +583,27 @@ static void send_due_requests(struct loop *loop, int64_t now)
 	}
 }
 
+/* Write the ports of the genesis that are nearest to --port. Return `out`. */
+static const char *suggest_port(
+	char out[NEAREST_TEXT_SIZE], const struct loop *loop)
+{
+	static struct genesis genesis; /* too large for the stack */
+	struct nearest nearest = {.typed = loop->core.config.port};
+	char why[GENESIS_WHY];
+
+	if (genesis_load(&genesis, perch_network_of(loop->client)->genesis,
+		    why) == ERR_OK) {
+		for (size_t i = 0; i < genesis.port_count; i++)
+			nearest_offer(&nearest, genesis.ports[i].name);
+	}
+	genesis_free(&genesis);
+	return nearest_text(out, &nearest, false);
+}
+
 /* Report why there is no timetable. Called once for each cause. */
 static void print_failure(struct loop *loop, const struct perch_event *event)
 {
-	char text[256];
+	char text[256 + NEAREST_TEXT_SIZE], hint[NEAREST_TEXT_SIZE];
 
 	if (event->err != PERCH_ERR_NOT_FOUND) {
 		print_event(loop, "evaluator", event->failure->text);
@@ -593,8 +612,8 @@ static void print_failure(struct loop *loop, const struct perch_event *event)
 	snprintf(text, sizeof(text),
 		"the ledger has no block or no port %s yet; wait for the first "
 		"block, register the port (perch-wallet register port), or "
-		"correct --port",
-		loop->core.config.port);
+		"correct --port%s",
+		loop->core.config.port, suggest_port(hint, loop));
 	print_event(loop, "port", text);
 }
 

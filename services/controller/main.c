@@ -11,9 +11,11 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "loop.h"
+#include "overview/node_names.h"
 #include "service/log.h"
 #include "service/output.h"
 #include "service/process.h"
+#include "service/translate.h"
 
 enum { SETTINGS_MAX = 48 };
 
@@ -291,15 +293,11 @@ static const char *require_text(const char *name)
 static void prefer(struct perch *client)
 {
 	const char *name = options_text(&options, "node");
-	int node;
 
-	if (name == NULL)
-		return;
-	node = perch_node_named(perch_network_of(client), name);
-	if (node < 0)
-		options_refuse(&options, "node",
-			"no node of the network has this name");
-	perch_prefer(client, (size_t)node);
+	if (name != NULL)
+		perch_prefer(client,
+			node_names_find(&options, perch_network_of(client),
+				name, uses_japanese()));
 }
 
 static struct perch *open_client(void)

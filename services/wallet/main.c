@@ -8,9 +8,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "service/nearest.h"
 #include "service/output.h"
 #include "service/process.h"
 #include "service/translate.h"
+#include "zone.h"
 
 enum { WORDS_MAX = 256 };
 
@@ -115,6 +117,25 @@ static int without_verb(int argc, char **argv)
 	return EXIT_USAGE;
 }
 
+static int refuse_verb(const char *word)
+{
+	struct nearest nearest = {.typed = word};
+	char hint[NEAREST_TEXT_SIZE] = "";
+
+	for (size_t i = 0; verbs[i] != NULL; i++)
+		nearest_offer(&nearest, view_text(verbs[i]->name));
+	if (nearest_is_close(&nearest))
+		nearest_text(hint, &nearest, uses_japanese());
+
+	fprintf(stderr,
+		uses_japanese() ? "perch-wallet: %s: このような動詞はありません"
+				  " (perch-wallet --help を参照)%s\n"
+				: "perch-wallet: %s: no such verb (see "
+				  "perch-wallet --help)%s\n",
+		word, hint);
+	return EXIT_USAGE;
+}
+
 /* Let the verb write a transaction, and submit it. Return the exit code. */
 static int write_and_submit(struct wallet *wallet)
 {
@@ -142,16 +163,8 @@ int main(int argc, char **argv)
 	if (verb_index == argc)
 		return without_verb(argc, argv);
 	wallet.verb = find(argv[verb_index]);
-	if (wallet.verb == NULL) {
-		fprintf(stderr,
-			uses_japanese()
-				? "perch-wallet: %s: このような動詞はありません"
-				  " (perch-wallet --help を参照)\n"
-				: "perch-wallet: %s: no such verb (see "
-				  "perch-wallet --help)\n",
-			argv[verb_index]);
-		return EXIT_USAGE;
-	}
+	if (wallet.verb == NULL)
+		return refuse_verb(argv[verb_index]);
 	if (argc > WORDS_MAX) {
 		fprintf(stderr, "perch-wallet: too many words\n");
 		return EXIT_USAGE;
@@ -164,6 +177,7 @@ int main(int argc, char **argv)
 			words[count++] = argv[i];
 	}
 	wallet_read(&wallet, count, words);
+	zone_check_local(&wallet);
 	code = wallet.verb->run != NULL ? wallet.verb->run(&wallet)
 					: write_and_submit(&wallet);
 	return output_flush(wallet.program) ? code : EXIT_UNKNOWN;

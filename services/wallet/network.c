@@ -13,6 +13,7 @@
 #include "base/windows.h"
 #include "client/host.h"
 #include "config/secret.h"
+#include "overview/node_names.h"
 #include "service/process.h"
 
 enum { PASSPHRASE_MAX = 256 };
@@ -115,13 +116,8 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 
 size_t wallet_node(const struct wallet *wallet, const char *name)
 {
-	int node = perch_node_named(wallet->network, name);
-
-	if (node < 0)
-		wallet_refuse(wallet, name,
-			"the network has no node of this name",
-			"この名前のノードはネットワークにありません");
-	return (size_t)node;
+	return node_names_find(
+		&wallet->options, wallet->network, name, wallet->japanese);
 }
 
 void wallet_prefer(struct wallet *wallet)

@@ -14,6 +14,7 @@
 
 #include "base/check.h"
 #include "gen/contract.h"
+#include "names.h"
 #include "overview/describe.h"
 #include "policy.h"
 #include "service/output.h"
@@ -505,9 +506,11 @@ static void print_unknown(
 	fputc('\n', stderr);
 }
 
-int wallet_print_result(
-	const struct wallet *wallet, const struct result *result)
+int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 {
+	struct result hinted = names_add_hint(wallet, *plain);
+	const struct result *result = &hinted;
+
 	if (wallet->json)
 		return print_json(wallet, result);
 	if (result->fate != NULL) {
@@ -636,12 +639,14 @@ struct result wallet_result_of(
 int wallet_print_error(const struct wallet *wallet, int code, const char *word,
 	const char *text)
 {
-	struct result result = {
-		.exit_code = code, .reason = word, .text = text};
+	struct result result = names_add_hint(wallet,
+		(struct result){
+			.exit_code = code, .reason = word, .text = text});
 
 	if (wallet->json)
 		return print_json(wallet, &result);
-	fprintf(stderr, "%s: %s: %s\n", wallet->program, word, text);
+	fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
+		result.text);
 	return code;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "config/duration.h"
+#include "names.h"
 #include "service/translate.h"
 #include "wire/aircraft_id.h"
 
@@ -234,8 +235,7 @@ struct perch_key wallet_key(const struct wallet *wallet, const char *name)
 
 	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
 		PERCH_OK)
-		wallet_refuse(wallet, name, "a key is 64 hex digits",
-			"鍵は16進数64桁です");
+		names_refuse_key(wallet, name);
 	return key;
 }
 

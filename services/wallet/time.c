@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "config/duration.h"
+#include "zone.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
 
@@ -128,6 +129,7 @@ static bool read_local(const struct wallet *wallet, const char *name,
 	shown = timegm(&typed);
 	if (shown < DAY)
 		return false;
+	zone_require_local(wallet);
 	*out = (time_ms)find_moment(wallet, name, shown) * 1000;
 	return true;
 }

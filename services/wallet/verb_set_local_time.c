@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "config/duration.h"
+#include "zone.h"
 
 enum { DAY = 24 * 60 * 60, DAYS_AHEAD = 20 * 366 };
 
@@ -30,6 +31,11 @@ struct zone {
 	struct perch_offset_change changes[PERCH_OFFSET_CHANGES_MAX];
 };
 
+static bool is_on_earth(int64_t minutes)
+{
+	return minutes >= -12 * 60 && minutes <= 14 * 60;
+}
+
 /* Read an offset like +09:00. */
 static bool read_fixed(struct zone *out, const char *text)
 {
@@ -41,22 +47,7 @@ static bool read_fixed(struct zone *out, const char *text)
 		return false;
 	int64_t minutes = DAY / 60 - at / 60000;
 	*out = (struct zone){.offset = (unsigned)(PERCH_OFFSET_UTC + minutes)};
-	return minutes >= -12 * 60 && minutes <= 14 * 60;
-}
-
-/* True if the database has this zone. The C library would silently use UTC. */
-static bool zone_exists(const char *name)
-{
-	const char *folder = getenv("TZDIR");
-	char path[512], magic[4] = "";
-	snprintf(path, sizeof(path), "%s/%s",
-		folder != NULL ? folder : "/usr/share/zoneinfo", name);
-	FILE *file = fopen(path, "re");
-	if (file == NULL)
-		return false;
-	size_t size = fread(magic, 1, sizeof(magic), file);
-	fclose(file);
-	return size == sizeof(magic) && memcmp(magic, "TZif", size) == 0;
+	return is_on_earth(minutes);
 }
 
 static unsigned offset_at(time_t moment)
@@ -86,8 +77,13 @@ static void read_changes(struct zone *out)
 
 static bool read_zone(struct zone *out, const char *name)
 {
-	if (!zone_exists(name))
+	/* For POSIX, UTC+9 is nine hours west. Most people mean east. */
+	if (strncmp(name, "UTC+", 4) == 0 || strncmp(name, "UTC-", 4) == 0 ||
+		strncmp(name, "GMT+", 4) == 0 || strncmp(name, "GMT-", 4) == 0)
+		return false;
+	if (!zone_is_known(name))
 		return read_fixed(out, name);
+
 	char *own_zone = getenv("TZ") != NULL ? strdup(getenv("TZ")) : NULL;
 	setenv("TZ", name, 1);
 	tzset();
@@ -98,7 +94,7 @@ static bool read_zone(struct zone *out, const char *name)
 		unsetenv("TZ");
 	tzset();
 	free(own_zone);
-	return true;
+	return is_on_earth((int64_t)out->offset - PERCH_OFFSET_UTC);
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
@@ -108,13 +104,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	char offset[16], last[32];
 
 	if (!read_zone(&zone, wallet_text(wallet, "zone")))
-		wallet_refuse(wallet, "--zone",
-			"this machine has no such zone; give one like "
-			"Asia/Tokyo "
-			"(from the package tzdata), or an offset like +09:00",
-			"このタイムゾーンはありません。Asia/Tokyo のような名前"
-			"(tzdata が必要)か、+09:00 "
-			"のような時差を指定してください");
+		zone_refuse(wallet, "--zone", wallet_text(wallet, "zone"),
+			"+09:00");
 
 	if (perch_tx_set_local_time(tx, wallet_text(wallet, "port"),
 		    zone.offset, zone.changes, zone.count) != PERCH_OK)

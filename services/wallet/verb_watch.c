@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "names.h"
 #include "service/output.h"
 
 static const struct setting own[] = {
@@ -175,6 +176,7 @@ static int run_verb(struct wallet *wallet)
 
 	height = options_number(&wallet->options, "height", 0, INT64_MAX);
 	wallet_open(wallet, NEED_NODES);
+	names_check_filter(wallet);
 	output_on_blocked(skip, wallet);
 	if (perch_follow(wallet->client, height, NULL) != PERCH_OK)
 		return wallet_close(wallet, EXIT_USAGE);

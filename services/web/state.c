@@ -13,6 +13,7 @@
 #include "contract/refusal.h"
 #include "overview/ahead.h"
 #include "overview/crowd.h"
+#include "service/nearest.h"
 
 enum { RESERVATIONS_MAX = 1000 };
 
@@ -39,11 +40,24 @@ bool put_as_of(struct exchange *exchange, struct json *json)
 
 bool find_port(struct exchange *exchange, const char *name, size_t *index)
 {
-	if (state_port_find(
-		    exchange->web->replay.state, view_text(name), index))
+	const struct state *state = exchange->web->replay.state;
+	struct nearest nearest = {.typed = name};
+	char hint[NEAREST_TEXT_SIZE];
+	struct record_port port;
+
+	if (state_port_find(state, view_text(name), index))
 		return true;
+
+	/* A stranger's long name would cost time for each port. */
+	for (size_t i = 0;
+		strlen(name) <= NEAREST_NAME_MAX && i < state_port_count(state);
+		i++) {
+		state_port_at(state, i, &port);
+		nearest_offer(&nearest, port.name);
+	}
 	http_refuse(exchange, MHD_HTTP_NOT_FOUND, "not_found",
-		"no port has this name; /api/v1/ports lists all");
+		"no port has this name; /api/v1/ports lists all%s",
+		nearest_text(hint, &nearest, false));
 	return false;
 }
 

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/windows.h"
 #include "service/log.h"
+#include "service/nearest.h"
 #include "service/translate.h"
 
 enum { SETTINGS_MAX = 48, KEY_FIRST = 1000, KEY_CONFIG = 999 };
@@ -122,58 +123,18 @@ static error_t on_option(int key, char *text, struct argp_state *state)
 
 /* ---- the config file ---- */
 
-/* Return how many letters must change to turn one word into the other; 64 if
- * one of them is too long to compare. */
-static size_t distance(const char *a, const char *b)
-{
-	size_t row[64], m = strlen(a), n = strlen(b);
-
-	if (m >= 64 || n >= 64)
-		return 64;
-
-	for (size_t j = 0; j <= n; j++)
-		row[j] = j;
-	for (size_t i = 1; i <= m; i++) {
-		size_t corner = row[0];
-		row[0] = i;
-		for (size_t j = 1; j <= n; j++) {
-			size_t above = row[j];
-			size_t best = corner + (a[i - 1] != b[j - 1]);
-			if (above + 1 < best)
-				best = above + 1;
-			if (row[j - 1] + 1 < best)
-				best = row[j - 1] + 1;
-			corner = above;
-			row[j] = best;
-		}
-	}
-	return row[n];
-}
-
-/* Return the setting whose name is closest to this word, at most three letters
- * away, or NULL. */
-static const char *nearest_of(const struct options *options, const char *key)
-{
-	const char *nearest = NULL;
-	size_t best = 4;
-	for (const struct setting *s = options->settings; s->name != NULL;
-		s++) {
-		size_t d = distance(key, s->name);
-		if (d < best) {
-			best = d;
-			nearest = s->name;
-		}
-	}
-	return nearest;
-}
-
 /* Report an unknown setting in the file `where`, or on the command line if it
  * is NULL. */
 static _Noreturn void refuse_key(
 	const struct options *options, const char *where, const char *key)
 {
-	const char *nearest = nearest_of(options, key);
+	struct nearest nearest = {.typed = key};
+	char hint[NEAREST_TEXT_SIZE];
 	bool japanese = uses_japanese();
+
+	for (const struct setting *s = options->settings; s->name != NULL; s++)
+		nearest_offer(&nearest, view_text(s->name));
+
 	fprintf(stderr, "%s: ", options->program);
 	if (where == NULL)
 		fprintf(stderr, "--%s: %s", key,
@@ -183,11 +144,8 @@ static _Noreturn void refuse_key(
 			japanese ? "%s: 設定 \"%s\" はありません"
 				 : "%s: unknown setting \"%s\"",
 			where, key);
-	if (nearest != NULL)
-		fprintf(stderr,
-			japanese ? "。\"%s\" のことですか"
-				 : "; did you mean \"%s\"?",
-			nearest);
+	if (nearest_is_close(&nearest))
+		fputs(nearest_text(hint, &nearest, japanese), stderr);
 	end_with(options);
 }
 

@@ -1,0 +1,163 @@
+/* wallet/zone.c -- see zone.h. */
+#include "zone.h"
+
+#include <fts.h>
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/check.h"
+#include "service/nearest.h"
+
+/* The parts of TZ, from POSIX.1-2024, section 8.3. */
+#define ZONE_WORD "([A-Za-z]{3,}|<[-+A-Za-z0-9]{3,}>)"
+#define ZONE_MINUTES "(:[0-5]?[0-9]){0,2}"
+#define ZONE_OFFSET "[-+]?([01]?[0-9]|2[0-4])" ZONE_MINUTES
+#define ZONE_DAY                                                               \
+	"(J?([0-2]?[0-9]?[0-9]|3[0-5][0-9]|36[0-5])"                           \
+	"|M(0?[1-9]|1[0-2])\\.[1-5]\\.[0-6])"
+#define ZONE_CHANGE "," ZONE_DAY "(/[-+]?[0-9]{1,3}" ZONE_MINUTES ")?"
+#define ZONE_RULE                                                              \
+	ZONE_WORD ZONE_OFFSET "(" ZONE_WORD "(" ZONE_OFFSET                    \
+			      ")?(" ZONE_CHANGE ZONE_CHANGE ")?)?"
+
+#define MACHINE_ZONE "/etc/localtime"
+
+/* Shorter names are abbreviations: one letter away is another continent. */
+enum { SUGGESTED_MIN = 5 };
+
+static const char *database(void)
+{
+	const char *folder = getenv("TZDIR");
+
+	return folder != NULL && folder[0] != '\0' ? folder
+						   : "/usr/share/zoneinfo";
+}
+
+static bool has_file(const char *name)
+{
+	char path[4096], magic[4];
+
+	snprintf(path, sizeof(path), "%s/%s", name[0] == '/' ? "" : database(),
+		name);
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return false;
+	size_t size = fread(magic, 1, sizeof(magic), file);
+	fclose(file);
+	return size == sizeof(magic) && memcmp(magic, "TZif", size) == 0;
+}
+
+/* True if the name is a rule of POSIX, or UTC. */
+static bool needs_no_file(const char *name)
+{
+	regex_t pattern;
+
+	CHECK(regcomp(&pattern, "^((Etc/)?(UTC|GMT)|" ZONE_RULE ")?$",
+		      REG_EXTENDED | REG_NOSUB) == 0);
+	bool matches = regexec(&pattern, name, 0, NULL, 0) == 0;
+	regfree(&pattern);
+	return matches;
+}
+
+bool zone_is_known(const char *name)
+{
+	name += name[0] == ':';
+	return has_file(name) || needs_no_file(name);
+}
+
+/* Offer the zones of the database, without its copies in subdirectories. */
+static void offer_zones(struct nearest *nearest)
+{
+	char *paths[] = {(char *)(uintptr_t)database(), NULL};
+	FTS *tree = fts_open(
+		paths, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	FTSENT *entry;
+
+	while (tree != NULL && (entry = fts_read(tree)) != NULL) {
+		if (entry->fts_level == 0)
+			continue;
+		const char *name = entry->fts_path + strlen(paths[0]);
+		name += name[0] == '/';
+		if (name[0] < 'A' || name[0] > 'Z')
+			fts_set(tree, entry, FTS_SKIP);
+		else if (has_file(name))
+			nearest_offer(nearest, view_text(name));
+	}
+	if (tree != NULL)
+		fts_close(tree);
+}
+
+static void print_unknown(const struct wallet *wallet, const char *setting,
+	const char *name, const char *offset)
+{
+	struct nearest nearest = {.typed = name + (name[0] == ':')};
+	char hint[NEAREST_TEXT_SIZE];
+
+	offer_zones(&nearest);
+	fprintf(stderr, "%s: %s: ", wallet->program, setting);
+	fprintf(stderr,
+		nearest.count == 0
+			? wallet_localize(wallet,
+				  "this machine has no such zone as \"%s\", "
+				  "and no database of zones; install the "
+				  "package tzdata, or give an offset like %s",
+				  "タイムゾーンのデータがないため、\"%s\" "
+				  "は使えません。tzdata を入れるか、%s "
+				  "のような時差を指定してください")
+			: wallet_localize(wallet,
+				  "this machine has no such zone as \"%s\"; "
+				  "give one like Asia/Tokyo, or an offset like "
+				  "%s",
+				  "タイムゾーン \"%s\" "
+				  "はありません。Asia/Tokyo "
+				  "のような名前か、%s "
+				  "のような時差を指定してください"),
+		name, offset);
+
+	if (strlen(nearest.typed) >= SUGGESTED_MIN &&
+		nearest_is_close(&nearest))
+		fputs(nearest_text(hint, &nearest, wallet->japanese), stderr);
+	fputc('\n', stderr);
+}
+
+void zone_refuse(const struct wallet *wallet, const char *setting,
+	const char *name, const char *offset)
+{
+	print_unknown(wallet, setting, name, offset);
+	exit(EXIT_USAGE);
+}
+
+/* True if the local zone is known. Else print why not. */
+static bool check_local(const struct wallet *wallet)
+{
+	const char *name = getenv("TZ");
+	struct stat link;
+
+	/* A machine without that file means UTC, but not one whose link leads
+	 * nowhere. */
+	if (name == NULL && lstat(MACHINE_ZONE, &link) == 0)
+		name = MACHINE_ZONE;
+	if (name == NULL || zone_is_known(name))
+		return true;
+	print_unknown(wallet, "TZ", name, "TZ=JST-9");
+	return false;
+}
+
+void zone_require_local(const struct wallet *wallet)
+{
+	if (!check_local(wallet))
+		exit(EXIT_USAGE);
+}
+
+void zone_check_local(const struct wallet *wallet)
+{
+	enum verb_group group = wallet->verb->group;
+
+	if (group == GROUP_FLY || group == GROUP_CONTROL)
+		(void)check_local(wallet);
+	else if (group != GROUP_KEYS)
+		zone_require_local(wallet);
+}

@@ -1,0 +1,109 @@
+/* service/nearest.c -- see nearest.h. */
+#include "service/nearest.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	CLOSE_MAX = 3, /* letters that a slip changes */
+	PART_MIN = 4,  /* letters from which a part of a name stands for it */
+};
+
+/* Return how many letters must change to turn the typed word into the name.
+ * Capitals count as small letters. */
+static size_t distance(const char *typed, const char *name)
+{
+	size_t row[NEAREST_NAME_MAX + 1], size = strlen(name);
+
+	for (size_t j = 0; j <= size; j++)
+		row[j] = j;
+	for (size_t i = 0; typed[i] != '\0'; i++) {
+		size_t corner = row[0]++;
+		for (size_t j = 1; j <= size; j++) {
+			size_t above = row[j];
+			size_t best =
+				corner +
+				(tolower((unsigned char)typed[i]) !=
+					tolower((unsigned char)name[j - 1]));
+			if (above + 1 < best)
+				best = above + 1;
+			if (row[j - 1] + 1 < best)
+				best = row[j - 1] + 1;
+			corner = above;
+			row[j] = best;
+		}
+	}
+
+	bool is_part =
+		strlen(typed) >= PART_MIN && strcasestr(name, typed) != NULL;
+	return is_part && row[size] > 2 ? 2 : row[size];
+}
+
+void nearest_offer(struct nearest *nearest, struct view name)
+{
+	struct nearest_name offered = {0};
+	size_t place = 0;
+
+	if (name.size == 0 || name.size > NEAREST_NAME_MAX)
+		return;
+	memcpy(offered.text, name.data, name.size);
+	offered.distance = distance(nearest->typed, offered.text);
+	nearest->is_known |= strcmp(nearest->typed, offered.text) == 0;
+
+	for (; place < nearest->count &&
+		nearest->names[place].distance <= offered.distance;
+		place++) {
+		if (strcmp(nearest->names[place].text, offered.text) == 0)
+			return;
+	}
+	if (place == NEAREST_MAX)
+		return;
+
+	nearest->count += nearest->count < NEAREST_MAX;
+	for (size_t i = nearest->count - 1; i > place; i--)
+		nearest->names[i] = nearest->names[i - 1];
+	nearest->names[place] = offered;
+}
+
+bool nearest_is_close(const struct nearest *nearest)
+{
+	return nearest->count > 0 && nearest->names[0].distance <= CLOSE_MAX &&
+	       nearest->names[0].distance < strlen(nearest->typed);
+}
+
+const char *nearest_text(char out[NEAREST_TEXT_SIZE],
+	const struct nearest *nearest, bool is_japanese)
+{
+	bool is_close = nearest_is_close(nearest);
+	char list[NEAREST_MAX * (NEAREST_NAME_MAX + 8)];
+	size_t size = 0;
+
+	out[0] = '\0';
+	if (nearest->is_known || nearest->count == 0)
+		return out;
+
+	for (size_t i = 0; i < nearest->count; i++) {
+		if (is_close &&
+			nearest->names[i].distance > nearest->names[0].distance)
+			break;
+		size += (size_t)snprintf(list + size, sizeof(list) - size,
+			"%s\"%s\"",
+			i == 0        ? ""
+			: is_japanese ? "、"
+			: is_close    ? " or "
+				      : ", ",
+			nearest->names[i].text);
+	}
+
+	if (is_close)
+		snprintf(out, NEAREST_TEXT_SIZE,
+			is_japanese ? "。%s のことですか"
+				    : "; did you mean %s?",
+			list);
+	else
+		snprintf(out, NEAREST_TEXT_SIZE,
+			is_japanese ? "。近い名前: %s" : "; nearest names: %s",
+			list);
+	return out;
+}

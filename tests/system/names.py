@@ -1,0 +1,124 @@
+#!/usr/bin/env python3
+"""tests/system/names.py -- an unknown name is answered with the nearest known
+ones, and an unknown time zone is refused.
+"""
+import datetime
+import os
+import re
+import sys
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, Cluster, expect, main, run  # noqa: E402
+
+DAY = datetime.date.today() + datetime.timedelta(days=3)
+NO_DATABASE = {"TZDIR": "/nonexistent"}
+
+
+def says(c, who, code, words, *command, **env):
+    got, out, err = run(BIN + "/perch-wallet", *command, "--config",
+                        c.wallet_conf(who), env={**os.environ, **env})
+    expect(got == code and words in out + err, (command, env, got, out, err))
+    return out + err
+
+
+def unknown_names(c, *more):
+    def refused(who, meant, *command):
+        says(c, who, 1, 'did you mean "%s"?' % meant, *command, *more)
+
+    refused("alice", "haneda", "reserve", "--port", "Haneda", "--pad", "A")
+    refused("alice", "chubu", "reserve", "--port", "chuub", "--pad", "A")
+    refused("alice", "north", "reserve", "--port", "chubu", "--pad", "nort")
+    refused("alice", "naha", "reserve", "--port", "haneda", "--pad", "A",
+            "--from", "+9h", "--alternate", "nahe/A")
+    refused("authority", "curfew", "set-rule", "--port", "naha", "--name",
+            "curfw", "--remove")
+    refused("alice", "JU1234567890", "lend-aircraft", "JU1234567891",
+            "--party", c.key)
+    refused("authority", c.key, "grant-tier", "--tier", "1", "--party",
+            c.key[:-1] + ("0" if c.key[-1] != "0" else "1"))
+
+
+def controller(c):
+    """Enrol a new controller, and return its key."""
+    key = c.wallet("alice", "key", "new", "--out", c.base + "/new.key")["key"]
+    c.wallet("authority", "register", "controller", "--name", "chubu",
+             "--party", key)
+    return key
+
+
+def names(c):
+    c.key = re.search("[0-9a-f]{64}", says(c, "bob", 0, "", "key", "show"))[0]
+    c.wallet("authority", "register", "port", "--name", "chubu", "--pads",
+             "north,south", "--party", controller(c))
+    c.wallet("authority", "set-rule", "--port", "naha", "--name", "curfew",
+             "--when", "tier > 6", "--text", "closed")
+    c.wallet("alice", "register-aircraft", "JU1234567890")
+    unknown_names(c)
+
+    made = c.wallet("alice", "reserve", "--port", "kansai", "--pad", "A",
+                    "--from", "+1h")["receipts"][0]["reservation"]
+    says(c, "alice", 1, 'nearest names: "A"', "amend", made, "--pad", "Q",
+         "--from", "+2h")
+    for command in (["reserve", "--port", "Haneda"], ["inquire", "Haneda"],
+                    ["rules", "Haneda"], ["history", "--port", "Haneda"],
+                    ["statement", "--port", "Haneda", "--month", "2027-01"],
+                    ["inquire", "Haneda", "--json"],
+                    ["fly", "--from", "naha", "--to", "Haneda"]):
+        says(c, "alice", 1, "did you mean", *command)
+    says(c, "alice", 1, '"haneda" のことですか', "inquire", "Haneda",
+         "--lang", "ja")
+    says(c, "alice", 2, c.key, "history", "--wallet", "Bob")
+    says(c, "alice", 2, 'did you mean "reserve"?', "reserv")
+    node = c.json["nodes"][0]["name"]
+    says(c, "alice", 2, 'did you mean "%s"?' % node, "inquire", "--node",
+         node[:-1])
+
+
+def zones(c):
+    def start(code, words, **env):
+        return says(c, "alice", code, words, "reserve", "--port", "haneda",
+                    "--pad", "B", "--from", "%sT12:00" % DAY, "--dry-run",
+                    **env)
+
+    for zone in "Asia/Tokyo", ":Asia/Tokyo", "/usr/share/zoneinfo/Asia/Tokyo":
+        start(0, "03:00:00Z", TZ=zone)
+    for zone in "JST-9", "<+09>-09:00", "JST-9JDT-9,M3.5.0,J300/-1:30":
+        start(0, "03:00:00Z", TZ=zone, **NO_DATABASE)
+    for zone in "", ":", "UTC", "Etc/UTC":
+        start(0, "12:00:00Z", TZ=zone, **NO_DATABASE)
+    for zone in "Asia", "+09:00", "JST-25", "JST-9 ", "zone.tab", "CET-1X":
+        start(2, "TZ: this machine has no such zone", TZ=zone)
+    for zone in "Asia/Tokio", "asia/tokyo", "Tokyo":
+        start(2, 'did you mean "Asia/Tokyo"?', TZ=zone)
+    expect("did you mean" not in start(2, "JST-9", TZ="JST"), "no guess")
+    start(2, "install the package tzdata", TZ="Asia/Tokyo", **NO_DATABASE)
+
+    # A wrong zone does not keep a pad open, but it sets no time either.
+    close = "close-pad", "--port", "kansai", "--pad", "B", "--reason", "ice"
+    says(c, "authority", 2, "TZ", *close, "--until", "%sT12:00" % DAY, TZ="JST")
+    says(c, "authority", 0, "TZ", *close, TZ="JST")
+
+    local = "set-local-time", "--port", "kansai", "--zone"
+    says(c, "authority", 2, 'did you mean "Asia/Tokyo"?', *local, "Asia/Tokio")
+    says(c, "authority", 2, "tzdata", *local, "Asia/Tokyo", **NO_DATABASE)
+    for zone in "UTC+9", "JST-20":
+        says(c, "authority", 2, "+09:00", *local, zone)
+    for zone in "JST-9", ":Asia/Tokyo":
+        says(c, "authority", 0, "UTC+09:00", *local, zone)
+
+
+def typing():
+    with Cluster(nodes=1) as c:
+        names(c)
+        zones(c)
+        unknown_names(c, "--evaluator", "")
+
+        # The node makes snapshots, from which the names come then.
+        node = c.json["nodes"][0]["name"]
+        c.set_conf(node, "keep-blocks = 4")
+        c.script("restart", node)
+        unknown_names(c, "--evaluator", "")
+
+
+if __name__ == "__main__":
+    main(typing)
