@@ -83,7 +83,8 @@ static struct setting settings[] = {
 		"10000"},
 	{"keep-gb", "N",
 		"delete the oldest blocks when all of them take more than N "
-		"GB; 0: keep all (default: 50, but at most half of the disk). "
+		"GB; 0: keep all (default: keep 24 months while the disk has "
+		"room, and older blocks up to 50 GB or half of the disk). "
 		"With pow, all are kept"},
 	{"keep-blocks", "N",
 		"in place of --keep-gb: keep at least the newest N blocks, and "

@@ -1,38 +1,90 @@
 /* node/runner_space.c -- keeps a node's disk from becoming full.
  *
- * The oldest blocks are deleted when all blocks take too much space. If the
+ * The oldest blocks are deleted when all blocks take too much space. By
+ * default, those of the last 24 months stay while the disk has room. If the
  * disk is nearly full anyway, the node refuses new transactions.
  */
 #include "runner_state.h"
 
 #include "service/log.h"
 
-enum { NEAR_PERCENT = 80, CHECK_MS = 1000 };
+enum {
+	NEAR_PERCENT = 80,
+	/* Young blocks are deleted so far below the percentage of the disk at
+	 * which the node refuses transactions. */
+	SPARE_PERCENT = 5,
+	CHECK_MS = 1000,
+};
 
 static const double GB = 1e9;
 static const uint64_t KEEP_MAX = UINT64_C(50000000000);
-/* A log can exceed its limit by the blocks between two states. */
-static const uint64_t EXCESS_MAX = UINT64_C(500000000);
+/* A log can exceed its limit by the blocks between two states: a hundredth. */
+static const uint64_t EXCESS_PART = 100;
+#define DAY_MS (INT64_C(24) * 60 * 60 * 1000)
+/* Flight records are kept for 24 months. A reservation can be made 30 days
+ * before its flight. */
+static const time_ms RECORDS_MS = (731 + 30) * DAY_MS;
+/* A log can have blocks that are so much older: only whole files are deleted.
+ */
+static const time_ms EXCESS_MS = 31 * DAY_MS;
 
-uint64_t space_default(uint64_t disk_size, uint64_t log_size, uint64_t *limit)
+uint64_t space_default(uint64_t disk_size)
 {
-	*limit = KEEP_MAX;
-	if (disk_size > 0 && disk_size / 2 < KEEP_MAX)
-		*limit = disk_size / 2;
-	return log_size <= *limit + EXCESS_MAX ? *limit : 0;
+	return disk_size > 0 && disk_size / 2 < KEEP_MAX ? disk_size / 2
+							 : KEEP_MAX;
 }
 
-static uint64_t find_default(const struct runner *runner)
+/* Return the time of a block, or `unknown` if it cannot be read. */
+static time_ms time_of(struct runner *runner, uint64_t height, time_ms unknown)
 {
-	uint64_t used = block_log_bytes(runner->log), limit;
-	if (space_default(
-		    block_log_disk_space(runner->log).size, used, &limit) > 0)
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_ref block;
+	size_t size;
+
+	if (block_log_read(runner->log, height, bytes, &size) != ERR_OK ||
+		block_open(&block, view_of(bytes, size),
+			&runner->config.genesis->network) != ERR_OK)
+		return unknown;
+	return (time_ms)block.header.time;
+}
+
+/* Return the height up to which all blocks are older than `age`, at most
+ * `height`. The clock or the ledger's time can be wrong, so both must agree. */
+static uint64_t last_older(struct runner *runner, time_ms age, uint64_t height)
+{
+	time_ms now = time_of(runner, block_log_tip(runner->log), 0);
+	uint64_t low = block_log_base(runner->log);
+
+	if (now > clock_wall())
+		now = clock_wall();
+	while (low < height) {
+		uint64_t middle = height - (height - low) / 2;
+
+		if (time_of(runner, middle, INT64_MAX) < now - age)
+			low = middle;
+		else
+			height = middle - 1;
+	}
+	return low;
+}
+
+/* Return the default limit, or 0 if the log has far more blocks than the
+ * default would have left. Then it was made with another setting. Deleting
+ * cannot be undone, so its owner has to decide. */
+static uint64_t find_default(struct runner *runner)
+{
+	const struct block_log *log = runner->log;
+	uint64_t limit = space_default(block_log_disk_space(log).size);
+
+	if (last_older(runner, RECORDS_MS + EXCESS_MS,
+		    block_log_surplus(log, limit + limit / EXCESS_PART)) ==
+		block_log_base(log))
 		return limit;
 	log_warn("disk",
-		"the blocks in %s take %.1f GB, and a node keeps %.1f GB by "
-		"default. None is deleted until you decide: say keep-gb = 0 to "
-		"keep all of them, or how many GB to keep",
-		runner->config.directory, (double)used / GB,
+		"the blocks in %s take %.1f GB, and a node keeps 24 months or "
+		"%.1f GB by default. None is deleted until you decide: say "
+		"keep-gb = 0 to keep all of them, or how many GB to keep",
+		runner->config.directory, (double)block_log_bytes(log) / GB,
 		(double)limit / GB);
 	return 0;
 }
@@ -48,39 +100,81 @@ static void warn_near(struct runner *runner)
 	runner->space.has_warned = true;
 	log_warn("disk",
 		"the blocks in %s take %.1f GB. At %.1f GB, this node deletes "
-		"the oldest ones. To have all of them, copy them before with "
+		"the oldest ones%s. To have all of them, copy them before with "
 		"perch-node backup, or say keep-gb = 0",
-		runner->config.directory, (double)used / GB,
-		(double)limit / GB);
+		runner->config.directory, (double)used / GB, (double)limit / GB,
+		runner->space.keeps_records
+			? ", but keeps 24 months while its disk has room"
+			: "");
 }
 
 void runner_space_start(struct runner *runner)
 {
 	const struct runner_config *config = &runner->config;
+	runner->space.keeps_records = config->keep_bytes == KEEP_DEFAULT;
 	if (config->keep_blocks > 0 || config->engine->mines)
 		runner->space.log_max = 0;
-	else if (config->keep_bytes == KEEP_DEFAULT)
+	else if (runner->space.keeps_records)
 		runner->space.log_max = find_default(runner);
 	else
 		runner->space.log_max = config->keep_bytes;
 	warn_near(runner);
 }
 
+/* Return the height up to which blocks must go, however young, because the disk
+ * is nearly full. A node that refuses transactions clears no landing. */
+static uint64_t last_without_room(const struct runner *runner)
+{
+	struct disk_space disk = block_log_disk_space(runner->log);
+	int most = runner->config.disk_percent > 0 ? runner->config.disk_percent
+						   : 100;
+	int over = disk.used_percent + SPARE_PERCENT - most;
+	uint64_t used = block_log_bytes(runner->log);
+	uint64_t excess = over > 0 ? disk.size / 100 * (uint64_t)over : 0;
+
+	return block_log_surplus(
+		runner->log, excess < used ? used - excess : 0);
+}
+
+/* Return up to which of the blocks below `height` the default deletes. */
+static uint64_t spare_records(struct runner *runner, uint64_t height)
+{
+	uint64_t old = last_older(runner, RECORDS_MS, height);
+	uint64_t forced = last_without_room(runner);
+
+	if (old >= height || old >= forced)
+		return old;
+	log_warn("disk",
+		"the disk of %s is too small for the blocks of 24 months, "
+		"which "
+		"prove the flight log, so younger ones are deleted. Make room, "
+		"or keep them with perch-node backup",
+		runner->config.directory);
+	return forced < height ? forced : height;
+}
+
+uint64_t runner_space_surplus(struct runner *runner, uint64_t height)
+{
+	if (runner->space.log_max == 0)
+		return 0;
+
+	uint64_t surplus =
+		block_log_surplus(runner->log, runner->space.log_max);
+	if (surplus < height)
+		height = surplus;
+	return runner->space.keeps_records ? spare_records(runner, height)
+					   : height;
+}
+
 /* Delete the blocks that are too many, but none after the state at `height`.
  * Return false if there are none. */
 static bool delete_blocks(struct runner *runner, uint64_t height)
 {
-	if (runner->config.keep_blocks == 0 && runner->space.log_max == 0)
-		return false;
-
 	if (runner->config.keep_blocks == 0) {
-		uint64_t surplus =
-			block_log_surplus(runner->log, runner->space.log_max);
 		warn_near(runner);
-		if (surplus == block_log_base(runner->log))
+		height = runner_space_surplus(runner, height);
+		if (height <= block_log_base(runner->log))
 			return false;
-		if (surplus < height)
-			height = surplus;
 		log_info("disk", "the blocks up to %llu are deleted",
 			(unsigned long long)height);
 	}

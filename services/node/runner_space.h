@@ -13,17 +13,20 @@ struct space {
 	/* Delete the oldest blocks when the log has more bytes. 0: never, or as
 	 * config.keep_blocks says. */
 	uint64_t log_max;
-	bool has_warned; /* that the log is near log_max */
+	bool keeps_records; /* blocks of the last 24 months may exceed log_max
+			     */
+	bool has_warned;    /* that the log is near log_max */
 };
 
-/* Set *limit to the number of bytes of blocks that a node keeps by default: as
- * many as fit an ordinary disk, in half of it at most. Return the limit that
- * holds for this log. 0: none, because the log is larger already. Then it was
- * made with another setting. Deleting cannot be undone, so its owner has to
- * decide. */
-uint64_t space_default(uint64_t disk_size, uint64_t log_size, uint64_t *limit);
+/* Return the number of bytes of blocks above which a node deletes those that
+ * are older than 24 months, by default: as many as fit an ordinary disk, in
+ * half of it at most. */
+uint64_t space_default(uint64_t disk_size);
 /* Find out how much space the log may take. */
 void runner_space_start(struct runner *runner);
+/* Return up to which height blocks are too many for that space, but at most
+ * `height`. */
+uint64_t runner_space_surplus(struct runner *runner, uint64_t height);
 /* Check once a second whether the disk is nearly full. */
 void runner_space_work(struct runner *runner, time_ms now);
 /* Process a snapshot that is durable now: delete old blocks that are too many,

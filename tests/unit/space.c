@@ -5,17 +5,17 @@
 
 #include <sys/statvfs.h>
 
-static const uint64_t disk_size = 1 << 30;
+static uint64_t disk_size = 1 << 30, free_percent = 50;
 
-/* Replace libc's fstatvfs in this program: half of the disk is free. */
+/* Replace libc's fstatvfs in this program: a disk as the test says. */
 int fstatvfs(int fd, struct statvfs *out)
 {
 	(void)fd;
 	*out = (struct statvfs){
 		.f_frsize = 1,
 		.f_blocks = disk_size,
-		.f_bfree = disk_size / 2,
-		.f_bavail = disk_size / 2,
+		.f_bfree = disk_size * free_percent / 100,
+		.f_bavail = disk_size * free_percent / 100,
 	};
 	return 0;
 }
@@ -110,18 +110,97 @@ TEST(old_blocks_are_deleted)
 	} while (extent.since != oldest.header.time - 1);
 }
 
-TEST(a_new_default_deletes_nothing)
+TEST(the_default_limit)
 {
 	static const uint64_t GB = 1000000000;
-	uint64_t limit;
-	assert_int_equal(space_default(1000 * GB, 0, &limit), 50 * GB);
-	assert_int_equal(space_default(1000 * GB, 50 * GB, &limit), 50 * GB);
-	assert_int_equal(space_default(0, 50 * GB, &limit), 50 * GB);
-	assert_int_equal(space_default(20 * GB, 10 * GB, &limit), 10 * GB);
-	/* Another setting has kept all blocks. */
-	assert_int_equal(space_default(1000 * GB, 51 * GB, &limit), 0);
-	assert_int_equal(limit, 50 * GB);
+
+	assert_int_equal(space_default(1000 * GB), 50 * GB);
+	assert_int_equal(space_default(0), 50 * GB);
+	assert_int_equal(space_default(20 * GB), 10 * GB);
 	bench.keep_bytes = KEEP_DEFAULT;
 	start_runner();
 	assert_int_equal(bench.runner->space.log_max, disk_size / 2);
+}
+
+/* Start a node with the default limit, and give it the log of a ledger that has
+ * made a block every 30 days, with a file for every two of them. The block
+ * MONTHS + 1 - n is n months old. Return the log's first block after a state
+ * was stored. */
+enum { MONTHS = 40 };
+static uint64_t first_after_pruning(bool is_running)
+{
+	static uint8_t bytes[LOG_BLOCK_MAX], filler[2][25000];
+	uint8_t encoded[BLOCK_HEADER_BYTES_MAX];
+	char directory[PATH_SIZE];
+	struct block_log *log;
+	struct disk disk;
+	uint64_t bad;
+
+	assert_int_equal(disk_open(&disk, path_of(directory, top, "old"), "log",
+				 bench.why),
+		ERR_OK);
+	assert_int_equal(
+		block_log_open_on(&log, &disk, SMALL_SEGMENT, &bad, bench.why),
+		ERR_OK);
+	for (uint64_t height = 1; height <= MONTHS + 1; height++) {
+		struct header header = {.version = 1,
+			.network = bench.genesis->network,
+			.height = height,
+			.time = (uint64_t)clock_wall() -
+				(MONTHS + 1 - height) * 30 * 24 * HOUR};
+		struct block block = {
+			.header = view_of(
+				encoded, header_encode(encoded, sizeof(encoded),
+						 &header)),
+			.txs_count = 2,
+			.txs = {view_of(filler[0], sizeof(filler[0])),
+				view_of(filler[1], sizeof(filler[1]))}};
+
+		block_log_append(log, height,
+			view_of(bytes,
+				block_encode(bytes, sizeof(bytes), &block)));
+	}
+
+	struct runner *runner = calloc(1, sizeof(*runner));
+	runner->log = log;
+	runner->config = (struct runner_config){.engine = bench.engine,
+		.genesis = bench.genesis,
+		.directory = directory,
+		.keep_bytes = KEEP_DEFAULT,
+		.disk_percent = 90};
+	runner_space_start(runner);
+	if (is_running)
+		runner->space.log_max = SMALL_SEGMENT;
+
+	uint64_t first = runner_space_surplus(runner, MONTHS) + 1;
+	block_log_close(&log);
+	directory_remove(directory);
+	free(runner);
+	return first;
+}
+
+/* A flight is booked up to a month ahead, so 25 months of blocks stay. */
+TEST(the_default_keeps_24_months_above_its_limit)
+{
+	assert_int_equal(first_after_pruning(false), 1);
+	assert_int_equal(first_after_pruning(true), MONTHS + 1 - 25);
+}
+
+TEST(young_blocks_go_before_the_disk_is_full)
+{
+	free_percent = 16;
+	assert_int_equal(first_after_pruning(true), MONTHS + 1 - 25);
+	free_percent = 14;
+	assert_int_equal(first_after_pruning(true), MONTHS + 1);
+	free_percent = 50;
+}
+
+/* Another setting has kept blocks that are far older than the default's. */
+TEST(a_new_default_deletes_nothing)
+{
+	uint64_t size = disk_size;
+
+	disk_size = 2 * SMALL_SEGMENT;
+	assert_int_equal(first_after_pruning(false), 1);
+	disk_size = size;
 }
