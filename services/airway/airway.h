@@ -65,7 +65,8 @@ struct airway {
 	struct overview overview;
 	struct replay replay;
 	struct identity identity;
-	bool was_fresh; /* the state has been the newest one at least once */
+	bool was_fresh; /* the state has been the newest one since its download
+			 */
 	time_ms timeout_ms;
 	bool is_japanese;          /* language without Accept-Language */
 	bool has_no_outside_ports; /* see may_be_round_trip */

@@ -378,9 +378,14 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 
 void ledger_take(struct airway *airway, const struct perch_event *event)
 {
+	uint64_t before = state_height(ledger_state(airway));
 	overview_event(&airway->overview, event);
 
+	/* A downloaded state skips blocks, which may have ended bookings. */
 	uint64_t height = state_height(ledger_state(airway));
+	if (event->type == PERCH_EVENT_CERTIFICATE && height != before)
+		airway->was_fresh = false;
+
 	bool is_block = event->type == PERCH_EVENT_BLOCK &&
 			event->block->height == height;
 	if (is_block) {

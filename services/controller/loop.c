@@ -428,12 +428,22 @@ static void on_timetable(struct loop *loop)
 		loop->controller->driver->timetable(loop->controller->device,
 			loop->port_reader.list, loop->port_reader.count);
 	feed(loop, &event);
-	if (!loop->follows) {
+	if (!loop->follows && proof->height >= loop->followed_height) {
 		loop->follows = perch_follow(loop->client, proof->height + 1,
 					&proof->hash) == PERCH_OK;
 		loop->followed_height = proof->height;
 	}
 	on_synced(loop);
+}
+
+/* If the nodes have deleted the next block, go on after a newer timetable. */
+static void on_stalled(struct loop *loop, const struct perch_event *event)
+{
+	print_event(loop, "stalled", event->failure->text);
+	if (event->err != PERCH_ERR_NOT_FOUND)
+		return;
+	loop->follows = false;
+	mark_outdated(loop);
 }
 
 static void on_false_timetable(struct loop *loop)
@@ -666,7 +676,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	else if (event->type == PERCH_EVENT_FAILED)
 		on_failed(loop, event);
 	else if (event->type == PERCH_EVENT_STALLED)
-		print_event(loop, "stalled", event->failure->text);
+		on_stalled(loop, event);
 }
 
 /* Return how long the pads need no poll unless the device has news, in ms. 0 or

@@ -28,7 +28,7 @@ struct loop {
 	int64_t read_at;
 	uint64_t read_height;
 	/* progress in reading the final blocks */
-	bool follows;
+	bool follows; /* false: begin after the next timetable */
 	uint64_t followed_height;
 	uint64_t sync_height; /* final height that a majority confirmed */
 	int64_t sync_asked;

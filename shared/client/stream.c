@@ -392,7 +392,15 @@ static void explain_stall(struct perch *client)
 		return;
 	}
 	snprintf(failure->code, sizeof(failure->code), "%s", err_name(err));
-	snprintf(failure->text, sizeof(failure->text), "%s", err_text(err));
+	if (err == ERR_NOT_FOUND)
+		snprintf(failure->text, sizeof(failure->text),
+			"no node that answers has block %llu; start the nodes "
+			"that are down. If all have deleted it, only a backup "
+			"has it, and a reader must go on with a later block",
+			(unsigned long long)client->stream.next);
+	else
+		snprintf(failure->text, sizeof(failure->text), "%s",
+			err_text(err));
 }
 
 bool stream_tick(struct perch *client, struct perch_event *event, time_ms now)

@@ -74,6 +74,7 @@ enum err replay_restore(struct replay *replay, const struct block_ref *head,
 	if (err != ERR_OK)
 		return err;
 	chain_reset(replay->chain, tip);
+	memset(&replay->recent, 0, sizeof(replay->recent));
 	set_head(replay, head);
 	return ERR_OK;
 }
