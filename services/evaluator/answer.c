@@ -122,6 +122,7 @@ static enum err on_history(struct evaluator *evaluator,
 		found.moves, LIST_MAX, &more);
 	found.more = more;
 	found.since = archive_since(evaluator->archive);
+	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
 	history_write(out, &found);
 	return ERR_OK;
 }
@@ -287,6 +288,7 @@ static const struct {
 	{MESSAGE_INQUIRE_QUERY, MESSAGE_INQUIRE, on_inquire},
 	{MESSAGE_TIMETABLE_QUERY, MESSAGE_TIMETABLE, timetable_answer},
 	{MESSAGE_HISTORY_QUERY, MESSAGE_HISTORY, on_history},
+	{MESSAGE_FLIGHT_LOG_QUERY, MESSAGE_FLIGHT_LOG, flights_answer},
 	{MESSAGE_SIMULATE_QUERY, MESSAGE_SIMULATE, on_simulate},
 	{MESSAGE_PROOF_QUERY, MESSAGE_PROOF, on_proof},
 	{MESSAGE_PORTS_QUERY, MESSAGE_PORTS, on_ports},
@@ -306,6 +308,8 @@ static const char *wrong_query(const struct query *query, enum err err)
 		return "the end is not after the start; correct the window";
 	if (query->type == MESSAGE_HISTORY_QUERY && err == ERR_LENGTH)
 		return "name a reservation, a wallet or a port";
+	if (query->type == MESSAGE_FLIGHT_LOG_QUERY && err == ERR_LENGTH)
+		return "name a wallet, an aircraft or a port";
 	if (query->type == MESSAGE_STATEMENT_QUERY && err == ERR_LENGTH)
 		return "name a wallet or a port";
 	if (query->type == MESSAGE_RULE_TRIAL_QUERY && err == ERR_ENCODING)

@@ -28,9 +28,11 @@
 enum {
 	DAMAGED_MAX = 99, /* number of damaged archives that are kept */
 	KEY_BYTES_MAX = ARCHIVE_PREFIX_MAX + 8,
+	LISTS = 3, /* an entry is in so many lists */
 	CHUNK_BYTES = 1 << 20,
 	SNAPSHOT_CHUNKS_MAX = 512,
-	ARCHIVE_FORMAT = 3,
+	ARCHIVE_FORMAT = 4,
+	STATE_KEY_MAX = 64,
 };
 #define MAP_SIZE_STEP ((uint64_t)64 << 30)
 #define MAP_SIZE_MAX ((uint64_t)16 << 40)
@@ -42,8 +44,6 @@ struct archive {
 	MDB_dbi dbi;
 	uint64_t sequence; /* number of the newest entry */
 	uint64_t height;   /* height of the last archived block */
-	/* The archive has all blocks after this time; 1: from the first one */
-	uint64_t since;
 };
 
 bool archive_move_aside(const struct archive *archive)
@@ -68,7 +68,7 @@ static _Noreturn void stop(const struct archive *archive, bool is_damaged,
 
 	if (is_damaged && archive_move_aside(archive))
 		cure = "start again: the archive is made again from the "
-		       "blocks. " ARCHIVE_KEPT;
+		       "nodes' blocks. " ARCHIVE_KEPT;
 	fprintf(stderr, "perch-contract: archive: %s: %s; %s\n", what, error,
 		cure);
 	abort();
@@ -178,13 +178,31 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 	return count;
 }
 
-bool archive_snapshot(const struct archive *archive, struct block_ref *head,
-	const struct hash *network, struct view *bytes)
+/* Write the key of a part of a stored state. Return `out`. */
+static const char *state_key(
+	char out[STATE_KEY_MAX], uint64_t name, const char *part)
 {
-	uint64_t total = get_number(archive, "snapshot size");
-	struct view header = archive_get(archive, view_text("snapshot header"));
-	struct view signature =
-		archive_get(archive, view_text("snapshot signature"));
+	snprintf(out, STATE_KEY_MAX, "snapshot %llu %s",
+		(unsigned long long)name, part);
+	return out;
+}
+
+static struct view chunk_key(char out[STATE_KEY_MAX], uint64_t name, unsigned i)
+{
+	char part[16];
+	snprintf(part, sizeof(part), "%08u", i);
+	return view_text(state_key(out, name, part));
+}
+
+bool archive_get_state(const struct archive *archive, uint64_t name,
+	struct block_ref *head, const struct hash *network, struct view *bytes)
+{
+	char key[STATE_KEY_MAX];
+	uint64_t total = get_number(archive, state_key(key, name, "size"));
+	struct view header =
+		archive_get(archive, view_text(state_key(key, name, "header")));
+	struct view signature = archive_get(
+		archive, view_text(state_key(key, name, "signature")));
 	size_t got = 0;
 
 	if (total == 0 || signature.size != SIGNATURE_SIZE ||
@@ -196,9 +214,8 @@ bool archive_snapshot(const struct archive *archive, struct block_ref *head,
 	CHECK(all != NULL);
 
 	for (unsigned i = 0; got < total; i++) {
-		char name[32];
-		snprintf(name, sizeof(name), "snapshot %08u", i);
-		struct view chunk = archive_get(archive, view_text(name));
+		struct view chunk =
+			archive_get(archive, chunk_key(key, name, i));
 		if (chunk.size == 0 || chunk.size > total - got) {
 			free(all);
 			return false;
@@ -338,7 +355,6 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 
 	archive->sequence = get_number(archive, "sequence");
 	archive->height = get_number(archive, "height");
-	archive->since = archive->height > 0 ? get_number(archive, "since") : 1;
 	*out = archive;
 	return ERR_OK;
 }
@@ -381,104 +397,122 @@ static void put_number(
 	archive_put(archive, view_text(name), view_of(bytes, sizeof(bytes)));
 }
 
-static void add_index_key(struct archive *archive, char kind, struct view name)
+/* Write the keys that list an entry under its reservation, its operator and its
+ * port. */
+static void list_keys(
+	uint8_t out[LISTS][KEY_BYTES_MAX], const struct history_entry *entry)
 {
-	static const uint8_t here = 1;
-	uint8_t key[KEY_BYTES_MAX];
-	archive_prefix(key, kind, name);
-	big_put64(key + ARCHIVE_PREFIX_MAX, archive->sequence);
-	archive_put(archive, view_of(key, sizeof(key)), view_of(&here, 1));
+	const struct record_reservation *record = &entry->reservation;
+
+	archive_prefix(out[0], 'r', view_of(&record->id, ID_SIZE));
+	archive_prefix(out[1], 'w', view_of(&record->operator_key, KEY_SIZE));
+	archive_prefix(out[2], 'p', record->port);
+	for (size_t i = 0; i < LISTS; i++)
+		big_put64(out[i] + ARCHIVE_PREFIX_MAX, entry->sequence);
 }
 
-static void add_move(struct archive *archive, const struct block_ref *block,
-	const struct move *move)
+void archive_put_move(struct archive *archive, uint64_t sequence,
+	const struct header *header, const struct move *move)
 {
 	uint8_t key[9], bytes[HISTORY_ENTRY_BYTES_MAX];
-	const struct record_reservation *record = &move->record;
+	uint8_t keys[LISTS][KEY_BYTES_MAX];
 	struct history_entry entry = {
-		.sequence = ++archive->sequence,
-		.height = block->header.height,
-		.time = block->header.time,
+		.sequence = sequence,
+		.height = header->height,
+		.time = header->time,
 		.from = move->from,
 		.to = move->to,
 		.cause = move->cause,
-		.reservation = *record,
+		.reservation = move->record,
 	};
 
 	size_t size = history_entry_encode(bytes, sizeof(bytes), &entry);
 	CHECK(size > 0);
-	archive_put(
-		archive, entry_key(key, entry.sequence), view_of(bytes, size));
+	archive_put(archive, entry_key(key, sequence), view_of(bytes, size));
 
-	add_index_key(archive, 'r', view_of(record->id.bytes, ID_SIZE));
-	add_index_key(
-		archive, 'w', view_of(record->operator_key.bytes, KEY_SIZE));
-	add_index_key(archive, 'p', record->port);
+	list_keys(keys, &entry);
+	for (size_t i = 0; i < LISTS; i++)
+		archive_put(archive, view_of(keys[i], KEY_BYTES_MAX),
+			view_text("1"));
 }
 
-void archive_begin(struct archive *archive, const struct block_ref *head,
-	const struct state *state)
+bool archive_remove_move(struct archive *archive, uint64_t sequence)
 {
-	CHECK(archive->height == 0);
-	archive->height = head->header.height;
-	archive->since = head->header.time;
-	for (size_t port = 0; port < state_port_count(state); port++) {
-		struct move move = {0};
-		uint64_t cursor = 0;
-		while (state_timetable_next(
-			state, port, 0, &cursor, &move.record)) {
-			move.from = move.to = (uint8_t)move.record.state;
-			add_move(archive, head, &move);
-		}
-	}
-}
+	uint8_t key[9], keys[LISTS][KEY_BYTES_MAX];
+	struct history_entry entry;
 
-uint64_t archive_since(const struct archive *archive)
-{
-	return archive->since;
-}
+	if (history_entry_decode(&entry,
+		    archive_get(archive, entry_key(key, sequence))) != ERR_OK)
+		return false;
 
-bool archive_add(struct archive *archive, const struct block_ref *block,
-	const struct moves *moves)
-{
-	if (block->header.height <= archive->height)
-		return false; /* this block was stored before a restart */
-	for (size_t i = 0; i < moves->count; i++)
-		add_move(archive, block, &moves->items[i]);
-	archive->height = block->header.height;
+	list_keys(keys, &entry);
+	for (size_t i = 0; i < LISTS; i++)
+		archive_remove(archive, view_of(keys[i], KEY_BYTES_MAX));
+	archive_remove(archive, view_of(key, sizeof(key)));
 	return true;
 }
 
-static void put_snapshot(struct archive *archive, const struct block_ref *head,
-	struct view snapshot)
+uint64_t archive_advance(
+	struct archive *archive, uint64_t height, uint64_t count)
 {
-	archive_put(archive, view_text("snapshot header"), head->header_bytes);
-	archive_put(archive, view_text("snapshot signature"),
-		view_of(&head->signature, sizeof(head->signature)));
-	put_number(archive, "snapshot size", snapshot.size);
-
-	CHECK(snapshot.size <= (size_t)CHUNK_BYTES * SNAPSHOT_CHUNKS_MAX);
-	for (unsigned i = 0; (size_t)i * CHUNK_BYTES < snapshot.size; i++) {
-		char name[32];
-		size_t at = (size_t)i * CHUNK_BYTES;
-		size_t size = snapshot.size - at < CHUNK_BYTES
-				      ? snapshot.size - at
-				      : CHUNK_BYTES;
-
-		snprintf(name, sizeof(name), "snapshot %08u", i);
-		archive_put(archive, view_text(name),
-			view_of(snapshot.data + at, size));
-	}
+	CHECK(height > archive->height);
+	archive->height = height;
+	archive->sequence += count;
+	return archive->sequence - count + 1;
 }
 
-void archive_commit(struct archive *archive, const struct block_ref *head,
-	struct view snapshot)
+uint64_t archive_height(const struct archive *archive)
+{
+	return archive->height;
+}
+
+void archive_remove_state(struct archive *archive, uint64_t name)
+{
+	static const char *const parts[] = {"size", "header", "signature"};
+	char key[STATE_KEY_MAX];
+	uint64_t size = get_number(archive, state_key(key, name, "size"));
+
+	for (unsigned i = 0; (uint64_t)i * CHUNK_BYTES < size; i++)
+		archive_remove(archive, chunk_key(key, name, i));
+	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+		archive_remove(
+			archive, view_text(state_key(key, name, parts[i])));
+}
+
+void archive_put_state(
+	struct archive *archive, uint64_t name, const struct replay *replay)
+{
+	const struct block_ref *head = &replay->head;
+	uint8_t *bytes = malloc(state_save_bytes(replay->state));
+	char key[STATE_KEY_MAX];
+
+	CHECK(bytes != NULL);
+	size_t total = state_save(replay->state, bytes);
+	CHECK(total <= (size_t)CHUNK_BYTES * SNAPSHOT_CHUNKS_MAX);
+
+	archive_remove_state(archive, name);
+	archive_put(archive, view_text(state_key(key, name, "header")),
+		head->header_bytes);
+	archive_put(archive, view_text(state_key(key, name, "signature")),
+		view_of(&head->signature, sizeof(head->signature)));
+	put_number(archive, state_key(key, name, "size"), total);
+
+	for (unsigned i = 0; (size_t)i * CHUNK_BYTES < total; i++) {
+		size_t at = (size_t)i * CHUNK_BYTES;
+		size_t size =
+			total - at < CHUNK_BYTES ? total - at : CHUNK_BYTES;
+
+		archive_put(archive, chunk_key(key, name, i),
+			view_of(bytes + at, size));
+	}
+	free(bytes);
+}
+
+void archive_commit(struct archive *archive)
 {
 	put_number(archive, "format", ARCHIVE_FORMAT);
 	put_number(archive, "sequence", archive->sequence);
 	put_number(archive, "height", archive->height);
-	put_number(archive, "since", archive->since);
-	put_snapshot(archive, head, snapshot);
 	must(archive, mdb_txn_commit(archive->txn), "commit");
 	must(archive, mdb_txn_begin(archive->env, NULL, 0, &archive->txn),
 		"begin");

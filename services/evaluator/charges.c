@@ -324,6 +324,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 			&found.charges[found.charges_count]);
 	}
 
+	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
 	statement_write(out, &found);
 	return ERR_OK;
 }

@@ -17,6 +17,9 @@
 #include "service/verifier.h"
 
 enum { WHY_MAX = 300 };
+/* Blocks between two commits of the archive, which keeps all that changes
+ * between them in memory. */
+enum { SAVE_BLOCKS = 1000 };
 
 struct archive; /* defined in archive.c */
 struct copy;    /* defined in timetable.c */
@@ -34,7 +37,8 @@ struct present {
 	struct state_download download;
 	time_ms ask_at;               /* when to ask for the next head */
 	size_t heads;                 /* answers since clear_heads */
-	bool pruned[PERCH_NODES_MAX]; /* nodes that have deleted block 1 */
+	bool pruned[PERCH_NODES_MAX]; /* nodes that lack the next block */
+	uint64_t lacked;              /* height of that block */
 };
 
 struct evaluator {
@@ -55,7 +59,8 @@ struct evaluator {
 	/* ERR_ROOT: a block is invalid or has newer rules. ERR_RESTORED: the
 	 * nodes have replaced final blocks. Then answer and store nothing. */
 	enum err alarm;
-	bool is_ahead; /* most nodes lack its last block: do not answer */
+	bool is_stalled; /* no node has sent the block after `replay` */
+	bool is_ahead;   /* most nodes lack its last block: do not answer */
 	struct verifier verifier;
 	struct verify_job *next_job; /* signatures to verify next */
 	struct block block_body;
@@ -69,6 +74,13 @@ MUST_CHECK enum err execute_open(struct evaluator *evaluator, char *why);
 /* Execute the next final block. Return false after an alarm: the block is
  * invalid, or follows newer rules than this release supports. */
 bool execute_block(struct evaluator *evaluator, struct view bytes);
+/* Execute the next block of a gap, and archive its changes from the number
+ * *sequence on, which advances. Return false after an alarm. */
+bool execute_missed(
+	struct evaluator *evaluator, struct view bytes, uint64_t *sequence);
+/* Let `replay` have the stored state of this name, or else that of the
+ * genesis. Errors: see replay_restore. */
+MUST_CHECK enum err execute_load(struct evaluator *evaluator, uint64_t name);
 /* Execute the next block of the present state. */
 void execute_newest(struct evaluator *evaluator, struct view bytes);
 /* Raise an alarm: the nodes have replaced final blocks that this replay has. A
@@ -115,30 +127,37 @@ void archive_close(struct archive **archive);
  * false on an error. */
 #define ARCHIVE_KEPT "The damaged one is kept as damaged-N.mdb"
 bool archive_move_aside(const struct archive *archive);
-/* Let an empty archive begin after the block `head`. Add the reservations of
- * the state after this block, as changes from a state to the same one. */
-void archive_begin(struct archive *archive, const struct block_ref *head,
-	const struct state *state);
-/* Return the time after which the archive has every block, as `since` of a
- * struct history. */
-uint64_t archive_since(const struct archive *archive);
-/* Add the next block's changes of reservations, unless the archive has that
- * height already: then return false. */
-bool archive_add(struct archive *archive, const struct block_ref *block,
-	const struct moves *moves);
-/* Write all added changes to disk before returning, and the state after the
- * block `head`. */
-void archive_commit(struct archive *archive, const struct block_ref *head,
-	struct view snapshot);
-/* Read the newest stored state. Return false if there is none. The caller frees
- * `bytes`. `head` points into the archive, and is valid until the next
- * archive_add or archive_commit. */
-bool archive_snapshot(const struct archive *archive, struct block_ref *head,
-	const struct hash *network, struct view *bytes);
+/* The cure for an archive whose blocks the nodes have lost. */
+#define ARCHIVE_RESTART                                                        \
+	"stop this evaluator, rename its data directory, which has the only "  \
+	"record of what was lost, and start it again"
+/* Return the height of the newest archived block. */
+uint64_t archive_height(const struct archive *archive);
+/* Let the archive reach a greater height, and take `count` sequence numbers for
+ * the changes up to there. Return the first of them. */
+uint64_t archive_advance(
+	struct archive *archive, uint64_t height, uint64_t count);
+/* Add a change of a reservation in this block to the history. */
+void archive_put_move(struct archive *archive, uint64_t sequence,
+	const struct header *header, const struct move *move);
+/* Remove an entry of the history. Return false if there is none. */
+bool archive_remove_move(struct archive *archive, uint64_t sequence);
+/* Write all changes to disk before returning, all at once. */
+void archive_commit(struct archive *archive);
+/* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height
+ * of the gap that follows it. */
+enum { ARCHIVE_NEWEST = 0 };
+void archive_put_state(
+	struct archive *archive, uint64_t name, const struct replay *replay);
+void archive_remove_state(struct archive *archive, uint64_t name);
+/* Read a stored state. Return false if there is none. The caller frees `bytes`.
+ * `head` points into the archive, and is valid until the next write. */
+bool archive_get_state(const struct archive *archive, uint64_t name,
+	struct block_ref *head, const struct hash *network, struct view *bytes);
 /* Find history entries after a sequence number, oldest first. `prefix` selects
  * a reservation, a wallet or a port. Entries that are not durable yet are
  * included, so this never waits for the disk. Entries in `out` are valid until
- * the next archive_add or archive_commit. */
+ * the next write. */
 size_t archive_find(const struct archive *archive, struct view prefix,
 	uint64_t after, struct history_entry *out, size_t out_max, bool *more);
 /* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
@@ -153,6 +172,54 @@ struct view archive_get(const struct archive *archive, struct view key);
 struct view archive_next_key(const struct archive *archive, struct view from);
 void archive_put(struct archive *archive, struct view key, struct view value);
 void archive_remove(struct archive *archive, struct view key);
+
+/* ---- gaps.c: blocks that the archive lacks ---- */
+struct archived_gap {
+	struct history_gap blocks;
+	struct hash hash;  /* a quorum has signed its last block */
+	uint64_t sequence; /* for the first change in the gap */
+	uint64_t marks;    /* first sequence number of the gap's marks */
+};
+/* Let the archive go on after the state `after`, without the blocks between
+ * `before` and it. */
+void gaps_add(struct archive *archive, const struct replay *before,
+	const struct replay *after);
+/* Read the oldest gap that ends above this height. False: there is none. */
+bool gaps_next(const struct archive *archive, uint64_t height,
+	struct archived_gap *out);
+/* Let a gap begin after the last block of this replay, or remove it if that was
+ * its last block. */
+void gaps_narrow(struct archive *archive, struct archived_gap *gap,
+	const struct replay *replay);
+/* Write the gaps for an answer, and return their number. */
+size_t gaps_list(const struct archive *archive,
+	struct history_gap out[HISTORY_GAPS_MAX]);
+/* Return the time after which the archive has every block, as `since` of a
+ * struct history. */
+uint64_t archive_since(const struct archive *archive);
+/* Warn of a gap in the log, with the cure. */
+void gaps_log(const struct archived_gap *gap);
+
+/* ---- fill.c: the blocks of gaps, from a backup ---- */
+/* Fill the gaps from the backup in this directory, and from the nodes. Return
+ * true if none is left. The log says why not. `replay` is of no use afterwards.
+ */
+bool fill_gaps(struct evaluator *evaluator, const char *backup);
+
+/* ---- flights.c, flights_answer.c: the flight log ---- */
+/* Archive what a granted operation of the last block means for the log, apart
+ * from its changes of reservations. */
+void flights_add_op(struct archive *archive, const struct replay *replay,
+	const struct tx *tx, size_t tx_index, size_t op_index,
+	const struct op_receipt *receipt);
+/* Add the history's entry of this number to the log. `body` is the block that
+ * has caused it, or NULL for the mark of a gap. */
+void flights_add_move(struct archive *archive, const struct state *state,
+	uint64_t sequence, const struct move *move, const struct block *body);
+void flights_remove_move(struct archive *archive, uint64_t sequence);
+/* Answer a flight_log_query. ERR_NOT_FOUND: there is no such port. */
+MUST_CHECK enum err flights_answer(struct evaluator *evaluator,
+	const struct query *query, struct wire_writer *out);
 
 /* ---- charges.c: the prices of reservations ---- */
 /* Archive what a granted operation of the last block means for a price. */

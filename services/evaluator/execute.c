@@ -10,36 +10,45 @@
 #include "base/check.h"
 #include "service/log.h"
 
-/* Blocks between two commits of the archive. LMDB keeps all pages that change
- * between them in memory. */
-enum { SAVE_BLOCKS = 1000 };
-
-static enum err restore(struct evaluator *evaluator, char *why)
+enum err execute_load(struct evaluator *evaluator, uint64_t name)
 {
+	struct replay *replay = &evaluator->replay;
 	struct block_ref head;
 	struct view snapshot;
 
-	if (!archive_snapshot(evaluator->archive, &head,
+	replay_close(replay);
+	enum err err = replay_open(
+		replay, evaluator->genesis, evaluator->chain_number);
+	CHECK(err == ERR_OK); /* execute_open has used this genesis */
+	if (!archive_get_state(evaluator->archive, name, &head,
 		    &evaluator->genesis->network, &snapshot))
 		return ERR_OK;
 
-	enum err err = replay_restore(&evaluator->replay, &head, snapshot);
+	err = replay_restore(replay, &head, snapshot);
 	free((void *)snapshot.data);
+	return err;
+}
+
+static enum err restore(struct evaluator *evaluator, char *why)
+{
+	enum err err = execute_load(evaluator, ARCHIVE_NEWEST);
 	if (err != ERR_OK) {
 		bool moved = err != ERR_VERSION &&
 			     archive_move_aside(evaluator->archive);
 		snprintf(why, WHY_MAX, "the kept state does not load (%s); %s",
 			err_name(err),
 			moved ? "start again: it is made again from the "
-				"blocks. " ARCHIVE_KEPT
-			      : "remove the data directory: it is made again "
-				"from the blocks");
+				"nodes' blocks. " ARCHIVE_KEPT
+			      : "keep the data directory under another name, "
+				"and start again: a new one is made from the "
+				"nodes' blocks, and --fill adds older ones");
 		return err;
 	}
 
-	evaluator->saved_height = head.header.height;
-	log_info("state", "goes on from height %llu",
-		(unsigned long long)head.header.height);
+	evaluator->saved_height = chain_tip(evaluator->replay.chain).height;
+	if (evaluator->saved_height > 0)
+		log_info("state", "goes on from height %llu",
+			(unsigned long long)evaluator->saved_height);
 	return ERR_OK;
 }
 
@@ -84,12 +93,33 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 		if (receipt.code == REFUSAL_APPROVALS)
 			proposals_add(
 				evaluator->archive, &tx.body, body->txs[i]);
-		for (size_t k = 0; k < receipt.ops_count; k++)
+		for (size_t k = 0; k < receipt.ops_count; k++) {
 			charges_add_op(evaluator->archive, &evaluator->replay,
 				&tx.body, i, k, &receipt.ops[k]);
+			flights_add_op(evaluator->archive, &evaluator->replay,
+				&tx.body, i, k, &receipt.ops[k]);
+		}
 	}
 
 	charges_add_moves(evaluator->archive, &evaluator->replay);
+}
+
+/* Archive the block that was just executed. Its changes get the sequence
+ * numbers from `first` on. */
+static void archive_block(
+	struct evaluator *evaluator, struct view bytes, uint64_t first)
+{
+	const struct replay *replay = &evaluator->replay;
+
+	archive_receipts(evaluator, bytes);
+	for (size_t i = 0; i < replay->moves.count; i++) {
+		const struct move *move = &replay->moves.items[i];
+
+		archive_put_move(evaluator->archive, first + i,
+			&replay->head.header, move);
+		flights_add_move(evaluator->archive, replay->state, first + i,
+			move, &evaluator->block_body);
+	}
 }
 
 bool execute_block(struct evaluator *evaluator, struct view bytes)
@@ -98,8 +128,26 @@ bool execute_block(struct evaluator *evaluator, struct view bytes)
 	if (!run(evaluator, &evaluator->replay, bytes, &block))
 		return false;
 	signatures_submit(evaluator, &block);
-	if (archive_add(evaluator->archive, &block, &evaluator->replay.moves))
-		archive_receipts(evaluator, bytes);
+	evaluator->is_stalled = false;
+
+	/* The archive is ahead if its state could not be read. */
+	if (block.header.height > archive_height(evaluator->archive))
+		archive_block(evaluator, bytes,
+			archive_advance(evaluator->archive, block.header.height,
+				evaluator->replay.moves.count));
+	return true;
+}
+
+bool execute_missed(
+	struct evaluator *evaluator, struct view bytes, uint64_t *sequence)
+{
+	struct block_ref block;
+	if (!run(evaluator, &evaluator->replay, bytes, &block))
+		return false;
+	signatures_submit(evaluator, &block);
+
+	archive_block(evaluator, bytes, *sequence);
+	*sequence += evaluator->replay.moves.count;
 	return true;
 }
 
@@ -116,9 +164,9 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay)
 			"the nodes have other blocks in place of some that "
 			"were final, up to block %llu, and a quorum has signed "
 			"them. All queries are refused. If the nodes were "
-			"restored from a backup, or reset by the authority, "
-			"stop this evaluator, delete its data, and start it "
-			"again. If not, stop all landings: the nodes lie, and "
+			"restored from a backup, or reset by the "
+			"authority, " ARCHIVE_RESTART
+			". If not, stop all landings: the nodes lie, and "
 			"the data of this evaluator shows it",
 			(unsigned long long)chain_tip(replay->chain).height);
 	evaluator->alarm = ERR_RESTORED;
@@ -142,10 +190,7 @@ void execute_save(struct evaluator *evaluator, bool last)
 	if (!signatures_wait(evaluator) || since == 0 ||
 		(!last && since < SAVE_BLOCKS))
 		return;
-	uint8_t *bytes = malloc(state_save_bytes(replay->state));
-	CHECK(bytes != NULL);
-	size_t size = state_save(replay->state, bytes);
-	archive_commit(evaluator->archive, &replay->head, view_of(bytes, size));
-	free(bytes);
+	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, replay);
+	archive_commit(evaluator->archive);
 	evaluator->saved_height = height;
 }

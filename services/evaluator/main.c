@@ -29,6 +29,11 @@ static struct setting settings[] = {
 		NULL, true},
 	{"chain", "NAME",
 		"chain to execute: ordered (default), pow, bft or etcd"},
+	{"fill", "BACKUP",
+		"do not answer queries, but fill the gaps of the history, and "
+		"exit. The blocks come from this directory of `perch-node "
+		"backup`, or else from the nodes. The exit code is 1 if a gap "
+		"is left"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
 		"error",
@@ -48,6 +53,7 @@ static struct options options = {
 		"  perch-contract --config contract.conf\n"
 		"  perch-contract --genesis demo.zpl --key contract.key \\\n"
 		"      --data contract/ --request tcp://127.0.0.1:7100\n"
+		"  perch-contract --config contract.conf --fill /mnt/backup\n"
 		"The passphrase of an encrypted key file is read from "
 		"PERCH_PASSPHRASE.\n",
 	.settings = settings,
@@ -127,20 +133,20 @@ static void log_members(const struct perch_network *network)
 
 static void on_stalled(struct evaluator *evaluator, enum perch_err err)
 {
-	if (err == PERCH_ERR_NOT_FOUND && evaluator->present.is_needed &&
-		chain_tip(evaluator->replay.chain).height == 0)
-		return; /* present.c asks all nodes for their oldest blocks */
+	uint64_t next = chain_tip(evaluator->replay.chain).height + 1;
+
+	/* present.c then asks all nodes for their oldest blocks. */
+	evaluator->is_stalled |= err == PERCH_ERR_NOT_FOUND;
 	if (err == PERCH_ERR_RESTORED)
 		execute_restored(evaluator, &evaluator->replay);
-	else if (err == PERCH_ERR_NOT_FOUND)
-		log_warn("follow",
-			"no node that answers has the blocks that follow here, "
-			"so the history cannot go on. Start the nodes that are "
-			"down. If all have deleted these blocks, begin a new "
-			"history: stop this evaluator, delete its data, and "
-			"start it again");
-	else
+	else if (err != PERCH_ERR_NOT_FOUND)
 		log_warn("follow", "cannot go on: %s", perch_err_text(err));
+	else if (next > 1)
+		log_warn("follow",
+			"no node that answers has block %llu. Start the nodes "
+			"that are down. If the nodes have deleted it, the "
+			"history goes on after a gap",
+			(unsigned long long)next);
 }
 
 /* After the nodes were restored, they may have no new block for a while, so
@@ -153,8 +159,8 @@ static void check_nodes(struct evaluator *evaluator)
 		log_warn("follow",
 			"most nodes lack block %llu, although it was final. "
 			"All queries are refused until they have it again. If "
-			"the nodes were restored from a backup, stop this "
-			"evaluator, delete its data, and start it again",
+			"the nodes were restored from a "
+			"backup, " ARCHIVE_RESTART,
 			(unsigned long long)chain_tip(evaluator->replay.chain)
 				.height);
 }
@@ -173,8 +179,13 @@ static void on_event(
 
 static int run(struct evaluator *evaluator, int signal_fd)
 {
+	struct archived_gap gap = {0};
 	struct perch_event event;
 
+	while (gaps_next(evaluator->archive, gap.blocks.last, &gap))
+		gaps_log(&gap);
+
+	systemd_ready();
 	present_open(evaluator);
 	perch_wake_on(evaluator->client, signal_fd);
 	while (signals_take(signal_fd) == 0) {
@@ -195,6 +206,9 @@ static int run(struct evaluator *evaluator, int signal_fd)
 		if (now >= evaluator->save_at) {
 			server_log_refused(evaluator->bus);
 			execute_save(evaluator, false);
+			if (evaluator->is_stalled &&
+				!evaluator->present.is_needed)
+				present_open(evaluator);
 			evaluator->save_at = now + SAVE_MS;
 		}
 	}
@@ -215,7 +229,10 @@ int main(int argc, char **argv)
 	options_start_log(&options);
 	limits_set();
 	crypto_start();
-	int fd = signals_open();
+
+	/* A signal may end the filling at any moment. */
+	const char *backup = options_text(&options, "fill");
+	int fd = backup == NULL ? signals_open() : -1;
 
 	evaluator.self = &pair;
 	evaluator.genesis = &genesis;
@@ -233,10 +250,11 @@ int main(int argc, char **argv)
 	if (archive_open(&evaluator.archive, options_text(&options, "data"),
 		    why) == ERR_OK &&
 		execute_open(&evaluator, why) == ERR_OK &&
-		open_client(&evaluator, why) && listen(&evaluator, why)) {
+		open_client(&evaluator, why) &&
+		(backup != NULL || listen(&evaluator, why))) {
 		verifier_start(&evaluator.verifier, evaluator.bus);
-		systemd_ready();
-		code = run(&evaluator, fd);
+		code = backup == NULL ? run(&evaluator, fd)
+				      : !fill_gaps(&evaluator, backup);
 	} else {
 		fprintf(stderr, "perch-contract: %s\n", why);
 	}

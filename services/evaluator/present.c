@@ -6,11 +6,13 @@
  * answers from there. Meanwhile the archive catches up, with every signature
  * verified. After that, this state is not needed any more.
  *
- * If the nodes have deleted their oldest blocks, a new archive begins with the
- * downloaded state. One node's word is not enough for that.
+ * If the nodes have deleted the block that the archive needs next, it goes on
+ * with the downloaded state, after a gap. One node's word is not enough for
+ * that.
  */
 #include "evaluator.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -84,13 +86,13 @@ static void on_head(struct present *present, const struct perch_event *event)
 	present->ask_at = clock_monotonic() + HEAD_MS;
 	present->heads++;
 	present->pruned[event->node] = true;
-	if (event->head->first_height <= 1)
+	if (event->head->first_height <= present->lacked)
 		clear_heads(present);
 }
 
-/* True if all nodes that answer have deleted block 1, and one of them must be
- * honest. */
-static bool lacks_oldest(struct present *present)
+/* True if all nodes that answer have deleted the block `lacked`, and one of
+ * them must be honest. */
+static bool is_deleted(struct present *present)
 {
 	const struct perch_network *network = perch_network_of(present->client);
 	size_t pruned = 0;
@@ -163,6 +165,17 @@ static void on_certificate(struct evaluator *evaluator,
 
 /* ---- connection and events ---- */
 
+/* The nodes have deleted the blocks after the downloaded state, too. */
+static void download_again(struct evaluator *evaluator)
+{
+	size_t node = evaluator->present.node;
+
+	present_close(evaluator);
+	present_open(evaluator);
+	evaluator->present.node = node + 1;
+	evaluator->present.open_at = clock_monotonic() + AGAIN_MS;
+}
+
 static void on_failure(struct evaluator *evaluator, enum perch_err err)
 {
 	struct present *present = &evaluator->present;
@@ -185,6 +198,9 @@ static void on_event(
 	else if (event->type == PERCH_EVENT_STALLED &&
 		 event->err == PERCH_ERR_RESTORED)
 		execute_restored(evaluator, &present->replay);
+	else if (event->type == PERCH_EVENT_STALLED &&
+		 event->err == PERCH_ERR_NOT_FOUND)
+		download_again(evaluator);
 	else if (event->type == PERCH_EVENT_STATE)
 		on_chunk(evaluator, event->state);
 	else if (event->type == PERCH_EVENT_CERTIFICATE)
@@ -203,6 +219,7 @@ void present_open(struct evaluator *evaluator)
 	CHECK(err == ERR_OK); /* evaluator->replay has the same genesis */
 	present->is_needed = true;
 	present->target = UINT64_MAX;
+	present->lacked = height_of(&evaluator->replay) + 1;
 	present->archive_at = clock_monotonic() + ARCHIVE_MS;
 }
 
@@ -232,35 +249,53 @@ static void connect(struct evaluator *evaluator)
 		(void)perch_ask_state(present->client, 0, 0, &request);
 }
 
-/* Begin an empty archive with the downloaded state. */
-static void begin_archive(struct evaluator *evaluator)
+/* Let the archive go on with the downloaded state. */
+static void skip_blocks(struct evaluator *evaluator)
 {
 	const struct state_download *download = &evaluator->present.download;
-	enum err err = replay_restore(&evaluator->replay, &download->head,
-		view_of(download->bytes, download->total));
+	struct replay *after = calloc(1, sizeof(*after));
+
+	CHECK(after != NULL);
+	enum err err =
+		replay_open(after, evaluator->genesis, evaluator->chain_number);
+	if (err == ERR_OK)
+		err = replay_restore(after, &download->head,
+			view_of(download->bytes, download->total));
 	CHECK(err == ERR_OK); /* the present state was loaded from it, too */
-	archive_begin(evaluator->archive, &evaluator->replay.head,
-		evaluator->replay.state);
-	execute_save(evaluator, true);
+
+	gaps_add(evaluator->archive, &evaluator->replay, after);
+	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, after);
+	archive_commit(evaluator->archive);
+	replay_close(after);
+	free(after);
+
+	err = execute_load(evaluator, ARCHIVE_NEWEST);
+	CHECK(err == ERR_OK);
+	evaluator->saved_height = evaluator->present.since;
+	evaluator->is_stalled = false;
 	execute_follow(evaluator->client, &evaluator->replay);
-	log_info("state",
-		"the history begins after block %llu: the nodes have deleted "
-		"older ones",
-		(unsigned long long)evaluator->present.since);
 }
 
-/* Keep the downloaded state until the archive has its first block. */
-static void await_first_block(struct evaluator *evaluator)
+/* While the archive gets no block, ask the nodes whether they still have it. */
+static void await_next_block(struct evaluator *evaluator)
 {
 	struct present *present = &evaluator->present;
-	if (height_of(&evaluator->replay) > 0)
-		state_download_drop(&present->download);
-	else if (present->client == NULL || clock_monotonic() < present->ask_at)
+	uint64_t next = height_of(&evaluator->replay) + 1;
+
+	if (present->lacked != next) {
+		present->lacked = next;
+		clear_heads(present);
 		return;
-	else if (lacks_oldest(present))
-		begin_archive(evaluator);
-	else
+	}
+	if (present->client == NULL || clock_monotonic() < present->ask_at)
+		return;
+
+	if (!is_deleted(present))
 		ask_head(present);
+	else if (present->since <= archive_height(evaluator->archive))
+		download_again(evaluator);
+	else if (signatures_wait(evaluator))
+		skip_blocks(evaluator);
 }
 
 /* Let the archive catch up as soon as the present state has. A node may be at
@@ -294,11 +329,14 @@ void present_work(struct evaluator *evaluator)
 
 	if (present->since == 0)
 		return;
-	if (evaluator->follows)
-		await_first_block(evaluator);
 	if (height_of(&evaluator->replay) >= height_of(&present->replay)) {
-		log_info("state", "the history is complete");
+		log_info("state", "the history is complete%s",
+			archive_since(evaluator->archive) == 1
+				? ""
+				: " but for its gaps");
 		present_close(evaluator);
+	} else if (evaluator->follows) {
+		await_next_block(evaluator);
 	}
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/host.h"
+#include "gaps.h"
 #include "wire/wire.h"
 
 enum { BLOCKS_AHEAD = 10, CLOSURE_MS = 3000 };
@@ -25,33 +26,27 @@ int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	return EXIT_GRANTED;
 }
 
+static int lookup_print_unknown(const struct wallet *wallet,
+	const struct history_reader *history, const char *why)
+{
+	const struct perch_history *last = history->event.history;
+	return gaps_print_error(wallet, why, last->gaps, last->gaps_count);
+}
+
 int lookup_print_not_found(
 	const struct wallet *wallet, const struct history_reader *history)
 {
-	char text[300], when[64];
-
 	if (history->since == 1)
 		return wallet_print_not_found(wallet,
 			"no reservation has this id; see `perch-wallet "
 			"history`",
 			"この番号の予約はありません。"
 			"perch-wallet history で確かめてください");
-	if (history->since == 0)
-		return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS,
-			wallet_localize(wallet,
-				"the evaluator does not find it, but does not "
-				"say whether it has read all old blocks",
-				"評価器では見つかりませんが、"
-				"古いブロックをすべて読んだかどうか不明です"));
-	snprintf(text, sizeof(text),
+	return lookup_print_unknown(wallet, history,
 		wallet_localize(wallet,
-			"not found in the blocks since %s; the evaluator has "
-			"no older ones, which may have it",
-			"%s 以後のブロックでは見つかりません。"
-			"評価器にはそれより古いブロックがなく、"
-			"そこにあるかもしれません"),
-		wallet_format_time(when, history->since));
-	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
+			"not found, but it may be in missing blocks",
+			"見つかりませんが、欠けているブロックにあるかもしれませ"
+			"ん"));
 }
 
 const struct perch_move *history_next(
@@ -106,6 +101,13 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	if (code == EXIT_GRANTED && history.after == 0 &&
 		(found == NULL || history.since != 1))
 		return lookup_print_not_found(wallet, &history);
+	if (code == EXIT_GRANTED && history.after > 0 && out->state == 0)
+		return lookup_print_unknown(wallet, &history,
+			wallet_localize(wallet,
+				"this reservation has ended, and how is "
+				"unknown",
+				"この予約は終了しましたが、その結果は不明で"
+				"す"));
 	if (found != NULL)
 		*found = history.after > 0;
 	return code;

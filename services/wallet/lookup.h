@@ -32,8 +32,8 @@ int history_check(
 
 /* Read the current state of a reservation from the evaluator. `found`: whether
  * a reservation has this id; if `found` is NULL, an unknown id is an error. It
- * is always one if the evaluator lacks old blocks, which may have it.
- * Return EXIT_GRANTED, or the exit code after printing the error. */
+ * is always one if the evaluator lacks blocks that may have it, or have its
+ * end. Return EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found);
 

@@ -246,7 +246,7 @@ void wallet_json_reservation(
 	json_hex(json, "operator",
 		view_of(&r->operator_key, sizeof(r->operator_key)));
 	json_text(json, "aircraft", r->aircraft);
-	json_text(json, "state", perch_state_name(r->state));
+	json_text(json, "state", wallet_state_name(r->state));
 	json_number(json, "version", r->version);
 	json_number(json, "until", r->until);
 	json_number(json, "tier", r->tier);
@@ -678,7 +678,7 @@ void wallet_print_reservation(
 	output_line("  %s  %s %s  %s%s%s",
 		perch_hex(hex, &r->id, sizeof(r->id)), r->port,
 		wallet_format_slot(slot, r->pad, r->start, r->end),
-		perch_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
+		wallet_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
 		r->aircraft);
 	if ((r->flags & PERCH_DISPUTED) != 0)
 		output_line("    %s",
@@ -709,7 +709,7 @@ void wallet_print_move(
 	if (!wallet->json) {
 		printf("%s  %s -> %s\n", wallet_format_time(when, move->time),
 			perch_state_name(move->from),
-			perch_state_name(move->to));
+			wallet_state_name(move->to));
 		wallet_print_reservation(wallet, &move->reservation);
 		return;
 	}
@@ -718,7 +718,7 @@ void wallet_print_move(
 	json_number(&json, "height", (int64_t)move->height);
 	json_number(&json, "time", move->time);
 	json_text(&json, "from", perch_state_name(move->from));
-	json_text(&json, "to", perch_state_name(move->to));
+	json_text(&json, "to", wallet_state_name(move->to));
 	json_number(&json, "cause", move->cause);
 	wallet_json_reservation(&json, "reservation", &move->reservation);
 	wallet_json_print(&json);

@@ -88,13 +88,13 @@ struct flight {
 
 static const char *state_word(const struct wallet *wallet, unsigned state)
 {
-	static const char *const words[] = {"なし", "仮予約", "予約確定",
+	static const char *const words[] = {"不明", "仮予約", "予約確定",
 		"許可", "駐機中", "超過駐機", "緊急対応", "順番待ち", "終了",
 		"取消", "期限切れ", "不着", "優先予約により取消",
 		"取消(管理者)"};
 
 	if (!wallet->japanese || state > PERCH_REVOKED)
-		return perch_state_name(state);
+		return wallet_state_name(state);
 	return words[state];
 }
 
@@ -120,7 +120,7 @@ static void print_step(
 	json = wallet_json();
 	json_text(&json, "leg", leg->is_arrival ? "arrival" : "departure");
 	json_text(&json, "step",
-		step != NULL ? "requested" : perch_state_name(r->state));
+		step != NULL ? "requested" : wallet_state_name(r->state));
 	json_number(&json, "time", perch_now());
 	json_number(&json, "nonce", (int64_t)leg->nonce);
 	wallet_json_reservation(&json, "reservation", r);
@@ -463,9 +463,15 @@ static void write_pass(struct flight *flight, struct leg *leg)
 		leg->cleared_height = 0;
 }
 
+/* True if the reservation has ended in blocks that the evaluator lacks. */
+static bool is_unknown(const struct leg *leg)
+{
+	return leg->last_sequence > 0 && leg->reservation.state == 0;
+}
+
 static bool is_over(const struct leg *leg)
 {
-	return leg->reservation.state >= PERCH_RELEASED;
+	return leg->reservation.state >= PERCH_RELEASED || is_unknown(leg);
 }
 
 static int follow(struct flight *flight)
@@ -488,6 +494,8 @@ static int follow(struct flight *flight)
 	}
 	if (flight->interrupted)
 		return print_end(flight, EXIT_UNKNOWN, "interrupted");
+	if (is_unknown(arrival))
+		return print_end(flight, EXIT_UNKNOWN, OLD_BLOCKS);
 	if (arrival->reservation.state == PERCH_RELEASED && arrival->was_on_pad)
 		return print_end(flight, EXIT_GRANTED, "arrived");
 	return print_end(flight, EXIT_REFUSED,

@@ -13,9 +13,10 @@
 
 #include "base/check.h"
 #include "config/duration.h"
+#include "gaps.h"
 #include "service/output.h"
 
-#define MONTH_AHEAD_MS (INT64_C(31) * 24 * 60 * 60 * 1000)
+#define MONTH_MS (INT64_C(31) * 24 * 60 * 60 * 1000)
 
 enum { KEYS_MAX = 64 }; /* keys that one operator has had */
 
@@ -70,7 +71,7 @@ static const char *state_of(const struct perch_charge *charge)
 	if (charge->excused)
 		return charge->state == RESERVATION_NO_SHOW ? "uncleared"
 							    : "early";
-	return charge->diverted ? "diverted" : perch_state_name(charge->state);
+	return charge->diverted ? "diverted" : wallet_state_name(charge->state);
 }
 
 /* ---- sums ---- */
@@ -151,6 +152,7 @@ static void print_sums(
 	json_text(&json, "month", wallet_text(wallet, "month"));
 	wallet_json_as_of(&json, &last->as_of);
 	json_number(&json, "since", last->since);
+	gaps_json(&json, last->gaps, last->gaps_count);
 
 	for (int totals = 0; totals <= 1; totals++) {
 		json_array(&json, totals ? "totals" : "sums");
@@ -180,19 +182,6 @@ static const char *format_local(char out[32], int64_t time, unsigned offset)
 	return offset_format(out, time, (int)offset - PERCH_OFFSET_UTC);
 }
 
-/* Print a text from the ledger as a cell. A spreadsheet would compute a cell
- * that begins like a formula, so an apostrophe stands before that. */
-static void print_cell(const char *text)
-{
-	bool quoted = strpbrk(text, ",\"") != NULL;
-	fputs(quoted ? "\"" : "", stdout);
-	if (text[0] != '\0' && strchr("=+-@", text[strspn(text, " ")]) != NULL)
-		putchar('\'');
-	for (; *text != '\0'; text++)
-		printf("%s%c", *text == '"' ? "\"" : "", *text);
-	fputs(quoted ? "\"," : ",", stdout);
-}
-
 static void print_csv(const struct perch_charge *charge)
 {
 	char start[32], end[32], id[33], key[65], tx[33];
@@ -200,13 +189,13 @@ static void print_csv(const struct perch_charge *charge)
 	printf("%s,%s,",
 		format_local(start, charge->start, charge->start_offset),
 		format_local(end, charge->end, charge->end_offset));
-	print_cell(charge->port);
-	print_cell(charge->pad);
-	print_cell(charge->operator_name);
-	print_cell(charge->aircraft);
+	wallet_print_cell(charge->port);
+	wallet_print_cell(charge->pad);
+	wallet_print_cell(charge->operator_name);
+	wallet_print_cell(charge->aircraft);
 	printf("%s,%s,%" PRIu64 ",", state_of(charge),
 		payments[payment_of(charge)], charge->price);
-	print_cell(charge->currency);
+	wallet_print_cell(charge->currency);
 
 	printf("%s,%s,%s,%" PRIu64 "\r\n",
 		perch_hex(
@@ -280,24 +269,6 @@ static unsigned read_month(const struct wallet *wallet, time_ms *begins)
 			  strtoul(text + 5, NULL, 10));
 }
 
-/* A bill that may lack lines must not look whole. */
-static int check_since(
-	const struct wallet *wallet, int64_t since, time_ms begins)
-{
-	char when[64], text[300];
-	if (since == 1 || since < begins - MONTH_AHEAD_MS)
-		return EXIT_GRANTED;
-	snprintf(text, sizeof(text),
-		wallet_localize(wallet,
-			"the evaluator has no blocks from before %s, so lines "
-			"may be missing; ask one that has them",
-			"評価器には %s "
-			"より前のブロックがなく、明細が欠けているかもしれません"
-			"。別の評価器に問い合わせてください"),
-		wallet_format_time(when, since));
-	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
-}
-
 /* Print the lines of one key, or of the port. `last`: the last answer. */
 static int print_lines(struct statement_run *run, const struct perch_key *key,
 	unsigned month, const struct perch_statement **last)
@@ -362,7 +333,8 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 
 	if (!run->csv)
 		print_sums(run, last);
-	return check_since(run->wallet, last->since, begins);
+	return gaps_check(run->wallet, last->gaps, last->gaps_count, begins,
+		begins + MONTH_MS);
 }
 
 static int run_verb(struct wallet *wallet)

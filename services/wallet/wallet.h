@@ -210,6 +210,12 @@ const char *wallet_format_time(char out[64], int64_t time);
 const char *wallet_format_slot(
 	char out[160], const char *pad, int64_t start, int64_t end);
 
+/* Return the name of a reservation's state. The evaluator has the state 0 for
+ * one whose end is unknown. */
+const char *wallet_state_name(unsigned state);
+/* Print a text as a cell of CSV (RFC 4180), and a comma. */
+void wallet_print_cell(const char *text);
+
 /* Print a result as one JSON object (--json) or as sentences. Return
  * result->exit_code. */
 int wallet_print_result(

@@ -280,6 +280,24 @@ enum perch_err perch_history(struct perch *client,
 		.port = text_or_empty(port), .after = after);
 }
 
+enum perch_err perch_ask_flight_log(struct perch *client,
+	const struct perch_key *wallet, const char *aircraft, const char *port,
+	int64_t from, int64_t until, struct perch_bytes next, uint64_t *request)
+{
+	struct aircraft_id id = {0};
+	enum err err = aircraft == NULL
+			       ? ERR_OK
+			       : aircraft_id_read(&id, view_text(aircraft));
+
+	if (err != ERR_OK)
+		return (enum perch_err)err;
+	return ASK(EVALUATOR, FLIGHT_LOG_QUERY, FLIGHT_LOG, flight_log_query,
+		.wallet = view_of(wallet, wallet == NULL ? 0 : sizeof(*wallet)),
+		.aircraft = view_text(id.text), .port = text_or_empty(port),
+		.from = (uint64_t)from, .until = (uint64_t)until,
+		.next = view_of(next.data, next.size));
+}
+
 enum perch_err perch_simulate(
 	struct perch *client, struct perch_tx *tx, uint64_t *request)
 {

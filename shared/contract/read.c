@@ -31,6 +31,18 @@ bool state_reservation(const struct state *state, const struct id *id,
 	return true;
 }
 
+bool state_reservation_next(const struct state *state, uint32_t *cursor,
+	struct record_reservation *out)
+{
+	uint32_t index = table_next(&state->reservations, *cursor);
+
+	if (index == TABLE_NONE)
+		return false;
+	record_of_reservation(state, reservation_at(state, index), out);
+	*cursor = index + 1;
+	return true;
+}
+
 size_t state_live_count(const struct state *state)
 {
 	return state->reservations.count - state->waiting_count;

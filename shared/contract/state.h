@@ -170,6 +170,10 @@ uint8_t state_node_engines(const struct state *state, const struct key *key);
 /* ---- queries; texts in a record borrow from the state ---- */
 bool state_reservation(const struct state *state, const struct id *id,
 	struct record_reservation *out);
+/* Write the next reservation, live or waiting, to `out`, in no order; false
+ * after the last one. `cursor` starts at 0. */
+bool state_reservation_next(const struct state *state, uint32_t *cursor,
+	struct record_reservation *out);
 bool state_party(const struct state *state, const struct key *key,
 	struct record_party *out);
 /* Return a number that grows when a party's key is added or replaced, and when

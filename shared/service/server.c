@@ -140,6 +140,8 @@ enum err query_decode(struct query *query)
 		return timetable_query_decode(&query->timetable, body);
 	case MESSAGE_HISTORY_QUERY:
 		return history_query_decode(&query->history, body);
+	case MESSAGE_FLIGHT_LOG_QUERY:
+		return flight_log_query_decode(&query->flight_log, body);
 	case MESSAGE_SIMULATE_QUERY:
 		return simulate_query_decode(&query->simulate, body);
 	case MESSAGE_PROOF_QUERY:

@@ -56,6 +56,7 @@ struct query {
 		struct inquire_query inquire;
 		struct timetable_query timetable;
 		struct history_query history;
+		struct flight_log_query flight_log;
 		struct simulate_query simulate;
 		struct proof_query proof;
 		struct ports_query ports;

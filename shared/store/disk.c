@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -197,6 +198,96 @@ enum err disk_open(
 	snprintf(out->where, sizeof(out->where), "%.80s/%.16s", parent, child);
 	return ERR_OK;
 }
+
+/* ---- a directory that is only read ---- */
+
+/* A new file is the directory itself, so that it has a descriptor to close. */
+static int reader_open(void *context, const char *name, bool make)
+{
+	const struct directory *directory = context;
+	int file =
+		openat(directory->fd, make ? "." : name, O_RDONLY | O_CLOEXEC);
+
+	return file < 0 ? -errno : file;
+}
+
+static ssize_t skip_write(
+	void *context, int file, const void *from, size_t size, uint64_t offset)
+{
+	(void)context, (void)file, (void)from, (void)offset;
+	return (ssize_t)size;
+}
+
+static int skip_reserve(void *context, int file, uint64_t size)
+{
+	(void)context, (void)file, (void)size;
+	return 0;
+}
+
+static int skip_sync(void *context, int file)
+{
+	(void)context, (void)file;
+	return 0;
+}
+
+static int skip_rename(void *context, const char *from, const char *to)
+{
+	(void)context, (void)from, (void)to;
+	return 0;
+}
+
+static int skip_remove(void *context, const char *name)
+{
+	(void)context, (void)name;
+	return 0;
+}
+
+static int skip_sync_names(void *context)
+{
+	(void)context;
+	return 0;
+}
+
+enum err disk_open_to_read(
+	struct disk *out, const char *parent, const char *child, char why[200])
+{
+	static const struct disk_ops reader = {
+		.open = reader_open,
+		.close = real_close,
+		.read = real_read,
+		.write = skip_write,
+		.reserve = skip_reserve,
+		.size = real_size,
+		.sync = skip_sync,
+		.identity = real_identity,
+		.rename = skip_rename,
+		.remove = skip_remove,
+		.sync_names = skip_sync_names,
+		.list = real_list,
+		.space = real_space,
+		.shut = real_shut,
+	};
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s", parent, child);
+	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd < 0) {
+		int error = errno;
+
+		snprintf(why, 200, "%.120s cannot be opened: %s", path,
+			strerror(error));
+		return error == ENOENT ? ERR_NOT_FOUND : ERR_IO;
+	}
+
+	struct directory *directory = malloc(sizeof(*directory));
+	CHECK(directory);
+	*directory = (struct directory){.fd = fd, .lock = -1};
+	*out = (struct disk){.ops = &reader, .context = directory};
+	snprintf(out->where, sizeof(out->where), "%.99s", path);
+	return ERR_OK;
+}
+
+/* ---- whole transfers ---- */
 
 int disk_read(const struct disk *disk, int file, void *to, size_t size,
 	uint64_t offset)

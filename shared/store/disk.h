@@ -70,6 +70,12 @@ struct disk {
 MUST_CHECK enum err disk_open(
 	struct disk *out, const char *parent, const char *child, char why[200]);
 
+/* Open parent/child without a lock, and never change it: writes succeed, and
+ * have no effect. So a log can be read from a medium that is read-only.
+ * ERR_NOT_FOUND, ERR_IO: `why` gets the cause. */
+MUST_CHECK enum err disk_open_to_read(
+	struct disk *out, const char *parent, const char *child, char why[200]);
+
 /* Transfer exactly `size` bytes. Return 0 or -errno; -ENODATA: the file ends
  * before that. */
 int disk_read(const struct disk *disk, int file, void *to, size_t size,

@@ -77,7 +77,7 @@ def lose_all(**options):
         c.script("restart", *names)
         until(lambda: c.try_json("alice", "inquire", "haneda")[1].get("code") ==
               "restored", 20, "the evaluator refuses to answer")
-        expect("delete its data" in c.log("contract"), c.log("contract"))
+        expect("rename its data directory" in c.log("contract"), c.log("contract"))
         c.script("kill", "contract")
         shutil.rmtree(os.path.join(c.dir, "data", "contract"))
         c.script("restart", "contract")

@@ -10,12 +10,10 @@ import shutil
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-import zmq  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
-from pyclient import Link, identity_of, pack  # noqa: E402
+from pruning import LOG_BYTES, fill, keep_blocks  # noqa: E402
 
 KEPT = 20
-LOG_BYTES = 64 << 20  # size of a log file; a node deletes only whole files
 WHOLE = [("none", "confirmed"), ("confirmed", "cancelled")]
 
 
@@ -45,14 +43,6 @@ def start_new(c, log_says):
     until(lambda: log_says in c.log("contract")[before:], 20, log_says)
 
 
-def keep_blocks(c, count):
-    for node in c.json["nodes"]:
-        c.set_conf(node["name"], "keep-blocks = %d" % count)
-        c.script("kill", node["name"])
-        c.script("restart", node["name"])
-    c.wait_leader()
-
-
 def starts_from_a_state():
     with Cluster(nodes=3) as c:
         keep_blocks(c, KEPT)
@@ -64,29 +54,6 @@ def starts_from_a_state():
         expect(moves(c, last) == WHOLE, "the last reservation's history")
 
 
-def fill(c, size):
-    """Fill blocks with refused operations, up to this many bytes in all."""
-    alice = identity_of(c, "alice")
-    node = c.json["nodes"][0]
-    link = Link(zmq.Context.instance(), alice, node["request"],
-                bytes.fromhex(node["key"]))
-    reserve = ("op_reserve", {
-        "port": "haneda", "pad": "A", "start": 1, "end": 2, "aircraft": "",
-        "pair": 0, "movement": 0, "wait": 0, "tier": 0, "alternate_port": "",
-        "alternate_pad": "", "commitment": bytes(32), "sealed": bytes(384)})
-    waiting = []
-    while size > 0:
-        tx = alice.tx([reserve] * 64, mode=1)[2]
-        size -= len(tx)
-        waiting.append(link.send("submit", pack("submit", chain=0, tx=tx,
-                                                wait=2)))
-        if len(waiting) > 8:
-            link.receive(waiting.pop(0))
-    for request in waiting:
-        link.receive(request)
-    link.close()
-
-
 def begins_where_the_log_begins():
     with Cluster(nodes=1) as c:
         first, _ = reserve_until(c, 3)
@@ -94,7 +61,7 @@ def begins_where_the_log_begins():
                         "--from", "+9h")["receipts"][0]["reservation"]
         keep_blocks(c, KEPT)
         fill(c, LOG_BYTES + (LOG_BYTES >> 3))
-        start_new(c, "the history begins after block")
+        start_new(c, "the history lacks the blocks 1 to")
         _, last = reserve_until(c, 0)
         until(lambda: moves(c, last) == WHOLE, 20,
               "the last reservation's history")

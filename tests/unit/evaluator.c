@@ -103,8 +103,8 @@ static uint64_t snapshot_height(struct test_run *t)
 	struct block_ref head;
 	struct view snapshot;
 
-	if (!archive_snapshot(t->evaluator.archive, &head, &t->genesis->network,
-		    &snapshot))
+	if (!archive_get_state(t->evaluator.archive, ARCHIVE_NEWEST, &head,
+		    &t->genesis->network, &snapshot))
 		return 0;
 	free((void *)snapshot.data);
 	return head.header.height;
@@ -172,21 +172,20 @@ TEST(no_state_is_stored_after_an_alarm)
 /* Archive three changes of ALICE's reservations: two at EAST, one at WEST. */
 static void archive_three(struct archive *archive, uint64_t height)
 {
-	struct moves *moves = calloc(1, sizeof(*moves));
-	struct block_ref block = {.header = {.height = height}};
+	struct header header = {.height = height};
+	uint64_t first = archive_advance(archive, height, 3);
 	const char *const ports[] = {"east", "west", "east"};
 
-	moves->count = 3;
 	for (size_t i = 0; i < 3; i++) {
-		struct record_reservation *record = &moves->items[i].record;
+		struct move move = {0};
+		struct record_reservation *record = &move.record;
 		record->id = id_of(height);
 		record->operator_key = keys_of(ALICE)->key;
 		record->port = view_text(ports[i]);
 		record->pad = view_text("a");
 		record->end = 1;
+		archive_put_move(archive, first + i, &header, &move);
 	}
-	archive_add(archive, &block, moves);
-	free(moves);
 }
 
 /* Read a history list in pages of two. Return the sum of the sequence
@@ -251,7 +250,7 @@ static void use_archive(void *argument)
 	while (more)
 		archive_find(archive, listed, entry.sequence, &entry, 1, &more);
 	archive_three(archive, BLOCKS + 1);
-	archive_commit(archive, &t->evaluator.replay.head, (struct view){0});
+	archive_commit(archive);
 	archive_close(&archive);
 }
 
@@ -266,8 +265,7 @@ TEST(a_damaged_archive_is_made_again)
 
 		for (uint64_t height = 1; height <= BLOCKS; height++)
 			archive_three(t->evaluator.archive, height);
-		archive_commit(t->evaluator.archive, &t->evaluator.replay.head,
-			(struct view){0});
+		archive_commit(t->evaluator.archive);
 		archive_close(&t->evaluator.archive);
 		damage_file(path_of(path, t->data, "data.mdb"), damage);
 		code = unit_run(use_archive, t);
@@ -300,8 +298,11 @@ TEST(a_damaged_state_is_made_again)
 	execute_save(&t->evaluator, true);
 	assert_int_equal(restart(t), ERR_OK);
 	assert_int_equal(t->evaluator.saved_height, 1);
-	archive_commit(t->evaluator.archive, &t->evaluator.replay.head,
+	archive_put(t->evaluator.archive, view_text("snapshot 0 size"),
+		view_of("\0\0\0\0\0\0\0\7", 8));
+	archive_put(t->evaluator.archive, view_text("snapshot 0 00000000"),
 		view_text("damaged"));
+	archive_commit(t->evaluator.archive);
 	assert_int_not_equal(restart(t), ERR_OK);
 	t->evaluator.saved_height = 0;
 	assert_int_equal(restart(t), ERR_OK);
@@ -319,7 +320,7 @@ TEST(history_is_read_before_it_is_durable)
 	assert_int_equal(archive_open(&second, t->data, why), ERR_IN_USE);
 	archive_three(archive, 1);
 	assert_int_equal(read_all(archive, 'w', alice), 1 + 2 + 3);
-	archive_commit(archive, &t->evaluator.replay.head, (struct view){0});
+	archive_commit(archive);
 	assert_int_equal(read_all(archive, 'w', alice), 1 + 2 + 3);
 	archive_three(archive, 2);
 	assert_int_equal(read_all(archive, 'w', alice), 1 + 2 + 3 + 4 + 5 + 6);

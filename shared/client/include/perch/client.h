@@ -201,6 +201,13 @@ enum perch_err perch_timetable(struct perch *client, const char *port,
 enum perch_err perch_history(struct perch *client,
 	const struct perch_id *reservation, const struct perch_key *wallet,
 	const char *port, uint64_t after, uint64_t *request);
+/* Ask for the flight log of an operator, an aircraft or a port; the other two
+ * are NULL. It has the windows that start in [from, until). next: empty, or
+ * `next` of the last answer. */
+enum perch_err perch_ask_flight_log(struct perch *client,
+	const struct perch_key *wallet, const char *aircraft, const char *port,
+	int64_t from, int64_t until, struct perch_bytes next,
+	uint64_t *request);
 /* Simulate a transaction: ask for its result now, without any effect. */
 enum perch_err perch_simulate(
 	struct perch *client, struct perch_tx *tx, uint64_t *request);

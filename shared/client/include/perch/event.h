@@ -83,6 +83,7 @@ enum perch_event_type {
 	PERCH_EVENT_HINT_TX,
 	PERCH_EVENT_HINT_SLOT,
 	PERCH_EVENT_HINT_CHAIN,
+	PERCH_EVENT_FLIGHT_LOG, /* the answer to perch_ask_flight_log */
 };
 
 struct perch_event {
@@ -101,6 +102,7 @@ struct perch_event {
 		const struct perch_inquire *inquire;
 		const struct perch_timetable *timetable;
 		const struct perch_history *history;
+		const struct perch_flight_log *flight_log;
 		const struct perch_proof *proof;
 		const struct perch_ports *ports;
 		const struct perch_locations *locations;

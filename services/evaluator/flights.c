@@ -1,0 +1,339 @@
+/* evaluator/flights.c -- archives what the flight log needs: see flights.h. */
+#include "flights.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "base/integers.h"
+#include "contract/policy.h"
+
+enum {
+	STEP_KEY_BYTES = 9,
+	CHANGE_KEY_BYTES = ARCHIVE_PREFIX_MAX + 8,
+	OPS_OF_BLOCK = BLOCK_TXS_MAX * TX_OPS_MAX,
+	/* A step is two flags, two numbers, and four texts with a size each. */
+	STEP_HEAD_BYTES = 2 + 8 + 8,
+	STEP_VIEWS = 4,
+	STEP_BYTES_MAX = STEP_HEAD_BYTES + STEP_VIEWS * (1 + KEY_SIZE),
+	DAY_MINUTES = 24 * 60,
+};
+
+void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
+	struct view subject)
+{
+	out[0] = 'L';
+	archive_prefix(out + 1, (char)list, subject);
+}
+
+struct view flights_subject(
+	enum flight_list list, const struct record_reservation *record)
+{
+	if (list == FLIGHTS_OF_OPERATOR)
+		return view_of(&record->operator_key, KEY_SIZE);
+	return list == FLIGHTS_OF_AIRCRAFT ? record->aircraft : record->port;
+}
+
+static struct view place_key(uint8_t out[FLIGHT_KEY_BYTES],
+	enum flight_list list, const struct record_reservation *record)
+{
+	uint8_t *place = out + FLIGHT_LIST_BYTES;
+
+	flights_list_key(out, list, flights_subject(list, record));
+	big_put64(place, record->start);
+	memcpy(place + 8, &record->id, ID_SIZE);
+	big_put64(place + 8 + ID_SIZE, record->height);
+	return view_of(out, FLIGHT_KEY_BYTES);
+}
+
+/* Return the utc_offset of a port's clock at a moment. */
+static uint64_t offset_at(
+	const struct state *state, struct view name, uint64_t at)
+{
+	static const struct local_time utc = {.offset = OFFSET_UTC};
+	size_t port;
+
+	CHECK(state_port_find(state, name, &port));
+	struct local_date here = state_local_date(state, port, (time_ms)at);
+	struct local_date zero = local_date_at(&utc, (time_ms)at);
+	int64_t days = (here.weekday - zero.weekday + 8) % 7 - 1;
+
+	return (uint64_t)(OFFSET_UTC + days * DAY_MINUTES + here.minute -
+			  zero.minute);
+}
+
+/* Read a port's report of a take-off, a landing or an empty pad. False: this is
+ * another operation. */
+static bool read_report(const struct op *op, struct op_landed *out)
+{
+	struct op_departed departed;
+	struct op_vacated vacated;
+
+	if (op->kind == OP_DEPARTED &&
+		op_departed_decode(&departed, op->body) == ERR_OK)
+		*out = (struct op_landed){departed.port, departed.pad,
+			departed.reservation, departed.aircraft, departed.time};
+	else if (op->kind == OP_VACATED &&
+		 op_vacated_decode(&vacated, op->body) == ERR_OK)
+		*out = (struct op_landed){
+			vacated.port, vacated.pad, .time = vacated.time};
+	else
+		return op->kind == OP_LANDED &&
+		       op_landed_decode(out, op->body) == ERR_OK;
+	return true;
+}
+
+/* ---- steps ---- */
+
+static struct view step_key(uint8_t out[STEP_KEY_BYTES], uint64_t sequence)
+{
+	out[0] = 'S';
+	big_put64(out + 1, sequence);
+	return view_of(out, STEP_KEY_BYTES);
+}
+
+static void put_step(struct archive *archive, uint64_t sequence,
+	const struct flight_step *step)
+{
+	const struct view views[STEP_VIEWS] = {
+		step->tx, step->signer, step->operator_name, step->lender_name};
+	uint8_t key[STEP_KEY_BYTES];
+	uint8_t bytes[STEP_BYTES_MAX] = {step->incursion, step->is_mark};
+	size_t size = STEP_HEAD_BYTES;
+
+	big_put64(bytes + 2, step->observed);
+	big_put64(bytes + 10, step->offset);
+	for (size_t i = 0; i < STEP_VIEWS; i++) {
+		CHECK(views[i].size <= KEY_SIZE);
+		bytes[size++] = (uint8_t)views[i].size;
+		if (views[i].size > 0)
+			memcpy(bytes + size, views[i].data, views[i].size);
+		size += views[i].size;
+	}
+	archive_put(archive, step_key(key, sequence), view_of(bytes, size));
+}
+
+struct flight_step flights_step(
+	const struct archive *archive, uint64_t sequence)
+{
+	struct flight_step step = {.offset = OFFSET_UTC, .is_mark = true};
+	struct view *const views[STEP_VIEWS] = {
+		&step.tx, &step.signer, &step.operator_name, &step.lender_name};
+	uint8_t key[STEP_KEY_BYTES];
+	struct view bytes = archive_get(archive, step_key(key, sequence));
+	size_t at = STEP_HEAD_BYTES;
+
+	if (bytes.size < STEP_HEAD_BYTES)
+		return step;
+	step.incursion = bytes.data[0];
+	step.is_mark = bytes.data[1];
+	step.observed = big_get64(bytes.data + 2);
+	step.offset = big_get64(bytes.data + 10);
+
+	for (size_t i = 0; i < STEP_VIEWS && at < bytes.size &&
+			   bytes.data[at] < bytes.size - at;
+		i++) {
+		*views[i] = view_of(bytes.data + at + 1, bytes.data[at]);
+		at += 1 + views[i]->size;
+	}
+	return step;
+}
+
+/* Find the report by which a transaction has caused a change. A report also
+ * changes the other half of a flight, but its time is not that half's. */
+static void find_report(struct flight_step *step, const struct move *move,
+	const struct tx *tx, struct view receipt_bytes)
+{
+	struct receipt receipt;
+
+	CHECK(receipt_decode(&receipt, receipt_bytes) == ERR_OK);
+	for (size_t i = 0; i < receipt.ops_count; i++) {
+		struct op_landed report;
+		struct detail_fact fact;
+
+		if (tx->ops[i].kind != move->cause ||
+			receipt.ops[i].code != REFUSAL_GRANTED ||
+			!read_report(&tx->ops[i], &report) ||
+			detail_fact_decode(&fact, receipt.ops[i].details) !=
+				ERR_OK ||
+			fact.state != move->to)
+			continue;
+
+		if (move->cause == OP_VACATED
+				? view_equal(report.port, move->record.port) &&
+					  view_equal(
+						  report.pad, move->record.pad)
+				: view_equal(report.reservation,
+					  view_of(&move->record.id, ID_SIZE))) {
+			step->observed = report.time;
+			step->incursion = fact.incursion;
+			return;
+		}
+	}
+}
+
+static void find_names(struct flight_step *step, const struct state *state,
+	const struct record_reservation *record)
+{
+	struct record_party party, owner;
+	bool is_registered;
+
+	if (!state_party(state, &record->operator_key, &party))
+		return;
+	step->operator_name = party.name;
+	if (record->aircraft.size > 0 &&
+		state_aircraft_party(
+			state, record->aircraft, &owner, &is_registered) &&
+		is_registered && !key_equal(&owner.key, &party.key))
+		step->lender_name = owner.name;
+}
+
+static void put_place(struct archive *archive, enum flight_list list,
+	const struct record_reservation *record, uint64_t sequence)
+{
+	uint8_t bytes[FLIGHT_KEY_BYTES], number[8];
+
+	if (flights_subject(list, record).size == 0)
+		return;
+	struct view key = place_key(bytes, list, record);
+	struct view old = archive_get(archive, key);
+	if (old.size == sizeof(number) && big_get64(old.data) > sequence)
+		return;
+
+	big_put64(number, sequence);
+	archive_put(archive, key, view_of(number, sizeof(number)));
+}
+
+void flights_add_move(struct archive *archive, const struct state *state,
+	uint64_t sequence, const struct move *move, const struct block *body)
+{
+	const struct record_reservation *record = &move->record;
+	struct flight_step step = {
+		.offset = offset_at(state, record->port, record->start),
+		.is_mark = body == NULL,
+	};
+	struct tx_view tx;
+
+	find_names(&step, state, record);
+	if (body != NULL && move->cause != 0) {
+		CHECK(move->tx_index < body->txs_count &&
+			tx_open(&tx, body->txs[move->tx_index]) == ERR_OK);
+		step.tx = view_of(&tx.body.id, ID_SIZE);
+		step.signer = view_of(&tx.body.wallet, KEY_SIZE);
+		find_report(
+			&step, move, &tx.body, body->receipts[move->tx_index]);
+	}
+
+	put_step(archive, sequence, &step);
+	put_place(archive, FLIGHTS_OF_OPERATOR, record, sequence);
+	put_place(archive, FLIGHTS_OF_AIRCRAFT, record, sequence);
+	put_place(archive, FLIGHTS_OF_PORT, record, sequence);
+}
+
+void flights_remove_move(struct archive *archive, uint64_t sequence)
+{
+	uint8_t key[STEP_KEY_BYTES];
+	archive_remove(archive, step_key(key, sequence));
+}
+
+/* ---- replaced keys ---- */
+
+static struct view change_key(
+	uint8_t out[CHANGE_KEY_BYTES], const struct key *key, uint64_t number)
+{
+	archive_prefix(out, 'K', view_of(key, KEY_SIZE));
+	big_put64(out + ARCHIVE_PREFIX_MAX, ~number);
+	return view_of(out, CHANGE_KEY_BYTES);
+}
+
+static void put_change(struct archive *archive, const struct key *key,
+	uint64_t number, bool is_new, const struct key *other)
+{
+	uint8_t bytes[CHANGE_KEY_BYTES], value[1 + KEY_SIZE] = {is_new};
+
+	memcpy(value + 1, other, KEY_SIZE);
+	archive_put(archive, change_key(bytes, key, number),
+		view_of(value, sizeof(value)));
+}
+
+bool flights_key_change(const struct archive *archive, const struct key *key,
+	uint64_t before, struct key_change *out)
+{
+	uint8_t from[CHANGE_KEY_BYTES];
+	struct view next =
+		archive_next_key(archive, change_key(from, key, before - 1));
+
+	if (next.size != sizeof(from) ||
+		memcmp(next.data, from, ARCHIVE_PREFIX_MAX) != 0)
+		return false;
+	uint64_t number = ~big_get64(next.data + ARCHIVE_PREFIX_MAX);
+	struct view value = archive_get(archive, next);
+	CHECK(value.size == 1 + KEY_SIZE);
+
+	*out = (struct key_change){
+		number, number / OPS_OF_BLOCK, value.data[0]};
+	memcpy(&out->other, value.data + 1, KEY_SIZE);
+	return true;
+}
+
+/* ---- operations ---- */
+
+/* List a movement that has changed no reservation, for its port and its
+ * aircraft. The operation's number stands in place of the height. */
+static void add_incursion(struct archive *archive, const struct state *state,
+	const struct tx *tx, uint64_t number, bool is_landing,
+	const struct op_landed *report)
+{
+	struct record_reservation place = {.port = report->port,
+		.aircraft = report->aircraft,
+		.start = report->time,
+		.height = number};
+	struct logged_flight line = {
+		.movement = is_landing ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
+		.aircraft = report->aircraft,
+		.port = report->port,
+		.pad = report->pad,
+		.listed = report->time,
+		.offset = offset_at(state, report->port, report->time),
+		.departed = is_landing ? 0 : report->time,
+		.landed = is_landing ? report->time : 0,
+		.incursion = 1,
+		.tx = view_of(&tx->id, ID_SIZE),
+		.signer = view_of(&tx->wallet, KEY_SIZE),
+		.height = state_height(state),
+	};
+	uint8_t key[FLIGHT_KEY_BYTES], bytes[LOGGED_FLIGHT_BYTES_MAX];
+	struct view value = view_of(
+		bytes, logged_flight_encode(bytes, sizeof(bytes), &line));
+
+	CHECK(value.size > 0);
+	archive_put(archive, place_key(key, FLIGHTS_OF_PORT, &place), value);
+	if (report->aircraft.size > 0)
+		archive_put(archive,
+			place_key(key, FLIGHTS_OF_AIRCRAFT, &place), value);
+}
+
+void flights_add_op(struct archive *archive, const struct replay *replay,
+	const struct tx *tx, size_t tx_index, size_t op_index,
+	const struct op_receipt *receipt)
+{
+	const struct op *op = &tx->ops[op_index];
+	uint64_t number = state_height(replay->state) * OPS_OF_BLOCK +
+			  tx_index * TX_OPS_MAX + op_index;
+	struct op_replace_key change;
+	struct op_landed report;
+	struct detail_fact fact;
+
+	if (receipt->code != REFUSAL_GRANTED)
+		return;
+
+	if (op->kind == OP_REPLACE_KEY &&
+		op_replace_key_decode(&change, op->body) == ERR_OK) {
+		put_change(archive, &change.party, number, false, &change.by);
+		put_change(archive, &change.by, number, true, &change.party);
+	} else if (read_report(op, &report) &&
+		   detail_fact_decode(&fact, receipt->details) == ERR_OK &&
+		   fact.incursion && fact.state == RESERVATION_NONE) {
+		add_incursion(archive, replay->state, tx, number,
+			op->kind == OP_LANDED, &report);
+	}
+}

@@ -1,0 +1,345 @@
+/* evaluator/flights_answer.c -- makes the lines of a flight log from the
+ * history, page by page.
+ */
+#include "flights.h"
+
+#include <string.h>
+
+#include "base/integers.h"
+
+enum {
+	FORMER_KEYS_MAX = 64, /* keys that one operator has had */
+	PLACES_MAX = 1024,    /* places that one answer reads */
+	ENTRIES_ROUND = 16,
+};
+
+/* One list of the log. An operator has one for each of its keys, and the
+ * heights between which the key was its own. */
+struct log_list {
+	uint8_t key[FLIGHT_KEY_BYTES];
+	uint64_t first, last;
+};
+
+struct log_reader {
+	const struct archive *archive;
+	const struct state *state;
+	enum flight_list kind;
+	size_t count;
+	struct log_list lists[FORMER_KEYS_MAX];
+};
+
+/* ---- the lists of a log ---- */
+
+static struct log_list *add_list(struct log_reader *reader, struct view subject)
+{
+	struct log_list *list = &reader->lists[reader->count++];
+
+	flights_list_key(list->key, reader->kind, subject);
+	list->last = UINT64_MAX;
+	return list;
+}
+
+/* Follow a key that nobody has any more to the one that has its place. */
+static struct key newest_key(const struct log_reader *reader, struct key key)
+{
+	struct record_party party;
+	struct key_change change;
+
+	for (size_t i = 0; i < FORMER_KEYS_MAX &&
+			   !state_party(reader->state, &key, &party) &&
+			   flights_key_change(reader->archive, &key, UINT64_MAX,
+				   &change) &&
+			   !change.is_new;
+		i++)
+		key = change.other;
+	return key;
+}
+
+/* Add the lists of all keys of an operator. A key that was replaced can later
+ * be given to another party, whose flights are not in this log. */
+static void add_keys(struct log_reader *reader, struct view wallet)
+{
+	struct key_change change = {
+		.number = UINT64_MAX, .height = UINT64_MAX, .is_new = true};
+
+	memcpy(&change.other, wallet.data, KEY_SIZE);
+	change.other = newest_key(reader, change.other);
+
+	while (change.is_new && reader->count < FORMER_KEYS_MAX) {
+		struct key key = change.other;
+		struct log_list *list =
+			add_list(reader, view_of(&key, KEY_SIZE));
+
+		list->last = change.height;
+		if (!flights_key_change(
+			    reader->archive, &key, change.number, &change))
+			return;
+		list->first = change.height;
+	}
+}
+
+/* Find the first place of all lists that is not below `place`, and write it
+ * there. NULL: there is none. */
+static struct log_list *next_place(
+	struct log_reader *reader, uint8_t place[FLIGHT_PLACE_BYTES])
+{
+	uint8_t least[FLIGHT_PLACE_BYTES];
+	struct log_list *found = NULL;
+
+	for (size_t i = 0; i < reader->count; i++) {
+		struct log_list *list = &reader->lists[i];
+
+		memcpy(list->key + FLIGHT_LIST_BYTES, place, sizeof(least));
+		struct view next = archive_next_key(
+			reader->archive, view_of(list->key, FLIGHT_KEY_BYTES));
+		if (next.size != FLIGHT_KEY_BYTES ||
+			memcmp(next.data, list->key, FLIGHT_LIST_BYTES) != 0 ||
+			(found != NULL && memcmp(next.data + FLIGHT_LIST_BYTES,
+						  least, sizeof(least)) >= 0))
+			continue;
+		memcpy(least, next.data + FLIGHT_LIST_BYTES, sizeof(least));
+		found = list;
+	}
+
+	if (found != NULL)
+		memcpy(place, least, sizeof(least));
+	return found;
+}
+
+/* ---- a line ---- */
+
+/* The bytes that a line borrows, other than those of the archive. */
+struct line_bytes {
+	struct id reservation;
+	struct key operator_key;
+};
+
+static void add_window(struct logged_flight *line, struct line_bytes *bytes,
+	const struct history_entry *entry)
+{
+	const struct record_reservation *record = &entry->reservation;
+
+	if (line->port.size == 0 || entry->cause == OP_AMEND) {
+		line->planned_port = record->port;
+		line->planned_pad = record->pad;
+		line->planned_start = record->start;
+		line->planned_end = record->end;
+	}
+
+	*bytes = (struct line_bytes){record->id, record->operator_key};
+	line->reservation = view_of(&bytes->reservation, ID_SIZE);
+	line->operator_key = view_of(&bytes->operator_key, KEY_SIZE);
+	if (record->pair.size > 0)
+		line->pair = record->pair;
+	line->movement = record->movement;
+	line->aircraft = record->aircraft;
+
+	line->port = record->port;
+	line->pad = record->pad;
+	line->start = record->start;
+	line->end = record->end;
+	line->state = record->state;
+}
+
+static void add_step(struct logged_flight *line,
+	const struct history_entry *entry, const struct flight_step *step)
+{
+	if (step->tx.size > 0 && line->departed == 0 && line->landed == 0) {
+		line->tx = step->tx;
+		line->signer = step->signer;
+		line->height = entry->height;
+	}
+	if (entry->cause == OP_CLEAR && entry->to == RESERVATION_CLEARED) {
+		line->cleared = entry->time;
+		line->cleared_until = entry->reservation.until;
+		line->clearance_tx = step->tx;
+	}
+
+	if (step->observed != 0)
+		*(entry->cause == OP_DEPARTED       ? &line->departed
+			: entry->cause == OP_LANDED ? &line->landed
+						    : &line->vacated) =
+			step->observed;
+	line->incursion |= step->incursion;
+	line->partial |= step->is_mark;
+
+	if (step->operator_name.size > 0)
+		line->operator_name = step->operator_name;
+	if (step->lender_name.size > 0)
+		line->lender_name = step->lender_name;
+}
+
+/* True if an entry has a place in this list, or in another list of its
+ * operator. A flight that was diverted stays in the list of its first port. */
+static bool is_listed(const struct log_reader *reader,
+	const struct log_list *list, const struct history_entry *entry)
+{
+	uint8_t key[FLIGHT_KEY_BYTES];
+
+	flights_list_key(key, reader->kind,
+		flights_subject(reader->kind, &entry->reservation));
+	return reader->kind == FLIGHTS_OF_OPERATOR ||
+	       memcmp(key, list->key, FLIGHT_LIST_BYTES) == 0;
+}
+
+/* True if the entry was made while the key that it names was the operator's. */
+static bool is_own(
+	const struct log_reader *reader, const struct history_entry *entry)
+{
+	uint8_t key[FLIGHT_KEY_BYTES];
+
+	flights_list_key(key, reader->kind,
+		flights_subject(reader->kind, &entry->reservation));
+	for (size_t i = 0; i < reader->count; i++) {
+		const struct log_list *list = &reader->lists[i];
+
+		if (memcmp(key, list->key, FLIGHT_LIST_BYTES) == 0 &&
+			entry->height >= list->first &&
+			entry->height <= list->last)
+			return true;
+	}
+	return false;
+}
+
+/* Make the line of the reservation at a place. False: the reservation has moved
+ * to another place, or is another operator's. */
+static bool make_line(const struct log_reader *reader,
+	const struct log_list *list, const uint8_t place[FLIGHT_PLACE_BYTES],
+	struct logged_flight *line, struct line_bytes *bytes)
+{
+	uint64_t made = big_get64(place + 8 + ID_SIZE), after = 0;
+	struct history_entry entries[ENTRIES_ROUND];
+	uint8_t prefix[ARCHIVE_PREFIX_MAX];
+	struct view name =
+		archive_prefix(prefix, 'r', view_of(place + 8, ID_SIZE));
+	struct record_reservation live;
+	bool more, belongs = false;
+	size_t count;
+
+	*line = (struct logged_flight){0};
+	while ((count = archive_find(reader->archive, name, after, entries,
+			ENTRIES_ROUND, &more)) > 0) {
+		after = entries[count - 1].sequence;
+		for (const struct history_entry *entry = entries;
+			entry < entries + count; entry++) {
+			if (entry->reservation.height != made)
+				continue;
+			struct flight_step step =
+				flights_step(reader->archive, entry->sequence);
+
+			add_window(line, bytes, entry);
+			add_step(line, entry, &step);
+			if (!is_listed(reader, list, entry))
+				continue;
+			line->listed = entry->reservation.start;
+			line->offset = step.offset;
+			belongs = is_own(reader, entry);
+		}
+	}
+	if (!belongs || line->listed != big_get64(place))
+		return false;
+
+	/* A block lists MOVES_MAX changes at most, so an end can be missing. */
+	if (line->state < RESERVATION_RELEASED &&
+		!(state_reservation(
+			  reader->state, &bytes->reservation, &live) &&
+			live.height == made)) {
+		line->state = RESERVATION_NONE;
+		line->partial = 1;
+	}
+	return true;
+}
+
+/* True if the entry after a place's last one shows that the reservation has
+ * moved. This spares reading a long history once for each of its windows. */
+static bool has_moved(const struct log_reader *reader,
+	const struct log_list *list, const uint8_t place[FLIGHT_PLACE_BYTES],
+	uint64_t last)
+{
+	uint8_t prefix[ARCHIVE_PREFIX_MAX];
+	struct history_entry next;
+	bool more;
+
+	return archive_find(reader->archive,
+		       archive_prefix(prefix, 'r', view_of(place + 8, ID_SIZE)),
+		       last, &next, 1, &more) == 1 &&
+	       next.reservation.height == big_get64(place + 8 + ID_SIZE) &&
+	       next.reservation.start != big_get64(place) &&
+	       is_listed(reader, list, &next);
+}
+
+static bool read_place(const struct log_reader *reader, struct log_list *list,
+	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
+	struct line_bytes *bytes)
+{
+	memcpy(list->key + FLIGHT_LIST_BYTES, place, FLIGHT_PLACE_BYTES);
+	struct view value = archive_get(
+		reader->archive, view_of(list->key, FLIGHT_KEY_BYTES));
+
+	if (value.size != sizeof(uint64_t))
+		return logged_flight_decode(line, value) == ERR_OK;
+	return !has_moved(reader, list, place, big_get64(value.data)) &&
+	       make_line(reader, list, place, line, bytes);
+}
+
+/* ---- the answer ---- */
+
+static enum err open_reader(struct log_reader *reader,
+	const struct evaluator *evaluator, const struct flight_log_query *asked)
+{
+	size_t port;
+
+	if (asked->wallet.size == KEY_SIZE) {
+		reader->kind = FLIGHTS_OF_OPERATOR;
+		add_keys(reader, asked->wallet);
+	} else if (asked->aircraft.size > 0) {
+		reader->kind = FLIGHTS_OF_AIRCRAFT;
+		add_list(reader, asked->aircraft);
+	} else if (asked->port.size == 0) {
+		return ERR_LENGTH;
+	} else if (state_port_find(reader->state, asked->port, &port)) {
+		reader->kind = FLIGHTS_OF_PORT;
+		add_list(reader, asked->port);
+	} else {
+		return ERR_NOT_FOUND;
+	}
+	return evaluator->newest == &evaluator->replay ? ERR_OK : ERR_BEHIND;
+}
+
+enum err flights_answer(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
+{
+	const struct flight_log_query *asked = &query->flight_log;
+	struct flight_log found = {.as_of = answer_as_of(evaluator)};
+	struct log_reader reader = {
+		evaluator->archive, evaluator->newest->state};
+	struct line_bytes bytes[FLIGHT_LOG_FLIGHTS_MAX];
+	uint8_t place[FLIGHT_PLACE_BYTES] = {0};
+	uint8_t *made = place + 8 + ID_SIZE;
+	struct log_list *list;
+
+	enum err err = open_reader(&reader, evaluator, asked);
+	if (err != ERR_OK)
+		return err;
+	big_put64(place, asked->from);
+	if (asked->next.size > 0)
+		memcpy(place, asked->next.data, asked->next.size);
+
+	for (size_t read = 0; (list = next_place(&reader, place)) != NULL &&
+			      big_get64(place) < asked->until;
+		read++) {
+		size_t count = found.flights_count;
+
+		if (count == FLIGHT_LOG_FLIGHTS_MAX || read == PLACES_MAX) {
+			found.next = view_of(place, sizeof(place));
+			break;
+		}
+		found.flights_count += read_place(&reader, list, place,
+			&found.flights[count], &bytes[count]);
+		big_put64(made, big_get64(made) + 1);
+	}
+
+	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
+	flight_log_write(out, &found);
+	return ERR_OK;
+}

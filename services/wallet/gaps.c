@@ -1,0 +1,109 @@
+/* wallet/gaps.c -- see gaps.h. */
+#include "gaps.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "contract/contract.h"
+#include "contract/local_time.h"
+
+enum {
+	GAPS_MAX = sizeof(((struct perch_history *)0)->gaps) /
+		   sizeof(struct perch_gap),
+	GAP_TEXT_MAX = 256,
+};
+
+/* A window is reserved up to HORIZON_MS before it starts, and can last into the
+ * next day. A local day is less than a day apart from that of UTC. */
+bool gap_matters(const struct perch_gap *gap, int64_t from, int64_t until)
+{
+	return gap->until >= from - HORIZON_MS - LOCAL_DAY_MS &&
+	       gap->from < until + 2 * LOCAL_DAY_MS;
+}
+
+static const char *describe(const struct wallet *wallet, char out[GAP_TEXT_MAX],
+	const struct perch_gap *gap)
+{
+	char from[64], until[64];
+
+	snprintf(out, GAP_TEXT_MAX,
+		wallet_localize(wallet,
+			"The evaluator lacks the blocks %" PRIu64 " to %" PRIu64
+			", from %s to %s.",
+			"評価器にはブロック %" PRIu64 " から %" PRIu64
+			" (%s から %s まで) がありません。"),
+		gap->first, gap->last,
+		gap->first == 1
+			? wallet_localize(wallet, "the beginning", "最初")
+			: wallet_format_time(from, gap->from),
+		wallet_format_time(until, gap->until));
+	return out;
+}
+
+int gaps_print_error(const struct wallet *wallet, const char *why,
+	const struct perch_gap *gaps, size_t count)
+{
+	char text[(GAPS_MAX + 3) * GAP_TEXT_MAX], one[GAP_TEXT_MAX];
+	size_t size = (size_t)snprintf(text, sizeof(text), "%.200s%s", why,
+		wallet_localize(wallet, ".", "。"));
+
+	for (size_t i = 0; i < count; i++)
+		size += (size_t)snprintf(text + size, sizeof(text) - size,
+			" %s", describe(wallet, one, &gaps[i]));
+	snprintf(text + size, sizeof(text) - size, " %s",
+		wallet_localize(wallet,
+			"Ask another evaluator, or have them added from a "
+			"backup with `perch-contract --fill`",
+			"別の評価器に問い合わせるか、perch-contract --fill で"
+			"バックアップから補ってもらってください"));
+	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
+}
+
+int gaps_check(const struct wallet *wallet, const struct perch_gap *gaps,
+	size_t count, int64_t from, int64_t until)
+{
+	struct perch_gap found[GAPS_MAX];
+	size_t found_count = 0;
+
+	for (size_t i = 0; i < count; i++) {
+		if (gap_matters(&gaps[i], from, until))
+			found[found_count++] = gaps[i];
+	}
+
+	if (found_count == 0)
+		return EXIT_GRANTED;
+	return gaps_print_error(wallet,
+		wallet_localize(wallet, "lines may be missing or out of date",
+			"明細が欠けているか、古いかもしれません"),
+		found, found_count);
+}
+
+void gaps_warn(
+	const struct wallet *wallet, const struct perch_gap *gaps, size_t count)
+{
+	char text[GAP_TEXT_MAX];
+
+	for (size_t i = 0; i < count; i++)
+		fprintf(stderr, "%s %s\n", describe(wallet, text, &gaps[i]),
+			wallet_localize(wallet, "Their changes are missing.",
+				"その間の変更は表示されません。"));
+}
+
+void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count)
+{
+	json_array(json, "gaps");
+	for (size_t i = 0; i < count; i++) {
+		json_object(json, NULL);
+		json_number(json, "first", (int64_t)gaps[i].first);
+		json_number(json, "last", (int64_t)gaps[i].last);
+		json_number(json, "from", gaps[i].from);
+		json_number(json, "until", gaps[i].until);
+		json_end(json);
+	}
+	json_end(json);
+}
+
+const char *wallet_state_name(unsigned state)
+{
+	return state == 0 ? "unknown" : perch_state_name(state);
+}

@@ -1,0 +1,162 @@
+#!/usr/bin/env python3
+"""tests/system/flight_log.py -- the flight log of an operator, a port and an
+aircraft: its times, its proofs, its pages, and whose flights it has.
+"""
+import datetime
+import os
+import sys
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import Cluster, expect, main, until  # noqa: E402
+from flight_logs import flight_log  # noqa: E402
+from pyclient import now_ms  # noqa: E402
+from signer import Signer  # noqa: E402
+
+HOUR, DAY = 3600000, 86400000
+OPERATOR = 1  # its role
+TOKYO = datetime.timezone(datetime.timedelta(hours=9))
+
+
+def ms(text):
+    return round(datetime.datetime.fromisoformat(text).timestamp() * 1000)
+
+
+def do(signer, rule, **fields):
+    word, reservation, details = signer.do(rule, **fields)
+    expect(word == "granted", (rule, word, details))
+    return reservation
+
+
+def book(signer, port, start, pad="A", **more):
+    return do(signer, "op_reserve", port=port, pad=pad, start=start,
+              end=start + 60000, **more).hex()
+
+
+def ids(lines):
+    return [line["reservation"] for line in lines]
+
+
+def clear(operator, port, reservation, movement, on_pad):
+    nonce = now_ms()
+    until(lambda: operator.request(reservation, nonce) == "granted", 10, "ask")
+    until(lambda: port.do(
+        "op_clear", reservation=reservation, nonce=nonce, movement=movement,
+        until=now_ms() + 20000, pad_state=2 if on_pad else 1, on_pad=on_pad,
+        measured=now_ms())[0] == "granted", 10, "a clearance")
+
+
+def check_proofs(c, line):
+    fate = c.wallet("bob", "status", line["transaction"], "--wallet",
+                    line["signer"])
+    expect(fate["height"] == int(line["height"]), (fate, line))
+
+    path = os.path.join(c.dir, "line.pass")
+    c.wallet("bob", "clearance", line["reservation"], "--out", path)
+    proved = c.wallet("bob", "verify", path, "--at", line["cleared"], "--port",
+                      line["port"], "--pad", line["pad"], "--aircraft",
+                      line["aircraft"], "--movement", line["movement"])
+    expect(proved["until"] == ms(line["cleared_until"]), (proved, line))
+
+
+def diverted_flight_of_a_lent_aircraft(c, alice):
+    haneda, naha = Signer(c, "haneda"), Signer(c, "naha")
+    c.wallet("bob", "register-aircraft", "JA001P")
+    c.wallet("bob", "lend-aircraft", "JA001P", "--party", c.public_key("alice"))
+    out = alice.reserve("haneda", "A", 1, 40, "JA001P", 1)
+    back = alice.reserve("kansai", "A", 41, 200, "JA001P", 2)
+
+    clear(alice, haneda, out, 1, "JA001P")
+    left = now_ms()
+    do(haneda, "op_departed", port="haneda", pad="A", reservation=out,
+       aircraft="JA001P", time=left)
+    do(alice, "op_go_around", reservation=back, port="naha", pad="A",
+       start=now_ms() + 1500, end=now_ms() + 120000)
+    clear(alice, naha, back, 2, "")
+    landed = now_ms()
+    do(naha, "op_landed", port="naha", pad="A", reservation=back,
+       aircraft="JA001P", time=landed)
+    do(naha, "op_vacated", port="naha", pad="A", time=landed + 1)
+
+    first, second = flight_log(c, "alice")
+    expect(ms(first["departed"]) == left and not first["landed"] and
+           first["departed"].endswith("+09:00"), first)
+    expect([ms(second["landed"]), ms(second["vacated"])] == [landed, landed + 1]
+           and not second["departed"] and second["start"].endswith("-03:30"),
+           second)
+    expect([second[key] for key in (
+        "planned_port", "port", "note", "operator_name", "lent_by", "state")]
+        == ["kansai", "naha", "diverted", "alice", "bob", "released"], second)
+    expect(second["signer"] == c.public_key("naha"), second)
+    for line in first, second:
+        check_proofs(c, line)
+    for port in "kansai", "naha":
+        expect(ids(flight_log(c, "bob", "--port", port)) == [back.hex()], port)
+
+    # The aircraft's log has both operators, and a landing without any.
+    c.wallet("bob", "lend-aircraft", "JA001P", "--end")
+    own = book(Signer(c, "bob"), "kansai", now_ms() + HOUR, aircraft="JA001P")
+    do(haneda, "op_landed", port="haneda", pad="B", reservation=b"",
+       aircraft="JA001P", time=now_ms() + 2000)
+    lines = flight_log(c, "bob", "--aircraft", "ja001p")
+    expect(ids(lines) == [out.hex(), back.hex(), "", own], lines)
+    expect(lines[2]["note"] == "incursion" and lines[2]["landed"], lines)
+    expect(ids(flight_log(c, "bob")) == [own], "the lender's own log")
+
+
+def local_days_and_pages(c, alice):
+    """Days are the port's. An amended reservation is listed once, on its new
+    day."""
+    midnight = now_ms() // DAY * DAY + 3 * DAY - 9 * HOUR
+    day = str(datetime.datetime.fromtimestamp(midnight / 1000, TOKYO).date())
+    before = book(alice, "haneda", midnight - 1)
+    moved = book(alice, "haneda", midnight + 23 * HOUR)
+    book(alice, "haneda", midnight + DAY)
+    c.wallet("alice", "amend", moved, "--from", "+9d")
+
+    made = []
+    for _ in range(140):  # all of them have one start
+        made.append(book(alice, "haneda", midnight + HOUR))
+        do(alice, "op_cancel", reservation=bytes.fromhex(made[-1]))
+    for words in (), ("--port", "haneda"):
+        lines = flight_log(c, "alice", "--from", day, "--to", day, *words)
+        expect(ids(lines) == sorted(made), (len(lines), words))
+
+    everything = ids(flight_log(c, "alice"))
+    expect(everything.count(moved) == everything.count(before) == 1, everything)
+    expect(everything[-1] == moved, everything)
+    flight_log(c, "alice", "--from", "2027-02-30", code=2)
+    flight_log(c, "alice", "--port", "nowhere", code=1)
+    return moved
+
+
+def replaced_key(c, live):
+    """The log follows the operator, not the key, which another party gets."""
+    old, new = c.public_key("alice"), c.new_wallet("alice2")
+    before = ids(flight_log(c, "alice"))
+    c.wallet("authority", "replace-key", "--party", old, "--by", new)
+    until(lambda: c.try_wallet("alice2", "cancel", live)[0] == 0, 20, "cancel")
+    for key in old, new:
+        lines = flight_log(c, "bob", "--wallet", key)
+        expect(ids(lines) == before and lines[-1]["state"] == "cancelled", key)
+
+    do(Signer(c, "authority"), "op_register_party", party=bytes.fromhex(old),
+       name="-1-1", role=OPERATOR, quota=10)
+    until(lambda: c.try_wallet("alice", "reserve", "--port", "kansai", "--from",
+                               "+5h")[0] == 0, 20, "the old key's new party")
+    other, = flight_log(c, "bob", "--wallet", old)
+    expect(other["operator_name"] == "'-1-1", other)
+    expect(ids(flight_log(c, "bob", "--wallet", new)) == before, "the new key")
+
+
+def flight_logs():
+    with Cluster(nodes=1) as c:
+        for port, minutes in ("haneda", 540), ("naha", -210):
+            do(Signer(c, port), "op_set_local_time", port=port, changes=[],
+               offset=720 + minutes)
+        alice = Signer(c, "alice")
+        diverted_flight_of_a_lent_aircraft(c, alice)
+        replaced_key(c, local_days_and_pages(c, alice))
+
+
+if __name__ == "__main__":
+    main(flight_logs)
