@@ -95,9 +95,11 @@ const struct verb verb_set_price = {
 		    "      --price '500 * (minute >= 18:00 and movement == "
 		    "arrival)'\n"
 		    "  perch-wallet set-price --port haneda --name base "
-		    "--price 400 --from 2027-04-01\n"
+		    "--price 400 \\\n"
+		    "      --from 2027-04-01\n"
 		    "  perch-wallet set-price --port haneda --name evening "
-		    "--remove --from 2027-04-01",
+		    "--remove \\\n"
+		    "      --from 2027-04-01",
 	.notes = policy_help,
 	.settings = own,
 	.granted = "the price is set",
