@@ -3,16 +3,20 @@
 
 #include "base/check.h"
 
-void former_write(struct op_context *context, struct view body)
+void former_write_as(
+	struct op_context *context, uint64_t kind, struct view body)
 {
-	const struct op *op = &context->tx->body.ops[context->op_index];
-	struct detail_former detail = {{op->kind, body}};
-
-	CHECK(body.size > 0);
-	if (view_equal(body, op->body))
-		return;
+	struct detail_former detail = {{kind, body}};
 
 	context->details_size = detail_former_encode(
 		context->details, sizeof(context->details), &detail);
-	CHECK(context->details_size > 0);
+	CHECK(body.size > 0 && context->details_size > 0);
+}
+
+void former_write(struct op_context *context, struct view body)
+{
+	const struct op *op = &context->tx->body.ops[context->op_index];
+
+	if (!view_equal(body, op->body))
+		former_write_as(context, op->kind, body);
 }

@@ -12,7 +12,11 @@
 
 enum { FORMER_BYTES_MAX = 256 }; /* bytes in former_op.body */
 
-/* Write detail_former, unless `body` is that of the present operation. */
+/* Write detail_former with an operation of any kind. */
+void former_write_as(
+	struct op_context *context, uint64_t kind, struct view body);
+/* Write it with the present kind, unless `body` is that of the present
+ * operation. */
 void former_write(struct op_context *context, struct view body);
 
 /* The same for the members of a `struct rule`, the present operation's type. */

@@ -3,12 +3,14 @@
  * A block has one such change and no other transaction. The engine allows the
  * next change when this one is final (Ongaro's thesis on Raft, §4.1).
  */
+#include "contract/former.h"
 #include "contract/node_change.h"
 #include "contract/window.h"
 
 #include <string.h>
 
 #include "gen/operations.h"
+#include "gen/table.h"
 
 /* True if the vote of a node other than the one at `place` counts. */
 static bool has_other_voter(const struct state *state, uint32_t place)
@@ -89,6 +91,18 @@ static void set_node(struct state *state, const struct op_set_node *op,
 	state->nodes_hash = nodes_hash(state);
 }
 
+/* A voter that stands by has the weight 1 when it votes again. */
+static void write_lost_weight(
+	struct op_context *context, const struct contract_node *node)
+{
+	struct op_set_weight op = {node->key, node->weight};
+	uint8_t body[FORMER_BYTES_MAX];
+	size_t size = op_set_weight_encode(body, sizeof(body), &op);
+
+	if (node->role == NODE_VOTER && node->weight != 1)
+		former_write_as(context, OP_SET_WEIGHT, view_of(body, size));
+}
+
 enum refusal op_set_node_apply(
 	struct op_context *context, const struct op_set_node *op)
 {
@@ -103,6 +117,9 @@ enum refusal op_set_node_apply(
 	enum refusal code = may_set(context, op, place, exists);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	if (exists && op->role == NODE_STANDBY)
+		write_lost_weight(context, &state->nodes[place]);
 	set_node(state, op, place, exists);
 	*context->member_free = false;
 	return REFUSAL_GRANTED;

@@ -2,6 +2,7 @@
  * sets it with `set_weight`, and a voter that signs twice loses it (`slash`).
  */
 #include "contract/weight.h"
+#include "gen/policy.h"
 #include "ledger_ops.h"
 
 static void weights_open(void)
@@ -62,6 +63,16 @@ TEST(when_the_nodes_change)
 	assert_int_equal(weight_of(0), 1);
 	assert_int_equal(set_node(1, 1), 0);
 	assert_int_equal(weight_of(1), 1);
+
+	struct detail_former detail;
+	struct op_set_weight lost;
+	assert_int_equal(
+		detail_former_decode(&detail, f->result.receipt.ops[0].details),
+		ERR_OK);
+	assert_int_equal(
+		op_set_weight_decode(&lost, detail.former.body), ERR_OK);
+	assert_int_equal(lost.weight, 7);
+
 	assert_int_equal(set_node(1, 2), 0);
 	assert_int_equal(weight_of(1), 1);
 
