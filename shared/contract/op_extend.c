@@ -70,6 +70,10 @@ static enum refusal agree(
 	if (deal.is_too_dear && (self->flags & FLAG_AIRBORNE) == 0)
 		return deal_refuse(context, &deal, &whole);
 
+	/* An excuse covers the added time only while a request is open. */
+	if (self->asked == 0)
+		deal.terms.asked = deal.terms.overdue = 0;
+
 	uint64_t before = terms_of(state, index).added;
 	deal_close(state, index, &deal, &whole, self->state, &context->cause);
 	deal_report(context, index, deal.terms.added - before);

@@ -202,14 +202,18 @@ static bool half_is_overdue(
 	       is_overdue(&state->terms[half].record, now);
 }
 
-/* Settle a window that was not used through the fault of a port. Otherwise
- * return DUE_OPEN. */
+/* Settle a window that was not used because of a port or the authority.
+ * Otherwise return DUE_OPEN. */
 static enum due_reason excuse(const struct state *state, uint32_t index,
 	struct record_terms *terms, time_ms now)
 {
 	const struct reservation *self = reservation_at(state, index);
 	bool is_other = half_is_overdue(state, index, now);
 
+	/* A suspended operator can neither cancel nor ask for a clearance. */
+	if (!state_party_at(state, self->party)->up &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return waive(state, index, terms, now, DUE_TAKEN_AWAY);
 	if (!is_other && !is_overdue(terms, now))
 		return DUE_OPEN;
 	if (is_other || (time_ms)terms->asked <= self->start + ASK_MS)

@@ -45,7 +45,8 @@ static bool port_has_failed(const struct naive_entry *entry, time_ms now)
 static time_ms unless_excused(struct naive *naive,
 	const struct naive_entry *entry, time_ms now, time_ms until)
 {
-	if (port_has_failed(naive_pair(naive, entry), now))
+	if (port_has_failed(naive_pair(naive, entry), now) ||
+		(!naive_party(naive, &entry->owner)->up && !entry->airborne))
 		return 0;
 	if (!port_has_failed(entry, now))
 		return until;

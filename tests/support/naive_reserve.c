@@ -414,6 +414,8 @@ enum refusal naive_extend(
 		    self->airborne))
 		return REFUSAL_PRICE;
 
+	if (self->asked == 0)
+		self->terms.asked = self->terms.overdue = 0;
 	self->end = more.end;
 	self->version++;
 	return REFUSAL_GRANTED;

@@ -465,6 +465,11 @@ TEST(blocks_of_tiers)
 	EXPECT_RULE(s, moves->items[1].record.tier, 0, 10);
 	EXPECT_RULE(s, moves->items[0].cause, OP_CANCEL, 10);
 	EXPECT_RULE(s, moves->items[0].record.flags, RECORD_AIRBORNE, 8);
+	moves->dues[0] =
+		(struct due){.reason = DUE_USED, .amount = 5, .limit = 5};
+	moves->due_count = 1;
+	EXPECT_RULE(s, moves->dues[0].amount, 6, 21);
+	EXPECT_RULE(s, moves->dues[0].reason, DUE_IN_TIME, 21);
 	struct move was = moves->items[0];
 	moves->items[0].from = RESERVATION_OVERSTAY;
 	moves->items[0].to = RESERVATION_RELEASED;

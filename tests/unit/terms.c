@@ -1,0 +1,517 @@
+/* tests/unit/terms.c -- an operator pays for the time that it has blocked a
+ * pad, by the prices that it has signed.
+ */
+#include "policy_ops.h"
+
+/* The statement: the last version of each line that the ledger has listed. */
+static struct due lines[64];
+static size_t line_count;
+
+static void open_ledger(void)
+{
+	line_count = 0;
+	ledger_open();
+	assert_int_equal(set_price(TOWER, "east", "p", "300 + 20 * length"), 0);
+	assert_int_equal(set_price(WEST_TOWER, "west", "p", "100 * length"), 0);
+}
+
+AROUND_EACH(open_ledger, ledger_close);
+
+static void read_lines(void)
+{
+	for (size_t i = 0; i < f->moves->due_count; i++) {
+		const struct due *line = &f->moves->dues[i];
+		size_t at = 0;
+
+		while (at < line_count &&
+			!(id_equal(
+				  &lines[at].reservation, &line->reservation) &&
+				lines[at].window == line->window &&
+				lines[at].kind == line->kind))
+			at++;
+		assert_true(at == line_count || lines[at].reason == DUE_OPEN);
+		assert_true(at < 64 && line->amount <= line->limit);
+		line_count += at == line_count;
+		lines[at] = *line;
+	}
+	f->moves->due_count = 0;
+}
+
+static void wait_until(time_ms time)
+{
+	while (f->now < time) {
+		time_ms due = state_block_due(f->memory.state);
+
+		read_lines();
+		next_block(
+			due <= f->now ? 1 : (due < time ? due : time) - f->now);
+	}
+}
+
+/* Return the sum of a reservation's lines, none of which may be open. */
+static uint64_t bill(const struct id *id)
+{
+	uint64_t sum = 0;
+
+	read_lines();
+	for (size_t i = 0; i < line_count; i++) {
+		if (!id_equal(&lines[i].reservation, id))
+			continue;
+		assert_int_not_equal(lines[i].reason, DUE_OPEN);
+		sum += lines[i].amount;
+	}
+	return sum;
+}
+
+static const struct due *last_line(void)
+{
+	read_lines();
+	return &lines[line_count - 1];
+}
+
+struct booking {
+	struct id id;
+	time_ms start;
+};
+
+/* Return a landing of X1 on west/b that begins in an hour. */
+static struct op_reserve landing_op(time_ms minutes)
+{
+	time_ms start = f->now + HOUR;
+	struct op_reserve op =
+		reserve_op("west", "b", start, start + minutes * MINUTE);
+
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_ARRIVAL;
+	return op;
+}
+
+static struct booking book_as(const struct op_reserve *op)
+{
+	assert_int_equal(reserve_as(ALICE, op), 0);
+	return (struct booking){granted_id(), (time_ms)op->start};
+}
+
+static struct booking book_landing(time_ms minutes)
+{
+	struct op_reserve op = landing_op(minutes);
+
+	return book_as(&op);
+}
+
+static void be_cleared(const struct booking *made)
+{
+	wait_until(made->start);
+	assert_int_equal(request_clearance(ALICE, &made->id, 1), 0);
+	assert_int_equal(clear(WEST_TOWER, &made->id, MOVEMENT_ARRIVAL), 0);
+}
+
+static void land(const struct booking *made)
+{
+	be_cleared(made);
+	assert_int_equal(landed(WEST_TOWER, "west", "b", &made->id, "X1"), 0);
+}
+
+static struct detail_quote quote(void)
+{
+	struct detail_quote detail;
+
+	assert_int_equal(
+		detail_quote_decode(&detail, f->result.receipt.ops[0].details),
+		ERR_OK);
+	return detail;
+}
+
+/* ---- the highest price ---- */
+
+TEST(a_raised_price_or_another_currency_is_refused)
+{
+	struct op_reserve op = landing_op(3);
+	struct detail_quote asked;
+
+	op.price_max = 299;
+	op.hourly_max = 6000;
+	op.currency = view_text("JPY");
+	op.alternate_port = view_text("east");
+	op.alternate_pad = view_text("a");
+	assert_int_equal(reserve_as(ALICE, &op), REFUSAL_PRICE);
+	assert_true(quote().price == 300 && quote().least == 100 &&
+		    quote().hourly == 6000 && quote().alternate_price == 360 &&
+		    quote().alternate_hourly == 1200);
+	assert_int_equal(state_quote(f->memory.state, &keys_of(ALICE)->key,
+				 &f->builder.tx.ops[0], f->now, &asked),
+		0);
+	assert_true(asked.price == 300 && asked.alternate_price == 360);
+
+	op.price_max = 300;
+	struct op_reserve low[] = {op, op, op, op};
+	low[0].hourly_max = 5999;
+	low[1].currency = view_text("EUR");
+	low[2].alternate_currency = low[3].alternate_currency = op.currency;
+	low[2].alternate_price_max = 359;
+	low[3].alternate_hourly_max = 1199;
+	for (size_t i = 0; i < 4; i++)
+		assert_int_equal(reserve_as(ALICE, &low[i]), REFUSAL_PRICE);
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+}
+
+TEST(a_later_price_reaches_no_booking)
+{
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "long", "5000 * (length > 90)"),
+		0);
+	struct booking made = book_landing(10);
+
+	assert_int_equal(extend(ALICE, &made.id, made.start + 91 * MINUTE), 0);
+	assert_int_equal(price(), 8100 + 5000);
+
+	reload();
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "long", "99999 * (length > 91)"),
+		0);
+	assert_int_equal(extend(ALICE, &made.id, made.start + 95 * MINUTE), 0);
+	assert_int_equal(price(), 400);
+	wait_until(made.start + 2 * HOUR);
+	assert_int_equal(bill(&made.id), 14500);
+}
+
+TEST(a_waiting_reservation_keeps_the_price_of_its_request)
+{
+	struct op_reserve op = landing_op(10);
+
+	assert_int_equal(
+		reserve(BOB, "west", "b", (time_ms)op.start, (time_ms)op.end),
+		0);
+	struct id first = granted_id();
+	op.wait = 1;
+	struct booking made = book_as(&op);
+
+	assert_int_equal(set_price(WEST_TOWER, "west", "p", "99999"), 0);
+	assert_int_equal(cancel(BOB, &first), 0);
+	wait_until(made.start + HOUR);
+	assert_int_equal(bill(&made.id), 1000);
+}
+
+TEST(no_price_keeps_an_aircraft_in_the_air)
+{
+	struct op_reserve up = reserve_op("east", "a", f->now, f->now + MINUTE);
+	struct op_reserve down = landing_op(10);
+
+	up.aircraft = down.aircraft;
+	struct booking left = book_as(&up);
+	down.start -= 50 * MINUTE;
+	down.end -= 50 * MINUTE;
+	down.price_max = 700;
+	down.currency = view_text("JPY");
+	assert_int_equal(reserve_as(ALICE, &down), REFUSAL_PRICE);
+
+	assert_int_equal(departed(TOWER, "east", "a", &left.id, "X1"), 0);
+	struct booking made = book_as(&down);
+	assert_int_equal(price(), 700);
+
+	struct op_extend longer = {
+		made.id, down.end + MINUTE, 5, down.currency};
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_extend, &longer);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(price(), 5);
+
+	/* The aircraft has its landing place now. */
+	down.start += 20 * MINUTE;
+	down.end += 20 * MINUTE;
+	assert_int_equal(reserve_as(ALICE, &down), REFUSAL_PRICE);
+}
+
+/* ---- blocked time ---- */
+
+TEST(cancelling_is_free_until_the_notice)
+{
+	static const struct {
+		time_ms at;
+		uint64_t due;
+	} cases[] = {{-20 * MINUTE, 0}, {-20 * MINUTE + 1, 100}, {0, 2000},
+		{30 * MINUTE - 4000, 3000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		assert_int_equal(
+			set_notice(WEST_TOWER, "west", 20 * MINUTE), 0);
+		struct booking made = book_landing(30);
+
+		assert_int_equal(set_notice(WEST_TOWER, "west", DAY), 0);
+		wait_until(made.start + cases[i].at);
+		assert_int_equal(cancel(ALICE, &made.id), 0);
+		assert_int_equal(bill(&made.id), cases[i].due);
+	}
+	assert_int_equal(set_notice(WEST_TOWER, "west", HORIZON_MS + 1),
+		REFUSAL_MALFORMED);
+}
+
+TEST(moving_away_late_is_no_escape)
+{
+	struct booking made = book_landing(10);
+	time_ms later = made.start + DAY;
+
+	wait_until(made.start + 10 * MINUTE - 4000);
+	assert_int_equal(
+		amend(ALICE, &made.id, 1, "b", later, later + MINUTE), 0);
+	assert_int_equal(cancel(ALICE, &made.id), 0);
+	assert_int_equal(bill(&made.id), 1000);
+}
+
+TEST(displacing_oneself_is_no_escape)
+{
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1), 0);
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1), 0);
+
+	for (int is_own = 0; is_own < 2; is_own++) {
+		struct op_reserve op = landing_op(10);
+
+		op.aircraft = view_text("");
+		struct booking made = book_as(&op);
+		wait_until(made.start + 9 * MINUTE);
+		assert_int_equal(reserve_tier(is_own ? ALICE : BOB, "west", "b",
+					 f->now, f->now + 1000, 1),
+			0);
+		assert_int_equal(bill(&made.id), is_own ? 900 : 0);
+	}
+}
+
+TEST(a_hold_that_expires_is_no_escape)
+{
+	ledger_restart_hold(0, HOUR + 4 * MINUTE);
+	assert_int_equal(set_price(WEST_TOWER, "west", "p", "100 * length"), 0);
+	struct booking made = book_landing(10);
+
+	wait_until(made.start + HOUR);
+	assert_int_equal(bill(&made.id), 400);
+}
+
+TEST(a_request_excuses_only_in_due_time)
+{
+	static const struct {
+		time_ms asks, cancels;
+		uint64_t due;
+	} cases[] = {{0, 0, 0}, {15 * MINUTE, 0, 0}, {40 * MINUTE, 0, 4000},
+		{HOUR - 4000, 0, 6000}, {0, 4 * MINUTE, 400},
+		{0, 5 * MINUTE, 0}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct booking made = book_landing(60);
+
+		wait_until(made.start + cases[i].asks);
+		assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+		if (cases[i].cancels != 0) {
+			wait_until(made.start + cases[i].cancels);
+			assert_int_equal(cancel(ALICE, &made.id), 0);
+		}
+		wait_until(made.start + HOUR);
+		assert_int_equal(bill(&made.id), cases[i].due);
+	}
+}
+
+TEST(the_rest_of_a_window_can_be_given_back)
+{
+	assert_int_equal(set_notice(WEST_TOWER, "west", 40 * MINUTE), 0);
+	struct booking made = book_landing(120);
+	time_ms end = made.start + 30 * MINUTE;
+
+	assert_int_equal(reserve_wait(BOB, "west", "b", end, end + MINUTE), 0);
+	struct id waiting = granted_id();
+	wait_until(made.start + MINUTE);
+	assert_int_equal(amend(ALICE, &made.id, 1, "b", made.start, f->now),
+		REFUSAL_PAST);
+	assert_int_equal(amend(ALICE, &made.id, 1, "b", made.start, end), 0);
+	assert_int_equal(price(), 4100);
+	assert_int_equal(state_of(&waiting), RESERVATION_CONFIRMED);
+
+	/* Time that is paid already costs nothing again. */
+	assert_int_equal(cancel(BOB, &waiting), 0);
+	assert_int_equal(extend(ALICE, &made.id, end + 12 * MINUTE), 0);
+	assert_int_equal(price(), 100);
+	wait_until(end + HOUR);
+	assert_int_equal(bill(&made.id), 4200);
+}
+
+TEST(an_overstay_costs_what_an_extension_would)
+{
+	static const struct {
+		time_ms leaves, reported;
+		uint64_t due;
+	} cases[] = {{0, 0, 100}, {3 * MINUTE, 3 * MINUTE, 300},
+		{25 * MINUTE, 25 * MINUTE, 2500}, {12 * MINUTE, HOUR, 1200},
+		{DAY, DAY, 1000 + 4 * 6000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct booking made = book_landing(10);
+		struct op_vacated op = {view_text("west"), view_text("b"),
+			(uint64_t)(made.start + cases[i].leaves)};
+
+		land(&made);
+		wait_until(made.start + cases[i].reported);
+		ADD_OP(new_tx(WEST_TOWER, TX_MODE_ALL), op_vacated, &op);
+		assert_int_equal(submit_op(), 0);
+		assert_int_equal(bill(&made.id), cases[i].due);
+	}
+	assert_int_equal(last_line()->kind, DUE_OVERSTAY);
+}
+
+TEST(an_overstay_stays_below_the_signed_rate)
+{
+	struct op_reserve op = landing_op(10);
+
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "trap", "9999 * (length == 12)"),
+		0);
+	op.hourly_max = 6000;
+	struct booking made = book_as(&op);
+	land(&made);
+
+	wait_until(made.start + 12 * MINUTE);
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	assert_int_equal(bill(&made.id), 1200);
+}
+
+TEST(an_overstay_ends_where_the_next_window_begins)
+{
+	struct booking made = book_landing(10);
+	struct op_reserve op = landing_op(30);
+
+	op.start += 15 * MINUTE;
+	op.movement = MOVEMENT_DEPARTURE;
+	struct booking next = book_as(&op);
+	land(&made);
+
+	wait_until(next.start + 5 * MINUTE);
+	assert_int_equal(request_clearance(ALICE, &next.id, 1), 0);
+	assert_int_equal(clear(WEST_TOWER, &next.id, MOVEMENT_DEPARTURE), 0);
+	assert_int_equal(departed(WEST_TOWER, "west", "b", &next.id, "X1"), 0);
+	wait_until(f->now + HOUR);
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	assert_int_equal(bill(&made.id) + bill(&next.id), 2000);
+}
+
+TEST(the_alternate_has_the_prices_of_the_booking)
+{
+	for (int is_own = 0; is_own < 2; is_own++) {
+		struct op_reserve op = landing_op(10);
+
+		op.alternate_port = view_text("east");
+		op.alternate_pad = view_text("a");
+		assert_int_equal(
+			set_price(TOWER, "east", "p", "300 + 20 * length"), 0);
+		struct booking made = book_as(&op);
+		assert_int_equal(set_price(TOWER, "east", "p", "99999"), 0);
+
+		be_cleared(&made);
+		wait_until(f->now + 1000);
+		assert_int_equal(go_around(is_own ? ALICE : WEST_TOWER,
+					 &made.id, NULL, NULL, 0, 0),
+			0);
+		assert_int_equal(request_clearance(ALICE, &made.id, 2), 0);
+		assert_int_equal(clear(TOWER, &made.id, MOVEMENT_ARRIVAL), 0);
+		assert_int_equal(landed(TOWER, "east", "a", &made.id, "X1"), 0);
+
+		wait_until(made.start + 10 * MINUTE);
+		assert_int_equal(vacated(TOWER, "east", "a"), 0);
+		assert_int_equal(bill(&made.id), is_own ? 600 : 500);
+		assert_int_equal(last_line()->kind, DUE_ALTERNATE);
+	}
+}
+
+/* ---- the word of one party ---- */
+
+TEST(a_false_landing_takes_no_free_cancellation_away)
+{
+	struct booking made = book_landing(10);
+
+	wait_until(made.start - MINUTE);
+	assert_int_equal(landed(WEST_TOWER, "west", "b", &made.id, "X1"), 0);
+	assert_int_equal(cancel(ALICE, &made.id), REFUSAL_STATE);
+	wait_until(made.start + DAY);
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	assert_int_equal(bill(&made.id), 0);
+	assert_int_equal(last_line()->reason, DUE_PORT_ALONE);
+}
+
+TEST(a_false_take_off_makes_no_landing_due)
+{
+	struct flight_plan flight = plan_flight(MINUTE);
+
+	assert_int_equal(
+		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
+	wait_until(flight.lands + 2 * HOUR);
+	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
+	assert_int_equal(bill(&flight.departure) + bill(&flight.arrival), 0);
+}
+
+TEST(a_port_cannot_make_a_no_show)
+{
+	for (int trick = 0; trick < 3; trick++) {
+		struct booking made = book_landing(10);
+
+		wait_until(made.start);
+		assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+		struct op_clear op = good_clear(&made.id, MOVEMENT_ARRIVAL);
+		if (trick == 0)
+			op.until = (uint64_t)f->now + 1;
+		if (trick < 2)
+			assert_int_equal(clear_with(WEST_TOWER, &op), 0);
+		if (trick == 1)
+			assert_int_equal(
+				revoke_clearance(WEST_TOWER, &made.id), 0);
+		if (trick == 2) /* this report voids the request */
+			assert_int_equal(
+				departed(WEST_TOWER, "west", "a", NULL, "X1"),
+				0);
+
+		wait_until(made.start + HOUR);
+		assert_int_equal(bill(&made.id), 0);
+		assert_int_equal(last_line()->reason, DUE_NOT_CLEARED);
+	}
+}
+
+TEST(a_withdrawn_clearance_buys_no_free_time)
+{
+	struct booking made = book_landing(10);
+
+	be_cleared(&made);
+	assert_int_equal(revoke_clearance(WEST_TOWER, &made.id), 0);
+	assert_int_equal(extend(ALICE, &made.id, made.start + HOUR), 0);
+	wait_until(made.start + HOUR);
+	assert_int_equal(bill(&made.id), 6000);
+}
+
+TEST(a_take_off_that_is_not_cleared_frees_its_landing)
+{
+	assert_int_equal(set_price(TOWER, "east", "p", ""), 0);
+	struct flight_plan flight = plan_flight(MINUTE);
+
+	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
+	wait_until(flight.lands + HOUR);
+	assert_int_equal(bill(&flight.arrival), 0);
+
+	/* A request for the landing alone cannot be granted. */
+	flight = plan_flight(MINUTE);
+	assert_int_equal(amend(ALICE, &flight.departure, 1, "a", flight.leaves,
+				 flight.lands + HOUR),
+		0);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
+	wait_until(flight.lands + 2 * HOUR);
+	assert_int_equal(bill(&flight.arrival), 500);
+}
+
+TEST(a_closure_and_a_suspension_are_free)
+{
+	struct booking made = book_landing(10);
+
+	wait_until(made.start + 5 * MINUTE);
+	assert_int_equal(
+		close_pad(WEST_TOWER, "west", "b", 0, f->now + MINUTE, "ice"),
+		0);
+	assert_int_equal(bill(&made.id), 0);
+
+	made = book_landing(10);
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
+	assert_int_not_equal(state_of(&made.id), RESERVATION_NONE);
+	wait_until(made.start + HOUR);
+	assert_int_equal(bill(&made.id), 0);
+}
