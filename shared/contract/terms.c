@@ -48,7 +48,8 @@ void terms_store(
 
 	arena_touch(state->arena, stored, sizeof(*stored));
 	*stored = copy;
-	table_touch(&state->reservations, index);
+	if (!self->has_terms)
+		table_touch(&state->reservations, index);
 	self->has_terms = true;
 	mark_reservation(state, self);
 }

@@ -104,11 +104,15 @@ void terms_note_gone(struct state *state, uint32_t index, time_ms time)
 	if (!self->has_terms || !reservation_on_pad(self) || time < self->start)
 		return;
 
-	struct record_terms terms = terms_of(state, index);
-	uint64_t gone = (uint64_t)(time < state->time ? time : state->time);
-	if (terms.gone == 0 || gone < terms.gone)
-		terms.gone = gone;
-	terms_store(state, index, &terms);
+	/* One report can be about many reservations, and the undo journal must
+	 * hold a whole block. So only the first one counts, and saves 8 bytes.
+	 */
+	uint64_t *gone = &state->terms[index].record.gone;
+	if (*gone != 0)
+		return;
+	arena_touch(state->arena, gone, sizeof(*gone));
+	*gone = (uint64_t)(time < state->time ? time : state->time);
+	mark_reservation(state, self);
 }
 
 void terms_note_seen(struct state *state, struct view aircraft,

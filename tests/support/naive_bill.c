@@ -211,7 +211,7 @@ void naive_note_gone(
 		return;
 	if (time > naive->now)
 		time = naive->now;
-	if (entry->terms.gone == 0 || time < entry->terms.gone)
+	if (entry->terms.gone == 0)
 		entry->terms.gone = time;
 }
 
