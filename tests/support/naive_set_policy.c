@@ -73,6 +73,7 @@ static enum refusal set_clause(struct naive *naive,
 
 	code = naive_change_line(naive, new);
 	naive->sites[new->port].has_policy |= code == REFUSAL_GRANTED;
+	naive_port_freed(naive, new->port);
 	return code;
 }
 
