@@ -98,9 +98,14 @@ void pause_begin(struct state *state, time_ms before)
 		return;
 	arena_touch(state->arena, &state->pause, sizeof(state->pause));
 	state->pause = next_pause(state, before);
+
+	/* An idle time spares nobody. Otherwise an operator could shorten its
+	 * window into the grace, and let it expire instead of paying. */
 	if (is_taken_back ||
 		state_deadline(state) < state->time + PAUSE_GRACE_MS)
 		deadline_renew(state);
+	else
+		state->pause.height = 0;
 }
 
 time_ms pause_extend(const struct state *state, const struct reservation *self,

@@ -100,6 +100,12 @@ void naive_pause(struct naive *naive, time_ms now)
 	if (naive->era.engine == 1 ||
 		(length <= 15 * SECOND && naive->earliest == 0))
 		return;
+
+	bool was_idle = naive->earliest == 0;
+	for (size_t i = 0; i < naive->count; i++)
+		was_idle &= naive_deadline(naive, &naive->list[i]) >=
+			    now + 5 * MINUTE;
+
 	bool open = naive->jump_end != 0 &&
 		    naive->now < naive->jump_end + 5 * MINUTE;
 	if (naive->earliest != 0) {
@@ -119,7 +125,7 @@ void naive_pause(struct naive *naive, time_ms now)
 			naive->jump_end = now;
 	}
 	naive->pause_end = now;
-	naive->pause_height = naive->height;
+	naive->pause_height = was_idle ? 0 : naive->height;
 	naive->earliest = 0;
 }
 

@@ -55,6 +55,20 @@ TEST(an_outage_costs_no_slot)
 	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
 }
 
+/* No block was due, so the ledger has not kept the pilot from anything. */
+TEST(an_idle_time_spares_no_later_change)
+{
+	struct id id = reserve_at(f->now + HOUR, HOUR);
+
+	next_block(MINUTE);
+	time_ms start = f->now + SECOND;
+	assert_int_equal(amend(ALICE, &id, 1, "a", start, start + MINUTE), 0);
+	assert_copied();
+	next_block(SECOND + MINUTE);
+	assert_int_equal(state_of(&id), RESERVATION_NONE);
+	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
+}
+
 /* The outage ends two seconds before the deadline. */
 TEST(a_late_end_of_an_outage)
 {
