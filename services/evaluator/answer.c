@@ -4,6 +4,9 @@
  */
 #include "evaluator.h"
 
+#include <string.h>
+
+#include "clock/clock.h"
 #include "contract/policy.h"
 #include "wire/aircraft_id.h"
 
@@ -280,6 +283,25 @@ static enum err on_rule_trial(struct evaluator *evaluator,
 	return err;
 }
 
+/* A price can read `lead`, and a ledger at rest has an old time. */
+static enum err on_quote(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
+{
+	const struct state *state = evaluator->newest->state;
+	struct quote_answer found = {.as_of = answer_as_of(evaluator)};
+	time_ms now = clock_wall();
+	struct key wallet = {{0}};
+
+	if (query->quote.wallet.size == KEY_SIZE)
+		memcpy(&wallet, query->quote.wallet.data, KEY_SIZE);
+	found.code = state_quote(state, &wallet, &query->quote.op,
+		now > state_time(state) ? now : state_time(state), found.quote);
+	found.quote_count = found.code == REFUSAL_GRANTED;
+
+	quote_answer_write(out, &found);
+	return ERR_OK;
+}
+
 static const struct {
 	enum message_type type, answer_type;
 	enum err (*handle)(struct evaluator *evaluator,
@@ -296,6 +318,7 @@ static const struct {
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},
 	{MESSAGE_POLICY_QUERY, MESSAGE_POLICY_ANSWER, on_policy},
 	{MESSAGE_RULE_TRIAL_QUERY, MESSAGE_RULE_TRIAL, on_rule_trial},
+	{MESSAGE_QUOTE_QUERY, MESSAGE_QUOTE_ANSWER, on_quote},
 	{MESSAGE_STATEMENT_QUERY, MESSAGE_STATEMENT, charges_answer},
 	{MESSAGE_PROPOSALS_QUERY, MESSAGE_PROPOSALS, proposals_answer},
 };

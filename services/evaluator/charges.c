@@ -1,16 +1,15 @@
-/* evaluator/charges.c -- keeps the prices of reservations, for statements.
+/* evaluator/charges.c -- keeps the lines of statements.
  *
- * A charge is the price in one receipt. The keys in the archive are:
+ * The ledger computes each line (contract/due.h). The keys in the archive are:
  *
- *   'c' name number                          a charge
- *   'W' operator month start name number     the lists for statements
- *   'P' port month start name number
- *   'z' name                                 how the reservation has ended
- *   'k' key                                  the key that this one has replaced
+ *   'c' name number                          the block of its last change, and
+ * a line 'W' operator month start name number     the lists for statements 'P'
+ * port month start name number 'k' key                                  the key
+ * that this one has replaced
  *
  * An id can be used again after its reservation has ended. So the name of a
- * reservation is its id and the height that made it. The number is the place of
- * the operation in the ledger.
+ * reservation is its id and the height that made it. The number has the line's
+ * window and kind.
  */
 #include "evaluator.h"
 
@@ -19,6 +18,7 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/policy.h"
+#include "service/log.h"
 
 enum {
 	NAME_KEY_BYTES = 1 + ID_SIZE + 8,
@@ -28,32 +28,28 @@ enum {
 	LIST_KEY_BYTES = MONTH_BYTES + PLACE_BYTES,
 };
 
-/* The value of a key 'z'. */
-struct ending {
-	uint8_t state, excused;
-	uint8_t port[ARCHIVE_PREFIX_MAX];
-};
-
-static struct view name_key(uint8_t out[NAME_KEY_BYTES], char kind,
-	const struct record_reservation *record)
+/* Write the key of a reservation's line. */
+static struct view line_key(uint8_t out[CHARGE_KEY_BYTES],
+	const struct due *due, uint64_t window, enum due_kind kind)
 {
-	out[0] = (uint8_t)kind;
-	memcpy(out + 1, &record->id, ID_SIZE);
-	big_put64(out + 1 + ID_SIZE, record->height);
-	return view_of(out, NAME_KEY_BYTES);
+	out[0] = 'c';
+	memcpy(out + 1, &due->reservation, ID_SIZE);
+	big_put64(out + 1 + ID_SIZE, due->height);
+	big_put64(out + NAME_KEY_BYTES, window << 8 | kind);
+	return view_of(out, CHARGE_KEY_BYTES);
 }
 
-/* Find the key of a reservation's first charge. False: it has none. */
-static bool first_charge(const struct archive *archive,
-	const struct record_reservation *record, uint8_t key[CHARGE_KEY_BYTES])
+/* Read a line. Return the height of its last change, or 0: there is none. */
+static uint64_t read_line(
+	const struct archive *archive, struct view key, struct charge *out)
 {
-	struct view next =
-		archive_next_key(archive, name_key(key, 'c', record));
-	if (next.size != CHARGE_KEY_BYTES ||
-		memcmp(next.data, key, NAME_KEY_BYTES) != 0)
-		return false;
-	memcpy(key, next.data, next.size);
-	return true;
+	struct view value = archive_get(archive, key);
+
+	if (value.size <= 8 ||
+		charge_decode(out, view_of(value.data + 8, value.size - 8)) !=
+			ERR_OK)
+		return 0;
+	return big_get64(value.data);
 }
 
 /* Write the first MONTH_BYTES of a list's keys. */
@@ -64,43 +60,21 @@ static void write_month(uint8_t out[LIST_KEY_BYTES], char kind,
 	big_put32(out + ARCHIVE_PREFIX_MAX, (uint32_t)month);
 }
 
-/* Add a charge to both lists, or remove it from them. */
+/* Add a charge to both lists. */
 static void list(struct archive *archive, const uint8_t key[CHARGE_KEY_BYTES],
-	const struct charge *charge, bool adds)
+	const struct charge *charge)
 {
 	struct view names[] = {
 		view_of(&charge->operator_key, KEY_SIZE), charge->port};
-	uint8_t keys[2][LIST_KEY_BYTES];
-
-	/* A write can move the bytes that the charge borrows. */
-	for (size_t i = 0; i < 2; i++) {
-		write_month(keys[i], "WP"[i], names[i], charge -> month);
-		big_put64(keys[i] + MONTH_BYTES, charge->start);
-		memcpy(keys[i] + MONTH_BYTES + 8, key + 1,
-			CHARGE_KEY_BYTES - 1);
-	}
+	uint8_t listed[LIST_KEY_BYTES];
 
 	for (size_t i = 0; i < 2; i++) {
-		if (adds)
-			archive_put(archive, view_of(keys[i], LIST_KEY_BYTES),
-				view_text("1"));
-		else
-			archive_remove(
-				archive, view_of(keys[i], LIST_KEY_BYTES));
-	}
-}
-
-static void remove_charges(
-	struct archive *archive, const struct record_reservation *record)
-{
-	uint8_t key[CHARGE_KEY_BYTES];
-	struct charge charge;
-	while (first_charge(archive, record, key)) {
-		if (charge_decode(&charge,
-			    archive_get(archive, view_of(key, sizeof(key)))) ==
-			ERR_OK)
-			list(archive, key, &charge, false);
-		archive_remove(archive, view_of(key, sizeof(key)));
+		write_month(listed, (char)(i == 0 ? 'W' : 'P'), names[i],
+			charge->month);
+		big_put64(listed + MONTH_BYTES, charge->start);
+		memcpy(listed + MONTH_BYTES + 8, key + 1, CHARGE_KEY_BYTES - 1);
+		archive_put(archive, view_of(listed, sizeof(listed)),
+			view_text("1"));
 	}
 }
 
@@ -111,175 +85,204 @@ static struct view former_key(uint8_t out[ARCHIVE_PREFIX_MAX], struct view key)
 
 /* ---- reading blocks ---- */
 
-/* Find the reservation as an operation has left it. If the block has too many
- * changes to list them, take it as it is now. */
-static struct record_reservation find_reservation(const struct replay *replay,
-	size_t tx_index, const struct op *op, const struct id *id)
-{
-	struct record_reservation record = {
-		.id = *id, .height = state_height(replay->state)};
-	for (size_t i = 0; i < replay->moves.count; i++) {
-		const struct move *move = &replay->moves.items[i];
-		if (move->tx_index == tx_index && move->cause == op->kind &&
-			id_equal(&move->record.id, id))
-			return move->record;
-	}
-	(void)state_reservation(replay->state, id, &record);
-	return record;
-}
-
-static struct charge charge_of(const struct state *state, const struct tx *tx,
-	const struct record_reservation *record,
-	const struct detail_priced *priced)
+/* Return the parts of a line that never change. So it stays in its month, also
+ * if the port sets another local time. */
+static struct charge new_charge(
+	const struct state *state, const struct due *due)
 {
 	struct record_party party = {.name = view_text("")};
 	size_t port;
 
-	CHECK(state_port_find(state, priced->port, &port));
-	(void)state_party(state, &tx->wallet, &party);
-	struct local_date date =
-		state_local_date(state, port, (time_ms)priced->start);
+	CHECK(state_port_find(state, view_text(due->port), &port));
+	(void)state_party(state, &due->operator_key, &party);
+	struct local_date date = state_local_date(state, port, due->start);
 
 	return (struct charge){
-		.reservation = record->id,
-		.port = priced->port,
-		.pad = priced->pad,
-		.start = priced->start,
-		.end = priced->end,
+		.reservation = due->reservation,
+		.port = view_text(due->port),
+		.pad = view_text(due->pad),
+		.start = (uint64_t)due->start,
 		.start_offset = date.offset,
-		.end_offset =
-			state_local_date(state, port, (time_ms)priced->end)
-				.offset,
 		.month = (uint64_t)(date.year * 100 + date.month),
-		.aircraft = record->aircraft,
-		.operator_key = tx->wallet,
+		.operator_key = due->operator_key,
 		.operator_name = party.name,
-		.price = priced->price,
-		.currency = priced->currency,
-		.tx = tx->id,
-		.height = state_height(state),
+		.currency = view_text(due->currency),
+		.kind = due->kind,
 	};
 }
 
-void charges_add_op(struct archive *archive, const struct replay *replay,
-	const struct tx *tx, size_t tx_index, size_t op_index,
+static void update(
+	struct charge *charge, const struct state *state, const struct due *due)
+{
+	size_t port;
+
+	CHECK(state_port_find(state, view_text(due->port), &port));
+	if (charge->end != (uint64_t)due->end)
+		charge->end_offset =
+			state_local_date(state, port, due->end).offset;
+	charge->end = (uint64_t)due->end;
+	charge->from = (uint64_t)due->from;
+	charge->until = (uint64_t)due->until;
+
+	charge->aircraft = view_text(due->aircraft);
+	charge->price = due->amount;
+	charge->limit = due->limit;
+	charge->state = due->state;
+	charge->reason = due->reason;
+}
+
+/* An overstay, or a move by a port, costs what the operator has agreed to for
+ * this window or the one before. Name that transaction. */
+static void inherit_tx(const struct archive *archive, const struct due *due,
+	struct charge *charge)
+{
+	uint8_t key[CHARGE_KEY_BYTES];
+	struct charge earlier;
+
+	for (uint64_t back = 0; back <= 1 && back <= due->window; back++) {
+		struct view next = archive_next_key(archive,
+			line_key(key, due, due->window - back, DUE_BOOKED));
+
+		if (next.size != sizeof(key) ||
+			memcmp(next.data, key, sizeof(key) - 1) != 0 ||
+			read_line(archive, next, &earlier) == 0)
+			continue;
+		charge->tx = earlier.tx;
+		charge->height = earlier.height;
+		return;
+	}
+}
+
+/* Store a line. A backup can bring an old block after newer ones, and that adds
+ * only its transaction. */
+static void add_line(struct archive *archive, const struct state *state,
+	const struct due *due, const struct tx *tx)
+{
+	uint8_t key[CHARGE_KEY_BYTES], bytes[8 + CHARGE_BYTES_MAX];
+	struct view name = line_key(key, due, due->window, due->kind);
+	uint64_t height = state_height(state);
+	struct charge charge;
+	uint64_t changed = read_line(archive, name, &charge);
+
+	if (changed == 0)
+		charge = new_charge(state, due);
+	bool is_agreement = tx != NULL && due->reason == DUE_OPEN &&
+			    key_equal(&tx->wallet, &due->operator_key);
+	if (is_agreement &&
+		(charge.height == 0 ||
+			(changed <= height && charge.price != due->amount))) {
+		charge.tx = tx->id;
+		charge.height = height;
+	}
+	if (charge.height == 0 && !is_agreement)
+		inherit_tx(archive, due, &charge);
+	if (changed <= height)
+		update(&charge, state, due);
+
+	big_put64(bytes, changed > height ? changed : height);
+	size_t size = charge_encode(bytes + 8, sizeof(bytes) - 8, &charge);
+	CHECK(size > 0);
+	archive_put(archive, name, view_of(bytes, 8 + size));
+	if (changed == 0)
+		list(archive, key, &charge);
+}
+
+void charges_add_lines(struct archive *archive, const struct state *state,
+	const struct moves *moves, const struct view *txs)
+{
+	struct tx_view tx;
+
+	for (size_t i = 0; i < moves->due_count; i++) {
+		const struct due *due = &moves->dues[i];
+		bool has_tx = due->cause != 0 && due->reason == DUE_OPEN &&
+			      tx_open(&tx, txs[due->tx_index]) == ERR_OK;
+
+		add_line(archive, state, due, has_tx ? &tx.body : NULL);
+	}
+
+	if (moves->dues_lost > 0)
+		log_error("statement",
+			"block %llu has %zu lines of statements more than can "
+			"be listed; the receipts of that block have their "
+			"prices",
+			(unsigned long long)state_height(state),
+			moves->dues_lost);
+}
+
+void charges_add_op(struct archive *archive, const struct op *op,
 	const struct op_receipt *receipt)
 {
-	const struct op *op = &tx->ops[op_index];
-	uint8_t key[CHARGE_KEY_BYTES], bytes[CHARGE_BYTES_MAX];
+	uint8_t key[ARCHIVE_PREFIX_MAX];
 	struct op_replace_key change;
-	struct detail_priced priced;
-	struct id id;
 
-	if (receipt->code != REFUSAL_GRANTED)
-		return;
-
-	if (op->kind == OP_REPLACE_KEY &&
+	if (receipt->code == REFUSAL_GRANTED && op->kind == OP_REPLACE_KEY &&
 		op_replace_key_decode(&change, op->body) == ERR_OK)
 		archive_put(archive,
 			former_key(key, view_of(&change.by, KEY_SIZE)),
 			view_of(&change.party, KEY_SIZE));
-
-	bool is_priced =
-		detail_priced_decode(&priced, receipt->details) == ERR_OK;
-	if (receipt->reservation.size != ID_SIZE ||
-		(!is_priced && op->kind != OP_AMEND))
-		return;
-
-	memcpy(&id, receipt->reservation.data, ID_SIZE);
-	struct record_reservation record =
-		find_reservation(replay, tx_index, op, &id);
-	if (op->kind == OP_AMEND)
-		remove_charges(archive, &record);
-
-	if (!is_priced)
-		return;
-	struct charge charge = charge_of(replay->state, tx, &record, &priced);
-	size_t size = charge_encode(bytes, sizeof(bytes), &charge);
-	CHECK(size > 0);
-
-	name_key(key, 'c', &record);
-	big_put64(key + NAME_KEY_BYTES,
-		(charge.height * BLOCK_TXS_MAX + tx_index) * TX_OPS_MAX +
-			op_index);
-	archive_put(archive, view_of(key, sizeof(key)), view_of(bytes, size));
-	list(archive, key, &charge, true);
-}
-
-/* True if the port has left the request for a clearance open: that of this
- * move's reservation, or of the other half of its flight, which ends beside it.
- */
-static bool was_not_cleared(const struct moves *moves, size_t place)
-{
-	const struct record_reservation *self = &moves->items[place].record;
-	for (size_t i = place > 0 ? place - 1 : 0;
-		i <= place + 1 && i < moves->count; i++) {
-		const struct record_reservation *at = &moves->items[i].record;
-		if (at->asked != 0 &&
-			(i == place || view_equal(self->pair,
-					       view_of(&at->id, ID_SIZE))))
-			return true;
-	}
-	return false;
-}
-
-void charges_add_moves(struct archive *archive, const struct replay *replay)
-{
-	for (size_t i = 0; i < replay->moves.count; i++) {
-		const struct record_reservation *record =
-			&replay->moves.items[i].record;
-		struct ending ending = {.state = (uint8_t)record->state};
-		uint8_t key[CHARGE_KEY_BYTES];
-		if (record->state < RESERVATION_RELEASED ||
-			!first_charge(archive, record, key))
-			continue;
-
-		/* A port can report any take-off, and so release a reservation
-		 * that its operator could still cancel. */
-		ending.excused =
-			record->state == RESERVATION_NO_SHOW
-				? was_not_cleared(&replay->moves, i)
-				: record->state == RESERVATION_RELEASED &&
-					  state_time(replay->state) <
-						  (time_ms)record->start;
-
-		archive_prefix(ending.port, 'p', record->port);
-		archive_put(archive, name_key(key, 'z', record),
-			view_of(&ending, sizeof(ending)));
-	}
 }
 
 /* ---- statements ---- */
 
-/* Read the charge of a list's key, with the state of its reservation. */
-static bool read_listed(const struct evaluator *evaluator,
-	const uint8_t place[PLACE_BYTES], struct charge *out)
+/* Read the line of a list's key. False: leave it out, because its reservation
+ * has moved to another window in time. */
+static bool read_listed(const struct archive *archive,
+	const struct state *state, const uint8_t place[PLACE_BYTES],
+	struct charge *out)
 {
-	uint8_t key[CHARGE_KEY_BYTES] = {'c'}, port[ARCHIVE_PREFIX_MAX];
+	uint8_t key[CHARGE_KEY_BYTES] = {'c'};
 	struct record_reservation live;
 
 	memcpy(key + 1, place + 8, sizeof(key) - 1);
-	if (charge_decode(out, archive_get(evaluator->archive,
-				       view_of(key, sizeof(key)))) != ERR_OK)
+	if (read_line(archive, view_of(key, sizeof(key)), out) == 0)
 		return false;
+	if (out->reason != DUE_OPEN)
+		return out->reason != DUE_IN_TIME ||
+		       out->state >= RESERVATION_RELEASED;
 
-	key[0] = 'z';
-	struct view end =
-		archive_get(evaluator->archive, view_of(key, NAME_KEY_BYTES));
-	if (end.size == sizeof(struct ending)) {
-		const struct ending *ending = (const void *)end.data;
-		out->state = ending->state;
-		out->excused = ending->excused;
-		out->diverted =
-			!view_equal(archive_prefix(port, 'p', out->port),
-				view_of(ending->port, sizeof(port)));
-	} else if (state_reservation(
-			   evaluator->replay.state, &out->reservation, &live) &&
-		   live.height == big_get64(key + 1 + ID_SIZE)) {
-		out->state = live.state;
-		out->diverted = !view_equal(out->port, live.port);
-	}
+	/* A block that the archive lacks may have settled it. */
+	bool is_live =
+		state_reservation(state, &out->reservation, &live) &&
+		live.height == big_get64(key + 1 + ID_SIZE) &&
+		live.terms_count > 0 &&
+		live.terms[0].window == big_get64(key + NAME_KEY_BYTES) >> 8;
+	out->state = is_live ? live.state : RESERVATION_NONE;
 	return true;
+}
+
+void charges_list(const struct archive *archive, const struct state *state,
+	const struct statement_query *asked, struct statement *out,
+	uint8_t room[CHARGES_NEXT_BYTES])
+{
+	uint8_t key[LIST_KEY_BYTES + 1] = {0};
+	size_t size = MONTH_BYTES + asked->next.size;
+	bool of_wallet = asked->wallet.size == KEY_SIZE;
+
+	out->charges_count = out->next.size = 0;
+	if (of_wallet)
+		out->former =
+			archive_get(archive, former_key(key, asked->wallet));
+
+	write_month(key, of_wallet ? 'W' : 'P',
+		of_wallet ? asked->wallet : asked->port, asked->month);
+	if (asked->next.size > 0)
+		memcpy(key + MONTH_BYTES, asked->next.data, asked->next.size);
+
+	for (;; size = sizeof(key)) { /* a key and a zero: the one after it */
+		struct view next =
+			archive_next_key(archive, view_of(key, size));
+		if (next.size != LIST_KEY_BYTES ||
+			memcmp(next.data, key, MONTH_BYTES) != 0)
+			break;
+		memcpy(key, next.data, next.size);
+		if (out->charges_count == STATEMENT_CHARGES_MAX) {
+			memcpy(room, key + MONTH_BYTES, PLACE_BYTES);
+			out->next = view_of(room, PLACE_BYTES);
+			break;
+		}
+		out->charges_count += read_listed(archive, state,
+			key + MONTH_BYTES, &out->charges[out->charges_count]);
+	}
 }
 
 enum err charges_answer(struct evaluator *evaluator, const struct query *query,
@@ -288,8 +291,8 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 	const struct statement_query *asked = &query->statement;
 	struct statement found = {.as_of = answer_as_of(evaluator),
 		.since = archive_since(evaluator->archive)};
-	uint8_t key[LIST_KEY_BYTES + 1] = {0};
-	size_t port, size = MONTH_BYTES + asked->next.size;
+	uint8_t next[PLACE_BYTES];
+	size_t port;
 	bool of_wallet = asked->wallet.size == KEY_SIZE;
 
 	if (!of_wallet && asked->port.size == 0)
@@ -300,30 +303,8 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 	if (evaluator->newest != &evaluator->replay)
 		return ERR_BEHIND;
 
-	if (of_wallet)
-		found.former = archive_get(
-			evaluator->archive, former_key(key, asked->wallet));
-
-	write_month(key, of_wallet ? 'W' : 'P',
-		of_wallet ? asked->wallet : asked->port, asked->month);
-	if (asked->next.size > 0)
-		memcpy(key + MONTH_BYTES, asked->next.data, asked->next.size);
-
-	for (;; size = sizeof(key)) { /* a key and a zero: the one after it */
-		struct view next = archive_next_key(
-			evaluator->archive, view_of(key, size));
-		if (next.size != LIST_KEY_BYTES ||
-			memcmp(next.data, key, MONTH_BYTES) != 0)
-			break;
-		memcpy(key, next.data, next.size);
-		if (found.charges_count == STATEMENT_CHARGES_MAX) {
-			found.next = view_of(key + MONTH_BYTES, PLACE_BYTES);
-			break;
-		}
-		found.charges_count += read_listed(evaluator, key + MONTH_BYTES,
-			&found.charges[found.charges_count]);
-	}
-
+	charges_list(evaluator->archive, evaluator->replay.state, asked, &found,
+		next);
 	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
 	statement_write(out, &found);
 	return ERR_OK;

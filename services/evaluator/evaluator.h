@@ -221,14 +221,20 @@ void flights_remove_move(struct archive *archive, uint64_t sequence);
 MUST_CHECK enum err flights_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);
 
-/* ---- charges.c: the prices of reservations ---- */
-/* Archive what a granted operation of the last block means for a price. */
-void charges_add_op(struct archive *archive, const struct replay *replay,
-	const struct tx *tx, size_t tx_index, size_t op_index,
+/* ---- charges.c: the lines of statements ---- */
+/* Archive the lines of the block that led to `state`, and has these
+ * transactions. */
+void charges_add_lines(struct archive *archive, const struct state *state,
+	const struct moves *moves, const struct view *txs);
+/* Archive it if an operation has replaced a key. */
+void charges_add_op(struct archive *archive, const struct op *op,
 	const struct op_receipt *receipt);
-/* After that, archive how the block has ended reservations that have a price.
- */
-void charges_add_moves(struct archive *archive, const struct replay *replay);
+/* Write the part of a statement that a query asks for. Its `next` is kept in
+ * `room`. */
+enum { CHARGES_NEXT_BYTES = 40 };
+void charges_list(const struct archive *archive, const struct state *state,
+	const struct statement_query *asked, struct statement *out,
+	uint8_t room[CHARGES_NEXT_BYTES]);
 /* Answer a statement_query. ERR_NOT_FOUND: there is no such port. */
 MUST_CHECK enum err charges_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);

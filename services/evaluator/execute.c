@@ -94,14 +94,15 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 			proposals_add(
 				evaluator->archive, &tx.body, body->txs[i]);
 		for (size_t k = 0; k < receipt.ops_count; k++) {
-			charges_add_op(evaluator->archive, &evaluator->replay,
-				&tx.body, i, k, &receipt.ops[k]);
+			charges_add_op(evaluator->archive, &tx.body.ops[k],
+				&receipt.ops[k]);
 			flights_add_op(evaluator->archive, &evaluator->replay,
 				&tx.body, i, k, &receipt.ops[k]);
 		}
 	}
 
-	charges_add_moves(evaluator->archive, &evaluator->replay);
+	charges_add_lines(evaluator->archive, evaluator->replay.state,
+		&evaluator->replay.moves, body->txs);
 }
 
 /* Archive the block that was just executed. Its changes get the sequence

@@ -1,8 +1,8 @@
 /* wallet/verb_statement.c -- `statement`: add up the prices of a month's
  * reservations, for an operator or for a port.
  *
- * The list comes from the evaluator. Each line names the transaction whose
- * receipt has its price, so both sides can prove a line without trusting it.
+ * The ledger computes the lines, and the evaluator lists them. Each one names
+ * the transaction in which its operator has agreed to the price.
  */
 #include "policy.h"
 
@@ -13,6 +13,7 @@
 
 #include "base/check.h"
 #include "config/duration.h"
+#include "contract/due.h"
 #include "gaps.h"
 #include "service/output.h"
 
@@ -56,22 +57,61 @@ static enum payment payment_of(const struct perch_charge *charge)
 {
 	if (charge->state == RESERVATION_NONE)
 		return PAYMENT_UNKNOWN;
-	if (charge->diverted || charge->excused)
-		return PAYMENT_VOID;
-	if (charge->state < RESERVATION_RELEASED)
+	if (charge->reason == DUE_OPEN)
 		return PAYMENT_OPEN;
-	return charge->state == RESERVATION_RELEASED ||
-			       charge->state == RESERVATION_NO_SHOW
-		       ? PAYMENT_DUE
-		       : PAYMENT_VOID;
+	return charge->price > 0 ? PAYMENT_DUE : PAYMENT_VOID;
 }
 
+/* A reservation can leave a window, and live on in another one. */
 static const char *state_of(const struct perch_charge *charge)
 {
-	if (charge->excused)
-		return charge->state == RESERVATION_NO_SHOW ? "uncleared"
-							    : "early";
-	return charge->diverted ? "diverted" : wallet_state_name(charge->state);
+	if (charge->reason == DUE_NOT_CLEARED &&
+		charge->state == RESERVATION_NO_SHOW)
+		return "uncleared";
+	if (charge->reason == DUE_PORT_ALONE && charge->until <= charge->from)
+		return "early";
+	return charge->reason != DUE_OPEN &&
+			       charge->state < RESERVATION_RELEASED
+		       ? "moved"
+		       : wallet_state_name(charge->state);
+}
+
+static const char *kind_of(const struct perch_charge *charge)
+{
+	static const char *const words[] = {[DUE_BOOKED] = "booked",
+		[DUE_GO_AROUND] = "go_around",
+		[DUE_ALTERNATE] = "alternate",
+		[DUE_EXTENSION] = "extension",
+		[DUE_OVERSTAY] = "overstay"};
+
+	return charge->kind < sizeof(words) / sizeof(*words)
+		       ? words[charge->kind]
+		       : "unknown";
+}
+
+static const char *reason_of(const struct perch_charge *charge)
+{
+	static const char *const words[] = {[DUE_OPEN] = "open",
+		[DUE_USED] = "used",
+		[DUE_NO_SHOW] = "no_show",
+		[DUE_GIVEN_BACK] = "given_back",
+		[DUE_PORT_ALONE] = "port_alone",
+		[DUE_ASKED_LATE] = "asked_late",
+		[DUE_IN_TIME] = "in_time",
+		[DUE_TAKEN_AWAY] = "taken_away",
+		[DUE_NOT_CLEARED] = "not_cleared",
+		[DUE_EXPIRED] = "expired"};
+
+	return charge->reason < sizeof(words) / sizeof(*words)
+		       ? words[charge->reason]
+		       : "unknown";
+}
+
+static int64_t blocked_seconds(const struct perch_charge *charge)
+{
+	return charge->until > charge->from
+		       ? (charge->until - charge->from + 999) / 1000
+		       : 0;
 }
 
 /* ---- sums ---- */
@@ -197,12 +237,14 @@ static void print_csv(const struct perch_charge *charge)
 		payments[payment_of(charge)], charge->price);
 	wallet_print_cell(charge->currency);
 
-	printf("%s,%s,%s,%" PRIu64 "\r\n",
+	printf("%s,%s,%s,%" PRIu64 ",",
 		perch_hex(
 			id, &charge->reservation, sizeof(charge->reservation)),
 		perch_hex(key, &charge->operator_key,
 			sizeof(charge->operator_key)),
 		perch_hex(tx, &charge->tx, sizeof(charge->tx)), charge->height);
+	printf("%s,%s,%" PRId64 ",%" PRIu64 "\r\n", kind_of(charge),
+		reason_of(charge), blocked_seconds(charge), charge->limit);
 }
 
 static void print_json(const struct perch_charge *charge)
@@ -225,6 +267,12 @@ static void print_json(const struct perch_charge *charge)
 	json_number(&json, "price", (int64_t)charge->price);
 	json_text(&json, "currency", charge->currency);
 
+	json_text(&json, "kind", kind_of(charge));
+	json_text(&json, "reason", reason_of(charge));
+	json_number(&json, "from", charge->from);
+	json_number(&json, "until", charge->until);
+	json_number(&json, "signed", (int64_t)charge->limit);
+
 	json_hex(&json, "reservation",
 		view_of(&charge->reservation, sizeof(charge->reservation)));
 	json_hex(&json, "operator",
@@ -239,17 +287,23 @@ static void print_json(const struct perch_charge *charge)
 static void print_charge(
 	const struct statement_run *run, const struct perch_charge *charge)
 {
-	char when[32], tx[33];
+	char when[32], blocked[32], tx[33];
 	if (run->csv)
 		print_csv(charge);
 	else if (run->wallet->json)
 		print_json(charge);
 	else
-		output_line("%s  %s/%s  %s  %-9s %-4s %8" PRIu64 " %s  %s",
+		output_line("%s  %s/%s  %s  %-9s %8s  %-11s %-4s %8" PRIu64
+			    " %s  %s",
 			format_local(when, charge->start, charge->start_offset),
 			charge->port, charge->pad, charge->operator_name,
-			state_of(charge), payments[payment_of(charge)],
-			charge->price, charge->currency,
+			kind_of(charge),
+			duration_format(
+				blocked, 1000 * blocked_seconds(charge)),
+			charge->reason == DUE_OPEN ? state_of(charge)
+						   : reason_of(charge),
+			payments[payment_of(charge)], charge->price,
+			charge->currency,
 			perch_hex(tx, &charge->tx, sizeof(charge->tx)));
 }
 
@@ -290,7 +344,8 @@ static int print_lines(struct statement_run *run, const struct perch_key *key,
 		if (run->csv && *last == NULL)
 			fputs("start,end,port,pad,operator_name,aircraft,state,"
 			      "payment,price,currency,reservation,operator,"
-			      "transaction,height\r\n",
+			      "transaction,height,kind,reason,seconds,"
+			      "signed\r\n",
 				stdout);
 		*last = part;
 
@@ -368,15 +423,16 @@ const struct verb verb_statement = {
 	.name = "statement",
 	.group = GROUP_ASK,
 	.summary = "add up the prices of a month",
-	.doc = "List the prices of a month's reservations, and add them up: "
-	       "those of an operator, or those at a port. An extension or a "
-	       "go-around can add a line. A price is `due` after the "
-	       "reservation was used or was a no-show, and `open` while it is "
-	       "live. It is `void` if the reservation ended in another way, "
-	       "was diverted to another port, or got no clearance that it had "
-	       "requested. Each line ends with the transaction whose receipt "
-	       "has the price; `perch-wallet status ID --wallet KEY` proves "
-	       "it.",
+	.doc = "List what a month's reservations cost, and add that up: for an "
+	       "operator, or at a port. "
+	       "A line is a time for which a pad was blocked: a window, its "
+	       "extension or an overstay, also "
+	       "after a go-around and at the alternate. It is `open` until the "
+	       "window is over, then `due`, "
+	       "or `void` if it costs nothing. Times are those of the port's "
+	       "clock. Each line ends with the "
+	       "transaction in which the operator has agreed to its price; "
+	       "`perch-wallet status ID --wallet KEY` proves it.",
 	.examples =
 		"  perch-wallet statement --month 2027-01 --config alice.conf\n"
 		"  perch-wallet statement --month 2027-01 --port haneda --csv "

@@ -365,6 +365,18 @@ enum perch_err perch_try_rule(struct perch *client,
 		.until = (uint64_t)rule->until, .next = next);
 }
 
+enum perch_err perch_ask_quote(struct perch *client,
+	const struct perch_key *wallet, const struct perch_tx *tx, size_t index,
+	uint64_t *request)
+{
+	if (index >= tx->op_count)
+		return PERCH_ERR_NOT_FOUND;
+	return ASK(EVALUATOR, QUOTE_QUERY, QUOTE_ANSWER, quote_query,
+		.wallet = view_of(wallet, wallet == NULL ? 0 : sizeof(*wallet)),
+		.op.kind = tx->ops[index].kind,
+		.op.body = view_of(tx->ops[index].body, tx->ops[index].size));
+}
+
 enum perch_err perch_ask_statement(struct perch *client,
 	const struct perch_key *wallet, const char *port, unsigned month,
 	struct perch_bytes next, uint64_t *request)

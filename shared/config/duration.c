@@ -136,3 +136,23 @@ char *offset_format(char out[32], time_ms time, int minutes)
 			(unsigned)abs(minutes) % 60);
 	return out;
 }
+
+char *duration_format(char out[32], time_ms duration)
+{
+	static const struct {
+		time_ms length;
+		const char *name;
+	} parts[] = {{3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
+	size_t used = 0;
+
+	snprintf(out, 32, "0s");
+	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++) {
+		if (duration >= parts[i].length)
+			used += (size_t)snprintf(out + used, 32 - used,
+				"%lld%s",
+				(long long)(duration / parts[i].length),
+				parts[i].name);
+		duration %= parts[i].length;
+	}
+	return out;
+}

@@ -11,6 +11,9 @@
  * ERR_ENCODING: malformed or too long. */
 MUST_CHECK enum err duration_parse(const char *text, time_ms *out);
 
+/* Write a duration that is not negative, like "2h" or "1m10s". Return `out`. */
+char *duration_format(char out[32], time_ms duration);
+
 /* Convert a UTC time in ISO 8601, to the second or millisecond, with "Z" at the
  * end: 2026-01-31T08:30:00Z. ERR_ENCODING: anything else. */
 MUST_CHECK enum err utc_parse(const char *text, time_ms *out);

@@ -156,6 +156,8 @@ enum err query_decode(struct query *query)
 		return policy_query_decode(&query->policy, body);
 	case MESSAGE_RULE_TRIAL_QUERY:
 		return rule_trial_query_decode(&query->trial, body);
+	case MESSAGE_QUOTE_QUERY:
+		return quote_query_decode(&query->quote, body);
 	case MESSAGE_STATEMENT_QUERY:
 		return statement_query_decode(&query->statement, body);
 	case MESSAGE_PROPOSALS_QUERY:

@@ -64,6 +64,7 @@ struct query {
 		struct aircraft_query aircraft;
 		struct policy_query policy;
 		struct rule_trial_query trial;
+		struct quote_query quote;
 		struct statement_query statement;
 		struct proposals_query proposals;
 	};

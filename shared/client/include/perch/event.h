@@ -68,8 +68,9 @@ enum perch_event_type {
 	PERCH_EVENT_PORTS,
 	PERCH_EVENT_LOCATIONS,
 	PERCH_EVENT_AIRCRAFT,
-	PERCH_EVENT_POLICY, /* this one and the next three: perch/policy.h */
+	PERCH_EVENT_POLICY, /* this one and the next four: perch/policy.h */
 	PERCH_EVENT_RULE_TRIAL,
+	PERCH_EVENT_QUOTE,
 	PERCH_EVENT_STATEMENT,
 	PERCH_EVENT_PROPOSALS,
 	PERCH_EVENT_CERTIFICATE,
@@ -109,6 +110,7 @@ struct perch_event {
 		const struct perch_aircraft_owner *owner;
 		const struct perch_policy_answer *policy;
 		const struct perch_rule_trial *trial;
+		const struct perch_quote_answer *quote;
 		const struct perch_statement *statement;
 		const struct perch_proposals *proposals;
 		const struct perch_certificate *certificate;

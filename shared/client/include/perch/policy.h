@@ -30,6 +30,19 @@ enum perch_err perch_tx_set_local_time(struct perch_tx *tx, const char *port,
 	unsigned offset, const struct perch_offset_change *changes,
 	size_t count);
 
+/* An operation that names no highest price is granted only if it is free. Else
+ * it is refused with `price`, and its outcome has the quote (has_quote). If you
+ * agree, make that the highest price of operation number `index`, and submit
+ * the transaction again: it gets a new id. PERCH_ERR_NOT_FOUND: there is no
+ * such operation, or no quote. PERCH_ERR_TYPE: the operation has no price. */
+enum perch_err perch_tx_agree(
+	struct perch_tx *tx, size_t index, const struct perch_outcome *quote);
+/* Ask what an operation would cost this operator (NULL: anybody), without
+ * signing it: PERCH_EVENT_QUOTE. */
+enum perch_err perch_ask_quote(struct perch *client,
+	const struct perch_key *wallet, const struct perch_tx *tx, size_t index,
+	uint64_t *request);
+
 /* Ask for a port's policy: PERCH_EVENT_POLICY. */
 enum perch_err perch_ask_policy(
 	struct perch *client, const char *port, uint64_t *request);
