@@ -117,7 +117,7 @@ static void write_policy(
 	else if (outcome->has_fault)
 		snprintf(out, size, ", %s at byte %u", outcome->fault,
 			outcome->at);
-	else if (outcome->has_price)
+	else if (outcome->has_price || outcome->has_quote)
 		snprintf(out + strlen(out), size - strlen(out),
 			", costs %llu%s%s", (unsigned long long)outcome->price,
 			outcome->currency[0] != '\0' ? " " : "",

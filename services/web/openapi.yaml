@@ -319,6 +319,7 @@ components:
               prices:
                 type: array
                 items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [formula, currency]}]}
+              notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
               weather:
                 type: object
                 description: the last report, with the values that were measured. Rules use it for an hour
@@ -492,6 +493,31 @@ components:
         delayed: {type: boolean, description: "the weather has cost this landing a window, and refuses no further one"}
         stranded: {type: boolean, description: "a take-off whose landing was taken away"}
         unreported: {type: boolean, description: "a take-off that was cleared; its port has not reported whether the aircraft left"}
+        terms: {$ref: "#/components/schemas/Terms"}
+    Terms:
+      type: object
+      description: what a reservation costs if it is used as booked; schemas/policy.md explains it
+      required: [price, currency, hourly, notice]
+      properties:
+        price: {type: integer}
+        currency: {type: string, description: "empty: not named"}
+        hourly: {type: integer, description: price of an hour of overstay}
+        notice: {type: integer, description: "ms; time that is given back is free if it lies that far ahead"}
+    Quote:
+      allOf:
+        - $ref: "#/components/schemas/Terms"
+        - type: object
+          description: "of a refusal with `price`; sign these amounts as the operation's highest prices to get it"
+          required: [port, pad, least, overstay, forfeit, alternate_price, alternate_hourly, alternate_currency]
+          properties:
+            port: {type: string}
+            pad: {type: string}
+            least: {type: integer, description: the least that a flight pays}
+            overstay: {type: integer, description: "ms; an overstay is paid for this long at most"}
+            forfeit: {type: integer, description: "of an `amend`: the part of the old price that stays due"}
+            alternate_price: {type: integer}
+            alternate_hourly: {type: integer}
+            alternate_currency: {type: string}
     Change:
       allOf:
         - $ref: "#/components/schemas/Reservation"
@@ -537,6 +563,7 @@ components:
               pad: {type: string}
               from: {type: integer}
               until: {type: integer, description: "0: no end"}
+        quote: {$ref: "#/components/schemas/Quote"}
         fault: {type: string, description: "of a refusal with `bad_rule`: a word of schemas/policy.md"}
         at: {type: integer, description: "first byte of the wrong part of the expression, from 0"}
         size: {type: integer, description: bytes of that part}

@@ -234,6 +234,7 @@ void describe_reservation(struct json *json, const struct overview *overview,
 	json_bool(json, "delayed", reservation->flags & PERCH_DELAYED);
 	json_bool(json, "stranded", reservation->flags & PERCH_STRANDED);
 	json_bool(json, "unreported", reservation->flags & PERCH_UNREPORTED);
+	describe_terms(json, reservation);
 }
 
 void describe_move(struct json *json, const struct overview *overview,

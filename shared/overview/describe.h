@@ -47,5 +47,11 @@ void describe_policy_outcome(
 	struct json *json, const struct perch_outcome *outcome);
 /* A port's local time, rules, prices and weather, without the port's name. */
 void describe_policy(struct json *json, const struct perch_policy *policy);
+/* Write a quote as an object. */
+void describe_quote(
+	struct json *json, const char *name, const struct perch_outcome *quote);
+/* Write the object `terms`, if a reservation has a price. */
+void describe_terms(
+	struct json *json, const struct perch_reservation *reservation);
 
 #endif

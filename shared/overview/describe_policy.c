@@ -30,6 +30,42 @@ static void put_namesakes(
 	json_end(json);
 }
 
+void describe_quote(
+	struct json *json, const char *name, const struct perch_outcome *quote)
+{
+	json_object(json, name);
+	json_text(json, "port", quote->port);
+	json_text(json, "pad", quote->pad);
+	json_number(json, "price", (int64_t)quote->price);
+	json_text(json, "currency", quote->currency);
+
+	json_number(json, "least", (int64_t)quote->least);
+	json_number(json, "hourly", (int64_t)quote->hourly);
+	json_number(json, "notice", quote->notice);
+	json_number(json, "overstay", quote->overstay);
+	json_number(json, "forfeit", (int64_t)quote->forfeit);
+
+	json_number(json, "alternate_price", (int64_t)quote->alternate_price);
+	json_number(json, "alternate_hourly", (int64_t)quote->alternate_hourly);
+	json_text(json, "alternate_currency", quote->alternate_currency);
+	json_end(json);
+}
+
+void describe_terms(
+	struct json *json, const struct perch_reservation *reservation)
+{
+	const struct perch_terms *terms = reservation->terms;
+
+	if (reservation->terms_count == 0 || terms->rate_count == 0)
+		return;
+	json_object(json, "terms");
+	json_number(json, "price", (int64_t)(terms->due + terms->added));
+	json_text(json, "currency", terms->rate[0].currency);
+	json_number(json, "hourly", (int64_t)terms->rate[0].hourly);
+	json_number(json, "notice", terms->rate[0].notice);
+	json_end(json);
+}
+
 void describe_policy_outcome(
 	struct json *json, const struct perch_outcome *outcome)
 {
@@ -43,6 +79,8 @@ void describe_policy_outcome(
 			op_text(text, former->kind,
 				view_of(former->body.data, former->body.size)));
 
+	if (outcome->has_quote)
+		describe_quote(json, "quote", outcome);
 	if (outcome->has_price) {
 		json_number(json, "price", (int64_t)outcome->price);
 		json_text(json, "currency", outcome->currency);
@@ -122,5 +160,6 @@ void describe_policy(struct json *json, const struct perch_policy *policy)
 	json_end(json);
 	put_clauses(json, true, policy->rules, policy->rules_count);
 	put_clauses(json, false, policy->prices, policy->prices_count);
+	json_number(json, "notice", policy->notice);
 	put_weather(json, &policy->weather);
 }

@@ -63,6 +63,14 @@ function expression(view, op, refusals) {
   view.append("p").text(refusals(op.code, op.fault));
 }
 
+const noticeText = ({notice}) =>
+  notice ? say("ahead", number(notice / 60000)) : say("until_start");
+
+// Return the facts of a quote, or of the terms of a reservation.
+const termRows = (title, terms) => !terms ? [] : [[title, money(terms)],
+  ["hourly", terms.hourly && money({...terms, price: terms.hourly})],
+  ["notice", noticeText(terms)]];
+
 // The sentence for a refusal explains it; below are the reservations that are
 // in the way, and the next free slots.
 export function showOperation(op, refusals) {
@@ -80,6 +88,8 @@ export function showOperation(op, refusals) {
           rule?.name ?? name],
         ["not_known", rule?.unknown],
         ["price", price !== undefined && money(op)]]);
+    if (op.quote)
+      facts(view, termRows("quote", op.quote));
     if (op.expression)
       expression(view, op, refusals);
     const conflicts = (op.conflicts ?? []).map((c) =>
@@ -100,7 +110,8 @@ export function showOperation(op, refusals) {
 export function showReservation(r) {
   open(`${r.port} ${r.pad}, ${span(r.start, r.end)}`, (view) =>
     facts(view, [["state", say(r.state)], ["operator", r.operator],
-      ["aircraft", r.aircraft], ["in_doubt", r.disputed && say("disputed")]]));
+      ["aircraft", r.aircraft], ["in_doubt", r.disputed && say("disputed")],
+      ...termRows("price", r.terms)]));
 }
 
 export function showForbidden({port, pad, rules}, when) {
@@ -159,7 +170,8 @@ export function showPort(port) {
         body.append("p").text(say("no_policy"));
       clauses(body, "rules", policy);
       clauses(body, "prices", policy);
-      facts(body, [["local_time", localTime(policy)],
+      facts(body, [["notice", policy.prices.length && noticeText(policy)],
+        ["local_time", localTime(policy)],
         ["weather", policy.weather && weatherText(policy)]]);
     }, (error) => body.append("p").text(reason(error) || say("no_answer")));
   });
