@@ -1,7 +1,7 @@
 /* wallet/main.c -- perch-wallet: find the verb, like `reserve`, on the command
  * line and run it.
  */
-#include "wallet.h"
+#include "quote.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -149,7 +149,8 @@ static int write_and_submit(struct wallet *wallet)
 					      : wallet_close(wallet, code);
 	if (wallet->client == NULL)
 		wallet_open(wallet, NEED_NODES | NEED_KEY);
-	return wallet_submit(wallet, &tx);
+	return wallet->verb->has_price ? quotes_submit(wallet, &tx)
+				       : wallet_submit(wallet, &tx);
 }
 
 int main(int argc, char **argv)

@@ -17,6 +17,7 @@
 #include "names.h"
 #include "overview/describe.h"
 #include "policy.h"
+#include "quote.h"
 #include "service/output.h"
 
 const char *wallet_localize(
@@ -257,6 +258,7 @@ void wallet_json_reservation(
 	json_bool(json, "delayed", (r->flags & PERCH_DELAYED) != 0);
 	json_bool(json, "stranded", (r->flags & PERCH_STRANDED) != 0);
 	json_bool(json, "unreported", (r->flags & PERCH_UNREPORTED) != 0);
+	describe_terms(json, r);
 	if (r->has_pair)
 		json_hex(json, "pair", view_of(&r->pair, sizeof(r->pair)));
 	json_number(json, "height", (int64_t)r->height);
@@ -307,6 +309,7 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 	for (size_t i = 0; fate != NULL && i < fate->op_count; i++)
 		wallet_json_outcome(wallet, &json, &fate->ops[i]);
 	json_end(&json);
+	quote_json_signed(&json, result);
 	if (wallet->is_dry_run)
 		json_bool(&json, "dry_run", true);
 	if (result->valid_until > 0)
@@ -680,6 +683,7 @@ void wallet_print_reservation(
 		wallet_format_slot(slot, r->pad, r->start, r->end),
 		wallet_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
 		r->aircraft);
+	quote_print_terms(wallet, r);
 	if ((r->flags & PERCH_DISPUTED) != 0)
 		output_line("    %s",
 			wallet_localize(wallet,

@@ -2,6 +2,7 @@
  * prices.
  */
 #include "policy.h"
+#include "quote.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -79,6 +80,8 @@ const char *policy_refusal_text(
 void policy_print_price(
 	const struct wallet *wallet, const struct perch_outcome *outcome)
 {
+	if (outcome->has_quote)
+		quote_print(wallet, stdout, outcome);
 	if (outcome->has_price)
 		printf(wallet_localize(wallet, "  price at %s: %llu%s%s\n",
 			       "  %s の料金: %llu%s%s\n"),

@@ -4,6 +4,7 @@
  * new slot, the reservation keeps the old one.
  */
 #include "lookup.h"
+#include "quote.h"
 
 #include <string.h>
 
@@ -14,6 +15,7 @@ static const struct setting own[] = {
 		"start)"},
 	{"for", "TIME", "new length, like 5m (default: the same length)"},
 	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -48,10 +50,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				       pad,
 				       start,
 				       start + duration,
-				       .price_max = PERCH_PRICE_ANY,
-				       .hourly_max = PERCH_PRICE_ANY,
-				       .alternate_price_max = PERCH_PRICE_ANY,
-				       .alternate_hourly_max = PERCH_PRICE_ANY,
 			       }) != PERCH_OK)
 		wallet_refuse(wallet, pad, "not a name of a pad",
 			"パッドの名前ではありません");
@@ -62,14 +60,18 @@ const struct verb verb_amend = {
 	.name = "amend",
 	.group = GROUP_RESERVE,
 	.summary = "move a reservation to another time or pad",
-	.doc = "Move a reservation to another time or pad. If the ledger "
-	       "refuses, the reservation stays as it was. ID is the id of the "
-	       "reservation.",
+	.doc = "Move a reservation to another time or pad, at the present "
+	       "prices. With --for alone, it keeps its prices, "
+	       "and can end earlier also after it has begun. Time that you "
+	       "give back after the port's notice is still paid. "
+	       "If the ledger refuses, the reservation stays as it was. ID is "
+	       "the id of the reservation.",
 	.words = "ID",
 	.examples = "  perch-wallet amend 5f0c... --from +20m --config "
 		    "alice.conf",
 	.settings = own,
 	.granted = "amended",
 	.granted_ja = "変更しました",
+	.has_price = true,
 	.write_tx = write_tx,
 };

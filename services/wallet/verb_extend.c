@@ -1,5 +1,5 @@
 /* wallet/verb_extend.c -- `extend`: let a reservation end later. */
-#include "wallet.h"
+#include "quote.h"
 
 static const struct setting own[] = {
 	{"until", "TIME",
@@ -7,6 +7,7 @@ static const struct setting own[] = {
 		"reservation lasts up to 24h",
 		NULL, true},
 	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -14,8 +15,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
-	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until"),
-		    PERCH_PRICE_ANY, NULL) != PERCH_OK)
+	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until"), 0, NULL) !=
+		PERCH_OK)
 		wallet_refuse(wallet, "--until", "the time is before 2100",
 			"時刻は2100年より前です");
 	return EXIT_GRANTED;
@@ -34,5 +35,6 @@ const struct verb verb_extend = {
 	.settings = own,
 	.granted = "extended",
 	.granted_ja = "延長しました",
+	.has_price = true,
 	.write_tx = write_tx,
 };

@@ -9,6 +9,7 @@
 #include "lookup.h"
 #include "pass.h"
 #include "policy.h"
+#include "quote.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -58,6 +59,7 @@ static const struct setting own[] = {
 	{"clearance-out", "FILE",
 		"file for the newest clearance: first for the take-off, then "
 		"for the landing"},
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -76,6 +78,7 @@ struct leg {
 struct flight {
 	struct wallet *wallet;
 	struct leg legs[2];
+	struct quotes quotes;
 	char ports[2][PERCH_NAME_MAX + 1];
 	char aircraft[PERCH_NAME_MAX + 1];
 	uint64_t
@@ -269,8 +272,8 @@ static int try_pair(
 			"are before 2100",
 			"名前は英数字と _ - で1から32文字、"
 			"時刻は2100年より前です");
-	result = wallet_send(wallet, &tx, &request);
-	if (result.fate == NULL)
+	result = quotes_send(wallet, &flight->quotes, &tx, &request);
+	if (result.fate == NULL || flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);
 	if (result.fate->op_count == 2 &&
 		store_half(&flight->legs[0], &result.fate->ops[0]) &&
@@ -553,10 +556,12 @@ static int run_verb(struct wallet *wallet)
 	output_in_background(wallet->json);
 	wallet->wait = PERCH_FINAL; /* --wait has no effect here */
 	do {
-		flight = (struct flight){.wallet = wallet};
+		flight = (struct flight){
+			.wallet = wallet, .quotes = quotes_read(wallet)};
 		code = fly(&flight);
 	} while (options_flag(&wallet->options, "again") &&
-		 !flight.interrupted && pause_for(&flight, SOON_MS));
+		 !flight.interrupted && !flight.quotes.was_refused &&
+		 pause_for(&flight, SOON_MS));
 	return wallet_close(wallet, code);
 }
 

@@ -1,7 +1,7 @@
 /* wallet/verb_go_around.c -- `go-around`: give an arrival that cannot land now
  * another slot.
  */
-#include "wallet.h"
+#include "quote.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,6 +17,7 @@ static const struct setting own[] = {
 		"+1m"},
 	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
 		"5m"},
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -42,6 +43,7 @@ static void check_window(
 static int run_verb(struct wallet *wallet)
 {
 	const char *port = wallet_text(wallet, "port");
+	struct quotes quotes = quotes_read(wallet);
 	struct perch_tx tx;
 	uint64_t request;
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
@@ -57,8 +59,6 @@ static int run_verb(struct wallet *wallet)
 					    wallet_text(wallet, "pad"),
 					    start,
 					    end,
-					    .price_max = PERCH_PRICE_ANY,
-					    .hourly_max = PERCH_PRICE_ANY,
 				    }) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
 			"name both, a port and a pad, or neither",
@@ -66,7 +66,10 @@ static int run_verb(struct wallet *wallet)
 			"どちらも省いてください");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (port != NULL)
+		quotes_sign_in_air(wallet, &quotes, &tx);
 	struct result result = wallet_send(wallet, &tx, &request);
+	result.quotes = quotes.agreed;
 
 	/* A go-around is never refused, so its receipt names no rule. */
 	if (port != NULL && result.exit_code == EXIT_GRANTED &&
@@ -96,7 +99,8 @@ const struct verb verb_go_around = {
 	       "neither is free and permitted by the port's rules, it keeps "
 	       "its slot, and the reservation becomes contingent: people must "
 	       "decide. No rule then refuses a slot at the same port that ends "
-	       "within 15 minutes.",
+	       "within 15 minutes. No price refuses a go-around: it costs at "
+	       "most what you agree to, and a question waits for 10 s.",
 	.words = "ID",
 	.examples = "  perch-wallet go-around 5f0c... --port haneda --pad B "
 		    "--from +2m --for 5m \\\n"

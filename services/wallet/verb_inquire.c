@@ -4,13 +4,14 @@
  * `inquire` only reads. It needs no enrolled key if the genesis admits any
  * observer.
  */
-#include "wallet.h"
+#include "quote.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "client/port_reader.h"
+#include "overview/describe.h"
 #include "service/output.h"
 
 static const struct setting own[] = {
@@ -232,6 +233,30 @@ static void print_free(const struct wallet *wallet, struct json *json,
 	json_end(json);
 }
 
+/* Print what the window would cost on each free pad. A price that needs an
+ * aircraft or a movement has no quote here. */
+static void print_quotes(struct wallet *wallet, struct json *json,
+	const struct perch_inquire *answer, struct perch_reserve want)
+{
+	struct perch_outcome quote;
+	struct perch_tx tx;
+
+	json_array(json, "quotes");
+	for (size_t i = 0; i < answer->free_count; i++) {
+		want.pad = answer->free[i];
+		perch_tx_start(&tx, PERCH_ALL);
+		if (perch_tx_reserve(&tx, &want) != PERCH_OK ||
+			!quote_ask(wallet, &tx, &quote) ||
+			quote.price + quote.hourly == 0)
+			continue;
+
+		describe_quote(json, NULL, &quote);
+		if (!wallet->json)
+			quote_print(wallet, stdout, &quote);
+	}
+	json_end(json);
+}
+
 static bool has_reservation(
 	const struct perch_inquire *answer, const struct perch_id *id)
 {
@@ -267,7 +292,7 @@ static bool print_new(const struct wallet *wallet, struct json *json,
  * reservation, until the list is whole. */
 static int print_window(struct wallet *wallet, const char *port, int64_t start)
 {
-	static struct perch_inquire last;
+	static struct perch_inquire answer, last;
 	int64_t end = start + wallet_duration(wallet, "for");
 	struct perch_as_of as_of = {0};
 	struct json json = wallet_json();
@@ -282,14 +307,19 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 
 		if (code != EXIT_GRANTED)
 			return code;
+		answer = *event.inquire;
 		if (as_of.height == 0) {
-			as_of = event.inquire->as_of;
+			as_of = answer.as_of;
 			wallet_json_as_of(&json, &as_of);
-			print_free(wallet, &json, port, event.inquire);
+			print_free(wallet, &json, port, &answer);
+			print_quotes(wallet, &json, &answer,
+				(struct perch_reserve){.port = port,
+					.start = start,
+					.end = end});
 			json_array(&json, "reservations");
 		}
-		more = print_new(wallet, &json, event.inquire, &last);
-		last = *event.inquire;
+		more = print_new(wallet, &json, &answer, &last);
+		last = answer;
 		if (more)
 			start = last.reservations[last.reservations_count - 1]
 					.start;
@@ -457,7 +487,8 @@ const struct verb verb_inquire = {
 	.summary = "list ports, reservations or free pads",
 	.doc = "List all ports and their pads. With PORT, list its "
 	       "reservations. With PORT and --from, list the pads that are "
-	       "free then, and the reservations in the way. With --aircraft, "
+	       "free then, their prices, and the reservations in the way. With "
+	       "--aircraft, "
 	       "show whose an aircraft is.",
 	.words = "[PORT]",
 	.examples = "  perch-wallet inquire --config alice.conf\n"

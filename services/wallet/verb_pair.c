@@ -1,7 +1,7 @@
 /* wallet/verb_pair.c -- `pair`: reserve a take-off and its landing, both or
  * neither.
  */
-#include "wallet.h"
+#include "quote.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "port of the take-off", NULL, true},
@@ -28,6 +28,7 @@ static const struct setting own[] = {
 		"authority; a higher one displaces a lower one",
 		"0"},
 	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -76,5 +77,6 @@ const struct verb verb_pair = {
 	.settings = own,
 	.granted = "both reserved",
 	.granted_ja = "離陸と着陸の両方を予約しました",
+	.has_price = true,
 	.write_tx = write_tx,
 };

@@ -4,10 +4,11 @@
  * The ledger chooses the pad and uses the port's default duration. This command
  * stays for users of the first prototypes.
  */
-#include "wallet.h"
+#include "quote.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port, instead of PORT"},
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -17,8 +18,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
-	if (port == NULL || perch_tx_reservation(tx, port, PERCH_PRICE_ANY,
-				    PERCH_PRICE_ANY, NULL) != PERCH_OK)
+	if (port == NULL ||
+		perch_tx_reservation(tx, port, 0, 0, NULL) != PERCH_OK)
 		wallet_refuse(wallet, "--port", "which port?",
 			"ポートを指定してください");
 	return EXIT_GRANTED;
@@ -35,5 +36,6 @@ const struct verb verb_reservation = {
 	.settings = own,
 	.granted = "reserved",
 	.granted_ja = "予約しました",
+	.has_price = true,
 	.write_tx = write_tx,
 };

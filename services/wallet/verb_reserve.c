@@ -2,6 +2,7 @@
  * --pad the first free pad is taken.
  */
 #include "lookup.h"
+#include "quote.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -37,6 +38,7 @@ static const struct setting own[] = {
 		"times"},
 	{"queue", NULL, "join the waiting list if the pad is taken"},
 	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
 	{0},
 };
 
@@ -90,10 +92,7 @@ static void make_tx(const struct wallet *wallet,
 	const struct perch_reserve *want, struct perch_tx *tx)
 {
 	perch_tx_start(tx, PERCH_ALL);
-	struct perch_reserve any = *want;
-	any.price_max = any.hourly_max = PERCH_PRICE_ANY;
-	any.alternate_price_max = any.alternate_hourly_max = PERCH_PRICE_ANY;
-	enum perch_err err = perch_tx_reserve(tx, &any);
+	enum perch_err err = perch_tx_reserve(tx, want);
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, perch_err_name(err),
 			"a port or pad has a name of 1 to 32 letters, digits, "
@@ -137,6 +136,7 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 	struct perch_tx tx;
 	struct result result;
 	uint64_t request;
+	struct quotes quotes = quotes_read(wallet);
 	unsigned pick = 0;
 	bool is_free;
 
@@ -145,7 +145,7 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 		int code = choose_pad(wallet, want, &pick, &is_free, &tx);
 		if (code != EXIT_GRANTED)
 			return wallet_close(wallet, code);
-		result = wallet_send(wallet, &tx, &request);
+		result = quotes_send(wallet, &quotes, &tx, &request);
 		if (!is_free || strcmp(result.reason, "slot_taken") != 0)
 			break;
 	}
@@ -192,7 +192,7 @@ static int run_verb(struct wallet *wallet)
 	if (want.pad == NULL)
 		return reserve_any(wallet, &want);
 	make_tx(wallet, &want, &tx);
-	int code = wallet_submit(wallet, &tx);
+	int code = quotes_submit(wallet, &tx);
 	if (code == EXIT_REFUSED && !wallet->json)
 		print_requested(wallet, &want);
 	return code;

@@ -1,5 +1,6 @@
 /* wallet/verb_rules.c -- `rules`: list a port's own rules and prices. */
 #include "policy.h"
+#include "quote.h"
 
 #include <stdio.h>
 
@@ -105,6 +106,13 @@ static void print_policy(
 		print_clause(wallet, policy, &policy->rules[i], true);
 	for (size_t i = 0; i < policy->prices_count; i++)
 		print_clause(wallet, policy, &policy->prices[i], false);
+	if (policy->prices_count > 0 || policy->notice > 0) {
+		puts(wallet_localize(wallet,
+			"terms: a no-show pays all; an overstay pays like an "
+			"extension",
+			"条件: 不着は全額、超過駐機は延長と同じ料金です"));
+		quote_print_notice(wallet, stdout, policy->notice);
+	}
 	print_weather(wallet, policy);
 }
 

@@ -69,6 +69,7 @@ struct verb {
 	/* True: one granted operation is enough. (Cancelling one half of a pair
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;
+	bool has_price; /* `write_tx` books or changes: see quote.h */
 	/* Most verbs have `write_tx`, which writes the operations of a
 	 * transaction. If it returns EXIT_GRANTED, the transaction is sent. The
 	 * other verbs have `run`, which does everything and returns the exit
@@ -175,6 +176,8 @@ struct result {
 	 * or nothing is known about it. */
 	int64_t valid_until;
 	bool not_sent; /* no node was reached, so none has the transaction */
+	/* The quote that each operation has signed (quote.h), or NULL. */
+	const struct perch_outcome *quotes;
 };
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
  * run, simulate it. The result

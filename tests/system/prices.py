@@ -3,10 +3,14 @@
 import csv
 import datetime
 import os
+import pty
+import subprocess
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, Cluster, expect, main, run  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from pyclient import now_ms  # noqa: E402
+from signer import Signer  # noqa: E402
 
 DAY = (datetime.date.today() + datetime.timedelta(3)).isoformat()
 
@@ -43,6 +47,137 @@ def dates_are_local(c):
         expect(text(c, *ask).startswith(start), "text")
 
 
+def slot(hour, port="haneda"):
+    return "--port", port, "--pad", "A", "--from", "%sT%02d:00:00Z" % (DAY, hour)
+
+
+def lines_of(c, made):
+    month = datetime.datetime.fromtimestamp(
+        made["start"] / 1000, datetime.timezone.utc).strftime("%Y-%m")
+    return [(row["kind"], row["reason"], row["price"], row["signed"])
+            for row in c.wallet_rows("alice", "statement", "--month", month)
+            if row.get("reservation") == made["reservation"]]
+
+
+def a_free_port_takes_one_transaction(c):
+    before = c.wallet("alice", "reserve", *slot(0))
+    after = c.wallet("alice", "reserve", *slot(1), "--max-price", 5)
+    expect(after["height"] == before["height"] + 1 and "signed" not in after, after)
+
+
+def each_verb_signs_its_quote(c):
+    set_price(c, "haneda", "300 + 20 * length")
+    made, = c.wallet("alice", "reserve", *slot(2))["receipts"]
+    expect(lines_of(c, made) == [("booked", "open", 400, 400)], "reserve")
+    pair = "pair", *slot(4), "--to-port", "naha", "--to-pad", "A", "--arrive", DAY + "T05:00:00Z"
+    for price, *words in (
+            (400, "reserve", *slot(2), "--queue"),
+            (1000, "reserve", *slot(3), "--alternate", "naha/A"),
+            (400, "reservation", "haneda"),
+            (1400, *pair),
+            (100, "extend", made["reservation"], "--until", DAY + "T02:10:00Z"),
+            (500, "amend", made["reservation"], "--from", DAY + "T06:00:00Z")):
+        for limit in price - 1, "%dEUR" % price:
+            row = c.wallet("alice", *words, "--max-price", limit, code=1)
+            expect(row["code"] == "price" and "limit" in row["text"] or
+                   "--max-price" in row["text"], row)
+        row = c.wallet("alice", *words, "--max-price", "%dJPY" % price)
+        expect([each["price"] for each in row["signed"]] ==
+               [each["price"] for each in row["receipts"]], row)
+
+    rows = c.try_wallet("alice", "fly", "--from", "haneda", "--to", "naha",
+                        "--depart", "+1h", "--max-price", 1359, "--again")
+    expect(rows[0] == 1 and "--max-price" in rows[1], rows)
+    for wrong in "", "-1", "1.5", "1,000", "JPY", 10 ** 12:
+        text(c, "alice", "reserve", *slot(7), "--max-price=%s" % wrong, code=2)
+
+
+def a_limit_covers_the_overstay(c):
+    set_price(c, "haneda", "400 + 100000 * (length > 5)")
+    words = "alice", "reserve", *slot(7), "--max-price", 400
+    expect("--max-hourly" in text(c, *words, code=1), "the cure")
+    c.wallet(*words, "--max-hourly", 100000)
+
+
+def on_terminal(c, answer, meanwhile=lambda: None):
+    """Reserve, and answer the question. Return the exit code and the output."""
+    ours, theirs = pty.openpty()
+    with subprocess.Popen(
+            [os.path.join(BIN, "perch-wallet"), "reserve", *slot(8), "--config",
+             c.wallet_conf("alice")], stdin=theirs, stderr=theirs,
+            stdout=subprocess.PIPE, text=True) as wallet:
+        os.close(theirs)
+        shown = b""
+        while b"[y/N]" not in shown:
+            shown += os.read(ours, 1000)
+        meanwhile()
+        if answer is None:
+            wallet.terminate()
+        else:
+            os.write(ours, answer)
+        out = shown.decode() + wallet.communicate(timeout=60)[0]
+    os.close(ours)
+    return wallet.returncode, out
+
+
+def a_terminal_is_asked(c):
+    set_price(c, "haneda", 300)
+    for answer in b"\n", None:
+        code, out = on_terminal(c, answer)
+        expect(code == 1 and "300 JPY" in out and "not agreed" in out, out)
+
+    code, out = on_terminal(c, b"y\n", lambda: set_price(c, "haneda", 10 ** 11))
+    expect(code == 1 and "has risen" in out and "%d JPY" % 10 ** 11 in out, out)
+    set_price(c, "haneda", 300)
+    code, out = on_terminal(c, b"y\n")
+    expect(code == 0 and "price at haneda: 300 JPY" in out, out)
+
+
+def a_late_cancellation_is_listed(c):
+    set_price(c, "haneda", "10 * length")
+    c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", "2h")
+    window = "--port", "haneda", "--pad", "B", "--from", "+90m", "--for", "1h"
+    expect("2h ahead" in text(c, "bob", "rules", "haneda"), "rules")
+    quote, = c.wallet("bob", "inquire", *window)["quotes"]
+    expect((quote["price"], quote["notice"]) == (600, 7200000), quote)
+
+    made, = c.wallet("alice", "reserve", *window)["receipts"]
+    expect("price: 600 JPY" in text(c, "bob", "inquire", "haneda"), "inquire")
+    c.wallet("alice", "cancel", made["reservation"])
+    expect(lines_of(c, made) == [("booked", "given_back", 310, 600)], lines_of(c, made))
+
+
+def a_go_around_is_never_refused(c):
+    """It costs the quote, or the limit if that is lower."""
+    alice, tower = Signer(c, "alice"), Signer(c, "haneda")
+    c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", 0)
+    made, = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "B", "--from", "+2s",
+                     "--movement", "arrival", "--aircraft", "JA01")["receipts"]
+    alice.request(bytes.fromhex(made["reservation"]), 1)
+    until(lambda: tower.do(
+        "op_clear", reservation=bytes.fromhex(made["reservation"]), nonce=1,
+        movement=2, pad_state=1, until=now_ms() + 60000,
+        measured=now_ms())[0] == "granted", 20, "the clearance")
+    alice.close()
+    tower.close()
+
+    around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
+    row = c.wallet(*around, "naha", "--max-price", 700)
+    expect(row["receipts"][0]["price"] == 700, row)
+    c.wallet(*around, "kansai")
+    expect([line[2:] for line in lines_of(c, made)] == [(10, 50), (1000, 1000)], lines_of(c, made))
+
+
+def a_quote_needs_no_evaluator(c):
+    c.script("stop", "contract")
+    row = c.wallet("alice", "reserve", *slot(9))
+    expect(row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row)
+
+
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
-        main(dates_are_local, arguments=[cluster])
+        main(dates_are_local, a_free_port_takes_one_transaction,
+             each_verb_signs_its_quote, a_limit_covers_the_overstay,
+             a_terminal_is_asked, a_late_cancellation_is_listed,
+             a_go_around_is_never_refused, a_quote_needs_no_evaluator,
+             arguments=[cluster])

@@ -90,6 +90,9 @@ def outcomes_are_explained(c, web):
                op["rule"]["text"] == WORDS and op["free"], op)
     op = operation(web, reserve(c, "B", 0))
     expect((op["price"], op["currency"]) == (1000, "JPY"), op)
+    op = operation(web, c.wallet(
+        "alice", "reservation", "haneda", "--max-price", 1, code=1))
+    expect(op["code"] == "price" and op["quote"]["hourly"] == 1200, op)
     signer = Signer(c, "authority")  # the wallet sends no wrong expression
     signed = signer.sign("op_set_port_rule", port="naha", name="wrong",
                          when="tier < 6 and foo > 1", text="Wrong")

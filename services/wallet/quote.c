@@ -1,0 +1,320 @@
+/* wallet/quote.c -- show a price, and sign exactly that one. */
+#include "quote.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include <perch/policy.h>
+
+enum {
+	MINUTE_MS = 60 * 1000,
+	/* An aircraft in the air waits so long for the evaluator, and for an
+	 * answer of its pilot. */
+	AIR_QUOTE_MS = 1000,
+	AIR_ANSWER_MS = 10000,
+};
+
+/* ---- limits ---- */
+
+/* Read a setting like 500 or 500JPY. False: it is not given. An empty text is
+ * malformed: a script's unset variable must not lift the limit. */
+static bool read_amount(const struct wallet *wallet, const char *option,
+	uint64_t *amount, struct quotes *quotes)
+{
+	const char *text = options_text(&wallet->options, option + 2);
+	char *unit;
+
+	if (text == NULL)
+		return false;
+	*amount = strtoull(text, &unit, 10);
+	unit += *unit == ' ';
+
+	if (strspn(text, "0123456789") == 0 || *amount >= PERCH_PRICE_ANY ||
+		strlen(unit) >= sizeof(quotes->currency) ||
+		strpbrk(unit, "., ") != NULL ||
+		(unit[0] != '\0' && quotes->currency[0] != '\0' &&
+			strcmp(unit, quotes->currency) != 0))
+		wallet_refuse(wallet, option,
+			"give a whole number of up to 12 digits, like 500 or "
+			"500JPY; both limits have one currency",
+			"500 や 500JPY "
+			"のように、12桁までの整数で指定してください。"
+			"2つの上限の通貨は同じです");
+	if (unit[0] != '\0')
+		memcpy(quotes->currency, unit, strlen(unit) + 1);
+	return true;
+}
+
+struct quotes quotes_read(const struct wallet *wallet)
+{
+	struct quotes self = {0};
+
+	self.has_max_price =
+		read_amount(wallet, "--max-price", &self.max_price, &self);
+	self.has_max_hourly =
+		read_amount(wallet, "--max-hourly", &self.max_hourly, &self);
+	return self;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* Return the most that an operation costs without an overstay. */
+static uint64_t cost_of(const struct perch_outcome *quote)
+{
+	return quote->forfeit + larger(quote->price, quote->alternate_price);
+}
+
+/* A limit of the price would be worthless if a minute of overstay could cost
+ * any amount. So it is also the rate for as long again, or for an hour. */
+static uint64_t hourly_limit(
+	const struct quotes *self, const struct perch_outcome *quote)
+{
+	uint64_t minutes =
+		larger(1, (uint64_t)(quote->end - quote->start) / MINUTE_MS);
+
+	return self->has_max_hourly ? self->max_hourly
+	       : self->has_max_price
+		       ? larger(self->max_price,
+				 (self->max_price * 60 + minutes - 1) / minutes)
+		       : UINT64_MAX;
+}
+
+/* True if a quote has an amount in another currency than this one. */
+static bool has_other_currency(
+	const struct perch_outcome *quote, const char *unit)
+{
+	return (quote->price + quote->hourly > 0 &&
+		       strcmp(quote->currency, unit) != 0) ||
+	       (quote->alternate_price + quote->alternate_hourly > 0 &&
+		       strcmp(quote->alternate_currency, unit) != 0);
+}
+
+/* Return why the limits forbid the quote of an operation, or NULL. */
+static const char *check_limits(const struct wallet *wallet,
+	const struct quotes *self, size_t index,
+	const struct perch_outcome *quote)
+{
+	uint64_t sum = cost_of(quote);
+
+	for (size_t i = 0; i < index; i++)
+		sum += self->agreed[i].has_quote ? cost_of(&self->agreed[i])
+						 : 0;
+
+	if (self->currency[0] != '\0' &&
+		has_other_currency(quote, self->currency))
+		return wallet_localize(wallet,
+			"the price is in another currency than your limit; "
+			"give the limit in that one",
+			"料金の通貨が上限の通貨と異なります。その通貨で上限を指"
+			"定してください");
+	if (self->has_max_price && sum > self->max_price)
+		return wallet_localize(wallet,
+			"the price is above --max-price; raise that, or choose "
+			"another slot",
+			"料金が --max-price "
+			"を超えています。上限を上げるか、別の枠を選んでくださ"
+			"い");
+	if (larger(quote->hourly, quote->alternate_hourly) >
+		hourly_limit(self, quote))
+		return wallet_localize(wallet,
+			"an overstay would cost more than your limit; if you "
+			"agree to its rate, give that as --max-hourly",
+			"超過駐機の料金が上限を超えています。同意する場合は、そ"
+			"の額を --max-hourly で指定してください");
+	return NULL;
+}
+
+/* True if a quote is nowhere worse than the one that was agreed. */
+static bool is_covered(
+	const struct perch_outcome *quote, const struct perch_outcome *agreed)
+{
+	return quote->price <= agreed->price &&
+	       quote->hourly <= agreed->hourly &&
+	       quote->notice <= agreed->notice &&
+	       quote->forfeit <= agreed->forfeit &&
+	       quote->alternate_price <= agreed->alternate_price &&
+	       quote->alternate_hourly <= agreed->alternate_hourly &&
+	       strcmp(quote->currency, agreed->currency) == 0 &&
+	       strcmp(quote->alternate_currency, agreed->alternate_currency) ==
+		       0;
+}
+
+/* ---- agreeing ---- */
+
+static bool must_ask(const struct wallet *wallet, const struct quotes *self)
+{
+	return !self->has_max_price && !wallet->is_dry_run &&
+	       isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
+}
+
+/* True if the user answers yes. A signal counts as no, and a line that was
+ * typed before the question does not count. */
+static bool ask(const struct wallet *wallet, int timeout_ms)
+{
+	struct pollfd inputs[] = {
+		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
+	char line[64] = "";
+
+	tcflush(STDIN_FILENO, TCIFLUSH);
+	fputs(wallet_localize(wallet, "Sign this price? [y/N] ",
+		      "この料金で署名しますか? [y/N] "),
+		stderr);
+	fflush(stderr);
+
+	return poll(inputs, 2, timeout_ms) > 0 && inputs[1].revents == 0 &&
+	       read(STDIN_FILENO, line, sizeof(line) - 1) > 0 &&
+	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
+}
+
+/* Agree to the quote of an operation, or return why not. `was_signed`: the
+ * transaction had an earlier quote for it. */
+static const char *agree(const struct wallet *wallet, struct quotes *self,
+	size_t index, const struct perch_outcome *quote, bool was_signed)
+{
+	struct perch_outcome *agreed = &self->agreed[index];
+	bool is_known = strcmp(agreed->port, quote->port) == 0 &&
+			strcmp(agreed->pad, quote->pad) == 0;
+
+	if (was_signed || (is_known && !is_covered(quote, agreed)))
+		return wallet_localize(wallet,
+			"the price has risen since the quote, so nothing has "
+			"changed; if you agree to the new one, run the command "
+			"again",
+			"見積もりの後に料金が上がったため、何も変更していません"
+			"。新しい料金に同意する場合は、もう一度実行してくださ"
+			"い");
+
+	const char *why = check_limits(wallet, self, index, quote);
+	if (why != NULL)
+		return why;
+
+	if (!is_known && (!wallet->json || must_ask(wallet, self)))
+		quote_print(wallet, stderr, quote);
+	if (!is_known && must_ask(wallet, self) && !ask(wallet, -1))
+		return wallet_localize(wallet,
+			"you have not agreed to the price, so nothing has "
+			"changed",
+			"料金に同意しなかったため、何も変更していません");
+	*agreed = *quote;
+	return NULL;
+}
+
+/* Return the position of the operation that has a quote, or QUOTES_MAX. */
+static size_t find_quote(const struct perch_fate *fate)
+{
+	for (size_t i = 0; fate != NULL && i < fate->op_count && i < QUOTES_MAX;
+		i++) {
+		if (fate->ops[i].has_quote)
+			return i;
+	}
+	return QUOTES_MAX;
+}
+
+/* An extension signs only its price. The rest was agreed with the booking. */
+static struct perch_outcome signed_part(
+	unsigned kind, struct perch_outcome quote)
+{
+	if (kind == PERCH_OP_EXTEND)
+		quote.hourly = quote.alternate_price = quote.alternate_hourly =
+			0;
+	return quote;
+}
+
+struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, uint64_t *request)
+{
+	bool is_signed[QUOTES_MAX] = {false};
+
+	/* Only a receipt has a quote. */
+	if (quotes->max_price > 0 && wallet->wait < PERCH_ORDERED)
+		wallet->wait = PERCH_ORDERED;
+
+	for (;;) {
+		struct result result = wallet_send(wallet, tx, request);
+		size_t index = find_quote(result.fate);
+
+		result.quotes = quotes->agreed;
+		for (size_t i = 0; i < index; i++)
+			quotes->agreed[i].has_quote = is_signed[i];
+		if (index == QUOTES_MAX)
+			return result;
+
+		struct perch_outcome own = signed_part(
+			tx->ops[index].kind, result.fate->ops[index]);
+		const struct perch_outcome *quote = &own;
+		const char *why =
+			agree(wallet, quotes, index, quote, is_signed[index]);
+		if (why != NULL ||
+			perch_tx_agree(tx, index, quote) != PERCH_OK) {
+			quotes->was_refused = true;
+			result.text = why != NULL ? why : result.text;
+			result.quotes = is_signed[index] ? result.quotes : NULL;
+			return result;
+		}
+		is_signed[index] = true;
+	}
+}
+
+int quotes_submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct quotes quotes = quotes_read(wallet);
+	uint64_t request;
+	struct result result = quotes_send(wallet, &quotes, tx, &request);
+
+	return wallet_finish(wallet, tx, request, &result);
+}
+
+bool quote_ask(struct wallet *wallet, const struct perch_tx *tx,
+	struct perch_outcome *out)
+{
+	struct perch_key self = perch_self(wallet->client);
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_ask_quote(wallet->client, &self, tx, 0, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_QUOTE ||
+		event.quote->quote_count == 0)
+		return false;
+	*out = event.quote->quote[0];
+	return true;
+}
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+void quotes_sign_in_air(
+	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx)
+{
+	struct perch_outcome quote;
+
+	perch_set_timeout(wallet->client, AIR_QUOTE_MS);
+	bool has_quote = quote_ask(wallet, tx, &quote);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	if (!has_quote || quote.price + quote.hourly == 0)
+		return;
+
+	if (!wallet->json || must_ask(wallet, quotes))
+		quote_print(wallet, stderr, &quote);
+	if ((must_ask(wallet, quotes) && !ask(wallet, AIR_ANSWER_MS)) ||
+		(quotes->currency[0] != '\0' &&
+			strcmp(quote.currency, quotes->currency) != 0))
+		return;
+
+	quote.price = smaller(quote.price, quotes->has_max_price
+						   ? quotes->max_price
+						   : PERCH_PRICE_ANY - 1);
+	quote.hourly = smaller(quote.hourly, hourly_limit(quotes, &quote));
+	if (perch_tx_agree(tx, 0, &quote) == PERCH_OK)
+		quotes->agreed[0] = quote;
+}

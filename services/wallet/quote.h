@@ -1,0 +1,66 @@
+/* wallet/quote.h -- show a price, and sign exactly that one.
+ *
+ * The wallet first signs "free only", so a port without prices books at once.
+ * Any other port refuses, and that receipt has the quote. So a quote needs no
+ * evaluator, and has the ledger's proof.
+ */
+#ifndef PERCH_WALLET_QUOTE_H
+#define PERCH_WALLET_QUOTE_H
+
+#include "wallet.h"
+
+/* The settings of each verb that books or changes. */
+#define SETTINGS_PRICE                                                         \
+	{"max-price", "AMOUNT",                                                \
+		"pay at most this, like 500 or 500JPY (default: ask on a "     \
+		"terminal, else pay the quote)"},                              \
+	{                                                                      \
+		"max-hourly", "AMOUNT",                                        \
+			"pay at most this for an hour of overstay (default: "  \
+			"the rate of --max-price)"                             \
+	}
+
+enum { QUOTES_MAX = 2 }; /* a take-off and a landing */
+
+/* The limits of a command, and the quotes to which it has agreed. */
+struct quotes {
+	bool has_max_price, has_max_hourly;
+	uint64_t max_price, max_hourly;
+	char currency[sizeof(
+		((struct perch_outcome *)0)->currency)]; /* or any */
+	bool was_refused; /* a price has stopped the command: do not try again
+			   */
+	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
+};
+
+/* Read the limits. Exit if one is malformed. */
+struct quotes quotes_read(const struct wallet *wallet);
+/* Like wallet_send, for a transaction whose operations name no price yet. */
+struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
+	struct perch_tx *tx, uint64_t *request);
+/* The same for wallet_submit. */
+int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
+/* Give a go-around its highest price. No price keeps an aircraft in the air: if
+ * the evaluator or the user does not answer in time, it signs nothing more. */
+void quotes_sign_in_air(
+	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx);
+
+/* Ask the evaluator for the quote of a transaction's first operation. False: it
+ * has none, or does not answer. */
+bool quote_ask(struct wallet *wallet, const struct perch_tx *tx,
+	struct perch_outcome *out);
+
+/* ---- print_quote.c ---- */
+
+/* Print a quote's price and terms. */
+void quote_print(const struct wallet *wallet, FILE *out,
+	const struct perch_outcome *quote);
+/* Print until when time can be given back for nothing. */
+void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice);
+/* Print the price that a reservation was agreed at, if it has one. */
+void quote_print_terms(
+	const struct wallet *wallet, const struct perch_reservation *r);
+/* Add the quotes that a transaction has signed, if there are any. */
+void quote_json_signed(struct json *json, const struct result *result);
+
+#endif
