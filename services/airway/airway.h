@@ -132,6 +132,7 @@ struct api_call {
 	/* reserve.c owns these. */
 	bool is_booking;        /* the call has sent a `reserve` */
 	bool is_one_way;        /* a single end gets no half on its own pad */
+	bool is_repriced;       /* the call was tried again after `price` */
 	struct hash attempt;    /* the last transaction, less its id */
 	unsigned withdrawn_for; /* a refusal that has undone its booking */
 };
@@ -243,14 +244,6 @@ const struct company *company_of(
 char *uuid_derive(char out[UUID_SIZE], const char *kind, const char *name);
 /* Write a company's id as a UUID: the caller accepts no other operatorId. */
 char *company_uuid(char out[UUID_SIZE], const char *id);
-
-/* ---- bans.c: pads that nobody may book ---- */
-
-enum pad_ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
-enum pad_ban ban_of(const struct state *state, size_t port, size_t pad);
-/* Add the operations that give a pad this ban. Its controller signs them. */
-void ban_write(struct perch_tx *tx, const struct api_call *call,
-	const struct named_pad *pad, enum pad_ban wanted);
 
 /* ---- shared by the handlers (handlers.h) ---- */
 

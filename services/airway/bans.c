@@ -4,7 +4,7 @@
  * A ban is a rule of the port on the ledger, so it binds every service and
  * every wallet. An emergency needs no rule's permission.
  */
-#include "airway.h"
+#include "bans.h"
 
 #include <stdio.h>
 

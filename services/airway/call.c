@@ -225,6 +225,15 @@ void call_explain(struct api_call *call, const char *id)
 		perch_refusal_name(refusal->code));
 	if (refusal->has_rule)
 		append_rule(text, call);
+	if (refusal->has_quote)
+		append(text,
+			TEXT(call,
+				". It costs %llu %s now; ask resourcePriceList "
+				"for this window, and book again",
+				"。現在の料金は %llu %s "
+				"です。resourcePriceList "
+				"でこの枠の料金を確かめ、予約し直してください"),
+			(unsigned long long)refusal->price, refusal->currency);
 
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {
 		const struct perch_conflict *other = &refusal->conflicts[i];

@@ -4,6 +4,7 @@
  * only if they differ. So a repeated call succeeds, and changes nothing.
  */
 #include "groups.h"
+#include "prices.h"
 
 #include <string.h>
 
@@ -106,6 +107,7 @@ static void move_round_trip(struct api_call *call,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	flight_write_move(&tx, call, &wanted);
+	quotes_sign(call, &tx, true);
 	ledger_submit(call, &call->company->pair, &tx);
 }
 
@@ -138,8 +140,7 @@ static void move(struct api_call *call, const struct record_reservation *record,
 		enum perch_err err =
 			stays && end > was.until &&
 					start < clock_wall() + pad->port.lead
-				? perch_tx_extend(
-					  &tx, &id, end, PERCH_PRICE_ANY, NULL)
+				? perch_tx_extend(&tx, &id, end, 0, NULL)
 				: perch_tx_amend(&tx,
 					  &(struct perch_amend){
 						  &id,
@@ -147,14 +148,9 @@ static void move(struct api_call *call, const struct record_reservation *record,
 						  name,
 						  start,
 						  end,
-						  .price_max = PERCH_PRICE_ANY,
-						  .hourly_max = PERCH_PRICE_ANY,
-						  .alternate_price_max =
-							  PERCH_PRICE_ANY,
-						  .alternate_hourly_max =
-							  PERCH_PRICE_ANY,
 					  });
 		CHECK(err == PERCH_OK);
+		quotes_sign(call, &tx, true);
 		ledger_submit(call, &call->company->pair, &tx);
 	}
 }

@@ -5,6 +5,7 @@
  * prices, which bind all companies: the port's controller key signs them for
  * the ledger.
  */
+#include "bans.h"
 #include "db.h"
 #include "prices.h"
 

@@ -225,8 +225,6 @@ void end_reserve(struct perch_tx *tx, const struct api_call *call,
 		.pair = pair,
 		.movement = self->movement,
 		.commitment = &commitment,
-		.price_max = PERCH_PRICE_ANY,
-		.hourly_max = PERCH_PRICE_ANY,
 	};
 
 	self->id = reservation_id_of(
@@ -263,21 +261,15 @@ static void write_single(struct perch_tx *tx, const struct api_call *call,
 	bool stays = self->start == (time_ms)record->start &&
 		     view_equal(view_text(pad_of(self)->name), record->pad);
 	if (stays && self->end > (time_ms)record->end)
-		CHECK(perch_tx_extend(tx, &id, self->end, PERCH_PRICE_ANY,
-			      NULL) == PERCH_OK);
+		CHECK(perch_tx_extend(tx, &id, self->end, 0, NULL) == PERCH_OK);
 	else if (!stays || self->end < (time_ms)record->end)
-		CHECK(perch_tx_amend(tx,
-			      &(struct perch_amend){
-				      &id,
-				      version,
-				      pad_of(self)->name,
-				      self->start,
-				      self->end,
-				      .price_max = PERCH_PRICE_ANY,
-				      .hourly_max = PERCH_PRICE_ANY,
-				      .alternate_price_max = PERCH_PRICE_ANY,
-				      .alternate_hourly_max = PERCH_PRICE_ANY,
-			      }) == PERCH_OK);
+		CHECK(perch_tx_amend(tx, &(struct perch_amend){
+						 &id,
+						 version,
+						 pad_of(self)->name,
+						 self->start,
+						 self->end,
+					 }) == PERCH_OK);
 }
 
 /* Only a flight's halves may overlap. So a new one that does so names no

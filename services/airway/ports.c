@@ -4,6 +4,7 @@
  * Every pad of the ledger is a port here, also if nobody has described it. The
  * ledger says when it is closed, removed, or for emergencies only.
  */
+#include "bans.h"
 #include "db.h"
 #include "prices.h"
 #include "list.h"

@@ -98,7 +98,7 @@ static struct pricing *pricing_of(const struct api_call *call,
 	return &self;
 }
 
-static bool is_yen(struct view currency)
+bool is_yen(struct view currency)
 {
 	return currency.size == 0 || view_equal(currency, view_text(YEN));
 }
@@ -373,6 +373,9 @@ static void add_quote(struct api_call *call, cJSON *resource,
 	}
 
 	cJSON_AddBoolToObject(resource, "isExact", quote.least == quote.most);
+	time_ms longer = window.until + LOCAL_HOUR_MS;
+	quotes_note(call, self->pad, window, (uint64_t)quote.most,
+		(uint64_t)quote_of(self, window.from, longer).most);
 	if (!quote.applies)
 		return;
 

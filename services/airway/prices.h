@@ -1,5 +1,5 @@
 /* airway/prices.h -- the ledger's prices as the airways' rates: prices.c reads
- * them, and set_prices.c changes them.
+ * them, set_prices.c changes them, and quotes.c signs them.
  */
 #ifndef PERCH_AIRWAY_PRICES_H
 #define PERCH_AIRWAY_PRICES_H
@@ -41,5 +41,18 @@ bool price_id_at(char out[UUID_SIZE], const struct state *state,
  * ledger. False: the call is refused. */
 bool prices_write(struct perch_tx *tx, struct api_call *call,
 	const struct named_pad *pad);
+
+/* True if a price is in yen. One without a currency counts as that. */
+bool is_yen(struct view currency);
+
+/* Note the most that the company was told for a window, and the most that an
+ * hour more could cost then. */
+void quotes_note(const struct api_call *call, const struct named_pad *pad,
+	struct period window, uint64_t price, uint64_t hourly);
+/* Make the present prices the highest ones of a transaction. An operation that
+ * costs more than the company was told gets none, so the ledger refuses it.
+ * may_amend: the caller has asked for another window of a reservation. */
+void quotes_sign(
+	const struct api_call *call, struct perch_tx *tx, bool may_amend);
 
 #endif

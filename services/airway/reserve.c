@@ -9,6 +9,7 @@
  * a DELETE, and has to be tried anew. So the id's last byte counts the rounds.
  */
 #include "groups.h"
+#include "prices.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -352,12 +353,14 @@ static struct hash hash_attempt(const struct reserve_request *request)
 }
 
 /* True if the ledger has just refused `tx`. Otherwise the state has changed
- * meanwhile, and another attempt makes sense. */
+ * meanwhile, and another attempt makes sense. The first one may also have had
+ * the prices of an old state. */
 static bool was_refused(const struct reserve_request *request)
 {
 	const struct api_call *call = request->call;
 
-	if (call->refusal.code == 0)
+	if (call->refusal.code == 0 ||
+		(call->refusal.code == REFUSAL_PRICE && !call->is_repriced))
 		return false;
 	struct hash attempt = hash_attempt(request);
 	return hash_equal(&attempt, &call->attempt);
@@ -368,6 +371,8 @@ static void send_attempt(const struct reserve_request *request)
 	struct api_call *call = request->call;
 
 	call->attempt = hash_attempt(request);
+	call->is_repriced |= call->refusal.code == REFUSAL_PRICE;
+	quotes_sign(call, &tx, false);
 	ledger_submit(call, &call->company->pair, &tx);
 }
 
@@ -527,8 +532,14 @@ static void book(struct reserve_request *request)
 			other = &found;
 	}
 
-	/* A port's rule may permit this end, but no round trip. */
-	if (call->refusal.code == REFUSAL_PORT_RULE)
+	/* A port's rule may permit this end, but no round trip. And the price
+	 * that was told for a usual end without an aircraft is that of one end.
+	 */
+	const struct flight_end *end = &request->elements[0].end;
+	if (call->refusal.code == REFUSAL_PORT_RULE ||
+		(call->refusal.code == REFUSAL_PRICE && call->is_repriced &&
+			end->end - end->start == END_WINDOW_MS &&
+			end->serial[0] == '\0'))
 		call->is_one_way = true;
 
 	(void)write_booking(request, &call->tx_id, other);

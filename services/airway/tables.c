@@ -6,6 +6,7 @@
  * A block can arrive between two rows of a list (list.c). So a cursor keeps the
  * names that it needs to find its place again.
  */
+#include "bans.h"
 #include "groups.h"
 
 #include <stdlib.h>

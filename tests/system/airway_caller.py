@@ -14,7 +14,7 @@ import types
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import airways  # noqa: E402
-from airway_system import AirwaySystem, Busy, Plan, amount  # noqa: E402
+from airway_system import AirwaySystem, Busy, Plan, amount, seconds  # noqa: E402
 from airways import (COMPANIES, Caller, Service, at, element,  # noqa: E402
                      has, new_id, same, timetable, token)
 from cluster import Cluster, expect, main, until  # noqa: E402
@@ -268,6 +268,32 @@ def a_short_window_may_be_a_round_trip(c, service):
     c.wallet("kansai", *price, "--remove")
 
 
+def a_booking_costs_what_was_told(c, service):
+    """The port changes its price between the hold and the booking."""
+    bob = AirwaySystem(Caller(service, "bob"))
+    price = "set-price", "--port", "kansai", "--name", "fee", "--price"
+    plan = Plan("kansai", "naha", 12500, 40)
+    c.wallet("kansai", *price, "300 + 20 * length")
+    same(bob.hold(plan), 600)
+
+    for formula in "601", "600 + 100000 * (length > 15)":
+        c.wallet("kansai", *price, formula)
+        text = bob.caller.refused(
+            409, "POST", "/reserve",
+            {"data": [element("kansai", 12500, reservationTimeTo=at(12515))]})
+        expect("(price)" in text and "resourcePriceList" in text, text)
+
+    for formula, plan in (("700", plan), ("250", Plan("kansai", "kansai", 12600, 10))):
+        c.wallet("kansai", *price, formula)
+        told = bob.hold(plan)
+        bob.confirm(plan)
+        start = plan.ends[0][2]
+        lines = c.wallet_rows("bob", "statement", "--month", at(start)[:7])
+        same(sum(line["price"] for line in lines if "price" in line and
+                 0 <= line["start"] / 1000 - seconds(at(start)) < 3000), told)
+    c.wallet("kansai", *price[:-1], "--remove")
+
+
 def a_lender_does_not_raise_the_price(c, service):
     """A loan needs no consent, and its owner needs no place in the service."""
     bob, heavy = AirwaySystem(Caller(service, "bob")), new_id()
@@ -389,6 +415,7 @@ if __name__ == "__main__":
         main(sixty_flights, users_and_rescind, an_aircraft_is_in_one_place,
              a_rented_aircraft, the_price_is_the_ledgers,
              a_short_window_may_be_a_round_trip,
+             a_booking_costs_what_was_told,
              a_lender_does_not_raise_the_price, every_rescind_is_logged,
              a_suspended_company_harms_nobody, the_owner_sets_prices,
              health, arguments=[cluster, prepare(cluster)])
