@@ -6,6 +6,8 @@
  */
 #include <stdlib.h>
 
+#include <perch/policy.h>
+
 #include "base/check.h"
 #include "base/random.h"
 #include "client/convert.h"
@@ -26,6 +28,10 @@ static struct setting settings[] = {
 	{"chain", "NAME", "chain to use: ordered (default), pow, bft or etcd"},
 	{"timeout", "TIME", "time until an outcome is unknown (10s)", "10s"},
 	{"rate", "TX/S", "transactions a second (1)", "1"},
+	{"max-price", "AMOUNT",
+		"agree to a port's price, and to its hourly rate, up to this "
+		"(10000)",
+		"10000"},
 	{"seed", "N", "seed of the random numbers (1)", "1"},
 	{0},
 };
@@ -98,6 +104,25 @@ static void send_one(struct traffic *traffic)
 		actor->open_requests++;
 }
 
+/* Reserve the slot of a quote at its price, unless that is too high. */
+static void agree(struct actor *actor, const struct perch_outcome *quote)
+{
+	uint64_t limit =
+		options_number(&options, "max-price", 0, PERCH_PRICE_ANY - 1);
+	struct perch_reserve reserve = {
+		quote->port, quote->pad, quote->start, quote->end};
+	struct perch_tx tx;
+	uint64_t request;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (quote->price <= limit && quote->hourly <= limit &&
+		perch_tx_reserve(&tx, &reserve) == PERCH_OK &&
+		perch_tx_agree(&tx, 0, quote) == PERCH_OK &&
+		perch_submit(actor->client, &tx, PERCH_FINAL, &request) ==
+			PERCH_OK)
+		actor->open_requests++;
+}
+
 static void on_fate(struct actor *actor, const struct perch_fate *fate)
 {
 	const struct perch_outcome *op = fate->op_count > 0 ? fate->ops : NULL;
@@ -117,6 +142,8 @@ static void on_fate(struct actor *actor, const struct perch_fate *fate)
 	if (fate->status == PERCH_FINAL && code == 0 && op != NULL &&
 		op->has_slot && actor->recent_count < RECENT)
 		actor->recent[actor->recent_count++] = op->reservation;
+	if (op != NULL && op->has_quote)
+		agree(actor, op);
 }
 
 /* Send transactions at this rate until a signal comes. The loop waits for

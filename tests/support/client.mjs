@@ -73,14 +73,18 @@ for (const [{ code, reservation }] of results) {
 }
 
 // clients.py has given naha a rule and a price.
-const reserve = async (minutes) => (await client.submit(`${path}.${minutes}`,
-	["reserve", { ...flight, port: "naha", pad: "A",
-		price_max: 100, hourly_max: 1200, currency: "JPY",
+const reserve = async (minutes, limits) => (await client.submit(
+	`${path}.${minutes}.${limits?.price_max}`,
+	["reserve", { ...flight, ...limits, port: "naha", pad: "A",
 		end: flight.start + 60000 * minutes }]))[0];
 const { code, details } = await reserve(6);
 assert.deepEqual([code, details.rule, details.text, details.text_ja],
 	["port_rule", "short", "Too long", "長すぎます"]);
-assert.equal((await reserve(5)).details.price, 100);
+const { code: refusal, details: quote } = await reserve(5);
+assert.deepEqual([refusal, quote.price], ["price", 100]);
+const agreed = await reserve(5, { price_max: quote.price,
+	hourly_max: quote.hourly, currency: quote.currency });
+assert.deepEqual([agreed.code, agreed.details.price], ["granted", 100]);
 const { policy } = await client.ask("policy", { port: "naha" });
 assert.equal(policy.prices[0].expression, "20 * length");
 const [described] = await client.submit(`${path}.aircraft`, ["describe_aircraft",

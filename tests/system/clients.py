@@ -92,11 +92,12 @@ def policy(c):
     start = int(time.time() * 1000) + 3600000
     long = do(client, "reserve", pad="A", start=start, end=start + 360000)
     expect((long["rule"], long["text_ja"]) == ("short", "長すぎます"), long)
-    window = dict(pad="A", start=start, end=start + 300000)
-    quote = do(client, "reserve", **window)
-    expect((quote["price"], quote["hourly"]) == (100, 1200), quote)
-    made = do(client, "reserve", **window, price_max=100, hourly_max=1200,
-              currency="JPY")
+    slot = {"pad": "A", "start": start, "end": start + 300000}
+    quote = do(client, "reserve", **slot)
+    expect((quote["price"], quote["hourly"]) == (100, 1200) and
+           "state" not in quote, quote)
+    made = do(client, "reserve", **slot, price_max=quote["price"],
+              hourly_max=quote["hourly"], currency=quote["currency"])
     expect((made["state"], made["price"]) == (2, 100), made)
     rules = client.ask("policy", port="naha")["policy"]["rules"]
     expect(rules[0]["expression"] == "length > 5", rules)
