@@ -233,8 +233,26 @@ static void print_free(const struct wallet *wallet, struct json *json,
 	json_end(json);
 }
 
-/* Print what the window would cost on each free pad. A price that needs an
- * aircraft or a movement has no quote here. */
+/* A price that reads the aircraft or the movement has no quote here. */
+static void print_unquoted(const struct wallet *wallet, struct json *json,
+	const struct perch_reserve *want)
+{
+	json_object(json, NULL);
+	json_text(json, "port", want->port);
+	json_text(json, "pad", want->pad);
+	json_null(json, "price");
+	json_end(json);
+
+	if (!wallet->json)
+		output_line(wallet_localize(wallet,
+				    "  the price of %s %s is not known; see "
+				    "`perch-wallet reserve --dry-run`",
+				    "  %s %s の料金は不明です。perch-wallet "
+				    "reserve --dry-run で確かめてください"),
+			want->port, want->pad);
+}
+
+/* Print what the window would cost on each free pad that has a price. */
 static void print_quotes(struct wallet *wallet, struct json *json,
 	const struct perch_inquire *answer, struct perch_reserve want)
 {
@@ -245,14 +263,15 @@ static void print_quotes(struct wallet *wallet, struct json *json,
 	for (size_t i = 0; i < answer->free_count; i++) {
 		want.pad = answer->free[i];
 		perch_tx_start(&tx, PERCH_ALL);
-		if (perch_tx_reserve(&tx, &want) != PERCH_OK ||
-			!quote_ask(wallet, &tx, &quote) ||
-			quote.price + quote.hourly == 0)
-			continue;
 
-		describe_quote(json, NULL, &quote);
-		if (!wallet->json)
-			quote_print(wallet, stdout, &quote);
+		if (perch_tx_reserve(&tx, &want) != PERCH_OK ||
+			!quote_ask(wallet, &tx, &quote)) {
+			print_unquoted(wallet, json, &want);
+		} else if (quote.price + quote.hourly > 0) {
+			describe_quote(json, NULL, &quote);
+			if (!wallet->json)
+				quote_print(wallet, stdout, &quote);
+		}
 	}
 	json_end(json);
 }

@@ -6,6 +6,7 @@
 #include "contract/refusal.h"
 #include "fake/internal.h"
 #include "consensus/replica.h"
+#include "gen/policy.h"
 #include "gen/ledger.h"
 #include "ledger/checkpoint.h"
 
@@ -487,6 +488,21 @@ static void on_policy(
 	fake_refuse(fake, to, "type", "unknown message type");
 }
 
+/* Everything is free. */
+static void on_quote(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct quote_answer answer = {.quote_count = 1,
+		.quote = {
+			{.port = view_text("haneda"), .pad = view_text("a")}}};
+	uint8_t bytes[QUOTE_ANSWER_BYTES_MAX];
+
+	(void)request;
+	fake_answer(fake, to, MESSAGE_QUOTE_ANSWER,
+		view_of(bytes,
+			quote_answer_encode(bytes, sizeof(bytes), &answer)));
+}
+
 static void on_tx(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
@@ -524,6 +540,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_LOCATIONS_QUERY, .answer = on_locations},
 		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
 		{MESSAGE_POLICY_QUERY, .answer = on_policy},
+		{MESSAGE_QUOTE_QUERY, .answer = on_quote},
 		{MESSAGE_CERTIFICATE_QUERY, .answer = on_certificate},
 		{MESSAGE_PROOF_QUERY, NULL, MESSAGE_PROOF, fake->proof},
 		{MESSAGE_EVIDENCE_QUERY, NULL, MESSAGE_EVIDENCE,

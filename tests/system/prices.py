@@ -141,6 +141,10 @@ def a_late_cancellation_is_listed(c):
     quote, = c.wallet("bob", "inquire", *window)["quotes"]
     expect((quote["price"], quote["notice"]) == (600, 7200000), quote)
 
+    set_price(c, "haneda", "mass")
+    expect("is not known" in text(c, "bob", "inquire", *window), "not free")
+    set_price(c, "haneda", "10 * length")
+
     made, = c.wallet("alice", "reserve", *window)["receipts"]
     expect("price: 600 JPY" in text(c, "bob", "inquire", "haneda"), "inquire")
     c.wallet("alice", "cancel", made["reservation"])
