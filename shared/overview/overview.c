@@ -266,8 +266,8 @@ static void on_restored(struct overview *overview)
 	overview->ask_at = clock_monotonic();
 }
 
-/* The stream of blocks has stopped. If the nodes have deleted the first blocks,
- * begin with a recent state. */
+/* The stream of blocks has stopped. If the nodes have deleted the next blocks,
+ * go on with a recent state, or without any with the newest block. */
 static void on_stalled(struct overview *overview, enum perch_err err)
 {
 	bool are_deleted =
@@ -279,6 +279,8 @@ static void on_stalled(struct overview *overview, enum perch_err err)
 		on_restored(overview);
 	else if (are_deleted && overview->replay != NULL)
 		overview->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+	else if (err == PERCH_ERR_NOT_FOUND && overview->model.height > 0)
+		follow(overview, 0, NULL);
 }
 
 /* ---- events about nodes ---- */
