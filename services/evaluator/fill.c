@@ -104,7 +104,6 @@ static bool read_bytes(struct filling *self, struct view *out)
 	if (err == ERR_NOT_FOUND)
 		return read_from_nodes(self, out);
 
-	perch_unfollow(self->evaluator->client);
 	self->follows = false;
 	*out = view_of(self->bytes, size);
 	return err == ERR_OK ||

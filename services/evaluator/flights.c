@@ -15,7 +15,6 @@ enum {
 	STEP_HEAD_BYTES = 2 + 8 + 8,
 	STEP_VIEWS = 4,
 	STEP_BYTES_MAX = STEP_HEAD_BYTES + STEP_VIEWS * (1 + KEY_SIZE),
-	DAY_MINUTES = 24 * 60,
 };
 
 void flights_list_key(uint8_t out[FLIGHT_KEY_BYTES], enum flight_list list,
@@ -49,16 +48,10 @@ static struct view place_key(uint8_t out[FLIGHT_KEY_BYTES],
 static uint64_t offset_at(
 	const struct state *state, struct view name, uint64_t at)
 {
-	static const struct local_time utc = {.offset = OFFSET_UTC};
 	size_t port;
 
 	CHECK(state_port_find(state, name, &port));
-	struct local_date here = state_local_date(state, port, (time_ms)at);
-	struct local_date zero = local_date_at(&utc, (time_ms)at);
-	int64_t days = (here.weekday - zero.weekday + 8) % 7 - 1;
-
-	return (uint64_t)(OFFSET_UTC + days * DAY_MINUTES + here.minute -
-			  zero.minute);
+	return state_local_date(state, port, (time_ms)at).offset;
 }
 
 /* Read a port's report of a take-off, a landing or an empty pad. False: this is

@@ -10,6 +10,7 @@
 #include <sys/statvfs.h>
 
 #include "evaluator/evaluator.h"
+#include "store/block_log.h"
 
 enum { BLOCKS = 200, MANY = 7 };
 
@@ -167,6 +168,123 @@ TEST(no_state_is_stored_after_an_alarm)
 	execute_save(&t->evaluator, true);
 	assert_int_equal(snapshot_height(t), 1);
 	test_run_free(t);
+}
+
+/* ---- gaps ---- */
+
+/* Make blocks that the evaluator misses, and append them to a backup. `late`:
+ * milliseconds that tell two histories apart. */
+static void miss(struct test_run *t, const char *backup, int count,
+	time_ms late, bool forged)
+{
+	struct block_log *log;
+	uint64_t bad;
+	char why[200];
+
+	assert_int_equal(block_log_open(&log, backup, &bad, why), ERR_OK);
+	if (block_log_tip(log) < chain_tip(t->maker.chain).height)
+		block_log_reset(log, chain_tip(t->maker.chain).height);
+
+	for (int i = 0; i < count; i++) {
+		uint64_t height = chain_tip(t->maker.chain).height + 1;
+
+		put(t, forged);
+		struct block_ref block = build(
+			&t->maker, T0 + (time_ms)height * 10 + late, true);
+		block_log_append(log, height, block.bytes);
+	}
+	block_log_close(&log);
+}
+
+/* Let the evaluator go on after the last block of a backup, with a gap. */
+static void skip_to(struct test_run *t, const char *backup)
+{
+	static uint8_t bytes[LOG_BLOCK_MAX];
+	struct evaluator *evaluator = &t->evaluator;
+	struct replay *after = calloc(1, sizeof(*after));
+	uint8_t *state = malloc(state_save_bytes(t->maker.memory.state));
+	struct block_log *log;
+	struct block_ref head;
+	uint64_t bad;
+	size_t size;
+	char why[200];
+
+	assert_int_equal(block_log_open(&log, backup, &bad, why), ERR_OK);
+	assert_int_equal(
+		block_log_read(log, block_log_tip(log), bytes, &size), ERR_OK);
+	block_log_close(&log);
+	assert_int_equal(
+		block_open(&head, view_of(bytes, size), &t->genesis->network),
+		ERR_OK);
+
+	size = state_save(t->maker.memory.state, state);
+	assert_int_equal(replay_open(after, t->genesis, 0), ERR_OK);
+	assert_int_equal(
+		replay_restore(after, &head, view_of(state, size)), ERR_OK);
+	assert_true(signatures_wait(evaluator));
+	gaps_add(evaluator->archive, &evaluator->replay, after);
+	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, after);
+	archive_commit(evaluator->archive);
+	assert_int_equal(execute_load(evaluator, ARCHIVE_NEWEST), ERR_OK);
+
+	replay_close(after);
+	free(after);
+	free(state);
+}
+
+/* Check the heights of the gaps, such as "1-2 5-9 ". */
+static void expect_gaps(const struct test_run *t, const char *expected)
+{
+	struct history_gap gaps[HISTORY_GAPS_MAX];
+	size_t count = gaps_list(t->evaluator.archive, gaps);
+	char text[400] = "";
+
+	for (size_t i = 0; i < count; i++)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text),
+			"%d-%d ", (int)gaps[i].first, (int)gaps[i].last);
+	assert_string_equal(text, expected);
+}
+
+TEST(each_gap_is_named_and_another_history_fills_none)
+{
+	struct test_run *t = test_run_new();
+	char one[PATH_SIZE], other[PATH_SIZE];
+	struct archived_gap gap;
+
+	miss(t, path_of(one, t->directory, "one"), 3, 0, false);
+	skip_to(t, one);
+	assert_true(execute(t, false));
+	miss(t, path_of(other, t->directory, "other"), 2, 0, false);
+	skip_to(t, other);
+	expect_gaps(t, "1-3 5-6 ");
+	assert_true(gaps_next(t->evaluator.archive, 3, &gap));
+	assert_int_equal(gap.blocks.from, T0 + 40);
+	assert_int_equal(archive_since(t->evaluator.archive), T0 + 60);
+
+	/* This backup has another history in place of the first gap. */
+	struct test_run *fork = test_run_new();
+	char forked[PATH_SIZE];
+	miss(fork, path_of(forked, fork->directory, "forked"), 6, 1, false);
+	assert_false(fill_gaps(&t->evaluator, forked));
+	expect_gaps(t, "1-3 5-6 ");
+	test_run_free(fork);
+	test_run_free(t);
+}
+
+/* A quorum has signed these blocks, but a wallet has not signed its part. */
+TEST(a_backup_with_a_forged_transaction_fills_nothing)
+{
+	for (int forged = 0; forged <= 1; forged++) {
+		struct test_run *t = test_run_new();
+		char backup[PATH_SIZE];
+
+		assert_true(execute(t, false));
+		miss(t, path_of(backup, t->directory, "backup"), 3, 0, forged);
+		skip_to(t, backup);
+		assert_int_equal(fill_gaps(&t->evaluator, backup), !forged);
+		expect_gaps(t, forged ? "2-4 " : "");
+		test_run_free(t);
+	}
 }
 
 /* Archive three changes of ALICE's reservations: two at EAST, one at WEST. */

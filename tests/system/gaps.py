@@ -1,0 +1,240 @@
+#!/usr/bin/env python3
+"""tests/system/gaps.py -- the nodes delete blocks that an evaluator, a
+controller, an observer and perch-web have not read. All go on, and a backup fills
+the gap.
+
+A second evaluator is never off. After the filling, the first one must answer as
+that one does.
+"""
+import glob
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import urllib.error
+import urllib.request
+
+sys.path.insert(0, sys.path[0] + "/../support")
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from flight_logs import flight_log  # noqa: E402
+from pruning import LOG_BYTES, fill, keep_blocks  # noqa: E402
+
+KEPT = 20
+CONTRACT = os.path.join(BIN, "perch-contract")
+
+
+def reserve(c, hours, *words):
+    return c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
+                    "--from", "+%dh" % hours, *words)["receipts"][0][
+                        "reservation"]
+
+
+def backup(c, name):
+    path = os.path.join(c.base, name)
+    c.run_node(c.json["nodes"][0]["name"], "backup", path)
+    return path
+
+
+def prune(c):
+    """Let the node store two states, and delete its first file."""
+    keep_blocks(c, KEPT)
+    fill(c, 3 * KEPT * 60000)
+
+
+def statement(c, *words):
+    """Return the exit codes and the rows of the months that have a line."""
+    codes, rows = set(), []
+    for month in sorted({time.strftime("%Y-%m", time.gmtime(c.began + ahead))
+                         for ahead in (0, 86400)}):
+        code, out, _ = c.try_wallet("alice", "statement", "--month", month,
+                                    *words)
+        codes.add(code)
+        rows += map(json.loads, out.splitlines())
+    return codes, rows
+
+
+def answers(c, *words):
+    """Return all that an evaluator says about alice."""
+    moves = c.wallet_rows("alice", "history", *words)
+    codes, rows = statement(c, *words)
+    return ([dict(move, sequence=0) for move in moves], codes,
+            [row for row in rows if "price" in row],
+            flight_log(c, "alice", *words))
+
+
+def fill_from(c, path, *more):
+    code, out, err = run(CONTRACT, "--config", c.conf("contract"), "--fill",
+                         path, *more, seconds=300)
+    return code, out + err
+
+
+def files_of(path):
+    return {name: (os.stat(name).st_ino, os.stat(name).st_mtime_ns)
+            for name in glob.glob(path + "/**", recursive=True)}
+
+
+def check_gap(c, ended, kept, first):
+    """Each answer names the gap, and guesses nothing."""
+    until(lambda: "but for its gaps" in c.log("contract"), 60, "the evaluator")
+    blocks = re.search(r"lacks the (blocks (\d+) to \d+), from 2\S+ to 2",
+                       c.log("contract"))
+    expect(int(blocks[2]) == first and "delete its" not in c.log("contract"),
+           c.log("contract"))
+
+    code, out, err = c.try_wallet("alice", "history", ended)
+    expect(code == 0 and blocks[1] in err and
+           json.loads(out.splitlines()[-1])["to"] == "unknown", out + err)
+    expect(blocks[1] in c.wallet("alice", "status", ended, code=3)["text"], "")
+    expect(c.wallet("alice", "status", kept)["code"] == "confirmed", kept)
+
+    codes, rows = statement(c)
+    payments = {row["reservation"]: row["payment"]
+                for row in rows if "price" in row}
+    expect(codes == {3} and blocks[1] in rows[-1]["text"], rows)
+    expect([payments[ended], payments[kept]] == ["unknown", "open"], rows)
+
+    lines = flight_log(c, "alice", code=3)
+    states = {line["reservation"]: line["state"] for line in lines}
+    expect([states[ended], states[kept]] == ["unknown", "confirmed"], lines)
+    expect(lines[-1]["state"] == "gap" and blocks[1] in lines[-1]["note"], lines)
+    flight_log(c, "alice", "--to", "2020-01-01")
+
+
+def refuse_backups(c, short, whole):
+    with Cluster(nodes=1) as other:
+        for hours in range(1, 9):
+            reserve(other, hours)
+        code, text = fill_from(c, backup(other, "foreign"))
+    expect(code == 1 and "another network" in text, text)
+
+    damaged = os.path.join(c.base, "damaged")
+    shutil.copytree(whole, damaged)
+    with open(min(glob.glob(damaged + "/log/*.log")), "r+b") as file:
+        file.seek(LOG_BYTES // 2)
+        file.write(b"rot")
+
+    for path, cause in ((short, "is not in the backup"), (damaged, "damaged"),
+                        (c.base + "/none", "cannot be opened")):
+        code, text = fill_from(c, path)
+        expect(code == 1 and cause in text and "is filled" not in text, text)
+    expect(not os.path.exists(c.base + "/none"), "a directory was made")
+
+
+def kill_a_filling(c, whole):
+    with subprocess.Popen([CONTRACT, "--config", c.conf("contract"), "--fill",
+                           whole], stderr=subprocess.PIPE, text=True) as child:
+        line = child.stderr.readline()
+        while line and "is filled" not in line:
+            line = child.stderr.readline()
+        child.kill()
+    expect(line, "no progress")
+
+
+def an_evaluator_was_off():
+    with Cluster(nodes=1) as c:
+        c.began = time.time()
+        address = "tcp://127.0.0.1:%d" % c.free_ports(1)
+        c.start("second", CONTRACT, "--config", c.conf("contract"), "--data",
+                c.base + "/second", "--request", address)
+        second = ("--evaluator", c.public_key("contract") + "@" + address)
+        c.wallet("naha", "set-price", "--port", "naha", "--name", "base",
+                 "--currency", "JPY", "--price", "1000")
+        ended, kept, moved = (reserve(c, hours) for hours in (2, 3, 4))
+        first = c.wallet_rows("alice", "history", moved)[0]["height"] + 1
+        c.script("stop", "contract")
+
+        c.wallet("alice", "cancel", ended, *second)
+        c.wallet("alice", "amend", moved, "--from", "+5h", *second)
+        brief, late, changed, _ = (reserve(c, hours, *second)
+                                   for hours in (6, 7, 8, 9))
+        short = backup(c, "short")
+        fill(c, LOG_BYTES + (LOG_BYTES >> 3))
+        c.wallet("alice", "cancel", brief, *second)
+        whole = backup(c, "whole")  # the node has the rest of the gap
+        prune(c)
+
+        c.script("restart", "contract")
+        check_gap(c, ended, kept, first)
+        c.wallet("alice", "cancel", late)
+        c.wallet("alice", "amend", changed, "--from", "+10h")
+        c.wallet_rows("alice", "history")
+        c.script("stop", "contract")
+
+        untouched = files_of(whole)
+        refuse_backups(c, short, whole)
+        kill_a_filling(c, whole)
+        c.script("restart", "contract")
+        until(lambda: c.try_wallet("alice", "history")[0] == 0, 30, "answers")
+        states = {line["reservation"]: line["state"] for line in flight_log(
+            c, "alice", code=c.try_wallet("alice", "status", brief)[0])}
+        expect(states[ended] == "cancelled" and
+               states[brief] in ("unknown", "cancelled"), states)
+
+        for is_new in False, True:
+            c.script("stop", "contract")
+            if is_new:
+                shutil.rmtree(os.path.join(c.dir, "data", "contract"))
+                c.script("restart", "contract")
+                until(lambda: "the blocks 1 to" in c.log("contract"), 30, "gap")
+                c.script("stop", "contract")
+            code, text = fill_from(c, whole)
+            expect(code == 0 and "has no gap" in text, text)
+            c.script("restart", "contract")
+            until(lambda: c.try_wallet("alice", "history")[0] == 0, 30, "up")
+            for mine, theirs in zip(answers(c), answers(c, *second)):
+                expect(mine == theirs, "%s\n%s" % (mine, theirs))
+        expect(files_of(whole) == untouched, "the backup was changed")
+
+
+def get(url):
+    try:
+        with urllib.request.urlopen(url, timeout=20) as answer:
+            return answer.status, json.load(answer)
+    except urllib.error.HTTPError as error:
+        return error.code, None
+    except OSError:
+        return 0, None
+
+
+def readers_were_cut_off():
+    with Cluster(nodes=1, controllers="sim", speed=30) as c:
+        address = "127.0.0.1:%d" % c.free_ports(1)
+        c.start("web", os.path.join(BIN, "perch-web"), "--config",
+                c.conf("observer"), "--listen", address)
+        url = "http://%s/api/v1/blocks?limit=1&from=" % address
+        c.start("blocks", os.path.join(BIN, "perch-observer"), "--config",
+                c.conf("observer"), "--follow", "block", "--from", "1")
+        until(lambda: c.log_rows("blocks"), 30, "the observer's first block")
+        c.wait_rows("naha", event="sure", sure=True)
+        reserve(c, 2)
+        until(lambda: get("http://%s/healthz" % address)[0] == 200, 30, "web")
+
+        paused = [c.pid("contract"), c.pid("naha"),
+                  c.processes["web"].pid, c.processes["blocks"].pid]
+        try:
+            for pid in paused:
+                os.kill(pid, signal.SIGSTOP)
+            keep_blocks(c, KEPT)  # the restart drops what is on its way
+            fill(c, LOG_BYTES + (LOG_BYTES >> 3))
+        finally:
+            for pid in paused:
+                os.kill(pid, signal.SIGCONT)
+
+        until(lambda: "but for its gaps" in c.log("contract"), 60, "evaluator")
+        with c.lines("bob", "fly", "--from", "naha", "--to", "haneda"):
+            c.wait_rows("naha", event="final", op="departed")
+
+        height = c.wallet_rows("bob", "history")[-1]["height"]
+        until(lambda: get(url + str(height))[1] not in (None, {"blocks": []}),
+              30, "the newest block from perch-web")
+        expect(get(url + "500")[0] == 410, "a deleted block")
+        c.wait_rows("blocks", height=height)
+        expect("no node that answers has block" in c.log("blocks"), "a word")
+
+
+if __name__ == "__main__":
+    main(an_evaluator_was_off, readers_were_cut_off)
