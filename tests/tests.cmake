@@ -169,7 +169,7 @@ set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 set_tests_properties(system_bft system_crash system_engines system_lab_links
 	system_members system_operating system_policy system_session system_undone attack_false_timetable
 	PROPERTIES LABELS "system;long")
-set_tests_properties(system_healthy system_invalid_messages system_power_cut
+set_tests_properties(system_healthy system_hours system_invalid_messages system_power_cut
 	system_settings system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
 set_property(TEST system_session system_undone APPEND PROPERTY LABELS threads)
@@ -336,3 +336,10 @@ add_executable(perch-bench-day
 target_link_libraries(perch-bench-day perch_support perch_node)
 add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/tests/bench/policy.c)
 target_link_libraries(perch-bench-policy perch_contract)
+# Valgrind cannot run a program with a sanitizer, or of another processor.
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT CMAKE_CROSSCOMPILING)
+	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/tests/bench/policy.sh
+		--check $<TARGET_FILE:perch-bench-policy>)
+	set_tests_properties(bench_policy PROPERTIES LABELS "system;long"
+		SKIP_RETURN_CODE 77)
+endif()

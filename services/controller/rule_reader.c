@@ -5,7 +5,7 @@
 #include <perch/policy.h>
 
 #include "contract/contract.h"
-#include "contract/expression.h"
+#include "contract/hours.h"
 
 enum { ASK_AGAIN_MS = 2000 };
 
@@ -21,14 +21,14 @@ void rule_reader_step(struct rule_reader *reader, struct perch *client,
 
 /* Return the bits of the weather that a rule reads. A rule that does not parse
  * is of a later release, and may read anything. */
-static unsigned weather_read(const struct perch_clause *rule)
+static unsigned weather_bits(struct view rule)
 {
 	struct expression expression;
 	struct expression_error error;
-	uint32_t fields = expression_parse(&expression, &error,
-				  view_text(rule->expression), EXPRESSION_RULE)
-				  ? expression.fields
-				  : FIELDS_WEATHER;
+	uint32_t fields =
+		expression_parse(&expression, &error, rule, EXPRESSION_RULE)
+			? expression.fields
+			: FIELDS_WEATHER;
 
 	return (fields & FIELDS_WEATHER) >> FIELD_WIND;
 }
@@ -46,7 +46,17 @@ bool rule_reader_on_answer(struct rule_reader *reader, struct core_event *out,
 	const struct perch_weather *last = &policy->weather;
 	reader->height = 0;
 	for (size_t i = 0; i < policy->rules_count; i++)
-		out->weather_fields |= weather_read(&policy->rules[i]);
+		out->weather_fields |=
+			weather_bits(view_text(policy->rules[i].expression));
+	for (size_t i = 0; i < policy->hours_count; i++) {
+		struct view when =
+			hours_split(view_text(policy->hours[i].expression))
+				.when;
+
+		if (when.size > 0)
+			out->weather_fields |= weather_bits(when);
+	}
+
 	out->needs_weather = out->weather_fields != 0;
 	out->weather = (struct core_weather){last->measured, last->has,
 		{last->wind, last->gust, last->rain, last->visibility}};

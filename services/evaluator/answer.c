@@ -272,6 +272,21 @@ static enum err on_policy(struct evaluator *evaluator,
 	return ERR_OK;
 }
 
+/* An idle ledger makes no block, so its time may be of another day. */
+static enum err on_week(struct evaluator *evaluator, const struct query *query,
+	struct wire_writer *out)
+{
+	const struct state *state = evaluator->newest->state;
+	struct week found = {.as_of = answer_as_of(evaluator)};
+	size_t port;
+
+	if (!state_port_find(state, query->week.port, &port))
+		return ERR_NOT_FOUND;
+	state_week(state, port, clock_wall(), &found);
+	week_write(out, &found);
+	return ERR_OK;
+}
+
 static enum err on_rule_trial(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
@@ -317,6 +332,7 @@ static const struct {
 	{MESSAGE_LOCATIONS_QUERY, MESSAGE_LOCATIONS, on_locations},
 	{MESSAGE_AIRCRAFT_QUERY, MESSAGE_AIRCRAFT_OWNER, on_aircraft},
 	{MESSAGE_POLICY_QUERY, MESSAGE_POLICY_ANSWER, on_policy},
+	{MESSAGE_WEEK_QUERY, MESSAGE_WEEK, on_week},
 	{MESSAGE_RULE_TRIAL_QUERY, MESSAGE_RULE_TRIAL, on_rule_trial},
 	{MESSAGE_QUOTE_QUERY, MESSAGE_QUOTE_ANSWER, on_quote},
 	{MESSAGE_STATEMENT_QUERY, MESSAGE_STATEMENT, charges_answer},

@@ -56,6 +56,8 @@ static const char *verb_of(const struct perch_op *op)
 		[PERCH_OP_LEND_AIRCRAFT] = "lent or took back an aircraft",
 		[PERCH_OP_SET_PORT_RULE] = "set the rule",
 		[PERCH_OP_SET_PRICE] = "set the price",
+		[PERCH_OP_SET_HOURS] = "set the hours",
+		[PERCH_OP_SET_HOLIDAYS] = "changed the holidays of",
 		[PERCH_OP_SET_LOCAL_TIME] = "set the local time of",
 		[PERCH_OP_SET_NOTICE] = "set the notice of a port",
 		[PERCH_OP_REPORT_WEATHER] = "reported the weather at",
@@ -67,6 +69,8 @@ static const char *verb_of(const struct perch_op *op)
 		return "removed the rule";
 	if (kind == PERCH_OP_SET_PRICE && op->formula[0] == '\0')
 		return "removed the price";
+	if (kind == PERCH_OP_SET_HOURS && op->hours[0] == '\0')
+		return "removed the hours";
 	if (kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] == '\0')
 		return "reported as usable:";
 	return verbs[kind < sizeof(verbs) / sizeof(verbs[0]) ? kind : 0];
@@ -160,7 +164,8 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 	write_policy(outcome, also, sizeof(also));
 
 	if (op->kind == PERCH_OP_SET_PORT_RULE ||
-		op->kind == PERCH_OP_SET_PRICE)
+		op->kind == PERCH_OP_SET_PRICE ||
+		op->kind == PERCH_OP_SET_HOURS)
 		snprintf(where, sizeof(where), " %s/%s", port, op->name);
 	else if (end > 0)
 		snprintf(where, sizeof(where), " %s/%s %s-%s", port, pad,

@@ -182,7 +182,9 @@ bool lookup_has_rules(struct wallet *wallet, const char *port)
 	return perch_ask_policy(wallet->client, port, &request) == PERCH_OK &&
 	       wallet_wait(wallet, request, &event) &&
 	       event.type == PERCH_EVENT_POLICY &&
-	       event.policy->policy.rules_count > 0;
+	       event.policy->policy.rules_count +
+			       event.policy->policy.hours_count >
+		       0;
 }
 
 /* True if the pad is open in the window, and the answer has no reservation of

@@ -74,17 +74,10 @@ const char *policy_format_time(
 	return out;
 }
 
-/* Return when a day like 2027-01-01 begins at the port, or -1: it is no day. */
-static int64_t day_begins(const struct perch_policy *policy, const char *day)
+struct local_time policy_local_time(const struct perch_policy *policy)
 {
 	struct offset_change changes[OFFSET_CHANGES_MAX];
 	struct local_time local = {.is_set = false};
-	char text[32];
-	time_ms noon;
-
-	snprintf(text, sizeof(text), "%sT12:00:00Z", day);
-	if (utc_parse(text, &noon) != ERR_OK)
-		return -1;
 
 	for (size_t i = 0; i < policy->changes_count; i++)
 		changes[i] =
@@ -92,6 +85,19 @@ static int64_t day_begins(const struct perch_policy *policy, const char *day)
 				policy->changes[i].offset};
 	(void)local_time_set(
 		&local, policy->offset, changes, policy->changes_count);
+	return local;
+}
+
+/* Return when a day like 2027-01-01 begins at the port, or -1: it is no day. */
+static int64_t day_begins(const struct perch_policy *policy, const char *day)
+{
+	struct local_time local = policy_local_time(policy);
+	char text[32];
+	time_ms noon;
+
+	snprintf(text, sizeof(text), "%sT12:00:00Z", day);
+	if (utc_parse(text, &noon) != ERR_OK)
+		return -1;
 
 	noon -= ((int)offset_at(policy, noon) - PERCH_OFFSET_UTC) *
 		LOCAL_MINUTE_MS;
@@ -161,9 +167,18 @@ void policy_refuse_at(const struct wallet *wallet, const char *option,
 	exit(EXIT_USAGE);
 }
 
+void policy_refuse_names(const struct wallet *wallet)
+{
+	wallet_refuse(wallet, "--port --name --pad --text --text-ja",
+		"names are 1 to 32 letters, digits, _ or -; a text has "
+		"110 bytes at most, a Japanese one 150 (50 characters)",
+		"名前は英数字と _ - で1から32文字、--text は110バイト、"
+		"--text-ja は150バイト(50文字)までです");
+}
+
 const char *policy_expression(const struct wallet *wallet, const char *name)
 {
-	static char line[HOURS_TEXT_SIZE];
+	static char line[POLICY_TEXT_SIZE];
 	const char *text = wallet_text(wallet, name);
 	size_t used = 0;
 	if (text == NULL)
@@ -195,8 +210,6 @@ uint32_t policy_parse(const struct wallet *wallet, const char *option,
 static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 	const struct clause_change *change)
 {
-	uint32_t timed = FIELDS_CALENDAR | FIELD_BIT(START) | FIELDS_COUNTS |
-			 FIELDS_OWN_COUNTS | FIELD_BIT(WEEK_HOURS);
 	if ((change->fields & (FIELD_SET(CLASS, MASS) | FIELD_BIT(MOVEMENT))) !=
 		0)
 		fputs(wallet_localize(wallet,
@@ -218,7 +231,7 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 			stderr);
 
 	if (!policy->has_local_time &&
-		((change->fields & timed) != 0 || change->from != 0))
+		((change->fields & FIELDS_LOCAL) != 0 || change->from != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"%s has no local time, so its hours and days "
@@ -266,7 +279,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	change->port = wallet_text(wallet, "port");
 	change->pad = wallet_text(wallet, "pad");
 
-	if (change->expression != NULL)
+	if (change->expression != NULL && change->use != EXPRESSION_HOURS)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
 	wallet_open(wallet, needs);

@@ -10,8 +10,11 @@
 
 /* ---- policy.c: setting a rule or a price ---- */
 
-/* The settings that `set-rule` and `set-price` share, as far as they are read.
- */
+/* Room for a text that is too long, so that its end can be marked. */
+enum { POLICY_TEXT_SIZE = 2 * EXPRESSION_BYTES_MAX };
+
+/* The settings that `set-rule`, `set-price` and `set-hours` share, as far as
+ * they are read. */
 struct clause_change {
 	enum expression_use use;
 	const char *port, *name, *pad;
@@ -36,6 +39,8 @@ uint32_t policy_parse(const struct wallet *wallet, const char *option,
 /* Print what is wrong with a setting, mark the place in its text, and exit. */
 _Noreturn void policy_refuse_at(const struct wallet *wallet, const char *option,
 	const char *why, const char *text, struct text_span span);
+/* Print the limits of the names and texts of a rule or of hours, and exit. */
+_Noreturn void policy_refuse_names(const struct wallet *wallet);
 /* Return the language of expressions, for --help. */
 const char *policy_help(void);
 /* Ask the evaluator for a port's policy, which is valid until the next request.
@@ -46,20 +51,32 @@ int policy_ask(struct wallet *wallet, const char *port,
  * Return as above. */
 int policy_await(struct wallet *wallet, enum perch_err err,
 	const uint64_t *request, struct perch_event *event);
+struct local_time policy_local_time(const struct perch_policy *policy);
 /* Format a moment as the port's clock shows it: "2027-01-01 00:00 +09:00". */
 const char *policy_format_time(
 	char out[64], const struct perch_policy *policy, int64_t time);
 /* Format an offset as "+09:00". */
 const char *policy_format_offset(char out[16], unsigned offset);
 
-/* ---- hours.c ---- */
+/* ---- opening hours: spelling.c, verb_set_hours.c, print_week.c ---- */
 
-enum { HOURS_TEXT_SIZE = 2 * EXPRESSION_BYTES_MAX };
-/* Write the condition that is true outside opening hours like "mon-fri
- * 06:00-22:00, sat 09:00-12:00". It is empty if the port never closes, and may
- * be too long for a rule. False: `error` is the word that is wrong. */
-bool hours_closed(
-	char out[HOURS_TEXT_SIZE], struct text_span *error, const char *hours);
+/* Write hours like "daily 9:00-12:00 13:00-17:00" in OpenStreetMap's notation,
+ * as far as their words have one meaning. Return `out`. */
+const char *hours_spell(char out[POLICY_TEXT_SIZE], const char *hours);
+/* Set, try or remove hours by the settings of `set-hours`, which `set-rule`
+ * has, too. Return the exit code. */
+int hours_run(struct wallet *wallet);
+/* Send a change of hours that policy_prepare has read. Return the exit code. */
+int hours_submit(struct wallet *wallet, const struct clause_change *change);
+/* Print the holidays of a port, and when it is open. */
+void policy_print_week(const struct wallet *wallet,
+	const struct perch_policy *policy, const struct perch_week *week);
+
+/* ---- trial.c ---- */
+
+/* List the reservations that a rule or hours would have refused. Return the
+ * exit code. */
+int policy_try(struct wallet *wallet, const struct clause_change *change);
 
 /* ---- print_policy.c: the parts of a receipt about rules and prices ---- */
 

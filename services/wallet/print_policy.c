@@ -26,6 +26,11 @@ static const char *cure_for(const struct wallet *wallet, const char *field)
 			"perch-wallet register-aircraft SERIAL --class N "
 			"--mass MASS で登録した機体を --aircraft "
 			"で指定してください");
+	if (strcmp(field, "holiday") == 0)
+		return wallet_localize(wallet,
+			"the holidays of that year are missing; ask the port",
+			"その年の祝日が未登録です。ポートに問い合わせてくださ"
+			"い");
 	if (strcmp(field, "result") == 0)
 		return wallet_localize(wallet,
 			"it divides by zero or is too large; tell the port",

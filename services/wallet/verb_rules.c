@@ -1,9 +1,11 @@
-/* wallet/verb_rules.c -- `rules`: list a port's own rules and prices. */
+/* wallet/verb_rules.c -- `rules`: list a port's hours, rules and prices, and
+ * its coming week. */
 #include "policy.h"
 #include "quote.h"
 
 #include <stdio.h>
 
+#include "contract/hours.h"
 #include "overview/describe.h"
 #include "service/output.h"
 
@@ -12,17 +14,39 @@ static const struct setting own[] = {
 	{0},
 };
 
+static void print_hours(const struct wallet *wallet, const char *text)
+{
+	struct hours_parts parts = hours_split(view_text(text));
+
+	output_line("  %s %.*s", wallet_localize(wallet, "open", "時間:"),
+		(int)parts.open.size, text);
+	if (parts.when.size > 0)
+		output_line("  %s %s",
+			wallet_localize(
+				wallet, "for requests with", "対象の条件:"),
+			(const char *)parts.when.data);
+}
+
 static void print_clause(const struct wallet *wallet,
 	const struct perch_policy *policy, const struct perch_clause *clause,
-	bool is_rule)
+	enum expression_use use)
 {
 	char when[64];
-	if (is_rule) {
+
+	if (use != EXPRESSION_PRICE)
 		output_line("%s %s: %s",
-			wallet_localize(wallet, "rule", "規則"), clause->name,
+			use == EXPRESSION_HOURS
+				? wallet_localize(
+					  wallet, "opening hours", "運用時間")
+				: wallet_localize(wallet, "rule", "規則"),
+			clause->name,
 			wallet->japanese && clause->text_ja[0] != '\0'
 				? clause->text_ja
 				: clause->text);
+
+	if (use == EXPRESSION_HOURS) {
+		print_hours(wallet, clause->expression);
+	} else if (use == EXPRESSION_RULE) {
 		output_line("  %s %s",
 			wallet_localize(
 				wallet, "refuses when", "拒否する条件:"),
@@ -99,13 +123,19 @@ static void print_policy(
 						  " (登録済みの最後)"));
 	}
 
-	if (policy->rules_count + policy->prices_count == 0)
+	if (policy->hours_count + policy->rules_count + policy->prices_count ==
+		0)
 		puts(wallet_localize(wallet, "no rules and no prices",
 			"規則も料金もありません"));
+	for (size_t i = 0; i < policy->hours_count; i++)
+		print_clause(
+			wallet, policy, &policy->hours[i], EXPRESSION_HOURS);
 	for (size_t i = 0; i < policy->rules_count; i++)
-		print_clause(wallet, policy, &policy->rules[i], true);
+		print_clause(
+			wallet, policy, &policy->rules[i], EXPRESSION_RULE);
 	for (size_t i = 0; i < policy->prices_count; i++)
-		print_clause(wallet, policy, &policy->prices[i], false);
+		print_clause(
+			wallet, policy, &policy->prices[i], EXPRESSION_PRICE);
 	if (policy->prices_count > 0 || policy->notice > 0) {
 		puts(wallet_localize(wallet,
 			"terms: a no-show pays all; an overstay pays like an "
@@ -116,19 +146,47 @@ static void print_policy(
 	print_weather(wallet, policy);
 }
 
-static void print_json(const struct perch_policy_answer *answer)
+static void print_json(
+	const struct perch_policy_answer *answer, const struct perch_week *week)
 {
 	const struct perch_policy *policy = &answer->policy;
 	struct json json = wallet_json();
 	json_text(&json, "port", policy->port);
 	wallet_json_as_of(&json, &answer->as_of);
 	describe_policy(&json, policy);
+	describe_week(&json, week);
 	wallet_json_print(&json);
+}
+
+static int print_all(struct wallet *wallet, const char *port)
+{
+	static struct perch_week week; /* the next request ends an answer */
+	const struct perch_policy_answer *answer;
+	struct perch_event event;
+	uint64_t request;
+
+	int code = policy_await(wallet,
+		perch_ask_week(wallet->client, port, &request), &request,
+		&event);
+	if (code != EXIT_GRANTED)
+		return code;
+	week = *event.week;
+
+	code = policy_ask(wallet, port, &answer);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	if (wallet->json) {
+		print_json(answer, &week);
+	} else {
+		print_policy(wallet, &answer->policy);
+		policy_print_week(wallet, &answer->policy, &week);
+	}
+	return EXIT_GRANTED;
 }
 
 static int run_verb(struct wallet *wallet)
 {
-	const struct perch_policy_answer *answer;
 	const char *port = wallet->options.arg_count == 1
 				   ? wallet->options.args[0]
 				   : wallet_text(wallet, "port");
@@ -141,20 +199,17 @@ static int run_verb(struct wallet *wallet)
 
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
-	int code = policy_ask(wallet, port, &answer);
-	if (code == EXIT_GRANTED && wallet->json)
-		print_json(answer);
-	else if (code == EXIT_GRANTED)
-		print_policy(wallet, &answer->policy);
-	return wallet_close(wallet, code);
+	return wallet_close(wallet, print_all(wallet, port));
 }
 
 const struct verb verb_rules = {
 	.name = "rules",
 	.group = GROUP_ASK,
-	.summary = "list a port's own rules and prices",
-	.doc = "List the rules and prices of a port, with its local time and "
-	       "the weather that it has reported last. `perch-wallet set-rule "
+	.summary = "list a port's hours, rules and prices",
+	.doc = "List the opening hours, rules and prices of a port, with its "
+	       "local time, its holidays and "
+	       "the weather that it has reported last. Then print when it is "
+	       "open on the next seven days. `perch-wallet set-rule "
 	       "--help` explains the expressions.",
 	.words = "[PORT]",
 	.settings = own,

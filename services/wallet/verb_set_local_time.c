@@ -140,7 +140,7 @@ const struct verb verb_set_local_time = {
 	       "Without it, they use UTC. The ledger keeps the offset and its "
 	       "next 16 changes: with summer time, that is 8 years. The port's "
 	       "controller or the authority must sign this; only the authority "
-	       "if it has set a rule or a price there.",
+	       "if it has set hours, a rule or a price there.",
 	.examples =
 		"  perch-wallet set-local-time --port haneda --zone Asia/Tokyo",
 	.settings = own,

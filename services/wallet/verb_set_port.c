@@ -11,7 +11,7 @@ static const struct setting own[] = {
 		"the one that it has; A/A gives it its own"},
 	{"at", "LAT,LON",
 		"latitude and longitude in degrees, like 35.5494,139.7798, for "
-		"maps"},
+		"maps and for daylight"},
 	{"lead", "TIME", "how long before its start a slot must be reserved"},
 	{"before", "TIME", "time that a pad stays free before a reservation"},
 	{"after", "TIME", "time that a pad stays free after a reservation"},
@@ -59,7 +59,8 @@ const struct verb verb_set_port = {
 	       "them would conflict. Use close-pad to take a pad out of "
 	       "service. Restart the port's controller after you have added "
 	       "pads. The authority must sign this. The port's controller can "
-	       "sign it, too, if you give only --at.",
+	       "sign it, too, if you give only --at, and if no rule of the "
+	       "authority reads the sun there.",
 	.examples = "  perch-wallet set-port --name naha --pads C/north "
 		    "--after 2m \\\n"
 		    "      --config authority.conf\n"

@@ -55,7 +55,7 @@ paths:
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/policies/{port}:
     get:
-      summary: A port's own rules and prices, its local time and its weather
+      summary: A port's hours, rules and prices, its local time, holidays and weather, and its coming week
       description: schemas/policy.md explains the expressions.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}}
@@ -65,11 +65,11 @@ paths:
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/forbidden:
     get:
-      summary: Times in which a port's rule refuses every request of tier 0
+      summary: Times in which a port's hours or rules refuse every request of tier 0
       description: >-
         Only the calendar counts here, not the traffic, the aircraft or the weather. So a
         rule can refuse at other times, too. A port's times change only with a granted
-        `set_port_rule` or `set_local_time`: ask again after a block that has one.
+        `set_port_rule`, `set_hours`, `set_holidays`, `set_location` or `set_local_time`: ask again after a block that has one.
       parameters:
         - {name: port, in: query, schema: {type: string}, description: "one port; default: all"}
         - {name: from, in: query, schema: {type: integer}, description: "default: now"}
@@ -303,7 +303,7 @@ components:
         application/json:
           schema:
             type: object
-            required: [as_of, port, has_local_time, offset, changes, rules, prices]
+            required: [as_of, port, has_local_time, offset, changes, hours, rules, prices, holidays, authority_holidays, week]
             properties:
               as_of: {$ref: "#/components/schemas/AsOf"}
               port: {type: string}
@@ -313,6 +313,29 @@ components:
                 type: array
                 description: changes of the offset, in order of time
                 items: {type: object, required: [at, offset], properties: {at: {type: integer}, offset: {type: integer}}}
+              holidays: {type: array, items: {type: string}, description: "those of the port's controller, like 2027-01-01"}
+              authority_holidays: {type: array, items: {type: string}}
+              week:
+                type: object
+                description: when neither hours nor a rule refuses every request of tier 0, on seven local days from today on
+                required: [days, pads, lacking_year]
+                properties:
+                  days: {type: array, items: {type: integer}, description: "the start of each day, and the end of the last one"}
+                  lacking_year: {type: integer, description: "not 0: the holidays of this year are needed within 90 days, and missing"}
+                  pads:
+                    type: array
+                    items:
+                      type: object
+                      required: [pad, until, open]
+                      properties:
+                        pad: {type: string, description: "empty: each pad that is not listed"}
+                        until: {type: integer, description: "the end of the week, or of what 64 times can describe"}
+                        open:
+                          type: array
+                          items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}
+              hours:
+                type: array
+                items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [open, when, text, text_ja]}]}
               rules:
                 type: array
                 items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [when, text, text_ja]}]}
@@ -331,7 +354,7 @@ components:
                   rain: {type: integer, description: mm/h}
                   visibility: {type: integer, description: m}
     Forbidden:
-      description: the rules that forbid a time, in order of port and name
+      description: the hours and then the rules of each port that forbid a time, in order of port and name
       content:
         application/json:
           schema:
@@ -454,11 +477,12 @@ components:
         incursions: {type: integer}
     Clause:
       type: object
-      description: a rule or a price of a port
+      description: opening hours, a rule or a price of a port
       required: [name, pad, from, until, by_authority]
       properties:
         name: {type: string}
-        when: {type: string, description: "of a rule: it refuses if this is true, or has no value"}
+        open: {type: string, description: "of hours: in the notation of OpenStreetMap's opening_hours"}
+        when: {type: string, description: "of a rule: it refuses if this is true, or has no value. Of hours: the requests that they are for; empty: all"}
         text: {type: string, description: "of a rule: its owner's words"}
         text_ja: {type: string, description: "the same in Japanese, or empty"}
         formula: {type: string, description: of a price}

@@ -14,7 +14,8 @@ enum {
 	RANGE_MS_MAX = 24 * 60 * 60 * 1000,
 	/* A rule changes its value only at whole minutes, so it forbids at most
 	 * every second one. */
-	PORT_TIMES_MAX = POLICY_RECORD_RULES_MAX * (24 * 60 / 2 + 1),
+	PORT_TIMES_MAX = (POLICY_RECORD_HOURS_MAX + POLICY_RECORD_RULES_MAX) *
+			 (24 * 60 / 2 + 1),
 	/* An answer ends with the port that reaches one of these numbers. */
 	ANSWER_PORTS_MAX = 128, /* ports that have rules */
 	ANSWER_TIMES_MAX = 4096,
@@ -22,17 +23,25 @@ enum {
 
 void serve_policy(struct exchange *exchange)
 {
-	struct policy_record record;
-	struct perch_policy policy;
+	static struct policy_record record;
+	static struct perch_policy policy;
+	static struct week found;
+	static struct perch_week week;
+	const struct state *state = exchange->web->replay.state;
 	size_t port;
 	struct json *json = json_start();
 	if (!put_as_of(exchange, json) ||
 		!find_port(exchange, exchange->rest, &port))
 		return;
-	state_policy_at(exchange->web->replay.state, port, &record);
+
+	state_policy_at(state, port, &record);
 	policy_record_export(&policy, &record);
+	state_week(state, port, clock_wall(), &found);
+	week_export(&week, &found);
+
 	json_text(json, "port", policy.port);
 	describe_policy(json, &policy);
+	describe_week(json, &week);
 	http_json(exchange, MHD_HTTP_OK, json);
 }
 
@@ -42,7 +51,11 @@ void serve_policy(struct exchange *exchange)
 static size_t put_rule(struct json *json, const struct policy_record *policy,
 	const struct forbidden *times, size_t count)
 {
-	const struct clause *rule = &policy->rules[times[0].rule];
+	size_t place = times[0].rule;
+	const struct clause *rule =
+		place < policy->hours_count
+			? &policy->hours[place]
+			: &policy->rules[place - policy->hours_count];
 	size_t i = 0;
 
 	json_object(json, NULL);
@@ -78,7 +91,7 @@ static size_t put_rules(struct json *json, const struct state *state,
 		total < ANSWER_TIMES_MAX;
 		port++) {
 		if (!state_policy_at(state, port, &policy) ||
-			policy.rules_count == 0)
+			policy.hours_count + policy.rules_count == 0)
 			continue;
 
 		size_t count = state_forbidden(

@@ -9,7 +9,7 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "contract/expression.h"
+#include "contract/opening_hours.h"
 #include "contract/refusal.h"
 #include "overview/ahead.h"
 #include "overview/crowd.h"
@@ -354,16 +354,15 @@ void serve_reservation(struct exchange *exchange)
 
 /* ---- refusals ---- */
 
-static void put_faults(struct json *json)
+static void put_faults(
+	struct json *json, const struct fault_words *faults, size_t count)
 {
-	json_object(json, "faults");
-	for (size_t i = 0; i < FAULT_COUNT; i++) {
-		json_object(json, fault_kinds[i].name);
-		json_text(json, "en", fault_kinds[i].english);
-		json_text(json, "ja", fault_kinds[i].japanese);
+	for (size_t i = 0; i < count; i++) {
+		json_object(json, faults[i].name);
+		json_text(json, "en", faults[i].english);
+		json_text(json, "ja", faults[i].japanese);
 		json_end(json);
 	}
-	json_end(json);
 }
 
 void serve_refusals(struct exchange *exchange)
@@ -376,8 +375,12 @@ void serve_refusals(struct exchange *exchange)
 		json_object(json, name);
 		json_text(json, "en", perch_refusal_text(code, "en"));
 		json_text(json, "ja", perch_refusal_text(code, "ja"));
-		if (code == REFUSAL_BAD_RULE)
-			put_faults(json);
+		if (code == REFUSAL_BAD_RULE) {
+			json_object(json, "faults");
+			put_faults(json, fault_kinds, FAULT_COUNT);
+			put_faults(json, opening_faults, OPENING_FAULT_COUNT);
+			json_end(json);
+		}
 		json_end(json);
 	}
 	http_json(exchange, MHD_HTTP_OK, json);

@@ -354,6 +354,24 @@ enum perch_err perch_ask_policy(
 		.port = text_or_empty(port));
 }
 
+enum perch_err perch_ask_week(
+	struct perch *client, const char *port, uint64_t *request)
+{
+	return ASK(EVALUATOR, WEEK_QUERY, WEEK, week_query,
+		.port = text_or_empty(port));
+}
+
+enum perch_err perch_try_hours(struct perch *client,
+	const struct perch_set_hours *hours, uint64_t next, uint64_t *request)
+{
+	return ASK(EVALUATOR, RULE_TRIAL_QUERY, RULE_TRIAL, rule_trial_query,
+		.port = text_or_empty(hours->port),
+		.pad = text_or_empty(hours->pad),
+		.when = text_or_empty(hours->hours),
+		.from = (uint64_t)hours->from, .until = (uint64_t)hours->until,
+		.next = next, .is_hours = 1);
+}
+
 enum perch_err perch_try_rule(struct perch *client,
 	const struct perch_set_port_rule *rule, uint64_t next,
 	uint64_t *request)

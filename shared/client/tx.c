@@ -231,3 +231,25 @@ enum perch_err perch_tx_set_local_time(struct perch_tx *tx, const char *port,
 			write_time(&err, changes[i].at), changes[i].offset};
 	return WRITE(tx, err, op_set_local_time, OP_SET_LOCAL_TIME, &op);
 }
+
+enum perch_err perch_tx_set_holidays(struct perch_tx *tx, const char *port,
+	const unsigned *added, size_t added_count, const unsigned *removed,
+	size_t removed_count)
+{
+	enum err err = ERR_OK;
+	struct op_set_holidays op = {
+		.port = write_name(&err, port),
+		.added_count = added_count,
+		.removed_count = removed_count,
+	};
+
+	if (added_count > OP_SET_HOLIDAYS_ADDED_MAX ||
+		removed_count > OP_SET_HOLIDAYS_REMOVED_MAX)
+		return PERCH_ERR_LENGTH;
+
+	for (size_t i = 0; i < added_count; i++)
+		op.added[i] = added[i];
+	for (size_t i = 0; i < removed_count; i++)
+		op.removed[i] = removed[i];
+	return WRITE(tx, err, op_set_holidays, OP_SET_HOLIDAYS, &op);
+}

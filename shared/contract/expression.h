@@ -36,6 +36,8 @@ enum rule_field {
 	FIELD_WEEKDAY,
 	FIELD_DAY,
 	FIELD_MONTH,
+	FIELD_DAYLIGHT,
+	FIELD_HOLIDAY,
 	FIELD_PER_HOUR,
 	FIELD_PER_DAY,
 	FIELD_PAD_PER_HOUR,
@@ -56,12 +58,17 @@ enum { FIELD_COUNT = FIELD_WEATHER_AGE + 1 };
 #define FIELD_SET(first, last) ((2u << FIELD_##last) - (1u << FIELD_##first))
 #define FIELD_BIT(name) (1u << FIELD_##name)
 enum {
-	FIELDS_CALENDAR = FIELD_SET(MINUTE, MONTH),
+	/* These change during a window. */
+	FIELDS_CALENDAR = FIELD_SET(MINUTE, HOLIDAY),
+	FIELDS_CONDITIONS = FIELD_SET(DAYLIGHT, HOLIDAY), /* 1 or 0 */
 	FIELDS_COUNTS = FIELD_SET(PER_HOUR, PAD_PER_DAY),
 	FIELDS_OWN_COUNTS = FIELD_SET(OWN_PER_HOUR, OWN_PER_DAY),
 	/* The reservations that have a window now decide about these. */
 	FIELDS_TRAFFIC = FIELD_SET(PER_HOUR, GAP),
 	FIELDS_WEATHER = FIELD_SET(WIND, WEATHER_AGE),
+	/* The port's local time decides about these. */
+	FIELDS_LOCAL = FIELD_SET(START, MONTH) |
+		       FIELD_SET(HOLIDAY, OWN_PER_DAY) | FIELD_BIT(WEEK_HOURS),
 };
 
 struct field_kind {
@@ -110,6 +117,7 @@ struct expression {
 enum expression_use {
 	EXPRESSION_RULE,  /* a condition: 1 or 0 */
 	EXPRESSION_PRICE, /* a number; it cannot read the weather */
+	EXPRESSION_HOURS, /* opening hours: hours.h parses them */
 };
 
 enum expression_fault {

@@ -140,8 +140,10 @@ static void need_condition(struct parser *p)
 {
 	if (p->failed)
 		return;
-	uint8_t kind = p->out.steps[p->out.count - 1].kind;
-	if (kind != STEP_NOT && kind < STEP_LESS)
+	struct expression_step last = p->out.steps[p->out.count - 1];
+	if (last.kind == STEP_FIELD && (FIELDS_CONDITIONS >> last.index & 1))
+		return;
+	if (last.kind != STEP_NOT && last.kind < STEP_LESS)
 		fail(p, FAULT_NO_CONDITION, p->parts[p->out.count - 1].span);
 }
 

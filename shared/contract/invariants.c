@@ -7,7 +7,6 @@
 #include "base/hex.h"
 #include "contract/pad.h"
 #include "contract/policy_state.h"
-#include "contract/reservation.h"
 
 const char *invariant_text(int rule)
 {
@@ -183,9 +182,34 @@ static bool clauses_clash(const struct policy *policy, enum expression_use use)
 				b->time.from < a->time.until &&
 				((a->pad == b->pad &&
 					 view_equal(name_view(&a->name),
-						 name_view(&b->name))) ||
+						 name_view(&b->name)) &&
+					 (use != EXPRESSION_HOURS ||
+						 a->by_authority ==
+							 b->by_authority)) ||
 					!view_equal(name_view(&a->currency),
 						name_view(&b->currency))))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* True if the authority relies on a clock or location that the controller has
+ * set. A clause with an end is left out: `set_time` can bring it back after
+ * that end. */
+static bool relies_on_port(const struct policy *policy)
+{
+	uint32_t own = (policy->own_time ? FIELDS_LOCAL : 0u) |
+		       (policy->own_location ? FIELD_BIT(DAYLIGHT) : 0);
+
+	for (unsigned use = 0; use < CLAUSE_LISTS && own != 0; use++) {
+		for (size_t i = 0; i < policy->lists[use].count; i++) {
+			const struct port_clause *clause =
+				policy_clause(policy, use, i);
+
+			if (clause->by_authority &&
+				(clause->reads & own) != 0 &&
+				clause->time.until == INT64_MAX)
 				return true;
 		}
 	}
@@ -196,6 +220,9 @@ bool violation_in_port(
 	const struct state *state, uint32_t index, struct violation *found)
 {
 	const struct port *port = &state->ports[index];
+
+	if (port->has_policy && relies_on_port(port->policy))
+		return violation_report(found, 22, NULL);
 
 	for (size_t i = 0; i < port->group_count; i++) {
 		if (violation_in_group(state, port, &port->groups[i], found))

@@ -34,7 +34,8 @@
 	X(19, "a reservation for an aircraft of another operator")             \
 	X(20, "two rules or prices of one name at one time, or two "           \
 	      "currencies")                                                    \
-	X(21, "more is due than the operator has signed")
+	X(21, "more is due than the operator has signed")                      \
+	X(22, "a rule of the authority depends on a setting of the port")
 
 struct violation {
 	int rule;

@@ -42,6 +42,11 @@ struct local_date {
 };
 struct local_date local_date_at(const struct local_time *self, time_ms at);
 
+static inline time_ms earlier_of(time_ms a, time_ms b)
+{
+	return a < b ? a : b;
+}
+
 /* The time [from, until), in UTC. */
 struct period {
 	time_ms from, until;

@@ -1,6 +1,6 @@
 /* contract/location.c -- the locations of the ports.
  *
- * They have no effect on reservations: maps show them.
+ * Maps show them, and they decide when a port has daylight.
  */
 #include "contract/location.h"
 

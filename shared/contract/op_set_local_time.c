@@ -9,21 +9,6 @@
 
 #include "gen/operations.h"
 
-/* A controller could escape a curfew of the authority with another clock. */
-static bool has_clause_of_authority(const struct policy *policy, time_ms now)
-{
-	for (unsigned use = 0; use < CLAUSE_LISTS; use++) {
-		for (size_t i = 0; i < policy->lists[use].count; i++) {
-			const struct port_clause *clause =
-				policy_clause(policy, use, i);
-
-			if (clause->by_authority && now < clause->time.until)
-				return true;
-		}
-	}
-	return false;
-}
-
 static void write_former(struct op_context *context, struct view port,
 	const struct local_time *old)
 {
@@ -40,20 +25,20 @@ enum refusal op_set_local_time_apply(
 	struct op_context *context, const struct op_set_local_time *op)
 {
 	struct state *state = context->state;
-	struct window where = {.pad = 0};
+	bool is_own = !is_by_authority(context);
+	uint32_t port;
 
-	if (!port_find(state, op->port, &where.port))
-		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
+	enum refusal code = policy_find_port(context, op->port, &port);
 	if (code != REFUSAL_GRANTED)
 		return code;
-
-	struct policy *policy = policy_edit(state, where.port);
-	if (state_party_at(state, context->party)->role != ROLE_AUTHORITY &&
-		has_clause_of_authority(policy, context->now))
+	if (is_own && authority_reads(state, &state->ports[port], 0))
 		return REFUSAL_AUTHORITY_RULE;
 
-	waiting_note_port(state, where.port);
+	struct policy *policy = policy_edit(state, port);
+	waiting_note_port(state, port);
+	arena_touch(state->arena, &policy->own_time, sizeof(policy->own_time));
+	policy->own_time = is_own;
+
 	struct local_time old = policy->local;
 	arena_touch(state->arena, &policy->local, sizeof(policy->local));
 	if (!local_time_set(

@@ -1,6 +1,7 @@
 /* contract/op_set_location.c -- `set_location`: set the location of a port. */
 #include "contract/former.h"
 #include "contract/location.h"
+#include "contract/policy_state.h"
 #include "contract/window.h"
 
 #include "gen/operations.h"
@@ -8,18 +9,29 @@
 enum refusal op_set_location_apply(
 	struct op_context *context, const struct op_set_location *op)
 {
-	struct window where = {.pad = 0};
+	struct state *state = context->state;
+	bool is_own = !is_by_authority(context);
+	uint32_t port;
 
-	if (!port_find(context->state, op->port, &where.port))
-		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
+	enum refusal code = policy_find_port(context, op->port, &port);
 	if (code != REFUSAL_GRANTED)
 		return code;
+	if (is_own && authority_reads(
+			      state, &state->ports[port], FIELD_BIT(DAYLIGHT)))
+		return REFUSAL_AUTHORITY_RULE;
 
-	const struct port *port = &context->state->ports[where.port];
-	if (port->is_located)
-		FORMER(context, op_set_location, op->port, port->latitude,
-			port->longitude);
-	location_set(context->state, where.port, op->latitude, op->longitude);
+	if (is_own || state->ports[port].has_policy) {
+		bool *own_location = &policy_edit(state, port)->own_location;
+
+		arena_touch(state->arena, own_location, sizeof(*own_location));
+		*own_location = is_own;
+	}
+
+	const struct port *old = &state->ports[port];
+	if (old->is_located)
+		FORMER(context, op_set_location, op->port, old->latitude,
+			old->longitude);
+	waiting_note_port(state, port);
+	location_set(state, port, op->latitude, op->longitude);
 	return REFUSAL_GRANTED;
 }

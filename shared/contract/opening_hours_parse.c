@@ -29,7 +29,7 @@ const struct fault_words opening_faults[OPENING_FAULT_COUNT] = {
 		"29-Jan 03, or give each date its year",
 		"存在しない日付か、年が不明確です。Dec 29-Jan 03 "
 		"のように書くか、すべての日付に年を付けてください"},
-	[OPENING_TOO_LONG] = {"too_long",
+	[OPENING_TOO_LONG] = {"too_many",
 		"the hours have more than 512 bytes, 24 rules, 32 times or 32 "
 		"dates; join days that have the same times",
 		"512 バイト、規則 24 個、時間帯 32 個、日付 32 "

@@ -1,4 +1,4 @@
-/* contract/policy.c -- the lists of a port's rules and prices. */
+/* contract/policy.c -- the lists of a port's rules, prices and hours. */
 #include "contract/policy_state.h"
 
 #include <string.h>
@@ -10,6 +10,7 @@
 const struct clause_limits clause_limits[CLAUSE_LISTS] = {
 	[EXPRESSION_RULE] = {8, {16, POLICY_RECORD_RULES_MAX - 16}},
 	[EXPRESSION_PRICE] = {4, {12, POLICY_RECORD_PRICES_MAX - 12}},
+	[EXPRESSION_HOURS] = {8, {12, PORT_HOURS_MAX - 12}},
 };
 
 _Static_assert(POLICY_ANSWER_BYTES_MAX < 65000,
@@ -91,9 +92,40 @@ enum refusal port_clause_read(const struct state *state, uint32_t port,
 	return REFUSAL_GRANTED;
 }
 
-int clause_order(const struct port_clause *a, const struct port_clause *b)
+bool port_clause_parse(struct port_clause *clause, enum expression_use use,
+	struct opening_hours *opening, struct text_fault *fault, bool checks)
+{
+	struct view source = view_of(clause->source, clause->source_size);
+	struct expression *expression = &clause->expression;
+	struct expression_error error;
+
+	clause->is_hours = use == EXPRESSION_HOURS;
+	if (clause->is_hours) {
+		if (!hours_parse(opening, expression, fault, source, checks))
+			return false;
+	} else if (!(checks ? expression_check : expression_parse)(
+			   expression, &error, source, use)) {
+		*fault = (struct text_fault){
+			&fault_kinds[error.fault], error.span};
+		return false;
+	}
+
+	clause->reads = expression->fields |
+			(clause->is_hours ? hours_fields(opening) : 0);
+	return true;
+}
+
+int clause_name_order(const struct port_clause *a, const struct port_clause *b)
 {
 	int order = view_order(name_view(&a->name), name_view(&b->name));
+
+	return order == 0 && a->is_hours ? a->by_authority - b->by_authority
+					 : order;
+}
+
+int clause_order(const struct port_clause *a, const struct port_clause *b)
+{
+	int order = clause_name_order(a, b);
 
 	if (order == 0)
 		order = a->pad - b->pad;
@@ -105,8 +137,7 @@ int clause_order(const struct port_clause *a, const struct port_clause *b)
 
 bool clause_same_line(const struct port_clause *a, const struct port_clause *b)
 {
-	return a->pad == b->pad &&
-	       view_equal(name_view(&a->name), name_view(&b->name));
+	return a->pad == b->pad && clause_name_order(a, b) == 0;
 }
 
 static void collect_fields(struct state *state, struct policy *policy)
@@ -118,6 +149,22 @@ static void collect_fields(struct state *state, struct policy *policy)
 					  ->expression.fields;
 	}
 	set_u32(state, &policy->fields, fields);
+}
+
+/* Compile the hours in a slot, which are valid. They are kept beside it, so
+ * that rules and prices need no room for hours. Their slots are the last ones.
+ */
+static void put_opening(
+	struct state *state, struct policy *policy, uint8_t slot)
+{
+	struct port_clause *clause = &policy->clauses[slot];
+	struct view source = view_of(clause->source, clause->source_size);
+	struct opening_error error;
+
+	clause->opening = (uint8_t)(slot - (PORT_CLAUSES_MAX - PORT_HOURS_MAX));
+	struct opening_hours *opening = &policy->openings[clause->opening];
+	arena_touch(state->arena, opening, sizeof(*opening));
+	CHECK(opening_hours_parse(opening, &error, hours_split(source).open));
 }
 
 bool policy_put(struct state *state, struct policy *policy,
@@ -140,6 +187,8 @@ bool policy_put(struct state *state, struct policy *policy,
 
 	arena_touch(state->arena, &policy->clauses[slot], sizeof(*clause));
 	policy->clauses[slot] = *clause;
+	if (clause->is_hours)
+		put_opening(state, policy, slot);
 	collect_fields(state, policy);
 	return true;
 }

@@ -47,9 +47,9 @@ bool state_price(const struct state *state,
 time_ms state_price_next_change(
 	const struct state *state, const struct price_question *question);
 
-/* A time in which a rule refuses every request of tier 0. */
+/* A time in which hours or a rule refuse every request of tier 0. */
 struct forbidden {
-	size_t rule; /* position in policy_record.rules */
+	size_t rule; /* position among policy_record.hours and then .rules */
 	struct period time;
 };
 /* Find these times within `range`, rule by rule and in order of time. Only the
@@ -57,6 +57,10 @@ struct forbidden {
  * written, at most `max`. */
 size_t state_forbidden(const struct state *state, size_t port,
 	struct period range, struct forbidden *out, size_t max);
+
+/* Answer a week_query at the time `now`, except for `as_of`. */
+void state_week(
+	const struct state *state, size_t port, time_ms now, struct week *out);
 
 /* Answer a rule_trial_query, except for `as_of`. The work for one answer has a
  * limit. ERR_NOT_FOUND: no such port or pad. ERR_ENCODING: `when` is no rule.

@@ -3,8 +3,9 @@
  *
  * A clearance can come at any moment of a window. So a curfew must hold for all
  * of them, not only for the start. A rule compares `minute` only with numbers,
- * so it can change its value only at these numbers, at midnight and when the
- * clock is changed. It is evaluated once for each stretch between such moments.
+ * so it can change its value only at these numbers, at midnight, at sunrise and
+ * sunset, and when the clock is changed. It is evaluated once for each stretch
+ * between such moments. Hours are a rule that is 1 while they are closed.
  */
 #include "contract/policy_check.h"
 
@@ -16,11 +17,6 @@
 /* Starts are tried at this distance if a rule does not show a better one. */
 enum { GRID_MS = 5 * 60 * 1000 };
 enum { RUN_WORK = 32 }; /* work of one evaluation, besides its steps */
-
-static time_ms earlier_of(time_ms a, time_ms b)
-{
-	return a < b ? a : b;
-}
 
 struct application application_of(
 	const struct state *state, uint32_t index, const struct window *window)
@@ -44,25 +40,84 @@ static bool is_on_pad(
 	return clause->pad == PAD_ANY || clause->pad == window->pad;
 }
 
+static int64_t evaluate(
+	struct policy_check *check, const struct expression *expression)
+{
+	check->work += RUN_WORK + expression->count;
+	return expression_run(expression, check->values);
+}
+
 static int64_t run(struct policy_check *check, const struct port_clause *clause,
 	time_ms at)
 {
+	if (check->for_authority != clause->by_authority)
+		check->known &= ~FIELD_BIT(HOLIDAY);
+	check->for_authority = clause->by_authority;
+
 	policy_check_fill(check, clause->expression.fields, at);
-	check->work += RUN_WORK + clause->expression.count;
-	return expression_run(&clause->expression, check->values);
+	return evaluate(check, &clause->expression);
 }
 
-time_ms policy_check_next_change(const struct policy_check *check,
-	const struct port_clause *rule, time_ms at)
+time_ms policy_check_next_change(struct policy_check *check,
+	const struct expression *expression, struct period range)
 {
-	if ((rule->expression.fields & FIELDS_CALENDAR) == 0)
-		return INT64_MAX;
+	time_ms at = range.from, next = INT64_MAX;
+
+	if ((expression->fields & FIELD_BIT(DAYLIGHT)) != 0)
+		policy_check_daylight(check, range, &next);
+	if ((expression->fields & FIELDS_CALENDAR & ~FIELD_BIT(DAYLIGHT)) == 0)
+		return next;
+
 	int64_t minute = check->values[FIELD_MINUTE];
 	int64_t edge = earlier_of(24 * 60,
-		expression_next_edge(&rule->expression, FIELD_MINUTE, minute));
+		expression_next_edge(expression, FIELD_MINUTE, minute));
 	return earlier_of(
 		at - at % LOCAL_MINUTE_MS + (edge - minute) * LOCAL_MINUTE_MS,
-		local_next_change(&check->policy->local, at));
+		earlier_of(next, local_next_change(&check->policy->local, at)));
+}
+
+/* True if `holiday` is not known, and one of its values would make the
+ * expression 1. Then it is 0 for no request. */
+static bool needs_holidays(
+	struct policy_check *check, const struct expression *expression)
+{
+	int64_t *holiday = &check->values[FIELD_HOLIDAY];
+	bool may_be_true = false;
+
+	if ((expression->fields & FIELD_BIT(HOLIDAY)) == 0 ||
+		*holiday != NO_VALUE)
+		return false;
+
+	for (*holiday = 0; *holiday <= 1; ++*holiday)
+		may_be_true |= evaluate(check, expression) == 1;
+	*holiday = NO_VALUE;
+	return may_be_true;
+}
+
+int64_t policy_check_stretch(struct policy_check *check,
+	const struct port_clause *rule, struct period range, time_ms *until)
+{
+	const struct expression *condition = &rule->expression;
+	int64_t closed = 1, value = 1;
+
+	*until = INT64_MAX;
+	if (rule->is_hours)
+		closed = policy_check_closed(check, rule, range, until);
+	if (closed == 0)
+		return 0;
+
+	if (condition->count > 0) {
+		value = run(check, rule, range.from);
+		*until = earlier_of(*until,
+			policy_check_next_change(check, condition, range));
+	}
+
+	check->lacks_holidays = closed == NO_VALUE;
+	if (check->application.party == TABLE_NONE)
+		return value == NO_VALUE && needs_holidays(check, condition)
+			       ? 1
+			       : value;
+	return value == 1 ? closed : value;
 }
 
 int64_t policy_check_rule(struct policy_check *check,
@@ -80,10 +135,16 @@ int64_t policy_check_rule(struct policy_check *check,
 	time_ms at = part.from > rule->time.from ? part.from : rule->time.from;
 
 	for (; at < end; at = *until) {
-		int64_t value = run(check, rule, at);
-		*until = policy_check_next_change(check, rule, at);
-		if (value == 1 || (value != 0 && asked->party != TABLE_NONE))
-			return value;
+		int64_t value = policy_check_stretch(
+			check, rule, (struct period){at, end}, until);
+		if (value == 0 || (value != 1 && asked->party == TABLE_NONE))
+			continue;
+
+		/* The search for free slots skips the rest of the night. */
+		if (rule->is_hours || (rule->reads & FIELD_BIT(DAYLIGHT)) != 0)
+			policy_check_stretch(check, rule,
+				(struct period){at, at + LOCAL_DAY_MS}, until);
+		return value;
 	}
 	return 0;
 }
@@ -101,11 +162,10 @@ static struct verdict first_refusal(struct policy_check *check)
 	const struct application *asked = &check->application;
 	uint32_t skipped = (asked->skipped | FIELDS_WEATHER) & ~asked->needed;
 	struct verdict verdict = {.clause = NULL};
+	const struct port_clause *rule;
 
-	for (size_t i = 0; i < check->policy->lists[EXPRESSION_RULE].count;
+	for (size_t i = 0; (rule = policy_decider(check->policy, i)) != NULL;
 		i++) {
-		const struct port_clause *rule =
-			policy_clause(check->policy, EXPRESSION_RULE, i);
 		uint32_t fields = rule->expression.fields;
 
 		if ((fields & skipped) != 0 ||
@@ -214,7 +274,9 @@ static const char *unknown_field(
 			check->values[i] == NO_VALUE)
 			return field_kinds[i].name;
 	}
-	return "result";
+	return clause->is_hours && check->lacks_holidays
+		       ? field_kinds[FIELD_HOLIDAY].name
+		       : "result";
 }
 
 static enum refusal refuse(struct op_context *context,

@@ -57,10 +57,13 @@ struct policy_check {
 	const struct state *state;
 	const struct port *port;
 	const struct policy *policy; /* an empty one if the port has none */
+	const struct opening_hours *openings; /* its compiled hours */
 	struct application application;
 	uint32_t known; /* set of the fields in `values` */
 	int64_t values[FIELD_COUNT];
 	time_ms calendar_at; /* moment of the fields of the calendar */
+	bool for_authority;  /* `holiday` is by the list of the authority */
+	bool lacks_holidays; /* the last hours had no value */
 	time_ms gap;
 	struct period week; /* the week in which the operator has week_time */
 	time_ms week_time;
@@ -75,17 +78,48 @@ void policy_check_move(struct policy_check *check, uint8_t pad, time_ms start);
  * are about the moment `at`. */
 void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at);
 
+/* ---- policy_calendar.c ---- */
+
+/* Return `daylight` at the start of a range. It stays so until *until at least,
+ * which is after that start. */
+int64_t policy_check_daylight(
+	struct policy_check *check, struct period range, time_ms *until);
+/* Return in the same way if hours are closed: 1, 0, or NO_VALUE if that depends
+ * on holidays that are not known. */
+int64_t policy_check_closed(struct policy_check *check,
+	const struct port_clause *clause, struct period range, time_ms *until);
+
 /* ---- policy_check.c, for searches ---- */
 
+/* Hours decide as rules do, and before them. Return the one at a position among
+ * both, or NULL after the last one. */
+static inline const struct port_clause *policy_decider(
+	const struct policy *policy, size_t place)
+{
+	size_t hours = policy->lists[EXPRESSION_HOURS].count;
+
+	if (place < hours)
+		return policy_clause(policy, EXPRESSION_HOURS, place);
+	return place - hours < policy->lists[EXPRESSION_RULE].count
+		       ? policy_clause(policy, EXPRESSION_RULE, place - hours)
+		       : NULL;
+}
+
+/* Return the value of a rule or of hours at the start of a range. As far as the
+ * calendar decides, it stays so until *until at least. For anybody, it is 1 if
+ * unknown holidays would refuse every request. */
+int64_t policy_check_stretch(struct policy_check *check,
+	const struct port_clause *rule, struct period range, time_ms *until);
 /* Return a rule's value for the application: 0 if it permits all moments of the
  * window. If that is for anybody, NO_VALUE permits, too. Otherwise the result
  * lasts until *until, as far as the calendar decides. */
 int64_t policy_check_rule(struct policy_check *check,
 	const struct port_clause *rule, time_ms *until);
-/* Return the next moment after `at` at which the calendar can change the rule's
- * value. The fields of the calendar are about `at`. */
-time_ms policy_check_next_change(const struct policy_check *check,
-	const struct port_clause *rule, time_ms at);
+/* Return the next moment at which the calendar can change the value of an
+ * expression. The fields of the calendar are about the start of the range, and
+ * the sun is searched only within it. */
+time_ms policy_check_next_change(struct policy_check *check,
+	const struct expression *expression, struct period range);
 /* Return the window's start if no rule refuses it. Otherwise return a later
  * start that is worth a try, or INT64_MAX. */
 time_ms policy_check_next_start(struct policy_check *check);

@@ -18,7 +18,9 @@ void policy_check_begin(struct policy_check *check, const struct state *state,
 	check->state = state;
 	check->port = &state->ports[application->window.port];
 	check->policy = check->port->has_policy ? check->port->policy : &empty;
+	check->openings = check->policy->openings;
 	check->application = *application;
+	check->for_authority = false;
 	check->known = 0;
 	check->week = (struct period){0, 0};
 	check->work = 0;
@@ -81,8 +83,27 @@ static void fill_calendar(struct policy_check *check, time_ms at)
 	check->values[FIELD_WEEKDAY] = date.weekday;
 	check->values[FIELD_DAY] = date.day;
 	check->values[FIELD_MONTH] = date.month;
-	check->known |= FIELDS_CALENDAR;
-	check->calendar_at = at;
+	check->known |= FIELD_SET(MINUTE, MONTH);
+}
+
+/* This fills the other fields of the date, too: the search for the next change
+ * reads `minute`. */
+static void fill_holiday(struct policy_check *check, time_ms at)
+{
+	struct local_date date = local_date_at(&check->policy->local, at);
+
+	fill_calendar(check, at);
+	put(check, FIELD_HOLIDAY,
+		policy_holiday(check->policy, check->for_authority, &date));
+}
+
+static void fill_daylight(struct policy_check *check, time_ms at)
+{
+	time_ms until;
+
+	put(check, FIELD_DAYLIGHT,
+		policy_check_daylight(
+			check, (struct period){at, at + 1}, &until));
 }
 
 static void fill_weather(struct policy_check *check)
@@ -326,6 +347,7 @@ void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 
 	if ((check->known & FIELDS_CALENDAR) != 0 && check->calendar_at != at)
 		check->known &= ~(uint32_t)FIELDS_CALENDAR;
+	check->calendar_at = at;
 
 	while ((fields & ~check->known) != 0) {
 		enum rule_field field =
@@ -338,6 +360,10 @@ void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 			put(check, field, local_date_at(local, start).minute);
 		else if (field <= FIELD_MONTH)
 			fill_calendar(check, at);
+		else if (field == FIELD_DAYLIGHT)
+			fill_daylight(check, at);
+		else if (field == FIELD_HOLIDAY)
+			fill_holiday(check, at);
 		else if (field <= FIELD_PAD_PER_DAY)
 			fill_counts(check);
 		else if (field == FIELD_OWN_PER_HOUR)

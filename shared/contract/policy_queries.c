@@ -4,6 +4,8 @@
  */
 #include "contract/policy_check.h"
 
+#include <string.h>
+
 #include "contract/window.h"
 
 enum { TRIAL_WORK_MAX = 1 << 19 }; /* for one answer: some milliseconds */
@@ -18,50 +20,186 @@ static void forget(struct policy_check *check, uint32_t fields)
 	check->known |= fields;
 }
 
-/* Append the times that a rule forbids, and return the new count. */
-static size_t add_forbidden(struct policy_check *check, size_t place,
-	struct period range, struct forbidden *out, size_t count, size_t max)
+/* ---- forbidden times ---- */
+
+/* Begin a check in which only the calendar and the tier 0 are known. */
+static void begin_calendar(
+	struct policy_check *check, const struct state *state, size_t port)
 {
-	const struct port_clause *rule =
-		policy_clause(check->policy, EXPRESSION_RULE, place);
-	time_ms at =
-		range.from > rule->time.from ? range.from : rule->time.from;
-	time_ms end =
-		range.until < rule->time.until ? range.until : rule->time.until;
+	CHECK(port < state->port_count);
+	struct application anybody = {
+		.window.port = state->port_order[port], .party = TABLE_NONE};
 
+	policy_check_begin(check, state, &anybody);
+	forget(check, ~(uint32_t)FIELDS_CALENDAR);
+	check->values[FIELD_TIER] = 0;
+}
+
+/* Find the first stretch of a range that a rule forbids, and move the start of
+ * the range to its end. False: there is none. */
+static bool next_forbidden(struct policy_check *check,
+	const struct port_clause *rule, struct period *range,
+	struct period *out)
+{
 	if ((rule->expression.fields & FIELDS_WEATHER) != 0)
-		return count;
+		return false;
+	if (range->from < rule->time.from)
+		range->from = rule->time.from;
+	range->until = earlier_of(range->until, rule->time.until);
 
-	for (time_ms next; at < end; at = next) {
-		policy_check_fill(check, rule->expression.fields, at);
-		next = policy_check_next_change(check, rule, at);
-		next = next < end ? next : end;
-		if (expression_run(&rule->expression, check->values) != 1)
-			continue;
+	while (range->from < range->until) {
+		time_ms until;
+		int64_t value =
+			policy_check_stretch(check, rule, *range, &until);
 
-		if (count > 0 && out[count - 1].rule == place &&
-			out[count - 1].time.until == at)
-			out[count - 1].time.until = next;
-		else if (count < max)
-			out[count++] = (struct forbidden){place, {at, next}};
+		*out = (struct period){
+			range->from, earlier_of(until, range->until)};
+		range->from = out->until;
+		if (value == 1)
+			return true;
 	}
-	return count;
+	return false;
 }
 
 size_t state_forbidden(const struct state *state, size_t port,
 	struct period range, struct forbidden *out, size_t max)
 {
-	struct application anybody = {.window.port = state->port_order[port]};
+	const struct port_clause *rule;
 	struct policy_check check;
 	size_t count = 0;
-	CHECK(port < state->port_count && range.from >= 0);
-	policy_check_begin(&check, state, &anybody);
-	forget(&check, ~(uint32_t)FIELDS_CALENDAR);
-	check.values[FIELD_TIER] = 0;
-	for (size_t i = 0; i < check.policy->lists[EXPRESSION_RULE].count; i++)
-		count = add_forbidden(&check, i, range, out, count, max);
+
+	CHECK(range.from >= 0);
+	begin_calendar(&check, state, port);
+	for (size_t i = 0; (rule = policy_decider(check.policy, i)) != NULL;
+		i++) {
+		struct period left = range, time;
+
+		while (next_forbidden(&check, rule, &left, &time)) {
+			if (count > 0 && out[count - 1].rule == i &&
+				out[count - 1].time.until == time.from)
+				out[count - 1].time.until = time.until;
+			else if (count < max)
+				out[count++] = (struct forbidden){i, time};
+		}
+	}
 	return count;
 }
+
+/* ---- the coming week ---- */
+
+/* Changes of the clock can make seven days longer by 26 hours. */
+enum { WEEK_DAYS = WEEK_DAYS_MAX - 1, WEEK_MINUTES_MAX = 9 * 24 * 60 };
+
+struct week_minutes {
+	struct period time;
+	bool is_closed[WEEK_MINUTES_MAX];
+};
+
+/* Close each minute of which the rules of this pad forbid a moment. False: the
+ * pad has no rules of its own. */
+static bool close_minutes(
+	struct week_minutes *week, struct policy_check *check, uint8_t pad)
+{
+	const struct port_clause *rule;
+	bool has_rules = false;
+
+	for (size_t i = 0; (rule = policy_decider(check->policy, i)) != NULL;
+		i++) {
+		struct period left = week->time, time;
+
+		has_rules |= rule->pad == pad;
+		while (rule->pad == pad &&
+			next_forbidden(check, rule, &left, &time)) {
+			time_ms first =
+				(time.from - week->time.from) / LOCAL_MINUTE_MS;
+			time_ms last = (time.until - 1 - week->time.from) /
+				       LOCAL_MINUTE_MS;
+			memset(week->is_closed + first, true,
+				(size_t)(last - first + 1));
+		}
+	}
+	return has_rules;
+}
+
+static void list_open(
+	struct pad_week *out, struct view pad, const struct week_minutes *week)
+{
+	uint64_t at = (uint64_t)week->time.from;
+
+	*out = (struct pad_week){pad, (uint64_t)week->time.until};
+	for (size_t i = 0; at < out->until; i++, at += LOCAL_MINUTE_MS) {
+		if (week->is_closed[i])
+			continue;
+
+		if (i == 0 || week->is_closed[i - 1]) {
+			if (out->times_count == PAD_WEEK_TIMES_MAX) {
+				out->until = at;
+				return;
+			}
+			out->times[out->times_count++].from = at;
+		}
+		out->times[out->times_count - 1].until = at + LOCAL_MINUTE_MS;
+	}
+}
+
+/* Return the first year in the next days for which a clause lacks holidays, or
+ * 0. Reservations reach 30 days ahead, so people need to know well before. */
+static uint64_t lacking_year(const struct policy *policy, time_ms now)
+{
+	for (time_ms at = now; at <= now + 3 * HORIZON_MS; at += LOCAL_DAY_MS) {
+		struct local_date date = local_date_at(&policy->local, at);
+
+		for (unsigned use = 0; use < CLAUSE_LISTS; use++) {
+			for (size_t i = 0; i < policy->lists[use].count; i++) {
+				const struct port_clause *one =
+					policy_clause(policy, use, i);
+
+				if ((one->reads & FIELD_BIT(HOLIDAY)) != 0 &&
+					one->time.from <= at &&
+					at < one->time.until &&
+					policy_holiday(policy,
+						one->by_authority,
+						&date) == NO_VALUE)
+					return (uint64_t)date.year;
+			}
+		}
+	}
+	return 0;
+}
+
+void state_week(
+	const struct state *state, size_t port, time_ms now, struct week *out)
+{
+	struct policy_check check;
+
+	begin_calendar(&check, state, port);
+	const struct local_time *local = &check.policy->local;
+	struct week_minutes all = {.time.from = local_day(local, now).from};
+	time_ms latest = all.time.from + WEEK_MINUTES_MAX * LOCAL_MINUTE_MS;
+
+	all.time.until = all.time.from;
+	out->days[0] = (uint64_t)all.time.from;
+	for (out->days_count = 1; out->days_count <= WEEK_DAYS;) {
+		all.time.until = earlier_of(
+			local_day(local, all.time.until).until, latest);
+		out->days[out->days_count++] = (uint64_t)all.time.until;
+	}
+	close_minutes(&all, &check, PAD_ANY);
+
+	out->lacking_year = lacking_year(check.policy, now);
+	out->pads_count = 0;
+	for (uint8_t i = 0; i < check.port->pad_count; i++) {
+		struct week_minutes own = all;
+
+		if (close_minutes(&own, &check, i))
+			list_open(&out->pads[out->pads_count++],
+				name_view(&check.port->pads[i].name), &own);
+	}
+	if (out->pads_count < check.port->pad_count)
+		list_open(&out->pads[out->pads_count++], view_text(""), &all);
+}
+
+/* ---- prices ---- */
 
 static void begin_price(struct policy_check *check, const struct state *state,
 	const struct price_question *question)
@@ -109,7 +247,7 @@ time_ms state_price_next_change(
 	struct policy_check check;
 
 	begin_price(&check, state, question);
-	policy_check_fill(&check, FIELDS_CALENDAR, at);
+	policy_check_fill(&check, FIELD_BIT(MINUTE), at);
 	for (size_t i = 0; i < check.policy->lists[EXPRESSION_PRICE].count;
 		i++) {
 		struct port_clause price =
@@ -120,7 +258,9 @@ time_ms state_price_next_change(
 		/* A price has one value for `start` and `minute`. */
 		if (policy_price_applies(&price, &check.application.window)) {
 			read_minute_for_start(&price.expression);
-			change = policy_check_next_change(&check, &price, at);
+			change = policy_check_next_change(&check,
+				&price.expression,
+				(struct period){at, at + LOCAL_DAY_MS});
 			change = change < price.time.until ? change
 							   : price.time.until;
 		}
@@ -129,10 +269,19 @@ time_ms state_price_next_change(
 	return next;
 }
 
+/* ---- trials ---- */
+
+/* A rule or hours that are not set. */
+struct tried_rule {
+	struct port_clause clause;
+	struct opening_hours opening;
+};
+
 /* True if the rule would refuse this reservation. Adds to *work. */
 static bool would_refuse(const struct state *state,
-	const struct port_clause *rule, const struct id *id, size_t *work)
+	const struct tried_rule *tried, const struct id *id, size_t *work)
 {
+	const struct port_clause *rule = &tried->clause;
 	/* The ledger does not keep these as they were at the request. */
 	const uint32_t lost = FIELD_BIT(LEAD) | FIELDS_WEATHER;
 	uint32_t index = reservation_find(state, id);
@@ -142,6 +291,7 @@ static bool would_refuse(const struct state *state,
 	time_ms until;
 
 	policy_check_begin(&check, state, &application);
+	check.openings = &tried->opening;
 	policy_check_fill(&check, rule->expression.fields, window.start);
 	forget(&check, lost);
 
@@ -159,20 +309,25 @@ enum err state_try_rule(const struct state *state,
 	const struct rule_trial_query *query, struct rule_trial *out)
 {
 	struct clause record = {
-		.pad = query->pad, .from = query->from, .until = query->until};
-	struct expression_error error;
-	struct port_clause rule;
+		.pad = query->pad,
+		.expression = query->when,
+		.from = query->from,
+		.until = query->until,
+	};
+	struct text_fault fault;
+	struct tried_rule rule;
 	struct record_reservation found;
 	uint64_t cursor = query->next;
 	size_t work = 0;
 	uint32_t port;
 
 	if (!port_find(state, query->port, &port) ||
-		port_clause_read(state, port, &record, &rule) !=
+		port_clause_read(state, port, &record, &rule.clause) !=
 			REFUSAL_GRANTED)
 		return ERR_NOT_FOUND;
-	if (!expression_parse(
-		    &rule.expression, &error, query->when, EXPRESSION_RULE))
+	if (!port_clause_parse(&rule.clause,
+		    query->is_hours ? EXPRESSION_HOURS : EXPRESSION_RULE,
+		    &rule.opening, &fault, false))
 		return ERR_ENCODING;
 
 	out->checked = out->next = out->reservations_count = 0;

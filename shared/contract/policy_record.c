@@ -32,6 +32,13 @@ static size_t record_of_list(
 	return count;
 }
 
+static size_t record_of_holidays(const struct holidays *list, uint64_t *out)
+{
+	for (size_t i = 0; i < list->count; i++)
+		out[i] = list->dates[i];
+	return list->count;
+}
+
 bool state_policy_at(
 	const struct state *state, size_t port, struct policy_record *out)
 {
@@ -53,8 +60,16 @@ bool state_policy_at(
 
 	out->rules_count = record_of_list(self, EXPRESSION_RULE, out->rules);
 	out->prices_count = record_of_list(self, EXPRESSION_PRICE, out->prices);
+	out->hours_count = record_of_list(self, EXPRESSION_HOURS, out->hours);
 	out->weather = policy->weather;
 	out->notice = (uint64_t)policy->notice;
+
+	out->holidays_count =
+		record_of_holidays(&policy->holidays[false], out->holidays);
+	out->authority_holidays_count = record_of_holidays(
+		&policy->holidays[true], out->authority_holidays);
+	out->own_time = policy->own_time;
+	out->own_location = policy->own_location;
 	return true;
 }
 
@@ -131,16 +146,29 @@ static bool add_list(struct state *state, uint32_t port,
 	struct policy *policy = state->ports[port].policy;
 
 	for (size_t i = 0; i < count; i++) {
-		struct expression_error error;
+		struct opening_hours opening;
+		struct text_fault fault;
 		struct port_clause clause;
 
 		if (port_clause_read(state, port, &records[i], &clause) !=
 				REFUSAL_GRANTED ||
+			!port_clause_parse(
+				&clause, use, &opening, &fault, false) ||
 			(i > 0 && !may_follow(policy_clause(policy, use, i - 1),
 					  &clause)) ||
-			!expression_parse(&clause.expression, &error,
-				records[i].expression, use) ||
 			!policy_put(state, policy, use, &clause))
+			return false;
+	}
+	return true;
+}
+
+static bool add_holidays(
+	struct holidays *list, const uint64_t *dates, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (!holiday_date_exists(dates[i]) ||
+			(i > 0 && dates[i] <= dates[i - 1]) ||
+			!holidays_add(list, (uint32_t)dates[i]))
 			return false;
 	}
 	return true;
@@ -187,12 +215,23 @@ enum err state_add_policy(struct state *state, size_t *rank,
 				  record->changes_count == 0;
 	policy->weather = record->weather;
 	policy->notice = (time_ms)record->notice;
+	policy->own_time = record->own_time != 0;
+	policy->own_location = record->own_location != 0;
 
-	return has_time && add_usage(state, &policy->usage, usage) &&
+	bool has_holidays = add_holidays(&policy->holidays[false],
+				    record->holidays, record->holidays_count) &&
+			    add_holidays(&policy->holidays[true],
+				    record->authority_holidays,
+				    record->authority_holidays_count);
+
+	return has_time && has_holidays &&
+			       add_usage(state, &policy->usage, usage) &&
 			       add_list(state, port, EXPRESSION_RULE,
 				       record->rules, record->rules_count) &&
 			       add_list(state, port, EXPRESSION_PRICE,
-				       record->prices, record->prices_count)
+				       record->prices, record->prices_count) &&
+			       add_list(state, port, EXPRESSION_HOURS,
+				       record->hours, record->hours_count)
 		       ? ERR_OK
 		       : ERR_ENCODING;
 }

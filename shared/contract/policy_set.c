@@ -1,4 +1,5 @@
-/* contract/policy_set.c -- sets and removes a rule or a price for a time.
+/* contract/policy_set.c -- sets and removes a rule, a price or hours for a
+ * time.
  *
  * The clauses of one name and pad are a time line. A new one is cut into it:
  * older ones keep the time before and after it, and a planned one inside it
@@ -62,7 +63,7 @@ static bool overlap(struct period a, struct period b)
 
 static bool same_name(const struct port_clause *a, const struct port_clause *b)
 {
-	return view_equal(name_view(&a->name), name_view(&b->name));
+	return clause_name_order(a, b) == 0;
 }
 
 static bool same_currency(
@@ -205,6 +206,27 @@ static enum refusal check_effects(const struct change *change)
 		return REFUSAL_GRANTED;
 	return has[EFFECT_STAYS] ? REFUSAL_AUTHORITY_RULE
 				 : REFUSAL_UNKNOWN_RULE;
+}
+
+/* True if a time would have two hours of one signer for the same requests.
+ * People mean their sum, but each would close the times of the other. */
+static bool meets_other_hours(const struct change *change)
+{
+	const struct port_clause *new = &change->clause;
+
+	if (!new->is_hours || removes(change) || new->expression.count > 0)
+		return false;
+
+	for (size_t i = 0; i < count_of(change); i++) {
+		const struct port_clause *old = clause_at(change, i);
+
+		if (old->by_authority == new->by_authority &&
+			old->pad == new->pad && old->expression.count == 0 &&
+			!same_name(old, new) &&
+			overlap(old->time, change->time))
+			return true;
+	}
+	return false;
 }
 
 /* ---- the receipt ---- */
@@ -414,19 +436,19 @@ static enum refusal change_line(struct change *change)
 static enum refusal compile(struct op_context *context, struct view port,
 	enum expression_use use, struct port_clause *clause)
 {
-	struct expression_error error;
+	struct opening_hours opening;
+	struct text_fault fault;
 
 	work_add(context->state, WORK_COMPILE);
-	if (expression_check(&clause->expression, &error,
-		    view_of(clause->source, clause->source_size), use))
+	if (port_clause_parse(clause, use, &opening, &fault, true))
 		return REFUSAL_GRANTED;
 
 	struct detail_bad_rule detail = {
 		.port = port,
 		.rule = name_view(&clause->name),
-		.fault = view_text(fault_kinds[error.fault].name),
-		.at = error.span.at,
-		.size = error.span.size,
+		.fault = view_text(fault.words->name),
+		.at = fault.span.at,
+		.size = fault.span.size,
 	};
 
 	context->details_size = detail_bad_rule_encode(
@@ -441,25 +463,21 @@ static enum refusal read_change(struct op_context *context, struct view port,
 {
 	struct state *state = context->state;
 	struct port_clause *clause = &change->clause;
-	struct window where = {.pad = 0};
 
-	if (!port_find(state, port, &where.port))
-		return REFUSAL_UNKNOWN_PAD;
-	enum refusal code = window_check_signer(context, &where);
+	enum refusal code = policy_find_port(context, port, &change->port);
 	if (code == REFUSAL_GRANTED)
-		code = port_clause_read(state, where.port, record, clause);
+		code = port_clause_read(state, change->port, record, clause);
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	clause->by_authority =
-		state_party_at(state, context->party)->role == ROLE_AUTHORITY;
+	clause->by_authority = is_by_authority(context);
+	clause->is_hours = change->use == EXPRESSION_HOURS;
 	clause->planned =
 		clause->time.from > context->now ? clause->time.from : 0;
-	change->port = where.port;
 	change->time =
 		common(clause->time, (struct period){context->now, INT64_MAX});
 
-	if (!removes(change) && change->use == EXPRESSION_RULE &&
+	if (!removes(change) && change->use != EXPRESSION_PRICE &&
 		clause->text_size == 0)
 		return REFUSAL_MALFORMED;
 	if (change->time.until <= change->time.from)
@@ -479,6 +497,11 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 
 	waiting_note_port(change.state, change.port);
 	change.policy = policy_edit(change.state, change.port);
+	code = policy_check_settings(&change.state->ports[change.port],
+		&change.clause, change.time.from);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
 	drop_ended(&change, context->now);
 	if (removes(&change) && change.clause.pad == PAD_ANY)
 		complete_pad(&change);
@@ -486,7 +509,8 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 		complete_currency(&change);
 	change.restates = restates(&change, context->now);
 
-	code = check_effects(&change);
+	code = meets_other_hours(&change) ? REFUSAL_OTHER_HOURS
+					  : check_effects(&change);
 	if (code != REFUSAL_GRANTED)
 		return code;
 

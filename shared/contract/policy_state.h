@@ -7,25 +7,31 @@
 #ifndef PERCH_CONTRACT_POLICY_STATE_H
 #define PERCH_CONTRACT_POLICY_STATE_H
 
+#include "contract/holidays.h"
+#include "contract/hours.h"
 #include "contract/policy.h"
 #include "contract/reservation.h"
 
 enum {
-	CLAUSE_LISTS = 2, /* one for each enum expression_use */
+	CLAUSE_LISTS = 3, /* one for each enum expression_use */
 	CLAUSE_LIST_MAX = POLICY_RECORD_RULES_MAX, /* the longest one */
-	PORT_CLAUSES_MAX = POLICY_RECORD_RULES_MAX + POLICY_RECORD_PRICES_MAX,
+	PORT_HOURS_MAX = POLICY_RECORD_HOURS_MAX,
+	PORT_CLAUSES_MAX = POLICY_RECORD_RULES_MAX + POLICY_RECORD_PRICES_MAX +
+			   PORT_HOURS_MAX,
 	WEEK_USERS_MAX = RECORD_USAGE_IN_WEEK_MAX,
 	PAD_ANY = UINT8_MAX,
 };
 
-/* A rule or a price, for one stretch of time. The clauses of one name and pad
- * are a time line: they do not overlap, so a decision needs only `time` to find
- * the one that applies. The members that it reads come first. */
+/* Hours, a rule or a price, for one stretch of time. The clauses of one name
+ * and pad are a time line: they do not overlap, so a decision needs only `time`
+ * to find the one that applies. The members that it reads come first. */
 struct port_clause {
 	struct period time; /* when it applies */
 	uint8_t pad;        /* index, or PAD_ANY */
-	bool by_authority;
-	struct expression expression;
+	bool by_authority, is_hours;
+	uint8_t opening; /* hours: their position in policy.openings */
+	uint32_t reads;  /* the fields of `expression`, and hours_fields */
+	struct expression expression; /* hours: their condition, if any */
 	time_ms planned; /* the start that it was set for, if in the future */
 	struct name name, currency;
 	uint16_t source_size, text_size, text_ja_size;
@@ -72,7 +78,10 @@ struct policy {
 	struct local_time local;
 	struct weather weather;
 	time_ms notice;
+	bool own_time, own_location; /* the controller has set them last */
+	struct holidays holidays[2]; /* by `by_authority` */
 	struct port_clause clauses[PORT_CLAUSES_MAX];
+	struct opening_hours openings[PORT_HOURS_MAX];
 	struct usage usage;
 };
 
@@ -90,6 +99,13 @@ struct policy *policy_edit(struct state *state, uint32_t port);
 /* Read all of a clause but its expression. Refusals: UNKNOWN_PAD, MALFORMED. */
 enum refusal port_clause_read(const struct state *state, uint32_t port,
 	const struct clause *record, struct port_clause *out);
+/* Parse the source of a clause, with expression_check if `checks`. Hours are
+ * written to `opening`. False: `fault` is set. */
+bool port_clause_parse(struct port_clause *clause, enum expression_use use,
+	struct opening_hours *opening, struct text_fault *fault, bool checks);
+/* Compare by name, as strcmp does. The hours of the authority never have the
+ * name of the controller's, so neither replaces the other. */
+int clause_name_order(const struct port_clause *a, const struct port_clause *b);
 /* Compare by name, pad and start, as strcmp does. */
 int clause_order(const struct port_clause *a, const struct port_clause *b);
 /* True if two clauses have one name and pad. */
@@ -105,9 +121,28 @@ void policy_retime(struct state *state, struct policy *policy,
 
 /* ---- policy_set.c: the time line of a rule or price ---- */
 
-/* Execute `set_port_rule` or `set_price`. */
+/* Execute `set_port_rule`, `set_price` or `set_hours`. */
 enum refusal policy_set_clause(struct op_context *context, struct view port,
 	enum expression_use use, const struct clause *record);
+
+/* ---- policy_rights.c: the settings on which a clause depends ---- */
+
+/* Find a port whose policy the signer may change. Refusals: UNKNOWN_PAD,
+ * NOT_CONTROLLER. */
+enum refusal policy_find_port(
+	const struct op_context *context, struct view name, uint32_t *port);
+bool is_by_authority(const struct op_context *context);
+/* True if the authority has a clause that has not ended, and that reads one of
+ * these fields (0: any clause). */
+bool authority_reads(
+	const struct state *state, const struct port *port, uint32_t fields);
+/* Check that a port with a policy has the settings that a clause reads from
+ * `start` on. Refusals: NO_LOCATION, NO_HOLIDAYS, PORT_SETTING. */
+enum refusal policy_check_settings(const struct port *port,
+	const struct port_clause *clause, time_ms start);
+/* Return the field `holiday` for a clause of the port or of the authority. */
+int64_t policy_holiday(const struct policy *policy, bool for_authority,
+	const struct local_date *date);
 
 /* ---- policy_usage.c: reservations that have ended ---- */
 

@@ -65,15 +65,14 @@ static void walk_to_free(const struct state *state, const struct port *port,
 		walk->over = true;
 }
 
-/* True if the port has a rule that decides about windows. */
+/* True if the port has hours or a rule that decide about windows. */
 static bool has_rules(const struct port *port)
 {
-	size_t count = port->has_policy
-			       ? port->policy->lists[EXPRESSION_RULE].count
-			       : 0;
-	for (size_t i = 0; i < count; i++) {
-		const struct port_clause *rule =
-			policy_clause(port->policy, EXPRESSION_RULE, i);
+	const struct port_clause *rule;
+
+	for (size_t i = 0; port->has_policy &&
+			   (rule = policy_decider(port->policy, i)) != NULL;
+		i++) {
 		if ((rule->expression.fields & FIELDS_WEATHER) == 0)
 			return true;
 	}

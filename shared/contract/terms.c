@@ -13,11 +13,6 @@
 /* A request for a clearance in this first part of a window is not late. */
 enum { ASK_MS = 15 * 60 * 1000 };
 
-static time_ms earlier_of(time_ms a, time_ms b)
-{
-	return a < b ? a : b;
-}
-
 struct record_terms terms_of(const struct state *state, uint32_t index)
 {
 	return reservation_at(state, index)->has_terms

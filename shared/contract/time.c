@@ -14,11 +14,6 @@
  * used, and the report is late. */
 enum { REPORT_MS = 5 * 60 * 1000 };
 
-static time_ms earlier_of(time_ms a, time_ms b)
-{
-	return a < b ? a : b;
-}
-
 static time_ms later_of(time_ms a, time_ms b)
 {
 	return a > b ? a : b;

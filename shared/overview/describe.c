@@ -144,13 +144,20 @@ void describe_outcome(struct json *json, const struct perch_outcome *outcome)
 static void put_policy_op(struct json *json, const struct perch_op *op)
 {
 	bool is_rule = op->kind == PERCH_OP_SET_PORT_RULE;
-	bool is_clause = is_rule || op->kind == PERCH_OP_SET_PRICE;
+	bool is_hours = op->kind == PERCH_OP_SET_HOURS;
+	bool is_clause = is_rule || is_hours || op->kind == PERCH_OP_SET_PRICE;
+
 	if (is_clause || op->kind == PERCH_OP_SET_LOCAL_TIME ||
+		op->kind == PERCH_OP_SET_HOLIDAYS ||
+		op->kind == PERCH_OP_SET_LOCATION ||
 		op->kind == PERCH_OP_REPORT_WEATHER)
 		json_text(json, "port", op->port);
 	if (is_clause) {
 		json_text(json, "name", op->name);
-		json_text(json, "expression", is_rule ? op->when : op->formula);
+		json_text(json, "expression",
+			is_rule    ? op->when
+			: is_hours ? op->hours
+				   : op->formula);
 	}
 }
 

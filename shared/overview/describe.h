@@ -45,8 +45,10 @@ void describe_chain(
  * refused it. describe_outcome includes this. */
 void describe_policy_outcome(
 	struct json *json, const struct perch_outcome *outcome);
-/* A port's local time, rules, prices and weather, without the port's name. */
+/* A port's policy, without the port's name. */
 void describe_policy(struct json *json, const struct perch_policy *policy);
+/* The member `week`: when the port is open. */
+void describe_week(struct json *json, const struct perch_week *week);
 /* Write a quote as an object. */
 void describe_quote(
 	struct json *json, const char *name, const struct perch_outcome *quote);

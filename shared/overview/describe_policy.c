@@ -4,8 +4,9 @@
 #include "overview/describe.h"
 
 #include <perch/policy.h>
+#include <stdio.h>
 
-#include "contract/expression.h"
+#include "contract/hours.h"
 #include "service/op_text.h"
 
 static void put_namesakes(
@@ -105,15 +106,31 @@ void describe_policy_outcome(
 	json_end(json);
 }
 
-static void put_clauses(struct json *json, bool are_rules,
+static void put_expression(
+	struct json *json, enum expression_use use, const char *text)
+{
+	if (use != EXPRESSION_HOURS) {
+		json_text(json, use == EXPRESSION_RULE ? "when" : "formula",
+			text);
+		return;
+	}
+
+	struct hours_parts parts = hours_split(view_text(text));
+	json_view(json, "open", parts.open);
+	json_view(json, "when", parts.when);
+}
+
+static void put_clauses(struct json *json, enum expression_use use,
 	const struct perch_clause *all, size_t count)
 {
-	json_array(json, are_rules ? "rules" : "prices");
+	static const char *const names[] = {"rules", "prices", "hours"};
+
+	json_array(json, names[use]);
 	for (const struct perch_clause *at = all; at < all + count; at++) {
 		json_object(json, NULL);
 		json_text(json, "name", at->name);
-		json_text(json, are_rules ? "when" : "formula", at->expression);
-		if (are_rules) {
+		put_expression(json, use, at->expression);
+		if (use != EXPRESSION_PRICE) {
 			json_text(json, "text", at->text);
 			json_text(json, "text_ja", at->text_ja);
 		} else {
@@ -145,6 +162,20 @@ static void put_weather(struct json *json, const struct perch_weather *weather)
 	json_end(json);
 }
 
+static void put_dates(struct json *json, const char *name,
+	const unsigned *dates, size_t count)
+{
+	json_array(json, name);
+	for (size_t i = 0; i < count; i++) {
+		char date[16];
+
+		snprintf(date, sizeof(date), "%u-%02u-%02u", dates[i] / 10000,
+			dates[i] / 100 % 100, dates[i] % 100);
+		json_text(json, NULL, date);
+	}
+	json_end(json);
+}
+
 void describe_policy(struct json *json, const struct perch_policy *policy)
 {
 	json_bool(json, "has_local_time", policy->has_local_time);
@@ -158,8 +189,48 @@ void describe_policy(struct json *json, const struct perch_policy *policy)
 		json_end(json);
 	}
 	json_end(json);
-	put_clauses(json, true, policy->rules, policy->rules_count);
-	put_clauses(json, false, policy->prices, policy->prices_count);
+
+	put_clauses(json, EXPRESSION_HOURS, policy->hours, policy->hours_count);
+	put_clauses(json, EXPRESSION_RULE, policy->rules, policy->rules_count);
+	put_clauses(
+		json, EXPRESSION_PRICE, policy->prices, policy->prices_count);
+	put_dates(json, "holidays", policy->holidays, policy->holidays_count);
+	put_dates(json, "authority_holidays", policy->authority_holidays,
+		policy->authority_holidays_count);
 	json_number(json, "notice", policy->notice);
 	put_weather(json, &policy->weather);
+}
+
+static void put_pad_week(struct json *json, const struct perch_pad_week *pad)
+{
+	json_object(json, NULL);
+	json_text(json, "pad", pad->pad);
+	json_number(json, "until", pad->until);
+
+	json_array(json, "open");
+	for (size_t i = 0; i < pad->times_count; i++) {
+		json_object(json, NULL);
+		json_number(json, "from", pad->times[i].from);
+		json_number(json, "until", pad->times[i].until);
+		json_end(json);
+	}
+	json_end(json);
+	json_end(json);
+}
+
+void describe_week(struct json *json, const struct perch_week *week)
+{
+	json_object(json, "week");
+	json_array(json, "days");
+	for (size_t i = 0; i < week->days_count; i++)
+		json_number(json, NULL, week->days[i]);
+	json_end(json);
+
+	json_array(json, "pads");
+	for (size_t i = 0; i < week->pads_count; i++)
+		put_pad_week(json, &week->pads[i]);
+	json_end(json);
+
+	json_number(json, "lacking_year", week->lacking_year);
+	json_end(json);
 }

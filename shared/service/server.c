@@ -154,6 +154,8 @@ enum err query_decode(struct query *query)
 		return aircraft_query_decode(&query->aircraft, body);
 	case MESSAGE_POLICY_QUERY:
 		return policy_query_decode(&query->policy, body);
+	case MESSAGE_WEEK_QUERY:
+		return week_query_decode(&query->week, body);
 	case MESSAGE_RULE_TRIAL_QUERY:
 		return rule_trial_query_decode(&query->trial, body);
 	case MESSAGE_QUOTE_QUERY:

@@ -63,6 +63,7 @@ struct query {
 		struct locations_query locations;
 		struct aircraft_query aircraft;
 		struct policy_query policy;
+		struct week_query week;
 		struct rule_trial_query trial;
 		struct quote_query quote;
 		struct statement_query statement;

@@ -1,11 +1,15 @@
 /* tests/bench/policy.c -- the cost of the rules of ports: instructions for a
  * reservation, and memory. policy.sh runs it.
  *
- *   perch-bench-policy RULES LIVE    execute blocks at a port with 0 or 8 rules
+ *   perch-bench-policy none LIVE     execute blocks at a port without a policy,
+ *   perch-bench-policy rules LIVE    with 8 rules,
+ *   perch-bench-policy all LIVE      or with hours, daylight and these 8 rules
  *   perch-bench-policy memory        give 4,096 ports 8 rules each
  *
  * The 8 rules read every field but the weather, and permit each request, so all
  * of them are evaluated. The port has 4 pads, and LIVE reservations in 28 days.
+ * With `all`, the authority has set the daylight rule, and hours that use the
+ * sun and holidays; the 8 rules are the controller's.
  */
 #include <stdio.h>
 
@@ -28,8 +32,10 @@ static const char *const rules[PORT_RULES_MAX] = {
 	"lead < 30 or start > 21:55",
 };
 
+enum { AUTHORITY = OPERATORS, CONTROLLER };
+
 static struct genesis genesis;
-static struct keypair keys[OPERATORS + 1]; /* the last one is the authority */
+static struct keypair keys[CONTROLLER + 1];
 static struct ledger_copy maker, checker;
 static struct mempool *pool;
 static struct tx_view txs[BLOCK_TXS];
@@ -39,16 +45,18 @@ static void make_genesis(void)
 {
 	static const char *const pads[] = {"a", "b", "c", "d"};
 	genesis.time = T0;
-	for (int i = 0; i <= OPERATORS; i++) {
+	for (int i = 0; i <= CONTROLLER; i++) {
 		keypair_from_seed(&keys[i], (uint8_t[32]){(uint8_t)(i + 1)});
 		genesis.parties[genesis.party_count++] =
 			(struct record_party){keys[i].key, view_text("party"),
-				i < OPERATORS ? ROLE_OPERATOR : ROLE_AUTHORITY,
+				i < OPERATORS    ? ROLE_OPERATOR
+				: i == AUTHORITY ? ROLE_AUTHORITY
+						 : ROLE_CONTROLLER,
 				1000000, .up = 1};
 	}
 	genesis.port_count = 1;
-	genesis.ports[0] =
-		(struct record_port){view_text("port"), .pads_count = 4};
+	genesis.ports[0] = (struct record_port){view_text("port"),
+		.controller = keys[CONTROLLER].key, .pads_count = 4};
 	for (int i = 0; i < 4; i++)
 		genesis.ports[0].pads[i] = (struct record_pad){
 			view_text(pads[i]), view_text(pads[i]), .open = 1};
@@ -133,7 +141,28 @@ static void add_reservation(char serials[OPERATORS][8])
 		view_text(serials[who]), .movement = MOVEMENT_ARRIVAL);
 }
 
-static void reserve(size_t rule_count, size_t live)
+/* At 60 degrees south, the November sun is up in all windows. */
+static void add_hours_and_daylight(void)
+{
+	const struct view port = view_text("port"), no = view_text("no");
+
+	ADD(AUTHORITY, OP_SET_LOCATION, op_set_location, port, 300000000,
+		1450000000);
+	ADD(AUTHORITY, OP_SET_HOLIDAYS, op_set_holidays, port, .added_count = 3,
+		.added = {20231103, 20231123, 20240101});
+	make_block(false);
+
+	ADD(AUTHORITY, OP_SET_HOURS, op_set_hours, port, view_text("hours"),
+		.hours = view_text("Mo-Fr 05:00-22:00,22:30-23:30; Sa,Su,PH "
+				   "sunrise-sunset; Dec 29-Jan 03 off"),
+		.text = no);
+	ADD(AUTHORITY, OP_SET_PORT_RULE, op_set_port_rule, port,
+		view_text("daylight"),
+		.when = view_text("not daylight and tier < 3"), .text = no);
+	make_block(false);
+}
+
+static void reserve(size_t rule_count, bool has_hours, size_t live)
 {
 	char serials[OPERATORS][8], name[2] = "0";
 
@@ -150,10 +179,12 @@ static void reserve(size_t rule_count, size_t live)
 	}
 
 	for (size_t i = 0; i < rule_count; i++, name[0]++)
-		ADD(OPERATORS, OP_SET_PORT_RULE, op_set_port_rule,
+		ADD(CONTROLLER, OP_SET_PORT_RULE, op_set_port_rule,
 			view_text("port"), view_text(name),
 			.when = view_text(rules[i]), .text = view_text("no"));
 	make_block(false);
+	if (has_hours)
+		add_hours_and_daylight();
 
 	for (size_t done = 0; done < live + BLOCKS * BLOCK_TXS;
 		done += BLOCK_TXS) {
@@ -164,7 +195,8 @@ static void reserve(size_t rule_count, size_t live)
 
 	struct policy_record policy;
 	state_policy_at(checker.state, 0, &policy);
-	CHECK(policy.rules_count == rule_count);
+	CHECK(policy.rules_count == rule_count + has_hours &&
+		policy.hours_count == has_hours);
 	CHECK(state_live_count(checker.state) == live + BLOCKS * BLOCK_TXS);
 	printf("%d\n", BLOCKS * BLOCK_TXS);
 }
@@ -257,7 +289,8 @@ int main(int argc, char **argv)
 		fill_ports();
 		return 0;
 	}
-	CHECK(argc == 3 && strtoul(argv[1], NULL, 10) <= PORT_RULES_MAX);
-	reserve(strtoul(argv[1], NULL, 10), strtoul(argv[2], NULL, 10));
+	CHECK(argc == 3);
+	reserve(strcmp(argv[1], "none") == 0 ? 0 : PORT_RULES_MAX,
+		strcmp(argv[1], "all") == 0, strtoul(argv[2], NULL, 10));
 	return 0;
 }

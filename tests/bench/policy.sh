@@ -1,30 +1,48 @@
 #!/bin/sh
-# Measure what 8 rules of a port cost. Count a follower's instructions for one
-# reservation with callgrind (package valgrind): it verifies the signature, and
-# executes the block with its roots. Network and disk are left out. Then measure
-# the memory of 4,096 ports.
+# Measure what the policy of a port costs. Count a follower's instructions for
+# one reservation with callgrind (package valgrind): it verifies the signature,
+# and executes the block with its roots. Network and disk are left out. Then
+# measure the memory of 4,096 ports.
+#
+# With --check PROGRAM, fail if hours, daylight and 8 rules add more than 5 %.
 set -eu
 cd "$(dirname "$0")/../.."
-program=build/release/bin/perch-bench-policy
-ninja -C build/release --quiet perch-bench-policy
+program=${2:-build/release/bin/perch-bench-policy}
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 
-# Print the instructions of FUNCTION for one reservation: FUNCTION RULES LIVE
+# Print the instructions of FUNCTION for one reservation: FUNCTION POLICY LIVE
 count() {
 	made=$(valgrind --quiet --tool=callgrind --callgrind-out-file="$out" \
-		--toggle-collect="$1" "$program" "$2" "$3")
+		--toggle-collect="$1" "$program" "$2" "$3") || return
 	echo $(($(sed -n 's/^totals: //p' "$out") / made))
 }
 
-signature=$(count measured_signatures 0 0)
+# Print the cost of a policy, and fail beyond 5 %: POLICY LIVE
+compare() {
+	with=$(count measured_block "$1" "$2")
+	awk -v policy="$1" -v live="$2" -v a="$without" -v b="$with" \
+		-v s="$signature" 'BEGIN {
+		printf "%d live: block %d, with %s %d (+%.1f %%);", live, a, policy,
+			b, 100 * (b - a) / a
+		printf " with the signature +%.2f %%\n", 100 * (b - a) / (a + s)
+		exit (a == 0 || 100 * (b - a) > 5 * (a + s)) }'
+}
+
+if [ "${1:-}" = --check ]; then
+	command -v valgrind >/dev/null || exit 77
+	policies=all lives=200
+else
+	ninja -C build/release --quiet perch-bench-policy
+	policies="rules all" lives="500 2000 7500"
+fi
+
+signature=$(count measured_signatures none 0)
 echo "signature: $signature instructions"
-for live in 500 2000 7500; do
-	without=$(count measured_block 0 $live)
-	with=$(count measured_block 8 $live)
-	awk -v live=$live -v a="$without" -v b="$with" -v s="$signature" 'BEGIN {
-		printf "%d live: block %d, with 8 rules %d (+%.1f %%);", live, a, b,
-			100 * (b - a) / a
-		printf " with the signature +%.2f %%\n", 100 * (b - a) / (a + s) }'
+for live in $lives; do
+	without=$(count measured_block none "$live")
+	for policy in $policies; do
+		compare "$policy" "$live"
+	done
 done
-"$program" memory
+[ "${1:-}" = --check ] || "$program" memory

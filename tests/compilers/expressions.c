@@ -14,7 +14,7 @@
 #include "base/random.h"
 #include "contract/expression.h"
 
-#define EXPECTED UINT64_C(0xb4f0f7c2d4168138)
+#define EXPECTED UINT64_C(0x5ee92a489d33d389)
 
 enum { CASES = 1000000, CHECKED_EVERY = 16, TRIES = 12 };
 

@@ -288,7 +288,8 @@ static struct sim_tx *change_policy(
 {
 	static const uint8_t kinds[] = {OP_SET_PORT_RULE, OP_SET_PORT_RULE,
 		OP_SET_PORT_RULE, OP_SET_PRICE, OP_SET_PRICE, OP_SET_LOCAL_TIME,
-		OP_REPORT_WEATHER};
+		OP_REPORT_WEATHER, OP_SET_HOURS, OP_SET_HOLIDAYS,
+		OP_SET_LOCATION};
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct op_source source = {
 		.state = chain_state(replica_chain(node->core.replica)),

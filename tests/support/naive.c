@@ -166,6 +166,8 @@ static const struct {
 		OPERATOR | AUTHORITY},
 	[OP_SET_PORT_RULE] = {naive_set_port_rule, CONTROLLER | AUTHORITY},
 	[OP_SET_PRICE] = {naive_set_price, CONTROLLER | AUTHORITY},
+	[OP_SET_HOURS] = {naive_set_hours, CONTROLLER | AUTHORITY},
+	[OP_SET_HOLIDAYS] = {naive_set_holidays, CONTROLLER | AUTHORITY},
 	[OP_SET_LOCAL_TIME] = {naive_set_local_time, CONTROLLER | AUTHORITY},
 	[OP_SET_NOTICE] = {naive_set_notice, CONTROLLER | AUTHORITY},
 	[OP_REPORT_WEATHER] = {naive_report_weather, CONTROLLER},

@@ -104,7 +104,7 @@ struct naive {
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;
 	struct naive_entry list[NAIVE_MAX];
-	struct naive_clause clauses[NAIVE_PORTS * 52]; /* each list in order */
+	struct naive_clause clauses[NAIVE_PORTS * 68]; /* each list in order */
 	struct naive_ended ended[NAIVE_MAX];
 };
 
@@ -153,7 +153,7 @@ naive_op_fn naive_go_around, naive_declare_emergency, naive_close_pad,
 	naive_set_time, naive_register_aircraft, naive_lend_aircraft;
 naive_op_fn naive_set_port_rule, naive_set_price, naive_set_local_time,
 	naive_report_weather, naive_report_unusable, naive_describe_aircraft,
-	naive_set_notice;
+	naive_set_notice, naive_set_hours, naive_set_holidays;
 
 /* ---- comparison of a receipt, for naive_run ---- */
 

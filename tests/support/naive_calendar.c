@@ -74,3 +74,13 @@ time_ms naive_next_minute(time_ms at)
 {
 	return (at / MINUTE + 1) * MINUTE;
 }
+
+uint32_t naive_date(const struct naive_site *site, time_ms at, int days)
+{
+	time_t seconds = (shown(site, at) + days * (time_ms)DAY) / 1000;
+	struct tm date;
+
+	CHECK(gmtime_r(&seconds, &date) != NULL);
+	return (uint32_t)((date.tm_year + 1900) * 10000 +
+			  (date.tm_mon + 1) * 100 + date.tm_mday);
+}

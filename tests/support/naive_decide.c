@@ -246,33 +246,13 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 		return !weather && !lead;
 	case NAIVE_OFFER:
 		return !weather && !lead && rule->by_authority;
+	case NAIVE_LEAVE:
+		return !weather && !lead && !traffic &&
+		       (rule->expression.fields & FIELD_BIT(WEEK_HOURS)) == 0;
 	case NAIVE_CLEAR:
 		break;
 	}
 	return weather;
-}
-
-int64_t naive_rule_value(const struct naive *naive,
-	const struct naive_clause *rule, const int64_t values[FIELD_COUNT],
-	time_ms from, time_ms until, bool only_true)
-{
-	int64_t now[FIELD_COUNT];
-	bool changes = (rule->expression.fields & FIELDS_CALENDAR) != 0;
-	memcpy(now, values, sizeof(now));
-	if (from < rule->from)
-		from = rule->from;
-	if (rule->until != 0 && until > rule->until)
-		until = rule->until;
-	for (time_ms at = from; at < until; at = naive_next_minute(at)) {
-		if (changes)
-			naive_calendar(&naive->sites[rule->port], at, now);
-		int64_t value = expression_run(&rule->expression, now);
-		if (value == 1 || (value == NO_VALUE && !only_true))
-			return value;
-		if (!changes)
-			break;
-	}
-	return 0;
 }
 
 static const char *first_unknown(
@@ -286,6 +266,64 @@ static const char *first_unknown(
 	return "result";
 }
 
+/* Return the value of a rule, or of the condition of hours. With `only_true`, a
+ * `holiday` that is not known may be either. */
+static int64_t condition_value(const struct naive_clause *rule,
+	int64_t values[FIELD_COUNT], bool only_true)
+{
+	if (rule->expression.count == 0)
+		return 1;
+	if (!only_true || values[FIELD_HOLIDAY] != NO_VALUE)
+		return expression_run(&rule->expression, values);
+
+	int64_t found = 0;
+	for (int64_t guess = 0; guess < 2 && found != 1; guess++) {
+		values[FIELD_HOLIDAY] = guess;
+		found = expression_run(&rule->expression, values);
+	}
+	values[FIELD_HOLIDAY] = NO_VALUE;
+	return found;
+}
+
+int64_t naive_rule_value(const struct naive *naive,
+	const struct naive_clause *rule, const int64_t values[FIELD_COUNT],
+	struct period time, bool only_true, const char **unknown)
+{
+	int64_t now[FIELD_COUNT];
+	bool changes = (naive_reads(rule) & FIELDS_CALENDAR) != 0;
+
+	memcpy(now, values, sizeof(now));
+	if (time.from < rule->from)
+		time.from = rule->from;
+	if (rule->until != 0 && time.until > rule->until)
+		time.until = rule->until;
+
+	for (time_ms at = time.from; at < time.until;
+		at = naive_next_minute(at)) {
+		if (changes)
+			naive_moment(naive, rule, at, now);
+		int64_t closed =
+			rule->is_hours ? naive_closed(naive, rule, at) : 1;
+		int64_t value =
+			closed == 0 ? 0 : condition_value(rule, now, only_true);
+
+		if (value == 1 && (closed == 1 || only_true))
+			return 1;
+		if (value != 0 && !only_true) {
+			const char *name = first_unknown(rule, now);
+			bool is_other =
+				strcmp(name, "result") != 0 || closed == 1;
+
+			if (unknown != NULL)
+				*unknown = is_other ? name : "holiday";
+			return NO_VALUE;
+		}
+		if (!changes)
+			break;
+	}
+	return 0;
+}
+
 bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 	enum naive_occasion occasion, time_ms from, time_ms until,
 	struct naive_verdict *verdict)
@@ -293,9 +331,14 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 	int64_t values[FIELD_COUNT];
 	bool has_values = false;
 
-	for (size_t i = 0; i < naive->clause_count; i++) {
+	/* The hours decide in a first round, and the rules in a second one. */
+	for (size_t k = 0; k < 2 * naive->clause_count; k++) {
+		size_t i = k % naive->clause_count;
 		const struct naive_clause *rule = &naive->clauses[i];
-		if (rule->is_price || !decides(rule, occasion) ||
+		const char *unknown = "";
+
+		if (rule->is_price || rule->is_hours != (k == i) ||
+			!decides(rule, occasion) ||
 			!naive_clause_covers(naive, rule, entry))
 			continue;
 
@@ -305,15 +348,15 @@ bool naive_permits(struct naive *naive, const struct naive_entry *entry,
 		if (occasion == NAIVE_INQUIRE)
 			values[FIELD_WEEK_HOURS] = values[FIELD_OWN_PER_HOUR] =
 				values[FIELD_OWN_PER_DAY] = NO_VALUE;
-		int64_t value = naive_rule_value(naive, rule, values, from,
-			until, occasion == NAIVE_INQUIRE);
+		int64_t value = naive_rule_value(naive, rule, values,
+			(struct period){from, until}, occasion == NAIVE_INQUIRE,
+			&unknown);
 		if (value == 0)
 			continue;
 
 		if (verdict != NULL) {
 			verdict->clause = i;
-			verdict->unknown =
-				value == 1 ? "" : first_unknown(rule, values);
+			verdict->unknown = unknown;
 		}
 		return false;
 	}
@@ -350,6 +393,7 @@ bool naive_add_prices(struct naive *naive, const struct naive_entry *entry,
 			naive_fields(naive, entry, values);
 		values[FIELD_LENGTH] = minutes;
 		values[FIELD_LEAD] = lead < 0 ? 0 : lead;
+		naive_moment(naive, price, entry->start, values);
 		int64_t value = expression_run(&price->expression, values);
 		if (value < -PRICE_MAX || value > PRICE_MAX) {
 			verdict->clause = i;

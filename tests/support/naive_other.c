@@ -410,6 +410,15 @@ enum refusal naive_set_location(
 		if (context->signer->role != ROLE_AUTHORITY &&
 			!naive_controls(naive, context, i))
 			return REFUSAL_NOT_CONTROLLER;
+
+		bool is_own = context->signer->role != ROLE_AUTHORITY;
+		if (is_own &&
+			naive_authority_reads(naive, i, FIELD_BIT(DAYLIGHT)))
+			return REFUSAL_AUTHORITY_RULE;
+
+		naive->sites[i].has_policy |= is_own;
+		naive->sites[i].own_location = is_own;
+		naive_port_freed(naive, i);
 		naive->locations[i] = (struct record_location){
 			.port = naive->genesis->ports[i].name,
 			.latitude = op.latitude,

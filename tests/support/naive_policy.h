@@ -1,29 +1,32 @@
 /* tests/support/naive_policy.h -- the naive contract (naive.h): the rules,
  * prices and local times of ports.
  *
- * It follows schemas/policy.md. It shares only the language of expressions with
- * the ledger. It evaluates a rule minute by minute, takes the calendar from the
- * C library, and keeps ended reservations in a list. Include naive.h.
+ * It follows schemas/policy.md. It shares only the languages of expressions and
+ * of hours with the ledger. It evaluates a rule minute by minute, takes the
+ * calendar from the C library, and keeps ended reservations in a list. Include
+ * naive.h.
  */
 #ifndef PERCH_TESTS_SUPPORT_NAIVE_POLICY_H
 #define PERCH_TESTS_SUPPORT_NAIVE_POLICY_H
 
 #include "contract/contract.h"
+#include "contract/hours.h"
 #include "contract/policy.h"
 
 struct naive;
 struct naive_entry;
 struct naive_window;
 
-/* A rule or a price. */
+/* Hours, a rule or a price. */
 struct naive_clause {
 	size_t port, pad_place; /* NAIVE_PADS: all pads */
-	bool is_price, by_authority;
+	bool is_price, is_hours, by_authority;
 	time_ms from, until; /* until 0: no end */
 	time_ms planned;
 	char name[33], pad[33], currency[9];
 	char source[513], text[111], text_ja[151];
-	struct expression expression;
+	struct expression expression; /* hours: their condition */
+	struct opening_hours hours;
 };
 
 /* The local time and the weather of a port. */
@@ -34,6 +37,12 @@ struct naive_site {
 	struct offset_change changes[16];
 	struct weather weather;
 	uint64_t notice;
+	bool own_time, own_location; /* the controller has set them last */
+	size_t holiday_count;
+	struct naive_holiday {
+		uint32_t date;
+		bool by_authority;
+	} holidays[2 * 128]; /* not sorted */
 };
 
 enum naive_span { NAIVE_HOUR, NAIVE_DAY, NAIVE_WEEK };
@@ -56,6 +65,7 @@ enum naive_occasion {
 	NAIVE_MOVE,
 	NAIVE_OFFER, /* a go-around that the port's own controller signs */
 	NAIVE_CLEAR,
+	NAIVE_LEAVE, /* a take-off in the window of a landing place */
 	NAIVE_INQUIRE,
 };
 
@@ -67,7 +77,7 @@ struct naive_verdict {
 	bool has_price;
 	int64_t price;
 	char currency[9];
-	struct expression_error error; /* bad_rule */
+	struct text_fault fault; /* bad_rule */
 	size_t namesakes[3]; /* a new clause: their number for each effect */
 };
 
@@ -84,6 +94,36 @@ bool naive_same_span(const struct naive_site *site, enum naive_span span,
 	time_ms a, time_ms b);
 /* Return the first whole minute after a moment. */
 time_ms naive_next_minute(time_ms at);
+
+/* Return the local date of a moment, like 20270101, so many days later. */
+uint32_t naive_date(const struct naive_site *site, time_ms at, int days);
+
+/* ---- naive_hours.c ---- */
+
+/* Return the fields on which a clause depends. */
+uint32_t naive_reads(const struct naive_clause *clause);
+/* Return the field `holiday` of a date for a clause. */
+int64_t naive_holiday(const struct naive *naive,
+	const struct naive_clause *clause, uint32_t date);
+/* Set the fields of the calendar that a clause reads to those of a moment. */
+void naive_moment(const struct naive *naive, const struct naive_clause *clause,
+	time_ms at, int64_t values[FIELD_COUNT]);
+/* Return 1 if hours are closed at a moment, 0 if they are open, and NO_VALUE if
+ * unknown holidays decide that. */
+int64_t naive_closed(const struct naive *naive,
+	const struct naive_clause *clause, time_ms at);
+/* Check the settings on which a new clause depends, and the other hours. */
+enum refusal naive_check_needs(
+	const struct naive *naive, const struct naive_clause *new);
+/* True if the authority has a clause at the port that has not ended, and that
+ * reads one of these fields (0: any clause). */
+bool naive_authority_reads(
+	const struct naive *naive, size_t port, uint32_t fields);
+/* Add and remove holidays. False: a date is wrong, and nothing has changed. */
+bool naive_change_holidays(struct naive *naive, size_t port, bool by_authority,
+	const struct op_set_holidays *op);
+bool naive_holidays_differ(
+	struct naive *naive, size_t port, const struct policy_record *got);
 
 /* ---- naive_time_line.c ---- */
 
@@ -107,10 +147,11 @@ bool naive_clause_covers(const struct naive *naive,
 void naive_fields(struct naive *naive, const struct naive_entry *entry,
 	int64_t values[FIELD_COUNT]);
 /* Evaluate a rule for each minute of [from, until). Return its first value that
- * is not 0, or else 0. `only_true`: skip minutes without a value. */
+ * is not 0, or else 0. `only_true`: skip minutes without a value, unless
+ * they lack holidays. `unknown` gets the reason for no value, or is NULL. */
 int64_t naive_rule_value(const struct naive *naive,
 	const struct naive_clause *rule, const int64_t values[FIELD_COUNT],
-	time_ms from, time_ms until, bool only_true);
+	struct period time, bool only_true, const char **unknown);
 /* True if no rule refuses a reservation in the minutes [from, until). Otherwise
  * `verdict` has the rule, unless it is NULL. */
 bool naive_permits(struct naive *naive, const struct naive_entry *entry,

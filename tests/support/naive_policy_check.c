@@ -58,13 +58,15 @@ static bool clause_differs(struct naive *naive, const struct naive_clause *own,
 		       got->by_authority);
 }
 
-static bool clauses_differ(struct naive *naive, size_t port, bool is_price,
-	const struct clause *got, size_t got_count)
+static bool clauses_differ(struct naive *naive, size_t port,
+	enum expression_use use, const struct clause *got, size_t got_count)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *own = &naive->clauses[i];
-		if (own->port != port || own->is_price != is_price)
+		if (own->port != port ||
+			own->is_price != (use == EXPRESSION_PRICE) ||
+			own->is_hours != (use == EXPRESSION_HOURS))
 			continue;
 		if (count < got_count &&
 			clause_differs(naive, own, &got[count]))
@@ -80,6 +82,9 @@ static bool site_differs(struct naive *naive, const struct naive_site *own,
 	size_t size = own->change_count * sizeof(own->changes[0]);
 	return naive_differs(naive, "has_local_time", own->has_local_time,
 		       got->has_local_time) ||
+	       naive_differs(naive, "own_time", own->own_time, got->own_time) ||
+	       naive_differs(naive, "own_location", own->own_location,
+		       got->own_location) ||
 	       naive_differs(naive, "offset",
 		       own->has_local_time ? own->offset : 720, got->offset) ||
 	       naive_differs(naive, "changes of the offset", own->change_count,
@@ -101,10 +106,13 @@ bool naive_policies_differ(struct naive *naive, const struct state *state)
 		if (naive_differs(naive, "a policy", naive->sites[i].has_policy,
 			    has) ||
 			site_differs(naive, &naive->sites[i], &got) ||
-			clauses_differ(
-				naive, i, false, got.rules, got.rules_count) ||
-			clauses_differ(
-				naive, i, true, got.prices, got.prices_count))
+			clauses_differ(naive, i, EXPRESSION_RULE, got.rules,
+				got.rules_count) ||
+			clauses_differ(naive, i, EXPRESSION_PRICE, got.prices,
+				got.prices_count) ||
+			clauses_differ(naive, i, EXPRESSION_HOURS, got.hours,
+				got.hours_count) ||
+			naive_holidays_differ(naive, i, &got))
 			return true;
 	}
 	return false;
@@ -142,12 +150,11 @@ bool naive_rule_differs(struct naive *naive, const struct detail_port_rule *got)
 
 bool naive_fault_differs(struct naive *naive, struct view details)
 {
-	const struct expression_error *own = &naive->verdict.error;
+	const struct text_fault *own = &naive->verdict.fault;
 	struct detail_bad_rule got;
 	return naive_differs(naive, "readable details", 1,
 		       detail_bad_rule_decode(&got, details) == ERR_OK) ||
-	       text_differs(naive, "fault", fault_kinds[own->fault].name,
-		       got.fault) ||
+	       text_differs(naive, "fault", own->words->name, got.fault) ||
 	       naive_differs(naive, "place of a fault", own->span.at, got.at) ||
 	       naive_differs(
 		       naive, "size of a fault", own->span.size, got.size);
@@ -292,9 +299,9 @@ static bool forbids(
 	for (size_t i = 0; i < FIELD_COUNT; i++)
 		values[i] = NO_VALUE;
 	values[FIELD_TIER] = 0;
-	naive_calendar(&naive->sites[rule->port], at, values);
 	return (rule->expression.fields & FIELDS_WEATHER) == 0 &&
-	       naive_rule_value(naive, rule, values, at, at + 1, true) == 1;
+	       naive_rule_value(naive, rule, values,
+		       (struct period){at, at + 1}, true, NULL) == 1;
 }
 
 /* Compare the first and the last moment of each minute. */
@@ -307,9 +314,11 @@ bool naive_forbidden_differs(struct naive *naive, const struct state *state,
 		state_forbidden(state, port_in(naive, state, range->port),
 			(struct period){range->start, range->end}, got, 256);
 
-	for (size_t i = 0; i < naive->clause_count && count < 256; i++) {
-		const struct naive_clause *rule = &naive->clauses[i];
-		if (rule->port != range->port || rule->is_price)
+	for (size_t i = 0; i < 2 * naive->clause_count && count < 256; i++) {
+		const struct naive_clause *rule =
+			&naive->clauses[i % naive->clause_count];
+		if (rule->port != range->port || rule->is_price ||
+			rule->is_hours != (i < naive->clause_count))
 			continue;
 
 		for (time_ms at = range->start; at < range->end;
@@ -338,8 +347,9 @@ static bool would_refuse(struct naive *naive, const struct naive_clause *rule,
 		if (open >> i & 1)
 			values[i] = NO_VALUE;
 	}
-	return naive_rule_value(naive, rule, values, entry->start, entry->end,
-		       (rule->expression.fields & open) != 0) != 0;
+	return naive_rule_value(naive, rule, values,
+		       (struct period){entry->start, entry->end},
+		       (rule->expression.fields & open) != 0, NULL) != 0;
 }
 
 bool naive_trial_differs(struct naive *naive, const struct state *state,
@@ -347,6 +357,7 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 {
 	static struct rule_trial got;
 	struct expression_error error;
+	struct text_fault fault;
 	struct naive_clause rule = {
 		.port = range->port, .from = range->start, .until = range->end};
 	struct rule_trial_query query = {
@@ -358,8 +369,13 @@ bool naive_trial_differs(struct naive *naive, const struct state *state,
 	};
 	size_t count = 0;
 
-	bool is_rule = expression_parse(
-		&rule.expression, &error, when, EXPRESSION_RULE);
+	/* No text is both hours and a rule. */
+	rule.is_hours =
+		hours_parse(&rule.hours, &rule.expression, &fault, when, false);
+	query.is_hours = rule.is_hours;
+	memcpy(rule.source, when.data, when.size);
+	bool is_rule = rule.is_hours || expression_parse(&rule.expression,
+						&error, when, EXPRESSION_RULE);
 	if (naive_differs(naive, "a rule to try", is_rule,
 		    state_try_rule(state, &query, &got) == ERR_OK))
 		return true;

@@ -40,6 +40,22 @@ static void copy_text(char *to, struct view text)
 		memcpy(to, text.data, text.size);
 }
 
+static bool parses(struct naive_clause *new, struct text_fault *fault)
+{
+	struct view source = view_text(new->source);
+	struct expression_error error;
+
+	if (new->is_hours)
+		return hours_parse(
+			&new->hours, &new->expression, fault, source, true);
+	if (expression_check(&new->expression, &error, source,
+		    new->is_price ? EXPRESSION_PRICE : EXPRESSION_RULE))
+		return true;
+
+	*fault = (struct text_fault){&fault_kinds[error.fault], error.span};
+	return false;
+}
+
 static enum refusal set_clause(struct naive *naive,
 	const struct naive_context *context, struct view port,
 	struct naive_clause *new)
@@ -65,14 +81,16 @@ static enum refusal set_clause(struct naive *naive,
 	if (new->until != 0 &&
 		(new->until <= new->from || new->until <= naive->now))
 		return REFUSAL_BAD_WINDOW;
-	if (!removes &&
-		!expression_check(&new->expression, &naive->verdict.error,
-			view_text(new->source),
-			new->is_price ? EXPRESSION_PRICE : EXPRESSION_RULE))
+	if (!removes && !parses(new, &naive->verdict.fault))
 		return REFUSAL_BAD_RULE;
 
-	code = naive_change_line(naive, new);
-	naive->sites[new->port].has_policy |= code == REFUSAL_GRANTED;
+	code = naive_check_needs(naive, new);
+	if (code == REFUSAL_GRANTED)
+		code = naive_change_line(naive, new);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	naive->sites[new->port].has_policy = true;
 	naive_port_freed(naive, new->port);
 	return code;
 }
@@ -111,7 +129,48 @@ enum refusal naive_set_price(
 	return set_clause(naive, context, op.port, &new);
 }
 
-/* ---- local time and weather ---- */
+enum refusal naive_set_hours(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_hours op;
+
+	if (op_set_hours_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_clause new = {
+		.is_hours = true,
+		.from = (time_ms)op.from,
+		.until = (time_ms)op.until,
+	};
+	copy_text(new.name, op.name);
+	copy_text(new.pad, op.pad);
+	copy_text(new.source, op.hours);
+	copy_text(new.text, op.text);
+	copy_text(new.text_ja, op.text_ja);
+	return set_clause(naive, context, op.port, &new);
+}
+
+/* ---- holidays, local time and weather ---- */
+
+enum refusal naive_set_holidays(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_holidays op;
+	size_t port;
+
+	if (op_set_holidays_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	enum refusal code = find_port(naive, context, op.port, &port);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (!naive_change_holidays(
+		    naive, port, context->signer->role == ROLE_AUTHORITY, &op))
+		return REFUSAL_HOLIDAY_DATE;
+
+	naive->sites[port].has_policy = true;
+	naive_port_freed(naive, port);
+	return REFUSAL_GRANTED;
+}
 
 enum refusal naive_set_local_time(
 	struct naive *naive, const struct naive_context *context)
@@ -125,13 +184,9 @@ enum refusal naive_set_local_time(
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	for (size_t i = 0; i < naive->clause_count; i++) {
-		if (naive->clauses[i].port == port &&
-			naive->clauses[i].by_authority &&
-			naive_clause_end(&naive->clauses[i]) > naive->now &&
-			context->signer->role != ROLE_AUTHORITY)
-			return REFUSAL_AUTHORITY_RULE;
-	}
+	bool is_own = context->signer->role != ROLE_AUTHORITY;
+	if (is_own && naive_authority_reads(naive, port, 0))
+		return REFUSAL_AUTHORITY_RULE;
 
 	for (size_t i = 0; i < op.changes_count; i++) {
 		if (op.changes[i].at % MINUTE != 0 ||
@@ -142,6 +197,7 @@ enum refusal naive_set_local_time(
 
 	struct naive_site *site = &naive->sites[port];
 	site->has_policy = site->has_local_time = true;
+	site->own_time = is_own;
 	site->offset = op.offset;
 	naive_port_freed(naive, port);
 

@@ -35,9 +35,22 @@ static bool applies(const struct naive_clause *clause, time_ms at)
 	return clause->from <= at && at < naive_clause_end(clause);
 }
 
+static bool in_list(const struct naive_clause *a, const struct naive_clause *b)
+{
+	return a->port == b->port && a->is_price == b->is_price &&
+	       a->is_hours == b->is_hours;
+}
+
+static bool is_namesake(
+	const struct naive_clause *a, const struct naive_clause *b)
+{
+	return strcmp(a->name, b->name) == 0 &&
+	       (!a->is_hours || a->by_authority == b->by_authority);
+}
+
 static bool in_line(const struct naive_clause *a, const struct naive_clause *b)
 {
-	return strcmp(a->name, b->name) == 0 && a->pad_place == b->pad_place;
+	return is_namesake(a, b) && a->pad_place == b->pad_place;
 }
 
 static bool is_alike(const struct naive_clause *a, const struct naive_clause *b)
@@ -55,6 +68,8 @@ static int compare_clauses(const void *left, const void *right)
 
 	if (strcmp(a->name, b->name) != 0)
 		return strcmp(a->name, b->name);
+	if (!is_namesake(a, b))
+		return a->by_authority ? 1 : -1;
 	if (a->pad_place != b->pad_place)
 		return a->pad_place < b->pad_place ? -1 : 1;
 	return (a->from > b->from) - (a->from < b->from);
@@ -70,7 +85,7 @@ static void complete(struct request *self)
 	for (size_t i = 0; i < self->old.count; i++) {
 		const struct naive_clause *at = &self->old.at[i];
 
-		if (strcmp(at->name, new->name) == 0)
+		if (is_namesake(at, new))
 			pads |= UINT32_C(1) << at->pad_place;
 		if (at->from <= self->start &&
 			(before == NULL || at->from > before->from))
@@ -124,7 +139,7 @@ static enum refusal count_namesakes(const struct request *self, size_t out[3])
 	for (size_t i = 0; i < self->old.count; i++) {
 		const struct naive_clause *old = &self->old.at[i];
 
-		if (strcmp(old->name, new->name) != 0 ||
+		if (!is_namesake(old, new) ||
 			!(reaches(self, old, self->start) ||
 				reaches(self, old, old->from)))
 			continue;
@@ -247,6 +262,9 @@ static bool has_room(const struct request *self, const struct list *list)
 	size_t places = !is_price ? 16 : self->new->by_authority ? 8 : 12;
 	size_t count = count_own(self, list, -1);
 
+	if (self->new->is_hours)
+		places = self->new->by_authority ? 4 : 12;
+
 	for (time_ms at = self->now; at < INT64_MAX; at = next_edge(self, at)) {
 		if (count_own(self, list, at) > (is_price ? 4 : 8))
 			return false;
@@ -263,7 +281,7 @@ static void store(struct naive *naive, const struct naive_clause *like,
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *at = &naive->clauses[i];
 
-		if (at->port != like->port || at->is_price != like->is_price)
+		if (!in_list(at, like))
 			memmove(&naive->clauses[count++], at, sizeof(*at));
 	}
 	memcpy(&naive->clauses[count], list->at,
@@ -286,9 +304,7 @@ enum refusal naive_change_line(struct naive *naive, struct naive_clause *new)
 	for (size_t i = 0; i < naive->clause_count; i++) {
 		const struct naive_clause *at = &naive->clauses[i];
 
-		if (at->port == new->port &&
-			at->is_price == new->is_price &&naive_clause_end(at) >
-						naive->now)
+		if (in_list(at, new) && naive_clause_end(at) > naive->now)
 			self.old.at[self.old.count++] = *at;
 	}
 
@@ -298,7 +314,7 @@ enum refusal naive_change_line(struct naive *naive, struct naive_clause *new)
 		return code;
 	if (!build(&self, &list))
 		return REFUSAL_CURRENCY;
-	if (list.count > (new->is_price ? 20 : 32))
+	if (list.count > (new->is_price ? 20 : new->is_hours ? 16 : 32))
 		return REFUSAL_TOO_MANY_RULES;
 	join(&list);
 	if (!has_room(&self, &list))

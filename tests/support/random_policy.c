@@ -58,6 +58,10 @@ static const char *const rules[] = {
 	"weather_age % 8 == N",
 	"wind > N and minute % 2 == 0",
 	"gust > N and minute >= T and minute < U",
+	"not daylight and tier < 1",
+	"daylight and minute > T and length > N",
+	"holiday and length > 2 + N",
+	"not holiday and minute == T or daylight == holiday and tier == 1",
 	"wind + per_hour + lead + length + gap == 10 + N",
 };
 
@@ -69,6 +73,7 @@ static const char *const prices[] = {
 	"per_hour + 100 * per_day + 100000 * week_hours",
 	"own_per_hour + 1000 * own_per_day",
 	"gap + 10000 * lead",
+	"100 * holiday + 10 * daylight + length",
 	"week_hours * 7 + tier",
 	"50 * N - 40 * length",
 	"100 * length",
@@ -78,6 +83,27 @@ static const char *const prices[] = {
 	"100000000000 + (length == 1 + N)",
 	"-100000000000 - (length == 1 + N)",
 	"600 / (length - 1 - N)",
+};
+
+/* X and Y are times of day, and Z is a weekday. Most hours are mostly open, or
+ * the port would grant nothing. */
+static const char *const hours[] = {
+	"Y-X",
+	"24/7; X-Y off",
+	"24/7; Z 00:00-X,Y-24:00",
+	"24/7; PH X-Y off",
+	"Mo-Su Y-X; PH 00:00-24:00",
+	"Mo-Su 00:30-24:00, PH 23:00-00:20",
+	"24/7; PH off if length > 4 + N",
+	"sunrise-sunset if tier < 1 and length > N",
+	"sunset-sunrise if length == 1 + N",
+	"(sunrise-11:50)-(sunset+00:10)",
+	"X-Y if class == N and length < 3",
+	"off if daylight and length == 1 + N",
+	"Z X-Y if lead == N or per_hour > 4 + N",
+	"X-Y if wind > N",
+	"Mo-Fr 25:00-26:00",
+	"24/7 if tier > 9",
 };
 
 /* These are wrong as rules, and most of them as prices. */
@@ -114,6 +140,19 @@ static int64_t number_for(const struct op_source *source, char letter,
 	}
 }
 
+/* Write the text for a letter of the table of hours. Return its size, or 0. */
+static size_t word_for(char out[8], char letter, const struct local_date *soon)
+{
+	int minute = (int)(soon->minute + (letter == 'Y' ? 7 : 0)) % (24 * 60);
+
+	if (letter == 'Z')
+		return (size_t)snprintf(out, 8, "%.2s",
+			&"MoTuWeThFrSaSu"[2 * soon->weekday - 2]);
+	if (letter != 'X' && letter != 'Y')
+		return 0;
+	return (size_t)snprintf(out, 8, "%02d:%02d", minute / 60, minute % 60);
+}
+
 static struct view fill_in(const struct op_source *source, size_t port,
 	const char *form, char out[RANDOM_RULE_BYTES])
 {
@@ -125,7 +164,10 @@ static struct view fill_in(const struct op_source *source, size_t port,
 	for (; *form != '\0'; form++) {
 		int64_t number = number_for(source, *form, &soon);
 		CHECK(size + 8 < RANDOM_RULE_BYTES);
-		if (number < 0)
+		size_t word = word_for(out + size, *form, &soon);
+		if (word > 0)
+			size += word;
+		else if (number < 0 || (*form == 'M' && form[1] == 'o'))
 			out[size++] = *form;
 		else
 			size += (size_t)snprintf(
@@ -137,7 +179,9 @@ static struct view fill_in(const struct op_source *source, size_t port,
 struct view random_rule(const struct op_source *source, size_t port,
 	char out[RANDOM_RULE_BYTES])
 {
-	return fill_in(source, port, PICK(source, rules), out);
+	return fill_in(source, port,
+		draw(source, 3) ? PICK(source, rules) : PICK(source, hours),
+		out);
 }
 
 /* ---- operations ---- */
@@ -154,7 +198,7 @@ static uint64_t some_time(const struct op_source *source)
 /* Choose the members that rules and prices share. The expression stays empty if
  * the clause is to be removed. */
 static struct clause some_clause(const struct op_source *source, size_t port,
-	bool is_price, char text[RANDOM_RULE_BYTES])
+	enum expression_use use, char text[RANDOM_RULE_BYTES])
 {
 	static const char *const names[] = {"a", "ab", "B", "b", "night", "0",
 		"z_z", "a-", "noise", "limit", "c"};
@@ -164,8 +208,10 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 
 	state_policy_at(source->state, port, &policy);
 	state_port_at(source->state, port, &record);
-	const struct clause *old = is_price ? policy.prices : policy.rules;
-	size_t count = is_price ? policy.prices_count : policy.rules_count;
+	const struct clause *old = (const struct clause *[]){
+		policy.rules, policy.prices, policy.hours}[use];
+	size_t count = (size_t[]){policy.rules_count, policy.prices_count,
+		policy.hours_count}[use];
 
 	/* Ports collect as many clauses as they can in one hour of eight. */
 	bool collects = source->now / HOUR % 8 == 0;
@@ -192,19 +238,22 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 
 	if (!removes)
 		clause.expression = fill_in(source, port,
-			is_price ? PICK(source, prices) : PICK(source, rules),
+			use == EXPRESSION_PRICE   ? PICK(source, prices)
+			: use == EXPRESSION_HOURS ? PICK(source, hours)
+						  : PICK(source, rules),
 			text);
 	if (!removes && count > 0 && draw(source, 6) == 0)
 		clause.expression = old->expression;
 	return clause;
 }
 
+/* The operation that sets hours has the same members. */
 static size_t write_rule(const struct op_source *source, size_t port,
-	struct view name, uint8_t *out)
+	enum expression_use use, struct view name, uint8_t *out)
 {
 	static const char *const texts[] = {"Not now.", "Too many.", "No."};
 	char text[RANDOM_RULE_BYTES];
-	struct clause clause = some_clause(source, port, false, text);
+	struct clause clause = some_clause(source, port, use, text);
 	struct op_set_port_rule op = {
 		.port = name,
 		.name = clause.name,
@@ -223,7 +272,8 @@ static size_t write_price(const struct op_source *source, size_t port,
 {
 	static const char *const others[] = {"EUR-cent", "", "$"};
 	char text[RANDOM_RULE_BYTES];
-	struct clause clause = some_clause(source, port, true, text);
+	struct clause clause =
+		some_clause(source, port, EXPRESSION_PRICE, text);
 	struct op_set_price op = {
 		.port = name,
 		.name = clause.name,
@@ -281,6 +331,49 @@ static size_t write_local_time(
 	return op_set_local_time_encode(out, OP_BODY_BYTES_MAX, &op);
 }
 
+static size_t write_holidays(const struct op_source *source, size_t port,
+	struct view name, uint8_t *out)
+{
+	static const int64_t days[] = {
+		0, 0, 0, 1, -1, 2, 365, -365, -800, 1200};
+	struct op_set_holidays op = {
+		.port = name,
+		.added_count = draw(source, 30) ? draw(source, 3) : 64,
+		.removed_count = draw(source, 2),
+	};
+
+	for (size_t i = 0; i < op.added_count + op.removed_count; i++) {
+		int64_t ahead =
+			i < 3 ? PICK(source, days) : (int64_t)draw(source, 700);
+		struct local_date date = state_local_date(
+			source->state, port, source->now + ahead * DAY);
+
+		*(i < op.removed_count ? op.removed
+				       : &op.added[i - op.removed_count]) =
+			(uint64_t)(date.year * 10000 + date.month * 100 +
+				   (draw(source, 90) ? date.day : 31));
+	}
+	return op_set_holidays_encode(out, OP_BODY_BYTES_MAX, &op);
+}
+
+/* Choose any place, or one near the equator where the sun soon rises or sets.
+ */
+static size_t write_location(
+	const struct op_source *source, struct view name, uint8_t *out)
+{
+	uint64_t minute =
+		(uint64_t)source->now % DAY / MINUTE + draw(source, 40);
+	struct op_set_location op = {name, 900000000,
+		(3 * 1440 + 360 + 720 * draw(source, 2) - minute) % 1440 *
+			2500000};
+
+	if (draw(source, 4) == 0) {
+		op.latitude = draw(source, 1800000001);
+		op.longitude = draw(source, 3600000001);
+	}
+	return op_set_location_encode(out, OP_BODY_BYTES_MAX, &op);
+}
+
 static size_t write_weather(
 	const struct op_source *source, struct view name, uint8_t *out)
 {
@@ -302,12 +395,20 @@ size_t random_policy_op(const struct op_source *source, uint64_t kind,
 	size_t port, uint8_t out[OP_BODY_BYTES_MAX])
 {
 	struct record_port record;
-	if (kind < OP_SET_PORT_RULE || kind > OP_REPORT_WEATHER)
+	if ((kind < OP_SET_PORT_RULE || kind > OP_REPORT_WEATHER) &&
+		kind != OP_SET_HOURS && kind != OP_SET_HOLIDAYS &&
+		kind != OP_SET_LOCATION)
 		return 0;
 	state_port_at(source->state, port, &record);
 	struct view name = draw(source, 50) ? record.name : view_text("none");
 	if (kind == OP_SET_PORT_RULE)
-		return write_rule(source, port, name, out);
+		return write_rule(source, port, EXPRESSION_RULE, name, out);
+	if (kind == OP_SET_HOURS)
+		return write_rule(source, port, EXPRESSION_HOURS, name, out);
+	if (kind == OP_SET_HOLIDAYS)
+		return write_holidays(source, port, name, out);
+	if (kind == OP_SET_LOCATION)
+		return write_location(source, name, out);
 	if (kind == OP_SET_PRICE)
 		return write_price(source, port, name, out);
 	if (kind == OP_SET_LOCAL_TIME)

@@ -15,7 +15,7 @@ from pyclient import now_ms  # noqa: E402
 from signer import Signer  # noqa: E402
 
 CURFEW = "tier < 6 and (minute >= 1320 or minute < 360)"
-MON, WED = 0, 2
+MON, WED, SUN = 0, 2, 6
 
 
 def local(zone, hour, minute=0, weekday=None):
@@ -78,7 +78,7 @@ def curfew(c):
            "a later rule ends the present one")
     c.wallet("haneda", "set-rule", "--port", "haneda", "--open", "08:00-18:00",
              "--pad", "A", *later)
-    expect(c.wallet("bob", "rules", "haneda")["rules"][1]["from"] ==
+    expect(c.wallet("bob", "rules", "haneda")["hours"][0]["from"] ==
            ms(tokyo(0)), "the day begins at the port's midnight")
     row = reserve(c, "haneda", tokyo(7))
     expect(row["receipts"][0]["pad"] == "B", row)
@@ -201,7 +201,8 @@ def prices(c):
 def examples(c):
     """Each script of run/conf/ports refuses one request, and grants another."""
     folder = os.path.join(ROOT, "run", "conf", "ports")
-    cases = {"city_heliport.sh": ("Europe/London", 23, MON, None),
+    cases = {"japan_daylight.sh": ("Asia/Tokyo", 19, SUN, 1500),
+             "city_heliport.sh": ("Europe/London", 23, MON, None),
              "fees_by_mass.sh": ("Asia/Tokyo", 19, MON, 2700),
              "model_club.sh": ("Europe/Berlin", 22, MON, None),
              "night_curfew.sh": ("Australia/Sydney", 23, MON, None),
@@ -211,6 +212,10 @@ def examples(c):
     c.wallet("alice", "register-aircraft", "JA1", "--class", 2, "--mass", "4kg")
     ask = ("--aircraft", "JA1", "--movement", "arrival", "--for", "90m",
            "--dry-run")
+    c.wallet("naha", "set-port", "--name", "naha", "--at", "26.1958,127.6460")
+    # The example's holidays end, and this test does not.
+    c.wallet("naha", "set-holidays", "--port", "naha", "--add", " ".join(
+        "%d-01-01" % (local("UTC", 0).year + i) for i in (-1, 0, 1)))
     for name, (zone, hour, weekday, price) in cases.items():
         code, out, err = run(
             os.path.join(folder, name), "--port", "naha", "--config",
@@ -219,12 +224,13 @@ def examples(c):
         expect(code == 0, name + out + err)
         row = reserve(c, "naha", local(zone, hour, 10, weekday), *ask, code=1)
         expect(row["code"] == "port_rule", row)
-        noon = local(zone, 12, 0, weekday)
+        noon = local(zone, 14, 0, weekday)
         noon += datetime.timedelta(7 * ((noon.month, noon.day) == (11, 1)))
         row = reserve(c, "naha", noon, *ask)
         expect(row["receipts"][0].get("price") == price, row)
         policy = c.wallet("bob", "rules", "naha")
-        for verb, kind in ("set-rule", "rules"), ("set-price", "prices"):
+        for verb, kind in (("set-rule", "rules"), ("set-price", "prices"),
+                           ("set-hours", "hours")):
             for clause in policy[kind]:
                 c.wallet("naha", verb, "--port", "naha", "--name",
                          clause["name"], "--remove")
@@ -237,18 +243,21 @@ def votes(c):
     c.wait_leader()
     c.wallet("authority", "set-approvals", "--keys", 2)
     rule = ("set-rule", "--port", "naha", "--open", "06:00-22:00")
+    for who, code in ("authority", 1), ("second", 0):
+        c.wallet(who, "set-local-time", "--port", "naha", "--zone", "+09:00",
+                 code=code)
     expect(c.wallet("authority", *rule, code=1)["code"] == "approvals", "one")
     c.script("stop", "contract")
     c.script("restart", "contract")
     one, = until(lambda: c.try_json("bob", "proposals")[1].get("proposals"), 30,
                  "a proposal")
     expect([key["name"] for key in one["approvers"]] == ["authority"] and
-           one["ops"][0].startswith('set_port_rule port=naha name=hours when='
-                                    '"minute < 06:00 or minute >= 22:00"'), one)
+           one["ops"][0].startswith(
+               "set_hours port=naha name=hours hours=06:00-22:00"), one)
     expect("1 of 2 keys" in text(c, "bob", "proposals"), "for people")
     c.wallet("second", *rule)
     expect(c.wallet("bob", "proposals")["proposals"] == [], "it still waits")
-    expect(c.wallet("naha", *rule, code=1)["code"] == "authority_rule", "port")
+    expect(c.wallet("bob", "rules", "naha")["hours"][0]["by_authority"], "set")
 
 
 def proposed(c, *command):

@@ -41,7 +41,7 @@ def unnamed_hours_for_two_seasons(c):
     for when in "month >= 5", "month < 5", "month >= 5":
         c.wallet("naha", "set-rule", "--port", "naha", "--open", "08:00-17:00",
                  "--when", when, "--text", "Closed")
-    rules = c.wallet("naha", "rules", "naha")["rules"]
+    rules = c.wallet("naha", "rules", "naha")["hours"]
     expect(len(rules) == 2, rules)
 
 

@@ -141,6 +141,19 @@ def rules_are_shown(view):
         view.sees("#sheet", text)
 
 
+def week_is_shown(c, view):
+    """The sheet has the week by the port's clock, and the timetable the hours."""
+    hours = "kansai", "set-hours", "--port", "kansai"
+    c.wallet("kansai", "set-local-time", "--port", "kansai", "--zone", "+09:00")
+    c.wallet(*hours, "--pad", "A", "--open", "off")
+    c.wallet(*hours, "--open", "00:00-12:00,12:01-24:00; Su 00:00-24:00")
+    view.sees("#pads .forbidden", "hours: Open off", 10)
+    view.driver.execute_script(
+        "import('./sheet.js').then((sheet) => sheet.showPort('kansai'))")
+    for text in "Pad A", "closed", "Other pads", "00:00–12:00, 12:01–24:00":
+        view.sees("#sheet .week", text)
+
+
 def page_follows(c, view):
     """The second key removes the rule. Both set one that begins later."""
     def is_hidden():
@@ -183,6 +196,7 @@ def page_shows_it(c, web):
             view.click("#sheet form button")
             is_accessible(view, where)
         page_follows(c, view)
+        week_is_shown(c, view)
         errors = [row for row in driver.get_log("browser")
                   if row["level"] == "SEVERE"]
         expect(errors == [], errors)

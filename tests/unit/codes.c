@@ -588,15 +588,6 @@ TEST(extend)
 	assert_int_equal(extend(ALICE, &id, end + 1), REFUSAL_PAD_CLOSED);
 }
 
-static uint64_t set_location(
-	enum who who, const char *port, uint64_t latitude, uint64_t longitude)
-{
-	struct op_set_location op = {view_text(port), latitude, longitude};
-
-	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_location, &op);
-	return submit_op();
-}
-
 /* The state root has the locations only after one was set, and a port keeps its
  * own when a port is registered whose name comes before. */
 TEST(set_location)

@@ -49,7 +49,8 @@ struct test_run {
 	time_ms now;
 	uint64_t number;
 	bool is_one_port; /* see the test one_port */
-	size_t ops, undone, eras, disputed, codes[64], kinds[OP_LAST + 1];
+	size_t ops, undone, eras, disputed, codes[REFUSAL_LAST + 1],
+		kinds[OP_LAST + 1];
 };
 
 static uint64_t draw(struct test_run *t, uint64_t bound)
@@ -447,7 +448,8 @@ static void put_policy(struct test_run *t)
 	static const uint8_t kinds[] = {OP_SET_PORT_RULE, OP_SET_PORT_RULE,
 		OP_SET_PORT_RULE, OP_SET_PORT_RULE, OP_SET_PRICE, OP_SET_PRICE,
 		OP_SET_NOTICE, OP_SET_LOCAL_TIME, OP_REPORT_WEATHER,
-		OP_REPORT_WEATHER};
+		OP_REPORT_WEATHER, OP_SET_HOURS, OP_SET_HOURS, OP_SET_HOLIDAYS,
+		OP_SET_LOCATION};
 	struct naive_entry at = some_entry(t);
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	enum who who = add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);

@@ -1,101 +1,50 @@
-/* tests/unit/hours.c -- `set-rule --open`: the condition that it writes refuses
- * exactly the minutes outside the opening hours.
+/* tests/unit/hours.c -- the wallet turns common spellings of opening hours into
+ * OpenStreetMap's notation, and guesses nothing.
  */
 #include "unit.h"
 
-#include <stdio.h>
 #include <string.h>
 
-#include "base/random.h"
 #include "wallet/policy.h"
 
-static const char *closed(const char *hours)
-{
-	static char text[HOURS_TEXT_SIZE];
-	struct text_span error;
-	if (!hours_closed(text, &error, hours))
-		snprintf(text, sizeof(text), "wrong: %.*s", error.size,
-			hours + error.at);
-	return text;
-}
-
-TEST(examples)
+TEST(common_spellings)
 {
 	static const char *const cases[][2] = {
-		{"mon-fri 06:00-22:00", "weekday <= fri and (minute < 06:00 or "
-					"minute >= 22:00) or weekday >= sat"},
-		{"6:00-24:00", "minute < 06:00"},
-		{"daily 22:00-06:00", "minute >= 06:00 and minute < 22:00"},
-		{"Sat,Sun", "weekday <= fri"},
-		{"fri-tue", "weekday >= wed and weekday <= thu"},
-		{"mon-sat; sun 10:00-24:00",
-			"weekday == sun and (minute < 10:00)"},
-		{"mon-sun 00:00-24:00", ""},
-		{"mon-fry 06:00-22:00", "wrong: mon-fry"},
-		{"06:00-22:00 mon-fri", "wrong: mon-fri"},
-		{"mon 6-22", "wrong: 6-22"},
-		{"mon 06:00", "wrong: 06:00"},
-		{"06:00 - 22:00", "wrong: 06:00"},
-		{"06:00-06:00", "wrong: 06:00-06:00"},
-		{"06:00-24:01", "wrong: 06:00-24:01"},
-		{" , ", "wrong: "},
+		{"daily 6:00-22:00", "Mo-Su 06:00-22:00"},
+		{"MON-Friday 08:00-18:00; wed closed",
+			"Mo-Fr 08:00-18:00; We off"},
+		{"mon,thu 8:30-12:30 14:00-18:00, sun 9:00-10:00",
+			"Mo,Th 08:30-12:30,14:00-18:00, Su 09:00-10:00"},
+		{"sun Sunrise-12:00 13:00-SUNSET 22:00-23:00",
+			"Su sunrise-12:00,13:00-sunset,22:00-23:00"},
+		{"december 24 10:00〜12:00; ph off",
+			"Dec 24 10:00-12:00; PH off"},
+		{"sat–sun (sunrise+0:30)-17:00", "Sa-Su (sunrise+00:30)-17:00"},
 	};
+	char out[POLICY_TEXT_SIZE];
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		assert_string_equal(hours_spell(out, cases[i][0]), cases[i][1]);
+		assert_string_equal(hours_spell(out, cases[i][1]), cases[i][1]);
+	}
+}
+
+TEST(other_words_stay)
+{
+	static const char *const cases[] = {"24/7", "weekdays 9-17",
+		"Mo[1] 930:00", "m-f 9am-5pm", "mondays", "sunr", "Mo 10:00+",
+		"Mo 9:5", "月曜"};
+	char out[POLICY_TEXT_SIZE];
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-		assert_string_equal(closed(cases[i][0]), cases[i][1]);
+		assert_string_equal(hours_spell(out, cases[i]), cases[i]);
 }
 
-/* Write random hours, and mark their hours of the week. */
-static void some_hours(
-	struct random *random, char text[100], bool is_open[7 * 24])
+TEST(a_text_that_grows_is_cut)
 {
-	static const char *const days[] = {
-		"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
-	for (size_t used = 0, parts = 1 + random_below(random, 2); parts > 0;
-		parts--) {
-		size_t day = random_below(random, 7),
-		       more = random_below(random, 7);
-		size_t from = random_below(random, 24),
-		       length = 1 + random_below(random, 23);
-		used += (size_t)snprintf(text + used, 100 - used,
-			"%s-%s %zu:00-%02zu:00, ", days[day],
-			days[(day + more) % 7], from, (from + length) % 24);
-		for (size_t i = 0; i < (more + 1) * length; i++)
-			is_open[((day + i / length) * 24 + from + i % length) %
-				(7 * 24)] = true;
-	}
-}
+	char text[POLICY_TEXT_SIZE] = "", out[POLICY_TEXT_SIZE];
 
-TEST(random_hours)
-{
-	struct random random;
-	size_t tried = 0;
-
-	random_seed(&random, 1);
-	for (int i = 0; i < 2000; i++) {
-		bool is_open[7 * 24] = {false};
-		char hours[100];
-		struct expression rule;
-		struct expression_error error;
-
-		some_hours(&random, hours, is_open);
-		if (!expression_check(&rule, &error, view_text(closed(hours)),
-			    EXPRESSION_RULE)) {
-			assert_true(error.fault == FAULT_TOO_LONG ||
-				    closed(hours)[0] == '\0');
-			continue;
-		}
-
-		for (int64_t at = 0; at < 7 * 24 * 60;
-			at += at % 60 == 0 ? 59 : 1) {
-			int64_t values[FIELD_COUNT] = {
-				[FIELD_MINUTE] = at % 1440,
-				[FIELD_WEEKDAY] = at / 1440 + 1};
-			if (expression_run(&rule, values) == is_open[at / 60])
-				fail_msg("%s gives %s", hours, closed(hours));
-		}
-		tried++;
-	}
-
-	assert_true(tried > 1000);
+	for (size_t at = 0; at + 5 < sizeof(text); at += 5)
+		memcpy(text + at, "1:00 ", 5);
+	assert_int_equal(strlen(hours_spell(out, text)), sizeof(out) - 1);
 }

@@ -324,9 +324,9 @@ TEST(limits)
 		const char *part, *fault;
 		size_t most;
 	} cases[] = {
-		{";Mo", "too_long Mo", OPENING_RULES_MAX},
-		{",1:00-2:00", "too_long 1:00-2:00", OPENING_SPANS_MAX},
-		{",Jan", "too_long Jan", OPENING_DATES_MAX},
+		{";Mo", "too_many Mo", OPENING_RULES_MAX},
+		{",1:00-2:00", "too_many 1:00-2:00", OPENING_SPANS_MAX},
+		{",Jan", "too_many Jan", OPENING_DATES_MAX},
 	};
 
 	for (size_t i = 0; i < COUNT(cases); i++) {

@@ -76,6 +76,51 @@ UNUSED static uint64_t set_local_time(
 	return submit_authority_op();
 }
 
+UNUSED static struct op_set_hours hours_op(
+	const char *port, const char *name, const char *hours)
+{
+	return (struct op_set_hours){view_text(port), view_text(name),
+		.hours = view_text(hours), .text = view_text("closed")};
+}
+
+UNUSED static uint64_t set_hours_as(enum who who, const struct op_set_hours *op)
+{
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_hours, op);
+	return submit_authority_op();
+}
+
+UNUSED static uint64_t set_hours(
+	enum who who, const char *port, const char *name, const char *hours)
+{
+	struct op_set_hours op = hours_op(port, name, hours);
+	return set_hours_as(who, &op);
+}
+
+/* Add a holiday and remove one; 0: none. */
+UNUSED static uint64_t set_holiday(
+	enum who who, const char *port, uint64_t added, uint64_t removed)
+{
+	struct op_set_holidays op = {
+		.port = view_text(port),
+		.added_count = added != 0,
+		.added = {added},
+		.removed_count = removed != 0,
+		.removed = {removed},
+	};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_holidays, &op);
+	return submit_authority_op();
+}
+
+UNUSED static uint64_t set_location(
+	enum who who, const char *port, uint64_t latitude, uint64_t longitude)
+{
+	struct op_set_location op = {view_text(port), latitude, longitude};
+
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_location, &op);
+	return submit_authority_op();
+}
+
 UNUSED static uint64_t report_wind(
 	enum who who, const char *port, uint64_t wind, time_ms measured)
 {
@@ -128,10 +173,72 @@ UNUSED static void refuse_prices(void)
 	assert_int_equal(set_price(AUTHORITY, "north", "p", ""), 0);
 }
 
+/* Let rules, prices and hours lack the settings on which they depend. */
+UNUSED static void refuse_settings(void)
+{
+	uint64_t (*const sets[])(enum who, const char *, const char *,
+		const char *) = {set_rule, set_price, set_hours};
+
+	for (int i = 0; i < 3; i++) {
+		assert_int_equal(sets[i](TOWER, "east", "r",
+					 i < 2 ? "daylight" : "sunrise-18:00"),
+			REFUSAL_NO_LOCATION);
+		assert_int_equal(
+			sets[i](TOWER, "east", "r", i < 2 ? "holiday" : "PH"),
+			REFUSAL_NO_HOLIDAYS);
+	}
+
+	assert_int_equal(set_location(TOWER, "east", 1, 1), 0);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(sets[i](AUTHORITY, "east", "r",
+					 i < 2 ? "daylight" : "sunrise-18:00"),
+			REFUSAL_PORT_SETTING);
+
+	assert_int_equal(set_location(AUTHORITY, "east", 1, 1), 0);
+	assert_int_equal(set_rule(AUTHORITY, "east", "r", "daylight"), 0);
+	assert_int_equal(
+		set_location(TOWER, "east", 1, 2), REFUSAL_AUTHORITY_RULE);
+	assert_int_equal(set_rule(AUTHORITY, "east", "r", ""), 0);
+}
+
+UNUSED static void refuse_hours(void)
+{
+	struct op_set_hours past = hours_op("east", "0", "24/7");
+
+	assert_int_equal(
+		set_hours(TOWER, "south", "0", "Mo"), REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(
+		set_hours(TOWER, "west", "0", "Mo"), REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(
+		set_hours(TOWER, "east", "0", "Mo 9-17"), REFUSAL_BAD_RULE);
+	assert_int_equal(
+		set_hours(TOWER, "east", "0", ""), REFUSAL_UNKNOWN_RULE);
+	past.until = (uint64_t)f->now;
+	assert_int_equal(set_hours_as(TOWER, &past), REFUSAL_BAD_WINDOW);
+
+	assert_int_equal(set_hours(TOWER, "east", "0", "24/7"), 0);
+	assert_int_equal(
+		set_hours(TOWER, "east", "1", "Mo"), REFUSAL_OTHER_HOURS);
+	for (char name[2] = "1"; name[0] <= '8'; name[0]++)
+		assert_int_equal(
+			set_hours(TOWER, "east", name, "Mo if tier == 7"),
+			name[0] < '8' ? 0 : REFUSAL_TOO_MANY_RULES);
+
+	assert_int_equal(
+		set_holiday(TOWER, "south", 20240101, 0), REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(set_holiday(TOWER, "west", 20240101, 0),
+		REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(
+		set_holiday(TOWER, "east", 20230229, 0), REFUSAL_HOLIDAY_DATE);
+}
+
 /* Let each operation of policy.cddl meet each of its refusals. */
 UNUSED static void refuse_policies(void)
 {
 	refuse_prices();
+	refuse_settings();
+	refuse_hours();
+
 	for (int i = 0; i < 2; i++) {
 		uint64_t (*set)(enum who, const char *, const char *,
 			const char *) = i == 0 ? set_rule : set_price;

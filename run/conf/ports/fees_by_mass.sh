@@ -1,13 +1,15 @@
 #!/bin/sh
 # A public heliport in Japan that charges for landings by mass and for parking
 # by the hour; the length of an arrival's window stands for the stay.
-# Left out: it opens at sunrise if that is after 07:00, and closes at sunset if
-# that is before 19:00. A stay overnight is refused, as it spans closed hours.
+# It is open from 07:00 to 19:00, but only by daylight, so the port needs its
+# location: set-port --at. A stay overnight is refused, as it spans closed hours.
 #
 # usage: fees_by_mass.sh --port PORT --config CONTROLLER.conf
 set -eu
 perch-wallet set-local-time "$@" --zone Asia/Tokyo
-perch-wallet set-rule "$@" --name hours --open 'mon-sun 07:00-19:00'
+perch-wallet set-hours "$@" --open '07:00-19:00'
+perch-wallet set-rule "$@" --name daylight --when 'not daylight' \
+	--text 'Closed from sunset to sunrise' --text-ja '日没から日の出までは使えません'
 perch-wallet set-rule "$@" --name mass --when 'mass > 9000000' \
 	--text 'No aircraft above 9 t' --text-ja '9トンを超える機体は使えません'
 perch-wallet set-price "$@" --name landing --currency JPY \

@@ -10,11 +10,11 @@
 # usage: night_curfew.sh --port PORT --config CONTROLLER.conf
 set -eu
 perch-wallet set-local-time "$@" --zone Australia/Sydney
-perch-wallet set-rule "$@" --name curfew \
-	--open 'mon-sun 05:00-23:00' --when 'tier < 6 and class != 1' \
+perch-wallet set-hours "$@" --name curfew \
+	--open '05:00-23:00' --when 'tier < 6 and class != 1' \
 	--text 'From 23:00 to 05:00: only approved quiet aircraft'
-perch-wallet set-rule "$@" --name early \
-	--open 'mon-sun 00:00-05:00 06:00-24:00' \
+perch-wallet set-hours "$@" --name early \
+	--open '00:00-05:00,06:00-24:00' \
 	--when 'tier < 6 and class != 1 and '\
 '(class != 2 or movement == departure or per_hour > 5 or own_per_hour > 2)' \
 	--text 'From 05:00 to 06:00: quiet aircraft, and five landings from abroad, two for each operator'

@@ -7,9 +7,5 @@
 # usage: park_drone_field.sh --port PORT --config CONTROLLER.conf
 set -eu
 perch-wallet set-local-time "$@" --zone America/New_York
-perch-wallet set-rule "$@" --name summer \
-	--open 'wed,sat,sun 10:00-19:30' --when 'month >= 5 and month <= 10' \
-	--text 'May to October: open Wed, Sat and Sun, 10:00 to 19:30'
-perch-wallet set-rule "$@" --name winter \
-	--open 'wed,sat,sun 10:00-17:00' --when 'month >= 11 or month <= 4' \
-	--text 'November to April: open Wed, Sat and Sun, 10:00 to 17:00'
+perch-wallet set-hours "$@" \
+	--open 'We,Sa,Su 10:00-17:00; May-Oct We,Sa,Su 10:00-19:30'

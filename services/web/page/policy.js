@@ -25,7 +25,8 @@ async function getForbidden(port) {
 }
 
 const changesTimes = (op) => op.code === "granted" &&
-  ["set_port_rule", "set_local_time"].includes(op.kind);
+  ["set_port_rule", "set_hours", "set_holidays", "set_local_time",
+    "set_location"].includes(op.kind);
 
 // Any operation of the authority may end a proposal. These frequent ones are
 // never the authority's.

@@ -3,8 +3,8 @@
 import {get, reason} from "./api.js";
 import {ancestors} from "./model.js";
 import {markOf} from "./marks.js";
-import {clock, dateAt, kindText, money, number, ownerWords, ruleText, say, span}
-  from "./words.js";
+import {clock, dateAt, dayAt, kindText, money, number, ownerWords, ruleText,
+  say, span} from "./words.js";
 
 const d3 = window.d3;
 const CONFLICTS_MAX = 3; // the ledger names the first ones only
@@ -84,7 +84,8 @@ export function showOperation(op, refusals) {
     const {rule, name, price} = op;
     if (rule || name || price !== undefined)
       facts(view, [["port", rule?.port ?? (name && op.port)],
-        [rule?.is_price || op.kind === "set_price" ? "price" : "rule",
+        [rule?.is_price || op.kind === "set_price" ? "price"
+          : op.kind === "set_hours" ? "hours" : "rule",
           rule?.name ?? name],
         ["not_known", rule?.unknown],
         ["price", price !== undefined && money(op)]]);
@@ -130,10 +131,11 @@ function clauses(view, title, policy) {
     return;
   view.append("h3").text(say(title));
   const item = view.append("ul").selectAll("li").data(list).join("li");
-  item.append("p").text((d) => d.when ? ruleText(d)
+  item.append("p").text((d) => d.text ? ruleText(d)
     : d.name + (d.currency && ` (${d.currency})`));
-  item.append("code").text((d) => d.when ?? d.formula);
+  item.append("code").text((d) => d.open ?? d.when ?? d.formula);
   item.append("p").attr("class", "note").text((d) => [
+    d.open && d.when && say("only_if", d.when),
     d.pad && say("only_pad", d.pad),
     d.from > Date.now() && say("from", date(d.from)),
     d.until && say(d.until > Date.now() ? "until" : "ended", date(d.until)),
@@ -161,17 +163,74 @@ const weatherText = ({weather, ...policy}) =>
   .map((name) => say(name, number(weather[name])))
   .concat(say("measured", portDate(policy, weather.measured))).join(", ");
 
+// ---- the coming week ----
+
+const HOLIDAYS_SHOWN = 4;
+
+// Return a moment by the port's clock, like 2027-01-01T06:47:00.000Z.
+const onClock = (policy, time) =>
+  new Date(time + 60000 * offsetAt(policy, time)).toISOString();
+
+// Return the open times of a pad that lie in a day.
+const timesOf = (pad, [begin, end]) => pad.open
+  .filter(({from, until}) => from < end && until > begin)
+  .map(({from, until}) => [Math.max(from, begin), Math.min(until, end)]);
+
+function padWeek(view, policy, pad) {
+  const minute = (time) => onClock(policy, time).slice(11, 16);
+  const words = (day) => timesOf(pad, day)
+    .map(([from, until]) =>
+      `${minute(from)}–${until === day[1] ? "24:00" : minute(until)}`)
+    .concat(pad.until < day[1] ? "…" : []).join(", ") || say("week_closed");
+
+  const table = view.append("table").attr("class", "week");
+  if (pad.pad || policy.week.pads.length > 1)
+    table.append("caption")
+      .text(pad.pad ? say("week_pad", pad.pad) : say("week_others"));
+  const row = table.append("tbody").selectAll("tr")
+    .data(d3.pairs(policy.week.days)).join("tr");
+  row.append("th").attr("scope", "row")
+    .text(([begin]) => dayAt(begin, offsetAt(policy, begin)));
+
+  row.append("td").append("div").attr("aria-hidden", true).selectAll("span")
+    .data((day) => timesOf(pad, day)
+      .map((time) => time.map(d3.scaleLinear(day, [0, 100]))))
+    .join("span")
+    .style("left", ([from]) => from + "%")
+    .style("right", ([, until]) => 100 - until + "%");
+  row.append("td").text(words);
+}
+
+function week(view, policy) {
+  if (policy.week.lacking_year)
+    view.append("p").attr("class", "refused")
+      .text(say("lacking_year", policy.week.lacking_year));
+  if (policy.hours.length + policy.rules.length === 0)
+    return;
+  view.append("h3").text(say("week"));
+  policy.week.pads.forEach((pad) => padWeek(view, policy, pad));
+  view.append("p").attr("class", "note").text(say("week_note"));
+}
+
+function nextHolidays(policy) {
+  const today = onClock(policy, Date.now()).slice(0, 10);
+  return [...new Set([...policy.holidays, ...policy.authority_holidays])]
+    .filter((day) => day >= today).sort().slice(0, HOLIDAYS_SHOWN).join(", ");
+}
+
 // The sheet has the present policy, also while the time line shows the past.
 export function showPort(port) {
   open(say("port_title", port), (view) => {
     const body = view.append("div").attr("aria-live", "polite");
     get("policies/" + encodeURIComponent(port)).then((policy) => {
-      if (policy.rules.length + policy.prices.length === 0)
+      const lists = ["hours", "rules", "prices"];
+      if (lists.every((list) => policy[list].length === 0))
         body.append("p").text(say("no_policy"));
-      clauses(body, "rules", policy);
-      clauses(body, "prices", policy);
+      week(body, policy);
+      lists.forEach((list) => clauses(body, list, policy));
       facts(body, [["notice", policy.prices.length && noticeText(policy)],
         ["local_time", localTime(policy)],
+        ["holidays", nextHolidays(policy)],
         ["weather", policy.weather && weatherText(policy)]]);
     }, (error) => body.append("p").text(reason(error) || say("no_answer")));
   });

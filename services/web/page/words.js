@@ -133,6 +133,9 @@ const WORDS = {
   remove_rule: ["removes a rule:", "規則削除"],
   set_price: ["sets a price:", "料金設定"],
   remove_price: ["removes a price:", "料金削除"],
+  set_hours: ["sets opening hours:", "運用時間設定"],
+  remove_hours: ["removes opening hours:", "運用時間削除"],
+  set_holidays: ["changes the holidays of", "祝日設定"],
   set_local_time: ["sets the local time of", "現地時刻設定"],
   report_weather: ["reports the weather at", "天候報告"],
   set_approvals: ["sets how many keys must agree", "必要な鍵の数を変更"],
@@ -144,6 +147,20 @@ const WORDS = {
   port: ["Port", "ポート"],
   rule: ["Rule", "規則"],
   rules: ["Rules", "規則"],
+  hours: ["Opening hours", "運用時間"],
+  only_if: ["for requests with {0}", "対象の条件: {0}"],
+  week: ["The coming week", "今後1週間"],
+  week_note: ["By the port's clock, for tier 0. Rules about the aircraft, " +
+    "the traffic or the weather can refuse in these times.",
+  "ポートの現地時刻、優先度 0 の場合です。この時間内でも、機体、混雑、" +
+    "天候の規則で拒否されることがあります。"],
+  week_pad: ["Pad {0}", "パッド {0}"],
+  week_others: ["Other pads", "その他のパッド"],
+  week_closed: ["closed", "休止"],
+  holidays: ["Next holidays", "今後の祝日"],
+  lacking_year: ["The holidays of {0} are missing, so requests that depend " +
+    "on them are refused.",
+  "{0} 年の祝日が未登録のため、祝日に左右される申請は拒否されます。"],
   price: ["Price", "料金"],
   quote: ["Quote", "見積もり"],
   hourly: ["An hour of overstay", "超過駐機(1時間)"],
@@ -277,7 +294,8 @@ export function say(word, ...values) {
 
 // Return what an operation does. An empty expression removes its rule or price.
 export const kindText = (op) => say(op.expression !== "" ? op.kind
-  : op.kind === "set_price" ? "remove_price" : "remove_rule");
+  : {set_price: "remove_price", set_hours: "remove_hours"}[op.kind] ??
+    "remove_rule");
 
 // Return the words of a rule's owner, who need not have written Japanese ones.
 export const ownerWords = (rule) => rule.is_price ? say("no_price")
@@ -314,6 +332,11 @@ export const date = (time) => format(Intl.DateTimeFormat, {dateStyle: "medium",
 export const dateAt = (time, minutes) => format(Intl.DateTimeFormat, {
   dateStyle: "medium", timeStyle: "short", hourCycle: "h23", timeZone: "UTC",
 }).format(Math.min(time + 60000 * minutes, 8e15));
+
+// Return a day like "Sat, Dec 26" at a place that is so many minutes east of UTC.
+export const dayAt = (time, minutes) => format(Intl.DateTimeFormat, {
+  weekday: "short", month: "short", day: "numeric", timeZone: "UTC",
+}).format(time + 60000 * minutes);
 
 export const money = ({price, currency}) =>
   `${number(price)} ${currency}`.trim();

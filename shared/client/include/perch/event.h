@@ -68,7 +68,8 @@ enum perch_event_type {
 	PERCH_EVENT_PORTS,
 	PERCH_EVENT_LOCATIONS,
 	PERCH_EVENT_AIRCRAFT,
-	PERCH_EVENT_POLICY, /* this one and the next four: perch/policy.h */
+	PERCH_EVENT_POLICY, /* this one and the next five: perch/policy.h */
+	PERCH_EVENT_WEEK,
 	PERCH_EVENT_RULE_TRIAL,
 	PERCH_EVENT_QUOTE,
 	PERCH_EVENT_STATEMENT,
@@ -109,6 +110,7 @@ struct perch_event {
 		const struct perch_locations *locations;
 		const struct perch_aircraft_owner *owner;
 		const struct perch_policy_answer *policy;
+		const struct perch_week *week;
 		const struct perch_rule_trial *trial;
 		const struct perch_quote_answer *quote;
 		const struct perch_statement *statement;

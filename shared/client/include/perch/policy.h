@@ -1,5 +1,6 @@
-/* perch/policy.h -- a port's own rules, prices and local time, and operations
- * that wait for more keys of the authority. schemas/policy.md explains them.
+/* perch/policy.h -- a port's hours, rules, prices and local time, and
+ * operations that wait for more keys of the authority. schemas/policy.md
+ * explains them.
  *
  * The queries go to the evaluator. Without one, they return PERCH_ERR_CONFIG.
  * Its answers have no proof, but a receipt does: ask for the transaction of a
@@ -43,6 +44,15 @@ enum perch_err perch_ask_quote(struct perch *client,
 	const struct perch_key *wallet, const struct perch_tx *tx, size_t index,
 	uint64_t *request);
 
+/* Add holidays of a port, and remove some. A date is like 20270101. */
+enum { PERCH_HOLIDAYS_AT_ONCE_MAX = 64 };
+enum perch_err perch_tx_set_holidays(struct perch_tx *tx, const char *port,
+	const unsigned *added, size_t added_count, const unsigned *removed,
+	size_t removed_count);
+
+/* Ask when a port is open on the next seven days: PERCH_EVENT_WEEK. */
+enum perch_err perch_ask_week(
+	struct perch *client, const char *port, uint64_t *request);
 /* Ask for a port's policy: PERCH_EVENT_POLICY. */
 enum perch_err perch_ask_policy(
 	struct perch *client, const char *port, uint64_t *request);
@@ -51,6 +61,9 @@ enum perch_err perch_ask_policy(
 enum perch_err perch_try_rule(struct perch *client,
 	const struct perch_set_port_rule *rule, uint64_t next,
 	uint64_t *request);
+/* The same for opening hours. */
+enum perch_err perch_try_hours(struct perch *client,
+	const struct perch_set_hours *hours, uint64_t next, uint64_t *request);
 /* Ask for the prices of a month's reservations, those of an operator or else
  * (wallet NULL) those at a port: PERCH_EVENT_STATEMENT. month: 202701 is
  * January 2027. next: empty, or `next` of the last answer. */

@@ -1,0 +1,102 @@
+/* wallet/trial.c -- `--dry-run` of `set-rule` and `set-hours`: list the
+ * reservations that they would have refused.
+ */
+#include "policy.h"
+
+#include <stdio.h>
+
+#include "service/output.h"
+
+static enum perch_err ask_trial(struct wallet *wallet,
+	const struct clause_change *change, uint64_t next, uint64_t *request)
+{
+	if (change->use == EXPRESSION_HOURS)
+		return perch_try_hours(wallet->client,
+			&(struct perch_set_hours){.port = change->port,
+				.pad = change->pad,
+				.hours = change->expression,
+				.from = change->from,
+				.until = change->until},
+			next, request);
+
+	return perch_try_rule(wallet->client,
+		&(struct perch_set_port_rule){.port = change->port,
+			.pad = change->pad,
+			.when = change->expression,
+			.from = change->from,
+			.until = change->until},
+		next, request);
+}
+
+static void print_trial_end(const struct wallet *wallet, struct json *json,
+	const struct clause_change *change, size_t refused, size_t checked)
+{
+	if (wallet->json) {
+		json_end(json);
+		json_number(json, "checked", (int64_t)checked);
+		wallet_json_print(json);
+		return;
+	}
+
+	printf(wallet_localize(wallet,
+		       "The rule would have refused %zu of %zu reservations. "
+		       "They would stay. Nothing was sent.\n",
+		       "この規則では予約 %zu 件 (全 %zu 件) が拒否されます。"
+		       "既存の予約は残ります。何も送信していません。\n"),
+		refused, checked);
+
+	if ((change->fields & (FIELDS_WEATHER | FIELD_BIT(LEAD))) != 0)
+		puts(wallet_localize(wallet,
+			"`lead` and the weather are not known for them, so "
+			"more may be refused.",
+			"lead "
+			"と天候は不明のため、実際にはもっと拒否されることがあり"
+			"ます。"));
+	if ((change->fields & (FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0)
+		puts(wallet_localize(wallet,
+			"Each one was checked as if it had come last.",
+			"それぞれを最後に申請されたものとして判定しました。"));
+}
+
+int policy_try(struct wallet *wallet, const struct clause_change *change)
+{
+	bool is_hours = change->use == EXPRESSION_HOURS;
+	struct json json = wallet_json();
+	size_t refused = 0, checked = 0;
+	uint64_t next = 0, before, request;
+
+	json_text(&json, is_hours ? "hours" : "when", change->expression);
+	json_array(&json, "refused");
+	if (!wallet->json)
+		output_line("%s %s",
+			is_hours ? wallet_localize(wallet, "open", "運用時間:")
+				 : wallet_localize(wallet, "refuse when",
+					   "拒否する条件:"),
+			change->expression);
+
+	do {
+		struct perch_event event;
+		int code = policy_await(wallet,
+			ask_trial(wallet, change, next, &request), &request,
+			&event);
+		if (code != EXIT_GRANTED)
+			return code;
+
+		for (size_t i = 0; i < event.trial->reservations_count; i++) {
+			if (wallet->json)
+				wallet_json_reservation(&json, NULL,
+					&event.trial->reservations[i]);
+			else
+				wallet_print_reservation(
+					wallet, &event.trial->reservations[i]);
+		}
+
+		refused += event.trial->reservations_count;
+		checked += event.trial->checked;
+		before = next;
+		next = event.trial->next;
+	} while (next > before);
+
+	print_trial_end(wallet, &json, change, refused, checked);
+	return EXIT_GRANTED;
+}
