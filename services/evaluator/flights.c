@@ -55,8 +55,9 @@ static uint64_t offset_at(
 }
 
 /* Read a port's report of a take-off, a landing or an empty pad. False: this is
- * another operation. */
-static bool read_report(const struct op *op, struct op_landed *out)
+ * another operation. A report without a time gets that of its block. */
+static bool read_report(
+	const struct state *state, const struct op *op, struct op_landed *out)
 {
 	struct op_departed departed;
 	struct op_vacated vacated;
@@ -69,9 +70,12 @@ static bool read_report(const struct op *op, struct op_landed *out)
 		 op_vacated_decode(&vacated, op->body) == ERR_OK)
 		*out = (struct op_landed){
 			vacated.port, vacated.pad, .time = vacated.time};
-	else
-		return op->kind == OP_LANDED &&
-		       op_landed_decode(out, op->body) == ERR_OK;
+	else if (op->kind != OP_LANDED ||
+		 op_landed_decode(out, op->body) != ERR_OK)
+		return false;
+
+	if (out->time == 0)
+		out->time = (uint64_t)state_time(state);
 	return true;
 }
 
@@ -133,8 +137,8 @@ struct flight_step flights_step(
 
 /* Find the report by which a transaction has caused a change. A report also
  * changes the other half of a flight, but its time is not that half's. */
-static void find_report(struct flight_step *step, const struct move *move,
-	const struct tx *tx, struct view receipt_bytes)
+static void find_report(struct flight_step *step, const struct state *state,
+	const struct move *move, const struct tx *tx, struct view receipt_bytes)
 {
 	struct receipt receipt;
 
@@ -145,7 +149,7 @@ static void find_report(struct flight_step *step, const struct move *move,
 
 		if (tx->ops[i].kind != move->cause ||
 			receipt.ops[i].code != REFUSAL_GRANTED ||
-			!read_report(&tx->ops[i], &report) ||
+			!read_report(state, &tx->ops[i], &report) ||
 			detail_fact_decode(&fact, receipt.ops[i].details) !=
 				ERR_OK ||
 			fact.state != move->to)
@@ -212,8 +216,8 @@ void flights_add_move(struct archive *archive, const struct state *state,
 			tx_open(&tx, body->txs[move->tx_index]) == ERR_OK);
 		step.tx = view_of(&tx.body.id, ID_SIZE);
 		step.signer = view_of(&tx.body.wallet, KEY_SIZE);
-		find_report(
-			&step, move, &tx.body, body->receipts[move->tx_index]);
+		find_report(&step, state, move, &tx.body,
+			body->receipts[move->tx_index]);
 	}
 
 	put_step(archive, sequence, &step);
@@ -323,7 +327,7 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 		op_replace_key_decode(&change, op->body) == ERR_OK) {
 		put_change(archive, &change.party, number, false, &change.by);
 		put_change(archive, &change.by, number, true, &change.party);
-	} else if (read_report(op, &report) &&
+	} else if (read_report(replay->state, op, &report) &&
 		   detail_fact_decode(&fact, receipt->details) == ERR_OK &&
 		   fact.incursion && fact.state == RESERVATION_NONE) {
 		add_incursion(archive, replay->state, tx, number,

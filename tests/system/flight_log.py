@@ -96,10 +96,11 @@ def diverted_flight_of_a_lent_aircraft(c, alice):
     c.wallet("bob", "lend-aircraft", "JA001P", "--end")
     own = book(Signer(c, "bob"), "kansai", now_ms() + HOUR, aircraft="JA001P")
     do(haneda, "op_landed", port="haneda", pad="B", reservation=b"",
-       aircraft="JA001P", time=now_ms() + 2000)
+       aircraft="JA001P", time=0)  # without a time
     lines = flight_log(c, "bob", "--aircraft", "ja001p")
     expect(ids(lines) == [out.hex(), back.hex(), "", own], lines)
-    expect(lines[2]["note"] == "incursion" and lines[2]["landed"], lines)
+    expect(lines[2]["note"] == "incursion" and
+           ms(lines[2]["landed"]) >= landed, lines)
     expect(ids(flight_log(c, "bob")) == [own], "the lender's own log")
 
 
