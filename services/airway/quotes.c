@@ -23,6 +23,7 @@ static struct promises {
 		char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
 		struct period window;
 		uint64_t price, hourly;
+		time_ms notice;
 	} last[PROMISES_MAX];
 } promises[COMPANIES_MAX];
 
@@ -34,11 +35,15 @@ static struct promises *promises_of(const struct api_call *call)
 void quotes_note(const struct api_call *call, const struct named_pad *pad,
 	struct period window, uint64_t price, uint64_t hourly)
 {
+	static struct policy_record policy;
 	struct promises *own = promises_of(call);
 	struct promise *next = &own->last[own->count++ % PROMISES_MAX];
 
-	*next = (struct promise){
-		.window = window, .price = price, .hourly = hourly};
+	state_policy_at(ledger_state(call->airway), pad->index, &policy);
+	*next = (struct promise){.notice = (time_ms)policy.notice,
+		.window = window,
+		.price = price,
+		.hourly = hourly};
 	memcpy(next->port, pad->port.name, sizeof(next->port));
 	memcpy(next->pad, pad->port.pads[pad->pad].name, sizeof(next->pad));
 }
@@ -100,6 +105,8 @@ static bool is_dearer(const struct signing *self, size_t index,
 	const struct record_terms *terms = record.terms;
 	return record.terms_count == 0 || terms->rate_count == 0 ||
 	       quote->price > terms->due + terms->added ||
+	       quote->hourly > terms->rate[0].hourly ||
+	       (uint64_t)quote->notice > terms->rate[0].notice ||
 	       !view_equal(view_text(quote->currency), terms->rate[0].currency);
 }
 
@@ -120,6 +127,7 @@ static bool may_sign(
 	for (size_t i = 0; i <= index; i++)
 		sum += self->promises[i] == promise ? self->prices[i] : 0;
 	return sum <= promise->price && quote->hourly <= promise->hourly &&
+	       quote->notice <= promise->notice &&
 	       is_yen(view_text(quote->currency));
 }
 

@@ -184,10 +184,12 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 
 	if (was_signed || (is_known && !is_covered(quote, agreed)))
 		return wallet_localize(wallet,
-			"the price has risen since the quote, so nothing has "
+			"the price or the notice has risen since the quote, so "
+			"nothing has "
 			"changed; if you agree to the new one, run the command "
 			"again",
-			"見積もりの後に料金が上がったため、何も変更していません"
+			"見積もりの後に料金か取消期限が変わったため、何も変更し"
+			"ていません"
 			"。新しい料金に同意する場合は、もう一度実行してくださ"
 			"い");
 

@@ -19,7 +19,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
 	if (port == NULL ||
-		perch_tx_reservation(tx, port, 0, 0, NULL) != PERCH_OK)
+		perch_tx_reservation(tx, port, 0, 0, NULL, 0) != PERCH_OK)
 		wallet_refuse(wallet, "--port", "which port?",
 			"ポートを指定してください");
 	return EXIT_GRANTED;

@@ -27,17 +27,20 @@ static size_t write_agreed(uint8_t out[PERCH_OP_BYTES_MAX], uint8_t kind,
 	if (kind == OP_RESERVE && op_reserve_decode(&reserve, body) == ERR_OK) {
 		SET_WINDOW(reserve, quote);
 		SET_ALTERNATE(reserve, quote);
+		reserve.notice_max = (uint64_t)quote->notice;
 		return op_reserve_encode(out, PERCH_OP_BYTES_MAX, &reserve);
 	}
 	if (kind == OP_AMEND && op_amend_decode(&amend, body) == ERR_OK) {
 		SET_WINDOW(amend, quote);
 		SET_ALTERNATE(amend, quote);
+		amend.notice_max = (uint64_t)quote->notice;
 		return op_amend_encode(out, PERCH_OP_BYTES_MAX, &amend);
 	}
 
 	if (kind == OP_RESERVATION &&
 		op_reservation_decode(&any, body) == ERR_OK) {
 		SET_WINDOW(any, quote);
+		any.notice_max = (uint64_t)quote->notice;
 		return op_reservation_encode(out, PERCH_OP_BYTES_MAX, &any);
 	}
 	if (kind == OP_GO_AROUND &&

@@ -33,6 +33,11 @@ static bool sign(struct record_rate *rate, const struct bid *bid)
 
 	rate->price_max = valid.price_max;
 	rate->hourly_max = valid.hourly_max;
+
+	/* A longer notice makes a cancellation dearer. */
+	if (rate->notice > bid->notice_max && rate->price + rate->hourly > 0 &&
+		bid->price_max != PRICE_ANY)
+		return false;
 	return rate->price <= rate->price_max &&
 	       rate->hourly <= rate->hourly_max;
 }

@@ -157,7 +157,7 @@ enum refusal op_go_around_apply(
 	self->flags |= FLAG_AIRBORNE | (delayed ? FLAG_DELAYED : 0);
 
 	/* Only an operator's own signature can add to its price. */
-	struct bid bid = BID_OF(op);
+	struct bid bid = {op->price_max, op->hourly_max, op->currency};
 	bool is_own = self->party == context->party;
 	context->cause.bid = is_own ? &bid : NULL;
 	(is_own ? terms_note_backing : terms_note_hindrance)(state, index);

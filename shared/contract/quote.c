@@ -31,6 +31,8 @@ static struct detail_quote quote_of(const struct state *state,
 		quote.alternate_price = terms->alternate[0].price;
 		quote.alternate_hourly = terms->alternate[0].hourly;
 		quote.alternate_currency = terms->alternate[0].currency;
+		if (terms->alternate[0].notice > quote.notice)
+			quote.notice = terms->alternate[0].notice;
 	}
 	return quote;
 }

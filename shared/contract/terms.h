@@ -13,7 +13,8 @@
 struct bid {
 	uint64_t price_max, hourly_max;
 	struct view currency;
-	uint64_t added; /* out: what a go-around adds to the price */
+	uint64_t notice_max; /* ms */
+	uint64_t added;      /* out: what a go-around adds to the price */
 };
 
 static inline uint64_t amount_min(uint64_t a, uint64_t b)
@@ -128,15 +129,10 @@ void deal_relocate(struct state *state, uint32_t index,
 
 /* The bids of an operation: for its port, and for its alternate. */
 #define BID_OF(op)                                                             \
-	(struct bid)                                                           \
-	{                                                                      \
-		(op)->price_max, (op)->hourly_max, (op)->currency              \
-	}
+	((struct bid){(op)->price_max, (op)->hourly_max, (op)->currency,       \
+		(op)->notice_max})
 #define ALTERNATE_BID_OF(op)                                                   \
-	(struct bid)                                                           \
-	{                                                                      \
-		(op)->alternate_price_max, (op)->alternate_hourly_max,         \
-			(op)->alternate_currency                               \
-	}
+	((struct bid){(op)->alternate_price_max, (op)->alternate_hourly_max,   \
+		(op)->alternate_currency, (op)->notice_max})
 
 #endif

@@ -173,7 +173,8 @@ def example(out):
                 "alternate_port": "", "alternate_pad": "", "commitment": b"",
                 "sealed": b"", "price_max": 500, "hourly_max": 1200,
                 "currency": "JPY", "alternate_price_max": 0,
-                "alternate_hourly_max": 0, "alternate_currency": ""}
+                "alternate_hourly_max": 0, "alternate_currency": "",
+                "notice_max": 7200000}
 
     takeoff = out.vector("op_reserve", "takeoff", reserve(
         "haneda", "a", START + 600000, 1))

@@ -173,14 +173,10 @@ static enum refusal read_entry(struct naive *naive, const struct op_reserve *op,
 }
 
 #define BIDS(op)                                                               \
-	(struct naive_bid[])                                                   \
-	{                                                                      \
-		{op.price_max, op.hourly_max, op.currency},                    \
-		{                                                              \
-			op.alternate_price_max, op.alternate_hourly_max,       \
-				op.alternate_currency                          \
-		}                                                              \
-	}
+	((struct naive_bid[]){                                                 \
+		{op.price_max, op.hourly_max, op.currency, op.notice_max},     \
+		{op.alternate_price_max, op.alternate_hourly_max,              \
+			op.alternate_currency, op.notice_max}})
 
 enum refusal naive_reserve(
 	struct naive *naive, const struct naive_context *context)
@@ -501,7 +497,8 @@ enum refusal naive_reservation(
 				code = decide_and_make(naive, context, &entry,
 					(time_ms)port->hold,
 					(struct naive_bid[2]){{op.price_max,
-						op.hourly_max, op.currency}});
+						op.hourly_max, op.currency,
+						op.notice_max}});
 			return code;
 		}
 		code = REFUSAL_SLOT_TAKEN;

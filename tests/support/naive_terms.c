@@ -120,6 +120,9 @@ static enum refusal make_rate(struct naive *naive,
 
 	out->price_max = in_currency(bid, out).price;
 	out->hourly_max = in_currency(bid, out).hourly;
+	if (bid.price < PRICE_ANY && (sum.amount > 0 || out->hourly > 0) &&
+		(uint64_t)out->notice > bid.notice)
+		return REFUSAL_PRICE;
 	return sum.amount > out->price_max || out->hourly > out->hourly_max
 		       ? REFUSAL_PRICE
 		       : REFUSAL_GRANTED;

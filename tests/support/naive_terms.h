@@ -10,6 +10,7 @@
 struct naive_bid {
 	uint64_t price, hourly;
 	struct view currency;
+	uint64_t notice;
 };
 
 /* The sum of a port's prices. */

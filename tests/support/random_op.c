@@ -47,7 +47,7 @@ static void add_number(struct sample *s, const char *name, uint64_t value)
 static void choose_numbers(struct sample *s)
 {
 	static const char *const times[] = {"lead", "before", "after",
-		"duration", "hold", "no_show", "notice"};
+		"duration", "hold", "no_show", "notice", "notice_max"};
 	const struct record_reservation *about = &s->about;
 	uint64_t now = (uint64_t)s->source->now;
 	uint64_t start = now + draw(s, draw(s, 2) ? 5 : 30) * MINUTE_MS;

@@ -129,6 +129,9 @@ def a_terminal_is_asked(c):
     code, out = on_terminal(c, b"y\n", lambda: set_price(c, "haneda", 10 ** 11))
     expect(code == 1 and "has risen" in out and "%d JPY" % 10 ** 11 in out, out)
     set_price(c, "haneda", 300)
+    code, out = on_terminal(c, b"y\n", lambda: c.wallet(
+        "haneda", "set-notice", "--port", "haneda", "--notice", "30d"))
+    expect(code == 1 and "has risen" in out and "720h ahead" in out, out)
     code, out = on_terminal(c, b"y\n")
     expect(code == 0 and "price at haneda: 300 JPY" in out, out)
 

@@ -90,7 +90,7 @@ TEST(full)
 	assert_int_equal(perch_tx_cancel(&tx, &tx.id), PERCH_OK);
 	assert_int_equal(perch_tx_cancel(&tx, &tx.id), PERCH_ERR_FULL);
 	assert_int_equal(perch_tx_reserve(&tx, &good), PERCH_ERR_FULL);
-	assert_int_equal(perch_tx_reservation(&tx, "haneda", 0, 0, NULL),
+	assert_int_equal(perch_tx_reservation(&tx, "haneda", 0, 0, NULL, 0),
 		PERCH_ERR_FULL);
 	assert_int_equal(
 		perch_tx_amend(&tx, &(struct perch_amend){&tx.id, 1, "a",
@@ -142,7 +142,7 @@ TEST(others)
 		ERR_OK);
 	assert_int_equal(amend.version, 7);
 	assert_int_equal(
-		perch_tx_reservation(&tx, "haneda", 0, 0, NULL), PERCH_OK);
+		perch_tx_reservation(&tx, "haneda", 0, 0, NULL, 0), PERCH_OK);
 	assert_int_equal(perch_tx_set_node(&tx, &node), PERCH_OK);
 	assert_int_equal(op_set_node_decode(&set_node,
 				 view_of(tx.ops[2].body, tx.ops[2].size)),

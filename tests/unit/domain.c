@@ -148,6 +148,7 @@ static struct op_reserve some_reserve(struct test_run *t)
 		.alternate_price_max = draw(t, 12) ? PRICE_ANY : draw(t, 3000),
 		.alternate_hourly_max = draw(t, 30) ? PRICE_ANY : draw(t, 3000),
 		.alternate_currency = view_text("JPY"),
+		.notice_max = draw(t, 2) * HOUR,
 	};
 
 	if (draw(t, 30) == 0)

@@ -210,6 +210,7 @@ static struct detail_quote refused_quote(uint64_t code)
 /* Make a quote the highest price of a `reserve` or an `amend`. */
 #define AGREE(op, quote)                                                       \
 	((op).price_max = (quote).price, (op).hourly_max = (quote).hourly,     \
+		(op).notice_max = (quote).notice,                              \
 		(op).alternate_price_max = (quote).alternate_price,            \
 		(op).alternate_hourly_max = (quote).alternate_hourly,          \
 		(op).currency = (op).alternate_currency = view_text("JPY"))
@@ -243,7 +244,8 @@ static struct period draw_window(void)
 	return (struct period){start, draw_time(start + MINUTE, start + HOUR)};
 }
 
-/* Book a window at its quote. A dishonest port raises its price in between. */
+/* Book a window at its quote. A dishonest port raises its price or its notice
+ * in between. */
 static void book_life(struct life *life, size_t place)
 {
 	struct period window = draw_window();
@@ -264,7 +266,10 @@ static void book_life(struct life *life, size_t place)
 			life->has_alternate && chance(50) ? NORTH : place;
 		struct test_tariff higher = world.tariffs[raised];
 
-		higher.base++;
+		if (chance(50))
+			higher.base++;
+		else
+			higher.notice = (time_ms)quote.notice + SECOND;
 		set_tariff(raised, higher);
 		quote = refused_quote(SIGN(op_reserve, &op));
 		AGREE(op, quote);
