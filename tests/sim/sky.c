@@ -73,11 +73,11 @@ static struct sky *begin(struct sim_world *world, bool is_day)
 
 /* ---- blocks ---- */
 
-static struct moves *moves_to_trace(const struct sky *sky)
+static struct moves *new_moves(const struct sky *sky)
 {
 	static struct moves moves;
-	moves.count = 0;
-	return sky->world->trace.out ? &moves : NULL;
+	moves.count = moves.due_count = 0;
+	return sky->world->trace.out || sky->prices.is_on ? &moves : NULL;
 }
 
 static double seconds_of(const struct sky *sky, uint64_t time)
@@ -88,7 +88,7 @@ static double seconds_of(const struct sky *sky, uint64_t time)
 
 static void trace_moves(const struct sky *sky, const struct moves *moves)
 {
-	for (size_t i = 0; moves && i < moves->count; i++) {
+	for (size_t i = 0; sky->world->trace.out && i < moves->count; i++) {
 		const struct record_reservation *at = &moves->items[i].record;
 		trace_remark(&sky->world->trace,
 			"  %02x%02x%02x %.*s at %.*s %.*s, movement %" PRIu64
@@ -133,7 +133,7 @@ static enum refusal execute(
 	struct sky *sky, const struct tx_view *tx, size_t index, bool is_trial)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
-	struct moves *moves = moves_to_trace(sky);
+	struct moves *moves = new_moves(sky);
 	arena_mark mark = arena_now(&sky->arena);
 	struct receipt receipt;
 	bool member_free = true;
@@ -148,6 +148,7 @@ static enum refusal execute(
 	trace_tx(sky, &tx->body, &receipt);
 	trace_moves(sky, moves);
 	sky_check_receipt(sky, &tx->body, &receipt);
+	sky_read_prices(sky, &tx->body, &receipt, moves);
 	sky_read_receipt(sky, &tx->body, &receipt);
 	return code_of(&receipt);
 }
@@ -177,11 +178,12 @@ enum refusal sky_execute(
 
 static void begin_block(struct sky *sky, time_ms time)
 {
-	struct moves *moves = moves_to_trace(sky);
+	struct moves *moves = new_moves(sky);
 
 	arena_keep(&sky->arena, arena_now(&sky->arena));
 	contract_begin(sky->state, state_height(sky->state) + 1, time, moves);
 	trace_moves(sky, moves);
+	sky_read_lines(sky, moves);
 }
 
 static void end_block(struct sky *sky)
@@ -195,6 +197,7 @@ static void end_block(struct sky *sky)
 			sky->record_count++;
 	}
 	sky_check(sky);
+	sky_close_accounts(sky);
 }
 
 static void let_all_act(struct sky *sky)
@@ -301,7 +304,9 @@ static void make_block(struct sky *sky)
 		return;
 
 	begin_block(sky, sky->now);
+	sky_change_prices(sky);
 	for (; has_letter; has_letter = sky_take(sky, &letter)) {
+		sky_sign_prices(sky, &letter);
 		sky_execute(sky, &letter, false);
 		sky->world->totals.day_txs++;
 	}
@@ -318,6 +323,8 @@ void sky_run_day(struct sim_world *world)
 	time_ms end = sky->now + (time_ms)world->options->hours * SKY_HOUR_MS;
 	time_ms outage_until = 0;
 
+	sky->prices.is_on = world->options->bug == BUG_NONE;
+	random_seed(&sky->prices.random, world->seed);
 	require_votes(sky);
 	while (sky->now < end && world->result == RESULT_PASSED) {
 		sky->now += 1 + (time_ms)sky_random(sky, STEP_MS_MAX);

@@ -79,6 +79,30 @@ struct sky_letter {
 	} ops[2];
 };
 
+struct sky_tariff {
+	uint64_t base, per_minute;
+	time_ms notice;
+};
+
+/* The amounts that the operator of a live reservation has signed. */
+struct sky_account {
+	struct id id;
+	struct key owner;
+	struct sky_tariff tariff; /* at the booking */
+	time_ms start, end;       /* as booked */
+	uint64_t left;            /* signed, and not charged yet */
+	uint64_t hourly;
+	bool is_changed, is_open;
+};
+
+struct sky_prices {
+	bool is_on; /* only in a day without a planted bug */
+	struct random random;
+	struct sky_tariff tariffs[ALL_PORTS];
+	size_t count;
+	struct sky_account accounts[SKY_RECORDS_MAX];
+};
+
 struct sky {
 	struct sim_world *world;
 	const struct setup *setup;
@@ -98,6 +122,7 @@ struct sky {
 	struct sky_letter letters[SKY_LETTERS_MAX];
 	struct sky_aircraft aircraft[SKY_AIRCRAFT];
 	time_ms port_at[ALL_PORTS], rogue_at, authority_at; /* next actions */
+	struct sky_prices prices;
 };
 
 /* ---- sky.c: the two skies of a run ---- */
@@ -167,6 +192,19 @@ void sky_control(struct sky *sky, size_t port);
 void sky_govern(struct sky *sky);
 /* sky_rogue.c: let a party act in bad faith. */
 void sky_cheat(struct sky *sky);
+
+/* ---- sky_price.c ---- */
+
+/* Let a port change its prices now and then. */
+void sky_change_prices(struct sky *sky);
+/* Give the operations of a transaction their highest prices. */
+void sky_sign_prices(struct sky *sky, struct sky_letter *letter);
+/* Check the lines of statements that time has caused, or a transaction. */
+void sky_read_lines(struct sky *sky, const struct moves *moves);
+void sky_read_prices(struct sky *sky, const struct tx *tx,
+	const struct receipt *receipt, const struct moves *moves);
+/* Check that the reservations that have ended are settled. */
+void sky_close_accounts(struct sky *sky);
 
 /* ---- sky_check.c ---- */
 
