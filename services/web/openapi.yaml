@@ -329,7 +329,7 @@ components:
                       required: [pad, until, open]
                       properties:
                         pad: {type: string, description: "empty: each pad that is not listed"}
-                        until: {type: integer, description: "the end of the week, or of what 64 times can describe"}
+                        until: {type: integer, description: "the end of the week; earlier beyond 64 times, or if the rules take too much work"}
                         open:
                           type: array
                           items: {type: object, required: [from, until], properties: {from: {type: integer}, until: {type: integer}}}

@@ -98,26 +98,25 @@ int64_t policy_check_stretch(struct policy_check *check,
 	const struct port_clause *rule, struct period range, time_ms *until)
 {
 	const struct expression *condition = &rule->expression;
-	int64_t closed = 1, value = 1;
+	bool is_anybody = check->application.party == TABLE_NONE;
+	int64_t value = 1;
 
 	*until = INT64_MAX;
-	if (rule->is_hours)
-		closed = policy_check_closed(check, rule, range, until);
-	if (closed == 0)
-		return 0;
-
 	if (condition->count > 0) {
 		value = run(check, rule, range.from);
-		*until = earlier_of(*until,
-			policy_check_next_change(check, condition, range));
+		*until = policy_check_next_change(check, condition, range);
 	}
+	if (is_anybody && value == NO_VALUE && needs_holidays(check, condition))
+		value = 1;
+	if (!rule->is_hours || value == 0)
+		return value;
 
+	range.until = earlier_of(range.until, *until);
+	int64_t closed = policy_check_closed(check, rule, range, until);
 	check->lacks_holidays = closed == NO_VALUE;
-	if (check->application.party == TABLE_NONE)
-		return value == NO_VALUE && needs_holidays(check, condition)
-			       ? 1
-			       : value;
-	return value == 1 ? closed : value;
+	if (closed == 0)
+		return 0;
+	return value == 1 && !is_anybody ? closed : value;
 }
 
 int64_t policy_check_rule(struct policy_check *check,

@@ -9,6 +9,7 @@
 #include "contract/window.h"
 
 enum { TRIAL_WORK_MAX = 1 << 19 }; /* for one answer: some milliseconds */
+enum { WEEK_WORK_MAX = 1 << 21 };  /* about 10 ms */
 
 /* Give these fields no value. */
 static void forget(struct policy_check *check, uint32_t fields)
@@ -96,7 +97,8 @@ struct week_minutes {
 };
 
 /* Close each minute of which the rules of this pad forbid a moment. False: the
- * pad has no rules of its own. */
+ * pad has no rules of its own. Beyond the limit of work, nothing is known of
+ * the week. */
 static bool close_minutes(
 	struct week_minutes *week, struct policy_check *check, uint8_t pad)
 {
@@ -108,6 +110,11 @@ static bool close_minutes(
 		struct period left = week->time, time;
 
 		has_rules |= rule->pad == pad;
+		if (rule->pad == pad && check->work > WEEK_WORK_MAX) {
+			week->time.until = week->time.from;
+			return true;
+		}
+
 		while (rule->pad == pad &&
 			next_forbidden(check, rule, &left, &time)) {
 			time_ms first =

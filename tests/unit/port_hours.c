@@ -4,6 +4,8 @@
  */
 #include "policy_ops.h"
 
+#include <stdio.h>
+
 #include "contract/invariants.h"
 #include "contract/policy_state.h"
 
@@ -129,6 +131,29 @@ TEST(a_week_with_too_many_times_says_where_it_ends)
 	state_week(f->memory.state, 0, WEDNESDAY, &week);
 	assert_int_equal(week.pads[0].times_count, PAD_WEEK_TIMES_MAX);
 	assert_int_equal(week.pads[0].until, WEDNESDAY + 6 * DAY + 9 * HOUR);
+}
+
+/* The polar sun is the dearest, and unknown holidays are tried in all ways. */
+TEST(a_week_has_a_limit_of_work)
+{
+	char hours[EXPRESSION_BYTES_MAX] = "PH,Mo-Su sunrise-sunset";
+	struct week week;
+
+	for (int i = 0; i < 24; i++) {
+		size_t used = strlen(hours);
+		snprintf(hours + used, sizeof(hours) - used, ",%d:00-%d:30%s",
+			i, i, i == 23 ? " if tier == 0" : "");
+	}
+
+	assert_int_equal(set_location(TOWER, "east", 1550000000, 0), 0);
+	assert_int_equal(set_holiday(TOWER, "east", 20231101, 0), 0);
+	for (char name[2] = "0"; name[0] < '8'; name[0]++)
+		assert_int_equal(set_hours(TOWER, "east", name, hours), 0);
+	assert_int_equal(set_holiday(TOWER, "east", 0, 20231101), 0);
+
+	state_week(f->memory.state, 0, WEDNESDAY, &week);
+	assert_int_equal(week.pads[0].until, WEDNESDAY);
+	assert_int_equal(week.pads[0].times_count, 0);
 }
 
 /* ---- daylight ---- */
