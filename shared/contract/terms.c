@@ -336,9 +336,11 @@ void terms_end(struct state *state, uint32_t index, enum reservation_state to,
 		list_overstay(state, index, &terms, cause);
 	terms_store(state, index, &terms);
 
-	/* The other half ends next, and has the same excuse. */
+	/* The other half ends next, and has the same excuse. After a take-off,
+	 * it stays. */
 	uint32_t half = reservation_half(state, self);
-	if (half != TABLE_NONE && is_overdue(&terms, state->time) &&
+	if (half != TABLE_NONE && to != RESERVATION_RELEASED &&
+		is_overdue(&terms, state->time) &&
 		(reservation_at(state, half)->flags & FLAG_AIRBORNE) == 0)
 		terms_note_hindrance(state, half);
 }

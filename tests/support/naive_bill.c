@@ -149,7 +149,8 @@ void naive_bill_end(struct naive *naive, struct naive_entry *entry)
 	}
 
 	struct naive_entry *half = naive_pair(naive, entry);
-	if (half != NULL && !half->airborne && port_has_failed(entry, now))
+	if (half != NULL && !half->airborne && !is_released &&
+		port_has_failed(entry, now))
 		naive_note_hindrance(naive, half);
 }
 
