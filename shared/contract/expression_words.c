@@ -33,7 +33,7 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 	[FIELD_DAYLIGHT] = {"daylight", 0, 1,
 		"true from sunrise to sunset; needs the port's location"},
 	[FIELD_HOLIDAY] = {"holiday", 0, 1,
-		"true on a date of set-holidays; not known in a year without any"},
+		"true on a date of set-holidays; unknown in a year without one"},
 	[FIELD_PER_HOUR] = {"per_hour", 1, MANY,
 		"movements at the port in this clock hour, with this one"},
 	[FIELD_PER_DAY] = {"per_day", 1, MANY,
