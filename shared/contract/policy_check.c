@@ -47,14 +47,20 @@ static int64_t evaluate(
 	return expression_run(expression, check->values);
 }
 
-static int64_t run(struct policy_check *check, const struct port_clause *clause,
-	time_ms at)
+void policy_check_fill_for(struct policy_check *check,
+	const struct port_clause *clause, time_ms at)
 {
 	if (check->for_authority != clause->by_authority)
 		check->known &= ~FIELD_BIT(HOLIDAY);
 	check->for_authority = clause->by_authority;
 
 	policy_check_fill(check, clause->expression.fields, at);
+}
+
+static int64_t run(struct policy_check *check, const struct port_clause *clause,
+	time_ms at)
+{
+	policy_check_fill_for(check, clause, at);
 	return evaluate(check, &clause->expression);
 }
 

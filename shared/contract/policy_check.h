@@ -77,6 +77,9 @@ void policy_check_move(struct policy_check *check, uint8_t pad, time_ms start);
 /* Compute the fields of this set that are not known yet. Those of the calendar
  * are about the moment `at`. */
 void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at);
+/* The same for the fields of a clause, with the holidays that it reads. */
+void policy_check_fill_for(struct policy_check *check,
+	const struct port_clause *clause, time_ms at);
 
 /* ---- policy_calendar.c ---- */
 

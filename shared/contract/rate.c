@@ -41,8 +41,24 @@ static uint64_t price_for(
 	return policy_check_price(check, &sum) == NULL ? sum.amount : otherwise;
 }
 
-/* Return a hash of the prices that apply. It is 0 if they read the traffic,
- * because that is another one each time. */
+/* Add the values that a price reads, but for the length. The port's holidays,
+ * clock and location can change them, and so can a new mass. */
+static void hash_values(struct hasher *hasher, struct policy_check *check,
+	const struct port_clause *price)
+{
+	uint32_t fields = price->expression.fields & ~FIELD_BIT(LENGTH);
+	uint8_t bytes[8];
+
+	policy_check_fill_for(check, price, check->application.window.start);
+	for (; fields != 0; fields &= fields - 1) {
+		big_put64(
+			bytes, (uint64_t)check->values[__builtin_ctz(fields)]);
+		hash_add(hasher, view_of(bytes, sizeof(bytes)));
+	}
+}
+
+/* Return a hash of the prices that apply, and of the values that they read. It
+ * is 0 if they read the traffic, because that is another one each time. */
 static uint64_t hash_formulas(struct policy_check *check)
 {
 	const struct policy *policy = check->policy;
@@ -61,6 +77,7 @@ static uint64_t hash_formulas(struct policy_check *check)
 			return 0;
 		hash_add(&hasher, view_of(price->source, price->source_size));
 		hash_add(&hasher, view_of(end, sizeof(end)));
+		hash_values(&hasher, check, price);
 		check->work += WORK_RECORD;
 	}
 
@@ -145,12 +162,9 @@ uint64_t rate_cost(const struct state *state, uint32_t index, uint32_t port,
 	struct application application = application_of(state, index, &priced);
 	struct policy_check check;
 
-	/* The port's clock and the aircraft's mass can have changed, too. */
 	begin(&check, state, &application, (time_ms)rate->agreed);
 	bool is_same =
-		rate->formulas != 0 &&
-		hash_formulas(&check) == rate->formulas &&
-		price_for(&check, rate->minutes, UINT64_MAX) == rate->price;
+		rate->formulas != 0 && hash_formulas(&check) == rate->formulas;
 
 	uint64_t low = price_of(is_same ? &check : NULL, rate, before);
 	uint64_t high = price_of(is_same ? &check : NULL, rate, before + more);

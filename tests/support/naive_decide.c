@@ -401,10 +401,18 @@ bool naive_add_prices(struct naive *naive, const struct naive_entry *entry,
 			return false;
 		}
 
+		int64_t read[FIELD_COUNT] = {0};
+		for (size_t k = 0; k < FIELD_COUNT; k++) {
+			if (k != FIELD_LENGTH &&
+				price->expression.fields >> k & 1)
+				read[k] = values[k];
+		}
+
 		struct view parts[] = {view_of(&out->formulas, HASH_SIZE),
+			view_of(read, sizeof(read)),
 			view_text(price->by_authority ? "a" : "p"),
 			view_text(price->source)};
-		out->formulas = hash_parts(parts, 3);
+		out->formulas = hash_parts(parts, 4);
 		out->applies = true;
 		out->reads_traffic |=
 			(price->expression.fields &

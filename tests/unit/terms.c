@@ -175,6 +175,36 @@ TEST(a_later_price_reaches_no_booking)
 	assert_int_equal(bill(&made.id), 14500);
 }
 
+/* Each formula gives the booked price in both cases, and only then differs. */
+TEST(a_later_holiday_clock_or_location_reaches_no_booking)
+{
+	const char *formulas[] = {"9999 * (length > 10 and holiday)",
+		"9999 * (length > 10 and daylight)",
+		"9999 * (length > 10 and start >= 12:00 and start < 18:00)"};
+
+	assert_int_equal(set_holiday(WEST_TOWER, "west", 20230101, 0), 0);
+	assert_int_equal(
+		set_location(WEST_TOWER, "west", 900000000, 1800000000), 0);
+	wait_until(WEDNESDAY);
+
+	for (int i = 0; i < 3; i++) {
+		assert_int_equal(
+			set_price(WEST_TOWER, "west", "trap", formulas[i]), 0);
+		struct booking made = book_landing(10);
+
+		assert_int_equal(
+			i == 0 ? set_holiday(WEST_TOWER, "west", 20231115, 0)
+			: i == 1
+				? set_location(WEST_TOWER, "west", 900000000, 0)
+				: set_local_time(WEST_TOWER, "west", 12, 0, 0),
+			0);
+		assert_int_equal(
+			extend(ALICE, &made.id, made.start + 11 * MINUTE), 0);
+		assert_int_equal(price(), 100);
+		assert_int_equal(cancel(ALICE, &made.id), 0);
+	}
+}
+
 TEST(a_waiting_reservation_keeps_the_price_of_its_request)
 {
 	struct op_reserve op = landing_op(10);
