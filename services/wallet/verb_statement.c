@@ -49,6 +49,7 @@ struct statement_run {
 	struct wallet *wallet;
 	const char *port; /* NULL: the statement of an operator */
 	bool csv;
+	bool has_unknown; /* the evaluator has not seen the end of a line */
 	size_t count;
 	struct subtotal *sums;
 };
@@ -143,6 +144,8 @@ static void add_to(struct statement_run *run, const char *name,
 static void add_up(struct statement_run *run, const struct perch_charge *charge)
 {
 	static const struct perch_key nobody;
+
+	run->has_unknown |= payment_of(charge) == PAYMENT_UNKNOWN;
 	if (payment_of(charge) > PAYMENT_OPEN)
 		return;
 	if (run->port != NULL)
@@ -388,8 +391,18 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 
 	if (!run->csv)
 		print_sums(run, last);
-	return gaps_check(run->wallet, last->gaps, last->gaps_count, begins,
+	int code = gaps_check(run->wallet, last->gaps, last->gaps_count, begins,
 		begins + MONTH_MS);
+	if (code != EXIT_GRANTED || !run->has_unknown)
+		return code;
+	return wallet_print_error(run->wallet, EXIT_UNKNOWN, "unknown_lines",
+		wallet_localize(run->wallet,
+			"the sums lack the lines that are `unknown`, because "
+			"the evaluator has not seen their end; its log says "
+			"why",
+			"評価器が終了を確認していない明細 (unknown) "
+			"は、合計に含まれません。理由は評価器のログにありま"
+			"す"));
 }
 
 static int run_verb(struct wallet *wallet)
