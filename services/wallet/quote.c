@@ -10,6 +10,8 @@
 
 #include <perch/policy.h>
 
+#include "base/check.h"
+
 enum {
 	MINUTE_MS = 60 * 1000,
 	/* An aircraft in the air waits so long for the evaluator, and for an
@@ -295,6 +297,18 @@ static uint64_t smaller(uint64_t a, uint64_t b)
 	return a < b ? a : b;
 }
 
+/* Sign the user's limits in place of a quote. Without them, that is nothing. */
+static void sign_limits(const struct quotes *quotes, struct perch_tx *tx)
+{
+	struct perch_outcome limits = {.has_quote = true,
+		.price = quotes->max_price,
+		.hourly = quotes->has_max_hourly ? quotes->max_hourly
+						 : quotes->max_price};
+
+	memcpy(limits.currency, quotes->currency, sizeof(limits.currency));
+	CHECK(perch_tx_agree(tx, 0, &limits) == PERCH_OK);
+}
+
 void quotes_sign_in_air(
 	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx)
 {
@@ -303,6 +317,8 @@ void quotes_sign_in_air(
 	perch_set_timeout(wallet->client, AIR_QUOTE_MS);
 	bool has_quote = quote_ask(wallet, tx, &quote);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	if (!has_quote)
+		sign_limits(quotes, tx);
 	if (!has_quote || quote.price + quote.hourly == 0)
 		return;
 

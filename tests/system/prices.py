@@ -69,7 +69,8 @@ def each_verb_signs_its_quote(c):
     set_price(c, "haneda", "300 + 20 * length")
     made, = c.wallet("alice", "reserve", *slot(2))["receipts"]
     expect(lines_of(c, made) == [("booked", "open", 400, 400)], "reserve")
-    pair = "pair", *slot(4), "--to-port", "naha", "--to-pad", "A", "--arrive", DAY + "T05:00:00Z"
+    pair = ("pair", *slot(4), "--to-port", "naha", "--to-pad", "A", "--arrive",
+            DAY + "T05:00:00Z")
     for price, *words in (
             (400, "reserve", *slot(2), "--queue"),
             (1000, "reserve", *slot(3), "--alternate", "naha/A"),
@@ -158,8 +159,9 @@ def a_go_around_is_never_refused(c):
     """It costs the quote, or the limit if that is lower."""
     alice, tower = Signer(c, "alice"), Signer(c, "haneda")
     c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", 0)
-    made, = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "B", "--from", "+2s",
-                     "--movement", "arrival", "--aircraft", "JA01")["receipts"]
+    made, = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "B",
+                     "--from", "+2s", "--movement", "arrival",
+                     "--aircraft", "JA01")["receipts"]
     alice.request(bytes.fromhex(made["reservation"]), 1)
     until(lambda: tower.do(
         "op_clear", reservation=bytes.fromhex(made["reservation"]), nonce=1,
@@ -168,17 +170,30 @@ def a_go_around_is_never_refused(c):
     alice.close()
     tower.close()
 
+    c.in_air = made["reservation"]
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
     row = c.wallet(*around, "naha", "--max-price", 700)
     expect(row["receipts"][0]["price"] == 700, row)
     c.wallet(*around, "kansai")
-    expect([line[2:] for line in lines_of(c, made)] == [(10, 50), (1000, 1000)], lines_of(c, made))
+    lines = lines_of(c, made)
+    expect([line[2:] for line in lines] == [(10, 50), (1000, 1000)], lines)
+
+
+def the_traffic_agrees(c):
+    """Each port has a price by now."""
+    with c.traffic(20) as traffic:
+        until(lambda: any(row["code"] == "granted" for _, row in traffic.rows),
+              20, "a reservation")
 
 
 def a_quote_needs_no_evaluator(c):
     c.script("stop", "contract")
     row = c.wallet("alice", "reserve", *slot(9))
     expect(row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row)
+
+    row = c.wallet("alice", "go-around", c.in_air, "--port", "naha", "--pad", "A",
+                   "--max-price", "800JPY")
+    expect(row["receipts"][0]["price"] == 800, row)
 
 
 if __name__ == "__main__":
@@ -187,4 +202,5 @@ if __name__ == "__main__":
              each_verb_signs_its_quote, a_limit_covers_the_overstay,
              a_terminal_is_asked, a_late_cancellation_is_listed,
              a_go_around_is_never_refused, a_quote_needs_no_evaluator,
+             the_traffic_agrees,
              arguments=[cluster])
