@@ -604,7 +604,7 @@ def wrong_settings(c, service):
                         (["--port-id", "x=y"], "haneda/A"),
                         (["--jwt-keys", c.json["genesis"]], "JWKS"),
                         (["--data", "/dev/null/x"], "--data"),
-                        (["--node", "nobody"], "perch-observer"),
+                        (["--node", "nobody"], "nearest names"),
                         ([], "--listen")):
         code, _, err = run(*service.command, *words)
         expect(code == 2 and cure in err, "%s: %d %s" % (words, code, err))
