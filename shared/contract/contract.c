@@ -120,7 +120,10 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		return REFUSAL_ROLE;
 	context->cause.kind = (uint8_t)op->kind;
 	context->cause.signer = context->party;
+
 	enum refusal code = op_apply(context, op);
+	if (code == REFUSAL_GRANTED)
+		waiting_note_op(context->state, op, context->party);
 	if (code == REFUSAL_GRANTED && !waits_for_join(context)) {
 		struct cause freed = context->cause;
 

@@ -144,6 +144,9 @@ void time_apply_deadline(
  * changed. */
 void waiting_note_pad(struct state *state, uint32_t port, uint8_t pad);
 void waiting_note_port(struct state *state, uint32_t port);
+/* Note the lists of a party, if this granted operation may have ended the
+ * reason for which it waits. */
+void waiting_note_op(struct state *state, const struct op *op, uint32_t signer);
 /* Give windows that have become free to waitlisted reservations. `in_tx`: a
  * transaction has freed them, so its limit of work applies. */
 void waiting_serve(struct state *state, const struct cause *cause, bool in_tx);

@@ -5,8 +5,9 @@
  * every node: by tier (priority), then by height and place in the block.
  *
  * A free window may still be refused to a reservation, by a rule or because its
- * aircraft is busy. Many things can end that. So the list is also served before
- * each transaction that asks for a window in its pad group.
+ * aircraft is busy. Many things can end that. So the list is also served after
+ * the usual ones, and before each transaction that asks for a window in its pad
+ * group.
  */
 #include "contract/flight.h"
 
@@ -59,6 +60,47 @@ void waiting_note_pad(struct state *state, uint32_t port, uint8_t pad)
 	note(state, port, counts ? ALL_GROUPS : group_bit(state, port, pad));
 }
 
+static void note_party(struct state *state, uint32_t party)
+{
+	for (uint32_t port = 0; port < state_port_count(state); port++) {
+		const struct port *at = &state->ports[port];
+
+		for (uint8_t i = 0; i < at->group_count; i++) {
+			const struct group *group = &at->groups[i];
+
+			work_add(
+				state, WORK_VISIT * (1 + group->waiting_count));
+			for (uint32_t k = 0; k < group->waiting_count; k++) {
+				const struct reservation *one = reservation_at(
+					state, group->waiting[k]);
+
+				if (one->party == party)
+					waiting_note_pad(state, port, one->pad);
+			}
+		}
+	}
+}
+
+void waiting_note_op(struct state *state, const struct op *op, uint32_t signer)
+{
+	struct op_set_party set_party;
+	struct op_grant_tier grant;
+
+	if (state->waiting_count == 0)
+		return;
+
+	if (op->kind == OP_CANCEL || op->kind == OP_AMEND ||
+		op->kind == OP_DESCRIBE_AIRCRAFT)
+		note_party(state, signer);
+	if (op->kind == OP_SET_PARTY &&
+		op_set_party_decode(&set_party, op->body) == ERR_OK)
+		note_party(
+			state, table_find(&state->parties, &set_party.party));
+	if (op->kind == OP_GRANT_TIER &&
+		op_grant_tier_decode(&grant, op->body) == ERR_OK)
+		note_party(state, table_find(&state->parties, &grant.party));
+}
+
 /* ---- serving ---- */
 
 /* True if a newcomer would get this window now. */
@@ -66,10 +108,11 @@ static bool can_reserve(
 	struct state *state, uint32_t index, const struct window *window)
 {
 	struct application application = application_of(state, index, window);
+	const struct party *party = state_party_at(state, application.party);
 	uint32_t other;
 
 	work_add(state, WORK_RECORD);
-	return state_party_at(state, application.party)->up &&
+	return party->up && application.tier <= party->tier &&
 	       window_check(state, window) == REFUSAL_GRANTED &&
 	       window_conflicts(state, window, TABLE_NONE, &other, 1) == 0 &&
 	       window_check_owner(state, &application) == REFUSAL_GRANTED &&
@@ -122,12 +165,19 @@ static void serve(
 	}
 }
 
+/* Charge the work of the rules so far, and begin their limit anew. */
+static void renew_limit(struct state *state)
+{
+	work_add(state, 2 * state->rules_work);
+	state->rules_work = 0;
+}
+
 void waiting_serve(struct state *state, const struct cause *cause, bool in_tx)
 {
 	for (uint32_t i = 0; i < state->freed_count; i++) {
 		/* Each port has its own limit, so that none delays another. */
 		if (!in_tx)
-			state->rules_work = 0;
+			renew_limit(state);
 		serve(state, state->freed[i], cause);
 	}
 	state->freed_count = 0;
@@ -135,66 +185,72 @@ void waiting_serve(struct state *state, const struct cause *cause, bool in_tx)
 
 /* ---- before a newcomer ---- */
 
-static struct freed groups_of_pad(
-	const struct state *state, struct view port, struct view pad)
-{
-	struct window at;
-
-	if (window_find_pad(state, port, pad, &at) != REFUSAL_GRANTED)
-		return (struct freed){0, 0};
-	return (struct freed){at.port, group_bit(state, at.port, at.pad)};
-}
-
-/* Return the group of a pad at a reservation's port; NULL: of its own pad. */
-static struct freed groups_beside(
-	const struct state *state, const struct id *id, const struct view *pad)
+/* Find the pad of this name at a reservation's port; NULL: its own pad. */
+static bool find_beside(const struct state *state, const struct id *id,
+	const struct view *pad, struct window *out)
 {
 	uint32_t index = reservation_find(state, id);
 
 	if (index == TABLE_NONE)
-		return (struct freed){0, 0};
+		return false;
 
-	const struct reservation *self = reservation_at(state, index);
-	const struct port *port = &state->ports[self->port];
-	return groups_of_pad(state, name_view(&port->name),
-		pad != NULL ? *pad : name_view(&port->pads[self->pad].name));
+	*out = window_of(reservation_at(state, index));
+	return pad == NULL ||
+	       window_find_pad(state, name_view(&state->ports[out->port].name),
+		       *pad, out) == REFUSAL_GRANTED;
 }
 
-/* Return the pad groups in which an operation asks for a window. */
-static struct freed groups_asked(const struct state *state, const struct op *op)
+/* Find the pad that an operation asks for. False: it asks for none. */
+static bool find_asked(
+	const struct state *state, const struct op *op, struct window *out)
 {
 	struct op_reserve reserve;
-	struct op_reservation first_free;
+	struct op_reservation any;
 	struct op_amend amend;
 	struct op_extend extend;
-	uint32_t port;
 
-	if (op->kind == OP_RESERVE &&
-		op_reserve_decode(&reserve, op->body) == ERR_OK)
-		return groups_of_pad(state, reserve.port, reserve.pad);
-	if (op->kind == OP_RESERVATION &&
-		op_reservation_decode(&first_free, op->body) == ERR_OK &&
-		port_find(state, first_free.port, &port))
-		return (struct freed){port, ALL_GROUPS};
-	if (op->kind == OP_AMEND && op_amend_decode(&amend, op->body) == ERR_OK)
-		return groups_beside(state, &amend.reservation, &amend.pad);
-	if (op->kind == OP_EXTEND &&
-		op_extend_decode(&extend, op->body) == ERR_OK)
-		return groups_beside(state, &extend.reservation, NULL);
-	return (struct freed){0, 0};
+	if (op->kind == OP_RESERVE)
+		return op_reserve_decode(&reserve, op->body) == ERR_OK &&
+		       window_find_pad(state, reserve.port, reserve.pad, out) ==
+			       REFUSAL_GRANTED;
+	if (op->kind == OP_RESERVATION)
+		return op_reservation_decode(&any, op->body) == ERR_OK &&
+		       port_find(state, any.port, &out->port);
+	if (op->kind == OP_AMEND)
+		return op_amend_decode(&amend, op->body) == ERR_OK &&
+		       find_beside(state, &amend.reservation, &amend.pad, out);
+	return op->kind == OP_EXTEND &&
+	       op_extend_decode(&extend, op->body) == ERR_OK &&
+	       find_beside(state, &extend.reservation, NULL, out);
 }
 
 void waiting_serve_before(
 	struct state *state, const struct tx *tx, const struct cause *cause)
 {
-	for (size_t i = 0; i < tx->ops_count && state->waiting_count > 0; i++) {
-		struct freed asked = groups_asked(state, &tx->ops[i]);
+	bool is_amended = false;
 
-		if (asked.groups != 0)
-			serve(state, asked, cause);
+	if (state->waiting_count == 0)
+		return;
 
-		/* A newcomer must not pass by using up the limit of work. */
-		work_add(state, 2 * state->rules_work);
-		state->rules_work = 0;
+	/* An `amend` can move the transaction's own new reservation to any pad
+	 * of its port. */
+	for (size_t i = 1; i < tx->ops_count; i++)
+		is_amended |= tx->ops[i].kind == OP_AMEND;
+
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		uint64_t kind = tx->ops[i].kind;
+		struct window asked;
+
+		if (!find_asked(state, &tx->ops[i], &asked))
+			continue;
+		if (kind == OP_RESERVATION ||
+			(kind == OP_RESERVE && is_amended))
+			waiting_note_port(state, asked.port);
+		else
+			waiting_note_pad(state, asked.port, asked.pad);
 	}
+
+	/* A newcomer must not pass by using up the limit of work. */
+	waiting_serve(state, cause, false);
+	renew_limit(state);
 }

@@ -259,6 +259,8 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 				naive, context.signer, &receipt->ops[i]))
 			return false;
 		if (code == REFUSAL_GRANTED) {
+			naive_op_done(
+				naive, &tx->body.ops[i], &tx->body.wallet);
 			if (i >= last_join)
 				naive_serve(naive);
 		} else if (tx->body.mode == TX_MODE_ALL) {

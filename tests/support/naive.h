@@ -346,6 +346,9 @@ void naive_pad_freed(struct naive *naive, size_t port, size_t pad);
 void naive_port_freed(struct naive *naive, size_t port);
 /* Serve the lists of the pads that have become free. */
 void naive_serve(struct naive *naive);
+/* Note the lists of the party that a granted operation may have helped. */
+void naive_op_done(
+	struct naive *naive, const struct op *op, const struct key *signer);
 /* Serve the lists of the pads that a transaction asks for. */
 void naive_serve_before(struct naive *naive, const struct tx *tx);
 

@@ -16,6 +16,7 @@ static bool can_reserve(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_window *window)
 {
 	return naive_party(naive, &entry->owner)->up &&
+	       entry->tier <= naive_party(naive, &entry->owner)->tier &&
 	       naive_window_check(naive, window) == REFUSAL_GRANTED &&
 	       naive_conflict(naive, window, entry) == NULL &&
 	       naive_may_book(naive, entry) &&
@@ -154,12 +155,48 @@ static bool find_asked(
 
 void naive_serve_before(struct naive *naive, const struct tx *tx)
 {
+	bool is_amended = false;
+
+	for (size_t i = 1; i < tx->ops_count; i++)
+		is_amended |= tx->ops[i].kind == OP_AMEND;
+
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		struct naive_window asked;
 
 		if (!find_asked(naive, &tx->ops[i], &asked))
 			continue;
-		struct naive_pads pads = pads_of(naive, asked.port, asked.pad);
-		serve(naive, &pads);
+		if (is_amended && tx->ops[i].kind == OP_RESERVE)
+			asked.pad = NAIVE_PADS;
+		naive_pad_freed(naive, asked.port, asked.pad);
+	}
+	naive_serve(naive);
+}
+
+void naive_op_done(
+	struct naive *naive, const struct op *op, const struct key *signer)
+{
+	struct op_set_party set_party;
+	struct op_grant_tier grant;
+	const struct key *owner = signer;
+
+	if (op->kind == OP_SET_PARTY &&
+		op_set_party_decode(&set_party, op->body) == ERR_OK)
+		owner = &set_party.party;
+	else if (op->kind == OP_GRANT_TIER &&
+		 op_grant_tier_decode(&grant, op->body) == ERR_OK)
+		owner = &grant.party;
+	else if (op->kind != OP_CANCEL && op->kind != OP_AMEND &&
+		 op->kind != OP_DESCRIBE_AIRCRAFT)
+		return;
+
+	for (size_t port = 0; port < naive->genesis->port_count; port++) {
+		for (size_t i = 0; i < naive->count; i++) {
+			const struct naive_entry *at = &naive->list[i];
+
+			if (at->state == RESERVATION_WAITLISTED &&
+				at->port == port &&
+				key_equal(&at->owner, owner))
+				naive_pad_freed(naive, port, at->pad);
+		}
 	}
 }

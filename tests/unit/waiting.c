@@ -1,5 +1,7 @@
 /* tests/unit/waiting.c -- the waiting list obeys the rules of the moment, comes
  * before newcomers, and waits for a transaction's `join`. */
+#include "contract/window.h"
+#include "contract/work.h"
 #include "halves.h"
 #include "policy_ops.h"
 
@@ -114,7 +116,7 @@ TEST(a_movement_that_ends_on_another_pad_makes_room)
 	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
 }
 
-TEST(a_suspended_operator_waits_and_then_comes_before_a_newcomer)
+TEST(a_suspended_operator_waits_until_it_is_readmitted)
 {
 	struct id holder, waits = wait_behind(&holder, 600);
 
@@ -123,6 +125,119 @@ TEST(a_suspended_operator_waits_and_then_comes_before_a_newcomer)
 	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
 
 	assert_int_equal(set_party(AUTHORITY, &keys_of(BOB)->key, 100, 1), 0);
-	assert_int_equal(book(ALICE, 600, 5), REFUSAL_SLOT_TAKEN);
 	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(a_tier_that_was_taken_back_wins_no_window)
+{
+	time_ms at = f->now + HOUR;
+	struct op_reserve op = reserve_op("east", "a", at, at + MINUTE);
+
+	op.tier = op.wait = 1;
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1), 0);
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1), 0);
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	struct id holder = granted_id();
+	assert_int_equal(reserve_as(BOB, &op), 0);
+	struct id waits = granted_id();
+
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 0), 0);
+	assert_int_equal(cancel(ALICE, &holder), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+
+	assert_int_equal(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(an_operator_that_cancels_its_second_choice_gets_its_first)
+{
+	time_ms at = f->now + HOUR;
+	struct op_reserve op = reserve_op("east", "a", at, at + MINUTE);
+
+	assert_int_equal(reserve_as(BOB, &op), 0);
+	struct id holder = granted_id();
+	op.aircraft = view_text("X1");
+	op.wait = 1;
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	struct id waits = granted_id(), second = book_half("west", "b", at, 0);
+
+	assert_int_equal(cancel(BOB, &holder), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+	assert_int_equal(cancel(ALICE, &second), 0);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+/* ---- newcomers ---- */
+
+/* Let Bob wait for a free window at `at`, which a rule has refused to him until
+ * a moment ago. No operation marks that moment. */
+static struct id wait_unnoticed(time_ms at)
+{
+	assert_int_equal(reserve(ALICE, "east", "a", at, at + MINUTE), 0);
+	struct id holder = granted_id();
+	assert_int_equal(reserve_wait(BOB, "east", "a", at, at + MINUTE), 0);
+	struct id waits = granted_id();
+
+	assert_int_equal(set_rule(TOWER, "east", "early", "lead > 90"), 0);
+	assert_int_equal(cancel(ALICE, &holder), 0);
+	return waits;
+}
+
+TEST(a_newcomer_comes_second)
+{
+	time_ms at = f->now + 2 * HOUR;
+	struct id waits = wait_unnoticed(at);
+
+	next_block(HOUR);
+	assert_int_equal(state_of(&waits), RESERVATION_WAITLISTED);
+	assert_int_equal(reserve(ALICE, "east", "a", at, at + MINUTE),
+		REFUSAL_SLOT_TAKEN);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(a_newcomer_does_not_pass_by_way_of_another_pad)
+{
+	time_ms at = f->now + 2 * HOUR;
+	struct id waits = wait_unnoticed(at);
+
+	next_block(HOUR);
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_EACH);
+	struct id own = reservation_id_of(&tx->tx.wallet, &tx->tx.id, 0);
+	add_reserve(tx, "east", "c", at, at + MINUTE, "", 0, 0);
+	add_amend(tx, &own, 1, "a", at, at + MINUTE);
+	assert_int_equal(submit(), 0);
+	assert_int_equal(f->result.receipt.ops[1].code, REFUSAL_SLOT_TAKEN);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+TEST(a_newcomer_on_another_pad_does_not_take_the_last_movement)
+{
+	time_ms at = f->now + 2 * HOUR;
+	struct id waits = wait_unnoticed(at);
+
+	assert_int_equal(set_rule(TOWER, "east", "day", "per_day > 1"), 0);
+	next_block(HOUR);
+	assert_int_equal(reserve(ALICE, "east", "c", at, at + MINUTE),
+		REFUSAL_PORT_RULE);
+	assert_int_equal(state_of(&waits), RESERVATION_CONFIRMED);
+}
+
+/* Return the work of a transaction with `count` operations, which are refused
+ * early. */
+static size_t work_of_asking(int count)
+{
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
+
+	for (int i = 0; i < count; i++)
+		add_reserve(tx, "east", "a", 1, 2, "", 0, 0);
+	assert_int_equal(submit(), 0);
+	return f->memory.state->work - (size_t)count * WORK_OP;
+}
+
+TEST(a_newcomer_pays_for_a_waiting_list_only_once)
+{
+	wait_unnoticed(f->now + 2 * HOUR);
+
+	size_t once = work_of_asking(1);
+	assert_int_equal(work_of_asking(20), once);
 }
