@@ -31,9 +31,7 @@
 #include "store/segment.h"
 #include "store/vote_file.h"
 
-/* TRIES is high, because a copy is slow on a busy machine: the node may
- * truncate its log during several attempts in a row. */
-enum { TRIES = 20, PATH_SIZE = 4096 };
+enum { PATH_SIZE = 4096 };
 
 #define VOTE "vote"
 #define KEEP_IT "Keep it, and name another directory"
@@ -57,6 +55,16 @@ struct backup {
 	uint64_t final;  /* the draft's blocks are final up to here */
 	bool sets_aside; /* the draft may lack blocks of the last backup */
 };
+
+static void explain_copy(
+	const struct backup *backup, int error, char why[BACKUP_WHY])
+{
+	snprintf(why, BACKUP_WHY, "%.120s cannot be copied to %.120s: %.50s%s",
+		backup->directory, backup->to, strerror(error),
+		error == ENOSPC || error == EDQUOT
+			? ". The last backup is as it was; make room there"
+			: "");
+}
 
 /* ---- copying the log ---- */
 
@@ -144,10 +152,14 @@ static enum err write_vote(const struct backup *backup,
 
 	if (err)
 		return err;
-	vote_file_create(&vote, &disk);
-	vote_file_close(&vote);
+
+	int error = vote_file_try_create(&vote, &disk);
+	if (error)
+		explain_copy(backup, -error, why);
+	else
+		vote_file_close(&vote);
 	disk.ops->shut(disk.context);
-	return ERR_OK;
+	return error ? ERR_IO : ERR_OK;
 }
 
 /* Let the copied log begin with the oldest block of the last backup, if both
@@ -176,89 +188,14 @@ static enum err join(const struct backup *backup, char why[BACKUP_WHY])
 
 	int error = add_old_segments(backup, vote.base);
 	if (error) {
-		snprintf(why, BACKUP_WHY, "%.120s cannot be copied: %.50s",
-			backup->to, strerror(error));
+		explain_copy(backup, error, why);
 		return ERR_IO;
 	}
 	vote.base = last->base;
 	return write_vote(backup, &vote, why);
 }
 
-/* ---- copying the index ---- */
-
-static bool has_suffix(const char *name, const char *suffix)
-{
-	size_t size = strlen(name), suffix_size = strlen(suffix);
-
-	return size > suffix_size &&
-	       strcmp(name + size - suffix_size, suffix) == 0;
-}
-
-static bool is_table(const char *name)
-{
-	return has_suffix(name, ".ldb");
-}
-
-static bool is_data(const char *name)
-{
-	return is_table(name) || has_suffix(name, ".log");
-}
-
-static bool is_manifest(const char *name)
-{
-	return strncmp(name, "MANIFEST-", 9) == 0 ||
-	       strcmp(name, "CURRENT") == 0;
-}
-
-/* Return EAGAIN if a file has another size than its copy. */
-static int compare_size(const struct folders *folders, const char *name)
-{
-	struct stat source, copy;
-
-	return fstatat(folders->from, name, &source, 0) == 0 &&
-			       fstatat(folders->to, name, &copy, 0) == 0 &&
-			       source.st_size == copy.st_size
-		       ? 0
-		       : EAGAIN;
-}
-
-/* Copy a file of the index. Skip a table that was copied before: tables never
- * change. Ignore a missing file: LevelDB changes the manifest before it removes
- * a file, and copy_index detects that change. */
-static int copy_index_file(const struct folders *folders, const char *name)
-{
-	int error;
-
-	if (is_table(name) && compare_size(folders, name) == 0)
-		return 0;
-	error = is_table(name) ? files_take(folders, name)
-			       : files_copy(folders, name);
-	return error == ENOENT ? 0 : error;
-}
-
-/* Copy the files of LevelDB, which may be running. The manifest lists the
- * tables, and LevelDB only appends to it. If it has not changed during the
- * copy, the copied files belong together. Return 0 or errno. */
-static int copy_index(const struct folders *folders)
-{
-	int from = folders->from, to = folders->to;
-	int error = files_each(to, is_data, files_remove, folders);
-
-	if (error == 0)
-		error = files_each(to, is_manifest, files_remove, folders);
-	for (int i = 0; i < TRIES && (error == 0 || error == EAGAIN); i++) {
-		error = files_each(from, is_manifest, copy_index_file, folders);
-		if (error == 0)
-			error = files_each(
-				from, is_data, copy_index_file, folders);
-		if (error == 0)
-			error = files_each(
-				from, is_manifest, compare_size, folders);
-		if (error == 0)
-			return fsync(to) == 0 ? 0 : errno;
-	}
-	return error;
-}
+/* ---- making and verifying the draft ---- */
 
 /* True if the copy has a state from which its blocks can be executed: the log
  * starts at the genesis, or the index has a snapshot between the log's base and
@@ -322,7 +259,7 @@ static enum err check(struct backup *backup, char why[BACKUP_WHY])
 	}
 
 	if (err == ERR_OK) {
-		err = index_open(&index, backup->draft, why);
+		err = index_open_whole(&index, backup->draft, why);
 		backup->copies_all |= err == ERR_DAMAGED;
 	}
 	if (err == ERR_OK && !has_state(index, backup->log))
@@ -354,17 +291,13 @@ static enum err copy(const struct backup *backup, const struct parts *to,
 	struct folders log = {.from = backup->from.log.fd,
 		.to = to->log.fd,
 		.last = links ? backup->last.log.fd : -1};
-	int error = copy_index(&index);
+	int error = files_copy_index(&index);
 
 	if (error == 0)
 		error = copy_log(&log);
 	if (error == 0)
 		return ERR_OK;
-	snprintf(why, BACKUP_WHY, "%.120s cannot be copied to %.120s: %.50s%s",
-		backup->directory, backup->to, strerror(error),
-		error == ENOSPC || error == EDQUOT
-			? ". The last backup is as it was; make room there"
-			: "");
+	explain_copy(backup, error, why);
 	/* ENOENT: the node has removed a segment since it was listed. EAGAIN:
 	 * the node changed its index during each attempt. ERR_DAMAGED makes
 	 * backup_make try again. */
@@ -401,9 +334,9 @@ static enum err try_often(struct backup *backup, char why[BACKUP_WHY])
 {
 	enum err err = ERR_DAMAGED;
 
-	for (int i = 0; i < TRIES && err == ERR_DAMAGED; i++) {
+	for (int i = 0; i < COPY_TRIES && err == ERR_DAMAGED; i++) {
 		/* A file can change and keep its time, within one tick. */
-		backup->copies_all |= i == TRIES - 1;
+		backup->copies_all |= i == COPY_TRIES - 1;
 		err = try_once(backup, why);
 	}
 	return err;
@@ -499,18 +432,23 @@ static struct backup_blocks describe(struct block_log *log)
 	return blocks;
 }
 
-/* Close the draft, and mark it as a backup. It can be adopted even if the node
- * was recovering: the votes in a backup are never the newest. */
+/* Close the draft, and mark it as a backup. If all nodes are restored from it,
+ * its blocks stay, and their votes begin in the round of `now` (base/rounds.h).
+ * It can be adopted even if the node was recovering: the votes in a backup are
+ * never the newest. */
 static enum err seal(struct backup *backup, time_ms now, char why[BACKUP_WHY])
 {
+	uint64_t tip = block_log_tip(backup->log);
 	struct vote_data vote;
 
-	block_log_mark_backup(backup->log, rounds_first_at(now));
 	block_log_close(&backup->log);
 	enum err err = read_vote(&vote, backup->draft, why);
 	if (err)
 		return err;
 
+	vote.acked = tip;
+	vote.backup =
+		(struct restored){.height = tip, .round = rounds_first_at(now)};
 	vote.must_recover = vote.is_copy = true;
 	vote.is_adopted = false;
 	vote.lost_tip = 0;
@@ -756,6 +694,23 @@ enum err backup_verify(
 			"is none, keep this one, and start the node once with "
 			"a copy of it",
 			directory, (unsigned long long)(bad > 0 ? bad : 1));
+
+	/* A node rebuilds the index only from a log that has all blocks. */
+	if (err == ERR_OK && block_log_base(log) > 0) {
+		struct index *index = NULL;
+
+		err = index_open_whole(&index, directory, why);
+		if (err == ERR_OK && !has_state(index, log))
+			err = ERR_DAMAGED;
+		if (err == ERR_DAMAGED)
+			snprintf(why, BACKUP_WHY,
+				"%.120s/index is damaged, or lacks the state "
+				"before "
+				"the log. Take another copy",
+				directory);
+		index_close(&index);
+	}
+
 	if (err == ERR_OK)
 		*out = describe(log);
 	block_log_close(&log);

@@ -122,3 +122,80 @@ int files_each(int listed, bool (*wants)(const char *name),
 		close(fd);
 	return error;
 }
+
+/* ---- copying the index ---- */
+
+static bool has_suffix(const char *name, const char *suffix)
+{
+	size_t size = strlen(name), suffix_size = strlen(suffix);
+
+	return size > suffix_size &&
+	       strcmp(name + size - suffix_size, suffix) == 0;
+}
+
+static bool is_table(const char *name)
+{
+	return has_suffix(name, ".ldb");
+}
+
+static bool is_data(const char *name)
+{
+	return is_table(name) || has_suffix(name, ".log");
+}
+
+static bool is_manifest(const char *name)
+{
+	return strncmp(name, "MANIFEST-", 9) == 0 ||
+	       strcmp(name, "CURRENT") == 0;
+}
+
+/* Return EAGAIN if a file has another size than its copy. */
+static int compare_size(const struct folders *folders, const char *name)
+{
+	struct stat source, copy;
+
+	return fstatat(folders->from, name, &source, 0) == 0 &&
+			       fstatat(folders->to, name, &copy, 0) == 0 &&
+			       source.st_size == copy.st_size
+		       ? 0
+		       : EAGAIN;
+}
+
+/* Copy a file of the index. Skip a table that was copied before: tables never
+ * change. Ignore a missing file: LevelDB changes the manifest before it removes
+ * a file, and files_copy_index detects that change. */
+static int copy_index_file(const struct folders *folders, const char *name)
+{
+	int error;
+
+	if (is_table(name) && compare_size(folders, name) == 0)
+		return 0;
+	error = is_table(name) ? files_take(folders, name)
+			       : files_copy(folders, name);
+	return error == ENOENT ? 0 : error;
+}
+
+/* Copy the files of LevelDB, which may be running. The manifest lists the
+ * tables, and LevelDB only appends to it. If it has not changed during the
+ * copy, the copied files belong together. Return 0 or errno. */
+int files_copy_index(const struct folders *folders)
+{
+	int from = folders->from, to = folders->to;
+	int error = files_each(to, is_data, files_remove, folders);
+
+	if (error == 0)
+		error = files_each(to, is_manifest, files_remove, folders);
+	for (int i = 0; i < COPY_TRIES && (error == 0 || error == EAGAIN);
+		i++) {
+		error = files_each(from, is_manifest, copy_index_file, folders);
+		if (error == 0)
+			error = files_each(
+				from, is_data, copy_index_file, folders);
+		if (error == 0)
+			error = files_each(
+				from, is_manifest, compare_size, folders);
+		if (error == 0)
+			return fsync(to) == 0 ? 0 : errno;
+	}
+	return error;
+}

@@ -6,6 +6,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* This is high, because a copy is slow on a busy machine: the node may change
+ * its files during several attempts in a row. */
+enum { COPY_TRIES = 20 };
+
 /* Descriptors of directories. */
 struct folders {
 	int from, to;
@@ -26,5 +30,8 @@ int files_copy(const struct folders *folders, const char *name);
 int files_take(const struct folders *folders, const char *name);
 /* Remove a file from folders->to. */
 int files_remove(const struct folders *folders, const char *name);
+/* Copy the files of an index that may be in use. EAGAIN: it has changed during
+ * each attempt. */
+int files_copy_index(const struct folders *folders);
 
 #endif

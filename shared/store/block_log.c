@@ -85,7 +85,8 @@ void block_log_close(struct block_log **log)
 	if (!*log)
 		return;
 	block_log_sync(*log);
-	vote_file_save(&(*log)->vote_file);
+	if ((*log)->vote_file.file >= 0) /* not if it is linked */
+		vote_file_save(&(*log)->vote_file);
 	disk = (*log)->disk;
 	block_log_free(*log);
 	disk.ops->shut(disk.context);
@@ -465,13 +466,6 @@ struct key block_log_owner(const struct block_log *log)
 void block_log_set_owner(struct block_log *log, const struct key *owner)
 {
 	log->vote_file.data.owner = *owner;
-	vote_file_save(&log->vote_file);
-}
-
-void block_log_mark_backup(struct block_log *log, uint64_t round)
-{
-	log->vote_file.data.backup =
-		(struct restored){.height = block_log_tip(log), .round = round};
 	vote_file_save(&log->vote_file);
 }
 

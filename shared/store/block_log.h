@@ -37,8 +37,9 @@ MUST_CHECK enum err block_log_open(struct block_log **out,
 /* The same, but verify the blocks in all segments. */
 MUST_CHECK enum err block_log_open_whole(struct block_log **out,
 	const char *directory, uint64_t *first_bad, char why[200]);
-/* The same, but never write to a segment, because it may be a link to one of a
- * backup. Add or remove no block. whole: verify the blocks in all segments. */
+/* The same, but only to read blocks. This writes to no file: a segment may be a
+ * link to one of a backup, and the disk may be full. whole: verify the blocks
+ * in all segments. */
 MUST_CHECK enum err block_log_open_linked(struct block_log **out,
 	const char *directory, bool whole, uint64_t *first_bad, char why[200]);
 /* Create DIR/log for a node whose key was never used. Without this call,
@@ -133,10 +134,6 @@ struct key block_log_owner(const struct block_log *log);
 /* Record that the votes are from this node. Durable when this returns. */
 void block_log_set_owner(struct block_log *log, const struct key *owner);
 
-/* Mark this log as a backup. If all nodes are restored from it, its blocks
- * stay, and their votes begin in this round (base/rounds.h). Durable when this
- * returns. */
-void block_log_mark_backup(struct block_log *log, uint64_t round);
 /* If block_log_adopt was called for a backup, remove its mark, and remember it:
  * all nodes were restored from it. If the log is no copy any more for another
  * reason, only remove the mark. */

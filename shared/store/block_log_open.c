@@ -29,7 +29,7 @@ struct opening {
 	size_t stale_count;
 	uint32_t dirty; /* last segment: end of the bytes that are not zeros */
 	bool whole;     /* verify the blocks of all segments */
-	bool linked;    /* write to no segment */
+	bool linked;    /* write to no file */
 	/* Height, cause and errno of the first problem: */
 	uint64_t bad;
 	const char *what;
@@ -105,7 +105,10 @@ static void create_vote_file(struct opening *opening, uint64_t epoch,
 static enum err open_vote_file(struct opening *opening)
 {
 	struct block_log *log = opening->log;
-	enum err err = vote_file_open(&log->vote_file, &log->disk);
+	enum err err =
+		opening->linked
+			? vote_file_read(&log->vote_file.data, &log->disk)
+			: vote_file_open(&log->vote_file, &log->disk);
 
 	if (err == ERR_DAMAGED)
 		return damaged(opening, 0, "the vote file is damaged");
@@ -119,7 +122,8 @@ static enum err load_vote_file(struct opening *opening)
 	struct block_log *log = opening->log;
 	enum err err = open_vote_file(opening);
 
-	if (err == ERR_NOT_FOUND && opening->found_count == 0) {
+	if (err == ERR_NOT_FOUND && opening->found_count == 0 &&
+		!opening->linked) {
 		create_vote_file(opening, 1, 0, true);
 		return ERR_OK;
 	}
@@ -267,11 +271,28 @@ static void tidy(struct opening *opening)
 	/* block_log_remove_segments also syncs the directory: the name of a new
 	 * segment is perhaps not durable yet. */
 	block_log_remove_segments(log, opening->stale, opening->stale_count);
-	if (log->segment_count > 0 && !opening->linked)
+	if (log->segment_count > 0)
 		clean_last_segment(log, opening->dirty, "tidying");
 	log->synced = log->tip;
 	log->vote_file.data.acked = log->tip;
 	vote_file_save_async(&log->vote_file);
+}
+
+/* A backup must not keep old segments: with the vote file of a later backup,
+ * they could count again. */
+static enum err tidy_linked(struct opening *opening)
+{
+	const struct disk *disk = &opening->log->disk;
+	int error = 0;
+
+	for (size_t i = 0; i < opening->stale_count && !error; i++) {
+		char name[DISK_NAME_MAX];
+
+		segment_name(name, &opening->stale[i]);
+		error = disk->ops->remove(disk->context, name);
+	}
+	opening->log->synced = opening->log->tip;
+	return error ? io_error(opening, error) : ERR_OK;
 }
 
 static enum err start(
@@ -337,7 +358,9 @@ static enum err open_on(struct block_log **out, const struct disk *disk,
 		split_stale(&opening);
 		err = walk_segments(&opening);
 	}
-	if (!err)
+	if (!err && opening.linked)
+		err = tidy_linked(&opening);
+	else if (!err)
 		tidy(&opening);
 	err = finish(&opening, err, why);
 	if (err == ERR_DAMAGED)

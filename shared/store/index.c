@@ -361,7 +361,24 @@ static enum err refuse(
 	return damaged ? ERR_DAMAGED : ERR_IO;
 }
 
-enum err index_open(struct index **out, const char *directory, char why[200])
+/* Read all records, which verifies their checksums. Return an error text, or
+ * NULL. */
+static char *read_all(struct index *index)
+{
+	leveldb_iterator_t *iterator =
+		leveldb_create_iterator(index->db, index->read);
+	char *error = NULL;
+
+	leveldb_iter_seek_to_first(iterator);
+	while (leveldb_iter_valid(iterator))
+		leveldb_iter_next(iterator);
+	leveldb_iter_get_error(iterator, &error);
+	leveldb_iter_destroy(iterator);
+	return error;
+}
+
+static enum err open_index(
+	struct index **out, const char *directory, bool whole, char why[200])
 {
 	struct index *index = calloc(1, sizeof(*index));
 	char path[4096];
@@ -385,6 +402,8 @@ enum err index_open(struct index **out, const char *directory, char why[200])
 		goto out;
 	}
 	error = open_or_repair(index, path, why);
+	if (!error && whole)
+		error = read_all(index);
 	if (error)
 		err = refuse(index, error, why);
 	else if (!check_format(index))
@@ -402,6 +421,17 @@ out:
 	index->unchecked = SURPLUS_MAX;
 	*out = index;
 	return ERR_OK;
+}
+
+enum err index_open(struct index **out, const char *directory, char why[200])
+{
+	return open_index(out, directory, false, why);
+}
+
+enum err index_open_whole(
+	struct index **out, const char *directory, char why[200])
+{
+	return open_index(out, directory, true, why);
 }
 
 enum err index_throw_away(const char *directory, char why[200])

@@ -41,6 +41,9 @@ enum index_kind {
  * `why` is empty, or a warning that the last changes were dropped. */
 MUST_CHECK enum err index_open(
 	struct index **out, const char *directory, char why[200]);
+/* The same, but verify every record. */
+MUST_CHECK enum err index_open_whole(
+	struct index **out, const char *directory, char why[200]);
 /* Remove a damaged index. The next index_open creates an empty one, which is
  * filled from the log. Everything that is not in the log is lost, such as
  * received transactions and this node's signatures. ERR_IN_USE, ERR_IO. */

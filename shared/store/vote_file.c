@@ -162,28 +162,36 @@ static uint64_t identity(const struct vote_file *vote_file)
 		vote_file->disk->context, vote_file->file);
 }
 
-void vote_file_create(struct vote_file *vote_file, const struct disk *disk)
+int vote_file_try_create(struct vote_file *vote_file, const struct disk *disk)
 {
-	int error;
-	int file;
-
 	/* Remove the file that an interrupted call may have left. */
 	(void)disk->ops->remove(disk->context, VOTE_NAME_NEW);
-	file = disk->ops->open(disk->context, VOTE_NAME_NEW, true);
+	int file = disk->ops->open(disk->context, VOTE_NAME_NEW, true);
 	if (file < 0)
-		disk_failed(disk, "making", VOTE_NAME_NEW, file);
+		return file;
+
 	vote_file->disk = disk;
 	vote_file->file = file;
+	vote_file->durable = 0;
 	vote_file->data.identity = identity(vote_file);
-	error = write_vote_file(disk, file, &vote_file->data);
+
+	int error = write_vote_file(disk, file, &vote_file->data);
 	if (!error)
 		error = disk->ops->rename(
 			disk->context, VOTE_NAME_NEW, VOTE_NAME);
 	if (!error)
 		error = disk->ops->sync_names(disk->context);
 	if (error)
+		vote_file_close(vote_file);
+	return error;
+}
+
+void vote_file_create(struct vote_file *vote_file, const struct disk *disk)
+{
+	int error = vote_file_try_create(vote_file, disk);
+
+	if (error)
 		disk_failed(disk, "making", VOTE_NAME, error);
-	vote_file->durable = 0;
 }
 
 /* Read the newest valid sector into `data`. Return false if there is none. */

@@ -32,7 +32,7 @@ struct vote_data {
 	bool is_copy;      /* must_recover is set only because this is a copy */
 	uint64_t identity; /* the file's identity (disk.h) when written */
 	struct key owner;  /* node that has cast the votes; zeros: unknown */
-	struct restored backup;   /* see block_log_mark_backup */
+	struct restored backup;   /* see seal in backup.c */
 	uint64_t backup_final;    /* the backup's blocks are final up to here */
 	bool is_adopted;          /* all nodes are restored from this backup */
 	struct restored restored; /* see block_log_set_restored */
@@ -62,6 +62,9 @@ MUST_CHECK enum err vote_file_read(
 /* Create the file `vote` with the content of `data`, in place of an existing
  * one. */
 void vote_file_create(struct vote_file *vote_file, const struct disk *disk);
+/* The same, but return 0 or -errno instead of ending the process. */
+MUST_CHECK int vote_file_try_create(
+	struct vote_file *vote_file, const struct disk *disk);
 void vote_file_close(struct vote_file *vote_file);
 
 /* Write `data` to two sectors. It is durable when this returns. */

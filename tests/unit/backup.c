@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <string.h>
@@ -23,6 +24,7 @@
 
 enum { COPIES = RUNS_OF(10), KEPT = 2, LONGEST = 50 };
 enum { SMALL_SEGMENT = 1 << 17, LARGE_BLOCK = 50000, KILLED = 9 };
+enum { LARGE_STATE = 1 << 20 };
 static const time_ms NOW = 1800000000000;
 
 static char from[PATH_SIZE], to[PATH_SIZE], why[BACKUP_WHY];
@@ -303,18 +305,28 @@ static void count_call(void)
 		_exit(KILLED);
 }
 
-/* Number of calls of fsync until one finds the disk full; 0: never. */
+/* Number of syncs until one finds the disk full; 0: never. */
 static int room_left;
+
+static int sync_if_room(long call, int fd)
+{
+	if (room_left > 0 && --room_left == 0) {
+		errno = ENOSPC;
+		return -1;
+	}
+	return (int)syscall(call, fd);
+}
 
 /* Replace these functions of libc in this program. */
 int fsync(int fd)
 {
 	count_call();
-	if (room_left > 0 && --room_left == 0) {
-		errno = ENOSPC;
-		return -1;
-	}
-	return (int)syscall(SYS_fsync, fd);
+	return sync_if_room(SYS_fsync, fd);
+}
+
+int fdatasync(int fd)
+{
+	return sync_if_room(SYS_fdatasync, fd);
 }
 
 int renameat2(int from_fd, const char *old, int to_fd, const char *new,
@@ -614,6 +626,59 @@ TEST(a_damaged_backup)
 	block_log_close(&log);
 }
 
+/* Change the middle of the backup's large table. Size and time stay. */
+static void damage_table(void)
+{
+	char path[PATH_SIZE];
+	struct stat status;
+	glob_t tables;
+
+	assert_int_equal(
+		glob(path_of(path, to, "index/*.ldb"), 0, NULL, &tables), 0);
+	for (size_t i = 0; i < tables.gl_pathc; i++) {
+		int file = open(tables.gl_pathv[i], O_RDWR);
+
+		assert_int_equal(fstat(file, &status), 0);
+		if (status.st_size > LARGE_STATE)
+			assert_int_equal(
+				pwrite(file, "xy", 2, status.st_size / 2), 2);
+		assert_int_equal(
+			futimens(file, (struct timespec[]){status.st_atim,
+					       status.st_mtim}),
+			0);
+		close(file);
+	}
+	globfree(&tables);
+}
+
+/* Without its first blocks, a backup is worthless if its snapshot has rotted.
+ */
+TEST(a_damaged_snapshot_is_noticed_and_copied_again)
+{
+	static uint8_t state[LARGE_STATE];
+	struct index *index = NULL;
+
+	assert_int_equal(block_log_init(from, why), ERR_OK);
+	struct block_log *log = open_small();
+	block_log_reset(log, 4);
+	append_large(log, 6);
+	assert_int_equal(index_open(&index, from, why), ERR_OK);
+	index_put_snapshot(index, 4, view_text("header"),
+		&(struct signature){{0}}, view_of(state, sizeof(state)));
+	index_commit(index, 4);
+	index_close(&index);
+	/* LevelDB makes a table when it is opened again. */
+	assert_int_equal(index_open(&index, from, why), ERR_OK);
+	index_close(&index);
+	must_copy(5, 6);
+
+	damage_table();
+	assert_int_equal(backup_verify(&made, to, why), ERR_DAMAGED);
+	must_copy(5, 6);
+	assert_int_equal(backup_verify(&made, to, why), ERR_OK);
+	block_log_close(&log);
+}
+
 /* A node that recovers is no backup, but a backup of it can be adopted. */
 TEST(swapped_directories)
 {
@@ -652,6 +717,7 @@ static bool interrupt(int *counter, int calls)
 			*counter == 0);
 	}
 	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_true(WIFEXITED(status));
 	assert_true(calls < 200);
 	return status == 0;
 }
