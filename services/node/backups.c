@@ -211,6 +211,12 @@ static bool check_current(const struct survey *survey, unsigned chain,
 	else if (perch_status_number(own, "contradiction") != 0)
 		warn("this node has stopped taking part, so its backups get no "
 		     "new blocks. Run perch-node doctor");
+	else if (own->final_height < newest->height)
+		warn("the backup may lack final blocks: %s has them up to "
+		     "%llu, "
+		     "and this node's last ones are not final. Run perch-node "
+		     "doctor",
+			newest->node, (unsigned long long)newest->height);
 	else if (lacks_a_quorum(&survey->diagnosis))
 		warn("the backup may be old: most voters do not answer, and "
 		     "may have newer blocks. Run perch-node doctor");
