@@ -130,6 +130,26 @@ void zone_refuse(const struct wallet *wallet, const char *setting,
 	exit(EXIT_USAGE);
 }
 
+/* POSIX counts hours to the west. People who write UTC+9 mean the east. */
+static void warn_of_sign(const struct wallet *wallet, const char *name)
+{
+	bool is_from_utc =
+		strncmp(name, "UTC", 3) == 0 || strncmp(name, "GMT", 3) == 0;
+	bool is_japan = strncmp(name, "JST", 3) == 0;
+	long west = is_from_utc || is_japan ? strtol(name + 3, NULL, 10) : 0;
+
+	if (west > 0 || (west < 0 && is_from_utc))
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"%s: TZ: \"%s\" means the offset %+03ld:00, "
+				"because TZ counts to the west; better give a "
+				"zone like Asia/Tokyo\n",
+				"%s: TZ: 符号が逆に解釈されるため、\"%s\" "
+				"は時差 %+03ld:00 です。Asia/Tokyo "
+				"のような名前を指定してください\n"),
+			wallet->program, name, -west);
+}
+
 /* True if the local zone is known. Else print why not. */
 static bool check_local(const struct wallet *wallet)
 {
@@ -155,6 +175,10 @@ void zone_require_local(const struct wallet *wallet)
 void zone_check_local(const struct wallet *wallet)
 {
 	enum verb_group group = wallet->verb->group;
+	const char *name = getenv("TZ");
+
+	if (name != NULL && group != GROUP_KEYS && zone_is_known(name))
+		warn_of_sign(wallet, name + (name[0] == ':'));
 
 	if (group == GROUP_FLY || group == GROUP_CONTROL)
 		(void)check_local(wallet);

@@ -86,6 +86,8 @@ def zones(c):
         start(0, "03:00:00Z", TZ=zone, **NO_DATABASE)
     for zone in "", ":", "UTC", "Etc/UTC":
         start(0, "12:00:00Z", TZ=zone, **NO_DATABASE)
+    for zone in "UTC+9", "JST+9":
+        says(c, "alice", 0, "means the offset -09:00", "proposals", TZ=zone)
     for zone in "Asia", "+09:00", "JST-25", "JST-9 ", "zone.tab", "CET-1X":
         start(2, "TZ: this machine has no such zone", TZ=zone)
     for zone in "Asia/Tokio", "asia/tokyo", "Tokyo":
