@@ -18,7 +18,9 @@ static const struct setting own[] = {
 	{"currency", "UNIT",
 		"unit of all prices of the port, up to 8 characters: JPY, or "
 		"EUR-cent for hundredths (default: that of its other prices)"},
-	{"pad", "NAME", "apply the price to this pad only"},
+	{"pad", "NAME",
+		"apply the price to this pad only; prices without a pad are "
+		"added, also one of the same name"},
 	{"from", "DAY",
 		"apply it to windows that start from this day on, like "
 		"2027-01-01 (default: at once)"},
@@ -79,7 +81,8 @@ const struct verb verb_set_price = {
 	.summary = "give a port a price",
 	.doc = "Give a port a price. A port has up to 4 at one time. An older "
 	       "one of the same name and pad applies until --from, and again "
-	       "after --until; a planned one stays. A reservation "
+	       "after --until; a planned one stays. To end a price, set it "
+	       "again with --until. A reservation "
 	       "costs their sum at its start; a negative one is a discount. "
 	       "The receipt records that sum, and `perch-wallet statement` "
 	       "adds up a month. A take-off and its landing are two "

@@ -345,6 +345,20 @@ def a_ban_binds_every_service(c, services):
     same(there.ok("GET", path)["portType"], 1)
     there.cancel(*there.ok(*request)["dronePortReservationIds"])
 
+    # A ban that a wallet plans for later is none yet, and outlasts a change.
+    ban = "set-rule", "--port", "kansai", "--pad", "C", "--name", \
+        "emergency-only-3"
+    c.wallet("kansai", *ban, "--when", "tier < 7", "--text", "Banned",
+             "--from", at(9000))
+    here.ok("PUT", "/info", {**emergency, "portType": 1})
+    same(here.ok("GET", path)["portType"], 1)
+    here.refused(409, *post(element("kansai.C", 9010)))
+
+    here.ok("PUT", "/info", emergency)
+    same(here.ok("GET", path)["portType"], 0)
+    here.refused(409, *request)
+    c.wallet("kansai", *ban, "--remove")
+
 
 def the_ledger_is_restored(*_):
     """The service has followed more blocks than the ledger has now."""
