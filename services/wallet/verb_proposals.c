@@ -141,7 +141,7 @@ const struct verb verb_proposals = {
 	       "command that is shown here, with your own key. A corrected "
 	       "proposal does not end the wrong one: take your approval back "
 	       "with the `withdraw` command. A key can begin two proposals: "
-	       "its third one drops its oldest.",
+	       "a third one is refused.",
 	.examples = "  perch-wallet proposals --config authority.conf",
 	.run = run_verb,
 };

@@ -111,26 +111,22 @@ static void drop_old(struct state *state, time_ms now)
 	}
 }
 
-/* Add a pending approval and return its position, or APPROVALS_WAITING_MAX if
- * the list is full. If the key has started too many, drop its oldest one. */
-static uint32_t begin(
+/* Add a pending approval at the end. False: the key has begun too many, or the
+ * list is full. */
+static bool begin(
 	struct state *state, const struct hash *ops, const struct key *signer)
 {
-	uint32_t begun = 0, oldest = 0;
+	uint32_t begun = 0;
 
-	for (uint32_t i = state->approval_count; i-- > 0;) {
-		if (key_equal(&state->approvals[i].keys[0], signer)) {
-			begun++;
-			oldest = i;
-		}
-	}
-	if (begun >= BEGUN_MAX)
-		drop(state, oldest);
-	if (state->approval_count == APPROVALS_WAITING_MAX)
-		return APPROVALS_WAITING_MAX;
-	state->approvals[state->approval_count] =
+	for (uint32_t i = 0; i < state->approval_count; i++)
+		begun += key_equal(&state->approvals[i].keys[0], signer);
+	if (begun >= BEGUN_MAX ||
+		state->approval_count == APPROVALS_WAITING_MAX)
+		return false;
+
+	state->approvals[state->approval_count++] =
 		(struct approval){.ops = *ops, .until = state->time + WAIT_MS};
-	return state->approval_count++;
+	return true;
 }
 
 static bool has_signed(
@@ -190,10 +186,8 @@ enum refusal approvals_check(const struct op_context *context)
 	touch(state);
 	drop_old(state, context->now);
 	uint32_t place = find(state, &ops);
-	if (place == state->approval_count)
-		place = begin(state, &ops, &signer->key);
-	if (place == APPROVALS_WAITING_MAX)
-		return REFUSAL_APPROVALS;
+	if (place == state->approval_count && !begin(state, &ops, &signer->key))
+		return REFUSAL_PROPOSALS;
 	struct approval *approval = &state->approvals[place];
 	if (!has_signed(approval, &signer->key))
 		approval->keys[approval->count++] = signer->key;

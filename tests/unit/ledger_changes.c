@@ -194,6 +194,8 @@ TEST(every_operation_of_the_authority_needs_its_keys)
 			&(struct op_set_approvals){1});
 		builder->tx.ops[0].kind = number;
 		assert_int_equal(submit(), REFUSAL_APPROVALS);
+		struct hash hash = f->memory.state->approvals[0].ops;
+		assert_int_equal(withdraw(AUTHORITY, &hash), 0);
 	}
 }
 
@@ -273,9 +275,8 @@ TEST(a_stolen_key_of_the_authority)
 	assert_sound();
 }
 
-/* A change that waits for approvals is dropped after a day, or when the key
- * that proposed it has proposed too many other changes. */
-TEST(approvals_lapse)
+/* A key's third proposal ends none of its others. */
+TEST(a_third_proposal_is_refused)
 {
 	ledger_restart_two_keys();
 	const struct key *alice = &keys_of(ALICE)->key;
@@ -283,14 +284,26 @@ TEST(approvals_lapse)
 
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(replace_as(AUTHORITY, alice, &fresh[i]),
-			REFUSAL_APPROVALS);
-	assert_int_equal(f->memory.state->approval_count, 2);
+			i < 2 ? REFUSAL_APPROVALS : REFUSAL_PROPOSALS);
+	assert_int_equal(replace_as(AUTHORITY_2, alice, &fresh[0]), 0);
 	assert_int_equal(
-		replace_as(AUTHORITY_2, alice, &fresh[0]), REFUSAL_APPROVALS);
-	assert_true(is_party(alice));
+		replace_as(AUTHORITY, alice, &fresh[2]), REFUSAL_APPROVALS);
+	assert_sound();
+}
+
+/* A change that waits for approvals is dropped after a day. */
+TEST(approvals_lapse)
+{
+	ledger_restart_two_keys();
+	const struct key *alice = &keys_of(ALICE)->key;
+	struct key fresh[2] = {pair_of(1).key, pair_of(2).key};
+
+	for (int i = 0; i < 2; i++)
+		assert_int_equal(replace_as(AUTHORITY, alice, &fresh[i]),
+			REFUSAL_APPROVALS);
 	next_block(24 * HOUR);
 	assert_int_equal(
-		replace_as(AUTHORITY_2, alice, &fresh[2]), REFUSAL_APPROVALS);
+		replace_as(AUTHORITY_2, alice, &fresh[1]), REFUSAL_APPROVALS);
 	assert_true(is_party(alice));
 	assert_int_equal(f->memory.state->approval_count, 1);
 	assert_sound();

@@ -617,9 +617,12 @@ TEST(priority)
 TEST(approvals)
 {
 	ledger_restart_two_keys();
-	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_approvals,
-		&(struct op_set_approvals){.needed = 1});
-	assert_int_equal(submit(), REFUSAL_APPROVALS);
+	for (uint64_t needed = 1; needed <= 3; needed++) {
+		ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_approvals,
+			&(struct op_set_approvals){needed});
+		assert_int_equal(submit(),
+			needed < 3 ? REFUSAL_APPROVALS : REFUSAL_PROPOSALS);
+	}
 }
 
 /* unit_aircraft has more about them. */
