@@ -82,6 +82,17 @@ enum err fate_report(struct perch *client, struct request *request,
 	struct perch_event *event)
 {
 	struct receipt *receipt = &client->decoded->receipt;
+	struct fate copy;
+
+	/* Ending the request frees the receipt, and the outcomes borrow from
+	 * it. So decode a copy. */
+	if (request->checking) {
+		memcpy(client->scratch, fate->receipt.data, fate->receipt.size);
+		copy = *fate;
+		copy.receipt.data = client->scratch;
+		fate = &copy;
+	}
+
 	enum err err = fate_check(client, request, fate, receipt);
 	if (err != ERR_OK)
 		return err;
@@ -95,12 +106,6 @@ enum err fate_report(struct perch *client, struct request *request,
 
 	if (fate->status == PERCH_ORDERED && request->tx.has_content)
 		watch_start(client, request, conn, fate);
-	/* Copy the receipt, because ending the request frees the original. */
-	if (request->checking) {
-		memcpy(client->scratch, fate->receipt.data, fate->receipt.size);
-		client->answer->fate.receipt.data = client->scratch;
-	}
-
 	report_answer(client, request, conn, PERCH_EVENT_FATE, event);
 	return ERR_OK;
 }
