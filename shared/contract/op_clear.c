@@ -179,27 +179,6 @@ static enum refusal check_weather(struct op_context *context, uint32_t index,
 	return policy_enforce(context, &application);
 }
 
-/* A landing place can get a window that no rule has checked, because its
- * aircraft must come down. A take-off in that window would escape hours and
- * daylight. All other clearances lie within a window that was permitted. */
-static enum refusal check_calendar(
-	struct op_context *context, uint32_t index, time_ms until)
-{
-	const struct reservation *self = reservation_at(context->state, index);
-	struct window window = window_of(self);
-	struct application application =
-		application_of(context->state, index, &window);
-
-	if ((self->flags & FLAG_AIRBORNE) == 0)
-		return REFUSAL_GRANTED;
-
-	application.part = (struct period){context->now, until};
-	application.movement = MOVEMENT_DEPARTURE;
-	application.skipped =
-		FIELD_BIT(LEAD) | FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS);
-	return policy_enforce(context, &application);
-}
-
 /* Refuse a take-off for what would refuse its landing now. */
 static enum refusal check_destination(
 	struct op_context *context, uint32_t index, time_ms until)
@@ -292,8 +271,6 @@ enum refusal op_clear_apply(
 		((self->flags & FLAG_DELAYED) == 0 ||
 			op->movement != MOVEMENT_ARRIVAL))
 		code = check_weather(context, index, op->movement, until);
-	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
-		code = check_calendar(context, index, until);
 	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
 		code = check_destination(context, index, until);
 	if (code != REFUSAL_GRANTED)

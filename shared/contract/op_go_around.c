@@ -52,19 +52,15 @@ static bool weather_permits(
 	return policy_permits(state, &application);
 }
 
-/* True if the rules of the port permit the window. None applies to an aircraft
- * that has lost its window here, and asks to land now. A controller can waive
- * its own rules, but not those of the authority. */
-static bool is_permitted(const struct op_context *context, uint32_t index,
+/* True if an aircraft has lost its window here, and asks to land now. No rule
+ * applies to that. */
+static bool must_land(const struct op_context *context, uint32_t index,
 	const struct window *to)
 {
 	const struct reservation *self = reservation_at(context->state, index);
-	const struct port *port = &context->state->ports[to->port];
-	if (self->state == RESERVATION_CONTINGENT && to->port == self->port &&
-		to->end <= context->now + EMERGENCY_MS)
-		return true;
-	return rules_permit_diversion(context->state, index, to,
-		key_equal(&port->controller, &context->tx->body.wallet));
+
+	return self->state == RESERVATION_CONTINGENT &&
+	       to->port == self->port && to->end <= context->now + EMERGENCY_MS;
 }
 
 /* Move the reservation to the window that the operation names. False: it names
@@ -83,20 +79,32 @@ static bool take_window(struct op_context *context, uint32_t index,
 	if (to.start < context->now || to.end - to.start < WINDOW_MS_MIN ||
 		to.end - to.start > EMERGENCY_MS ||
 		to.end - context->now > GO_AROUND_MS_MAX ||
-		!pad_is_free_for(state, index, &to, NULL) ||
-		!is_permitted(context, index, &to))
+		!pad_is_free_for(state, index, &to, NULL))
+		return false;
+
+	/* A controller can waive its own rules, but not those of the authority.
+	 */
+	bool is_by_port = key_equal(
+		&state->ports[to.port].controller, &context->tx->body.wallet);
+	bool is_exempt = must_land(context, index, &to);
+	if (!is_exempt &&
+		!rules_permit_diversion(state, index, &to, is_by_port))
 		return false;
 
 	/* The aircraft's next plan must not keep it in the air. The port can
 	 * give it a contingent window, which may overlap that plan. */
 	bool is_busy = !can_divert_to(state, index, &to, NULL);
-	if (is_busy && !key_equal(&state->ports[to.port].controller,
-			       &context->tx->body.wallet))
+	if (is_busy && !is_by_port)
 		return false;
 
 	enum reservation_state next =
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
 	deal_relocate(state, index, &to, next, &context->cause);
+
+	/* A take-off in an exempt window would escape hours and daylight. */
+	table_touch(&state->reservations, index);
+	if (is_exempt)
+		reservation_at(state, index)->movement = MOVEMENT_ARRIVAL;
 	reservation_set_window(state, index, &to, next, &context->cause);
 	return true;
 }

@@ -176,12 +176,6 @@ static enum refusal take_off(
 	size_t next = naive_next_landing(naive, self);
 	bool is_inherited = landing == NULL && next < naive->count;
 
-	struct naive_entry leaving = *self;
-	leaving.movement = 1;
-	if (self->airborne && !naive_permits(naive, &leaving, NAIVE_LEAVE,
-				      naive->now, until, &naive->verdict))
-		return REFUSAL_PORT_RULE;
-
 	if (is_inherited) {
 		landing = &naive->list[next];
 		if (naive_pair(naive, landing) != NULL)

@@ -246,9 +246,6 @@ static bool decides(const struct naive_clause *rule, enum naive_occasion when)
 		return !weather && !lead;
 	case NAIVE_OFFER:
 		return !weather && !lead && rule->by_authority;
-	case NAIVE_LEAVE:
-		return !weather && !lead && !traffic &&
-		       (rule->expression.fields & FIELD_BIT(WEEK_HOURS)) == 0;
 	case NAIVE_CLEAR:
 		break;
 	}

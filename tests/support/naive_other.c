@@ -10,13 +10,19 @@
 
 enum { EMERGENCY = 15 * 60 * 1000 };
 
+static bool is_exempt(const struct naive *naive, const struct naive_entry *self,
+	const struct naive_window *to)
+{
+	return self->state == RESERVATION_CONTINGENT &&
+	       to->port == self->port && to->end <= naive->now + EMERGENCY;
+}
+
 static bool rules_let_go_around(struct naive *naive,
 	const struct naive_context *context, const struct naive_entry *self,
 	const struct naive_window *to)
 {
 	struct naive_entry moved = naive_moved(self, to);
-	if (self->state == RESERVATION_CONTINGENT && to->port == self->port &&
-		to->end <= naive->now + EMERGENCY)
+	if (is_exempt(naive, self, to))
 		return true;
 	return naive_permits(naive, &moved,
 		naive_controls(naive, context, to->port) ? NAIVE_OFFER
@@ -95,6 +101,8 @@ static bool go_to_window(struct naive *naive,
 		return false;
 
 	naive_pay_move(naive, self, &to);
+	if (is_exempt(naive, self, &to))
+		self->movement = 2;
 	naive_move(naive, self, &to,
 		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
 	return true;

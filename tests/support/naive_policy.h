@@ -65,7 +65,6 @@ enum naive_occasion {
 	NAIVE_MOVE,
 	NAIVE_OFFER, /* a go-around that the port's own controller signs */
 	NAIVE_CLEAR,
-	NAIVE_LEAVE, /* a take-off in the window of a landing place */
 	NAIVE_INQUIRE,
 };
 

@@ -225,9 +225,14 @@ TEST(a_landing_place_in_the_dark_is_no_window_for_a_take_off)
 			0);
 	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
 
-	wait_until(SET + 1);
+	/* A take-off by day would make it an ordinary window, if it is revoked.
+	 */
 	assert_int_equal(request_clearance(ALICE, &id, 2), 0);
-	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSED);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_STATE);
+
+	wait_until(SET + 1);
+	assert_int_equal(request_clearance(ALICE, &id, 3), 0);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_STATE);
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
 }
 
