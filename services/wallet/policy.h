@@ -58,6 +58,13 @@ const char *policy_format_time(
 /* Format an offset as "+09:00". */
 const char *policy_format_offset(char out[16], unsigned offset);
 
+/* ---- port_settings.c ---- */
+
+/* As wallet_submit, for one operation that sets a rule, a price or hours at
+ * --port. If the authority must first sign the port's location or local time,
+ * print these and sign them in the same transaction. */
+int policy_submit(struct wallet *wallet, struct perch_tx *tx);
+
 /* ---- opening hours: spelling.c, verb_set_hours.c, print_week.c ---- */
 
 /* Write hours like "daily 9:00-12:00 13:00-17:00" in OpenStreetMap's notation,

@@ -134,7 +134,11 @@ void policy_print_replaced(
 
 	if (outcome->has_former)
 		output_line("  %s %s",
-			wallet_localize(wallet, "replaced:", "変更前:"),
+			outcome->code == 0
+				? wallet_localize(
+					  wallet, "replaced:", "変更前:")
+				: wallet_localize(wallet,
+					  "the port has set:", "ポートの設定:"),
 			op_text(text, former->kind,
 				view_of(former->body.data, former->body.size)));
 

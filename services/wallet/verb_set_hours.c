@@ -121,7 +121,7 @@ int hours_submit(struct wallet *wallet, const struct clause_change *change)
 			hours.hours);
 		wallet->granted = granted;
 	}
-	return wallet_submit(wallet, &tx);
+	return policy_submit(wallet, &tx);
 }
 
 static void check_settings(const struct wallet *wallet)

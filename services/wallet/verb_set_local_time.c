@@ -84,16 +84,9 @@ static bool read_zone(struct zone *out, const char *name)
 	if (!zone_is_known(name))
 		return read_fixed(out, name);
 
-	char *own_zone = getenv("TZ") != NULL ? strdup(getenv("TZ")) : NULL;
-	setenv("TZ", name, 1);
-	tzset();
+	char *own_zone = zone_enter(name);
 	read_changes(out);
-	if (own_zone != NULL)
-		setenv("TZ", own_zone, 1);
-	else
-		unsetenv("TZ");
-	tzset();
-	free(own_zone);
+	zone_leave(own_zone);
 	return is_on_earth((int64_t)out->offset - PERCH_OFFSET_UTC);
 }
 

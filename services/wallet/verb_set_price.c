@@ -31,13 +31,14 @@ static const struct setting own[] = {
 	{0},
 };
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+static int run_verb(struct wallet *wallet)
 {
 	struct clause_change change = {
 		.use = EXPRESSION_PRICE,
 		.name = wallet_text(wallet, "name"),
 		.expression = policy_expression(wallet, "price"),
 	};
+	struct perch_tx tx;
 
 	if (options_flag(&wallet->options, "remove") ==
 		(change.expression != NULL))
@@ -47,7 +48,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int code = policy_prepare(
 		wallet, &change, "--price", NEED_NODES | NEED_KEY);
 	if (code != EXIT_GRANTED)
-		return code;
+		return wallet_close(wallet, code);
 
 	struct perch_set_price price = {
 		.port = change.port,
@@ -59,10 +60,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.until = change.until,
 	};
 
+	perch_tx_start(&tx, PERCH_ALL);
 	if ((price.currency != NULL &&
 		    price.currency[strspn(price.currency, NAME_LETTERS)] !=
 			    '\0') ||
-		perch_tx_set_price(tx, &price) != PERCH_OK)
+		perch_tx_set_price(&tx, &price) != PERCH_OK)
 		wallet_refuse(wallet, "--port --name --pad --currency",
 			"names are 1 to 32 letters, digits, _ or -; a currency "
 			"has 8 of them at most",
@@ -72,7 +74,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (change.expression == NULL)
 		wallet->granted = wallet_localize(
 			wallet, "the price is removed", "料金を削除しました");
-	return EXIT_GRANTED;
+	return policy_submit(wallet, &tx);
 }
 
 const struct verb verb_set_price = {
@@ -107,5 +109,5 @@ const struct verb verb_set_price = {
 	.settings = own,
 	.granted = "the price is set",
 	.granted_ja = "料金を設定しました",
-	.write_tx = write_tx,
+	.run = run_verb,
 };

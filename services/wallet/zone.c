@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "base/check.h"
 #include "service/nearest.h"
@@ -68,8 +69,8 @@ bool zone_is_known(const char *name)
 	return has_file(name) || needs_no_file(name);
 }
 
-/* Offer the zones of the database, without its copies in subdirectories. */
-static void offer_zones(struct nearest *nearest)
+/* Visit the zones of the database, without its copies in subdirectories. */
+static void visit_zones(void (*visit)(void *, const char *), void *context)
 {
 	char *paths[] = {(char *)(uintptr_t)database(), NULL};
 	FTS *tree = fts_open(
@@ -84,10 +85,71 @@ static void offer_zones(struct nearest *nearest)
 		if (name[0] < 'A' || name[0] > 'Z')
 			fts_set(tree, entry, FTS_SKIP);
 		else if (has_file(name))
-			nearest_offer(nearest, view_text(name));
+			visit(context, name);
 	}
 	if (tree != NULL)
 		fts_close(tree);
+}
+
+char *zone_enter(const char *name)
+{
+	char *former = getenv("TZ") != NULL ? strdup(getenv("TZ")) : NULL;
+
+	setenv("TZ", name, 1);
+	tzset();
+	return former;
+}
+
+void zone_leave(char *former)
+{
+	if (former != NULL)
+		setenv("TZ", former, 1);
+	else
+		unsetenv("TZ");
+	tzset();
+	free(former);
+}
+
+struct clock_search {
+	const struct local_time *local;
+	time_ms from;
+	bool is_found;
+};
+
+static bool shows_the_same(const struct local_time *local, time_ms at)
+{
+	time_t moment = (time_t)(at / 1000);
+	struct tm here;
+
+	return localtime_r(&moment, &here)->tm_gmtoff / 60 ==
+	       local_offset_minutes(local, at);
+}
+
+static void on_clock(void *context, const char *name)
+{
+	struct clock_search *search = context;
+	char *former = zone_enter(name);
+	time_ms at = local_next_change(search->local, search->from);
+
+	while (at != INT64_MAX && shows_the_same(search->local, at - 1) &&
+		shows_the_same(search->local, at))
+		at = local_next_change(search->local, at);
+
+	search->is_found |= at == INT64_MAX;
+	zone_leave(former);
+}
+
+bool zone_has_clock(const struct local_time *local, time_ms from)
+{
+	struct clock_search search = {local, from, false};
+
+	visit_zones(on_clock, &search);
+	return search.is_found;
+}
+
+static void on_name(void *nearest, const char *name)
+{
+	nearest_offer(nearest, view_text(name));
 }
 
 static void print_unknown(const struct wallet *wallet, const char *setting,
@@ -96,7 +158,7 @@ static void print_unknown(const struct wallet *wallet, const char *setting,
 	struct nearest nearest = {.typed = name + (name[0] == ':')};
 	char hint[NEAREST_TEXT_SIZE];
 
-	offer_zones(&nearest);
+	visit_zones(on_name, &nearest);
 	fprintf(stderr, "%s: %s: ", wallet->program, setting);
 	fprintf(stderr,
 		nearest.count == 0

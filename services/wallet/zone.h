@@ -5,6 +5,7 @@
 #ifndef PERCH_WALLET_ZONE_H
 #define PERCH_WALLET_ZONE_H
 
+#include "contract/local_time.h"
 #include "wallet.h"
 
 /* True if the C library understands this value of TZ: a zone of the database, a
@@ -14,6 +15,13 @@ bool zone_is_known(const char *name);
  * `offset`: how this setting says nine hours east without the database. */
 _Noreturn void zone_refuse(const struct wallet *wallet, const char *setting,
 	const char *name, const char *offset);
+
+/* Make a zone that of the process. Return the former value of TZ, which
+ * zone_leave sets again and frees. */
+char *zone_enter(const char *name);
+void zone_leave(char *former);
+/* True if a zone of the database has each change of this clock after `from`. */
+bool zone_has_clock(const struct local_time *local, time_ms from);
 
 /* Exit if the local time zone is unknown. */
 void zone_require_local(const struct wallet *wallet);

@@ -129,6 +129,8 @@ static enum err read_refusal(
 		READ(detail_quote);
 	else if (code == REFUSAL_BAD_RULE)
 		READ(detail_bad_rule);
+	else if (code == REFUSAL_PORT_SETTING)
+		READ(detail_former);
 	else
 		return ERR_OK;
 	return ERR_ENCODING;

@@ -171,17 +171,24 @@ bool approval_withdraw(
 	return true;
 }
 
+bool approvals_apply(const struct op_context *context)
+{
+	const struct state *state = context->state;
+
+	return state->approvals_needed > 1 && context->party != TABLE_NONE &&
+	       state_party_at(state, context->party)->role == ROLE_AUTHORITY &&
+	       needs_authority(state, &context->tx->body);
+}
+
 enum refusal approvals_check(const struct op_context *context)
 {
 	struct state *state = context->state;
 	const struct tx *tx = &context->tx->body;
 
-	if (state->approvals_needed <= 1 || context->party == TABLE_NONE ||
-		!needs_authority(state, tx))
+	if (!approvals_apply(context))
 		return REFUSAL_GRANTED;
+
 	const struct party *signer = state_party_at(state, context->party);
-	if (signer->role != ROLE_AUTHORITY)
-		return REFUSAL_GRANTED;
 	struct hash ops = approval_hash(tx);
 	touch(state);
 	drop_old(state, context->now);

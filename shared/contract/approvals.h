@@ -7,6 +7,8 @@
 
 #include "contract/internal.h"
 
+/* True if this transaction needs several keys of the authority. */
+bool approvals_apply(const struct op_context *context);
 /* If the authority has signed this transaction, record with which of its keys.
  * GRANTED: the transaction can be executed now. APPROVALS: more keys must sign
  * the same operations. */

@@ -191,6 +191,45 @@ static void run_ops(
 	}
 }
 
+/* True if a transaction sets one rule, price or hours of a port, after its
+ * location or local time at most. */
+static bool sets_clause(const struct tx *tx)
+{
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		uint64_t kind = tx->ops[i].kind;
+
+		if (kind != OP_SET_LOCATION && kind != OP_SET_LOCAL_TIME)
+			return i + 1 == tx->ops_count &&
+			       (kind == OP_SET_PORT_RULE ||
+				       kind == OP_SET_PRICE ||
+				       kind == OP_SET_HOURS);
+	}
+	return false;
+}
+
+/* Try a proposal without effect. True, with its receipt: it is refused with
+ * PORT_SETTING. Each key must learn that before its approval counts, because
+ * all of them must then sign the port's setting, too. */
+static bool lacks_setting(
+	struct op_context trial, struct receipt *receipt, uint8_t *scratch)
+{
+	const struct tx *tx = &trial.tx->body;
+
+	if (!approvals_apply(&trial) || tx->mode != TX_MODE_ALL ||
+		!sets_clause(tx))
+		return false;
+
+	struct savepoint before = savepoint_take(&trial);
+	run_ops(&trial, receipt, scratch);
+	savepoint_restore(&trial, &before);
+	if (receipt->ops[tx->ops_count - 1].code == REFUSAL_PORT_SETTING)
+		return true;
+
+	receipt->ops_count = 0;
+	trial.state->rules_work = 0;
+	return false;
+}
+
 /* Store a transaction as executed. EXPIRED: its time limit is past or too far
  * ahead. FULL: the table of transactions, or the wallet's share of it, is
  * full. */
@@ -283,8 +322,11 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 	receipt->code = record_executed(state, tx, tx_index);
 	if (receipt->code == REFUSAL_GRANTED)
 		receipt->code = check_party(state, context.party, &tx->body);
-	if (receipt->code == REFUSAL_GRANTED)
-		receipt->code = approvals_check(&context);
+	if (receipt->code != REFUSAL_GRANTED ||
+		lacks_setting(context, receipt, scratch))
+		return true;
+
+	receipt->code = approvals_check(&context);
 	if (receipt->code != REFUSAL_GRANTED)
 		return true;
 

@@ -1,6 +1,8 @@
 /* contract/former.c -- the receipt's record of a setting that was replaced. */
 #include "contract/former.h"
 
+#include <string.h>
+
 #include "base/check.h"
 
 void former_write_as(
@@ -19,4 +21,15 @@ void former_write(struct op_context *context, struct view body)
 
 	if (!view_equal(body, op->body))
 		former_write_as(context, op->kind, body);
+}
+
+struct view former_local_time(uint8_t room[FORMER_BYTES_MAX], struct view port,
+	const struct local_time *local)
+{
+	struct op_set_local_time op = {
+		port, local->offset, .changes_count = local->count};
+
+	memcpy(op.changes, local->changes, sizeof(op.changes));
+	return view_of(
+		room, op_set_local_time_encode(room, FORMER_BYTES_MAX, &op));
 }

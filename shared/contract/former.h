@@ -8,7 +8,7 @@
 #define PERCH_CONTRACT_FORMER_H
 
 #include "contract/contract.h"
-#include "gen/policy.h"
+#include "contract/local_time.h"
 
 enum { FORMER_BYTES_MAX = 256 }; /* bytes in former_op.body */
 
@@ -18,8 +18,12 @@ void former_write_as(
 /* Write it with the present kind, unless `body` is that of the present
  * operation. */
 void former_write(struct op_context *context, struct view body);
+/* Return the body of the `set_local_time` that gives a port this clock. */
+struct view former_local_time(uint8_t room[FORMER_BYTES_MAX], struct view port,
+	const struct local_time *local);
 
-/* The same for the members of a `struct rule`, the present operation's type. */
+/* Call former_write with the members of a `struct rule`, the present
+ * operation's type. */
 #define FORMER(context, rule, ...)                                             \
 	do {                                                                   \
 		uint8_t former[FORMER_BYTES_MAX];                              \

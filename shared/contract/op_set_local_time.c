@@ -5,21 +5,7 @@
 #include "contract/policy_state.h"
 #include "contract/window.h"
 
-#include <string.h>
-
 #include "gen/operations.h"
-
-static void write_former(struct op_context *context, struct view port,
-	const struct local_time *old)
-{
-	struct op_set_local_time op = {
-		port, old->offset, .changes_count = old->count};
-	uint8_t body[FORMER_BYTES_MAX];
-
-	memcpy(op.changes, old->changes, sizeof(op.changes));
-	former_write(context, view_of(body, op_set_local_time_encode(
-						    body, sizeof(body), &op)));
-}
 
 enum refusal op_set_local_time_apply(
 	struct op_context *context, const struct op_set_local_time *op)
@@ -45,7 +31,8 @@ enum refusal op_set_local_time_apply(
 		    &policy->local, op->offset, op->changes, op->changes_count))
 		return REFUSAL_MALFORMED;
 
+	uint8_t body[FORMER_BYTES_MAX];
 	if (old.is_set)
-		write_former(context, op->port, &old);
+		former_write(context, former_local_time(body, op->port, &old));
 	return REFUSAL_GRANTED;
 }

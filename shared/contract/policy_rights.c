@@ -7,7 +7,9 @@
  */
 #include "contract/policy_state.h"
 
+#include "contract/former.h"
 #include "contract/window.h"
+#include "gen/table.h"
 
 enum refusal policy_find_port(
 	const struct op_context *context, struct view name, uint32_t *port)
@@ -55,8 +57,27 @@ int64_t policy_holiday(const struct policy *policy, bool for_authority,
 	return found == HOLIDAY_UNKNOWN ? NO_VALUE : found == HOLIDAY_YES;
 }
 
-enum refusal policy_check_settings(const struct port *port,
-	const struct port_clause *clause, time_ms start)
+/* Refuse with the operation by which the authority signs the port's setting. */
+static enum refusal refuse_setting(
+	struct op_context *context, const struct port *port, bool is_location)
+{
+	struct view name = name_view(&port->name);
+	struct op_set_location place = {name, port->latitude, port->longitude};
+	uint8_t body[FORMER_BYTES_MAX];
+
+	if (is_location)
+		former_write_as(context, OP_SET_LOCATION,
+			view_of(body, op_set_location_encode(
+					      body, sizeof(body), &place)));
+	else
+		former_write_as(context, OP_SET_LOCAL_TIME,
+			former_local_time(body, name, &port->policy->local));
+	return REFUSAL_PORT_SETTING;
+}
+
+enum refusal policy_check_settings(struct op_context *context,
+	const struct port *port, const struct port_clause *clause,
+	time_ms start)
 {
 	const struct policy *policy = port->policy;
 	struct local_date date = local_date_at(&policy->local, start);
@@ -68,8 +89,10 @@ enum refusal policy_check_settings(const struct port *port,
 	if ((clause->reads & FIELD_BIT(HOLIDAY)) != 0 &&
 		policy_holiday(policy, clause->by_authority, &date) == NO_VALUE)
 		return REFUSAL_NO_HOLIDAYS;
-	if (clause->by_authority && ((reads_sun && policy->own_location) ||
-					    (reads_clock && policy->own_time)))
-		return REFUSAL_PORT_SETTING;
+
+	if (clause->by_authority && reads_sun && policy->own_location)
+		return refuse_setting(context, port, true);
+	if (clause->by_authority && reads_clock && policy->own_time)
+		return refuse_setting(context, port, false);
 	return REFUSAL_GRANTED;
 }

@@ -497,7 +497,7 @@ enum refusal policy_set_clause(struct op_context *context, struct view port,
 
 	waiting_note_port(change.state, change.port);
 	change.policy = policy_edit(change.state, change.port);
-	code = policy_check_settings(&change.state->ports[change.port],
+	code = policy_check_settings(context, &change.state->ports[change.port],
 		&change.clause, change.time.from);
 	if (code != REFUSAL_GRANTED)
 		return code;

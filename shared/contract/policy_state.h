@@ -137,9 +137,11 @@ bool is_by_authority(const struct op_context *context);
 bool authority_reads(
 	const struct state *state, const struct port *port, uint32_t fields);
 /* Check that a port with a policy has the settings that a clause reads from
- * `start` on. Refusals: NO_LOCATION, NO_HOLIDAYS, PORT_SETTING. */
-enum refusal policy_check_settings(const struct port *port,
-	const struct port_clause *clause, time_ms start);
+ * `start` on. Refusals: NO_LOCATION, NO_HOLIDAYS, PORT_SETTING (with details).
+ */
+enum refusal policy_check_settings(struct op_context *context,
+	const struct port *port, const struct port_clause *clause,
+	time_ms start);
 /* Return the field `holiday` for a clause of the port or of the authority. */
 int64_t policy_holiday(const struct policy *policy, bool for_authority,
 	const struct local_date *date);

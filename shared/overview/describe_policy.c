@@ -76,7 +76,7 @@ void describe_policy_outcome(
 	if (outcome->has_namesakes)
 		put_namesakes(json, outcome);
 	if (outcome->has_former)
-		json_text(json, "replaced",
+		json_text(json, outcome->code == 0 ? "replaced" : "setting",
 			op_text(text, former->kind,
 				view_of(former->body.data, former->body.size)));
 

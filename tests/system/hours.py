@@ -6,6 +6,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import Cluster, expect, main  # noqa: E402
+from keys import change_genesis  # noqa: E402
 from policy import local, ms, reserve, text  # noqa: E402
 
 TUE, WED = 1, 2
@@ -95,9 +96,9 @@ def the_authority_signs_the_location(c):
             "--when", "not daylight and tier < 3", "--text", "By day only")
     brazil = "kansai", "set-port", "--name", "kansai", "--at", "-34.4,-44.8"
     c.wallet(*brazil)
-    expect(c.wallet(*rule, code=1)["code"] == "port_setting", "the port's")
+    said = text(c, *rule)
+    expect("location that kansai has set: -34.4000,-44.8000" in said, said)
     c.wallet("authority", "set-port", "--name", "kansai", "--at", "34.4,135.2")
-    c.wallet(*rule)
     expect(c.wallet(*brazil, code=1)["code"] == "authority_rule", "it moves")
 
     reserve(c, "kansai", tokyo(12))
@@ -107,8 +108,47 @@ def the_authority_signs_the_location(c):
            free[0]["start"] in [time["from"] for time in week], (free, week))
 
 
+def the_authority_signs_no_invented_clock(c):
+    price = ("authority", "set-price", "--port", "haneda", "--name", "night",
+             "--price", "100 * (start >= 22:00)", "--currency", "JPY")
+    clock = "haneda", "set-local-time", "--port", "haneda", "--zone"
+    c.wallet(*clock, "AAA-9BBB3,M3.1.0,M11.1.0")
+    row = c.wallet(*price, code=1)
+    expect(row["code"] == "port_setting" and
+           "set_local_time" in row["receipts"][0]["setting"], row)
+
+    c.wallet(*clock, "Europe/Berlin")
+    before = c.wallet("bob", "rules", "haneda")["changes"]
+    said = text(c, *price)
+    expect("with changes for summer time" in said, said)
+    expect(c.wallet("bob", "rules", "haneda")["changes"] == before, before)
+    expect(c.wallet(*clock, "+09:00", code=1)["code"] == "authority_rule", "own")
+
+
+def two_keys_sign_the_settings_without_an_evaluator(c):
+    change_genesis(c, "nodes\n", "    second\n        key = %s\nnodes\n" %
+                   c.new_wallet("second"))
+    c.script("restart", "contract")
+    c.wait_leader()
+    c.wallet("authority", "set-approvals", "--keys", 2)
+    c.wallet("naha", "set-local-time", "--port", "naha", "--zone", "Asia/Tokyo")
+    c.wallet("naha", "set-port", "--name", "naha", "--at", "26.2,127.6")
+
+    hours = ("set-hours", "--port", "naha", "--open", "06:00-sunset",
+             "--evaluator", "")
+    said = text(c, "authority", *hours, code=1)
+    expect("approvals" in said and "26.2000,127.6000" in said and
+           "UTC+09:00." in said, said)
+    expect(len(c.wallet("bob", "proposals")["proposals"]) == 1, "one proposal")
+    c.wallet("second", *hours)
+    expect(reserve(c, "naha", tokyo(5), code=1)["code"] == "port_rule", "early")
+
+
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(a_sign_becomes_hours, a_second_name_does_not_close_the_port,
              mistakes_are_marked, holidays_are_dates,
-             the_authority_signs_the_location, arguments=[cluster])
+             the_authority_signs_the_location,
+             the_authority_signs_no_invented_clock,
+             two_keys_sign_the_settings_without_an_evaluator,
+             arguments=[cluster])

@@ -1,0 +1,136 @@
+/* wallet/port_settings.c -- sends a rule, a price or hours, and signs the
+ * port's clock and location for the authority if these depend on them.
+ *
+ * The refusal `port_setting` has the operation that the authority must sign, so
+ * this needs no evaluator. Each key of the authority gets the same one, so all
+ * of them agree to the same transaction.
+ */
+#include "policy.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "zone.h"
+
+enum { SETTINGS_MAX = 2 }; /* the location and the local time */
+
+static bool accept_location(
+	const struct wallet *wallet, const char *port, struct view body)
+{
+	struct op_set_location op;
+
+	if (op_set_location_decode(&op, body) != ERR_OK ||
+		!view_equal(op.port, view_text(port)))
+		return false;
+
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"This also signs the location that %s has set: "
+			"%.4f,%.4f. If that is wrong, correct it with "
+			"`set-port --at`.\n",
+			"%s が設定した位置 %.4f,%.4f にも署名します。"
+			"誤りなら set-port --at で直してください。\n"),
+		port, (double)op.latitude / 1e7 - 90,
+		(double)op.longitude / 1e7 - 180);
+	return true;
+}
+
+/* A port could plan a change of its clock that moves a curfew into the day. So
+ * only the changes of a real time zone are signed without a question. */
+static bool accept_local_time(
+	const struct wallet *wallet, const char *port, struct view body)
+{
+	struct op_set_local_time op;
+	struct local_time local;
+	char offset[16];
+
+	if (op_set_local_time_decode(&op, body) != ERR_OK ||
+		!view_equal(op.port, view_text(port)) ||
+		!local_time_set(
+			&local, op.offset, op.changes, op.changes_count))
+		return false;
+
+	time_ms now = perch_now();
+	bool has_changes = local_next_change(&local, now) != INT64_MAX;
+	if (has_changes && !zone_has_clock(&local, now)) {
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"%s has planned changes of its clock that no "
+				"time zone of this machine has.\n",
+				"%s は、このマシンのどのタイムゾーンにもない"
+				"時刻の切り替えを予定しています。\n"),
+			port);
+		return false;
+	}
+
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"This also signs the local time that %s has set: "
+			"UTC%s%s. If that is wrong, correct it with "
+			"`set-local-time`.\n",
+			"%s が設定した現地時刻 UTC%s%s にも署名します。"
+			"誤りなら set-local-time で直してください。\n"),
+		port,
+		policy_format_offset(
+			offset, (unsigned)local_date_at(&local, now).offset),
+		has_changes ? wallet_localize(wallet,
+				      " now, with changes for summer time",
+				      "(現在。夏時間の切り替えあり)")
+			    : "");
+	return true;
+}
+
+/* Return the setting that a transaction was refused for, after printing it.
+ * NULL: there is none, or the wallet does not sign it. A node names it, so it
+ * must be a setting of this port, and no other operation. */
+static const struct perch_former *lacking_setting(const struct wallet *wallet,
+	const struct perch_tx *tx, const struct perch_fate *fate)
+{
+	if (fate == NULL || fate->op_count != tx->op_count)
+		return NULL;
+
+	const struct perch_outcome *last = &fate->ops[fate->op_count - 1];
+	const struct perch_former *setting = &last->former;
+	struct view body = view_of(setting->body.data, setting->body.size);
+	const char *port = wallet_text(wallet, "port");
+
+	if (last->code == 0 || !last->has_former)
+		return NULL;
+	if (setting->kind == PERCH_OP_SET_LOCATION)
+		return accept_location(wallet, port, body) ? setting : NULL;
+	if (setting->kind == PERCH_OP_SET_LOCAL_TIME)
+		return accept_local_time(wallet, port, body) ? setting : NULL;
+	return NULL;
+}
+
+/* Make a new transaction that has the setting before the last operation. */
+static void insert_setting(
+	struct perch_tx *tx, const struct perch_former *setting)
+{
+	size_t at = tx->op_count++ - 1;
+
+	tx->id = perch_id_random();
+	tx->valid_until = 0;
+
+	tx->ops[at + 1] = tx->ops[at];
+	tx->ops[at].kind = (uint8_t)setting->kind;
+	tx->ops[at].size = (uint16_t)setting->body.size;
+	memcpy(tx->ops[at].body, setting->body.data, setting->body.size);
+}
+
+int policy_submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	uint64_t request;
+	struct result result = wallet_send(wallet, tx, &request);
+
+	for (int i = 0; i < SETTINGS_MAX; i++) {
+		const struct perch_former *setting =
+			lacking_setting(wallet, tx, result.fate);
+		if (setting == NULL)
+			break;
+
+		insert_setting(tx, setting);
+		result = wallet_send(wallet, tx, &request);
+	}
+	return wallet_finish(wallet, tx, request, &result);
+}
