@@ -252,6 +252,10 @@ static struct namesake namesake_of(const struct change *change,
 	const struct pad *pads = change->state->ports[change->port].pads;
 	struct period time = common(old->time, claimed(change, old));
 
+	/* A clause that is only ended goes on until its new end. */
+	if (time.until > change->time.until)
+		time.from = change->time.until;
+
 	return (struct namesake){
 		.effect = effect_on(change, old),
 		.pad = old->pad == PAD_ANY ? view_text("")

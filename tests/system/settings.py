@@ -36,6 +36,13 @@ def a_price_for_some_days(c):
     expect([each.get("price") for each in made] == [350, 100, 350, None] and
            made[1]["currency"] == "JPY", made)
 
+    # The answer names only the time that a price loses by its new end.
+    price = "haneda", "set-price", "--port", "haneda", "--name", "tax"
+    c.wallet(*price, "--price", 5, "--currency", "JPY")
+    old, = receipt(c, *price, "--price", 5, "--until",
+                   "2099-01-01T00:00:00Z")["namesakes"]
+    expect(old["from"] == 4070908800000, old)
+
 
 def unnamed_hours_for_two_seasons(c):
     for when in "month >= 5", "month < 5", "month >= 5":

@@ -122,7 +122,7 @@ TEST(only_the_last_price_is_ended_by_setting_it_again)
 	expect_line("100 0-14, 300 14-0");
 
 	GRANT(TOWER, "base", "300", 14, 20);
-	expect_namesake(0, 0, "300", 14, 0);
+	expect_namesake(0, 0, "300", 20, 0);
 	expect_line("100 0-14, 300 14-20");
 }
 
