@@ -69,7 +69,7 @@ void nearest_offer(struct nearest *nearest, struct view name)
 bool nearest_is_close(const struct nearest *nearest)
 {
 	return nearest->count > 0 && nearest->names[0].distance <= CLOSE_MAX &&
-	       nearest->names[0].distance < strlen(nearest->typed);
+	       2 * nearest->names[0].distance <= strlen(nearest->typed);
 }
 
 const char *nearest_text(char out[NEAREST_TEXT_SIZE],

@@ -69,6 +69,8 @@ def names(c):
          "--lang", "ja")
     says(c, "alice", 2, c.key, "history", "--wallet", "Bob")
     says(c, "alice", 2, 'did you mean "reserve"?', "reserv")
+    expect("did you mean" not in says(c, "naha", 2, "", "set-price", "--hours"),
+           "--port is too far from it")
     node = c.json["nodes"][0]["name"]
     says(c, "alice", 2, 'did you mean "%s"?' % node, "inquire", "--node",
          node[:-1])
