@@ -140,6 +140,13 @@ void time_apply_deadline(
 
 /* ---- waiting.c: the waiting lists ---- */
 
+/* True if an operator can join the list of a window's pad group. If that is
+ * full, one that has at least two places more must give up its last. */
+bool waiting_has_place(
+	const struct state *state, const struct window *window, uint32_t party);
+/* Let that reservation expire. waiting_has_place is true. */
+void waiting_make_place(struct state *state, const struct window *window,
+	uint32_t party, const struct cause *cause);
 /* Record that a window has become free on a pad, or that a port's policy has
  * changed. */
 void waiting_note_pad(struct state *state, uint32_t port, uint8_t pad);

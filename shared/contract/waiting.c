@@ -15,6 +15,58 @@
 
 enum { ALL_GROUPS = (1 << PADS_MAX) - 1 };
 
+/* ---- each operator's share of a list ---- */
+
+static uint32_t places_of(
+	const struct state *state, const struct group *group, uint32_t party)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < group->waiting_count; i++)
+		count += reservation_at(state, group->waiting[i])->party ==
+			 party;
+	return count;
+}
+
+/* Return the last reservation of the operator that has the most places, if that
+ * is at least two more than this one has. Otherwise return TABLE_NONE. */
+static uint32_t find_surplus(
+	const struct state *state, const struct group *group, uint32_t party)
+{
+	uint32_t found = TABLE_NONE, most = places_of(state, group, party) + 2;
+
+	for (uint32_t i = 0; i < group->waiting_count; i++) {
+		uint32_t index = group->waiting[i];
+		uint32_t places = places_of(
+			state, group, reservation_at(state, index)->party);
+
+		if (places >= most) {
+			found = index;
+			most = places;
+		}
+	}
+	return found;
+}
+
+bool waiting_has_place(
+	const struct state *state, const struct window *window, uint32_t party)
+{
+	const struct group *group = group_of(state, window->port, window->pad);
+
+	return group->waiting_count < WAITING_MAX ||
+	       find_surplus(state, group, party) != TABLE_NONE;
+}
+
+void waiting_make_place(struct state *state, const struct window *window,
+	uint32_t party, const struct cause *cause)
+{
+	const struct group *group = group_of(state, window->port, window->pad);
+
+	if (group->waiting_count == WAITING_MAX)
+		reservation_end(state, find_surplus(state, group, party),
+			RESERVATION_EXPIRED, cause);
+}
+
 /* ---- which lists are to be served ---- */
 
 static uint32_t group_bit(const struct state *state, uint32_t port, uint8_t pad)

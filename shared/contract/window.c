@@ -347,8 +347,7 @@ enum refusal window_may_reserve(
 	if (!reservation_has_room(state, draft->window.port, draft->window.pad))
 		return REFUSAL_FULL;
 	if (draft->waits &&
-		group_of(state, draft->window.port, draft->window.pad)
-				->waiting_count == WAITING_MAX)
+		!waiting_has_place(state, &draft->window, context->party))
 		return REFUSAL_WAITLIST_FULL;
 	/* A transaction's id can be used again after the transaction has
 	 * expired. If its reservation is still live, the new reservation would
@@ -382,7 +381,12 @@ static uint32_t insert_draft(
 		.alternate_pad = draft->alternate_pad,
 	};
 
+	if (draft->waits)
+		waiting_make_place(context->state, &draft->window,
+			context->party, &context->cause);
+
 	name_set(&made.aircraft, draft->aircraft);
+
 	if (made.state == RESERVATION_HELD)
 		made.until = context->now + draft->hold < made.end
 				     ? context->now + draft->hold

@@ -344,6 +344,12 @@ void naive_displace(struct naive *naive, struct naive_entry *entry,
 void naive_pad_freed(struct naive *naive, size_t port, size_t pad);
 /* Do so for all pads of a port whose policy has changed. */
 void naive_port_freed(struct naive *naive, size_t port);
+/* True if 8 reservations wait for the pad group that `new` asks for. */
+bool naive_list_is_full(
+	const struct naive *naive, const struct naive_entry *new);
+/* Return the one of them that would give its place to `new`, or NULL. */
+struct naive_entry *naive_surplus(
+	struct naive *naive, const struct naive_entry *new);
 /* Serve the lists of the pads that have become free. */
 void naive_serve(struct naive *naive);
 /* Note the lists of the party that a granted operation may have helped. */

@@ -27,16 +27,7 @@ static enum refusal may_make(struct naive *naive,
 {
 	struct naive_window window = {
 		entry->port, entry->pad, entry->start, entry->end};
-	size_t waiting = 0;
 
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-
-		waiting += at->state == RESERVATION_WAITLISTED &&
-			   at->port == entry->port &&
-			   naive_same_group(
-				   naive, entry->port, at->pad, entry->pad);
-	}
 	if (naive_used(naive, &context->tx->wallet) +
 			naive_hours(entry->start, entry->end) >
 		context->signer->quota)
@@ -49,7 +40,9 @@ static enum refusal may_make(struct naive *naive,
 	if (naive->count >= naive->limits->reservations_max ||
 		naive_group_full(naive, &window))
 		return REFUSAL_FULL;
-	if (entry->state == RESERVATION_WAITLISTED && waiting == 8)
+	if (entry->state == RESERVATION_WAITLISTED &&
+		naive_list_is_full(naive, entry) &&
+		naive_surplus(naive, entry) == NULL)
 		return REFUSAL_WAITLIST_FULL;
 	return naive_find(naive, &entry->id) != NULL ? REFUSAL_REPLAY
 						     : REFUSAL_GRANTED;
@@ -58,6 +51,10 @@ static enum refusal may_make(struct naive *naive,
 static void make(struct naive *naive, const struct naive_context *context,
 	struct naive_entry *entry, time_ms hold)
 {
+	if (entry->state == RESERVATION_WAITLISTED &&
+		naive_list_is_full(naive, entry))
+		naive_end(naive, naive_surplus(naive, entry));
+
 	if (entry->state == RESERVATION_HELD)
 		entry->until = naive->now + hold < entry->end
 				       ? naive->now + hold

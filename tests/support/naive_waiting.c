@@ -86,6 +86,47 @@ static struct naive_pads pads_of(
 	return pads;
 }
 
+/* Count an operator's places in the list that `new` asks for; NULL: all. */
+static size_t places(const struct naive *naive, const struct naive_entry *new,
+	const struct key *owner)
+{
+	struct naive_pads pads = pads_of(naive, new->port, new->pad);
+	size_t count = 0;
+
+	for (size_t i = 0; i < naive->count; i++)
+		count += waits_at(&naive->list[i], &pads) &&
+			 (owner == NULL ||
+				 key_equal(owner, &naive->list[i].owner));
+	return count;
+}
+
+bool naive_list_is_full(
+	const struct naive *naive, const struct naive_entry *new)
+{
+	return places(naive, new, NULL) == 8;
+}
+
+struct naive_entry *naive_surplus(
+	struct naive *naive, const struct naive_entry *new)
+{
+	struct naive_pads pads = pads_of(naive, new->port, new->pad);
+	struct naive_entry *last = NULL;
+
+	for (size_t many = 8;
+		last == NULL && many > places(naive, new, &new->owner) + 1;
+		many--) {
+		for (size_t i = 0; i < naive->count; i++) {
+			struct naive_entry *at = &naive->list[i];
+
+			if (waits_at(at, &pads) &&
+				places(naive, new, &at->owner) == many &&
+				(last == NULL || goes_before(last, at)))
+				last = at;
+		}
+	}
+	return last;
+}
+
 static void note(struct naive *naive, struct naive_pads pads)
 {
 	bool is_wanted = false;

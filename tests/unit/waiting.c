@@ -241,3 +241,27 @@ TEST(a_newcomer_pays_for_a_waiting_list_only_once)
 	size_t once = work_of_asking(1);
 	assert_int_equal(work_of_asking(20), once);
 }
+
+TEST(one_operator_cannot_keep_others_off_the_list)
+{
+	time_ms at = WEDNESDAY + HOUR;
+	struct id greedy[8];
+
+	assert_int_equal(reserve(CAROL, "east", "a", at, at + HOUR), 0);
+	for (size_t i = 0; i < 8; i++) {
+		assert_int_equal(
+			reserve_wait(ALICE, "east", "a", at, at + HOUR), 0);
+		greedy[i] = granted_id();
+	}
+
+	for (size_t i = 0; i < 4; i++)
+		assert_int_equal(
+			reserve_wait(BOB, "east", "a", at, at + HOUR), 0);
+	assert_int_equal(reserve_wait(BOB, "east", "a", at, at + HOUR),
+		REFUSAL_WAITLIST_FULL);
+	assert_int_equal(reserve_wait(ALICE, "east", "a", at, at + HOUR),
+		REFUSAL_WAITLIST_FULL);
+	for (size_t i = 0; i < 8; i++)
+		assert_int_equal(state_of(&greedy[i]),
+			i < 4 ? RESERVATION_WAITLISTED : RESERVATION_NONE);
+}
