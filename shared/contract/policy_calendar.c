@@ -16,17 +16,11 @@ enum { SUNSET_LATEST = 13 * 60, DAY_MINUTES = 24 * 60 };
 
 static const struct local_time utc;
 
-int64_t policy_check_daylight(
-	struct policy_check *check, struct period range, time_ms *until)
+static void search_sun(struct policy_check *check, struct period range)
 {
 	const struct port *port = check->port;
 	int64_t from = range.from / LOCAL_MINUTE_MS;
 	int64_t end = (range.until - 1) / LOCAL_MINUTE_MS + 1;
-
-	*until = INT64_MAX;
-	if (!port->is_located)
-		return NO_VALUE;
-
 	struct sun_place place = sun_place_of(port->latitude, port->longitude);
 	int64_t noon = sun_mean_noon(&place, from - SUNSET_LATEST), set = from;
 	struct sun_day day;
@@ -38,9 +32,28 @@ int64_t policy_check_daylight(
 	}
 
 	int64_t rise = sun_day_event(&day, SUN_RISE, from, end);
+	int64_t last = rise == from ? set : rise;
+
 	check->work += SUN_WORK;
-	*until = (rise == from ? set : rise) * LOCAL_MINUTE_MS;
-	return rise == from;
+	check->is_day = rise == from;
+	check->sun_changes = last < end;
+	check->sun_time = (struct period){range.from, last * LOCAL_MINUTE_MS};
+}
+
+int64_t policy_check_daylight(
+	struct policy_check *check, struct period range, time_ms *until)
+{
+	struct period known = check->sun_time;
+
+	*until = INT64_MAX;
+	if (!check->port->is_located)
+		return NO_VALUE;
+
+	if (range.from < known.from || range.from >= known.until ||
+		(range.until > known.until && !check->sun_changes))
+		search_sun(check, range);
+	*until = check->sun_time.until;
+	return check->is_day;
 }
 
 /* ---- opening hours ---- */

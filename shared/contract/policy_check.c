@@ -117,11 +117,14 @@ int64_t policy_check_stretch(struct policy_check *check,
 	if (!rule->is_hours || value == 0)
 		return value;
 
-	range.until = earlier_of(range.until, *until);
+	/* While the hours are open, no change of the condition matters. */
+	time_ms changes = *until;
 	int64_t closed = policy_check_closed(check, rule, range, until);
 	check->lacks_holidays = closed == NO_VALUE;
 	if (closed == 0)
 		return 0;
+
+	*until = earlier_of(*until, changes);
 	return value == 1 && !is_anybody ? closed : value;
 }
 

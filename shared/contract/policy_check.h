@@ -64,6 +64,9 @@ struct policy_check {
 	time_ms calendar_at; /* moment of the fields of the calendar */
 	bool for_authority;  /* `holiday` is by the list of the authority */
 	bool lacks_holidays; /* the last hours had no value */
+	/* The last search of the sun: `daylight` has one value in this time. */
+	struct period sun_time;
+	bool is_day, sun_changes; /* the latter: at the end of that time */
 	time_ms gap;
 	struct period week; /* the week in which the operator has week_time */
 	time_ms week_time;

@@ -22,7 +22,7 @@ void policy_check_begin(struct policy_check *check, const struct state *state,
 	check->application = *application;
 	check->for_authority = false;
 	check->known = 0;
-	check->week = (struct period){0, 0};
+	check->week = check->sun_time = (struct period){0, 0};
 	check->work = 0;
 }
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "contract/invariants.h"
-#include "contract/policy_state.h"
+#include "contract/policy_check.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -345,4 +345,31 @@ TEST(the_authority_reads_only_its_own_holidays)
 	assert_int_equal(book(ALICE, 0, 5), REFUSED);
 	expect_text(refusal().rule, "b");
 	assert_int_equal(book(ALICE, 1440, 5), 0);
+}
+
+/* ---- cost ---- */
+
+/* A port that closes a pad pays for the rules at the alternates of its
+ * reservations. So no single check may use up the work of a transaction. */
+TEST(hostile_hours_leave_work_for_the_rest_of_a_transaction)
+{
+	char text[600], name[2] = "a";
+	char *at = text + sprintf(text, "24/7,PH ");
+
+	/* The hours are always open, and each minute is a stretch of its own.
+	 */
+	for (int i = 0; i < 24; i++)
+		at += sprintf(at, i % 2 == 0 ? "dusk-dawn," : "dawn-dusk,");
+	at += sprintf(at - 1, " if daylight") - 1;
+	for (int i = 0; i < 14; i++)
+		at += sprintf(at, " and minute!=%d", 600 + 2 * i);
+
+	assert_int_equal(set_location(TOWER, "east", 900000000, 1800000000), 0);
+	assert_int_equal(set_holiday(TOWER, "east", 20230101, 0), 0);
+	for (; name[0] < 'a' + 8; name[0]++)
+		assert_int_equal(set_hours(TOWER, "east", name, text), 0);
+	assert_int_equal(set_holiday(TOWER, "east", 0, 20230101), 0);
+
+	assert_int_equal(book(ALICE, 9 * 60, 1440), 0);
+	assert_true(f->memory.state->rules_work < TX_WORK_MAX);
 }
