@@ -187,6 +187,12 @@ set_tests_properties(attack_denial_of_service attack_beside_attackers
 set_tests_properties(system_clocks system_controller system_docks system_forks
 	system_lost_disk system_mining system_tour PROPERTIES COST 200)
 
+# One of the eleven example clients shows when the protocol has left them behind.
+add_test(NAME languages_python
+	COMMAND ${CMAKE_SOURCE_DIR}/tests/languages/run.sh py)
+set_tests_properties(languages_python PROPERTIES LABELS "system;rest;long"
+	ENVIRONMENT "PERCH_BIN=${CMAKE_BINARY_DIR}/bin;ASAN_OPTIONS=detect_leaks=0")
+
 # Fuzz targets: fuzz_replay runs them on recorded inputs. With PERCH_FUZZ and
 # clang, libFuzzer runs them. Since Debian 13, the library is named msgpack-c.
 find_library(MSGPACKC NAMES msgpackc msgpack-c REQUIRED)

@@ -31,7 +31,7 @@ enum {
 	LISTS = 3, /* an entry is in so many lists */
 	CHUNK_BYTES = 1 << 20,
 	SNAPSHOT_CHUNKS_MAX = 512,
-	ARCHIVE_FORMAT = 4,
+	ARCHIVE_FORMAT = 5,
 	STATE_KEY_MAX = 64,
 };
 #define MAP_SIZE_STEP ((uint64_t)64 << 30)

@@ -22,7 +22,7 @@
 #include "gen/snapshot.h"
 
 enum {
-	SNAPSHOT_FORMAT = 12, /* releases 0.x wrote the formats up to 11 */
+	SNAPSHOT_FORMAT = 13,
 	SIZE_BYTES = 2,
 };
 

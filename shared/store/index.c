@@ -20,7 +20,7 @@
 
 /* Format of the index. Change this text whenever the format of any record
  * changes. */
-#define FORMAT "perch-index 5"
+#define FORMAT "perch-index 6"
 #define DAMAGED "damaged"
 
 enum { FILTER_BITS = 10 }; /* Bloom filter bits per key: 1 % false positives */

@@ -110,7 +110,7 @@ static void reserve(const vector<string> &arguments)
 	me.socket.connect(arguments[0]);
 
 	auto hello = unpack<int, string, vector<string>, bytes, bytes>(me.ask(HELLO, pack(
-		2, "client.cpp", vector<string>{}, network, me.key)));
+		3, "client.cpp", vector<string>{}, network, me.key)));
 	must(std::get<3>(hello) == network && std::get<4>(hello) == node,
 		"this is another network or node");
 	auto [name, status_key, release] =
@@ -119,7 +119,7 @@ static void reserve(const vector<string> &arguments)
 	string aircraft = hex(random(16)); // a pseudonym, in capitals
 	for (char &c : aircraft) c = char(toupper(c));
 	bytes flight = pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "",
-		bytes(), bytes());
+				bytes(), bytes(), 0, 0, "", 0, 0, "", 0); // no price is agreed to
 	std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
 	uint64_t valid_until = uint64_t(now.count() * 1000) + 60000;
 	bytes tx = pack(random(16), me.key, valid_until, 0,

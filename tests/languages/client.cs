@@ -58,7 +58,8 @@ static class Client {
 				Head(0xd9, (ulong)data.Length)).Concat(data);
 		}
 		if (value is object[] members)
-			return new[] { (byte)(0x90 + members.Length) }.Concat(members.SelectMany(Encode));
+			return (members.Length < 16 ? new[] { (byte)(0x90 + members.Length) } :
+				new byte[] { 0xdc, 0, (byte)members.Length }).Concat(members.SelectMany(Encode));
 		ulong number = Convert.ToUInt64(value);
 		return number < 128 ? new[] { (byte)number } : Head(0xcc, number);
 	}
@@ -144,12 +145,13 @@ static class Client {
 		Set(CURVE_SECRETKEY, Fill(32, curve => crypto_sign_ed25519_sk_to_curve25519(curve, secret)));
 		zmq_connect(socket, arguments[0]);
 
-		var hello = Ask(HELLO, 2, "client.cs", new object[] { }, network, key);
+		var hello = Ask(HELLO, 3, "client.cs", new object[] { }, network, key);
 		Must(Same(hello[3], network) && Same(hello[4], node), "this is another network or node");
 		var status = Ask(STATUS_QUERY, 0);
 
 		var aircraft = Hex(Random(16)).ToUpperInvariant(); // a pseudonym
-		var reserve = Pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "", NONE, NONE);
+		var reserve = Pack("haneda", "A", start, start + 300000, aircraft, 0, 0, 0, 0, "", "", NONE, NONE,
+			0, 0, "", 0, 0, "", 0); // no price is agreed to
 		var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 		var tx = Pack(Random(16), key, now + 60000, 0, new object[] { new object[] { RESERVE, reserve } });
 		var signed = Encoding.ASCII.GetBytes("perch/1/tx\0").Concat(network).Concat(tx).ToArray();

@@ -142,14 +142,15 @@ func main() {
 	set(C.ZMQ_CURVE_SECRETKEY, curveSecret[:32])
 	C.zmq_connect(socket, C.CString(os.Args[1]))
 
-	server := ask(hello, 2, "client.go", array{}, network, []byte(key))
+	server := ask(hello, 3, "client.go", array{}, network, []byte(key))
 	must(server[3] == string(network) && server[4] == string(node),
 		"this is another network or node")
 	status := ask(statusQuery, 0)
 
 	aircraft := fmt.Sprintf("%X", random(16)) // a pseudonym
 	flight := pack("haneda", "A", start, start+300000, aircraft,
-		0, 0, 0, 0, "", "", []byte{}, []byte{})
+		0, 0, 0, 0, "", "", []byte{}, []byte{},
+		0, 0, "", 0, 0, "", 0) // no price is agreed to
 	body := pack(random(16), []byte(key), time.Now().UnixMilli()+60000, 0,
 		array{array{reserve, flight}})
 	signature := ed25519.Sign(secret, []byte("perch/1/tx\x00"+string(network)+string(body)))

@@ -129,14 +129,15 @@ class Client {
 		set(CURVE_SECRETKEY, curveSecret);
 		ZMQ.zmq_connect(socket, arguments[0]);
 
-		ArrayValue hello = ask(HELLO, 2, "client.java", new Object[] {}, network, key);
+		ArrayValue hello = ask(HELLO, 3, "client.java", new Object[] {}, network, key);
 		must(Arrays.equals(bytes(hello.get(3)), network) && Arrays.equals(bytes(hello.get(4)), node),
 			"this is another network or node");
 		ArrayValue status = ask(STATUS_QUERY, 0);
 
 		String aircraft = hex.withUpperCase().formatHex(random(16)); // a pseudonym
 		byte[] reserve = pack("haneda", "A", start, start + 300000, aircraft,
-			0, 0, 0, 0, "", "", NONE, NONE);
+			0, 0, 0, 0, "", "", NONE, NONE,
+			0, 0, "", 0, 0, "", 0); // no price is agreed to
 		byte[] tx = pack(random(16), key, System.currentTimeMillis() + 60000, 0,
 			new Object[] {new Object[] {RESERVE, reserve}});
 		byte[] name = "perch/1/tx\0".getBytes(StandardCharsets.US_ASCII);

@@ -49,8 +49,10 @@ end
 local uint = msgpack.pack
 local function text(data) msgpack.set_string "string" return msgpack.pack(data) end
 local function bytes(data) msgpack.set_string "binary" return msgpack.pack(data) end
-local function members(...) -- at most 15
-	return string.char(0x90 + select("#", ...)) .. table.concat {...}
+local function members(...) -- at most 255
+	local count = select("#", ...)
+	local head = count < 16 and string.char(0x90 + count) or string.char(0xdc, 0, count)
+	return head .. table.concat {...}
 end
 
 must(#arg == 5, "usage: client.lua REQUEST NODE NETWORK KEY_FILE START")
@@ -96,7 +98,7 @@ local function ask(kind, body)
 	return body
 end
 
-local hello = ask(HELLO, members(uint(2), text "client.lua",
+local hello = ask(HELLO, members(uint(3), text "client.lua",
 	members(), bytes(network), bytes(key)))
 must(hello[4] == network and hello[5] == node, "this is another network or node")
 local status = ask(STATUS_QUERY, members(uint(0)))
@@ -104,7 +106,8 @@ local status = ask(STATUS_QUERY, members(uint(0)))
 local aircraft = hex(random(16)):upper() -- a pseudonym
 local none = uint(0)
 local reserve = members(text "haneda", text "A", uint(start), uint(start + 300000),
-	text(aircraft), none, none, none, none, text "", text "", bytes "", bytes "")
+	text(aircraft), none, none, none, none, text "", text "", bytes "", bytes "",
+	none, none, text "", none, none, text "", none) -- no price is agreed to
 local tx = members(bytes(random(16)), bytes(key), uint(os.time() * 1000 + 60000), uint(0),
 	members(members(uint(RESERVE), bytes(reserve))))
 local signed = "perch/1/tx\0" .. network .. tx

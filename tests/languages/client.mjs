@@ -63,7 +63,7 @@ const socket = new Dealer({
 		key.privateKey)) });
 socket.connect(endpoint);
 
-const hello = await ask(HELLO, 2, "client.mjs", [], network,
+const hello = await ask(HELLO, 3, "client.mjs", [], network,
 	key.publicKey);
 must(same(hello[3], network) && same(hello[4], node),
 	"this is another network or node");
@@ -71,7 +71,8 @@ const [name, , release] = await ask(STATUS_QUERY, 0);
 
 const aircraft = randomBytes(16).toString("hex").toUpperCase(); // a pseudonym
 const reserve = encode(["haneda", "A", start, start + 300000, aircraft,
-	0, 0, 0, 0, "", "", EMPTY, EMPTY]);
+	0, 0, 0, 0, "", "", EMPTY, EMPTY,
+	0, 0, "", 0, 0, "", 0]); // no price is agreed to
 const tx = encode([randomBytes(16), key.publicKey, Date.now() + 60000, 0,
 	[[RESERVE, reserve]]]);
 const signature = sodium.crypto_sign_detached(

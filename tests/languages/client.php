@@ -20,10 +20,11 @@ function bytes(string $data): string
 	return ($size < 256 ? pack('CC', 0xc4, $size) : pack('Cn', 0xc5, $size)) . $data;
 }
 
-// An array of at most 15 members, which are encoded already.
+// An array whose members are encoded already.
 function members(string ...$encoded): string
 {
-	return chr(0x90 | count($encoded)) . implode($encoded);
+		$count = count($encoded);
+	return ($count < 16 ? chr(0x90 | $count) : pack('Cn', 0xdc, $count)) . implode($encoded);
 }
 
 function envelope(int $type, string $body, string $signature = ''): string
@@ -68,14 +69,15 @@ foreach ([
 	$socket->setSockOpt($option, $value);
 $socket->connect($endpoint);
 
-$hello = ask(HELLO, members(msgpack_pack(2), msgpack_pack('client.php'),
+$hello = ask(HELLO, members(msgpack_pack(3), msgpack_pack('client.php'),
 	msgpack_pack([]), bytes($network), bytes($key)));
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
 [$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));
 
 $aircraft = strtoupper(bin2hex(random_bytes(16))); // a pseudonym
 $reserve = members(...array_map('msgpack_pack', ['haneda', 'A', $start,
-	$start + 300000, $aircraft, 0, 0, 0, 0, '', '']), ...[bytes(''), bytes('')]);
+	$start + 300000, $aircraft, 0, 0, 0, 0, '', '']), ...[bytes(''), bytes('')],
+	...array_map('msgpack_pack', [0, 0, '', 0, 0, '', 0])); // no price is agreed to
 $valid_until = (int)(microtime(true) * 1000) + 60000;
 $tx = members(bytes(random_bytes(16)), bytes($key), msgpack_pack($valid_until),
 	msgpack_pack(0), members(members(msgpack_pack(RESERVE), bytes($reserve))));

@@ -28,7 +28,10 @@ my ($as_text, $as_bytes) = (Data::MessagePack->new->utf8, Data::MessagePack->new
 sub text(@texts) { map { $as_text->pack($_) } @texts }
 sub bytes(@data) { map { $as_bytes->pack($_) } @data }
 sub uint(@numbers) { map { $as_bytes->pack(0 + $_) } @numbers }
-sub members(@encoded) { chr(0x90 | @encoded) . join '', @encoded } # at most 15
+sub members(@encoded) {
+	my $count = @encoded;
+	return join '', $count < 16 ? chr(0x90 | $count) : pack('Cn', 0xdc, $count), @encoded;
+}
 
 my $sodium = FFI::Platypus->new(api => 1, lib => find_lib_or_die(lib => 'sodium'));
 sub curve($kind, $key) {
@@ -74,14 +77,15 @@ sub ask($type, @members) {
 	return @body;
 }
 
-my @hello = ask(HELLO, uint(2), text('client.pl'), members(),
+my @hello = ask(HELLO, uint(3), text('client.pl'), members(),
 	bytes($network, $key));
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
 my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));
 
 my $aircraft = uc random_bytes_hex(16); # a pseudonym
 my $reserve = members(text('haneda', 'A'), uint($start, $start + 300000),
-	text($aircraft), uint(0, 0, 0, 0), text('', ''), bytes('', ''));
+	text($aircraft), uint(0, 0, 0, 0), text('', ''), bytes('', ''),
+	uint(0, 0), text(''), uint(0, 0), text(''), uint(0)); # no price is agreed to
 my $tx = members(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),
 	members(members(uint(RESERVE), bytes($reserve))));
 my $signature = $pair->sign_message("perch/1/tx\0$network$tx");

@@ -53,13 +53,14 @@ socket.curve_publickey = sodium.crypto_sign_ed25519_pk_to_curve25519(key)
 socket.curve_secretkey = sodium.crypto_sign_ed25519_sk_to_curve25519(secret)
 socket.connect(endpoint)
 
-hello = ask(HELLO, 2, "client.py", [], network, key)
+hello = ask(HELLO, 3, "client.py", [], network, key)
 must(hello[3:5] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)[:3]
 
 aircraft = os.urandom(16).hex().upper()  # a pseudonym
 reserve = msgpack.packb(["haneda", "A", start, start + 300000, aircraft,
-                         0, 0, 0, 0, "", "", b"", b""])
+                         0, 0, 0, 0, "", "", b"", b"",
+                         0, 0, "", 0, 0, "", 0])  # no price is agreed to
 valid_until = int(time.time() * 1000) + 60000
 tx = msgpack.packb([os.urandom(16), key, valid_until, 0, [[RESERVE, reserve]]])
 signed = sodium.crypto_sign(b"perch/1/tx\0" + network + tx, secret)

@@ -63,13 +63,14 @@ def ask(type, *members)
   body
 end
 
-hello = ask(HELLO, 2, "client.rb", [], network, KEY)
+hello = ask(HELLO, 3, "client.rb", [], network, KEY)
 must(hello[3, 2] == [network, node], "this is another network or node")
 name, _, release = ask(STATUS_QUERY, 0)
 
 aircraft = RbNaCl::Random.random_bytes(16).unpack1("H*").upcase # a pseudonym
 reserve = ["haneda", "A", start, start + 300_000, aircraft,
-           0, 0, 0, 0, "", "", NO_BYTES, NO_BYTES].to_msgpack
+           0, 0, 0, 0, "", "", NO_BYTES, NO_BYTES,
+           0, 0, "", 0, 0, "", 0].to_msgpack # no price is agreed to
 valid_until = (Time.now.to_f * 1000).to_i + 60_000
 tx = [RbNaCl::Random.random_bytes(16), KEY, valid_until, 0, [[RESERVE, reserve]]].to_msgpack
 signature = pair.sign("perch/1/tx\0".b + network + tx)

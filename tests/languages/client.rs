@@ -44,6 +44,11 @@ impl Value {
     }
 }
 
+// op_reserve has more members than serde takes in a tuple.
+#[derive(Serialize)]
+struct Reserve<'a>(&'a str, &'a str, u64, u64, &'a str, u8, u8, u8, u8, &'a str, &'a str,
+    &'a Bytes, &'a Bytes, u64, u64, &'a str, u64, u64, &'a str, u64);
+
 fn pack<T: Serialize>(members: T) -> Vec<u8> {
     rmp_serde::to_vec(&members).unwrap()
 }
@@ -127,15 +132,16 @@ fn main() -> Result<(), Box<dyn Error>> {
     let client = Client { socket, key };
 
     let hello = client.ask(HELLO,
-        (2, "client.rs", Vec::<&str>::new(), Bytes::new(&network), Bytes::new(&key)))?;
+        (3, "client.rs", Vec::<&str>::new(), Bytes::new(&network), Bytes::new(&key)))?;
     must(hello[3].bytes() == network && hello[4].bytes() == node,
         "this is another network or node")?;
     let status = client.ask(STATUS_QUERY, [0])?;
 
     let aircraft = hex(&random::<16>()).to_uppercase(); // a pseudonym
     let none = Bytes::new(&[]);
-    let reserve = pack(("haneda", "A", start, start + 300_000, aircraft,
-        0, 0, 0, 0, "", "", none, none));
+    let reserve = pack(Reserve("haneda", "A", start, start + 300_000, &aircraft,
+        0, 0, 0, 0, "", "", none, none,
+        0, 0, "", 0, 0, "", 0)); // no price is agreed to
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?.as_millis() as u64;
     let tx = pack((Bytes::new(&random::<16>()), Bytes::new(&key), now + 60_000, 0,
         [(RESERVE, Bytes::new(&reserve))]));
