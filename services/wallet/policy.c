@@ -308,6 +308,8 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 			"終了が開始より後でないか、過去です。もっと後にしてくだ"
 			"さい");
 
+	if (policy != NULL && policy->has_local_time)
+		change->clock = policy_local_time(policy);
 	if (policy != NULL) {
 		warn(wallet, policy, change);
 		warn_of_weather(wallet, &policy->weather, change);

@@ -18,9 +18,10 @@ enum { POLICY_TEXT_SIZE = 2 * EXPRESSION_BYTES_MAX };
 struct clause_change {
 	enum expression_use use;
 	const char *port, *name, *pad;
-	const char *expression; /* NULL: remove the clause */
-	uint32_t fields;        /* the fields that it reads */
-	int64_t from, until;    /* 0: not given */
+	const char *expression;  /* NULL: remove the clause */
+	uint32_t fields;         /* the fields that it reads */
+	int64_t from, until;     /* 0: not given */
+	struct local_time clock; /* the port's; not set without an evaluator */
 };
 
 /* Check the expression, connect, and read --from and --until. Exit if a setting
@@ -60,10 +61,11 @@ const char *policy_format_offset(char out[16], unsigned offset);
 
 /* ---- port_settings.c ---- */
 
-/* As wallet_submit, for one operation that sets a rule, a price or hours at
- * --port. If the authority must first sign the port's location or local time,
+/* As wallet_submit, for one operation that sets a rule, a price or hours.
+ * If the authority must first sign the port's location or local time,
  * print these and sign them in the same transaction. */
-int policy_submit(struct wallet *wallet, struct perch_tx *tx);
+int policy_submit(struct wallet *wallet, const struct clause_change *change,
+	struct perch_tx *tx);
 
 /* ---- opening hours: spelling.c, verb_set_hours.c, print_week.c ---- */
 

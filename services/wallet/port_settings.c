@@ -8,20 +8,45 @@
 #include "policy.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "zone.h"
 
 enum { SETTINGS_MAX = 2 }; /* the location and the local time */
 
-static bool accept_location(
-	const struct wallet *wallet, const char *port, struct view body)
+/* No real clock is further from the sun: western China's is 3 hours ahead. */
+enum { SUN_LAG_MINUTES_MAX = 4 * 60, DAY_MINUTES = 24 * 60 };
+
+static bool fits_clock(const struct local_time *clock, uint64_t longitude)
 {
+	int64_t sun = (int64_t)(longitude / 2500000) - DAY_MINUTES / 2;
+	int64_t lag = llabs(local_offset_minutes(clock, perch_now()) - sun);
+
+	return !clock->is_set || lag <= SUN_LAG_MINUTES_MAX ||
+	       llabs(lag - DAY_MINUTES) <= SUN_LAG_MINUTES_MAX;
+}
+
+static bool accept_location(const struct wallet *wallet,
+	const struct clause_change *change, struct view body)
+{
+	const char *port = change->port;
 	struct op_set_location op;
 
 	if (op_set_location_decode(&op, body) != ERR_OK ||
 		!view_equal(op.port, view_text(port)))
 		return false;
+
+	if (!fits_clock(&change->clock, op.longitude)) {
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"%s has set a location that is far from its "
+				"time zone.\n",
+				"%s が設定した位置は、タイムゾーンから"
+				"大きく離れています。\n"),
+			port);
+		return false;
+	}
 
 	fprintf(stderr,
 		wallet_localize(wallet,
@@ -84,7 +109,8 @@ static bool accept_local_time(
  * NULL: there is none, or the wallet does not sign it. A node names it, so it
  * must be a setting of this port, and no other operation. */
 static const struct perch_former *lacking_setting(const struct wallet *wallet,
-	const struct perch_tx *tx, const struct perch_fate *fate)
+	const struct clause_change *change, const struct perch_tx *tx,
+	const struct perch_fate *fate)
 {
 	if (fate == NULL || fate->op_count != tx->op_count)
 		return NULL;
@@ -92,14 +118,14 @@ static const struct perch_former *lacking_setting(const struct wallet *wallet,
 	const struct perch_outcome *last = &fate->ops[fate->op_count - 1];
 	const struct perch_former *setting = &last->former;
 	struct view body = view_of(setting->body.data, setting->body.size);
-	const char *port = wallet_text(wallet, "port");
 
 	if (last->code == 0 || !last->has_former)
 		return NULL;
 	if (setting->kind == PERCH_OP_SET_LOCATION)
-		return accept_location(wallet, port, body) ? setting : NULL;
+		return accept_location(wallet, change, body) ? setting : NULL;
 	if (setting->kind == PERCH_OP_SET_LOCAL_TIME)
-		return accept_local_time(wallet, port, body) ? setting : NULL;
+		return accept_local_time(wallet, change->port, body) ? setting
+								     : NULL;
 	return NULL;
 }
 
@@ -118,14 +144,15 @@ static void insert_setting(
 	memcpy(tx->ops[at].body, setting->body.data, setting->body.size);
 }
 
-int policy_submit(struct wallet *wallet, struct perch_tx *tx)
+int policy_submit(struct wallet *wallet, const struct clause_change *change,
+	struct perch_tx *tx)
 {
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
 
 	for (int i = 0; i < SETTINGS_MAX; i++) {
 		const struct perch_former *setting =
-			lacking_setting(wallet, tx, result.fate);
+			lacking_setting(wallet, change, tx, result.fate);
 		if (setting == NULL)
 			break;
 

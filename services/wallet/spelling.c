@@ -90,6 +90,12 @@ static void spell_word(struct speller *self, size_t size)
 	}
 
 	self->after_time = notation != NULL && strncmp(notation, "sun", 3) == 0;
+
+	/* Signs have "Mo-Fr: 09:00-17:00". Only days have two letters. */
+	if (notation != NULL && strlen(notation) == 2 &&
+		strncmp(self->at + size, ": ", 2) == 0)
+		size++;
+
 	if (notation != NULL)
 		put(self, size, notation, strlen(notation));
 	else

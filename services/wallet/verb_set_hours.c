@@ -39,6 +39,28 @@ static const struct setting own[] = {
 	{0},
 };
 
+/* Warn of hours whose dates are past. The ledger accepts them, as it does
+ * `off`. */
+static void warn_of_dates(
+	const struct wallet *wallet, const struct opening_hours *hours)
+{
+	static const struct local_time utc;
+	const struct opening_place equator = {.local_time = &utc,
+		.has_location = true,
+		.latitude = 900000000,
+		.longitude = 1800000000};
+	time_ms now = perch_now(), end = now + 9 * 366 * LOCAL_DAY_MS;
+
+	if (hours->uses_dates && !hours->uses_holidays &&
+		opening_hours_first_open(hours, &equator, now, end) == end)
+		fputs(wallet_localize(wallet,
+			      "These hours close the port for years: check "
+			      "their dates.\n",
+			      "この運用時間では何年も閉鎖されたままです。"
+			      "日付を確かめてください。\n"),
+			stderr);
+}
+
 /* Set the text that --open and --when give together, and the fields that it
  * reads. Exit if one of them is wrong. */
 static void read_hours(
@@ -55,6 +77,8 @@ static void read_hours(
 				opening_faults[error.fault].english,
 				opening_faults[error.fault].japanese),
 			text, error.span);
+	warn_of_dates(wallet, &hours);
+
 	change->expression = text;
 	change->fields = hours_fields(&hours);
 
@@ -121,7 +145,7 @@ int hours_submit(struct wallet *wallet, const struct clause_change *change)
 			hours.hours);
 		wallet->granted = granted;
 	}
-	return policy_submit(wallet, &tx);
+	return policy_submit(wallet, change, &tx);
 }
 
 static void check_settings(const struct wallet *wallet)

@@ -74,7 +74,7 @@ static int run_verb(struct wallet *wallet)
 	if (change.expression == NULL)
 		wallet->granted = wallet_localize(
 			wallet, "the price is removed", "料金を削除しました");
-	return policy_submit(wallet, &tx);
+	return policy_submit(wallet, &change, &tx);
 }
 
 const struct verb verb_set_price = {

@@ -107,7 +107,7 @@ static int run_verb(struct wallet *wallet)
 		policy_refuse_names(wallet);
 
 	return change.expression == NULL ? remove_rule(wallet, &change, &tx)
-					 : policy_submit(wallet, &tx);
+					 : policy_submit(wallet, &change, &tx);
 }
 
 const struct verb verb_set_rule = {

@@ -26,7 +26,7 @@ def a_sign_becomes_hours(c):
     hours = "haneda", "set-hours", "--port", "haneda"
     c.wallet("haneda", "set-local-time", "--port", "haneda", "--zone", "+09:00")
     old = reserve(c, "haneda", tokyo(15, 0, WED))["receipts"][0]["reservation"]
-    sign = "--open", "mon-fri 8:30-12:30 14:00-18:00; wed 8:30-12:30"
+    sign = "--open", "mon-fri: 8:30-12:30 14:00-18:00; wed 8:30-12:30"
 
     row = c.wallet(*hours, *sign, "--dry-run")
     expect([r["reservation"] for r in row["refused"]] == [old], row)
@@ -66,6 +66,10 @@ def mistakes_are_marked(c):
                     code=2)
         expect(words in said and said.endswith(" " * 21 + "^~\n"), said)
 
+    for year, warns in (2020, True), (local("UTC", 12).year + 1, False):
+        said = text(c, *hours, "%d Apr-Oct 09:00-sunset" % year, "--dry-run")
+        expect(("check their dates" in said) == warns, said)
+
     said = text(c, "haneda", "set-holidays", "--port", "haneda", "--add",
                 "2027-01-01 02-30", code=2)
     expect(said.endswith("02-30\n" + " " * 13 + "^~~~~\n"), said)
@@ -95,9 +99,13 @@ def the_authority_signs_the_location(c):
     rule = ("authority", "set-rule", "--port", "kansai", "--name", "daylight",
             "--when", "not daylight and tier < 3", "--text", "By day only")
     brazil = "kansai", "set-port", "--name", "kansai", "--at", "-34.4,-44.8"
+    c.wallet("kansai", "set-local-time", "--port", "kansai", "--zone", "+09:00")
     c.wallet(*brazil)
+    expect(c.wallet(*rule, code=1)["code"] == "port_setting", "the port's")
+
+    c.wallet("kansai", "set-port", "--name", "kansai", "--at", "34.5,135.3")
     said = text(c, *rule)
-    expect("location that kansai has set: -34.4000,-44.8000" in said, said)
+    expect("location that kansai has set: 34.5000,135.3000" in said, said)
     c.wallet("authority", "set-port", "--name", "kansai", "--at", "34.4,135.2")
     expect(c.wallet(*brazil, code=1)["code"] == "authority_rule", "it moves")
 
