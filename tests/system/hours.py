@@ -148,6 +148,7 @@ def two_keys_sign_the_settings_without_an_evaluator(c):
     expect("approvals" in said and "26.2000,127.6000" in said and
            "UTC+09:00." in said, said)
     expect(len(c.wallet("bob", "proposals")["proposals"]) == 1, "one proposal")
+    expect(not c.wallet("bob", "rules", "naha")["hours"], "one key is not enough")
     c.wallet("second", *hours)
     expect(reserve(c, "naha", tokyo(5), code=1)["code"] == "port_rule", "early")
 

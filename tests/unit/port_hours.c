@@ -353,16 +353,18 @@ TEST(the_authority_reads_only_its_own_holidays)
  * reservations. So no single check may use up the work of a transaction. */
 TEST(hostile_hours_leave_work_for_the_rest_of_a_transaction)
 {
-	char text[600], name[2] = "a";
-	char *at = text + sprintf(text, "24/7,PH ");
+	char text[600] = "24/7,PH dusk-dawn", name[2] = "a";
+	size_t used = strlen(text);
 
 	/* The hours are always open, and each minute is a stretch of its own.
 	 */
-	for (int i = 0; i < 24; i++)
-		at += sprintf(at, i % 2 == 0 ? "dusk-dawn," : "dawn-dusk,");
-	at += sprintf(at - 1, " if daylight") - 1;
+	for (int i = 0; i < 23; i++)
+		used += (size_t)snprintf(text + used, sizeof(text) - used,
+			",%s", i % 2 == 0 ? "dawn-dusk" : "dusk-dawn");
 	for (int i = 0; i < 14; i++)
-		at += sprintf(at, " and minute!=%d", 600 + 2 * i);
+		used += (size_t)snprintf(text + used, sizeof(text) - used,
+			"%s and minute!=%d", i == 0 ? " if daylight" : "",
+			600 + 2 * i);
 
 	assert_int_equal(set_location(TOWER, "east", 900000000, 1800000000), 0);
 	assert_int_equal(set_holiday(TOWER, "east", 20230101, 0), 0);
