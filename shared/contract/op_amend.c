@@ -3,6 +3,7 @@
  * If the operation is refused, the reservation stays as it is.
  */
 #include "contract/flight.h"
+#include "contract/pause.h"
 #include "contract/quota.h"
 
 #include "gen/operations.h"
@@ -49,6 +50,18 @@ static bool gives_rest_back(const struct state *state,
 	       self->start < state->time + port->lead;
 }
 
+/* True if the operation shortens a window with a price so that an outage would
+ * excuse it. Its operator can cancel it instead, or use it. */
+static bool seeks_excuse(const struct state *state,
+	const struct reservation *self, const struct op_amend *op)
+{
+	return self->has_terms && self->state == RESERVATION_CONFIRMED &&
+	       (self->flags & FLAG_AIRBORNE) == 0 &&
+	       (time_ms)op->start == self->start &&
+	       pause_may_excuse(state, self, (time_ms)op->end) &&
+	       !pause_may_excuse(state, self, self->end);
+}
+
 static enum refusal may_amend(const struct op_context *context,
 	const struct reservation *self, const struct op_amend *op)
 {
@@ -59,6 +72,8 @@ static enum refusal may_amend(const struct op_context *context,
 	if (!is_amendable(context->state, self) &&
 		!(self->state == RESERVATION_OCCUPIED &&
 			gives_rest_back(context->state, self, op)))
+		return REFUSAL_STATE;
+	if (seeks_excuse(context->state, self, op))
 		return REFUSAL_STATE;
 	return self->version == UINT32_MAX ? REFUSAL_FULL : REFUSAL_GRANTED;
 }

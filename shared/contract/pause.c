@@ -124,6 +124,14 @@ time_ms pause_extend(const struct state *state, const struct reservation *self,
 		       : deadline;
 }
 
+bool pause_may_excuse(
+	const struct state *state, const struct reservation *self, time_ms end)
+{
+	/* The block at the end of the grace can be PAUSE_MS late. */
+	return self->height < state->pause.height &&
+	       end < state->pause.end + PAUSE_GRACE_MS + PAUSE_MS;
+}
+
 /* ---- taking back a pause ---- */
 
 /* Only a pause that is longer than any transaction is valid can be taken back:

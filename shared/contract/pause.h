@@ -14,6 +14,10 @@ void pause_begin(struct state *state, time_ms before);
  * deadline if that was in a pause or soon after it. */
 time_ms pause_extend(const struct state *state, const struct reservation *self,
 	time_ms deadline);
+/* True if the last pause could let a reservation expire, free of charge, if its
+ * window had this end. */
+bool pause_may_excuse(
+	const struct state *state, const struct reservation *self, time_ms end);
 /* True if a pause can still be taken back (`set_time`). Until then, the state
  * keeps the executed transactions that have expired, so that none of them can
  * take effect again afterwards. If they are too many, the pause stays. */

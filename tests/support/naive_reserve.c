@@ -352,6 +352,14 @@ enum refusal naive_amend(
 		    self->state != RESERVATION_CONFIRMED) ||
 		self->unreported || (half != NULL && half->unreported))
 		return REFUSAL_STATE;
+
+	/* An outage excuses no window that is shortened after it. */
+	time_ms excused = naive->pause_end + 315 * 1000;
+	if (self->terms.was_priced && self->state == RESERVATION_CONFIRMED &&
+		!self->airborne && self->height < naive->pause_height &&
+		to.start == self->start && to.end < excused &&
+		self->end >= excused)
+		return REFUSAL_STATE;
 	if (!has_pad)
 		return REFUSAL_UNKNOWN_PAD;
 	return is_rest ? end_earlier(naive, self, &to)

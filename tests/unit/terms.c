@@ -529,6 +529,28 @@ TEST(a_take_off_that_is_not_cleared_frees_its_landing)
 	assert_int_equal(bill(&flight.arrival), 500);
 }
 
+/* The end of another window is near, so the pause counts as an outage. */
+TEST(an_outage_excuses_no_window_that_is_shortened_after_it)
+{
+	struct booking made = book_landing(120);
+
+	add_reserve(new_tx(BOB, TX_MODE_ALL), "east", "a", made.start,
+		made.start + HOUR, "X2", 0, MOVEMENT_ANY);
+	assert_int_equal(submit_op(), 0);
+	wait_until(made.start + HOUR - 2 * MINUTE);
+	read_lines();
+	next_block_after_outage(MINUTE);
+
+	assert_int_equal(
+		amend(ALICE, &made.id, 1, "b", made.start, made.start + HOUR),
+		REFUSAL_STATE);
+	assert_int_equal(amend(ALICE, &made.id, 1, "b", made.start,
+				 made.start + 70 * MINUTE),
+		0);
+	wait_until(made.start + 2 * HOUR);
+	assert_int_equal(bill(&made.id), 7000);
+}
+
 TEST(a_closure_and_a_suspension_are_free)
 {
 	struct booking made = book_landing(10);
