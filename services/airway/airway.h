@@ -68,6 +68,7 @@ struct airway {
 	bool was_fresh; /* the state has been the newest one since its download
 			 */
 	time_ms timeout_ms;
+	uint64_t max_untold;       /* see may_sign */
 	bool is_japanese;          /* language without Accept-Language */
 	bool has_no_outside_ports; /* see may_be_round_trip */
 	struct tokens tokens;

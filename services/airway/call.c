@@ -229,10 +229,14 @@ void call_explain(struct api_call *call, const char *id)
 		append(text,
 			TEXT(call,
 				". It costs %llu %s now; ask resourcePriceList "
-				"for this window, and book again",
+				"for this window, and book again. If that "
+				"fails, an hour of overstay costs more than "
+				"the service's --max-untold",
 				"。現在の料金は %llu %s "
 				"です。resourcePriceList "
-				"でこの枠の料金を確かめ、予約し直してください"),
+				"でこの枠の料金を確かめ、予約し直してください。"
+				"それでも断られる場合は、1時間の超過駐機の料金"
+				"がサービスの --max-untold を超えています"),
 			(unsigned long long)refusal->price, refusal->currency);
 
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {

@@ -19,7 +19,7 @@ enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
  * a reservation when it ends: then the note gets the columns of live(), from
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
- * `members`, and aircraft.c `claims`. */
+ * `members`, aircraft.c `claims`, and quotes.c `quotes`. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
@@ -58,6 +58,13 @@ static const char schema[] =
 	"stop);"
 	"CREATE INDEX IF NOT EXISTS of_company ON claims (company, stop);"
 	"CREATE INDEX IF NOT EXISTS of_group ON claims (grouped, company);"
+	"CREATE TABLE IF NOT EXISTS quotes (company TEXT, number, port TEXT,"
+	" pad TEXT, start, stop, price, hourly, notice,"
+	" PRIMARY KEY (company, number)) WITHOUT ROWID;"
+	"CREATE UNIQUE INDEX IF NOT EXISTS by_start ON quotes"
+	" (company, port, pad, start, stop);"
+	"CREATE INDEX IF NOT EXISTS by_stop ON quotes"
+	" (company, port, pad, stop, start);"
 	"PRAGMA user_version = 3; COMMIT";
 
 static sqlite3 *db;

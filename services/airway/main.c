@@ -72,6 +72,11 @@ static struct setting settings[] = {
 	{"no-outside-ports", NULL,
 		"every flight begins and ends at a port of the ledger, so a "
 		"single end of up to 15 minutes is a round trip"},
+	{"max-untold", "AMOUNT",
+		"highest amount that is signed without telling the caller: an "
+		"hour of overstay, or a window whose price it has not asked "
+		"for (default: 100000)",
+		"100000"},
 	{"api-key", "HASH",
 		"SHA-256 of the header ASSET-API-Key, as hex; without it, "
 		"publicDataExtract is refused"},
@@ -253,6 +258,8 @@ static void read_settings(void)
 		options_refuse(
 			&options, "timeout", "say a time like 20s, 4m at most");
 
+	airway.max_untold =
+		options_number(&options, "max-untold", 0, PERCH_PRICE_ANY - 1);
 	airway.is_japanese = options_japanese(&options);
 	airway.has_no_outside_ports =
 		options_flag(&options, "no-outside-ports");

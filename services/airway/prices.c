@@ -374,8 +374,9 @@ static void add_quote(struct api_call *call, cJSON *resource,
 
 	cJSON_AddBoolToObject(resource, "isExact", quote.least == quote.most);
 	time_ms longer = window.until + LOCAL_HOUR_MS;
-	quotes_note(call, self->pad, window, (uint64_t)quote.most,
-		(uint64_t)quote_of(self, window.from, longer).most);
+	if (!quotes_note(call, self->pad, window, (uint64_t)quote.most,
+		    (uint64_t)quote_of(self, window.from, longer).most))
+		call_fail(call);
 	if (!quote.applies)
 		return;
 

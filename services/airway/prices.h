@@ -46,8 +46,8 @@ bool prices_write(struct perch_tx *tx, struct api_call *call,
 bool is_yen(struct view currency);
 
 /* Note the most that the company was told for a window, and the most that an
- * hour more could cost then. */
-void quotes_note(const struct api_call *call, const struct named_pad *pad,
+ * hour more could cost then. False: the database has failed. */
+bool quotes_note(const struct api_call *call, const struct named_pad *pad,
 	struct period window, uint64_t price, uint64_t hourly);
 /* Make the present prices the highest ones of a transaction. An operation that
  * costs more than the company was told gets none, so the ledger refuses it.

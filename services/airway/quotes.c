@@ -3,6 +3,7 @@
  * The caller asks for a price when it holds a flight, and books it later. Its
  * booking names no price. So the service keeps its answers, and signs no more.
  */
+#include "db.h"
 #include "prices.h"
 
 #include <string.h>
@@ -16,62 +17,82 @@
 
 enum { PROMISES_MAX = 4096 };
 
-/* The last answers to each company; a new one replaces the oldest. */
-static struct promises {
-	size_t count;
-	struct promise {
-		char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
-		struct period window;
-		uint64_t price, hourly;
-		time_ms notice;
-	} last[PROMISES_MAX];
-} promises[COMPANIES_MAX];
+/* An answer about a price. */
+struct promise {
+	int64_t number; /* counts a company's answers; 0: there is none */
+	uint64_t price, hourly;
+	time_ms notice;
+};
 
-static struct promises *promises_of(const struct api_call *call)
+static cJSON *values_of(const struct api_call *call, const char *port,
+	const char *pad, struct period window)
 {
-	return &promises[call->company - call->airway->companies];
+	cJSON *values = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(values, "company", call->company->id);
+	cJSON_AddStringToObject(values, "port", port);
+	cJSON_AddStringToObject(values, "pad", pad);
+	cJSON_AddNumberToObject(values, "start", (double)window.from);
+	cJSON_AddNumberToObject(values, "stop", (double)window.until);
+	return values;
 }
 
-void quotes_note(const struct api_call *call, const struct named_pad *pad,
+bool quotes_note(const struct api_call *call, const struct named_pad *pad,
 	struct period window, uint64_t price, uint64_t hourly)
 {
 	static struct policy_record policy;
-	struct promises *own = promises_of(call);
-	struct promise *next = &own->last[own->count++ % PROMISES_MAX];
+	cJSON *values = values_of(
+		call, pad->port.name, pad->port.pads[pad->pad].name, window);
 
 	state_policy_at(ledger_state(call->airway), pad->index, &policy);
-	*next = (struct promise){.notice = (time_ms)policy.notice,
-		.window = window,
-		.price = price,
-		.hourly = hourly};
-	memcpy(next->port, pad->port.name, sizeof(next->port));
-	memcpy(next->pad, pad->port.pads[pad->pad].name, sizeof(next->pad));
+	cJSON_AddNumberToObject(values, "price", (double)price);
+	cJSON_AddNumberToObject(values, "hourly", (double)hourly);
+	cJSON_AddNumberToObject(values, "notice", (double)policy.notice);
+	cJSON_AddNumberToObject(values, "kept", PROMISES_MAX);
+
+	bool is_noted =
+		db_run("REPLACE INTO quotes SELECT :company,"
+		       " coalesce(max(number), 0) + 1, :port, :pad, :start, "
+		       ":stop,"
+		       " :price, :hourly, :notice FROM quotes"
+		       " WHERE company = :company",
+			values) &&
+		db_run("DELETE FROM quotes WHERE company = :company AND number"
+		       " <= (SELECT max(number) FROM quotes"
+		       " WHERE company = :company) - :kept",
+			values);
+	cJSON_Delete(values);
+	return is_noted;
 }
 
-/* Find the newest answer about the window of a quote. A flight may have cut one
- * side off the window that was asked for (flight_fit). */
-static const struct promise *find_promise(
-	const struct api_call *call, const struct perch_outcome *quote)
+/* Find the answer about the window of a quote. A flight may have cut one side
+ * off the window that was asked for (flight_fit). False: the database failed.
+ */
+static bool find_promise(const struct api_call *call,
+	const struct perch_outcome *quote, struct promise *out)
 {
-	const struct promises *own = promises_of(call);
-	const struct promise *found = NULL;
+	cJSON *values = values_of(call, quote->port, quote->pad,
+		(struct period){quote->start, quote->end});
+	cJSON *row = db_row(
+		"SELECT * FROM (SELECT * FROM (SELECT * FROM quotes"
+		" WHERE company = :company AND port = :port AND pad = :pad"
+		" AND start = :start AND stop >= :stop ORDER BY stop LIMIT 1)"
+		" UNION ALL SELECT * FROM (SELECT * FROM quotes"
+		" WHERE company = :company AND port = :port AND pad = :pad"
+		" AND stop = :stop AND start <= :start ORDER BY start DESC "
+		"LIMIT 1))"
+		" ORDER BY stop - start, number DESC LIMIT 1",
+		values);
+	bool has_run = row != NULL;
 
-	for (size_t i = 1; i <= own->count && i <= PROMISES_MAX; i++) {
-		const struct promise *at =
-			&own->last[(own->count - i) % PROMISES_MAX];
-		time_ms before = quote->start - at->window.from;
-		time_ms after = at->window.until - quote->end;
-
-		if (before < 0 || after < 0 || (before > 0 && after > 0) ||
-			strcmp(at->port, quote->port) != 0 ||
-			strcmp(at->pad, quote->pad) != 0)
-			continue;
-		if (found == NULL ||
-			at->window.until - at->window.from <
-				found->window.until - found->window.from)
-			found = at;
-	}
-	return found;
+	if (has_run)
+		*out = (struct promise){member_integer(row, "number", 0),
+			(uint64_t)member_integer(row, "price", 0),
+			(uint64_t)member_integer(row, "hourly", 0),
+			member_integer(row, "notice", 0)};
+	cJSON_Delete(row);
+	cJSON_Delete(values);
+	return has_run;
 }
 
 /* The operations of a transaction, and the prices that they have got so far. */
@@ -79,7 +100,7 @@ struct signing {
 	const struct api_call *call;
 	struct perch_tx *tx;
 	bool may_amend; /* the caller itself has asked for another window */
-	const struct promise *promises[PERCH_OPS_MAX];
+	int64_t promises[PERCH_OPS_MAX];
 	uint64_t prices[PERCH_OPS_MAX];
 };
 
@@ -110,24 +131,30 @@ static bool is_dearer(const struct signing *self, size_t index,
 	       !view_equal(view_text(quote->currency), terms->rate[0].currency);
 }
 
-/* Without an answer, the caller books at the present price. But a reservation
- * that the service moves by itself must not become dearer. */
+/* The caller is told no rate of an overstay, and without an answer no price, so
+ * --max-untold limits both. A reservation that the service moves by itself must
+ * not become dearer. */
 static bool may_sign(
 	struct signing *self, size_t index, const struct perch_outcome *quote)
 {
-	const struct promise *promise = find_promise(self->call, quote);
-	uint64_t sum = 0;
+	uint64_t untold = self->call->airway->max_untold, sum = 0;
+	struct promise promise;
 
-	if (promise == NULL)
-		return self->may_amend || !is_dearer(self, index, quote);
+	if (quote->hourly > untold ||
+		!find_promise(self->call, quote, &promise))
+		return false;
+	if (promise.number == 0)
+		return quote->price <= untold &&
+		       (self->may_amend || !is_dearer(self, index, quote));
 
 	/* Both halves of a round trip share one answer. */
-	self->promises[index] = promise;
+	self->promises[index] = promise.number;
 	self->prices[index] = quote->price;
 	for (size_t i = 0; i <= index; i++)
-		sum += self->promises[i] == promise ? self->prices[i] : 0;
-	return sum <= promise->price && quote->hourly <= promise->hourly &&
-	       quote->notice <= promise->notice &&
+		sum += self->promises[i] == promise.number ? self->prices[i]
+							   : 0;
+	return sum <= promise.price && quote->hourly <= promise.hourly &&
+	       quote->notice <= promise.notice &&
 	       is_yen(view_text(quote->currency));
 }
 

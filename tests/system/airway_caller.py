@@ -276,6 +276,10 @@ def a_booking_costs_what_was_told(c, service):
     c.wallet("kansai", *price, "300 + 20 * length")
     same(bob.hold(plan), 600)
 
+    service.kill()
+    service.start()
+    bob.caller = Caller(service, "bob")
+    bob.caller.insist("GET", "/awshealth/check.html")
     for formula in "601", "600 + 100000 * (length > 15)":
         c.wallet("kansai", *price, formula)
         text = bob.caller.refused(
@@ -291,6 +295,16 @@ def a_booking_costs_what_was_told(c, service):
         lines = c.wallet_rows("bob", "statement", "--month", at(start)[:7])
         same(sum(line["price"] for line in lines if "price" in line and
                  0 <= line["start"] / 1000 - seconds(at(start)) < 3000), told)
+
+    # The caller is told no rate of an overstay, and nothing if it does not ask.
+    c.wallet("kansai", *price, "300 + 100001 * (length > 15)")
+    same(bob.hold(Plan("kansai", "naha", 12700, 40)), 300)
+    for formula, minute in (None, 12700), ("100001", 12800):
+        if formula is not None:
+            c.wallet("kansai", *price, formula)
+        text = bob.caller.refused(409, "POST", "/reserve", {"data": [
+            element("kansai", minute, reservationTimeTo=at(minute + 15))]})
+        expect("--max-untold" in text, text)
     c.wallet("kansai", *price[:-1], "--remove")
 
 
