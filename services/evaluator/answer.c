@@ -8,6 +8,7 @@
 
 #include "clock/clock.h"
 #include "contract/policy.h"
+#include "ledger/trial.h"
 #include "wire/aircraft_id.h"
 
 enum {
@@ -139,24 +140,26 @@ static enum err on_simulate(struct evaluator *evaluator,
 	struct tx_view tx;
 	struct receipt receipt;
 	uint8_t scratch[RECEIPT_SCRATCH], bytes[RECEIPT_SCRATCH];
+	struct hash network = trial_network(&evaluator->genesis->network);
 	bool member_free = false;
 
 	enum err err = tx_open(&tx, query->simulate.tx);
-	if (err == ERR_OK)
-		err = tx_verify(&tx, &evaluator->genesis->network);
 	/* A node refuses these, too. */
 	if (err == ERR_OK && !tx_is_plain(&tx))
 		err = ERR_TEXT;
 	if (err == ERR_OK && !tx_ops_are_canonical(&tx))
 		err = ERR_ENCODING;
+	if (err == ERR_OK)
+		err = tx_verify(&tx, &network);
 	if (err != ERR_OK)
 		return err;
 
 	struct arena *arena = state_arena(evaluator->newest->state);
 	arena_mark mark = arena_now(arena);
 	struct chain_tip tip = chain_tip(evaluator->newest->chain);
-	contract_begin(
-		evaluator->newest->state, tip.height + 1, tip.time + 1, NULL);
+	time_ms now = clock_wall(); /* a ledger at rest has an old time */
+	contract_begin(evaluator->newest->state, tip.height + 1,
+		now > tip.time ? now : tip.time + 1, NULL);
 
 	bool done = contract_execute(evaluator->newest->state, &tx, 0,
 		&member_free, &receipt, scratch, NULL);

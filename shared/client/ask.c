@@ -8,6 +8,7 @@
 #include "client/internal.h"
 #include "clock/clock.h"
 #include "wire/aircraft_id.h"
+#include "ledger/trial.h"
 
 /* The target of a request is the index of a node, or one of these constants. */
 enum { ANY_NODE = -1, EVALUATOR = -2 };
@@ -91,8 +92,8 @@ static void tx_body(
 	}
 }
 
-enum perch_err perch_sign(
-	struct perch *client, struct perch_tx *tx, uint8_t *out, size_t *size)
+static enum perch_err sign_for(struct perch *client, const struct hash *network,
+	struct perch_tx *tx, uint8_t *out, size_t *size)
 {
 	struct tx body;
 	size_t signed_size;
@@ -100,11 +101,17 @@ enum perch_err perch_sign(
 	if (tx->op_count < 1 || tx->op_count > PERCH_OPS_MAX)
 		return PERCH_ERR_LENGTH;
 	tx_body(client, tx, &body);
-	signed_size = tx_sign(out, &body, &client->pair, &client->network);
+	signed_size = tx_sign(out, &body, &client->pair, network);
 	if (signed_size == 0)
 		return PERCH_ERR_LENGTH;
 	*size = signed_size;
 	return PERCH_OK;
+}
+
+enum perch_err perch_sign(
+	struct perch *client, struct perch_tx *tx, uint8_t *out, size_t *size)
+{
+	return sign_for(client, &client->network, tx, out, size);
 }
 
 /* If a transaction removes all nodes except one (reset_nodes), store that
@@ -303,7 +310,8 @@ enum perch_err perch_simulate(
 {
 	uint8_t bytes[PERCH_TX_BYTES_MAX];
 	size_t size;
-	enum perch_err err = perch_sign(client, tx, bytes, &size);
+	struct hash network = trial_network(&client->network);
+	enum perch_err err = sign_for(client, &network, tx, bytes, &size);
 
 	return err != PERCH_OK
 		       ? err

@@ -70,7 +70,10 @@ enum perch_err perch_tx_agree(
 
 	memcpy(tx->ops[index].body, body, size);
 	tx->ops[index].size = (uint16_t)size;
-	tx->id = perch_id_random();
+
+	/* A program that repeats its steps after a crash gets the same id. */
+	struct hash next = hash_bytes(view_of(&tx->id, sizeof(tx->id)));
+	memcpy(&tx->id, &next, sizeof(tx->id));
 	tx->valid_until = 0;
 	return PERCH_OK;
 }

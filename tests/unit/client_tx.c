@@ -10,6 +10,7 @@
 #include "contract/refusal.h"
 #include "gen/export.h"
 #include <perch/client.h>
+#include <perch/policy.h>
 
 static const struct perch_reserve good = {
 	.port = "haneda",
@@ -288,4 +289,21 @@ TEST(words)
 	assert_string_equal(perch_refusal_name(1), "slot_taken");
 	assert_string_equal(perch_refusal_text(13, "ja"),
 		"予約の状態がこの操作を許しません。履歴を確かめてください");
+}
+
+/* A program that has crashed builds its transaction again, and gets a quote. */
+TEST(a_repeated_agreement_has_the_same_id)
+{
+	struct perch_outcome quote = {.has_quote = true, .price = 300};
+	struct perch_tx tx, again;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	assert_int_equal(perch_tx_reserve(&tx, &good), PERCH_OK);
+	again = tx;
+	assert_int_equal(perch_tx_agree(&tx, 0, &quote), PERCH_OK);
+	assert_memory_not_equal(&tx.id, &again.id, sizeof(tx.id));
+
+	quote.price = 400;
+	assert_int_equal(perch_tx_agree(&again, 0, &quote), PERCH_OK);
+	assert_memory_equal(&tx.id, &again.id, sizeof(tx.id));
 }
