@@ -11,12 +11,13 @@
 #include <perch/policy.h>
 
 #include "base/check.h"
+#include "contract/contract.h"
 
 enum {
 	MINUTE_MS = 60 * 1000,
 	/* An aircraft in the air waits so long for the evaluator, and for an
 	 * answer of its pilot. */
-	AIR_QUOTE_MS = 1000,
+	QUICK_QUOTE_MS = 1000,
 	AIR_ANSWER_MS = 10000,
 };
 
@@ -105,17 +106,20 @@ static const char *check_limits(const struct wallet *wallet,
 {
 	uint64_t sum = cost_of(quote);
 
-	for (size_t i = 0; i < index; i++)
-		sum += self->agreed[i].has_quote ? cost_of(&self->agreed[i])
-						 : 0;
+	for (size_t i = 0; i < QUOTES_MAX; i++) {
+		if (i != index && self->agreed[i].has_quote)
+			sum += cost_of(&self->agreed[i]);
+	}
 
 	if (self->currency[0] != '\0' &&
 		has_other_currency(quote, self->currency))
 		return wallet_localize(wallet,
 			"the price is in another currency than your limit; "
-			"give the limit in that one",
+			"give the limit in that one, or without one if the "
+			"ports have two",
 			"料金の通貨が上限の通貨と異なります。その通貨で上限を指"
-			"定してください");
+			"定してください。ポートごとに通貨が違う場合は、通貨を省"
+			"いてください");
 	if (self->has_max_price && sum > self->max_price)
 		return wallet_localize(wallet,
 			"the price is above --max-price; raise that, or choose "
@@ -133,19 +137,28 @@ static const char *check_limits(const struct wallet *wallet,
 	return NULL;
 }
 
-/* True if a quote is nowhere worse than the one that was agreed. */
-static bool is_covered(
-	const struct perch_outcome *quote, const struct perch_outcome *agreed)
+/* True if a quote is nowhere worse than one that the user has seen.
+ * `has_limit`: the user has named another price, so only the currency counts.
+ */
+static bool is_covered(const struct perch_outcome *quote,
+	const struct shown *seen, bool has_limit)
 {
-	return quote->price <= agreed->price &&
-	       quote->hourly <= agreed->hourly &&
-	       quote->notice <= agreed->notice &&
-	       quote->forfeit <= agreed->forfeit &&
-	       quote->alternate_price <= agreed->alternate_price &&
-	       quote->alternate_hourly <= agreed->alternate_hourly &&
-	       strcmp(quote->currency, agreed->currency) == 0 &&
-	       strcmp(quote->alternate_currency, agreed->alternate_currency) ==
-		       0;
+	struct shown next = shown_of(quote);
+
+	for (size_t i = 0; i < (seen->has_alternate ? 2 : 1); i++) {
+		const struct shown_amount *is = &next.amounts[i];
+		const struct shown_amount *was = &seen->amounts[i];
+
+		if (!has_limit &&
+			(is->price > was->price || is->hourly > was->hourly))
+			return false;
+		if (is->price + is->hourly > 0 &&
+			was->price + was->hourly > 0 &&
+			strncmp(is->currency, was->currency, CURRENCY_SIZE) !=
+				0)
+			return false;
+	}
+	return has_limit || next.notice <= seen->notice;
 }
 
 /* ---- agreeing ---- */
@@ -175,16 +188,31 @@ static bool ask(const struct wallet *wallet, int timeout_ms)
 	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
 }
 
-/* Agree to the quote of an operation, or return why not. `was_signed`: the
- * transaction had an earlier quote for it. */
+/* True if a quote is worse than an earlier command has shown, and the user
+ * neither is asked nor has named a limit that permits it. */
+static bool exceeds_shown(const struct wallet *wallet,
+	const struct quotes *self, const struct perch_outcome *quote)
+{
+	struct shown seen;
+
+	return !wallet->is_dry_run && !must_ask(wallet, self) &&
+	       !(self->has_max_price && self->currency[0] != '\0') &&
+	       shown_find(wallet, quote, &seen) &&
+	       !is_covered(quote, &seen, self->has_max_price);
+}
+
+/* Agree to the quote of an operation, or return why not. */
 static const char *agree(const struct wallet *wallet, struct quotes *self,
-	size_t index, const struct perch_outcome *quote, bool was_signed)
+	size_t index, const struct perch_outcome *quote)
 {
 	struct perch_outcome *agreed = &self->agreed[index];
+	struct shown seen = shown_of(agreed);
 	bool is_known = strcmp(agreed->port, quote->port) == 0 &&
 			strcmp(agreed->pad, quote->pad) == 0;
 
-	if (was_signed || (is_known && !is_covered(quote, agreed)))
+	if (agreed->has_quote ||
+		(is_known && (!is_covered(quote, &seen, false) ||
+				     quote->forfeit > agreed->forfeit)))
 		return wallet_localize(wallet,
 			"the price or the notice has risen since the quote, so "
 			"nothing has "
@@ -194,6 +222,17 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 			"ていません"
 			"。新しい料金に同意する場合は、もう一度実行してくださ"
 			"い");
+
+	if (exceeds_shown(wallet, self, quote))
+		return wallet_localize(wallet,
+			"the price or the notice has risen since `inquire` or "
+			"--dry-run has shown it, so nothing has changed; if "
+			"you agree to the new one, give it as --max-price, "
+			"with its currency",
+			"inquire や --dry-run "
+			"で表示した後に料金か取消期限が変わったため、何も変更し"
+			"ていません。新しい料金に同意する場合は、通貨を付けて "
+			"--max-price で指定してください");
 
 	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
@@ -231,13 +270,60 @@ static struct perch_outcome signed_part(
 	return quote;
 }
 
+static bool has_alternate(const struct perch_tx *tx, size_t index)
+{
+	struct op_reserve op;
+
+	return tx->ops[index].kind != PERCH_OP_RESERVE ||
+	       (op_reserve_decode(&op,
+			view_of(tx->ops[index].body, tx->ops[index].size)) ==
+			       ERR_OK &&
+		       op.alternate_port.size > 0);
+}
+
+/* Keep the prices that a dry run has shown, also if they are 0. No port can
+ * raise that of an extension. */
+static void keep_trial(const struct wallet *wallet, const struct quotes *quotes,
+	const struct perch_tx *tx, const struct perch_fate *fate)
+{
+	for (size_t i = 0;
+		i < fate->op_count && i < tx->op_count && i < QUOTES_MAX; i++) {
+		const struct perch_outcome *quote = quotes->agreed[i].has_quote
+							    ? &quotes->agreed[i]
+							    : &fate->ops[i];
+
+		if (fate->ops[i].code == 0 &&
+			tx->ops[i].kind != PERCH_OP_EXTEND)
+			shown_keep(wallet, quote, has_alternate(tx, i));
+	}
+}
+
+/* True if the evaluator knows at once that an operation has a price. */
+static bool has_price(struct wallet *wallet, const struct perch_tx *tx)
+{
+	struct perch_outcome quote;
+	bool is_priced = false;
+
+	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
+	for (size_t i = 0; wallet->has_evaluator && i < tx->op_count; i++)
+		is_priced |= quote_ask(wallet, tx, i, &quote) &&
+			     cost_of(&quote) + quote.hourly +
+					     quote.alternate_hourly >
+				     0;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return is_priced;
+}
+
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request)
 {
-	bool is_signed[QUOTES_MAX] = {false};
+	for (size_t i = 0; i < QUOTES_MAX; i++)
+		quotes->agreed[i].has_quote = false;
 
-	/* Only a receipt has a quote. */
-	if (quotes->max_price > 0 && wallet->wait < PERCH_ORDERED)
+	/* Only a receipt has a quote. Without that, `received` would be the
+	 * answer to a transaction that the ledger is sure to refuse. */
+	if (wallet->wait < PERCH_ORDERED &&
+		(quotes->max_price > 0 || has_price(wallet, tx)))
 		wallet->wait = PERCH_ORDERED;
 
 	for (;;) {
@@ -245,24 +331,24 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 		size_t index = find_quote(result.fate);
 
 		result.quotes = quotes->agreed;
-		for (size_t i = 0; i < index; i++)
-			quotes->agreed[i].has_quote = is_signed[i];
-		if (index == QUOTES_MAX)
-			return result;
-
-		struct perch_outcome own = signed_part(
-			tx->ops[index].kind, result.fate->ops[index]);
-		const struct perch_outcome *quote = &own;
-		const char *why =
-			agree(wallet, quotes, index, quote, is_signed[index]);
-		if (why != NULL ||
-			perch_tx_agree(tx, index, quote) != PERCH_OK) {
-			quotes->was_refused = true;
-			result.text = why != NULL ? why : result.text;
-			result.quotes = is_signed[index] ? result.quotes : NULL;
+		if (index >= tx->op_count || index == QUOTES_MAX) {
+			if (wallet->is_dry_run && result.fate != NULL)
+				keep_trial(wallet, quotes, tx, result.fate);
 			return result;
 		}
-		is_signed[index] = true;
+
+		struct perch_outcome quote = signed_part(
+			tx->ops[index].kind, result.fate->ops[index]);
+		const char *why = agree(wallet, quotes, index, &quote);
+		if (why != NULL ||
+			perch_tx_agree(tx, index, &quote) != PERCH_OK) {
+			quotes->was_refused = true;
+			result.text = why != NULL ? why : result.text;
+			result.quotes = quotes->agreed[index].has_quote
+						? result.quotes
+						: NULL;
+			return result;
+		}
 	}
 }
 
@@ -275,14 +361,14 @@ int quotes_submit(struct wallet *wallet, struct perch_tx *tx)
 	return wallet_finish(wallet, tx, request, &result);
 }
 
-bool quote_ask(struct wallet *wallet, const struct perch_tx *tx,
+bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out)
 {
 	struct perch_key self = perch_self(wallet->client);
 	struct perch_event event;
 	uint64_t request;
 
-	if (perch_ask_quote(wallet->client, &self, tx, 0, &request) !=
+	if (perch_ask_quote(wallet->client, &self, tx, index, &request) !=
 			PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
 		event.type != PERCH_EVENT_QUOTE ||
@@ -314,8 +400,8 @@ void quotes_sign_in_air(
 {
 	struct perch_outcome quote;
 
-	perch_set_timeout(wallet->client, AIR_QUOTE_MS);
-	bool has_quote = quote_ask(wallet, tx, &quote);
+	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
+	bool has_quote = quote_ask(wallet, tx, 0, &quote);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	if (!has_quote)
 		sign_limits(quotes, tx);

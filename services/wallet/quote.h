@@ -20,14 +20,16 @@
 			"the rate of --max-price)"                             \
 	}
 
-enum { QUOTES_MAX = 2 }; /* a take-off and a landing */
+enum {
+	QUOTES_MAX = 2, /* a take-off and a landing */
+	CURRENCY_SIZE = sizeof(((struct perch_outcome *)0)->currency),
+};
 
 /* The limits of a command, and the quotes to which it has agreed. */
 struct quotes {
 	bool has_max_price, has_max_hourly;
 	uint64_t max_price, max_hourly;
-	char currency[sizeof(
-		((struct perch_outcome *)0)->currency)]; /* or any */
+	char currency[CURRENCY_SIZE]; /* or any */
 	bool was_refused; /* a price has stopped the command: do not try again
 			   */
 	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
@@ -45,10 +47,31 @@ int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
 void quotes_sign_in_air(
 	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx);
 
-/* Ask the evaluator for the quote of a transaction's first operation. False: it
+/* Ask the evaluator for the quote of an operation. False: it
  * has none, or does not answer. */
-bool quote_ask(struct wallet *wallet, const struct perch_tx *tx,
+bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out);
+
+/* ---- shown.c ---- */
+
+/* A quote that the user has seen. */
+struct shown {
+	int64_t time, start, length, notice;
+	struct shown_amount {
+		uint64_t price, hourly;
+		char currency[CURRENCY_SIZE];
+	} amounts[2]; /* at its port, and at the alternate */
+	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
+	uint8_t has_alternate; /* the question has named one */
+};
+
+struct shown shown_of(const struct perch_outcome *quote);
+/* Keep a quote for a later command, or print why that has failed. */
+void shown_keep(const struct wallet *wallet, const struct perch_outcome *quote,
+	bool has_alternate);
+/* Find the last quote that was kept for the window of this one. */
+bool shown_find(const struct wallet *wallet, const struct perch_outcome *quote,
+	struct shown *out);
 
 /* ---- print_quote.c ---- */
 

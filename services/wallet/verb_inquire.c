@@ -265,9 +265,13 @@ static void print_quotes(struct wallet *wallet, struct json *json,
 		perch_tx_start(&tx, PERCH_ALL);
 
 		if (perch_tx_reserve(&tx, &want) != PERCH_OK ||
-			!quote_ask(wallet, &tx, &quote)) {
+			!quote_ask(wallet, &tx, 0, &quote)) {
 			print_unquoted(wallet, json, &want);
-		} else if (quote.price + quote.hourly > 0) {
+			continue;
+		}
+
+		shown_keep(wallet, &quote, false);
+		if (quote.price + quote.hourly > 0) {
 			describe_quote(json, NULL, &quote);
 			if (!wallet->json)
 				quote_print(wallet, stdout, &quote);

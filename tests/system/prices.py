@@ -2,6 +2,7 @@
 """tests/system/prices.py -- what the wallet signs, and what a statement lists."""
 import csv
 import datetime
+import json
 import os
 import pty
 import subprocess
@@ -9,7 +10,8 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
-from pyclient import now_ms  # noqa: E402
+from liar import Liar  # noqa: E402
+from pyclient import Link, expect_refused, now_ms  # noqa: E402
 from signer import Signer  # noqa: E402
 
 DAY = (datetime.date.today() + datetime.timedelta(3)).isoformat()
@@ -137,6 +139,104 @@ def a_terminal_is_asked(c):
     expect(code == 0 and "price at haneda: 300 JPY" in out, out)
 
 
+def a_shown_price_is_kept(c):
+    """The port raises its price between two commands of a script."""
+    later = "--port", "haneda", "--from", "+200h"
+    for shown, window, ask in (
+            (300, slot(10), ("inquire",)), (0, slot(11), ("inquire",)),
+            (300, slot(12), ("reserve", "--dry-run")),
+            (0, slot(13), ("reserve", "--dry-run")),
+            (300, later, ("reserve", "--dry-run"))):
+        set_price(c, "haneda", shown)
+        c.wallet("alice", *ask, *window)
+        set_price(c, "haneda", 10 ** 11)
+        for _ in range(2):
+            row = c.wallet("alice", "reserve", *window, code=1)
+            expect(row["code"] == "price" and "has shown" in row["text"], row)
+
+    set_price(c, "haneda", 300, "EUR")
+    c.wallet("alice", "reserve", *slot(10), "--max-price", 300, code=1)
+    c.wallet("alice", "reserve", *slot(10), "--max-price", "300EUR")
+    set_price(c, "haneda", 299)
+    c.wallet("alice", "reserve", *slot(12))
+    c.wallet("alice", "inquire", *slot(11))
+    c.wallet("alice", "reserve", *slot(11))
+
+
+def received_is_no_sure_refusal(c):
+    row = c.wallet("alice", "reserve", *slot(14), "--wait", "received")
+    expect(row["receipts"][0]["price"] == 299, row)
+
+
+def the_evaluator_cannot_submit_a_trial(c):
+    with Liar(c) as liar:
+        c.wallet("alice", "reserve", *slot(15), "--dry-run", *liar.option)
+        trials = [query["tx"] for name, query in liar.heard
+                  if name == "simulate_query"]
+        expect(len(trials) == 2, liar.heard)
+
+        node = c.json["nodes"][0]
+        link = Link(liar.context, liar.identity, node["request"],
+                    bytes.fromhex(node["key"]))
+        for tx in trials:
+            expect_refused("signature", lambda: link.ask(
+                "submit", tx=tx, wait=2, chain=0))
+
+
+def a_false_quote_is_not_signed(c):
+    def lie(name, fields):
+        if name == "quote_answer":
+            fields["quote"][0].update(price=10 ** 11, hourly=10 ** 11)
+
+    with Liar(c, lie) as liar:
+        quote, = c.wallet("alice", "inquire", *slot(15), *liar.option)["quotes"]
+        made, = c.wallet("alice", "reserve", *slot(15), "--wait", "received",
+                         *liar.option)["receipts"]
+    expect(quote["price"] == 10 ** 11 and
+           lines_of(c, made) == [("booked", "open", 299, 299)], made)
+
+
+def a_limit_holds_for_the_whole_flight(c):
+    """The take-off gets a price after that of the landing was signed."""
+    def lie(name, _):
+        if name == "simulate":
+            set_price(c, "haneda", 300)
+
+    set_price(c, "haneda", 0)
+    pair = ("alice", "pair", *slot(16), "--to-port", "naha", "--to-pad", "A",
+            "--arrive", DAY + "T17:00:00Z")
+    with Liar(c, lie) as liar:
+        row = c.wallet(*pair, "--max-price", 1299, "--dry-run", *liar.option,
+                       code=1)
+    expect("--max-price" in row["text"], row)
+
+    set_price(c, "haneda", 3, "EUR")
+    expect("have two" in text(c, *pair, "--max-price", "2000JPY", code=1), "cure")
+    row = c.wallet(*pair)
+    expect([(each["price"], each["currency"]) for each in row["signed"]] ==
+           [(3, "EUR"), (1000, "JPY")], row)
+    totals = c.wallet_rows("alice", "statement", "--month", DAY[:7])[-1]["totals"]
+    expect({"currency": "EUR", "due": 0, "open": 303} in totals, totals)
+    set_price(c, "haneda", 299)
+
+
+def an_unknown_line_is_no_success(c):
+    def lie(name, fields):
+        if name == "statement":
+            fields["charges"][0]["state"] = 0
+
+    ask = "alice", "statement", "--month", DAY[:7]
+    with Liar(c, lie) as liar:
+        expect(" unknown " in text(c, *ask, *liar.option, code=3), "text")
+        expect(",unknown," in text(c, *ask, "--csv", *liar.option, code=3), "CSV")
+        code, out, _ = c.try_wallet(*ask, *liar.option)
+
+    *lines, sums, error = map(json.loads, out.splitlines())
+    expect(code == 3 and error["code"] == "unknown_lines", out)
+    expect(sum(total["open"] for total in sums["totals"]) ==
+           sum(line["price"] for line in lines[1:]), out)
+
+
 def a_late_cancellation_is_listed(c):
     set_price(c, "haneda", "10 * length")
     c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", "2h")
@@ -200,7 +300,11 @@ if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(dates_are_local, a_free_port_takes_one_transaction,
              each_verb_signs_its_quote, a_limit_covers_the_overstay,
-             a_terminal_is_asked, a_late_cancellation_is_listed,
+             a_terminal_is_asked, a_shown_price_is_kept,
+             received_is_no_sure_refusal, the_evaluator_cannot_submit_a_trial,
+             a_false_quote_is_not_signed, a_limit_holds_for_the_whole_flight,
+             an_unknown_line_is_no_success,
+             a_late_cancellation_is_listed,
              a_go_around_is_never_refused, a_quote_needs_no_evaluator,
              the_traffic_agrees,
              arguments=[cluster])

@@ -1,0 +1,58 @@
+"""tests/support/liar.py -- an evaluator that lies. It asks the real one, and
+changes the answers."""
+import threading
+
+import pyclient
+import zmq
+from zmq.utils import z85
+
+
+class Liar:
+    """lie(name, fields) changes an answer in place. `heard` has each query as
+    (name, fields), and `option` makes a wallet ask this evaluator."""
+
+    def __init__(self, c, lie=lambda name, fields: None):
+        self.lie, self.heard, self.is_over = lie, [], False
+        self.identity = pyclient.identity_of(c, "contract")
+        self.context = zmq.Context()
+        self.real = pyclient.identity_of(c, "alice").connect(
+            self.context, zmq.DEALER, c.json["evaluator"]["request"],
+            self.identity.key)
+
+        self.socket = self.context.socket(zmq.ROUTER)
+        self.socket.curve_server = True
+        self.socket.curve_secretkey = z85.encode(
+            self.identity.secret.to_curve25519_private_key().encode())
+        address = "tcp://127.0.0.1:%d" % c.free_ports(1)
+        self.socket.bind(address)
+        self.option = "--evaluator", c.public_key("contract") + "@" + address
+        self.thread = threading.Thread(target=self.serve)
+
+    def open(self, envelope):
+        name, _, body = pyclient.open_envelope(self.identity.network, envelope)
+        return name, pyclient.unpack(name, body)
+
+    def serve(self):
+        client = None
+        while not self.is_over:
+            ready = zmq.select([self.socket, self.real], [], [], 0.05)[0]
+            if self.socket in ready:
+                client, request, envelope = self.socket.recv_multipart()
+                self.heard.append(self.open(envelope))
+                self.real.send_multipart([request, envelope])
+
+            if self.real in ready:
+                request, envelope = self.real.recv_multipart()
+                name, fields = self.open(envelope)
+                self.lie(name, fields)
+                self.socket.send_multipart([client, request, self.identity.envelope(
+                    name, pyclient.pack(name, **fields))])
+
+    def __enter__(self):
+        self.thread.start()
+        return self
+
+    def __exit__(self, *_):
+        self.is_over = True
+        self.thread.join()
+        self.context.destroy(0)
