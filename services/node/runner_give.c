@@ -43,8 +43,13 @@ static void count_forged(struct runner *runner, const struct key *member)
 static void on_tx_verified(
 	struct runner *runner, const struct verify_item *item)
 {
+	time_ms now = clock_monotonic();
 	enum err err = ERR_SIGNATURE;
-	if (item->valid) {
+
+	if (item->valid && item->local &&
+		space_limits(&runner->space, &item->tx.body.wallet, now)) {
+		err = ERR_BUSY;
+	} else if (item->valid) {
 		verified_add(runner->verified, &item->tx);
 		struct node_event event = {
 			.type = NODE_SUBMIT,
@@ -53,6 +58,8 @@ static void on_tx_verified(
 		};
 		err = give(runner, &event);
 	}
+	if (err == ERR_OK)
+		space_count(&runner->space, &item->tx, now);
 
 	if (item->local)
 		runner->config.on_submit_result(

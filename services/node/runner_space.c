@@ -6,6 +6,7 @@
  */
 #include "runner_state.h"
 
+#include "base/hex.h"
 #include "service/log.h"
 
 enum {
@@ -14,6 +15,7 @@ enum {
 	 * which the node refuses transactions. */
 	SPARE_PERCENT = 5,
 	CHECK_MS = 1000,
+	WARN_MS = 600000,
 };
 
 static const double GB = 1e9;
@@ -146,8 +148,8 @@ static uint64_t spare_records(struct runner *runner, uint64_t height)
 		return old;
 	log_warn("disk",
 		"the disk of %s is too small for the blocks of 24 months, "
-		"which "
-		"prove the flight log, so younger ones are deleted. Make room, "
+		"which prove the flight log, so younger ones are deleted. Make "
+		"room, "
 		"or keep them with perch-node backup",
 		runner->config.directory);
 	return forced < height ? forced : height;
@@ -201,6 +203,72 @@ void runner_compact(struct runner *runner, uint64_t newest)
 				     .compacted.height = before});
 }
 
+/* ---- a disk that is nearly full ---- */
+
+static struct space_use *find_use(struct space *space, const struct key *wallet)
+{
+	for (size_t i = 0; i < space->use_count; i++) {
+		if (key_equal(&space->uses[i].wallet, wallet))
+			return &space->uses[i];
+	}
+	return NULL;
+}
+
+bool space_limits(struct space *space, const struct key *wallet, time_ms now)
+{
+	const struct space_use *use = find_use(space, wallet);
+	char text[2 * KEY_SIZE + 1];
+
+	if (use == NULL || use->paid_at <= now + SPACE_BURST_MS)
+		return false;
+
+	if (now >= space->warn_at) {
+		space->warn_at = now + WARN_MS;
+		log_warn("disk",
+			"the wallet %s sends more than %d bytes a second, and "
+			"is slowed down, because the disk has little room for "
+			"the blocks of 24 months. Have the authority suspend "
+			"it, or make room",
+			hex_encode(text, view_of(wallet, KEY_SIZE)),
+			SPACE_WALLET_BYTES);
+	}
+	return true;
+}
+
+/* A wallet that finds no room in the list gets it within seconds, because the
+ * wallets that send little leave it. */
+void space_count(struct space *space, const struct tx_view *tx, time_ms now)
+{
+	struct space_use *use = find_use(space, &tx->body.wallet);
+
+	if (use == NULL && space->is_tight &&
+		space->use_count < SPACE_WALLETS_MAX) {
+		use = &space->uses[space->use_count++];
+		*use = (struct space_use){tx->body.wallet, now};
+	}
+	if (use != NULL)
+		use->paid_at +=
+			(time_ms)tx->bytes.size * 1000 / SPACE_WALLET_BYTES;
+}
+
+/* Limit the wallets from SPARE_PERCENT before young blocks are deleted, and
+ * drop those from the list that are within their rate. */
+static void check_tight(struct runner *runner, int used_percent, time_ms now)
+{
+	struct space *space = &runner->space;
+
+	space->is_tight = space->keeps_records && space->log_max > 0 &&
+			  used_percent + 2 * SPARE_PERCENT >=
+				  runner->config.disk_percent &&
+			  block_log_bytes(runner->log) >=
+				  space->log_max / 100 * NEAR_PERCENT;
+
+	for (size_t i = space->use_count; i-- > 0;) {
+		if (!space->is_tight || space->uses[i].paid_at <= now)
+			space->uses[i] = space->uses[--space->use_count];
+	}
+}
+
 /* Refuse new transactions while the disk is nearly full. A full disk ends this
  * process, and the network then lacks this node's vote. Blocks that other nodes
  * order are still written. */
@@ -224,4 +292,5 @@ void runner_space_work(struct runner *runner, time_ms now)
 
 	runner->space.is_low = low;
 	runner->space.free = space.free;
+	check_tight(runner, used, now);
 }

@@ -204,3 +204,56 @@ TEST(a_new_default_deletes_nothing)
 	assert_int_equal(first_after_pruning(false), 1);
 	disk_size = size;
 }
+
+/* Submit a transaction, and return the result of its admission. */
+static enum err admit(struct view tx)
+{
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	uint64_t results = bench.tx_results;
+
+	assert_int_equal(runner_submit(bench.runner, NULL, tx, 1), ERR_OK);
+	while (bench.tx_results == results) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+	return bench.tx_err;
+}
+
+/* Let the node see a disk with so much room, and let ALICE send four bursts.
+ * True if she is slowed down. */
+static bool flood_is_limited(uint64_t percent, uint64_t *number)
+{
+	size_t burst = SPACE_WALLET_BYTES * (SPACE_BURST_MS / 1000);
+	enum err err = ERR_OK;
+
+	free_percent = percent;
+	bench.runner->space.check_at = 0;
+	work();
+	for (size_t sent = 0; err == ERR_OK && sent < 4 * burst;) {
+		struct view tx = large_signed_tx(++*number);
+
+		err = admit(tx);
+		if (err == ERR_OK)
+			until_final(bench.final + (bench.final <= *number));
+		sent += tx.size;
+	}
+	return err == ERR_BUSY;
+}
+
+TEST(one_wallet_cannot_flush_the_records_of_all)
+{
+	uint64_t number = 0;
+
+	bench.keep_bytes = KEEP_DEFAULT;
+	bench.disk_percent = 90;
+	start_runner();
+	until_final(1);
+	bench.runner->space.log_max = SMALL_SEGMENT;
+	assert_false(flood_is_limited(50, &number));
+	assert_true(flood_is_limited(19, &number));
+
+	start_tx(&bench.builder, BOB, 1, clock_wall() + MINUTE, TX_MODE_ALL);
+	add_reservation(&bench.builder, "east");
+	assert_int_equal(admit(signed_tx(BOB)), ERR_OK);
+	assert_false(flood_is_limited(50, &(uint64_t){number - 1}));
+}
