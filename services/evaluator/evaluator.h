@@ -10,6 +10,7 @@
 
 #include "client/host.h"
 #include "gen/request.h"
+#include "lacked.h"
 #include "ledger/envelope.h"
 #include "overview/state_download.h"
 #include "service/parties.h"
@@ -20,6 +21,9 @@ enum { WHY_MAX = 300 };
 /* Blocks between two commits of the archive, which keeps all that changes
  * between them in memory. */
 enum { SAVE_BLOCKS = 1000 };
+/* The archive takes so many changes of one block: each live reservation can
+ * change twice. Otherwise a party could hide others' changes behind its own. */
+enum { ARCHIVED_MOVES_MAX = MOVES_MAX + (1 << 17) };
 
 struct archive; /* defined in archive.c */
 struct copy;    /* defined in timetable.c */
@@ -35,10 +39,8 @@ struct present {
 	uint64_t since;  /* height of the state that was loaded; 0: none */
 	uint64_t target; /* final height of the nodes, or UINT64_MAX */
 	struct state_download download;
-	time_ms ask_at;               /* when to ask for the next head */
-	size_t heads;                 /* answers since clear_heads */
-	bool pruned[PERCH_NODES_MAX]; /* nodes that lack the next block */
-	uint64_t lacked;              /* height of that block */
+	time_ms ask_at; /* when to ask for the next head */
+	struct lacked_block lacked;
 };
 
 struct evaluator {
@@ -64,8 +66,9 @@ struct evaluator {
 	struct verifier verifier;
 	struct verify_job *next_job; /* signatures to verify next */
 	struct block block_body;
-	time_ms save_at;       /* when the history is stored next */
-	uint64_t saved_height; /* height of the last stored state */
+	struct move *more_moves; /* for replay.moves; lasts until the exit */
+	time_ms save_at;         /* when the history is stored next */
+	uint64_t saved_height;   /* height of the last stored state */
 };
 
 /* ---- execute.c: execution of blocks ---- */
@@ -201,10 +204,10 @@ uint64_t archive_since(const struct archive *archive);
 void gaps_log(const struct archived_gap *gap);
 
 /* ---- fill.c: the blocks of gaps, from a backup ---- */
-/* Fill the gaps from the backup in this directory, and from the nodes. Return
- * true if none is left. The log says why not. `replay` is of no use afterwards.
- */
-bool fill_gaps(struct evaluator *evaluator, const char *backup);
+/* Fill the gaps from these backups, and from the nodes. Return true if none is
+ * left. The log says why not. `replay` is of no use afterwards. */
+bool fill_gaps(struct evaluator *evaluator, const char *const *directories,
+	size_t count);
 
 /* ---- flights.c, flights_answer.c: the flight log ---- */
 /* Archive what a granted operation of the last block means for the log, apart

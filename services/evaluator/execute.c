@@ -9,6 +9,9 @@
 
 #include "base/check.h"
 #include "service/log.h"
+#include "service/memory.h"
+
+enum { MORE_MOVES_MAX = ARCHIVED_MOVES_MAX - MOVES_MAX };
 
 enum err execute_load(struct evaluator *evaluator, uint64_t name)
 {
@@ -20,6 +23,9 @@ enum err execute_load(struct evaluator *evaluator, uint64_t name)
 	enum err err = replay_open(
 		replay, evaluator->genesis, evaluator->chain_number);
 	CHECK(err == ERR_OK); /* execute_open has used this genesis */
+	replay->moves.more = evaluator->more_moves;
+	replay->moves.more_max = MORE_MOVES_MAX;
+
 	if (!archive_get_state(evaluator->archive, name, &head,
 		    &evaluator->genesis->network, &snapshot))
 		return ERR_OK;
@@ -62,6 +68,10 @@ enum err execute_open(struct evaluator *evaluator, char *why)
 			err_text(err));
 		return err;
 	}
+
+	if (evaluator->more_moves == NULL)
+		evaluator->more_moves =
+			memory_new(MORE_MOVES_MAX * sizeof(struct move));
 	return restore(evaluator, why);
 }
 
@@ -105,6 +115,15 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 		&evaluator->replay.moves, body->txs);
 }
 
+/* Return the number of changes that the last block adds to the history. */
+static size_t count_moves(const struct evaluator *evaluator)
+{
+	const struct moves *moves = &evaluator->replay.moves;
+
+	return moves->count +
+	       (moves->lost < moves->more_max ? moves->lost : moves->more_max);
+}
+
 /* Archive the block that was just executed. Its changes get the sequence
  * numbers from `first` on. */
 static void archive_block(
@@ -113,14 +132,22 @@ static void archive_block(
 	const struct replay *replay = &evaluator->replay;
 
 	archive_receipts(evaluator, bytes);
-	for (size_t i = 0; i < replay->moves.count; i++) {
-		const struct move *move = &replay->moves.items[i];
+	for (size_t i = 0; i < count_moves(evaluator); i++) {
+		const struct move *move =
+			i < MOVES_MAX ? &replay->moves.items[i]
+				      : &replay->moves.more[i - MOVES_MAX];
 
 		archive_put_move(evaluator->archive, first + i,
 			&replay->head.header, move);
 		flights_add_move(evaluator->archive, replay->state, first + i,
 			move, &evaluator->block_body);
 	}
+
+	if (replay->moves.lost > replay->moves.more_max)
+		log_error("history",
+			"block %llu has more changes than can be listed; its "
+			"receipts have them",
+			(unsigned long long)replay->head.header.height);
 }
 
 bool execute_block(struct evaluator *evaluator, struct view bytes)
@@ -135,7 +162,7 @@ bool execute_block(struct evaluator *evaluator, struct view bytes)
 	if (block.header.height > archive_height(evaluator->archive))
 		archive_block(evaluator, bytes,
 			archive_advance(evaluator->archive, block.header.height,
-				evaluator->replay.moves.count));
+				count_moves(evaluator)));
 	return true;
 }
 
@@ -148,7 +175,7 @@ bool execute_missed(
 	signatures_submit(evaluator, &block);
 
 	archive_block(evaluator, bytes, *sequence);
-	*sequence += evaluator->replay.moves.count;
+	*sequence += count_moves(evaluator);
 	return true;
 }
 

@@ -4,13 +4,16 @@
  * of a gap, and each block has the hash of the one before. So the blocks are
  * read twice. The first pass checks that they lead to the signed block, and
  * changes nothing. The second one executes them, and verifies every signature.
- * It stores its progress as a narrower gap, so it can be killed at any time.
+ * It stores its progress as a narrower gap, so it can be killed at any time. A
+ * backup can change between the passes, so only a block whose hash the first
+ * pass has seen is stored as progress.
  *
- * The nodes send the blocks that the backup lacks, if they still have them.
+ * The nodes send the blocks that all backups lack, if they still have them.
  */
 #include "evaluator.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
@@ -20,33 +23,42 @@
 
 enum { NODES_MS = 10000, SIGNATURES_MS = 5 };
 
+struct opened_backup {
+	const char *directory;
+	struct block_log *log;
+	uint64_t time; /* the time of its last block */
+};
+
 struct filling {
 	struct evaluator *evaluator;
-	const char *directory;
-	struct block_log *backup;
+	struct opened_backup *backups; /* the newest one first */
+	size_t count;
 	struct archived_gap gap;
+	struct hash *stops;   /* the hash of every SAVE_BLOCKS-th block */
 	struct chain_tip tip; /* the last block that was read */
 	bool follows;         /* the nodes send the blocks after `tip` */
 	uint8_t bytes[LOG_BLOCK_MAX];
 };
 
-static bool open_backup(struct filling *self)
+/* ---- backups ---- */
+
+static bool open_backup(struct opened_backup *backup)
 {
 	struct disk disk;
 	uint64_t bad = 0;
 	char why[200];
-	enum err err = log_format_check(self->directory, why);
+	enum err err = log_format_check(backup->directory, why);
 
 	if (err == ERR_OK)
-		err = disk_open_to_read(&disk, self->directory, "log", why);
+		err = disk_open_to_read(&disk, backup->directory, "log", why);
 	if (err == ERR_OK)
 		err = block_log_open_on(
-			&self->backup, &disk, LOG_SEGMENT_SIZE, &bad, why);
+			&backup->log, &disk, LOG_SEGMENT_SIZE, &bad, why);
 
 	if (err == ERR_DAMAGED)
 		log_error("fill",
 			"%s is damaged at block %llu; name another backup",
-			self->directory, (unsigned long long)bad);
+			backup->directory, (unsigned long long)bad);
 	else if (err != ERR_OK)
 		log_error("fill",
 			"%s. Name a directory that `perch-node backup` has "
@@ -55,20 +67,86 @@ static bool open_backup(struct filling *self)
 	return err == ERR_OK;
 }
 
+static uint64_t last_time(struct filling *self, struct block_log *log)
+{
+	struct block_ref block;
+	size_t size;
+
+	if (block_log_read(log, block_log_tip(log), self->bytes, &size) !=
+			ERR_OK ||
+		block_open(&block, view_of(self->bytes, size),
+			&self->evaluator->genesis->network) != ERR_OK)
+		return 0;
+	return block.header.time;
+}
+
+static int compare_ages(const void *a, const void *b)
+{
+	const struct opened_backup *one = a, *other = b;
+
+	return (one->time < other->time) - (one->time > other->time);
+}
+
+/* After the nodes were restored, an older backup can have blocks of a history
+ * that is lost. So the newest one is read first. */
+static bool open_backups(struct filling *self, const char *const *directories)
+{
+	for (size_t i = 0; i < self->count; i++) {
+		struct opened_backup *backup = &self->backups[i];
+
+		backup->directory = directories[i];
+		if (!open_backup(backup))
+			return false;
+		backup->time = last_time(self, backup->log);
+		log_info("fill", "%s has the blocks %llu to %llu",
+			backup->directory,
+			(unsigned long long)block_log_base(backup->log) + 1,
+			(unsigned long long)block_log_tip(backup->log));
+	}
+
+	qsort(self->backups, self->count, sizeof(*self->backups), compare_ages);
+	return true;
+}
+
 /* ---- reading blocks ---- */
 
-/* Log why the next block cannot be used. Return false. */
-static bool refuse(const struct filling *self, const char *why)
+/* Log why the next block from this source cannot be used. Return false. */
+static bool refuse(
+	const struct filling *self, const char *source, const char *why)
 {
 	log_error("fill",
-		"block %llu %s. %s has the blocks %llu to %llu; name a backup "
-		"of this network that has the blocks %llu to %llu",
-		(unsigned long long)self->tip.height + 1, why, self->directory,
-		(unsigned long long)block_log_base(self->backup) + 1,
-		(unsigned long long)block_log_tip(self->backup),
+		"%s: block %llu %s; name backups of this network that together "
+		"have the blocks %llu to %llu",
+		source, (unsigned long long)self->tip.height + 1, why,
 		(unsigned long long)self->gap.blocks.first,
 		(unsigned long long)self->gap.blocks.last);
 	return false;
+}
+
+/* Check all that needs no state, and let the block be `tip`. Return NULL, or
+ * else why it cannot be used. */
+static const char *take_block(struct filling *self, struct view bytes)
+{
+	const struct hash *network = &self->evaluator->genesis->network;
+	struct block *body = &self->evaluator->block_body;
+	struct block_ref block;
+
+	enum err err = block_open(&block, bytes, network);
+	if (err == ERR_NETWORK)
+		return "is of another network";
+	if (err != ERR_OK || block_verify(&block, network) != ERR_OK ||
+		block_decode(body, bytes) != ERR_OK ||
+		!block_is_whole(&block.header, body))
+		return "is not what its proposer has signed";
+
+	bool is_last = self->tip.height + 1 == self->gap.blocks.last;
+	if (!hash_equal(&block.header.parent, &self->tip.hash) ||
+		(is_last && !hash_equal(&block.hash, &self->gap.hash)))
+		return "is of another history than the archive";
+
+	self->tip.height++;
+	self->tip.hash = block.hash;
+	return NULL;
 }
 
 static bool read_from_nodes(struct filling *self, struct view *out)
@@ -87,54 +165,39 @@ static bool read_from_nodes(struct filling *self, struct view *out)
 	while (event.type != PERCH_EVENT_BLOCK) {
 		if (event.err == PERCH_ERR_NOT_FOUND ||
 			clock_monotonic() >= until)
-			return refuse(self,
-				"is not in the backup, and no node sends it");
+			return refuse(self, "the nodes",
+				"is in no backup, and no node sends it");
 		perch_next(client, &event, until - clock_monotonic());
 	}
 	*out = view_of(event.block->bytes, event.block->size);
-	return true;
+	const char *why = take_block(self, *out);
+	return why == NULL || refuse(self, "the nodes", why);
 }
 
-static bool read_bytes(struct filling *self, struct view *out)
-{
-	size_t size = 0;
-	enum err err = block_log_read(
-		self->backup, self->tip.height + 1, self->bytes, &size);
-
-	if (err == ERR_NOT_FOUND)
-		return read_from_nodes(self, out);
-
-	self->follows = false;
-	*out = view_of(self->bytes, size);
-	return err == ERR_OK ||
-	       refuse(self, "is damaged, or a new backup has just replaced it");
-}
-
-/* Read the block after `tip`, and check all that needs no state. */
+/* Read the block after `tip` from the first backup that has it intact. */
 static bool read_block(struct filling *self, struct view *out)
 {
-	const struct hash *network = &self->evaluator->genesis->network;
-	struct block *body = &self->evaluator->block_body;
-	struct block_ref block;
+	const char *why = NULL, *source = NULL;
 
-	if (!read_bytes(self, out))
-		return false;
-	enum err err = block_open(&block, *out, network);
-	if (err == ERR_NETWORK)
-		return refuse(self, "is of another network");
-	if (err != ERR_OK || block_verify(&block, network) != ERR_OK ||
-		block_decode(body, *out) != ERR_OK ||
-		!block_is_whole(&block.header, body))
-		return refuse(self, "is not what its proposer has signed");
+	for (size_t i = 0; i < self->count; i++) {
+		size_t size = 0;
+		enum err err = block_log_read(self->backups[i].log,
+			self->tip.height + 1, self->bytes, &size);
 
-	bool is_last = self->tip.height + 1 == self->gap.blocks.last;
-	if (!hash_equal(&block.header.parent, &self->tip.hash) ||
-		(is_last && !hash_equal(&block.hash, &self->gap.hash)))
-		return refuse(self, "is of another history than the archive");
+		if (err == ERR_NOT_FOUND)
+			continue;
+		self->follows = false;
+		*out = view_of(self->bytes, size);
+		source = self->backups[i].directory;
+		why = err == ERR_OK ? take_block(self, *out)
+				    : "is damaged, or a new backup has just "
+				      "replaced it";
+		if (why == NULL)
+			return true;
+	}
 
-	self->tip.height++;
-	self->tip.hash = block.hash;
-	return true;
+	return why == NULL ? read_from_nodes(self, out)
+			   : refuse(self, source, why);
 }
 
 /* ---- the two passes ---- */
@@ -153,6 +216,9 @@ static bool check_blocks(struct filling *self)
 	while (self->tip.height < self->gap.blocks.last) {
 		if (!read_block(self, &bytes))
 			return false;
+		if (self->tip.height % SAVE_BLOCKS == 0)
+			self->stops[self->tip.height / SAVE_BLOCKS] =
+				self->tip.hash;
 	}
 	return true;
 }
@@ -160,6 +226,15 @@ static bool check_blocks(struct filling *self)
 static bool save(struct filling *self)
 {
 	struct evaluator *evaluator = self->evaluator;
+
+	if (self->tip.height < self->gap.blocks.last &&
+		!hash_equal(&self->tip.hash,
+			&self->stops[self->tip.height / SAVE_BLOCKS])) {
+		log_error("fill",
+			"a backup has changed while it was read; copy it to a "
+			"disk that nobody else writes to, and name that copy");
+		return false;
+	}
 
 	if (!signatures_wait(evaluator))
 		return false;
@@ -187,8 +262,7 @@ static bool execute_blocks(struct filling *self)
 			return false;
 
 		if ((self->tip.height == gap->blocks.last ||
-			    self->tip.height + 1 - gap->blocks.first ==
-				    SAVE_BLOCKS) &&
+			    self->tip.height % SAVE_BLOCKS == 0) &&
 			!save(self))
 			return false;
 	}
@@ -210,28 +284,42 @@ static bool load_state(struct filling *self)
 	return false;
 }
 
-bool fill_gaps(struct evaluator *evaluator, const char *backup)
+static bool fill_each(struct filling *self)
 {
-	struct filling self = {.evaluator = evaluator, .directory = backup};
-	struct archive *archive = evaluator->archive;
-	uint64_t height = archive_height(archive);
+	struct archive *archive = self->evaluator->archive;
 	bool is_whole = true;
 
-	if (!open_backup(&self))
-		return false;
-	uint64_t tip = block_log_tip(self.backup);
-
-	/* The backup may fit a later gap, even if it does not fit this one. */
-	while (gaps_next(archive, self.gap.blocks.last, &self.gap)) {
-		if (!load_state(&self) || !check_blocks(&self)) {
+	/* The backups may fit a later gap, even if they do not fit this one. */
+	while (gaps_next(archive, self->gap.blocks.last, &self->gap)) {
+		if (!load_state(self) || !check_blocks(self))
 			is_whole = false;
-		} else if (!execute_blocks(&self)) {
-			/* The next commit would store a part of this work. */
-			is_whole = false;
-			break;
-		}
+		else if (!execute_blocks(self))
+			return false; /* a commit would store a part of this */
 	}
-	block_log_close(&self.backup);
+	return is_whole;
+}
+
+bool fill_gaps(struct evaluator *evaluator, const char *const *directories,
+	size_t count)
+{
+	uint64_t height = archive_height(evaluator->archive), tip = 0;
+	struct filling self = {
+		.evaluator = evaluator,
+		.backups = calloc(count, sizeof(*self.backups)),
+		.count = count,
+		.stops = calloc(height / SAVE_BLOCKS + 1, sizeof(*self.stops)),
+	};
+
+	CHECK(self.backups != NULL && self.stops != NULL);
+	bool is_whole = open_backups(&self, directories) && fill_each(&self);
+
+	for (size_t i = 0; i < count && self.backups[i].log != NULL; i++) {
+		if (tip < block_log_tip(self.backups[i].log))
+			tip = block_log_tip(self.backups[i].log);
+		block_log_close(&self.backups[i].log);
+	}
+	free(self.backups);
+	free(self.stops);
 
 	if (is_whole)
 		log_info("fill", "the history up to block %llu has no gap%s",

@@ -274,8 +274,29 @@ bool flights_key_change(const struct archive *archive, const struct key *key,
 
 /* ---- operations ---- */
 
-/* List a movement that has changed no reservation, for its port and its
- * aircraft. The operation's number stands in place of the height. */
+/* Find who flies an aircraft now: the operator of its first reservation if that
+ * is due, or else its owner. False: nobody is known. */
+static bool find_operator(const struct state *state, struct view aircraft,
+	struct record_party *out)
+{
+	struct record_reservation one, first = {.start = UINT64_MAX};
+	uint64_t cursor = 0;
+	bool is_registered;
+
+	while (state_aircraft_booking_next(state, aircraft, &cursor, &one)) {
+		if (one.start < first.start &&
+			one.state != RESERVATION_WAITLISTED)
+			first = one;
+	}
+
+	if (first.start <= (uint64_t)state_time(state) + OVERDUE_MS)
+		return state_party(state, &first.operator_key, out);
+	return state_aircraft_party(state, aircraft, out, &is_registered) &&
+	       is_registered;
+}
+
+/* List a movement that has changed no reservation, for its port, its aircraft
+ * and its operator. The operation's number stands in place of the height. */
 static void add_incursion(struct archive *archive, const struct state *state,
 	const struct tx *tx, uint64_t number, bool is_landing,
 	const struct op_landed *report)
@@ -299,6 +320,15 @@ static void add_incursion(struct archive *archive, const struct state *state,
 		.height = state_height(state),
 	};
 	uint8_t key[FLIGHT_KEY_BYTES], bytes[LOGGED_FLIGHT_BYTES_MAX];
+	struct record_party party;
+
+	if (report->aircraft.size > 0 &&
+		find_operator(state, report->aircraft, &party)) {
+		place.operator_key = party.key;
+		line.operator_key = view_of(&party.key, KEY_SIZE);
+		line.operator_name = party.name;
+	}
+
 	struct view value = view_of(
 		bytes, logged_flight_encode(bytes, sizeof(bytes), &line));
 
@@ -307,6 +337,9 @@ static void add_incursion(struct archive *archive, const struct state *state,
 	if (report->aircraft.size > 0)
 		archive_put(archive,
 			place_key(key, FLIGHTS_OF_AIRCRAFT, &place), value);
+	if (line.operator_key.size > 0)
+		archive_put(archive,
+			place_key(key, FLIGHTS_OF_OPERATOR, &place), value);
 }
 
 void flights_add_op(struct archive *archive, const struct replay *replay,
@@ -330,6 +363,7 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	} else if (read_report(replay->state, op, &report) &&
 		   detail_fact_decode(&fact, receipt->details) == ERR_OK &&
 		   fact.incursion && fact.state == RESERVATION_NONE) {
+		report.aircraft = fact.aircraft; /* the ledger's form of it */
 		add_incursion(archive, replay->state, tx, number,
 			op->kind == OP_LANDED, &report);
 	}

@@ -114,12 +114,52 @@ struct line_bytes {
 	struct key operator_key;
 };
 
+/* True if a change of the window is a new plan. Once the flight has begun, an
+ * amendment must not hide that it went elsewhere. */
+static bool is_new_plan(
+	const struct logged_flight *line, const struct history_entry *entry)
+{
+	return entry->cause == OP_AMEND && line->landed == 0 &&
+	       !line->go_around && !line->emergency &&
+	       (entry->reservation.flags & RECORD_AIRBORNE) == 0;
+}
+
+/* True if the last clearance is not valid for the reservation after this entry,
+ * although it has neither been used nor run out. */
+static bool withdraws(
+	const struct logged_flight *line, const struct history_entry *entry)
+{
+	const struct record_reservation *record = &entry->reservation;
+
+	if (line->cleared == 0)
+		return false;
+	if (!view_equal(line->port, record->port) ||
+		!view_equal(line->pad, record->pad))
+		return true;
+	return entry->from == RESERVATION_CLEARED &&
+	       entry->time < line->cleared_until &&
+	       record->until != line->cleared_until &&
+	       entry->cause != OP_DEPARTED && entry->cause != OP_LANDED;
+}
+
+/* Note what did not go as planned. A go-around also ends a take-off whose
+ * report is missing. */
+static void add_events(
+	struct logged_flight *line, const struct history_entry *entry)
+{
+	line->withdrawn |= withdraws(line, entry);
+	line->emergency |= entry->cause == OP_DECLARE_EMERGENCY;
+	line->go_around |= entry->cause == OP_GO_AROUND &&
+			   entry->reservation.movement != MOVEMENT_DEPARTURE;
+	line->overstay |= entry->to == RESERVATION_OVERSTAY;
+}
+
 static void add_window(struct logged_flight *line, struct line_bytes *bytes,
 	const struct history_entry *entry)
 {
 	const struct record_reservation *record = &entry->reservation;
 
-	if (line->port.size == 0 || entry->cause == OP_AMEND) {
+	if (line->port.size == 0 || is_new_plan(line, entry)) {
 		line->planned_port = record->port;
 		line->planned_pad = record->pad;
 		line->planned_start = record->start;
@@ -144,7 +184,11 @@ static void add_window(struct logged_flight *line, struct line_bytes *bytes,
 static void add_step(struct logged_flight *line,
 	const struct history_entry *entry, const struct flight_step *step)
 {
-	if (step->tx.size > 0 && line->departed == 0 && line->landed == 0) {
+	bool has_report = line->departed != 0 || line->landed != 0;
+
+	/* The report of an incursion proves the line before any other one. */
+	if (step->tx.size > 0 &&
+		(!has_report || (step->incursion && !line->incursion))) {
 		line->tx = step->tx;
 		line->signer = step->signer;
 		line->height = entry->height;
@@ -153,6 +197,7 @@ static void add_step(struct logged_flight *line,
 		line->cleared = entry->time;
 		line->cleared_until = entry->reservation.until;
 		line->clearance_tx = step->tx;
+		line->withdrawn = 0;
 	}
 
 	if (step->observed != 0)
@@ -227,6 +272,7 @@ static bool make_line(const struct log_reader *reader,
 			struct flight_step step =
 				flights_step(reader->archive, entry->sequence);
 
+			add_events(line, entry);
 			add_window(line, bytes, entry);
 			add_step(line, entry, &step);
 			if (!is_listed(reader, list, entry))
@@ -239,7 +285,7 @@ static bool make_line(const struct log_reader *reader,
 	if (!belongs || line->listed != big_get64(place))
 		return false;
 
-	/* A block lists MOVES_MAX changes at most, so an end can be missing. */
+	/* A block's changes are limited, so an end can be missing. */
 	if (line->state < RESERVATION_RELEASED &&
 		!(state_reservation(
 			  reader->state, &bytes->reservation, &live) &&
@@ -277,7 +323,9 @@ static bool read_place(const struct log_reader *reader, struct log_list *list,
 		reader->archive, view_of(list->key, FLIGHT_KEY_BYTES));
 
 	if (value.size != sizeof(uint64_t))
-		return logged_flight_decode(line, value) == ERR_OK;
+		return logged_flight_decode(line, value) == ERR_OK &&
+		       line->height >= list->first &&
+		       line->height <= list->last;
 	return !has_moved(reader, list, place, big_get64(value.data)) &&
 	       make_line(reader, list, place, line, bytes);
 }

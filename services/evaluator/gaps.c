@@ -197,8 +197,8 @@ void gaps_add(struct archive *archive, const struct replay *before,
 	const struct replay *after)
 {
 	struct chain_tip last = chain_tip(after->chain);
-	uint64_t room =
-		(last.height - chain_tip(before->chain).height) * MOVES_MAX;
+	uint64_t room = (last.height - chain_tip(before->chain).height) *
+			ARCHIVED_MOVES_MAX;
 	struct archived_gap gap = {
 		.blocks = {.last = last.height, .until = (uint64_t)last.time},
 		.hash = last.hash,

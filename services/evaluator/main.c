@@ -32,7 +32,8 @@ static struct setting settings[] = {
 	{"fill", "BACKUP",
 		"do not answer queries, but fill the gaps of the history, and "
 		"exit. The blocks come from this directory of `perch-node "
-		"backup`, or else from the nodes. The exit code is 1 if a gap "
+		"backup`, from further ones that follow it, or else from the "
+		"nodes. The exit code is 1 if a gap "
 		"is left"},
 	{"log-level", "LEVEL",
 		"lowest level that is logged: debug, info (default), warn or "
@@ -53,11 +54,14 @@ static struct options options = {
 		"  perch-contract --config contract.conf\n"
 		"  perch-contract --genesis demo.zpl --key contract.key \\\n"
 		"      --data contract/ --request tcp://127.0.0.1:7100\n"
-		"  perch-contract --config contract.conf --fill /mnt/backup\n"
+		"  perch-contract --config contract.conf --fill "
+		"/mnt/backups/*\n"
 		"The passphrase of an encrypted key file is read from "
 		"PERCH_PASSPHRASE.\n",
 	.settings = settings,
 	.has_config = true,
+	.args_doc = "[BACKUP...]",
+	.args_max = OPTIONS_ARGS_MAX,
 };
 
 static bool may_connect(
@@ -218,6 +222,14 @@ static int run(struct evaluator *evaluator, int signal_fd)
 	return evaluator->alarm == ERR_OK ? 0 : ALARM_CODE;
 }
 
+static int fill(struct evaluator *evaluator, const char *first)
+{
+	const char *backups[1 + OPTIONS_ARGS_MAX] = {first};
+
+	memcpy(backups + 1, options.args, sizeof(options.args));
+	return !fill_gaps(evaluator, backups, 1 + options.arg_count);
+}
+
 int main(int argc, char **argv)
 {
 	static struct genesis genesis;
@@ -232,6 +244,9 @@ int main(int argc, char **argv)
 
 	/* A signal may end the filling at any moment. */
 	const char *backup = options_text(&options, "fill");
+	if (backup == NULL && options.arg_count > 0)
+		options_refuse(&options, "fill",
+			"is missing before the directories of backups");
 	int fd = backup == NULL ? signals_open() : -1;
 
 	evaluator.self = &pair;
@@ -254,7 +269,7 @@ int main(int argc, char **argv)
 		(backup != NULL || listen(&evaluator, why))) {
 		verifier_start(&evaluator.verifier, evaluator.bus);
 		code = backup == NULL ? run(&evaluator, fd)
-				      : !fill_gaps(&evaluator, backup);
+				      : fill(&evaluator, backup);
 	} else {
 		fprintf(stderr, "perch-contract: %s\n", why);
 	}

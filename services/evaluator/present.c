@@ -23,7 +23,6 @@ enum {
 	EVENTS_ROUND = 64,
 	WAIT_MS = 5,
 	AGAIN_MS = 1000,
-	HEAD_MS = 100, /* between queries for the nodes' oldest blocks */
 	ARCHIVE_MS = 30000,
 };
 
@@ -64,18 +63,13 @@ static void fail(struct present *present, const char *why)
 
 /* ---- the nodes' oldest blocks ---- */
 
-static void clear_heads(struct present *present)
-{
-	present->heads = 0;
-	memset(present->pruned, 0, sizeof(present->pruned));
-}
-
 /* Ask the next node for its newest height and its oldest block. */
 static void ask_head(struct present *present)
 {
 	const struct perch_network *network = perch_network_of(present->client);
 	uint64_t request;
-	perch_prefer(present->client, present->heads % network->node_count);
+	perch_prefer(
+		present->client, present->lacked.answers % network->node_count);
 	if (perch_ask_head(present->client, false, &request) == PERCH_OK)
 		present->ask_at = INT64_MAX;
 }
@@ -84,24 +78,8 @@ static void on_head(struct present *present, const struct perch_event *event)
 {
 	present->target = event->head->final_height;
 	present->ask_at = clock_monotonic() + HEAD_MS;
-	present->heads++;
-	present->pruned[event->node] = true;
-	if (event->head->first_height <= present->lacked)
-		clear_heads(present);
-}
-
-/* True if all nodes that answer have deleted the block `lacked`, and one of
- * them must be honest. */
-static bool is_deleted(struct present *present)
-{
-	const struct perch_network *network = perch_network_of(present->client);
-	size_t pruned = 0;
-	if (present->heads < network->node_count)
-		return false;
-	for (size_t i = 0; i < network->node_count; i++)
-		pruned += present->pruned[i];
-	clear_heads(present);
-	return pruned > network->liars || pruned == network->node_count;
+	lacked_note(&present->lacked, (size_t)event->node,
+		event->head->first_height);
 }
 
 /* ---- the download of a state ---- */
@@ -219,7 +197,7 @@ void present_open(struct evaluator *evaluator)
 	CHECK(err == ERR_OK); /* evaluator->replay has the same genesis */
 	present->is_needed = true;
 	present->target = UINT64_MAX;
-	present->lacked = height_of(&evaluator->replay) + 1;
+	present->lacked.height = height_of(&evaluator->replay) + 1;
 	present->archive_at = clock_monotonic() + ARCHIVE_MS;
 }
 
@@ -282,15 +260,15 @@ static void await_next_block(struct evaluator *evaluator)
 	struct present *present = &evaluator->present;
 	uint64_t next = height_of(&evaluator->replay) + 1;
 
-	if (present->lacked != next) {
-		present->lacked = next;
-		clear_heads(present);
+	if (present->lacked.height != next) {
+		present->lacked = (struct lacked_block){next};
 		return;
 	}
 	if (present->client == NULL || clock_monotonic() < present->ask_at)
 		return;
 
-	if (!is_deleted(present))
+	if (!lacked_is_lost(
+		    &present->lacked, perch_network_of(present->client)))
 		ask_head(present);
 	else if (present->since <= archive_height(evaluator->archive))
 		download_again(evaluator);

@@ -35,18 +35,35 @@ struct log_days {
 
 /* ---- cells ---- */
 
+/* Spreadsheets for Japanese also take the signs of full width. */
+static bool is_formula(const char *text)
+{
+	static const char *const signs[] = {
+		"=", "+", "-", "@", "＝", "＋", "－", "＠"};
+
+	text += strspn(text, " \"\t\r");
+	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++) {
+		if (strncmp(text, signs[i], strlen(signs[i])) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* A spreadsheet would compute a cell that begins like a formula, so an
- * apostrophe stands before that. */
+ * apostrophe stands before that. In many countries, a semicolon begins a cell,
+ * too. A port can report any text as an aircraft. */
 void wallet_print_cell(const char *text)
 {
 	bool quoted = strpbrk(text, ",\"\r\n") != NULL;
-	char first = text[strspn(text, " ")];
 
 	fputs(quoted ? "\"" : "", stdout);
-	if (first != '\0' && strchr("=+-@\t\r", first) != NULL)
-		putchar('\'');
-	for (; *text != '\0'; text++)
-		printf("%s%c", *text == '"' ? "\"" : "", *text);
+	for (const char *at = text; *at != '\0'; at++) {
+		if ((at == text || at[-1] == ';') && is_formula(at))
+			putchar('\'');
+		if (*at == '"')
+			putchar('"');
+		putchar(*at);
+	}
 	fputs(quoted ? "\"," : ",", stdout);
 }
 
@@ -96,12 +113,14 @@ static void print_ids(const struct perch_logged_flight *line)
 
 static void print_note(const struct perch_logged_flight *line)
 {
-	const char *words[] = {"diverted", "incursion", "incomplete"};
-	bool applies[] = {
+	const char *words[] = {"emergency", "go-around", "diverted",
+		"withdrawn", "incursion", "overstay", "incomplete"};
+	bool applies[] = {line->emergency, line->go_around,
 		line->has_reservation &&
 			(strcmp(line->port, line->planned_port) != 0 ||
 				strcmp(line->pad, line->planned_pad) != 0),
-		line->incursion, line->partial};
+		line->withdrawn, line->incursion, line->overstay,
+		line->partial};
 	const char *space = "";
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {

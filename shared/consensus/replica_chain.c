@@ -153,7 +153,7 @@ static struct moves *clear_moves(
 		reported->moves = NULL;
 
 	heights[slot] = height;
-	moves->count = moves->lost = 0;
+	moves->count = moves->lost = moves->more_max = 0;
 	return moves;
 }
 

@@ -53,6 +53,10 @@ struct moves {
 	size_t count;
 	size_t lost;
 	size_t due_count, dues_lost;
+	/* A reader that must lose no change gives room for the next ones. They
+	 * count as `lost`, too. */
+	struct move *more;
+	size_t more_max;
 	struct move items[MOVES_MAX];
 	struct due dues[DUES_MAX];
 };

@@ -80,11 +80,12 @@ void moves_add(const struct state *state, const struct reservation *after,
 	CHECK(move_allowed(from, after->state));
 	if (moves == NULL)
 		return;
-	if (moves->count == MOVES_MAX) {
-		moves->lost++;
+	if (moves->count == MOVES_MAX && moves->lost++ >= moves->more_max)
 		return;
-	}
-	struct move *move = &moves->items[moves->count++];
+
+	struct move *move = moves->count < MOVES_MAX
+				    ? &moves->items[moves->count++]
+				    : &moves->more[moves->lost - 1];
 	move->from = from;
 	move->to = after->state;
 	move->cause = cause->kind;

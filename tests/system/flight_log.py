@@ -36,12 +36,12 @@ def ids(lines):
     return [line["reservation"] for line in lines]
 
 
-def clear(operator, port, reservation, movement, on_pad):
+def clear(operator, port, reservation, movement, on_pad, length=20000):
     nonce = now_ms()
     until(lambda: operator.request(reservation, nonce) == "granted", 10, "ask")
     until(lambda: port.do(
         "op_clear", reservation=reservation, nonce=nonce, movement=movement,
-        until=now_ms() + 20000, pad_state=2 if on_pad else 1, on_pad=on_pad,
+        until=now_ms() + length, pad_state=2 if on_pad else 1, on_pad=on_pad,
         measured=now_ms())[0] == "granted", 10, "a clearance")
 
 
@@ -75,6 +75,11 @@ def diverted_flight_of_a_lent_aircraft(c, alice):
     landed = now_ms()
     do(naha, "op_landed", port="naha", pad="A", reservation=back,
        aircraft="JA001P", time=landed)
+    # Giving time back is no new plan.
+    rows = c.wallet_rows("alice", "history", back.hex())
+    line = flight_log(c, "alice")[-1]
+    do(alice, "op_amend", reservation=back, version=len(rows), pad="A",
+       start=ms(line["start"]), end=ms(line["end"]) - 1)
     do(naha, "op_vacated", port="naha", pad="A", time=landed + 1)
 
     first, second = flight_log(c, "alice")
@@ -85,7 +90,8 @@ def diverted_flight_of_a_lent_aircraft(c, alice):
            second)
     expect([second[key] for key in (
         "planned_port", "port", "note", "operator_name", "lent_by", "state")]
-        == ["kansai", "naha", "diverted", "alice", "bob", "released"], second)
+        == ["kansai", "naha", "go-around diverted", "alice", "bob",
+            "released"] and not first["note"], (first, second))
     expect(second["signer"] == c.public_key("naha"), second)
     for line in first, second:
         check_proofs(c, line)
@@ -96,12 +102,56 @@ def diverted_flight_of_a_lent_aircraft(c, alice):
     c.wallet("bob", "lend-aircraft", "JA001P", "--end")
     own = book(Signer(c, "bob"), "kansai", now_ms() + HOUR, aircraft="JA001P")
     do(haneda, "op_landed", port="haneda", pad="B", reservation=b"",
-       aircraft="JA001P", time=0)  # without a time
+       aircraft="ja-001p", time=0)  # without a time, and not in the one form
     lines = flight_log(c, "bob", "--aircraft", "ja001p")
     expect(ids(lines) == [out.hex(), back.hex(), "", own], lines)
     expect(lines[2]["note"] == "incursion" and
            ms(lines[2]["landed"]) >= landed, lines)
-    expect(ids(flight_log(c, "bob")) == [own], "the lender's own log")
+    expect(ids(flight_log(c, "bob")) == ["", own], "the lender's own log")
+
+
+def what_went_wrong(c):
+    """A flight that has ended well still shows what happened on the way."""
+    bob, kansai = Signer(c, "bob"), Signer(c, "kansai")
+
+    def line_of(reservation):
+        return next(line for line in flight_log(c, "bob")
+                    if line["reservation"] == reservation.hex())
+
+    def report(rule, reservation, aircraft):
+        do(kansai, rule, port="kansai", pad="A", reservation=reservation,
+           aircraft=aircraft, time=now_ms())
+
+    def vacate():
+        do(kansai, "op_vacated", port="kansai", pad="A", time=now_ms())
+
+    revoked = bob.reserve("kansai", "A", 1, 60, "SN1", 1)
+    clear(bob, kansai, revoked, 1, "SN1")
+    do(kansai, "op_revoke", reservation=revoked)
+    report("op_departed", revoked, "SN1")
+    vacate()
+    expect(line_of(revoked)["note"] == "withdrawn incursion", line_of(revoked))
+
+    late = bob.reserve("kansai", "A", 1, 5, "SN2", 2)
+    clear(bob, kansai, late, 2, "", 1500)
+    report("op_landed", late, "SN2")
+    until(lambda: line_of(late)["state"] == "overstay", 20, "the overstay")
+    landing = line_of(late)["transaction"]
+    do(bob, "op_declare_emergency", reservation=late, port="", pad="")
+    report("op_departed", late, "SN2")
+    vacate()
+    line = line_of(late)
+    expect(line["note"] == "emergency incursion overstay" and
+           line["state"] == "released" and line["transaction"] != landing, line)
+
+    # A port can report any text as an aircraft.
+    texts = {"x;=1+1": "x;'=1+1", "＝1+1": "'＝1+1"}
+    for text in texts:
+        report("op_landed", b"", text)
+    vacate()
+    shown = {line["aircraft"] for line in flight_log(c, "bob", "--port",
+                                                     "kansai")}
+    expect(shown >= set(texts.values()), shown)
 
 
 def local_days_and_pages(c, alice):
@@ -156,6 +206,7 @@ def flight_logs():
                offset=720 + minutes)
         alice = Signer(c, "alice")
         diverted_flight_of_a_lent_aircraft(c, alice)
+        what_went_wrong(c)
         replaced_key(c, local_days_and_pages(c, alice))
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """tests/system/gaps.py -- the nodes delete blocks that an evaluator, a
-controller, an observer and perch-web have not read. All go on, and a backup fills
-the gap.
+controller, an observer, perch-web and perch-airway have not read. All go on, and
+a backup fills the gap.
 
 A second evaluator is never off. After the filling, the first one must answer as
 that one does.
@@ -19,9 +19,11 @@ import urllib.error
 import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
+from airways import Caller, Service, flight  # noqa: E402
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from flight_logs import flight_log  # noqa: E402
 from pruning import LOG_BYTES, fill, keep_blocks  # noqa: E402
+from signer import Signer  # noqa: E402
 
 KEPT = 20
 CONTRACT = os.path.join(BIN, "perch-contract")
@@ -117,7 +119,7 @@ def refuse_backups(c, short, whole):
         file.seek(LOG_BYTES // 2)
         file.write(b"rot")
 
-    for path, cause in ((short, "is not in the backup"), (damaged, "damaged"),
+    for path, cause in ((short, "is in no backup"), (damaged, "damaged"),
                         (c.base + "/none", "cannot be opened")):
         code, text = fill_from(c, path)
         expect(code == 1 and cause in text and "is filled" not in text, text)
@@ -181,7 +183,7 @@ def an_evaluator_was_off():
                 c.script("restart", "contract")
                 until(lambda: "the blocks 1 to" in c.log("contract"), 30, "gap")
                 c.script("stop", "contract")
-            code, text = fill_from(c, whole)
+            code, text = fill_from(c, short, whole)
             expect(code == 0 and "has no gap" in text, text)
             c.script("restart", "contract")
             until(lambda: c.try_wallet("alice", "history")[0] == 0, 30, "up")
@@ -212,13 +214,19 @@ def readers_were_cut_off():
         c.wait_rows("naha", event="sure", sure=True)
         reserve(c, 2)
         until(lambda: get("http://%s/healthz" % address)[0] == 200, 30, "web")
+        airway = Service(c)
+        caller = Caller(airway, "alice")
+        up, down = flight("haneda", "kansai", 600)
+        [made] = caller.book(down)
 
-        paused = [c.pid("contract"), c.pid("naha"),
+        paused = [c.pid("contract"), c.pid("naha"), airway.process.pid,
                   c.processes["web"].pid, c.processes["blocks"].pid]
         try:
             for pid in paused:
                 os.kill(pid, signal.SIGSTOP)
             keep_blocks(c, KEPT)  # the restart drops what is on its way
+            Signer(c, "authority").do(
+                "op_cancel", reservation=bytes.fromhex(made.replace("-", "")))
             fill(c, LOG_BYTES + (LOG_BYTES >> 3))
         finally:
             for pid in paused:
@@ -234,6 +242,11 @@ def readers_were_cut_off():
         expect(get(url + "500")[0] == 410, "a deleted block")
         c.wait_rows("blocks", height=height)
         expect("no node that answers has block" in c.log("blocks"), "a word")
+
+        # The airway books no take-off whose landing has ended in the gap.
+        status, answer = Caller(airway, "alice").insist("POST", "/reserve",
+                                                        {"data": [up]})
+        expect(status == 409 and "lost its slot" in str(answer), answer)
 
 
 if __name__ == "__main__":

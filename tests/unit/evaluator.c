@@ -6,8 +6,13 @@
 #include "chain_fixture.h"
 #include "directory.h"
 
+#include <fcntl.h>
+#include <glob.h>
 #include <sys/resource.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
+
+#include <perch/client.h>
 
 #include "evaluator/evaluator.h"
 #include "store/block_log.h"
@@ -33,13 +38,14 @@ struct test_run {
 	struct evaluator evaluator;
 };
 
-static struct test_run *test_run_new(void)
+/* The run owns the genesis. */
+static struct test_run *test_run_of(struct genesis *genesis)
 {
 	struct test_run *t = calloc(1, sizeof(*t));
 	struct evaluator *evaluator = &t->evaluator;
 	char why[WHY_MAX];
 
-	t->genesis = genesis_new();
+	t->genesis = genesis;
 	chain_fixture_open(&t->maker, t->genesis, &state_limits_default);
 	directory_make(t->directory);
 	path_of(t->data, t->directory, "data");
@@ -52,6 +58,11 @@ static struct test_run *test_run_new(void)
 	assert_int_equal(err, ERR_OK);
 	verifier_start(&evaluator->verifier, evaluator->bus);
 	return t;
+}
+
+static struct test_run *test_run_new(void)
+{
+	return test_run_of(genesis_new());
 }
 
 static void test_run_free(struct test_run *t)
@@ -170,6 +181,19 @@ TEST(no_state_is_stored_after_an_alarm)
 	test_run_free(t);
 }
 
+/* Start an evaluator with this data again. */
+static enum err restart(struct test_run *t)
+{
+	struct evaluator *evaluator = &t->evaluator;
+	char why[WHY_MAX];
+
+	archive_close(&evaluator->archive);
+	replay_close(&evaluator->replay);
+	enum err err = archive_open(&evaluator->archive, t->data, why);
+	assert_int_equal(err, ERR_OK);
+	return execute_open(evaluator, why);
+}
+
 /* ---- gaps ---- */
 
 /* Make blocks that the evaluator misses, and append them to a backup. `late`:
@@ -245,6 +269,11 @@ static void expect_gaps(const struct test_run *t, const char *expected)
 	assert_string_equal(text, expected);
 }
 
+static bool fill(struct test_run *t, const char *backup)
+{
+	return fill_gaps(&t->evaluator, &backup, 1);
+}
+
 TEST(each_gap_is_named_and_another_history_fills_none)
 {
 	struct test_run *t = test_run_new();
@@ -265,7 +294,7 @@ TEST(each_gap_is_named_and_another_history_fills_none)
 	struct test_run *fork = test_run_new();
 	char forked[PATH_SIZE];
 	miss(fork, path_of(forked, fork->directory, "forked"), 6, 1, false);
-	assert_false(fill_gaps(&t->evaluator, forked));
+	assert_false(fill(t, forked));
 	expect_gaps(t, "1-3 5-6 ");
 	test_run_free(fork);
 	test_run_free(t);
@@ -281,10 +310,188 @@ TEST(a_backup_with_a_forged_transaction_fills_nothing)
 		assert_true(execute(t, false));
 		miss(t, path_of(backup, t->directory, "backup"), 3, 0, forged);
 		skip_to(t, backup);
-		assert_int_equal(fill_gaps(&t->evaluator, backup), !forged);
+		assert_int_equal(fill(t, backup), !forged);
 		expect_gaps(t, forged ? "2-4 " : "");
 		test_run_free(t);
 	}
+}
+
+/* A node's disk was replaced, so its backup goes on in a new directory. The old
+ * one also has blocks that a restore has undone. */
+TEST(two_backups_fill_one_gap)
+{
+	for (size_t first = 0; first <= 1; first++) {
+		struct test_run *t = test_run_new(), *lost = test_run_new();
+		char old[PATH_SIZE], new[PATH_SIZE], unused[PATH_SIZE];
+		const char *const backups[] = {old, new, old};
+
+		miss(lost, path_of(old, t->directory, "old"), 3, 0, false);
+		miss(lost, old, 4, 1, false);
+		miss(t, path_of(unused, t->directory, "unused"), 3, 0, false);
+		miss(t, path_of(new, t->directory, "new"), 3, 100, false);
+		skip_to(t, new);
+		expect_gaps(t, "1-6 ");
+
+		assert_true(fill_gaps(&t->evaluator, backups + first, 2));
+		expect_gaps(t, "");
+		test_run_free(lost);
+		test_run_free(t);
+	}
+}
+
+/* Two directories change places when a block has been read so many times. */
+static struct {
+	int reads;
+	size_t size;
+	uint8_t block[LOG_BLOCK_MAX];
+	char one[PATH_SIZE], other[PATH_SIZE];
+} swap;
+
+static void swap_files(void)
+{
+	glob_t one, other;
+
+	assert_int_equal(glob(swap.one, 0, NULL, &one), 0);
+	assert_int_equal(glob(swap.other, 0, NULL, &other), 0);
+	assert_int_equal(renameat2(AT_FDCWD, one.gl_pathv[0], AT_FDCWD,
+				 other.gl_pathv[0], RENAME_EXCHANGE),
+		0);
+	globfree(&one);
+	globfree(&other);
+}
+
+/* Replace libc's pread in this program. */
+ssize_t pread(int fd, void *to, size_t size, off_t offset)
+{
+	ssize_t got = syscall(SYS_pread64, fd, to, size, offset);
+
+	if (swap.reads > 0 && size == swap.size &&
+		memcmp(to, swap.block, size) == 0 && --swap.reads == 0)
+		swap_files();
+	return got;
+}
+
+/* A node that lies can sign blocks that no quorum has seen. If it also writes
+ * the backup, it can show them to the second pass only. The gap's last block is
+ * read for its time, and then by the first pass. */
+TEST(a_backup_that_changes_leaves_no_false_history)
+{
+	struct test_run *t = test_run_new(), *liar = test_run_new();
+	char honest[PATH_SIZE], forged[PATH_SIZE], copy[3 * PATH_SIZE];
+	struct block_log *log;
+	uint64_t bad;
+
+	miss(t, path_of(honest, t->directory, "honest"), 0, 0, false);
+	snprintf(copy, sizeof(copy), "cp -a %s %s", honest,
+		path_of(forged, t->directory, "forged"));
+	assert_int_equal(system(copy), 0);
+	miss(t, honest, SAVE_BLOCKS + 1, 0, false);
+	miss(liar, forged, SAVE_BLOCKS + 1, 1, false);
+	skip_to(t, honest);
+
+	assert_int_equal(block_log_open(&log, honest, &bad, copy), ERR_OK);
+	assert_int_equal(
+		block_log_read(log, SAVE_BLOCKS + 1, swap.block, &swap.size),
+		ERR_OK);
+	block_log_close(&log);
+	path_of(swap.one, honest, "log/*.log");
+	path_of(swap.other, forged, "log/*.log");
+	swap.reads = 2;
+	assert_false(fill(t, honest));
+	assert_int_equal(swap.reads, 0);
+
+	assert_true(signatures_wait(&t->evaluator));
+	assert_int_equal(restart(t), ERR_OK);
+	expect_gaps(t, "1-1001 ");
+	swap_files();
+	assert_true(fill(t, honest));
+	test_run_free(liar);
+	test_run_free(t);
+}
+
+/* Return after how many answers block 5 is given up, or 0 for never. `nodes`
+ * has a letter for each: p if it has deleted the block, h if it says that it
+ * has it. */
+static size_t answers_until_lost(const char *nodes, unsigned liars)
+{
+	struct perch_network network = {
+		.node_count = strlen(nodes), .liars = liars};
+	struct lacked_block lacked = {.height = 5};
+
+	for (size_t i = 0; i < 10000; i++) {
+		size_t node = i % network.node_count;
+
+		lacked_note(&lacked, node, nodes[node] == 'p' ? 6 : 5);
+		if (lacked_is_lost(&lacked, &network))
+			return i + 1;
+	}
+	return 0;
+}
+
+TEST(one_node_neither_makes_a_gap_nor_stops_the_history)
+{
+	assert_int_equal(answers_until_lost("pppp", 1), 4);
+	assert_int_equal(answers_until_lost("phhh", 1), 0);
+	assert_int_equal(answers_until_lost("hppp", 1), 600);
+}
+
+/* Let the evaluator execute the transactions in the pool, as one block. */
+static void execute_pool(struct test_run *t)
+{
+	assert_true(execute_block(&t->evaluator,
+		build(&t->maker, T0 + (time_ms)t->number, true).bytes));
+}
+
+/* One party must not push the changes of others out of the history. */
+TEST(the_history_has_all_changes_of_a_large_block)
+{
+	enum { FLIGHTS = 18 * 64 };
+	static struct id ids[FLIGHTS];
+	struct genesis *genesis = genesis_new();
+	struct history_entry entries[3];
+	uint8_t prefix[ARCHIVE_PREFIX_MAX];
+	bool more;
+
+	genesis->parties[0].quota = 3 * FLIGHTS;
+	struct test_run *t = test_run_of(genesis);
+	for (size_t i = 0; i < FLIGHTS; i += 32) {
+		start_tx(&t->builder, ALICE, ++t->number, T0 + MINUTE,
+			TX_MODE_ALL);
+		for (size_t k = 1; k <= 32; k++) {
+			time_ms at = T0 + HOUR + (time_ms)(i + k) * 5 * MINUTE;
+
+			add_reserve(&t->builder, "east", "c", at, at + MINUTE,
+				"", k, MOVEMENT_DEPARTURE);
+			add_reserve(&t->builder, "west", "b", at + MINUTE,
+				at + 2 * MINUTE, "", k, MOVEMENT_ARRIVAL);
+		}
+		assert_int_equal(
+			pool_put(&t->maker, &t->builder, ALICE, genesis),
+			ERR_OK);
+		execute_pool(t);
+		for (size_t k = 0; k < 32; k++)
+			ids[i + k] = t->maker.moves->items[2 * k].record.id;
+	}
+
+	for (size_t i = 0; i < FLIGHTS; i += 64) {
+		start_tx(&t->builder, ALICE, ++t->number, T0 + MINUTE,
+			TX_MODE_ALL);
+		for (size_t k = 0; k < 64; k++)
+			add_cancel(&t->builder, &ids[i + k]);
+		assert_int_equal(
+			pool_put(&t->maker, &t->builder, ALICE, genesis),
+			ERR_OK);
+	}
+	execute_pool(t);
+	assert_true(t->maker.moves->lost > 0);
+
+	for (size_t i = 0; i < FLIGHTS; i++)
+		assert_int_equal(archive_find(t->evaluator.archive,
+					 archive_prefix(prefix, 'r',
+						 view_of(&ids[i], ID_SIZE)),
+					 0, entries, 3, &more),
+			2);
+	test_run_free(t);
 }
 
 /* Archive three changes of ALICE's reservations: two at EAST, one at WEST. */
@@ -393,19 +600,6 @@ TEST(a_damaged_archive_is_made_again)
 			fail_msg("damage %d", damage);
 		test_run_free(t);
 	}
-}
-
-/* Start an evaluator with this data again. */
-static enum err restart(struct test_run *t)
-{
-	struct evaluator *evaluator = &t->evaluator;
-	char why[WHY_MAX];
-
-	archive_close(&evaluator->archive);
-	replay_close(&evaluator->replay);
-	enum err err = archive_open(&evaluator->archive, t->data, why);
-	assert_int_equal(err, ERR_OK);
-	return execute_open(evaluator, why);
 }
 
 TEST(a_damaged_state_is_made_again)
