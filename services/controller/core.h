@@ -202,6 +202,7 @@ struct core_reservation {
 	uint64_t unasked_nonce;
 	enum core_obstacle reported_obstacle;
 	uint64_t obstacle_nonce;
+	uint64_t absent_nonce; /* the request that an empty pad has answered */
 	bool dispute_reported;
 	/* An unreported take-off: the latest end that any of its clearances can
 	 * have had before a `revoke`. */

@@ -203,6 +203,26 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	core_weather_sent(core, &tx.weather);
 }
 
+/* Tell the ledger that the aircraft which asks to take off is not on its pad. A
+ * request without an answer would free its operator from the price. */
+static void report_absence(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	struct core_pad *pad = &core->pads[reservation->pad];
+	struct core_tx tx =
+		core_tx_of(CORE_TX_VACATED, reservation->pad, reservation);
+
+	if (r->terms_count == 0 || reservation->absent_nonce == r->nonce ||
+		pad->has_order || pad->has_flown ||
+		core_occupant(core, reservation->pad) != NULL)
+		return;
+
+	tx.time = pad->state.measured;
+	if (core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
+		reservation->absent_nonce = r->nonce;
+}
+
 /* Grant requests for clearances: the highest tier first, then the longest
  * waiting. */
 static void answer_requests(struct core *core, struct core_actions *out)
@@ -227,6 +247,8 @@ static void answer_requests(struct core *core, struct core_actions *out)
 		tried[best - core->reservations] = true;
 		obstacle = find_obstacle(core, best);
 		core_report_obstacle(best, best->pad, obstacle, out);
+		if (obstacle == OBSTACLE_NOT_THERE)
+			report_absence(core, best, out);
 		if (obstacle == OBSTACLE_NONE &&
 			!core_waits_for_weather(core, best))
 			try_clear(core, best, out);

@@ -142,7 +142,7 @@ static struct record_rate rate_of(const struct perch_rate *in)
 	return (struct record_rate){view_text(in->currency), in->price,
 		in->least, in->hourly, in->price_max, in->hourly_max,
 		(uint64_t)in->notice, (uint64_t)in->agreed, (uint64_t)in->start,
-		in->minutes, in->pad, in->formulas};
+		in->minutes, in->port, in->pad, in->formulas};
 }
 
 static void add_terms(struct record_terms *out, const struct perch_terms *in)
@@ -150,6 +150,7 @@ static void add_terms(struct record_terms *out, const struct perch_terms *in)
 	*out = (struct record_terms){
 		.rate_count = in->rate_count > 0,
 		.alternate_count = in->alternate_count > 0,
+		.booking_count = in->booking_count > 0,
 		.window = in->window,
 		.kind = in->kind,
 		.carried = in->carried,
@@ -171,6 +172,8 @@ static void add_terms(struct record_terms *out, const struct perch_terms *in)
 		out->rate[0] = rate_of(in->rate);
 	if (in->alternate_count > 0)
 		out->alternate[0] = rate_of(in->alternate);
+	if (in->booking_count > 0)
+		out->booking[0] = rate_of(in->booking);
 }
 
 /* Convert a reservation to the ledger's record, whose hash the proof has. */

@@ -277,8 +277,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 	struct block *body = &chain->body;
 	struct arena *arena = state_arena(chain->state);
 	arena_mark mark = arena_now(arena);
-	size_t move_count = moves != NULL ? moves->count : 0;
-	size_t move_lost = moves != NULL ? moves->lost : 0;
+	struct moves_mark listed = moves_now(moves);
 	struct tx_view tx;
 	struct view receipt;
 	struct record_seen seen;
@@ -311,10 +310,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 		return err == ERR_FULL ? BLOCK_FULL : REJECTED;
 	if (!fits(chain, 2 * ITEM_BYTES + bytes.size + receipt.size)) {
 		arena_rollback(arena, mark);
-		if (moves != NULL) {
-			moves->count = move_count;
-			moves->lost = move_lost;
-		}
+		moves_rollback(moves, listed);
 		return body->txs_count > 0 ? BLOCK_FULL : REJECTED;
 	}
 	body->txs[body->txs_count++] = store_item(chain, bytes);
@@ -482,8 +478,7 @@ static enum err connect_tx(
 enum err chain_connect(
 	struct chain *chain, const struct block_ref *block, struct moves *moves)
 {
-	size_t move_count = moves != NULL ? moves->count : 0;
-	size_t move_lost = moves != NULL ? moves->lost : 0;
+	struct moves_mark listed = moves_now(moves);
 	time_ms time = (time_ms)block->header.time;
 
 	enum err err = check_block(chain, block);
@@ -501,10 +496,7 @@ enum err chain_connect(
 	}
 	if (err != ERR_OK) {
 		undo(chain, chain->tip.height + 1);
-		if (moves != NULL) {
-			moves->count = move_count;
-			moves->lost = move_lost;
-		}
+		moves_rollback(moves, listed);
 		return err;
 	}
 	chain->tip = (struct chain_tip){

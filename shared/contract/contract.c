@@ -32,6 +32,7 @@ void contract_begin(
 	state->time = now;
 	state->freed_count = 0;
 	set_u32(state, &state->effort, 0);
+	set_u32(state, &state->lines, 0);
 	rules_begin(state);
 	pause_begin(state, before);
 	seen_sweep(state);
@@ -46,20 +47,15 @@ void contract_begin(
 /* A savepoint within a block, to which the state can be rolled back. */
 struct savepoint {
 	arena_mark mark;
-	size_t move_count, move_lost, due_count, dues_lost;
+	struct moves_mark listed;
 	bool member_free;
 };
 
 static struct savepoint savepoint_take(const struct op_context *context)
 {
-	const struct moves *moves = context->cause.moves;
-
 	return (struct savepoint){
 		.mark = arena_now(context->state->arena),
-		.move_count = moves != NULL ? moves->count : 0,
-		.move_lost = moves != NULL ? moves->lost : 0,
-		.due_count = moves != NULL ? moves->due_count : 0,
-		.dues_lost = moves != NULL ? moves->dues_lost : 0,
+		.listed = moves_now(context->cause.moves),
 		.member_free = *context->member_free,
 	};
 }
@@ -67,17 +63,10 @@ static struct savepoint savepoint_take(const struct op_context *context)
 static void savepoint_restore(
 	struct op_context *context, const struct savepoint *savepoint)
 {
-	struct moves *moves = context->cause.moves;
-
 	arena_rollback(context->state->arena, savepoint->mark);
 	*context->member_free = savepoint->member_free;
 	context->state->freed_count = 0;
-	if (moves != NULL) {
-		moves->count = savepoint->move_count;
-		moves->lost = savepoint->move_lost;
-		moves->due_count = savepoint->due_count;
-		moves->dues_lost = savepoint->dues_lost;
-	}
+	moves_rollback(context->cause.moves, savepoint->listed);
 }
 
 /* Return the role in which the signer acts. The genesis registers its nodes as
@@ -130,7 +119,12 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 		freed.kind = 0;
 		waiting_serve(context->state, &freed, true);
 	}
-	return code;
+	if (code != REFUSAL_GRANTED || context->state->lines <= DUES_MAX)
+		return code;
+
+	/* No statement could list all lines of this operation. */
+	context->details_size = 0;
+	return REFUSAL_FULL;
 }
 
 /* Write the receipt of one operation. Returns the unused part of `scratch`. */
@@ -232,7 +226,7 @@ static bool lacks_setting(
 
 /* Store a transaction as executed. EXPIRED: its time limit is past or too far
  * ahead. FULL: the table of transactions, or the wallet's share of it, is
- * full. */
+ * full, or the block has little room for lines of statements. */
 static enum refusal record_executed(
 	struct state *state, const struct tx_view *tx, uint16_t tx_index)
 {
@@ -248,6 +242,8 @@ static enum refusal record_executed(
 
 	if (until <= state->time || until - state->time > TX_VALID_MS_MAX)
 		return REFUSAL_EXPIRED;
+	if (state->lines > DUES_MAX / 2)
+		return REFUSAL_FULL;
 	return !state_share_is_used(state, &record.wallet, 0) &&
 			       seen_put(state, &record)
 		       ? REFUSAL_GRANTED

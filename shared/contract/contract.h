@@ -46,8 +46,9 @@ struct move {
 };
 
 /* All changes of reservations' states in a block, in order. Those beyond
- * MOVES_MAX are counted, not stored. The same holds for the block's lines of
- * statements, which contract_begin empties. */
+ * MOVES_MAX are counted, not stored. contract_begin empties the lines of
+ * statements. A block with more than half of DUES_MAX takes no further
+ * transaction, and an operation that would exceed DUES_MAX is refused. */
 enum { MOVES_MAX = 2048, DUES_MAX = 8192 };
 struct moves {
 	size_t count;
@@ -60,6 +61,13 @@ struct moves {
 	struct move items[MOVES_MAX];
 	struct due dues[DUES_MAX];
 };
+
+/* A mark lets `moves`, which may be NULL, be rolled back with the state. */
+struct moves_mark {
+	size_t count, lost, due_count, dues_lost;
+};
+struct moves_mark moves_now(const struct moves *moves);
+void moves_rollback(struct moves *moves, struct moves_mark mark);
 
 /*
  * Start a block at block time `now`, which is later than state_time_floor

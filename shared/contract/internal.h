@@ -176,6 +176,7 @@ struct state {
 	struct tree waiting_tree; /* hashes of the ports' waiting lists */
 	uint32_t waiting_count;
 	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
+	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
 	size_t rules_work; /* policy_check.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */
 	/* Ports with windows freed since waiting lists were served. */

@@ -101,5 +101,24 @@ void moves_add(const struct state *state, const struct reservation *after,
 	at = copy_text(at, &move->record.commitment);
 	at = copy_text(at, &move->record.terms[0].rate[0].currency);
 	at = copy_text(at, &move->record.terms[0].alternate[0].currency);
+	at = copy_text(at, &move->record.terms[0].booking[0].currency);
 	CHECK(at <= move->storage + sizeof(move->storage));
+}
+
+struct moves_mark moves_now(const struct moves *moves)
+{
+	if (moves == NULL)
+		return (struct moves_mark){.count = 0};
+	return (struct moves_mark){
+		moves->count, moves->lost, moves->due_count, moves->dues_lost};
+}
+
+void moves_rollback(struct moves *moves, struct moves_mark mark)
+{
+	if (moves == NULL)
+		return;
+	moves->count = mark.count;
+	moves->lost = mark.lost;
+	moves->due_count = mark.due_count;
+	moves->dues_lost = mark.dues_lost;
 }

@@ -132,14 +132,6 @@ static uint32_t declare_flying(
 	return index;
 }
 
-static void count_emergency(struct op_context *context)
-{
-	struct party *party = state_party_at(context->state, context->party);
-
-	set_u32(context->state, &party->emergencies, party->emergencies + 1);
-	mark_party(context->state, context->party);
-}
-
 enum refusal op_declare_emergency_apply(
 	struct op_context *context, const struct op_declare_emergency *op)
 {
@@ -160,7 +152,7 @@ enum refusal op_declare_emergency_apply(
 		context, index, op->port.size > 0 ? &wanted : NULL);
 	if (index == TABLE_NONE)
 		return REFUSAL_GROUNDED;
-	count_emergency(context);
+	party_count_emergency(state, context->party);
 	window_write_grant(context, index);
 	return REFUSAL_GRANTED;
 }

@@ -55,7 +55,7 @@ static enum refusal admit_extension(
 }
 
 /* The terms price the added time. An aircraft in the air gets it in any case,
- * and pays what its operator has signed at most. */
+ * and pays what its operator has signed at most, now or by the hour. */
 static enum refusal agree(
 	struct op_context *context, uint32_t index, const struct op_extend *op)
 {
@@ -63,11 +63,12 @@ static enum refusal agree(
 	const struct reservation *self = reservation_at(state, index);
 	const struct bid bid = {op->price_max, 0, op->currency};
 	struct window whole = window_of(self);
+	bool is_in_air = (self->flags & FLAG_AIRBORNE) != 0;
 	struct deal deal;
 
 	whole.end = (time_ms)op->end;
-	deal_extend(state, index, whole.end, &bid, &deal);
-	if (deal.is_too_dear && (self->flags & FLAG_AIRBORNE) == 0)
+	deal_extend(state, index, whole.end, &bid, is_in_air, &deal);
+	if (deal.is_too_dear && !is_in_air)
 		return deal_refuse(context, &deal, &whole);
 
 	/* An excuse covers the added time only while a request is open. */

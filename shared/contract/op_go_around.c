@@ -168,7 +168,10 @@ enum refusal op_go_around_apply(
 	struct bid bid = {op->price_max, op->hourly_max, op->currency};
 	bool is_own = self->party == context->party;
 	context->cause.bid = is_own ? &bid : NULL;
-	(is_own ? terms_note_backing : terms_note_hindrance)(state, index);
+	if (is_own)
+		terms_note_backing(state, index);
+	else if (!landing_was_missed(self, context->now))
+		terms_note_hindrance(state, index);
 
 	/* A port with bad weather first offers an alternate that has none. */
 	bool has_moved = (delayed && take_alternate(context, index, true)) ||

@@ -103,6 +103,7 @@ enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
 	if (reservation_at(state, other)->aircraft.size == 0)
 		reservation_set_aircraft(state, other,
 			name_view(&reservation_at(state, named)->aircraft));
+	terms_note_void(state, landing);
 	flight_pair(state, departure, landing);
 	set_movement(context, departure, MOVEMENT_DEPARTURE);
 	set_movement(context, landing, MOVEMENT_ARRIVAL);

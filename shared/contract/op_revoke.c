@@ -23,7 +23,8 @@ enum refusal op_revoke_apply(
 		!key_equal(&state->ports[self->port].controller, &signer->key))
 		return REFUSAL_NOT_CONTROLLER;
 
-	terms_note_hindrance(state, index);
+	if (!landing_was_missed(self, context->now))
+		terms_note_hindrance(state, index);
 	if (self->state == RESERVATION_CLEARED)
 		flight_withdraw_clearance(state, index, &context->cause);
 	else if (landing_is_overdue(state, self))

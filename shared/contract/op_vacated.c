@@ -46,6 +46,10 @@ enum refusal op_vacated_apply(
 		return code;
 	const struct pad *pad =
 		&state->ports[fact.where.port].pads[fact.where.pad];
+
+	/* A report that frees nothing answers the requests to take off. */
+	if (pad->occupants == 0 && !pad->blocked)
+		terms_note_empty(state, &fact.where, (time_ms)op->time);
 	while (pad->occupants > 0) {
 		uint32_t index = first_on_pad(state, &fact.where);
 		const struct reservation *self = reservation_at(state, index);

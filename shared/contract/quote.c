@@ -27,13 +27,13 @@ static struct detail_quote quote_of(const struct state *state,
 		quote.hourly = terms->rate[0].hourly;
 		quote.notice = terms->rate[0].notice;
 	}
-	if (terms->alternate_count > 0) {
+	if (terms->alternate_count > 0 && terms->kind == DUE_BOOKED) {
 		quote.alternate_price = terms->alternate[0].price;
 		quote.alternate_hourly = terms->alternate[0].hourly;
 		quote.alternate_currency = terms->alternate[0].currency;
-		if (terms->alternate[0].notice > quote.notice)
-			quote.notice = terms->alternate[0].notice;
 	}
+	if (deal->notice > quote.notice)
+		quote.notice = deal->notice;
 	return quote;
 }
 
@@ -87,6 +87,8 @@ void deal_close(struct state *state, uint32_t index, const struct deal *deal,
 	if (!self->has_terms && terms->rate_count + terms->alternate_count == 0)
 		return;
 
+	if (deal->is_too_dear && cause->kind != OP_DECLARE_EMERGENCY)
+		party_count_emergency(state, self->party);
 	if (deal->leaves)
 		terms_list(state, index, &deal->left, &left, deal->reason, to,
 			cause);
@@ -220,7 +222,8 @@ static enum refusal extend(struct question *q, const struct op_extend *op)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	enum refusal code = set_times(q, (uint64_t)q->window.start, op->end);
 	if (code == REFUSAL_GRANTED)
-		deal_extend(q->state, index, q->window.end, any, &q->deal);
+		deal_extend(
+			q->state, index, q->window.end, any, false, &q->deal);
 	return code;
 }
 

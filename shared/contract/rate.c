@@ -85,6 +85,22 @@ static uint64_t hash_formulas(struct policy_check *check)
 	return big_get64(hash.bytes) >> 11 | 1;
 }
 
+uint64_t rate_port(const struct state *state, uint32_t port)
+{
+	struct hasher hasher;
+
+	hash_start(&hasher);
+	hash_add(&hasher, name_view(&state->ports[port].name));
+
+	struct hash hash = hash_end(&hasher);
+	return big_get64(hash.bytes) >> 11;
+}
+
+uint64_t rate_for_time(uint64_t hourly, uint64_t length)
+{
+	return amount_min((hourly * minutes_of(length) + 59) / 60, PRICE_ANY);
+}
+
 bool rate_make(const struct state *state, const struct application *application,
 	time_ms now, struct record_rate *out, size_t *count)
 {
@@ -117,6 +133,7 @@ bool rate_make(const struct state *state, const struct application *application,
 			.agreed = (uint64_t)now,
 			.start = (uint64_t)window->start,
 			.minutes = minutes,
+			.port = rate_port(state, window->port),
 			.pad = window->pad,
 			.formulas = hash_formulas(&check),
 		};

@@ -670,6 +670,9 @@ void aircraft_void_requests(
 
 		if (self->asked == 0 || self->port != port)
 			continue;
+		/* A port must not escape a request in the window this way. */
+		if (state->time < self->start)
+			terms_note_void(state, at);
 		table_touch(&state->reservations, at);
 		self->asked = 0;
 		mark_reservation(state, self);

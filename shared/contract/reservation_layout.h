@@ -74,7 +74,7 @@ _Static_assert(sizeof(struct reservation) == 192, "three lines of a cache");
 /* The terms of a reservation. The record's texts point into `currencies`. */
 struct stored_terms {
 	struct record_terms record;
-	uint8_t currencies[2][RECORD_RATE_CURRENCY_BYTES_MAX];
+	uint8_t currencies[3][RECORD_RATE_CURRENCY_BYTES_MAX];
 };
 
 /* An entry in the heap of deadlines: the time, and the reservation's index. */

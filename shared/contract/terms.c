@@ -26,10 +26,12 @@ void terms_store(
 	struct reservation *self = reservation_at(state, index);
 	struct stored_terms *stored = &state->terms[index];
 	struct stored_terms copy = {.record = *terms};
-	struct record_rate *rates[] = {copy.record.rate, copy.record.alternate};
-	const size_t counts[] = {terms->rate_count, terms->alternate_count};
+	struct record_rate *rates[] = {
+		copy.record.rate, copy.record.alternate, copy.record.booking};
+	const size_t counts[] = {terms->rate_count, terms->alternate_count,
+		terms->booking_count};
 
-	for (size_t i = 0; i < 2; i++) {
+	for (size_t i = 0; i < 3; i++) {
 		struct view *currency = &rates[i]->currency;
 
 		if (counts[i] == 0)
@@ -57,8 +59,10 @@ static void copy_text(char *out, struct view text)
 		memcpy(out, text.data, text.size);
 }
 
-static void add_line(struct moves *moves, const struct due *line)
+static void add_line(
+	struct state *state, struct moves *moves, const struct due *line)
 {
+	set_u32(state, &state->lines, state->lines + 1);
 	if (moves == NULL)
 		return;
 	if (moves->due_count == DUES_MAX)
@@ -98,7 +102,7 @@ static struct due first_line(const struct state *state, uint32_t index,
 	return line;
 }
 
-void terms_list(const struct state *state, uint32_t index,
+void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,
 	const struct cause *cause)
@@ -108,7 +112,7 @@ void terms_list(const struct state *state, uint32_t index,
 
 	struct due line = first_line(state, index, terms, window, to, cause);
 	line.reason = reason;
-	add_line(cause->moves, &line);
+	add_line(state, cause->moves, &line);
 	if (!terms->extended)
 		return;
 
@@ -117,11 +121,11 @@ void terms_list(const struct state *state, uint32_t index,
 	line.until = (time_ms)terms->until;
 	line.amount = terms->added;
 	line.limit = terms->added_limit;
-	add_line(cause->moves, &line);
+	add_line(state, cause->moves, &line);
 }
 
 /* An overstay costs what `extend` would have, up to the signed rate. */
-static void list_overstay(const struct state *state, uint32_t index,
+static void list_overstay(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct cause *cause)
 {
 	const struct record_rate *rate = terms->rate;
@@ -129,23 +133,23 @@ static void list_overstay(const struct state *state, uint32_t index,
 	struct due line = first_line(
 		state, index, terms, &window, RESERVATION_RELEASED, cause);
 
-	line.from = (time_ms)terms->until;
+	/* An aircraft that lands after its window was not there before. */
+	line.from = (time_ms)(terms->claimed > terms->until ? terms->claimed
+							    : terms->until);
 	line.until = earlier_of(line.from + OVERSTAY_MS_MAX,
 		terms->gone != 0 ? (time_ms)terms->gone : state->time);
 	if (line.until <= line.from)
 		return;
 
 	uint64_t length = (uint64_t)(line.until - line.from);
-	uint64_t minutes = (length + LOCAL_MINUTE_MS - 1) / LOCAL_MINUTE_MS;
 	line.kind = DUE_OVERSTAY;
 	line.reason = DUE_USED;
-	line.limit =
-		amount_min((rate->hourly_max * minutes + 59) / 60, PRICE_ANY);
+	line.limit = rate_for_time(rate->hourly_max, length);
 	line.amount = amount_min(line.limit,
 		rate_cost(state, index, window.port, rate,
-			terms->carried + (uint64_t)(line.from - window.start),
+			terms->carried + terms->until - (uint64_t)window.start,
 			length));
-	add_line(cause->moves, &line);
+	add_line(state, cause->moves, &line);
 }
 
 /* ---- settling ---- */
@@ -266,8 +270,11 @@ enum due_reason terms_leave(const struct state *state, uint32_t index,
 	struct record_terms *terms, const struct window *next, time_ms now,
 	bool is_own)
 {
-	return is_own ? give_back(state, index, terms, next, now)
-		      : waive(state, index, terms, now, DUE_TAKEN_AWAY);
+	const struct reservation *self = reservation_at(state, index);
+
+	return is_own || landing_was_missed(self, now)
+		       ? give_back(state, index, terms, next, now)
+		       : waive(state, index, terms, now, DUE_TAKEN_AWAY);
 }
 
 /* True if the aircraft has moved with this reservation, as its port says. */

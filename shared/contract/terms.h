@@ -24,6 +24,11 @@ static inline uint64_t amount_min(uint64_t a, uint64_t b)
 
 /* ---- rate.c: the price of a window, and of other lengths ---- */
 
+/* Return the number by which a rate names this port. A port's index would
+ * differ on a node that started from a snapshot. */
+uint64_t rate_port(const struct state *state, uint32_t port);
+/* Return the price of `length` ms at an hourly price, by the minute. */
+uint64_t rate_for_time(uint64_t hourly, uint64_t length);
 /* Evaluate the port's prices for an application at the time `now`, and set all
  * of `out` but the signed limits. *count is 0 if no price applies, or else 1.
  * False: a price has no value. */
@@ -43,13 +48,20 @@ void terms_store(
 	struct state *state, uint32_t index, const struct record_terms *terms);
 /* Add the lines of a window to the cause's moves. `to`: the reservation's state
  * after the change. */
-void terms_list(const struct state *state, uint32_t index,
+void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,
 	const struct cause *cause);
 /* Let the terms pay for no time after `until`. */
 void terms_cut(const struct state *state, uint32_t index,
 	struct record_terms *terms, time_ms until);
+/* True if an aircraft in the air has let its window pass. Nobody can take that
+ * window away any more. */
+static inline bool landing_was_missed(
+	const struct reservation *self, time_ms now)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 && self->end <= now;
+}
 /* Reduce the terms to what stays due if the reservation leaves its window for
  * `next` at the time `now`. `is_own`: the operator does that. */
 enum due_reason terms_leave(const struct state *state, uint32_t index,
@@ -65,6 +77,11 @@ void terms_end(struct state *state, uint32_t index, enum reservation_state to,
 void terms_note_request(struct state *state, uint32_t index);
 /* The port gives one until this time. */
 void terms_note_clearance(struct state *state, uint32_t index, time_ms until);
+/* The port has measured this pad empty at `time`, so nothing can take off. */
+void terms_note_empty(
+	struct state *state, const struct window *where, time_ms time);
+/* The port can no longer answer the open request, and is not to blame. */
+void terms_note_void(struct state *state, uint32_t index);
 /* The port withdraws a clearance or a window. */
 void terms_note_hindrance(struct state *state, uint32_t index);
 /* The operator has said that the aircraft moves. */
@@ -88,6 +105,7 @@ struct deal {
 	bool leaves;              /* the reservation leaves its window */
 	bool is_too_dear;         /* for the bids */
 	uint64_t price;           /* for the receipt */
+	uint64_t notice; /* the longest that a port of a new booking asks for */
 };
 
 /* Plan a new agreement for an application and for its alternate, whose port may
@@ -99,8 +117,9 @@ bool deal_book(const struct state *state, const struct application *application,
 bool deal_amend(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid bids[2], time_ms now,
 	struct deal *out);
+/* `is_needed`: the aircraft is in the air, so no price refuses the time. */
 void deal_extend(const struct state *state, uint32_t index, time_ms end,
-	const struct bid *bid, struct deal *out);
+	const struct bid *bid, bool is_needed, struct deal *out);
 /* Plan a go-around, a diversion or an emergency, which no price may refuse.
  * `bid` NULL: the operator has signed nothing for it. */
 void deal_move(const struct state *state, uint32_t index,
@@ -118,7 +137,8 @@ enum refusal deal_refuse_unknown(struct op_context *context,
 	const struct application *application, const struct window *alternate);
 /* Put the price of a deal into the context, for the receipt. */
 void deal_report(struct op_context *context, uint32_t index, uint64_t price);
-/* Carry out a deal, before the reservation gets this window and state. */
+/* Carry out a deal, before the reservation gets this window and state. One that
+ * is too dear counts as an emergency of its operator. */
 void deal_close(struct state *state, uint32_t index, const struct deal *deal,
 	const struct window *window, enum reservation_state to,
 	const struct cause *cause);

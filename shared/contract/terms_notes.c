@@ -5,9 +5,12 @@
  */
 #include "contract/terms.h"
 
+#include "contract/flight.h"
+
 enum {
 	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
 	CLEARANCE_MS_MIN = 5000,   /* no aircraft can use a shorter one */
+	REPLACE_MS = 15 * 1000, /* a port's `clear` can be on its way so long */
 };
 
 static bool has_terms(const struct state *state, uint32_t index)
@@ -24,6 +27,85 @@ static bool flight_has_terms(const struct state *state, uint32_t index)
 		       reservation_half(state, reservation_at(state, index)));
 }
 
+/* True if an aircraft of the operator is on the pad, and is in the way. */
+static bool blocks_itself(
+	const struct state *state, const struct reservation *self)
+{
+	const struct group *group = group_of(state, self->port, self->pad);
+
+	if (state->ports[self->port].pads[self->pad].occupants == 0)
+		return false;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *one =
+			reservation_at(state, group_at(state, group, i));
+
+		if (one->pad == self->pad && one->party == self->party &&
+			reservation_on_pad(one) &&
+			(self->movement == MOVEMENT_ARRIVAL ||
+				!view_equal(name_view(&one->aircraft),
+					name_view(&self->aircraft))))
+			return true;
+	}
+	return false;
+}
+
+/* False if the operator has itself made a clearance impossible: the landing's
+ * take-off is still ahead, the take-off's landing is only held, or its own
+ * aircraft is on the pad. */
+static bool can_be_cleared(
+	const struct state *state, const struct reservation *self)
+{
+	if (self->movement == MOVEMENT_ARRIVAL && self->paired &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return false;
+
+	uint32_t landing = self->movement == MOVEMENT_DEPARTURE
+				   ? flight_destination(state, self)
+				   : TABLE_NONE;
+	return (landing == TABLE_NONE ||
+		       reservation_at(state, landing)->state !=
+			       RESERVATION_HELD) &&
+	       !blocks_itself(state, self);
+}
+
+/* True if the port still has time to answer a request. */
+static bool is_pending(const struct state *state, uint32_t index)
+{
+	return has_terms(state, index) &&
+	       (time_ms)state->terms[index].record.overdue > state->time;
+}
+
+/* One report can void many requests, so this saves only 16 bytes for an undo.
+ */
+void terms_note_void(struct state *state, uint32_t index)
+{
+	struct record_terms *terms = &state->terms[index].record;
+
+	if (!is_pending(state, index))
+		return;
+	arena_touch(state->arena, &terms->asked, sizeof(terms->asked));
+	arena_touch(state->arena, &terms->overdue, sizeof(terms->overdue));
+	terms->asked = terms->overdue = 0;
+	mark_reservation(state, reservation_at(state, index));
+}
+
+void terms_note_empty(
+	struct state *state, const struct window *where, time_ms time)
+{
+	const struct group *group = group_of(state, where->port, where->pad);
+
+	for (uint32_t i = 0; i < group->count; i++) {
+		uint32_t index = group_at(state, group, i);
+		const struct reservation *one = reservation_at(state, index);
+
+		if (one->start > earlier_of(time, state->time))
+			return;
+		if (one->pad == where->pad &&
+			one->movement == MOVEMENT_DEPARTURE)
+			terms_note_void(state, index);
+	}
+}
+
 void terms_note_request(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
@@ -31,6 +113,13 @@ void terms_note_request(struct state *state, uint32_t index)
 
 	if (!flight_has_terms(state, index))
 		return;
+
+	/* A `clear` names its request, so an operator could outrun the port
+	 * with new ones. */
+	time_ms open_since =
+		self->asked > self->start ? self->asked : self->start;
+	if (self->asked != 0 && state->time < open_since + REPLACE_MS)
+		terms_note_void(state, index);
 
 	time_ms span = self->end - self->start;
 	time_ms no_show = state->ports[self->port].no_show;
@@ -40,12 +129,10 @@ void terms_note_request(struct state *state, uint32_t index)
 		(state->time > self->start ? state->time : self->start) +
 		(span / 2 < ANSWER_MS ? span / 2 : ANSWER_MS);
 
-	/* No port can clear a landing whose take-off is still ahead. */
-	bool can_clear = is_in_air || !self->paired ||
-			 self->movement != MOVEMENT_ARRIVAL;
 	struct record_terms terms = terms_of(state, index);
 	terms.backed = 1;
-	if (terms.overdue == 0 && can_clear && overdue <= self->start + span) {
+	if (terms.overdue == 0 && overdue <= self->start + span &&
+		can_be_cleared(state, self)) {
 		terms.asked = (uint64_t)state->time;
 		terms.overdue = (uint64_t)overdue;
 	}

@@ -20,6 +20,14 @@ bool is_name(struct view text)
 	return true;
 }
 
+void party_count_emergency(struct state *state, uint32_t index)
+{
+	struct party *party = state_party_at(state, index);
+
+	set_u32(state, &party->emergencies, party->emergencies + 1);
+	mark_party(state, index);
+}
+
 bool effort_spend(struct state *state)
 {
 	if (state->effort >= EFFORT_MAX || state->rules_work >= TX_WORK_MAX)

@@ -12,6 +12,7 @@
 
 /* True if text has only characters that names may have: [a-zA-Z0-9_-]. */
 bool is_name(struct view text);
+void party_count_emergency(struct state *state, uint32_t index);
 /* Count one expensive step. False: this block has reached EFFORT_MAX, or this
  * transaction TX_WORK_MAX. */
 bool effort_spend(struct state *state);

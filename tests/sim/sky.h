@@ -91,7 +91,8 @@ struct sky_account {
 	struct sky_tariff tariff; /* at the booking */
 	time_ms start, end;       /* as booked */
 	uint64_t left;            /* signed, and not charged yet */
-	uint64_t hourly;
+	uint64_t price, hourly;   /* the higher ones of booking and alternate */
+	char port[33];            /* named in its last line */
 	bool is_changed, is_open;
 };
 

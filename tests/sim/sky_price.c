@@ -131,6 +131,7 @@ static void open_account(struct sky *sky, const struct id *id,
 		.start = (time_ms)op->start,
 		.end = (time_ms)op->end,
 		.left = op->price_max + op->alternate_price_max,
+		.price = larger(op->price_max, op->alternate_price_max),
 		.hourly = larger(op->hourly_max, op->alternate_hourly_max),
 	};
 }
@@ -147,6 +148,8 @@ static void note_change(
 		op_amend_decode(&amend, op->body) == ERR_OK) {
 		account->left = larger(has_left ? 0 : account->left,
 			amend.price_max + amend.alternate_price_max);
+		account->price = larger(has_left ? 0 : account->price,
+			larger(amend.price_max, amend.alternate_price_max));
 		account->hourly =
 			larger(amend.hourly_max, amend.alternate_hourly_max);
 		account->is_changed = true;
@@ -180,6 +183,31 @@ static uint64_t blocked_cost(
 	return sum;
 }
 
+/* Return what the signed hourly rate permits for this time. */
+static uint64_t hourly_limit(
+	const struct sky_account *account, const struct due *line)
+{
+	uint64_t minutes =
+		(uint64_t)(line->until - line->from) / SKY_MINUTE_MS + 1;
+
+	return (account->hourly * minutes + 59) / 60;
+}
+
+/* The booking signs for a window that its operator takes in the air: the price
+ * for one at another port, and the hourly rate for the time. */
+static void note_move(struct sky_account *account, const struct due *line)
+{
+	bool is_own = line->cause == OP_GO_AROUND ||
+		      line->cause == OP_DECLARE_EMERGENCY;
+
+	if (line->reason == DUE_OPEN && is_own) {
+		account->left += hourly_limit(account, line);
+		if (strcmp(line->port, account->port) != 0)
+			account->left += account->price;
+	}
+	memcpy(account->port, line->port, sizeof(account->port));
+}
+
 /* A line of the first window is exact if its operator has ended that, by using
  * it, by staying away or by a `cancel`. Any other one has that as its bound. */
 static void check_line(
@@ -191,10 +219,8 @@ static void check_line(
 		line->reason == DUE_NO_SHOW || line->reason == DUE_USED ||
 		(line->reason == DUE_GIVEN_BACK && line->cause == OP_CANCEL);
 	uint64_t cost = blocked_cost(account, line, state_time(sky->state));
-	uint64_t minutes =
-		(uint64_t)(line->until - line->from) / SKY_MINUTE_MS + 1;
 	uint64_t signed_price = line->kind == DUE_OVERSTAY
-					? (account->hourly * minutes + 59) / 60
+					? hourly_limit(account, line)
 					: account->left;
 
 	if (line->amount > signed_price ||
@@ -223,6 +249,7 @@ void sky_read_lines(struct sky *sky, const struct moves *moves)
 			account->is_open = line->reason == DUE_OPEN;
 		if (line->reason != DUE_OPEN)
 			check_line(sky, account, line);
+		note_move(account, line);
 	}
 }
 

@@ -1,6 +1,8 @@
 /* tests/support/naive_bill.c -- the naive contract (naive.h): what is due for a
  * window that is left.
  */
+#include <string.h>
+
 #include "gen/table.h"
 #include "support/naive.h"
 
@@ -89,9 +91,11 @@ static time_ms given_back(struct naive *naive, const struct naive_entry *entry,
 bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next)
 {
-	time_ms until = key_equal(&naive->actor, &entry->owner)
-				? given_back(naive, entry, next, naive->now)
-				: 0;
+	time_ms until =
+		key_equal(&naive->actor, &entry->owner) ||
+				(entry->airborne && entry->end <= naive->now)
+			? given_back(naive, entry, next, naive->now)
+			: 0;
 
 	bill(naive, entry, until);
 	return until != 0;
@@ -99,7 +103,9 @@ bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 
 static void bill_overstay(struct naive *naive, const struct naive_entry *entry)
 {
-	time_ms from = entry->terms.parts[1].until;
+	time_ms paid = entry->terms.parts[1].until;
+	time_ms from =
+		paid > entry->terms.claimed ? paid : entry->terms.claimed;
 	time_ms until = entry->terms.gone != 0 ? entry->terms.gone : naive->now;
 
 	if (until > from + 4 * HOUR)
@@ -109,7 +115,7 @@ static void bill_overstay(struct naive *naive, const struct naive_entry *entry)
 
 	uint64_t minutes = (uint64_t)((until - from + MINUTE - 1) / MINUTE);
 	uint64_t limit = (entry->terms.rate.hourly_max * minutes + 59) / 60;
-	uint64_t cost = naive_cost(naive, entry, from, until);
+	uint64_t cost = naive_cost(naive, entry, paid, paid + until - from);
 	naive->billed += cost < limit ? cost : limit;
 }
 
@@ -165,6 +171,33 @@ static bool takes_notes(struct naive *naive, struct naive_entry *entry)
 	return entry->terms.was_priced;
 }
 
+void naive_note_void(const struct naive *naive, struct naive_entry *entry)
+{
+	if (!port_has_failed(entry, naive->now))
+		entry->terms.asked = entry->terms.overdue = 0;
+}
+
+static bool is_own_obstacle(
+	struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *landing = naive_landing(naive, entry);
+
+	if (entry->movement == 1 && landing != NULL &&
+		landing->state == RESERVATION_HELD)
+		return true;
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (naive_is_on_pad(at) && at->port == entry->port &&
+			at->pad == entry->pad &&
+			key_equal(&at->owner, &entry->owner) &&
+			(entry->movement == 2 ||
+				strcmp(at->aircraft, entry->aircraft) != 0))
+			return true;
+	}
+	return entry->paired && entry->movement == 2 && !entry->airborne;
+}
+
 void naive_note_request(struct naive *naive, struct naive_entry *entry)
 {
 	time_ms tolerance = (time_ms)naive->genesis->ports[entry->port].no_show;
@@ -173,8 +206,10 @@ void naive_note_request(struct naive *naive, struct naive_entry *entry)
 	if (!takes_notes(naive, entry))
 		return;
 	entry->terms.backed = true;
-	if (entry->terms.overdue != 0 ||
-		(entry->paired && entry->movement == 2 && !entry->airborne))
+	if (entry->asked != 0 &&
+		(from < entry->asked + 15000 || from < entry->start + 15000))
+		naive_note_void(naive, entry);
+	if (entry->terms.overdue != 0 || is_own_obstacle(naive, entry))
 		return;
 
 	if (!entry->airborne && tolerance > 0 &&

@@ -293,7 +293,8 @@ enum refusal naive_revoke(
 		!naive_controls(naive, context, self->port))
 		return REFUSAL_NOT_CONTROLLER;
 	if (self->state == RESERVATION_CLEARED) {
-		naive_note_hindrance(naive, self);
+		if (!self->airborne || naive->now < self->end)
+			naive_note_hindrance(naive, self);
 		naive_withdraw(naive, self);
 		return REFUSAL_GRANTED;
 	}
@@ -317,9 +318,12 @@ static void clear_requests(
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
-		if (aircraft.size > 0 && has_aircraft(at, aircraft) &&
-			at->port == port && at->state != RESERVATION_WAITLISTED)
-			at->asked = 0;
+		if (aircraft.size == 0 || !has_aircraft(at, aircraft) ||
+			at->port != port || at->state == RESERVATION_WAITLISTED)
+			continue;
+		if (at->asked != 0 && naive->now < at->start)
+			naive_note_void(naive, at);
+		at->asked = 0;
 	}
 }
 
@@ -572,6 +576,8 @@ enum refusal naive_vacated(
 	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	bool was_empty = !naive->pads[where.port][where.pad].blocked;
 	for (size_t i = naive->count; i > 0; i--) {
 		struct naive_entry *at = &naive->list[i - 1];
 
@@ -579,7 +585,16 @@ enum refusal naive_vacated(
 			naive_is_on_pad(at)) {
 			naive_note_gone(naive, at, (time_ms)op.time);
 			naive_release(naive, at);
+			was_empty = false;
 		}
+	}
+	for (size_t i = 0; was_empty && i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (at->port == where.port && at->pad == where.pad &&
+			at->movement == 1 && at->start <= naive->now &&
+			at->start <= (time_ms)op.time)
+			naive_note_void(naive, at);
 	}
 	naive->pads[where.port][where.pad].blocked = 0;
 	return REFUSAL_GRANTED;

@@ -420,6 +420,7 @@ enum refusal naive_join(
 		return REFUSAL_PAIR_TIME;
 
 	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
+	naive_note_void(naive, down);
 	naive_link(up, down);
 	up->movement = 1;
 	down->movement = 2;

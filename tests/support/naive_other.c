@@ -142,9 +142,9 @@ enum refusal naive_go_around(
 	naive->is_bidding = !by_port;
 	naive->bid =
 		(struct naive_bid){op.price_max, op.hourly_max, op.currency};
-	if (by_port)
+	if (by_port && naive->now < self->end)
 		naive_note_hindrance(naive, self);
-	else
+	if (!by_port)
 		self->terms.backed |= self->terms.was_priced;
 
 	bool has_moved = (delayed && go_to_alternate(naive, self, true)) ||

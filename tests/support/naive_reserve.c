@@ -312,6 +312,8 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 		return code;
 
 	self->terms.asked = self->terms.overdue = 0;
+	if (is_postponed && (to.start != self->start || to.pad != self->pad))
+		self->terms.backed = false;
 	if (is_postponed)
 		self->airborne = self->disputed = false;
 	naive_move(naive, self, &to, (enum reservation_state)self->state);

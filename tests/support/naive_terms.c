@@ -115,17 +115,37 @@ static enum refusal make_rate(struct naive *naive,
 		.notice = (time_ms)naive->sites[entry->port].notice,
 		.time = naive->now,
 		.start = entry->start,
+		.port = entry->port,
 		.pad = entry->pad,
 	};
 
 	out->price_max = in_currency(bid, out).price;
 	out->hourly_max = in_currency(bid, out).hourly;
-	if (bid.price < PRICE_ANY && (sum.amount > 0 || out->hourly > 0) &&
-		(uint64_t)out->notice > bid.notice)
-		return REFUSAL_PRICE;
+	if (bid.price < PRICE_ANY && (uint64_t)out->notice > bid.notice) {
+		out->notice = (time_ms)bid.notice;
+		if (sum.amount > 0 || out->hourly > 0)
+			return REFUSAL_PRICE;
+	}
 	return sum.amount > out->price_max || out->hourly > out->hourly_max
 		       ? REFUSAL_PRICE
 		       : REFUSAL_GRANTED;
+}
+
+static uint64_t higher(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+static bool costs_more(const struct naive_rate *a, const struct naive_rate *b)
+{
+	return a->agreed.amount > b->agreed.amount || a->hourly > b->hourly;
+}
+
+static uint64_t by_the_hour(uint64_t hourly, time_ms length)
+{
+	uint64_t minutes = (uint64_t)((length + MINUTE - 1) / MINUTE);
+
+	return length > 0 ? (hourly * minutes + 59) / 60 : 0;
 }
 
 /* ---- operations ---- */
@@ -160,13 +180,20 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 	there.port = entry->alternate.port;
 	there.pad = entry->alternate.pad;
 	enum refusal own = make_rate(naive, entry, bids[0], &terms.rate);
-	if (own != REFUSAL_PORT_RULE && entry->alternate.named &&
-		there.port != entry->port)
+	if (own != REFUSAL_PORT_RULE && entry->alternate.named)
 		other = make_rate(naive, &there, bids[1], &terms.alternate);
 	if (own == REFUSAL_PORT_RULE || other == REFUSAL_PORT_RULE)
 		return REFUSAL_PORT_RULE;
-	if (!is_needed && (own == REFUSAL_PRICE || other == REFUSAL_PRICE))
-		return REFUSAL_PRICE;
+	if (there.port == entry->port &&
+		!costs_more(&terms.alternate, &terms.rate)) {
+		terms.alternate = (struct naive_rate){.least = 0};
+		other = REFUSAL_GRANTED;
+	}
+	if (own == REFUSAL_PRICE || other == REFUSAL_PRICE) {
+		if (!is_needed)
+			return REFUSAL_PRICE;
+		naive_party(naive, &entry->owner)->emergencies++;
+	}
 
 	begin_window(&terms, entry->end,
 		lower(terms.rate.agreed.amount, terms.rate.price_max));
@@ -187,6 +214,11 @@ bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 
 		if (price > limit && !is_needed)
 			return false;
+		if (is_needed)
+			limit = higher(
+				limit, by_the_hour(entry->terms.rate.hourly_max,
+					       end - added->until));
+		naive_party(naive, &entry->owner)->emergencies += price > limit;
 		added->until = end;
 		added->amount = lower(before + lower(price, limit), PRICE_ANY);
 	}
@@ -206,7 +238,8 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 		if (code == REFUSAL_GRANTED) {
 			naive_bill_window(naive, entry, to);
 			entry->terms = moved.terms;
-			entry->terms.backed = entry->airborne;
+			entry->terms.backed =
+				entry->airborne && entry->terms.was_priced;
 		}
 		return code;
 	}
@@ -224,45 +257,135 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	return REFUSAL_GRANTED;
 }
 
+/* Return the rate of `entry` that was agreed for the place, or NULL. *pad is
+ * the pad that it was agreed for. */
+static const struct naive_rate *agreed_for(const struct naive_entry *entry,
+	const struct naive_window *to, size_t *pad)
+{
+	static const struct naive_rate none;
+	const struct naive_terms *terms = &entry->terms;
+	const struct naive_rate *rates[] = {
+		&terms->rate, &terms->booking, &terms->alternate};
+
+	for (size_t i = 0; i < 6; i++) {
+		const struct naive_rate *rate = rates[i % 3];
+		bool is_here = i % 3 == 0 ? to->port == entry->port
+					  : rate->agreed.applies &&
+						    rate->port == to->port;
+
+		*pad = rate->agreed.applies ? rate->pad : entry->pad;
+		if (is_here && (i >= 3 || *pad == to->pad))
+			return rate;
+	}
+	*pad = entry->alternate.pad;
+	return entry->alternate.named && entry->alternate.port == to->port
+		       ? &none
+		       : NULL;
+}
+
+static bool takes_dearer_pad(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	size_t pad)
+{
+	struct naive_entry moved = naive_moved(entry, to);
+	struct naive_rate taken, agreed;
+
+	if ((to->port == entry->port && to->pad == entry->pad) ||
+		(entry->alternate.named && to->port == entry->alternate.port &&
+			to->pad == entry->alternate.pad))
+		return false;
+
+	make_rate(naive, &moved, (struct naive_bid){0}, &taken);
+	moved.pad = pad;
+	make_rate(naive, &moved, (struct naive_bid){0}, &agreed);
+	return costs_more(&taken, &agreed);
+}
+
+/* Give a reservation the present prices, with the limits of its booking. */
+static void price_anew(
+	struct naive *naive, struct naive_entry *moved, struct naive_bid bid)
+{
+	struct naive_terms *terms = &moved->terms;
+	struct naive_rate *rate = &terms->rate;
+	time_ms notice = 0;
+
+	make_rate(naive, moved, (struct naive_bid){.price = PRICE_ANY}, rate);
+	rate->price_max = 0;
+	rate->hourly_max = in_currency(bid, rate).hourly;
+	for (int i = 0; i < 2; i++) {
+		const struct naive_rate *old =
+			i == 0 ? &terms->booking : &terms->alternate;
+
+		if (strcmp(old->agreed.currency, rate->agreed.currency) != 0)
+			continue;
+
+		uint64_t hourly = lower(old->hourly_max, old->hourly);
+		uint64_t price =
+			lower(old->price_max, old->agreed.amount) +
+			by_the_hour(hourly,
+				(rate->minutes - old->minutes) * MINUTE);
+		rate->price_max = higher(rate->price_max, price);
+		rate->hourly_max = higher(rate->hourly_max, hourly);
+		notice = old->notice > notice ? old->notice : notice;
+	}
+	rate->notice = notice < rate->notice ? notice : rate->notice;
+}
+
 void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to)
 {
-	struct naive_entry left = *entry, moved = naive_moved(entry, to);
-	struct naive_terms *terms = &moved.terms;
+	bool is_own = key_equal(&naive->actor, &entry->owner);
 	struct naive_bid bid =
 		naive->is_bidding ? naive->bid : (struct naive_bid){0};
-	bool is_paid = naive_bill_window(naive, &left, to);
-	uint64_t refund = 0, limit = 0;
+	size_t pad;
 
-	if (to->port == entry->port) {
+	if (!entry->terms.was_priced && !naive->is_bidding)
+		return;
+	if (!entry->terms.has_moved)
+		entry->terms.booking = entry->terms.rate;
+	entry->terms.has_moved = true;
+
+	struct naive_entry left = *entry, moved = naive_moved(entry, to);
+	struct naive_terms *terms = &moved.terms;
+	const struct naive_rate *agreed = agreed_for(entry, to, &pad);
+	bool is_paid = naive_bill_window(naive, &left, to);
+	uint64_t refund = 0;
+
+	if (agreed != NULL && is_own && takes_dearer_pad(naive, entry, to, pad))
+		agreed = NULL;
+	if (agreed == &entry->terms.rate) {
 		refund = total(entry) - total(&left);
-		limit = refund + in_currency(bid, &terms->rate).price;
-		if (is_paid)
-			terms->carried +=
-				left.terms.parts[1].until - left.start;
-	} else if (entry->alternate.named &&
-		   to->port == entry->alternate.port) {
-		terms->carried = 0;
-		terms->rate = terms->alternate;
-		terms->alternate = (struct naive_rate){.least = 0};
-		limit = terms->rate.price_max +
-			in_currency(bid, &terms->rate).price;
+		terms->carried +=
+			is_paid ? left.terms.parts[1].until - left.start : 0;
 	} else {
 		terms->carried = 0;
-		terms->rate = (struct naive_rate){.least = 0};
-		if (naive->is_bidding)
-			make_rate(naive, &moved, bid, &terms->rate);
-		limit = terms->rate.price_max;
+		terms->rate = agreed != NULL ? *agreed
+					     : (struct naive_rate){.least = 0};
+		if (agreed == NULL && is_own)
+			price_anew(naive, &moved, bid);
 	}
 
-	terms->backed |=
-		entry->airborne && key_equal(&naive->actor, &entry->owner);
+	uint64_t limit =
+		agreed == &entry->terms.rate ? refund : terms->rate.price_max;
+	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
+	uint64_t offer = in_currency(bid, &terms->rate).price;
+	time_ms length = to->end - to->start;
+	if (is_own && agreed == &entry->terms.rate)
+		limit += higher(
+			offer, by_the_hour(terms->rate.hourly_max, length));
+	else if (is_own)
+		limit = higher(offer,
+			limit + by_the_hour(terms->rate.hourly_max,
+					length - terms->rate.minutes * MINUTE));
+	terms->backed |= entry->airborne && is_own;
 	if (terms->claimed != 0 && !terms->backed)
 		limit = 0;
-	begin_window(terms, to->end,
-		lower(limit, naive_cost(naive, &moved, to->start, to->end)));
+	begin_window(terms, to->end, lower(limit, price));
+	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
-	if (naive->is_bidding)
-		expect_price(naive, entry,
-			total(entry) - lower(total(entry), refund));
+
+	if (!naive->is_bidding)
+		return;
+	naive_party(naive, &entry->owner)->emergencies += price > limit;
+	expect_price(naive, entry, total(entry) - lower(total(entry), refund));
 }

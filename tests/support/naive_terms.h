@@ -26,11 +26,12 @@ struct naive_rate {
 	uint64_t least, hourly, price_max, hourly_max;
 	int64_t minutes;
 	time_ms notice, time, start;
-	size_t pad;
+	size_t port, pad;
 };
 
 struct naive_terms {
-	struct naive_rate rate, alternate;
+	struct naive_rate rate, alternate, booking;
+	bool has_moved;
 	time_ms carried;
 	/* The booked part of the window, and the time that was added to it. */
 	struct naive_part {
@@ -64,7 +65,7 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, const struct naive_bid bids[2]);
 /* Pay for the time up to `end`. False: the bid is too low, and nothing changed;
- * with `is_needed`, the bid is paid then. */
+ * with `is_needed`, the bid or the signed hourly rate is paid then. */
 bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 	time_ms end, struct naive_bid bid, bool is_needed);
 /* Change the terms for a go-around, a diversion or an emergency. */
@@ -80,6 +81,8 @@ bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 /* Bill a reservation that ends. */
 void naive_bill_end(struct naive *naive, struct naive_entry *entry);
 void naive_note_request(struct naive *naive, struct naive_entry *entry);
+/* The open request excuses nothing, unless the port has failed already. */
+void naive_note_void(const struct naive *naive, struct naive_entry *entry);
 /* The port has kept the flight from its window. */
 void naive_note_hindrance(struct naive *naive, struct naive_entry *entry);
 void naive_note_claim(const struct naive *naive, struct naive_entry *entry);

@@ -6,6 +6,7 @@
 #include "base/random.h"
 #include "contract/internal.h"
 #include "contract/node_change.h"
+#include "gen/policy.h"
 
 static struct genesis *genesis;
 static struct tx_builder builder;
@@ -402,6 +403,34 @@ TEST(slash_alone)
 }
 
 /* Blocks stay within their limits, and no transaction stays in the pool. */
+/* The builder executes a transaction before it knows that its receipt fits. */
+TEST(no_lines_of_a_transaction_that_is_left_out)
+{
+	struct op_set_price price = {.port = view_text("east"),
+		.name = view_text("p"),
+		.formula = view_text("300"),
+		.currency = view_text("JPY")};
+
+	begin(&state_limits_small);
+	start_tx(&builder, TOWER, 1, T0 + MINUTE, TX_MODE_ALL);
+	ADD_OP(&builder, op_set_price, &price);
+	put(TOWER);
+	build(&fixture, T0 + 1, false);
+
+	/* Each transaction has one line, and refusals with long receipts. */
+	for (time_ms i = 0; i < 12; i++) {
+		start_tx(&builder, BOB, (uint64_t)i, T0 + MINUTE, TX_MODE_EACH);
+		for (int k = 0; k < 64; k++)
+			add_reserve(&builder, "east", "a", T0 + (i + 1) * HOUR,
+				T0 + (i + 1) * HOUR + MINUTE, "", 0, 0);
+		put(BOB);
+	}
+	struct block_ref block = build(&fixture, T0 + 2, false);
+	assert_true(mempool_count(fixture.pool) > 0);
+	assert_int_equal(fixture.moves->due_count, txs_in(&block));
+	end();
+}
+
 TEST(limits)
 {
 	struct chain_fixture other;

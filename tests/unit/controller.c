@@ -40,6 +40,23 @@ TEST(departure_needs_its_aircraft)
 	assert_string_equal(submitted_tx(CORE_TX_CLEAR).state.aircraft, "JA01");
 }
 
+TEST(absence_answers_a_priced_request_once)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	r->terms_count = 1;
+	send_ledger();
+	request_clearance(r);
+	struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+	assert_int_equal(tx.time, fixture.now);
+
+	grant(&tx, NULL);
+	pass_time(CORE_ASK_MS);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+	set_pad(PAD_A, "JA01", false);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
 /* Add an order to land to the interlock, as if the controller had given it
  * before a restart. */
 static void add_old_order(size_t pad, const char *aircraft)

@@ -140,6 +140,13 @@ static void lands_at_alternate(struct life *life)
 	if (life->end < f->now + MINUTE)
 		begin_window(
 			life, (struct period){f->now, f->now + 15 * MINUTE});
+
+	/* The signed hourly rate covers a longer window that the operator
+	 * takes. */
+	uint64_t price = cost(&life->alternate.tariff,
+		(uint64_t)((life->end - life->start) / SECOND));
+	if (price > life->alternate.signed_price)
+		life->alternate.signed_price = price;
 	take_alternate(life);
 	get_clearance(life);
 	land(life, false);
