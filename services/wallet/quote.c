@@ -15,10 +15,7 @@
 
 enum {
 	MINUTE_MS = 60 * 1000,
-	/* An aircraft in the air waits so long for the evaluator, and for an
-	 * answer of its pilot. */
-	QUICK_QUOTE_MS = 1000,
-	AIR_ANSWER_MS = 10000,
+	QUICK_QUOTE_MS = 1000, /* --wait received waits so long for a quote */
 };
 
 /* ---- limits ---- */
@@ -171,7 +168,7 @@ static bool must_ask(const struct wallet *wallet, const struct quotes *self)
 
 /* True if the user answers yes. A signal counts as no, and a line that was
  * typed before the question does not count. */
-static bool ask(const struct wallet *wallet, int timeout_ms)
+static bool ask(const struct wallet *wallet)
 {
 	struct pollfd inputs[] = {
 		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
@@ -183,7 +180,7 @@ static bool ask(const struct wallet *wallet, int timeout_ms)
 		stderr);
 	fflush(stderr);
 
-	return poll(inputs, 2, timeout_ms) > 0 && inputs[1].revents == 0 &&
+	return poll(inputs, 2, -1) > 0 && inputs[1].revents == 0 &&
 	       read(STDIN_FILENO, line, sizeof(line) - 1) > 0 &&
 	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
 }
@@ -240,7 +237,7 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 
 	if (!is_known && (!wallet->json || must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
-	if (!is_known && must_ask(wallet, self) && !ask(wallet, -1))
+	if (!is_known && must_ask(wallet, self) && !ask(wallet))
 		return wallet_localize(wallet,
 			"you have not agreed to the price, so nothing has "
 			"changed",
@@ -378,13 +375,7 @@ bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	return true;
 }
 
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
-/* Sign the user's limits in place of a quote. Without them, that is nothing. */
-static void sign_limits(const struct quotes *quotes, struct perch_tx *tx)
+void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)
 {
 	struct perch_outcome limits = {.has_quote = true,
 		.price = quotes->max_price,
@@ -393,32 +384,4 @@ static void sign_limits(const struct quotes *quotes, struct perch_tx *tx)
 
 	memcpy(limits.currency, quotes->currency, sizeof(limits.currency));
 	CHECK(perch_tx_agree(tx, 0, &limits) == PERCH_OK);
-}
-
-void quotes_sign_in_air(
-	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx)
-{
-	struct perch_outcome quote;
-
-	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
-	bool has_quote = quote_ask(wallet, tx, 0, &quote);
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	if (!has_quote)
-		sign_limits(quotes, tx);
-	if (!has_quote || quote.price + quote.hourly == 0)
-		return;
-
-	if (!wallet->json || must_ask(wallet, quotes))
-		quote_print(wallet, stderr, &quote);
-	if ((must_ask(wallet, quotes) && !ask(wallet, AIR_ANSWER_MS)) ||
-		(quotes->currency[0] != '\0' &&
-			strcmp(quote.currency, quotes->currency) != 0))
-		return;
-
-	quote.price = smaller(quote.price, quotes->has_max_price
-						   ? quotes->max_price
-						   : PERCH_PRICE_ANY - 1);
-	quote.hourly = smaller(quote.hourly, hourly_limit(quotes, &quote));
-	if (perch_tx_agree(tx, 0, &quote) == PERCH_OK)
-		quotes->agreed[0] = quote;
 }

@@ -42,10 +42,9 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);
 /* The same for wallet_submit. */
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
-/* Give a go-around its highest price. No price keeps an aircraft in the air: if
- * the evaluator or the user does not answer in time, it signs nothing more. */
-void quotes_sign_in_air(
-	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx);
+/* Give a go-around the user's limits as its highest prices. An aircraft in the
+ * air waits for no quote: without limits, those of its booking hold. */
+void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx);
 
 /* Ask the evaluator for the quote of an operation. False: it
  * has none, or does not answer. */

@@ -17,7 +17,12 @@ static const struct setting own[] = {
 		"+1m"},
 	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
 		"5m"},
-	SETTINGS_PRICE,
+	{"max-price", "AMOUNT",
+		"pay up to this beyond the booking, with its currency: 500JPY "
+		"(default: 0)"},
+	{"max-hourly", "AMOUNT",
+		"the same for an hour at a port that you have not booked "
+		"(default: --max-price)"},
 	{0},
 };
 
@@ -67,9 +72,8 @@ static int run_verb(struct wallet *wallet)
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (port != NULL)
-		quotes_sign_in_air(wallet, &quotes, &tx);
+		quotes_sign_in_air(&quotes, &tx);
 	struct result result = wallet_send(wallet, &tx, &request);
-	result.quotes = quotes.agreed;
 
 	/* A go-around is never refused, so its receipt names no rule. */
 	if (port != NULL && result.exit_code == EXIT_GRANTED &&
@@ -100,7 +104,9 @@ const struct verb verb_go_around = {
 	       "its slot, and the reservation becomes contingent: people must "
 	       "decide. No rule then refuses a slot at the same port that ends "
 	       "within 15 minutes. No price refuses a go-around: it costs at "
-	       "most what you agree to, and a question waits for 10 s.",
+	       "most what you have signed with the booking, or give as "
+	       "--max-price. If that is less than the price, the ledger counts "
+	       "an emergency.",
 	.words = "ID",
 	.examples = "  perch-wallet go-around 5f0c... --port haneda --pad B "
 		    "--from +2m --for 5m \\\n"

@@ -164,7 +164,11 @@ def a_shown_price_is_kept(c):
 
 
 def received_is_no_sure_refusal(c):
-    row = c.wallet("alice", "reserve", *slot(14), "--wait", "received")
+    """A fast node has a receipt anyway, so the question is checked, too."""
+    with Liar(c) as liar:
+        row = c.wallet("alice", "reserve", *slot(14), "--wait", "received",
+                       *liar.option)
+    expect("quote_query" in dict(liar.heard), liar.heard)
     expect(row["receipts"][0]["price"] == 299, row)
 
 
@@ -256,7 +260,7 @@ def a_late_cancellation_is_listed(c):
 
 
 def a_go_around_is_never_refused(c):
-    """It costs the quote, or the limit if that is lower."""
+    """It asks no evaluator. A dearer port gets no more than was signed."""
     alice, tower = Signer(c, "alice"), Signer(c, "haneda")
     c.wallet("haneda", "set-notice", "--port", "haneda", "--notice", 0)
     made, = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "B",
@@ -272,11 +276,15 @@ def a_go_around_is_never_refused(c):
 
     c.in_air = made["reservation"]
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
-    row = c.wallet(*around, "naha", "--max-price", 700)
-    expect(row["receipts"][0]["price"] == 700, row)
-    c.wallet(*around, "kansai")
+    set_price(c, "kansai", 10 ** 11)
+    with Liar(c) as liar:
+        row = c.wallet(*around, "naha", "--max-price", "700JPY", *liar.option)
+        expect(row["receipts"][0]["price"] == 750, row)
+        c.wallet(*around, "kansai", *liar.option)
+    expect(all(name != "quote_query" for name, _ in liar.heard), liar.heard)
     lines = lines_of(c, made)
-    expect([line[2:] for line in lines] == [(10, 50), (1000, 1000)], lines)
+    expect([line[2:] for line in lines] == [(10, 50), (100, 100)], lines)
+    set_price(c, "kansai", 1000)
 
 
 def the_traffic_agrees(c):
@@ -293,7 +301,7 @@ def a_quote_needs_no_evaluator(c):
 
     row = c.wallet("alice", "go-around", c.in_air, "--port", "naha", "--pad", "A",
                    "--max-price", "800JPY")
-    expect(row["receipts"][0]["price"] == 800, row)
+    expect(row["receipts"][0]["price"] == 850, row)
 
 
 if __name__ == "__main__":
