@@ -113,9 +113,11 @@ struct conflicts {
 };
 
 /* Check that the window is free, or that all reservations in its way can be
- * displaced. Refusals: SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
+ * displaced. One that may wait gets no free slots, whose search would use up
+ * the limit of work. Refusals: SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
 static enum refusal find_conflicts(struct op_context *context,
-	const struct window_draft *draft, struct conflicts *conflicts)
+	const struct window_draft *draft, bool may_wait,
+	struct conflicts *conflicts)
 {
 	const struct state *state = context->state;
 
@@ -128,6 +130,9 @@ static enum refusal find_conflicts(struct op_context *context,
 		all = can_displace(state, conflicts->indexes[i], draft->tier);
 	if (all)
 		return REFUSAL_GRANTED;
+	if (may_wait)
+		return REFUSAL_SLOT_TAKEN;
+
 	struct application application = window_application(context, draft);
 	enum refusal code = window_check_free(context, &application);
 	return draft->tier > 0 ? REFUSAL_PRIORITY : code;
@@ -158,6 +163,8 @@ enum refusal op_reserve_apply(
 	struct id pair;
 	size_t index = 0;
 	bool is_pair = false;
+	/* Only a reservation without a pair can join the waiting list. */
+	bool may_wait = op->wait != 0 && op->pair == 0;
 
 	enum refusal code = read_draft(context, op, &draft);
 	if (code == REFUSAL_GRANTED && op->pair != 0 &&
@@ -171,11 +178,9 @@ enum refusal op_reserve_apply(
 	if (code == REFUSAL_GRANTED)
 		code = window_check(context->state, &draft.window);
 	if (code == REFUSAL_GRANTED)
-		code = find_conflicts(context, &draft, &conflicts);
+		code = find_conflicts(context, &draft, may_wait, &conflicts);
 
-	/* Only a reservation without a pair can join the waiting list. */
-	if ((code == REFUSAL_SLOT_TAKEN || code == REFUSAL_PRIORITY) &&
-		op->wait != 0 && op->pair == 0) {
+	if (code == REFUSAL_SLOT_TAKEN && may_wait) {
 		draft.waits = true;
 		code = REFUSAL_GRANTED;
 	}

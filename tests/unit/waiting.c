@@ -265,3 +265,23 @@ TEST(one_operator_cannot_keep_others_off_the_list)
 		assert_int_equal(state_of(&greedy[i]),
 			i < 4 ? RESERVATION_WAITLISTED : RESERVATION_NONE);
 }
+
+/* The rule `other` refuses every later hour, so a search runs to its limit. */
+TEST(a_refused_request_to_wait_is_told_the_next_free_slot)
+{
+	time_ms late = WEDNESDAY + 23 * HOUR;
+
+	assert_int_equal(book(ALICE, 23 * 60, 5), 0);
+	assert_int_equal(book(ALICE, 1440 + 6 * 60 + 55, 5), 0);
+	assert_int_equal(book(ALICE, 1440 + 6 * 60, 20), 0);
+	assert_int_equal(set_rule(TOWER, "east", "curfew", CURFEW), 0);
+	assert_int_equal(set_rule(TOWER, "east", "other",
+				 "per_hour == 1 and 1 + 1 + 1 + 1 + 1 + 1 + 1 "
+				 "+ 1 + 1 + 1 > tier"),
+		0);
+
+	assert_int_equal(
+		reserve_wait(BOB, "east", "a", late, late + 20 * MINUTE),
+		REFUSED);
+	assert_int_equal(first_free(), 1440 + 6 * 60 + 20);
+}
