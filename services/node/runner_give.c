@@ -47,7 +47,7 @@ static void on_tx_verified(
 	enum err err = ERR_SIGNATURE;
 
 	if (item->valid && item->local &&
-		space_limits(&runner->space, &item->tx.body.wallet, now)) {
+		space_limits(&runner->space, &item->tx, now)) {
 		err = ERR_BUSY;
 	} else if (item->valid) {
 		verified_add(runner->verified, &item->tx);

@@ -7,6 +7,8 @@
 #include "runner_state.h"
 
 #include "base/hex.h"
+#include "gen/table.h"
+
 #include "service/log.h"
 
 enum {
@@ -214,12 +216,26 @@ static struct space_use *find_use(struct space *space, const struct key *wallet)
 	return NULL;
 }
 
-bool space_limits(struct space *space, const struct key *wallet, time_ms now)
+/* True if a transaction is one operation that an aircraft in the air needs. */
+static bool is_urgent(const struct tx_view *tx)
 {
+	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
+
+	return tx_is_emergency(tx) || kind == OP_GO_AROUND ||
+	       kind == OP_REQUEST_CLEARANCE || kind == OP_CLEAR ||
+	       kind == OP_LANDED || kind == OP_VACATED;
+}
+
+bool space_limits(struct space *space, const struct tx_view *tx, time_ms now)
+{
+	const struct key *wallet = &tx->body.wallet;
+
 	const struct space_use *use = find_use(space, wallet);
 	char text[2 * KEY_SIZE + 1];
 
-	if (use == NULL || use->paid_at <= now + SPACE_BURST_MS)
+	/* A second burst is kept for what cannot wait. */
+	time_ms burst = is_urgent(tx) ? 2 * SPACE_BURST_MS : SPACE_BURST_MS;
+	if (use == NULL || use->paid_at <= now + burst)
 		return false;
 
 	if (now >= space->warn_at) {

@@ -46,9 +46,9 @@ void runner_space_start(struct runner *runner);
 uint64_t runner_space_surplus(struct runner *runner, uint64_t height);
 /* Check once a second whether the disk is nearly full. */
 void runner_space_work(struct runner *runner, time_ms now);
-/* True if this node takes no transaction of this wallet now. Otherwise a single
+/* True if this node does not take this transaction now. Otherwise a single
  * party could make it delete the records of all others within a day. */
-bool space_limits(struct space *space, const struct key *wallet, time_ms now);
+bool space_limits(struct space *space, const struct tx_view *tx, time_ms now);
 /* Count a new transaction, whose signature is verified, for its wallet. */
 void space_count(struct space *space, const struct tx_view *tx, time_ms now);
 /* Process a snapshot that is durable now: delete old blocks that are too many,

@@ -255,5 +255,12 @@ TEST(one_wallet_cannot_flush_the_records_of_all)
 	start_tx(&bench.builder, BOB, 1, clock_wall() + MINUTE, TX_MODE_ALL);
 	add_reservation(&bench.builder, "east");
 	assert_int_equal(admit(signed_tx(BOB)), ERR_OK);
+
+	struct op_go_around op = {.port = view_text(""),
+		.pad = view_text(""),
+		.currency = view_text("")};
+	start_tx(&bench.builder, ALICE, 0, clock_wall() + MINUTE, TX_MODE_ALL);
+	ADD_OP(&bench.builder, op_go_around, &op);
+	assert_int_equal(admit(signed_tx(ALICE)), ERR_OK);
 	assert_false(flood_is_limited(50, &(uint64_t){number - 1}));
 }
