@@ -242,7 +242,7 @@ static enum refusal record_executed(
 
 	if (until <= state->time || until - state->time > TX_VALID_MS_MAX)
 		return REFUSAL_EXPIRED;
-	if (state->lines > DUES_MAX / 2)
+	if (state->lines > DUES_MAX / 4)
 		return REFUSAL_FULL;
 	return !state_share_is_used(state, &record.wallet, 0) &&
 			       seen_put(state, &record)

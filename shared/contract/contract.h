@@ -47,7 +47,7 @@ struct move {
 
 /* All changes of reservations' states in a block, in order. Those beyond
  * MOVES_MAX are counted, not stored. contract_begin empties the lines of
- * statements. A block with more than half of DUES_MAX takes no further
+ * statements. A block with more than DUES_MAX / 4 takes no further
  * transaction, and an operation that would exceed DUES_MAX is refused. */
 enum { MOVES_MAX = 2048, DUES_MAX = 8192 };
 struct moves {

@@ -340,6 +340,19 @@ static bool change_rate(const struct state *state, uint32_t index,
 	return true;
 }
 
+/* Spend the signed price of the present rate. Otherwise a port could collect it
+ * again and again, with short windows that it names and lets pass. */
+static void spend_rate(struct record_terms *terms)
+{
+	struct record_rate *agreed[] = {terms->booking, terms->alternate};
+
+	for (size_t i = 0; i < 2; i++) {
+		if (agreed[i]->port == terms->rate[0].port &&
+			agreed[i]->pad == terms->rate[0].pad)
+			agreed[i]->price_max = 0;
+	}
+}
+
 void deal_move(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid *bid, time_ms now,
 	bool is_own, struct deal *out)
@@ -355,6 +368,8 @@ void deal_move(const struct state *state, uint32_t index,
 		terms->booking_count = terms->rate_count;
 		terms->booking[0] = terms->rate[0];
 	}
+	if (!is_own && total_of(&out->left) > 0)
+		spend_rate(terms);
 
 	/* By the same rate, the new window follows the paid part of this one.
 	 */

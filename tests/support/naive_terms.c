@@ -351,6 +351,15 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	bool is_paid = naive_bill_window(naive, &left, to);
 	uint64_t refund = 0;
 
+	for (int i = 0; i < 2 && !is_own && total(&left) > 0; i++) {
+		struct naive_rate *paid =
+			i == 0 ? &terms->booking : &terms->alternate;
+
+		if (paid->port == terms->rate.port &&
+			paid->pad == terms->rate.pad)
+			paid->price_max = 0;
+	}
+
 	if (agreed != NULL && is_own && takes_dearer_pad(naive, entry, to, pad))
 		agreed = NULL;
 	if (agreed == &entry->terms.rate) {

@@ -180,6 +180,28 @@ TEST(a_missed_window_is_not_taken_away)
 	}
 }
 
+TEST(a_port_collects_each_signed_price_once)
+{
+	struct op_reserve op = landing_op(10);
+
+	assert_int_equal(set_price(TOWER, "east", "p", "500"), 0);
+	op.alternate_port = view_text("east");
+	op.alternate_pad = view_text("a");
+	struct booked made = book_as(&op);
+	be_cleared(&made);
+	go_unsigned(&made.id, "west", "b", 10);
+
+	for (int i = 0; i < 8; i++) {
+		wait_until(f->now + HOUR);
+		assert_int_equal(
+			go_around(i % 2 ? TOWER : WEST_TOWER, &made.id,
+				i % 2 ? "west" : "east", i % 2 ? "b" : "a",
+				f->now, f->now + MINUTE),
+			0);
+	}
+	assert_int_equal(due_of(&made.id), 0);
+}
+
 TEST(an_overstay_begins_no_earlier_than_the_landing)
 {
 	struct booked made = book_landing(10);
@@ -308,7 +330,7 @@ TEST(no_block_has_more_lines_than_it_lists)
 	struct state *state = f->memory.state;
 	struct op_extend op = {made.id, (uint64_t)(made.start + HOUR)};
 
-	state->lines = DUES_MAX / 2;
+	state->lines = DUES_MAX / 4;
 	assert_int_equal(extend(ALICE, &made.id, made.start + 20 * MINUTE), 0);
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_extend, &op);
 	assert_int_equal(submit(), REFUSAL_FULL);
