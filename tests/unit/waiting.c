@@ -267,7 +267,7 @@ TEST(one_operator_cannot_keep_others_off_the_list)
 }
 
 /* The rule `other` refuses every later hour, so a search runs to its limit. */
-TEST(a_refused_request_to_wait_is_told_the_next_free_slot)
+TEST(a_refused_request_to_wait_gets_the_next_free_slot)
 {
 	time_ms late = WEDNESDAY + 23 * HOUR;
 
