@@ -18,7 +18,7 @@ static const struct setting own[] = {
 	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
 		"5m"},
 	{"max-price", "AMOUNT",
-		"pay up to this beyond the booking, with its currency: 500JPY "
+		"let the go-around add up to this, with its currency: 500JPY "
 		"(default: 0)"},
 	{"max-hourly", "AMOUNT",
 		"the same for an hour at a port that you have not booked "

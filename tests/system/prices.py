@@ -279,11 +279,11 @@ def a_go_around_is_never_refused(c):
     set_price(c, "kansai", 10 ** 11)
     with Liar(c) as liar:
         row = c.wallet(*around, "naha", "--max-price", "700JPY", *liar.option)
-        expect(row["receipts"][0]["price"] == 750, row)
+        expect(row["receipts"][0]["price"] == 700, row)
         c.wallet(*around, "kansai", *liar.option)
     expect(all(name != "quote_query" for name, _ in liar.heard), liar.heard)
     lines = lines_of(c, made)
-    expect([line[2:] for line in lines] == [(10, 50), (100, 100)], lines)
+    expect([line[2:] for line in lines] == [(10, 50), (50, 50)], lines)
     set_price(c, "kansai", 1000)
 
 
@@ -301,7 +301,7 @@ def a_quote_needs_no_evaluator(c):
 
     row = c.wallet("alice", "go-around", c.in_air, "--port", "naha", "--pad", "A",
                    "--max-price", "800JPY")
-    expect(row["receipts"][0]["price"] == 850, row)
+    expect(row["receipts"][0]["price"] == 800, row)
 
 
 if __name__ == "__main__":
