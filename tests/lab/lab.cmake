@@ -27,7 +27,7 @@ set(lab_objects ${LAB}/sodium/libsodium.o)
 foreach(source ${lab_sources})
 	string(REGEX REPLACE ".*/([^/]*)/([^/]*)$" "\\1_\\2" name ${source})
 	add_custom_command(OUTPUT ${LAB}/${name}.o
-		COMMAND ${wasm_cc} -std=gnu11 -O2 -D_GNU_SOURCE
+		COMMAND ${wasm_cc} -std=gnu11 -Os -D_GNU_SOURCE
 			-I${CMAKE_SOURCE_DIR}/shared -I${CMAKE_SOURCE_DIR}/tests
 			-I${GEN} -I${LAB}/sodium/include
 			-ffile-prefix-map=${CMAKE_BINARY_DIR}/=
