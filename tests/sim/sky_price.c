@@ -245,6 +245,12 @@ void sky_read_lines(struct sky *sky, const struct moves *moves)
 			find_account(sky, &line->reservation);
 
 		CHECK(account);
+		/* A window at a port without prices has left no line. */
+		if (!account->is_open &&
+			(i == 0 || !id_equal(&line[-1].reservation,
+					   &line->reservation)))
+			account->port[0] = '\0';
+
 		if (line->kind != DUE_OVERSTAY && line->kind != DUE_EXTENSION)
 			account->is_open = line->reason == DUE_OPEN;
 		if (line->reason != DUE_OPEN)
