@@ -140,7 +140,7 @@ layer(bus perch_ledger perch_clock PkgConfig::ZMQ Threads::Threads)
 layer(client perch_config perch_bus)
 target_sources(perch_client PRIVATE ${PUBLIC_C})
 layer(service perch_contract perch_bus PkgConfig::CZMQ Threads::Threads)
-layer(overview perch_client perch_service)
+layer(monitor perch_client perch_service)
 layer(mqtt perch_config perch_service PkgConfig::MOSQUITTO PkgConfig::CJSON)
 
 # Generate a table of plug-ins, ended by NULL: plug_ins(TARGET TABLE TYPE HEADER
@@ -171,20 +171,21 @@ list(TRANSFORM engines REPLACE ".*/([^/]*)/engine.c" "engine_\\1")
 plug_ins(perch_consensus engines engine_ops shared/consensus/engine.h ${engines})
 
 # ---- services: one program for each folder ----
-# The files of a folder are also a library, so that tests can use them.
+# The files of a folder are also a library, so that tests can use them. A folder
+# with a file NAME.cmake says there how it is built.
 #
 # The target `programs` builds all that people run, but no tests.
 add_custom_target(programs)
 file(GLOB service_folders CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*)
 foreach(folder ${service_folders})
 	get_filename_component(name ${folder} NAME)
-	file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.c)
-	if(sources)
+	if(IS_DIRECTORY ${folder} AND NOT EXISTS ${folder}/${name}.cmake)
+		file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.c)
 		add_library(perch_${name} STATIC ${sources})
-		target_include_directories(perch_${name} INTERFACE
+		target_include_directories(perch_${name} PUBLIC
 			${CMAKE_SOURCE_DIR}/services)
 		target_link_libraries(perch_${name} PUBLIC perch_core
-			perch_overview)
+			perch_monitor)
 		# perch-contract is the program of services/evaluator.
 		string(REPLACE evaluator contract program ${name})
 		add_executable(perch-${program} $<TARGET_OBJECTS:perch_${name}>)
@@ -200,17 +201,18 @@ target_link_libraries(perch_evaluator PUBLIC PkgConfig::LMDB)
 target_link_libraries(perch_airway PUBLIC perch_mqtt PkgConfig::AIRWAY
 	PkgConfig::HTTP)
 
-# Pad drivers: one for each services/controller/driver_NAME.c.
+# Pad drivers: one for each services/controller/drivers/NAME/driver.c.
 file(GLOB drivers CONFIGURE_DEPENDS
-	${CMAKE_SOURCE_DIR}/services/controller/driver_*.c)
-list(TRANSFORM drivers REPLACE ".*/(.*).c" "\\1")
+	${CMAKE_SOURCE_DIR}/services/controller/drivers/*/driver.c)
+list(TRANSFORM drivers REPLACE ".*/([^/]*)/driver.c" "driver_\\1")
 plug_ins(perch_controller drivers driver services/controller/driver.h ${drivers})
 target_link_libraries(perch_controller PUBLIC perch_mqtt)
 
-# The wallet's verbs: one for each services/wallet/verb_NAME.c.
-file(GLOB verbs CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/wallet/verb_*.c)
-list(TRANSFORM verbs REPLACE ".*/(.*).c" "\\1")
-plug_ins(perch_wallet verbs verb services/wallet/wallet.h ${verbs})
+# The wallet's commands: one for each services/wallet/commands/NAME.c.
+file(GLOB commands CONFIGURE_DEPENDS
+	${CMAKE_SOURCE_DIR}/services/wallet/commands/*.c)
+list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
+plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
 target_link_libraries(perch_wallet PUBLIC PkgConfig::QRENCODE)
 
 # The files of the web page are part of perch-web.
@@ -247,8 +249,12 @@ list(FILTER page EXCLUDE REGEX "README.md")
 page_files(${page} ${CMAKE_SOURCE_DIR}/services/web/openapi.yaml ${D3})
 target_link_libraries(perch_web PUBLIC PkgConfig::HTTP)
 
-# ---- tests ----
 enable_testing()
+include(services/demo/demo.cmake)
+include(services/sim/sim.cmake)
+include(services/lab/lab.cmake)
+
+# ---- tests ----
 include(tests/tests.cmake)
 
 # ---- libperch: the client library for wallets and observers ----

@@ -144,9 +144,9 @@ class Run:
             self.up += ["--interval", options.interval, "--bits",
                         options.bits]
 
-    def script(self, verb, *words):
+    def script(self, command, *words):
         with subprocess.Popen(
-                [os.path.join(ROOT, "run/cluster.sh"), verb, *words, "--dir",
+                [os.path.join(ROOT, "run/cluster.sh"), command, *words, "--dir",
                  self.dir], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                 text=True) as process:
             try:
@@ -157,7 +157,7 @@ class Run:
                 raise
         if process.returncode != 0:
             sys.exit("run/compare.sh: cluster.sh %s: %s%s" % (
-                verb, out, err))
+                command, out, err))
         return out
 
     def start(self, program, *words, file):

@@ -173,7 +173,7 @@ write_clients() {
 	for name in "${ports[@]}"; do
 		print_controller "$name" >"$conf/$name.conf" || return
 	done
-	[ "$verb" = demo ] || return 0
+	[ "$command" = demo ] || return 0
 	# A DJI dock receives only an aircraft that has started in one.
 	[ "$controllers" != dji,iso5491 ] || way=("from = haneda" "to = kansai")
 	print_wallet alice "again = yes" "for = 90s" "emergency = 20" "${way[@]}" \

@@ -55,7 +55,7 @@ version=$($emulator "$PERCH_BUILD/bin/perch-node" --version | cut -d' ' -f2)
 place=$PERCH_BUILD/package
 debian=$place/perch/debian
 
-# manual "PROGRAM [VERB]" SENTENCE: make a manual page from the --help text.
+# manual "PROGRAM [COMMAND]" SENTENCE: make a manual page from the --help text.
 manual() {
 	page=$(echo "$1" | tr ' ' -)
 	help2man --no-info --name="$2" "$emulator $PERCH_BUILD/bin/$1" |
@@ -73,15 +73,15 @@ manuals() {
 	manual perch-wallet "reserve and manage landing pads"
 	$emulator "$PERCH_BUILD/bin/perch-wallet" --help |
 		sed -n 's/^  \([a-z][a-z-]*\)   *\(.*\)/\1 \2/p' |
-		while read -r verb summary; do
-			manual "perch-wallet $verb" "$summary"
+		while read -r command summary; do
+			manual "perch-wallet $command" "$summary"
 		done
 }
 
 rm -rf "$place"
 mkdir -p "$debian"
 cp -r run/package/* run/conf run/operating.md schemas \
-	services/controller/pads.py "$debian"
+	services/controller/drivers/program/pads.py "$debian"
 rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__
 cp services/airway/README.md "$debian/airway.md"
 cp services/airway/openapi.yaml "$debian/airway.yaml"

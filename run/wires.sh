@@ -3,7 +3,7 @@
 # file; it is not a command.
 #
 # A node connects to each other node at an address that only this pair uses.
-# perch-relay (tests/relay) listens there and forwards the bytes.
+# perch-relay (services/demo) listens there and forwards the bytes.
 # DIR/relay/rules lists the links that it cuts or delays.
 # shellcheck disable=SC2154 # variables of cluster.sh
 
@@ -86,7 +86,7 @@ group_cuts() {
 }
 
 new_rules() {
-	case $verb:${words[*]: -1} in
+	case $command:${words[*]: -1} in
 	heal:*) ;;
 	delay:*) echo "${words[*]}" ;;
 	cut:all) group_cuts "${words[@]:1:${#words[@]}-2}" ;;
@@ -113,7 +113,7 @@ set_rules() {
 	{
 		echo $number
 		{
-			[ "$verb" = heal ] || tail -n +2 "$rules" 2>/dev/null
+			[ "$command" = heal ] || tail -n +2 "$rules" 2>/dev/null
 			new_rules
 		} | last_rules
 	} >"$rules.new" && mv "$rules.new" "$rules" || unwritable

@@ -387,7 +387,7 @@ def c_table(rules, schemas):
 OPERATIONS_H = """/* gen/operations.h -- made from schemas/ by gen.py: a function for each
  * operation.
  *
- * contract/op_NAME.c defines op_NAME_apply: it checks and executes the decoded
+ * contract/ops/NAME.c defines op_NAME_apply: it checks and executes the decoded
  * operation. If it refuses, the caller reverts what was changed.
  */
 #ifndef PERCH_GEN_OPERATIONS_H

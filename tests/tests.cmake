@@ -12,7 +12,7 @@ add_compile_options("$<$<CONFIG:Asan>:-Og;-fno-sanitize=undefined>")
 file(GLOB support CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/*.c)
 add_library(perch_support STATIC ${support})
 target_include_directories(perch_support PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(perch_support PUBLIC perch_contract)
+target_link_libraries(perch_support PUBLIC perch_naive)
 target_compile_definitions(perch_support PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 
@@ -21,7 +21,7 @@ target_compile_definitions(perch_support PRIVATE
 file(GLOB net CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/net/*.c)
 add_library(perch_net STATIC ${net})
 target_include_directories(perch_net PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(perch_net PUBLIC perch_core)
+target_link_libraries(perch_net PUBLIC perch_core perch_naive)
 
 # perch_fake: nodes that answer as a test wants, for tests of libperch and the
 # wallet.
@@ -60,7 +60,7 @@ endforeach()
 
 # Tests of multi-threaded code, for run/test.sh tsan.
 foreach(name bus bus_hostile bus_identity client_stream client_watch client_link
-	runner finder proxy index index_hurt links log miner search store_real
+	io finder proxy index index_hurt links log miner search store_real
 	worker zap)
 	set_tests_properties(unit_${name} PROPERTIES LABELS "unit;threads")
 endforeach()
@@ -80,7 +80,7 @@ set(tests_of_controller autopilots controller controller_facts controller_refusa
 	orders pads program senders)
 set(tests_of_evaluator evaluator lists present statements)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
-	publish runner search serve space tx_queue waiters)
+	publish io search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)
 set(tests_of_wallet hours qr)
 set(tests_of_web control web_feed)
@@ -94,16 +94,10 @@ target_sources(unit_pads PRIVATE ${rigs})
 target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/pads/bench.c
 	${CMAKE_SOURCE_DIR}/tests/pads/rig_mavlink.c)
 
-# Simulated docks and ports: perch-ports for a real broker, and the same with a
-# broker in memory for unit tests.
-set(ports ${CMAKE_SOURCE_DIR}/tests/ports)
-add_library(perch_ports STATIC ${ports}/ports.c ${ports}/dock.c ${ports}/port.c)
-target_include_directories(perch_ports PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(perch_ports PUBLIC perch_mqtt)
-add_executable(perch-ports ${ports}/main.c)
-target_link_libraries(perch-ports perch_ports)
-add_dependencies(programs perch-ports)
-add_library(perch_memory_broker OBJECT ${ports}/memory_broker.c)
+# The demo's docks and ports, with a broker in memory.
+add_library(perch_memory_broker OBJECT
+	${CMAKE_SOURCE_DIR}/tests/support/broker/memory_broker.c)
+target_include_directories(perch_memory_broker PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_memory_broker PUBLIC perch_ports)
 target_link_libraries(unit_message perch_mqtt)
 foreach(name dji dji_reports iso5491 mqtt pads)
@@ -208,7 +202,7 @@ add_library(perch_fuzz STATIC ${CMAKE_SOURCE_DIR}/tests/fuzz/targets.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/connect.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/mqtt.c
 	${CMAKE_SOURCE_DIR}/tests/fuzz/etcd.c
-	${CMAKE_SOURCE_DIR}/tests/lab/link.c)
+	${CMAKE_SOURCE_DIR}/services/lab/link.c)
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
 	perch_memory_broker perch_node perch_airway ${MSGPACKC})
 target_compile_definitions(perch_fuzz PRIVATE
@@ -240,8 +234,6 @@ if(PERCH_FUZZ)
 		add_dependencies(fuzz fuzz_${name})
 	endforeach()
 endif()
-include(${CMAKE_CURRENT_LIST_DIR}/sim/sim.cmake)
-include(${CMAKE_CURRENT_LIST_DIR}/lab/lab.cmake)
 
 # The sanitizer runs of run/test.sh skip the label `long`: these tests take
 # long, and the other tests cover the same memory accesses.
@@ -308,7 +300,7 @@ target_link_libraries(perch-later_contract perch_later perch_evaluator)
 
 # Programs that measure or load a cluster, for the scripts in run/ and for
 # people.
-foreach(name limits load mining replay subscribe traffic)
+foreach(name limits load mining replay subscribe)
 	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/tests/bench/${name}.c)
 	target_link_libraries(perch-${name} perch_client perch_service)
 	add_dependencies(programs perch-${name})
@@ -316,11 +308,6 @@ endforeach()
 target_sources(perch-load PRIVATE ${CMAKE_SOURCE_DIR}/tests/bench/one_context.c)
 target_link_options(perch-load PRIVATE
 	-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
-
-# perch-relay cuts and delays the links between the nodes of run/cluster.sh up
-# --cuttable.
-add_executable(perch-relay ${CMAKE_SOURCE_DIR}/tests/relay/relay.c)
-add_dependencies(programs perch-relay)
 
 # Libraries that a test loads into the programs that it starts: a wrong wall
 # clock, a disk that loses unsynced writes, and a disk that can be rolled back.

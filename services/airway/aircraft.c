@@ -16,7 +16,7 @@
 #include "access.h"
 #include "base/check.h"
 #include "client/convert.h"
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 #include "contract/refusal.h"
 #include "fleet.h"
 #include "list.h"

@@ -12,7 +12,7 @@
 
 #include "crypto/crypto.h"
 #include "mqtt/broker.h"
-#include "overview/overview.h"
+#include "monitor/monitor.h"
 #include "wire/aircraft_id.h"
 #include "token.h"
 #include "turns.h"
@@ -62,7 +62,7 @@ struct identity {
 };
 
 struct airway {
-	struct overview overview;
+	struct monitor monitor;
 	struct replay replay;
 	struct identity identity;
 	bool was_fresh; /* the state has been the newest one since its download

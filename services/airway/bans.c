@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 
 /* The ledger takes no rule that refuses everybody, so the highest tier passes.
  * A rule that reads `lead` does not apply to a go-around. */

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "db.h"
 #include "list.h"
 

@@ -8,7 +8,7 @@
 #define PERCH_AIRWAY_FLEET_H
 
 #include "airway.h"
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 
 typedef void fleet_fn(
 	void *context, const struct key *owner, struct view serial);

@@ -7,7 +7,7 @@
 #define PERCH_AIRWAY_GROUPS_H
 
 #include "db.h"
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 
 /* The content of a reservation's `commitment`. */
 struct group_tag {

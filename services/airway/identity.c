@@ -48,7 +48,7 @@ static void change(struct airway *airway, size_t n, const char *why)
 		name_at(airway, airway->identity.index), why,
 		name_at(airway, n));
 	airway->identity.index = n;
-	perch_change_key(airway->overview.client, identity_key(airway));
+	perch_change_key(airway->monitor.client, identity_key(airway));
 }
 
 bool key_is_in_force(const struct airway *airway, const struct key *key)
@@ -88,7 +88,7 @@ void identity_tick(struct airway *airway)
 	struct identity *identity = &airway->identity;
 	size_t next = (identity->index + 1) % key_count(airway);
 
-	if (!is_refused(airway->overview.client) ||
+	if (!is_refused(airway->monitor.client) ||
 		clock_monotonic() < identity->paused_until)
 		return;
 
@@ -109,6 +109,6 @@ void identity_take(struct airway *airway, const struct perch_event *event)
 	else if (event->type == PERCH_EVENT_NODE)
 		identity_tick(airway);
 	else if (event->type == PERCH_EVENT_BLOCK &&
-		 !perch_is_fetching(airway->overview.client))
+		 !perch_is_fetching(airway->monitor.client))
 		follow_ledger(airway);
 }

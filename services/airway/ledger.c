@@ -88,7 +88,7 @@ void ledger_serve(struct api_call *call)
 {
 	struct record_party party;
 
-	if (call->airway->overview.model.alarms > 0) {
+	if (call->airway->monitor.model.alarms > 0) {
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
 			TEXT(call,
 				"the ledger has raised an alarm; ask this "
@@ -166,7 +166,7 @@ static void give_up(struct api_call *call, enum perch_err err, const char *why)
 
 time_ms ledger_expire(struct airway *airway, time_ms now)
 {
-	struct overview *overview = &airway->overview;
+	struct monitor *monitor = &airway->monitor;
 	time_ms next = INT64_MAX;
 	bool has_expired = false;
 
@@ -184,9 +184,9 @@ time_ms ledger_expire(struct airway *airway, time_ms now)
 	}
 
 	/* The node may have named a newest block that does not exist. */
-	if (has_expired && overview->model.node_count > 0)
-		perch_prefer(overview->client,
-			overview->state_node++ % overview->model.node_count);
+	if (has_expired && monitor->model.node_count > 0)
+		perch_prefer(monitor->client,
+			monitor->state_node++ % monitor->model.node_count);
 
 	release_answered(airway);
 	return next;
@@ -202,7 +202,7 @@ bool ledger_is_fresh(struct api_call *call)
 	call->had_height = state_height(ledger_state(call->airway));
 	call_charge(call, QUESTION_US);
 	enum perch_err err = perch_ask_head(
-		call->airway->overview.client, true, &call->request);
+		call->airway->monitor.client, true, &call->request);
 	if (err == PERCH_OK)
 		start_wait(call);
 	else
@@ -238,12 +238,12 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	}
 
 	size_t size = tx_sign(
-		bytes, &body, signer, &airway->overview.genesis->network);
+		bytes, &body, signer, &airway->monitor.genesis->network);
 	enum err opened = tx_open(&signed_tx, view_of(bytes, size));
 	CHECK(opened == ERR_OK);
 
 	call_charge(call, SUBMISSION_US + size);
-	enum perch_err err = perch_submit_signed(airway->overview.client, bytes,
+	enum perch_err err = perch_submit_signed(airway->monitor.client, bytes,
 		size, PERCH_FINAL, &call->request);
 	if (err != PERCH_OK) {
 		give_up(call, err, perch_err_text(err));
@@ -344,7 +344,7 @@ static bool lacks_ours(
  * `replay`, that is the block of an earlier attempt. */
 static void on_answer(struct api_call *call, const struct perch_event *event)
 {
-	struct perch *client = call->airway->overview.client;
+	struct perch *client = call->airway->monitor.client;
 	call->request = 0;
 
 	if (event->type == PERCH_EVENT_HEAD && lacks_ours(call, event->head)) {
@@ -379,7 +379,7 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 void ledger_take(struct airway *airway, const struct perch_event *event)
 {
 	uint64_t before = state_height(ledger_state(airway));
-	overview_event(&airway->overview, event);
+	monitor_event(&airway->monitor, event);
 
 	/* A downloaded state skips blocks, which may have ended bookings. */
 	uint64_t height = state_height(ledger_state(airway));

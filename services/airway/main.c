@@ -13,7 +13,7 @@
 #include "config/genesis.h"
 #include "db.h"
 #include "mqtt/telemetry.h"
-#include "overview/node_names.h"
+#include "monitor/node_names.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
@@ -270,31 +270,31 @@ static void read_settings(void)
 
 static void open_ledger(const struct genesis *genesis)
 {
-	struct overview *overview = &airway.overview;
+	struct monitor *monitor = &airway.monitor;
 	const char *name = options_text(&options, "node");
 	char why[PERCH_WHY_MAX];
 
-	overview->only_follows = true;
+	monitor->only_follows = true;
 	/* A request can stay open for a moment after its call has ended. */
-	overview->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
-				 ((unsigned)airway.company_count + 1);
-	if (overview_open(overview, genesis, options_text(&options, "genesis"),
+	monitor->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
+				((unsigned)airway.company_count + 1);
+	if (monitor_open(monitor, genesis, options_text(&options, "genesis"),
 		    options_chain(&options), identity_key(&airway)->secret,
 		    why) != PERCH_OK)
 		end_with(why);
 
-	enum err err = overview_execute(overview, &airway.replay);
+	enum err err = monitor_execute(monitor, &airway.replay);
 	if (err != ERR_OK)
 		options_refuse(&options, "genesis", err_text(err));
 
-	overview->state_node =
+	monitor->state_node =
 		name == NULL ? 0
 			     : node_names_find(&options,
-				       perch_network_of(overview->client), name,
+				       perch_network_of(monitor->client), name,
 				       uses_japanese());
 
-	perch_follow_lazily(overview->client);
-	perch_set_timeout(overview->client, airway.timeout_ms);
+	perch_follow_lazily(monitor->client);
+	perch_set_timeout(monitor->client, airway.timeout_ms);
 }
 
 static void open_broker(void)
@@ -323,12 +323,12 @@ static void wake_on(int signal_fd)
 		int err = epoll_ctl(all, EPOLL_CTL_ADD, fds[i], &event);
 		CHECK(err == 0);
 	}
-	perch_wake_on(airway.overview.client, all);
+	perch_wake_on(airway.monitor.client, all);
 }
 
 static void take_event(const struct perch_event *event)
 {
-	const struct model *model = &airway.overview.model;
+	const struct model *model = &airway.monitor.model;
 	unsigned alarms = model->alarms;
 	ledger_take(&airway, event);
 	identity_take(&airway, event);
@@ -343,7 +343,7 @@ static void take_event(const struct perch_event *event)
  * one shows which notes are no longer needed. */
 static void tick(void)
 {
-	overview_tick(&airway.overview);
+	monitor_tick(&airway.monitor);
 	identity_tick(&airway);
 	tokens_refresh(&airway.tokens);
 	db_sync();
@@ -362,7 +362,7 @@ static void run(int signal_fd)
 	time_ms tick_at = 0;
 	unsigned events = 0; /* since libmicrohttpd has run */
 
-	overview_follow(&airway.overview, 0);
+	monitor_follow(&airway.monitor, 0);
 	for (;;) {
 		time_ms now = clock_monotonic();
 		if (now >= tick_at) {
@@ -371,7 +371,7 @@ static void run(int signal_fd)
 		}
 
 		time_ms until = earlier(tick_at, ledger_expire(&airway, now));
-		if (perch_next(airway.overview.client, &event,
+		if (perch_next(airway.monitor.client, &event,
 			    earlier(until - now, http_timeout(&airway))) &&
 			event.type != PERCH_EVENT_WAKE) {
 			take_event(&event);
@@ -423,6 +423,6 @@ int main(int argc, char **argv)
 	if (airway.broker != NULL)
 		broker_close(&airway.broker);
 	tokens_close(&airway.tokens);
-	overview_close(&airway.overview);
+	monitor_close(&airway.monitor);
 	return 0;
 }

@@ -5,7 +5,7 @@
 #define PERCH_AIRWAY_PRICES_H
 
 #include "airway.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 
 #define YEN "JPY"
 

@@ -8,9 +8,9 @@
 
 #include "client/port_reader.h"
 #include "controller.h"
-#include "core.h"
-#include "other_half.h"
-#include "rule_reader.h"
+#include "controller/core/core.h"
+#include "controller/core/other_half.h"
+#include "controller/core/rule_reader.h"
 
 struct loop {
 	struct controller *controller;

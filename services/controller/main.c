@@ -11,7 +11,7 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "loop.h"
-#include "overview/node_names.h"
+#include "monitor/node_names.h"
 #include "service/log.h"
 #include "service/output.h"
 #include "service/process.h"

@@ -8,7 +8,7 @@
 
 #include "clock/clock.h"
 #include "config/duration.h"
-#include "contract/expression.h"
+#include "contract/policy/expression.h"
 #include "service/json.h"
 #include "service/output.h"
 #include "wire/wire.h"

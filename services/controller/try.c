@@ -45,22 +45,23 @@ static const char *carry_out(struct controller *controller, const char *line)
 		"AIRCRAFT and how long (30s)",
 		"prepare、expect、depart、land、stop、close の"
 		"あとに PAD AIRCRAFT 時間(30s)");
-	char verb[16] = "", name[DRIVER_NAME_SIZE] = "", how_long[16] = "30s";
+	char command[16] = "", name[DRIVER_NAME_SIZE] = "",
+	     how_long[16] = "30s";
 	char aircraft[128] = "";
 	struct movement movement = {0};
-	int words = sscanf(
-		line, "%15s %32s %127s %15s", verb, name, aircraft, how_long);
+	int words = sscanf(line, "%15s %32s %127s %15s", command, name,
+		aircraft, how_long);
 	int pad = driver_pad(&controller->setup, name);
 
 	if (pad < 0 || duration_parse(how_long, &movement.until) != ERR_OK)
 		return usage;
 	movement.until += clock_wall();
 	movement.is_arrival =
-		strcmp(verb, "land") == 0 || strcmp(verb, "expect") == 0;
-	if (strcmp(verb, "stop") == 0)
+		strcmp(command, "land") == 0 || strcmp(command, "expect") == 0;
+	if (strcmp(command, "stop") == 0)
 		return err_name(orders_abort(
 			&controller->orders, (size_t)pad, clock_wall()));
-	if (strcmp(verb, "close") == 0)
+	if (strcmp(command, "close") == 0)
 		return err_name(controller->driver->close(
 			controller->device, (size_t)pad));
 	if (words < 3)
@@ -69,10 +70,10 @@ static const char *carry_out(struct controller *controller, const char *line)
 	if (err != PERCH_OK)
 		return aircraft_id_advice(
 			(enum err)err, controller->setup.japanese);
-	if (strcmp(verb, "prepare") == 0 || strcmp(verb, "expect") == 0)
+	if (strcmp(command, "prepare") == 0 || strcmp(command, "expect") == 0)
 		return err_name(driver_prepare(controller->driver,
 			controller->device, (size_t)pad, &movement));
-	if (strcmp(verb, "depart") == 0 || strcmp(verb, "land") == 0)
+	if (strcmp(command, "depart") == 0 || strcmp(command, "land") == 0)
 		return err_name(order(controller, (size_t)pad, &movement));
 	return usage;
 }

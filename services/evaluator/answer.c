@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "ledger/trial.h"
 #include "wire/aircraft_id.h"
 

@@ -1,6 +1,7 @@
 /* evaluator/charges.c -- keeps the lines of statements.
  *
- * The ledger computes each line (contract/due.h). The keys in the archive are:
+ * The ledger computes each line (contract/prices/due.h). The keys in the
+ * archive are:
  *
  *   'c' name number                          the block of its last change, and
  * a line 'W' operator month start name number     the lists for statements 'P'
@@ -17,7 +18,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "service/log.h"
 
 enum {

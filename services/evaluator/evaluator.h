@@ -12,7 +12,7 @@
 #include "gen/request.h"
 #include "lacked.h"
 #include "ledger/envelope.h"
-#include "overview/state_download.h"
+#include "monitor/state_download.h"
 #include "service/parties.h"
 #include "service/server.h"
 #include "service/verifier.h"

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 
 enum {
 	STEP_KEY_BYTES = 9,

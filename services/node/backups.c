@@ -14,7 +14,7 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "config/keyfile.h"
-#include "doctor_state.h"
+#include "node/doctor/doctor_state.h"
 #include "ledger/block.h"
 #include "store/backup.h"
 

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "doctor.h"
+#include "node/doctor/doctor.h"
 
 /* Copy the directory `data` to `to`, with the same subdirectories. Return the
  * exit code: 0; 1: a chain was not copied; 3: the copy is old, or may be. */

@@ -22,7 +22,7 @@ static void log_role(struct node_chain *chain)
 	static const char *const words[] = {"follower", "candidate", "leader",
 		"stand-by", "miner", "voter"};
 	struct engine_status *logged = &chain->logged, now;
-	replica_status(chain->runner->replica, &now);
+	replica_status(chain->io->replica, &now);
 	if (now.role != logged->role || now.term != logged->term)
 		log_info("role", "%s in term %llu at height %llu",
 			words[now.role], (unsigned long long)now.term,
@@ -36,12 +36,12 @@ static bool work(struct node *node)
 {
 	bool more = serve_requests(node);
 	for (size_t i = 0; i < node->chain_count; i++)
-		more = runner_work(node->chains[i].runner) || more;
+		more = io_work(node->chains[i].io) || more;
 	for (size_t i = 0; i < node->chain_count; i++)
 		ask_majority(&node->chains[i]);
 	for (size_t i = 0; i < node->chain_count; i++) {
 		struct node_chain *chain = &node->chains[i];
-		runner_flush(chain->runner);
+		io_flush(chain->io);
 		more = more ||
 		       (chain->reads_unasked > 0 && chain->read_task == 0);
 	}
@@ -59,16 +59,16 @@ static bool is_leader(const struct node *node)
 /* Wait for a socket or until a timer is due. Return true after a signal. */
 static bool wait(struct node *node, int signal_fd, time_ms most)
 {
-	struct bus_socket *sockets[NODE_CHAINS_MAX * RUNNER_SOCKETS_MAX + 1];
-	bool ready[NODE_CHAINS_MAX * RUNNER_SOCKETS_MAX + 1], signalled = false;
+	struct bus_socket *sockets[NODE_CHAINS_MAX * IO_SOCKETS_MAX + 1];
+	bool ready[NODE_CHAINS_MAX * IO_SOCKETS_MAX + 1], signalled = false;
 	size_t count = 0;
 	time_ms publish_due = publish_timeout(node);
 
 	most = publish_due < most ? publish_due : most;
 	for (size_t i = 0; i < node->chain_count; i++) {
-		struct runner *runner = node->chains[i].runner;
-		count += runner_sockets(runner, sockets + count);
-		time_ms due = runner_timeout(runner), now = clock_monotonic();
+		struct io *io = node->chains[i].io;
+		count += io_sockets(io, sockets + count);
+		time_ms due = io_timeout(io), now = clock_monotonic();
 		most = due < most ? due : most;
 		due = node->chains[i].next_due;
 		if (due < now + most)
@@ -89,8 +89,8 @@ static void sweep(struct node_chain *chain)
  * left. */
 static bool add_party_keys(struct node *node)
 {
-	return parties_add_keys(&node->parties, node->bus,
-		runner_ledger(node->chains[0].runner));
+	return parties_add_keys(
+		&node->parties, node->bus, io_ledger(node->chains[0].io));
 }
 
 int node_run(struct node *node, int signal_fd)
@@ -99,7 +99,7 @@ int node_run(struct node *node, int signal_fd)
 	time_ms sweep_at = 0, leave_at = INT64_MAX;
 
 	for (size_t i = 0; i < node->chain_count; i++)
-		runner_start(node->chains[i].runner);
+		io_start(node->chains[i].io);
 	while (add_party_keys(node))
 		continue;
 
@@ -119,10 +119,10 @@ int node_run(struct node *node, int signal_fd)
 			answer_next(&node->chains[i], now);
 			/* With two engines, the leader of the ordered chain
 			 * does not mine. */
-			runner_let_mine(node->chains[i].runner, !leads);
+			io_let_mine(node->chains[i].io, !leads);
 			if (now >= sweep_at)
 				sweep(&node->chains[i]);
-			if (node->chains[i].runner->core.rolled_back)
+			if (node->chains[i].io->core.rolled_back)
 				node->halted = node->restart = true;
 		}
 
@@ -138,13 +138,13 @@ int node_run(struct node *node, int signal_fd)
 			log_info("node", "stopping");
 			leave_at = is_leader(node) ? now + TRANSFER_MS : now;
 			for (size_t i = 0; i < node->chain_count; i++)
-				runner_transfer(node->chains[i].runner);
+				io_transfer(node->chains[i].io);
 		}
 		if (stop && !is_leader(node))
 			break;
 
 		if (leave_at == INT64_MAX &&
-			runner_was_removed(node->chains[0].runner)) {
+			io_was_removed(node->chains[0].io)) {
 			log_warn("node",
 				"the authority has taken this node out of the "
 				"network: it stops. Its data can be deleted");
@@ -154,8 +154,8 @@ int node_run(struct node *node, int signal_fd)
 
 	for (size_t i = 0; stop && i < node->chain_count; i++) {
 		/* The engine now saves what it has put off. */
-		runner_transfer(node->chains[i].runner);
-		runner_flush(node->chains[i].runner);
+		io_transfer(node->chains[i].io);
+		io_flush(node->chains[i].io);
 	}
 	publish_queued(node);
 	return node->halted ? 1 : 0;

@@ -14,7 +14,7 @@
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
-#include "doctor.h"
+#include "node/doctor/doctor.h"
 #include "loop.h"
 #include "crypto/ed25519.h"
 #include "service/log.h"
@@ -154,11 +154,11 @@ static bool may_connect(
 	struct record_party party;
 	if (node->chain_count == 0)
 		return false;
-	const struct state *state = runner_ledger(node->chains[0].runner);
+	const struct state *state = io_ledger(node->chains[0].io);
 	if (kind == BUS_PEER_SERVER)
 		return key != NULL &&
 		       ((state_node(state, key, &member) && member.role != 0) ||
-			       links_find(node->chains[0].runner->links, key) !=
+			       links_find(node->chains[0].io->links, key) !=
 				       NULL);
 	return node->genesis->observers_anyone ||
 	       (key != NULL && (state_party(state, key, &party) ||
@@ -286,7 +286,7 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 	chain->number = engine->chain;
 	chain->mines = engine->mines;
 
-	struct runner_config config = {
+	struct io_config config = {
 		.engine = engine,
 		.genesis = node->genesis,
 		.self = node->self,
@@ -295,7 +295,7 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 		.genesis_file = options_text(&options, "genesis"),
 		.peer_endpoint = peer,
 		.finder = &node->finder,
-		.first = node->chain_count == 0 ? NULL : node->chains[0].runner,
+		.first = node->chain_count == 0 ? NULL : node->chains[0].io,
 		.mesh = is_mesh(),
 		.etcd = read_etcd(engine),
 		.mine = read_mine(),
@@ -315,7 +315,7 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 
 	node_set_callbacks(chain, &config);
 	mkdir(directory, 0700);
-	enum err err = runner_open(&chain->runner, &config, why);
+	enum err err = io_open(&chain->io, &config, why);
 	if (err != ERR_OK)
 		log_error("node", "cannot start: %s", why);
 	else
@@ -434,30 +434,30 @@ static void warn_of_addresses(void)
 /* Run the command init, adopt or restore. Each records in the data directories
  * whether the node has all its earlier votes. If not, the node must recover
  * before it votes again. */
-static int run_verb(const char *word)
+static int run_command(const char *word)
 {
 	static const struct {
 		const char *word;
 		enum err (*run)(const char *directory, char why[200]);
-	} verbs[] = {
+	} commands[] = {
 		{"init", block_log_init},
 		{"adopt", block_log_adopt},
 		{"restore", block_log_mark_rolled_back},
 	};
 	struct chain_config configs[NODE_CHAINS_MAX];
-	size_t verb = 0;
+	size_t command = 0;
 
-	while (verb < 3 && strcmp(word, verbs[verb].word) != 0)
-		verb++;
-	if (verb == 3) {
+	while (command < 3 && strcmp(word, commands[command].word) != 0)
+		command++;
+	if (command == 3) {
 		fprintf(stderr, "perch-node: %s is no command; see --help\n",
 			word);
 		return EXIT_USAGE;
 	}
 
-	if (verb == 0)
+	if (command == 0)
 		warn_of_addresses();
-	if (verb == 1) {
+	if (command == 1) {
 		struct doctor_config config = read_doctor_config();
 		if (!backups_check_copy(&config))
 			return 1;
@@ -466,7 +466,7 @@ static int run_verb(const char *word)
 	size_t count = read_chain_configs(configs);
 	for (size_t i = 0; i < count; i++) {
 		char why[200];
-		enum err err = verbs[verb].run(configs[i].directory, why);
+		enum err err = commands[command].run(configs[i].directory, why);
 		if (err == ERR_OK)
 			continue;
 
@@ -506,7 +506,7 @@ static void read_finder_settings(struct finder *finder)
 static void close_chains(struct node *node)
 {
 	while (node->chain_count > 0)
-		runner_close(&node->chains[--node->chain_count].runner);
+		io_close(&node->chains[--node->chain_count].io);
 }
 
 static int serve(struct node *node, int fd)
@@ -577,7 +577,7 @@ int main(int argc, char **argv)
 		}
 		if (strcmp(word, "doctor") == 0)
 			return run_doctor();
-		return run_verb(word);
+		return run_command(word);
 	}
 
 	options_start_log(&options);

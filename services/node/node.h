@@ -4,7 +4,7 @@
 #define PERCH_NODE_NODE_H
 
 #include "gen/topic.h"
-#include "runner_state.h"
+#include "node/io/io_state.h"
 #include "service/parties.h"
 #include "service/server.h"
 #include "service/worker.h"
@@ -78,11 +78,11 @@ struct latencies {
 	uint64_t us[LATENCIES_KEPT];
 };
 
-/* One chain of a node: its runner, and the state of its publications. A node
+/* One chain of a node: its I/O loop, and the state of its publications. A node
  * that compares engines has two chains, on one bus. */
 struct node_chain {
 	struct node *node;
-	struct runner *runner;
+	struct io *io;
 	uint8_t number;
 	bool mines;
 	/* The last blocks and, if blocks are mined, their transactions. Index
@@ -131,9 +131,9 @@ struct node {
 };
 
 /* ---- chain_events.c: what is new on a chain ---- */
-/* Set the callbacks by which the runner of a chain reports to this node. They
- * must not call functions that give the core an event (runner_give.c). */
-void node_set_callbacks(struct node_chain *chain, struct runner_config *config);
+/* Set the callbacks by which the I/O loop of a chain reports to this node. They
+ * must not call functions that give the core an event (io/step.c). */
+void node_set_callbacks(struct node_chain *chain, struct io_config *config);
 
 /* ---- serve.c: answers to clients ---- */
 /* Serve at most REQUESTS_ROUND requests. Return true if more may be waiting. */
@@ -176,7 +176,7 @@ bool find_fate(struct node_chain *chain, const struct key *wallet,
 struct waiters *waiters_new(void);
 void waiters_free(struct waiters **waiters);
 enum err serve_submit(struct node_chain *chain, const struct query *query);
-/* Callbacks for the runner of a chain. `context`: its struct node_chain. */
+/* Callbacks for the I/O loop of a chain. `context`: its struct node_chain. */
 void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 	enum err result);
 void on_received(void *context, uint64_t token);

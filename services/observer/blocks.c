@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "overview/fork.h"
+#include "monitor/fork.h"
 
 enum { BRANCH_MS = 60000 }; /* time for which a reverted branch is shown */
 

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "blocks.h"
-#include "overview/engine.h"
-#include "overview/fork.h"
-#include "overview/overview.h"
+#include "monitor/engine.h"
+#include "monitor/fork.h"
+#include "monitor/monitor.h"
 
 enum {
 	MARK_COLUMNS = 2,   /* width of "1 " */
@@ -194,7 +194,7 @@ static void draw_state(struct line_writer *line, const struct model *model,
 	const struct seen_node *node, unsigned chain)
 {
 	enum { CANDIDATE = 1, STANDBY = 3 };
-	const char *silent = overview_why_silent(node);
+	const char *silent = monitor_why_silent(node);
 	if (silent != NULL)
 		line_put(line, BAD, "%s", silent);
 	else if (fork_loses(model, chain, node))

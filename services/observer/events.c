@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "overview/describe.h"
+#include "monitor/describe.h"
 
 /* True if the node was down before this happening. */
 static bool was_down(

@@ -77,8 +77,8 @@ static unsigned topic(const char *name)
 		&options, "follow", "say block, tx, slot, chain or status");
 }
 
-static enum perch_err open_overview(
-	struct overview *overview, const struct genesis *genesis, char *why)
+static enum perch_err open_monitor(
+	struct monitor *monitor, const struct genesis *genesis, char *why)
 {
 	uint8_t seed[32];
 	const char *key = options_text(&options, "key");
@@ -87,7 +87,7 @@ static enum perch_err open_overview(
 		err = perch_key_read(
 			key, getenv("PERCH_PASSPHRASE"), seed, why);
 	if (err == PERCH_OK)
-		err = overview_open(overview, genesis,
+		err = monitor_open(monitor, genesis,
 			options_text(&options, "genesis"),
 			options_chain(&options), key != NULL ? seed : NULL,
 			why);
@@ -99,7 +99,7 @@ static enum perch_err open_overview(
 
 static void print_notes(struct observer *observer)
 {
-	struct model *model = &observer->overview.model;
+	struct model *model = &observer->monitor.model;
 	char room[12];
 	uint64_t count = model->note_count - observer->printed_notes;
 
@@ -136,7 +136,7 @@ static void show_screen(struct observer *observer, struct frame *frame)
 	static struct model shown;
 	static int64_t now;
 	if (!observer->paused) {
-		shown = observer->overview.model;
+		shown = observer->monitor.model;
 		now = clock_wall();
 	}
 	frame->colours = bottom.colours = screen_colours();
@@ -150,7 +150,7 @@ static void show_screen(struct observer *observer, struct frame *frame)
 static void show(struct observer *observer)
 {
 	static struct frame frame;
-	struct overview *overview = &observer->overview;
+	struct monitor *monitor = &observer->monitor;
 
 	if (observer->json_events != 0)
 		return;
@@ -159,9 +159,9 @@ static void show(struct observer *observer)
 		return;
 	}
 
-	if (overview->replay != NULL)
+	if (monitor->replay != NULL)
 		replay_timetable(
-			overview->replay, &overview->model, clock_wall());
+			monitor->replay, &monitor->model, clock_wall());
 
 	screen_size(&frame.columns, &frame.rows);
 	frame.chains_only = observer->chains_only;
@@ -172,23 +172,22 @@ static void show(struct observer *observer)
 		show_screen(observer, &frame);
 		return;
 	}
-	render(&frame, &overview->model, clock_wall());
+	render(&frame, &monitor->model, clock_wall());
 	print_frame(&frame);
 }
 
 static void take_event(
 	struct observer *observer, const struct perch_event *event)
 {
-	struct overview *overview = &observer->overview;
-	const struct perch_network *network =
-		perch_network_of(overview->client);
-	overview_event(overview, event);
+	struct monitor *monitor = &observer->monitor;
+	const struct perch_network *network = perch_network_of(monitor->client);
+	monitor_event(monitor, event);
 	if (event->type == PERCH_EVENT_BLOCK && observer->print_from == 0)
 		observer->print_from = event->block->final_height + 1;
 	if (event->type == PERCH_EVENT_BLOCK && observer->json_events == 0 &&
 		(observer->screen ||
 			event->block->height >= observer->print_from))
-		note_block(overview, event->block);
+		note_block(monitor, event->block);
 	if (event->type == PERCH_EVENT_MEMBERS && network->unkept[0] != '\0' &&
 		!observer->screen)
 		fprintf(stderr, "perch-observer: %s\n", network->unkept);
@@ -198,8 +197,8 @@ static void take_event(
 static void skip(void *context)
 {
 	const struct observer *observer = context;
-	if (observer->overview.client != NULL)
-		perch_skip(observer->overview.client);
+	if (observer->monitor.client != NULL)
+		perch_skip(observer->monitor.client);
 }
 
 static void run(struct observer *observer, int64_t seconds)
@@ -215,7 +214,7 @@ static void run(struct observer *observer, int64_t seconds)
 	if (options_text(&options, "from") != NULL)
 		observer->print_from =
 			options_number(&options, "from", 1, INT64_MAX);
-	overview_follow(&observer->overview, observer->print_from);
+	monitor_follow(&observer->monitor, observer->print_from);
 
 	while (signals_take(observer->signal_fd) == 0) {
 		time_ms now = clock_monotonic();
@@ -231,11 +230,11 @@ static void run(struct observer *observer, int64_t seconds)
 		time_ms next = draw_at < until ? draw_at : until;
 		if (now >= until || ferror(stdout))
 			break;
-		if (perch_next(observer->overview.client, &event,
+		if (perch_next(observer->monitor.client, &event,
 			    next > now ? next - now : 0))
 			take_event(observer, &event);
 
-		overview_tick(&observer->overview);
+		monitor_tick(&observer->monitor);
 		print_alarm(observer);
 
 		now = clock_monotonic();
@@ -260,7 +259,7 @@ static void choose_view(struct observer *observer)
 	observer->chains_only = options_flag(&options, "chains");
 	if (((observer->json_events & JSON_SLOT) ||
 		    (is_text && !observer->chains_only)) &&
-		overview_execute(&observer->overview, &replay) != ERR_OK)
+		monitor_execute(&observer->monitor, &replay) != ERR_OK)
 		options_refuse(&options, "genesis", "it cannot be used");
 	observer->screen = is_text && screen_open();
 }
@@ -269,7 +268,7 @@ int main(int argc, char **argv)
 {
 	static struct genesis genesis;
 	static struct observer observer;
-	struct overview *overview = &observer.overview;
+	struct monitor *monitor = &observer.monitor;
 	char why[GENESIS_WHY + PERCH_WHY_MAX] = "";
 
 	options_read(&options, argc, argv);
@@ -284,12 +283,12 @@ int main(int argc, char **argv)
 
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
-		open_overview(overview, &genesis, why) != PERCH_OK) {
+		open_monitor(monitor, &genesis, why) != PERCH_OK) {
 		fprintf(stderr, "perch-observer: %s\n", why);
 		return EXIT_USAGE;
 	}
 
-	perch_wake_on(overview->client, observer.signal_fd);
+	perch_wake_on(monitor->client, observer.signal_fd);
 	int code;
 	if (options_flag(&options, "status")) {
 		code = report_status(&observer, options_flag(&options, "json"));
@@ -297,18 +296,18 @@ int main(int argc, char **argv)
 		choose_view(&observer);
 		run(&observer, seconds);
 		screen_close();
-		code = overview->model.alarms > 0 ? 1
-		       : overview->answered       ? 0
-						  : EXIT_SILENCE;
+		code = monitor->model.alarms > 0 ? 1
+		       : monitor->answered       ? 0
+						 : EXIT_SILENCE;
 		if (code == 1 && observer.screen)
 			fprintf(stderr, "perch-observer: ALARM %s\n",
-				overview->model.alarm);
+				monitor->model.alarm);
 		if (code == EXIT_SILENCE)
 			fprintf(stderr,
 				"perch-observer: no node answered; are they "
 				"running, and is this their genesis?\n");
 	}
 
-	overview_close(overview);
+	monitor_close(monitor);
 	return output_flush("perch-observer") ? code : EXIT_SILENCE;
 }

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "client/convert.h"
-#include "overview/describe.h"
+#include "monitor/describe.h"
 
-static const char *verb_of(const struct perch_op *op)
+static const char *command_of(const struct perch_op *op)
 {
 	static const char *const verbs[] = {
 		[0] = "did",
@@ -83,11 +83,11 @@ static const char *time_text(char room[12], int64_t time)
 }
 
 /* Find the reservation that an operation has changed or cancelled. */
-static bool find_changed(const struct overview *overview,
+static bool find_changed(const struct monitor *monitor,
 	const struct perch_id *id, struct perch_reservation *out)
 {
 	const struct moves *moves =
-		overview->replay == NULL ? NULL : &overview->replay->moves;
+		monitor->replay == NULL ? NULL : &monitor->replay->moves;
 	for (size_t i = 0; moves != NULL && i < moves->count; i++) {
 		record_reservation_export(out, &moves->items[i].record);
 		if (memcmp(&out->id, id, sizeof(*id)) == 0)
@@ -98,14 +98,14 @@ static bool find_changed(const struct overview *overview,
 
 /* Write to which port the aircraft flies whose landing was reported elsewhere.
  */
-static void write_contradiction(const struct overview *overview,
+static void write_contradiction(const struct monitor *monitor,
 	const struct perch_outcome *outcome, char *out, size_t size)
 {
 	struct record_reservation record;
 	struct id id;
 	memcpy(&id, &outcome->reservation, sizeof(id));
-	if (overview->replay != NULL && describe_contradicts(outcome) &&
-		state_reservation(overview->replay->state, &id, &record))
+	if (monitor->replay != NULL && describe_contradicts(outcome) &&
+		state_reservation(monitor->replay->state, &id, &record))
 		snprintf(out, size, ", but the aircraft flies to %.*s",
 			(int)record.port.size, (const char *)record.port.data);
 }
@@ -128,12 +128,12 @@ static void write_policy(
 			outcome->currency);
 }
 
-static void note_op(struct overview *overview, const struct perch_block *block,
+static void note_op(struct monitor *monitor, const struct perch_block *block,
 	const struct perch_block_tx *tx, const struct perch_op *op,
 	const struct perch_outcome *outcome)
 {
 	static const struct perch_id none;
-	struct model *model = &overview->model;
+	struct model *model = &monitor->model;
 	struct perch_reservation old;
 	bool has_slot = outcome->has_slot;
 	const char *port = has_slot ? outcome->port : op->port;
@@ -143,10 +143,10 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 	char room[12], from[12], to[12], where[130] = "", id[33],
 					 also[200] = "";
 	bool refused = outcome->code != 0;
-	const char *verb = verb_of(op);
+	const char *verb = command_of(op);
 
 	if ((op->kind == PERCH_OP_CANCEL || op->kind == PERCH_OP_AMEND) &&
-		find_changed(overview, &op->reservation, &old)) {
+		find_changed(monitor, &op->reservation, &old)) {
 		port = old.port;
 		if (op->kind == PERCH_OP_CANCEL) {
 			pad = old.pad;
@@ -160,7 +160,7 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 	if (!refused && outcome->displaced > 0)
 		snprintf(also, sizeof(also), ", displaces %u",
 			outcome->displaced);
-	write_contradiction(overview, outcome, also, sizeof(also));
+	write_contradiction(monitor, outcome, also, sizeof(also));
 	write_policy(outcome, also, sizeof(also));
 
 	if (op->kind == PERCH_OP_SET_PORT_RULE ||
@@ -187,7 +187,7 @@ static void note_op(struct overview *overview, const struct perch_block *block,
 
 /* The model keeps few notes, so the first operations of a large block are only
  * counted. */
-void note_block(struct overview *overview, const struct perch_block *block)
+void note_block(struct monitor *monitor, const struct perch_block *block)
 {
 	size_t ops = 0, others = 0, first = block->tx_count;
 	struct perch_block_tx tx;
@@ -203,7 +203,7 @@ void note_block(struct overview *overview, const struct perch_block *block)
 	for (size_t i = 0; i < first && perch_block_tx_at(block, i, &tx); i++)
 		others += tx.op_count;
 	if (others > 0)
-		model_note(&overview->model, block->time, false,
+		model_note(&monitor->model, block->time, false,
 			"%zu more operations in block %llu", others,
 			(unsigned long long)block->height);
 
@@ -212,7 +212,7 @@ void note_block(struct overview *overview, const struct perch_block *block)
 			return;
 		for (size_t j = 0; j < tx.op_count; j++) {
 			if (perch_block_op_at(block, i, j, &op, &outcome))
-				note_op(overview, block, &tx, &op, &outcome);
+				note_op(monitor, block, &tx, &op, &outcome);
 		}
 	}
 }

@@ -3,7 +3,7 @@
 #ifndef PERCH_OBSERVER_OBSERVER_H
 #define PERCH_OBSERVER_OBSERVER_H
 
-#include "overview/overview.h"
+#include "monitor/monitor.h"
 
 /* Flags that select which events are printed as JSON lines. */
 enum {
@@ -17,7 +17,7 @@ enum {
 };
 
 struct observer {
-	struct overview overview;
+	struct monitor monitor;
 	int signal_fd;
 	/* settings and progress of the output */
 	unsigned json_events; /* JSON_ flags; 0: print text, not JSON */
@@ -37,10 +37,10 @@ void replay_timetable(
 /* ---- notes.c ---- */
 /* Add notes about the last operations of a block to the model, like "alice
  * reserved haneda/a 02:50-02:55". */
-void note_block(struct overview *overview, const struct perch_block *block);
+void note_block(struct monitor *monitor, const struct perch_block *block);
 
 /* ---- print.c: JSON lines ---- */
-/* Print the selected lines for an event that the overview has processed. */
+/* Print the selected lines for an event that the monitor has processed. */
 void print_event(struct observer *observer, const struct perch_event *event);
 /* Print the last alarm as a JSON line, or else on standard error. Skip an alarm
  * that was printed before, or that the terminal shows. */

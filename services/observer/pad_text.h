@@ -5,7 +5,7 @@
 #define PERCH_OBSERVER_PAD_TEXT_H
 
 #include "line_writer.h"
-#include "overview/model.h"
+#include "monitor/model.h"
 
 enum { PAD_TEXT_COLUMNS = 28 };
 

@@ -7,7 +7,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "overview/describe.h"
+#include "monitor/describe.h"
 #include "service/output.h"
 
 enum { LINE_BYTES = 256 << 10 };
@@ -34,8 +34,8 @@ static void print_block(
 	const struct observer *observer, const struct perch_block *block)
 {
 	struct json json = begin("block");
-	describe_block(&json, &observer->overview, block,
-		observer->overview.granted, observer->overview.refused);
+	describe_block(&json, &observer->monitor, block,
+		observer->monitor.granted, observer->monitor.refused);
 	finish(&json);
 }
 
@@ -49,7 +49,7 @@ static void print_txs(
 		json_number(&json, "index", (int64_t)i);
 		json_number(&json, "time", block->time);
 		json_text(&json, "status", "final");
-		describe_tx(&json, &observer->overview, block, i);
+		describe_tx(&json, &observer->monitor, block, i);
 		finish(&json);
 	}
 }
@@ -57,13 +57,13 @@ static void print_txs(
 static void print_moves(
 	const struct observer *observer, const struct perch_block *block)
 {
-	const struct moves *moves = &observer->overview.replay->moves;
+	const struct moves *moves = &observer->monitor.replay->moves;
 	for (size_t i = 0; i < moves->count; i++) {
 		struct json json = begin("slot");
 		json_text(&json, "chain", chain_name(block->chain));
 		json_number(&json, "height", (int64_t)block->height);
 		json_number(&json, "time", block->time);
-		describe_move(&json, &observer->overview, &moves->items[i]);
+		describe_move(&json, &observer->monitor, &moves->items[i]);
 		finish(&json);
 	}
 }
@@ -76,8 +76,8 @@ static void print_chain(
 	const struct perch_chain_hint *hint = event->chain_hint;
 
 	struct json json = begin("chain");
-	json_text(&json, "node",
-		observer->overview.model.nodes[event->node].name);
+	json_text(
+		&json, "node", observer->monitor.model.nodes[event->node].name);
 	json_text(&json, "chain", chain_name(hint->chain));
 	json_text(&json, "change",
 		words[hint->event > 0 && hint->event < 4 ? hint->event : 0]);
@@ -96,9 +96,9 @@ static void print_chain(
 static void print_status(
 	const struct observer *observer, const struct perch_event *event)
 {
-	const struct overview *overview = &observer->overview;
+	const struct monitor *monitor = &observer->monitor;
 	const struct perch_node_status *status = event->status;
-	const struct seen_node *node = &overview->model.nodes[event->node];
+	const struct seen_node *node = &monitor->model.nodes[event->node];
 	char room[PERCH_NAME_MAX + 1];
 
 	struct json json = begin("status");
@@ -108,7 +108,7 @@ static void print_status(
 	json_number(&json, "term", (int64_t)status->term);
 	describe_text(&json, "leader",
 		status->has_leader
-			? overview_name(overview, &status->leader, room)
+			? monitor_name(monitor, &status->leader, room)
 			: NULL);
 
 	json_array(&json, "chains");
@@ -132,7 +132,7 @@ static void print_status(
 /* Print the happenings since the last call, such as forks, as JSON or text. */
 static void print_happenings(struct observer *observer)
 {
-	const struct model *model = &observer->overview.model;
+	const struct model *model = &observer->monitor.model;
 
 	if (model->happening_count - observer->printed_happenings >
 		MODEL_HAPPENINGS_MAX)
@@ -173,7 +173,7 @@ static void print_final(
 	if (observer->json_events & JSON_TX)
 		print_txs(observer, block);
 	if ((observer->json_events & JSON_SLOT) &&
-		observer->overview.replay != NULL)
+		observer->monitor.replay != NULL)
 		print_moves(observer, block);
 }
 
@@ -196,10 +196,10 @@ void print_event(struct observer *observer, const struct perch_event *event)
 
 void print_alarm(struct observer *observer)
 {
-	const char *text = observer->overview.model.alarm;
-	if (observer->printed_alarms == observer->overview.model.alarms)
+	const char *text = observer->monitor.model.alarm;
+	if (observer->printed_alarms == observer->monitor.model.alarms)
 		return;
-	observer->printed_alarms = observer->overview.model.alarms;
+	observer->printed_alarms = observer->monitor.model.alarms;
 	if (observer->json_events & JSON_NODE) {
 		struct json json = begin("alarm");
 		json_text(&json, "text", text);

@@ -9,8 +9,8 @@
 
 #include "chains.h"
 #include "events.h"
-#include "overview/ahead.h"
-#include "overview/crowd.h"
+#include "monitor/ahead.h"
+#include "monitor/crowd.h"
 #include "pad_text.h"
 
 enum {

@@ -5,7 +5,7 @@
 #ifndef PERCH_OBSERVER_RENDER_H
 #define PERCH_OBSERVER_RENDER_H
 
-#include "overview/model.h"
+#include "monitor/model.h"
 
 enum {
 	RENDER_COLUMNS_MAX = 250,

@@ -7,10 +7,10 @@
 
 #include "client/host.h"
 #include "clock/clock.h"
-#include "overview/ahead.h"
-#include "overview/crowd.h"
-#include "overview/describe.h"
-#include "overview/engine.h"
+#include "monitor/ahead.h"
+#include "monitor/crowd.h"
+#include "monitor/describe.h"
+#include "monitor/engine.h"
 
 enum {
 	REPORT_BYTES = 256 << 10,
@@ -111,7 +111,7 @@ static void report_table(const struct model *model)
 				&node->chains[chain];
 			struct seen_engine engine =
 				seen_chain_engine(seen_chain, chain);
-			const char *silent = overview_why_silent(node);
+			const char *silent = monitor_why_silent(node);
 			char hash[11], root[11], rate[12], size[24];
 
 			if (node->seen != SEEN_UP || !seen_chain->is_reported)
@@ -134,10 +134,9 @@ static void report_table(const struct model *model)
 
 /* Print the weights of the voters, like "Weights: sky 5, sea 1." Return false
  * if each voter has one vote. */
-static bool report_weights(const struct overview *overview)
+static bool report_weights(const struct monitor *monitor)
 {
-	const struct perch_network *network =
-		perch_network_of(overview->client);
+	const struct perch_network *network = perch_network_of(monitor->client);
 	char room[PERCH_NAME_MAX + 1];
 	bool all_are_one = true;
 
@@ -146,7 +145,7 @@ static bool report_weights(const struct overview *overview)
 
 	for (size_t i = 0; !all_are_one && i < network->signer_count; i++) {
 		const char *name =
-			overview_name(overview, &network->signers[i], room);
+			monitor_name(monitor, &network->signers[i], room);
 		printf("%s%s %u", i == 0 ? "\nWeights: " : ", ",
 			name == NULL ? "?" : name, network->weights[i]);
 	}
@@ -159,11 +158,11 @@ static bool report_weights(const struct overview *overview)
  * nothing becomes final." If votes have weights, it counts votes. Voters that
  * are cut off from the others are missing, too: the table shows them as
  * "alone". */
-static void report_quorum(const struct overview *overview, struct quorum quorum)
+static void report_quorum(const struct monitor *monitor, struct quorum quorum)
 {
-	bool is_leaderless = overview_is_leaderless(overview, 0);
+	bool is_leaderless = monitor_is_leaderless(monitor, 0);
 	size_t down = quorum.voters - quorum.up;
-	bool has_weights = report_weights(overview);
+	bool has_weights = report_weights(monitor);
 
 	printf("\nFinal needs %zu of %zu %s; ", quorum.needed, quorum.voters,
 		has_weights ? "votes" : "signatures");
@@ -290,15 +289,14 @@ static bool report_crowd(const struct model *model)
 
 /* Wait up to 1 s for the network's current list of nodes. Return false if a
  * signal ends the wait. */
-static bool await_members(struct overview *overview)
+static bool await_members(struct monitor *monitor)
 {
-	const struct perch_network *network =
-		perch_network_of(overview->client);
+	const struct perch_network *network = perch_network_of(monitor->client);
 	struct perch_event event;
 	time_ms until = clock_monotonic() + MEMBERS_MS, now;
 	while (!network->settled && (now = clock_monotonic()) < until) {
-		if (perch_next(overview->client, &event, until - now))
-			overview_event(overview, &event);
+		if (perch_next(monitor->client, &event, until - now))
+			monitor_event(monitor, &event);
 		if (event.type == PERCH_EVENT_WAKE)
 			return false;
 	}
@@ -309,38 +307,38 @@ static bool await_members(struct overview *overview)
  * false if a signal ends the wait. */
 static bool ask_nodes(struct observer *observer, uint64_t nodes)
 {
-	struct overview *overview = &observer->overview;
+	struct monitor *monitor = &observer->monitor;
 	struct perch_event event;
 
-	for (size_t i = 0; i < overview->model.node_count; i++) {
+	for (size_t i = 0; i < monitor->model.node_count; i++) {
 		uint64_t request;
 		if ((nodes >> i & 1) != 0 &&
-			overview->model.nodes[i].seen == SEEN_NEVER &&
-			perch_ask_status(overview->client, i, &request) ==
+			monitor->model.nodes[i].seen == SEEN_NEVER &&
+			perch_ask_status(monitor->client, i, &request) ==
 				PERCH_OK)
-			overview->unanswered++;
+			monitor->unanswered++;
 	}
 
-	while (overview->unanswered > 0) {
-		perch_next(overview->client, &event, -1);
+	while (monitor->unanswered > 0) {
+		perch_next(monitor->client, &event, -1);
 		if (event.type == PERCH_EVENT_WAKE)
 			return false;
 		if (event.request == 0)
 			continue;
-		overview_event(overview, &event);
+		monitor_event(monitor, &event);
 		print_alarm(observer);
 	}
 	return true;
 }
 
 /* Return the nodes that may answer if they get more time, one bit each. */
-static uint64_t find_late(const struct overview *overview)
+static uint64_t find_late(const struct monitor *monitor)
 {
 	uint64_t late = 0;
-	if (!overview->answered && perch_is_reached(overview->client))
+	if (!monitor->answered && perch_is_reached(monitor->client))
 		return UINT64_MAX;
-	for (size_t i = 0; i < overview->model.node_count; i++) {
-		if (perch_is_resolving(overview->client, i))
+	for (size_t i = 0; i < monitor->model.node_count; i++) {
+		if (perch_is_resolving(monitor->client, i))
 			late |= UINT64_C(1) << i;
 	}
 	return late;
@@ -348,23 +346,23 @@ static uint64_t find_late(const struct overview *overview)
 
 static void ask_all_nodes(struct observer *observer)
 {
-	struct overview *overview = &observer->overview;
+	struct monitor *monitor = &observer->monitor;
 	struct perch_node_info info;
 
 	if (!ask_nodes(observer, UINT64_MAX))
 		return;
 
-	uint64_t late = find_late(overview);
+	uint64_t late = find_late(monitor);
 	if (late != 0) {
-		perch_set_timeout(overview->client, SLOW_MS);
+		perch_set_timeout(monitor->client, SLOW_MS);
 		if (!ask_nodes(observer, late))
 			return;
 	}
 
-	for (size_t i = 0; i < overview->model.node_count; i++) {
-		if (overview->model.nodes[i].seen != SEEN_UP &&
-			perch_node_at(overview->client, (int)i, &info))
-			model_link(&overview->model, i, false,
+	for (size_t i = 0; i < monitor->model.node_count; i++) {
+		if (monitor->model.nodes[i].seen != SEEN_UP &&
+			perch_node_at(monitor->client, (int)i, &info))
+			model_link(&monitor->model, i, false,
 				info.link == PERCH_UP ? "does not answer"
 				: info.why[0] != '\0' ? info.why
 						      : "no answer",
@@ -374,31 +372,31 @@ static void ask_all_nodes(struct observer *observer)
 
 int report_status(struct observer *observer, bool as_json)
 {
-	const struct overview *overview = &observer->overview;
-	const struct model *model = &overview->model;
+	const struct monitor *monitor = &observer->monitor;
+	const struct model *model = &monitor->model;
 
-	perch_set_timeout(overview->client, ANSWER_MS);
+	perch_set_timeout(monitor->client, ANSWER_MS);
 	ask_all_nodes(observer);
-	if (overview->answered && await_members(&observer->overview))
+	if (monitor->answered && await_members(&observer->monitor))
 		ask_all_nodes(observer);
 	print_alarm(observer);
 
-	struct quorum quorum = overview_quorum(overview);
+	struct quorum quorum = monitor_quorum(monitor);
 	if (as_json)
 		report_json(model, quorum);
 	else
 		report_table(model);
-	if (!as_json && overview->answered)
-		report_quorum(overview, quorum);
+	if (!as_json && monitor->answered)
+		report_quorum(monitor, quorum);
 	if (!as_json)
 		report_plans(model);
 	fflush(stdout);
 
 	if (model->alarms > 0)
 		return 1;
-	if (!overview->answered)
+	if (!monitor->answered)
 		return 3;
-	if (!perch_network_of(overview->client)->settled) {
+	if (!perch_network_of(monitor->client)->settled) {
 		fprintf(stderr,
 			"perch-observer: no node says who votes now; look at "
 			"the nodes' logs if it stays so\n");
@@ -410,7 +408,7 @@ int report_status(struct observer *observer, bool as_json)
 	good &= report_impossible(model);
 	good &= report_crowd(model);
 	return good && quorum.up >= quorum.needed &&
-			       !overview_is_leaderless(overview, 0)
+			       !monitor_is_leaderless(monitor, 0)
 		       ? 0
 		       : 1;
 }

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "contract/contract.h"
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 
 enum {
 	GAPS_MAX = sizeof(((struct perch_history *)0)->gaps) /

@@ -1,4 +1,4 @@
-/* wallet/lookup.c -- queries that several verbs need. */
+/* wallet/lookup.c -- queries that several commands need. */
 #include "lookup.h"
 
 #include <perch/policy.h>

@@ -1,4 +1,4 @@
-/* wallet/lookup.h -- queries that several verbs need. */
+/* wallet/lookup.h -- queries that several commands need. */
 #ifndef PERCH_WALLET_LOOKUP_H
 #define PERCH_WALLET_LOOKUP_H
 

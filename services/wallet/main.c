@@ -1,5 +1,5 @@
-/* wallet/main.c -- perch-wallet: find the verb, like `reserve`, on the command
- * line and run it.
+/* wallet/main.c -- perch-wallet: find the command, like `reserve`, on the
+ * command line and run it.
  */
 #include "quote.h"
 
@@ -16,7 +16,7 @@
 
 enum { WORDS_MAX = 256 };
 
-static const char *const groups[VERB_GROUPS] = {
+static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_RESERVE] = "Reservations",
 	[GROUP_FLY] = "Flights and clearances",
 	[GROUP_ASK] = "Questions",
@@ -31,51 +31,51 @@ static const char examples[] =
 	"      --config alice.conf\n"
 	"  perch-wallet status 5f0c... --config alice.conf --json\n";
 
-static void print_verb(FILE *file, const struct verb *verb)
+static void print_command(FILE *file, const struct command *command)
 {
-	fprintf(file, "  %-17s  %s", verb->name, verb->summary);
-	if (verb->alias != NULL)
-		fprintf(file, " (also: %s)", verb->alias);
+	fprintf(file, "  %-17s  %s", command->name, command->summary);
+	if (command->alias != NULL)
+		fprintf(file, " (also: %s)", command->alias);
 	fputc('\n', file);
 }
 
 static void help(FILE *file)
 {
-	fprintf(file, "Usage: perch-wallet VERB [OPTION...]\n"
+	fprintf(file, "Usage: perch-wallet COMMAND [OPTION...]\n"
 		      "Manage keys, and send signed transactions and queries "
 		      "to a Perch network.\n\n");
 
-	for (int group = 0; group < VERB_GROUPS; group++) {
+	for (int group = 0; group < COMMAND_GROUPS; group++) {
 		fprintf(file, "%s%s:\n", group == 0 ? "" : "\n", groups[group]);
-		for (size_t i = 0; verbs[i] != NULL; i++) {
-			if (verbs[i]->group == (enum verb_group)group)
-				print_verb(file, verbs[i]);
+		for (size_t i = 0; commands[i] != NULL; i++) {
+			if (commands[i]->group == (enum command_group)group)
+				print_command(file, commands[i]);
 		}
 	}
 
 	fprintf(file,
-		"\nRun `perch-wallet VERB --help` for the options of a "
-		"verb.\n\n"
+		"\nRun `perch-wallet COMMAND --help` for the options of a "
+		"command.\n\n"
 		"Exit code: 0 granted or done, 1 refused or not found, 2 wrong "
 		"usage,\n3 no answer or outcome unknown.\n\n"
 		"Examples:\n%s",
 		examples);
 }
 
-static const struct verb *find(const char *name)
+static const struct command *find(const char *name)
 {
-	for (size_t i = 0; verbs[i] != NULL; i++) {
-		if (strcmp(verbs[i]->name, name) == 0 ||
-			(verbs[i]->alias != NULL &&
-				strcmp(verbs[i]->alias, name) == 0))
-			return verbs[i];
+	for (size_t i = 0; commands[i] != NULL; i++) {
+		if (strcmp(commands[i]->name, name) == 0 ||
+			(commands[i]->alias != NULL &&
+				strcmp(commands[i]->alias, name) == 0))
+			return commands[i];
 	}
 	return NULL;
 }
 
-/* Return the index in argv of the verb, like `reserve`, or argc if there is
- * none. Options may stand before the verb. */
-static int find_verb_index(int argc, char **argv)
+/* Return the index in argv of the command, like `reserve`, or argc if there is
+ * none. Options may stand before the command. */
+static int find_command_index(int argc, char **argv)
 {
 	int at = 1;
 
@@ -88,9 +88,9 @@ static int find_verb_index(int argc, char **argv)
 	return at < argc ? at : argc;
 }
 
-/* Handle a command line without a verb: --help, --version, or a mistake. Return
- * the exit code. */
-static int without_verb(int argc, char **argv)
+/* Handle a command line without a command: --help, --version, or a mistake.
+ * Return the exit code. */
+static int without_command(int argc, char **argv)
 {
 	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--help") == 0) {
@@ -111,75 +111,75 @@ static int without_verb(int argc, char **argv)
 	fprintf(stderr,
 		uses_japanese() ? "perch-wallet: %s: 動詞がありません"
 				  " (perch-wallet --help を参照)\n"
-				: "perch-wallet: %s: and which verb? (see "
+				: "perch-wallet: %s: and which command? (see "
 				  "perch-wallet --help)\n",
 		argv[1]);
 	return EXIT_USAGE;
 }
 
-static int refuse_verb(const char *word)
+static int refuse_command(const char *word)
 {
 	struct nearest nearest = {.typed = word};
 	char hint[NEAREST_TEXT_SIZE] = "";
 
-	for (size_t i = 0; verbs[i] != NULL; i++)
-		nearest_offer(&nearest, view_text(verbs[i]->name));
+	for (size_t i = 0; commands[i] != NULL; i++)
+		nearest_offer(&nearest, view_text(commands[i]->name));
 	if (nearest_is_close(&nearest))
 		nearest_text(hint, &nearest, uses_japanese());
 
 	fprintf(stderr,
 		uses_japanese() ? "perch-wallet: %s: このような動詞はありません"
 				  " (perch-wallet --help を参照)%s\n"
-				: "perch-wallet: %s: no such verb (see "
+				: "perch-wallet: %s: no such command (see "
 				  "perch-wallet --help)%s\n",
 		word, hint);
 	return EXIT_USAGE;
 }
 
-/* Let the verb write a transaction, and submit it. Return the exit code. */
+/* Let the command write a transaction, and submit it. Return the exit code. */
 static int write_and_submit(struct wallet *wallet)
 {
 	struct perch_tx tx;
 	int code;
 
 	perch_tx_start(&tx, PERCH_ALL);
-	code = wallet->verb->write_tx(wallet, &tx);
+	code = wallet->command->write_tx(wallet, &tx);
 	if (code != EXIT_GRANTED)
 		return wallet->client == NULL ? code
 					      : wallet_close(wallet, code);
 	if (wallet->client == NULL)
 		wallet_open(wallet, NEED_NODES | NEED_KEY);
-	return wallet->verb->has_price ? quotes_submit(wallet, &tx)
-				       : wallet_submit(wallet, &tx);
+	return wallet->command->has_price ? quotes_submit(wallet, &tx)
+					  : wallet_submit(wallet, &tx);
 }
 
 int main(int argc, char **argv)
 {
 	static struct wallet wallet;
 	char *words[WORDS_MAX];
-	int verb_index = find_verb_index(argc, argv), count = 1;
+	int command_index = find_command_index(argc, argv), count = 1;
 	int code;
 
 	limits_set();
-	if (verb_index == argc)
-		return without_verb(argc, argv);
-	wallet.verb = find(argv[verb_index]);
-	if (wallet.verb == NULL)
-		return refuse_verb(argv[verb_index]);
+	if (command_index == argc)
+		return without_command(argc, argv);
+	wallet.command = find(argv[command_index]);
+	if (wallet.command == NULL)
+		return refuse_command(argv[command_index]);
 	if (argc > WORDS_MAX) {
 		fprintf(stderr, "perch-wallet: too many words\n");
 		return EXIT_USAGE;
 	}
 	snprintf(wallet.program, sizeof(wallet.program), "perch-wallet %s",
-		wallet.verb->name);
+		wallet.command->name);
 	words[0] = wallet.program;
 	for (int i = 1; i < argc; i++) {
-		if (i != verb_index)
+		if (i != command_index)
 			words[count++] = argv[i];
 	}
 	wallet_read(&wallet, count, words);
 	zone_check_local(&wallet);
-	code = wallet.verb->run != NULL ? wallet.verb->run(&wallet)
-					: write_and_submit(&wallet);
+	code = wallet.command->run != NULL ? wallet.command->run(&wallet)
+					   : write_and_submit(&wallet);
 	return output_flush(wallet.program) ? code : EXIT_UNKNOWN;
 }

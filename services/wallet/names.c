@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "service/nearest.h"
 
 /* A port and a pad that the user has typed. Either may be "". */
@@ -18,7 +18,7 @@ struct typed_place {
 
 static char hint[NEAREST_TEXT_SIZE + 160];
 
-/* Return a setting that not every verb has, or "". */
+/* Return a setting that not every command has, or "". */
 static const char *typed(const struct wallet *wallet, const char *name)
 {
 	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
@@ -32,7 +32,7 @@ static const char *typed(const struct wallet *wallet, const char *name)
 static const char *typed_word(
 	const struct wallet *wallet, const char *word, const char *otherwise)
 {
-	const char *words = wallet->verb->words;
+	const char *words = wallet->command->words;
 
 	return wallet->options.arg_count > 0 &&
 			       strncmp(words + (words[0] == '['), word,
@@ -126,7 +126,7 @@ static bool hint_place(
 	       write_hint(wallet, &place.pad, "pad", "パッド");
 }
 
-/* Look for --pad at the port of the reservation that the verb changes. */
+/* Look for --pad at the port of the reservation that the command changes. */
 static bool hint_own_pad(const struct wallet *wallet)
 {
 	struct record_reservation reservation;
@@ -163,7 +163,8 @@ static bool hint_places(const struct wallet *wallet)
 			place = wallet_place(wallet, s->name);
 		else if (strcmp(s->argument, "PORT") == 0 ||
 			 (strcmp(s->name, "name") == 0 &&
-				 strcmp(wallet->verb->name, "set-port") == 0))
+				 strcmp(wallet->command->name, "set-port") ==
+					 0))
 			snprintf(
 				place.port, sizeof(place.port), "%s", s->value);
 		if (hint_place(wallet, place.port, place.pad))
@@ -179,7 +180,7 @@ static bool hint_clause(const struct wallet *wallet)
 	static struct policy_record policy; /* too large for the stack */
 	const struct state *state = names_state(wallet);
 	struct nearest nearest = {.typed = typed(wallet, "name")};
-	bool is_price = strcmp(wallet->verb->name, "set-price") == 0;
+	bool is_price = strcmp(wallet->command->name, "set-price") == 0;
 	size_t port;
 
 	if (state == NULL ||

@@ -4,7 +4,7 @@
 #include "names.h"
 
 #include "config/genesis.h"
-#include "overview/state_download.h"
+#include "monitor/state_download.h"
 
 const struct genesis *names_genesis(const struct wallet *wallet)
 {

@@ -13,7 +13,7 @@
 #include "base/windows.h"
 #include "client/host.h"
 #include "config/secret.h"
-#include "overview/node_names.h"
+#include "monitor/node_names.h"
 #include "service/process.h"
 
 enum { PASSPHRASE_MAX = 256 };

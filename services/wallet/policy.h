@@ -1,11 +1,12 @@
-/* wallet/policy.h -- shared by the verbs about a port's own rules and prices.
+/* wallet/policy.h -- shared by the commands about a port's own rules and
+ * prices.
  */
 #ifndef PERCH_WALLET_POLICY_H
 #define PERCH_WALLET_POLICY_H
 
 #include <perch/policy.h>
 
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "lookup.h"
 
 /* ---- policy.c: setting a rule or a price ---- */
@@ -67,7 +68,7 @@ const char *policy_format_offset(char out[16], unsigned offset);
 int policy_submit(struct wallet *wallet, const struct clause_change *change,
 	struct perch_tx *tx);
 
-/* ---- opening hours: spelling.c, verb_set_hours.c, print_week.c ---- */
+/* ---- opening hours: spelling.c, commands/set_hours.c, print/week.c ---- */
 
 /* Write hours like "daily 9:00-12:00 13:00-17:00" in OpenStreetMap's notation,
  * as far as their words have one meaning. Return `out`. */
@@ -87,7 +88,7 @@ void policy_print_week(const struct wallet *wallet,
  * exit code. */
 int policy_try(struct wallet *wallet, const struct clause_change *change);
 
-/* ---- print_policy.c: the parts of a receipt about rules and prices ---- */
+/* ---- print/policy.c: the parts of a receipt about rules and prices ---- */
 
 /* Print the price in a receipt, if it has one. */
 void policy_print_price(
@@ -100,9 +101,9 @@ void policy_print_replaced(
 const char *policy_refusal_text(
 	const struct wallet *wallet, const struct perch_outcome *outcome);
 
-/* ---- verb_approve.c ---- */
+/* ---- commands/approve.c ---- */
 
-/* Return the hash that the verb's word HASH gives, or exit. */
+/* Return the hash that the command's word HASH gives, or exit. */
 struct perch_hash proposal_named(const struct wallet *wallet);
 /* Write the transaction that agrees to a proposal. Return false if it needs a
  * command of its own, or if its operations do not have its hash: the evaluator

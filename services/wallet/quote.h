@@ -9,7 +9,7 @@
 
 #include "wallet.h"
 
-/* The settings of each verb that books or changes. */
+/* The settings of each command that books or changes. */
 #define SETTINGS_PRICE                                                         \
 	{"max-price", "AMOUNT",                                                \
 		"pay at most this, like 500 or 500JPY (default: ask on a "     \
@@ -72,7 +72,7 @@ void shown_keep(const struct wallet *wallet, const struct perch_outcome *quote,
 bool shown_find(const struct wallet *wallet, const struct perch_outcome *quote,
 	struct shown *out);
 
-/* ---- print_quote.c ---- */
+/* ---- print/quote.c ---- */
 
 /* Print a quote's price and terms. */
 void quote_print(const struct wallet *wallet, FILE *out,

@@ -1,4 +1,4 @@
-/* wallet/settings.c -- the settings that every verb (command) has, and parsers
+/* wallet/settings.c -- the settings that every command has, and parsers
  * for their values.
  */
 #include "wallet.h"
@@ -106,22 +106,23 @@ static void count_words(struct options *options, const char *words)
 
 void wallet_read(struct wallet *wallet, int argc, char **argv)
 {
-	const struct verb *verb = wallet->verb;
+	const struct command *command = wallet->command;
 
 	wallet->options = (struct options){
 		.program = wallet->program,
-		.doc = verb->doc,
-		.examples = verb->examples,
+		.doc = command->doc,
+		.examples = command->examples,
 		.settings = wallet->settings,
 		.has_config = true,
 		.reads_any_file = true,
-		.args_doc = verb->words,
+		.args_doc = command->words,
 	};
-	wallet->options.notes = verb->notes != NULL ? verb->notes() : NULL;
-	count_words(&wallet->options, verb->words);
+	wallet->options.notes =
+		command->notes != NULL ? command->notes() : NULL;
+	count_words(&wallet->options, command->words);
 	wallet->signals = -1;
 	wallet->japanese = uses_japanese();
-	add(wallet, verb->settings);
+	add(wallet, command->settings);
 	add(wallet, common);
 	options_read(&wallet->options, argc, argv);
 	wallet->japanese = options_japanese(&wallet->options);

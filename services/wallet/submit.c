@@ -207,7 +207,7 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 				event.fate->status == PERCH_FINAL))
 			continue;
 		result = result_of(wallet, tx, &event);
-		if (wallet->verb->one_is_enough && result.fate != NULL)
+		if (wallet->command->one_is_enough && result.fate != NULL)
 			accept_any(wallet, &result);
 		code = wallet_print_result(wallet, &result);
 		fflush(stdout);
@@ -266,7 +266,7 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 {
 	int code;
 
-	if (wallet->verb->one_is_enough && result->fate != NULL)
+	if (wallet->command->one_is_enough && result->fate != NULL)
 		accept_any(wallet, result);
 	code = wallet_print_result(wallet, result);
 	fflush(stdout);

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "overview/describe.h"
+#include "monitor/describe.h"
 #include "wire/wire.h"
 
 enum {

@@ -1,8 +1,8 @@
-/* wallet/wallet.h -- functions that the verbs (commands) of perch-wallet share.
+/* wallet/wallet.h -- functions that the commands of perch-wallet share.
  *
- * A verb reads its settings, connects to the network, sends a query or a signed
- * transaction, prints the result in the user's language, and returns the exit
- * code that scripts rely on.
+ * A command reads its settings, connects to the network, sends a query or a
+ * signed transaction, prints the result in the user's language, and returns the
+ * exit code that scripts rely on.
  */
 #ifndef PERCH_WALLET_WALLET_H
 #define PERCH_WALLET_WALLET_H
@@ -16,10 +16,10 @@
 enum { EXIT_GRANTED = 0, EXIT_REFUSED = 1, EXIT_UNKNOWN = 3 };
 enum { WALLET_SETTINGS_MAX = 32, WALLET_LINE_MAX = 48 << 20 };
 
-struct verb;
+struct command;
 
 struct wallet {
-	const struct verb *verb;
+	const struct command *command;
 	char program[64]; /* name in messages, like "perch-wallet reserve" */
 	struct options options;
 	struct setting settings[WALLET_SETTINGS_MAX];
@@ -36,33 +36,33 @@ struct wallet {
 	struct perch *client;
 	int signals;
 	/* Sentence to print when the transaction is granted, in the user's
-	 * language; NULL: that of the verb. */
+	 * language; NULL: that of the command. */
 	const char *granted;
 };
 
-/* ---- the verbs: verb_NAME.c defines verb_NAME ---- */
+/* ---- the commands: commands/NAME.c defines command_NAME ---- */
 
-/* Groups of verbs, in the order of --help. */
-enum verb_group {
+/* Groups of commands, in the order of --help. */
+enum command_group {
 	GROUP_RESERVE,
 	GROUP_FLY,
 	GROUP_ASK,
 	GROUP_CONTROL,
 	GROUP_AUTHORITY,
 	GROUP_KEYS,
-	VERB_GROUPS
+	COMMAND_GROUPS
 };
 
-struct verb {
+struct command {
 	const char *name, *alias; /* alias: a second name, or NULL */
-	enum verb_group group;
+	enum command_group group;
 	const char *summary; /* for `perch-wallet --help` */
-	/* For `perch-wallet VERB --help`. `words`: the arguments, like "ID
+	/* For `perch-wallet COMMAND --help`. `words`: the arguments, like "ID
 	 * [FILE]", or NULL. */
 	const char *doc, *words, *examples;
 	const char *(*notes)(void); /* returns more text for it, or is NULL */
-	/* Settings of this verb, ended by an empty entry, or NULL. The common
-	 * settings are added. */
+	/* Settings of this command, ended by an empty entry, or NULL. The
+	 * common settings are added. */
 	const struct setting *settings;
 	/* Sentence to print when the transaction is granted. */
 	const char *granted, *granted_ja;
@@ -70,16 +70,16 @@ struct verb {
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;
 	bool has_price; /* `write_tx` books or changes: see quote.h */
-	/* Most verbs have `write_tx`, which writes the operations of a
+	/* Most commands have `write_tx`, which writes the operations of a
 	 * transaction. If it returns EXIT_GRANTED, the transaction is sent. The
-	 * other verbs have `run`, which does everything and returns the exit
+	 * other commands have `run`, which does everything and returns the exit
 	 * code. */
 	int (*write_tx)(struct wallet *wallet, struct perch_tx *tx);
 	int (*run)(struct wallet *wallet);
 };
-extern const struct verb *const verbs[]; /* all verbs, ended by NULL */
+extern const struct command *const commands[]; /* all commands, ended by NULL */
 
-/* A setting of the verbs that ask for a window. */
+/* A setting of the commands that ask for a window. */
 #define SETTING_DRY_RUN                                                        \
 	{                                                                      \
 		"dry-run", NULL,                                               \
@@ -89,8 +89,8 @@ extern const struct verb *const verbs[]; /* all verbs, ended by NULL */
 
 /* ---- settings.c ---- */
 
-/* Read the command line and the config file, with the settings of wallet->verb.
- * Exit if a setting is wrong. */
+/* Read the command line and the config file, with the settings of
+ * wallet->command. Exit if a setting is wrong. */
 void wallet_read(struct wallet *wallet, int argc, char **argv);
 /* True if this is a common option without a value, like "json". */
 bool wallet_is_flag(const char *name);

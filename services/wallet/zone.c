@@ -236,7 +236,7 @@ void zone_require_local(const struct wallet *wallet)
 
 void zone_check_local(const struct wallet *wallet)
 {
-	enum verb_group group = wallet->verb->group;
+	enum command_group group = wallet->command->group;
 	const char *name = getenv("TZ");
 
 	if (name != NULL && group != GROUP_KEYS && zone_is_known(name))

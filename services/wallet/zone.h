@@ -5,7 +5,7 @@
 #ifndef PERCH_WALLET_ZONE_H
 #define PERCH_WALLET_ZONE_H
 
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 #include "wallet.h"
 
 /* True if the C library understands this value of TZ: a zone of the database, a
@@ -25,8 +25,8 @@ bool zone_has_clock(const struct local_time *local, time_ms from);
 
 /* Exit if the local time zone is unknown. */
 void zone_require_local(const struct wallet *wallet);
-/* The same, but only warn for a verb that a flight may depend on. Such a verb
- * prints UTC then, and still refuses a local time. */
+/* The same, but only warn for a command that a flight may depend on. Such a
+ * command prints UTC then, and still refuses a local time. */
 void zone_check_local(const struct wallet *wallet);
 
 #endif

@@ -80,11 +80,11 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 	uint64_t from, uint64_t limit)
 {
 	struct web *web = exchange->web;
-	struct perch_network network = *perch_network_of(web->overview.client);
+	struct perch_network network = *perch_network_of(web->monitor.client);
 	struct perch_config config = {
 		.network = &network,
 		.seed = web->seed,
-		.chain = web->overview.chain,
+		.chain = web->monitor.chain,
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];

@@ -13,7 +13,7 @@
 #include "base/check.h"
 #include "client/host.h"
 #include "clock/clock.h"
-#include "overview/fork.h"
+#include "monitor/fork.h"
 
 enum {
 	FLUSH_MS = 100,
@@ -30,13 +30,13 @@ const char *events_block(struct web *web, const struct perch_block *block,
 	struct json *json = json_start();
 	size_t granted, refused;
 
-	overview_count_ops(block, NULL, &granted, &refused);
-	describe_block(json, &web->overview, block, granted, refused);
+	monitor_count_ops(block, NULL, &granted, &refused);
+	describe_block(json, &web->monitor, block, granted, refused);
 
 	json_array(json, "transactions");
 	for (size_t i = 0; i < block->tx_count; i++) {
 		json_object(json, NULL);
-		describe_tx(json, &web->overview, block, i);
+		describe_tx(json, &web->monitor, block, i);
 		json_end(json);
 	}
 	json_end(json);
@@ -47,7 +47,7 @@ const char *events_block(struct web *web, const struct perch_block *block,
 		json_array(json, "changes");
 	for (size_t i = 0; changes != NULL && i < changes->count; i++) {
 		json_object(json, NULL);
-		describe_move(json, &web->overview, &changes->items[i]);
+		describe_move(json, &web->monitor, &changes->items[i]);
 		json_end(json);
 	}
 	if (changes != NULL)
@@ -82,14 +82,14 @@ static void take_state(struct web *web, const struct perch_event *event)
 void describe_node(
 	struct json *json, const struct web *web, const struct seen_node *node)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	char room[PERCH_NAME_MAX + 1];
 	bool up = node->seen == SEEN_UP;
 
 	json_text(json, "node", node->name);
 	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
 	json_bool(json, "up", up);
-	describe_text(json, "why", up ? overview_why_silent(node) : node->why);
+	describe_text(json, "why", up ? monitor_why_silent(node) : node->why);
 	json_number(json, "since", node->since);
 	json_text(json, "release", node->release);
 
@@ -97,7 +97,7 @@ void describe_node(
 	json_number(json, "term", (int64_t)node->term);
 	describe_text(json, "leader",
 		node->has_leader
-			? overview_name(&web->overview, &node->leader, room)
+			? monitor_name(&web->monitor, &node->leader, room)
 			: NULL);
 	json_number(json, "mempool", node->mempool);
 	json_number(json, "peers", node->peers);
@@ -179,7 +179,7 @@ static const char *recent_line(
 {
 	struct json *json = json_start();
 	json_text(json, "node", node->name);
-	put_recent(json, &web->overview.model, chain, &node->chains[chain]);
+	put_recent(json, &web->monitor.model, chain, &node->chains[chain]);
 	return finish(json);
 }
 
@@ -193,7 +193,7 @@ static const char *status_line(
 
 static const char *happening_line(const struct web *web, uint64_t number)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	struct json *json = json_start();
 	json_number(json, "number", (int64_t)number);
 	describe_happening(
@@ -203,7 +203,7 @@ static const char *happening_line(const struct web *web, uint64_t number)
 
 static const char *alarm_line(const struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	struct json *json = json_start();
 	json_number(json, "number", model->alarms);
 	json_text(json, "text", model->alarm);
@@ -213,14 +213,14 @@ static const char *alarm_line(const struct web *web)
 
 static const char *happening_event(const struct web *web, uint64_t number)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	return happening_name(
 		model->happenings[number % MODEL_HAPPENINGS_MAX].kind);
 }
 
 static void add_happenings(struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	uint64_t count = model->happening_count;
 	if (count - web->sent_happenings > MODEL_HAPPENINGS_MAX)
 		web->sent_happenings = count - MODEL_HAPPENINGS_MAX;
@@ -237,7 +237,7 @@ static void add_happenings(struct web *web)
 
 static void add_news(struct web *web, size_t index)
 {
-	const struct seen_node *node = &web->overview.model.nodes[index];
+	const struct seen_node *node = &web->monitor.model.nodes[index];
 	if (web->has_status[index])
 		feed_add(&web->live, 0, "status", status_line(web, node));
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
@@ -260,7 +260,7 @@ static void expect_blocks(struct web *web)
 
 void events_take(struct web *web, const struct perch_event *event)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	take_state(web, event);
 	if (event->type == PERCH_EVENT_HINT_CHAIN)
 		expect_blocks(web);
@@ -277,14 +277,14 @@ void events_take(struct web *web, const struct perch_event *event)
 
 static time_ms flush_due(const struct web *web)
 {
-	bool waits = perch_is_fetching(web->overview.client) &&
-		     !web->overview.model.is_stale;
+	bool waits = perch_is_fetching(web->monitor.client) &&
+		     !web->monitor.model.is_stale;
 	return web->flush_at + (waits ? PROOF_MS : 0);
 }
 
 time_ms events_timeout(const struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	time_ms now = clock_monotonic(), due = flush_due(web);
 	if (!web->is_dirty && web->sent_happenings == model->happening_count &&
 		web->sent_alarms == model->alarms)
@@ -297,7 +297,7 @@ time_ms events_pause(const struct web *web)
 	time_ms now = clock_monotonic(), pause = web->flush_at - now;
 	if (pause <= 0 || now >= web->busy_until)
 		return 0;
-	return perch_is_fetching(web->overview.client) && pause > PROOF_MS
+	return perch_is_fetching(web->monitor.client) && pause > PROOF_MS
 		       ? PROOF_MS
 		       : pause;
 }
@@ -307,7 +307,7 @@ void events_flush(struct web *web)
 	time_ms now = clock_monotonic();
 	if (now < flush_due(web))
 		return;
-	for (size_t i = 0; i < web->overview.model.node_count; i++)
+	for (size_t i = 0; i < web->monitor.model.node_count; i++)
 		add_news(web, i);
 	add_happenings(web);
 	streams_wake(web);
@@ -333,7 +333,7 @@ static void append(struct text *text, const char *event, const char *data)
 
 char *events_greeting(const struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	struct text text = {.bytes = calloc(1, 1)};
 	uint64_t first =
 		model->happening_count < MODEL_HAPPENINGS_MAX

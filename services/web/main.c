@@ -72,7 +72,7 @@ static struct web web = {
 	.live = {.bytes_max = FEED_LIVE_BYTES_MAX},
 };
 
-static bool open_overview(const struct genesis *genesis, char *why)
+static bool open_monitor(const struct genesis *genesis, char *why)
 {
 	static uint8_t seed[32];
 	const char *key = options_text(&options, "key");
@@ -82,12 +82,12 @@ static bool open_overview(const struct genesis *genesis, char *why)
 		return false;
 	web.seed = key != NULL ? seed : NULL;
 
-	if (overview_open(&web.overview, genesis,
+	if (monitor_open(&web.monitor, genesis,
 		    options_text(&options, "genesis"), options_chain(&options),
 		    web.seed, why) != PERCH_OK)
 		return false;
 
-	enum err err = overview_execute(&web.overview, &web.replay);
+	enum err err = monitor_execute(&web.monitor, &web.replay);
 	if (err != ERR_OK)
 		snprintf(why, PERCH_WHY_MAX, "the genesis cannot be used: %s",
 			err_text(err));
@@ -98,13 +98,13 @@ static bool open_overview(const struct genesis *genesis, char *why)
 static void log_missing_chain(const struct perch_node_status *status)
 {
 	for (size_t i = 0; i < status->chains_count; i++) {
-		if (status->chains[i].chain == web.overview.chain)
+		if (status->chains[i].chain == web.monitor.chain)
 			return;
 	}
 	if (status->chains_count > 0)
 		log_warn("chain",
 			"%s has no blocks of the chain %s; say --chain %s",
-			status->name, chain_name(web.overview.chain),
+			status->name, chain_name(web.monitor.chain),
 			chain_name(status->chains[0].chain));
 }
 
@@ -127,7 +127,7 @@ static void log_impossible(const struct model *model)
 
 static void log_event(const struct perch_event *event)
 {
-	const struct model *model = &web.overview.model;
+	const struct model *model = &web.monitor.model;
 	static unsigned alarms;
 	if (event->type == PERCH_EVENT_STALLED)
 		log_warn("follow", "blocks do not come: %s",
@@ -142,7 +142,7 @@ static void log_event(const struct perch_event *event)
 
 static void take_event(const struct perch_event *event)
 {
-	overview_event(&web.overview, event);
+	monitor_event(&web.monitor, event);
 	events_take(&web, event);
 	transactions_take(&web, event);
 	metrics_take(&web, event);
@@ -153,7 +153,7 @@ static void take_event(const struct perch_event *event)
 static time_ms next_timeout(void)
 {
 	time_ms wait_ms = events_timeout(&web), http_ms = http_timeout(&web);
-	time_ms tick_ms = overview_timeout(&web.overview);
+	time_ms tick_ms = monitor_timeout(&web.monitor);
 	if (wait_ms > http_ms)
 		wait_ms = http_ms;
 	if (wait_ms > tick_ms)
@@ -172,7 +172,7 @@ static bool gather(int wake_fd, time_ms wait_ms)
 {
 	struct pollfd wake = {.fd = wake_fd, .events = POLLIN};
 	time_ms pause_ms = events_pause(&web);
-	if (pause_ms == 0 || web.waiting != NULL || web.overview.model.is_stale)
+	if (pause_ms == 0 || web.waiting != NULL || web.monitor.model.is_stale)
 		return false;
 	poll(&wake, 1, (int)(wait_ms < pause_ms ? wait_ms : pause_ms));
 	return true;
@@ -183,7 +183,7 @@ static void run(int signal_fd, int wake_fd)
 	struct perch_event event;
 	int count = 0;
 
-	overview_follow(&web.overview, 0);
+	monitor_follow(&web.monitor, 0);
 	while (signals_take(signal_fd) == 0) {
 		time_ms wait_ms = next_timeout();
 		/* After a full round, more events are waiting. */
@@ -191,13 +191,13 @@ static void run(int signal_fd, int wake_fd)
 			wait_ms = 0;
 
 		for (count = 0; count < EVENTS_ROUND &&
-				perch_next(web.overview.client, &event,
+				perch_next(web.monitor.client, &event,
 					count == 0 ? wait_ms : 0) &&
 				event.type != PERCH_EVENT_WAKE;
 			count++)
 			take_event(&event);
 
-		overview_tick(&web.overview);
+		monitor_tick(&web.monitor);
 		archive_work(&web);
 		demo_work(&web);
 		events_flush(&web);
@@ -228,21 +228,20 @@ int main(int argc, char **argv)
 
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
-		!open_overview(&genesis, why) ||
-		!http_open(&web, listen, why)) {
+		!open_monitor(&genesis, why) || !http_open(&web, listen, why)) {
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}
 
 	int wake_fd = signals_join(signal_fd, http_fd(&web));
-	perch_wake_on(web.overview.client, wake_fd);
+	perch_wake_on(web.monitor.client, wake_fd);
 	log_info("web", "the page is at http://%s/", listen);
 	systemd_ready();
 	run(signal_fd, wake_fd);
 
 	log_info("web", "stopping");
 	http_close(&web);
-	overview_close(&web.overview);
+	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);
 	free(web.proposed);

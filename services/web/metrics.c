@@ -14,8 +14,8 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "ledger/block.h"
-#include "overview/ahead.h"
-#include "overview/crowd.h"
+#include "monitor/ahead.h"
+#include "monitor/crowd.h"
 
 /* An election takes less than LEADER_MS. */
 enum { FRESH_S = 10, LEADER_MS = 3000, UNKNOWN_CODE = 255 };
@@ -72,11 +72,11 @@ static void put_single(FILE *out, const char *name, const char *type,
 /* Return false if too few nodes are up for one of them to be honest. */
 static bool is_informed(const struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	size_t up = 0;
 	for (size_t i = 0; i < model->node_count; i++)
 		up += model->nodes[i].seen == SEEN_UP;
-	return up > perch_network_of(web->overview.client)->liars;
+	return up > perch_network_of(web->monitor.client)->liars;
 }
 
 /* Blocks come a moment after the nodes' reports about them. So note a height
@@ -85,7 +85,7 @@ static void update_freshness(struct web *web)
 {
 	struct metrics *metrics = &web->metrics;
 	uint64_t height = chain_tip(web->replay.chain).height;
-	uint64_t final = overview_final_height(&web->overview);
+	uint64_t final = monitor_final_height(&web->monitor);
 	time_ms now = clock_monotonic();
 	if (!is_informed(web))
 		return;
@@ -259,12 +259,11 @@ static double number_of(
 }
 
 static double count_double_signings(
-	const struct overview *overview, const struct seen_node *node)
+	const struct monitor *monitor, const struct seen_node *node)
 {
 	size_t count = 0;
-	for (size_t i = 0; i < overview->evidence_count && i < EVIDENCE_MAX;
-		i++)
-		count += memcmp(&overview->evidence[i].signer, &node->key,
+	for (size_t i = 0; i < monitor->evidence_count && i < EVIDENCE_MAX; i++)
+		count += memcmp(&monitor->evidence[i].signer, &node->key,
 				 sizeof(node->key)) == 0;
 	return (double)count;
 }
@@ -315,7 +314,7 @@ static struct measured measure_node(
 
 	out.values[NODE_UP] = node->seen == SEEN_UP;
 	out.values[NODE_DOUBLE_SIGNINGS] =
-		count_double_signings(&web->overview, node);
+		count_double_signings(&web->monitor, node);
 
 	if (node->seen != SEEN_UP)
 		return out;
@@ -346,7 +345,7 @@ static void put_states(FILE *out, const struct model *model)
 	put_family(out, &state);
 	for (size_t i = 0; i < model->node_count; i++) {
 		const struct seen_node *node = &model->nodes[i];
-		const char *silent = overview_why_silent(node);
+		const char *silent = monitor_why_silent(node);
 		put_sample(out, state.name, 1, "node", node->name, "state",
 			node->seen != SEEN_UP ? "down"
 			: silent != NULL      ? silent
@@ -415,7 +414,7 @@ static struct measured measure_chain(
 
 static void put_nodes(FILE *out, const struct web *web)
 {
-	const struct model *model = &web->overview.model;
+	const struct model *model = &web->monitor.model;
 	struct measured nodes[PERCH_NODES_MAX],
 		chains[PERCH_NODES_MAX * CHAINS];
 	size_t count = 0;
@@ -439,8 +438,8 @@ static void put_nodes(FILE *out, const struct web *web)
 
 static void put_network(FILE *out, const struct web *web)
 {
-	const struct overview *overview = &web->overview;
-	struct quorum quorum = overview_quorum(overview);
+	const struct monitor *monitor = &web->monitor;
+	struct quorum quorum = monitor_quorum(monitor);
 
 	put_single(out, "perch_voters", "gauge", "Nodes that may vote.",
 		(double)quorum.voters);
@@ -454,15 +453,15 @@ static void put_network(FILE *out, const struct web *web)
 	put_single(out, "perch_contradictions_total", "counter",
 		"Contradictions between final blocks, state roots or the rules "
 		"of the ledger. Always 0 if all is well.",
-		overview->model.alarms - (double)overview->evidence_count);
+		monitor->model.alarms - (double)monitor->evidence_count);
 	put_single(out, "perch_ledger_ahead_seconds", "gauge",
 		"How far the ledger's time is ahead of the clock, if "
 		"transactions expire because of it. Always 0 if all is well.",
-		(double)model_ahead(&overview->model, clock_wall()) / 1000);
+		(double)model_ahead(&monitor->model, clock_wall()) / 1000);
 	put_single(out, "perch_crowded_ratio", "gauge",
 		"Used part of the ledger's list of executed transactions, from "
 		"about half on. Always 0 if all is well.",
-		(double)model_crowd(&overview->model) / 100);
+		(double)model_crowd(&monitor->model) / 100);
 
 	put_single(out, "perch_state_height", "gauge",
 		"Newest final block that perch-web has verified and executed.",
@@ -496,7 +495,7 @@ static void put_server(FILE *out, const struct web *web)
 
 	put_family(out, &info);
 	put_sample(out, info.name, 1, "release", PERCH_RELEASE, "network",
-		web->overview.model.network, NULL);
+		web->monitor.model.network, NULL);
 
 	put_family(out, &answers);
 	for (unsigned status = 0; status < HTTP_STATUS_MAX; status++) {
@@ -527,7 +526,7 @@ void serve_metrics(struct exchange *exchange)
 		"counter", "Final operations, by their result."};
 	struct web *web = exchange->web;
 	const struct metrics *metrics = &web->metrics;
-	const char *chain = chain_name(web->overview.chain);
+	const char *chain = chain_name(web->monitor.chain);
 	char *text = NULL;
 	size_t size = 0;
 
@@ -536,7 +535,7 @@ void serve_metrics(struct exchange *exchange)
 
 	put_network(out, web);
 	put_nodes(out, web);
-	put_forks(out, &web->overview.model);
+	put_forks(out, &web->monitor.model);
 	put_codes(out, &transactions, chain, metrics->transactions);
 	put_codes(out, &operations, chain, metrics->operations);
 	put_final_times(out, metrics, chain);
@@ -572,15 +571,15 @@ __attribute__((format(printf, 3, 4))) static void put_reason(
 void serve_health(struct exchange *exchange)
 {
 	const struct web *web = exchange->web;
-	struct quorum quorum = overview_quorum(&web->overview);
+	struct quorum quorum = monitor_quorum(&web->monitor);
 	double age = state_age(web);
 	struct json *json = json_start();
 	char text[AHEAD_TEXT_SIZE];
 	bool has_quorum = quorum.up >= quorum.needed;
 	bool is_leaderless =
-		has_quorum && overview_is_leaderless(&web->overview, LEADER_MS);
-	int64_t ahead = model_ahead(&web->overview.model, clock_wall());
-	unsigned crowd = model_crowd(&web->overview.model);
+		has_quorum && monitor_is_leaderless(&web->monitor, LEADER_MS);
+	int64_t ahead = model_ahead(&web->monitor.model, clock_wall());
+	unsigned crowd = model_crowd(&web->monitor.model);
 
 	if (age <= FRESH_S && has_quorum && !is_leaderless && ahead == 0) {
 		json_text(json, "status", "ok");

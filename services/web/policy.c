@@ -8,7 +8,7 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 
 enum {
 	RANGE_MS_MAX = 24 * 60 * 60 * 1000,

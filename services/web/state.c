@@ -9,10 +9,10 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
-#include "contract/opening_hours.h"
+#include "contract/policy/opening_hours.h"
 #include "contract/refusal.h"
-#include "overview/ahead.h"
-#include "overview/crowd.h"
+#include "monitor/ahead.h"
+#include "monitor/crowd.h"
 #include "service/nearest.h"
 
 enum { RESERVATIONS_MAX = 1000 };
@@ -22,7 +22,7 @@ bool put_as_of(struct exchange *exchange, struct json *json)
 	struct web *web = exchange->web;
 	struct chain_tip tip = chain_tip(web->replay.chain);
 
-	if (web->overview.model.is_stale && tip.height == 0) {
+	if (web->monitor.model.is_stale && tip.height == 0) {
 		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "behind",
 			"no block has come from the nodes yet; ask again in a "
 			"second");
@@ -33,7 +33,7 @@ bool put_as_of(struct exchange *exchange, struct json *json)
 	json_number(json, "height", (int64_t)tip.height);
 	json_hex(json, "hash", view_of(&tip.hash, sizeof(tip.hash)));
 	json_number(json, "time", tip.time);
-	json_bool(json, "stale", web->overview.model.is_stale);
+	json_bool(json, "stale", web->monitor.model.is_stale);
 	json_end(json);
 	return true;
 }
@@ -76,19 +76,19 @@ static void put_engine(struct json *json, const struct seen_engine *engine)
 void serve_status(struct exchange *exchange)
 {
 	struct web *web = exchange->web;
-	const struct model *model = &web->overview.model;
-	struct quorum quorum = overview_quorum(&web->overview);
+	const struct model *model = &web->monitor.model;
+	struct quorum quorum = monitor_quorum(&web->monitor);
 	struct json *json = json_start();
 
 	json_object(json, "network");
 	json_text(json, "name", model->network);
 	json_hex(json, "id",
-		view_of(&web->overview.genesis->network, sizeof(struct hash)));
+		view_of(&web->monitor.genesis->network, sizeof(struct hash)));
 	json_end(json);
 
 	json_text(json, "release", PERCH_RELEASE);
-	json_text(json, "chain", chain_name(web->overview.chain));
-	put_engine(json, &model->engines[web->overview.chain]);
+	json_text(json, "chain", chain_name(web->monitor.chain));
+	put_engine(json, &model->engines[web->monitor.chain]);
 	json_number(json, "height", (int64_t)web->blocks.height);
 	json_bool(json, "stale", model->is_stale);
 	json_number(json, "ahead", model_ahead(model, clock_wall()));
@@ -211,7 +211,7 @@ static void put_reservation(struct json *json, const struct web *web,
 	struct perch_reservation reservation;
 	record_reservation_export(&reservation, record);
 	json_object(json, NULL);
-	describe_reservation(json, &web->overview, &reservation);
+	describe_reservation(json, &web->monitor, &reservation);
 	json_end(json);
 }
 

@@ -38,14 +38,14 @@ static enum perch_err check(const struct exchange *exchange)
 	enum err err =
 		tx_open(&tx, view_of(exchange->body, exchange->body_size));
 	if (err == ERR_OK)
-		err = tx_verify(&tx, &exchange->web->overview.genesis->network);
+		err = tx_verify(&tx, &exchange->web->monitor.genesis->network);
 	return (enum perch_err)err;
 }
 
 void serve_submit(struct exchange *exchange)
 {
 	static const char *const steps[] = {"", "received", "ordered", "final"};
-	struct perch *client = exchange->web->overview.client;
+	struct perch *client = exchange->web->monitor.client;
 	const char *wait = http_parameter(exchange, "wait");
 	const char *type = MHD_lookup_connection_value(exchange->connection,
 		MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_TYPE);
@@ -75,7 +75,7 @@ void serve_submit(struct exchange *exchange)
 		err = perch_submit_signed(client, exchange->body,
 			exchange->body_size, (enum perch_status)step,
 			&exchange->request);
-	perch_set_timeout(client, OVERVIEW_TIMEOUT_MS);
+	perch_set_timeout(client, MONITOR_TIMEOUT_MS);
 
 	if (err != PERCH_OK)
 		fail(exchange, err);
@@ -112,7 +112,7 @@ void serve_transaction(struct exchange *exchange)
 	if (!may_ask(exchange))
 		return;
 
-	enum perch_err err = perch_ask_tx(exchange->web->overview.client,
+	enum perch_err err = perch_ask_tx(exchange->web->monitor.client,
 		&wallet, &id, &exchange->request);
 	if (err != PERCH_OK)
 		fail(exchange, err);

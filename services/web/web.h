@@ -10,8 +10,8 @@
 
 #include "control.h"
 #include "feed.h"
-#include "overview/describe.h"
-#include "overview/overview.h"
+#include "monitor/describe.h"
+#include "monitor/monitor.h"
 
 enum {
 	STREAMS_MAX = 500,      /* readers of the event stream */
@@ -91,7 +91,7 @@ struct metrics {
 };
 
 struct web {
-	struct overview overview;
+	struct monitor monitor;
 	struct replay replay;
 	struct perch_network network; /* for the clients of archive.c */
 	const uint8_t *seed;
@@ -172,7 +172,7 @@ struct visitor *visitors_find(struct MHD_Connection *connection);
  * client may lose one. False: there is no place. */
 bool visitors_take_reader(struct web *web, struct visitor *visitor);
 
-/* ---- events.c: from the overview to the feeds ---- */
+/* ---- events.c: from the monitor to the feeds ---- */
 void events_take(struct web *web, const struct perch_event *event);
 /* Send what is new to all readers, at most every 100 ms. */
 void events_flush(struct web *web);

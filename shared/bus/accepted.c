@@ -39,7 +39,7 @@ struct accepted {
 
 void accepted_watch(struct bus_socket *server)
 {
-	server->monitor = monitor_open(server->bus, server->socket,
+	server->monitor = socket_monitor_open(server->bus, server->socket,
 		ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED |
 			ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
 	if (server->monitor == NULL)
@@ -158,7 +158,7 @@ void accepted_update(struct bus_socket *server)
 	int32_t fd;
 
 	accepted->update++;
-	while (monitor_next(server->monitor, &event, &fd)) {
+	while (socket_monitor_next(server->monitor, &event, &fd)) {
 		if (event == ZMQ_EVENT_ACCEPTED && fd >= 0)
 			on_accepted(server, fd, now);
 		else if (event == ZMQ_EVENT_DISCONNECTED)

@@ -113,13 +113,13 @@ time_ms settings_reconnect_max(enum bus_kind kind);
 
 /* Return a socket that receives the connection events of `watched`, or NULL if
  * no file descriptor is left. events: ZMQ_EVENT_* */
-void *monitor_open(struct bus *bus, void *watched, int events);
+void *socket_monitor_open(struct bus *bus, void *watched, int events);
 /* Read the next event, and its value as libzmq defines it. Return false if
  * there is none. */
-bool monitor_next(void *monitor, uint16_t *event, int32_t *value);
+bool socket_monitor_next(void *monitor, uint16_t *event, int32_t *value);
 /* End libzmq's reports, then close the socket that receives them: otherwise
  * libzmq's thread would write to a socket that nobody reads. */
-void monitor_close(void *monitor, void *watched);
+void socket_monitor_close(void *monitor, void *watched);
 
 /* Connect a new ZeroMQ socket and watch it, then close the old one. ERR_CONFIG,
  * ERR_IO: the old one stays. */

@@ -40,7 +40,7 @@ void link_close(struct bus_socket *socket)
 {
 	if (socket->socket == NULL)
 		return;
-	monitor_close(socket->monitor, socket->socket);
+	socket_monitor_close(socket->monitor, socket->socket);
 	zmq_close(socket->socket);
 	socket->monitor = NULL;
 	socket->socket = NULL;
@@ -116,7 +116,7 @@ void link_update(struct bus_socket *socket)
 	uint16_t event;
 	int32_t value;
 
-	while (monitor_next(socket->monitor, &event, &value))
+	while (socket_monitor_next(socket->monitor, &event, &value))
 		on_event(socket, event, value);
 }
 
@@ -162,7 +162,7 @@ enum err link_open(struct bus_socket *socket)
 
 	if (fresh == NULL)
 		return ERR_IO;
-	monitor = monitor_open(socket->bus, fresh, LINK_EVENTS);
+	monitor = socket_monitor_open(socket->bus, fresh, LINK_EVENTS);
 	if (monitor == NULL)
 		goto out;
 	for (size_t i = 0; i < socket->topic_count; i++) {
@@ -188,7 +188,7 @@ enum err link_open(struct bus_socket *socket)
 	}
 	return ERR_OK;
 out:
-	monitor_close(monitor, fresh);
+	socket_monitor_close(monitor, fresh);
 	zmq_close(fresh);
 	return err;
 }

@@ -5,7 +5,7 @@
 #define PERCH_CLIENT_MEMBERS_H
 
 #include "config/member_changes.h"
-#include "contract/node_change.h"
+#include "contract/governance/node_change.h"
 #include <perch/client.h>
 
 struct perch;

@@ -9,7 +9,8 @@
 enum { ENGINE_MEMBERS_MAX = 16 };
 
 /* Numbers as in op_set_node, the operation that changes a member. The last two
- * are for changes only, and the same as in contract/node_change.h. */
+ * are for changes only, and the same as in contract/governance/node_change.h.
+ */
 enum member_role {
 	MEMBER_LEAVES = 0,
 	MEMBER_STANDBY = 1,

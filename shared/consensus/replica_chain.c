@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/node_change.h"
+#include "contract/governance/node_change.h"
 
 struct output *outputs_add(struct outputs *out, enum output_type type)
 {

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/weight.h"
+#include "contract/governance/weight.h"
 #include "gen/table.h"
 #include "ledger/envelope.h"
 

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/approvals.h"
-#include "contract/era.h"
-#include "contract/pause.h"
-#include "contract/reservation.h"
-#include "contract/rules.h"
+#include "contract/governance/approvals.h"
+#include "contract/governance/era.h"
+#include "contract/booking/pause.h"
+#include "contract/booking/reservation.h"
+#include "contract/governance/rules.h"
 #include "gen/table.h"
 
 /* ---- starting a block ---- */

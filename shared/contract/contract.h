@@ -2,13 +2,13 @@
  *
  * The same state, operation and block time give the same receipt on every node:
  * the code has no clock, no I/O and no allocation. An operation is a rule in
- * schemas/contract.cddl or policy.cddl, and a file op_NAME.c. A refusal is a
+ * schemas/contract.cddl or policy.cddl, and a file ops/NAME.c. A refusal is a
  * code of the table in refusals.def.
  */
 #ifndef PERCH_CONTRACT_CONTRACT_H
 #define PERCH_CONTRACT_CONTRACT_H
 
-#include "contract/due.h"
+#include "contract/prices/due.h"
 
 /* Time limits, in milliseconds. */
 enum {
@@ -123,7 +123,7 @@ size_t contract_free_slots(const struct state *state, size_t port,
 	struct view pad, time_ms start, time_ms duration,
 	struct free_slot *slots, size_t slots_max);
 
-/* ---- interface of the operations (op_NAME.c) ---- */
+/* ---- interface of the operations (ops/NAME.c) ---- */
 
 struct cause {
 	struct moves *moves; /* list that gets the change of state, or NULL */
@@ -164,7 +164,7 @@ struct op_kind {
 /* Return the operation with this number, or NULL. The table is made from
  * schemas/contract.cddl. */
 const struct op_kind *op_find(uint64_t number);
-/* Decode an operation, and execute it with the function of its op_NAME.c. */
+/* Decode an operation, and execute it with the function of its ops/NAME.c. */
 enum refusal op_apply(struct op_context *context, const struct op *op);
 
 #endif

@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
-#include "contract/reservation_layout.h"
+#include "contract/booking/reservation_layout.h"
 #include "contract/tree.h"
 #include "contract/work.h"
 #include "gen/snapshot.h"
@@ -177,7 +177,7 @@ struct state {
 	uint32_t waiting_count;
 	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
 	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
-	size_t rules_work; /* policy_check.h; no rollback restores it */
+	size_t rules_work; /* policy/check.h; no rollback restores it */
 	size_t work;       /* all other work of this transaction (work.h) */
 	/* Ports with windows freed since waiting lists were served. */
 	uint32_t freed_count;

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "contract/pad.h"
-#include "contract/policy_state.h"
+#include "contract/booking/pad.h"
+#include "contract/policy/policy_state.h"
 
 const char *invariant_text(int rule)
 {

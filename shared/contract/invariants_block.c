@@ -5,12 +5,12 @@
  */
 #include <string.h>
 
-#include "contract/aircraft.h"
+#include "contract/booking/aircraft.h"
 #include "contract/chain.h"
 #include "contract/invariants.h"
-#include "contract/loose_end.h"
-#include "contract/reservation.h"
-#include "contract/window.h"
+#include "contract/booking/loose_end.h"
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
 #include "gen/table.h"
 #include "wire/aircraft_id.h"
 

@@ -1,5 +1,5 @@
 /* contract/read.c -- queries on a state. */
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 
 #include <string.h>
 

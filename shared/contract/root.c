@@ -16,16 +16,16 @@
  * change of a reservation, only its bucket and the two paths above it are
  * hashed again.
  */
-#include "contract/aircraft.h"
-#include "contract/approvals.h"
-#include "contract/era.h"
-#include "contract/location.h"
-#include "contract/loose_end.h"
-#include "contract/pause.h"
-#include "contract/policy_state.h"
-#include "contract/reservation.h"
-#include "contract/rules.h"
-#include "contract/weight.h"
+#include "contract/booking/aircraft.h"
+#include "contract/governance/approvals.h"
+#include "contract/governance/era.h"
+#include "contract/policy/location.h"
+#include "contract/booking/loose_end.h"
+#include "contract/booking/pause.h"
+#include "contract/policy/policy_state.h"
+#include "contract/booking/reservation.h"
+#include "contract/governance/rules.h"
+#include "contract/governance/weight.h"
 
 #include <string.h>
 

@@ -11,7 +11,7 @@
  * Hahne, "Dynamic queue length thresholds for shared-memory packet switches",
  * 1998.
  */
-#include "contract/pause.h"
+#include "contract/booking/pause.h"
 
 #include <string.h>
 

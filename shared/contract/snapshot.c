@@ -4,17 +4,17 @@
  * another order. A loaded snapshot is not trusted before its state root is the
  * expected one. Until then, false content can waste time but do no other harm.
  */
-#include "contract/aircraft.h"
-#include "contract/approvals.h"
-#include "contract/era.h"
-#include "contract/location.h"
-#include "contract/loose_end.h"
-#include "contract/pause.h"
-#include "contract/policy_state.h"
-#include "contract/rules.h"
-#include "contract/terms.h"
-#include "contract/weight.h"
-#include "contract/window.h"
+#include "contract/booking/aircraft.h"
+#include "contract/governance/approvals.h"
+#include "contract/governance/era.h"
+#include "contract/policy/location.h"
+#include "contract/booking/loose_end.h"
+#include "contract/booking/pause.h"
+#include "contract/policy/policy_state.h"
+#include "contract/governance/rules.h"
+#include "contract/prices/terms.h"
+#include "contract/governance/weight.h"
+#include "contract/booking/window.h"
 
 #include <string.h>
 

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/aircraft.h"
-#include "contract/location.h"
-#include "contract/policy_state.h"
-#include "contract/pad.h"
+#include "contract/booking/aircraft.h"
+#include "contract/policy/location.h"
+#include "contract/policy/policy_state.h"
+#include "contract/booking/pad.h"
 
 const struct state_limits state_limits_default = {
 	.ports_max = 1024,

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "contract/local_time.h"
+#include "contract/policy/local_time.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
 

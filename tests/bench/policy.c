@@ -13,7 +13,7 @@
  */
 #include <stdio.h>
 
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "gen/table.h"
 #include "ledger_copy.h"
 

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "contract/expression.h"
+#include "contract/policy/expression.h"
 
 #define EXPECTED UINT64_C(0x5ee92a489d33d389)
 

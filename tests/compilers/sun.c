@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "contract/sun.h"
+#include "contract/policy/sun.h"
 
 #define EXPECTED UINT64_C(0x206bb4b0ccb8057c)
 

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "fuzz/targets.h"
-#include "node/etcd_json.h"
+#include "node/etcd/json.h"
 
 enum { TEXT_MAX = 4096, BASE64 = sodium_base64_VARIANT_ORIGINAL };
 

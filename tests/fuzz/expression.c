@@ -5,7 +5,7 @@
 #include "fuzz/targets.h"
 
 #include "base/check.h"
-#include "contract/expression.h"
+#include "contract/policy/expression.h"
 #include "gen/table.h"
 #include "service/op_text.h"
 #include "wire/wire.h"

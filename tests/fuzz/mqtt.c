@@ -12,11 +12,11 @@
 
 #include "base/check.h"
 #include "config/duration.h"
-#include "controller/dialect.h"
+#include "controller/drivers/mqtt/dialect.h"
 #include "fuzz/targets.h"
 #include "mqtt/telemetry.h"
-#include "ports/memory_broker.h"
-#include "ports/settings.h"
+#include "support/broker/memory_broker.h"
+#include "demo/ports/settings.h"
 #include "service/log.h"
 #include "wire/wire.h"
 

@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "base/random.h"
-#include "contract/opening_hours.h"
+#include "contract/policy/opening_hours.h"
 
 /* A long window must agree with the single minutes in it. */
 static void try_window(const struct opening_hours *hours, struct random *random)

@@ -10,7 +10,7 @@
 #include "base/random.h"
 #include "contract/invariants.h"
 #include "gen/table.h"
-#include "support/random_op.h"
+#include "sim/naive/random_op.h"
 
 enum { JOURNAL_BYTES = 1 << 24, MINUTE_MS = 60 * 1000 };
 

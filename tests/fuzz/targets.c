@@ -9,8 +9,8 @@
 #include "base/check.h"
 #include "client/pass_text.h"
 #include "contract/clearance_file.h"
-#include "controller/mavlink.h"
-#include "controller/pad_report.h"
+#include "controller/drivers/mavlink/mavlink.h"
+#include "controller/drivers/program/pad_report.h"
 #include "gen/common.h"
 #include "gen/request.h"
 #include "gen/table.h"
@@ -236,9 +236,9 @@ static void fuzz_lab_link(struct view input)
 	for (size_t i = 0; i < link.click_count; i++) {
 		const struct click *click = &link.clicks[i];
 		CHECK(click->at_us >= (i > 0 ? click[-1].at_us : 0));
-		bool has_node = click->verb >= CLICK_KILL &&
-				click->verb != CLICK_SLOW &&
-				click->verb != CLICK_CLASH;
+		bool has_node = click->command >= CLICK_KILL &&
+				click->command != CLICK_SLOW &&
+				click->command != CLICK_CLASH;
 		CHECK(!has_node || (uint32_t)click->arguments[0] < link.nodes);
 	}
 }

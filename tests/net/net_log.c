@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "support/grow.h"
+#include "sim/grow.h"
 
 /* All blocks of a cluster and of its copies. */
 struct net_blocks {

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "contract/opening_hours.h"
+#include "contract/policy/opening_hours.h"
 
 static void print_week(const struct opening_hours *hours,
 	const struct opening_place *place, time_ms start)

@@ -26,7 +26,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "controller/mavlink.h"
+#include "controller/drivers/mavlink/mavlink.h"
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
 enum { CLIMB_MS = 26000 };

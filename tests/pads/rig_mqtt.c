@@ -1,5 +1,5 @@
 /* tests/pads/rig_mqtt.c -- tests both dialects of the driver `mqtt` with the
- * simulated devices of tests/ports.
+ * simulated devices of services/demo/ports.
  */
 #include "pads/rig.h"
 
@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "controller/dialect.h"
-#include "ports/memory_broker.h"
-#include "ports/settings.h"
+#include "controller/drivers/mqtt/dialect.h"
+#include "support/broker/memory_broker.h"
+#include "demo/ports/settings.h"
 
 struct mqtt_rig {
 	struct simulated_ports ports;

@@ -1,5 +1,5 @@
 /* tests/pads/rig_program.c -- tests the driver `program` with the example
- * services/controller/pads.py, whose sensors are files.
+ * services/controller/drivers/program/pads.py, whose sensors are files.
  *
  * To make the program hang, this rig puts a FIFO in the place of a file:
  * reading it waits until the rig closes its own end.
@@ -40,9 +40,10 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	snprintf(own->commands, sizeof(own->commands), "%s/commands",
 		rig->directory);
 	FILE *file = fopen(own->script, "w");
-	CHECK(file != NULL && fputs("tee -a commands | '" PERCH_SOURCE
-				    "/services/controller/pads.py'\n",
-				      file) >= 0);
+	CHECK(file != NULL &&
+		fputs("tee -a commands | '" PERCH_SOURCE
+		      "/services/controller/drivers/program/pads.py'\n",
+			file) >= 0);
 	CHECK(fclose(file) == 0);
 
 	snprintf(own->command, sizeof(own->command), "env -C %s sh run",

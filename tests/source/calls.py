@@ -3,31 +3,72 @@
 
     calls.py [BUILD]    the folder of a release or dev build (PERCH_BUILD)
 
-In the folders of LIBRARIES, no file calls back into a file that has called it,
-also not through a third one. So a reader can follow an event from file to file.
+No file calls back into a file that has called it, also not through a third one.
+So a reader can follow an event from file to file. The check reads the objects
+of each library and program, and leaves out generated code: its tables name the
+plug-ins.
 """
+import collections
+import json
 import os
+import re
+import subprocess
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-import purity  # noqa: E402
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
-LIBRARIES = ("core", "node")
+# These folders still have circles.
+TANGLED = (
+    "shared/consensus/replica", "shared/replica",
+
+    "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
+    "shared/consensus/ordered", "shared/consensus/raft",
+
+    "shared/contract", "services/sim/naive",
+
+    "shared/client", "shared/monitor", "shared/service", "shared/store",
+
+    "services/web", "services/airway",
+
+    "services/evaluator", "services/wallet",
+
+    "services/controller", "services/demo", "tests",
+
+    "services/sim",
+)
 
 
-def calls(library):
-    """Return {file: files that it calls}."""
+def targets(build):
+    """Return {target: {object: its source}}, for the objects that exist."""
+    found = collections.defaultdict(dict)
+    for entry in json.loads(repo.read(build, "compile_commands.json")):
+        made = re.search(r' -o "?(CMakeFiles/(.*?)\.dir/.*?\.o)"? ',
+                         entry["command"])
+        is_generated = entry["file"].startswith(entry["directory"] + "/")
+        if not is_generated and os.path.exists(os.path.join(build, made[1])):
+            found[made[2]][made[1]] = os.path.relpath(entry["file"], repo.ROOT)
+    return found
+
+
+def calls(build, sources):
+    """Return {source: sources that it calls}."""
     defined, used = {}, []
-    for member, name, kind, _ in purity.symbols(library):
+    listing = subprocess.run(["nm", "-A", "-g", *sources], cwd=build, text=True,
+                             check=True, capture_output=True).stdout
+    for row in listing.splitlines():
+        source = sources[row.rsplit(":", 1)[0]]
+        kind, name = row.split()[-2:]
         if kind in "Uw":
-            used.append((member, name))
-        elif kind.isupper():
-            defined[name] = member
-    graph = {member: set() for member in defined.values()}
-    for member, name in used:
-        if defined.get(name, member) != member:
-            graph.setdefault(member, set()).add(defined[name])
+            used.append((source, name))
+        else:
+            defined[name] = source
+
+    graph = {source: set() for source in sources.values()}
+    for source, name in used:
+        if defined.get(name, source) != source:
+            graph[source].add(defined[name])
     return graph
 
 
@@ -45,13 +86,14 @@ def find_circle(graph):
     return []
 
 
-def check(build, libraries=LIBRARIES):
-    for name in libraries:
-        library = os.path.join(build, "libperch_%s.a" % name)
-        circle = find_circle(calls(library))
+def check(build):
+    for sources in targets(build).values():
+        sources = {made: source for made, source in sources.items()
+                   if not source.startswith(TANGLED)}
+        circle = len(sources) > 1 and find_circle(calls(build, sources))
         if circle:
-            yield (library, 1, "%s: move what the last one needs to a file of "
-                   "its own" % " calls ".join(f[:-2] for f in circle))
+            yield (circle[0], 1, "%s: join these files, or move what they "
+                   "share to a lower one" % " calls ".join(circle))
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
 import repo  # noqa: E402
 
 ORDER = repo.PURE + ["clock", "store", "config", "bus", "client", "service",
-                     "overview", "mqtt"]
+                     "monitor", "mqtt"]
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {
@@ -36,7 +36,7 @@ OUTSIDE = {
     "png.h": ("services/wallet",),
     "microhttpd.h": ("services/airway", "services/web"),
     "time.h": ("shared/clock", "shared/config", "shared/service", "services"),
-    "sys/time.h": ("shared/clock",),
+    "sys/time.h": ("shared/clock", "services/sim/run.c"),
     "sys/random.h": ("shared/clock",),
     "pthread.h": ("shared/store", "shared/bus", "shared/service",
                   "shared/mqtt", "services/node"),
@@ -44,6 +44,12 @@ OUTSIDE = {
 # Headers of the C library that a pure layer may include.
 PURE_SYSTEM = {"stdint.h", "stddef.h", "stdbool.h", "string.h", "stdio.h",
                "stdlib.h", "inttypes.h", "limits.h", "stdarg.h"}
+# A service includes no other one, but for these: the folders that may use it.
+BORROWS = {
+    "sim": ("services/lab/",),
+    "lab": ("services/sim/main.c",),
+    "node": ("services/sim/files.c",),
+}
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state)\.h$")
 
 
@@ -106,7 +112,7 @@ def system(path, name):
             name.startswith(library) for library in OUTSIDE):
         return "<%s> in a pure layer; it opens the door to the world" % name
     if layer and name.startswith("perch/") and layer not in (
-            "client", "overview"):
+            "client", "monitor"):
         return "<%s> is above %s" % (name, layer)
     return None
 
@@ -126,15 +132,19 @@ def own(root, graph, path, name):
                 os.path.join(root, top, name)) for top in (
                     "tests", "services")):
             return None
+        own_service = path.startswith("services/%s/" % first)
+        if own_service or path.startswith(BORROWS.get(first, ())):
+            return None
+
         return "%s is neither in this folder nor a layer below" % name
     layer = layer_of(path)
     if layer and first not in graph.get(layer, ()):
         return "%s may not use %s; an arrow points down a layer only" % (
             layer, first)
-    # files.c uses the real log, on a disk in memory. main.c reads the command
-    # line.
-    if folder.startswith("tests/sim") and first not in repo.PURE and \
-            path not in ("tests/sim/files.c", "tests/sim/main.c"):
+    # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
+    # reads the command line.
+    if folder.startswith("services/sim") and first not in repo.PURE and \
+            os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c"):
         return "the simulator stands on the pure layers only, not on " + first
     if PRIVATE.search(name) and layer != first and not folder.startswith(
             "tests/unit"):

@@ -2,7 +2,7 @@
 """tests/source/operations.py -- checks that every operation of
 the schemas has all its parts.
 
-shared/contract/README.md lists them. The linker names a missing op_NAME.c,
+shared/contract/README.md lists them. The linker names a missing ops/NAME.c,
 unit_domain an operation that the naive contract does not have, and unit_codes a
 refusal without a test. This check finds the rest.
 """
@@ -37,10 +37,10 @@ def check(root):
         if not any("`%s`" % name in row for row in rows):
             yield *place, "%s has no row in %s" % (name, README)
         if "[PERCH_OP_%s] =" % name.upper() not in services:
-            yield *place, "%s has no verb in %s" % (name, NOTES)
+            yield *place, "%s has no command in %s" % (name, NOTES)
         if rule.roles != ["node"] and "perch_tx_%s(" % name not in services:
             yield *place, (
-                "nobody can send %s: add services/wallet/verb_%s.c" % (
+                "nobody can send %s: add services/wallet/commands/%s.c" % (
                     name, name))
 
 

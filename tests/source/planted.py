@@ -5,6 +5,7 @@ planted error.
 The errors are planted one at a time, in a copy of the repository.
 """
 import functools
+import json
 import os
 import shutil
 import subprocess
@@ -59,14 +60,14 @@ PLANTED = [
      c('#include "consensus/replica_state.h"\n'), "is the inside of"),
     (layers, "services/planted/main.c", c('#include "node/node.h"\n'),
      "neither in this folder"),
-    (layers, "tests/sim/planted.c", c('#include "clock/clock.h"\n'),
+    (layers, "services/sim/planted.c", c('#include "clock/clock.h"\n'),
      "pure layers only"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no row"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no verb"),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),
     (layers, "shared/base/table.c", c('#include "base/view.h"\n'),
      "own header comes first"),
-    (sizes, C, c("int x;\n" * 700), "701 lines, 700 at most"),
+    (sizes, C, c("int x;\n" * 1500), "1501 lines, 1500 at most"),
     (sizes, H, c("int x;\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
     (sizes, "run/planted.py", "def f():\n" + "    pass\n" * 70, "f is 71"),
@@ -114,7 +115,7 @@ QUIET = [  # correct files, which must have no finding
     (words, C, c('"/tmp/perch-XX' 'XXXX";\n')),
     (words, C, c('"/* of a string */"; /* bytes of a block */\n')),
     (sizes, C, c(LONG.replace("\tx++;\n", "\n", 1))),
-    (sizes, C, "\n" * 700),
+    (sizes, C, "\n" * 1500),
     (layers, "tests/unit/planted.c",
      c('#include "consensus/replica_state.h"\n')),
     (names, "tests/unit/planted.c", c("struct wire_reader {\n")),
@@ -209,19 +210,21 @@ def test_purity(folder):
 
 def test_calls(folder):
     """Let a file call back through a third one."""
-    library = os.path.join(folder, "libperch_circle.a")
+    os.makedirs(os.path.join(folder, "CMakeFiles/circle.dir"))
+    commands = []
     for name, called in ("ab", "bc", "ca"):
-        subprocess.run(["cc", "-x", "c", "-c", "-o", folder + "/%s.c.o" % name,
-                        "-"], input="void %s(void); void %s(void) { %s(); }" % (
-                            called, name, called), text=True, check=True)
-        found = list(calls.check(folder, ["circle"])) if name > "a" else []
-        subprocess.run(["ar", "rc", library, folder + "/%s.c.o" % name],
-                       check=True)
-        if found:
-            yield "calls: said of nothing wrong: %s" % found
-    if "a.c calls b.c calls c.c calls a.c" not in str(
-            list(calls.check(folder, ["circle"]))):
-        yield "calls: a circle was not seen"
+        command = "cc -x c -o CMakeFiles/circle.dir/%s.c.o -c -" % name
+        subprocess.run(command.split(), cwd=folder, text=True, check=True,
+                       input="void %s(void); void %s(void) { %s(); }" % (
+                           called, name, called))
+        commands.append({"directory": folder, "command": command,
+                         "file": os.path.join(repo.ROOT, name + ".c")})
+        with open(os.path.join(folder, "compile_commands.json"), "w") as file:
+            json.dump(commands, file)
+
+        found = str(list(calls.check(folder)))
+        if (name == "c") != ("a.c calls b.c calls c.c calls a.c" in found):
+            yield "calls: after %s.c it has found %s" % (name, found)
 
 
 def test_planted(root):

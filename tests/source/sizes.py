@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """tests/source/sizes.py -- limits the length of files and functions.
 
-A file has 700 lines at most, a header 250 (but 700 in tests/, where it may hold
-code), and a function 70. Blank lines do not count, so no limit costs a
+A file has 1,500 lines at most, so that a module need not be cut into files that
+call each other (calls.py). A header has 250, except in tests/ and the simulator,
+where it may hold code. A function has 70. Blank lines do not count, so no limit costs a
 paragraph. clang-format puts the braces of a C function alone into the first
 column, so no parser is needed to find them.
 """
@@ -15,7 +16,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
-FILE_MAX, HEADER_MAX, FUNCTION_MAX = 700, 250, 70
+FILE_MAX, HEADER_MAX, FUNCTION_MAX = 1500, 250, 70
 ENDINGS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js")
 
 
@@ -24,7 +25,8 @@ def check(root):
         text = repo.read(root, path)
         rows = text.split("\n")
         count = filled(rows)
-        header = path.endswith(".h") and not path.startswith("tests/")
+        header = path.endswith(".h") and not path.startswith(
+            ("tests/", "services/sim/"))
         most = HEADER_MAX if header else FILE_MAX
         if count > most:
             yield (path, most, "%d lines, %d at most; it is two things: "

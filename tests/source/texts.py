@@ -53,7 +53,7 @@ def readmes(root):
     folders = {os.path.dirname(path) for path in repo.files(root)}
     folders |= {os.path.dirname(folder) for folder in folders}
     for folder in sorted(folders):
-        if "include" in folder.split("/"):
+        if folder.count("/") > 1:  # its parent's README describes it
             continue
         if not os.path.exists(os.path.join(root, folder, "README.md")):
             yield (os.path.join(folder, "README.md"), 1,

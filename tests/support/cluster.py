@@ -220,13 +220,13 @@ class Cluster:
 
     # ---- run/cluster.sh ----
 
-    def try_script(self, verb, *arguments):
-        return run(SCRIPT, verb, *arguments, "--dir", self.dir)
+    def try_script(self, command, *arguments):
+        return run(SCRIPT, command, *arguments, "--dir", self.dir)
 
-    def script(self, verb, *arguments):
-        code, out, err = self.try_script(verb, *arguments)
+    def script(self, command, *arguments):
+        code, out, err = self.try_script(command, *arguments)
         expect(code == 0, "cluster.sh %s %s ends with %d: %s%s" % (
-            verb, arguments, code, out, err))
+            command, arguments, code, out, err))
         return out
 
     def up(self):
@@ -377,32 +377,32 @@ class Cluster:
         set_line(self.wallet_conf(name), 'key = "%s"' % path)
         return self.public_key(name)
 
-    def try_wallet(self, name, verb, *arguments):
+    def try_wallet(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, stdout, stderr)."""
-        return run(os.path.join(BIN, "perch-wallet"), verb, "--config",
+        return run(os.path.join(BIN, "perch-wallet"), command, "--config",
                    self.wallet_conf(name), "--json", *arguments)
 
-    def try_json(self, name, verb, *arguments):
+    def try_json(self, name, command, *arguments):
         """Run perch-wallet --json. Return (exit code, the printed object)."""
-        code, out, err = self.try_wallet(name, verb, *arguments)
+        code, out, err = self.try_wallet(name, command, *arguments)
         try:
             return code, json.loads(out)
         except ValueError:
             raise Failed("perch-wallet %s %s ends with %d: %s%s" % (
-                verb, arguments, code, out, err)) from None
+                command, arguments, code, out, err)) from None
 
-    def wallet(self, name, verb, *arguments, code=0):
+    def wallet(self, name, command, *arguments, code=0):
         """Run perch-wallet --json. Return the printed object. The exit code
         must be `code`."""
-        got, row = self.try_json(name, verb, *arguments)
+        got, row = self.try_json(name, command, *arguments)
         expect(got == code, "perch-wallet %s %s ends with %d, not %d: %s" % (
-            verb, arguments, got, code, row))
+            command, arguments, got, code, row))
         return row
 
-    def lines(self, name, verb, *arguments):
-        """Run a verb of perch-wallet that goes on until it is
+    def lines(self, name, command, *arguments):
+        """Run a command of perch-wallet that goes on until it is
         stopped. Return lines.Lines."""
-        return lines.Lines(os.path.join(BIN, "perch-wallet"), verb, "--config",
+        return lines.Lines(os.path.join(BIN, "perch-wallet"), command, "--config",
                            self.wallet_conf(name), "--json", *arguments)
 
     def traffic(self, rate):
@@ -441,11 +441,11 @@ class Cluster:
         expect(not gone, "%d of %d are acknowledged, and not there: %s" % (
             len(gone), len(rows), gone[:3]))
 
-    def wallet_rows(self, name, verb, *arguments):
+    def wallet_rows(self, name, command, *arguments):
         """Run perch-wallet --json. Return all objects that it prints."""
-        code, out, err = self.try_wallet(name, verb, *arguments)
+        code, out, err = self.try_wallet(name, command, *arguments)
         expect(code == 0, "perch-wallet %s %s ends with %d: %s%s" % (
-            verb, arguments, code, out, err))
+            command, arguments, code, out, err))
         return [json.loads(row) for row in out.splitlines()]
 
 

@@ -1,5 +1,5 @@
 """tests/support/lab_link.py -- links of the laboratory, and their views from
-perch-sim. tests/lab/README.md has the format of both.
+perch-sim. services/lab/README.md has the format of both.
 """
 import json
 import os
@@ -13,7 +13,7 @@ LIES = ["silent", "two", "state", "censor"]
 
 
 def link(engine, seconds, *clicks, **settings):
-    """Return a link. A click is (seconds, "verb.argument")."""
+    """Return a link. A click is (seconds, "command.argument")."""
     settings.update(engine=engine, at=round(seconds * 1e6), do=",".join(
         "%d.%s" % (round(time * 1e6), text) for time, text in clicks))
     return "&".join("%s=%s" % item for item in settings.items())

@@ -147,8 +147,8 @@ def a_short_flight(c, service):
         pair=up.replace("-", ""))
 
     # A closure ends it. The caller would take it for a conflict.
-    for verb, more in ("close-pad", ["--reason", "wind"]), ("open-pad", []):
-        c.wallet("authority", verb, "--port", "kansai", "--pad", "C", *more)
+    for command, more in ("close-pad", ["--reason", "wind"]), ("open-pad", []):
+        c.wallet("authority", command, "--port", "kansai", "--pad", "C", *more)
     same(alice.listed(dronePortId="kansai.C", timeFrom=at(3000)), [])
     expect(made in alice.listed(groupReservationId=group), "not in its group")
     has(alice.detail(made), aircraftId=aircraft, reservationActiveFlag=False)

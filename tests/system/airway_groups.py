@@ -239,14 +239,14 @@ def a_round_trip_is_flown(c, services):
 
 def a_lost_end_refuses_the_other(c, services):
     here, there = callers(services)
-    for first, verb in itertools.product((0, 1), ("cancel", "close-pad")):
+    for first, command in itertools.product((0, 1), ("cancel", "close-pad")):
         both = ends("naha", "haneda", 40)
         [made] = here.book(both[first])
         pad = "--port", both[first]["dronePortId"], "--pad", "A"
-        if verb == "cancel":
-            c.wallet("authority", verb, made.replace("-", ""))
+        if command == "cancel":
+            c.wallet("authority", command, made.replace("-", ""))
         else:
-            c.wallet("authority", verb, *pad, "--reason", "ice")
+            c.wallet("authority", command, *pad, "--reason", "ice")
             c.wallet("authority", "open-pad", *pad)
         for caller in here, there:
             text = caller.refused(409, *post(both[1 - first]))

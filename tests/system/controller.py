@@ -76,7 +76,7 @@ def land_order(c, alice, arrival, aircraft):
 def use_program(c, port):
     """Connect the port's pads with the example program, as README.md of the
     controller shows."""
-    shutil.copy(os.path.join(ROOT, "services/controller/pads.py"), c.dir)
+    shutil.copy(os.path.join(ROOT, "services/controller/drivers/program/pads.py"), c.dir)
     c.set_conf(port, "driver = program")
     c.set_conf(port, 'program = "env -C %s %s/pads.py"' % (c.dir, c.dir))
     c.script("restart", port)
@@ -454,8 +454,8 @@ def wind_and_curfew():
         expect(weather["wind"] == refused["weather"]["wind"] == 15, weather)
         c.wait_rows("fly", not_cleared=refused["reservation"],
                     text="haneda/storm: Too windy")
-        for verb in ["history"], ["clearance", "--out", out]:
-            _, text, _ = run(os.path.join(BIN, "perch-wallet"), *verb,
+        for command in ["history"], ["clearance", "--out", out]:
+            _, text, _ = run(os.path.join(BIN, "perch-wallet"), *command,
                              refused["reservation"], "--lang", "en",
                              "--config", c.wallet_conf("alice"))
             expect("not cleared yet: haneda/storm: Too windy" in text, text)

@@ -112,9 +112,9 @@ def settings():
             path = os.path.join(BIN, "perch-" + program)
             help_text([path])
             check(0, ["0."], [path, "--version"])
-        for verb in re.findall(r"^  ([a-z-]+) +\S", help_text([WALLET]), re.M):
-            if verb != "perch-wallet":
-                help_text([WALLET, verb])
+        for command in re.findall(r"^  ([a-z-]+) +\S", help_text([WALLET]), re.M):
+            if command != "perch-wallet":
+                help_text([WALLET, command])
     scripts()
 
 
@@ -221,8 +221,8 @@ def wallets():
         alice = ["--config", c.wallet_conf("alice")]
         reserve = [WALLET, "reserve", *alice, "--port", "naha", "--pad", "A"]
         check(2, ["Usage"], [WALLET])
-        check(2, ["dive", "no such verb"], [WALLET, "dive"])
-        check(2, ["--nonsense", "which verb"], [WALLET, "--nonsense"])
+        check(2, ["dive", "no such command"], [WALLET, "dive"])
+        check(2, ["--nonsense", "which command"], [WALLET, "--nonsense"])
         check(2, ["dive", "動詞"], [WALLET, "dive"], {"LC_ALL": "ja_JP.UTF-8"})
         check(0, ["nothing has happened yet"], [WALLET, "history", *alice])
         no_such_thing(c, alice)
@@ -446,7 +446,7 @@ def launcher():
     no directory behind."""
     with Cluster(nodes=3) as c:
         for words, arguments in (
-                (["no such verb"], ["fly"]),
+                (["no such command"], ["fly"]),
                 (["--nodes 0", "1 to 16"], ["up", "--nodes", "0"]),
                 (["--nodes needs a value"], ["up", "--nodes"]),
                 (["--dir is missing"], ["up"]),

@@ -130,8 +130,8 @@ def faults(lab):
     lab.press("#play")
     until(lambda: lab.moment()[0] > "0:15", 180, "the run goes on")
     link, moment = lab.link(), lab.moment()
-    verbs = [click.split(".")[1] for click in link.split("do=")[1].split(",")]
-    expect(verbs == "cut join kill restart cut heal clash slow lie clock lose"
+    commands = [click.split(".")[1] for click in link.split("do=")[1].split(",")]
+    expect(commands == "cut join kill restart cut heal clash slow lie clock lose"
            .split(), link)
     until(lambda: lab.driver.current_url == link, 10, "the address is the link")
     lab.load(link.split("#")[1])

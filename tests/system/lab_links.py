@@ -33,7 +33,7 @@ def wrong_links_are_explained():
             ("nodes=3&liars=1", '"liars". Use a number from 0 to 0'),
             ("at=600000001", '"at"'), ("seed=1e3", '"seed"'),
             ("do=5.heal,4.heal", "Click 2 of the link has a wrong time"),
-            ("do=5.melt", "unknown verb"), ("do=5.kill.F", "unknown node"),
+            ("do=5.melt", "unknown command"), ("do=5.kill.F", "unknown node"),
             ("do=5.kill.Z", "unknown node"), ("do=5.cut.A", "wrong argument"),
             ("do=5.slow.0", "wrong argument"), ("do=5.heal.A", "too many"),
             ("do=" + ",".join(["5.clash"] * 201), "200 clicks at most")]:
@@ -137,9 +137,9 @@ def only_an_unguarded_lost_disk_breaks_the_ledger():
     first = leader("ordered", 8, nodes=3)
     late, lost = sorted(set("ABC") - {first})
 
-    def after(verb):
+    def after(command):
         return view("ordered", 50, (8, "cut.%s.ABC" % late),
-                    (15, "kill." + first), (15, verb + "." + lost),
+                    (15, "kill." + first), (15, command + "." + lost),
                     (15, "heal"), nodes=3)
     guarded = after("lose")
     expect(not guarded["stopped"] and len(news(guarded, "role")) == 1 and

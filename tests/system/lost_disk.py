@@ -143,8 +143,8 @@ def all_nodes_move():
         late = os.path.join(data, names[2])
         os.rename(late, late + ".late")
         c.script("restart", "all")
-        for name, verb in zip(names, ("adopt", "adopt", "init")):
-            until(lambda name=name, verb=verb: "run perch-node " + verb in
+        for name, command in zip(names, ("adopt", "adopt", "init")):
+            until(lambda name=name, command=command: "run perch-node " + command in
                   c.log(name), 20, "%s names the command" % name)
         c.script("stop", "all")
         shutil.rmtree(late)

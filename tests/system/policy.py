@@ -229,10 +229,10 @@ def examples(c):
         row = reserve(c, "naha", noon, *ask)
         expect(row["receipts"][0].get("price") == price, row)
         policy = c.wallet("bob", "rules", "naha")
-        for verb, kind in (("set-rule", "rules"), ("set-price", "prices"),
+        for command, kind in (("set-rule", "rules"), ("set-price", "prices"),
                            ("set-hours", "hours")):
             for clause in policy[kind]:
-                c.wallet("naha", verb, "--port", "naha", "--name",
+                c.wallet("naha", command, "--port", "naha", "--name",
                          clause["name"], "--remove")
 
 

@@ -67,7 +67,7 @@ def a_free_port_takes_one_transaction(c):
     expect(after["height"] == before["height"] + 1 and "signed" not in after, after)
 
 
-def each_verb_signs_its_quote(c):
+def each_command_signs_its_quote(c):
     set_price(c, "haneda", "300 + 20 * length")
     made, = c.wallet("alice", "reserve", *slot(2))["receipts"]
     expect(lines_of(c, made) == [("booked", "open", 400, 400)], "reserve")
@@ -307,7 +307,7 @@ def a_quote_needs_no_evaluator(c):
 if __name__ == "__main__":
     with Cluster(nodes=1) as cluster:
         main(dates_are_local, a_free_port_takes_one_transaction,
-             each_verb_signs_its_quote, a_limit_covers_the_overstay,
+             each_command_signs_its_quote, a_limit_covers_the_overstay,
              a_terminal_is_asked, a_shown_price_is_kept,
              received_is_no_sure_refusal, the_evaluator_cannot_submit_a_trial,
              a_false_quote_is_not_signed, a_limit_holds_for_the_whole_flight,

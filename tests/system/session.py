@@ -2,7 +2,7 @@
 """tests/system/session.py -- a wallet reserves a slot, reads its history and
 state, and cancels it, first at one node and then at another.
 
-The first prototypes had such a session, and their names of the verbs still
+The first prototypes had such a session, and their names of the commands still
 work.
 """
 import json
@@ -81,10 +81,10 @@ def session_mesh():
 
 def words_for_people(c):
     """The wallet prints `reserved` only if the reservation is final. The three
-    verbs of the prototypes still work."""
-    def people(verb, *arguments):
+    commands of the prototypes still work."""
+    def people(command, *arguments):
         code, out, err = run(
-            os.path.join(BIN, "perch-wallet"), verb, "--config",
+            os.path.join(BIN, "perch-wallet"), command, "--config",
             c.wallet_conf("alice"), *arguments, "--lang", "en")
         return code, out + err
     code, text = people("reserve", *SLOT)

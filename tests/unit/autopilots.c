@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/mavlink.h"
+#include "controller/drivers/mavlink/mavlink.h"
 #include "pads/bench.h"
 
 /* An impostor says once a second that the aircraft on the pad is in the air. */

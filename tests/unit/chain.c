@@ -5,7 +5,7 @@
 
 #include "base/random.h"
 #include "contract/internal.h"
-#include "contract/node_change.h"
+#include "contract/governance/node_change.h"
 #include "gen/policy.h"
 
 static struct genesis *genesis;

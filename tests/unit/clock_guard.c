@@ -1,7 +1,7 @@
 /* tests/unit/clock_guard.c -- when a node's clock needs a proof. */
 #include "unit.h"
 
-#include "node/clock_guard.h"
+#include "node/peers/clock_guard.h"
 
 enum {
 	HOUR = 60 * 60 * 1000,

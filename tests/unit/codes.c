@@ -4,7 +4,7 @@
  * The last test compares the codes that occurred with the schema.
  */
 #include "contract/internal.h"
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 #include "policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,5 +1,5 @@
 /* tests/unit/core_fixture.h -- a simulated port for tests of the controller's
- * core (services/controller/core.h). Pads A and B form one group, pad C
+ * core (services/controller/core/core.h). Pads A and B form one group, pad C
  * another. The test sets the ledger and the measurements.
  */
 #ifndef PERCH_TESTS_UNIT_CORE_FIXTURE_H
@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "contract/refusal.h"
-#include "controller/core.h"
+#include "controller/core/core.h"
 
 enum { PAD_A, PAD_B, PAD_C, PADS, RESERVATIONS_MAX = 8, MINUTE = 60000 };
 

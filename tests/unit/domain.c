@@ -11,7 +11,7 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
-#include "support/random_policy.h"
+#include "sim/naive/random_policy.h"
 
 enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
 
@@ -586,7 +586,7 @@ TEST(domain)
 			fail_msg("%s was never granted", op->name);
 		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
 			fail_msg("the naive contract does not have %s: add it "
-				 "to tests/support/naive.c",
+				 "to services/sim/naive/naive.c",
 				op->name);
 	}
 	assert_true(t->eras > 0);

@@ -1,8 +1,8 @@
 /* tests/unit/eras.c -- the authority plans another engine (`set_engine`), and
  * the nodes report which engines they can run (`know_engines`).
  */
-#include "contract/era.h"
-#include "contract/weight.h"
+#include "contract/governance/era.h"
+#include "contract/governance/weight.h"
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,7 +1,7 @@
 /* tests/unit/etcd_json.c -- the keys in etcd, and its answers, before and after
  * a change of the engine.
  */
-#include "node/etcd_json.h"
+#include "node/etcd/json.h"
 
 #include <sodium.h>
 #include <stdlib.h>

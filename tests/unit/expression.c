@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "contract/expression.h"
+#include "contract/policy/expression.h"
 
 static int64_t value_of(const char *text)
 {

@@ -7,7 +7,7 @@
 
 #include "gen/request.h"
 #include "ledger/envelope.h"
-#include "node/fetch.h"
+#include "node/peers/fetch.h"
 
 AROUND_EACH(set_up, tear_down);
 

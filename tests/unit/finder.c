@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "node/finder.h"
+#include "node/peers/finder.h"
 #include "service/log.h"
 
 enum { DEADLINE_MS = 20000 };

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "controller/fleet.h"
+#include "controller/drivers/mavlink/fleet.h"
 
 enum { SECOND = 1000, REPORT_MS = 200, PAD = 0, EAST = 1390000000 };
 

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/interlock.h"
+#include "controller/core/interlock.h"
 
 enum {
 	PADS = 2,

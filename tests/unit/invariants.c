@@ -6,12 +6,12 @@
 #include "policy_ops.h"
 
 #include "chain_fixture.h"
-#include "contract/aircraft.h"
+#include "contract/booking/aircraft.h"
 #include "contract/internal.h"
 #include "contract/invariants.h"
-#include "contract/loose_end.h"
-#include "contract/policy_state.h"
-#include "contract/reservation.h"
+#include "contract/booking/loose_end.h"
+#include "contract/policy/policy_state.h"
+#include "contract/booking/reservation.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

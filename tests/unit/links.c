@@ -9,7 +9,7 @@
 
 #include "clock/clock.h"
 #include "ledger/envelope.h"
-#include "node/links.h"
+#include "node/peers/links.h"
 #include "service/log.h"
 #include "support/keys.h"
 

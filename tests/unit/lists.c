@@ -7,7 +7,7 @@
 #include "evaluator_fixture.h"
 
 #include "client/port_reader.h"
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 
 enum { PORTS = 300, ARRIVALS = 200, GREEDY = 100 };
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/view.h"
-#include "fake_disk.h"
+#include "sim/fake_disk.h"
 #include "store/block_log.h"
 
 enum { MODEL_MAX = 4096, MODEL_SEGMENT = 1 << 16 };

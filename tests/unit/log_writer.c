@@ -7,7 +7,7 @@
 
 #include "crypto/crypto.h"
 #include "log_model.h"
-#include "node/log_writer.h"
+#include "node/io/log_writer.h"
 #include "support/keys.h"
 
 enum { SAVES = 60, DEADLINE_MS = 20000 };

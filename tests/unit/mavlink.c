@@ -7,7 +7,7 @@
 
 #include "base/hex.h"
 #include "base/random.h"
-#include "controller/mavlink.h"
+#include "controller/drivers/mavlink/mavlink.h"
 
 /* MAVLink frames that node-mavlink wrote, and the fields of each one. */
 static const struct vector {

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "node/miner.h"
+#include "node/io/miner.h"
 #include "support/keys.h"
 
 /* The threads run only when the CPU is idle, so an answer can take long. */

@@ -9,9 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/dialect.h"
-#include "ports/memory_broker.h"
-#include "ports/settings.h"
+#include "controller/drivers/mqtt/dialect.h"
+#include "support/broker/memory_broker.h"
+#include "demo/ports/settings.h"
 
 enum { HANEDA, KANSAI, RIVAL, SIDES };
 enum { STEP_MS = 100, SOON_MS = 20000, MINUTE = 60000, SENT_MAX = 16384 };

@@ -6,7 +6,7 @@
 
 #include "chain_fixture.h"
 #include "contract/invariants.h"
-#include "support/naive.h"
+#include "sim/naive/naive.h"
 
 /* Return the operator that owns a reservation. */
 UNUSED static enum who owner_of(const struct naive_entry *entry)

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "ledger/block.h"
-#include "overview/ahead.h"
-#include "overview/describe.h"
-#include "overview/fork.h"
+#include "monitor/ahead.h"
+#include "monitor/describe.h"
+#include "monitor/fork.h"
 
 enum { NOW = 1000000 };
 

@@ -217,7 +217,7 @@ static void setup(void)
 		set_cases(i, 0);
 		scene.status[i].has_leader = true;
 	}
-	model_set_members(&scene.observer.overview.model, &scene.network);
+	model_set_members(&scene.observer.monitor.model, &scene.network);
 }
 
 AROUND_EACH(setup, NULL);
@@ -231,8 +231,8 @@ TEST(status_of_all)
 	assert_int_equal(report_status(&scene.observer, false), 1);
 	for (size_t i = 0; i < NODES; i++)
 		assert_int_equal(
-			scene.observer.overview.model.nodes[i].seen, SEEN_UP);
-	assert_int_equal(scene.observer.overview.model.alarms, 1);
+			scene.observer.monitor.model.nodes[i].seen, SEEN_UP);
+	assert_int_equal(scene.observer.monitor.model.alarms, 1);
 }
 
 /* The name server answers late. --status waits for it. */
@@ -244,7 +244,7 @@ TEST(status_by_slow_names)
 		assert_int_equal(report_status(&scene.observer, false), 0);
 		for (size_t i = 0; i < NODES; i++)
 			assert_int_equal(
-				scene.observer.overview.model.nodes[i].seen,
+				scene.observer.monitor.model.nodes[i].seen,
 				SEEN_UP);
 	}
 }
@@ -254,7 +254,7 @@ static void take_answers(void)
 	struct perch_event event;
 
 	while (scene.event_count > 0 && perch_next(NULL, &event, 0))
-		overview_event(&scene.observer.overview, &event);
+		monitor_event(&scene.observer.monitor, &event);
 }
 
 /* This machine does not reach a voter. Its vote counts if the other one is
@@ -276,7 +276,7 @@ static void check_hidden_voter(unsigned peers, size_t votes)
 	scene.status[0].peers = peers;
 	assert_int_equal(
 		report_status(&scene.observer, false), votes == NODES ? 0 : 1);
-	assert_int_equal(overview_quorum(&scene.observer.overview).up, votes);
+	assert_int_equal(monitor_quorum(&scene.observer.monitor).up, votes);
 }
 
 TEST(a_hidden_voter)
@@ -285,9 +285,9 @@ TEST(a_hidden_voter)
 	check_hidden_voter(1, NODES);
 	/* New members have new indices: the lists are asked for again. */
 	struct perch_event event = {.type = PERCH_EVENT_MEMBERS};
-	overview_event(&scene.observer.overview, &event);
+	monitor_event(&scene.observer.monitor, &event);
 	take_answers();
-	assert_int_equal(overview_quorum(&scene.observer.overview).up, NODES);
+	assert_int_equal(monitor_quorum(&scene.observer.monitor).up, NODES);
 }
 
 static void publish_status(size_t node)
@@ -298,7 +298,7 @@ static void publish_status(size_t node)
 		.status = &scene.status[node],
 	};
 
-	overview_event(&scene.observer.overview, &event);
+	monitor_event(&scene.observer.monitor, &event);
 }
 
 /* A node reports one case of double signing twice before its evidence arrives.
@@ -309,11 +309,11 @@ TEST(each_case)
 	publish_status(0);
 	publish_status(0);
 	take_answers();
-	assert_int_equal(scene.observer.overview.model.alarms, 1);
+	assert_int_equal(scene.observer.monitor.model.alarms, 1);
 	set_cases(0, 2);
 	publish_status(0);
 	take_answers();
-	assert_int_equal(scene.observer.overview.model.alarms, 2);
+	assert_int_equal(scene.observer.monitor.model.alarms, 2);
 }
 
 static void set_final_height(size_t node, uint64_t height)
@@ -322,11 +322,11 @@ static void set_final_height(size_t node, uint64_t height)
 	scene.status[node].chains[0].final_height = height;
 }
 
-/* A node that has stopped at the same block as the overview does not make its
+/* A node that has stopped at the same block as the monitor does not make its
  * state current. */
 TEST(stale_until_no_node_has_more)
 {
-	struct model *model = &scene.observer.overview.model;
+	struct model *model = &scene.observer.monitor.model;
 
 	model->height = 5;
 	model->is_stale = true;

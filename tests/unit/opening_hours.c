@@ -7,8 +7,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "contract/opening_hours.h"
-#include "contract/sun.h"
+#include "contract/policy/opening_hours.h"
+#include "contract/policy/sun.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -4,7 +4,7 @@
 #include "ledger_fixture.h"
 
 #include "contract/internal.h"
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

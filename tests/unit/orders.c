@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "controller/orders.h"
+#include "controller/core/orders.h"
 #include "crypto/crypto.h"
 #include "directory.h"
 

@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/world.h"
+#include "controller/drivers/sim/world.h"
 #include "pads/bench.h"
 
 /* ---- the tests that each driver must pass ---- */

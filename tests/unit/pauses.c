@@ -2,7 +2,7 @@
  * authority corrects the ledger's time (`set_time`).
  */
 #include "contract/internal.h"
-#include "contract/pause.h"
+#include "contract/booking/pause.h"
 #include "ledger_ops.h"
 
 enum { SECOND = 1000, GRACE = 5 * MINUTE };

@@ -3,7 +3,7 @@
  */
 #include "policy_ops.h"
 
-#include "contract/policy_check.h"
+#include "contract/policy/check.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -4,7 +4,7 @@
 #ifndef PERCH_TESTS_UNIT_POLICY_OPS_H
 #define PERCH_TESTS_UNIT_POLICY_OPS_H
 
-#include "contract/policy.h"
+#include "contract/policy/policy.h"
 #include "ledger_ops.h"
 
 #define DAY (24 * HOUR)

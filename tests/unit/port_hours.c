@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "contract/invariants.h"
-#include "contract/policy_check.h"
+#include "contract/policy/check.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

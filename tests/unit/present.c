@@ -8,7 +8,7 @@
 #include "evaluator_fixture.h"
 
 #include "client/port_reader.h"
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 
 enum { HEIGHT = 3 };
 

@@ -11,9 +11,9 @@
 #include <sys/stat.h>
 
 #include "clock/clock.h"
-#include "controller/child.h"
+#include "controller/drivers/program/child.h"
 #include "controller/driver.h"
-#include "controller/pad_report.h"
+#include "controller/drivers/program/pad_report.h"
 #include "directory.h"
 #include "service/process.h"
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "wallet/pass.h"
+#include "wallet/print/pass.h"
 
 static struct wallet wallet = {.program = "perch-wallet clearance"};
 static char path[] = "/tmp/perch-qr-XXXXXX.svg";

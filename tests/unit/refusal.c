@@ -3,7 +3,7 @@
  */
 #include "policy_ops.h"
 
-#include "contract/reservation.h"
+#include "contract/booking/reservation.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -11,7 +11,7 @@
 #include <time.h>
 
 #include "clock/clock.h"
-#include "node/miner.h"
+#include "node/io/miner.h"
 
 enum { THREADS = 4, ROUNDS = 20, STOP_MS = 10, DEADLINE_MS = 60000 };
 

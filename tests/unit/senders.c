@@ -3,7 +3,7 @@
  */
 #include "unit.h"
 
-#include "controller/senders.h"
+#include "controller/drivers/mavlink/senders.h"
 
 enum { SECOND = 1000, MINUTE = 60000 };
 

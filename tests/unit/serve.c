@@ -1,7 +1,7 @@
 /* tests/unit/serve.c -- old blocks can be proved, although most voters no
  * longer have them. The test replaces the server, and collects the answers.
  */
-#include "runner_fixture.h"
+#include "io_fixture.h"
 
 #include "node/node.h"
 
@@ -52,7 +52,7 @@ enum err query_decode(struct query *query)
 static size_t ask_blocks(struct node *node, uint64_t from, uint64_t blocks_max)
 {
 	struct node_chain *chain = &node->chains[0];
-	*chain = (struct node_chain){.node = node, .runner = bench.runner};
+	*chain = (struct node_chain){.node = node, .io = bench.io};
 	chain->next_waiters[0].until = 1;
 	chain->next_waiters[0].query.next =
 		(struct next_query){.from = from, .blocks_max = blocks_max};
@@ -64,7 +64,7 @@ static bool has_certificate(uint64_t height)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
-	return runner_certificate(bench.runner, height, bytes, &size);
+	return io_certificate(bench.io, height, bytes, &size);
 }
 
 /* A client needs the signatures under the last block of an answer. */
@@ -74,11 +74,11 @@ TEST(an_answer_ends_with_a_certified_block)
 	make_ledger();
 	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
 	bench.final = 0;
-	start_runner();
+	start_io();
 	until_final(BLOCKS + 1);
 	assert_false(has_certificate(2) || has_certificate(4));
 	assert_int_equal(ask_blocks(node, 1, 4), 4);
-	assert_int_equal(runner_certify(bench.runner, 2), ERR_OK);
+	assert_int_equal(io_certify(bench.io, 2), ERR_OK);
 	while (!has_certificate(2))
 		work();
 	assert_int_equal(ask_blocks(node, 1, 4), 2);
@@ -99,10 +99,10 @@ TEST(a_lost_block_is_signed)
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
 	block_log_reset(log, BLOCKS + 1);
 	block_log_close(&log);
-	start_runner();
-	assert_int_equal(runner_first_height(bench.runner), BLOCKS + 2);
+	start_io();
+	assert_int_equal(io_first_height(bench.io), BLOCKS + 2);
 	assert_true(has_certificate(3));
-	bench.runner->core.signed_height = 0;
-	runner_on_query(bench.runner, &node_keys(1)->key, 3);
-	assert_int_equal(bench.runner->core.signed_height, 3);
+	bench.io->core.signed_height = 0;
+	io_on_query(bench.io, &node_keys(1)->key, 3);
+	assert_int_equal(bench.io->core.signed_height, 3);
 }

@@ -6,8 +6,8 @@
 #include "ledger_ops.h"
 
 #include "base/random.h"
-#include "contract/era.h"
-#include "contract/location.h"
+#include "contract/governance/era.h"
+#include "contract/policy/location.h"
 
 struct state_pair {
 	struct genesis *genesis;

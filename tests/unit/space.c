@@ -1,7 +1,7 @@
 /* tests/unit/space.c -- a node deletes old blocks, and refuses new transactions
  * when its disk is nearly full.
  */
-#include "runner_fixture.h"
+#include "io_fixture.h"
 
 #include <sys/statvfs.h>
 
@@ -28,37 +28,35 @@ TEST(a_full_disk_takes_nothing_new)
 
 	make_ledger();
 	bench.disk_percent = 1;
-	start_runner();
+	start_io();
 
 	/* The block that a new leader adds is still written. */
 	until_final(BLOCKS + 2);
 	assert_int_equal(
-		runner_submit(bench.runner, NULL, large_signed_tx(900), 1),
-		ERR_DISK);
-	assert_true(bench.runner->space.free > 0);
+		io_submit(bench.io, NULL, large_signed_tx(900), 1), ERR_DISK);
+	assert_true(bench.io->space.free > 0);
 
 	assert_true(replica_fate(
-		bench.runner->replica, &keys_of(ALICE)->key, &id, &fate));
+		bench.io->replica, &keys_of(ALICE)->key, &id, &fate));
 	assert_int_equal(fate.status, TX_FINAL);
-	runner_close(&bench.runner);
+	io_close(&bench.io);
 
 	bench.disk_percent = 100;
-	start_runner();
+	start_io();
 	until_final(BLOCKS + 3);
 	assert_int_equal(
-		runner_submit(bench.runner, NULL, large_signed_tx(900), 1),
-		ERR_OK);
+		io_submit(bench.io, NULL, large_signed_tx(900), 1), ERR_OK);
 }
 
 /* Let the node store states at these heights, and wait for the second one. */
 static void make_states(uint64_t first, uint64_t second)
 {
 	time_ms until = clock_monotonic() + DEADLINE_MS;
-	runner_index(bench.runner,
+	io_index(bench.io,
 		index_job_new(INDEX_SNAPSHOT, first, view_text("a state")));
-	runner_index(bench.runner,
+	io_index(bench.io,
 		index_job_new(INDEX_SNAPSHOT, second, view_text("a state")));
-	while (bench.runner->snapshot_height != second) {
+	while (bench.io->snapshot_height != second) {
 		assert_true(clock_monotonic() < until);
 		work();
 	}
@@ -71,12 +69,12 @@ TEST(old_blocks_are_deleted)
 	make_ledger();
 	make_segments_small();
 	bench.keep_bytes = SMALL_SEGMENT;
-	assert_int_equal(open_runner(), ERR_OK);
-	block_log_set_recovered(bench.runner->log);
-	runner_close(&bench.runner);
+	assert_int_equal(open_io(), ERR_OK);
+	block_log_set_recovered(bench.io->log);
+	io_close(&bench.io);
 
-	start_runner();
-	const struct block_log *log = bench.runner->log;
+	start_io();
+	const struct block_log *log = bench.io->log;
 	uint64_t bytes = block_log_bytes(log);
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	until_final(BLOCKS + 1);
@@ -89,24 +87,23 @@ TEST(old_blocks_are_deleted)
 	}
 	assert_in_range(block_log_base(log), 1, BLOCKS / 2);
 	assert_true(block_log_bytes(log) < bytes);
-	assert_int_equal(replica_log_base(bench.runner->replica), BLOCKS / 2);
+	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS / 2);
 
 	/* The index says from when on it knows the transactions. */
 	struct index_extent extent;
 	struct block_ref oldest;
 	uint8_t room[BLOCK_BYTES_MAX];
-	assert_int_equal(runner_open_block(bench.runner,
-				 block_log_base(log) + 1, room, &oldest),
+	assert_int_equal(
+		io_open_block(bench.io, block_log_base(log) + 1, room, &oldest),
 		ERR_OK);
 
 	assert_int_equal(
-		runner_submit(bench.runner, NULL, small_signed_tx(900), 1),
-		ERR_OK);
+		io_submit(bench.io, NULL, small_signed_tx(900), 1), ERR_OK);
 	until_final(BLOCKS + 3);
 	do {
 		assert_true(clock_monotonic() < until);
 		work();
-		assert_true(index_find_extent(bench.runner->index, &extent));
+		assert_true(index_find_extent(bench.io->index, &extent));
 	} while (extent.since != oldest.header.time - 1);
 }
 
@@ -118,8 +115,8 @@ TEST(the_default_limit)
 	assert_int_equal(space_default(0), 50 * GB);
 	assert_int_equal(space_default(20 * GB), 10 * GB);
 	bench.keep_bytes = KEEP_DEFAULT;
-	start_runner();
-	assert_int_equal(bench.runner->space.log_max, disk_size / 2);
+	start_io();
+	assert_int_equal(bench.io->space.log_max, disk_size / 2);
 }
 
 /* Start a node with the default limit, and give it the log of a ledger that has
@@ -161,21 +158,21 @@ static uint64_t first_after_pruning(bool is_running)
 				block_encode(bytes, sizeof(bytes), &block)));
 	}
 
-	struct runner *runner = calloc(1, sizeof(*runner));
-	runner->log = log;
-	runner->config = (struct runner_config){.engine = bench.engine,
+	struct io *io = calloc(1, sizeof(*io));
+	io->log = log;
+	io->config = (struct io_config){.engine = bench.engine,
 		.genesis = bench.genesis,
 		.directory = directory,
 		.keep_bytes = KEEP_DEFAULT,
 		.disk_percent = 90};
-	runner_space_start(runner);
+	io_space_start(io);
 	if (is_running)
-		runner->space.log_max = SMALL_SEGMENT;
+		io->space.log_max = SMALL_SEGMENT;
 
-	uint64_t first = runner_space_surplus(runner, MONTHS) + 1;
+	uint64_t first = io_space_surplus(io, MONTHS) + 1;
 	block_log_close(&log);
 	directory_remove(directory);
-	free(runner);
+	free(io);
 	return first;
 }
 
@@ -211,7 +208,7 @@ static enum err admit(struct view tx)
 	time_ms until = clock_monotonic() + DEADLINE_MS;
 	uint64_t results = bench.tx_results;
 
-	assert_int_equal(runner_submit(bench.runner, NULL, tx, 1), ERR_OK);
+	assert_int_equal(io_submit(bench.io, NULL, tx, 1), ERR_OK);
 	while (bench.tx_results == results) {
 		assert_true(clock_monotonic() < until);
 		work();
@@ -227,7 +224,7 @@ static bool flood_is_limited(uint64_t percent, uint64_t *number)
 	enum err err = ERR_OK;
 
 	free_percent = percent;
-	bench.runner->space.check_at = 0;
+	bench.io->space.check_at = 0;
 	work();
 	for (size_t sent = 0; err == ERR_OK && sent < 4 * burst;) {
 		struct view tx = large_signed_tx(++*number);
@@ -246,9 +243,9 @@ TEST(one_wallet_cannot_flush_the_records_of_all)
 
 	bench.keep_bytes = KEEP_DEFAULT;
 	bench.disk_percent = 90;
-	start_runner();
+	start_io();
 	until_final(1);
-	bench.runner->space.log_max = SMALL_SEGMENT;
+	bench.io->space.log_max = SMALL_SEGMENT;
 	assert_false(flood_is_limited(50, &number));
 	assert_true(flood_is_limited(19, &number));
 

@@ -359,7 +359,7 @@ TEST(a_log_is_prepared_once)
  * that the log is in use. */
 TEST(a_bad_vote_file_has_its_cause)
 {
-	enum err (*const verbs[])(const char *, char[200]) = {
+	enum err (*const commands[])(const char *, char[200]) = {
 		block_log_init, block_log_adopt, block_log_mark_rolled_back};
 	char path[PATH_SIZE];
 
@@ -368,13 +368,13 @@ TEST(a_bad_vote_file_has_its_cause)
 	path_of(path, top, "log/vote");
 	assert_int_equal(truncate(path, 0), 0);
 	for (size_t i = 0; i < 3; i++) {
-		assert_int_equal(verbs[i](top, why), ERR_DAMAGED);
+		assert_int_equal(commands[i](top, why), ERR_DAMAGED);
 		assert_non_null(strstr(why, "the vote file is damaged"));
 	}
 	assert_int_equal(unlink(path), 0);
 	assert_int_equal(symlink("vote", path), 0);
 	for (size_t i = 0; i < 3; i++) {
-		assert_int_equal(verbs[i](top, why), ERR_IO);
+		assert_int_equal(commands[i](top, why), ERR_IO);
 		assert_non_null(strstr(why, "symbolic links"));
 	}
 	directory_remove(top);

@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "base/random.h"
-#include "contract/sun.h"
+#include "contract/policy/sun.h"
 
 struct site {
 	double north, east;

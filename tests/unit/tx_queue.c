@@ -3,7 +3,7 @@
  */
 #include "tx_builder.h"
 
-#include "node/tx_queue.h"
+#include "node/io/tx_queue.h"
 
 static struct {
 	struct tx_queue *queue;

@@ -1,6 +1,6 @@
 /* tests/unit/waiters.c -- the number of submissions that wait for the disk is
  * bounded, because the thread that writes them takes WORKER_JOBS_MAX at most.
- * The test replaces the runner, and collects the answers.
+ * The test replaces the I/O loop, and collects the answers.
  */
 #include "tx_builder.h"
 
@@ -17,10 +17,10 @@ static struct {
 	size_t fates, busy;
 } calls;
 
-enum err runner_submit(struct runner *runner, const struct key *client,
-	struct view tx, uint64_t token)
+enum err io_submit(
+	struct io *io, const struct key *client, struct view tx, uint64_t token)
 {
-	(void)runner;
+	(void)io;
 	(void)client;
 	(void)tx;
 	assert_true(calls.submitted_count < MANY);
@@ -28,9 +28,9 @@ enum err runner_submit(struct runner *runner, const struct key *client,
 	return ERR_OK;
 }
 
-void runner_keep_received(struct runner *runner, struct view tx, uint64_t token)
+void io_keep_received(struct io *io, struct view tx, uint64_t token)
 {
-	(void)runner;
+	(void)io;
 	(void)tx;
 	assert_true(calls.kept_count < WORKER_JOBS_MAX);
 	calls.kept[calls.kept_count++] = token;

@@ -18,7 +18,7 @@ TEST(usage)
 		const char *args, *error;
 	} cases[] = {
 		{"", "Usage"},
-		{"dive", "dive: no such verb"},
+		{"dive", "dive: no such command"},
 		{"reserve --config %C", "--port: missing"},
 		{"reserve --port haneda --wings 2", "wings"},
 		{"reserve --port haneda --pad a", "genesis file"},
@@ -217,7 +217,7 @@ TEST(granted)
 				"\"height\":2,\"receipts\":[{");
 	assert_has(fixture.out, "\"proved\":true");
 	assert_out(RESERVE " --lang ja --config %C", 0, "予約しました");
-	/* Options are also accepted before the verb. */
+	/* Options are also accepted before the command. */
 	assert_int_equal(run("--config %C --json --stay " RESERVE), 0);
 	assert_int_equal(fixture.net.chain.count, 4);
 }

@@ -1,7 +1,7 @@
 /* tests/unit/weights.c -- how much the vote of each voter counts: the authority
  * sets it with `set_weight`, and a voter that signs twice loses it (`slash`).
  */
-#include "contract/weight.h"
+#include "contract/governance/weight.h"
 #include "gen/policy.h"
 #include "ledger_ops.h"
 

@@ -1,0 +1,456 @@
+/* controller/core/clear.c -- decides which aircraft may move now.
+ *
+ * Requests become clearances on the ledger, and clearances that are proved
+ * become orders to the pad driver.
+ */
+#include "internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { PREPARE_RETRY_MS = 2 * CORE_RETRY_MS };
+
+/* Return the reservation's movement. If the reservation names none, return a
+ * departure when the aircraft is on the pad, else an arrival. */
+static enum perch_movement movement_of(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct pad_state *state = &core->pads[reservation->pad].state;
+
+	if (r->movement != PERCH_ANY)
+		return (enum perch_movement)r->movement;
+	return state->is == PAD_OCCUPIED &&
+			       strcmp(state->aircraft, r->aircraft) == 0
+		       ? PERCH_DEPARTURE
+		       : PERCH_ARRIVAL;
+}
+
+bool core_same_group(const struct core *core, size_t a, size_t b)
+{
+	return strcmp(core->port.pads[a].group, core->port.pads[b].group) == 0;
+}
+
+/* True if another aircraft is cleared for the same approach (pad group), or
+ * about to be. */
+static bool group_is_cleared(
+	const struct core *core, const struct core_reservation *self)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *reservation =
+			&core->reservations[i];
+
+		if (reservation == self ||
+			!core_same_group(core, self->pad, reservation->pad))
+			continue;
+		if (core_is_cleared(core, reservation) ||
+			(reservation->pending.is_sent &&
+				reservation->pending.tx.kind == CORE_TX_CLEAR))
+			return true;
+	}
+	return false;
+}
+
+static enum core_obstacle measured_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct pad_state *state = &core->pads[reservation->pad].state;
+
+	if (!core_pad_is_fresh(core, reservation->pad))
+		return OBSTACLE_UNMEASURED;
+	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
+		return OBSTACLE_REFUSED;
+	if (movement_of(core, reservation) == PERCH_ARRIVAL)
+		return state->is == PAD_EMPTY ? OBSTACLE_NONE
+					      : OBSTACLE_OCCUPIED;
+	if (state->is == PAD_EMPTY)
+		return OBSTACLE_NOT_THERE;
+	return strcmp(state->aircraft, reservation->ledger.aircraft) == 0
+		       ? OBSTACLE_NONE
+		       : OBSTACLE_OCCUPIED;
+}
+
+static int64_t clearance_end(
+	const struct core *core, const struct perch_reservation *r)
+{
+	int64_t until = core->now + core->config.clearance_ms;
+
+	return until < r->end ? until : r->end;
+}
+
+/* True if the device must confirm this reservation's preparation first. */
+static bool is_unready(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct pad_state *state = &core->pads[reservation->pad].state;
+	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	return (state->must_be_ready || (state->is_bound && is_arrival)) &&
+	       (strcmp(state->ready.aircraft, reservation->ledger.aircraft) !=
+			       0 ||
+		       state->ready.is_arrival != is_arrival);
+}
+
+/* Return why this request is not granted now, or OBSTACLE_NONE. */
+static enum core_obstacle find_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
+	int64_t until = clearance_end(core, r);
+
+	if (!core_is_synced(core))
+		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
+	if (r->aircraft[0] == '\0')
+		return OBSTACLE_NO_NAME;
+	if (core->now < r->start)
+		return OBSTACLE_EARLY;
+	if (until - core->now < CORE_CLEARANCE_MIN)
+		return OBSTACLE_LATE;
+	if (perch_pad_closure(p, core->now, until) != NULL)
+		return OBSTACLE_CLOSED;
+	if (p->blocked)
+		return OBSTACLE_BLOCKED;
+	if (r->has_pair && movement_of(core, reservation) == PERCH_ARRIVAL &&
+		!core_may_fly(core, reservation))
+		return OBSTACLE_GROUND;
+	if (movement_of(core, reservation) == PERCH_DEPARTURE &&
+		core_weather_is_new(core))
+		return OBSTACLE_WEATHER;
+	if (group_is_cleared(core, reservation))
+		return OBSTACLE_GROUP;
+	if (interlock_find_blocking(core->config.interlock, reservation->pad,
+		    r->aircraft) != NULL)
+		return OBSTACLE_MOVING;
+	enum core_obstacle obstacle = measured_obstacle(core, reservation);
+	if (obstacle == OBSTACLE_NONE &&
+		core_is_reported(&core->pads[reservation->pad]))
+		return OBSTACLE_RECOVERING;
+	return obstacle == OBSTACLE_NONE && is_unready(core, reservation)
+		       ? OBSTACLE_UNREADY
+		       : obstacle;
+}
+
+bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
+	enum core_obstacle obstacle, struct core_actions *out)
+{
+	struct core_action *action = core_add_action(out, ACTION_OBSTACLE, pad);
+
+	if (action == NULL)
+		return false;
+	action->obstacle = obstacle;
+	action->tx = core_tx_of(CORE_TX_NONE, pad, reservation);
+	memcpy(action->tx.aircraft, reservation->ledger.aircraft,
+		sizeof(action->tx.aircraft));
+	return true;
+}
+
+void core_report_obstacle(struct core_reservation *reservation, size_t pad,
+	enum core_obstacle obstacle, struct core_actions *out)
+{
+	if (reservation->reported_obstacle == obstacle &&
+		reservation->obstacle_nonce == reservation->ledger.nonce)
+		return;
+	reservation->reported_obstacle = obstacle;
+	reservation->obstacle_nonce = reservation->ledger.nonce;
+	if (obstacle != OBSTACLE_NONE)
+		core_add_obstacle(reservation, pad, obstacle, out);
+}
+
+void core_report_dispute(
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	bool is_disputed = (reservation->ledger.flags & PERCH_DISPUTED) != 0;
+
+	if (is_disputed && !reservation->dispute_reported &&
+		!core_add_obstacle(
+			reservation, reservation->pad, OBSTACLE_DISPUTED, out))
+		return; /* no room: try again in the next step */
+	reservation->dispute_reported = is_disputed;
+}
+
+static bool has_request(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return reservation->ledger.state == PERCH_CONFIRMED &&
+	       reservation->ledger.asked != 0 &&
+	       core->now < reservation->ledger.end &&
+	       !reservation->pending.is_sent;
+}
+
+static bool has_priority(
+	const struct core_reservation *a, const struct core_reservation *b)
+{
+	if (a->ledger.tier != b->ledger.tier)
+		return a->ledger.tier > b->ledger.tier;
+	return a->ledger.asked < b->ledger.asked;
+}
+
+static void try_clear(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	struct core_tx tx =
+		core_tx_of(CORE_TX_CLEAR, reservation->pad, reservation);
+
+	tx.movement = movement_of(core, reservation);
+	tx.until = clearance_end(core, r);
+	tx.state = core->pads[reservation->pad].state;
+	tx.weather = core_weather_to_report(core);
+	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
+	if (!core_submit(core, &reservation->pending, &tx, 0, out))
+		return;
+	reservation->ruled_at = 0;
+	core_weather_sent(core, &tx.weather);
+}
+
+/* Tell the ledger that the aircraft which asks to take off is not on its pad. A
+ * request without an answer would free its operator from the price. */
+static void report_absence(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	struct core_pad *pad = &core->pads[reservation->pad];
+	struct core_tx tx =
+		core_tx_of(CORE_TX_VACATED, reservation->pad, reservation);
+
+	if (r->terms_count == 0 || reservation->absent_nonce == r->nonce ||
+		pad->has_order || pad->has_flown ||
+		core_occupant(core, reservation->pad) != NULL)
+		return;
+
+	tx.time = pad->state.measured;
+	if (core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
+		reservation->absent_nonce = r->nonce;
+}
+
+/* Grant requests for clearances: the highest tier first, then the longest
+ * waiting. */
+static void answer_requests(struct core *core, struct core_actions *out)
+{
+	bool tried[CORE_RESERVATIONS_MAX] = {false};
+
+	for (;;) {
+		struct core_reservation *best = NULL;
+		enum core_obstacle obstacle;
+
+		for (size_t i = 0; i < core->count; i++) {
+			struct core_reservation *reservation =
+				&core->reservations[i];
+
+			if (!tried[i] && has_request(core, reservation) &&
+				(best == NULL ||
+					has_priority(reservation, best)))
+				best = reservation;
+		}
+		if (best == NULL)
+			return;
+		tried[best - core->reservations] = true;
+		obstacle = find_obstacle(core, best);
+		core_report_obstacle(best, best->pad, obstacle, out);
+		if (obstacle == OBSTACLE_NOT_THERE)
+			report_absence(core, best, out);
+		if (obstacle == OBSTACLE_NONE &&
+			!core_waits_for_weather(core, best))
+			try_clear(core, best, out);
+	}
+}
+
+/* ---- orders to the pad driver ---- */
+
+static void give_order(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	const struct permit *permit = &reservation->permit;
+	struct core_action *action;
+
+	/* Wait if a transaction about the pad is unanswered: perhaps it reports
+	 * that this movement is done. */
+	if (core->now >= permit->movement.until ||
+		core->pads[permit->pad].pending.is_sent ||
+		!core_require_proof(core, reservation, out))
+		return;
+	if (interlock_find_blocking(core->config.interlock, permit->pad,
+		    permit->movement.aircraft) != NULL) {
+		core_report_obstacle(
+			reservation, permit->pad, OBSTACLE_MOVING, out);
+		return;
+	}
+	if (reservation->ordered_at != 0 &&
+		core->now - reservation->ordered_at < CORE_RETRY_MS)
+		return;
+	action = core_add_action(out, ACTION_MOVE, permit->pad);
+	if (action == NULL)
+		return;
+	action->movement = permit->movement;
+	reservation->ordered_at = core->now;
+	core->pads[permit->pad].has_order = true;
+	core->pads[permit->pad].ordered_id = reservation->ledger.id;
+}
+
+/* Order a cleared movement if the last measurement of the pad still allows it.
+ * After a restart the permit is missing: send the same `clear` again, and take
+ * the permit from its result. */
+static void order_cleared(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	if (core->now >= reservation->ledger.until - CORE_MARGIN_MS ||
+		(reservation->pending.is_sent &&
+			reservation->pending.tx.kind != CORE_TX_CLEAR) ||
+		measured_obstacle(core, reservation) != OBSTACLE_NONE)
+		return;
+	if (core_has_permit(reservation))
+		give_order(core, reservation, out);
+	else if (core_is_synced(core))
+		try_clear(core, reservation, out);
+}
+
+/* An emergency needs no clearance. Order its landing when the pad is empty, and
+ * usable. */
+static void order_contingent(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+
+	if (core_may_fly(core, reservation) && core->now >= r->start &&
+		core->now < r->end &&
+		core_pad_is_fresh(core, reservation->pad) &&
+		core->pads[reservation->pad].state.is == PAD_EMPTY &&
+		!core_is_unusable(&core->pads[reservation->pad]) &&
+		!group_is_cleared(core, reservation))
+		give_order(core, reservation, out);
+}
+
+/* True if no aircraft is on the pad and no earlier reservation still runs. */
+static bool is_next(struct core *core, const struct core_reservation *self)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+
+		if (core->reservations[i].pad == self->pad &&
+			r->start <= core->now && core->now < r->end &&
+			r->start < self->ledger.start)
+			return false;
+	}
+	return core_occupant(core, self->pad) == NULL;
+}
+
+/* True if the pad is empty, or if the aircraft on it can be moved away: it did
+ * not land there, has no reservation for the pad soon, and the ledger knows
+ * that it has stayed. */
+static bool has_room(struct core *core, const struct core_reservation *self)
+{
+	const struct core_pad *p = &core->pads[self->pad];
+
+	if (p->state.is == PAD_EMPTY)
+		return true;
+	if (p->state.by_air || p->ledger.blocked ||
+		p->state.aircraft[0] == '\0' ||
+		strcmp(p->state.aircraft, self->ledger.aircraft) == 0 ||
+		core_occupant(core, self->pad) != NULL ||
+		core_find_unreported(core, self->pad, p->state.aircraft) !=
+			NULL)
+		return false;
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+
+		if (core->reservations[i].pad == self->pad &&
+			strcmp(r->aircraft, p->state.aircraft) == 0 &&
+			core->now < r->end &&
+			r->start < core->now + CORE_NEAR_MS)
+			return false;
+	}
+	return true;
+}
+
+/* True if a device that confirms its preparation shall prepare for this
+ * reservation. It prepares for one at a time, also with the aircraft on it. */
+static bool is_due(const struct core *core, const struct core_reservation *self)
+{
+	const struct pad_state *state = &core->pads[self->pad].state;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct perch_reservation *r =
+			&core->reservations[i].ledger;
+		if (core->reservations[i].pad == self->pad &&
+			(r->state == PERCH_CONFIRMED ||
+				r->state == PERCH_CLEARED) &&
+			core->now < r->end && r->start < self->ledger.start)
+			return false;
+	}
+
+	if (self->ledger.movement == PERCH_ANY && self->ledger.asked == 0)
+		return false;
+	return state->is == PAD_EMPTY ||
+	       (movement_of(core, self) == PERCH_DEPARTURE &&
+		       core_could_be(self, state->aircraft));
+}
+
+static bool needs_preparation(
+	struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	if ((r->flags & PERCH_ON_PAD) != 0 ||
+		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
+		return false;
+	if (core->pads[reservation->pad].state.must_be_ready)
+		return is_due(core, reservation);
+	return r->movement != PERCH_ANY && has_room(core, reservation) &&
+	       (is_arrival || is_next(core, reservation));
+}
+
+static void prepare(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct core_pad *pad = &core->pads[reservation->pad];
+	bool is_arrival = movement_of(core, reservation) == PERCH_ARRIVAL;
+	struct core_action *action;
+
+	if (r->aircraft[0] == '\0' || core->now < r->start - CORE_PREPARE_MS ||
+		core->now >= r->end ||
+		(reservation->prepared_at != 0 &&
+			core->now - reservation->prepared_at <
+				PREPARE_RETRY_MS) ||
+		!core_pad_is_fresh(core, reservation->pad) ||
+		core_is_reported(pad) || pad->refused_since != 0 ||
+		!needs_preparation(core, reservation))
+		return;
+
+	action = core_add_action(out, ACTION_PREPARE, reservation->pad);
+	if (action == NULL)
+		return;
+	action->movement =
+		(struct movement){.is_arrival = is_arrival, .until = r->end};
+	memcpy(action->movement.aircraft, r->aircraft, sizeof(r->aircraft));
+	reservation->prepared_at = core->now;
+}
+
+void core_decide_movements(struct core *core, struct core_actions *out)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (core_is_cleared(core, reservation))
+			order_cleared(core, reservation, out);
+		else if (reservation->ledger.state == PERCH_CONTINGENT)
+			order_contingent(core, reservation, out);
+		if (reservation->ledger.state == PERCH_CONFIRMED ||
+			reservation->ledger.state == PERCH_CONTINGENT)
+			prepare(core, reservation, out);
+	}
+	answer_requests(core, out);
+}
+
+/* ---- names for output ---- */
+
+const char *core_tx_name(enum core_tx_kind kind)
+{
+	static const char *const names[] = {"none", "clear", "revoke",
+		"go_around", "departed", "stayed", "landed", "vacated",
+		"report_weather", "unusable", "usable"};
+
+	return names[kind];
+}

@@ -1,0 +1,692 @@
+/* controller/core/core.c -- see core.h.
+ */
+#include "core.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/contract.h"
+#include "contract/refusal.h"
+#include "internal.h"
+#include "ledger/block.h"
+
+void core_start(struct core *core, const struct core_config *config)
+{
+	memset(core, 0, sizeof(*core));
+	core->config = *config;
+}
+
+struct core_action *core_add_action(
+	struct core_actions *out, enum core_action_type type, size_t pad)
+{
+	struct core_action *action;
+
+	if (out->count == CORE_ACTIONS_MAX)
+		return NULL;
+	action = &out->items[out->count++];
+	*action = (struct core_action){.type = type, .pad = pad};
+	return action;
+}
+
+/* ---- making transactions ---- */
+
+static bool same_id(const struct perch_id *a, const struct perch_id *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+/*~ The ledger executes each transaction id only once, so a transaction can
+ * safely be sent again. The id is not random: it is a hash of what the
+ * transaction is about, such as the port, the reservation and the number of the
+ * request. A controller that is killed between `clear` and `landed` restarts
+ * without any state of its own. It sends the same transaction again, and so
+ * gets the result of the first one. Only after the ledger has refused a
+ * transaction is it tried again under another id. */
+static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
+	uint64_t about, unsigned attempt)
+{
+	uint64_t numbers[] = {(uint64_t)tx->kind, tx->nonce, about, attempt};
+	const char *pad = core->port.pads[tx->pad].name;
+	struct view parts[] = {view_text("perch-controller"),
+		view_text(core->config.port), view_of("", 1), view_text(pad),
+		view_of("", 1),
+		view_of(&tx->reservation, sizeof(tx->reservation)),
+		view_of(numbers, sizeof(numbers)), view_text(tx->aircraft)};
+	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+	struct perch_id id;
+
+	memcpy(&id, &hash, sizeof(id));
+	return id;
+}
+
+struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
+	const struct core_reservation *reservation)
+{
+	struct core_tx tx = {.kind = kind, .pad = pad};
+
+	if (reservation == NULL)
+		return tx;
+	tx.has_reservation = true;
+	tx.reservation = reservation->ledger.id;
+	tx.nonce = reservation->ledger.nonce;
+	return tx;
+}
+
+static bool same_tx(const struct core_tx *a, const struct core_tx *b)
+{
+	return a->kind == b->kind && a->nonce == b->nonce &&
+	       same_id(&a->reservation, &b->reservation);
+}
+
+bool core_submit(struct core *core, struct pending_submit *pending,
+	const struct core_tx *tx, uint64_t about, struct core_actions *out)
+{
+	struct core_action *action;
+
+	if (pending->is_sent)
+		return false;
+	if (!same_tx(&pending->tx, tx))
+		pending->attempt = 0;
+	else if (core->now < pending->retry_at)
+		return false;
+	action = core_add_action(out, ACTION_SUBMIT, tx->pad);
+	if (action == NULL)
+		return false;
+	pending->tx = *tx;
+	pending->tx.id = tx_id(core, tx, about, pending->attempt);
+	pending->tx.valid_until = core->now + CORE_VALID_MS;
+	pending->is_sent = true;
+	pending->id_was_used = false;
+	pending->retry_at = core->now + CORE_ASK_MS;
+	action->tx = pending->tx;
+	return true;
+}
+
+/* ---- finding pads and reservations ---- */
+
+bool core_is_synced(const struct core *core)
+{
+	return core->has_ledger && core->synced_at > 0 &&
+	       core->now - core->synced_at <= CORE_SYNCED_MS;
+}
+
+bool core_may_rest(const struct core *core)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct core_pad *pad = &core->pads[i];
+		if (pad->state.is == PAD_UNKNOWN ||
+			pad->state.refusal[0] != '\0' ||
+			core_is_reported(pad) || pad->outage.pending.is_sent ||
+			pad->has_flown || pad->pending.is_sent ||
+			core->now < pad->pending.retry_at)
+			return false;
+	}
+	for (size_t i = 0; i < core->count; i++) {
+		if (core->reservations[i].ledger.start <
+			core->now + CORE_NEAR_MS)
+			return false;
+	}
+	return true;
+}
+
+bool core_pad_is_fresh(const struct core *core, size_t pad)
+{
+	const struct pad_state *state = &core->pads[pad].state;
+
+	return state->is != PAD_UNKNOWN &&
+	       core->now - state->measured <= CORE_MEASURED_MS &&
+	       state->measured - core->now <= CORE_MEASURED_MS;
+}
+
+int core_pad_named(const struct core *core, const char *name)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (strcmp(core->port.pads[i].name, name) == 0)
+			return (int)i;
+	}
+	return -1;
+}
+
+struct core_reservation *core_find(struct core *core, const struct perch_id *id)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		if (same_id(&core->reservations[i].ledger.id, id))
+			return &core->reservations[i];
+	}
+	return NULL;
+}
+
+static bool is_on_pad(const struct perch_reservation *r)
+{
+	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
+	       (r->state == PERCH_CONTINGENT && (r->flags & PERCH_ON_PAD) != 0);
+}
+
+struct core_reservation *core_occupant(struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (reservation->pad == pad && is_on_pad(&reservation->ledger))
+			return reservation;
+	}
+	return NULL;
+}
+
+bool core_is_cleared(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return reservation->ledger.state == PERCH_CLEARED &&
+	       core->now < reservation->ledger.until;
+}
+
+struct core_reservation *core_find_cleared(struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (reservation->pad == pad &&
+			core_is_cleared(core, reservation))
+			return reservation;
+	}
+	return NULL;
+}
+
+/* ---- processing events ---- */
+
+/* Return the movement that an earlier process of this controller has ordered on
+ * this reservation's pad for its aircraft, or NULL. */
+static const struct movement *find_ordered(
+	const struct core *core, const struct perch_reservation *r)
+{
+	const struct interlock_record *record = &core->config.interlock->record;
+
+	for (size_t i = 0; i < record->count; i++) {
+		const struct interlock_order *order = &record->orders[i];
+
+		if (strcmp(order->pad, r->pad) == 0 &&
+			strcmp(order->movement.aircraft, r->aircraft) == 0)
+			return &order->movement;
+	}
+	return NULL;
+}
+
+/* Take over the movements that an earlier process of this controller has
+ * ordered. If an aircraft has several reservations on the pad, prefer one that
+ * permits a movement now. */
+static void take_over_orders(struct core *core)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *reservation =
+			&core->reservations[i];
+		const struct perch_reservation *r = &reservation->ledger;
+		struct core_pad *pad = &core->pads[reservation->pad];
+		const struct movement *ordered = find_ordered(core, r);
+		bool may_move = core_is_cleared(core, reservation) ||
+				r->state == PERCH_CONTINGENT;
+
+		if (ordered == NULL)
+			continue;
+		if (!ordered->is_arrival && r->start < ordered->until)
+			memcpy(pad->departed_aircraft, r->aircraft,
+				sizeof(pad->departed_aircraft));
+		/* After a go-around, the reservation has a later start. */
+		if (ordered->is_arrival &&
+			(r->start < ordered->until ||
+				(r->flags & PERCH_AIRBORNE) != 0))
+			memcpy(pad->landed_aircraft, r->aircraft,
+				sizeof(pad->landed_aircraft));
+		if (pad->has_order && !may_move)
+			continue;
+		pad->has_order = true;
+		pad->ordered_id = r->id;
+	}
+}
+
+/* Note until when an unreported take-off was cleared. After a `revoke`, the
+ * ledger shows only the time of that. If the order is lost, too, assume the
+ * longest clearance: the earlier process may have had other settings. */
+static void note_clearance(
+	const struct core *core, struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	const struct movement *ordered;
+
+	if ((r->flags & PERCH_UNREPORTED) == 0) {
+		reservation->cleared_until = 0;
+		reservation->unidentified_reported = false;
+		return;
+	}
+	if (r->state == PERCH_CLEARED && r->until > reservation->cleared_until)
+		reservation->cleared_until = r->until;
+	if (reservation->cleared_until != 0)
+		return;
+
+	int64_t ended = r->until != 0 ? r->until : core->now;
+	ordered = find_ordered(core, r);
+	if (ordered != NULL && !ordered->is_arrival &&
+		ordered->until + CORE_MARGIN_MS >= ended)
+		reservation->cleared_until = ordered->until + CORE_MARGIN_MS;
+	else
+		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
+}
+
+/* Store the port and its reservations as just read from the ledger. Ignore
+ * reservations at other ports. Keep the permit and the unanswered transaction
+ * of each reservation that still exists. */
+static void on_ledger(struct core *core, const struct core_event *event)
+{
+	static const struct core_reservation none;
+	struct core_reservation old[CORE_RESERVATIONS_MAX];
+	size_t old_count = core->count;
+	bool is_first = !core->has_ledger;
+
+	if (event->height < core->height)
+		return;
+	CHECK(event->count <= CORE_RESERVATIONS_MAX);
+	memcpy(old, core->reservations, old_count * sizeof(old[0]));
+	core->height = core->read_height = event->height;
+	core->has_ledger = true;
+	core->port = *event->port;
+	core->weather.is_expected = event->expects_landing;
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core->pads[i].ledger = core->port.pads[i];
+	core->count = 0;
+	for (size_t i = 0; i < event->count; i++) {
+		const struct perch_reservation *r = &event->reservations[i];
+		struct core_reservation *reservation =
+			&core->reservations[core->count];
+		int pad = core_pad_named(core, r->pad);
+
+		if (pad < 0 || strcmp(r->port, core->config.port) != 0)
+			continue;
+		core->count++;
+		*reservation = none;
+		for (size_t j = 0; j < old_count; j++) {
+			if (same_id(&old[j].ledger.id, &r->id))
+				*reservation = old[j];
+		}
+		reservation->ledger = *r;
+		reservation->pad = (size_t)pad;
+		note_clearance(core, reservation);
+		core_permit_emergency(core, reservation, event);
+	}
+	if (is_first)
+		take_over_orders(core);
+}
+
+static void on_request(struct core *core, const struct core_event *event)
+{
+	struct core_reservation *reservation = core_find(core, &event->id);
+
+	if (reservation == NULL || event->nonce <= reservation->ledger.nonce)
+		return; /* an old request, or an unknown reservation */
+	reservation->ledger.nonce = event->nonce;
+	reservation->ledger.asked = event->as_of;
+	if (event->aircraft != NULL && event->aircraft[0] != '\0')
+		snprintf(reservation->ledger.aircraft,
+			sizeof(reservation->ledger.aircraft), "%s",
+			event->aircraft);
+}
+
+static void on_revoked(struct core *core, const struct perch_id *id)
+{
+	struct core_reservation *reservation = core_find(core, id);
+
+	if (reservation != NULL && reservation->ledger.state == PERCH_CLEARED)
+		reservation->ledger.state = PERCH_CONFIRMED;
+}
+
+/* Update the pad and its reservation after the ledger has recorded a take-off,
+ * a landing or a vacated pad. */
+static void on_fact(struct core *core, const struct core_tx *tx,
+	const struct perch_outcome *outcome)
+{
+	struct core_pad *pad = &core->pads[tx->pad];
+	struct core_reservation *reservation =
+		tx->has_reservation ? core_find(core, &tx->reservation) : NULL;
+
+	pad->has_order = false;
+	if (tx->kind == CORE_TX_DEPARTED)
+		pad->has_flown = false;
+	if (outcome == NULL || !outcome->has_fact)
+		return;
+	pad->ledger.blocked = outcome->blocked;
+	if (outcome->incursion)
+		pad->ledger.incursions++;
+	if (tx->kind == CORE_TX_VACATED)
+		reservation = core_occupant(core, tx->pad);
+	if (reservation == NULL || outcome->state == PERCH_NONE)
+		return;
+	reservation->ledger.state = outcome->state;
+	reservation->ledger.flags &= PERCH_AIRBORNE;
+	if (tx->kind == CORE_TX_LANDED)
+		reservation->ledger.flags |= PERCH_ON_PAD;
+	reservation->ledger.asked = 0;
+}
+
+/* A newer timetable may show the next clearance already. If the ledger has
+ * ignored the report, the clock is wrong, and each repetition takes a block. */
+static void on_stayed(struct core *core, struct core_pad *pad,
+	struct core_reservation *reservation, const struct core_event *event)
+{
+	if (event->outcome == NULL || event->outcome->state == PERCH_NONE)
+		pad->pending.retry_at = core->now + CORE_IGNORED_MS;
+	else if (reservation != NULL && event->height > core->read_height)
+		reservation->ledger.flags &= ~(unsigned)PERCH_UNREPORTED;
+}
+
+/* The event CORE_LEDGER brings the new slot. */
+static void on_gone_around(
+	struct core_reservation *reservation, const struct core_tx *tx)
+{
+	if (reservation->unasked_nonce != reservation->ledger.nonce)
+		reservation->unasked = 0;
+	reservation->unasked_nonce = reservation->ledger.nonce;
+	if (tx->slot.pad[0] != '\0')
+		reservation->unasked++;
+
+	reservation->ledger.state = PERCH_CONTINGENT;
+	reservation->permit.height = 0;
+	reservation->ruled_since = 0;
+}
+
+static void on_granted(struct core *core, const struct core_tx *tx,
+	const struct core_event *event)
+{
+	struct core_reservation *reservation =
+		core_find(core, &tx->reservation);
+	struct core_pad *pad = &core->pads[tx->pad];
+
+	switch (tx->kind) {
+	case CORE_TX_CLEAR:
+		if (reservation != NULL && event->outcome != NULL &&
+			event->outcome->has_clearance)
+			core_permit_clear(core, reservation, event);
+		return;
+	case CORE_TX_REVOKE:
+		on_revoked(core, &tx->reservation);
+		return;
+	case CORE_TX_STAYED:
+		on_stayed(core, pad, reservation, event);
+		return;
+	case CORE_TX_GO_AROUND:
+		if (reservation != NULL)
+			on_gone_around(reservation, tx);
+		pad->has_order = false;
+		return;
+	case CORE_TX_DEPARTED:
+	case CORE_TX_LANDED:
+	case CORE_TX_VACATED:
+		on_fact(core, tx, event->outcome);
+		return;
+	case CORE_TX_UNUSABLE:
+	case CORE_TX_USABLE:
+		core_on_report(core, tx);
+		return;
+	case CORE_TX_WEATHER:
+	case CORE_TX_NONE:
+		return;
+	}
+}
+
+static struct pending_submit *find_pending(
+	struct core *core, const struct perch_id *id)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct pending_submit *pending = &core->pads[i].pending;
+
+		if (pending->is_sent && same_id(&pending->tx.id, id))
+			return pending;
+		pending = &core->pads[i].outage.pending;
+		if (pending->is_sent && same_id(&pending->tx.id, id))
+			return pending;
+	}
+	for (size_t i = 0; i < core->count; i++) {
+		struct pending_submit *pending = &core->reservations[i].pending;
+
+		if (pending->is_sent && same_id(&pending->tx.id, id))
+			return pending;
+	}
+	return core->weather_report.is_sent &&
+			       same_id(&core->weather_report.tx.id, id)
+		       ? &core->weather_report
+		       : NULL;
+}
+
+/* The transaction is in no final block up to the event's height, except perhaps
+ * in blocks before `since`, which the nodes lack. If it has expired, and this
+ * controller has the newest ledger, it was never executed: send it with a new
+ * time limit. */
+static void renew_expired(const struct core *core,
+	struct pending_submit *pending, const struct core_event *event)
+{
+	int64_t expired = pending->tx.valid_until;
+
+	if (event->height == 0 || event->height < core->height ||
+		!core_is_synced(core) || core->now < expired + CORE_SYNCED_MS ||
+		event->since == 0 || event->since + TX_VALID_MS_MAX >= expired)
+		return;
+	pending->tx.valid_until = core->now + CORE_VALID_MS;
+	pending->id_was_used = false;
+	pending->retry_at = core->now;
+}
+
+/* If this port has reported a landing, but the ledger has the aircraft on its
+ * way to another port, the receipt names that port's reservation. */
+static void report_elsewhere(const struct core_tx *tx,
+	const struct core_event *event, struct core_actions *out)
+{
+	const struct perch_outcome *outcome = event->outcome;
+	struct core_action *action;
+
+	if (tx->kind != CORE_TX_LANDED || outcome == NULL ||
+		!outcome->has_reservation || outcome->state != PERCH_NONE)
+		return;
+	action = core_add_action(out, ACTION_OBSTACLE, tx->pad);
+	if (action == NULL)
+		return;
+	action->tx = *tx;
+	action->tx.reservation = outcome->reservation;
+	action->obstacle = OBSTACLE_ELSEWHERE;
+}
+
+/* The trouble at a destination can last for hours, and each refused `clear`
+ * takes a block. So wait longer each time. */
+static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
+{
+	int64_t longer = (int64_t)pending->attempt * CORE_RETRY_MS;
+
+	if (code != REFUSAL_DESTINATION)
+		return CORE_RETRY_MS;
+	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
+}
+
+/* Process the result of a transaction. Retry a refused transaction under
+ * another id, with one exception: if another transaction has used the id, an
+ * earlier process of this controller has sent it. Then ask for the result of
+ * that transaction, until it must have expired. */
+static void on_fate(struct core *core, const struct core_event *event,
+	struct core_actions *out)
+{
+	struct pending_submit *pending = find_pending(core, &event->id);
+	struct core_action *action;
+
+	if (pending == NULL)
+		return;
+	if (event->fate == FATE_UNKNOWN) {
+		renew_expired(core, pending, event);
+		return;
+	}
+	if (event->fate == FATE_REFUSED && event->id_was_used) {
+		if (!pending->id_was_used) {
+			pending->retry_at = core->now;
+			pending->tx.valid_until = core->now + CORE_VALID_MS;
+		}
+		pending->id_was_used = true;
+		return;
+	}
+
+	/* The ledger's time is ahead. Keep the report until it is right: the
+	 * aircraft may have left the pad by then. */
+	if (event->is_expired && (pending->tx.kind == CORE_TX_DEPARTED ||
+					 pending->tx.kind == CORE_TX_LANDED))
+		return;
+
+	pending->is_sent = false;
+	if (event->height > core->height)
+		core->height = event->height;
+
+	action = core_add_action(out,
+		event->fate == FATE_GRANTED ? ACTION_DONE : ACTION_REFUSED,
+		pending->tx.pad);
+	if (action != NULL) {
+		action->tx = pending->tx;
+		action->code = event->code;
+		action->outcome = event->outcome;
+	}
+
+	if (event->fate == FATE_GRANTED) {
+		report_elsewhere(&pending->tx, event, out);
+		on_granted(core, &pending->tx, event);
+		return;
+	}
+
+	if (event->code == REFUSAL_PORT_RULE)
+		core_rule_refused(core, pending, event->outcome);
+	pending->attempt++;
+	pending->retry_at = core->now + retry_delay(pending, event->code);
+}
+
+bool core_is_unusable(const struct core_pad *pad)
+{
+	return pad->refused_since != 0 && !pad->state.is_weather;
+}
+
+bool core_was_occupied(const struct core_pad *pad)
+{
+	return pad->was_measured &&
+	       (pad->state.is == PAD_OCCUPIED ||
+		       (pad->state.is == PAD_UNKNOWN &&
+			       pad->state.aircraft[0] != '\0'));
+}
+
+static void on_pads(struct core *core, const struct core_event *event)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		struct core_pad *pad = &core->pads[i];
+		const struct pad_state *now = &event->states[i];
+
+		if (!pad->has_flown)
+			pad->flown_at = now->lifted_at != 0 ? now->lifted_at
+							    : now->measured;
+		if (!pad->was_measured)
+			pad->broken_off = now->broken_off;
+		/* This aircraft took off before this process began. */
+		if (!pad->was_measured && pad->departed_aircraft[0] != '\0' &&
+			now->is == PAD_EMPTY && now->by_air)
+			pad->has_flown = true;
+		if (core_was_occupied(pad) && now->is == PAD_EMPTY &&
+			now->by_air) {
+			pad->has_flown = true;
+			memcpy(pad->departed_aircraft, pad->state.aircraft,
+				sizeof(pad->departed_aircraft));
+		}
+		if (now->is == PAD_UNKNOWN) {
+			/* Keep the last aircraft's name: perhaps it is still on
+			 * the pad. */
+			pad->state.is = PAD_UNKNOWN;
+			memcpy(pad->state.refusal, now->refusal,
+				sizeof(now->refusal));
+			continue;
+		}
+		pad->was_measured = true;
+		pad->state = *now;
+		if (now->is == PAD_OCCUPIED && !pad->has_flown)
+			pad->departed_aircraft[0] = '\0';
+		if (now->is == PAD_EMPTY ||
+			strcmp(now->aircraft, pad->landed_aircraft) != 0)
+			pad->landed_aircraft[0] = '\0';
+	}
+}
+
+/* Send an unanswered transaction again while it is valid. Later the ledger
+ * forgets its id, and would execute it once more. So ask for its result then.
+ */
+static void repeat(struct core *core, struct pending_submit *pending,
+	struct core_actions *out)
+{
+	struct core_action *action;
+	bool is_late = core->now + CORE_SYNCED_MS >= pending->tx.valid_until;
+
+	if (!pending->is_sent || core->now < pending->retry_at)
+		return;
+	action = core_add_action(out,
+		pending->id_was_used || is_late ? ACTION_ASK : ACTION_RESEND,
+		pending->tx.pad);
+	if (action == NULL)
+		return;
+	action->tx = pending->tx;
+	pending->retry_at = core->now + CORE_ASK_MS;
+}
+
+static void decide(struct core *core, struct core_actions *out)
+{
+	if (!core->has_ledger)
+		return;
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		repeat(core, &core->pads[i].pending, out);
+		repeat(core, &core->pads[i].outage.pending, out);
+		core_guard(core, i, out);
+		core_facts(core, i, out);
+	}
+	for (size_t i = 0; i < core->count; i++) {
+		repeat(core, &core->reservations[i].pending, out);
+		core_divert(core, &core->reservations[i], out);
+		core_report_dispute(&core->reservations[i], out);
+	}
+	core_decide_movements(core, out);
+	repeat(core, &core->weather_report, out);
+	core_report_weather(core, out);
+}
+
+void core_step(struct core *core, const struct core_event *event,
+	struct core_actions *out)
+{
+	out->count = 0;
+	core->now = event->now;
+
+	switch (event->type) {
+	case CORE_TIME:
+		break;
+	case CORE_PADS:
+		on_pads(core, event);
+		core_weather_measured(core, event->states);
+		break;
+	case CORE_SYNC:
+		if (event->as_of > core->synced_at)
+			core->synced_at = event->as_of;
+		break;
+	case CORE_LEDGER:
+		on_ledger(core, event);
+		break;
+	case CORE_REQUEST:
+		on_request(core, event);
+		break;
+	case CORE_REVOKED:
+		on_revoked(core, &event->id);
+		break;
+	case CORE_FATE:
+		on_fate(core, event, out);
+		break;
+	case CORE_CERTIFIED:
+		core_certified(core, event);
+		break;
+	case CORE_RULES:
+		core_rules_changed(core, event);
+		break;
+	}
+
+	decide(core, out);
+}

@@ -1,0 +1,271 @@
+/* controller/core/core.h -- decides what a port's controller does next.
+ *
+ * The core has no socket, no clock and no driver: core_step() takes an event
+ * and returns a list of actions, so tests can replay any course of events. The
+ * core keeps three things: the port as the ledger last showed it, the pads as
+ * they were last measured, and the transactions that the ledger has not
+ * answered yet. After each event it compares them and acts on the differences.
+ * So a missed event, a repeated event or a restart does no harm.
+ *
+ * The core never acts on data that is not final. It never clears an aircraft on
+ * a measurement that is missing, old or contradicts the movement. It orders a
+ * movement only on a clearance that it signed itself, or in an emergency, and
+ * only after a certificate proves the block that permits it. It never treats a
+ * pad as free because time has passed. It issues no clearance unless a majority
+ * of the nodes has just confirmed that its view of the ledger is the newest.
+ */
+#ifndef PERCH_CONTROLLER_CORE_CORE_H
+#define PERCH_CONTROLLER_CORE_CORE_H
+
+#include <perch/client.h>
+
+#include "obstacle.h"
+#include "weather.h"
+#include "interlock.h"
+
+enum {
+	CORE_RESERVATIONS_MAX = 512,
+	CORE_ACTIONS_MAX = 64,
+	CORE_MEASURED_MS = 4000, /* age limit of measurements; ledger's: 5000 */
+	CORE_UNKNOWN_MS = 5000,  /* time until trouble is reported */
+	CORE_SYNCED_MS = 4000, /* how long the ledger counts as current after a
+				  majority confirmed it */
+	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */
+	CORE_RETRY_MS = 1000,    /* delay before an order, a query or a refused
+				    transaction is sent again */
+	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
+	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
+	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
+	CORE_HOLDING_MS = 30000,  /* wait in the air for an unusable pad */
+	CORE_STRANDED_MS = 10000, /* wait before an emergency flight that cannot
+				     use its pad gets another slot */
+	CORE_ABORT_MS = 2000,    /* after an abort, a take-off may still show */
+	CORE_MARGIN_MS = 10000,  /* time at the end of a clearance in which no
+				    movement may start */
+	CORE_IGNORED_MS = 60000, /* delay after a `stayed` without effect */
+	CORE_CLEARANCE_MIN = 15000,
+	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
+	CORE_UNASKED_MAX = 3, /* new windows for a flight without a request */
+};
+
+/* Operations that the core sends to the ledger. */
+enum core_tx_kind {
+	CORE_TX_NONE,
+	CORE_TX_CLEAR,
+	CORE_TX_REVOKE,
+	CORE_TX_GO_AROUND,
+	CORE_TX_DEPARTED,
+	CORE_TX_STAYED,
+	CORE_TX_LANDED,
+	CORE_TX_VACATED,
+	CORE_TX_WEATHER,
+	CORE_TX_UNUSABLE,
+	CORE_TX_USABLE,
+};
+
+/* A transaction about one event. Its id is a hash of its kind, its pad and
+ * other members, so a restarted controller computes the same id again. */
+struct core_tx {
+	enum core_tx_kind kind;
+	struct perch_id id;
+	int64_t valid_until;
+	size_t pad; /* index into port.pads */
+	bool has_reservation;
+	struct perch_id reservation;
+	char aircraft[DRIVER_NAME_SIZE];
+	enum perch_movement movement;
+	uint64_t nonce;
+	int64_t until;          /* end of the clearance */
+	struct pad_state state; /* the pad as measured; unusable: its refusal */
+	int64_t time;           /* when a reported event was measured */
+	struct perch_slot slot; /* a go-around: the new slot, or pad "" */
+	struct core_weather weather; /* alone, or before a `clear` */
+};
+
+enum core_action_type {
+	ACTION_SUBMIT,  /* sign and send the transaction */
+	ACTION_RESEND,  /* send the same transaction again */
+	ACTION_ASK,     /* ask for the transaction's result */
+	ACTION_CERTIFY, /* get the certificate of the block at `height` */
+	ACTION_PREPARE, /* this and the next three: call the pad driver */
+	ACTION_MOVE,
+	ACTION_ABORT,
+	ACTION_CLOSE,
+	ACTION_OBSTACLE,   /* report why this reservation is not cleared now */
+	ACTION_UNMEASURED, /* report that rules read weather that is missing */
+	ACTION_REFUSED,    /* report that the ledger refused the transaction */
+	ACTION_DONE, /* report that the transaction is final and granted */
+};
+
+struct core_action {
+	enum core_action_type type;
+	size_t pad;
+	struct core_tx tx;
+	struct movement movement;
+	enum core_obstacle obstacle;
+	unsigned code; /* a refusal; ACTION_UNMEASURED: bits of the kinds */
+	/* ACTION_REFUSED: the receipt, borrowed from the event, or NULL */
+	const struct perch_outcome *outcome;
+	uint64_t height;
+};
+
+struct core_actions {
+	size_t count;
+	struct core_action items[CORE_ACTIONS_MAX];
+};
+
+enum core_event_type {
+	CORE_TIME,      /* only time has passed */
+	CORE_PADS,      /* the pads were measured */
+	CORE_SYNC,      /* the core has all blocks that were final at `as_of` */
+	CORE_LEDGER,    /* the port and its reservations were read */
+	CORE_REQUEST,   /* a clearance was requested in a final block */
+	CORE_REVOKED,   /* a clearance was revoked in a final block */
+	CORE_FATE,      /* the result of a transaction */
+	CORE_CERTIFIED, /* a certificate proves that a block is final */
+	CORE_RULES,     /* the port's own rules were read, or have changed */
+};
+
+enum core_fate { FATE_UNKNOWN, FATE_REFUSED, FATE_GRANTED };
+
+struct core_event {
+	enum core_event_type type;
+	int64_t now;
+	/* Height of the event's final block. FATE_UNKNOWN: height up to which
+	 * the transaction is in no block. 0: none. */
+	uint64_t height;
+	int64_t since;           /* FATE_UNKNOWN: as in struct perch_fate */
+	struct perch_hash block; /* hash of the block at `height` */
+	int64_t as_of; /* CORE_SYNC: query time; CORE_REQUEST: block time */
+	const struct pad_state *states; /* CORE_PADS: the state of each pad */
+	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
+	const struct perch_reservation *reservations;
+	size_t count;
+	bool expects_landing; /* CORE_LEDGER: one is booked for soon */
+	struct perch_id id;   /* reservation id; CORE_FATE: transaction id */
+	uint64_t nonce;       /* CORE_REQUEST: number of the request */
+	const char *aircraft; /* CORE_REQUEST: the aircraft to clear */
+	enum core_fate fate;
+	unsigned code;    /* FATE_REFUSED: reason (enum refusal) */
+	bool id_was_used; /* FATE_REFUSED: another tx has used the id */
+	bool is_expired;  /* FATE_REFUSED: its time limit is over on the ledger
+			   */
+	const struct perch_outcome *outcome; /* operation's receipt, or NULL */
+	bool needs_weather;      /* CORE_RULES: a rule may read the weather */
+	unsigned weather_fields; /* as in struct weather_watch; 0: not known */
+	struct core_weather weather; /* CORE_RULES: the last report */
+};
+
+struct core_config {
+	char port[DRIVER_NAME_SIZE];
+	int64_t clearance_ms;              /* how long a clearance lasts */
+	int64_t weather_ms;                /* span of a weather report */
+	const struct interlock *interlock; /* open orders */
+};
+
+/* The latest transaction about a reservation or a pad, and its retries. */
+struct pending_submit {
+	struct core_tx tx;
+	unsigned attempt;
+	int64_t retry_at; /* earliest time to resend or query the tx */
+	bool is_sent;
+	bool id_was_used; /* an earlier tx has this id: ask for its result */
+};
+
+/* A permitted movement, and the block that permits it. */
+struct permit {
+	unsigned state; /* PERCH_CLEARED, or PERCH_CONTINGENT (emergency) */
+	uint64_t number;
+	uint64_t height; /* height of `block`; 0: no permit */
+	struct perch_hash block;
+	bool is_certified;
+	int64_t since, asked; /* times: permit stored, certificate requested */
+	size_t pad;
+	struct movement movement;
+};
+
+struct core_reservation {
+	struct perch_reservation ledger;
+	size_t pad; /* index into port.pads */
+	struct permit permit;
+	/* The last transaction about the reservation. */
+	struct pending_submit pending;
+	int64_t prepared_at; /* when the pad was last prepared; 0: never */
+	int64_t ordered_at;
+	int64_t stranded_since; /* emergency: pad unusable since; 0: usable */
+	int64_t hindered_since; /* start of its holding; 0: none */
+	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
+	int64_t refused_at;
+	int64_t ruled_at;    /* when a rule refused pending.tx; 0: none did */
+	int64_t ruled_since; /* when a rule first refused its landing, or 0 */
+	unsigned unasked;    /* go-arounds since the request `unasked_nonce` */
+	uint64_t unasked_nonce;
+	enum core_obstacle reported_obstacle;
+	uint64_t obstacle_nonce;
+	uint64_t absent_nonce; /* the request that an empty pad has answered */
+	bool dispute_reported;
+	/* An unreported take-off: the latest end that any of its clearances can
+	 * have had before a `revoke`. */
+	int64_t cleared_until;
+	bool unidentified_reported;
+};
+
+/* The reports that a pad is unusable (unusable.c). */
+struct outage {
+	struct pending_submit pending;
+	int64_t sent_at;   /* when the last report or withdrawal was sent */
+	int64_t seen_at;   /* when the pad was last seen in trouble */
+	int64_t ended_at;  /* when the report was withdrawn; 0: it was not */
+	unsigned relapses; /* troubles that came soon after the one before */
+};
+
+struct core_pad {
+	struct perch_pad ledger;
+	bool was_measured;
+	struct pad_state state;
+	uint32_t broken_off;   /* count of broken-off approaches handled */
+	int64_t unknown_since; /* when the state became unknown; 0: known */
+	int64_t refused_since; /* 0: the device does not refuse */
+	bool is_shut;          /* the driver has blocked the unknown pad */
+	struct outage outage;
+	bool has_flown;   /* a take-off is measured and not on the ledger yet */
+	int64_t flown_at; /* when it lifted off, or else was measured */
+	/* Its aircraft. Before the first measurement: the one that an earlier
+	 * process has ordered to take off. */
+	char departed_aircraft[DRIVER_NAME_SIZE];
+	/* The aircraft that an earlier process has ordered to land here, until
+	 * a measurement shows that it is not on the pad. */
+	char landed_aircraft[DRIVER_NAME_SIZE];
+	bool has_order; /* a movement is ordered for reservation `ordered_id` */
+	struct perch_id ordered_id;
+	struct pending_submit pending; /* last transaction about the pad */
+};
+
+struct core {
+	struct core_config config;
+	int64_t now, synced_at;
+	uint64_t height;      /* the newest final height that was seen */
+	uint64_t read_height; /* height at which the port was last read */
+	bool has_ledger;
+	struct perch_port port;
+	struct weather_watch weather;
+	struct pending_submit weather_report;
+	struct core_pad pads[PERCH_PADS_MAX];
+	size_t count;
+	struct core_reservation reservations[CORE_RESERVATIONS_MAX];
+};
+
+void core_start(struct core *core, const struct core_config *config);
+/* Process an event. The actions replace the previous content of `out`. */
+void core_step(struct core *core, const struct core_event *event,
+	struct core_actions *out);
+
+/* True if the core has the newest ledger and may issue clearances. */
+bool core_is_synced(const struct core *core);
+/* True if no reservation is near and all pads are in order. Then the passing of
+ * time causes no action. */
+bool core_may_rest(const struct core *core);
+/* Return a name for JSON, such as "clear". */
+const char *core_tx_name(enum core_tx_kind kind);
+
+#endif

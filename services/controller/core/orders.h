@@ -1,0 +1,51 @@
+/* controller/core/orders.h -- keeps the open orders on disk, and passes them to
+ * the pad driver.
+ *
+ * Only orders.c calls a driver's clear_departure and clear_arrival. Before
+ * that, interlock.h must permit the order, and the order must be on disk.
+ */
+#ifndef PERCH_CONTROLLER_CORE_ORDERS_H
+#define PERCH_CONTROLLER_CORE_ORDERS_H
+
+#include "interlock.h"
+#include "store/directory.h"
+
+enum { ORDERS_WHY = 500 };
+
+struct orders {
+	struct interlock interlock;
+	const struct driver *driver; /* set before the first order */
+	void *device;
+	struct directory directory;
+	char path[300];  /* path of the file of orders, for messages */
+	bool is_unsaved; /* the last write failed: the file is outdated */
+};
+
+/* Lock `folder`/PORT.pads, and continue with the orders that are open there. If
+ * `folder` is NULL, keep nothing on disk, which suffices for --try. ERR_IN_USE,
+ * ERR_IO, ERR_DAMAGED: `why` has cause and cure, and no movement may be
+ * ordered. */
+MUST_CHECK enum err orders_open(
+	struct orders *orders, const char *folder, const char *port, char *why);
+void orders_close(struct orders *orders);
+
+/* Process the measured state of a pad. Call this for each pad after each poll
+ * of the driver. */
+void orders_measured(
+	struct orders *orders, size_t pad, const struct pad_state *state);
+/* Write the open orders to disk. Call this when the ledger has a take-off,
+ * a landing or a vacated pad. */
+void orders_save(struct orders *orders);
+/* Order a movement. ERR_BUSY: the interlock does not permit it; ERR_DISK: the
+ * order cannot be written to disk. For other errors, which are the driver's,
+ * `why` is empty. */
+enum err orders_give(struct orders *orders, size_t pad,
+	const struct movement *movement, time_ms now, char *why);
+enum err orders_abort(struct orders *orders, size_t pad, time_ms now);
+
+/* Remove the orders of a pad. ERR_NOT_FOUND: there are none; ERR_DISK: the
+ * removal cannot be written to disk. */
+MUST_CHECK enum err orders_remove(
+	struct orders *orders, const char *pad, char *why);
+
+#endif

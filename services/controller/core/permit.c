@@ -1,0 +1,114 @@
+/* controller/core/permit.c -- permits to move, and their proof.
+ *
+ * An aircraft may move on a clearance that this controller has signed itself,
+ * or in an emergency. At first only one node reports that the block with the
+ * clearance or the emergency is final. Nothing moves before a certificate
+ * proves it.
+ */
+#include "internal.h"
+
+#include <string.h>
+
+/* Return the number that a permit of this reservation must have: the number of
+ * the last request or, in an emergency, the reservation's version. */
+static uint64_t number_of(const struct perch_reservation *r)
+{
+	return r->state == PERCH_CONTINGENT ? r->version : r->nonce;
+}
+
+bool core_has_permit(const struct core_reservation *reservation)
+{
+	return reservation->permit.height != 0 &&
+	       reservation->permit.state == reservation->ledger.state &&
+	       reservation->permit.number == number_of(&reservation->ledger);
+}
+
+/* Take the permit from the transaction's receipt, not from the evaluator. Do
+ * not update the reservation if the ledger was read at the same height or
+ * later: the reservation is up to date then. */
+void core_permit_clear(struct core *core, struct core_reservation *reservation,
+	const struct core_event *event)
+{
+	const struct perch_outcome *clearance = event->outcome;
+	int pad = core_pad_named(core, clearance->pad);
+	struct perch_reservation *r = &reservation->ledger;
+
+	if (event->height > core->read_height) {
+		r->state = PERCH_CLEARED;
+		r->movement = clearance->movement;
+		r->until = clearance->until;
+		r->asked = 0;
+		if (r->movement == PERCH_DEPARTURE)
+			r->flags |= PERCH_UNREPORTED;
+	}
+	if (clearance->until > reservation->cleared_until)
+		reservation->cleared_until = clearance->until;
+	reservation->ruled_since = 0;
+	if (pad < 0)
+		return;
+	reservation->permit = (struct permit){
+		.state = PERCH_CLEARED,
+		.number = clearance->nonce,
+		.height = event->height,
+		.block = event->block,
+		.since = core->now,
+		.pad = (size_t)pad,
+		.movement = {.is_arrival = clearance->movement == PERCH_ARRIVAL,
+			.until = clearance->until - CORE_MARGIN_MS},
+	};
+	memcpy(reservation->permit.movement.aircraft, clearance->aircraft,
+		sizeof(reservation->permit.movement.aircraft));
+}
+
+void core_permit_emergency(struct core *core,
+	struct core_reservation *reservation, const struct core_event *event)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+
+	if (r->state != PERCH_CONTINGENT || core_has_permit(reservation))
+		return;
+	reservation->permit = (struct permit){
+		.state = PERCH_CONTINGENT,
+		.number = r->version,
+		.height = event->height,
+		.block = event->block,
+		.since = core->now,
+		.pad = reservation->pad,
+		.movement = {.is_arrival = true, .until = r->end},
+	};
+	memcpy(reservation->permit.movement.aircraft, r->aircraft,
+		sizeof(reservation->permit.movement.aircraft));
+}
+
+void core_certified(struct core *core, const struct core_event *event)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct permit *permit = &core->reservations[i].permit;
+
+		if (permit->height == event->height &&
+			memcmp(&permit->block, &event->block,
+				sizeof(permit->block)) == 0)
+			permit->is_certified = true;
+	}
+}
+
+bool core_require_proof(struct core *core, struct core_reservation *reservation,
+	struct core_actions *out)
+{
+	struct permit *permit = &reservation->permit;
+	struct core_action *action;
+
+	if (!core_has_permit(reservation) || permit->is_certified)
+		return core_has_permit(reservation);
+	if (core->now - permit->since >= CORE_ASK_MS)
+		core_report_obstacle(
+			reservation, permit->pad, OBSTACLE_UNPROVED, out);
+	if (permit->asked != 0 && core->now - permit->asked < CORE_RETRY_MS)
+		return false;
+	action = core_add_action(out, ACTION_CERTIFY, permit->pad);
+	if (action != NULL) {
+		action->height = permit->height;
+		permit->asked = core->now;
+	}
+	return false;
+}

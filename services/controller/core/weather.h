@@ -1,0 +1,56 @@
+/* controller/core/weather.h -- the weather that the core reports.
+ */
+#ifndef PERCH_CONTROLLER_CORE_WEATHER_H
+#define PERCH_CONTROLLER_CORE_WEATHER_H
+
+#include "controller/driver.h"
+
+enum {
+	CORE_WEATHER_MS = 10 * 60000, /* age limit of the weather's values */
+	/* Delay after a rule of the port has refused a `clear`: in other
+	 * weather, and in the same. */
+	CORE_RULE_CHANGED_MS = 5000,
+	CORE_RULE_SAME_MS = 20000,
+	CORE_RULE_HOLDING_MS = 60000, /* longest wait in the air for a rule */
+	/* Least time between two reports: if the weather is worse, better or
+	 * the same, and if it is the same and a rule reads `weather_age`. */
+	CORE_WORSE_MS = 10000,
+	CORE_BETTER_MS = 30000,
+	CORE_REFRESH_MS = 5 * 60000,
+	CORE_REFRESH_AGE_MS = 60000,
+	WEATHER_PARTS = 12, /* into which the span of a report is divided */
+	WEATHER_AGE = 1 << WEATHER_KINDS, /* the bit after those of the kinds */
+};
+
+/* The weather at the port, as op_report_weather has it. */
+struct core_weather {
+	int64_t measured; /* 0: there is nothing to report */
+	unsigned has;     /* bit n: values[n] is known */
+	unsigned values[WEATHER_KINDS];
+};
+
+/* The recent values of one kind of weather. */
+struct weather_series {
+	int64_t since;    /* the measuring has had no long gap since then */
+	int64_t known_at; /* when it last had a value; 0: never */
+	struct {
+		int64_t start;
+		unsigned worst;
+	} parts[WEATHER_PARTS + 1];
+};
+
+struct weather_watch {
+	bool is_needed; /* a rule of the port may read the weather */
+	unsigned
+		fields; /* bits of the kinds that rules read, and WEATHER_AGE */
+	unsigned missing;    /* those that were last named as not measured */
+	int64_t complete_at; /* when none was missing, or the rules changed */
+	bool is_expected;    /* a landing is booked here for soon */
+	bool has_new_rules; /* nothing was reported since the rules were read */
+	struct weather_series series[WEATHER_KINDS];
+	struct core_weather worst; /* the values of the span that ends now */
+	struct core_weather sent;  /* the last report */
+	int64_t sent_at;           /* 0: an earlier process has sent it */
+};
+
+#endif

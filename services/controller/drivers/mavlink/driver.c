@@ -1,0 +1,512 @@
+/* controller/drivers/mavlink/driver.c -- `mavlink`: aircraft that speak MAVLink
+ * over UDP, such as those with PX4 or ArduPilot.
+ *
+ * The message EXTENDED_SYS_STATE reports whether an aircraft is on the ground.
+ * From these reports fleet.h finds out what is on each pad.
+ *
+ * PX4's arm authorisation holds back a departure (mavlink.io, "Arm
+ * Authorization Protocol"; parameters COM_ARM_AUTH_REQ 1, COM_ARM_AUTH_ID our
+ * system id): before it arms, the aircraft sends COMMAND_LONG 3001 and waits
+ * for COMMAND_ACK, one second by default. ArduPilot arms without asking, and
+ * MAVLink has no such message for a landing. Then only the operator waits for
+ * the clearance on the ledger.
+ *
+ * Only the autopilot speaks for an aircraft. Its companion computer, camera and
+ * others send messages with the same system id. senders.h decides whether a
+ * message really comes from the autopilot.
+ */
+#include "controller/driver.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/hex.h"
+#include "base/windows.h"
+#include "config/secret.h"
+#include "mavlink_send.h"
+#include "service/log.h"
+
+enum {
+	DATAGRAMS_MAX = 256, /* maximum number of datagrams per poll */
+	DATAGRAM_MAX = 2048,
+	SECONDS_MAX = 254, /* largest value of `progress`; 255: unknown */
+};
+
+/* MAVLink's numbers of commands, flags and reasons (common.xml). */
+enum { CMD_ARM_AUTH = 3001, MODE_ARMED = 128, AUTOPILOT_ARDUPILOT = 3 };
+enum reason { GENERIC, NONE, INVALID_WAYPOINT, TIMEOUT, AIRSPACE_IN_USE };
+
+static const struct setting settings[] = {
+	{"mavlink-listen", "HOST:PORT",
+		"mavlink: UDP address to which the aircraft send, like "
+		"0.0.0.0:14550 (default: 127.0.0.1:14550, which only this "
+		"machine reaches)",
+		"127.0.0.1:14550"},
+	{"mavlink-key", "FILE",
+		"mavlink: file with the passphrase of the signatures, or with "
+		"their key as 64 hex digits. Then only signed messages count"},
+	{"mavlink-system", "ID",
+		"mavlink: system id of this controller, 1 to 255, as in PX4's "
+		"COM_ARM_AUTH_ID (default: 10)",
+		"10"},
+	{"mavlink-vehicles", "LIST",
+		"mavlink: the aircraft, each as system id, serial number and "
+		"optionally its own pad, like 1:JA01XY:A,2:JA02XY"},
+	{"mavlink-pads", "LIST",
+		"mavlink: positions of the pads, latitude and longitude in "
+		"degrees, like A@35.5494:139.7798,B@35.5495:139.7798"},
+	{"mavlink-radius", "M",
+		"mavlink: distance up to which an aircraft counts as on the "
+		"pad, in metres (default: 5)",
+		"5"},
+	{0},
+};
+
+/* ---- arm authorisation ---- */
+
+/*~ An answer can have two numbers: for how many seconds the aircraft may arm,
+ * and the reason if it may not. Two specifications disagree on their fields. In
+ * the message definitions the seconds are in `progress` and the reason is in
+ * `result_param2` (common.xml, MAV_CMD_ARM_AUTHORIZATION_REQUEST). On the
+ * protocol's page and in PX4 it is the other way round: the reason is in
+ * `progress`, which PX4 calls result_param1, and the seconds are in
+ * `result_param2`. An answer never needs both, so this function writes the same
+ * number to both fields. Seconds are rounded down, because the authorisation
+ * must not outlast the clearance on the ledger. */
+static void send_auth_result(struct mav *mav, const struct vehicle *to,
+	uint8_t component, enum mav_result result, uint32_t number)
+{
+	struct mavlink_frame frame = {.message = MAVLINK_COMMAND_ACK};
+
+	mavlink_put_u16(frame.payload, CMD_ARM_AUTH);
+	frame.payload[2] = (uint8_t)result;
+	frame.payload[3] =
+		(uint8_t)(number > SECONDS_MAX ? SECONDS_MAX : number);
+	mavlink_put_i32(frame.payload + 4, (int32_t)number);
+	frame.payload[8] = to->system;
+	frame.payload[9] = component;
+	mav_send_frame(mav, to, &frame);
+}
+
+static bool may_depart(const struct mav *mav, const struct vehicle *vehicle)
+{
+	const struct fleet_pad *pad = &mav->fleet.pads[vehicle->pad];
+
+	return pad->is_cleared && !pad->movement.is_arrival &&
+	       strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
+}
+
+static void authorise(
+	struct mav *mav, const struct vehicle *vehicle, uint8_t component)
+{
+	const struct fleet_pad *pad;
+	bool same;
+
+	if (vehicle->place != PLACE_PAD) {
+		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
+		mav_send_text(mav, vehicle, "perch: not on a pad of this port");
+		return;
+	}
+	pad = &mav->fleet.pads[vehicle->pad];
+	same = may_depart(mav, vehicle);
+	if (pad->closed) {
+		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
+		mav_send_text(mav, vehicle, "perch: the pad is closed");
+	} else if (vehicle->reported == UNDEFINED) {
+		send_auth_result(mav, vehicle, component, DENIED, GENERIC);
+		mav_send_text(mav, vehicle, "perch: unknown landed state");
+	} else if (same && pad->movement.until - mav->fleet.now >= 1000) {
+		send_auth_result(mav, vehicle, component, ACCEPTED,
+			(uint32_t)((pad->movement.until - mav->fleet.now) /
+				   1000));
+	} else if (same) {
+		send_auth_result(mav, vehicle, component, DENIED, TIMEOUT);
+		mav_send_text(mav, vehicle, "perch: the clearance is over");
+	} else if (pad->is_cleared) {
+		send_auth_result(
+			mav, vehicle, component, DENIED, AIRSPACE_IN_USE);
+		mav_send_text(mav, vehicle, "perch: the pad is another's");
+	} else {
+		send_auth_result(
+			mav, vehicle, component, TEMPORARILY_REJECTED, GENERIC);
+		mav_send_text(mav, vehicle, "perch: not cleared");
+	}
+}
+
+/* ---- receiving messages ---- */
+
+enum { ADDRESS_TEXT = INET_ADDRSTRLEN + 6 };
+
+static void address_text(
+	char out[ADDRESS_TEXT], const struct sockaddr_in *address)
+{
+	char host[INET_ADDRSTRLEN];
+
+	inet_ntop(AF_INET, &address->sin_addr, host, sizeof(host));
+	snprintf(out, ADDRESS_TEXT, "%s:%u", host, ntohs(address->sin_port));
+}
+
+/* Log why the messages of an aircraft do not count. */
+static void log_fault(const struct vehicle *vehicle,
+	const struct senders *senders, enum claim fault,
+	const struct sockaddr_in *from)
+{
+	char address[ADDRESS_TEXT], others[2][ADDRESS_TEXT];
+
+	address_text(address, from);
+	address_text(others[0], &senders->last[0].address);
+	address_text(others[1], &senders->last[1].address);
+	if (fault == CLAIM_UNSIGNED)
+		log_warn("mavlink",
+			"messages of %s from %s have no valid signature, so "
+			"they do not count. If it is really there, give its "
+			"autopilot the key of mavlink-key",
+			vehicle->aircraft, address);
+	else if (fault == CLAIM_LATE)
+		log_warn("mavlink",
+			"messages of %s from %s were signed more than a minute "
+			"ago, so they do not count. Perhaps somebody repeats "
+			"them. If not, correct the clock of its autopilot or "
+			"of this machine",
+			vehicle->aircraft, address);
+	else if (fault == CLAIM_DISPUTED)
+		log_warn("mavlink",
+			"%s and %s both send as %s (system id %u), so every "
+			"pad on which it could be is unknown. Give each "
+			"aircraft its own system id and a single link. If one "
+			"sender is a stranger, set mavlink-key",
+			others[0], others[1], vehicle->aircraft,
+			vehicle->system);
+}
+
+static struct vehicle *find_system(struct fleet *fleet, uint8_t system)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		if (fleet->vehicles[i].system == system)
+			return &fleet->vehicles[i];
+	}
+	return NULL;
+}
+
+/* True if a sender that does not count needs a signed frame from us. An
+ * autopilot without a clock takes the time from it. ArduPilot with a new key
+ * goes on in version 1, which has no signatures, until it gets version 2. */
+static bool needs_greeting(const struct mavlink_frame *frame, enum claim claim)
+{
+	return claim == CLAIM_LATE ||
+	       (claim == CLAIM_UNSIGNED && frame->version == 1);
+}
+
+/* Return the aircraft that sent a message, or NULL if it does not count. */
+static struct vehicle *find_sender(struct mav *mav,
+	const struct mavlink_frame *frame, const struct sockaddr_in *from)
+{
+	struct vehicle *vehicle = find_system(&mav->fleet, frame->system);
+	struct vehicle_link *link;
+	enum claim claim;
+
+	if (vehicle == NULL)
+		return NULL;
+	link = mav_link(mav, vehicle);
+	claim = senders_check(
+		&link->senders, frame, from, mav->fleet.now, mav->key != NULL);
+	if (claim == CLAIM_VALID) {
+		link->address = *from;
+		link->at = mav->fleet.now;
+		return vehicle;
+	}
+	if (claim == CLAIM_DISPUTED)
+		vehicle->reported_at = 0; /* as if it had never reported */
+	if (needs_greeting(frame, claim) &&
+		senders_may_greet(&link->senders, from, mav->fleet.now))
+		mav_send_heartbeat(mav, vehicle, from);
+	if (senders_is_new_fault(&link->senders, claim, mav->fleet.now))
+		log_fault(vehicle, &link->senders, claim, from);
+	return NULL;
+}
+
+/* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
+ * read as "disarmed". A whole one has a status or a version after its mode. */
+static void on_heartbeat(
+	struct mav *mav, struct vehicle *vehicle, const uint8_t *payload)
+{
+	struct vehicle_link *link = mav_link(mav, vehicle);
+	bool is_armed = (payload[6] & MODE_ARMED) != 0;
+	bool has_armed = is_armed && vehicle->disarmed_at != 0;
+	bool is_whole = payload[7] != 0 || payload[8] != 0;
+
+	vehicle->disarmed_at = !is_armed && is_whole ? mav->fleet.now : 0;
+	if (!is_armed && !is_whole && !link->was_cut_short) {
+		link->was_cut_short = true;
+		log_warn("mavlink",
+			"a HEARTBEAT of %s lacks system_status and "
+			"mavlink_version, so it counts as armed. Let its "
+			"autopilot fill in all fields",
+			vehicle->aircraft);
+	}
+
+	if (payload[5] == AUTOPILOT_ARDUPILOT && !link->is_ardupilot) {
+		link->is_ardupilot = true;
+		log_info("mavlink",
+			"%s has ArduPilot, which arms without asking. Only its "
+			"operator can keep it on the ground until it is "
+			"cleared",
+			vehicle->aircraft);
+	}
+
+	if (has_armed && vehicle->place == PLACE_PAD &&
+		(!may_depart(mav, vehicle) ||
+			mav->fleet.pads[vehicle->pad].movement.until <
+				mav->fleet.now)) {
+		mav_send_text(
+			mav, vehicle, "perch: not cleared, do not take off");
+		log_info("mavlink", "%s has armed on a pad without a clearance",
+			vehicle->aircraft);
+	}
+}
+
+static void on_frame(struct mav *mav, const struct mavlink_frame *frame,
+	const struct sockaddr_in *from)
+{
+	struct vehicle *vehicle = frame->component == COMPONENT_AUTOPILOT
+					  ? find_sender(mav, frame, from)
+					  : NULL;
+
+	if (vehicle == NULL)
+		return;
+	if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
+		mav_link(mav, vehicle)->position_at = mav->fleet.now;
+
+	if (frame->message == MAVLINK_HEARTBEAT)
+		on_heartbeat(mav, vehicle, frame->payload);
+	else if (frame->message == MAVLINK_COMMAND_ACK)
+		mav_read_answer(mav, vehicle, frame->payload);
+	else if (frame->message == MAVLINK_EXTENDED_SYS_STATE)
+		fleet_landed(&mav->fleet, vehicle, frame->payload[1]);
+	else if (frame->message == MAVLINK_GLOBAL_POSITION_INT)
+		fleet_position(&mav->fleet, vehicle,
+			mavlink_i32(frame->payload + 4),
+			mavlink_i32(frame->payload + 8));
+	else if (frame->message == MAVLINK_COMMAND_LONG &&
+		 mavlink_u16(frame->payload + 28) == CMD_ARM_AUTH &&
+		 frame->payload[30] == mav->system)
+		authorise(mav, vehicle, frame->component);
+}
+
+static void mav_poll(void *self, time_ms now)
+{
+	struct mav *mav = self;
+
+	mav->fleet.now = now;
+	for (int i = 0; i < DATAGRAMS_MAX; i++) {
+		uint8_t bytes[DATAGRAM_MAX];
+		struct sockaddr_in from = {0};
+		socklen_t size = sizeof(from);
+		struct mavlink_frame frame;
+		ssize_t got = recvfrom(mav->fd, bytes, sizeof(bytes),
+			MSG_DONTWAIT, (struct sockaddr *)&from, &size);
+		size_t at = 0;
+
+		if (got < 0)
+			break;
+		while (mavlink_read(&frame, &at, view_of(bytes, (size_t)got),
+			       mav->key) == ERR_OK)
+			on_frame(mav, &frame, &from);
+	}
+	mav_send_due(mav);
+}
+
+/* ---- functions of the driver ---- */
+
+static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
+{
+	fleet_pad_state(&((const struct mav *)self)->fleet, pad, out);
+}
+
+/* Return ERR_OK if the aircraft is known and not silent. */
+static enum err check_reachable(const struct mav *mav, const char *aircraft)
+{
+	const struct vehicle *vehicle = fleet_find(&mav->fleet, aircraft);
+
+	if (vehicle == NULL)
+		return ERR_NOT_FOUND;
+	return fleet_is_silent(&mav->fleet, vehicle) ? ERR_UNREACHABLE : ERR_OK;
+}
+
+static enum err mav_prepare(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct mav *mav = self;
+	enum err err = check_reachable(mav, movement->aircraft);
+
+	if (err == ERR_OK)
+		mav->fleet.pads[pad].closed = false;
+	return err;
+}
+
+static enum err mav_clear(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct mav *mav = self;
+	enum err err = check_reachable(mav, movement->aircraft);
+
+	if (err != ERR_OK)
+		return err;
+	mav->fleet.pads[pad].closed = false;
+	mav->fleet.pads[pad].is_cleared = true;
+	mav->fleet.pads[pad].movement = *movement;
+	/* A go-around that is still being repeated must not undo this. */
+	mav_end_go_around(mav, fleet_find(&mav->fleet, movement->aircraft));
+	return ERR_OK;
+}
+
+static void mav_resume(void *self, size_t pad, const struct movement *movement)
+{
+	struct fleet_pad *p = &((struct mav *)self)->fleet.pads[pad];
+
+	if (p->is_cleared)
+		return; /* the pad's other order is a landing */
+	p->is_cleared = movement->is_arrival;
+	p->movement = *movement;
+}
+
+/* MAVLink cannot withdraw an authorisation, so an armed aircraft is left to its
+ * pilot. It gets no order to disarm: it may lift off before that arrives. */
+static enum err mav_abort(void *self, size_t pad)
+{
+	struct mav *mav = self;
+	struct fleet_pad *p = &mav->fleet.pads[pad];
+	const struct vehicle *vehicle;
+
+	if (!p->is_cleared)
+		return ERR_OK;
+	p->is_cleared = false;
+	vehicle = fleet_find(&mav->fleet, p->movement.aircraft);
+	if (vehicle == NULL)
+		return ERR_UNREACHABLE;
+
+	/* An aircraft that sends nothing may still receive this. */
+	if (p->movement.is_arrival)
+		mav_go_around(mav, vehicle);
+	else if (vehicle->reported == ON_GROUND)
+		mav_send_text(
+			mav, vehicle, "perch: not cleared, do not take off");
+	return fleet_is_silent(&mav->fleet, vehicle) ? ERR_UNREACHABLE : ERR_OK;
+}
+
+static enum err mav_close(void *self, size_t pad)
+{
+	struct mav *mav = self;
+	enum err err = mav_abort(self, pad);
+
+	mav->fleet.pads[pad].closed = true;
+	return err;
+}
+
+/* ---- reading the settings ---- */
+
+/* Read the key of the signatures, or make it from a passphrase as ground
+ * stations do: SHA-256. */
+static void read_key(struct mav *mav, const struct driver_setup *setup)
+{
+	const char *path = options_text(setup->options, "mavlink-key");
+	char secret[256];
+	struct view text;
+	FILE *file;
+	enum err err;
+
+	if (path == NULL)
+		return;
+	file = fopen(path, "re");
+	err = file == NULL ? ERR_NOT_FOUND
+			   : secret_read(file, secret, sizeof(secret));
+	if (file != NULL)
+		fclose(file);
+	if (err == ERR_ENCODING)
+		driver_refuse(setup, "mavlink-key", path, WINDOWS_UTF16);
+	if (err != ERR_OK || secret[0] == '\0')
+		driver_refuse(setup, "mavlink-key", path,
+			"name a file that has the passphrase in its first "
+			"line");
+	text = view_text(secret);
+	if (text.size != 2 * sizeof(mav->key_bytes) ||
+		hex_decode(mav->key_bytes.bytes, sizeof(mav->key_bytes),
+			secret) != ERR_OK)
+		mav->key_bytes = sha256_parts(&text, 1);
+	mav->key = &mav->key_bytes;
+}
+
+static void warn_if_open(const struct mav *mav, const char *listen_address,
+	const struct sockaddr_in *address)
+{
+	if (mav->key == NULL &&
+		ntohl(address->sin_addr.s_addr) >> 24 != IN_LOOPBACKNET)
+		log_warn("mavlink",
+			"whoever reaches %s can send in the name of an "
+			"aircraft, because no signature is required. Set "
+			"mavlink-key",
+			listen_address);
+}
+
+/* Open a UDP socket at the address of the setting mavlink-listen. */
+static int listen_on(const struct mav *mav, const struct driver_setup *setup)
+{
+	const char *text = options_text(setup->options, "mavlink-listen");
+	char host[INET_ADDRSTRLEN], rest;
+	struct sockaddr_in address = {.sin_family = AF_INET};
+	unsigned port;
+	int fd;
+
+	if (sscanf(text, "%15[0-9.]:%5u%c", host, &port, &rest) != 2 ||
+		inet_pton(AF_INET, host, &address.sin_addr) != 1 ||
+		port > 65535)
+		driver_refuse(setup, "mavlink-listen", text,
+			"say address:port, like 0.0.0.0:14550");
+	address.sin_port = htons((uint16_t)port);
+	fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (fd < 0 || bind(fd, (const struct sockaddr *)&address,
+			      sizeof(address)) != 0)
+		driver_refuse(setup, "mavlink-listen", text, strerror(errno));
+	warn_if_open(mav, text, &address);
+	return fd;
+}
+
+static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mav *mav = self;
+
+	mav->fleet.now = now;
+	snprintf(mav->port, sizeof(mav->port), "%s", setup->port);
+	fleet_read_settings(&mav->fleet, setup);
+	mav->system = (uint8_t)options_number(
+		setup->options, "mavlink-system", 1, 255);
+	read_key(mav, setup);
+	mav->fd = listen_on(mav, setup);
+}
+
+static void mav_end(void *self)
+{
+	close(((struct mav *)self)->fd);
+}
+
+const struct driver driver_mavlink = {
+	.name = "mavlink",
+	.size = sizeof(struct mav),
+	.settings = settings,
+	.open = mav_open,
+	.end = mav_end,
+	.poll = mav_poll,
+	.pad_state = mav_pad_state,
+	.prepare = mav_prepare,
+	.clear_departure = mav_clear,
+	.clear_arrival = mav_clear,
+	.resume = mav_resume,
+	.abort = mav_abort,
+	.close = mav_close,
+};

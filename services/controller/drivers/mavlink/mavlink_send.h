@@ -1,0 +1,70 @@
+/* controller/drivers/mavlink/mavlink_send.h -- the messages that the driver
+ * `mavlink` sends to aircraft, and the answers to its commands.
+ *
+ * The driver has no command that stops motors, not even for an aircraft on the
+ * ground. Each report is old when it arrives, and so is each command.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
+#define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
+
+#include "fleet.h"
+#include "mavlink.h"
+#include "senders.h"
+
+enum { COMPONENT_AUTOPILOT = 1 };
+
+/* MAVLink's MAV_RESULT (common.xml). */
+enum mav_result { ACCEPTED, TEMPORARILY_REJECTED, DENIED, IN_PROGRESS = 5 };
+
+struct vehicle_link {
+	struct senders senders;
+	struct sockaddr_in address; /* the address of the aircraft */
+	time_ms at;          /* time of the last valid message; 0: none */
+	time_ms position_at; /* that of the last position, usable or not */
+	uint64_t stamp;      /* time in our last signature */
+	time_ms request_at;  /* when to request missing reports */
+	unsigned requests;   /* requests without success */
+	unsigned tries;      /* copies of a go-around that has no answer yet */
+	time_ms try_at;      /* when to send the next one */
+	time_ms check_at; /* when an accepted one must show; 0: there is none */
+	char text[MAVLINK_TEXT_MAX + 1]; /* the last text to the pilot */
+	time_ms text_at;                 /* when it last applied */
+	time_ms uncleared_at; /* when a warning not to land last applied */
+	/* Each of these is logged once. */
+	bool was_request_refused, was_cut_short, is_ardupilot;
+};
+
+/* The state of the driver. */
+struct mav {
+	int fd;
+	uint8_t system, sequence;
+	char port[DRIVER_NAME_SIZE];
+	struct hash key_bytes;
+	const struct hash *key; /* key of all signatures; NULL: none */
+	time_ms beat_at;
+	struct fleet fleet;
+	struct vehicle_link links[FLEET_VEHICLES_MAX];
+};
+
+struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle);
+
+/* Fill in the head of a frame, sign it if there is a key, and send it. */
+void mav_send_frame(
+	struct mav *mav, const struct vehicle *to, struct mavlink_frame *frame);
+void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
+	const struct sockaddr_in *address);
+/* Send a warning to the pilot, of at most MAVLINK_TEXT_MAX bytes. */
+void mav_send_text(struct mav *mav, const struct vehicle *to, const char *text);
+/* Order an aircraft to go around, unless it is on the ground. The pilot and the
+ * log get a warning if it refuses, does not answer, or goes on landing. */
+void mav_go_around(struct mav *mav, const struct vehicle *vehicle);
+/* Stop repeating and watching a go-around. */
+void mav_end_go_around(struct mav *mav, const struct vehicle *vehicle);
+/* Send the heartbeats, requests, warnings and repeated commands that are due.
+ */
+void mav_send_due(struct mav *mav);
+/* Process the payload of a COMMAND_ACK. */
+void mav_read_answer(
+	struct mav *mav, const struct vehicle *from, const uint8_t *payload);
+
+#endif

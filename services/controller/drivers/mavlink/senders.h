@@ -1,0 +1,61 @@
+/* controller/drivers/mavlink/senders.h -- decides which messages come from an
+ * aircraft.
+ *
+ * Anybody who reaches the port can send in an aircraft's name. So its messages
+ * count only while a single address sends them. With a key, only those with a
+ * valid signature count, and each one only once (MAVLink guide, "Message
+ * Signing"). These functions use no socket and no clock.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
+#define PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
+
+#include <netinet/in.h>
+
+#include "mavlink.h"
+
+enum {
+	SENDERS_SILENT_MS = 3000, /* after this, another one may take over */
+	SENDERS_QUIET_MS = 60000, /* a fault is new again after this pause */
+	SENDERS_GREET_MS = 1000, /* pause between two greetings to an address */
+	SENDERS_GREETED_MAX = 8, /* addresses that get one in that time */
+	SENDERS_LINKS = 256,     /* number of link ids in signatures */
+};
+
+enum claim {
+	CLAIM_VALID,
+	CLAIM_UNSIGNED, /* there is no valid signature */
+	CLAIM_LATE,     /* the signature is more than a minute old */
+	CLAIM_REPEATED, /* this signature or a later one has come before */
+	CLAIM_DISPUTED, /* two addresses send for this aircraft */
+	CLAIMS,
+};
+
+/* All senders of one aircraft. All zero at first. */
+struct senders {
+	struct sender_seen {
+		struct sockaddr_in address;
+		time_ms at; /* time of its last message; 0: none */
+	} last[2], greeted[SENDERS_GREETED_MAX];
+	uint64_t newest;                /* newest time in a signature */
+	uint64_t stamps[SENDERS_LINKS]; /* the same for each link id */
+	struct sender_fault {
+		time_ms since, at; /* its first and last time; 0: never */
+		bool is_logged;
+	} faults[CLAIMS];
+};
+
+/* Check a message that has come from this address. */
+enum claim senders_check(struct senders *senders,
+	const struct mavlink_frame *frame, const struct sockaddr_in *from,
+	time_ms now, bool needs_signature);
+/* True if this address, whose messages do not count, may get a signed frame
+ * now. A stranger gets few, and none while the aircraft itself sends. */
+bool senders_may_greet(
+	struct senders *senders, const struct sockaddr_in *to, time_ms now);
+/* Record a fault. Return true if it is new, so that it is logged once. Old
+ * signatures count only if they go on: ArduPilot's time stands still while it
+ * receives nothing, and our greeting corrects that. */
+bool senders_is_new_fault(
+	struct senders *senders, enum claim fault, time_ms now);
+
+#endif

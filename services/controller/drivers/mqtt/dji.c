@@ -1,0 +1,534 @@
+/* controller/drivers/mqtt/dji.c -- the dialect of DJI's docks: their messages
+ * and questions.
+ */
+#include "dji.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { COVER_CLOSED = 0, COVER_FAULTY = 3, HEAVY_RAIN = 3 };
+
+static const struct {
+	int64_t code;
+	struct phrase reason;
+} errors[] = {
+	{314003, {"the route file has a wrong format",
+			 "経路ファイルの形式が不正"}},
+	{316016, {"the landing timed out; look for the aircraft",
+			 "着陸が時間切れ。機体の確認を"}},
+	{316026,
+		{"the dock's emergency stop is pressed", "ドックが非常停止中"}},
+	{316050, {"the aircraft has landed outside: low battery",
+			 "電池不足でドック外に着陸"}},
+	{316051, {"the aircraft has landed outside the dock",
+			 "機体がドック外に着陸"}},
+	{316052, {"the aircraft flies to its alternate site",
+			 "機体が予備着陸点へ移動"}},
+	{316053, {"a pilot has landed the aircraft outside",
+			 "操縦者がドック外に着陸"}},
+	{319001, {"the dock is busy with another task", "ドックは別の作業中"}},
+	{322283, {"somebody has called the aircraft back",
+			 "帰還の指示で経路を中断"}},
+	{514107, {"the dock's cover does not open", "ドックの蓋が開きません"}},
+	{514108, {"the dock's cover does not close", "ドックの蓋が閉じません"}},
+	{514121,
+		{"the dock's emergency stop is pressed", "ドックが非常停止中"}},
+	{514134, {"heavy rain at the dock", "ドックで強い雨"}},
+	{514135, {"too much wind at the dock", "ドックで強い風"}},
+	{514159, {"an aircraft is in the landing dock",
+			 "着陸先のドックに機体あり"}},
+};
+
+static const struct phrase
+	other_error = {"the dock refuses", "ドックが拒否"},
+	stopped = {"the dock's emergency stop is pressed",
+		"ドックの非常停止が押されています"},
+	stuck = {"the dock's cover is stuck", "ドックの蓋が動きません"},
+	serviced = {"the dock is being serviced or upgraded",
+		"ドックは整備中か更新中です"},
+	rain = {"heavy rain at the dock", "ドックで強い雨が降っています"},
+	left_open = {"the dock is open, so something may lie in it",
+		"ドックが開いていて中が不明です"};
+
+struct dji_dock *dji_dock(const struct mqtt *m, size_t pad)
+{
+	return &((struct dji *)m->own)->docks[pad];
+}
+
+struct dji_dock *dji_find(const struct mqtt *m, const char *serial)
+{
+	struct dji *dji = m->own;
+	for (size_t i = 0; i < dji->count; i++) {
+		if (strcmp(dji->docks[i].serial, serial) == 0)
+			return &dji->docks[i];
+	}
+	return NULL;
+}
+
+static struct aircraft_id id_or_none(const char *text)
+{
+	struct aircraft_id id;
+
+	return aircraft_id_read(&id, view_text(text)) == ERR_OK
+		       ? id
+		       : (struct aircraft_id){""};
+}
+
+struct aircraft_id dji_name(const struct mqtt *m, const char *serial)
+{
+	const struct dji *dji = m->own;
+	struct aircraft_id id = id_or_none(serial);
+	const cJSON *name;
+
+	cJSON_ArrayForEach (name, message_at(dji->settings, "aircraft")) {
+		if (strcmp(id_or_none(name->string).text, id.text) == 0)
+			return id_or_none(name->valuestring);
+	}
+	return id;
+}
+
+void dji_translate(
+	const struct mqtt *m, int64_t code, char out[DRIVER_REASON_SIZE])
+{
+	const struct phrase *reason = &other_error;
+	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+		if (errors[i].code == code)
+			reason = &errors[i].reason;
+	}
+	snprintf(out, DRIVER_REASON_SIZE, code > 0 ? "%s (DJI %lld)" : "%s",
+		mqtt_localize(m, reason), (long long)code);
+}
+
+/* ---- commands and replies ---- */
+
+static cJSON *envelope(const struct mqtt *m, const char *tid, const char *bid,
+	const char *method, cJSON *data)
+{
+	cJSON *json = cJSON_CreateObject();
+	cJSON_AddStringToObject(json, "tid", tid);
+	cJSON_AddStringToObject(json, "bid", bid);
+	cJSON_AddNumberToObject(json, "timestamp", (double)m->now);
+	cJSON_AddStringToObject(json, "method", method);
+	cJSON_AddItemToObject(json, "data", data);
+	return json;
+}
+
+void dji_end_call(struct dji_dock *dock)
+{
+	cJSON_Delete(dock->call.message);
+	dock->call = (struct dji_call){0};
+}
+
+void dji_call(struct mqtt *m, size_t pad, const char *method, cJSON *data)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	char tid[DIALECT_UUID_SIZE], bid[DIALECT_UUID_SIZE];
+	dji_end_call(dock);
+	dock->call.message = envelope(
+		m, mqtt_uuid(tid, NULL), mqtt_uuid(bid, NULL), method, data);
+	dock->call.since = m->now;
+}
+
+bool dji_repeat_call(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const char *method = message_text(dock->call.message, "method");
+
+	if (!mqtt_is_recent(m, dock->call.since, DIALECT_ANSWER_MS))
+		return false;
+	/* DJI does not say what this command does to an aircraft in the air. */
+	if (strcmp(method, "flighttask_stop") == 0 &&
+		dji_aircraft_flies(m, pad))
+		return true;
+	if (mqtt_is_recent(m, dock->call.sent_at, DIALECT_REPEAT_MS))
+		return true;
+
+	dock->call.sent_at = m->now;
+	mqtt_publish(m, cJSON_Duplicate(dock->call.message, true), DELIVER_NOW,
+		DJI_TOPIC, dock->serial, "services");
+	return true;
+}
+
+static void reply(
+	struct mqtt *m, const char *topic, const cJSON *to, cJSON *data)
+{
+	mqtt_publish(m,
+		envelope(m, message_text(to, "tid"), message_text(to, "bid"),
+			message_text(to, "method"), data),
+		DELIVER_NOW, "%s_reply", topic);
+}
+
+/* Return the data of a reply. It takes `output`; NULL: the request fails. */
+static cJSON *result_of(cJSON *output)
+{
+	cJSON *data = cJSON_CreateObject();
+	cJSON_AddNumberToObject(data, "result", output == NULL);
+	if (output != NULL)
+		cJSON_AddItemToObject(data, "output", output);
+	return data;
+}
+
+/* ---- a dock's questions ---- */
+
+/* The settings name this port's docks, so each one counts as bound. */
+static cJSON *bind_status(const struct mqtt *m, const cJSON *request)
+{
+	const cJSON *device, *devices = message_at(request, "data.devices");
+	cJSON *output = cJSON_CreateObject();
+	cJSON *list = cJSON_AddArrayToObject(output, "bind_status");
+
+	cJSON_ArrayForEach (device, devices) {
+		cJSON *one = cJSON_CreateObject();
+		cJSON_AddStringToObject(one, "sn", message_text(device, "sn"));
+		cJSON_AddBoolToObject(one, "is_device_bind_organization", true);
+		cJSON_AddStringToObject(one, "organization_id", m->setup.port);
+		cJSON_AddStringToObject(
+			one, "organization_name", m->setup.port);
+		cJSON_AddStringToObject(
+			one, "device_callsign", message_text(device, "sn"));
+		cJSON_AddItemToArray(list, one);
+	}
+
+	return output;
+}
+
+/* Dock 2 names the other dock in target_sn, and Dock 3 in sn. */
+static cJSON *progress_of(
+	const struct mqtt *m, size_t pad, const cJSON *request)
+{
+	const char *target = message_text(request, "data.target_sn");
+	const struct dji_dock *dock = dji_find(m,
+		target[0] != '\0' ? target : message_text(request, "data.sn"));
+	const struct dji_progress *known =
+		dock == NULL ? NULL : dji_landing_progress(m, pad, dock);
+	cJSON *output, *progress;
+
+	if (known == NULL || known->flight[0] == '\0' || known->at == 0)
+		return NULL;
+
+	output = cJSON_CreateObject();
+	cJSON_AddStringToObject(output, "flight_id", known->flight);
+	cJSON_AddStringToObject(output, "status", known->status);
+	progress = cJSON_AddObjectToObject(output, "progress");
+	cJSON_AddNumberToObject(progress, "current_step", (double)known->step);
+	cJSON_AddNumberToObject(progress, "percent", (double)known->percent);
+	return output;
+}
+
+static cJSON *file_of(struct mqtt *m, size_t pad, const char *flight)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const cJSON *file = dji_task_file(m, pad, flight);
+	cJSON *output;
+	if (file == NULL && strcmp(flight, dock->landing) == 0)
+		file = dock->landing_file;
+	if (file == NULL)
+		return NULL;
+	output = cJSON_CreateObject();
+	cJSON_AddItemToObject(output, "file", cJSON_Duplicate(file, true));
+	return output;
+}
+
+static cJSON *answer(struct mqtt *m, size_t pad, const cJSON *request)
+{
+	const char *method = message_text(request, "method");
+	const struct dji *dji = m->own;
+	cJSON *output = NULL;
+
+	if (strcmp(method, "config") == 0)
+		return cJSON_Duplicate(
+			message_at(dji->settings, "config"), true);
+	if (strcmp(method, "airport_bind_status") == 0) {
+		output = bind_status(m, request);
+	} else if (strcmp(method, "airport_organization_get") == 0) {
+		output = cJSON_CreateObject();
+		cJSON_AddStringToObject(
+			output, "organization_name", m->setup.port);
+	} else if (strcmp(method, "airport_organization_bind") == 0) {
+		output = cJSON_CreateObject();
+		cJSON_AddArrayToObject(output, "err_infos");
+	} else if (strcmp(method, "flighttask_resource_get") == 0) {
+		output = file_of(
+			m, pad, message_text(request, "data.flight_id"));
+	} else if (strcmp(method, "flighttask_progress_get") == 0) {
+		output = progress_of(m, pad, request);
+	} else {
+		return NULL; /* another program on the broker may answer it */
+	}
+
+	return result_of(output);
+}
+
+/* ---- messages ---- */
+
+/* A dock sends some properties only when they change, so the broker keeps them.
+ */
+static void keep_properties(struct mqtt *m, size_t pad, const cJSON *from)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+
+	if (dji_read_properties(m, dock, from, false) &&
+		pad < m->setup.pad_count)
+		mqtt_publish(m, cJSON_Duplicate(dock->properties, true),
+			DELIVER_RETAINED, DJI_KEPT, dock->serial, "properties");
+}
+
+/* A dock repeats such a message until it is answered. A needless reply does no
+ * harm, so an unclear need_reply gets one. */
+static void confirm(struct mqtt *m, const char *topic, const cJSON *json)
+{
+	struct message_reader reader = {.object = json};
+	bool is_needed = true;
+
+	if (message_read_flag(&reader, &is_needed, "need_reply") !=
+			VALUE_ABSENT &&
+		is_needed)
+		reply(m, topic, json, result_of(cJSON_CreateObject()));
+}
+
+/* Process a message on thing/product/SERIAL/`kind` of the pad's aircraft. */
+static void on_aircraft(struct mqtt *m, size_t pad, const char *topic,
+	const char *kind, const cJSON *json)
+{
+	const cJSON *topo = message_at(json, "data.wireless_link_topo");
+
+	if (strcmp(kind, "osd") == 0) {
+		dji_aircraft_read_osd(m, pad, json);
+		return;
+	}
+
+	if (strcmp(kind, "state") == 0)
+		dji_aircraft_read_state(m, pad, json);
+
+	/* Between two docks, the one that relays a message has it answered. */
+	if (strcmp(message_text(json, "gateway"), dji_dock(m, pad)->serial) !=
+		0)
+		return;
+	confirm(m, topic, json);
+
+	if (topo != NULL && strcmp(kind, "state") == 0) {
+		cJSON *pairing = cJSON_CreateObject();
+		cJSON_AddItemToObject(
+			pairing, "aircraft_topo", cJSON_Duplicate(topo, true));
+		keep_properties(m, pad, pairing);
+		cJSON_Delete(pairing);
+	}
+}
+
+/* Do the same for a dock. */
+static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
+	const char *kind, const cJSON *json)
+{
+	size_t pad = (size_t)(dock - dji_dock(m, 0));
+	bool is_event = strcmp(kind, "events") == 0;
+	bool is_state = strcmp(kind, "state") == 0;
+	cJSON *data = NULL;
+
+	if (strcmp(kind, "osd") == 0)
+		(void)dji_read_properties(
+			m, dock, message_at(json, "data"), false);
+	if (is_state)
+		keep_properties(m, pad, message_at(json, "data"));
+	if (is_event && strcmp(message_text(json, "method"),
+				"flighttask_progress") == 0)
+		dji_read_progress(m, dock, json);
+	if (strcmp(kind, "services_reply") == 0)
+		dji_read_reply(m, dock, json);
+	if (strcmp(kind, "services") == 0)
+		dji_landing_copy(m, dock, json);
+
+	if (pad >= m->setup.pad_count)
+		return;
+	if (strcmp(kind, "osd") == 0)
+		dji_read_osd(m, pad, json);
+	else if (strcmp(kind, "requests") == 0)
+		data = answer(m, pad, json);
+	else if (strcmp(kind, "status") == 0)
+		data = result_of(cJSON_CreateObject());
+	else if (is_event || is_state)
+		confirm(m, topic, json);
+	if (data != NULL)
+		reply(m, topic, json, data);
+}
+
+static void dji_receive(
+	struct mqtt *m, const struct broker_message *message, const cJSON *json)
+{
+	char family[8] = "", serial[DIALECT_ID_SIZE] = "", kind[24] = "";
+	const char *topic = message->topic;
+	struct dji_dock *dock;
+
+	if (sscanf(topic, "%7[^/]/%*[^/]/%64[^/]/%23s", family, serial, kind) !=
+		3)
+		return;
+	dock = dji_find(m, serial);
+
+	if (json == NULL) {
+		if (dock != NULL && !message->is_retained &&
+			(strcmp(kind, "osd") == 0 ||
+				strcmp(kind, "events") == 0))
+			dji_note_unclear(m, dock,
+				&(struct message_reader){.unclear = "no JSON"});
+		return;
+	}
+
+	if (dock != NULL &&
+		mqtt_is_topic(topic, DJI_KEPT, serial, "properties"))
+		(void)dji_read_properties(m, dock, json, message->is_retained);
+	else if (dock != NULL && !message->is_retained)
+		on_dock(m, dock, topic, kind, json);
+
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const struct dji_dock *own = dji_dock(m, i);
+
+		if (message->is_retained &&
+			mqtt_is_topic(topic, DJI_KEPT, own->serial, "landing"))
+			dji_landing_resume(m, i, json);
+		if (!message->is_retained && dock == NULL &&
+			strcmp(serial, own->followed.serial) == 0)
+			on_aircraft(m, i, topic, kind, json);
+	}
+}
+
+/* ---- functions of the dialect ---- */
+
+static const struct phrase *find_fault(const struct dji_reading *fields)
+{
+	if (fields[DJI_STOP].value != 0)
+		return &stopped;
+	if (fields[DJI_COVER].value == COVER_FAULTY)
+		return &stuck;
+	if (fields[DJI_MODE].value != 0 &&
+		fields[DJI_MODE].value != DJI_AT_WORK)
+		return &serviced;
+	if (fields[DJI_RAIN].value == HEAVY_RAIN)
+		return &rain;
+	return NULL;
+}
+
+static void name_aircraft(const struct mqtt *m, const struct dji_dock *dock,
+	struct pad_state *out)
+{
+	struct aircraft_id id = dji_name(m, dock->aircraft);
+
+	if (mqtt_is_recent(m, dock->aircraft_at, DIALECT_FRESH_MS))
+		memcpy(out->aircraft, id.text, sizeof(id.text));
+}
+
+/* "Outside" does not mean that nothing lies on the pad. It is empty only under
+ * a closed cover, right after a take-off, or while the dock itself has opened
+ * it for a flight. */
+static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_reading *fields = dock->fields;
+	const struct phrase *fault = find_fault(fields);
+
+	out->measured = fields[DJI_INSIDE].at;
+	for (size_t i = 0; i < DJI_FIELDS; i++) {
+		if (fields[i].at < out->measured)
+			out->measured = fields[i].at;
+	}
+
+	/* The rainfall is a grade from 0 to 3, which gives no mm/h. */
+	out->weather[WEATHER_WIND] = dock->wind;
+	out->by_air = dock->by_air;
+	out->is_bound = out->ready.is_arrival = true;
+	if (dji_landing_is_coming(dock))
+		memcpy(out->ready.aircraft, dock->landing_aircraft,
+			DRIVER_NAME_SIZE);
+
+	if (mqtt_is_recent(m, dock->unclear_at, DIALECT_FRESH_MS)) {
+		out->measured = dock->unclear_at;
+		mqtt_name_unclear(m, out->refusal, dock->unclear);
+		return;
+	}
+
+	if (fields[DJI_INSIDE].value == 1) {
+		out->is = PAD_OCCUPIED;
+		out->may_leave = dock->step != DJI_IDLE ||
+				 dock->executed_at != 0 ||
+				 fields[DJI_MODE].value == DJI_AT_WORK;
+		name_aircraft(m, dock, out);
+	} else if (fields[DJI_COVER].value == COVER_CLOSED ||
+		   dock->executed_at != 0 ||
+		   mqtt_is_recent(m, dock->left_at, DIALECT_ANSWER_MS) ||
+		   (fields[DJI_MODE].value == DJI_AT_WORK &&
+			   fields[DJI_COVER].value != COVER_FAULTY)) {
+		out->is = PAD_EMPTY;
+	} else if (fault == NULL) {
+		fault = &left_open;
+	}
+
+	/* A refusal would abort a flight that the dock may still start. */
+	if (dock->executed_at != 0)
+		return;
+	out->is_weather = dock->lost == 0 && fault == &rain;
+	if (dock->lost != 0)
+		dji_translate(m, dock->lost, out->refusal);
+	else if (fault != NULL)
+		driver_copy_reason(
+			out->refusal, view_text(mqtt_localize(m, fault)));
+}
+
+static void dji_step(struct mqtt *m, size_t pad)
+{
+	dji_aircraft_follow(m, pad);
+	dji_task_step(m, pad);
+	if (dji_dock(m, pad)->step == DJI_IDLE)
+		dji_landing_step(m, pad);
+}
+
+static void dji_resume(struct mqtt *m, size_t pad)
+{
+	if (!m->pads[pad].order.is_arrival)
+		dji_dock(m, pad)->executed_at = m->now;
+}
+
+static void dji_open(struct mqtt *m)
+{
+	static const char *const kinds[] = {
+		"osd", "state", "events", "services", "services_reply"};
+	struct dji *dji = m->own;
+
+	dji_read_settings(m);
+
+	for (size_t i = 0; i < dji->count; i++) {
+		const char *serial = dji->docks[i].serial;
+		dji->docks[i].properties = cJSON_CreateObject();
+		for (size_t j = 0; j < sizeof(kinds) / sizeof(kinds[0]); j++)
+			mqtt_subscribe(m, DJI_TOPIC, serial, kinds[j]);
+		mqtt_subscribe(m, DJI_KEPT, serial, "properties");
+
+		if (i >= m->setup.pad_count)
+			continue;
+		mqtt_subscribe(m, DJI_TOPIC, serial, "requests");
+		mqtt_subscribe(m, DJI_KEPT, serial, "landing");
+		mqtt_subscribe(m, "sys/product/%s/status", serial);
+	}
+}
+
+static void dji_end(struct mqtt *m)
+{
+	struct dji *dji = m->own;
+	for (size_t i = 0; i < dji->count; i++) {
+		dji_end_call(&dji->docks[i]);
+		cJSON_Delete(dji->docks[i].properties);
+		cJSON_Delete(dji->docks[i].prepare);
+		cJSON_Delete(dji->docks[i].landing_file);
+		cJSON_Delete(dji->docks[i].kept_landing);
+	}
+	cJSON_Delete(dji->settings);
+}
+
+const struct dialect dialect_dji = {
+	.name = "dji",
+	.size = sizeof(struct dji),
+	.open = dji_open,
+	.end = dji_end,
+	.receive = dji_receive,
+	.reads_garbage = true,
+	.measure = dji_measure,
+	.step = dji_step,
+	.resume = dji_resume,
+};

@@ -1,0 +1,238 @@
+/* controller/drivers/mqtt/dji.h -- state that the files of the dialect `dji`
+ * share.
+ *
+ * Sources: DJI's Cloud API 1.11.3, and a recorded flight of a Dock 3. dji.c
+ * answers the docks' questions, dji_read.c reads their reports, dji_aircraft.c
+ * follows the aircraft, dji_task.c starts a flight, and dji_landing.c brings it
+ * in.
+ *
+ * A task's flight_id is the id of the take-off's reservation. A controller
+ * commands only its own docks. A flight between two docks needs the same
+ * commands at both: the landing dock's controller copies them from the broker,
+ * if the ledger has that flight's landing on its pad, and its take-off at the
+ * dock that they were sent to.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_H
+#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_H
+
+#include "dialect.h"
+
+#include "wire/aircraft_id.h"
+
+#define DJI_TOPIC "thing/product/%s/%s"
+/* The broker keeps these for a controller that starts later. */
+#define DJI_KEPT "perch/device/%s/%s"
+
+enum {
+	DJI_DOCKS_MAX = 96, /* this port's, and those that its routes name */
+	DJI_AT_WORK = 4,    /* a dock's mode_code */
+	DJI_FLIGHT_MS_MAX = 3600000, /* no aircraft of a dock flies longer */
+};
+
+/* The aircraft's own mode_code. A dock's current_step decides nothing: its
+ * numbers differ by model and firmware. */
+enum dji_phase {
+	DJI_SILENT,
+	DJI_ON_GROUND,
+	DJI_ON_ROUTE,
+	DJI_IN_AIR, /* hovering, or steered by somebody */
+	DJI_RETURNS,
+	DJI_LANDS,
+	DJI_MUST_LAND, /* a forced landing */
+};
+
+/* Members of `osd`. They come in several messages, so each has its own age. */
+enum dji_field {
+	DJI_INSIDE,
+	DJI_COVER,
+	DJI_MODE,
+	DJI_STOP,
+	DJI_RAIN,
+	DJI_FIELDS
+};
+
+struct dji_reading {
+	int64_t value;
+	time_ms at; /* by the dock's clock; 0: never */
+};
+
+/* The last flighttask_progress of a dock. */
+struct dji_progress {
+	char flight[DIALECT_ID_SIZE], status[24];
+	int64_t step, percent; /* only passed on to the other dock */
+	int64_t result;        /* -1: an error without a code */
+	time_ms at, began_at;  /* this event, and the first one of the task */
+	/* The dock's own word on the route counts for a silent aircraft. */
+	bool is_on_route;
+	time_ms route_ended_at; /* 0: not yet */
+};
+
+/* A command that is repeated until it is answered. */
+struct dji_call {
+	cJSON *message; /* NULL: none */
+	time_ms since, sent_at;
+	bool own_done,
+		peer_done; /* this dock and the landing dock have agreed */
+};
+
+enum dji_step {
+	DJI_IDLE,
+	DJI_PREPARE,
+	DJI_EXECUTE,
+	DJI_STARTING,
+	DJI_UNDO,
+};
+
+enum dji_steering {
+	DJI_SENT_NOTHING,
+	DJI_SENT_HOLD,
+	DJI_SENT_UNANSWERED, /* by an earlier process: the aircraft may hover */
+	DJI_SENT_LAND,
+};
+
+/* The aircraft whose topics the controller has subscribed to for a dock. */
+struct dji_aircraft {
+	char serial[DIALECT_ID_SIZE];
+	enum dji_phase phase; /* the last one that it has reported */
+	time_ms at;
+	time_ms missed_at; /* its silence was last logged */
+};
+
+/* The members after `progress` are used for this port's docks only. */
+struct dji_dock {
+	char serial[DIALECT_ID_SIZE];
+	cJSON *properties;   /* those that a task for two docks needs */
+	const char *unclear; /* the last member that was not understood */
+	time_ms unclear_at;
+	cJSON *prepare; /* its flighttask_prepare, until that is copied */
+	time_ms prepare_at;
+	time_ms ignored_at; /* a false task of it was last logged */
+	struct dji_progress progress;
+	struct dji_reading fields[DJI_FIELDS];
+	struct weather_reading wind;
+	char aircraft[DIALECT_ID_SIZE]; /* serial number of the paired one */
+	time_ms aircraft_at;
+	struct dji_aircraft followed;
+	time_ms urged_at; /* the aircraft cannot wait in this task; 0: it can */
+	bool by_air;
+	struct dji_call call;
+	/* the take-off */
+	enum dji_step step;
+	char flight[DIALECT_ID_SIZE];
+	const cJSON *route;
+	const struct dji_dock *peer; /* the landing dock; NULL: none */
+	time_ms waits_since;         /* a permitted take-off cannot begin yet */
+	time_ms executed_at; /* the aircraft may leave at any time; 0: not */
+	time_ms left_at;     /* when it was last seen to have left */
+	time_ms old_progress_at;          /* the last event before that */
+	char failure[DRIVER_REASON_SIZE]; /* to report when it cannot any more
+					   */
+	/* the landing */
+	char landing[DIALECT_ID_SIZE]; /* flight_id of the last one */
+	char landing_aircraft[DRIVER_NAME_SIZE];
+	const struct dji_dock *origin; /* its take-off dock; NULL: not known */
+	char guest[DIALECT_ID_SIZE];   /* serial number that flies in from there
+					*/
+	cJSON *kept_landing;   /* as last published; NULL: nothing yet */
+	unsigned kept_session; /* a broker may lose it when it restarts */
+	time_ms no_task_since; /* an aircraft comes that the dock cannot take */
+	/* A task has come for this flight, whose take-off is not known. */
+	char no_origin[DIALECT_UUID_SIZE];
+	time_ms no_origin_since; /* 0: none has */
+	cJSON *landing_file;
+	time_ms landing_executed_at; /* 0: only prepared */
+	enum dji_steering steering;
+	struct dji_progress
+		origin_progress;       /* the last one without a failure */
+	int64_t lost;                  /* error code: it is outside; 0: not */
+	time_ms noted_at;              /* the last failure that was logged */
+	char stopped[DIALECT_ID_SIZE]; /* flight_id of the last flighttask_stop
+					*/
+};
+
+struct dji {
+	cJSON *settings;
+	size_t count;
+	struct dji_dock docks[DJI_DOCKS_MAX]; /* first one for each pad */
+};
+
+/* ---- dji.c ---- */
+struct dji_dock *dji_dock(const struct mqtt *m, size_t pad);
+/* Return the dock with this serial number, or NULL. */
+struct dji_dock *dji_find(const struct mqtt *m, const char *serial);
+/* Return the id on the ledger of the aircraft with this serial number: the one
+ * in the settings, or else the number itself. "": it is no id. */
+struct aircraft_id dji_name(const struct mqtt *m, const char *serial);
+/* Write what an error code of DJI means. */
+void dji_translate(
+	const struct mqtt *m, int64_t code, char out[DRIVER_REASON_SIZE]);
+/* Begin a command, in place of an unanswered one. It takes `data`. */
+void dji_call(struct mqtt *m, size_t pad, const char *method, cJSON *data);
+void dji_end_call(struct dji_dock *dock);
+/* Send the command if that is due. False: its time for an answer is over. */
+bool dji_repeat_call(struct mqtt *m, size_t pad);
+
+/* ---- dji_read.c ---- */
+/* Record the reader's unclear member, which makes an own dock's pad unknown. */
+void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
+	const struct message_reader *reader);
+/* Return the message's time, or 0. */
+time_ms dji_read_time(struct message_reader *reader);
+/* Read a code from 0 to `last`. Return -1 if it is missing or unclear. */
+int64_t dji_read_code(
+	struct message_reader *reader, const char *path, int64_t last);
+/* Copy the members that a task for two docks needs. `is_old`: replace none.
+ * Return true if `from` has any. */
+bool dji_read_properties(const struct mqtt *m, struct dji_dock *dock,
+	const cJSON *from, bool is_old);
+void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
+void dji_read_progress(
+	const struct mqtt *m, struct dji_dock *dock, const cJSON *json);
+void dji_read_reply(struct mqtt *m, struct dji_dock *from, const cJSON *json);
+bool dji_is_final(const struct dji_progress *progress);
+/* True if both docks are calibrated with one network RTK service. */
+bool dji_share_rtk(const struct dji_dock *a, const struct dji_dock *b);
+
+/* ---- dji_aircraft.c ---- */
+/* Subscribe to the aircraft that the pad's dock has or expects. */
+void dji_aircraft_follow(struct mqtt *m, size_t pad);
+void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
+void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json);
+/* Return the phase that the aircraft has reported in the last seconds. If it is
+ * silent, its last report and the dock's state of the route may show it. */
+enum dji_phase dji_aircraft_phase(const struct mqtt *m, size_t pad);
+/* True if the aircraft last said that it flies, and may still do so. */
+bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
+
+/* ---- dji_settings.c: a wrong setting ends the program ---- */
+void dji_read_settings(struct mqtt *m);
+/* Return the member of "routes" or "docks" for the reservation's PORT/PAD, or
+ * else for its port, or NULL. `r` is NULL: return the member "*". */
+const cJSON *dji_place(const struct mqtt *m, const char *table,
+	const struct perch_reservation *r);
+/* Return the dock of that place, or NULL. */
+struct dji_dock *dji_dock_at(
+	const struct mqtt *m, const struct perch_reservation *r);
+
+/* ---- dji_task.c ---- */
+void dji_task_step(struct mqtt *m, size_t pad);
+/* Process the answer of `from` to the pad's command. */
+void dji_task_answered(struct mqtt *m, size_t pad, const struct dji_dock *from,
+	int64_t result);
+/* Return the route file of a flight that may start now, or NULL. */
+const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight);
+
+/* ---- dji_landing.c ---- */
+void dji_landing_step(struct mqtt *m, size_t pad);
+/* Process a command that another controller has sent to its dock. */
+void dji_landing_copy(
+	struct mqtt *m, struct dji_dock *from, const cJSON *command);
+/* Continue the landing that an earlier process has kept at the broker. */
+void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
+/* Return the progress of `other` for the pad's dock to read, or NULL. */
+const struct dji_progress *dji_landing_progress(
+	const struct mqtt *m, size_t pad, const struct dji_dock *other);
+/* True if the dock's task brings `landing_aircraft` here now. */
+bool dji_landing_is_coming(const struct dji_dock *dock);
+
+#endif

@@ -1,0 +1,664 @@
+/* controller/drivers/mqtt/dji_landing.c -- brings a flight into a DJI dock.
+ *
+ * A dock receives only the aircraft of its own task, and that aircraft lands by
+ * itself at the end of its route. If it has no clearance by then, the dock is
+ * told to let it hover. That is said once for a flight: an aircraft that
+ * returns again has a pilot's command, or a low battery. An aircraft that
+ * reports a reason why it cannot wait is never held.
+ */
+#include "dji.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "service/log.h"
+
+enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
+/* A sender repeats its task within this time. */
+enum { KEPT_MS = DIALECT_REPEAT_MS + 1000 };
+
+static const struct phrase no_task = {
+	"the dock takes only an aircraft that has started in a dock",
+	"ドックから離陸した機体しか着陸できません"};
+static const struct phrase no_origin = {
+	"the flight's take-off cannot be read; check the evaluator",
+	"離陸地を台帳から読めません。評価器の確認を"};
+
+/* True if a reservation without a pair is for the return of the dock's own
+ * aircraft from this flight. */
+static bool is_return(const struct mqtt *m, size_t pad, const char *flight,
+	const struct perch_reservation *r)
+{
+	const struct mqtt_pad *p = &m->pads[pad];
+	struct aircraft_id paired = dji_name(m, dji_dock(m, pad)->aircraft);
+	const char *own =
+		p->order.aircraft[0] != '\0' ? p->order.aircraft : paired.text;
+	if (p->has_destination && mqtt_is_uuid(flight, &p->destination.pair))
+		return false;
+	return r->start < m->now + DJI_FLIGHT_MS_MAX &&
+	       !mqtt_is_uuid(flight, &r->id) &&
+	       (r->aircraft[0] == '\0' || strcmp(r->aircraft, own) == 0);
+}
+
+/* Return the landing of this flight on this pad, or NULL. */
+static const struct perch_reservation *find_landing(
+	const struct mqtt *m, size_t pad, const char *flight, bool needs_pair)
+{
+	const struct perch_reservation *single = NULL;
+
+	for (size_t i = 0; i < m->reservation_count; i++) {
+		const struct perch_reservation *r = &m->timetable[i];
+		if (r->movement == PERCH_DEPARTURE || !mqtt_may_move(r) ||
+			strcmp(r->pad, m->setup.pads[pad]) != 0)
+			continue;
+		if (r->has_pair && mqtt_is_uuid(flight, &r->pair))
+			return r;
+		if (!r->has_pair && !needs_pair &&
+			is_return(m, pad, flight, r) &&
+			(single == NULL || (single->aircraft[0] == '\0' &&
+						   r->aircraft[0] != '\0')))
+			single = r;
+	}
+
+	return single;
+}
+
+static void expect(struct dji_dock *dock, const struct perch_reservation *r,
+	const char *flight, const struct dji_dock *origin)
+{
+	snprintf(dock->landing, sizeof(dock->landing), "%s", flight);
+	memcpy(dock->landing_aircraft, r->aircraft, sizeof(r->aircraft));
+	dock->origin = origin;
+	dock->guest[0] = '\0';
+	dock->steering = DJI_SENT_NOTHING;
+}
+
+bool dji_landing_is_coming(const struct dji_dock *dock)
+{
+	return !dji_is_final(&dock->progress) && dock->landing[0] != '\0' &&
+	       strcmp(dock->progress.flight, dock->landing) == 0;
+}
+
+/* ---- the commands of the take-off's controller ---- */
+
+/* The task keeps the dock from the take-off on. That must take no other
+ * reservation's time. */
+static bool can_wait_for(const struct mqtt *m, size_t pad,
+	const struct perch_reservation *landing)
+{
+	for (const struct perch_reservation *r = m->timetable; r < landing;
+		r++) {
+		if (strcmp(r->pad, m->setup.pads[pad]) == 0 &&
+			r->end > m->now && mqtt_may_move(r))
+			return false;
+	}
+	return landing->start < m->now + DJI_FLIGHT_MS_MAX;
+}
+
+static const char *guest_of(const cJSON *task)
+{
+	return message_text(task, "wireless_link_topo.center_node.sn");
+}
+
+/* True if the task only lets the reserved aircraft land here. Any other one
+ * could start this dock's aircraft. */
+static bool only_lands(
+	const struct mqtt *m, const struct dji_dock *dock, const cJSON *task)
+{
+	const cJSON *infos = message_at(task, "dock_infos"), *info;
+	const char *serial = guest_of(task);
+	unsigned roles = 0;
+
+	cJSON_ArrayForEach (info, infos) {
+		const char *role = message_text(info, "dock_type");
+		const struct dji_dock *named =
+			dji_find(m, message_text(info, "sn"));
+		roles |= named == dock && strcmp(role, "landing") == 0 ? 1u : 0;
+		roles |= named == dock->origin && strcmp(role, "takeoff") == 0
+				 ? 2u
+				 : 0;
+	}
+
+	return roles == 3 && cJSON_GetArraySize(infos) == 2 &&
+	       mqtt_is_id(serial) && dock->landing_aircraft[0] != '\0' &&
+	       strcmp(dji_name(m, serial).text, dock->landing_aircraft) == 0;
+}
+
+static bool has_origin(const struct mqtt *m, size_t pad,
+	const struct perch_reservation *landing)
+{
+	return memcmp(&m->pads[pad].origin.id, &landing->pair,
+		       sizeof(landing->pair)) == 0;
+}
+
+/* True if the ledger has the take-off of this landing at that dock. */
+static bool starts_at(struct mqtt *m, size_t pad,
+	const struct perch_reservation *landing, struct dji_dock *from)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *origin = &m->pads[pad].origin;
+
+	if (!has_origin(m, pad, landing)) {
+		mqtt_uuid(dock->no_origin, &landing->pair);
+		if (dock->no_origin_since == 0)
+			dock->no_origin_since = m->now;
+		return false;
+	}
+	if (dji_dock_at(m, origin) == from)
+		return true;
+
+	if (!mqtt_is_recent(m, from->ignored_at, SILENCE_MS)) {
+		from->ignored_at = m->now;
+		log_warn("dji",
+			"%s takes no task from %s, because that flight starts "
+			"at "
+			"%s/%s; if the dock stands there, correct \"docks\"",
+			dock->serial, from->serial, origin->port, origin->pad);
+	}
+	return false;
+}
+
+static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
+	const char *method, const cJSON *data)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const char *flight = message_text(data, "flight_id");
+	const cJSON *undone = message_at(data, "flight_ids");
+	const struct perch_reservation *r = find_landing(m, pad, flight, true);
+	bool is_empty =
+		m->pads[pad].state.is == PAD_EMPTY && dock->step == DJI_IDLE;
+
+	if (strcmp(method, "flighttask_prepare") == 0) {
+		if (r == NULL || !is_empty || !can_wait_for(m, pad, r) ||
+			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
+			!dji_share_rtk(dock, from) ||
+			!starts_at(m, pad, r, from))
+			return false;
+		/* The dock's measurements show a new task some seconds late. */
+		if (from != dock->origin &&
+			mqtt_is_recent(
+				m, dock->landing_executed_at, DIALECT_FRESH_MS))
+			return false;
+
+		expect(dock, r, flight, from);
+		cJSON_Delete(dock->landing_file);
+		dock->landing_file =
+			cJSON_Duplicate(message_at(data, "file"), true);
+		dock->landing_executed_at = 0;
+		return true;
+	}
+
+	if (from != dock->origin)
+		return false;
+	if (strcmp(method, "flighttask_execute") == 0) {
+		const cJSON *task = message_at(data, "multi_dock_task");
+
+		if (r == NULL || !is_empty ||
+			strcmp(flight, dock->landing) != 0 ||
+			!only_lands(m, dock, task) ||
+			!starts_at(m, pad, r, from))
+			return false;
+		snprintf(
+			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
+		dock->landing_executed_at = m->now;
+		return true;
+	}
+
+	/* After flighttask_execute, the aircraft may fly in spite of an undo.
+	 */
+	return strcmp(method, "flighttask_undo") == 0 &&
+	       dock->landing_executed_at == 0 &&
+	       cJSON_GetArraySize(undone) == 1 &&
+	       cJSON_IsString(undone->child) &&
+	       strcmp(undone->child->valuestring, dock->landing) == 0;
+}
+
+/* Return true if the pad's dock gets a copy of the command. */
+static bool copy(
+	struct mqtt *m, size_t pad, struct dji_dock *from, const cJSON *command)
+{
+	if (from == dji_dock(m, pad) || !claim_holds(m, pad) ||
+		message_is_ambiguous(command) ||
+		!accepts(m, pad, from, message_text(command, "method"),
+			message_at(command, "data")))
+		return false;
+
+	mqtt_publish(m, cJSON_Duplicate(command, true), DELIVER_NOW, DJI_TOPIC,
+		dji_dock(m, pad)->serial, "services");
+	return true;
+}
+
+static void forget_prepare(struct dji_dock *dock)
+{
+	cJSON_Delete(dock->prepare);
+	dock->prepare = NULL;
+}
+
+void dji_landing_copy(
+	struct mqtt *m, struct dji_dock *from, const cJSON *command)
+{
+	bool is_copied = false;
+
+	for (size_t pad = 0; pad < m->setup.pad_count; pad++)
+		is_copied |= copy(m, pad, from, command);
+
+	forget_prepare(from);
+	if (!is_copied && strcmp(message_text(command, "method"),
+				  "flighttask_prepare") == 0) {
+		from->prepare = cJSON_Duplicate(command, true);
+		from->prepare_at = m->now;
+	}
+}
+
+/* A task can come before the ledger shows its flight here. It is copied as soon
+ * as the ledger does, unless its sender has stopped repeating it. */
+static void copy_kept(struct mqtt *m, size_t pad)
+{
+	struct dji *dji = m->own;
+
+	for (struct dji_dock *from = dji->docks; from < dji->docks + dji->count;
+		from++) {
+		if (from->prepare != NULL &&
+			(!mqtt_is_recent(m, from->prepare_at, KEPT_MS) ||
+				copy(m, pad, from, from->prepare)))
+			forget_prepare(from);
+	}
+}
+
+/* Name the reason when a task has waited for the ledger as long as its sender
+ * waits for an answer. */
+static void check_origin(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *r;
+
+	if (dock->no_origin_since == 0)
+		return;
+
+	r = find_landing(m, pad, dock->no_origin, true);
+	if (r == NULL || has_origin(m, pad, r)) {
+		dock->no_origin_since = 0;
+	} else if (!mqtt_is_recent(
+			   m, dock->no_origin_since, DIALECT_ANSWER_MS)) {
+		dock->no_origin_since = 0;
+		mqtt_refuse(m, pad, mqtt_localize(m, &no_origin));
+	}
+}
+
+/* ---- the flight ---- */
+
+/* True if a command whose method begins so is not answered yet. */
+static bool is_calling(const struct dji_dock *dock, const char *method)
+{
+	return strncmp(message_text(dock->call.message, "method"), method,
+		       strlen(method)) == 0;
+}
+
+/* Return the progress of the other dock of this one's task, or NULL. After a
+ * restart, that is any dock which reports this task. */
+static const struct dji_progress *peer_progress(
+	const struct mqtt *m, size_t pad)
+{
+	const struct dji *dji = m->own;
+	const struct dji_dock *dock = &dji->docks[pad], *peer = NULL;
+	const struct dji_progress *own = &dock->progress;
+
+	if (strcmp(own->flight, dock->flight) == 0)
+		peer = dock->peer != NULL ? dock->peer : dock;
+	else if (strcmp(own->flight, dock->landing) == 0)
+		peer = dock->origin;
+
+	for (size_t i = 0; i < dji->count; i++) {
+		const struct dji_progress *other = &dji->docks[i].progress;
+		if (i != pad && (peer == NULL || peer == &dji->docks[i]) &&
+			strcmp(other->flight, own->flight) == 0 &&
+			(!dji_is_final(other) || other->at >= own->began_at))
+			return other;
+	}
+	return NULL;
+}
+
+/* True if the progress is this flight's, and no failure. */
+static bool is_sound(const struct dji_progress *progress, const char *flight)
+{
+	return strcmp(progress->flight, flight) == 0 &&
+	       (!dji_is_final(progress) || strcmp(progress->status, "ok") == 0);
+}
+
+/* True if the aircraft may still need this dock. The other dock's word that the
+ * task has failed says nothing about where the aircraft is. */
+static bool is_needed(const struct mqtt *m, size_t pad, bool lands_here,
+	const struct dji_progress *other)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct perch_reservation *r =
+		find_landing(m, pad, dock->progress.flight, false);
+
+	if (dji_aircraft_flies(m, pad) || dock->fields[DJI_INSIDE].at == 0 ||
+		mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS))
+		return true;
+	if (dock->fields[DJI_INSIDE].value == 1)
+		return false;
+	if (lands_here)
+		return r != NULL && (r->flags & PERCH_AIRBORNE) != 0;
+
+	/* An aircraft that cannot land returns to the dock of its take-off. */
+	return strcmp(other->status, "ok") != 0 &&
+	       dji_aircraft_phase(m, pad) != DJI_ON_GROUND &&
+	       mqtt_is_recent(m, other->at, DJI_FLIGHT_MS_MAX);
+}
+
+/* A dock may end its task when it reads that the other one has failed. So the
+ * landing dock reads the last progress before that, while it is needed. */
+const struct dji_progress *dji_landing_progress(
+	const struct mqtt *m, size_t pad, const struct dji_dock *other)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *kept = &dock->origin_progress;
+
+	if (!dji_landing_is_coming(dock) ||
+		is_sound(&other->progress, dock->landing) ||
+		!is_needed(m, pad, true, NULL))
+		return &other->progress;
+	return is_sound(kept, dock->landing) ? kept : NULL;
+}
+
+/* True if a task for two docks is over: the other dock has ended it. If that
+ * one has never begun, the end of the landing's reservation shows it. */
+static bool is_over(const struct mqtt *m, size_t pad, bool lands_here)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *other = peer_progress(m, pad);
+
+	if (other != NULL ? !dji_is_final(other)
+			  : !lands_here || dock->origin == NULL ||
+				    find_landing(m, pad, dock->landing,
+					    false) != NULL)
+		return false;
+	return !is_needed(m, pad, lands_here, other);
+}
+
+static void stop_with_peer(struct mqtt *m, size_t pad, bool lands_here)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *other = peer_progress(m, pad);
+	const char *flight = dock->progress.flight;
+	cJSON *data;
+
+	if (other != NULL && is_sound(other, flight))
+		dock->origin_progress = *other;
+
+	/* A task that only the broker has kept may be an earlier flight's. */
+	if (dji_is_final(&dock->progress) || dock->progress.at == 0)
+		return;
+
+	if (!is_over(m, pad, lands_here)) {
+		if (is_calling(dock, "flighttask_stop")) {
+			dji_end_call(dock);
+			dock->stopped[0] = '\0';
+		}
+		return;
+	}
+	if (strcmp(dock->stopped, flight) == 0)
+		return;
+
+	data = cJSON_CreateObject();
+	cJSON_AddStringToObject(data, "flight_id", flight);
+	cJSON_AddNumberToObject(data, "reason",
+		other == NULL || strcmp(other->status, "ok") != 0);
+	dji_call(m, pad, "flighttask_stop", data);
+	memcpy(dock->stopped, flight, sizeof(dock->stopped));
+}
+
+/* An aircraft that has not reached the dock blocks it, until a person has put
+ * it in, or has worked on the dock. */
+static void note_loss(struct mqtt *m, size_t pad, bool lands_here)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *progress = &dock->progress;
+	int64_t code = progress->result, mode = dock->fields[DJI_MODE].value;
+	char reason[DRIVER_REASON_SIZE];
+
+	if (dji_is_final(progress) && code > 0 &&
+		progress->at != dock->noted_at) {
+		dock->noted_at = progress->at;
+		dji_translate(m, code, reason);
+		/* Each flight to another kind of port ends "outside". */
+		log_print(lands_here || code != 316051 ? LOG_LEVEL_WARN
+						       : LOG_LEVEL_INFO,
+			"dji", "the task of %s has ended: %s", dock->serial,
+			reason);
+		if (lands_here &&
+			(code == 316016 || (code >= 316050 && code <= 316053)))
+			dock->lost = code;
+	}
+
+	if (dock->fields[DJI_INSIDE].value == 1 ||
+		(mode != 0 && mode != DJI_AT_WORK))
+		dock->lost = 0;
+}
+
+/* True if a command to hover or to land is not answered yet. */
+static bool is_steering(const struct dji_dock *dock)
+{
+	return is_calling(dock, "return_");
+}
+
+static bool may_hover(const struct dji_dock *dock)
+{
+	return dock->steering == DJI_SENT_HOLD ||
+	       dock->steering == DJI_SENT_UNANSWERED;
+}
+
+static void end_steering(struct dji_dock *dock)
+{
+	if (is_steering(dock))
+		dji_end_call(dock);
+}
+
+static void call_home(struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	cJSON *data = cJSON_CreateObject();
+	if (dock->origin != NULL)
+		cJSON_AddStringToObject(data, "home_dock_sn", dock->serial);
+	dji_call(m, pad,
+		dock->origin != NULL ? "return_specific_home" : "return_home",
+		data);
+}
+
+/* Let an aircraft land that was told to hover. */
+static void release(struct mqtt *m, size_t pad, enum dji_phase phase)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+
+	/* An aircraft that lands anyway must not climb for a new return. A
+	 * silent one only seems to return, and may hover. */
+	if (phase == DJI_LANDS ||
+		(phase == DJI_RETURNS && dock->urged_at != 0 &&
+			mqtt_is_recent(
+				m, dock->followed.at, DIALECT_FRESH_MS))) {
+		end_steering(dock);
+		return;
+	}
+
+	call_home(m, pad);
+	dock->steering = DJI_SENT_LAND;
+}
+
+static void warn_of_silence(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	struct dji_aircraft *aircraft = &dock->followed;
+
+	if (mqtt_is_recent(m, aircraft->at, SILENCE_MS) ||
+		mqtt_is_recent(m, aircraft->missed_at, SILENCE_MS))
+		return;
+
+	aircraft->missed_at = m->now;
+	log_warn("dji",
+		"%s reports no mode_code, so it may land at %s without a "
+		"clearance; check its radio link, and let this user read "
+		"thing/product/%s/osd",
+		dock->landing_aircraft, dock->serial, aircraft->serial);
+}
+
+static void steer(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct mqtt_pad *p = &m->pads[pad];
+	enum dji_phase phase = dji_aircraft_phase(m, pad);
+	bool returns = phase == DJI_RETURNS, lands = phase == DJI_LANDS;
+	/* The order may be an earlier process's. */
+	bool was_cleared =
+		p->order.is_arrival && !p->is_spent && m->now < p->order.until;
+	bool is_cleared =
+		p->is_permitted && p->order.is_arrival &&
+		strcmp(p->order.aircraft, dock->landing_aircraft) == 0;
+
+	warn_of_silence(m, pad);
+
+	/* A dock sees a landed aircraft only when its cover has closed. Neither
+	 * that aircraft gets a command, nor one that is back on its route. */
+	if ((dock->followed.phase == DJI_ON_GROUND && !returns) ||
+		phase == DJI_MUST_LAND || phase == DJI_ON_ROUTE) {
+		end_steering(dock);
+		if (phase == DJI_ON_ROUTE)
+			dock->steering = DJI_SENT_NOTHING;
+	} else if (is_cleared || dock->urged_at != 0) {
+		if (may_hover(dock))
+			release(m, pad, phase);
+		else if (returns || lands)
+			dock->steering = DJI_SENT_LAND;
+	} else if ((returns && dock->steering != DJI_SENT_HOLD) ||
+		   (lands && dock->steering == DJI_SENT_NOTHING &&
+			   !was_cleared)) {
+		log_info("dji", "%s hovers at %s until it is cleared to land",
+			dock->landing_aircraft, dock->serial);
+		dock->steering = DJI_SENT_HOLD;
+		dji_call(m, pad, "return_home_cancel", cJSON_CreateObject());
+	}
+}
+
+/* ---- restarts ---- */
+
+/* A dock reports no progress while its aircraft hovers, and the aircraft's mode
+ * does not say who has stopped it. So the broker keeps the landing. */
+static void keep_landing(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	cJSON *json = cJSON_CreateObject();
+
+	if (dji_landing_is_coming(dock)) {
+		cJSON_AddStringToObject(json, "flight_id", dock->landing);
+		cJSON_AddStringToObject(json, "guest", dock->guest);
+		cJSON_AddStringToObject(json, "origin",
+			dock->origin != NULL ? dock->origin->serial : "");
+		cJSON_AddBoolToObject(
+			json, "is_held", may_hover(dock) || is_steering(dock));
+		cJSON_AddBoolToObject(json, "is_answered",
+			dock->steering == DJI_SENT_HOLD && !is_steering(dock));
+		cJSON_AddBoolToObject(json, "is_urgent", dock->urged_at != 0);
+	}
+
+	if (dock->landing[0] != '\0' &&
+		(dock->kept_session != m->session ||
+			!cJSON_Compare(json, dock->kept_landing, true)))
+		mqtt_publish(m, cJSON_Duplicate(json, true), DELIVER_RETAINED,
+			DJI_KEPT, dock->serial, "landing");
+	cJSON_Delete(dock->kept_landing);
+	dock->kept_landing = json;
+	dock->kept_session = m->session;
+}
+
+void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const char *flight = message_text(kept, "flight_id");
+	const char *guest = message_text(kept, "guest");
+
+	if (dock->landing[0] != '\0' || !mqtt_is_id(flight))
+		return;
+
+	snprintf(dock->landing, sizeof(dock->landing), "%s", flight);
+	snprintf(dock->guest, sizeof(dock->guest), "%s",
+		mqtt_is_id(guest) ? guest : "");
+	dock->origin = dji_find(m, message_text(kept, "origin"));
+	dock->landing_executed_at = m->now;
+	if (cJSON_IsTrue(message_at(kept, "is_urgent")))
+		dock->urged_at = m->now;
+	if (cJSON_IsTrue(message_at(kept, "is_held")))
+		dock->steering = cJSON_IsTrue(message_at(kept, "is_answered"))
+					 ? DJI_SENT_HOLD
+					 : DJI_SENT_UNANSWERED;
+
+	/* The next event replaces this, and an idle dock ends it. */
+	if (dock->progress.at == 0) {
+		dock->progress = (struct dji_progress){.status = "paused"};
+		memcpy(dock->progress.flight, dock->landing, DIALECT_ID_SIZE);
+	}
+}
+
+/* ---- each poll ---- */
+
+/* Refuse an aircraft that comes without a task, as from another kind of port.
+ */
+static void check_task(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	if (!mqtt_has_next(m, pad) || !m->pads[pad].next.is_arrival ||
+		m->pads[pad].state.is != PAD_EMPTY ||
+		dock->fields[DJI_MODE].value == DJI_AT_WORK || dock->lost != 0)
+		dock->no_task_since = m->now;
+	if (mqtt_is_recent(m, dock->no_task_since, DIALECT_ANSWER_MS))
+		return;
+	mqtt_refuse(m, pad, mqtt_localize(m, &no_task));
+	dock->no_task_since = m->now;
+}
+
+void dji_landing_step(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_progress *progress = &dock->progress;
+	bool is_inside = dock->fields[DJI_INSIDE].value == 1;
+	const struct perch_reservation *r =
+		dji_is_final(progress)
+			? NULL
+			: find_landing(m, pad, progress->flight, false);
+
+	if (r != NULL && !dji_landing_is_coming(dock))
+		expect(dock, r, progress->flight, NULL);
+	/* A request for a clearance may name the aircraft only now. */
+	if (r != NULL)
+		memcpy(dock->landing_aircraft, r->aircraft,
+			sizeof(r->aircraft));
+	if (dji_is_final(progress) &&
+		(is_inside ||
+			find_landing(m, pad, dock->landing, true) == NULL))
+		dock->guest[0] = '\0';
+
+	bool lands_here = dock->landing[0] != '\0' &&
+			  strcmp(progress->flight, dock->landing) == 0;
+	note_loss(m, pad, lands_here);
+	check_task(m, pad);
+	copy_kept(m, pad);
+	check_origin(m, pad);
+	if (m->pads[pad].state.is == PAD_OCCUPIED && !m->pads[pad].is_spent &&
+		m->pads[pad].order.is_arrival)
+		mqtt_spend(m, pad);
+
+	if (!claim_holds(m, pad))
+		return;
+	if (dji_landing_is_coming(dock) && !is_inside)
+		steer(m, pad);
+	stop_with_peer(m, pad, lands_here);
+
+	/* These commands are repeated as long as the task runs. */
+	dock->call.since = m->now;
+	if (dock->call.own_done || dji_is_final(progress) ||
+		(is_inside && is_steering(dock)))
+		dji_end_call(dock);
+	if (dock->call.message != NULL)
+		(void)dji_repeat_call(m, pad);
+	keep_landing(m, pad);
+}

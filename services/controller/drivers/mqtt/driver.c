@@ -1,0 +1,400 @@
+/* controller/drivers/mqtt/driver.c -- `mqtt`: docks and ports behind an MQTT
+ * broker.
+ *
+ * A dialect (dialect.h) speaks the device's language. This file decides when a
+ * measurement counts, and names the cause when none does.
+ */
+#include "controller/driver.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "dialect.h"
+#include "mqtt/telemetry.h"
+#include "service/log.h"
+#include "wire/wire.h"
+
+enum {
+	CONFIRM_MS = 500,
+	/* A dialect may tell a device about a flight this long before. */
+	AHEAD_MS = 2 * 60 * 60 * 1000,
+	ORDER_MS_MIN = 1000, /* with less time left, no order is sent */
+};
+
+static const struct setting settings[] = {
+	{"dialect", "NAME", "mqtt: language of the devices: iso5491 or dji"},
+	{"mqtt-devices", "LIST",
+		"mqtt: each pad's device, like A:7CTDM5900B3X1B,B:...; a "
+		"dock's serial number, or a port's dronePortId"},
+	BROKER_SETTINGS,
+	TELEMETRY_SETTING,
+	{"iso5491-operator", "ID", "iso5491: the operator's id in the topics"},
+	{"iso5491-utm", "UUID", "iso5491: utm_id of the commands"},
+	{"iso5491-empty", "LIST",
+		"iso5491: the values of droneportStatus that mean an empty "
+		"pad"},
+	{"iso5491-occupied", "LIST",
+		"iso5491: those that mean an aircraft on the pad"},
+	{"dji", "FILE", "dji: JSON file with the licence and the routes"},
+	{0},
+};
+
+static const struct phrase
+	no_broker = {"no link to the MQTT broker",
+		"MQTTブローカーに接続できません"},
+	rival = {"two controllers command this pad; stop one",
+		"管制プログラムが二つ動いています"},
+	silent = {"the pad's device is silent", "パッドの装置が応答しません"},
+	no_echo = {"the broker does not pass the topics "
+		   "perch/#; permit them",
+		"ブローカーが perch/# を通しません"},
+	ahead = {"the device's clock is %s ahead; set it",
+		"装置の時計が %s 進んでいます"},
+	behind = {"the device's clock or link is %s behind",
+		"装置の時計か通信が %s 遅れています"};
+
+/* ---- settings ---- */
+
+static void read_device(struct mqtt *m, const char *item)
+{
+	char name[DRIVER_NAME_SIZE] = "";
+	int size = 0, pad;
+	sscanf(item, "%32[^:]:%n", name, &size);
+	pad = driver_pad(&m->setup, name);
+	if (size == 0 || pad < 0 || !mqtt_is_id(item + size))
+		driver_refuse(&m->setup, "mqtt-devices", item,
+			"say a pad of this port and its device, like A:DOCK1");
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		if (strcmp(m->pads[i].device, item + size) == 0 ||
+			m->pads[pad].device[0] != '\0')
+			driver_refuse(&m->setup, "mqtt-devices", item,
+				"name each pad and each device once");
+	}
+	snprintf(m->pads[pad].device, DIALECT_ID_SIZE, "%s", item + size);
+}
+
+static void read_devices(struct mqtt *m)
+{
+	const char *at = options_text(m->setup.options, "mqtt-devices");
+	while (at != NULL && *at != '\0') {
+		char item[BROKER_TOPIC_SIZE];
+		size_t size = strcspn(at, ",");
+		snprintf(item, sizeof(item), "%.*s", (int)size, at);
+		read_device(m, item);
+		at += size + (at[size] == ',');
+	}
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		if (m->pads[i].device[0] == '\0')
+			driver_refuse(&m->setup, "mqtt-devices",
+				m->setup.pads[i],
+				"this pad has no device; say A:DOCK1,B:DOCK2");
+	}
+}
+
+static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mqtt *m = self;
+	const char *name = options_text(setup->options, "dialect");
+	m->setup = *setup;
+	m->now = m->opened_at = now;
+	if (name != NULL && strcmp(name, dialect_iso5491.name) == 0)
+		m->dialect = &dialect_iso5491;
+	else if (name != NULL && strcmp(name, dialect_dji.name) == 0)
+		m->dialect = &dialect_dji;
+	else
+		options_refuse(setup->options, "dialect", "say iso5491 or dji");
+	read_devices(m);
+	CHECK((m->own = calloc(1, m->dialect->size)) != NULL);
+	m->dialect->open(m);
+	claim_connect(m);
+}
+
+/* ---- the state of a pad ---- */
+
+static void write_skew(const struct mqtt *m, time_ms skew, char *out)
+{
+	long long seconds = (llabs(skew) + 500) / 1000;
+	char amount[24];
+	/* Whole seconds would change the text with each message. */
+	if (seconds < 10)
+		snprintf(amount, sizeof(amount), "3-10 s");
+	else if (seconds < 7200)
+		snprintf(amount, sizeof(amount), "%lld s",
+			(seconds + 5) / 10 * 10);
+	else
+		snprintf(amount, sizeof(amount), "%lld h", seconds / 3600);
+	snprintf(out, DRIVER_REASON_SIZE,
+		mqtt_localize(m, skew > 0 ? &ahead : &behind), amount);
+}
+
+static void set_reason(const struct mqtt *m, struct pad_state *state,
+	const struct phrase *reason)
+{
+	driver_copy_reason(state->refusal, view_text(mqtt_localize(m, reason)));
+}
+
+static void explain_silence(
+	const struct mqtt *m, const struct mqtt_pad *p, struct pad_state *state)
+{
+	if (mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS))
+		state->refusal[0] = '\0';
+	else if (m->session == 0 ||
+		 (p->echo_since != 0 &&
+			 !mqtt_is_recent(m, p->echo_at, DIALECT_FRESH_MS / 2)))
+		set_reason(m, state, &no_broker);
+	else if (mqtt_is_recent(m, p->skew_at, DIALECT_FRESH_MS))
+		write_skew(m, p->skew, state->refusal);
+	else
+		set_reason(m, state, &silent);
+}
+
+/* One message must not clear a pad. So a new state counts only when later
+ * messages have confirmed it. That replaces settle_ms: with both, a pad would
+ * be unknown for so long that it is reported. */
+static bool is_confirmed(struct mqtt_pad *p, const struct pad_state *state)
+{
+	if (state->is != p->is || p->stamp < p->changed_at) {
+		p->is = state->is;
+		p->changed_at = p->stamp;
+	}
+	return state->measured >= p->changed_at + CONFIRM_MS;
+}
+
+/* A movement counts some seconds late, perhaps after its clearance has ended.
+ * So it gets the time of its first message. */
+static void date_movement(
+	const struct mqtt *m, struct mqtt_pad *p, struct pad_state *state)
+{
+	if (state->is != PAD_UNKNOWN && state->is != p->known) {
+		p->known = state->is;
+		p->moved_at = p->stamp < m->now ? p->stamp : m->now;
+	}
+	driver_set_moved(state, p->moved_at);
+}
+
+static void measure(struct mqtt *m, size_t pad)
+{
+	struct mqtt_pad *p = &m->pads[pad];
+	struct pad_state state = {0};
+
+	m->dialect->measure(m, pad, &state);
+	date_movement(m, p, &state);
+	if (!mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS)) {
+		state.is = PAD_UNKNOWN;
+		explain_silence(m, p, &state);
+	} else if (claim_has_rival(m, pad)) {
+		state.is = PAD_UNKNOWN;
+		set_reason(m, &state, &rival);
+	} else if (mqtt_is_recent(m, p->refused_at, DRIVER_REFUSAL_MS)) {
+		memcpy(state.refusal, p->refusal, sizeof(state.refusal));
+		state.is_weather = false;
+	} else if (p->echo_since == 0 &&
+		   !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS) &&
+		   is_confirmed(p, &state)) {
+		set_reason(m, &state, &no_echo);
+	}
+
+	if (mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS) &&
+		!is_confirmed(p, &state))
+		state.is = PAD_UNKNOWN;
+	if (state.measured > m->now)
+		state.measured = m->now;
+
+	p->state = state;
+}
+
+/* ---- functions of the driver ---- */
+
+static void receive(struct mqtt *m, const struct broker_message *message)
+{
+	cJSON *json = message_parse(message->payload);
+	char topic[BROKER_TOPIC_SIZE];
+	if (json != NULL) {
+		claim_receive(m, message, json);
+		m->dialect->receive(m, message, json);
+		cJSON_Delete(json);
+		return;
+	}
+
+	if (m->dialect->reads_garbage)
+		m->dialect->receive(m, message, NULL);
+	snprintf(topic, sizeof(topic), "%s", message->topic);
+	text_make_plain(topic);
+	log_warn("mqtt", "a message on %s is no JSON object", topic);
+}
+
+static enum err mqtt_abort(void *self, size_t pad)
+{
+	struct mqtt *m = self;
+	if (m->pads[pad].is_permitted)
+		m->pads[pad].claim_at = 0;
+	m->pads[pad].is_permitted = false;
+	return claim_holds(m, pad) && m->pads[pad].state.is != PAD_UNKNOWN
+		       ? ERR_OK
+		       : ERR_UNREACHABLE;
+}
+
+static void mqtt_poll(void *self, time_ms now)
+{
+	struct mqtt *m = self;
+	struct broker_message message;
+	bool is_set_back = now < m->now; /* a permission would last too long */
+
+	m->now = now;
+	m->session = broker_session(m->broker);
+	for (size_t i = 0;
+		i < BROKER_QUEUE_MAX && broker_next(m->broker, &message); i++)
+		receive(m, &message);
+
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const struct movement *order = &m->pads[i].order;
+		bool is_over = now + ORDER_MS_MIN > order->until;
+
+		if (is_over && m->pads[i].is_permitted)
+			log_warn("mqtt",
+				"pad %s has not seen %s %s while it was "
+				"permitted; see where the aircraft is",
+				m->setup.pads[i], order->aircraft,
+				order->is_arrival ? "land" : "take off");
+		if (is_over || is_set_back || claim_has_rival(m, i))
+			(void)mqtt_abort(m, i);
+
+		measure(m, i);
+		m->dialect->step(m, i);
+		claim_step(m, i);
+	}
+}
+
+/* Rest until a message comes, a claim is due, or a measurement is too old. */
+static time_ms mqtt_rest(const void *self, int *fd)
+{
+	const struct mqtt *m = self;
+	time_ms until = INT64_MAX;
+
+	if (m->reservation_count > 0 &&
+		m->timetable[0].start < m->now + AHEAD_MS)
+		return 0;
+
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const struct mqtt_pad *p = &m->pads[i];
+		if (p->is_permitted || !claim_holds(m, i))
+			return 0;
+		if (p->claim_at + CLAIM_MS < until)
+			until = p->claim_at + CLAIM_MS;
+		if (p->state.measured + DIALECT_FRESH_MS < until)
+			until = p->state.measured + DIALECT_FRESH_MS;
+	}
+
+	*fd = broker_fd(m->broker);
+	return until;
+}
+
+static void mqtt_end(void *self)
+{
+	struct mqtt *m = self;
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		(void)mqtt_abort(m, i);
+		m->dialect->step(m, i);
+	}
+	broker_close(&m->broker);
+	if (m->dialect->end != NULL)
+		m->dialect->end(m);
+	for (size_t i = 0; i < m->topic_count; i++)
+		free(m->topics[i]);
+	free(m->timetable);
+	free(m->own);
+}
+
+static void mqtt_pad_state(const void *self, size_t pad, struct pad_state *out)
+{
+	*out = ((const struct mqtt *)self)->pads[pad].state;
+}
+
+static void mqtt_timetable(
+	void *self, const struct perch_reservation *list, size_t count)
+{
+	struct mqtt *m = self;
+	m->timetable = reallocarray(m->timetable, count + 1, sizeof(*list));
+	CHECK(m->timetable != NULL);
+	for (size_t i = 0; i < count; i++)
+		m->timetable[i] = list[i];
+	m->reservation_count = count;
+	m->has_timetable = true;
+}
+
+static void mqtt_destination(
+	void *self, size_t pad, const struct perch_reservation *landing)
+{
+	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+	p->has_destination = landing != NULL;
+	if (landing != NULL)
+		p->destination = *landing;
+}
+
+static void mqtt_origin(
+	void *self, size_t pad, const struct perch_reservation *departure)
+{
+	((struct mqtt *)self)->pads[pad].origin = *departure;
+}
+
+static enum err mqtt_prepare(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+	if (p->state.is == PAD_UNKNOWN)
+		return ERR_UNREACHABLE;
+	if (!p->is_permitted)
+		p->next = *movement;
+	return ERR_OK;
+}
+
+static enum err mqtt_clear(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct mqtt_pad *p = &((struct mqtt *)self)->pads[pad];
+
+	if (p->state.is == PAD_UNKNOWN)
+		return ERR_UNREACHABLE;
+	if ((p->is_permitted || p->is_spent) &&
+		driver_same_movement(&p->order, movement))
+		return ERR_OK;
+	if (!movement->is_arrival &&
+		(p->state.is != PAD_OCCUPIED ||
+			strcmp(p->state.aircraft, movement->aircraft) != 0))
+		return ERR_NOT_FOUND;
+
+	p->order = p->next = *movement;
+	p->is_permitted = true;
+	p->is_spent = false;
+	p->claim_at = 0;
+	return ERR_OK;
+}
+
+static void mqtt_resume(void *self, size_t pad, const struct movement *movement)
+{
+	struct mqtt *m = self;
+	m->pads[pad].order = *movement;
+	m->dialect->resume(m, pad);
+}
+
+const struct driver driver_mqtt = {
+	.name = "mqtt",
+	.size = sizeof(struct mqtt),
+	.settings = settings,
+	.open = mqtt_open,
+	.end = mqtt_end,
+	.poll = mqtt_poll,
+	.rest = mqtt_rest,
+	.pad_state = mqtt_pad_state,
+	.timetable = mqtt_timetable,
+	.destination = mqtt_destination,
+	.origin = mqtt_origin,
+	.prepare = mqtt_prepare,
+	.clear_departure = mqtt_clear,
+	.clear_arrival = mqtt_clear,
+	.resume = mqtt_resume,
+	.abort = mqtt_abort,
+	.close = mqtt_abort,
+};

@@ -1,0 +1,168 @@
+/* controller/drivers/program/child.c -- see child.h.
+ */
+#include "child.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/windows.h"
+
+enum { COMMAND_BYTES = 1024, WORDS_MAX = 16, FIRST_LINE_BYTES = 256 };
+
+/* Split a command at its spaces. Return false if it has no word or too many. */
+static bool split(char *words[WORDS_MAX + 1], char *command)
+{
+	size_t count = 0;
+
+	for (char *at = command; *at != '\0';) {
+		size_t size = strcspn(at, " ");
+
+		if (size > 0 && count == WORDS_MAX)
+			return false;
+		if (size > 0)
+			words[count++] = at;
+		at += size;
+		if (*at == ' ')
+			*at++ = '\0';
+	}
+	words[count] = NULL;
+	return count > 0;
+}
+
+/* Run the command in its own process group, with these descriptors as its
+ * standard input, its standard output and descriptor 3. Undo the changes of
+ * signals_open(), which a new process would inherit. */
+static int spawn(pid_t *pid, char **words, int input, int output, int tie)
+{
+	posix_spawn_file_actions_t files;
+	posix_spawnattr_t attributes;
+	sigset_t none, ignored;
+	int error;
+
+	sigemptyset(&none);
+	sigemptyset(&ignored);
+	sigaddset(&ignored, SIGPIPE);
+	posix_spawnattr_init(&attributes);
+	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP |
+						      POSIX_SPAWN_SETSIGMASK |
+						      POSIX_SPAWN_SETSIGDEF);
+	posix_spawnattr_setpgroup(&attributes, 0);
+	posix_spawnattr_setsigmask(&attributes, &none);
+	posix_spawnattr_setsigdefault(&attributes, &ignored);
+	posix_spawn_file_actions_init(&files);
+	posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+	posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
+	posix_spawn_file_actions_adddup2(&files, tie, 3);
+	posix_spawn_file_actions_addclosefrom_np(&files, 4);
+	error = posix_spawnp(
+		pid, words[0], &files, &attributes, words, environ);
+	posix_spawn_file_actions_destroy(&files);
+	posix_spawnattr_destroy(&attributes);
+	return error;
+}
+
+static void close_pipes(struct child *child)
+{
+	close(child->input);
+	close(child->output);
+	close(child->tie);
+	child->pid = 0;
+}
+
+/* Both processes have one end of `tie`, a pipe without data. When this process
+ * ends, even by SIGKILL, the kernel closes our end. Then it sends the signal of
+ * F_SETSIG to the program's process group (fcntl(2)). */
+int child_start(struct child *child, const char *command)
+{
+	char copy[COMMAND_BYTES], *words[WORDS_MAX + 1];
+	int input[2] = {-1, -1}, output[2] = {-1, -1}, tie[2] = {-1, -1};
+	int error = 0;
+
+	if (snprintf(copy, sizeof(copy), "%s", command) >= COMMAND_BYTES ||
+		!split(words, copy))
+		return E2BIG;
+	if (pipe2(input, O_CLOEXEC) != 0 || pipe2(output, O_CLOEXEC) != 0 ||
+		pipe2(tie, O_CLOEXEC) != 0)
+		error = errno;
+	*child = (struct child){
+		.input = input[1], .output = output[0], .tie = tie[1]};
+	if (error == 0)
+		error = spawn(&child->pid, words, input[0], output[1], tie[0]);
+	if (error == 0) {
+		fcntl(tie[0], F_SETOWN, -child->pid);
+		fcntl(tie[0], F_SETSIG, SIGKILL);
+		fcntl(tie[0], F_SETFL, O_ASYNC);
+		fcntl(child->input, F_SETFL, O_NONBLOCK);
+		fcntl(child->output, F_SETFL, O_NONBLOCK);
+	} else {
+		close_pipes(child);
+	}
+	close(input[0]);
+	close(output[1]);
+	close(tie[0]);
+	return error;
+}
+
+const char *child_windows_fault(const char *command)
+{
+	char path[COMMAND_BYTES], line[FIRST_LINE_BYTES];
+	snprintf(path, sizeof(path), "%.*s", (int)strcspn(command, " "),
+		command);
+
+	FILE *file = fopen(path, "re");
+	if (file == NULL || fgets(line, sizeof(line), file) == NULL)
+		line[0] = '\0';
+	if (file != NULL)
+		fclose(file);
+
+	size_t size = strlen(line);
+	if (windows_is_utf16(view_of(line, size)))
+		return "is UTF-16 (first use iconv -f UTF-16)";
+
+	bool is_marked = line[0] != '#';
+	if (windows_clean(line, size) == size || strncmp(line, "#!", 2) != 0)
+		return NULL;
+	return is_marked ? "begins with a byte order mark"
+			 : "has the line ends of Windows (CR LF)";
+}
+
+bool child_has_ended(struct child *child, int *status)
+{
+	siginfo_t ended = {0};
+
+	if (waitid(P_PID, (id_t)child->pid, &ended,
+		    WEXITED | WNOHANG | WNOWAIT) != 0 ||
+		ended.si_pid == 0)
+		return false;
+	child_kill(child); /* until waitpid, no other process gets this id */
+	waitpid(child->pid, status, 0);
+	close_pipes(child);
+	return true;
+}
+
+void child_kill(const struct child *child)
+{
+	kill(-child->pid, SIGKILL);
+}
+
+void child_end(struct child *child, int timeout_ms)
+{
+	struct pollfd ended = {
+		.fd = pidfd_open(child->pid, 0), .events = POLLIN};
+
+	close(child->input);
+	child->input = -1;
+	(void)!poll(&ended, 1, timeout_ms);
+	close(ended.fd);
+	child_kill(child);
+	waitpid(child->pid, NULL, 0);
+	close_pipes(child);
+}

@@ -1,0 +1,33 @@
+/* controller/drivers/program/child.h -- a program that runs beside this one,
+ * and communicates over its standard input and output.
+ *
+ * It does not outlive this process. Its standard error is that of this process.
+ */
+#ifndef PERCH_CONTROLLER_DRIVERS_PROGRAM_CHILD_H
+#define PERCH_CONTROLLER_DRIVERS_PROGRAM_CHILD_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+struct child {
+	pid_t pid;         /* 0: it does not run */
+	int input, output; /* our ends of its pipes, which never block */
+	int tie;           /* see child.c */
+};
+
+/* Start the program of a command such as "node pads.js". The command is split
+ * at its spaces; no shell interprets it. Return 0 or an errno. */
+int child_start(struct child *child, const char *command);
+/* Return what is wrong if the command names a script whose first line has bytes
+ * of Windows, or NULL. Linux finds no interpreter for such a script. */
+const char *child_windows_fault(const char *command);
+/* Return true, and its status as in wait(2), if the program has ended. Then
+ * kill all that it has started. */
+bool child_has_ended(struct child *child, int *status);
+/* Kill the program and all that it has started. */
+void child_kill(const struct child *child);
+/* Close the program's input, which asks it to end. Kill it if it still runs
+ * after timeout_ms. */
+void child_end(struct child *child, int timeout_ms);
+
+#endif

@@ -1,0 +1,389 @@
+/* controller/drivers/sim/driver.c -- the pad driver `sim`: simulated pads and
+ * drones.
+ *
+ * The simulated world is one file, which the controllers of all ports share.
+ * Each poll locks the file and advances the world to the present. If the file
+ * cannot be read, or its content is invalid, the pads are reported as unknown,
+ * like those of a silent device.
+ */
+#include "controller/driver.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/inotify.h>
+#include <unistd.h>
+
+#include "world.h"
+
+static const char magic[16] = "perch-world 1\n";
+
+/* Content of the file with the simulated world. */
+struct world_image {
+	char magic[16];
+	struct world world;
+};
+
+struct sim {
+	int fd;
+	int changes_fd; /* readable after a write to the file; -1: none */
+	time_ms now;
+	size_t pad_count;
+	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
+	struct pad_state states[PERCH_PADS_MAX];
+	struct world_image image, old_image;
+};
+
+static const struct setting settings[] = {
+	{"sim-world", "FILE",
+		"sim: file of the simulated world, which all controllers "
+		"share; created if it does not exist"},
+	{"sim-speed", "N",
+		"sim: speed of a new world, 1 to 1000 times real time "
+		"(default: 20)",
+		"20"},
+	{"sim-seed", "N",
+		"sim: seed of the random faults of a new world (default: 1)",
+		"1"},
+	{"sim-faults", "LIST",
+		"sim: random faults of a new world, per 1000 movements, like "
+		"goaround=100,lost=5,overstay=20 (default: none)"},
+	{0},
+};
+
+/* ---- the file with the world ---- */
+
+static bool needs_a_pad(const struct drone *drone)
+{
+	return drone->phase == DRONE_ROLLING || drone->phase == DRONE_PARKED ||
+	       drone->phase == DRONE_STARTING ||
+	       drone->phase == DRONE_LANDING || drone->phase == DRONE_LANDED ||
+	       drone->phase == DRONE_LEAVING;
+}
+
+static bool is_sane(const struct world_image *image)
+{
+	const struct world *world = &image->world;
+
+	if (memcmp(image->magic, magic, sizeof(magic)) != 0 ||
+		world->pad_count > WORLD_PADS_MAX ||
+		world->drone_count > WORLD_DRONES_MAX || world->speed == 0)
+		return false;
+	for (uint32_t i = 0; i < world->pad_count; i++) {
+		const struct world_pad *pad = &world->pads[i];
+
+		if (memchr(pad->port, 0, sizeof(pad->port)) == NULL ||
+			memchr(pad->name, 0, sizeof(pad->name)) == NULL ||
+			memchr(pad->cleared, 0, sizeof(pad->cleared)) == NULL)
+			return false;
+	}
+	for (uint32_t i = 0; i < world->drone_count; i++) {
+		const struct drone *drone = &world->drones[i];
+
+		if (memchr(drone->name, 0, sizeof(drone->name)) == NULL ||
+			memchr(drone->port, 0, sizeof(drone->port)) == NULL ||
+			drone->phase > DRONE_LEAVING || drone->pad < -1 ||
+			drone->pad >= (int32_t)world->pad_count ||
+			(drone->pad < 0 && needs_a_pad(drone)))
+			return false;
+	}
+	return true;
+}
+
+/* Lock and read the world's file. On an error, unlock it and return false. */
+static bool lock_world(struct sim *sim)
+{
+	if (flock(sim->fd, LOCK_EX) != 0)
+		return false;
+	if (pread(sim->fd, &sim->image, sizeof(sim->image), 0) ==
+			(ssize_t)sizeof(sim->image) &&
+		is_sane(&sim->image)) {
+		sim->old_image = sim->image;
+		return true;
+	}
+	flock(sim->fd, LOCK_UN);
+	return false;
+}
+
+/* Write the world's file if the world has changed, and unlock it. */
+static bool unlock_world(struct sim *sim)
+{
+	bool good =
+		memcmp(&sim->old_image, &sim->image, sizeof(sim->image)) == 0 ||
+		pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) ==
+			(ssize_t)sizeof(sim->image);
+
+	flock(sim->fd, LOCK_UN);
+	return good;
+}
+
+/* Read the setting sim-faults, a list such as "goaround=100,lost=5". */
+static void read_faults(const struct driver_setup *setup, struct world *world)
+{
+	const char *at = options_text(setup->options, "sim-faults");
+
+	while (at != NULL && *at != '\0') {
+		char name[16] = "";
+		unsigned permille = 0;
+		int size = 0;
+		enum fault fault;
+
+		sscanf(at, "%15[^=]=%4u%n", name, &permille, &size);
+		fault = fault_find(name);
+		if (size == 0 || (at[size] != ',' && at[size] != '\0') ||
+			fault == FAULTS || permille > 1000)
+			driver_refuse(setup, "sim-faults", at,
+				"say fault=permille, like goaround=100; the "
+				"faults are lost, goaround, stuck, overstay "
+				"and intruder");
+		world->permille[fault] = permille;
+		at += size + (at[size] == ',');
+	}
+}
+
+/* If the world's file is empty, write a new world to it while it is locked. */
+static void begin_world(struct sim *sim, const struct driver_setup *setup)
+{
+	uint64_t speed =
+		options_number(setup->options, "sim-speed", 1, WORLD_SPEED_MAX);
+	uint64_t seed =
+		options_number(setup->options, "sim-seed", 1, INT64_MAX);
+
+	if (flock(sim->fd, LOCK_EX) == 0 && lseek(sim->fd, 0, SEEK_END) == 0) {
+		memcpy(&sim->image, magic, sizeof(magic)); /* sets .magic */
+		world_start(&sim->image.world, seed, (unsigned)speed);
+		read_faults(setup, &sim->image.world);
+		if (pwrite(sim->fd, &sim->image, sizeof(sim->image), 0) !=
+			(ssize_t)sizeof(sim->image))
+			options_refuse(
+				setup->options, "sim-world", strerror(errno));
+	}
+	flock(sim->fd, LOCK_UN);
+}
+
+static bool find_pads(struct sim *sim, const struct driver_setup *setup)
+{
+	if (!lock_world(sim))
+		return false;
+	sim->pad_count = setup->pad_count;
+	for (size_t i = 0; i < setup->pad_count; i++) {
+		sim->pads[i] = world_pad(
+			&sim->image.world, setup->port, setup->pads[i]);
+		if (sim->pads[i] < 0) {
+			flock(sim->fd, LOCK_UN);
+			return false;
+		}
+	}
+	return unlock_world(sim);
+}
+
+static int watch_file(const char *path)
+{
+	int fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	if (fd < 0 || inotify_add_watch(fd, path, IN_MODIFY) >= 0)
+		return fd;
+	close(fd);
+	return -1;
+}
+
+static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct sim *sim = self;
+	const char *path = options_text(setup->options, "sim-world");
+
+	sim->now = now;
+	if (path == NULL || path[0] == '\0')
+		options_refuse(setup->options, "sim-world",
+			"name the file of the simulated world");
+	sim->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (sim->fd < 0)
+		driver_refuse(setup, "sim-world", path, strerror(errno));
+	sim->changes_fd = watch_file(path);
+	begin_world(sim, setup);
+	if (!find_pads(sim, setup))
+		driver_refuse(setup, "sim-world", path,
+			"not a world of this release, or with too many pads; "
+			"remove it");
+}
+
+static void sim_end(void *self)
+{
+	struct sim *sim = self;
+	close(sim->fd);
+	if (sim->changes_fd >= 0)
+		close(sim->changes_fd);
+}
+
+/* ---- functions of the driver ---- */
+
+/* Return the place in the file that has the end of a storm at this pad. It is
+ * after the world. */
+static off_t storm_place(const struct sim *sim, size_t pad)
+{
+	return (off_t)(sizeof(sim->image) +
+		       (size_t)sim->pads[pad] * sizeof(time_ms));
+}
+
+static void measure_weather(struct sim *sim, size_t pad)
+{
+	static const double calm[WEATHER_KINDS] = {3, 5, 0, 10000};
+	static const double storm[WEATHER_KINDS] = {15, 22, 0, 10000};
+	time_ms until;
+	bool is_storm =
+		pread(sim->fd, &until, sizeof(until), storm_place(sim, pad)) ==
+			(ssize_t)sizeof(until) &&
+		sim->now < until;
+	for (size_t i = 0; i < WEATHER_KINDS; i++)
+		sim->states[pad].weather[i] = (struct weather_reading){
+			is_storm ? storm[i] : calm[i], sim->now};
+}
+
+static enum err begin_storm(struct sim *sim, size_t pad, time_ms until)
+{
+	return pwrite(sim->fd, &until, sizeof(until), storm_place(sim, pad)) ==
+			       (ssize_t)sizeof(until)
+		       ? ERR_OK
+		       : ERR_UNREACHABLE;
+}
+
+static void sim_poll(void *self, time_ms now)
+{
+	struct sim *sim = self;
+	struct inotify_event change;
+	while (read(sim->changes_fd, &change, sizeof(change)) > 0)
+		continue;
+	bool good = lock_world(sim);
+
+	sim->now = now;
+	if (good) {
+		world_step(&sim->image.world, now);
+		for (size_t i = 0; i < sim->pad_count; i++) {
+			world_pad_state(&sim->image.world, sim->pads[i], now,
+				&sim->states[i]);
+			if (sim->states[i].is != PAD_UNKNOWN)
+				measure_weather(sim, i);
+		}
+		good = unlock_world(sim);
+	}
+	for (size_t i = 0; !good && i < sim->pad_count; i++)
+		sim->states[i].is = PAD_UNKNOWN;
+}
+
+/* Only a write to the file changes a pad on which no drone moves. */
+static time_ms sim_rest(const void *self, int *fd)
+{
+	const struct sim *sim = self;
+	const struct world *world = &sim->image.world;
+	for (size_t i = 0; i < sim->pad_count; i++) {
+		for (uint32_t j = 0; j < world->drone_count; j++) {
+			const struct drone *drone = &world->drones[j];
+			if (drone->pad == sim->pads[i] && needs_a_pad(drone) &&
+				drone->phase != DRONE_PARKED)
+				return 0;
+		}
+	}
+	*fd = sim->changes_fd;
+	return *fd < 0 ? 0 : INT64_MAX;
+}
+
+static void sim_pad_state(const void *self, size_t pad, struct pad_state *out)
+{
+	*out = ((const struct sim *)self)->states[pad];
+}
+
+/* Lock the world before a pad's device gets an order. Return false if the
+ * device is silent: then it does not receive orders, either. */
+static bool lock_reachable(struct sim *sim, size_t pad)
+{
+	struct pad_state state;
+
+	if (!lock_world(sim))
+		return false;
+	world_pad_state(&sim->image.world, sim->pads[pad], sim->now, &state);
+	if (state.is != PAD_UNKNOWN)
+		return true;
+	flock(sim->fd, LOCK_UN);
+	return false;
+}
+
+static enum err sim_prepare(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct sim *sim = self;
+	enum err err;
+
+	if (!lock_reachable(sim, pad))
+		return ERR_UNREACHABLE;
+	err = world_prepare(
+		&sim->image.world, sim->pads[pad], movement, sim->now);
+	return unlock_world(sim) ? err : ERR_UNREACHABLE;
+}
+
+static enum err sim_clear(
+	void *self, size_t pad, const struct movement *movement)
+{
+	struct sim *sim = self;
+
+	if (!lock_reachable(sim, pad))
+		return ERR_UNREACHABLE;
+	world_clear(&sim->image.world, sim->pads[pad], movement);
+	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
+}
+
+static enum err sim_abort(void *self, size_t pad)
+{
+	struct sim *sim = self;
+
+	if (!lock_reachable(sim, pad))
+		return ERR_UNREACHABLE;
+	world_abort(&sim->image.world, sim->pads[pad], sim->now);
+	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
+}
+
+static enum err sim_close(void *self, size_t pad)
+{
+	struct sim *sim = self;
+
+	if (!lock_reachable(sim, pad))
+		return ERR_UNREACHABLE;
+	world_close(&sim->image.world, sim->pads[pad], sim->now);
+	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
+}
+
+/* Cause a fault, also when the pad's device is silent. */
+static enum err sim_fault(
+	void *self, size_t pad, const char *name, time_ms how_long)
+{
+	struct sim *sim = self;
+	enum fault fault = fault_find(name);
+	if (strcmp(name, "wind") == 0)
+		return begin_storm(sim, pad, sim->now + how_long);
+	if (fault == FAULTS)
+		return ERR_NOT_FOUND;
+	if (!lock_world(sim))
+		return ERR_UNREACHABLE;
+	world_step(&sim->image.world, sim->now);
+	world_fault(
+		&sim->image.world, sim->pads[pad], fault, sim->now, how_long);
+	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
+}
+
+const struct driver driver_sim = {
+	.name = "sim",
+	.size = sizeof(struct sim),
+	.settings = settings,
+	.open = sim_open,
+	.end = sim_end,
+	.poll = sim_poll,
+	.rest = sim_rest,
+	.pad_state = sim_pad_state,
+	.prepare = sim_prepare,
+	.clear_departure = sim_clear,
+	.clear_arrival = sim_clear,
+	.abort = sim_abort,
+	.close = sim_close,
+	.fault = sim_fault,
+};

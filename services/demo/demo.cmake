@@ -1,0 +1,18 @@
+# Build the programs that run/cluster.sh starts around a network, in place of
+# real links, docks and operators.
+set(demo ${CMAKE_CURRENT_LIST_DIR})
+
+add_executable(perch-relay ${demo}/relay.c)
+
+add_executable(perch-traffic ${demo}/traffic.c)
+target_link_libraries(perch-traffic perch_client perch_service)
+
+# Unit tests use the library with a broker in memory.
+add_library(perch_ports STATIC ${demo}/ports/ports.c ${demo}/ports/dock.c
+	${demo}/ports/port.c)
+target_include_directories(perch_ports PUBLIC ${CMAKE_SOURCE_DIR}/services)
+target_link_libraries(perch_ports PUBLIC perch_mqtt)
+add_executable(perch-ports ${demo}/ports/main.c)
+target_link_libraries(perch-ports perch_ports)
+
+add_dependencies(programs perch-relay perch-traffic perch-ports)

@@ -1,0 +1,402 @@
+/* node/doctor/nodes.c -- asks all nodes for their status, and compares them. */
+#include "doctor_state.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clock/clock.h"
+#include "ledger/block.h"
+#include "monitor/ahead.h"
+#include "monitor/crowd.h"
+
+enum {
+	ANSWER_MS = 5000,   /* longest wait for the nodes' answers */
+	MEMBERS_MS = 1000,  /* longest wait for the current list of members */
+	BEHIND_BLOCKS = 20, /* blocks by which a healthy node may lag behind */
+	FOLLOWER = 0,       /* roles in a status: request.cddl */
+	CANDIDATE = 1,
+	LEADER = 2,
+};
+
+bool doctor_is_self(
+	const struct diagnosis *diagnosis, const struct perch_key *key)
+{
+	return memcmp(key, &diagnosis->self.key, sizeof(*key)) == 0;
+}
+
+const struct perch_node_status *doctor_answer(
+	const struct diagnosis *diagnosis, const struct perch_key *key)
+{
+	const struct perch_network *network = diagnosis->network;
+	for (size_t i = 0; i < network->node_count; i++) {
+		if (memcmp(&network->nodes[i].key, key, sizeof(*key)) == 0 &&
+			diagnosis->answered[i])
+			return &diagnosis->answers[i];
+	}
+	return NULL;
+}
+
+bool doctor_recovers(const struct perch_node_status *status)
+{
+	bool recovers = false;
+	for (size_t i = 0; i < status->chains_count; i++)
+		recovers |= perch_status_number(
+				    &status->chains[i], "recovering") != 0;
+	return recovers;
+}
+
+static void take_answer(
+	struct diagnosis *diagnosis, const struct perch_event *event)
+{
+	if (event->type != PERCH_EVENT_STATUS || event->node < 0)
+		return;
+	diagnosis->answers[event->node] = *event->status;
+	diagnosis->clock_ahead[event->node] =
+		clock_wall() - event->status->time;
+	diagnosis->answered[event->node] = true;
+}
+
+/* Count the nodes that may still answer. */
+static size_t count_open(const struct diagnosis *diagnosis)
+{
+	struct perch_node_info info;
+	size_t open = 0;
+	for (size_t i = 0; perch_node_at(diagnosis->client, (int)i, &info); i++)
+		open += !diagnosis->answered[i] && diagnosis->errors[i] == 0 &&
+			info.link != PERCH_DOWN;
+	return open;
+}
+
+static void query_nodes(struct diagnosis *diagnosis)
+{
+	const struct perch_network *network = diagnosis->network;
+	struct perch_event event;
+	uint64_t request;
+
+	for (size_t i = 0; i < network->node_count; i++)
+		diagnosis->errors[i] =
+			doctor_connect(network->nodes[i].request);
+
+	time_ms until = clock_monotonic() + ANSWER_MS, now;
+	memset(diagnosis->answered, 0, sizeof(diagnosis->answered));
+	for (size_t i = 0;
+		perch_ask_status(diagnosis->client, i, &request) == PERCH_OK;
+		i++)
+		continue;
+
+	while (count_open(diagnosis) > 0 && (now = clock_monotonic()) < until) {
+		perch_next(diagnosis->client, &event, until - now);
+		take_answer(diagnosis, &event);
+	}
+}
+
+/* Wait until the client has the current list of members. */
+static void wait_for_members(struct diagnosis *diagnosis)
+{
+	time_ms until = clock_monotonic() + MEMBERS_MS, now;
+	struct perch_event event;
+	while (!diagnosis->network->settled &&
+		(now = clock_monotonic()) < until)
+		perch_next(diagnosis->client, &event, until - now);
+}
+
+static int compare_times(const void *one, const void *other)
+{
+	time_ms a = *(const time_ms *)one, b = *(const time_ms *)other;
+	return (a > b) - (a < b);
+}
+
+static void check_clock(struct diagnosis *diagnosis, size_t self)
+{
+	time_ms ahead[PERCH_NODES_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
+		if (diagnosis->answered[i] && i != self)
+			ahead[count++] = diagnosis->clock_ahead[i];
+	}
+	if (count == 0)
+		return;
+
+	qsort(ahead, count, sizeof(ahead[0]), compare_times);
+	time_ms median = ahead[count / 2];
+	if (llabs(median) > diagnosis->config->skew_ms)
+		doctor_fault(diagnosis,
+			"the clock of this machine is %lld s %s those of the "
+			"other nodes. Synchronise it: timedatectl",
+			llabs(median) / 1000,
+			median > 0 ? "ahead of" : "behind");
+	else
+		doctor_good("the clock agrees with those of the other nodes");
+}
+
+/* Check that the ledger's time is not far ahead of this machine's clock. */
+static void check_time(struct diagnosis *diagnosis)
+{
+	int64_t times[PERCH_NODES_MAX], ahead;
+	char text[AHEAD_TEXT_SIZE];
+	size_t count = 0;
+	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
+		const struct perch_node_status *answer = &diagnosis->answers[i];
+		if (diagnosis->answered[i] && answer->chains_count > 0)
+			times[count++] = answer->chains[0].time;
+	}
+	ahead = ledger_ahead(times, count, clock_wall());
+	if (ahead > 0)
+		doctor_fault(diagnosis, "%s", ahead_text(text, ahead));
+}
+
+/* Check that the ledger's list of executed transactions does not fill. */
+static void check_crowd(struct diagnosis *diagnosis)
+{
+	char text[CROWD_TEXT_SIZE];
+	uint64_t most = 0;
+	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
+		const struct perch_node_status *answer = &diagnosis->answers[i];
+		if (!diagnosis->answered[i] || answer->chains_count == 0)
+			continue;
+		uint64_t percent =
+			perch_status_number(answer->chains, "kept_percent");
+		most = percent > most ? percent : most;
+	}
+	if (is_crowded(most))
+		doctor_fault(diagnosis, "%s", crowd_text(text, (unsigned)most));
+}
+
+/* Compare a chain of this node with the same chain of the other nodes. */
+static void check_chain(struct diagnosis *diagnosis, size_t self,
+	const struct perch_chain_status *own)
+{
+	uint64_t best = 0, next = perch_status_number(own, "rules_next");
+
+	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
+		const struct perch_node_status *other = &diagnosis->answers[i];
+		for (size_t j = 0; diagnosis->answered[i] && i != self &&
+				   j < other->chains_count;
+			j++) {
+			if (other->chains[j].chain == own->chain &&
+				block_is_possible(other->chains[j].final_height,
+					clock_wall()) &&
+				other->chains[j].final_height > best)
+				best = other->chains[j].final_height;
+		}
+	}
+
+	if (next > perch_status_number(own, "rules_known"))
+		doctor_fault(diagnosis,
+			"from block %llu on the ledger follows rules that this "
+			"release does not know. Install a newer release before",
+			(unsigned long long)perch_status_number(
+				own, "rules_from"));
+
+	if (perch_status_number(own, "contradiction") != 0)
+		doctor_fault(diagnosis,
+			"this node has stopped taking part: two final blocks "
+			"contradict each other at height %llu. Its log says "
+			"how to find out who is right",
+			(unsigned long long)perch_status_number(
+				own, "contradiction"));
+	else if (own->final_height + BEHIND_BLOCKS < best)
+		doctor_fault(diagnosis,
+			"the last final block of this node is %llu, that of "
+			"the others %llu. It copies them; if the number "
+			"stays, read its log",
+			(unsigned long long)own->final_height,
+			(unsigned long long)best);
+	else
+		doctor_good("the last final block of this node is %llu",
+			(unsigned long long)own->final_height);
+}
+
+static void check_self(struct diagnosis *diagnosis, size_t self)
+{
+	char hex[2 * KEY_SIZE + 1];
+	if (self == diagnosis->network->node_count) {
+		doctor_fault(diagnosis,
+			"the ledger has no node with this key. Ask the "
+			"authority to add it: perch-wallet set-node --node-key "
+			"%s",
+			perch_hex(hex, &diagnosis->self.key, KEY_SIZE));
+		return;
+	}
+	for (size_t i = 0; i < diagnosis->answers[self].chains_count; i++)
+		check_chain(
+			diagnosis, self, &diagnosis->answers[self].chains[i]);
+}
+
+static void check_others(struct diagnosis *diagnosis, size_t self)
+{
+	for (size_t i = 0; i < diagnosis->network->node_count; i++) {
+		struct perch_node_info info;
+		if (i == self ||
+			!perch_node_at(diagnosis->client, (int)i, &info))
+			continue;
+
+		if (diagnosis->answered[i]) {
+			doctor_good("%s answers at %s%s", info.node.name,
+				info.node.request,
+				doctor_recovers(&diagnosis->answers[i])
+					? ", and recovers what its disk has "
+					  "lost"
+					: "");
+			continue;
+		}
+
+		int error = diagnosis->errors[i];
+		doctor_fault(diagnosis, "%s does not answer at %s: %s",
+			info.node.name, info.node.request,
+			error != 0 ? doctor_connect_text(error)
+			: info.why[0] != '\0'
+				? info.why
+				: "it is connected, but overloaded or stopped");
+	}
+}
+
+/* ---- check that the voters can make blocks ---- */
+
+/* The voters, each counted as often as its weight says. */
+struct votes {
+	size_t down, recovering, others;
+	bool has_blocks; /* a voter has a final block */
+};
+
+static struct votes count_votes(const struct diagnosis *diagnosis)
+{
+	const struct perch_network *network = diagnosis->network;
+	struct votes votes = {0};
+
+	for (size_t i = 0; i < network->signer_count; i++) {
+		const struct perch_node_status *status =
+			doctor_answer(diagnosis, &network->signers[i]);
+		unsigned weight = network->weights[i];
+		if (status == NULL)
+			votes.down += weight;
+		else if (doctor_recovers(status))
+			votes.recovering += weight;
+		else
+			votes.others += weight;
+
+		for (size_t j = 0; status != NULL && j < status->chains_count;
+			j++)
+			votes.has_blocks |= status->chains[j].final_height > 0;
+	}
+	return votes;
+}
+
+/* Check whether nodes that have lost their votes can get them back. That needs
+ * a quorum of other voters. */
+static void check_recovery(struct diagnosis *diagnosis, size_t self)
+{
+	struct votes votes = count_votes(diagnosis);
+
+	if (votes.recovering > 0 && votes.down == 0 &&
+		votes.others < diagnosis->network->signers_needed)
+		doctor_fault(diagnosis,
+			votes.has_blocks
+				? "%zu of %zu votes are lost with the disks of "
+				  "their nodes, or the nodes got a copy of a "
+				  "disk. Nothing becomes final. Stop all "
+				  "nodes, give each a copy of the directory "
+				  "with the highest block, and run perch-node "
+				  "adopt for each before you start it"
+				: "%zu of %zu votes are missing, because their "
+				  "nodes were started without perch-node init. "
+				  "No node has a block. If the network is new, "
+				  "stop all nodes, delete their data "
+				  "directories, run perch-node init for each, "
+				  "and start them; else restore a backup",
+			votes.recovering, votes.recovering + votes.others);
+	else if (diagnosis->runs && doctor_recovers(&diagnosis->answers[self]))
+		doctor_fault(diagnosis,
+			"this node recovers what its disk has lost. It votes "
+			"when the others have made its return final%s",
+			votes.down > 0 ? ". Start those that are down" : "");
+}
+
+/* Report that the voters are too far apart for their setting `election`. */
+static void check_distance(struct diagnosis *diagnosis)
+{
+	uint64_t needed = 0;
+
+	for (size_t i = 0; i < diagnosis->network->node_count; i++) {
+		const struct perch_node_status *answer = &diagnosis->answers[i];
+		if (!diagnosis->answered[i] || answer->chains_count == 0)
+			continue;
+		uint64_t number =
+			perch_status_number(answer->chains, "election_needed");
+		needed = number > needed ? number : needed;
+	}
+
+	if (needed > 0)
+		doctor_fault(diagnosis,
+			"the voters are far apart, so elections do not end, or "
+			"begin again and again. Set election = %llu on all "
+			"nodes",
+			(unsigned long long)needed);
+}
+
+void doctor_check_leader(struct diagnosis *diagnosis)
+{
+	check_distance(diagnosis);
+	bool leads = false, elects = false;
+	for (size_t i = 0; i < diagnosis->network->node_count; i++) {
+		unsigned role = diagnosis->answers[i].role;
+		leads |= diagnosis->answered[i] && role == LEADER;
+		elects |= diagnosis->answered[i] &&
+			  (role == FOLLOWER || role == CANDIDATE);
+	}
+	if (diagnosis->faults == 0 && elects && !leads)
+		doctor_fault(diagnosis,
+			"no node leads now, so nothing becomes final. If that "
+			"stays so, run perch-node doctor on the other "
+			"machines, "
+			"too");
+}
+
+/* ---- all checks ---- */
+
+bool doctor_open_client(struct diagnosis *diagnosis, char why[PERCH_WHY_MAX])
+{
+	static struct perch_network network;
+	struct perch_config config = {
+		.network = &network,
+		/* An Ed25519 secret key begins with its seed (libsodium). */
+		.seed = diagnosis->self.secret,
+		.chain = diagnosis->config->chains[0],
+		.links_max = PERCH_NODES_MAX,
+	};
+
+	if (perch_genesis_read(diagnosis->config->genesis, &network, why) !=
+			PERCH_OK ||
+		perch_open(&diagnosis->client, &config, why) != PERCH_OK)
+		return false;
+	diagnosis->network = perch_network_of(diagnosis->client);
+	return true;
+}
+
+size_t doctor_ask_nodes(struct diagnosis *diagnosis)
+{
+	const struct perch_network *network = diagnosis->network;
+	uint64_t changed;
+	size_t self = 0;
+	do { /* repeat if the members have changed */
+		changed = network->changed;
+		query_nodes(diagnosis);
+		wait_for_members(diagnosis);
+	} while (network->changed != changed);
+	while (self < network->node_count &&
+		!doctor_is_self(diagnosis, &network->nodes[self].key))
+		self++;
+	return self;
+}
+
+void doctor_check_nodes(struct diagnosis *diagnosis, size_t self)
+{
+	check_others(diagnosis, self);
+	check_self(diagnosis, self);
+	check_recovery(diagnosis, self);
+	check_clock(diagnosis, self);
+	check_time(diagnosis);
+	check_crowd(diagnosis);
+}

@@ -1,0 +1,94 @@
+/* node/io/contradiction.c -- stop when two histories are final.
+ *
+ * This cannot happen while the network's rules hold. Either a disk was restored
+ * to an older state and nobody noticed, or more members lie than the network
+ * tolerates. The node writes both certificates to a file and stops taking part.
+ * It still answers queries about the past, until people have decided which
+ * history is right.
+ */
+#include "io_state.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "service/log.h"
+#include "store/directory.h"
+
+enum { PATH_SIZE = 4200 };
+
+static void path_of(const struct io *io, char out[PATH_SIZE])
+{
+	snprintf(out, PATH_SIZE, "%s/contradiction", io->config.directory);
+}
+
+static void stop(struct io *io, uint64_t height)
+{
+	char path[PATH_SIZE];
+	path_of(io, path);
+	io->contradiction = height;
+	io->core.halted = true;
+	log_error("node",
+		"stops taking part: two blocks contradict each other at height "
+		"%llu. This node signed one, and a quorum signed the other "
+		"one. %s has both. Stop all nodes and find out whose disk or "
+		"key did that. Then decide which nodes are right, and delete "
+		"this file there. If they are a quorum, move the data "
+		"directory of each other node away: it recovers when all are "
+		"started. If not, replace it by a copy of a right one, and say "
+		"perch-node adopt for the copy",
+		(unsigned long long)height, path);
+}
+
+static void put_hex(FILE *file, const char *name, struct view bytes)
+{
+	fprintf(file, "%s = ", name);
+	for (size_t i = 0; i < bytes.size; i++)
+		fprintf(file, "%02x", bytes.data[i]);
+	fprintf(file, "\n");
+}
+
+void io_on_contradiction(struct io *io, const struct output *output)
+{
+	uint8_t own[CERTIFICATE_BYTES_MAX];
+	char path[PATH_SIZE];
+	size_t size;
+
+	path_of(io, path);
+	FILE *file = fopen(path, "we");
+	if (file != NULL) {
+		fprintf(file, "height = %llu\n",
+			(unsigned long long)output->height);
+		put_hex(file, "other-certificate", output->bytes);
+		if (index_find_proof(io->index, INDEX_CERTIFICATE,
+			    output->height, own, &size, sizeof(own)))
+			put_hex(file, "own-certificate", view_of(own, size));
+	}
+
+	if (file == NULL || fflush(file) != 0 || fsync(fileno(file)) != 0 ||
+		!sync_parent_directory(path))
+		log_error("node", "%s cannot be written", path);
+	if (file != NULL)
+		fclose(file);
+
+	stop(io, output->height);
+}
+
+void io_restore_halt(struct io *io)
+{
+	static const char begin[] = "height = ";
+	char path[PATH_SIZE], line[40] = "";
+	uint64_t height = 0;
+	path_of(io, path);
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return;
+	if (fgets(line, sizeof(line), file) != NULL &&
+		strncmp(line, begin, strlen(begin)) == 0)
+		height = strtoull(line + strlen(begin), NULL, 10);
+	fclose(file);
+	/* The file exists only after a contradiction, so stop the node even if
+	 * its height is unreadable. */
+	stop(io, height == 0 ? 1 : height);
+}

@@ -1,0 +1,91 @@
+/* node/io/index.c -- gives the indexer its work (indexer.h). */
+#include "io_state.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "clock/clock.h"
+
+/* Wait until the indexer has room for a job. Keep its finished jobs for later:
+ * handling one may give the core an event, while its outputs are carried out.
+ * Only a job that wrote a block needs no handling. */
+static void wait_for_indexer(struct io *io)
+{
+	while (worker_load(io->index_worker) > WORKER_JOBS_MAX / 2) {
+		struct index_job *job = worker_take_wait(io->index_worker);
+		struct index_job **end = &io->indexed_jobs;
+		if (job->command == INDEX_BLOCK) {
+			free(job);
+			continue;
+		}
+		while (*end != NULL)
+			end = &(*end)->next;
+		*end = job;
+	}
+}
+
+void io_index(struct io *io, struct index_job *job)
+{
+	time_ms commit_at = clock_monotonic() + INDEX_COMMIT_MS;
+	if (index_job_is_urgent(job)) {
+		worker_give(io->index_worker, job);
+		io->index_commit_at = INT64_MAX; /* all is committed now */
+	} else {
+		worker_add(io->index_worker, job);
+		if (commit_at < io->index_commit_at)
+			io->index_commit_at = commit_at;
+	}
+}
+
+static void index_block(struct io *io, uint64_t height, struct view bytes,
+	const struct hash *hash)
+{
+	wait_for_indexer(io);
+	struct index_job *job = index_job_new(INDEX_BLOCK, height, bytes);
+	job->hash = *hash;
+	io_index(io, job);
+}
+
+/* Read the blocks up to height that the index lacks from the log, and pass them
+ * to the indexer. After a restart, many blocks become final at once. */
+static void index_from_log(struct io *io, uint64_t height)
+{
+	if (io->handled_final >= height)
+		return;
+
+	uint8_t *bytes = malloc(BLOCK_BYTES_MAX);
+	CHECK(bytes != NULL);
+
+	uint64_t applied = index_applied(io->index);
+	for (uint64_t h = io->handled_final + 1; h <= height; h++) {
+		size_t size;
+		struct block_ref block;
+		if (h <= applied || io_block(io, h, bytes, &size) != ERR_OK)
+			continue;
+		enum err err = block_open(&block, view_of(bytes, size),
+			&io->config.genesis->network);
+		CHECK(err == ERR_OK);
+		index_block(io, h, block.bytes, &block.hash);
+	}
+
+	free(bytes);
+}
+
+void io_finalise(struct io *io, const struct output *output)
+{
+	/* The replica has no bytes of an old block: they are only in the
+	 * log. */
+	bool is_old = output->block.bytes.size == 0;
+	index_from_log(io, is_old ? output->height : output->height - 1);
+	if (!is_old)
+		index_block(io, output->height, output->block.bytes,
+			&output->block.hash);
+	io->handled_final = output->height;
+}
+
+void io_keep_received(struct io *io, struct view tx, uint64_t token)
+{
+	struct index_job *job = index_job_new(INDEX_RECEIVED, 0, tx);
+	job->token = token;
+	io_index(io, job);
+}

@@ -1,0 +1,178 @@
+/* node/io/indexer.c -- write jobs to the index, and commit it. */
+#include "indexer.h"
+
+#include <malloc.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "gen/ledger.h"
+#include "store/block_log.h"
+
+struct index_job *index_job_new(
+	enum index_kind command, uint64_t height, struct view bytes)
+{
+	struct index_job *job = malloc(sizeof(*job) + bytes.size);
+	CHECK(job != NULL);
+	memset(job, 0, sizeof(*job));
+	job->command = command;
+	job->height = height;
+	job->size = bytes.size;
+	if (bytes.size > 0)
+		memcpy(job->bytes, bytes.data, bytes.size);
+	return job;
+}
+
+/* Move the end of the index's extent to the block with this header. If the
+ * index lacks blocks below the height `first`, the extent begins there. `first`
+ * is the height of this block or, after a snapshot, of the next one. */
+static void extend(struct indexer *indexer, struct view header_bytes,
+	uint64_t height, uint64_t first)
+{
+	struct index_extent *extent = &indexer->extent;
+	struct header header;
+	enum err err = header_decode(&header, header_bytes);
+	CHECK(err == ERR_OK); /* decoded before */
+	if (extent->height + 1 < first)
+		extent->since = first > height ? header.time : header.time - 1;
+	extent->height = height;
+	extent->until = header.time;
+}
+
+/* Remove the blocks that the log has deleted. The extent then begins with the
+ * first block that is left. */
+static void forget(struct indexer *indexer)
+{
+	struct index_extent *extent = &indexer->extent;
+	uint64_t base = block_log_base(indexer->log);
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block block;
+	struct header header;
+	size_t size;
+
+	if (base == indexer->deleted ||
+		block_log_read(indexer->log, base + 1, bytes, &size) !=
+			ERR_OK ||
+		block_decode(&block, view_of(bytes, size)) != ERR_OK ||
+		header_decode(&header, block.header) != ERR_OK)
+		return;
+
+	if (extent->since < header.time - 1)
+		extent->since = header.time - 1;
+	indexer->deleted = base;
+	index_forget(indexer->index, base);
+}
+
+static void put_block(struct indexer *indexer, const struct index_job *job)
+{
+	struct block block;
+
+	if (job->height <= indexer->extent.height)
+		return;
+
+	enum err err = block_decode(&block, view_of(job->bytes, job->size));
+	CHECK(err == ERR_OK); /* an executed block decodes */
+	for (size_t i = 0; i < block.txs_count; i++) {
+		struct tx_view tx;
+		err = tx_open(&tx, block.txs[i]);
+		CHECK(err == ERR_OK);
+		index_put_tx(indexer->index, &tx.body.wallet, &tx.body.id,
+			&tx.hash, job->height, (uint16_t)i);
+		index_remove_received(
+			indexer->index, &tx.body.wallet, &tx.body.id);
+	}
+
+	index_put_block(indexer->index, &job->hash, job->height);
+	extend(indexer, block.header, job->height, job->height);
+	forget(indexer);
+}
+
+static void put_received(struct indexer *indexer, const struct index_job *job)
+{
+	struct view tx = view_of(job->bytes, job->size);
+	struct key wallet;
+	struct id id;
+	tx_read_id(&wallet, &id, tx);
+	index_put_received(indexer->index, &wallet, &id, tx);
+}
+
+bool index_job_is_urgent(const struct index_job *job)
+{
+	return job->command != INDEX_BLOCK && job->command != INDEX_PEER &&
+	       job->command != INDEX_CERTIFICATE;
+}
+
+static void put(struct indexer *indexer, const struct index_job *job)
+{
+	struct view bytes = view_of(job->bytes, job->size);
+	switch (job->command) {
+	case INDEX_BLOCK:
+		put_block(indexer, job);
+		return;
+	case INDEX_SNAPSHOT:
+		index_put_snapshot(indexer->index, job->height,
+			view_of(job->header, job->header_size), &job->signature,
+			bytes);
+		if (job->height > indexer->extent.height)
+			extend(indexer, view_of(job->header, job->header_size),
+				job->height, job->height + 1);
+		return;
+	case INDEX_RECEIVED:
+		put_received(indexer, job);
+		return;
+	case INDEX_PEER:
+		if (bytes.size == 0)
+			index_remove_peer(indexer->index, &job->key);
+		else
+			index_put_peer(indexer->index, &job->key, bytes);
+		return;
+	case INDEX_SIGNED:
+	case INDEX_JUSTIFIED:
+	case INDEX_CERTIFICATE:
+	case INDEX_CHANGE:
+		index_put_proof(
+			indexer->index, job->command, job->height, bytes);
+		return;
+	case INDEX_EVIDENCE:
+		index_put_evidence(
+			indexer->index, job->height, &job->key, bytes);
+		return;
+	case INDEX_COMMIT: /* nothing to write */
+	case INDEX_META:   /* no job writes it */
+		return;
+	}
+}
+
+static void run(void *context, void *const *jobs, size_t count)
+{
+	struct indexer *indexer = context;
+	bool urgent = false, trims = false;
+	for (size_t i = 0; i < count; i++) {
+		put(indexer, jobs[i]);
+		urgent = urgent || index_job_is_urgent(jobs[i]);
+		trims = trims ||
+			((struct index_job *)jobs[i])->command == INDEX_COMMIT;
+	}
+	if (urgent)
+		indexer_commit(indexer);
+	/* A snapshot passes through the heap three times. Without this, malloc
+	 * would keep that memory for ever. */
+	if (trims)
+		malloc_trim(0);
+}
+
+void indexer_commit(struct indexer *indexer)
+{
+	index_put_extent(indexer->index, &indexer->extent);
+	index_commit(indexer->index, indexer->extent.height);
+}
+
+void indexer_start(
+	struct worker **out, struct bus *bus, struct indexer *indexer)
+{
+	/* By itself, malloc raises both limits up to the size of a snapshot.
+	 * Then it keeps that much in the heap of each thread. */
+	mallopt(M_MMAP_THRESHOLD, 1 << 20);
+	mallopt(M_TRIM_THRESHOLD, 4 << 20);
+	worker_start(out, bus, run, indexer);
+}

@@ -1,0 +1,239 @@
+/* node/io/io.c -- one round of a chain: finished jobs, messages, timers. */
+#include "io.h"
+
+#include "etcd_events.h"
+#include "verify.h"
+
+#include <stdlib.h>
+
+#include "clock/clock.h"
+#include "service/log.h"
+
+static void give_engine(struct io *io, struct event event)
+{
+	struct node_event for_engine = {.type = NODE_ENGINE, .engine = event};
+	io_step(io, &for_engine);
+}
+
+/* Process what other files have for the core. */
+static void take_later(struct io *io)
+{
+	uint8_t before[CHECKPOINT_BYTES_MAX];
+
+	for (size_t i = 0; i < io->later_count; i++)
+		give_engine(io, io->later[i]);
+	io->later_count = 0;
+
+	for (size_t i = 0; i < io->certify_count; i++) {
+		const struct checkpoint_statement *next = &io->certify[i];
+		struct node_event event = {
+			.type = NODE_CERTIFY,
+			.statement = next,
+			.bytes = io_signed_before(io, next->height, before),
+		};
+		io_step(io, &event);
+	}
+	io->certify_count = 0;
+}
+
+/* ---- finished jobs ---- */
+
+static void take_log_jobs(struct io *io)
+{
+	struct log_job *job;
+	struct node_event event = {.type = NODE_SAVED};
+	while ((job = worker_take(io->log_writer)) != NULL) {
+		if (job->kind == LOG_JOB_SAVE)
+			event.task = job->task;
+		free(job);
+	}
+	if (event.task != 0)
+		io_step(io, &event);
+}
+
+/* A snapshot is durable now. If it was fetched, it replaces this node's
+ * state. */
+static void take_snapshot(struct io *io, uint64_t height)
+{
+	const struct fetch *fetch = &io->fetch;
+	struct block_ref block;
+	io_compact(io, height);
+	take_later(io);
+	if (!io_fetch_is_done(io, height, &block))
+		return;
+	struct node_event event = {
+		.type = NODE_FETCHED,
+		.task = fetch->task,
+		.block = &block,
+		.bytes = view_of(fetch->bytes, fetch->total),
+	};
+	io_step(io, &event);
+	io_fetch_stop(io);
+}
+
+static void take_justified(struct io *io, struct view certificate)
+{
+	struct node_event event = {
+		.type = NODE_JUSTIFIED,
+		.bytes = certificate,
+	};
+	enum err err = io_step(io, &event);
+	if (err != ERR_OK)
+		log_warn("checkpoint", "the kept attestations: %s",
+			err_text(err));
+}
+
+static struct index_job *next_indexed(struct io *io)
+{
+	struct index_job *job = io->indexed_jobs;
+	if (job == NULL)
+		return worker_take(io->index_worker);
+	io->indexed_jobs = job->next;
+	return job;
+}
+
+static void take_index_jobs(struct io *io)
+{
+	struct index_job *job;
+	while ((job = next_indexed(io)) != NULL) {
+		if (job->command == INDEX_SNAPSHOT)
+			take_snapshot(io, job->height);
+		else if (job->command == INDEX_RECEIVED)
+			io->config.on_received(io->config.context, job->token);
+		else if (job->command == INDEX_JUSTIFIED)
+			take_justified(io, view_of(job->bytes, job->size));
+		free(job);
+	}
+}
+
+static void take_nonces(struct io *io)
+{
+	struct search_job found;
+	while (io->miner != NULL && miner_take(io->miner, &found)) {
+		struct node_event event = {
+			.type = NODE_MINED,
+			.task = found.task,
+			.extra = found.extra,
+			.nonce = found.nonce,
+		};
+		io_step(io, &event);
+	}
+}
+
+static void take_etcd_answer(struct io *io)
+{
+	struct etcd_result *result =
+		io->etcd == NULL ? NULL : etcd_take(io->etcd);
+	if (result == NULL)
+		return;
+
+	struct node_event event = {
+		.type = NODE_ETCD,
+		.etcd = &result->answer,
+		.blocks = result->blocks,
+		.block_count = result->block_count,
+	};
+
+	enum err err = io_step(io, &event);
+	if (err != ERR_OK)
+		log_warn("etcd", "a block in etcd is not used yet: %s",
+			err_text(err));
+	free(result);
+}
+
+/* ---- one round ---- */
+
+bool io_work(struct io *io)
+{
+	struct bus_message message;
+	struct verify_job *job;
+
+	take_log_jobs(io);
+	while ((job = verifier_take(&io->verifier)) != NULL) {
+		io_on_verified(io, job);
+		io_take_verified(io);
+	}
+	take_index_jobs(io);
+	take_nonces(io);
+	take_etcd_answer(io);
+
+	size_t taken = 0;
+	bool receives =
+		io->peer_server != NULL && !bus_is_empty(io->peer_server);
+	while (receives && taken < RECEIVE_ROUND && !io->core.halted) {
+		enum err err = bus_receive(io->peer_server, &message);
+		if (err == ERR_TIMEOUT)
+			break;
+		taken++;
+		if (err == ERR_OK)
+			io_receive(io, &message);
+	}
+
+	io_fetch_work(io);
+	if (clock_monotonic() >= io->timer_at && !io->core.halted) {
+		io->timer_at = INT64_MAX;
+		io_step(io, &(struct node_event){.type = NODE_TIMER});
+	}
+	return taken == RECEIVE_ROUND;
+}
+
+void io_flush(struct io *io)
+{
+	time_ms time = clock_monotonic();
+
+	take_later(io);
+	if (io->core.halted)
+		return;
+
+	io_verify_queued(io);
+	io_take_verified(io);
+	give_engine(io, (struct event){.type = EVENT_SUBMIT});
+	links_flush(io->links);
+	while (io->core.sign_count > 0 && !io->core.halted)
+		io_step(io, &(struct node_event){.type = NODE_SIGN});
+
+	io_peers_work(io, time);
+	io_members_work(io, time);
+	io_rules_work(io, time);
+	io_distance_work(io, time);
+	io_crowd_work(io, time);
+	io_slash_work(io, time);
+	io_space_work(io, time);
+
+	take_later(io);
+	if (time >= io->index_commit_at)
+		io_index(io, index_job_new(INDEX_COMMIT, 0, view_of(NULL, 0)));
+}
+
+/* ---- waiting ---- */
+
+size_t io_sockets(
+	const struct io *io, struct bus_socket *sockets[IO_SOCKETS_MAX])
+{
+	size_t count = 0;
+	if (io->peer_server != NULL && !io->core.halted)
+		sockets[count++] = io->peer_server;
+	if (io->fetch.socket != NULL)
+		sockets[count++] = io->fetch.socket;
+	return count;
+}
+
+time_ms io_timeout(const struct io *io)
+{
+	time_ms now = clock_monotonic();
+	time_ms at = io->timer_at;
+	if (io->core.halted)
+		return HALTED_MS;
+	if (io->later_count > 0 || io->certify_count > 0)
+		return 0;
+	if (io->index_commit_at < at)
+		at = io->index_commit_at;
+	if (node_core_due(&io->core) < at)
+		at = node_core_due(&io->core);
+	time_ms share_due = replica_share_due(io->replica);
+	if (share_due < at)
+		at = share_due;
+	if (io_fetch_at(io) < at)
+		at = io_fetch_at(io);
+	return at <= now ? 0 : at - now;
+}

@@ -1,0 +1,214 @@
+/* node/io/io_state.h -- the state of an I/O loop. The other files of the node
+ * read it, but only I/O loop*.c change it. */
+#ifndef PERCH_NODE_IO_IO_STATE_H
+#define PERCH_NODE_IO_IO_STATE_H
+
+#include "node/peers/clock_guard.h"
+#include "core/node_core.h"
+#include "node/peers/fetch.h"
+#include "gen/common.h"
+#include "indexer.h"
+#include "log_writer.h"
+#include "node/peers/members.h"
+#include "report.h"
+#include "space.h"
+#include "io.h"
+#include "service/verifier.h"
+#include "tx_queue.h"
+
+enum {
+	RECEIVE_ROUND = 256, /* maximum of messages read in one round */
+	CLOCK_CHECK_MS = 1000,
+	INDEX_COMMIT_MS = 1000, /* longest time until the index is committed */
+	HALTED_MS = 1000,       /* longest wait of a halted I/O loop */
+	INLINE_MAX = 2, /* maximum of signatures verified without a worker */
+	LATER_MAX = 8,  /* maximum of events that wait for the next round */
+};
+
+/* Buffer in which a message with attached blocks is encoded. */
+struct relay_buffer {
+	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
+	/* Space for blocks read from the log, or for headers without bodies. */
+	uint8_t room[ENGINE_ATTACH_MAX][BLOCK_BYTES_MAX];
+};
+
+/* The state that the engine has requested from a peer. task 0: none. */
+struct wanted_state {
+	uint64_t task, height;
+	struct key from;
+	uint32_t tries;
+	time_ms again_at; /* when to restart a failed download */
+};
+
+/* The members after all changes that this node can prove. */
+struct proved_members {
+	struct members current;
+	/* Result so far of the search for missing proofs (members.c). */
+	struct members rebuilt;
+	size_t peer_index; /* index of the peer to ask for proofs */
+	/* When the search continues; since when a proof is missing, or 0. */
+	time_ms step_at, missing_at;
+	bool warned;
+};
+
+struct io {
+	struct io_config config;
+	struct replica *replica; /* that of the core */
+	struct node_core core;
+	void *memory;
+	size_t memory_size;
+	struct block_log *log;
+	struct index *index;
+	struct indexer indexer;
+	struct worker *log_writer, *index_worker;
+	struct index_job *indexed_jobs; /* finished index jobs, to be handled */
+	struct verifier verifier;
+	struct verify_job *verified_jobs; /* those verified without a worker */
+	/* The result of the oldest OUTPUT_VERIFY so far. */
+	bool has_invalid;
+	struct node_event verify_result;
+	struct miner *miner;      /* NULL: this node does not mine */
+	struct etcd_client *etcd; /* NULL: the engine does not use etcd */
+	struct bus_socket *peer_server;
+	struct links *links; /* own_links, or those of the first chain */
+	struct links own_links;
+	struct io *second; /* the second chain's I/O loop, or NULL */
+	struct fetch fetch;
+	struct wanted_state wanted;
+	struct outputs outputs;
+	struct verified *verified;
+	struct relay_buffer *relay;
+	struct tx_queue *unverified;
+	size_t txs_at_verifier;
+	/* Events that other files have for the core, until the next round. */
+	size_t later_count;
+	struct event later[LATER_MAX];
+	size_t certify_count;
+	struct checkpoint_statement certify[NODE_CERTIFICATES_MAX];
+	time_ms timer_at;
+	time_ms index_commit_at; /* next commit of the index */
+	uint64_t handled_final;  /* height of the last block handled as final */
+	uint64_t snapshot_height;  /* newest durable snapshot */
+	uint64_t certified_height; /* highest block with a certificate */
+	struct space space;
+	time_ms clock_at;             /* next check of the clock */
+	enum clock_fault clock_fault; /* at the last check */
+	struct clock_guard clock_guard;
+	time_ms stuck_at; /* when to log that too few nodes can vote */
+	bool recovers;    /* at the last check, this node had to recover */
+	bool members_changed;
+	uint64_t removed_height; /* block that removed this node; 0: none */
+	struct proved_members proved;
+	struct slash slash;
+	struct reports reports;
+	uint64_t contradiction; /* height with two final blocks; 0: none */
+};
+
+/* The files call each other in one direction only: those further up here never
+ * call those further down. So an output never leads to an event at once. */
+
+/* ---- read.c ---- */
+
+/* Let the core process this event in the next round. */
+void io_later(struct io *io, struct event event);
+/* Fill in the statement that a signature of this final block covers.
+ * ERR_BEHIND: the block is not final here. ERR_NOT_FOUND: the log no longer has
+ * it. */
+MUST_CHECK enum err io_statement(
+	struct io *io, uint64_t height, struct checkpoint_statement *out);
+
+/* Return this node's stored signature at this height, or an empty view. */
+struct view io_signed_before(
+	struct io *io, uint64_t height, uint8_t bytes[CHECKPOINT_BYTES_MAX]);
+
+/* ---- index.c ---- */
+
+/* Pass a record to the indexer, which commits it within INDEX_COMMIT_MS. */
+void io_index(struct io *io, struct index_job *job);
+/* Index the blocks that an OUTPUT_FINAL makes final. */
+void io_finalise(struct io *io, const struct output *output);
+
+/* ---- rollback.c ---- */
+
+/* ERR_KEY: the directory is that of another node; `why` has the cure. */
+MUST_CHECK enum err io_check_owner(struct io *io, char why[300]);
+/* Stop this node if its ledger is from before a reset of the members. */
+void io_check_reset(struct io *io);
+/* Call this after the log is closed. If the disk was rolled back, mark the log,
+ * so that the node recovers at the next start. */
+void io_rollback_close(struct io *io);
+
+/* ---- members.c ---- */
+
+void io_members_start(struct io *io);
+void io_members_work(struct io *io, time_ms now);
+/* Store the proof of a new member change. */
+void io_keep_change(struct io *io, uint64_t height, struct view certified);
+/* Process a `change_query` (a peer needs the proof of a member change) or a
+ * `certified` message (a peer sends such a proof). */
+void io_members_receive(struct io *io, const struct peer *peer,
+	enum message_type type, struct view body);
+/* Fill in the newest list of signers that this node can prove: the one in its
+ * ledger, or the one after a proved member change that its ledger does not have
+ * yet. */
+void io_signers(const struct io *io, struct signers *out);
+
+/* ---- peers.c ---- */
+
+/* Load the members from the ledger and their saved addresses. */
+void io_peers_start(struct io *io);
+/* Follow member changes, and save the addresses that work. */
+void io_peers_work(struct io *io, time_ms now);
+/* Process a `ping`, `pong`, `peers_query` or `peers` message. */
+void io_peers_receive(struct io *io, struct peer *peer, enum message_type type,
+	struct view body);
+
+/* ---- fetch.c ---- */
+
+/* Start the download that an OUTPUT_FETCH requests. */
+void io_fetch_start(struct io *io, const struct output *output);
+void io_fetch_work(struct io *io);
+/* Return the time at which io_fetch_work must run, even if no message
+ * arrives. */
+time_ms io_fetch_at(const struct io *io);
+/* True if the snapshot of this height, which is durable now, is the downloaded
+ * one. Fill in its block. io_fetch_stop must follow. */
+bool io_fetch_is_done(
+	const struct io *io, uint64_t height, struct block_ref *block);
+void io_fetch_stop(struct io *io);
+
+/* ---- contradiction.c ---- */
+
+/* Handle an OUTPUT_CONTRADICTION: store both certificates. */
+void io_on_contradiction(struct io *io, const struct output *output);
+/* Halt if a contradiction was found before the restart. */
+void io_restore_halt(struct io *io);
+
+/* ---- mine.c ---- */
+
+void io_mine_start(struct io *io);
+/* Start or stop mining, as an OUTPUT_MINE requests. */
+void io_mine_update(struct io *io, const struct output *output);
+
+/* ---- dispatch.c ---- */
+
+/* Carry out the outputs of the core's last step, in their order. */
+void io_dispatch(struct io *io);
+
+/* ---- step.c ---- */
+
+/* Give an event to the core, and carry out the outputs. Return what
+ * node_core_step returns. */
+enum err io_step(struct io *io, const struct node_event *event);
+/* Process verified signatures, and free the job. */
+void io_on_verified(struct io *io, struct verify_job *job);
+/* Process those that were verified without a worker. */
+void io_take_verified(struct io *io);
+
+/* ---- receive.c ---- */
+
+void io_receive(struct io *io, const struct bus_message *message);
+/* Answer a member that asks for this node's signature at this height. */
+void io_on_query(struct io *io, const struct key *from, uint64_t height);
+
+#endif

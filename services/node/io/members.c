@@ -1,0 +1,284 @@
+/* node/io/members.c -- proofs of member changes: keep, find, send them.
+ *
+ * Clients and new nodes need a proof of every change since the genesis. A node
+ * lacks a proof if it joined later, lost its index, or was offline during the
+ * change. It then searches from the genesis on, one change after another. At
+ * each step it asks a peer, looks into its own index, and applies the earlier
+ * change of the two. When the result matches the members in the ledger's state,
+ * no change was left out.
+ */
+#include "io_state.h"
+
+#include "base/check.h"
+#include "clock/clock.h"
+#include "config/member_changes.h"
+#include "service/log.h"
+
+enum {
+	SEARCH_LATE_MS = 2000, /* delay before the search for a missing proof */
+	SEARCH_STEP_MS = 1000, /* time until another peer is asked */
+	SEARCH_WARN_MS = 60000,
+};
+
+bool io_has_all_proofs(const struct io *io)
+{
+	return members_match(&io->proved.current, io_ledger(io));
+}
+
+void io_signers(const struct io *io, struct signers *out)
+{
+	const struct members *members = &io->proved.current;
+	if (members->height > chain_tip(replica_chain(io->replica)).height)
+		*out = members->signers;
+	else
+		replica_signers(io->replica, out);
+}
+
+/* ---- proofs on this machine, read at the start ---- */
+
+static void apply_from_index(struct io *io, struct members *members)
+{
+	uint8_t bytes[CERTIFIED_BYTES_MAX];
+	size_t size;
+	while (index_find_change(io->index, members->height, bytes, &size,
+		       sizeof(bytes)) &&
+		members_apply_stored(members, view_of(bytes, size),
+			&io->config.genesis->network) == ERR_OK)
+		continue;
+}
+
+static void keep(struct io *io, uint64_t height, struct view certified)
+{
+	io_index(io, index_job_new(INDEX_CHANGE, height, certified));
+}
+
+/* Add the nodes in these changes to the table of peers, unless a later change
+ * has removed or changed them. */
+static void add_peers(struct io *io, const struct member_changes *changes)
+{
+	const struct members *members = &io->proved.current;
+	struct view certified;
+	struct node_change change;
+	size_t cursor = 0;
+	while (member_changes_next(changes, &cursor, &certified)) {
+		enum err err = node_change_open(
+			&change, certified, &io->config.genesis->network);
+		if (err == ERR_OK && members_has_record(members, &change.node))
+			links_add_proved(
+				io->links, &change.node, members->height);
+	}
+}
+
+/* Apply the member changes in the file GENESIS.members. It may have some that
+ * this node has not received: clients on this machine add changes, and the file
+ * may come from another machine. */
+static void apply_from_file(struct io *io)
+{
+	const struct io_config *config = &io->config;
+	struct members *members = &io->proved.current;
+	char path[MEMBERS_PATH_MAX];
+	struct member_changes changes;
+	struct view certified;
+	size_t cursor = 0;
+
+	if (member_changes_path(path, config->genesis_file,
+		    config->engine->chain) != ERR_OK)
+		return;
+
+	member_changes_read(&changes, path);
+	while (member_changes_next(&changes, &cursor, &certified)) {
+		if (members_apply_change(members, certified,
+			    config->engine->chain,
+			    &config->genesis->network) == ERR_OK)
+			keep(io, members->height, certified);
+	}
+
+	if (members->height > chain_tip(replica_chain(io->replica)).height)
+		add_peers(io, &changes);
+	member_changes_free(&changes);
+}
+
+void io_members_start(struct io *io)
+{
+	members_from_genesis(&io->proved.current, io->config.genesis);
+	apply_from_index(io, &io->proved.current);
+	apply_from_file(io);
+}
+
+/* ---- new member changes ---- */
+
+void io_keep_change(struct io *io, uint64_t height, struct view certified)
+{
+	struct members after = io->proved.current;
+	keep(io, height, certified);
+	/* If an earlier change is missing, io_members_work searches for
+	 * it. */
+	if (members_apply_change(&after, certified, io->config.engine->chain,
+		    &io->config.genesis->network) == ERR_OK &&
+		members_match(&after, io_ledger(io)))
+		io->proved.current = after;
+}
+
+/* ---- search for missing changes ---- */
+
+static void ask(struct io *io, time_ms now)
+{
+	struct proved_members *proved = &io->proved;
+	struct change_query query = {
+		.chain = io->config.engine->chain,
+		.after = proved->rebuilt.height,
+	};
+	uint8_t body[CHANGE_QUERY_BYTES_MAX];
+
+	size_t size = change_query_encode(body, sizeof(body), &query);
+	CHECK(size > 0);
+
+	proved->step_at = now + SEARCH_STEP_MS;
+	struct links *links = io->links;
+	for (size_t i = 0; i < links->count; i++) {
+		const struct peer *peer =
+			links->items[proved->peer_index % links->count];
+		if (peer->reached) {
+			links_send(links, &peer->key, MESSAGE_CHANGE_QUERY,
+				view_of(body, size));
+			return;
+		}
+		proved->peer_index++;
+	}
+}
+
+static void restart_rebuild(struct io *io)
+{
+	members_from_genesis(&io->proved.rebuilt, io->config.genesis);
+	io->proved.peer_index++;
+}
+
+void io_members_work(struct io *io, time_ms now)
+{
+	struct proved_members *proved = &io->proved;
+	if (now < proved->step_at)
+		return;
+
+	proved->step_at = now + SEARCH_STEP_MS;
+	if (io->links->joining || io_has_all_proofs(io)) {
+		proved->missing_at = 0;
+		return;
+	}
+
+	if (proved->missing_at == 0) {
+		proved->missing_at = now;
+		proved->warned = false;
+		restart_rebuild(io);
+	}
+	if (now < proved->missing_at + SEARCH_LATE_MS)
+		return;
+
+	if (!proved->warned && now >= proved->missing_at + SEARCH_WARN_MS) {
+		proved->warned = true;
+		log_warn("members",
+			"no node has the proof of how the members changed "
+			"after block %llu, so new clients cannot follow. Copy "
+			"%s.members from a machine with a client, and start "
+			"this node again",
+			(unsigned long long)proved->rebuilt.height,
+			io->config.genesis_file);
+	}
+
+	/* The peer has not answered. Continue the search in this node's own
+	 * index. If that has no further member change, restart the search at
+	 * the genesis with another peer. */
+	uint64_t height = proved->rebuilt.height;
+	apply_from_index(io, &proved->rebuilt);
+	if (proved->rebuilt.height == height)
+		restart_rebuild(io);
+	ask(io, now);
+}
+
+/* Check a reset, which removes all members but one voter, against this node's
+ * ledger. Only that voter signs the reset, so it could invent one. ERR_RESET:
+ * the ledger has another block at that height. Other errors are those of
+ * io_statement. */
+static enum err check_reset(struct io *io, const struct members *received)
+{
+	struct checkpoint_statement own;
+	if (received->reset.height != received->height)
+		return ERR_OK; /* not a reset: nothing to check */
+	enum err err = io_statement(io, received->height, &own);
+	return err == ERR_OK && !statement_same_block(&own, &received->reset)
+		       ? ERR_RESET
+		       : err;
+}
+
+/* Apply the next member change: the peer's or the one in this node's index,
+ * whichever is earlier. */
+static enum err apply_next_change(struct io *io, struct view certified)
+{
+	const struct hash *network = &io->config.genesis->network;
+	struct members *rebuilt = &io->proved.rebuilt;
+	struct members received = *rebuilt;
+	uint8_t own[CERTIFIED_BYTES_MAX];
+	size_t size;
+
+	enum err err = members_apply_change(
+		&received, certified, io->config.engine->chain, network);
+	if (err == ERR_OK)
+		err = check_reset(io, &received);
+
+	if (err == ERR_OK &&
+		(!index_find_change(
+			 io->index, rebuilt->height, own, &size, sizeof(own)) ||
+			members_apply_stored(rebuilt, view_of(own, size),
+				network) != ERR_OK ||
+			received.height < rebuilt->height)) {
+		*rebuilt = received;
+		keep(io, received.height, certified);
+	}
+	return err;
+}
+
+static void take_change(
+	struct io *io, const struct peer *peer, struct view certified)
+{
+	struct proved_members *proved = &io->proved;
+	if (proved->missing_at == 0)
+		return;
+
+	enum err err = apply_next_change(io, certified);
+	if (err != ERR_OK) {
+		log_debug("members", "%s shows no next change: %s", peer->name,
+			err_text(err));
+		return;
+	}
+
+	if (!members_match(&proved->rebuilt, io_ledger(io))) {
+		ask(io, clock_monotonic());
+		return;
+	}
+
+	proved->current = proved->rebuilt;
+	proved->missing_at = 0;
+	log_info("members", "every change of the members is proved here");
+}
+
+static void answer_change(
+	struct io *io, const struct peer *peer, struct view body)
+{
+	struct change_query query;
+	uint8_t bytes[CERTIFIED_BYTES_MAX];
+	size_t size;
+	if (change_query_decode(&query, body) == ERR_OK &&
+		query.chain == io->config.engine->chain &&
+		index_find_change(
+			io->index, query.after, bytes, &size, sizeof(bytes)))
+		links_send(io->links, &peer->key, MESSAGE_CERTIFIED,
+			view_of(bytes, size));
+}
+
+void io_members_receive(struct io *io, const struct peer *peer,
+	enum message_type type, struct view body)
+{
+	if (type == MESSAGE_CHANGE_QUERY)
+		answer_change(io, peer, body);
+	else
+		take_change(io, peer, body);
+}

@@ -1,0 +1,132 @@
+/* node/io/read.c -- reads a chain, and takes requests for its core. */
+#include "io_state.h"
+
+#include <string.h>
+
+#include "base/check.h"
+
+enum err io_block(struct io *io, uint64_t height, uint8_t *out, size_t *size)
+{
+	struct view bytes;
+	if (!replica_block(io->replica, height, &bytes))
+		return block_log_read(io->log, height, out, size);
+	memcpy(out, bytes.data, bytes.size);
+	*size = bytes.size;
+	return ERR_OK;
+}
+
+enum err io_open_block(struct io *io, uint64_t height,
+	uint8_t bytes[BLOCK_BYTES_MAX], struct block_ref *out)
+{
+	size_t size;
+	enum err err = io_block(io, height, bytes, &size);
+	if (err == ERR_OK)
+		err = block_open(out, view_of(bytes, size),
+			&io->config.genesis->network);
+	return err;
+}
+
+uint64_t io_first_height(const struct io *io)
+{
+	return block_log_base(io->log) + 1;
+}
+
+const struct state *io_ledger(const struct io *io)
+{
+	return chain_state(replica_chain(io->replica));
+}
+
+/* ---- certificates ---- */
+
+enum err io_statement(
+	struct io *io, uint64_t height, struct checkpoint_statement *out)
+{
+	struct block_ref block;
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	if (height > replica_final(io->replica))
+		return ERR_BEHIND;
+	if (height == 0)
+		return ERR_NOT_FOUND;
+	enum err err = io_open_block(io, height, bytes, &block);
+	if (err == ERR_OK)
+		*out = checkpoint_of(&block);
+	return err;
+}
+
+bool io_certificate(struct io *io, uint64_t height,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
+{
+	return index_find_proof(io->index, INDEX_CERTIFICATE, height, out, size,
+		       CERTIFICATE_BYTES_MAX) &&
+	       replica_certificate_suffices(io->replica, view_of(out, *size));
+}
+
+enum err io_add_block(struct io *io, uint64_t height, struct view certificate,
+	uint8_t out[CERTIFIED_BYTES_MAX], size_t *size)
+{
+	struct certificate decoded;
+	struct checkpoint_statement statement;
+	struct certified certified = {.endorsements_count = 0};
+	uint8_t block[BLOCK_BYTES_MAX];
+	size_t block_size;
+
+	enum err err = certificate_decode(&decoded, certificate);
+	if (err == ERR_OK)
+		err = checkpoint_statement_decode(
+			&statement, decoded.statement);
+	if (err == ERR_OK)
+		err = io_block(io, height, block, &block_size);
+	if (err != ERR_OK)
+		return err;
+
+	certified.block = view_of(block, block_size);
+	certified.endorsements_count = decoded.endorsements_count;
+	memcpy(certified.endorsements, decoded.endorsements,
+		sizeof(certified.endorsements));
+	certified.round = statement.round;
+
+	*size = certified_encode(out, CERTIFIED_BYTES_MAX, &certified);
+	CHECK(*size > 0);
+	return ERR_OK;
+}
+
+struct view io_signed_before(
+	struct io *io, uint64_t height, uint8_t bytes[CHECKPOINT_BYTES_MAX])
+{
+	size_t size;
+	return io->config.engine->mines &&
+			       index_find_proof(io->index, INDEX_SIGNED, height,
+				       bytes, &size, CHECKPOINT_BYTES_MAX)
+		       ? view_of(bytes, size)
+		       : view_of(NULL, 0);
+}
+
+/* ---- requests that the core gets in the next round ---- */
+
+void io_later(struct io *io, struct event event)
+{
+	CHECK(io->later_count < LATER_MAX);
+	io->later[io->later_count++] = event;
+}
+
+void io_confirm_current(struct io *io, uint64_t task)
+{
+	io_later(io, (struct event){.type = EVENT_READ, .read.task = task});
+}
+
+void io_transfer(struct io *io)
+{
+	io_later(io, (struct event){.type = EVENT_TRANSFER});
+}
+
+enum err io_certify(struct io *io, uint64_t height)
+{
+	if (io->core.halted)
+		return ERR_BEHIND;
+	if (io->certify_count == NODE_CERTIFICATES_MAX)
+		return ERR_BUSY;
+	enum err err =
+		io_statement(io, height, &io->certify[io->certify_count]);
+	io->certify_count += err == ERR_OK;
+	return err;
+}

@@ -1,0 +1,294 @@
+/* node/io/report.c -- a node's own reports on the ledger.
+ *
+ * A node announces which rules its release supports as soon as they are later
+ * than those in force, and again after a downgrade.
+ */
+#include "io_state.h"
+#include "verify.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/hex.h"
+#include "clock/clock.h"
+#include "gen/table.h"
+#include "monitor/crowd.h"
+#include "service/log.h"
+#include "service/options.h"
+
+enum {
+	CHECK_MS = 2000,
+	VALID_MS = 60000, /* time until an announcement expires */
+	BUSY_MS = 100,    /* pause if the node was too busy to take one */
+	WARN_MS = 60 * 60 * 1000,
+	CROWD_WARN_MS = 5 * 60 * 1000,
+	SLASH_AGAIN_MS = 5000,
+};
+
+/* True if this node must announce which rules it supports: the ledger has
+ * another version for it. A lower version matters only if this release supports
+ * newer rules than those in force. */
+static bool must_announce(const struct io *io)
+{
+	const struct state *state = io_ledger(io);
+	uint8_t supported = rules_supported();
+	uint8_t announced = state_node_rules(state, &io->config.self->key);
+	return announced != supported &&
+	       (supported > state_rules(state).version ||
+		       announced > supported);
+}
+
+/* Submit a transaction of this node with one operation. False: the node is too
+ * busy to take it. */
+static bool submit(struct io *io, enum op_number kind, struct view operation)
+{
+	uint8_t bytes[1024];
+	uint64_t random[2] = {clock_random(), clock_random()};
+	struct tx tx = {
+		.wallet = io->config.self->key,
+		.valid_until = (uint64_t)(clock_wall() + VALID_MS),
+		.ops_count = 1,
+		.ops[0] = {.kind = kind, .body = operation},
+	};
+	memcpy(tx.id.bytes, random, sizeof(random));
+	size_t size = tx_sign(
+		bytes, &tx, io->config.self, &io->config.genesis->network);
+	CHECK(size > 0);
+	return io_queue_tx(io, NULL, view_of(bytes, size), 0) == ERR_OK;
+}
+
+static void announce(struct io *io, time_ms now)
+{
+	uint8_t bytes[OP_KNOW_RULES_BYTES_MAX];
+	struct op_know_rules op = {.version = rules_supported()};
+	size_t size = op_know_rules_encode(bytes, sizeof(bytes), &op);
+	/* Without success, this is repeated after CHECK_MS. */
+	if (submit(io, OP_KNOW_RULES, view_of(bytes, size)))
+		io->reports.rules_at = now + VALID_MS;
+}
+
+static void warn(struct io *io, time_ms now)
+{
+	struct rules rules = state_rules(io_ledger(io));
+	if (rules.next <= rules_supported() || now < io->reports.rules_warn_at)
+		return;
+	io->reports.rules_warn_at = now + WARN_MS;
+	log_warn("rules",
+		"with block %llu the ledger follows version %u of the rules, "
+		"and this release knows %u. This node stops then. Install a "
+		"newer release before",
+		(unsigned long long)rules.height, rules.next,
+		rules_supported());
+}
+
+/* Return the engines that this node can run, as the ledger stores them: the sum
+ * of 2^n for the number n of each. */
+static uint8_t engines_of(const struct io *io)
+{
+	unsigned sum = 1u << CHAIN_ORDERED | 1u << CHAIN_BFT;
+
+	if (io->config.etcd != NULL)
+		sum |= 1u << CHAIN_ETCD;
+	return (uint8_t)sum;
+}
+
+/* Report the engines as soon as a change is planned: it may be only a few
+ * blocks away. */
+static void report_engines(struct io *io, time_ms now)
+{
+	const struct state *state = io_ledger(io);
+	uint8_t bytes[OP_KNOW_ENGINES_BYTES_MAX];
+	struct op_know_engines op = {.engines = engines_of(io)};
+	if (state_engine_plan(state).height == 0 ||
+		now < io->reports.engines_at ||
+		state_node_engines(state, &io->config.self->key) ==
+			op.engines ||
+		!io_is_member(io) || io->recovers)
+		return;
+	size_t size = op_know_engines_encode(bytes, sizeof(bytes), &op);
+	bool sent = submit(io, OP_KNOW_ENGINES, view_of(bytes, size));
+	io->reports.engines_at = now + (sent ? VALID_MS : BUSY_MS);
+}
+
+/* Log why the ledger did not change to the planned engine. */
+static void log_dropped(const struct io *io, struct engine_plan plan)
+{
+	const struct state *state = io_ledger(io);
+	char why[100] = "the nodes were not ready for it in time";
+
+	for (size_t i = 0; i < state_node_count(state); i++) {
+		struct record_node node;
+		state_node_at(state, i, &node);
+		if (plan.engine != CHAIN_BFT && node.role == MEMBER_VOTER &&
+			state_node_weight(state, &node.key) != 1)
+			snprintf(why, sizeof(why),
+				"the weight of %.*s is not 1",
+				(int)node.name.size,
+				(const char *)node.name.data);
+		if ((state_node_engines(state, &node.key) >> plan.engine & 1) ==
+			0)
+			snprintf(why, sizeof(why),
+				"%.*s has not reported that it can run it",
+				(int)node.name.size,
+				(const char *)node.name.data);
+	}
+
+	log_warn("engine",
+		"after block %llu, %s should have made the blocks, but %s. The "
+		"present engine goes on. Cure that, and say perch-wallet "
+		"set-engine again",
+		(unsigned long long)plan.height, chain_name(plan.engine), why);
+}
+
+/* Log a change of the engine, or that a planned one did not take place. */
+static void log_engine(struct io *io)
+{
+	const struct state *state = io_ledger(io);
+	struct engine_plan before = io->reports.plan;
+	struct era era = replica_era(io->replica);
+	io->reports.plan = state_engine_plan(state);
+	if (era.since != io->reports.era.since)
+		log_info("engine", "%s makes the blocks from %llu on",
+			chain_name(era.engine),
+			(unsigned long long)era.since + 1);
+	else if (before.height != 0 && before.height != era.since &&
+		 io->reports.plan.height == 0 &&
+		 state_height(state) > before.height)
+		log_dropped(io, before);
+	io->reports.era = era;
+}
+
+void io_rules_work(struct io *io, time_ms now)
+{
+	log_engine(io);
+	report_engines(io, now);
+	if (now < io->reports.rules_at)
+		return;
+	io->reports.rules_at = now + CHECK_MS;
+	warn(io, now);
+	if (must_announce(io) && io_is_member(io) && !io->recovers)
+		announce(io, now);
+}
+
+/* ---- voters that are far apart ---- */
+
+/* Return the shortest election timeout, in ms, with which a leader can stay. 0:
+ * the present one is long enough, or there are no elections. */
+static time_ms election_needed(const struct io *io)
+{
+	const struct links *links = io->links;
+	size_t voters = 1;
+	for (size_t i = 0; i < links->count; i++)
+		voters += links->items[i]->role == MEMBER_VOTER;
+	time_ms round_trip = links_round_trip(
+		links, quorum_of(voters, io->config.genesis->liars) - 1);
+	if (state_era(io_ledger(io)).engine != CHAIN_ORDERED ||
+		links->standby || 2 * round_trip <= io->config.election_ms)
+		return 0;
+	return (4 * round_trip / 100 + 1) * 100;
+}
+
+void io_distance_work(struct io *io, time_ms now)
+{
+	struct reports *reports = &io->reports;
+	time_ms needed = election_needed(io);
+
+	if (needed == 0)
+		reports->far_since = now;
+	/* A busy node may have answered one ping late: wait for the next. */
+	bool far = now > reports->far_since + LINKS_PING_MS + 1000;
+	reports->election_needed = far ? needed : 0;
+
+	if (!far || now < reports->far_warn_at)
+		return;
+	reports->far_warn_at = now + WARN_MS;
+	log_warn("role",
+		"the other voters are far away, so elections do not end, or "
+		"begin again and again. Set election = %lld on all nodes, in "
+		"place of %lld",
+		(long long)needed, (long long)io->config.election_ms);
+}
+
+/* ---- parties that send too much ---- */
+
+/* Write the name of a party, or the beginning of its key. */
+static void name_party(
+	const struct state *state, const struct key *key, char out[40])
+{
+	struct record_party party;
+	char hex[2 * KEY_SIZE + 1];
+	if (state_party(state, key, &party)) {
+		snprintf(out, 40, "%.*s", (int)party.name.size,
+			(const char *)party.name.data);
+		return;
+	}
+	hex_encode(hex, view_of(key, KEY_SIZE));
+	snprintf(out, 40, "%.16s", hex);
+}
+
+void io_crowd_work(struct io *io, time_ms now)
+{
+	struct reports *reports = &io->reports;
+	char name[40];
+
+	if (now < reports->kept_at)
+		return;
+	reports->kept_at = now + CHECK_MS;
+
+	const struct state *state = io_ledger(io);
+	struct seen_use use = state_seen_use(state);
+	reports->kept_percent = (uint64_t)use.count * 100 / use.max;
+
+	if (!is_crowded(reports->kept_percent) || now < reports->kept_warn_at)
+		return;
+
+	reports->kept_warn_at = now + CROWD_WARN_MS;
+	name_party(state, &use.most, name);
+	log_warn("crowd",
+		"%llu %% of the list of executed transactions are used, and "
+		"%u of %u entries are those of %s. It gets the answer `busy` "
+		"until some expire. Ask it to send less, or suspend it: "
+		"perch-wallet set-party",
+		(unsigned long long)reports->kept_percent, use.most_count,
+		use.count, name);
+}
+
+/* ---- voters that have signed twice ---- */
+
+void io_slash(struct io *io, const struct output *output)
+{
+	CHECK(output->bytes.size <= sizeof(io->slash.evidence));
+	memcpy(io->slash.evidence, output->bytes.data, output->bytes.size);
+	io->slash.size = output->bytes.size;
+	io->slash.culprit = output->to;
+	io->slash.at = 0;
+}
+
+/* Send the evidence until the voter has no weight any more. A lying proposer
+ * can put it into a block in which it does not count. */
+void io_slash_work(struct io *io, time_ms now)
+{
+	struct slash *slash = &io->slash;
+	const struct state *state = io_ledger(io);
+	uint8_t bytes[OP_SLASH_BYTES_MAX];
+
+	if (slash->size == 0 || now < slash->at ||
+		state_era(state).engine != CHAIN_BFT)
+		return;
+	slash->at = now + SLASH_AGAIN_MS;
+	if (io->recovers)
+		return;
+	if (state_node_weight(state, &slash->culprit) == 0) {
+		slash->size = 0;
+		return;
+	}
+	if (!state_can_slash(state, &slash->culprit))
+		return; /* perhaps later, when there are more voters */
+
+	struct op_slash op = {
+		.evidence = view_of(slash->evidence, slash->size)};
+	size_t size = op_slash_encode(bytes, sizeof(bytes), &op);
+	CHECK(size > 0);
+	(void)submit(io, OP_SLASH, view_of(bytes, size));
+}

@@ -1,0 +1,306 @@
+/* node/io/space.c -- keeps a node's disk from becoming full.
+ *
+ * The oldest blocks are deleted when all blocks take too much space. By
+ * default, those of the last 24 months stay while the disk has room. If the
+ * disk is nearly full anyway, the node refuses new transactions.
+ */
+#include "io_state.h"
+
+#include "base/hex.h"
+#include "gen/table.h"
+
+#include "service/log.h"
+
+enum {
+	NEAR_PERCENT = 80,
+	/* Young blocks are deleted so far below the percentage of the disk at
+	 * which the node refuses transactions. */
+	SPARE_PERCENT = 5,
+	CHECK_MS = 1000,
+	WARN_MS = 600000,
+};
+
+static const double GB = 1e9;
+static const uint64_t KEEP_MAX = UINT64_C(50000000000);
+/* A log can exceed its limit by the blocks between two states: a hundredth. */
+static const uint64_t EXCESS_PART = 100;
+#define DAY_MS (INT64_C(24) * 60 * 60 * 1000)
+/* Flight records are kept for 24 months. A reservation can be made 30 days
+ * before its flight. */
+static const time_ms RECORDS_MS = (731 + 30) * DAY_MS;
+/* A log can have blocks that are so much older: only whole files are deleted.
+ */
+static const time_ms EXCESS_MS = 31 * DAY_MS;
+
+uint64_t space_default(uint64_t disk_size)
+{
+	return disk_size > 0 && disk_size / 2 < KEEP_MAX ? disk_size / 2
+							 : KEEP_MAX;
+}
+
+/* Return the time of a block, or `unknown` if it cannot be read. */
+static time_ms time_of(struct io *io, uint64_t height, time_ms unknown)
+{
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_ref block;
+	size_t size;
+
+	if (block_log_read(io->log, height, bytes, &size) != ERR_OK ||
+		block_open(&block, view_of(bytes, size),
+			&io->config.genesis->network) != ERR_OK)
+		return unknown;
+	return (time_ms)block.header.time;
+}
+
+/* Return the height up to which all blocks are older than `age`, at most
+ * `height`. The clock or the ledger's time can be wrong, so both must agree. */
+static uint64_t last_older(struct io *io, time_ms age, uint64_t height)
+{
+	time_ms now = time_of(io, block_log_tip(io->log), 0);
+	uint64_t low = block_log_base(io->log);
+
+	if (now > clock_wall())
+		now = clock_wall();
+	while (low < height) {
+		uint64_t middle = height - (height - low) / 2;
+
+		if (time_of(io, middle, INT64_MAX) < now - age)
+			low = middle;
+		else
+			height = middle - 1;
+	}
+	return low;
+}
+
+/* Return the default limit, or 0 if the log has far more blocks than the
+ * default would have left. Then it was made with another setting. Deleting
+ * cannot be undone, so its owner has to decide. */
+static uint64_t find_default(struct io *io)
+{
+	const struct block_log *log = io->log;
+	uint64_t limit = space_default(block_log_disk_space(log).size);
+
+	if (last_older(io, RECORDS_MS + EXCESS_MS,
+		    block_log_surplus(log, limit + limit / EXCESS_PART)) ==
+		block_log_base(log))
+		return limit;
+	log_warn("disk",
+		"the blocks in %s take %.1f GB, and a node keeps 24 months or "
+		"%.1f GB by default. None is deleted until you decide: say "
+		"keep-gb = 0 to keep all of them, or how many GB to keep",
+		io->config.directory, (double)block_log_bytes(log) / GB,
+		(double)limit / GB);
+	return 0;
+}
+
+/* Warn once that the log will soon lose its oldest blocks. */
+static void warn_near(struct io *io)
+{
+	uint64_t used = block_log_bytes(io->log);
+	uint64_t limit = io->space.log_max;
+	if (limit == 0 || io->space.has_warned ||
+		used / NEAR_PERCENT < limit / 100)
+		return;
+	io->space.has_warned = true;
+	log_warn("disk",
+		"the blocks in %s take %.1f GB. At %.1f GB, this node deletes "
+		"the oldest ones%s. To have all of them, copy them before with "
+		"perch-node backup, or say keep-gb = 0",
+		io->config.directory, (double)used / GB, (double)limit / GB,
+		io->space.keeps_records
+			? ", but keeps 24 months while its disk has room"
+			: "");
+}
+
+void io_space_start(struct io *io)
+{
+	const struct io_config *config = &io->config;
+	io->space.keeps_records = config->keep_bytes == KEEP_DEFAULT;
+	if (config->keep_blocks > 0 || config->engine->mines)
+		io->space.log_max = 0;
+	else if (io->space.keeps_records)
+		io->space.log_max = find_default(io);
+	else
+		io->space.log_max = config->keep_bytes;
+	warn_near(io);
+}
+
+/* Return the height up to which blocks must go, however young, because the disk
+ * is nearly full. A node that refuses transactions clears no landing. */
+static uint64_t last_without_room(const struct io *io)
+{
+	struct disk_space disk = block_log_disk_space(io->log);
+	int most = io->config.disk_percent > 0 ? io->config.disk_percent : 100;
+	int over = disk.used_percent + SPARE_PERCENT - most;
+	uint64_t used = block_log_bytes(io->log);
+	uint64_t excess = over > 0 ? disk.size / 100 * (uint64_t)over : 0;
+
+	return block_log_surplus(io->log, excess < used ? used - excess : 0);
+}
+
+/* Return up to which of the blocks below `height` the default deletes. */
+static uint64_t spare_records(struct io *io, uint64_t height)
+{
+	uint64_t old = last_older(io, RECORDS_MS, height);
+	uint64_t forced = last_without_room(io);
+
+	if (old >= height || old >= forced)
+		return old;
+	log_warn("disk",
+		"the disk of %s is too small for the blocks of 24 months, "
+		"which prove the flight log, so younger ones are deleted. Make "
+		"room, "
+		"or keep them with perch-node backup",
+		io->config.directory);
+	return forced < height ? forced : height;
+}
+
+uint64_t io_space_surplus(struct io *io, uint64_t height)
+{
+	if (io->space.log_max == 0)
+		return 0;
+
+	uint64_t surplus = block_log_surplus(io->log, io->space.log_max);
+	if (surplus < height)
+		height = surplus;
+	return io->space.keeps_records ? spare_records(io, height) : height;
+}
+
+/* Delete the blocks that are too many, but none after the state at `height`.
+ * Return false if there are none. */
+static bool delete_blocks(struct io *io, uint64_t height)
+{
+	if (io->config.keep_blocks == 0) {
+		warn_near(io);
+		height = io_space_surplus(io, height);
+		if (height <= block_log_base(io->log))
+			return false;
+		log_info("disk", "the blocks up to %llu are deleted",
+			(unsigned long long)height);
+	}
+
+	worker_give(io->log_writer, log_job_new(LOG_JOB_COMPACT, height));
+	return true;
+}
+
+/* The index keeps two snapshots. Let the engine's log begin after the older
+ * one, so that a peer that was offline can still fetch a state and the blocks
+ * after it. An engine that has all blocks from the first one on offers no
+ * state. Nodes that mine fetch no state, so they keep all blocks. */
+void io_compact(struct io *io, uint64_t newest)
+{
+	uint64_t before = io->snapshot_height;
+	io->snapshot_height = newest;
+	if (io->config.engine->mines || before == 0 || before >= newest ||
+		before > replica_final(io->replica))
+		return;
+	if (!delete_blocks(io, before) && replica_log_base(io->replica) == 0)
+		return;
+	io_later(io, (struct event){.type = EVENT_COMPACTED,
+			     .compacted.height = before});
+}
+
+/* ---- a disk that is nearly full ---- */
+
+static struct space_use *find_use(struct space *space, const struct key *wallet)
+{
+	for (size_t i = 0; i < space->use_count; i++) {
+		if (key_equal(&space->uses[i].wallet, wallet))
+			return &space->uses[i];
+	}
+	return NULL;
+}
+
+/* True if a transaction is one operation that an aircraft in the air needs. */
+static bool is_urgent(const struct tx_view *tx)
+{
+	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
+
+	return tx_is_emergency(tx) || kind == OP_GO_AROUND ||
+	       kind == OP_REQUEST_CLEARANCE || kind == OP_CLEAR ||
+	       kind == OP_LANDED || kind == OP_VACATED;
+}
+
+bool space_limits(struct space *space, const struct tx_view *tx, time_ms now)
+{
+	const struct key *wallet = &tx->body.wallet;
+
+	const struct space_use *use = find_use(space, wallet);
+	char text[2 * KEY_SIZE + 1];
+
+	/* A second burst is kept for what cannot wait. */
+	time_ms burst = is_urgent(tx) ? 2 * SPACE_BURST_MS : SPACE_BURST_MS;
+	if (use == NULL || use->paid_at <= now + burst)
+		return false;
+
+	if (now >= space->warn_at) {
+		space->warn_at = now + WARN_MS;
+		log_warn("disk",
+			"the wallet %s sends more than %d bytes a second, and "
+			"is slowed down, because the disk has little room for "
+			"the blocks of 24 months. Have the authority suspend "
+			"it, or make room",
+			hex_encode(text, view_of(wallet, KEY_SIZE)),
+			SPACE_WALLET_BYTES);
+	}
+	return true;
+}
+
+/* A wallet that finds no room in the list gets it within seconds, because the
+ * wallets that send little leave it. */
+void space_count(struct space *space, const struct tx_view *tx, time_ms now)
+{
+	struct space_use *use = find_use(space, &tx->body.wallet);
+
+	if (use == NULL && space->is_tight &&
+		space->use_count < SPACE_WALLETS_MAX) {
+		use = &space->uses[space->use_count++];
+		*use = (struct space_use){tx->body.wallet, now};
+	}
+	if (use != NULL)
+		use->paid_at +=
+			(time_ms)tx->bytes.size * 1000 / SPACE_WALLET_BYTES;
+}
+
+/* Limit the wallets from SPARE_PERCENT before young blocks are deleted, and
+ * drop those from the list that are within their rate. */
+static void check_tight(struct io *io, int used_percent, time_ms now)
+{
+	struct space *space = &io->space;
+
+	space->is_tight =
+		space->keeps_records && space->log_max > 0 &&
+		used_percent + 2 * SPARE_PERCENT >= io->config.disk_percent &&
+		block_log_bytes(io->log) >= space->log_max / 100 * NEAR_PERCENT;
+
+	for (size_t i = space->use_count; i-- > 0;) {
+		if (!space->is_tight || space->uses[i].paid_at <= now)
+			space->uses[i] = space->uses[--space->use_count];
+	}
+}
+
+/* Refuse new transactions while the disk is nearly full. A full disk ends this
+ * process, and the network then lacks this node's vote. Blocks that other nodes
+ * order are still written. */
+void io_space_work(struct io *io, time_ms now)
+{
+	if (io->config.disk_percent == 0 || now < io->space.check_at)
+		return;
+	io->space.check_at = now + CHECK_MS;
+
+	struct disk_space space = block_log_disk_space(io->log);
+	int used = space.used_percent;
+	bool low = used >= io->config.disk_percent;
+
+	if (low && !io->space.is_low)
+		log_warn("disk",
+			"%d %% of the disk of %s is used: nothing new is taken "
+			"from wallets; make room there",
+			used, io->config.directory);
+	if (!low && io->space.is_low)
+		log_info("disk", "there is room again: %d %% used", used);
+
+	io->space.is_low = low;
+	io->space.free = space.free;
+	check_tight(io, used, now);
+}

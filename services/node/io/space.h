@@ -1,0 +1,58 @@
+/* node/io/space.h -- keeps a node's disk from becoming full. */
+#ifndef PERCH_NODE_IO_SPACE_H
+#define PERCH_NODE_IO_SPACE_H
+
+#include "clock/clock.h"
+#include "ledger/block.h"
+
+struct io;
+
+/* While a node is about to delete young blocks, it takes so many bytes a second
+ * from each wallet, after a burst. That is more than a whole city sends. */
+enum {
+	SPACE_WALLET_BYTES = 20000,
+	SPACE_BURST_MS = 30000,
+	SPACE_WALLETS_MAX = 1024
+};
+
+struct space_use {
+	struct key wallet;
+	time_ms paid_at; /* when its bytes so far are within the rate */
+};
+
+struct space {
+	time_ms check_at; /* next check of the free disk space */
+	uint64_t free;    /* bytes, at the last check */
+	bool is_low;      /* this node refuses new transactions */
+	/* Delete the oldest blocks when the log has more bytes. 0: never, or as
+	 * config.keep_blocks says. */
+	uint64_t log_max;
+	bool keeps_records; /* the last 24 months may exceed log_max */
+	bool has_warned;    /* that the log is near log_max */
+	bool is_tight; /* young blocks are deleted soon: wallets are limited */
+	time_ms warn_at; /* the next warning about a wallet */
+	size_t use_count;
+	struct space_use uses[SPACE_WALLETS_MAX];
+};
+
+/* Return the number of bytes of blocks above which a node deletes those that
+ * are older than 24 months, by default: as many as fit an ordinary disk, in
+ * half of it at most. */
+uint64_t space_default(uint64_t disk_size);
+/* Find out how much space the log may take. */
+void io_space_start(struct io *io);
+/* Return up to which height blocks are too many for that space, but at most
+ * `height`. */
+uint64_t io_space_surplus(struct io *io, uint64_t height);
+/* Check once a second whether the disk is nearly full. */
+void io_space_work(struct io *io, time_ms now);
+/* True if this node does not take this transaction now. Otherwise a single
+ * party could make it delete the records of all others within a day. */
+bool space_limits(struct space *space, const struct tx_view *tx, time_ms now);
+/* Count a new transaction, whose signature is verified, for its wallet. */
+void space_count(struct space *space, const struct tx_view *tx, time_ms now);
+/* Process a snapshot that is durable now: delete old blocks that are too many,
+ * and let the engine's log begin after the snapshot before it. */
+void io_compact(struct io *io, uint64_t newest);
+
+#endif

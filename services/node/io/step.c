@@ -1,0 +1,122 @@
+/* node/io/step.c -- gives events to the core, one after the other. */
+#include "io_state.h"
+
+#include <stdlib.h>
+
+#include "clock/clock.h"
+#include "service/log.h"
+
+static struct tick now(struct io *io)
+{
+	time_ms wall = clock_wall();
+	return (struct tick){
+		.now = clock_monotonic(),
+		.wall = wall,
+		.random = clock_random(),
+		.clock_unconfirmed = !clock_guard_confirms(&io->clock_guard,
+			clock_uptime(), wall, clock_is_synchronised),
+	};
+}
+
+static enum err give(struct io *io, const struct node_event *event)
+{
+	struct tick tick = now(io);
+	enum err err = node_core_step(&io->core, &tick, event, &io->outputs);
+	do
+		io_dispatch(io);
+	while (node_core_next(&io->core, &io->outputs));
+	return err;
+}
+
+static void count_forged(struct io *io, const struct key *member)
+{
+	struct peer *peer = links_find(io->links, member);
+	if (peer != NULL && ++peer->forged == PEER_FORGED_MAX)
+		log_warn("peer",
+			"%s has sent %d transactions with false signatures. "
+			"This node ignores its transactions from now on. Ask "
+			"its operator: an honest node never does this",
+			peer->name, PEER_FORGED_MAX);
+}
+
+static void on_tx_verified(struct io *io, const struct verify_item *item)
+{
+	time_ms now = clock_monotonic();
+	enum err err = ERR_SIGNATURE;
+
+	if (item->valid && item->local &&
+		space_limits(&io->space, &item->tx, now)) {
+		err = ERR_BUSY;
+	} else if (item->valid) {
+		verified_add(io->verified, &item->tx);
+		struct node_event event = {
+			.type = NODE_SUBMIT,
+			.tx = &item->tx,
+			.is_local = item->local,
+		};
+		err = give(io, &event);
+	}
+	if (err == ERR_OK)
+		space_count(&io->space, &item->tx, now);
+
+	if (item->local)
+		io->config.on_submit_result(
+			io->config.context, item->token, &item->tx, err);
+	else if (!item->valid)
+		count_forged(io, &item->member);
+}
+
+/* Note the result of a part of an OUTPUT_VERIFY. The parts come back in their
+ * order. */
+static void on_save_verified(struct io *io, const struct verify_job *job)
+{
+	struct node_event *result = &io->verify_result;
+
+	for (size_t i = 0; i < job->count; i++) {
+		const struct verify_item *item = &job->items[i];
+		if (item->is_block && !io->has_invalid) {
+			result->height = item->block.header.height;
+			result->hash = item->block.hash;
+		}
+		if (!item->valid)
+			io->has_invalid = true;
+		else if (!item->is_block)
+			verified_add(io->verified, &item->tx);
+	}
+
+	if (!job->is_last)
+		return;
+	result->type = NODE_VERIFIED;
+	result->task = job->task;
+	if (!io->has_invalid)
+		result->height = 0;
+	io->has_invalid = false;
+	give(io, result);
+}
+
+void io_on_verified(struct io *io, struct verify_job *job)
+{
+	if (job->task != 0)
+		on_save_verified(io, job);
+	else
+		io->txs_at_verifier -= job->count;
+	for (size_t i = 0; job->task == 0 && i < job->count; i++)
+		on_tx_verified(io, &job->items[i]);
+	free(job);
+}
+
+void io_take_verified(struct io *io)
+{
+	struct verify_job *job;
+	while ((job = io->verified_jobs) != NULL) {
+		io->verified_jobs = job->next;
+		io_on_verified(io, job);
+	}
+}
+
+enum err io_step(struct io *io, const struct node_event *event)
+{
+	enum err err = give(io, event);
+	io_take_verified(io);
+	return err;
+}

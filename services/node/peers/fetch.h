@@ -1,0 +1,56 @@
+/* node/peers/fetch.h -- download a state snapshot from a peer, chunk by chunk.
+ *
+ * The requests use the peer's client port, so a long download never delays the
+ * engine's messages. The peer must first send a certificate of the block at
+ * that height, signed by a quorum of the members that this node has on record.
+ * The caller must check that the state matches the block's state root.
+ */
+#ifndef PERCH_NODE_PEERS_FETCH_H
+#define PERCH_NODE_PEERS_FETCH_H
+
+#include "bus/bus.h"
+#include "ledger/checkpoint.h"
+
+enum {
+	FETCH_TIMEOUT_MS = 5000, /* time until a request is sent again */
+	FETCH_SILENT_MS = 3 * FETCH_TIMEOUT_MS, /* longest wait for a peer */
+	FETCH_BYTES_MAX = 256 << 20,
+};
+
+struct fetch {
+	bool active;
+	uint64_t task; /* the engine's number of this download */
+	uint8_t chain;
+	uint64_t height;
+	struct bus_socket *socket;
+	struct signers signers; /* members that may sign the certificate */
+	bool is_certified;
+	struct hash hash;   /* hash of the certified block */
+	uint64_t request;   /* number of the last request */
+	time_ms deadline;   /* when to send the next request; 0: at once */
+	time_ms give_up_at; /* when to stop if the peer sends nothing new */
+	size_t total, got;
+	uint8_t *bytes;
+	size_t header_size;
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+	struct signature signature;
+};
+
+/* Connect to the peer and request the certificate. If another download is still
+ * running, stop it. */
+MUST_CHECK enum err fetch_start(struct fetch *fetch, struct bus *bus,
+	const struct keypair *self, const struct hash *network,
+	const char *endpoint, const struct key *peer,
+	const struct signers *signers, uint8_t chain, uint64_t task,
+	uint64_t height, time_ms now);
+
+/* Process the answers that have arrived and send the next request. ERR_OK:
+ * complete; bytes and header are filled. ERR_BUSY: not complete yet.
+ * ERR_SIGNERS: too few signers have signed the snapshot's block. ERR_ROOT: the
+ * header is of another block. ERR_UNREACHABLE: the peer has sent nothing new
+ * for FETCH_SILENT_MS. After any error but ERR_BUSY, call fetch_stop. */
+MUST_CHECK enum err fetch_work(struct fetch *fetch, const struct keypair *self,
+	const struct hash *network, time_ms now);
+void fetch_stop(struct fetch *fetch, struct bus *bus);
+
+#endif

@@ -1,0 +1,136 @@
+/* node/rpc/certify.c -- answers queries for certificates and for evidence.
+ *
+ * The signatures of a certificate are gathered only when a client asks for it.
+ * Evidence proves that a node has signed two different statements for one
+ * height.
+ */
+#include "node/node.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "gen/checkpoint.h"
+
+/* Answer with a certificate, and with its block if the client asked for both.
+ */
+static void send_certificate(struct node_chain *chain,
+	const struct query *query, struct view certificate)
+{
+	struct server *server = &chain->node->server;
+	enum message_type type = MESSAGE_CERTIFICATE;
+	size_t size = certificate.size;
+	enum err err = ERR_OK;
+
+	if (query->type == MESSAGE_CERTIFIED_QUERY) {
+		type = MESSAGE_CERTIFIED;
+		err = io_add_block(chain->io, query->certificate.height,
+			certificate, server->body, &size);
+	} else {
+		memcpy(server->body, certificate.data, size);
+	}
+
+	if (err == ERR_OK)
+		server_answer(server, &query->origin, type, size);
+	else
+		server_refuse(server, &query->origin, err);
+}
+
+/* Answer a query for a certificate at once, or as soon as it is gathered. */
+enum err serve_certificate(struct node_chain *chain, const struct query *query)
+{
+	struct node *node = chain->node;
+	uint64_t height = query->certificate.height;
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	size_t size;
+
+	if (io_certificate(chain->io, height, bytes, &size)) {
+		send_certificate(chain, query, view_of(bytes, size));
+		return ERR_OK;
+	}
+
+	struct waiting_query *wait =
+		waiting_add(node->certificates, CERTIFICATES_MAX, chain, query);
+	if (wait == NULL)
+		return ERR_BUSY;
+
+	enum err err = io_certify(chain->io, height);
+	if (err != ERR_OK)
+		wait->chain = NULL;
+	return err;
+}
+
+enum err serve_change(struct node_chain *chain, const struct query *query)
+{
+	struct server *server = &chain->node->server;
+	uint64_t after = query->change.after;
+	size_t size;
+
+	/* If this node lacks an earlier change of the members, do not answer: a
+	 * client that received a later change first would never ask for the
+	 * missing one. */
+	if (!io_has_all_proofs(chain->io))
+		return ERR_BUSY;
+
+	if (!index_find_change(chain->io->index, after, server->body, &size,
+		    sizeof(server->body)))
+		return after < chain->io->proved.current.height ? ERR_BUSY
+								: ERR_NOT_FOUND;
+
+	server_answer(server, &query->origin, MESSAGE_CERTIFIED, size);
+	return ERR_OK;
+}
+
+void answer_certificates(struct node_chain *chain, const struct output *output)
+{
+	struct node *node = chain->node;
+
+	for (size_t i = 0; i < CERTIFICATES_MAX; i++) {
+		struct waiting_query *wait = &node->certificates[i];
+		const struct query *query = &wait->query;
+		if (wait->chain != chain ||
+			query->certificate.height != output->height)
+			continue;
+
+		wait->chain = NULL;
+		if (output->bytes.size == 0)
+			server_refuse(&node->server, &query->origin,
+				output->err != ERR_OK ? output->err
+						      : ERR_SIGNERS);
+		else
+			send_certificate(chain, query, output->bytes);
+	}
+}
+
+enum err serve_evidence(struct node_chain *chain, const struct query *query)
+{
+	struct node *node = chain->node;
+	struct server *server = &node->server;
+	struct evidence evidence = {.count = 0};
+	uint8_t room[EVIDENCE_ITEMS_MAX][DOUBLE_SIGNING_BYTES_MAX];
+	uint64_t skip = query->evidence.from;
+
+	for (size_t i = 0; i < node->chain_count; i++) {
+		struct index *index = node->chains[i].io->index;
+		uint64_t count = index_evidence_count(index), cursor = skip;
+		size_t size, at = evidence.items_count;
+
+		skip -= count < skip ? count : skip;
+		while (at < EVIDENCE_ITEMS_MAX &&
+			index_next(index, INDEX_EVIDENCE, &cursor, room[at],
+				&size, sizeof(room[at])) &&
+			double_signing_decode(&evidence.items[at],
+				view_of(room[at], size)) == ERR_OK)
+			at++;
+
+		/* The indexer may have added evidence since `count` was read:
+		 * count that evidence, too. */
+		if (at > evidence.items_count && cursor > count)
+			count = cursor;
+		evidence.count += count;
+		evidence.items_count = at;
+	}
+
+	server_answer(server, &query->origin, MESSAGE_EVIDENCE,
+		evidence_encode(server->body, sizeof(server->body), &evidence));
+	return ERR_OK;
+}

@@ -1,0 +1,142 @@
+/* node/rpc/chain_events.c -- reports a chain's events to clients and
+ * subscribers. */
+#include "node/node.h"
+
+#include "gen/topic.h"
+#include "service/log.h"
+
+enum { CHAIN_CONNECTED = 1, CHAIN_DISCONNECTED = 2, CHAIN_FINAL = 3 };
+
+static void set_recent(struct node_chain *chain, const struct block_ref *block)
+{
+	uint64_t height = block->header.height;
+	chain->recent[height % RECENT_KEPT] = (struct recent_block){
+		.height = height,
+		.hash = block->hash,
+		.proposer = block->header.proposer,
+	};
+}
+
+/* Return the hash of one of the last blocks, or zeros if it is not kept any
+ * more. */
+static struct hash recent_hash(const struct node_chain *chain, uint64_t height)
+{
+	const struct recent_block *recent =
+		&chain->recent[height % RECENT_KEPT];
+	return recent->height == height ? recent->hash : (struct hash){{0}};
+}
+
+/* Publish one message for each reverted block, the newest first. */
+static void on_reverted(struct node_chain *chain, uint64_t height)
+{
+	for (; chain->connected_height > height; chain->connected_height--) {
+		uint64_t gone = chain->connected_height;
+		struct recent_block *recent =
+			&chain->recent[gone % RECENT_KEPT];
+		struct hash hash = recent_hash(chain, gone);
+		struct hash parent = recent_hash(chain, gone - 1);
+
+		if (recent->height == gone)
+			recent->height = 0;
+		publish_chain(chain, CHAIN_DISCONNECTED, gone, &hash, &parent);
+
+		/* Publish that the block's transactions wait for a block
+		 * again. */
+		struct topic_tx *txs = &chain->recent_txs[gone % RECENT_KEPT];
+		if (txs->steps_count > 0 && txs->steps[0].height == gone)
+			publish_txs(chain->node, txs, TX_RECEIVED);
+		txs->steps_count = 0;
+	}
+}
+
+static void on_new_tip(struct node_chain *chain, const struct output *output)
+{
+	const struct block_ref *block = &output->block;
+
+	set_recent(chain, block);
+	chain->connected_height = output->height;
+	publish_chain(chain, CHAIN_CONNECTED, output->height, &block->hash,
+		&block->header.parent);
+
+	/* With mining, a block is ordered long before it is final, so publish
+	 * that its transactions are ordered, too. */
+	if (chain->mines) {
+		chain->node->publisher.new_tip = true;
+		struct topic_tx *txs =
+			&chain->recent_txs[output->height % RECENT_KEPT];
+		fill_tx_topic(chain->node, block, txs);
+		publish_txs(chain->node, txs, TX_ORDERED);
+	}
+
+	waiters_block(chain, block, TX_ORDERED);
+}
+
+static void on_final(struct node_chain *chain, const struct output *output)
+{
+	struct node *node = chain->node;
+	const struct block_ref *block = &output->block;
+	if (block->bytes.size == 0)
+		return; /* the block was already final before a restart */
+	set_recent(chain, block);
+	waiters_block(chain, block, TX_FINAL);
+	publish_block(node, output);
+	publish_final_txs(node, block);
+	publish_chain(chain, CHAIN_FINAL, output->height, &block->hash,
+		&block->header.parent);
+}
+
+static void on_halt(struct node *node, const struct output *output)
+{
+	if (output->err == ERR_VERSION)
+		log_error("node",
+			"stops before block %llu: from there on the ledger "
+			"follows rules that this release does not know. "
+			"Install a newer one, and start it. Nothing is lost",
+			(unsigned long long)output->height);
+	else
+		log_error("node",
+			"stops: the others have signed block %llu, and it does "
+			"not execute here (%s). Start this node again. If it "
+			"stops again, compare its release with the others' and "
+			"have its memory tested",
+			(unsigned long long)output->height,
+			err_name(output->err));
+
+	node->halted = true;
+}
+
+static void on_replay(struct node *node, const struct output *output)
+{
+	log_warn("node",
+		"begins again with block %llu: what the nodes have signed "
+		"leaves this chain where it cannot be undone",
+		(unsigned long long)output->height);
+	node->halted = node->restart = true;
+}
+
+static void on_output(void *context, const struct output *output)
+{
+	struct node_chain *chain = context;
+	if (output->type == OUTPUT_NEW_TIP)
+		on_new_tip(chain, output);
+	else if (output->type == OUTPUT_FINAL)
+		on_final(chain, output);
+	else if (output->type == OUTPUT_REVERTED)
+		on_reverted(chain, output->height);
+	else if (output->type == OUTPUT_READ_DONE)
+		finish_read(chain, output->task, output->ok);
+	else if (output->type == OUTPUT_CERTIFIED)
+		answer_certificates(chain, output);
+	else if (output->type == OUTPUT_HALT)
+		on_halt(chain->node, output);
+	else if (output->type == OUTPUT_REPLAY)
+		on_replay(chain->node, output);
+}
+
+void node_set_callbacks(struct node_chain *chain, struct io_config *config)
+{
+	config->on_output = on_output;
+	config->on_submit_result = on_submit_result;
+	config->on_received = on_received;
+	config->context = chain;
+}

@@ -1,0 +1,387 @@
+/* node/rpc/waiters.c -- submitted transactions whose clients wait for an
+ * answer.
+ *
+ * A submission waits for the check of its signature, for the disk, for a block,
+ * or until a block is final. It has a slot, whose number is its token. While it
+ * waits for a block, the slot is found by wallet and id. The node refuses a new
+ * submission as busy if no slot is free, or if it would wait for the disk and
+ * DISK_WAITERS_MAX others already do. A sender may have as many of those places
+ * as are free, so that there is always one for others.
+ */
+#include "node/node.h"
+
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "clock/clock.h"
+#include "ledger/turns.h"
+#include "monitor/ahead.h"
+#include "service/log.h"
+#include "wire/explain.h"
+
+struct waiter_key {
+	struct key wallet;
+	struct id id;
+	uint64_t chain;
+};
+
+struct waiter {
+	struct waiter_key key; /* first member: compare_keys reads only this */
+	bool used;
+	bool in_tree; /* waits for a block, so the tree has this waiter */
+	bool was_ordered;
+	uint64_t since; /* arrival, in microseconds */
+	uint32_t next;  /* if the slot is free: index of the next free one */
+	enum tx_status wait;
+	struct node_chain *chain;
+	struct origin origin;
+	time_ms valid_until;
+};
+
+struct waiters {
+	struct waiter slots[WAITERS_MAX];
+	uint32_t free_first;
+	size_t disk_waiters; /* submissions that have to wait for the disk */
+	struct turns *disk;  /* their slots, by sender */
+	void *tree;          /* waiters by key, for tsearch(3) */
+};
+
+struct waiters *waiters_new(void)
+{
+	struct waiters *waiters = calloc(1, sizeof(*waiters));
+	void *disk = calloc(1, turns_bytes(WAITERS_MAX));
+	CHECK(waiters != NULL && disk != NULL);
+	waiters->disk = turns_init(disk, WAITERS_MAX);
+	for (uint32_t i = 0; i < WAITERS_MAX; i++)
+		waiters->slots[i].next = i + 1;
+	return waiters;
+}
+
+/* Free nothing when tdestroy frees the tree: the slots own the waiters. */
+static void keep_waiter(void *waiter)
+{
+	(void)waiter;
+}
+
+void waiters_free(struct waiters **waiters)
+{
+	if (*waiters != NULL) {
+		tdestroy((*waiters)->tree, keep_waiter);
+		free((*waiters)->disk);
+	}
+	free(*waiters);
+	*waiters = NULL;
+}
+
+static int compare_keys(const void *left, const void *right)
+{
+	return memcmp(left, right, sizeof(struct waiter_key));
+}
+
+static struct waiter *by_token(struct waiters *waiters, uint64_t token)
+{
+	CHECK(token >= 1 && token <= WAITERS_MAX);
+	struct waiter *waiter = &waiters->slots[token - 1];
+	CHECK(waiter->used);
+	return waiter;
+}
+
+/* True if too many wait for the disk for another one of this sender. */
+static bool is_disk_busy(
+	const struct waiters *waiters, const struct key *sender)
+{
+	return waiters->disk_waiters +
+		       turns_used_by(waiters->disk, sender).items >=
+	       DISK_WAITERS_MAX;
+}
+
+/* Take a free entry of the table and return its token; 0: there is none for
+ * this sender. */
+static uint64_t take_slot(
+	struct waiters *waiters, enum tx_status wait, const struct key *sender)
+{
+	if (waiters->free_first == WAITERS_MAX ||
+		(wait == TX_RECEIVED && is_disk_busy(waiters, sender)))
+		return 0;
+	uint32_t slot = waiters->free_first;
+	waiters->free_first = waiters->slots[slot].next;
+	memset(&waiters->slots[slot], 0, sizeof(waiters->slots[slot]));
+	waiters->slots[slot].used = true;
+	waiters->slots[slot].since = clock_monotonic_us();
+	waiters->slots[slot].wait = wait;
+	if (wait == TX_RECEIVED) {
+		waiters->disk_waiters++;
+		turns_add(waiters->disk, sender, slot, 0);
+	}
+	return (uint64_t)slot + 1;
+}
+
+static void free_slot(struct waiters *waiters, struct waiter *waiter)
+{
+	if (waiter->in_tree)
+		tdelete(waiter, &waiters->tree, compare_keys);
+	waiter->used = false;
+	waiter->next = waiters->free_first;
+	waiters->free_first = (uint32_t)(waiter - waiters->slots);
+	if (waiter->wait == TX_RECEIVED) {
+		waiters->disk_waiters--;
+		turns_remove(waiters->disk, waiters->free_first);
+	}
+}
+
+static struct waiter *by_key(
+	struct waiters *waiters, const struct waiter_key *key)
+{
+	struct waiter **found = tfind(key, &waiters->tree, compare_keys);
+	return found == NULL ? NULL : *found;
+}
+
+static int by_size(const void *left, const void *right)
+{
+	const uint64_t *a = left, *b = right;
+	return (*a > *b) - (*a < *b);
+}
+
+uint64_t latencies_median(const struct latencies *latencies)
+{
+	uint64_t sorted[LATENCIES_KEPT];
+	size_t count = latencies->count < LATENCIES_KEPT ? latencies->count
+							 : LATENCIES_KEPT;
+	if (count == 0)
+		return 0;
+	memcpy(sorted, latencies->us, count * sizeof(sorted[0]));
+	qsort(sorted, count, sizeof(sorted[0]), by_size);
+	return sorted[count / 2];
+}
+
+static void add_latency(const struct waiter *waiter, enum tx_status status)
+{
+	struct latencies *latencies =
+		&waiter->chain->latencies[status - TX_RECEIVED];
+	latencies->us[latencies->count++ % LATENCIES_KEPT] =
+		clock_monotonic_us() - waiter->since;
+}
+
+/* Free the slot, and answer with the transaction's present status. */
+static void answer_waiter(struct node *node, struct waiter *waiter)
+{
+	struct waiter copy = *waiter;
+	free_slot(node->waiters, waiter);
+	answer_fate(copy.chain, &copy.origin, &copy.key.wallet, &copy.key.id);
+}
+
+/* Let a submission wait for its transaction's block. Only one submission of a
+ * transaction can wait: if the wallet has sent it again, answer the earlier one
+ * with the present status. */
+static void wait_for_block(struct node *node, struct waiter *waiter)
+{
+	struct waiters *waiters = node->waiters;
+	struct waiter *before = by_key(waiters, &waiter->key);
+	if (before != NULL)
+		answer_waiter(node, before);
+	CHECK(tsearch(waiter, &waiters->tree, compare_keys) != NULL);
+	waiter->in_tree = true;
+}
+
+/* Submit the same signed bytes to this node's other chains. The client does not
+ * wait for those. */
+static void submit_to_others(
+	const struct node_chain *chain, const struct query *query)
+{
+	struct node *node = chain->node;
+	for (size_t i = 0; i < node->chain_count; i++) {
+		if (&node->chains[i] == chain)
+			continue;
+		enum err err = io_submit(node->chains[i].io, &query->sender,
+			query->submit.tx, 0);
+		if (err != ERR_OK)
+			log_debug("node", "not for the other chain: %s",
+				err_name(err));
+	}
+}
+
+enum err serve_submit(struct node_chain *chain, const struct query *query)
+{
+	struct waiters *waiters = chain->node->waiters;
+	const struct submit *submit = &query->submit;
+	uint64_t token =
+		take_slot(waiters, TX_RECEIVED + submit->wait, &query->sender);
+	if (token == 0)
+		return ERR_BUSY;
+
+	struct waiter *waiter = by_token(waiters, token);
+	waiter->origin = query->origin;
+	waiter->chain = chain;
+
+	enum err err = io_submit(chain->io, &query->sender, submit->tx, token);
+	if (err == ERR_OK)
+		submit_to_others(chain, query);
+	else
+		free_slot(waiters, waiter);
+	return err;
+}
+
+/* True if a transaction was refused because its wallet has used its share of
+ * the ledger's list of executed transactions. */
+static bool is_share_used(
+	const struct node_chain *chain, const struct key *wallet)
+{
+	struct replica *replica = chain->io->replica;
+	struct turns_use waiting =
+		mempool_used_by(replica_mempool(replica), wallet);
+	return state_share_is_used(
+		chain_state(replica_chain(replica)), wallet, waiting.items);
+}
+
+/* If a transaction has expired because the ledger's time is far ahead, say so:
+ * the wallet's clock is right. If it is malformed, name the wrong byte. */
+static void refuse_tx(struct node_chain *chain, const struct origin *origin,
+	enum err err, const struct tx_view *tx)
+{
+	char ahead_room[AHEAD_TEXT_SIZE], text[EXPLAIN_TEXT_SIZE];
+	struct chain_tip tip = chain_tip(replica_chain(chain->io->replica));
+	int64_t ahead = ledger_ahead(&tip.time, 1, clock_wall());
+
+	if (err == ERR_EXPIRED && ahead > 0)
+		server_refuse_because(&chain->node->server, origin, err,
+			ahead_text(ahead_room, ahead));
+	else if (err == ERR_BUSY && is_share_used(chain, &tx->body.wallet))
+		server_refuse_because(&chain->node->server, origin, err,
+			"this key has sent so many transactions in the last "
+			"minutes that the ledger takes no more of them now. "
+			"Send fewer, or let each be valid for a shorter time. "
+			"Some will expire soon: then try again");
+	else if (explain_tx(text, tx->bytes, err))
+		server_refuse_because(&chain->node->server, origin, err, text);
+	else
+		server_refuse(&chain->node->server, origin, err);
+}
+
+/* True if a block that this node lacks may have the transaction. */
+static bool may_be_older(
+	const struct node_chain *chain, const struct tx_view *tx)
+{
+	uint64_t since = searched_blocks(chain).since;
+	return since != 1 && since + TX_VALID_MS_MAX >= tx->body.valid_until;
+}
+
+void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
+	enum err result)
+{
+	struct node_chain *chain = context;
+	struct node *node = chain->node;
+	struct replica_fate fate;
+
+	if (token == 0)
+		return; /* no client waits for the result on this chain */
+
+	struct waiter *waiter = by_token(node->waiters, token);
+	waiter->key.wallet = tx->body.wallet;
+	waiter->key.id = tx->body.id;
+	waiter->key.chain = chain->number;
+	waiter->valid_until = (time_ms)tx->body.valid_until;
+
+	if (result == ERR_EXPIRED || result == ERR_REPLAY) {
+		/* An old transaction may be in the ledger already: then answer
+		 * with its status. */
+		if (find_fate(chain, &tx->body.wallet, &tx->body.id, &fate) &&
+			hash_equal(&fate.tx, &tx->hash))
+			result = ERR_EXISTS;
+		else if (result == ERR_EXPIRED && may_be_older(chain, tx))
+			result = ERR_BEHIND;
+	}
+
+	if (result != ERR_OK && result != ERR_EXISTS) {
+		struct origin origin = waiter->origin;
+		free_slot(node->waiters, waiter);
+		refuse_tx(chain, &origin, result, tx);
+		return;
+	}
+
+	bool found = find_fate(chain, &tx->body.wallet, &tx->body.id, &fate);
+	if (found && fate.status >= TX_ORDERED && fate.status >= waiter->wait)
+		answer_waiter(node, waiter);
+	else if (waiter->wait == TX_RECEIVED)
+		io_keep_received(chain->io, tx->bytes, token);
+	else
+		wait_for_block(node, waiter);
+}
+
+void on_received(void *context, uint64_t token)
+{
+	struct node *node = ((struct node_chain *)context)->node;
+	struct waiter *waiter = by_token(node->waiters, token);
+	add_latency(waiter, TX_RECEIVED);
+	answer_waiter(node, waiter);
+}
+
+static void answer_step(struct node *node, struct waiter *waiter,
+	const struct block_ref *block, size_t index, enum tx_status status)
+{
+	struct server *server = &node->server;
+	struct replica_head head;
+
+	replica_final_head(waiter->chain->io->replica, &head);
+	struct fate fate = {
+		.wallet = waiter->key.wallet,
+		.id = waiter->key.id,
+		.status = status,
+		.chain = block->header.chain,
+		.height = block->header.height,
+		.index = index,
+		.block = block->hash,
+		.receipt = node->decoded.receipts[index],
+		.as_of = head.tip.height,
+		.as_of_time = (uint64_t)head.tip.time,
+	};
+
+	struct origin origin = waiter->origin;
+	free_slot(node->waiters, waiter);
+	server_answer(server, &origin, MESSAGE_FATE,
+		fate_encode(server->body, sizeof(server->body), &fate));
+}
+
+void waiters_block(struct node_chain *chain, const struct block_ref *block,
+	enum tx_status status)
+{
+	struct node *node = chain->node;
+
+	if (node->waiters->tree == NULL)
+		return;
+
+	enum err err = block_decode(&node->decoded, block->bytes);
+	CHECK(err == ERR_OK); /* an executed block is valid */
+
+	for (size_t i = 0; i < node->decoded.txs_count; i++) {
+		struct waiter_key key = {.chain = chain->number};
+		tx_read_id(&key.wallet, &key.id, node->decoded.txs[i]);
+		struct waiter *waiter = by_key(node->waiters, &key);
+		if (waiter == NULL)
+			continue;
+
+		if (status == TX_FINAL || !waiter->was_ordered)
+			add_latency(waiter, status);
+		waiter->was_ordered = true;
+		if (status >= waiter->wait)
+			answer_step(node, waiter, block, i, status);
+	}
+}
+
+void waiters_sweep(struct node_chain *chain, time_ms block_time)
+{
+	struct node *node = chain->node;
+	for (size_t i = 0; i < WAITERS_MAX && node->waiters->tree != NULL;
+		i++) {
+		struct waiter *waiter = &node->waiters->slots[i];
+		struct replica_fate fate;
+		if (!waiter->used || !waiter->in_tree ||
+			waiter->chain != chain ||
+			waiter->valid_until > block_time ||
+			find_fate(chain, &waiter->key.wallet, &waiter->key.id,
+				&fate))
+			continue;
+		answer_waiter(node, waiter);
+	}
+}

@@ -1,0 +1,112 @@
+/* node/rpc/waiting.c -- queries whose answer waits for other nodes.
+ *
+ * Before a node says what its ledger's end is, or that a transaction is
+ * unknown, a majority confirms that it is not behind. One question to the
+ * majority serves all queries that waited when it was asked.
+ */
+#include "node/node.h"
+
+#include "clock/clock.h"
+
+/* A question is answered sooner, unless this node loses it. */
+enum { QUESTION_MS = 5000 };
+
+struct waiting_query *waiting_add(struct waiting_query *table, size_t max,
+	struct node_chain *chain, const struct query *query)
+{
+	struct waiting_query *place = NULL;
+	size_t free = 0, own = 0;
+
+	for (size_t i = 0; i < max; i++) {
+		if (table[i].chain == NULL) {
+			place = &table[i];
+			free++;
+		} else {
+			own += key_equal(
+				&table[i].query.sender, &query->sender);
+		}
+	}
+	if (own >= free)
+		return NULL;
+	*place = (struct waiting_query){.chain = chain, .query = *query};
+	return place;
+}
+
+void answer_head(struct node_chain *chain, const struct origin *origin)
+{
+	struct server *server = &chain->node->server;
+	const struct replica *replica = chain->io->replica;
+	struct chain_tip tip = chain_tip(replica_chain(replica));
+	struct replica_head final;
+
+	replica_final_head(replica, &final);
+	struct head head = {
+		.chain = chain->number,
+		.height = tip.height,
+		.hash = tip.hash,
+		.time = (uint64_t)tip.time,
+		.final_height = final.tip.height,
+		.final_hash = final.tip.hash,
+		.state_root = final.state_root,
+		.first_height = io_first_height(chain->io),
+	};
+
+	server_answer(server, origin, MESSAGE_HEAD,
+		head_encode(server->body, sizeof(server->body), &head));
+}
+
+enum err wait_for_majority(struct node_chain *chain, const struct query *query)
+{
+	if (waiting_add(chain->node->read_queries, READS_MAX, chain, query) ==
+		NULL)
+		return ERR_BUSY;
+	chain->reads_unasked++;
+	return ERR_OK;
+}
+
+void ask_majority(struct node_chain *chain)
+{
+	struct node *node = chain->node;
+	time_ms now = clock_monotonic();
+
+	if (chain->read_task != 0 && now >= chain->read_until)
+		finish_read(chain, chain->read_task, false);
+	if (chain->reads_unasked == 0 || chain->read_task != 0)
+		return;
+	chain->reads_unasked = 0;
+	chain->read_task = node->read_next++;
+	chain->read_until = now + QUESTION_MS;
+	for (size_t i = 0; i < READS_MAX; i++) {
+		struct waiting_query *entry = &node->read_queries[i];
+		if (entry->chain == chain && entry->task == 0)
+			entry->task = chain->read_task;
+	}
+	io_confirm_current(chain->io, chain->read_task);
+}
+
+/* Without a majority, refuse also the queries that wait for the next question:
+ * it would take seconds to fail, too. */
+void finish_read(struct node_chain *chain, uint64_t task, bool ok)
+{
+	struct node *node = chain->node;
+
+	for (size_t i = 0; i < READS_MAX; i++) {
+		struct waiting_query *entry = &node->read_queries[i];
+		const struct query *query = &entry->query;
+		if (entry->chain != chain || (ok && entry->task != task))
+			continue;
+		entry->chain = NULL;
+		if (!ok)
+			server_refuse(
+				&node->server, &query->origin, ERR_BEHIND);
+		else if (query->type == MESSAGE_HEAD_QUERY)
+			answer_head(chain, &query->origin);
+		else
+			answer_fate(chain, &query->origin, &query->tx.wallet,
+				&query->tx.id);
+	}
+	if (!ok)
+		chain->reads_unasked = 0;
+	if (chain->read_task == task)
+		chain->read_task = 0;
+}

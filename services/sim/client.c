@@ -1,0 +1,348 @@
+/* sim/client.c -- sends requests to nodes, retries, and handles the answers. */
+#include "client.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "grow.h"
+#include "world.h"
+
+void client_free(struct clients *clients)
+{
+	free(clients->txs);
+	memset(clients, 0, sizeof(*clients));
+}
+
+void client_clear(struct clients *clients)
+{
+	clients->last_number = 0;
+	clients->grant_count = 0;
+	clients->tx_count = 0;
+	clients->node_txs = NULL;
+	memset(clients->requests, 0, sizeof(clients->requests));
+}
+
+void client_begin(struct sim_world *world)
+{
+	struct clients *clients = &world->clients;
+	client_clear(clients);
+	clients->eagerness = (unsigned)world_between(world, 200, 1000);
+	/* A few runs have so many requests that leaders make several blocks
+	 * before the first one is final. */
+	clients->slots = (uint32_t)world_between(world, 4, 16);
+	if (world_chance(world, 40))
+		clients->slots = CLIENT_REQUESTS;
+	for (uint32_t i = 0; i < clients->slots; i++)
+		world_plan(world, world_between(world, 0, 1000000), PLAN_CLIENT,
+			i, 0);
+}
+
+/* ---- transactions and their bytes ---- */
+
+/* Keep the bytes of a signed transaction until the end of the run. */
+static struct sim_tx *keep_tx(
+	struct sim_world *world, struct view bytes, uint32_t owner)
+{
+	struct sim_tx *tx = block_store_alloc(&world->store, sizeof(*tx));
+	memset(tx, 0, sizeof(*tx));
+	enum err err =
+		tx_open(&tx->view, block_store_copy(&world->store, bytes));
+	CHECK(err == ERR_OK);
+	tx->owner = owner;
+	return tx;
+}
+
+/* Return a random id that contains the transaction's index. */
+static struct id new_id(struct sim_world *world, uint32_t index)
+{
+	struct id id;
+	uint64_t low = random_next(&world->random);
+	uint64_t high = random_next(&world->random);
+	memcpy(id.bytes, &low, 8);
+	memcpy(id.bytes + 8, &high, 8);
+	memcpy(id.bytes + 8, &index, sizeof(index));
+	return id;
+}
+
+struct sim_tx *client_sign(struct sim_world *world, const struct keypair *pair,
+	uint32_t owner, struct tx *body, struct sim_tx *same_id)
+{
+	struct clients *clients = &world->clients;
+	static uint8_t bytes[TX_BYTES_MAX];
+	uint32_t index = (uint32_t)clients->tx_count;
+	body->wallet = pair->key;
+	body->id = same_id ? same_id->view.body.id : new_id(world, index);
+	size_t size =
+		tx_sign(bytes, body, pair, &world->setup->genesis->network);
+	CHECK(size > 0);
+	struct sim_tx *tx = keep_tx(world, view_of(bytes, size), owner);
+	tx->index = index;
+	tx->twin = same_id;
+	if (same_id)
+		same_id->twin = tx;
+	clients->txs = grow(clients->txs, &clients->tx_room,
+		clients->tx_count + 1, sizeof(*clients->txs));
+	clients->txs[clients->tx_count++] = tx;
+	return tx;
+}
+
+/* Return a transaction that a node signed. Register it if it is new. A node
+ * that lost its disk signs one to announce its return. */
+static struct sim_tx *tx_of_node(struct sim_world *world, struct view bytes)
+{
+	struct clients *clients = &world->clients;
+	struct sim_tx *tx = clients->node_txs;
+	while (tx && !view_equal(tx->view.bytes, bytes))
+		tx = tx->next;
+	if (tx)
+		return tx;
+	tx = keep_tx(world, bytes, OPERATORS);
+	tx->next = clients->node_txs;
+	clients->node_txs = tx;
+	return tx;
+}
+
+struct sim_tx *client_tx_of_bytes(struct sim_world *world, struct view bytes)
+{
+	struct tx_view view;
+	uint32_t index;
+	if (tx_open(&view, bytes) != ERR_OK)
+		return NULL;
+	if (node_of_key(world, &view.body.wallet))
+		return tx_of_node(world, bytes);
+	memcpy(&index, view.body.id.bytes + 8, sizeof(index));
+	if (index >= world->clients.tx_count)
+		return NULL;
+	struct sim_tx *tx = world->clients.txs[index];
+	for (int i = 0; i < 2 && tx; i++, tx = tx->twin) {
+		if (view_equal(tx->view.bytes, bytes))
+			return tx;
+	}
+	return NULL;
+}
+
+/* ---- sending requests ---- */
+
+static int64_t patience_us(struct sim_world *world)
+{
+	return world_between(world, 2, 8) * world->election_ms * 500;
+}
+
+/* Return a random node. After the faults, return a healthy member, as a wallet
+ * could find with a `peers` request. */
+static uint32_t any_node(struct sim_world *world)
+{
+	uint32_t pick = (uint32_t)world_random(world, world->node_count);
+	for (size_t i = 0; world->healed && i < world->node_count; i++) {
+		const struct checker_member *member =
+			&world->checker.members[pick];
+		if (world->nodes[pick].healthy &&
+			(member->voter || member->standby))
+			break;
+		pick = (uint32_t)((pick + 1) % world->node_count);
+	}
+	/* Do not ask a liar: other tests check how a wallet treats a lying
+	 * node. */
+	while (is_liar(world, pick))
+		pick = (uint32_t)((pick + 1) % world->node_count);
+	return pick;
+}
+
+static void send_request(struct sim_world *world, uint32_t slot)
+{
+	struct sim_request *request = &world->clients.requests[slot];
+	uint32_t node = any_node(world);
+	struct packet *packet = packet_new(&world->net,
+		request->read ? PACKET_READ : PACKET_SUBMIT, SIM_CLIENT + slot,
+		node);
+	packet->number = request->number;
+	packet->tx = request->tx;
+	request->attempt++;
+	trace_note(&world->trace, world->now_us, 'c', slot, NOTE_ASK, node,
+		request->tx ? request->tx->index : 0, request->attempt);
+	net_send(world, packet);
+}
+
+static void begin_request(
+	struct sim_world *world, uint32_t slot, struct sim_tx *tx)
+{
+	if (tx)
+		tx->floor = world->checker.acknowledged_height;
+	struct sim_request *request = &world->clients.requests[slot];
+	*request = (struct sim_request){
+		.busy = true,
+		.read = !tx,
+		.patient = world_chance(world, 850),
+		.number = ++world->clients.last_number,
+		.tx = tx,
+	};
+	send_request(world, slot);
+}
+
+void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx)
+{
+	struct sim_request *request = &world->clients.requests[slot];
+	if (request->tx == tx)
+		send_request(world, slot);
+	else
+		begin_request(world, slot, tx);
+	request->patient = true;
+}
+
+void client_submit(struct sim_world *world, struct sim_tx *tx)
+{
+	for (uint32_t i = 0; i < world->clients.slots; i++) {
+		if (world->clients.requests[i].busy)
+			continue;
+		begin_request(world, i, tx);
+		world->clients.requests[i].patient = true;
+		return;
+	}
+}
+
+/* After the faults, clients start new requests for two election timeouts, and
+ * then only wait. But the authority goes on until the ledger's time is right.
+ */
+static bool may_begin(const struct sim_world *world)
+{
+	return !world->healed || client_must_set_time(world) ||
+	       world->now_us < world->heal_us + 2000 * world->election_ms;
+}
+
+bool client_is_far_ahead(const struct sim_world *world, const struct sim_tx *tx)
+{
+	time_ms now = world_wall(world), ledger = world->checker.naive.now;
+	return (time_ms)tx->view.body.valid_until >
+	       (now > ledger ? now : ledger) + 2 * TX_VALID_MS_MAX;
+}
+
+/* True if the transaction has expired. The ledger's time is that of the last
+ * final block, but an idle ledger makes no blocks. So the clocks count, too,
+ * unless the client relies on an answer "received": nodes refuse transactions
+ * that have expired by their own clocks. */
+static bool is_expired(const struct sim_world *world, const struct sim_tx *tx)
+{
+	time_ms until = (time_ms)tx->view.body.valid_until;
+	time_ms now = world_wall(world);
+	return until <= world->checker.naive.now ||
+	       client_is_far_ahead(world, tx) ||
+	       (!tx->promised && until + SKEW_MS <= now);
+}
+
+void client_on_plan(struct sim_world *world, const struct plan *plan)
+{
+	uint32_t slot = plan->who;
+	struct sim_request *request = &world->clients.requests[slot];
+	world_plan(world, patience_us(world), PLAN_CLIENT, slot, 0);
+	if (request->busy) {
+		if (request->tx && is_expired(world, request->tx) &&
+			!request->tx->final)
+			request->busy = false; /* the transaction has expired */
+		else
+			send_request(world, slot);
+	} else if (may_begin(world) &&
+		   world_chance(world, world->clients.eagerness)) {
+		bool read = world_chance(world, 150);
+		begin_request(
+			world, slot, read ? NULL : client_random_tx(world));
+	}
+}
+
+/* Read the port and the version of a grant, which may have a price. */
+static bool read_grant(struct detail_granted *out, struct view details)
+{
+	struct detail_priced priced;
+	if (detail_priced_decode(&priced, details) != ERR_OK)
+		return detail_granted_decode(out, details) == ERR_OK;
+	*out = (struct detail_granted){
+		.port = priced.port, .version = priced.version};
+	return true;
+}
+
+/* Add granted reservations to the common list, so that other clients try to
+ * change them. */
+static void add_grants(
+	struct sim_world *world, const struct sim_tx *tx, struct view bytes)
+{
+	struct clients *clients = &world->clients;
+	struct receipt receipt;
+
+	if (receipt_decode(&receipt, bytes) != ERR_OK)
+		return;
+
+	for (size_t i = 0; i < receipt.ops_count; i++) {
+		const struct op_receipt *op = &receipt.ops[i];
+		struct detail_granted detail;
+		if (op->code != 0 || op->reservation.size != ID_SIZE ||
+			!read_grant(&detail, op->details))
+			continue;
+
+		size_t at = clients->grant_count < CLIENT_GRANTS
+				    ? clients->grant_count++
+				    : world_random(world, CLIENT_GRANTS);
+		struct sim_grant *grant = &clients->grants[at];
+		memcpy(grant->id.bytes, op->reservation.data, ID_SIZE);
+		grant->owner = tx->owner;
+		grant->version = detail.version;
+		grant->port = detail.port.data[0] == 'w';
+	}
+}
+
+void client_packet(struct sim_world *world, const struct packet *packet)
+{
+	uint32_t slot = packet->to - SIM_CLIENT;
+	struct sim_request *request = &world->clients.requests[slot];
+
+	trace_note(&world->trace, world->now_us, 'c', slot, NOTE_ANSWERED,
+		packet->from, packet->tx ? packet->tx->index : 0,
+		packet->status);
+	if (!request->busy || packet->number != request->number)
+		return;
+
+	switch ((enum answer_status)packet->status) {
+	case ANSWER_RECEIVED:
+		if (request->patient)
+			return;
+		if (packet->lost_disks != world->nodes[packet->from].lost_disks)
+			break; /* the node has lost it again since */
+		request->tx->promised = true;
+		request->tx->promised_by = packet->from;
+		break;
+	case ANSWER_FINAL:
+		add_grants(world, request->tx, packet->receipt);
+		break;
+	case ANSWER_READ:
+		break;
+	case ANSWER_REFUSED:
+		if (packet->err == ERR_BUSY || packet->err == ERR_BEHIND ||
+			(packet->err == ERR_EXPIRED && request->patient))
+			return; /* retry later, or at another node */
+		world->totals.refusals++;
+		break;
+	}
+
+	request->busy = false;
+}
+
+void client_drop_promises(struct sim_world *world, const struct sim_node *node)
+{
+	for (size_t i = 0; i < world->clients.tx_count; i++) {
+		struct sim_tx *tx = world->clients.txs[i];
+		if (tx->promised_by == node->number)
+			tx->promised = false;
+	}
+}
+
+bool client_is_waiting(const struct sim_world *world)
+{
+	if (client_must_set_time(world))
+		return true;
+	for (uint32_t i = 0; i < world->clients.slots; i++) {
+		const struct sim_request *request = &world->clients.requests[i];
+		if (request->busy && !(request->tx && !request->tx->final &&
+					     is_expired(world, request->tx)))
+			return true;
+	}
+	return false;
+}

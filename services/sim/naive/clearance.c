@@ -1,0 +1,602 @@
+/* sim/naive/clearance.c -- the naive contract (naive.h): clearances,
+ * and the reported facts departed, landed and vacated.
+ */
+#include <string.h>
+
+#include "base/check.h"
+#include "gen/table.h"
+#include "naive.h"
+#include "wire/aircraft_id.h"
+
+static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)
+{
+	struct aircraft_id id;
+
+	return view_equal(
+		view_text(entry->aircraft), aircraft_id_or_text(&id, aircraft));
+}
+
+/* An aircraft is at this place at `time`, so it has left any other pad. It has
+ * left this one at `time_here`, unless that is 0. */
+static void note_seen(struct naive *naive, struct view aircraft, size_t port,
+	size_t pad, time_ms time_here, time_ms time)
+{
+	for (size_t i = 0; i < naive->count && aircraft.size > 0; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (has_aircraft(at, aircraft))
+			naive_note_gone(naive, at,
+				at->port == port && at->pad == pad ? time_here
+								   : time);
+	}
+}
+
+static enum refusal may_name(
+	struct naive *naive, struct naive_entry entry, const char *aircraft)
+{
+	struct naive_window window = {
+		entry.port, entry.pad, entry.start, entry.end};
+
+	memcpy(entry.aircraft, aircraft, sizeof(entry.aircraft));
+	if (!naive_may_book(naive, &entry))
+		return REFUSAL_AIRCRAFT_TAKEN;
+	return naive_busy(naive, &entry, &window, NULL) ? REFUSAL_AIRCRAFT_BUSY
+							: REFUSAL_GRANTED;
+}
+
+enum refusal naive_request_clearance(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_request_clearance op;
+
+	if (op_request_clearance_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+	if (!context->signer->up && !self->airborne)
+		return REFUSAL_PARTY_DOWN;
+	if (self->state != RESERVATION_CONFIRMED)
+		return REFUSAL_STATE;
+	if (op.nonce <= self->nonce)
+		return REFUSAL_NONCE;
+	if (self->aircraft[0] != '\0') {
+		if (op.aircraft.size > 0 && !has_aircraft(self, op.aircraft))
+			return REFUSAL_AIRCRAFT;
+		/* An aircraft that may be in the air has to land. */
+		if (!self->airborne &&
+			(self->until == 0 || self->movement != 2) &&
+			!naive_has_aircraft(
+				naive, self->aircraft, &self->owner))
+			return REFUSAL_AIRCRAFT_TAKEN;
+	} else {
+		struct naive_entry *half = naive_pair(naive, self);
+		char aircraft[33] = "";
+
+		if (op.aircraft.size == 0)
+			return REFUSAL_AIRCRAFT;
+		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
+		enum refusal code = may_name(naive, *self, aircraft);
+		if (code == REFUSAL_GRANTED && half != NULL)
+			code = may_name(naive, *half, aircraft);
+		if (code != REFUSAL_GRANTED)
+			return code;
+
+		if (half != NULL)
+			memcpy(half->aircraft, aircraft, sizeof(aircraft));
+		memcpy(self->aircraft, aircraft, sizeof(aircraft));
+		naive_strand_new(naive, self);
+		naive_adopt(naive, self);
+	}
+	naive_note_request(naive, self);
+	self->nonce = op.nonce;
+	self->asked = naive->now;
+	return REFUSAL_GRANTED;
+}
+
+/* True if another aircraft is on the pad, or possibly moves in its pad
+ * group. */
+static bool is_busy(const struct naive *naive, const struct naive_entry *self,
+	uint64_t movement)
+{
+	time_ms before = (time_ms)naive->genesis->ports[self->port].before;
+
+	if (naive->pads[self->port][self->pad].blocked)
+		return true;
+	for (size_t i = 0; i < naive->genesis->ports[self->port].pads_count;
+		i++) {
+		if (naive_same_group(naive, self->port, i, self->pad) &&
+			(uint64_t)naive->now <
+				naive->pads[self->port][i].departing_until)
+			return true;
+	}
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+		bool same = strcmp(at->aircraft, self->aircraft) == 0;
+
+		if (at->port != self->port ||
+			!naive_same_group(naive, at->port, at->pad, self->pad))
+			continue;
+		if (at->state == RESERVATION_CLEARED)
+			return true;
+		if (at->pad == self->pad && naive_is_on_pad(at) &&
+			(!same || movement == 2))
+			return true;
+		if (at->state == RESERVATION_CONTINGENT && !same &&
+			at->start - before <= naive->now &&
+			naive->now < at->end)
+			return true;
+	}
+	return false;
+}
+
+/* True if the port of a landing has no reason to refuse it, but the weather. */
+static bool is_ready(
+	struct naive *naive, const struct naive_entry *landing, time_ms until)
+{
+	struct naive_window window = {
+		landing->port, landing->pad, landing->start, landing->end};
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[landing->port].controller);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->port == landing->port && at->pad == landing->pad &&
+			naive_is_on_pad(at) && at->end <= naive->now &&
+			strcmp(at->aircraft, landing->aircraft) != 0)
+			return false;
+	}
+	return landing->state == RESERVATION_CONFIRMED &&
+	       naive_is_open(naive, &window) &&
+	       !naive_is_unusable(naive, landing) &&
+	       !naive->pads[landing->port][landing->pad].blocked &&
+	       controller != NULL && controller->up &&
+	       naive_deadline(naive, landing) > until;
+}
+
+static bool weather_permits(struct naive *naive, const struct naive_entry *self,
+	uint64_t movement, time_ms until)
+{
+	struct naive_entry cleared = *self;
+
+	cleared.movement = movement;
+	naive->verdict.has_no_slots = true;
+	return naive_permits(naive, &cleared, NAIVE_CLEAR, naive->now, until,
+		&naive->verdict);
+}
+
+/* Check the landing of a take-off that nothing else refuses, and protect it. */
+static enum refusal take_off(
+	struct naive *naive, struct naive_entry *self, time_ms until)
+{
+	struct naive_entry *landing = naive_landing(naive, self);
+	size_t next = naive_next_landing(naive, self);
+	bool is_inherited = landing == NULL && next < naive->count;
+
+	if (is_inherited) {
+		landing = &naive->list[next];
+		if (naive_pair(naive, landing) != NULL)
+			return REFUSAL_DESTINATION;
+	}
+	if (self->stranded ||
+		(landing != NULL && !is_ready(naive, landing, until)))
+		return REFUSAL_DESTINATION;
+	if (landing != NULL && !weather_permits(naive, landing, 2, until))
+		return REFUSAL_PORT_RULE;
+
+	if (is_inherited && naive_is_guessed(naive, landing))
+		is_inherited = false;
+	self->paired &= !self->airborne;
+	self->airborne = self->disputed = self->delayed = self->stranded =
+		false;
+	self->unreported = true;
+	naive_end_guesses(naive, self);
+	if (landing == NULL)
+		return REFUSAL_GRANTED;
+
+	if (!is_inherited) {
+		self->presumed |= !self->paired;
+		naive_link(self, landing);
+	}
+	landing->airborne = true;
+	landing->terms.backed |= landing->terms.was_priced;
+	landing->disputed = false;
+	landing->asked = 0;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_clear(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_clear op;
+
+	if (op_clear_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	time_ms until = (time_ms)op.until, now = naive->now;
+	time_ms age = now - (time_ms)op.measured;
+
+	if (op.movement == 0)
+		return REFUSAL_MALFORMED;
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!naive_controls(naive, context, self->port))
+		return REFUSAL_NOT_CONTROLLER;
+	if (self->state != RESERVATION_CONFIRMED ||
+		(self->movement != 0 && self->movement != op.movement) ||
+		(self->paired && op.movement == 2 && !self->airborne))
+		return REFUSAL_STATE;
+	struct naive_entry *half = naive_pair(naive, self);
+	if (half != NULL && half->unreported &&
+		(op.movement == 1 || half->state == RESERVATION_CLEARED))
+		return REFUSAL_STATE;
+	if (self->asked == 0 || self->nonce != op.nonce)
+		return REFUSAL_NONCE;
+	if (!naive_party(naive, &self->owner)->up &&
+		!(self->airborne && op.movement == 2))
+		return REFUSAL_PARTY_DOWN;
+	if (now < self->start || until <= now || until > self->end ||
+		until - now > 300000)
+		return REFUSAL_WINDOW;
+
+	struct naive_window window = {self->port, self->pad, now, until};
+	if (!naive_is_open(naive, &window))
+		return REFUSAL_PAD_CLOSED;
+	if (naive_is_unusable(naive, self))
+		return REFUSAL_PAD_UNUSABLE;
+	if (op.pad_state == 0 || age > 5000 || age < -5000 ||
+		(op.movement == 1 && op.pad_state == 1))
+		return REFUSAL_PAD_STALE;
+	if (op.movement == 2 ? op.pad_state == 2
+			     : !has_aircraft(self, op.on_pad))
+		return REFUSAL_PAD_BUSY;
+	if (is_busy(naive, self, op.movement))
+		return REFUSAL_PAD_BUSY;
+	if (!(op.movement == 2 && self->delayed) &&
+		!weather_permits(naive, self, op.movement, until))
+		return REFUSAL_PORT_RULE;
+
+	if (op.movement == 2) {
+		self = naive_fly_on(naive, self);
+	} else {
+		enum refusal code = take_off(naive, self, until);
+		if (code != REFUSAL_GRANTED)
+			return code;
+	}
+
+	note_seen(naive, view_text(self->aircraft), self->port, self->pad,
+		self->start, now);
+	if (until >= now + 5000 || until == self->end)
+		self->terms.asked = self->terms.overdue = 0;
+	naive_set(self, RESERVATION_CLEARED);
+	self->until = until;
+	self->movement = op.movement;
+	self->asked = 0;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_revoke(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_revoke op;
+
+	if (op_revoke_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (context->signer->role != ROLE_AUTHORITY &&
+		!naive_controls(naive, context, self->port))
+		return REFUSAL_NOT_CONTROLLER;
+	if (self->state == RESERVATION_CLEARED) {
+		if (!self->airborne || naive->now < self->end)
+			naive_note_hindrance(naive, self);
+		naive_withdraw(naive, self);
+		return REFUSAL_GRANTED;
+	}
+	if (naive_is_doubtful(naive, self) &&
+		naive->now >= self->end + 3600 * 1000) {
+		naive_give_up(naive, self);
+		return REFUSAL_GRANTED;
+	}
+	if (!naive_stop_blocking(naive, self))
+		return REFUSAL_STATE;
+	naive_note_hindrance(naive, self);
+	self->version++;
+	return REFUSAL_GRANTED;
+}
+
+/* ---- reported movements ---- */
+
+static void clear_requests(
+	struct naive *naive, struct view aircraft, size_t port)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (aircraft.size == 0 || !has_aircraft(at, aircraft) ||
+			at->port != port || at->state == RESERVATION_WAITLISTED)
+			continue;
+		if (at->asked != 0 && naive->now < at->start)
+			naive_note_void(naive, at);
+		at->asked = 0;
+	}
+}
+
+/* A reported movement. `self` is the reservation that it names, or NULL if the
+ * reservation has another pad or aircraft. */
+struct naive_fact {
+	struct view aircraft;
+	size_t port, pad; /* the port that reports it */
+	struct naive_entry *self;
+	time_ms time;
+	bool is_cleared;
+	bool is_repeated; /* its reservation is over, or on the pad
+			   */
+	bool was_cleared; /* at its time, but not when it was reported */
+};
+
+static enum refusal find_pad(struct naive *naive,
+	const struct naive_context *context, struct view port, struct view pad,
+	struct naive_window *where)
+{
+	if (!naive_pad(naive, port, pad, where))
+		return REFUSAL_UNKNOWN_PAD;
+	return naive_controls(naive, context, where->port)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_NOT_CONTROLLER;
+}
+
+/* True if a reservation is so far ahead that no report is about it. */
+static bool is_far(const struct naive *naive, const struct naive_entry *entry)
+{
+	return (entry->state == RESERVATION_HELD ||
+		       entry->state == RESERVATION_CONFIRMED) &&
+	       !entry->airborne && !entry->unreported &&
+	       entry->start - naive->now > 15 * 60000;
+}
+
+/* Read a departure or a landing, or (movement 0) that an aircraft has stayed.
+ * Without a clearance, it is an incursion. */
+static enum refusal begin_fact(struct naive *naive,
+	const struct naive_context *context, uint64_t movement,
+	struct naive_fact *fact)
+{
+	struct op_departed op; /* op_landed has the same members */
+	struct naive_window where;
+	struct id id = {{0}};
+
+	if (op_departed_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (op.reservation.size != 0 && op.reservation.size != ID_SIZE)
+		return REFUSAL_MALFORMED;
+	memcpy(&id, op.reservation.data, op.reservation.size);
+	struct naive_entry *self = naive_find(naive, &id);
+	fact->is_repeated = op.reservation.size > 0 &&
+			    (self == NULL || naive_is_on_pad(self));
+	if (self != NULL &&
+		(self->state == RESERVATION_WAITLISTED || is_far(naive, self) ||
+			self->port != where.port || self->pad != where.pad ||
+			!has_aircraft(self, op.aircraft)))
+		self = NULL;
+	fact->aircraft = op.aircraft;
+	fact->port = where.port;
+	fact->pad = where.pad;
+	fact->self = self;
+	fact->time = (time_ms)op.time;
+	fact->is_cleared = self != NULL && self->state == RESERVATION_CLEARED &&
+			   self->movement == movement &&
+			   naive->now < self->until;
+	fact->was_cleared = self != NULL && !naive_is_on_pad(self) &&
+			    (self->state == RESERVATION_CONFIRMED ||
+				    self->state == RESERVATION_CONTINGENT) &&
+			    self->movement == movement &&
+			    (time_ms)op.time < self->until &&
+			    (time_ms)op.time >= self->until - 300000;
+	if (movement != 0 && !fact->is_cleared && !fact->was_cleared) {
+		naive->pads[where.port][where.pad].blocked = 1;
+		naive->pads[where.port][where.pad].incursions++;
+	}
+	return REFUSAL_GRANTED;
+}
+
+/* An aircraft keeps its landing place, although a port says that it is on the
+ * ground. */
+static void dispute(
+	struct naive *naive, const struct naive_fact *fact, bool landed)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (fact->aircraft.size > 0 &&
+			has_aircraft(at, fact->aircraft) && at->airborne)
+			at->disputed = landed;
+	}
+}
+
+enum refusal naive_departed(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct naive_fact fact;
+	enum refusal code = begin_fact(naive, context, 1, &fact);
+
+	if (code != REFUSAL_GRANTED)
+		return code;
+	note_seen(naive, fact.aircraft, fact.port, fact.pad, fact.time,
+		fact.time);
+	struct naive_entry *self = fact.self;
+	if (self != NULL && (naive_is_on_pad(self) ||
+				    (self->movement != 2 && !self->airborne))) {
+		bool has_flown_on =
+			self->state == RESERVATION_CONTINGENT && !self->on_pad;
+		struct naive_entry *half = has_flown_on
+						   ? naive_pair(naive, self)
+						   : naive_landing(naive, self);
+
+		if (half == NULL && !has_flown_on)
+			naive_note_left(naive, self);
+		if (half != NULL) {
+			if (self->nonce == 0)
+				naive_note_claim(naive, half);
+			else
+				half->terms.backed |= half->terms.was_priced;
+			naive_forget_left(naive, half);
+			half->airborne = true;
+			if (half->asked <= fact.time)
+				half->asked = 0;
+			if (half->state == RESERVATION_HELD)
+				naive_set(half, RESERVATION_CONTINGENT);
+		}
+		naive_release(naive, self);
+	}
+	if (naive->now - fact.time < 60000)
+		naive->pads[fact.port][fact.pad].departing_until = 0;
+	dispute(naive, &fact, false);
+	clear_requests(naive, fact.aircraft, fact.port);
+	return REFUSAL_GRANTED;
+}
+
+static void bring_down(struct naive_entry *entry)
+{
+	entry->airborne = entry->disputed = entry->delayed = false;
+}
+
+enum refusal naive_landed(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct naive_fact fact;
+	enum refusal code = begin_fact(naive, context, 2, &fact);
+
+	if (code != REFUSAL_GRANTED)
+		return code;
+	struct naive_entry *self = fact.self;
+	struct naive_entry *half =
+		self != NULL ? naive_pair(naive, self) : NULL;
+	note_seen(naive, fact.aircraft, fact.port, fact.pad, 0, fact.time);
+	if (fact.is_cleared) {
+		naive_set(self, RESERVATION_OCCUPIED);
+		bring_down(self);
+	} else if (self != NULL && !naive_is_on_pad(self) &&
+		   self->movement != 1 &&
+		   (half == NULL || half->port == fact.port)) {
+		time_ms until = fact.was_cleared ? self->until : 0;
+
+		self = naive_fly_on(naive, self);
+		naive_set(self, RESERVATION_CONTINGENT);
+		self->until = until;
+		bring_down(self);
+		self->on_pad = true;
+		naive_note_claim(naive, self);
+	}
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (fact.aircraft.size > 0 && has_aircraft(at, fact.aircraft) &&
+			at->airborne && at->port == fact.port &&
+			naive->now - fact.time < 60000 && !fact.is_repeated &&
+			naive_pair(naive, at) == NULL) {
+			naive_set(at, RESERVATION_CONTINGENT);
+			bring_down(at);
+			naive_note_claim(naive, at);
+		}
+	}
+
+	dispute(naive, &fact, true);
+	clear_requests(naive, fact.aircraft, fact.port);
+	return REFUSAL_GRANTED;
+}
+
+/* The take-off did not happen, so its flight is an ordinary one again. */
+static void stay(struct naive *naive, struct naive_entry *self)
+{
+	struct naive_entry *half = naive_pair(naive, self);
+	struct naive_window rest = {
+		self->port, self->pad, naive->now, self->end};
+
+	if (half != NULL)
+		bring_down(half);
+	if (self->presumed)
+		self->paired = half->paired = false;
+	self->unreported = self->presumed = false;
+	self->version++;
+
+	if (half != NULL && half->state == RESERVATION_CONTINGENT) {
+		struct id landing = half->id;
+
+		if (half->end <= naive->now &&
+			!naive_was_hindered_at(naive, self, self->end))
+			naive_count_end(naive, self, RESERVATION_NO_SHOW);
+		naive_end(naive, self);
+		naive_release(naive, naive_find(naive, &landing));
+	} else if (rest.end > rest.start && !naive_is_open(naive, &rest)) {
+		naive_displace(naive, self, NULL);
+	}
+}
+
+enum refusal naive_stayed(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct naive_fact fact;
+	enum refusal code = begin_fact(naive, context, 0, &fact);
+
+	if (code != REFUSAL_GRANTED)
+		return code;
+	struct naive_entry *self = fact.self;
+	if (self == NULL && naive->now - fact.time < 60000)
+		dispute(naive, &fact, true);
+	if (self == NULL || !self->unreported ||
+		self->state == RESERVATION_CLEARED || fact.time < self->until ||
+		fact.time > naive->now + 5000)
+		return REFUSAL_GRANTED;
+
+	if (self->state == RESERVATION_CONFIRMED) {
+		stay(naive, self);
+	} else {
+		naive_release(naive, self);
+		dispute(naive, &fact, true);
+	}
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_vacated(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_vacated op;
+	struct naive_window where;
+
+	if (op_vacated_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	bool was_empty = !naive->pads[where.port][where.pad].blocked;
+	for (size_t i = naive->count; i > 0; i--) {
+		struct naive_entry *at = &naive->list[i - 1];
+
+		if (at->port == where.port && at->pad == where.pad &&
+			naive_is_on_pad(at)) {
+			naive_note_gone(naive, at, (time_ms)op.time);
+			naive_release(naive, at);
+			was_empty = false;
+		}
+	}
+	for (size_t i = 0; was_empty && i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (at->port == where.port && at->pad == where.pad &&
+			at->movement == 1 && at->start <= naive->now &&
+			at->start <= (time_ms)op.time)
+			naive_note_void(naive, at);
+	}
+	naive->pads[where.port][where.pad].blocked = 0;
+	return REFUSAL_GRANTED;
+}

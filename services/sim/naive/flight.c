@@ -1,0 +1,493 @@
+/* sim/naive/flight.c -- the naive contract (naive.h): links a
+ * take-off with its landing, and has the operations join, split and
+ * terminate.
+ */
+#include <string.h>
+
+#include "gen/table.h"
+#include "naive.h"
+
+enum { DAY = 24 * 3600 * 1000 };
+
+/* True if `at` is a planned use of the same aircraft by the same operator. */
+static bool is_planned_with(
+	const struct naive_entry *self, const struct naive_entry *at)
+{
+	return at != self && self->aircraft[0] != '\0' &&
+	       strcmp(at->aircraft, self->aircraft) == 0 &&
+	       key_equal(&at->owner, &self->owner) &&
+	       (at->state == RESERVATION_HELD ||
+		       at->state == RESERVATION_CONFIRMED ||
+		       at->state == RESERVATION_CLEARED);
+}
+
+static bool is_earlier(const struct naive_entry *a, const struct naive_entry *b)
+{
+	return a->start < b->start ||
+	       (a->start == b->start && memcmp(&a->id, &b->id, ID_SIZE) < 0);
+}
+
+/* True if `b` can be the landing of `a`, and is the aircraft's next plan. */
+static bool is_next(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(a, at) && is_earlier(a, at) &&
+			is_earlier(at, b))
+			return false;
+	}
+	return is_earlier(a, b) && a->movement != 2 && b->movement != 1 &&
+	       b->start - a->end <= DAY;
+}
+
+/* The same, if `b` belongs to no other take-off. */
+static bool leads_to(const struct naive *naive, const struct naive_entry *a,
+	const struct naive_entry *b)
+{
+	return is_next(naive, a, b) && !b->paired && !b->airborne;
+}
+
+size_t naive_next_landing(
+	const struct naive *naive, const struct naive_entry *departure)
+{
+	size_t i = 0;
+
+	while (i < naive->count &&
+		!(is_planned_with(departure, &naive->list[i]) &&
+			is_next(naive, departure, &naive->list[i])))
+		i++;
+	return i;
+}
+
+struct naive_entry *naive_landing(
+	struct naive *naive, const struct naive_entry *departure)
+{
+	if (naive_pair(naive, departure) != NULL)
+		return naive_pair(naive, departure);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(departure, at) &&
+			leads_to(naive, departure, at))
+			return at;
+	}
+	return NULL;
+}
+
+const struct id *naive_may_overlap(
+	struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *other = naive_find(naive, &entry->pair);
+
+	if (!entry->paired || other == NULL)
+		return NULL;
+	if (other->state == RESERVATION_CONTINGENT)
+		return &entry->pair;
+	return naive_pair(naive, entry) != NULL && !entry->presumed &&
+			       !other->presumed
+		       ? &entry->pair
+		       : NULL;
+}
+
+static struct naive_notes *notes_of(struct naive *naive,
+	struct naive_notes *all, const struct naive_entry *entry)
+{
+	return &all[naive_party(naive, &entry->owner) - naive->parties];
+}
+
+static void note(struct naive_notes *notes, const char *aircraft, time_ms time)
+{
+	if (aircraft[0] == '\0')
+		return;
+	if (notes->count == 32)
+		memmove(notes->list, notes->list + 1,
+			--notes->count * sizeof(notes->list[0]));
+	memcpy(notes->list[notes->count].aircraft, aircraft,
+		strlen(aircraft) + 1);
+	notes->list[notes->count++].time = time;
+}
+
+/* Return the notes without those of this aircraft in [from, to]. */
+static struct naive_notes without(const struct naive_notes *notes,
+	const char *aircraft, time_ms from, time_ms to)
+{
+	struct naive_notes rest = {0};
+
+	for (size_t i = 0; i < notes->count; i++) {
+		const struct naive_note *at = &notes->list[i];
+
+		if (strcmp(at->aircraft, aircraft) != 0 || at->time < from ||
+			at->time > to)
+			rest.list[rest.count++] = *at;
+	}
+	return rest;
+}
+
+static bool has_note(const struct naive_notes *notes, const char *aircraft,
+	time_ms from, time_ms to)
+{
+	return without(notes, aircraft, from, to).count < notes->count;
+}
+
+bool naive_is_expected(
+	const struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->airborne && key_equal(&at->owner, &self->owner) &&
+			strcmp(at->aircraft, self->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+void naive_forget_left(struct naive *naive, const struct naive_entry *entry)
+{
+	struct naive_notes *left = notes_of(naive, naive->left, entry);
+
+	*left = without(left, entry->aircraft, 0, INT64_MAX);
+}
+
+void naive_note_left(struct naive *naive, const struct naive_entry *departure)
+{
+	if (naive_is_expected(naive, departure))
+		return;
+	naive_forget_left(naive, departure);
+	note(notes_of(naive, naive->left, departure), departure->aircraft,
+		naive->now);
+}
+
+static bool has_left(struct naive *naive, const char *aircraft,
+	const struct key *owner, time_ms time)
+{
+	const struct naive_entry entry = {.owner = *owner};
+
+	return has_note(notes_of(naive, naive->left, &entry), aircraft,
+		time - DAY / 8, INT64_MAX);
+}
+
+bool naive_needs_landing(struct naive *naive, const struct naive_entry *entry)
+{
+	bool is_unreported = false;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		is_unreported |= at->unreported &&
+				 at->state != RESERVATION_CONTINGENT &&
+				 key_equal(&at->owner, &entry->owner) &&
+				 strcmp(at->aircraft, entry->aircraft) == 0;
+	}
+	return entry->movement != 1 && entry->start <= naive->now + DAY / 8 &&
+	       (has_left(naive, entry->aircraft, &entry->owner, entry->start) ||
+		       (is_unreported && !naive_is_expected(naive, entry)));
+}
+
+bool naive_may_book(struct naive *naive, const struct naive_entry *entry)
+{
+	return naive_has_aircraft(naive, entry->aircraft, &entry->owner) ||
+	       (entry->movement == 2 && naive_needs_landing(naive, entry));
+}
+
+bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
+{
+	return entry->airborne && has_note(notes_of(naive, naive->left, entry),
+					  entry->aircraft, 0, INT64_MAX);
+}
+
+void naive_end_guesses(struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (key_equal(&at->owner, &self->owner) &&
+			strcmp(at->aircraft, self->aircraft) == 0 &&
+			naive_is_guessed(naive, at))
+			at->airborne = at->disputed = at->delayed = false;
+	}
+	naive_forget_left(naive, self);
+}
+
+/* Return the aircraft's first plan after `self`, or NULL. */
+static struct naive_entry *next_plan(
+	struct naive *naive, const struct naive_entry *self)
+{
+	struct naive_entry *first = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(self, at) && is_earlier(self, at) &&
+			(first == NULL || is_earlier(at, first)))
+			first = at;
+	}
+	return first;
+}
+
+/* An aircraft that left three hours before at most lands with its first plan.
+ */
+static void guess(struct naive *naive, struct naive_entry *self)
+{
+	struct naive_entry *next = next_plan(naive, self);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		if (is_planned_with(self, &naive->list[i]) &&
+			is_earlier(&naive->list[i], self))
+			return;
+	}
+	if (self->paired ||
+		!has_left(naive, self->aircraft, &self->owner, self->start))
+		return;
+
+	if (next != NULL)
+		next->airborne = next->disputed = next->delayed = false;
+	if (self->movement != 1 && !naive_is_expected(naive, self)) {
+		self->airborne = true;
+		self->asked = 0;
+	}
+}
+
+void naive_strand(struct naive *naive, const struct naive_entry *landing)
+{
+	if (landing->state == RESERVATION_WAITLISTED)
+		return;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(landing, at) && !at->paired &&
+			leads_to(naive, at, landing))
+			at->stranded = true;
+	}
+	if (landing->movement != 1 && !landing->paired && !landing->airborne &&
+		landing->state <= RESERVATION_CONFIRMED)
+		note(notes_of(naive, naive->lost, landing), landing->aircraft,
+			landing->start);
+}
+
+void naive_adopt(struct naive *naive, struct naive_entry *landing)
+{
+	if (landing->state != RESERVATION_CONFIRMED || landing->airborne)
+		return;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (is_planned_with(landing, at) && at->unreported &&
+			!at->paired && leads_to(naive, at, landing)) {
+			naive_link(at, landing);
+			naive_forget_left(naive, landing);
+			at->presumed = landing->airborne = true;
+			landing->terms.backed |= landing->terms.was_priced;
+			landing->asked = 0;
+		}
+	}
+	guess(naive, landing);
+}
+
+void naive_guess_again(struct naive *naive, struct naive_entry ended)
+{
+	ended.start = -1;
+	struct naive_entry *first = next_plan(naive, &ended);
+
+	if (first != NULL)
+		naive_adopt(naive, first);
+}
+
+void naive_strand_new(struct naive *naive, struct naive_entry *made)
+{
+	struct naive_notes *lost = notes_of(naive, naive->lost, made);
+	const struct naive_entry *next = next_plan(naive, made);
+
+	if (!made->paired && made->movement != 2)
+		made->stranded = has_note(lost, made->aircraft, made->start + 1,
+					 made->end + DAY) &&
+				 (next == NULL || has_note(lost, made->aircraft,
+							  made->start + 1,
+							  next->start - 1));
+}
+
+void naive_rebook(struct naive *naive, struct naive_entry *made)
+{
+	struct naive_notes *lost = notes_of(naive, naive->lost, made);
+
+	if (made->state != RESERVATION_WAITLISTED)
+		naive_strand_new(naive, made);
+	if (!made->paired && made->movement != 1 &&
+		made->state != RESERVATION_WAITLISTED)
+		*lost = without(lost, made->aircraft, made->start - DAY,
+			made->start + DAY);
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (made->state != RESERVATION_WAITLISTED &&
+			is_planned_with(made, at) && !at->paired &&
+			leads_to(naive, at, made))
+			at->stranded = false;
+	}
+}
+
+void naive_link(struct naive_entry *a, struct naive_entry *b)
+{
+	a->paired = b->paired = true;
+	a->pair = b->id;
+	b->pair = a->id;
+}
+
+struct naive_entry *naive_fly_on(
+	struct naive *naive, struct naive_entry *landing)
+{
+	struct naive_entry *departure = naive_pair(naive, landing);
+	struct id id = landing->id;
+
+	naive_forget_left(naive, landing);
+	if (departure == NULL)
+		return landing;
+
+	departure->state = RESERVATION_CONTINGENT;
+	departure->version++;
+	departure->paired = departure->presumed = false;
+	departure->asked = 0;
+
+	time_ms end = departure->start + 1;
+	if (end < naive->now)
+		end = naive->now;
+	if (end < departure->until)
+		end = departure->until;
+	if (!departure->unreported)
+		naive_release(naive, departure);
+	else if (end < departure->end)
+		departure->end = end;
+	return naive_find(naive, &id);
+}
+
+void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
+{
+	naive_set(entry, RESERVATION_CONFIRMED);
+	if (entry->movement == 1)
+		entry->until = naive->now;
+}
+
+enum refusal naive_join(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_join op;
+
+	if (op_join_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *both[2] = {
+		naive_find(naive, &op.first), naive_find(naive, &op.second)};
+	if (both[0] == NULL || both[1] == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	for (size_t i = 0; i < 2; i++) {
+		if (!key_equal(&both[i]->owner, &context->tx->wallet))
+			return REFUSAL_NOT_OWNER;
+		if (both[i]->state != RESERVATION_CONFIRMED ||
+			both[i]->paired ||
+			(both[i]->airborne &&
+				!naive_is_guessed(naive, both[i])) ||
+			both[i]->unreported)
+			return REFUSAL_STATE;
+	}
+
+	bool swapped = both[1]->start < both[0]->start;
+	struct naive_entry *up = both[swapped], *down = both[!swapped];
+	struct naive_entry *named = up->aircraft[0] != '\0' ? up : down;
+	struct naive_entry *other = named == up ? down : up;
+	struct naive_window window = {
+		other->port, other->pad, other->start, other->end};
+	bool gets_name = other->aircraft[0] == '\0';
+	if (!gets_name && strcmp(up->aircraft, down->aircraft) != 0)
+		return REFUSAL_AIRCRAFT;
+	if (gets_name &&
+		!naive_has_aircraft(naive, named->aircraft, &other->owner))
+		return REFUSAL_AIRCRAFT_TAKEN;
+
+	struct naive_entry renamed = *other;
+	memcpy(renamed.aircraft, named->aircraft, sizeof(renamed.aircraft));
+	if (gets_name ? naive_busy(naive, &renamed, &window, &named->id)
+		      : naive_partner_is_busy(naive, named->aircraft,
+				&other->owner, &window, named))
+		return REFUSAL_AIRCRAFT_BUSY;
+	if (up->movement == 2 || down->movement == 1 ||
+		up->tier != down->tier || down->start - up->start < 60000 ||
+		down->start - up->end > DAY)
+		return REFUSAL_PAIR_TIME;
+
+	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
+	naive_note_void(naive, down);
+	naive_link(up, down);
+	up->movement = 1;
+	down->movement = 2;
+	up->stranded = down->stranded = false;
+	up->airborne = down->airborne = up->disputed = down->disputed = false;
+	up->version++;
+	down->version++;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_split(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_split op;
+
+	if (op_split_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *a = naive_find(naive, &op.reservation);
+	if (a == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&a->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+
+	struct naive_entry *b = naive_pair(naive, a);
+	if (b == NULL || a->state != RESERVATION_CONFIRMED ||
+		b->state != RESERVATION_CONFIRMED || a->airborne ||
+		b->airborne || a->unreported || b->unreported)
+		return REFUSAL_STATE;
+	if (a->aircraft[0] != '\0' && a->start < b->end && b->start < a->end)
+		return REFUSAL_AIRCRAFT_BUSY;
+
+	a->paired = b->paired = false;
+	a->version++;
+	b->version++;
+	return REFUSAL_GRANTED;
+}
+
+static void terminate_one(struct naive *naive, struct naive_entry *entry)
+{
+	if (naive_is_on_pad(entry))
+		naive->pads[entry->port][entry->pad].blocked = 1;
+	if (naive_is_on_pad(entry) || entry->state == RESERVATION_CONTINGENT)
+		naive_release(naive, entry);
+	else
+		naive_end(naive, entry);
+}
+
+enum refusal naive_terminate(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_terminate op;
+
+	if (op_terminate_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (naive_party(naive, &self->owner)->up && !self->airborne &&
+		!self->unreported)
+		return REFUSAL_STATE;
+
+	struct naive_entry ended = *self;
+	naive_strand(naive, self);
+	if (self->airborne)
+		naive_end_guesses(naive, self);
+	terminate_one(naive, self);
+	if (naive_pair(naive, &ended) != NULL)
+		terminate_one(naive, naive_pair(naive, &ended));
+	return REFUSAL_GRANTED;
+}

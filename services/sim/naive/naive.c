@@ -1,0 +1,274 @@
+/* sim/naive/naive.c -- the naive contract (naive.h): expiry and
+ * transactions.
+ */
+#include "naive.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "gen/table.h"
+
+void naive_start(struct naive *naive, const struct genesis *genesis,
+	const struct state_limits *limits)
+{
+	memset(naive, 0, offsetof(struct naive, list));
+	naive->genesis = genesis;
+	naive->limits = limits;
+	naive->now = genesis->time;
+	CHECK(genesis->party_count <= NAIVE_PARTIES);
+	CHECK(genesis->port_count <= NAIVE_PORTS);
+	memcpy(naive->parties, genesis->parties,
+		genesis->party_count * sizeof(genesis->parties[0]));
+	for (size_t i = 0; i < genesis->port_count; i++)
+		memcpy(naive->pads[i], genesis->ports[i].pads,
+			sizeof(genesis->ports[i].pads));
+	memcpy(naive->locations, genesis->locations, sizeof(naive->locations));
+	for (size_t i = 0; i < NAIVE_NODES; i++)
+		naive->weights[i] = 1;
+}
+
+void naive_copy(struct naive *to, const struct naive *from)
+{
+	memcpy(to, from,
+		offsetof(struct naive, list) +
+			from->count * sizeof(from->list[0]));
+	memcpy(to->clauses, from->clauses,
+		from->clause_count * sizeof(from->clauses[0]));
+	memcpy(to->ended, from->ended,
+		from->ended_count * sizeof(from->ended[0]));
+}
+
+/* ---- changes of reservations at their deadlines ---- */
+
+static struct naive_entry *next_due(struct naive *naive)
+{
+	struct naive_entry *first = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (naive_deadline(naive, at) <= naive->now &&
+			(first == NULL || naive_deadline(naive, at) <
+						  naive_deadline(naive, first)))
+			first = at;
+	}
+	return first;
+}
+
+/* The other half of a flight ends alike, if it is in the same state. */
+static void end_in_time(struct naive *naive, struct naive_entry *entry)
+{
+	struct naive_entry *half = naive_pair(naive, entry);
+	naive_count_end(naive, entry, naive_last_state(naive, entry));
+	if (entry->state == RESERVATION_HELD)
+		naive_strand(naive, entry);
+	if (entry->state == RESERVATION_CONFIRMED && entry->unreported)
+		naive_note_left(naive, entry);
+	if (half == NULL || half->airborne) {
+		naive_end(naive, entry);
+		return;
+	}
+
+	naive_count_end(naive, half,
+		naive_last_state(
+			naive, half->state == entry->state ? entry : half));
+	naive_end_flight(naive, entry);
+}
+
+static void expire(struct naive *naive, struct naive_entry *entry)
+{
+	time_ms until = entry->until;
+
+	if (entry->state == RESERVATION_CONFIRMED && !entry->spared &&
+		naive->now < entry->end && naive_was_hindered(naive, entry)) {
+		entry->spared = true;
+		if (naive_pair(naive, entry) != NULL)
+			naive_pair(naive, entry)->spared = true;
+		return;
+	}
+	if (entry->state == RESERVATION_CLEARED)
+		naive_set(entry, RESERVATION_CONFIRMED);
+	else if (entry->state == RESERVATION_OCCUPIED)
+		naive_set(entry, RESERVATION_OVERSTAY);
+	else if (entry->airborne)
+		naive_set(entry, RESERVATION_CONTINGENT);
+	else {
+		end_in_time(naive, entry);
+		return;
+	}
+	entry->until = until; /* a report of the movement may be late */
+}
+
+void naive_begin(struct naive *naive, time_ms now)
+{
+	struct naive_entry *due;
+
+	naive->era = naive_next_era(naive);
+	if (naive->height == naive->plan.height)
+		naive->plan = (struct engine_plan){0, 0};
+	naive->height++;
+	naive_pause(naive, now);
+	naive->now = now;
+	naive->weight_changed = false;
+	naive->kind = naive->billed = 0;
+	naive->actor = (struct key){{0}};
+	naive->freed_count = 0;
+	while ((due = next_due(naive)) != NULL)
+		expire(naive, due);
+	naive_serve(naive);
+}
+
+/* ---- transactions ---- */
+
+enum {
+	OPERATOR = 1 << ROLE_OPERATOR,
+	CONTROLLER = 1 << ROLE_CONTROLLER,
+	AUTHORITY = 1 << ROLE_AUTHORITY,
+	NODE = 1 << ROLE_NODE,
+};
+
+static const struct {
+	naive_op_fn *apply;
+	unsigned roles;       /* roles that may sign the operation */
+	bool when_party_down; /* a suspended party may sign this operation */
+} kinds[OP_LAST + 1] = {
+	[OP_RESERVE] = {naive_reserve, OPERATOR},
+	[OP_AMEND] = {naive_amend, OPERATOR},
+	[OP_CANCEL] = {naive_cancel, OPERATOR | AUTHORITY},
+	[OP_RESERVATION] = {naive_reservation, OPERATOR},
+	[OP_REQUEST_CLEARANCE] = {naive_request_clearance, OPERATOR, true},
+	[OP_STAYED] = {naive_stayed, CONTROLLER, true},
+	[OP_JOIN] = {naive_join, OPERATOR},
+	[OP_SPLIT] = {naive_split, OPERATOR},
+	[OP_TERMINATE] = {naive_terminate, AUTHORITY},
+	[OP_CLEAR] = {naive_clear, CONTROLLER},
+	[OP_REVOKE] = {naive_revoke, CONTROLLER | AUTHORITY},
+	[OP_DEPARTED] = {naive_departed, CONTROLLER, true},
+	[OP_LANDED] = {naive_landed, CONTROLLER, true},
+	[OP_VACATED] = {naive_vacated, CONTROLLER, true},
+	[OP_CONFIRM] = {naive_confirm, OPERATOR},
+	[OP_GO_AROUND] = {naive_go_around, OPERATOR | CONTROLLER, true},
+	[OP_DECLARE_EMERGENCY] = {naive_declare_emergency, OPERATOR},
+	[OP_GRANT_TIER] = {naive_grant_tier, AUTHORITY},
+	[OP_SET_PARTY] = {naive_set_party, AUTHORITY},
+	[OP_CLOSE_PAD] = {naive_close_pad, CONTROLLER | AUTHORITY},
+	[OP_REPORT_UNUSABLE] = {naive_report_unusable, CONTROLLER},
+	[OP_OPEN_PAD] = {naive_open_pad, CONTROLLER | AUTHORITY},
+	[OP_EXTEND] = {naive_extend, OPERATOR},
+	[OP_SET_LOCATION] = {naive_set_location, CONTROLLER | AUTHORITY},
+	[OP_SET_WEIGHT] = {naive_set_weight, AUTHORITY},
+	[OP_SLASH] = {naive_slash, NODE},
+	[OP_KNOW_ENGINES] = {naive_know_engines, NODE},
+	[OP_SET_ENGINE] = {naive_set_engine, AUTHORITY},
+	[OP_SET_TIME] = {naive_set_time, AUTHORITY},
+	[OP_LEND_AIRCRAFT] = {naive_lend_aircraft, OPERATOR},
+	[OP_REGISTER_AIRCRAFT] = {naive_register_aircraft,
+		OPERATOR | AUTHORITY},
+	[OP_SET_PORT_RULE] = {naive_set_port_rule, CONTROLLER | AUTHORITY},
+	[OP_SET_PRICE] = {naive_set_price, CONTROLLER | AUTHORITY},
+	[OP_SET_HOURS] = {naive_set_hours, CONTROLLER | AUTHORITY},
+	[OP_SET_HOLIDAYS] = {naive_set_holidays, CONTROLLER | AUTHORITY},
+	[OP_SET_LOCAL_TIME] = {naive_set_local_time, CONTROLLER | AUTHORITY},
+	[OP_SET_NOTICE] = {naive_set_notice, CONTROLLER | AUTHORITY},
+	[OP_REPORT_WEATHER] = {naive_report_weather, CONTROLLER},
+	[OP_DESCRIBE_AIRCRAFT] = {naive_describe_aircraft,
+		OPERATOR | AUTHORITY},
+};
+
+bool naive_has(uint64_t kind)
+{
+	return kind <= OP_LAST && kinds[kind].apply != NULL;
+}
+
+/* Return the refusal code of the whole transaction, not of its operations. */
+static enum refusal check_signer(const struct naive_context *context)
+{
+	const struct tx *tx = context->tx;
+
+	if (context->signer == NULL)
+		return REFUSAL_ROLE;
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		uint64_t kind = tx->ops[i].kind;
+
+		if (!context->signer->up &&
+			!(naive_has(kind) && kinds[kind].when_party_down))
+			return REFUSAL_PARTY_DOWN;
+	}
+	return REFUSAL_GRANTED;
+}
+
+static enum refusal run_op(
+	struct naive *naive, const struct naive_context *context)
+{
+	uint64_t kind = context->tx->ops[context->index].kind;
+
+	if (!naive_has(kind))
+		return REFUSAL_MALFORMED;
+	if ((kinds[kind].roles >> context->signer->role & 1) == 0)
+		return REFUSAL_ROLE;
+	if (naive_misspells_aircraft(kind, context->body))
+		return REFUSAL_AIRCRAFT_ID;
+
+	naive->kind = kind;
+	naive->actor = context->tx->wallet;
+	naive->is_bidding = false;
+	return kinds[kind].apply(naive, context);
+}
+
+bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
+	const struct receipt *receipt)
+{
+	static struct naive before;
+	enum refusal codes[TX_OPS_MAX];
+	struct naive_context context = {
+		.tx = &tx->body,
+		.tx_index = tx_index,
+		.signer = naive_party(naive, &tx->body.wallet),
+	};
+	enum refusal code = check_signer(&context);
+	size_t count = code == REFUSAL_GRANTED ? tx->body.ops_count : 0;
+
+	if (naive_differs(naive, "transaction", 1,
+		    hash_equal(&tx->hash, &receipt->tx)) ||
+		naive_differs(naive, "code", code, receipt->code) ||
+		naive_differs(naive, "operations", count, receipt->ops_count))
+		return false;
+
+	/* The waiting list is served only from this operation on. */
+	size_t last_join = 0;
+	for (size_t i = 0; i < count && tx->body.mode == TX_MODE_ALL; i++) {
+		if (tx->body.ops[i].kind == OP_JOIN)
+			last_join = i;
+	}
+
+	if (count > 0)
+		naive_serve_before(naive, &tx->body);
+	naive_copy(&before, naive);
+
+	for (size_t i = 0; i < count; i++) {
+		context.index = i;
+		context.body = tx->body.ops[i].body;
+		if (i == 0 || i > last_join)
+			naive->freed_count = 0;
+		naive->verdict = (struct naive_verdict){.unknown = ""};
+		naive->is_later_op = i > 0;
+		code = run_op(naive, &context);
+		codes[i] = code;
+		if (code == receipt->ops[i].code &&
+			!naive_details_equal(
+				naive, context.signer, &receipt->ops[i]))
+			return false;
+		if (code == REFUSAL_GRANTED) {
+			naive_op_done(
+				naive, &tx->body.ops[i], &tx->body.wallet);
+			if (i >= last_join)
+				naive_serve(naive);
+		} else if (tx->body.mode == TX_MODE_ALL) {
+			naive_copy(naive, &before);
+			for (size_t k = 0; k < count; k++)
+				codes[k] = k == i ? code : REFUSAL_ROLLED_BACK;
+			break;
+		}
+	}
+	return naive_codes_equal(naive, codes, receipt);
+}

@@ -1,0 +1,297 @@
+/* sim/naive/random_op.c -- a table of likely values for the members of all
+ * operations, by name.
+ */
+#include "random_op.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "gen/table.h"
+#include "random_policy.h"
+
+enum { MINUTE_MS = 60 * 1000, NUMBERS = 32, TEXTS = 9 };
+
+struct sample {
+	const struct op_source *source;
+	struct record_reservation about;
+	struct id partner; /* another reservation, which `join` names */
+	struct record_port port;
+	struct {
+		const char *name;
+		uint64_t value;
+	} numbers[NUMBERS];
+	struct {
+		const char *name;
+		struct view text;
+	} texts[TEXTS];
+	struct wire_writer writer;
+};
+
+static uint64_t draw(const struct sample *s, uint64_t bound)
+{
+	return s->source->draw(s->source->context, bound);
+}
+
+static void add_number(struct sample *s, const char *name, uint64_t value)
+{
+	size_t i = 0;
+
+	while (s->numbers[i].name != NULL)
+		CHECK(++i < NUMBERS);
+	s->numbers[i].name = name;
+	s->numbers[i].value = value;
+}
+
+/* Choose the numbers of an operation. The nonce is that of the reservation's
+ * open clearance request or, if there is none, the next one. */
+static void choose_numbers(struct sample *s)
+{
+	static const char *const times[] = {"lead", "before", "after",
+		"duration", "hold", "no_show", "notice", "notice_max"};
+	const struct record_reservation *about = &s->about;
+	uint64_t now = (uint64_t)s->source->now;
+	uint64_t start = now + draw(s, draw(s, 2) ? 5 : 30) * MINUTE_MS;
+	/* Some changes keep the start. */
+	if (about->start != 0 && draw(s, 4) == 0)
+		start = about->start;
+	uint64_t movement =
+		about->movement != 0 ? about->movement : 1 + draw(s, 2);
+	uint64_t until = now + draw(s, 120) * 1000;
+
+	add_number(s, "start", start);
+	add_number(s, "end",
+		start + 1000 - (draw(s, 8) == 0) +
+			draw(s, 9) * (draw(s, 9) ? 1 : 20) * MINUTE_MS);
+	add_number(s, "from", draw(s, 2) * start);
+	add_number(s, "until",
+		about->end > now && until > about->end ? about->end : until);
+	/* Half of the reports are late. */
+	add_number(s, "time", now - draw(s, 2) * (until - now));
+	add_number(s, "now", now - draw(s, 3) * 60 * MINUTE_MS);
+	add_number(s, "measured", now - draw(s, 52) * 100);
+	add_number(s, "movement", movement);
+	add_number(s, "pad_state", 3 - movement);
+	add_number(s, "nonce", about->nonce + (about->asked == 0));
+	add_number(s, "version", about->version);
+	add_number(s, "height", state_height(s->source->state) + draw(s, 4));
+	add_number(s, "wait", draw(s, 3) == 0);
+	add_number(s, "up", draw(s, 8) != 0);
+	add_number(s, "pair", draw(s, 4) == 0);
+	add_number(s, "tier", draw(s, 3) == 0 ? draw(s, 4) : 0);
+	add_number(s, "quota", 5 + draw(s, 20));
+	add_number(s, "latitude", draw(s, 2000000000));
+	add_number(s, "longitude", draw(s, 4000000000));
+	add_number(s, "weight", draw(s, 5));
+	add_number(s, "engine", draw(s, 5));
+	add_number(s, "engines", 15);
+	add_number(s, "mass", draw(s, 9) * 1000);
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		add_number(s, times[i], draw(s, 4) * MINUTE_MS);
+}
+
+static void choose_texts(struct sample *s)
+{
+	static const char *const serials[] = {"", "X1", "X2", "X3"};
+	static const char *const misspelled[] = {"x1", "X-2", "Ｘ３", "X/3"};
+	const struct state *state = s->source->state;
+	const struct record_pad *pads = s->port.pads;
+	struct record_port other;
+	bool has_alternate = draw(s, 3) == 0;
+
+	state_port_at(state, draw(s, state_port_count(state)), &other);
+	struct view aircraft = s->about.aircraft;
+	if (aircraft.size == 0 || draw(s, 10) == 0)
+		aircraft = view_text(serials[draw(s, 4)]);
+	if (draw(s, 30) == 0)
+		aircraft = view_text(misspelled[draw(s, 4)]);
+	const struct {
+		const char *name;
+		struct view text;
+	} texts[TEXTS] = {
+		{"port", s->port.name},
+		{"pad", draw(s, 10) && s->about.pad.size > 0
+				? s->about.pad
+				: pads[draw(s, s->port.pads_count)].name},
+		{"alternate_port", has_alternate ? other.name : view_text("")},
+		{"alternate_pad",
+			has_alternate ? other.pads[0].name : view_text("")},
+		{"aircraft", aircraft},
+		{"on_pad", s->about.movement == 2 ? view_text("") : aircraft},
+		{"name", view_text(serials[1 + draw(s, 3)])},
+		{"group", pads[0].group},
+		{"reason", view_text(draw(s, 4) ? "ice" : "")},
+	};
+	memcpy(s->texts, texts, sizeof(texts));
+}
+
+static uint64_t number_of(
+	const struct sample *s, const struct schema_member *member)
+{
+	uint64_t value = draw(s, 8);
+
+	if (strcmp(member->type, "amount") == 0)
+		return draw(s, 8) != 0 ? PRICE_ANY : draw(s, 3) * draw(s, 3000);
+	if (strcmp(member->type, "new_time") == 0 && draw(s, 2))
+		return member->max; /* the maximum means "no change" */
+	for (size_t i = 0; i < NUMBERS && s->numbers[i].name != NULL; i++) {
+		if (strcmp(s->numbers[i].name, member->name) == 0 &&
+			draw(s, 25) != 0)
+			value = s->numbers[i].value;
+	}
+	return value < member->max ? value : member->max;
+}
+
+static struct view text_of(
+	const struct sample *s, const struct schema_member *member)
+{
+	if (strcmp(member->type, "currency") == 0)
+		return view_text(draw(s, 8) != 0 ? "JPY" : "");
+
+	for (size_t i = 0; i < TEXTS; i++) {
+		struct view text = s->texts[i].text;
+
+		if (strcmp(s->texts[i].name, member->name) == 0 &&
+			text.size >= member->min)
+			return text;
+	}
+	return view_text(member->min > 0 ? "new" : "");
+}
+
+/* Choose another reservation for the same aircraft, if there is one. */
+static void choose_partner(struct sample *s)
+{
+	const struct state *state = s->source->state;
+	struct record_reservation one;
+	uint64_t count = 0;
+
+	s->partner = s->about.id;
+	for (size_t port = 0; port < state_port_count(state); port++) {
+		uint64_t cursor = 0;
+
+		while (state_timetable_next(state, port, 0, &cursor, &one)) {
+			if (view_equal(one.aircraft, s->about.aircraft) &&
+				!id_equal(&one.id, &s->about.id) &&
+				draw(s, ++count) == 0)
+				s->partner = one.id;
+		}
+	}
+}
+
+/* Return an id of a reservation, a key, or as little as possible. `node`: room
+ * for a key. */
+static struct view bytes_of(const struct sample *s,
+	const struct schema_member *member, struct record_node *node)
+{
+	const struct key *keys = s->source->keys;
+	const struct state *state = s->source->state;
+
+	if (strcmp(member->name, "node") == 0 && draw(s, 8) != 0) {
+		state_node_at(state, draw(s, state_node_count(state)), node);
+		return view_of(&node->key, KEY_SIZE);
+	}
+	if (member->min == KEY_SIZE ||
+		(strcmp(member->name, "party") == 0 && draw(s, 4) != 0))
+		return view_of(&keys[draw(s, s->source->key_count)], KEY_SIZE);
+	if (strcmp(member->name, "second") == 0)
+		return view_of(&s->partner, ID_SIZE);
+	if (member->max == ID_SIZE && (member->min > 0 || draw(s, 20) != 0))
+		return view_of(&s->about.id, ID_SIZE);
+	return view_of(&s->about.id, member->min); /* 0 bytes, or any */
+}
+
+static void write_rule(struct sample *s, const struct schema_rule *rule)
+{
+	struct wire_writer *writer = &s->writer;
+
+	wire_write_array(writer, rule->member_count);
+	for (size_t i = 0; i < rule->member_count; i++) {
+		const struct schema_member *member = &rule->members[i];
+		size_t count = 1;
+
+		if (member->is_list) {
+			count = member->count_min + draw(s, 3);
+			wire_write_list(writer, count, member->count_min,
+				member->count_max);
+		}
+		for (size_t k = 0; k < count; k++) {
+			if (member->kind == SCHEMA_UINT) {
+				wire_write_uint(writer, number_of(s, member),
+					member->max);
+			} else if (member->kind == SCHEMA_TEXT) {
+				wire_write_text(writer, text_of(s, member),
+					member->min, member->max);
+			} else if (member->kind == SCHEMA_BYTES) {
+				struct record_node node;
+				wire_write_bytes(writer,
+					bytes_of(s, member, &node), member->min,
+					member->max);
+			} else {
+				choose_texts(s);
+				write_rule(s, member->rule);
+			}
+		}
+	}
+}
+
+uint8_t next_op(const struct state *state, const struct id *reservation)
+{
+	static const uint8_t next[] = {
+		[RESERVATION_NONE] = OP_RESERVE,
+		[RESERVATION_HELD] = OP_CONFIRM,
+		[RESERVATION_CONFIRMED] = OP_REQUEST_CLEARANCE,
+		[RESERVATION_CLEARED] = OP_DEPARTED,
+		[RESERVATION_OCCUPIED] = OP_VACATED,
+		[RESERVATION_OVERSTAY] = OP_VACATED,
+		[RESERVATION_CONTINGENT] = OP_GO_AROUND,
+		[RESERVATION_WAITLISTED] = OP_CANCEL,
+	};
+	struct record_reservation about = {.state = RESERVATION_NONE};
+	struct record_port port = {.pads_count = 0};
+	size_t index;
+
+	if (state_reservation(state, reservation, &about) &&
+		state_port_find(state, about.port, &index))
+		state_port_at(state, index, &port);
+	for (size_t i = 0; i < port.pads_count; i++) {
+		if (port.pads[i].blocked &&
+			view_equal(port.pads[i].name, about.pad))
+			return OP_VACATED;
+	}
+	if (about.asked != 0)
+		return OP_CLEAR;
+	if ((about.flags & RECORD_UNREPORTED) != 0 &&
+		about.state != RESERVATION_CLEARED)
+		return OP_STAYED;
+	if (about.state == RESERVATION_CLEARED && about.movement == 2)
+		return OP_LANDED;
+	return next[about.state];
+}
+
+size_t random_op(const struct op_source *source, uint64_t kind,
+	const struct id *reservation, uint8_t out[OP_BODY_BYTES_MAX])
+{
+	const struct schema_rule *rule = schema_of_op((uint8_t)kind);
+	struct sample s = {
+		.source = source,
+		.writer = wire_writer_of(out, OP_BODY_BYTES_MAX),
+	};
+	size_t port;
+
+	CHECK(rule != NULL);
+	if (!state_reservation(source->state, reservation, &s.about))
+		s.about = (struct record_reservation){.id = *reservation};
+	if (!state_port_find(source->state, s.about.port, &port))
+		port = draw(&s, state_port_count(source->state));
+	size_t size = random_policy_op(source, kind, port, out);
+	if (size > 0)
+		return size;
+	state_port_at(source->state, port, &s.port);
+	if (kind == OP_JOIN)
+		choose_partner(&s);
+	choose_numbers(&s);
+	choose_texts(&s);
+	write_rule(&s, rule);
+	size = wire_write_end(&s.writer);
+	CHECK(size > 0);
+	return size;
+}

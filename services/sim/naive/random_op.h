@@ -1,0 +1,33 @@
+/* sim/naive/random_op.h -- writes a random operation that the contract may
+ * grant.
+ *
+ * The schema lists an operation's members. Each member gets a value that fits
+ * its name and the state, and now and then another one. So a new operation
+ * needs no code here, unless it has a member with a new name. The operations
+ * about the policy of a port are in random_policy.c.
+ */
+#ifndef PERCH_SIM_NAIVE_RANDOM_OP_H
+#define PERCH_SIM_NAIVE_RANDOM_OP_H
+
+#include "contract/contract.h"
+
+struct op_source {
+	const struct state *state;
+	time_ms now;            /* time of the next block */
+	const struct key *keys; /* keys of parties and nodes */
+	size_t key_count;
+	/* Return a random number below `bound`. */
+	uint64_t (*draw)(void *context, uint64_t bound);
+	void *context;
+};
+
+/* Return the operation that usually comes next for a reservation: `reserve` if
+ * the state does not have it, then `confirm`, `request_clearance`, `clear`, and
+ * so on; `vacated` if its pad is blocked. */
+uint8_t next_op(const struct state *state, const struct id *reservation);
+/* Write the body of an operation about a reservation, or about none if the
+ * state does not have it. Return its size. */
+size_t random_op(const struct op_source *source, uint64_t kind,
+	const struct id *reservation, uint8_t out[OP_BODY_BYTES_MAX]);
+
+#endif

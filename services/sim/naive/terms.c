@@ -1,0 +1,400 @@
+/* sim/naive/terms.c -- the naive contract (naive.h): the terms on
+ * which an operator and a port agree.
+ */
+#include "terms.h"
+
+#include <string.h>
+
+#include "naive.h"
+
+enum { MINUTE = 60 * 1000 };
+
+static uint64_t lower(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+static uint64_t total(const struct naive_entry *entry)
+{
+	return lower(PRICE_ANY,
+		entry->terms.parts[0].amount + entry->terms.parts[1].amount);
+}
+
+/* ---- rates ---- */
+
+static uint64_t formulas_give(struct naive *naive,
+	const struct naive_entry *entry, time_ms time, int64_t minutes,
+	uint64_t otherwise)
+{
+	struct naive_verdict unused;
+	struct naive_sum sum;
+
+	return naive_add_prices(naive, entry, time, minutes, &sum, &unused)
+		       ? sum.amount
+		       : otherwise;
+}
+
+/* Return the price of the first so many ms by the reservation's rate. */
+static uint64_t price_of(
+	struct naive *naive, const struct naive_entry *entry, time_ms length)
+{
+	const struct naive_rate *rate = &entry->terms.rate;
+	int64_t minutes = (length + MINUTE - 1) / MINUTE;
+	int64_t more = minutes - rate->minutes;
+	uint64_t agreed = rate->agreed.amount;
+	struct naive_entry then = *entry;
+	struct naive_verdict unused;
+	struct naive_sum now;
+
+	if (length == 0 || !rate->agreed.applies)
+		return 0;
+	uint64_t price =
+		more >= 0 ? agreed + rate->hourly * (uint64_t)more / 60
+			  : rate->least + (agreed - rate->least) *
+						  (uint64_t)(minutes - 1) /
+						  (uint64_t)(rate->minutes - 1);
+
+	then.pad = rate->pad;
+	then.start = rate->start;
+	then.end = rate->start + rate->minutes * MINUTE;
+	if (minutes <= 1440 && !rate->agreed.reads_traffic &&
+		naive_add_prices(naive, &then, rate->time, rate->minutes, &now,
+			&unused) &&
+		now.amount == agreed &&
+		hash_equal(&now.formulas, &rate->agreed.formulas))
+		price = formulas_give(naive, &then, rate->time, minutes, price);
+
+	if (more >= 0 ? price < agreed : price > agreed)
+		return agreed;
+	return price < rate->least ? rate->least : price;
+}
+
+uint64_t naive_cost(struct naive *naive, const struct naive_entry *entry,
+	time_ms from, time_ms until)
+{
+	time_ms shift = entry->terms.carried - entry->start;
+	uint64_t low = price_of(naive, entry, from + shift);
+	uint64_t high = price_of(naive, entry, until + shift);
+
+	return high < low ? 0 : lower(high - low, PRICE_ANY);
+}
+
+static struct naive_bid in_currency(
+	struct naive_bid bid, const struct naive_rate *rate)
+{
+	if (bid.price != PRICE_ANY &&
+		!view_equal(bid.currency, view_text(rate->agreed.currency)))
+		bid.price = bid.hourly = 0;
+	return bid;
+}
+
+/* Return PORT_RULE if a price has no value, and PRICE if the bid is too low. */
+static enum refusal make_rate(struct naive *naive,
+	const struct naive_entry *entry, struct naive_bid bid,
+	struct naive_rate *out)
+{
+	int64_t minutes = (entry->end - entry->start + MINUTE - 1) / MINUTE;
+	int64_t from = minutes > 1380 ? 1380 : minutes;
+	struct naive_sum sum;
+
+	*out = (struct naive_rate){.least = 0};
+	if (!naive_add_prices(
+		    naive, entry, naive->now, minutes, &sum, &naive->verdict))
+		return REFUSAL_PORT_RULE;
+	if (!sum.applies)
+		return REFUSAL_GRANTED;
+
+	uint64_t high = formulas_give(naive, entry, naive->now, from + 60, 0);
+	uint64_t low = formulas_give(naive, entry, naive->now, from, high);
+	*out = (struct naive_rate){
+		.agreed = sum,
+		.least = lower(sum.amount,
+			formulas_give(naive, entry, naive->now, 1, sum.amount)),
+		.hourly = high - lower(high, low),
+		.minutes = minutes,
+		.notice = (time_ms)naive->sites[entry->port].notice,
+		.time = naive->now,
+		.start = entry->start,
+		.port = entry->port,
+		.pad = entry->pad,
+	};
+
+	out->price_max = in_currency(bid, out).price;
+	out->hourly_max = in_currency(bid, out).hourly;
+	if (bid.price < PRICE_ANY && (uint64_t)out->notice > bid.notice) {
+		out->notice = (time_ms)bid.notice;
+		if (sum.amount > 0 || out->hourly > 0)
+			return REFUSAL_PRICE;
+	}
+	return sum.amount > out->price_max || out->hourly > out->hourly_max
+		       ? REFUSAL_PRICE
+		       : REFUSAL_GRANTED;
+}
+
+static uint64_t higher(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+static bool costs_more(const struct naive_rate *a, const struct naive_rate *b)
+{
+	return a->agreed.amount > b->agreed.amount || a->hourly > b->hourly;
+}
+
+static uint64_t by_the_hour(uint64_t hourly, time_ms length)
+{
+	uint64_t minutes = (uint64_t)((length + MINUTE - 1) / MINUTE);
+
+	return length > 0 ? (hourly * minutes + 59) / 60 : 0;
+}
+
+/* ---- operations ---- */
+
+static void expect_price(
+	struct naive *naive, const struct naive_entry *entry, uint64_t price)
+{
+	const struct naive_sum *agreed = &entry->terms.rate.agreed;
+
+	naive->verdict.has_price = agreed->applies;
+	naive->verdict.price = (int64_t)price;
+	memcpy(naive->verdict.currency, agreed->currency,
+		sizeof(agreed->currency));
+}
+
+static void begin_window(struct naive_terms *terms, time_ms end, uint64_t price)
+{
+	terms->parts[0] = (struct naive_part){end, price};
+	terms->parts[1] = (struct naive_part){end, 0};
+	terms->asked = terms->overdue = terms->gone = 0;
+	terms->was_priced |=
+		terms->rate.agreed.applies || terms->alternate.agreed.applies;
+}
+
+enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
+	const struct naive_bid bids[2], bool is_needed)
+{
+	struct naive_terms terms = {.was_priced = entry->terms.was_priced};
+	struct naive_entry there = *entry;
+	enum refusal other = REFUSAL_GRANTED;
+
+	there.port = entry->alternate.port;
+	there.pad = entry->alternate.pad;
+	enum refusal own = make_rate(naive, entry, bids[0], &terms.rate);
+	if (own != REFUSAL_PORT_RULE && entry->alternate.named)
+		other = make_rate(naive, &there, bids[1], &terms.alternate);
+	if (own == REFUSAL_PORT_RULE || other == REFUSAL_PORT_RULE)
+		return REFUSAL_PORT_RULE;
+	if (there.port == entry->port &&
+		!costs_more(&terms.alternate, &terms.rate)) {
+		terms.alternate = (struct naive_rate){.least = 0};
+		other = REFUSAL_GRANTED;
+	}
+	if (own == REFUSAL_PRICE || other == REFUSAL_PRICE) {
+		if (!is_needed)
+			return REFUSAL_PRICE;
+		naive_party(naive, &entry->owner)->emergencies++;
+	}
+
+	begin_window(&terms, entry->end,
+		lower(terms.rate.agreed.amount, terms.rate.price_max));
+	entry->terms = terms;
+	expect_price(naive, entry, total(entry));
+	return REFUSAL_GRANTED;
+}
+
+bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
+	time_ms end, struct naive_bid bid, bool is_needed)
+{
+	struct naive_part *added = &entry->terms.parts[1];
+	uint64_t limit = in_currency(bid, &entry->terms.rate).price;
+	uint64_t before = added->amount;
+
+	if (entry->terms.rate.agreed.applies && end > added->until) {
+		uint64_t price = naive_cost(naive, entry, added->until, end);
+
+		if (price > limit && !is_needed)
+			return false;
+		if (is_needed)
+			limit = higher(
+				limit, by_the_hour(entry->terms.rate.hourly_max,
+					       end - added->until));
+		naive_party(naive, &entry->owner)->emergencies += price > limit;
+		added->until = end;
+		added->amount = lower(before + lower(price, limit), PRICE_ANY);
+	}
+	expect_price(naive, entry, added->amount - before);
+	return true;
+}
+
+enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *to, const struct naive_bid bids[2])
+{
+	struct naive_entry moved = naive_moved(entry, to);
+	struct naive_bid rest = bids[0];
+
+	if (to->pad != entry->pad || to->start != entry->start) {
+		enum refusal code = naive_agree(naive, &moved, bids, false);
+
+		if (code == REFUSAL_GRANTED) {
+			naive_bill_window(naive, entry, to);
+			entry->terms = moved.terms;
+			entry->terms.backed =
+				entry->airborne && entry->terms.was_priced;
+		}
+		return code;
+	}
+
+	if (rest.price != PRICE_ANY)
+		rest.price -= lower(rest.price, total(entry));
+	if (!naive_pay_longer(naive, entry, to->end, rest, false))
+		return REFUSAL_PRICE;
+
+	time_ms free_from = naive->now + entry->terms.rate.notice;
+	if (to->end < entry->end)
+		naive_cut(naive, entry,
+			to->end < free_from ? free_from : to->end);
+	expect_price(naive, entry, total(entry));
+	return REFUSAL_GRANTED;
+}
+
+/* Return the rate of `entry` that was agreed for the place, or NULL. *pad is
+ * the pad that it was agreed for. */
+static const struct naive_rate *agreed_for(const struct naive_entry *entry,
+	const struct naive_window *to, size_t *pad)
+{
+	static const struct naive_rate none;
+	const struct naive_terms *terms = &entry->terms;
+	const struct naive_rate *rates[] = {
+		&terms->rate, &terms->booking, &terms->alternate};
+
+	for (size_t i = 0; i < 6; i++) {
+		const struct naive_rate *rate = rates[i % 3];
+		bool is_here = i % 3 == 0 ? to->port == entry->port
+					  : rate->agreed.applies &&
+						    rate->port == to->port;
+
+		*pad = rate->agreed.applies ? rate->pad : entry->pad;
+		if (is_here && (i >= 3 || *pad == to->pad))
+			return rate;
+	}
+	*pad = entry->alternate.pad;
+	return entry->alternate.named && entry->alternate.port == to->port
+		       ? &none
+		       : NULL;
+}
+
+static bool takes_dearer_pad(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	size_t pad)
+{
+	struct naive_entry moved = naive_moved(entry, to);
+	struct naive_rate taken, agreed;
+
+	if ((to->port == entry->port && to->pad == entry->pad) ||
+		(entry->alternate.named && to->port == entry->alternate.port &&
+			to->pad == entry->alternate.pad))
+		return false;
+
+	make_rate(naive, &moved, (struct naive_bid){0}, &taken);
+	moved.pad = pad;
+	make_rate(naive, &moved, (struct naive_bid){0}, &agreed);
+	return costs_more(&taken, &agreed);
+}
+
+/* Give a reservation the present prices, with the limits of its booking. */
+static void price_anew(
+	struct naive *naive, struct naive_entry *moved, struct naive_bid bid)
+{
+	struct naive_terms *terms = &moved->terms;
+	struct naive_rate *rate = &terms->rate;
+	time_ms notice = 0;
+
+	make_rate(naive, moved, (struct naive_bid){.price = PRICE_ANY}, rate);
+	rate->price_max = 0;
+	rate->hourly_max = in_currency(bid, rate).hourly;
+	for (int i = 0; i < 2; i++) {
+		const struct naive_rate *old =
+			i == 0 ? &terms->booking : &terms->alternate;
+
+		if (strcmp(old->agreed.currency, rate->agreed.currency) != 0)
+			continue;
+
+		uint64_t hourly = lower(old->hourly_max, old->hourly);
+		uint64_t price =
+			lower(old->price_max, old->agreed.amount) +
+			by_the_hour(hourly,
+				(rate->minutes - old->minutes) * MINUTE);
+		rate->price_max = higher(rate->price_max, price);
+		rate->hourly_max = higher(rate->hourly_max, hourly);
+		notice = old->notice > notice ? old->notice : notice;
+	}
+	rate->notice = notice < rate->notice ? notice : rate->notice;
+}
+
+void naive_pay_move(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *to)
+{
+	bool is_own = key_equal(&naive->actor, &entry->owner);
+	struct naive_bid bid =
+		naive->is_bidding ? naive->bid : (struct naive_bid){0};
+	size_t pad;
+
+	if (!entry->terms.was_priced && !naive->is_bidding)
+		return;
+	if (!entry->terms.has_moved)
+		entry->terms.booking = entry->terms.rate;
+	entry->terms.has_moved = true;
+
+	struct naive_entry left = *entry, moved = naive_moved(entry, to);
+	struct naive_terms *terms = &moved.terms;
+	const struct naive_rate *agreed = agreed_for(entry, to, &pad);
+	bool is_paid = naive_bill_window(naive, &left, to);
+	uint64_t refund = 0;
+
+	for (int i = 0; i < 2 && !is_own && total(&left) > 0; i++) {
+		struct naive_rate *paid =
+			i == 0 ? &terms->booking : &terms->alternate;
+
+		if (paid->port == terms->rate.port &&
+			paid->pad == terms->rate.pad)
+			paid->price_max = 0;
+	}
+
+	if (agreed != NULL && is_own && takes_dearer_pad(naive, entry, to, pad))
+		agreed = NULL;
+	if (agreed == &entry->terms.rate) {
+		refund = total(entry) - total(&left);
+		terms->carried +=
+			is_paid ? left.terms.parts[1].until - left.start : 0;
+	} else {
+		terms->carried = 0;
+		terms->rate = agreed != NULL ? *agreed
+					     : (struct naive_rate){.least = 0};
+		if (agreed == NULL && is_own)
+			price_anew(naive, &moved, bid);
+	}
+
+	uint64_t limit =
+		agreed == &entry->terms.rate ? refund : terms->rate.price_max;
+	uint64_t price = naive_cost(naive, &moved, to->start, to->end);
+	uint64_t offer = in_currency(bid, &terms->rate).price;
+	time_ms length = to->end - to->start;
+	if (is_own && agreed == &entry->terms.rate)
+		limit += higher(
+			offer, by_the_hour(terms->rate.hourly_max, length));
+	else if (is_own)
+		limit = higher(offer,
+			limit + by_the_hour(terms->rate.hourly_max,
+					length - terms->rate.minutes * MINUTE));
+	terms->backed |= entry->airborne && is_own;
+	if (terms->claimed != 0 && !terms->backed)
+		limit = 0;
+	begin_window(terms, to->end, lower(limit, price));
+	terms->backed &= terms->was_priced;
+	entry->terms = *terms;
+
+	if (!naive->is_bidding)
+		return;
+	naive_party(naive, &entry->owner)->emergencies += price > limit;
+	expect_price(naive, entry, total(entry) - lower(total(entry), refund));
+}

@@ -1,0 +1,321 @@
+/* sim/node.c -- starts a node from its durable data, and crashes it. */
+#include "node.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "pages.h"
+#include "world.h"
+
+void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
+{
+	disk_clear(&node->disk);
+	if (world->options->bug == BUG_NONE && !world->options->by_hand &&
+		world->options->seconds <= DISK_FILES_SECONDS)
+		disk_use_files(&node->disk, random_next(&world->random));
+	*node = (struct sim_node){
+		.number = number,
+		.self = &world->setup->nodes[number],
+		.memory = node->memory,
+		.memory_size = node->memory_size,
+		.disk = node->disk,
+	};
+}
+
+void node_free(struct sim_node *node)
+{
+	disk_free(&node->disk);
+	pages_free(node->memory, node->memory_size);
+	memset(node, 0, sizeof(*node));
+}
+
+struct sim_node *node_of_key(struct sim_world *world, const struct key *key)
+{
+	for (size_t i = 0; i < world->node_count; i++) {
+		if (key_equal(&world->nodes[i].self->key, key))
+			return &world->nodes[i];
+	}
+	return NULL;
+}
+
+/* Each monotonic clock starts at another time and runs a little fast or
+ * slow. */
+int64_t node_now_us(const struct sim_world *world, const struct sim_node *node)
+{
+	return (int64_t)node->number * 1000000 + world->now_us +
+	       world->now_us * node->drift_ppm / 1000000;
+}
+
+struct tick node_tick(struct sim_world *world, const struct sim_node *node)
+{
+	return (struct tick){
+		.now = node_now_us(world, node) / 1000,
+		.wall = world_wall(world) +
+			(node->wall_us + world->fault.ahead_us) / 1000,
+		.random = random_next(&world->random),
+	};
+}
+
+/* Return zeroed memory for a new replica. The previous replica's memory is
+ * reused if it is large enough. */
+static void *fresh_memory(struct sim_node *node, size_t size)
+{
+	if (node->memory_size >= size) {
+		pages_clear(node->memory, node->memory_size);
+		return node->memory;
+	}
+	pages_free(node->memory, node->memory_size);
+	node->memory = pages_new(size);
+	node->memory_size = size;
+	return node->memory;
+}
+
+/* Return the final height that the index has, as services/node/io/open.c
+ * does. If the log has another block there, the index is ignored. */
+static uint64_t find_final_height(
+	const struct sim_world *world, const struct sim_node *node)
+{
+	uint64_t height = node->durable_final;
+	if (height > node->disk.durable.tip)
+		height = node->disk.durable.tip;
+	const struct sim_block *block = disk_durable(&node->disk, height);
+	/* A liar can be ahead of the checker's chain. */
+	bool is_final = block != NULL && height <= world->checker.final_tip &&
+			block == world->checker.final[height];
+	return is_final ? height : 0;
+}
+
+static struct replica *fresh_replica(
+	struct sim_world *world, struct sim_node *node)
+{
+	bool is_eager = is_liar(world, node->number) && world->lies.are_eager;
+	struct replica_config config = {
+		.engine = world->options->engine,
+		.genesis = world->setup->genesis,
+		.self = node->self,
+		.limits = world->limits,
+		.election_ms = world->election_ms / (is_eager ? 2 : 1),
+		.heartbeat_ms = world->heartbeat_ms,
+		.skew_ms = SKEW_MS,
+		.mesh = world->mesh,
+		.lost_height = disk_reported_lost(&node->disk),
+		.final_height = find_final_height(world, node),
+		.must_recover = node->disk.durable.must_recover,
+		.restored = node->restored,
+		.record = view_of(node->disk.durable.record,
+			node->disk.durable.record_size),
+	};
+
+	struct replica *replica = NULL;
+	void *memory = fresh_memory(node, replica_bytes(&config));
+	enum err err = replica_init(&replica, memory, &config);
+	CHECK(err == ERR_OK);
+	return replica;
+}
+
+/* Return the snapshot to start from, or NULL to start from the log alone. Empty
+ * a log that does not match the snapshot. */
+static const struct sim_snapshot *boot_snapshot(
+	struct sim_world *world, struct sim_node *node)
+{
+	struct sim_disk *disk = &node->disk;
+	const struct sim_snapshot *snapshot = disk->snapshots[0];
+	if (!snapshot)
+		return NULL;
+	uint64_t height = snapshot->block->ref.header.height;
+	if (height < disk->durable.base) {
+		world_fail(world, RESULT_WRONG,
+			"node %u: no snapshot reaches its log", node->number);
+		return NULL;
+	}
+	bool log_matches = height == disk->durable.base ||
+			   disk_durable(disk, height) == snapshot->block;
+	if (!log_matches)
+		disk_empty_log(disk, height);
+	else if (disk->durable.base == 0 && world_chance(world, 500))
+		return NULL; /* the log alone is enough */
+	return snapshot;
+}
+
+/* Remove a block that this node wrote, but did not acknowledge before it
+ * stopped (services/node/io/open.c): a liar's block, or one of a new engine
+ * whose first record was lost. Return false if the node may have signed the
+ * block. */
+static bool forget_refused(struct sim_world *world, struct sim_node *node,
+	uint64_t height, enum err err)
+{
+	const struct disk_image *disk = &node->disk.durable;
+	struct view record = view_of(disk->record, disk->record_size);
+	const struct engine_ops *engine = world->options->engine;
+	if ((world->lies.count == 0 && err != ERR_ROLE) || engine->mines ||
+		height <= replica_signed_height(engine, record))
+		return false;
+	disk_forget(&node->disk, height - 1);
+	return true;
+}
+
+static void restore(struct sim_world *world, struct sim_node *node)
+{
+	const struct sim_snapshot *snapshot = boot_snapshot(world, node);
+	uint64_t height = 0;
+	enum err err = ERR_OK;
+
+	if (snapshot) {
+		height = snapshot->block->ref.header.height;
+		err = replica_restore_snapshot(node->core.replica,
+			&snapshot->block->ref, snapshot->bytes);
+	}
+	node->final = height;
+	if (snapshot)
+		check_snapshot(world, node, snapshot->block);
+
+	while (err == ERR_OK && height < node->disk.durable.tip) {
+		const struct sim_block *block =
+			disk_durable(&node->disk, ++height);
+		if (world->lies.count > 0)
+			err = block_verify(
+				&block->ref, &world->setup->genesis->network);
+		if (err == ERR_OK)
+			err = replica_restore_block(
+				node->core.replica, block->ref.bytes);
+		if (err == ERR_OK)
+			block = world_block(world, &block->ref);
+		if (err == ERR_OK && block)
+			disk_list(&node->disk, block);
+	}
+
+	if (err != ERR_OK && forget_refused(world, node, height, err)) {
+		node->core.replica = fresh_replica(world, node);
+		restore(world, node);
+		return;
+	}
+	if (err != ERR_OK)
+		world_fail(world, RESULT_WRONG,
+			"node %u: its own disk is refused at height %llu: %s",
+			node->number, (unsigned long long)height,
+			err_name(err));
+}
+
+static void open_core(struct sim_world *world, struct sim_node *node)
+{
+	const struct disk_image *disk = &node->disk.durable;
+	struct node_core_config config = {
+		.engine = world->options->engine,
+		.genesis = world->setup->genesis,
+		.self = node->self,
+		.limits = &world->limits,
+		.must_recover = disk->must_recover,
+		.record = view_of(disk->record, disk->record_size),
+		.log_tip = disk_reported_lost(&node->disk),
+	};
+	if (disk->tip > config.log_tip)
+		config.log_tip = disk->tip;
+	node_core_open(&node->core, &config, node->core.replica);
+	/* A liar signs anything. */
+	if (is_liar(world, node->number) || node->is_unguarded)
+		node->core.signed_height = UINT64_MAX;
+}
+
+void node_start(struct sim_world *world, struct sim_node *node)
+{
+	CHECK(!node->up);
+
+	node->must_restart = false;
+	node->up = true;
+	node->stopped_us = 0;
+	node->started_before_us = node->started_us;
+	node->started_us = world->now_us;
+	node->incarnation++;
+
+	node->build_planned = false;
+	node->fetch_task = 0;
+	node->revert_floor = UINT64_MAX;
+	node->waiter_count = 0;
+	node->read_count = 0;
+	memset(&node->status, 0, sizeof(node->status));
+
+	node->core.replica = fresh_replica(world, node);
+	restore(world, node);
+	struct disk_image *disk = &node->disk.durable;
+	world_note(world, node, NOTE_START, disk->tip, disk->base,
+		disk->record_size);
+
+	if (world->result != RESULT_PASSED)
+		return;
+
+	open_core(world, node);
+	if (node->core.rolled_back) {
+		/* The log lacks blocks from before a change of the engine. */
+		fault_lose_disk(world, node, false);
+		node_start(world, node);
+		return;
+	}
+
+	node_give(world, node, &(struct node_event){.type = NODE_START});
+	node_load_certificates(world, node);
+	node_resubmit(world, node);
+}
+
+void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
+{
+	if (!node->up)
+		return;
+
+	uint64_t lost = disk_crash(&node->disk, &world->random, kept_all);
+	bug_after_crash(world, node);
+
+	size_t kept = 0;
+	for (size_t i = 0; i < node->received_count; i++) {
+		const struct sim_received *one = &node->received[i];
+		if (kept_all || one->durable_us <= world->now_us)
+			node->received[kept++] = *one;
+	}
+	node->received_count = kept;
+
+	if (node->final > node->durable_final)
+		node->durable_final += world_random(
+			world, node->final - node->durable_final + 1);
+
+	node->up = false;
+	node->stopped_us = 0;
+	node->incarnation++;
+	node->core.replica = NULL;
+	world_note(world, node, NOTE_CRASH, lost, 0, 0);
+}
+
+void node_restart(struct sim_world *world, struct sim_node *node)
+{
+	uint64_t height = node->restart_height;
+	node_crash(world, node, true);
+	disk_truncate(&node->disk, height);
+	node_start(world, node);
+}
+
+void node_event(
+	struct sim_world *world, struct sim_node *node, struct event event)
+{
+	node_give(world, node,
+		&(struct node_event){.type = NODE_ENGINE, .engine = event});
+}
+
+/* Delete the beginning of the log, which a snapshot replaces. A real log
+ * deletes only whole files, so some of these blocks may stay. */
+void node_compact(struct sim_world *world, struct sim_node *node)
+{
+	struct sim_disk *disk = &node->disk;
+	const struct sim_snapshot *snapshot =
+		disk->snapshots[disk->snapshots[1] && world_chance(world, 600)];
+	if (!snapshot)
+		return;
+	uint64_t height = snapshot->block->ref.header.height;
+	if (height > disk->durable.tip || height > node->final ||
+		height <= disk->written.base)
+		return;
+	uint64_t left = world_random(world, height - disk->written.base);
+	disk_compact(disk, height - left);
+	world_note(world, node, NOTE_COMPACT, height, left, 0);
+	struct event event = {
+		.type = EVENT_COMPACTED, .compacted.height = height};
+	node_event(world, node, event);
+}

@@ -1,0 +1,195 @@
+/* sim/node.h -- a simulated node: the loop around one replica.
+ *
+ * Like the I/O loop of a real node (services/node/io/io.h), it gives events to
+ * the core (core/node_core.h) and carries out its outputs. The disk, the clock
+ * and the network are simulated.
+ */
+#ifndef PERCH_SIM_NODE_H
+#define PERCH_SIM_NODE_H
+
+#include "core/node_core.h"
+#include "disk.h"
+#include "net.h"
+#include "queue.h"
+
+enum { WAITERS_MAX = 256, RECEIVED_MAX = 512 };
+
+/* A client that waits at this node for the result of a transaction. */
+struct sim_waiter {
+	uint32_t client;
+	uint64_t request;
+	struct sim_tx *tx;
+};
+
+/* A transaction that this node must keep until it is final. */
+struct sim_received {
+	const struct sim_tx *tx;
+	/* Time from which the transaction survives a crash. */
+	int64_t durable_us;
+};
+
+/* A read that waits for its confirmation. */
+struct sim_read {
+	uint32_t client;
+	uint64_t request;
+	uint64_t task;
+	uint64_t floor; /* highest acknowledged height when the read began */
+};
+
+/* The header that this node's miners work on, for engines that mine. */
+struct mining {
+	double rate; /* hashes a second */
+	uint64_t task;
+	size_t header_size; /* 0: nothing to mine */
+	size_t field;
+	uint32_t bits;
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+};
+
+struct sim_node {
+	uint32_t number;
+	const struct keypair *self;
+	bool up;
+	int64_t stopped_us; /* the process is paused until this time */
+	bool gone;          /* not part of the cluster, so not restarted */
+	/* True if the node must restart with its log up to restart_height. */
+	bool must_restart;
+	uint64_t restart_height;
+	/* For a lesson: the node has lost a disk, and must not notice that. */
+	bool is_unguarded;
+	bool healthy;         /* the node works after the end of the faults */
+	uint64_t incarnation; /* number of starts and crashes */
+	uint32_t lost_disks;  /* number of disks that it has lost */
+	int64_t started_us, started_before_us; /* the last two starts */
+	int64_t copied_us; /* when a doubled packet arrived last */
+	void *memory;
+	size_t memory_size;
+	struct node_core core;
+	/* While the core learns of a false signature: the first block of that
+	 * write. */
+	const struct sim_block *bad;
+	struct sim_disk disk;
+	int64_t drift_ppm; /* error of the monotonic clock */
+	int64_t wall_us;   /* wall clock minus true time */
+	uint64_t timer_stamp;
+	time_ms timer_at;
+	bool build_planned;
+	time_ms engines_at;     /* when to report the engines again */
+	uint64_t final;         /* last final height reported since the start */
+	uint64_t durable_final; /* final height in the node's index on disk */
+	/* While a fetched state is installed: the previous final height.
+	 * Otherwise UINT64_MAX. */
+	uint64_t revert_floor;
+	struct engine_status status;
+	uint64_t since; /* last block before the era of its engine */
+	struct restored restored;
+	struct mining mining;
+	/* Newest certificates on disk: of a final block, and of the first
+	 * voting round. */
+	struct view certificate, justified;
+	/* The snapshot that is being fetched. */
+	uint64_t fetch_task, fetch_height;
+	struct key fetch_from;
+	size_t waiter_count;
+	struct sim_waiter waiters[WAITERS_MAX];
+	size_t received_count;
+	struct sim_received received[RECEIVED_MAX];
+	uint64_t read_task;
+	size_t read_count;
+	struct sim_read reads[WAITERS_MAX];
+};
+
+void node_clear(
+	struct sim_world *world, struct sim_node *node, uint32_t number);
+void node_free(struct sim_node *node);
+
+void node_start(struct sim_world *world, struct sim_node *node);
+/* Crash a node. With `kept_all`, only the process dies, and no write is
+ * lost. */
+void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all);
+/* Restart the node with its log up to restart_height, after OUTPUT_REPLAY. */
+void node_restart(struct sim_world *world, struct sim_node *node);
+/* Give an event to the node's core, and carry out the outputs. */
+enum err node_give(struct sim_world *world, struct sim_node *node,
+	const struct node_event *event);
+/* Give an event for the engine to the core. */
+void node_event(
+	struct sim_world *world, struct sim_node *node, struct event event);
+void node_compact(struct sim_world *world, struct sim_node *node);
+
+/* Handle a packet. The caller still owns it. */
+void node_packet(
+	struct sim_world *world, struct sim_node *node, struct packet *packet);
+/* Carry out a planned event of this node, unless the node has crashed since it
+ * was planned. */
+void node_on_plan(struct sim_world *world, struct sim_node *node,
+	const struct plan *plan);
+
+/* ---- functions that the files of a node share ---- */
+
+int64_t node_now_us(const struct sim_world *world, const struct sim_node *node);
+struct tick node_tick(struct sim_world *world, const struct sim_node *node);
+struct sim_node *node_of_key(struct sim_world *world, const struct key *key);
+void node_plan(struct sim_world *world, const struct sim_node *node,
+	int64_t after_us, enum plan_kind kind, uint64_t value,
+	const void *what);
+int64_t node_disk_us(struct sim_world *world, const struct sim_node *node);
+void node_plan_timer(
+	struct sim_world *world, struct sim_node *node, time_ms at);
+
+/* The two halves of node_give. */
+enum err node_step(struct sim_world *world, struct sim_node *node,
+	const struct tick *tick, const struct node_event *event);
+void node_carry_out(struct sim_world *world, struct sim_node *node);
+
+void node_submit(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet);
+void node_forwarded(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet);
+/* Report which engines this node can run, if a change is planned
+ * (services/node/io/report.c). */
+void node_report_engines(struct sim_world *world, struct sim_node *node);
+void node_answer_received(struct sim_world *world, struct sim_node *node,
+	const struct sim_tx *tx);
+/* After a restart, submit once more the received transactions on disk. */
+void node_resubmit(struct sim_world *world, struct sim_node *node);
+void node_answer_final(struct sim_world *world, struct sim_node *node,
+	const struct sim_block *block);
+void node_read(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet);
+/* ---- node_mine.c: mining and signatures ---- */
+void node_mine(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+/* Search a nonce with which the header meets its target. `*extra` gets the
+ * extra nonce that belongs to it. */
+uint32_t node_search_nonce(
+	struct sim_world *world, const struct mining *mining, uint64_t *extra);
+void node_on_nonce(
+	struct sim_world *world, struct sim_node *node, uint64_t task);
+void node_sign(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+void node_signed(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+void node_send_checkpoint(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+void node_checkpoint_query(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet);
+/* Handle a PACKET_CHECKPOINT or PACKET_ATTESTATION. */
+void node_checkpoint(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet);
+/* Handle OUTPUT_JUSTIFIED: write the certificate of the first voting round, and
+ * call node_justified when it is durable. */
+void node_keep_justified(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+void node_justified(struct sim_world *world, struct sim_node *node,
+	struct view certificate);
+void node_certified(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+/* Give the certificates on disk to the replica after a restart. */
+void node_load_certificates(struct sim_world *world, struct sim_node *node);
+void node_report_fault(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+void node_read_done(struct sim_world *world, struct sim_node *node,
+	const struct output *output);
+
+#endif

@@ -1,0 +1,79 @@
+# Build perch-sim, which simulates whole clusters in one process, and its tests
+# (see README.md in this folder).
+
+# perch_naive: the contract once more, as plain as possible. The simulator and
+# the unit tests compare the real one with it.
+file(GLOB naive CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/naive/*.c)
+add_library(perch_naive STATIC ${naive})
+target_include_directories(perch_naive PUBLIC ${CMAKE_SOURCE_DIR}/services)
+target_link_libraries(perch_naive PUBLIC perch_contract)
+
+file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
+	${CMAKE_SOURCE_DIR}/services/lab/*.c)
+list(FILTER sim_sources EXCLUDE REGEX /lab/browser.c)
+add_executable(perch-sim ${sim_sources})
+target_link_libraries(perch-sim perch_node perch_naive m)
+# bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
+# save time.
+target_link_options(perch-sim PRIVATE
+	-Wl,--wrap=state_seen,--wrap=arena_rollback,--wrap=contract_execute
+	-Wl,--wrap=core_answer_query,--wrap=core_report_saves
+	-Wl,--wrap=core_verified,--wrap=signature_make,--wrap=signature_check
+	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record
+	-Wl,--wrap=bft_send_states,--wrap=bft_is_quorum,--wrap=engine_quorum)
+# bug_flight.c names the functions that it replaces.
+set(bug_flight ${CMAKE_CURRENT_LIST_DIR}/bug_flight.c)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${bug_flight})
+file(STRINGS ${bug_flight} wrapped REGEX "^WRAPPED")
+list(TRANSFORM wrapped REPLACE "WRAPPED.([a-z_]+).*" "-Wl,--wrap=\\1")
+target_link_options(perch-sim PRIVATE ${wrapped})
+
+# sim_test(NAME LABELS OPTION...): a test that runs perch-sim.
+function(sim_test name labels)
+	add_test(NAME sim_${name} COMMAND perch-sim ${ARGN})
+	set_tests_properties(sim_${name} PROPERTIES LABELS "sim;${labels}" COST 40
+		ENVIRONMENT "ASAN_OPTIONS=abort_on_error=1:detect_leaks=0;UBSAN_OPTIONS=abort_on_error=1:print_stacktrace=1")
+endfunction()
+
+# At most one run in ten may be void, so each test has enough seeds for that.
+# run/test.sh long runs thousands of new ones.
+foreach(engine ${engines})
+	string(REPLACE "engine_" "" engine ${engine})
+	set(labels long)
+	if(engine STREQUAL "bft") # one engine runs with the sanitizers, too
+		set(labels "")
+	endif()
+	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
+	sim_test(liar_${engine} "long;rest" --engine ${engine} --liars 1
+		--seed 101 --seeds 20)
+	# All nodes fail at once, again and again, at heights up to some hundreds.
+	sim_test(restart_${engine} long --engine ${engine} --faults power
+		--seed 110 --seeds 2 --seconds 150)
+endforeach()
+sim_test(study "long;rest" --engine pow --nodes 100)
+# A search for a planted bug ends with the first seed that finds it.
+sim_test(planted_ordered "long;rest" --plant-all --seed 938 --seeds 200)
+sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
+sim_test(planted_liar "long;rest" --plant-all --liars 1 --seed 712 --seeds 200)
+
+# The example engine of the handbook, in the simulator's objects with a table of
+# engines of its own.
+add_executable(perch-sim-example $<TARGET_OBJECTS:perch-sim>
+	${CMAKE_SOURCE_DIR}/services/lab/example/engine.c)
+target_link_libraries(perch-sim-example perch_node perch_naive m)
+target_link_options(perch-sim-example PRIVATE
+	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
+block()
+	set(GEN ${GEN}/example)
+	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
+		engine_ordered engine_boss)
+endblock()
+# C is cut off, the boss restarts, and C loses its disk. After B has died, each
+# final block needs C. At most 25 blocks are made before that.
+string(JOIN , clicks 2000000.cut.AB.C 10000000.kill.A 12000000.restart.A
+	16000000.heal 25000000.lose.C 45000000.kill.B)
+add_test(NAME sim_example COMMAND perch-sim-example
+	--replay "engine=boss&nodes=3&do=${clicks}&at=300000000")
+set_tests_properties(sim_example PROPERTIES LABELS sim
+	ENVIRONMENT ASAN_OPTIONS=detect_leaks=0
+	PASS_REGULAR_EXPRESSION "^boss: 6 clicks, 1[0-9][0-9] final blocks")

@@ -1,0 +1,78 @@
+/* wallet/commands/amend.c -- `amend`: move a reservation to another pad or
+ * time.
+ *
+ * A setting that is not given keeps its old value. If the ledger refuses the
+ * new slot, the reservation keeps the old one.
+ */
+#include "wallet/lookup.h"
+#include "wallet/quote.h"
+
+#include <string.h>
+
+static const struct setting own[] = {
+	{"pad", "NAME", "new pad, at the same port (default: the same pad)"},
+	{"from", "TIME",
+		"new start: +20m or 2026-01-31T08:30:00Z (default: the same "
+		"start)"},
+	{"for", "TIME", "new length, like 5m (default: the same length)"},
+	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_reservation old;
+	int code;
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	int64_t start = wallet_time(wallet, "from");
+	int64_t duration = wallet_duration(wallet, "for");
+	const char *pad = wallet_text(wallet, "pad");
+
+	if (pad == NULL && start < 0 && duration < 0)
+		wallet_refuse(wallet, "--from --for --pad",
+			"what shall be different?",
+			"変更する内容を指定してください");
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	/* The signed change names the reservation's version, so that
+	 * simultaneous changes cannot overwrite each other. */
+	code = lookup_reservation(wallet, &id, &old, NULL);
+	if (code != EXIT_GRANTED)
+		return code;
+	if (pad == NULL)
+		pad = old.pad;
+	if (start < 0)
+		start = old.start;
+	if (duration < 0)
+		duration = old.end - old.start;
+	if (perch_tx_amend(tx, &(struct perch_amend){
+				       &id,
+				       old.version,
+				       pad,
+				       start,
+				       start + duration,
+			       }) != PERCH_OK)
+		wallet_refuse(wallet, pad, "not a name of a pad",
+			"パッドの名前ではありません");
+	return EXIT_GRANTED;
+}
+
+const struct command command_amend = {
+	.name = "amend",
+	.group = GROUP_RESERVE,
+	.summary = "move a reservation to another time or pad",
+	.doc = "Move a reservation to another time or pad, at the present "
+	       "prices. With --for alone, it keeps its prices, "
+	       "and can end earlier also after it has begun. Time that you "
+	       "give back after the port's notice is still paid. "
+	       "If the ledger refuses, the reservation stays as it was. ID is "
+	       "the id of the reservation.",
+	.words = "ID",
+	.examples = "  perch-wallet amend 5f0c... --from +20m --config "
+		    "alice.conf",
+	.settings = own,
+	.granted = "amended",
+	.granted_ja = "変更しました",
+	.has_price = true,
+	.write_tx = write_tx,
+};

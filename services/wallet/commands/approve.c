@@ -1,0 +1,108 @@
+/* wallet/commands/approve.c -- `approve`: sign the operations that another key
+ * of the authority has proposed.
+ *
+ * The same command does not always give the same operations: `--until +3h`
+ * depends on the present time. So this copies them, and verifies their hash.
+ */
+#include "wallet/policy.h"
+
+#include <string.h>
+
+#include "contract/contract.h"
+
+/* `set_time` needs this signer's time, and `reset_nodes` goes to one node. */
+static bool can_copy(const struct perch_op *op)
+{
+	return op->kind != PERCH_OP_SET_TIME &&
+	       op->kind != PERCH_OP_RESET_NODES &&
+	       op->body.size <= PERCH_OP_BYTES_MAX;
+}
+
+bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal)
+{
+	struct tx plain = {.ops_count = proposal->ops_count};
+
+	perch_tx_start(tx, PERCH_ALL);
+	for (size_t i = 0; i < proposal->ops_count; i++) {
+		const struct perch_op *op = &proposal->ops[i];
+
+		if (!can_copy(op))
+			return false;
+		plain.ops[i] = (struct op){
+			op->kind, view_of(op->body.data, op->body.size)};
+		tx->ops[i].kind = (uint8_t)op->kind;
+		tx->ops[i].size = (uint16_t)op->body.size;
+		memcpy(tx->ops[i].body, op->body.data, op->body.size);
+	}
+	tx->op_count = proposal->ops_count;
+
+	/* Only the hash has the mode. */
+	for (plain.mode = PERCH_ALL; plain.mode <= PERCH_EACH; plain.mode++) {
+		struct hash hash = approval_hash(&plain);
+
+		tx->mode = (enum perch_mode)plain.mode;
+		if (memcmp(&hash, &proposal->hash, sizeof(hash)) == 0)
+			return true;
+	}
+	return false;
+}
+
+struct perch_hash proposal_named(const struct wallet *wallet)
+{
+	struct perch_hash hash;
+
+	if (perch_unhex(&hash, sizeof(hash), wallet->options.args[0]) !=
+		PERCH_OK)
+		wallet_refuse(wallet, "HASH",
+			"give the 64 hex digits that `perch-wallet proposals` "
+			"shows",
+			"perch-wallet proposals "
+			"が示す16進数64桁を指定してください");
+	return hash;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_hash hash = proposal_named(wallet);
+	struct perch_event event;
+	uint64_t request;
+
+	wallet_open(wallet, NEED_NODES | NEED_EVALUATOR | NEED_KEY);
+	wallet_await_evaluator(wallet);
+	int code = policy_await(wallet,
+		perch_ask_proposals(wallet->client, &request), &request,
+		&event);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	for (size_t i = 0; i < event.proposals->waiting_count; i++) {
+		const struct perch_proposal *at = &event.proposals->waiting[i];
+
+		if (memcmp(&at->hash, &hash, sizeof(hash)) == 0 &&
+			proposal_copy(tx, at))
+			return EXIT_GRANTED;
+	}
+	return wallet_print_not_found(wallet,
+		"no such proposal waits, or it needs the first key's command; "
+		"see `perch-wallet proposals`",
+		"この提案は同意待ちにないか、最初の鍵と同じコマンドが必要です。"
+		"perch-wallet proposals で確認してください");
+}
+
+const struct command command_approve = {
+	.name = "approve",
+	.group = GROUP_AUTHORITY,
+	.summary = "agree to a change that another authority has proposed",
+	.doc = "Sign the operations that another key of the authority has "
+	       "proposed (see set-approvals). Read them in `perch-wallet "
+	       "proposals`, which shows their HASH. They take effect when "
+	       "enough keys have signed; until then, the code is approvals. "
+	       "This also works if the first command had a time like +3h, "
+	       "which is another time when you run it. `withdraw` takes your "
+	       "approval back.",
+	.words = "HASH",
+	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
+	.granted = "enough keys have agreed; the change is made",
+	.granted_ja = "必要な数の鍵が同意し、変更されました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,61 @@
+/* wallet/commands/cancel.c -- `cancel`: cancel one reservation, or all
+ * reservations that a transaction made.
+ */
+#include "wallet/lookup.h"
+
+/* Add a cancel operation for each reservation that a transaction made. Return
+ * false if it made none. The operations must be independent (PERCH_EACH):
+ * cancelling a take-off also cancels its paired landing, so the second
+ * operation is refused, which must not undo the first. */
+static bool cancel_all(struct perch_tx *tx, const struct perch_fate *fate)
+{
+	for (size_t i = 0; i < fate->op_count; i++) {
+		const struct perch_outcome *op = &fate->ops[i];
+
+		if (op->code == 0 && op->has_slot && op->has_reservation &&
+			perch_tx_cancel(tx, &op->reservation) != PERCH_OK)
+			return false;
+	}
+	return tx->op_count > 0;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_event event;
+	bool is_tx = false;
+	int code;
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	code = lookup_tx(wallet, NULL, &id, &event, &is_tx);
+	if (code != EXIT_GRANTED)
+		return code;
+	perch_tx_start(tx, PERCH_EACH);
+	if (is_tx && !cancel_all(tx, event.fate))
+		return wallet_print_not_found(wallet,
+			"this transaction reserved nothing; see "
+			"`perch-wallet status`",
+			"この取引による予約はありません。"
+			"perch-wallet status で確かめてください");
+	if (!is_tx && perch_tx_cancel(tx, &id) != PERCH_OK)
+		return EXIT_USAGE;
+	return EXIT_GRANTED;
+}
+
+const struct command command_cancel = {
+	.name = "cancel",
+	.group = GROUP_RESERVE,
+	.summary = "cancel a reservation",
+	.doc = "Cancel a reservation, and the other half of its pair. ID is "
+	       "the id of the reservation, or of the transaction that made "
+	       "it. After the clearance of its take-off, an aircraft may be in "
+	       "the air. It keeps its landing place until a port reports that "
+	       "it is on the ground there, or an hour "
+	       "after its window.",
+	.words = "ID",
+	.examples = "  perch-wallet cancel 5f0c... --config alice.conf",
+	.granted = "cancelled",
+	.granted_ja = "取り消しました",
+	.one_is_enough = true,
+	.write_tx = write_tx,
+};

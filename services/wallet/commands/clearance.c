@@ -1,0 +1,420 @@
+/* wallet/commands/clearance.c -- `clearance`: write a file that proves a
+ * clearance without a network.
+ *
+ * Before writing the file, the wallet checks it like `verify`.
+ */
+#include "wallet/lookup.h"
+#include "wallet/print/pass.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/check.h"
+
+enum { AGAIN_MS = 100 };
+
+static const struct setting own[] = {
+	{"out", "FILE", "file to write"},
+	{"qr", "FILE",
+		"write the clearance as a QR code: FILE.png or FILE.svg, or "
+		"without FILE in the terminal",
+		.optional = true},
+	{"reservation", NULL,
+		"accept a reservation without a clearance, too; it permits no "
+		"movement"},
+	{0},
+};
+
+/* A reservation, and the height of the block that proves it: the block with its
+ * clearance or, if there is none, with its grant. */
+struct clearance_block {
+	bool found;
+	uint64_t height;
+	struct perch_id reservation;
+	struct perch_reservation last; /* as its history has it, or all 0 */
+};
+
+/* Store the height of this state change if its block is a better proof than the
+ * stored one. A clearance is better than a grant or change of the reservation,
+ * and a newer block is better than an older one. */
+static void consider_move(struct clearance_block *block,
+	const struct perch_move *move, bool *is_clearance)
+{
+	bool clears =
+		move->cause == PERCH_OP_CLEAR && move->to == PERCH_CLEARED;
+	bool grants = move->cause != 0 &&
+		      (move->to == PERCH_HELD || move->to == PERCH_CONFIRMED);
+
+	if (!clears && (*is_clearance || !grants))
+		return;
+	*is_clearance = clears;
+	block->found = true;
+	block->height = move->height;
+}
+
+static int find_by_history(struct wallet *wallet, struct clearance_block *block)
+{
+	struct history_reader history = {.reservation = &block->reservation};
+	const struct perch_move *move;
+	bool is_clearance = false;
+
+	wallet_await_evaluator(wallet);
+	while ((move = history_next(wallet, &history)) != NULL) {
+		consider_move(block, move, &is_clearance);
+		block->last = move->reservation;
+	}
+	int code = history_check(wallet, &history);
+	if (code == EXIT_GRANTED && !block->found && history.since != 1)
+		return lookup_print_not_found(wallet, &history);
+	return code;
+}
+
+/* Switch to the next node, because this one may be behind, or no longer in the
+ * network. Return false if the time is up. */
+static bool next_node(struct wallet *wallet, size_t *asked, int64_t until)
+{
+	struct perch_event event;
+
+	if (perch_now() >= until)
+		return false;
+	++*asked;
+	perch_prefer(wallet->client, *asked % wallet->network->node_count);
+	perch_next(wallet->client, &event, AGAIN_MS);
+	return true;
+}
+
+static void find_in_fate(
+	struct clearance_block *block, const struct perch_fate *fate)
+{
+	for (size_t i = 0; i < fate->op_count && !block->found; i++) {
+		const struct perch_outcome *op = &fate->ops[i];
+
+		if (op->code != 0 || !op->has_reservation)
+			continue;
+		block->found = true;
+		block->height = fate->height;
+		block->reservation = op->reservation;
+	}
+}
+
+static int find_block(struct wallet *wallet, const struct perch_id *id,
+	int64_t until, struct clearance_block *block)
+{
+	struct perch_event event;
+	size_t asked = 0;
+	struct perch_fate missing = {.id = *id};
+	struct result result;
+	bool is_tx, is_final;
+	int code;
+
+	memset(block, 0, sizeof(*block));
+	do {
+		is_tx = false;
+		code = lookup_tx(wallet, NULL, id, &event, &is_tx);
+		if (code != EXIT_GRANTED)
+			return code;
+		is_final = is_tx && event.fate->status == PERCH_FINAL;
+	} while (is_tx && !is_final && next_node(wallet, &asked, until));
+	if (is_final)
+		find_in_fate(block, event.fate);
+	if (is_tx)
+		return EXIT_GRANTED;
+	missing.since = event.fate->since;
+	result = wallet_result_of(wallet, &missing);
+	if (!wallet->has_evaluator && missing.since != 1)
+		return wallet_print_result(wallet, &result);
+	if (!wallet->has_evaluator)
+		wallet_refuse(wallet, "--evaluator",
+			"no transaction of this wallet has this id; to look "
+			"for a reservation, give the evaluator",
+			"この番号の取引はありません。予約を探すには"
+			"評価器を指定してください");
+	block->reservation = *id;
+	code = find_by_history(wallet, block);
+	if (code == EXIT_GRANTED && !block->found && missing.since != 1)
+		return wallet_print_result(wallet, &result);
+	return code;
+}
+
+/* Print why a block of the ledger, or its certificate, did not come. */
+static int print_no_block(struct wallet *wallet, struct perch_event *event)
+{
+	static const struct perch_failure deleted = {OLD_BLOCKS,
+		"no node that answers has the clearance's block any more; ask "
+		"when a node is up that keeps more blocks"};
+
+	if (event->err == PERCH_ERR_NOT_FOUND) {
+		event->err = PERCH_ERR_BEHIND;
+		event->failure = &deleted;
+	}
+	return wallet_print_failure(wallet, event);
+}
+
+/* Copy a block's bytes to *out, which the caller frees. Return their size, or 0
+ * and the exit code in *code. */
+static size_t ask_block(struct wallet *wallet, uint64_t height, int64_t until,
+	uint8_t **out, int *code)
+{
+	static const struct perch_failure no_block = {"timeout",
+		"no node has sent the clearance's block in time; try again"};
+	struct perch_event event;
+	uint64_t request;
+	size_t asked = 0;
+
+	*code = EXIT_UNKNOWN;
+	do {
+		if (perch_ask_blocks(wallet->client, height, 1, &request) !=
+				PERCH_OK ||
+			!wallet_wait(wallet, request, &event))
+			return 0;
+		if (event.type != PERCH_EVENT_BLOCKS) {
+			*code = print_no_block(wallet, &event);
+			return 0;
+		}
+	} while (event.blocks->blocks_count == 0 &&
+		 next_node(wallet, &asked, until));
+	if (event.blocks->blocks_count == 0) {
+		event.err = PERCH_ERR_TIMEOUT;
+		event.failure = &no_block;
+		*code = wallet_print_failure(wallet, &event);
+		return 0;
+	}
+	size_t size = event.blocks->blocks[0].size;
+	*out = malloc(size);
+	CHECK(*out != NULL);
+	memcpy(*out, event.blocks->blocks[0].data, size);
+	return size;
+}
+
+static int make_pass(struct wallet *wallet, const struct clearance_block *block,
+	int64_t until, uint8_t pass[PERCH_PASS_BYTES_MAX], size_t *size,
+	enum perch_err *err)
+{
+	struct perch_event event;
+	uint64_t request;
+	uint8_t *block_bytes = NULL;
+	int code;
+	size_t block_size =
+		ask_block(wallet, block->height, until, &block_bytes, &code);
+
+	if (block_size == 0)
+		return code;
+	code = EXIT_UNKNOWN;
+	if (perch_ask_certificate(wallet->client, block->height, &request) !=
+			PERCH_OK ||
+		!wallet_wait(wallet, request, &event))
+		goto out;
+	if (event.type != PERCH_EVENT_CERTIFICATE) {
+		code = print_no_block(wallet, &event);
+		goto out;
+	}
+	*err = perch_pass_make(block_bytes, block_size, &block->reservation,
+		event.certificate->bytes, event.certificate->size, pass, size);
+	code = EXIT_GRANTED;
+out:
+	free(block_bytes);
+	return code;
+}
+
+/* Store the name under which pass_save writes a file: path.new or, if this is
+ * anything but a regular file, like a pipe, the path itself. Return false if it
+ * is too long. */
+static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
+{
+	struct stat old;
+
+	*is_regular = stat(path, &old) != 0 || S_ISREG(old.st_mode);
+	int length = snprintf(
+		out, PATH_MAX, "%s%s", path, *is_regular ? ".new" : "");
+	errno = ENAMETOOLONG;
+	return length >= 0 && length < PATH_MAX;
+}
+
+void pass_check_path(const struct wallet *wallet, const char *path)
+{
+	char new_path[PATH_MAX];
+	bool is_regular;
+	FILE *file = NULL;
+
+	if (name_new(new_path, path, &is_regular)) {
+		if (!is_regular && access(path, W_OK) == 0)
+			return;
+		if (is_regular)
+			file = fopen(new_path, "wb");
+	}
+	if (file == NULL)
+		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+	fclose(file);
+	unlink(new_path);
+}
+
+/* Write path.new and rename it, so that an old file stays until the new one is
+ * complete. */
+bool pass_save(const struct wallet *wallet, const char *path, const void *bytes,
+	size_t size)
+{
+	char new_path[PATH_MAX];
+	bool is_regular, good = false;
+	FILE *file = NULL;
+
+	if (name_new(new_path, path, &is_regular))
+		file = fopen(new_path, "wb");
+	if (file != NULL) {
+		good = fwrite(bytes, 1, size, file) == size;
+		good = fclose(file) == 0 && good && rename(new_path, path) == 0;
+	}
+	if (!good) {
+		fprintf(stderr, "%s: ", wallet->program), perror(path);
+		if (file != NULL && is_regular)
+			unlink(new_path);
+	}
+	return good;
+}
+
+/* Return what --qr says: NULL if it is not given, "" for the terminal, or the
+ * name of a picture. */
+static const char *read_qr(const struct wallet *wallet)
+{
+	const char *text = wallet_text(wallet, "qr");
+
+	if (text == NULL || strcmp(text, "1") == 0)
+		return text == NULL ? NULL : "";
+	if (!qr_is_picture(text))
+		wallet_refuse(wallet, "--qr",
+			"the name of a picture ends with .png or .svg",
+			"画像の名前は .png か .svg で終わります");
+	return text;
+}
+
+static int output_pass(struct wallet *wallet, const uint8_t *pass, size_t size)
+{
+	const char *path = wallet_text(wallet, "out"), *qr = read_qr(wallet);
+	struct perch_expected anything = {
+		.reservation_will_do =
+			options_flag(&wallet->options, "reservation"),
+	};
+	struct perch_pass content;
+	const char *picture = NULL;
+	int code = EXIT_GRANTED;
+	enum perch_verdict verdict = perch_pass_check(
+		wallet->network, pass, size, &anything, &content);
+
+	/* The file was checked as if no clearance had begun yet (time 0), so
+	 * that an old one passes. The result for a good file is EARLY. */
+	if (verdict != PERCH_PASS_EARLY)
+		return pass_print(wallet, verdict, NULL, NULL, NULL);
+	if (path != NULL && !pass_save(wallet, path, pass, size))
+		return EXIT_USAGE;
+	/* The file is saved, even if the code is too large to show. */
+	if (qr != NULL) {
+		picture = qr[0] == '\0' ? NULL : qr;
+		code = qr_output(wallet, picture, pass, size);
+	}
+	if (code != EXIT_GRANTED && path == NULL)
+		return code;
+	/* An old clearance is written, too, but not called valid. */
+	pass_print(wallet,
+		content.until <= perch_now() ? PERCH_PASS_EXPIRED
+					     : PERCH_PASS_VALID,
+		&content, path, code == EXIT_GRANTED ? picture : NULL);
+	return code;
+}
+
+int pass_write(struct wallet *wallet, uint64_t height,
+	const struct perch_id *reservation, const char *path)
+{
+	uint8_t pass[PERCH_PASS_BYTES_MAX];
+	struct clearance_block block = {
+		.found = true, .height = height, .reservation = *reservation};
+	enum perch_err err = PERCH_OK;
+	size_t size = 0;
+	int code = make_pass(wallet, &block, perch_now() + wallet->timeout_ms,
+		pass, &size, &err);
+
+	if (code != EXIT_GRANTED || err != PERCH_OK)
+		return EXIT_UNKNOWN;
+	return pass_save(wallet, path, pass, size) ? EXIT_GRANTED : EXIT_USAGE;
+}
+
+static int run_command(struct wallet *wallet)
+{
+	uint8_t pass[PERCH_PASS_BYTES_MAX];
+	enum perch_err err = PERCH_OK;
+	struct clearance_block block;
+	struct perch_id id;
+	size_t size = 0;
+	int64_t until;
+	int code;
+
+	id = wallet_id(wallet, wallet->options.args[0]);
+	if (read_qr(wallet) == NULL && wallet_text(wallet, "out") == NULL)
+		wallet_refuse(wallet, "--out", "which file? or --qr",
+			"ファイルか --qr を指定してください");
+
+	wallet_open(wallet, NEED_NODES);
+	until = perch_now() + wallet->timeout_ms;
+	code = find_block(wallet, &id, until, &block);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+
+	if (!wallet->json)
+		uncleared_print(wallet, &(struct uncleared){0}, &block.last);
+	if (!block.found)
+		return wallet_close(
+			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
+					NULL, NULL));
+
+	code = make_pass(wallet, &block, until, pass, &size, &err);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+	if (err == PERCH_ERR_NOT_FOUND)
+		return wallet_close(
+			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
+					NULL, NULL));
+
+	if (err == PERCH_ERR_LENGTH)
+		return wallet_close(wallet,
+			wallet_print_error(wallet, EXIT_REFUSED,
+				perch_err_name(err),
+				wallet_localize(wallet,
+					"its transaction is too large for a "
+					"clearance file. The port's controller "
+					"clears it all the same; for a file, "
+					"reserve with fewer operations in one "
+					"transaction",
+					"取引が大きすぎて許可ファイルに"
+					"できません。ポートの管制装置からの"
+					"許可は受けられます。ファイルが"
+					"必要なら、1回の取引の操作を減らして"
+					"予約してください")));
+	if (err != PERCH_OK) {
+		fprintf(stderr, "%s: %s\n", wallet->program,
+			wallet_err_text(wallet, err));
+		return wallet_close(wallet, EXIT_UNKNOWN);
+	}
+
+	return wallet_close(wallet, output_pass(wallet, pass, size));
+}
+
+const struct command command_clearance = {
+	.name = "clearance",
+	.group = GROUP_FLY,
+	.summary = "save a clearance as a file or a QR code",
+	.doc = "Save a clearance as a file of at most 2,953 bytes, or as a QR "
+	       "code. `perch-wallet verify` checks the file, or the text that "
+	       "a phone reads from the code, without a network. ID is the id "
+	       "of the reservation, or of this wallet's transaction that the "
+	       "file shall prove.",
+	.words = "ID",
+	.examples = "  perch-wallet clearance 5f0c... --out landing.pass "
+		    "--config alice.conf\n"
+		    "  perch-wallet clearance 5f0c... --qr landing.png "
+		    "--config alice.conf",
+	.settings = own,
+	.run = run_command,
+};

@@ -1,0 +1,63 @@
+/* wallet/commands/close_pad.c -- `close-pad`: close a pad now, or plan a
+ * closure.
+ *
+ * During a closure the ledger grants no new reservation and no clearance for
+ * the pad.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"pad", "NAME", "name of the pad", NULL, true},
+	{"from", "TIME",
+		"start of the closure: +1h or 2026-01-31T08:30:00Z, at least "
+		"10m ahead (default: now, with --reason)"},
+	{"until", "TIME", "end of the closure (default: until open-pad)"},
+	{"reason", "TEXT",
+		"reason for the closure, up to 64 bytes; needed without "
+		"--from"},
+	{0},
+};
+
+static int64_t or_zero(int64_t time)
+{
+	return time < 0 ? 0 : time;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	if (perch_tx_close_pad(tx, wallet_text(wallet, "port"),
+		    wallet_text(wallet, "pad"),
+		    or_zero(wallet_time(wallet, "from")),
+		    or_zero(wallet_time(wallet, "until")),
+		    wallet_text(wallet, "reason")) != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad --reason",
+			"names are 1 to 32 letters, digits, _ or -; a reason "
+			"is at most 64 bytes",
+			"名前は英数字と _ - で1から32文字、"
+			"理由は64バイト以内です");
+	return EXIT_GRANTED;
+}
+
+const struct command command_close_pad = {
+	.name = "close-pad",
+	.group = GROUP_CONTROL,
+	.summary = "close a pad, now or later",
+	.doc = "Close a pad, at once or later. Reservations during the "
+	       "closure move to their alternates, or end. That of an aircraft "
+	       "in the air never ends: without a free alternate, it becomes "
+	       "contingent. The port's controller or the authority must sign "
+	       "this. Each of them can have one immediate and one planned "
+	       "closure of a pad, and none changes another. To plan anew, use "
+	       "open-pad --planned first.",
+	.examples = "  perch-wallet close-pad --port haneda --pad A --reason "
+		    "ice \\\n"
+		    "      --config authority.conf\n"
+		    "  perch-wallet close-pad --port haneda --pad A --from "
+		    "+1h --until +3h \\\n"
+		    "      --config authority.conf",
+	.settings = own,
+	.granted = "the pad is closed",
+	.granted_ja = "パッドを閉鎖しました",
+	.write_tx = write_tx,
+};

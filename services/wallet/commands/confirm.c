@@ -1,0 +1,33 @@
+/* wallet/commands/confirm.c -- `confirm`: confirm a held reservation before it
+ * expires. If it is half of a pair (take-off and landing), both are confirmed.
+ */
+#include "wallet/lookup.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_reservation held;
+	int code;
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	code = lookup_reservation(wallet, &id, &held, NULL);
+	if (code != EXIT_GRANTED)
+		return code;
+	return perch_tx_confirm(tx, &id, held.version) == PERCH_OK
+		       ? EXIT_GRANTED
+		       : EXIT_USAGE;
+}
+
+const struct command command_confirm = {
+	.name = "confirm",
+	.group = GROUP_RESERVE,
+	.summary = "confirm a held reservation before it expires",
+	.doc = "Confirm a reservation that is held, and the other half of its "
+	       "pair. A held reservation expires if nobody confirms it in "
+	       "time. ID is the reservation's id.",
+	.words = "ID",
+	.examples = "  perch-wallet confirm 5f0c... --config alice.conf",
+	.granted = "reserved",
+	.granted_ja = "予約しました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,42 @@
+/* wallet/commands/emergency.c -- `emergency`: declare an emergency for a
+ * reservation.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "port to land at (default: as reserved)"},
+	{"pad", "NAME", "pad to land on; needed with --port"},
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	if (perch_tx_declare_emergency(tx, &id, wallet_text(wallet, "port"),
+		    wallet_text(wallet, "pad")) != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad",
+			"name both, a port and a pad, or neither",
+			"ポートとパッドは両方を指定するか、"
+			"どちらも省いてください");
+	return EXIT_GRANTED;
+}
+
+const struct command command_emergency = {
+	.name = "emergency",
+	.group = GROUP_FLY,
+	.summary = "declare an emergency",
+	.doc = "Declare an emergency for an aircraft that is in the air, "
+	       "cleared, or on a pad. ID is its reservation. It is granted at "
+	       "once, without regard to quotas and other reservations: for 15 "
+	       "minutes, the aircraft has its reserved pad, or the one that "
+	       "--port and --pad name, even if that is taken. If that is not "
+	       "enough, declare it again.",
+	.words = "ID",
+	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
+		    "--config alice.conf",
+	.settings = own,
+	.granted = "the emergency is on the ledger",
+	.granted_ja = "緊急事態を宣言しました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,118 @@
+/* wallet/commands/go_around.c -- `go-around`: give an arrival that cannot land
+ * now another slot.
+ */
+#include "wallet/quote.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/contract.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "port to land at (default: the alternate)"},
+	{"pad", "NAME", "pad to land on; needed with --port"},
+	{"from", "TIME",
+		"start of the new window: +1m (default) or "
+		"2026-01-31T08:30:00Z",
+		"+1m"},
+	{"for", "TIME", "length of the new window, up to 15m (default: 5m)",
+		"5m"},
+	{"max-price", "AMOUNT",
+		"let the go-around add up to this, with its currency: 500JPY "
+		"(default: 0)"},
+	{"max-hourly", "AMOUNT",
+		"the same for an hour at a port that you have not booked "
+		"(default: --max-price)"},
+	{0},
+};
+
+/* The ledger would ignore such a window, and break off the landing all the
+ * same. */
+static void check_window(
+	const struct wallet *wallet, int64_t start, int64_t end)
+{
+	if (end <= start || end - start > EMERGENCY_MS)
+		wallet_refuse(wallet, "--for",
+			"the window of a go-around lasts up to 15m; give a "
+			"shorter one, longer than 0s",
+			"着陸復行の枠は15分までです。0s より長く、15m "
+			"以下にしてください");
+	if (end > perch_now() + GO_AROUND_MS_MAX)
+		wallet_refuse(wallet, "--from --for",
+			"the window of a go-around ends within 30m from now; "
+			"give an earlier one",
+			"着陸復行の枠は30分以内に終わる必要があります。もっと早"
+			"くしてください");
+}
+
+static int run_command(struct wallet *wallet)
+{
+	const char *port = wallet_text(wallet, "port");
+	struct quotes quotes = quotes_read(wallet);
+	struct perch_tx tx;
+	uint64_t request;
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	int64_t start = wallet_time(wallet, "from");
+	int64_t end = start + wallet_duration(wallet, "for");
+
+	if (port != NULL)
+		check_window(wallet, start, end);
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_go_around(&tx, &(struct perch_go_around){
+					    &id,
+					    port,
+					    wallet_text(wallet, "pad"),
+					    start,
+					    end,
+				    }) != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad",
+			"name both, a port and a pad, or neither",
+			"ポートとパッドは両方を指定するか、"
+			"どちらも省いてください");
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (port != NULL)
+		quotes_sign_in_air(&quotes, &tx);
+	struct result result = wallet_send(wallet, &tx, &request);
+
+	/* A go-around is never refused, so its receipt names no rule. */
+	if (port != NULL && result.exit_code == EXIT_GRANTED &&
+		result.fate != NULL &&
+		(result.fate->ops[0].start != start ||
+			strcmp(result.fate->ops[0].port, port) != 0))
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"The window that you named is not free, or a "
+				"rule forbids it: see `perch-wallet rules "
+				"%s`.\n",
+				"指定の枠は空いていないか、規則で禁止されていま"
+				"す。perch-wallet rules %s "
+				"で確かめてください。\n"),
+			port);
+
+	return wallet_finish(wallet, &tx, request, &result);
+}
+
+const struct command command_go_around = {
+	.name = "go-around",
+	.group = GROUP_FLY,
+	.summary = "break off a landing, and get another slot",
+	.doc = "Break off a landing. The aircraft gets the slot that --port "
+	       "and --pad name, or else the reservation's alternate. That slot "
+	       "lasts 15 minutes at most, and ends within 30. If "
+	       "neither is free and permitted by the port's rules, it keeps "
+	       "its slot, and the reservation becomes contingent: people must "
+	       "decide. No rule then refuses a slot at the same port that ends "
+	       "within 15 minutes. No price refuses a go-around: it costs at "
+	       "most what you have signed with the booking, or give as "
+	       "--max-price. If that is less than the price, the ledger counts "
+	       "an emergency.",
+	.words = "ID",
+	.examples = "  perch-wallet go-around 5f0c... --port haneda --pad B "
+		    "--from +2m --for 5m \\\n"
+		    "      --config alice.conf",
+	.settings = own,
+	.granted = "it has a place to land",
+	.granted_ja = "着陸場所を変更しました",
+	.run = run_command,
+};

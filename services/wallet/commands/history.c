@@ -1,0 +1,146 @@
+/* wallet/commands/history.c -- `history`: print every state change of a
+ * reservation, a wallet or a port, oldest first, or print a flight log.
+ */
+#include "wallet/lookup.h"
+
+#include <stdio.h>
+
+#include "wallet/print/flight_log.h"
+#include "wallet/gaps.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "list the changes at this port"},
+	{"wallet", "KEY", "list the changes of this wallet (public key)"},
+	{"csv", NULL, "print the flight log, as CSV (RFC 4180)"},
+	{"aircraft", "SERIAL",
+		"with --csv: list the flights of this aircraft, by all of its "
+		"operators"},
+	{"from", "DATE",
+		"with --csv: the first day, like 2027-01-01, in the local time "
+		"of each port"},
+	{"to", "DATE", "with --csv: the last day"},
+	{0},
+};
+
+static int print_moves(struct wallet *wallet, struct history_reader history)
+{
+	const struct perch_move *move;
+	struct perch_move closure = {0};
+	struct perch_reservation last = {0};
+	int code;
+
+	while ((move = history_next(wallet, &history)) != NULL) {
+		wallet_print_move(wallet, move);
+		last = move->reservation;
+		if (move->cause == PERCH_OP_CLOSE_PAD)
+			closure = *move;
+	}
+	if (history.reservation != NULL && !wallet->json) {
+		lookup_print_closure(wallet, &closure);
+		uncleared_print(wallet, &(struct uncleared){0}, &last);
+	}
+
+	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
+		wallet_refuse(wallet, "--port",
+			"a name is 1 to 32 letters, digits, _ or -",
+			"名前は英数字と _ - で1から32文字です");
+
+	code = history_check(wallet, &history);
+	if (code == EXIT_GRANTED && history.after == 0 &&
+		history.reservation != NULL)
+		return lookup_print_not_found(wallet, &history);
+	if (code == EXIT_GRANTED && history.after == 0 && !wallet->json)
+		puts(history.since == 1
+				? wallet_localize(wallet,
+					  "nothing has happened yet",
+					  "まだ何もありません")
+				: wallet_localize(wallet,
+					  "the evaluator has no changes",
+					  "評価器に変更の記録はありません"));
+
+	if (code == EXIT_GRANTED)
+		gaps_warn(wallet, history.event.history->gaps,
+			history.event.history->gaps_count);
+	return code;
+}
+
+/* Return an option of the command line. A config file can have one of the same
+ * name for another command. */
+static const char *given(const struct wallet *wallet, const char *name)
+{
+	return options_was_given(&wallet->options, name)
+		       ? wallet_text(wallet, name)
+		       : NULL;
+}
+
+static int run_command(struct wallet *wallet)
+{
+	struct flight_log_request log = {
+		.aircraft = wallet_aircraft(wallet, given(wallet, "aircraft")),
+		.port = wallet_text(wallet, "port"),
+		.from = given(wallet, "from"),
+		.to = given(wallet, "to"),
+	};
+	bool is_log = options_flag(&wallet->options, "csv");
+	bool has_id = wallet->options.arg_count == 1;
+	struct perch_key key;
+	struct perch_id id;
+
+	if (has_id)
+		id = wallet_id(wallet, wallet->options.args[0]);
+	if (wallet_text(wallet, "wallet") != NULL) {
+		key = wallet_key(wallet, "wallet");
+		log.wallet = &key;
+	}
+
+	int subjects = has_id + (log.wallet != NULL) + (log.port != NULL) +
+		       (log.aircraft != NULL);
+	if (subjects > 1)
+		wallet_refuse(wallet, "ID --port --wallet --aircraft",
+			"one of them at a time", "どれか一つにしてください");
+	if (is_log && (has_id || wallet->json))
+		wallet_refuse(wallet, has_id ? "ID --csv" : "--csv --json",
+			"give one of the two", "どちらか一つにしてください");
+	if (!is_log &&
+		(log.aircraft != NULL || log.from != NULL || log.to != NULL))
+		wallet_refuse(wallet, "--aircraft --from --to",
+			"these select from the flight log; add --csv",
+			"飛行記録の条件です。--csv を付けてください");
+
+	wallet_open(wallet,
+		NEED_EVALUATOR | (subjects == 0 ? (unsigned)NEED_KEY : 0));
+	wallet_await_evaluator(wallet);
+	if (subjects == 0) {
+		key = perch_self(wallet->client);
+		log.wallet = &key;
+	}
+
+	return wallet_close(wallet,
+		is_log ? flight_log_print(wallet, &log)
+		       : print_moves(wallet,
+				 (struct history_reader){has_id ? &id : NULL,
+					 log.wallet, log.port}));
+}
+
+const struct command command_history = {
+	.name = "history",
+	.group = GROUP_ASK,
+	.summary = "list the state changes of reservations, or a flight log",
+	.doc = "List every state change of one reservation (ID), of a port, "
+	       "or of a wallet's reservations, oldest first. Without any of "
+	       "them, list those of this wallet. With --csv, print the flight "
+	       "log of an operator, a port or an aircraft instead: a line for "
+	       "each reservation, with its planned and real times in the "
+	       "port's local time. `perch-wallet status TRANSACTION --wallet "
+	       "SIGNER` proves a line. `perch-wallet clearance RESERVATION "
+	       "--out FILE` saves its clearance, and `perch-wallet verify FILE "
+	       "--at CLEARED` checks that without a network. The exit code is "
+	       "3 if the log may lack lines.",
+	.words = "[ID]",
+	.examples = "  perch-wallet history --config alice.conf\n"
+		    "  perch-wallet history --port haneda --json\n"
+		    "  perch-wallet history --csv --aircraft JA001P \\\n"
+		    "      --from 2027-01-01 --to 2027-03-31 >flights.csv",
+	.settings = own,
+	.run = run_command,
+};

@@ -1,0 +1,523 @@
+/* wallet/commands/inquire.c -- `inquire`: print the ports, a port's
+ * reservations, or the free pads of a time window.
+ *
+ * `inquire` only reads. It needs no enrolled key if the genesis admits any
+ * observer.
+ */
+#include "wallet/quote.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/port_reader.h"
+#include "monitor/describe.h"
+#include "service/output.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port, instead of PORT"},
+	{"pad", "NAME", "show only this pad"},
+	{"from", "TIME",
+		"show which pads are free from this time on: +10m or "
+		"2026-01-31T08:30:00Z"},
+	{"for", "TIME",
+		"with --from: how long the pad must be free (default: 5m)",
+		"5m"},
+	{"aircraft", "SERIAL", "show whose this aircraft is, and nothing else"},
+	{"prove", NULL,
+		"verify the list of reservations with a proof from the ledger; "
+		"not with --from"},
+	{0},
+};
+
+/* Wait for the evaluator's answer. `err`: the result of sending the query.
+ * Return EXIT_GRANTED, or the exit code after printing the error. */
+static int await_answer(struct wallet *wallet, enum perch_err err,
+	uint64_t request, struct perch_event *event)
+{
+	if (err != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad",
+			"names are 1 to 32 letters, digits, _ or -",
+			"名前は英数字と _ - で1から32文字です");
+	if (!wallet_wait(wallet, request, event))
+		return EXIT_UNKNOWN;
+	if (event->type == PERCH_EVENT_FAILED)
+		return wallet_print_failure(wallet, event);
+	return EXIT_GRANTED;
+}
+
+static void print_as_of(
+	const struct wallet *wallet, const struct perch_as_of *as_of)
+{
+	char when[64];
+
+	printf("%s %" PRIu64 ", %s\n",
+		wallet_localize(wallet, "as of final height", "確定した高さ"),
+		as_of->height, wallet_format_time(when, as_of->time));
+}
+
+static void print_pad(const struct wallet *wallet, const char *port,
+	const struct perch_pad *pad)
+{
+	int64_t now = perch_now();
+	const char *reason = perch_pad_unusable(pad, now);
+
+	if (perch_pad_closure(pad, now, now + 1) != NULL)
+		output_line("%s %s  (%s)", port, pad->name,
+			wallet_localize(wallet, "closed", "閉鎖中"));
+	else if (reason != NULL)
+		output_line("%s %s  (%s: %s)", port, pad->name,
+			wallet_localize(wallet, "unusable", "使用不可"),
+			reason);
+	else
+		output_line("%s %s", port, pad->name);
+}
+
+/* Read the ports' locations. */
+static int read_locations(struct wallet *wallet, struct perch_locations *out)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_locations(wallet->client, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event))
+		return EXIT_UNKNOWN;
+	if (event.type == PERCH_EVENT_LOCATIONS)
+		*out = *event.locations;
+	return event.type == PERCH_EVENT_FAILED
+		       ? wallet_print_failure(wallet, &event)
+		       : EXIT_GRANTED;
+}
+
+static void write_location(struct json *json,
+	const struct perch_locations *locations, const char *port)
+{
+	for (size_t i = 0; i < locations->ports_count; i++) {
+		const struct perch_location *at = &locations->ports[i];
+
+		if (strcmp(at->port, port) != 0)
+			continue;
+		json_degrees(json, "latitude", at->latitude);
+		json_degrees(json, "longitude", at->longitude);
+	}
+}
+
+static void print_port(const struct wallet *wallet, struct json *json,
+	const struct perch_port *port, const struct perch_locations *locations)
+{
+	json_object(json, NULL);
+	json_text(json, "name", port->name);
+	write_location(json, locations, port->name);
+	json_array(json, "pads");
+	for (size_t i = 0; i < port->pads_count; i++) {
+		json_text(json, NULL, port->pads[i].name);
+		if (!wallet->json)
+			print_pad(wallet, port->name, &port->pads[i]);
+	}
+	json_end(json);
+	json_end(json);
+}
+
+static int print_ports(struct wallet *wallet)
+{
+	static struct perch_locations locations;
+	struct perch_as_of as_of = {0};
+	struct json json = wallet_json();
+	unsigned count = 0;
+	int code = wallet->json ? read_locations(wallet, &locations)
+				: EXIT_GRANTED;
+
+	if (code != EXIT_GRANTED)
+		return code;
+	for (bool more = true; more;) {
+		struct perch_event event;
+		uint64_t request = 0;
+		enum perch_err err =
+			perch_ports_after(wallet->client, count, &request);
+
+		code = await_answer(wallet, err, request, &event);
+		if (code != EXIT_GRANTED)
+			return code;
+		if (count == 0) {
+			as_of = event.ports->as_of;
+			wallet_json_as_of(&json, &as_of);
+			json_array(&json, "ports");
+		}
+		for (size_t i = 0; i < event.ports->ports_count; i++)
+			print_port(wallet, &json, &event.ports->ports[i],
+				&locations);
+		count += (unsigned)event.ports->ports_count;
+		more = event.ports->more && event.ports->ports_count > 0;
+	}
+	json_end(&json);
+	if (wallet->json)
+		wallet_json_print(&json);
+	else
+		print_as_of(wallet, &as_of);
+	return EXIT_GRANTED;
+}
+
+/* ---- an aircraft ---- */
+
+static int print_aircraft(struct wallet *wallet, const char *serial)
+{
+	struct perch_event event;
+	uint64_t request = 0;
+	enum perch_err err = perch_aircraft(wallet->client, serial, &request);
+	int code = await_answer(wallet, err, request, &event);
+
+	if (code != EXIT_GRANTED)
+		return code;
+
+	const struct perch_aircraft_owner *owner = event.owner;
+	if (!wallet->json) {
+		output_line("%s: %s%s", serial,
+			owner->has_party ? owner->name
+					 : wallet_localize(wallet, "free",
+						   "登録も予約もありません"),
+			owner->has_party && !owner->registered
+				? wallet_localize(wallet,
+					  " (has reservations for it, but has "
+					  "not registered it)",
+					  " (予約がありますが、未登録です)")
+				: "");
+		if (owner->mass > 0)
+			printf(wallet_localize(wallet, "  class %u, %u g\n",
+				       "  クラス %u、%u g\n"),
+				owner->aircraft_class, owner->mass);
+		print_as_of(wallet, &owner->as_of);
+		return EXIT_GRANTED;
+	}
+
+	struct json json = wallet_json();
+	json_text(&json, "aircraft", serial);
+	wallet_json_as_of(&json, &owner->as_of);
+	if (owner->has_party) {
+		json_hex(&json, "party",
+			view_of(&owner->party, sizeof(owner->party)));
+		json_text(&json, "name", owner->name);
+		json_bool(&json, "registered", owner->registered);
+	}
+	if (owner->mass > 0) {
+		json_number(&json, "class", owner->aircraft_class);
+		json_number(&json, "mass", owner->mass);
+	}
+	wallet_json_print(&json);
+	return EXIT_GRANTED;
+}
+
+/* ---- a time window ---- */
+
+static void print_free(const struct wallet *wallet, struct json *json,
+	const char *port, const struct perch_inquire *answer)
+{
+	json_array(json, "free");
+	for (size_t i = 0; i < answer->free_count; i++) {
+		json_text(json, NULL, answer->free[i]);
+		if (!wallet->json)
+			output_line("%s %s %s",
+				wallet_localize(wallet, "free:", "空き:"), port,
+				answer->free[i]);
+	}
+
+	if (!wallet->json &&
+		answer->free_count + answer->reservations_count == 0)
+		output_line(
+			wallet_localize(wallet,
+				"no pad is free: it is too soon or too far, "
+				"the pads are closed, or see `perch-wallet "
+				"rules %s`",
+				"空きはありません。時刻が範囲外か、閉鎖中か、規"
+				"則によるものです (perch-wallet rules %s)"),
+			port);
+	json_end(json);
+}
+
+/* A price that reads the aircraft or the movement has no quote here. */
+static void print_unquoted(const struct wallet *wallet, struct json *json,
+	const struct perch_reserve *want)
+{
+	json_object(json, NULL);
+	json_text(json, "port", want->port);
+	json_text(json, "pad", want->pad);
+	json_null(json, "price");
+	json_end(json);
+
+	if (!wallet->json)
+		output_line(wallet_localize(wallet,
+				    "  the price of %s %s is not known; see "
+				    "`perch-wallet reserve --dry-run`",
+				    "  %s %s の料金は不明です。perch-wallet "
+				    "reserve --dry-run で確かめてください"),
+			want->port, want->pad);
+}
+
+/* Print what the window would cost on each free pad that has a price. */
+static void print_quotes(struct wallet *wallet, struct json *json,
+	const struct perch_inquire *answer, struct perch_reserve want)
+{
+	struct perch_outcome quote;
+	struct perch_tx tx;
+
+	json_array(json, "quotes");
+	for (size_t i = 0; i < answer->free_count; i++) {
+		want.pad = answer->free[i];
+		perch_tx_start(&tx, PERCH_ALL);
+
+		if (perch_tx_reserve(&tx, &want) != PERCH_OK ||
+			!quote_ask(wallet, &tx, 0, &quote)) {
+			print_unquoted(wallet, json, &want);
+			continue;
+		}
+
+		shown_keep(wallet, &quote, false);
+		if (quote.price + quote.hourly > 0) {
+			describe_quote(json, NULL, &quote);
+			if (!wallet->json)
+				quote_print(wallet, stdout, &quote);
+		}
+	}
+	json_end(json);
+}
+
+static bool has_reservation(
+	const struct perch_inquire *answer, const struct perch_id *id)
+{
+	for (size_t i = 0; i < answer->reservations_count; i++) {
+		if (memcmp(&answer->reservations[i].id, id, sizeof(*id)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Print the reservations of an answer that the last one did not have. Return
+ * true if there are more, after those. */
+static bool print_new(const struct wallet *wallet, struct json *json,
+	const struct perch_inquire *answer, const struct perch_inquire *last)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < answer->reservations_count; i++) {
+		const struct perch_reservation *r = &answer->reservations[i];
+
+		if (has_reservation(last, &r->id))
+			continue;
+		found = true;
+		if (wallet->json)
+			wallet_json_reservation(json, NULL, r);
+		else
+			wallet_print_reservation(wallet, r);
+	}
+	return found && answer->more;
+}
+
+/* An answer has a part of a long list. So ask again from the start of its last
+ * reservation, until the list is whole. */
+static int print_window(struct wallet *wallet, const char *port, int64_t start)
+{
+	static struct perch_inquire answer, last;
+	int64_t end = start + wallet_duration(wallet, "for");
+	struct perch_as_of as_of = {0};
+	struct json json = wallet_json();
+
+	json_text(&json, "port", port);
+	for (bool more = true; more;) {
+		struct perch_event event;
+		uint64_t request = 0;
+		enum perch_err err = perch_inquire(wallet->client, port,
+			wallet_text(wallet, "pad"), start, end, &request);
+		int code = await_answer(wallet, err, request, &event);
+
+		if (code != EXIT_GRANTED)
+			return code;
+		answer = *event.inquire;
+		if (as_of.height == 0) {
+			as_of = answer.as_of;
+			wallet_json_as_of(&json, &as_of);
+			print_free(wallet, &json, port, &answer);
+			print_quotes(wallet, &json, &answer,
+				(struct perch_reserve){.port = port,
+					.start = start,
+					.end = end});
+			json_array(&json, "reservations");
+		}
+		more = print_new(wallet, &json, &answer, &last);
+		last = answer;
+		if (more)
+			start = last.reservations[last.reservations_count - 1]
+					.start;
+	}
+	json_end(&json);
+	if (wallet->json)
+		wallet_json_print(&json);
+	else
+		print_as_of(wallet, &as_of);
+	return EXIT_GRANTED;
+}
+
+/* ---- a port's timetable ---- */
+
+enum { TRIES_MAX = 8 };
+
+/* Read a port's reservations and their proof. Both must be of one height, so
+ * read both again if a block became final in between. On success, `event` has
+ * the last page of reservations. */
+static int read_port(struct wallet *wallet, struct port_reader *reader,
+	struct perch_event *event)
+{
+	enum port_read_result result = PORT_READ_OUTDATED;
+	const char *code = "busy";
+	const char *text = wallet_localize(wallet,
+		"blocks come faster than the proof; try again",
+		"ブロックの更新が速すぎます。もう一度試してください");
+
+	for (int i = 0; i < TRIES_MAX && result == PORT_READ_OUTDATED; i++) {
+		port_reader_request(reader, wallet->client);
+		do {
+			enum perch_err err = reader->request == 0
+						     ? PERCH_ERR_LENGTH
+						     : PERCH_OK;
+			int exit_code = await_answer(
+				wallet, err, reader->request, event);
+
+			if (exit_code != EXIT_GRANTED)
+				return exit_code;
+			result = port_reader_on_answer(
+				reader, wallet->client, event);
+		} while (result == PORT_READ_PARTIAL);
+	}
+	if (result == PORT_READ_PROVED || result == PORT_READ_UNPROVED)
+		return EXIT_GRANTED;
+	if (result == PORT_READ_FALSE) {
+		code = perch_err_name(PERCH_ERR_ROOT);
+		text = wallet_localize(wallet,
+			"the evaluator's answer is not what the ledger proves; "
+			"do not use it",
+			"評価器の答えは台帳の証明と一致しません。"
+			"使わないでください");
+	}
+	fprintf(stderr, "%s: %s: %s\n", wallet->program, code, text);
+	return EXIT_UNKNOWN;
+}
+
+static bool has_pad(const struct perch_port *port, const char *name)
+{
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (strcmp(port->pads[i].name, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static int print_timetable(struct wallet *wallet, const char *port)
+{
+	static struct port_reader reader;
+	bool proved = options_flag(&wallet->options, "prove");
+	const char *pad = wallet_text(wallet, "pad");
+	struct perch_event event;
+	struct perch_as_of as_of;
+	struct json json;
+	int code;
+
+	reader.port = port;
+	reader.needs_no_proof = !proved;
+	code = read_port(wallet, &reader, &event);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	as_of = event.timetable->as_of;
+	if (proved) { /* the evaluator may have claimed another block */
+		as_of.height = reader.proof.height;
+		as_of.time = reader.proof.time;
+		as_of.hash = reader.proof.hash;
+		as_of.state_root = reader.proof.state_root;
+	}
+
+	if (pad != NULL && !has_pad(&event.timetable->port, pad))
+		return wallet_print_not_found(wallet,
+			"this port has no such pad; see `perch-wallet inquire`",
+			"このポートにそのパッドはありません。"
+			"perch-wallet inquire で確かめてください");
+
+	json = wallet_json();
+	json_text(&json, "port", port);
+	wallet_json_as_of(&json, &as_of);
+	json_bool(&json, "proved", proved);
+
+	json_array(&json, "reservations");
+	for (size_t i = 0; i < reader.count; i++) {
+		if (pad != NULL && strcmp(pad, reader.list[i].pad) != 0)
+			continue;
+		if (wallet->json)
+			wallet_json_reservation(&json, NULL, &reader.list[i]);
+		else
+			wallet_print_reservation(wallet, &reader.list[i]);
+	}
+	json_end(&json);
+
+	if (wallet->json) {
+		wallet_json_print(&json);
+		return EXIT_GRANTED;
+	}
+
+	if (proved)
+		printf("%s\n",
+			wallet_localize(wallet,
+				"proved: nothing is missing, added or changed",
+				"証明済み: 欠落、追加、変更はありません"));
+	print_as_of(wallet, &as_of);
+	return EXIT_GRANTED;
+}
+
+static int run_command(struct wallet *wallet)
+{
+	const char *port, *aircraft = wallet_aircraft(
+				  wallet, wallet_text(wallet, "aircraft"));
+	int64_t start;
+	int code;
+
+	start = wallet_time(wallet, "from");
+	if (wallet_duration(wallet, "for") <= 0)
+		wallet_refuse(wallet, "--for", "longer than 0s",
+			"0s より長くしてください");
+	port = wallet_text(wallet, "port");
+	if (wallet->options.arg_count == 1)
+		port = wallet->options.args[0];
+	if (options_flag(&wallet->options, "prove") &&
+		(port == NULL || start >= 0))
+		wallet_refuse(wallet, "--prove",
+			"only a port's list of reservations can be proved; "
+			"name PORT, and leave out --from",
+			"証明できるのはポートの予約一覧だけです。"
+			"PORT を指定し、--from を省いてください");
+	wallet_open(wallet, NEED_EVALUATOR);
+	wallet_await_evaluator(wallet);
+	if (aircraft != NULL)
+		code = print_aircraft(wallet, aircraft);
+	else if (port == NULL)
+		code = print_ports(wallet);
+	else if (start >= 0)
+		code = print_window(wallet, port, start);
+	else
+		code = print_timetable(wallet, port);
+	return wallet_close(wallet, code);
+}
+
+const struct command command_inquire = {
+	.name = "inquire",
+	.alias = "inquiry",
+	.group = GROUP_ASK,
+	.summary = "list ports, reservations or free pads",
+	.doc = "List all ports and their pads. With PORT, list its "
+	       "reservations. With PORT and --from, list the pads that are "
+	       "free then, their prices, and the reservations in the way. With "
+	       "--aircraft, "
+	       "show whose an aircraft is.",
+	.words = "[PORT]",
+	.examples = "  perch-wallet inquire --config alice.conf\n"
+		    "  perch-wallet inquire haneda --config alice.conf\n"
+		    "  perch-wallet inquire --port haneda --from +10m --for "
+		    "5m",
+	.settings = own,
+	.run = run_command,
+};

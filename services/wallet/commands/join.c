@@ -1,0 +1,26 @@
+/* wallet/commands/join.c -- `join`: make two reservations a flight. */
+#include "wallet/wallet.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id first = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_id second = wallet_id(wallet, wallet->options.args[1]);
+
+	return perch_tx_join(tx, &first, &second) == PERCH_OK ? EXIT_GRANTED
+							      : EXIT_USAGE;
+}
+
+const struct command command_join = {
+	.name = "join",
+	.group = GROUP_RESERVE,
+	.summary = "make a take-off and a landing one flight",
+	.doc = "Make two confirmed reservations of one aircraft a flight, as "
+	       "if `pair` had made them: if one ends before the take-off, the "
+	       "other ends, too. The earlier one is the take-off. Give their "
+	       "ids in either order.",
+	.words = "ID ID",
+	.examples = "  perch-wallet join 5f0c... 91be... --config alice.conf",
+	.granted = "joined",
+	.granted_ja = "一つの飛行にしました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,47 @@
+/* wallet/commands/lend_aircraft.c -- `lend-aircraft`: let another operator fly
+ * an aircraft.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"party", "KEY", "public key of the operator that hires the aircraft"},
+	{"end", NULL, "take the aircraft back"},
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	const char *aircraft = wallet_aircraft(wallet, wallet->options.args[0]);
+	bool ends = options_flag(&wallet->options, "end");
+	struct perch_key hirer = {{0}};
+
+	if (ends == (wallet_text(wallet, "party") != NULL))
+		wallet_refuse(wallet, "--end --party", "give one of the two",
+			"どちらか一つにしてください");
+	if (!ends)
+		hirer = wallet_key(wallet, "party");
+
+	return perch_tx_lend_aircraft(tx, aircraft, ends ? NULL : &hirer) ==
+			       PERCH_OK
+		       ? EXIT_GRANTED
+		       : EXIT_USAGE;
+}
+
+const struct command command_lend_aircraft = {
+	.name = "lend-aircraft",
+	.group = GROUP_RESERVE,
+	.summary = "let another operator fly your aircraft",
+	.doc = "Lend an aircraft that you have registered to another operator. "
+	       "Both of you can reserve for it then, but not for the same "
+	       "time. It has one hirer at a time. When you take it back or "
+	       "lend it to somebody else, the hirer's reservations for it are "
+	       "cancelled, except while it is in the air or on a pad.",
+	.words = "SERIAL",
+	.examples = "  perch-wallet lend-aircraft 1581F4BND223Q00A --party "
+		    "b1c4...\n"
+		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end",
+	.settings = own,
+	.granted = "done",
+	.granted_ja = "完了しました",
+	.write_tx = write_tx,
+};

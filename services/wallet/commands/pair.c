@@ -1,0 +1,82 @@
+/* wallet/commands/pair.c -- `pair`: reserve a take-off and its landing, both or
+ * neither.
+ */
+#include "wallet/quote.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "port of the take-off", NULL, true},
+	{"pad", "NAME", "pad of the take-off", NULL, true},
+	{"from", "TIME",
+		"start of the take-off's window: +10m (default) or "
+		"2026-01-31T08:30:00Z",
+		"+10m"},
+	{"to-port", "NAME", "port of the landing", NULL, true},
+	{"to-pad", "NAME", "pad of the landing", NULL, true},
+	{"arrive", "TIME",
+		"start of the landing's window; the earliest is 60s after "
+		"--from",
+		NULL, true},
+	{"for", "TIME", "length of each window, up to 24h (default: 5m)", "5m"},
+	{"aircraft", "SERIAL",
+		"serial number of the aircraft (ASTM F3411); without it, a "
+		"pair gets no clearance"},
+	{"alternate", "PLACE",
+		"PORT/PAD to land on if --to-pad is closed or taken by a "
+		"higher tier"},
+	{"tier", "N",
+		"priority tier from 0 (default) to 7, as granted by the "
+		"authority; a higher one displaces a lower one",
+		"0"},
+	SETTING_DRY_RUN,
+	SETTINGS_PRICE,
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_reserve departure = {0}, arrival = {0};
+	struct wallet_place alternate;
+	int64_t duration = wallet_duration(wallet, "for");
+
+	departure.port = wallet_text(wallet, "port");
+	departure.pad = wallet_text(wallet, "pad");
+	departure.aircraft =
+		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
+	departure.start = wallet_time(wallet, "from");
+	departure.end = departure.start + duration;
+	arrival.port = wallet_text(wallet, "to-port");
+	arrival.pad = wallet_text(wallet, "to-pad");
+	arrival.aircraft = departure.aircraft;
+	departure.tier = arrival.tier =
+		(unsigned)options_number(&wallet->options, "tier", 0, 7);
+	alternate = wallet_place(wallet, "alternate");
+	arrival.alternate_port = alternate.port;
+	arrival.alternate_pad = alternate.pad;
+	arrival.start = wallet_time(wallet, "arrive");
+	arrival.end = arrival.start + duration;
+	if (perch_tx_pair(tx, &departure, &arrival) != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad --to-port --to-pad",
+			"names are 1 to 32 letters, digits, _ or -; the times "
+			"are before 2100",
+			"名前は英数字と _ - で1から32文字、"
+			"時刻は2100年より前です");
+	return EXIT_GRANTED;
+}
+
+const struct command command_pair = {
+	.name = "pair",
+	.group = GROUP_RESERVE,
+	.summary = "reserve a take-off and its landing together",
+	.doc = "Reserve a take-off and its landing together: both are "
+	       "granted, or neither. Cancelling one of them later cancels "
+	       "both.",
+	.examples = "  perch-wallet pair --port haneda --pad A --from +10m "
+		    "\\\n"
+		    "      --to-port kansai --to-pad B --arrive +70m \\\n"
+		    "      --aircraft JA01XY --config alice.conf",
+	.settings = own,
+	.granted = "both reserved",
+	.granted_ja = "離陸と着陸の両方を予約しました",
+	.has_price = true,
+	.write_tx = write_tx,
+};

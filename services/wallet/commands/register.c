@@ -1,0 +1,150 @@
+/* wallet/commands/register.c -- `register`: register a party, or a port and its
+ * controller.
+ *
+ * A new port's controller is registered in a separate transaction, which may be
+ * refused: the controller may be on the ledger already.
+ */
+#include "wallet/wallet.h"
+
+#include <string.h>
+
+static const struct setting own[] = {
+	{"name", "NAME", "name of the party or port", NULL, true},
+	{"party", "KEY",
+		"public key of the party; for a port, the one of its "
+		"controller",
+		NULL, true},
+	{"quota", "N",
+		"operator: how many pad-hours it may reserve at a time "
+		"(default: 100)",
+		"100"},
+	{"pads", "LIST",
+		"port: its pads, like A/north,B/north,C. Pads of one group "
+		"(north) share an approach"},
+	{"at", "LAT,LON",
+		"port: latitude and longitude in degrees, like "
+		"35.5494,139.7798, for maps"},
+	{"lead", "TIME",
+		"port: how long before its start a slot must be reserved "
+		"(default: 0s)",
+		"0s"},
+	{"before", "TIME",
+		"port: time that a pad stays free before a reservation "
+		"(default: 0s)",
+		"0s"},
+	{"after", "TIME",
+		"port: time that a pad stays free after a reservation "
+		"(default: 0s)",
+		"0s"},
+	{"duration", "TIME",
+		"port: length of a reservation that names no end (default: 5m)",
+		"5m"},
+	{"hold", "TIME",
+		"port: time to confirm a new reservation before it expires; 0s "
+		"(default): no need to confirm",
+		"0s"},
+	{"no-show", "TIME",
+		"port: how long a slot is kept from its start if no aircraft "
+		"comes; 0s (default): to its end",
+		"0s"},
+	{0},
+};
+
+static enum perch_err write_port(
+	struct wallet *wallet, struct perch_tx *tx, const struct perch_key *key)
+{
+	struct perch_port port;
+	enum perch_err err;
+
+	if (wallet_text(wallet, "pads") == NULL)
+		wallet_refuse(wallet, "--pads",
+			"missing; name the pads of the port, like A,B",
+			"A,B のようにポートのパッドを指定してください");
+	if (!wallet_port(wallet, &port) || port.pads_count == 0)
+		return PERCH_ERR_LENGTH;
+	port.controller = *key;
+	err = perch_tx_register_port(tx, &port);
+	if (err == PERCH_OK)
+		wallet_add_location(wallet, tx);
+	return err;
+}
+
+/* Register the controller of a port. Ignore a refusal: the controller may be on
+ * the ledger already, and if not, the port is refused, too. Return false if a
+ * signal came. */
+static bool register_controller(
+	struct wallet *wallet, const struct perch_key *key, const char *name)
+{
+	struct perch_event event;
+	struct perch_tx tx;
+	uint64_t request;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	return perch_tx_register_party(
+		       &tx, key, name, PERCH_ROLE_CONTROLLER, 0) == PERCH_OK &&
+	       perch_submit(wallet->client, &tx, PERCH_FINAL, &request) ==
+		       PERCH_OK &&
+	       wallet_wait(wallet, request, &event);
+}
+
+static enum perch_role role_of(const struct wallet *wallet, const char *word)
+{
+	if (strcmp(word, "operator") == 0)
+		return PERCH_ROLE_OPERATOR;
+	if (strcmp(word, "controller") == 0)
+		return PERCH_ROLE_CONTROLLER;
+	if (strcmp(word, "observer") == 0)
+		return PERCH_ROLE_OBSERVER;
+	wallet_refuse(wallet, word,
+		"say operator, controller, observer or port",
+		"operator、controller、observer、port "
+		"のどれかにしてください");
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	enum perch_err err;
+	const char *what = wallet->options.args[0];
+	const char *name = wallet_text(wallet, "name");
+	struct perch_key key = wallet_key(wallet, "party");
+
+	if (strcmp(what, "port") == 0)
+		err = write_port(wallet, tx, &key);
+	else
+		err = perch_tx_register_party(tx, &key, name,
+			role_of(wallet, what),
+			(unsigned)options_number(
+				&wallet->options, "quota", 0, 1000000));
+	if (err != PERCH_OK)
+		wallet_refuse(wallet, "--name --pads",
+			"names are 1 to 32 letters, digits, _ or -; a port "
+			"has 1 to 16 pads",
+			"名前は英数字と _ - で1から32文字、"
+			"パッドは1から16です");
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (strcmp(what, "port") == 0 &&
+		!register_controller(wallet, &key, name))
+		return EXIT_UNKNOWN;
+	return EXIT_GRANTED;
+}
+
+const struct command command_register = {
+	.name = "register",
+	.group = GROUP_AUTHORITY,
+	.summary = "register a party or a port",
+	.doc = "Register an operator, a controller, an observer or a port. "
+	       "WHAT is operator, controller, observer or port. With a port, "
+	       "its controller is registered, too. Each port needs a key of "
+	       "its own. The authority must sign this.",
+	.words = "WHAT",
+	.examples = "  perch-wallet register operator --name alice --party "
+		    "b1c4... \\\n"
+		    "      --config authority.conf\n"
+		    "  perch-wallet register port --name naha --party "
+		    "c2d5... \\\n"
+		    "      --pads A/north,B/north,C",
+	.settings = own,
+	.granted = "registered",
+	.granted_ja = "登録しました",
+	.write_tx = write_tx,
+};

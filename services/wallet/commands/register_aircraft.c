@@ -1,0 +1,101 @@
+/* wallet/commands/register_aircraft.c -- `register-aircraft`: say whose an
+ * aircraft is, so that nobody else can reserve for it.
+ */
+#include "wallet/policy.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const struct setting own[] = {
+	{"party", "KEY",
+		"the authority: public key of the operator that has the "
+		"aircraft"},
+	{"mass", "MASS",
+		"maximum take-off mass, like 249g or 4.2kg, for the rules and "
+		"prices of ports; with --class"},
+	{"class", "N",
+		"class from 0 to 15, as the network's members have agreed: for "
+		"example 2 for the class mark C2"},
+	{"end", NULL, "end the registration, for example after a sale"},
+	{0},
+};
+
+/* Return --mass in grams, or 0 if it is not given. */
+static unsigned read_mass(const struct wallet *wallet, bool ends)
+{
+	const char *text = wallet_text(wallet, "mass");
+	char *unit;
+
+	if ((text == NULL) != (wallet_text(wallet, "class") == NULL) ||
+		(text != NULL && ends))
+		wallet_refuse(wallet, "--mass --class",
+			"give both or neither, and not with --end",
+			"両方を指定するか、どちらも省いてください。--end "
+			"とは使えません");
+	if (text == NULL)
+		return 0;
+
+	double grams = strtod(text, &unit);
+	grams *= strcmp(unit, "kg") == 0 ? 1000 : strcmp(unit, "g") == 0;
+	if (!(grams >= 1 && grams <= (double)field_kinds[FIELD_MASS].max))
+		wallet_refuse(wallet, "--mass",
+			"a mass is like 249g or 4.2kg, up to 10000kg",
+			"質量は 249g や 4.2kg のように、10000kg "
+			"までで書いてください");
+	return (unsigned)(grams + 0.5);
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	const char *aircraft = wallet_aircraft(wallet, wallet->options.args[0]);
+	bool ends = options_flag(&wallet->options, "end");
+	bool names_party = wallet_text(wallet, "party") != NULL;
+	unsigned mass = read_mass(wallet, ends);
+	unsigned class = mass == 0 ? 0
+				   : (unsigned)options_number(
+					     &wallet->options, "class", 0, 15);
+	struct perch_key party = {{0}};
+
+	if (ends && names_party)
+		wallet_refuse(wallet, "--end --party", "give one of the two",
+			"どちらか一つにしてください");
+	if (names_party)
+		party = wallet_key(wallet, "party");
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	if (!names_party)
+		party = perch_self(wallet->client);
+	if (perch_tx_register_aircraft(tx, aircraft, ends ? NULL : &party) !=
+			PERCH_OK ||
+		(mass > 0 && perch_tx_describe_aircraft(
+				     tx, aircraft, class, mass) != PERCH_OK))
+		return EXIT_USAGE;
+	return EXIT_GRANTED;
+}
+
+const struct command command_register_aircraft = {
+	.name = "register-aircraft",
+	.group = GROUP_RESERVE,
+	.summary = "say whose an aircraft is",
+	.doc = "Register an aircraft for yourself. Then nobody else can "
+	       "reserve for it. SERIAL is its serial number, as in `reserve "
+	       "--aircraft`. This is refused if another operator has "
+	       "registered the aircraft, or has a reservation for it. Then "
+	       "ask the authority, which can register it for you with "
+	       "--party. That cancels the reservations of others for it, "
+	       "except while it is in the air or on a pad. An operator can "
+	       "register 256 aircraft.",
+	.words = "SERIAL",
+	.examples =
+		"  perch-wallet register-aircraft 1581F4BND223Q00A --config "
+		"alice.conf\n"
+		"  perch-wallet register-aircraft 1581F4BND223Q00A --class 2 "
+		"--mass 3.9kg\n"
+		"  perch-wallet register-aircraft 1581F4BND223Q00A --party "
+		"b1c4... \\\n"
+		"      --config authority.conf",
+	.settings = own,
+	.granted = "done; `perch-wallet inquire --aircraft` shows whose it is",
+	.granted_ja = "完了しました。perch-wallet inquire --aircraft "
+		      "で確かめられます",
+	.write_tx = write_tx,
+};

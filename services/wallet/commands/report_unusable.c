@@ -1,0 +1,44 @@
+/* wallet/commands/report_unusable.c -- `report-unusable`: say that a pad cannot
+ * be used now, for ports that run no perch-controller.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"pad", "NAME", "name of the pad", NULL, true},
+	{"reason", "TEXT",
+		"why the pad cannot be used, up to 64 bytes (default: it can "
+		"be used again)"},
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	if (perch_tx_report_unusable(tx, wallet_text(wallet, "port"),
+		    wallet_text(wallet, "pad"),
+		    wallet_text(wallet, "reason")) != PERCH_OK)
+		wallet_refuse(wallet, "--port --pad --reason",
+			"names are 1 to 32 letters, digits, _ or -; a reason "
+			"is at most 64 bytes",
+			"名前は英数字と _ - で1から32文字、"
+			"理由は64バイト以内です");
+	return EXIT_GRANTED;
+}
+
+const struct command command_report_unusable = {
+	.name = "report-unusable",
+	.group = GROUP_CONTROL,
+	.summary = "report that a pad cannot be used now",
+	.doc = "Report that a pad cannot be used now. For 10 minutes, or until "
+	       "a report without --reason, nothing is cleared on the pad and "
+	       "no take-off towards it. All reservations stay. The port's "
+	       "controller must sign this. A running perch-controller does it "
+	       "by itself, and withdraws a report that its device does not "
+	       "confirm: use close-pad there.",
+	.examples = "  perch-wallet report-unusable --port haneda --pad A "
+		    "--reason shower",
+	.settings = own,
+	.granted = "the pad's state is reported",
+	.granted_ja = "パッドの状態を報告しました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,83 @@
+/* wallet/commands/report_weather.c -- `report-weather`: put a port's weather on
+ * the ledger, for ports whose devices do not measure it.
+ */
+#include "wallet/policy.h"
+
+#include <stdlib.h>
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"wind", "M/S", "mean wind in metres a second"},
+	{"gust", "M/S", "gusts in metres a second"},
+	{"rain", "MM/H", "rain in millimetres an hour"},
+	{"visibility", "M", "visibility in metres"},
+	{"measured", "TIME",
+		"when it was measured: now (default), or like -10m", "now"},
+	{0},
+};
+
+/* Read a value, rounded towards worse weather. Add its bit to *has. */
+static unsigned read_measure(
+	const struct wallet *wallet, enum rule_field field, unsigned *has)
+{
+	const struct field_kind *kind = &field_kinds[field];
+	const char *text = wallet_text(wallet, kind->name);
+	char *end;
+
+	if (text == NULL)
+		return 0;
+
+	double value = strtod(text, &end);
+	if (end == text || *end != '\0' ||
+		!(value >= 0 && value <= (double)kind->max))
+		wallet_refuse(wallet, kind->name,
+			"give a number without a unit, like 4.5; --help has "
+			"the unit",
+			"4.5 のように単位なしの数を書いてください。単位は "
+			"--help にあります");
+
+	unsigned whole = (unsigned)value;
+	*has |= 1u << (field - FIELD_WIND);
+	return whole + (field != FIELD_VISIBILITY && value > whole);
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_report_weather report = {
+		.port = wallet_text(wallet, "port"),
+		.measured = wallet_time(wallet, "measured"),
+	};
+
+	report.wind = read_measure(wallet, FIELD_WIND, &report.has);
+	report.gust = read_measure(wallet, FIELD_GUST, &report.has);
+	report.rain = read_measure(wallet, FIELD_RAIN, &report.has);
+	report.visibility = read_measure(wallet, FIELD_VISIBILITY, &report.has);
+	if (report.has == 0)
+		wallet_refuse(wallet, "--wind --gust --rain --visibility",
+			"give at least one of them",
+			"少なくとも一つ指定してください");
+
+	if (perch_tx_report_weather(tx, &report) != PERCH_OK)
+		wallet_refuse(wallet, "--port",
+			"a name is 1 to 32 letters, digits, _ or -",
+			"名前は英数字と _ - で1から32文字です");
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	return EXIT_GRANTED;
+}
+
+const struct command command_report_weather = {
+	.name = "report-weather",
+	.group = GROUP_CONTROL,
+	.summary = "report the weather at a port",
+	.doc = "Report the weather at a port. Its rules about the weather use "
+	       "this for an hour, or until the next report. A value that is "
+	       "left out is unknown, and a rule that needs it refuses "
+	       "clearances. The port's controller must sign this. "
+	       "perch-controller does it if its device measures the weather.",
+	.examples = "  perch-wallet report-weather --port haneda --wind 4.5 "
+		    "--gust 7 --rain 0",
+	.settings = own,
+	.granted = "the weather is reported",
+	.granted_ja = "天候を報告しました",
+	.write_tx = write_tx,
+};

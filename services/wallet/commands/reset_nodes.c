@@ -1,0 +1,269 @@
+/* wallet/commands/reset_nodes.c -- `reset-nodes`: go on with a single voter
+ * after most voters are lost.
+ *
+ * `reset-nodes` first prints which changes the ledger loses. Without --yes it
+ * sends nothing.
+ */
+#include "wallet/lookup.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/convert.h"
+#include "client/host.h"
+#include "client/members.h"
+
+enum { STATUS_MS = 2000, SEQUENCE_BITS = 53 };
+
+static const struct setting own[] = {
+	{"name", "NODE", "name of the voter that stays", NULL, true},
+	{"yes", NULL, "make the change, and not only show what is lost"},
+	{0},
+};
+
+/* True if the node answers, and is neither recovering nor stopped. `status`:
+ * the node's answer, or NULL. */
+static bool can_vote(const struct perch_chain_status *status)
+{
+	return status != NULL &&
+	       perch_status_number(status, "recovering") == 0 &&
+	       perch_status_number(status, "contradiction") == 0;
+}
+
+/* Check that this node can go on as the only voter: it can vote, no other voter
+ * has a later block, and too few voters are up to go on without a reset. Return
+ * 0, or the exit code after printing the reason. */
+static int check_reset(
+	struct wallet *wallet, size_t survivor, struct perch_chain_status *out)
+{
+	const struct perch_network *network = wallet->network;
+	const struct perch_chain_status *status;
+	size_t votes = 0, best = survivor;
+	char reason[PERCH_WHY_MAX];
+	struct signers signers;
+	struct key key = write_key(&network->nodes[survivor].key);
+
+	members_signers(network, &signers);
+	int64_t begun = perch_now();
+	status = lookup_status(wallet, survivor);
+	/* Over a slow link, the other nodes need as much time as this one. */
+	perch_set_timeout(wallet->client, STATUS_MS + perch_now() - begun);
+
+	if (!can_vote(status) || !signers_have(&signers, &key))
+		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
+			wallet_localize(wallet,
+				"this node is no voter, has to recover, or "
+				"does not answer; start it, or name another "
+				"one",
+				"このノードは投票者でないか、復旧中か、"
+				"応答しません。起動するか、別のノードを"
+				"指定してください"));
+
+	*out = *status;
+	uint64_t highest = status->height;
+	for (size_t i = 0; i < network->node_count; i++) {
+		status = lookup_status(wallet, i);
+		key = write_key(&network->nodes[i].key);
+		if (!can_vote(status) || !signers_have(&signers, &key))
+			continue;
+		votes += signers_weight(&signers, &key);
+		if (status->height > highest) {
+			highest = status->height;
+			best = i;
+		}
+	}
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	if (votes >= network->signers_needed)
+		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
+			wallet_localize(wallet,
+				"enough voters are up, so nothing is lost; "
+				"replace the others with set-node",
+				"投票者は足りています。他のノードは set-node "
+				"で交換してください"));
+
+	if (best == survivor)
+		return 0;
+	snprintf(reason, sizeof(reason),
+		wallet_localize(wallet,
+			"%s has a later block; let that one stay",
+			"%s の方が新しいブロックを持っています。"
+			"そちらを残してください"),
+		network->nodes[best].name);
+	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
+}
+
+/* ---- lost changes ---- */
+
+/* Find the sequence number of a port's last state change up to this height.
+ * Heights ascend with sequence numbers, so this is a binary search. */
+static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
+	uint64_t *last)
+{
+	uint64_t low = 0, high = UINT64_C(1) << SEQUENCE_BITS;
+
+	while (low < high) {
+		uint64_t middle = low + (high - low) / 2;
+		struct history_reader history = {.port = port, .after = middle};
+		const struct perch_move *move = history_next(wallet, &history);
+
+		if (history.event.type != PERCH_EVENT_HISTORY)
+			return false;
+		if (move == NULL || move->height > height)
+			high = middle;
+		else
+			low = move->sequence;
+	}
+	*last = low;
+	return true;
+}
+
+static bool list_port(struct wallet *wallet, const char *port, uint64_t height)
+{
+	struct history_reader history = {.port = port};
+	const struct perch_move *move;
+
+	if (!find_last(wallet, port, height, &history.after))
+		return false;
+	while ((move = history_next(wallet, &history)) != NULL)
+		wallet_print_move(wallet, move);
+	return history.event.type == PERCH_EVENT_HISTORY;
+}
+
+/* Read the ports after the first `skip` ones. */
+static bool read_ports(
+	struct wallet *wallet, unsigned skip, struct perch_ports *out)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (perch_ports_after(wallet->client, skip, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_PORTS)
+		return false;
+	*out = *event.ports;
+	return true;
+}
+
+/* Print the changes after this height, which the reset loses. Read them from
+ * the evaluator: it can have blocks that no node has any more. Return false if
+ * there is no evaluator, or no answer. */
+static bool list_lost(struct wallet *wallet, uint64_t height)
+{
+	static struct perch_ports ports;
+	unsigned count = 0;
+
+	if (!wallet->has_evaluator || !read_ports(wallet, 0, &ports))
+		return false;
+	if (ports.as_of.height <= height) {
+		if (!wallet->json)
+			puts(wallet_localize(wallet,
+				"The evaluator has no later block, either.",
+				"評価器にも後のブロックはありません。"));
+		return true;
+	}
+	if (!wallet->json)
+		printf(wallet_localize(wallet,
+			       "The evaluator has blocks up to %" PRIu64
+			       ". What changed in them:\n",
+			       "評価器はブロック %" PRIu64
+			       " まで持っています。その間の変更:\n"),
+			ports.as_of.height);
+	for (;;) {
+		for (size_t i = 0; i < ports.ports_count; i++) {
+			if (!list_port(wallet, ports.ports[i].name, height))
+				return false;
+		}
+		count += (unsigned)ports.ports_count;
+		if (!ports.more || ports.ports_count == 0)
+			return true;
+		if (!read_ports(wallet, count, &ports))
+			return false;
+	}
+}
+
+static void print_plan(struct wallet *wallet, const char *name,
+	const struct perch_chain_status *status)
+{
+	char when[64];
+	struct json json;
+
+	if (wallet->json) {
+		json = wallet_json();
+		json_text(&json, "node", name);
+		json_number(&json, "height", (int64_t)status->height);
+		json_number(&json, "time", status->time);
+		wallet_json_print(&json);
+	} else {
+		printf(wallet_localize(wallet,
+			       "%s has the ledger up to block %" PRIu64
+			       " of %s. What came later is lost.\n",
+			       "%s の台帳はブロック %" PRIu64
+			       " (%s)までです。それより後は失われます。\n"),
+			name, status->height,
+			wallet_format_time(when, status->time));
+	}
+	if (!list_lost(wallet, status->height) && !wallet->json)
+		puts(wallet_localize(wallet,
+			"No evaluator says what changed later. Ask the ports "
+			"and the operators.",
+			"評価器がないため、その後の変更は不明です。"
+			"ポートと運航者に確認してください。"));
+}
+
+static int run_command(struct wallet *wallet)
+{
+	struct perch_tx tx;
+	struct perch_chain_status status = {0};
+	size_t survivor;
+	int code;
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
+	survivor = wallet_node(wallet, wallet_text(wallet, "name"));
+	code = check_reset(wallet, survivor, &status);
+	if (code != 0)
+		return wallet_close(wallet, code);
+	print_plan(wallet, wallet_text(wallet, "name"), &status);
+	if (!options_flag(&wallet->options, "yes")) {
+		if (!wallet->json)
+			puts(wallet_localize(wallet,
+				"Nothing is changed yet. Say the same with "
+				"--yes to do it.",
+				"まだ何も変更していません。実行するには --yes "
+				"を付けてください。"));
+		return wallet_close(wallet, EXIT_GRANTED);
+	}
+	perch_prefer(wallet->client, survivor);
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_reset_nodes(&tx, &wallet->network->nodes[survivor].key) !=
+		PERCH_OK)
+		return wallet_close(wallet, EXIT_USAGE);
+	return wallet_submit(wallet, &tx);
+}
+
+const struct command command_reset_nodes = {
+	.name = "reset-nodes",
+	.group = GROUP_AUTHORITY,
+	.summary = "continue with one voter if most are lost",
+	.doc = "Continue with a single voter after most voters have lost "
+	       "their disks for good. All other nodes are removed, and what "
+	       "became final after the last block of this voter is lost. "
+	       "Without --yes, this only shows what is lost; with "
+	       "--evaluator, it lists the reservations that have changed "
+	       "since.\n"
+	       "Afterwards, start new nodes, and add them with set-node. Copy "
+	       "the file GENESIS.members from this machine to all clients, "
+	       "which accept the change only with it. The authority must sign "
+	       "this.",
+	.examples = "  perch-wallet reset-nodes --name sky --config "
+		    "authority.conf\n"
+		    "  perch-wallet reset-nodes --name sky --yes --config "
+		    "authority.conf",
+	.settings = own,
+	.granted = "this node goes on alone; give the file "
+		   "GENESIS.members of this machine to all others",
+	.granted_ja = "このノードだけで続けます。このマシンの "
+		      "GENESIS.members を全員に配ってください",
+	.run = run_command,
+};

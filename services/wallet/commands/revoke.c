@@ -1,0 +1,31 @@
+/* wallet/commands/revoke.c -- `revoke`: withdraw a clearance, or end an
+ * emergency.
+ */
+#include "wallet/wallet.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	if (perch_tx_revoke(tx, &id) != PERCH_OK)
+		wallet_refuse(wallet, wallet->options.args[0], "no such id",
+			"番号が正しくありません");
+	return EXIT_GRANTED;
+}
+
+const struct command command_revoke = {
+	.name = "revoke",
+	.group = GROUP_CONTROL,
+	.summary = "withdraw an unused clearance, or end an emergency",
+	.doc = "Withdraw a clearance that was not used yet. Or let an "
+	       "emergency no longer block its pad: the aircraft keeps its "
+	       "reservation, but needs another window. Or end the landing "
+	       "place of an aircraft that has not come an hour after its "
+	       "window. ID is the id of the reservation. The port's "
+	       "controller or the authority must sign this.",
+	.words = "ID",
+	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",
+	.granted = "revoked",
+	.granted_ja = "取り消しました",
+	.write_tx = write_tx,
+};

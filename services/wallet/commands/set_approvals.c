@@ -1,0 +1,38 @@
+/* wallet/commands/set_approvals.c -- `set-approvals`: set how many keys of the
+ * authority must sign a change like set-node.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"keys", "N", "number of keys that must sign, 1 to 8", NULL, true},
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	if (perch_tx_set_approvals(tx,
+		    (unsigned)options_number(&wallet->options, "keys", 1, 8)) !=
+		PERCH_OK)
+		return EXIT_USAGE;
+	return EXIT_GRANTED;
+}
+
+const struct command command_set_approvals = {
+	.name = "set-approvals",
+	.group = GROUP_AUTHORITY,
+	.summary = "set how many authorities must agree",
+	.doc = "Set how many keys of the authority must sign whatever it does, "
+	       "also close-pad, cancel and register-aircraft. One stolen key "
+	       "then changes nothing. The first key runs the command, which is "
+	       "refused with the code approvals. `perch-wallet proposals` "
+	       "lists it, and the other keys agree within a day, with "
+	       "`perch-wallet approve` or the same command. A key can "
+	       "withdraw its approval until then. A port's "
+	       "controller still closes its pads alone.",
+	.examples = "  perch-wallet set-approvals --keys 2 --config "
+		    "authority.conf",
+	.settings = own,
+	.granted = "so many authorities must agree from now on",
+	.granted_ja = "必要な管理者の数を変更しました",
+	.write_tx = write_tx,
+};

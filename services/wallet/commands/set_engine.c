@@ -1,0 +1,111 @@
+/* wallet/commands/set_engine.c -- `set-engine`: let another engine make the
+ * blocks.
+ */
+#include "wallet/lookup.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/host.h"
+#include "ledger/block.h"
+
+static const struct setting own[] = {
+	{"at", "HEIGHT",
+		"last block of the present engine (default: 10 blocks from "
+		"now)"},
+	{0},
+};
+
+static unsigned read_engine(const struct wallet *wallet)
+{
+	const char *name = wallet->options.args[0];
+	unsigned engine = 0;
+
+	while (engine < CHAINS && strcmp(name, chain_name(engine)) != 0)
+		engine++;
+	if (engine == CHAIN_POW)
+		wallet_refuse(wallet, "ENGINE",
+			"pow takes no part in changes of the engine; say "
+			"ordered, bft or etcd",
+			"pow は変更できません。"
+			"ordered、bft、etcd のどれかにしてください");
+	if (engine == CHAINS)
+		wallet_refuse(wallet, "ENGINE", "say ordered, bft or etcd",
+			"ordered、bft、etcd のどれかにしてください");
+	return engine;
+}
+
+/* Write the sentence to print when the plan is final. height 0: the present
+ * engine stays. */
+static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
+{
+	static char text[300];
+
+	wallet->granted = text;
+	if (height == 0) {
+		snprintf(text, sizeof(text),
+			wallet_localize(wallet,
+				"no change is planned any more; the engine %s "
+				"goes on",
+				"変更の予定はなくなりました。"
+				"エンジン %s が続けます"),
+			chain_name(engine));
+		return;
+	}
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"after block %" PRIu64 ", the engine %s makes the "
+			"blocks if every node can run it; "
+			"`perch-observer --status` shows whether it does",
+			"ブロック %" PRIu64 " の後は、すべてのノードで動けば"
+			"エンジン %s がブロックを作ります。結果は "
+			"perch-observer --status で確かめてください"),
+		height, chain_name(engine));
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	unsigned engine = read_engine(wallet), present = CHAINS;
+	const struct perch_chain_status *chain = NULL;
+	uint64_t height = 0;
+
+	if (wallet_text(wallet, "at") != NULL)
+		height = options_number(
+			&wallet->options, "at", 1, INT64_MAX >> 10);
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	for (size_t i = 0; chain == NULL && i < wallet->network->node_count;
+		i++)
+		chain = lookup_status(wallet, i);
+	if (chain != NULL)
+		present = (unsigned)perch_status_number(chain, "engine");
+
+	int code = height == 0 ? lookup_planned_height(wallet, &height)
+			       : EXIT_GRANTED;
+	if (code != EXIT_GRANTED)
+		return code;
+	announce(wallet, engine, engine == present ? 0 : height);
+	return perch_tx_set_engine(tx, engine, height) == PERCH_OK
+		       ? EXIT_GRANTED
+		       : EXIT_USAGE;
+}
+
+const struct command command_set_engine = {
+	.name = "set-engine",
+	.group = GROUP_AUTHORITY,
+	.summary = "let another engine make the blocks",
+	.doc = "Change the engine that makes the blocks, without a pause: "
+	       "ordered, bft or etcd. Each node that can run the new engine "
+	       "reports that on the ledger by itself. If one of them has not "
+	       "done so by the last block of the present engine, or if a "
+	       "voter's weight is not 1 and the new engine is not bft, the "
+	       "change is dropped, and the ledger goes on with the present "
+	       "engine. `perch-observer --status` shows which engine makes the "
+	       "blocks. Give the present engine to cancel a planned change. "
+	       "The authority must sign this; if several keys must sign, give "
+	       "each command the same --at.",
+	.words = "ENGINE",
+	.examples = "  perch-wallet set-engine bft --config authority.conf",
+	.settings = own,
+	.write_tx = write_tx,
+};

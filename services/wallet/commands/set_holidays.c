@@ -1,0 +1,117 @@
+/* wallet/commands/set_holidays.c -- `set-holidays`: add dates to the holidays
+ * of a port, or remove some.
+ */
+#include "wallet/policy.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/policy/holidays.h"
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"add", "DATES",
+		"up to 64 holidays, like '2027-01-01 2027-01-11'; a date "
+		"without a year has that of the one before"},
+	{"remove", "DATES", "dates that are no holidays after all"},
+	{0},
+};
+
+/* True if a word has this form, in which 0 stands for any digit. */
+static bool has_form(const char *word, size_t size, const char *form)
+{
+	if (size != strlen(form))
+		return false;
+
+	for (size_t i = 0; i < size; i++) {
+		if (form[i] == '0' ? word[i] < '0' || word[i] > '9'
+				   : word[i] != form[i])
+			return false;
+	}
+	return true;
+}
+
+/* Return the date of a word, like 20270101, or 0. `before`: the date before. */
+static unsigned date_of(const char *word, size_t size, unsigned before)
+{
+	unsigned year = before / 10000, month = 0, day = 0;
+
+	if (has_form(word, size, "0000-00-00"))
+		sscanf(word, "%4u-%2u-%2u", &year, &month, &day);
+	else if (has_form(word, size, "00-00"))
+		sscanf(word, "%2u-%2u", &month, &day);
+
+	unsigned date = year * 10000 + month * 100 + day;
+	return year <= 2100 && holiday_date_exists(date) ? date : 0;
+}
+
+/* Read the dates of an option, and return how many. Exit if one is wrong. */
+static size_t read_dates(const struct wallet *wallet, const char *option,
+	unsigned out[PERCH_HOLIDAYS_AT_ONCE_MAX])
+{
+	const char *text = policy_expression(wallet, option + 2);
+	size_t count = 0;
+
+	for (size_t at = 0, size; text != NULL; at += size, count++) {
+		at += strspn(text + at, " ,");
+		size = strcspn(text + at, " ,");
+		if (size == 0)
+			break;
+
+		unsigned date = date_of(
+			text + at, size, count > 0 ? out[count - 1] : 0);
+		if (date == 0 || count == PERCH_HOLIDAYS_AT_ONCE_MAX)
+			policy_refuse_at(wallet, option,
+				wallet_localize(wallet,
+					"write up to 64 days of the calendar, "
+					"like 2027-01-01 01-11",
+					"2027-01-01 01-11 のように、"
+					"実在する日付を64個まで書いてください"),
+				text,
+				(struct text_span){
+					(uint16_t)at, (uint16_t)size});
+		out[count] = date;
+	}
+	return count;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	unsigned added[PERCH_HOLIDAYS_AT_ONCE_MAX];
+	unsigned removed[PERCH_HOLIDAYS_AT_ONCE_MAX];
+	size_t added_count = read_dates(wallet, "--add", added);
+	size_t removed_count = read_dates(wallet, "--remove", removed);
+
+	if (added_count + removed_count == 0)
+		wallet_refuse(wallet, "--add --remove",
+			"no date is given; write one like 2027-01-01",
+			"日付がありません。2027-01-01 のように書いてください");
+	if (perch_tx_set_holidays(tx, wallet_text(wallet, "port"), added,
+		    added_count, removed, removed_count) != PERCH_OK)
+		wallet_refuse(wallet, "--port",
+			"a name is 1 to 32 letters, digits, _ or -",
+			"名前は英数字と _ - で1から32文字です");
+	return EXIT_GRANTED;
+}
+
+const struct command command_set_holidays = {
+	.name = "set-holidays",
+	.group = GROUP_CONTROL,
+	.summary = "add holidays for a port's hours, rules and prices",
+	.doc = "Add dates to the holidays of a port: `PH` in its opening "
+	       "hours, and `holiday` in its rules and prices. The dates that "
+	       "it has stay. Give all holidays of a year at once, at least 30 "
+	       "days before it begins: in a year without any date, a request "
+	       "is refused if the answer depends on holidays. The port's "
+	       "controller or the authority must sign this. Each has a list of "
+	       "its own. The port's hours, rules and prices read both lists, "
+	       "and those of the authority only its own.",
+	.examples = "  perch-wallet set-holidays --port haneda --add "
+		    "'2027-01-01 01-11 02-11 02-23'\n"
+		    "  perch-wallet set-holidays --port haneda --remove "
+		    "2027-02-23",
+	.settings = own,
+	.granted = "the holidays are changed",
+	.granted_ja = "祝日を変更しました",
+	.write_tx = write_tx,
+};

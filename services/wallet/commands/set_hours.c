@@ -1,0 +1,246 @@
+/* wallet/commands/set_hours.c -- `set-hours`: give a port or a pad opening
+ * hours, try them, or remove them.
+ */
+#include "wallet/policy.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/policy/hours.h"
+
+enum { TEXT_SIZE = sizeof(((struct perch_clause *)0)->text) };
+enum { TEXT_JA_SIZE = sizeof(((struct perch_clause *)0)->text_ja) };
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"open", "HOURS", "the opening hours; see below"},
+	{"pad", "NAME",
+		"the hours of this pad only; those of the port hold, too"},
+	{"from", "DAY",
+		"apply them from this day on, like 2027-01-01, or from a time "
+		"(default: at once)"},
+	{"until", "DAY", "apply them only before this day or time"},
+	{"when", "CONDITION",
+		"apply them only to requests for which this is true; "
+		"`set-rule --help` has the fields"},
+	{"name", "NAME",
+		"their name (default: hours, and a mark of --when if that is "
+		"given)"},
+	{"text", "TEXT",
+		"the words that a refused operator reads, up to 110 bytes "
+		"(default without --when: the hours)"},
+	{"text-ja", "TEXT", "the same in Japanese, up to 50 characters"},
+	{"dry-run", NULL,
+		"send nothing; list the port's reservations that the hours "
+		"would have refused"},
+	{"remove", NULL,
+		"remove the hours, planned ones too; with --from or --until, "
+		"only for that time"},
+	{0},
+};
+
+/* Warn of hours whose dates are past. The ledger accepts them, as it does
+ * `off`. */
+static void warn_of_dates(
+	const struct wallet *wallet, const struct opening_hours *hours)
+{
+	static const struct local_time utc;
+	const struct opening_place equator = {.local_time = &utc,
+		.has_location = true,
+		.latitude = 900000000,
+		.longitude = 1800000000};
+	time_ms now = perch_now(), end = now + 9 * 366 * LOCAL_DAY_MS;
+
+	if (hours->uses_dates && !hours->uses_holidays &&
+		opening_hours_first_open(hours, &equator, now, end) == end)
+		fputs(wallet_localize(wallet,
+			      "These hours close the port for years: check "
+			      "their dates.\n",
+			      "この運用時間では何年も閉鎖されたままです。"
+			      "日付を確かめてください。\n"),
+			stderr);
+}
+
+/* Set the text that --open and --when give together, and the fields that it
+ * reads. Exit if one of them is wrong. */
+static void read_hours(
+	const struct wallet *wallet, struct clause_change *change)
+{
+	static char text[POLICY_TEXT_SIZE];
+	struct opening_hours hours;
+	struct opening_error error;
+
+	hours_spell(text, policy_expression(wallet, "open"));
+	if (!opening_hours_parse(&hours, &error, view_text(text)))
+		policy_refuse_at(wallet, "--open",
+			wallet_localize(wallet,
+				opening_faults[error.fault].english,
+				opening_faults[error.fault].japanese),
+			text, error.span);
+	warn_of_dates(wallet, &hours);
+
+	change->expression = text;
+	change->fields = hours_fields(&hours);
+
+	const char *when = policy_expression(wallet, "when");
+	size_t size = strlen(text);
+	if (when == NULL)
+		return;
+
+	change->fields |=
+		policy_parse(wallet, "--when", when, EXPRESSION_RULE, true);
+	snprintf(text + size, sizeof(text) - size, HOURS_IF "%s", when);
+	if (strlen(text) > EXPRESSION_BYTES_MAX)
+		wallet_refuse(wallet, "--open --when",
+			"together these have more than 508 bytes; shorten one",
+			"合わせて508バイトを超えています。短くしてください");
+}
+
+/* Return the words that explain hours without a condition. */
+static const char *default_words(char *room, size_t size, const char *before,
+	const char *hours, const char *instead)
+{
+	return (size_t)snprintf(room, size, "%s%s", before, hours) < size
+		       ? room
+		       : instead;
+}
+
+int hours_submit(struct wallet *wallet, const struct clause_change *change)
+{
+	static char granted[POLICY_TEXT_SIZE];
+	char text[TEXT_SIZE], text_ja[TEXT_JA_SIZE];
+	struct perch_set_hours hours = {
+		.port = change->port,
+		.name = change->name,
+		.pad = change->pad,
+		.hours = change->expression,
+		.text = wallet_text(wallet, "text"),
+		.text_ja = wallet_text(wallet, "text-ja"),
+		.from = change->from,
+		.until = change->until,
+	};
+	struct perch_tx tx;
+
+	if (hours.hours != NULL && hours.text == NULL) {
+		hours.text = default_words(text, sizeof(text), "Open ",
+			hours.hours,
+			"Closed then; `perch-wallet rules PORT` has the hours");
+		if (hours.text_ja == NULL)
+			hours.text_ja = default_words(text_ja, sizeof(text_ja),
+				"運用時間: ", hours.hours,
+				"運用時間外です。perch-wallet rules PORT "
+				"をご覧ください");
+	}
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_set_hours(&tx, &hours) != PERCH_OK)
+		policy_refuse_names(wallet);
+
+	wallet->granted = wallet_localize(
+		wallet, "the hours are removed", "運用時間を削除しました");
+	if (hours.hours != NULL) {
+		snprintf(granted, sizeof(granted),
+			wallet_localize(wallet, "the hours are set: %s",
+				"運用時間を設定しました: %s"),
+			hours.hours);
+		wallet->granted = granted;
+	}
+	return policy_submit(wallet, change, &tx);
+}
+
+static void check_settings(const struct wallet *wallet)
+{
+	bool removes = options_flag(&wallet->options, "remove");
+	bool has_condition = wallet_text(wallet, "when") != NULL;
+
+	if (removes == (wallet_text(wallet, "open") != NULL) ||
+		(removes && (wallet->is_dry_run || has_condition)))
+		wallet_refuse(wallet, "--open --remove",
+			"give opening hours, or else --remove alone",
+			"運用時間か、--remove だけを指定してください");
+	if (has_condition && !wallet->is_dry_run &&
+		wallet_text(wallet, "text") == NULL)
+		wallet_refuse(wallet, "--text",
+			"a refused operator must know for whom the hours are; "
+			"give a sentence",
+			"この運用時間の対象を示す文を指定してください");
+}
+
+/* Hours for different conditions, such as summer and winter, must not replace
+ * each other. So the default name has a hash of the condition. */
+static const char *name_of_hours(const struct wallet *wallet)
+{
+	static char name[PERCH_NAME_MAX + 1];
+	const char *when = policy_expression(wallet, "when");
+	char hex[9];
+
+	if (when == NULL)
+		return "hours";
+	struct hash hash = hash_bytes(view_text(when));
+	snprintf(name, sizeof(name), "hours-%s", perch_hex(hex, &hash, 4));
+	return name;
+}
+
+int hours_run(struct wallet *wallet)
+{
+	const char *name = wallet_text(wallet, "name");
+	struct clause_change change = {
+		.use = EXPRESSION_HOURS,
+		.name = name != NULL ? name : name_of_hours(wallet),
+	};
+
+	check_settings(wallet);
+	if (wallet_text(wallet, "open") != NULL)
+		read_hours(wallet, &change);
+
+	int code = policy_prepare(wallet, &change, "--open",
+		wallet->is_dry_run ? NEED_EVALUATOR : NEED_NODES | NEED_KEY);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+	if (wallet->is_dry_run)
+		return wallet_close(wallet, policy_try(wallet, &change));
+	return hours_submit(wallet, &change);
+}
+
+static const char *notes(void)
+{
+	return "HOURS are written as OpenStreetMap's opening_hours, and mean "
+	       "the same. Days that are not named are closed. After `;`, a "
+	       "day's times replace the earlier ones; after `,`, they are "
+	       "added. `PH` is a date of set-holidays. `sunrise` and `sunset` "
+	       "need the port's location (set-port --at). The wallet also "
+	       "reads `daily`, `mon-fri` and `9:00-12:00 13:00-17:00`, and "
+	       "shows what it has made of them. schemas/hours.md has the "
+	       "details.\n\n";
+}
+
+const struct command command_set_hours = {
+	.name = "set-hours",
+	.group = GROUP_CONTROL,
+	.summary = "give a port or a pad opening hours",
+	.doc = "Give a port, or one of its pads, opening hours. A window must "
+	       "lie wholly within them. Reservations that exist stay, and an "
+	       "emergency is never refused. The port's controller or the "
+	       "authority must sign this; the hours of both hold. New hours "
+	       "replace the signer's present ones from --from on, and those "
+	       "come back at --until. First set the port's clock with "
+	       "set-local-time. `perch-wallet rules PORT` prints the coming "
+	       "week.",
+	.examples =
+		"  perch-wallet set-hours --port haneda \\\n"
+		"      --open 'Mo-Fr 08:30-12:00,13:00-18:00; We 08:30-12:00; "
+		"PH off'\n"
+		"  perch-wallet set-hours --port haneda --pad B --open "
+		"sunrise-sunset\n"
+		"  perch-wallet set-hours --port haneda --open off --from "
+		"2027-12-29 \\\n"
+		"      --until 2028-01-04\n"
+		"  perch-wallet set-hours --port haneda --name heavy --open "
+		"09:00-17:00 \\\n"
+		"      --when 'mass > 25000' --text 'Above 25 kg: 09:00 to "
+		"17:00'\n"
+		"  perch-wallet set-hours --port haneda --pad B --remove",
+	.notes = notes,
+	.settings = own,
+	.run = hours_run,
+};

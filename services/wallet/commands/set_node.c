@@ -1,0 +1,196 @@
+/* wallet/commands/set_node.c -- `set-node`: add, change or remove a node of the
+ * network.
+ */
+#include "wallet/lookup.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "bus/resolver.h"
+
+static const struct setting own[] = {
+	{"name", "NAME", "name of the node", NULL, true},
+	{"node-key", "KEY", "public key of the node, 64 hex digits", NULL,
+		true},
+	{"role", "ROLE", "voter, standby, or none to remove the node", NULL,
+		true},
+	{"request", "TCP",
+		"address where clients send requests, like "
+		"tcp://192.0.2.4:7001 (default: as before)"},
+	{"publish", "TCP", "address where it publishes (default: as before)"},
+	{"peer", "TCP", "address for other nodes (default: as before)"},
+	{0},
+};
+
+static enum perch_node_role read_role(const struct wallet *wallet)
+{
+	static const char *const names[] = {"none", "standby", "voter"};
+	const char *text = wallet_text(wallet, "role");
+
+	for (int i = 0; i < 3; i++) {
+		if (strcmp(names[i], text) == 0)
+			return (enum perch_node_role)i;
+	}
+	wallet_refuse(wallet, "--role", "say voter, standby or none",
+		"voter、standby、none のどれかにしてください");
+}
+
+/* True if others can connect to this endpoint. One with the host "*" is only
+ * good to listen at. */
+static bool is_endpoint(const char *text)
+{
+	char host[PERCH_ENDPOINT_MAX + 1], port[6];
+	int end = 0;
+
+	return strlen(text) <= PERCH_ENDPOINT_MAX &&
+	       sscanf(text, "tcp://%128[^:]:%5[0-9]%n", host, port, &end) ==
+		       2 &&
+	       text[end] == '\0' && strtoul(port, NULL, 10) > 0 &&
+	       strtoul(port, NULL, 10) <= 65535 && resolver_is_server(host);
+}
+
+static void read_endpoint(
+	const struct wallet *wallet, const char *name, char *out)
+{
+	const char *text = wallet_text(wallet, name);
+
+	if (text == NULL)
+		return;
+	if (!is_endpoint(text))
+		wallet_refuse(wallet, name,
+			"others must be able to connect to it: give "
+			"tcp://host:port with the node's IPv4 address or its "
+			"host name in ASCII (xn--...)",
+			"他から接続できる宛先を tcp://host:port の形で指定して"
+			"ください。host "
+			"はノードのIPv4アドレスか、ASCIIのホスト名"
+			"です");
+	snprintf(out, PERCH_ENDPOINT_MAX + 1, "%s", text);
+}
+
+static void keep_endpoints(
+	const struct perch_peers *peers, struct perch_peer *update)
+{
+	for (size_t i = 0; i < peers->peers_count; i++) {
+		const struct perch_peer *current = &peers->peers[i];
+
+		if (memcmp(&current->key, &update->key, sizeof(current->key)) !=
+			0)
+			continue;
+		if (update->request[0] == '\0')
+			memcpy(update->request, current->request,
+				sizeof(current->request));
+		if (update->publish[0] == '\0')
+			memcpy(update->publish, current->publish,
+				sizeof(current->publish));
+		if (update->peer[0] == '\0')
+			memcpy(update->peer, current->peer,
+				sizeof(update->peer));
+	}
+}
+
+/* Exit if an endpoint is not given and the network tolerates lying nodes. The
+ * endpoint would be copied from a node's answer, and the authority must not
+ * sign a false address. */
+static void check_endpoints(
+	const struct wallet *wallet, const struct perch_peer *update)
+{
+	if (wallet->network->liars == 0 || update->role == PERCH_NODE_NONE ||
+		(update->request[0] != '\0' && update->publish[0] != '\0' &&
+			update->peer[0] != '\0'))
+		return;
+	wallet_refuse(wallet, "--request, --publish, --peer",
+		"give all three: a node of this network may lie about them",
+		"このネットワークのノードは偽りを答えることがあります。"
+		"3つとも指定してください");
+}
+
+/* Exit if the ledger would lack an address of the node. Others could not reach
+ * it, but its vote would count. */
+static void check_complete(
+	const struct wallet *wallet, const struct perch_peer *update)
+{
+	char missing[40];
+
+	if (update->role == PERCH_NODE_NONE)
+		return;
+	snprintf(missing, sizeof(missing), "%s%s%s",
+		update->request[0] == '\0' ? " --request" : "",
+		update->publish[0] == '\0' ? " --publish" : "",
+		update->peer[0] == '\0' ? " --peer" : "");
+	if (missing[0] != '\0')
+		wallet_refuse(wallet, missing + 1,
+			"missing, and the ledger has no such address of this "
+			"node: give it, so that others can reach the node",
+			"台帳にこのノードの宛先がありません。"
+			"他から接続できるように指定してください");
+}
+
+static void write_change(const struct wallet *wallet, struct perch_tx *tx,
+	const struct perch_peer *update)
+{
+	struct perch_set_node change = {
+		.node = &update->key,
+		.name = update->name,
+		.role = update->role,
+		.request = update->request,
+		.publish = update->publish,
+		.peer = update->peer,
+	};
+
+	perch_tx_start(tx, PERCH_ALL);
+	if (perch_tx_set_node(tx, &change) != PERCH_OK)
+		wallet_refuse(wallet, "--name",
+			"a name is 1 to 32 letters, digits, _ or -",
+			"名前は英数字と _ - で1から32文字です");
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_peer update = {0};
+	const struct perch_peers *peers;
+	int code;
+
+	update.role = read_role(wallet);
+	update.key = wallet_key(wallet, "node-key");
+	if (strlen(wallet_text(wallet, "name")) <= PERCH_NAME_MAX)
+		snprintf(update.name, sizeof(update.name), "%s",
+			wallet_text(wallet, "name"));
+	read_endpoint(wallet, "request", update.request);
+	read_endpoint(wallet, "publish", update.publish);
+	read_endpoint(wallet, "peer", update.peer);
+	write_change(wallet, tx, &update); /* this call only checks the name */
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
+	check_endpoints(wallet, &update);
+	code = ready_wait(wallet, &update, NULL, &peers);
+	if (code != EXIT_GRANTED)
+		return code;
+	if (wallet->network->liars == 0)
+		keep_endpoints(peers, &update);
+	check_complete(wallet, &update);
+	write_change(wallet, tx, &update);
+	return EXIT_GRANTED;
+}
+
+const struct command command_set_node = {
+	.name = "set-node",
+	.group = GROUP_AUTHORITY,
+	.summary = "add, change or remove a node",
+	.doc = "Add, change or remove a node. Add a new one as a standby "
+	       "first, with its three addresses. It can become a voter when it "
+	       "has copied the ledger. "
+	       "The change is not sent if it would stop the network. If nodes "
+	       "may lie (perch/liars in the genesis), give all three "
+	       "addresses, also of a node that the ledger has. The authority "
+	       "must sign this.",
+	.examples = "  perch-wallet set-node --name green_planet --node-key "
+		    "b1c4... --role voter \\\n"
+		    "      --request tcp://10.0.0.5:7001 --publish "
+		    "tcp://10.0.0.5:7002 \\\n"
+		    "      --peer tcp://10.0.0.5:7003 --config authority.conf",
+	.settings = own,
+	.granted = "the cluster has changed",
+	.granted_ja = "構成を変更しました",
+	.write_tx = write_tx,
+};

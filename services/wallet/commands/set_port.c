@@ -1,0 +1,73 @@
+/* wallet/commands/set_port.c -- `set-port`: change a port's location and time
+ * settings, add pads, or change pad groups.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"name", "NAME", "name of the port", NULL, true},
+	{"pads", "LIST",
+		"pads to add or to move to another group, like C,D/north. Pads "
+		"of one group share an approach. Without a group, a pad keeps "
+		"the one that it has; A/A gives it its own"},
+	{"at", "LAT,LON",
+		"latitude and longitude in degrees, like 35.5494,139.7798, for "
+		"maps and for daylight"},
+	{"lead", "TIME", "how long before its start a slot must be reserved"},
+	{"before", "TIME", "time that a pad stays free before a reservation"},
+	{"after", "TIME", "time that a pad stays free after a reservation"},
+	{"duration", "TIME", "length of a reservation that names no end"},
+	{"hold", "TIME",
+		"time to confirm a new reservation before it expires; 0s: no "
+		"need to confirm"},
+	{"no-show", "TIME",
+		"how long a slot is kept from its start if no aircraft comes; "
+		"0s: to its end"},
+	{0},
+};
+
+/* True if only the location changes. The port's controller may set it, but
+ * nothing else. */
+static bool stays_same(const struct perch_port *port)
+{
+	return port->pads_count == 0 && port->lead < 0 && port->before < 0 &&
+	       port->after < 0 && port->duration < 0 && port->hold < 0 &&
+	       port->no_show < 0;
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_port port;
+	bool is_valid = wallet_port(wallet, &port);
+
+	if (is_valid && wallet_add_location(wallet, tx) && stays_same(&port))
+		return EXIT_GRANTED;
+	if (!is_valid || perch_tx_set_port(tx, &port) != PERCH_OK)
+		wallet_refuse(wallet, "--name --pads",
+			"names are 1 to 32 letters, digits, _ or -; a port has "
+			"at most 16 pads",
+			"名前は英数字と _ - で1から32文字、"
+			"パッドは16までです");
+	return EXIT_GRANTED;
+}
+
+const struct command command_set_port = {
+	.name = "set-port",
+	.group = GROUP_AUTHORITY,
+	.summary = "change a port's location, times, pads and groups",
+	.doc = "Change a port. Settings that are not given stay as they are, "
+	       "and so do all reservations: a change is refused if two of "
+	       "them would conflict. Use close-pad to take a pad out of "
+	       "service. Restart the port's controller after you have added "
+	       "pads. The authority must sign this. The port's controller can "
+	       "sign it, too, if you give only --at, and if no rule of the "
+	       "authority reads the sun there.",
+	.examples = "  perch-wallet set-port --name naha --pads C/north "
+		    "--after 2m \\\n"
+		    "      --config authority.conf\n"
+		    "  perch-wallet set-port --name naha --at "
+		    "26.1958,127.6460 --config naha.conf",
+	.settings = own,
+	.granted = "the port is changed",
+	.granted_ja = "ポートを変更しました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,149 @@
+/* wallet/commands/set_rule.c -- `set-rule`: give a port a rule of its own, try
+ * one, or remove one.
+ */
+#include "wallet/policy.h"
+
+#include <string.h>
+
+static const struct setting own[] = {
+	{"port", "NAME", "name of the port", NULL, true},
+	{"name", "NAME",
+		"name of the rule; for its time, it replaces the one of this "
+		"name and pad (default "
+		"with --open: hours, and a mark of --when if that is given)"},
+	{"when", "CONDITION", "refuse a request if this is true; see below"},
+	{"open", "HOURS", "set opening hours, as `set-hours` does"},
+	{"text", "TEXT", "the words that an operator reads, up to 110 bytes"},
+	{"text-ja", "TEXT", "the same in Japanese, up to 50 characters"},
+	{"pad", "NAME", "apply the rule to this pad only"},
+	{"from", "DAY",
+		"apply it from this day on, like 2027-01-01, or from a time "
+		"(default: at once)"},
+	{"until", "DAY", "apply it only before this day or time"},
+	{"dry-run", NULL,
+		"send nothing; list the port's reservations that the rule "
+		"would have refused"},
+	{"remove", NULL,
+		"remove the rule of this name and pad, planned ones too; with "
+		"--from or --until, only for that time"},
+	{0},
+};
+
+static void check_settings(const struct wallet *wallet,
+	const struct clause_change *change, const char *text)
+{
+	bool removes = options_flag(&wallet->options, "remove");
+
+	if (removes == (change->expression != NULL) ||
+		(removes && wallet->is_dry_run))
+		wallet_refuse(wallet, "--when --open --remove",
+			"give a condition or opening hours, or else --remove "
+			"alone",
+			"条件か運用時間、または --remove "
+			"だけを指定してください");
+
+	if (wallet->is_dry_run)
+		return;
+	if (change->name == NULL)
+		wallet_refuse(wallet, "--name",
+			"give the rule's name, like curfew",
+			"curfew のように規則の名前を指定してください");
+	if (!removes && text == NULL)
+		wallet_refuse(wallet, "--text",
+			"an operator that is refused must know why; give a "
+			"sentence",
+			"拒否された運航者に示す文を指定してください");
+}
+
+/* If no rule has the name, it may be that of hours, which `--open` has set. */
+static int remove_rule(struct wallet *wallet,
+	const struct clause_change *change, struct perch_tx *tx)
+{
+	uint64_t request;
+
+	wallet->granted = wallet_localize(
+		wallet, "the rule is removed", "規則を削除しました");
+	struct result result = wallet_send(wallet, tx, &request);
+
+	if (result.exit_code == EXIT_REFUSED &&
+		strcmp(result.reason, "unknown_rule") == 0)
+		return hours_submit(wallet, change);
+	return wallet_finish(wallet, tx, request, &result);
+}
+
+static int run_command(struct wallet *wallet)
+{
+	if (wallet_text(wallet, "open") != NULL)
+		return hours_run(wallet);
+
+	struct clause_change change = {
+		.use = EXPRESSION_RULE,
+		.name = wallet_text(wallet, "name"),
+		.expression = policy_expression(wallet, "when"),
+	};
+	struct perch_set_port_rule rule = {
+		.when = change.expression,
+		.text = wallet_text(wallet, "text"),
+		.text_ja = wallet_text(wallet, "text-ja"),
+	};
+	struct perch_tx tx;
+
+	check_settings(wallet, &change, rule.text);
+	int code = policy_prepare(wallet, &change, "--when",
+		wallet->is_dry_run ? NEED_EVALUATOR : NEED_NODES | NEED_KEY);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+	if (wallet->is_dry_run)
+		return wallet_close(wallet, policy_try(wallet, &change));
+
+	rule.port = change.port;
+	rule.name = change.name;
+	rule.pad = change.pad;
+	rule.from = change.from;
+	rule.until = change.until;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_set_port_rule(&tx, &rule) != PERCH_OK)
+		policy_refuse_names(wallet);
+
+	return change.expression == NULL ? remove_rule(wallet, &change, &tx)
+					 : policy_submit(wallet, &change, &tx);
+}
+
+const struct command command_set_rule = {
+	.name = "set-rule",
+	.group = GROUP_CONTROL,
+	.summary = "give a port a rule, such as a curfew",
+	.doc = "Give a port a rule of its own: daylight only, a curfew, a "
+	       "limit of movements, of mass or of wind. A port has up to 8 at "
+	       "one time. An older one of the same name and pad applies until "
+	       "--from, and again after --until; a planned one stays. A "
+	       "rule says when to REFUSE. It decides about new, amended and "
+	       "extended reservations and about go-arounds; if it reads the "
+	       "weather, about clearances instead. Reservations that exist "
+	       "stay, and an emergency is never refused. The port's controller "
+	       "or the authority must sign this. First set the port's clock "
+	       "with set-local-time. `perch-wallet rules PORT` lists the "
+	       "rules.",
+	.examples =
+		"  perch-wallet set-rule --port haneda --name daylight \\\n"
+		"      --when 'not daylight and tier < 3' --text 'No flights "
+		"at night'\n"
+		"  perch-wallet set-rule --port haneda --name curfew \\\n"
+		"      --when 'tier < 6 and (minute >= 22:00 or minute < "
+		"06:00)' \\\n"
+		"      --text 'No flights between 22:00 and 06:00' --dry-run\n"
+		"  perch-wallet set-rule --port haneda --name busy --when "
+		"'per_hour > 12' \\\n"
+		"      --text 'At most 12 movements an hour' --from "
+		"2027-04-01\n"
+		"  perch-wallet set-rule --port haneda --name light --pad B "
+		"\\\n"
+		"      --when 'mass > 25000' --text 'Pad B carries 25 kg'\n"
+		"  perch-wallet set-rule --port haneda --name curfew --remove",
+	.notes = policy_help,
+	.settings = own,
+	.granted = "the rule is set",
+	.granted_ja = "規則を設定しました",
+	.run = run_command,
+};

@@ -1,0 +1,23 @@
+/* wallet/commands/split.c -- `split`: make a flight two single reservations. */
+#include "wallet/wallet.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	return perch_tx_split(tx, &id) == PERCH_OK ? EXIT_GRANTED : EXIT_USAGE;
+}
+
+const struct command command_split = {
+	.name = "split",
+	.group = GROUP_RESERVE,
+	.summary = "make a flight two single reservations",
+	.doc = "Undo `join` or `pair` before the take-off is cleared. Then you "
+	       "can cancel one half, and join the other with a new one. Give "
+	       "the id of either half.",
+	.words = "ID",
+	.examples = "  perch-wallet split 5f0c... --config alice.conf",
+	.granted = "split",
+	.granted_ja = "二つの予約に分けました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,47 @@
+/* wallet/commands/stayed.c -- `stayed`: report that an aircraft did not take
+ * off.
+ */
+#include "wallet/lookup.h"
+
+#include "clock/clock.h"
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_reservation departure;
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	int code = lookup_reservation(wallet, &id, &departure, NULL);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	if ((departure.flags & PERCH_UNREPORTED) == 0 ||
+		departure.state == PERCH_CLEARED)
+		wallet_refuse(wallet, wallet->options.args[0],
+			"expected a take-off whose clearance is over and "
+			"unreported; `revoke` ends a clearance",
+			"許可が終わり、報告のない離陸を指定してください。"
+			"許可は revoke で取り消せます");
+
+	return perch_tx_stayed(tx, departure.port, departure.pad, &id,
+		       departure.aircraft, clock_wall()) == PERCH_OK
+		       ? EXIT_GRANTED
+		       : EXIT_USAGE;
+}
+
+const struct command command_stayed = {
+	.name = "stayed",
+	.group = GROUP_CONTROL,
+	.summary = "report that an aircraft did not take off",
+	.doc = "Report that an aircraft is still on its pad after the "
+	       "clearance for its take-off is over. Its flight can then be "
+	       "cancelled and displaced again. perch-controller does this by "
+	       "itself. Use this command if the pad's sensor is broken, and "
+	       "only while you see the aircraft there. ID is the id of the "
+	       "take-off. The port's controller must sign this.",
+	.words = "ID",
+	.examples = "  perch-wallet stayed 5f0c... --config haneda.conf",
+	.granted = "reported",
+	.granted_ja = "報告しました",
+	.write_tx = write_tx,
+};

@@ -1,0 +1,42 @@
+/* wallet/commands/terminate.c -- `terminate`: end a reservation that is
+ * protected.
+ */
+#include "wallet/wallet.h"
+
+static const struct setting own[] = {
+	{"reason", "TEXT", "why it ends, up to 64 bytes; the ledger keeps this",
+		NULL, true},
+	{0},
+};
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+
+	if (perch_tx_terminate(tx, &id, wallet_text(wallet, "reason")) !=
+		PERCH_OK)
+		wallet_refuse(wallet, "--reason", "a reason is 1 to 64 bytes",
+			"理由は1から64バイトです");
+	return EXIT_GRANTED;
+}
+
+const struct command command_terminate = {
+	.name = "terminate",
+	.group = GROUP_AUTHORITY,
+	.summary = "end a lost flight, or a suspended party's slot",
+	.doc = "End a reservation that `cancel` and `revoke` cannot end: any "
+	       "of a suspended operator, or one of an aircraft that may be in "
+	       "the air and is lost. The other half of its pair ends, too. "
+	       "Make sure first that no aircraft is on its way: it would have "
+	       "no landing place. A pad with the aircraft on it stays blocked "
+	       "until it is measured empty. ID is the id of the reservation. "
+	       "The authority must sign this.",
+	.words = "ID",
+	.examples = "  perch-wallet terminate 5f0c... --reason \"lost at sea\" "
+		    "\\\n"
+		    "      --config authority.conf",
+	.settings = own,
+	.granted = "terminated",
+	.granted_ja = "強制終了しました",
+	.write_tx = write_tx,
+};

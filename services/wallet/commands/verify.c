@@ -1,0 +1,133 @@
+/* wallet/commands/verify.c -- `verify`: check a clearance without a network.
+ *
+ * The genesis file, the file GENESIS.members if nodes have changed, and the
+ * local clock are enough.
+ */
+#include "wallet/print/pass.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/windows.h"
+
+/* The text of a QR code has up to twice the bytes of a clearance file. */
+enum { INPUT_MAX = 3 * PERCH_PASS_BYTES_MAX };
+
+static const struct setting own[] = {
+	{"at", "TIME",
+		"check whether it is valid at this time: +10m or "
+		"2026-01-31T08:30:00Z (default: now)"},
+	{"port", "NAME", "refuse a clearance for another port"},
+	{"pad", "NAME", "refuse a clearance for another pad"},
+	{"aircraft", "SERIAL", "refuse a clearance for another aircraft"},
+	{"movement", "KIND",
+		"refuse a clearance for another movement: departure or "
+		"arrival"},
+	{"reservation", NULL,
+		"accept a reservation without a clearance, too; it permits no "
+		"movement"},
+	{0},
+};
+
+static unsigned movement_of(const struct wallet *wallet)
+{
+	const char *text = wallet_text(wallet, "movement");
+
+	if (text == NULL)
+		return 0;
+	if (strcmp(text, "departure") == 0)
+		return 1;
+	if (strcmp(text, "arrival") == 0)
+		return 2;
+	wallet_refuse(wallet, "--movement", "say departure or arrival",
+		"departure か arrival にしてください");
+}
+
+/* Read at most INPUT_MAX bytes. A longer file fails the check all the same. */
+static size_t read_file(
+	const struct wallet *wallet, const char *path, uint8_t out[INPUT_MAX])
+{
+	bool is_stdin = strcmp(path, "-") == 0;
+	FILE *file = is_stdin ? stdin : fopen(path, "rb");
+	size_t size = 0;
+
+	if (file != NULL)
+		size = fread(out, 1, INPUT_MAX, file);
+	if (file == NULL || ferror(file))
+		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+	if (!is_stdin)
+		fclose(file);
+	return size;
+}
+
+/* True if a Windows program has converted the text of a QR code to UTF-16. A
+ * clearance file begins with an array of msgpack, and may have any bytes after
+ * that. */
+static bool is_utf16(struct view given)
+{
+	return given.size > 0 && (given.data[0] & 0xf0) != 0x90 &&
+	       windows_is_utf16(given);
+}
+
+static int run_command(struct wallet *wallet)
+{
+	uint8_t bytes[INPUT_MAX];
+	static struct perch_network network;
+	struct perch_expected expected;
+	struct perch_pass pass;
+	char why[PERCH_WHY_MAX];
+
+	if (wallet_text(wallet, "genesis") == NULL)
+		wallet_refuse(wallet, "--genesis",
+			"which network? give its genesis file",
+			"ネットワークの genesis ファイルを指定してください");
+	expected = (struct perch_expected){
+		.port = wallet_text(wallet, "port"),
+		.pad = wallet_text(wallet, "pad"),
+		.aircraft = wallet_aircraft(
+			wallet, wallet_text(wallet, "aircraft")),
+		.movement = movement_of(wallet),
+		.at = wallet_time(wallet, "at"),
+		.reservation_will_do =
+			options_flag(&wallet->options, "reservation"),
+	};
+	if (expected.at < 0)
+		expected.at = perch_now();
+	if (perch_genesis_read(wallet_text(wallet, "genesis"), &network, why) !=
+		PERCH_OK) {
+		fprintf(stderr, "%s: %s\n", wallet->program, why);
+		return EXIT_USAGE;
+	}
+	perch_members_read(&network, options_chain(&wallet->options));
+	size_t size = read_file(wallet, wallet->options.args[0], bytes);
+	if (is_utf16(view_of(bytes, size)))
+		wallet_refuse(wallet, wallet->options.args[0], WINDOWS_UTF16,
+			"UTF-16です。UTF-8に変換してください: iconv -f UTF-16 "
+			"-t UTF-8");
+	enum perch_verdict verdict =
+		perch_pass_check(&network, bytes, size, &expected, &pass);
+	bool proved = verdict == PERCH_PASS_VALID ||
+		      verdict >= PERCH_PASS_NOT_CLEARANCE;
+	return pass_print(wallet, verdict, proved ? &pass : NULL, NULL, NULL);
+}
+
+const struct command command_verify = {
+	.name = "verify",
+	.group = GROUP_FLY,
+	.summary = "verify a saved clearance without a network",
+	.doc = "Verify a clearance without a network. FILE is a file from "
+	       "`perch-wallet clearance`, or the text that a QR reader or a "
+	       "phone returns for its code. If FILE is -, read standard input. "
+	       "The clearance is valid if enough nodes have signed its block, "
+	       "and it holds now. It still looks valid after it was revoked.",
+	.words = "FILE",
+	.examples = "  perch-wallet verify landing.pass --genesis demo.zpl "
+		    "\\\n"
+		    "      --port haneda --pad A --aircraft JA001P\n"
+		    "  zbarimg -q --raw -Sdisable -Sqrcode.enable landing.png "
+		    "|\n"
+		    "      perch-wallet verify - --genesis demo.zpl",
+	.settings = own,
+	.run = run_command,
+};

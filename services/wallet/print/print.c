@@ -1,0 +1,730 @@
+/* wallet/print/print.c -- print results and errors, in English, in Japanese or
+ * as JSON.
+ *
+ * The output never claims more than the ledger proves. It says "reserved" only
+ * when the transaction is final.
+ */
+#include "wallet/wallet.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "gen/contract.h"
+#include "wallet/names.h"
+#include "monitor/describe.h"
+#include "wallet/policy.h"
+#include "wallet/quote.h"
+#include "service/output.h"
+
+const char *wallet_localize(
+	const struct wallet *wallet, const char *english, const char *japanese)
+{
+	return wallet->japanese ? japanese : english;
+}
+
+/* ---- error messages ---- */
+
+/* Errors without a Japanese text are printed in English. */
+static const char *const err_japanese[] = {
+	[PERCH_OK] = "完了しました",
+	[PERCH_ERR_VERSION] =
+		"プロトコルの版が違います。同じ版を使ってください",
+	[PERCH_ERR_NETWORK] = "別のネットワークです。同じ genesis ファイルを"
+			      "使ってください",
+	[PERCH_ERR_KEY] = "鍵が正しくないか、相手の鍵が違います。"
+			  "genesis にある鍵を使ってください",
+	[PERCH_ERR_SIGNATURE] = "署名が正しくありません。"
+				"送る内容に署名し直してください",
+	[PERCH_ERR_ROLE] = "この鍵には許可がありません。"
+			   "管理者に登録を依頼してください",
+	[PERCH_ERR_REPLAY] = "この番号は別の内容で使われました。"
+			     "新しい番号にしてください",
+	[PERCH_ERR_EXPIRED] = "有効期限が過ぎたか、5分より先です。"
+			      "時計を確かめ、署名し直してください。"
+			      "時計が正しければ、台帳の時刻が進みすぎています。"
+			      "管理者に知らせてください",
+	[PERCH_ERR_BUSY] = "混み合っています。後でやり直してください",
+	[PERCH_ERR_FULL] = "混み合っています。後でやり直してください",
+	[PERCH_ERR_NOT_FOUND] = "その名前や番号のものはありません。"
+				"確かめてください",
+	[PERCH_ERR_TIMEOUT] = "時間内に答えがありません。"
+			      "番号で問い合わせ直してください",
+	[PERCH_ERR_UNREACHABLE] = "ノードに接続できません。"
+				  "起動と宛先を確かめてください",
+	[PERCH_ERR_BEHIND] = "ノードか評価器が遅れているか切り離されていて、"
+			     "何も保証できません。後でやり直すか、"
+			     "別のものを使ってください",
+	[PERCH_ERR_SIGNERS] = "このネットワークの署名者の署名が足りません。"
+			      "ノードが戻ってからやり直してください",
+	[PERCH_ERR_DISK] = "ノードのディスクに空きがありません。空けるか、"
+			   "別のノードを使ってください",
+	[PERCH_ERR_CHAIN] = "このネットワークにその台帳はありません。"
+			    "--chain を変えてください",
+	[PERCH_ERR_TEXT] = "見えない文字があります。取り除いてください",
+	[PERCH_ERR_RESET] = "管理者がノードを1台だけ残したと、"
+			    "あるノードが伝えています。管理者に確認し、"
+			    "GENESIS.members ファイルを受け取って、"
+			    "この genesis の隣に置いてください",
+	[PERCH_ERR_WAITS] = "この接続の問い合わせがすでに次のブロックを"
+			    "待っています。先にその答えを受け取ってください",
+	[PERCH_ERR_RESTORED] =
+		"確定したブロックが、別のブロックに置き換わって"
+		"います。バックアップからの復元か、不正です。"
+		"ノードの運営者に確認してから、やり直してください",
+};
+
+const char *wallet_err_text(const struct wallet *wallet, enum perch_err err)
+{
+	const char *japanese = err_japanese[err];
+
+	return wallet->japanese && japanese != NULL ? japanese
+						    : perch_err_text(err);
+}
+
+const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
+	const struct perch_failure *failure)
+{
+	if (!wallet->japanese)
+		return failure->text;
+	if (strcmp(failure->code, OLD_BLOCKS) == 0)
+		return "台帳にありますが、そのブロックを持つノードが応答して"
+		       "いません。古いブロックを残すノードの稼働中に"
+		       "問い合わせ直してください";
+	return err_japanese[err] != NULL ? err_japanese[err] : failure->text;
+}
+
+/* ---- formatting times ---- */
+
+const char *wallet_format_time(char out[64], int64_t time)
+{
+	time_t seconds = (time_t)(time / 1000);
+	struct tm here, utc;
+	char local[40], zulu[16];
+
+	localtime_r(&seconds, &here);
+	gmtime_r(&seconds, &utc);
+	strftime(zulu, sizeof(zulu), "%H:%M:%SZ", &utc);
+	if (here.tm_gmtoff == 0) {
+		strftime(local, sizeof(local), "%Y-%m-%d ", &utc);
+		snprintf(out, 64, "%s%s", local, zulu);
+		return out;
+	}
+	strftime(local, sizeof(local), "%Y-%m-%d %H:%M:%S %Z", &here);
+	snprintf(out, 64, "%s (%s)", local, zulu);
+	return out;
+}
+
+const char *wallet_format_slot(
+	char out[160], const char *pad, int64_t start, int64_t end)
+{
+	char from[64], to[64];
+
+	snprintf(out, 160, "%s  %s - %s", pad, wallet_format_time(from, start),
+		wallet_format_time(to, end));
+	return out;
+}
+
+/* ---- JSON objects ---- */
+
+struct json wallet_json(void)
+{
+	static char line[WALLET_LINE_MAX];
+	struct json json = json_of(line, sizeof(line));
+
+	json_object(&json, NULL);
+	return json;
+}
+
+void wallet_json_print(struct json *json)
+{
+	enum err err;
+
+	json_end(json);
+	err = json_print(json, stdout);
+	if (err == ERR_OK)
+		return;
+	if (err == ERR_IO)
+		output_flush("perch-wallet");
+	else
+		fprintf(stderr, "perch-wallet: --json: %s\n", err_text(err));
+	exit(EXIT_UNKNOWN);
+}
+
+static void json_slot(
+	struct json *json, const char *name, const struct perch_slot *slot)
+{
+	json_object(json, name);
+	json_text(json, "pad", slot->pad);
+	json_number(json, "start", slot->start);
+	json_number(json, "end", slot->end);
+	json_end(json);
+}
+
+void wallet_json_outcome(const struct wallet *wallet, struct json *json,
+	const struct perch_outcome *outcome)
+{
+	json_object(json, NULL);
+	json_text(json, "code", perch_refusal_name(outcome->code));
+	json_text(json, "text",
+		perch_refusal_text(
+			outcome->code, wallet_localize(wallet, "en", "ja")));
+	if (outcome->has_reservation)
+		json_hex(json, "reservation",
+			view_of(&outcome->reservation,
+				sizeof(outcome->reservation)));
+
+	if (outcome->has_slot) {
+		json_text(json, "port", outcome->port);
+		json_text(json, "pad", outcome->pad);
+		json_number(json, "start", outcome->start);
+		json_number(json, "end", outcome->end);
+		json_number(json, "version", outcome->version);
+		json_text(json, "state", perch_state_name(outcome->state));
+		json_number(json, "until", outcome->until);
+		json_number(json, "displaced", outcome->displaced);
+	}
+
+	if (outcome->has_fact) {
+		json_text(json, "port", outcome->port);
+		json_text(json, "pad", outcome->pad);
+		json_bool(json, "incursion", outcome->incursion);
+		json_bool(json, "blocked", outcome->blocked);
+		json_text(json, "state", perch_state_name(outcome->state));
+	}
+
+	if (outcome->has_closed) {
+		json_number(json, "ended", outcome->ended);
+		json_number(json, "diverted", outcome->diverted);
+		json_number(json, "left", outcome->left);
+	}
+	if (outcome->has_quota) {
+		json_number(json, "quota", outcome->quota);
+		json_number(json, "used", outcome->used);
+	}
+
+	describe_policy_outcome(json, outcome);
+	if (outcome->conflicts_count + outcome->free_count > 0) {
+		json_array(json, "conflicts");
+		for (size_t i = 0; i < outcome->conflicts_count; i++) {
+			json_object(json, NULL);
+			json_hex(json, "reservation",
+				view_of(&outcome->conflicts[i].reservation,
+					sizeof(struct perch_id)));
+			json_text(json, "pad", outcome->conflicts[i].pad);
+			json_number(json, "start", outcome->conflicts[i].start);
+			json_number(json, "end", outcome->conflicts[i].end);
+			json_text(json, "state",
+				perch_state_name(outcome->conflicts[i].state));
+			json_text(json, "operator",
+				outcome->conflicts[i].operator_name);
+			json_end(json);
+		}
+		json_end(json);
+
+		json_array(json, "free");
+		for (size_t i = 0; i < outcome->free_count; i++)
+			json_slot(json, NULL, &outcome->free[i]);
+		json_end(json);
+	}
+
+	json_end(json);
+}
+
+void wallet_json_reservation(
+	struct json *json, const char *name, const struct perch_reservation *r)
+{
+	json_object(json, name);
+	json_hex(json, "reservation", view_of(&r->id, sizeof(r->id)));
+	json_text(json, "port", r->port);
+	json_text(json, "pad", r->pad);
+	json_number(json, "start", r->start);
+	json_number(json, "end", r->end);
+
+	json_hex(json, "operator",
+		view_of(&r->operator_key, sizeof(r->operator_key)));
+	json_text(json, "aircraft", r->aircraft);
+	json_text(json, "state", wallet_state_name(r->state));
+	json_number(json, "version", r->version);
+	json_number(json, "until", r->until);
+	json_number(json, "tier", r->tier);
+
+	json_bool(json, "airborne", (r->flags & PERCH_AIRBORNE) != 0);
+	json_bool(json, "disputed", (r->flags & PERCH_DISPUTED) != 0);
+	json_bool(json, "presumed", (r->flags & PERCH_PRESUMED) != 0);
+	json_bool(json, "delayed", (r->flags & PERCH_DELAYED) != 0);
+	json_bool(json, "stranded", (r->flags & PERCH_STRANDED) != 0);
+	json_bool(json, "unreported", (r->flags & PERCH_UNREPORTED) != 0);
+	describe_terms(json, r);
+	if (r->has_pair)
+		json_hex(json, "pair", view_of(&r->pair, sizeof(r->pair)));
+	json_number(json, "height", (int64_t)r->height);
+	if (r->has_commitment)
+		json_hex(json, "commitment",
+			view_of(&r->commitment, sizeof(r->commitment)));
+	json_end(json);
+}
+
+void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of)
+{
+	json_object(json, "as_of");
+	json_number(json, "height", (int64_t)as_of->height);
+	json_number(json, "time", as_of->time);
+	json_hex(json, "state_root",
+		view_of(&as_of->state_root, sizeof(as_of->state_root)));
+	json_end(json);
+}
+
+/* ---- printing results ---- */
+
+static const char *result_name(int code)
+{
+	return code == EXIT_GRANTED   ? "granted"
+	       : code == EXIT_REFUSED ? "refused"
+				      : "unknown";
+}
+
+static int print_json(const struct wallet *wallet, const struct result *result)
+{
+	static const struct perch_id no_id;
+	const struct perch_fate *fate = result->fate;
+	struct json json = wallet_json();
+
+	if (memcmp(&result->id, &no_id, sizeof(no_id)) == 0)
+		json_null(&json, "id");
+	else
+		json_hex(&json, "id", view_of(&result->id, sizeof(result->id)));
+	json_text(&json, "status", perch_status_name(result->status));
+	json_text(&json, "result", result_name(result->exit_code));
+	json_text(&json, "code", result->reason);
+	json_text(&json, "text", result->text);
+	if (fate != NULL)
+		json_number(&json, "height", (int64_t)fate->height);
+	else
+		json_null(&json, "height");
+	json_array(&json, "receipts");
+	for (size_t i = 0; fate != NULL && i < fate->op_count; i++)
+		wallet_json_outcome(wallet, &json, &fate->ops[i]);
+	json_end(&json);
+	quote_json_signed(&json, result);
+	if (wallet->is_dry_run)
+		json_bool(&json, "dry_run", true);
+	if (result->valid_until > 0)
+		json_number(&json, "valid_until", result->valid_until);
+	if (fate != NULL) {
+		json_bool(&json, "proved", fate->proved);
+		json_text(&json, "chain", chain_name(fate->chain));
+	}
+	wallet_json_print(&json);
+	return result->exit_code;
+}
+
+static void print_outcome(
+	const struct wallet *wallet, const struct perch_outcome *outcome)
+{
+	char hex[33], slot[160];
+
+	if (outcome->has_slot)
+		printf("  %s %s\n", outcome->port,
+			wallet_format_slot(slot, outcome->pad, outcome->start,
+				outcome->end));
+	policy_print_price(wallet, outcome);
+	policy_print_replaced(wallet, outcome);
+	if (outcome->has_reservation && !wallet->is_dry_run)
+		printf("  %s %s\n",
+			wallet_localize(wallet, "reservation", "予約番号"),
+			perch_hex(hex, &outcome->reservation,
+				sizeof(outcome->reservation)));
+	if (outcome->has_quota)
+		printf(wallet_localize(wallet, "  used: %u of %u pad-hours\n",
+			       "  使用中: %u / %u パッド時間\n"),
+			outcome->used, outcome->quota);
+	for (size_t i = 0; i < outcome->conflicts_count; i++) {
+		const struct perch_conflict *at = &outcome->conflicts[i];
+
+		printf("  %s %s  %s  %s\n",
+			wallet_localize(wallet, "in the way:", "先約:"),
+			wallet_format_slot(slot, at->pad, at->start, at->end),
+			perch_hex(
+				hex, &at->reservation, sizeof(at->reservation)),
+			at->operator_name);
+	}
+	if (outcome->conflicts_count == DETAIL_SLOT_TAKEN_CONFLICTS_MAX)
+		printf("  %s\n",
+			wallet_localize(wallet,
+				"more may be in the way; see perch-wallet "
+				"inquire PORT --from TIME --for TIME",
+				"ほかにもあるかもしれません。perch-wallet "
+				"inquire PORT --from TIME --for TIME "
+				"で確かめてください"));
+	for (size_t i = 0; i < outcome->free_count; i++) {
+		const struct perch_slot *at = &outcome->free[i];
+
+		printf("  %s %s\n", wallet_localize(wallet, "free:", "空き:"),
+			wallet_format_slot(slot, at->pad, at->start, at->end));
+	}
+}
+
+/* Return a sentence if a granted operation did not lead to a confirmed
+ * reservation, but for example to one on the waiting list. Else return NULL. */
+static const char *caveat_text(
+	const struct wallet *wallet, const struct perch_fate *fate)
+{
+	for (size_t i = 0; i < fate->op_count; i++) {
+		const struct perch_outcome *op = &fate->ops[i];
+
+		if (op->code != 0)
+			continue;
+		if (op->has_slot && op->state == PERCH_HELD)
+			return wallet_localize(wallet,
+				"held; confirm it in time, or it lapses",
+				"仮予約です。期限までに confirm "
+				"してください");
+		if (op->has_slot && op->state == PERCH_WAITLISTED)
+			return wallet_localize(wallet,
+				"on the waiting list; there is no pad yet",
+				"順番待ちです。パッドはまだありません");
+		if (op->has_slot && op->state == PERCH_CONTINGENT)
+			return wallet_localize(wallet,
+				"contingent: it has this pad, although others "
+				"may have reserved it, too",
+				"緊急扱いです。ほかの予約と重なっても、"
+				"このパッドを使えます");
+		if (op->has_fact && op->incursion)
+			return wallet_localize(wallet,
+				"recorded as an incursion; the pad is blocked",
+				"無許可の離着陸として記録し、"
+				"パッドを止めました");
+	}
+	return NULL;
+}
+
+static void print_receipt(
+	const struct wallet *wallet, const struct result *result)
+{
+	const struct perch_fate *fate = result->fate;
+	const struct command *command = wallet->command;
+	char hex[33];
+
+	if (result->exit_code == EXIT_REFUSED)
+		printf("%s: %s: %s\n",
+			wallet_localize(wallet, "refused", "拒否"),
+			result->reason, result->text);
+	else if (wallet->is_dry_run)
+		puts(wallet_localize(
+			wallet, "would be granted now", "今なら承認されます"));
+	else if (result->status < PERCH_FINAL)
+		printf("%s\n",
+			wallet_localize(wallet, "granted, but not final yet",
+				"承認されましたが、まだ確定していません"));
+	else
+		printf("%s\n",
+			caveat_text(wallet, fate) != NULL
+				? caveat_text(wallet, fate)
+			: wallet->granted != NULL ? wallet->granted
+			: command->granted == NULL
+				? result->text
+				: wallet_localize(wallet, command->granted,
+					  command->granted_ja));
+	for (size_t i = 0; i < fate->op_count; i++)
+		print_outcome(wallet, &fate->ops[i]);
+	if (wallet->is_dry_run) {
+		puts(wallet_localize(wallet, "  nothing was sent",
+			"  何も送信していません"));
+		return;
+	}
+	printf("  %s %s, %s, %s %" PRIu64 "\n",
+		wallet_localize(wallet, "transaction", "取引"),
+		perch_hex(hex, &result->id, sizeof(result->id)),
+		perch_status_name(result->status),
+		wallet_localize(wallet, "height", "高さ"), fate->height);
+}
+
+/* Print an option for a shell: in quotes, unless it has only usual letters. */
+static void print_option(const char *name, const char *value)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyz"
+				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				    "0123456789_-./:@%+=,";
+
+	fprintf(stderr, " --%s ", name);
+	if (value[0] != '\0' && value[strspn(value, plain)] == '\0') {
+		fputs(value, stderr);
+		return;
+	}
+	fputc('\'', stderr);
+	for (; *value != '\0'; value++)
+		fputs(*value == '\'' ? "'\\''" : (char[2]){*value}, stderr);
+	fputc('\'', stderr);
+}
+
+/* Print a command that asks for the transaction, with all options of this one
+ * that say whom to ask, and about which wallet. */
+static void print_unknown(
+	const struct wallet *wallet, const struct result *result)
+{
+	static const char *const same[] = {"genesis", "key", "passphrase-file",
+		"node", "evaluator", "chain"};
+	const struct options *options = &wallet->options;
+	char hex[33], when[64];
+
+	if (result->not_sent) {
+		fprintf(stderr, "%s: %s: %s\n",
+			wallet_localize(wallet, "not sent", "未送信"),
+			result->reason, result->text);
+		return;
+	}
+
+	fprintf(stderr, "%s: %s: %s\n",
+		wallet_localize(wallet, "outcome unknown", "結果は不明"),
+		result->reason, result->text);
+	if (result->valid_until > perch_now())
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"a block can still take it until %s; if a "
+				"later block does not have it, it never will\n",
+				"%s まではブロックに入る可能性があります。"
+				"それより後のブロックになければ、"
+				"今後も載りません\n"),
+			wallet_format_time(when, result->valid_until));
+	else if (result->valid_until > 0)
+		fprintf(stderr, "%s\n",
+			wallet_localize(wallet,
+				"it has expired: if no block has it by now, "
+				"none will",
+				"期限が切れました。今どのブロックにもなければ、"
+				"今後も載りません"));
+
+	fprintf(stderr, "%s: perch-wallet status %s",
+		wallet_localize(wallet, "ask again", "問い合わせ"),
+		perch_hex(hex, &result->id, sizeof(result->id)));
+	if (options->config != NULL)
+		print_option("config", options->config);
+	for (size_t i = 0; i < sizeof(same) / sizeof(same[0]); i++) {
+		if (options_was_given(options, same[i]))
+			print_option(same[i], options_text(options, same[i]));
+	}
+	fputc('\n', stderr);
+}
+
+int wallet_print_result(const struct wallet *wallet, const struct result *plain)
+{
+	struct result hinted = names_add_hint(wallet, *plain);
+	const struct result *result = &hinted;
+
+	if (wallet->json)
+		return print_json(wallet, result);
+	if (result->fate != NULL) {
+		print_receipt(wallet, result);
+		return result->exit_code;
+	}
+	if (result->exit_code == EXIT_REFUSED)
+		printf("%s: %s: %s\n",
+			wallet_localize(wallet, "refused", "拒否"),
+			result->reason, result->text);
+	else
+		print_unknown(wallet, result);
+	return result->exit_code;
+}
+
+void wallet_print_undone(
+	const struct wallet *wallet, const struct perch_fate *fate)
+{
+	struct result result = {
+		.id = fate->id,
+		.status = fate->status,
+		.exit_code = EXIT_UNKNOWN,
+		.reason = "undone",
+		.text = wallet_localize(wallet,
+			"the block that it was in has gone; it waits for "
+			"another one",
+			"入っていたブロックが失われました。"
+			"次のブロックを待っています"),
+		.fate = fate,
+	};
+	char hex[33];
+
+	if (wallet->json) {
+		print_json(wallet, &result);
+		return;
+	}
+	printf("%s: %s\n  %s %s, %s %" PRIu64 "\n",
+		wallet_localize(wallet, "undone", "取り消し"), result.text,
+		wallet_localize(wallet, "transaction", "取引"),
+		perch_hex(hex, &fate->id, sizeof(fate->id)),
+		wallet_localize(wallet, "height", "高さ"), fate->height);
+	fflush(stdout);
+}
+
+/* Return a sentence about a transaction that no node has found. */
+static const char *missing_text(
+	const struct wallet *wallet, const struct perch_fate *fate)
+{
+	static char text[400];
+	char when[64];
+
+	if (fate->since == 1) {
+		snprintf(text, sizeof(text),
+			wallet_localize(wallet,
+				"the ledger does not have it, up to its last "
+				"block of %s; if it expired before that, it "
+				"never will. Transactions expire five minutes "
+				"after they are signed, or earlier",
+				"%s の最新のブロックまでの台帳にありません。"
+				"それより前に期限が切れていれば、"
+				"今後も載りません。"
+				"期限は署名から5分以内です"),
+			wallet_format_time(when, fate->as_of_time));
+		return text;
+	}
+	if (fate->since == 0)
+		return wallet_localize(wallet,
+			"no node that answers has it, and none says whether it "
+			"has all old blocks; ask again later",
+			"応答したノードにはありません。古いブロックをすべて"
+			"持つかどうかも不明です。しばらくしてから"
+			"問い合わせ直してください");
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"no node that answers has blocks from before %s, and "
+			"no later block has it; ask when a node is up that "
+			"keeps more blocks",
+			"%s より前のブロックを持つノードが応答していません。"
+			"それ以後のブロックにはありません。古いブロックを残す"
+			"ノードの稼働中に問い合わせ直してください"),
+		wallet_format_time(when, fate->since));
+	return text;
+}
+
+struct result wallet_result_of(
+	const struct wallet *wallet, const struct perch_fate *fate)
+{
+	struct result result = {
+		.id = fate->id,
+		.status = fate->status,
+		.exit_code = EXIT_UNKNOWN,
+		.reason = "received",
+		.text = wallet_localize(wallet,
+			"a node has it; it is in no block yet",
+			"ノードが受け取りましたが、まだ台帳にありません"),
+	};
+	unsigned code = fate->code;
+	const char *words = NULL;
+	if (fate->status == PERCH_UNKNOWN) {
+		result.reason = fate->since == 1 ? "not_found" : OLD_BLOCKS;
+		result.text = missing_text(wallet, fate);
+	}
+	if (!fate->has_receipt)
+		return result;
+	/* An operation is "rolled_back" because another one was refused: report
+	 * that refusal. */
+	for (size_t i = 0; i < fate->op_count; i++) {
+		unsigned other = fate->ops[i].code;
+
+		if (other != 0 && (code == 0 || strcmp(perch_refusal_name(code),
+							"rolled_back") == 0)) {
+			code = other;
+			words = policy_refusal_text(wallet, &fate->ops[i]);
+		}
+	}
+	result.fate = fate;
+	result.exit_code = code == 0 ? EXIT_GRANTED : EXIT_REFUSED;
+	result.reason = perch_refusal_name(code);
+	result.text = words != NULL
+			      ? words
+			      : perch_refusal_text(code,
+					wallet_localize(wallet, "en", "ja"));
+	return result;
+}
+
+int wallet_print_error(const struct wallet *wallet, int code, const char *word,
+	const char *text)
+{
+	struct result result = names_add_hint(wallet,
+		(struct result){
+			.exit_code = code, .reason = word, .text = text});
+
+	if (wallet->json)
+		return print_json(wallet, &result);
+	fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
+		result.text);
+	return code;
+}
+
+int wallet_print_failure(
+	const struct wallet *wallet, const struct perch_event *event)
+{
+	bool refused = event->err == PERCH_ERR_NOT_FOUND ||
+		       event->err == PERCH_ERR_ROLE ||
+		       event->err == PERCH_ERR_CHAIN;
+
+	return wallet_print_error(wallet, refused ? EXIT_REFUSED : EXIT_UNKNOWN,
+		event->failure->code,
+		wallet_failure_text(wallet, event->err, event->failure));
+}
+
+int wallet_print_not_found(
+	const struct wallet *wallet, const char *english, const char *japanese)
+{
+	return wallet_print_error(wallet, EXIT_REFUSED,
+		perch_err_name(PERCH_ERR_NOT_FOUND),
+		wallet_localize(wallet, english, japanese));
+}
+
+void wallet_print_reservation(
+	const struct wallet *wallet, const struct perch_reservation *r)
+{
+	char hex[33], slot[160];
+
+	output_line("  %s  %s %s  %s%s%s",
+		perch_hex(hex, &r->id, sizeof(r->id)), r->port,
+		wallet_format_slot(slot, r->pad, r->start, r->end),
+		wallet_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
+		r->aircraft);
+	quote_print_terms(wallet, r);
+	if ((r->flags & PERCH_DISPUTED) != 0)
+		output_line("    %s",
+			wallet_localize(wallet,
+				"a port reports that this aircraft is on the "
+				"ground there; if it is, cancel this",
+				"この機体が地上にいるとの報告があります。"
+				"本当なら、この予約を取り消してください"));
+	else if ((r->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
+		output_line(
+			"    %s", wallet_localize(wallet,
+					  "the aircraft may be in the air",
+					  "機体は飛行中の可能性があります"));
+	else if ((r->flags & PERCH_STRANDED) != 0)
+		output_line("    %s", wallet_localize(wallet,
+					      "its landing was taken away; "
+					      "reserve another one",
+					      "着陸の予約が失われました。別の着"
+					      "陸を予約してください"));
+}
+
+void wallet_print_move(
+	const struct wallet *wallet, const struct perch_move *move)
+{
+	struct json json;
+	char when[64];
+
+	if (!wallet->json) {
+		printf("%s  %s -> %s\n", wallet_format_time(when, move->time),
+			perch_state_name(move->from),
+			wallet_state_name(move->to));
+		wallet_print_reservation(wallet, &move->reservation);
+		return;
+	}
+	json = wallet_json();
+	json_number(&json, "sequence", (int64_t)move->sequence);
+	json_number(&json, "height", (int64_t)move->height);
+	json_number(&json, "time", move->time);
+	json_text(&json, "from", perch_state_name(move->from));
+	json_text(&json, "to", wallet_state_name(move->to));
+	json_number(&json, "cause", move->cause);
+	wallet_json_reservation(&json, "reservation", &move->reservation);
+	wallet_json_print(&json);
+}

@@ -1,0 +1,105 @@
+/* wallet/print/quote.c -- print quotes, and the terms of a reservation. */
+#include "wallet/quote.h"
+
+#include <inttypes.h>
+
+#include "config/duration.h"
+#include "monitor/describe.h"
+#include "service/output.h"
+
+enum { MONEY_SIZE = 32 };
+
+static const char *money(
+	char out[MONEY_SIZE], uint64_t amount, const char *unit)
+{
+	snprintf(out, MONEY_SIZE, "%" PRIu64 "%s%s", amount,
+		unit[0] != '\0' ? " " : "", unit);
+	return out;
+}
+
+void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice)
+{
+	char time[32];
+
+	if (notice > 0)
+		fprintf(out,
+			wallet_localize(wallet,
+				"    time that you give back is free if it is "
+				"%s ahead\n",
+				"    %s 以上先の時間は無料で返却できます\n"),
+			duration_format(time, notice));
+	else
+		fputs(wallet_localize(wallet,
+			      "    cancelling is free until the start\n",
+			      "    開始までは無料で取り消せます\n"),
+			out);
+}
+
+void quote_print(const struct wallet *wallet, FILE *out,
+	const struct perch_outcome *quote)
+{
+	char amount[MONEY_SIZE], hourly[MONEY_SIZE], time[32];
+
+	fprintf(out,
+		wallet_localize(wallet, "  quote for %s %s: %s\n",
+			"  %s %s の見積もり: %s\n"),
+		quote->port, quote->pad,
+		money(amount, quote->price, quote->currency));
+	if (quote->forfeit > 0)
+		fprintf(out,
+			wallet_localize(wallet,
+				"    and %" PRIu64 " for the old window, which "
+				"is given back too late\n",
+				"    ほかに、返却が遅い元の枠の料金 %" PRIu64
+				"\n"),
+			quote->forfeit);
+
+	quote_print_notice(wallet, out, quote->notice);
+	if (quote->hourly > 0)
+		fprintf(out,
+			wallet_localize(wallet,
+				"    an overstay costs up to %s an hour, for "
+				"%s at most\n",
+				"    超過駐機は1時間あたり %s まで、最長 %s "
+				"です\n"),
+			money(hourly, quote->hourly, quote->currency),
+			duration_format(time, quote->overstay));
+
+	if (quote->alternate_price + quote->alternate_hourly > 0)
+		fprintf(out,
+			wallet_localize(wallet,
+				"    at the alternate: %s, and up to %s an "
+				"hour\n",
+				"    代替ポートでは %s、1時間あたり %s まで\n"),
+			money(amount, quote->alternate_price,
+				quote->alternate_currency),
+			money(hourly, quote->alternate_hourly,
+				quote->alternate_currency));
+}
+
+void quote_print_terms(
+	const struct wallet *wallet, const struct perch_reservation *r)
+{
+	const struct perch_terms *terms = r->terms;
+	char amount[MONEY_SIZE];
+
+	if (r->terms_count > 0 && terms->rate_count > 0)
+		output_line("    %s %s",
+			wallet_localize(wallet, "price:", "料金:"),
+			money(amount, terms->due + terms->added,
+				terms->rate[0].currency));
+}
+
+void quote_json_signed(struct json *json, const struct result *result)
+{
+	const struct perch_outcome *quotes = result->quotes;
+
+	if (quotes == NULL || (!quotes[0].has_quote && !quotes[1].has_quote))
+		return;
+	json_array(json, "signed");
+	for (size_t i = 0; i < QUOTES_MAX; i++) {
+		if (quotes[i].has_quote)
+			describe_quote(json, NULL, &quotes[i]);
+	}
+	json_end(json);
+}

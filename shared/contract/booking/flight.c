@@ -1,0 +1,445 @@
+/* contract/booking/flight.c -- links a take-off with its landing. */
+#include "contract/booking/flight.h"
+
+#include <string.h>
+
+#include "contract/booking/loose_end.h"
+
+/* How long after a take-off without a landing its aircraft counts as flying. */
+enum { ENDURANCE_MS = 3 * 3600 * 1000 };
+
+bool flight_times_fit(const struct window *departure, time_ms lands)
+{
+	return lands >= departure->start + PAIR_FLIGHT_MS_MIN &&
+	       lands <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+/* True if `a` starts first. Ids decide a tie, because the order of an
+ * aircraft's list differs on a node that started from a snapshot. */
+static bool is_before(const struct reservation *a, const struct reservation *b)
+{
+	return a->start != b->start ? a->start < b->start
+				    : memcmp(&a->id, &b->id, ID_SIZE) < 0;
+}
+
+/* Return the operator's reservation for the same aircraft that is next after
+ * this one, or next before it. Irregular ones and those that were used do not
+ * count. */
+static uint32_t neighbour(
+	const struct state *state, const struct reservation *self, bool after)
+{
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t best = TABLE_NONE;
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one == self || one->party != self->party ||
+			one->state > RESERVATION_CLEARED ||
+			is_before(self, one) != after)
+			continue;
+		if (best == TABLE_NONE ||
+			is_before(one, reservation_at(state, best)) == after)
+			best = at;
+	}
+	return best;
+}
+
+/* True if two neighbours that nobody has joined can be a flight. */
+static bool look_like_flight(
+	const struct reservation *departure, const struct reservation *landing)
+{
+	return departure->movement != MOVEMENT_ARRIVAL &&
+	       landing->movement != MOVEMENT_DEPARTURE &&
+	       landing->start <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+/* True if no take-off has led to this landing, or was joined with it. */
+static bool is_unclaimed(const struct reservation *landing)
+{
+	return !landing->paired && (landing->flags & FLAG_AIRBORNE) == 0;
+}
+
+uint32_t flight_destination(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t half = reservation_half(state, self);
+
+	if (half != TABLE_NONE)
+		return half;
+
+	uint32_t next = neighbour(state, self, true);
+	return next != TABLE_NONE && look_like_flight(
+					     self, reservation_at(state, next))
+		       ? next
+		       : TABLE_NONE;
+}
+
+uint32_t flight_landing(const struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+	uint32_t landing = flight_destination(state, self);
+
+	if (landing == reservation_half(state, self))
+		return landing;
+	return is_unclaimed(reservation_at(state, landing)) ? landing
+							    : TABLE_NONE;
+}
+
+const struct id *flight_may_overlap(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t index = self->paired ? reservation_find(state, &self->pair)
+				      : TABLE_NONE;
+
+	if (index == TABLE_NONE)
+		return NULL;
+
+	const struct reservation *other = reservation_at(state, index);
+	bool is_joined = reservation_half(state, self) == index &&
+			 ((self->flags | other->flags) & FLAG_PRESUMED) == 0;
+	return is_joined || other->state == RESERVATION_CONTINGENT ? &self->pair
+								   : NULL;
+}
+
+static void name_half(struct state *state, uint32_t index, uint32_t half)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	self->paired = true;
+	self->pair = reservation_at(state, half)->id;
+	mark_reservation(state, self);
+}
+
+void flight_pair(struct state *state, uint32_t departure, uint32_t landing)
+{
+	name_half(state, departure, landing);
+	name_half(state, landing, departure);
+}
+
+static void forget_departure(struct state *state, uint32_t index)
+{
+	loose_end_drop(state, LOOSE_DEPARTURE, reservation_at(state, index), 0,
+		INT64_MAX);
+}
+
+static void set_airborne(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause)
+{
+	struct reservation *self = reservation_begin_edit(state, landing);
+	enum reservation_state from = self->state;
+
+	self->flags |= FLAG_AIRBORNE;
+	if (self->asked <= since)
+		self->asked = 0;
+	if (from == RESERVATION_HELD) { /* the hold could expire in flight */
+		self->state = RESERVATION_CONTINGENT;
+		self->until = 0;
+	}
+	reservation_end_edit(
+		state, landing, from, from == self->state ? NULL : cause);
+}
+
+void flight_begin(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause)
+{
+	forget_departure(state, landing);
+	set_airborne(state, landing, since, cause);
+}
+
+void flight_protect(
+	struct state *state, uint32_t departure, const struct cause *cause)
+{
+	struct reservation *self = reservation_at(state, departure);
+	uint32_t landing = flight_destination(state, self);
+
+	if (landing == TABLE_NONE)
+		return;
+
+	/* The landing of an earlier take-off stays unpaired, so that no report
+	 * about this one takes its protection away. */
+	if (is_unclaimed(reservation_at(state, landing))) {
+		flight_pair(state, departure, landing);
+		self->flags |= FLAG_PRESUMED;
+	}
+	terms_note_backing(state, landing);
+	flight_begin(state, landing, INT64_MAX, cause);
+	reservation_at(state, landing)->flags &= (uint8_t)~FLAG_DISPUTED;
+}
+
+bool flight_has_landing_place(
+	const struct state *state, struct view aircraft, uint32_t party)
+{
+	uint32_t at = aircraft_first(state, aircraft);
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == party && (one->flags & FLAG_AIRBORNE) != 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_landing_place(
+	const struct state *state, const struct reservation *self)
+{
+	return flight_has_landing_place(
+		state, name_view(&self->aircraft), self->party);
+}
+
+void flight_note_departure(struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+
+	if (has_landing_place(state, self))
+		return;
+	forget_departure(state, departure);
+	loose_end_add(state, LOOSE_DEPARTURE, self, state->time);
+}
+
+/* True if the aircraft has left without a landing for this party, and may still
+ * be in the air at that time. */
+static bool has_left(const struct state *state, struct view serial,
+	uint32_t party, time_ms time)
+{
+	struct reservation landing = {.party = party};
+
+	name_set(&landing.aircraft, serial);
+	return loose_end_exists(state, LOOSE_DEPARTURE, &landing,
+		time - ENDURANCE_MS, INT64_MAX);
+}
+
+bool flight_needs_landing(
+	const struct state *state, const struct application *application)
+{
+	time_ms start = application->window.start;
+	uint32_t at = aircraft_first(state, application->aircraft);
+
+	if (application->movement == MOVEMENT_DEPARTURE ||
+		start > state->time + ENDURANCE_MS)
+		return false;
+	if (has_left(state, application->aircraft, application->party, start))
+		return true;
+
+	/* A contingent take-off belongs to a flight that has gone on. */
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == application->party &&
+			(one->flags & FLAG_UNREPORTED) != 0 &&
+			one->state != RESERVATION_CONTINGENT)
+			return !has_landing_place(state, one);
+	}
+	return false;
+}
+
+bool flight_may_be_in_air(const struct reservation *self)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->state != RESERVATION_HELD && self->until != 0 &&
+		       self->movement == MOVEMENT_ARRIVAL);
+}
+
+bool flight_is_guessed(
+	const struct state *state, const struct reservation *landing)
+{
+	return (landing->flags & FLAG_AIRBORNE) != 0 &&
+	       loose_end_exists(state, LOOSE_DEPARTURE, landing, 0, INT64_MAX);
+}
+
+void flight_drop_guess(struct state *state, uint32_t landing)
+{
+	struct reservation *self = reservation_begin_edit(state, landing);
+
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	reservation_end_edit(state, landing, self->state, NULL);
+}
+
+void flight_end_guesses(struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->party == self->party && flight_is_guessed(state, one))
+			flight_drop_guess(state, at);
+	}
+	forget_departure(state, index);
+}
+
+/* The aircraft has a new first plan. If it has left without a landing, it lands
+ * with this one, and no longer with a later one. */
+static void guess_landing(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!has_left(state, name_view(&self->aircraft), self->party,
+		    self->start))
+		return;
+
+	uint32_t next = neighbour(state, self, true);
+	if (next != TABLE_NONE &&
+		flight_is_guessed(state, reservation_at(state, next)))
+		flight_drop_guess(state, next);
+	if (self->movement != MOVEMENT_DEPARTURE &&
+		!has_landing_place(state, self))
+		set_airborne(state, index, INT64_MAX, cause);
+}
+
+void flight_adopt(
+	struct state *state, uint32_t landing, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, landing);
+
+	if (self->state != RESERVATION_CONFIRMED || !is_unclaimed(self))
+		return;
+	uint32_t before = neighbour(state, self, false);
+	if (before == TABLE_NONE) {
+		guess_landing(state, landing, cause);
+		return;
+	}
+
+	const struct reservation *departure = reservation_at(state, before);
+	if ((departure->flags & FLAG_UNREPORTED) != 0 && !departure->paired)
+		flight_protect(state, before, cause);
+}
+
+void flight_guess_again(struct state *state, const struct reservation *changed,
+	const struct cause *cause)
+{
+	struct reservation earliest = *changed;
+
+	if (!loose_end_exists(state, LOOSE_DEPARTURE, changed, 0, INT64_MAX))
+		return;
+
+	earliest.start = INT64_MIN;
+	uint32_t first = neighbour(state, &earliest, true);
+	if (first != TABLE_NONE)
+		flight_adopt(state, first, cause);
+}
+
+void flight_leave_departure(
+	struct state *state, uint32_t landing, const struct cause *cause)
+{
+	uint32_t index =
+		reservation_half(state, reservation_at(state, landing));
+
+	forget_departure(state, landing);
+	if (index == TABLE_NONE)
+		return;
+
+	struct reservation *self = reservation_begin_edit(state, index);
+	enum reservation_state from = self->state;
+	self->state = RESERVATION_CONTINGENT;
+	self->paired = false;
+	self->flags &= (uint8_t)~FLAG_PRESUMED;
+	self->asked = 0;
+	/* The aircraft may still use its clearance, so the approach is taken.
+	 */
+	time_ms end = self->until > state->time ? self->until : state->time;
+	if ((self->flags & FLAG_UNREPORTED) != 0 && end < self->end)
+		reservation_set_end(
+			state, self, end > self->start ? end : self->start + 1);
+	reservation_end_edit(state, index, from, cause);
+
+	if ((self->flags & FLAG_UNREPORTED) == 0)
+		reservation_end(state, index, RESERVATION_RELEASED, cause);
+}
+
+static void flip_stranded(struct state *state, uint32_t index)
+{
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	self->flags ^= FLAG_STRANDED;
+	mark_reservation(state, self);
+}
+
+/* Mark or unmark the take-off that leads to this landing, if nobody has joined
+ * the two. */
+static void set_stranded(struct state *state, uint32_t landing, bool stranded)
+{
+	const struct reservation *arrival = reservation_at(state, landing);
+
+	if (!is_unclaimed(arrival) || arrival->state == RESERVATION_WAITLISTED)
+		return;
+	uint32_t index = neighbour(state, arrival, false);
+	if (index == TABLE_NONE)
+		return;
+
+	const struct reservation *self = reservation_at(state, index);
+	if (!self->paired && look_like_flight(self, arrival) &&
+		((self->flags & FLAG_STRANDED) != 0) != stranded)
+		flip_stranded(state, index);
+}
+
+void flight_strand(struct state *state, uint32_t landing)
+{
+	const struct reservation *self = reservation_at(state, landing);
+
+	set_stranded(state, landing, true);
+	if (self->movement != MOVEMENT_DEPARTURE && is_unclaimed(self) &&
+		self->state <= RESERVATION_CONFIRMED)
+		loose_end_add(state, LOOSE_LANDING, self, self->start);
+}
+
+void flight_strand_new(struct state *state, uint32_t departure)
+{
+	const struct reservation *self = reservation_at(state, departure);
+	time_ms from = self->start + 1, to = self->end + PAIR_FLIGHT_MS_MAX;
+
+	if (self->movement == MOVEMENT_ARRIVAL ||
+		!loose_end_exists(state, LOOSE_LANDING, self, from, to))
+		return;
+
+	uint32_t next = neighbour(state, self, true);
+	if (next != TABLE_NONE && reservation_at(state, next)->start <= to)
+		to = reservation_at(state, next)->start - 1;
+	if (loose_end_exists(state, LOOSE_LANDING, self, from, to))
+		flip_stranded(state, departure);
+}
+
+void flight_rebook(struct state *state, uint32_t made)
+{
+	const struct reservation *self = reservation_at(state, made);
+
+	set_stranded(state, made, false);
+	if (self->paired || self->state == RESERVATION_WAITLISTED)
+		return;
+
+	flight_strand_new(state, made);
+	if (self->movement != MOVEMENT_DEPARTURE)
+		loose_end_drop(state, LOOSE_LANDING, self,
+			self->start - PAIR_FLIGHT_MS_MAX,
+			self->start + PAIR_FLIGHT_MS_MAX);
+}
+
+void flight_withdraw_clearance(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	struct reservation *self = reservation_begin_edit(state, index);
+
+	self->state = RESERVATION_CONFIRMED;
+	self->until = self->movement == MOVEMENT_DEPARTURE ? state->time : 0;
+	reservation_end_edit(state, index, RESERVATION_CLEARED, cause);
+}
+
+struct application flight_weather(const struct state *state, uint32_t index,
+	const struct window *window, uint64_t movement, time_ms until)
+{
+	struct application application = application_of(state, index, window);
+
+	application.part = (struct period){state->time, until};
+	application.movement = (uint8_t)movement;
+	application.needed = FIELDS_WEATHER;
+	return application;
+}

@@ -1,0 +1,93 @@
+/* contract/booking/flight.h -- links a take-off with its landing.
+ *
+ * For shared/contract only. An aircraft flies whether or not a report has
+ * arrived. So its landing has FLAG_AIRBORNE from the take-off's clearance on,
+ * and the take-off has FLAG_UNREPORTED until its port reports `departed` or
+ * `stayed`. Nothing displaces a reservation with either flag.
+ */
+#ifndef PERCH_CONTRACT_BOOKING_FLIGHT_H
+#define PERCH_CONTRACT_BOOKING_FLIGHT_H
+
+#include "contract/booking/window.h"
+
+/* True if a landing that starts at `lands` can follow this take-off. */
+bool flight_times_fit(const struct window *departure, time_ms lands);
+/* Return where a take-off leads: to its other half, or else to the operator's
+ * next reservation for the aircraft, if that can be a landing. TABLE_NONE:
+ * nowhere. */
+uint32_t flight_destination(
+	const struct state *state, const struct reservation *departure);
+/* The same, unless that is the landing of another take-off. */
+uint32_t flight_landing(const struct state *state, uint32_t departure);
+/* Return the id of the reservation whose window this one may overlap, though it
+ * has the same aircraft, or NULL. A presumed pair can become two again, so its
+ * halves must not overlap. */
+const struct id *flight_may_overlap(
+	const struct state *state, const struct reservation *self);
+/* Make two reservations the halves of a flight. */
+void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
+/* Protect the landing of an unreported take-off, if it has one. They are paired
+ * until the report, unless they are a pair already. */
+void flight_protect(
+	struct state *state, uint32_t departure, const struct cause *cause);
+/* The same for a reservation that has just become CONFIRMED, has moved, or got
+ * its aircraft, if it is the landing that an unreported take-off lacks, or an
+ * aircraft that has left. */
+void flight_adopt(
+	struct state *state, uint32_t landing, const struct cause *cause);
+/* Mark a landing as that of an aircraft that may be in the air. A request to
+ * land that was made before `since` is void. */
+void flight_begin(struct state *state, uint32_t landing, time_ms since,
+	const struct cause *cause);
+/* Remember that the aircraft of this take-off has left, or may have, unless it
+ * has a landing place. */
+void flight_note_departure(struct state *state, uint32_t departure);
+/* True if this can be the landing of an aircraft that has none: it has left,
+ * or its take-off is cleared and unreported. */
+bool flight_needs_landing(
+	const struct state *state, const struct application *application);
+/* True if the aircraft may be in the air, on its way here: its take-off was
+ * cleared, or this landing was. */
+bool flight_may_be_in_air(const struct reservation *self);
+/* True if a landing is protected only because it was booked after its aircraft
+ * had left. That may be on a field by now, so its operator can still say so. */
+bool flight_is_guessed(
+	const struct state *state, const struct reservation *landing);
+/* Make such a landing an ordinary reservation again. */
+void flight_drop_guess(struct state *state, uint32_t landing);
+/* Forget that the aircraft of this reservation has left, and drop the guess: it
+ * is measured on a pad, or the authority has ended its flight. */
+void flight_end_guesses(struct state *state, uint32_t index);
+/* Call this after a reservation was cancelled (with a copy) or has moved.
+ * Another one may now be the first of an aircraft that has left. */
+void flight_guess_again(struct state *state, const struct reservation *changed,
+	const struct cause *cause);
+/* The operator says that the aircraft flies, or it has arrived: its landing no
+ * longer depends on the take-off. If that is unreported, it keeps its pad to
+ * the end of its clearance, and waits for the report. Otherwise it ends. */
+void flight_leave_departure(
+	struct state *state, uint32_t landing, const struct cause *cause);
+/* Call this before a landing that is no half of a flight is taken away. The
+ * take-off before it then needs another landing, also if it is booked later. */
+void flight_strand(struct state *state, uint32_t landing);
+/* Call this when a reservation without a pair first has both a window and an
+ * aircraft. If it can be the take-off for a lost landing, it needs another. */
+void flight_strand_new(struct state *state, uint32_t departure);
+/* Call this after a reservation was made. It can be the other landing that such
+ * a take-off needs. An older one cannot: it may be that of the next leg. Or it
+ * is the take-off for a landing that is lost. */
+void flight_rebook(struct state *state, uint32_t made);
+/* End a clearance now. An aircraft may have used it already, so a take-off
+ * stays unreported. */
+void flight_withdraw_clearance(
+	struct state *state, uint32_t index, const struct cause *cause);
+
+/* Return the application that lets the weather rules of a window's port decide
+ * about a movement from now to `until`. */
+struct application flight_weather(const struct state *state, uint32_t index,
+	const struct window *window, uint64_t movement, time_ms until);
+/* True if the operator has a landing place for this aircraft in the air. */
+bool flight_has_landing_place(
+	const struct state *state, struct view aircraft, uint32_t party);
+
+#endif

@@ -1,0 +1,132 @@
+/* contract/booking/loose_end.c -- halves of flights that have no reservation
+ * any more.
+ */
+#include "contract/booking/loose_end.h"
+
+#include <string.h>
+
+#include "contract/booking/reservation.h"
+
+static struct loose_ends *list_of(
+	const struct state *state, uint32_t party, enum loose_end_kind kind)
+{
+	return &state_party_at(state, party)->loose_ends[kind];
+}
+
+static bool matches(const struct loose_end *end, const struct reservation *of,
+	time_ms from, time_ms to)
+{
+	return end->time >= from && end->time <= to &&
+	       view_equal(name_view(&end->aircraft), name_view(&of->aircraft));
+}
+
+static void begin_change(
+	struct state *state, struct loose_ends *list, uint32_t party)
+{
+	arena_touch(state->arena, list, sizeof(*list));
+	mark_party(state, party);
+	work_add(state, WORK_CHANGE);
+}
+
+static void remove_at(struct loose_ends *list, uint32_t at)
+{
+	list->count--;
+	memmove(&list->items[at], &list->items[at + 1],
+		(list->count - at) * sizeof(list->items[0]));
+}
+
+void loose_end_add(struct state *state, enum loose_end_kind kind,
+	const struct reservation *of, time_ms time)
+{
+	struct loose_ends *list = list_of(state, of->party, kind);
+
+	if (of->aircraft.size == 0)
+		return;
+
+	begin_change(state, list, of->party);
+	if (list->count == LOOSE_ENDS_MAX)
+		remove_at(list, 0);
+	list->items[list->count++] = (struct loose_end){of->aircraft, time};
+}
+
+bool loose_end_exists(const struct state *state, enum loose_end_kind kind,
+	const struct reservation *of, time_ms from, time_ms to)
+{
+	const struct loose_ends *list = list_of(state, of->party, kind);
+
+	for (uint32_t i = 0; i < list->count; i++) {
+		if (matches(&list->items[i], of, from, to))
+			return true;
+	}
+	return false;
+}
+
+void loose_end_drop(struct state *state, enum loose_end_kind kind,
+	const struct reservation *of, time_ms from, time_ms to)
+{
+	struct loose_ends *list = list_of(state, of->party, kind);
+
+	if (!loose_end_exists(state, kind, of, from, to))
+		return;
+
+	begin_change(state, list, of->party);
+	for (uint32_t i = list->count; i-- > 0;) {
+		if (matches(&list->items[i], of, from, to))
+			remove_at(list, i);
+	}
+}
+
+/* ---- state root and snapshots ---- */
+
+static size_t write_list(
+	const struct loose_ends *list, struct record_loose_end *out)
+{
+	for (uint32_t i = 0; i < list->count; i++) {
+		out[i].aircraft = name_view(&list->items[i].aircraft);
+		out[i].time = (uint64_t)list->items[i].time;
+	}
+	return list->count;
+}
+
+void record_of_loose_ends(const struct state *state, uint32_t party,
+	struct record_loose_ends *out)
+{
+	out->departures_count = write_list(
+		list_of(state, party, LOOSE_DEPARTURE), out->departures);
+	out->landings_count =
+		write_list(list_of(state, party, LOOSE_LANDING), out->landings);
+}
+
+size_t loose_ends_bytes(const struct state *state)
+{
+	enum { HEADS = 1 + 2 * 3 }; /* those of the record and its lists */
+	size_t count = 0;
+
+	for (uint32_t i = 0; i < state->parties.count; i++) {
+		uint32_t party = state->party_order[i];
+
+		count += list_of(state, party, LOOSE_DEPARTURE)->count +
+			 list_of(state, party, LOOSE_LANDING)->count;
+	}
+	return (size_t)state->parties.count * HEADS +
+	       count * RECORD_LOOSE_END_BYTES_MAX;
+}
+
+static void read_list(struct loose_ends *list,
+	const struct record_loose_end *items, size_t count)
+{
+	list->count = (uint32_t)count;
+	for (size_t i = 0; i < count; i++) {
+		name_set(&list->items[i].aircraft, items[i].aircraft);
+		list->items[i].time = (time_ms)items[i].time;
+	}
+}
+
+void state_set_loose_ends(struct state *state, uint32_t party,
+	const struct record_loose_ends *record)
+{
+	read_list(list_of(state, party, LOOSE_DEPARTURE), record->departures,
+		record->departures_count);
+	read_list(list_of(state, party, LOOSE_LANDING), record->landings,
+		record->landings_count);
+}

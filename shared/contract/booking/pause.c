@@ -1,0 +1,185 @@
+/* contract/booking/pause.c -- times in which the ledger made no block.
+ *
+ * A pause is an outage, an idle time, or a jump of the nodes' clocks. The
+ * blocks alone do not show which. So while a deadline is near, a block is due
+ * every few seconds, even if it is empty (state_block_due). Then a pause near a
+ * deadline was no idle time: nobody could use or confirm a reservation. Such a
+ * pause must not cost anybody a slot. So a reservation whose deadline is in the
+ * pause, or soon after it, is kept until PAUSE_GRACE_MS after the pause.
+ *
+ * If the clocks were wrong, the authority can take the pause back (`set_time`):
+ * the next block then has an earlier time. By the rule above, no reservation
+ * has ended in the meantime.
+ */
+#include "contract/booking/pause.h"
+
+#include "contract/governance/era.h"
+#include "contract/booking/reservation.h"
+
+enum {
+	/* Less than WATCH_MS before a deadline, a block is due after PULSE_MS.
+	 * A change of the leader takes less time than the difference to
+	 * PAUSE_MS.
+	 */
+	PULSE_MS = 10 * 1000,
+	PAUSE_MS = 15 * 1000,
+	PAUSE_GRACE_MS = 5 * 60 * 1000,
+	/* After an idle time, the grace is over before the next deadline. */
+	WATCH_MS = PAUSE_GRACE_MS + 60 * 1000,
+	/* Pauses that follow each other count as one, but not for longer than
+	 * this: otherwise the tables could fill with reservations. */
+	SERIES_MS_MAX = 60 * 60 * 1000,
+};
+
+/* With `pow`, nobody knows how long the next block takes. */
+static bool is_watched(const struct state *state)
+{
+	return era_of_block(state).engine != CHAIN_POW;
+}
+
+time_ms state_block_due(const struct state *state)
+{
+	time_ms first = state_deadline(state);
+	time_ms pulse = state->time + PULSE_MS;
+
+	if (state->pause.floor != 0)
+		return INT64_MIN;
+	if (first == INT64_MAX || !is_watched(state))
+		return first;
+	if (pulse < first - WATCH_MS)
+		pulse = first - WATCH_MS;
+	return pulse < first ? pulse : first;
+}
+
+time_ms state_time_floor(const struct state *state)
+{
+	return state->pause.floor != 0 ? state->pause.floor : state->time;
+}
+
+/* True if the last long pause can be taken back at this time. */
+static bool is_open(const struct pause *pause, time_ms now)
+{
+	return pause->long_end != 0 && now < pause->long_end + PAUSE_GRACE_MS;
+}
+
+/* Return the pause that ends with this block. One that follows another one soon
+ * is a part of it. After the last one was taken back, only the time from
+ * `floor` on counts: the clocks may be ahead again. */
+static struct pause next_pause(const struct state *state, time_ms before)
+{
+	struct pause next = state->pause;
+	bool was_open = is_open(&next, before);
+	time_ms from = next.floor != 0 ? next.floor : before;
+
+	if (next.floor != 0)
+		next.since = next.long_from;
+	else if (!was_open && (before >= next.end + PAUSE_GRACE_MS ||
+				      before - next.since > SERIES_MS_MAX))
+		next.since = before;
+	if (state->time - from > TX_VALID_MS_MAX) {
+		if (!was_open || next.long_from == next.long_end)
+			next.long_from = before;
+		next.long_end = state->time;
+	} else if (next.floor != 0) {
+		next.long_from = next.long_end = 0;
+	}
+	next.end = state->time;
+	next.height = state->height;
+	next.floor = 0;
+	return next;
+}
+
+void pause_begin(struct state *state, time_ms before)
+{
+	bool is_taken_back = state->pause.floor != 0;
+
+	if (!is_watched(state) ||
+		(state->time - before <= PAUSE_MS && !is_taken_back))
+		return;
+	arena_touch(state->arena, &state->pause, sizeof(state->pause));
+	state->pause = next_pause(state, before);
+
+	/* An idle time spares nobody. Otherwise an operator could shorten its
+	 * window into the grace, and let it expire instead of paying. */
+	if (is_taken_back ||
+		state_deadline(state) < state->time + PAUSE_GRACE_MS)
+		deadline_renew(state);
+	else
+		state->pause.height = 0;
+}
+
+time_ms pause_extend(const struct state *state, const struct reservation *self,
+	time_ms deadline)
+{
+	const struct pause *pause = &state->pause;
+	time_ms grace = pause->end + PAUSE_GRACE_MS;
+	bool is_ended_by_time = self->state == RESERVATION_HELD ||
+				self->state == RESERVATION_WAITLISTED ||
+				(self->state == RESERVATION_CONFIRMED &&
+					(self->flags & FLAG_AIRBORNE) == 0);
+
+	return is_ended_by_time && self->height < pause->height &&
+			       deadline > pause->since && deadline < grace
+		       ? grace
+		       : deadline;
+}
+
+bool pause_may_excuse(
+	const struct state *state, const struct reservation *self, time_ms end)
+{
+	/* The block at the end of the grace can be PAUSE_MS late. */
+	return self->height < state->pause.height &&
+	       end < state->pause.end + PAUSE_GRACE_MS + PAUSE_MS;
+}
+
+/* ---- taking back a pause ---- */
+
+/* Only a pause that is longer than any transaction is valid can be taken back:
+ * those that were executed before it have then expired. */
+bool pause_take_back(struct state *state, time_ms time)
+{
+	time_ms safe = state->pause.long_from + TX_VALID_MS_MAX;
+	time_ms floor = time > safe ? time : safe;
+
+	if (!is_open(&state->pause, state->time) || floor >= state->time)
+		return false;
+	arena_touch(state->arena, &state->pause, sizeof(state->pause));
+	state->pause.floor = floor;
+	return true;
+}
+
+bool pause_keeps_executed(struct state *state)
+{
+	if (!is_open(&state->pause, state->time) ||
+		state->pause.long_from == state->pause.long_end)
+		return false;
+	if (state->seen.count < state->limits.seen_max / 2)
+		return true;
+	arena_touch(state->arena, &state->pause, sizeof(state->pause));
+	state->pause.long_from = state->pause.long_end;
+	return false;
+}
+
+/* ---- state root and snapshots ---- */
+
+void record_of_pause(const struct state *state, struct record_pause *out)
+{
+	out->since = (uint64_t)state->pause.since;
+	out->end = (uint64_t)state->pause.end;
+	out->height = state->pause.height;
+	out->long_from = (uint64_t)state->pause.long_from;
+	out->long_end = (uint64_t)state->pause.long_end;
+	out->floor = (uint64_t)state->pause.floor;
+}
+
+void state_add_pause(struct state *state, const struct record_pause *record)
+{
+	state->pause = (struct pause){
+		.since = (time_ms)record->since,
+		.end = (time_ms)record->end,
+		.height = record->height,
+		.long_from = (time_ms)record->long_from,
+		.long_end = (time_ms)record->long_end,
+		.floor = (time_ms)record->floor,
+	};
+}

@@ -1,0 +1,198 @@
+/* contract/ops/amend.c -- `amend`: move a reservation to another time or pad.
+ *
+ * If the operation is refused, the reservation stays as it is.
+ */
+#include "contract/booking/flight.h"
+#include "contract/booking/pause.h"
+#include "contract/booking/quota.h"
+
+#include "gen/operations.h"
+
+/* True if the flight's take-off and landing are a flight apart after the
+ * reservation `self` moves to `window`. */
+static bool keeps_flight_gap(const struct state *state,
+	const struct reservation *self, const struct window *window)
+{
+	uint32_t index = reservation_half(state, self);
+
+	if (index == TABLE_NONE)
+		return true;
+
+	struct window half = window_of(reservation_at(state, index));
+	return self->movement == MOVEMENT_ARRIVAL
+		       ? flight_times_fit(&half, window->start)
+		       : flight_times_fit(window, half.start);
+}
+
+/* True if the reservation is held or confirmed, and its flight has no take-off
+ * that was cleared and is unreported: that clearance relies on both halves. */
+static bool is_amendable(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t half = reservation_half(state, self);
+
+	return (self->state == RESERVATION_HELD ||
+		       self->state == RESERVATION_CONFIRMED) &&
+	       (self->flags & FLAG_UNREPORTED) == 0 &&
+	       (half == TABLE_NONE || (self->flags & FLAG_AIRBORNE) == 0);
+}
+
+/* True if the operation only shortens a window that has begun, or is so near
+ * that nobody could book it now. */
+static bool gives_rest_back(const struct state *state,
+	const struct reservation *self, const struct op_amend *op)
+{
+	const struct port *port = &state->ports[self->port];
+
+	return view_equal(op->pad, name_view(&port->pads[self->pad].name)) &&
+	       (time_ms)op->start == self->start &&
+	       (time_ms)op->end < self->end &&
+	       self->start < state->time + port->lead;
+}
+
+/* True if the operation shortens a window with a price so that an outage would
+ * excuse it. Its operator can cancel it instead, or use it. */
+static bool seeks_excuse(const struct state *state,
+	const struct reservation *self, const struct op_amend *op)
+{
+	return self->has_terms && self->state == RESERVATION_CONFIRMED &&
+	       (self->flags & FLAG_AIRBORNE) == 0 &&
+	       (time_ms)op->start == self->start &&
+	       pause_may_excuse(state, self, (time_ms)op->end) &&
+	       !pause_may_excuse(state, self, self->end);
+}
+
+static enum refusal may_amend(const struct op_context *context,
+	const struct reservation *self, const struct op_amend *op)
+{
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (self->version != op->version)
+		return REFUSAL_VERSION;
+	if (!is_amendable(context->state, self) &&
+		!(self->state == RESERVATION_OCCUPIED &&
+			gives_rest_back(context->state, self, op)))
+		return REFUSAL_STATE;
+	if (seeks_excuse(context->state, self, op))
+		return REFUSAL_STATE;
+	return self->version == UINT32_MAX ? REFUSAL_FULL : REFUSAL_GRANTED;
+}
+
+/* Agree on the terms of the new window. Refusals: PORT_RULE, PRICE. */
+static enum refusal agree(struct op_context *context, uint32_t index,
+	const struct window *window, const struct op_amend *op,
+	bool keeps_request)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct bid bids[] = {BID_OF(op), ALTERNATE_BID_OF(op)};
+	struct deal deal;
+
+	if (!deal_amend(state, index, window, bids, context->now, &deal)) {
+		struct application application =
+			application_of(state, index, window);
+		struct window alternate = {
+			self->alternate_port, self->alternate_pad};
+
+		return deal_refuse_unknown(context, &application, &alternate);
+	}
+	if (deal.is_too_dear)
+		return deal_refuse(context, &deal, window);
+
+	if (!keeps_request)
+		deal.terms.asked = deal.terms.overdue = 0;
+	deal_close(state, index, &deal, window, self->state, &context->cause);
+	deal_report(context, index, deal.price);
+	return REFUSAL_GRANTED;
+}
+
+/* Giving time back harms nobody, so no rule or closure refuses it. An open
+ * request for a clearance stays open. */
+static enum refusal end_earlier(
+	struct op_context *context, uint32_t index, const struct op_amend *op)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+
+	window.end = (time_ms)op->end;
+	if (window.end <= context->now)
+		return REFUSAL_PAST;
+	if (window.end - window.start < WINDOW_MS_MIN)
+		return REFUSAL_BAD_WINDOW;
+	if (!keeps_flight_gap(state, self, &window))
+		return REFUSAL_PAIR_TIME;
+	CHECK(agree(context, index, &window, op, true) == REFUSAL_GRANTED);
+
+	reservation_begin_edit(state, index);
+	reservation_set_end(state, self, window.end);
+	if (self->state == RESERVATION_HELD && self->until > self->end)
+		self->until = self->end;
+	reservation_end_edit(state, index, self->state, &context->cause);
+	waiting_note_pad(state, self->port, self->pad);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}
+
+enum refusal op_amend_apply(
+	struct op_context *context, const struct op_amend *op)
+{
+	struct state *state = context->state;
+	struct window window = {.pad = 0};
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	const struct port *port = &state->ports[self->port];
+	window.start = (time_ms)op->start;
+	window.end = (time_ms)op->end;
+
+	/* The operator could cancel a guessed landing, and book it again. */
+	bool is_postponed = !landing_may_end_at(state, self, window.end);
+	enum refusal code = may_amend(context, self, op);
+	if (code == REFUSAL_GRANTED && gives_rest_back(state, self, op))
+		return end_earlier(context, index, op);
+	if (code == REFUSAL_GRANTED)
+		code = window_find_pad(
+			state, name_view(&port->name), op->pad, &window);
+	if (code == REFUSAL_GRANTED)
+		code = window_check(state, &window);
+	if (code == REFUSAL_GRANTED && is_postponed &&
+		!flight_is_guessed(state, self))
+		code = REFUSAL_AIRBORNE;
+	struct application application = application_of(state, index, &window);
+	if (code == REFUSAL_GRANTED)
+		code = window_check_free(context, &application);
+	if (code == REFUSAL_GRANTED)
+		code = quota_check(context, self, &window);
+
+	/* A postponed landing is checked like any plan. A refusal undoes this.
+	 */
+	if (code == REFUSAL_GRANTED && is_postponed)
+		flight_drop_guess(state, index);
+	if (code == REFUSAL_GRANTED && (self->flags & FLAG_AIRBORNE) == 0)
+		code = window_check_owner(state, &application);
+	if (code == REFUSAL_GRANTED)
+		code = window_check_aircraft(
+			state, &application, flight_may_overlap(state, self));
+	if (code == REFUSAL_GRANTED && !keeps_flight_gap(state, self, &window))
+		code = REFUSAL_PAIR_TIME;
+	if (code == REFUSAL_GRANTED &&
+		port->pads[window.pad].group != port->pads[self->pad].group &&
+		port->groups[port->pads[window.pad].group].count >=
+			state->limits.group_max)
+		code = REFUSAL_FULL;
+	if (code == REFUSAL_GRANTED)
+		code = policy_enforce(context, &application);
+	if (code == REFUSAL_GRANTED)
+		code = agree(context, index, &window, op, false);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	reservation_set_window(
+		state, index, &window, self->state, &context->cause);
+	flight_adopt(state, index, &context->cause);
+	flight_guess_again(state, self, &context->cause);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,67 @@
+/* contract/ops/cancel.c -- `cancel`: give a slot back.
+ *
+ * A flight needs both its take-off and its landing, so both are cancelled
+ * together.
+ */
+#include "contract/booking/flight.h"
+
+#include "gen/operations.h"
+
+static enum refusal may_cancel(const struct op_context *context,
+	const struct reservation *self, uint32_t half)
+{
+	const struct state *state = context->state;
+	const struct party *party = state_party_at(state, context->party);
+
+	if (self->party != context->party && party->role != ROLE_AUTHORITY)
+		return REFUSAL_NOT_OWNER;
+	if (self->party == context->party && flight_is_guessed(state, self))
+		return REFUSAL_GRANTED;
+	if (landing_is_doubtful(state, self) &&
+		self->state != RESERVATION_CLEARED)
+		return REFUSAL_GRANTED;
+	if (!move_allowed(self->state, RESERVATION_CANCELLED))
+		return REFUSAL_STATE;
+	if ((self->flags & FLAG_AIRBORNE) != 0)
+		return REFUSAL_AIRBORNE;
+	if (half == TABLE_NONE)
+		return REFUSAL_GRANTED;
+
+	const struct reservation *other = reservation_at(state, half);
+	if ((other->flags & FLAG_AIRBORNE) != 0)
+		return REFUSAL_AIRBORNE;
+	return move_allowed(other->state, RESERVATION_CANCELLED)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_STATE;
+}
+
+enum refusal op_cancel_apply(
+	struct op_context *context, const struct op_cancel *op)
+{
+	struct state *state = context->state;
+
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t half = reservation_half(state, self);
+
+	enum refusal code = may_cancel(context, self, half);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	const struct reservation ended = *self;
+	if (self->party != context->party)
+		flight_strand(state, index);
+	else if (flight_is_guessed(state, self))
+		flight_drop_guess(state, index);
+	landing_end(state, index, RESERVATION_CANCELLED, &context->cause);
+	if (half != TABLE_NONE)
+		reservation_end(
+			state, half, RESERVATION_CANCELLED, &context->cause);
+	flight_guess_again(state, &ended, &context->cause);
+
+	context->reservation = op->reservation;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,292 @@
+/* contract/ops/clear.c -- `clear`: permit one take-off or landing, now.
+ *
+ * The port's controller gives this clearance to one aircraft, once, for a short
+ * time. A reservation is only the right to a window. So every check here is
+ * about this moment: which aircraft is on the pad, measured seconds ago, which
+ * other aircraft may be moving, and whether the flight has a place to land.
+ */
+#include "contract/booking/flight.h"
+#include "contract/booking/pad.h"
+
+#include "gen/operations.h"
+
+enum { PAD_UNKNOWN, PAD_EMPTY, PAD_OCCUPIED };
+
+/* True if a measurement is at most MEASURED_MS_MAX old. Accept one that is as
+ * far in the future: the controller's clock can be ahead. */
+static bool is_fresh(time_ms now, time_ms measured)
+{
+	return measured >= now - MEASURED_MS_MAX &&
+	       measured <= now + MEASURED_MS_MAX;
+}
+
+/* True if the flight's take-off permits this movement. A landing waits until
+ * that was cleared, and the clearance is over. */
+static bool follows_departure(const struct state *state,
+	const struct reservation *self, uint64_t movement)
+{
+	uint32_t half = reservation_half(state, self);
+
+	if ((self->flags & FLAG_AIRBORNE) == 0)
+		return !self->paired || movement == MOVEMENT_DEPARTURE;
+	return half == TABLE_NONE ||
+	       (movement == MOVEMENT_ARRIVAL &&
+		       reservation_at(state, half)->state !=
+			       RESERVATION_CLEARED);
+}
+
+static enum refusal check_request(const struct op_context *context,
+	const struct reservation *self, const struct op_clear *op)
+{
+	const struct port *port = &context->state->ports[self->port];
+	const struct party *signer =
+		state_party_at(context->state, context->party);
+
+	if (!key_equal(&port->controller, &signer->key))
+		return REFUSAL_NOT_CONTROLLER;
+	if (self->state != RESERVATION_CONFIRMED ||
+		(self->movement != MOVEMENT_ANY &&
+			self->movement != op->movement))
+		return REFUSAL_STATE;
+	if (!follows_departure(context->state, self, op->movement))
+		return REFUSAL_STATE;
+	if (self->asked == 0 || self->nonce != op->nonce)
+		return REFUSAL_NONCE;
+
+	/* A suspended operator still has to bring its aircraft down. */
+	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
+			 op->movement == MOVEMENT_ARRIVAL;
+	return must_land || state_party_at(context->state, self->party)->up
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_PARTY_DOWN;
+}
+
+static enum refusal check_window(const struct op_context *context,
+	const struct reservation *self, const struct op_clear *op)
+{
+	const struct port *port = &context->state->ports[self->port];
+	const struct pad *pad = &port->pads[self->pad];
+	time_ms now = context->now, until = (time_ms)op->until;
+
+	if (now < self->start || until <= now || until > self->end ||
+		until - now > CLEARANCE_MS_MAX)
+		return REFUSAL_WINDOW;
+	if (!pad_is_open(pad, now, until))
+		return REFUSAL_PAD_CLOSED;
+	return pad_is_unusable(pad, now) ? REFUSAL_PAD_UNUSABLE
+					 : REFUSAL_GRANTED;
+}
+
+/* Check the pad's measurement: a departure needs its aircraft on the pad, an
+ * arrival an empty pad. */
+static enum refusal check_measured(const struct op_context *context,
+	const struct reservation *self, const struct op_clear *op)
+{
+	if (op->pad_state == PAD_UNKNOWN ||
+		!is_fresh(context->now, (time_ms)op->measured))
+		return REFUSAL_PAD_STALE;
+	if (op->movement == MOVEMENT_ARRIVAL)
+		return op->pad_state == PAD_EMPTY ? REFUSAL_GRANTED
+						  : REFUSAL_PAD_BUSY;
+	if (op->pad_state == PAD_EMPTY)
+		return REFUSAL_PAD_STALE;
+	return view_equal(op->on_pad, name_view(&self->aircraft))
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_PAD_BUSY;
+}
+
+/* Check what the ledger has recorded about the pad and its approach. */
+static enum refusal check_pad(const struct state *state,
+	const struct reservation *self, uint64_t movement)
+{
+	const struct port *port = &state->ports[self->port];
+	const struct pad *pad = &port->pads[self->pad];
+	const struct group *group = &port->groups[pad->group];
+	uint32_t occupants = 0;
+
+	if (pad->blocked || group->cleared != TABLE_NONE ||
+		group_has_departing(port, pad->group, state->time))
+		return REFUSAL_PAD_BUSY;
+	if (pad->occupants == 0 && group->contingent == 0)
+		return REFUSAL_GRANTED;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *other =
+			reservation_at(state, group_at(state, group, i));
+		bool same = view_equal(name_view(&other->aircraft),
+			name_view(&self->aircraft));
+
+		if (other->pad == self->pad && reservation_on_pad(other)) {
+			occupants++;
+			if (!same || movement == MOVEMENT_ARRIVAL)
+				return REFUSAL_PAD_BUSY;
+		}
+		/* A contingent reservation (such as an emergency) blocks the
+		 * approach for other aircraft during its window. */
+		if (other->state == RESERVATION_CONTINGENT && !same &&
+			other->start - port->before <= state->time &&
+			state->time < other->end)
+			return REFUSAL_PAD_BUSY;
+	}
+	CHECK(occupants == pad->occupants);
+	return REFUSAL_GRANTED;
+}
+
+/* True if another aircraft has outstayed its window on the landing's pad. */
+static bool is_overstayed(
+	const struct state *state, const struct reservation *landing)
+{
+	const struct group *group =
+		group_of(state, landing->port, landing->pad);
+
+	if (state->ports[landing->port].pads[landing->pad].occupants == 0)
+		return false;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *other =
+			reservation_at(state, group_at(state, group, i));
+
+		if (other->pad == landing->pad && reservation_on_pad(other) &&
+			other->end <= state->time &&
+			!view_equal(name_view(&other->aircraft),
+				name_view(&landing->aircraft)))
+			return true;
+	}
+	return false;
+}
+
+/* True if the landing's port could clear it, as far as that is known now. The
+ * reservation must not lapse before the take-off's clearance ends. */
+static bool can_land(const struct state *state,
+	const struct reservation *landing, time_ms until)
+{
+	const struct pad *pad = &state->ports[landing->port].pads[landing->pad];
+
+	return landing->state == RESERVATION_CONFIRMED &&
+	       reservation_deadline(state, landing) > until &&
+	       pad_is_open(pad, landing->start, landing->end) &&
+	       pad_is_in_service(state, landing->port, landing->pad) &&
+	       !is_overstayed(state, landing);
+}
+
+/* Apply the port's rules about the weather, for the time of the clearance. */
+static enum refusal check_weather(struct op_context *context, uint32_t index,
+	uint64_t movement, time_ms until)
+{
+	const struct reservation *self = reservation_at(context->state, index);
+	struct window window = window_of(self);
+	struct application application =
+		flight_weather(context->state, index, &window, movement, until);
+
+	return policy_enforce(context, &application);
+}
+
+/* Refuse a take-off for what would refuse its landing now. */
+static enum refusal check_destination(
+	struct op_context *context, uint32_t index, time_ms until)
+{
+	const struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t landing = flight_destination(state, self);
+
+	if ((self->flags & FLAG_STRANDED) != 0)
+		return REFUSAL_DESTINATION;
+	if (landing == TABLE_NONE)
+		return REFUSAL_GRANTED;
+
+	/* The landing of another take-off could end with that one. */
+	uint32_t owner =
+		reservation_half(state, reservation_at(state, landing));
+	if ((owner != TABLE_NONE && owner != index) ||
+		!can_land(state, reservation_at(state, landing), until))
+		return REFUSAL_DESTINATION;
+	return check_weather(context, landing, MOVEMENT_ARRIVAL, until);
+}
+
+/* From its clearance on, the aircraft may be in the air. */
+static void let_take_off(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+
+	table_touch(&state->reservations, index);
+	/* The aircraft was expected by air, but is measured on the pad. */
+	if ((self->flags & FLAG_AIRBORNE) != 0)
+		self->paired = false;
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	self->flags |= FLAG_UNREPORTED;
+	flight_end_guesses(state, index);
+	flight_protect(state, index, &context->cause);
+}
+
+static void grant(
+	struct op_context *context, uint32_t index, const struct op_clear *op)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_begin_edit(state, index);
+	const struct port *port = &state->ports[self->port];
+
+	self->state = RESERVATION_CLEARED;
+	self->movement = (uint8_t)op->movement;
+	self->until = (time_ms)op->until;
+	self->asked = 0;
+	reservation_end_edit(
+		state, index, RESERVATION_CONFIRMED, &context->cause);
+	struct detail_clearance detail = {
+		.port = name_view(&port->name),
+		.pad = name_view(&port->pads[self->pad].name),
+		.aircraft = name_view(&self->aircraft),
+		.operator_key = state_party_at(state, self->party)->key,
+		.movement = self->movement,
+		.nonce = self->nonce,
+		.from = (uint64_t)context->now,
+		.until = (uint64_t)self->until,
+		.version = self->version,
+	};
+	context->details_size = detail_clearance_encode(
+		context->details, sizeof(context->details), &detail);
+	CHECK(context->details_size > 0);
+	context->reservation = self->id;
+	context->has_reservation = true;
+}
+
+enum refusal op_clear_apply(
+	struct op_context *context, const struct op_clear *op)
+{
+	struct state *state = context->state;
+	time_ms until = (time_ms)op->until;
+
+	if (op->movement == MOVEMENT_ANY)
+		return REFUSAL_MALFORMED;
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	const struct reservation *self = reservation_at(state, index);
+	enum refusal code = check_request(context, self, op);
+	if (code == REFUSAL_GRANTED)
+		code = check_window(context, self, op);
+	if (code == REFUSAL_GRANTED)
+		code = check_measured(context, self, op);
+	if (code == REFUSAL_GRANTED)
+		code = check_pad(state, self, op->movement);
+	if (code == REFUSAL_GRANTED &&
+		((self->flags & FLAG_DELAYED) == 0 ||
+			op->movement != MOVEMENT_ARRIVAL))
+		code = check_weather(context, index, op->movement, until);
+	if (code == REFUSAL_GRANTED && op->movement == MOVEMENT_DEPARTURE)
+		code = check_destination(context, index, until);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	/* On this pad, the aircraft has been paid for since this window began.
+	 */
+	struct window window = window_of(self);
+	terms_note_seen(state, name_view(&self->aircraft), &window, self->start,
+		context->now);
+	terms_note_clearance(state, index, until);
+
+	if (op->movement == MOVEMENT_DEPARTURE)
+		let_take_off(context, index);
+	else
+		flight_leave_departure(state, index, &context->cause);
+	grant(context, index, op);
+	return REFUSAL_GRANTED;
+}

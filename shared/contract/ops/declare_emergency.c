@@ -1,0 +1,158 @@
+/* contract/ops/declare_emergency.c -- `declare_emergency`: report an emergency.
+ *
+ * An emergency is granted at once: it needs no proof, no quota and no free
+ * window. The reservation becomes contingent, so it is allowed to overlap
+ * others. During its window, no other aircraft is cleared on the same approach.
+ * So it has one pad for minutes, and only an aircraft that can be moving has
+ * one. The port can end its window earlier (`revoke`).
+ */
+#include "contract/booking/flight.h"
+#include "contract/booking/pad.h"
+
+#include "gen/operations.h"
+
+/* Return the present time. If another reservation of the pad group has this
+ * start, return a later millisecond: starts must be unique. */
+static time_ms free_start(
+	const struct op_context *context, const struct group *group)
+{
+	const struct state *state = context->state;
+	time_ms start = context->now;
+	uint32_t place;
+
+	while ((place = group_place(state, group, start)) < group->count &&
+		reservation_at(state, group_at(state, group, place))->start ==
+			start)
+		start++;
+	return start;
+}
+
+/* True if the aircraft can be moving: it is in the air or on the pad, or it has
+ * a clearance. That may have ended minutes ago, and the report may be late. */
+static bool can_move(
+	const struct op_context *context, const struct reservation *self)
+{
+	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->state != RESERVATION_HELD &&
+		       context->now < self->until + EMERGENCY_MS);
+}
+
+/* An aircraft has one emergency: its earlier ones no longer block a pad. That
+ * is in no moves, because their order would differ on a node that started from
+ * a snapshot. A take-off keeps its approach, because the aircraft may still use
+ * its clearance. */
+static void end_others(const struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	const struct name *aircraft = &reservation_at(state, index)->aircraft;
+	uint32_t at = aircraft_first(state, name_view(aircraft));
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (at != index && one->party == context->party &&
+			(one->flags & FLAG_UNREPORTED) == 0 &&
+			contingent_blocks(state, one))
+			contingent_end_window(state, at, NULL);
+	}
+}
+
+/* The aircraft is on the pad, and stays there. */
+static void block_pad(struct op_context *context, uint32_t index)
+{
+	struct reservation *self =
+		reservation_begin_edit(context->state, index);
+	enum reservation_state from = self->state;
+
+	self->flags |= FLAG_ON_PAD;
+	self->state = RESERVATION_CONTINGENT;
+	self->asked = 0;
+	self->until = 0;
+	reservation_set_end(context->state, self,
+		(context->now > self->start ? context->now : self->start) +
+			EMERGENCY_MS);
+	reservation_end_edit(context->state, index, from, &context->cause);
+}
+
+/* Give the aircraft the wanted pad now. If its group is full, it gets the pad
+ * that it has reserved. */
+static void take_pad(
+	struct op_context *context, uint32_t index, const struct window *wanted)
+{
+	struct state *state = context->state;
+	struct reservation *self = reservation_at(state, index);
+	const struct group *own = group_of(state, self->port, self->pad);
+	const struct group *group = group_of(state, wanted->port, wanted->pad);
+	bool has_room = group == own || group->count < state->limits.group_max;
+	struct window to = has_room ? *wanted : window_of(self);
+
+	/* The aircraft may still use the clearance of this take-off. */
+	if ((self->flags & FLAG_UNREPORTED) != 0 && self->until > context->now)
+		pad_set_departing(state, self->port, self->pad, self->until);
+
+	to.start = free_start(context, has_room ? group : own);
+	to.end = to.start + EMERGENCY_MS;
+	table_touch(&state->reservations, index);
+	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);
+	self->flags |= FLAG_AIRBORNE;
+	self->movement = MOVEMENT_ARRIVAL;
+	deal_relocate(
+		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
+	reservation_set_window(
+		state, index, &to, RESERVATION_CONTINGENT, &context->cause);
+}
+
+/* `wanted`: NULL, or the pad to land on. Returns the reservation's index, or
+ * TABLE_NONE if the aircraft does not move. */
+static uint32_t declare_flying(
+	struct op_context *context, uint32_t index, const struct window *wanted)
+{
+	struct state *state = context->state;
+	uint32_t half = reservation_half(state, reservation_at(state, index));
+
+	if (!can_move(context, reservation_at(state, index)) &&
+		(half == TABLE_NONE ||
+			!can_move(context, reservation_at(state, half))))
+		return TABLE_NONE;
+
+	/* The operator says that the aircraft flies. */
+	if (half != TABLE_NONE &&
+		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE)
+		index = half;
+	flight_leave_departure(state, index, &context->cause);
+
+	end_others(context, index);
+	terms_note_backing(state, index);
+	struct window own = window_of(reservation_at(state, index));
+	if (reservation_on_pad(reservation_at(state, index)))
+		block_pad(context, index);
+	else
+		take_pad(context, index, wanted != NULL ? wanted : &own);
+	return index;
+}
+
+enum refusal op_declare_emergency_apply(
+	struct op_context *context, const struct op_declare_emergency *op)
+{
+	struct state *state = context->state;
+	struct window wanted;
+
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE ||
+		reservation_at(state, index)->state == RESERVATION_WAITLISTED)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (reservation_at(state, index)->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (op->port.size > 0 && window_find_pad(state, op->port, op->pad,
+					 &wanted) != REFUSAL_GRANTED)
+		return REFUSAL_UNKNOWN_PAD;
+
+	index = declare_flying(
+		context, index, op->port.size > 0 ? &wanted : NULL);
+	if (index == TABLE_NONE)
+		return REFUSAL_GROUNDED;
+	party_count_emergency(state, context->party);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}

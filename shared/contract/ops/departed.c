@@ -1,0 +1,91 @@
+/* contract/ops/departed.c -- `departed`: an aircraft took off.
+ *
+ * Its clearance has protected its landing place already. If it left without
+ * one, or the landing was booked later, this report does.
+ */
+#include "contract/booking/fact.h"
+#include "contract/booking/flight.h"
+#include "contract/booking/pad.h"
+
+#include "gen/operations.h"
+
+/* Release the reservation. Without a valid clearance, it becomes CONTINGENT
+ * first, because the table of states allows no direct move. */
+static void release(struct op_context *context, const struct fact *fact)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, fact->index);
+
+	if (!fact->cleared && self->state != RESERVATION_CONTINGENT &&
+		!reservation_on_pad(self))
+		(fact->was_cleared ? reservation_lapse : reservation_set_state)(
+			state, fact->index, RESERVATION_CONTINGENT,
+			&context->cause);
+	reservation_end(
+		state, fact->index, RESERVATION_RELEASED, &context->cause);
+}
+
+/* True if the aircraft can have taken off with this reservation: it was on the
+ * pad, or the reservation is not for a landing. */
+static bool is_departure(const struct op_context *context, uint32_t index)
+{
+	const struct reservation *self;
+
+	if (index == TABLE_NONE)
+		return false;
+	self = reservation_at(context->state, index);
+	return reservation_on_pad(self) ||
+	       (self->movement != MOVEMENT_ARRIVAL &&
+		       (self->flags & FLAG_AIRBORNE) == 0);
+}
+
+/* End the take-off, and protect its landing. If the flight has gone on without
+ * its take-off, the next landing is another one's. */
+static void depart(
+	struct op_context *context, const struct fact *fact, time_ms time)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, fact->index);
+	bool has_flown_on = self->state == RESERVATION_CONTINGENT &&
+			    !reservation_on_pad(self);
+	uint32_t landing = has_flown_on ? reservation_half(state, self)
+					: flight_landing(state, fact->index);
+
+	if (landing == TABLE_NONE && !has_flown_on)
+		flight_note_departure(state, fact->index);
+	if (landing != TABLE_NONE)
+		(self->nonce != 0 ? terms_note_backing : terms_note_claim)(
+			state, landing);
+	release(context, fact);
+	if (landing != TABLE_NONE)
+		flight_begin(state, landing, time, &context->cause);
+}
+
+enum refusal op_departed_apply(
+	struct op_context *context, const struct op_departed *op)
+{
+	struct state *state = context->state;
+	enum reservation_state became = RESERVATION_NONE;
+	struct fact fact;
+
+	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
+	if (code == REFUSAL_GRANTED)
+		code = fact_find_reservation(context, op->reservation,
+			op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (!fact.cleared && !fact.was_cleared)
+		fact_record_incursion(context, &fact);
+	terms_note_seen(state, op->aircraft, &fact.where, (time_ms)op->time,
+		(time_ms)op->time);
+	if (is_departure(context, fact.index)) {
+		depart(context, &fact, (time_ms)op->time);
+		became = RESERVATION_RELEASED;
+	}
+	if (fact.is_fresh)
+		pad_set_departing(state, fact.where.port, fact.where.pad, 0);
+	fact_dispute(context, &fact, false);
+	aircraft_void_requests(state, op->aircraft, fact.where.port);
+	fact_write_details(context, &fact, became);
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,112 @@
+/* contract/ops/extend.c -- `extend`: let a reservation end later.
+ *
+ * The reservation keeps its pad and its start. So it can be extended after its
+ * start, too, and while its aircraft is on the pad. An open request for a
+ * clearance stays open.
+ */
+#include "contract/booking/flight.h"
+#include "contract/booking/quota.h"
+
+#include "gen/operations.h"
+
+static enum refusal may_extend(
+	struct op_context *context, uint32_t index, const struct window *more)
+{
+	const struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct pad *pad = &state->ports[more->port].pads[more->pad];
+	const struct window whole = {.start = self->start, .end = more->end};
+
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (self->state != RESERVATION_CONFIRMED &&
+		self->state != RESERVATION_OCCUPIED)
+		return REFUSAL_STATE;
+	if (more->end <= more->start || more->end - self->start > WINDOW_MS_MAX)
+		return REFUSAL_BAD_WINDOW;
+	if (more->end - context->now > HORIZON_MS)
+		return REFUSAL_HORIZON;
+	if (!landing_may_end_at(state, self, more->end))
+		return REFUSAL_AIRBORNE;
+	if (!pad_is_open(pad, more->start, more->end))
+		return REFUSAL_PAD_CLOSED;
+	struct application application = application_of(state, index, more);
+	enum refusal code = window_check_free(context, &application);
+	if (code == REFUSAL_GRANTED)
+		code = quota_check(context, self, &whole);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	return window_check_aircraft(
+		state, &application, flight_may_overlap(state, self));
+}
+
+/* The port's rules check the added time, and the new length. The start stays,
+ * so rules about its `lead` have decided already. */
+static enum refusal admit_extension(
+	struct op_context *context, uint32_t index, const struct window *more)
+{
+	struct application application =
+		application_of(context->state, index, more);
+	struct window before = window_of(reservation_at(context->state, index));
+	application.window.start = before.start;
+	application.part = (struct period){more->start, more->end};
+	application.skipped = FIELD_BIT(LEAD);
+	return policy_enforce(context, &application);
+}
+
+/* The terms price the added time. An aircraft in the air gets it in any case,
+ * and pays what its operator has signed at most, now or by the hour. */
+static enum refusal agree(
+	struct op_context *context, uint32_t index, const struct op_extend *op)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	const struct bid bid = {op->price_max, 0, op->currency};
+	struct window whole = window_of(self);
+	bool is_in_air = (self->flags & FLAG_AIRBORNE) != 0;
+	struct deal deal;
+
+	whole.end = (time_ms)op->end;
+	deal_extend(state, index, whole.end, &bid, is_in_air, &deal);
+	if (deal.is_too_dear && !is_in_air)
+		return deal_refuse(context, &deal, &whole);
+
+	/* An excuse covers the added time only while a request is open. */
+	if (self->asked == 0)
+		deal.terms.asked = deal.terms.overdue = 0;
+
+	uint64_t before = terms_of(state, index).added;
+	deal_close(state, index, &deal, &whole, self->state, &context->cause);
+	deal_report(context, index, deal.terms.added - before);
+	return REFUSAL_GRANTED;
+}
+
+enum refusal op_extend_apply(
+	struct op_context *context, const struct op_extend *op)
+{
+	struct state *state = context->state;
+	uint32_t index = reservation_find(state, &op->reservation);
+
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	struct reservation *self = reservation_at(state, index);
+	const struct window more = {
+		.port = self->port,
+		.pad = self->pad,
+		.start = self->end,
+		.end = (time_ms)op->end,
+	};
+	enum refusal code = may_extend(context, index, &more);
+	if (code == REFUSAL_GRANTED)
+		code = admit_extension(context, index, &more);
+	if (code == REFUSAL_GRANTED)
+		code = agree(context, index, op);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	self = reservation_begin_edit(state, index);
+	reservation_set_end(state, self, more.end);
+	reservation_end_edit(state, index, self->state, &context->cause);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,190 @@
+/* contract/ops/go_around.c -- `go_around`: an arrival does not land now.
+ *
+ * The reservation moves to the window that the operation names, or to its
+ * alternate pad. If neither is free, it becomes contingent: it is allowed to
+ * overlap others. So the aircraft always keeps a place to land.
+ *
+ * No quota applies, so the new window is short and soon. It counts one
+ * pad-hour, which is the least that the old one counted.
+ */
+#include "contract/booking/flight.h"
+
+#include "gen/operations.h"
+
+/* True if the aircraft is in the air: its take-off was cleared, or it is
+ * cleared to land here. */
+static bool is_in_air(const struct reservation *self)
+{
+	if (reservation_on_pad(self))
+		return false;
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       (self->state == RESERVATION_CLEARED &&
+		       self->movement == MOVEMENT_ARRIVAL);
+}
+
+static enum refusal may_go_around(
+	const struct op_context *context, const struct reservation *self)
+{
+	const struct state *state = context->state;
+	const struct party *signer = state_party_at(state, context->party);
+
+	if (signer->role == ROLE_OPERATOR && self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	if (signer->role == ROLE_CONTROLLER &&
+		!key_equal(&state->ports[self->port].controller, &signer->key))
+		return REFUSAL_NOT_CONTROLLER;
+
+	/* The port of the landing must not end a clearance at another one. */
+	uint32_t half = reservation_half(state, self);
+	if (signer->role == ROLE_CONTROLLER && half != TABLE_NONE &&
+		reservation_at(state, half)->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+	return is_in_air(self) ? REFUSAL_GRANTED : REFUSAL_STATE;
+}
+
+/* True if the rules about the weather would let the aircraft land there now. */
+static bool weather_permits(
+	struct state *state, uint32_t index, const struct window *window)
+{
+	struct application application = flight_weather(
+		state, index, window, MOVEMENT_ARRIVAL, state->time + 1);
+
+	return policy_permits(state, &application);
+}
+
+/* True if an aircraft has lost its window here, and asks to land now. No rule
+ * applies to that. */
+static bool must_land(const struct op_context *context, uint32_t index,
+	const struct window *to)
+{
+	const struct reservation *self = reservation_at(context->state, index);
+
+	return self->state == RESERVATION_CONTINGENT &&
+	       to->port == self->port && to->end <= context->now + EMERGENCY_MS;
+}
+
+/* Move the reservation to the window that the operation names. False: it names
+ * none, the window is not free, or a rule of the port refuses it. */
+static bool take_window(struct op_context *context, uint32_t index,
+	const struct op_go_around *op)
+{
+	struct state *state = context->state;
+	struct window to;
+
+	if (op->port.size == 0 || window_find_pad(state, op->port, op->pad,
+					  &to) != REFUSAL_GRANTED)
+		return false;
+	to.start = (time_ms)op->start;
+	to.end = (time_ms)op->end;
+	if (to.start < context->now || to.end - to.start < WINDOW_MS_MIN ||
+		to.end - to.start > EMERGENCY_MS ||
+		to.end - context->now > GO_AROUND_MS_MAX ||
+		!pad_is_free_for(state, index, &to, NULL))
+		return false;
+
+	/* A controller can waive its own rules, but not those of the authority.
+	 */
+	bool is_by_port = key_equal(
+		&state->ports[to.port].controller, &context->tx->body.wallet);
+	bool is_exempt = must_land(context, index, &to);
+	if (!is_exempt &&
+		!rules_permit_diversion(state, index, &to, is_by_port))
+		return false;
+
+	/* The aircraft's next plan must not keep it in the air. The port can
+	 * give it a contingent window, which may overlap that plan. */
+	bool is_busy = !can_divert_to(state, index, &to, NULL);
+	if (is_busy && !is_by_port)
+		return false;
+
+	enum reservation_state next =
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED;
+	deal_relocate(state, index, &to, next, &context->cause);
+
+	/* A take-off in an exempt window would escape hours and daylight. */
+	table_touch(&state->reservations, index);
+	if (is_exempt)
+		reservation_at(state, index)->movement = MOVEMENT_ARRIVAL;
+	reservation_set_window(state, index, &to, next, &context->cause);
+	return true;
+}
+
+/* Move the reservation to its alternate pad: in the same window, or from now on
+ * if that is nearly over. False: it has none, or that is not free. With
+ * `must_be_ready`, also if it would get no clearance there now. */
+static bool take_alternate(
+	struct op_context *context, uint32_t index, bool must_be_ready)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	struct window to = window_of(self);
+
+	if (self->alternate_port == TABLE_NONE)
+		return false;
+	to.port = self->alternate_port;
+	to.pad = self->alternate_pad;
+	if (to.end < context->now + PAIR_FLIGHT_MS_MIN) {
+		to.start = context->now;
+		to.end = context->now + EMERGENCY_MS;
+	}
+
+	if (must_be_ready && !(pad_is_in_service(state, to.port, to.pad) &&
+				     weather_permits(state, index, &to)))
+		return false;
+	return divert_to(state, index, &to, NULL, &context->cause);
+}
+
+/* True if the weather has cost the flight a window: the port's rules refuse the
+ * landing, and the port sends it away. */
+static bool is_delayed(const struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+
+	return self->party != context->party &&
+	       !weather_permits(state, index, &window);
+}
+
+enum refusal op_go_around_apply(
+	struct op_context *context, const struct op_go_around *op)
+{
+	struct state *state = context->state;
+
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	struct reservation *self = reservation_at(state, index);
+	enum refusal code = may_go_around(context, self);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	bool delayed = is_delayed(context, index);
+	flight_leave_departure(state, index, &context->cause);
+	table_touch(&state->reservations, index);
+	self->flags |= FLAG_AIRBORNE | (delayed ? FLAG_DELAYED : 0);
+
+	/* Only an operator's own signature can add to its price. */
+	struct bid bid = {op->price_max, op->hourly_max, op->currency};
+	bool is_own = self->party == context->party;
+	context->cause.bid = is_own ? &bid : NULL;
+	if (is_own)
+		terms_note_backing(state, index);
+	else if (!landing_was_missed(self, context->now))
+		terms_note_hindrance(state, index);
+
+	/* A port with bad weather first offers an alternate that has none. */
+	bool has_moved = (delayed && take_alternate(context, index, true)) ||
+			 take_window(context, index, op) ||
+			 take_alternate(context, index, false);
+	context->cause.bid = NULL;
+	if (has_moved && is_own)
+		deal_report(context, index, bid.added);
+	if (!has_moved && self->state != RESERVATION_CONTINGENT)
+		reservation_set_state(
+			state, index, RESERVATION_CONTINGENT, &context->cause);
+
+	mark_reservation(state, self);
+	window_write_grant(context, index);
+	return REFUSAL_GRANTED;
+}

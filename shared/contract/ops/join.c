@@ -1,0 +1,113 @@
+/* contract/ops/join.c -- `join`: make two reservations a flight.
+ *
+ * Some systems book a take-off and its landing in two calls. Joined, they are
+ * what a pair of `reserve` would have made: if one ends, the other ends, too.
+ */
+#include "contract/booking/aircraft.h"
+#include "contract/booking/flight.h"
+
+#include "gen/operations.h"
+
+static enum refusal may_join(
+	const struct op_context *context, const struct reservation *self)
+{
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+
+	bool is_flying =
+		(self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0 &&
+		!flight_is_guessed(context->state, self);
+	return self->state == RESERVATION_CONFIRMED && !self->paired &&
+			       !is_flying
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_STATE;
+}
+
+/* Overlapping windows can be booked only if one of them names no aircraft. It
+ * then gets that of the other, which must be free for it. */
+static enum refusal check_aircraft(
+	const struct state *state, uint32_t index, uint32_t half)
+{
+	const struct reservation *self = reservation_at(state, index);
+	const struct reservation *other = reservation_at(state, half);
+	struct view serial = name_view(&other->aircraft);
+	struct window window = window_of(self);
+
+	if (self->aircraft.size > 0)
+		return view_equal(name_view(&self->aircraft), serial)
+			       ? window_check_partner(state, serial,
+					 self->party, &window, half)
+			       : REFUSAL_AIRCRAFT;
+	if (!aircraft_is_usable(state, serial, self->party))
+		return REFUSAL_AIRCRAFT_TAKEN;
+
+	struct application application = application_of(state, index, &window);
+	application.aircraft = serial;
+	return window_check_aircraft(state, &application, &other->id);
+}
+
+static enum refusal check_flight(
+	const struct reservation *departure, const struct reservation *landing)
+{
+	struct window leaves = window_of(departure);
+
+	return departure->movement != MOVEMENT_ARRIVAL &&
+			       landing->movement != MOVEMENT_DEPARTURE &&
+			       departure->tier == landing->tier &&
+			       flight_times_fit(&leaves, landing->start)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_PAIR_TIME;
+}
+
+static void set_movement(
+	struct op_context *context, uint32_t index, uint8_t movement)
+{
+	struct reservation *self =
+		reservation_begin_edit(context->state, index);
+
+	self->movement = movement;
+	self->flags &= (uint8_t) ~(FLAG_STRANDED | FLAGS_IN_AIR);
+	reservation_end_edit(
+		context->state, index, RESERVATION_CONFIRMED, &context->cause);
+}
+
+enum refusal op_join_apply(struct op_context *context, const struct op_join *op)
+{
+	struct state *state = context->state;
+	uint32_t first = reservation_find(state, &op->first);
+	uint32_t second = reservation_find(state, &op->second);
+
+	if (first == TABLE_NONE || second == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	bool in_order = reservation_at(state, first)->start <=
+			reservation_at(state, second)->start;
+	uint32_t departure = in_order ? first : second;
+	uint32_t landing = in_order ? second : first;
+
+	uint32_t named = reservation_at(state, departure)->aircraft.size > 0
+				 ? departure
+				 : landing;
+	uint32_t other = named == departure ? landing : departure;
+
+	enum refusal code = may_join(context, reservation_at(state, first));
+	if (code == REFUSAL_GRANTED)
+		code = may_join(context, reservation_at(state, second));
+	if (code == REFUSAL_GRANTED)
+		code = check_aircraft(state, other, named);
+	if (code == REFUSAL_GRANTED)
+		code = check_flight(reservation_at(state, departure),
+			reservation_at(state, landing));
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	if (reservation_at(state, other)->aircraft.size == 0)
+		reservation_set_aircraft(state, other,
+			name_view(&reservation_at(state, named)->aircraft));
+	terms_note_void(state, landing);
+	flight_pair(state, departure, landing);
+	set_movement(context, departure, MOVEMENT_DEPARTURE);
+	set_movement(context, landing, MOVEMENT_ARRIVAL);
+	context->reservation = reservation_at(state, departure)->id;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

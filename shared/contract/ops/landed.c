@@ -1,0 +1,159 @@
+/* contract/ops/landed.c -- `landed`: an aircraft is on the pad. */
+#include "contract/booking/fact.h"
+#include "contract/booking/flight.h"
+
+#include <string.h>
+
+#include "gen/operations.h"
+
+/* True if the other port of this flight has not reported a take-off. */
+static bool is_on_ground_elsewhere(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t departure = reservation_half(state, self);
+
+	return departure != TABLE_NONE &&
+	       reservation_at(state, departure)->port != self->port;
+}
+
+/* True if the aircraft can have landed with this reservation: it was not on the
+ * pad already, and the reservation is not for a take-off. */
+static bool is_arrival(const struct op_context *context, uint32_t index)
+{
+	const struct reservation *self;
+
+	if (index == TABLE_NONE)
+		return false;
+	self = reservation_at(context->state, index);
+	return !reservation_on_pad(self) &&
+	       self->movement != MOVEMENT_DEPARTURE &&
+	       !is_on_ground_elsewhere(context->state, self);
+}
+
+/* Record a landing without a valid clearance: the aircraft is on the pad all
+ * the same. */
+static void land_uncleared(struct op_context *context, const struct fact *fact)
+{
+	struct state *state = context->state;
+
+	flight_leave_departure(state, fact->index, &context->cause);
+	terms_note_claim(state, fact->index);
+
+	struct reservation *self = reservation_begin_edit(state, fact->index);
+	enum reservation_state from = self->state;
+	self->state = RESERVATION_CONTINGENT;
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	self->flags |= FLAG_ON_PAD;
+	if (!fact->was_cleared)
+		self->until = 0;
+	reservation_end_edit(state, fact->index, from, &context->cause);
+}
+
+/* Record a landing with a clearance. */
+static void land_cleared(struct op_context *context, uint32_t index)
+{
+	struct reservation *self =
+		reservation_begin_edit(context->state, index);
+
+	self->state = RESERVATION_OCCUPIED;
+	self->flags &= (uint8_t)~FLAGS_IN_AIR;
+	self->until = 0;
+	reservation_end_edit(
+		context->state, index, RESERVATION_CLEARED, &context->cause);
+}
+
+/* Return the aircraft's landing place at this port, or TABLE_NONE. Of several,
+ * it is that with the lowest id: the order of the list differs on a node that
+ * started from a snapshot. A round trip whose take-off is unreported may still
+ * be ahead, and does not count. */
+static uint32_t first_landing(
+	const struct state *state, const struct fact *fact)
+{
+	uint32_t at = aircraft_first(state, fact->aircraft), first = TABLE_NONE;
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if ((one->flags & FLAG_AIRBORNE) == 0 ||
+			one->port != fact->where.port ||
+			reservation_half(state, one) != TABLE_NONE)
+			continue;
+		if (first == TABLE_NONE ||
+			memcmp(&one->id, &reservation_at(state, first)->id,
+				ID_SIZE) < 0)
+			first = at;
+	}
+	return first;
+}
+
+/* An aircraft that has landed needs no other landing place at this port. Let
+ * such a reservation end with its window, not at once, in case the report was a
+ * mistake. */
+static void release_landings(
+	struct op_context *context, const struct fact *fact)
+{
+	struct state *state = context->state;
+	uint32_t at;
+
+	while ((at = first_landing(state, fact)) != TABLE_NONE) {
+		terms_note_claim(state, at);
+
+		struct reservation *self = reservation_begin_edit(state, at);
+		enum reservation_state from = self->state;
+
+		self->state = RESERVATION_CONTINGENT;
+		self->flags &= (uint8_t)~FLAGS_IN_AIR;
+		self->until = 0;
+		reservation_end_edit(state, at, from, &context->cause);
+	}
+}
+
+/* True if the report is about a landing that the ledger has seen already: the
+ * reservation that it names is on its pad, or over. */
+static bool is_repeated(const struct state *state, const struct op_landed *op,
+	const struct fact *fact)
+{
+	if (op->reservation.size == 0)
+		return false;
+
+	uint32_t index = reservation_find(state, &fact->id);
+	return index == TABLE_NONE ||
+	       reservation_on_pad(reservation_at(state, index));
+}
+
+enum refusal op_landed_apply(
+	struct op_context *context, const struct op_landed *op)
+{
+	enum reservation_state became = RESERVATION_NONE;
+	struct fact fact;
+
+	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
+	if (code == REFUSAL_GRANTED)
+		code = fact_find_reservation(context, op->reservation,
+			op->aircraft, MOVEMENT_ARRIVAL, op->time, &fact);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	terms_note_seen(context->state, op->aircraft, &fact.where, 0,
+		(time_ms)op->time);
+
+	bool is_news = fact.is_fresh && !is_repeated(context->state, op, &fact);
+	if (fact.cleared) {
+		land_cleared(context, fact.index);
+		became = RESERVATION_OCCUPIED;
+	} else if (is_arrival(context, fact.index)) {
+		land_uncleared(context, &fact);
+		became = RESERVATION_CONTINGENT;
+	}
+	if (!fact.cleared && !fact.was_cleared)
+		fact_record_incursion(context, &fact);
+
+	/* After an older landing, the aircraft may have left again. */
+	if (is_news)
+		release_landings(context, &fact);
+	fact_dispute(context, &fact, true);
+	aircraft_void_requests(context->state, op->aircraft, fact.where.port);
+	fact_write_details(context, &fact, became);
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,36 @@
+/* contract/ops/report_unusable.c -- `report_unusable`: a pad cannot be used
+ * now, or can be used again.
+ *
+ * The report changes no reservation. It lapses unless the controller repeats
+ * it, so a forgotten one does not stay.
+ */
+#include "contract/booking/window.h"
+
+#include <string.h>
+
+#include "gen/operations.h"
+
+enum refusal op_report_unusable_apply(
+	struct op_context *context, const struct op_report_unusable *op)
+{
+	struct state *state = context->state;
+	struct window where;
+
+	enum refusal code = window_find_pad(state, op->port, op->pad, &where);
+	if (code == REFUSAL_GRANTED)
+		code = window_check_signer(context, &where);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	struct pad *pad = &state->ports[where.port].pads[where.pad];
+	arena_touch(state->arena, pad, sizeof(*pad));
+	pad->unusable_size = (uint8_t)op->reason.size;
+	if (op->reason.size > 0) {
+		memcpy(pad->unusable, op->reason.data, op->reason.size);
+		pad->unusable_until = context->now + UNUSABLE_MS;
+	} else if (pad->unusable_until > context->now) {
+		pad->unusable_until = context->now;
+	}
+	mark_port(state, where.port);
+	return REFUSAL_GRANTED;
+}

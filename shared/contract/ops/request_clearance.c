@@ -1,0 +1,103 @@
+/* contract/ops/request_clearance.c -- `request_clearance`: ask for a clearance.
+ *
+ * The reservation's owner asks the port's controller to let its aircraft take
+ * off or land. The request is open until it is answered or the aircraft moves.
+ * So a clearance never answers a request from before the aircraft's last
+ * movement. PX4 had this bug (its issue 12685).
+ */
+#include "contract/booking/aircraft.h"
+#include "contract/booking/flight.h"
+
+#include "gen/operations.h"
+
+/* Check that a reservation without an aircraft can get this one. */
+static enum refusal check_free(
+	const struct state *state, uint32_t index, struct view aircraft)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+	struct application application = application_of(state, index, &window);
+
+	application.aircraft = aircraft;
+	enum refusal code = window_check_owner(state, &application);
+	return code == REFUSAL_GRANTED
+		       ? window_check_aircraft(state, &application, NULL)
+		       : code;
+}
+
+/* Both halves of a flight have one aircraft. */
+static void name_aircraft(
+	struct state *state, uint32_t index, struct view aircraft)
+{
+	uint32_t half = reservation_half(state, reservation_at(state, index));
+
+	reservation_set_aircraft(state, index, aircraft);
+	if (half == TABLE_NONE)
+		return;
+	reservation_set_aircraft(state, half, aircraft);
+	mark_reservation(state, reservation_at(state, half));
+}
+
+/* Check the aircraft that the request names. It must be the reservation's own
+ * or, if that has none, an aircraft that is not reserved elsewhere at that
+ * time. It must belong to the operator, unless it may be in the air. */
+static enum refusal check_aircraft(const struct state *state, uint32_t index,
+	const struct reservation *self, struct view aircraft)
+{
+	uint32_t half = reservation_half(state, self);
+	struct view own = name_view(&self->aircraft);
+
+	if (own.size > 0 ? aircraft.size > 0 && !view_equal(aircraft, own)
+			 : aircraft.size == 0)
+		return REFUSAL_AIRCRAFT;
+	if (own.size > 0)
+		return flight_may_be_in_air(self) || aircraft_is_usable(state,
+							     own, self->party)
+			       ? REFUSAL_GRANTED
+			       : REFUSAL_AIRCRAFT_TAKEN;
+
+	enum refusal code = check_free(state, index, aircraft);
+	return code == REFUSAL_GRANTED && half != TABLE_NONE
+		       ? check_free(state, half, aircraft)
+		       : code;
+}
+
+enum refusal op_request_clearance_apply(
+	struct op_context *context, const struct op_request_clearance *op)
+{
+	struct state *state = context->state;
+
+	uint32_t index = reservation_find(state, &op->reservation);
+	if (index == TABLE_NONE)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	struct reservation *self = reservation_at(state, index);
+	if (self->party != context->party)
+		return REFUSAL_NOT_OWNER;
+	/* A suspended operator still has to bring its aircraft down. */
+	if (!state_party_at(state, self->party)->up &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return REFUSAL_PARTY_DOWN;
+	if (self->state != RESERVATION_CONFIRMED)
+		return REFUSAL_STATE;
+	if (op->nonce <= self->nonce)
+		return REFUSAL_NONCE;
+	enum refusal code = check_aircraft(state, index, self, op->aircraft);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	if (self->aircraft.size == 0) {
+		name_aircraft(state, index, op->aircraft);
+		if (!self->paired)
+			flight_strand_new(state, index);
+		flight_adopt(state, index, &context->cause);
+	}
+
+	terms_note_request(state, index);
+	table_touch(&state->reservations, index);
+	self->nonce = op->nonce;
+	self->asked = context->now;
+	mark_reservation(state, self);
+	context->reservation = op->reservation;
+	context->has_reservation = true;
+	return REFUSAL_GRANTED;
+}

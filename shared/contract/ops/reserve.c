@@ -1,0 +1,204 @@
+/* contract/ops/reserve.c -- `reserve`: reserve a slot.
+ *
+ * Two of these operations can reserve a pair: the take-off and the landing of a
+ * flight. If the slot is taken, the reservation can wait for it, or displace
+ * one of a lower tier (priority).
+ */
+#include "contract/booking/flight.h"
+
+#include <string.h>
+
+#include "gen/operations.h"
+#include "gen/table.h"
+
+enum { DISPLACED_MAX = 8 };
+
+/* Find the operation for the other half of the flight: exactly one other
+ * `reserve` of this transaction has the same pair number. */
+static bool find_half(const struct op_context *context, uint64_t pair,
+	size_t *index, struct op_reserve *half)
+{
+	const struct tx *tx = &context->tx->body;
+	size_t found = 0;
+
+	work_add(context->state, WORK_RECORD * tx->ops_count);
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		struct op_reserve other;
+
+		if (i == context->op_index || tx->ops[i].kind != OP_RESERVE ||
+			op_reserve_decode(&other, tx->ops[i].body) != ERR_OK ||
+			other.pair != pair)
+			continue;
+		*half = other;
+		*index = i;
+		found++;
+	}
+	return found == 1;
+}
+
+/* True if the two halves are a flight: a take-off, then a landing of the same
+ * aircraft, in a transaction that is all or nothing. */
+static bool is_flight(const struct op_context *context,
+	const struct op_reserve *self, const struct op_reserve *half,
+	size_t half_index)
+{
+	bool first = context->op_index < half_index;
+	const struct op_reserve *departure = first ? self : half;
+	const struct op_reserve *arrival = first ? half : self;
+	struct window leaves = {
+		.start = (time_ms)departure->start,
+		.end = (time_ms)departure->end,
+	};
+
+	return context->tx->body.mode == TX_MODE_ALL &&
+	       departure->movement == MOVEMENT_DEPARTURE &&
+	       arrival->movement == MOVEMENT_ARRIVAL &&
+	       view_equal(departure->aircraft, arrival->aircraft) &&
+	       /* Tiers must be equal, or one half of a flight could displace
+		* the other. */
+	       departure->tier == arrival->tier &&
+	       flight_times_fit(&leaves, (time_ms)arrival->start);
+}
+
+/* Copy the operation's fields to the draft. Refusals: MALFORMED,
+ * UNKNOWN_PAD. */
+static enum refusal read_draft(struct op_context *context,
+	const struct op_reserve *op, struct window_draft *draft)
+{
+	const struct state *state = context->state;
+	struct window alternate = {.port = TABLE_NONE};
+
+	if ((op->commitment.size != 0 && op->commitment.size != HASH_SIZE) ||
+		(op->sealed.size > 0 && op->commitment.size == 0) ||
+		(op->alternate_port.size == 0) != (op->alternate_pad.size == 0))
+		return REFUSAL_MALFORMED;
+	draft->window.start = (time_ms)op->start;
+	draft->window.end = (time_ms)op->end;
+	draft->aircraft = op->aircraft;
+	draft->movement = (uint8_t)op->movement;
+	draft->tier = (uint8_t)op->tier;
+	draft->commitment = op->commitment;
+	draft->bids[0] = BID_OF(op);
+	draft->bids[1] = ALTERNATE_BID_OF(op);
+	enum refusal code =
+		window_find_pad(state, op->port, op->pad, &draft->window);
+	if (code == REFUSAL_GRANTED && op->alternate_port.size > 0)
+		code = window_find_pad(state, op->alternate_port,
+			op->alternate_pad, &alternate);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	draft->alternate_port = alternate.port;
+	draft->alternate_pad = alternate.pad;
+	draft->hold = state->ports[draft->window.port].hold;
+	return REFUSAL_GRANTED;
+}
+
+/* Use the longer hold time of the flight's two ports, because take-off and
+ * landing are confirmed together. */
+static void extend_hold(const struct state *state,
+	const struct op_reserve *half, struct window_draft *draft)
+{
+	struct window other;
+
+	if (window_find_pad(state, half->port, half->pad, &other) ==
+			REFUSAL_GRANTED &&
+		state->ports[other.port].hold > draft->hold)
+		draft->hold = state->ports[other.port].hold;
+}
+
+/* The reservations that a new one will displace. */
+struct conflicts {
+	size_t count;
+	uint32_t indexes[DISPLACED_MAX + 1];
+};
+
+/* Check that the window is free, or that all reservations in its way can be
+ * displaced. One that may wait gets no free slots, whose search would use up
+ * the limit of work. Refusals: SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
+static enum refusal find_conflicts(struct op_context *context,
+	const struct window_draft *draft, bool may_wait,
+	struct conflicts *conflicts)
+{
+	const struct state *state = context->state;
+
+	if (draft->tier > state_party_at(state, context->party)->tier)
+		return REFUSAL_TIER_NOT_GRANTED;
+	conflicts->count = window_conflicts(state, &draft->window, TABLE_NONE,
+		conflicts->indexes, DISPLACED_MAX + 1);
+	bool all = conflicts->count <= DISPLACED_MAX;
+	for (size_t i = 0; all && i < conflicts->count; i++)
+		all = can_displace(state, conflicts->indexes[i], draft->tier);
+	if (all)
+		return REFUSAL_GRANTED;
+	if (may_wait)
+		return REFUSAL_SLOT_TAKEN;
+
+	struct application application = window_application(context, draft);
+	enum refusal code = window_check_free(context, &application);
+	return draft->tier > 0 ? REFUSAL_PRIORITY : code;
+}
+
+/* Displace the reservations in the way. Search again after each, because the
+ * other half of its flight ends too, and may have been in the way. */
+static void displace_conflicts(struct op_context *context,
+	const struct window_draft *draft, struct conflicts *conflicts)
+{
+	struct state *state = context->state;
+
+	while (conflicts->count > 0) {
+		displace(state, conflicts->indexes[0], &draft->window,
+			RESERVATION_PREEMPTED, &context->cause);
+		context->displaced++;
+		conflicts->count = window_conflicts(state, &draft->window,
+			TABLE_NONE, conflicts->indexes, 1);
+	}
+}
+
+enum refusal op_reserve_apply(
+	struct op_context *context, const struct op_reserve *op)
+{
+	struct op_reserve half;
+	struct window_draft draft = {.pair = NULL};
+	struct conflicts conflicts = {.count = 0};
+	struct id pair;
+	size_t index = 0;
+	bool is_pair = false;
+	/* Only a reservation without a pair can join the waiting list. */
+	bool may_wait = op->wait != 0 && op->pair == 0;
+
+	enum refusal code = read_draft(context, op, &draft);
+	if (code == REFUSAL_GRANTED && op->pair != 0 &&
+		find_half(context, op->pair, &index, &half)) {
+		is_pair = is_flight(context, op, &half, index);
+		pair = window_reservation_id(context->tx, index);
+		draft.pair = &pair;
+		extend_hold(context->state, &half, &draft);
+	}
+
+	if (code == REFUSAL_GRANTED)
+		code = window_check(context->state, &draft.window);
+	if (code == REFUSAL_GRANTED)
+		code = find_conflicts(context, &draft, may_wait, &conflicts);
+
+	if (code == REFUSAL_SLOT_TAKEN && may_wait) {
+		draft.waits = true;
+		code = REFUSAL_GRANTED;
+	}
+
+	if (code == REFUSAL_GRANTED)
+		code = window_may_reserve(context, &draft);
+	if (code == REFUSAL_GRANTED && op->pair != 0 && !is_pair)
+		code = REFUSAL_PAIR_TIME;
+	/* The rules at the alternates of displaced reservations cost work. */
+	if (code == REFUSAL_GRANTED && !draft.waits && conflicts.count > 0 &&
+		context->state->rules_work >= TX_WORK_MAX)
+		code = REFUSAL_FULL;
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	if (!draft.waits)
+		displace_conflicts(context, &draft, &conflicts);
+	/* The port's rules see the traffic without the displaced reservations.
+	 * A refusal brings these back. */
+	return window_reserve(context, &draft);
+}

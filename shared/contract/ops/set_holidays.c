@@ -1,0 +1,55 @@
+/* contract/ops/set_holidays.c -- `set_holidays`: add dates to the holidays of a
+ * port, or remove some.
+ *
+ * The port and the authority each have a list of their own. So neither erases
+ * a date of the other, and no rule of the authority reads a date of the port.
+ */
+#include "contract/policy/policy_state.h"
+#include "contract/booking/window.h"
+
+#include "gen/operations.h"
+
+/* Apply the operation to a list in this year. False: a date is wrong, or the
+ * list has no room for it. */
+static bool change(
+	struct holidays *list, const struct op_set_holidays *op, int64_t year)
+{
+	for (size_t i = 0; i < op->removed_count; i++) {
+		if (!holidays_remove(list, (uint32_t)op->removed[i]))
+			return false;
+	}
+
+	/* Hours that pass midnight still read the last day of last year. */
+	holidays_drop_before(list, year - 1);
+	for (size_t i = 0; i < op->added_count; i++) {
+		int64_t its_year = (int64_t)op->added[i] / 10000;
+
+		if (!holiday_date_exists(op->added[i]) ||
+			its_year > year + HOLIDAY_YEARS_AHEAD ||
+			(its_year >= year - 1 &&
+				!holidays_add(list, (uint32_t)op->added[i])))
+			return false;
+	}
+	return true;
+}
+
+enum refusal op_set_holidays_apply(
+	struct op_context *context, const struct op_set_holidays *op)
+{
+	static const struct local_time utc;
+	struct state *state = context->state;
+	uint32_t port;
+
+	enum refusal code = policy_find_port(context, op->port, &port);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	struct holidays *list =
+		&policy_edit(state, port)->holidays[is_by_authority(context)];
+
+	waiting_note_port(state, port);
+	arena_touch(state->arena, list, sizeof(*list));
+	return change(list, op, local_date_at(&utc, context->now).year)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_HOLIDAY_DATE;
+}

@@ -1,0 +1,37 @@
+/* contract/ops/set_location.c -- `set_location`: set the location of a port. */
+#include "contract/policy/former.h"
+#include "contract/policy/location.h"
+#include "contract/policy/policy_state.h"
+#include "contract/booking/window.h"
+
+#include "gen/operations.h"
+
+enum refusal op_set_location_apply(
+	struct op_context *context, const struct op_set_location *op)
+{
+	struct state *state = context->state;
+	bool is_own = !is_by_authority(context);
+	uint32_t port;
+
+	enum refusal code = policy_find_port(context, op->port, &port);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (is_own && authority_reads(
+			      state, &state->ports[port], FIELD_BIT(DAYLIGHT)))
+		return REFUSAL_AUTHORITY_RULE;
+
+	if (is_own || state->ports[port].has_policy) {
+		bool *own_location = &policy_edit(state, port)->own_location;
+
+		arena_touch(state->arena, own_location, sizeof(*own_location));
+		*own_location = is_own;
+	}
+
+	const struct port *old = &state->ports[port];
+	if (old->is_located)
+		FORMER(context, op_set_location, op->port, old->latitude,
+			old->longitude);
+	waiting_note_port(state, port);
+	location_set(state, port, op->latitude, op->longitude);
+	return REFUSAL_GRANTED;
+}

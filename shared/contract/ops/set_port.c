@@ -1,0 +1,133 @@
+/* contract/ops/set_port.c -- `set_port`: change a port's times, pads and
+ * groups.
+ *
+ * Reservations stay as they are. So a change is refused if it would make two of
+ * them overlap. A pad keeps its position and is never removed, because records
+ * of the past name it.
+ */
+#include "contract/booking/window.h"
+
+#include <string.h>
+
+#include "gen/operations.h"
+
+enum { UNCHANGED_BITS = 53 };
+#define UNCHANGED ((UINT64_C(1) << UNCHANGED_BITS) - 1)
+
+/* Set one of the port's times, unless the new value is UNCHANGED. False: it is
+ * longer than HORIZON_MS. */
+static bool set_time(time_ms *time, uint64_t value)
+{
+	if (value == UNCHANGED)
+		return true;
+	*time = (time_ms)value;
+	return value <= (uint64_t)HORIZON_MS;
+}
+
+static bool set_times(struct port *port, const struct op_set_port *op)
+{
+	return set_time(&port->lead, op->lead) &&
+	       set_time(&port->before, op->before) &&
+	       set_time(&port->after, op->after) &&
+	       set_time(&port->duration, op->duration) &&
+	       op->duration >= WINDOW_MS_MIN &&
+	       set_time(&port->hold, op->hold) &&
+	       set_time(&port->no_show, op->no_show);
+}
+
+/* Find or add a pad. Returns its index; PADS_MAX: there is no room. */
+static size_t find_or_add_pad(struct port *port, struct view name)
+{
+	size_t at = 0;
+
+	while (at < port->pad_count &&
+		!view_equal(name_view(&port->pads[at].name), name))
+		at++;
+	if (at == port->pad_count && at < PADS_MAX) {
+		memset(&port->pads[at], 0, sizeof(port->pads[at]));
+		name_set(&port->pads[at].name, name);
+		port->pads[at].open = true;
+		port->pad_count++;
+	}
+	return at;
+}
+
+/* Number the pad groups in the order of their first pads, as a snapshot
+ * does. */
+static void set_groups(struct port *port, const struct name names[PADS_MAX])
+{
+	port->group_count = 0;
+	for (size_t i = 0; i < port->pad_count; i++) {
+		uint8_t group = 0;
+
+		while (group < port->group_count &&
+			!view_equal(name_view(&port->groups[group].name),
+				name_view(&names[i])))
+			group++;
+		if (group == port->group_count)
+			port->groups[port->group_count++].name = names[i];
+		port->pads[i].group = group;
+	}
+}
+
+static enum refusal set_pads(struct port *port, const struct op_set_port *op)
+{
+	struct name names[PADS_MAX];
+
+	for (size_t i = 0; i < port->pad_count; i++)
+		names[i] = port->groups[port->pads[i].group].name;
+	for (size_t i = 0; i < op->pads_count; i++) {
+		if (!is_name(op->pads[i].name) || !is_name(op->pads[i].group))
+			return REFUSAL_MALFORMED;
+		size_t known = port->pad_count;
+		size_t at = find_or_add_pad(port, op->pads[i].name);
+		if (at == PADS_MAX)
+			return REFUSAL_FULL;
+		if (op->pads[i].group.size > 0)
+			name_set(&names[at], op->pads[i].group);
+		else if (at == known)
+			names[at] = port->pads[at].name;
+	}
+	set_groups(port, names);
+	return REFUSAL_GRANTED;
+}
+
+static void write_conflict(struct op_context *context, uint32_t index)
+{
+	const struct reservation *self = reservation_at(context->state, index);
+	struct window window = window_of(self);
+	struct application application =
+		application_of(context->state, index, &window);
+	window_write_conflicts(context, &application, true, &index, 1);
+}
+
+enum refusal op_set_port_apply(
+	struct op_context *context, const struct op_set_port *op)
+{
+	struct state *state = context->state;
+	uint32_t index, conflict = TABLE_NONE;
+
+	if (!port_find(state, op->port, &index))
+		return REFUSAL_UNKNOWN_PAD;
+	if (state->effort > 0) /* one set_port per block: it is slow */
+		return REFUSAL_FULL;
+	set_u32(state, &state->effort, EFFORT_MAX);
+	struct port *port = &state->ports[index];
+	time_ms no_show = port->no_show;
+	arena_touch(state->arena, port, sizeof(*port));
+	if (!set_times(port, op))
+		return REFUSAL_MALFORMED;
+	enum refusal code = set_pads(port, op);
+	if (code == REFUSAL_GRANTED)
+		code = reservation_regroup(state, index, &conflict);
+	if (conflict != TABLE_NONE)
+		write_conflict(context, conflict);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	if (no_show != port->no_show)
+		deadline_renew(state);
+	for (uint8_t i = 0; i < port->pad_count; i++)
+		waiting_note_pad(state, index, i);
+	mark_port(state, index);
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,65 @@
+/* contract/ops/vacated.c -- `vacated`: the pad was measured empty.
+ *
+ * Only this operation unblocks a pad after an incursion. An overstay ends with
+ * `vacated` or `departed`, never by time alone.
+ */
+#include "contract/booking/fact.h"
+
+#include "gen/operations.h"
+
+/* Return the first reservation with an aircraft on the pad, or TABLE_NONE. */
+static uint32_t first_on_pad(
+	const struct state *state, const struct window *where)
+{
+	const struct group *group = group_of(state, where->port, where->pad);
+
+	for (uint32_t i = 0; i < group->count; i++) {
+		uint32_t index = group_at(state, group, i);
+		const struct reservation *self = reservation_at(state, index);
+
+		if (self->pad == where->pad && reservation_on_pad(self))
+			return index;
+	}
+	return TABLE_NONE;
+}
+
+static void unblock(struct state *state, const struct window *where)
+{
+	struct pad *pad = &state->ports[where->port].pads[where->pad];
+
+	if (!pad->blocked)
+		return;
+	arena_touch(state->arena, pad, sizeof(*pad));
+	pad->blocked = false;
+	mark_port(state, where->port);
+}
+
+enum refusal op_vacated_apply(
+	struct op_context *context, const struct op_vacated *op)
+{
+	struct state *state = context->state;
+	enum reservation_state became = RESERVATION_NONE;
+	struct fact fact;
+
+	enum refusal code = fact_find_pad(context, op->port, op->pad, &fact);
+	if (code != REFUSAL_GRANTED)
+		return code;
+	const struct pad *pad =
+		&state->ports[fact.where.port].pads[fact.where.pad];
+
+	/* A report that frees nothing answers the requests to take off. */
+	if (pad->occupants == 0 && !pad->blocked)
+		terms_note_empty(state, &fact.where, (time_ms)op->time);
+	while (pad->occupants > 0) {
+		uint32_t index = first_on_pad(state, &fact.where);
+		const struct reservation *self = reservation_at(state, index);
+
+		fact.id = self->id;
+		became = RESERVATION_RELEASED;
+		terms_note_gone(state, index, (time_ms)op->time);
+		reservation_end(state, index, became, &context->cause);
+	}
+	unblock(state, &fact.where);
+	fact_write_details(context, &fact, became);
+	return REFUSAL_GRANTED;
+}

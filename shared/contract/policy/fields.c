@@ -1,0 +1,382 @@
+/* contract/policy/fields.c -- computes the fields that a port's rules read.
+ *
+ * Only those are computed that a rule needs. Counts come from binary searches
+ * in the pad groups, so no index has to be kept for them. Only the fields about
+ * the operator read an entry for each reservation of the port in their hour,
+ * day or week.
+ */
+#include "contract/policy/check.h"
+
+#include "contract/booking/aircraft.h"
+
+enum { SEARCH_WORK = 12 }; /* steps of a binary search in a pad group */
+
+void policy_check_begin(struct policy_check *check, const struct state *state,
+	const struct application *application)
+{
+	static const struct policy empty;
+	check->state = state;
+	check->port = &state->ports[application->window.port];
+	check->policy = check->port->has_policy ? check->port->policy : &empty;
+	check->openings = check->policy->openings;
+	check->application = *application;
+	check->for_authority = false;
+	check->known = 0;
+	check->week = check->sun_time = (struct period){0, 0};
+	check->work = 0;
+}
+
+void policy_check_move(struct policy_check *check, uint8_t pad, time_ms start)
+{
+	struct window *window = &check->application.window;
+	window->pad = pad;
+	window->end += start - window->start;
+	window->start = start;
+	check->known = 0;
+}
+
+static void put(
+	struct policy_check *check, enum rule_field field, int64_t value)
+{
+	const struct field_kind *kind = &field_kinds[field];
+	check->values[field] = value > kind->max    ? kind->max
+			       : value >= kind->min ? value
+			       : value == NO_VALUE  ? NO_VALUE
+						    : kind->min;
+	check->known |= 1u << field;
+}
+
+static int64_t rounded_up(time_ms time, time_ms unit)
+{
+	return (time + unit - 1) / unit;
+}
+
+/* ---- the request itself ---- */
+
+static void fill_request(struct policy_check *check)
+{
+	const struct application *asked = &check->application;
+	const struct window *window = &asked->window;
+	put(check, FIELD_MOVEMENT,
+		asked->movement == MOVEMENT_ANY ? NO_VALUE : asked->movement);
+	put(check, FIELD_TIER, asked->tier);
+	put(check, FIELD_LENGTH,
+		rounded_up(window->end - window->start, LOCAL_MINUTE_MS));
+	put(check, FIELD_LEAD,
+		(window->start - check->state->time) / LOCAL_MINUTE_MS);
+}
+
+static void fill_aircraft(struct policy_check *check)
+{
+	struct record_description kind;
+	bool is_known = state_aircraft_description(
+		check->state, check->application.aircraft, &kind);
+	put(check, FIELD_CLASS,
+		is_known ? (int64_t)kind.aircraft_class : NO_VALUE);
+	put(check, FIELD_MASS, is_known ? (int64_t)kind.mass : NO_VALUE);
+}
+
+static void fill_calendar(struct policy_check *check, time_ms at)
+{
+	struct local_date date = local_date_at(&check->policy->local, at);
+	check->values[FIELD_MINUTE] = date.minute;
+	check->values[FIELD_WEEKDAY] = date.weekday;
+	check->values[FIELD_DAY] = date.day;
+	check->values[FIELD_MONTH] = date.month;
+	check->known |= FIELD_SET(MINUTE, MONTH);
+}
+
+/* This fills the other fields of the date, too: the search for the next change
+ * reads `minute`. */
+static void fill_holiday(struct policy_check *check, time_ms at)
+{
+	struct local_date date = local_date_at(&check->policy->local, at);
+
+	fill_calendar(check, at);
+	put(check, FIELD_HOLIDAY,
+		policy_holiday(check->policy, check->for_authority, &date));
+}
+
+static void fill_daylight(struct policy_check *check, time_ms at)
+{
+	time_ms until;
+
+	put(check, FIELD_DAYLIGHT,
+		policy_check_daylight(
+			check, (struct period){at, at + 1}, &until));
+}
+
+static void fill_weather(struct policy_check *check)
+{
+	const struct weather *weather = &check->policy->weather;
+	const uint64_t measures[] = {weather->wind, weather->gust,
+		weather->rain, weather->visibility};
+	time_ms age = check->state->time - (time_ms)weather->measured;
+	bool counts = weather->measured != 0 && age >= -MEASURED_MS_MAX &&
+		      age <= WEATHER_MS_MAX;
+	for (unsigned i = 0; i < 4; i++)
+		put(check, FIELD_WIND + i,
+			counts && (weather->has >> i & 1) != 0
+				? (int64_t)measures[i]
+				: NO_VALUE);
+	put(check, FIELD_WEATHER_AGE,
+		counts ? rounded_up(age, 1000) : NO_VALUE);
+}
+
+/* ---- other reservations ---- */
+
+/* Return the positions among these whose reservations start in a period. */
+static struct places places_in(struct policy_check *check,
+	const struct group *group, struct places within, struct period period)
+{
+	within.first = group_place_in(check->state, group, within, period.from);
+	within.end = group_place_in(check->state, group, within, period.until);
+	check->work += 2 * SEARCH_WORK;
+	return within;
+}
+
+/* Movements in an hour or a day: at the port, and on the application's pad. */
+struct movements {
+	struct period period;
+	int64_t at_port, on_pad;
+};
+
+/* Begin with the application itself and the reservations that have ended. A
+ * live one that it changes must not count twice. */
+static struct movements movements_begin(const struct policy_check *check,
+	const struct pad_tally *ended, struct period period)
+{
+	const struct application *asked = &check->application;
+	struct movements count = {period, 1 + tally_of(ended, period, PAD_ANY),
+		1 + tally_of(ended, period, asked->window.pad)};
+	if (asked->self == TABLE_NONE)
+		return count;
+	const struct reservation *self =
+		reservation_at(check->state, asked->self);
+	if (self->state != RESERVATION_WAITLISTED &&
+		self->port == asked->window.port &&
+		period.from <= self->start && self->start < period.until) {
+		count.at_port--;
+		count.on_pad -= self->pad == asked->window.pad;
+	}
+	return count;
+}
+
+static void movements_add(struct policy_check *check, struct movements *count,
+	const struct group *group, struct places places)
+{
+	const struct window *window = &check->application.window;
+	count->at_port += places.end - places.first;
+	if (group != group_of(check->state, window->port, window->pad))
+		return;
+	count->on_pad += places.end - places.first;
+	if (check->port->group_count == check->port->pad_count)
+		return; /* the group has no other pad */
+	for (uint32_t place = places.first; place < places.end; place++)
+		count->on_pad -= reservation_at(check->state,
+					 group_at(check->state, group, place))
+					 ->pad != window->pad;
+	check->work += places.end - places.first;
+}
+
+static void fill_counts(struct policy_check *check)
+{
+	const struct policy *policy = check->policy;
+	time_ms start = check->application.window.start;
+	struct movements hour = movements_begin(
+		check, &policy->usage.hour, local_hour(&policy->local, start));
+	struct movements day = movements_begin(
+		check, &policy->usage.day, local_day(&policy->local, start));
+	/* Only a change of the clock lets an hour reach out of its day. */
+	bool is_inside = day.period.from <= hour.period.from &&
+			 hour.period.until <= day.period.until;
+
+	for (size_t i = 0; i < check->port->group_count; i++) {
+		const struct group *group = &check->port->groups[i];
+		struct places all = {0, group->count};
+		struct places of_day = places_in(check, group, all, day.period);
+		movements_add(check, &day, group, of_day);
+		movements_add(check, &hour, group,
+			places_in(check, group, is_inside ? of_day : all,
+				hour.period));
+	}
+
+	put(check, FIELD_PER_HOUR, hour.at_port);
+	put(check, FIELD_PER_DAY, day.at_port);
+	put(check, FIELD_PAD_PER_HOUR, hour.on_pad);
+	put(check, FIELD_PAD_PER_DAY, day.on_pad);
+}
+
+/* Count the application, and the operator's other reservations at the port that
+ * start in a period. */
+static int64_t own_count(struct policy_check *check, struct period period)
+{
+	const struct application *asked = &check->application;
+	uint32_t mask = check->state->ring_size - 1;
+	int64_t count = 1;
+
+	if (asked->party == TABLE_NONE)
+		return NO_VALUE;
+
+	for (size_t i = 0; i < check->port->group_count; i++) {
+		const struct group *group = &check->port->groups[i];
+		struct places places = places_in(
+			check, group, (struct places){0, group->count}, period);
+
+		for (uint32_t at = places.first; at < places.end; at++) {
+			uint32_t entry =
+				group->ring[(group->first + at) & mask];
+
+			count += entry / RING_INDEXES == asked->party &&
+				 entry % RING_INDEXES != asked->self;
+		}
+		check->work += (places.end - places.first) / 4;
+	}
+	return count;
+}
+
+/* The neighbours are the reservations that start last before the window, and
+ * first in or after it. */
+static void fill_gap(struct policy_check *check)
+{
+	const struct state *state = check->state;
+	const struct application *asked = &check->application;
+	const struct window *window = &asked->window;
+	const struct group *group = group_of(state, window->port, window->pad);
+	uint32_t after = group_place(state, group, window->start);
+	uint32_t before = after;
+	time_ms gap = LOCAL_DAY_MS;
+
+	if (before > 0 && group_at(state, group, before - 1) == asked->self)
+		before--;
+	if (after < group->count &&
+		group_at(state, group, after) == asked->self)
+		after++;
+
+	if (before > 0)
+		gap = window->start -
+		      reservation_at(state, group_at(state, group, before - 1))
+			      ->end;
+	if (after < group->count) {
+		time_ms next =
+			reservation_at(state, group_at(state, group, after))
+				->start;
+		gap = next - window->end < gap ? next - window->end : gap;
+	}
+
+	check->work += SEARCH_WORK;
+	check->gap = gap;
+	put(check, FIELD_GAP, gap / LOCAL_MINUTE_MS);
+}
+
+/* Add up the operator's other reservations among these entries of a ring. */
+static time_ms time_in_entries(const struct policy_check *check,
+	const uint32_t *entries, uint32_t count)
+{
+	uint32_t first = check->application.party * RING_INDEXES;
+	time_ms sum = 0;
+#pragma GCC unroll 8
+	for (uint32_t i = 0; i < count; i++) {
+		uint32_t index = entries[i] - first;
+		if (index < RING_INDEXES && index != check->application.self) {
+			const struct reservation *at =
+				reservation_at(check->state, index);
+			sum += at->end - at->start;
+		}
+	}
+	return sum;
+}
+
+/* Add up the operator's other reservations in a pad group that start in a week.
+ * Waitlisted ones count, as they do for the quota. */
+static time_ms time_in_group(struct policy_check *check,
+	const struct group *group, struct period week)
+{
+	const struct application *asked = &check->application;
+	struct places places =
+		places_in(check, group, (struct places){0, group->count}, week);
+	uint32_t size = check->state->ring_size,
+		 count = places.end - places.first;
+	uint32_t first = (group->first + places.first) & (size - 1);
+	uint32_t before_end = count < size - first ? count : size - first;
+	time_ms sum = time_in_entries(check, group->ring + first, before_end) +
+		      time_in_entries(check, group->ring, count - before_end);
+
+	for (uint32_t i = 0; i < group->waiting_count; i++) {
+		const struct reservation *at =
+			reservation_at(check->state, group->waiting[i]);
+		if (at->party == asked->party &&
+			group->waiting[i] != asked->self &&
+			week.from <= at->start && at->start < week.until)
+			sum += at->end - at->start;
+	}
+
+	check->work += count / 4;
+	return sum;
+}
+
+static void fill_week(struct policy_check *check)
+{
+	const struct application *asked = &check->application;
+	const struct window *window = &asked->window;
+	struct period week = local_week(&check->policy->local, window->start);
+
+	if (asked->party == TABLE_NONE) {
+		put(check, FIELD_WEEK_HOURS, NO_VALUE);
+		return;
+	}
+
+	if (week.from != check->week.from || week.until != check->week.until) {
+		check->week = week;
+		check->week_time =
+			week_time_of(&check->policy->usage, week, asked->party);
+		for (size_t i = 0; i < check->port->group_count; i++)
+			check->week_time += time_in_group(
+				check, &check->port->groups[i], week);
+	}
+
+	put(check, FIELD_WEEK_HOURS,
+		rounded_up(check->week_time + window->end - window->start,
+			LOCAL_HOUR_MS));
+}
+
+void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
+{
+	const struct local_time *local = &check->policy->local;
+	time_ms start = check->application.window.start;
+
+	if ((check->known & FIELDS_CALENDAR) != 0 && check->calendar_at != at)
+		check->known &= ~(uint32_t)FIELDS_CALENDAR;
+	check->calendar_at = at;
+
+	while ((fields & ~check->known) != 0) {
+		enum rule_field field =
+			(enum rule_field)__builtin_ctz(fields & ~check->known);
+		if (field == FIELD_CLASS || field == FIELD_MASS)
+			fill_aircraft(check);
+		else if (field <= FIELD_LEAD)
+			fill_request(check);
+		else if (field == FIELD_START)
+			put(check, field, local_date_at(local, start).minute);
+		else if (field <= FIELD_MONTH)
+			fill_calendar(check, at);
+		else if (field == FIELD_DAYLIGHT)
+			fill_daylight(check, at);
+		else if (field == FIELD_HOLIDAY)
+			fill_holiday(check, at);
+		else if (field <= FIELD_PAD_PER_DAY)
+			fill_counts(check);
+		else if (field == FIELD_OWN_PER_HOUR)
+			put(check, field,
+				own_count(check, local_hour(local, start)));
+		else if (field == FIELD_OWN_PER_DAY)
+			put(check, field,
+				own_count(check, local_day(local, start)));
+		else if (field == FIELD_GAP)
+			fill_gap(check);
+		else if (field == FIELD_WEEK_HOURS)
+			fill_week(check);
+		else
+			fill_weather(check);
+	}
+}

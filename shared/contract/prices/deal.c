@@ -1,0 +1,406 @@
+/* contract/prices/deal.c -- plans the terms that an operation leads to.
+ *
+ * A plan changes nothing. So a quote is the plan that the operation would make,
+ * and the two cannot differ.
+ */
+#include "contract/prices/terms.h"
+
+#include "contract/booking/window.h"
+
+static uint64_t amount_sum(uint64_t a, uint64_t b)
+{
+	return amount_min(a + b, PRICE_ANY);
+}
+
+static uint64_t total_of(const struct record_terms *terms)
+{
+	return amount_sum(terms->due, terms->added);
+}
+
+/* Return what a bid permits in the currency of a rate. */
+static struct bid bid_for(const struct bid *bid, const struct record_rate *rate)
+{
+	return bid != NULL && (bid->price_max == PRICE_ANY ||
+				      view_equal(bid->currency, rate->currency))
+		       ? *bid
+		       : (struct bid){.price_max = 0};
+}
+
+/* Write a bid into a new rate. False: the rate is above it. */
+static bool sign(struct record_rate *rate, const struct bid *bid)
+{
+	struct bid valid = bid_for(bid, rate);
+
+	rate->price_max = valid.price_max;
+	rate->hourly_max = valid.hourly_max;
+
+	/* A longer notice makes a cancellation dearer. */
+	bool is_longer =
+		rate->notice > bid->notice_max && bid->price_max != PRICE_ANY;
+	if (is_longer)
+		rate->notice = bid->notice_max;
+	return rate->price <= rate->price_max &&
+	       rate->hourly <= rate->hourly_max &&
+	       (!is_longer || rate->price + rate->hourly == 0);
+}
+
+static uint64_t amount_max(uint64_t a, uint64_t b)
+{
+	return a > b ? a : b;
+}
+
+static bool is_dearer(const struct record_rate *a, const struct record_rate *b)
+{
+	return a->price > b->price || a->hourly > b->hourly;
+}
+
+/* Return what an operator pays at most for time that its aircraft takes in the
+ * air: its bid, or the hourly rate that it has signed with the booking. */
+static uint64_t limit_in_air(const struct record_rate *rate, uint64_t length,
+	uint64_t price, uint64_t bid)
+{
+	return amount_max(bid,
+		amount_min(price, rate_for_time(rate->hourly_max, length)));
+}
+
+/* Return a price for a rate's own length, with any further time by the hour. */
+static uint64_t stretch(const struct record_rate *rate, uint64_t price,
+	uint64_t hourly, uint64_t length)
+{
+	uint64_t own = amount_min(length, rate->minutes * LOCAL_MINUTE_MS);
+
+	return amount_sum(price, rate_for_time(hourly, length - own));
+}
+
+/* Let the terms begin a window that costs `price`, or `limit` if that is less.
+ */
+static void open_window(struct record_terms *terms, enum due_kind kind,
+	const struct window *window, uint64_t price, uint64_t limit)
+{
+	terms->kind = kind;
+	terms->booked = terms->until = (uint64_t)window->end;
+	terms->due = amount_min(price, limit);
+	terms->limit = limit;
+	terms->extended = terms->added = terms->added_limit = 0;
+	terms->asked = terms->overdue = terms->gone = 0;
+}
+
+bool deal_book(const struct state *state, const struct application *application,
+	const struct window *alternate, const struct bid bids[2], time_ms now,
+	struct deal *out)
+{
+	struct record_terms *terms = &out->terms;
+
+	out->leaves = out->is_too_dear = false;
+	*terms = (struct record_terms){.rate_count = 0};
+	if (!rate_make(
+		    state, application, now, terms->rate, &terms->rate_count))
+		return false;
+
+	if (alternate->port != TABLE_NONE) {
+		struct application there = *application;
+
+		there.window.port = alternate->port;
+		there.window.pad = alternate->pad;
+		if (!rate_make(state, &there, now, terms->alternate,
+			    &terms->alternate_count))
+			return false;
+
+		/* Another pad of the same port keeps the prices of the booking,
+		 * unless it is dearer. */
+		if (alternate->port == application->window.port &&
+			!is_dearer(terms->alternate, terms->rate))
+			terms->alternate_count = 0;
+	}
+
+	out->notice = amount_max(terms->rate[0].notice,
+		terms->alternate_count > 0 ? terms->alternate[0].notice : 0);
+	if (terms->rate_count > 0)
+		out->is_too_dear |= !sign(terms->rate, &bids[0]);
+	if (terms->alternate_count > 0)
+		out->is_too_dear |= !sign(terms->alternate, &bids[1]);
+	open_window(terms, DUE_BOOKED, &application->window,
+		terms->rate[0].price, terms->rate[0].price_max);
+	out->price = terms->rate[0].price;
+	return true;
+}
+
+void deal_extend(const struct state *state, uint32_t index, time_ms end,
+	const struct bid *bid, bool is_needed, struct deal *out)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct record_terms *terms = &out->terms;
+
+	*out = (struct deal){.terms = terms_of(state, index)};
+	if (terms->rate_count == 0 || (uint64_t)end <= terms->until)
+		return;
+
+	uint64_t limit = bid_for(bid, terms->rate).price_max;
+	out->price = rate_cost(state, index, self->port, terms->rate,
+		terms->carried + terms->until - (uint64_t)self->start,
+		(uint64_t)end - terms->until);
+	if (is_needed)
+		limit = limit_in_air(terms->rate, (uint64_t)end - terms->until,
+			out->price, limit);
+	out->is_too_dear = out->price > limit;
+
+	terms->extended = 1;
+	terms->until = (uint64_t)end;
+	terms->added = amount_sum(terms->added, amount_min(out->price, limit));
+	terms->added_limit = amount_sum(terms->added_limit, limit);
+}
+
+/* Plan another end. The bid is for the whole window. */
+static void change_end(const struct state *state, uint32_t index, time_ms end,
+	const struct bid *bid, time_ms now, struct deal *out)
+{
+	struct record_terms before = terms_of(state, index);
+	struct bid rest = *bid;
+
+	if (rest.price_max != PRICE_ANY)
+		rest.price_max -= amount_min(rest.price_max, total_of(&before));
+	deal_extend(state, index, end, &rest, false, out);
+
+	time_ms blocked = now + (time_ms)before.rate[0].notice;
+	if (end < reservation_at(state, index)->end)
+		terms_cut(state, index, &out->terms,
+			end > blocked ? end : blocked);
+	out->price = amount_sum(out->price,
+		amount_min(total_of(&before), total_of(&out->terms)));
+}
+
+/* Settle the present window of a reservation. */
+static void leave(const struct state *state, uint32_t index,
+	const struct window *to, time_ms now, bool is_own, struct deal *out)
+{
+	out->leaves = reservation_at(state, index)->has_terms;
+	out->left = terms_of(state, index);
+	out->reason = terms_leave(state, index, &out->left, to, now, is_own);
+	out->terms.window = out->left.window + out->leaves;
+}
+
+bool deal_amend(const struct state *state, uint32_t index,
+	const struct window *to, const struct bid bids[2], time_ms now,
+	struct deal *out)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct application application = application_of(state, index, to);
+	struct window alternate = {self->alternate_port, self->alternate_pad};
+
+	if (to->pad == self->pad && to->start == self->start) {
+		change_end(state, index, to->end, &bids[0], now, out);
+		return true;
+	}
+
+	if (!deal_book(state, &application, &alternate, bids, now, out))
+		return false;
+	leave(state, index, to, now, true, out);
+	out->terms.backed = (self->flags & FLAG_AIRBORNE) != 0;
+	return true;
+}
+
+/* ---- go-arounds, diversions and emergencies ---- */
+
+/* The rate that a reservation takes to another window. */
+struct choice {
+	enum { KEEPS, RETURNS, DIVERTS, IS_NEW } way;
+	uint8_t pad; /* for which that rate was agreed */
+};
+
+/* Choose among the present rate, that of the booking and that of the alternate:
+ * the first one for this very pad, or else for this port. */
+static struct choice choose(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms,
+	const struct window *to)
+{
+	uint64_t port = rate_port(state, to->port);
+	uint8_t pad =
+		terms->rate_count > 0 ? (uint8_t)terms->rate[0].pad : self->pad;
+	bool keeps = to->port == self->port;
+	bool returns =
+		terms->booking_count > 0 && terms->booking[0].port == port;
+	bool diverts =
+		terms->alternate_count > 0 && terms->alternate[0].port == port;
+
+	if (keeps && pad == to->pad)
+		return (struct choice){KEEPS, pad};
+	if (returns && terms->booking[0].pad == to->pad)
+		return (struct choice){RETURNS, to->pad};
+	if (diverts && terms->alternate[0].pad == to->pad)
+		return (struct choice){DIVERTS, to->pad};
+
+	if (keeps)
+		return (struct choice){KEEPS, pad};
+	if (returns)
+		return (struct choice){RETURNS, (uint8_t)terms->booking[0].pad};
+	if (diverts)
+		return (struct choice){
+			DIVERTS, (uint8_t)terms->alternate[0].pad};
+	return (struct choice){
+		to->port == self->alternate_port ? DIVERTS : IS_NEW,
+		self->alternate_pad};
+}
+
+/* Return a window's rate by the present prices. A price without a value counts
+ * as none, because it must not keep the aircraft in the air. */
+static size_t present_rate(const struct state *state, uint32_t index,
+	const struct window *window, time_ms now, struct record_rate *out)
+{
+	struct application application = application_of(state, index, window);
+	size_t count;
+
+	*out = (struct record_rate){.price = 0};
+	(void)rate_make(state, &application, now, out, &count);
+	return count;
+}
+
+/* True if the window's pad is dearer than `pad` now, and is not the alternate.
+ */
+static bool is_upgrade(const struct state *state, uint32_t index,
+	const struct window *to, uint8_t pad, time_ms now)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window agreed = *to;
+	struct record_rate here, there;
+
+	if (to->pad == pad ||
+		(to->port == self->port && to->pad == self->pad) ||
+		(to->port == self->alternate_port &&
+			to->pad == self->alternate_pad))
+		return false;
+
+	agreed.pad = pad;
+	present_rate(state, index, to, now, &here);
+	present_rate(state, index, &agreed, now, &there);
+	return is_dearer(&here, &there);
+}
+
+/* Sign the rate of a place for which no price was agreed. The operator has
+ * accepted the prices of its booking and of its alternate for this landing. */
+static void sign_as_booked(struct record_terms *terms, const struct bid *bid)
+{
+	const struct record_rate *agreed[] = {terms->booking, terms->alternate};
+	const size_t counts[] = {terms->booking_count, terms->alternate_count};
+	struct record_rate *rate = terms->rate;
+	uint64_t notice = 0;
+
+	rate->hourly_max = bid_for(bid, rate).hourly_max;
+	for (size_t i = 0; i < 2; i++) {
+		if (counts[i] == 0 ||
+			!view_equal(agreed[i]->currency, rate->currency))
+			continue;
+
+		uint64_t price =
+			amount_min(agreed[i]->price, agreed[i]->price_max);
+		uint64_t hourly =
+			amount_min(agreed[i]->hourly, agreed[i]->hourly_max);
+		rate->price_max = amount_max(rate->price_max,
+			stretch(agreed[i], price, hourly,
+				rate->minutes * LOCAL_MINUTE_MS));
+		rate->hourly_max = amount_max(rate->hourly_max, hourly);
+		notice = amount_max(notice, agreed[i]->notice);
+	}
+	rate->notice = amount_min(rate->notice, notice);
+}
+
+/* Give the terms the rate for a window. False: they keep theirs. */
+static bool change_rate(const struct state *state, uint32_t index,
+	const struct window *to, const struct bid *bid, time_ms now,
+	bool is_own, struct record_terms *terms)
+{
+	struct choice choice =
+		choose(state, reservation_at(state, index), terms, to);
+
+	if (is_own && choice.way != IS_NEW &&
+		is_upgrade(state, index, to, choice.pad, now))
+		choice.way = IS_NEW;
+	terms->kind = choice.way == DIVERTS ? DUE_ALTERNATE : DUE_GO_AROUND;
+
+	switch (choice.way) {
+	case KEEPS:
+		return false;
+	case RETURNS:
+		terms->rate_count = 1;
+		terms->rate[0] = terms->booking[0];
+		break;
+	case DIVERTS:
+		terms->rate_count =
+			terms->alternate_count > 0 &&
+			terms->alternate[0].port == rate_port(state, to->port);
+		terms->rate[0] = terms->alternate[0];
+		break;
+	case IS_NEW:
+		terms->rate_count = is_own ? present_rate(state, index, to, now,
+						     terms->rate)
+					   : 0;
+		if (terms->rate_count > 0)
+			sign_as_booked(terms, bid);
+		break;
+	}
+	return true;
+}
+
+/* Spend the signed price of the present rate. Otherwise a port could collect it
+ * again and again, with short windows that it names and lets pass. */
+static void spend_rate(struct record_terms *terms)
+{
+	struct record_rate *agreed[] = {terms->booking, terms->alternate};
+
+	for (size_t i = 0; i < 2; i++) {
+		if (agreed[i]->port == terms->rate[0].port &&
+			agreed[i]->pad == terms->rate[0].pad)
+			agreed[i]->price_max = 0;
+	}
+}
+
+void deal_move(const struct state *state, uint32_t index,
+	const struct window *to, const struct bid *bid, time_ms now,
+	bool is_own, struct deal *out)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct record_terms *terms = &out->terms;
+	uint64_t length = (uint64_t)(to->end - to->start);
+	uint64_t refund = 0, price = 0, limit = 0;
+
+	*out = (struct deal){.terms = terms_of(state, index)};
+	leave(state, index, to, now, is_own, out);
+	if (terms->kind == DUE_BOOKED) {
+		terms->booking_count = terms->rate_count;
+		terms->booking[0] = terms->rate[0];
+	}
+	if (!is_own && total_of(&out->left) > 0)
+		spend_rate(terms);
+
+	/* By the same rate, the new window follows the paid part of this one.
+	 */
+	bool is_other = change_rate(state, index, to, bid, now, is_own, terms);
+	if (is_other)
+		terms->carried = 0;
+	else
+		refund = total_of(terms) - total_of(&out->left);
+	if (!is_other && terms->rate_count > 0 && !due_is_free(out->reason))
+		terms->carried += out->left.until - (uint64_t)self->start;
+
+	terms->backed |= is_own && (self->flags & FLAG_AIRBORNE) != 0;
+	if (terms->rate_count > 0 && (terms->claimed == 0 || terms->backed)) {
+		const struct record_rate *rate = terms->rate;
+		uint64_t offer = bid_for(bid, rate).price_max;
+
+		price = rate_cost(
+			state, index, to->port, rate, terms->carried, length);
+		if (!is_own)
+			limit = is_other ? rate->price_max : refund;
+		else if (is_other)
+			limit = amount_max(
+				offer, stretch(rate, rate->price_max,
+					       rate->hourly_max, length));
+		else
+			limit = amount_sum(refund,
+				limit_in_air(rate, length,
+					price - amount_min(price, refund),
+					offer));
+	}
+	open_window(terms, (enum due_kind)terms->kind, to, price, limit);
+	out->price = terms->due - amount_min(terms->due, refund);
+	out->is_too_dear = is_own && bid != NULL && price > limit;
+}

@@ -1,0 +1,284 @@
+/* contract/prices/quote.c -- quotes a deal, refuses it, or carries it out. */
+#include "contract/prices/terms.h"
+
+#include "contract/booking/window.h"
+#include "gen/table.h"
+
+static struct detail_quote quote_of(const struct state *state,
+	const struct deal *deal, const struct window *window)
+{
+	const struct port *port = &state->ports[window->port];
+	const struct record_terms *terms = &deal->terms;
+	struct detail_quote quote = {
+		.port = name_view(&port->name),
+		.pad = name_view(&port->pads[window->pad].name),
+		.start = (uint64_t)window->start,
+		.end = (uint64_t)window->end,
+		.price = deal->price,
+		.overstay = OVERSTAY_MS_MAX,
+	};
+
+	if (deal->leaves)
+		quote.forfeit = amount_min(
+			deal->left.due + deal->left.added, PRICE_ANY);
+	if (terms->rate_count > 0) {
+		quote.currency = terms->rate[0].currency;
+		quote.least = terms->rate[0].least;
+		quote.hourly = terms->rate[0].hourly;
+		quote.notice = terms->rate[0].notice;
+	}
+	if (terms->alternate_count > 0 && terms->kind == DUE_BOOKED) {
+		quote.alternate_price = terms->alternate[0].price;
+		quote.alternate_hourly = terms->alternate[0].hourly;
+		quote.alternate_currency = terms->alternate[0].currency;
+	}
+	if (deal->notice > quote.notice)
+		quote.notice = deal->notice;
+	return quote;
+}
+
+/* ---- steps of operations ---- */
+
+enum refusal deal_refuse(struct op_context *context, const struct deal *deal,
+	const struct window *window)
+{
+	struct detail_quote quote = quote_of(context->state, deal, window);
+
+	context->details_size = detail_quote_encode(
+		context->details, sizeof(context->details), &quote);
+	CHECK(context->details_size > 0);
+	return REFUSAL_PRICE;
+}
+
+enum refusal deal_refuse_unknown(struct op_context *context,
+	const struct application *application, const struct window *alternate)
+{
+	struct application there = *application;
+
+	enum refusal code = policy_check_prices(context, application);
+	there.window.port = alternate->port;
+	there.window.pad = alternate->pad;
+	if (code == REFUSAL_GRANTED)
+		code = policy_check_prices(context, &there);
+	CHECK(code == REFUSAL_PORT_RULE);
+	return code;
+}
+
+void deal_report(struct op_context *context, uint32_t index, uint64_t price)
+{
+	const struct record_terms *terms = &context->state->terms[index].record;
+
+	context->has_price = reservation_at(context->state, index)->has_terms &&
+			     terms->rate_count > 0;
+	if (!context->has_price)
+		return;
+	context->price = price;
+	context->currency = terms->rate[0].currency;
+}
+
+void deal_close(struct state *state, uint32_t index, const struct deal *deal,
+	const struct window *window, enum reservation_state to,
+	const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+	const struct record_terms *terms = &deal->terms;
+	struct window left = window_of(self);
+
+	if (!self->has_terms && terms->rate_count + terms->alternate_count == 0)
+		return;
+
+	if (deal->is_too_dear && cause->kind != OP_DECLARE_EMERGENCY)
+		party_count_emergency(state, self->party);
+	if (deal->leaves)
+		terms_list(state, index, &deal->left, &left, deal->reason, to,
+			cause);
+	terms_list(state, index, terms, window, DUE_OPEN, to, cause);
+	terms_store(state, index, terms);
+}
+
+void deal_relocate(struct state *state, uint32_t index,
+	const struct window *window, enum reservation_state to,
+	const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct deal deal;
+
+	if (!self->has_terms && cause->bid == NULL)
+		return;
+
+	deal_move(state, index, window, cause->bid, state->time,
+		cause_is_by(cause, self->party), &deal);
+	deal_close(state, index, &deal, window, to, cause);
+	if (cause->bid != NULL)
+		cause->bid->added = deal.price;
+}
+
+/* ---- without an operation ---- */
+
+static const struct bid any[2] = {
+	{PRICE_ANY, PRICE_ANY}, {PRICE_ANY, PRICE_ANY}};
+
+/* An operation that is quoted, and its deal. */
+struct question {
+	const struct state *state;
+	time_ms now;
+	uint32_t party;
+	struct window window;
+	struct deal deal;
+};
+
+static enum refusal set_times(struct question *q, uint64_t start, uint64_t end)
+{
+	q->window.start = (time_ms)start;
+	q->window.end = (time_ms)end;
+	return end >= start + WINDOW_MS_MIN && end <= start + WINDOW_MS_MAX
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_BAD_WINDOW;
+}
+
+static enum refusal book(struct question *q, const struct op_reserve *op)
+{
+	struct window alternate = {.port = TABLE_NONE};
+
+	enum refusal code =
+		window_find_pad(q->state, op->port, op->pad, &q->window);
+	if (code == REFUSAL_GRANTED && op->alternate_port.size > 0)
+		code = window_find_pad(q->state, op->alternate_port,
+			op->alternate_pad, &alternate);
+	if (code == REFUSAL_GRANTED)
+		code = set_times(q, op->start, op->end);
+	if (code != REFUSAL_GRANTED)
+		return code;
+
+	const struct application application = {
+		.window = q->window,
+		.party = q->party,
+		.self = TABLE_NONE,
+		.aircraft = op->aircraft,
+		.movement = (uint8_t)op->movement,
+		.tier = (uint8_t)op->tier,
+	};
+	return deal_book(q->state, &application, &alternate, any, q->now,
+		       &q->deal)
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_PORT_RULE;
+}
+
+/* Quote the first pad that is open and free, or else the last one. */
+static enum refusal book_now(struct question *q, struct view name)
+{
+	struct window window = {.pad = 0};
+	uint32_t other;
+
+	if (!port_find(q->state, name, &window.port))
+		return REFUSAL_UNKNOWN_PAD;
+
+	const struct port *port = &q->state->ports[window.port];
+	window.start = q->now + port->lead;
+	window.end = window.start + port->duration;
+	while (window.pad + 1 < port->pad_count &&
+		(!pad_is_open(
+			 &port->pads[window.pad], window.start, window.end) ||
+			window_conflicts(
+				q->state, &window, TABLE_NONE, &other, 1) > 0))
+		window.pad++;
+
+	return book(q, &(struct op_reserve){name,
+			       name_view(&port->pads[window.pad].name),
+			       (uint64_t)window.start, (uint64_t)window.end});
+}
+
+/* Find a reservation, and begin with its window. */
+static bool find(struct question *q, const struct id *id, uint32_t *index)
+{
+	*index = reservation_find(q->state, id);
+	if (*index != TABLE_NONE)
+		q->window = window_of(reservation_at(q->state, *index));
+	return *index != TABLE_NONE;
+}
+
+static enum refusal amend(struct question *q, const struct op_amend *op)
+{
+	uint32_t index;
+
+	if (!find(q, &op->reservation, &index))
+		return REFUSAL_UNKNOWN_RESERVATION;
+	enum refusal code = window_find_pad(q->state,
+		name_view(&q->state->ports[q->window.port].name), op->pad,
+		&q->window);
+	if (code == REFUSAL_GRANTED)
+		code = set_times(q, op->start, op->end);
+	if (code == REFUSAL_GRANTED &&
+		!deal_amend(q->state, index, &q->window, any, q->now, &q->deal))
+		code = REFUSAL_PORT_RULE;
+	return code;
+}
+
+static enum refusal extend(struct question *q, const struct op_extend *op)
+{
+	uint32_t index;
+
+	if (!find(q, &op->reservation, &index))
+		return REFUSAL_UNKNOWN_RESERVATION;
+	enum refusal code = set_times(q, (uint64_t)q->window.start, op->end);
+	if (code == REFUSAL_GRANTED)
+		deal_extend(
+			q->state, index, q->window.end, any, false, &q->deal);
+	return code;
+}
+
+/* Without a window, a go-around adds nothing to what was signed. */
+static enum refusal go_around(struct question *q, const struct op_go_around *op)
+{
+	uint32_t index;
+
+	if (!find(q, &op->reservation, &index))
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (op->port.size == 0) {
+		q->deal = (struct deal){.terms = terms_of(q->state, index)};
+		return REFUSAL_GRANTED;
+	}
+
+	enum refusal code =
+		window_find_pad(q->state, op->port, op->pad, &q->window);
+	if (code == REFUSAL_GRANTED)
+		code = set_times(q, op->start, op->end);
+	if (code == REFUSAL_GRANTED)
+		deal_move(q->state, index, &q->window, any, q->now, true,
+			&q->deal);
+	return code;
+}
+
+enum refusal state_quote(const struct state *state, const struct key *wallet,
+	const struct op *op, time_ms now, struct detail_quote *out)
+{
+	struct question q = {state, now, table_find(&state->parties, wallet)};
+	enum refusal code = REFUSAL_MALFORMED;
+	union {
+		struct op_reserve reserve;
+		struct op_reservation reservation;
+		struct op_amend amend;
+		struct op_extend extend;
+		struct op_go_around go_around;
+	} in;
+
+	if (op->kind == OP_RESERVE &&
+		op_reserve_decode(&in.reserve, op->body) == ERR_OK)
+		code = book(&q, &in.reserve);
+	if (op->kind == OP_RESERVATION &&
+		op_reservation_decode(&in.reservation, op->body) == ERR_OK)
+		code = book_now(&q, in.reservation.port);
+	if (op->kind == OP_AMEND &&
+		op_amend_decode(&in.amend, op->body) == ERR_OK)
+		code = amend(&q, &in.amend);
+	if (op->kind == OP_EXTEND &&
+		op_extend_decode(&in.extend, op->body) == ERR_OK)
+		code = extend(&q, &in.extend);
+	if (op->kind == OP_GO_AROUND &&
+		op_go_around_decode(&in.go_around, op->body) == ERR_OK)
+		code = go_around(&q, &in.go_around);
+
+	if (code == REFUSAL_GRANTED)
+		*out = quote_of(state, &q.deal, &q.window);
+	return code;
+}

@@ -1,0 +1,217 @@
+/* contract/prices/terms_notes.c -- notes the events that decide who pays.
+ *
+ * A reservation's own fields do not serve for this: a port's report can void a
+ * request, and a second request replaces the time of the first.
+ */
+#include "contract/prices/terms.h"
+
+#include "contract/booking/flight.h"
+
+enum {
+	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
+	CLEARANCE_MS_MIN = 5000,   /* no aircraft can use a shorter one */
+	REPLACE_MS = 15 * 1000, /* a port's `clear` can be on its way so long */
+};
+
+static bool has_terms(const struct state *state, uint32_t index)
+{
+	return index != TABLE_NONE && reservation_at(state, index)->has_terms;
+}
+
+/* True if this reservation or the other half of its flight has terms. A
+ * take-off without a price can excuse its landing. */
+static bool flight_has_terms(const struct state *state, uint32_t index)
+{
+	return has_terms(state, index) ||
+	       has_terms(state,
+		       reservation_half(state, reservation_at(state, index)));
+}
+
+/* True if an aircraft of the operator is on the pad, and is in the way. */
+static bool blocks_itself(
+	const struct state *state, const struct reservation *self)
+{
+	const struct group *group = group_of(state, self->port, self->pad);
+
+	if (state->ports[self->port].pads[self->pad].occupants == 0)
+		return false;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *one =
+			reservation_at(state, group_at(state, group, i));
+
+		if (one->pad == self->pad && one->party == self->party &&
+			reservation_on_pad(one) &&
+			(self->movement == MOVEMENT_ARRIVAL ||
+				!view_equal(name_view(&one->aircraft),
+					name_view(&self->aircraft))))
+			return true;
+	}
+	return false;
+}
+
+/* False if the operator has itself made a clearance impossible: the landing's
+ * take-off is still ahead, the take-off's landing is only held, or its own
+ * aircraft is on the pad. */
+static bool can_be_cleared(
+	const struct state *state, const struct reservation *self)
+{
+	if (self->movement == MOVEMENT_ARRIVAL && self->paired &&
+		(self->flags & FLAG_AIRBORNE) == 0)
+		return false;
+
+	uint32_t landing = self->movement == MOVEMENT_DEPARTURE
+				   ? flight_destination(state, self)
+				   : TABLE_NONE;
+	return (landing == TABLE_NONE ||
+		       reservation_at(state, landing)->state !=
+			       RESERVATION_HELD) &&
+	       !blocks_itself(state, self);
+}
+
+/* True if the port still has time to answer a request. */
+static bool is_pending(const struct state *state, uint32_t index)
+{
+	return has_terms(state, index) &&
+	       (time_ms)state->terms[index].record.overdue > state->time;
+}
+
+/* One report can void many requests, so this saves only 16 bytes for an undo.
+ */
+void terms_note_void(struct state *state, uint32_t index)
+{
+	struct record_terms *terms = &state->terms[index].record;
+
+	if (!is_pending(state, index))
+		return;
+	arena_touch(state->arena, &terms->asked, sizeof(terms->asked));
+	arena_touch(state->arena, &terms->overdue, sizeof(terms->overdue));
+	terms->asked = terms->overdue = 0;
+	mark_reservation(state, reservation_at(state, index));
+}
+
+void terms_note_empty(
+	struct state *state, const struct window *where, time_ms time)
+{
+	const struct group *group = group_of(state, where->port, where->pad);
+
+	for (uint32_t i = 0; i < group->count; i++) {
+		uint32_t index = group_at(state, group, i);
+		const struct reservation *one = reservation_at(state, index);
+
+		if (one->start > earlier_of(time, state->time))
+			return;
+		if (one->pad == where->pad &&
+			one->movement == MOVEMENT_DEPARTURE)
+			terms_note_void(state, index);
+	}
+}
+
+void terms_note_request(struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	bool is_in_air = (self->flags & FLAG_AIRBORNE) != 0;
+
+	if (!flight_has_terms(state, index))
+		return;
+
+	/* A `clear` names its request, so an operator could outrun the port
+	 * with new ones. */
+	time_ms open_since =
+		self->asked > self->start ? self->asked : self->start;
+	if (self->asked != 0 && state->time < open_since + REPLACE_MS)
+		terms_note_void(state, index);
+
+	time_ms span = self->end - self->start;
+	time_ms no_show = state->ports[self->port].no_show;
+	if (no_show != 0 && no_show < span && !is_in_air)
+		span = no_show;
+	time_ms overdue =
+		(state->time > self->start ? state->time : self->start) +
+		(span / 2 < ANSWER_MS ? span / 2 : ANSWER_MS);
+
+	struct record_terms terms = terms_of(state, index);
+	terms.backed = 1;
+	if (terms.overdue == 0 && overdue <= self->start + span &&
+		can_be_cleared(state, self)) {
+		terms.asked = (uint64_t)state->time;
+		terms.overdue = (uint64_t)overdue;
+	}
+	terms_store(state, index, &terms);
+}
+
+void terms_note_clearance(struct state *state, uint32_t index, time_ms until)
+{
+	if (!has_terms(state, index))
+		return;
+	if (until - state->time < CLEARANCE_MS_MIN &&
+		until < reservation_at(state, index)->end)
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.asked = terms.overdue = 0;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_hindrance(struct state *state, uint32_t index)
+{
+	if (!flight_has_terms(state, index))
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.asked = 0;
+	terms.overdue = (uint64_t)state->time;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_backing(struct state *state, uint32_t index)
+{
+	if (!has_terms(state, index))
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.backed = 1;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_claim(struct state *state, uint32_t index)
+{
+	if (!has_terms(state, index) || state->terms[index].record.claimed != 0)
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.claimed = (uint64_t)state->time;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_gone(struct state *state, uint32_t index, time_ms time)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	/* A report from before the window is about an earlier visit. */
+	if (!self->has_terms || !reservation_on_pad(self) || time < self->start)
+		return;
+
+	/* One report can be about many reservations, and the undo journal must
+	 * hold a whole block. So only the first one counts, and saves 8 bytes.
+	 */
+	uint64_t *gone = &state->terms[index].record.gone;
+	if (*gone != 0)
+		return;
+	arena_touch(state->arena, gone, sizeof(*gone));
+	*gone = (uint64_t)(time < state->time ? time : state->time);
+	mark_reservation(state, self);
+}
+
+void terms_note_seen(struct state *state, struct view aircraft,
+	const struct window *where, time_ms time_there, time_ms time)
+{
+	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		terms_note_gone(state, at,
+			one->port == where->port && one->pad == where->pad
+				? time_there
+				: time);
+	}
+}

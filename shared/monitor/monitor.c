@@ -1,0 +1,491 @@
+/* monitor/monitor.c -- connect to the nodes, and apply their messages to the
+ * model.
+ */
+#include "monitor/monitor.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "client/convert.h"
+#include "clock/clock.h"
+#include "ledger/block.h"
+
+enum {
+	SILENT_MS = 3500,
+	STATE_AGAIN_MS = 1000,
+	STATE_PATIENCE_MS = 10000, /* time limit for the next chunk */
+};
+
+/* ---- open ---- */
+
+static void read_parties(struct model *model, const struct genesis *genesis)
+{
+	snprintf(model->network, sizeof(model->network), "%s", genesis->name);
+	for (size_t i = 0; i < genesis->party_count; i++) {
+		const struct record_party *from = &genesis->parties[i];
+		struct seen_party *party =
+			&model->parties[model->party_count++];
+		convert_text(party->name, sizeof(party->name), from->name);
+		memcpy(&party->key, &from->key, sizeof(party->key));
+		party->is_operator = from->role == ROLE_OPERATOR;
+	}
+	for (size_t i = 0; i < genesis->port_count; i++) {
+		struct perch_port port;
+		record_port_export(&port, &genesis->ports[i]);
+		model_add_port(model, &port);
+	}
+}
+
+static void subscribe(struct monitor *monitor, size_t node)
+{
+	enum perch_err err = perch_subscribe(
+		monitor->client, node, PERCH_TOPIC_STATUS | PERCH_TOPIC_CHAIN);
+	if (err != PERCH_OK)
+		model_note(&monitor->model, clock_wall(), true,
+			"%s is asked only: %s", monitor->model.nodes[node].name,
+			perch_err_text(err));
+}
+
+/* Update the model to the network's current nodes. */
+static void update_nodes(struct monitor *monitor)
+{
+	model_set_members(&monitor->model, perch_network_of(monitor->client));
+	for (size_t i = 0; monitor->subscribes && i < monitor->model.node_count;
+		i++)
+		subscribe(monitor, i);
+}
+
+enum perch_err monitor_open(struct monitor *monitor,
+	const struct genesis *genesis, const char *path, unsigned chain,
+	const uint8_t *seed, char *why)
+{
+	static struct perch_network network;
+	enum perch_err err = perch_genesis_read(path, &network, why);
+	struct perch_config config = {
+		.network = &network,
+		.seed = seed,
+		.links_max = monitor->only_follows ? 0 : PERCH_NODES_MAX,
+		.timeout_ms = MONITOR_TIMEOUT_MS,
+		.chain = chain,
+		.requests_max = monitor->requests_max,
+		.prove = true,
+	};
+
+	if (err == PERCH_OK)
+		err = perch_open(&monitor->client, &config, why);
+	if (err != PERCH_OK)
+		return err;
+
+	monitor->genesis = genesis;
+	monitor->chain = monitor->model.chain = chain;
+	monitor->ask_at = INT64_MAX;
+	read_parties(&monitor->model, genesis);
+	update_nodes(monitor);
+	return PERCH_OK;
+}
+
+void monitor_close(struct monitor *monitor)
+{
+	perch_close(&monitor->client);
+	state_download_drop(&monitor->download);
+	if (monitor->replay != NULL)
+		replay_close(monitor->replay);
+	monitor->replay = NULL;
+}
+
+enum err monitor_execute(struct monitor *monitor, struct replay *replay)
+{
+	enum err err = replay_open(replay, monitor->genesis, monitor->chain);
+	if (err == ERR_OK)
+		monitor->replay = replay;
+	monitor->model.is_stale = true;
+	return err;
+}
+
+/* ---- the first state ---- */
+
+static void follow(
+	struct monitor *monitor, uint64_t from, const struct perch_hash *parent)
+{
+	enum perch_err err = perch_follow(monitor->client, from, parent);
+	CHECK(err == PERCH_OK || monitor->model.node_count == 0);
+}
+
+/* Ask one node after another for the newest state that it has. */
+static void ask_state(struct monitor *monitor)
+{
+	size_t count = monitor->model.node_count;
+	state_download_drop(&monitor->download);
+	monitor->ask_at = clock_monotonic() + STATE_PATIENCE_MS;
+	if (count == 0)
+		return;
+	perch_prefer(monitor->client, monitor->state_node++ % count);
+	if (perch_ask_state(monitor->client, 0, 0, &monitor->state_request) !=
+		PERCH_OK)
+		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+}
+
+/* A node has refused to send a state, or has not answered. A young ledger has
+ * no state to download: then execute it from its first block. */
+static void on_no_state(struct monitor *monitor, enum perch_err err)
+{
+	if (err == PERCH_ERR_NOT_FOUND &&
+		chain_tip(monitor->replay->chain).height == 0) {
+		monitor->ask_at = INT64_MAX;
+		follow(monitor, 1, NULL);
+	} else {
+		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+	}
+}
+
+static void on_state(
+	struct monitor *monitor, const struct perch_state_chunk *chunk)
+{
+	enum err err = state_download_take(&monitor->download, monitor->client,
+		chunk, &monitor->genesis->network);
+	monitor->ask_at = clock_monotonic() +
+			  (err == ERR_OK ? STATE_PATIENCE_MS : STATE_AGAIN_MS);
+}
+
+static void on_certificate(
+	struct monitor *monitor, const struct perch_certificate *certificate)
+{
+	struct perch_hash parent;
+	enum err err = state_download_load(&monitor->download,
+		perch_network_of(monitor->client), certificate,
+		monitor->replay);
+	if (err != ERR_OK) {
+		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+		return;
+	}
+	struct chain_tip tip = chain_tip(monitor->replay->chain);
+	convert_hash(&parent, &tip.hash);
+	state_download_drop(&monitor->download);
+	monitor->ask_at = INT64_MAX;
+	monitor->model.is_stale = false;
+	follow(monitor, tip.height + 1, &parent);
+}
+
+void monitor_follow(struct monitor *monitor, uint64_t from)
+{
+	monitor->subscribes = !monitor->only_follows;
+	update_nodes(monitor);
+	if (monitor->replay == NULL)
+		follow(monitor, from, NULL);
+	else if (from != 0)
+		follow(monitor, 1, NULL);
+	else
+		ask_state(monitor);
+}
+
+/* ---- events about blocks ---- */
+
+void monitor_count_ops(const struct perch_block *block, struct model *model,
+	size_t *granted, size_t *refused)
+{
+	static struct block decoded;
+	*granted = *refused = 0;
+
+	/* The client library has verified the block, so decoding succeeds. */
+	if (block_decode(&decoded, view_of(block->bytes, block->size)) !=
+		ERR_OK)
+		return;
+
+	for (size_t i = 0; i < decoded.txs_count; i++) {
+		struct tx_view tx;
+		struct receipt receipt;
+		struct perch_key key;
+		size_t before = *granted;
+
+		if (tx_open(&tx, decoded.txs[i]) != ERR_OK ||
+			receipt_decode(&receipt, decoded.receipts[i]) != ERR_OK)
+			continue;
+
+		if (receipt.code != 0)
+			*refused += tx.body.ops_count;
+		for (size_t j = 0; j < receipt.ops_count; j++)
+			*(receipt.ops[j].code == 0 ? granted : refused) += 1;
+
+		convert_key(&key, &tx.body.wallet);
+		int party = model == NULL ? -1 : model_party(model, &key);
+		if (party >= 0)
+			model->parties[party].granted += *granted - before;
+	}
+}
+
+static void execute(struct monitor *monitor, const struct perch_block *block)
+{
+	struct block_ref opened;
+	char alarm[REPLAY_ALARM_MAX];
+	enum err err = replay_block(monitor->replay,
+		view_of(block->bytes, block->size), &opened, alarm);
+	if (alarm[0] != '\0')
+		model_alarm(&monitor->model, "%s", alarm);
+	if (err != ERR_OK)
+		perch_unfollow(monitor->client);
+	monitor->model.is_stale = err != ERR_OK;
+}
+
+static void on_block(struct monitor *monitor, const struct perch_block *block)
+{
+	monitor_count_ops(
+		block, &monitor->model, &monitor->granted, &monitor->refused);
+	if (monitor->replay != NULL)
+		execute(monitor, block);
+	model_block(&monitor->model, block, monitor->granted, monitor->refused);
+}
+
+/* A quorum has signed other blocks in place of final ones. Begin again with the
+ * ledger that the nodes have now. The alarm stays until people have found out
+ * why. */
+static void on_restored(struct monitor *monitor)
+{
+	struct model *model = &monitor->model;
+	model_alarm(model,
+		"the nodes have other blocks in place of final ones, and a "
+		"quorum has signed them. If the nodes were restored from a "
+		"backup, restart this program. If not, stop all landings: the "
+		"nodes lie");
+
+	memset(model->final_blocks[monitor->chain], 0,
+		sizeof(model->final_blocks[monitor->chain]));
+	model->height = 0;
+
+	if (monitor->replay == NULL) {
+		follow(monitor, 0, NULL);
+		return;
+	}
+
+	perch_unfollow(monitor->client);
+	replay_close(monitor->replay);
+	enum err err =
+		replay_open(monitor->replay, monitor->genesis, monitor->chain);
+	CHECK(err == ERR_OK); /* monitor_execute did the same */
+	monitor->ask_at = clock_monotonic();
+}
+
+/* The stream of blocks has stopped. If the nodes have deleted the next blocks,
+ * go on with a recent state, or without any with the newest block. */
+static void on_stalled(struct monitor *monitor, enum perch_err err)
+{
+	bool are_deleted =
+		err == PERCH_ERR_BEHIND || err == PERCH_ERR_NOT_FOUND;
+	monitor->model.is_stale = true;
+	model_note(&monitor->model, clock_wall(), true,
+		"blocks do not come: %s", perch_err_text(err));
+	if (err == PERCH_ERR_RESTORED)
+		on_restored(monitor);
+	else if (are_deleted && monitor->replay != NULL)
+		monitor->ask_at = clock_monotonic() + STATE_AGAIN_MS;
+	else if (err == PERCH_ERR_NOT_FOUND && monitor->model.height > 0)
+		follow(monitor, 0, NULL);
+}
+
+/* ---- events about nodes ---- */
+
+/* Return the votes of the running nodes that have a block of this height. */
+static size_t count_votes(const struct monitor *monitor, uint64_t height)
+{
+	const struct perch_network *network = perch_network_of(monitor->client);
+	size_t votes = 0;
+	for (size_t i = 0; i < network->signer_count; i++) {
+		const struct seen_node *node =
+			model_node(&monitor->model, &network->signers[i]);
+		if (node != NULL && node->seen == SEEN_UP &&
+			node->chains[monitor->chain].height >= height)
+			votes += network->weights[i];
+	}
+	return votes;
+}
+
+uint64_t monitor_final_height(const struct monitor *monitor)
+{
+	const struct model *model = &monitor->model;
+	size_t needed = perch_network_of(monitor->client)->signers_needed;
+	size_t up = count_votes(monitor, 0);
+	uint64_t height = 0;
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct seen_node *node = &model->nodes[i];
+		uint64_t own = node->chains[monitor->chain].final_height;
+		if (node->seen == SEEN_UP && own > height &&
+			count_votes(monitor, own) >=
+				(up < needed ? up : needed))
+			height = own;
+	}
+	return height;
+}
+
+static void on_status(struct monitor *monitor, size_t node,
+	const struct perch_node_status *status)
+{
+	struct model *model = &monitor->model;
+	model->nodes[node].status_at = clock_monotonic();
+	monitor->answered = true;
+	model_status(model, node, status, clock_wall());
+	/* Blocks that did not come may not exist: the network can be quiet. One
+	 * node that lacks them, too, does not show that. */
+	uint64_t height = monitor->replay == NULL
+				  ? model->height
+				  : chain_tip(monitor->replay->chain).height;
+	if (height > 0 && monitor_final_height(monitor) == height)
+		model->is_stale = false;
+	evidence_status(monitor, node);
+}
+
+static void on_node(struct monitor *monitor, int node)
+{
+	struct perch_node_info info;
+	uint64_t request;
+	if (node < 0 || !perch_node_at(monitor->client, node, &info))
+		return;
+	if (info.link == PERCH_DOWN)
+		model_link(&monitor->model, (size_t)node, false, info.why,
+			clock_wall());
+	else if (info.link == PERCH_UP &&
+		 perch_ask_status(monitor->client, (size_t)node, &request) ==
+			 PERCH_OK)
+		monitor->unanswered++;
+}
+
+static bool has_leader(const struct monitor *monitor)
+{
+	const struct model *model = &monitor->model;
+	for (size_t i = 0; i < model->node_count; i++) {
+		const struct seen_node *node = &model->nodes[i];
+		/* This machine may not reach the leader, but a follower. */
+		if (node->seen == SEEN_UP &&
+			(node->role == MODEL_LEADER || node->has_leader))
+			return true;
+	}
+	return false;
+}
+
+void monitor_tick(struct monitor *monitor)
+{
+	struct model *model = &monitor->model;
+	time_ms now = clock_monotonic();
+	if (now >= monitor->ask_at)
+		ask_state(monitor);
+	if (has_leader(monitor))
+		monitor->led_at = now;
+	for (size_t i = 0; i < model->node_count; i++) {
+		if (model->nodes[i].seen == SEEN_UP &&
+			now - model->nodes[i].status_at > SILENT_MS)
+			model_link(model, i, false, "connected, but silent",
+				clock_wall());
+	}
+}
+
+time_ms monitor_timeout(const struct monitor *monitor)
+{
+	const struct model *model = &monitor->model;
+	time_ms now = clock_monotonic(), at = monitor->ask_at;
+	for (size_t i = 0; i < model->node_count; i++) {
+		time_ms silent_at = model->nodes[i].status_at + SILENT_MS + 1;
+		if (model->nodes[i].seen == SEEN_UP && silent_at < at)
+			at = silent_at;
+	}
+	return at > now ? at - now : 0;
+}
+
+static void on_members(struct monitor *monitor)
+{
+	update_nodes(monitor);
+	model_note(&monitor->model, clock_wall(), false,
+		"there are %zu nodes now", monitor->model.node_count);
+}
+
+void monitor_event(struct monitor *monitor, const struct perch_event *event)
+{
+	if (has_leader(monitor)) /* perhaps only until this event */
+		monitor->led_at = clock_monotonic();
+	if (event->request != 0 && monitor->unanswered > 0)
+		monitor->unanswered--;
+
+	if (event->type == PERCH_EVENT_NODE)
+		on_node(monitor, event->node);
+	else if (event->type == PERCH_EVENT_MEMBERS)
+		on_members(monitor);
+	else if (event->type == PERCH_EVENT_STATUS ||
+		 event->type == PERCH_EVENT_HINT_STATUS)
+		on_status(monitor, (size_t)event->node, event->status);
+	else if (event->type == PERCH_EVENT_HINT_CHAIN)
+		model_chain(&monitor->model, (size_t)event->node,
+			event->chain_hint, clock_wall());
+	else if (event->type == PERCH_EVENT_BLOCK)
+		on_block(monitor, event->block);
+	else if (event->type == PERCH_EVENT_STALLED)
+		on_stalled(monitor, event->err);
+	else if (event->type == PERCH_EVENT_EVIDENCE)
+		evidence_event(monitor, event);
+	else if (event->type == PERCH_EVENT_STATE)
+		on_state(monitor, event->state);
+	else if (event->type == PERCH_EVENT_CERTIFICATE)
+		on_certificate(monitor, event->certificate);
+	else if (event->type == PERCH_EVENT_FAILED &&
+		 event->request == monitor->state_request)
+		on_no_state(monitor, event->err);
+
+	links_event(monitor, event);
+}
+
+/* ---- questions about the network ---- */
+
+const char *monitor_why_silent(const struct seen_node *node)
+{
+	for (unsigned chain = 0; chain < CHAINS; chain++) {
+		const struct seen_chain *seen_chain = &node->chains[chain];
+		if (seen_chain_number(seen_chain, "contradiction") != 0)
+			return "stopped";
+		if (seen_chain_number(seen_chain, "recovering") != 0)
+			return "recovers";
+	}
+	return node->is_alone ? "alone" : NULL;
+}
+
+bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long)
+{
+	const struct seen_engine *engine =
+		&monitor->model.engines[monitor->chain];
+	return engine->from > 0 &&
+	       (engine->now == CHAIN_ORDERED || engine->now == CHAIN_ETCD) &&
+	       !has_leader(monitor) &&
+	       clock_monotonic() - monitor->led_at >= how_long;
+}
+
+struct quorum monitor_quorum(const struct monitor *monitor)
+{
+	const struct perch_network *network = perch_network_of(monitor->client);
+	struct quorum quorum = {
+		.needed = network->signers_needed,
+	};
+
+	for (size_t i = 0; i < network->signer_count; i++) {
+		const struct seen_node *node =
+			model_node(&monitor->model, &network->signers[i]);
+		quorum.voters += network->weights[i];
+		if (node != NULL &&
+			(node->seen == SEEN_UP || node->is_hidden) &&
+			monitor_why_silent(node) == NULL)
+			quorum.up += network->weights[i];
+	}
+	return quorum;
+}
+
+const char *monitor_name(const struct monitor *monitor,
+	const struct perch_key *key, char room[PERCH_NAME_MAX + 1])
+{
+	struct record_party party;
+	struct key own = write_key(key);
+	int index = model_party(&monitor->model, key);
+	const struct seen_node *node = model_node(&monitor->model, key);
+	if (monitor->replay != NULL &&
+		state_party(monitor->replay->state, &own, &party)) {
+		convert_printable(room, PERCH_NAME_MAX + 1, party.name);
+		return room;
+	}
+	if (index >= 0)
+		return monitor->model.parties[index].name;
+	return node == NULL ? NULL : node->name;
+}

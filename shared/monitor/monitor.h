@@ -1,0 +1,118 @@
+/* monitor/monitor.h -- all nodes of a network and its ledger, for programs
+ * that show them to people.
+ *
+ * An monitor follows the reports of every node and verifies every final block.
+ * It can also execute the blocks, which gives the timetables. Any two reports
+ * about a final height must be equal: otherwise the model gets an alarm.
+ *
+ *	monitor_open(&monitor, &genesis, path, chain, seed, why);
+ *	monitor_execute(&monitor, &replay);
+ *	monitor_follow(&monitor, 0);
+ *	for (;;) {
+ *		if (perch_next(monitor.client, &event, timeout))
+ *			monitor_event(&monitor, &event);
+ *		monitor_tick(&monitor);
+ *	}
+ */
+#ifndef PERCH_MONITOR_MONITOR_H
+#define PERCH_MONITOR_MONITOR_H
+
+#include "monitor/model.h"
+#include "monitor/state_download.h"
+
+enum {
+	EVIDENCE_MAX = 64,
+	MONITOR_TIMEOUT_MS = 5000, /* time limit of a request to a node */
+};
+
+struct monitor {
+	const struct genesis *genesis;
+	struct perch *client;
+	unsigned chain; /* chain whose blocks are followed */
+	/* Set these two before monitor_open, or leave them 0. */
+	bool only_follows;     /* connect to few nodes, without their reports */
+	unsigned requests_max; /* as in struct perch_config */
+	struct model model;
+	bool subscribes;   /* has subscribed to the nodes' messages */
+	bool answered;     /* some node has answered */
+	size_t unanswered; /* number of requests without an answer */
+	/* the last cases of double signing */
+	size_t evidence_count;
+	struct perch_double_signing evidence[EVIDENCE_MAX];
+	/* operations in the last block */
+	size_t granted, refused;
+	/* The ledger after the last block, and how that block has changed
+	 * reservations. NULL: blocks are verified, but not executed. */
+	struct replay *replay;
+	/* To begin, a recent state is requested from one node after another,
+	 * next time at `ask_at`. */
+	struct state_download download;
+	size_t state_node;
+	uint64_t state_request;
+	time_ms ask_at;
+	time_ms led_at; /* monotonic time when a node was last seen to lead */
+	struct {
+		uint64_t request; /* open request for a node's links; 0: none */
+		time_ms ask_at;   /* monotonic time of the next request */
+	} links[PERCH_NODES_MAX];
+};
+
+/* Connect to all nodes. seed: 32 bytes, or NULL for a temporary key. `why`:
+ * PERCH_WHY_MAX bytes to explain an error. `genesis` is borrowed. */
+enum perch_err monitor_open(struct monitor *monitor,
+	const struct genesis *genesis, const char *path, unsigned chain,
+	const uint8_t *seed, char *why);
+void monitor_close(struct monitor *monitor);
+/* Execute the blocks that monitor_follow delivers. ERR_CONFIG: the genesis
+ * cannot be used. */
+MUST_CHECK enum err monitor_execute(
+	struct monitor *monitor, struct replay *replay);
+/* Subscribe to the nodes' messages, and follow the final blocks from this
+ * height on; 0: from the newest one. An monitor that executes blocks begins
+ * with a recent state then, or else with the first block of the ledger. */
+void monitor_follow(struct monitor *monitor, uint64_t from);
+
+/* Update the model by an event of the client library. */
+void monitor_event(struct monitor *monitor, const struct perch_event *event);
+/* Mark nodes as down that were silent for 3.5 s, and repeat requests. Call this
+ * in every round of the main loop. */
+void monitor_tick(struct monitor *monitor);
+/* Return after how many ms monitor_tick has to be called at the latest. */
+time_ms monitor_timeout(const struct monitor *monitor);
+
+/* Count the granted and refused operations of a verified block. Add the granted
+ * ones to the totals of their operators in `model`, unless that is NULL. */
+void monitor_count_ops(const struct perch_block *block, struct model *model,
+	size_t *granted, size_t *refused);
+
+/* The voters of the network, each counted as often as its weight says. Nothing
+ * becomes final if up < needed. */
+struct quorum {
+	size_t voters;
+	size_t needed; /* signatures that a final block needs */
+	size_t up;     /* voters that can sign now */
+};
+struct quorum monitor_quorum(const struct monitor *monitor);
+/* Return the highest final height that a running node reports. Ignore it if too
+ * few voters have that block: they must have signed it. */
+uint64_t monitor_final_height(const struct monitor *monitor);
+/* Return why the votes of a running node do not count, or NULL if they do:
+ * "stopped", "recovers", or "alone" if it reaches too few other voters. */
+const char *monitor_why_silent(const struct seen_node *node);
+/* True if the engine has a leader and no node has led for `how_long` ms. Then
+ * nothing becomes final. */
+bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);
+
+/* Return the name of the party or node with this key, or NULL. */
+const char *monitor_name(const struct monitor *monitor,
+	const struct perch_key *key, char room[PERCH_NAME_MAX + 1]);
+
+/* ---- links.c: which nodes reach each other ---- */
+void links_event(struct monitor *monitor, const struct perch_event *event);
+
+/* ---- evidence.c: nodes that signed two blocks of one height ---- */
+/* If a node's status counts new double signings, ask the node for evidence. */
+void evidence_status(struct monitor *monitor, size_t node);
+void evidence_event(struct monitor *monitor, const struct perch_event *event);
+
+#endif

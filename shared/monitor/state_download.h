@@ -1,0 +1,38 @@
+/* monitor/state_download.h -- download the ledger's state after a recent block
+ * from the nodes.
+ *
+ * To execute a long ledger from its first block takes minutes or hours. The
+ * downloaded state replaces that. It is used only if a quorum has signed its
+ * block.
+ *
+ *	perch_ask_state(client, 0, 0, &request);
+ *	PERCH_EVENT_STATE:       state_download_take(...)
+ *	PERCH_EVENT_CERTIFICATE: state_download_load(...)
+ */
+#ifndef PERCH_MONITOR_STATE_DOWNLOAD_H
+#define PERCH_MONITOR_STATE_DOWNLOAD_H
+
+#include "service/replay.h"
+#include <perch/client.h>
+
+/* Zeros: no chunk has arrived yet. */
+struct state_download {
+	size_t total, chunk, asked, got; /* sizes in bytes */
+	uint8_t *bytes;                  /* owned */
+	struct block_ref head;           /* borrows from `header` */
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+};
+
+void state_download_drop(struct state_download *download);
+/* Store a chunk, and ask for more ones or, at the end, for the certificate of
+ * the state's block. After an error, the download cannot continue. */
+MUST_CHECK enum err state_download_take(struct state_download *download,
+	struct perch *client, const struct perch_state_chunk *chunk,
+	const struct hash *network);
+/* Let the replay continue from the downloaded state. The certificate, from any
+ * node, must prove that a quorum has signed the state's block. */
+MUST_CHECK enum err state_download_load(const struct state_download *download,
+	const struct perch_network *network,
+	const struct perch_certificate *certificate, struct replay *replay);
+
+#endif

@@ -1,0 +1,604 @@
+/* tests/unit/io.c -- the I/O loop of one chain: its log, its index, and what
+ * it reports.
+ */
+#include "io_fixture.h"
+
+#include <sys/stat.h>
+#include <sys/syscall.h>
+
+#include "consensus/cache.h"
+#include "endorse.h"
+
+/* Number of directories that this thread has synced. */
+static _Thread_local unsigned directory_syncs;
+
+/* Replace libc's fsync in this program. */
+int fsync(int fd)
+{
+	struct stat status;
+	if (fstat(fd, &status) == 0 && S_ISDIR(status.st_mode))
+		directory_syncs++;
+	return (int)syscall(SYS_fsync, fd);
+}
+
+/* Flip one bit in the middle of the log's first segment, within a block's
+ * bytes. */
+static void flip_in_first_segment(void)
+{
+	char path[PATH_SIZE];
+	uint8_t byte;
+	path_of(path, top, "log/0000000000000001-00000001.log");
+	FILE *file = fopen(path, "r+b");
+	assert_non_null(file);
+	fseek(file, SMALL_SEGMENT / 2, SEEK_SET);
+	assert_int_equal(fread(&byte, 1, 1, file), 1);
+	byte ^= 1;
+	fseek(file, SMALL_SEGMENT / 2, SEEK_SET);
+	assert_int_equal(fwrite(&byte, 1, 1, file), 1);
+	fclose(file);
+}
+
+/* Opening the log does not detect damage in an old segment. Executing the
+ * blocks again does, and cuts the log at the damaged block. */
+TEST(rot_in_an_old_segment_is_cut)
+{
+	struct engine_status status;
+	struct block_log *log;
+	uint64_t bad;
+
+	make_ledger();
+	make_segments_small();
+	flip_in_first_segment();
+
+	assert_int_equal(open_io(), ERR_OK);
+	uint64_t tip = chain_tip(replica_chain(bench.io->replica)).height;
+	assert_true(tip > 1 && tip < BLOCKS / 2);
+
+	/* The node had acknowledged the blocks that it lost. It does not vote
+	 * before it has them again. */
+	io_start(bench.io);
+	for (int i = 0; i < 5; i++)
+		work();
+	replica_status(bench.io->replica, &status);
+	assert_int_not_equal(status.role, ENGINE_LEADER);
+	io_close(&bench.io);
+
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_tip(log), tip);
+	assert_int_equal(block_log_lost_tip(log), BLOCKS + 1);
+	block_log_close(&log);
+}
+
+/* Write a block that does not replay. Node 0 is the I/O loop's own. */
+static void write_invalid_block(int proposer)
+{
+	static struct genesis other;
+	struct chain_fixture maker;
+	struct block_log *log;
+	uint64_t bad;
+	other = *bench.genesis;
+	other.parties[0].quota++;
+	chain_fixture_open(&maker, &other, &state_limits_small);
+	struct block_ref block = build_as(&maker, proposer, clock_wall(), true);
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	block_log_append(log, 1, block.bytes);
+	block_log_close(&log);
+	chain_fixture_close(&maker);
+}
+
+static void assert_log(uint64_t tip, uint64_t lost_tip)
+{
+	struct block_log *log;
+	uint64_t bad;
+	io_close(&bench.io);
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_tip(log), tip);
+	assert_int_equal(block_log_lost_tip(log), lost_tip);
+	block_log_close(&log);
+}
+
+/* The node stopped after it wrote a liar's block, and before it executed the
+ * block. Its record shows that it never signed the block. */
+TEST(an_invalid_last_block_is_cut)
+{
+	bench.genesis->node_count = 3;
+	bench.genesis->liars = 1;
+	write_invalid_block(1);
+	assert_int_equal(open_io(), ERR_OK);
+	assert_log(0, 0);
+}
+
+/* Without liars, the record may lack the last signatures. */
+TEST(a_block_that_may_be_final_counts_as_lost)
+{
+	bench.genesis->node_count = 3;
+	write_invalid_block(1);
+	assert_int_equal(open_io(), ERR_OK);
+	assert_log(0, 1);
+}
+
+TEST(its_proposer_keeps_it_and_does_not_start)
+{
+	write_invalid_block(0);
+	assert_int_equal(open_io(), ERR_ROOT);
+	assert_log(1, 0);
+}
+
+TEST(a_lost_vote_makes_it_recover)
+{
+	struct engine_status status;
+	char path[PATH_SIZE];
+	make_ledger();
+	path_of(path, top, "log/vote");
+	assert_int_equal(truncate(path, 0), 0);
+	start_io();
+	for (int i = 0; i < 5; i++)
+		work();
+	/* The node has lost the record of its signatures, and no other node can
+	 * report them. So it must not lead. */
+	replica_status(bench.io->replica, &status);
+	assert_int_not_equal(status.role, ENGINE_LEADER);
+	assert_int_equal(status.sign_above, UINT64_MAX);
+}
+
+/* After a restart, final blocks are final at once, before there is a leader. */
+TEST(what_was_final_stays_final)
+{
+	make_ledger();
+	bench.final = 0;
+	start_io();
+	assert_int_equal(bench.final, BLOCKS + 1);
+}
+
+/* An index that belongs to another log says nothing about this one. */
+TEST(an_index_of_another_log)
+{
+	char log[PATH_SIZE], index[PATH_SIZE], kept[PATH_SIZE];
+	path_of(log, top, "log");
+	path_of(index, top, "index");
+	path_of(kept, top, "kept");
+	make_ledger();
+	assert_int_equal(rename(index, kept), 0);
+	directory_remove(log);
+	assert_int_equal(block_log_init(top, bench.why), ERR_OK);
+	bench.final = 0;
+	make_ledger();
+	directory_remove(index);
+	assert_int_equal(rename(kept, index), 0);
+	bench.final = 0;
+	start_io();
+	assert_int_equal(bench.final, 0);
+}
+
+/* The latest round for which the engine was told that the prevotes of a quorum
+ * are on disk. */
+static uint64_t justified_round;
+
+static void watch_step(
+	void *state, struct effects *out, const struct event *event)
+{
+	if (event->type == EVENT_JUSTIFIED)
+		justified_round = event->certified.round;
+	engine_find("bft")->step(state, out, event);
+}
+
+/* Without these prevotes, members with different locks may wait for ever after
+ * a power failure. */
+TEST(stored_prevotes_are_loaded)
+{
+	struct engine_ops watched = *engine_find("bft");
+	struct checkpoint_statement statement = {
+		.chain = CHAIN_BFT, .height = 1, .round = 2};
+	uint8_t signed_bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct signed_checkpoint vote = checkpoint_sign(MESSAGE_ATTESTATION,
+		&statement, node_keys(0), &bench.genesis->network);
+	struct certificate proof = {
+		.statement = view_of(signed_bytes,
+			checkpoint_statement_encode(signed_bytes,
+				sizeof(signed_bytes), &statement)),
+		.endorsements_count = 1,
+		.endorsements = {{vote.signer, vote.signature}},
+	};
+	size_t size = certificate_encode(bytes, sizeof(bytes), &proof);
+
+	watched.step = watch_step;
+	bench.engine = &watched;
+	start_io();
+
+	io_index(bench.io,
+		index_job_new(INDEX_JUSTIFIED, 1, view_of(bytes, size)));
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	while (justified_round != 2) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+
+	io_close(&bench.io);
+	justified_round = 0;
+	start_io();
+	assert_int_equal(justified_round, 2);
+}
+
+/* A new index gets all blocks of the log, also those that the replica no longer
+ * holds in memory. */
+TEST(a_new_index_has_every_block)
+{
+	const struct key *alice = &keys_of(ALICE)->key;
+	uint64_t every = CACHE_BLOCKS_MAX + 10, tip = 2 * every - 2;
+	uint64_t height, total;
+	uint8_t header[BLOCK_HEADER_BYTES_MAX], small[1];
+	size_t header_size, size = sizeof(small);
+	struct signature signature;
+	struct index *index;
+	struct hash hash;
+	uint16_t place;
+
+	bench.keep_blocks = every;
+	start_io();
+	until_final(1);
+	for (uint64_t i = 2; i <= tip; i++) {
+		assert_int_equal(
+			io_submit(bench.io, NULL, small_signed_tx(i), i),
+			ERR_OK);
+		until_final(i);
+	}
+	io_close(&bench.io);
+
+	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
+	bench.final = 0;
+	start_io();
+	until_final(tip);
+	io_close(&bench.io);
+
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	for (uint64_t i = 2; i <= tip; i++) {
+		struct id id = id_of(i);
+		assert_true(index_find_tx(
+			index, alice, &id, &hash, &height, &place));
+		assert_int_equal(height, i);
+	}
+
+	height = 0;
+	assert_true(index_find_snapshot(index, &height, header, &header_size,
+		&signature, 0, small, &size, &total));
+	assert_int_equal(height, every);
+	index_close(&index);
+}
+
+/* If the node fetches a state, the index lacks the blocks before it. */
+TEST(the_index_shows_which_blocks_it_lacks)
+{
+	static uint8_t bytes[BLOCK_BYTES_MAX];
+	struct index_extent extent;
+	struct block_ref block;
+	struct index_job *job;
+	struct index *index;
+
+	make_ledger();
+	start_io();
+	assert_true(index_find_extent(bench.io->index, &extent));
+	assert_int_equal(extent.height, BLOCKS + 1);
+	assert_int_equal(extent.since, 1);
+
+	assert_int_equal(io_open_block(bench.io, 2, bytes, &block), ERR_OK);
+	job = index_job_new(INDEX_SNAPSHOT, BLOCKS + 9, view_text("a state"));
+	job->header_size = block.header_bytes.size;
+	memcpy(job->header, block.header_bytes.data, job->header_size);
+	io_index(bench.io, job);
+	io_close(&bench.io);
+
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	assert_true(index_find_extent(index, &extent));
+	assert_int_equal(extent.height, BLOCKS + 9);
+	assert_int_equal(extent.since, block.header.time);
+	assert_int_equal(extent.until, block.header.time);
+	index_close(&index);
+}
+
+/* A snapshot in another format is not damaged: the node keeps its blocks, and
+ * does not start. */
+TEST(a_snapshot_of_another_release)
+{
+	static uint8_t bytes[1 << 16];
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+	size_t header_size, size = sizeof(bytes);
+	uint64_t height = 0, total;
+	struct signature signature;
+	struct index *index;
+
+	bench.keep_blocks = 10;
+	make_ledger();
+	bench.keep_blocks = 0;
+
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	assert_true(index_find_snapshot(index, &height, header, &header_size,
+		&signature, 0, bytes, &size, &total));
+	assert_int_equal(size, total);
+	bytes[3]--; /* the format, after a size and the head's length */
+	index_put_snapshot(index, height, view_of(header, header_size),
+		&signature, view_of(bytes, size));
+	index_commit(index, index_applied(index));
+	index_close(&index);
+
+	assert_int_equal(open_io(), ERR_VERSION);
+	assert_non_null(strstr(bench.why, "format of another release"));
+	assert_log(BLOCKS + 1, 0);
+}
+
+/* Nodes that lack the blocks before the engine's log fetch a state there, so it
+ * must be one of the two that the index keeps. */
+TEST(the_engine_offers_a_state_that_exists)
+{
+	bench.keep_blocks = 10;
+	make_ledger();
+	bench.keep_blocks = 0;
+	start_io();
+
+	const struct replica *replica = bench.io->replica;
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	assert_int_equal(replica_log_base(replica), BLOCKS);
+
+	for (uint64_t i = 1; i <= 20; i++) {
+		assert_int_equal(io_submit(bench.io, NULL,
+					 small_signed_tx(BLOCKS + i), i),
+			ERR_OK);
+		until_final(bench.final + 1);
+	}
+
+	for (uint64_t height = BLOCKS + 5; height <= BLOCKS + 10; height += 5)
+		io_index(bench.io, index_job_new(INDEX_SNAPSHOT, height,
+					   view_text("a state")));
+	while (replica_log_base(replica) != BLOCKS + 5) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+}
+
+/* A client waits until its transaction is stored. It gets the answer even if
+ * the index has to catch up with the log before that. */
+TEST(a_busy_index_answers_every_client)
+{
+	struct output final = {.type = OUTPUT_FINAL, .height = BLOCKS + 1};
+	make_ledger();
+	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
+	start_io();
+	io_keep_received(bench.io, large_signed_tx(900), 900);
+	while (worker_load(bench.io->index_worker) <= WORKER_JOBS_MAX / 2)
+		worker_give(bench.io->index_worker,
+			index_job_new(INDEX_PEER, 0, view_of(NULL, 0)));
+	bench.io->outputs.items[0] = final;
+	bench.io->outputs.count = 1;
+	io_dispatch(bench.io);
+	assert_int_equal(bench.received, 0);
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	while (bench.received != 900) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+}
+
+/* A received transaction that this release cannot decode does not prevent the
+ * next one from being ordered. */
+TEST(what_was_received_waits_again)
+{
+	struct replica_fate fate;
+	struct index *index;
+	struct id id = id_of(1);
+	const struct key *alice = &keys_of(ALICE)->key;
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	index_put_received(index, alice, &id, view_text("of another release"));
+	id = id_of(2);
+	index_put_received(index, alice, &id, large_signed_tx(2));
+	index_commit(index, 0);
+	index_close(&index);
+	start_io();
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	do {
+		assert_true(clock_monotonic() < until);
+		work();
+	} while (!replica_fate(bench.io->replica, alice, &id, &fate) ||
+		 fate.status < TX_FINAL);
+}
+
+/* The names of two aircraft look the same. The one with a hidden character is
+ * refused. */
+TEST(a_hidden_character_is_refused)
+{
+	static const char *const names[] = {"X1\xe2\x80\x8b", "X1"};
+	struct tx_builder *builder = &bench.builder;
+	start_io();
+	until_final(1);
+	for (uint64_t i = 0; i < 2; i++) {
+		time_ms now = clock_wall();
+		start_tx(builder, ALICE, 1 + i, now + MINUTE, TX_MODE_ALL);
+		add_reserve(builder, "east", "a", now + HOUR,
+			now + HOUR + MINUTE, names[i], 0, MOVEMENT_ANY);
+		enum err err =
+			io_submit(bench.io, NULL, signed_tx(ALICE), 1 + i);
+		assert_int_equal(err, ERR_OK);
+		while (bench.tx_results <= i)
+			work();
+		assert_int_equal(bench.tx_err, i == 0 ? ERR_TEXT : ERR_OK);
+	}
+}
+
+/* Once the authority plans another engine, the node reports which ones it can
+ * run. */
+TEST(it_reports_its_engines)
+{
+	const struct key *self = &node_keys(0)->key;
+	struct op_set_engine op = {.engine = CHAIN_BFT, .height = 1000};
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+
+	make_ledger();
+	start_io();
+	const struct state *state = io_ledger(bench.io);
+	assert_int_equal(state_node_engines(state, self), 0);
+
+	start_tx(&bench.builder, AUTHORITY, 1, clock_wall() + MINUTE,
+		TX_MODE_ALL);
+	ADD_OP(&bench.builder, op_set_engine, &op);
+	assert_int_equal(
+		io_submit(bench.io, NULL, signed_tx(AUTHORITY), 1), ERR_OK);
+
+	while (state_node_engines(state, self) == 0) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+	assert_int_equal(state_node_engines(state, self),
+		1 << CHAIN_ORDERED | 1 << CHAIN_BFT);
+	assert_int_equal(state_engine_plan(state).height, 1000);
+}
+
+/* The file that halts a node must survive a power failure, so its directory is
+ * synced, too. */
+TEST(a_contradiction_halts_for_good)
+{
+	struct output output = {.type = OUTPUT_CONTRADICTION, .height = 1};
+	start_io();
+	directory_syncs = 0;
+	io_on_contradiction(bench.io, &output);
+	assert_int_equal(directory_syncs, 1);
+	io_close(&bench.io);
+	start_io();
+	assert_int_equal(bench.io->contradiction, 1);
+}
+
+/* Make a block that is not in this ledger and that leaves its signer as the
+ * only node. */
+static size_t forge_reset(uint8_t *out, struct chain_fixture *fixture)
+{
+	struct op_reset_nodes op = {.node = node_keys(0)->key};
+	struct certified proof = {.endorsements_count = 1};
+	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
+	ADD_OP(&bench.builder, op_reset_nodes, &op);
+	assert_int_equal(
+		pool_put(fixture, &bench.builder, AUTHORITY, bench.genesis),
+		ERR_OK);
+	struct block_ref block = build(fixture, T0 + 1, true);
+	struct checkpoint_statement statement = checkpoint_of(&block);
+	struct signed_checkpoint checkpoint =
+		checkpoint_sign(MESSAGE_CHECKPOINT, &statement, node_keys(0),
+			&bench.genesis->network);
+	proof.block = block.bytes;
+	proof.endorsements[0].signer = checkpoint.signer;
+	proof.endorsements[0].signature = checkpoint.signature;
+	return certified_encode(out, CERTIFIED_BYTES_MAX, &proof);
+}
+
+/* A reset of the members needs only one voter's signature, so a lying peer
+ * could invent one. The node refuses it. */
+TEST(an_invented_reset_is_refused)
+{
+	struct peer liar = {.name = "liar"};
+	struct chain_fixture fixture;
+	uint8_t *bytes = malloc(CERTIFIED_BYTES_MAX);
+	assert_non_null(bytes);
+	make_ledger();
+	start_io();
+	chain_fixture_open(&fixture, bench.genesis, &state_limits_small);
+	size_t size = forge_reset(bytes, &fixture);
+	assert_true(size > 0);
+	struct proved_members *proved = &bench.io->proved;
+	proved->missing_at = 1; /* a proof of a change of members is missing */
+	members_from_genesis(&proved->rebuilt, bench.genesis);
+	io_members_receive(
+		bench.io, &liar, MESSAGE_CERTIFIED, view_of(bytes, size));
+	assert_int_equal(proved->rebuilt.height, 0);
+	assert_int_equal(proved->current.reset.height, 0);
+	chain_fixture_close(&fixture);
+	free(bytes);
+}
+
+/* Sign this block in round 3. Write the message `certified` with the block. */
+static size_t certify_in_round(uint64_t height, uint8_t *out)
+{
+	struct checkpoint_statement statement;
+	struct certificate certificate = {.endorsements_count = 0};
+	uint8_t encoded[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	size_t size;
+	assert_int_equal(io_statement(bench.io, height, &statement), ERR_OK);
+	statement.round = 3;
+	endorse(&certificate, &statement, node_keys(0),
+		&bench.genesis->network);
+	certificate.statement =
+		view_of(encoded, checkpoint_statement_encode(
+					 encoded, sizeof(encoded), &statement));
+	size = certificate_encode(bytes, sizeof(bytes), &certificate);
+	assert_int_equal(io_add_block(bench.io, height, view_of(bytes, size),
+				 out, &size),
+		ERR_OK);
+	return size;
+}
+
+/* The other voter is lost, so the authority leaves this node alone. The node
+ * accepts the proof of that, in whichever round the block was signed. */
+TEST(a_reset_of_any_round)
+{
+	struct op_reset_nodes op = {.node = node_keys(0)->key};
+	struct peer peer = {.name = "peer"};
+	uint8_t *bytes = malloc(CERTIFIED_BYTES_MAX);
+
+	assert_non_null(bytes);
+	bench.genesis->node_count = 2;
+	start_io();
+
+	start_tx(&bench.builder, AUTHORITY, 1, clock_wall() + MINUTE,
+		TX_MODE_ALL);
+	ADD_OP(&bench.builder, op_reset_nodes, &op);
+	assert_int_equal(
+		io_submit(bench.io, NULL, signed_tx(AUTHORITY), 1), ERR_OK);
+
+	struct proved_members *proved = &bench.io->proved;
+	time_ms until = clock_monotonic() + DEADLINE_MS;
+	while (proved->current.reset.height == 0) {
+		assert_true(clock_monotonic() < until);
+		work();
+	}
+
+	size_t size = certify_in_round(proved->current.reset.height, bytes);
+	proved->missing_at = 1; /* a proof of a change of members is missing */
+	members_from_genesis(&proved->rebuilt, bench.genesis);
+	io_members_receive(
+		bench.io, &peer, MESSAGE_CERTIFIED, view_of(bytes, size));
+	assert_int_equal(proved->missing_at, 0);
+
+	free(bytes);
+}
+
+TEST(a_refused_block_leaves_the_log)
+{
+	struct block_log *log;
+	uint64_t bad;
+	start_io();
+	until_final(1);
+	bench.io->outputs.count = 0;
+	outputs_add(&bench.io->outputs, OUTPUT_UNSAVE)->height = 0;
+	io_dispatch(bench.io);
+	io_close(&bench.io);
+	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
+	assert_int_equal(block_log_tip(log), 0);
+	block_log_close(&log);
+}
+
+/* The index cannot forget a block, so it gets none that may be reverted. */
+TEST(a_reverted_block_is_not_in_the_index)
+{
+	struct chain_fixture maker;
+	uint64_t height;
+	chain_fixture_open(&maker, bench.genesis, &state_limits_small);
+	struct block_ref block = build(&maker, clock_wall(), true);
+	assert_int_equal(open_io(), ERR_OK);
+	struct outputs *out = &bench.io->outputs;
+	out->count = 0;
+	*outputs_add(out, OUTPUT_NEW_TIP) = (struct output){
+		.type = OUTPUT_NEW_TIP, .height = 1, .block = block};
+	outputs_add(out, OUTPUT_REVERTED)->height = 0;
+	io_dispatch(bench.io);
+	io_close(&bench.io);
+	assert_int_equal(open_io(), ERR_OK);
+	assert_false(index_find_block(bench.io->index, &block.hash, &height));
+	chain_fixture_close(&maker);
+}
