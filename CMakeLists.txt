@@ -132,7 +132,7 @@ layer(ledger perch_wire perch_crypto)
 layer(contract perch_ledger)
 target_sources(perch_contract PRIVATE ${OPERATIONS_C})
 layer(consensus perch_contract)
-layer(core perch_consensus)
+layer(replica perch_consensus)
 layer(clock perch_base)
 layer(store perch_contract ${LEVELDB})
 layer(config perch_store PkgConfig::CZMQ)
@@ -184,7 +184,7 @@ foreach(folder ${service_folders})
 		add_library(perch_${name} STATIC ${sources})
 		target_include_directories(perch_${name} PUBLIC
 			${CMAKE_SOURCE_DIR}/services)
-		target_link_libraries(perch_${name} PUBLIC perch_core
+		target_link_libraries(perch_${name} PUBLIC perch_replica
 			perch_monitor)
 		# perch-contract is the program of services/evaluator.
 		string(REPLACE evaluator contract program ${name})

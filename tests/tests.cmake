@@ -21,7 +21,7 @@ target_compile_definitions(perch_support PRIVATE
 file(GLOB net CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/net/*.c)
 add_library(perch_net STATIC ${net})
 target_include_directories(perch_net PUBLIC ${CMAKE_SOURCE_DIR}/tests)
-target_link_libraries(perch_net PUBLIC perch_core perch_naive)
+target_link_libraries(perch_net PUBLIC perch_replica perch_naive)
 
 # perch_fake: nodes that answer as a test wants, for tests of libperch and the
 # wallet.

@@ -1,13 +1,13 @@
 /* sim/node.h -- a simulated node: the loop around one replica.
  *
  * Like the I/O loop of a real node (services/node/io/io.h), it gives events to
- * the core (core/node_core.h) and carries out its outputs. The disk, the clock
- * and the network are simulated.
+ * the core (replica/node_core.h) and carries out its outputs. The disk, the
+ * clock and the network are simulated.
  */
 #ifndef PERCH_SIM_NODE_H
 #define PERCH_SIM_NODE_H
 
-#include "core/node_core.h"
+#include "replica/node_core.h"
 #include "disk.h"
 #include "net.h"
 #include "queue.h"

@@ -1,7 +1,7 @@
 /* tests/attack/short_list.c -- a node whose ledger stores only a few executed
  * transactions, so that a test can fill the list in seconds.
  */
-#include "consensus/replica.h"
+#include "replica/replica.h"
 
 enum { SEEN_MAX = 2000 };
 

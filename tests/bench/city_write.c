@@ -16,7 +16,7 @@
 #include "base/hex.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
-#include "consensus/replica.h"
+#include "replica/replica.h"
 #include "store/block_log.h"
 
 enum { PATH_SIZE = 4096, SYNC_BLOCKS = 256, SIGNS_MAX = 64 };

@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "contract/refusal.h"
 #include "fake/internal.h"
-#include "consensus/replica.h"
+#include "replica/replica.h"
 #include "gen/policy.h"
 #include "gen/ledger.h"
 #include "ledger/checkpoint.h"

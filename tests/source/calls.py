@@ -21,7 +21,7 @@ import repo  # noqa: E402
 
 # These folders still have circles.
 TANGLED = (
-    "shared/consensus/replica", "shared/replica",
+    "shared/replica",
 
     "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
     "shared/consensus/ordered", "shared/consensus/raft",

@@ -16,7 +16,7 @@ import repo  # noqa: E402
 
 FOLDERS = ["services/node", "services/evaluator", "services/web",
            "services/airway",
-           "shared/core", "shared/bus", "shared/ledger", "shared/service", "shared/contract"]
+           "shared/replica", "shared/bus", "shared/ledger", "shared/service", "shared/contract"]
 OWN = {
     # The program itself, its settings, or the authority decides about these.
     "APPROVALS_MAX", "APPROVALS_WAITING_MAX", "BUS_SOCKETS_MAX", "CONTEXTS",
@@ -27,9 +27,13 @@ OWN = {
     "PADS_MAX", "PERCH_NODES_MAX", "PROXY_LISTENERS_MAX",
     "NODE_SAVES_MAX", "NODE_SIGN_MAX", "LATER_MAX", "SEEN_SLOTS",
     "SIGNERS_MAX", "STEPS", "VERIFIER_THREADS",
+    "BODY_STORE_SLOTS", "CERTIFY_SIGNERS_MAX", "OUTPUTS_MAX", "OWN_VOTES_MAX",
+    "REPLICA_SAVES_MAX",
+    # Each member has its own places.
+    "ANSWERED_MAX", "DROPPED_MAX",
     # The newest entry replaces the oldest one.
     "RECENT_EVENTS_MAX", "RECENT_KEPT", "UNDO_POINTS_MAX", "VERIFIED_MAX",
-    "TOKEN_CACHE_MAX",
+    "CACHE_BLOCKS_MAX", "TOKEN_CACHE_MAX",
     # Parts of one message, one block or one job.
     "OPENING_DATES_MAX", "OPENING_RULES_MAX", "OPENING_SPANS_MAX", "SUN_DAYS",
     "SUN_EVENT_COUNT", "NEAREST_MAX",

@@ -26,7 +26,7 @@ BUILD = os.path.join(repo.ROOT, "build", "release")
 STOPS = [
     ("shared/wire/wire.c", "reader->at = reader->end;", "", "unit_wire"),
     ("shared/bus/zap.c", "if (!admitted)", "if (false)", "unit_zap"),
-    ("shared/consensus/replica_chain.c", "pending >= BLOCK_TXS_MAX / 4",
+    ("shared/replica/chain.c", "pending >= BLOCK_TXS_MAX / 4",
      "pending > 0", "unit_replica_leader"),
     ("shared/consensus/ordered/leader.c", "|| height < o->term_start", "",
      "unit_ordered_leader"),
@@ -54,7 +54,7 @@ STOPS = [
      "rules->interval_ms", "unit_pow_engine"),
     ("services/node/io/miner.c", "job->extra = random_next(&miner->random);",
      "job->extra = 0;", "unit_miner"),
-    ("shared/consensus/replica_recover.c",
+    ("shared/replica/recover.c",
      "if (recovery->height > replica->final)", "if (false)",
      "unit_replica_leader"),
     ("shared/consensus/pow/attest.c",

@@ -12,7 +12,7 @@ import sys
 ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
 PURE = ["base", "wire", "crypto", "ledger", "contract", "consensus",
-        "core"]
+        "replica"]
 
 
 @functools.lru_cache(None)

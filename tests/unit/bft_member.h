@@ -1,7 +1,7 @@
 /* unit/bft_member.h -- one member of a network with the engine `bft`: the real
  * engine, with a simple disk and a simple ledger.
  *
- * The effects of each step are carried out as consensus/replica.c does. The
+ * The effects of each step are carried out as replica/replica.c does. The
  * file that includes this one defines on_output, which gets all that leaves the
  * member. Blocks are made up, and have numbers.
  */

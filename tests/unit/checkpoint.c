@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "consensus/certify.h"
+#include "replica/certify.h"
 #include "support/keys.h"
 
 enum { NODES = 5, HEIGHTS = 4 };

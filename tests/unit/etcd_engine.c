@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "consensus/cache.h"
+#include "replica/cache.h"
 #include "consensus/ordered/ordered.h"
 
 enum { SELF, B, C, VOTERS, NOBODY = VOTERS, HEARTBEAT = 10 };

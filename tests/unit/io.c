@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#include "consensus/cache.h"
+#include "replica/cache.h"
 #include "endorse.h"
 
 /* Number of directories that this thread has synced. */

@@ -4,7 +4,7 @@
 #include "replica_fixture.h"
 
 #include "consensus/ordered/ordered.h"
-#include "core/node_core.h"
+#include "replica/node_core.h"
 
 AROUND_EACH(set_up, tear_down);
 

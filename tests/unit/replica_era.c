@@ -5,7 +5,7 @@
 
 #include "consensus/etcd/state.h"
 #include "consensus/ordered/ordered.h"
-#include "consensus/replica_state.h"
+#include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
 

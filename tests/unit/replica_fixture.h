@@ -6,7 +6,7 @@
 
 #include "chain_fixture.h"
 
-#include "consensus/replica.h"
+#include "replica/replica.h"
 #include "gen/peer.h"
 #include "gen/policy.h"
 

@@ -4,7 +4,7 @@
 #include "replica_fixture.h"
 
 #include "consensus/ordered/ordered.h"
-#include "consensus/replica_state.h"
+#include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
 

@@ -1,7 +1,7 @@
 /* tests/unit/replica_work.c -- a leader gives each wallet a share of work. */
 #include "replica_fixture.h"
 
-#include "consensus/replica_state.h"
+#include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
 

@@ -1,15 +1,16 @@
 /* node/io/io.h -- runs one chain: carries out what its core requests.
  *
- * The core decides without I/O (core/node_core.h). The I/O loop owns the log,
- * the worker threads and the links to the other members. A transaction passes
- * these steps: frame, bounded decode, signature check (in batches), mempool,
- * engine, block, log (group commit), contract, and the answer to the client.
+ * The core decides without I/O (replica/node_core.h). The I/O loop owns the
+ * log, the worker threads and the links to the other members. A transaction
+ * passes these steps: frame, bounded decode, signature check (in batches),
+ * mempool, engine, block, log (group commit), contract, and the answer to the
+ * client.
  */
 #ifndef PERCH_NODE_IO_IO_H
 #define PERCH_NODE_IO_IO_H
 
 #include "bus/bus.h"
-#include "consensus/replica.h"
+#include "replica/replica.h"
 #include "node/etcd/etcd.h"
 #include "gen/request.h"
 #include "node/peers/links.h"
@@ -54,7 +55,7 @@ struct io_config {
 	/* Refuse new transactions when this percentage of the disk is used; 0:
 	 * never. */
 	int disk_percent;
-	/* Called in the main thread for the outputs (consensus/output.h)
+	/* Called in the main thread for the outputs (replica/output.h)
 	 * NEW_TIP, REVERTED, FINAL, READ_DONE, MEMBERS, CERTIFIED (without
 	 * bytes: the certificate could not be gathered), EVIDENCE, HALT and
 	 * REPLAY. This callback must not call functions of this header that

@@ -4,7 +4,7 @@
 #define PERCH_NODE_IO_IO_STATE_H
 
 #include "node/peers/clock_guard.h"
-#include "core/node_core.h"
+#include "replica/node_core.h"
 #include "node/peers/fetch.h"
 #include "gen/common.h"
 #include "indexer.h"

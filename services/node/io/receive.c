@@ -90,7 +90,7 @@ static void receive_signature(struct io *io, struct peer *peer,
 		return;
 
 	/* The peer gets its last signature back when it connects again
-	 * (core/rollback.c). */
+	 * (replica/rollback.c). */
 	if (type == MESSAGE_CHECKPOINT && !io->config.engine->mines &&
 		key_equal(&checkpoint.signer, &peer->key) &&
 		checkpoint.statement.height >

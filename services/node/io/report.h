@@ -4,7 +4,7 @@
 #ifndef PERCH_NODE_IO_REPORT_H
 #define PERCH_NODE_IO_REPORT_H
 
-#include "consensus/output.h"
+#include "replica/output.h"
 #include "gen/checkpoint.h"
 
 struct io;

@@ -3,7 +3,7 @@
  * A node does not start with the directory of another node: it would vote again
  * where it has voted already. If its disk was rolled back, it recovers as after
  * a lost disk. The core finds that out from the node's own signatures
- * (core/rollback.c).
+ * (replica/rollback.c).
  */
 #include "io_state.h"
 

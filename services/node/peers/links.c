@@ -289,7 +289,7 @@ static void send_hello(struct links *links, struct peer *peer)
 /* Send the first messages of a new connection. The peer ignores this node until
  * it has accepted its `hello`. Then it gets its own newest signature: if its
  * disk was rolled back, it must see that before it copies the missing blocks
- * (core/rollback.c). */
+ * (replica/rollback.c). */
 static void greet(struct links *links, struct peer *peer)
 {
 	uint8_t message[CHECKPOINT_BYTES_MAX];

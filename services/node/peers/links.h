@@ -16,7 +16,7 @@
 #define PERCH_NODE_PEERS_LINKS_H
 
 #include "bus/bus.h"
-#include "consensus/replica.h"
+#include "replica/replica.h"
 #include "finder.h"
 #include "gen/contract.h"
 #include "gen/request.h"

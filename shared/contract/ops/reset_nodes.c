@@ -2,7 +2,7 @@
  *
  * This is for a network in which most voters have lost their disks. No quorum
  * can agree to a change then, so the authority decides. The voter that stays
- * orders this operation without the other nodes (consensus/replica_reset.c).
+ * orders this operation without the other nodes (replica/reset.c).
  */
 #include "contract/governance/node_change.h"
 #include "contract/booking/window.h"

@@ -1,0 +1,103 @@
+/* replica/recover.c -- how a node that lost its disk may vote again.
+ *
+ * The disk was lost, or was restored from an old copy. The other nodes still
+ * count on what this node voted, acknowledged and signed before. So for now the
+ * engine does none of the three, and the node announces its return: it signs a
+ * transaction that does nothing. Once the block with this transaction is final,
+ * the engine takes part again.
+ */
+#include "replica/recover.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "replica/pool.h"
+
+/*~ Why it is safe to vote again: let R be the block with the announcement. This
+ * node signed nothing in the meantime, so a quorum of other voters has signed
+ * R, or a block on top of R. Any other quorum shares an honest voter H with
+ * that one, and H is not this node.
+ *
+ * - A block that was final before the loss is below R, because H signs only one
+ *   chain. This node has the whole chain up to R again.
+ * - An old vote of this node elects no leader any more. The candidate asked for
+ *   it before R was made, so H has a longer log than the candidate and does not
+ *   vote for it.
+ * - A block that this node signed before the loss and that is not below R can
+ *   never become final, because H would have to sign it, too.
+ *
+ * In Viewstamped Replication Revisited, section 4.3, the node asks the other
+ * nodes for their state instead. In Perch, their answers could miss a vote that
+ * is still on its way.
+ */
+
+enum { ANNOUNCED_MS = 4 * 60 * 1000 };
+
+static bool is_member(const struct replica *replica, const struct key *key)
+{
+	struct record_node node;
+	return state_node(replica->state, key, &node) && node.role != 0;
+}
+
+/* Return this node's time or the ledger's, whichever is later: the clock of a
+ * new machine may be behind. */
+static time_ms latest_time(const struct replica *replica)
+{
+	time_ms now = state_time(replica->state);
+	return replica->tick.wall > now ? replica->tick.wall : now;
+}
+
+static void announce(struct replica *replica, struct outputs *out)
+{
+	struct recovery *recovery = &replica->recovery;
+	uint8_t bytes[TX_BYTES_MAX];
+	struct tx_view tx;
+	struct tx body = {
+		.wallet = replica->config.self->key,
+		.valid_until = (uint64_t)(latest_time(replica) + ANNOUNCED_MS),
+		.ops_count = 1,
+	};
+	uint64_t random[2] = {replica->tick.random, body.valid_until};
+
+	memcpy(body.id.bytes, random, sizeof(random));
+	size_t size = tx_sign(bytes, &body, replica->config.self,
+		&replica->config.genesis->network);
+	CHECK(size > 0);
+	enum err err =
+		tx_open(&tx, replica_copy_bytes(replica, view_of(bytes, size)));
+	CHECK(err == ERR_OK);
+
+	if (mempool_put(replica->pool, &tx, true) != ERR_OK)
+		return;
+	replica->txs_added++;
+	recovery->id = body.id;
+	recovery->until = (time_ms)body.valid_until;
+	replica_forward(replica, tx.bytes, out);
+}
+
+void replica_recover(struct replica *replica, struct outputs *out)
+{
+	struct recovery *recovery = &replica->recovery;
+	const struct key *self = &replica->config.self->key;
+	struct record_seen seen;
+
+	if (!recovery->needed || replica->halted)
+		return;
+
+	if (recovery->height == 0 && recovery->until != 0 &&
+		state_seen(replica->state, self, &recovery->id, &seen))
+		recovery->height = seen.height;
+	if (recovery->height == 0) {
+		if (recovery->until < latest_time(replica) &&
+			is_member(replica, self))
+			announce(replica, out);
+		return;
+	}
+
+	if (recovery->height > replica->final)
+		return;
+	struct event event = {.type = EVENT_RECOVERED};
+	memset(recovery, 0, sizeof(*recovery));
+	replica_step(replica, &event, out);
+	outputs_add(out, OUTPUT_RECOVERED)->height = replica->final;
+}

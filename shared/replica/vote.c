@@ -1,0 +1,157 @@
+/* replica/vote.c -- votes in rounds, for the engine `bft`.
+ *
+ * A vote is a checkpoint or an attestation that names a round. The engine
+ * counts the votes on the next two heights. A node that is behind fetches
+ * blocks above these. It collects the precommits on them like any other
+ * checkpoint.
+ */
+#include "replica/signatures.h"
+
+#include <string.h>
+
+#include "base/check.h"
+
+static enum message_type type_of(const struct engine_vote *vote)
+{
+	return vote->precommit ? MESSAGE_CHECKPOINT : MESSAGE_ATTESTATION;
+}
+
+static enum output_type output_of(const struct engine_vote *vote)
+{
+	return vote->precommit ? OUTPUT_CHECKPOINT : OUTPUT_ATTESTATION;
+}
+
+static void sign_vote(struct replica *replica, const struct effect *effect,
+	struct outputs *out)
+{
+	struct block_ref block;
+	struct engine_vote *own = &replica->own_votes[replica->own_vote_count];
+
+	CHECK(replica->own_vote_count < OWN_VOTES_MAX);
+	if (!replica_open_recent(replica, effect->vote.height, &block)) {
+		/* Only its state was fetched. Other nodes have the block. */
+		CHECK(effect->vote.height <= replica->final);
+		return;
+	}
+
+	CHECK(hash_equal(&block.hash, &effect->vote.hash));
+	struct checkpoint_statement statement = checkpoint_of(&block);
+	statement.round = effect->vote.round;
+	own->precommit = effect->vote.precommit;
+	own->body = checkpoint_sign(type_of(own), &statement,
+		replica->config.self, &replica->config.genesis->network);
+	replica->own_vote_count++;
+
+	replica_pass_on(replica, output_of(own), NULL, &own->body, out);
+}
+
+static void pass_vote(struct replica *replica, const struct effect *effect,
+	struct outputs *out)
+{
+	const struct engine_vote *vote = &effect->given.vote;
+	struct output *output = outputs_add(out, output_of(vote));
+	output->to = effect->given.to;
+	output->bytes = replica_encode(replica, &vote->body);
+	output->height = vote->body.statement.height;
+}
+
+bool replica_counts_votes(const struct replica *replica, uint64_t height)
+{
+	return replica->ops->needs_vote != NULL &&
+	       (height == replica->final + 1 ||
+		       (height == replica->final + 2 &&
+			       height > chain_tip(replica->chain).height));
+}
+
+enum err replica_on_vote(struct replica *replica, bool precommit,
+	const struct signed_checkpoint *body, struct outputs *out)
+{
+	const struct engine_ops *engine = replica->ops;
+	const struct engine_vote vote = {.precommit = precommit, .body = *body};
+	if (!engine->needs_vote(replica->engine, &vote))
+		return ERR_OK;
+	enum err err = checkpoint_verify(
+		body, type_of(&vote), &replica->config.genesis->network);
+	if (err != ERR_OK)
+		return err;
+	struct event event = {.type = EVENT_VOTE, .vote.vote = &vote};
+	replica_step(replica, &event, out);
+	replica_finish_step(replica, out);
+	return ERR_OK;
+}
+
+static void keep_prevote(struct replica *replica, const struct effect *effect,
+	struct outputs *out)
+{
+	const struct signed_checkpoint *vote = &effect->given.vote.body;
+	struct signed_checkpoint before;
+	struct signers signers;
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+
+	if (effect->given.first)
+		certify_clear(replica->attestations, vote->statement.height);
+	certify_add(replica->attestations, vote, &before);
+	if (!effect->given.last)
+		return;
+
+	/* The newest block may be the one that has this proof. Its change of
+	 * the members does not concern its own votes. */
+	replica_signers(replica, &signers);
+	if (vote->statement.height == replica->change.height)
+		signers = replica->change.before;
+	size_t size = certify_build(
+		replica->attestations, &vote->statement, &signers, NULL, bytes);
+	if (size == 0)
+		return;
+
+	struct output *output = outputs_add(out, OUTPUT_JUSTIFIED);
+	output->height = vote->statement.height;
+	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
+}
+
+enum err replica_restore_prevotes(struct replica *replica,
+	const struct certificate *certificate,
+	const struct checkpoint_statement *statement, struct outputs *out)
+{
+	enum err err = ERR_OK;
+
+	if (!replica_counts_votes(replica, statement->height))
+		return ERR_OK; /* that height was decided meanwhile */
+
+	struct event event = {
+		.type = EVENT_JUSTIFIED,
+		.certified.height = statement->height,
+		.certified.hash = statement->hash,
+		.certified.round = statement->round,
+	};
+	/* The engine counts only votes of rounds that it still needs. */
+	replica_step(replica, &event, out);
+
+	for (size_t i = 0; err == ERR_OK && i < certificate->endorsements_count;
+		i++) {
+		const struct endorsement *by = &certificate->endorsements[i];
+		const struct signed_checkpoint vote = {
+			.statement = *statement,
+			.signer = by->signer,
+			.signature = by->signature,
+		};
+		err = replica_on_vote(replica, false, &vote, out);
+	}
+	return err;
+}
+
+void replica_carry_out_vote(struct replica *replica,
+	const struct effect *effect, struct outputs *out)
+{
+	if (effect->type == EFFECT_VOTE)
+		sign_vote(replica, effect, out);
+	else if (effect->type == EFFECT_PASS_VOTE)
+		pass_vote(replica, effect, out);
+	else if (effect->type == EFFECT_DOUBLE_VOTE)
+		replica_report_double_signing(replica, &effect->double_vote[0],
+			&effect->double_vote[1], out);
+	else if (effect->given.vote.precommit)
+		replica_collect(replica, effect, out);
+	else
+		keep_prevote(replica, effect, out);
+}
