@@ -256,6 +256,7 @@ include(services/lab/lab.cmake)
 
 # ---- tests ----
 include(tests/tests.cmake)
+include(run/bench/bench.cmake)
 
 # ---- libperch: the client library for wallets and observers ----
 include(shared/client/install.cmake)

@@ -5,4 +5,4 @@
 cd "$(dirname "$0")/.." || exit 1
 python=/usr/bin/python3
 [ -x $python ] || run/setup.sh || exit 1
-exec $python tests/bench/bench.py "$@"
+exec $python run/bench/bench.py "$@"

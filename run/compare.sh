@@ -7,4 +7,4 @@ PERCH_BIN=$(realpath -m "${PERCH_BIN:-build/release/bin}")
 export PERCH_BIN
 python=/usr/bin/python3
 [ -x $python ] || python=python3
-exec $python run/compare.py "$@"
+exec $python run/compare/compare.py "$@"

@@ -18,14 +18,14 @@ target_compile_definitions(perch_support PRIVATE
 
 # perch_net: a cluster of the engine `ordered` in one process, for unit tests
 # and traces.
-file(GLOB net CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/net/*.c)
+file(GLOB net CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/net/*.c)
 add_library(perch_net STATIC ${net})
 target_include_directories(perch_net PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_net PUBLIC perch_replica perch_naive)
 
 # perch_fake: nodes that answer as a test wants, for tests of libperch and the
 # wallet.
-file(GLOB fake CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/fake/*.c)
+file(GLOB fake CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/fake/*.c)
 add_library(perch_fake STATIC ${fake})
 target_include_directories(perch_fake PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_fake PUBLIC perch_client)
@@ -89,10 +89,10 @@ foreach(service airway controller evaluator node observer wallet web)
 		target_link_libraries(unit_${name} perch_${service})
 	endforeach()
 endforeach()
-file(GLOB rigs CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/pads/*.c)
+file(GLOB rigs CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/pads/*.c)
 target_sources(unit_pads PRIVATE ${rigs})
-target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/pads/bench.c
-	${CMAKE_SOURCE_DIR}/tests/pads/rig_mavlink.c)
+target_sources(unit_autopilots PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/pads/bench.c
+	${CMAKE_SOURCE_DIR}/tests/support/pads/rig_mavlink.c)
 
 # The demo's docks and ports, with a broker in memory.
 add_library(perch_memory_broker OBJECT
@@ -182,9 +182,9 @@ set_tests_properties(system_clocks system_controller system_docks system_forks
 	system_lost_disk system_mining system_tour PROPERTIES COST 200)
 
 # One of the eleven example clients shows when the protocol has left them behind.
-add_test(NAME languages_python
-	COMMAND ${CMAKE_SOURCE_DIR}/tests/languages/run.sh py)
-set_tests_properties(languages_python PROPERTIES LABELS "system;rest;long"
+add_test(NAME examples_python
+	COMMAND ${CMAKE_SOURCE_DIR}/schemas/examples/run.sh py)
+set_tests_properties(examples_python PROPERTIES LABELS "system;rest;long"
 	ENVIRONMENT "PERCH_BIN=${CMAKE_BINARY_DIR}/bin;ASAN_OPTIONS=detect_leaks=0")
 
 # Fuzz targets: fuzz_replay runs them on recorded inputs. With PERCH_FUZZ and
@@ -261,7 +261,7 @@ endforeach()
 # A million expressions, and the sun, give the same answers in every build.
 foreach(name expressions sun)
 	add_executable(compilers_${name}
-		${CMAKE_SOURCE_DIR}/tests/compilers/${name}.c)
+		${CMAKE_SOURCE_DIR}/tests/support/compilers/${name}.c)
 	target_link_libraries(compilers_${name} perch_contract)
 	add_test(NAME compilers_${name} COMMAND compilers_${name})
 	set_tests_properties(compilers_${name} PROPERTIES LABELS "unit;arm64")
@@ -269,7 +269,7 @@ foreach(name expressions sun)
 endforeach()
 
 # system_opening_hours compares this program's answers with OpenStreetMap's.
-add_executable(open_minutes ${CMAKE_SOURCE_DIR}/tests/osm/open_minutes.c)
+add_executable(open_minutes ${CMAKE_SOURCE_DIR}/tests/support/osm/open_minutes.c)
 target_link_libraries(open_minutes perch_contract)
 
 # Lying programs for tests/attack: a service in which tests/attack/NAME.c
@@ -287,7 +287,7 @@ foreach(lie false_timetable:evaluator:timetable_write
 endforeach()
 
 # A later release, with a version 2 of the ledger's rules that only tests have.
-add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/later/rules.c)
+add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/support/later/rules.c)
 target_link_libraries(perch_later PUBLIC perch_contract)
 target_link_options(perch_later INTERFACE
 	-Wl,--wrap=rules_supported,--wrap=op_find,--wrap=op_apply)
@@ -298,40 +298,18 @@ add_executable(perch-later_contract
 	${CMAKE_SOURCE_DIR}/services/evaluator/main.c)
 target_link_libraries(perch-later_contract perch_later perch_evaluator)
 
-# Programs that measure or load a cluster, for the scripts in run/ and for
-# people.
-foreach(name limits load mining replay subscribe)
-	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/tests/bench/${name}.c)
-	target_link_libraries(perch-${name} perch_client perch_service)
-	add_dependencies(programs perch-${name})
-endforeach()
-target_sources(perch-load PRIVATE ${CMAKE_SOURCE_DIR}/tests/bench/one_context.c)
-target_link_options(perch-load PRIVATE
-	-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
-
 # Libraries that a test loads into the programs that it starts: a wrong wall
 # clock, a disk that loses unsynced writes, and a disk that can be rolled back.
 foreach(name shift unsynced rolled)
 	add_library(perch-${name} SHARED
-		${CMAKE_SOURCE_DIR}/tests/preload/${name}.c)
+		${CMAKE_SOURCE_DIR}/tests/support/preload/${name}.c)
 	set_target_properties(perch-${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY
 		${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 endforeach()
 
-# The contract without a network: what a block costs, and a city's day.
-add_executable(perch-bench-contract
-	${CMAKE_SOURCE_DIR}/tests/bench/contract.c)
-target_link_libraries(perch-bench-contract perch_contract)
-add_executable(perch-bench-day
-	${CMAKE_SOURCE_DIR}/tests/bench/day.c
-	${CMAKE_SOURCE_DIR}/tests/bench/city.c
-	${CMAKE_SOURCE_DIR}/tests/bench/city_write.c)
-target_link_libraries(perch-bench-day perch_support perch_node)
-add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/tests/bench/policy.c)
-target_link_libraries(perch-bench-policy perch_contract)
 # Valgrind cannot run a program with a sanitizer, or of another processor.
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT CMAKE_CROSSCOMPILING)
-	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/tests/bench/policy.sh
+	add_test(NAME bench_policy COMMAND ${CMAKE_SOURCE_DIR}/run/bench/policy.sh
 		--check $<TARGET_FILE:perch-bench-policy>)
 	set_tests_properties(bench_policy PROPERTIES LABELS "system;long"
 		SKIP_RETURN_CODE 77)

@@ -6,7 +6,7 @@
 #   check.sh BUILD CC CFLAGS
 set -eu
 build=$1 cc=$2 flags=$3
-here=$(cd "$(dirname "$0")" && pwd)
+source=$(cd "$(dirname "$0")/../.." && pwd)
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
@@ -26,7 +26,8 @@ export PKG_CONFIG_PATH
 
 # CFLAGS and pkg-config's output are lists of words, so they are not quoted.
 # shellcheck disable=SC2046,SC2086
-$cc $flags -std=c11 -Wall -Wextra -Wpedantic -Werror "$here/example.c" \
+$cc $flags -std=c11 -Wall -Wextra -Wpedantic -Werror \
+	"$source/schemas/examples/libperch.c" \
 	$(pkg-config --cflags --libs perch) -o "$dir/example"
 
 # Every public header compiles alone in C. client.h also compiles in C++.

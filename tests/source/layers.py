@@ -105,7 +105,7 @@ def system(path, name):
     layer = layer_of(path)
     for library, folders in OUTSIDE.items():
         if name.startswith(library) and not path.startswith(
-                folders + ("tests/",)):
+                folders + repo.TESTS):
             return "<%s> is for %s only; ask that layer" % (
                 name, " and ".join(folders))
     if layer in repo.PURE and name not in PURE_SYSTEM and not any(
@@ -128,7 +128,7 @@ def own(root, graph, path, name):
     if first == "gen":
         first = "wire"
     if first not in graph:
-        if folder.startswith("tests") and any(os.path.exists(
+        if path.startswith(repo.TESTS) and any(os.path.exists(
                 os.path.join(root, top, name)) for top in (
                     "tests", "services")):
             return None

@@ -37,7 +37,7 @@ def check(root):
                 defined[tag].append((path, line))
     for path in repo.files(root, ".c", ".h"):
         for line, row in repo.lines(repo.code(repo.read(root, path))):
-            if not path.startswith("tests") or path.endswith(".h"):
+            if not path.startswith(repo.TESTS) or path.endswith(".h"):
                 for tag in TAG.findall(row):
                     defined[tag].append((path, line))
             for name in re.findall(r"\w+", row):

@@ -63,7 +63,7 @@ PLANTED = [
     (layers, "services/sim/planted.c", c('#include "clock/clock.h"\n'),
      "pure layers only"),
     (operations, "schemas/policy.cddl", DIVE, "dive has no row"),
-    (operations, "schemas/policy.cddl", DIVE, "dive has no verb"),
+    (operations, "schemas/policy.cddl", DIVE, "dive has no command"),
     (operations, "schemas/policy.cddl", DIVE, "nobody can send dive"),
     (layers, "shared/base/table.c", c('#include "base/view.h"\n'),
      "own header comes first"),

@@ -13,6 +13,8 @@ ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
 PURE = ["base", "wire", "crypto", "ledger", "contract", "consensus",
         "replica"]
+# Folders whose C files test or measure Perch, and are no part of it.
+TESTS = ("tests/", "run/bench/", "run/compare/")
 
 
 @functools.lru_cache(None)

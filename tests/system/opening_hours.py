@@ -6,7 +6,7 @@ Exit code 77 (skipped) if npm or its registry is missing.
 
 usage: opening_hours.py [WEEKS [SEED]]
 
-tests/osm/README.md says which parts of the notation stay out, and why.
+tests/support/osm/README.md says which parts of the notation stay out, and why.
 """
 import datetime
 import os
@@ -120,7 +120,7 @@ def compare(packages, weeks):
     compared += [(text, "") for text, answer in ours[:weeks]
                  if answer == "never_open"]
 
-    theirs = answers(["node", ROOT + "/tests/osm/open_minutes.js"],
+    theirs = answers(["node", ROOT + "/tests/support/osm/open_minutes.js"],
                      [text for text, _ in compared],
                      TZ="UTC", NODE_PATH=packages + "/node_modules")
     wrong = [(text, answer, reference) for (text, answer), reference

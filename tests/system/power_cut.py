@@ -21,7 +21,7 @@ HEAD = struct.Struct("=QQ")  # offset, size
 
 
 def undo_writes(directory):
-    """Undo the writes that tests/preload/unsynced.c has recorded.
+    """Undo the writes that tests/support/preload/unsynced.c has recorded.
     Return their number."""
     count = 0
     for name in os.listdir(directory):

@@ -17,10 +17,10 @@ import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
 sys.path.insert(0, os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", "..", "run"))
+    os.path.abspath(__file__)), "..", "..", "run", "compare"))
 from cluster import ROOT, expect, main, processes  # noqa: E402
 from cluster import run, until  # noqa: E402
-import compare_numbers  # noqa: E402
+import figures  # noqa: E402
 
 NODES = 4
 SCRIPT = os.path.join(ROOT, "run", "compare.sh")
@@ -63,17 +63,17 @@ def check_page(text):
 
 def check_numbers(directory):
     """Check some numbers of the report by another calculation."""
-    for name, rows in compare_numbers.read(directory).items():
-        found = compare_numbers.derive(rows)
+    for name, rows in figures.read(directory).items():
+        found = figures.derive(rows)
         with open(os.path.join(directory, "workload.txt")) as file:
             expect(found["sent"] == len(file.readlines()), name)
-        sent = compare_numbers.sent_times(rows)  # not what expels the liar
+        sent = figures.sent_times(rows)  # not what expels the liar
         ids = [r["subject"] for r in rows
                if r["event"] == "entry" and r["subject"] in sent]
         expect(found["twice"] == len(ids) - len(set(ids)) == 0, name)
         expect(found["lost"] == 0 and found["unanswered"] == 0, found)
-        lied = compare_numbers.marks(rows)["lied"]
-        alarms = compare_numbers.select(rows, "alarm")
+        lied = figures.marks(rows)["lied"]
+        alarms = figures.select(rows, "alarm")
         expect(alarms and all(r["time_us"] > lied for r in alarms), alarms)
         expect(found["voters"] == NODES - ("bft" in name), found)
         expect(found["granted"] + found["conflicts"] == len(ids), found)
@@ -140,7 +140,7 @@ def a_fork():
         rows += [{"event": event, "source": node, "hash": block,
                   "height": int(block[0]), "time_us": time_us}
                  for block in blocks.split()]
-    left, kept = compare_numbers.fork(rows)
+    left, kept = figures.fork(rows)
     expect(left == [(10, 2), (10, 3)], left)
     expect(kept == [(10, 1), (20, 2), (20, 3), (20, 4)], kept)
 

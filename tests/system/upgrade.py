@@ -20,7 +20,7 @@ ORDERED, BFT = 0, 2  # numbers of engines
 
 def later_release(c):
     """Return a directory of programs that support version 2 of the rules, which
-    tests/later/rules.c defines."""
+    tests/support/later/rules.c defines."""
     where = os.path.join(c.base, "later")
     os.mkdir(where)
     for name in os.listdir(BIN):

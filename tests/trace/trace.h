@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "net/net.h"
+#include "support/net/net.h"
 
 struct trace {
 	struct net net;

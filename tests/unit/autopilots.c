@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "controller/drivers/mavlink/mavlink.h"
-#include "pads/bench.h"
+#include "support/pads/bench.h"
 
 /* An impostor says once a second that the aircraft on the pad is in the air. */
 static void impersonate(time_ms how_long, enum pad_is is)

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "clock/clock.h"
-#include "fake/network.h"
+#include "support/fake/network.h"
 #include "gen/table.h"
 
 static struct fake_network net;

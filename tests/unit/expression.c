@@ -1,6 +1,6 @@
 /* tests/unit/expression.c -- the language of a port's rules: values, faults and
- * their places, and its description in schemas/. tests/compilers has a million
- * random cases.
+ * their places, and its description in schemas/. tests/support/compilers has a
+ * million random cases.
  */
 #include "unit.h"
 

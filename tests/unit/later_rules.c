@@ -1,8 +1,9 @@
 /* tests/unit/later_rules.c -- the change to a later version of the rules.
  *
- * This program is linked with tests/later/rules.c, so it supports version 2.
+ * This program is linked with tests/support/later/rules.c, so it supports
+ * version 2.
  */
-#include "later/rules.h"
+#include "support/later/rules.h"
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "net/net.h"
+#include "support/net/net.h"
 
 enum { MOVES = 5000 };
 

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "net/net.h"
+#include "support/net/net.h"
 #include "unit/explored.h"
 
 /* With a sanitizer, which is ten times slower, the test explores only the first

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "net/net.h"
+#include "support/net/net.h"
 
 enum { A, B, C, D, E, F };
 

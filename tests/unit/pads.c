@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "controller/drivers/sim/world.h"
-#include "pads/bench.h"
+#include "support/pads/bench.h"
 
 /* ---- the tests that each driver must pass ---- */
 

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 
 #include "clock/clock.h"
-#include "fake/network.h"
+#include "support/fake/network.h"
 #include "gen/contract.h"
 #include "gen/table.h"
 

@@ -7,8 +7,8 @@
  * ledger switches to it there if every voter supports it; otherwise the plan is
  * dropped.
  *
- * So far there is only version 1. tests/later has a version 2, with which the
- * tests run an upgrade.
+ * So far there is only version 1. tests/support/later has a version 2, with
+ * which the tests run an upgrade.
  */
 #include "contract/governance/rules.h"
 

@@ -1,0 +1,25 @@
+# Build the programs of run/bench.sh and run/compare.sh.
+
+# Programs that measure the machine, or load a cluster.
+foreach(file bench/limits bench/load bench/mining bench/subscribe
+	compare/replay)
+	get_filename_component(name ${file} NAME)
+	add_executable(perch-${name} ${CMAKE_SOURCE_DIR}/run/${file}.c)
+	target_link_libraries(perch-${name} perch_client perch_service)
+	add_dependencies(programs perch-${name})
+endforeach()
+target_sources(perch-load PRIVATE ${CMAKE_SOURCE_DIR}/run/bench/one_context.c)
+target_link_options(perch-load PRIVATE
+	-Wl,--wrap=zmq_ctx_new,--wrap=zmq_ctx_term,--wrap=zmq_bind)
+
+# The contract without a network: what a block costs, and a city's day.
+add_executable(perch-bench-contract
+	${CMAKE_SOURCE_DIR}/run/bench/contract.c)
+target_link_libraries(perch-bench-contract perch_contract)
+add_executable(perch-bench-day
+	${CMAKE_SOURCE_DIR}/run/bench/day.c
+	${CMAKE_SOURCE_DIR}/run/bench/city.c
+	${CMAKE_SOURCE_DIR}/run/bench/city_write.c)
+target_link_libraries(perch-bench-day perch_support perch_node)
+add_executable(perch-bench-policy ${CMAKE_SOURCE_DIR}/run/bench/policy.c)
+target_link_libraries(perch-bench-policy perch_contract)

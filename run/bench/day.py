@@ -1,0 +1,234 @@
+#!/usr/bin/python3
+"""run/bench/day.py -- measures how long real programs need for the ledger of
+a city's day.
+
+    run/bench/day.py [HOURS [DIR]]
+
+First perch-bench-day writes the chain of HOURS (24). This takes some minutes and
+is not measured. The chain stays in DIR for the next run; without DIR, it is
+deleted at the end. Then real processes do the following steps on the loopback
+network. Each step prints one line of JSON:
+
+    own_log     a node without its index restarts from its log
+    restart     the same node is stopped and restarted
+    killed      the same node is killed with SIGKILL and restarted
+    evaluator   perch-contract with an empty directory follows that node
+    history     the same, until it answers queries for the history as well
+    standby     a node with an empty directory follows it
+
+`seconds` is the time from the start of the process until it answers with the
+expected block. `cpu_s` is the CPU time of each process until then. `memory_mb`
+is its resident memory: the peak, the anonymous pages, and the pages of files,
+which the system can drop. `others_cpu_s` is the CPU time of all other processes
+on the machine: if it is high, `seconds` is not reliable. PERCH_BIN: directory
+of the programs.
+"""
+import contextlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+import nacl.signing  # noqa: E402
+import zmq  # noqa: E402
+from cluster import BIN, expect, reserve_ports  # noqa: E402
+from machine import cpu_s, machine_s  # noqa: E402
+from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
+
+MAKER = os.path.join(BIN, "perch-bench-day")
+LEADER, STANDBY, EVALUATOR = "the_leader_node", "the_blue_sky", "contract"
+PATIENCE_S = 1800
+POLL_S = 0.1
+
+
+def memory_mb(pid):
+    """Return the resident memory of a process, in MB."""
+    with open("/proc/%d/status" % pid) as file:
+        text = file.read()
+    return {name: int(re.search(field + r":\s+(\d+)", text).group(1)) // 1024
+            for name, field in (("peak", "VmHWM"), ("anonymous", "RssAnon"),
+                                ("files", "RssFile"))}
+
+
+class Day:
+    def __init__(self, directory):
+        self.dir = directory
+        self.started = {}
+        self.needs_history = False
+        self.context = zmq.Context()
+
+    def path(self, *names):
+        return os.path.join(self.dir, *names)
+
+    # ---- files ----
+
+    def make(self, hours):
+        """Write the chain, unless it exists from an earlier run."""
+        if not os.path.exists(self.path("day.json")):
+            first_port, name = reserve_ports()
+            made = subprocess.run(
+                [MAKER, "--hours", str(hours),
+                 "--out", self.dir, "--port", str(first_port)],
+                check=True, stdout=subprocess.PIPE).stdout
+            name.close()
+            with open(self.path("day.json"), "wb") as file:
+                file.write(made)
+        with open(self.path("day.json")) as file:
+            self.made = json.load(file)
+        with open(self.path("genesis.zpl"), "rb") as file:
+            genesis = file.read()
+        self.network = h(genesis)
+        self.endpoints = dict(re.findall(
+            r"^    (\w+)\n        key = .*\n.*\n        request = \"(.*)\"",
+            genesis.decode(), re.M))
+        last = int(self.endpoints[STANDBY].rsplit(":", 1)[1]) + 3
+        self.endpoints[EVALUATOR] = "tcp://127.0.0.1:%d" % last
+        if not os.path.exists(self.path(EVALUATOR + ".key")):
+            subprocess.run([os.path.join(BIN, "perch-wallet"), "key", "new",
+                            "--out", self.path(EVALUATOR + ".key")], check=True,
+                           stdout=subprocess.DEVNULL)
+
+    def key(self, name):
+        with open(self.path(name + ".key")) as file:
+            return bytes.fromhex(
+                re.search("public ([0-9a-f]{64})", file.read()).group(1))
+
+    def delete(self, *names):
+        shutil.rmtree(self.path(*names), ignore_errors=True)
+
+    # ---- processes ----
+
+    def start(self, name, program, *options):
+        with open(self.path(name + ".log"), "wb") as log:
+            self.started[name] = subprocess.Popen(
+                [os.path.join(BIN, program), "--genesis",
+                 self.path("genesis.zpl"), "--key", self.path(name + ".key"),
+                 "--data", self.path(name), *options],
+                stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+
+    def stop(self, name, how=signal.SIGTERM):
+        process = self.started.pop(name)
+        process.send_signal(how)
+        return process.wait(60)
+
+    def close(self):
+        for name in list(self.started):
+            self.stop(name, signal.SIGKILL)
+        self.context.destroy()
+
+    # ---- queries ----
+
+    def tip(self, name, link):
+        """Return (height, hash, state root) of the newest final block
+        of a process."""
+        if name == EVALUATOR and self.needs_history:
+            link.ask("history_query", reservation=b"", wallet=h(b""), port="",
+                     after=0)
+        if name == EVALUATOR:
+            as_of = link.ask("ports_query", skip=0)[1]["as_of"]
+            return as_of["height"], as_of["hash"], as_of["state_root"]
+        head = link.ask("head_query", chain=0, fresh=0)[1]
+        return head["final_height"], head["final_hash"], head["state_root"]
+
+    def wait(self, name, height):
+        """Wait until a process has this height. Return its tip()."""
+        identity = Identity(
+            self.network, nacl.signing.SigningKey.generate().encode())
+        end, link = time.monotonic() + PATIENCE_S, None
+        while time.monotonic() < end:
+            expect(self.started[name].poll() is None, "%s has ended: see %s" % (
+                name, self.path(name + ".log")))
+            try:
+                link = link or Link(self.context, identity,
+                                    self.endpoints[name], self.key(name))
+                tip = self.tip(name, link)
+                if tip[0] >= height:
+                    link.close()
+                    return tip
+            except Refused:
+                pass
+            except Wrong:  # the process does not listen yet, or is busy
+                link = None
+            time.sleep(POLL_S)
+        raise Wrong("%s is not at %d" % (name, height))
+
+    def measure(self, what, name, height, program, *options):
+        """Start a process, wait until it has this height, and print the
+        results. Return its tip()."""
+        before = {n: cpu_s(p.pid) for n, p in self.started.items()}
+        all_before, own_before = machine_s(), sum(before.values())
+        load = os.getloadavg()[0]
+        begin = time.monotonic()
+        self.start(name, program, *options)
+        tip = self.wait(name, height)
+        seconds = time.monotonic() - begin
+        cpu = {n: cpu_s(p.pid) for n, p in self.started.items()}
+        others = machine_s() - all_before - sum(cpu.values()) + own_before
+        print(json.dumps({
+            "name": what, "seconds": round(seconds, 1),
+            "txs": self.made["txs"], "blocks": tip[0],
+            "tx_per_second": round(self.made["txs"] / seconds),
+            "cpu_s": {n: round(c - before.get(n, 0), 1)
+                      for n, c in cpu.items()},
+            "memory_mb": {n: memory_mb(p.pid)
+                          for n, p in self.started.items()},
+            "cpus": os.cpu_count(), "load_before": round(load, 1),
+            "others_cpu_s": round(others, 1),
+            "state_root": tip[2].hex()[:16]}), flush=True)
+        return tip
+
+    def follow(self, what, name, height, program, *options):
+        self.delete(name)
+        tip = self.measure(what, name, height, program, *options)
+        expected = self.wait(LEADER, tip[0])
+        expect(tip == expected, "%s is at %s, not at %s" % (
+            name, tip, expected))
+        code = self.stop(name)
+        expect(code == 0, "%s ends with %d: see %s" % (
+            name, code, self.path(name + ".log")))
+
+    def run(self):
+        self.delete(LEADER, "index")
+        # The first block of the leader's new term makes the earlier blocks
+        # final. Then the remaining reservations expire, because the day is long
+        # over.
+        height = self.made["blocks"] + 1
+        self.measure("own_log", LEADER, height, "perch-node")
+        time.sleep(2)
+        height = self.wait(LEADER, height)[0]
+        self.stop(LEADER)
+        height = self.measure("restart", LEADER, height + 1, "perch-node")[0]
+        self.stop(LEADER, signal.SIGKILL)
+        height = self.measure("killed", LEADER, height + 1, "perch-node")[0]
+        for step in ("evaluator", "history"):
+            self.needs_history = step == "history"
+            self.follow(step, EVALUATOR, height, "perch-contract",
+                        "--request", self.endpoints[EVALUATOR])
+        self.follow("standby", STANDBY, height, "perch-node")
+        self.stop(LEADER)
+
+
+def main():
+    hours = int(sys.argv[1]) if len(sys.argv) > 1 else 24
+    keep = sys.argv[2] if len(sys.argv) > 2 else None
+    directory = keep or tempfile.mkdtemp(prefix="perch-day-")
+    os.makedirs(directory, exist_ok=True)
+    day = Day(directory)
+    try:
+        day.make(hours)
+        day.run()
+    finally:
+        day.close()
+        if keep is None:
+            with contextlib.suppress(OSError):
+                shutil.rmtree(directory)
+
+
+main()

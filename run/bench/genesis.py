@@ -1,0 +1,76 @@
+#!/usr/bin/python3
+"""run/bench/genesis.py -- writes the keys and the genesis of a cluster for
+run/bench.sh.
+
+    run/bench/genesis.py DIR NODES [WALLETS [LIARS]]
+
+The genesis has free TCP ports for the nodes, 20 landing ports with 4 pads each,
+and an operator for each wallet (1), with a large quota. Their keys are
+load.key, load.key.1, load.key.2 ... Prints the names of the nodes, one per
+line.
+"""
+import os
+import socket
+import sys
+
+from nacl.signing import SigningKey
+
+NAMES = ["the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine",
+         "green_planet", "sixth_node", "seventh_node", "eighth_node",
+         "ninth_node"]
+
+
+def free_ports(count):
+    """Return free TCP ports below those that the kernel uses
+    for outgoing connections."""
+    found, port = [], 20000 + os.getpid() % 5000
+    while len(found) < count:
+        port += 1
+        with socket.socket() as probe:
+            try:
+                probe.bind(("127.0.0.1", port))
+                found.append(port)
+            except OSError:
+                pass
+    return found
+
+
+def main():
+    directory, nodes = sys.argv[1], int(sys.argv[2])
+    wallets = int(sys.argv[3]) if len(sys.argv) > 3 else 1
+    liars = int(sys.argv[4]) if len(sys.argv) > 4 else 0
+    ports = free_ports(3 * nodes)
+
+    def key(name, ending=""):
+        pair = SigningKey.generate()
+        public = pair.verify_key.encode().hex()
+        path = os.path.join(directory, name + ".key" + ending)
+        fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        with os.fdopen(fd, "w") as file:
+            file.write(f"perch-key 1\npublic {public}\n"
+                       f"seed {pair.encode().hex()}\n")
+        return public
+
+    lines = ["perch", "    name = bench", "    time = 2026-01-01T00:00:00Z",
+             "    observers = anyone", "    liars = %d" % liars, "nodes"]
+    for i, name in enumerate(NAMES[:nodes]):
+        lines += [f"    {name}", f"        key = {key(name)}"]
+        for j, kind in enumerate(["request", "publish", "peer"]):
+            lines.append(f"        {kind} = "
+                         f"\"tcp://127.0.0.1:{ports[3 * i + j]}\"")
+    lines.append("ports")
+    for i in range(20):
+        lines += [f"    p{i}", f"        controller = {key(f'c{i}')}",
+                  "        pads"]
+        lines += [f"            {pad}" for pad in "abcd"]
+    lines.append("operators")
+    for i in range(wallets):
+        public = key("load", f".{i}" if i > 0 else "")
+        lines += [f"    load{i}", f"        key = {public}",
+                  "        quota = 999999"]
+    with open(os.path.join(directory, "genesis.zpl"), "w") as file:
+        file.write("\n".join(lines) + "\n")
+    print("\n".join(NAMES[:nodes]))
+
+
+main()

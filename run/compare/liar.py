@@ -1,0 +1,138 @@
+"""run/compare/liar.py -- kills a node, and lies with its key until it is
+stopped. Usage: run/compare/liar.py DIR NAME, with the directory of a cluster.
+
+The liar sends each node another false block, again and again, as if it were its
+turn to make one. After a while, it also signs two different votes in each
+round. With the engine `bft`, this costs its vote.
+"""
+import os
+import signal
+import subprocess
+import sys
+import time
+
+import zmq
+
+ROOT = os.path.normpath(os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", ".."))
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.join(ROOT, "schemas", "python"))
+import perch  # noqa: E402
+from perch_messages import h, merkle_top, pack, signed_bytes  # noqa: E402
+
+PAUSE_S = 0.05
+BLOCKS_ONLY_S = 1  # then it also votes
+APPEND, TIP, PROPOSAL = 5, 1, 2  # kinds of messages in schemas/peer.cddl
+
+
+# Each of these functions claims that the next block is the liar's. It returns
+# the member `engine` of the block's header, and the message with the block.
+
+def lead(status, chain, _):
+    """Claim to lead a later term."""
+    term = status["term"] + 1
+    return pack("ordered_field", term=term), pack(
+        "ordered_message", kind=APPEND, term=term, hash=chain["final_hash"],
+        height=chain["final_height"])
+
+
+def mine(_, chain, __):
+    """Claim to have mined a branch, without any work."""
+    final = chain["final_height"]
+    bits = next(number["value"] for number in chain["numbers"]
+                if number["name"] == "bits")
+    return bits.to_bytes(4, "little") + bytes(12), pack(
+        "pow_message", kind=TIP, height=final + 1, hash=bytes(32),
+        heights=[final, final])
+
+
+def propose(_, chain, number):
+    """Propose a block in a round. The nodes look at it if it is the turn of the
+    liar."""
+    return pack("bft_field", round=number), pack(
+        "bft_message", kind=PROPOSAL, height=chain["final_height"] + 1,
+        round=number)
+
+
+# engine: its claim, and the rounds in which its nodes vote
+LIES = {"ordered": (lead, [0]), "pow": (mine, [0]),
+        "bft": (propose, [1, 2, 3]), "etcd": (lead, [0])}
+
+
+class Liar(perch.Client):
+    def __init__(self, directory, name):
+        super().__init__(os.path.join(directory, "cluster.json"),
+                         os.path.join(directory, "keys", name + ".key"))
+        self.claim, self.rounds = LIES[self.cluster["engine"]]
+        self.others = [node for node in self.nodes if node["name"] != name]
+        addresses = [self.address(node) for node in self.others]
+        subprocess.run([os.path.join(ROOT, "run", "cluster.sh"), "kill", name,
+                        "--dir", directory], check=True,
+                       stdout=subprocess.DEVNULL)
+        self.sockets = [
+            self.connect(self.context.socket(zmq.DEALER), address,
+                         bytes.fromhex(node["key"]))
+            for node, address in zip(self.others, addresses)]
+        self.votes_at = time.monotonic() + BLOCKS_ONLY_S
+
+    def address(self, node):
+        """Return where a node receives the messages of other nodes."""
+        peers = self.exchange(node, "peers_query", {})["peers"]
+        return next(peer["peer"] for peer in peers
+                    if peer["key"].hex() == node["key"])
+
+    def sign(self, name, body):
+        return self.secret.sign(
+            signed_bytes(name, self.network, body)).signature
+
+    def votes(self, chain, number):
+        """Return votes of both kinds for two blocks that do not exist."""
+        for kind in "attestation", "checkpoint":
+            for block in b"a", b"b":
+                body = pack("checkpoint_statement", chain=chain["chain"],
+                            height=chain["final_height"] + 1, hash=h(block),
+                            state_root=h(block), round=number)
+                yield self.envelope(kind, pack(
+                    kind, body=body, signer=self.key,
+                    signature=self.sign(kind, body)))
+
+    def false_block(self, status, chain, number):
+        """Return a block with a false state, which differs by receiver."""
+        field, message = self.claim(status, chain, number)
+        header = pack(
+            "header", version=1, network=self.network, chain=chain["chain"],
+            height=chain["final_height"] + 1, parent=chain["final_hash"],
+            time=int(1000 * time.time()), proposer=self.key,
+            tx_root=merkle_top([]), receipt_root=merkle_top([]),
+            state_root=h(status["key"]), engine=field)
+        block = pack("block", header=header,
+                     signature=self.sign("block", header))
+        return self.envelope("relay", pack(
+            "relay", chain=chain["chain"], message=message, blocks=[block]))
+
+    def lie(self):
+        for node, socket in zip(self.others, self.sockets):
+            try:
+                status = self.exchange(node, "status_query", {})
+            except TimeoutError:
+                continue  # the node is busy
+            chain = status["chains"][0]
+            for number in self.rounds:
+                socket.send(self.false_block(status, chain, number))
+                if time.monotonic() > self.votes_at:
+                    for vote in self.votes(chain, number):
+                        socket.send(vote)
+
+
+def main():
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # ends without a traceback
+    liar = Liar(*sys.argv[1:])
+    while True:
+        liar.lie()
+        time.sleep(PAUSE_S)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,175 @@
+#!/usr/bin/env python3
+"""run/docs/pictures/picture.py -- makes the pictures of README.md: screens of real
+clusters.
+
+    picture.py [SECONDS]    run the demonstration in tmux, kill the leader after
+                            SECONDS (20), and write .github/picture.svg
+    picture.py page         cut two miners off from the others, and write
+                            .github/page.png (needs run/setup.sh browser)
+
+For the terminal, the script only converts its characters and colours to SVG.
+"""
+import html
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+
+ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
+COLUMNS, ROWS = 100, 27
+WIDTH, HEIGHT, MARGIN = 8.4, 18, 14  # character size and margin, pixels
+FRONT = {30: "#101418", 31: "#f2777a", 32: "#99cc99", 33: "#ffcc66",
+         34: "#6699cc", 35: "#cc99cc", 36: "#66cccc", 37: "#e6e6e6"}
+BACK = {40 + code - 30: colour for code, colour in FRONT.items()}
+
+
+def tmux(*words):
+    return subprocess.run(["tmux", "-L", "perch-picture", *words],
+                          check=True, capture_output=True, text=True).stdout
+
+
+def wait_for(text):
+    end = time.monotonic() + 300
+    while text not in tmux("capture-pane", "-p"):
+        if time.monotonic() > end:
+            sys.exit("run/docs/pictures/picture.py: %s is never shown" % text)
+        time.sleep(0.1)
+
+
+def capture(seconds):
+    """Return the screen of the demonstration, with escape sequences, soon after
+    another leader has been elected. `seconds`: delay after its start."""
+    tmux("new-session", "-d", "-x", str(COLUMNS), "-y", str(ROWS),
+         "-e", "COLORTERM=truecolor",  # use 256 colours
+         os.path.join(ROOT, "run", "cluster.sh"), "--traffic", "3")
+    try:
+        wait_for("5 green_planet")
+        time.sleep(seconds)  # wait for some blocks and reservations
+        cluster("kill", "leader")
+        wait_for("is down")
+        time.sleep(1)  # until the new leader has proposed some blocks
+        return tmux("capture-pane", "-p", "-e")
+    finally:
+        tmux("send-keys", "C-c")
+
+
+def xterm(number):
+    """Return one of xterm's colours 16 to 255."""
+    if number >= 232:
+        return "#" + 3 * ("%02x" % (8 + 10 * (number - 232)))
+    steps = [0, 95, 135, 175, 215, 255]
+    number -= 16
+    return "#%02x%02x%02x" % (steps[number // 36], steps[number // 6 % 6],
+                              steps[number % 6])
+
+
+def runs(line):
+    """Yield (column, text, bold, dim, colour, background) for each part
+    of a line."""
+    column, bold, dim, front, back = 0, False, False, None, None
+    for part in re.split(r"(\x1b\[[0-9;]*m)", line):
+        if part.startswith("\x1b["):
+            codes = [int(code or 0) for code in part[2:-1].split(";")]
+            if codes[:2] == [38, 5]:
+                front, codes = xterm(codes[2]), []
+            elif codes[:2] == [48, 5]:
+                back, codes = xterm(codes[2]), []
+            for code in codes:
+                if code == 0:
+                    bold = dim = False
+                    front = back = None
+                bold, dim = bold or code == 1, dim or code == 2
+                front = FRONT.get(code, None if code == 39 else front)
+                back = BACK.get(code, None if code == 49 else back)
+        elif part:
+            yield column, part, bold, dim, front, back
+            column += len(part)
+
+
+def svg(screen):
+    rows = screen.rstrip("\n").split("\n")
+    width = COLUMNS * WIDTH + 2 * MARGIN
+    height = len(rows) * HEIGHT + 2 * MARGIN
+    out = ['<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" '
+           'font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" '
+           'font-size="14">' % (width, height),
+           '<rect width="100%%" height="100%%" rx="8" fill="%s"/>' % FRONT[30]]
+    for number, row in enumerate(rows):
+        top = MARGIN + number * HEIGHT
+        for column, text, bold, dim, front, back in runs(row):
+            left, size = MARGIN + column * WIDTH, len(text) * WIDTH
+            if back:
+                out.append('<rect x="%.1f" y="%d" width="%.1f" height="%d" '
+                           'fill="%s"/>' % (left, top, size, HEIGHT, back))
+            if text.strip():
+                out.append(
+                    '<text x="%.1f" y="%d" textLength="%.1f" '
+                    'xml:space="preserve" fill="%s"%s%s>%s</text>' % (
+                        left, top + 14, size, front or FRONT[37],
+                        ' font-weight="bold"' if bold else "",
+                        ' opacity="0.6"' if dim and not back else "",
+                        html.escape(text)))
+    return "\n".join(out + ["</svg>", ""])
+
+
+# ---- the page ----
+
+def cluster(*words):
+    subprocess.run([os.path.join(ROOT, "run", "cluster.sh"), *words], check=True)
+
+
+def photograph(address, base):
+    """Save the page as soon as both sides of a fork have some blocks."""
+    from selenium import webdriver
+    from selenium.webdriver.chrome.service import Service
+    options = webdriver.ChromeOptions()
+    options.binary_location = "/usr/bin/chromium"
+    for argument in ("--headless=new", "--no-sandbox", "--hide-scrollbars"):
+        options.add_argument(argument)
+    driver = webdriver.Chrome(options=options,
+                              service=Service("/usr/bin/chromedriver"))
+    try:
+        driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+            "width": 1280, "height": 860, "deviceScaleFactor": 1,
+            "mobile": False})
+        driver.get(address)
+        time.sleep(35)  # wait for some blocks
+        cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
+        time.sleep(20)
+        driver.save_screenshot(os.path.join(ROOT, ".github", "page.png"))
+    finally:
+        driver.quit()
+
+
+def picture_of_page():
+    base = tempfile.mkdtemp(prefix="perch-picture-")
+    cluster("up", "--engine", "pow", "--interval", "1500ms", "--traffic", "1",
+            "--cuttable", "--web", "--dir", base)
+    try:
+        with open(base + "/conf/observer.conf", encoding="utf-8") as file:
+            photograph(re.search('page = "(.*)"', file.read())[1], base)
+    finally:
+        cluster("down", "--dir", base)
+        shutil.rmtree(base)
+
+
+def main():
+    words = sys.argv[1:] or ["20"]
+    if words in (["--help"], ["-h"]):
+        sys.exit(print(__doc__))
+    if words == ["page"]:
+        sys.exit(picture_of_page())
+    if len(words) != 1 or not words[0].isdigit():
+        print("usage: run/docs/pictures/picture.py [SECONDS | page]", file=sys.stderr)
+        sys.exit(2)
+    screen = capture(int(words[0]))
+    with open(os.path.join(ROOT, ".github", "picture.svg"), "w",
+              encoding="utf-8") as file:
+        file.write(svg(screen))
+
+
+if __name__ == "__main__":
+    main()

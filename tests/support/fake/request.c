@@ -1,0 +1,564 @@
+/* tests/support/fake/request.c -- answers of the fake nodes and the fake
+ * evaluator. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/refusal.h"
+#include "replica/replica.h"
+#include "support/fake/internal.h"
+#include "gen/policy.h"
+#include "gen/ledger.h"
+#include "ledger/checkpoint.h"
+
+enum { SHOWN_MAX = 4096 }; /* size limit of a forged block */
+
+static uint8_t body[BUS_FRAME_MAX];
+
+/* Return the height of the block with this transaction, or 0. */
+static uint64_t find(const struct fake_chain *chain, const struct key *wallet,
+	const struct id *id)
+{
+	for (uint64_t i = 1; i <= chain->count; i++) {
+		if (key_equal(&chain->blocks[i].wallet, wallet) &&
+			id_equal(&chain->blocks[i].id, id))
+			return i;
+	}
+	return 0;
+}
+
+static void answer_fate(struct fake *fake, const struct bus_message *to,
+	const struct key *wallet, const struct id *id)
+{
+	const struct fake_chain *chain = fake->chain;
+	uint64_t height = fake->lacks_txs ? 0 : find(chain, wallet, id);
+	static uint8_t receipt[1024];
+	struct fate fate = {
+		.wallet = *wallet,
+		.id = *id,
+		.chain = chain->number,
+		.as_of = chain->count,
+		.as_of_time = chain->forced_time != 0
+				      ? (uint64_t)chain->forced_time + 1
+				      : 1700000000000 + chain->count,
+		.since = fake->since,
+	};
+
+	if (height > 0 && fake->keeps_txs) {
+		fate.since = 0;
+		fate.status = TX_RECEIVED;
+	} else if (height > 0) {
+		fate.since = 0;
+		fate.status = height + chain->not_final > chain->count
+				      ? TX_ORDERED
+				      : TX_FINAL;
+		fate.height = height;
+		fate.block = chain->blocks[height].hash;
+		memcpy(receipt, chain->blocks[height].receipt, sizeof(receipt));
+		fate.receipt =
+			view_of(receipt, chain->blocks[height].receipt_size);
+		/* Change the last byte of the reservation's id. */
+		if (fake->lie == FAKE_RECEIPT)
+			receipt[fate.receipt.size - 3] ^= 1;
+	}
+	if (fake->lie == FAKE_OTHER_ID)
+		fate.id.bytes[3] ^= 1;
+	fake_answer(fake, to,
+		fake->lie == FAKE_TYPE ? MESSAGE_STATUS_QUERY : MESSAGE_FATE,
+		view_of(body, fate_encode(body, sizeof(body), &fate)));
+}
+
+static void on_submit(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct submit submit;
+	struct tx_view tx;
+	enum err err = submit_decode(&submit, request);
+
+	CHECK(err == ERR_OK);
+	err = tx_open(&tx, submit.tx);
+	CHECK(err == ERR_OK);
+	err = tx_verify(&tx, &fake->chain->network);
+	CHECK(err == ERR_OK);
+	if (find(fake->chain, &tx.body.wallet, &tx.body.id) == 0)
+		fake_chain_add(fake->chain, submit.tx);
+	answer_fate(fake, to, &tx.body.wallet, &tx.body.id);
+}
+
+/* Return a block as this fake shows it: correct, or changed by its lie. */
+static struct view block_shown(
+	const struct fake *fake, uint64_t height, uint8_t *out)
+{
+	const struct fake_chain *chain = fake->chain;
+	struct view bytes = view_of(
+		chain->blocks[height].bytes, chain->blocks[height].size);
+	static uint8_t header_bytes[HEADER_BYTES_MAX];
+	static struct block block;
+	const struct keypair *signer = &chain->proposer;
+	struct header header;
+	enum err err;
+
+	if ((fake->lie != FAKE_SIGNATURE && fake->lie != FAKE_PROPOSER &&
+		    fake->lie != FAKE_PARENT && fake->lie != FAKE_BODY) ||
+		height < fake->lie_from)
+		return bytes;
+	err = block_decode(&block, bytes);
+	CHECK(err == ERR_OK);
+	err = header_decode(&header, block.header);
+	CHECK(err == ERR_OK);
+	if (fake->lie == FAKE_PARENT)
+		header.parent.bytes[0] ^= 1;
+	if (fake->lie == FAKE_PROPOSER)
+		header.proposer = chain->other_pair.key;
+	if (fake->lie == FAKE_PROPOSER || fake->lie == FAKE_SIGNATURE)
+		signer = &chain->other_pair;
+	if (fake->lie == FAKE_BODY) {
+		block.txs_count = block.receipts_count = 1;
+		block.txs[0] = block.receipts[0] = view_text("forged");
+	}
+	block.header = view_of(header_bytes,
+		header_encode(header_bytes, sizeof(header_bytes), &header));
+	signature_make(&block.signature, signer, "block", &chain->network,
+		block.header);
+	return view_of(out, block_encode(out, SHOWN_MAX, &block));
+}
+
+/* Sort the keys in ascending order, as a certificate requires. */
+static void sort(struct keypair *pairs, size_t count)
+{
+	for (size_t i = 1; i < count; i++) {
+		for (size_t j = i;
+			j > 0 && memcmp(pairs[j - 1].key.bytes,
+					 pairs[j].key.bytes, KEY_SIZE) > 0;
+			j--) {
+			struct keypair pair = pairs[j];
+
+			pairs[j] = pairs[j - 1];
+			pairs[j - 1] = pair;
+		}
+	}
+}
+
+/* Sign a block with the keys of nodes 1 to 3 or, after the members changed, of
+ * node 1 and two new nodes. Return the signed statement. Every second one is of
+ * a round, because clients accept certificates of any round. */
+static struct checkpoint_statement endorse(
+	const struct fake *fake, struct view block, struct endorsement out[3])
+{
+	struct keypair pairs[3] = {fake_pair(1), fake_pair(2), fake_pair(3)};
+	struct block_ref ref;
+	enum err err = block_open(&ref, block, &fake->chain->network);
+
+	CHECK(err == ERR_OK);
+	uint64_t height = ref.header.height;
+	bool joined = height > fake->last_change && fake->last_change > 0;
+	enum fake_lie lie = height < fake->lie_from ? FAKE_TRUTH : fake->lie;
+	struct checkpoint_statement statement = checkpoint_of(&ref);
+	statement.round = height % 2;
+	for (size_t i = 1; i < 3 && (joined || lie == FAKE_PROPOSER); i++)
+		pairs[i] = fake_pair(FAKE_JOINED + (uint8_t)i);
+	sort(pairs, 3);
+	for (size_t i = 0; i < 3; i++) {
+		struct signed_checkpoint checkpoint =
+			checkpoint_sign(MESSAGE_CHECKPOINT, &statement,
+				lie == FAKE_SIGNATURE ? &fake->chain->other_pair
+						      : &pairs[i],
+				&fake->chain->network);
+
+		out[i].signer = pairs[i].key;
+		out[i].signature = checkpoint.signature;
+	}
+	return statement;
+}
+
+static void answer_certified(
+	struct fake *fake, const struct bus_message *to, struct view block)
+{
+	struct certified certified = {.block = block, .endorsements_count = 3};
+
+	certified.round = endorse(fake, block, certified.endorsements).round;
+	fake_answer(fake, to, MESSAGE_CERTIFIED,
+		view_of(body,
+			certified_encode(body, sizeof(body), &certified)));
+}
+
+static void on_certificate(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static uint8_t shown[SHOWN_MAX];
+	struct certificate certificate = {.endorsements_count = 3};
+	struct certificate_query query;
+	struct checkpoint_statement statement;
+	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	enum err err = certificate_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	if (fake->certificate.size > 0) {
+		fake_answer(fake, to, MESSAGE_CERTIFICATE, fake->certificate);
+		return;
+	}
+	if (query.height > fake->chain->count) {
+		fake_refuse(fake, to, "behind", "not here yet");
+		return;
+	}
+	statement = endorse(fake, block_shown(fake, query.height, shown),
+		certificate.endorsements);
+	certificate.statement = view_of(bytes,
+		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
+	fake_answer(fake, to, MESSAGE_CERTIFICATE,
+		view_of(body,
+			certificate_encode(body, sizeof(body), &certificate)));
+}
+
+static void on_certified(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static uint8_t shown[SHOWN_MAX];
+	struct certified_query query;
+	enum err err = certified_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	if (query.height < fake->first_height ||
+		query.height > fake->chain->count) {
+		fake_refuse(fake, to, "not_found", "it is gone");
+		return;
+	}
+	answer_certified(fake, to, block_shown(fake, query.height, shown));
+}
+
+static void on_blocks(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static uint8_t shown[256][SHOWN_MAX];
+	static struct blocks blocks;
+	struct blocks_query query;
+	size_t max, used = 0;
+	enum err err = blocks_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	memset(&blocks, 0, sizeof(blocks));
+	blocks.final_height = fake->chain->count;
+	max = query.blocks_max;
+	if (fake->blocks_max > 0 && fake->blocks_max < max)
+		max = fake->blocks_max;
+	if (query.from < fake->first_height) {
+		fake_refuse(fake, to, "not_found", "it is gone");
+		return;
+	}
+	for (uint64_t h = query.from; h <= fake->chain->count; h++) {
+		struct view block;
+
+		if (h < fake->first_height || blocks.blocks_count == max)
+			break;
+		block = block_shown(fake, h, shown[blocks.blocks_count]);
+		used += block.size + 3;
+		if (used > 60000)
+			break;
+		blocks.blocks[blocks.blocks_count++] = block;
+	}
+	fake_answer(fake, to, MESSAGE_BLOCKS,
+		view_of(body, blocks_encode(body, sizeof(body), &blocks)));
+}
+
+static void on_head(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct head head = {
+		.chain = fake->chain->number,
+		.height = fake->chain->count,
+		.hash = fake->chain->tip,
+		.time = fake->chain->time,
+		.final_height = fake->chain->count,
+		.final_hash = fake->chain->tip,
+		.first_height = fake->first_height,
+	};
+
+	(void)request;
+	if (fake->lie == FAKE_HEAD)
+		head.final_height += 1000;
+	fake_answer(fake, to, MESSAGE_HEAD,
+		view_of(body, head_encode(body, sizeof(body), &head)));
+}
+
+void fake_status(const struct fake *fake, struct status *out)
+{
+	memset(out, 0, sizeof(*out));
+	out->name = view_text("fake");
+	out->key = fake->pair.key;
+	out->release = view_text("0.1.0");
+	out->role = fake->role;
+	if (fake->leader != NULL)
+		out->leader = view_of(&fake->leader->pair.key, KEY_SIZE);
+	out->chains_count = 1;
+	out->chains[0].height = fake->chain->count;
+	out->chains[0].final_height = fake->chain->count;
+	out->chains[0].final_hash = fake->chain->tip;
+	out->chains[0].numbers_count = 1;
+	out->chains[0].numbers[0] = (struct named_number){
+		.name = view_text("hash_rate"),
+		.value = 1000,
+	};
+}
+
+static void on_status(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct status status;
+
+	(void)request;
+	fake_status(fake, &status);
+	fake_answer(fake, to, MESSAGE_STATUS,
+		view_of(body, status_encode(body, sizeof(body), &status)));
+}
+
+/* Answer with the next block that changes the members. Every block up to the
+ * height last_change does so. */
+static void on_change(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static uint8_t shown[SHOWN_MAX];
+	struct change_query query;
+	enum err err = change_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	uint64_t height = query.after + 1;
+	height += height == fake->hidden_change;
+	if (height > fake->last_change)
+		fake_refuse(fake, to, "not_found", "no later change");
+	else
+		answer_certified(fake, to, block_shown(fake, height, shown));
+}
+
+/* Answer with an empty list of peers or, if lists_unknown_key is set, with one
+ * peer whose key is no member. */
+static void on_peers(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct peers peers;
+
+	(void)request;
+	peers.peers_count = fake->lists_unknown_key ? 1 : 0;
+	peers.peers[0] = (struct peer_entry){
+		.key = fake->chain->other_pair.key,
+		.name = view_text("unknown"),
+		.role = 2,
+	};
+	fake_answer(fake, to, MESSAGE_PEERS,
+		view_of(body, peers_encode(body, sizeof(body), &peers)));
+}
+
+/* ---- the fake evaluator: one port with two pads, one reservation ---- */
+
+static const struct record_port port = {
+	.name = {(const uint8_t *)"haneda", 6},
+	.duration = 300000,
+	.pads_count = 2,
+	.pads = {{{(const uint8_t *)"a", 1}, {(const uint8_t *)"g", 1}, 1},
+		{{(const uint8_t *)"b", 1}, {(const uint8_t *)"g", 1}, 1}},
+};
+
+static struct record_reservation sample_reservation(const struct fake *fake)
+{
+	struct record_reservation record = {
+		.id = {{0x11, 0x22}},
+		.port = port.name,
+		.pad = port.pads[0].name,
+		.start = 1700000600000,
+		.end = 1700000900000,
+		.operator_key = fake->pair.key,
+		.state = 2,
+		.version = 1,
+		.height = 1,
+	};
+
+	return record;
+}
+
+void fake_inquire(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct inquire inquire;
+
+	(void)request;
+	inquire.as_of.height = fake->chain->count;
+	inquire.free_count = fake->chain->code == REFUSAL_SLOT_TAKEN ? 0 : 1;
+	inquire.free[0] = port.pads[1].name;
+	inquire.reservations_count = 1;
+	inquire.reservations[0] = sample_reservation(fake);
+	fake_answer(fake, to, MESSAGE_INQUIRE,
+		view_of(body, inquire_encode(body, sizeof(body), &inquire)));
+}
+
+/* Answer with two reservations of the same start time, on two pages. The first
+ * page has only the reservation of pad b, the second page has both. */
+static void on_timetable(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct timetable timetable;
+	struct timetable_query query;
+	enum err err = timetable_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	timetable.as_of.height = fake->chain->count;
+	timetable.port = port;
+	timetable.more = query.from == 0;
+	timetable.reservations_count = query.from == 0 ? 1 : 2;
+	timetable.reservations[0] = sample_reservation(fake);
+	timetable.reservations[0].pad = port.pads[1].name;
+	timetable.reservations[1] = sample_reservation(fake);
+	timetable.reservations[1].id.bytes[0] = 0x33;
+	fake_answer(fake, to, MESSAGE_TIMETABLE,
+		view_of(body,
+			timetable_encode(body, sizeof(body), &timetable)));
+}
+
+static void on_history(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct history history;
+	struct history_query query;
+	enum err err = history_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	memset(&history, 0, sizeof(history));
+	history.as_of.height = fake->chain->count - fake->lag;
+	fake->lag -= fake->lag > 0;
+	if (query.after == 0) {
+		history.moves_count = 1;
+		history.moves[0] = (struct history_entry){
+			.sequence = 1,
+			.height = 1,
+			.time = 1700000000001,
+			.to = 2,
+			.cause = 1,
+			.reservation = sample_reservation(fake),
+		};
+	}
+	fake_answer(fake, to, MESSAGE_HISTORY,
+		view_of(body, history_encode(body, sizeof(body), &history)));
+}
+
+static void on_ports(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct ports ports;
+
+	(void)request;
+	ports.as_of.height = fake->chain->count;
+	ports.ports_count = 1;
+	ports.ports[0] = port;
+	fake_answer(fake, to, MESSAGE_PORTS,
+		view_of(body, ports_encode(body, sizeof(body), &ports)));
+}
+
+static void on_locations(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	static struct locations locations = {
+		.ports_count = 1,
+		.ports = {{.latitude = 1255494000, .longitude = 3197798000}},
+	};
+
+	(void)request;
+	locations.ports[0].port = port.name;
+	fake_answer(fake, to, MESSAGE_LOCATIONS,
+		view_of(body,
+			locations_encode(body, sizeof(body), &locations)));
+}
+
+static void on_aircraft(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct aircraft_owner owner = {
+		.party = view_of(&port.controller, KEY_SIZE),
+		.name = view_text("alice"),
+		.registered = 1,
+	};
+
+	(void)request;
+	fake_answer(fake, to, MESSAGE_AIRCRAFT_OWNER,
+		view_of(body,
+			aircraft_owner_encode(body, sizeof(body), &owner)));
+}
+
+/* Answer as an evaluator does that knows no policies yet. */
+static void on_policy(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	(void)request;
+	fake_refuse(fake, to, "type", "unknown message type");
+}
+
+/* Everything is free. */
+static void on_quote(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct quote_answer answer = {.quote_count = 1,
+		.quote = {
+			{.port = view_text("haneda"), .pad = view_text("a")}}};
+	uint8_t bytes[QUOTE_ANSWER_BYTES_MAX];
+
+	(void)request;
+	fake_answer(fake, to, MESSAGE_QUOTE_ANSWER,
+		view_of(bytes,
+			quote_answer_encode(bytes, sizeof(bytes), &answer)));
+}
+
+static void on_tx(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct tx_query query;
+	enum err err = tx_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	answer_fate(fake, to, &query.wallet, &query.id);
+}
+
+void fake_answer_request(struct fake *fake, const struct bus_message *to,
+	const struct envelope *envelope)
+{
+	/* A query is answered by a function, or with the body that the test has
+	 * set. */
+	const struct {
+		enum message_type query;
+		void (*answer)(struct fake *fake, const struct bus_message *to,
+			struct view request);
+		enum message_type type;
+		struct view body;
+	} answers[] = {
+		{MESSAGE_SUBMIT, .answer = on_submit},
+		{MESSAGE_TX_QUERY, .answer = on_tx},
+		{MESSAGE_HEAD_QUERY, .answer = on_head},
+		{MESSAGE_BLOCKS_QUERY, .answer = on_blocks},
+		{MESSAGE_PEERS_QUERY, .answer = on_peers},
+		{MESSAGE_CERTIFIED_QUERY, .answer = on_certified},
+		{MESSAGE_CHANGE_QUERY, .answer = on_change},
+		{MESSAGE_STATUS_QUERY, .answer = on_status},
+		{MESSAGE_INQUIRE_QUERY, .answer = fake_inquire},
+		{MESSAGE_TIMETABLE_QUERY, .answer = on_timetable},
+		{MESSAGE_HISTORY_QUERY, .answer = on_history},
+		{MESSAGE_PORTS_QUERY, .answer = on_ports},
+		{MESSAGE_LOCATIONS_QUERY, .answer = on_locations},
+		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
+		{MESSAGE_POLICY_QUERY, .answer = on_policy},
+		{MESSAGE_QUOTE_QUERY, .answer = on_quote},
+		{MESSAGE_CERTIFICATE_QUERY, .answer = on_certificate},
+		{MESSAGE_PROOF_QUERY, NULL, MESSAGE_PROOF, fake->proof},
+		{MESSAGE_EVIDENCE_QUERY, NULL, MESSAGE_EVIDENCE,
+			fake->evidence},
+		{MESSAGE_STATE_QUERY, NULL, MESSAGE_STATE_CHUNK, fake->chunk},
+		{MESSAGE_SIMULATE_QUERY, NULL, MESSAGE_SIMULATE,
+			fake->simulated},
+	};
+	size_t i = 0;
+
+	while (answers[i].query != envelope->type) {
+		i++;
+		CHECK(i < sizeof(answers) / sizeof(answers[0]));
+	}
+
+	if (answers[i].answer != NULL)
+		answers[i].answer(fake, to, envelope->body);
+	else
+		fake_answer(fake, to, answers[i].type, answers[i].body);
+}

@@ -1,0 +1,52 @@
+/* tests/support/later/rules.c -- a version 2 of the ledger's rules, for tests
+ * only.
+ *
+ * A program that is linked with this file acts like a later release. Version 2
+ * changes one operation and adds one: a window of `reserve` lasts 12 hours at
+ * most, and the authority can send OP_LATER, which does nothing.
+ */
+#include "rules.h"
+
+#include "contract/contract.h"
+#include "gen/contract.h"
+#include "gen/table.h"
+
+const struct op_kind *__real_op_find(uint64_t number);
+const struct op_kind *__wrap_op_find(uint64_t number);
+enum refusal __real_op_apply(struct op_context *context, const struct op *op);
+enum refusal __wrap_op_apply(struct op_context *context, const struct op *op);
+uint8_t __wrap_rules_supported(void);
+
+uint8_t __wrap_rules_supported(void)
+{
+	return 2;
+}
+
+const struct op_kind *__wrap_op_find(uint64_t number)
+{
+	static const struct op_kind later = {
+		.name = "later",
+		.since = 2,
+		.roles = 1u << ROLE_AUTHORITY,
+	};
+
+	return number == OP_LATER ? &later : __real_op_find(number);
+}
+
+static bool is_too_long(const struct op *op)
+{
+	struct op_reserve reserve;
+
+	return op->kind == OP_RESERVE &&
+	       op_reserve_decode(&reserve, op->body) == ERR_OK &&
+	       reserve.end > reserve.start + LATER_WINDOW_MS_MAX;
+}
+
+enum refusal __wrap_op_apply(struct op_context *context, const struct op *op)
+{
+	if (op->kind == OP_LATER)
+		return REFUSAL_GRANTED;
+	if (state_rules(context->state).version >= 2 && is_too_long(op))
+		return REFUSAL_BAD_WINDOW;
+	return __real_op_apply(context, op);
+}

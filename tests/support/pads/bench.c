@@ -1,0 +1,219 @@
+/* tests/support/pads/bench.c -- see bench.h.
+ */
+#include "support/pads/bench.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "clock/clock.h"
+#include "unit/unit.h"
+
+/* A driver call must not wait. Up to SLOW_MAX calls may take CALL_MS or more,
+ * because a busy machine can delay any call. */
+enum { CALL_MS = 200, SLOW_MAX = 3 };
+
+struct rig rig;
+static struct options options = {
+	.program = "unit_pads", .settings = rig.settings};
+static struct driver_setup setup;
+static unsigned slow; /* driver calls of CALL_MS or more, in real time */
+bool may_be_empty;
+
+/* ---- driver calls, and how long they take ---- */
+
+const struct driver *driver(void)
+{
+	return rig.ops->driver;
+}
+
+struct pad_state read_pad(size_t pad)
+{
+	struct pad_state state;
+
+	driver()->pad_state(rig.device, pad, &state);
+	return state;
+}
+
+static void timed(time_ms begin)
+{
+	slow += clock_monotonic() - begin >= CALL_MS;
+}
+
+/* Advance the clock by one step and poll the driver. */
+void step(void)
+{
+	time_ms begin;
+
+	rig.now += STEP_MS;
+	if (rig.ops->send_reports != NULL)
+		rig.ops->send_reports(&rig);
+	begin = clock_monotonic();
+	driver()->poll(rig.device, rig.now);
+	timed(begin);
+	if (!may_be_empty)
+		assert_int_not_equal(read_pad(0).is, PAD_EMPTY);
+}
+
+void advance(time_ms how_long)
+{
+	for (time_ms i = 0; i < how_long; i += STEP_MS)
+		step();
+}
+
+void wait_for(size_t pad, enum pad_is is)
+{
+	for (time_ms i = 0; read_pad(pad).is != is; i += STEP_MS) {
+		assert_true(i < SOON_MS);
+		step();
+	}
+}
+
+enum err send_order(size_t pad,
+	enum err (*order)(void *, size_t, const struct movement *),
+	const char *aircraft, bool is_arrival, time_ms for_ms)
+{
+	struct movement movement = {
+		.is_arrival = is_arrival, .until = rig.now + for_ms};
+	time_ms begin = clock_monotonic();
+	enum err err;
+
+	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
+	err = order == NULL ? ERR_OK : order(rig.device, pad, &movement);
+	timed(begin);
+	return err;
+}
+
+enum err clear_departure(const char *aircraft, time_ms for_ms)
+{
+	return send_order(
+		0, driver()->clear_departure, aircraft, false, for_ms);
+}
+
+enum err clear_arrival(const char *aircraft)
+{
+	return send_order(0, driver()->clear_arrival, aircraft, true, LONG_MS);
+}
+
+/* ---- opening a driver with its device ---- */
+
+void rig_set(struct rig *self, const char *name, const char *value)
+{
+	struct setting *setting = self->settings;
+
+	while (strcmp(setting->name, name) != 0)
+		setting++;
+	setting->value = value;
+}
+
+void open_driver(void)
+{
+	rig.device = calloc(1, driver()->size);
+	driver()->open(rig.device, &setup, rig.now);
+}
+
+void close_driver(void)
+{
+	if (driver()->end != NULL)
+		driver()->end(rig.device);
+	free(rig.device);
+}
+
+void begin(const struct rig_ops *ops)
+{
+	rig = (struct rig){.ops = ops, .now = clock_wall()};
+	for (size_t i = 0; ops->driver->settings[i].name != NULL; i++)
+		rig.settings[i] = ops->driver->settings[i];
+	setup = (struct driver_setup){.port = "haneda",
+		.pad_count = RIG_PADS,
+		.pads = {"A", "B"},
+		.options = &options};
+	slow = 0;
+	may_be_empty = true;
+
+	snprintf(
+		rig.directory, sizeof(rig.directory), "/tmp/perch-pads-XXXXXX");
+	assert_non_null(mkdtemp(rig.directory));
+
+	ops->begin(&rig, &setup);
+	open_driver();
+
+	/* All pads are unknown until the device has reported something. */
+	for (size_t i = 0; i < RIG_PADS; i++)
+		assert_int_equal(read_pad(i).is, PAD_UNKNOWN);
+	wait_for(0, PAD_EMPTY);
+	wait_for(1, PAD_EMPTY);
+}
+
+void finish(void)
+{
+	assert_true(slow <= SLOW_MAX);
+	close_driver();
+	if (driver() != driver_find("sim")) { /* its world has no motors */
+		assert_non_null(rig.ops->spares_motors);
+		assert_true(rig.ops->spares_motors(&rig));
+	}
+	rig.ops->end(&rig);
+	assert_int_equal(rmdir(rig.directory), 0);
+}
+
+void set_silent(bool is_silent)
+{
+	rig.is_silent = is_silent;
+	if (rig.ops->silence != NULL)
+		rig.ops->silence(&rig, is_silent);
+}
+
+/* A device may name an aircraft later than it sees it, but never wrongly. */
+void wait_for_aircraft(const char *aircraft)
+{
+	wait_for(0, PAD_OCCUPIED);
+	for (time_ms i = 0; read_pad(0).aircraft[0] == '\0'; i += STEP_MS) {
+		assert_true(i < SOON_MS && read_pad(0).must_be_ready);
+		step();
+	}
+	assert_string_equal(read_pad(0).aircraft, aircraft);
+}
+
+void roll_in(const char *aircraft)
+{
+	rig.ops->roll_in(&rig, 0, aircraft);
+	wait_for_aircraft(aircraft);
+}
+
+/* Let the aircraft try to depart for a minute. It must stay on the pad. */
+void cannot_depart(const char *aircraft)
+{
+	may_be_empty = false;
+	for (time_ms i = 0; i < LONG_MS; i += 5 * SECOND) {
+		rig.ops->depart(&rig, 0, aircraft);
+		advance(5 * SECOND);
+		assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
+	}
+	may_be_empty = true;
+}
+
+void departs(const char *aircraft)
+{
+	for (time_ms i = 0; read_pad(0).is != PAD_EMPTY; i += STEP_MS) {
+		assert_true(i < SOON_MS);
+		rig.ops->depart(&rig, 0, aircraft);
+		step();
+	}
+	assert_true(read_pad(0).by_air);
+}
+
+/* Let an aircraft fly near this port, long enough that it counts. */
+void fly_here(const char *aircraft)
+{
+	rig.ops->fly_here(&rig, aircraft);
+	advance(3 * SECOND);
+}
+
+void lands(const char *aircraft)
+{
+	for (time_ms i = 0; read_pad(0).is != PAD_OCCUPIED; i += STEP_MS) {
+		assert_true(i < SOON_MS);
+		rig.ops->land(&rig, 0, aircraft);
+		step();
+	}
+}

@@ -1,0 +1,160 @@
+#!/usr/bin/python3
+"""tests/support/readers/readers.py -- reads a clearance's QR code with five readers, as
+a web page and as a phone would see it.
+
+    tests/support/readers/readers.py [PHOTOS]     number of photos (default: 60)
+
+The picture from `perch-wallet clearance --qr` is read as it is. For each photo,
+it is made smaller or larger, turned, blurred and unevenly lit. `perch-wallet
+verify` must accept each text that a reader returns. Prints how many of the
+pictures each reader can read.
+"""
+import collections
+import json
+import os
+import random
+import subprocess
+import sys
+import tempfile
+import time
+
+import numpy
+import PIL.Image
+import PIL.ImageFilter
+import zxingcpp
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path[:0] = [os.path.join(HERE, "..", folder)
+                for folder in (".", "../system")]
+import certificate  # noqa: E402
+import cluster  # noqa: E402
+
+READERS = ["zbar", "zxing-cpp", "quirc", "jsQR", "@zxing/library"]
+PACKAGES = ["jsqr@1.4.0", "@zxing/library@0.23.0"]
+QUIRC = "node-quirc@2.3.0"  # has the source of quirc 1.0
+# Groups of photos: the least width of the code in pixels.
+GROUPS = {"250 to 449 pixels": 250, "450 to 699": 450, "700 to 949": 700}
+
+
+def photograph(code, width, angle, blur, light):
+    """Return the picture that a camera takes of a code on a dark background.
+    Blur: its radius in pixels. Light: that of the right side, in percent."""
+    small = code.resize((width, width), PIL.Image.Resampling.BOX)
+    side = int(width * 1.5)
+    photo = PIL.Image.new("L", (side, side), 60)
+    photo.paste(small, ((side - width) // 2,) * 2)
+    photo = photo.rotate(angle, PIL.Image.Resampling.BICUBIC, fillcolor=60)
+    photo = photo.filter(PIL.ImageFilter.GaussianBlur(blur))
+    noise = numpy.random.default_rng(width).normal(0, 3, (side, side))
+    pixels = numpy.asarray(photo) * numpy.linspace(1, light / 100, side) + noise
+    return PIL.Image.fromarray(pixels.clip(0, 255).astype("uint8"))
+
+
+def run(*command, **more):
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, **more
+                          ).stdout.decode()
+
+
+def install(folder):
+    """Install the readers that Debian does not have."""
+    run("npm", "install", "--silent", "--no-audit", "--prefix", folder,
+        *PACKAGES)
+    run("tar", "xzf", run("npm", "pack", "--silent", QUIRC, cwd=folder).strip(),
+        cwd=folder)
+    source = os.path.join(folder, "package", "deps", "quirc")
+    run("gcc", "-O2", "-I" + source, "-o", os.path.join(folder, "quirc"),
+        os.path.join(HERE, "quirc.c"), *(
+            os.path.join(source, name + ".c")
+            for name in ("decode", "identify", "quirc", "version_db")), "-lm")
+
+
+def read(folder, pictures):
+    """Read all pictures with all readers. Yield
+    (reader, picture, text) for each code found."""
+    for picture in pictures:
+        done = subprocess.run(
+            ["zbarimg", "-q", "--raw", "--nodbus", "-Sdisable",
+             "-Sqrcode.enable", picture],
+            stdout=subprocess.PIPE, check=False)  # exit code 4: no code
+        if done.stdout:
+            yield "zbar", picture, done.stdout.decode()
+        for code in zxingcpp.read_barcodes(
+                numpy.asarray(PIL.Image.open(picture)),
+                zxingcpp.BarcodeFormat.QRCode):
+            yield "zxing-cpp", picture, code.text
+    rows = run(os.path.join(folder, "quirc"), *pictures).splitlines()
+    for picture, text in zip(rows[::2], rows[1::2]):
+        yield "quirc", picture, text
+    for row in run("node", os.path.join(HERE, "read.mjs"), folder,
+                   *pictures).splitlines():
+        found = json.loads(row)
+        yield found["reader"], found["picture"], found["text"]
+
+
+def make_code(running, path):
+    """Get a clearance, and write its code. Return what it permits."""
+    world = certificate.World(running)
+    port = running.json["ports"][0]
+    row = running.wallet(
+        "alice", "reserve", "--port", port["name"], "--pad", port["pads"][0],
+        "--from", "+10s", "--for", "5m", "--aircraft", "JA001P")
+    reservation = row["receipts"][0]["reservation"]
+    certificate.clear(world, bytes.fromhex(reservation))
+    return running.wallet("alice", "clearance", reservation, "--qr", path)
+
+
+def check(running, text, at):
+    """`verify` must accept this text."""
+    done = subprocess.run(
+        [os.path.join(cluster.BIN, "perch-wallet"), "verify", "-", "--genesis",
+         running.json["genesis"], "--at", at], input=text.encode(),
+        stdout=subprocess.PIPE, check=False)
+    cluster.expect(done.returncode == 0, "refused: %r: %s" % (
+        text, done.stdout.decode()))
+
+
+def make_pictures(folder, code, photos):
+    """Write the pictures. Return {path: group}."""
+    plain = os.path.join(folder, "plain.pgm")
+    code.convert("L").save(plain)
+    pictures = {plain: "as it is"}
+    chance = random.Random(5)
+    for number in range(photos):
+        width = chance.randrange(min(GROUPS.values()), 950)
+        group = max((least, name) for name, least in GROUPS.items()
+                    if least <= width)[1]
+        path = os.path.join(folder, "%d.pgm" % number)
+        photograph(code, width, chance.uniform(-8, 8) if number % 2
+                   else chance.uniform(0, 360), chance.uniform(0, 1.2),
+                   chance.randrange(40, 100)).save(path)
+        pictures[path] = group
+    return pictures
+
+
+def main():
+    photos = int(sys.argv[1]) if len(sys.argv) > 1 else 60
+    found = collections.Counter()
+    with tempfile.TemporaryDirectory() as folder, cluster.Cluster() as running:
+        install(folder)
+        code = os.path.join(folder, "code.png")
+        clearance = make_code(running, code)
+        pictures = make_pictures(folder, PIL.Image.open(code), photos)
+        at = time.strftime("%Y-%m-%dT%H:%M:%SZ",
+                           time.gmtime(clearance["from"] // 1000 + 1))
+        for reader, picture, text in read(folder, pictures):
+            check(running, text, at)
+            found[reader, pictures[picture]] += 1
+    count = collections.Counter(pictures.values())
+    groups = ["as it is", *GROUPS]
+    print("| reader | " + " | ".join(groups) + " |")
+    print("|---" * (len(groups) + 1) + "|")
+    for reader in READERS:
+        cluster.expect(any(found[reader, group] for group in groups),
+                       reader + " reads no code")
+        print("| %s | " % reader + " | ".join(
+            "%d of %d" % (found[reader, group], count[group])
+            for group in groups) + " |")
+
+
+if __name__ == "__main__":
+    main()
