@@ -80,10 +80,12 @@ manuals() {
 
 rm -rf "$place"
 mkdir -p "$debian"
-cp -r run/package/* run/conf run/operating.md schemas \
+cp -r run/package/* run/conf schemas \
 	services/controller/drivers/program/pads.py "$debian"
 rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__
-cp services/airway/README.md "$debian/airway.md"
+# Documents keep their paths, by which error messages name them.
+mkdir "$debian/docs"
+find run/docs schemas/*.md -name '*.md' -exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
 # perch-web contains D3.
 cat LICENSE /usr/share/doc/node-d3/copyright >"$debian/copyright"

@@ -93,7 +93,7 @@ status() {
 	code=$?
 	found=$(problems "$output")
 	[ -n "$found" ] || [ $code = 0 ] ||
-		found="run/operating.md, Troubleshooting, has the cure"
+		found="run/docs/operating/monitor.md, Troubleshooting, has the cure"
 	[ -n "$found" ] ||
 		grep -qE '^[^ ]+ +(leader|miner|voter) |"role":"(leader|miner|voter)"' \
 			<<<"$output" ||

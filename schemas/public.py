@@ -318,7 +318,7 @@ def op_function(rule):
 
 HEADER = """/* perch/%(name)s.h -- %(title)s
  *
- * Made from the schemas, whose README.md explains the values.
+ * Made from the schemas, whose protocol.md explains the values.
  * %(more)s
  */
 #ifndef PERCH_%(guard)s_H

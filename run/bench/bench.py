@@ -42,8 +42,8 @@ def parse():
                         " how the cost of a transaction grows with the"
                         " network, and write growth.svg to the directory of"
                         " the results")
-    parser.add_argument("--readme", action="store_true", help="measure all of"
-                        " this, and write the results into README.md")
+    parser.add_argument("--docs", action="store_true", help="measure all of"
+                        " this, and write the results into run/docs")
     options = parser.parse_args()
     if options.seconds < 1:
         parser.error("--seconds must be 1 at least")
@@ -52,7 +52,7 @@ def parse():
         parser.error("--against: %s has no program perch-node; name the"
                      " directory build/release/bin of another checkout"
                      % options.against)
-    if options.growth and (options.peers or options.readme or options.against):
+    if options.growth and (options.peers or options.docs or options.against):
         parser.error("--growth goes with --seconds and --out only")
     if options.growth and not options.out:
         parser.error("--growth needs --out DIR, for the plot")
@@ -65,7 +65,7 @@ def prepare(options):
     """Install missing packages, and build Perch unless PERCH_BIN names the
     programs to measure."""
     commands = [["run/setup.sh"]]
-    if options.peers or options.readme:
+    if options.peers or options.docs:
         commands.append(["run/setup.sh", "peers"])
     if "PERCH_BIN" not in os.environ:
         commands.append(["run/build.sh", "programs"])
@@ -144,7 +144,7 @@ def systems_of(options):
     systems = {"perch": lambda: peers.Perch(3)}
     if options.against:
         systems["other"] = lambda: peers.Perch(3, build=options.against)
-    if options.peers or options.readme:
+    if options.peers or options.docs:
         systems.update(postgresql=peers.PostgreSQL, etcd=peers.Etcd)
     return systems
 
@@ -189,11 +189,11 @@ def run(options):
             if len(systems_of(options)) > 1:
                 compare(results, options.seconds, systems_of(options))
             print(report.text(directory))
-        if options.growth or options.readme:
+        if options.growth or options.docs:
             measure_growth(directory, options.seconds)
             plot.write(directory, os.path.join(directory, "growth.svg"))
-        if options.readme:
-            report.write_readme(directory)
+        if options.docs:
+            report.write_docs(directory)
 
 
 def main():

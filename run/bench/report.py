@@ -2,7 +2,7 @@
 """run/bench/report.py -- makes the table of run/bench.sh from its results.
 
     run/bench/report.py DIR             print the table
-    run/bench/report.py DIR --readme    write it into README.md, and the plot
+    run/bench/report.py DIR --docs      write it into run/docs, and the plot
                                           of DIR/growth.jsonl to .github
 
 Most rows compare Perch with a limit of the machine, or with another system,
@@ -199,9 +199,9 @@ def markdown(directory):
         yield "| " + " | ".join([what, value, detail]) + " |"
 
 
-def write_readme(directory):
+def write_docs(directory):
     """Replace the table in the section "How fast", and the plot."""
-    path = os.path.join(ROOT, "README.md")
+    path = os.path.join(ROOT, "run", "docs", "internals", "performance.md")
     with open(path) as file:
         before, heading, after = file.read().partition("\n## How fast\n")
     after = re.sub(r"(^\|.*\n)+", lambda _: "\n".join(
@@ -214,8 +214,8 @@ def write_readme(directory):
 if __name__ == "__main__":
     if len(sys.argv) == 2 and os.path.isdir(sys.argv[1]):
         print(text(sys.argv[1]))
-    elif len(sys.argv) == 3 and sys.argv[2] == "--readme" and os.path.isdir(
+    elif len(sys.argv) == 3 and sys.argv[2] == "--docs" and os.path.isdir(
             sys.argv[1]):
-        write_readme(sys.argv[1])
+        write_docs(sys.argv[1])
     else:
         sys.exit(__doc__)

@@ -1,7 +1,7 @@
 # alerts.yml -- alerts for Prometheus, from the metrics of perch-web.
 #
-# Each one is worth being woken up for. Section "Monitor the network" of the
-# operator's handbook (operating.md) says more about each.
+# Each one is worth being woken up for. Section "Monitor the network" of
+# run/docs/operating/monitor.md says more about each.
 groups:
   - name: perch
     rules:
@@ -15,7 +15,7 @@ groups:
             Voters that are up and reach each other: {{ $value }}. Start the
             nodes that are down, and repair the network of those that are alone:
             perch_node_state names them. Nothing is lost.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       # With `pow`, a block needs a while to become final: use more than ten
       # times pow/interval here.
@@ -31,7 +31,7 @@ groups:
           description: >-
             Enough nodes are up, but they do not agree on a new block. Compare
             their clocks, and check the network between them.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchTimeAhead
         expr: perch_ledger_ahead_seconds > 0
@@ -41,7 +41,7 @@ groups:
           description: >-
             The nodes' clocks were wrong when they made a block. The ledger is
             {{ $value | humanizeDuration }} ahead of the clock.
-          handbook: operating.md#the-ledgers-time-is-ahead
+          handbook: run/docs/operating/recover.md#the-ledgers-time-is-ahead
 
       - alert: PerchCrowded
         expr: perch_crowded_ratio > 0
@@ -51,7 +51,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the ledger's list of executed
             transactions are used. The logs of the nodes name the party.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchNoSpareNode
         expr: perch_voters_up == perch_voters_needed and perch_voters > perch_voters_needed
@@ -62,7 +62,7 @@ groups:
           description: >-
             Only {{ $value }} voters are up. Start the nodes that are down:
             perch_node_state names them.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchContradiction
         expr: perch_contradictions_total > 0
@@ -73,7 +73,7 @@ groups:
             The log of perch-web names the nodes and the block. Restart perch-web
             after the cure: the alert then ends. If the nodes were just restored
             from a backup, only restart perch-web.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchDoubleSigning
         expr: perch_node_double_signings > 0
@@ -83,7 +83,7 @@ groups:
           description: >-
             Its key is used twice, or was stolen. Remove the node:
             perch-wallet set-node --role none. The alert then ends.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchDiskFull
         expr: perch_node_disk_full == 1
@@ -94,7 +94,7 @@ groups:
           description: >-
             The node refuses new transactions, and stops when nothing is free.
             Free some space; the node continues by itself.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchUnwatched
         expr: >-
@@ -108,4 +108,4 @@ groups:
           description: >-
             perch-web does not run, or gets no blocks. Until it does, no other
             alert can come. Start it, and read its log.
-          handbook: operating.md#monitor-the-network
+          handbook: run/docs/operating/monitor.md#monitor-the-network

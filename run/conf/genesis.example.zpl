@@ -1,7 +1,8 @@
 # genesis.example.zpl -- a network of three nodes and two ports.
 #
 # Copy it, put in your own keys (perch-wallet key show) and give every node and
-# wallet the same bytes: their hash is the network id. See README.md.
+# wallet the same bytes: their hash is the network id. See
+# run/docs/operating/configure.md.
 perch
     name = example
     time = 2026-01-01T00:00:00Z

@@ -1,6 +1,6 @@
 // javascript/messages.mjs -- encodes, signs and verifies messages.
 //
-// schemas/README.md describes them in the sections 2, 3, 4 and 8. A message is
+// schemas/protocol.md describes them in the sections 2, 3, 4 and 8. A message is
 // an object here. On the wire it is an array, without names.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -30,7 +30,7 @@ export function must(condition, text) {
 	if (!condition) throw new Error(text);
 }
 
-// Convert an aircraft's id to the ledger's form (README.md, section 2).
+// Convert an aircraft's id to the ledger's form (protocol.md, section 2).
 export function aircraftId(text) {
 	const given = text.replace(/[\uff01-\uff5e]/g,
 		(c) => String.fromCharCode(c.charCodeAt(0) - 0xfee0))
@@ -72,7 +72,7 @@ const typeOf = (kind) => typeof kind === "string" ? kind :
 
 // Throw an error that names a member with a wrong type or size.
 export function check(rule, members) {
-	must(rule in rules, `schemas/README.md has no message ${rule}`);
+	must(rule in rules, `schemas/messages.md has no message ${rule}`);
 	checkValue(rule, rules[rule].members, rules[rule].limits, members);
 }
 

@@ -1,5 +1,5 @@
-// javascript/perch.mjs -- a client of a Perch network. README.md beside this
-// file shows how to use it.
+// javascript/perch.mjs -- a client of a Perch network. run/docs/integrating/
+// clients.md shows how to use it.
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { dirname } from "node:path";
@@ -22,7 +22,7 @@ const PATIENCE_MS = 60000; // then a caller gets a NoAnswer
 const WAIT_MS = 1000; // how long a node waits for the next block
 const VALID_MS = 300000; // a block can have a transaction so long before valid_until
 
-// code: a word of schemas/README.md, section 9
+// code: a word of schemas/protocol.md, section 9
 export class Refused extends Error {
 	constructor(code, text) {
 		super(`${code}: ${text}`);

@@ -1,6 +1,6 @@
 """python/perch.py -- a client of a Perch network.
 
-README.md beside this file shows how to use it, and says what it verifies.
+run/docs/integrating/clients.md shows how to use it, and says what it verifies.
 """
 import collections
 import contextlib
@@ -29,7 +29,7 @@ VALID_MS = 300000  # a block can have a transaction so long before valid_until
 
 
 class Refused(Exception):
-    """`code` is a word of schemas/README.md, section 9."""
+    """`code` is a word of schemas/protocol.md, section 9."""
 
     def __init__(self, code, text):
         super().__init__("%s: %s" % (code, text))

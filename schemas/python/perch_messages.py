@@ -1,6 +1,6 @@
 """python/perch_messages.py -- encodes, signs and verifies messages.
 
-schemas/README.md describes them in the sections 2, 3, 4 and 8. A message is a
+schemas/protocol.md describes them in the sections 2, 3, 4 and 8. A message is a
 dictionary here. On the wire it is an array, without names.
 """
 import hashlib
@@ -34,7 +34,7 @@ def must(condition, text):
 
 
 def aircraft_id(text):
-    """Convert an aircraft's id to the ledger's form (README.md, section 2)."""
+    """Convert an aircraft's id to the ledger's form (protocol.md, section 2)."""
     narrow = re.sub("[\uff01-\uff5e]", lambda c: chr(ord(c[0]) - 0xfee0), text)
     bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
     must(not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
@@ -67,7 +67,7 @@ def plain(members):
 
 def check(rule, members):
     """Raise an error that names a member with a wrong type or size."""
-    must(rule in RULES, "schemas/README.md has no message " + rule)
+    must(rule in RULES, "schemas/messages.md has no message " + rule)
     check_value(rule, RULES[rule]["members"], RULES[rule]["limits"],
                 plain(members))
 

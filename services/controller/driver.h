@@ -3,10 +3,10 @@
  * A driver connects the controller to the device at a pad: a docking station, a
  * drone's autopilot, a sensor or a simulation. It must report only what the
  * device reports. If the device is silent, the driver reports PAD_UNKNOWN and
- * never PAD_EMPTY, because the next aircraft is sent to an empty pad. README.md
- * explains how to write a driver. The build finds every file
- * drivers/NAME/driver.c by its name, and each driver must pass the tests of
- * tests/unit/pads.c.
+ * never PAD_EMPTY, because the next aircraft is sent to an empty pad.
+ * run/docs/integrating/pads.md explains how to write a driver. The build finds
+ * every file drivers/NAME/driver.c by its name, and each driver must pass the
+ * tests of tests/unit/pads.c.
  *
  * No function blocks: later polls return the device's answer. Times are
  * milliseconds UTC. The caller passes them, so that a driver needs no clock.

@@ -1,4 +1,5 @@
-/* lab/browser.c -- the functions that the page calls (README.md). */
+/* lab/browser.c -- the functions that the page calls
+ * (run/docs/teaching/lab.md). */
 #include <string.h>
 
 #include "base/check.h"

@@ -1,4 +1,5 @@
-/* lab/view.c -- one moment of a run as JSON, for the page (README.md). */
+/* lab/view.c -- one moment of a run as JSON, for the page
+ * (run/docs/teaching/lab.md). */
 #include "lab.h"
 
 #include <inttypes.h>

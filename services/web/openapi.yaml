@@ -56,7 +56,7 @@ paths:
   /api/v1/policies/{port}:
     get:
       summary: A port's hours, rules and prices, its local time, holidays and weather, and its coming week
-      description: schemas/policy.md explains the expressions.
+      description: run/docs/integrating/policy.md explains the expressions.
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}}
       responses:
@@ -136,7 +136,7 @@ paths:
       summary: Submit a signed transaction
       description: >-
         The body is the signed envelope, as `perch_sign` of libperch and section 6
-        of schemas/README.md make it. You can send the same one again at any time.
+        of schemas/protocol.md make it. You can send the same one again at any time.
       parameters:
         - {name: wait, in: query, schema: {type: string, enum: [received, ordered, final]}, description: "how far the transaction must be before the answer comes; default: final"}
       requestBody:
@@ -520,7 +520,7 @@ components:
         terms: {$ref: "#/components/schemas/Terms"}
     Terms:
       type: object
-      description: what a reservation costs if it is used as booked; schemas/policy.md explains it
+      description: what a reservation costs if it is used as booked; run/docs/integrating/policy.md explains it
       required: [price, currency, hourly, notice]
       properties:
         price: {type: integer}
@@ -588,7 +588,7 @@ components:
               from: {type: integer}
               until: {type: integer, description: "0: no end"}
         quote: {$ref: "#/components/schemas/Quote"}
-        fault: {type: string, description: "of a refusal with `bad_rule`: a word of schemas/policy.md"}
+        fault: {type: string, description: "of a refusal with `bad_rule`: a word of run/docs/integrating/policy.md"}
         at: {type: integer, description: "first byte of the wrong part of the expression, from 0"}
         size: {type: integer, description: bytes of that part}
         rule:
@@ -697,7 +697,7 @@ components:
               final_height: {type: integer}
               final_hash: {$ref: "#/components/schemas/Hash"}
               state_root: {$ref: "#/components/schemas/Hash"}
-              numbers: {type: object, additionalProperties: {type: integer}, description: "like `hash_rate`; section 7 of schemas/README.md explains them"}
+              numbers: {type: object, additionalProperties: {type: integer}, description: "like `hash_rate`; section 7 of schemas/protocol.md explains them"}
               reorganisations: {type: integer}
               deepest: {type: integer}
     Recent:

@@ -24,12 +24,12 @@ enum again {
 	X(OK, "ok", NEVER, "done")                                             \
 	X(ENCODING, "encoding", NEVER,                                         \
 		"not the canonical encoding of this type; see "                \
-		"schemas/README.md")                                           \
+		"schemas/protocol.md")                                         \
 	X(LENGTH, "length", NEVER,                                             \
 		"a length is outside the limits of the schema; see "           \
-		"schemas/README.md")                                           \
+		"schemas/protocol.md")                                         \
 	X(TYPE, "type", NEVER,                                                 \
-		"unknown or unexpected message type; see schemas/README.md")   \
+		"unknown or unexpected message type; see schemas/protocol.md") \
 	X(VERSION, "version", NEVER,                                           \
 		"another protocol version; use the same release")              \
 	X(NETWORK, "network", NEVER,                                           \
@@ -71,7 +71,7 @@ enum again {
 		"log")                                                         \
 	X(CONFIG, "config", NEVER,                                             \
 		"a setting is unknown, missing or malformed; see "             \
-		"run/conf/README.md")                                          \
+		"run/docs/operating/configure.md")                             \
 	X(PASSPHRASE, "passphrase", NEVER,                                     \
 		"the key file needs its passphrase; give --passphrase-file")   \
 	X(MODE, "mode", NEVER,                                                 \

@@ -1,19 +1,19 @@
 /* contract/invariants.h -- checks for what must never happen.
  *
- * README.md explains the rules. The checks share no code with the guards that
- * prevent a violation. Property tests run them after every operation, the
- * evaluator and the observer after every block. A violation is a bug or the
- * work of a lying node, never bad input.
+ * run/docs/internals/contract.md explains the rules. The checks share no code
+ * with the guards that prevent a violation. Property tests run them after every
+ * operation, the evaluator and the observer after every block. A violation is a
+ * bug or the work of a lying node, never bad input.
  */
 #ifndef PERCH_CONTRACT_INVARIANTS_H
 #define PERCH_CONTRACT_INVARIANTS_H
 
 #include "contract/contract.h"
 
-/* X(number in README.md, text). Rules 16 and 18 are missing, because they are
- * not about the ledger's content but about its users: a node that is behind
- * answers `behind` or nothing, and a controller takes clearances from final
- * receipts only. */
+/* X(number in run/docs/internals/contract.md, text). Rules 16 and 18 are
+ * missing, because they are not about the ledger's content but about its users:
+ * a node that is behind answers `behind` or nothing, and a controller takes
+ * clearances from final receipts only. */
 #define INVARIANT_LIST(X)                                                      \
 	X(1, "two unexpired clearances in one pad group")                      \
 	X(2, "two live reservations of one pad group overlap")                 \

@@ -37,8 +37,8 @@ const char *ahead_text(char room[AHEAD_TEXT_SIZE], int64_t ahead)
 	snprintf(room, AHEAD_TEXT_SIZE,
 		"the ledger's time is %lld s ahead of the clock, and until the "
 		"clock reaches it, every transaction is refused as expired. If "
-		"the clock is right, see \"The ledger's time is ahead\" in the "
-		"operator's handbook",
+		"the clock is right, see \"The ledger's time is ahead\" in "
+		"run/docs/operating/recover.md",
 		(long long)ahead / 1000);
 	return room;
 }

@@ -1,7 +1,7 @@
 /* monitor/describe.h -- blocks, transactions, reservations and nodes as JSON.
  *
  * Each function adds members to the object that is open in `json`.
- * services/observer/README.md explains them.
+ * run/docs/integrating/scripts.md explains them.
  */
 #ifndef PERCH_MONITOR_DESCRIBE_H
 #define PERCH_MONITOR_DESCRIBE_H

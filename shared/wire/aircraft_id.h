@@ -2,7 +2,7 @@
  *
  * The ledger compares ids as bytes. If an aircraft had two, another operator
  * could register the second one, or book the aircraft at two places at once.
- * schemas/README.md, section 2, states the form for other languages.
+ * schemas/protocol.md, section 2, states the form for other languages.
  */
 #ifndef PERCH_WIRE_AIRCRAFT_ID_H
 #define PERCH_WIRE_AIRCRAFT_ID_H

@@ -38,6 +38,10 @@ done
 PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
 	/usr/bin/python3 -B -c "import perch" || fail "its Python client does not work"
 
+for page in run/docs/operating/recover.md schemas/protocol.md; do
+	[ -f "$root/usr/share/doc/perch/$page" ] || fail "it lacks $page"
+done
+
 lab=share/perch/lab.html
 [ ! -f "$build/$lab" ] || cmp -s "$build/$lab" "$root/usr/$lab" ||
 	fail "the laboratory is not where perch-web looks for it"

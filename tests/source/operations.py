@@ -2,7 +2,7 @@
 """tests/source/operations.py -- checks that every operation of
 the schemas has all its parts.
 
-shared/contract/README.md lists them. The linker names a missing ops/NAME.c,
+run/docs/internals/contract.md lists them. The linker names a missing ops/NAME.c,
 unit_domain an operation that the naive contract does not have, and unit_codes a
 refusal without a test. This check finds the rest.
 """
@@ -17,7 +17,7 @@ sys.path.insert(0, os.path.join(repo.ROOT, "schemas"))
 sys.dont_write_bytecode = True
 import cddl  # noqa: E402
 
-README = "shared/contract/README.md"
+PAGE = "run/docs/internals/contract.md"
 NOTES = "services/observer/notes.c"
 
 
@@ -27,7 +27,7 @@ def check(root):
                           "request", "policy")]
     services = "".join(repo.read(root, path) for path in repo.files(
         root, ".c", under="services"))
-    rows = [line for line in repo.read(root, README).split("\n")
+    rows = [line for line in repo.read(root, PAGE).split("\n")
             if line.startswith("| `")]
     for rule in cddl.parse(paths).rules.values():
         name = rule.name.removeprefix("op_")
@@ -35,7 +35,7 @@ def check(root):
             continue
         place = "schemas/%s.cddl" % rule.schema, rule.place[1]
         if not any("`%s`" % name in row for row in rows):
-            yield *place, "%s has no row in %s" % (name, README)
+            yield *place, "%s has no row in %s" % (name, PAGE)
         if "[PERCH_OP_%s] =" % name.upper() not in services:
             yield *place, "%s has no command in %s" % (name, NOTES)
         if rule.roles != ["node"] and "perch_tx_%s(" % name not in services:

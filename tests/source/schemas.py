@@ -2,8 +2,8 @@
 """tests/source/schemas.py -- checks schemas/gen.py and schemas/public.py, and
 what they generate.
 
-    schemas.py            check that the tables of schemas/README.md and
-                          schemas/messages.json are what gen.py and the C
+    schemas.py            check that messages.md, messages.json and the tables
+                          of protocol.md are what gen.py and the C
                           headers give, that both programs refuse bad schemas
                           with file and line, and that they do not rewrite
                           unchanged files
@@ -20,11 +20,37 @@ import tempfile
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 GEN = os.path.join(ROOT, "schemas", "gen.py")
 PUBLIC = os.path.join(ROOT, "schemas", "public.py")
-README = os.path.join(ROOT, "schemas", "README.md")
+PROTOCOL = os.path.join(ROOT, "schemas", "protocol.md")
 MESSAGES = os.path.join(ROOT, "schemas", "messages.json")
 VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
 REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
 HEADERS = glob.glob(os.path.join(ROOT, "shared", "*", "*.h"))
+REFERENCE = """# Messages
+
+`tests/source/schemas.py --write` generates this page: do not edit it. \
+[The protocol](protocol.md) explains how to use
+these messages, and [the column **again?**](protocol.md#9-refusals).
+
+## Refusals
+
+A receipt has one of these codes.
+
+%s
+
+## Errors
+
+These words are in `refused.code`, in logs and in error messages.
+
+%s
+
+## All messages
+
+The number of a message or operation is never reused. Sizes are those of the \
+encoding, in bytes. `hash`, `key`, `time`
+and so on are short names for scalars.
+
+%s
+"""
 CDDL = [os.path.join(ROOT, "schemas", name + ".cddl") for name in (
     "common", "ledger", "terms", "contract",
     "snapshot", "request", "policy", "topic",
@@ -157,9 +183,8 @@ def example():
     return "\n".join(lines + ["```"])
 
 
-def tables():
-    """Return the generated parts of the README, by the names
-    of their markers."""
+def reference():
+    """Return the whole text of messages.md."""
     codes = ["| code | word | again? | English | 日本語 |",
              "|---|---|---|---|---|"]
     codes += ["| %s | `%s` | %s | %s | %s |" % (
@@ -170,9 +195,20 @@ def tables():
                for _, word, again, text in rows_of(
                    table_of("ERR_LIST"), ("word", "text", "word", "text"))
                if word != "ok"]
-    return {"schemas": made_by_gen("--doc"), "example": example(),
-            "states": " · ".join("%d %s" % row for row in enumerate(states())),
-            "refusals": "\n".join(codes), "errors": "\n".join(errors)}
+    return REFERENCE % ("\n".join(codes), "\n".join(errors),
+                        made_by_gen("--doc").strip())
+
+
+def protocol():
+    """Return the text of protocol.md, with its generated parts renewed."""
+    with open(PROTOCOL, encoding="utf-8") as file:
+        text = file.read()
+    numbers = " · ".join("%d %s" % row for row in enumerate(states()))
+    for name, part in ("example", example()), ("states", numbers):
+        begin, end = "<!-- begin %s -->\n" % name, "<!-- end %s -->" % name
+        head, rest = text.split(begin)
+        text = head + begin + "\n" + part + "\n\n" + end + rest.split(end)[1]
+    return text
 
 
 def check_messages(write):
@@ -204,23 +240,18 @@ def check_details(rules):
     return problems
 
 
-def check_readme(write):
-    with open(README, encoding="utf-8") as file:
-        old = text = file.read()
-    for name, table in tables().items():
-        begin, end = "<!-- begin %s -->\n" % name, "<!-- end %s -->" % name
-        if begin not in text or end not in text:
-            return ["schemas/README.md has no markers for " + name]
-        head, rest = text.split(begin)
-        text = head + begin + "\n" + table + "\n\n" + end + (
-            rest.split(end)[1])
-    if write:
-        with open(README, "w", encoding="utf-8") as file:
-            file.write(text)
-    elif text != old:
-        return ["the tables of schemas/README.md are old; run "
-                "tests/source/schemas.py --write"]
-    return []
+def check_pages(write):
+    problems = []
+    for name, text in ("protocol.md", protocol()), ("messages.md", reference()):
+        path = os.path.join(ROOT, "schemas", name)
+        if write:
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(text)
+        with open(path, encoding="utf-8") as file:
+            if file.read() != text:
+                problems.append("schemas/%s is old; run "
+                                "tests/source/schemas.py --write" % name)
+    return problems
 
 
 def check_errors(folder):
@@ -255,7 +286,7 @@ def check_unchanged(folder):
 
 def main(arguments):
     write = arguments == ["--write"]
-    problems = check_readme(write) + check_messages(write)
+    problems = check_pages(write) + check_messages(write)
     with tempfile.TemporaryDirectory() as folder:
         problems += check_errors(folder) + check_unchanged(folder)
     for problem in problems:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/source/shares.py -- checks that services/README.md says, for each table
+"""tests/source/shares.py -- checks that run/docs/limits.md says, for each table
 that others fill, what one party can use of it.
 
 A table is an array of structs in a struct, with a fixed size, in a folder that
@@ -59,13 +59,13 @@ def tables(text):
 
 def check(root):
     listed = set(re.findall(r"`([A-Z][A-Z0-9_]*)`", "\n".join(
-        row for row in repo.read(root, "services/README.md").split("\n")
+        row for row in repo.read(root, "run/docs/limits.md").split("\n")
         if row.startswith("|"))))
     for folder in FOLDERS:
         for path in repo.files(root, ".c", ".h", under=folder):
             for line, size in tables(repo.read(root, path)):
                 if size not in listed | OWN:
-                    yield (path, line, "%s has no row in services/README.md: "
+                    yield (path, line, "%s has no row in run/docs/limits.md: "
                            "say what one party can use of this table, and "
                            "what happens then" % size)
 

@@ -65,7 +65,7 @@ def merkle_path(nodes, index):
 
 def merkle_climb(top, index, count, path):
     """Return the root that follows from a leaf and its path, as
-    schemas/README.md describes it."""
+    schemas/protocol.md describes it."""
     node, last = index, count - 1
     for beside in path:
         assert last != 0
@@ -146,13 +146,13 @@ def signed(network, name, body):
     return b"perch/1/" + name.encode() + b"\0" + network + body
 
 
-# ---- the worked example of schemas/README.md ----
+# ---- the worked example of schemas/protocol.md ----
 
 START = 1767225600000  # 2026-01-01T00:00:00Z
 
 
 def example(out):
-    out.note("The worked example of README.md: alice reserves a take-off and "
+    out.note("The worked example of protocol.md: alice reserves a take-off and "
              "a landing\nin one transaction, and node `white_noise` puts it "
              "into block 1.")
     sign = nacl.signing.SigningKey

@@ -2,7 +2,7 @@
 byte of the answers.
 
 It encodes, signs and connects with the module of schemas/python. The checks of
-proofs follow schemas/README.md, section 8.
+proofs follow schemas/protocol.md, section 8.
 """
 import os
 import sys
@@ -26,7 +26,7 @@ PRICE_ANY = 10 ** 12
 
 
 class Wrong(Exception):
-    """Something differs from schemas/README.md."""
+    """Something differs from schemas/protocol.md."""
 
 
 class Refused(Exception):

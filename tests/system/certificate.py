@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """tests/system/certificate.py -- certificates and clearance files, and evidence
 against a node that signs two blocks at one height. A client that was written
-from schemas/README.md alone verifies them.
+from schemas/protocol.md alone verifies them.
 """
 import fcntl
 import os

@@ -107,9 +107,9 @@ def policy(c):
 
 
 def aircraft_ids(c):
-    """The wallet, this client and the evaluator convert as schemas/README.md
+    """The wallet, this client and the evaluator convert as schemas/protocol.md
     says. The client in JavaScript reads the same table."""
-    with open(os.path.join(ROOT, "schemas", "README.md")) as file:
+    with open(os.path.join(ROOT, "schemas", "protocol.md")) as file:
         table = file.read().split("| given | on the ledger |\n")[1]
     rows = [re.findall("`(.*?)`", row)
             for row in table.split("\n\n")[0].split("\n")[1:]]

@@ -201,7 +201,7 @@ class World:
 
 
 # ---- cases: the first line says what happens, the second what is expected, and
-# the third where schemas/README.md explains it ----
+# the third where schemas/protocol.md explains it ----
 
 def first_node_down(world):
     """The first node in cluster.json does not run.
@@ -308,7 +308,7 @@ def conforms(command, engine):
                 case(world)
             except Failed as failure:
                 result, bad = "FAILED: the client %s" % failure, bad + 1
-            print("%d. %s\n   Expected: %s\n   Explained in schemas/README.md, "
+            print("%d. %s\n   Expected: %s\n   Explained in schemas/protocol.md, "
                   "%s\n   The client %s\n   %s (engine %s, %.1f s)\n" % (
                       number, done, expected, section, world.account.rstrip(),
                       result, engine, time.monotonic() - begin), flush=True)

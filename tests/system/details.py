@@ -39,7 +39,7 @@ def reserve_op_of(c, height):
 
 
 def decrypt_by_hand(seed, op):
-    """Decrypt the details as schemas/README.md, section 6, describes it. Return
+    """Decrypt the details as schemas/protocol.md, section 6, describes it. Return
     None if the key is not a reader's."""
     encrypted, secret = op["sealed"], None
     key = nacl.signing.SigningKey(seed).to_curve25519_private_key()

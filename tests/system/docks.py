@@ -256,7 +256,7 @@ def tls(c):
 def start_strict_broker(c, port):
     """Start a broker that knows its users by their certificates, and has the
     handbook's rules. A neighbour has the same rules for another port."""
-    with open(sys.path[1] + "/../../run/operating.md") as file:
+    with open(sys.path[1] + "/../../run/docs/integrating/pads.md") as file:
         rules = re.search("```\n(user .*?)```", file.read(), re.S).group(1)
     with open(os.path.join(c.dir, "acl"), "w") as file:
         file.write(rules + rules.split("\n\n")[0].replace(DEVICE, "neighbour"))

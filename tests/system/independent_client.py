@@ -1,4 +1,4 @@
-"""tests/system/independent_client.py -- uses the protocol as schemas/README.md
+"""tests/system/independent_client.py -- uses the protocol as schemas/protocol.md
 describes it, without Perch's own code.
 
 It makes reservations, waits for blocks, receives topics, sends queries, and

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""tests/system/operating.py -- runs all commands of run/operating.md, one after
-another.
+"""tests/system/operating.py -- runs all commands of run/docs/operating, one
+after another.
 
 Each machine of the handbook is a directory here. Each command must print what
 the handbook shows.
@@ -21,12 +21,23 @@ from cluster import reserve_ports  # noqa: E402
 from cluster import processes, run, until  # noqa: E402
 
 PROGRAMS = "perch-node", "perch-contract", "perch-controller"
-HANDBOOK = os.path.join(ROOT, "run", "operating.md")
+HANDBOOK = os.path.join(ROOT, "run", "docs", "operating")
 SCP = """#!/bin/bash
 # scp [-r] FILE... HOST: for machines that are directories.
 to=${!#}
 cp "${@:1:$#-1}" "../${to%:}/"
 """
+
+
+def handbook():
+    """Return the text of all pages, in the order of their index."""
+    def read(name):
+        with open(os.path.join(HANDBOOK, name)) as file:
+            return file.read()
+    pages = re.findall(r"^\| \[.*?\]\((.*?)\)", read("README.md"), re.M)
+    expect({*pages, "README.md"} == set(os.listdir(HANDBOOK)), pages)
+    return re.sub(r"^```.*?^```", "", "".join(map(read, pages)),
+                  flags=re.M | re.S)
 
 
 def steps(text):
@@ -144,8 +155,7 @@ def is_healthy(web):
 
 
 def every_command():
-    with open(HANDBOOK) as file:
-        found = steps(file.read())
+    found = steps(handbook())
     with Machines() as machines:
         for machine, command, expected in found:
             print("%s$ %s" % (machine, command), flush=True)
@@ -164,8 +174,7 @@ def sources():
 
 def every_message():
     """Each message that the handbook explains must be in the source code."""
-    with open(HANDBOOK) as file:
-        quoted = re.findall(r"^\| `([^`-][^`]* [^`]*)` \|", file.read(), re.M)
+    quoted = re.findall(r"^\| `([^`-][^`]* [^`]*)` \|", handbook(), re.M)
     code = re.sub(r'"\s*"', "", "\n".join(sources()))
     expect(len(quoted) > 5, quoted)
     for words in quoted:

@@ -1,4 +1,4 @@
-/* tests/unit/example.c -- the worked example of schemas/README.md. Perch
+/* tests/unit/example.c -- the worked example of schemas/protocol.md. Perch
  * derives the same keys, hashes and signatures as the Python code that made the
  * vectors.
  */
@@ -139,7 +139,7 @@ TEST(block)
 	assert_true(hash_equal(&hash, &header.receipt_root));
 }
 
-/* Compute the state root from a port's record, as schemas/README.md
+/* Compute the state root from a port's record, as schemas/protocol.md
  * explains. */
 TEST(proof)
 {

@@ -148,17 +148,17 @@ static void expect_in(const char *name, const char *format, const char *word)
 {
 	static char text[1 << 15];
 	char path[512], part[64];
-	snprintf(path, sizeof(path), PERCH_SOURCE "/schemas/%s", name);
+	snprintf(path, sizeof(path), PERCH_SOURCE "/%s", name);
 	FILE *file = fopen(path, "r");
 	assert_non_null(file);
 	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
 	fclose(file);
 	snprintf(part, sizeof(part), format, word);
 	if (strstr(text, part) == NULL)
-		fail_msg("schemas/%s does not have %s", name, part);
+		fail_msg("%s does not have %s", name, part);
 }
 
-/* Other programs have only schemas/ to go by. */
+/* Other programs have only the documents to go by. */
 TEST(schemas_have_all_words)
 {
 	for (size_t i = 0; i < FIELD_COUNT; i++) {
@@ -166,9 +166,11 @@ TEST(schemas_have_all_words)
 		snprintf(row, sizeof(row), "| `%s` | %d to %d |",
 			field_kinds[i].name, (int)field_kinds[i].min,
 			(int)field_kinds[i].max);
-		expect_in("policy.md", "%s", row);
-		expect_in("policy.abnf", "%%s\"%s\"", field_kinds[i].name);
+		expect_in("run/docs/integrating/policy.md", "%s", row);
+		expect_in("schemas/policy.abnf", "%%s\"%s\"",
+			field_kinds[i].name);
 	}
 	for (size_t i = 0; i < FAULT_COUNT; i++)
-		expect_in("policy.md", "| `%s` |", fault_kinds[i].name);
+		expect_in("run/docs/integrating/policy.md", "| `%s` |",
+			fault_kinds[i].name);
 }

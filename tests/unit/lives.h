@@ -2,8 +2,8 @@
  * account of them.
  *
  * The account reads nothing that the contract has computed. It counts the
- * seconds for which a pad was blocked, as schemas/policy.md says, and prices
- * them with the tariff that the test had set at the booking.
+ * seconds for which a pad was blocked, as run/docs/integrating/policy.md says,
+ * and prices them with the tariff that the test had set at the booking.
  */
 #ifndef PERCH_TESTS_UNIT_LIVES_H
 #define PERCH_TESTS_UNIT_LIVES_H

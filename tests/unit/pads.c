@@ -1,6 +1,6 @@
 /* tests/unit/pads.c -- the tests that every pad driver must pass: the
  * simulation, MAVLink, MQTT, a program, and the example of
- * services/controller/README.md. For each driver, a rig (pads/rig.h) simulates
+ * run/docs/integrating/pads.md. For each driver, a rig (pads/rig.h) simulates
  * the device.
  *
  * The suite checks what the ledger relies on: a driver reports only what its

@@ -226,7 +226,8 @@ static void watch_recovery(struct io *io, time_ms now)
 			  "them, and run perch-node adopt for each"
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
-			  "each. If their disks were lost, run/operating.md "
+			  "each. If their disks were lost, "
+			  "run/docs/operating/recover.md "
 			  "has the cure: Back up, and restore");
 }
 

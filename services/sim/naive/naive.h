@@ -2,10 +2,10 @@
  * plain and slow as can be: one list of reservations, and every rule searches
  * it from end to end.
  *
- * It follows shared/contract/README.md and shares no idea with the code that it
- * checks: no order, no index, and a copy instead of an undo log. Ports, pads
- * and nodes are those of the genesis, in its order. naive_run compares each
- * receipt, and naive_equals a whole state.
+ * It follows run/docs/internals/contract.md and shares no idea with the code
+ * that it checks: no order, no index, and a copy instead of an undo log. Ports,
+ * pads and nodes are those of the genesis, in its order. naive_run compares
+ * each receipt, and naive_equals a whole state.
  *
  * A new operation needs a function, its name in the list below, and a row in
  * naive.c.

@@ -1,5 +1,6 @@
 /* sim/naive/terms.h -- the naive contract (naive.h): what a
- * reservation costs. It follows "Prices" in schemas/policy.md. Include naive.h.
+ * reservation costs. It follows "Prices" in run/docs/integrating/policy.md.
+ * Include naive.h.
  */
 #ifndef PERCH_SIM_NAIVE_TERMS_H
 #define PERCH_SIM_NAIVE_TERMS_H

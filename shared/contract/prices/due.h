@@ -1,8 +1,8 @@
 /* contract/prices/due.h -- the lines of statements, and quotes.
  *
- * schemas/policy.md has the rules, under "Prices". The ledger computes each
- * amount. A reader takes the lines of a block from `struct moves`, and only
- * lists them.
+ * run/docs/integrating/policy.md has the rules, under "Prices". The ledger
+ * computes each amount. A reader takes the lines of a block from `struct
+ * moves`, and only lists them.
  */
 #ifndef PERCH_CONTRACT_PRICES_DUE_H
 #define PERCH_CONTRACT_PRICES_DUE_H

@@ -1,10 +1,10 @@
 /* tests/support/compilers/expressions.c -- compares the ledger's expressions
  * with a naive evaluator, and all their answers with those of other builds.
  *
- * The naive evaluator follows schemas/policy.md. It walks a tree, and computes
- * with a sign and a magnitude, so it shares no idea with the code that it
- * checks. No two random numbers are drawn in one statement: C leaves their
- * order open.
+ * The naive evaluator follows run/docs/integrating/policy.md. It walks a tree,
+ * and computes with a sign and a magnitude, so it shares no idea with the code
+ * that it checks. No two random numbers are drawn in one statement: C leaves
+ * their order open.
  */
 #include <inttypes.h>
 #include <stdio.h>

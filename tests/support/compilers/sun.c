@@ -1,8 +1,8 @@
 /* tests/support/compilers/sun.c -- compares the sun's events with those of
  * other builds, from pole to pole and from 1970 to 2170.
  *
- * schemas/hours.md describes these cases, so other programs can check
- * themselves.
+ * run/docs/integrating/hours.md describes these cases, so other programs can
+ * check themselves.
  */
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
 /* controller/drivers/mqtt/dji_settings.c -- reads the JSON file of the setting
  * `dji`.
  *
- * README.md shows one. Most of it goes to the docks as it is.
+ * run/docs/integrating/pads.md shows one. Most of it goes to the docks as it
+ * is.
  */
 #include "dji.h"
 
@@ -94,8 +95,8 @@ void dji_read_settings(struct mqtt *m)
 
 	if (path == NULL)
 		options_refuse(m->setup.options, "dji",
-			"name the file with the routes; the handbook shows "
-			"one in \"Connect a port\"");
+			"name the file with the routes; "
+			"run/docs/integrating/pads.md shows one");
 	dji->settings = read_file(&m->setup, path);
 	check_members(&m->setup, dji->settings);
 
