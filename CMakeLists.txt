@@ -186,12 +186,10 @@ foreach(folder ${service_folders})
 			${CMAKE_SOURCE_DIR}/services)
 		target_link_libraries(perch_${name} PUBLIC perch_replica
 			perch_monitor)
-		# perch-contract is the program of services/evaluator.
-		string(REPLACE evaluator contract program ${name})
-		add_executable(perch-${program} $<TARGET_OBJECTS:perch_${name}>)
-		target_link_libraries(perch-${program} perch_${name})
-		add_dependencies(programs perch-${program})
-		install(TARGETS perch-${program} RUNTIME DESTINATION bin
+		add_executable(perch-${name} $<TARGET_OBJECTS:perch_${name}>)
+		target_link_libraries(perch-${name} perch_${name})
+		add_dependencies(programs perch-${name})
+		install(TARGETS perch-${name} RUNTIME DESTINATION bin
 			COMPONENT programs)
 	endif()
 endforeach()

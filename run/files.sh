@@ -76,8 +76,8 @@ write_genesis() {
 	done
 	echo "        tier = 3"
 	echo "observers"
-	echo "    contract"
-	echo "        key = $(key_of contract)"
+	echo "    evaluator"
+	echo "        key = $(key_of evaluator)"
 }
 
 write_json() {
@@ -95,7 +95,7 @@ write_json() {
 		port=$((port + 3))
 	done
 	echo "],"
-	echo " \"evaluator\": {\"key\": \"$(key_of contract)\","
+	echo " \"evaluator\": {\"key\": \"$(key_of evaluator)\","
 	echo "   \"request\": \"tcp://127.0.0.1:$port\"},"
 	printf ' "ports": [{"name": "haneda", "pads": ["A", "B"],\n'
 	printf '   "controller": "%s"},\n' "$(key_of haneda)"
@@ -120,7 +120,7 @@ print_wallet() {
 	cat <<END
 genesis = "$dir/genesis.zpl"
 key = "$dir/keys/$1.key"
-evaluator = "$(key_of contract)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
+evaluator = "$(key_of evaluator)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
 chain = $chain
 timeout = $timeout
 END
@@ -135,7 +135,7 @@ print_controller() {
 port = $1
 genesis = "$dir/genesis.zpl"
 key = "$dir/keys/$1.key"
-evaluator = "$(key_of contract)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
+evaluator = "$(key_of evaluator)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
 chain = $chain
 END
 	[ "$controllers" = sim ] || {
@@ -310,10 +310,10 @@ END
 		[ -z "$cuttable" ] || write_wires "$name" \
 			>>"$dir/conf/$name.conf" || unwritable
 	done
-	cat >"$dir/conf/contract.conf" <<END || unwritable
+	cat >"$dir/conf/evaluator.conf" <<END || unwritable
 genesis = "$dir/genesis.zpl"
-key = "$dir/keys/contract.key"
-data = "$dir/data/contract"
+key = "$dir/keys/evaluator.key"
+data = "$dir/data/evaluator"
 request = "tcp://127.0.0.1:$((port_base + 3 * nodes))"
 chain = $chain
 END
@@ -335,7 +335,7 @@ make_cluster() {
 	mkdir -p "$dir"/{keys,conf,data,wallets,logs,pids} ||
 		unwritable
 	chmod 700 "$dir/keys"
-	for name in $(node_names) contract alice bob authority \
+	for name in $(node_names) evaluator alice bob authority \
 		"${ports[@]}"; do
 		make_key "$name"
 	done

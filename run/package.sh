@@ -65,7 +65,7 @@ manual() {
 
 manuals() {
 	manual perch-node "node of a Perch network"
-	manual perch-contract "evaluator of a Perch network"
+	manual perch-evaluator "evaluator of a Perch network"
 	manual perch-controller "controller of a drone port"
 	manual perch-observer "show the state of a Perch network"
 	manual perch-web "web page and API of a Perch network"

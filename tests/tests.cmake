@@ -294,9 +294,9 @@ target_link_options(perch_later INTERFACE
 target_link_libraries(unit_later_rules perch_later)
 add_executable(perch-later_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
 target_link_libraries(perch-later_node perch_later perch_node)
-add_executable(perch-later_contract
+add_executable(perch-later_evaluator
 	${CMAKE_SOURCE_DIR}/services/evaluator/main.c)
-target_link_libraries(perch-later_contract perch_later perch_evaluator)
+target_link_libraries(perch-later_evaluator perch_later perch_evaluator)
 
 # Libraries that a test loads into the programs that it starts: a wrong wall
 # clock, a disk that loses unsynced writes, and a disk that can be rolled back.

@@ -12,7 +12,7 @@ network. Each step prints one line of JSON:
     own_log     a node without its index restarts from its log
     restart     the same node is stopped and restarted
     killed      the same node is killed with SIGKILL and restarted
-    evaluator   perch-contract with an empty directory follows that node
+    evaluator   perch-evaluator with an empty directory follows that node
     history     the same, until it answers queries for the history as well
     standby     a node with an empty directory follows it
 
@@ -43,7 +43,7 @@ from machine import cpu_s, machine_s  # noqa: E402
 from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
 
 MAKER = os.path.join(BIN, "perch-bench-day")
-LEADER, STANDBY, EVALUATOR = "the_leader_node", "the_blue_sky", "contract"
+LEADER, STANDBY, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"
 PATIENCE_S = 1800
 POLL_S = 0.1
 
@@ -209,7 +209,7 @@ class Day:
         height = self.measure("killed", LEADER, height + 1, "perch-node")[0]
         for step in ("evaluator", "history"):
             self.needs_history = step == "history"
-            self.follow(step, EVALUATOR, height, "perch-contract",
+            self.follow(step, EVALUATOR, height, "perch-evaluator",
                         "--request", self.endpoints[EVALUATOR])
         self.follow("standby", STANDBY, height, "perch-node")
         self.stop(LEADER)

@@ -69,7 +69,7 @@ static _Noreturn void stop(const struct archive *archive, bool is_damaged,
 	if (is_damaged && archive_move_aside(archive))
 		cure = "start again: the archive is made again from the "
 		       "nodes' blocks. " ARCHIVE_KEPT;
-	fprintf(stderr, "perch-contract: archive: %s: %s; %s\n", what, error,
+	fprintf(stderr, "perch-evaluator: archive: %s: %s; %s\n", what, error,
 		cure);
 	abort();
 }

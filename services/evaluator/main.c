@@ -1,4 +1,4 @@
-/* evaluator/main.c -- perch-contract: executes every final block again, and
+/* evaluator/main.c -- perch-evaluator: executes every final block again, and
  * answers queries about the ledger.
  */
 #include <stdio.h>
@@ -44,17 +44,17 @@ static struct setting settings[] = {
 };
 
 static struct options options = {
-	.program = "perch-contract",
+	.program = "perch-evaluator",
 	.doc = "Run the evaluator of a Perch network. It executes every final "
 	       "block again, raises an alarm if the result is not the one "
 	       "that the block names, and answers queries about ports and "
 	       "reservations, with proofs.",
 	.examples =
 		"Examples:\n"
-		"  perch-contract --config contract.conf\n"
-		"  perch-contract --genesis demo.zpl --key contract.key \\\n"
-		"      --data contract/ --request tcp://127.0.0.1:7100\n"
-		"  perch-contract --config contract.conf --fill "
+		"  perch-evaluator --config evaluator.conf\n"
+		"  perch-evaluator --genesis demo.zpl --key evaluator.key \\\n"
+		"      --data evaluator/ --request tcp://127.0.0.1:7100\n"
+		"  perch-evaluator --config evaluator.conf --fill "
 		"/mnt/backups/*\n"
 		"The passphrase of an encrypted key file is read from "
 		"PERCH_PASSPHRASE.\n",
@@ -119,7 +119,7 @@ static bool listen(struct evaluator *evaluator, char *why)
 		BUS_REQUEST_SERVER, where, bound);
 	if (err == ERR_OK) {
 		perch_wake_on_socket(evaluator->client, server->socket);
-		log_info("contract", "answers on %s", bound);
+		log_info("evaluator", "answers on %s", bound);
 		return true;
 	}
 
@@ -217,7 +217,7 @@ static int run(struct evaluator *evaluator, int signal_fd)
 		}
 	}
 
-	log_info("contract", "stopping");
+	log_info("evaluator", "stopping");
 	execute_save(evaluator, true);
 	return evaluator->alarm == ERR_OK ? 0 : ALARM_CODE;
 }
@@ -257,7 +257,7 @@ int main(int argc, char **argv)
 			ERR_OK ||
 		keyfile_load(options_text(&options, "key"),
 			getenv("PERCH_PASSPHRASE"), &pair, why) != ERR_OK) {
-		fprintf(stderr, "perch-contract: %s\n", why);
+		fprintf(stderr, "perch-evaluator: %s\n", why);
 		return EXIT_USAGE;
 	}
 
@@ -271,7 +271,7 @@ int main(int argc, char **argv)
 		code = backup == NULL ? run(&evaluator, fd)
 				      : fill(&evaluator, backup);
 	} else {
-		fprintf(stderr, "perch-contract: %s\n", why);
+		fprintf(stderr, "perch-evaluator: %s\n", why);
 	}
 
 	verifier_stop(&evaluator.verifier);

@@ -53,8 +53,8 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 	snprintf(text + size, sizeof(text) - size, " %s",
 		wallet_localize(wallet,
 			"Ask another evaluator, or have them added from a "
-			"backup with `perch-contract --fill`",
-			"別の評価器に問い合わせるか、perch-contract --fill で"
+			"backup with `perch-evaluator --fill`",
+			"別の評価器に問い合わせるか、perch-evaluator --fill で"
 			"バックアップから補ってもらってください"));
 	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
 }

@@ -200,7 +200,7 @@ def servers_under_attack():
             "chain": 0, "from": 1, "headers_max": HEADERS})
         withstands(server, Wallet(server).cancel)
         expect(c.leader() == leader, "the leader was voted out")
-        server = Server(c, "contract", c.json["evaluator"], "timetable_query",
+        server = Server(c, "evaluator", c.json["evaluator"], "timetable_query",
                         port="haneda", **{"from": 0})
         withstands(server, Wallet(server).inquire)
         expect(processes(c.dir + "/conf/") == before, "a server died")

@@ -46,9 +46,9 @@ def wait_obstacle(c, port, aircraft, code):
 def answer_instead(c, liar):
     """Replace the evaluator by a lying one with the same key,
     address and data."""
-    c.script("stop", "contract")
+    c.script("stop", "evaluator")
     c.start("liar", os.path.join(BIN, "perch-" + liar), "--config",
-            c.conf("contract"))
+            c.conf("evaluator"))
 
 
 def a_killed_controller(c, alice):
@@ -80,7 +80,7 @@ def an_old_timetable(c, alice):
     c.wait_rows("haneda", event="sure", sure=False)
     expect(not c.log_rows("haneda", event="wish"), "it wishes something")
     c.stop("liar")
-    c.script("restart", "contract")  # the honest evaluator
+    c.script("restart", "evaluator")  # the honest evaluator
     c.wait_rows("haneda", event="order", order="land", aircraft="JA03")
 
 

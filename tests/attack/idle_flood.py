@@ -76,7 +76,7 @@ def transactions_that_do_nothing():
         for node in c.json["nodes"]:
             c.start(node["name"], os.path.join(BIN, "perch-short_list"),
                     "--config", c.dir + "/conf/%s.conf" % node["name"])
-        c.script("restart", "contract")
+        c.script("restart", "evaluator")
         c.wait_leader()
         web = "http://127.0.0.1:%d" % c.free_ports(1)
         c.start("web", os.path.join(BIN, "perch-web"), "--config",

@@ -17,7 +17,7 @@ fail() {
 
 cmake --install "$build" --prefix "$dir" --component perch >/dev/null
 cmake --install "$build" --prefix "$dir" --component programs >/dev/null
-for name in node wallet contract observer controller; do
+for name in node wallet evaluator observer controller; do
 	"$dir/bin/perch-$name" --version >/dev/null ||
 		fail "perch-$name does not run where it was installed"
 done

@@ -30,7 +30,7 @@ dpkg --root="$root" --force-not-root --force-script-chrootless \
 	cat "$root/log" >&2
 	fail "dpkg does not install it"
 }
-for name in node contract controller web airway; do
+for name in node evaluator controller web airway; do
 	grep -q "^perch-$name:" "$root/etc/passwd" ||
 		fail "there is no user perch-$name"
 done
@@ -58,7 +58,7 @@ done
 # Each program accepts all settings of the package: it reports only that its
 # directory is missing. The test renames that directory, because Perch may be
 # installed on this machine.
-for name in node contract controller web airway; do
+for name in node evaluator controller web airway; do
 	sed 's|/var/lib/perch|/nowhere|' "$root/etc/perch/$name.conf" \
 		>"$root/$name.conf"
 	! "$root/usr/bin/perch-$name" --config "$root/$name.conf" \
@@ -74,13 +74,13 @@ cp /lib/systemd/system/*.target "$root/lib/systemd/system"
 mkdir -p "$root/bin"
 cp /bin/sh "$root/bin/sh" # the units use it
 systemd-analyze --root="$root" --man=no verify perch-node.service \
-	perch-contract.service perch-controller.service perch-web.service \
+	perch-evaluator.service perch-controller.service perch-web.service \
 	perch-airway.service >"$root/errors" 2>&1 &&
 	[ ! -s "$root/errors" ] || {
 	cat "$root/errors" >&2
 	fail "systemd does not accept the units"
 }
-for name in node contract controller web airway; do
+for name in node evaluator controller web airway; do
 	systemd-analyze --root="$root" --offline=true --threshold=25 \
 		security "perch-$name.service" >"$root/errors" || {
 		cat "$root/errors" >&2

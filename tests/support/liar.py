@@ -13,7 +13,7 @@ class Liar:
 
     def __init__(self, c, lie=lambda name, fields: None):
         self.lie, self.heard, self.is_over = lie, [], False
-        self.identity = pyclient.identity_of(c, "contract")
+        self.identity = pyclient.identity_of(c, "evaluator")
         self.context = zmq.Context()
         self.real = pyclient.identity_of(c, "alice").connect(
             self.context, zmq.DEALER, c.json["evaluator"]["request"],
@@ -25,7 +25,7 @@ class Liar:
             self.identity.secret.to_curve25519_private_key().encode())
         address = "tcp://127.0.0.1:%d" % c.free_ports(1)
         self.socket.bind(address)
-        self.option = "--evaluator", c.public_key("contract") + "@" + address
+        self.option = "--evaluator", c.public_key("evaluator") + "@" + address
         self.thread = threading.Thread(target=self.serve)
 
     def open(self, envelope):

@@ -371,12 +371,12 @@ def the_ledger_is_restored(*_):
         up, down = ends("haneda", "naha", 40)
         alice.book(down)
 
-        c.script("stop", node, "contract")
-        for name in node, "contract":
+        c.script("stop", node, "evaluator")
+        for name in node, "evaluator":
             shutil.rmtree(c.dir + "/data/" + name)
         shutil.copytree(backup, c.dir + "/data/" + node)
         c.run_node(node, "adopt")
-        c.script("restart", node, "contract")
+        c.script("restart", node, "evaluator")
         until(lambda: "restored" in alice.refused(503, *post(down)), 30,
               "the service notices the restore")
 

@@ -163,7 +163,7 @@ def one_key_is_suspended_and_replaced(c, first):
     """Alice is the first company, whose key the service connects with."""
     first.stop()
     change_genesis(c, "observers = anyone", "observers = enrolled")
-    c.script("restart", "contract")
+    c.script("restart", "evaluator")
     node = c.json["nodes"][0]["name"]
     service, minutes = Service(c, "closed"), iter(range(0, 1000, 10))
 

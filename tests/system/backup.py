@@ -77,10 +77,10 @@ def lose_all(**options):
         c.script("restart", *names)
         until(lambda: c.try_json("alice", "inquire", "haneda")[1].get("code") ==
               "restored", 20, "the evaluator refuses to answer")
-        expect("rename its data directory" in c.log("contract"), c.log("contract"))
-        c.script("kill", "contract")
-        shutil.rmtree(os.path.join(c.dir, "data", "contract"))
-        c.script("restart", "contract")
+        expect("rename its data directory" in c.log("evaluator"), c.log("evaluator"))
+        c.script("kill", "evaluator")
+        shutil.rmtree(os.path.join(c.dir, "data", "evaluator"))
+        c.script("restart", "evaluator")
         c.wallet("alice", "inquire", "haneda")
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)

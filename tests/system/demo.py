@@ -173,8 +173,8 @@ def lesson():
         lesson.cure("not running: " + name)
         lesson.do("kill", "traffic")
         lesson.cure("not running: traffic")
-        os.kill(c.pid("contract"), signal.SIGKILL)
-        lesson.cure("contract ended by itself: ")
+        os.kill(c.pid("evaluator"), signal.SIGKILL)
+        lesson.cure("evaluator ended by itself: ")
         expect(any("traffic" in row and "traffic.conf" in row
                    for row in processes(c.dir).values()), processes(c.dir))
         c.wallet("alice", "inquire", "naha")

@@ -107,7 +107,7 @@ def settings():
                 "--try", "--driver", "program", "--program", script,
                 "--pads", "A"])
         others_files(c)
-        for program in ("node", "contract", "wallet", "observer", "web",
+        for program in ("node", "evaluator", "wallet", "observer", "web",
                         "controller", "airway"):
             path = os.path.join(BIN, "perch-" + program)
             help_text([path])
@@ -291,7 +291,7 @@ def late_evaluator():
     """The evaluator is stopped for some seconds. A wallet that reserves a slot
     and then reads the history must still see the reservation."""
     with Cluster(nodes=3) as c:
-        pid = c.pid("contract")
+        pid = c.pid("evaluator")
         os.kill(pid, signal.SIGSTOP)
         made = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A")
         threading.Timer(2.5, os.kill, (pid, signal.SIGCONT)).start()
@@ -480,7 +480,7 @@ def launcher():
         os.mkdir(lock)
         check(1, ["cannot write " + lock], [SCRIPT, "up", "--dir", c.dir])
         os.rmdir(lock)
-        for path in ("conf/contract.conf", "pids/contract"):
+        for path in ("conf/evaluator.conf", "pids/evaluator"):
             path = os.path.join(c.dir, path)
             if os.path.exists(path):
                 os.remove(path)
@@ -507,7 +507,7 @@ def interrupted(second):
     write(os.path.join(slow, "perch-wallet"), "#!/bin/sh\n"
           "[ $1 != status ] || exec sleep 60\nexec %s \"$@\"\n" % WALLET)
     write(os.path.join(slow, "perl"), "#!/bin/sh\n"
-          "case $* in *contract*) sleep 1 ;; esac\nexec %s \"$@\"\n" %
+          "case $* in *evaluator*) sleep 1 ;; esac\nexec %s \"$@\"\n" %
           shutil.which("perl"))
     for name in ("perch-wallet", "perl"):
         os.chmod(os.path.join(slow, name), 0o755)
@@ -518,7 +518,7 @@ def interrupted(second):
                                slow + ":" + os.environ["PATH"]}, text=True,
                           stderr=subprocess.PIPE,
                           start_new_session=True) as begun:
-        until(lambda: processes(second + "/conf/contract"), 30, "the last one")
+        until(lambda: processes(second + "/conf/evaluator"), 30, "the last one")
         os.killpg(begun.pid, signal.SIGINT)
         output = begun.stderr.read()
     expect(begun.returncode == 130 and "interrupted" in output,

@@ -36,11 +36,11 @@ def moves(c, reservation):
 
 def start_new(c, log_says):
     """Start the evaluator without its data, and wait for this line."""
-    c.script("kill", "contract")
-    shutil.rmtree(os.path.join(c.dir, "data", "contract"))
-    before = len(c.log("contract"))
-    c.script("restart", "contract")
-    until(lambda: log_says in c.log("contract")[before:], 20, log_says)
+    c.script("kill", "evaluator")
+    shutil.rmtree(os.path.join(c.dir, "data", "evaluator"))
+    before = len(c.log("evaluator"))
+    c.script("restart", "evaluator")
+    until(lambda: log_says in c.log("evaluator")[before:], 20, log_says)
 
 
 def starts_from_a_state():
@@ -48,8 +48,8 @@ def starts_from_a_state():
         keep_blocks(c, KEPT)
         first, last = reserve_until(c, KEPT + 1)
         start_new(c, "the history is complete")
-        expect("answers from height %d on" % KEPT in c.log("contract"),
-               c.log("contract"))
+        expect("answers from height %d on" % KEPT in c.log("evaluator"),
+               c.log("evaluator"))
         expect(moves(c, first) == WHOLE, "the first reservation's history")
         expect(moves(c, last) == WHOLE, "the last reservation's history")
 

@@ -62,13 +62,13 @@ def old_logs(c, name):
 def old_data():
     with Cluster(nodes=1, airway=True) as c:
         name = c.json["nodes"][0]["name"]
-        archive = pathlib.Path(c.dir, "data", "contract")
+        archive = pathlib.Path(c.dir, "data", "evaluator")
         c.wallet("alice", "inquire", "--port", "haneda")
         c.script("stop", "all")
 
         old_logs(c, name)
         replace(archive, "data.mdb", (b"format", b"formas"))
-        refuses(archive, OLD, "contract", "--config", c.conf("contract"))
+        refuses(archive, OLD, "evaluator", "--config", c.conf("evaluator"))
 
         airway = pathlib.Path(c.dir, "data", "airway")
         with contextlib.closing(sqlite3.connect(airway / "airway.sqlite")) as db:

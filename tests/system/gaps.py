@@ -26,7 +26,7 @@ from pruning import LOG_BYTES, fill, keep_blocks  # noqa: E402
 from signer import Signer  # noqa: E402
 
 KEPT = 20
-CONTRACT = os.path.join(BIN, "perch-contract")
+EVALUATOR = os.path.join(BIN, "perch-evaluator")
 
 
 def reserve(c, hours, *words):
@@ -69,7 +69,7 @@ def answers(c, *words):
 
 
 def fill_from(c, path, *more):
-    code, out, err = run(CONTRACT, "--config", c.conf("contract"), "--fill",
+    code, out, err = run(EVALUATOR, "--config", c.conf("evaluator"), "--fill",
                          path, *more, seconds=300)
     return code, out + err
 
@@ -81,11 +81,11 @@ def files_of(path):
 
 def check_gap(c, ended, kept, first):
     """Each answer names the gap, and guesses nothing."""
-    until(lambda: "but for its gaps" in c.log("contract"), 60, "the evaluator")
+    until(lambda: "but for its gaps" in c.log("evaluator"), 60, "the evaluator")
     blocks = re.search(r"lacks the (blocks (\d+) to \d+), from 2\S+ to 2",
-                       c.log("contract"))
-    expect(int(blocks[2]) == first and "delete its" not in c.log("contract"),
-           c.log("contract"))
+                       c.log("evaluator"))
+    expect(int(blocks[2]) == first and "delete its" not in c.log("evaluator"),
+           c.log("evaluator"))
 
     code, out, err = c.try_wallet("alice", "history", ended)
     expect(code == 0 and blocks[1] in err and
@@ -127,7 +127,7 @@ def refuse_backups(c, short, whole):
 
 
 def kill_a_filling(c, whole):
-    with subprocess.Popen([CONTRACT, "--config", c.conf("contract"), "--fill",
+    with subprocess.Popen([EVALUATOR, "--config", c.conf("evaluator"), "--fill",
                            whole], stderr=subprocess.PIPE, text=True) as child:
         line = child.stderr.readline()
         while line and "is filled" not in line:
@@ -140,14 +140,14 @@ def an_evaluator_was_off():
     with Cluster(nodes=1) as c:
         c.began = time.time()
         address = "tcp://127.0.0.1:%d" % c.free_ports(1)
-        c.start("second", CONTRACT, "--config", c.conf("contract"), "--data",
+        c.start("second", EVALUATOR, "--config", c.conf("evaluator"), "--data",
                 c.base + "/second", "--request", address)
-        second = ("--evaluator", c.public_key("contract") + "@" + address)
+        second = ("--evaluator", c.public_key("evaluator") + "@" + address)
         c.wallet("naha", "set-price", "--port", "naha", "--name", "base",
                  "--currency", "JPY", "--price", "1000")
         ended, kept, moved = (reserve(c, hours) for hours in (2, 3, 4))
         first = c.wallet_rows("alice", "history", moved)[0]["height"] + 1
-        c.script("stop", "contract")
+        c.script("stop", "evaluator")
 
         c.wallet("alice", "cancel", ended, *second)
         c.wallet("alice", "amend", moved, "--from", "+5h", *second)
@@ -159,17 +159,17 @@ def an_evaluator_was_off():
         whole = backup(c, "whole")  # the node has the rest of the gap
         prune(c)
 
-        c.script("restart", "contract")
+        c.script("restart", "evaluator")
         check_gap(c, ended, kept, first)
         c.wallet("alice", "cancel", late)
         c.wallet("alice", "amend", changed, "--from", "+10h")
         c.wallet_rows("alice", "history")
-        c.script("stop", "contract")
+        c.script("stop", "evaluator")
 
         untouched = files_of(whole)
         refuse_backups(c, short, whole)
         kill_a_filling(c, whole)
-        c.script("restart", "contract")
+        c.script("restart", "evaluator")
         until(lambda: c.try_wallet("alice", "history")[0] == 0, 30, "answers")
         states = {line["reservation"]: line["state"] for line in flight_log(
             c, "alice", code=c.try_wallet("alice", "status", brief)[0])}
@@ -177,15 +177,15 @@ def an_evaluator_was_off():
                states[brief] in ("unknown", "cancelled"), states)
 
         for is_new in False, True:
-            c.script("stop", "contract")
+            c.script("stop", "evaluator")
             if is_new:
-                shutil.rmtree(os.path.join(c.dir, "data", "contract"))
-                c.script("restart", "contract")
-                until(lambda: "the blocks 1 to" in c.log("contract"), 30, "gap")
-                c.script("stop", "contract")
+                shutil.rmtree(os.path.join(c.dir, "data", "evaluator"))
+                c.script("restart", "evaluator")
+                until(lambda: "the blocks 1 to" in c.log("evaluator"), 30, "gap")
+                c.script("stop", "evaluator")
             code, text = fill_from(c, short, whole)
             expect(code == 0 and "has no gap" in text, text)
-            c.script("restart", "contract")
+            c.script("restart", "evaluator")
             until(lambda: c.try_wallet("alice", "history")[0] == 0, 30, "up")
             for mine, theirs in zip(answers(c), answers(c, *second)):
                 expect(mine == theirs, "%s\n%s" % (mine, theirs))
@@ -219,7 +219,7 @@ def readers_were_cut_off():
         up, down = flight("haneda", "kansai", 600)
         [made] = caller.book(down)
 
-        paused = [c.pid("contract"), c.pid("naha"), airway.process.pid,
+        paused = [c.pid("evaluator"), c.pid("naha"), airway.process.pid,
                   c.processes["web"].pid, c.processes["blocks"].pid]
         try:
             for pid in paused:
@@ -232,7 +232,7 @@ def readers_were_cut_off():
             for pid in paused:
                 os.kill(pid, signal.SIGCONT)
 
-        until(lambda: "but for its gaps" in c.log("contract"), 60, "evaluator")
+        until(lambda: "but for its gaps" in c.log("evaluator"), 60, "evaluator")
         with c.lines("bob", "fly", "--from", "naha", "--to", "haneda"):
             c.wait_rows("naha", event="final", op="departed")
 

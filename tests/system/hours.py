@@ -136,7 +136,7 @@ def the_authority_signs_no_invented_clock(c):
 def two_keys_sign_the_settings_without_an_evaluator(c):
     change_genesis(c, "nodes\n", "    second\n        key = %s\nnodes\n" %
                    c.new_wallet("second"))
-    c.script("restart", "contract")
+    c.script("restart", "evaluator")
     c.wait_leader()
     c.wallet("authority", "set-approvals", "--keys", 2)
     c.wallet("naha", "set-local-time", "--port", "naha", "--zone", "Asia/Tokyo")

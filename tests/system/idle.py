@@ -21,7 +21,7 @@ def sleeps(pid):
 
 def wakes_rarely(c):
     limits = {node["name"]: NODE_MAX for node in c.json["nodes"]}
-    limits.update(contract=CLIENT_MAX, haneda=CLIENT_MAX, web=CLIENT_MAX)
+    limits.update(evaluator=CLIENT_MAX, haneda=CLIENT_MAX, web=CLIENT_MAX)
     # A start or an election is no idle time, so one quiet window is enough.
     for _ in range(10):
         before = {name: sleeps(c.pid(name)) for name in limits}

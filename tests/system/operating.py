@@ -20,7 +20,7 @@ from cluster import expect, main  # noqa: E402
 from cluster import reserve_ports  # noqa: E402
 from cluster import processes, run, until  # noqa: E402
 
-PROGRAMS = "perch-node", "perch-contract", "perch-controller"
+PROGRAMS = "perch-node", "perch-evaluator", "perch-controller"
 HANDBOOK = os.path.join(ROOT, "run", "docs", "operating")
 SCP = """#!/bin/bash
 # scp [-r] FILE... HOST: for machines that are directories.

@@ -170,8 +170,8 @@ def prices(c):
              (noon + datetime.timedelta(minutes=16)).isoformat())
     until(lambda: statement(c, "kansai", months, "--port", "kansai")[1] ==
           [320, 65 * 400 + 320], 30, "two no-shows, of which one is free")
-    c.script("kill", "contract")
-    c.script("restart", "contract")
+    c.script("kill", "evaluator")
+    c.script("restart", "evaluator")
     until(lambda: c.try_wallet("bob", "statement", "--month", min(months))[0]
           == 0, 30, "the evaluator has its history")
     lines, totals = statement(c, "alice", months)
@@ -239,7 +239,7 @@ def examples(c):
 def votes(c):
     change_genesis(c, "nodes\n", "    second\n        key = %s\nnodes\n" %
                    c.new_wallet("second"))
-    c.script("restart", "contract")
+    c.script("restart", "evaluator")
     c.wait_leader()
     c.wallet("authority", "set-approvals", "--keys", 2)
     rule = ("set-rule", "--port", "naha", "--open", "06:00-22:00")
@@ -247,8 +247,8 @@ def votes(c):
         c.wallet(who, "set-local-time", "--port", "naha", "--zone", "+09:00",
                  code=code)
     expect(c.wallet("authority", *rule, code=1)["code"] == "approvals", "one")
-    c.script("stop", "contract")
-    c.script("restart", "contract")
+    c.script("stop", "evaluator")
+    c.script("restart", "evaluator")
     one, = until(lambda: c.try_json("bob", "proposals")[1].get("proposals"), 30,
                  "a proposal")
     expect([key["name"] for key in one["approvers"]] == ["authority"] and

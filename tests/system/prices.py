@@ -295,7 +295,7 @@ def the_traffic_agrees(c):
 
 
 def a_quote_needs_no_evaluator(c):
-    c.script("stop", "contract")
+    c.script("stop", "evaluator")
     row = c.wallet("alice", "reserve", *slot(9))
     expect(row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row)
 

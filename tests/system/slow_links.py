@@ -25,7 +25,7 @@ class Relay:
 
     def __init__(self, c):
         self.c, self.dir = c, os.path.join(c.dir, "slow")
-        self.names = [node["name"] for node in c.json["nodes"]] + ["contract"]
+        self.names = [node["name"] for node in c.json["nodes"]] + ["evaluator"]
         os.mkdir(self.dir)
         c.script("stop", "all")
         with open(os.path.join(self.dir, "links"), "w") as file:

@@ -51,8 +51,8 @@ def rolling():
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)
             os.environ["PERCH_BIN"] = later_release(c)
-            c.script("stop", "contract")
-            c.script("restart", "contract")
+            c.script("stop", "evaluator")
+            c.script("restart", "evaluator")
             for name in names:
                 answer = set_rules(c, "--timeout", "1s", code=1)
                 expect(answer["code"] == "not_ready", answer)

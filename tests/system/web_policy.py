@@ -206,7 +206,7 @@ def web_policy():
     with Cluster(nodes=1) as c:
         change_genesis(c, "nodes\n", "    second\n        key = %s\nnodes\n" %
                        c.new_wallet("second"))
-        c.script("restart", "contract")
+        c.script("restart", "evaluator")
         c.wait_leader()
         web = Web(c)
         c.json["network"] = get(web, "status")["network"]["id"]  # for Signer

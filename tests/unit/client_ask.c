@@ -100,8 +100,8 @@ TEST(simulate)
 		perch_refusal_name(net.event.fate->ops[0].code), "pad_closed");
 }
 
-/* The nodes answer a request that was sent only to the evaluator
- * (perch-contract). They can guess its id. The client ignores their answers. */
+/* The nodes answer a request that was sent only to the evaluator. They can
+ * guess its id. The client ignores their answers. */
 TEST(only_the_evaluator_answers)
 {
 	time_ms until = clock_monotonic() + 20000;

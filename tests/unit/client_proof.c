@@ -72,7 +72,7 @@ static void make_proof(const char *port)
 	sign_header(node_keys(0));
 }
 
-/* List the port's reservations, as an evaluator (perch-contract) does. */
+/* List the port's reservations, as an evaluator does. */
 static void make_list(const char *port)
 {
 	struct record_reservation record;

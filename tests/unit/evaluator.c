@@ -1,4 +1,4 @@
-/* tests/unit/evaluator.c -- an evaluator (perch-contract) detects a transaction
+/* tests/unit/evaluator.c -- an evaluator detects a transaction
  * that a node forged in a final block.
  *
  * The block is otherwise valid. Only the wallet's signature is wrong.

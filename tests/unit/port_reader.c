@@ -1,5 +1,5 @@
 /* tests/unit/port_reader.c -- reading a port's timetable page by page, from an
- * evaluator (perch-contract) that may lie, while the ledger may change.
+ * evaluator that may lie, while the ledger may change.
  *
  * This file replaces three functions of libperch: the two queries, and the
  * check of the proof. The replaced check compares the reservations with those
