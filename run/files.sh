@@ -307,7 +307,7 @@ END
 		[ -z "$etcd" ] ||
 			echo "etcd = \"$etcd\"" >>"$dir/conf/$name.conf" ||
 			unwritable
-		[ -z "$cuttable" ] || write_wires "$name" \
+		[ -z "$chaos" ] || write_wires "$name" \
 			>>"$dir/conf/$name.conf" || unwritable
 	done
 	cat >"$dir/conf/evaluator.conf" <<END || unwritable

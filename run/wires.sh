@@ -105,7 +105,7 @@ last_rules() {
 set_rules() {
 	local pid rules="$dir/relay/rules" number end=$((SECONDS + STOP_S))
 	[ -d "$dir/relay" ] || fail "the links of this cluster cannot be cut;" \
-		"run down, and then up --cuttable --dir $dir"
+		"run down, and then up --chaos --dir $dir"
 	pid=$(pid_of relay) || fail "the relay, which cuts the links, does not" \
 		"run; start it with run/cluster.sh restart relay"
 	number=$(head -n 1 "$rules" 2>/dev/null)

@@ -140,7 +140,7 @@ class Run:
         self.base = tempfile.mkdtemp(prefix="perch-compare-")
         self.dir = os.path.join(self.base, "cluster")
         self.up = ["--engine", engine, "--topology", topology, "--nodes",
-                   str(options.nodes), "--liars", str(LIARS), "--cuttable"]
+                   str(options.nodes), "--liars", str(LIARS), "--chaos"]
         if engine == "pow":
             self.up += ["--interval", options.interval, "--bits",
                         options.bits]

@@ -295,7 +295,7 @@ def conforms(command, engine):
     """Run all cases with a client. Return a summary, and True if it passes
     them."""
     bad = 0
-    with cluster.Cluster(engine=engine, cuttable=True,
+    with cluster.Cluster(engine=engine, chaos=True,
                          **ENGINES[engine]) as c, Lines(
             os.path.join(BIN, "perch-observer"), "--config",
             c.conf("observer"), "--follow", "block", "--from", "1") as watched:

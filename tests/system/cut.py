@@ -38,7 +38,7 @@ def ask_confirmed(c, name):
 
 
 def leader_is_cut_off():
-    with Cluster(nodes=5, cuttable=True) as c:
+    with Cluster(nodes=5, chaos=True) as c:
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)
             old = c.wait_leader()
@@ -74,7 +74,7 @@ def leader_is_cut_off():
 
 def three_neighbours():
     """No node is without a link, and `heal` brings all links back."""
-    with Cluster(nodes=7, topology="mesh", cuttable=True) as c:
+    with Cluster(nodes=7, topology="mesh", chaos=True) as c:
         c.wait_leader()
         c.script("cut", "--neighbours", 3, "--seed", 7)
         until(lambda: all(1 <= n["peers"] <= 3 for n in c.status()["nodes"]),
@@ -93,7 +93,7 @@ def three_neighbours():
 
 
 def slow_link():
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         names = [n["name"] for n in c.json["nodes"]]
         c.script("delay", names[1], names[0], 30)
         c.script("delay", names[0], names[1], 60)
@@ -109,7 +109,7 @@ def wrong_words():
         got, out, err = run(SCRIPT, *arguments)
         expect(got == code and all(w in out + err for w in words),
                "%s: %d %s%s" % (arguments, got, out, err))
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         a, b = (n["name"] for n in c.json["nodes"][:2])
         at = ["--dir", c.dir]
         expect_output(2, ["two names"], "cut", a, *at)
@@ -126,7 +126,7 @@ def wrong_words():
         expect_output(1, ["relay"], "cut", a, b, *at)
     with Cluster(nodes=2) as c:
         a, b = (n["name"] for n in c.json["nodes"])
-        expect_output(1, ["--cuttable"], "cut", a, b, "--dir", c.dir)
+        expect_output(1, ["--chaos"], "cut", a, b, "--dir", c.dir)
 
 
 if __name__ == "__main__":

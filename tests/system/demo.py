@@ -165,7 +165,7 @@ class Lesson:
 
 def lesson():
     """The leader is killed and then cut off, and status names the cure."""
-    with Cluster(nodes=3, cuttable=True, traffic=7) as c:
+    with Cluster(nodes=3, chaos=True, traffic=7) as c:
         lesson = Lesson(c)
         lesson.do("restart", "all", "--dir", c.dir)
         until(lambda: lesson.run("status")[0] == 0, 20, "all is well")

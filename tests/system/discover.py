@@ -64,7 +64,7 @@ def reaches(c, name, others, source, prepare=lambda: None):
 
 
 def one_after_another():
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         name, *others = (n["name"] for n in c.json["nodes"])
         index = os.path.join(c.dir, "data", name, "index")
         dead = c.free_ports(1)

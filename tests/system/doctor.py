@@ -32,7 +32,7 @@ def finds(c, text, *more, env=()):
 
 
 def running():
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         until(lambda: "Nothing is wrong.\n" in doctor(c), 20, "a healthy node")
         finds(c, "% full, so nothing new is taken", "--disk-limit", 1)
         finds(c, "the clock of this machine is 60 s ahead", env=SHIFT)

@@ -20,7 +20,7 @@ CUT_S = 60 if LONG else 15
 NET_S = 10 if LONG else 5
 SETTLE_S = 120
 MINERS = {"nodes": 7, "engine": "pow", "interval": "1s", "bits": "1f010000",
-          "cuttable": True}
+          "chaos": True}
 PADS = [("haneda", "A"), ("haneda", "B"), ("kansai", "A"), ("kansai", "B"),
         ("kansai", "C"), ("naha", "A")]
 

@@ -129,7 +129,7 @@ def send_orphans(liar, c, name, count):
 def a_liar():
     """The liar mines with eight threads, and the two honest nodes with one."""
     with Cluster(nodes=3, engine="pow", interval="500ms", bits="1f010000",
-                 cuttable=True) as c:
+                 chaos=True) as c:
         secret, *others = (n["name"] for n in c.json["nodes"])
         c.set_conf(secret, "miners = 8")
         c.script("restart", secret)

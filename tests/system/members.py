@@ -73,7 +73,7 @@ def endpoints_stay():
     """A change of a node's role must keep its address in the ledger, although
     the nodes reach each other through relays with other addresses. The first
     node is cut off, so the wallet has to ask another one which nodes are up."""
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         first, node, _ = c.json["nodes"]
         c.wait_agreement()
         c.script("cut", first["name"], "all")

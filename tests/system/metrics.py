@@ -222,7 +222,7 @@ def check_dashboard(text):
 def scattered():
     """All nodes run, but none reaches another one. Nothing becomes final, and
     everybody is told so, although no transaction waits."""
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         web = Web(c)
         until(web.is_well, 20, "perch-web is healthy")
         names = [node["name"] for node in c.json["nodes"]]

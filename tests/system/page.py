@@ -162,7 +162,7 @@ def server_returns(c, page):
 def page():
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where, \
             Cluster(nodes=3, engine="pow", interval="500ms",
-                    bits="1f010000", cuttable=True, web=True) as c, \
+                    bits="1f010000", chaos=True, web=True) as c, \
             browser() as driver:
         view = Page(driver, address(c))
         late_node_is_no_fork(view)

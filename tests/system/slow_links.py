@@ -79,7 +79,7 @@ def clients_get_in():
 def nodes_name_the_setting():
     """The nodes are 300 ms apart. They say which setting they need, and with it
     they elect a leader and make blocks."""
-    with Cluster(nodes=3, cuttable=True) as c:
+    with Cluster(nodes=3, chaos=True) as c:
         names = [node["name"] for node in c.json["nodes"]]
         for a, b in itertools.combinations(names, 2):
             c.script("delay", a, b, NODE_MS)

@@ -42,7 +42,7 @@ def a_tour(write=False):
     os.chdir(FOLDER)  # as Jupyter does
     sys.path.insert(0, FOLDER)
     with Cluster(nodes=4, engine="compare", interval="1s", bits="1f010000",
-                 cuttable=True) as c:
+                 chaos=True) as c:
         os.environ["PERCH_DIR"] = c.dir
         for number, (cell, printed) in enumerate(run_cells(notebook), 1):
             shown = [line for out in cell["outputs"] for line in out["text"]]

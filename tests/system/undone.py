@@ -49,7 +49,7 @@ def check_watchers():
     """Check what the holder and the observer print. Return False if the holder
     or `watch` has missed the reversal."""
     with Cluster(nodes=NODES, engine="pow", interval="500ms", bits="1f010000",
-                 cuttable=True) as c:
+                 chaos=True) as c:
         lonely, *others = (n["name"] for n in c.json["nodes"])
         with lines.Lines(os.path.join(BIN, "perch-observer"), "--config",
                          c.conf("observer"), "--follow", "chain") as seen, \

@@ -97,7 +97,7 @@ def record():
     """Return the recorder, and the times of the cut, of the repair, and of the
     moment when all miners have one chain again."""
     base = tempfile.mkdtemp(prefix="perch-fork-")
-    cluster("up", "--engine", "pow", "--nodes", "4", "--cuttable", "--dir",
+    cluster("up", "--engine", "pow", "--nodes", "4", "--chaos", "--dir",
             base)
     recorder = Recorder(base)
     try:

@@ -147,7 +147,7 @@ def photograph(address, base):
 def picture_of_page():
     base = tempfile.mkdtemp(prefix="perch-picture-")
     cluster("up", "--engine", "pow", "--interval", "1500ms", "--traffic", "1",
-            "--cuttable", "--web", "--dir", base)
+            "--chaos", "--web", "--dir", base)
     try:
         with open(base + "/conf/observer.conf", encoding="utf-8") as file:
             photograph(re.search('page = "(.*)"', file.read())[1], base)
