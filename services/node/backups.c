@@ -283,7 +283,7 @@ static bool check_copy(const struct survey *survey, size_t index)
 	char why[BACKUP_WHY];
 	enum err err = backup_verify(&blocks, directory, why);
 
-	/* block_log_adopt reports the other errors. */
+	/* block_log_restore reports the other errors. */
 	if (err == ERR_DAMAGED)
 		fprintf(stderr, "perch-node: %s\n", why);
 	if (err != ERR_OK)

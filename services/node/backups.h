@@ -1,4 +1,4 @@
-/* node/backups.h -- perch-node backup, and the check before perch-node adopt.
+/* node/backups.h -- perch-node backup, and the check before perch-node restore.
  *
  * The time of the last block does not show whether a copy is old, because a
  * ledger may be idle. So both commands also ask the nodes.

@@ -112,14 +112,15 @@ static struct options options = {
 	       "              start, and never after a disk was lost: a node\n"
 	       "              with an empty directory recovers from the\n"
 	       "              other nodes.\n"
-	       "  adopt       accept a copied directory as the original, so\n"
-	       "              that the node need not recover. To move a\n"
-	       "              whole network, stop its nodes, copy and adopt\n"
-	       "              their directories, and never start the old\n"
-	       "              ones again. It prints the age of the copy.\n"
-	       "  restore     make the node recover at its next start,\n"
-	       "              because its whole disk was rolled back, for\n"
-	       "              example to a VM snapshot\n"
+	       "  restore     accept a backup or another copied directory as\n"
+	       "              the original, when all nodes start from a copy,\n"
+	       "              so that the node need not recover. To move a\n"
+	       "              whole network, stop its nodes, copy their\n"
+	       "              directories, restore each, and never start the\n"
+	       "              old ones again. It prints the age of the copy.\n"
+	       "  rejoin      make the node recover from the others at its\n"
+	       "              next start, because its whole disk was rolled\n"
+	       "              back, for example to a VM snapshot\n"
 	       "  backup DIR  copy the directory, also of a running node. If\n"
 	       "              DIR has the last backup, only what is new is\n"
 	       "              copied, and blocks that the node has deleted\n"
@@ -140,7 +141,7 @@ static struct options options = {
 		"PERCH_PASSPHRASE.\n",
 	.settings = settings,
 	.has_config = true,
-	.args_doc = "[init|adopt|restore|backup DIR|doctor]",
+	.args_doc = "[init|restore|rejoin|backup DIR|doctor]",
 	.args_max = 2,
 };
 
@@ -431,7 +432,7 @@ static void warn_of_addresses(void)
 	genesis_free(&genesis);
 }
 
-/* Run the command init, adopt or restore. Each records in the data directories
+/* Run the command init, restore or rejoin. Each records in the data directories
  * whether the node has all its earlier votes. If not, the node must recover
  * before it votes again. */
 static int run_command(const char *word)
@@ -441,8 +442,8 @@ static int run_command(const char *word)
 		enum err (*run)(const char *directory, char why[200]);
 	} commands[] = {
 		{"init", block_log_init},
-		{"adopt", block_log_adopt},
-		{"restore", block_log_mark_rolled_back},
+		{"restore", block_log_restore},
+		{"rejoin", block_log_mark_rolled_back},
 	};
 	struct chain_config configs[NODE_CHAINS_MAX];
 	size_t command = 0;

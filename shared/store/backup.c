@@ -434,7 +434,7 @@ static struct backup_blocks describe(struct block_log *log)
 
 /* Close the draft, and mark it as a backup. If all nodes are restored from it,
  * its blocks stay, and their votes begin in the round of `now` (base/rounds.h).
- * It can be adopted even if the node was recovering: the votes in a backup are
+ * It can be restored even if the node was recovering: the votes in a backup are
  * never the newest. */
 static enum err seal(struct backup *backup, time_ms now, char why[BACKUP_WHY])
 {
@@ -450,7 +450,7 @@ static enum err seal(struct backup *backup, time_ms now, char why[BACKUP_WHY])
 	vote.backup =
 		(struct restored){.height = tip, .round = rounds_first_at(now)};
 	vote.must_recover = vote.is_copy = true;
-	vote.is_adopted = false;
+	vote.is_restoring = false;
 	vote.lost_tip = 0;
 	vote.backup_final = backup->final > backup->last_vote.backup_final
 				    ? backup->final

@@ -475,9 +475,9 @@ void block_log_settle_backup(struct block_log *log)
 
 	if (data->backup.round == 0 || data->is_copy)
 		return;
-	if (data->is_adopted)
+	if (data->is_restoring)
 		data->restored = data->backup;
-	data->is_adopted = false;
+	data->is_restoring = false;
 	data->backup = (struct restored){.round = 0};
 	vote_file_save(&log->vote_file);
 }

@@ -52,7 +52,7 @@ MUST_CHECK enum err block_log_init(const char *directory, char why[200]);
  * during the copy, and nobody uses the original any more. ERR_EXISTS: the log
  * is no copy, or must recover for another reason, too; ERR_NOT_FOUND,
  * ERR_DAMAGED, ERR_IN_USE, ERR_IO. */
-MUST_CHECK enum err block_log_adopt(const char *directory, char why[200]);
+MUST_CHECK enum err block_log_restore(const char *directory, char why[200]);
 /* Set block_log_must_recover after a whole disk was rolled back, because the
  * log cannot detect this itself. ERR_NOT_FOUND: there is no log; ERR_DAMAGED,
  * ERR_IN_USE, ERR_IO. */
@@ -122,21 +122,21 @@ uint64_t block_log_lost_tip(const struct block_log *log);
  * back, or had a damaged vote file. */
 bool block_log_must_recover(const struct block_log *log);
 /* True if block_log_must_recover is set only because the log is a copy.
- * block_log_adopt clears it. */
+ * block_log_restore clears it. */
 bool block_log_is_copy(const struct block_log *log);
 /* Set block_log_must_recover to false and block_log_lost_tip to 0, after the
  * node has recovered with the help of its peers. Durable when this returns. */
 void block_log_set_recovered(struct block_log *log);
 
 /* Return the key of the node that has cast the votes in this log; zeros: a new
- * log, or an adopted copy. */
+ * log, or a restored copy. */
 struct key block_log_owner(const struct block_log *log);
 /* Record that the votes are from this node. Durable when this returns. */
 void block_log_set_owner(struct block_log *log, const struct key *owner);
 
-/* If block_log_adopt was called for a backup, remove its mark, and remember it:
- * all nodes were restored from it. If the log is no copy any more for another
- * reason, only remove the mark. */
+/* If block_log_restore was called for a backup, remove its mark, and remember
+ * it: all nodes were restored from it. If the log is no copy any more for
+ * another reason, only remove the mark. */
 void block_log_settle_backup(struct block_log *log);
 /* Return from which backup all nodes were restored; round 0: none. */
 struct restored block_log_restored(const struct block_log *log);

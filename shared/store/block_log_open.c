@@ -424,7 +424,7 @@ static bool is_unused(const struct opening *opening)
 }
 
 /* Reasons to set or clear block_log_must_recover: the log is new
- * (block_log_init), a copy that replaces the original (block_log_adopt), or
+ * (block_log_init), a copy that replaces the original (block_log_restore), or
  * rolled back (block_log_mark_rolled_back). */
 enum trust { TRUST_NEW, TRUST_COPY, TRUST_NONE };
 
@@ -449,7 +449,7 @@ static enum err set_trust(struct opening *opening, enum trust trust)
 	vote_file->data.is_copy = false;
 	if (trust == TRUST_COPY) /* perhaps a copy of another node's log */
 		vote_file->data.owner = (struct key){0};
-	vote_file->data.is_adopted =
+	vote_file->data.is_restoring =
 		trust == TRUST_COPY && vote_file->data.backup.round != 0;
 	vote_file_save(vote_file);
 	return ERR_OK;
@@ -480,7 +480,7 @@ enum err block_log_init(const char *directory, char why[200])
 	return trust_directory(directory, TRUST_NEW, why);
 }
 
-enum err block_log_adopt(const char *directory, char why[200])
+enum err block_log_restore(const char *directory, char why[200])
 {
 	return trust_directory(directory, TRUST_COPY, why);
 }

@@ -33,7 +33,7 @@ enum {
 	AT_MUST_RECOVER = AT_IDENTITY + 8,
 	AT_IS_COPY,
 	AT_OWNER,
-	AT_IS_ADOPTED = AT_OWNER + KEY_SIZE,
+	AT_IS_RESTORING = AT_OWNER + KEY_SIZE,
 	AT_BACKUP,
 	AT_RESTORED = AT_BACKUP + 16,
 	AT_BACKUP_FINAL = AT_RESTORED + 16,
@@ -73,7 +73,7 @@ static void sector_encode(
 	out[AT_MUST_RECOVER] = data->must_recover;
 	out[AT_IS_COPY] = data->is_copy;
 	memcpy(out + AT_OWNER, &data->owner, KEY_SIZE);
-	out[AT_IS_ADOPTED] = data->is_adopted;
+	out[AT_IS_RESTORING] = data->is_restoring;
 	put_restored(out + AT_BACKUP, &data->backup);
 	put_restored(out + AT_RESTORED, &data->restored);
 	little_put64(out + AT_BACKUP_FINAL, data->backup_final);
@@ -101,7 +101,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 		.identity = little_get64(in + AT_IDENTITY),
 		.must_recover = in[AT_MUST_RECOVER] != 0,
 		.is_copy = in[AT_IS_COPY] != 0,
-		.is_adopted = in[AT_IS_ADOPTED] != 0,
+		.is_restoring = in[AT_IS_RESTORING] != 0,
 		.backup = get_restored(in + AT_BACKUP),
 		.restored = get_restored(in + AT_RESTORED),
 		.backup_final = little_get64(in + AT_BACKUP_FINAL),

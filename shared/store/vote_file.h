@@ -34,7 +34,7 @@ struct vote_data {
 	struct key owner;  /* node that has cast the votes; zeros: unknown */
 	struct restored backup;   /* see seal in backup.c */
 	uint64_t backup_final;    /* the backup's blocks are final up to here */
-	bool is_adopted;          /* all nodes are restored from this backup */
+	bool is_restoring;        /* all nodes are restored from this backup */
 	struct restored restored; /* see block_log_set_restored */
 	uint8_t salt[RECORD_SALT]; /* random, different for each log */
 	uint32_t record_size;

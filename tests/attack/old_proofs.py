@@ -47,7 +47,7 @@ def restore_all(c, names, backup):
         data = os.path.join(c.dir, "data", name)
         shutil.rmtree(data)
         shutil.copytree(backup, data)
-        c.run_node(name, "adopt")
+        c.run_node(name, "restore")
     c.script("restart", *names)
 
 

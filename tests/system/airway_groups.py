@@ -375,7 +375,7 @@ def the_ledger_is_restored(*_):
         for name in node, "evaluator":
             shutil.rmtree(c.dir + "/data/" + name)
         shutil.copytree(backup, c.dir + "/data/" + node)
-        c.run_node(node, "adopt")
+        c.run_node(node, "restore")
         c.script("restart", node, "evaluator")
         until(lambda: "restored" in alice.refused(503, *post(down)), 30,
               "the service notices the restore")

@@ -19,7 +19,7 @@ RATE = 50 if LONG else 15
 
 
 def tip_of(out):
-    """Return the height that `backup` or `adopt` has printed, with its age."""
+    """Return the height that `backup` or `restore` has printed, with its age."""
     found = re.search(r"has the blocks up to (\d+)\n"
                       r"its last block is of 20\S+Z, \d+ \w+ old\n", out)
     expect(found, out)
@@ -39,12 +39,12 @@ def back_up(c, name, to, code=0, words="", *more):
 
 
 def restore(c, name, backup):
-    """Return what `adopt` prints."""
+    """Return what `restore` prints."""
     c.script("kill", name)
     data = os.path.join(c.dir, "data", name)
     shutil.rmtree(data)
     shutil.copytree(c.base + "/" + backup, data)
-    code, out, err = c.try_node(name, "adopt")
+    code, out, err = c.try_node(name, "restore")
     expect(code == 0, out + err)
     c.script("restart", name)
     return out + err
@@ -72,7 +72,7 @@ def lose_all(**options):
             data = os.path.join(c.dir, "data", name)
             shutil.rmtree(data)
             shutil.copytree(backup, data)
-            code, out, err = c.try_node(name, "adopt")
+            code, out, err = c.try_node(name, "restore")
             expect(code == 0, out + err)
         c.script("restart", *names)
         until(lambda: c.try_json("alice", "inquire", "haneda")[1].get("code") ==

@@ -48,7 +48,7 @@ def old_logs(c, name):
     refuses(backup, OLD, "node", "backup", backup, *node)
 
     replace(data, "log/*", (b"VOT4", b"VOT1"), (b"SEG4", b"SEG1"))
-    for words in ([], ["init"], ["adopt"], ["restore"], ["doctor"],
+    for words in ([], ["init"], ["restore"], ["rejoin"], ["doctor"],
                   ["backup", c.base + "/new"]):
         refuses(data, OLD, "node", *words, *node)
 

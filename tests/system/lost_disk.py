@@ -130,7 +130,7 @@ def a_miner():
 
 def all_nodes_move():
     """All nodes move to new disks, so no node is left to recover from. But the
-    copies are complete, which `adopt` confirms. One copy is forgotten at first:
+    copies are complete, which `restore` confirms. One copy is forgotten at first:
     its node starts as in a new network without `init`."""
     with Cluster(nodes=3) as c:
         made = c.wallet("alice", "reserve", *SLOT)
@@ -143,14 +143,14 @@ def all_nodes_move():
         late = os.path.join(data, names[2])
         os.rename(late, late + ".late")
         c.script("restart", "all")
-        for name, command in zip(names, ("adopt", "adopt", "init")):
+        for name, command in zip(names, ("restore", "restore", "init")):
             until(lambda name=name, command=command: "run perch-node " + command in
                   c.log(name), 20, "%s names the command" % name)
         c.script("stop", "all")
         shutil.rmtree(late)
         os.rename(late + ".late", late)
         for name in names:
-            c.run_node(name, "adopt")
+            c.run_node(name, "restore")
         c.script("restart", "all")
         c.wallet("bob", "reserve", *SLOT, code=1)
         row = c.wallet("alice", "status", made["id"])
@@ -237,7 +237,7 @@ def a_wrong_init():
             empty(c, name)
             shutil.copytree(os.path.join(data, first),
                             os.path.join(data, name))
-            c.run_node(name, "adopt")
+            c.run_node(name, "restore")
         c.script("restart", "all")
         c.wallet("bob", "reserve", *SLOT, code=1)
         row = c.wallet("alice", "status", made["id"])

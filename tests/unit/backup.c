@@ -98,7 +98,7 @@ static void check_blocks(uint64_t first, uint64_t tip)
 	block_log_close(&log);
 }
 
-/* A node that adopts the backup knows what was lost. To start it before makes
+/* A node that restores the backup knows what was lost. To start it before makes
  * no difference. */
 static void check_restored(uint64_t tip)
 {
@@ -106,7 +106,7 @@ static void check_restored(uint64_t tip)
 
 	block_log_settle_backup(log);
 	block_log_close(&log);
-	assert_int_equal(block_log_adopt(to, why), ERR_OK);
+	assert_int_equal(block_log_restore(to, why), ERR_OK);
 	for (int i = 0; i < 2; i++) {
 		log = open_log(to);
 		block_log_settle_backup(log);
@@ -551,7 +551,7 @@ TEST(a_restored_node_that_has_grown_again)
 
 	directory_remove(from);
 	assert_int_equal(rename(older, from), 0);
-	assert_int_equal(block_log_adopt(from, why), ERR_OK);
+	assert_int_equal(block_log_restore(from, why), ERR_OK);
 	log = open_small();
 	block_log_settle_backup(log);
 	fork_at(log, 4, 9);
@@ -679,7 +679,7 @@ TEST(a_damaged_snapshot_is_noticed_and_copied_again)
 	block_log_close(&log);
 }
 
-/* A node that recovers is no backup, but a backup of it can be adopted. */
+/* A node that recovers is no backup, but a backup of it can be restored. */
 TEST(swapped_directories)
 {
 	struct block_log *log = start(3, 3);

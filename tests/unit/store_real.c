@@ -360,7 +360,7 @@ TEST(a_log_is_prepared_once)
 TEST(a_bad_vote_file_has_its_cause)
 {
 	enum err (*const commands[])(const char *, char[200]) = {
-		block_log_init, block_log_adopt, block_log_mark_rolled_back};
+		block_log_init, block_log_restore, block_log_mark_rolled_back};
 	char path[PATH_SIZE];
 
 	directory_make(top);
@@ -425,17 +425,17 @@ TEST(a_copy_must_recover)
 
 	/* The backup replaces the original log, whose node was stopped. Any
 	 * node may use it. */
-	assert_int_equal(block_log_adopt(backup, why), ERR_OK);
+	assert_int_equal(block_log_restore(backup, why), ERR_OK);
 	assert_owner(backup, &unknown);
 	assert_false(must_recover(backup));
-	assert_int_equal(block_log_adopt(backup, why), ERR_EXISTS);
+	assert_int_equal(block_log_restore(backup, why), ERR_EXISTS);
 
-	/* block_log_adopt accepts no log that was rolled back, nor a copy of
+	/* block_log_restore accepts no log that was rolled back, nor a copy of
 	 * such a log. */
 	assert_int_equal(block_log_mark_rolled_back(backup, why), ERR_OK);
 	copy(backup, top);
-	assert_int_equal(block_log_adopt(backup, why), ERR_EXISTS);
-	assert_int_equal(block_log_adopt(top, why), ERR_EXISTS);
+	assert_int_equal(block_log_restore(backup, why), ERR_EXISTS);
+	assert_int_equal(block_log_restore(top, why), ERR_EXISTS);
 	assert_true(must_recover(top));
 	directory_remove(top);
 	directory_remove(backup);

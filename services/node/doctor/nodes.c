@@ -299,7 +299,7 @@ static void check_recovery(struct diagnosis *diagnosis, size_t self)
 				  "disk. Nothing becomes final. Stop all "
 				  "nodes, give each a copy of the directory "
 				  "with the highest block, and run perch-node "
-				  "adopt for each before you start it"
+				  "restore for each before you start it"
 				: "%zu of %zu votes are missing, because their "
 				  "nodes were started without perch-node init. "
 				  "No node has a block. If the network is new, "
