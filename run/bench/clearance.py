@@ -142,9 +142,9 @@ def contest(c, seconds):
                 at, window = sent.pop((i, request))
                 took.append(1000 * (time.monotonic() - at))
                 name, _, body = open_envelope(one.identity.network, envelope)
-                assert name == "fate", name
-                fate = unpack("fate", body)
-                op = unpack("receipt", fate["receipt"])["ops"][0]
+                assert name == "tx_status", name
+                reply = unpack("tx_status", body)
+                op = unpack("receipt", reply["receipt"])["ops"][0]
                 winners[window] += op["code"] == 0
         time.sleep(0.0005)
     lasted = time.monotonic() - begin

@@ -242,15 +242,16 @@ static void count_failure(
 /* Count the results of a transaction's operations. Return how many were
  * granted. */
 static unsigned count_ops(struct load *load, const struct pending_tx *pending,
-	const struct perch_fate *fate)
+	const struct perch_tx_status *tx_status)
 {
 	struct counts *counts = &load->counts;
 	unsigned granted = 0;
 
-	if (fate->code != 0)
-		counts->refused_by[fate->code] += pending->ops;
-	for (size_t i = 0; fate->code == 0 && i < fate->op_count; i++) {
-		const struct perch_outcome *outcome = &fate->ops[i];
+	if (tx_status->code != 0)
+		counts->refused_by[tx_status->code] += pending->ops;
+	for (size_t i = 0; tx_status->code == 0 && i < tx_status->op_count;
+		i++) {
+		const struct perch_outcome *outcome = &tx_status->ops[i];
 		if (outcome->code != 0) {
 			counts->refused_by[outcome->code]++;
 			continue;
@@ -272,7 +273,7 @@ static unsigned count_ops(struct load *load, const struct pending_tx *pending,
 	return granted;
 }
 
-static void on_fate(struct load *load, const struct perch *client,
+static void on_tx_status(struct load *load, const struct perch *client,
 	const struct perch_event *event)
 {
 	struct counts *counts = &load->counts;
@@ -291,13 +292,14 @@ static void on_fate(struct load *load, const struct perch *client,
 		(--load->pending_count - i) * sizeof(pending));
 	load->pending_ops -= pending.ops;
 
-	const struct perch_fate *fate = event->fate;
-	if (event->type != PERCH_EVENT_FATE || fate->status != PERCH_FINAL) {
+	const struct perch_tx_status *tx_status = event->tx_status;
+	if (event->type != PERCH_EVENT_TX_STATUS ||
+		tx_status->status != PERCH_FINAL) {
 		count_failure(counts, event->failure);
 		return;
 	}
 
-	unsigned granted = count_ops(load, &pending, fate);
+	unsigned granted = count_ops(load, &pending, tx_status);
 	if (granted == 0)
 		counts->refused++;
 	else if (granted < pending.ops)
@@ -374,7 +376,7 @@ static bool receive_from(
 	if (!perch_next(client, &event, wait_ms))
 		return false;
 	if (event.request != 0)
-		on_fate(load, client, &event);
+		on_tx_status(load, client, &event);
 	return true;
 }
 
@@ -434,8 +436,8 @@ static void warm_up(struct load *load, unsigned count)
 		struct perch *client = load->pending[0].client;
 		do
 			CHECK(perch_next(client, &event, 20000));
-		while (event.type != PERCH_EVENT_FATE);
-		on_fate(load, client, &event);
+		while (event.type != PERCH_EVENT_TX_STATUS);
+		on_tx_status(load, client, &event);
 	}
 }
 

@@ -180,19 +180,20 @@ static void send_item(struct item *item)
 
 /* ---- events that libperch reports ---- */
 
-static const char *code_of(const struct perch_fate *fate)
+static const char *code_of(const struct perch_tx_status *tx_status)
 {
-	if (!fate->has_receipt)
+	if (!tx_status->has_receipt)
 		return "";
-	return perch_refusal_name(fate->code == 0 && fate->op_count > 0
-					  ? fate->ops[0].code
-					  : fate->code);
+	return perch_refusal_name(
+		tx_status->code == 0 && tx_status->op_count > 0
+			? tx_status->ops[0].code
+			: tx_status->code);
 }
 
-static void on_fate(struct item *item, const struct perch_event *event)
+static void on_tx_status(struct item *item, const struct perch_event *event)
 {
-	const struct perch_fate *fate = event->fate;
-	if (event->failure != NULL || fate->status == PERCH_UNKNOWN) {
+	const struct perch_tx_status *tx_status = event->tx_status;
+	if (event->failure != NULL || tx_status->status == PERCH_UNKNOWN) {
 		print_event(item, "failed", PERCH_UNKNOWN,
 			event->failure != NULL ? event->failure->code
 					       : "not_found",
@@ -201,9 +202,10 @@ static void on_fate(struct item *item, const struct perch_event *event)
 		replay.open--;
 		return;
 	}
-	print_event(item, "told", fate->status, code_of(fate), fate->height);
+	print_event(item, "told", tx_status->status, code_of(tx_status),
+		tx_status->height);
 	item->request = 0;
-	if (fate->status == PERCH_FINAL) {
+	if (tx_status->status == PERCH_FINAL) {
 		replay.open--;
 		return;
 	}
@@ -218,14 +220,15 @@ static void on_event(const struct perch_event *event)
 		if (event->type == PERCH_EVENT_UNDONE &&
 			item->first == event->request)
 			print_event(item, "undone", PERCH_RECEIVED, "",
-				event->fate->height);
-		else if (event->type == PERCH_EVENT_FATE &&
+				event->tx_status->height);
+		else if (event->type == PERCH_EVENT_TX_STATUS &&
 			 item->request == event->request)
-			on_fate(item, event);
-		else if (event->type == PERCH_EVENT_FATE &&
+			on_tx_status(item, event);
+		else if (event->type == PERCH_EVENT_TX_STATUS &&
 			 item->first == event->request)
-			print_event(item, "again", event->fate->status,
-				code_of(event->fate), event->fate->height);
+			print_event(item, "again", event->tx_status->status,
+				code_of(event->tx_status),
+				event->tx_status->height);
 		else
 			continue;
 		return;

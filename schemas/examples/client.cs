@@ -157,10 +157,10 @@ static class Client {
 		var signed = Encoding.ASCII.GetBytes("perch/1/tx\0").Concat(network).Concat(tx).ToArray();
 		var signature = Fill(64, data => crypto_sign_detached(
 			data, IntPtr.Zero, signed, (ulong)signed.Length, secret));
-		var fate = Ask(SUBMIT, 0, Envelope(TX, tx, signature), 2);
+		var reply = Ask(SUBMIT, 0, Envelope(TX, tx, signature), 2);
 
-		Must(Convert.ToInt32(fate[2]) == FINAL, "the outcome is not known yet");
-		var receipt = Unpack(fate[7]);
+		Must(Convert.ToInt32(reply[2]) == FINAL, "the outcome is not known yet");
+		var receipt = Unpack(reply[7]);
 		Must(Same(receipt[0], Fill(32, data => crypto_generichash(
 			data, (UIntPtr)32, tx, (ulong)tx.Length, null, UIntPtr.Zero))),
 			"this is the receipt of another transaction");
@@ -170,6 +170,6 @@ static class Client {
 			"the reservation was refused with code " + operation[0]);
 		Must(Convert.ToInt32(Unpack(operation[2])[5]) == CONFIRMED, "the reservation is not firm");
 		Console.WriteLine("C#: {0} ({1}) has reserved a pad in block {2}: {3}",
-			status[0], status[2], fate[4], Hex(operation[1]));
+			status[0], status[2], reply[4], Hex(operation[1]));
 	}
 }

@@ -154,15 +154,15 @@ func main() {
 	body := pack(random(16), []byte(key), time.Now().UnixMilli()+60000, 0,
 		array{array{reserve, flight}})
 	signature := ed25519.Sign(secret, []byte("perch/1/tx\x00"+string(network)+string(body)))
-	fate := ask(submit, 0, envelope(tx, body, signature), 2)
+	reply := ask(submit, 0, envelope(tx, body, signature), 2)
 
-	must(fate[2] == final, "the outcome is not known yet")
-	receipt, hash := unpack(fate[7]), blake2b.Sum256(body)
+	must(reply[2] == final, "the outcome is not known yet")
+	receipt, hash := unpack(reply[7]), blake2b.Sum256(body)
 	must(receipt[0] == string(hash[:]), "this is the receipt of another transaction")
 	must(receipt[1] == granted, "the transaction was refused with code %v", receipt[1])
 	operation := receipt[2].(array)[0].(array)
 	must(operation[0] == granted, "the reservation was refused with code %v", operation[0])
 	must(unpack(operation[2])[5] == confirmed, "the reservation is not firm")
 	fmt.Printf("Go: %s (%s) has reserved a pad in block %d: %x\n",
-		status[0], status[2], fate[4], operation[1])
+		status[0], status[2], reply[4], operation[1])
 }

@@ -146,17 +146,17 @@ class Client {
 		byte[] signature = new byte[64], hash = new byte[32];
 		SODIUM.crypto_sign_detached(signature, null, signed, signed.length, secret);
 		SODIUM.crypto_generichash(hash, 32, tx, tx.length, null, 0);
-		ArrayValue fate = ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
+		ArrayValue reply = ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
 
-		must(number(fate.get(2)) == FINAL, "the outcome is not known yet");
-		ArrayValue receipt = unpack(bytes(fate.get(7)));
+		must(number(reply.get(2)) == FINAL, "the outcome is not known yet");
+		ArrayValue receipt = unpack(bytes(reply.get(7)));
 		must(Arrays.equals(bytes(receipt.get(0)), hash), "this is the receipt of another transaction");
 		must(number(receipt.get(1)) == GRANTED, "the transaction was refused with code " + receipt.get(1));
 		ArrayValue operation = receipt.get(2).asArrayValue().get(0).asArrayValue();
 		must(number(operation.get(0)) == GRANTED, "the reservation was refused with code " + operation.get(0));
 		must(number(unpack(bytes(operation.get(2))).get(5)) == CONFIRMED, "the reservation is not firm");
 		System.out.printf("Java: %s (%s) has reserved a pad in block %s: %s%n",
-			status.get(0).asStringValue(), status.get(2).asStringValue(), fate.get(4),
+			status.get(0).asStringValue(), status.get(2).asStringValue(), reply.get(4),
 			hex.formatHex(bytes(operation.get(1))));
 		System.exit(0);
 	}

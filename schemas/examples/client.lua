@@ -112,10 +112,10 @@ local tx = members(bytes(random(16)), bytes(key), uint(os.time() * 1000 + 60000)
 	members(members(uint(RESERVE), bytes(reserve))))
 local signed = "perch/1/tx\0" .. network .. tx
 local signature = fill(64, "crypto_sign_detached", nil, signed, #signed, secret)
-local fate = ask(SUBMIT, members(uint(0), bytes(envelope(TX, tx, signature)), uint(2)))
+local reply = ask(SUBMIT, members(uint(0), bytes(envelope(TX, tx, signature)), uint(2)))
 
-must(fate[3] == FINAL, "the outcome is not known yet")
-local hash, refusal, operations = unpack(msgpack.unpack(fate[8]))
+must(reply[3] == FINAL, "the outcome is not known yet")
+local hash, refusal, operations = unpack(msgpack.unpack(reply[8]))
 must(hash == fill(32, "crypto_generichash", 32, tx, #tx, nil, 0),
 	"this is the receipt of another transaction")
 must(refusal == GRANTED, "the transaction was refused with code " .. refusal)
@@ -123,4 +123,4 @@ local code, reservation, details = unpack(operations[1])
 must(code == GRANTED, "the reservation was refused with code " .. code)
 must(msgpack.unpack(details)[6] == CONFIRMED, "the reservation is not firm")
 print(("Lua: %s (%s) has reserved a pad in block %d: %s"):format(status[1], status[3],
-	fate[5], hex(reservation)))
+	reply[5], hex(reservation)))

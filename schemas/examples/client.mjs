@@ -77,10 +77,10 @@ const tx = encode([randomBytes(16), key.publicKey, Date.now() + 60000, 0,
 	[[RESERVE, reserve]]]);
 const signature = sodium.crypto_sign_detached(
 	Buffer.concat([Buffer.from("perch/1/tx\0"), network, tx]), key.privateKey);
-const fate = await ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
+const reply = await ask(SUBMIT, 0, envelope(TX, tx, signature), 2);
 
-must(fate[2] === FINAL, "the outcome is not known yet");
-const [hash, refusal, operations] = decode(fate[7]);
+must(reply[2] === FINAL, "the outcome is not known yet");
+const [hash, refusal, operations] = decode(reply[7]);
 must(same(hash, sodium.crypto_generichash(32, tx)),
 	"this is the receipt of another transaction");
 must(refusal === GRANTED, `the transaction was refused with code ${refusal}`);
@@ -88,5 +88,5 @@ const [code, reservation, details] = operations[0];
 must(code === GRANTED, `the reservation was refused with code ${code}`);
 must(decode(details)[5] === CONFIRMED, "the reservation is not firm");
 console.log(`JavaScript: ${name} (${release}) has reserved a pad in block ` +
-	`${fate[4]}: ${Buffer.from(reservation).toString("hex")}`);
+	`${reply[4]}: ${Buffer.from(reservation).toString("hex")}`);
 socket.close();

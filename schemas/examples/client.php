@@ -82,15 +82,15 @@ $valid_until = (int)(microtime(true) * 1000) + 60000;
 $tx = members(bytes(random_bytes(16)), bytes($key), msgpack_pack($valid_until),
 	msgpack_pack(0), members(members(msgpack_pack(RESERVE), bytes($reserve))));
 $signature = sodium_crypto_sign_detached("perch/1/tx\0$network$tx", $secret);
-$fate = ask(SUBMIT, members(msgpack_pack(0),
+$reply = ask(SUBMIT, members(msgpack_pack(0),
 	bytes(envelope(TX, $tx, $signature)), msgpack_pack(2)));
 
-must($fate[2] === FINAL_STATUS, 'the outcome is not known yet');
-[$hash, $code, $operations] = msgpack_unpack($fate[7]);
+must($reply[2] === FINAL_STATUS, 'the outcome is not known yet');
+[$hash, $code, $operations] = msgpack_unpack($reply[7]);
 must($hash === sodium_crypto_generichash($tx), 'this is the receipt of another transaction');
 must($code === GRANTED, "the transaction was refused with code $code");
 [$code, $reservation, $details] = $operations[0];
 must($code === GRANTED, "the reservation was refused with code $code");
 must(msgpack_unpack($details)[5] === CONFIRMED, 'the reservation is not firm');
 printf("PHP: %s (%s) has reserved a pad in block %d: %s\n", $name, $release,
-	$fate[4], bin2hex($reservation));
+	$reply[4], bin2hex($reservation));

@@ -89,14 +89,14 @@ my $reserve = members(text('haneda', 'A'), uint($start, $start + 300000),
 my $tx = members(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),
 	members(members(uint(RESERVE), bytes($reserve))));
 my $signature = $pair->sign_message("perch/1/tx\0$network$tx");
-my @fate = ask(SUBMIT, uint(0), bytes(envelope(TX, $tx, $signature)), uint(2));
+my @reply = ask(SUBMIT, uint(0), bytes(envelope(TX, $tx, $signature)), uint(2));
 
-must($fate[2] == FINAL, 'the outcome is not known yet');
-my ($hash, $refusal, $operations) = @{$as_bytes->unpack($fate[7])};
+must($reply[2] == FINAL, 'the outcome is not known yet');
+my ($hash, $refusal, $operations) = @{$as_bytes->unpack($reply[7])};
 must($hash eq blake2b_256($tx), 'this is the receipt of another transaction');
 must($refusal == GRANTED, "the transaction was refused with code $refusal");
 my ($code, $reservation, $details) = @{$operations->[0]};
 must($code == GRANTED, "the reservation was refused with code $code");
 must($as_bytes->unpack($details)->[5] == CONFIRMED, 'the reservation is not firm');
 printf "Perl: %s (%s) has reserved a pad in block %d: %s\n", $name, $release,
-	$fate[4], unpack 'H*', $reservation;
+	$reply[4], unpack 'H*', $reservation;

@@ -64,10 +64,10 @@ reserve = msgpack.packb(["haneda", "A", start, start + 300000, aircraft,
 valid_until = int(time.time() * 1000) + 60000
 tx = msgpack.packb([os.urandom(16), key, valid_until, 0, [[RESERVE, reserve]]])
 signed = sodium.crypto_sign(b"perch/1/tx\0" + network + tx, secret)
-fate = ask(SUBMIT, 0, envelope(TX, tx, signed[:64]), 2)
+reply = ask(SUBMIT, 0, envelope(TX, tx, signed[:64]), 2)
 
-must(fate[2] == FINAL, "the outcome is not known yet")
-tx_hash, code, operations = msgpack.unpackb(fate[7])
+must(reply[2] == FINAL, "the outcome is not known yet")
+tx_hash, code, operations = msgpack.unpackb(reply[7])
 must(tx_hash == hashlib.blake2b(tx, digest_size=32).digest(),
      "this is the receipt of another transaction")
 must(code == GRANTED, "the transaction was refused with code %d" % code)
@@ -75,4 +75,4 @@ code, reservation, details = operations[0]
 must(code == GRANTED, "the reservation was refused with code %d" % code)
 must(msgpack.unpackb(details)[5] == CONFIRMED, "the reservation is not firm")
 print("Python: %s (%s) has reserved a pad in block %d: %s" % (
-    name, release, fate[4], reservation.hex()))
+    name, release, reply[4], reservation.hex()))

@@ -74,15 +74,15 @@ reserve = ["haneda", "A", start, start + 300_000, aircraft,
 valid_until = (Time.now.to_f * 1000).to_i + 60_000
 tx = [RbNaCl::Random.random_bytes(16), KEY, valid_until, 0, [[RESERVE, reserve]]].to_msgpack
 signature = pair.sign("perch/1/tx\0".b + network + tx)
-fate = ask(SUBMIT, 0, envelope(TX, tx, signature), 2)
+reply = ask(SUBMIT, 0, envelope(TX, tx, signature), 2)
 
-must(fate[2] == FINAL, "the outcome is not known yet")
-hash, refusal, operations = MessagePack.unpack(fate[7])
+must(reply[2] == FINAL, "the outcome is not known yet")
+hash, refusal, operations = MessagePack.unpack(reply[7])
 must(hash == RbNaCl::Hash.blake2b(tx, digest_size: 32),
      "this is the receipt of another transaction")
 must(refusal == GRANTED, "the transaction was refused with code #{refusal}")
 code, reservation, details = operations[0]
 must(code == GRANTED, "the reservation was refused with code #{code}")
 must(MessagePack.unpack(details)[5] == CONFIRMED, "the reservation is not firm")
-puts "Ruby: #{name} (#{release}) has reserved a pad in block #{fate[4]}: " +
+puts "Ruby: #{name} (#{release}) has reserved a pad in block #{reply[4]}: " +
      reservation.unpack1("H*")

@@ -152,10 +152,10 @@ fn main() -> Result<(), Box<dyn Error>> {
             signed.len() as u64, secret.as_ptr());
         sodium::crypto_generichash(hash.as_mut_ptr(), 32, tx.as_ptr(), tx.len() as u64, null(), 0);
     }
-    let fate = client.ask(SUBMIT, (0, Bytes::new(&client.envelope(TX, &tx, &signature)), 2))?;
+    let reply = client.ask(SUBMIT, (0, Bytes::new(&client.envelope(TX, &tx, &signature)), 2))?;
 
-    must(fate[2].uint() == FINAL, "the outcome is not known yet")?;
-    let receipt = unpack(fate[7].bytes())?;
+    must(reply[2].uint() == FINAL, "the outcome is not known yet")?;
+    let receipt = unpack(reply[7].bytes())?;
     must(receipt[0].bytes() == hash, "this is the receipt of another transaction")?;
     must(receipt[1].uint() == GRANTED, "the transaction was refused")?;
     let operation = receipt[2].list()[0].list();
@@ -163,6 +163,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         &format!("the reservation was refused with code {}", operation[0].uint()))?;
     must(unpack(operation[2].bytes())?[5].uint() == CONFIRMED, "the reservation is not firm")?;
     println!("Rust: {} ({}) has reserved a pad in block {}: {}", status[0].text(),
-        status[2].text(), fate[4].uint(), hex(operation[1].bytes()));
+        status[2].text(), reply[4].uint(), hex(operation[1].bytes()));
     Ok(())
 }

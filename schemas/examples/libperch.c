@@ -12,26 +12,28 @@
 
 static int print_result(const struct perch_event *event)
 {
-	const struct perch_fate *fate = event->fate;
-	const struct perch_outcome *op = &fate->ops[0];
-	char id[2 * sizeof(fate->id) + 1];
+	const struct perch_tx_status *tx_status = event->tx_status;
+	const struct perch_outcome *op = &tx_status->ops[0];
+	char id[2 * sizeof(tx_status->id) + 1];
 
 	if (event->failure != NULL) {
 		printf("%s %s: %s\n",
-			perch_hex(id, &fate->id, sizeof(fate->id)),
+			perch_hex(id, &tx_status->id, sizeof(tx_status->id)),
 			event->failure->code, event->failure->text);
-		return fate->refused ? 1 : 3;
+		return tx_status->refused ? 1 : 3;
 	}
-	if (fate->status != PERCH_FINAL || !fate->has_receipt)
+	if (tx_status->status != PERCH_FINAL || !tx_status->has_receipt)
 		return 3;
-	if (fate->code != 0 || op->code != 0) {
+	if (tx_status->code != 0 || op->code != 0) {
 		printf("refused: %s\n",
-			perch_refusal_text(
-				fate->code != 0 ? fate->code : op->code, "en"));
+			perch_refusal_text(tx_status->code != 0
+						   ? tx_status->code
+						   : op->code,
+				"en"));
 		return 1;
 	}
 	printf("reserved %s %s at height %llu\n", op->port, op->pad,
-		(unsigned long long)fate->height);
+		(unsigned long long)tx_status->height);
 	return 0;
 }
 

@@ -205,43 +205,43 @@ export class Client extends Identity {
 		must(!ops.length || same(pack("tx", { ...tx, ops }), body),
 			`${path} has another transaction; use another path for this one`);
 		const end = Date.now() + PATIENCE_MS;
-		let fate = await this.decide(signed, tx, PATIENCE_MS);
-		while (fate.status < 3) { // not final
+		let reply = await this.decide(signed, tx, PATIENCE_MS);
+		while (reply.status < 3) { // not final
 			if (Date.now() > end) throw new NoAnswer("the outcome is not known yet");
 			await sleep(200);
-			fate = await this.decide(signed, tx, end - Date.now());
+			reply = await this.decide(signed, tx, end - Date.now());
 		}
-		const receipt = unpack("receipt", fate.receipt);
+		const receipt = unpack("receipt", reply.receipt);
 		must(same(receipt.tx, h(body)), "the receipt of another transaction");
-		this.height = Math.max(this.height, fate.height);
+		this.height = Math.max(this.height, reply.height);
 		if (receipt.code)
 			throw new Refused(refusal(receipt.code), "the whole transaction");
 		return receipt.ops.map((op) => ({ ...op, code: refusal(op.code),
 			details: openDetails(op.details) }));
 	}
 
-	// Submit a transaction, and return its fate. That is not final yet if somebody
+	// Submit a transaction, and return its status. That is not final yet if somebody
 	// else has sent the same bytes: then a node answers the earlier request at
 	// once. A refusal is final only if no node has the transaction, and if it
 	// cannot get into a block any more.
 	async decide(signed, { wallet, id, valid_until }, patienceMs) {
 		let refused = new Refused("expired", "no block has the transaction");
 		try {
-			const fate = await this.request("submit", { tx: signed, wait: 2 },
+			const reply = await this.request("submit", { tx: signed, wait: 2 },
 				patienceMs);
-			if (fate.status > 0 || fate.as_of_time < valid_until) return fate;
+			if (reply.status > 0 || reply.as_of_time < valid_until) return reply;
 		} catch (error) {
 			if (!(error instanceof Refused)) throw error;
 			must(error.code !== "not_found",
 				"the transaction is in a block that no node has any more");
 			refused = error;
 		}
-		const fate = await this.find({ wallet, id, valid_until });
-		if (fate.status > 0) return fate;
+		const reply = await this.find({ wallet, id, valid_until });
+		if (reply.status > 0) return reply;
 		const expired = refused.code === "expired";
-		if (expired && fate.as_of_time < valid_until)
+		if (expired && reply.as_of_time < valid_until)
 			throw new NoAnswer("the outcome is not known yet");
-		if (fate.since >= valid_until - VALID_MS || expired && !fate.since)
+		if (reply.since >= valid_until - VALID_MS || expired && !reply.since)
 			throw new NoAnswer("an old block may have the transaction, and " +
 				"no node that answers has all old blocks");
 		throw refused;
@@ -251,9 +251,9 @@ export class Client extends Identity {
 	// or has searched all blocks that can have it.
 	async find({ wallet, id, valid_until }) {
 		for (let left = this.nodes.length; ; left--) {
-			const fate = await this.ask("tx", { wallet, id });
-			if (fate.status > 0 || left === 1 ||
-				fate.since > 0 && fate.since < valid_until - VALID_MS) return fate;
+			const reply = await this.ask("tx", { wallet, id });
+			if (reply.status > 0 || left === 1 ||
+				reply.since > 0 && reply.since < valid_until - VALID_MS) return reply;
 			this.nodes.push(this.nodes.shift());
 		}
 	}

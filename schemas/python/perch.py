@@ -217,16 +217,16 @@ class Client(Identity):
         must(not ops or ops == tx["ops"], path + " has another transaction; "
              "use another path for this one")
         end = time.monotonic() + PATIENCE_S
-        fate = self.decide(signed, tx, PATIENCE_S)
-        while fate["status"] < 3:  # not final
+        reply = self.decide(signed, tx, PATIENCE_S)
+        while reply["status"] < 3:  # not final
             if time.monotonic() > end:
                 raise TimeoutError("the outcome is not known yet")
             time.sleep(0.2)
-            fate = self.decide(signed, tx, end - time.monotonic())
-        receipt = unpack("receipt", fate["receipt"])
+            reply = self.decide(signed, tx, end - time.monotonic())
+        receipt = unpack("receipt", reply["receipt"])
         must(receipt["tx"] == h(body), "the receipt of another transaction")
         with self.lock:
-            self.height = max(self.height, fate["height"])
+            self.height = max(self.height, reply["height"])
         if receipt["code"]:
             raise Refused(refusal(receipt["code"]), "the whole transaction")
         return [{**op, "code": refusal(op["code"]),
@@ -234,27 +234,28 @@ class Client(Identity):
                 for op in receipt["ops"]]
 
     def decide(self, signed, tx, patience_s):
-        """Submit a transaction, and return its fate. That is not final yet if
+        """Submit a transaction, and return its status. That is not final yet if
         somebody else has sent the same bytes: then a node answers the earlier
         request at once. A refusal is final only if no node has the transaction,
         and if it cannot get into a block any more."""
         refused = Refused("expired", "no block has the transaction")
         try:
-            fate = self.request("submit", {"tx": signed, "wait": 2}, patience_s)
-            if fate["status"] > 0 or fate["as_of_time"] < tx["valid_until"]:
-                return fate
+            reply = self.request("submit", {"tx": signed, "wait": 2},
+                                 patience_s)
+            if reply["status"] > 0 or reply["as_of_time"] < tx["valid_until"]:
+                return reply
         except Refused as error:
             must(error.code != "not_found",
                  "the transaction is in a block that no node has any more")
             refused = error
-        fate = self.find(tx)
-        if fate["status"] > 0:
-            return fate
+        reply = self.find(tx)
+        if reply["status"] > 0:
+            return reply
         expired = refused.code == "expired"
-        if expired and fate["as_of_time"] < tx["valid_until"]:
+        if expired and reply["as_of_time"] < tx["valid_until"]:
             raise TimeoutError("the outcome is not known yet")
-        if fate["since"] >= tx["valid_until"] - VALID_MS or expired and (
-                fate["since"] == 0):
+        if reply["since"] >= tx["valid_until"] - VALID_MS or expired and (
+                reply["since"] == 0):
             raise TimeoutError("an old block may have the transaction, and no "
                                "node that answers has all old blocks")
         raise refused
@@ -263,12 +264,12 @@ class Client(Identity):
         """Ask one node after another what became of a transaction, until one has
         it, or has searched all blocks that can have it."""
         for _ in range(len(self.nodes)):
-            fate = self.ask("tx", wallet=tx["wallet"], id=tx["id"])
-            if fate["status"] > 0 or (
-                    0 < fate["since"] < tx["valid_until"] - VALID_MS):
+            reply = self.ask("tx", wallet=tx["wallet"], id=tx["id"])
+            if reply["status"] > 0 or (
+                    0 < reply["since"] < tx["valid_until"] - VALID_MS):
                 break
             self.nodes.rotate(-1)
-        return fate
+        return reply
 
     # ---- blocks ----
 

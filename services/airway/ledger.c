@@ -316,15 +316,15 @@ static void find_tx(struct api_call *call, const struct perch_block *block)
 
 /* True if a quorum has signed that all operations are granted, and that no
  * reservation is only held. */
-static bool is_granted(const struct perch_fate *fate)
+static bool is_granted(const struct perch_tx_status *tx_status)
 {
-	for (size_t i = 0; i < fate->op_count; i++) {
-		if (fate->ops[i].code != REFUSAL_GRANTED ||
-			fate->ops[i].state == PERCH_HELD)
+	for (size_t i = 0; i < tx_status->op_count; i++) {
+		if (tx_status->ops[i].code != REFUSAL_GRANTED ||
+			tx_status->ops[i].state == PERCH_HELD)
 			return false;
 	}
-	return fate->proved && fate->status == PERCH_FINAL &&
-	       fate->has_receipt && fate->code == REFUSAL_GRANTED;
+	return tx_status->proved && tx_status->status == PERCH_FINAL &&
+	       tx_status->has_receipt && tx_status->code == REFUSAL_GRANTED;
 }
 
 /* True if the newest block does not continue this service's state. A
@@ -357,22 +357,23 @@ static void on_answer(struct api_call *call, const struct perch_event *event)
 	} else if (event->err == PERCH_ERR_REPLAY) {
 		start_again(call);
 	} else if (event->err == PERCH_ERR_ROLE && call->needs_key &&
-		   event->type == PERCH_EVENT_FATE && event->fate->refused) {
+		   event->type == PERCH_EVENT_TX_STATUS &&
+		   event->tx_status->refused) {
 		refuse_key(call);
 	} else if (event->err != PERCH_OK) {
 		give_up(call, event->err,
 			event->failure != NULL ? event->failure->text
 					       : perch_err_text(event->err));
-	} else if (call->needs_no_state && is_granted(event->fate)) {
+	} else if (call->needs_no_state && is_granted(event->tx_status)) {
 		call->is_granted = true;
 		serve_again(call);
-		if (event->fate->height >=
+		if (event->tx_status->height >=
 			state_height(ledger_state(call->airway)) +
 				BEHIND_BLOCKS_MAX)
 			perch_follow_to(
-				client, event->node, event->fate->height);
+				client, event->node, event->tx_status->height);
 	} else {
-		perch_follow_to(client, event->node, event->fate->height);
+		perch_follow_to(client, event->node, event->tx_status->height);
 	}
 }
 

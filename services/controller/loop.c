@@ -517,44 +517,47 @@ static void on_certificate(struct loop *loop, const struct perch_event *event)
 
 /* ---- results of transactions ---- */
 
-static void on_fate(struct loop *loop, const struct perch_event *from)
+static void on_tx_status(struct loop *loop, const struct perch_event *from)
 {
-	const struct perch_fate *fate = from->fate;
+	const struct perch_tx_status *tx_status = from->tx_status;
 	struct core_event event = {
-		.type = CORE_FATE,
-		.id = fate->id,
-		.height = fate->status == PERCH_FINAL ? fate->height : 0,
+		.type = CORE_TX_STATUS,
+		.id = tx_status->id,
+		.height = tx_status->status == PERCH_FINAL ? tx_status->height
+							   : 0,
 	};
-	bool was_executed = fate->has_receipt && fate->op_count > 0;
+	bool was_executed = tx_status->has_receipt && tx_status->op_count > 0;
 
 	/* The last operation decides, unless an earlier one has undone it. */
-	size_t last = was_executed ? fate->op_count - 1 : 0;
-	while (last > 0 && fate->ops[last].code == REFUSAL_ROLLED_BACK)
+	size_t last = was_executed ? tx_status->op_count - 1 : 0;
+	while (last > 0 && tx_status->ops[last].code == REFUSAL_ROLLED_BACK)
 		last--;
 
 	/* If the receipt was not verified, it may be the claim of a single
 	 * node. Leave the event's block hash empty then, so that no certificate
 	 * matches it. */
-	if (fate->proved)
-		event.block = fate->block;
+	if (tx_status->proved)
+		event.block = tx_status->block;
 
-	if (fate->status == PERCH_FINAL && fate->has_receipt) {
-		event.code = fate->code != 0 ? fate->code
-			     : was_executed  ? fate->ops[last].code
-					     : 0;
-		event.fate = event.code == 0 ? FATE_GRANTED : FATE_REFUSED;
-		event.outcome = was_executed ? &fate->ops[last] : NULL;
+	if (tx_status->status == PERCH_FINAL && tx_status->has_receipt) {
+		event.code = tx_status->code != 0 ? tx_status->code
+			     : was_executed       ? tx_status->ops[last].code
+						  : 0;
+		event.tx_status =
+			event.code == 0 ? TX_STATUS_GRANTED : TX_STATUS_REFUSED;
+		event.outcome = was_executed ? &tx_status->ops[last] : NULL;
 		event.id_was_used = event.code == REFUSAL_REPLAY;
-	} else if (fate->refused) {
-		event.fate = FATE_REFUSED;
+	} else if (tx_status->refused) {
+		event.tx_status = TX_STATUS_REFUSED;
 		event.id_was_used = from->err == PERCH_ERR_REPLAY;
 		event.is_expired = from->err == PERCH_ERR_EXPIRED;
-	} else if (fate->status == PERCH_UNKNOWN && from->failure == NULL) {
-		event.height = fate->as_of;
-		event.since = fate->since;
+	} else if (tx_status->status == PERCH_UNKNOWN &&
+		   from->failure == NULL) {
+		event.height = tx_status->as_of;
+		event.since = tx_status->since;
 	}
 
-	if (event.fate == FATE_REFUSED && from->failure != NULL)
+	if (event.tx_status == TX_STATUS_REFUSED && from->failure != NULL)
 		print_event(loop, "refused_by_node", from->failure->text);
 	feed(loop, &event);
 }
@@ -658,8 +661,8 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 
 	if (event->request != 0 && event->request == loop->rule_reader.request)
 		on_rules(loop, event);
-	else if (event->type == PERCH_EVENT_FATE)
-		on_fate(loop, event);
+	else if (event->type == PERCH_EVENT_TX_STATUS)
+		on_tx_status(loop, event);
 	else if (event->type == PERCH_EVENT_HEAD)
 		on_head(loop, event->head);
 	else if (event->type == PERCH_EVENT_PROOF ||

@@ -123,23 +123,26 @@ static void agree(struct actor *actor, const struct perch_outcome *quote)
 		actor->open_requests++;
 }
 
-static void on_fate(struct actor *actor, const struct perch_fate *fate)
+static void on_tx_status(
+	struct actor *actor, const struct perch_tx_status *tx_status)
 {
-	const struct perch_outcome *op = fate->op_count > 0 ? fate->ops : NULL;
-	unsigned code = fate->code == 0 && op != NULL ? op->code : fate->code;
+	const struct perch_outcome *op =
+		tx_status->op_count > 0 ? tx_status->ops : NULL;
+	unsigned code =
+		tx_status->code == 0 && op != NULL ? op->code : tx_status->code;
 	char line[256];
 	struct json json = json_of(line, sizeof(line));
 	json_object(&json, NULL);
-	json_hex(&json, "id", view_of(&fate->id, sizeof(fate->id)));
-	json_text(&json, "status", perch_status_name(fate->status));
+	json_hex(&json, "id", view_of(&tx_status->id, sizeof(tx_status->id)));
+	json_text(&json, "status", perch_status_name(tx_status->status));
 	json_text(&json, "code",
-		fate->has_receipt ? perch_refusal_name(code) : "unknown");
-	json_number(&json, "height", (int64_t)fate->height);
+		tx_status->has_receipt ? perch_refusal_name(code) : "unknown");
+	json_number(&json, "height", (int64_t)tx_status->height);
 	json_end(&json);
 	puts(json_line(&json));
 	fflush(stdout);
 	actor->open_requests--;
-	if (fate->status == PERCH_FINAL && code == 0 && op != NULL &&
+	if (tx_status->status == PERCH_FINAL && code == 0 && op != NULL &&
 		op->has_slot && actor->recent_count < RECENT)
 		actor->recent[actor->recent_count++] = op->reservation;
 	if (op != NULL && op->has_quote)
@@ -166,8 +169,8 @@ static void run(struct traffic *traffic, double rate)
 			while (perch_next(actor->client, &event, wait)) {
 				if (event.type == PERCH_EVENT_WAKE)
 					return;
-				if (event.type == PERCH_EVENT_FATE)
-					on_fate(actor, event.fate);
+				if (event.type == PERCH_EVENT_TX_STATUS)
+					on_tx_status(actor, event.tx_status);
 				wait = 0;
 			}
 		}

@@ -162,15 +162,15 @@ enum err serve_evidence(struct node_chain *chain, const struct query *query);
  * the certificate could not be gathered, and the queries are refused. */
 void answer_certificates(struct node_chain *chain, const struct output *output);
 
-/* ---- fate.c: the status of a transaction ---- */
-void answer_fate(struct node_chain *chain, const struct origin *origin,
+/* ---- tx_status.c: the status of a transaction ---- */
+void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	const struct key *wallet, const struct id *id);
-/* Return the final blocks that find_fate searches. The index is up to a second
- * behind the ledger. */
+/* Return the final blocks that find_tx_status searches. The index is up to a
+ * second behind the ledger. */
 struct index_extent searched_blocks(const struct node_chain *chain);
 /* Find a transaction's status. Return false if this node has no trace of it. */
-bool find_fate(struct node_chain *chain, const struct key *wallet,
-	const struct id *id, struct replica_fate *out);
+bool find_tx_status(struct node_chain *chain, const struct key *wallet,
+	const struct id *id, struct replica_tx_status *out);
 
 /* ---- waiters.c: clients that wait for their transactions ---- */
 struct waiters *waiters_new(void);
@@ -183,7 +183,7 @@ void on_received(void *context, uint64_t token);
 /* Answer the clients that wait for a transaction in this block. status:
  * TX_ORDERED or TX_FINAL. */
 void waiters_block(struct node_chain *chain, const struct block_ref *block,
-	enum tx_status status);
+	enum tx_stage status);
 /* Return the median of the last waiting times, or 0 if no client waited. */
 uint64_t latencies_median(const struct latencies *latencies);
 /* Answer the submissions whose transactions have expired: they can have no
@@ -200,8 +200,7 @@ void publish_chain(struct node_chain *chain, uint8_t event, uint64_t height,
 /* List the transactions of a block. publish_txs() adds their status. */
 void fill_tx_topic(
 	struct node *node, const struct block_ref *block, struct topic_tx *out);
-void publish_txs(
-	struct node *node, struct topic_tx *txs, enum tx_status status);
+void publish_txs(struct node *node, struct topic_tx *txs, enum tx_stage status);
 void publish_final_txs(struct node *node, const struct block_ref *block);
 /* Publish the status once a second, and when the role changes. If blocks are
  * mined, also publish it soon after the newest block has changed. */

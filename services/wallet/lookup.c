@@ -22,7 +22,7 @@ int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 		return EXIT_UNKNOWN;
 	if (event->failure != NULL)
 		return wallet_print_failure(wallet, event);
-	*found = event->fate->status > PERCH_UNKNOWN;
+	*found = event->tx_status->status > PERCH_UNKNOWN;
 	return EXIT_GRANTED;
 }
 

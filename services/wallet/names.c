@@ -263,14 +263,14 @@ static const char *find_hint(const struct wallet *wallet, const char *code)
 
 struct result names_add_hint(const struct wallet *wallet, struct result result)
 {
-	static struct perch_fate fate;
+	static struct perch_tx_status tx_status;
 	static char reason[64], text[2048];
 
 	if (result.exit_code != EXIT_REFUSED)
 		return result;
-	if (result.fate != NULL) {
-		fate = *result.fate;
-		result.fate = &fate;
+	if (result.tx_status != NULL) {
+		tx_status = *result.tx_status;
+		result.tx_status = &tx_status;
 	}
 	snprintf(reason, sizeof(reason), "%s", result.reason);
 	snprintf(text, sizeof(text), "%s", result.text);

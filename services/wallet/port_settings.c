@@ -110,12 +110,13 @@ static bool accept_local_time(
  * must be a setting of this port, and no other operation. */
 static const struct perch_former *lacking_setting(const struct wallet *wallet,
 	const struct clause_change *change, const struct perch_tx *tx,
-	const struct perch_fate *fate)
+	const struct perch_tx_status *tx_status)
 {
-	if (fate == NULL || fate->op_count != tx->op_count)
+	if (tx_status == NULL || tx_status->op_count != tx->op_count)
 		return NULL;
 
-	const struct perch_outcome *last = &fate->ops[fate->op_count - 1];
+	const struct perch_outcome *last =
+		&tx_status->ops[tx_status->op_count - 1];
 	const struct perch_former *setting = &last->former;
 	struct view body = view_of(setting->body.data, setting->body.size);
 
@@ -152,7 +153,7 @@ int policy_submit(struct wallet *wallet, const struct clause_change *change,
 
 	for (int i = 0; i < SETTINGS_MAX; i++) {
 		const struct perch_former *setting =
-			lacking_setting(wallet, change, tx, result.fate);
+			lacking_setting(wallet, change, tx, result.tx_status);
 		if (setting == NULL)
 			break;
 

@@ -247,11 +247,12 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 }
 
 /* Return the position of the operation that has a quote, or QUOTES_MAX. */
-static size_t find_quote(const struct perch_fate *fate)
+static size_t find_quote(const struct perch_tx_status *tx_status)
 {
-	for (size_t i = 0; fate != NULL && i < fate->op_count && i < QUOTES_MAX;
+	for (size_t i = 0;
+		tx_status != NULL && i < tx_status->op_count && i < QUOTES_MAX;
 		i++) {
-		if (fate->ops[i].has_quote)
+		if (tx_status->ops[i].has_quote)
 			return i;
 	}
 	return QUOTES_MAX;
@@ -281,15 +282,16 @@ static bool has_alternate(const struct perch_tx *tx, size_t index)
 /* Keep the prices that a dry run has shown, also if they are 0. No port can
  * raise that of an extension. */
 static void keep_trial(const struct wallet *wallet, const struct quotes *quotes,
-	const struct perch_tx *tx, const struct perch_fate *fate)
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
 	for (size_t i = 0;
-		i < fate->op_count && i < tx->op_count && i < QUOTES_MAX; i++) {
-		const struct perch_outcome *quote = quotes->agreed[i].has_quote
-							    ? &quotes->agreed[i]
-							    : &fate->ops[i];
+		i < tx_status->op_count && i < tx->op_count && i < QUOTES_MAX;
+		i++) {
+		const struct perch_outcome *quote =
+			quotes->agreed[i].has_quote ? &quotes->agreed[i]
+						    : &tx_status->ops[i];
 
-		if (fate->ops[i].code == 0 &&
+		if (tx_status->ops[i].code == 0 &&
 			tx->ops[i].kind != PERCH_OP_EXTEND)
 			shown_keep(wallet, quote, has_alternate(tx, i));
 	}
@@ -325,17 +327,18 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 
 	for (;;) {
 		struct result result = wallet_send(wallet, tx, request);
-		size_t index = find_quote(result.fate);
+		size_t index = find_quote(result.tx_status);
 
 		result.quotes = quotes->agreed;
 		if (index >= tx->op_count || index == QUOTES_MAX) {
-			if (wallet->is_dry_run && result.fate != NULL)
-				keep_trial(wallet, quotes, tx, result.fate);
+			if (wallet->is_dry_run && result.tx_status != NULL)
+				keep_trial(
+					wallet, quotes, tx, result.tx_status);
 			return result;
 		}
 
 		struct perch_outcome quote = signed_part(
-			tx->ops[index].kind, result.fate->ops[index]);
+			tx->ops[index].kind, result.tx_status->ops[index]);
 		const char *why = agree(wallet, quotes, index, &quote);
 		if (why != NULL ||
 			perch_tx_agree(tx, index, &quote) != PERCH_OK) {

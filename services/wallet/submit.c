@@ -48,23 +48,25 @@ static struct result unknown_result(const struct wallet *wallet,
 	return result;
 }
 
-/* True if no final block up to fate->as_of_time has the transaction. A node
- * that still has it on disk knows that, too. */
+/* True if no final block up to tx_status->as_of_time has the transaction. A
+ * node that still has it on disk knows that, too. */
 static bool is_in_no_block(
-	const struct perch_tx *tx, const struct perch_fate *fate)
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
-	return fate->status == PERCH_RECEIVED ||
-	       (fate->status == PERCH_UNKNOWN && fate->since > 0 &&
-		       (fate->since == 1 ||
-			       fate->since + NODE_VALID_MS < tx->valid_until));
+	return tx_status->status == PERCH_RECEIVED ||
+	       (tx_status->status == PERCH_UNKNOWN && tx_status->since > 0 &&
+		       (tx_status->since == 1 ||
+			       tx_status->since + NODE_VALID_MS <
+				       tx->valid_until));
 }
 
 /* True if the transaction has no effect, now and later: the ledger's time has
  * reached the end of its validity, and no block has it. */
 static bool has_expired(
-	const struct perch_tx *tx, const struct perch_fate *fate)
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
-	return is_in_no_block(tx, fate) && fate->as_of_time >= tx->valid_until;
+	return is_in_no_block(tx, tx_status) &&
+	       tx_status->as_of_time >= tx->valid_until;
 }
 
 /* Query the transaction's status once more after a failure. If its validity has
@@ -83,8 +85,8 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 				   &request) == PERCH_OK &&
 			   wallet_wait(wallet, request, event) &&
 			   event->failure == NULL;
-		if (!answered || event->fate->status >= wallet->wait ||
-			has_expired(tx, event->fate) ||
+		if (!answered || event->tx_status->status >= wallet->wait ||
+			has_expired(tx, event->tx_status) ||
 			perch_now() < tx->valid_until || perch_now() >= until)
 			break;
 		perch_next(wallet->client, event, AGAIN_MS);
@@ -96,15 +98,16 @@ static bool query_again(struct wallet *wallet, const struct perch_tx *tx,
 /* Return the result that a node has answered. Until the transaction is final,
  * say how long a block can take it. */
 static struct result answered_result(const struct wallet *wallet,
-	const struct perch_tx *tx, const struct perch_fate *fate)
+	const struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
-	struct result result = wallet_result_of(wallet, fate);
+	struct result result = wallet_result_of(wallet, tx_status);
 
-	if (fate->status == PERCH_FINAL)
+	if (tx_status->status == PERCH_FINAL)
 		return result;
-	if (!has_expired(tx, fate)) {
+	if (!has_expired(tx, tx_status)) {
 		result.valid_until = tx->valid_until;
-		if (fate->status == PERCH_UNKNOWN && is_in_no_block(tx, fate))
+		if (tx_status->status == PERCH_UNKNOWN &&
+			is_in_no_block(tx, tx_status))
 			result.text =
 				wallet_localize(wallet, "no block has it yet",
 					"まだどのブロックにもありません");
@@ -128,12 +131,12 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	struct result result;
 
 	if (event->failure == NULL)
-		return answered_result(wallet, tx, event->fate);
+		return answered_result(wallet, tx, event->tx_status);
 
 	failure = *event->failure;
 	result = unknown_result(wallet, tx, err, failure.code,
 		wallet_failure_text(wallet, err, &failure));
-	if (event->fate->refused) {
+	if (event->tx_status->refused) {
 		result.exit_code = EXIT_REFUSED;
 		result.valid_until = 0;
 		return result;
@@ -144,16 +147,16 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	if (result.not_sent)
 		result.valid_until = 0;
 	if (result.not_sent || !query_again(wallet, tx, event) ||
-		(event->fate->status == PERCH_UNKNOWN &&
-			!has_expired(tx, event->fate)))
+		(event->tx_status->status == PERCH_UNKNOWN &&
+			!has_expired(tx, event->tx_status)))
 		return result;
 
-	result = answered_result(wallet, tx, event->fate);
+	result = answered_result(wallet, tx, event->tx_status);
 	if (result.exit_code == EXIT_REFUSED || result.status >= wallet->wait)
 		return result;
 
 	result.reason = failure.code;
-	if (result.fate == NULL) {
+	if (result.tx_status == NULL) {
 		result.text = wallet_localize(wallet,
 			"a node has it on disk, but it is in no block yet",
 			"ノードのディスクにありますが、"
@@ -161,7 +164,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 		return result;
 	}
 
-	result.fate = NULL; /* the block can still be reverted */
+	result.tx_status = NULL; /* the block can still be reverted */
 	result.exit_code = EXIT_UNKNOWN;
 	result.text = wallet_localize(wallet,
 		"it is in a block that is not final, and may be undone",
@@ -172,8 +175,8 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 
 static void accept_any(const struct wallet *wallet, struct result *result)
 {
-	for (size_t i = 0; i < result->fate->op_count; i++) {
-		if (result->fate->ops[i].code != 0)
+	for (size_t i = 0; i < result->tx_status->op_count; i++) {
+		if (result->tx_status->ops[i].code != 0)
 			continue;
 		result->exit_code = EXIT_GRANTED;
 		result->reason = perch_refusal_name(0);
@@ -201,13 +204,13 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 		if (event.type == PERCH_EVENT_WAKE)
 			return EXIT_UNKNOWN;
 		if (event.type == PERCH_EVENT_UNDONE)
-			wallet_print_undone(wallet, event.fate);
-		if (event.type != PERCH_EVENT_FATE ||
+			wallet_print_undone(wallet, event.tx_status);
+		if (event.type != PERCH_EVENT_TX_STATUS ||
 			(event.request == printed_request &&
-				event.fate->status == PERCH_FINAL))
+				event.tx_status->status == PERCH_FINAL))
 			continue;
 		result = result_of(wallet, tx, &event);
-		if (wallet->command->one_is_enough && result.fate != NULL)
+		if (wallet->command->one_is_enough && result.tx_status != NULL)
 			accept_any(wallet, &result);
 		code = wallet_print_result(wallet, &result);
 		fflush(stdout);
@@ -224,7 +227,7 @@ struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx)
 	enum perch_err err = perch_simulate(wallet->client, tx, &request);
 	if (err == PERCH_OK && wallet_wait(wallet, request, &event) &&
 		event.type == PERCH_EVENT_SIMULATE)
-		return wallet_result_of(wallet, event.fate);
+		return wallet_result_of(wallet, event.tx_status);
 	err = err != PERCH_OK ? err : event.err;
 	struct result result =
 		unknown_result(wallet, tx, err, perch_err_name(err), NULL);
@@ -266,17 +269,17 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 {
 	int code;
 
-	if (wallet->command->one_is_enough && result->fate != NULL)
+	if (wallet->command->one_is_enough && result->tx_status != NULL)
 		accept_any(wallet, result);
 	code = wallet_print_result(wallet, result);
 	fflush(stdout);
-	if (wallet->stays && result->fate != NULL &&
+	if (wallet->stays && result->tx_status != NULL &&
 		result->status == PERCH_ORDERED)
 		return wallet_close(
 			wallet, wait_until_final(wallet, tx, request, code));
 	/* Reaching the status that --wait names is a success, even if there is
 	 * no receipt yet. */
-	if (result->fate == NULL && result->status >= wallet->wait)
+	if (result->tx_status == NULL && result->status >= wallet->wait)
 		code = EXIT_GRANTED;
 	return wallet_close(wallet, code);
 }

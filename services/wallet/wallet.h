@@ -171,7 +171,7 @@ struct result {
 	enum perch_status status;
 	int exit_code; /* EXIT_GRANTED, EXIT_REFUSED or EXIT_UNKNOWN */
 	const char *reason, *text;
-	const struct perch_fate *fate; /* NULL: there is no receipt */
+	const struct perch_tx_status *tx_status; /* NULL: there is no receipt */
 	/* The transaction may still get into a block until then. 0: it cannot,
 	 * or nothing is known about it. */
 	int64_t valid_until;
@@ -225,11 +225,11 @@ int wallet_print_result(
 	const struct wallet *wallet, const struct result *result);
 /* Print that the block of an ordered transaction was reverted. */
 void wallet_print_undone(
-	const struct wallet *wallet, const struct perch_fate *fate);
-/* Derive a result, with its exit code and texts, from a transaction's `fate`
- * (its status and receipt). The result points to `fate`. */
+	const struct wallet *wallet, const struct perch_tx_status *tx_status);
+/* Derive a result, with its exit code and texts, from a transaction's
+ * `tx_status` (its status and receipt). The result points to `tx_status`. */
 struct result wallet_result_of(
-	const struct wallet *wallet, const struct perch_fate *fate);
+	const struct wallet *wallet, const struct perch_tx_status *tx_status);
 /* Print why a query failed. Return EXIT_REFUSED if the answer was no (not
  * found, not permitted, no such chain), EXIT_UNKNOWN if there was no answer. */
 int wallet_print_failure(

@@ -120,21 +120,24 @@ void serve_transaction(struct exchange *exchange)
 		http_wait(exchange);
 }
 
-static void put_fate(struct json *json, const struct perch_fate *fate)
+static void put_tx_status(
+	struct json *json, const struct perch_tx_status *tx_status)
 {
-	json_hex(json, "id", view_of(&fate->id, sizeof(fate->id)));
-	json_hex(json, "wallet", view_of(&fate->wallet, sizeof(fate->wallet)));
-	json_text(json, "status", perch_status_name(fate->status));
+	json_hex(json, "id", view_of(&tx_status->id, sizeof(tx_status->id)));
+	json_hex(json, "wallet",
+		view_of(&tx_status->wallet, sizeof(tx_status->wallet)));
+	json_text(json, "status", perch_status_name(tx_status->status));
 
-	if (fate->has_receipt) {
-		json_text(json, "code", perch_refusal_name(fate->code));
-		json_number(json, "height", (int64_t)fate->height);
-		describe_hash(json, "block", &fate->block);
-		json_bool(json, "proved", fate->proved);
+	if (tx_status->has_receipt) {
+		json_text(json, "code", perch_refusal_name(tx_status->code));
+		json_number(json, "height", (int64_t)tx_status->height);
+		describe_hash(json, "block", &tx_status->block);
+		json_bool(json, "proved", tx_status->proved);
 
 		json_array(json, "ops");
-		for (size_t i = 0; i < fate->op_count; i++) {
-			const struct perch_outcome *outcome = &fate->ops[i];
+		for (size_t i = 0; i < tx_status->op_count; i++) {
+			const struct perch_outcome *outcome =
+				&tx_status->ops[i];
 			json_object(json, NULL);
 			if (outcome->has_reservation &&
 				!describe_contradicts(outcome))
@@ -147,16 +150,16 @@ static void put_fate(struct json *json, const struct perch_fate *fate)
 		json_end(json);
 	}
 
-	json_number(json, "as_of", (int64_t)fate->as_of);
-	json_number(json, "as_of_time", fate->as_of_time);
-	if (fate->status == PERCH_UNKNOWN)
-		json_number(json, "since", fate->since);
+	json_number(json, "as_of", (int64_t)tx_status->as_of);
+	json_number(json, "as_of_time", tx_status->as_of_time);
+	if (tx_status->status == PERCH_UNKNOWN)
+		json_number(json, "since", tx_status->since);
 }
 
 void transactions_take(struct web *web, const struct perch_event *event)
 {
 	struct exchange *exchange =
-		event->type == PERCH_EVENT_FATE && event->request != 0
+		event->type == PERCH_EVENT_TX_STATUS && event->request != 0
 			? http_waiting(web, event->request)
 			: NULL;
 
@@ -164,13 +167,14 @@ void transactions_take(struct web *web, const struct perch_event *event)
 		return;
 	if (event->failure != NULL) {
 		http_refuse(exchange,
-			event->fate->refused ? MHD_HTTP_UNPROCESSABLE_CONTENT
-					     : MHD_HTTP_GATEWAY_TIMEOUT,
+			event->tx_status->refused
+				? MHD_HTTP_UNPROCESSABLE_CONTENT
+				: MHD_HTTP_GATEWAY_TIMEOUT,
 			event->failure->code, "%s", event->failure->text);
 		return;
 	}
 
 	struct json *json = json_start();
-	put_fate(json, event->fate);
+	put_tx_status(json, event->tx_status);
 	http_json(exchange, MHD_HTTP_OK, json);
 }

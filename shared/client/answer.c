@@ -15,25 +15,27 @@ static void report_answer(struct perch *client, struct request *request,
 	event->request = request->number;
 	event->node = request->query.evaluator ? PERCH_EVALUATOR : conn->index;
 	event->err = PERCH_OK;
-	event->fate = &client->answer->fate; /* all answers share this memory */
+	event->tx_status =
+		&client->answer->tx_status; /* all answers share this memory */
 	request_end(client, request);
 }
 
 /* ---- the outcome of a transaction ---- */
 
-enum err fate_check(const struct perch *client, const struct request *request,
-	const struct fate *fate, struct receipt *receipt)
+enum err tx_status_check(const struct perch *client,
+	const struct request *request, const struct tx_status *tx_status,
+	struct receipt *receipt)
 {
 	enum err err;
 
-	if (!key_equal(&fate->wallet, &request->tx.wallet) ||
-		!id_equal(&fate->id, &request->tx.id))
+	if (!key_equal(&tx_status->wallet, &request->tx.wallet) ||
+		!id_equal(&tx_status->id, &request->tx.id))
 		return ERR_NOT_FOUND;
-	if (fate->chain != client->chain)
+	if (tx_status->chain != client->chain)
 		return ERR_NETWORK;
-	if (fate->status < PERCH_ORDERED)
-		return fate->receipt.size == 0 ? ERR_OK : ERR_ENCODING;
-	err = receipt_decode(receipt, fate->receipt);
+	if (tx_status->status < PERCH_ORDERED)
+		return tx_status->receipt.size == 0 ? ERR_OK : ERR_ENCODING;
+	err = receipt_decode(receipt, tx_status->receipt);
 	if (err != ERR_OK)
 		return err;
 	if (!request->tx.has_content)
@@ -47,121 +49,126 @@ enum err fate_check(const struct perch *client, const struct request *request,
 }
 
 /* Clear all but the outcomes from `op_count` on: these are up to 50 KB. */
-static void fate_clear(struct perch_fate *fate, size_t op_count)
+static void tx_status_clear(struct perch_tx_status *tx_status, size_t op_count)
 {
-	memset(fate, 0, offsetof(struct perch_fate, ops));
-	memset(fate->ops, 0, op_count * sizeof(fate->ops[0]));
-	memset(&fate->chain, 0,
-		sizeof(*fate) - offsetof(struct perch_fate, chain));
+	memset(tx_status, 0, offsetof(struct perch_tx_status, ops));
+	memset(tx_status->ops, 0, op_count * sizeof(tx_status->ops[0]));
+	memset(&tx_status->chain, 0,
+		sizeof(*tx_status) - offsetof(struct perch_tx_status, chain));
 }
 
-static enum err fate_fill(struct perch_fate *out, const struct fate *fate,
-	const struct receipt *receipt, bool proved, uint64_t since)
+static enum err tx_status_fill(struct perch_tx_status *out,
+	const struct tx_status *tx_status, const struct receipt *receipt,
+	bool proved, uint64_t since)
 {
-	convert_id(&out->id, &fate->id);
-	convert_key(&out->wallet, &fate->wallet);
-	out->status = (enum perch_status)fate->status;
-	out->chain = (unsigned)fate->chain;
+	convert_id(&out->id, &tx_status->id);
+	convert_key(&out->wallet, &tx_status->wallet);
+	out->status = (enum perch_status)tx_status->status;
+	out->chain = (unsigned)tx_status->chain;
 	out->proved = proved;
-	out->as_of = fate->as_of;
-	out->as_of_time = (int64_t)fate->as_of_time;
+	out->as_of = tx_status->as_of;
+	out->as_of_time = (int64_t)tx_status->as_of_time;
 	out->since = (int64_t)since;
 
-	if (fate->status < PERCH_ORDERED)
+	if (tx_status->status < PERCH_ORDERED)
 		return ERR_OK;
-	out->height = fate->height;
-	out->index = (unsigned)fate->index;
-	convert_hash(&out->block, &fate->block);
-	out->receipt =
-		(struct perch_bytes){fate->receipt.data, fate->receipt.size};
+	out->height = tx_status->height;
+	out->index = (unsigned)tx_status->index;
+	convert_hash(&out->block, &tx_status->block);
+	out->receipt = (struct perch_bytes){
+		tx_status->receipt.data, tx_status->receipt.size};
 	return convert_receipt(out, receipt);
 }
 
-enum err fate_report(struct perch *client, struct request *request,
-	const struct conn *conn, const struct fate *fate, bool proved,
+enum err tx_status_report(struct perch *client, struct request *request,
+	const struct conn *conn, const struct tx_status *tx_status, bool proved,
 	struct perch_event *event)
 {
 	struct receipt *receipt = &client->decoded->receipt;
-	struct fate copy;
+	struct tx_status copy;
 
 	/* Ending the request frees the receipt, and the outcomes borrow from
 	 * it. So decode a copy. */
 	if (request->checking) {
-		memcpy(client->scratch, fate->receipt.data, fate->receipt.size);
-		copy = *fate;
+		memcpy(client->scratch, tx_status->receipt.data,
+			tx_status->receipt.size);
+		copy = *tx_status;
 		copy.receipt.data = client->scratch;
-		fate = &copy;
+		tx_status = &copy;
 	}
 
-	enum err err = fate_check(client, request, fate, receipt);
+	enum err err = tx_status_check(client, request, tx_status, receipt);
 	if (err != ERR_OK)
 		return err;
 
-	fate_clear(&client->answer->fate,
+	tx_status_clear(&client->answer->tx_status,
 		request->tx.has_content ? request->tx.op_count : PERCH_OPS_MAX);
-	err = fate_fill(&client->answer->fate, fate, receipt, proved,
-		missing_since(&request->tx, fate));
+	err = tx_status_fill(&client->answer->tx_status, tx_status, receipt,
+		proved, missing_since(&request->tx, tx_status));
 	if (err != ERR_OK)
 		return err;
 
-	if (fate->status == PERCH_ORDERED && request->tx.has_content)
-		watch_start(client, request, conn, fate);
-	report_answer(client, request, conn, PERCH_EVENT_FATE, event);
+	if (tx_status->status == PERCH_ORDERED && request->tx.has_content)
+		watch_start(client, request, conn, tx_status);
+	report_answer(client, request, conn, PERCH_EVENT_TX_STATUS, event);
 	return ERR_OK;
 }
 
-static enum err answer_fate(struct perch *client, struct request *request,
+static enum err answer_tx_status(struct perch *client, struct request *request,
 	const struct conn *conn, struct view body, struct perch_event *event)
 {
-	struct fate fate;
-	enum err err = fate_decode(&fate, body);
+	struct tx_status tx_status;
+	enum err err = tx_status_decode(&tx_status, body);
 
 	if (err != ERR_OK)
 		return err;
 	/* The user waits for a later status: ask again. A node answers early if
 	 * the same transaction was submitted twice. */
 	if (request->query.type == MESSAGE_SUBMIT &&
-		fate.status > PERCH_UNKNOWN && fate.status < request->tx.wait) {
+		tx_status.status > PERCH_UNKNOWN &&
+		tx_status.status < request->tx.wait) {
 		if (request->node == conn->index)
 			request_requeue(client, request,
 				clock_monotonic() + CLIENT_TX_RETRY_MS);
 		return ERR_OK;
 	}
-	if (client->prove && fate.status == PERCH_FINAL) {
+	if (client->prove && tx_status.status == PERCH_FINAL) {
 		request_assign(client, request, conn);
-		err = fate_check(
-			client, request, &fate, &client->decoded->receipt);
-		return err == ERR_OK ? prove_start(client, request, &fate)
+		err = tx_status_check(
+			client, request, &tx_status, &client->decoded->receipt);
+		return err == ERR_OK ? prove_start(client, request, &tx_status)
 				     : err;
 	}
-	if (fate.status == PERCH_UNKNOWN)
-		return missing_on_fate(client, request, conn, &fate, event);
-	return fate_report(client, request, conn, &fate, false, event);
+	if (tx_status.status == PERCH_UNKNOWN)
+		return missing_on_tx_status(
+			client, request, conn, &tx_status, event);
+	return tx_status_report(
+		client, request, conn, &tx_status, false, event);
 }
 
-static enum err answer_proof_of_fate(struct perch *client,
+static enum err answer_proof_of_tx_status(struct perch *client,
 	struct request *request, const struct conn *conn, struct view body,
 	struct perch_event *event)
 {
 	struct certified *certified = &client->decoded->certified;
-	struct fate fate = request->tx.fate;
+	struct tx_status tx_status = request->tx.tx_status;
 	enum err err = certified_decode(certified, body);
 
 	if (err == ERR_OK)
 		err = prove_finish(client, request, certified);
 	if (err != ERR_OK)
 		return err;
-	return fate_report(client, request, conn, &fate, true, event);
+	return tx_status_report(client, request, conn, &tx_status, true, event);
 }
 
 bool answer_unproved(struct perch *client, struct request *request,
 	const struct conn *conn, struct perch_event *event)
 {
-	struct fate fate = request->tx.fate;
+	struct tx_status tx_status = request->tx.tx_status;
 
 	return !request->tx.has_content &&
-	       fate_report(client, request, conn, &fate, false, event) ==
-		       ERR_OK;
+	       tx_status_report(client, request, conn, &tx_status, false,
+		       event) == ERR_OK;
 }
 
 /* ---- certificates and evidence of double signing ---- */
@@ -223,7 +230,7 @@ static enum err answer_simulate(struct perch *client, struct view body)
 {
 	struct simulate in;
 	struct receipt *receipt = &client->decoded->receipt;
-	struct perch_fate *out = &client->answer->fate;
+	struct perch_tx_status *out = &client->answer->tx_status;
 	enum err err = simulate_decode(&in, body);
 
 	if (err == ERR_OK)
@@ -348,9 +355,10 @@ enum err answer_read(struct perch *client, struct request *request,
 	if (request->checking && !request_is_tx(request))
 		return answer_proof_certified(client, request, body, event);
 	if (request->checking)
-		return answer_proof_of_fate(client, request, conn, body, event);
-	if (request->query.answer_type == MESSAGE_FATE)
-		return answer_fate(client, request, conn, body, event);
+		return answer_proof_of_tx_status(
+			client, request, conn, body, event);
+	if (request->query.answer_type == MESSAGE_TX_STATUS)
+		return answer_tx_status(client, request, conn, body, event);
 	for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
 		enum err err;
 

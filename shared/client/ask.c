@@ -142,7 +142,7 @@ enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	err = tx_open(&tx, view_of(bytes, size));
 	if (err == ERR_OK)
 		err = ask_new(client, ANY_NODE, &pending, MESSAGE_SUBMIT,
-			MESSAGE_FATE,
+			MESSAGE_TX_STATUS,
 			ENCODE(client, submit, .chain = client->chain,
 				.tx = view_of(bytes, size),
 				.wait = (uint64_t)wait - 1));
@@ -184,7 +184,7 @@ enum perch_err perch_ask_tx(struct perch *client,
 	};
 	struct request *pending;
 	enum err err = ask_new(client, ANY_NODE, &pending, MESSAGE_TX_QUERY,
-		MESSAGE_FATE,
+		MESSAGE_TX_STATUS,
 		ENCODE(client, tx_query, .chain = client->chain,
 			.wallet = tx.wallet, .id = tx.id));
 

@@ -160,7 +160,7 @@ enum err convert_outcome(struct perch_outcome *out, const struct op_receipt *in)
 	return err;
 }
 
-enum err convert_receipt(struct perch_fate *out, const struct receipt *in)
+enum err convert_receipt(struct perch_tx_status *out, const struct receipt *in)
 {
 	if (in->code != REFUSAL_GRANTED && in->ops_count != 0)
 		return ERR_ENCODING;

@@ -31,6 +31,6 @@ void convert_certificate(struct perch_certificate *out,
 MUST_CHECK enum err convert_outcome(
 	struct perch_outcome *out, const struct op_receipt *in);
 MUST_CHECK enum err convert_receipt(
-	struct perch_fate *out, const struct receipt *in);
+	struct perch_tx_status *out, const struct receipt *in);
 
 #endif

@@ -50,7 +50,7 @@ enum {
 
 union answer {
 	union public_message message;
-	struct perch_fate fate;
+	struct perch_tx_status tx_status;
 	struct perch_proof proof;
 	struct perch_certificate certificate;
 	struct perch_evidence evidence;
@@ -159,29 +159,31 @@ MUST_CHECK enum err answer_read(struct perch *client, struct request *request,
 bool answer_unproved(struct perch *client, struct request *request,
 	const struct conn *conn, struct perch_event *event);
 
-/* Check that an outcome, `fate`, is about the request's transaction. `receipt`
+/* Check that `tx_status` is about the request's transaction. `receipt`
  * is filled if the outcome has one. */
-MUST_CHECK enum err fate_check(const struct perch *client,
-	const struct request *request, const struct fate *fate,
+MUST_CHECK enum err tx_status_check(const struct perch *client,
+	const struct request *request, const struct tx_status *tx_status,
 	struct receipt *receipt);
-/* Fill `event` with a transaction's outcome, `fate`, and end the request. */
-MUST_CHECK enum err fate_report(struct perch *client, struct request *request,
-	const struct conn *conn, const struct fate *fate, bool proved,
+/* Fill `event` with a transaction's `tx_status`, and end the request. */
+MUST_CHECK enum err tx_status_report(struct perch *client,
+	struct request *request, const struct conn *conn,
+	const struct tx_status *tx_status, bool proved,
 	struct perch_event *event);
 
 /* ---- missing.c ---- */
 
-/* Value of `since` in a struct fate: every block was searched. */
+/* Value of `since` in a struct tx_status: every block was searched. */
 enum { SEARCHED_ALL = 1 };
 /* Return `since` of an answer with the status PERCH_UNKNOWN; or SEARCHED_ALL,
  * if this client knows when the transaction was valid, and every block that can
  * have it was searched. */
-uint64_t missing_since(const struct request_tx *tx, const struct fate *fate);
+uint64_t missing_since(
+	const struct request_tx *tx, const struct tx_status *tx_status);
 /* Handle the answer of a node that does not have a transaction: ask the next
  * node, or fill `event` with the best answer. */
-MUST_CHECK enum err missing_on_fate(struct perch *client,
+MUST_CHECK enum err missing_on_tx_status(struct perch *client,
 	struct request *request, const struct conn *conn,
-	const struct fate *fate, struct perch_event *event);
+	const struct tx_status *tx_status, struct perch_event *event);
 /* The same for a node that has the transaction, but no longer its block. Return
  * true if `event` was filled. */
 bool missing_on_deleted(struct perch *client, struct request *request,
@@ -198,8 +200,8 @@ bool missing_report(struct perch *client, struct request *request,
 MUST_CHECK enum err block_check(const struct perch *client,
 	struct block_ref *out, struct block *decoded, struct view bytes);
 /* Store a node's report that a transaction is final, and ask for the block. */
-MUST_CHECK enum err prove_start(
-	struct perch *client, struct request *request, const struct fate *fate);
+MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
+	const struct tx_status *tx_status);
 /* Check the stored report about a transaction against its block, which a quorum
  * of the known voters must have signed. */
 MUST_CHECK enum err prove_finish(struct perch *client,

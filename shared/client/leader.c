@@ -80,7 +80,7 @@ struct conn *leader_for(
 	struct conn *conn;
 
 	if (client->leader < 0 || request->pinned ||
-		request->query.answer_type != MESSAGE_FATE ||
+		request->query.answer_type != MESSAGE_TX_STATUS ||
 		(request->tried & UINT64_C(1) << client->leader) != 0)
 		return NULL;
 	conn = &client->conns[client->leader];

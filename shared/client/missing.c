@@ -13,12 +13,13 @@
 #include "clock/clock.h"
 #include "ledger/block.h"
 
-uint64_t missing_since(const struct request_tx *tx, const struct fate *fate)
+uint64_t missing_since(
+	const struct request_tx *tx, const struct tx_status *tx_status)
 {
-	bool is_covered = tx->has_content && fate->since > 0 &&
-			  fate->since + TX_VALID_MS_MAX < tx->valid_until;
+	bool is_covered = tx->has_content && tx_status->since > 0 &&
+			  tx_status->since + TX_VALID_MS_MAX < tx->valid_until;
 
-	return is_covered ? SEARCHED_ALL : fate->since;
+	return is_covered ? SEARCHED_ALL : tx_status->since;
 }
 
 /* True if `a` says more than `b`: 0 says nothing, and else the earlier time
@@ -53,7 +54,7 @@ bool missing_report(struct perch *client, struct request *request,
 	struct perch_event *event)
 {
 	struct perch_failure failure = {.code = "old_blocks"};
-	struct fate fate = request->tx.fate;
+	struct tx_status tx_status = request->tx.tx_status;
 
 	if (request->tx.is_deleted) {
 		snprintf(failure.text, sizeof(failure.text),
@@ -64,26 +65,27 @@ bool missing_report(struct perch *client, struct request *request,
 			client, request, ERR_BEHIND, &failure, false, event);
 		return true;
 	}
-	return request->tx.denied != 0 && fate.status == PERCH_UNKNOWN &&
-	       fate_report(client, request, &client->conns[request->tx.denier],
-		       &fate, false, event) == ERR_OK;
+	return request->tx.denied != 0 && tx_status.status == PERCH_UNKNOWN &&
+	       tx_status_report(client, request,
+		       &client->conns[request->tx.denier], &tx_status, false,
+		       event) == ERR_OK;
 }
 
-enum err missing_on_fate(struct perch *client, struct request *request,
-	const struct conn *conn, const struct fate *fate,
+enum err missing_on_tx_status(struct perch *client, struct request *request,
+	const struct conn *conn, const struct tx_status *tx_status,
 	struct perch_event *event)
 {
 	struct request_tx *tx = &request->tx;
-	uint64_t since = missing_since(tx, fate);
-	enum err err =
-		fate_check(client, request, fate, &client->decoded->receipt);
+	uint64_t since = missing_since(tx, tx_status);
+	enum err err = tx_status_check(
+		client, request, tx_status, &client->decoded->receipt);
 
 	if (err != ERR_OK)
 		return err;
-	if (tx->denied == 0 || tx->fate.status != PERCH_UNKNOWN ||
-		is_better(since, missing_since(tx, &tx->fate))) {
-		tx->fate = *fate;
-		tx->fate.receipt = view_of(NULL, 0);
+	if (tx->denied == 0 || tx->tx_status.status != PERCH_UNKNOWN ||
+		is_better(since, missing_since(tx, &tx->tx_status))) {
+		tx->tx_status = *tx_status;
+		tx->tx_status.receipt = view_of(NULL, 0);
 		tx->denier = conn->index;
 	}
 	if ((tx->denied >> conn->index & 1) == 0 && since == SEARCHED_ALL)

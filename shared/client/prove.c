@@ -59,27 +59,27 @@ static enum err check_signatures(struct perch *client,
  * It looks for its transaction there, and verifies that a quorum of the voters
  * has signed the header. If a node cannot show such a block, the client drops
  * the node and sends the same signed transaction to the next one. */
-enum err prove_start(
-	struct perch *client, struct request *request, const struct fate *fate)
+enum err prove_start(struct perch *client, struct request *request,
+	const struct tx_status *tx_status)
 {
 	enum err err = request_start_check(client, request,
 		MESSAGE_CERTIFIED_QUERY, MESSAGE_CERTIFIED,
 		ENCODE(client, certified_query, .chain = client->chain,
-			.height = fate->height),
-		fate->receipt);
+			.height = tx_status->height),
+		tx_status->receipt);
 
 	/* If the block cannot be requested, the first query is repeated. */
 	if (err != ERR_OK || !request->checking)
 		return err;
-	request->tx.fate = *fate;
-	request->tx.fate.receipt = request->kept;
+	request->tx.tx_status = *tx_status;
+	request->tx.tx_status.receipt = request->kept;
 	return ERR_OK;
 }
 
 enum err prove_finish(struct perch *client, const struct request *request,
 	const struct certified *certified)
 {
-	const struct fate *fate = &request->tx.fate;
+	const struct tx_status *tx_status = &request->tx.tx_status;
 	struct block_ref ref;
 	struct block *block = client->block;
 	struct tx_view tx;
@@ -89,16 +89,17 @@ enum err prove_finish(struct perch *client, const struct request *request,
 		err = check_signatures(client, &ref, certified);
 	if (err != ERR_OK)
 		return err;
-	if (ref.header.height != fate->height ||
-		!hash_equal(&ref.hash, &fate->block) ||
-		fate->index >= block->txs_count)
+	if (ref.header.height != tx_status->height ||
+		!hash_equal(&ref.hash, &tx_status->block) ||
+		tx_status->index >= block->txs_count)
 		return ERR_ROOT;
-	err = tx_open(&tx, block->txs[fate->index]);
+	err = tx_open(&tx, block->txs[tx_status->index]);
 	if (err != ERR_OK)
 		return err;
 	if (!key_equal(&tx.body.wallet, &request->tx.wallet) ||
 		!id_equal(&tx.body.id, &request->tx.id) ||
-		!view_equal(block->receipts[fate->index], fate->receipt))
+		!view_equal(
+			block->receipts[tx_status->index], tx_status->receipt))
 		return ERR_ROOT;
 	if (request->tx.has_content && !hash_equal(&tx.hash, &request->tx.hash))
 		return ERR_REPLAY;

@@ -131,7 +131,7 @@ bool request_is_tx(const struct request *request)
 	const struct encoded_query *query =
 		request->checking ? &request->first : &request->query;
 
-	return query->answer_type == MESSAGE_FATE;
+	return query->answer_type == MESSAGE_TX_STATUS;
 }
 
 static void request_restore(struct perch *client, struct request *request)
@@ -239,7 +239,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 {
 	bool is_tx = request_is_tx(request);
 
-	event->type = is_tx ? PERCH_EVENT_FATE : PERCH_EVENT_FAILED;
+	event->type = is_tx ? PERCH_EVENT_TX_STATUS : PERCH_EVENT_FAILED;
 	event->request = request->number;
 	event->node =
 		request->query.evaluator ? PERCH_EVALUATOR : request->node;
@@ -247,16 +247,17 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 	client->failure = *failure;
 	event->failure = &client->failure;
 	if (is_tx) {
-		struct perch_fate *fate = &client->answer->fate;
+		struct perch_tx_status *tx_status = &client->answer->tx_status;
 
-		memset(fate, 0, sizeof(*fate));
-		convert_id(&fate->id, &request->tx.id);
-		convert_key(&fate->wallet, &request->tx.wallet);
-		fate->refused = refused &&
-				(request->sent == 1 ||
-					request->sent == request->expired) &&
-				request->query.type == MESSAGE_SUBMIT;
-		event->fate = fate;
+		memset(tx_status, 0, sizeof(*tx_status));
+		convert_id(&tx_status->id, &request->tx.id);
+		convert_key(&tx_status->wallet, &request->tx.wallet);
+		tx_status->refused =
+			refused &&
+			(request->sent == 1 ||
+				request->sent == request->expired) &&
+			request->query.type == MESSAGE_SUBMIT;
+		event->tx_status = tx_status;
 	}
 	request_end(client, request);
 }
@@ -448,7 +449,7 @@ static time_ms retry_delay(const struct refused *refused)
 bool request_was_sent(const struct request *request, const struct conn *conn)
 {
 	return request->purpose == REQUEST_USER &&
-	       request->query.answer_type == MESSAGE_FATE &&
+	       request->query.answer_type == MESSAGE_TX_STATUS &&
 	       !request->query.evaluator && conn->index < PERCH_NODES_MAX &&
 	       (request->tried >> conn->index & 1) != 0;
 }

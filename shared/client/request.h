@@ -30,7 +30,7 @@ struct request_tx {
 	enum perch_status wait; /* if submitted: the status to wait for */
 	/* outcome to be checked against its block, or the best answer of the
 	 * nodes that do not have the transaction (missing.c) */
-	struct fate fate;
+	struct tx_status tx_status;
 	int denier;       /* index of the node that gave this answer */
 	uint64_t denied;  /* nodes (bits) that do not have it, or its block */
 	unsigned certain; /* number of nodes that say that no block has it */
@@ -118,8 +118,8 @@ void request_assign(
 time_ms request_next_after(struct perch *client, uint64_t tried, bool opens);
 void request_end(struct perch *client, struct request *request);
 /* End a request that was refused or got no answer. For a transaction, report
- * the status PERCH_UNKNOWN, and set fate->refused only if `refused` is true and
- * no other node can have accepted the transaction. */
+ * the status PERCH_UNKNOWN, and set tx_status->refused only if `refused` is
+ * true and no other node can have accepted the transaction. */
 void request_fail(struct perch *client, struct request *request, enum err err,
 	const struct perch_failure *failure, bool refused,
 	struct perch_event *event);

@@ -202,6 +202,7 @@ bool topic_read(struct perch *client, struct conn *conn,
 	if (err != ERR_OK || (conn->topics & topics[topic].bit) == 0)
 		return false;
 	event->type = topics[topic].event;
-	event->fate = &client->answer->fate; /* all types share this memory */
+	event->tx_status =
+		&client->answer->tx_status; /* all types share this memory */
 	return true;
 }

@@ -51,7 +51,7 @@ static void subscribe(struct perch *client, const struct conn *conn)
 }
 
 void watch_start(struct perch *client, const struct request *request,
-	const struct conn *conn, const struct fate *fate)
+	const struct conn *conn, const struct tx_status *tx_status)
 {
 	struct watched_tx *watched = find(client, request->number);
 
@@ -63,8 +63,8 @@ void watch_start(struct perch *client, const struct request *request,
 		.request_number = request->number,
 		.tx = request->tx,
 		.node = conn->index,
-		.height = fate->height,
-		.block = fate->block,
+		.height = tx_status->height,
+		.block = tx_status->block,
 		.ask_at = clock_monotonic() + CHECK_MS,
 	};
 	subscribe(client, conn);
@@ -119,7 +119,7 @@ static void ask(
 	struct request *request;
 
 	if (request_new(client, &request, REQUEST_WATCH, MESSAGE_TX_QUERY,
-		    MESSAGE_FATE,
+		    MESSAGE_TX_STATUS,
 		    ENCODE(client, tx_query, .chain = client->chain,
 			    .wallet = watched->tx.wallet,
 			    .id = watched->tx.id)) != ERR_OK)
@@ -163,44 +163,45 @@ static void report_reverted(struct perch *client,
 	const struct watched_tx *watched, const struct conn *conn,
 	struct perch_event *event)
 {
-	struct perch_fate *fate = &client->answer->fate;
+	struct perch_tx_status *tx_status = &client->answer->tx_status;
 
-	memset(fate, 0, sizeof(*fate));
-	convert_id(&fate->id, &watched->tx.id);
-	convert_key(&fate->wallet, &watched->tx.wallet);
-	fate->status = PERCH_RECEIVED;
-	fate->chain = client->chain;
-	fate->height = watched->height;
-	convert_hash(&fate->block, &watched->block);
+	memset(tx_status, 0, sizeof(*tx_status));
+	convert_id(&tx_status->id, &watched->tx.id);
+	convert_key(&tx_status->wallet, &watched->tx.wallet);
+	tx_status->status = PERCH_RECEIVED;
+	tx_status->chain = client->chain;
+	tx_status->height = watched->height;
+	convert_hash(&tx_status->block, &watched->block);
 	event->type = PERCH_EVENT_UNDONE;
 	event->request = watched->request_number;
 	event->node = conn->index;
-	event->fate = fate;
+	event->tx_status = tx_status;
 }
 
 /* Report the new outcome of a reverted transaction when it is known. */
-static enum err report_new_fate(struct perch *client, struct request *request,
-	struct watched_tx *watched, struct conn *conn, const struct fate *fate,
-	struct perch_event *event, time_ms now)
+static enum err report_new_tx_status(struct perch *client,
+	struct request *request, struct watched_tx *watched, struct conn *conn,
+	const struct tx_status *tx_status, struct perch_event *event,
+	time_ms now)
 {
-	bool expired = fate->status == PERCH_UNKNOWN &&
-		       fate->as_of_time > watched->tx.valid_until &&
-		       missing_since(&watched->tx, fate) == SEARCHED_ALL;
+	bool expired = tx_status->status == PERCH_UNKNOWN &&
+		       tx_status->as_of_time > watched->tx.valid_until &&
+		       missing_since(&watched->tx, tx_status) == SEARCHED_ALL;
 
-	if (fate->status < PERCH_ORDERED && !expired) {
+	if (tx_status->status < PERCH_ORDERED && !expired) {
 		watched->ask_at = now + RETRY_MS;
 		request_end(client, request);
 		return ERR_OK;
 	}
-	if (fate->status != PERCH_ORDERED)
+	if (tx_status->status != PERCH_ORDERED)
 		drop(client, watched);
-	if (fate->status == PERCH_FINAL && client->prove) {
+	if (tx_status->status == PERCH_FINAL && client->prove) {
 		/* Verify this report like the answer to a user's request. */
 		request->purpose = REQUEST_USER;
 		client->in_flight++;
-		return prove_start(client, request, fate);
+		return prove_start(client, request, tx_status);
 	}
-	return fate_report(client, request, conn, fate, false, event);
+	return tx_status_report(client, request, conn, tx_status, false, event);
 }
 
 enum err watch_on_answer(struct perch *client, struct request *request,
@@ -208,12 +209,12 @@ enum err watch_on_answer(struct perch *client, struct request *request,
 	time_ms now)
 {
 	struct watched_tx *watched = find(client, request->number);
-	struct fate fate;
-	enum err err = fate_decode(&fate, body);
+	struct tx_status tx_status;
+	enum err err = tx_status_decode(&tx_status, body);
 
 	if (err == ERR_OK)
-		err = fate_check(
-			client, request, &fate, &client->decoded->receipt);
+		err = tx_status_check(
+			client, request, &tx_status, &client->decoded->receipt);
 	if (err != ERR_OK)
 		return err;
 	client->watch_request = 0;
@@ -224,14 +225,14 @@ enum err watch_on_answer(struct perch *client, struct request *request,
 		return ERR_OK;
 	}
 	if (watched->reverted)
-		return report_new_fate(
-			client, request, watched, conn, &fate, event, now);
-	if (fate.status < PERCH_ORDERED ||
-		!hash_equal(&fate.block, &watched->block)) {
+		return report_new_tx_status(
+			client, request, watched, conn, &tx_status, event, now);
+	if (tx_status.status < PERCH_ORDERED ||
+		!hash_equal(&tx_status.block, &watched->block)) {
 		watched->reverted = true;
 		watched->ask_at = now;
 		report_reverted(client, watched, conn, event);
-	} else if (fate.status == PERCH_FINAL) {
+	} else if (tx_status.status == PERCH_FINAL) {
 		drop(client, watched);
 	} else {
 		watched->ask_at = now + CHECK_MS;

@@ -19,7 +19,7 @@ struct watched_tx {
 
 /* Start to watch a transaction: the user now gets the status PERCH_ORDERED. */
 void watch_start(struct perch *client, const struct request *request,
-	const struct conn *conn, const struct fate *fate);
+	const struct conn *conn, const struct tx_status *tx_status);
 /* True if one more transaction can be watched. */
 bool watch_has_room(const struct perch *client);
 /* Ask for the outcome of a transaction whose check is due. */

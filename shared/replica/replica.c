@@ -605,8 +605,8 @@ bool replica_block(
 	       cache_find(&replica->cache, height, bytes);
 }
 
-bool replica_fate(const struct replica *replica, const struct key *wallet,
-	const struct id *id, struct replica_fate *out)
+bool replica_tx_status(const struct replica *replica, const struct key *wallet,
+	const struct id *id, struct replica_tx_status *out)
 {
 	struct record_seen seen;
 	memset(out, 0, sizeof(*out));

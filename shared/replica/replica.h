@@ -127,9 +127,9 @@ MUST_CHECK enum err replica_etcd_answer(struct replica *replica,
 	const struct view *blocks, size_t block_count, struct outputs *out);
 /* Add a transaction whose signature was verified. ERR_OK: it waits for a block.
  * ERR_EXISTS: the same transaction waits already or is in a block (see
- * replica_fate). ERR_REPLAY, ERR_EXPIRED, ERR_ROLE, ERR_TEXT, ERR_ENCODING,
- * ERR_BUSY: refused. `local`: a client of this node sent it. This function
- * builds no block: see EVENT_SUBMIT. */
+ * replica_tx_status). ERR_REPLAY, ERR_EXPIRED, ERR_ROLE, ERR_TEXT,
+ * ERR_ENCODING, ERR_BUSY: refused. `local`: a client of this node sent it. This
+ * function builds no block: see EVENT_SUBMIT. */
 MUST_CHECK enum err replica_submit(struct replica *replica,
 	const struct tick *tick, const struct tx_view *tx, bool local,
 	struct outputs *out);
@@ -219,19 +219,19 @@ bool replica_attached(const struct replica *replica,
  * REPLICA_HEADER_MAX bytes. Return the size. */
 enum { REPLICA_HEADER_MAX = 512 };
 size_t replica_header_only(uint8_t *out, struct view block);
-/* How far a transaction has come, as in the message `fate`: known to no node,
- * waiting for a block, in a block, or in a final one. */
-enum tx_status { TX_UNKNOWN, TX_RECEIVED, TX_ORDERED, TX_FINAL };
+/* How far a transaction has come, as in the message `tx_status`: known to no
+ * node, waiting for a block, in a block, or in a final one. */
+enum tx_stage { TX_UNKNOWN, TX_RECEIVED, TX_ORDERED, TX_FINAL };
 /* The state of transaction (wallet, id), as far as this replica has it in
  * memory. */
-struct replica_fate {
-	enum tx_status status;
+struct replica_tx_status {
+	enum tx_stage status;
 	struct hash tx;
 	uint64_t height;
 	uint16_t index;
 };
-bool replica_fate(const struct replica *replica, const struct key *wallet,
-	const struct id *id, struct replica_fate *out);
+bool replica_tx_status(const struct replica *replica, const struct key *wallet,
+	const struct id *id, struct replica_tx_status *out);
 /* True if the engine's invariants hold, and chain and engine agree on the
  * heights. */
 bool replica_is_consistent(const struct replica *replica);

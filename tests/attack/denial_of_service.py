@@ -150,7 +150,7 @@ class Wallet:
         an unknown reservation, so the ledger's state does not grow."""
         tx = self.identity.tx([("op_cancel", {"reservation": bytes(16)})])[2]
         name, fields = self.link.ask("submit", tx=tx, wait=2, chain=0)
-        expect(name == "fate" and fields["status"] == 3, fields)
+        expect(name == "tx_status" and fields["status"] == 3, fields)
 
     def inquire(self):
         start = pyclient.now_ms()

@@ -82,8 +82,8 @@ def a_false_state():
         a, b, behind = [node["name"] for node in c.json["nodes"]]
         c.wait_leader()
         c.script("kill", behind)
-        fate = c.wallet("alice", "reserve", "--port", "haneda")
-        expect(fate["status"] == "final", fate)
+        reply = c.wallet("alice", "reserve", "--port", "haneda")
+        expect(reply["status"] == "final", reply)
         real = real_block(c, a)
         c.script("kill", a)
         c.script("kill", b)

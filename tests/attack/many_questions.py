@@ -50,7 +50,7 @@ def others_get_answers():
         for _ in range(QUESTIONS):
             try:
                 name, fields = alice.receive(ask_for_nothing(alice))
-                expect(name == "fate", fields)
+                expect(name == "tx_status", fields)
             except pyclient.Refused as error:
                 refused += 1
                 print(error)

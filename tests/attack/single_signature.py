@@ -51,8 +51,8 @@ class Node(Server):
             signature=self.identity.secret.sign(signed_bytes(
                 "block", self.identity.network, header)).signature)
         self.answers += 1
-        return "fate", pack(
-            "fate", wallet=sent["wallet"], id=sent["id"], status=3, chain=0,
+        return "tx_status", pack(
+            "tx_status", wallet=sent["wallet"], id=sent["id"], status=3, chain=0,
             height=1, index=0, block=h(header), receipt=receipt, as_of=1,
             as_of_time=now_ms())
 

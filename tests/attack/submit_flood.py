@@ -77,7 +77,7 @@ def operator_floods():
         flood = threading.Thread(target=alice.flood)
         flood.start()
         try:
-            until(lambda: alice.answers.get("fate", 0) > ROUND, 20,
+            until(lambda: alice.answers.get("tx_status", 0) > ROUND, 20,
                   "alice is answered")
             end, made = time.monotonic() + SECONDS, 0
             while time.monotonic() < end:
@@ -91,7 +91,7 @@ def operator_floods():
             flood.join()
         print("bob made %d reservations; alice was told %s" % (
             made, alice.answers))
-        expect(set(alice.answers) <= {"fate", "busy"}, alice.answers)
+        expect(set(alice.answers) <= {"tx_status", "busy"}, alice.answers)
         expect(0 not in alice.retry_delays, "busy, but not until when")
 
 

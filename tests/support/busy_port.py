@@ -19,8 +19,8 @@ def submit(who, operations):
     """Wait until the operations are final and granted. Return the id of the
     reservation of the first one."""
     tx_id, _, tx = who.identity.tx(operations)
-    _, fate = who.link.ask("submit", chain=0, wait=2, tx=tx)
-    codes = [op["code"] for op in unpack("receipt", fate["receipt"])["ops"]]
+    _, reply = who.link.ask("submit", chain=0, wait=2, tx=tx)
+    codes = [op["code"] for op in unpack("receipt", reply["receipt"])["ops"]]
     if codes != [0] * len(operations):
         raise AssertionError("refused: %s" % codes)
     return who.identity.reservation_id(tx_id, 0)

@@ -43,10 +43,10 @@ class Signer:
         of the code, reservation, details as a dictionary or None)."""
         tx = self.sign(rule, **fields)
         try:
-            _, fate = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
+            _, reply = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
         except Wrong:  # a leader that was replaced may have restarted
-            _, fate = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
-        receipt = unpack("receipt", fate["receipt"])
+            _, reply = self.link.ask("submit", chain=self.chain, wait=2, tx=tx)
+        receipt = unpack("receipt", reply["receipt"])
         if receipt["code"] != 0:
             return CODES[receipt["code"]], None, None
         op = receipt["ops"][0]

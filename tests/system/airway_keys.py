@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """tests/system/airway_keys.py -- perch-airway uses each key and token, or names
-it with the reason. And the fate of one company's key harms no other company."""
+it with the reason. And a problem with one company's key harms no other one."""
 import base64
 import datetime
 import json

@@ -265,8 +265,8 @@ def submit(world, who, *operations):
     node = world.running.json["nodes"][0]
     link = Link(world.context, who, node["request"],
                 world.keys[node["name"]])
-    _, fate = link.ask("submit", chain=0, tx=tx, wait=2)
-    return unpack("receipt", fate["receipt"])["ops"]
+    _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
+    return unpack("receipt", reply["receipt"])["ops"]
 
 
 def clear(world, reservation):

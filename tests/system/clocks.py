@@ -81,7 +81,7 @@ def five_seconds():
             with c.traffic(20) as traffic:
                 until(lambda: len([row for _, row in traffic.rows if
                                    row.get("status") == "final"]) >= 60, 60,
-                      "60 fates under %s" % leader)
+                      "60 outcomes under %s" % leader)
             c.wait_agreement()
             c.script("kill", leader)
             led.add(c.wait_leader(but=leader))

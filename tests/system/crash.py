@@ -79,11 +79,11 @@ def lacks_old_blocks(c, name, alice, old, lacks):
         "tx_query", chain=0, wallet=alice.identity.key,
         id=bytes(16))[1]["as_of"] >= final, 30, "the index to have each block")
     link = alice.link(name)
-    _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key, id=old)
-    expect((fate["status"] == 0) == lacks == (fate["since"] > 1), fate)
-    _, fate = link.ask("tx_query", chain=0, wallet=alice.identity.key,
+    _, reply = link.ask("tx_query", chain=0, wallet=alice.identity.key, id=old)
+    expect((reply["status"] == 0) == lacks == (reply["since"] > 1), reply)
+    _, reply = link.ask("tx_query", chain=0, wallet=alice.identity.key,
                        id=bytes(16))
-    expect(lacks or fate["since"] == 1, fate)
+    expect(lacks or reply["since"] == 1, reply)
     row = c.wallet("alice", "status", old.hex(), "--node", name, code=1)
     expect(row["status"] == "final" and row["proved"], row)
 

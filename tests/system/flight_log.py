@@ -46,9 +46,9 @@ def clear(operator, port, reservation, movement, on_pad, length=20000):
 
 
 def check_proofs(c, line):
-    fate = c.wallet("bob", "status", line["transaction"], "--wallet",
+    reply = c.wallet("bob", "status", line["transaction"], "--wallet",
                     line["signer"])
-    expect(fate["height"] == int(line["height"]), (fate, line))
+    expect(reply["height"] == int(line["height"]), (reply, line))
 
     path = os.path.join(c.dir, "line.pass")
     c.wallet("bob", "clearance", line["reservation"], "--out", path)

@@ -54,9 +54,9 @@ def reserves(world):
     tx_id, body, tx = alice.tx([
         world.reserve(30, aircraft="JA001P", pair=1, movement=1),
         world.reserve(60, aircraft="JA001P", pair=1, movement=2)])
-    name, fate = link.ask("submit", chain=0, tx=tx, wait=2)
-    must(name == "fate" and fate["status"] == 3, "not final: %s" % fate)
-    receipt = unpack("receipt", fate["receipt"])
+    name, reply = link.ask("submit", chain=0, tx=tx, wait=2)
+    must(name == "tx_status" and reply["status"] == 3, "not final: %s" % reply)
+    receipt = unpack("receipt", reply["receipt"])
     must(receipt["tx"] == pyclient.h(body) and receipt["code"] == 0 and
          len(receipt["ops"]) == 2, "receipt: %s" % receipt)
     for index, op in enumerate(receipt["ops"]):
@@ -66,20 +66,20 @@ def reserves(world):
         must(detail["port"] == world.port and detail["version"] == 1,
              "detail: %s" % detail)
     _, again = world.link(1).ask("submit", chain=0, tx=tx, wait=2)
-    must(again["block"] == fate["block"] and
-         again["receipt"] == fate["receipt"], "sent again: %s" % again)
+    must(again["block"] == reply["block"] and
+         again["receipt"] == reply["receipt"], "sent again: %s" % again)
     _, asked = link.ask("tx_query", chain=0, wallet=alice.key, id=tx_id)
-    must(asked["receipt"] == fate["receipt"], "asked: %s" % asked)
+    must(asked["receipt"] == reply["receipt"], "asked: %s" % asked)
 
     _, blocks = link.ask("blocks_query", chain=0, blocks_max=1,
-                         **{"from": fate["height"]})
+                         **{"from": reply["height"]})
     digest, header, block = pyclient.check_block(
         world.network, world.keys, blocks["blocks"][0])
-    must(digest == fate["block"] and header["height"] == fate["height"],
+    must(digest == reply["block"] and header["height"] == reply["height"],
          "another block")
-    must(block["txs"][fate["index"]] == tx and
-         block["receipts"][fate["index"]] == fate["receipt"], "its place")
-    return fate["height"]
+    must(block["txs"][reply["index"]] == tx and
+         block["receipts"][reply["index"]] == reply["receipt"], "its place")
+    return reply["height"]
 
 
 def check_chain(world, height):
@@ -119,20 +119,20 @@ def check_refusals(world):
         "submit", chain=0, wait=2,
         tx=alice.envelope("tx", pyclient.pack("tx", **tx))))
     tx_id, _, _ = alice.tx([world.reserve(90)])
-    _, fate = link.ask("tx_query", chain=0, wallet=alice.key, id=tx_id)
-    must(fate["status"] == 0, "never sent, but known: %s" % fate)
+    _, reply = link.ask("tx_query", chain=0, wallet=alice.key, id=tx_id)
+    must(reply["status"] == 0, "never sent, but known: %s" % reply)
     _, _, tx = alice.tx([world.reserve(90)], tx_id=tx_id)
     flipped = tx[:-1] + bytes([tx[-1] ^ 1])
     expect_refused("signature", lambda: link.ask(
         "submit", chain=0, tx=flipped, wait=2))
-    _, fate = link.ask("submit", chain=0, tx=tx, wait=2)
-    must(unpack("receipt", fate["receipt"])["ops"][0]["code"] == 0, "granted")
+    _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
+    must(unpack("receipt", reply["receipt"])["ops"][0]["code"] == 0, "granted")
     _, _, other = alice.tx([world.reserve(95)], tx_id=tx_id)
     expect_refused("replay", lambda: link.ask(
         "submit", chain=0, tx=other, wait=2))
     _, _, taken = alice.tx([world.reserve(91)])
-    _, fate = link.ask("submit", chain=0, tx=taken, wait=2)
-    op = unpack("receipt", fate["receipt"])["ops"][0]
+    _, reply = link.ask("submit", chain=0, tx=taken, wait=2)
+    op = unpack("receipt", reply["receipt"])["ops"][0]
     must(op["code"] == 1, "not slot_taken: %s" % op)
     detail = unpack("detail_slot_taken", op["details"])
     must(detail["conflicts"] and detail["free"], "who, and when: %s" % detail)
@@ -169,12 +169,12 @@ def check_waiting(world):
     expect_refused("waits", lambda: link.receive(
         next_query(link, height, 30000)))
     _, _, tx = world.alice.tx([world.reserve(150)])
-    _, fate = link.ask("submit", chain=0, tx=tx, wait=2)
+    _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
     for one, request in waiting:
         _, blocks = one.receive(request)
         digest, _, _ = pyclient.check_block(
             world.network, world.keys, blocks["blocks"][0])
-        must(digest == fate["block"], "not the next block")
+        must(digest == reply["block"], "not the next block")
 
 
 def check_topics(world):
@@ -188,14 +188,14 @@ def check_topics(world):
     next_topic(world, topics, node, {}, "status")  # now the socket is connected
     link, counters = world.link(), {}
     tx_id, _, tx = world.alice.tx([world.reserve(120)])
-    _, fate = link.ask("submit", chain=0, tx=tx, wait=2)
+    _, reply = link.ask("submit", chain=0, tx=tx, wait=2)
     block = next_topic(world, topics, node, counters, "topic_block",
-                       lambda b: b["height"] == fate["height"])
+                       lambda b: b["height"] == reply["height"])
     digest, _, _ = pyclient.check_block(
         world.network, world.keys, block["block"])
-    must(digest == block["hash"] == fate["block"], "another block")
+    must(digest == block["hash"] == reply["block"], "another block")
     slot = next_topic(world, topics, node, counters, "topic_slot",
-                      lambda s: s["height"] == fate["height"])
+                      lambda s: s["height"] == reply["height"])
     must(any(move["reservation"]["id"] == world.alice.reservation_id(
         tx_id, 0) and move["to"] == 2 for move in slot["moves"]),
         "no move of this reservation: %s" % slot)

@@ -137,8 +137,8 @@ def full_mempool():
             request = next(iter(pending))
             tx_id = pending.pop(request)
             try:
-                name, fate = alice.link.receive(request)
-                expect(fate["status"] in (1, 2), (name, fate))
+                name, reply = alice.link.receive(request)
+                expect(reply["status"] in (1, 2), (name, reply))
                 taken.append(tx_id)
             except Refused as answer:
                 refused = answer

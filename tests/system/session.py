@@ -64,7 +64,7 @@ def both_nodes(topology):
         first = session(c, "the_leader_node")
         session(c, "the_blue_sky")
         c.wait_agreement()
-        # Every node gives the same fate of the first.
+        # Every node gives the same status of the first.
         for node in c.json["nodes"]:
             state = c.wallet("bob", "status", first, "--node", node["name"],
                              "--wallet", c.public_key("alice"))

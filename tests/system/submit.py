@@ -17,26 +17,26 @@ perch.PATIENCE_S = 0.5  # the answers do not change, so do not ask for a minute
 
 
 class Client(perch.Client):
-    """`fates` are the answers of the nodes: a word of a refusal, or the members
-    of `fate`. The last one repeats."""
+    """`replies` are the answers of the nodes: a word of a refusal, or the members
+    of `tx_status`. The last one repeats."""
 
-    def __init__(self, folder, *fates):
+    def __init__(self, folder, *replies):
         path = os.path.join(folder, "cluster.json")
         with open(path, "w", encoding="utf-8") as file:
             json.dump({"network": "00" * 32, "engine": "ordered",
                        "nodes": [{"name": "a"}, {"name": "b"}]}, file)
         super().__init__(path)
-        self.file, self.fates = os.path.join(folder, "tx"), list(fates)
+        self.file, self.replies = os.path.join(folder, "tx"), list(replies)
 
     def exchange(self, server, rule, members):
-        fate = self.fates.pop(0) if len(self.fates) > 1 else self.fates[0]
-        if isinstance(fate, str):
-            raise perch.Refused(fate, "")
+        reply = self.replies.pop(0) if len(self.replies) > 1 else self.replies[0]
+        if isinstance(reply, str):
+            raise perch.Refused(reply, "")
         return {"status": 0, "height": 0, "as_of_time": 0, "receipt": b"",
-                "since": 1, **fate}
+                "since": 1, **reply}
 
     def final(self, height, code=0):
-        """Return the fate of the transaction in the file."""
+        """Return the status of the transaction in the file."""
         with open(self.file, "rb") as file:
             body = pyclient.unpack("envelope", file.read())["body"]
         return {"status": 3, "height": height, "receipt": pyclient.pack(
@@ -52,7 +52,7 @@ class Client(perch.Client):
 def outcomes():
     """A result is final, or the client says that it does not know it."""
     late = {"as_of_time": 1 << 52}
-    for fates, expected in (
+    for replies, expected in (
             ([{"status": 1}], "TimeoutError"),  # another process submits it
             ([{"status": 2, "receipt": b"not final"}], "TimeoutError"),
             ([late], "expired"),  # no block had room for it
@@ -67,9 +67,9 @@ def outcomes():
             (["role", {"status": 1}], "TimeoutError"),
             (["not_found"], "ValueError")):
         with tempfile.TemporaryDirectory(prefix="perch-test-") as folder:
-            found = Client(folder, *fates).outcome(CANCEL)
+            found = Client(folder, *replies).outcome(CANCEL)
             expect(found == expected, "%s: %s, not %s" % (
-                fates, found, expected))
+                replies, found, expected))
 
 
 def later_answers():
@@ -80,9 +80,9 @@ def later_answers():
         expect(client.outcome() == "ValueError", "submitted a missing file")
         expect(not os.path.exists(client.file), "created a transaction")
         client.outcome(CANCEL)
-        client.fates = ["expired", client.final(9)]
+        client.replies = ["expired", client.final(9)]
         expect(client.outcome() == "granted", "asked only one node")
-        client.fates = [client.final(5, code=200)]
+        client.replies = [client.final(5, code=200)]
         expect(client.outcome() == "unknown", "a refusal of a later release")
         expect(client.height == 9, "height %d" % client.height)
 

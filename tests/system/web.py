@@ -174,9 +174,9 @@ def everything_is_described(c, web):
            refused["conflicts"][0]["reservation"] == reservation, refused)
     _, found = web.ask("GET", "/api/v1/reservations/" + reservation)
     expect(found["reservations"][0]["operator"] == "alice", found)
-    _, fate = web.ask("GET", "/api/v1/transactions/%s/%s" % (
+    _, reply = web.ask("GET", "/api/v1/transactions/%s/%s" % (
         c.public_key("alice"), made["id"]))
-    expect(fate["status"] == "final" and fate["proved"], fate)
+    expect(reply["status"] == "final" and reply["proved"], reply)
 
 
 def submit(c, web):
@@ -187,9 +187,9 @@ def submit(c, web):
                         end=start + 10**5)
     alice.close()
     for _ in range(2):
-        status, fate = web.ask("POST", "/api/v1/transactions", signed, RAW)
-        expect(status == 200 and fate["status"] == "final" and
-               fate["ops"][0]["code"] == "granted", fate)
+        status, reply = web.ask("POST", "/api/v1/transactions", signed, RAW)
+        expect(status == 200 and reply["status"] == "final" and
+               reply["ops"][0]["code"] == "granted", reply)
     forged = signed[:-1] + bytes([signed[-1] ^ 1])
     for body in (b"", b"{}", forged):
         web.refuses(400, "POST", "/api/v1/transactions", body, RAW)

@@ -84,8 +84,8 @@ def policy_is_served(c, web):
 
 def outcomes_are_explained(c, web):
     row = reserve(c, "A", 1)
-    fate = get(web, "transactions/%s/%s" % (c.public_key("alice"), row["id"]))
-    for op in operation(web, row), fate["ops"][0]:
+    reply = get(web, "transactions/%s/%s" % (c.public_key("alice"), row["id"]))
+    for op in operation(web, row), reply["ops"][0]:
         expect(op["rule"] == row["receipts"][0]["rule"] and
                op["rule"]["text"] == WORDS and op["free"], op)
     op = operation(web, reserve(c, "B", 0))

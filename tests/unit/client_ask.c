@@ -92,12 +92,13 @@ TEST(simulate)
 	assert_int_equal(perch_simulate(net.client, &tx, &request), PERCH_OK);
 	await(PERCH_EVENT_SIMULATE);
 	assert_int_equal(net.event.request, request);
-	assert_int_equal(net.event.fate->status, PERCH_UNKNOWN);
-	assert_int_equal(net.event.fate->as_of, 5);
-	assert_int_equal(net.event.fate->as_of_time, 77);
-	assert_int_equal(net.event.fate->op_count, 1);
+	assert_int_equal(net.event.tx_status->status, PERCH_UNKNOWN);
+	assert_int_equal(net.event.tx_status->as_of, 5);
+	assert_int_equal(net.event.tx_status->as_of_time, 77);
+	assert_int_equal(net.event.tx_status->op_count, 1);
 	assert_string_equal(
-		perch_refusal_name(net.event.fate->ops[0].code), "pad_closed");
+		perch_refusal_name(net.event.tx_status->ops[0].code),
+		"pad_closed");
 }
 
 /* The nodes answer a request that was sent only to the evaluator. They can

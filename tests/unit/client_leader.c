@@ -38,8 +38,8 @@ static int submit(void)
 	fake_network_tx(&tx);
 	assert_int_equal(
 		perch_submit(net.client, &tx, PERCH_FINAL, &request), PERCH_OK);
-	assert_int_equal(answered(request)->type, PERCH_EVENT_FATE);
-	assert_int_equal(net.event.fate->status, PERCH_FINAL);
+	assert_int_equal(answered(request)->type, PERCH_EVENT_TX_STATUS);
+	assert_int_equal(net.event.tx_status->status, PERCH_FINAL);
 	return net.event.node;
 }
 
@@ -153,7 +153,7 @@ TEST(the_leader_dies)
 	fake_stop(&net.nodes[2]);
 	fake_start(&net.nodes[2], &net.chain, 77);
 	set_leader(1);
-	assert_int_equal(answered(request)->fate->status, PERCH_FINAL);
+	assert_int_equal(answered(request)->tx_status->status, PERCH_FINAL);
 	assert_int_equal(net.event.node, 0);
 	submit_until(1, SOON);
 	/* One transaction was sent twice, and is in the ledger once. */

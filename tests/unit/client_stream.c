@@ -484,7 +484,7 @@ TEST(blocks_are_walked)
 	fake_network_tx(&sent);
 	assert_int_equal(perch_submit(net.client, &sent, PERCH_FINAL, &request),
 		PERCH_OK);
-	await(PERCH_EVENT_FATE);
+	await(PERCH_EVENT_TX_STATUS);
 	assert_int_equal(perch_follow(net.client, 1, NULL), PERCH_OK);
 	assert_block(1);
 	assert_int_equal(net.event.block->tx_count, 1);

@@ -29,45 +29,45 @@ static uint64_t send_tx(void)
 	return request;
 }
 
-static const struct perch_fate *submit(void)
+static const struct perch_tx_status *submit(void)
 {
 	uint64_t request = send_tx();
 
-	await(PERCH_EVENT_FATE);
+	await(PERCH_EVENT_TX_STATUS);
 	assert_int_equal(net.event.request, request);
-	assert_memory_equal(&net.event.fate->id, &tx.id, sizeof(tx.id));
-	return net.event.fate;
+	assert_memory_equal(&net.event.tx_status->id, &tx.id, sizeof(tx.id));
+	return net.event.tx_status;
 }
 
 /* Ask for the outcome of the transaction `tx`. */
-static const struct perch_fate *ask_tx(void)
+static const struct perch_tx_status *ask_tx(void)
 {
 	uint64_t request;
 
 	assert_int_equal(
 		perch_ask_tx(net.client, NULL, &tx.id, &request), PERCH_OK);
-	await(PERCH_EVENT_FATE);
-	return net.event.fate;
+	await(PERCH_EVENT_TX_STATUS);
+	return net.event.tx_status;
 }
 
-static void assert_final(const struct perch_fate *fate)
+static void assert_final(const struct perch_tx_status *tx_status)
 {
-	assert_int_equal(fate->status, PERCH_FINAL);
-	assert_true(fate->has_receipt);
-	assert_int_equal(fate->code, 0);
-	assert_int_equal(fate->op_count, 1);
-	assert_int_equal(fate->ops[0].code, 0);
-	assert_true(fate->ops[0].has_reservation);
-	assert_true(fate->receipt.size > 0);
+	assert_int_equal(tx_status->status, PERCH_FINAL);
+	assert_true(tx_status->has_receipt);
+	assert_int_equal(tx_status->code, 0);
+	assert_int_equal(tx_status->op_count, 1);
+	assert_int_equal(tx_status->ops[0].code, 0);
+	assert_true(tx_status->ops[0].has_reservation);
+	assert_true(tx_status->receipt.size > 0);
 }
 
 TEST(final_is_proved)
 {
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_final(fate);
-	assert_true(fate->proved);
-	assert_int_equal(fate->height, 1);
+	const struct perch_tx_status *tx_status = submit();
+	assert_final(tx_status);
+	assert_true(tx_status->proved);
+	assert_int_equal(tx_status->height, 1);
 	assert_int_equal(net.event.err, PERCH_OK);
 	assert_null(net.event.failure);
 	assert_int_equal(net.nodes[0].request_counts[MESSAGE_SUBMIT], 1);
@@ -79,9 +79,9 @@ TEST(unproved_when_not_asked)
 {
 	net.config.prove = false;
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_final(fate);
-	assert_false(fate->proved);
+	const struct perch_tx_status *tx_status = submit();
+	assert_final(tx_status);
+	assert_false(tx_status->proved);
 	assert_int_equal(net.nodes[0].request_counts[MESSAGE_BLOCKS_QUERY], 0);
 }
 
@@ -100,9 +100,9 @@ TEST(less_than_asked_is_no_answer)
 			assert_int_equal(net.event.request, 0);
 	}
 	net.chain.not_final = 0;
-	await(PERCH_EVENT_FATE);
+	await(PERCH_EVENT_TX_STATUS);
 	assert_int_equal(net.event.request, request);
-	assert_final(net.event.fate);
+	assert_final(net.event.tx_status);
 }
 
 /* Node 0 refuses the request with `busy`, so the client asks another node. Then
@@ -112,9 +112,9 @@ TEST(busy_and_then_a_lie)
 	net.nodes[0].busy_first = true;
 	net.nodes[0].lie = FAKE_RECEIPT;
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_final(fate);
-	assert_true(fate->proved);
+	const struct perch_tx_status *tx_status = submit();
+	assert_final(tx_status);
+	assert_true(tx_status->proved);
 }
 
 TEST(asked_again_by_id)
@@ -122,21 +122,21 @@ TEST(asked_again_by_id)
 	open_connected();
 	submit();
 	assert_final(ask_tx());
-	assert_true(net.event.fate->proved);
+	assert_true(net.event.tx_status->proved);
 	tx.id.bytes[0] ^= 1;
 	assert_int_equal(ask_tx()->status, PERCH_UNKNOWN);
-	assert_false(net.event.fate->refused);
+	assert_false(net.event.tx_status->refused);
 	/* Node 0 has pruned the block, so the client asks another node for
 	 * it. */
 	tx.id.bytes[0] ^= 1;
 	net.nodes[0].first_height = 2;
 	assert_final(ask_tx());
-	assert_true(net.event.fate->proved);
+	assert_true(net.event.tx_status->proved);
 	assert_int_not_equal(net.event.node, 0);
 	/* If no node has the block, the outcome is returned without a proof. */
 	net.nodes[1].first_height = net.nodes[2].first_height = 2;
 	assert_final(ask_tx());
-	assert_false(net.event.fate->proved);
+	assert_false(net.event.tx_status->proved);
 }
 
 TEST(many_in_flight)
@@ -157,8 +157,8 @@ TEST(many_in_flight)
 	while (answers < MANY) {
 		bool is_expected = false;
 
-		await(PERCH_EVENT_FATE);
-		assert_final(net.event.fate);
+		await(PERCH_EVENT_TX_STATUS);
+		assert_final(net.event.tx_status);
 		for (int i = 0; i < MANY; i++) {
 			if (requests[i] != net.event.request)
 				continue;
@@ -197,8 +197,8 @@ TEST(connection_lost)
 		fake_network_step(&net);
 	fake_stop(&net.nodes[0]);
 	fake_start(&net.nodes[0], &net.chain, 77);
-	await(PERCH_EVENT_FATE);
-	assert_final(net.event.fate);
+	await(PERCH_EVENT_TX_STATUS);
+	assert_final(net.event.tx_status);
 	assert_int_not_equal(net.event.node, 0);
 }
 
@@ -225,7 +225,7 @@ TEST(lies)
 		net.nodes[0].request_counts[MESSAGE_SUBMIT] = 0;
 		open_connected();
 		assert_final(submit());
-		assert_true(net.event.fate->proved);
+		assert_true(net.event.tx_status->proved);
 		assert_int_equal(net.event.node, 1);
 		assert_node_err(0, cases[i].err);
 		perch_close(&net.client);
@@ -253,21 +253,21 @@ TEST(nodes_without_old_blocks)
 	submit();
 	net.nodes[0].lacks_txs = net.nodes[1].lacks_txs = true;
 	assert_final(ask_tx());
-	assert_true(net.event.fate->proved);
+	assert_true(net.event.tx_status->proved);
 	net.nodes[2].lacks_txs = true;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		for (size_t node = 0; node < FAKE_NODES; node++)
 			net.nodes[node].since = cases[i].since[node];
 		assert_int_equal(ask_tx()->status, PERCH_UNKNOWN);
 		assert_null(net.event.failure);
-		assert_int_equal(net.event.fate->since, cases[i].found);
+		assert_int_equal(net.event.tx_status->since, cases[i].found);
 	}
 	/* One node has the transaction, but no longer its block. */
 	net.nodes[1].refusal = "not_found";
 	assert_int_equal(ask_tx()->status, PERCH_UNKNOWN);
 	assert_string_equal(net.event.failure->code, "old_blocks");
 	assert_int_equal(net.event.err, PERCH_ERR_BEHIND);
-	assert_false(net.event.fate->refused);
+	assert_false(net.event.tx_status->refused);
 }
 
 /* Two nodes have joined since the genesis, and their signatures are needed. */
@@ -280,7 +280,7 @@ TEST(nodes_that_joined_later)
 	open_connected();
 	for (int i = 0; i < 3; i++) {
 		assert_final(submit());
-		assert_true(net.event.fate->proved);
+		assert_true(net.event.tx_status->proved);
 		assert_int_equal(net.event.node, 0);
 	}
 	assert_int_equal(net.chain.count, 5);
@@ -300,10 +300,10 @@ TEST(all_lie)
 		for (int i = 0; i < FAKE_NODES; i++)
 			net.nodes[i].lie = lies[lie];
 		open_connected();
-		const struct perch_fate *fate = submit();
-		assert_int_equal(fate->status, PERCH_UNKNOWN);
-		assert_false(fate->has_receipt);
-		assert_false(fate->refused);
+		const struct perch_tx_status *tx_status = submit();
+		assert_int_equal(tx_status->status, PERCH_UNKNOWN);
+		assert_false(tx_status->has_receipt);
+		assert_false(tx_status->refused);
 		assert_int_equal(net.event.err, PERCH_ERR_TIMEOUT);
 		perch_close(&net.client);
 	}
@@ -317,10 +317,10 @@ TEST(time_out_is_unknown)
 	net.config.timeout_ms = 5000;
 	open_connected();
 	time_ms before = clock_monotonic();
-	const struct perch_fate *fate = submit();
+	const struct perch_tx_status *tx_status = submit();
 	assert_true(clock_monotonic() - before >= 5000);
-	assert_int_equal(fate->status, PERCH_UNKNOWN);
-	assert_false(fate->refused);
+	assert_int_equal(tx_status->status, PERCH_UNKNOWN);
+	assert_false(tx_status->refused);
 	assert_int_equal(net.event.err, PERCH_ERR_TIMEOUT);
 	assert_string_equal(net.event.failure->code, "timeout");
 	for (int i = 0; i < FAKE_NODES; i++)
@@ -334,8 +334,8 @@ TEST(nobody_there)
 	/* If no node admits the client, submitting fails before the timeout. */
 	net.config.timeout_ms = 60000;
 	fake_network_open(&net);
-	const struct perch_fate *fate = submit();
-	assert_int_equal(fate->status, PERCH_UNKNOWN);
+	const struct perch_tx_status *tx_status = submit();
+	assert_int_equal(tx_status->status, PERCH_UNKNOWN);
 	assert_int_equal(net.event.err, PERCH_ERR_UNREACHABLE);
 	assert_string_equal(net.event.failure->code, "role");
 	assert_non_null(strstr(net.event.failure->text, "node_0"));
@@ -355,9 +355,9 @@ TEST(a_forwarder_without_a_node)
 	net.config.timeout_ms = 2500;
 	fake_network_open(&net);
 	time_ms begun = clock_monotonic();
-	const struct perch_fate *fate = submit();
+	const struct perch_tx_status *tx_status = submit();
 	assert_true(clock_monotonic() - begun >= 2500);
-	assert_int_equal(fate->status, PERCH_UNKNOWN);
+	assert_int_equal(tx_status->status, PERCH_UNKNOWN);
 	assert_int_equal(net.event.err, PERCH_ERR_UNREACHABLE);
 	assert_non_null(strstr(net.event.failure->text, "stopped node"));
 }
@@ -367,9 +367,9 @@ TEST(refused)
 	for (int i = 0; i < FAKE_NODES; i++)
 		net.nodes[i].refusal = "expired";
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_true(fate->refused);
-	assert_int_equal(fate->status, PERCH_UNKNOWN);
+	const struct perch_tx_status *tx_status = submit();
+	assert_true(tx_status->refused);
+	assert_int_equal(tx_status->status, PERCH_UNKNOWN);
 	assert_int_equal(net.event.err, PERCH_ERR_EXPIRED);
 	assert_string_equal(net.event.failure->code, "expired");
 	assert_string_equal(net.event.failure->text, "says the fake");
@@ -407,9 +407,9 @@ TEST(refused_the_second_time_is_unknown)
 	for (int i = 1; i < FAKE_NODES; i++)
 		net.nodes[i].refusal = "expired";
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_false(fate->refused);
-	assert_int_equal(fate->status, PERCH_UNKNOWN);
+	const struct perch_tx_status *tx_status = submit();
+	assert_false(tx_status->refused);
+	assert_int_equal(tx_status->status, PERCH_UNKNOWN);
 	assert_int_equal(net.event.err, PERCH_ERR_EXPIRED);
 }
 
@@ -422,8 +422,8 @@ TEST(busy_is_asked_again)
 	while (net.nodes[0].request_counts[MESSAGE_SUBMIT] < 2)
 		fake_network_step(&net);
 	net.nodes[2].refusal = NULL;
-	await(PERCH_EVENT_FATE);
-	assert_final(net.event.fate);
+	await(PERCH_EVENT_TX_STATUS);
+	assert_final(net.event.tx_status);
 	assert_int_equal(net.event.node, 2);
 }
 
@@ -431,12 +431,13 @@ TEST(the_contract_refuses)
 {
 	net.chain.code = 6;
 	open_connected();
-	const struct perch_fate *fate = submit();
-	assert_int_equal(fate->status, PERCH_FINAL);
-	assert_true(fate->proved);
-	assert_false(fate->refused);
-	assert_int_equal(fate->ops[0].code, 6);
-	assert_string_equal(perch_refusal_name(fate->ops[0].code), "quota");
+	const struct perch_tx_status *tx_status = submit();
+	assert_int_equal(tx_status->status, PERCH_FINAL);
+	assert_true(tx_status->proved);
+	assert_false(tx_status->refused);
+	assert_int_equal(tx_status->ops[0].code, 6);
+	assert_string_equal(
+		perch_refusal_name(tx_status->ops[0].code), "quota");
 }
 
 TEST(wait)
@@ -450,15 +451,15 @@ TEST(wait)
 	uint64_t first = send_tx(), second = send_tx();
 	assert_int_equal(
 		perch_wait(net.client, first, &event), PERCH_ERR_IN_USE);
-	await(PERCH_EVENT_FATE);
-	await(PERCH_EVENT_FATE);
+	await(PERCH_EVENT_TX_STATUS);
+	await(PERCH_EVENT_TX_STATUS);
 	/* The nodes do not run during perch_wait, so no answer comes. */
 	first = send_tx();
 	assert_int_equal(
 		perch_wait(net.client, second, &event), PERCH_ERR_NOT_FOUND);
 	assert_int_equal(perch_wait(net.client, first, &event), PERCH_OK);
 	assert_int_equal(event.err, PERCH_ERR_TIMEOUT);
-	assert_int_equal(event.fate->status, PERCH_UNKNOWN);
+	assert_int_equal(event.tx_status->status, PERCH_UNKNOWN);
 }
 
 /* A server with the right key answers with a frame above the limit. The client
@@ -481,7 +482,8 @@ TEST(oversized)
 		zmq_getsockopt(router, ZMQ_LAST_ENDPOINT, at, &size), 0);
 	fake_network_open(&net);
 	(void)send_tx();
-	while (!fake_network_step(&net) || net.event.type != PERCH_EVENT_FATE) {
+	while (!fake_network_step(&net) ||
+		net.event.type != PERCH_EVENT_TX_STATUS) {
 		zmq_msg_t route, rest;
 		int more = 1;
 
@@ -498,7 +500,7 @@ TEST(oversized)
 		zmq_msg_close(&rest);
 	}
 	assert_true(hello >= 1);
-	assert_final(net.event.fate);
+	assert_final(net.event.tx_status);
 	assert_int_not_equal(net.event.node, 0);
 	one = 0;
 	zmq_setsockopt(router, ZMQ_LINGER, &one, sizeof(one));

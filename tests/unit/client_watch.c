@@ -27,10 +27,10 @@ static void ordered(void)
 	assert_int_equal(perch_submit_signed(net.client, watched.bytes,
 				 watched.size, PERCH_ORDERED, &watched.request),
 		PERCH_OK);
-	await(PERCH_EVENT_FATE);
-	assert_int_equal(net.event.fate->status, PERCH_ORDERED);
-	assert_int_equal(net.event.fate->height, 2);
-	memcpy(&watched.block, &net.event.fate->block, 32);
+	await(PERCH_EVENT_TX_STATUS);
+	assert_int_equal(net.event.tx_status->status, PERCH_ORDERED);
+	assert_int_equal(net.event.tx_status->height, 2);
+	memcpy(&watched.block, &net.event.tx_status->block, 32);
 }
 
 AROUND_EACH(ordered, net_teardown);
@@ -77,7 +77,7 @@ static void await_watched(enum perch_event_type type)
 		await(type);
 	assert_int_equal(event->request, watched.request);
 	assert_memory_equal(
-		&event->fate->id, &watched.tx.id, sizeof(watched.tx.id));
+		&event->tx_status->id, &watched.tx.id, sizeof(watched.tx.id));
 }
 
 static void undo(void)
@@ -86,9 +86,9 @@ static void undo(void)
 	memset(&net.event, 0, sizeof(net.event));
 	publish_until_asked(2, 2);
 	await_watched(PERCH_EVENT_UNDONE);
-	assert_int_equal(net.event.fate->height, 2);
-	assert_int_equal(net.event.fate->status, PERCH_RECEIVED);
-	assert_memory_equal(&net.event.fate->block, &watched.block, 32);
+	assert_int_equal(net.event.tx_status->height, 2);
+	assert_int_equal(net.event.tx_status->status, PERCH_RECEIVED);
+	assert_memory_equal(&net.event.tx_status->block, &watched.block, 32);
 }
 
 TEST(undone_then_ordered_again)
@@ -98,18 +98,18 @@ TEST(undone_then_ordered_again)
 	/* Another block 2 replaces the reverted one. */
 	fake_chain_add(&net.chain, view_of(NULL, 0));
 	fake_chain_add(&net.chain, view_of(watched.bytes, watched.size));
-	await_watched(PERCH_EVENT_FATE);
-	assert_int_equal(net.event.fate->status, PERCH_ORDERED);
-	assert_int_equal(net.event.fate->height, 3);
-	assert_int_equal(net.event.fate->op_count, 1);
-	assert_int_equal(net.event.fate->ops[0].code, 0);
-	memcpy(&watched.block, &net.event.fate->block, 32);
+	await_watched(PERCH_EVENT_TX_STATUS);
+	assert_int_equal(net.event.tx_status->status, PERCH_ORDERED);
+	assert_int_equal(net.event.tx_status->height, 3);
+	assert_int_equal(net.event.tx_status->op_count, 1);
+	assert_int_equal(net.event.tx_status->ops[0].code, 0);
+	memcpy(&watched.block, &net.event.tx_status->block, 32);
 	/* If the new block is reverted, too, the client is notified again. */
 	fake_chain_undo(&net.chain);
 	memset(&net.event, 0, sizeof(net.event));
 	publish_until_asked(2, 3);
 	await_watched(PERCH_EVENT_UNDONE);
-	assert_int_equal(net.event.fate->height, 3);
+	assert_int_equal(net.event.tx_status->height, 3);
 }
 
 TEST(final_ends_it_in_silence)
@@ -149,12 +149,12 @@ TEST(lost_hints_are_made_up_for)
 	await_watched(PERCH_EVENT_UNDONE);
 }
 
-TEST(what_expires_has_a_last_fate)
+TEST(what_expires_has_a_last_status)
 {
 	undo();
 	net.chain.forced_time = watched.tx.valid_until;
-	await_watched(PERCH_EVENT_FATE);
-	assert_int_equal(net.event.fate->status, PERCH_UNKNOWN);
+	await_watched(PERCH_EVENT_TX_STATUS);
+	assert_int_equal(net.event.tx_status->status, PERCH_UNKNOWN);
 	assert_no_event();
 }
 

@@ -246,9 +246,9 @@ TEST(refused_is_tried_again_under_another_id)
 
 	struct core_tx first = request_clear(r);
 	fixture.actions.count = 0;
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = first.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.code = REFUSAL_PAD_STALE});
 	assert_true(has_action(ACTION_REFUSED, CORE_TX_CLEAR));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
@@ -292,10 +292,10 @@ TEST(nothing_moves_on_a_foreign_clearance)
 	/* The ledger refuses this controller's own `clear`, so the clearance on
 	 * the ledger comes from another controller. */
 	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.height = ++fixture.height,
 		.id = tx.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.code = REFUSAL_STATE});
 	pass_time(MINUTE);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
@@ -314,9 +314,9 @@ TEST(a_restart_has_the_same_ids)
 	restart_core();
 	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
 	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = second.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.id_was_used = true,
 		.code = REFUSAL_REPLAY});
 	pass_time(CORE_ASK_MS + 500);
@@ -406,17 +406,18 @@ static void answer_anything(
 	struct random *random, const struct core_action *action)
 {
 	struct perch_outcome outcome = clear_outcome(&action->tx);
-	enum core_fate fate = (enum core_fate)random_below(random, 3);
+	enum core_tx_status tx_status =
+		(enum core_tx_status)random_below(random, 3);
 
 	outcome.has_clearance = action->tx.kind == CORE_TX_CLEAR;
 	outcome.has_fact = true;
 	outcome.blocked = random_chance(random, 300);
 	outcome.state = (unsigned)random_below(random, PERCH_WAITLISTED);
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.height = fixture.height,
 		.id = action->tx.id,
-		.fate = fate,
-		.code = fate == FATE_REFUSED ? REFUSAL_STATE : 0,
+		.tx_status = tx_status,
+		.code = tx_status == TX_STATUS_REFUSED ? REFUSAL_STATE : 0,
 		.id_was_used = random_chance(random, 100),
 		.outcome = &outcome});
 }

@@ -85,9 +85,9 @@ static unsigned landings_sent(int64_t but)
 static void answer_unknown(
 	const struct core_tx *tx, uint64_t height, int64_t since)
 {
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx->id,
-		.fate = FATE_UNKNOWN,
+		.tx_status = TX_STATUS_UNKNOWN,
 		.height = height,
 		.since = since});
 	pass_time(CORE_ASK_MS);
@@ -132,9 +132,9 @@ TEST(a_landing_while_the_ledger_is_ahead)
 	begin_cleared();
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.is_expired = true});
 	set_pad(PAD_A, NULL, false);
 	pass_time(CORE_VALID_MS + 2 * CORE_SYNCED_MS);
@@ -343,9 +343,9 @@ TEST(a_clearance_outlives_its_issuer)
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
 	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = second.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.id_was_used = true});
 	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
 	grant(&first, NULL);

@@ -340,8 +340,9 @@ TEST(a_take_off_is_reported_before_the_return)
 	set_pad(PAD_A, "JA01", true);
 
 	fixture.actions.count = 0;
-	send_event((struct core_event){
-		.type = CORE_FATE, .id = first.id, .fate = FATE_REFUSED});
+	send_event((struct core_event){.type = CORE_TX_STATUS,
+		.id = first.id,
+		.tx_status = TX_STATUS_REFUSED});
 	assert_true(comes_within(CORE_TX_DEPARTED, 2000));
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_int_equal(tx.time, left_at);
@@ -483,9 +484,9 @@ TEST(the_weather_keeps_no_aircraft_in_the_air)
 				has_action(ACTION_SUBMIT, CORE_TX_GO_AROUND));
 			if (has_action(ACTION_SUBMIT, CORE_TX_CLEAR))
 				send_event((struct core_event){
-					.type = CORE_FATE,
+					.type = CORE_TX_STATUS,
 					.id = submitted_tx(CORE_TX_CLEAR).id,
-					.fate = FATE_REFUSED,
+					.tx_status = TX_STATUS_REFUSED,
 					.code = REFUSAL_PORT_RULE});
 			fixture.actions.count = 0;
 			pass_time(500);

@@ -247,9 +247,9 @@ TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
 		fixture.actions.count = 0;
 		pass_time(1000);
 		count += pending->is_sent;
-		send_event((struct core_event){.type = CORE_FATE,
+		send_event((struct core_event){.type = CORE_TX_STATUS,
 			.id = pending->tx.id,
-			.fate = FATE_REFUSED});
+			.tx_status = TX_STATUS_REFUSED});
 	}
 	assert_in_range(count, 10, 25);
 }
@@ -269,9 +269,9 @@ TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 		fixture.actions.count = 0;
 		pass_time(1000);
 		count += pending->is_sent;
-		send_event((struct core_event){.type = CORE_FATE,
+		send_event((struct core_event){.type = CORE_TX_STATUS,
 			.id = pending->tx.id,
-			.fate = FATE_REFUSED,
+			.tx_status = TX_STATUS_REFUSED,
 			.code = REFUSAL_DESTINATION});
 	}
 	assert_in_range(count, 20, 45);

@@ -21,9 +21,9 @@ static void send_rules(bool needs_weather)
 static void refuse(struct core_tx tx)
 {
 	fixture.actions.count = 0;
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.code = REFUSAL_PORT_RULE});
 }
 
@@ -135,9 +135,9 @@ TEST(an_old_refusal_causes_no_wait)
 	fixture.actions.count = 0;
 	restart_core();
 	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx.id,
-		.fate = FATE_REFUSED,
+		.tx_status = TX_STATUS_REFUSED,
 		.id_was_used = true});
 	refuse(tx);
 	assert_int_equal(wait_for_clear(), CORE_RETRY_MS);

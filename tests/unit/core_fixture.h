@@ -281,10 +281,10 @@ UNUSED static void grant(
 		pad->unusable_until = fixture.now + 10 * MINUTE;
 	}
 	fixture.actions.count = 0;
-	send_event((struct core_event){.type = CORE_FATE,
+	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.height = ++fixture.height,
 		.id = tx->id,
-		.fate = FATE_GRANTED,
+		.tx_status = TX_STATUS_GRANTED,
 		.outcome = outcome});
 }
 

@@ -382,7 +382,7 @@ TEST(a_busy_index_answers_every_client)
  * next one from being ordered. */
 TEST(what_was_received_waits_again)
 {
-	struct replica_fate fate;
+	struct replica_tx_status tx_status;
 	struct index *index;
 	struct id id = id_of(1);
 	const struct key *alice = &keys_of(ALICE)->key;
@@ -397,8 +397,9 @@ TEST(what_was_received_waits_again)
 	do {
 		assert_true(clock_monotonic() < until);
 		work();
-	} while (!replica_fate(bench.io->replica, alice, &id, &fate) ||
-		 fate.status < TX_FINAL);
+	} while (
+		!replica_tx_status(bench.io->replica, alice, &id, &tx_status) ||
+		tx_status.status < TX_FINAL);
 }
 
 /* The names of two aircraft look the same. The one with a hidden character is

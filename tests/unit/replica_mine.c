@@ -181,12 +181,12 @@ TEST(fresh)
 	assert_int_equal(bench.job.count, jobs + 1);
 	mine(3);
 	assert_int_equal(mempool_count(replica_mempool(self.replica)), 0);
-	struct replica_fate fate;
+	struct replica_tx_status tx_status;
 	for (uint64_t i = 1; i <= 10; i++) {
 		struct id id = id_of(i);
-		assert_true(replica_fate(
-			self.replica, &keys_of(ALICE)->key, &id, &fate));
-		assert_int_equal(fate.height, 1);
+		assert_true(replica_tx_status(
+			self.replica, &keys_of(ALICE)->key, &id, &tx_status));
+		assert_int_equal(tx_status.height, 1);
 	}
 }
 

@@ -23,7 +23,7 @@ int fstatvfs(int fd, struct statvfs *out)
 /* A node refuses transactions when its disk is full. */
 TEST(a_full_disk_takes_nothing_new)
 {
-	struct replica_fate fate;
+	struct replica_tx_status tx_status;
 	struct id id = id_of(1);
 
 	make_ledger();
@@ -36,9 +36,9 @@ TEST(a_full_disk_takes_nothing_new)
 		io_submit(bench.io, NULL, large_signed_tx(900), 1), ERR_DISK);
 	assert_true(bench.io->space.free > 0);
 
-	assert_true(replica_fate(
-		bench.io->replica, &keys_of(ALICE)->key, &id, &fate));
-	assert_int_equal(fate.status, TX_FINAL);
+	assert_true(replica_tx_status(
+		bench.io->replica, &keys_of(ALICE)->key, &id, &tx_status));
+	assert_int_equal(tx_status.status, TX_FINAL);
 	io_close(&bench.io);
 
 	bench.disk_percent = 100;

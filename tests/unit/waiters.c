@@ -14,7 +14,7 @@ static struct {
 	size_t submitted_count;
 	uint64_t kept[MANY]; /* submissions that wait for the disk */
 	size_t kept_count;
-	size_t fates, busy;
+	size_t tx_statuses, busy;
 } calls;
 
 enum err io_submit(
@@ -42,8 +42,8 @@ struct index_extent searched_blocks(const struct node_chain *chain)
 	return (struct index_extent){.since = 1};
 }
 
-bool find_fate(struct node_chain *chain, const struct key *wallet,
-	const struct id *id, struct replica_fate *out)
+bool find_tx_status(struct node_chain *chain, const struct key *wallet,
+	const struct id *id, struct replica_tx_status *out)
 {
 	(void)chain;
 	(void)wallet;
@@ -52,14 +52,14 @@ bool find_fate(struct node_chain *chain, const struct key *wallet,
 	return false;
 }
 
-void answer_fate(struct node_chain *chain, const struct origin *origin,
+void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	const struct key *wallet, const struct id *id)
 {
 	(void)chain;
 	(void)origin;
 	(void)wallet;
 	(void)id;
-	calls.fates++;
+	calls.tx_statuses++;
 }
 
 void server_refuse(
@@ -156,7 +156,7 @@ TEST(more_than_the_disk_takes_is_busy)
 		assert_int_equal(calls.kept_count, SHARE);
 		assert_int_equal(calls.busy, round * (MANY - SHARE));
 		write_all(node);
-		assert_int_equal(calls.fates, round * SHARE);
+		assert_int_equal(calls.tx_statuses, round * SHARE);
 	}
 
 	for (size_t i = 0; i < MANY; i++)

@@ -507,7 +507,7 @@ static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
  * another id, with one exception: if another transaction has used the id, an
  * earlier process of this controller has sent it. Then ask for the result of
  * that transaction, until it must have expired. */
-static void on_fate(struct core *core, const struct core_event *event,
+static void on_tx_status(struct core *core, const struct core_event *event,
 	struct core_actions *out)
 {
 	struct pending_submit *pending = find_pending(core, &event->id);
@@ -515,11 +515,11 @@ static void on_fate(struct core *core, const struct core_event *event,
 
 	if (pending == NULL)
 		return;
-	if (event->fate == FATE_UNKNOWN) {
+	if (event->tx_status == TX_STATUS_UNKNOWN) {
 		renew_expired(core, pending, event);
 		return;
 	}
-	if (event->fate == FATE_REFUSED && event->id_was_used) {
+	if (event->tx_status == TX_STATUS_REFUSED && event->id_was_used) {
 		if (!pending->id_was_used) {
 			pending->retry_at = core->now;
 			pending->tx.valid_until = core->now + CORE_VALID_MS;
@@ -539,7 +539,8 @@ static void on_fate(struct core *core, const struct core_event *event,
 		core->height = event->height;
 
 	action = core_add_action(out,
-		event->fate == FATE_GRANTED ? ACTION_DONE : ACTION_REFUSED,
+		event->tx_status == TX_STATUS_GRANTED ? ACTION_DONE
+						      : ACTION_REFUSED,
 		pending->tx.pad);
 	if (action != NULL) {
 		action->tx = pending->tx;
@@ -547,7 +548,7 @@ static void on_fate(struct core *core, const struct core_event *event,
 		action->outcome = event->outcome;
 	}
 
-	if (event->fate == FATE_GRANTED) {
+	if (event->tx_status == TX_STATUS_GRANTED) {
 		report_elsewhere(&pending->tx, event, out);
 		on_granted(core, &pending->tx, event);
 		return;
@@ -677,8 +678,8 @@ void core_step(struct core *core, const struct core_event *event,
 	case CORE_REVOKED:
 		on_revoked(core, &event->id);
 		break;
-	case CORE_FATE:
-		on_fate(core, event, out);
+	case CORE_TX_STATUS:
+		on_tx_status(core, event, out);
 		break;
 	case CORE_CERTIFIED:
 		core_certified(core, event);

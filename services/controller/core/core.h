@@ -121,20 +121,20 @@ enum core_event_type {
 	CORE_LEDGER,    /* the port and its reservations were read */
 	CORE_REQUEST,   /* a clearance was requested in a final block */
 	CORE_REVOKED,   /* a clearance was revoked in a final block */
-	CORE_FATE,      /* the result of a transaction */
+	CORE_TX_STATUS, /* the result of a transaction */
 	CORE_CERTIFIED, /* a certificate proves that a block is final */
 	CORE_RULES,     /* the port's own rules were read, or have changed */
 };
 
-enum core_fate { FATE_UNKNOWN, FATE_REFUSED, FATE_GRANTED };
+enum core_tx_status { TX_STATUS_UNKNOWN, TX_STATUS_REFUSED, TX_STATUS_GRANTED };
 
 struct core_event {
 	enum core_event_type type;
 	int64_t now;
-	/* Height of the event's final block. FATE_UNKNOWN: height up to which
-	 * the transaction is in no block. 0: none. */
+	/* Height of the event's final block. TX_STATUS_UNKNOWN: height up to
+	 * which the transaction is in no block. 0: none. */
 	uint64_t height;
-	int64_t since;           /* FATE_UNKNOWN: as in struct perch_fate */
+	int64_t since; /* TX_STATUS_UNKNOWN: as in struct perch_tx_status */
 	struct perch_hash block; /* hash of the block at `height` */
 	int64_t as_of; /* CORE_SYNC: query time; CORE_REQUEST: block time */
 	const struct pad_state *states; /* CORE_PADS: the state of each pad */
@@ -142,14 +142,13 @@ struct core_event {
 	const struct perch_reservation *reservations;
 	size_t count;
 	bool expects_landing; /* CORE_LEDGER: one is booked for soon */
-	struct perch_id id;   /* reservation id; CORE_FATE: transaction id */
-	uint64_t nonce;       /* CORE_REQUEST: number of the request */
+	struct perch_id id; /* reservation id; CORE_TX_STATUS: transaction id */
+	uint64_t nonce;     /* CORE_REQUEST: number of the request */
 	const char *aircraft; /* CORE_REQUEST: the aircraft to clear */
-	enum core_fate fate;
-	unsigned code;    /* FATE_REFUSED: reason (enum refusal) */
-	bool id_was_used; /* FATE_REFUSED: another tx has used the id */
-	bool is_expired;  /* FATE_REFUSED: its time limit is over on the ledger
-			   */
+	enum core_tx_status tx_status;
+	unsigned code;    /* TX_STATUS_REFUSED: reason (enum refusal) */
+	bool id_was_used; /* TX_STATUS_REFUSED: another tx has used the id */
+	bool is_expired;  /* TX_STATUS_REFUSED: past valid_until */
 	const struct perch_outcome *outcome; /* operation's receipt, or NULL */
 	bool needs_weather;      /* CORE_RULES: a rule may read the weather */
 	unsigned weather_fields; /* as in struct weather_watch; 0: not known */

@@ -209,7 +209,7 @@ void fill_tx_topic(
 	}
 }
 
-void publish_txs(struct node *node, struct topic_tx *txs, enum tx_status status)
+void publish_txs(struct node *node, struct topic_tx *txs, enum tx_stage status)
 {
 	if (txs->steps_count == 0 || !has_subscriber(node, TOPIC_TX))
 		return;

@@ -22,10 +22,10 @@ static enum err serve_head(struct node_chain *chain, const struct query *query)
 static enum err serve_tx(struct node_chain *chain, const struct query *query)
 {
 	const struct tx_query *tx = &query->tx;
-	struct replica_fate fate;
-	if (!find_fate(chain, &tx->wallet, &tx->id, &fate))
+	struct replica_tx_status tx_status;
+	if (!find_tx_status(chain, &tx->wallet, &tx->id, &tx_status))
 		return wait_for_majority(chain, query);
-	answer_fate(chain, &query->origin, &tx->wallet, &tx->id);
+	answer_tx_status(chain, &query->origin, &tx->wallet, &tx->id);
 	return ERR_OK;
 }
 

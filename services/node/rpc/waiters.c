@@ -34,7 +34,7 @@ struct waiter {
 	bool was_ordered;
 	uint64_t since; /* arrival, in microseconds */
 	uint32_t next;  /* if the slot is free: index of the next free one */
-	enum tx_status wait;
+	enum tx_stage wait;
 	struct node_chain *chain;
 	struct origin origin;
 	time_ms valid_until;
@@ -100,7 +100,7 @@ static bool is_disk_busy(
 /* Take a free entry of the table and return its token; 0: there is none for
  * this sender. */
 static uint64_t take_slot(
-	struct waiters *waiters, enum tx_status wait, const struct key *sender)
+	struct waiters *waiters, enum tx_stage wait, const struct key *sender)
 {
 	if (waiters->free_first == WAITERS_MAX ||
 		(wait == TX_RECEIVED && is_disk_busy(waiters, sender)))
@@ -156,7 +156,7 @@ uint64_t latencies_median(const struct latencies *latencies)
 	return sorted[count / 2];
 }
 
-static void add_latency(const struct waiter *waiter, enum tx_status status)
+static void add_latency(const struct waiter *waiter, enum tx_stage status)
 {
 	struct latencies *latencies =
 		&waiter->chain->latencies[status - TX_RECEIVED];
@@ -169,7 +169,8 @@ static void answer_waiter(struct node *node, struct waiter *waiter)
 {
 	struct waiter copy = *waiter;
 	free_slot(node->waiters, waiter);
-	answer_fate(copy.chain, &copy.origin, &copy.key.wallet, &copy.key.id);
+	answer_tx_status(
+		copy.chain, &copy.origin, &copy.key.wallet, &copy.key.id);
 }
 
 /* Let a submission wait for its transaction's block. Only one submission of a
@@ -272,7 +273,7 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 {
 	struct node_chain *chain = context;
 	struct node *node = chain->node;
-	struct replica_fate fate;
+	struct replica_tx_status tx_status;
 
 	if (token == 0)
 		return; /* no client waits for the result on this chain */
@@ -286,8 +287,9 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 	if (result == ERR_EXPIRED || result == ERR_REPLAY) {
 		/* An old transaction may be in the ledger already: then answer
 		 * with its status. */
-		if (find_fate(chain, &tx->body.wallet, &tx->body.id, &fate) &&
-			hash_equal(&fate.tx, &tx->hash))
+		if (find_tx_status(chain, &tx->body.wallet, &tx->body.id,
+			    &tx_status) &&
+			hash_equal(&tx_status.tx, &tx->hash))
 			result = ERR_EXISTS;
 		else if (result == ERR_EXPIRED && may_be_older(chain, tx))
 			result = ERR_BEHIND;
@@ -300,8 +302,10 @@ void on_submit_result(void *context, uint64_t token, const struct tx_view *tx,
 		return;
 	}
 
-	bool found = find_fate(chain, &tx->body.wallet, &tx->body.id, &fate);
-	if (found && fate.status >= TX_ORDERED && fate.status >= waiter->wait)
+	bool found = find_tx_status(
+		chain, &tx->body.wallet, &tx->body.id, &tx_status);
+	if (found && tx_status.status >= TX_ORDERED &&
+		tx_status.status >= waiter->wait)
 		answer_waiter(node, waiter);
 	else if (waiter->wait == TX_RECEIVED)
 		io_keep_received(chain->io, tx->bytes, token);
@@ -318,13 +322,13 @@ void on_received(void *context, uint64_t token)
 }
 
 static void answer_step(struct node *node, struct waiter *waiter,
-	const struct block_ref *block, size_t index, enum tx_status status)
+	const struct block_ref *block, size_t index, enum tx_stage status)
 {
 	struct server *server = &node->server;
 	struct replica_head head;
 
 	replica_final_head(waiter->chain->io->replica, &head);
-	struct fate fate = {
+	struct tx_status tx_status = {
 		.wallet = waiter->key.wallet,
 		.id = waiter->key.id,
 		.status = status,
@@ -339,12 +343,13 @@ static void answer_step(struct node *node, struct waiter *waiter,
 
 	struct origin origin = waiter->origin;
 	free_slot(node->waiters, waiter);
-	server_answer(server, &origin, MESSAGE_FATE,
-		fate_encode(server->body, sizeof(server->body), &fate));
+	server_answer(server, &origin, MESSAGE_TX_STATUS,
+		tx_status_encode(
+			server->body, sizeof(server->body), &tx_status));
 }
 
 void waiters_block(struct node_chain *chain, const struct block_ref *block,
-	enum tx_status status)
+	enum tx_stage status)
 {
 	struct node *node = chain->node;
 
@@ -375,12 +380,12 @@ void waiters_sweep(struct node_chain *chain, time_ms block_time)
 	for (size_t i = 0; i < WAITERS_MAX && node->waiters->tree != NULL;
 		i++) {
 		struct waiter *waiter = &node->waiters->slots[i];
-		struct replica_fate fate;
+		struct replica_tx_status tx_status;
 		if (!waiter->used || !waiter->in_tree ||
 			waiter->chain != chain ||
 			waiter->valid_until > block_time ||
-			find_fate(chain, &waiter->key.wallet, &waiter->key.id,
-				&fate))
+			find_tx_status(chain, &waiter->key.wallet,
+				&waiter->key.id, &tx_status))
 			continue;
 		answer_waiter(node, waiter);
 	}

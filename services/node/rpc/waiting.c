@@ -102,8 +102,8 @@ void finish_read(struct node_chain *chain, uint64_t task, bool ok)
 		else if (query->type == MESSAGE_HEAD_QUERY)
 			answer_head(chain, &query->origin);
 		else
-			answer_fate(chain, &query->origin, &query->tx.wallet,
-				&query->tx.id);
+			answer_tx_status(chain, &query->origin,
+				&query->tx.wallet, &query->tx.id);
 	}
 	if (!ok)
 		chain->reads_unasked = 0;

@@ -7,10 +7,11 @@
  * false if it made none. The operations must be independent (PERCH_EACH):
  * cancelling a take-off also cancels its paired landing, so the second
  * operation is refused, which must not undo the first. */
-static bool cancel_all(struct perch_tx *tx, const struct perch_fate *fate)
+static bool cancel_all(
+	struct perch_tx *tx, const struct perch_tx_status *tx_status)
 {
-	for (size_t i = 0; i < fate->op_count; i++) {
-		const struct perch_outcome *op = &fate->ops[i];
+	for (size_t i = 0; i < tx_status->op_count; i++) {
+		const struct perch_outcome *op = &tx_status->ops[i];
 
 		if (op->code == 0 && op->has_slot && op->has_reservation &&
 			perch_tx_cancel(tx, &op->reservation) != PERCH_OK)
@@ -31,7 +32,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (code != EXIT_GRANTED)
 		return code;
 	perch_tx_start(tx, PERCH_EACH);
-	if (is_tx && !cancel_all(tx, event.fate))
+	if (is_tx && !cancel_all(tx, event.tx_status))
 		return wallet_print_not_found(wallet,
 			"this transaction reserved nothing; see "
 			"`perch-wallet status`",

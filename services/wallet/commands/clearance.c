@@ -88,16 +88,16 @@ static bool next_node(struct wallet *wallet, size_t *asked, int64_t until)
 	return true;
 }
 
-static void find_in_fate(
-	struct clearance_block *block, const struct perch_fate *fate)
+static void find_in_tx_status(
+	struct clearance_block *block, const struct perch_tx_status *tx_status)
 {
-	for (size_t i = 0; i < fate->op_count && !block->found; i++) {
-		const struct perch_outcome *op = &fate->ops[i];
+	for (size_t i = 0; i < tx_status->op_count && !block->found; i++) {
+		const struct perch_outcome *op = &tx_status->ops[i];
 
 		if (op->code != 0 || !op->has_reservation)
 			continue;
 		block->found = true;
-		block->height = fate->height;
+		block->height = tx_status->height;
 		block->reservation = op->reservation;
 	}
 }
@@ -107,7 +107,7 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 {
 	struct perch_event event;
 	size_t asked = 0;
-	struct perch_fate missing = {.id = *id};
+	struct perch_tx_status missing = {.id = *id};
 	struct result result;
 	bool is_tx, is_final;
 	int code;
@@ -118,13 +118,13 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 		code = lookup_tx(wallet, NULL, id, &event, &is_tx);
 		if (code != EXIT_GRANTED)
 			return code;
-		is_final = is_tx && event.fate->status == PERCH_FINAL;
+		is_final = is_tx && event.tx_status->status == PERCH_FINAL;
 	} while (is_tx && !is_final && next_node(wallet, &asked, until));
 	if (is_final)
-		find_in_fate(block, event.fate);
+		find_in_tx_status(block, event.tx_status);
 	if (is_tx)
 		return EXIT_GRANTED;
-	missing.since = event.fate->since;
+	missing.since = event.tx_status->since;
 	result = wallet_result_of(wallet, &missing);
 	if (!wallet->has_evaluator && missing.since != 1)
 		return wallet_print_result(wallet, &result);

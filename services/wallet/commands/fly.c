@@ -273,13 +273,13 @@ static int try_pair(
 			"名前は英数字と _ - で1から32文字、"
 			"時刻は2100年より前です");
 	result = quotes_send(wallet, &flight->quotes, &tx, &request);
-	if (result.fate == NULL || flight->quotes.was_refused)
+	if (result.tx_status == NULL || flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);
-	if (result.fate->op_count == 2 &&
-		store_half(&flight->legs[0], &result.fate->ops[0]) &&
-		store_half(&flight->legs[1], &result.fate->ops[1])) {
+	if (result.tx_status->op_count == 2 &&
+		store_half(&flight->legs[0], &result.tx_status->ops[0]) &&
+		store_half(&flight->legs[1], &result.tx_status->ops[1])) {
 		for (size_t i = 0; i < 2 && !wallet->json; i++)
-			policy_print_price(wallet, &result.fate->ops[i]);
+			policy_print_price(wallet, &result.tx_status->ops[i]);
 		return EXIT_GRANTED;
 	}
 	return is_last ? wallet_print_result(wallet, &result) : TRY_AGAIN;
@@ -408,13 +408,13 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 	result = wallet_send(wallet, &tx, &request);
 	if (result.exit_code == EXIT_GRANTED) {
 		leg->nonce = (uint64_t)now;
-		leg->uncleared = (struct uncleared){result.fate->height};
+		leg->uncleared = (struct uncleared){result.tx_status->height};
 		print_step(flight, leg,
 			wallet_localize(wallet, "requested", "申請"));
 		return;
 	}
 	/* Print a refusal. After a time-out, a later call tries again. */
-	if (result.fate != NULL && !wallet->json)
+	if (result.tx_status != NULL && !wallet->json)
 		fprintf(stderr, "%s: %s: %s\n", wallet->program, result.reason,
 			result.text);
 }

@@ -77,9 +77,9 @@ static int run_command(struct wallet *wallet)
 
 	/* A go-around is never refused, so its receipt names no rule. */
 	if (port != NULL && result.exit_code == EXIT_GRANTED &&
-		result.fate != NULL &&
-		(result.fate->ops[0].start != start ||
-			strcmp(result.fate->ops[0].port, port) != 0))
+		result.tx_status != NULL &&
+		(result.tx_status->ops[0].start != start ||
+			strcmp(result.tx_status->ops[0].port, port) != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"The window that you named is not free, or a "

@@ -60,7 +60,7 @@ static int run_command(struct wallet *wallet)
 		wallet, has_owner ? &owner : NULL, &id, &event, &found);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
-	result = wallet_result_of(wallet, event.fate);
+	result = wallet_result_of(wallet, event.tx_status);
 	if (!found && wallet->has_evaluator) {
 		code = lookup_reservation(wallet, &id, &reservation, &found);
 		if (code != EXIT_GRANTED)

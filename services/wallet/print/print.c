@@ -290,7 +290,7 @@ static const char *result_name(int code)
 static int print_json(const struct wallet *wallet, const struct result *result)
 {
 	static const struct perch_id no_id;
-	const struct perch_fate *fate = result->fate;
+	const struct perch_tx_status *tx_status = result->tx_status;
 	struct json json = wallet_json();
 
 	if (memcmp(&result->id, &no_id, sizeof(no_id)) == 0)
@@ -301,22 +301,22 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 	json_text(&json, "result", result_name(result->exit_code));
 	json_text(&json, "code", result->reason);
 	json_text(&json, "text", result->text);
-	if (fate != NULL)
-		json_number(&json, "height", (int64_t)fate->height);
+	if (tx_status != NULL)
+		json_number(&json, "height", (int64_t)tx_status->height);
 	else
 		json_null(&json, "height");
 	json_array(&json, "receipts");
-	for (size_t i = 0; fate != NULL && i < fate->op_count; i++)
-		wallet_json_outcome(wallet, &json, &fate->ops[i]);
+	for (size_t i = 0; tx_status != NULL && i < tx_status->op_count; i++)
+		wallet_json_outcome(wallet, &json, &tx_status->ops[i]);
 	json_end(&json);
 	quote_json_signed(&json, result);
 	if (wallet->is_dry_run)
 		json_bool(&json, "dry_run", true);
 	if (result->valid_until > 0)
 		json_number(&json, "valid_until", result->valid_until);
-	if (fate != NULL) {
-		json_bool(&json, "proved", fate->proved);
-		json_text(&json, "chain", chain_name(fate->chain));
+	if (tx_status != NULL) {
+		json_bool(&json, "proved", tx_status->proved);
+		json_text(&json, "chain", chain_name(tx_status->chain));
 	}
 	wallet_json_print(&json);
 	return result->exit_code;
@@ -371,10 +371,10 @@ static void print_outcome(
 /* Return a sentence if a granted operation did not lead to a confirmed
  * reservation, but for example to one on the waiting list. Else return NULL. */
 static const char *caveat_text(
-	const struct wallet *wallet, const struct perch_fate *fate)
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
-	for (size_t i = 0; i < fate->op_count; i++) {
-		const struct perch_outcome *op = &fate->ops[i];
+	for (size_t i = 0; i < tx_status->op_count; i++) {
+		const struct perch_outcome *op = &tx_status->ops[i];
 
 		if (op->code != 0)
 			continue;
@@ -405,7 +405,7 @@ static const char *caveat_text(
 static void print_receipt(
 	const struct wallet *wallet, const struct result *result)
 {
-	const struct perch_fate *fate = result->fate;
+	const struct perch_tx_status *tx_status = result->tx_status;
 	const struct command *command = wallet->command;
 	char hex[33];
 
@@ -422,15 +422,15 @@ static void print_receipt(
 				"承認されましたが、まだ確定していません"));
 	else
 		printf("%s\n",
-			caveat_text(wallet, fate) != NULL
-				? caveat_text(wallet, fate)
+			caveat_text(wallet, tx_status) != NULL
+				? caveat_text(wallet, tx_status)
 			: wallet->granted != NULL ? wallet->granted
 			: command->granted == NULL
 				? result->text
 				: wallet_localize(wallet, command->granted,
 					  command->granted_ja));
-	for (size_t i = 0; i < fate->op_count; i++)
-		print_outcome(wallet, &fate->ops[i]);
+	for (size_t i = 0; i < tx_status->op_count; i++)
+		print_outcome(wallet, &tx_status->ops[i]);
 	if (wallet->is_dry_run) {
 		puts(wallet_localize(wallet, "  nothing was sent",
 			"  何も送信していません"));
@@ -440,7 +440,7 @@ static void print_receipt(
 		wallet_localize(wallet, "transaction", "取引"),
 		perch_hex(hex, &result->id, sizeof(result->id)),
 		perch_status_name(result->status),
-		wallet_localize(wallet, "height", "高さ"), fate->height);
+		wallet_localize(wallet, "height", "高さ"), tx_status->height);
 }
 
 /* Print an option for a shell: in quotes, unless it has only usual letters. */
@@ -517,7 +517,7 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 
 	if (wallet->json)
 		return print_json(wallet, result);
-	if (result->fate != NULL) {
+	if (result->tx_status != NULL) {
 		print_receipt(wallet, result);
 		return result->exit_code;
 	}
@@ -531,11 +531,11 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 }
 
 void wallet_print_undone(
-	const struct wallet *wallet, const struct perch_fate *fate)
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
 	struct result result = {
-		.id = fate->id,
-		.status = fate->status,
+		.id = tx_status->id,
+		.status = tx_status->status,
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "undone",
 		.text = wallet_localize(wallet,
@@ -543,7 +543,7 @@ void wallet_print_undone(
 			"another one",
 			"入っていたブロックが失われました。"
 			"次のブロックを待っています"),
-		.fate = fate,
+		.tx_status = tx_status,
 	};
 	char hex[33];
 
@@ -554,19 +554,19 @@ void wallet_print_undone(
 	printf("%s: %s\n  %s %s, %s %" PRIu64 "\n",
 		wallet_localize(wallet, "undone", "取り消し"), result.text,
 		wallet_localize(wallet, "transaction", "取引"),
-		perch_hex(hex, &fate->id, sizeof(fate->id)),
-		wallet_localize(wallet, "height", "高さ"), fate->height);
+		perch_hex(hex, &tx_status->id, sizeof(tx_status->id)),
+		wallet_localize(wallet, "height", "高さ"), tx_status->height);
 	fflush(stdout);
 }
 
 /* Return a sentence about a transaction that no node has found. */
 static const char *missing_text(
-	const struct wallet *wallet, const struct perch_fate *fate)
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
 	static char text[400];
 	char when[64];
 
-	if (fate->since == 1) {
+	if (tx_status->since == 1) {
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
 				"the ledger does not have it, up to its last "
@@ -577,10 +577,10 @@ static const char *missing_text(
 				"それより前に期限が切れていれば、"
 				"今後も載りません。"
 				"期限は署名から5分以内です"),
-			wallet_format_time(when, fate->as_of_time));
+			wallet_format_time(when, tx_status->as_of_time));
 		return text;
 	}
-	if (fate->since == 0)
+	if (tx_status->since == 0)
 		return wallet_localize(wallet,
 			"no node that answers has it, and none says whether it "
 			"has all old blocks; ask again later",
@@ -595,42 +595,43 @@ static const char *missing_text(
 			"%s より前のブロックを持つノードが応答していません。"
 			"それ以後のブロックにはありません。古いブロックを残す"
 			"ノードの稼働中に問い合わせ直してください"),
-		wallet_format_time(when, fate->since));
+		wallet_format_time(when, tx_status->since));
 	return text;
 }
 
 struct result wallet_result_of(
-	const struct wallet *wallet, const struct perch_fate *fate)
+	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
 	struct result result = {
-		.id = fate->id,
-		.status = fate->status,
+		.id = tx_status->id,
+		.status = tx_status->status,
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "received",
 		.text = wallet_localize(wallet,
 			"a node has it; it is in no block yet",
 			"ノードが受け取りましたが、まだ台帳にありません"),
 	};
-	unsigned code = fate->code;
+	unsigned code = tx_status->code;
 	const char *words = NULL;
-	if (fate->status == PERCH_UNKNOWN) {
-		result.reason = fate->since == 1 ? "not_found" : OLD_BLOCKS;
-		result.text = missing_text(wallet, fate);
+	if (tx_status->status == PERCH_UNKNOWN) {
+		result.reason =
+			tx_status->since == 1 ? "not_found" : OLD_BLOCKS;
+		result.text = missing_text(wallet, tx_status);
 	}
-	if (!fate->has_receipt)
+	if (!tx_status->has_receipt)
 		return result;
 	/* An operation is "rolled_back" because another one was refused: report
 	 * that refusal. */
-	for (size_t i = 0; i < fate->op_count; i++) {
-		unsigned other = fate->ops[i].code;
+	for (size_t i = 0; i < tx_status->op_count; i++) {
+		unsigned other = tx_status->ops[i].code;
 
 		if (other != 0 && (code == 0 || strcmp(perch_refusal_name(code),
 							"rolled_back") == 0)) {
 			code = other;
-			words = policy_refusal_text(wallet, &fate->ops[i]);
+			words = policy_refusal_text(wallet, &tx_status->ops[i]);
 		}
 	}
-	result.fate = fate;
+	result.tx_status = tx_status;
 	result.exit_code = code == 0 ? EXIT_GRANTED : EXIT_REFUSED;
 	result.reason = perch_refusal_name(code);
 	result.text = words != NULL

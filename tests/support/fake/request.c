@@ -27,13 +27,13 @@ static uint64_t find(const struct fake_chain *chain, const struct key *wallet,
 	return 0;
 }
 
-static void answer_fate(struct fake *fake, const struct bus_message *to,
+static void answer_tx_status(struct fake *fake, const struct bus_message *to,
 	const struct key *wallet, const struct id *id)
 {
 	const struct fake_chain *chain = fake->chain;
 	uint64_t height = fake->lacks_txs ? 0 : find(chain, wallet, id);
 	static uint8_t receipt[1024];
-	struct fate fate = {
+	struct tx_status tx_status = {
 		.wallet = *wallet,
 		.id = *id,
 		.chain = chain->number,
@@ -45,27 +45,29 @@ static void answer_fate(struct fake *fake, const struct bus_message *to,
 	};
 
 	if (height > 0 && fake->keeps_txs) {
-		fate.since = 0;
-		fate.status = TX_RECEIVED;
+		tx_status.since = 0;
+		tx_status.status = TX_RECEIVED;
 	} else if (height > 0) {
-		fate.since = 0;
-		fate.status = height + chain->not_final > chain->count
-				      ? TX_ORDERED
-				      : TX_FINAL;
-		fate.height = height;
-		fate.block = chain->blocks[height].hash;
+		tx_status.since = 0;
+		tx_status.status = height + chain->not_final > chain->count
+					   ? TX_ORDERED
+					   : TX_FINAL;
+		tx_status.height = height;
+		tx_status.block = chain->blocks[height].hash;
 		memcpy(receipt, chain->blocks[height].receipt, sizeof(receipt));
-		fate.receipt =
+		tx_status.receipt =
 			view_of(receipt, chain->blocks[height].receipt_size);
 		/* Change the last byte of the reservation's id. */
 		if (fake->lie == FAKE_RECEIPT)
-			receipt[fate.receipt.size - 3] ^= 1;
+			receipt[tx_status.receipt.size - 3] ^= 1;
 	}
 	if (fake->lie == FAKE_OTHER_ID)
-		fate.id.bytes[3] ^= 1;
+		tx_status.id.bytes[3] ^= 1;
 	fake_answer(fake, to,
-		fake->lie == FAKE_TYPE ? MESSAGE_STATUS_QUERY : MESSAGE_FATE,
-		view_of(body, fate_encode(body, sizeof(body), &fate)));
+		fake->lie == FAKE_TYPE ? MESSAGE_STATUS_QUERY
+				       : MESSAGE_TX_STATUS,
+		view_of(body,
+			tx_status_encode(body, sizeof(body), &tx_status)));
 }
 
 static void on_submit(
@@ -82,7 +84,7 @@ static void on_submit(
 	CHECK(err == ERR_OK);
 	if (find(fake->chain, &tx.body.wallet, &tx.body.id) == 0)
 		fake_chain_add(fake->chain, submit.tx);
-	answer_fate(fake, to, &tx.body.wallet, &tx.body.id);
+	answer_tx_status(fake, to, &tx.body.wallet, &tx.body.id);
 }
 
 /* Return a block as this fake shows it: correct, or changed by its lie. */
@@ -511,7 +513,7 @@ static void on_tx(
 	enum err err = tx_query_decode(&query, request);
 
 	CHECK(err == ERR_OK);
-	answer_fate(fake, to, &query.wallet, &query.id);
+	answer_tx_status(fake, to, &query.wallet, &query.id);
 }
 
 void fake_answer_request(struct fake *fake, const struct bus_message *to,

@@ -16,7 +16,7 @@
  *	perch_tx_reserve(&tx, &landing);
  *	perch_submit(client, &tx, PERCH_FINAL, &request);
  *	while (perch_next(client, &event, 1000))
- *		if (event.type == PERCH_EVENT_FATE && ...)
+ *		if (event.type == PERCH_EVENT_TX_STATUS && ...)
  *
  * If a node does not answer in time, the client sends the same signed
  * transaction to the next node. This is safe: a transaction takes effect only
@@ -148,7 +148,7 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms);
 /* Sign and send a transaction. The answer comes when it has reached the status
  * `wait`. tx->valid_until is set if it was 0. After the answer PERCH_ORDERED
  * the client watches the transaction until it is final: if its block is
- * reverted, you get PERCH_EVENT_UNDONE, and a new PERCH_EVENT_FATE later.
+ * reverted, you get PERCH_EVENT_UNDONE, and a new PERCH_EVENT_TX_STATUS later.
  * PERCH_ERR_FULL: too many open requests and watched transactions. */
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request);

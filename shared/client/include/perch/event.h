@@ -12,7 +12,7 @@
 extern "C" {
 #endif
 
-struct perch_fate {
+struct perch_tx_status {
 	struct perch_id id;
 	struct perch_key wallet;
 	enum perch_status status;
@@ -49,10 +49,12 @@ enum perch_event_type {
 	PERCH_EVENT_NODE,    /* a node is up or down now: see perch_node_at */
 	PERCH_EVENT_MEMBERS, /* nodes have changed: see perch_network_of */
 	/* answers: event.request is the number of the request */
-	PERCH_EVENT_FATE, /* result or failure of perch_submit, perch_ask_tx */
-	/* After the status PERCH_ORDERED, the transaction's block (fate.block)
-	 * was reverted. The event has the request number of perch_submit. The
-	 * next PERCH_EVENT_FATE with this number gives the new outcome. */
+	PERCH_EVENT_TX_STATUS, /* result or failure of perch_submit,
+				  perch_ask_tx */
+	/* After the status PERCH_ORDERED, the transaction's block
+	 * (tx_status.block) was reverted. The event has the request number of
+	 * perch_submit. The next PERCH_EVENT_TX_STATUS with this number gives
+	 * the new outcome. */
 	PERCH_EVENT_UNDONE,
 	PERCH_EVENT_FAILED, /* a query other than perch_ask_tx failed */
 	PERCH_EVENT_HEAD,
@@ -63,7 +65,7 @@ enum perch_event_type {
 	PERCH_EVENT_INQUIRE,
 	PERCH_EVENT_TIMETABLE,
 	PERCH_EVENT_HISTORY,
-	PERCH_EVENT_SIMULATE, /* event.fate has the result, but no status */
+	PERCH_EVENT_SIMULATE, /* event.tx_status: a result, no status */
 	PERCH_EVENT_PROOF,
 	PERCH_EVENT_PORTS,
 	PERCH_EVENT_LOCATIONS,
@@ -94,7 +96,8 @@ struct perch_event {
 	int node;         /* index of the sender; -1: none, or the evaluator */
 	enum perch_err err; /* PERCH_OK, or the reason of a failure */
 	union {
-		const struct perch_fate *fate; /* outcome of a transaction */
+		const struct perch_tx_status
+			*tx_status; /* outcome of a transaction */
 		const struct perch_head *head;
 		const struct perch_blocks *blocks;
 		const struct perch_peers *peers;

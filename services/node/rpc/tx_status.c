@@ -1,4 +1,4 @@
-/* node/rpc/fate.c -- reports what became of a transaction.
+/* node/rpc/tx_status.c -- reports what became of a transaction.
  *
  * The status comes from the mempool, the state or the index. Once the
  * transaction is in a block, the answer also has its receipt. If this node does
@@ -11,11 +11,11 @@
 
 #include "base/check.h"
 
-bool find_fate(struct node_chain *chain, const struct key *wallet,
-	const struct id *id, struct replica_fate *out)
+bool find_tx_status(struct node_chain *chain, const struct key *wallet,
+	const struct id *id, struct replica_tx_status *out)
 {
 	const struct replica *replica = chain->io->replica;
-	if (replica_fate(replica, wallet, id, out))
+	if (replica_tx_status(replica, wallet, id, out))
 		return true;
 	memset(out, 0, sizeof(*out));
 	if (!index_find_tx(chain->io->index, wallet, id, &out->tx, &out->height,
@@ -42,30 +42,30 @@ struct index_extent searched_blocks(const struct node_chain *chain)
 /* Find a transaction's receipt and the hash of its block. Return false if this
  * node no longer has the block. */
 static bool find_receipt(struct node_chain *chain,
-	const struct replica_fate *fate, struct hash *hash,
+	const struct replica_tx_status *tx_status, struct hash *hash,
 	struct view *receipt)
 {
 	struct node *node = chain->node;
 	struct block_ref block;
-	if (io_open_block(chain->io, fate->height, node->block, &block) !=
+	if (io_open_block(chain->io, tx_status->height, node->block, &block) !=
 			ERR_OK ||
 		block_decode(&node->decoded, block.bytes) != ERR_OK ||
-		fate->index >= node->decoded.receipts_count)
+		tx_status->index >= node->decoded.receipts_count)
 		return false;
 	*hash = block.hash;
-	*receipt = node->decoded.receipts[fate->index];
+	*receipt = node->decoded.receipts[tx_status->index];
 	return true;
 }
 
-void answer_fate(struct node_chain *chain, const struct origin *origin,
+void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	const struct key *wallet, const struct id *id)
 {
 	struct server *server = &chain->node->server;
-	struct replica_fate found;
+	struct replica_tx_status found;
 	struct replica_head head;
 
 	replica_final_head(chain->io->replica, &head);
-	struct fate fate = {
+	struct tx_status tx_status = {
 		.wallet = *wallet,
 		.id = *id,
 		.chain = chain->number,
@@ -73,23 +73,25 @@ void answer_fate(struct node_chain *chain, const struct origin *origin,
 		.as_of_time = (uint64_t)head.tip.time,
 	};
 
-	if (find_fate(chain, wallet, id, &found)) {
-		fate.status = found.status;
-		fate.height = found.height;
-		fate.index = found.index;
+	if (find_tx_status(chain, wallet, id, &found)) {
+		tx_status.status = found.status;
+		tx_status.height = found.height;
+		tx_status.index = found.index;
 	} else {
 		struct index_extent searched = searched_blocks(chain);
-		fate.since = searched.since;
-		fate.as_of = searched.height;
-		fate.as_of_time = searched.until;
+		tx_status.since = searched.since;
+		tx_status.as_of = searched.height;
+		tx_status.as_of_time = searched.until;
 	}
 
-	if (fate.status >= TX_ORDERED &&
-		!find_receipt(chain, &found, &fate.block, &fate.receipt)) {
+	if (tx_status.status >= TX_ORDERED &&
+		!find_receipt(
+			chain, &found, &tx_status.block, &tx_status.receipt)) {
 		server_refuse(server, origin, ERR_NOT_FOUND);
 		return;
 	}
 
-	server_answer(server, origin, MESSAGE_FATE,
-		fate_encode(server->body, sizeof(server->body), &fate));
+	server_answer(server, origin, MESSAGE_TX_STATUS,
+		tx_status_encode(
+			server->body, sizeof(server->body), &tx_status));
 }
