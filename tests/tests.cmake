@@ -214,7 +214,7 @@ target_compile_definitions(fuzz_replay PRIVATE
 add_test(NAME fuzz_replay COMMAND fuzz_replay)
 set_tests_properties(fuzz_replay PROPERTIES LABELS fuzz)
 if(PERCH_FUZZ)
-	set(fuzz_names frame differ explain open execute snapshot pass base45
+	set(fuzz_names frame differ explain open execute snapshot clearance base45
 		mavlink pad_report connect zap etcd mqtt airway_request
 		airway_token ed25519 expression op_text lab_link aircraft_id
 		opening_hours)

@@ -8,7 +8,7 @@
 #include "loop.h"
 
 #include <perch/client.h>
-#include <perch/pass.h>
+#include <perch/clearance.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -3,7 +3,7 @@
  */
 #include "monitor/state_download.h"
 
-#include <perch/pass.h>
+#include <perch/clearance.h>
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 
 #include "base/base45.h"
 #include "base/check.h"
-#include "client/pass_text.h"
+#include "client/clearance_text.h"
 #include "contract/clearance_file.h"
 #include "controller/drivers/mavlink/mavlink.h"
 #include "controller/drivers/program/pad_report.h"
@@ -176,7 +176,7 @@ static void fuzz_pad_report(struct view bytes)
 /* Open a clearance file with the network and the signers that it names itself.
  * A file that opens has only one encoding, and no longer opens after one byte
  * is changed. */
-static void fuzz_pass(struct view bytes)
+static void fuzz_clearance(struct view bytes)
 {
 	struct clearance_file file;
 	struct clearance_contents contents;
@@ -206,7 +206,7 @@ static void fuzz_base45(struct view input)
 {
 	static uint8_t bytes[INPUT_MAX];
 	static char text[INPUT_MAX / 2 * 3];
-	uint8_t room[PERCH_PASS_BYTES_MAX];
+	uint8_t room[PERCH_CLEARANCE_BYTES_MAX];
 	size_t size, length;
 
 	if (input.size > INPUT_MAX)
@@ -218,7 +218,7 @@ static void fuzz_base45(struct view input)
 	length = base45_encode(text, input);
 	CHECK(base45_decode(bytes, &size, view_of(text, length)) == ERR_OK);
 	CHECK(view_equal(view_of(bytes, size), input));
-	struct view file = pass_text_read(room, input);
+	struct view file = clearance_text_read(room, input);
 	CHECK(file.data == input.data || file.size <= sizeof(room));
 }
 
@@ -252,7 +252,7 @@ const struct fuzz_target fuzz_targets[] = {
 	{"snapshot", fuzz_snapshot},
 	{"airway_request", fuzz_airway_request},
 	{"airway_token", fuzz_airway_token},
-	{"pass", fuzz_pass},
+	{"clearance", fuzz_clearance},
 	{"base45", fuzz_base45},
 	{"ed25519", fuzz_ed25519, .is_slow = true},
 	{"mavlink", fuzz_mavlink},

@@ -119,7 +119,7 @@ QUIET = [  # correct files, which must have no finding
     (layers, "tests/unit/planted.c",
      c('#include "replica/replica_state.h"\n')),
     (names, "tests/unit/planted.c", c("struct wire_reader {\n")),
-    (texts, "landing.pass", "a file that git ignores"),
+    (texts, "landing.clearance", "a file that git ignores"),
 ]
 # C code that is not pure, and a part of the expected finding.
 IMPURE = [

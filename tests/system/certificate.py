@@ -390,7 +390,7 @@ def check_qr(running, reservation):
     must(code == 0 and drawn_modules(out) == drawn, "in a pipe: " + err)
     svg, png = (os.path.join(running.base, "code" + end)
                 for end in (".svg", ".png"))
-    for more in ([svg], ["--json", "--out", svg + ".pass"]):
+    for more in ([svg], ["--json", "--out", svg + ".clearance"]):
         code, _, err = cluster.run(*command, *more)
         must(code == 0, "picture: " + err)
     must(svg_modules(svg) == drawn and len(drawn) > 1000, "another code")
@@ -426,7 +426,7 @@ def valid_offline():
             port["pads"][0], "--from", "+10s", "--for", "5m", "--aircraft",
             "JA001P")
         reservation = row["receipts"][0]["reservation"]
-        file = os.path.join(running.base, "pass")
+        file = os.path.join(running.base, "clearance")
         answer = running.wallet("alice", "clearance", reservation, "--out",
                                 file, code=1)
         must(answer["code"] == "not_clearance", "too early: %s" % answer)
@@ -461,7 +461,7 @@ def signers_change():
     with cluster.Cluster(nodes=5) as running:
         world = World(running)
         port = running.json["ports"][0]
-        file = os.path.join(running.base, "pass")
+        file = os.path.join(running.base, "clearance")
         alone = os.path.join(running.base, "alone.zpl")
         shutil.copy(running.json["genesis"], alone)
 

@@ -92,7 +92,7 @@ def whole_flight():
                 "--from", "naha", "--to", "naha", "--config",
                 c.wallet_conf("bob"))
         use_program(c, "haneda")
-        out = os.path.join(c.dir, "landing.pass")
+        out = os.path.join(c.dir, "landing.clearance")
         code, text, err = run(
             os.path.join(BIN, "perch-wallet"), "fly", "--config",
             c.wallet_conf("alice"), "--json", "--from", "haneda", "--to",
@@ -443,7 +443,7 @@ def wind_and_curfew():
         fault(c, "haneda", "A", "wind", "10m")
         c.set_conf("haneda", "weather-span = 2s")
         c.script("restart", "haneda")  # it must read the rule, not only see it
-        out = os.path.join(c.dir, "take-off.pass")
+        out = os.path.join(c.dir, "take-off.clearance")
         flight = "fly", "--from", "haneda", "--to", "kansai"
         c.start("fly", os.path.join(BIN, "perch-wallet"), *flight, "--json",
                 "--config", c.wallet_conf("alice"), "--clearance-out", out)

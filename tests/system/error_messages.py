@@ -344,7 +344,7 @@ def no_such_thing(c, alice):
             (["--quota --set", "missing"], ["set-party", "--party", "0" * 64]),
             (["--at", "LATITUDE,LONGITUDE"],
              ["set-port", "--name", "naha", "--at", "95,0"]),
-            (["none.pass", "No such file"], ["verify", "none.pass"])):
+            (["none.clearance", "No such file"], ["verify", "none.clearance"])):
         check(2, words, [WALLET, *arguments, *alice])
 
 
@@ -362,13 +362,13 @@ def unwritable_output(c, alice):
                "%s: %d: %s" % (command[:2], done.returncode, done.stderr))
     made = c.wallet("alice", "reserve", "--port", "naha", "--pad", "A",
                     "--from", "+9h")
-    path = c.base + "/a.pass"
+    path = c.base + "/a.clearance"
     write = [WALLET, "clearance", made["receipts"][0]["reservation"],
              "--reservation", "--out", path, *alice]
     check(0, ["valid", path], write)
     os.mkdir(path + ".new")
     before = os.path.getsize(path)
-    check(2, ["a.pass", "Is a directory"], write)
+    check(2, ["a.clearance", "Is a directory"], write)
     expect(os.path.getsize(path) == before > 0, "the old file is gone")
 
 

@@ -50,7 +50,7 @@ def check_proofs(c, line):
                     line["signer"])
     expect(reply["height"] == int(line["height"]), (reply, line))
 
-    path = os.path.join(c.dir, "line.pass")
+    path = os.path.join(c.dir, "line.clearance")
     c.wallet("bob", "clearance", line["reservation"], "--out", path)
     proved = c.wallet("bob", "verify", path, "--at", line["cleared"], "--port",
                       line["port"], "--pad", line["pad"], "--aircraft",

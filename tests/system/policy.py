@@ -162,7 +162,7 @@ def prices(c):
     c.wallet("alice", "extend", ids[65], "--until",
              (noon + datetime.timedelta(minutes=350)).isoformat())
     reserve(c, "kansai", noon, "--pad", "B", who="bob")
-    row = c.wallet("alice", "clearance", ids[0], "--out", c.base + "/pass",
+    row = c.wallet("alice", "clearance", ids[0], "--out", c.base + "/clearance",
                    code=1)
     expect(row["code"] == "not_clearance", row)  # it proves the reservation
     c.wallet(*price, "--remove")

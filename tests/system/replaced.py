@@ -73,7 +73,7 @@ def every_node(chain, members, rate, **options):
                   "%s proves the changes" % node.name)
         # A clearance can be verified without a node.
         made = reserve(c, 20000)  # later than all other reservations
-        file = os.path.join(c.base, "pass")
+        file = os.path.join(c.base, "clearance")
         c.wallet("alice", "clearance", made["id"], "--reservation", "--out",
                  file)
         c.wallet("alice", "verify", file, "--reservation", "--at", "+20001m")

@@ -4,7 +4,7 @@
 #include "tx_builder.h"
 
 #include <ctype.h>
-#include <perch/pass.h>
+#include <perch/clearance.h>
 
 #include "base/base45.h"
 #include "contract/clearance_file.h"
@@ -33,7 +33,7 @@ static struct {
  * it expects, and the clearance that it read last. */
 static struct perch_network client;
 static struct perch_expected expected;
-static struct perch_pass pass;
+static struct perch_clearance clearance;
 
 static void begin(void)
 {
@@ -216,8 +216,8 @@ static struct clearance_contents open_made(uint64_t number)
 
 static void assert_verdict(enum perch_verdict verdict)
 {
-	assert_int_equal(perch_pass_check(&client, scene.file, scene.file_size,
-				 &expected, &pass),
+	assert_int_equal(perch_clearance_check(&client, scene.file,
+				 scene.file_size, &expected, &clearance),
 		verdict);
 }
 
@@ -370,24 +370,26 @@ TEST(reasons)
 	assert_int_equal(make(1), ERR_ROOT);
 }
 
-/* perch_pass_check compares a clearance with the expected movement. */
-TEST(pass_check)
+/* perch_clearance_check compares a clearance with the expected movement. */
+TEST(clearance_check)
 {
 	static const struct {
 		struct perch_expected expected;
 		enum perch_verdict verdict;
 	} rows[] = {
-		{{.at = T0}, PERCH_PASS_VALID},
-		{{.at = T0 + 2 * MINUTE - 1}, PERCH_PASS_VALID},
-		{{.at = T0 + 2 * MINUTE}, PERCH_PASS_EXPIRED},
-		{{.at = T0 - 1}, PERCH_PASS_EARLY},
-		{{"east", "a", "JA001P", 2, T0, false}, PERCH_PASS_VALID},
-		{{"west", "a", "JA001P", 2, T0, false}, PERCH_PASS_WRONG_PORT},
-		{{"east", "b", "JA001P", 2, T0, false}, PERCH_PASS_WRONG_PAD},
+		{{.at = T0}, PERCH_VERDICT_VALID},
+		{{.at = T0 + 2 * MINUTE - 1}, PERCH_VERDICT_VALID},
+		{{.at = T0 + 2 * MINUTE}, PERCH_VERDICT_EXPIRED},
+		{{.at = T0 - 1}, PERCH_VERDICT_EARLY},
+		{{"east", "a", "JA001P", 2, T0, false}, PERCH_VERDICT_VALID},
+		{{"west", "a", "JA001P", 2, T0, false},
+			PERCH_VERDICT_WRONG_PORT},
+		{{"east", "b", "JA001P", 2, T0, false},
+			PERCH_VERDICT_WRONG_PAD},
 		{{"east", "a", "JA001", 2, T0, false},
-			PERCH_PASS_WRONG_AIRCRAFT},
+			PERCH_VERDICT_WRONG_AIRCRAFT},
 		{{"east", "a", "JA001P", 1, T0, false},
-			PERCH_PASS_WRONG_MOVEMENT},
+			PERCH_VERDICT_WRONG_MOVEMENT},
 	};
 
 	add_reserve_tx(1, RESERVATION_CONFIRMED);
@@ -398,22 +400,23 @@ TEST(pass_check)
 		expected = rows[i].expected;
 		assert_verdict(rows[i].verdict);
 	}
-	assert_string_equal(pass.aircraft, "JA001P");
+	assert_string_equal(clearance.aircraft, "JA001P");
 	expected = (struct perch_expected){.at = T0 + HOUR};
 	client.signers_needed = 3;
-	assert_verdict(PERCH_PASS_SIGNERS);
+	assert_verdict(PERCH_VERDICT_SIGNERS);
 	client.signers_needed = 2;
 	client.id.bytes[3] ^= 1;
-	assert_verdict(PERCH_PASS_NETWORK);
+	assert_verdict(PERCH_VERDICT_NETWORK);
 	client.id.bytes[3] ^= 1;
 	assert_int_equal(make(1), ERR_OK);
-	assert_verdict(PERCH_PASS_NOT_CLEARANCE);
+	assert_verdict(PERCH_VERDICT_NOT_CLEARANCE);
 	expected.reservation_will_do = true;
-	assert_verdict(PERCH_PASS_VALID);
-	assert_false(pass.is_clearance);
-	assert_string_equal(pass.aircraft, "JA002P");
-	assert_string_equal(perch_verdict_name(PERCH_PASS_EXPIRED), "expired");
-	for (int i = 0; i <= PERCH_PASS_EXPIRED; i++)
+	assert_verdict(PERCH_VERDICT_VALID);
+	assert_false(clearance.is_clearance);
+	assert_string_equal(clearance.aircraft, "JA002P");
+	assert_string_equal(
+		perch_verdict_name(PERCH_VERDICT_EXPIRED), "expired");
+	for (int i = 0; i <= PERCH_VERDICT_EXPIRED; i++)
 		assert_string_not_equal(
 			perch_verdict_text((enum perch_verdict)i, "en"),
 			perch_verdict_text((enum perch_verdict)i, "ja"));
@@ -421,11 +424,11 @@ TEST(pass_check)
 
 static enum perch_verdict check_text(const char *text, size_t size)
 {
-	return perch_pass_check(
-		&client, (const uint8_t *)text, size, &expected, &pass);
+	return perch_clearance_check(
+		&client, (const uint8_t *)text, size, &expected, &clearance);
 }
 
-/* perch_pass_check accepts the text of a QR code, as readers return it. */
+/* perch_clearance_check accepts the text of a QR code, as readers return it. */
 TEST(the_text_of_a_qr_code)
 {
 	static char text[3 * CLEARANCE_FILE_BYTES_MAX];
@@ -441,33 +444,37 @@ TEST(the_text_of_a_qr_code)
 		memcpy(text, " \r\n", 3);
 		size = 3 + base45_encode(text + 3, file);
 		assert_int_equal(
-			check_text(text + 3, size - 3), PERCH_PASS_VALID);
+			check_text(text + 3, size - 3), PERCH_VERDICT_VALID);
 		text[size] = '\n';
-		assert_int_equal(check_text(text, size + 1), PERCH_PASS_VALID);
+		assert_int_equal(
+			check_text(text, size + 1), PERCH_VERDICT_VALID);
 		/* Windows writes a mark first, and zbarimg the code's kind. */
 		snprintf(marked, sizeof(marked), "\xef\xbb\xbfQR-Code:%.*s\r\n",
 			(int)size - 3, text + 3);
-		assert_int_equal(
-			check_text(marked, strlen(marked)), PERCH_PASS_VALID);
+		assert_int_equal(check_text(marked, strlen(marked)),
+			PERCH_VERDICT_VALID);
 		assert_int_equal(check_text(marked + 3, strlen(marked + 3)),
-			PERCH_PASS_VALID);
+			PERCH_VERDICT_VALID);
 		for (size_t i = 0; i < size; i++)
 			text[i] = (char)tolower(text[i]);
-		assert_int_equal(check_text(text, size), PERCH_PASS_VALID);
+		assert_int_equal(check_text(text, size), PERCH_VERDICT_VALID);
 		assert_int_equal(
-			check_text(text, size - 1), PERCH_PASS_ENCODING);
+			check_text(text, size - 1), PERCH_VERDICT_ENCODING);
 	}
 	/* The longest text that is decoded has 4430 letters. */
 	memset(text, '0', sizeof(text));
 	for (size = 4428; size < 4434; size++)
-		assert_int_equal(check_text(text, size), PERCH_PASS_ENCODING);
-	assert_int_equal(check_text(text, sizeof(text)), PERCH_PASS_ENCODING);
+		assert_int_equal(
+			check_text(text, size), PERCH_VERDICT_ENCODING);
+	assert_int_equal(
+		check_text(text, sizeof(text)), PERCH_VERDICT_ENCODING);
 	text[0] = (char)0xc2;
 	text[1] = (char)0x99;
-	assert_int_equal(check_text(text, sizeof(text)), PERCH_PASS_ENCODING);
-	assert_int_equal(check_text(text, 1), PERCH_PASS_ENCODING);
-	assert_int_equal(check_text(text, 0), PERCH_PASS_ENCODING);
-	assert_int_equal(check_text(" \n", 2), PERCH_PASS_ENCODING);
+	assert_int_equal(
+		check_text(text, sizeof(text)), PERCH_VERDICT_ENCODING);
+	assert_int_equal(check_text(text, 1), PERCH_VERDICT_ENCODING);
+	assert_int_equal(check_text(text, 0), PERCH_VERDICT_ENCODING);
+	assert_int_equal(check_text(" \n", 2), PERCH_VERDICT_ENCODING);
 }
 
 /* A clearance stays valid if the voters change before the landing. */
@@ -494,18 +501,18 @@ TEST(signed_by_former_voters)
 	}
 	client.signer_count = 3;
 	client.change_count = 6;
-	assert_verdict(PERCH_PASS_VALID);
+	assert_verdict(PERCH_VERDICT_VALID);
 	/* If one signer was replaced before the block was made, only the other
 	 * one was a voter then: one signature is too few. */
 	client.changes[0].height = 5;
 	client.changes[1].height = 6;
-	assert_verdict(PERCH_PASS_SIGNERS);
+	assert_verdict(PERCH_VERDICT_SIGNERS);
 	client.changes[0].height = 8;
 	client.changes[1].height = 9;
 	/* A former voter's signature is valid for one day after the change. */
 	for (size_t i = 0; i < 6; i++)
 		client.changes[i].time = T0 + MINUTE - 24 * HOUR;
-	assert_verdict(PERCH_PASS_SIGNERS);
+	assert_verdict(PERCH_VERDICT_SIGNERS);
 }
 
 /* A file that another implementation made is accepted (schemas/vectors.txt). */

@@ -9,7 +9,7 @@
 
 #include "endorse.h"
 #include "support/keys.h"
-#include <perch/pass.h>
+#include <perch/clearance.h>
 
 static struct {
 	struct keypair signers[3];

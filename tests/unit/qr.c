@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "wallet/print/pass.h"
+#include "wallet/print/clearance_file.h"
 
 static struct wallet wallet = {.program = "perch-wallet clearance"};
 static char path[] = "/tmp/perch-qr-XXXXXX.svg";
@@ -30,11 +30,11 @@ AROUND_EACH(set_up, tear_down);
 /* Return the version of the code for this many bytes: 1 to 40. */
 static int version_for(size_t size)
 {
-	static uint8_t pass[PERCH_PASS_BYTES_MAX];
+	static uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];
 	char head[128], *end;
 
-	memset(pass, 0xff, sizeof(pass));
-	assert_int_equal(qr_output(&wallet, path, pass, size), 0);
+	memset(clearance, 0xff, sizeof(clearance));
+	assert_int_equal(qr_output(&wallet, path, clearance, size), 0);
 	FILE *file = fopen(path, "r");
 	assert_non_null(file);
 	assert_non_null(fgets(head, sizeof(head), file));
@@ -62,10 +62,11 @@ TEST(versions)
 
 TEST(too_large)
 {
-	uint8_t pass[2865] = {0};
+	uint8_t clearance[2865] = {0};
 
 	unlink(path);
-	assert_int_equal(qr_output(&wallet, path, pass, sizeof(pass)), 2);
+	assert_int_equal(
+		qr_output(&wallet, path, clearance, sizeof(clearance)), 2);
 	assert_int_equal(access(path, F_OK), -1);
 }
 
@@ -74,6 +75,6 @@ TEST(names_of_pictures)
 	assert_true(qr_is_picture("a.png"));
 	assert_true(qr_is_picture("/tmp/a.b.SVG"));
 	assert_false(qr_is_picture(".png"));
-	assert_false(qr_is_picture("a.png.pass"));
+	assert_false(qr_is_picture("a.png.clearance"));
 	assert_false(qr_is_picture("png"));
 }

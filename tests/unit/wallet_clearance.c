@@ -29,7 +29,7 @@ TEST(an_old_clearance)
 	char id[33], path[PATH_SIZE], args[512];
 
 	grant_the_past(&fixture.net.chain);
-	path_in(path, "old.pass");
+	path_in(path, "old.clearance");
 	assert_int_equal(run(RESERVE " --json --config %C"), 0);
 	snprintf(id, sizeof(id), "%.32s", fixture.out + strlen("{\"id\":\""));
 	snprintf(args, sizeof(args),

@@ -4,7 +4,7 @@
  * Before writing the file, the wallet checks it like `verify`.
  */
 #include "wallet/lookup.h"
-#include "wallet/print/pass.h"
+#include "wallet/print/clearance_file.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -191,8 +191,9 @@ static size_t ask_block(struct wallet *wallet, uint64_t height, int64_t until,
 	return size;
 }
 
-static int make_pass(struct wallet *wallet, const struct clearance_block *block,
-	int64_t until, uint8_t pass[PERCH_PASS_BYTES_MAX], size_t *size,
+static int make_clearance(struct wallet *wallet,
+	const struct clearance_block *block, int64_t until,
+	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX], size_t *size,
 	enum perch_err *err)
 {
 	struct perch_event event;
@@ -213,17 +214,18 @@ static int make_pass(struct wallet *wallet, const struct clearance_block *block,
 		code = print_no_block(wallet, &event);
 		goto out;
 	}
-	*err = perch_pass_make(block_bytes, block_size, &block->reservation,
-		event.certificate->bytes, event.certificate->size, pass, size);
+	*err = perch_clearance_make(block_bytes, block_size,
+		&block->reservation, event.certificate->bytes,
+		event.certificate->size, clearance, size);
 	code = EXIT_GRANTED;
 out:
 	free(block_bytes);
 	return code;
 }
 
-/* Store the name under which pass_save writes a file: path.new or, if this is
- * anything but a regular file, like a pipe, the path itself. Return false if it
- * is too long. */
+/* Store the name under which clearance_save writes a file: path.new or, if this
+ * is anything but a regular file, like a pipe, the path itself. Return false if
+ * it is too long. */
 static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
 {
 	struct stat old;
@@ -235,7 +237,7 @@ static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
 	return length >= 0 && length < PATH_MAX;
 }
 
-void pass_check_path(const struct wallet *wallet, const char *path)
+void clearance_check_path(const struct wallet *wallet, const char *path)
 {
 	char new_path[PATH_MAX];
 	bool is_regular;
@@ -255,8 +257,8 @@ void pass_check_path(const struct wallet *wallet, const char *path)
 
 /* Write path.new and rename it, so that an old file stays until the new one is
  * complete. */
-bool pass_save(const struct wallet *wallet, const char *path, const void *bytes,
-	size_t size)
+bool clearance_save(const struct wallet *wallet, const char *path,
+	const void *bytes, size_t size)
 {
 	char new_path[PATH_MAX];
 	bool is_regular, good = false;
@@ -291,59 +293,61 @@ static const char *read_qr(const struct wallet *wallet)
 	return text;
 }
 
-static int output_pass(struct wallet *wallet, const uint8_t *pass, size_t size)
+static int output_clearance(
+	struct wallet *wallet, const uint8_t *clearance, size_t size)
 {
 	const char *path = wallet_text(wallet, "out"), *qr = read_qr(wallet);
 	struct perch_expected anything = {
 		.reservation_will_do =
 			options_flag(&wallet->options, "reservation"),
 	};
-	struct perch_pass content;
+	struct perch_clearance content;
 	const char *picture = NULL;
 	int code = EXIT_GRANTED;
-	enum perch_verdict verdict = perch_pass_check(
-		wallet->network, pass, size, &anything, &content);
+	enum perch_verdict verdict = perch_clearance_check(
+		wallet->network, clearance, size, &anything, &content);
 
 	/* The file was checked as if no clearance had begun yet (time 0), so
 	 * that an old one passes. The result for a good file is EARLY. */
-	if (verdict != PERCH_PASS_EARLY)
-		return pass_print(wallet, verdict, NULL, NULL, NULL);
-	if (path != NULL && !pass_save(wallet, path, pass, size))
+	if (verdict != PERCH_VERDICT_EARLY)
+		return clearance_print(wallet, verdict, NULL, NULL, NULL);
+	if (path != NULL && !clearance_save(wallet, path, clearance, size))
 		return EXIT_USAGE;
 	/* The file is saved, even if the code is too large to show. */
 	if (qr != NULL) {
 		picture = qr[0] == '\0' ? NULL : qr;
-		code = qr_output(wallet, picture, pass, size);
+		code = qr_output(wallet, picture, clearance, size);
 	}
 	if (code != EXIT_GRANTED && path == NULL)
 		return code;
 	/* An old clearance is written, too, but not called valid. */
-	pass_print(wallet,
-		content.until <= perch_now() ? PERCH_PASS_EXPIRED
-					     : PERCH_PASS_VALID,
+	clearance_print(wallet,
+		content.until <= perch_now() ? PERCH_VERDICT_EXPIRED
+					     : PERCH_VERDICT_VALID,
 		&content, path, code == EXIT_GRANTED ? picture : NULL);
 	return code;
 }
 
-int pass_write(struct wallet *wallet, uint64_t height,
+int clearance_write(struct wallet *wallet, uint64_t height,
 	const struct perch_id *reservation, const char *path)
 {
-	uint8_t pass[PERCH_PASS_BYTES_MAX];
+	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];
 	struct clearance_block block = {
 		.found = true, .height = height, .reservation = *reservation};
 	enum perch_err err = PERCH_OK;
 	size_t size = 0;
-	int code = make_pass(wallet, &block, perch_now() + wallet->timeout_ms,
-		pass, &size, &err);
+	int code = make_clearance(wallet, &block,
+		perch_now() + wallet->timeout_ms, clearance, &size, &err);
 
 	if (code != EXIT_GRANTED || err != PERCH_OK)
 		return EXIT_UNKNOWN;
-	return pass_save(wallet, path, pass, size) ? EXIT_GRANTED : EXIT_USAGE;
+	return clearance_save(wallet, path, clearance, size) ? EXIT_GRANTED
+							     : EXIT_USAGE;
 }
 
 static int run_command(struct wallet *wallet)
 {
-	uint8_t pass[PERCH_PASS_BYTES_MAX];
+	uint8_t clearance[PERCH_CLEARANCE_BYTES_MAX];
 	enum perch_err err = PERCH_OK;
 	struct clearance_block block;
 	struct perch_id id;
@@ -365,17 +369,17 @@ static int run_command(struct wallet *wallet)
 	if (!wallet->json)
 		uncleared_print(wallet, &(struct uncleared){0}, &block.last);
 	if (!block.found)
-		return wallet_close(
-			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
-					NULL, NULL));
+		return wallet_close(wallet,
+			clearance_print(wallet, PERCH_VERDICT_NOT_GRANTED, NULL,
+				NULL, NULL));
 
-	code = make_pass(wallet, &block, until, pass, &size, &err);
+	code = make_clearance(wallet, &block, until, clearance, &size, &err);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (err == PERCH_ERR_NOT_FOUND)
-		return wallet_close(
-			wallet, pass_print(wallet, PERCH_PASS_NOT_GRANTED, NULL,
-					NULL, NULL));
+		return wallet_close(wallet,
+			clearance_print(wallet, PERCH_VERDICT_NOT_GRANTED, NULL,
+				NULL, NULL));
 
 	if (err == PERCH_ERR_LENGTH)
 		return wallet_close(wallet,
@@ -398,7 +402,7 @@ static int run_command(struct wallet *wallet)
 		return wallet_close(wallet, EXIT_UNKNOWN);
 	}
 
-	return wallet_close(wallet, output_pass(wallet, pass, size));
+	return wallet_close(wallet, output_clearance(wallet, clearance, size));
 }
 
 const struct command command_clearance = {
@@ -411,7 +415,7 @@ const struct command command_clearance = {
 	       "of the reservation, or of this wallet's transaction that the "
 	       "file shall prove.",
 	.words = "ID",
-	.examples = "  perch-wallet clearance 5f0c... --out landing.pass "
+	.examples = "  perch-wallet clearance 5f0c... --out landing.clearance "
 		    "--config alice.conf\n"
 		    "  perch-wallet clearance 5f0c... --qr landing.png "
 		    "--config alice.conf",

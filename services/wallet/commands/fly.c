@@ -7,7 +7,7 @@
  * reservations, which has only final state changes.
  */
 #include "wallet/lookup.h"
-#include "wallet/print/pass.h"
+#include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
 
@@ -455,13 +455,13 @@ static void declare_emergency(struct flight *flight)
 }
 
 /* Write each new clearance once to the file of --clearance-out. */
-static void write_pass(struct flight *flight, struct leg *leg)
+static void write_clearance(struct flight *flight, struct leg *leg)
 {
 	const char *path = wallet_text(flight->wallet, "clearance-out");
 
 	if (leg->cleared_height == 0)
 		return;
-	if (path == NULL || pass_write(flight->wallet, leg->cleared_height,
+	if (path == NULL || clearance_write(flight->wallet, leg->cleared_height,
 				    &leg->reservation.id, path) == EXIT_GRANTED)
 		leg->cleared_height = 0;
 }
@@ -485,8 +485,8 @@ static int follow(struct flight *flight)
 		if (!read_history(flight, departure) ||
 			!read_history(flight, arrival))
 			continue;
-		write_pass(flight, departure);
-		write_pass(flight, arrival);
+		write_clearance(flight, departure);
+		write_clearance(flight, arrival);
 		if (is_over(arrival))
 			break;
 		declare_emergency(flight);
@@ -549,7 +549,7 @@ static int run_command(struct wallet *wallet)
 	int code;
 
 	if (path != NULL)
-		pass_check_path(wallet, path);
+		clearance_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	/* An aircraft in the air cannot wait until somebody reads. */
 	log_start(LOG_LEVEL_INFO, false);
@@ -574,8 +574,8 @@ const struct command command_fly = {
 	       "again.",
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
-		    "  perch-wallet fly --clearance-out landing.pass --json "
-		    "--config alice.conf",
+		    "  perch-wallet fly --clearance-out landing.clearance "
+		    "--json --config alice.conf",
 	.settings = own,
 	.run = run_command,
 };

@@ -3,7 +3,7 @@
  * The genesis file, the file GENESIS.members if nodes have changed, and the
  * local clock are enough.
  */
-#include "wallet/print/pass.h"
+#include "wallet/print/clearance_file.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 #include "base/windows.h"
 
 /* The text of a QR code has up to twice the bytes of a clearance file. */
-enum { INPUT_MAX = 3 * PERCH_PASS_BYTES_MAX };
+enum { INPUT_MAX = 3 * PERCH_CLEARANCE_BYTES_MAX };
 
 static const struct setting own[] = {
 	{"at", "TIME",
@@ -75,7 +75,7 @@ static int run_command(struct wallet *wallet)
 	uint8_t bytes[INPUT_MAX];
 	static struct perch_network network;
 	struct perch_expected expected;
-	struct perch_pass pass;
+	struct perch_clearance clearance;
 	char why[PERCH_WHY_MAX];
 
 	if (wallet_text(wallet, "genesis") == NULL)
@@ -105,11 +105,12 @@ static int run_command(struct wallet *wallet)
 		wallet_refuse(wallet, wallet->options.args[0], WINDOWS_UTF16,
 			"UTF-16です。UTF-8に変換してください: iconv -f UTF-16 "
 			"-t UTF-8");
-	enum perch_verdict verdict =
-		perch_pass_check(&network, bytes, size, &expected, &pass);
-	bool proved = verdict == PERCH_PASS_VALID ||
-		      verdict >= PERCH_PASS_NOT_CLEARANCE;
-	return pass_print(wallet, verdict, proved ? &pass : NULL, NULL, NULL);
+	enum perch_verdict verdict = perch_clearance_check(
+		&network, bytes, size, &expected, &clearance);
+	bool proved = verdict == PERCH_VERDICT_VALID ||
+		      verdict >= PERCH_VERDICT_NOT_CLEARANCE;
+	return clearance_print(
+		wallet, verdict, proved ? &clearance : NULL, NULL, NULL);
 }
 
 const struct command command_verify = {
@@ -122,12 +123,12 @@ const struct command command_verify = {
 	       "The clearance is valid if enough nodes have signed its block, "
 	       "and it holds now. It still looks valid after it was revoked.",
 	.words = "FILE",
-	.examples = "  perch-wallet verify landing.pass --genesis demo.zpl "
-		    "\\\n"
-		    "      --port haneda --pad A --aircraft JA001P\n"
-		    "  zbarimg -q --raw -Sdisable -Sqrcode.enable landing.png "
-		    "|\n"
-		    "      perch-wallet verify - --genesis demo.zpl",
+	.examples =
+		"  perch-wallet verify landing.clearance --genesis demo.zpl "
+		"\\\n"
+		"      --port haneda --pad A --aircraft JA001P\n"
+		"  zbarimg -q --raw -Sdisable -Sqrcode.enable landing.png |\n"
+		"      perch-wallet verify - --genesis demo.zpl",
 	.settings = own,
 	.run = run_command,
 };

@@ -5,7 +5,7 @@
  * would change other bytes. It is black on white, whatever colours the terminal
  * has.
  */
-#include "pass.h"
+#include "clearance_file.h"
 
 #include <png.h>
 #include <qrencode.h>
@@ -31,14 +31,14 @@ enum {
 };
 
 /* Return the code, or NULL if it cannot hold so many bytes. */
-static QRcode *encode(const uint8_t *pass, size_t size)
+static QRcode *encode(const uint8_t *clearance, size_t size)
 {
 	char text[BYTES_MAX / 2 * 3];
 	QRcode *code;
 
 	if (size > BYTES_MAX)
 		return NULL;
-	size_t length = base45_encode(text, view_of(pass, size));
+	size_t length = base45_encode(text, view_of(clearance, size));
 	QRinput *input = QRinput_new2(0, QR_ECLEVEL_L);
 	CHECK(input != NULL);
 	CHECK(QRinput_append(input, QR_MODE_AN, (int)length,
@@ -195,15 +195,15 @@ static int write_picture(
 		make_svg(code, &bytes, &size);
 	else
 		make_png(code, &bytes, &size);
-	bool good = pass_save(wallet, path, bytes, size);
+	bool good = clearance_save(wallet, path, bytes, size);
 	free(bytes);
 	return good ? EXIT_GRANTED : EXIT_USAGE;
 }
 
 int qr_output(const struct wallet *wallet, const char *path,
-	const uint8_t *pass, size_t size)
+	const uint8_t *clearance, size_t size)
 {
-	QRcode *code = encode(pass, size);
+	QRcode *code = encode(clearance, size);
 	char text[512];
 	int exit_code;
 

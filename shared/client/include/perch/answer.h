@@ -45,7 +45,7 @@ enum {
 	PERCH_SIGNERS_MAX = 16, /* maximum number of signers of a certificate */
 	PERCH_CERTIFICATE_BYTES_MAX = 1710,
 	/* maximum bytes of a clearance file */
-	PERCH_PASS_BYTES_MAX = 2953,
+	PERCH_CLEARANCE_BYTES_MAX = 2953,
 };
 
 /* A certificate: the nodes that have signed a final block. A certificate from a

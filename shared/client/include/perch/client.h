@@ -59,7 +59,8 @@ struct perch_network {
 enum perch_err perch_genesis_read(
 	const char *path, struct perch_network *out, char *why);
 /* Apply the changes of nodes that clients have stored, with proofs, in
- * GENESIS.members. Only checks without a client (perch/pass.h) need this. */
+ * GENESIS.members. Only checks without a client (perch/clearance.h) need this.
+ */
 void perch_members_read(struct perch_network *network, unsigned chain);
 /* Read a key file. passphrase: NULL if none. PERCH_ERR_PASSPHRASE: missing or
  * wrong. PERCH_ERR_MODE: other users can read the file. */

@@ -1,36 +1,37 @@
-/* wallet/print/pass.h -- functions for clearance files, which `clearance` and
- * `fly` write and `verify` checks.
+/* wallet/print/clearance_file.h -- functions for clearance files, which
+ * `clearance` and `fly` write and `verify` checks.
  *
- * A clearance file ("pass") proves a clearance without a network.
+ * A clearance file proves a clearance without a network.
  */
-#ifndef PERCH_WALLET_PRINT_PASS_H
-#define PERCH_WALLET_PRINT_PASS_H
+#ifndef PERCH_WALLET_PRINT_CLEARANCE_FILE_H
+#define PERCH_WALLET_PRINT_CLEARANCE_FILE_H
 
 #include "wallet/wallet.h"
 
 #include <stdio.h>
 
-#include <perch/pass.h>
+#include <perch/clearance.h>
 
-/* Print whether a clearance file is valid, and its content. `pass`: the
+/* Print whether a clearance file is valid, and its content. `clearance`: the
  * content; NULL: the file proves nothing. `path`, `picture`: the file and the
  * picture that were just written, or NULL. Return the exit code. */
-int pass_print(const struct wallet *wallet, enum perch_verdict verdict,
-	const struct perch_pass *pass, const char *path, const char *picture);
+int clearance_print(const struct wallet *wallet, enum perch_verdict verdict,
+	const struct perch_clearance *clearance, const char *path,
+	const char *picture);
 
 /* Write a clearance file for a reservation, from the block at this height,
  * which has the clearance. Return EXIT_UNKNOWN if the block has no certificate
  * yet, EXIT_USAGE if the file cannot be written. */
-int pass_write(struct wallet *wallet, uint64_t height,
+int clearance_write(struct wallet *wallet, uint64_t height,
 	const struct perch_id *reservation, const char *path);
 
-/* Exit with an explanation if pass_save could not write this file. */
-void pass_check_path(const struct wallet *wallet, const char *path);
+/* Exit with an explanation if clearance_save could not write this file. */
+void clearance_check_path(const struct wallet *wallet, const char *path);
 
 /* Write a file, so that an old one stays until the new one is complete. Return
  * false, after printing why, if that fails. */
-bool pass_save(const struct wallet *wallet, const char *path, const void *bytes,
-	size_t size);
+bool clearance_save(const struct wallet *wallet, const char *path,
+	const void *bytes, size_t size);
 
 /* True if this is the name of a picture that qr_output can write: .svg or .png.
  */
@@ -39,6 +40,6 @@ bool qr_is_picture(const char *path);
 /* Write the QR code of a clearance file to a picture or, if `path` is NULL,
  * draw it in the terminal. Return the exit code, after printing what failed. */
 int qr_output(const struct wallet *wallet, const char *path,
-	const uint8_t *pass, size_t size);
+	const uint8_t *clearance, size_t size);
 
 #endif

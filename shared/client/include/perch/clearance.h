@@ -1,11 +1,12 @@
-/* perch/pass.h -- check certificates and clearance files without a network.
+/* perch/clearance.h -- check certificates and clearance files without a
+ * network.
  *
  * A check needs only the genesis and, once voters have changed, the file
  * GENESIS.members (perch_members_read). Only signatures of voters count: a
  * certificate with too few of them is rejected, even if other keys signed it.
  */
-#ifndef PERCH_PASS_H
-#define PERCH_PASS_H
+#ifndef PERCH_CLEARANCE_H
+#define PERCH_CLEARANCE_H
 
 #include <perch/client.h>
 
@@ -24,12 +25,12 @@ enum perch_err perch_certificate_check(const struct perch_network *network,
  * block: bytes from perch_ask_blocks; certificate: of the same block.
  * PERCH_ERR_NOT_FOUND: the block granted neither. PERCH_ERR_ROOT: the
  * certificate is of another block. PERCH_ERR_LENGTH: too large for one file. */
-enum perch_err perch_pass_make(const uint8_t *block, size_t block_size,
+enum perch_err perch_clearance_make(const uint8_t *block, size_t block_size,
 	const struct perch_id *reservation, const uint8_t *certificate,
-	size_t certificate_size, uint8_t out[PERCH_PASS_BYTES_MAX],
+	size_t certificate_size, uint8_t out[PERCH_CLEARANCE_BYTES_MAX],
 	size_t *size);
 
-struct perch_pass {
+struct perch_clearance {
 	bool is_clearance; /* false: a reservation, which permits no movement */
 	struct perch_id reservation;
 	char port[PERCH_NAME_MAX + 1];
@@ -96,18 +97,18 @@ struct perch_expected {
 	X(EXPIRED, "expired", "no longer valid", "有効期限が過ぎています")
 
 enum perch_verdict {
-#define X(name, word, english, japanese) PERCH_PASS_##name,
+#define X(name, word, english, japanese) PERCH_VERDICT_##name,
 	PERCH_VERDICT_LIST(X)
 #undef X
 };
 
 /* Check a clearance, and compare it with what the reader expects. The bytes are
  * a clearance file, or the text that a QR reader returns for its code. `out` is
- * written only if the signatures are valid: with PERCH_PASS_VALID,
- * PERCH_PASS_NOT_CLEARANCE and all verdicts after it in the list. */
-enum perch_verdict perch_pass_check(const struct perch_network *network,
+ * written only if the signatures are valid: with PERCH_VERDICT_VALID,
+ * PERCH_VERDICT_NOT_CLEARANCE and all verdicts after it in the list. */
+enum perch_verdict perch_clearance_check(const struct perch_network *network,
 	const uint8_t *bytes, size_t size,
-	const struct perch_expected *expected, struct perch_pass *out);
+	const struct perch_expected *expected, struct perch_clearance *out);
 
 /* Return the word of a verdict, such as "expired", or its sentence in a
  * language, "en" or "ja". Never NULL. */

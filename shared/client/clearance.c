@@ -1,16 +1,16 @@
-/* client/pass.c -- check certificates and clearances without a network.
+/* client/clearance.c -- check certificates and clearances without a network.
  */
-#include <perch/pass.h>
+#include <perch/clearance.h>
 
 #include <string.h>
 
 #include "client/convert.h"
 #include "client/internal.h"
-#include "client/pass_text.h"
+#include "client/clearance_text.h"
 #include "contract/clearance_file.h"
 #include "wire/aircraft_id.h"
 
-_Static_assert((int)PERCH_PASS_BYTES_MAX == (int)CLEARANCE_FILE_BYTES_MAX,
+_Static_assert((int)PERCH_CLEARANCE_BYTES_MAX == (int)CLEARANCE_FILE_BYTES_MAX,
 	"a caller's room for a file is the schema's limit");
 _Static_assert((int)PERCH_CERTIFICATE_BYTES_MAX == (int)CERTIFICATE_BYTES_MAX,
 	"a caller's room for a certificate is the schema's limit");
@@ -37,9 +37,9 @@ enum perch_err perch_certificate_check(const struct perch_network *network,
 	return (enum perch_err)err;
 }
 
-enum perch_err perch_pass_make(const uint8_t *block, size_t block_size,
+enum perch_err perch_clearance_make(const uint8_t *block, size_t block_size,
 	const struct perch_id *reservation, const uint8_t *certificate,
-	size_t certificate_size, uint8_t out[PERCH_PASS_BYTES_MAX],
+	size_t certificate_size, uint8_t out[PERCH_CLEARANCE_BYTES_MAX],
 	size_t *size)
 {
 	struct certificate decoded;
@@ -55,8 +55,8 @@ enum perch_err perch_pass_make(const uint8_t *block, size_t block_size,
 
 /* ---- checking a clearance file ---- */
 
-static void convert_pass(
-	struct perch_pass *out, const struct clearance_contents *in)
+static void convert_clearance(
+	struct perch_clearance *out, const struct clearance_contents *in)
 {
 	memset(out, 0, sizeof(*out));
 	out->is_clearance = in->is_clearance;
@@ -83,18 +83,18 @@ static void convert_pass(
 static enum perch_verdict verdict_of(enum err err)
 {
 	if (err == ERR_OK)
-		return PERCH_PASS_VALID;
+		return PERCH_VERDICT_VALID;
 	if (err == ERR_NETWORK)
-		return PERCH_PASS_NETWORK;
+		return PERCH_VERDICT_NETWORK;
 	if (err == ERR_SIGNATURE)
-		return PERCH_PASS_SIGNATURE;
+		return PERCH_VERDICT_SIGNATURE;
 	if (err == ERR_SIGNERS)
-		return PERCH_PASS_SIGNERS;
+		return PERCH_VERDICT_SIGNERS;
 	if (err == ERR_ROOT)
-		return PERCH_PASS_ROOT;
+		return PERCH_VERDICT_ROOT;
 	if (err == ERR_NOT_FOUND)
-		return PERCH_PASS_NOT_GRANTED;
-	return PERCH_PASS_ENCODING;
+		return PERCH_VERDICT_NOT_GRANTED;
+	return PERCH_VERDICT_ENCODING;
 }
 
 static bool differs(const char *expected, const char *actual)
@@ -113,25 +113,25 @@ static bool is_other_aircraft(const char *expected, const char *actual)
 
 /* Compare a clearance file with what the reader expects. Valid signatures are
  * not enough: yesterday's clearance, or one for the next pad, has them, too. */
-static enum perch_verdict compare_expected(
-	const struct perch_pass *actual, const struct perch_expected *expected)
+static enum perch_verdict compare_expected(const struct perch_clearance *actual,
+	const struct perch_expected *expected)
 {
 	if (!actual->is_clearance && !expected->reservation_will_do)
-		return PERCH_PASS_NOT_CLEARANCE;
+		return PERCH_VERDICT_NOT_CLEARANCE;
 	if (differs(expected->port, actual->port))
-		return PERCH_PASS_WRONG_PORT;
+		return PERCH_VERDICT_WRONG_PORT;
 	if (differs(expected->pad, actual->pad))
-		return PERCH_PASS_WRONG_PAD;
+		return PERCH_VERDICT_WRONG_PAD;
 	if (is_other_aircraft(expected->aircraft, actual->aircraft))
-		return PERCH_PASS_WRONG_AIRCRAFT;
+		return PERCH_VERDICT_WRONG_AIRCRAFT;
 	if (expected->movement != 0 && actual->movement != 0 &&
 		expected->movement != actual->movement)
-		return PERCH_PASS_WRONG_MOVEMENT;
+		return PERCH_VERDICT_WRONG_MOVEMENT;
 
 	if (expected->at < actual->from)
-		return PERCH_PASS_EARLY;
-	return expected->at < actual->until ? PERCH_PASS_VALID
-					    : PERCH_PASS_EXPIRED;
+		return PERCH_VERDICT_EARLY;
+	return expected->at < actual->until ? PERCH_VERDICT_VALID
+					    : PERCH_VERDICT_EXPIRED;
 }
 
 /* Return the height of a clearance file's block, or 0 if it is malformed. */
@@ -165,20 +165,20 @@ static enum err open_file(struct clearance_contents *out,
 	return err;
 }
 
-enum perch_verdict perch_pass_check(const struct perch_network *network,
+enum perch_verdict perch_clearance_check(const struct perch_network *network,
 	const uint8_t *bytes, size_t size,
-	const struct perch_expected *expected, struct perch_pass *out)
+	const struct perch_expected *expected, struct perch_clearance *out)
 {
-	uint8_t room[PERCH_PASS_BYTES_MAX];
-	struct view file = pass_text_read(room, view_of(bytes, size));
+	uint8_t room[PERCH_CLEARANCE_BYTES_MAX];
+	struct view file = clearance_text_read(room, view_of(bytes, size));
 	struct clearance_contents contents;
 
 	crypto_start();
 	enum perch_verdict verdict =
 		verdict_of(open_file(&contents, network, file, expected->at));
-	if (verdict != PERCH_PASS_VALID)
+	if (verdict != PERCH_VERDICT_VALID)
 		return verdict;
-	convert_pass(out, &contents);
+	convert_clearance(out, &contents);
 	return compare_expected(out, expected);
 }
 

@@ -1,16 +1,16 @@
-/* client/pass_text.c -- read the text of a clearance's QR code.
+/* client/clearance_text.c -- read the text of a clearance's QR code.
  *
  * The first byte shows the form: a file begins with a byte above 0x90 (msgpack
  * array), and base45 with ASCII.
  */
-#include "client/pass_text.h"
+#include "client/clearance_text.h"
 
 #include <string.h>
 
 #include "base/base45.h"
 
 /* The length of the longest file's text: the last byte alone has 2 letters. */
-enum { TEXT_MAX = PERCH_PASS_BYTES_MAX / 2 * 3 + 2 };
+enum { TEXT_MAX = PERCH_CLEARANCE_BYTES_MAX / 2 * 3 + 2 };
 
 static bool is_space(uint8_t c)
 {
@@ -20,7 +20,8 @@ static bool is_space(uint8_t c)
 /* Decode base45 in upper or lower case, with white space around it. Nothing is
  * lost: base45 has no lower case, the text of a clearance begins with J or 5,
  * and no number ends with the digit for a space. */
-static size_t read_base45(uint8_t room[PERCH_PASS_BYTES_MAX], struct view text)
+static size_t read_base45(
+	uint8_t room[PERCH_CLEARANCE_BYTES_MAX], struct view text)
 {
 	char upper[TEXT_MAX];
 	size_t size;
@@ -50,8 +51,8 @@ static struct view skip(struct view text, const char *start)
 	return view_of(text.data + size, text.size - size);
 }
 
-struct view pass_text_read(
-	uint8_t room[PERCH_PASS_BYTES_MAX], struct view given)
+struct view clearance_text_read(
+	uint8_t room[PERCH_CLEARANCE_BYTES_MAX], struct view given)
 {
 	given = skip(
 		given, "\xef\xbb\xbf");  /* the byte order mark of Windows */

@@ -1,0 +1,118 @@
+/* wallet/print/clearance_file.c -- print the content of a clearance file, as
+ * text or JSON.
+ */
+#include "clearance_file.h"
+
+static const char *movement_name(unsigned movement)
+{
+	static const char *const names[] = {"any", "departure", "arrival"};
+
+	return movement <= 2 ? names[movement] : "unknown";
+}
+
+static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
+	const struct perch_clearance *clearance, const char *path,
+	const char *picture)
+{
+	struct json json = wallet_json();
+
+	json_text(&json, "result",
+		verdict == PERCH_VERDICT_VALID ? "valid" : "refused");
+	json_text(&json, "code", perch_verdict_name(verdict));
+	json_text(&json, "text",
+		perch_verdict_text(
+			verdict, wallet_localize(wallet, "en", "ja")));
+
+	if (path != NULL)
+		json_text(&json, "file", path);
+	if (picture != NULL)
+		json_text(&json, "picture", picture);
+
+	if (clearance != NULL) {
+		json_text(&json, "kind",
+			clearance->is_clearance ? "clearance" : "reservation");
+		json_hex(&json, "reservation",
+			view_of(&clearance->reservation,
+				sizeof(clearance->reservation)));
+		json_text(&json, "port", clearance->port);
+		json_text(&json, "pad", clearance->pad);
+		json_text(&json, "aircraft", clearance->aircraft);
+		json_text(
+			&json, "movement", movement_name(clearance->movement));
+		json_number(&json, "from", clearance->from);
+		json_number(&json, "until", clearance->until);
+
+		json_hex(&json, "operator",
+			view_of(&clearance->operator_key,
+				sizeof(clearance->operator_key)));
+		json_hex(&json, "signed_by",
+			view_of(&clearance->signed_by,
+				sizeof(clearance->signed_by)));
+		json_number(&json, "chain", (int64_t)clearance->chain);
+		json_number(&json, "height", (int64_t)clearance->height);
+		json_hex(&json, "block",
+			view_of(&clearance->block, sizeof(clearance->block)));
+		json_number(&json, "signers", (int64_t)clearance->signer_count);
+	}
+
+	wallet_json_print(&json);
+}
+
+static const char *kind_of(
+	const struct wallet *wallet, const struct perch_clearance *clearance)
+{
+	if (!clearance->is_clearance)
+		return wallet_localize(wallet, "reservation", "予約");
+	if (clearance->movement == 1)
+		return wallet_localize(
+			wallet, "clearance to take off", "離陸許可");
+	if (clearance->movement == 2)
+		return wallet_localize(wallet, "clearance to land", "着陸許可");
+	return wallet_localize(wallet, "clearance", "許可");
+}
+
+static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
+	const struct perch_clearance *clearance, const char *path,
+	const char *picture)
+{
+	const char *written[] = {path, picture};
+	char from[64], until[64];
+	const char *text = perch_verdict_text(
+		verdict, wallet_localize(wallet, "en", "ja"));
+
+	if (verdict == PERCH_VERDICT_VALID)
+		printf("%s\n", text);
+	else
+		printf("%s %s\n",
+			wallet_localize(wallet, "not valid:", "無効:"), text);
+	if (clearance == NULL)
+		return;
+	printf("  %s  %s %s  %s\n", kind_of(wallet, clearance), clearance->port,
+		clearance->pad,
+		clearance->aircraft[0] == '\0'
+			? wallet_localize(wallet, "(no aircraft named)",
+				  "(機体の指定なし)")
+			: clearance->aircraft);
+	printf("  %s - %s\n", wallet_format_time(from, clearance->from),
+		wallet_format_time(until, clearance->until));
+	printf(wallet_localize(wallet, "  block %llu, signed by %zu nodes\n",
+		       "  ブロック %llu、署名ノード数 %zu\n"),
+		(unsigned long long)clearance->height, clearance->signer_count);
+	for (size_t i = 0; i < 2; i++) {
+		if (written[i] != NULL)
+			printf("  %s %s\n",
+				wallet_localize(wallet, "written to", "保存先"),
+				written[i]);
+	}
+}
+
+int clearance_print(const struct wallet *wallet, enum perch_verdict verdict,
+	const struct perch_clearance *clearance, const char *path,
+	const char *picture)
+{
+	if (wallet->json)
+		print_json(wallet, verdict, clearance, path, picture);
+	else
+		print_text(wallet, verdict, clearance, path, picture);
+	return verdict == PERCH_VERDICT_VALID ? EXIT_GRANTED : EXIT_REFUSED;
+}
