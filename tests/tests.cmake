@@ -159,14 +159,14 @@ endforeach()
 set_property(TEST system_session APPEND PROPERTY ENVIRONMENT
 	ASAN_OPTIONS=detect_leaks=1)
 # The short run. Three of its tests load a cluster, break something and count
-# (crash, engines, members), and one makes a fork (undone).
+# (crash, engines, members), and one makes a fork (reverted).
 set_tests_properties(system_bft system_crash system_engines system_lab_links
-	system_members system_operating system_policy system_session system_undone attack_false_timetable
+	system_members system_operating system_policy system_session system_reverted attack_false_timetable
 	PROPERTIES LABELS "system;long")
 set_tests_properties(system_healthy system_hours system_invalid_messages system_power_cut
 	system_settings system_submit attack_lying_member attack_single_signature
 	PROPERTIES LABELS system)
-set_property(TEST system_session system_undone APPEND PROPERTY LABELS threads)
+set_property(TEST system_session system_reverted APPEND PROPERTY LABELS threads)
 # These send hostile bytes, so they run with the sanitizers. run/test.sh all
 # runs those with the label `sanitized` only there.
 set_tests_properties(attack_many_frames PROPERTIES LABELS "system;rest")

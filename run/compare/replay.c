@@ -8,7 +8,7 @@
  *
  * Prints lines "time,event,id,step,status,code,height", with the time in
  * microseconds UTC. The step is the status that the request waits for. The
- * events are: sent; told (an answer arrived); undone (the block was reverted);
+ * events are: sent; told (an answer arrived); reverted (its block was);
  * again (the new status after that); failed (an error, or no answer in time).
  */
 #include <inttypes.h>
@@ -217,9 +217,9 @@ static void on_event(const struct perch_event *event)
 {
 	for (size_t i = 0; i < replay.next && event->request != 0; i++) {
 		struct item *item = &replay.items[i];
-		if (event->type == PERCH_EVENT_UNDONE &&
+		if (event->type == PERCH_EVENT_REVERTED &&
 			item->first == event->request)
-			print_event(item, "undone", PERCH_RECEIVED, "",
+			print_event(item, "reverted", PERCH_RECEIVED, "",
 				event->tx_status->height);
 		else if (event->type == PERCH_EVENT_TX_STATUS &&
 			 item->request == event->request)

@@ -135,7 +135,7 @@ struct api_call {
 	bool is_one_way;        /* a single end gets no half on its own pad */
 	bool is_repriced;       /* the call was tried again after `price` */
 	struct hash attempt;    /* the last transaction, less its id */
-	unsigned withdrawn_for; /* a refusal that has undone its booking */
+	unsigned withdrawn_for; /* a refusal that has withdrawn its booking */
 };
 
 /* Choose a text or a format in the language of a call. */

@@ -528,7 +528,7 @@ static void on_tx_status(struct loop *loop, const struct perch_event *from)
 	};
 	bool was_executed = tx_status->has_receipt && tx_status->op_count > 0;
 
-	/* The last operation decides, unless an earlier one has undone it. */
+	/* The last operation decides, unless an earlier one has reverted it. */
 	size_t last = was_executed ? tx_status->op_count - 1 : 0;
 	while (last > 0 && tx_status->ops[last].code == REFUSAL_ROLLED_BACK)
 		last--;

@@ -44,7 +44,7 @@ struct lab_block {
 	const struct sim_block *block;
 	uint8_t signers; /* a bit for each node */
 	bool is_forged;
-	bool was_undone; /* an honest node has replaced it */
+	bool was_reverted; /* an honest node has replaced it */
 };
 
 struct lab_news {

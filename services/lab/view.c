@@ -370,15 +370,15 @@ static int by_size(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* A block that became final after all does not count as undone. */
-static size_t count_undone(const struct lab *lab)
+/* A block that became final after all does not count as reverted. */
+static size_t count_reverted(const struct lab *lab)
 {
 	const struct checker *checker = &lab->world.checker;
 	size_t count = 0;
 	for (size_t i = 0; i < lab->watch.block_count; i++) {
 		const struct block_ref *ref = &lab->watch.blocks[i].block->ref;
 		count +=
-			lab->watch.blocks[i].was_undone &&
+			lab->watch.blocks[i].was_reverted &&
 			(ref->header.height > checker->final_tip ||
 				!hash_equal(&ref->hash,
 					hash_of(checker->final
@@ -410,7 +410,7 @@ static void write_figures(struct json *json, const struct lab *lab)
 	write_count(json, "final", final);
 	write_count(json, "waiting", lab->requests.count - final - lost);
 	write_count(json, "messages", lab->watch.messages);
-	write_count(json, "undone", count_undone(lab));
+	write_count(json, "reverted", count_reverted(lab));
 	write_count(json, "lost", lost);
 	json_end(json);
 }

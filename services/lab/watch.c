@@ -17,7 +17,7 @@ static bool is_repeated(
 	const struct lab_watch *watch, const struct lab_news *item)
 {
 	bool accuses = item->other != UINT32_MAX;
-	if (!accuses && strcmp(item->kind, "undone") != 0)
+	if (!accuses && strcmp(item->kind, "reverted") != 0)
 		return false;
 	for (size_t i = 0; i < watch->news_count && i < LAB_NEWS_MAX; i++) {
 		const struct lab_news *had = &watch->news[i];
@@ -128,7 +128,7 @@ static bool add_block(struct lab *lab, const struct sim_block *block)
 }
 
 /* Mark the blocks that a node had up to `old_tip`, and has given up. */
-static void mark_undone(struct lab *lab, const struct sim_node *node,
+static void mark_reverted(struct lab *lab, const struct sim_node *node,
 	const struct sim_block *old_tip)
 {
 	struct lab_block *old = find(&lab->watch, &old_tip->ref.hash);
@@ -138,11 +138,11 @@ static void mark_undone(struct lab *lab, const struct sim_node *node,
 			disk_written(&node->disk, height - count);
 		if (now && hash_equal(&now->ref.hash, &old->block->ref.hash))
 			break;
-		old->was_undone = true;
+		old->was_reverted = true;
 		old = find(&lab->watch, &old->block->ref.header.parent);
 	}
 	if (count > 0)
-		add_news(lab, "undone", node->number, height - count, count);
+		add_news(lab, "reverted", node->number, height - count, count);
 }
 
 static void watch_node(struct lab *lab, const struct sim_node *node)
@@ -168,7 +168,7 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 			height--;
 		if (seen->tip && node->up &&
 			!is_liar(&lab->world, node->number))
-			mark_undone(lab, node, seen->tip);
+			mark_reverted(lab, node, seen->tip);
 		lab->watch.is_step = true;
 	}
 

@@ -50,7 +50,7 @@
 	X(OVERLAP, "overlap",                                                  \
 		"a grant is reported and not stored, so that another gets "    \
 		"the window")                                                  \
-	X(NO_UNDO, "no-undo", "a refused transaction is not undone")           \
+	X(NO_UNDO, "no-undo", "a refused transaction is not reverted")         \
 	X(SIGN_ANY, "sign-any",                                                \
 		"a node signs any block that another one asks for")            \
 	X(FORGET_SAVE, "forget-save",                                          \

@@ -32,7 +32,7 @@ static const struct setting common[] = {
 		"final"},
 	{"stay", NULL,
 		"with --wait ordered: go on until the transaction is final, "
-		"and report if it is undone before"},
+		"and report if it is reverted before"},
 	{"timeout", "TIME",
 		"how long to wait before the outcome is reported as unknown "
 		"(default: 10s); above 60s, the transaction also stays valid "

@@ -167,7 +167,7 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	result.tx_status = NULL; /* the block can still be reverted */
 	result.exit_code = EXIT_UNKNOWN;
 	result.text = wallet_localize(wallet,
-		"it is in a block that is not final, and may be undone",
+		"it is in a block that is not final, and may be reverted",
 		"ブロックに入りましたが未確定で、"
 		"取り消される可能性があります");
 	return result;
@@ -203,8 +203,8 @@ static int wait_until_final(struct wallet *wallet, struct perch_tx *tx,
 		perch_next(wallet->client, &event, -1);
 		if (event.type == PERCH_EVENT_WAKE)
 			return EXIT_UNKNOWN;
-		if (event.type == PERCH_EVENT_UNDONE)
-			wallet_print_undone(wallet, event.tx_status);
+		if (event.type == PERCH_EVENT_REVERTED)
+			wallet_print_reverted(wallet, event.tx_status);
 		if (event.type != PERCH_EVENT_TX_STATUS ||
 			(event.request == printed_request &&
 				event.tx_status->status == PERCH_FINAL))

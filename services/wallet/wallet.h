@@ -224,7 +224,7 @@ void wallet_print_cell(const char *text);
 int wallet_print_result(
 	const struct wallet *wallet, const struct result *result);
 /* Print that the block of an ordered transaction was reverted. */
-void wallet_print_undone(
+void wallet_print_reverted(
 	const struct wallet *wallet, const struct perch_tx_status *tx_status);
 /* Derive a result, with its exit code and texts, from a transaction's
  * `tx_status` (its status and receipt). The result points to `tx_status`. */

@@ -172,7 +172,7 @@ static void report_reverted(struct perch *client,
 	tx_status->chain = client->chain;
 	tx_status->height = watched->height;
 	convert_hash(&tx_status->block, &watched->block);
-	event->type = PERCH_EVENT_UNDONE;
+	event->type = PERCH_EVENT_REVERTED;
 	event->request = watched->request_number;
 	event->node = conn->index;
 	event->tx_status = tx_status;

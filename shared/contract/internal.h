@@ -2,7 +2,7 @@
  *
  * Structs here are compact and of fixed size. The records of contract.cddl are
  * made from them for hashing, queries and snapshots. Call arena_touch before
- * any change, so that it can be undone. No result may depend on a table's
+ * any change, so that it can be rolled back. No result may depend on a table's
  * indexes, because they differ on a node that started from a snapshot.
  */
 #ifndef PERCH_CONTRACT_INTERNAL_H

@@ -111,7 +111,7 @@ def two_halves():
                 for chain in chains(c)[some]) > parted, 60, "both halves mine")
         under_load(c, halves)
         few = [chain["numbers"] for chain in chains(c)[:3]]
-        expect(all(n["reverts"] for n in few), "nothing was undone: %s" % few)
+        expect(all(n["reverts"] for n in few), "nothing was reverted: %s" % few)
 
 
 if __name__ == "__main__":

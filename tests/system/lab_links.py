@@ -69,9 +69,9 @@ def a_minority_stops_and_catches_up():
         expect(healed["A"] > late["C"], (engine, healed))
 
 
-def miners_fork_and_one_branch_is_undone():
+def miners_fork_and_one_branch_is_reverted():
     seen = view("pow", 60, (1, "cut.A.B"), (30, "join.B.A"), nodes=2)
-    expect(news(seen, "fork") and seen["figures"]["undone"] > 1, seen["news"])
+    expect(news(seen, "fork") and seen["figures"]["reverted"] > 1, seen["news"])
 
 
 def another_node_leads_after_a_kill():
@@ -184,7 +184,7 @@ def the_longest_run_has_room():
 
 main(wrong_links_are_explained, an_address_is_a_link,
      all_engines_get_the_same_requests, a_minority_stops_and_catches_up,
-     miners_fork_and_one_branch_is_undone, another_node_leads_after_a_kill,
+     miners_fork_and_one_branch_is_reverted, another_node_leads_after_a_kill,
      a_slow_network_takes_longer, requests_expire_without_a_quorum,
      a_leader_with_a_wrong_clock_is_replaced,
      one_of_two_equal_requests_is_granted, each_lie_of_a_leader_is_noticed,

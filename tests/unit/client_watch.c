@@ -85,13 +85,13 @@ static void undo(void)
 	fake_chain_undo(&net.chain);
 	memset(&net.event, 0, sizeof(net.event));
 	publish_until_asked(2, 2);
-	await_watched(PERCH_EVENT_UNDONE);
+	await_watched(PERCH_EVENT_REVERTED);
 	assert_int_equal(net.event.tx_status->height, 2);
 	assert_int_equal(net.event.tx_status->status, PERCH_RECEIVED);
 	assert_memory_equal(&net.event.tx_status->block, &watched.block, 32);
 }
 
-TEST(undone_then_ordered_again)
+TEST(reverted_then_ordered_again)
 {
 	undo();
 	assert_no_event();
@@ -108,7 +108,7 @@ TEST(undone_then_ordered_again)
 	fake_chain_undo(&net.chain);
 	memset(&net.event, 0, sizeof(net.event));
 	publish_until_asked(2, 3);
-	await_watched(PERCH_EVENT_UNDONE);
+	await_watched(PERCH_EVENT_REVERTED);
 	assert_int_equal(net.event.tx_status->height, 3);
 }
 
@@ -146,7 +146,7 @@ TEST(lost_hints_are_made_up_for)
 	memset(&net.event, 0, sizeof(net.event));
 	/* A later message shows the client that an earlier one was lost. */
 	fake_publish_chain(node, 1, 9, &watched.block);
-	await_watched(PERCH_EVENT_UNDONE);
+	await_watched(PERCH_EVENT_REVERTED);
 }
 
 TEST(what_expires_has_a_last_status)
@@ -179,5 +179,5 @@ TEST(waiting_for_another_loses_nothing)
 	assert_int_equal(event.type, PERCH_EVENT_HEAD);
 	assert_true(net.nodes[0].request_counts[MESSAGE_TX_QUERY] > before);
 	memset(&net.event, 0, sizeof(net.event));
-	await_watched(PERCH_EVENT_UNDONE);
+	await_watched(PERCH_EVENT_REVERTED);
 }

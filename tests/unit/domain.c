@@ -49,7 +49,7 @@ struct test_run {
 	time_ms now;
 	uint64_t number;
 	bool is_one_port; /* see the test one_port */
-	size_t ops, undone, eras, disputed, codes[REFUSAL_LAST + 1],
+	size_t ops, reverted, eras, disputed, codes[REFUSAL_LAST + 1],
 		kinds[OP_LAST + 1];
 };
 
@@ -535,7 +535,7 @@ static void one_block(struct test_run *t)
 		naive_copy(&t->naive, &t->before);
 		t->watch = watch;
 		t->now = then;
-		t->undone++;
+		t->reverted++;
 		struct hash back = root_of(&t->fixture);
 		assert_true(hash_equal(&root, &back));
 		check_state(&t->naive, t->fixture.memory.state);
@@ -570,10 +570,10 @@ TEST(domain)
 	/* Some operations are granted only in the era of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most))
 		one_block(t);
-	printf("%zu operations, %llu blocks, %zu undone, %zu eras, %zu "
+	printf("%zu operations, %llu blocks, %zu reverted, %zu eras, %zu "
 	       "disputed\n",
-		t->ops, (unsigned long long)t->naive.height, t->undone, t->eras,
-		t->disputed);
+		t->ops, (unsigned long long)t->naive.height, t->reverted,
+		t->eras, t->disputed);
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++)
 		printf("  %s %zu\n", op_find(kind)->name, t->kinds[kind]);
 	for (int code = 0; code <= REFUSAL_LAST; code++)

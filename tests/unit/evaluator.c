@@ -317,7 +317,7 @@ TEST(a_backup_with_a_forged_transaction_fills_nothing)
 }
 
 /* A node's disk was replaced, so its backup goes on in a new directory. The old
- * one also has blocks that a restore has undone. */
+ * one also has blocks that a restore has dropped. */
 TEST(two_backups_fill_one_gap)
 {
 	for (size_t first = 0; first <= 1; first++) {

@@ -144,7 +144,7 @@ TEST(no_change_before_an_own_block_is_final)
 	assert_true(net.nodes[A].wanted.obtain.member_free);
 }
 
-TEST(a_cut_change_is_undone)
+TEST(a_cut_change_is_reverted)
 {
 	begin();
 	add_change(E, MEMBER_STANDBY);

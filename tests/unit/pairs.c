@@ -55,7 +55,7 @@ struct test_run {
 	struct counts counts;
 	time_ms now;
 	uint64_t number; /* number of the last transaction */
-	size_t undone;
+	size_t reverted;
 	/* Windows of the pairs that wait for the next block. */
 	size_t planned_count;
 	struct naive_window planned[2 * TXS];
@@ -311,7 +311,7 @@ static void one_block(struct test_run *t)
 	naive_copy(&t->naive, &t->before);
 	t->counts = counts;
 	t->now = then;
-	t->undone++;
+	t->reverted++;
 	struct hash back = root_of(&t->fixture);
 	assert_true(hash_equal(&root, &back));
 	check_state(&t->naive, t->fixture.memory.state);
@@ -332,7 +332,7 @@ static void report(const struct test_run *t)
 		c->moved, c->ended, c->kept);
 	printf("  cancelled %zu, over %zu, live %zu; blocks that never were "
 	       "%zu\n",
-		c->cancelled, c->over, t->naive.count / 2, t->undone);
+		c->cancelled, c->over, t->naive.count / 2, t->reverted);
 }
 
 /* Check that `count` is from `least` to `most` permille of all pairs. */

@@ -187,7 +187,7 @@ TEST(what_becomes_final_is_mined_on_at_once)
 }
 
 /* Mining also waits if the ledger can no longer revert to the final block. */
-TEST(nobody_mines_what_cannot_be_undone)
+TEST(nobody_mines_what_cannot_be_reverted)
 {
 	const size_t late = 2 + POW_LAG;
 	world->now += 100000000;

@@ -436,7 +436,7 @@ TEST(on_disk)
 TEST(in_a_block_that_is_not_final)
 {
 	fixture.net.chain.not_final = 1;
-	assert_err(RESERVE " --timeout 3s --config %C", 3, "may be undone");
+	assert_err(RESERVE " --timeout 3s --config %C", 3, "may be reverted");
 	assert_has(fixture.err, "a block can still take it until ");
 	assert_out(RESERVE " --wait ordered --config %C", 0, "not final yet");
 	assert_null(strstr(fixture.out, "reserved"));

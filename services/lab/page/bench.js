@@ -78,12 +78,12 @@ export function createBench(root, commands, onMoment) {
 
   function drawHead(view) {
     const {mood, text} = verdict(view);
-    const {to_final: toFinal, messages, undone, lost} = view.figures;
+    const {to_final: toFinal, messages, reverted, lost} = view.figures;
     write("h2", engineName(view.engine));
     write(".state", text).attr("data-mood", mood);
     write(".to-final", toFinal === null ? "–" : duration(toFinal / 1000));
     write(".sent", number(messages));
-    write(".undone", `${number(undone)} / ${number(lost)}`);
+    write(".reverted", `${number(reverted)} / ${number(lost)}`);
     write(".hash", view.hash);
   }
 

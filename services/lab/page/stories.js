@@ -60,9 +60,9 @@ const fork = {
     act: () => ["heal"],
   }],
   answer(view, then) {
-    const [undone] = newsSince(view, then, "undone");
-    return undone && isWhole(view) && liveBranches(view).length === 1 &&
-      result(2, "fork_answer", undone.node, undone.number);
+    const [reverted] = newsSince(view, then, "reverted");
+    return reverted && isWhole(view) && liveBranches(view).length === 1 &&
+      result(2, "fork_answer", reverted.node, reverted.number);
   },
 };
 

@@ -43,10 +43,10 @@ addWords({
   fork_seen3: ["A's branch: {0}. B's branch: {1}.",
     "A の枝: {0}ブロック、B の枝: {1}ブロック。"],
   fork_guess1: ["The branches are merged", "2本の枝が1本に統合される"],
-  fork_guess2: ["One branch wins, the other is undone",
+  fork_guess2: ["One branch wins, the other is reverted",
     "片方が勝ち、もう片方は取り消される"],
   fork_guess3: ["Both branches stay", "2本とも残る"],
-  fork_answer: ["{0} gave up its branch (blocks undone: {1}), and took the " +
+  fork_answer: ["{0} gave up its branch (blocks reverted: {1}), and took the " +
     "one with more work. So a mined block is no promise until it is final.",
   "{0} は自分の{1}ブロックを捨て、計算量の多い枝に乗り換えました。" +
     "採掘されたブロックも、確定するまでは当てにできません。"],

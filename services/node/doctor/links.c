@@ -161,7 +161,7 @@ static bool is_done(const struct probe *probe)
 	       bus_link_state(probe->socket) != BUS_LINK_UP;
 }
 
-static size_t count_undone(const struct probes *probes)
+static size_t count_pending(const struct probes *probes)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < probes->count; i++)
@@ -211,7 +211,7 @@ static void check_large(struct diagnosis *diagnosis, struct probes *probes,
 	struct view frame = view_of(bytes, make_large(diagnosis, peers, bytes));
 	for (size_t i = 0; i < probes->count; i++)
 		send_large(&probes->items[i], frame);
-	while (count_undone(probes) > 0 && clock_monotonic() < until)
+	while (count_pending(probes) > 0 && clock_monotonic() < until)
 		bus_wait(perch_bus(diagnosis->client), NULL, NULL, 0, -1, NULL,
 			WAIT_MS);
 	for (size_t i = 0; i < probes->count; i++)

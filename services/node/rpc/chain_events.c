@@ -109,7 +109,7 @@ static void on_replay(struct node *node, const struct output *output)
 {
 	log_warn("node",
 		"begins again with block %llu: what the nodes have signed "
-		"leaves this chain where it cannot be undone",
+		"leaves this chain where it cannot be reverted",
 		(unsigned long long)output->height);
 	node->halted = node->restart = true;
 }

@@ -103,7 +103,7 @@ static void print_block(
 }
 
 /* Print changes of this wallet's transactions that are not final yet:
- * "ordered", or "undone" if the block was reverted. */
+ * "ordered", or "reverted" if the block was. */
 static void print_steps(
 	const struct wallet *wallet, const struct perch_tx_hint *hint)
 {
@@ -120,7 +120,7 @@ static void print_steps(
 				0)
 			continue;
 		if (status == PERCH_RECEIVED)
-			code = "undone";
+			code = "reverted";
 		perch_hex(hex, &hint->steps[i].id, sizeof(struct perch_id));
 		if (!wallet->json) {
 			printf("%" PRIu64 "  %s  %s: %s\n",
@@ -220,7 +220,7 @@ const struct command command_watch = {
 	       "verified, and none is left out. With --json, each block ends "
 	       "with a line that has its height and hash. With --wait ordered, "
 	       "also print this wallet's transactions before they are final: "
-	       "ordered, or undone if their block was reverted.",
+	       "ordered, or reverted if their block was.",
 	.examples = "  perch-wallet watch --config alice.conf\n"
 		    "  perch-wallet watch --height 1 --json\n"
 		    "  perch-wallet watch --wait ordered --config alice.conf",

@@ -530,14 +530,14 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 	return result->exit_code;
 }
 
-void wallet_print_undone(
+void wallet_print_reverted(
 	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
 	struct result result = {
 		.id = tx_status->id,
 		.status = tx_status->status,
 		.exit_code = EXIT_UNKNOWN,
-		.reason = "undone",
+		.reason = "reverted",
 		.text = wallet_localize(wallet,
 			"the block that it was in has gone; it waits for "
 			"another one",
@@ -552,7 +552,7 @@ void wallet_print_undone(
 		return;
 	}
 	printf("%s: %s\n  %s %s, %s %" PRIu64 "\n",
-		wallet_localize(wallet, "undone", "取り消し"), result.text,
+		wallet_localize(wallet, "reverted", "取り消し"), result.text,
 		wallet_localize(wallet, "transaction", "取引"),
 		perch_hex(hex, &tx_status->id, sizeof(tx_status->id)),
 		wallet_localize(wallet, "height", "高さ"), tx_status->height);

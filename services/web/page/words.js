@@ -43,9 +43,9 @@ const WORDS = {
   per_second: ["transactions a second", "取引/秒"],
   to_final: ["until final (median)", "確定までの時間(中央値)"],
   // legend
-  legend_final: ["final: signed by a majority, cannot be undone",
+  legend_final: ["final: signed by a majority, cannot be reverted",
     "確定: 過半数が署名済み。取り消し不可"],
-  legend_open: ["open: reported by a node, can still be undone",
+  legend_open: ["open: reported by a node, can still be reverted",
     "未確定: ノードの報告。取り消しの可能性あり"],
   legend_lost: ["lost: no node keeps it", "破棄: どのノードにもない"],
   legend_node: ["a node, above its newest block", "ノード(自分の最新ブロックの上)"],

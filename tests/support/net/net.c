@@ -198,7 +198,7 @@ static void carry_out(struct net *net, size_t at, const struct effect *effect)
 		return;
 	case EFFECT_REVERT:
 		if (effect->revert.height < node->final)
-			net_violated(net, "a final block is undone");
+			net_violated(net, "a final block is reverted");
 		net_log_cut(&node->chain, effect->revert.height);
 		return;
 	case EFFECT_TIMER:

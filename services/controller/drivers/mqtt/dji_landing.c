@@ -163,7 +163,7 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const char *flight = message_text(data, "flight_id");
-	const cJSON *undone = message_at(data, "flight_ids");
+	const cJSON *cancelled = message_at(data, "flight_ids");
 	const struct perch_reservation *r = find_landing(m, pad, flight, true);
 	bool is_empty =
 		m->pads[pad].state.is == PAD_EMPTY && dock->step == DJI_IDLE;
@@ -208,9 +208,9 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 	 */
 	return strcmp(method, "flighttask_undo") == 0 &&
 	       dock->landing_executed_at == 0 &&
-	       cJSON_GetArraySize(undone) == 1 &&
-	       cJSON_IsString(undone->child) &&
-	       strcmp(undone->child->valuestring, dock->landing) == 0;
+	       cJSON_GetArraySize(cancelled) == 1 &&
+	       cJSON_IsString(cancelled->child) &&
+	       strcmp(cancelled->child->valuestring, dock->landing) == 0;
 }
 
 /* Return true if the pad's dock gets a copy of the command. */

@@ -110,7 +110,7 @@ bool perch_next(
 void perch_wake_on(struct perch *client, int fd);
 
 /* Wait for the answer to a request. Other events are dropped, but not
- * PERCH_EVENT_UNDONE, which comes later. PERCH_ERR_NOT_FOUND: no such request
+ * PERCH_EVENT_REVERTED, which comes later. PERCH_ERR_NOT_FOUND: no such request
  * is open. PERCH_ERR_IN_USE: other requests are open, too. PERCH_ERR_TIMEOUT:
  * perch_wake_on ended the wait. The request stays open. */
 enum perch_err perch_wait(
@@ -149,8 +149,8 @@ void perch_set_timeout(struct perch *client, int64_t timeout_ms);
 /* Sign and send a transaction. The answer comes when it has reached the status
  * `wait`. tx->valid_until is set if it was 0. After the answer PERCH_ORDERED
  * the client watches the transaction until it is final: if its block is
- * reverted, you get PERCH_EVENT_UNDONE, and a new PERCH_EVENT_TX_STATUS later.
- * PERCH_ERR_FULL: too many open requests and watched transactions. */
+ * reverted, you get PERCH_EVENT_REVERTED, and a new PERCH_EVENT_TX_STATUS
+ * later. PERCH_ERR_FULL: too many open requests and watched transactions. */
 enum perch_err perch_submit(struct perch *client, struct perch_tx *tx,
 	enum perch_status wait, uint64_t *request);
 /* Sign a transaction, and write it to `out` (PERCH_TX_BYTES_MAX bytes) instead

@@ -55,7 +55,7 @@ enum perch_event_type {
 	 * (tx_status.block) was reverted. The event has the request number of
 	 * perch_submit. The next PERCH_EVENT_TX_STATUS with this number gives
 	 * the new outcome. */
-	PERCH_EVENT_UNDONE,
+	PERCH_EVENT_REVERTED,
 	PERCH_EVENT_FAILED, /* a query other than perch_ask_tx failed */
 	PERCH_EVENT_HEAD,
 	PERCH_EVENT_BLOCKS,

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""tests/system/undone.py -- a reservation is on a branch that is reverted
+"""tests/system/reverted.py -- a reservation is on a branch that is reverted
 later.
 
-The wallet that holds it must print `undone` each time it is reverted, and its
+The wallet that holds it must print `reverted` each time, and its
 final result in the end. The observer must show the fork and the reorganisation.
 """
 import os
@@ -32,17 +32,17 @@ def codes(rows, ident):
 
 
 def once_each(printed):
-    """True if `undone` was printed, and never twice for the same event. It may
+    """True if `reverted` was printed, and never twice for the same event. It may
     happen more than once, if two miners find blocks at the same height."""
-    kept = [code for code in printed if code in ("granted", "undone")]
-    return "undone" in kept and all(a != b for a, b in zip(kept, kept[1:]))
+    kept = [code for code in printed if code in ("granted", "reverted")]
+    return "reverted" in kept and all(a != b for a, b in zip(kept, kept[1:]))
 
 
-def undone():
+def reverted():
     for _ in range(TRIES):
         if check_watchers():
             return
-    raise Failed("the holder or the watch never says undone")
+    raise Failed("the holder or the watch never says reverted")
 
 
 def check_watchers():
@@ -70,7 +70,7 @@ def check_watchers():
                 until(lambda: holder.rows[-1][1]["status"] == "final", 120,
                       "final: %s" % holder.rows)
                 rows = list(holder.rows)
-            if ("received", "undone") not in steps_of(rows):
+            if ("received", "reverted") not in steps_of(rows):
                 print("the holder: %s" % steps_of(rows))
                 return False
             check_holder(rows, first)
@@ -95,7 +95,7 @@ def check_holder(rows, first):
                for _, row in rows), rows)
     expect(once_each([code for status, code in steps if status != "final"]),
            steps)
-    at = steps.index(("received", "undone"))
+    at = steps.index(("received", "reverted"))
     expect(at >= 1 and rows[at][1]["height"] == first["height"], rows)
     expect(steps[-1] == ("final", "granted"), steps)
     expect([s for s, _ in steps].count("final") == 1, steps)
@@ -109,4 +109,4 @@ def reports_all(rows, lonely):
 
 
 if __name__ == "__main__":
-    main(undone)
+    main(reverted)
