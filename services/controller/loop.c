@@ -160,7 +160,7 @@ static void act(struct loop *loop, const struct core_action *action)
 
 	switch (action->type) {
 	case ACTION_SUBMIT:
-		print_tx(loop, "wish", action);
+		print_tx(loop, "submitted", action);
 		err = submit(loop, &action->tx);
 		break;
 	case ACTION_RESEND:

@@ -156,7 +156,7 @@ void print_obstacle(const struct loop *loop, const struct core_action *a)
 {
 	const char *why =
 		core_obstacle_text(a->obstacle, loop->controller->japanese);
-	struct json json = begin("doubt");
+	struct json json = begin("warning");
 
 	put_id(&json, "reservation", &a->tx.reservation);
 	json_text(&json, "pad", pad_name(loop, a->pad));
@@ -191,7 +191,7 @@ void print_unmeasured(const struct loop *loop, unsigned kinds)
 				"perch-wallet report-weather を使います"),
 			name);
 
-		struct json json = begin("doubt");
+		struct json json = begin("warning");
 		json_text(&json, "code", "not_measured");
 		json_text(&json, "field", name);
 		json_text(&json, "text", text);
@@ -231,9 +231,9 @@ void print_result(const struct controller *controller, const char *order,
 
 void print_synced(const struct loop *loop, bool synced)
 {
-	struct json json = begin("sure");
+	struct json json = begin("synced");
 
-	json_bool(&json, "sure", synced);
+	json_bool(&json, "synced", synced);
 	end(loop->controller, &json, "%s",
 		synced ? controller_localize(loop->controller,
 				 "has the newest state of the ledger",
@@ -255,7 +255,7 @@ void print_evaluator_fault(
 {
 	char message[LINE_BYTES / 2], key[65] = "";
 	struct perch_node_info info = {0};
-	struct json json = begin("doubt");
+	struct json json = begin("warning");
 
 	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));

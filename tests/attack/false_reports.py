@@ -54,7 +54,7 @@ def a_false_landing(c, naha, landing):
     _, text, _ = run(os.path.join(BIN, "perch-wallet"), "status", "--config",
                      c.wallet_conf("alice"), landing.hex())
     expect("a port reports that this aircraft is on the ground" in text, text)
-    c.wait_rows("kansai", event="doubt", code="disputed")
+    c.wait_rows("kansai", event="warning", code="disputed")
 
 
 def emergencies_everywhere(c, bob):
@@ -72,7 +72,7 @@ def emergencies_everywhere(c, bob):
 def false_reports():
     with Cluster(nodes=3, controllers="sim", speed=SPEED) as c:
         for port in PORTS:
-            c.wait_rows(port, event="sure", sure=True)
+            c.wait_rows(port, event="synced", synced=True)
         alice, bob, naha = (signer.Signer(c, name)
                             for name in ("alice", "bob", "naha"))
         landing = take_off(c, alice, "JA01", "A")

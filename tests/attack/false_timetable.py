@@ -39,8 +39,8 @@ def wait_obstacle(c, port, aircraft, code):
     it must not order another one to land."""
     def reported():
         only_one_lands(c, port, aircraft)
-        return c.log_rows(port, event="doubt", code=code)
-    return until(reported, 20, "%s doubts: %s" % (port, code))[0]
+        return c.log_rows(port, event="warning", code=code)
+    return until(reported, 20, "%s warns: %s" % (port, code))[0]
 
 
 def answer_instead(c, liar):
@@ -75,10 +75,10 @@ def an_old_timetable(c, alice):
     for a newer timetable."""
     answer_instead(c, "old_timetable")
     ask_to_land(alice, "haneda", "A", "JA03")
-    old = c.wait_rows("haneda", NAMED_S, event="doubt", code="old_answer")[-1]
+    old = c.wait_rows("haneda", NAMED_S, event="warning", code="old_answer")[-1]
     expect(c.json["evaluator"]["key"] in old["text"], old)
-    c.wait_rows("haneda", event="sure", sure=False)
-    expect(not c.log_rows("haneda", event="wish"), "it wishes something")
+    c.wait_rows("haneda", event="synced", synced=False)
+    expect(not c.log_rows("haneda", event="submitted"), "it submits something")
     c.stop("liar")
     c.script("restart", "evaluator")  # the honest evaluator
     c.wait_rows("haneda", event="order", order="land", aircraft="JA03")
@@ -100,7 +100,7 @@ def a_false_timetable(c, alice):
     # No other aircraft is cleared, and none is ordered to pad A.
     ask_to_land(alice, "kansai", "C", "JA06")
     time.sleep(WATCHED_S)
-    expect(not c.log_rows("kansai", event="wish", op="clear", aircraft="JA06"),
+    expect(not c.log_rows("kansai", event="submitted", op="clear", aircraft="JA06"),
            "cleared on a false timetable")
     only_one_lands(c, "kansai", "JA04")
 
@@ -110,7 +110,7 @@ def one_pad_one_aircraft():
     with Cluster(nodes=3, controllers="sim", speed=1) as c:
         alice = signer.Signer(c, "alice")
         for port in ("naha", "haneda", "kansai"):
-            c.wait_rows(port, event="sure", sure=True)
+            c.wait_rows(port, event="synced", synced=True)
         a_killed_controller(c, alice)
         an_old_timetable(c, alice)
         a_false_timetable(c, alice)

@@ -211,7 +211,7 @@ def a_forged_tag_hides_no_slot(c, services):
 def a_round_trip_is_flown(c, services):
     """The pilot names the aircraft. With PERCH_LONG=1, it lands, too."""
     here, _ = callers(services)
-    c.wait_rows("kansai", event="sure", sure=True)
+    c.wait_rows("kansai", event="synced", synced=True)
 
     def book_now():
         status, answer = here.ask(*post(ends(

@@ -45,7 +45,7 @@ def fault(c, port, pads, name, how_long):
 
 def wait_ready(c, *ports):
     for port in ports or ("haneda", "kansai", "naha"):
-        c.wait_rows(port, event="sure", sure=True)
+        c.wait_rows(port, event="synced", synced=True)
 
 
 def fly_to_kansai(c, alice, aircraft, pad="A"):
@@ -80,7 +80,7 @@ def use_program(c, port):
     c.set_conf(port, "driver = program")
     c.set_conf(port, 'program = "env -C %s %s/pads.py"' % (c.dir, c.dir))
     c.script("restart", port)
-    c.wait_rows(port, event="sure", sure=True, count=2)
+    c.wait_rows(port, event="synced", synced=True, count=2)
 
 
 def whole_flight():
@@ -150,7 +150,7 @@ def killed_between_clear_and_landed():
         # not report the landing twice.
         c.script("kill", "kansai")
         c.script("restart", "kansai")
-        c.wait_rows("kansai", event="sure", sure=True, count=3)
+        c.wait_rows("kansai", event="synced", synced=True, count=3)
         fault(c, "kansai", "A", "overstay", "0")
         alice.close()
         c.wait_agreement()
@@ -313,17 +313,17 @@ def cut_off():
         wait_ready(c)
         for name in ("the_blue_sky", "white_noise"):
             c.script("kill", name)
-        c.wait_rows("naha", event="sure", sure=False)
+        c.wait_rows("naha", event="synced", synced=False)
         fault(c, "naha", "A", "intruder", "10m")
-        c.wait_rows("naha", event="wish", op="landed")
+        c.wait_rows("naha", event="submitted", op="landed")
         for name in ("the_blue_sky", "white_noise"):
             c.script("restart", name)
-        c.wait_rows("naha", event="sure", sure=True, count=2)
+        c.wait_rows("naha", event="synced", synced=True, count=2)
         c.wait_rows("naha", 60, event="final", op="landed")
         alice = signer.Signer(c, "alice")
         landing = alice.reserve("naha", "A", 1, 200, "JA05", 2)
         alice.request(landing, signer.now_ms())
-        c.wait_rows("naha", event="doubt", code="blocked")
+        c.wait_rows("naha", event="warning", code="blocked")
         alice.close()
         c.wait_agreement()
         expect(len(c.log_rows("naha", event="final", op="landed")) == 1,
@@ -409,8 +409,8 @@ def busy_port():
             for _ in range(20):
                 clear_landing(c, alice, landing)
                 haneda.do("op_revoke", reservation=landing)
-        doubts = c.log_rows("haneda", event="doubt", code="old_answer")
-        expect(not doubts, doubts)
+        warnings = c.log_rows("haneda", event="warning", code="old_answer")
+        expect(not warnings, warnings)
         alice.close()
         haneda.close()
 

@@ -104,7 +104,7 @@ def paired_by_clearance():
                  reserve("haneda", "departure", "+2s"))
         until(lambda: c.log_rows("haneda", event="final", op="departed"), 60,
               "the take-off")
-        expect(not c.log_rows("haneda", event="wish", op="revoke") and
+        expect(not c.log_rows("haneda", event="submitted", op="revoke") and
                len(c.log_rows("haneda", event="final", op="clear")) == 1,
                c.log("haneda"))
 
@@ -160,7 +160,7 @@ def unseen_landing(c):
     until(is_occupied, 20, "an object on the pad")
     until(lambda: is_occupied() and moves()[-1]["to"] == "contingent", 20,
           "the clearance is withdrawn")
-    expect(not c.log_rows("kansai", event="wish", op="landed"), moves())
+    expect(not c.log_rows("kansai", event="submitted", op="landed"), moves())
     sign = (os.path.join(BIN, "perch-wallet"), "landed", landing, "--config",
             c.conf("kansai"), "--lang", "en")
     expect(run(*sign)[0] == 0, "the report")

@@ -211,7 +211,7 @@ def readers_were_cut_off():
         c.start("blocks", os.path.join(BIN, "perch-observer"), "--config",
                 c.conf("observer"), "--follow", "block", "--from", "1")
         until(lambda: c.log_rows("blocks"), 30, "the observer's first block")
-        c.wait_rows("naha", event="sure", sure=True)
+        c.wait_rows("naha", event="synced", synced=True)
         reserve(c, 2)
         until(lambda: get("http://%s/healthz" % address)[0] == 200, 30, "web")
         airway = Service(c)

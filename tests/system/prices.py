@@ -163,7 +163,7 @@ def a_shown_price_is_kept(c):
     c.wallet("alice", "reserve", *slot(11))
 
 
-def received_is_no_sure_refusal(c):
+def received_is_no_certain_refusal(c):
     """A fast node has a receipt anyway, so the question is checked, too."""
     with Liar(c) as liar:
         row = c.wallet("alice", "reserve", *slot(14), "--wait", "received",
@@ -309,7 +309,7 @@ if __name__ == "__main__":
         main(dates_are_local, a_free_port_takes_one_transaction,
              each_command_signs_its_quote, a_limit_covers_the_overstay,
              a_terminal_is_asked, a_shown_price_is_kept,
-             received_is_no_sure_refusal, the_evaluator_cannot_submit_a_trial,
+             received_is_no_certain_refusal, the_evaluator_cannot_submit_a_trial,
              a_false_quote_is_not_signed, a_limit_holds_for_the_whole_flight,
              an_unknown_line_is_no_success,
              a_late_cancellation_is_listed,

@@ -61,8 +61,9 @@ int64_t policy_check_daylight(
 /* Times can pass midnight, so the hours of a day depend on its neighbours. */
 enum { NEAR_DAYS = 3 };
 struct near_days {
-	int64_t first;         /* yesterday, in days since 1970 */
-	unsigned sure, unsure; /* a bit for each that is or may be a holiday */
+	int64_t first; /* yesterday, in days since 1970 */
+	unsigned known,
+		unknown; /* a bit for each that is or may be a holiday */
 };
 
 static struct near_days near_days_of(const struct policy *policy,
@@ -76,8 +77,8 @@ static struct near_days near_days_of(const struct policy *policy,
 		int64_t value =
 			policy_holiday(policy, clause->by_authority, &date);
 
-		near.sure |= (value == 1 ? 1u : 0) << i;
-		near.unsure |= (value == NO_VALUE ? 1u : 0) << i;
+		near.known |= (value == 1 ? 1u : 0) << i;
+		near.unknown |= (value == NO_VALUE ? 1u : 0) << i;
 	}
 	return near;
 }
@@ -132,10 +133,10 @@ int64_t policy_check_closed(struct policy_check *check,
 
 	/* Try all that the unknown days could be. */
 	bool may_be[2] = {false, false};
-	for (unsigned guess = 0; guess <= near.unsure; guess++) {
-		if ((guess & ~near.unsure) == 0)
+	for (unsigned guess = 0; guess <= near.unknown; guess++) {
+		if ((guess & ~near.unknown) == 0)
 			may_be[is_closed(check, hours, &range, near.first,
-				near.sure | guess)] = true;
+				near.known | guess)] = true;
 	}
 
 	*until = range.until;
