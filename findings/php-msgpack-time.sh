@@ -8,7 +8,7 @@
 #   - msgpack_unpack returns the array with start = NULL;
 #   - there is no warning or exception, also with error_reporting(E_ALL). A function
 #     that takes NULL for "now" or "no limit" goes on with the wrong time;
-#   - the members after it are right, so nothing else looks wrong.
+#   - the fields after it are right, so nothing else looks wrong.
 #
 # Cure: send the time as an integer, date.getTime(). On the side of PHP, isset() finds
 # the lost value, but cannot restore it.

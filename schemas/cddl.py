@@ -3,8 +3,8 @@
 It accepts this subset of CDDL (RFC 8610):
 
     alias = bytes .size 32            or (0..64)     uint .le 7     text .size
-    rule = [ member: type, ... ]      an array of exactly these members
-    member: [0*3 type]                a list of 0 to 3
+    rule = [ field: type, ... ]      an array of exactly these fields
+    field: [0*3 type]                a list of 0 to 3
 
 A type is a scalar, an alias, or a rule that is defined above. So no rule is
 recursive, and each has a largest size. Annotations stand before a rule:
@@ -12,13 +12,13 @@ recursive, and each has a largest size. Annotations stand before a rule:
     ;@ message 12 [signed]     the number in the envelope
     ;@ op 1 [call]             the number in op.kind; call: libperch has a
                                function perch_tx_... for it (public.py)
-    ;@ limit 60000             largest size, if less than the members' sum
-    ;@ open                    a later release may add members at the end.
+    ;@ limit 60000             largest size, if less than the fields' sum
+    ;@ open                    a later release may add fields at the end.
                                An older one leaves them out: the reader gets
                                0 or an empty value
-    ;@ short                   the last member, a uint, is left out if it is 0.
+    ;@ short                   the last field, a uint, is left out if it is 0.
                                No other rule can contain this one
-    ;@ public NAME [FLAG]      libperch has a struct perch_NAME of the members
+    ;@ public NAME [FLAG]      libperch has a struct perch_NAME of the fields
                                (public.py)
 
 An operation has these annotations, too:
@@ -83,8 +83,8 @@ class Scalar:
         return "%s .size %s" % (self.kind, size)
 
 
-class Member:
-    """One member of a rule, of type item. many: (min, max) if it is a list."""
+class Field:
+    """One field of a rule, of type item. many: (min, max) if it is a list."""
 
     def __init__(self, name, item, many):
         self.name, self.item, self.many, self.comment = name, item, many, ""
@@ -115,7 +115,7 @@ class Member:
 class Rule:
     def __init__(self, name, schema, place, comment):
         self.name, self.schema, self.place = name, schema, place
-        self.comment, self.members = comment, []
+        self.comment, self.fields = comment, []
         self.message = self.op = self.limit = 0
         self.signed = self.open = self.short = self.call = False
         self.public = self.flag = None
@@ -128,8 +128,8 @@ class Rule:
         an aircraft in it, because a report must not be refused for that."""
         return self.roles == ["controller"]
 
-    def member(self, name):
-        return next(m for m in self.members if m.name == name)
+    def field(self, name):
+        return next(m for m in self.fields if m.name == name)
 
     @property
     def rights(self):
@@ -145,24 +145,24 @@ class Rule:
 
     @property
     def required(self):
-        """Return how many members a message of any release has."""
-        count = len(self.members)
-        while self.open and count > 0 and self.members[count - 1].can_be_empty:
+        """Return how many fields a message of any release has."""
+        count = len(self.fields)
+        while self.open and count > 0 and self.fields[count - 1].can_be_empty:
             count -= 1
         return count
 
     @property
     def has_open(self):  # this rule, or one inside it
         return self.open or any(isinstance(m.item, Rule) and m.item.has_open
-                                for m in self.members)
+                                for m in self.fields)
 
     @property
     def sum_max(self):
-        return list_head(len(self.members)) + sum(
-            m.bytes_max for m in self.members)
+        return list_head(len(self.fields)) + sum(
+            m.bytes_max for m in self.fields)
 
     @property
-    def is_limited(self):  # to less than the sum of its members
+    def is_limited(self):  # to less than the sum of its fields
         return 0 < self.limit < self.sum_max
 
     @property
@@ -275,17 +275,17 @@ class Parser:
         rule = Rule(name, self.schema, place, self.comments)
         self.take("[")
         while self.peek() != "]":
-            rule.members.append(self.read_member(rule))
+            rule.fields.append(self.read_field(rule))
         self.take("]")
-        if not rule.members:
-            raise SchemaError(place, "'%s' has no members" % name)
+        if not rule.fields:
+            raise SchemaError(place, "'%s' has no fields" % name)
         self.annotate(rule)
         self.declare_constants(rule)
         self.rules[name] = rule
 
-    def read_member(self, rule):
+    def read_field(self, rule):
         place, name = (self.peek(), self.place())[1], self.take_name()
-        if name in C_WORDS or name in (m.name for m in rule.members):
+        if name in C_WORDS or name in (m.name for m in rule.fields):
             raise SchemaError(place, "'%s' is taken" % name)
         self.take(":")
         many = None
@@ -296,13 +296,13 @@ class Parser:
             many = (low, self.take_number())
             if many[0] > many[1] or many[1] == 0:
                 raise SchemaError(place, "a list needs 0 <= min <= max")
-        member = Member(name, self.read_type(), many)
+        field = Field(name, self.read_type(), many)
         if many:
             self.take("]")
         if self.peek() != "]":
             self.take(",")
-        member.comment = self.comment_on(place)
-        return member
+        field.comment = self.comment_on(place)
+        return field
 
     def read_type(self):
         if self.peek() in ("bytes", "text", "uint"):
@@ -348,7 +348,7 @@ class Parser:
                 rule.signed = rest[1:] == ["signed"]
                 if "envelope" not in self.rules:
                     raise SchemaError(place, "no envelope to be the body of")
-                body = self.rules["envelope"].member("body").item.max
+                body = self.rules["envelope"].field("body").item.max
                 rule.limit = min(rule.limit or body, body)
             elif word == "op" and rest[1:] in ([], ["call"]):
                 rule.op = self.number(rest, place, 255)
@@ -384,7 +384,7 @@ class Parser:
         self.notes = []
         if rule.op and not rule.roles:
             raise SchemaError(rule.place, "who may sign '%s'?" % rule.name)
-        last = rule.members[-1]
+        last = rule.fields[-1]
         if rule.short and (rule.open or last.many or getattr(
                 last.item, "kind", "") != "uint"):
             raise SchemaError(rule.place, "'%s' is short, so it ends with a "
@@ -400,7 +400,7 @@ class Parser:
     def declare_constants(self, rule):
         upper = rule.name.upper()
         rule.constants = [(upper + "_BYTES_MAX", rule.bytes_max)]
-        for m in rule.members:
+        for m in rule.fields:
             if m.many:
                 rule.constants.append(
                     ("%s_%s_MAX" % (upper, m.name.upper()), m.many[1]))

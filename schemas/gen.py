@@ -37,7 +37,7 @@ def c_comment(lines):
 
 def c_header_of(rule):
     lines = c_comment(rule.comment) + ["struct %s {" % rule.name]
-    for m in rule.members:
+    for m in rule.fields:
         line = "\t%s %s;" % (c_type(m.item), m.name)
         if m.many:
             line = "\tsize_t %s_count;\n\t%s %s[%d];" % (
@@ -82,7 +82,7 @@ def c_write(item, what):
         item.kind, view, item.min, item.max)
 
 
-def c_read_member(m):
+def c_read_field(m):
     if not m.many:
         return ["\t" + c_read(m.item, "out->" + m.name)]
     return ["\tout->%s_count = wire_read_list(reader, %d, %d);" % (
@@ -92,16 +92,16 @@ def c_read_member(m):
 
 
 def c_read_optional(m):
-    """Read a member that an older release leaves out."""
+    """Read a field that an older release leaves out."""
     first = "out->" + m.name + ("_count" if m.many else "")
     return ["\tmemset(&%s, 0, sizeof(%s));" % (first, first),
             "\tif (more > 0) {", "\t\tmore--;",
-            *("\t" + line for line in c_read_member(m)), "\t}"]
+            *("\t" + line for line in c_read_field(m)), "\t}"]
 
 
 def c_read_short(m):
-    """Read the last member of a short rule. Zero has only one encoding: the
-    member is left out."""
+    """Read the last field of a short rule. Zero has only one encoding: the
+    field is left out."""
     return ["\tout->%s = 0;" % m.name, "\tif (more > 0) {",
             "\t\t" + c_read(m.item, "out->" + m.name),
             "\t\tif (more > 1 || out->%s == 0)" % m.name,
@@ -115,8 +115,8 @@ LIMIT_C = """	if (bytes.size > %d)
 
 def c_source_of(rule):
     read, write = [], []
-    for index, m in enumerate(rule.members):
-        read += (c_read_member(m) if index < rule.required else
+    for index, m in enumerate(rule.fields):
+        read += (c_read_field(m) if index < rule.required else
                  c_read_optional(m))
         if not m.many:
             write.append("\t" + c_write(m.item, "in->" + m.name))
@@ -127,20 +127,20 @@ def c_source_of(rule):
             m.name, *m.many), "\tif (writer->failed)", "\t\treturn;",
             "\tfor (size_t i = 0; i < in->%s_count; i++)" % m.name,
             "\t\t" + c_write(m.item, "in->%s[i]" % m.name)]
-    head = "\twire_read_array(reader, %d);" % len(rule.members)
+    head = "\twire_read_array(reader, %d);" % len(rule.fields)
     if rule.open:
         head = "\tsize_t more = wire_read_open(reader, %d);\n" % (
             rule.required)
         read.append("\twire_read_skip(reader, more);")
-    count = "%d" % len(rule.members)
+    count = "%d" % len(rule.fields)
     if rule.short:
-        last = rule.members[-1]
+        last = rule.fields[-1]
         head = "\tsize_t more = wire_read_open(reader, %d);\n" % (
-            len(rule.members) - 1)
+            len(rule.fields) - 1)
         read[-1:] = c_read_short(last)
         write[-1:] = ["\tif (in->%s != 0)" % last.name, "\t" + write[-1]]
         count = "in->%s != 0 ? %s : %d" % (
-            last.name, count, len(rule.members) - 1)
+            last.name, count, len(rule.fields) - 1)
     fill = {"name": rule.name, "count": count, "head": head,
             "max": rule.bytes_max,
             "limit": LIMIT_C % rule.bytes_max if rule.is_limited else "",
@@ -182,8 +182,8 @@ size_t %(name)s_encode(uint8_t *out, size_t size, const struct %(name)s *in)
 
 
 def uses(rule):
-    """Return the other schemas that define the types of a rule's members."""
-    found = {m.item.schema for m in rule.members if isinstance(m.item, Rule)}
+    """Return the other schemas that define the types of a rule's fields."""
+    found = {m.item.schema for m in rule.fields if isinstance(m.item, Rule)}
     return found - {rule.schema}
 
 
@@ -243,7 +243,7 @@ bool message_signed(uint8_t type);
 
 enum schema_kind { SCHEMA_UINT, SCHEMA_BYTES, SCHEMA_TEXT, SCHEMA_RULE };
 
-struct schema_member {
+struct schema_field {
 	const char *name;
 	const char *type; /* name of an alias or a rule, or \"\" */
 	enum schema_kind kind;
@@ -261,14 +261,14 @@ struct schema_rule {
 	 * between spaces. `role` and `malformed` are left out. */
 	const char *refusals;
 	bool is_signed;
-	bool is_open; /* a later release may add members to it or to its parts */
-	bool is_short; /* the last member is left out if it is 0 */
+	bool is_open; /* a later release may add fields to it or to its parts */
+	bool is_short; /* the last field is left out if it is 0 */
 	size_t bytes_max;
-	size_t member_count;
-	/* How many members a message may have. An earlier release leaves the
+	size_t field_count;
+	/* How many fields a message may have. An earlier release leaves the
 	 * newest ones of an open rule out, and a later one adds some. */
-	size_t members_min, members_max;
-	const struct schema_member *members;
+	size_t fields_min, fields_max;
+	const struct schema_field *fields;
 	/* Decode bytes and encode the result to out. ERR_FULL: no room. */
 	enum err (*check)(struct view bytes, uint8_t *out, size_t size_max,
 		size_t *size);
@@ -354,30 +354,30 @@ def c_table(rules, schemas):
     body += ['#include "gen/%s.h"' % schema for schema in schemas] + [""]
     for rule in rules:
         body.append(CHECK_C % {"name": rule.name})
-        body.append("static const struct schema_member %s_members[] = {"
+        body.append("static const struct schema_field %s_fields[] = {"
                     % rule.name)
-        for m in rule.members:
+        for m in rule.fields:
             nested = isinstance(m.item, Rule)
-            not_zero = rule.short and m is rule.members[-1]
-            fields = ['"%s"' % m.name, '"%s"' % (
+            not_zero = rule.short and m is rule.fields[-1]
+            cells = ['"%s"' % m.name, '"%s"' % (
                 m.item.name if nested else m.item.alias or ""),
                 "SCHEMA_RULE" if nested else "SCHEMA_" + m.item.kind.upper(),
                 "0, 0" if nested else "%d, UINT64_C(%d)" % (
                     not_zero or m.item.min, m.item.max),
                 "true, %d, %d" % m.many if m.many else "false, 1, 1",
                 "&schema_rules[%d]" % index[m.item.name] if nested else "NULL"]
-            body.append("\t{%s}," % ", ".join(fields))
+            body.append("\t{%s}," % ", ".join(cells))
         body += ["};", ""]
     body.append("const struct schema_rule schema_rules[SCHEMA_RULES] = {")
     for r in rules:
         body.append('\t{"%s", "%s", %d, %d, " %s ", %s, %s, %s, %d, %d, %d, %s, '
-                    "%s_members, %s_check}," % (
+                    "%s_fields, %s_check}," % (
                        r.name, r.schema, r.message, r.op, " ".join(r.refusals),
                        "true" if r.signed else "false",
                        "true" if r.has_open else "false",
                        "true" if r.short else "false", r.bytes_max,
-                       len(r.members), r.required - r.short,
-                       "SIZE_MAX" if r.open else len(r.members), r.name,
+                       len(r.fields), r.required - r.short,
+                       "SIZE_MAX" if r.open else len(r.fields), r.name,
                        r.name))
     body += ["};", TABLE_C]
     return {"table.h": TABLE_H % (numbers("message", "MESSAGE_"), numbers(
@@ -456,7 +456,7 @@ CONVERT_ID = """
 def c_aircraft_ids(rule):
     """Return the code that lets an operation see each aircraft's id in one form
     only."""
-    ids = ["in.%s.%s" % (rule.name, m.name) for m in rule.members
+    ids = ["in.%s.%s" % (rule.name, m.name) for m in rule.fields
            if m.type_name == "aircraft"]
     return "".join((CONVERT_ID if rule.reports_aircraft else CHECK_ID) % {
         "id": each} for each in ids)
@@ -523,36 +523,36 @@ def doc(aliases, rules):
         if r.op:
             head += " – operation %d" % r.op
         if r.open:
-            head += " – more members may follow"
+            head += " – more fields may follow"
         if r.short:
-            head += " – without the last member if that is 0"
+            head += " – without the last field if that is 0"
         lines += ["", "%s, %d bytes at most. %s" % (head, r.bytes_max, " ".join(
             r.comment + ([r.rights] if r.op else []))), ""]
-        lines += [row("", "member", "type", ""), "|---|---|---|---|"]
+        lines += [row("", "field", "type", ""), "|---|---|---|---|"]
         lines += [row(i, "`%s`" % m.name, "`%s`" % m.text, m.comment)
-                  for i, m in enumerate(r.members)]
+                  for i, m in enumerate(r.fields)]
     return "\n".join(lines)
 
 
 # ---- for clients in other languages ----
 
-def json_members(rule):
-    """Return {member: its type}. A type is `uint`, `text`, `bytes`, the members
+def json_fields(rule):
+    """Return {field: its type}. A type is `uint`, `text`, `bytes`, the fields
     of a rule, or a list with the type of its items."""
-    types = {m.name: json_members(m.item) if isinstance(m.item, Rule) else
-             m.item.kind for m in rule.members}
+    types = {m.name: json_fields(m.item) if isinstance(m.item, Rule) else
+             m.item.kind for m in rule.fields}
     return {m.name: [types[m.name]] if m.many else types[m.name]
-            for m in rule.members}
+            for m in rule.fields}
 
 
 def json_limits(rule):
-    """Return {member: its limits}. Limits are [min, max] of a uint or of a size
-    in bytes, the limits of a rule's members, or [min, max, limits of an item]
+    """Return {field: its limits}. Limits are [min, max] of a uint or of a size
+    in bytes, the limits of a rule's fields, or [min, max, limits of an item]
     for a list."""
     limits = {m.name: json_limits(m.item) if isinstance(m.item, Rule) else
-              [m.item.min, m.item.max] for m in rule.members}
+              [m.item.min, m.item.max] for m in rule.fields}
     return {m.name: [*m.many, limits[m.name]] if m.many else limits[m.name]
-            for m in rule.members}
+            for m in rule.fields}
 
 
 def json_rules(rules):
@@ -561,7 +561,7 @@ def json_rules(rules):
         {**{word: getattr(r, word) for word in (
             "message", "signed", "op", "short", "reports_aircraft")
             if getattr(r, word)},
-         "members": json_members(r), "limits": json_limits(r)}))
+         "fields": json_fields(r), "limits": json_limits(r)}))
         for r in rules)
 
 

@@ -11,12 +11,12 @@ It writes these files into DIR:
     gen/export.c
     gen/ops.c         the functions of perch/ops.h
 
-Several rules can have one public struct. It then has the members of all of
+Several rules can have one public struct. It then has the fields of all of
 them, each once, and RULE_export sets those of its rule. All operations (`op_*`)
 have the struct perch_op. If a rule has a flag, has_FLAG is true after its
 export.
 
-A function perch_tx_NAME takes up to ARGUMENTS_MAX members as arguments, and
+A function perch_tx_NAME takes up to ARGUMENTS_MAX fields as arguments, and
 more of them as a struct.
 """
 import os
@@ -40,7 +40,7 @@ def public_name(rule):
 
 
 def identity(item):
-    """Return hash, key or id for a member that is one, or may be empty."""
+    """Return hash, key or id for a field that is one, or may be empty."""
     name = (getattr(item, "alias", None) or "").removesuffix("_or_none")
     return name if name in IDENTITIES else None
 
@@ -65,7 +65,7 @@ def c_type(item):
 
 
 def declaration(m):
-    """Return the lines that declare a member, without its comment."""
+    """Return the lines that declare a field, without its comment."""
     room = "[%d]" % (m.item.max + 1) if c_type(m.item) == "char" else ""
     if m.many:
         return ["size_t %s_count;" % m.name, "%s %s[%d]%s;" % (
@@ -75,40 +75,40 @@ def declaration(m):
 
 
 def room(m):
-    """Return how many items and characters a member has room for."""
+    """Return how many items and characters a field has room for."""
     return (m.many[1] if m.many else 0, m.item.max if (
         c_type(m.item) == "char") else 0)
 
 
 class Public:
-    """A public struct: the members and comments of its rules."""
+    """A public struct: the fields and comments of its rules."""
 
     def __init__(self, name):
-        self.name, self.rules, self.members = name, [], {}
+        self.name, self.rules, self.fields = name, [], {}
 
     def add(self, rule):
         self.rules.append(rule)
-        for m in rule.members:
+        for m in rule.fields:
             if isinstance(m.item, Rule) and not public_name(m.item):
                 raise SchemaError(rule.place, "'%s' is not public" % (
                     m.item.name))
-            known = self.members.setdefault(m.name, m)
+            known = self.fields.setdefault(m.name, m)
             if (c_type(known.item), bool(known.many)) != (
                     c_type(m.item), bool(m.many)):
                 raise SchemaError(rule.place, "'%s' has another type in '%s'" % (
                     m.name, self.rules[0].name))
             if is_optional(m.item) or room(m) > room(known):
-                self.members[m.name] = m
+                self.fields[m.name] = m
 
     def text(self):
         comment = list(self.rules[0].comment)
         if len(self.rules) > 1:
-            comment.append("Each member is below the first rule that has it. "
-                           "Members of other rules are zero.")
+            comment.append("Each field is below the first rule that has it. "
+                           "Fields of other rules are zero.")
         lines = commented(comment) + ["struct perch_%s {" % self.name]
-        left = dict(self.members)
+        left = dict(self.fields)
         for rule in self.rules:
-            own = [left.pop(m.name) for m in rule.members if m.name in left]
+            own = [left.pop(m.name) for m in rule.fields if m.name in left]
             if len(self.rules) > 1 and (own or rule.flag):
                 lines.append("\t/* %s */" % rule.name)
             if rule.flag:
@@ -127,7 +127,7 @@ def commented(sentences, indent=""):
 
 
 def with_comment(declared, comment):
-    """Return the lines of a member, with its comment behind or above it."""
+    """Return the lines of a field, with its comment behind or above it."""
     declared = ["\t" + line for line in declared]
     last = "%s /* %s */" % (declared[-1], comment)
     if comment and len(last) < 74:
@@ -144,7 +144,7 @@ def public_structs(rules):
                 public_name(rule), Public(public_name(rule))).add(rule)
 
     def put(struct):
-        for m in struct.members.values():
+        for m in struct.fields.values():
             if isinstance(m.item, Rule):
                 put(structs[public_name(m.item)])
         ordered[struct.name] = struct
@@ -183,7 +183,7 @@ def export_function(rule, struct):
         rule.name, struct.name, rule.name), "{"]
     if rule.flag:
         lines.append("\tout->has_%s = true;" % rule.flag)
-    for m in rule.members:
+    for m in rule.fields:
         to, source = "out->" + m.name, "in->" + m.name
         if m.many:
             lines += ["\t%s_count = %s_count;" % (to, source),
@@ -192,7 +192,7 @@ def export_function(rule, struct):
             lines.append("\t\t" + export_line(rule, m.item, to, source))
             continue
         lines.append("\t" + export_line(rule, m.item, to, source))
-        if is_optional(struct.members[m.name].item) and m.item.fixed:
+        if is_optional(struct.fields[m.name].item) and m.item.fixed:
             lines.append("\tout->has_%s = true;" % m.name)
     return lines + ["}", ""]
 
@@ -256,7 +256,7 @@ def parameter(m):
 
 
 def takes_struct(rule):
-    return len(rule.members) > ARGUMENTS_MAX
+    return len(rule.fields) > ARGUMENTS_MAX
 
 
 def argument(rule, m):
@@ -281,7 +281,7 @@ def argument(rule, m):
 def prototype(rule):
     short = rule.name.removeprefix("op_")
     parameters = ["const struct perch_%s *in" % short] if (
-        takes_struct(rule)) else map(parameter, rule.members)
+        takes_struct(rule)) else map(parameter, rule.fields)
     # Break the line between parameters only.
     text = ", ".join(p.replace(" ", "~") for p in parameters)
     lines = textwrap.wrap("enum~perch_err~perch_tx_%s(struct~perch_tx~*tx, %s)"
@@ -293,7 +293,7 @@ def op_declaration(rule):
     lines = []
     if takes_struct(rule):
         lines.append("struct perch_%s {" % rule.name.removeprefix("op_"))
-        for m in rule.members:
+        for m in rule.fields:
             lines += with_comment([parameter(m) + ";"], m.comment)
         lines.append("};")
     return lines + commented(rule.comment + [rule.rights]) + [
@@ -304,9 +304,9 @@ def op_function(rule):
     lines = [prototype(rule), "{", "\tenum err err = ERR_OK;",
              "\tstruct %s op = {" % rule.name]
     lines += ["\t\t.%s = %s," % (m.name, argument(rule, m))
-              for m in rule.members]
+              for m in rule.fields]
     lines += ["\t};", ""]
-    for m, after in zip(rule.members, rule.members[1:]):
+    for m, after in zip(rule.fields, rule.fields[1:]):
         if m.item.alias == after.item.alias == "name_or_none":
             lines.append("\twrite_both_or_none(&err, op.%s, op.%s);" % (
                 m.name, after.name))
@@ -348,7 +348,7 @@ EXPORT_H = """/* gen/export.h -- made from schemas/ by public.py: from decoded m
 %s
 #include <perch/records.h>
 
-/* Each sets the members of its rule, and no others. */
+/* Each sets the fields of its rule, and no others. */
 %s
 
 union decoded_message {

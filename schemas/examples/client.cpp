@@ -21,14 +21,14 @@ static void must(bool condition, const string &text)
 		throw std::runtime_error(text);
 }
 
-template <class... T> static bytes pack(const T &...members)
+template <class... T> static bytes pack(const T &...fields)
 {
 	msgpack::sbuffer data;
-	msgpack::pack(data, std::make_tuple(members...));
+	msgpack::pack(data, std::make_tuple(fields...));
 	return bytes(data.data(), data.data() + data.size());
 }
 
-// Decode the first members of an array, which have the types T.
+// Decode the first fields of an array, which have the types T.
 template <class... T> static tuple<T...> unpack(const bytes &data)
 {
 	return msgpack::unpack((const char *)data.data(), data.size())->as<tuple<T...>>();

@@ -49,7 +49,7 @@ static class Client {
 		for (int shift = (8 << power) - 8; shift >= 0; shift -= 8) yield return (byte)(number >> shift);
 	}
 
-	// Encode a number, a text, bytes, or an array of at most 15 members.
+	// Encode a number, a text, bytes, or an array of at most 15 fields.
 	static IEnumerable<byte> Encode(object value) {
 		if (value is byte[] data) return Head(0xc4, (ulong)data.Length).Concat(data);
 		if (value is string text) {
@@ -57,14 +57,14 @@ static class Client {
 			return (data.Length < 32 ? new[] { (byte)(0xa0 + data.Length) } :
 				Head(0xd9, (ulong)data.Length)).Concat(data);
 		}
-		if (value is object[] members)
-			return (members.Length < 16 ? new[] { (byte)(0x90 + members.Length) } :
-				new byte[] { 0xdc, 0, (byte)members.Length }).Concat(members.SelectMany(Encode));
+		if (value is object[] fields)
+			return (fields.Length < 16 ? new[] { (byte)(0x90 + fields.Length) } :
+				new byte[] { 0xdc, 0, (byte)fields.Length }).Concat(fields.SelectMany(Encode));
 		ulong number = Convert.ToUInt64(value);
 		return number < 128 ? new[] { (byte)number } : Head(0xcc, number);
 	}
 
-	static byte[] Pack(params object[] members) { return Encode(members).ToArray(); }
+	static byte[] Pack(params object[] fields) { return Encode(fields).ToArray(); }
 
 	static object Decode(BinaryReader data) {
 		Func<int, ulong> read = size => data.ReadBytes(size).Aggregate(0UL, (sum, next) => sum << 8 | next);
@@ -117,9 +117,9 @@ static class Client {
 		return Pack(1, type, key, body, signature);
 	}
 
-	// Send a request, and return the members of its answer.
-	static object[] Ask(int type, params object[] members) {
-		byte[] request = Random(8), data = Envelope(type, Pack(members), NONE);
+	// Send a request, and return the fields of its answer.
+	static object[] Ask(int type, params object[] fields) {
+		byte[] request = Random(8), data = Envelope(type, Pack(fields), NONE);
 		zmq_send(socket, request, (UIntPtr)request.Length, SNDMORE);
 		zmq_send(socket, data, (UIntPtr)data.Length, 0);
 		var answered = Receive();

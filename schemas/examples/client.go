@@ -49,11 +49,11 @@ func must(condition bool, text string, arguments ...interface{}) {
 
 func check(err error) { must(err == nil, "%v", err) }
 
-func pack(members ...interface{}) []byte {
+func pack(fields ...interface{}) []byte {
 	var data bytes.Buffer
 	encoder := msgpack.NewEncoder(&data)
 	encoder.UseCompactInts(true) // otherwise, an int64 always has 9 bytes
-	check(encoder.Encode(members))
+	check(encoder.Encode(fields))
 	return data.Bytes()
 }
 
@@ -61,9 +61,9 @@ func pack(members ...interface{}) []byte {
 func unpack(data interface{}) array {
 	decoder := msgpack.NewDecoder(bytes.NewBufferString(data.(string)))
 	decoder.UseLooseInterfaceDecoding(true)
-	members, err := decoder.DecodeSlice()
+	fields, err := decoder.DecodeSlice()
 	check(err)
-	return members
+	return fields
 }
 
 func set(option C.int, value []byte) {
@@ -108,11 +108,11 @@ func envelope(kind int64, body, signature []byte) []byte {
 	return pack(1, kind, []byte(key), body, signature)
 }
 
-// Send a request, and return the members of its answer.
-func ask(kind int64, members ...interface{}) array {
+// Send a request, and return the fields of its answer.
+func ask(kind int64, fields ...interface{}) array {
 	request := random(8)
 	send(request, C.ZMQ_SNDMORE)
-	send(envelope(kind, pack(members...), []byte{}), 0)
+	send(envelope(kind, pack(fields...), []byte{}), 0)
 	answered, answer := receive(), unpack(receive())
 	body := unpack(answer[3])
 	must(answer[1] != refused, "refused: %v: %v", body[0], body[1])

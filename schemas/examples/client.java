@@ -55,15 +55,15 @@ class Client {
 		return data;
 	}
 
-	static byte[] pack(Object... members) throws IOException {
+	static byte[] pack(Object... fields) throws IOException {
 		MessageBufferPacker packer = MessagePack.newDefaultBufferPacker();
-		packer.packArrayHeader(members.length);
-		for (Object member : members) {
-			if (member instanceof Number number) packer.packLong(number.longValue());
-			else if (member instanceof String text) packer.packString(text);
-			else if (member instanceof byte[] data)
+		packer.packArrayHeader(fields.length);
+		for (Object field : fields) {
+			if (field instanceof Number number) packer.packLong(number.longValue());
+			else if (field instanceof String text) packer.packString(text);
+			else if (field instanceof byte[] data)
 				packer.packBinaryHeader(data.length).writePayload(data);
-			else packer.writePayload(pack((Object[])member));
+			else packer.writePayload(pack((Object[])field));
 		}
 		return packer.toByteArray();
 	}
@@ -94,9 +94,9 @@ class Client {
 		return pack(1, type, key, body, signature);
 	}
 
-	// Send a request, and return the members of its answer.
-	static ArrayValue ask(int type, Object... members) throws IOException {
-		byte[] request = random(8), data = envelope(type, pack(members), NONE);
+	// Send a request, and return the fields of its answer.
+	static ArrayValue ask(int type, Object... fields) throws IOException {
+		byte[] request = random(8), data = envelope(type, pack(fields), NONE);
 		ZMQ.zmq_send(socket, request, request.length, SNDMORE);
 		ZMQ.zmq_send(socket, data, data.length, 0);
 		byte[] answered = receive();

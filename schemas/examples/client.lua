@@ -45,11 +45,11 @@ local function hex(data)
 	return (data:gsub(".", function(c) return ("%02x"):format(c:byte()) end))
 end
 
--- A Lua string can be text or bytes. So say which, and encode each member by itself.
+-- A Lua string can be text or bytes. So say which, and encode each field by itself.
 local uint = msgpack.pack
 local function text(data) msgpack.set_string "string" return msgpack.pack(data) end
 local function bytes(data) msgpack.set_string "binary" return msgpack.pack(data) end
-local function members(...) -- at most 255
+local function fields(...) -- at most 255
 	local count = select("#", ...)
 	local head = count < 16 and string.char(0x90 + count) or string.char(0xdc, 0, count)
 	return head .. table.concat {...}
@@ -76,7 +76,7 @@ end
 must(zmq.zmq_connect(socket, arg[1]) == 0, arg[1] .. " is no endpoint")
 
 local function envelope(kind, body, signature)
-	return members(uint(1), uint(kind), bytes(key), bytes(body), bytes(signature or ""))
+	return fields(uint(1), uint(kind), bytes(key), bytes(body), bytes(signature or ""))
 end
 
 local function receive()
@@ -86,7 +86,7 @@ local function receive()
 	return ffi.string(data, size)
 end
 
--- Send a request, and return the members of its answer.
+-- Send a request, and return the fields of its answer.
 local function ask(kind, body)
 	local request, data = random(8), envelope(kind, body)
 	zmq.zmq_send(socket, request, #request, SNDMORE)
@@ -98,21 +98,21 @@ local function ask(kind, body)
 	return body
 end
 
-local hello = ask(HELLO, members(uint(3), text "client.lua",
-	members(), bytes(network), bytes(key)))
+local hello = ask(HELLO, fields(uint(3), text "client.lua",
+	fields(), bytes(network), bytes(key)))
 must(hello[4] == network and hello[5] == node, "this is another network or node")
-local status = ask(STATUS_QUERY, members(uint(0)))
+local status = ask(STATUS_QUERY, fields(uint(0)))
 
 local aircraft = hex(random(16)):upper() -- a pseudonym
 local none = uint(0)
-local reserve = members(text "haneda", text "A", uint(start), uint(start + 300000),
+local reserve = fields(text "haneda", text "A", uint(start), uint(start + 300000),
 	text(aircraft), none, none, none, none, text "", text "", bytes "", bytes "",
 	none, none, text "", none, none, text "", none) -- no price is agreed to
-local tx = members(bytes(random(16)), bytes(key), uint(os.time() * 1000 + 60000), uint(0),
-	members(members(uint(RESERVE), bytes(reserve))))
+local tx = fields(bytes(random(16)), bytes(key), uint(os.time() * 1000 + 60000), uint(0),
+	fields(fields(uint(RESERVE), bytes(reserve))))
 local signed = "perch/1/tx\0" .. network .. tx
 local signature = fill(64, "crypto_sign_detached", nil, signed, #signed, secret)
-local reply = ask(SUBMIT, members(uint(0), bytes(envelope(TX, tx, signature)), uint(2)))
+local reply = ask(SUBMIT, fields(uint(0), bytes(envelope(TX, tx, signature)), uint(2)))
 
 must(reply[3] == FINAL, "the outcome is not known yet")
 local hash, refusal, operations = unpack(msgpack.unpack(reply[8]))

@@ -34,10 +34,10 @@ const z85 = (bytes) => Array.from({ length: 40 }, (_, i) => DIGITS[Math.floor(
 const envelope = (type, body, signature = EMPTY) =>
 	encode([1, type, key.publicKey, body, signature]);
 
-// Send a request, and return the members of its answer.
-async function ask(type, ...members) {
+// Send a request, and return the fields of its answer.
+async function ask(type, ...fields) {
 	const request = randomBytes(8);
-	await socket.send([request, envelope(type, encode(members))]);
+	await socket.send([request, envelope(type, encode(fields))]);
 	const [answered, answer] = await socket.receive().catch(
 		() => must(false, "the node does not answer"));
 	const [, kind, , data] = decode(answer), body = decode(data);

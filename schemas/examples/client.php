@@ -20,8 +20,8 @@ function bytes(string $data): string
 	return ($size < 256 ? pack('CC', 0xc4, $size) : pack('Cn', 0xc5, $size)) . $data;
 }
 
-// An array whose members are encoded already.
-function members(string ...$encoded): string
+// An array whose fields are encoded already.
+function fields(string ...$encoded): string
 {
 		$count = count($encoded);
 	return ($count < 16 ? chr(0x90 | $count) : pack('Cn', 0xdc, $count)) . implode($encoded);
@@ -30,11 +30,11 @@ function members(string ...$encoded): string
 function envelope(int $type, string $body, string $signature = ''): string
 {
 	global $key;
-	return members(msgpack_pack(1), msgpack_pack($type), bytes($key), bytes($body),
+	return fields(msgpack_pack(1), msgpack_pack($type), bytes($key), bytes($body),
 		bytes($signature));
 }
 
-// Send a request, and return the members of its answer.
+// Send a request, and return the fields of its answer.
 function ask(int $type, string $body): array
 {
 	global $socket;
@@ -69,20 +69,20 @@ foreach ([
 	$socket->setSockOpt($option, $value);
 $socket->connect($endpoint);
 
-$hello = ask(HELLO, members(msgpack_pack(3), msgpack_pack('client.php'),
+$hello = ask(HELLO, fields(msgpack_pack(3), msgpack_pack('client.php'),
 	msgpack_pack([]), bytes($network), bytes($key)));
 must([$hello[3], $hello[4]] === [$network, $node], 'this is another network or node');
 [$name, , $release] = ask(STATUS_QUERY, msgpack_pack([0]));
 
 $aircraft = strtoupper(bin2hex(random_bytes(16))); // a pseudonym
-$reserve = members(...array_map('msgpack_pack', ['haneda', 'A', $start,
+$reserve = fields(...array_map('msgpack_pack', ['haneda', 'A', $start,
 	$start + 300000, $aircraft, 0, 0, 0, 0, '', '']), ...[bytes(''), bytes('')],
 	...array_map('msgpack_pack', [0, 0, '', 0, 0, '', 0])); // no price is agreed to
 $valid_until = (int)(microtime(true) * 1000) + 60000;
-$tx = members(bytes(random_bytes(16)), bytes($key), msgpack_pack($valid_until),
-	msgpack_pack(0), members(members(msgpack_pack(RESERVE), bytes($reserve))));
+$tx = fields(bytes(random_bytes(16)), bytes($key), msgpack_pack($valid_until),
+	msgpack_pack(0), fields(fields(msgpack_pack(RESERVE), bytes($reserve))));
 $signature = sodium_crypto_sign_detached("perch/1/tx\0$network$tx", $secret);
-$reply = ask(SUBMIT, members(msgpack_pack(0),
+$reply = ask(SUBMIT, fields(msgpack_pack(0),
 	bytes(envelope(TX, $tx, $signature)), msgpack_pack(2)));
 
 must($reply[2] === FINAL_STATUS, 'the outcome is not known yet');

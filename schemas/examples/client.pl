@@ -23,12 +23,12 @@ use constant { HELLO => 10, REFUSED => 11, SUBMIT => 12,
 sub must($condition, $text) { $condition or die "client.pl: $text\n" }
 
 # One Data::MessagePack writes either all strings as text or all as bytes. So
-# encode each member by itself. 0 + $_: a string of digits is not a number.
+# encode each field by itself. 0 + $_: a string of digits is not a number.
 my ($as_text, $as_bytes) = (Data::MessagePack->new->utf8, Data::MessagePack->new);
 sub text(@texts) { map { $as_text->pack($_) } @texts }
 sub bytes(@data) { map { $as_bytes->pack($_) } @data }
 sub uint(@numbers) { map { $as_bytes->pack(0 + $_) } @numbers }
-sub members(@encoded) {
+sub fields(@encoded) {
 	my $count = @encoded;
 	return join '', $count < 16 ? chr(0x90 | $count) : pack('Cn', 0xdc, $count), @encoded;
 }
@@ -61,13 +61,13 @@ $socket->set(ZMQ_CURVE_SECRETKEY, binary => curve(sk => $seed . $key));
 $socket->connect($endpoint);
 
 sub envelope($type, $body, $signature = '') {
-	members(uint(1, $type), bytes($key, $body, $signature));
+	fields(uint(1, $type), bytes($key, $body, $signature));
 }
 
-# Send a request, and return the members of its answer.
-sub ask($type, @members) {
+# Send a request, and return the fields of its answer.
+sub ask($type, @fields) {
 	my $request = random_bytes(8);
-	$socket->send_multipart([$request, envelope($type, members(@members))]);
+	$socket->send_multipart([$request, envelope($type, fields(@fields))]);
 	my ($answered, $answer) = eval { $socket->recv_multipart };
 	must($answer, "the node does not answer");
 	(undef, my $kind, undef, my $data) = @{$as_bytes->unpack($answer)};
@@ -77,17 +77,17 @@ sub ask($type, @members) {
 	return @body;
 }
 
-my @hello = ask(HELLO, uint(3), text('client.pl'), members(),
+my @hello = ask(HELLO, uint(3), text('client.pl'), fields(),
 	bytes($network, $key));
 must($hello[3] eq $network && $hello[4] eq $node, 'this is another network or node');
 my ($name, undef, $release) = ask(STATUS_QUERY, uint(0));
 
 my $aircraft = uc random_bytes_hex(16); # a pseudonym
-my $reserve = members(text('haneda', 'A'), uint($start, $start + 300000),
+my $reserve = fields(text('haneda', 'A'), uint($start, $start + 300000),
 	text($aircraft), uint(0, 0, 0, 0), text('', ''), bytes('', ''),
 	uint(0, 0), text(''), uint(0, 0), text(''), uint(0)); # no price is agreed to
-my $tx = members(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),
-	members(members(uint(RESERVE), bytes($reserve))));
+my $tx = fields(bytes(random_bytes(16), $key), uint(int(time * 1000) + 60000, 0),
+	fields(fields(uint(RESERVE), bytes($reserve))));
 my $signature = $pair->sign_message("perch/1/tx\0$network$tx");
 my @reply = ask(SUBMIT, uint(0), bytes(envelope(TX, $tx, $signature)), uint(2));
 

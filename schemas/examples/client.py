@@ -26,10 +26,10 @@ def envelope(kind, body, signature=b""):
     return msgpack.packb([1, kind, key, body, signature])
 
 
-def ask(kind, *members):
-    """Send a request, and return the members of its answer."""
+def ask(kind, *fields):
+    """Send a request, and return the fields of its answer."""
     request = os.urandom(8)
-    socket.send_multipart([request, envelope(kind, msgpack.packb(members))])
+    socket.send_multipart([request, envelope(kind, msgpack.packb(fields))])
     must(socket.poll(5000), "the node does not answer")
     answered, answer = socket.recv_multipart()
     _, kind, _, body, _ = msgpack.unpackb(answer)

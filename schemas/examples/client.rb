@@ -50,10 +50,10 @@ def envelope(type, body, signature = NO_BYTES)
   [1, type, KEY, body, signature].to_msgpack
 end
 
-# Send a request, and return the members of its answer.
-def ask(type, *members)
+# Send a request, and return the fields of its answer.
+def ask(type, *fields)
   request = RbNaCl::Random.random_bytes(8)
-  SOCKET.send_strings([request, envelope(type, members.to_msgpack)])
+  SOCKET.send_strings([request, envelope(type, fields.to_msgpack)])
   SOCKET.recv_strings(frames = [])
   must(frames.size == 2, "the node does not answer")
   _, type, _, body, = MessagePack.unpack(frames[1])

@@ -19,7 +19,7 @@ const FINAL: u64 = 3;
 const GRANTED: u64 = 0;
 const CONFIRMED: u64 = 2;
 
-// A tuple or a struct would refuse an array with more members, which a later
+// A tuple or a struct would refuse an array with more fields, which a later
 // release may send. So decode answers into these. Texts become bytes, too.
 #[derive(Deserialize)]
 #[serde(untagged)]
@@ -40,17 +40,17 @@ impl Value {
         String::from_utf8_lossy(self.bytes()).into()
     }
     fn list(&self) -> &[Value] {
-        if let Value::List(members) = self { members } else { panic!("not an array") }
+        if let Value::List(fields) = self { fields } else { panic!("not an array") }
     }
 }
 
-// op_reserve has more members than serde takes in a tuple.
+// op_reserve has more fields than serde takes in a tuple.
 #[derive(Serialize)]
 struct Reserve<'a>(&'a str, &'a str, u64, u64, &'a str, u8, u8, u8, u8, &'a str, &'a str,
     &'a Bytes, &'a Bytes, u64, u64, &'a str, u64, u64, &'a str, u64);
 
-fn pack<T: Serialize>(members: T) -> Vec<u8> {
-    rmp_serde::to_vec(&members).unwrap()
+fn pack<T: Serialize>(fields: T) -> Vec<u8> {
+    rmp_serde::to_vec(&fields).unwrap()
 }
 
 fn unpack(data: &[u8]) -> Result<Vec<Value>, rmp_serde::decode::Error> {
@@ -93,10 +93,10 @@ impl Client {
         pack((1, kind, Bytes::new(&self.key), Bytes::new(body), Bytes::new(signature)))
     }
 
-    // Send a request, and return the members of its answer.
-    fn ask<T: Serialize>(&self, kind: u64, members: T) -> Result<Vec<Value>, Box<dyn Error>> {
+    // Send a request, and return the fields of its answer.
+    fn ask<T: Serialize>(&self, kind: u64, fields: T) -> Result<Vec<Value>, Box<dyn Error>> {
         let request = random::<8>().to_vec();
-        self.socket.send_multipart([&request, &self.envelope(kind, &pack(members), &[])], 0)?;
+        self.socket.send_multipart([&request, &self.envelope(kind, &pack(fields), &[])], 0)?;
         let frames = self.socket.recv_multipart(0).map_err(|_| "the node does not answer")?;
         let envelope = unpack(&frames[1])?;
         let body = unpack(envelope[3].bytes())?;

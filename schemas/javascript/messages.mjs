@@ -13,9 +13,9 @@ await sodium.ready;
 export const { refusals, states, rules, engines } = JSON.parse(readFileSync(
 	new URL("../messages.json", import.meta.url)));
 const names = {}, details = {};
-for (const [name, { message, members }] of Object.entries(rules)) {
+for (const [name, { message, fields }] of Object.entries(rules)) {
 	names[message] = name;
-	const types = Object.values(members);
+	const types = Object.values(fields);
 	if (name.startsWith("detail_")) // these two facts tell them apart
 		details[[types.length, typeof types[0] !== "string"]] = name;
 }
@@ -46,16 +46,16 @@ export function aircraftId(text) {
 
 // Convert the aircraft's id in an operation or a query. A controller's report
 // keeps a text that is no id, because it must be sent.
-export function withIds(rule, members) {
+export function withIds(rule, fields) {
 	for (const name of ["aircraft", "on_pad"]) {
 		try {
-			if (typeof members?.[name] === "string")
-				members = { ...members, [name]: aircraftId(members[name]) };
+			if (typeof fields?.[name] === "string")
+				fields = { ...fields, [name]: aircraftId(fields[name]) };
 		} catch (error) {
 			if (!rules[rule]?.reports_aircraft) throw error;
 		}
 	}
-	return members;
+	return fields;
 }
 
 const TYPES = {
@@ -63,17 +63,17 @@ const TYPES = {
 	text: [(value) => typeof value === "string", "a string", " bytes"],
 	bytes: [(value) => value instanceof Uint8Array,
 		"a Uint8Array: see Buffer.from(digits, \"hex\")", " bytes"],
-	list: [Array.isArray, "an array", " members"],
+	list: [Array.isArray, "an array", " fields"],
 	rule: [(value) => Object(value) === value && !Array.isArray(value),
-		"an object", " members"],
+		"an object", " fields"],
 };
 const typeOf = (kind) => typeof kind === "string" ? kind :
 	Array.isArray(kind) ? "list" : "rule";
 
-// Throw an error that names a member with a wrong type or size.
-export function check(rule, members) {
+// Throw an error that names a field with a wrong type or size.
+export function check(rule, fields) {
 	must(rule in rules, `schemas/messages.md has no message ${rule}`);
-	checkValue(rule, rules[rule].members, rules[rule].limits, members);
+	checkValue(rule, rules[rule].fields, rules[rule].limits, fields);
 }
 
 function checkValue(name, kind, limits, value) {
@@ -101,7 +101,7 @@ function checkValue(name, kind, limits, value) {
 
 function refuseUnknown(kind, value) {
 	for (const name of Object.keys(value))
-		must(name in kind, `no member ${name}, only ${Object.keys(kind)}`);
+		must(name in kind, `no field ${name}, only ${Object.keys(kind)}`);
 }
 
 function toArray(kind, value) {
@@ -112,8 +112,8 @@ function toArray(kind, value) {
 		toArray(of, value[name] ?? empty(of)));
 }
 
-// An earlier release leaves the newest members out: they are 0 or empty. The
-// same is true for the last member of a short rule.
+// An earlier release leaves the newest fields out: they are 0 or empty. The
+// same is true for the last field of a short rule.
 function toObject(kind, value) {
 	if (typeof kind === "string") return value;
 	if (Array.isArray(kind)) return value.map((each) => toObject(kind[0], each));
@@ -121,17 +121,17 @@ function toObject(kind, value) {
 		[name, i < value.length ? toObject(of, value[i]) : empty(of)]));
 }
 
-// Encode a message. Members that are left out are 0 or empty.
-export function pack(rule, members) {
-	const array = toArray(rules[rule].members, members);
+// Encode a message. Fields that are left out are 0 or empty.
+export function pack(rule, fields) {
+	const array = toArray(rules[rule].fields, fields);
 	if (rules[rule].short && array.at(-1) === 0) array.pop();
 	return encode(array);
 }
 
 export const unpack = (rule, data) =>
-	toObject(rules[rule].members, decode(data));
+	toObject(rules[rule].fields, decode(data));
 
-// Return the name and the members of the message in an envelope.
+// Return the name and the fields of the message in an envelope.
 export function openMessage(data) {
 	const { type, body } = unpack("envelope", data);
 	return [names[type], unpack(names[type], body)];
@@ -198,7 +198,7 @@ function merkleRoot(items) {
 	return nodes[0] ?? h();
 }
 
-// Verify that a block has all that its proposer has signed. Return the members
+// Verify that a block has all that its proposer has signed. Return the fields
 // of the block and of its header.
 export function openBlock(network, data) {
 	const block = unpack("block", data), header = unpack("header", block.header);

@@ -60,7 +60,7 @@ function sync(path) {
 }
 
 // Return the signed bytes in a transaction's file, the encoded transaction, and
-// its members.
+// its fields.
 function readTx(path) {
 	try {
 		const signed = fs.readFileSync(path), { body } = unpack("envelope", signed);
@@ -101,22 +101,22 @@ export class Client extends Identity {
 	// ---- requests: many can wait at the same time ----
 
 	// Send the request NAME_query, and return the answer.
-	ask(name, members = {}) {
-		return this.request(`${name}_query`, members);
+	ask(name, fields = {}) {
+		return this.request(`${name}_query`, fields);
 	}
 
 	// Send a request to one node after another until one answers it.
-	async request(rule, members, patienceMs = PATIENCE_MS) {
-		members = withIds(rule, members);
-		check(rule, members);
-		if ("chain" in rules[rule].members)
-			members = { chain: this.chain, ...members };
+	async request(rule, fields, patienceMs = PATIENCE_MS) {
+		fields = withIds(rule, fields);
+		check(rule, fields);
+		if ("chain" in rules[rule].fields)
+			fields = { chain: this.chain, ...fields };
 		const forNode = rules[rule].message < 40; // the others: for the evaluator
 		let refused = 0;
 		for (const end = Date.now() + patienceMs; ;) {
 			const server = forNode ? this.nodes[0] : this.evaluator;
 			try {
-				return await this.exchange(server, rule, members);
+				return await this.exchange(server, rule, fields);
 			} catch (error) {
 				if (error instanceof NoAnswer ? Date.now() > end :
 					!ELSEWHERE.includes(error.code) || !forNode ||
@@ -128,7 +128,7 @@ export class Client extends Identity {
 	}
 
 	// Send one request to one server, and return the answer.
-	async exchange(server, rule, members) {
+	async exchange(server, rule, fields) {
 		let link = this.links.get(server.key);
 		if (!link) {
 			link = this.connect(Dealer, server.request, unhex(server.key));
@@ -141,7 +141,7 @@ export class Client extends Identity {
 		}
 		const id = randomBytes(8);
 		const answer = new Promise((done) => this.waiting.set(hex(id), done));
-		const frames = [id, this.envelope(rule, pack(rule, members))];
+		const frames = [id, this.envelope(rule, pack(rule, fields))];
 		// A socket can send one message at a time. If the link is closed, no
 		// answer comes.
 		this.sending = this.sending.then(() => link.send(frames)).catch(() => {});
@@ -177,7 +177,7 @@ export class Client extends Identity {
 
 	// ---- transactions ----
 
-	// Sign operations, given as [name, members], and return their results when
+	// Sign operations, given as [name, fields], and return their results when
 	// these are final. The signed bytes are written to the file `path` before
 	// they are sent. After a NoAnswer or a crash, call this again with the same
 	// path: the same bytes are sent, and take effect once.
@@ -187,11 +187,11 @@ export class Client extends Identity {
 		must(operations.length || fs.existsSync(path), `${path} does not exist`);
 		const ops = operations.map((operation) => {
 			must(Array.isArray(operation) && operation.length === 2,
-				`an operation is [name, members], not ${operation}`);
-			const [name, given] = operation, members = withIds(`op_${name}`, given);
-			check(`op_${name}`, members);
+				`an operation is [name, fields], not ${operation}`);
+			const [name, given] = operation, fields = withIds(`op_${name}`, given);
+			check(`op_${name}`, fields);
 			return { kind: rules[`op_${name}`].op,
-				body: pack(`op_${name}`, members) };
+				body: pack(`op_${name}`, fields) };
 		});
 		if (!fs.existsSync(path)) {
 			const tx = { id: randomBytes(16), wallet: this.key, ops,

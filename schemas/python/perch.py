@@ -60,7 +60,7 @@ def write_once(path, data):
 
 def read_tx(path):
     """Return the signed bytes in a transaction's file, the encoded transaction,
-    and its members."""
+    and its fields."""
     signed = pathlib.Path(path).read_bytes()
     try:
         body = unpack("envelope", signed)["body"]
@@ -123,22 +123,22 @@ class Client(Identity):
 
     # ---- requests ----
 
-    def ask(self, name, **members):
+    def ask(self, name, **fields):
         """Send the request NAME_query, and return the answer."""
-        return self.request(name + "_query", members)
+        return self.request(name + "_query", fields)
 
-    def request(self, rule, members, patience_s=PATIENCE_S):
+    def request(self, rule, fields, patience_s=PATIENCE_S):
         """Send a request to one node after another until one answers it."""
-        members = with_ids(rule, members)
-        check(rule, members)
-        if "chain" in RULES[rule]["members"]:
-            members = {"chain": self.chain, **members}
+        fields = with_ids(rule, fields)
+        check(rule, fields)
+        if "chain" in RULES[rule]["fields"]:
+            fields = {"chain": self.chain, **fields}
         for_node = RULES[rule]["message"] < 40  # the others: for the evaluator
         end, refusals = time.monotonic() + patience_s, 0
         while True:
             try:
                 return self.exchange(self.nodes[0] if for_node else
-                                     self.cluster["evaluator"], rule, members)
+                                     self.cluster["evaluator"], rule, fields)
             except TimeoutError:
                 if time.monotonic() > end:
                     raise
@@ -150,7 +150,7 @@ class Client(Identity):
             self.nodes.rotate(-for_node)
             time.sleep(0.1)
 
-    def exchange(self, server, rule, members):
+    def exchange(self, server, rule, fields):
         """Send one request to one server, and return the answer. TimeoutError:
         there is none, or the server cannot answer at present."""
         key = server["key"]
@@ -163,7 +163,7 @@ class Client(Identity):
             self.hello_s = ANSWER_S
         link, request, answered = self.links[key], os.urandom(8), None
         link.send_multipart(
-            [request, self.envelope(rule, pack(rule, **members))])
+            [request, self.envelope(rule, pack(rule, **fields))])
         end = time.monotonic() + (
             self.hello_s if rule == "hello" else ANSWER_S)
         while answered != request:
@@ -188,7 +188,7 @@ class Client(Identity):
     # ---- transactions ----
 
     def submit(self, path, *operations):
-        """Sign operations, given as (name, members), and return their results
+        """Sign operations, given as (name, fields), and return their results
         when these are final. The signed bytes are written to the file `path`
         before they are sent. After a TimeoutError or a crash, call this again
         with the same path: the same bytes are sent, and take effect once."""
@@ -197,14 +197,14 @@ class Client(Identity):
         for each in operations:
             must(isinstance(each, (tuple, list)) and len(each) == 2 and
                  isinstance(each[1], dict),
-                 "an operation is (name, members), not %.60r" % (each,))
-        operations = [(name, with_ids("op_" + name, members))
-                      for name, members in operations]
-        for name, members in operations:
-            check("op_" + name, members)
+                 "an operation is (name, fields), not %.60r" % (each,))
+        operations = [(name, with_ids("op_" + name, fields))
+                      for name, fields in operations]
+        for name, fields in operations:
+            check("op_" + name, fields)
         ops = [{"kind": RULES["op_" + name]["op"],
-                "body": pack("op_" + name, **members)}
-               for name, members in operations]
+                "body": pack("op_" + name, **fields)}
+               for name, fields in operations]
         must(ops or os.path.exists(path), path + " does not exist")
         if not os.path.exists(path):
             tx = {"id": os.urandom(16), "wallet": self.key, "ops": ops,

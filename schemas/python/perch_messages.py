@@ -16,16 +16,16 @@ from zmq.utils import z85
 REFUSALS, STATES, RULES, ENGINES = json.loads((pathlib.Path(
     __file__).resolve().parents[1] / "messages.json").read_text()).values()
 NAMES = {rule.get("message"): name for name, rule in RULES.items()}
-# Details differ in their number of members, or in whether the first is an array.
+# Details differ in their number of fields, or in whether the first is an array.
 DETAILS = {(len(types), not isinstance(types[0], str)): name
            for name, rule in RULES.items() if name.startswith("detail_")
-           for types in [list(rule["members"].values())]}
+           for types in [list(rule["fields"].values())]}
 EMPTY = {"uint": 0, "text": "", "bytes": b""}
 TYPES = {"uint": (int, "an integer: see int()", ""),
          "text": (str, "a str", " bytes"),
          "bytes": (bytes, "bytes: see bytes.fromhex()", " bytes"),
-         list: ((list, tuple), "a list", " members"),
-         dict: (dict, "a dict", " members")}
+         list: ((list, tuple), "a list", " fields"),
+         dict: (dict, "a dict", " fields")}
 
 
 def must(condition, text):
@@ -46,35 +46,35 @@ def aircraft_id(text):
         len(bare) - 5) else bare
 
 
-def with_ids(rule, members):
+def with_ids(rule, fields):
     """Convert the aircraft's id in an operation or a query. A controller's
     report keeps a text that is no id, because it must be sent."""
-    members = dict(members)
-    for name in members.keys() & {"aircraft", "on_pad"}:
+    fields = dict(fields)
+    for name in fields.keys() & {"aircraft", "on_pad"}:
         try:
-            if isinstance(members[name], str):
-                members[name] = aircraft_id(members[name])
+            if isinstance(fields[name], str):
+                fields[name] = aircraft_id(fields[name])
         except ValueError:
             if "reports_aircraft" not in RULES.get(rule, {}):
                 raise
-    return members
+    return fields
 
 
-def plain(members):
+def plain(fields):
     """`from` is a word of Python, so callers write from_."""
-    return {name.rstrip("_"): value for name, value in members.items()}
+    return {name.rstrip("_"): value for name, value in fields.items()}
 
 
-def check(rule, members):
-    """Raise an error that names a member with a wrong type or size."""
+def check(rule, fields):
+    """Raise an error that names a field with a wrong type or size."""
     must(rule in RULES, "schemas/messages.md has no message " + rule)
-    check_value(rule, RULES[rule]["members"], RULES[rule]["limits"],
-                plain(members))
+    check_value(rule, RULES[rule]["fields"], RULES[rule]["limits"],
+                plain(fields))
 
 
 def refuse_unknown(kind, value):
     for name in value.keys() - kind.keys():
-        raise TypeError("no member %s, only %s" % (name, ", ".join(kind)))
+        raise TypeError("no field %s, only %s" % (name, ", ".join(kind)))
 
 
 def check_value(name, kind, limits, value):
@@ -112,8 +112,8 @@ def to_array(kind, value):
 
 
 def to_dict(kind, value):
-    """An earlier release leaves the newest members out: they are 0 or empty. The
-    same is true for the last member of a short rule."""
+    """An earlier release leaves the newest fields out: they are 0 or empty. The
+    same is true for the last field of a short rule."""
     if isinstance(kind, list):
         return [to_dict(kind[0], each) for each in value]
     if isinstance(kind, str):
@@ -123,20 +123,20 @@ def to_dict(kind, value):
             for name, each in zip(kind, value + left_out)}
 
 
-def pack(rule, /, **members):
-    """Encode a message. Members that are left out are 0 or empty."""
-    array = to_array(RULES[rule]["members"], plain(members))
+def pack(rule, /, **fields):
+    """Encode a message. Fields that are left out are 0 or empty."""
+    array = to_array(RULES[rule]["fields"], plain(fields))
     if "short" in RULES[rule] and array[-1] == 0:
         array.pop()
     return msgpack.packb(array)
 
 
 def unpack(rule, data):
-    return to_dict(RULES[rule]["members"], msgpack.unpackb(data))
+    return to_dict(RULES[rule]["fields"], msgpack.unpackb(data))
 
 
 def open_message(envelope):
-    """Return the name and the members of the message in an envelope."""
+    """Return the name and the fields of the message in an envelope."""
     envelope = unpack("envelope", envelope)
     name = NAMES[envelope["type"]]
     return name, unpack(name, envelope["body"])
@@ -196,7 +196,7 @@ def merkle_top(nodes):
 
 def open_block(network, data):
     """Verify that a block has all that its proposer has signed. Return the
-    members of the block and of its header."""
+    fields of the block and of its header."""
     block = unpack("block", data)
     header = unpack("header", block["header"])
     nacl.signing.VerifyKey(header["proposer"]).verify(

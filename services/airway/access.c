@@ -82,8 +82,7 @@ bool access_act_for(struct api_call *call, struct company *company)
 
 	log_each(LOG_LEVEL_INFO, "rescind",
 		"%s reads or cancels the reservation %s of %s",
-		call->company->id, member_text(call->values, "id"),
-		company->id);
+		call->company->id, field_text(call->values, "id"), company->id);
 	call->company = company;
 	cJSON_ReplaceItemInObjectCaseSensitive(
 		call->values, "company", cJSON_CreateString(company->id));
@@ -110,7 +109,7 @@ static bool act_for_holder(struct api_call *call)
 		call_fail(call);
 	else
 		access_act_for(call, company_named(call->airway,
-					     member_text(row, "company")));
+					     field_text(row, "company")));
 
 	cJSON_Delete(row);
 	return call->status == 0;
@@ -129,7 +128,7 @@ void serve_cancel_of_any(struct api_call *call)
 		{"dronePortReservationIdFlag", FIELD_FLAG}, {0}};
 
 	if (call_read(call, fields) &&
-		(!cJSON_IsTrue(member_of(
+		(!cJSON_IsTrue(field_of(
 			 call->values, "dronePortReservationIdFlag")) ||
 			act_for_holder(call)))
 		serve_cancel(call);

@@ -202,7 +202,7 @@ static const char *read_ledger(struct api_call *call)
 	if (!ledger_is_fresh(call))
 		return NULL;
 	struct view serial = view_text(aircraft_serial(
-		text, airway, member_text(call->values, "aircraftId")));
+		text, airway, field_text(call->values, "aircraftId")));
 
 	cJSON *users = cJSON_CreateArray(), *flights = cJSON_CreateArray();
 	for (size_t i = 0; i < airway->company_count; i++) {
@@ -250,8 +250,8 @@ void serve_aircraft_bookings(struct api_call *call)
 	if (serial == NULL)
 		return;
 
-	struct period time = {member_integer(call->values, "timeFrom", 0),
-		member_integer(call->values, "timeTo", 0)};
+	struct period time = {field_integer(call->values, "timeFrom", 0),
+		field_integer(call->values, "timeTo", 0)};
 	if (time.from > 0)
 		fleet_note_question(call, serial, time);
 
@@ -281,8 +281,8 @@ static void store_claim(struct api_call *call)
 				"choose another time",
 				"機体は %s～%s "
 				"に予約されています。別の日時を選んでください"),
-			member_text(other, "fromTime"),
-			member_text(other, "toTime"));
+			field_text(other, "fromTime"),
+			field_text(other, "toTime"));
 	else if (stored == NULL)
 		call_fail(call);
 	else if (stored->child == NULL)
@@ -302,7 +302,7 @@ static void store_claim(struct api_call *call)
 static bool check_claim(
 	struct api_call *call, const char *serial, struct period window)
 {
-	time_ms now = member_integer(call->values, "now", 0);
+	time_ms now = field_integer(call->values, "now", 0);
 
 	if (!call_check_window(call, window.from, window.until))
 		return false;
@@ -319,7 +319,7 @@ static bool check_claim(
 	else
 		return true;
 
-	call_explain(call, member_text(call->values, "aircraftId"));
+	call_explain(call, field_text(call->values, "aircraftId"));
 	return false;
 }
 
@@ -334,15 +334,14 @@ void serve_aircraft_reserve(struct api_call *call)
 	};
 	cJSON *values = call->values;
 	const char *serial = call_read(call, fields) ? read_ledger(call) : NULL;
-	struct period window = {
-		member_integer(values, "reservationTimeFrom", 0),
-		member_integer(values, "reservationTimeTo", 0)};
+	struct period window = {field_integer(values, "reservationTimeFrom", 0),
+		field_integer(values, "reservationTimeTo", 0)};
 	char id[UUID_SIZE];
 
 	if (serial == NULL || !check_claim(call, serial, window))
 		return;
 
-	write_uuid(id, call->company, member_text(values, "groupReservationId"),
+	write_uuid(id, call->company, field_text(values, "groupReservationId"),
 		serial, window);
 	cJSON_AddStringToObject(values, "id", id);
 	cJSON_AddNumberToObject(values, "timeFrom", (double)window.from);
@@ -390,7 +389,7 @@ void serve_aircraft_cancel(struct api_call *call)
 	if (!call_read(call, fields))
 		return;
 	bool is_single = cJSON_IsTrue(
-		member_of(call->values, "aircraftReservationIdFlag"));
+		field_of(call->values, "aircraftReservationIdFlag"));
 	if (is_single ? !read_id(call, &id) : !call_read_id(call))
 		return;
 

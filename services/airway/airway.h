@@ -106,7 +106,7 @@ struct api_call {
 	size_t body_size, body_max;
 	size_t body_marks; /* commas and opening brackets */
 	cJSON *input;      /* the body, or the query's parameters */
-	cJSON *values;  /* the members of `input` that call_read has checked */
+	cJSON *values;  /* the fields of `input` that call_read has checked */
 	bool is_served; /* the handler has begun; its answer needs no turn */
 	unsigned status;
 	char *answer; /* JSON; NULL: none */

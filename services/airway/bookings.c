@@ -147,7 +147,7 @@ void serve_bookings(struct api_call *call)
 		(call->is_fresh && !groups_index(call)))
 		return;
 	while (listings[i].filter != NULL &&
-		member_of(call->values, listings[i].filter) == NULL)
+		field_of(call->values, listings[i].filter) == NULL)
 		i++;
 	list_serve(call, &listings[i].listing);
 }
@@ -155,7 +155,7 @@ void serve_bookings(struct api_call *call)
 cJSON *booking_find(struct api_call *call, bool is_needed)
 {
 	cJSON *row = db_row(one_booking, call->values);
-	if (member_text(row, "operatorId") != NULL)
+	if (field_text(row, "operatorId") != NULL)
 		return row;
 
 	if (row == NULL)
@@ -171,7 +171,7 @@ cJSON *booking_find(struct api_call *call, bool is_needed)
 				"/reserve/list",
 				"予約 %s はありません。"
 				"GET /reserve/list で確かめてください"),
-			member_text(call->values, "id"));
+			field_text(call->values, "id"));
 
 	cJSON_Delete(row);
 	return NULL;

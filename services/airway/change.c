@@ -42,13 +42,13 @@ static const struct field change_fields[] = {
 static bool is_possible(struct api_call *call,
 	const struct record_reservation *record, const struct named_pad *pad)
 {
-	const cJSON *aircraft = member_of(call->values, "aircraftId");
+	const cJSON *aircraft = field_of(call->values, "aircraftId");
 	int usage = usage_of(record->movement);
 	char serial[PERCH_NAME_MAX + 1];
 	aircraft_serial(serial, call->airway, cJSON_GetStringValue(aircraft));
 
 	if (view_equal(view_text(pad->port.name), record->port) &&
-		member_integer(call->values, "usageType", usage) == usage &&
+		field_integer(call->values, "usageType", usage) == usage &&
 		(aircraft == NULL ||
 			view_equal(view_text(serial), record->aircraft)))
 		return true;
@@ -65,7 +65,7 @@ static bool is_possible(struct api_call *call,
 static void answer_changed(
 	struct api_call *call, const struct record_reservation *record)
 {
-	const cJSON *route = member_of(call->values, "routeReservationId");
+	const cJSON *route = field_of(call->values, "routeReservationId");
 	char group[UUID_SIZE];
 	cJSON *values = booking_values(call->airway, record);
 
@@ -85,7 +85,7 @@ static void answer_changed(
 		    values)) {
 		cJSON *answer = cJSON_CreateObject();
 		cJSON_AddStringToObject(answer, "dronePortReservationId",
-			member_text(values, "id"));
+			field_text(values, "id"));
 		call_answer(call, answer);
 	} else {
 		call_fail(call);
@@ -118,9 +118,9 @@ static void move(struct api_call *call, const struct record_reservation *record,
 	const char *name = pad->port.pads[pad->pad].name;
 	struct period was = booking_window(ledger_state(call->airway), record);
 	time_ms start =
-		member_integer(call->values, "reservationTimeFrom", was.from);
+		field_integer(call->values, "reservationTimeFrom", was.from);
 	time_ms end =
-		member_integer(call->values, "reservationTimeTo", was.until);
+		field_integer(call->values, "reservationTimeTo", was.until);
 	bool stays =
 		start == was.from && view_equal(view_text(name), record->pad);
 	struct perch_id id;
@@ -164,8 +164,8 @@ void serve_change(struct api_call *call)
 	if (!call_read(call, change_fields) || !ledger_is_fresh(call))
 		return;
 
-	const char *id = member_text(call->values, "dronePortReservationId");
-	const char *pad_id = member_text(call->values, "dronePortId");
+	const char *id = field_text(call->values, "dronePortReservationId");
+	const char *pad_id = field_text(call->values, "dronePortId");
 	cJSON_AddStringToObject(call->values, "id", id);
 
 	if (find_own(call, id, &record)) {
@@ -223,7 +223,7 @@ static bool has_open_attempt(const struct api_call *call, const cJSON *attempts)
 	struct id id;
 
 	cJSON_ArrayForEach (attempt, attempts) {
-		if (uuid_read(&id, member_text(attempt, "tx")) &&
+		if (uuid_read(&id, field_text(attempt, "tx")) &&
 			!state_seen(ledger_state(call->airway),
 				&call->company->pair.key, &id, &seen))
 			return true;
@@ -322,8 +322,7 @@ static void cancel_ended(struct api_call *call, const char *id)
 
 	if (found == NULL)
 		return;
-	add_cancel_of_return(
-		call, member_text(found, "groupReservationId"), id);
+	add_cancel_of_return(call, field_text(found, "groupReservationId"), id);
 	cJSON_Delete(found);
 	if (call->status != 0)
 		return;
@@ -350,9 +349,9 @@ void serve_cancel(struct api_call *call)
 	if (!call_read(call, fields))
 		return;
 
-	const char *id = member_text(call->values, "id");
+	const char *id = field_text(call->values, "id");
 	bool is_single = cJSON_IsTrue(
-		member_of(call->values, "dronePortReservationIdFlag"));
+		field_of(call->values, "dronePortReservationIdFlag"));
 
 	perch_tx_start(&tx, PERCH_ALL);
 	if (is_single && find_own(call, id, &record)) {

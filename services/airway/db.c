@@ -162,7 +162,7 @@ static sqlite3_stmt *prepare_with(const char *sql, const cJSON *values)
 
 	for (int i = sqlite3_bind_parameter_count(statement); i > 0; i--) {
 		const char *name = sqlite3_bind_parameter_name(statement, i);
-		bind_value(statement, i, member_of(values, name + 1));
+		bind_value(statement, i, field_of(values, name + 1));
 	}
 	return statement;
 }
@@ -309,7 +309,7 @@ void db_purge(time_ms now)
 				    " FROM notes WHERE company > :company"
 				    " AND state IS NOT NULL",
 			values);
-		const char *next = member_text(row, "next");
+		const char *next = field_text(row, "next");
 		snprintf(company, sizeof(company), "%s",
 			next == NULL ? "" : next);
 		cJSON_Delete(row);

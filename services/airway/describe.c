@@ -50,7 +50,7 @@ static const struct field port_fields[] = {
 
 static bool need(struct api_call *call, const cJSON *values, const char *name)
 {
-	const cJSON *value = member_of(values, name);
+	const cJSON *value = field_of(values, name);
 	if (value != NULL && !cJSON_IsNull(value))
 		return true;
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
@@ -75,7 +75,7 @@ static bool update(struct api_call *call)
 			"UPDATE ports SET %s = :%s WHERE dronePortId = "
 			":dronePortId",
 			at->name, at->name);
-		if (member_of(call->values, at->name) != NULL &&
+		if (field_of(call->values, at->name) != NULL &&
 			!run(call, sql, call->values))
 			return false;
 	}
@@ -87,19 +87,19 @@ static bool update(struct api_call *call)
 static bool check_status(struct api_call *call)
 {
 	const cJSON *values = call->values;
-	int64_t status = member_integer(values, "activeStatus", 0);
+	int64_t status = field_integer(values, "activeStatus", 0);
 
 	if (status >= STATUS_NOT_USABLE)
 		return need(call, values, "inactiveTimeFrom") &&
 		       (status != STATUS_MAINTENANCE ||
 			       need(call, values, "inactiveTimeTo")) &&
 		       call_check_window(call,
-			       member_integer(values, "inactiveTimeFrom", 0),
-			       member_integer(
+			       field_integer(values, "inactiveTimeFrom", 0),
+			       field_integer(
 				       values, "inactiveTimeTo", FOR_EVER));
 
-	if (member_of(values, "inactiveTimeFrom") == NULL &&
-		member_of(values, "inactiveTimeTo") == NULL)
+	if (field_of(values, "inactiveTimeFrom") == NULL &&
+		field_of(values, "inactiveTimeTo") == NULL)
 		return true;
 
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
@@ -165,10 +165,9 @@ static void write_closure(struct perch_tx *tx, const struct api_call *call,
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	const char *port = named->port.name;
 	time_ms now = clock_wall();
-	time_ms from = member_integer(call->values, "inactiveTimeFrom", -1);
-	time_ms until =
-		member_integer(call->values, "inactiveTimeTo", FOR_EVER);
-	int64_t status = member_integer(call->values, "activeStatus", 0);
+	time_ms from = field_integer(call->values, "inactiveTimeFrom", -1);
+	time_ms until = field_integer(call->values, "inactiveTimeTo", FOR_EVER);
+	int64_t status = field_integer(call->values, "activeStatus", 0);
 
 	perch_tx_start(tx, PERCH_ALL);
 	if (status == 0 || call->is_granted)
@@ -197,7 +196,7 @@ static void submit(struct api_call *call, const struct named_pad *named,
 	const struct perch_tx *tx)
 {
 	const struct airway *airway = call->airway;
-	const char *id = member_text(call->values, "dronePortId");
+	const char *id = field_text(call->values, "dronePortId");
 	struct key controller = write_key(&named->port.controller);
 
 	if (call->refusal.code != 0) {
@@ -266,7 +265,7 @@ static bool check_removed(
 static void describe(struct api_call *call, bool is_new)
 {
 	static struct perch_tx tx;
-	const char *id = member_text(call->values, "dronePortId");
+	const char *id = field_text(call->values, "dronePortId");
 	struct named_pad pad;
 
 	if (!pad_find(call->airway, id, &pad)) {
@@ -278,9 +277,9 @@ static void describe(struct api_call *call, bool is_new)
 		return;
 
 	write_closure(&tx, call, &pad);
-	if (is_new || member_of(call->values, "portType") != NULL)
+	if (is_new || field_of(call->values, "portType") != NULL)
 		ban_write(&tx, call, &pad,
-			member_integer(call->values, "portType", 1) == 0
+			field_integer(call->values, "portType", 1) == 0
 				? BAN_EMERGENCY
 				: BAN_NONE);
 
@@ -322,7 +321,7 @@ static bool choose_pad(struct api_call *call)
 		"LIMIT 1",
 		call->values);
 
-	const char *id = member_text(row, "pad");
+	const char *id = field_text(row, "pad");
 	cJSON_DeleteItemFromObjectCaseSensitive(call->values, "dronePortId");
 	cJSON_AddStringToObject(call->values, "dronePortId", id);
 

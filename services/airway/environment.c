@@ -19,7 +19,7 @@ enum {
 	MESSAGES_ROUND = 64,
 };
 
-/* Set a member. NAN is null. */
+/* Set a field. NAN is null. */
 static void set_number(cJSON *object, const char *name, double number)
 {
 	cJSON_DeleteItemFromObjectCaseSensitive(object, name);
@@ -40,11 +40,11 @@ static cJSON *object_in(cJSON *parent, const char *name)
 	return object != NULL ? object : cJSON_AddObjectToObject(parent, name);
 }
 
-/* Return the worst value of a member that has just arrived, or NAN. */
+/* Return the worst value of a field that has just arrived, or NAN. */
 static double recent_peak(const cJSON *kept, const char *name)
 {
-	const cJSON *peak = member_of(member_of(kept, "peaks"), name);
-	time_ms age = clock_monotonic() - member_integer(peak, "at", 0);
+	const cJSON *peak = field_of(field_of(kept, "peaks"), name);
+	time_ms age = clock_monotonic() - field_integer(peak, "at", 0);
 
 	return age < TELEMETRY_WARNING_MS ? message_number(peak, "value") : NAN;
 }
@@ -82,7 +82,7 @@ static void keep(cJSON *kept, const struct telemetry *read)
 	time_ms now = clock_wall();
 	time_ms at = read->observed < now ? read->observed : now;
 	bool is_newest = at != 0 && read->observed <= now + AHEAD_MS &&
-			 at >= member_integer(kept, "at", 0);
+			 at >= field_integer(kept, "at", 0);
 
 	if (at == 0) /* the last values may be wrong by now */
 		set_number(kept, "at", 0);
@@ -173,10 +173,9 @@ void serve_environment(struct api_call *call)
 		return;
 	cJSON_Delete(port);
 
-	const cJSON *kept = member_of(call->airway->weather, call->id);
-	time_ms observed = member_integer(kept, "observationTime", 0);
-	bool is_fresh =
-		clock_wall() - member_integer(kept, "at", 0) <= FRESH_MS;
+	const cJSON *kept = field_of(call->airway->weather, call->id);
+	time_ms observed = field_integer(kept, "observationTime", 0);
+	bool is_fresh = clock_wall() - field_integer(kept, "at", 0) <= FRESH_MS;
 	if (!is_fresh)
 		kept = NULL;
 	double obstacle = recent_peak(kept, "obstacleDetected") > 0

@@ -1,4 +1,4 @@
-/* airway/fields.c -- check the members of a request, and convert values. */
+/* airway/fields.c -- check the fields of a request, and convert values. */
 #include "fields.h"
 
 #include <ctype.h>
@@ -109,23 +109,22 @@ bool language_is_japanese(const char *header, bool otherwise)
 	return otherwise;
 }
 
-/* ---- members of objects ---- */
+/* ---- fields of objects ---- */
 
-const cJSON *member_of(const cJSON *object, const char *name)
+const cJSON *field_of(const cJSON *object, const char *name)
 {
 	return cJSON_GetObjectItemCaseSensitive(object, name);
 }
 
-const char *member_text(const cJSON *object, const char *name)
+const char *field_text(const cJSON *object, const char *name)
 {
-	return cJSON_GetStringValue(member_of(object, name));
+	return cJSON_GetStringValue(field_of(object, name));
 }
 
-int64_t member_integer(const cJSON *object, const char *name, int64_t otherwise)
+int64_t field_integer(const cJSON *object, const char *name, int64_t otherwise)
 {
-	const cJSON *member = member_of(object, name);
-	return cJSON_IsNumber(member) ? (int64_t)member->valuedouble
-				      : otherwise;
+	const cJSON *field = field_of(object, name);
+	return cJSON_IsNumber(field) ? (int64_t)field->valuedouble : otherwise;
 }
 
 /* True if JSON has a NUL, as a byte or as an escape. */
@@ -275,7 +274,7 @@ const struct field *fields_read(
 	cJSON *to, const struct field *table, const cJSON *from)
 {
 	for (const struct field *field = table; field->name != NULL; field++) {
-		const cJSON *value = member_of(from, field->name);
+		const cJSON *value = field_of(from, field->name);
 		if ((value == NULL || cJSON_IsNull(value)) &&
 			!field->is_required)
 			continue;

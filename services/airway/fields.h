@@ -1,4 +1,4 @@
-/* airway/fields.h -- check the members of a request against a table, and
+/* airway/fields.h -- check the fields of a request against a table, and
  * convert times and UUIDs.
  *
  * Bodies and query parameters take the same way. After fields_read, every value
@@ -36,20 +36,19 @@ struct field {
 /* Parse a JSON object. NULL: the bytes are something else, are no UTF-8, or
  * have a NUL, which would cut a text short. */
 cJSON *fields_parse(struct view bytes);
-/* Add the members of `from` that the table names to `to`. Return the first
- * field that is wrong or missing, or NULL. A member that is null is left out.
+/* Add the fields of `from` that the table names to `to`. Return the first
+ * field that is wrong or missing, or NULL. A field that is null is left out.
  * An empty text, UUID or image becomes null, which removes a stored value. An
  * array in `to` borrows from `from`. */
 const struct field *fields_read(
 	cJSON *to, const struct field *table, const cJSON *from);
 
-/* Return a member of an object, or NULL. */
-const cJSON *member_of(const cJSON *object, const char *name);
-/* Return a member that is a text, or NULL. */
-const char *member_text(const cJSON *object, const char *name);
-/* Return a member that fields_read or the database has made an integer. */
-int64_t member_integer(
-	const cJSON *object, const char *name, int64_t otherwise);
+/* Return a field of an object, or NULL. */
+const cJSON *field_of(const cJSON *object, const char *name);
+/* Return a field that is a text, or NULL. */
+const char *field_text(const cJSON *object, const char *name);
+/* Return a field that fields_read or the database has made an integer. */
+int64_t field_integer(const cJSON *object, const char *name, int64_t otherwise);
 
 /* Read 8-4-4-4-12 hex digits of any case. */
 bool uuid_read(struct id *out, const char *text);

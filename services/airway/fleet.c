@@ -12,12 +12,12 @@ enum { OWNED = 1, HIRED }; /* ownerType */
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
-#define MEMBER(name) "json_extract(value, '$." name "') AS " name
+#define FIELD(name) "json_extract(value, '$." name "') AS " name
 
 #define ROWS \
-	"SELECT " MEMBER("aircraftId") "," MEMBER("aircraftName") "," \
-	MEMBER("maxTakeoffWeight") "," MEMBER("ownerType") "," \
-	MEMBER("ownerId") "," MEMBER("operatorId") ", 1 AS publicFlag" \
+	"SELECT " FIELD("aircraftId") "," FIELD("aircraftName") "," \
+	FIELD("maxTakeoffWeight") "," FIELD("ownerType") "," \
+	FIELD("ownerId") "," FIELD("operatorId") ", 1 AS publicFlag" \
 	" FROM json_each(:fleet)"
 /* clang-format on */
 

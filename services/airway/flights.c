@@ -158,7 +158,7 @@ static enum other_end find_lost(
 		" AND NOT EXISTS (SELECT 1 FROM live(n.id))",
 		values);
 	enum other_end found = row == NULL ? OTHER_FAILED
-			       : member_integer(row, "is_lost", 0) != 0
+			       : field_integer(row, "is_lost", 0) != 0
 				       ? OTHER_LOST
 				       : OTHER_NONE;
 

@@ -188,7 +188,7 @@ bool member_read(const struct api_call *call, const cJSON *member,
 	struct record_reservation *out)
 {
 	struct id id;
-	return uuid_read(&id, member_text(member, "id")) &&
+	return uuid_read(&id, field_text(member, "id")) &&
 	       state_reservation(ledger_state(call->airway), &id, out) &&
 	       key_equal(&out->operator_key, &call->company->pair.key);
 }

@@ -93,12 +93,12 @@ static const char *make_rsa(
 
 /* ---- JWK ---- */
 
-/* Decode a member in base64url, or in plain base64 as some issuers write it.
- * The number is empty if the member is missing or malformed. */
+/* Decode a field in base64url, or in plain base64 as some issuers write it.
+ * The number is empty if the field is missing or malformed. */
 static struct key_number *decode(
 	struct key_number *out, const cJSON *json, const char *name)
 {
-	const char *from = member_text(json, name);
+	const char *from = field_text(json, name);
 	char text[NUMBER_BYTES_MAX * 4 / 3 + 8];
 	uint8_t *bytes;
 	size_t length = 0, size;
@@ -125,8 +125,8 @@ static struct key_number *decode(
 /* An issuer's set also has keys for encryption (RFC 7517, section 4). */
 static bool is_for_signatures(const cJSON *json)
 {
-	const char *use = member_text(json, "use");
-	const cJSON *operations = member_of(json, "key_ops"), *item;
+	const char *use = field_text(json, "use");
+	const cJSON *operations = field_of(json, "key_ops"), *item;
 	bool signs = cJSON_GetArraySize(operations) == 0;
 
 	cJSON_ArrayForEach (item, operations)
@@ -140,7 +140,7 @@ static bool is_for_signatures(const cJSON *json)
 
 static const char *read_jwk(cjose_jwk_t **out, const cJSON *json)
 {
-	const char *type = member_text(json, "kty");
+	const char *type = field_text(json, "kty");
 	struct key_number a, b;
 
 	if (!is_for_signatures(json))
@@ -149,7 +149,7 @@ static const char *read_jwk(cjose_jwk_t **out, const cJSON *json)
 		return make_rsa(
 			out, decode(&a, json, "n"), decode(&b, json, "e"));
 	if (type != NULL && strcmp(type, "EC") == 0)
-		return make_ec(out, member_text(json, "crv"),
+		return make_ec(out, field_text(json, "crv"),
 			decode(&a, json, "x"), decode(&b, json, "y"));
 	if (type == NULL || strcmp(type, "oct") != 0)
 		return unknown_type;
@@ -244,7 +244,7 @@ static void add_jwk(struct issuer *issuer, const cJSON *json)
 {
 	cjose_jwk_t *jwk = NULL;
 	const char *wrong = read_jwk(&jwk, json);
-	add_key(issuer, jwk, wrong, member_text(json, "kid"));
+	add_key(issuer, jwk, wrong, field_text(json, "kid"));
 }
 
 /* False: the text has no block of PEM, or a damaged one. */
@@ -277,7 +277,7 @@ static bool add_pem(struct issuer *issuer, struct view text)
 bool issuer_read(struct issuer *out, struct view text)
 {
 	cJSON *json = fields_parse(text);
-	const cJSON *set = member_of(json, "keys"), *item;
+	const cJSON *set = field_of(json, "keys"), *item;
 	bool is_read = true;
 
 	*out = (struct issuer){0};
@@ -286,7 +286,7 @@ bool issuer_read(struct issuer *out, struct view text)
 		(json != NULL && json->child == NULL)) {
 		cJSON_ArrayForEach (item, set)
 			add_jwk(out, item);
-	} else if (member_of(json, "kty") != NULL) {
+	} else if (field_of(json, "kty") != NULL) {
 		add_jwk(out, json);
 	} else {
 		is_read = text.size > 0 && add_pem(out, text);

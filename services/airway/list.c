@@ -91,8 +91,8 @@ static int set_order(struct open_list *list, const cJSON *values)
 	const struct listing *listing = list->listing;
 	char order[ORDER_SIZE];
 
-	if (!order_write(order, member_text(values, "sortColumns"),
-		    member_text(values, "sortOrders")))
+	if (!order_write(order, field_text(values, "sortColumns"),
+		    field_text(values, "sortOrders")))
 		return SQLITE_ERROR;
 
 	int code = execute(list->copy,
@@ -122,8 +122,8 @@ static void open_list(struct api_call *call, const struct listing *listing)
 	CHECK(list != NULL);
 	call->turn.is_local = true;
 	list->listing = listing;
-	list->page = member_integer(call->values, "page", 0);
-	list->per_page = member_integer(call->values, "perPage", 0);
+	list->page = field_integer(call->values, "page", 0);
+	list->per_page = field_integer(call->values, "perPage", 0);
 	list->answer = sqlite3_str_new(NULL);
 	sqlite3_str_appendall(list->answer, "{\"data\":[");
 
@@ -137,7 +137,7 @@ static void open_list(struct api_call *call, const struct listing *listing)
 		(code = set_order(list, call->values)) == SQLITE_ERROR)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call,
-				"sortColumns: name a member of the list's "
+				"sortColumns: name a field of the list's "
 				"elements for each number of sortOrders",
 				"sortColumns: 一覧の項目名を sortOrders と"
 				"同じ数だけ指定してください"));
@@ -280,8 +280,8 @@ void list_serve(struct api_call *call, const struct listing *listing)
 {
 	if (call->company->id != NULL && !call_read(call, paging))
 		return;
-	if ((member_of(call->values, "page") == NULL) !=
-		(member_of(call->values, "perPage") == NULL)) {
+	if ((field_of(call->values, "page") == NULL) !=
+		(field_of(call->values, "perPage") == NULL)) {
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call, "give both page and perPage, or neither",
 				"page と perPage は両方指定してください"));

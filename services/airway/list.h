@@ -12,7 +12,7 @@ struct listing {
 	const char *key;     /* the column that names a row */
 	const char *columns; /* those that the answer has */
 	const char *order;   /* decides where sortColumns does not */
-	/* Add the members that SQL cannot compute. May be NULL. */
+	/* Add the fields that SQL cannot compute. May be NULL. */
 	cJSON *(*complete)(const struct api_call *call, cJSON *row);
 };
 

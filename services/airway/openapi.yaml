@@ -192,7 +192,7 @@ paths:
     put:
       operationId: changePort
       description: >-
-        The owner changes the members that it sends; dronePortId is needed. An
+        The owner changes the fields that it sends; dronePortId is needed. An
         empty text removes a value. activeStatus 3 and 4 close the pad on the
         ledger, which ends the reservations in that time; 1 and 2 end the port's
         own closure, or else its plan, but never a closure of the authority.
@@ -675,7 +675,7 @@ components:
     sortColumns:
       name: sortColumns
       in: query
-      description: Members of the elements, separated by commas.
+      description: Fields of the elements, separated by commas.
       schema: {type: string, maxLength: 200}
   responses:
     Wrong:

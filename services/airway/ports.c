@@ -82,7 +82,7 @@ static const struct field filters[] = {
 static char *write_operator(
 	char out[UUID_SIZE], const cJSON *row, const struct named_pad *pad)
 {
-	const char *company = member_text(row, "operatorId");
+	const char *company = field_text(row, "operatorId");
 	return company != NULL ? company_uuid(out, company)
 			       : uuid_derive(out, "port", pad->port.name);
 }
@@ -102,12 +102,12 @@ bool pad_operator(
 	return has_run;
 }
 
-/* Add the members that SQL cannot compute. */
+/* Add the fields that SQL cannot compute. */
 static cJSON *complete(const struct api_call *call, cJSON *port)
 {
-	const char *id = member_text(port, "dronePortId");
+	const char *id = field_text(port, "dronePortId");
 	bool has_prices =
-		cJSON_IsTrue(member_of(call->values, "isRequiredPriceInfo"));
+		cJSON_IsTrue(field_of(call->values, "isRequiredPriceInfo"));
 	char operator_id[UUID_SIZE];
 	struct named_pad pad;
 
@@ -128,10 +128,10 @@ static cJSON *complete(const struct api_call *call, cJSON *port)
 
 static bool check_box(struct api_call *call)
 {
-	int count = (member_of(call->values, "minLat") != NULL) +
-		    (member_of(call->values, "minLon") != NULL) +
-		    (member_of(call->values, "maxLat") != NULL) +
-		    (member_of(call->values, "maxLon") != NULL);
+	int count = (field_of(call->values, "minLat") != NULL) +
+		    (field_of(call->values, "minLon") != NULL) +
+		    (field_of(call->values, "maxLat") != NULL) +
+		    (field_of(call->values, "maxLon") != NULL);
 	if (count % 4 != 0)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call,

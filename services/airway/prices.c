@@ -392,8 +392,8 @@ static void add_resource(struct api_call *call, cJSON *list, const char *id)
 {
 	const cJSON *values = call->values;
 	time_ms from =
-		member_integer(values, "effectiveStartTime", clock_wall());
-	time_ms until = member_integer(values, "effectiveEndTime", FOR_EVER);
+		field_integer(values, "effectiveStartTime", clock_wall());
+	time_ms until = field_integer(values, "effectiveEndTime", FOR_EVER);
 	char operator_id[UUID_SIZE];
 	struct named_pad pad;
 
@@ -434,8 +434,8 @@ void serve_prices(struct api_call *call)
 	if (!call_read(call, fields) || !ledger_is_fresh(call))
 		return;
 
-	const char *rest = member_text(call->values, "resourceId");
-	bool has_ports = member_integer(call->values, "resourceType",
+	const char *rest = field_text(call->values, "resourceId");
+	bool has_ports = field_integer(call->values, "resourceType",
 				 RESOURCE_PORT) == RESOURCE_PORT;
 	cJSON *answer = cJSON_CreateObject();
 	cJSON *list = cJSON_AddArrayToObject(answer, "resources");

@@ -86,10 +86,10 @@ static bool find_promise(const struct api_call *call,
 	bool has_run = row != NULL;
 
 	if (has_run)
-		*out = (struct promise){member_integer(row, "number", 0),
-			(uint64_t)member_integer(row, "price", 0),
-			(uint64_t)member_integer(row, "hourly", 0),
-			member_integer(row, "notice", 0)};
+		*out = (struct promise){field_integer(row, "number", 0),
+			(uint64_t)field_integer(row, "price", 0),
+			(uint64_t)field_integer(row, "hourly", 0),
+			field_integer(row, "notice", 0)};
 	cJSON_Delete(row);
 	cJSON_Delete(values);
 	return has_run;

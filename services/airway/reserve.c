@@ -71,15 +71,15 @@ static bool read_element(
 
 	*out = (struct element){
 		.values = values,
-		.group = member_text(values, "groupReservationId"),
-		.pad_id = member_text(values, "dronePortId"),
+		.group = field_text(values, "groupReservationId"),
+		.pad_id = field_text(values, "dronePortId"),
 		.half = NO_HALF,
 	};
-	end->start = member_integer(values, "reservationTimeFrom", 0);
-	end->end = member_integer(values, "reservationTimeTo", 0);
-	end->movement = movement_of(member_integer(values, "usageType", 0));
+	end->start = field_integer(values, "reservationTimeFrom", 0);
+	end->end = field_integer(values, "reservationTimeTo", 0);
+	end->movement = movement_of(field_integer(values, "usageType", 0));
 	aircraft_serial(
-		end->serial, call->airway, member_text(values, "aircraftId"));
+		end->serial, call->airway, field_text(values, "aircraftId"));
 	CHECK(uuid_read(&end->tag.group, out->group));
 	cJSON_AddStringToObject(values, "company", call->company->id);
 
@@ -97,7 +97,7 @@ static void hash_request(struct reserve_request *request)
 		const struct element *one = &request->elements[i];
 		const struct flight_end *end = &one->end;
 		const char *route =
-			member_text(one->values, "routeReservationId");
+			field_text(one->values, "routeReservationId");
 		char line[300];
 		int size = snprintf(line, sizeof(line),
 			"perch/airway %s %s %s/%s %u %lld %lld %s\n",
@@ -126,7 +126,7 @@ static bool read_request(struct reserve_request *request)
 		return false;
 
 	cJSON *checked = cJSON_AddArrayToObject(call->values, "elements");
-	cJSON_ArrayForEach (item, member_of(call->values, "data")) {
+	cJSON_ArrayForEach (item, field_of(call->values, "data")) {
 		cJSON *values = cJSON_CreateObject();
 		cJSON_AddItemToArray(checked, values);
 		if (!call_check(call, values, element_fields, item) ||
@@ -277,10 +277,10 @@ static bool write_note(const struct api_call *call, const struct element *one)
 
 	cJSON *values = booking_values(call->airway, &record);
 	cJSON_AddStringToObject(values, "grouped", one->group);
-	cJSON_AddStringToObject(values, "route",
-		member_text(one->values, "routeReservationId"));
+	cJSON_AddStringToObject(
+		values, "route", field_text(one->values, "routeReservationId"));
 	cJSON_AddNumberToObject(
-		values, "now", (double)member_integer(call->values, "now", 0));
+		values, "now", (double)field_integer(call->values, "now", 0));
 
 	bool has_run = db_run(
 		"INSERT INTO notes VALUES (:id, :company, :grouped, :route,"
@@ -322,7 +322,7 @@ static bool has_ended(const struct id *id)
 
 	cJSON_AddStringToObject(values, "id", uuid_write(text, id));
 	cJSON *note = db_row("SELECT state FROM notes WHERE id = :id", values);
-	bool found = member_integer(note, "state", 0) != 0;
+	bool found = field_integer(note, "state", 0) != 0;
 
 	cJSON_Delete(note);
 	cJSON_Delete(values);

@@ -137,7 +137,7 @@ static void add_operation(struct perch_tx *tx, const struct tariff *tariff,
 
 /* ---- the call's changes; a function returns false if it has refused ---- */
 
-/* Change a rate by the members that the call has. */
+/* Change a rate by the fields that the call has. */
 static bool read_rate(
 	struct api_call *call, struct rate *rate, const cJSON *change)
 {
@@ -148,17 +148,17 @@ static bool read_rate(
 		7 * 86400,
 		30 * 86400,
 		365 * 86400};
-	int64_t type = member_integer(change, "priceType", 0);
-	int64_t count = member_integer(change, "pricePerUnit", 0);
+	int64_t type = field_integer(change, "priceType", 0);
+	int64_t count = field_integer(change, "pricePerUnit", 0);
 	int64_t unit =
 		type + count == 0 ? 60 * rate->minutes : seconds[type] * count;
 
 	rate->minutes = unit / 60 < DAY_MINUTES ? unit / 60 : DAY_MINUTES;
-	rate->yen = member_integer(change, "price", rate->yen);
+	rate->yen = field_integer(change, "price", rate->yen);
 	rate->time.from =
-		member_integer(change, "effectiveStartTime", rate->time.from);
+		field_integer(change, "effectiveStartTime", rate->time.from);
 	rate->time.until =
-		member_integer(change, "effectiveEndTime", rate->time.until);
+		field_integer(change, "effectiveEndTime", rate->time.until);
 
 	if (unit > 0 && unit % 60 == 0 && rate->yen >= 0 &&
 		rate->time.from >= 0)
@@ -179,8 +179,8 @@ static bool read_rate(
 static struct tariff_row *find_row(
 	struct api_call *call, struct tariff *tariff, const cJSON *change)
 {
-	bool adds = member_integer(change, "processingType", 0) == PRICE_ADD;
-	const char *name = member_text(change, "priceId");
+	bool adds = field_integer(change, "processingType", 0) == PRICE_ADD;
+	const char *name = field_text(change, "priceId");
 	struct perch_id random = perch_id_random();
 	struct tariff_row wanted = {
 		write_id(&random), {.yen = -1, .time = {-1, FOR_EVER}}};
@@ -191,7 +191,7 @@ static struct tariff_row *find_row(
 		CHECK(uuid_read(&wanted.id, name));
 
 	/* Among the rates of one priceId, prefer that of the named start. */
-	time_ms start = member_integer(change, "effectiveStartTime", 0);
+	time_ms start = field_integer(change, "effectiveStartTime", 0);
 	struct tariff_row *found = NULL;
 	for (struct tariff_row *row = tariff->rows;
 		row < tariff->rows + tariff->count; row++) {
@@ -253,7 +253,7 @@ static bool apply(
 	struct tariff_row *row = call_check(call, change, fields, item)
 					 ? find_row(call, tariff, change)
 					 : NULL;
-	int64_t action = member_integer(change, "processingType", 0);
+	int64_t action = field_integer(change, "processingType", 0);
 
 	for (size_t i = 0;
 		row != NULL && action == PRICE_REMOVE && i < tariff->count;
@@ -311,7 +311,7 @@ static bool is_changed(
 bool prices_write(
 	struct perch_tx *tx, struct api_call *call, const struct named_pad *pad)
 {
-	const cJSON *changes = member_of(call->values, "priceInfos"), *item;
+	const cJSON *changes = field_of(call->values, "priceInfos"), *item;
 	struct tariff before, tariff;
 
 	if (call->is_granted || cJSON_GetArraySize(changes) == 0)

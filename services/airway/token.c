@@ -153,17 +153,17 @@ const char *tokens_read_claims(const struct tokens *tokens,
 	struct token_claims *out, struct view payload)
 {
 	cJSON *json = fields_parse(payload);
-	const char *id = member_text(json, "operator_id"), *wrong = NULL;
-	const cJSON *from = member_of(json, "nbf");
+	const char *id = field_text(json, "operator_id"), *wrong = NULL;
+	const cJSON *from = field_of(json, "nbf");
 
 	out->from = 0;
 	if (json == NULL)
 		wrong = "its claims are no JSON object";
-	else if (!is_text(member_of(json, "iss"), tokens->issuer))
+	else if (!is_text(field_of(json, "iss"), tokens->issuer))
 		wrong = "its claim iss is not that of --jwt-issuer";
-	else if (!has_audience(member_of(json, "aud"), tokens->audience))
+	else if (!has_audience(field_of(json, "aud"), tokens->audience))
 		wrong = "its claim aud is not that of --jwt-audience";
-	else if (!read_seconds(&out->until, member_of(json, "exp")) ||
+	else if (!read_seconds(&out->until, field_of(json, "exp")) ||
 		 (from != NULL && !read_seconds(&out->from, from)))
 		wrong = "its claim exp or nbf is no time";
 	else if (id == NULL || strlen(id) > OPERATOR_ID_MAX)
@@ -208,13 +208,13 @@ static cJSON *read_header(const char *token)
 /* Return why no key can verify a token with this header, or NULL. */
 static const char *check_header(struct tokens *tokens, const cJSON *header)
 {
-	const char *algorithm = member_text(header, "alg");
+	const char *algorithm = field_text(header, "alg");
 	char name[16];
 
 	if (header == NULL)
 		return "it is no signed JWT: three parts in base64url, of 24 "
 		       "KB at most";
-	if (member_of(header, "crit") != NULL)
+	if (field_of(header, "crit") != NULL)
 		return "its header has crit, and no extension is known here";
 	if (issuer_key_type(algorithm) != 0)
 		return NULL;
@@ -231,10 +231,10 @@ static const char *check_header(struct tokens *tokens, const cJSON *header)
 /* The key decides the kind of algorithm, not the token (RFC 8725, 3.1). */
 static bool fits(const struct issuer_key *key, const cJSON *header)
 {
-	const char *kid = member_text(header, "kid");
+	const char *kid = field_text(header, "kid");
 	return key->jwk != NULL &&
 	       cjose_jwk_get_kty(key->jwk, NULL) ==
-		       issuer_key_type(member_text(header, "alg")) &&
+		       issuer_key_type(field_text(header, "alg")) &&
 	       (kid == NULL || key->kid == NULL || strcmp(kid, key->kid) == 0);
 }
 
@@ -285,7 +285,7 @@ static const char *open_signed(struct tokens *tokens, struct token_claims *out,
 	}
 
 	return is_signed ? wrong
-			 : explain_unsigned(tokens, member_text(header, "kid"));
+			 : explain_unsigned(tokens, field_text(header, "kid"));
 }
 
 static const char *open_token(

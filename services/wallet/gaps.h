@@ -20,7 +20,7 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 /* Print a line for each gap to standard error. */
 void gaps_warn(const struct wallet *wallet, const struct perch_gap *gaps,
 	size_t count);
-/* Add the member "gaps" to an object. */
+/* Add the field "gaps" to an object. */
 void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count);
 
 #endif

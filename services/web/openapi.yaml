@@ -8,7 +8,7 @@ info:
     signatures of a quorum. What a node reports about itself is marked so.
 
     Times are milliseconds UTC since 1970. Keys, hashes and ids are lower-case
-    hexadecimal. Later releases can add members: ignore those that you do not
+    hexadecimal. Later releases can add fields: ignore those that you do not
     know.
 
     The header `Host` must have an address, `localhost`, or a name in the

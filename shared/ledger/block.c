@@ -42,7 +42,7 @@ enum err block_open(
 
 	if (bytes.size > BLOCK_BYTES_MAX)
 		return ERR_LENGTH;
-	/* The block is an array of four members (`block` in ledger.cddl). Only
+	/* The block is an array of four fields (`block` in ledger.cddl). Only
 	 * the first two are read. */
 	wire_read_array(&reader, 4);
 	header_bytes = wire_read_bytes(&reader, 200, BLOCK_HEADER_BYTES_MAX);

@@ -69,7 +69,7 @@ void tx_read_id(struct key *wallet, struct id *id, struct view bytes)
 	enum err err = envelope_decode(&envelope, bytes);
 	CHECK(err == ERR_OK);
 
-	/* The body is an array of five members (`tx` in ledger.cddl). Its
+	/* The body is an array of five fields (`tx` in ledger.cddl). Its
 	 * wallet is the sender. */
 	struct wire_reader reader = wire_reader_of(envelope.body);
 	wire_read_array(&reader, 5);

@@ -30,14 +30,14 @@ static void put_id(
 	json_hex(json, name, view_of(id, sizeof(*id)));
 }
 
-/* Add a party or node as two members: its key, and its name or null. */
+/* Add a party or node as two fields: its key, and its name or null. */
 static void put_party(struct json *json, const struct monitor *monitor,
-	const char *key_member, const char *name_member,
+	const char *key_field, const char *name_field,
 	const struct perch_key *key)
 {
 	char room[PERCH_NAME_MAX + 1];
-	json_hex(json, key_member, view_of(key, sizeof(*key)));
-	describe_text(json, name_member, monitor_name(monitor, key, room));
+	json_hex(json, key_field, view_of(key, sizeof(*key)));
+	describe_text(json, name_field, monitor_name(monitor, key, room));
 }
 
 void describe_block(struct json *json, const struct monitor *monitor,

@@ -1,6 +1,6 @@
 /* monitor/describe.h -- blocks, transactions, reservations and nodes as JSON.
  *
- * Each function adds members to the object that is open in `json`.
+ * Each function adds fields to the object that is open in `json`.
  * run/docs/integrating/scripts.md explains them.
  */
 #ifndef PERCH_MONITOR_DESCRIBE_H
@@ -47,7 +47,7 @@ void describe_policy_outcome(
 	struct json *json, const struct perch_outcome *outcome);
 /* A port's policy, without the port's name. */
 void describe_policy(struct json *json, const struct perch_policy *policy);
-/* The member `week`: when the port is open. */
+/* The field `week`: when the port is open. */
 void describe_week(struct json *json, const struct perch_week *week);
 /* Write a quote as an object. */
 void describe_quote(

@@ -1,5 +1,5 @@
 /* monitor/describe_policy.c -- a port's own rules and prices as JSON. The
- * wallet, the observer and perch-web print the same members.
+ * wallet, the observer and perch-web print the same fields.
  */
 #include "monitor/describe.h"
 

@@ -48,15 +48,15 @@ const cJSON *message_at(const cJSON *object, const char *path)
 
 const char *message_text(const cJSON *object, const char *path)
 {
-	const cJSON *member = message_at(object, path);
-	return cJSON_IsString(member) ? member->valuestring : "";
+	const cJSON *field = message_at(object, path);
+	return cJSON_IsString(field) ? field->valuestring : "";
 }
 
 double message_number(const cJSON *object, const char *path)
 {
-	const cJSON *member = message_at(object, path);
-	return cJSON_IsNumber(member) && isfinite(member->valuedouble)
-		       ? member->valuedouble
+	const cJSON *field = message_at(object, path);
+	return cJSON_IsNumber(field) && isfinite(field->valuedouble)
+		       ? field->valuedouble
 		       : NAN;
 }
 
@@ -71,14 +71,13 @@ int64_t message_integer(const cJSON *object, const char *path)
 
 bool message_is_ambiguous(const cJSON *json)
 {
-	const cJSON *member;
+	const cJSON *field;
 	if (cJSON_IsObject(json) && cJSON_GetArraySize(json) > 64)
 		return true;
-	cJSON_ArrayForEach (member, json) {
-		if ((cJSON_IsObject(json) &&
-			    cJSON_GetObjectItem(json, member->string) !=
-				    member) ||
-			message_is_ambiguous(member))
+	cJSON_ArrayForEach (field, json) {
+		if ((cJSON_IsObject(json) && cJSON_GetObjectItem(json,
+						     field->string) != field) ||
+			message_is_ambiguous(field))
 			return true;
 	}
 	return false;
@@ -94,7 +93,7 @@ enum message_value message_reject(
 	return VALUE_UNCLEAR;
 }
 
-/* Find a member that is not null. Of two with one name, cJSON would take the
+/* Find a field that is not null. Of two with one name, cJSON would take the
  * first and Jackson the last. */
 static enum message_value find(
 	struct message_reader *reader, const cJSON **out, const char *path)
@@ -102,18 +101,18 @@ static enum message_value find(
 	const cJSON *at = reader->object;
 
 	for (const char *name = path; at != NULL && !cJSON_IsNull(at);) {
-		const cJSON *member, *found = NULL;
+		const cJSON *field, *found = NULL;
 		size_t size = strcspn(name, ".");
 
 		if (!cJSON_IsObject(at))
 			return message_reject(reader, path);
-		cJSON_ArrayForEach (member, at) {
-			if (!view_equal(view_text(member->string),
+		cJSON_ArrayForEach (field, at) {
+			if (!view_equal(view_text(field->string),
 				    view_of(name, size)))
 				continue;
 			if (found != NULL)
 				return message_reject(reader, path);
-			found = member;
+			found = field;
 		}
 
 		at = found;
@@ -152,12 +151,12 @@ static enum message_value find_scalar(
 }
 
 /* Return the value of a number or of a decimal text, or NAN. */
-static double number_of(const cJSON *member)
+static double number_of(const cJSON *field)
 {
-	if (!cJSON_IsString(member))
-		return cJSON_IsNumber(member) ? member->valuedouble : NAN;
+	if (!cJSON_IsString(field))
+		return cJSON_IsNumber(field) ? field->valuedouble : NAN;
 
-	struct view text = trim(member->valuestring);
+	struct view text = trim(field->valuestring);
 	const char *start = (const char *)text.data;
 	char *end;
 	double number = strtod(start, &end);
@@ -176,12 +175,12 @@ static bool is_whole(double number)
 enum message_value message_read_number(
 	struct message_reader *reader, double *out, const char *path)
 {
-	const cJSON *member;
-	enum message_value found = find_scalar(reader, &member, path);
+	const cJSON *field;
+	enum message_value found = find_scalar(reader, &field, path);
 	if (found != VALUE_READ)
 		return found;
 
-	double number = number_of(member);
+	double number = number_of(field);
 	if (!isfinite(number))
 		return message_reject(reader, path);
 	*out = number;
@@ -207,22 +206,22 @@ enum message_value message_read_flag(
 {
 	static const char *const words[] = {
 		"false", "true", "False", "True", "FALSE", "TRUE"};
-	const cJSON *member;
-	enum message_value found = find_scalar(reader, &member, path);
+	const cJSON *field;
+	enum message_value found = find_scalar(reader, &field, path);
 	if (found != VALUE_READ)
 		return found;
 
-	if (cJSON_IsBool(member) ||
-		(cJSON_IsNumber(member) && (member->valuedouble == 0 ||
-						   member->valuedouble == 1))) {
-		*out = cJSON_IsBool(member) ? cJSON_IsTrue(member)
-					    : member->valuedouble != 0;
+	if (cJSON_IsBool(field) ||
+		(cJSON_IsNumber(field) &&
+			(field->valuedouble == 0 || field->valuedouble == 1))) {
+		*out = cJSON_IsBool(field) ? cJSON_IsTrue(field)
+					   : field->valuedouble != 0;
 		return VALUE_READ;
 	}
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++) {
-		if (cJSON_IsString(member) &&
-			view_equal(trim(member->valuestring),
+		if (cJSON_IsString(field) &&
+			view_equal(trim(field->valuestring),
 				view_text(words[i]))) {
 			*out = i % 2 == 1;
 			return VALUE_READ;
@@ -234,18 +233,18 @@ enum message_value message_read_flag(
 enum message_value message_read_text(struct message_reader *reader,
 	const char **out, char digits[MESSAGE_DIGITS_SIZE], const char *path)
 {
-	const cJSON *member;
-	enum message_value found = find(reader, &member, path);
+	const cJSON *field;
+	enum message_value found = find(reader, &field, path);
 	if (found != VALUE_READ)
 		return found;
 
-	if (cJSON_IsString(member)) {
-		*out = member->valuestring;
-	} else if (cJSON_IsBool(member)) {
-		*out = cJSON_IsTrue(member) ? "true" : "false";
-	} else if (cJSON_IsNumber(member)) {
+	if (cJSON_IsString(field)) {
+		*out = field->valuestring;
+	} else if (cJSON_IsBool(field)) {
+		*out = cJSON_IsTrue(field) ? "true" : "false";
+	} else if (cJSON_IsNumber(field)) {
 		snprintf(digits, MESSAGE_DIGITS_SIZE, "%.16g",
-			member->valuedouble);
+			field->valuedouble);
 		*out = digits;
 	} else {
 		return message_reject(reader, path);

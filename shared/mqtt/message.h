@@ -1,7 +1,7 @@
-/* mqtt/message.h -- reads members of a JSON message.
+/* mqtt/message.h -- reads fields of a JSON message.
  *
- * A path names a member inside others, like "data.sub_device.device_sn". A
- * device may leave out any member, or give it another type. So each function
+ * A path names a field inside others, like "data.sub_device.device_sn". A
+ * device may leave out any field, or give it another type. So each function
  * accepts NULL, and has a result for "not there" that no valid value has.
  */
 #ifndef PERCH_MQTT_MESSAGE_H
@@ -13,7 +13,7 @@
 
 /* Return the object for cJSON_Delete, or NULL if the bytes are not just one. */
 cJSON *message_parse(struct view bytes);
-/* Return the member, or NULL. */
+/* Return the field, or NULL. */
 const cJSON *message_at(const cJSON *object, const char *path);
 /* Return the text, or "". */
 const char *message_text(const cJSON *object, const char *path);
@@ -21,7 +21,7 @@ const char *message_text(const cJSON *object, const char *path);
 double message_number(const cJSON *object, const char *path);
 /* Return the whole number from 0 to 2^53, or -1. */
 int64_t message_integer(const cJSON *object, const char *path);
-/* True if another reader could see other members: an object in it has two whose
+/* True if another reader could see other fields: an object in it has two whose
  * names differ at most in case, or more than 64. */
 bool message_is_ambiguous(const cJSON *json);
 
@@ -41,11 +41,11 @@ enum message_value {
 
 enum { MESSAGE_DIGITS_SIZE = 32 };
 
-/* A member is also unclear if it occurs twice, or if its path leads through
+/* A field is also unclear if it occurs twice, or if its path leads through
  * something that is no object. */
 struct message_reader {
 	const cJSON *object;
-	const char *unclear; /* path of the first unclear member, or NULL */
+	const char *unclear; /* path of the first unclear field, or NULL */
 };
 
 /* Read a finite number, also from a text like " 21.5". */
@@ -62,7 +62,7 @@ enum message_value message_read_flag(
 /* Borrow a text. A number or a flag is written as text to `digits`. */
 enum message_value message_read_text(struct message_reader *reader,
 	const char **out, char digits[MESSAGE_DIGITS_SIZE], const char *path);
-/* Name a member as unclear, such as a code that no document lists. Return
+/* Name a field as unclear, such as a code that no document lists. Return
  * VALUE_UNCLEAR. */
 enum message_value message_reject(
 	struct message_reader *reader, const char *path);

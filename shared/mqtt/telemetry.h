@@ -27,7 +27,7 @@ enum { TELEMETRY_WARNING_MS = 3500 };
 /* Texts are borrowed from the message or from `digits`, and "" if it lacks
  * them. A number that it lacks is NAN: unknown wind is not calm. */
 struct telemetry {
-	/* The first member that is not understood, or is needed and missing.
+	/* The first field that is not understood, or is needed and missing.
 	 * Its value below is that of a missing one. NULL: there is none. */
 	const char *unclear;
 	const char *port;   /* droneportId */

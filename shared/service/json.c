@@ -92,7 +92,7 @@ static void append_quoted(struct json *json, struct view text)
 	append(json, "\"", 1);
 }
 
-/* Write the comma and the member's name that precede a value. */
+/* Write the comma and the field's name that precede a value. */
 static void begin(struct json *json, const char *name)
 {
 	if (json->depth == 0) {
@@ -101,9 +101,9 @@ static void begin(struct json *json, const char *name)
 	}
 	size_t top = json->depth - 1;
 	CHECK((name == NULL) == json->in_array[top]);
-	if (json->has_member[top])
+	if (json->has_field[top])
 		append(json, ",", 1);
-	json->has_member[top] = true;
+	json->has_field[top] = true;
 	if (name != NULL) {
 		append_quoted(json, view_text(name));
 		append(json, ":", 1);
@@ -116,7 +116,7 @@ static void open(struct json *json, const char *name, bool array)
 	append(json, array ? "[" : "{", 1);
 	CHECK(json->depth < JSON_DEPTH_MAX);
 	json->in_array[json->depth] = array;
-	json->has_member[json->depth] = false;
+	json->has_field[json->depth] = false;
 	json->depth++;
 }
 

@@ -29,12 +29,12 @@ struct json {
 	bool failed; /* the line did not fit */
 	size_t depth;
 	bool in_array[JSON_DEPTH_MAX];
-	bool has_member[JSON_DEPTH_MAX];
+	bool has_field[JSON_DEPTH_MAX];
 };
 
 struct json json_of(char *buffer, size_t size);
 
-/* Open an object or an array; json_end closes it. `name` is the member's name
+/* Open an object or an array; json_end closes it. `name` is the field's name
  * inside an object (plain ASCII, not from a client). It is NULL inside an array
  * and for the outermost value. */
 void json_object(struct json *json, const char *name);

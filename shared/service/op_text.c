@@ -31,35 +31,35 @@ __attribute__((format(printf, 2, 3))) static void add(
 	line->used += (size_t)size < room ? (size_t)size : room - 1;
 }
 
-static void add_number(struct op_line *line, const struct schema_member *member)
+static void add_number(struct op_line *line, const struct schema_field *field)
 {
-	uint64_t value = wire_read_uint(&line->reader, member->max);
+	uint64_t value = wire_read_uint(&line->reader, field->max);
 	time_t seconds = (time_t)(value / 1000);
 	struct tm utc;
 	char date[32];
 
-	if (strncmp(member->type, "new_", 4) == 0 && value == member->max)
+	if (strncmp(field->type, "new_", 4) == 0 && value == field->max)
 		return; /* no change */
 
-	if (strcmp(member->type, "utc_offset") == 0) {
-		add(line, " %s=%+dmin", member->name, (int)value - OFFSET_UTC);
-	} else if (strcmp(member->type, "time") == 0 && value >= DATE_MIN) {
+	if (strcmp(field->type, "utc_offset") == 0) {
+		add(line, " %s=%+dmin", field->name, (int)value - OFFSET_UTC);
+	} else if (strcmp(field->type, "time") == 0 && value >= DATE_MIN) {
 		strftime(date, sizeof(date), "%FT%T", gmtime_r(&seconds, &utc));
-		add(line, " %s=%s", member->name, date);
+		add(line, " %s=%s", field->name, date);
 		if (value % 1000 != 0)
 			add(line, ".%03u", (unsigned)(value % 1000));
 		add(line, "Z");
-	} else if (value != 0 || strcmp(member->type, "time") != 0) {
-		add(line, " %s=%" PRIu64, member->name, value);
+	} else if (value != 0 || strcmp(field->type, "time") != 0) {
+		add(line, " %s=%" PRIu64, field->name, value);
 	}
 }
 
 /* A text with a space or a quote stands in quotes, so that it cannot pass for
- * more members. */
-static void add_text(struct op_line *line, const struct schema_member *member)
+ * more fields. */
+static void add_text(struct op_line *line, const struct schema_field *field)
 {
-	struct view text = wire_read_text(&line->reader, 0, member->max);
-	if (text.size == 0 && strcmp(member->type, "expression") == 0)
+	struct view text = wire_read_text(&line->reader, 0, field->max);
+	if (text.size == 0 && strcmp(field->type, "expression") == 0)
 		add(line, " (remove it)");
 	if (text.size == 0)
 		return;
@@ -70,7 +70,7 @@ static void add_text(struct op_line *line, const struct schema_member *member)
 			? "\""
 			: "";
 
-	add(line, " %s=%s", member->name, quote);
+	add(line, " %s=%s", field->name, quote);
 	for (size_t i = 0; i < text.size; i++) {
 		char c = (char)text.data[i];
 		add(line, "%s%c", c == '"' || c == '\\' ? "\\" : "",
@@ -79,33 +79,33 @@ static void add_text(struct op_line *line, const struct schema_member *member)
 	add(line, "%s", quote);
 }
 
-static void add_bytes(struct op_line *line, const struct schema_member *member)
+static void add_bytes(struct op_line *line, const struct schema_field *field)
 {
-	struct view bytes = wire_read_bytes(&line->reader, 0, member->max);
+	struct view bytes = wire_read_bytes(&line->reader, 0, field->max);
 	if (bytes.size > 0)
-		add(line, " %s=", member->name);
+		add(line, " %s=", field->name);
 	for (size_t i = 0; i < bytes.size; i++)
 		add(line, "%02x", bytes.data[i]);
 }
 
-static void add_members(struct op_line *line, const struct schema_rule *rule)
+static void add_fields(struct op_line *line, const struct schema_rule *rule)
 {
-	wire_read_array(&line->reader, rule->member_count);
-	for (size_t i = 0; i < rule->member_count; i++) {
-		const struct schema_member *member = &rule->members[i];
-		size_t count = member->is_list ? wire_read_list(&line->reader,
-							 0, member->count_max)
-					       : 1;
+	wire_read_array(&line->reader, rule->field_count);
+	for (size_t i = 0; i < rule->field_count; i++) {
+		const struct schema_field *field = &rule->fields[i];
+		size_t count = field->is_list ? wire_read_list(&line->reader, 0,
+							field->count_max)
+					      : 1;
 		while (count-- > 0) {
-			if (member->kind == SCHEMA_UINT) {
-				add_number(line, member);
-			} else if (member->kind == SCHEMA_TEXT) {
-				add_text(line, member);
-			} else if (member->kind == SCHEMA_BYTES) {
-				add_bytes(line, member);
+			if (field->kind == SCHEMA_UINT) {
+				add_number(line, field);
+			} else if (field->kind == SCHEMA_TEXT) {
+				add_text(line, field);
+			} else if (field->kind == SCHEMA_BYTES) {
+				add_bytes(line, field);
 			} else {
-				add(line, " %s=[", member->name);
-				add_members(line, member->rule);
+				add(line, " %s=[", field->name);
+				add_fields(line, field->rule);
 				add(line, " ]");
 			}
 		}
@@ -123,7 +123,7 @@ const char *op_text(char out[OP_TEXT_SIZE], unsigned kind, struct view body)
 		return out;
 	}
 	add(&line, "%s", rule->name + strlen("op_"));
-	add_members(&line, rule);
+	add_fields(&line, rule);
 	text_make_plain(out);
 	return out;
 }

@@ -11,7 +11,7 @@
 enum { OP_TEXT_SIZE = 4096 };
 
 /* Write a line like `set_rules version=13 height=900`, and return `out`. Bytes
- * are in hex, dates in UTC. Empty members are left out, and hidden characters
+ * are in hex, dates in UTC. Empty fields are left out, and hidden characters
  * become `?`. `body` may have any bytes. */
 const char *op_text(char out[OP_TEXT_SIZE], unsigned kind, struct view body);
 

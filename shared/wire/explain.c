@@ -131,7 +131,7 @@ __attribute__((format(printf, 3, 4))) static bool wrong(
 }
 
 /* Describe the format of a value that could not be read. Return true if it is
- * right, so that something else is wrong. name: of the member or the rule */
+ * right, so that something else is wrong. name: of the field or the rule */
 static bool check_format(struct table_walk *walk, const uint8_t *at,
 	enum kind kind, const char *name)
 {
@@ -165,7 +165,7 @@ static bool check_format(struct table_walk *walk, const uint8_t *at,
 	return true;
 }
 
-/* Describe a number outside its limits. unit: "", " bytes" or " members" */
+/* Describe a number outside its limits. unit: "", " bytes" or " fields" */
 static bool check_limits(struct table_walk *walk, const uint8_t *at,
 	const char *name, const char *unit, uint64_t min, uint64_t max)
 {
@@ -216,7 +216,7 @@ static bool check_text(
 
 static bool walk_rule(struct table_walk *walk, const struct schema_rule *rule);
 
-/* Read the head of an array of min to max members. */
+/* Read the head of an array of min to max fields. */
 static bool walk_array(struct table_walk *walk, const char *name, size_t min,
 	size_t max, size_t *count)
 {
@@ -226,46 +226,46 @@ static bool walk_array(struct table_walk *walk, const char *name, size_t min,
 	if (walk->reader.err == ERR_OK)
 		return true;
 	return check_format(walk, at, ARRAY, name) &&
-	       check_limits(walk, at, name, " members", min, max);
+	       check_limits(walk, at, name, " fields", min, max);
 }
 
 static bool walk_value(
-	struct table_walk *walk, const struct schema_member *member)
+	struct table_walk *walk, const struct schema_field *field)
 {
 	static const enum kind kinds[] = {
 		[SCHEMA_UINT] = INTEGER,
 		[SCHEMA_BYTES] = BYTES,
 		[SCHEMA_TEXT] = TEXT,
 	};
-	const char *name = member->name;
+	const char *name = field->name;
 	struct wire_reader *reader = &walk->reader;
 	const uint8_t *at = reader->at;
 	struct view value = {0};
 
-	switch (member->kind) {
+	switch (field->kind) {
 	case SCHEMA_RULE:
-		return walk_rule(walk, member->rule);
+		return walk_rule(walk, field->rule);
 	case SCHEMA_UINT:
-		if (wire_read_uint(reader, member->max) < member->min &&
+		if (wire_read_uint(reader, field->max) < field->min &&
 			reader->err == ERR_OK)
 			return wrong(
 				walk, at, "leave out `%s` if it is 0", name);
 		break;
 	case SCHEMA_BYTES:
-		value = wire_read_bytes(reader, member->min, member->max);
+		value = wire_read_bytes(reader, field->min, field->max);
 		break;
 	case SCHEMA_TEXT:
-		value = wire_read_text(reader, member->min, member->max);
+		value = wire_read_text(reader, field->min, field->max);
 		break;
 	}
 	if (reader->err == ERR_OK)
-		return member->kind != SCHEMA_TEXT || !walk->hidden_wrong ||
+		return field->kind != SCHEMA_TEXT || !walk->hidden_wrong ||
 		       check_text(walk, value, name);
 	if (walk->text == NULL ||
-		!check_format(walk, at, kinds[member->kind], name) ||
+		!check_format(walk, at, kinds[field->kind], name) ||
 		!check_limits(walk, at, name,
-			member->kind == SCHEMA_UINT ? "" : " bytes",
-			member->min, member->max))
+			field->kind == SCHEMA_UINT ? "" : " bytes", field->min,
+			field->max))
 		return false;
 	/* The size is right, so a text is not UTF-8. */
 	struct format format = format_at(at, reader->end);
@@ -273,36 +273,35 @@ static bool walk_value(
 	return check_text(walk, value, name);
 }
 
-static bool walk_member(
-	struct table_walk *walk, const struct schema_member *member)
+static bool walk_field(
+	struct table_walk *walk, const struct schema_field *field)
 {
 	size_t count = 1;
 
-	if (member->is_list &&
-		!walk_array(walk, member->name, member->count_min,
-			member->count_max, &count))
+	if (field->is_list && !walk_array(walk, field->name, field->count_min,
+				      field->count_max, &count))
 		return false;
 	for (size_t i = 0; i < count; i++) {
-		if (!walk_value(walk, member))
+		if (!walk_value(walk, field))
 			return false;
 	}
 	return true;
 }
 
-/* A message of an earlier release ends before its newest members. One of a
+/* A message of an earlier release ends before its newest fields. One of a
  * later release has more, of any type. */
 static bool walk_rule(struct table_walk *walk, const struct schema_rule *rule)
 {
 	size_t count;
 
-	if (!walk_array(walk, rule->name, rule->members_min, rule->members_max,
+	if (!walk_array(walk, rule->name, rule->fields_min, rule->fields_max,
 		    &count))
 		return false;
 	for (size_t i = 0; i < count; i++) {
 		const uint8_t *at = walk->reader.at;
 
-		if (i < rule->member_count) {
-			if (!walk_member(walk, &rule->members[i]))
+		if (i < rule->field_count) {
+			if (!walk_field(walk, &rule->fields[i]))
 				return false;
 			continue;
 		}
@@ -329,8 +328,8 @@ static bool walk_part(struct table_walk *walk, const char *part,
 		return false;
 	if (walk->reader.at < walk->reader.end)
 		return wrong(walk, walk->reader.at,
-			"nothing may follow the last member");
-	if (bytes.size <= rule->bytes_max || rule->members_max == SIZE_MAX)
+			"nothing may follow the last field");
+	if (bytes.size <= rule->bytes_max || rule->fields_max == SIZE_MAX)
 		return true;
 
 	if (walk->text != NULL)

@@ -25,7 +25,7 @@ struct wire_reader wire_reader_of(struct view bytes)
 
 /*~ Reading fails closed. The reader keeps the first error and drops the rest of
  * the bytes. Every later read then finds nothing, returns zero and touches no
- * memory. So a decoder needs one line for each member and a single check at the
+ * memory. So a decoder needs one line for each field and a single check at the
  * end: wire_read_end.
  */
 static uint64_t fail(struct wire_reader *reader, enum err err)
@@ -148,7 +148,7 @@ void wire_read_fixed(struct wire_reader *reader, uint8_t *out, size_t size)
 		memcpy(out, bytes.data, size);
 }
 
-/* Read the number of an array's members. Each member takes at least one byte,
+/* Read the number of an array's fields. Each field takes at least one byte,
  * so a number above the bytes left is an error. */
 static uint64_t read_count(struct wire_reader *reader)
 {
@@ -183,7 +183,7 @@ size_t wire_read_open(struct wire_reader *reader, size_t count)
 	return (size_t)found - count;
 }
 
-/* An array's members are added to `count`, the number of values to skip. Each
+/* An array's fields are added to `count`, the number of values to skip. Each
  * value takes at least one byte, so the loop ends when no bytes are left. */
 bool wire_read_skip(struct wire_reader *reader, size_t count)
 {

@@ -34,15 +34,15 @@ struct view wire_read_bytes(struct wire_reader *reader, size_t min, size_t max);
 struct view wire_read_text(struct wire_reader *reader, size_t min, size_t max);
 /* Copy exactly `size` bytes to `out`, which stays unchanged on an error. */
 void wire_read_fixed(struct wire_reader *reader, uint8_t *out, size_t size);
-/* Read the head of an array that has exactly `count` members. */
+/* Read the head of an array that has exactly `count` fields. */
 void wire_read_array(struct wire_reader *reader, size_t count);
 /* Read the head of an array that later releases may extend. It must have at
- * least `count` members. Return how many more it has. */
+ * least `count` fields. Return how many more it has. */
 size_t wire_read_open(struct wire_reader *reader, size_t count);
 /* Skip `count` values of any kind. Return false if one of them has a text with
  * a hidden character. */
 bool wire_read_skip(struct wire_reader *reader, size_t count);
-/* Read the head of a list of `min` to `max` members. Return their number, or 0
+/* Read the head of a list of `min` to `max` fields. Return their number, or 0
  * on an error. */
 size_t wire_read_list(struct wire_reader *reader, size_t min, size_t max);
 

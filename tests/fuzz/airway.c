@@ -1,4 +1,4 @@
-/* tests/fuzz/airway.c -- two fuzz targets: the members of a request to
+/* tests/fuzz/airway.c -- two fuzz targets: the fields of a request to
  * perch-airway, and its bearer token.
  */
 #include <stdlib.h>
@@ -30,7 +30,7 @@ static char *text_of(struct view input)
 }
 
 /* A value that is accepted is the same after it was written and read again. */
-static void check_member(const struct field *field, const cJSON *from)
+static void check_field(const struct field *field, const cJSON *from)
 {
 	const struct field table[] = {*field, {0}};
 	cJSON *first = cJSON_CreateObject(), *second = cJSON_CreateObject();
@@ -39,7 +39,7 @@ static void check_member(const struct field *field, const cJSON *from)
 	if (fields_read(first, table, from) != NULL) {
 		CHECK(first->child == NULL);
 	} else if (first->child != NULL && field->type == FIELD_TIME) {
-		time_ms time = member_integer(first, "a", -1);
+		time_ms time = field_integer(first, "a", -1);
 		CHECK(time >= 0 && time <= FOR_EVER);
 		CHECK(time_read(&again, rfc3339_write(text, time)));
 		CHECK(again == time);
@@ -58,8 +58,8 @@ void fuzz_airway_request(struct view input)
 	cJSON *body = fields_parse(input), *query = cJSON_CreateObject();
 	cJSON_AddStringToObject(query, "a", text);
 	for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++) {
-		check_member(&types[i], body);
-		check_member(&types[i], query);
+		check_field(&types[i], body);
+		check_field(&types[i], query);
 	}
 	(void)language_is_japanese(text, false);
 	if (order_write(order, text, input.size % 2 == 0 ? "0" : "1,0"))
@@ -94,10 +94,10 @@ void fuzz_airway_token(struct view input)
 	CHECK(tokens_verify(&tokens, text, 0, &why) == NULL && why != NULL);
 	if (tokens_read_claims(&tokens, &claims, input) == NULL) {
 		cJSON *json = fields_parse(input);
-		CHECK(cJSON_IsNumber(member_of(json, "exp")));
-		CHECK(member_of(json, "aud") != NULL);
-		CHECK(strcmp(member_text(json, "iss"), "i") == 0);
-		CHECK(strcmp(member_text(json, "operator_id"),
+		CHECK(cJSON_IsNumber(field_of(json, "exp")));
+		CHECK(field_of(json, "aud") != NULL);
+		CHECK(strcmp(field_text(json, "iss"), "i") == 0);
+		CHECK(strcmp(field_text(json, "operator_id"),
 			      claims.operator_id) == 0);
 		cJSON_Delete(json);
 	}

@@ -2,7 +2,7 @@
  * false.
  *
  * Simulated devices fly an aircraft out and back with the driver `mqtt`. Each
- * four bytes of the input spoil one of their messages: they remove a member, or
+ * four bytes of the input spoil one of their messages: they remove a field, or
  * give it another value. A few also cut the text short. The whole input is also
  * read as a time, and as a port's message.
  */
@@ -52,18 +52,18 @@ static cJSON *false_value(uint8_t choice)
 static void spoil(cJSON *parent, unsigned path, uint8_t choice)
 {
 	unsigned count = (unsigned)cJSON_GetArraySize(parent);
-	cJSON *member = cJSON_GetArrayItem(parent, (int)(path % count)), *value;
-	if (member->child != NULL && path / count % 4 != 0) {
-		spoil(member, path / count / 4, choice);
+	cJSON *field = cJSON_GetArrayItem(parent, (int)(path % count)), *value;
+	if (field->child != NULL && path / count % 4 != 0) {
+		spoil(field, path / count / 4, choice);
 		return;
 	}
 	value = false_value(choice);
-	cJSON_DetachItemViaPointer(parent, member);
-	if (value != NULL && member->string != NULL)
-		cJSON_AddItemToObject(parent, member->string, value);
+	cJSON_DetachItemViaPointer(parent, field);
+	if (value != NULL && field->string != NULL)
+		cJSON_AddItemToObject(parent, field->string, value);
 	else if (value != NULL)
 		cJSON_AddItemToArray(parent, value);
-	cJSON_Delete(member);
+	cJSON_Delete(field);
 }
 
 static bool passes(const char *topic, const char *text)

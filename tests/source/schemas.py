@@ -75,7 +75,7 @@ BAD = [
     ("r = [\n  m: uint .le 1,\n  m: uint .le 1,\n]\n", "3: 'm' is taken"),
     ("r = [\n  int: uint .le 1,\n]\n", "2: 'int' is taken"),
     ("hash = [\n  m: uint .le 1,\n]\n", "1: 'hash' is taken in C"),
-    ("r = [\n]\n", "1: 'r' has no members"),
+    ("r = [\n]\n", "1: 'r' has no fields"),
     ("r = [\n  m: [3*2 uint .le 1],\n]\n", "2: a list needs"),
     ("r = [\n  m: [0*2 uint .le 1,\n]\n", "2: expected ], found ','"),
     ("r = [\n  m: uint .le 1\n", "2: expected ,, found the end"),
@@ -228,15 +228,15 @@ def check_messages(write):
 
 
 def check_details(rules):
-    """Clients know a rule for details by its number of members, and by
+    """Clients know a rule for details by its number of fields, and by
     whether the first one is an array."""
     problems, seen = [], {}
     for name, rule in rules.items():
         if name.startswith("detail_"):
-            types = list(rule["members"].values())
+            types = list(rule["fields"].values())
             other = seen.setdefault((len(types), isinstance(types[0], str)), name)
             if other != name:
-                problems.append("%s has as many members as %s" % (name, other))
+                problems.append("%s has as many fields as %s" % (name, other))
     return problems
 
 

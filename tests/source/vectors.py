@@ -92,15 +92,15 @@ class VectorFile:
                                 for s in SCHEMAS]).rules
         self.lines, self.vectors = [], []
 
-    # Convert a value, a dict by member names, to the list in schema order that
+    # Convert a value, a dict by field names, to the list in schema order that
     # is encoded.
     def plain(self, item, value):
         if not isinstance(item, cddl.Rule):
             return value
-        missing = {m.name for m in item.members} ^ set(value)
+        missing = {m.name for m in item.fields} ^ set(value)
         assert not missing, "%s: %s" % (item.name, missing)
         return [[self.plain(m.item, v) for v in value[m.name]] if m.many else
-                self.plain(m.item, value[m.name]) for m in item.members]
+                self.plain(m.item, value[m.name]) for m in item.fields]
 
     def pack(self, name, value):
         array = self.plain(self.rules[name], value)
@@ -127,7 +127,7 @@ class VectorFile:
     def make(self, item, how):
         if isinstance(item, cddl.Rule):
             return {m.name: self.make_list(m, how) if m.many else
-                    self.make(m.item, how) for m in item.members}
+                    self.make(m.item, how) for m in item.fields}
         if item.kind == "uint":
             return 0 if how == "least" else item.max
         size = item.min if how == "least" else min(
@@ -136,10 +136,10 @@ class VectorFile:
             return "空" * (size // 3) + "z" * (size % 3)
         return bytes((7 * i + size) & 255 for i in range(size))
 
-    def make_list(self, member, how):
-        low, high = member.many
+    def make_list(self, field, how):
+        low, high = field.many
         count = low if how == "least" else min(high, max(low, 2))
-        return [self.make(member.item, how) for _ in range(count)]
+        return [self.make(field.item, how) for _ in range(count)]
 
 
 def signed(network, name, body):

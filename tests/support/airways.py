@@ -1,6 +1,6 @@
 """tests/support/airways.py -- perch-airway beside a cluster, and its callers.
 
-A Caller knows the published description only: paths, members and tokens. It
+A Caller knows the published description only: paths, fields and tokens. It
 checks every answer against services/airway/openapi.yaml.
 """
 import contextlib

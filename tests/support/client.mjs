@@ -42,12 +42,12 @@ for (const [wrong, text] of [
 	[{ port: "\ud800" }, /^port: "\\ud800" has half a character/],
 	[{ commitment: "a0" }, /^commitment: the string a0, not a Uint8Array/],
 	[{ aircraft: "J\u041001" }, /^aircraft: .*not 1 to 32 letters/],
-	[{ prot: "naha" }, /^no member prot/]])
+	[{ prot: "naha" }, /^no field prot/]])
 	await assert.rejects(
 		client.submit(path, ["reserve", { ...flight, ...wrong }]),
 		{ message: text });
 await assert.rejects(client.submit(path, ["dive", {}]), /no message op_dive/);
-await assert.rejects(client.submit(path, "reserve", flight), /\[name, members\]/);
+await assert.rejects(client.submit(path, "reserve", flight), /\[name, fields\]/);
 for (const wrong of [undefined, null, ""])
 	await assert.rejects(client.submit(wrong, ["reserve", flight]),
 		{ message: /^not the path of a transaction's file/ });

@@ -41,7 +41,7 @@ class Refused(Exception):
 def pack(rule, /, **fields):
     """Encode a message. An operation agrees to any price, unless it says
     otherwise."""
-    limits = {name: PRICE_ANY for name in RULES[rule]["members"]
+    limits = {name: PRICE_ANY for name in RULES[rule]["fields"]
               if rule.startswith("op_") and name.endswith(
                   ("price_max", "hourly_max"))}
     return messages.pack(rule, **{**limits, **fields})
@@ -72,7 +72,7 @@ def now_ms():
 
 
 def unpack(rule, data):
-    """Decode a message that has exactly the members of its rule."""
+    """Decode a message that has exactly the fields of its rule."""
     fields = messages.unpack(rule, data)
     must(pack(rule, **fields) == data, rule + " is not canonical")
     return fields

@@ -100,51 +100,51 @@ static void fill_text(struct random *random, uint8_t *out, size_t size)
 
 static void sample_rule(struct sample *s, const struct schema_rule *rule);
 
-static void sample_item(struct sample *s, const struct schema_member *member)
+static void sample_item(struct sample *s, const struct schema_field *field)
 {
 	static uint8_t bytes[1 << 16];
 	struct view view = view_of(bytes, 0);
 
-	if (member->kind == SCHEMA_UINT) {
-		wire_write_uint(&s->writer, pick(s, member->min, member->max),
-			member->max);
-	} else if (member->kind == SCHEMA_RULE) {
-		sample_rule(s, member->rule);
+	if (field->kind == SCHEMA_UINT) {
+		wire_write_uint(&s->writer, pick(s, field->min, field->max),
+			field->max);
+	} else if (field->kind == SCHEMA_RULE) {
+		sample_rule(s, field->rule);
 	} else {
-		view.size = (size_t)pick_size(s, member->min, member->max);
+		view.size = (size_t)pick_size(s, field->min, field->max);
 		CHECK(view.size <= sizeof(bytes));
 		for (size_t i = 0; i < view.size; i += sizeof(uint64_t))
 			little_put64(bytes + i, random_next(s->random));
-		if (member->kind == SCHEMA_TEXT) {
+		if (field->kind == SCHEMA_TEXT) {
 			fill_text(s->random, bytes, view.size);
 			wire_write_text(
-				&s->writer, view, member->min, member->max);
+				&s->writer, view, field->min, field->max);
 		} else {
 			wire_write_bytes(
-				&s->writer, view, member->min, member->max);
+				&s->writer, view, field->min, field->max);
 		}
 	}
 }
 
 static void sample_rule(struct sample *s, const struct schema_rule *rule)
 {
-	/* The last member of a short rule is either left out or not 0. */
-	size_t members = rule->member_count -
-			 (rule->is_short && random_below(s->random, 2) == 0);
+	/* The last field of a short rule is either left out or not 0. */
+	size_t fields = rule->field_count -
+			(rule->is_short && random_below(s->random, 2) == 0);
 
-	wire_write_array(&s->writer, members);
-	for (size_t i = 0; i < members; i++) {
-		const struct schema_member *member = &rule->members[i];
+	wire_write_array(&s->writer, fields);
+	for (size_t i = 0; i < fields; i++) {
+		const struct schema_field *field = &rule->fields[i];
 		uint64_t count = 1;
 
-		if (member->is_list) {
+		if (field->is_list) {
 			count = pick_size(
-				s, member->count_min, member->count_max);
+				s, field->count_min, field->count_max);
 			wire_write_list(&s->writer, (size_t)count,
-				member->count_min, member->count_max);
+				field->count_min, field->count_max);
 		}
 		for (uint64_t k = 0; k < count && !s->writer.failed; k++)
-			sample_item(s, member);
+			sample_item(s, field);
 	}
 }
 
@@ -181,7 +181,7 @@ enum err wire_check(const struct schema_rule *rule, struct view bytes,
 	if (err != ERR_OK)
 		CHECK(err == ERR_ENCODING || err == ERR_LENGTH);
 	else if (!view_equal(view_of(scratch, size), bytes))
-		/* The result has the members of this release, neither more nor
+		/* The result has the fields of this release, neither more nor
 		 * fewer. */
 		CHECK(rule->is_open);
 	free(copy);

@@ -50,10 +50,10 @@ def python(c):
             ({"port": "x" * 33}, "port: 33 bytes, not 1 to 32"),
             ({"port": "\ud800"}, "port: '\\ud800' has half a character"),
             ({"commitment": "a0"}, "commitment: the str 'a0', not bytes"),
-            ({"prot": "naha"}, "no member prot")):
+            ({"prot": "naha"}, "no field prot")):
         refused(words, client, path, ("reserve", {**flight, **wrong}))
     refused("no message op_dive", client, path, ("dive", {}))
-    refused("(name, members)", client, path, "reserve", flight)
+    refused("(name, fields)", client, path, "reserve", flight)
     refused("tx: 7", client, path, *64 * [("set_port", {
         "port": "haneda", "pads": 16 * [{"name": 32 * "x", "group": 32 * "x"}]})])
     refused("not NoneType", client, None, ("reserve", flight))
@@ -81,9 +81,9 @@ def policy(c):
         os.path.join(c.dir, "cluster.json"),
         os.path.join(c.dir, "keys", name + ".key")) for name in ("alice", "naha"))
 
-    def do(who, op, **members):
+    def do(who, op, **fields):
         return who.submit(os.path.join(c.dir, os.urandom(8).hex()),
-                          (op, {"port": "naha", **members}))[0]["details"]
+                          (op, {"port": "naha", **fields}))[0]["details"]
     rule = {"name": "short", "text": "Too long", "text_ja": "長すぎます"}
     wrong = do(naha, "set_port_rule", when="lenght > 5", **rule)
     expect((wrong["fault"], wrong["size"]) == ("unknown_field", 6), wrong)
@@ -134,7 +134,7 @@ def aircraft_ids(c):
     refused("not 1 to 32 letters", bob, path,
             ("register_aircraft", {"aircraft": "J\u041001"}))
 
-    with unittest.mock.patch("perch.with_ids", lambda rule, members: members):
+    with unittest.mock.patch("perch.with_ids", lambda rule, fields: fields):
         expect(bob.ask("aircraft", aircraft="ja-01xy")["name"] == "alice",
                "the evaluator does not convert")
         try:

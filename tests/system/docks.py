@@ -291,8 +291,8 @@ class Listener:
         client.loop_start()
         until(lambda: is_subscribed, 20, user + " has subscribed")
 
-    def send(self, topic, **members):
-        self.client.publish(topic, json.dumps(members), 1).wait_for_publish()
+    def send(self, topic, **fields):
+        self.client.publish(topic, json.dumps(fields), 1).wait_for_publish()
 
     def last(self, topic_part):
         return next((m for m in self.got[::-1] if topic_part in m.topic), None)
@@ -331,19 +331,19 @@ def own_topics(c):
     def file(name):
         return os.path.join(c.dir, name)
 
-    def report(user, topic, **members):
+    def report(user, topic, **fields):
         paho.mqtt.publish.single(
             TELEMETRY + topic, json.dumps({
                 "droneportId": DEVICE, "droneportStatus": "EMPTY",
                 "observationTime": time.strftime("%FT%TZ", time.gmtime()),
-                **members}), qos=1, hostname="localhost", port=port,
+                **fields}), qos=1, hostname="localhost", port=port,
             tls={"ca_certs": file("own.pem"), "certfile": file(user + ".pem"),
                  "keyfile": file(user + ".key")})
 
-    def shows(refusal, state, **members):
+    def shows(refusal, state, **fields):
         for topic in DEVICE, "neighbour":
             report("neighbour", topic, invasionFlag=True)
-        report(DEVICE, DEVICE, **members)
+        report(DEVICE, DEVICE, **fields)
         return any(row["refusal"] == refusal and row["is"] == state
                    for row in c.log_rows("certified", event="pad"))
 

@@ -17,7 +17,7 @@ perch.PATIENCE_S = 0.5  # the answers do not change, so do not ask for a minute
 
 
 class Client(perch.Client):
-    """`replies` are the answers of the nodes: a word of a refusal, or the members
+    """`replies` are the answers of the nodes: a word of a refusal, or the fields
     of `tx_status`. The last one repeats."""
 
     def __init__(self, folder, *replies):
@@ -28,7 +28,7 @@ class Client(perch.Client):
         super().__init__(path)
         self.file, self.replies = os.path.join(folder, "tx"), list(replies)
 
-    def exchange(self, server, rule, members):
+    def exchange(self, server, rule, fields):
         reply = self.replies.pop(0) if len(self.replies) > 1 else self.replies[0]
         if isinstance(reply, str):
             raise perch.Refused(reply, "")

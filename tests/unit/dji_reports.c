@@ -8,24 +8,24 @@ AROUND_EACH(nothing, finish);
 #define CRAFT "1581f6q8d245pOOeks87"
 #define UNCLEAR "unreadable value of the device: "
 
-/* Deliver a message of this moment. In `members`, ' stands for ". */
+/* Deliver a message of this moment. In `fields`, ' stands for ". */
 static void deliver_only(
-	const char *serial, const char *kind, const char *members)
+	const char *serial, const char *kind, const char *fields)
 {
 	char topic[100], text[600];
 
 	snprintf(topic, sizeof(topic), "thing/product/%s/%s", serial, kind);
 	snprintf(text, sizeof(text), "{'timestamp':%lld,%s}",
-		(long long)now + 1, members);
+		(long long)now + 1, fields);
 	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
 		*at = '"';
 	memory_broker_deliver(topic, text, false);
 }
 
 /* Do the same, and let the controllers read it. */
-static void deliver(const char *serial, const char *kind, const char *members)
+static void deliver(const char *serial, const char *kind, const char *fields)
 {
-	deliver_only(serial, kind, members);
+	deliver_only(serial, kind, fields);
 	advance(STEP_MS);
 }
 
@@ -189,11 +189,11 @@ TEST(a_route_that_never_began_has_not_ended)
 /* Deliver a mode of the aircraft whose time is `ahead` of the clock. */
 static void deliver_mode(const char *mode, time_ms ahead)
 {
-	char members[60];
+	char fields[60];
 
-	snprintf(members, sizeof(members), "'data':{'mode_code':%s}", mode);
+	snprintf(fields, sizeof(fields), "'data':{'mode_code':%s}", mode);
 	now += ahead;
-	deliver_only(CRAFT, "osd", members);
+	deliver_only(CRAFT, "osd", fields);
 	now -= ahead;
 	advance(STEP_MS);
 }
@@ -620,20 +620,20 @@ TEST(unclear_measurements_are_named)
 		"mode_code", "emergency_stop_state", "rainfall", "wind_speed"};
 	static const char *const values[] = {
 		"null", "''", "'high'", "-1", "true", "[0]", "{}", "0.5", "99"};
-	char members[100];
+	char fields[100];
 
 	begin(true);
 	for (size_t i = 0; i < 6; i++) {
 		for (size_t j = 0; j < (i == 5 ? 7 : 9); j++) {
-			snprintf(members, sizeof(members), "'data':{'%s':%s}",
+			snprintf(fields, sizeof(fields), "'data':{'%s':%s}",
 				names[i], values[j]);
-			deliver("haneda-A", "osd", members);
+			deliver("haneda-A", "osd", fields);
 			assert_named(names[i]);
 		}
 	}
 }
 
-TEST(other_unclear_members_are_named)
+TEST(other_unclear_fields_are_named)
 {
 	static const char *const cases[][4] = {
 		{"haneda-A", "osd", "'timestamp':1", "timestamp"},

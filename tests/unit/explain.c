@@ -39,18 +39,16 @@ static const struct {
 		"an integer"},
 	{"8400010203", "byte 0 of the body (next_query) is 84: a map, but "
 		       "`next_query` is an array"},
-	{"93000105",
-		"byte 0 of the body (next_query) is 93: `next_query` has 3 "
-		"members, not 4"},
+	{"93000105", "byte 0 of the body (next_query) is 93: `next_query` has "
+		     "3 fields, not 4"},
 	{"dc000400010500",
 		"byte 0 of the body (next_query) is dc: write `next_query` in "
 		"the shortest form, 94"},
 	{"94000105cd01",
 		"byte 4 of the body (next_query) is cd: the message ends "
 		"within `wait`"},
-	{"9400010500c0",
-		"byte 5 of the body (next_query) is c0: nothing may follow the "
-		"last member"},
+	{"9400010500c0", "byte 5 of the body (next_query) is c0: nothing may "
+			 "follow the last field"},
 	{"", "the body (next_query) ends after 0 bytes, before `next_query`"},
 };
 
@@ -142,7 +140,7 @@ TEST(an_operation)
 	assert_false(explain_tx(text, submit.tx, ERR_SIGNATURE));
 }
 
-/* A message of a later release may have more members, of the known types. */
+/* A message of a later release may have more fields, of the known types. */
 TEST(a_later_release)
 {
 	struct vector vector;

@@ -105,7 +105,7 @@ TEST(vectors)
 }
 
 /* Append [1, "x"] to the message's array, as a later release may do. */
-static size_t add_member(uint8_t *bytes, size_t size)
+static size_t add_field(uint8_t *bytes, size_t size)
 {
 	static const uint8_t more[] = {0x92, 0x01, 0xa1, 'x'};
 
@@ -114,7 +114,7 @@ static size_t add_member(uint8_t *bytes, size_t size)
 	return size + sizeof(more);
 }
 
-TEST(later_members)
+TEST(later_fields)
 {
 	struct vector vector;
 	struct hello hello;
@@ -123,7 +123,7 @@ TEST(later_members)
 
 	vectors_find(&vector, "hello", "greatest");
 	memcpy(sample, vector.bytes, vector.size);
-	size = add_member(sample, vector.size);
+	size = add_field(sample, vector.size);
 	assert_int_equal(hello_decode(&hello, view_of(sample, size)), ERR_OK);
 	assert_int_equal(hello.protocol, 255);
 	assert_int_equal(
@@ -131,13 +131,13 @@ TEST(later_members)
 	/* The schema allows no added values in `head`. */
 	vectors_find(&vector, "head", "greatest");
 	memcpy(sample, vector.bytes, vector.size);
-	size = add_member(sample, vector.size);
+	size = add_field(sample, vector.size);
 	assert_int_equal(
 		head_decode(&head, view_of(sample, size)), ERR_ENCODING);
 }
 
-/* An earlier release leaves out members that were added later. */
-TEST(earlier_members)
+/* An earlier release leaves out fields that were added later. */
+TEST(earlier_fields)
 {
 	static const uint8_t whole[] = {0x93, 0xa1, 'x', 0xa1, 'y', 0xc4, 0x00};
 	static const uint8_t code_only[] = {0x91, 0xa1, 'x'};
@@ -161,8 +161,8 @@ TEST(earlier_members)
 		ERR_ENCODING);
 }
 
-/* A short rule has no last member if that is 0. So releases from before the
- * member read and write the same bytes. */
+/* A short rule has no last field if that is 0. So releases from before the
+ * field read and write the same bytes. */
 TEST(short_rule)
 {
 	struct checkpoint_statement statement;

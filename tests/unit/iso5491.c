@@ -24,23 +24,23 @@ static void deliver(const char *topic, char *text)
 	driver->poll(sides[KANSAI].device, now);
 }
 
-static void send_on(const char *topic, time_ms observed, const char *members)
+static void send_on(const char *topic, time_ms observed, const char *fields)
 {
 	char text[400], time[32];
 
 	snprintf(text, sizeof(text),
 		"{'droneportId':'kansai-A','observationTime':'%.19s.%03dZ',%s}",
-		utc_format(time, observed), (int)(observed % 1000), members);
+		utc_format(time, observed), (int)(observed % 1000), fields);
 	deliver(topic, text);
 }
 
-/* Let kansai's port send these members for some seconds. */
-static void send_for(int seconds, const char *members)
+/* Let kansai's port send these fields for some seconds. */
+static void send_for(int seconds, const char *fields)
 {
 	fault(KANSAI, PORT_SILENCE);
 	for (int i = 0; i < seconds; i++) {
 		advance(1000);
-		send_on(PORTS_TELEMETRY, now, members);
+		send_on(PORTS_TELEMETRY, now, fields);
 	}
 }
 
@@ -81,27 +81,27 @@ TEST(values_are_converted)
 	assert_pad(PAD_UNKNOWN, INTRUDER);
 }
 
-/* Spoil each member of the simulated port, which sends all published ones. */
-TEST(each_unclear_member_is_named)
+/* Spoil each field of the simulated port, which sends all published ones. */
+TEST(each_unclear_field_is_named)
 {
 	char *text = NULL, reason[100];
-	const cJSON *member;
+	const cJSON *field;
 
 	begin(false);
 	assert_true(find_sent(PORTS_TELEMETRY, "kansai-A", &text));
 	cJSON *good = cJSON_Parse(text);
 	assert_int_equal(cJSON_GetArraySize(good), 29);
 
-	cJSON_ArrayForEach (member, good) {
+	cJSON_ArrayForEach (field, good) {
 		cJSON *spoilt = cJSON_Duplicate(good, true);
 		cJSON *list = cJSON_CreateArray();
-		cJSON_AddItemToArray(list, cJSON_Duplicate(member, true));
-		cJSON_ReplaceItemInObject(spoilt, member->string, list);
+		cJSON_AddItemToArray(list, cJSON_Duplicate(field, true));
+		cJSON_ReplaceItemInObject(spoilt, field->string, list);
 		deliver(PORTS_TELEMETRY, text = cJSON_Print(spoilt));
 		cJSON_free(text);
 		cJSON_Delete(spoilt);
 
-		snprintf(reason, sizeof(reason), UNCLEAR "%s", member->string);
+		snprintf(reason, sizeof(reason), UNCLEAR "%s", field->string);
 		advance(3000);
 		assert_pad(PAD_UNKNOWN, reason);
 		assert_int_equal(pad_of(HANEDA).is, PAD_OCCUPIED);
@@ -110,7 +110,7 @@ TEST(each_unclear_member_is_named)
 	cJSON_Delete(good);
 }
 
-/* Send the port's message for 5 s, with this text in place of one member. */
+/* Send the port's message for 5 s, with this text in place of one field. */
 static void send_without(const cJSON *good, const char *name, const char *text)
 {
 	cJSON *rest = cJSON_Duplicate(good, true);
@@ -124,25 +124,25 @@ static void send_without(const cJSON *good, const char *name, const char *text)
 			rest, "observationTime", utc_format(time, now));
 		cJSON_DeleteItemFromObject(rest, name);
 
-		char *members = cJSON_PrintUnformatted(rest);
-		snprintf(message, sizeof(message), "{%s%s", text, members + 1);
-		cJSON_free(members);
+		char *fields = cJSON_PrintUnformatted(rest);
+		snprintf(message, sizeof(message), "{%s%s", text, fields + 1);
+		cJSON_free(fields);
 		deliver(PORTS_TELEMETRY, message);
 	}
 	cJSON_Delete(rest);
 }
 
-TEST(only_three_members_are_needed)
+TEST(only_three_fields_are_needed)
 {
 	char *text = NULL, null[100];
-	const cJSON *member;
+	const cJSON *field;
 
 	begin(false);
 	assert_true(find_sent(PORTS_TELEMETRY, "kansai-A", &text));
 	cJSON *good = cJSON_Parse(text);
 
-	cJSON_ArrayForEach (member, good) {
-		const char *name = member->string;
+	cJSON_ArrayForEach (field, good) {
+		const char *name = field->string;
 		bool is_needed = strcmp(name, "droneportId") == 0 ||
 				 strcmp(name, "droneportStatus") == 0 ||
 				 strcmp(name, "observationTime") == 0;

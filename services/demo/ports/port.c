@@ -11,7 +11,7 @@
 
 enum { TELEMETRY_MS = 1000, PREPARE_MS = 1000, MOVE_MS = 1000 };
 
-/* The message has each member of the published TelemetryInfo, with its type. */
+/* The message has each field of the published TelemetryInfo, with its type. */
 static void send_telemetry(
 	struct simulated_ports *ports, struct simulated_port *port)
 {

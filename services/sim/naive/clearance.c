@@ -366,7 +366,7 @@ static enum refusal begin_fact(struct naive *naive,
 	const struct naive_context *context, uint64_t movement,
 	struct naive_fact *fact)
 {
-	struct op_departed op; /* op_landed has the same members */
+	struct op_departed op; /* op_landed has the same fields */
 	struct naive_window where;
 	struct id id = {{0}};
 

@@ -1,4 +1,4 @@
-/* sim/naive/random_op.c -- a table of likely values for the members of all
+/* sim/naive/random_op.c -- a table of likely values for the fields of all
  * operations, by name.
  */
 #include "random_op.h"
@@ -125,36 +125,36 @@ static void choose_texts(struct sample *s)
 }
 
 static uint64_t number_of(
-	const struct sample *s, const struct schema_member *member)
+	const struct sample *s, const struct schema_field *field)
 {
 	uint64_t value = draw(s, 8);
 
-	if (strcmp(member->type, "amount") == 0)
+	if (strcmp(field->type, "amount") == 0)
 		return draw(s, 8) != 0 ? PRICE_ANY : draw(s, 3) * draw(s, 3000);
-	if (strcmp(member->type, "new_time") == 0 && draw(s, 2))
-		return member->max; /* the maximum means "no change" */
+	if (strcmp(field->type, "new_time") == 0 && draw(s, 2))
+		return field->max; /* the maximum means "no change" */
 	for (size_t i = 0; i < NUMBERS && s->numbers[i].name != NULL; i++) {
-		if (strcmp(s->numbers[i].name, member->name) == 0 &&
+		if (strcmp(s->numbers[i].name, field->name) == 0 &&
 			draw(s, 25) != 0)
 			value = s->numbers[i].value;
 	}
-	return value < member->max ? value : member->max;
+	return value < field->max ? value : field->max;
 }
 
 static struct view text_of(
-	const struct sample *s, const struct schema_member *member)
+	const struct sample *s, const struct schema_field *field)
 {
-	if (strcmp(member->type, "currency") == 0)
+	if (strcmp(field->type, "currency") == 0)
 		return view_text(draw(s, 8) != 0 ? "JPY" : "");
 
 	for (size_t i = 0; i < TEXTS; i++) {
 		struct view text = s->texts[i].text;
 
-		if (strcmp(s->texts[i].name, member->name) == 0 &&
-			text.size >= member->min)
+		if (strcmp(s->texts[i].name, field->name) == 0 &&
+			text.size >= field->min)
 			return text;
 	}
-	return view_text(member->min > 0 ? "new" : "");
+	return view_text(field->min > 0 ? "new" : "");
 }
 
 /* Choose another reservation for the same aircraft, if there is one. */
@@ -180,54 +180,54 @@ static void choose_partner(struct sample *s)
 /* Return an id of a reservation, a key, or as little as possible. `node`: room
  * for a key. */
 static struct view bytes_of(const struct sample *s,
-	const struct schema_member *member, struct record_node *node)
+	const struct schema_field *field, struct record_node *node)
 {
 	const struct key *keys = s->source->keys;
 	const struct state *state = s->source->state;
 
-	if (strcmp(member->name, "node") == 0 && draw(s, 8) != 0) {
+	if (strcmp(field->name, "node") == 0 && draw(s, 8) != 0) {
 		state_node_at(state, draw(s, state_node_count(state)), node);
 		return view_of(&node->key, KEY_SIZE);
 	}
-	if (member->min == KEY_SIZE ||
-		(strcmp(member->name, "party") == 0 && draw(s, 4) != 0))
+	if (field->min == KEY_SIZE ||
+		(strcmp(field->name, "party") == 0 && draw(s, 4) != 0))
 		return view_of(&keys[draw(s, s->source->key_count)], KEY_SIZE);
-	if (strcmp(member->name, "second") == 0)
+	if (strcmp(field->name, "second") == 0)
 		return view_of(&s->partner, ID_SIZE);
-	if (member->max == ID_SIZE && (member->min > 0 || draw(s, 20) != 0))
+	if (field->max == ID_SIZE && (field->min > 0 || draw(s, 20) != 0))
 		return view_of(&s->about.id, ID_SIZE);
-	return view_of(&s->about.id, member->min); /* 0 bytes, or any */
+	return view_of(&s->about.id, field->min); /* 0 bytes, or any */
 }
 
 static void write_rule(struct sample *s, const struct schema_rule *rule)
 {
 	struct wire_writer *writer = &s->writer;
 
-	wire_write_array(writer, rule->member_count);
-	for (size_t i = 0; i < rule->member_count; i++) {
-		const struct schema_member *member = &rule->members[i];
+	wire_write_array(writer, rule->field_count);
+	for (size_t i = 0; i < rule->field_count; i++) {
+		const struct schema_field *field = &rule->fields[i];
 		size_t count = 1;
 
-		if (member->is_list) {
-			count = member->count_min + draw(s, 3);
-			wire_write_list(writer, count, member->count_min,
-				member->count_max);
+		if (field->is_list) {
+			count = field->count_min + draw(s, 3);
+			wire_write_list(writer, count, field->count_min,
+				field->count_max);
 		}
 		for (size_t k = 0; k < count; k++) {
-			if (member->kind == SCHEMA_UINT) {
-				wire_write_uint(writer, number_of(s, member),
-					member->max);
-			} else if (member->kind == SCHEMA_TEXT) {
-				wire_write_text(writer, text_of(s, member),
-					member->min, member->max);
-			} else if (member->kind == SCHEMA_BYTES) {
+			if (field->kind == SCHEMA_UINT) {
+				wire_write_uint(writer, number_of(s, field),
+					field->max);
+			} else if (field->kind == SCHEMA_TEXT) {
+				wire_write_text(writer, text_of(s, field),
+					field->min, field->max);
+			} else if (field->kind == SCHEMA_BYTES) {
 				struct record_node node;
 				wire_write_bytes(writer,
-					bytes_of(s, member, &node), member->min,
-					member->max);
+					bytes_of(s, field, &node), field->min,
+					field->max);
 			} else {
 				choose_texts(s);
-				write_rule(s, member->rule);
+				write_rule(s, field->rule);
 			}
 		}
 	}

@@ -1,9 +1,9 @@
 /* sim/naive/random_op.h -- writes a random operation that the contract may
  * grant.
  *
- * The schema lists an operation's members. Each member gets a value that fits
+ * The schema lists an operation's fields. Each field gets a value that fits
  * its name and the state, and now and then another one. So a new operation
- * needs no code here, unless it has a member with a new name. The operations
+ * needs no code here, unless it has a field with a new name. The operations
  * about the policy of a port are in random_policy.c.
  */
 #ifndef PERCH_SIM_NAIVE_RANDOM_OP_H

@@ -195,7 +195,7 @@ static uint64_t some_time(const struct op_source *source)
 	return draw(source, 2) ? at / MINUTE * MINUTE : at;
 }
 
-/* Choose the members that rules and prices share. The expression stays empty if
+/* Choose the fields that rules and prices share. The expression stays empty if
  * the clause is to be removed. */
 static struct clause some_clause(const struct op_source *source, size_t port,
 	enum expression_use use, char text[RANDOM_RULE_BYTES])
@@ -247,7 +247,7 @@ static struct clause some_clause(const struct op_source *source, size_t port,
 	return clause;
 }
 
-/* The operation that sets hours has the same members. */
+/* The operation that sets hours has the same fields. */
 static size_t write_rule(const struct op_source *source, size_t port,
 	enum expression_use use, struct view name, uint8_t *out)
 {

@@ -110,7 +110,7 @@ bool mqtt_is_current(struct mqtt *m, size_t pad, time_ms stamp);
  */
 bool mqtt_is_recent(const struct mqtt *m, time_ms at, time_ms how_long);
 const char *mqtt_localize(const struct mqtt *m, const struct phrase *reason);
-/* Write the reason that names a member whose value is not understood
+/* Write the reason that names a field whose value is not understood
  * (message_reader.unclear). The dialect reports PAD_UNKNOWN with it. */
 void mqtt_name_unclear(
 	const struct mqtt *m, char out[DRIVER_REASON_SIZE], const char *path);

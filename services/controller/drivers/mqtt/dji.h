@@ -41,7 +41,7 @@ enum dji_phase {
 	DJI_MUST_LAND, /* a forced landing */
 };
 
-/* Members of `osd`. They come in several messages, so each has its own age. */
+/* Fields of `osd`. They come in several messages, so each has its own age. */
 enum dji_field {
 	DJI_INSIDE,
 	DJI_COVER,
@@ -98,11 +98,11 @@ struct dji_aircraft {
 	time_ms missed_at; /* its silence was last logged */
 };
 
-/* The members after `progress` are used for this port's docks only. */
+/* The fields after `progress` are used for this port's docks only. */
 struct dji_dock {
 	char serial[DIALECT_ID_SIZE];
 	cJSON *properties;   /* those that a task for two docks needs */
-	const char *unclear; /* the last member that was not understood */
+	const char *unclear; /* the last field that was not understood */
 	time_ms unclear_at;
 	cJSON *prepare; /* its flighttask_prepare, until that is copied */
 	time_ms prepare_at;
@@ -173,7 +173,7 @@ void dji_end_call(struct dji_dock *dock);
 bool dji_repeat_call(struct mqtt *m, size_t pad);
 
 /* ---- dji_read.c ---- */
-/* Record the reader's unclear member, which makes an own dock's pad unknown. */
+/* Record the reader's unclear field, which makes an own dock's pad unknown. */
 void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
 	const struct message_reader *reader);
 /* Return the message's time, or 0. */
@@ -181,7 +181,7 @@ time_ms dji_read_time(struct message_reader *reader);
 /* Read a code from 0 to `last`. Return -1 if it is missing or unclear. */
 int64_t dji_read_code(
 	struct message_reader *reader, const char *path, int64_t last);
-/* Copy the members that a task for two docks needs. `is_old`: replace none.
+/* Copy the fields that a task for two docks needs. `is_old`: replace none.
  * Return true if `from` has any. */
 bool dji_read_properties(const struct mqtt *m, struct dji_dock *dock,
 	const cJSON *from, bool is_old);
@@ -206,8 +206,8 @@ bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
 
 /* ---- dji_settings.c: a wrong setting ends the program ---- */
 void dji_read_settings(struct mqtt *m);
-/* Return the member of "routes" or "docks" for the reservation's PORT/PAD, or
- * else for its port, or NULL. `r` is NULL: return the member "*". */
+/* Return the field of "routes" or "docks" for the reservation's PORT/PAD, or
+ * else for its port, or NULL. `r` is NULL: return the field "*". */
 const cJSON *dji_place(const struct mqtt *m, const char *table,
 	const struct perch_reservation *r);
 /* Return the dock of that place, or NULL. */

@@ -71,7 +71,7 @@ void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
 	dock->unclear_at = m->now;
 }
 
-/* A dock leaves out what a message does not report. So a member that is there
+/* A dock leaves out what a message does not report. So a field that is there
  * without a value is unclear. */
 static bool has_value(struct message_reader *reader, enum message_value found,
 	const char *path)

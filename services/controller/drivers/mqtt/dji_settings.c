@@ -40,7 +40,7 @@ static cJSON *read_file(const struct driver_setup *setup, const char *path)
 	return json;
 }
 
-/* Check a member of "aircraft": a serial number, and the id on the ledger. */
+/* Check a field of "aircraft": a serial number, and the id on the ledger. */
 static void check_aircraft(const struct driver_setup *setup, const cJSON *item)
 {
 	const char *texts[] = {item->string, cJSON_GetStringValue(item)};
@@ -71,17 +71,17 @@ static void add_dock(struct mqtt *m, const char *serial)
 		dji->docks[dji->count++].serial, DIALECT_ID_SIZE, "%s", serial);
 }
 
-static void check_members(const struct driver_setup *setup, const cJSON *json)
+static void check_fields(const struct driver_setup *setup, const cJSON *json)
 {
 	static const char *const names[] = {
 		"config", "task", "aircraft", "routes", "docks"};
-	const cJSON *member;
-	cJSON_ArrayForEach (member, json) {
+	const cJSON *field;
+	cJSON_ArrayForEach (field, json) {
 		bool is_known = false;
 		for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-			is_known |= strcmp(member->string, names[i]) == 0;
-		if (!is_known || !cJSON_IsObject(member))
-			driver_refuse(setup, "dji", member->string,
+			is_known |= strcmp(field->string, names[i]) == 0;
+		if (!is_known || !cJSON_IsObject(field))
+			driver_refuse(setup, "dji", field->string,
 				"the file has the objects config, task, "
 				"aircraft, routes and docks");
 	}
@@ -98,7 +98,7 @@ void dji_read_settings(struct mqtt *m)
 			"name the file with the routes; "
 			"run/docs/integrating/pads.md shows one");
 	dji->settings = read_file(&m->setup, path);
-	check_members(&m->setup, dji->settings);
+	check_fields(&m->setup, dji->settings);
 
 	for (size_t i = 0; i < m->setup.pad_count; i++)
 		add_dock(m, m->pads[i].device);

@@ -76,9 +76,9 @@ static void set(cJSON *object, const char *name, cJSON *value)
 
 static cJSON *copy_of(const cJSON *object, const char *path)
 {
-	const cJSON *member = message_at(object, path);
-	return cJSON_IsObject(member) ? cJSON_Duplicate(member, true)
-				      : cJSON_CreateObject();
+	const cJSON *field = message_at(object, path);
+	return cJSON_IsObject(field) ? cJSON_Duplicate(field, true)
+				     : cJSON_CreateObject();
 }
 
 static cJSON *prepare_data(const struct mqtt *m, size_t pad)

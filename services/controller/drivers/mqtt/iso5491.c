@@ -326,12 +326,12 @@ static bool read_answer(struct port_answer *out, struct message_reader *reader,
 }
 
 /* An answer that is not understood may be a refusal, so it ends "ready". */
-static void reject_answer(struct mqtt *m, size_t pad, const char *member)
+static void reject_answer(struct mqtt *m, size_t pad, const char *field)
 {
 	char text[DRIVER_REASON_SIZE];
 
-	iso_sensors_reject(&port_of(m, pad)->sensors, m, member);
-	mqtt_name_unclear(m, text, member);
+	iso_sensors_reject(&port_of(m, pad)->sensors, m, field);
+	mqtt_name_unclear(m, text, field);
 	finish(m, pad, KIND_CANCEL);
 	mqtt_refuse(m, pad, text);
 }

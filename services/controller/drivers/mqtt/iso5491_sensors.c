@@ -38,9 +38,9 @@ static void warn(struct iso_sensors *s, const struct mqtt *m,
 }
 
 void iso_sensors_reject(
-	struct iso_sensors *s, const struct mqtt *m, const char *member)
+	struct iso_sensors *s, const struct mqtt *m, const char *field)
 {
-	mqtt_name_unclear(m, s->warnings[WARNING_BLIND].reason, member);
+	mqtt_name_unclear(m, s->warnings[WARNING_BLIND].reason, field);
 	s->warnings[WARNING_BLIND].at = m->now;
 }
 
@@ -85,7 +85,7 @@ static double value_or_last(
 	return isnan(value) && iso_is_measured(m, last) ? last->value : value;
 }
 
-/* A message may leave out any of the three members. Then its last value counts.
+/* A message may leave out any of the three fields. Then its last value counts.
  * The wind is not above its gusts, so a port may measure only those. */
 static void check_wind(
 	struct iso_sensors *s, const struct mqtt *m, const struct telemetry *t)

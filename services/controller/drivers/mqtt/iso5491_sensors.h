@@ -2,7 +2,7 @@
  * 5491 port.
  *
  * Good news needs a message that is current, the newest, and understood in each
- * member. A warning needs none of that, and no all-clear ends it at once. So a
+ * field. A warning needs none of that, and no all-clear ends it at once. So a
  * message that is late, repeated or dated ahead hides nothing.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MQTT_ISO5491_SENSORS_H
@@ -39,9 +39,9 @@ struct iso_sensors {
  * if it shows none, or is not the newest. */
 enum pad_is iso_sensors_take(struct iso_sensors *sensors, struct mqtt *m,
 	size_t pad, const struct telemetry *telemetry);
-/* Make the pad unknown, because this member is not understood. */
+/* Make the pad unknown, because this field is not understood. */
 void iso_sensors_reject(
-	struct iso_sensors *sensors, const struct mqtt *m, const char *member);
+	struct iso_sensors *sensors, const struct mqtt *m, const char *field);
 /* True if a warning has made the pad unknown at any time since this one. */
 bool iso_sensors_were_blind(const struct iso_sensors *sensors, time_ms since);
 /* Add the time, the weather and the gravest warning to a pad's state. */
