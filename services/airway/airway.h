@@ -15,7 +15,7 @@
 #include "monitor/monitor.h"
 #include "wire/aircraft_id.h"
 #include "token.h"
-#include "turns.h"
+#include "scheduler.h"
 
 enum {
 	COMPANIES_MAX = 64,
@@ -85,7 +85,7 @@ struct airway {
 	struct broker *broker;       /* NULL: there is no telemetry */
 	const char *telemetry_topic; /* may have a level + for a port's id */
 	cJSON *weather;              /* the last measurements, by dronePortId */
-	struct schedule turns;
+	struct scheduler scheduler;
 	struct MHD_Daemon *daemon;
 	bool has_answers;         /* libmicrohttpd has to run to send them */
 	struct guest *guests;     /* all connections, the newest first */
@@ -94,7 +94,8 @@ struct airway {
 
 /* One HTTP request. */
 struct api_call {
-	struct turn turn; /* first member: a queued turn is also its call */
+	struct scheduler_ticket
+		ticket; /* first member: a queued ticket is also its call */
 	struct airway *airway;
 	struct MHD_Connection *connection;
 	void (*serve)(struct api_call *call);
@@ -152,8 +153,9 @@ void http_run(struct airway *airway);
 
 /* ---- call.c: input and answers ---- */
 
-/* Like turn_take, turn_queue and turn_charge, at the present time. */
-bool call_take_turn(struct api_call *call);
+/* Like scheduler_admit, scheduler_enqueue and scheduler_charge, at the present
+ * time. */
+bool call_admit(struct api_call *call);
 void call_queue(struct api_call *call);
 void call_charge(struct api_call *call, uint64_t cost_us);
 

@@ -11,20 +11,21 @@
 
 enum { DETAIL_MAX = 2048 }; /* more than the longest sentence needs */
 
-bool call_take_turn(struct api_call *call)
+bool call_admit(struct api_call *call)
 {
-	return turn_take(
-		&call->airway->turns, &call->turn, clock_monotonic_us());
+	return scheduler_admit(
+		&call->airway->scheduler, &call->ticket, clock_monotonic_us());
 }
 
 void call_queue(struct api_call *call)
 {
-	turn_queue(&call->airway->turns, &call->turn, clock_monotonic_us());
+	scheduler_enqueue(
+		&call->airway->scheduler, &call->ticket, clock_monotonic_us());
 }
 
 void call_charge(struct api_call *call, uint64_t cost_us)
 {
-	turn_charge(&call->airway->turns, &call->turn, cost_us,
+	scheduler_charge(&call->airway->scheduler, &call->ticket, cost_us,
 		clock_monotonic_us());
 }
 

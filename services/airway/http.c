@@ -6,7 +6,7 @@
  * the same kind only. So nobody can keep a company out.
  *
  * A call's token is checked at once. Each further step waits for its company's
- * turn (turns.h): a part of the body, the handler, or a refusal.
+ * turn (scheduler.h): a part of the body, the handler, or a refusal.
  */
 #include "airway.h"
 
@@ -84,9 +84,9 @@ struct guest {
 };
 
 /* Let a queued call go on. */
-static void give_turn(struct api_call *call)
+static void step_call(struct api_call *call)
 {
-	turn_leave(&call->airway->turns, &call->turn);
+	scheduler_remove(&call->airway->scheduler, &call->ticket);
 	if (call->waits) {
 		ledger_resume(call);
 		return;
@@ -100,12 +100,12 @@ static void end_guest(struct guest *guest)
 	/* libmicrohttpd notices this, and closes the connection. */
 	shutdown(guest->fd, SHUT_RDWR);
 	guest->is_ending = true;
-	if (guest->call == NULL || !guest->call->turn.is_queued)
+	if (guest->call == NULL || !guest->call->ticket.is_queued)
 		return;
 
 	if (guest->call->list != NULL)
 		call_refuse_busy(guest->call);
-	give_turn(guest->call);
+	step_call(guest->call);
 }
 
 /* Make room for one more connection of a company, or of nobody: end its oldest
@@ -386,10 +386,11 @@ static size_t account_of(const struct api_call *call)
 {
 	const struct airway *airway = call->airway;
 	if (!guest_of(call->connection)->is_busy) /* the call is not admitted */
-		return TURN_UNKNOWN;
+		return SCHEDULER_UNKNOWN;
 	if (call->company == &airway->open_data)
-		return TURN_UNKNOWN + 1;
-	return TURN_UNKNOWN + 2 + (size_t)(call->company - airway->companies);
+		return SCHEDULER_UNKNOWN + 1;
+	return SCHEDULER_UNKNOWN + 2 +
+	       (size_t)(call->company - airway->companies);
 }
 
 static struct api_call *new_call(struct airway *airway,
@@ -402,7 +403,7 @@ static struct api_call *new_call(struct airway *airway,
 	guest_of(connection)->call = call;
 
 	begin(call, method, path);
-	turn_start(&airway->turns, &call->turn, account_of(call));
+	scheduler_start(&airway->scheduler, &call->ticket, account_of(call));
 	call_charge(call, CALL_US);
 	return call;
 }
@@ -414,7 +415,7 @@ static enum MHD_Result step(struct api_call *call, const char *method,
 {
 	if (guest_of(call->connection)->is_ending)
 		return MHD_NO;
-	if (!call_take_turn(call)) {
+	if (!call_admit(call)) {
 		MHD_suspend_connection(call->connection);
 		return MHD_YES;
 	}
@@ -464,7 +465,7 @@ static void on_end(void *context, struct MHD_Connection *connection,
 	if (call == NULL)
 		return;
 
-	CHECK(!call->waits && !call->turn.is_queued);
+	CHECK(!call->waits && !call->ticket.is_queued);
 	guest_of(connection)->call = NULL;
 	guest_of(connection)->is_busy = false;
 	if (call->company != NULL)
@@ -535,13 +536,13 @@ void http_close(struct airway *airway)
 	do {
 		for (struct guest *at = airway->guests; at != NULL;
 			at = at->next) {
-			if (at->call != NULL && at->call->turn.is_queued)
+			if (at->call != NULL && at->call->ticket.is_queued)
 				end_guest(at);
 		}
 		ledger_expire(airway, INT64_MAX);
 		http_run(airway);
 	} while (airway->waiting != NULL ||
-		 turns_next_at(&airway->turns) != UINT64_MAX);
+		 scheduler_next_at(&airway->scheduler) != UINT64_MAX);
 	MHD_stop_daemon(airway->daemon);
 }
 
@@ -553,55 +554,59 @@ int http_fd(const struct airway *airway)
 
 time_ms http_timeout(const struct airway *airway)
 {
-	uint64_t at = turns_next_at(&airway->turns), now = clock_monotonic_us();
+	uint64_t at = scheduler_next_at(&airway->scheduler),
+		 now = clock_monotonic_us();
 	MHD_UNSIGNED_LONG_LONG timeout;
 
 	if (airway->has_answers || at <= now)
 		return 0;
-	time_ms turn_ms = at == UINT64_MAX ? INT64_MAX
-					   : (time_ms)((at - now + 999) / 1000);
+	time_ms due_ms = at == UINT64_MAX ? INT64_MAX
+					  : (time_ms)((at - now + 999) / 1000);
 	return MHD_get_timeout(airway->daemon, &timeout) == MHD_YES &&
-			       (time_ms)timeout < turn_ms
+			       (time_ms)timeout < due_ms
 		       ? (time_ms)timeout
-		       : turn_ms;
+		       : due_ms;
 }
 
 /* Refuse a company's calls that have waited too long, unless they have begun to
  * change the ledger, or to write a list. */
 static void refuse_overdue(struct airway *airway, size_t account, uint64_t now)
 {
-	struct turn *next = airway->turns.accounts[account].queue;
+	struct scheduler_ticket *next =
+		airway->scheduler.accounts[account].queue;
 
 	while (next != NULL) {
 		struct api_call *call = (struct api_call *)next;
 		next = next->next;
-		if (now <= call->turn.queued_at + QUEUED_US_MAX ||
+		if (now <= call->ticket.queued_at + QUEUED_US_MAX ||
 			call->has_sent || call->list != NULL ||
 			call->status != 0)
 			continue;
 
 		call_refuse_busy(call);
-		give_turn(call);
-		turn_start(&airway->turns, &call->turn, TURN_UNKNOWN);
+		step_call(call);
+		scheduler_start(
+			&airway->scheduler, &call->ticket, SCHEDULER_UNKNOWN);
 	}
 }
 
 /* Each company takes one step. Then the nodes' answers are read again. */
-static void give_turns(struct airway *airway)
+static void step_due_calls(struct airway *airway)
 {
-	for (size_t i = 0; i < airway->turns.count; i++) {
+	for (size_t i = 0; i < airway->scheduler.count; i++) {
 		uint64_t now = clock_monotonic_us();
-		struct turn *due = turns_due(&airway->turns, i, now);
+		struct scheduler_ticket *due =
+			scheduler_due(&airway->scheduler, i, now);
 		if (due != NULL)
-			give_turn((struct api_call *)due);
-		if (i != TURN_UNKNOWN)
+			step_call((struct api_call *)due);
+		if (i != SCHEDULER_UNKNOWN)
 			refuse_overdue(airway, i, now);
 	}
 }
 
 void http_run(struct airway *airway)
 {
-	give_turns(airway);
+	step_due_calls(airway);
 
 	/* One answer takes two rounds. A third one is left to the main loop. */
 	for (int i = 0; i == 0 || (i == 1 && http_timeout(airway) == 0); i++) {

@@ -171,7 +171,7 @@ time_ms ledger_expire(struct airway *airway, time_ms now)
 	bool has_expired = false;
 
 	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
-		if (at->turn.is_queued)
+		if (at->ticket.is_queued)
 			continue;
 		if (at->deadline > now) {
 			next = at->deadline < next ? at->deadline : next;
@@ -404,7 +404,7 @@ void ledger_take(struct airway *airway, const struct perch_event *event)
 				bookings_mark_missing();
 			at->is_fresh = airway->was_fresh = true;
 			at->height = UINT64_MAX;
-			if (call_take_turn(at))
+			if (call_admit(at))
 				serve_again(at);
 		}
 	}

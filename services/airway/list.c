@@ -1,8 +1,8 @@
 /* airway/list.c -- sort the rows of a list, and cut out a page.
  *
  * A page needs all rows that pass the filters, for their order and their
- * number. So a list takes a few rows in each turn of its company (turns.h). It
- * copies them into a temporary database, whose index sorts them, and then
+ * number. So a list takes a few rows in each turn of its company (scheduler.h).
+ * It copies them into a temporary database, whose index sorts them, and then
  * writes the answer from there. Blocks arrive meanwhile: a long list has each
  * row that exists from its start to its end, and has it once.
  */
@@ -17,7 +17,7 @@
 
 enum {
 	ROWS_MAX = 10000, /* limits an answer without pages */
-	TURN_ROWS = 64,   /* take about half a millisecond */
+	STEP_ROWS = 64,   /* take about half a millisecond */
 	SQL_MAX = 8192,
 };
 
@@ -120,7 +120,7 @@ static void open_list(struct api_call *call, const struct listing *listing)
 	char sql[SQL_MAX];
 
 	CHECK(list != NULL);
-	call->turn.is_local = true;
+	call->ticket.is_local = true;
 	list->listing = listing;
 	list->page = field_integer(call->values, "page", 0);
 	list->per_page = field_integer(call->values, "perPage", 0);
@@ -180,7 +180,7 @@ static int copy_row(struct open_list *list)
 static int copy_rows(struct open_list *list)
 {
 	int code = SQLITE_ROW;
-	for (int i = 0; i < TURN_ROWS && code == SQLITE_ROW; i++)
+	for (int i = 0; i < STEP_ROWS && code == SQLITE_ROW; i++)
 		code = copy_row(list);
 
 	int steps = db_take_steps(list->source);
@@ -215,7 +215,7 @@ static int write_rows(struct api_call *call, struct open_list *list)
 {
 	int code = SQLITE_ROW;
 
-	for (int i = 0; i < TURN_ROWS && code == SQLITE_ROW; i++) {
+	for (int i = 0; i < STEP_ROWS && code == SQLITE_ROW; i++) {
 		code = list->position < list->end ? sqlite3_step(list->sorted)
 						  : SQLITE_DONE;
 		if (code == SQLITE_ROW && list->position >= list->first)

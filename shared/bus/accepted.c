@@ -24,7 +24,7 @@
 struct accepted_client {
 	bool is_open;
 	bool has_sent; /* a message came, so its handshake has ended */
-	struct newcomer newcomer;
+	struct handshake handshake;
 	uint64_t update;
 	char address[FAILURE_ADDRESS_SIZE];
 	struct unread unread;
@@ -88,22 +88,22 @@ static void disconnect(struct accepted_client *client, int fd)
 /* If too many handshakes have begun, end one. */
 static void limit_pending(struct accepted *accepted, time_ms now)
 {
-	struct newcomer newcomers[ACCEPTED_PENDING_MAX + 1];
+	struct handshake handshakes[ACCEPTED_PENDING_MAX + 1];
 	int fds[ACCEPTED_PENDING_MAX + 1];
 	size_t count = 0;
 
 	for (size_t fd = 0; fd < accepted->count; fd++) {
 		const struct accepted_client *client = &accepted->clients[fd];
 		if (!client->is_open || client->has_sent ||
-			now >= client->newcomer.since + PEER_HANDSHAKE_MS)
+			now >= client->handshake.since + PEER_HANDSHAKE_MS)
 			continue;
 		CHECK(count <= ACCEPTED_PENDING_MAX);
-		newcomers[count] = client->newcomer;
+		handshakes[count] = client->handshake;
 		fds[count++] = (int)fd;
 	}
 	if (count <= ACCEPTED_PENDING_MAX)
 		return;
-	int fd = fds[newcomers_choose(newcomers, count)];
+	int fd = fds[handshake_limiter_choose(handshakes, count)];
 	disconnect(&accepted->clients[fd], fd);
 }
 
@@ -127,7 +127,7 @@ static void on_accepted(struct bus_socket *server, int fd, time_ms now)
 	failures_outer_address(server->bus->proxy, client->address);
 	if (server->kind != BUS_PEER_SERVER)
 		return;
-	if (newcomers_add(&server->bus->newcomers, &client->newcomer,
+	if (handshake_limiter_add(&server->bus->limiter, &client->handshake,
 		    from.sin_addr.s_addr, now))
 		limit_pending(accepted, now);
 	else

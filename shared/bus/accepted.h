@@ -3,7 +3,7 @@
  *
  * They show which clients expect another server key (handshake_failures.h). On
  * the socket for other nodes, which has no proxy, they also limit how many
- * strangers begin a handshake (newcomers.h), and what a member sends.
+ * strangers begin a handshake (handshake_limiter.h), and what a member sends.
  */
 #ifndef PERCH_BUS_ACCEPTED_H
 #define PERCH_BUS_ACCEPTED_H

@@ -88,7 +88,7 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	curve_from_keypair(&bus->curve, pair);
 	bus->policy.keys = &bus->keys;
 	bus->policy.failures = &bus->failures;
-	bus->policy.newcomers = &bus->newcomers;
+	bus->policy.limiter = &bus->limiter;
 	bus->contexts[CONTEXT_PUBLISH].zap_fd = -1;
 	bus->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || bus->wake_fd < 0) {
@@ -109,7 +109,7 @@ static void socket_free(struct bus_socket *socket)
 	message_free(socket);
 	link_close(socket);
 	accepted_free(socket->accepted);
-	fair_queue_free(&socket->fair_queue);
+	throttle_free(&socket->throttle);
 	free(socket);
 }
 
@@ -287,7 +287,7 @@ static int bind_public(
 		return error;
 	unsigned long port = strtoul(strrchr(inner, ':') + 1, NULL, 10);
 	if (socket->kind == BUS_REQUEST_SERVER)
-		socket->fair_queue = fair_queue_new();
+		socket->throttle = throttle_new();
 	return proxy_listen(
 		bus->proxy, &socket->listener, endpoint, (uint16_t)port, bound);
 }

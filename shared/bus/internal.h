@@ -6,11 +6,11 @@
 
 #include "bus/accepted.h"
 #include "bus/bus.h"
-#include "bus/fair_queue.h"
+#include "bus/throttle.h"
 #include "bus/handshake_failures.h"
 #include "bus/key_table.h"
 #include "bus/names.h"
-#include "bus/newcomers.h"
+#include "bus/handshake_limiter.h"
 #include "bus/proxy.h"
 #include "bus/unread.h"
 #include "bus/zap.h"
@@ -47,7 +47,7 @@ struct bus {
 	size_t socket_count;
 	uint32_t name_next; /* number for the next inproc endpoint */
 	struct handshake_failures failures;
-	struct newcomers newcomers; /* at the socket for other nodes */
+	struct handshake_limiter limiter; /* at the socket for other nodes */
 	struct names names;
 };
 
@@ -66,8 +66,8 @@ struct bus_socket {
 
 	/* Only for sockets behind the proxy in proxy.h. */
 	size_t listener;
-	struct fair_queue *fair_queue; /* requests that wait for their turn */
-	size_t account; /* last client's account number, from fair_queue.h */
+	struct throttle *throttle; /* requests that wait for their turn */
+	size_t account; /* last client's account number, from throttle.h */
 	uint64_t received_at; /* us; when the last request was received */
 
 	/* Only for publishers and subscribers. */

@@ -144,13 +144,13 @@ static enum err fill_message(
 
 /* Account for a request that is served now. Its bytes no longer count for the
  * client's limit of waiting bytes (proxy.h). The time that its transport took
- * counts for the client's share of server time (fair_queue.h). */
+ * counts for the client's share of server time (throttle.h). */
 static void account_for(struct bus_socket *socket, uint32_t id,
 	size_t wire_bytes, size_t part_count)
 {
 	proxy_add_received(socket->bus->proxy, id, wire_bytes);
-	fair_queue_charge(socket->fair_queue, socket->account,
-		FAIR_MESSAGE_COST + part_count, socket->received_at);
+	throttle_charge(socket->throttle, socket->account,
+		THROTTLE_MESSAGE_COST + part_count, socket->received_at);
 }
 
 /* Receive a waiting request whose client may use the server's time again.
@@ -158,8 +158,8 @@ static void account_for(struct bus_socket *socket, uint32_t id,
 static bool receive_queued(struct bus_socket *socket, struct bus_message *out)
 {
 	uint32_t id;
-	struct queued_request *request = fair_queue_next(socket->fair_queue,
-		&id, socket->bus->proxy, socket->received_at);
+	struct queued_request *request = throttle_next(
+		socket->throttle, &id, socket->bus->proxy, socket->received_at);
 
 	if (request == NULL)
 		return false;
@@ -181,7 +181,7 @@ static enum err receive_in_turn(
 	struct bus_socket *socket, struct bus_message *out)
 {
 	struct proxy *proxy = socket->bus->proxy;
-	struct fair_queue *fair_queue = socket->fair_queue;
+	struct throttle *throttle = socket->throttle;
 
 	socket->received_at = clock_monotonic_us();
 	if (receive_queued(socket, out))
@@ -196,15 +196,15 @@ static enum err receive_in_turn(
 		out->client = id;
 		const struct key *key =
 			err == ERR_OK && out->has_sender ? &out->sender : NULL;
-		socket->account = fair_queue_account(fair_queue, key);
+		socket->account = throttle_account(throttle, key);
 		if (err != ERR_OK ||
-			fair_queue_is_due(fair_queue, id, socket->account,
+			throttle_is_due(throttle, id, socket->account,
 				socket->received_at)) {
 			account_for(socket, id, socket->wire_bytes, count);
 			return err;
 		}
 		if (proxy_is_connected(proxy, id))
-			fair_queue_put(fair_queue, id, socket->account,
+			throttle_put(throttle, id, socket->account,
 				socket->wire_bytes, socket->parts,
 				socket->part_count);
 		else
@@ -220,7 +220,7 @@ enum err bus_receive(struct bus_socket *socket, struct bus_message *out)
 	enum err err = ERR_TIMEOUT;
 
 	message_free(socket);
-	if (socket->fair_queue != NULL) {
+	if (socket->throttle != NULL) {
 		err = receive_in_turn(socket, &message);
 	} else {
 		size_t count = parts_receive(socket);
@@ -243,11 +243,11 @@ void bus_charge(struct bus_socket *socket, uint64_t extra)
 {
 	uint64_t now = clock_monotonic_us();
 
-	CHECK(socket->fair_queue != NULL);
-	fair_queue_charge(socket->fair_queue, socket->account,
+	CHECK(socket->throttle != NULL);
+	throttle_charge(socket->throttle, socket->account,
 		now - socket->received_at + extra, now);
 	if (extra > 0)
-		fair_queue_pause(socket->fair_queue, socket->account, now);
+		throttle_pause(socket->throttle, socket->account, now);
 }
 
 /* Send one frame. Return 0 or errno. libzmq notices a new connection or room in

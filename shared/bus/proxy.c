@@ -56,10 +56,10 @@ static void wake(struct proxy *proxy)
  * clients are not authenticated yet, one of those loses its place. That can be
  * the new one. */
 static struct client *free_client_slot(
-	struct proxy *proxy, const struct newcomer *newcomer)
+	struct proxy *proxy, const struct handshake *handshake)
 {
 	struct client *pending[PROXY_PENDING_MAX], *free = NULL;
-	struct newcomer newcomers[PROXY_PENDING_MAX + 1];
+	struct handshake handshakes[PROXY_PENDING_MAX + 1];
 	size_t count = 0;
 
 	for (size_t i = 0; i < PROXY_CLIENTS_MAX; i++) {
@@ -68,14 +68,14 @@ static struct client *free_client_slot(
 			free = client;
 		} else if (client->standing == PENDING) {
 			CHECK(count < PROXY_PENDING_MAX);
-			newcomers[count] = client->newcomer;
+			handshakes[count] = client->handshake;
 			pending[count++] = client;
 		}
 	}
 	if (free != NULL && count < PROXY_PENDING_MAX)
 		return free;
-	newcomers[count] = *newcomer;
-	size_t chosen = newcomers_choose(newcomers, count + 1);
+	handshakes[count] = *handshake;
+	size_t chosen = handshake_limiter_choose(handshakes, count + 1);
 	if (chosen == count)
 		return NULL;
 	client_close(proxy, pending[chosen]);
@@ -113,7 +113,7 @@ static void epoll_add(struct proxy *proxy, int fd, uint64_t data)
 }
 
 static void add_client(struct proxy *proxy, struct client *client, int fd,
-	uint16_t inner, const struct newcomer *newcomer)
+	uint16_t inner, const struct handshake *handshake)
 {
 	proxy->generation = proxy->generation % GENERATION_MAX + 1;
 	uint32_t id = proxy->generation << INDEX_BITS |
@@ -128,8 +128,8 @@ static void add_client(struct proxy *proxy, struct client *client, int fd,
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 	setsockopt(
 		fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, sizeof(timeout));
-	*client = (struct client){.id = id, .newcomer = *newcomer};
-	inet_ntop(AF_INET, &newcomer->address, client->address,
+	*client = (struct client){.id = id, .handshake = *handshake};
+	inet_ntop(AF_INET, &handshake->address, client->address,
 		sizeof(client->address));
 	for (enum side side = CLIENT; side <= INNER; side++) {
 		client->fds[side] = fds[side];
@@ -171,11 +171,11 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 			return;
 		}
 
-		struct newcomer newcomer;
+		struct handshake handshake;
 		struct client *client = NULL;
-		if (newcomers_add(&proxy->newcomers, &newcomer,
+		if (handshake_limiter_add(&proxy->limiter, &handshake,
 			    from.sin_addr.s_addr, clock_monotonic()))
-			client = free_client_slot(proxy, &newcomer);
+			client = free_client_slot(proxy, &handshake);
 		else
 			notice_rate(proxy, from.sin_addr);
 
@@ -183,7 +183,7 @@ static void accept_clients(struct proxy *proxy, struct listener *listener)
 			close(fd);
 		else
 			add_client(
-				proxy, client, fd, listener->inner, &newcomer);
+				proxy, client, fd, listener->inner, &handshake);
 	}
 }
 
@@ -388,8 +388,8 @@ enum err proxy_admit(struct proxy *proxy, uint32_t id, const struct key *key)
 		client->standing = key == NULL ? UNKNOWN : ENROLLED;
 		if (key != NULL) {
 			client->key = *key;
-			newcomers_let_in(&proxy->newcomers,
-				client->newcomer.address, key,
+			handshake_limiter_let_in(&proxy->limiter,
+				client->handshake.address, key,
 				clock_monotonic());
 		} else { /* limit its send buffer */
 			setsockopt(client->fds[CLIENT], SOL_SOCKET, SO_SNDBUF,

@@ -8,7 +8,7 @@
 #include <stdatomic.h>
 
 #include "bus/flow.h"
-#include "bus/newcomers.h"
+#include "bus/handshake_limiter.h"
 #include "bus/proxy.h"
 
 enum {
@@ -40,7 +40,7 @@ struct client {
 	uint64_t exempt;     /* bytes (heartbeats) not counted as waiting */
 	uint64_t exempt_since_message; /* exempt bytes since the last message */
 	uint64_t received_at_tick;     /* tally.received at the last tick */
-	struct newcomer newcomer;
+	struct handshake handshake;
 	time_ms ended_at;       /* when libzmq disconnected */
 	time_ms reset_at;       /* when to reset a client without a place */
 	unsigned unused_topics; /* subscriptions to unpublished topics */
@@ -79,7 +79,7 @@ struct proxy {
 	struct listener listeners[PROXY_LISTENERS_MAX];
 	struct client clients[PROXY_CLIENTS_MAX];
 	struct tally tallies[PROXY_CLIENTS_MAX];
-	struct newcomers newcomers;
+	struct handshake_limiter limiter;
 	struct notice notices[NOTICES_MAX];
 	size_t notice_first, notice_count;
 	uint8_t bytes[PROXY_READ_SIZE]; /* buffer for one read */

@@ -26,9 +26,9 @@ enum { POLL_MAX = 2 * BUS_SOCKETS_MAX + 2 + CONTEXTS };
  * waits. */
 static time_ms request_due_at(const struct bus_socket *socket)
 {
-	uint64_t at = socket->fair_queue == NULL
+	uint64_t at = socket->throttle == NULL
 			      ? UINT64_MAX
-			      : fair_queue_next_at(socket->fair_queue);
+			      : throttle_next_at(socket->throttle);
 	return at == UINT64_MAX ? INT64_MAX : (time_ms)(at / 1000 + 1);
 }
 

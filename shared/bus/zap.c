@@ -66,10 +66,10 @@ static enum err register_client(const struct zap_policy *policy,
 		memcpy(text, address.data, address.size);
 	if (kind != BUS_PEER_SERVER && policy->proxy != NULL)
 		return proxy_admit(policy->proxy, proxy_client_id(text), key);
-	if (kind == BUS_PEER_SERVER && policy->newcomers != NULL &&
-		key != NULL && inet_pton(AF_INET, text, &in) == 1)
-		newcomers_let_in(
-			policy->newcomers, in.s_addr, key, clock_monotonic());
+	if (kind == BUS_PEER_SERVER && policy->limiter != NULL && key != NULL &&
+		inet_pton(AF_INET, text, &in) == 1)
+		handshake_limiter_let_in(
+			policy->limiter, in.s_addr, key, clock_monotonic());
 	return ERR_OK;
 }
 

@@ -10,7 +10,7 @@
 #include "bus/bus.h"
 #include "bus/handshake_failures.h"
 #include "bus/key_table.h"
-#include "bus/newcomers.h"
+#include "bus/handshake_limiter.h"
 #include "bus/proxy.h"
 
 enum {
@@ -27,7 +27,7 @@ struct zap_policy {
 	struct handshake_failures *failures; /* refused clients, for the log */
 	/* The proxy (proxy.h) in front of the public sockets; or NULL. */
 	struct proxy *proxy;
-	struct newcomers *newcomers; /* without the proxy; or NULL */
+	struct handshake_limiter *limiter; /* without the proxy; or NULL */
 };
 
 struct zap_answer {

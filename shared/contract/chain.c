@@ -323,9 +323,10 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 {
 	struct mempool_item item;
 	enum tx_outcome outcome = ADDED;
-	struct turns_walk walk = mempool_first_turn(pool);
-	uint32_t turns_left =
-		template->turns_max == 0 ? UINT32_MAX : template->turns_max;
+	struct fair_queue_walk walk = mempool_walk_first(pool);
+	uint32_t turns_left = template->wallet_txs_max == 0
+				      ? UINT32_MAX
+				      : template->wallet_txs_max;
 	uint64_t last_turn = UINT64_MAX;
 
 	CHECK(template->txs_max <= BLOCK_TXS_MAX);
@@ -335,7 +336,7 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	chain->items_used = 0;
 	while (outcome != BLOCK_FULL && outcome != ADDED_LAST &&
 		chain->body.txs_count < template->txs_max &&
-		mempool_next_turn(pool, &walk, &item) &&
+		mempool_walk_next(pool, &walk, &item) &&
 		(turns_left > 0 || walk.turn == last_turn)) {
 		outcome = add_tx(chain, &item, template, moves);
 		/* A turn counts only if it is used. Otherwise a wallet that has

@@ -54,7 +54,8 @@ struct chain_template {
 	bool member_free;     /* the block is allowed to change the nodes */
 	bool may_reset_nodes; /* the block is allowed to have a reset_nodes */
 	size_t txs_max;
-	uint32_t turns_max; /* maximum of one wallet's transactions; 0: any */
+	uint32_t wallet_txs_max; /* maximum of one wallet's transactions; 0: any
+				  */
 };
 
 /*

@@ -45,7 +45,7 @@ struct mempool {
 	struct arena arena;
 	uint8_t journal[1024]; /* undo log of the arena, never read */
 	struct table *entries;
-	struct turns *turns; /* order of the entries in a block */
+	struct fair_queue *order; /* order of the entries in a block */
 	size_t bytes_max;
 	size_t bytes_used;
 	uint32_t first, end; /* bounds of the queue; queue[first] is no gap */
@@ -60,7 +60,7 @@ size_t mempool_bytes(uint32_t txs_max, size_t bytes_max)
 	/* Each part may need up to 63 bytes to be aligned. */
 	size_t size = sizeof(struct mempool) + sizeof(struct table) +
 		      table_bytes(sizeof(struct mempool_entry), txs_max) +
-		      turns_bytes(txs_max) +
+		      fair_queue_bytes(txs_max) +
 		      2 * (size_t)txs_max * sizeof(struct mempool_slot) +
 		      2 * bytes_max + 4 * 64;
 
@@ -80,8 +80,8 @@ struct mempool *mempool_init(void *memory, uint32_t txs_max, size_t bytes_max)
 	pool->entries = arena_take(&pool->arena, sizeof(struct table));
 	table_init(pool->entries, &pool->arena, sizeof(struct mempool_key),
 		sizeof(struct mempool_entry), txs_max);
-	pool->turns = turns_init(
-		arena_take(&pool->arena, turns_bytes(txs_max)), txs_max);
+	pool->order = fair_queue_init(
+		arena_take(&pool->arena, fair_queue_bytes(txs_max)), txs_max);
 	pool->queue = arena_take(&pool->arena,
 		2 * (size_t)txs_max * sizeof(struct mempool_slot));
 	pool->bytes = arena_take(&pool->arena, 2 * bytes_max);
@@ -158,7 +158,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx, bool local)
 		.local = local,
 		.is_emergency = tx_is_emergency(tx),
 	};
-	turns_add(pool->turns, &body->wallet, index, tx->bytes.size);
+	fair_queue_add(pool->order, &body->wallet, index, tx->bytes.size);
 	pool->queue[pool->end++] = (struct mempool_slot){
 		.sequence = pool->sequence++,
 		.entry = index,
@@ -199,7 +199,7 @@ void mempool_remove(
 		return;
 	struct mempool_slot *slot = &pool->queue[entry->slot];
 	pool->bytes_used -= entry->size;
-	turns_remove(pool->turns, slot->entry);
+	fair_queue_remove(pool->order, slot->entry);
 	table_remove(pool->entries, slot->entry);
 	slot->entry = TABLE_NONE;
 
@@ -270,21 +270,21 @@ bool mempool_next(
 	return true;
 }
 
-struct turns_use mempool_used_by(
+struct fair_queue_use mempool_used_by(
 	const struct mempool *pool, const struct key *wallet)
 {
-	return turns_used_by(pool->turns, wallet);
+	return fair_queue_used_by(pool->order, wallet);
 }
 
-struct turns_walk mempool_first_turn(const struct mempool *pool)
+struct fair_queue_walk mempool_walk_first(const struct mempool *pool)
 {
-	return turns_first(pool->turns);
+	return fair_queue_first(pool->order);
 }
 
-bool mempool_next_turn(const struct mempool *pool, struct turns_walk *walk,
+bool mempool_walk_next(const struct mempool *pool, struct fair_queue_walk *walk,
 	struct mempool_item *out)
 {
-	uint32_t index = turns_next(pool->turns, walk);
+	uint32_t index = fair_queue_next(pool->order, walk);
 
 	if (index == TABLE_NONE)
 		return false;

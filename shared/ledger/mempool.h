@@ -9,7 +9,7 @@
 #define PERCH_LEDGER_MEMPOOL_H
 
 #include "ledger/block.h"
-#include "ledger/turns.h"
+#include "ledger/fair_queue.h"
 
 enum { MEMPOOL_TXS_MAX = 10000, MEMPOOL_BYTES_MAX = 16 << 20 };
 
@@ -42,7 +42,7 @@ void mempool_remove(
 uint32_t mempool_count(const struct mempool *pool);
 size_t mempool_bytes_used(const struct mempool *pool);
 /* Return how much of the pool a wallet's transactions take. */
-struct turns_use mempool_used_by(
+struct fair_queue_use mempool_used_by(
 	const struct mempool *pool, const struct key *wallet);
 
 /* Walk over the pool in order of arrival. `cursor` starts at 0, and stays valid
@@ -60,10 +60,10 @@ struct mempool_item {
 bool mempool_next(
 	const struct mempool *pool, uint64_t *cursor, struct mempool_item *out);
 
-/* Walk over the pool in turns, as turns_next does: the first transaction of
- * each wallet, then the second of each, and so on. */
-struct turns_walk mempool_first_turn(const struct mempool *pool);
-bool mempool_next_turn(const struct mempool *pool, struct turns_walk *walk,
+/* Walk over the pool in turns, as fair_queue_next does: the first transaction
+ * of each wallet, then the second of each, and so on. */
+struct fair_queue_walk mempool_walk_first(const struct mempool *pool);
+bool mempool_walk_next(const struct mempool *pool, struct fair_queue_walk *walk,
 	struct mempool_item *out);
 
 #endif

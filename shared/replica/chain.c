@@ -258,7 +258,7 @@ enum err replica_connect(struct replica *replica,
 	replica->block_at = replica->tick.now;
 	/* With fewer transactions, no wallet has had all its turns. */
 	if (block->ref.bytes.size < BLOCK_BYTES_MAX / 4 &&
-		replica->body.txs_count < BLOCK_TURNS_MAX &&
+		replica->body.txs_count < BLOCK_WALLET_TXS_MAX &&
 		replica->body.txs_count < replica->config.limits.block_txs_max)
 		replica->had_room_at = replica->tick.now;
 
@@ -410,12 +410,12 @@ static bool has_no_room(const struct replica *replica)
  * as the shares of work decide. INT64_MAX: none waits. */
 static time_ms first_tx_at(const struct replica *replica)
 {
-	struct turns_walk walk = mempool_first_turn(replica->pool);
+	struct fair_queue_walk walk = mempool_walk_first(replica->pool);
 	struct mempool_item item;
 	time_ms first = INT64_MAX;
 
 	while (first > replica->tick.now &&
-		mempool_next_turn(replica->pool, &walk, &item)) {
+		mempool_walk_next(replica->pool, &walk, &item)) {
 		time_ms at = work_free_at(&replica->shares, replica->state,
 			&item.wallet, item.is_emergency);
 		first = at < first ? at : first;
@@ -486,7 +486,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 		.may_reset_nodes = replica->reset_term != 0 &&
 				   replica->reset_term == replica->status.term,
 		.txs_max = replica->config.limits.block_txs_max,
-		.turns_max = BLOCK_TURNS_MAX,
+		.wallet_txs_max = BLOCK_WALLET_TXS_MAX,
 	};
 
 	struct block_ref block;

@@ -504,7 +504,7 @@ static bool is_full(
 	const struct replica_limits *limits = &replica->config.limits;
 	const struct mempool *pool = replica->pool;
 	const struct key *wallet = &tx->body.wallet;
-	struct turns_use own = mempool_used_by(pool, wallet);
+	struct fair_queue_use own = mempool_used_by(pool, wallet);
 	struct hash unused;
 	if (mempool_find(pool, wallet, &tx->body.id, &unused))
 		return false;

@@ -26,7 +26,7 @@ enum {
 	/* Maximum of transactions of one wallet in a leader's block. So the
 	 * block stays small, and the others do not wait long for the next
 	 * one. */
-	BLOCK_TURNS_MAX = 64,
+	BLOCK_WALLET_TXS_MAX = 64,
 	/* Maximum of waiting transactions of a wallet that causes much work
 	 * (work_is_heavy). */
 	HEAVY_WAITING_MAX = 16,

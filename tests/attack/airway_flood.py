@@ -3,7 +3,7 @@
 share, and no more.
 
 No test here depends on the machine's speed: a slow one serves a flood even
-less. unit/turns.c has the order of the turns, and run/bench/airway_turns.py
+less. unit/turns.c has the order of the turns, and run/bench/airway_fairness.py
 measures what is left for another company.
 """
 import collections
@@ -22,7 +22,7 @@ from airways import (COMPANIES, Caller, Service, element,  # noqa: E402
 from cluster import Cluster, expect, main  # noqa: E402
 
 USERS = ["user%d" % i for i in range(200)]  # of alice
-BURST_S = 0.1  # of services/airway/turns.h, times the share
+BURST_S = 0.1  # of services/airway/scheduler.h, times the share
 # For each flood: its status, the answers to wait for, and the least time that
 # each one costs, times the share.
 SHARES = {

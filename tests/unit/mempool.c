@@ -137,13 +137,13 @@ static size_t next_of(const struct model *model, uint32_t wallet, size_t from)
 
 /* A walk in turns returns every transaction once, and those of each wallet in
  * order of arrival. */
-static void compare_turns(const struct mempool *pool, const struct model *model)
+static void compare_order(const struct mempool *pool, const struct model *model)
 {
-	struct turns_walk walk = mempool_first_turn(pool);
+	struct fair_queue_walk walk = mempool_walk_first(pool);
 	struct mempool_item item;
 	size_t next[WALLETS] = {0}, count = 0;
 
-	while (mempool_next_turn(pool, &walk, &item)) {
+	while (mempool_walk_next(pool, &walk, &item)) {
 		uint32_t wallet = item.wallet.bytes[KEY_SIZE - 1];
 		size_t at = next_of(model, wallet, next[wallet]);
 
@@ -159,7 +159,7 @@ static void compare_use(const struct mempool *pool, const struct model *model)
 {
 	for (uint32_t i = 0; i < WALLETS; i++) {
 		struct key wallet = wallet_of(i);
-		struct turns_use use = mempool_used_by(pool, &wallet);
+		struct fair_queue_use use = mempool_used_by(pool, &wallet);
 
 		for (size_t at = next_of(model, i, 0); at < model->count;
 			at = next_of(model, i, at + 1)) {
@@ -176,7 +176,7 @@ static void compare(const struct mempool *pool, const struct model *model)
 	struct mempool_item item;
 	uint64_t cursor = 0;
 
-	compare_turns(pool, model);
+	compare_order(pool, model);
 	compare_use(pool, model);
 
 	assert_int_equal(mempool_count(pool), model->count);
@@ -361,13 +361,13 @@ static void put_many(struct fixture *f, uint32_t wallet, uint32_t count)
 
 /* Take transactions as a block does: `wallets` has the expected number of the
  * wallet of each. */
-static void expect_turns(struct fixture *f, const char *wallets)
+static void expect_order(struct fixture *f, const char *wallets)
 {
-	struct turns_walk walk = mempool_first_turn(f->pool);
+	struct fair_queue_walk walk = mempool_walk_first(f->pool);
 	struct mempool_item item;
 
 	for (; *wallets != '\0'; wallets++) {
-		assert_true(mempool_next_turn(f->pool, &walk, &item));
+		assert_true(mempool_walk_next(f->pool, &walk, &item));
 		assert_int_equal(
 			item.wallet.bytes[KEY_SIZE - 1], *wallets - '0');
 		mempool_remove(f->pool, &item.wallet, &item.id);
@@ -382,14 +382,14 @@ TEST(wallets_take_turns)
 	put_many(&f, 1, 20);
 	put_many(&f, 2, 3);
 	put_many(&f, 3, 1);
-	expect_turns(&f, "12312");
+	expect_order(&f, "12312");
 	/* A newcomer need not wait for turns that were before its time. */
 	put_many(&f, 4, 2);
-	expect_turns(&f, "1241411");
+	expect_order(&f, "1241411");
 	/* The turns of a wallet that sends more go on where they were. */
 	put_many(&f, 5, 2);
 	put_many(&f, 1, 2);
-	expect_turns(&f, "151511111111111111");
+	expect_order(&f, "151511111111111111");
 	assert_int_equal(mempool_count(f.pool), 0);
 	free(f.memory);
 }
@@ -407,14 +407,14 @@ TEST(turns_beside_one_that_stays)
 		struct waiting w = {.wallet = 1, .id = i, .size = 10};
 		struct key wallet = wallet_of(1);
 		struct id id = id_of(i);
-		struct turns_walk walk = mempool_first_turn(f.pool);
+		struct fair_queue_walk walk = mempool_walk_first(f.pool);
 		struct mempool_item item;
 
 		assert_int_equal(put(f.pool, &w), ERR_OK);
-		assert_true(mempool_next_turn(f.pool, &walk, &item));
-		assert_true(mempool_next_turn(f.pool, &walk, &item));
+		assert_true(mempool_walk_next(f.pool, &walk, &item));
+		assert_true(mempool_walk_next(f.pool, &walk, &item));
 		assert_true(id_equal(&item.id, &id));
-		assert_false(mempool_next_turn(f.pool, &walk, &item));
+		assert_false(mempool_walk_next(f.pool, &walk, &item));
 		mempool_remove(f.pool, &wallet, &id);
 	}
 	free(f.memory);

@@ -318,7 +318,7 @@ static void extend_by_alice(uint64_t number)
 	static struct tx_builder builder;
 	const struct op_vacated op = {view_text("e"), view_text("a")};
 
-	for (uint64_t i = 0; i < BLOCK_TURNS_MAX; i++) {
+	for (uint64_t i = 0; i < BLOCK_WALLET_TXS_MAX; i++) {
 		start_tx(&builder, ALICE, 1000 * (number + 1) + i,
 			self.tick.wall + MINUTE, TX_MODE_ALL);
 		ADD_OP(&builder, op_vacated, &op);

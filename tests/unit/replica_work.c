@@ -48,7 +48,7 @@ TEST(a_wallet_that_has_used_its_share_delays_no_other)
 	static struct tx_builder builder;
 
 	lead_beside_tower();
-	for (uint64_t i = 1; i <= BLOCK_TURNS_MAX + 20; i++) {
+	for (uint64_t i = 1; i <= BLOCK_WALLET_TXS_MAX + 20; i++) {
 		start_tx(&builder, ALICE, i, self.tick.wall + MINUTE, 0);
 		ADD_OP(&builder, op_cancel, &(struct op_cancel){0});
 		submit_tx(&builder, ALICE);

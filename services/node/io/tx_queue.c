@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "ledger/turns.h"
+#include "ledger/fair_queue.h"
 
 struct queued_tx {
 	uint8_t *bytes;
@@ -18,7 +18,7 @@ struct queued_tx {
 };
 
 struct tx_queue {
-	struct turns *turns;
+	struct fair_queue *order;
 	uint32_t count, free_first;
 	struct queued_tx txs[TX_QUEUE_MAX];
 };
@@ -26,9 +26,9 @@ struct tx_queue {
 struct tx_queue *tx_queue_new(void)
 {
 	struct tx_queue *queue = calloc(1, sizeof(*queue));
-	void *turns = calloc(1, turns_bytes(TX_QUEUE_MAX));
-	CHECK(queue != NULL && turns != NULL);
-	queue->turns = turns_init(turns, TX_QUEUE_MAX);
+	void *order = calloc(1, fair_queue_bytes(TX_QUEUE_MAX));
+	CHECK(queue != NULL && order != NULL);
+	queue->order = fair_queue_init(order, TX_QUEUE_MAX);
 	for (uint32_t i = 0; i < TX_QUEUE_MAX; i++)
 		queue->txs[i].next_free = i + 1;
 	return queue;
@@ -40,7 +40,7 @@ void tx_queue_free(struct tx_queue **queue)
 		return;
 	for (uint32_t i = 0; i < TX_QUEUE_MAX; i++)
 		free((*queue)->txs[i].bytes);
-	free((*queue)->turns);
+	free((*queue)->order);
 	free(*queue);
 	*queue = NULL;
 }
@@ -48,7 +48,7 @@ void tx_queue_free(struct tx_queue **queue)
 enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 	const struct key *member, const struct tx_view *tx, uint64_t token)
 {
-	if (queue->count + turns_used_by(queue->turns, sender).items >=
+	if (queue->count + fair_queue_used_by(queue->order, sender).items >=
 		TX_QUEUE_MAX)
 		return ERR_BUSY;
 
@@ -69,7 +69,7 @@ enum err tx_queue_put(struct tx_queue *queue, const struct key *sender,
 	if (member != NULL)
 		queued->member = *member;
 
-	turns_add(queue->turns, sender, index, tx->bytes.size);
+	fair_queue_add(queue->order, sender, index, tx->bytes.size);
 	return ERR_OK;
 }
 
@@ -81,7 +81,7 @@ size_t tx_queue_count(const struct tx_queue *queue)
 static void drop(struct tx_queue *queue, uint32_t index)
 {
 	struct queued_tx *queued = &queue->txs[index];
-	turns_remove(queue->turns, index);
+	fair_queue_remove(queue->order, index);
 	free(queued->bytes);
 	queued->bytes = NULL;
 	queued->next_free = queue->free_first;
@@ -91,10 +91,10 @@ static void drop(struct tx_queue *queue, uint32_t index)
 
 void tx_queue_take(struct tx_queue *queue, struct verify_job *job, size_t max)
 {
-	struct turns_walk walk = turns_first(queue->turns);
+	struct fair_queue_walk walk = fair_queue_first(queue->order);
 	uint32_t index;
 	while (max-- > 0 &&
-		(index = turns_next(queue->turns, &walk)) != TABLE_NONE) {
+		(index = fair_queue_next(queue->order, &walk)) != TABLE_NONE) {
 		const struct queued_tx *queued = &queue->txs[index];
 		struct verify_item *item = verify_job_add_opened(job,
 			view_of(queued->bytes, queued->size), &queued->hash);

@@ -16,7 +16,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "ledger/turns.h"
+#include "ledger/fair_queue.h"
 #include "monitor/ahead.h"
 #include "service/log.h"
 #include "wire/explain.h"
@@ -44,16 +44,16 @@ struct waiters {
 	struct waiter slots[WAITERS_MAX];
 	uint32_t free_first;
 	size_t disk_waiters; /* submissions that have to wait for the disk */
-	struct turns *disk;  /* their slots, by sender */
-	void *tree;          /* waiters by key, for tsearch(3) */
+	struct fair_queue *disk; /* their slots, by sender */
+	void *tree;              /* waiters by key, for tsearch(3) */
 };
 
 struct waiters *waiters_new(void)
 {
 	struct waiters *waiters = calloc(1, sizeof(*waiters));
-	void *disk = calloc(1, turns_bytes(WAITERS_MAX));
+	void *disk = calloc(1, fair_queue_bytes(WAITERS_MAX));
 	CHECK(waiters != NULL && disk != NULL);
-	waiters->disk = turns_init(disk, WAITERS_MAX);
+	waiters->disk = fair_queue_init(disk, WAITERS_MAX);
 	for (uint32_t i = 0; i < WAITERS_MAX; i++)
 		waiters->slots[i].next = i + 1;
 	return waiters;
@@ -93,7 +93,7 @@ static bool is_disk_busy(
 	const struct waiters *waiters, const struct key *sender)
 {
 	return waiters->disk_waiters +
-		       turns_used_by(waiters->disk, sender).items >=
+		       fair_queue_used_by(waiters->disk, sender).items >=
 	       DISK_WAITERS_MAX;
 }
 
@@ -113,7 +113,7 @@ static uint64_t take_slot(
 	waiters->slots[slot].wait = wait;
 	if (wait == TX_RECEIVED) {
 		waiters->disk_waiters++;
-		turns_add(waiters->disk, sender, slot, 0);
+		fair_queue_add(waiters->disk, sender, slot, 0);
 	}
 	return (uint64_t)slot + 1;
 }
@@ -127,7 +127,7 @@ static void free_slot(struct waiters *waiters, struct waiter *waiter)
 	waiters->free_first = (uint32_t)(waiter - waiters->slots);
 	if (waiter->wait == TX_RECEIVED) {
 		waiters->disk_waiters--;
-		turns_remove(waiters->disk, waiters->free_first);
+		fair_queue_remove(waiters->disk, waiters->free_first);
 	}
 }
 
@@ -230,7 +230,7 @@ static bool is_share_used(
 	const struct node_chain *chain, const struct key *wallet)
 {
 	struct replica *replica = chain->io->replica;
-	struct turns_use waiting =
+	struct fair_queue_use waiting =
 		mempool_used_by(replica_mempool(replica), wallet);
 	return state_share_is_used(
 		chain_state(replica_chain(replica)), wallet, waiting.items);

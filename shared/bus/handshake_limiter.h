@@ -1,12 +1,13 @@
-/* bus/newcomers.h -- which connections may begin a handshake with our servers.
+/* bus/handshake_limiter.h -- which connections may begin a handshake with our
+ * servers.
  *
  * A handshake costs 0.2 ms of processor time, and a place until it ends. Anyone
  * can begin one, so strangers must not use up either. They have many
  * connections, but few addresses. So an address that connected often comes
  * last, and one from which an enrolled key was let in comes first.
  */
-#ifndef PERCH_BUS_NEWCOMERS_H
-#define PERCH_BUS_NEWCOMERS_H
+#ifndef PERCH_BUS_HANDSHAKE_LIMITER_H
+#define PERCH_BUS_HANDSHAKE_LIMITER_H
 
 #include <stdint.h>
 
@@ -14,25 +15,25 @@
 #include "clock/clock.h"
 
 enum {
-	NEWCOMERS_ADDRESSES_MAX = 1024, /* that are remembered */
-	NEWCOMERS_PER_KEY_MAX = 8,      /* known addresses of one key */
+	HANDSHAKE_ADDRESSES_MAX = 1024, /* that are remembered */
+	HANDSHAKE_PER_KEY_MAX = 8,      /* known addresses of one key */
 	/* Connections that may begin at once, before those of one address (or
 	 * of all together) exceed their rate. */
-	NEWCOMERS_BURST_MS = 2000,
+	HANDSHAKE_BURST_MS = 2000,
 	/* A connection uses up this much of its address' time: 200 a second. */
-	NEWCOMERS_COST_MS = 5,
+	HANDSHAKE_COST_MS = 5,
 	/* The same while all addresses together exceed 500 a second: 50 a
 	 * second from a known address, and 5 from a stranger's. */
-	NEWCOMERS_COST_KNOWN_MS = 20,
-	NEWCOMERS_COST_UNKNOWN_MS = 200,
-	NEWCOMERS_COST_ALL_MS = 2,
+	HANDSHAKE_COST_KNOWN_MS = 20,
+	HANDSHAKE_COST_UNKNOWN_MS = 200,
+	HANDSHAKE_COST_ALL_MS = 2,
 	/* The number of recent connections halves in this time, which is as
 	 * long as a handshake may take. */
-	NEWCOMERS_HALVED_MS = 10000,
+	HANDSHAKE_HALVED_MS = 10000,
 };
 
 /* A connection whose handshake has not ended. */
-struct newcomer {
+struct handshake {
 	uint32_t address; /* IPv4, in network order */
 	bool is_known;    /* an enrolled key was let in from there */
 	uint32_t recent;  /* connections from there lately, with this one */
@@ -40,30 +41,30 @@ struct newcomer {
 };
 
 /* All zeros: nobody has connected. */
-struct newcomers {
+struct handshake_limiter {
 	struct {
 		uint32_t address;
 		time_ms used_until; /* its connections have used up the rate */
 		uint32_t recent;
 		time_ms halved_at;
-	} rates[NEWCOMERS_ADDRESSES_MAX];
+	} rates[HANDSHAKE_ADDRESSES_MAX];
 	time_ms all_used_until;
 	struct {
 		struct key key;
 		uint32_t address;
 		time_ms at; /* 0: free */
-	} known[NEWCOMERS_ADDRESSES_MAX];
+	} known[HANDSHAKE_ADDRESSES_MAX];
 };
 
 /* Count a new connection. Return false if its address connects too often. */
-bool newcomers_add(struct newcomers *newcomers, struct newcomer *out,
-	uint32_t address, time_ms now);
+bool handshake_limiter_add(struct handshake_limiter *limiter,
+	struct handshake *out, uint32_t address, time_ms now);
 /* An enrolled key was let in from this address. */
-void newcomers_let_in(struct newcomers *newcomers, uint32_t address,
-	const struct key *key, time_ms now);
+void handshake_limiter_let_in(struct handshake_limiter *limiter,
+	uint32_t address, const struct key *key, time_ms now);
 /* Choose the one of `count` > 0 connections that must go when there is one too
  * many: the oldest of the address that has connected most often. Known
  * addresses lose none as long as they have at most half of the places. */
-size_t newcomers_choose(const struct newcomer *list, size_t count);
+size_t handshake_limiter_choose(const struct handshake *list, size_t count);
 
 #endif
