@@ -178,7 +178,7 @@ static void sign_oldest(struct writer *writer)
 
 /* Carry out the replica's outputs. Then report one finished write or signature
  * to the replica, which can add outputs. Return false if there is none. */
-static bool carry_out(struct writer *writer)
+static bool dispatch(struct writer *writer)
 {
 	uint64_t task = 0;
 
@@ -221,7 +221,7 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 
 	set_time(writer, 0);
 	replica_start(writer->replica, &writer->tick, &writer->outputs);
-	while (carry_out(writer))
+	while (dispatch(writer))
 		;
 	for (int64_t now = 1; now <= seconds; now++) {
 		set_time(writer, now);
@@ -229,7 +229,7 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 		*txs += mempool_count(pool);
 		replica_event(writer->replica, &writer->tick,
 			(struct event){.type = EVENT_SUBMIT}, &writer->outputs);
-		while (carry_out(writer))
+		while (dispatch(writer))
 			;
 		CHECK(mempool_count(pool) == 0);
 		if (now % SYNC_BLOCKS == 0)

@@ -178,7 +178,7 @@ sqlite3_stmt *db_borrow(const char *sql, const cJSON *values)
 	return statement;
 }
 
-void db_give_back(sqlite3_stmt **statement)
+void db_release(sqlite3_stmt **statement)
 {
 	if (*statement == NULL)
 		return;

@@ -41,7 +41,7 @@ void db_purge(time_ms now);
 /* Return a statement that the caller steps through itself, while other ones run
  * and blocks arrive. NULL: an error, which is logged. */
 sqlite3_stmt *db_borrow(const char *sql, const cJSON *values);
-void db_give_back(sqlite3_stmt **statement);
+void db_release(sqlite3_stmt **statement);
 cJSON *db_read_row(sqlite3_stmt *statement);
 /* Return the steps of SQLite's machine since the last such call. */
 int db_take_steps(sqlite3_stmt *statement);

@@ -151,7 +151,7 @@ void list_close(struct api_call *call)
 	if (list == NULL)
 		return;
 
-	db_give_back(&list->source);
+	db_release(&list->source);
 	sqlite3_finalize(list->insert);
 	sqlite3_finalize(list->sorted);
 	sqlite3_close(list->copy);
@@ -190,7 +190,7 @@ static int copy_rows(struct open_list *list)
 		return code;
 
 	db_check_steps(list->source, list->steps, list->total);
-	db_give_back(&list->source);
+	db_release(&list->source);
 	list->first = (list->page - 1) * list->per_page;
 	list->end = list->page == 0 ? ROWS_MAX : list->first + list->per_page;
 	return list->first < list->total ? SQLITE_ROW : SQLITE_DONE;

@@ -142,7 +142,7 @@ static void let_move(struct loop *loop, const struct core_action *action)
 {
 	char why[ORDERS_WHY];
 
-	(void)orders_give(&loop->controller->orders, action->pad,
+	(void)orders_submit(&loop->controller->orders, action->pad,
 		&action->movement, clock_wall(), why);
 	if (why[0] == '\0')
 		print_order(loop,

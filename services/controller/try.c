@@ -28,7 +28,7 @@ static enum err order(struct controller *controller, size_t pad,
 	const struct movement *movement)
 {
 	char why[ORDERS_WHY];
-	enum err err = orders_give(
+	enum err err = orders_submit(
 		&controller->orders, pad, movement, clock_wall(), why);
 
 	if (why[0] != '\0')
@@ -38,7 +38,7 @@ static enum err order(struct controller *controller, size_t pad,
 
 /* Carry out an order such as "depart A JA01XY 30s". Return the name of its
  * result or, if it is no valid order, how to write one. */
-static const char *carry_out(struct controller *controller, const char *line)
+static const char *dispatch(struct controller *controller, const char *line)
 {
 	const char *usage = controller_localize(controller,
 		"say prepare, expect, depart, land, stop or close, then PAD, "
@@ -95,7 +95,7 @@ static bool read_lines(struct trial *trial)
 		*end = '\0';
 		if (trial->line[strspn(trial->line, " \t")] != '\0')
 			print_result(trial->controller, trial->line,
-				carry_out(trial->controller, trial->line));
+				dispatch(trial->controller, trial->line));
 		trial->used -= size;
 		memmove(trial->line, end + 1, trial->used);
 	}

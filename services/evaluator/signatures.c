@@ -18,7 +18,7 @@ enum { JOBS_MAX = 8 }; /* 1024 signatures: about 25 ms with two threads */
 
 static void submit_job(struct evaluator *evaluator)
 {
-	verifier_give(&evaluator->verifier, evaluator->next_job);
+	verifier_submit(&evaluator->verifier, evaluator->next_job);
 	evaluator->next_job = NULL;
 }
 

@@ -278,7 +278,7 @@ static void set_user(struct broker *b, const struct options *options)
 }
 
 /* Without this, OpenSSL would ask on the terminal. */
-static int give_no_passphrase(char *out, int size, int is_writing, void *self)
+static int refuse_passphrase(char *out, int size, int is_writing, void *self)
 {
 	(void)out, (void)size, (void)is_writing, (void)self;
 	return 0;
@@ -313,7 +313,7 @@ static void set_tls(
 	if (has_tls &&
 		mosquitto_tls_set(b->client, ca,
 			ca == NULL ? "/etc/ssl/certs" : NULL, certificate, key,
-			give_no_passphrase) != MOSQ_ERR_SUCCESS)
+			refuse_passphrase) != MOSQ_ERR_SUCCESS)
 		options_refuse(options, "mqtt-ca",
 			"name a readable file with certificates (PEM)");
 }

@@ -39,10 +39,10 @@ void verifier_stop(struct verifier *verifier)
 		worker_stop(&verifier->workers[i], free);
 }
 
-void verifier_give(struct verifier *verifier, struct verify_job *job)
+void verifier_submit(struct verifier *verifier, struct verify_job *job)
 {
 	CHECK(verifier_load(verifier) < WORKER_JOBS_MAX);
-	worker_give(
+	worker_submit(
 		verifier->workers[verifier->given++ % VERIFIER_THREADS], job);
 }
 

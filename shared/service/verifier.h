@@ -62,7 +62,7 @@ void verifier_start(struct verifier *verifier, struct bus *bus);
 void verifier_stop(struct verifier *verifier);
 /* Pass a job to a worker. CHECKs that fewer than WORKER_JOBS_MAX are
  * pending. */
-void verifier_give(struct verifier *verifier, struct verify_job *job);
+void verifier_submit(struct verifier *verifier, struct verify_job *job);
 /* Return how many jobs were given and not taken back yet. */
 size_t verifier_load(const struct verifier *verifier);
 /* Return the oldest pending job, or NULL if it is not finished. */

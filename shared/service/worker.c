@@ -115,7 +115,7 @@ void worker_add(struct worker *worker, void *job)
 		announce(worker);
 }
 
-void worker_give(struct worker *worker, void *job)
+void worker_submit(struct worker *worker, void *job)
 {
 	worker_add(worker, job);
 	announce(worker);

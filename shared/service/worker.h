@@ -22,9 +22,9 @@ void worker_start(struct worker **out, struct bus *bus,
 
 /* Pass a job to the worker. CHECKs that fewer than WORKER_JOBS_MAX are pending,
  * so check worker_load first. */
-void worker_give(struct worker *worker, void *job);
-/* Like worker_give, for a job that nobody waits for. It begins with the next
- * job from worker_give, or when WORKER_BATCH_MAX such jobs are pending. So it
+void worker_submit(struct worker *worker, void *job);
+/* Like worker_submit, for a job that nobody waits for. It begins with the next
+ * job from worker_submit, or when WORKER_BATCH_MAX such jobs are pending. So it
  * does not wake the thread alone. */
 void worker_add(struct worker *worker, void *job);
 

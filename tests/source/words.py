@@ -78,7 +78,7 @@ def check(root):
                     if match and not path.startswith(allowed or ("\0",)):
                         yield path, line, "%s(): %s" % (match.group(1), cure)
                 if MOVE.search(row) and not path.startswith(MOVE_ALLOWED):
-                    yield path, line, "%s: orders_give() asks the interlock" % (
+                    yield path, line, "%s: orders_submit() asks the interlock" % (
                         MOVE.search(row).group(1))
 
 

@@ -224,7 +224,7 @@ static inline void collect_prevote(
 	m->proof.signers |= (uint8_t)(1 << (vote->signer.bytes[0] - 'A'));
 }
 
-static inline void carry_out(
+static inline void dispatch(
 	struct member *m, const struct effect *effect, struct answers *answers)
 {
 	switch (effect->type) {
@@ -304,7 +304,7 @@ static inline void step_once(
 	if (on_step != NULL)
 		on_step(m, event, &effects);
 	for (size_t i = 0; i < effects.count && m->replay_to == 0; i++)
-		carry_out(m, &effects.items[i], answers);
+		dispatch(m, &effects.items[i], answers);
 }
 
 /* Give the engine the block that it wants, if it is time. */

@@ -365,7 +365,7 @@ TEST(a_busy_index_answers_every_client)
 	start_io();
 	io_keep_received(bench.io, large_signed_tx(900), 900);
 	while (worker_load(bench.io->index_worker) <= WORKER_JOBS_MAX / 2)
-		worker_give(bench.io->index_worker,
+		worker_submit(bench.io->index_worker,
 			index_job_new(INDEX_PEER, 0, view_of(NULL, 0)));
 	bench.io->outputs.items[0] = final;
 	bench.io->outputs.count = 1;

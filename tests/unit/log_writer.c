@@ -67,7 +67,7 @@ TEST(power_cut)
 	struct block_log *log = must_open(fake);
 	log_writer_start(&worker, bus, log);
 	for (uint64_t task = 1; task <= SAVES; task++) {
-		worker_give(worker, save(&model, task));
+		worker_submit(worker, save(&model, task));
 		free(take(bus, worker));
 		assert_left(&model, fake);
 	}

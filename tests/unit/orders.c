@@ -126,7 +126,7 @@ static enum err land(
 	struct movement movement = {.is_arrival = true, .until = now + MINUTE};
 
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
-	return orders_give(&bench->orders, pad, &movement, now, bench->why);
+	return orders_submit(&bench->orders, pad, &movement, now, bench->why);
 }
 
 /* ---- the tests ---- */
@@ -267,7 +267,7 @@ TEST(a_flight_stays_until_the_ledger_has_it)
 
 	measure(bench, 0, "JA01", BEGIN);
 	assert_int_equal(
-		orders_give(&bench->orders, 0, &movement, BEGIN, bench->why),
+		orders_submit(&bench->orders, 0, &movement, BEGIN, bench->why),
 		ERR_OK);
 	orders_measured(&bench->orders, 0, &empty);
 	assert_int_equal(count_kept(bench->folder), 1);

@@ -65,7 +65,7 @@ TEST(order)
 {
 	assert_null(verifier_take(&bench.verifier));
 	for (uint64_t i = 1; i <= JOBS; i++)
-		verifier_give(&bench.verifier, job_of(i));
+		verifier_submit(&bench.verifier, job_of(i));
 	assert_int_equal(verifier_load(&bench.verifier), JOBS);
 	for (uint64_t i = 1; i <= JOBS; i++) {
 		struct verify_job *job = take();
@@ -82,7 +82,7 @@ TEST(order)
 TEST(stop)
 {
 	for (uint64_t i = 1; i <= 9; i++)
-		verifier_give(&bench.verifier, job_of(i));
+		verifier_submit(&bench.verifier, job_of(i));
 }
 
 /* A transaction counts as verified only with the signature that was valid for

@@ -90,7 +90,7 @@ TEST(in_order)
 		while (given < JOBS &&
 			worker_load(bench.worker) < WORKER_JOBS_MAX) {
 			jobs[given].number = given;
-			worker_give(bench.worker, &jobs[given++]);
+			worker_submit(bench.worker, &jobs[given++]);
 		}
 		struct job *job = take();
 		assert_ptr_equal(job, &jobs[taken]);
@@ -114,7 +114,7 @@ TEST(batches)
 	pthread_mutex_lock(&bench.lock);
 	for (size_t i = 0; i < count; i++) {
 		jobs[i].number = i;
-		worker_give(bench.worker, &jobs[i]);
+		worker_submit(bench.worker, &jobs[i]);
 	}
 	pthread_mutex_unlock(&bench.lock);
 	for (size_t i = 0; i < count; i++)
@@ -124,7 +124,7 @@ TEST(batches)
 }
 
 /* Jobs from worker_add do not wake the thread alone. They run before the next
- * job from worker_give, as soon as a batch is full, and when the owner waits
+ * job from worker_submit, as soon as a batch is full, and when the owner waits
  * for one of them. */
 TEST(added_jobs)
 {
@@ -134,7 +134,7 @@ TEST(added_jobs)
 	for (size_t i = 0; i < count; i++)
 		jobs[i].number = i;
 	worker_add(bench.worker, &jobs[0]);
-	worker_give(bench.worker, &jobs[1]);
+	worker_submit(bench.worker, &jobs[1]);
 	assert_ptr_equal(take(), &jobs[0]);
 	assert_ptr_equal(take(), &jobs[1]);
 	for (size_t i = 2; i < count; i++)
@@ -183,7 +183,7 @@ TEST(full)
 	pthread_mutex_lock(&bench.lock);
 	for (size_t i = 0; i < WORKER_JOBS_MAX; i++) {
 		jobs[i].number = i;
-		worker_give(bench.worker, &jobs[i]);
+		worker_submit(bench.worker, &jobs[i]);
 	}
 	assert_int_equal(worker_load(bench.worker), WORKER_JOBS_MAX);
 	pthread_mutex_unlock(&bench.lock);

@@ -257,8 +257,8 @@ static void answer_requests(struct core *core, struct core_actions *out)
 
 /* ---- orders to the pad driver ---- */
 
-static void give_order(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out)
+static void submit_order(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
 {
 	const struct permit *permit = &reservation->permit;
 	struct core_action *action;
@@ -299,7 +299,7 @@ static void order_cleared(struct core *core,
 		measured_obstacle(core, reservation) != OBSTACLE_NONE)
 		return;
 	if (core_has_permit(reservation))
-		give_order(core, reservation, out);
+		submit_order(core, reservation, out);
 	else if (core_is_synced(core))
 		try_clear(core, reservation, out);
 }
@@ -317,7 +317,7 @@ static void order_contingent(struct core *core,
 		core->pads[reservation->pad].state.is == PAD_EMPTY &&
 		!core_is_unusable(&core->pads[reservation->pad]) &&
 		!group_is_cleared(core, reservation))
-		give_order(core, reservation, out);
+		submit_order(core, reservation, out);
 }
 
 /* True if no aircraft is on the pad and no earlier reservation still runs. */

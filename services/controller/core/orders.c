@@ -195,7 +195,7 @@ static enum err disk_error(const struct orders *orders, char *why)
 
 /* ---- giving and removing orders ---- */
 
-enum err orders_give(struct orders *orders, size_t pad,
+enum err orders_submit(struct orders *orders, size_t pad,
 	const struct movement *movement, time_ms now, char *why)
 {
 	struct interlock *interlock = &orders->interlock;

@@ -39,7 +39,7 @@ void orders_save(struct orders *orders);
 /* Order a movement. ERR_BUSY: the interlock does not permit it; ERR_DISK: the
  * order cannot be written to disk. For other errors, which are the driver's,
  * `why` is empty. */
-enum err orders_give(struct orders *orders, size_t pad,
+enum err orders_submit(struct orders *orders, size_t pad,
 	const struct movement *movement, time_ms now, char *why);
 enum err orders_abort(struct orders *orders, size_t pad, time_ms now);
 

@@ -393,7 +393,7 @@ static void hold(struct simulated_ports *ports, struct simulated_port *dock,
 	task->was_held |= is_held;
 }
 
-static int carry_out(struct simulated_ports *ports, struct simulated_port *dock,
+static int dispatch(struct simulated_ports *ports, struct simulated_port *dock,
 	const char *method, const cJSON *data)
 {
 	struct dock_task *task = &dock->task;
@@ -445,7 +445,7 @@ void dock_receive(struct simulated_ports *ports, struct simulated_port *dock,
 	}
 
 	if (strcmp(tid, dock->last_tid) != 0)
-		dock->last_result = carry_out(ports, dock, method, data);
+		dock->last_result = dispatch(ports, dock, method, data);
 	snprintf(dock->last_tid, PORTS_ID, "%s", tid);
 
 	snprintf(result, sizeof(result), "{'result':%d}", dock->last_result);

@@ -322,7 +322,7 @@ static bool should_lead(const struct etcd_client *etcd,
 		       key_equal(&answer->leader, etcd->self));
 }
 
-static struct etcd_result *carry_out(
+static struct etcd_result *dispatch(
 	struct etcd_client *etcd, const struct call *call)
 {
 	const struct etcd_request *request = &call->request;
@@ -432,7 +432,7 @@ static bool wait_for_change(struct etcd_client *etcd)
 	return true;
 }
 
-static void give(struct etcd_client *etcd, const struct call *call,
+static void push_result(struct etcd_client *etcd, const struct call *call,
 	struct etcd_result *result)
 {
 	if (result == NULL)
@@ -458,7 +458,7 @@ static void *work(void *argument)
 			http_wait(etcd->http, WAIT_MS);
 		else if (is_urgent(etcd, &call->request) ||
 			 wait_for_change(etcd))
-			give(etcd, call, carry_out(etcd, call));
+			push_result(etcd, call, dispatch(etcd, call));
 		free(call);
 		check_room(etcd);
 	}

@@ -57,7 +57,7 @@ static void send_relay(struct io *io, const struct output *output)
 
 static void save(struct io *io, const struct output *output)
 {
-	worker_give(
+	worker_submit(
 		io->log_writer, log_job_save(output->task, output->message,
 					output->blocks, output->block_count));
 }
@@ -208,7 +208,7 @@ static void send(struct io *io, const struct output *output)
 
 static void on_recovered(struct io *io, uint64_t height)
 {
-	worker_give(io->log_writer, log_job_new(LOG_JOB_RECOVERED, 0));
+	worker_submit(io->log_writer, log_job_new(LOG_JOB_RECOVERED, 0));
 	log_info("store",
 		"this node has recovered with block %llu and takes part again",
 		(unsigned long long)height);
@@ -218,7 +218,7 @@ static void on_recovered(struct io *io, uint64_t height)
  * empties the log before the writes that follow. */
 static void on_reset(struct io *io, uint64_t height)
 {
-	worker_give(io->log_writer, log_job_new(LOG_JOB_RESET, height));
+	worker_submit(io->log_writer, log_job_new(LOG_JOB_RESET, height));
 	io->handled_final = height;
 	io->members_changed = true;
 	log_info("snapshot", "the state is now that of height %llu",
@@ -251,7 +251,7 @@ static void report(struct io *io, const struct output *output)
 		io->members_changed = true;
 	else if (output->type == OUTPUT_REPLAY)
 		/* The process restarts, and replays the log. */
-		worker_give(io->log_writer,
+		worker_submit(io->log_writer,
 			log_job_new(LOG_JOB_TRUNCATE_ACKED, output->height));
 	io->config.on_output(io->config.context, output);
 }
@@ -270,7 +270,7 @@ static void carry_out(struct io *io, const struct output *output)
 		save(io, output);
 		return;
 	case OUTPUT_UNSAVE:
-		worker_give(io->log_writer,
+		worker_submit(io->log_writer,
 			log_job_new(LOG_JOB_TRUNCATE, output->height));
 		return;
 	case OUTPUT_VERIFY:

@@ -28,7 +28,7 @@ void io_index(struct io *io, struct index_job *job)
 {
 	time_ms commit_at = clock_monotonic() + INDEX_COMMIT_MS;
 	if (index_job_is_urgent(job)) {
-		worker_give(io->index_worker, job);
+		worker_submit(io->index_worker, job);
 		io->index_commit_at = INT64_MAX; /* all is committed now */
 	} else {
 		worker_add(io->index_worker, job);

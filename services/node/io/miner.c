@@ -132,7 +132,7 @@ static void give(struct miner *miner, struct thread *thread)
 	job->extra = random_next(&miner->random);
 	job->nonce = (uint32_t)random_next(&miner->random);
 	thread->last_round = job->round;
-	worker_give(thread->worker, job);
+	worker_submit(thread->worker, job);
 }
 
 static void give_all(struct miner *miner)

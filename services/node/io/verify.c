@@ -22,7 +22,7 @@ static void start_job(struct io *io, struct verify_job *job)
 {
 	struct verify_job **end = &io->verified_jobs;
 	if (job->count > INLINE_MAX || verifier_load(&io->verifier) > 0) {
-		verifier_give(&io->verifier, job);
+		verifier_submit(&io->verifier, job);
 		return;
 	}
 	verify_job_run(job);
@@ -103,7 +103,7 @@ enum err io_submit(
 static struct verify_job *next_job(struct io *io, struct verify_job *job)
 {
 	struct verify_job *next = verify_job_new(&job->network, job->task);
-	verifier_give(&io->verifier, job);
+	verifier_submit(&io->verifier, job);
 	return next;
 }
 

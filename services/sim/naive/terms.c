@@ -22,7 +22,7 @@ static uint64_t total(const struct naive_entry *entry)
 
 /* ---- rates ---- */
 
-static uint64_t formulas_give(struct naive *naive,
+static uint64_t formulas_total(struct naive *naive,
 	const struct naive_entry *entry, time_ms time, int64_t minutes,
 	uint64_t otherwise)
 {
@@ -62,7 +62,8 @@ static uint64_t price_of(
 			&unused) &&
 		now.amount == agreed &&
 		hash_equal(&now.formulas, &rate->agreed.formulas))
-		price = formulas_give(naive, &then, rate->time, minutes, price);
+		price = formulas_total(
+			naive, &then, rate->time, minutes, price);
 
 	if (more >= 0 ? price < agreed : price > agreed)
 		return agreed;
@@ -104,12 +105,12 @@ static enum refusal make_rate(struct naive *naive,
 	if (!sum.applies)
 		return REFUSAL_GRANTED;
 
-	uint64_t high = formulas_give(naive, entry, naive->now, from + 60, 0);
-	uint64_t low = formulas_give(naive, entry, naive->now, from, high);
+	uint64_t high = formulas_total(naive, entry, naive->now, from + 60, 0);
+	uint64_t low = formulas_total(naive, entry, naive->now, from, high);
 	*out = (struct naive_rate){
 		.agreed = sum,
-		.least = lower(sum.amount,
-			formulas_give(naive, entry, naive->now, 1, sum.amount)),
+		.least = lower(sum.amount, formulas_total(naive, entry,
+						   naive->now, 1, sum.amount)),
 		.hourly = high - lower(high, low),
 		.minutes = minutes,
 		.notice = (time_ms)naive->sites[entry->port].notice,

@@ -236,7 +236,7 @@ void ordered_election_timeout(struct ordered *o, struct effects *out)
 	request_votes(o, out, ORDERED_PRE_VOTE);
 }
 
-static void give_vote(struct ordered *o, struct effects *out)
+static void grant_vote(struct ordered *o, struct effects *out)
 {
 	struct ordered_message reply =
 		ordered_new_message(o, ORDERED_VOTE_REPLY);
@@ -249,7 +249,7 @@ void ordered_election_saved(struct ordered *o, struct effects *out)
 	if (!ordered_record_durable(o))
 		return;
 	if (o->vote_due)
-		give_vote(o, out);
+		grant_vote(o, out);
 	if (o->role != ENGINE_CANDIDATE || o->pre_vote || o->votes_requested)
 		return;
 	o->votes_requested = true;
@@ -318,7 +318,7 @@ static void on_vote(struct ordered *o, struct effects *out,
 	o->vote_due = true;
 	ordered_election_reset(o);
 	if (ordered_record_durable(o))
-		give_vote(o, out);
+		grant_vote(o, out);
 }
 
 static void on_pre_vote_reply(struct ordered *o, struct raft_peer *peer,

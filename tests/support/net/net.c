@@ -94,7 +94,8 @@ static uint32_t number_of(const struct engine_block *block)
 	return number;
 }
 
-static void carry_send(struct net *net, size_t at, const struct effect *effect)
+static void dispatch_send(
+	struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
 
@@ -123,7 +124,8 @@ static void carry_send(struct net *net, size_t at, const struct effect *effect)
 	}
 }
 
-static void carry_save(struct net *net, size_t at, const struct effect *effect)
+static void dispatch_save(
+	struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
 
@@ -160,7 +162,7 @@ static void carry_save(struct net *net, size_t at, const struct effect *effect)
 	}
 }
 
-static void carry_read_done(
+static void dispatch_read_done(
 	struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
@@ -183,15 +185,15 @@ static void carry_read_done(
 	net_violated(net, "a read is answered that was not asked");
 }
 
-static void carry_out(struct net *net, size_t at, const struct effect *effect)
+static void dispatch(struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
 	switch (effect->type) {
 	case EFFECT_SEND:
-		carry_send(net, at, effect);
+		dispatch_send(net, at, effect);
 		return;
 	case EFFECT_SAVE:
-		carry_save(net, at, effect);
+		dispatch_save(net, at, effect);
 		return;
 	case EFFECT_FINALISE:
 		net_check_final(net, at, effect->finalise.height);
@@ -208,7 +210,7 @@ static void carry_out(struct net *net, size_t at, const struct effect *effect)
 		node->wanted = *effect;
 		return;
 	case EFFECT_READ_DONE:
-		carry_read_done(net, at, effect);
+		dispatch_read_done(net, at, effect);
 		return;
 	case EFFECT_SIGN:
 		node->signed_height = effect->sign.height;
@@ -260,7 +262,7 @@ static void step(struct net *net, size_t at, struct event *event)
 	bool led = node->engine->role == ENGINE_LEADER;
 	engine_ordered.step(node->engine, &net->effects, event);
 	for (size_t i = 0; i < net->effects.count; i++)
-		carry_out(net, at, &net->effects.items[i]);
+		dispatch(net, at, &net->effects.items[i]);
 	if (!led && node->engine->role == ENGINE_LEADER)
 		net_check_leader(net, at);
 	net_check_state(net, at);
