@@ -9,7 +9,7 @@
 #
 #   versions that jsQR cannot read: 23
 #
-# Cure: if your program makes the codes, take version 24 in place of 23. If it
+# Fix: if your program makes the codes, take version 24 in place of 23. If it
 # reads them, use another reader, such as zxing-wasm or @undecaf/zbar-wasm.
 #
 # Exit code 0: this is still so. It needs node and npm.

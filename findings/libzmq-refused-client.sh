@@ -10,7 +10,7 @@
 #     and silent, until the server's ZMQ_HANDSHAKE_IVL is over. That is 30
 #     seconds by default. Then the client tries again.
 #
-# Cure: a client watches its socket with zmq_socket_monitor, and opens a new one
+# Fix: a client watches its socket with zmq_socket_monitor, and opens a new one
 # after HANDSHAKE_FAILED_AUTH. A server that answers 300 sets a short
 # ZMQ_HANDSHAKE_IVL, or ends the connection itself.
 #

@@ -8,7 +8,7 @@
 #   - a Japanese text that another program has sent arrives as other letters;
 #   - "Zürich" is sent with one byte for ü, which is no valid UTF-8.
 #
-# Cure: convert each text yourself, before sending and after receiving:
+# Fix: convert each text yourself, before sending and after receiving:
 #   message.text = Buffer.from(text, "utf8").toString("latin1")
 #   text = Buffer.from(message.text, "latin1").toString("utf8")
 #
@@ -46,7 +46,7 @@ console.log("sent 着陸許可:", send("着陸許可"));
 console.log("sent Zürich:", send("Zürich"));
 console.log("received as Latin-1:",
   receive(permitted) === permitted.toString("latin1"));
-console.log("sent with the cure:",
+console.log("sent with the fix:",
   send(permitted.toString("latin1")) === permitted.toString("hex"));
 END
 node text.js | tee seen
@@ -54,6 +54,6 @@ cat >expected <<'END'
 sent 着陸許可: RangeError
 sent Zürich: 5afc72696368
 received as Latin-1: true
-sent with the cure: true
+sent with the fix: true
 END
 cmp seen expected

@@ -7,7 +7,7 @@
 #   - "Dec 01-Feb 29" includes March 1 in such a year.
 #   - "Apr 01-Mar 31", a whole business year, has no day at all.
 #
-# Cure: name the month at both ends ("Feb 22-Feb 28"), write whole months as
+# Fix: name the month at both ends ("Feb 22-Feb 28"), write whole months as
 # months ("Dec-Feb"), and leave out a range that has every day.
 #
 # Exit code 0: this is still so. It needs node and npm.

@@ -8,7 +8,7 @@
 #   - "Su 22:00-02:00" is closed then, and open again at 01:30;
 #   - "Sa 22:00-02:00" is open then, a day after it has closed.
 #
-# Cure: run with TZ=UTC, and pass the place's clock time as if it were UTC.
+# Fix: run with TZ=UTC, and pass the place's clock time as if it were UTC.
 #
 # Exit code 0: this is still so. It needs node and npm.
 set -eu

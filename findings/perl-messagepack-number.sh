@@ -12,7 +12,7 @@
 #     stays a number.
 #
 # Perl keeps the text in the variable, beside the number, and the library takes that.
-# Cure: write 0 + $charge wherever a number is encoded. The option prefer_integer also
+# Fix: write 0 + $charge wherever a number is encoded. The option prefer_integer also
 # turns real texts into numbers, such as the name "42" of a pad.
 #
 # Exit code 0: this is still so. It needs perl and apt-get.
@@ -40,7 +40,7 @@ my ($charge, $pad, $fraction, %seen) = (42, 7, 41.5);
 show("new", $charge);
 print "charge: $charge %\n";
 show("printed", $charge);
-show("printed, with the cure", 0 + $charge);
+show("printed, with the fix", 0 + $charge);
 $seen{$pad} = 1;
 show("key of a hash", $pad);
 print "charge: $fraction %\n";
@@ -52,7 +52,7 @@ version: 1.02
 new: 2a
 charge: 42 %
 printed: c4023432
-printed, with the cure: 2a
+printed, with the fix: 2a
 key of a hash: c40137
 charge: 41.5 %
 a printed fraction: cb4044c00000000000

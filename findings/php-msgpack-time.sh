@@ -10,7 +10,7 @@
 #     that takes NULL for "now" or "no limit" goes on with the wrong time;
 #   - the fields after it are right, so nothing else looks wrong.
 #
-# Cure: send the time as an integer, date.getTime(). On the side of PHP, isset() finds
+# Fix: send the time as an integer, date.getTime(). On the side of PHP, isset() finds
 # the lost value, but cannot restore it.
 #
 # Exit code 0: this is still so. It needs node, npm, PHP 8.2 (php-cli) and apt-get.

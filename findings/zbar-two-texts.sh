@@ -10,7 +10,7 @@
 #   all kinds: ZBAR_QRCODE, as written; ZBAR_I25, 613049
 #   only QR codes: ZBAR_QRCODE, as written
 #
-# Cure: search only for the kind that you expect:
+# Fix: search only for the kind that you expect:
 #   zbarimg --raw -Sdisable -Sqrcode.enable code.png
 #
 # Exit code 0: this is still so. It needs node and npm.

@@ -64,7 +64,7 @@ name_leader() {
 	done
 }
 
-# Print each problem with its cure. $1 is the observer's report.
+# Print each problem with its fix. $1 is the observer's report.
 problems() {
 	local name all silent=() ended=() option=${given:+ --dir $given}
 	mapfile -t all < <(everyone)
@@ -93,7 +93,7 @@ status() {
 	code=$?
 	found=$(problems "$output")
 	[ -n "$found" ] || [ $code = 0 ] ||
-		found="run/docs/operating/monitor.md, Troubleshooting, has the cure"
+		found="run/docs/operating/monitor.md, Troubleshooting, has the fix"
 	[ -n "$found" ] ||
 		grep -qE '^[^ ]+ +(leader|miner|voter) |"role":"(leader|miner|voter)"' \
 			<<<"$output" ||

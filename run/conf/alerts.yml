@@ -71,7 +71,7 @@ groups:
           summary: "Two nodes contradict each other: stop all landings"
           description: >-
             The log of perch-web names the nodes and the block. Restart perch-web
-            after the cure: the alert then ends. If the nodes were just restored
+            after the fix: the alert then ends. If the nodes were just restored
             from a backup, only restart perch-web.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 

@@ -35,7 +35,7 @@ const char *access_add_user(struct airway *airway, char *word)
 	struct company *company = company_named(airway, word);
 
 	if (company == NULL || id[0] == '\0' || strlen(id) > OPERATOR_ID_MAX)
-		return "say it like USER=ID, with an ID of --company";
+		return "use the form USER=ID, with an ID of --company";
 	if (access_company(airway, id) != NULL)
 		return "name each user once, and no ID of --company as a user";
 	if (airway->user_count == USERS_MAX)
@@ -60,7 +60,7 @@ const char *access_add_rescind(struct airway *airway, char *word)
 	struct company *by = company_named(airway, word);
 
 	if (company == NULL || by == NULL)
-		return "say it like COMPANY=AIRWAY_OPERATOR, with two IDs of "
+		return "use the form COMPANY=AIRWAY_OPERATOR, with two IDs of "
 		       "--company";
 	by->may_rescind |= bit_of(airway, company);
 	return NULL;

@@ -505,7 +505,7 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 	int err = resolve(&found, listen);
 	if (err != 0) {
 		snprintf(why, PERCH_WHY_MAX,
-			"--listen %s: %s; say it like 127.0.0.1:8081", listen,
+			"--listen %s: %s; use the form 127.0.0.1:8081", listen,
 			gai_strerror(err));
 		return false;
 	}
@@ -524,8 +524,8 @@ bool http_open(struct airway *airway, const char *listen, char *why)
 
 	if (airway->daemon == NULL)
 		snprintf(why, PERCH_WHY_MAX,
-			"cannot listen on %s; is the port in use? Say another "
-			"one with --listen",
+			"cannot listen on %s; is the port in use? Choose "
+			"another one with --listen",
 			listen);
 	return airway->daemon != NULL;
 }

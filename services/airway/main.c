@@ -139,7 +139,7 @@ static const char *add_company(char *word)
 {
 	const char *id = strsep(&word, "=");
 	if (word == NULL || id[0] == '\0' || strlen(id) > OPERATOR_ID_MAX)
-		return "say it like OPERATOR_ID=alice.key, without spaces";
+		return "use the form OPERATOR_ID=alice.key, without spaces";
 	if (airway.company_count == COMPANIES_MAX)
 		return "one service has 64 companies at most; start another "
 		       "one";
@@ -187,7 +187,7 @@ static const char *add_alias(char *word)
 	struct alias *alias = &airway.aliases[airway.alias_count++];
 	if (word == NULL || word[0] == '\0' ||
 		!uuid_read(&alias->aircraft, uuid))
-		return "say a UUID, =, and a serial number";
+		return "expected a UUID, =, and a serial number";
 
 	enum err err = aircraft_id_read(&alias->serial, view_text(word));
 	return err == ERR_OK ? NULL : aircraft_id_advice(err, false);
@@ -202,8 +202,8 @@ static const char *add_pad_alias(char *word)
 	if (word == NULL || alias.id[0] == '\0' ||
 		strlen(alias.id) > PAD_ID_MAX ||
 		!text_is_plain(view_text(alias.id)))
-		return "say it like OPERATOR-MAKER-101=haneda/A, with an ID of "
-		       "100 bytes at most";
+		return "use the form OPERATOR-MAKER-101=haneda/A, with an ID "
+		       "of 100 bytes at most";
 	if (airway.pad_alias_count == ALIASES_MAX)
 		return "one service has 1024 of them at most";
 
@@ -250,13 +250,13 @@ static void read_settings(void)
 	if (api_key != NULL &&
 		hex_decode(airway.api_key.bytes, HASH_SIZE, api_key) != ERR_OK)
 		options_refuse(&options, "api-key",
-			"say the 64 digits that `printf %s KEY | sha256sum` "
-			"prints");
+			"expected the 64 digits that `printf %s KEY | "
+			"sha256sum` prints");
 	if (duration_parse(options_text(&options, "timeout"),
 		    &airway.timeout_ms) != ERR_OK ||
 		airway.timeout_ms == 0 || airway.timeout_ms > TIMEOUT_MS_MAX)
-		options_refuse(
-			&options, "timeout", "say a time like 20s, 4m at most");
+		options_refuse(&options, "timeout",
+			"expected a time like 20s, 4m at most");
 
 	airway.max_untold =
 		options_number(&options, "max-untold", 0, PERCH_PRICE_ANY - 1);

@@ -34,7 +34,7 @@ struct tokens {
 };
 
 /* Read the keys. False: none is usable; `why` (TOKEN_WHY bytes) has cause and
- * cure. */
+ * fix. */
 bool tokens_open(struct tokens *tokens, char *why);
 /* If the file has changed, read it again, and forget the verified tokens. Only
  * a file that is unreadable or damaged leaves the earlier keys in use. */

@@ -210,7 +210,7 @@ static int make_fault(struct controller *controller, const char *name)
 
 		if (err == ERR_NOT_FOUND)
 			options_refuse(&options, "fault",
-				"say lost, goaround, stuck, overstay, "
+				"expected lost, goaround, stuck, overstay, "
 				"intruder or wind");
 		if (err != ERR_OK) {
 			fprintf(stderr, "%s: %s: %s\n", options.program,
@@ -382,7 +382,7 @@ int main(int argc, char **argv)
 	};
 	if (controller.driver == NULL)
 		options_refuse(&options, "driver",
-			"say program, mqtt, mavlink or sim");
+			"expected program, mqtt, mavlink or sim");
 
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");

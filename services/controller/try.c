@@ -41,8 +41,8 @@ static enum err order(struct controller *controller, size_t pad,
 static const char *dispatch(struct controller *controller, const char *line)
 {
 	const char *usage = controller_localize(controller,
-		"say prepare, expect, depart, land, stop or close, then PAD, "
-		"AIRCRAFT and how long (30s)",
+		"expected prepare, expect, depart, land, stop or close, then "
+		"PAD, AIRCRAFT and how long (30s)",
 		"prepare、expect、depart、land、stop、close の"
 		"あとに PAD AIRCRAFT 時間(30s)");
 	char command[16] = "", name[DRIVER_NAME_SIZE] = "",

@@ -192,7 +192,8 @@ static void open_wallets(struct traffic *traffic)
 
 	if (duration_parse(options_text(&options, "timeout"),
 		    &config.timeout_ms) != ERR_OK)
-		options_refuse(&options, "timeout", "say how long, like 10s");
+		options_refuse(
+			&options, "timeout", "expected a duration like 10s");
 	if (perch_genesis_read(path, &network, why) != PERCH_OK ||
 		genesis_load(&traffic->genesis, path, why) != ERR_OK ||
 		traffic->genesis.port_count == 0)
@@ -215,7 +216,7 @@ int main(int argc, char **argv)
 	limits_set();
 	double rate = strtod(options_text(&options, "rate"), NULL);
 	if (!(rate > 0 && rate <= 100000))
-		options_refuse(&options, "rate", "say a number above 0");
+		options_refuse(&options, "rate", "expected a number above 0");
 	random_seed(&traffic.random,
 		options_number(&options, "seed", 0, UINT64_MAX));
 	int signals = signals_open();

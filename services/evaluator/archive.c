@@ -64,13 +64,13 @@ bool archive_move_aside(const struct archive *archive)
 static _Noreturn void stop(const struct archive *archive, bool is_damaged,
 	const char *what, const char *error)
 {
-	const char *cure = "make room or replace the disk, then start again";
+	const char *fix = "make room or replace the disk, then start again";
 
 	if (is_damaged && archive_move_aside(archive))
-		cure = "start again: the archive is made again from the "
-		       "nodes' blocks. " ARCHIVE_KEPT;
+		fix = "start again: the archive is made again from the "
+		      "nodes' blocks. " ARCHIVE_KEPT;
 	fprintf(stderr, "perch-evaluator: archive: %s: %s; %s\n", what, error,
-		cure);
+		fix);
 	abort();
 }
 

@@ -130,7 +130,7 @@ void archive_close(struct archive **archive);
  * false on an error. */
 #define ARCHIVE_KEPT "The damaged one is kept as damaged-N.mdb"
 bool archive_move_aside(const struct archive *archive);
-/* The cure for an archive whose blocks the nodes have lost. */
+/* The fix for an archive whose blocks the nodes have lost. */
 #define ARCHIVE_RESTART                                                        \
 	"stop this evaluator, rename its data directory, which has the only "  \
 	"record of what was lost, and start it again"
@@ -200,7 +200,7 @@ size_t gaps_list(const struct archive *archive,
 /* Return the time after which the archive has every block, as `since` of a
  * struct history. */
 uint64_t archive_since(const struct archive *archive);
-/* Warn of a gap in the log, with the cure. */
+/* Warn of a gap in the log, with the fix. */
 void gaps_log(const struct archived_gap *gap);
 
 /* ---- fill.c: the blocks of gaps, from a backup ---- */

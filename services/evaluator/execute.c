@@ -194,8 +194,8 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay)
 			"them. All queries are refused. If the nodes were "
 			"restored from a backup, or reset by the "
 			"authority, " ARCHIVE_RESTART
-			". If not, stop all landings: the nodes lie, and "
-			"the data of this evaluator shows it",
+			". If not, stop all landings: the nodes are Byzantine, "
+			"and the data of this evaluator shows it",
 			(unsigned long long)chain_tip(replay->chain).height);
 	evaluator->alarm = ERR_RESTORED;
 }

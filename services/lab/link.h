@@ -59,7 +59,7 @@ struct lab_link {
 extern const char *const lab_lie_words[];
 
 /* Read a link: a whole address, or the part after its `#`. Return false, with
- * cause and cure in `error`, if it is invalid. `out` is then undefined. */
+ * cause and fix in `error`, if it is invalid. `out` is then undefined. */
 bool lab_link_read(
 	struct lab_link *out, char error[LAB_ERROR_MAX], struct view text);
 

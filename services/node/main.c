@@ -29,8 +29,8 @@ static struct setting settings[] = {
 	{"engine", "NAME",
 		"how the first blocks of the ledger are ordered: ordered (by a "
 		"leader, the default), pow (by proof of work), compare (both, "
-		"side by side), bft (by votes, even if members lie) or etcd "
-		"(by an etcd cluster). Keep this setting: perch-wallet "
+		"side by side), bft (by votes, tolerates Byzantine nodes) or "
+		"etcd (by an etcd cluster). Keep this setting: perch-wallet "
 		"set-engine changes the engine later",
 		"ordered"},
 	{"etcd", "URL...",
@@ -186,7 +186,7 @@ static void check_ports(void)
 		if (port != NULL && strcmp(port, ":*") == 0)
 			options_refuse(&options, names[i],
 				"others cannot find this node without a fixed "
-				"port; say one, like tcp://*:7003");
+				"port; use one like tcp://*:7003");
 	}
 }
 
@@ -222,7 +222,7 @@ static bool is_mesh(void)
 	const char *topology = options_text(&options, "topology");
 	bool mesh = strcmp(topology, "mesh") == 0;
 	if (!mesh && strcmp(topology, "star") != 0)
-		options_refuse(&options, "topology", "say star or mesh");
+		options_refuse(&options, "topology", "expected star or mesh");
 	return mesh;
 }
 
@@ -234,7 +234,7 @@ static enum replica_mine read_mine(void)
 		if (strcmp(words[i], word) == 0)
 			return (enum replica_mine)i;
 	}
-	options_refuse(&options, "mine", "say always, demand or never");
+	options_refuse(&options, "mine", "expected always, demand or never");
 }
 
 /* Return the access to etcd. NULL: this node has none, so the ledger cannot
@@ -262,7 +262,7 @@ static uint64_t read_keep_blocks(void)
 		return 0;
 	if (options_text(&options, "keep-gb") != NULL)
 		options_refuse(&options, "keep-blocks",
-			"say only one of keep-gb and keep-blocks");
+			"use only one of keep-gb and keep-blocks");
 	return options_number(&options, "keep-blocks", 0, UINT32_MAX);
 }
 

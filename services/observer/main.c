@@ -73,8 +73,8 @@ static unsigned topic(const char *name)
 		if (strcmp(name, names[i]) == 0)
 			return 1U << i;
 	}
-	options_refuse(
-		&options, "follow", "say block, tx, slot, chain or status");
+	options_refuse(&options, "follow",
+		"expected block, tx, slot, chain or status");
 }
 
 static enum perch_err open_monitor(

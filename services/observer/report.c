@@ -250,7 +250,7 @@ static bool report_lost_packets(const struct model *model)
 		fprintf(stderr,
 			"perch-observer: packets of %llu bytes vanish on the "
 			"way from %s to another node. Run perch-node doctor "
-			"there: it has the cure\n",
+			"there: it has the fix\n",
 			(unsigned long long)size, node->name);
 		good = false;
 	}

@@ -56,9 +56,9 @@
 	X(FORGET_SAVE, "forget-save",                                          \
 		"a write counts as done before it is on disk")                 \
 	X(ANY_SIGNATURE, "any-signature",                                      \
-		"a liar's false signature under a block counts as valid")      \
+		"a liar's invalid signature under a block counts as valid")    \
 	X(LATE_RESULT, "late-result",                                          \
-		"a false signature counts against the block that has "         \
+		"an invalid signature counts against the block that has "      \
 		"replaced its own")
 
 #define BUG_BFT_LIST(X)                                                        \

@@ -353,7 +353,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 		block_verify(&block->ref, &world->setup->genesis->network) !=
 			ERR_OK)
 		world_fail(world, RESULT_WRONG,
-			"height %llu is final with a false signature",
+			"height %llu is final with an invalid signature",
 			(big)height);
 
 	naive_begin(&checker->naive, (time_ms)block->ref.header.time);

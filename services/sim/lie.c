@@ -228,7 +228,7 @@ const struct sim_block *lie_seal(struct sim_world *world,
 
 /* Make a block of the liar from this one. Either one field of the header is
  * changed, and sometimes the body is missing. Or only the
- * signature is false: then the block has the same hash. */
+ * signature is invalid: then the block has the same hash. */
 static const struct sim_block *forge(struct sim_world *world,
 	const struct keypair *liar, const struct sim_block *block,
 	bool is_signed)

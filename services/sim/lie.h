@@ -31,7 +31,7 @@ struct lies {
 	uint32_t count; /* number of liars */
 	uint32_t mask;  /* bit i: node i lies */
 	/* The liars want to lead: they start elections early, and seldom lie
-	 * in other ways than by a false signature under their own blocks. */
+	 * in other ways than by an invalid signature under their own blocks. */
 	bool are_eager;
 	unsigned permille; /* share of changed packets, permille */
 	size_t old_count;

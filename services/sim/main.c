@@ -66,7 +66,7 @@ static enum sim_mode read_mode(void)
 		if (strcmp(names[i], options_text(&given, "mode")) == 0)
 			return (enum sim_mode)i;
 	}
-	options_refuse(&given, "mode", "say live, harsh or mixed");
+	options_refuse(&given, "mode", "expected live, harsh or mixed");
 }
 
 static int replay(const char *text)
@@ -111,7 +111,7 @@ int main(int argc, char **argv)
 	const char *bug = options_text(&given, "plant");
 	if (options.engine == NULL)
 		options_refuse(
-			&given, "engine", "say ordered, pow, bft or etcd");
+			&given, "engine", "expected ordered, pow, bft or etcd");
 	if (faults != NULL && !fault_parse(faults, &options.faults))
 		options_refuse(
 			&given, "faults", "services/sim/fault.h has the names");

@@ -65,8 +65,8 @@ struct sim_node {
 	void *memory;
 	size_t memory_size;
 	struct node_core core;
-	/* While the core learns of a false signature: the first block of that
-	 * write. */
+	/* While the core learns of an invalid signature: the first block of
+	 * that write. */
 	const struct sim_block *bad;
 	struct sim_disk disk;
 	int64_t drift_ppm; /* error of the monotonic clock */

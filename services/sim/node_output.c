@@ -149,7 +149,7 @@ static void on_unsave(struct sim_world *world, struct sim_node *node,
 	if (node->bad && first &&
 		!hash_equal(&first->ref.hash, &node->bad->ref.hash))
 		world_fail(world, RESULT_WRONG,
-			"node %u drops height %llu for another block's false "
+			"node %u drops height %llu for another block's invalid "
 			"signature",
 			node->number, (unsigned long long)output->height + 1);
 	disk_cut(&node->disk, output->height);

@@ -49,7 +49,7 @@ struct plan {
 	uint64_t value;
 	/* PLAN_PACKET: the packet; PLAN_SNAPSHOT_SAVED: the snapshot;
 	 * PLAN_RECEIVED: the transaction; PLAN_VERIFIED: the first
-	 * of several blocks, if one of them has a false signature;
+	 * of several blocks, if one of them has an invalid signature;
 	 * PLAN_JUSTIFIED: `value` bytes. */
 	void *what;
 };

@@ -150,7 +150,7 @@ const struct sim_block *world_block(
 	if (listed && view_equal(listed->ref.bytes, ref->bytes))
 		return listed;
 
-	/* A liar's block with a false signature can have the hash of another
+	/* A liar's block with an invalid signature can have the hash of another
 	 * one, so do not list it. */
 	if (world->lies.count > 0 && block_verify(ref, network) != ERR_OK) {
 		struct sim_block *block =

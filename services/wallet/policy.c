@@ -213,7 +213,7 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 	if ((change->fields & (FIELD_SET(CLASS, MASS) | FIELD_BIT(MOVEMENT))) !=
 		0)
 		fputs(wallet_localize(wallet,
-			      "This can refuse requests that do not say the "
+			      "This can refuse requests that do not state the "
 			      "movement, class or mass that it reads.\n",
 			      "必要な movement、class、mass "
 			      "を示さない申請は、拒否されることがあります。\n"),

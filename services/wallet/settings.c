@@ -89,7 +89,7 @@ static enum perch_status read_wait(const struct wallet *wallet)
 				0)
 			return (enum perch_status)i;
 	}
-	wallet_refuse(wallet, "--wait", "say received, ordered or final",
+	wallet_refuse(wallet, "--wait", "expected received, ordered or final",
 		"received、ordered、final のどれかにしてください");
 }
 
@@ -134,7 +134,8 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 				      options_flag(&wallet->options, s->name);
 	wallet->timeout_ms = wallet_duration(wallet, "timeout");
 	if (wallet->timeout_ms <= 0)
-		wallet_refuse(wallet, "--timeout", "say how long, like 10s",
+		wallet_refuse(wallet, "--timeout",
+			"expected a duration like 10s",
 			"10s のように時間を書いてください");
 }
 

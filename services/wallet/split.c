@@ -98,8 +98,8 @@ static int print_split(
 		wallet_localize(wallet,
 			"%s and %s have different final blocks at height %llu. "
 			"A final block never changes, so the history has split "
-			"or one of them lies. Rely on no reservation until the "
-			"nodes' operators have found out",
+			"or one of them is Byzantine. Rely on no reservation "
+			"until the nodes' operators have found out",
 			"%s と %s の確定ブロックが高さ %llu で異なります。"
 			"台帳の分裂か、ノードの誤りです。運営者が確かめるまで、"
 			"予約を信用しないでください"),

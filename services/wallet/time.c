@@ -24,7 +24,7 @@ static _Noreturn void refuse(const struct wallet *wallet, const char *name,
 
 	strftime(texts[0], FORMATTED_MAX, format, first);
 	strftime(texts[1], FORMATTED_MAX, format, second);
-	snprintf(in_english, sizeof(in_english), "%s: say %s or %s", english,
+	snprintf(in_english, sizeof(in_english), "%s: use %s or %s", english,
 		texts[0], texts[1]);
 	snprintf(in_japanese, sizeof(in_japanese),
 		"%s。%s か %s と書いてください", japanese, texts[0], texts[1]);

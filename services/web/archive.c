@@ -117,7 +117,8 @@ void serve_blocks(struct exchange *exchange)
 		return;
 	if (from == 0) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"from: say the height of the first block, 1 or more");
+			"from: expected the height of the first block, 1 or "
+			"more");
 		return;
 	}
 

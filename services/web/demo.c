@@ -93,7 +93,7 @@ void serve_demo(struct exchange *exchange)
 			"the commands are cut, heal, kill, stop and restart");
 	else if ((names > 0 && count == 0) || (names > 1 && !is_name(b)))
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"a%s: name a node, or say all; a takes up to %d names",
+			"a%s: name a node, or use all; a takes up to %d names",
 			names > 1 ? " and b" : "", DEMO_NAMES_MAX);
 	else if (!control_start(&web->control, words))
 		http_refuse(exchange, MHD_HTTP_SERVICE_UNAVAILABLE, "busy",

@@ -180,7 +180,7 @@ bool http_number(struct exchange *exchange, const char *name, uint64_t max,
 	uint64_t value = strtoull(text, &end, 10);
 	if (text[0] < '0' || text[0] > '9' || *end != '\0' || value > max) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"%s: say a whole number from 0 to %llu", name,
+			"%s: expected a whole number from 0 to %llu", name,
 			(unsigned long long)max);
 		return false;
 	}
@@ -246,7 +246,7 @@ static void check_host(struct exchange *exchange)
 	exchange->web->host_log_at = clock_monotonic() + HOST_LOG_MS;
 	log_warn("host",
 		"refused a request for %.100s; if this is a name of this "
-		"server, say --host %.100s",
+		"server, use --host %.100s",
 		name, name);
 }
 
@@ -414,7 +414,7 @@ bool http_open(struct web *web, const char *listen, char *why)
 		host[0] == '\0' ? "127.0.0.1" : host, port, &hints, &found);
 	if (err != 0) {
 		snprintf(why, PERCH_WHY_MAX,
-			"--listen %s: %s; say it like 127.0.0.1:8080", listen,
+			"--listen %s: %s; use the form 127.0.0.1:8080", listen,
 			gai_strerror(err));
 		return false;
 	}
@@ -433,8 +433,8 @@ bool http_open(struct web *web, const char *listen, char *why)
 
 	if (web->daemon == NULL)
 		snprintf(why, PERCH_WHY_MAX,
-			"cannot listen on %s; is the port in use? Say another "
-			"one with --listen",
+			"cannot listen on %s; is the port in use? Choose "
+			"another one with --listen",
 			listen);
 	else
 		set_patience(web);

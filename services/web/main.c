@@ -103,7 +103,7 @@ static void log_missing_chain(const struct perch_node_status *status)
 	}
 	if (status->chains_count > 0)
 		log_warn("chain",
-			"%s has no blocks of the chain %s; say --chain %s",
+			"%s has no blocks of the chain %s; use --chain %s",
 			status->name, chain_name(web.monitor.chain),
 			chain_name(status->chains[0].chain));
 }
@@ -222,7 +222,7 @@ int main(int argc, char **argv)
 	web.hosts = options_text(&options, "host");
 	if (web.hosts != NULL && strpbrk(web.hosts, ":/") != NULL)
 		options_refuse(&options, "host",
-			"say only the name, without http:// and the port");
+			"use only the name, without http:// and the port");
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
 

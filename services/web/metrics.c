@@ -291,7 +291,7 @@ static const struct family node_families[NODE_FAMILIES] = {
 		"Number of the last election that the node has seen. With the "
 		"engine bft: round of the votes on the next block."},
 	[NODE_MEMPOOL] = {"perch_node_mempool_transactions", "gauge",
-		"Transactions that wait for a block."},
+		"Transactions in the mempool."},
 	[NODE_PEERS] = {"perch_node_peers", "gauge",
 		"Other nodes to which the node is connected."},
 	[NODE_UPTIME] = {"perch_node_uptime_seconds", "gauge",

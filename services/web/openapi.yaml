@@ -185,7 +185,7 @@ paths:
         For load balancers and readiness probes. perch-web is healthy if its state
         lacks no final block for more than 10 seconds, enough voters are up for
         the next one, and the ledger's time is not far ahead of the clock.
-        `warnings` names what is wrong, but stops nothing yet. A restart of perch-web cures neither, so a liveness probe
+        `warnings` names what is wrong, but stops nothing yet. A restart of perch-web fixes neither, so a liveness probe
         should read `/metrics` instead.
       responses:
         "200": {$ref: "#/components/responses/Health"}
@@ -225,7 +225,7 @@ components:
             required: [error, text]
             properties:
               error: {type: string, description: "a word that never changes"}
-              text: {type: string, description: "the cause, then the cure"}
+              text: {type: string, description: "the cause, then the fix"}
     Health:
       description: "ok, or the reasons why not"
       content:
@@ -242,7 +242,7 @@ components:
                   required: [error, text]
                   properties:
                     error: {type: string, enum: [behind, quorum, leader, time]}
-                    text: {type: string, description: "the cause, then the cure"}
+                    text: {type: string, description: "the cause, then the fix"}
     Status:
       description: the network and its nodes
       content:

@@ -121,7 +121,7 @@ static bool read_range(struct exchange *exchange, struct period *out)
 
 	if (to < from || to - from > RANGE_MS_MAX) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"to: say a time within 24 hours after `from`");
+			"to: expected a time within 24 hours after `from`");
 		return false;
 	}
 

@@ -270,8 +270,8 @@ static bool select_ports(struct exchange *exchange, struct selection *selection)
 			&selection->port) ||
 		selection->port < first || selection->port >= selection->end) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"after: say the `next` of the answer before, and the "
-			"same port");
+			"after: expected the `next` of the answer before, and "
+			"the same port");
 		return false;
 	}
 	return true;

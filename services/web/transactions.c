@@ -62,7 +62,7 @@ void serve_submit(struct exchange *exchange)
 		step--;
 	if (step == 0) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "parameter",
-			"wait: say received, ordered or final");
+			"wait: expected received, ordered or final");
 		return;
 	}
 
@@ -103,9 +103,9 @@ void serve_transaction(struct exchange *exchange)
 
 	if (!read_name(exchange->rest, &wallet, &id)) {
 		http_refuse(exchange, MHD_HTTP_BAD_REQUEST, "encoding",
-			"say /api/v1/transactions/WALLET/ID, with the wallet's "
-			"key (64 hexadecimal digits) and the transaction's id "
-			"(32)");
+			"expected /api/v1/transactions/WALLET/ID, with the "
+			"wallet's key (64 hexadecimal digits) and the "
+			"transaction's id (32)");
 		return;
 	}
 

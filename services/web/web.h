@@ -159,7 +159,7 @@ bool http_has_room(struct exchange *exchange, size_t size);
  * left. */
 struct json *json_start(void);
 void http_json(struct exchange *exchange, unsigned status, struct json *json);
-/* Answer with an error: its name, the cause and the cure. */
+/* Answer with an error: its name, the cause and the fix. */
 void http_refuse(struct exchange *exchange, unsigned status, const char *name,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));
 

@@ -19,7 +19,7 @@ enum again {
 };
 
 /* X(NAME, name on the wire and in logs, enum again, English sentence: cause,
- * then cure) */
+ * then fix) */
 #define ERR_LIST(X)                                                            \
 	X(OK, "ok", NEVER, "done")                                             \
 	X(ENCODING, "encoding", NEVER,                                         \
@@ -107,7 +107,8 @@ enum again {
 		"connection")                                                  \
 	X(RESTORED, "restored", NEVER,                                         \
 		"a quorum has signed another block in place of a final one: "  \
-		"the nodes were restored from a backup, were reset, or lie; "  \
+		"the nodes were restored from a backup, were reset, or are "   \
+		"Byzantine; "                                                  \
 		"ask their operators, then start this program again")
 
 enum err {
@@ -124,7 +125,7 @@ enum { ERR_LAST = ERR_LIST(X) - 1 };
  * NULL. */
 const char *err_name(enum err err);
 
-/* Return an English sentence with an error's cause and cure. Never NULL. */
+/* Return an English sentence with an error's cause and fix. Never NULL. */
 const char *err_text(enum err err);
 /* Return the advice for a request that was refused with this error. */
 enum again err_again(enum err err);

@@ -12,7 +12,7 @@
 
 #include "base/view.h"
 
-/* The cause and the cure, for an error message. */
+/* The cause and the fix, for an error message. */
 #define WINDOWS_UTF16                                                          \
 	"this is UTF-16, which PowerShell's > writes; convert it: iconv -f "   \
 	"UTF-16 -t UTF-8"

@@ -254,7 +254,7 @@ static bool read_retarget(
 			return true;
 		}
 	}
-	return refuse(reader, "say asert, window or fixed");
+	return refuse(reader, "expected asert, window or fixed");
 }
 
 /* Read an item of the optional section `pow` (mining). Its defaults suit a

@@ -13,7 +13,7 @@ enum { GENESIS_WHY = 300 };
 /* Load a genesis file. The names and endpoints in `out` are allocated: free
  * them with genesis_free. ERR_CONFIG: a setting is unknown, missing, duplicate
  * or malformed; `why` (GENESIS_WHY bytes) names the file, the path of the
- * setting, and the cure. ERR_IO. */
+ * setting, and the fix. ERR_IO. */
 MUST_CHECK enum err genesis_load(
 	struct genesis *out, const char *path, char *why);
 

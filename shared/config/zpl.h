@@ -17,7 +17,7 @@ enum { ZPL_WHY = 300, ZPL_BYTES_MAX = 16 << 20, ZPL_SIBLINGS_MAX = 4096 };
 /* Read a file as a tree (free it with zconfig_destroy), and hash its bytes with
  * BLAKE2b-256. ERR_CONFIG: it is not ZPL, a setting is there twice, or a
  * setting has both a value and settings below it; `why` (ZPL_WHY bytes) names
- * the file, the line or path, and the cure. ERR_IO. */
+ * the file, the line or path, and the fix. ERR_IO. */
 MUST_CHECK enum err zpl_load(
 	zconfig_t **out, struct hash *hash, const char *path, char *why);
 

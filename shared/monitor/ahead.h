@@ -17,7 +17,7 @@ enum { AHEAD_TEXT_SIZE = 300 };
  * if it is not so far ahead that transactions expire. */
 int64_t ledger_ahead(const int64_t *times, size_t count, int64_t now);
 int64_t model_ahead(const struct model *model, int64_t now);
-/* Write the cause and the cure to `room`. Return `room`. */
+/* Write the cause and the fix to `room`. Return `room`. */
 const char *ahead_text(char room[AHEAD_TEXT_SIZE], int64_t ahead);
 
 #endif

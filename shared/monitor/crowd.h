@@ -17,7 +17,7 @@ bool is_crowded(uint64_t percent);
 /* Return how many percent of the list are used, as a running node reports, or 0
  * if it is not crowded. */
 unsigned model_crowd(const struct model *model);
-/* Write the cause and the cure to `room`. Return `room`. */
+/* Write the cause and the fix to `room`. Return `room`. */
 const char *crowd_text(char room[CROWD_TEXT_SIZE], unsigned percent);
 
 #endif

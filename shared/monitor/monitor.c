@@ -243,10 +243,10 @@ static void on_restored(struct monitor *monitor)
 {
 	struct model *model = &monitor->model;
 	model_alarm(model,
-		"the nodes have other blocks in place of final ones, and a "
-		"quorum has signed them. If the nodes were restored from a "
-		"backup, restart this program. If not, stop all landings: the "
-		"nodes lie");
+		"the nodes have other blocks in place of final ones, "
+		"and a quorum has signed them. If the nodes were "
+		"restored from a backup, restart this program. If not, "
+		"stop all landings: the nodes are Byzantine");
 
 	memset(model->final_blocks[monitor->chain], 0,
 		sizeof(model->final_blocks[monitor->chain]));

@@ -224,7 +224,7 @@ static void *run(void *self)
 static bool read_url(struct broker *b, const struct options *options)
 {
 	static const char why[] =
-		"say mqtts://HOST:PORT, or mqtt://HOST:PORT without TLS";
+		"expected mqtts://HOST:PORT, or mqtt://HOST:PORT without TLS";
 	const char *at = options_text(options, "mqtt-broker");
 	bool has_tls = at != NULL && strncmp(at, "mqtts://", 8) == 0;
 	int size = 0;

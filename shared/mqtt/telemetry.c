@@ -24,8 +24,8 @@ const char *telemetry_topic(const struct options *options)
 	if (size == 0 || size > TOPIC_BYTES_MAX || !is_level ||
 		strchr(topic, '#') != NULL || !text_is_plain(view_text(topic)))
 		options_refuse(options, "mqtt-telemetry",
-			"say one topic without #. One level may be + for the "
-			"port's id, like dt/droneport/+");
+			"expected one topic without #. One level may be + for "
+			"the port's id, like dt/droneport/+");
 	return topic;
 }
 

@@ -121,7 +121,7 @@ static void keep_block(struct replica *replica, struct engine_block *kept,
 }
 
 /* True if this node has just built this block. A copy from another node can
- * have a false signature, also if it names this node as the proposer. */
+ * have an invalid signature, also if it names this node as the proposer. */
 static bool is_own(const struct replica *replica, const struct block_ref *block)
 {
 	return hash_equal(&block->hash, &replica->built_hash) &&

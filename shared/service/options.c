@@ -421,7 +421,7 @@ bool options_flag(const struct options *options, const char *name)
 	if (text == NULL || strcmp(text, "0") == 0 || strcmp(text, "no") == 0)
 		return false;
 	if (strcmp(text, "1") != 0 && strcmp(text, "yes") != 0)
-		options_refuse(options, name, "say 1 or 0, or yes or no");
+		options_refuse(options, name, "expected 1 or 0, or yes or no");
 	return true;
 }
 
@@ -459,7 +459,7 @@ unsigned options_chain(const struct options *options)
 		if (name == NULL || strcmp(name, chain_names[chain]) == 0)
 			return chain;
 	}
-	options_refuse(options, "chain", "say ordered, pow, bft or etcd");
+	options_refuse(options, "chain", "expected ordered, pow, bft or etcd");
 }
 
 bool options_japanese(const struct options *options)
@@ -468,7 +468,7 @@ bool options_japanese(const struct options *options)
 	if (text == NULL || text[0] == '\0')
 		return uses_japanese();
 	if (strcmp(text, "en") != 0 && strcmp(text, "ja") != 0)
-		options_refuse(options, "lang", "say en or ja");
+		options_refuse(options, "lang", "expected en or ja");
 	return strcmp(text, "ja") == 0;
 }
 
@@ -480,7 +480,7 @@ void options_start_log(const struct options *options)
 	while (level < 4 && strcmp(words[level], word) != 0)
 		level++;
 	if (level == 4)
-		options_refuse(
-			options, "log-level", "say debug, info, warn or error");
+		options_refuse(options, "log-level",
+			"expected debug, info, warn or error");
 	log_start((enum log_level)level, options_flag(options, "json"));
 }

@@ -84,7 +84,7 @@ void systemd_ready(void)
 		(socklen_t)(offsetof(struct sockaddr_un, sun_path) + size));
 	if (sent < 0)
 		log_warn("systemd",
-			"cannot say that this service is ready: %s. systemd "
+			"cannot report that this service is ready: %s. systemd "
 			"may stop it",
 			strerror(errno));
 	if (fd >= 0)

@@ -33,7 +33,7 @@ struct backup_blocks {
  * missing. now: UTC. After an error, `to` has all its blocks. ERR_EXISTS: the
  * node's blocks cannot be added to what is in `to`; ERR_NOT_FOUND: the node has
  * no log; ERR_IN_USE, ERR_DAMAGED, ERR_VERSION, ERR_IO. `why` gets the cause
- * and the cure. */
+ * and the fix. */
 MUST_CHECK enum err backup_make(struct backup_blocks *out,
 	const char *directory, const char *to, time_ms now,
 	char why[BACKUP_WHY]);

@@ -31,7 +31,7 @@ struct block_log;
  * the node never acknowledged it. ERR_IN_USE: another process has the log open;
  * ERR_DAMAGED: the block at height *first_bad is damaged or missing, or the
  * vote file is (*first_bad is 0), so call block_log_repair; ERR_IO. `why` gets
- * the cause and the cure. */
+ * the cause and the fix. */
 MUST_CHECK enum err block_log_open(struct block_log **out,
 	const char *directory, uint64_t *first_bad, char why[200]);
 /* The same, but verify the blocks in all segments. */

@@ -314,7 +314,7 @@ static enum err start(
 }
 
 /* Free the temporary data. After an error, also free the log, close its
- * directory, and write the cause and the cure to `why`. */
+ * directory, and write the cause and the fix to `why`. */
 static enum err finish(struct opening *opening, enum err err, char why[200])
 {
 	struct disk disk = opening->log->disk;

@@ -15,7 +15,7 @@ struct directory {
 
 /* Create `parent` and parent/child if they are missing (mode 0700), and lock
  * parent/child for this process. ERR_IN_USE: another process has locked it;
- * ERR_IO. `why` gets the cause and the cure. */
+ * ERR_IO. `why` gets the cause and the fix. */
 MUST_CHECK enum err directory_lock(struct directory *out, const char *parent,
 	const char *child, char why[200]);
 void directory_unlock(struct directory *directory);

@@ -349,7 +349,7 @@ int disk_write_zeros(
 void disk_failed(
 	const struct disk *disk, const char *what, const char *name, int error)
 {
-	const char *cure =
+	const char *fix =
 		error == -ENOSPC || error == -EDQUOT
 			? "the disk is full: make room there and start again"
 			: "check the disk (dmesg, smartctl) and start again";
@@ -357,6 +357,6 @@ void disk_failed(
 	fprintf(stderr,
 		"perch: %s/%s: %s failed: %s; %s. Stopped at once; nothing "
 		"that was acknowledged is lost.\n",
-		disk->where, name, what, strerror(-error), cure);
+		disk->where, name, what, strerror(-error), fix);
 	abort();
 }

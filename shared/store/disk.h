@@ -85,7 +85,7 @@ int disk_write(const struct disk *disk, int file, const void *from, size_t size,
 int disk_write_zeros(
 	const struct disk *disk, int file, uint64_t size, uint64_t offset);
 
-/* Print the cause and the cure of a failed write or sync, then abort. Nobody
+/* Print the cause and the fix of a failed write or sync, then abort. Nobody
  * can tell what reached the disk, and a retry would not show it: fsync reports
  * an error only once. So the process must not acknowledge anything again. */
 _Noreturn void disk_failed(

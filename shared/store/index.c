@@ -40,21 +40,21 @@ static bool is_damage(const char *error)
 _Noreturn static void stop(
 	struct index *index, const char *action, const char *error)
 {
-	const char *cure = "make room, or check the disk (dmesg, "
-			   "smartctl) and the rights of its files";
+	const char *fix = "make room, or check the disk (dmesg, "
+			  "smartctl) and the rights of its files";
 
 	if (is_damage(error)) {
 		int file = openat(index->directory.fd, DAMAGED,
 			O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 
-		cure = "the next start removes it, and the log rebuilds it";
+		fix = "the next start removes it, and the log rebuilds it";
 		if (file >= 0)
 			close(file);
 	}
 	fprintf(stderr,
 		"perch: %s: a %s failed: %s; %s. Stopped at once; start "
 		"again.\n",
-		index->where, action, error, cure);
+		index->where, action, error, fix);
 	abort();
 }
 
@@ -349,7 +349,7 @@ static bool check_format(struct index *index)
 	return true;
 }
 
-/* Write the cause and the cure to `why`, and return ERR_DAMAGED or ERR_IO. */
+/* Write the cause and the fix to `why`, and return ERR_DAMAGED or ERR_IO. */
 static enum err refuse(
 	const struct index *index, const char *error, char why[200])
 {

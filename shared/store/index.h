@@ -37,7 +37,7 @@ enum index_kind {
 
 /* Open or create DIR/index. ERR_IN_USE: another process has it open;
  * ERR_DAMAGED: it is damaged or from another release, so remove it with
- * index_throw_away; ERR_IO. `why` gets the cause and the cure. With ERR_OK,
+ * index_throw_away; ERR_IO. `why` gets the cause and the fix. With ERR_OK,
  * `why` is empty, or a warning that the last changes were dropped. */
 MUST_CHECK enum err index_open(
 	struct index **out, const char *directory, char why[200]);

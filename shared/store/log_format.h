@@ -19,7 +19,7 @@ enum { LOG_FORMAT = 4 };
 
 /* Check the version of DIR/log, without a lock and without any change.
  * ERR_VERSION: another release has written it; `why` gets the cause and the
- * cure. A log that is missing or unreadable passes: opening it reports that. */
+ * fix. A log that is missing or unreadable passes: opening it reports that. */
 MUST_CHECK enum err log_format_check(const char *directory, char why[200]);
 
 #endif

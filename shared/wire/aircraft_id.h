@@ -29,7 +29,7 @@ bool aircraft_id_is_canonical(struct view text);
  * id in `room`, or `text` if it is none: no reservation has that aircraft. */
 struct view aircraft_id_or_text(struct aircraft_id *room, struct view text);
 
-/* Return cause and cure of an error of aircraft_id_read. */
+/* Return cause and fix of an error of aircraft_id_read. */
 const char *aircraft_id_advice(enum err err, bool japanese);
 
 #endif

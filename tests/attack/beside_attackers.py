@@ -4,7 +4,7 @@ others attack at full speed.
 
 One after the other: an operator and the controller of a port send transactions
 to all nodes without a pause, first cheap ones and then those that cost the most
-work. Strangers open connections, and a member forwards transactions with false
+work. Strangers open connections, and a member forwards transactions with invalid
 signatures. Each of bob's reservations must be final, and the median must take
 less than SLOWER_MAX times as long as on a quiet network.
 """

@@ -190,7 +190,7 @@ def reference():
     codes += ["| %s | `%s` | %s | %s | %s |" % (
         number, word, AGAIN[again] if int(number) else "", *texts)
         for number, word, again, *texts in refusals()]
-    errors = ["| `code` | again? | cause, then cure |", "|---|---|---|"]
+    errors = ["| `code` | again? | cause, then fix |", "|---|---|---|"]
     errors += ["| `%s` | %s | %s |" % (word, AGAIN[again], text)
                for _, word, again, text in rows_of(
                    table_of("ERR_LIST"), ("word", "text", "word", "text"))

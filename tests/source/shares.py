@@ -66,7 +66,7 @@ def check(root):
             for line, size in tables(repo.read(root, path)):
                 if size not in listed | OWN:
                     yield (path, line, "%s has no row in run/docs/limits.md: "
-                           "say what one party can use of this table, and "
+                           "state what one party can use of this table, and "
                            "what happens then" % size)
 
 

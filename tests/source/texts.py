@@ -45,7 +45,7 @@ def changelog(root):
     for line, row in repo.lines(repo.read(root, path)):
         if row.startswith("## "):
             if row != "## " + built:
-                yield path, line, "say what changed in release %s" % built
+                yield path, line, "describe what changed in release %s" % built
             return
 
 

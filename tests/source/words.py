@@ -55,13 +55,13 @@ TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt",
 
 def check(root):
     call = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
-    calls = [(re.compile(call % names), allowed, cure)
-             for names, allowed, cure in CALLS]
+    calls = [(re.compile(call % names), allowed, fix)
+             for names, allowed, fix in CALLS]
     for path in repo.files(root, *TEXTS):
         text = repo.read(root, path)
         for line, row in repo.lines(text):
             if WORDS.search(row):
-                yield (path, line, "%s: finish it, or say the limit plainly"
+                yield (path, line, "%s: finish it, or state the limit plainly"
                        % WORDS.search(row).group(1))
             if path.endswith(".py") and BAD_PYTHON.search(
                     row) and "BAD_PYTHON" not in row:
@@ -73,10 +73,10 @@ def check(root):
                            "its subject or verb" % BAD_OPENING.match(
                                comment).group(1))
             for line, row in repo.lines(repo.code(text)):
-                for pattern, allowed, cure in calls:
+                for pattern, allowed, fix in calls:
                     match = pattern.search(row)
                     if match and not path.startswith(allowed or ("\0",)):
-                        yield path, line, "%s(): %s" % (match.group(1), cure)
+                        yield path, line, "%s(): %s" % (match.group(1), fix)
                 if MOVE.search(row) and not path.startswith(MOVE_ALLOWED):
                     yield path, line, "%s: orders_submit() asks the interlock" % (
                         MOVE.search(row).group(1))

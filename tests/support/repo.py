@@ -1,7 +1,7 @@
 """tests/support/repo.py -- functions for the checks of tests/source.
 
 A check is a module with check(root), a generator of findings. A finding is
-(path, line, text). Its text says what is wrong, and the cure.
+(path, line, text). Its text says what is wrong, and the fix.
 """
 import fnmatch
 import functools
@@ -71,5 +71,5 @@ def main(check, name):
     for path, line, text in check(ROOT):
         print("%s:%d: %s" % (path, line, text))
         count += 1
-    print("%s: %s" % (name, "%d to cure" % count if count else "good"))
+    print("%s: %s" % (name, "%d to fix" % count if count else "good"))
     sys.exit(1 if count else 0)

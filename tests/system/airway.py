@@ -593,7 +593,7 @@ def is_tried_again_later(c, service):
 
 
 def wrong_settings(c, service):
-    for words, cure in ((["--company", "carol"], "OPERATOR_ID=alice.key"),
+    for words, fix in ((["--company", "carol"], "OPERATOR_ID=alice.key"),
                         (["--company", "carol=%s/keys/bob.key" % c.dir], "own"),
                         (["--owner", "carol"], "--company"),
                         (["--user", "ann=carol"], "USER=ID"),
@@ -607,7 +607,7 @@ def wrong_settings(c, service):
                         (["--node", "nobody"], "nearest names"),
                         ([], "--listen")):
         code, _, err = run(*service.command, *words)
-        expect(code == 2 and cure in err, "%s: %d %s" % (words, code, err))
+        expect(code == 2 and fix in err, "%s: %d %s" % (words, code, err))
 
 
 def the_demo_has_a_token(c, _):

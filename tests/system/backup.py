@@ -77,7 +77,8 @@ def lose_all(**options):
         c.script("restart", *names)
         until(lambda: c.try_json("alice", "inquire", "haneda")[1].get("code") ==
               "restored", 20, "the evaluator refuses to answer")
-        expect("rename its data directory" in c.log("evaluator"), c.log("evaluator"))
+        expect("rename its data directory" in c.log("evaluator"),
+               c.log("evaluator"))
         c.script("kill", "evaluator")
         shutil.rmtree(os.path.join(c.dir, "data", "evaluator"))
         c.script("restart", "evaluator")

@@ -178,16 +178,16 @@ class World:
                 for _, row in list(self.watched.rows)]
 
     @contextlib.contextmanager
-    def fault(self, *command, cure):
-        """Cause a fault with run/cluster.sh, and cure it at the end."""
+    def fault(self, *command, fix):
+        """Cause a fault with run/cluster.sh, and fix it at the end."""
         self.c.script(*command)
         try:
             yield
         finally:
-            self.c.script(*cure)
+            self.c.script(*fix)
 
     def without_first(self):
-        return self.fault("kill", self.first, cure=["restart", self.first])
+        return self.fault("kill", self.first, fix=["restart", self.first])
 
     def add(self, count):
         """Make blocks. Return the height of the last one."""
@@ -241,7 +241,7 @@ def node_behind(world):
     section 7: to follow the ledger without a gap."""
     with Client(world) as client:
         client.reach(world.add(1))
-        with world.fault("cut", world.first, "all", cure=["heal"]):
+        with world.fault("cut", world.first, "all", fix=["heal"]):
             client.reach(world.add(2))
 
 

@@ -151,9 +151,9 @@ class Lesson:
         expect(code == 0, "%s: %d %s" % (words, code, out + err))
         return out
 
-    def cure(self, problem):
+    def fix(self, problem):
         """The status must report exactly this problem. Run the command that it
-        names as the cure."""
+        names as the fix."""
         def reported():
             code, _, err = self.run("status")
             return code == 1 and err.startswith(problem) and err
@@ -164,23 +164,23 @@ class Lesson:
 
 
 def lesson():
-    """The leader is killed and then cut off, and status names the cure."""
+    """The leader is killed and then cut off, and status names the fix."""
     with Cluster(nodes=3, chaos=True, traffic=7) as c:
         lesson = Lesson(c)
         lesson.do("restart", "all", "--dir", c.dir)
         until(lambda: lesson.run("status")[0] == 0, 20, "all is well")
         name = lesson.do("kill", "leader").split()[-1]
-        lesson.cure("not running: " + name)
+        lesson.fix("not running: " + name)
         lesson.do("kill", "traffic")
-        lesson.cure("not running: traffic")
+        lesson.fix("not running: traffic")
         os.kill(c.pid("evaluator"), signal.SIGKILL)
-        lesson.cure("evaluator ended by itself: ")
+        lesson.fix("evaluator ended by itself: ")
         expect(any("traffic" in row and "traffic.conf" in row
                    for row in processes(c.dir).values()), processes(c.dir))
         c.wallet("alice", "inquire", "naha")
         name = lesson.do("cut", "leader", "all").split()[-1]
         expect(all(name in pair for pair in c.cuts()), name)
-        lesson.cure("links are cut")
+        lesson.fix("links are cut")
         second = os.path.join(c.base, "second")
         shutil.copytree(c.dir, second)
         c.start("view", lesson.env["PERCH_BIN"] + "/perch-observer",

@@ -384,18 +384,18 @@ def link_swallows_packets(c):
 
 def wrong_settings(c):
     for port, option, value, text in [
-            ("naha", "dialect", "px4", "say iso5491 or dji"),
-            ("naha", "mqtt-broker", "127.0.0.1:1883", "say mqtts://"),
-            ("naha", "mqtt-broker", "mqtt://a:99999", "say mqtts://"),
+            ("naha", "dialect", "px4", "expected iso5491 or dji"),
+            ("naha", "mqtt-broker", "127.0.0.1:1883", "expected mqtts://"),
+            ("naha", "mqtt-broker", "mqtt://a:99999", "expected mqtts://"),
             ("naha", "mqtt-ca", c.conf("naha"), "needs TLS"),
             ("naha", "mqtt-password", c.conf("naha"), "mqtt-user"),
             ("naha", "mqtt-devices", "A:#", "like A:DOCK1"),
             ("naha", "pads", "A,B", "this pad has no device"),
             ("naha", "dji", c.conf("naha"), "correct line 1"),
             ("naha", "mqtt-cert", c.conf("naha"), "needs TLS"),
-            ("kansai", "mqtt-telemetry", "a/b+", "say one topic"),
-            ("kansai", "mqtt-telemetry", "a/+/+", "say one topic"),
-            ("kansai", "mqtt-telemetry", "a/#/b", "say one topic")]:
+            ("kansai", "mqtt-telemetry", "a/b+", "expected one topic"),
+            ("kansai", "mqtt-telemetry", "a/+/+", "expected one topic"),
+            ("kansai", "mqtt-telemetry", "a/#/b", "expected one topic")]:
         code, _, err = run(CONTROLLER, "--config", c.conf(port), "--try",
                            "--data", os.path.join(c.dir, "wrong"), "--pads",
                            ",".join(PADS[port]), "--" + option, value,

@@ -35,7 +35,7 @@ def dropped(c):
 
 def change(c, engine, tries=3):
     """Change the engine. On a busy machine, a node may report its engines
-    after the planned block. Then say it again, as the log advises."""
+    after the planned block. Then run it again, as the log advises."""
     before = dropped(c)
     c.wallet("authority", "set-engine", engine)
     until(lambda: engines(c) == {engine} or dropped(c) > before, 30,

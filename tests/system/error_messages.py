@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/system/error_messages.py -- each error has a name, a cause, a cure and
+"""tests/system/error_messages.py -- each error has a name, a cause, a fix and
 an exit code.
 
 The tests cover settings, files, TCP ports, disks, networks, and refused

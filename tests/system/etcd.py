@@ -3,7 +3,7 @@
 
 The leader and etcd are killed, etcd is full, asks for a password, voids its
 tokens, is restored from a backup, and sends answers that make no sense. Each
-time, the nodes go on, or name the cause and the cure. No final transaction is
+time, the nodes go on, or name the cause and the fix. No final transaction is
 lost or there twice.
 """
 import base64

@@ -90,7 +90,7 @@ def holidays_are_dates(c):
            "a holiday")
 
     c.wallet(*holidays, "--remove", str(day.date()))
-    expect("are missing" in reserve(c, "naha", day, code=1)["text"], "a cure")
+    expect("are missing" in reserve(c, "naha", day, code=1)["text"], "a fix")
     expect("holidays of %d are missing" % day.year in
            text(c, "bob", "rules", "naha"), "a warning")
 

@@ -75,7 +75,7 @@ def lose_nodes():
                         web.nodes("leader") == [c.leader()] and
                         web.nodes("leader"), 20, "one of three leads")
         Web(c, "astray", "--chain", "pow")
-        until(lambda: "say --chain ordered" in c.log("astray"), 20,
+        until(lambda: "use --chain ordered" in c.log("astray"), 20,
               "perch-web names the chain that the nodes have")
         c.stop("astray")
         moments = [web.samples()]

@@ -98,7 +98,7 @@ def each_command_signs_its_quote(c):
 def a_limit_covers_the_overstay(c):
     set_price(c, "haneda", "400 + 100000 * (length > 5)")
     words = "alice", "reserve", *slot(7), "--max-price", 400
-    expect("--max-hourly" in text(c, *words, code=1), "the cure")
+    expect("--max-hourly" in text(c, *words, code=1), "the fix")
     c.wallet(*words, "--max-hourly", 100000)
 
 
@@ -215,7 +215,7 @@ def a_limit_holds_for_the_whole_flight(c):
     expect("--max-price" in row["text"], row)
 
     set_price(c, "haneda", 3, "EUR")
-    expect("have two" in text(c, *pair, "--max-price", "2000JPY", code=1), "cure")
+    expect("have two" in text(c, *pair, "--max-price", "2000JPY", code=1), "fix")
     row = c.wallet(*pair)
     expect([(each["price"], each["currency"]) for each in row["signed"]] ==
            [(3, "EUR"), (1000, "JPY")], row)

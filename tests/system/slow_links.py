@@ -84,7 +84,7 @@ def nodes_name_the_setting():
         for a, b in itertools.combinations(names, 2):
             c.script("delay", a, b, NODE_MS)
         needed = until(lambda: re.search(
-            r"Set election = (\d+)", "".join(map(c.log, names))), 20, "a cure")
+            r"Set election = (\d+)", "".join(map(c.log, names))), 20, "a fix")
         code, out, _ = run(os.path.join(BIN, "perch-node"), "doctor",
                            "--config", "%s/conf/%s.conf" % (c.dir, names[0]))
         expect(code == 1 and "Set election = " in out, out)

@@ -31,7 +31,7 @@ TEST(err_words_differ)
 	assert_string_equal(err_name(ERR_SIGNATURE), "signature");
 	for (int i = 0; i <= ERR_LAST; i++) {
 		assert_true(strlen(err_name((enum err)i)) > 0);
-		/* Each error's text gives the cause, then "; " and the cure. */
+		/* Each error's text gives the cause, then "; " and the fix. */
 		assert_true(i == ERR_OK ||
 			    strstr(err_text((enum err)i), "; ") != NULL);
 		for (int j = 0; j < i; j++)

@@ -284,7 +284,8 @@ static const struct {
 	{"bits = 1d00ffff", "bits = 1d80ffff", "pow/bits: a target"},
 	{"bits = 1d00ffff", "bits = 2100ffff", "pow/bits: a target"},
 	{"bits = 1d00ffff", "bits = 1d0000ff", "pow/bits: a target"},
-	{"retarget = window", "retarget = daily", "pow/retarget: say asert"},
+	{"retarget = window", "retarget = daily",
+		"pow/retarget: expected asert"},
 	{"depth = 12", "depth = 101", "pow/depth: expected interval"},
 	/* missing settings */
 	{"    name = demo\n", "", "perch: name and time are needed"},

@@ -132,7 +132,7 @@ static void save(void)
 	give((struct node_event){.type = NODE_SAVED, .task = bench.seen.save});
 }
 
-/* `bad`: height of the block with a false signature, or 0. */
+/* `bad`: height of the block with an invalid signature, or 0. */
 static void verify(uint64_t bad)
 {
 	struct node_event event = {.type = NODE_VERIFIED,
@@ -178,7 +178,7 @@ TEST(a_verified_block_counts_when_it_is_durable)
 	assert_int_equal(bench.seen.acks, 1);
 }
 
-TEST(a_block_with_a_false_signature_is_dropped)
+TEST(a_block_with_an_invalid_signature_is_dropped)
 {
 	begin();
 	append(0);

@@ -326,7 +326,7 @@ TEST(wrong_file)
 		{"  data = d\n", "not ZPL"},
 		{"", "--data --key: missing"},
 		{"data =\nkey = k\n", "--data: missing"},
-		{"data = d\nkey = k\njson = maybe\n", "json: say 1 or 0"},
+		{"data = d\nkey = k\njson = maybe\n", "json: expected 1 or 0"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

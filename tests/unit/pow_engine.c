@@ -209,7 +209,7 @@ TEST(a_body_is_asked_for_once)
 
 /* The hash does not cover the signature. A node that stored this copy would
  * take its disk for damaged. */
-TEST(a_body_with_a_false_signature_is_not_kept)
+TEST(a_body_with_an_invalid_signature_is_not_kept)
 {
 	announce_header();
 	blocks[0].block.ref.signature.bytes[0] ^= 1;

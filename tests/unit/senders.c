@@ -135,7 +135,7 @@ TEST(lasting_old_signatures)
 }
 
 /* An aircraft gets the right key, and soon afterwards another one. */
-TEST(a_fault_after_its_cure)
+TEST(a_fault_after_its_fix)
 {
 	assert_true(senders_is_new_fault(&senders, CLAIM_UNSIGNED, now));
 	now += SECOND;

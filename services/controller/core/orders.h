@@ -23,7 +23,7 @@ struct orders {
 
 /* Lock `folder`/PORT.pads, and continue with the orders that are open there. If
  * `folder` is NULL, keep nothing on disk, which suffices for --try. ERR_IN_USE,
- * ERR_IO, ERR_DAMAGED: `why` has cause and cure, and no movement may be
+ * ERR_IO, ERR_DAMAGED: `why` has cause and fix, and no movement may be
  * ordered. */
 MUST_CHECK enum err orders_open(
 	struct orders *orders, const char *folder, const char *port, char *why);

@@ -53,8 +53,8 @@ static cJSON *read_fault(void)
 		fault++;
 	if (fault == PORT_FAULTS)
 		options_refuse(&options, "fault",
-			"say silence, cover, stop, rain, intruder, outside or "
-			"clock");
+			"expected silence, cover, stop, rain, intruder, "
+			"outside or clock");
 
 	if (device == NULL)
 		options_refuse(&options, "device", "is needed with --fault");

@@ -151,7 +151,7 @@ addWords({
     "{0} が証拠を入手: {1} が高さ {2} で2つのブロックに署名"],
   news_halt: ["{0} stops itself at height {2}", "{0} が高さ {2} で自ら停止"],
   fault_invalid: ["its block has another result", "実行結果が合わないブロック"],
-  fault_signature: ["a false signature", "不正な署名"],
+  fault_signature: ["an invalid signature", "不正な署名"],
   fault_censorship: ["it leaves a request out", "申請の握りつぶし"],
   fault_time: ["its block has a wrong time", "時刻が不正なブロック"],
   fault_withheld: ["it holds blocks back", "ブロックの出し惜しみ"],

@@ -115,7 +115,7 @@ static void check_directory(struct diagnosis *diagnosis, const char *directory)
 	snprintf(path, sizeof(path), "%s/log/vote", directory);
 	if (stat(path, &status) != 0 && errno != EACCES) {
 		doctor_fault(diagnosis,
-			"%s has no ledger. If the whole network is new, say "
+			"%s has no ledger. If the whole network is new, run "
 			"perch-node init. Else start the node: it recovers "
 			"from the others",
 			directory);
@@ -249,6 +249,6 @@ int doctor(const struct doctor_config *config)
 				       : "; the node does not run: start it");
 	else if (diagnosis.network != NULL && !diagnosis.runs)
 		printf("This node does not answer. Start it when these faults "
-		       "are cured.\n");
+		       "are fixed.\n");
 	return diagnosis.faults > 0;
 }

@@ -19,7 +19,7 @@ struct doctor_config {
 	int64_t skew_ms;
 };
 
-/* Print a line for each check: "good", or "FAULT" with the cause and the cure.
+/* Print a line for each check: "good", or "FAULT" with the cause and the fix.
  * Return the exit code: 0, or 1 when there is a fault. Nothing is changed. */
 int doctor(const struct doctor_config *config);
 

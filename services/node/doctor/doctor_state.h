@@ -35,7 +35,7 @@ void doctor_fault(struct diagnosis *diagnosis, const char *format, ...)
 /* Open a TCP connection to tcp://HOST:PORT, and close it. Return 0 or errno;
  * EADDRNOTAVAIL: the name of the host has no address. */
 int doctor_connect(const char *endpoint);
-/* Return why doctor_connect has failed, and the cure. */
+/* Return why doctor_connect has failed, and the fix. */
 const char *doctor_connect_text(int error);
 
 /* ---- nodes.c ---- */

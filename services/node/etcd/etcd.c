@@ -60,18 +60,18 @@ struct etcd_client {
 	char body[ETCD_BODY_MAX];
 };
 
-/* ---- faults of etcd, each with its cure ---- */
+/* ---- faults of etcd, each with its fix ---- */
 
 static const struct etcd_fault {
 	const char *sign; /* part of etcd's message */
-	const char *name, *cure;
+	const char *name, *fix;
 } faults[] = {
 	{"space exceeded", "etcd_full",
 		"etcd is full and takes no new blocks. Compact and defragment "
-		"it, switch its auto-compaction on, and then say etcdctl alarm "
+		"it, switch its auto-compaction on, and then run etcdctl alarm "
 		"disarm"},
 	{"permission denied", "etcd_rights",
-		"the user may not write there. Say etcdctl role "
+		"the user may not write there. Run etcdctl role "
 		"grant-permission ROLE --prefix=true readwrite perch/"},
 	{"authentication failed", "etcd_password",
 		"etcd does not accept this user and password. Correct "
@@ -108,7 +108,7 @@ static void report_as(struct etcd_client *etcd, const struct etcd_fault *fault,
 		return;
 	etcd->fault = fault;
 	etcd->fault_at = now + FAULT_MS;
-	log_error("etcd", "%s: %s (%.300s)", fault->name, fault->cure, text);
+	log_error("etcd", "%s: %s (%.300s)", fault->name, fault->fix, text);
 }
 
 static const struct etcd_fault *find_fault(const char *text)

@@ -85,7 +85,7 @@ static enum err read_endpoints(struct http *http, char why[300])
 			(strncmp(text, "http://", 7) != 0 &&
 				strncmp(text, "https://", 8) != 0)) {
 			snprintf(why, 300,
-				"etcd = \"%.100s\": say URLs like "
+				"etcd = \"%.100s\": expected URLs like "
 				"https://192.0.2.7:2379, %d at most",
 				text, ENDPOINTS_MAX);
 			return ERR_CONFIG;

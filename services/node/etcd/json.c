@@ -372,7 +372,7 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 		wrong = era_key(name, wrong, request->since);
 		snprintf(why, ETCD_WHY_MAX,
 			"a key has an impossible value. If this is the right "
-			"etcd, say etcdctl del %s%s",
+			"etcd, run etcdctl del %s%s",
 			prefix, wrong);
 		free(out);
 		return NULL;

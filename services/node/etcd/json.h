@@ -25,7 +25,7 @@ const char *etcd_lead_body(char *body, const char *prefix, uint64_t since,
 const char *etcd_watch_body(char *body, const char *prefix);
 
 /* Read the answer to one of the first two. lease: that of the leader. Return
- * NULL if the answer is malformed, with the cause and the cure in `why`. The
+ * NULL if the answer is malformed, with the cause and the fix in `why`. The
  * caller frees the result. */
 struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 	const struct etcd_request *request, uint64_t *lease,

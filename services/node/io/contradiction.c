@@ -36,7 +36,7 @@ static void stop(struct io *io, uint64_t height)
 		"key did that. Then decide which nodes are right, and delete "
 		"this file there. If they are a quorum, move the data "
 		"directory of each other node away: it recovers when all are "
-		"started. If not, replace it by a copy of a right one, and say "
+		"started. If not, replace it by a copy of a right one, and run "
 		"perch-node restore for the copy",
 		(unsigned long long)height, path);
 }

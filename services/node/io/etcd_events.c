@@ -33,7 +33,7 @@ void io_etcd_contradicted(const struct io *io, const struct output *output)
 		"another one, or a member has written an invalid block. No "
 		"final block is lost. First check the setting etcd. If no node "
 		"makes blocks any more, take the highest block that a node "
-		"names in such a line, and say: etcdctl del --prefix %sblock "
+		"names in such a line, and run: etcdctl del --prefix %sblock "
 		"&& etcdctl put %s%s '%llu %s'",
 		(unsigned long long)output->height, prefix, prefix, head,
 		(unsigned long long)output->height, hash);

@@ -130,7 +130,7 @@ void io_finalise(struct io *io, const struct output *output);
 
 /* ---- rollback.c ---- */
 
-/* ERR_KEY: the directory is that of another node; `why` has the cure. */
+/* ERR_KEY: the directory is that of another node; `why` has the fix. */
 MUST_CHECK enum err io_check_owner(struct io *io, char why[300]);
 /* Stop this node if its ledger is from before a reset of the members. */
 void io_check_reset(struct io *io);

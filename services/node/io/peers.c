@@ -153,7 +153,7 @@ static void log_clock(enum clock_fault fault, time_ms ahead)
 	case CLOCK_DIFFERS:
 		log_error("clock",
 			"this clock is %lld s %s those of the other nodes. "
-			"This node does not lead until that is cured: set the "
+			"This node does not lead until that is fixed: set the "
 			"clock, and see that it is synchronised (timedatectl)",
 			llabs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind");
 		return;
@@ -227,8 +227,8 @@ static void watch_recovery(struct io *io, time_ms now)
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
 			  "each. If their disks were lost, "
-			  "run/docs/operating/recover.md "
-			  "has the cure: Back up, and restore");
+			  "run/docs/operating/recover.md has the fix: Back up, "
+			  "and restore");
 }
 
 bool io_is_member(const struct io *io)

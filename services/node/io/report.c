@@ -136,7 +136,7 @@ static void log_dropped(const struct io *io, struct engine_plan plan)
 
 	log_warn("engine",
 		"after block %llu, %s should have made the blocks, but %s. The "
-		"present engine goes on. Cure that, and say perch-wallet "
+		"present engine goes on. Fix that, and run perch-wallet "
 		"set-engine again",
 		(unsigned long long)plan.height, chain_name(plan.engine), why);
 }

@@ -86,7 +86,7 @@ static uint64_t find_default(struct io *io)
 		return limit;
 	log_warn("disk",
 		"the blocks in %s take %.1f GB, and a node keeps 24 months or "
-		"%.1f GB by default. None is deleted until you decide: say "
+		"%.1f GB by default. None is deleted until you decide: set "
 		"keep-gb = 0 to keep all of them, or how many GB to keep",
 		io->config.directory, (double)block_log_bytes(log) / GB,
 		(double)limit / GB);
@@ -105,7 +105,7 @@ static void warn_near(struct io *io)
 	log_warn("disk",
 		"the blocks in %s take %.1f GB. At %.1f GB, this node deletes "
 		"the oldest ones%s. To have all of them, copy them before with "
-		"perch-node backup, or say keep-gb = 0",
+		"perch-node backup, or set keep-gb = 0",
 		io->config.directory, (double)used / GB, (double)limit / GB,
 		io->space.keeps_records
 			? ", but keeps 24 months while its disk has room"

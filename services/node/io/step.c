@@ -33,7 +33,7 @@ static void count_forged(struct io *io, const struct key *member)
 	struct peer *peer = links_find(io->links, member);
 	if (peer != NULL && ++peer->forged == PEER_FORGED_MAX)
 		log_warn("peer",
-			"%s has sent %d transactions with false signatures. "
+			"%s has sent %d transactions with invalid signatures. "
 			"This node ignores its transactions from now on. Ask "
 			"its operator: an honest node never does this",
 			peer->name, PEER_FORGED_MAX);

@@ -14,7 +14,7 @@ void io_verify_save(struct io *io, const struct output *output);
 MUST_CHECK enum err io_queue_tx(struct io *io, const struct key *client,
 	struct view tx, uint64_t token);
 /* The same for a transaction that a member has forwarded. ERR_ROLE: the wallet
- * is not registered. ERR_SIGNATURE: the member has sent too many false
+ * is not registered. ERR_SIGNATURE: the member has sent too many invalid
  * signatures. */
 MUST_CHECK enum err io_queue_forwarded(
 	struct io *io, const struct peer *peer, struct view tx);

@@ -52,7 +52,8 @@ enum err endpoint_parse_name(
 		colon--;
 	if (colon < 2 || colon == text.size || text.size - colon > 5 ||
 		text.size + 7 > ENDPOINT_SIZE)
-		return refuse(why, text, "say HOST:PORT, as in 10.0.0.5:7003");
+		return refuse(
+			why, text, "expected HOST:PORT, as in 10.0.0.5:7003");
 
 	for (size_t i = colon; i < text.size; i++) {
 		if (text.data[i] < '0' || text.data[i] > '9')
@@ -79,7 +80,7 @@ enum err endpoint_parse(struct endpoint *out, struct view text, char why[120])
 	static const char scheme[] = "tcp://";
 	size_t size = sizeof(scheme) - 1;
 	if (text.size < size || memcmp(text.data, scheme, size) != 0)
-		return refuse(why, text, "say tcp://HOST:PORT");
+		return refuse(why, text, "expected tcp://HOST:PORT");
 	return endpoint_parse_name(
 		out, view_of(text.data + size, text.size - size), why);
 }

@@ -67,7 +67,7 @@ struct address_book {
 };
 
 /* Parse tcp://HOST:PORT. ERR_CONFIG: malformed; `why` (120 bytes) then has the
- * cause and the cure. */
+ * cause and the fix. */
 MUST_CHECK enum err endpoint_parse(
 	struct endpoint *out, struct view text, char why[120]);
 /* Parse HOST:PORT without tcp://, the form of the setting `dns`. */

@@ -81,7 +81,7 @@ enum err finder_set_sources(
 			source++;
 		if (source == ADDRESS_SOURCES)
 			return refuse(why, ERR_CONFIG, word,
-				"say any of command, saved, dns, genesis "
+				"expected any of command, saved, dns, genesis "
 				"and peers");
 		uses[source] = true;
 	}
@@ -133,8 +133,8 @@ enum err finder_set_peers(
 			parse_member(&member, view_of(word.data, size)) !=
 				ERR_OK)
 			return refuse(why, ERR_CONFIG, word,
-				"say NAME=tcp://HOST:PORT; where this node "
-				"itself listens is the setting listen");
+				"expected NAME=tcp://HOST:PORT; where this "
+				"node itself listens is the setting listen");
 
 		enum err err = endpoint_parse(&endpoint,
 			view_of(equals + 1, word.size - size - 1), why);

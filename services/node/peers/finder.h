@@ -28,7 +28,7 @@ void finder_init(struct finder *finder, const struct key *self);
 void finder_close(struct finder *finder);
 
 /* The next three functions read a setting, a list separated by spaces.
- * ERR_CONFIG, ERR_FULL: `why` (200 bytes) has the cause and the cure. */
+ * ERR_CONFIG, ERR_FULL: `why` (200 bytes) has the cause and the fix. */
 /* Enable only these sources of addresses, for example "command genesis". */
 MUST_CHECK enum err finder_set_sources(
 	struct finder *finder, const char *text, char why[200]);

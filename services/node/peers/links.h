@@ -25,10 +25,10 @@
 
 enum {
 	LINKS_MAX = 64,
-	PEER_FORGED_MAX = 100,   /* false signatures until a peer is ignored */
-	LINKS_VOUCHED_MAX = 16,  /* maximum of new nodes named by one member */
-	LINKS_CHECK_MS = 20,     /* interval between two checks of all links */
-	LINKS_TRY_MS = 1000,     /* time to try one address among several */
+	PEER_FORGED_MAX = 100,  /* invalid signatures until a peer is ignored */
+	LINKS_VOUCHED_MAX = 16, /* maximum of new nodes named by one member */
+	LINKS_CHECK_MS = 20,    /* interval between two checks of all links */
+	LINKS_TRY_MS = 1000,    /* time to try one address among several */
 	LINKS_REFUSED_MS = 3000, /* time to try an address that refuses us */
 	LINKS_SHAKING_MS = 5000, /* time to shake hands with a distant node */
 	LINKS_WARN_MS = 5000,    /* time until a missing member is logged */
@@ -86,7 +86,7 @@ struct peer {
 	uint32_t lost_size;
 	time_ms lossy_until;
 	bool recovers;    /* the peer must recover, or sent no hello yet */
-	uint32_t forged;  /* transactions with false signatures from it */
+	uint32_t forged;  /* transactions with invalid signatures from it */
 	uint64_t dropped; /* messages dropped: not connected, or queue full */
 	bool is_accepted; /* its last hello had this protocol and network */
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
@@ -170,7 +170,7 @@ struct peer *links_nearest(struct links *links);
 /* Connect to members, try other addresses, and close connections that are not
  * needed. */
 void links_connect(struct links *links, time_ms now);
-/* Why large packets do not arrive at a member, and the cure. */
+/* Why large packets do not arrive at a member, and the fix. */
 extern const char links_lossy_text[];
 /* Find links that lose all large packets, and log them. */
 void links_watch_packets(struct links *links, time_ms now);

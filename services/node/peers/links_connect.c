@@ -45,7 +45,7 @@ static bool next_address(const struct links *links, struct peer *peer,
 	return true;
 }
 
-/* Return why a member is not reached, and the cure. tried: at least one address
+/* Return why a member is not reached, and the fix. tried: at least one address
  * was tried. */
 static const char *unreached_text(const struct peer *peer, bool tried)
 {

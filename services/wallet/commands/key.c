@@ -48,7 +48,7 @@ static int run_command(struct wallet *wallet)
 	is_new = strcmp(wallet->options.args[0], "new") == 0;
 	if (!is_new && strcmp(wallet->options.args[0], "show") != 0)
 		wallet_refuse(wallet, wallet->options.args[0],
-			"say `key new` or `key show`",
+			"use `key new` or `key show`",
 			"key new か key show にしてください");
 	if (wallet->options.arg_count == 2)
 		path = wallet->options.args[1];

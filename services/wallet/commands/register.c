@@ -96,7 +96,7 @@ static enum perch_role role_of(const struct wallet *wallet, const char *word)
 	if (strcmp(word, "observer") == 0)
 		return PERCH_ROLE_OBSERVER;
 	wallet_refuse(wallet, word,
-		"say operator, controller, observer or port",
+		"expected operator, controller, observer or port",
 		"operator、controller、observer、port "
 		"のどれかにしてください");
 }

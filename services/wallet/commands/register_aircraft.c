@@ -75,7 +75,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_register_aircraft = {
 	.name = "register-aircraft",
 	.group = GROUP_RESERVE,
-	.summary = "say whose an aircraft is",
+	.summary = "register the owner of an aircraft",
 	.doc = "Register an aircraft for yourself. Then nobody else can "
 	       "reserve for it. SERIAL is its serial number, as in `reserve "
 	       "--aircraft`. This is refused if another operator has "

@@ -161,7 +161,8 @@ static unsigned read_movement(const struct wallet *wallet)
 	const char *text = wallet_text(wallet, "movement");
 	if (text != NULL && strcmp(text, "departure") != 0 &&
 		strcmp(text, "arrival") != 0)
-		wallet_refuse(wallet, "--movement", "say departure or arrival",
+		wallet_refuse(wallet, "--movement",
+			"expected departure or arrival",
 			"departure か arrival にしてください");
 	return text == NULL     ? PERCH_ANY
 	       : text[0] == 'd' ? PERCH_DEPARTURE

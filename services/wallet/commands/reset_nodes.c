@@ -228,8 +228,8 @@ static int run_command(struct wallet *wallet)
 	if (!options_flag(&wallet->options, "yes")) {
 		if (!wallet->json)
 			puts(wallet_localize(wallet,
-				"Nothing is changed yet. Say the same with "
-				"--yes to do it.",
+				"Nothing is changed yet. Repeat it with --yes "
+				"to do it.",
 				"まだ何も変更していません。実行するには --yes "
 				"を付けてください。"));
 		return wallet_close(wallet, EXIT_GRANTED);

@@ -26,12 +26,12 @@ static unsigned read_engine(const struct wallet *wallet)
 		engine++;
 	if (engine == CHAIN_POW)
 		wallet_refuse(wallet, "ENGINE",
-			"pow takes no part in changes of the engine; say "
+			"pow takes no part in changes of the engine; use "
 			"ordered, bft or etcd",
 			"pow は変更できません。"
 			"ordered、bft、etcd のどれかにしてください");
 	if (engine == CHAINS)
-		wallet_refuse(wallet, "ENGINE", "say ordered, bft or etcd",
+		wallet_refuse(wallet, "ENGINE", "expected ordered, bft or etcd",
 			"ordered、bft、etcd のどれかにしてください");
 	return engine;
 }

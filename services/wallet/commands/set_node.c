@@ -32,7 +32,7 @@ static enum perch_node_role read_role(const struct wallet *wallet)
 		if (strcmp(names[i], text) == 0)
 			return (enum perch_node_role)i;
 	}
-	wallet_refuse(wallet, "--role", "say voter, standby or none",
+	wallet_refuse(wallet, "--role", "expected voter, standby or none",
 		"voter、standby、none のどれかにしてください");
 }
 

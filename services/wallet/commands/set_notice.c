@@ -28,7 +28,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_set_notice = {
 	.name = "set-notice",
 	.group = GROUP_CONTROL,
-	.summary = "say until when cancelling is free",
+	.summary = "set until when cancelling is free",
 	.doc = "Set a port's notice. An operator that cancels, moves or "
 	       "shortens "
 	       "a reservation pays for the part of its window that lies less "

@@ -34,7 +34,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"少なくとも一方を指定してください");
 
 	if (set != NULL && strcmp(set, "up") != 0 && strcmp(set, "down") != 0)
-		wallet_refuse(wallet, "--set", "say up or down",
+		wallet_refuse(wallet, "--set", "expected up or down",
 			"up か down にしてください");
 	if (set != NULL)
 		up = strcmp(set, "up") == 0;

@@ -15,7 +15,7 @@ static unsigned read_weight(const struct wallet *wallet)
 
 	if (*text < '0' || *text > '9' || *end != '\0' || weight > WEIGHT_MAX)
 		wallet_refuse(wallet, "WEIGHT",
-			"say a number from 0 to 1000000",
+			"expected a number from 0 to 1000000",
 			"0から1000000までの数にしてください");
 	return (unsigned)weight;
 }

@@ -40,7 +40,7 @@ static unsigned movement_of(const struct wallet *wallet)
 		return 1;
 	if (strcmp(text, "arrival") == 0)
 		return 2;
-	wallet_refuse(wallet, "--movement", "say departure or arrival",
+	wallet_refuse(wallet, "--movement", "expected departure or arrival",
 		"departure か arrival にしてください");
 }
 

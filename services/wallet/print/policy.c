@@ -11,11 +11,11 @@
 #include "service/output.h"
 
 /* Return what to do about a field that has no value. */
-static const char *cure_for(const struct wallet *wallet, const char *field)
+static const char *fix_for(const struct wallet *wallet, const char *field)
 {
 	if (strcmp(field, "movement") == 0)
 		return wallet_localize(wallet,
-			"say it with `reserve --movement`, or use `pair`",
+			"state it with `reserve --movement`, or use `pair`",
 			"reserve --movement で指定するか、pair "
 			"を使ってください");
 	if (strcmp(field, "class") == 0 || strcmp(field, "mass") == 0)
@@ -78,7 +78,7 @@ const char *policy_refusal_text(
 		snprintf(text + size, sizeof(text) - size,
 			wallet_localize(wallet, " (`%s` is not known: %s)",
 				" (%s が不明です。%s)"),
-			outcome->unknown, cure_for(wallet, outcome->unknown));
+			outcome->unknown, fix_for(wallet, outcome->unknown));
 	return text;
 }
 

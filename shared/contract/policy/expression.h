@@ -138,7 +138,7 @@ enum expression_fault {
 };
 enum { FAULT_COUNT = FAULT_NO_VALUE + 1 };
 
-/* The word of a fault in receipts, and its cause and cure for people. */
+/* The word of a fault in receipts, and its cause and fix for people. */
 struct fault_words {
 	const char *name, *english, *japanese;
 };

@@ -112,8 +112,7 @@ const struct fault_words fault_kinds[FAULT_COUNT] = {
 		"この部分は決して成り立ちません。"
 		"項目の単位と範囲、and と or の違いを確かめてください"},
 	[FAULT_NEVER_FALSE] = {"never_false",
-		"nobody could satisfy this rule: it refuses every request; say "
-		"when to refuse, or close the pad",
+		"nobody could satisfy this rule: it refuses every request; state when to refuse, or close the pad",
 		"この規則はすべての申請を拒否します。"
 		"拒否する場合を書くか、パッドを閉鎖してください"},
 	[FAULT_NO_VALUE] = {"no_value",

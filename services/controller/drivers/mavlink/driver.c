@@ -467,7 +467,7 @@ static int listen_on(const struct mav *mav, const struct driver_setup *setup)
 		inet_pton(AF_INET, host, &address.sin_addr) != 1 ||
 		port > 65535)
 		driver_refuse(setup, "mavlink-listen", text,
-			"say address:port, like 0.0.0.0:14550");
+			"expected address:port, like 0.0.0.0:14550");
 	address.sin_port = htons((uint16_t)port);
 	fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0 || bind(fd, (const struct sockaddr *)&address,

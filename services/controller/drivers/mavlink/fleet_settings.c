@@ -43,7 +43,7 @@ static void read_vehicles(struct fleet *fleet, const struct driver_setup *setup)
 
 	if (at == NULL || *at == '\0')
 		options_refuse(setup->options, "mavlink-vehicles",
-			"say which aircraft there are, like 1:JA01XY:A");
+			"list the aircraft, like 1:JA01XY:A");
 	while (*at != '\0') {
 		size_t size = strcspn(at, ",");
 
@@ -52,8 +52,8 @@ static void read_vehicles(struct fleet *fleet, const struct driver_setup *setup)
 				"64 aircraft at most");
 		if (!read_vehicle(fleet, setup, at, size))
 			driver_refuse(setup, "mavlink-vehicles", at,
-				"say system:serial:pad, with a pad of this "
-				"port, like 1:JA01XY:A");
+				"expected system:serial:pad, with a pad of "
+				"this port, like 1:JA01XY:A");
 		at += size + (at[size] == ',');
 	}
 }
@@ -76,7 +76,7 @@ static void read_positions(
 			index < 0 || !(fabs(latitude) <= 90) ||
 			!(fabs(longitude) <= 180))
 			driver_refuse(setup, "mavlink-pads", at,
-				"say pad@latitude:longitude, like "
+				"expected pad@latitude:longitude, like "
 				"A@35.5494:139.7798");
 		fleet->pads[index].latitude = (int32_t)(latitude * 1e7);
 		fleet->pads[index].longitude = (int32_t)(longitude * 1e7);

@@ -65,7 +65,8 @@ static void read_device(struct mqtt *m, const char *item)
 	pad = driver_pad(&m->setup, name);
 	if (size == 0 || pad < 0 || !mqtt_is_id(item + size))
 		driver_refuse(&m->setup, "mqtt-devices", item,
-			"say a pad of this port and its device, like A:DOCK1");
+			"expected a pad of this port and its device, like "
+			"A:DOCK1");
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		if (strcmp(m->pads[i].device, item + size) == 0 ||
 			m->pads[pad].device[0] != '\0')
@@ -89,7 +90,8 @@ static void read_devices(struct mqtt *m)
 		if (m->pads[i].device[0] == '\0')
 			driver_refuse(&m->setup, "mqtt-devices",
 				m->setup.pads[i],
-				"this pad has no device; say A:DOCK1,B:DOCK2");
+				"this pad has no device; use the form "
+				"A:DOCK1,B:DOCK2");
 	}
 }
 
@@ -104,7 +106,8 @@ static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
 	else if (name != NULL && strcmp(name, dialect_dji.name) == 0)
 		m->dialect = &dialect_dji;
 	else
-		options_refuse(setup->options, "dialect", "say iso5491 or dji");
+		options_refuse(
+			setup->options, "dialect", "expected iso5491 or dji");
 	read_devices(m);
 	CHECK((m->own = calloc(1, m->dialect->size)) != NULL);
 	m->dialect->open(m);

@@ -535,7 +535,7 @@ static void iso_open(struct mqtt *m)
 	iso->telemetry_topic = telemetry_topic(options);
 	if (iso->operator_id == NULL || !mqtt_is_id(iso->operator_id))
 		options_refuse(options, "iso5491-operator",
-			"say the id that follows airway/operator/ in the "
+			"expected the id that follows airway/operator/ in the "
 			"port's topics");
 
 	for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {

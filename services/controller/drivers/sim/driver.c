@@ -136,9 +136,9 @@ static void read_faults(const struct driver_setup *setup, struct world *world)
 		if (size == 0 || (at[size] != ',' && at[size] != '\0') ||
 			fault == FAULTS || permille > 1000)
 			driver_refuse(setup, "sim-faults", at,
-				"say fault=permille, like goaround=100; the "
-				"faults are lost, goaround, stuck, overstay "
-				"and intruder");
+				"expected fault=permille, like goaround=100; "
+				"the faults are lost, goaround, stuck, "
+				"overstay and intruder");
 		world->permille[fault] = permille;
 		at += size + (at[size] == ',');
 	}

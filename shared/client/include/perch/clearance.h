@@ -69,7 +69,7 @@ struct perch_expected {
 		"別のネットワークのものです。その genesis ファイルを"          \
 		"使ってください")                                                                   \
 	X(SIGNATURE, "signature",                                                                   \
-		"a signature does not hold: it was changed or forged",                              \
+		"invalid signature: it was changed or forged",                                      \
 		"署名が正しくありません。書き換えか偽造です")                                       \
 	X(SIGNERS, "signers",                                                                       \
 		"too few signatures of the network's members; if they have "                        \

@@ -81,7 +81,7 @@ enum perch_err {
 
 /* Return the name of an error, such as "timeout". Never NULL. */
 const char *perch_err_name(enum perch_err err);
-/* Return an English sentence with an error's cause and cure. Never NULL. */
+/* Return an English sentence with an error's cause and fix. Never NULL. */
 const char *perch_err_text(enum perch_err err);
 
 /* The states of a reservation; live ones are 1 to 6. HELD: must be confirmed in
