@@ -296,12 +296,13 @@ static bool check_copy(const struct survey *survey, size_t index)
 			directory);
 	else if (blocks.tip < newest.height)
 		warn("%s runs, and has newer blocks, up to %llu. Do not start "
-		     "this node with the copy: start it with an empty "
-		     "directory, or give all nodes a copy of that node's",
+		     "this node with the copy: run perch-node rejoin first, "
+		     "or give all nodes a copy of that node's",
 			newest.node, (unsigned long long)newest.height);
 	else
 		printf("if all nodes start with this copy, every later block "
-		       "is lost\n");
+		       "is lost. If the other nodes keep their disks, run "
+		       "perch-node rejoin before the start\n");
 	return true;
 }
 

@@ -432,33 +432,51 @@ static void warn_of_addresses(void)
 	genesis_free(&genesis);
 }
 
+/* Print why a command has failed. A disk that was rolled back looks like any
+ * log in use, so its owner may take `restore` for `rejoin`. */
+static void print_failure(const char *word, enum err err, const char *why)
+{
+	const char *fix = "";
+
+	if (err == ERR_EXISTS && strcmp(word, "restore") == 0)
+		fix = ", and it is no copy that can be restored. Nothing was "
+		      "changed. If this disk was rolled back, run perch-node "
+		      "rejoin before the start; else start the node without a "
+		      "command";
+	else if (err == ERR_EXISTS || err == ERR_NOT_FOUND ||
+		 err == ERR_DAMAGED)
+		fix = ". Nothing was changed: start the node without a command";
+	fprintf(stderr, "perch-node: %s%s\n", why, fix);
+}
+
 /* Run the command init, restore or rejoin. Each records in the data directories
  * whether the node has all its earlier votes. If not, the node must recover
  * before it votes again. */
 static int run_command(const char *word)
 {
+	enum { INIT, RESTORE, REJOIN, COUNT };
 	static const struct {
 		const char *word;
 		enum err (*run)(const char *directory, char why[200]);
-	} commands[] = {
-		{"init", block_log_init},
-		{"restore", block_log_restore},
-		{"rejoin", block_log_mark_rolled_back},
+	} commands[COUNT] = {
+		[INIT] = {"init", block_log_init},
+		[RESTORE] = {"restore", block_log_restore},
+		[REJOIN] = {"rejoin", block_log_mark_rolled_back},
 	};
 	struct chain_config configs[NODE_CHAINS_MAX];
 	size_t command = 0;
 
-	while (command < 3 && strcmp(word, commands[command].word) != 0)
+	while (command < COUNT && strcmp(word, commands[command].word) != 0)
 		command++;
-	if (command == 3) {
+	if (command == COUNT) {
 		fprintf(stderr, "perch-node: %s is no command; see --help\n",
 			word);
 		return EXIT_USAGE;
 	}
 
-	if (command == 0)
+	if (command == INIT)
 		warn_of_addresses();
-	if (command == 1) {
+	if (command == RESTORE) {
 		struct doctor_config config = read_doctor_config();
 		if (!backups_check_copy(&config))
 			return 1;
@@ -468,17 +486,16 @@ static int run_command(const char *word)
 	for (size_t i = 0; i < count; i++) {
 		char why[200];
 		enum err err = commands[command].run(configs[i].directory, why);
-		if (err == ERR_OK)
-			continue;
-
-		fprintf(stderr, "perch-node: %s%s\n", why,
-			err == ERR_EXISTS || err == ERR_NOT_FOUND ||
-					err == ERR_DAMAGED
-				? ". Nothing was changed: start the node "
-				  "without a command"
-				: "");
-		return 1;
+		if (err != ERR_OK) {
+			print_failure(word, err, why);
+			return 1;
+		}
 	}
+
+	if (command == REJOIN)
+		printf("this node recovers from the others at its next start. "
+		       "To start all nodes from a backup instead, run "
+		       "perch-node restore\n");
 	return 0;
 }
 

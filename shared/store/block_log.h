@@ -54,8 +54,9 @@ MUST_CHECK enum err block_log_init(const char *directory, char why[200]);
  * ERR_DAMAGED, ERR_IN_USE, ERR_IO. */
 MUST_CHECK enum err block_log_restore(const char *directory, char why[200]);
 /* Set block_log_must_recover after a whole disk was rolled back, because the
- * log cannot detect this itself. ERR_NOT_FOUND: there is no log; ERR_DAMAGED,
- * ERR_IN_USE, ERR_IO. */
+ * log cannot detect this itself. block_log_restore still accepts a copy or a
+ * backup afterwards. ERR_NOT_FOUND: there is no log; ERR_DAMAGED, ERR_IN_USE,
+ * ERR_IO. */
 MUST_CHECK enum err block_log_mark_rolled_back(
 	const char *directory, char why[200]);
 /* Sync and close the log. */

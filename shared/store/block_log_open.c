@@ -446,7 +446,10 @@ static enum err set_trust(struct opening *opening, enum trust trust)
 	if (trust == TRUST_COPY && !vote_file->data.is_copy)
 		return ERR_EXISTS;
 	vote_file->data.must_recover = trust == TRUST_NONE;
-	vote_file->data.is_copy = false;
+	/* A copy stays one, so that it can still be restored. */
+	vote_file->data.is_copy =
+		trust == TRUST_NONE &&
+		(vote_file->data.is_copy || vote_file->data.is_restoring);
 	if (trust == TRUST_COPY) /* perhaps a copy of another node's log */
 		vote_file->data.owner = (struct key){0};
 	vote_file->data.is_restoring =

@@ -118,6 +118,10 @@ def a_disk_rolled_back():
         c.script("stop", name)
         expect("rolled back" not in c.log(name), c.log(name))
         roll_back(data, backup)
+        # The wrong one of the two commands is refused, and names the right one.
+        code, out, err = c.try_node(name, "restore")
+        expect(code == 1 and "rolled back, run perch-node rejoin" in err,
+               out + err)
         c.script("restart", name)
         until(lambda: "was rolled back" in c.log(name) and
               "has recovered" in c.log(name), 30, "it recovers")

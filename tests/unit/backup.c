@@ -679,6 +679,22 @@ TEST(a_damaged_snapshot_is_noticed_and_copied_again)
 	block_log_close(&log);
 }
 
+/* An operator mistakes `rejoin` for `restore`, or runs it afterwards. */
+TEST(a_backup_can_be_restored_after_rejoin)
+{
+	struct block_log *log = start(3, 3);
+
+	block_log_close(&log);
+	must_copy(1, 3);
+	assert_int_equal(block_log_mark_rolled_back(to, why), ERR_OK);
+	assert_int_equal(block_log_restore(to, why), ERR_OK);
+	assert_int_equal(block_log_mark_rolled_back(to, why), ERR_OK);
+	log = open_log(to);
+	assert_true(block_log_must_recover(log));
+	block_log_close(&log);
+	check_restored(3);
+}
+
 /* A node that recovers is no backup, but a backup of it can be restored. */
 TEST(swapped_directories)
 {
