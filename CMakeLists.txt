@@ -76,7 +76,7 @@ endif()
 
 # ---- messages: schemas/*.cddl -> C ----
 set(GEN ${CMAKE_BINARY_DIR}/gen)
-set(SCHEMAS common ledger terms contract snapshot request policy topic peer checkpoint)
+set(SCHEMAS common ledger terms contract snapshot request policy topic peer vote)
 list(TRANSFORM SCHEMAS PREPEND ${CMAKE_SOURCE_DIR}/schemas/ OUTPUT_VARIABLE CDDL)
 list(TRANSFORM CDDL APPEND .cddl)
 set(GEN_C ${GEN}/gen/table.c)

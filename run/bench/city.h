@@ -17,7 +17,7 @@ enum { CITY_PORTS = 100, CITY_PADS = 4, CITY_OPERATORS = 50, CITY_NODES = 2 };
 /* The genesis and all keys, which are the same in every run. */
 struct city {
 	struct genesis genesis;
-	struct keypair nodes[CITY_NODES]; /* keys of a voter and a stand-by */
+	struct keypair nodes[CITY_NODES]; /* keys of a voter and a learner */
 	struct keypair operators[CITY_OPERATORS], controllers[CITY_PORTS];
 };
 

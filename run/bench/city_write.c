@@ -33,7 +33,7 @@ struct writer {
 	size_t sign_count;
 	/* Statements (block hash and state root) that the voter must still
 	 * sign, newest first. */
-	struct checkpoint_statement to_sign[SIGNS_MAX];
+	struct vote_statement to_sign[SIGNS_MAX];
 };
 
 static void path_of(char out[PATH_SIZE], const char *directory,
@@ -76,7 +76,7 @@ static void print_genesis(
 	for (int i = 0; i < CITY_NODES; i++) {
 		fprintf(file, "    %s\n        key = %s\n        role = %s\n",
 			node_names[i], hex_of(&city->nodes[i].key),
-			i == 0 ? "voter" : "standby");
+			i == 0 ? "voter" : "learner");
 		for (int k = 0; k < 3; k++)
 			fprintf(file, "        %s = \"tcp://127.0.0.1:%u\"\n",
 				sockets[k], first_port++);
@@ -159,7 +159,7 @@ static void queue_statement(struct writer *writer, const struct output *output)
 	CHECK(writer->sign_count < SIGNS_MAX);
 	memmove(writer->to_sign + 1, writer->to_sign,
 		writer->sign_count++ * sizeof(writer->to_sign[0]));
-	writer->to_sign[0] = (struct checkpoint_statement){
+	writer->to_sign[0] = (struct vote_statement){
 		.height = output->height,
 		.hash = output->hash,
 		.state_root = output->state_root,
@@ -168,12 +168,12 @@ static void queue_statement(struct writer *writer, const struct output *output)
 
 static void sign_oldest(struct writer *writer)
 {
-	struct signed_checkpoint checkpoint = checkpoint_sign(
-		MESSAGE_CHECKPOINT, &writer->to_sign[--writer->sign_count],
-		&writer->city->nodes[0], &writer->city->genesis.network);
+	struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT,
+		&writer->to_sign[--writer->sign_count], &writer->city->nodes[0],
+		&writer->city->genesis.network);
 
 	replica_signed(
-		writer->replica, &writer->tick, &checkpoint, &writer->outputs);
+		writer->replica, &writer->tick, &precommit, &writer->outputs);
 }
 
 /* Carry out the replica's outputs. Then report one finished write or signature

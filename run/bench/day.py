@@ -14,7 +14,7 @@ network. Each step prints one line of JSON:
     killed      the same node is killed with SIGKILL and restarted
     evaluator   perch-evaluator with an empty directory follows that node
     history     the same, until it answers queries for the history as well
-    standby     a node with an empty directory follows it
+    learner     a node with an empty directory follows it
 
 `seconds` is the time from the start of the process until it answers with the
 expected block. `cpu_s` is the CPU time of each process until then. `memory_mb`
@@ -43,7 +43,7 @@ from machine import cpu_s, machine_s  # noqa: E402
 from pyclient import Identity, Link, Refused, Wrong, h  # noqa: E402
 
 MAKER = os.path.join(BIN, "perch-bench-day")
-LEADER, STANDBY, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"
+LEADER, LEARNER, EVALUATOR = "the_leader_node", "the_blue_sky", "evaluator"
 PATIENCE_S = 1800
 POLL_S = 0.1
 
@@ -88,7 +88,7 @@ class Day:
         self.endpoints = dict(re.findall(
             r"^    (\w+)\n        key = .*\n.*\n        request = \"(.*)\"",
             genesis.decode(), re.M))
-        last = int(self.endpoints[STANDBY].rsplit(":", 1)[1]) + 3
+        last = int(self.endpoints[LEARNER].rsplit(":", 1)[1]) + 3
         self.endpoints[EVALUATOR] = "tcp://127.0.0.1:%d" % last
         if not os.path.exists(self.path(EVALUATOR + ".key")):
             subprocess.run([os.path.join(BIN, "perch-wallet"), "key", "new",
@@ -211,7 +211,7 @@ class Day:
             self.needs_history = step == "history"
             self.follow(step, EVALUATOR, height, "perch-evaluator",
                         "--request", self.endpoints[EVALUATOR])
-        self.follow("standby", STANDBY, height, "perch-node")
+        self.follow("learner", LEARNER, height, "perch-node")
         self.stop(LEADER)
 
 

@@ -87,9 +87,9 @@ class Liar(perch.Client):
 
     def votes(self, chain, number):
         """Return votes of both kinds for two blocks that do not exist."""
-        for kind in "attestation", "checkpoint":
+        for kind in "prevote", "precommit":
             for block in b"a", b"b":
-                body = pack("checkpoint_statement", chain=chain["chain"],
+                body = pack("vote_statement", chain=chain["chain"],
                             height=chain["final_height"] + 1, hash=h(block),
                             state_root=h(block), round=number)
                 yield self.envelope(kind, pack(

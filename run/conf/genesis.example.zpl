@@ -29,7 +29,7 @@ nodes
         peer = "tcp://192.0.2.2:7003"
     yellow_submarine
         key = 94845387c1b05e7a562c2fb0511b98ba50573d6dfda7438c2eceb16a8f441d16
-        role = standby
+        role = learner
         request = "tcp://192.0.2.3:7001"
         publish = "tcp://192.0.2.3:7002"
         peer = "tcp://192.0.2.3:7003"

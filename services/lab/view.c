@@ -79,7 +79,7 @@ static void write_node(
 	struct json *json, const struct lab *lab, uint32_t number)
 {
 	static const char *const roles[] = {
-		"follower", "candidate", "leader", "standby", "miner", "voter"};
+		"follower", "candidate", "leader", "learner", "miner", "voter"};
 	const struct sim_world *world = &lab->world;
 	const struct sim_node *node = &world->nodes[number];
 	const struct lab_node *seen = &lab->watch.nodes[number];
@@ -187,8 +187,7 @@ static bool is_election(const struct lab *lab, const struct packet *packet)
 
 static const char *kind_of(const struct lab *lab, const struct packet *packet)
 {
-	if (packet->kind == PACKET_CHECKPOINT ||
-		packet->kind == PACKET_ATTESTATION)
+	if (packet->kind == PACKET_PRECOMMIT || packet->kind == PACKET_PREVOTE)
 		return "vote";
 	if (packet->kind == PACKET_SUBMIT || packet->kind == PACKET_FORWARD)
 		return "request";

@@ -182,9 +182,9 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 
 static void watch_signature(struct lab *lab, const struct packet *packet)
 {
-	struct signed_checkpoint vote;
+	struct signed_vote vote;
 	struct view message = view_of(packet->message, packet->message_size);
-	if (checkpoint_open(&vote, message) != ERR_OK)
+	if (vote_open(&vote, message) != ERR_OK)
 		return;
 	const struct sim_node *signer = node_of_key(&lab->world, &vote.signer);
 	struct lab_block *block = find(&lab->watch, &vote.statement.hash);
@@ -207,7 +207,7 @@ static void watch_message(struct lab *lab, const struct plan *plan)
 						  packet->to < SIM_CLIENT);
 	for (size_t i = 0; packet && i < packet->block_count; i++)
 		add_block(lab, packet->blocks[i]);
-	if (packet && packet->kind == PACKET_CHECKPOINT)
+	if (packet && packet->kind == PACKET_PRECOMMIT)
 		watch_signature(lab, packet);
 }
 

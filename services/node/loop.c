@@ -19,8 +19,8 @@ enum { REMOVED_MS = 3000 };
 
 static void log_role(struct node_chain *chain)
 {
-	static const char *const words[] = {"follower", "candidate", "leader",
-		"stand-by", "miner", "voter"};
+	static const char *const words[] = {
+		"follower", "candidate", "leader", "learner", "miner", "voter"};
 	struct engine_status *logged = &chain->logged, now;
 	replica_status(chain->io->replica, &now);
 	if (now.role != logged->role || now.term != logged->term)

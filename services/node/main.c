@@ -539,7 +539,7 @@ static int serve(struct node *node, int fd)
 	const char *publish = endpoint("publish", self->publish, room[1]);
 	const char *peer = endpoint("listen", self->peer, room[2]);
 
-	char name[33] = "standby";
+	char name[33] = "learner";
 	if (self->name.size > 0)
 		snprintf(name, sizeof(name), "%.*s", (int)self->name.size,
 			(const char *)self->name.data);

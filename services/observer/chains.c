@@ -193,13 +193,13 @@ static void draw_down(struct line_writer *line, const struct seen_node *node)
 static void draw_state(struct line_writer *line, const struct model *model,
 	const struct seen_node *node, unsigned chain)
 {
-	enum { CANDIDATE = 1, STANDBY = 3 };
+	enum { CANDIDATE = 1, LEARNER = 3 };
 	const char *silent = monitor_why_silent(node);
 	if (silent != NULL)
 		line_put(line, BAD, "%s", silent);
 	else if (fork_loses(model, chain, node))
 		line_put(line, BAD, "loses");
-	else if (node->role == STANDBY ||
+	else if (node->role == LEARNER ||
 		 (chain != CHAIN_POW && (node->role == MODEL_LEADER ||
 						node->role == CANDIDATE)))
 		line_put(line, BOLD, "%s", model_role(node->role));

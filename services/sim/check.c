@@ -35,7 +35,7 @@ void check_clear(struct sim_world *world)
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
 	naive_start(&checker->naive, genesis, world->limits.state);
-	checker->naive.era.engine = world->options->engine->chain;
+	checker->naive.epoch.engine = world->options->engine->chain;
 }
 
 void check_free(struct checker *checker)
@@ -54,7 +54,7 @@ void check_member(
 	if (role != 2 || !member->voter)
 		member->weight = role == 2;
 	member->voter = role == 2;
-	member->standby = role == 1;
+	member->learner = role == 1;
 	checker->voters = 0;
 	for (size_t i = 0; i < SIM_NODES_MAX; i++)
 		checker->voters += checker->members[i].voter;
@@ -103,8 +103,9 @@ static bool has_durably(
 /* True if the engine `bft` has made this block, which the node reports. */
 static bool is_voted(const struct sim_node *node, const struct sim_block *block)
 {
-	struct era era = replica_era(node->core.replica);
-	return era.engine == CHAIN_BFT && block->ref.header.height > era.since;
+	struct epoch epoch = replica_epoch(node->core.replica);
+	return epoch.engine == CHAIN_BFT &&
+	       block->ref.header.height > epoch.since;
 }
 
 /*
@@ -473,7 +474,7 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 		return;
 
 	struct check_leader *leader = &checker->leaders[term % CHECK_TERMS_MAX];
-	uint64_t since = replica_era(node->core.replica).since;
+	uint64_t since = replica_epoch(node->core.replica).since;
 	bool same = leader->term == term && leader->since == since;
 	if (same && leader->node == node->number + 1)
 		return;
@@ -493,15 +494,15 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 
 static void check_engine(struct sim_world *world, struct sim_node *node)
 {
-	struct era era = replica_era(node->core.replica);
-	if (era.since == node->since)
+	struct epoch epoch = replica_epoch(node->core.replica);
+	if (epoch.since == node->since)
 		return;
-	node->since = era.since;
-	world_note(world, node, NOTE_ENGINE, era.engine, era.since, 0);
-	if (era.since <= world->checker.since)
+	node->since = epoch.since;
+	world_note(world, node, NOTE_ENGINE, epoch.engine, epoch.since, 0);
+	if (epoch.since <= world->checker.since)
 		return;
-	world->checker.since = era.since;
-	world->checker.engine = era.engine;
+	world->checker.since = epoch.since;
+	world->checker.engine = epoch.engine;
 	world->totals.changes++;
 }
 
@@ -558,7 +559,7 @@ static void copy_weights(struct sim_world *world)
 static void copy_engines(struct naive *naive, const struct state *state)
 {
 	const struct genesis *genesis = naive->genesis;
-	naive->era = state_era(state);
+	naive->epoch = state_epoch(state);
 	naive->plan = state_engine_plan(state);
 	for (size_t i = 0; i < genesis->node_count; i++)
 		naive->engines[i] =

@@ -35,7 +35,7 @@ struct acknowledged {
 };
 
 struct checker_member {
-	bool voter, standby;
+	bool voter, learner;
 	uint32_t weight; /* how much its vote counts; 0 unless it is a voter */
 };
 
@@ -78,7 +78,7 @@ struct checker {
 void check_clear(struct sim_world *world);
 void check_free(struct checker *checker);
 
-/* Set the role of a member as of the final tip: 0 none, 1 stand-by, 2 voter. */
+/* Set the role of a member as of the final tip: 0 none, 1 learner, 2 voter. */
 void check_member(
 	struct sim_world *world, const struct sim_node *node, uint8_t role);
 

@@ -138,7 +138,7 @@ static uint32_t any_node(struct sim_world *world)
 		const struct checker_member *member =
 			&world->checker.members[pick];
 		if (world->nodes[pick].healthy &&
-			(member->voter || member->standby))
+			(member->voter || member->learner))
 			break;
 		pick = (uint32_t)((pick + 1) % world->node_count);
 	}

@@ -135,7 +135,7 @@ static bool has_head(const struct sim_world *world)
 		const struct sim_node *node = &world->nodes[i];
 		const struct checker_member *member =
 			&world->checker.members[i];
-		if (node->healthy && (member->voter || member->standby) &&
+		if (node->healthy && (member->voter || member->learner) &&
 			(node->disk.durable.base >= etcd->head ||
 				disk_durable(&node->disk, etcd->head) ==
 					etcd->blocks[etcd->head]))
@@ -222,7 +222,7 @@ void etcd_ask(struct sim_world *world, struct sim_node *node,
 /* ---- etcd itself ---- */
 
 /* Begin with other keys after a change of the engine. */
-static void begin_era(
+static void begin_epoch(
 	struct sim_world *world, const struct etcd_request *request)
 {
 	struct sim_etcd *etcd = &world->etcd;
@@ -325,7 +325,7 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 	bool is_first = !call->has_waited;
 	if (call->request.since > etcd->since &&
 		call->request.since <= world->checker.final_tip)
-		begin_era(world, &call->request);
+		begin_epoch(world, &call->request);
 
 	/* The node missed the change. Or it is a liar, and no honest node has
 	 * reported the last block of the earlier engine as final yet. */

@@ -176,7 +176,7 @@ static void wipe(struct sim_world *world, struct sim_node *node)
 {
 	const struct checker *checker = &world->checker;
 	const struct checker_member *member = &checker->members[node->number];
-	if (member->voter || member->standby || world->healed ||
+	if (member->voter || member->learner || world->healed ||
 		may_be_member(world, node) || !has_up_to_date_voter(world))
 		return;
 	fault_lose_disk(world, node, false);

@@ -136,13 +136,13 @@ static void change_message(struct sim_world *world, struct packet *packet)
 {
 	uint8_t bytes[ENGINE_MESSAGE_MAX], inner[ENGINE_MESSAGE_MAX];
 	struct view message = view_of(packet->message, packet->message_size);
-	struct era_message era;
+	struct epoch_message epoch;
 	size_t size = 0;
-	if (era_message_decode(&era, message) == ERR_OK &&
+	if (epoch_message_decode(&epoch, message) == ERR_OK &&
 		world_chance(world, 700))
-		size = change_value(world, era.message, inner);
-	era.message = view_of(inner, size);
-	size = size > 0 ? era_message_encode(bytes, sizeof(bytes), &era)
+		size = change_value(world, epoch.message, inner);
+	epoch.message = view_of(inner, size);
+	size = size > 0 ? epoch_message_encode(bytes, sizeof(bytes), &epoch)
 			: change_value(world, message, bytes);
 	if (size == 0)
 		return;
@@ -152,19 +152,19 @@ static void change_message(struct sim_world *world, struct packet *packet)
 
 /* Claim that another engine makes the blocks now, and that this node has a
  * state of that time. In fact the state is an old one. */
-static void claim_era(struct sim_world *world, struct packet *packet)
+static void claim_epoch(struct sim_world *world, struct packet *packet)
 {
 	const struct sim_disk *disk = &world->nodes[packet->from].disk;
 	const struct sim_snapshot *snapshot =
 		disk->snapshots[world_random(world, 2)];
 	if (snapshot == NULL)
 		return;
-	struct era_message claim = {
+	struct epoch_message claim = {
 		.since = 1,
 		.state = snapshot->block->ref.header.height,
 	};
 	packet->block_count = 0;
-	packet->message_size = era_message_encode(
+	packet->message_size = epoch_message_encode(
 		packet->message, sizeof(packet->message), &claim);
 }
 
@@ -297,39 +297,38 @@ static const struct sim_block *rival(
 }
 
 void lie_sign(struct sim_world *world, struct packet *packet,
-	const struct checkpoint_statement *statement)
+	const struct vote_statement *statement)
 {
-	struct signed_checkpoint checkpoint = checkpoint_sign(
-		packet->kind == PACKET_CHECKPOINT ? MESSAGE_CHECKPOINT
-						  : MESSAGE_ATTESTATION,
-		statement, &world->setup->nodes[packet->from],
-		&world->setup->genesis->network);
-	packet->message_size =
-		checkpoint_to_bytes(packet->message, &checkpoint);
+	struct signed_vote precommit =
+		vote_sign(packet->kind == PACKET_PRECOMMIT ? MESSAGE_PRECOMMIT
+							   : MESSAGE_PREVOTE,
+			statement, &world->setup->nodes[packet->from],
+			&world->setup->genesis->network);
+	packet->message_size = vote_to_bytes(packet->message, &precommit);
 }
 
 /* Change a signature: replace the liar's own by its signature under another
  * block, and damage signatures of other nodes. */
-static void change_checkpoint(struct sim_world *world, struct packet *packet)
+static void change_precommit(struct sim_world *world, struct packet *packet)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 	struct view message = view_of(packet->message, packet->message_size);
 
-	if (checkpoint_open(&checkpoint, message) != ERR_OK)
+	if (vote_open(&precommit, message) != ERR_OK)
 		return;
-	if (!key_equal(&checkpoint.signer,
+	if (!key_equal(&precommit.signer,
 		    &world->setup->nodes[packet->from].key)) {
 		packet->message[world_random(world, packet->message_size)] ^= 1;
 		return;
 	}
 
-	struct checkpoint_statement *statement = &checkpoint.statement;
+	struct vote_statement *statement = &precommit.statement;
 	uint64_t round = statement->round;
 	const struct sim_block *other =
 		rival(world, statement->height, &statement->hash);
 
 	if (other)
-		*statement = checkpoint_of(&other->ref);
+		*statement = statement_of(&other->ref);
 	else
 		other_bytes(world, statement->hash.bytes, HASH_SIZE);
 
@@ -341,14 +340,13 @@ static void change_checkpoint(struct sim_world *world, struct packet *packet)
 
 void lie_countersign(struct sim_world *world, const struct packet *received)
 {
-	struct signed_checkpoint checkpoint;
-	if (checkpoint_open(&checkpoint,
-		    view_of(received->message, received->message_size)) !=
-		ERR_OK)
+	struct signed_vote precommit;
+	if (vote_open(&precommit, view_of(received->message,
+					  received->message_size)) != ERR_OK)
 		return;
 	struct packet *packet = packet_new(
 		&world->net, received->kind, received->to, received->from);
-	lie_sign(world, packet, &checkpoint.statement);
+	lie_sign(world, packet, &precommit.statement);
 	net_send_unchanged(world, packet);
 }
 
@@ -407,17 +405,17 @@ bool lie_change_packet(struct sim_world *world, struct packet *packet)
 	switch (packet->kind) {
 	case PACKET_RELAY:
 		if (!world->options->engine->mines && world_chance(world, 100))
-			claim_era(world, packet);
+			claim_epoch(world, packet);
 		else if (packet->block_count > 0 && world_chance(world, 500))
 			change_blocks(world, packet);
 		else
 			change_message(world, packet);
 		return true;
-	case PACKET_CHECKPOINT:
-	case PACKET_ATTESTATION:
-		change_checkpoint(world, packet);
+	case PACKET_PRECOMMIT:
+	case PACKET_PREVOTE:
+		change_precommit(world, packet);
 		return true;
-	case PACKET_CHECKPOINT_QUERY:
+	case PACKET_PRECOMMIT_QUERY:
 	case PACKET_ASK_STATE:
 		packet->number = other_number(world, packet->number);
 		return true;

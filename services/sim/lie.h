@@ -63,7 +63,7 @@ const struct sim_block *lie_seal(struct sim_world *world,
 /* Replace the signed statement in a packet by this one, signed by its sender.
  */
 void lie_sign(struct sim_world *world, struct packet *packet,
-	const struct checkpoint_statement *statement);
+	const struct vote_statement *statement);
 
 /* ---- lie_chosen.c ---- */
 

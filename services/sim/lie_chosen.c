@@ -256,16 +256,16 @@ static void send_relay(struct sim_world *world, struct packet *packet)
 static void send_signature(struct sim_world *world, struct packet *packet)
 {
 	enum lie_way way = world->lies.ways[packet->from];
-	struct signed_checkpoint own;
+	struct signed_vote own;
 	struct view message = view_of(packet->message, packet->message_size);
-	if (checkpoint_open(&own, message) != ERR_OK ||
+	if (vote_open(&own, message) != ERR_OK ||
 		!key_equal(&own.signer, &world->nodes[packet->from].self->key))
 		return;
-	struct checkpoint_statement statement = own.statement;
+	struct vote_statement statement = own.statement;
 	const struct sim_block *forged =
 		forged_from(&world->lies, way, &statement.hash);
 	if (forged)
-		statement = checkpoint_of(&forged->ref);
+		statement = statement_of(&forged->ref);
 	else if (way == LIE_TWO)
 		statement.hash.bytes[0] ^= 1;
 	else
@@ -281,8 +281,7 @@ bool lie_send(struct sim_world *world, struct packet *packet)
 		return world->lies.ways[packet->from] != LIE_SILENT;
 	if (packet->kind == PACKET_RELAY)
 		send_relay(world, packet);
-	if (packet->kind == PACKET_CHECKPOINT ||
-		packet->kind == PACKET_ATTESTATION)
+	if (packet->kind == PACKET_PRECOMMIT || packet->kind == PACKET_PREVOTE)
 		send_signature(world, packet);
 	return true;
 }

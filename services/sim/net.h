@@ -13,16 +13,16 @@
 enum { SIM_NODES_MAX = 16, SIM_CLIENT = 1000 /* first address of a client */ };
 
 enum packet_kind {
-	PACKET_RELAY,            /* an engine's message, with blocks */
-	PACKET_FORWARD,          /* a transaction for the leader's mempool */
-	PACKET_CHECKPOINT,       /* a signature for a block's certificate */
-	PACKET_ATTESTATION,      /* pow: signature of the first voting round */
-	PACKET_CHECKPOINT_QUERY, /* asks for the signatures at a height */
-	PACKET_ASK_STATE,        /* asks for the snapshot at a height */
-	PACKET_STATE,            /* the snapshot at a height */
-	PACKET_SUBMIT,           /* a client's transaction */
-	PACKET_READ,             /* a client's read */
-	PACKET_ANSWER,           /* a node's answer to a client */
+	PACKET_RELAY,           /* an engine's message, with blocks */
+	PACKET_FORWARD,         /* a transaction for the leader's mempool */
+	PACKET_PRECOMMIT,       /* a signature for a block's certificate */
+	PACKET_PREVOTE,         /* pow: signature of the first voting round */
+	PACKET_PRECOMMIT_QUERY, /* asks for the signatures at a height */
+	PACKET_ASK_STATE,       /* asks for the snapshot at a height */
+	PACKET_STATE,           /* the snapshot at a height */
+	PACKET_SUBMIT,          /* a client's transaction */
+	PACKET_READ,            /* a client's read */
+	PACKET_ANSWER,          /* a node's answer to a client */
 };
 
 struct sim_tx;

@@ -81,7 +81,7 @@ struct sim_node {
 	 * Otherwise UINT64_MAX. */
 	uint64_t revert_floor;
 	struct engine_status status;
-	uint64_t since; /* last block before the era of its engine */
+	uint64_t since; /* last block before the epoch of its engine */
 	struct restored restored;
 	struct mining mining;
 	/* Newest certificates on disk: of a final block, and of the first
@@ -170,12 +170,12 @@ void node_sign(struct sim_world *world, struct sim_node *node,
 	const struct output *output);
 void node_signed(struct sim_world *world, struct sim_node *node,
 	const struct output *output);
-void node_send_checkpoint(struct sim_world *world, struct sim_node *node,
+void node_send_vote(struct sim_world *world, struct sim_node *node,
 	const struct output *output);
-void node_checkpoint_query(struct sim_world *world, struct sim_node *node,
+void node_precommit_query(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
-/* Handle a PACKET_CHECKPOINT or PACKET_ATTESTATION. */
-void node_checkpoint(struct sim_world *world, struct sim_node *node,
+/* Handle a PACKET_PRECOMMIT or PACKET_PREVOTE. */
+void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
 /* Handle OUTPUT_JUSTIFIED: write the certificate of the first voting round, and
  * call node_justified when it is durable. */

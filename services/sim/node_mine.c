@@ -99,15 +99,15 @@ void node_signed(struct sim_world *world, struct sim_node *node,
 	check_signed(world, node, block);
 }
 
-void node_send_checkpoint(struct sim_world *world, struct sim_node *node,
+void node_send_vote(struct sim_world *world, struct sim_node *node,
 	const struct output *output)
 {
 	const struct sim_node *to = node_of_key(world, &output->to);
-	enum packet_kind kind = output->type == OUTPUT_CHECKPOINT
-					? PACKET_CHECKPOINT
-					: PACKET_ATTESTATION;
-	if (output->type == OUTPUT_CHECKPOINT_QUERY)
-		kind = PACKET_CHECKPOINT_QUERY;
+	enum packet_kind kind = output->type == OUTPUT_PRECOMMIT
+					? PACKET_PRECOMMIT
+					: PACKET_PREVOTE;
+	if (output->type == OUTPUT_PRECOMMIT_QUERY)
+		kind = PACKET_PRECOMMIT_QUERY;
 	CHECK(to && output->bytes.size <= ENGINE_MESSAGE_MAX);
 	struct packet *packet =
 		packet_new(&world->net, kind, node->number, to->number);
@@ -118,19 +118,19 @@ void node_send_checkpoint(struct sim_world *world, struct sim_node *node,
 	net_send(world, packet);
 }
 
-void node_checkpoint_query(struct sim_world *world, struct sim_node *node,
+void node_precommit_query(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet)
 {
 	const struct sim_block *block =
 		disk_written(&node->disk, packet->number);
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	struct node_event event = {
 		.type = NODE_QUERY,
 		.from = world->nodes[packet->from].self->key,
 		.height = packet->number,
 	};
 	if (block) {
-		statement = checkpoint_of(&block->ref);
+		statement = statement_of(&block->ref);
 		event.statement = &statement;
 	}
 	node_give(world, node, &event);
@@ -140,9 +140,9 @@ void node_checkpoint_query(struct sim_world *world, struct sim_node *node,
 static void trace_vote(struct sim_world *world, const struct sim_node *node,
 	const struct packet *packet)
 {
-	struct signed_checkpoint vote;
+	struct signed_vote vote;
 	struct view message = view_of(packet->message, packet->message_size);
-	if (!world->trace.out || checkpoint_open(&vote, message) != ERR_OK ||
+	if (!world->trace.out || vote_open(&vote, message) != ERR_OK ||
 		vote.statement.round == 0)
 		return;
 	const struct sim_node *signer = node_of_key(world, &vote.signer);
@@ -152,18 +152,18 @@ static void trace_vote(struct sim_world *world, const struct sim_node *node,
 		"node %u receives: node %u %s block %u at height %llu in round "
 		"%llu",
 		node->number, signer ? signer->number : 99,
-		packet->kind == PACKET_CHECKPOINT ? "precommits" : "prevotes",
+		packet->kind == PACKET_PRECOMMIT ? "precommits" : "prevotes",
 		block ? (unsigned)block->number : 0,
 		(unsigned long long)vote.statement.height,
 		(unsigned long long)vote.statement.round);
 }
 
-void node_checkpoint(struct sim_world *world, struct sim_node *node,
+void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet)
 {
 	struct node_event event = {
-		.type = packet->kind == PACKET_CHECKPOINT ? NODE_CHECKPOINT
-							  : NODE_ATTESTATION,
+		.type = packet->kind == PACKET_PRECOMMIT ? NODE_PRECOMMIT
+							 : NODE_PREVOTE,
 		.from = world->nodes[packet->from].self->key,
 		.bytes = view_of(packet->message, packet->message_size),
 	};
@@ -176,7 +176,7 @@ void node_checkpoint(struct sim_world *world, struct sim_node *node,
 	node_carry_out(world, node);
 	if (err != ERR_OK && !is_liar(world, packet->from))
 		world_fail(world, RESULT_WRONG,
-			"node %u refuses a checkpoint of node %u: %s",
+			"node %u refuses a precommit of node %u: %s",
 			node->number, packet->from, err_name(err));
 }
 

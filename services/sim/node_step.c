@@ -250,12 +250,12 @@ void node_packet(
 	case PACKET_RELAY:
 		on_relay(world, node, packet);
 		return;
-	case PACKET_CHECKPOINT:
-	case PACKET_ATTESTATION:
-		node_checkpoint(world, node, packet);
+	case PACKET_PRECOMMIT:
+	case PACKET_PREVOTE:
+		node_receive_vote(world, node, packet);
 		return;
-	case PACKET_CHECKPOINT_QUERY:
-		node_checkpoint_query(world, node, packet);
+	case PACKET_PRECOMMIT_QUERY:
+		node_precommit_query(world, node, packet);
 		return;
 	case PACKET_FORWARD:
 		node_forwarded(world, node, packet);

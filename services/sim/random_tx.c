@@ -419,9 +419,9 @@ bool client_change_members(struct sim_world *world)
 	const struct checker_member *member = &checker->members[number];
 	uint64_t role = world_random(world, 3);
 
-	if (role == (member->voter ? 2u : member->standby ? 1u : 0u))
+	if (role == (member->voter ? 2u : member->learner ? 1u : 0u))
 		return false;
-	/* A node recovers as a stand-by: as a voter, it might be needed for the
+	/* A node recovers as a learner: as a voter, it might be needed for the
 	 * quorum before it has recovered. */
 	if (role == 2 && node->disk.durable.must_recover)
 		return false;
@@ -466,7 +466,7 @@ void client_change_engine(struct sim_world *world)
 				  world, 3, world_chance(world, 700) ? 9 : 30),
 	};
 	/* To plan the present engine is to cancel the change. */
-	if (op.engine == world->checker.naive.era.engine &&
+	if (op.engine == world->checker.naive.epoch.engine &&
 		world_chance(world, 800))
 		op.engine = op.engine == CHAIN_BFT ? CHAIN_ORDERED : CHAIN_BFT;
 	ADD_OP(&draft, OP_SET_ENGINE, op_set_engine, &op);

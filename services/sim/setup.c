@@ -83,10 +83,10 @@ struct view setup_node_name(size_t number)
 	return view_text(names[number]);
 }
 
-void setup_members(struct setup *setup, size_t voters, size_t standbys)
+void setup_members(struct setup *setup, size_t voters, size_t learners)
 {
 	struct genesis *genesis = setup->genesis;
-	genesis->node_count = voters + standbys;
+	genesis->node_count = voters + learners;
 	for (size_t i = 0; i < genesis->node_count; i++)
 		genesis->nodes[i] = (struct record_node){
 			.key = setup->nodes[i].key,

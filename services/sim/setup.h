@@ -31,8 +31,8 @@ void setup_open(struct setup *setup);
 /* Add the ports and parties of the sky (sky.h) to the genesis. */
 void setup_add_sky(struct setup *setup);
 void setup_close(struct setup *setup);
-/* Set the members of the genesis: first the voters, then the stand-bys. */
-void setup_members(struct setup *setup, size_t voters, size_t standbys);
+/* Set the members of the genesis: first the voters, then the learners. */
+void setup_members(struct setup *setup, size_t voters, size_t learners);
 
 struct view setup_node_name(size_t number);
 

@@ -263,10 +263,10 @@ static void draw_settings(
 	size_t others = voters + 2 <= SIM_NODES_MAX
 				? (size_t)world_between(world, 0, 2)
 				: 0;
-	size_t standbys =
+	size_t learners =
 		others > 0 ? (size_t)world_random(world, others + 1) : 0;
 	world->node_count = voters + others;
-	setup_members(world->setup, voters, standbys);
+	setup_members(world->setup, voters, learners);
 
 	world->setup->genesis->liars = options->liars;
 	if (options->liars > 0)
@@ -346,7 +346,7 @@ static bool is_member(
 {
 	const struct checker_member *member =
 		&world->checker.members[node->number];
-	return member->voter || member->standby;
+	return member->voter || member->learner;
 }
 
 /* True if the transaction is not final yet, although a healthy member has

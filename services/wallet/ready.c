@@ -69,9 +69,9 @@ static bool find_reason(const struct wallet *wallet,
 		snprintf(reason, REASON_SIZE, "%s",
 			wallet_localize(wallet,
 				"no node has this key yet; add it with --role "
-				"standby and start it",
+				"learner and start it",
 				"この鍵のノードはまだありません。"
-				"先に --role standby で追加し、"
+				"先に --role learner で追加し、"
 				"起動してください"));
 	else if (update->role == PERCH_NODE_VOTER && is_copying)
 		snprintf(reason, REASON_SIZE, "%s",

@@ -338,7 +338,7 @@ static void put_states(FILE *out, const struct model *model)
 {
 	static const struct family state = {"perch_node_state", "gauge",
 		"1 for the present state: leader, follower, candidate, "
-		"standby, miner, voter, alone, recovers, stopped or down."};
+		"learner, miner, voter, alone, recovers, stopped or down."};
 	static const struct family info = {
 		"perch_node_info", "gauge", "1, with the node's release."};
 

@@ -676,7 +676,7 @@ components:
         why: {type: string, nullable: true, description: "why it is down, or does not vote"}
         since: {type: integer}
         release: {type: string}
-        role: {type: string, nullable: true, enum: [leader, follower, candidate, standby, miner, voter, unknown, null]}
+        role: {type: string, nullable: true, enum: [leader, follower, candidate, learner, miner, voter, unknown, null]}
         term: {type: integer}
         leader: {type: string, nullable: true}
         mempool: {type: integer, description: transactions that wait for a block}

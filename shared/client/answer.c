@@ -5,7 +5,7 @@
 #include "client/internal.h"
 #include "clock/clock.h"
 #include "contract/refusal.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 static void report_answer(struct perch *client, struct request *request,
 	const struct conn *conn, enum perch_event_type type,
@@ -176,11 +176,11 @@ bool answer_unproved(struct perch *client, struct request *request,
 static enum err answer_certificate(struct perch *client, struct view body)
 {
 	struct certificate *in = &client->decoded->certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	enum err err = certificate_decode(in, body);
 
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(&statement, in->statement);
+		err = vote_statement_decode(&statement, in->statement);
 	if (err == ERR_OK && statement.chain != client->chain)
 		err = ERR_NETWORK;
 	if (err == ERR_OK)
@@ -192,13 +192,13 @@ static enum err answer_certificate(struct perch *client, struct view body)
 static enum err read_double_signing(const struct perch *client,
 	struct perch_double_signing *out, const struct double_signing *in)
 {
-	struct checkpoint_statement first, second;
+	struct vote_statement first, second;
 	enum err err = double_signing_verify(in, &client->network);
 
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(&first, in->first);
+		err = vote_statement_decode(&first, in->first);
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(&second, in->second);
+		err = vote_statement_decode(&second, in->second);
 	if (err != ERR_OK)
 		return err;
 	convert_key(&out->signer, &in->signer);
@@ -299,7 +299,7 @@ static enum err check_subject(
 static enum err answer_proof(struct perch *client, struct request *request,
 	struct conn *conn, struct view body, struct perch_event *event)
 {
-	struct checkpoint_statement block;
+	struct vote_statement block;
 	enum err err = prove_port(client, body, &client->answer->proof, &block);
 
 	if (err != ERR_OK)
@@ -320,7 +320,7 @@ static enum err answer_proof_certified(struct perch *client,
 	struct request *request, struct view body, struct perch_event *event)
 {
 	struct conn *evaluator = &client->conns[client->net.node_count];
-	struct checkpoint_statement block, signed_block;
+	struct vote_statement block, signed_block;
 	enum err err = prove_port(
 		client, request->kept, &client->answer->proof, &block);
 

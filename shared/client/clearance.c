@@ -14,14 +14,14 @@ _Static_assert((int)PERCH_CLEARANCE_BYTES_MAX == (int)CLEARANCE_FILE_BYTES_MAX,
 	"a caller's room for a file is the schema's limit");
 _Static_assert((int)PERCH_CERTIFICATE_BYTES_MAX == (int)CERTIFICATE_BYTES_MAX,
 	"a caller's room for a certificate is the schema's limit");
-_Static_assert((int)PERCH_SIGNERS_MAX == (int)CERTIFICATE_ENDORSEMENTS_MAX,
+_Static_assert((int)PERCH_SIGNERS_MAX == (int)CERTIFICATE_SIGNATURES_MAX,
 	"as many signers as the schema lets in");
 
 enum perch_err perch_certificate_check(const struct perch_network *network,
 	const uint8_t *bytes, size_t size, struct perch_certificate *out)
 {
 	struct certificate certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	struct signers signers;
 	struct hash id = write_hash(&network->id);
 	enum err err = certificate_decode(&certificate, view_of(bytes, size));

@@ -76,17 +76,17 @@ bool convert_optional(void *out, size_t size, struct view in)
 }
 
 void convert_certificate(struct perch_certificate *out,
-	const struct certificate *in,
-	const struct checkpoint_statement *statement, struct view bytes)
+	const struct certificate *in, const struct vote_statement *statement,
+	struct view bytes)
 {
 	memset(out, 0, sizeof(*out));
 	out->chain = (unsigned)statement->chain;
 	out->height = statement->height;
 	convert_hash(&out->hash, &statement->hash);
 	convert_hash(&out->state_root, &statement->state_root);
-	out->signer_count = in->endorsements_count;
-	for (size_t i = 0; i < in->endorsements_count; i++)
-		convert_key(&out->signers[i], &in->endorsements[i].signer);
+	out->signer_count = in->signatures_count;
+	for (size_t i = 0; i < in->signatures_count; i++)
+		convert_key(&out->signers[i], &in->signatures[i].signer);
 	out->bytes = bytes.data;
 	out->size = bytes.size;
 }

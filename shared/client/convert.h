@@ -25,8 +25,8 @@ double convert_degrees(uint64_t in, uint64_t max);
 bool convert_optional(void *out, size_t size, struct view in);
 /* Convert a certificate. `out` will point to `bytes`, its encoded form. */
 void convert_certificate(struct perch_certificate *out,
-	const struct certificate *in,
-	const struct checkpoint_statement *statement, struct view bytes);
+	const struct certificate *in, const struct vote_statement *statement,
+	struct view bytes);
 /* Convert an operation's result. ERR_ENCODING: its details are malformed. */
 MUST_CHECK enum err convert_outcome(
 	struct perch_outcome *out, const struct op_receipt *in);

@@ -18,7 +18,7 @@
 #include "client/stream.h"
 #include "client/watch.h"
 #include "crypto/crypto.h"
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "gen/ledger.h"
 #include "gen/request.h"
 #include "gen/table.h"
@@ -209,6 +209,6 @@ MUST_CHECK enum err prove_finish(struct perch *client,
 /* Decode a proof of a port's reservations, and check it against the block
  * header in it. The caller checks that a quorum has signed `block`. */
 MUST_CHECK enum err prove_port(struct perch *client, struct view body,
-	struct perch_proof *out, struct checkpoint_statement *block);
+	struct perch_proof *out, struct vote_statement *block);
 
 #endif

@@ -12,7 +12,7 @@
 #include "client/internal.h"
 #include "contract/proof.h"
 #include "contract/state.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum err block_check(const struct perch *client, struct block_ref *out,
 	struct block *decoded, struct view bytes)
@@ -37,17 +37,16 @@ enum err block_check(const struct perch *client, struct block_ref *out,
 static enum err check_signatures(struct perch *client,
 	const struct block_ref *ref, const struct certified *certified)
 {
-	struct checkpoint_statement statement = checkpoint_of(ref);
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct vote_statement statement = statement_of(ref);
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
 	if (hash_equal(&client->certified, &ref->hash))
 		return ERR_OK;
 	statement.round = certified->round;
-	size_t size =
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement);
+	size_t size = vote_statement_encode(bytes, sizeof(bytes), &statement);
 	CHECK(size > 0);
-	enum err err = endorsements_verify(view_of(bytes, size),
-		certified->endorsements, certified->endorsements_count,
+	enum err err = commit_signatures_verify(view_of(bytes, size),
+		certified->signatures, certified->signatures_count,
 		&client->network, &client->signers);
 	if (err == ERR_OK)
 		client->certified = ref->hash;
@@ -107,7 +106,7 @@ enum err prove_finish(struct perch *client, const struct request *request,
 }
 
 enum err prove_port(struct perch *client, struct view body,
-	struct perch_proof *out, struct checkpoint_statement *block)
+	struct perch_proof *out, struct vote_statement *block)
 {
 	struct proof *proof = &client->decoded->proof;
 	struct record_port port;
@@ -128,7 +127,7 @@ enum err prove_port(struct perch *client, struct view body,
 		err = proof_check(proof, &ref.header.state_root);
 	if (err != ERR_OK)
 		return err;
-	*block = checkpoint_of(&ref);
+	*block = statement_of(&ref);
 	out->height = ref.header.height;
 	out->time = (int64_t)ref.header.time;
 	convert_hash(&out->hash, &ref.hash);

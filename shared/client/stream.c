@@ -288,7 +288,7 @@ static enum err blocks_check(struct perch *client)
 		if (i > 0 && !hash_equal(&ref.header.parent, &before))
 			return ERR_PARENT;
 	}
-	stream->last = checkpoint_of(&ref);
+	stream->last = statement_of(&ref);
 	/* The client may have verified these signatures for a transaction. */
 	stream->is_proved = hash_equal(&client->certified, &ref.hash);
 	return ERR_OK;
@@ -310,7 +310,7 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 {
 	struct stream *stream = &client->stream;
 	struct certificate *certificate = &client->decoded->certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	enum err err = certificate_decode(certificate, body);
 
 	if (err == ERR_OK)
@@ -526,7 +526,7 @@ static enum err blocks_join(struct perch *client, const struct conn *conn,
 	memcpy(stream->buffer + used, topic->block.data, topic->block.size);
 	stream->blocks[stream->count++] =
 		view_of(stream->buffer + used, topic->block.size);
-	stream->last = checkpoint_of(&ref);
+	stream->last = statement_of(&ref);
 	return ERR_OK;
 }
 

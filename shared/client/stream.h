@@ -3,7 +3,7 @@
 #ifndef PERCH_CLIENT_STREAM_H
 #define PERCH_CLIENT_STREAM_H
 
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "gen/request.h"
 #include <perch/client.h>
 
@@ -35,9 +35,9 @@ struct stream {
 	/* Until then, published blocks that have arrived already join `blocks`,
 	 * so that one certificate proves all. 0: none is waiting. */
 	time_ms join_until;
-	struct checkpoint_statement last; /* height, hashes of the last block */
-	bool is_proved;                   /* a quorum has signed `last` */
-	int source;         /* index of the node that sent the blocks */
+	struct vote_statement last; /* height, hashes of the last block */
+	bool is_proved;             /* a quorum has signed `last` */
+	int source;                 /* index of the node that sent the blocks */
 	bool members_asked; /* a node was asked for changes of the members */
 	bool stalled;       /* report PERCH_EVENT_STALLED next */
 	enum err err;

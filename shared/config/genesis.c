@@ -361,9 +361,9 @@ static bool read_node_item(
 		return read_endpoint(reader, text, &node->peer);
 
 	if (!streq(name, "role") ||
-		(!streq(text, "voter") && !streq(text, "standby")))
+		(!streq(text, "voter") && !streq(text, "learner")))
 		return refuse(reader,
-			"expected key, role (voter or standby), request, "
+			"expected key, role (voter or learner), request, "
 			"publish, peer");
 	node->role = streq(text, "voter") ? 2 : 1;
 	return true;

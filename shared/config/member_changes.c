@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "store/directory.h"
 
 enum { HEAD_BYTES_MAX = 5, FILE_BYTES_MAX = 64 << 20 };

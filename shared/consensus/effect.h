@@ -8,7 +8,7 @@
 
 #include "consensus/etcd/request.h"
 #include "consensus/member.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum {
 	ENGINE_MESSAGE_MAX = 1024,
@@ -34,11 +34,11 @@ struct engine_block {
 	struct engine_member change;
 };
 
-/* A member's vote in a round of the engine `bft`. A precommit has the form of a
- * checkpoint, a prevote that of an attestation. */
+/* A member's prevote or precommit in a round of
+ * the engine `bft`. */
 struct engine_vote {
 	bool precommit; /* false: a prevote */
-	struct signed_checkpoint body;
+	struct signed_vote body;
 };
 
 /* Faults that a peer can commit. X(NAME, word in logs, sentence) */
@@ -72,6 +72,13 @@ const char *engine_fault_name(enum engine_fault fault);
 const char *engine_fault_text(enum engine_fault fault);
 
 enum effect_type {
+	/* An engine has one job at a time, and each of these three replaces the
+	 * last one. EVENT_JOB_DONE follows. A zeroed effect stands for no job.
+	 */
+	EFFECT_CANCEL_JOB,
+	EFFECT_PROPOSE,        /* build a block on the tip, now or later */
+	EFFECT_FETCH_SNAPSHOT, /* get the state after `height` from a peer */
+
 	EFFECT_SEND, /* send a message, with blocks attached */
 	/* Persist blocks or the engine's own state. EVENT_SAVED follows. */
 	EFFECT_SAVE,
@@ -81,9 +88,6 @@ enum effect_type {
 	 * the blocks up to `height`, and this replica takes no further step. */
 	EFFECT_REPLAY,
 	EFFECT_TIMER, /* request an EVENT_TIMER; replaces the last request */
-	/* Build a block, or fetch the ledger's state from a peer. This replaces
-	 * the last EFFECT_OBTAIN. */
-	EFFECT_OBTAIN,
 	EFFECT_READ_DONE, /* the answer to an EVENT_READ */
 	/* EFFECT_KEEP: put a block into the replica's body store. EFFECT_DROP:
 	 * remove it. The engine keeps at most ENGINE_BODIES_MAX there. */
@@ -92,12 +96,12 @@ enum effect_type {
 	/* Execute a block of the body store on top of the tip. EVENT_CONNECTED
 	 * follows after this list of effects. */
 	EFFECT_CONNECT,
-	/* Sign or repeat an attestation, a first vote for a mined block. */
-	EFFECT_ATTEST,
-	/* Sign or repeat a checkpoint, a vote to make a block final. */
+	/* Sign or repeat a prevote, a first vote for a mined block. */
+	EFFECT_PREVOTE,
+	/* Sign or repeat a precommit, a vote to make a block final. */
 	EFFECT_SIGN,
 	/* Send a peer the signatures of the newest certified block, and those
-	 * of the newest block that a quorum has attested. */
+	 * of the newest block that a quorum has prevoted. */
 	EFFECT_PROVE,
 	EFFECT_FAULT, /* log a fault of a peer */
 	EFFECT_ETCD,  /* send a request to etcd; replaces the last one */
@@ -110,12 +114,6 @@ enum effect_type {
 	 * EVENT_JUSTIFIED follows once they are on disk. */
 	EFFECT_COLLECT,
 	EFFECT_DOUBLE_VOTE, /* keep two votes of a member as evidence */
-};
-
-enum obtain_kind {
-	OBTAIN_NONE,  /* cancel the last EFFECT_OBTAIN */
-	OBTAIN_BLOCK, /* build a block on the tip, now or later */
-	OBTAIN_STATE, /* fetch the state after block `height` from a peer */
 };
 
 struct effect {
@@ -156,16 +154,15 @@ struct effect {
 			time_ms at;
 		} timer;
 		struct {
-			enum obtain_kind kind;
 			uint64_t task;
 			uint64_t height;
-			struct hash hash; /* OBTAIN_BLOCK: hash of the parent */
-			struct key peer;  /* OBTAIN_STATE: peer to ask */
+			struct hash hash; /* PROPOSE: hash of the parent */
+			struct key peer;  /* FETCH_SNAPSHOT: peer to ask */
 			uint8_t field[ENGINE_FIELD_MAX];
 			size_t field_size;
 			bool empty;       /* do not wait for transactions */
 			bool member_free; /* a change of members is allowed */
-		} obtain;
+		} job; /* EFFECT_PROPOSE, EFFECT_FETCH_SNAPSHOT */
 		struct {
 			uint64_t task;
 			/* True: every block that was final when the read
@@ -188,10 +185,10 @@ struct effect {
 			uint64_t height;
 			struct hash hash;
 			struct hash state_root; /* from the block's header */
-		} sign;                         /* EFFECT_SIGN, EFFECT_ATTEST */
+		} sign; /* EFFECT_SIGN, EFFECT_PREVOTE */
 		struct {
 			struct key to;
-			uint64_t justified; /* height that a quorum attested */
+			uint64_t justified; /* height that a quorum prevoted */
 		} prove;
 		struct {
 			struct key from;
@@ -211,7 +208,7 @@ struct effect {
 			struct key to;    /* EFFECT_PASS_VOTE */
 			bool first, last; /* EFFECT_COLLECT */
 		} given;
-		struct signed_checkpoint double_vote[2];
+		struct signed_vote double_vote[2];
 	};
 };
 

@@ -23,7 +23,7 @@ enum engine_role {
 	ENGINE_FOLLOWER,
 	ENGINE_CANDIDATE,
 	ENGINE_LEADER,
-	ENGINE_STANDBY,
+	ENGINE_LEARNER,
 	ENGINE_MINER,
 	ENGINE_VOTER, /* one of several that make blocks by turns */
 };

@@ -15,14 +15,14 @@ enum event_type {
 	EVENT_RECEIVE,
 	EVENT_SUBMIT,   /* transactions wait for a block */
 	EVENT_SAVED,    /* every SAVE up to number `task` is durable */
-	EVENT_OBTAINED, /* result of an EFFECT_OBTAIN: a block or a state */
+	EVENT_JOB_DONE, /* result of the job: a block or a state */
 	EVENT_READ,     /* confirm that this node has every final block */
 	/* The log begins after `height` now. A stored snapshot replaces the
 	 * older blocks. */
 	EVENT_COMPACTED,
 	EVENT_TRANSFER,  /* hand over leadership: this node may stop */
 	EVENT_CONNECTED, /* result of EFFECT_CONNECT, always the next event */
-	/* A quorum of voters has attested this block, and their signatures are
+	/* A quorum of voters has prevoted this block, and their signatures are
 	 * on this node's disk. */
 	EVENT_JUSTIFIED,
 	EVENT_CERTIFIED, /* a quorum of voters has signed this block */
@@ -76,12 +76,12 @@ struct event {
 		struct {
 			uint64_t task;
 			const struct engine_block *block;
-			/* After an OBTAIN_STATE: the members according to the
-			 * fetched state. The state is already loaded. It is
-			 * durable once the SAVE that follows is done. */
+			/* After an EFFECT_FETCH_SNAPSHOT: the members according
+			 * to the fetched state. The state is already loaded. It
+			 * is durable once the SAVE that follows is done. */
 			const struct engine_member *members;
 			size_t member_count;
-		} obtained;
+		} job_done;
 		struct {
 			uint64_t task;
 		} read;

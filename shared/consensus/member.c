@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 const struct engine_member *engine_find_member(
 	const struct engine_member *list, size_t count, const struct key *key)

@@ -13,7 +13,7 @@ enum { ENGINE_MEMBERS_MAX = 16 };
  */
 enum member_role {
 	MEMBER_LEAVES = 0,
-	MEMBER_STANDBY = 1,
+	MEMBER_LEARNER = 1,
 	MEMBER_VOTER = 2,
 	MEMBER_ALONE = 3,   /* becomes the only voter, and all others leave */
 	MEMBER_WEIGHED = 4, /* the voter's weight changes, and nothing else */

@@ -183,11 +183,11 @@ static bool find_item(
 }
 
 /* Read the certificate's statement, which must be about this header. */
-static enum err read_statement(struct checkpoint_statement *out,
-	struct view header, const struct certificate *certificate)
+static enum err read_statement(struct vote_statement *out, struct view header,
+	const struct certificate *certificate)
 {
 	struct hash hash = hash_bytes(header);
-	enum err err = checkpoint_statement_decode(out, certificate->statement);
+	enum err err = vote_statement_decode(out, certificate->statement);
 
 	if (err == ERR_OK && !hash_equal(&out->hash, &hash))
 		err = ERR_ROOT;
@@ -200,7 +200,7 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 {
 	struct block block;
 	size_t index;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	enum err err = block_decode(&block, bytes);
 
 	if (err == ERR_OK && block.txs_count != block.receipts_count)
@@ -218,15 +218,15 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 		.sides = sides_of(index, block.txs_count),
 		.tx = block.txs[index],
 		.receipt = block.receipts[index],
-		.endorsements_count = certificate->endorsements_count,
+		.signatures_count = certificate->signatures_count,
 		.round = statement.round,
 	};
 	file.tx_path_count =
 		path_of(file.tx_path, block.txs, block.txs_count, index);
 	file.receipt_path_count = path_of(
 		file.receipt_path, block.receipts, block.receipts_count, index);
-	memcpy(file.endorsements, certificate->endorsements,
-		sizeof(file.endorsements));
+	memcpy(file.signatures, certificate->signatures,
+		sizeof(file.signatures));
 	size_t used =
 		clearance_file_encode(out, CLEARANCE_FILE_BYTES_MAX, &file);
 	if (used == 0)
@@ -242,19 +242,18 @@ static enum err check_header(struct clearance_contents *out,
 	const struct signers *signers)
 {
 	static const struct signature none = {{0}};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	enum err err =
 		block_open_header(&out->block, file->header, &none, network);
 
 	if (err != ERR_OK)
 		return err;
-	struct checkpoint_statement statement = checkpoint_of(&out->block);
+	struct vote_statement statement = statement_of(&out->block);
 	statement.round = file->round;
-	size_t size =
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement);
+	size_t size = vote_statement_encode(bytes, sizeof(bytes), &statement);
 	CHECK(size > 0);
-	return endorsements_verify(view_of(bytes, size), file->endorsements,
-		file->endorsements_count, network, signers);
+	return commit_signatures_verify(view_of(bytes, size), file->signatures,
+		file->signatures_count, network, signers);
 }
 
 enum err clearance_file_open(struct clearance_contents *out, struct view bytes,
@@ -282,7 +281,7 @@ enum err clearance_file_open(struct clearance_contents *out, struct view bytes,
 		err = tx_verify(&contents.tx, network);
 	if (err != ERR_OK)
 		return err;
-	contents.signers = file.endorsements_count;
+	contents.signers = file.signatures_count;
 	*out = contents;
 	return ERR_OK;
 }

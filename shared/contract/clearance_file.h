@@ -9,7 +9,7 @@
 
 #include "contract/refusal.h"
 #include "gen/contract.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* Content of a clearance file. Texts borrow from the file's bytes. */
 struct clearance_contents {

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "contract/governance/approvals.h"
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/booking/pause.h"
 #include "contract/booking/reservation.h"
 #include "contract/governance/rules.h"
@@ -25,7 +25,7 @@ void contract_begin(
 	if (moves != NULL)
 		moves->due_count = moves->dues_lost = 0;
 
-	era_begin(state);
+	epoch_begin(state);
 	arena_touch(state->arena, &state->height, sizeof(state->height));
 	arena_touch(state->arena, &state->time, sizeof(state->time));
 	state->height = height;

@@ -158,7 +158,7 @@ struct state {
 	struct contract_node *nodes; /* the network's nodes, sorted by key */
 	struct hash nodes_hash;
 	struct rules rules;
-	struct era era; /* since: 0: the first era, with the engine `chain` */
+	struct epoch epoch; /* since 0: the first, of the engine `chain` */
 	struct engine_plan engine_plan;
 	struct pause pause;
 	/* Number of the authority's keys that must sign (0 means 1), and the

@@ -18,7 +18,7 @@
  */
 #include "contract/booking/aircraft.h"
 #include "contract/governance/approvals.h"
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/policy/location.h"
 #include "contract/booking/loose_end.h"
 #include "contract/booking/pause.h"

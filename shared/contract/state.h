@@ -104,10 +104,10 @@ struct rules {
 	uint64_t height;
 };
 
-/* An era is the time in which one engine makes the blocks. */
-struct era {
+/* An epoch is the time in which one engine makes the blocks. */
+struct epoch {
 	uint8_t engine; /* such as CHAIN_ORDERED */
-	uint64_t since; /* last block of the era before; 0: there was none */
+	uint64_t since; /* last block of the epoch before; 0: there was none */
 };
 
 /* A planned change of the engine (`set_engine`). */
@@ -159,10 +159,10 @@ uint32_t state_node_weight(const struct state *state, const struct key *key);
  * may be left for that. */
 bool state_can_slash(const struct state *state, const struct key *key);
 
-/* Return the era of the next block. It depends only on the state after the
+/* Return the epoch of the next block. It depends only on the state after the
  * newest block: if that is the last block before a planned change, and the
- * change takes place, this is the new era already. */
-struct era state_era(const struct state *state);
+ * change takes place, this is the new epoch already. */
+struct epoch state_epoch(const struct state *state);
 struct engine_plan state_engine_plan(const struct state *state);
 /* Return the engines that a node has reported (`know_engines`): the sum of 2^n
  * for the number n of each; 0: not reported. */

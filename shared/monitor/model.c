@@ -25,7 +25,7 @@ bool same_hash(const struct perch_hash *a, const struct perch_hash *b)
 const char *model_role(unsigned role)
 {
 	static const char *const names[] = {
-		"follower", "candidate", "leader", "standby", "miner", "voter"};
+		"follower", "candidate", "leader", "learner", "miner", "voter"};
 	return role < 6 ? names[role] : "unknown";
 }
 

@@ -41,8 +41,7 @@ static void ask_voters(
 	for (size_t i = 0; i < voters.count; i++) {
 		if (key_equal(&voters.keys[i], &core->config.self->key))
 			continue;
-		struct output *query =
-			outputs_add(out, OUTPUT_CHECKPOINT_QUERY);
+		struct output *query = outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
 		query->to = voters.keys[i];
 		query->height = height;
 	}
@@ -119,7 +118,7 @@ static bool go_on(struct node_core *core, struct node_certificate *waiting,
 
 /* Ask the voters for their signatures at the highest height that this node has
  * signed or finalised. If a quorum has signed another block there, the replica
- * detects the contradiction (replica/checkpoint.c). */
+ * detects the contradiction (replica/precommit.c). */
 static bool compare_heads(struct node_core *core, struct outputs *out)
 {
 	struct engine_status status;

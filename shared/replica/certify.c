@@ -1,4 +1,4 @@
-/* replica/certify.c -- a table with one signed checkpoint for each height and
+/* replica/certify.c -- a table with one signed vote for each height and
  * signer.
  */
 #include "replica/certify.h"
@@ -8,7 +8,7 @@
 #include "base/check.h"
 
 struct certify_entry {
-	struct signed_checkpoint stored;
+	struct signed_vote stored;
 	bool double_signed; /* the signer made two statements at this height */
 };
 
@@ -29,7 +29,7 @@ struct double_signer {
 	uint32_t count; /* number of heights signed twice; 0: free slot */
 };
 
-/* The highest checkpoint of a signer that the table has dropped. */
+/* The highest vote of a signer that the table has dropped. */
 struct dropped {
 	struct key signer;
 	uint64_t height; /* 0: free entry */
@@ -148,26 +148,25 @@ static struct dropped *find_dropped(
 	return (struct dropped *)lowest;
 }
 
-static bool may_have_dropped(const struct certify *certify,
-	const struct signed_checkpoint *checkpoint)
+static bool may_have_dropped(
+	const struct certify *certify, const struct signed_vote *vote)
 {
-	const struct dropped *dropped =
-		find_dropped(certify, &checkpoint->signer);
-	return key_equal(&dropped->signer, &checkpoint->signer) &&
-	       checkpoint->statement.height <= dropped->height;
+	const struct dropped *dropped = find_dropped(certify, &vote->signer);
+	return key_equal(&dropped->signer, &vote->signer) &&
+	       vote->statement.height <= dropped->height;
 }
 
 bool certify_may_be_echo(const struct certify *certify, const struct key *from,
-	const struct signed_checkpoint *checkpoint)
+	const struct signed_vote *vote)
 {
-	return from != NULL && !key_equal(from, &checkpoint->signer) &&
-	       may_have_dropped(certify, checkpoint);
+	return from != NULL && !key_equal(from, &vote->signer) &&
+	       may_have_dropped(certify, vote);
 }
 
 static void drop_entries(struct certify *certify, struct certify_slot *slot)
 {
 	for (size_t i = 0; i < slot->count; i++) {
-		const struct signed_checkpoint *old = &slot->entries[i].stored;
+		const struct signed_vote *old = &slot->entries[i].stored;
 		if (!may_have_dropped(certify, old))
 			*find_dropped(certify, &old->signer) =
 				(struct dropped){old->signer, slot->height};
@@ -219,15 +218,13 @@ static bool has_enough_evidence(
 	return offender == NULL || offender->count >= CERTIFY_CASES_MAX;
 }
 
-static bool others_signed(const struct certify_slot *slot,
-	const struct signed_checkpoint *checkpoint)
+static bool others_signed(
+	const struct certify_slot *slot, const struct signed_vote *vote)
 {
 	for (size_t i = 0; i < slot->count; i++) {
-		const struct signed_checkpoint *stored =
-			&slot->entries[i].stored;
-		if (!key_equal(&stored->signer, &checkpoint->signer) &&
-			statement_equal(
-				&stored->statement, &checkpoint->statement))
+		const struct signed_vote *stored = &slot->entries[i].stored;
+		if (!key_equal(&stored->signer, &vote->signer) &&
+			statement_equal(&stored->statement, &vote->statement))
 			return true;
 	}
 	return false;
@@ -243,8 +240,7 @@ static bool is_later(uint64_t round, uint64_t than)
 /* True if this block has its certificate. While its height is not final, each
  * round has a certificate of its own. */
 static bool is_certified(const struct certify *certify,
-	const struct certify_slot *slot,
-	const struct checkpoint_statement *statement)
+	const struct certify_slot *slot, const struct vote_statement *statement)
 {
 	return slot->returned && hash_equal(&slot->hash, &statement->hash) &&
 	       (slot->round == statement->round ||
@@ -252,75 +248,69 @@ static bool is_certified(const struct certify *certify,
 }
 
 static enum certify_result classify(const struct certify *certify,
-	const struct certify_slot *slot,
-	const struct signed_checkpoint *checkpoint)
+	const struct certify_slot *slot, const struct signed_vote *vote)
 {
-	const struct certify_entry *entry =
-		find_entry(slot, &checkpoint->signer);
+	const struct certify_entry *entry = find_entry(slot, &vote->signer);
 
 	if (entry == NULL)
 		return slot != NULL && slot->count == CERTIFY_SIGNERS_MAX
 			       ? CERTIFY_FULL
 			       : CERTIFY_NEW;
-	if (statement_equal(&entry->stored.statement, &checkpoint->statement))
+	if (statement_equal(&entry->stored.statement, &vote->statement))
 		return CERTIFY_REPEATED;
 
-	if (entry->stored.statement.round != checkpoint->statement.round)
-		return is_later(checkpoint->statement.round,
+	if (entry->stored.statement.round != vote->statement.round)
+		return is_later(vote->statement.round,
 			       entry->stored.statement.round) &&
-				       !is_certified(certify, slot,
-					       &checkpoint->statement)
+				       !is_certified(
+					       certify, slot, &vote->statement)
 			       ? CERTIFY_REPLACED
 			       : CERTIFY_REPEATED;
 
-	if (entry->double_signed ||
-		has_enough_evidence(certify, &checkpoint->signer))
-		return others_signed(slot, checkpoint) ? CERTIFY_REPLACED
-						       : CERTIFY_REPEATED;
+	if (entry->double_signed || has_enough_evidence(certify, &vote->signer))
+		return others_signed(slot, vote) ? CERTIFY_REPLACED
+						 : CERTIFY_REPEATED;
 	return CERTIFY_DOUBLE_SIGNED;
 }
 
-enum certify_result certify_classify(const struct certify *certify,
-	const struct signed_checkpoint *checkpoint)
+enum certify_result certify_classify(
+	const struct certify *certify, const struct signed_vote *vote)
 {
 	const struct certify_slot *slot =
-		find_slot(certify, checkpoint->statement.height);
-	enum certify_result result = classify(certify, slot, checkpoint);
+		find_slot(certify, vote->statement.height);
+	enum certify_result result = classify(certify, slot, vote);
 	bool not_needed = result == CERTIFY_NEW && slot != NULL &&
 			  !slot->requested &&
-			  is_certified(certify, slot, &checkpoint->statement);
+			  is_certified(certify, slot, &vote->statement);
 	return not_needed ? CERTIFY_NOT_NEEDED : result;
 }
 
 enum certify_result certify_add(struct certify *certify,
-	const struct signed_checkpoint *checkpoint,
-	struct signed_checkpoint *before)
+	const struct signed_vote *vote, struct signed_vote *before)
 {
-	struct certify_slot *slot =
-		add_slot(certify, checkpoint->statement.height);
-	enum certify_result result = classify(certify, slot, checkpoint);
+	struct certify_slot *slot = add_slot(certify, vote->statement.height);
+	enum certify_result result = classify(certify, slot, vote);
 
 	switch (result) {
 	case CERTIFY_NEW:
 		slot->entries[slot->count++] =
-			(struct certify_entry){.stored = *checkpoint};
+			(struct certify_entry){.stored = *vote};
 		break;
 	case CERTIFY_DOUBLE_SIGNED: {
-		struct certify_entry *entry =
-			find_entry(slot, &checkpoint->signer);
+		struct certify_entry *entry = find_entry(slot, &vote->signer);
 		struct double_signer *offender =
-			find_double_signer(certify, &checkpoint->signer);
+			find_double_signer(certify, &vote->signer);
 
 		entry->double_signed = true;
-		offender->key = checkpoint->signer;
+		offender->key = vote->signer;
 		offender->count++;
 		*before = entry->stored;
-		if (others_signed(slot, checkpoint))
-			entry->stored = *checkpoint;
+		if (others_signed(slot, vote))
+			entry->stored = *vote;
 		break;
 	}
 	case CERTIFY_REPLACED:
-		find_entry(slot, &checkpoint->signer)->stored = *checkpoint;
+		find_entry(slot, &vote->signer)->stored = *vote;
 		break;
 	case CERTIFY_REPEATED:
 	case CERTIFY_NOT_NEEDED: /* only certify_classify returns this */
@@ -333,10 +323,10 @@ enum certify_result certify_add(struct certify *certify,
 /* Insert the signature in ascending order of its signer's key, as a certificate
  * requires. */
 static void insert(
-	struct certificate *certificate, const struct signed_checkpoint *stored)
+	struct certificate *certificate, const struct signed_vote *stored)
 {
-	size_t at = certificate->endorsements_count++;
-	struct endorsement *list = certificate->endorsements;
+	size_t at = certificate->signatures_count++;
+	struct commit_signature *list = certificate->signatures;
 	while (at > 0 && memcmp(list[at - 1].signer.bytes, stored->signer.bytes,
 				 KEY_SIZE) > 0) {
 		list[at] = list[at - 1];
@@ -347,21 +337,19 @@ static void insert(
 }
 
 size_t certify_build(struct certify *certify,
-	const struct checkpoint_statement *statement,
-	const struct signers *signers, const struct signers *also,
-	uint8_t out[CERTIFICATE_BYTES_MAX])
+	const struct vote_statement *statement, const struct signers *signers,
+	const struct signers *also, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
 	struct certify_slot *slot = find_slot(certify, statement->height);
-	struct certificate certificate = {.endorsements_count = 0};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct certificate certificate = {.signatures_count = 0};
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	size_t weight = 0, other_weight = 0;
 
 	if (slot == NULL || is_certified(certify, slot, statement))
 		return 0;
 
 	for (size_t i = 0; i < slot->count; i++) {
-		const struct signed_checkpoint *stored =
-			&slot->entries[i].stored;
+		const struct signed_vote *stored = &slot->entries[i].stored;
 		size_t counts = signers_weight(signers, &stored->signer);
 		size_t other = also != NULL
 				       ? signers_weight(also, &stored->signer)
@@ -379,8 +367,7 @@ size_t certify_build(struct certify *certify,
 		(also != NULL && !signers_suffice(also, other_weight)))
 		return 0;
 
-	size_t size =
-		checkpoint_statement_encode(bytes, sizeof(bytes), statement);
+	size_t size = vote_statement_encode(bytes, sizeof(bytes), statement);
 	CHECK(size > 0);
 	certificate.statement = view_of(bytes, size);
 	size = certificate_encode(out, CERTIFICATE_BYTES_MAX, &certificate);
@@ -409,7 +396,7 @@ void certify_allow_again(struct certify *certify, uint64_t height)
 }
 
 bool certify_next(const struct certify *certify, uint64_t height,
-	size_t *cursor, struct signed_checkpoint *out)
+	size_t *cursor, struct signed_vote *out)
 {
 	const struct certify_slot *slot = find_slot(certify, height);
 	if (slot == NULL || *cursor >= slot->count)
@@ -419,7 +406,7 @@ bool certify_next(const struct certify *certify, uint64_t height,
 }
 
 bool certify_find(const struct certify *certify, uint64_t height,
-	const struct key *signer, struct signed_checkpoint *out)
+	const struct key *signer, struct signed_vote *out)
 {
 	const struct certify_entry *entry =
 		find_entry(find_slot(certify, height), signer);

@@ -1,9 +1,9 @@
-/* replica/certify.h -- collecting checkpoints until they certify a block.
+/* replica/certify.h -- collecting votes until they certify a block.
  *
- * A checkpoint is a node's signed statement that a block is final, or its vote
+ * A vote is a node's signed statement that a block is final, or its support
  * in one round of the engine `bft`. There is a slot for each of a few heights:
  * the newest ones, and those whose certificate was requested. A slot keeps one
- * checkpoint for each signer: the one of the latest round. Round 0, "final", is
+ * vote for each signer: the one of the latest round. Round 0, "final", is
  * later than all others. The caller verifies signatures before it adds them.
  * This table also detects a node that signs two statements at one height and
  * round.
@@ -11,7 +11,7 @@
 #ifndef PERCH_REPLICA_CERTIFY_H
 #define PERCH_REPLICA_CERTIFY_H
 
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum {
 	CERTIFY_SIGNERS_MAX = 16,
@@ -45,27 +45,26 @@ bool certify_has_height(const struct certify *certify, uint64_t height);
  * still awaited. */
 void certify_set_final(struct certify *certify, uint64_t height);
 
-/* Classify a checkpoint without adding it. CERTIFY_REPEATED,
+/* Classify a vote without adding it. CERTIFY_REPEATED,
  * CERTIFY_NOT_NEEDED: the caller need not verify its signature. */
-enum certify_result certify_classify(const struct certify *certify,
-	const struct signed_checkpoint *checkpoint);
+enum certify_result certify_classify(
+	const struct certify *certify, const struct signed_vote *vote);
 
-/* True if this checkpoint may be going round: `from` is not its signer, and the
- * table has dropped a checkpoint of that signer at this height or above. Do not
+/* True if this vote may be going round: `from` is not its signer, and the
+ * table has dropped a vote of that signer at this height or above. Do not
  * pass it on, or nodes with full tables send it to each other for ever. A copy
  * from the signer is always passed on, so that it cannot hide double signing.
- * `from` is NULL for this node's own checkpoint. */
+ * `from` is NULL for this node's own vote. */
 bool certify_may_be_echo(const struct certify *certify, const struct key *from,
-	const struct signed_checkpoint *checkpoint);
+	const struct signed_vote *vote);
 
-/* Add a verified checkpoint. If no slot is free, drop the checkpoints of
+/* Add a verified vote. If no slot is free, drop the votes of
  * another height. CERTIFY_DOUBLE_SIGNED: `before` is the signer's first
  * statement; this is returned once for a signer and height. Of the two
  * statements, the table keeps one that other nodes signed, too, so that their
  * signatures can still reach a quorum here. */
 enum certify_result certify_add(struct certify *certify,
-	const struct signed_checkpoint *checkpoint,
-	struct signed_checkpoint *before);
+	const struct signed_vote *vote, struct signed_vote *before);
 
 /* Build a certificate of this statement once enough of `signers` have signed
  * it. Return its size, or 0. Signatures of other nodes are left out. `also` (or
@@ -74,19 +73,18 @@ enum certify_result certify_add(struct certify *certify,
  * unless certify_allow_again is called. A final block needs no certificate of
  * another round. */
 size_t certify_build(struct certify *certify,
-	const struct checkpoint_statement *statement,
-	const struct signers *signers, const struct signers *also,
-	uint8_t out[CERTIFICATE_BYTES_MAX]);
+	const struct vote_statement *statement, const struct signers *signers,
+	const struct signers *also, uint8_t out[CERTIFICATE_BYTES_MAX]);
 void certify_allow_again(struct certify *certify, uint64_t height);
-/* Drop the checkpoints of a height, because a certificate of chosen ones
+/* Drop the votes of a height, because a certificate of chosen ones
  * follows. */
 void certify_clear(struct certify *certify, uint64_t height);
 
-/* Return the kept checkpoints of a height one by one. False: no more. */
+/* Return the kept votes of a height one by one. False: no more. */
 bool certify_next(const struct certify *certify, uint64_t height,
-	size_t *cursor, struct signed_checkpoint *out);
-/* Find the checkpoint of this signer at this height. False: none is kept. */
+	size_t *cursor, struct signed_vote *out);
+/* Find the vote of this signer at this height. False: none is kept. */
 bool certify_find(const struct certify *certify, uint64_t height,
-	const struct key *signer, struct signed_checkpoint *out);
+	const struct key *signer, struct signed_vote *out);
 
 #endif

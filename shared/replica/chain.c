@@ -165,7 +165,7 @@ void replica_take_snapshot(
 	/* The next engine's log begins after the last block of this one. Nodes
 	 * that lack earlier blocks fetch the state there. */
 	bool is_due = (every != 0 && height % every == 0) ||
-		      state_era(replica->state).since == height;
+		      state_epoch(replica->state).since == height;
 
 	if (!is_due || replica->snapshot_is_lent ||
 		state_save_bytes(replica->state) >
@@ -239,7 +239,7 @@ enum err replica_connect(struct replica *replica,
 	}
 
 	if (!replica_is_voter(replica, &block->ref.header.proposer) ||
-		replica_era_ends(replica))
+		replica_epoch_ends(replica))
 		return ERR_ROLE;
 	if (replica_halt_outdated(replica, out))
 		return ERR_VERSION;
@@ -394,10 +394,10 @@ void replica_finalise(
 	finalise_snapshot(replica, out);
 	chain_set_final(replica->chain, height);
 	certify_set_final(replica->certify, replica->final);
-	certify_set_final(replica->attestations, replica->final);
+	certify_set_final(replica->prevotes, replica->final);
 }
 
-/* True if the next block is the last one of its era, and this step still uses
+/* True if the next block is the last one of its epoch, and this step still uses
  * the memory for the state after it. Then the block waits for the next step. */
 static bool has_no_room(const struct replica *replica)
 {
@@ -438,13 +438,13 @@ time_ms replica_share_due(const struct replica *replica)
 static bool should_build(const struct replica *replica)
 {
 	const struct effect *wanted = &replica->wanted;
-	if (wanted->obtain.kind != OBTAIN_BLOCK || replica->halted ||
-		replica->tick.clock_unconfirmed || replica_era_ends(replica) ||
-		has_no_room(replica))
+	if (wanted->type != EFFECT_PROPOSE || replica->halted ||
+		replica->tick.clock_unconfirmed ||
+		replica_epoch_ends(replica) || has_no_room(replica))
 		return false;
 	if (!replica_is_voter(replica, &replica->config.self->key))
 		return false; /* this node is no longer a voter */
-	if (wanted->obtain.empty)
+	if (wanted->job.empty)
 		return true;
 
 	uint64_t uncommitted =
@@ -469,7 +469,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 	struct outputs *out)
 {
 	struct effect *wanted = &replica->wanted;
-	uint64_t height = wanted->obtain.height;
+	uint64_t height = wanted->job.height;
 	struct chain_tip tip = chain_tip(replica->chain);
 
 	if (!should_build(replica) || tip.height + 1 != height ||
@@ -480,9 +480,8 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 	struct chain_template template = {
 		.now = replica->tick.wall,
 		.proposer = replica->config.self,
-		.engine = view_of(
-			wanted->obtain.field, wanted->obtain.field_size),
-		.member_free = wanted->obtain.member_free,
+		.engine = view_of(wanted->job.field, wanted->job.field_size),
+		.member_free = wanted->job.member_free,
 		.may_reset_nodes = replica->reset_term != 0 &&
 				   replica->reset_term == replica->status.term,
 		.txs_max = replica->config.limits.block_txs_max,
@@ -500,7 +499,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 	enum err err = replica_open_block(replica, built, bytes);
 	CHECK(err == ERR_OK);
 
-	if (replica->body.txs_count == 0 && !wanted->obtain.empty && !due) {
+	if (replica->body.txs_count == 0 && !wanted->job.empty && !due) {
 		/* None of the waiting transactions could go into this block:
 		 * discard it. */
 		chain_disconnect(replica->chain, tip.height);
@@ -508,7 +507,7 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 		return false;
 	}
 
-	wanted->obtain.kind = OBTAIN_NONE;
+	wanted->type = EFFECT_CANCEL_JOB;
 	replica->built_hash = built->ref.hash;
 	replica->built_signature = built->ref.signature;
 	replica_note_change(replica, built, &before);

@@ -156,17 +156,17 @@ static void save(struct replica *replica, const struct effect *effect,
 void replica_fetch_wanted(struct replica *replica, struct outputs *out)
 {
 	const struct effect *wanted = &replica->wanted;
-	if (wanted->obtain.kind != OBTAIN_STATE ||
+	if (wanted->type != EFFECT_FETCH_SNAPSHOT ||
 		replica->newer.fetch_task != 0)
 		return;
 	struct output *output = outputs_add(out, OUTPUT_FETCH);
-	output->task = replica->task_base + wanted->obtain.task;
-	output->height = wanted->obtain.height;
-	output->to = wanted->obtain.peer;
+	output->task = replica->task_base + wanted->job.task;
+	output->height = wanted->job.height;
+	output->to = wanted->job.peer;
 }
 
 /* A block is built at the end of the step. */
-static void obtain(struct replica *replica, const struct effect *effect,
+static void take_job(struct replica *replica, const struct effect *effect,
 	struct outputs *out)
 {
 	replica->wanted = *effect;
@@ -226,8 +226,10 @@ void replica_carry_out(struct replica *replica, const struct effect *effect,
 		replica->timer_at = effect->timer.at;
 		outputs_add(out, OUTPUT_TIMER)->at = effect->timer.at;
 		return;
-	case EFFECT_OBTAIN:
-		obtain(replica, effect, out);
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
+		take_job(replica, effect, out);
 		return;
 	case EFFECT_READ_DONE:
 		read_done(replica, effect, out);
@@ -243,16 +245,16 @@ void replica_carry_out(struct replica *replica, const struct effect *effect,
 	case EFFECT_CONNECT:
 		replica_connect_stored(replica, effect, out);
 		return;
-	case EFFECT_ATTEST:
-		replica_attest(replica, effect, out);
+	case EFFECT_PREVOTE:
+		replica_sign_prevote(replica, effect, out);
 		return;
 	case EFFECT_SIGN:
 		replica_sign(replica, effect, out);
 		return;
 	case EFFECT_PROVE:
-		replica_prove(replica, OUTPUT_CHECKPOINT, &effect->prove.to,
+		replica_prove(replica, OUTPUT_PRECOMMIT, &effect->prove.to,
 			replica->certified, out);
-		replica_prove(replica, OUTPUT_ATTESTATION, &effect->prove.to,
+		replica_prove(replica, OUTPUT_PREVOTE, &effect->prove.to,
 			effect->prove.justified, out);
 		return;
 	case EFFECT_FAULT:

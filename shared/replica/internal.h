@@ -13,7 +13,7 @@ bool core_is_full(const struct node_core *core);
 void core_note_save(
 	struct node_core *core, const struct output *save, struct outputs *out);
 /* Note that the blocks above `height` are removed from the log. */
-void core_note_unsave(struct node_core *core, uint64_t height);
+void core_note_truncate(struct node_core *core, uint64_t height);
 void core_verified(struct node_core *core, const struct node_event *event,
 	struct outputs *out);
 /* Report the writes that are done to the replica. False: there are none. */
@@ -26,9 +26,8 @@ void core_queue_signing(struct node_core *core, const struct output *output);
 void core_sign_next(struct node_core *core, struct outputs *out);
 /* Sign a final block. `before`: an earlier signature at this height, or empty.
  * False: this node must not sign it. */
-bool core_sign(struct node_core *core,
-	const struct checkpoint_statement *statement, struct view before,
-	struct signed_checkpoint *own, struct outputs *out);
+bool core_sign(struct node_core *core, const struct vote_statement *statement,
+	struct view before, struct signed_vote *own, struct outputs *out);
 void core_answer_query(struct node_core *core, const struct node_event *event,
 	struct outputs *out);
 

@@ -67,7 +67,7 @@ void replica_connect_stored(struct replica *replica,
 
 static bool should_mine(const struct replica *replica)
 {
-	if (replica->wanted.obtain.kind != OBTAIN_BLOCK || replica->halted ||
+	if (replica->wanted.type != EFFECT_PROPOSE || replica->halted ||
 		replica->tick.clock_unconfirmed ||
 		!chain_supports_next(replica->chain) ||
 		!replica_is_voter(replica, &replica->config.self->key))
@@ -117,9 +117,9 @@ static void make_template(struct replica *replica, struct outputs *out)
 	struct chain_template wanted = {
 		.now = replica->tick.wall,
 		.proposer = replica->config.self,
-		.engine = view_of(replica->wanted.obtain.field,
-			replica->wanted.obtain.field_size),
-		.member_free = replica->wanted.obtain.member_free,
+		.engine = view_of(replica->wanted.job.field,
+			replica->wanted.job.field_size),
+		.member_free = replica->wanted.job.member_free,
 		/* Always allow `reset_nodes`: without elections, a miner cannot
 		 * detect that voters are lost. */
 		.may_reset_nodes = true,
@@ -211,9 +211,9 @@ bool replica_mined(struct replica *replica, const struct tick *tick,
 	CHECK(err == ERR_OK);
 	template->active = false;
 
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = replica->wanted.obtain.task;
-	event.obtained.block = &mined;
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = replica->wanted.job.task;
+	event.job_done.block = &mined;
 	replica_step(replica, &event, out);
 	replica_update_template(replica, out);
 	return true;

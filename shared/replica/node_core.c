@@ -23,7 +23,7 @@ void node_core_open(struct node_core *core,
 		core_raise_signed(core,
 			replica_signed_height(config->engine, config->record));
 	core->rolled_back = core->halted =
-		!config->must_recover && replica_lost_era(replica);
+		!config->must_recover && replica_lost_epoch(replica);
 }
 
 static void start(struct node_core *core, struct outputs *out)
@@ -94,13 +94,13 @@ static enum err handle(struct node_core *core, const struct node_event *event,
 	case NODE_ETCD:
 		return replica_etcd_answer(replica, tick, event->etcd,
 			event->blocks, event->block_count, out);
-	case NODE_CHECKPOINT:
+	case NODE_PRECOMMIT:
 		if (core_find_rollback(core, event, out))
 			return ERR_OK;
-		return replica_checkpoint(
+		return replica_precommit(
 			replica, tick, &event->from, event->bytes, out);
-	case NODE_ATTESTATION:
-		return replica_attestation(
+	case NODE_PREVOTE:
+		return replica_prevote(
 			replica, tick, &event->from, event->bytes, out);
 	case NODE_QUERY:
 		core_answer_query(core, event, out);
@@ -140,8 +140,8 @@ static void follow(struct node_core *core, struct outputs *out)
 		const struct output *output = &out->items[i];
 		if (output->type == OUTPUT_SAVE)
 			core_note_save(core, output, out);
-		else if (output->type == OUTPUT_UNSAVE)
-			core_note_unsave(core, output->height);
+		else if (output->type == OUTPUT_TRUNCATE)
+			core_note_truncate(core, output->height);
 		else if (output->type == OUTPUT_SIGN)
 			core_queue_signing(core, output);
 		else if (output->type == OUTPUT_CERTIFIED)

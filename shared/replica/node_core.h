@@ -40,8 +40,8 @@ enum node_event_type {
 	NODE_FETCHED,     /* the state of an OUTPUT_FETCH is on disk */
 	NODE_MINED,       /* a nonce for the header of an OUTPUT_MINE */
 	NODE_ETCD,        /* the answer to an OUTPUT_ETCD */
-	NODE_CHECKPOINT,  /* `from` has sent a signature under a block */
-	NODE_ATTESTATION, /* the same for the first of two votes */
+	NODE_PRECOMMIT,   /* `from` has sent a signature under a block */
+	NODE_PREVOTE,     /* the same for the first of two votes */
 	NODE_QUERY,       /* `from` asks for this node's signature */
 	NODE_SIGN,        /* sign the next block of an OUTPUT_SIGN */
 	NODE_CERTIFY,     /* a client waits for the certificate of a block */
@@ -59,7 +59,7 @@ struct node_event {
 	uint64_t height;  /* QUERY, VERIFIED: height of the block */
 	struct hash hash; /* VERIFIED */
 	struct event engine;
-	/* RECEIVE, CHECKPOINT, ATTESTATION: the message; FETCHED: the state;
+	/* RECEIVE, PRECOMMIT, PREVOTE: the message; FETCHED: the state;
 	 * CERTIFICATE, JUSTIFIED: the certificate; QUERY, CERTIFY: an earlier
 	 * signature of this node at this height (OUTPUT_SIGNED), if any */
 	struct view bytes;
@@ -73,7 +73,7 @@ struct node_event {
 	const struct etcd_answer *etcd; /* ETCD */
 	/* CERTIFY: the statement to certify; QUERY: what this node would sign,
 	 * or NULL */
-	const struct checkpoint_statement *statement;
+	const struct vote_statement *statement;
 };
 
 struct node_core_config {
@@ -95,10 +95,10 @@ struct node_save {
 
 /* A certificate that a client waits for. */
 struct node_certificate {
-	struct checkpoint_statement statement; /* height 0: unused entry */
+	struct vote_statement statement; /* height 0: unused entry */
 	time_ms until, again_at;
 	bool has_own; /* `own` was not counted yet */
-	struct signed_checkpoint own;
+	struct signed_vote own;
 };
 
 struct node_core {
@@ -116,8 +116,8 @@ struct node_core {
 	size_t unverified;      /* the sum of all writes */
 	uint64_t signed_height; /* highest block this node may have signed */
 	size_t sign_count;
-	struct checkpoint_statement sign_queue[NODE_SIGN_MAX];
-	uint8_t signature[CHECKPOINT_BYTES_MAX]; /* bytes of an OUTPUT_SIGNED */
+	struct vote_statement sign_queue[NODE_SIGN_MAX];
+	uint8_t signature[PRECOMMIT_BYTES_MAX]; /* bytes of an OUTPUT_SIGNED */
 	size_t certificate_count;
 	struct node_certificate certificates[NODE_CERTIFICATES_MAX];
 	time_ms compare_at; /* next comparison with other nodes' blocks */
@@ -133,7 +133,7 @@ void node_core_open(struct node_core *core,
 	const struct node_core_config *config, struct replica *replica);
 
 /* Process an event. Errors: those of the replica's function for a RECEIVE,
- * SUBMIT, ETCD, CHECKPOINT, ATTESTATION, CERTIFICATE or JUSTIFIED; ERR_BEHIND:
+ * SUBMIT, ETCD, PRECOMMIT, PREVOTE, CERTIFICATE or JUSTIFIED; ERR_BEHIND:
  * the node has halted. The outputs have to be carried out in any case. */
 enum err node_core_step(struct node_core *core, const struct tick *tick,
 	const struct node_event *event, struct outputs *out);

@@ -136,7 +136,7 @@ enum err replica_init(
 
 	replica->certify = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));
-	replica->attestations = certify_init(at, limits->certify_heights);
+	replica->prevotes = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));
 	replica->engine = at;
 	at += align(engine_bytes(config));
@@ -167,7 +167,7 @@ void replica_install(struct replica *replica, const struct block_ref *block)
 
 	replica->final = tip.height;
 	certify_set_final(replica->certify, tip.height);
-	certify_set_final(replica->attestations, tip.height);
+	certify_set_final(replica->prevotes, tip.height);
 	replica->final_head.tip = tip;
 	replica->final_head.state_root = block->header.state_root;
 

@@ -18,18 +18,18 @@ enum output_type {
 	OUTPUT_SAVE,    /* write to the log, then send EVENT_SAVED */
 	/* Remove the blocks above `height` from the log: they are invalid, or
 	 * need a newer release. None of them was acknowledged. */
-	OUTPUT_UNSAVE,
+	OUTPUT_TRUNCATE,
 	OUTPUT_TIMER,
-	OUTPUT_FETCH,      /* get a snapshot, then call replica_fetched */
-	OUTPUT_NEW_TIP,    /* a block is the new tip */
-	OUTPUT_REVERTED,   /* the blocks above `height` are reverted */
-	OUTPUT_FINAL,      /* a block is final: report it to clients */
-	OUTPUT_SNAPSHOT,   /* store a snapshot: the state after `height` */
-	OUTPUT_READ_DONE,  /* a read is confirmed, or has failed: see `ok` */
-	OUTPUT_MEMBERS,    /* the members changed: see replica_status */
-	OUTPUT_CHECKPOINT, /* send message `checkpoint` to one member */
-	OUTPUT_CHECKPOINT_QUERY, /* ask one member for missing signatures */
-	OUTPUT_CERTIFIED,        /* store a quorum's signatures of a block */
+	OUTPUT_FETCH,     /* get a snapshot, then call replica_fetched */
+	OUTPUT_NEW_TIP,   /* a block is the new tip */
+	OUTPUT_REVERTED,  /* the blocks above `height` are reverted */
+	OUTPUT_FINAL,     /* a block is final: report it to clients */
+	OUTPUT_SNAPSHOT,  /* store a snapshot: the state after `height` */
+	OUTPUT_READ_DONE, /* a read is confirmed, or has failed: see `ok` */
+	OUTPUT_MEMBERS,   /* the members changed: see replica_status */
+	OUTPUT_PRECOMMIT, /* send message `precommit` to one member */
+	OUTPUT_PRECOMMIT_QUERY, /* ask one member for missing signatures */
+	OUTPUT_CERTIFIED,       /* store a quorum's signatures of a block */
 	/* A quorum has signed a block, but this node has another final block at
 	 * that height. Store the certificate as evidence. The replica takes no
 	 * further step. */
@@ -46,8 +46,8 @@ enum output_type {
 	 * with the engine's data at offset `field`. Empty `bytes`: stop
 	 * searching. This replaces the previous search. */
 	OUTPUT_MINE,
-	OUTPUT_ATTESTATION, /* send message `attestation` to one member */
-	/* Store this certificate of attestations in place of the previous one,
+	OUTPUT_PREVOTE, /* send message `prevote` to one member */
+	/* Store this certificate of prevotes in place of the previous one,
 	 * then call replica_justified. */
 	OUTPUT_JUSTIFIED,
 	OUTPUT_RECOVERED, /* persist that this node has recovered */
@@ -70,10 +70,10 @@ enum output_type {
 struct output {
 	enum output_type type;
 	/* Height of a block. Not used by SEND, FORWARD, SAVE, TIMER, MEMBERS
-	 * and ATTESTATION. */
+	 * and PREVOTE. */
 	uint64_t height;
 	uint64_t task; /* number of a SAVE, VERIFY, FETCH, READ_DONE or MINE */
-	/* SEND, FORWARD, CHECKPOINT, CHECKPOINT_QUERY, ATTESTATION: the
+	/* SEND, FORWARD, PRECOMMIT, PRECOMMIT_QUERY, PREVOTE: the
 	 * receiver; FETCH: the source; FAULT, EVIDENCE: the culprit;
 	 * ROLLED_BACK: the member */
 	struct key to;
@@ -94,8 +94,8 @@ struct output {
 			 CERTIFIED */
 	struct block_ref block; /* block of NEW_TIP, FINAL, SNAPSHOT, HALT */
 	const struct engine_block *blocks; /* SAVE, VERIFY */
-	/* SNAPSHOT: the state; FORWARD: one transaction; CHECKPOINT,
-	 * ATTESTATION, SIGNED: the message; CERTIFIED, CONTRADICTION: the
+	/* SNAPSHOT: the state; FORWARD: one transaction; PRECOMMIT,
+	 * PREVOTE, SIGNED: the message; CERTIFIED, CONTRADICTION: the
 	 * certificate of block.hash; JUSTIFIED: the certificate; EVIDENCE: the
 	 * proof; MINE: the header; ETCD: the block to add */
 	struct view bytes;

@@ -45,7 +45,7 @@ static void step_once(
 	event->wall = replica->tick.wall;
 	event->random = replica->tick.random;
 	replica->tick.random += 0x9e3779b97f4a7c15u; /* one number per event */
-	event->is_last = replica_era_ends(replica);
+	event->is_last = replica_epoch_ends(replica);
 
 	struct engine_member members[ENGINE_MEMBERS_MAX];
 	if (!replica->ops->leads && !replica->ops->mines) {
@@ -124,9 +124,9 @@ void replica_finish_step(struct replica *replica, struct outputs *out)
 	while (!replica->halted && out->count < OUTPUTS_MAX / 2 &&
 		replica->save_count < REPLICA_SAVES_MAX / 2 &&
 		replica_build_block(replica, &built, out)) {
-		struct event event = {.type = EVENT_OBTAINED};
-		event.obtained.task = replica->wanted.obtain.task;
-		event.obtained.block = &built;
+		struct event event = {.type = EVENT_JOB_DONE};
+		event.job_done.task = replica->wanted.job.task;
+		event.job_done.block = &built;
 		replica_step(replica, &event, out);
 	}
 
@@ -134,7 +134,7 @@ void replica_finish_step(struct replica *replica, struct outputs *out)
 	replica_watch_leader(replica, out);
 	replica_watch_reset(replica, out);
 	replica_ask_signatures(replica, out);
-	replica_follow_era(replica, out);
+	replica_follow_epoch(replica, out);
 }
 
 void replica_begin(
@@ -213,7 +213,7 @@ bool replica_execute(struct replica *replica, struct outputs *out)
 
 	if (next < count) {
 		uint64_t height = blocks[next].ref.header.height;
-		outputs_add(out, OUTPUT_UNSAVE)->height = height - 1;
+		outputs_add(out, OUTPUT_TRUNCATE)->height = height - 1;
 		if (!replica->halted)
 			replica_refuse(replica, &blocks[next].ref, out);
 	}
@@ -426,7 +426,7 @@ void replica_fetched(struct replica *replica, const struct tick *tick,
 {
 	replica_begin(replica, tick, out);
 	CHECK(task != 0 && task == replica_fetching(replica));
-	replica->wanted.obtain.kind = OBTAIN_NONE;
+	replica->wanted.type = EFFECT_CANCEL_JOB;
 
 	/* The blocks that are not final are reverted, so their transactions
 	 * return to the mempool. */
@@ -439,19 +439,19 @@ void replica_fetched(struct replica *replica, const struct tick *tick,
 	}
 
 	replica_install(replica, block);
-	if (replica->newer.fetch_task != 0 || replica_era_ends(replica)) {
-		replica_enter_era(replica, block->header.engine, out);
+	if (replica->newer.fetch_task != 0 || replica_epoch_ends(replica)) {
+		replica_enter_epoch(replica, block->header.engine, out);
 		replica_finish_step(replica, out);
 		return;
 	}
 
 	struct engine_block fetched = {.ref = *block};
 	struct engine_member members[ENGINE_MEMBERS_MAX];
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = replica->wanted.obtain.task;
-	event.obtained.block = &fetched;
-	event.obtained.members = members;
-	replica_members(replica, members, &event.obtained.member_count);
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = replica->wanted.job.task;
+	event.job_done.block = &fetched;
+	event.job_done.members = members;
+	replica_members(replica, members, &event.job_done.member_count);
 
 	replica_step(replica, &event, out);
 	replica_finish_step(replica, out);
@@ -483,7 +483,7 @@ bool replica_bad_signature(struct replica *replica, const struct tick *tick,
 	replica_begin(replica, tick, out);
 	replica_report_fault(&replica->status.leader, ENGINE_FAULT_INVALID,
 		height, &unknown, out);
-	outputs_add(out, OUTPUT_UNSAVE)->height = height - 1;
+	outputs_add(out, OUTPUT_TRUNCATE)->height = height - 1;
 	event.reject_leader.height = height;
 	replica_step(replica, &event, out);
 	replica_finish_step(replica, out);
@@ -568,9 +568,9 @@ void replica_status(const struct replica *replica, struct engine_status *out)
 	*out = replica->status;
 }
 
-struct era replica_era(const struct replica *replica)
+struct epoch replica_epoch(const struct replica *replica)
 {
-	return replica->era;
+	return replica->epoch;
 }
 
 uint64_t replica_log_base(const struct replica *replica)

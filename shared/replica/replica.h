@@ -14,7 +14,7 @@
 #include "replica/output.h"
 #include "replica/limits.h"
 #include "contract/chain.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 struct replica; /* opaque */
 
@@ -57,11 +57,11 @@ MUST_CHECK enum err replica_restore_block(
 
 /* True if the log has lost the last block of an earlier engine. The earlier
  * engine must not vote again, so this node must recover (must_recover). */
-bool replica_lost_era(const struct replica *replica);
+bool replica_lost_epoch(const struct replica *replica);
 /* True if this statement is about a block that was lost when all nodes restored
  * a backup (base/rounds.h). */
-bool replica_has_lost(const struct replica *replica,
-	const struct checkpoint_statement *statement);
+bool replica_has_lost(
+	const struct replica *replica, const struct vote_statement *statement);
 /* Return the highest block that a node may have signed, according to its newest
  * record. first_engine: as in the configuration; it does not mine. */
 uint64_t replica_signed_height(
@@ -134,21 +134,21 @@ MUST_CHECK enum err replica_submit(struct replica *replica,
 	const struct tick *tick, const struct tx_view *tx, bool local,
 	struct outputs *out);
 
-/* ---- checkpoints and attestations: signatures under blocks ---- */
+/* ---- precommits and prevotes: signatures under blocks ---- */
 
-/* Verify and collect a peer's message `checkpoint`. ERR_ENCODING, ERR_LENGTH,
+/* Verify and collect a peer's message `precommit`. ERR_ENCODING, ERR_LENGTH,
  * ERR_NETWORK (another chain), ERR_SIGNATURE: the sender is at fault. */
-MUST_CHECK enum err replica_checkpoint(struct replica *replica,
+MUST_CHECK enum err replica_precommit(struct replica *replica,
 	const struct tick *tick, const struct key *from, struct view message,
 	struct outputs *out);
 /* Answer a peer that lacks signatures of the block at `height`: send it the
  * signatures of the newest certified block. */
-void replica_checkpoint_query(struct replica *replica, const struct tick *tick,
+void replica_precommit_query(struct replica *replica, const struct tick *tick,
 	const struct key *from, uint64_t height, struct outputs *out);
-/* Collect a checkpoint that this node signed. It will sign no other block at
+/* Collect a precommit that this node signed. It will sign no other block at
  * that height. */
 void replica_signed(struct replica *replica, const struct tick *tick,
-	const struct signed_checkpoint *own, struct outputs *out);
+	const struct signed_vote *own, struct outputs *out);
 /* Collect the signatures of a stored certificate again, after a restart. */
 MUST_CHECK enum err replica_restore_certificate(struct replica *replica,
 	const struct tick *tick, struct view bytes, struct outputs *out);
@@ -156,16 +156,16 @@ MUST_CHECK enum err replica_restore_certificate(struct replica *replica,
  * when enough voters have signed. `strict`: also require a quorum of the
  * genesis' voters, if that many still vote. */
 void replica_certify(struct replica *replica, const struct tick *tick,
-	const struct checkpoint_statement *statement, bool strict,
+	const struct vote_statement *statement, bool strict,
 	struct outputs *out);
 /* True if this certificate has enough signatures of the current voters, and
  * enough of the genesis' voters, if that many still vote. Then a client that
  * has only the genesis can verify it, too. */
 bool replica_certificate_suffices(
 	const struct replica *replica, struct view certificate);
-/* Verify and collect a peer's message `attestation`. The errors are those of
- * replica_checkpoint. */
-MUST_CHECK enum err replica_attestation(struct replica *replica,
+/* Verify and collect a peer's message `prevote`. The errors are those of
+ * replica_precommit. */
+MUST_CHECK enum err replica_prevote(struct replica *replica,
 	const struct tick *tick, const struct key *from, struct view message,
 	struct outputs *out);
 /* Report that the certificate of an OUTPUT_JUSTIFIED is durable. Also call this
@@ -187,8 +187,8 @@ bool replica_signed_another(const struct replica *replica, uint64_t height);
 
 /* ---- reading the replica ---- */
 void replica_status(const struct replica *replica, struct engine_status *out);
-/* Return the era of the engine that runs now. */
-struct era replica_era(const struct replica *replica);
+/* Return the epoch of the engine that runs now. */
+struct epoch replica_epoch(const struct replica *replica);
 /* Return the height after which the engine's log begins. */
 uint64_t replica_log_base(const struct replica *replica);
 const struct chain *replica_chain(const struct replica *replica);

@@ -9,7 +9,7 @@
 #include "replica/certify.h"
 #include "consensus/reads.h"
 #include "replica/replica.h"
-#include "replica/era.h"
+#include "replica/epoch.h"
 #include "replica/mine.h"
 #include "replica/recover.h"
 
@@ -119,15 +119,15 @@ struct replica {
 	struct mining_template template;
 	uint64_t txs_added;       /* transactions added to the pool so far */
 	uint64_t nonempty_height; /* newest block with transactions */
-	struct certify *certify;  /* collected checkpoints */
+	struct certify *certify;  /* collected precommits */
 	uint64_t certified;       /* highest block that a quorum signed */
 	struct hash certified_hash;
-	struct certify *attestations; /* attestations, if blocks are mined */
-	uint64_t justified;           /* highest block that a quorum attested */
-	const struct engine_ops *ops; /* the engine of this era */
+	struct certify *prevotes;     /* prevotes, if blocks are mined */
+	uint64_t justified;           /* highest block that a quorum prevoted */
+	const struct engine_ops *ops; /* the engine of this epoch */
 	void *engine;                 /* its state */
 	bool engine_ready;
-	struct era era;
+	struct epoch epoch;
 	uint64_t log_base;  /* the engine's log begins after this block */
 	uint64_t save_task; /* number of the last OUTPUT_SAVE */
 	/* Added to the numbers of the engine's tasks, so that no answer to an
@@ -135,13 +135,13 @@ struct replica {
 	uint64_t save_base, task_base;
 	size_t record_size; /* the newest record, as it is on disk */
 	uint8_t record[ENGINE_RECORD_MAX];
-	uint64_t signed_lost; /* see note_lost in era.c */
-	struct newer_era newer;
+	uint64_t signed_lost; /* see note_lost in epoch.c */
+	struct newer_epoch newer;
 	size_t read_count; /* reads that have no answer yet */
 	uint64_t reads[READS_MAX];
 	uint64_t final;
 	struct replica_head final_head;
-	struct effect wanted; /* latest EFFECT_OBTAIN, until it is fulfilled */
+	struct effect wanted; /* latest job, until it is fulfilled */
 	/* The last block that this node has built. */
 	struct hash built_hash;
 	struct signature built_signature;
@@ -197,7 +197,7 @@ void replica_install(struct replica *replica, const struct block_ref *block);
 
 void replica_carry_out(struct replica *replica, const struct effect *effect,
 	struct outputs *out);
-/* Fetch the state that the engine wants, if any. While a state of a newer era
+/* Fetch the state that the engine wants, if any. While a state of a newer epoch
  * is fetched, the engine's request waits. */
 void replica_fetch_wanted(struct replica *replica, struct outputs *out);
 /* Refuse an invalid block. The engine gets its EVENT_REJECT_LEADER with the

@@ -41,7 +41,7 @@ static size_t count_returned(struct node_core *core, const struct key *from)
 /* True if this signature of this node was lost when all nodes restored a
  * backup. A lying voter may have kept it, but only as many as may lie. */
 static bool was_lost(struct node_core *core, const struct key *from,
-	const struct checkpoint_statement *statement)
+	const struct vote_statement *statement)
 {
 	size_t count = count_returned(core, from);
 	return replica_has_lost(core->replica, statement) &&
@@ -52,15 +52,14 @@ bool core_find_rollback(struct node_core *core, const struct node_event *event,
 	struct outputs *out)
 {
 	const struct node_core_config *config = &core->config;
-	struct signed_checkpoint own;
+	struct signed_vote own;
 
 	/* Look for a valid signature of this node, for a block above all that
 	 * it has stored or signed. */
-	if (config->engine->mines ||
-		checkpoint_open(&own, event->bytes) != ERR_OK ||
+	if (config->engine->mines || vote_open(&own, event->bytes) != ERR_OK ||
 		!key_equal(&own.signer, &config->self->key) ||
 		own.statement.height <= core->signed_height ||
-		checkpoint_verify(&own, MESSAGE_CHECKPOINT,
+		vote_verify(&own, MESSAGE_PRECOMMIT,
 			&config->genesis->network) != ERR_OK ||
 		was_lost(core, &event->from, &own.statement))
 		return false;

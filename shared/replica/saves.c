@@ -61,7 +61,7 @@ void core_note_save(struct node_core *core, const struct output *output,
 	verify->block_count = output->block_count;
 }
 
-void core_note_unsave(struct node_core *core, uint64_t height)
+void core_note_truncate(struct node_core *core, uint64_t height)
 {
 	for (uint64_t task = core->saves_first; task < core->saves_next;
 		task++) {

@@ -9,22 +9,22 @@
 
 #include <string.h>
 
-static void report(struct node_core *core, const struct signed_checkpoint *own,
+static void report(struct node_core *core, const struct signed_vote *own,
 	struct outputs *out)
 {
 	/* Store the signature before it is sent. */
 	struct output *output = outputs_add_first(out, OUTPUT_SIGNED);
 	output->height = own->statement.height;
 	output->hash = own->statement.hash;
-	output->bytes = view_of(
-		core->signature, checkpoint_to_bytes(core->signature, own));
+	output->bytes =
+		view_of(core->signature, vote_to_bytes(core->signature, own));
 	core_raise_signed(core, own->statement.height);
 }
 
-static struct signed_checkpoint make(const struct node_core *core,
-	const struct checkpoint_statement *statement)
+static struct signed_vote make(
+	const struct node_core *core, const struct vote_statement *statement)
 {
-	return checkpoint_sign(MESSAGE_CHECKPOINT, statement, core->config.self,
+	return vote_sign(MESSAGE_PRECOMMIT, statement, core->config.self,
 		&core->config.genesis->network);
 }
 
@@ -36,7 +36,7 @@ void core_queue_signing(struct node_core *core, const struct output *output)
 		!replica_may_sign(
 			core->replica, output->height, &core->config.self->key))
 		return; /* the engine requests it again */
-	core->sign_queue[core->sign_count++] = (struct checkpoint_statement){
+	core->sign_queue[core->sign_count++] = (struct vote_statement){
 		.chain = core->config.engine->chain,
 		.height = output->height,
 		.hash = output->hash,
@@ -46,10 +46,10 @@ void core_queue_signing(struct node_core *core, const struct output *output)
 
 void core_sign_next(struct node_core *core, struct outputs *out)
 {
-	struct checkpoint_statement *next = core->sign_queue;
+	struct vote_statement *next = core->sign_queue;
 	if (core->sign_count == 0)
 		return;
-	struct signed_checkpoint own = make(core, next);
+	struct signed_vote own = make(core, next);
 	memmove(next, next + 1, --core->sign_count * sizeof(*next));
 	replica_signed(core->replica, &core->tick, &own, out);
 	report(core, &own, out);
@@ -75,14 +75,13 @@ static bool may_sign(const struct node_core *core, uint64_t height)
 
 /* A mined chain may lose a block that this node has signed. The node must still
  * never sign another one at that height, so it stores its signatures. */
-bool core_sign(struct node_core *core,
-	const struct checkpoint_statement *statement, struct view before,
-	struct signed_checkpoint *own, struct outputs *out)
+bool core_sign(struct node_core *core, const struct vote_statement *statement,
+	struct view before, struct signed_vote *own, struct outputs *out)
 {
 	if (!may_sign(core, statement->height))
 		return false;
 	if (core->config.engine->mines && before.size > 0)
-		return checkpoint_open(own, before) == ERR_OK &&
+		return vote_open(own, before) == ERR_OK &&
 		       statement_equal(&own->statement, statement);
 	*own = make(core, statement);
 	report(core, own, out);
@@ -94,15 +93,15 @@ bool core_sign(struct node_core *core,
 void core_answer_query(struct node_core *core, const struct node_event *event,
 	struct outputs *out)
 {
-	struct signed_checkpoint own;
-	replica_checkpoint_query(
+	struct signed_vote own;
+	replica_precommit_query(
 		core->replica, &core->tick, &event->from, event->height, out);
 	if (event->statement == NULL ||
 		!core_sign(core, event->statement, event->bytes, &own, out))
 		return;
-	struct output *answer = outputs_add(out, OUTPUT_CHECKPOINT);
+	struct output *answer = outputs_add(out, OUTPUT_PRECOMMIT);
 	answer->to = event->from;
 	answer->height = event->height;
-	answer->bytes = view_of(
-		core->signature, checkpoint_to_bytes(core->signature, &own));
+	answer->bytes =
+		view_of(core->signature, vote_to_bytes(core->signature, &own));
 }

@@ -1,4 +1,4 @@
-/* replica/signatures.h -- attestations and checkpoints: the two kinds of
+/* replica/signatures.h -- prevotes and precommits: the two kinds of
  * signed statements that a replica makes, collects and passes on.
  */
 #ifndef PERCH_REPLICA_SIGNATURES_H
@@ -6,23 +6,23 @@
 
 #include "replica/replica_state.h"
 
-/* ---- checkpoint.c ---- */
+/* ---- precommit.c ---- */
 
-/* EFFECT_SIGN: sign a checkpoint (a vote to make a block final), or send it
+/* EFFECT_SIGN: sign a precommit (a vote to make a block final), or send it
  * again. */
 void replica_sign(struct replica *replica, const struct effect *effect,
 	struct outputs *out);
-/* Send a peer all signatures of the block at `height`. type: OUTPUT_CHECKPOINT
- * or OUTPUT_ATTESTATION. */
+/* Send a peer all signatures of the block at `height`. type: OUTPUT_PRECOMMIT
+ * or OUTPUT_PREVOTE. */
 void replica_prove(struct replica *replica, enum output_type type,
 	const struct key *to, uint64_t height, struct outputs *out);
 /* Ask the other voters for signatures if blocks are committed, but none has
  * become final for an election timeout. */
 void replica_ask_signatures(struct replica *replica, struct outputs *out);
 /* Send a signed statement to every member except this node and `from` (or
- * NULL). type: OUTPUT_CHECKPOINT or OUTPUT_ATTESTATION. */
+ * NULL). type: OUTPUT_PRECOMMIT or OUTPUT_PREVOTE. */
 void replica_pass_on(struct replica *replica, enum output_type type,
-	const struct key *from, const struct signed_checkpoint *checkpoint,
+	const struct key *from, const struct signed_vote *precommit,
 	struct outputs *out);
 /* True if this node collects signatures for this height. Heights far below the
  * final height are ignored. So are heights far above the tip, unless blocks are
@@ -35,11 +35,11 @@ void replica_collect(struct replica *replica, const struct effect *effect,
 	struct outputs *out);
 /* EFFECT_DOUBLE_VOTE: keep two statements of one signer as evidence. */
 void replica_report_double_signing(struct replica *replica,
-	const struct signed_checkpoint *first,
-	const struct signed_checkpoint *second, struct outputs *out);
+	const struct signed_vote *first, const struct signed_vote *second,
+	struct outputs *out);
 /* Encode a signed statement in memory that is valid until the next step. */
 struct view replica_encode(
-	struct replica *replica, const struct signed_checkpoint *checkpoint);
+	struct replica *replica, const struct signed_vote *precommit);
 
 /* ---- vote.c ---- */
 
@@ -49,18 +49,18 @@ void replica_carry_out_vote(struct replica *replica,
 /* Give the engine the prevotes of such a proof. */
 enum err replica_restore_prevotes(struct replica *replica,
 	const struct certificate *certificate,
-	const struct checkpoint_statement *statement, struct outputs *out);
+	const struct vote_statement *statement, struct outputs *out);
 /* True if the engine counts the votes on the block at this height itself. */
 bool replica_counts_votes(const struct replica *replica, uint64_t height);
 /* Verify a vote that has arrived, and give it to the engine. */
 enum err replica_on_vote(struct replica *replica, bool precommit,
-	const struct signed_checkpoint *body, struct outputs *out);
+	const struct signed_vote *body, struct outputs *out);
 
-/* ---- attest.c ---- */
+/* ---- prevote.c ---- */
 
-/* EFFECT_ATTEST: sign an attestation (a first-round vote for a mined block), or
+/* EFFECT_PREVOTE: sign a prevote (a first-round vote for a mined block), or
  * send it again. */
-void replica_attest(struct replica *replica, const struct effect *effect,
+void replica_sign_prevote(struct replica *replica, const struct effect *effect,
 	struct outputs *out);
 
 #endif

@@ -1,9 +1,9 @@
 /* replica/vote.c -- votes in rounds, for the engine `bft`.
  *
- * A vote is a checkpoint or an attestation that names a round. The engine
+ * These votes are prevotes and precommits, and each names a round. The engine
  * counts the votes on the next two heights. A node that is behind fetches
  * blocks above these. It collects the precommits on them like any other
- * checkpoint.
+ * precommit.
  */
 #include "replica/signatures.h"
 
@@ -13,12 +13,12 @@
 
 static enum message_type type_of(const struct engine_vote *vote)
 {
-	return vote->precommit ? MESSAGE_CHECKPOINT : MESSAGE_ATTESTATION;
+	return vote->precommit ? MESSAGE_PRECOMMIT : MESSAGE_PREVOTE;
 }
 
 static enum output_type output_of(const struct engine_vote *vote)
 {
-	return vote->precommit ? OUTPUT_CHECKPOINT : OUTPUT_ATTESTATION;
+	return vote->precommit ? OUTPUT_PRECOMMIT : OUTPUT_PREVOTE;
 }
 
 static void sign_vote(struct replica *replica, const struct effect *effect,
@@ -35,11 +35,11 @@ static void sign_vote(struct replica *replica, const struct effect *effect,
 	}
 
 	CHECK(hash_equal(&block.hash, &effect->vote.hash));
-	struct checkpoint_statement statement = checkpoint_of(&block);
+	struct vote_statement statement = statement_of(&block);
 	statement.round = effect->vote.round;
 	own->precommit = effect->vote.precommit;
-	own->body = checkpoint_sign(type_of(own), &statement,
-		replica->config.self, &replica->config.genesis->network);
+	own->body = vote_sign(type_of(own), &statement, replica->config.self,
+		&replica->config.genesis->network);
 	replica->own_vote_count++;
 
 	replica_pass_on(replica, output_of(own), NULL, &own->body, out);
@@ -64,13 +64,13 @@ bool replica_counts_votes(const struct replica *replica, uint64_t height)
 }
 
 enum err replica_on_vote(struct replica *replica, bool precommit,
-	const struct signed_checkpoint *body, struct outputs *out)
+	const struct signed_vote *body, struct outputs *out)
 {
 	const struct engine_ops *engine = replica->ops;
 	const struct engine_vote vote = {.precommit = precommit, .body = *body};
 	if (!engine->needs_vote(replica->engine, &vote))
 		return ERR_OK;
-	enum err err = checkpoint_verify(
+	enum err err = vote_verify(
 		body, type_of(&vote), &replica->config.genesis->network);
 	if (err != ERR_OK)
 		return err;
@@ -83,14 +83,14 @@ enum err replica_on_vote(struct replica *replica, bool precommit,
 static void keep_prevote(struct replica *replica, const struct effect *effect,
 	struct outputs *out)
 {
-	const struct signed_checkpoint *vote = &effect->given.vote.body;
-	struct signed_checkpoint before;
+	const struct signed_vote *vote = &effect->given.vote.body;
+	struct signed_vote before;
 	struct signers signers;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 
 	if (effect->given.first)
-		certify_clear(replica->attestations, vote->statement.height);
-	certify_add(replica->attestations, vote, &before);
+		certify_clear(replica->prevotes, vote->statement.height);
+	certify_add(replica->prevotes, vote, &before);
 	if (!effect->given.last)
 		return;
 
@@ -100,7 +100,7 @@ static void keep_prevote(struct replica *replica, const struct effect *effect,
 	if (vote->statement.height == replica->change.height)
 		signers = replica->change.before;
 	size_t size = certify_build(
-		replica->attestations, &vote->statement, &signers, NULL, bytes);
+		replica->prevotes, &vote->statement, &signers, NULL, bytes);
 	if (size == 0)
 		return;
 
@@ -111,7 +111,7 @@ static void keep_prevote(struct replica *replica, const struct effect *effect,
 
 enum err replica_restore_prevotes(struct replica *replica,
 	const struct certificate *certificate,
-	const struct checkpoint_statement *statement, struct outputs *out)
+	const struct vote_statement *statement, struct outputs *out)
 {
 	enum err err = ERR_OK;
 
@@ -127,10 +127,10 @@ enum err replica_restore_prevotes(struct replica *replica,
 	/* The engine counts only votes of rounds that it still needs. */
 	replica_step(replica, &event, out);
 
-	for (size_t i = 0; err == ERR_OK && i < certificate->endorsements_count;
+	for (size_t i = 0; err == ERR_OK && i < certificate->signatures_count;
 		i++) {
-		const struct endorsement *by = &certificate->endorsements[i];
-		const struct signed_checkpoint vote = {
+		const struct commit_signature *by = &certificate->signatures[i];
+		const struct signed_vote vote = {
 			.statement = *statement,
 			.signer = by->signer,
 			.signature = by->signature,

@@ -8,7 +8,7 @@
 #define PERCH_SERVICE_SERVER_H
 
 #include "bus/bus.h"
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "gen/policy.h"
 #include "gen/request.h"
 #include "ledger/envelope.h"

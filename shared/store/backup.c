@@ -231,7 +231,7 @@ static enum err explain_damage(
 	}
 
 	if (is_joined && bad <= last->acked + 1 &&
-		last->epoch != backup->vote.epoch)
+		last->generation != backup->vote.generation)
 		snprintf(why, BACKUP_WHY,
 			"the node's log has begun anew after block %llu, and "
 			"does not continue the one in %.120s. " KEEP_IT,

@@ -120,7 +120,7 @@ static void roll(struct block_log *log)
 {
 	struct segment segment = {
 		.first = log->tip + 1,
-		.epoch = log->vote_file.data.epoch,
+		.generation = log->vote_file.data.generation,
 		.size = log->segment_size,
 	};
 
@@ -142,7 +142,7 @@ void block_log_append(struct block_log *log, uint64_t height, struct view block)
 		.size = (uint32_t)block.size,
 		.height = height,
 		.durable = log->synced,
-		.epoch = log->vote_file.data.epoch,
+		.generation = log->vote_file.data.generation,
 	};
 	uint32_t span;
 	uint32_t end;
@@ -244,8 +244,8 @@ static void reopen_last(struct block_log *log)
 /*~ A power failure must not undo half of a truncation: no removed block may
  * reappear on top of newer blocks. So the truncation takes effect at one
  * moment, when the vote file (vote_file.h) is saved. From then on, a block
- * above `height` is valid only if it has the new epoch, even if old blocks are
- * still on the disk.
+ * above `height` is valid only if it has the new generation, even if old blocks
+ * are still on the disk.
  *
  * Afterwards the space of the old blocks is filled with zeros, durably before
  * the next append. The zeros let block_log_open distinguish a torn record from
@@ -260,7 +260,7 @@ void block_log_cut(struct block_log *log, uint64_t base, uint64_t height)
 	uint32_t end = 0;
 	int error;
 
-	data->epoch++;
+	data->generation++;
 	data->cut = height;
 	data->base = base;
 	data->acked = height;

@@ -1,7 +1,7 @@
 /* store/block_log.h -- blocks on disk in order of height, and the engine's
  * record.
  *
- * DIR/log/<first height>-<epoch>.log: preallocated files ("segments") of
+ * DIR/log/<first height>-<generation>.log: preallocated files ("segments") of
  * checksummed records, one for each block (record.h). DIR/log/vote: the
  * engine's record (for Raft: the term and the vote), and data that the log
  * needs to verify itself (vote_file.h).

@@ -56,7 +56,8 @@ static int compare_segments(const void *a, const void *b)
 
 	if (x->first != y->first)
 		return x->first < y->first ? -1 : 1;
-	return x->epoch < y->epoch ? -1 : x->epoch > y->epoch;
+	return x->generation < y->generation ? -1
+					     : x->generation > y->generation;
 }
 
 /* List the segments by their file names, sorted by height. */
@@ -87,13 +88,13 @@ static enum err list_segments(struct opening *opening)
 }
 
 /* Create the vote file for an empty log, or for a log that has lost its own. */
-static void create_vote_file(struct opening *opening, uint64_t epoch,
+static void create_vote_file(struct opening *opening, uint64_t generation,
 	uint64_t lost_tip, bool must_recover)
 {
 	struct vote_file *vote_file = &opening->log->vote_file;
 
 	vote_file->data = (struct vote_data){
-		.epoch = epoch,
+		.generation = generation,
 		.lost_tip = lost_tip,
 		.must_recover = must_recover,
 	};
@@ -132,7 +133,8 @@ static enum err load_vote_file(struct opening *opening)
 	if (err)
 		return err;
 	for (size_t i = 0; i < opening->found_count; i++)
-		if (opening->found[i].epoch > log->vote_file.data.epoch)
+		if (opening->found[i].generation >
+			log->vote_file.data.generation)
 			return damaged(opening, 0,
 				"the vote file is older than the blocks");
 	return ERR_OK;
@@ -150,7 +152,7 @@ static void split_stale(struct opening *opening)
 
 		if (segment->first <= data->base ||
 			(segment->first > data->cut &&
-				segment->epoch < data->epoch))
+				segment->generation < data->generation))
 			opening->stale[opening->stale_count++] = *segment;
 		else
 			opening->found[kept++] = *segment;
@@ -226,7 +228,7 @@ static enum err walk_segments(struct opening *opening)
 	const struct vote_data *data = &log->vote_file.data;
 	struct segment_walk walk = {
 		.disk = &log->disk,
-		.rules = {data->salt, data->cut, data->epoch},
+		.rules = {data->salt, data->cut, data->generation},
 		.window = malloc(SEGMENT_WINDOW),
 	};
 	enum err err = ERR_OK;
@@ -516,19 +518,19 @@ static uint64_t highest_seen(struct opening *opening)
 }
 
 /* Restart the log without blocks: none can be trusted without a valid vote
- * file. The new epoch is higher than that of every old segment, so all of them
- * are stale. */
+ * file. The new generation is higher than that of every old segment, so all of
+ * them are stale. */
 static void restart_empty(struct opening *opening)
 {
 	uint64_t lost_tip = highest_seen(opening);
-	uint64_t epoch = 0;
+	uint64_t generation = 0;
 
 	for (size_t i = 0; i < opening->found_count; i++)
-		if (opening->found[i].epoch > epoch)
-			epoch = opening->found[i].epoch;
+		if (opening->found[i].generation > generation)
+			generation = opening->found[i].generation;
 	if (opening->log->vote_file.file >= 0)
 		vote_file_close(&opening->log->vote_file);
-	create_vote_file(opening, epoch + 1, lost_tip, true);
+	create_vote_file(opening, generation + 1, lost_tip, true);
 	split_stale(opening);
 	block_log_remove_segments(
 		opening->log, opening->stale, opening->stale_count);

@@ -26,11 +26,11 @@ enum index_kind {
 	INDEX_SNAPSHOT = 's', /* ~height, chunk number -> part of a snapshot */
 	INDEX_PEER = 'p',     /* node's key -> saved address */
 	INDEX_RECEIVED = 'r', /* arrival number -> hash of (wallet, id), tx */
-	INDEX_SIGNED = 'g',   /* ~height -> checkpoint signed by this node */
+	INDEX_SIGNED = 'g',   /* ~height -> precommit signed by this node */
 	INDEX_CERTIFICATE = 'c', /* ~height -> certificate */
 	INDEX_EVIDENCE = 'e',    /* height, signer -> proof of double signing */
 	INDEX_CHANGE = 'h',      /* height -> proof of a change of members */
-	/* A quorum's attestations of a mined block (pow/attest.c). Only those
+	/* A quorum's prevotes of a mined block (pow/votes.c). Only those
 	 * of the last block are stored, in a record of kind INDEX_META. */
 	INDEX_JUSTIFIED = 'j',
 };
@@ -77,7 +77,7 @@ void index_remove_received(
 /* Store a proof about the block at this height. kind: INDEX_SIGNED and
  * INDEX_CERTIFICATE (the newest 65,536 heights of each are kept), INDEX_CHANGE
  * (all are kept) or INDEX_JUSTIFIED (only the last one is kept). */
-enum { INDEX_CHECKPOINTS_MAX = 65536, INDEX_EVIDENCE_MAX = 1024 };
+enum { INDEX_PRECOMMITS_MAX = 65536, INDEX_EVIDENCE_MAX = 1024 };
 void index_put_proof(struct index *index, enum index_kind kind, uint64_t height,
 	struct view proof);
 /* Store evidence of double signing. The 1,024 cases with the lowest heights are

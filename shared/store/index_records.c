@@ -481,9 +481,9 @@ void index_remove_surplus(struct index *index)
 {
 	remove_old_snapshots(index);
 	remove_rest(index, index_key_of_number(INDEX_SIGNED, 0),
-		INDEX_CHECKPOINTS_MAX);
+		INDEX_PRECOMMITS_MAX);
 	remove_rest(index, index_key_of_number(INDEX_CERTIFICATE, 0),
-		INDEX_CHECKPOINTS_MAX);
+		INDEX_PRECOMMITS_MAX);
 	remove_rest(index, index_key_of_number(INDEX_EVIDENCE, 0),
 		INDEX_EVIDENCE_MAX);
 }

@@ -15,7 +15,7 @@ enum {
 	AT_SIZE = 4,
 	AT_HEIGHT = 8,
 	AT_DURABLE = 16,
-	AT_EPOCH = 24,
+	AT_GENERATION = 24,
 	AT_LINK = 32,
 	AT_SUM = 40,
 	AT_CHECK = 56,
@@ -82,7 +82,7 @@ void record_write(uint8_t *out, struct record_head *head,
 	little_put32(out + AT_SIZE, head->size);
 	little_put64(out + AT_HEIGHT, head->height);
 	little_put64(out + AT_DURABLE, head->durable);
-	little_put64(out + AT_EPOCH, head->epoch);
+	little_put64(out + AT_GENERATION, head->generation);
 	memcpy(out + AT_LINK, head->link, RECORD_LINK);
 	memcpy(out + RECORD_HEAD, block, head->size);
 	memset(out + end, PADDING_BYTE, record_span(head->size) - end);
@@ -102,7 +102,7 @@ bool record_read_head(struct record_head *out, const uint8_t in[RECORD_HEAD],
 	head.size = little_get32(in + AT_SIZE);
 	head.height = little_get64(in + AT_HEIGHT);
 	head.durable = little_get64(in + AT_DURABLE);
-	head.epoch = little_get64(in + AT_EPOCH);
+	head.generation = little_get64(in + AT_GENERATION);
 	memcpy(head.link, in + AT_LINK, RECORD_LINK);
 	memcpy(head.sum, in + AT_SUM, RECORD_SUM);
 	if (head.size == 0 || head.size > RECORD_BLOCK_MAX ||

@@ -6,7 +6,8 @@
  * - durable: the highest height that was on disk when the record was written.
  *   The node may have acknowledged blocks up to there, so an invalid one is
  *   damage, not an interrupted write.
- * - epoch: increased by every truncation, so that older records are recognised.
+ * - generation: increased by every truncation, so that older records are
+ * recognised.
  * - link: start of the previous record's sum. So a record is valid only at the
  *   position for which it was written.
  * - sum: checksum of head and block.
@@ -35,7 +36,7 @@ struct record_head {
 	uint32_t size; /* bytes of the block: 1..RECORD_BLOCK_MAX */
 	uint64_t height;
 	uint64_t durable; /* blocks up to this height were on disk */
-	uint64_t epoch;
+	uint64_t generation;
 	uint8_t link[RECORD_LINK];
 	uint8_t sum[RECORD_SUM];
 };

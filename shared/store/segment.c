@@ -17,7 +17,7 @@ enum {
 	AT_MAGIC = 0,
 	AT_SIZE = 4,
 	AT_FIRST = 8,
-	AT_EPOCH = 16,
+	AT_GENERATION = 16,
 	AT_LINK = 24,
 	AT_SALT = 32,
 	HEADS_AT_ONCE = 1 << 14, /* bytes to read if only heads are needed */
@@ -26,7 +26,7 @@ enum {
 void segment_name(char out[DISK_NAME_MAX], const struct segment *segment)
 {
 	snprintf(out, DISK_NAME_MAX, "%016" PRIu64 "-%08" PRIu64 ".log",
-		segment->first, segment->epoch);
+		segment->first, segment->generation);
 }
 
 bool segment_parse_name(struct segment *out, const char *name)
@@ -40,7 +40,7 @@ bool segment_parse_name(struct segment *out, const char *name)
 		return false;
 	/* strtoull accepts spaces and signs, too. So write the name again, and
 	 * compare. */
-	parsed.epoch = strtoull(end + 1, NULL, 10);
+	parsed.generation = strtoull(end + 1, NULL, 10);
 	segment_name(again, &parsed);
 	if (strcmp(name, again) != 0)
 		return false;
@@ -59,7 +59,7 @@ int segment_make(struct segment *segment, const struct disk *disk,
 	little_put32(head + AT_MAGIC, SEGMENT_MAGIC);
 	little_put32(head + AT_SIZE, segment->size);
 	little_put64(head + AT_FIRST, segment->first);
-	little_put64(head + AT_EPOCH, segment->epoch);
+	little_put64(head + AT_GENERATION, segment->generation);
 	memcpy(head + AT_LINK, link, RECORD_LINK);
 	memcpy(head + AT_SALT, salt, RECORD_SALT);
 	head_set_checksum(head, salt);
@@ -160,7 +160,7 @@ bool segment_walk_head(
 	size = little_get32(head + AT_SIZE);
 	if (little_get32(head + AT_MAGIC) != SEGMENT_MAGIC ||
 		little_get64(head + AT_FIRST) != segment->first ||
-		little_get64(head + AT_EPOCH) != segment->epoch ||
+		little_get64(head + AT_GENERATION) != segment->generation ||
 		size < SEGMENT_SIZE_MIN || size > SEGMENT_SIZE_MAX)
 		return false;
 	if (check_link && memcmp(head + AT_LINK, walk->link, RECORD_LINK) != 0)
@@ -180,8 +180,8 @@ static bool head_follows(const struct segment_walk *walk,
 		memcmp(head->link, walk->link, RECORD_LINK) != 0)
 		return false;
 	if (height > walk->rules.cut)
-		return head->epoch == walk->rules.epoch;
-	return head->epoch <= walk->rules.epoch;
+		return head->generation == walk->rules.generation;
+	return head->generation <= walk->rules.generation;
 }
 
 void segment_walk_records(
@@ -235,7 +235,8 @@ static enum segment_tail classify_record(
 		return TAIL_EMPTY;
 	if (!record_read_head(&head, at, walk->rules.salt))
 		return head_is_torn(at) ? TAIL_TORN : TAIL_ROT;
-	if (head.epoch < walk->rules.epoch && height > walk->rules.cut)
+	if (head.generation < walk->rules.generation &&
+		height > walk->rules.cut)
 		return TAIL_OLD;
 	span = record_span(head.size);
 	if (!head_follows(walk, &head, height) || span > left)
@@ -269,7 +270,7 @@ struct segment_tail_info segment_check_tail(
 		out.dirty = at + need;
 		if (need < RECORD_HEAD ||
 			!record_read_head(&head, bytes, walk->rules.salt) ||
-			head.epoch != walk->rules.epoch)
+			head.generation != walk->rules.generation)
 			continue;
 		if (head.durable > out.durable)
 			out.durable = head.durable;

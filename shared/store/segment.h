@@ -19,7 +19,8 @@ enum {
 
 struct segment {
 	uint64_t first; /* height of the first record */
-	uint64_t epoch; /* the log's epoch when the file was created */
+	/* The log's generation when the file was created. */
+	uint64_t generation;
 	uint32_t size;
 	uint32_t used;     /* end of the last record in the file */
 	uint32_t count;    /* number of records */
@@ -28,8 +29,8 @@ struct segment {
 };
 
 void segment_name(char out[DISK_NAME_MAX], const struct segment *segment);
-/* Get `first` and `epoch` from a file name. Return false if it is not the name
- * of a segment. */
+/* Get `first` and `generation` from a file name. Return false if it is not the
+ * name of a segment. */
 bool segment_parse_name(struct segment *out, const char *name);
 
 /* Create a new empty segment, durably, and set segment->used. `link` is the
@@ -44,11 +45,11 @@ void segment_add(struct segment *segment, uint32_t span);
 void segment_free(struct segment *segment);
 
 /* Conditions for a valid record: it has this salt, and above the height `cut`
- * also this epoch. */
+ * also this generation. */
 struct segment_rules {
 	const uint8_t *salt;
 	uint64_t cut;
-	uint64_t epoch;
+	uint64_t generation;
 };
 
 /* State while a segment is read. */

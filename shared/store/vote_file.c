@@ -22,7 +22,7 @@ enum {
 	AT_MAGIC = 0,
 	AT_RECORD_SIZE = 4,
 	AT_COUNTER = 8,
-	AT_EPOCH = 16,
+	AT_GENERATION = 16,
 	AT_CUT = 24,
 	AT_BASE = 32,
 	AT_ACKED = 40,
@@ -61,7 +61,7 @@ static void sector_encode(
 	little_put32(out + AT_MAGIC, VOTE_MAGIC);
 	little_put32(out + AT_RECORD_SIZE, data->record_size);
 	little_put64(out + AT_COUNTER, data->counter);
-	little_put64(out + AT_EPOCH, data->epoch);
+	little_put64(out + AT_GENERATION, data->generation);
 	little_put64(out + AT_CUT, data->cut);
 	little_put64(out + AT_BASE, data->base);
 	little_put64(out + AT_ACKED, data->acked);
@@ -93,7 +93,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 	*out = (struct vote_data){
 		.record_size = little_get32(in + AT_RECORD_SIZE),
 		.counter = little_get64(in + AT_COUNTER),
-		.epoch = little_get64(in + AT_EPOCH),
+		.generation = little_get64(in + AT_GENERATION),
 		.cut = little_get64(in + AT_CUT),
 		.base = little_get64(in + AT_BASE),
 		.acked = little_get64(in + AT_ACKED),

@@ -60,10 +60,10 @@ def false_block(liar, height):
     block = unpack("block", liar.block(
         chain=ORDERED, height=height, parent=bytes(32), time=now_ms(),
         state_root=bytes(32), engine=pack("ordered_field", term=1)))
-    statement = pack("checkpoint_statement", chain=ORDERED, height=height,
+    statement = pack("vote_statement", chain=ORDERED, height=height,
                      hash=h(block["header"]), state_root=bytes(32))
     return block, pack("certificate", statement=statement,
-                       endorsements=liar.endorse(statement, [
+                       signatures=liar.sign_statement(statement, [
                            liar.identity.secret,
                            nacl.signing.SigningKey.generate()]))
 

@@ -70,10 +70,10 @@ def take_weight(c, place):
     header = unpack("block", found["block"])["header"]
     fields = unpack("header", header)
     statement = pack(
-        "checkpoint_statement", chain=BFT, height=fields["height"],
+        "vote_statement", chain=BFT, height=fields["height"],
         hash=h(header), state_root=fields["state_root"], round=found["round"])
     return fields["height"], [(by["signer"], statement, by["signature"])
-                              for by in found["endorsements"]]
+                              for by in found["signatures"]]
 
 
 def certificate(c, height):
@@ -82,7 +82,7 @@ def certificate(c, height):
     _, found = signer.link.ask("certificate_query", chain=BFT, height=height)
     signer.close()
     return [(by["signer"], found["statement"], by["signature"])
-            for by in found["endorsements"]]
+            for by in found["signatures"]]
 
 
 def send_signatures(c, liar, names, signatures):
@@ -92,7 +92,7 @@ def send_signatures(c, liar, names, signatures):
         member.connect(name)
         for key, statement, signature in signatures:
             member.sockets[name].send(member.identity.envelope(
-                "checkpoint", pack("checkpoint", body=statement, signer=key,
+                "precommit", pack("precommit", body=statement, signer=key,
                                    signature=signature)))
 
 

@@ -58,11 +58,11 @@ class Node(Server):
 
     def certified_query(self, _):
         header = unpack("block", self.block)["header"]
-        statement = pack("checkpoint_statement", chain=0, height=1,
+        statement = pack("vote_statement", chain=0, height=1,
                          hash=h(header), state_root=bytes(32))
         return "certified", pack(
             "certified", block=self.block,
-            endorsements=self.endorse(statement, self.signers))
+            signatures=self.sign_statement(statement, self.signers))
 
 
 def ask(c, name, signers):

@@ -187,8 +187,8 @@ static void fuzz_clearance(struct view bytes)
 	if (clearance_file_decode(&file, bytes) != ERR_OK ||
 		header_decode(&header, file.header) != ERR_OK)
 		return;
-	for (size_t i = 0; i < file.endorsements_count; i++)
-		signers_set(&signers, &file.endorsements[i].signer, 1);
+	for (size_t i = 0; i < file.signatures_count; i++)
+		signers_set(&signers, &file.signatures[i].signer, 1);
 	if (clearance_file_open(&contents, bytes, &header.network, &signers) !=
 		ERR_OK)
 		return;

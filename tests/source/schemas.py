@@ -54,7 +54,7 @@ and so on are short names for scalars.
 CDDL = [os.path.join(ROOT, "schemas", name + ".cddl") for name in (
     "common", "ledger", "terms", "contract",
     "snapshot", "request", "policy", "topic",
-    "peer", "checkpoint")]
+    "peer", "vote")]
 
 # enum again of base/err.h, in words
 AGAIN = {"NEVER": "no", "LATER": "later", "OTHER_NODE": "another node",

@@ -38,8 +38,8 @@ STOPS = [
     ("shared/contract/booking/moves.c", "TO(CONFIRMED) | TO(RELEASED) | TO(OCCUPIED)",
      "TO(CONFIRMED) | TO(CANCELLED) | TO(OCCUPIED)", "unit_operation"),
     ("shared/base/arena.c", "if (size == 0)", "if (size <= 1)", "unit_arena"),
-    ("shared/ledger/checkpoint.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0",
-     "unit_checkpoint"),
+    ("shared/ledger/vote.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0",
+     "unit_certificate"),
     ("shared/client/prove.c", "err = check_signatures(", "(void)(",
      "unit_client_submit"),
     ("services/wallet/network.c", "as_of.height >= height",
@@ -57,9 +57,9 @@ STOPS = [
     ("shared/replica/recover.c",
      "if (recovery->height > replica->final)", "if (false)",
      "unit_replica_leader"),
-    ("shared/consensus/pow/attest.c",
-     "pow->justified.height >= pow->attested.height", "true",
-     "unit_pow_attest"),
+    ("shared/consensus/pow/votes.c",
+     "pow->justified.height >= pow->prevoted.height", "true",
+     "unit_pow_votes"),
 ]
 
 

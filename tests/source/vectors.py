@@ -27,7 +27,7 @@ import cddl  # noqa: E402
 SCHEMAS = ["common", "ledger", "terms", "contract",
            "snapshot", "request", "policy",
            "topic",
-           "peer", "checkpoint"]
+           "peer", "vote"]
 FILE = os.path.join(ROOT, "schemas", "vectors.txt")
 
 
@@ -354,15 +354,15 @@ def clearance_example(out, network, nodes, txs, receipts, reservation, label,
         "tx_root": merkle_root(txs), "receipt_root": merkle_root(receipts),
         "state_root": blake2b(b"the state after block 4"),
         "engine": engine})
-    statement = out.vector("checkpoint_statement", label, {
+    statement = out.vector("vote_statement", label, {
         "chain": chain, "height": 4, "hash": blake2b(header),
         "state_root": blake2b(b"the state after block 4"), "round": number})
-    endorsements = [{
+    signatures = [{
         "signer": node.verify_key.encode(), "signature": node.sign(
-            signed(network, "checkpoint", statement)).signature}
+            signed(network, "precommit", statement)).signature}
         for node in (nodes[0], nodes[2])]
     out.vector("certificate", label, {
-        "statement": statement, "endorsements": endorsements})
+        "statement": statement, "signatures": signatures})
 
     def path(items):
         return merkle_path([blake2b(b"\0", item) for item in items], 2)
@@ -371,7 +371,7 @@ def clearance_example(out, network, nodes, txs, receipts, reservation, label,
         "version": 1, "reservation": reservation, "header": header,
         "sides": sides(2, 3), "tx": txs[2], "tx_path": path(txs),
         "receipt": receipts[2], "receipt_path": path(receipts),
-        "endorsements": endorsements, "round": number})
+        "signatures": signatures, "round": number})
 
 
 def roots(out):

@@ -2,7 +2,7 @@
 can add it, promote it and remove it.
 
     fourth = joiner.Joiner(c, "fourth", 'peer = "white_noise=tcp://..."')
-    fourth.change("standby")
+    fourth.change("learner")
 """
 import os
 import shutil
@@ -76,9 +76,9 @@ class Joiner:
         return self.c.log(self.name)
 
     def change(self, role, *more, wallet="authority", code=0):
-        """Let the authority change the node's role. The change to a stand-by
+        """Let the authority change the node's role. The change to a learner
         contains its addresses, and later changes keep them."""
-        ends = [] if role != "standby" else [
+        ends = [] if role != "learner" else [
             word for kind, where in self.endpoints.items() for word in
             ("--peer" if kind == "listen" else "--" + kind, where)]
         return self.c.wallet(wallet, "set-node", "--name", self.name,

@@ -40,11 +40,11 @@ class Member:
         """Return the proof that this member has signed two blocks
         in one round."""
         votes = [pyclient.pack(
-            "checkpoint_statement", chain=chain, height=9, hash=block,
+            "vote_statement", chain=chain, height=9, hash=block,
             state_root=bytes(32), round=1)
             for block in (bytes(32), bytes(31) + b"x")]
         signatures = [self.identity.secret.sign(pyclient.signed_bytes(
-            "checkpoint", self.identity.network, vote)).signature
+            "precommit", self.identity.network, vote)).signature
             for vote in votes]
         return pyclient.pack(
             "double_signing", signer=self.identity.key, first=votes[0],
@@ -128,11 +128,11 @@ class Server(Member):
             "hello", protocol=pyclient.PROTOCOL, release="0.1.0", features=[],
             network=self.identity.network, key=self.identity.key)
 
-    def endorse(self, statement, signers):
+    def sign_statement(self, statement, signers):
         """Return the signatures of these keys, in the order that
         a certificate needs."""
         return [{"signer": key.verify_key.encode(), "signature": key.sign(
-            pyclient.signed_bytes("checkpoint", self.identity.network,
+            pyclient.signed_bytes("precommit", self.identity.network,
                                   statement)).signature}
                 for key in sorted(signers,
                                   key=lambda key: key.verify_key.encode())]

@@ -223,11 +223,11 @@ def check_proof(network, nodes, proof):
 
 def check_certificate(network, certificate):
     """Verify the signatures of a certificate. Return (keys, statement)."""
-    statement = unpack("checkpoint_statement", certificate["statement"])
-    signers = [by["signer"] for by in certificate["endorsements"]]
+    statement = unpack("vote_statement", certificate["statement"])
+    signers = [by["signer"] for by in certificate["signatures"]]
     must(signers == sorted(set(signers)), "signers are not in order")
-    for by in certificate["endorsements"]:
-        verify("checkpoint", network, by["signer"], certificate["statement"],
+    for by in certificate["signatures"]:
+        verify("precommit", network, by["signer"], certificate["statement"],
                by["signature"])
     return set(signers), statement
 
@@ -245,11 +245,11 @@ def check_clearance(network, signers, needed, data):
     file = unpack("clearance_file", data)
     header = unpack("header", file["header"])
     must(file["version"] == 1 and header["network"] == network, "network")
-    statement = pack("checkpoint_statement", chain=header["chain"],
+    statement = pack("vote_statement", chain=header["chain"],
                      height=header["height"], hash=h(file["header"]),
                      state_root=header["state_root"], round=file["round"])
     found, _ = check_certificate(network, {
-        "statement": statement, "endorsements": file["endorsements"]})
+        "statement": statement, "signatures": file["signatures"]})
     must(len(found & signers) >= needed, "too few signers")
     for item, root in (("tx", "tx_root"), ("receipt", "receipt_root")):
         must(climb_sides(file[item], file[item + "_path"], file["sides"]) ==

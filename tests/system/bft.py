@@ -55,13 +55,13 @@ def one_node_votes_twice():
         member = Member(c, liar)
         member.connect(honest)
         for block in (b"a", b"b"):
-            vote = pack("checkpoint_statement", chain=BFT, round=1, hash=32 *
+            vote = pack("vote_statement", chain=BFT, round=1, hash=32 *
                         block, state_root=bytes(32),
                         height=c.chains(honest)[0]["final_height"] + 1)
             signature = member.identity.secret.sign(signed_bytes(
-                "attestation", member.identity.network, vote)).signature
+                "prevote", member.identity.network, vote)).signature
             member.sockets[honest].send(member.identity.envelope(
-                "attestation", pack("attestation", body=vote, signature=signature,
+                "prevote", pack("prevote", body=vote, signature=signature,
                                     signer=member.identity.key)))
 
         def votes():  # status ends with an alarm, because of the evidence

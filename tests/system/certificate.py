@@ -152,12 +152,12 @@ def sign_twice(world, name, other, height, chain=0):
     must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
     socket.send(liar.hello())
     for which in (b"one", b"two"):
-        statement = pack("checkpoint_statement", chain=chain, height=height,
+        statement = pack("vote_statement", chain=chain, height=height,
                          hash=pyclient.h(which), state_root=bytes(32))
         signature = liar.secret.sign(pyclient.signed_bytes(
-            "checkpoint", world.network, statement)).signature
-        socket.send(liar.envelope("checkpoint", pack(
-            "checkpoint", body=statement, signer=liar.key,
+            "precommit", world.network, statement)).signature
+        socket.send(liar.envelope("precommit", pack(
+            "precommit", body=statement, signer=liar.key,
             signature=signature)))
     return socket
 
@@ -188,13 +188,13 @@ def expect_evidence(world, name, liar, chain, height):
     must(len(found) == 1, "%d cases" % len(found))
     item = found[0]
     must(item["signer"] == world.keys[liar], "of another")
-    statements = [unpack("checkpoint_statement", item[part])
+    statements = [unpack("vote_statement", item[part])
                   for part in ("first", "second")]
     must(statements[0] != statements[1] and all(
         (s["chain"], s["height"]) == (chain, height) for s in statements),
          "no evidence")
     for part in ("first", "second"):
-        pyclient.verify("checkpoint", world.network, item["signer"],
+        pyclient.verify("precommit", world.network, item["signer"],
                         item[part], item[part + "_signature"])
     must("signed two blocks" in world.running.log(name), "nothing logged")
 

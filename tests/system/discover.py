@@ -3,7 +3,7 @@
 
 It tries the command line, the saved peers, DNS names and the genesis, one after
 another. It also receives addresses from the members that it reaches, so it does
-not depend on the first one. A stand-by uses the nearest member.
+not depend on the first one. A learner uses the nearest member.
 """
 import os
 import re
@@ -109,7 +109,7 @@ def first_one_dies():
         first, *others = (n["name"] for n in c.json["nodes"])
         peer = 'peer = "%s=tcp://127.0.0.1:%d"' % (first, port_of(c, first))
         fourth = Joiner(c, "fourth", 'discover = "command peers saved"', peer)
-        fourth.change("standby")
+        fourth.change("learner")
         height = fourth.change("voter")["height"]
         until(lambda: fourth.has(height), 20, "the voter follows")
         until(lambda: all("reached %s at" % o in fourth.log() for o in others),
@@ -137,7 +137,7 @@ def all_but_one_are_new():
         new = [Joiner(c, name, ports=ports + 3 * i)
                for i, name in enumerate(("third", "fourth"))]
         for node in new:
-            node.change("standby")
+            node.change("learner")
             height = node.change("voter")["height"]
             until(lambda: node.has(height), 20, "a new voter follows")
         c.wallet("authority", "set-node", "--name", gone, "--node-key",
@@ -150,7 +150,7 @@ def all_but_one_are_new():
         last = Joiner(c, "last", "discover = genesis peers", ports=ports + 6,
                       files=[""])
         c.wallet("authority", "set-node", "--name", "last", "--node-key",
-                 last.key, "--role", "standby", *[
+                 last.key, "--role", "learner", *[
                      word for kind, where in last.endpoints.items()
                      for word in ("--peer" if kind == "listen" else
                                   "--" + kind, where)])
@@ -171,13 +171,13 @@ def nearest_member():
 
 
 def nearest_miner():
-    """With `pow`, a stand-by needs no other link than that to
+    """With `pow`, a learner needs no other link than that to
     the nearest member."""
     nearest(engine="pow", interval="1s", bits="1f010000")
 
 
 def nearest(blocks=0, **options):
-    """A stand-by measures which member is the nearest, and measures again when
+    """A learner measures which member is the nearest, and measures again when
     that one is down. The ledger has this many blocks when it joins."""
     with Cluster(nodes=3, **options) as c:
         names = [n["name"] for n in c.json["nodes"]]
@@ -201,8 +201,8 @@ def nearest(blocks=0, **options):
         near = Joiner(c, "near", "discover = command", "engine = %s" %
                       options.get("engine", "ordered"), 'peer = "%s"' % " ".join(
             "%s=tcp://%s" % row for row in wire.items()), ports=port + 1)
-        height = near.change("standby")["height"]
-        until(lambda: near.has(height), 60, "the stand-by has the ledger")
+        height = near.change("learner")["height"]
+        until(lambda: near.has(height), 60, "the learner has the ledger")
 
         def chosen(name):
             """Return the measured time in us if this member was chosen
@@ -216,17 +216,17 @@ def nearest(blocks=0, **options):
         second = until(lambda: chosen(names[1]), 30, "it has measured again")
         expect(55000 <= second < 600000, second)
         height = reserve(c, 10)
-        until(lambda: near.has(height), 60, "the stand-by goes on")
+        until(lambda: near.has(height), 60, "the learner goes on")
         expect(options.get("engine") != "bft" or all(
             near.log().count("reached " + name) == 1 for name in names[:2]),
-               "the stand-by has closed a link")
+               "the learner has closed a link")
         print("%d us, then %d us" % (first, second))
         near.stop()
         near.close()
 
 
 def nearest_voter():
-    """With `bft`, a stand-by asks all members in turn, so it keeps all links.
+    """With `bft`, a learner asks all members in turn, so it keeps all links.
     It is still behind when it has chosen the nearest one."""
     nearest(blocks=500, engine="bft")
 

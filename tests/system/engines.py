@@ -85,8 +85,8 @@ def a_new_node_joins():
     with Cluster(nodes=3, engine="ordered", etcd="new", traffic=RATE) as c:
         change(c, "bft")
         new = Joiner(c, "fourth")
-        height = new.change("standby")["height"]
-        until(lambda: new.has(height), 20, "the stand-by has the ledger")
+        height = new.change("learner")["height"]
+        until(lambda: new.has(height), 20, "the learner has the ledger")
         height = new.change("voter")["height"]
         until(lambda: new.has(height), 20, "the voter follows")
         c.wallet("authority", "set-engine", "etcd")

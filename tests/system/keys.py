@@ -71,7 +71,7 @@ def enrolled():
         reserves(c, "alice", 10)
         # `doctor` connects to its node with the key of that node.
         fourth = Silent(c, "fourth")
-        fourth.change("standby")
+        fourth.change("learner")
         until(lambda: run(os.path.join(BIN, "perch-node"), "doctor", "--config",
                           fourth.conf)[0] == 0, 20, "nothing is wrong")
         dora, doris = (c.new_wallet(name) for name in ("dora", "doris"))
@@ -110,11 +110,11 @@ def two_authorities():
         third = c.json["nodes"][2]
         for name, code in (("authority", 1), ("second", 0)):
             c.wallet(name, "set-node", "--name", third["name"], "--node-key",
-                     third["key"], "--role", "standby", code=code)
+                     third["key"], "--role", "learner", code=code)
             c.wallet("bob", "reserve", "--port", "naha", "--pad", "A", "--from",
                      "+%dh" % (2 + code))
             c.wait_agreement()
-        expect(c.node(third["name"])["role"] == "standby", c.status())
+        expect(c.node(third["name"])["role"] == "learner", c.status())
 
 
 if __name__ == "__main__":

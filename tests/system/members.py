@@ -2,7 +2,7 @@
 """tests/system/members.py -- a node that is not in the genesis joins a network
 under load, and leaves it.
 
-It becomes a stand-by, fetches the ledger, and becomes a voter whose vote is
+It becomes a learner, fetches the ledger, and becomes a voter whose vote is
 needed. The members change one at a time.
 """
 import os
@@ -37,10 +37,10 @@ def is_behind(node):
 def joins_and_leaves():
     with Cluster(nodes=3, traffic=20) as c:
         fourth = Joiner(c, "fourth")
-        answer = fourth.change("standby", wallet="alice", code=1)
+        answer = fourth.change("learner", wallet="alice", code=1)
         expect(answer["code"] == "role", answer)
-        height = fourth.change("standby")["height"]
-        until(lambda: fourth.has(height), 20, "the stand-by has the ledger")
+        height = fourth.change("learner")["height"]
+        until(lambda: fourth.has(height), 20, "the learner has the ledger")
         expect(fourth.status()["role"] == 3, fourth.status())
         height = fourth.change("voter")["height"]
         until(lambda: fourth.has(height), 20, "the voter follows")
@@ -126,10 +126,10 @@ def would_stop_the_network():
         code, _, err = run(os.path.join(BIN, "perch-wallet"), "set-node",
                            "--config", c.wallet_conf("authority"), "--name",
                            "fourth", "--node-key", fourth.key, "--role",
-                           "standby", "--peer", fourth.endpoints["listen"])
+                           "learner", "--peer", fourth.endpoints["listen"])
         expect(code == 2 and "--request --publish: missing" in err, err)
         fourth.stop()
-        fourth.change("standby")
+        fourth.change("learner")
         refused(partial(fourth.change, "voter"), "not up")
         answer = c.wallet("authority", "set-weight", second, "2", code=1)
         expect(answer["receipts"][0]["code"] == "one_vote", answer)

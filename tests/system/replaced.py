@@ -47,7 +47,7 @@ def replace_all(c, engine):
     for i, old in enumerate(c.json["nodes"]):
         # The new node has only the genesis, as on a machine of its own.
         node = Joiner(c, "fresh_%d" % i, engine, files=[""])
-        node.change("standby")
+        node.change("learner")
         node.change("voter")
         remove(c, old)
         until(lambda name=old["name"]: not is_running(c, name), 20,
@@ -83,7 +83,7 @@ def every_node(chain, members, rate, **options):
         # No node of the genesis is left to connect to. The file GENESIS.members
         # lists the new ones.
         last = Joiner(c, "last", engine, files=["", members])
-        height = last.change("standby")["height"]
+        height = last.change("learner")["height"]
         until(lambda: last.has(height), 30, "the last one has the ledger")
         for node in [*fresh, last]:
             node.stop()
@@ -100,7 +100,7 @@ def down_meanwhile():
         fresh = []
         for i, node in enumerate(old):
             fresh.append(Joiner(c, "fresh_%d" % i, files=[""]))
-            fresh[i].change("standby")
+            fresh[i].change("learner")
             fresh[i].change("voter")
             remove(c, node)
         until(lambda: not any(is_running(c, n["name"]) for n in old), 20,

@@ -97,7 +97,7 @@ def one_stays():
         # One of them joins again with an empty disk, and its vote is needed.
         shutil.rmtree(os.path.join(c.dir, "data", lost))
         c.script("restart", lost)
-        for role in "standby", "voter":
+        for role in "learner", "voter":
             add(c, lost, role)
         c.wait_agreement(names=[stays, lost])
         c.script("stop", stays)
@@ -124,7 +124,7 @@ def one_of_four(engine):
         expect(code == 0, text)
         for name in lost:
             c.script("restart", name)
-            for role in "standby", "voter":
+            for role in "learner", "voter":
                 add(c, name, role)
         c.wait_agreement()
         c.wallet("alice", "reserve", *slot(2))

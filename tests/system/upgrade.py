@@ -81,7 +81,7 @@ def rolling():
 
 
 def left_behind():
-    """A stand-by of the older release stops before the block that needs newer
+    """A learner of the older release stops before the block that needs newer
     rules. The newer release goes on from there."""
     c = Cluster(nodes=3)
     os.environ["PERCH_BIN"] = later_release(c)
@@ -89,8 +89,8 @@ def left_behind():
         fourth = Joiner(c, "fourth")
         fourth.stop()
         fourth.start("perch-later_node")
-        height = fourth.change("standby")["height"]
-        until(lambda: fourth.has(height), 20, "the stand-by has the ledger")
+        height = fourth.change("learner")["height"]
+        until(lambda: fourth.has(height), 20, "the learner has the ledger")
         planned = set_rules(c, "--height", height + 20)["height"]
         fourth.stop()
         fourth.start()

@@ -146,9 +146,9 @@ static void put_event(
 	case EVENT_JUSTIFIED:
 		fprintf(out, "'s disk has it");
 		break;
-	case EVENT_OBTAINED:
+	case EVENT_JOB_DONE:
 		fprintf(out, " builds ");
-		put_block(out, &event->obtained.block->ref.hash);
+		put_block(out, &event->job_done.block->ref.hash);
 		break;
 	case EVENT_CERTIFIED:
 		fprintf(out, " gets the certificate of ");
@@ -259,7 +259,7 @@ static void put_collect(FILE *out, char name, const struct effect *effect)
 
 static void put_double_vote(FILE *out, char name, const struct effect *effect)
 {
-	const struct signed_checkpoint *votes = effect->double_vote;
+	const struct signed_vote *votes = effect->double_vote;
 	fprintf(out,
 		"      %c keeps two votes of %c in round %lu as evidence: for ",
 		name, letter(&votes[0].signer), votes[0].statement.round);
@@ -299,12 +299,14 @@ static void put_effect(
 		put_block(out, &hash);
 		fprintf(out, " aside\n");
 		return;
-	case EFFECT_OBTAIN:
-		if (effect->obtain.kind == OBTAIN_BLOCK)
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
+		if (effect->type == EFFECT_PROPOSE)
 			fprintf(out,
 				"      %c is the proposer in round %lu of "
 				"height %lu\n",
-				name, m->bft.round, effect->obtain.height);
+				name, m->bft.round, effect->job.height);
 		return;
 	case EFFECT_VOTE:
 		fprintf(out, "      %c to all: I %s ", name,
@@ -327,7 +329,7 @@ static void put_effect(
 	case EFFECT_REPLAY:
 	case EFFECT_READ_DONE:
 	case EFFECT_SIGN:
-	case EFFECT_ATTEST:
+	case EFFECT_PREVOTE:
 	case EFFECT_FAULT:
 	case EFFECT_ETCD:
 		return;

@@ -135,7 +135,7 @@ static const char *role_name(uint8_t role)
 {
 	return role == MEMBER_VOTER     ? "a voter"
 	       : role == MEMBER_ALONE   ? "the only member"
-	       : role == MEMBER_STANDBY ? "a stand-by"
+	       : role == MEMBER_LEARNER ? "a learner"
 					: "no member any more";
 }
 
@@ -150,11 +150,11 @@ static void add_log(FILE *out, const struct net *net, size_t node)
 		fprintf(out, " empty");
 }
 
-static void add_obtained(FILE *out, char name, const struct event *event)
+static void add_job_done(FILE *out, char name, const struct event *event)
 {
-	const struct engine_block *block = event->obtained.block;
+	const struct engine_block *block = event->job_done.block;
 	fprintf(out, "%c gets block %lu", name, block->ref.header.height);
-	if (event->obtained.members != NULL)
+	if (event->job_done.members != NULL)
 		fprintf(out, " with the state after it");
 	if (block->has_change)
 		fprintf(out, ", by which %c is %s", letter(&block->change.key),
@@ -188,8 +188,8 @@ static void add_event(
 	case EVENT_SAVED:
 		fprintf(out, "%c's disk has it", name);
 		break;
-	case EVENT_OBTAINED:
-		add_obtained(out, name, event);
+	case EVENT_JOB_DONE:
+		add_job_done(out, name, event);
 		break;
 	case EVENT_READ:
 		fprintf(out, "%c is asked to read (%lu)", name,
@@ -256,24 +256,19 @@ static void add_save(FILE *out, char name, const struct effect *effect)
 	}
 }
 
-static void add_obtain(FILE *out, char name, const struct effect *effect)
+static void add_job(FILE *out, char name, const struct effect *effect)
 {
-	switch (effect->obtain.kind) {
-	case OBTAIN_NONE:
-		fprintf(out, "%c wants no block any more", name);
-		return;
-	case OBTAIN_BLOCK:
+	if (effect->type == EFFECT_PROPOSE)
 		fprintf(out, "%c wants a block %lu%s%s", name,
-			effect->obtain.height,
-			effect->obtain.empty ? ", an empty one, at once" : "",
-			effect->obtain.member_free ? ""
-						   : "; no change of members");
-		return;
-	case OBTAIN_STATE:
+			effect->job.height,
+			effect->job.empty ? ", an empty one, at once" : "",
+			effect->job.member_free ? ""
+						: "; no change of members");
+	else if (effect->type == EFFECT_FETCH_SNAPSHOT)
 		fprintf(out, "%c wants the state after block %lu from %c", name,
-			effect->obtain.height, letter(&effect->obtain.peer));
-		return;
-	}
+			effect->job.height, letter(&effect->job.peer));
+	else
+		fprintf(out, "%c wants no block any more", name);
 }
 
 static void add_effect(FILE *out, size_t node, const struct effect *effect)
@@ -306,8 +301,10 @@ static void add_effect(FILE *out, size_t node, const struct effect *effect)
 		break;
 	case EFFECT_TIMER:
 		break;
-	case EFFECT_OBTAIN:
-		add_obtain(out, name, effect);
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
+		add_job(out, name, effect);
 		break;
 	case EFFECT_READ_DONE:
 		if (effect->read_done.ok)
@@ -322,7 +319,7 @@ static void add_effect(FILE *out, size_t node, const struct effect *effect)
 	case EFFECT_KEEP:
 	case EFFECT_DROP:
 	case EFFECT_CONNECT:
-	case EFFECT_ATTEST:
+	case EFFECT_PREVOTE:
 	case EFFECT_PROVE:
 	case EFFECT_FAULT:
 	case EFFECT_ETCD:
@@ -345,8 +342,8 @@ static const char *engine_role_name(enum engine_role role)
 		return "a candidate";
 	case ENGINE_LEADER:
 		return "THE LEADER";
-	case ENGINE_STANDBY:
-		return "a stand-by";
+	case ENGINE_LEARNER:
+		return "a learner";
 	case ENGINE_VOTER:
 	case ENGINE_MINER:
 		return "a miner";
@@ -411,7 +408,7 @@ void trace_show(struct trace *trace)
 				letter(&status.members[m].key),
 				status.members[m].role == MEMBER_VOTER
 					? ""
-					: "(stand-by)");
+					: "(learner)");
 		fprintf(trace->out, "\n");
 	}
 }

@@ -33,13 +33,13 @@ static size_t node_of(const struct trace *trace, char name)
 
 static bool do_cluster(struct trace *trace, const char *line)
 {
-	unsigned voters, standbys = 0, others = 0;
-	if (sscanf(line, "cluster of %u nodes, %u stand-bys, %u others",
-		    &voters, &standbys, &others) < 1)
+	unsigned voters, learners = 0, others = 0;
+	if (sscanf(line, "cluster of %u nodes, %u learners, %u others", &voters,
+		    &learners, &others) < 1)
 		return false;
 	if (trace->net.node_count > 0)
 		net_free(&trace->net);
-	net_init(&trace->net, voters, standbys, others);
+	net_init(&trace->net, voters, learners, others);
 	trace->net.watch = watch;
 	trace->net.watch_context = trace;
 	return true;
@@ -131,8 +131,8 @@ static bool do_change(struct trace *trace, const char *line)
 	uint8_t role;
 	if (strcmp(line + end, "leaves") == 0)
 		role = MEMBER_LEAVES;
-	else if (strcmp(line + end, "stands by") == 0)
-		role = MEMBER_STANDBY;
+	else if (strcmp(line + end, "becomes a learner") == 0)
+		role = MEMBER_LEARNER;
 	else if (strcmp(line + end, "votes") == 0)
 		role = MEMBER_VOTER;
 	else

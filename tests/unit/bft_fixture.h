@@ -98,7 +98,7 @@ static inline size_t slot_of(uint64_t round)
 static inline void note_vote(
 	const struct member *m, const struct engine_vote *vote)
 {
-	const struct checkpoint_statement *at = &vote->body.statement;
+	const struct vote_statement *at = &vote->body.statement;
 	CHECK(at->height < HEIGHTS_MAX);
 	uint8_t *before = &net->votes[m->at][at->height][slot_of(at->round)]
 				     [vote->precommit];
@@ -203,9 +203,9 @@ static inline void deliver(struct bft_packet *packet)
 	}
 
 	const struct member *peer = &net->members[packet->from];
-	if (m->wanted.obtain.kind == OBTAIN_STATE &&
-		m->wanted.obtain.height <= peer->final)
-		member_fetched(m, peer->chain[m->wanted.obtain.height]);
+	if (m->wanted.type == EFFECT_FETCH_SNAPSHOT &&
+		m->wanted.job.height <= peer->final)
+		member_fetched(m, peer->chain[m->wanted.job.height]);
 	finish_writes(m);
 }
 

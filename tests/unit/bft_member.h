@@ -216,7 +216,7 @@ static inline void revert(struct member *m, const struct effect *effect)
 static inline void collect_prevote(
 	struct member *m, const struct effect *effect)
 {
-	const struct signed_checkpoint *vote = &effect->given.vote.body;
+	const struct signed_vote *vote = &effect->given.vote.body;
 	if (effect->given.first)
 		m->proof.signers = 0;
 	m->proof.number = number_of(&vote->statement.hash);
@@ -241,7 +241,9 @@ static inline void dispatch(
 	case EFFECT_TIMER:
 		m->timer_at = effect->timer.at;
 		return;
-	case EFFECT_OBTAIN:
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
 		m->wanted = *effect;
 		return;
 	case EFFECT_KEEP:
@@ -282,7 +284,7 @@ static inline void dispatch(
 	case EFFECT_DOUBLE_VOTE:
 	case EFFECT_FAULT:
 		break;
-	case EFFECT_ATTEST:
+	case EFFECT_PREVOTE:
 	case EFFECT_SIGN:
 	case EFFECT_ETCD:
 		CHECK(!"an effect of another engine");
@@ -311,15 +313,15 @@ static inline void step_once(
 static inline bool build_block(struct member *m, struct answers *answers)
 {
 	struct effect *wanted = &m->wanted;
-	if (wanted->obtain.kind != OBTAIN_BLOCK || m->tip >= m->due_to ||
-		wanted->obtain.height != m->tip + 1u)
+	if (wanted->type != EFFECT_PROPOSE || m->tip >= m->due_to ||
+		wanted->job.height != m->tip + 1u)
 		return false;
 	struct engine_block block =
 		block_of(make_block(m->chain[m->tip], m->tag));
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = wanted->obtain.task;
-	event.obtained.block = &block;
-	wanted->obtain.kind = OBTAIN_NONE;
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = wanted->job.task;
+	event.job_done.block = &block;
+	wanted->type = EFFECT_CANCEL_JOB;
 	ledger_add(m, number_of(&block.ref.hash));
 	step_once(m, &event, answers);
 	return true;
@@ -496,12 +498,12 @@ static inline void member_certified(struct member *m, uint8_t number)
 static inline void member_fetched(struct member *m, uint8_t number)
 {
 	struct engine_block block = block_of(number);
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = m->wanted.obtain.task;
-	event.obtained.block = &block;
-	event.obtained.members = all_members();
-	event.obtained.member_count = MEMBERS;
-	m->wanted.obtain.kind = OBTAIN_NONE;
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = m->wanted.job.task;
+	event.job_done.block = &block;
+	event.job_done.members = all_members();
+	event.job_done.member_count = MEMBERS;
+	m->wanted.type = EFFECT_CANCEL_JOB;
 	m->base = m->tip = m->final = made[number].height;
 	m->chain[m->tip] = number;
 	m->disk.base = m->disk.tip = m->disk.final = m->tip;
@@ -548,7 +550,7 @@ static inline void member_start(struct member *m)
 	m->pending_count = 0;
 	m->proof.round = 0;
 	m->replay_to = 0;
-	m->wanted.obtain.kind = OBTAIN_NONE;
+	m->wanted.type = EFFECT_CANCEL_JOB;
 	m->timer_at = INT64_MAX;
 
 	for (uint8_t h = disk->base + 1; h <= disk->tip; h++) {

@@ -291,7 +291,7 @@ TEST(a_false_state_does_not_keep_a_member_from_its_turn)
 	report(1, 9, 1, BFT_PROPOSE);
 	report(2, 9, 1, BFT_PROPOSE);
 	member_receive(m, 1, &offer, NULL, 0);
-	assert_int_equal(m->wanted.obtain.kind, OBTAIN_STATE);
+	assert_int_equal(m->wanted.type, EFFECT_FETCH_SNAPSHOT);
 	go_to_round(3);
 	assert_int_equal(m->tip, 1);
 }
@@ -491,7 +491,7 @@ TEST(a_state_replaces_a_block_that_is_not_final)
 	finish_writes(m);
 	assert_int_equal(m->tip, 1);
 	member_receive(m, 1, &offer, NULL, 0);
-	assert_int_equal(m->bft.wanted.obtain.kind, OBTAIN_STATE);
+	assert_int_equal(m->bft.wanted.type, EFFECT_FETCH_SNAPSHOT);
 }
 
 /* Member 0 has proposed a block in round 3, and was restarted since. It must
@@ -515,7 +515,7 @@ TEST(a_fetched_state_empties_the_log)
 	const struct bft_message body = {.kind = BFT_BODY, .height = 2};
 	const uint8_t sent[2] = {a, make_block(a, 1)};
 	struct engine_block state = block_of(a);
-	struct event event = {.type = EVENT_OBTAINED};
+	struct event event = {.type = EVENT_JOB_DONE};
 
 	report(1, 4, 1, BFT_PROPOSE);
 	report(2, 4, 1, BFT_PROPOSE);
@@ -524,8 +524,8 @@ TEST(a_fetched_state_empties_the_log)
 	assert_int_equal(m->disk.tip, 2);
 
 	member_receive(m, 1, &offer, NULL, 0);
-	event.obtained.task = m->bft.obtain_task;
-	event.obtained.block = &state;
+	event.job_done.task = m->bft.job_task;
+	event.job_done.block = &state;
 	m->tip = m->final = m->disk.tip = 1;
 	member_step(m, &event);
 	finish_writes(m);

@@ -356,7 +356,7 @@ TEST(change_alone)
 TEST(slash_alone)
 {
 	const size_t txs[] = {1, 3, 1};
-	const struct checkpoint_statement vote = {
+	const struct vote_statement vote = {
 		.chain = 2, .height = 5, .round = 1};
 	const struct key *culprit = &node_keys(2)->key;
 	struct chain_fixture other;

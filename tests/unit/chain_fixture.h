@@ -73,14 +73,13 @@ UNUSED static enum err pool_put(struct chain_fixture *fixture,
  * signed this vote, and also one for another block. is_true false: one of the
  * signatures is wrong. */
 UNUSED static void pool_put_slash(struct chain_fixture *fixture,
-	struct tx_builder *builder, int node,
-	const struct checkpoint_statement *vote, bool is_true,
-	const struct genesis *genesis)
+	struct tx_builder *builder, int node, const struct vote_statement *vote,
+	bool is_true, const struct genesis *genesis)
 {
 	const struct keypair *sender = node_keys(1);
 
 	builder->tx.wallet = sender->key;
-	add_slash(builder, node, MESSAGE_CHECKPOINT, *vote, &genesis->network);
+	add_slash(builder, node, MESSAGE_PRECOMMIT, *vote, &genesis->network);
 	builder->bodies[0][builder->tx.ops[0].body.size - 1] ^= !is_true;
 	assert_int_equal(
 		pool_put_signed(fixture, builder, sender, genesis), ERR_OK);

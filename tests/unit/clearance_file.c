@@ -8,7 +8,7 @@
 
 #include "base/base45.h"
 #include "contract/clearance_file.h"
-#include "endorse.h"
+#include "certificate_builder.h"
 #include "support/vectors.h"
 
 enum { RECEIPT_ROOM = 2048 };
@@ -18,7 +18,7 @@ static struct {
 	struct signers signers;
 	struct block block;
 	struct certificate certificate;
-	uint8_t statement[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t statement[VOTE_STATEMENT_BYTES_MAX];
 	uint8_t header[HEADER_BYTES_MAX];
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	size_t size;
@@ -178,15 +178,15 @@ static void close_block(size_t signatures)
 	assert_int_equal(block_open(&ref, view_of(scene.bytes, scene.size),
 				 &scene.genesis->network),
 		ERR_OK);
-	struct checkpoint_statement statement = checkpoint_of(&ref);
+	struct vote_statement statement = statement_of(&ref);
 	statement.round = scene.round;
 	struct certificate *certificate = &scene.certificate;
 	certificate->statement = view_of(
-		scene.statement, checkpoint_statement_encode(scene.statement,
+		scene.statement, vote_statement_encode(scene.statement,
 					 sizeof(scene.statement), &statement));
-	certificate->endorsements_count = 0;
+	certificate->signatures_count = 0;
 	for (size_t i = 0; i < signatures; i++)
-		endorse(certificate, &statement, node_keys((int)i),
+		add_signature(certificate, &statement, node_keys((int)i),
 			&scene.genesis->network);
 }
 
@@ -361,7 +361,7 @@ TEST(reasons)
 	assert_int_equal(open_file(&contents), ERR_NETWORK);
 	scene.genesis->network.bytes[0] ^= 1;
 	struct certificate before = scene.certificate;
-	uint8_t statement[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t statement[VOTE_STATEMENT_BYTES_MAX];
 	memcpy(statement, before.statement.data, before.statement.size);
 	before.statement.data = statement;
 	add_clear(3, 0, 1);
@@ -523,7 +523,7 @@ static void check_vector(const char *label)
 		.needed = 2, .count = 3, .weights = {1, 1, 1}};
 	struct clearance_contents contents;
 	struct certificate certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	struct hash network;
 
 	vectors_find(&value, "", "network");

@@ -7,21 +7,21 @@
  */
 #include "client_fixture.h"
 
-#include "endorse.h"
+#include "certificate_builder.h"
 #include "support/keys.h"
 #include <perch/clearance.h>
 
 static struct {
 	struct keypair signers[3];
-	struct signed_checkpoint checkpoints[2];
-	uint8_t bytes[2][CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct signed_vote precommits[2];
+	uint8_t bytes[2][VOTE_STATEMENT_BYTES_MAX];
 	struct evidence evidence;
 	uint8_t body[EVIDENCE_BYTES_MAX];
 } scene;
 
-static struct checkpoint_statement statement_of(uint64_t chain, uint8_t which)
+static struct vote_statement sample_statement(uint64_t chain, uint8_t which)
 {
-	struct checkpoint_statement statement = {.chain = chain, .height = 9};
+	struct vote_statement statement = {.chain = chain, .height = 9};
 
 	memset(&statement.hash, which, sizeof(statement.hash));
 	return statement;
@@ -34,20 +34,20 @@ static void make_evidence(void)
 	struct view views[2];
 
 	for (uint8_t i = 0; i < 2; i++) {
-		struct checkpoint_statement statement = statement_of(0, i);
+		struct vote_statement statement = sample_statement(0, i);
 
-		scene.checkpoints[i] = checkpoint_sign(MESSAGE_CHECKPOINT,
-			&statement, &scene.signers[1], &net.chain.network);
+		scene.precommits[i] = vote_sign(MESSAGE_PRECOMMIT, &statement,
+			&scene.signers[1], &net.chain.network);
 		views[i] = view_of(scene.bytes[i],
-			checkpoint_statement_encode(scene.bytes[i],
+			vote_statement_encode(scene.bytes[i],
 				sizeof(scene.bytes[i]), &statement));
 	}
 	*item = (struct double_signing){
 		.signer = scene.signers[1].key,
 		.first = views[0],
-		.first_signature = scene.checkpoints[0].signature,
+		.first_signature = scene.precommits[0].signature,
 		.second = views[1],
-		.second_signature = scene.checkpoints[1].signature,
+		.second_signature = scene.precommits[1].signature,
 	};
 	scene.evidence.items_count = 1;
 	scene.evidence.count = 1;
@@ -120,14 +120,14 @@ TEST(false_evidence)
 static size_t make_certificate(
 	uint64_t chain, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
-	struct checkpoint_statement statement = statement_of(chain, 1);
-	struct certificate certificate = {.endorsements_count = 0};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct vote_statement statement = sample_statement(chain, 1);
+	struct certificate certificate = {.signatures_count = 0};
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
-	certificate.statement = view_of(bytes,
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
+	certificate.statement = view_of(
+		bytes, vote_statement_encode(bytes, sizeof(bytes), &statement));
 	for (size_t i = 0; i < 2; i++)
-		endorse(&certificate, &statement, &scene.signers[i],
+		add_signature(&certificate, &statement, &scene.signers[i],
 			&net.chain.network);
 	return certificate_encode(out, CERTIFICATE_BYTES_MAX, &certificate);
 }

@@ -4,7 +4,7 @@
 #include "ledger_fixture.h"
 
 #include "client_fixture.h"
-#include "endorse.h"
+#include "certificate_builder.h"
 #include "gen/export.h"
 
 static struct {
@@ -41,21 +41,21 @@ static void sign_header(const struct keypair *pair)
 /* Make a certificate for the current header, signed by two of three nodes. */
 static void certify(void)
 {
-	struct checkpoint_statement statement;
-	struct certificate certificate = {.endorsements_count = 0};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct vote_statement statement;
+	struct certificate certificate = {.signatures_count = 0};
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	struct block_ref ref;
 
 	assert_int_equal(block_open_header(&ref, scene.proof.header,
 				 &scene.proof.signature, &f->genesis->network),
 		ERR_OK);
-	statement = checkpoint_of(&ref);
+	statement = statement_of(&ref);
 	statement.round = 2; /* clients accept certificates of any round */
 	for (size_t i = 1; i <= 2; i++)
-		endorse(&certificate, &statement, &net.nodes[i].pair,
+		add_signature(&certificate, &statement, &net.nodes[i].pair,
 			&f->genesis->network);
-	certificate.statement = view_of(bytes,
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
+	certificate.statement = view_of(
+		bytes, vote_statement_encode(bytes, sizeof(bytes), &statement));
 	size_t size = certificate_encode(
 		scene.certificate, sizeof(scene.certificate), &certificate);
 	assert_true(size > 0);

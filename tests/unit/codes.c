@@ -678,10 +678,10 @@ TEST(an_aircraft_changes_hands)
 	assert_int_equal(join(ALICE, &up, &down), REFUSAL_AIRCRAFT_TAKEN);
 }
 
-/* unit_weights and unit_eras test the rest. */
+/* unit_weights and unit_epochs test the rest. */
 TEST(weights)
 {
-	struct checkpoint_statement vote = {.chain = 2, .height = 5};
+	struct vote_statement vote = {.chain = 2, .height = 5};
 
 	assert_int_equal(slash(0, 1, &vote), REFUSAL_ONE_VOTE);
 	assert_int_equal(set_weight(0, 2), REFUSAL_ONE_VOTE);

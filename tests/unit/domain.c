@@ -49,7 +49,7 @@ struct test_run {
 	time_ms now;
 	uint64_t number;
 	bool is_one_port; /* see the test one_port */
-	size_t ops, reverted, eras, disputed, codes[REFUSAL_LAST + 1],
+	size_t ops, reverted, epochs, disputed, codes[REFUSAL_LAST + 1],
 		kinds[OP_LAST + 1];
 };
 
@@ -404,7 +404,7 @@ static void load_snapshot(struct test_run *t)
  * is false or about no vote. */
 static void put_slash(struct test_run *t)
 {
-	struct checkpoint_statement vote = {
+	struct vote_statement vote = {
 		.chain = 0, /* the first engine of this ledger */
 		.height = draw(t, 9),
 		.round = draw(t, 4),
@@ -529,7 +529,7 @@ static void one_block(struct test_run *t)
 	struct block_ref block = build(&t->fixture, t->now, true);
 	check_block(t, &block);
 	empty_pool(t->fixture.pool);
-	t->eras += t->naive.era.since != t->before.era.since;
+	t->epochs += t->naive.epoch.since != t->before.epoch.since;
 	if (draw(t, 10) == 0) {
 		chain_disconnect(t->fixture.chain, height);
 		naive_copy(&t->naive, &t->before);
@@ -559,7 +559,7 @@ static bool lacks_a_case(const struct test_run *t)
 		if (t->codes[frequent[i]] == 0)
 			return true;
 	}
-	return t->eras == 0 || t->disputed == 0;
+	return t->epochs == 0 || t->disputed == 0;
 }
 
 TEST(domain)
@@ -567,13 +567,13 @@ TEST(domain)
 	struct test_run *t = test_run_new(test_seed("domain"));
 	const char *given = getenv("PERCH_OPS");
 	size_t most = given != NULL ? strtoul(given, NULL, 10) : OPS;
-	/* Some operations are granted only in the era of a certain engine. */
+	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most))
 		one_block(t);
-	printf("%zu operations, %llu blocks, %zu reverted, %zu eras, %zu "
+	printf("%zu operations, %llu blocks, %zu reverted, %zu epochs, %zu "
 	       "disputed\n",
 		t->ops, (unsigned long long)t->naive.height, t->reverted,
-		t->eras, t->disputed);
+		t->epochs, t->disputed);
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++)
 		printf("  %s %zu\n", op_find(kind)->name, t->kinds[kind]);
 	for (int code = 0; code <= REFUSAL_LAST; code++)
@@ -589,7 +589,7 @@ TEST(domain)
 				 "to services/sim/naive/naive.c",
 				op->name);
 	}
-	assert_true(t->eras > 0);
+	assert_true(t->epochs > 0);
 	assert_true(t->disputed > 0);
 	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++)
 		assert_true(t->codes[frequent[i]] > 0);

@@ -60,12 +60,13 @@ static void note(const struct effect *effect)
 		final = effect->finalise.height;
 	halted = halted || effect->type == EFFECT_REPLAY;
 
-	if (effect->type == EFFECT_OBTAIN)
+	if (effect->type == EFFECT_PROPOSE ||
+		effect->type == EFFECT_FETCH_SNAPSHOT ||
+		effect->type == EFFECT_CANCEL_JOB) {
 		wanted = *effect;
-	if (effect->type == EFFECT_OBTAIN)
-		wanted_task = effect->obtain.kind == OBTAIN_BLOCK
-				      ? effect->obtain.task
-				      : 0;
+		wanted_task =
+			effect->type == EFFECT_PROPOSE ? effect->job.task : 0;
+	}
 
 	if (effect->type == EFFECT_FAULT)
 		fault = *effect;
@@ -187,8 +188,8 @@ static void make_block(uint64_t height)
 {
 	assert_int_not_equal(wanted_task, 0);
 	step((struct event){
-		.type = EVENT_OBTAINED,
-		.obtained = {.task = wanted_task, .block = &blocks[0][height]},
+		.type = EVENT_JOB_DONE,
+		.job_done = {.task = wanted_task, .block = &blocks[0][height]},
 	});
 }
 
@@ -581,11 +582,11 @@ static void make_anything(void)
 {
 	for (size_t chain = 0; chain < 2 && wanted_task != 0; chain++) {
 		const struct engine_block *block = &blocks[chain][9];
-		while (block->ref.header.height > wanted.obtain.height)
+		while (block->ref.header.height > wanted.job.height)
 			block--;
-		if (hash_equal(&block->ref.header.parent, &wanted.obtain.hash))
-			step((struct event){.type = EVENT_OBTAINED,
-				.obtained = {wanted_task, .block = block}});
+		if (hash_equal(&block->ref.header.parent, &wanted.job.hash))
+			step((struct event){.type = EVENT_JOB_DONE,
+				.job_done = {wanted_task, .block = block}});
 	}
 }
 

@@ -35,9 +35,9 @@ static void assert_keys(const struct etcd_request *request, const char *head,
 	assert_true(has_key(at, leader));
 }
 
-/* Each era has a head and a leader of its own, so a node that missed a change
+/* Each epoch has a head and a leader of its own, so a node that missed a change
  * can neither add a block nor lead. */
-TEST(keys_of_an_era)
+TEST(keys_of_an_epoch)
 {
 	struct etcd_request request = {.from = 3};
 
@@ -48,8 +48,8 @@ TEST(keys_of_an_era)
 	assert_false(has_key(body, "p/leader"));
 }
 
-/* The first block of an era is added only if the era has no head yet. */
-TEST(the_first_block_of_an_era)
+/* The first block of an epoch is added only if the epoch has no head yet. */
+TEST(the_first_block_of_an_epoch)
 {
 	struct etcd_request request = {.since = 7, .from = 7};
 	const char *value = "\"target\":\"VALUE\"";
@@ -61,7 +61,7 @@ TEST(the_first_block_of_an_era)
 		etcd_put_body(body, "p/", &request, view_text("9")), value));
 }
 
-/* Read the answer of an etcd that has no block of this era. */
+/* Read the answer of an etcd that has no block of this epoch. */
 static struct etcd_answer read_empty(const struct etcd_request *request)
 {
 	uint64_t lease;

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "gen/common.h"
 #include "gen/contract.h"
 #include "gen/ledger.h"
@@ -165,29 +165,29 @@ TEST(earlier_fields)
  * field read and write the same bytes. */
 TEST(short_rule)
 {
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	struct vector old, vector;
 
-	vectors_find(&old, "checkpoint_statement", "least");
+	vectors_find(&old, "vote_statement", "least");
 	assert_int_equal(old.bytes[0], 0x94);
-	assert_int_equal(checkpoint_statement_decode(
-				 &statement, view_of(old.bytes, old.size)),
+	assert_int_equal(
+		vote_statement_decode(&statement, view_of(old.bytes, old.size)),
 		ERR_OK);
 	assert_int_equal(statement.round, 0);
-	vectors_find(&vector, "checkpoint_statement", "voted");
+	vectors_find(&vector, "vote_statement", "voted");
 	assert_int_equal(vector.bytes[0], 0x95);
-	assert_int_equal(checkpoint_statement_decode(&statement,
+	assert_int_equal(vote_statement_decode(&statement,
 				 view_of(vector.bytes, vector.size)),
 		ERR_OK);
 	assert_int_equal(statement.round, 3);
 	vector.bytes[vector.size - 1] = 0; /* a round of 0 is left out */
-	assert_int_equal(checkpoint_statement_decode(&statement,
+	assert_int_equal(vote_statement_decode(&statement,
 				 view_of(vector.bytes, vector.size)),
 		ERR_ENCODING);
 	vector.bytes[vector.size - 1] = 3;
 	vector.bytes[vector.size] = 3;
 	vector.bytes[0] = 0x96;
-	assert_int_equal(checkpoint_statement_decode(&statement,
+	assert_int_equal(vote_statement_decode(&statement,
 				 view_of(vector.bytes, vector.size + 1)),
 		ERR_ENCODING);
 }

@@ -43,7 +43,7 @@ static const char good[] = "# a comment\n"
 			   "        peer = \"tcp://127.0.0.1:7003\"\n"
 			   "    white\n"
 			   "        key = $2  # rests\n"
-			   "        role = standby\n"
+			   "        role = learner\n"
 			   "        request = tcp://a.example:1\n"
 			   "        publish = tcp://a.example:2\n"
 			   "        peer = tcp://a.example:65535\n"
@@ -267,7 +267,7 @@ static const struct {
 	{"operators\n", "pilots\n", "pilots/alice: expected perch"},
 	{"    observers = enrolled", "    colour = red", "perch/colour"},
 	{"lead = 30s", "led = 30s", "ports/haneda/led: expected"},
-	{"role = standby", "rank = standby", "nodes/white/rank: expected"},
+	{"role = learner", "rank = learner", "nodes/white/rank: expected"},
 	{"group = north\n            B", "area = north\n            B",
 		"ports/haneda/pads/A: a pad has"},
 	{"            C\n", "            C = 5\n",
@@ -313,7 +313,7 @@ static const struct {
 	{"        latitude = 35.5494\n", "", "haneda: give latitude and"},
 	{"rules = 1", "rules = 0", "perch/rules: expected"},
 	{"rules = 1", "rules = 2", "perch/rules: this release lacks"},
-	{"role = standby", "role = leader", "nodes/white/role: expected"},
+	{"role = learner", "role = leader", "nodes/white/role: expected"},
 	{"tcp://a.example:1\n", "udp://a.example:1\n", "nodes/white/request"},
 	{"tcp://a.example:1\n", "tcp://a.example\n", "nodes/white/request"},
 	{"tcp://a.example:1\n", "tcp://a.example:0\n", "nodes/white/request"},

@@ -311,7 +311,7 @@ TEST(of_what_was_signed_the_oldest_goes)
 	uint8_t out[8];
 	size_t size;
 
-	for (uint64_t h = 1; h <= INDEX_CHECKPOINTS_MAX + EXTRA; h++)
+	for (uint64_t h = 1; h <= INDEX_PRECOMMITS_MAX + EXTRA; h++)
 		index_put_proof(index, INDEX_SIGNED, h, view_of(&h, sizeof(h)));
 	assert_int_equal(find_signed(index, 1), 0); /* not committed yet */
 	index_commit(index, 0);
@@ -319,8 +319,8 @@ TEST(of_what_was_signed_the_oldest_goes)
 	index = must_open();
 	assert_int_equal(find_signed(index, EXTRA), 0);
 	assert_int_equal(find_signed(index, EXTRA + 1), EXTRA + 1);
-	assert_int_equal(find_signed(index, INDEX_CHECKPOINTS_MAX + EXTRA),
-		INDEX_CHECKPOINTS_MAX + EXTRA);
+	assert_int_equal(find_signed(index, INDEX_PRECOMMITS_MAX + EXTRA),
+		INDEX_PRECOMMITS_MAX + EXTRA);
 	assert_false(index_find_proof(
 		index, INDEX_CERTIFICATE, EXTRA + 1, out, &size, sizeof(out)));
 	index_put_proof(index, INDEX_CERTIFICATE, 5, view_text("five"));

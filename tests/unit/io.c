@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 
 #include "replica/cache.h"
-#include "endorse.h"
+#include "certificate_builder.h"
 
 /* Number of directories that this thread has synced. */
 static _Thread_local unsigned directory_syncs;
@@ -187,18 +187,18 @@ static void watch_step(
 TEST(stored_prevotes_are_loaded)
 {
 	struct engine_ops watched = *engine_find("bft");
-	struct checkpoint_statement statement = {
+	struct vote_statement statement = {
 		.chain = CHAIN_BFT, .height = 1, .round = 2};
-	uint8_t signed_bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t signed_bytes[VOTE_STATEMENT_BYTES_MAX];
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
-	struct signed_checkpoint vote = checkpoint_sign(MESSAGE_ATTESTATION,
-		&statement, node_keys(0), &bench.genesis->network);
+	struct signed_vote vote = vote_sign(MESSAGE_PREVOTE, &statement,
+		node_keys(0), &bench.genesis->network);
 	struct certificate proof = {
 		.statement = view_of(signed_bytes,
-			checkpoint_statement_encode(signed_bytes,
+			vote_statement_encode(signed_bytes,
 				sizeof(signed_bytes), &statement)),
-		.endorsements_count = 1,
-		.endorsements = {{vote.signer, vote.signature}},
+		.signatures_count = 1,
+		.signatures = {{vote.signer, vote.signature}},
 	};
 	size_t size = certificate_encode(bytes, sizeof(bytes), &proof);
 
@@ -471,20 +471,19 @@ TEST(a_contradiction_halts_for_good)
 static size_t forge_reset(uint8_t *out, struct chain_fixture *fixture)
 {
 	struct op_reset_nodes op = {.node = node_keys(0)->key};
-	struct certified proof = {.endorsements_count = 1};
+	struct certified proof = {.signatures_count = 1};
 	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
 	ADD_OP(&bench.builder, op_reset_nodes, &op);
 	assert_int_equal(
 		pool_put(fixture, &bench.builder, AUTHORITY, bench.genesis),
 		ERR_OK);
 	struct block_ref block = build(fixture, T0 + 1, true);
-	struct checkpoint_statement statement = checkpoint_of(&block);
-	struct signed_checkpoint checkpoint =
-		checkpoint_sign(MESSAGE_CHECKPOINT, &statement, node_keys(0),
-			&bench.genesis->network);
+	struct vote_statement statement = statement_of(&block);
+	struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT, &statement,
+		node_keys(0), &bench.genesis->network);
 	proof.block = block.bytes;
-	proof.endorsements[0].signer = checkpoint.signer;
-	proof.endorsements[0].signature = checkpoint.signature;
+	proof.signatures[0].signer = precommit.signer;
+	proof.signatures[0].signature = precommit.signature;
 	return certified_encode(out, CERTIFIED_BYTES_MAX, &proof);
 }
 
@@ -515,18 +514,17 @@ TEST(an_invented_reset_is_refused)
 /* Sign this block in round 3. Write the message `certified` with the block. */
 static size_t certify_in_round(uint64_t height, uint8_t *out)
 {
-	struct checkpoint_statement statement;
-	struct certificate certificate = {.endorsements_count = 0};
-	uint8_t encoded[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct vote_statement statement;
+	struct certificate certificate = {.signatures_count = 0};
+	uint8_t encoded[VOTE_STATEMENT_BYTES_MAX];
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
 	assert_int_equal(io_statement(bench.io, height, &statement), ERR_OK);
 	statement.round = 3;
-	endorse(&certificate, &statement, node_keys(0),
+	add_signature(&certificate, &statement, node_keys(0),
 		&bench.genesis->network);
-	certificate.statement =
-		view_of(encoded, checkpoint_statement_encode(
-					 encoded, sizeof(encoded), &statement));
+	certificate.statement = view_of(encoded,
+		vote_statement_encode(encoded, sizeof(encoded), &statement));
 	size = certificate_encode(bytes, sizeof(bytes), &certificate);
 	assert_int_equal(io_add_block(bench.io, height, view_of(bytes, size),
 				 out, &size),
@@ -576,7 +574,7 @@ TEST(a_refused_block_leaves_the_log)
 	start_io();
 	until_final(1);
 	bench.io->outputs.count = 0;
-	outputs_add(&bench.io->outputs, OUTPUT_UNSAVE)->height = 0;
+	outputs_add(&bench.io->outputs, OUTPUT_TRUNCATE)->height = 0;
 	io_dispatch(bench.io);
 	io_close(&bench.io);
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);

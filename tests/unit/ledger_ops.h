@@ -104,13 +104,13 @@ UNUSED static uint64_t set_weight(int node, uint64_t weight)
 /* Let a node prove that another one has signed this vote, and also one for
  * another block. */
 UNUSED static uint64_t slash(
-	int by, int node, const struct checkpoint_statement *vote)
+	int by, int node, const struct vote_statement *vote)
 {
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
 
 	builder->tx.wallet = node_keys(by)->key;
 	add_slash(
-		builder, node, MESSAGE_CHECKPOINT, *vote, &f->genesis->network);
+		builder, node, MESSAGE_PRECOMMIT, *vote, &f->genesis->network);
 	return submit_op();
 }
 

@@ -155,7 +155,7 @@ TEST(a_signature_comes_first)
 		links_send(&links, key, MESSAGE_RELAY, nothing);
 		links_send(&links, key, MESSAGE_RELAY, nothing);
 		assert_int_equal(receives(socket), MESSAGE_HELLO);
-		assert_int_equal(receives(socket), MESSAGE_CHECKPOINT);
+		assert_int_equal(receives(socket), MESSAGE_PRECOMMIT);
 		assert_int_equal(receives(socket), MESSAGE_RELAY);
 		assert_int_equal(receives(socket), MESSAGE_RELAY);
 		bus_drop(fixture.buses[SERVER], &socket);
@@ -330,7 +330,7 @@ TEST(how_far_a_quorum_is)
 	assert_int_equal(links_round_trip(&links, 1), 2);
 	assert_int_equal(links_round_trip(&links, 2), 600);
 	assert_int_equal(links_round_trip(&links, 4), 0); /* not measured */
-	peers[1].role = MEMBER_STANDBY;
+	peers[1].role = MEMBER_LEARNER;
 	assert_int_equal(links_round_trip(&links, 2), 900);
 	links.count = 0;
 }

@@ -146,15 +146,15 @@ static void verify(uint64_t bad)
 /* Return the signature of node 0 from before its disk was rolled back. */
 static void return_own(uint64_t height)
 {
-	const struct checkpoint_statement statement = {
+	const struct vote_statement statement = {
 		.chain = CHAIN_ORDERED, .height = height};
-	struct signed_checkpoint own = checkpoint_sign(MESSAGE_CHECKPOINT,
-		&statement, node_keys(0), &self.genesis->network);
-	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+	struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &statement,
+		node_keys(0), &self.genesis->network);
+	uint8_t bytes[PRECOMMIT_BYTES_MAX];
 	(void)give((struct node_event){
-		.type = NODE_CHECKPOINT,
+		.type = NODE_PRECOMMIT,
 		.from = node_keys(1)->key,
-		.bytes = view_of(bytes, checkpoint_to_bytes(bytes, &own)),
+		.bytes = view_of(bytes, vote_to_bytes(bytes, &own)),
 	});
 }
 
@@ -233,7 +233,7 @@ TEST(a_lost_block_is_no_rollback)
 
 TEST(a_client_gets_an_answer_after_the_halt)
 {
-	const struct checkpoint_statement statement = {.height = 5};
+	const struct vote_statement statement = {.height = 5};
 	begin();
 	bench.core.halted = true;
 	give((struct node_event){
@@ -243,7 +243,7 @@ TEST(a_client_gets_an_answer_after_the_halt)
 
 TEST(a_certificate_too_many_is_refused_as_busy)
 {
-	struct checkpoint_statement statement = {.height = 0};
+	struct vote_statement statement = {.height = 0};
 	begin();
 	while (bench.seen.missing == 0 && ++statement.height < 1000)
 		give((struct node_event){

@@ -420,7 +420,7 @@ TEST(two_changes_are_not_cut)
 {
 	net_disk_write(&net, A, "1333");
 	net_disk_write(&net, B, "1");
-	append_change(1, C, MEMBER_STANDBY);
+	append_change(1, C, MEMBER_LEARNER);
 	append_change(2, C, MEMBER_LEAVES);
 	net_disk_record(&net, B, 2);
 	net_start(&net, B);

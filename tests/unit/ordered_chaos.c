@@ -225,13 +225,13 @@ TEST(planted_faults_are_found)
 }
 
 static uint64_t run(
-	uint64_t seed, size_t voters, size_t standbys, size_t others)
+	uint64_t seed, size_t voters, size_t learners, size_t others)
 {
 	struct chaos *chaos = calloc(1, sizeof(*chaos));
 	struct net *net = &chaos->net;
 
 	assert_non_null(chaos);
-	net_init(net, voters, standbys, others);
+	net_init(net, voters, learners, others);
 	random_seed(&net->random, seed);
 	net->draws_random = true;
 	net->certificates = NET_SIGNED;
@@ -254,11 +254,11 @@ static uint64_t run(
 	return final;
 }
 
-static void runs(uint64_t first, size_t voters, size_t standbys, size_t others)
+static void runs(uint64_t first, size_t voters, size_t learners, size_t others)
 {
 	uint64_t final = 0;
 	for (uint64_t seed = first; seed < first + seeds; seed++)
-		final += run(seed, voters, standbys, others);
+		final += run(seed, voters, learners, others);
 	print_message("%lu runs of %d moves: %lu final blocks\n", seeds, MOVES,
 		final);
 	/* A run in which nothing becomes final tests nothing. */

@@ -354,7 +354,7 @@ TEST(a_leader_alone_steps_down)
 	assert_true(leads(A));
 	net_run(&net, 700);
 	assert_false(leads(A));
-	assert_int_equal(net.nodes[A].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[A].wanted.type, EFFECT_CANCEL_JOB);
 	net_run(&net, 3000);
 	size_t leader = net_leader(&net);
 	assert_true(leader == B || leader == C);

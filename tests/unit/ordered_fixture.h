@@ -16,10 +16,10 @@ static struct net net;
 
 /* Replace the cluster by one whose nodes are not started. The arguments are
  * those of net_init(). */
-static inline void renew(size_t voters, size_t standbys, size_t others)
+static inline void renew(size_t voters, size_t learners, size_t others)
 {
 	net_free(&net);
-	net_init(&net, voters, standbys, others);
+	net_init(&net, voters, learners, others);
 }
 
 static inline void teardown(void)

@@ -35,14 +35,14 @@ static void observe(void *context, struct net *of, size_t node,
 
 TEST(sends_stand_before_the_save)
 {
-	struct observed_step observed = {.event = EVENT_OBTAINED, .node = A};
+	struct observed_step observed = {.event = EVENT_JOB_DONE, .node = A};
 	start_led_by_a();
 	net.watch = observe;
 	net.watch_context = &observed;
 	net.saves_at_once = false;
 	assert_true(net_propose(&net, A));
 	const enum effect_type expected[] = {
-		EFFECT_SEND, EFFECT_SEND, EFFECT_SAVE, EFFECT_OBTAIN};
+		EFFECT_SEND, EFFECT_SEND, EFFECT_SAVE, EFFECT_PROPOSE};
 	assert_int_equal(observed.count, 4);
 	assert_memory_equal(observed.types, expected, sizeof(expected));
 	net_saved_all(&net, A);
@@ -53,20 +53,20 @@ TEST(a_leader_builds_its_own_block_at_once)
 	net.proposes_own = false;
 	start_led_by_a();
 	const struct effect *wanted = &net.nodes[A].wanted;
-	assert_int_equal(wanted->obtain.kind, OBTAIN_BLOCK);
-	assert_int_equal(wanted->obtain.height, 1);
-	assert_true(wanted->obtain.empty);
-	assert_false(wanted->obtain.member_free);
+	assert_int_equal(wanted->type, EFFECT_PROPOSE);
+	assert_int_equal(wanted->job.height, 1);
+	assert_true(wanted->job.empty);
+	assert_false(wanted->job.member_free);
 	struct ordered_field field;
-	assert_int_equal(ordered_field_decode(
-				 &field, view_of(wanted->obtain.field,
-						 wanted->obtain.field_size)),
+	assert_int_equal(
+		ordered_field_decode(&field,
+			view_of(wanted->job.field, wanted->job.field_size)),
 		ERR_OK);
 	assert_int_equal(field.term, 1);
 	add_block(A);
-	assert_int_equal(wanted->obtain.height, 2);
-	assert_false(wanted->obtain.empty);
-	assert_true(wanted->obtain.member_free);
+	assert_int_equal(wanted->job.height, 2);
+	assert_false(wanted->job.empty);
+	assert_true(wanted->job.member_free);
 }
 
 /* ---- counting acknowledgements ---- */
@@ -418,12 +418,12 @@ TEST(a_repaired_follower_gets_its_blocks)
 
 TEST(a_late_block_is_dropped)
 {
-	struct observed_step observed = {.event = EVENT_OBTAINED, .node = A};
+	struct observed_step observed = {.event = EVENT_JOB_DONE, .node = A};
 	start_led_by_a();
 	struct effect wanted = net.nodes[A].wanted;
 	net_cut(&net, A, true);
 	net_run(&net, 1200); /* A steps down */
-	assert_int_equal(net.nodes[A].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[A].wanted.type, EFFECT_CANCEL_JOB);
 	/* The block that A requested as leader is ready only after A stepped
 	 * down. */
 	net.nodes[A].wanted = wanted;
@@ -438,9 +438,9 @@ TEST(a_late_block_is_dropped)
 static void deliver_wrong_block(void *argument)
 {
 	struct engine_block *block = argument;
-	struct event event = {.type = EVENT_OBTAINED, .now = net.now};
-	event.obtained.task = net.nodes[A].wanted.obtain.task;
-	event.obtained.block = block;
+	struct event event = {.type = EVENT_JOB_DONE, .now = net.now};
+	event.job_done.task = net.nodes[A].wanted.job.task;
+	event.job_done.block = block;
 	effects_clear(&net.effects);
 	engine_ordered.step(net.nodes[A].engine, &net.effects, &event);
 }
@@ -451,7 +451,7 @@ TEST(a_block_of_another_parent_aborts)
 	struct engine_block block = {0};
 	block.ref.header.height = 2;
 	block.ref.header.engine = view_text("\x91\x01");
-	block.ref.header.parent = net.nodes[A].wanted.obtain.hash;
+	block.ref.header.parent = net.nodes[A].wanted.job.hash;
 	assert_false(unit_aborts(deliver_wrong_block, &block));
 	block.ref.header.height = 3;
 	assert_true(unit_aborts(deliver_wrong_block, &block));

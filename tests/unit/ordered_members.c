@@ -1,11 +1,11 @@
-/* unit/ordered_members.c -- stand-bys, changes of members, and snapshots
+/* unit/ordered_members.c -- learners, changes of members, and snapshots
  * that replace old blocks.
  */
 #include "unit/ordered_fixture.h"
 
 static void setup(void)
 {
-	net_init(&net, 3, 1, 2); /* D is a stand-by; E and F are not members */
+	net_init(&net, 3, 1, 2); /* D is a learner; E and F are not members */
 }
 
 AROUND_EACH(setup, teardown);
@@ -17,7 +17,7 @@ static struct engine_status status_of(size_t node)
 	return status;
 }
 
-/* Check the members. "A2 D1": A is a voter (2), D is a stand-by (1). */
+/* Check the members. "A2 D1": A is a voter (2), D is a learner (1). */
 static void assert_members(size_t node, const char *expected)
 {
 	struct engine_status status = status_of(node);
@@ -38,17 +38,17 @@ static void begin(void)
 	net_run(&net, 200);
 }
 
-/* ---- stand-bys (members without a vote) ---- */
+/* ---- learners (members without a vote) ---- */
 
-TEST(a_standby_follows)
+TEST(a_learner_follows)
 {
 	begin();
-	assert_int_equal(status_of(D).role, ENGINE_STANDBY);
+	assert_int_equal(status_of(D).role, ENGINE_LEARNER);
 	add_block(A);
 	assert_int_equal(net.nodes[D].final, 2);
 }
 
-TEST(a_standby_is_not_counted)
+TEST(a_learner_is_not_counted)
 {
 	begin();
 	net_cut(&net, B, true);
@@ -61,7 +61,7 @@ TEST(a_standby_is_not_counted)
 	assert_false(leads(A));
 }
 
-TEST(a_standby_is_no_candidate)
+TEST(a_learner_is_no_candidate)
 {
 	begin();
 	net_crash(&net, A, 0);
@@ -78,7 +78,7 @@ TEST(a_standby_is_no_candidate)
 	assert_int_equal(engine(D)->role, ENGINE_FOLLOWER);
 }
 
-TEST(votes_of_standbys_do_not_count)
+TEST(votes_of_learners_do_not_count)
 {
 	net_start(&net, A);
 	net_timer(&net, A);
@@ -118,12 +118,12 @@ TEST(one_change_at_a_time)
 {
 	begin();
 	assert_true(net_propose_change(&net, A, D, MEMBER_VOTER));
-	assert_false(net.nodes[A].wanted.obtain.member_free);
+	assert_false(net.nodes[A].wanted.job.member_free);
 	assert_true(net_propose(&net, A));
-	assert_false(net.nodes[A].wanted.obtain.member_free);
+	assert_false(net.nodes[A].wanted.job.member_free);
 	net_settle(&net);
-	assert_true(net.nodes[A].wanted.obtain.member_free);
-	assert_true(net_propose_change(&net, A, E, MEMBER_STANDBY));
+	assert_true(net.nodes[A].wanted.job.member_free);
+	assert_true(net_propose_change(&net, A, E, MEMBER_LEARNER));
 }
 
 TEST(no_change_before_an_own_block_is_final)
@@ -139,15 +139,15 @@ TEST(no_change_before_an_own_block_is_final)
 		}
 	}
 	assert_true(leads(A));
-	assert_false(net.nodes[A].wanted.obtain.member_free);
+	assert_false(net.nodes[A].wanted.job.member_free);
 	net_settle(&net);
-	assert_true(net.nodes[A].wanted.obtain.member_free);
+	assert_true(net.nodes[A].wanted.job.member_free);
 }
 
 TEST(a_cut_change_is_reverted)
 {
 	begin();
-	add_change(E, MEMBER_STANDBY);
+	add_change(E, MEMBER_LEARNER);
 	net_cut(&net, A, true);
 	assert_true(net_propose_change(&net, A, C, MEMBER_LEAVES));
 	assert_members(A, "A2 B2 D1 E1");
@@ -165,8 +165,8 @@ TEST(a_new_node_joins)
 		add_block(A);
 	}
 	assert_int_equal(net_log_tip(&net.nodes[E].chain), 0);
-	assert_int_equal(status_of(E).role, ENGINE_STANDBY);
-	add_change(E, MEMBER_STANDBY);
+	assert_int_equal(status_of(E).role, ENGINE_LEARNER);
+	add_change(E, MEMBER_LEARNER);
 	assert_int_equal(net.nodes[E].final, 42);
 	assert_members(E, "A2 B2 C2 D1 E1");
 	add_change(E, MEMBER_VOTER);
@@ -193,13 +193,13 @@ TEST(a_leader_leaves)
 	assert_true(leads(B) || leads(C));
 	net_run(&net, 10000);
 	assert_int_equal(engine(A)->role, ENGINE_FOLLOWER);
-	assert_int_equal(status_of(A).role, ENGINE_STANDBY);
+	assert_int_equal(status_of(A).role, ENGINE_LEARNER);
 }
 
-TEST(a_leader_becomes_a_standby)
+TEST(a_leader_becomes_a_learner)
 {
 	begin();
-	add_change(A, MEMBER_STANDBY);
+	add_change(A, MEMBER_LEARNER);
 	assert_false(leads(A));
 	net_run(&net, 5000);
 	size_t leader = net_leader(&net);
@@ -222,7 +222,7 @@ static void leave_alone(uint8_t role)
 	net_cut(&net, B, false);
 	net_run(&net, 20000);
 	assert_true(leads(B));
-	assert_members(B, role == MEMBER_STANDBY ? "A1 B2" : "B2");
+	assert_members(B, role == MEMBER_LEARNER ? "A1 B2" : "B2");
 	if (role == MEMBER_LEAVES)
 		return; /* A never receives the new final height */
 	uint64_t term = engine(A)->term;
@@ -234,7 +234,7 @@ static void leave_alone(uint8_t role)
 
 TEST(who_leaves_may_have_to_lead)
 {
-	leave_alone(MEMBER_STANDBY);
+	leave_alone(MEMBER_LEARNER);
 	leave_alone(MEMBER_LEAVES);
 }
 
@@ -358,13 +358,13 @@ TEST(a_state_is_fetched)
 	net.saves_at_once = false;
 	net_run(&net, 300);
 	const struct effect *wanted = &net.nodes[C].wanted;
-	assert_int_equal(wanted->obtain.kind, OBTAIN_STATE);
-	assert_int_equal(wanted->obtain.height, 24);
-	assert_int_equal(wanted->obtain.peer.bytes[0], 'A');
+	assert_int_equal(wanted->type, EFFECT_FETCH_SNAPSHOT);
+	assert_int_equal(wanted->job.height, 24);
+	assert_int_equal(wanted->job.peer.bytes[0], 'A');
 
-	uint64_t task = wanted->obtain.task;
+	uint64_t task = wanted->job.task;
 	net_run(&net, 500); /* the download of the state is not restarted */
-	assert_int_equal(wanted->obtain.task, task);
+	assert_int_equal(wanted->job.task, task);
 
 	assert_true(net_fetch(&net, C));
 	/* C acknowledges the state only when it is durable. */
@@ -412,7 +412,7 @@ TEST(a_state_that_is_not_needed)
 	net_compact(&net, A, 11); /* A drops all blocks that C has */
 	net_start(&net, C);
 	net_run(&net, 300);
-	assert_int_equal(net.nodes[C].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[C].wanted.type, EFFECT_CANCEL_JOB);
 	assert_int_equal(net.nodes[C].final, 21);
 }
 
@@ -427,7 +427,7 @@ TEST(a_snapshot_of_what_is_there_commits_it)
 		.round = 1,
 	};
 	send_as(A, B, message);
-	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[B].wanted.type, EFFECT_CANCEL_JOB);
 	assert_int_equal(net.nodes[B].final, 3);
 	/* B keeps block 4, but acknowledges only the snapshot's blocks. */
 	assert_int_equal(net_log_tip(&net.nodes[B].chain), 4);
@@ -451,27 +451,27 @@ TEST(a_snapshot_that_cannot_be_compared)
 		.round = 1,
 	};
 	send_as(A, B, message);
-	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[B].wanted.type, EFFECT_CANCEL_JOB);
 
 	message.height = 5990;
 	message.log_term = 0;
 	send_as(A, B, message);
-	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[B].wanted.type, EFFECT_CANCEL_JOB);
 
 	message.log_term = 401; /* B has no block of this term */
 	send_as(A, B, message);
-	assert_int_equal(net.nodes[B].wanted.obtain.kind, OBTAIN_STATE);
+	assert_int_equal(net.nodes[B].wanted.type, EFFECT_FETCH_SNAPSHOT);
 }
 
 TEST(a_newer_state_replaces_the_search)
 {
 	start_behind(10);
 	net_run(&net, 300);
-	assert_int_equal(net.nodes[C].wanted.obtain.height, 10);
+	assert_int_equal(net.nodes[C].wanted.job.height, 10);
 	net_compact(&net, A, 20);
 	assert_false(net_fetch(&net, C)); /* A has only a newer snapshot */
 	net_run(&net, 300);
-	assert_int_equal(net.nodes[C].wanted.obtain.height, 20);
+	assert_int_equal(net.nodes[C].wanted.job.height, 20);
 	assert_true(net_fetch(&net, C));
 	net_run(&net, 300);
 	assert_int_equal(net.nodes[C].final, 21);
@@ -481,14 +481,14 @@ TEST(blocks_that_come_end_the_search)
 {
 	start_behind(10);
 	net_run(&net, 300);
-	assert_int_equal(net.nodes[C].wanted.obtain.kind, OBTAIN_STATE);
+	assert_int_equal(net.nodes[C].wanted.type, EFFECT_FETCH_SNAPSHOT);
 	/* B still has all blocks, and leads from now on. */
 	net_transfer(&net, A);
 	net_settle(&net);
 	if (!leads(B))
 		net_elect(&net, B);
 	net_run(&net, 500);
-	assert_int_equal(net.nodes[C].wanted.obtain.kind, OBTAIN_NONE);
+	assert_int_equal(net.nodes[C].wanted.type, EFFECT_CANCEL_JOB);
 	assert_int_equal(net.nodes[C].final, net.nodes[B].final);
 }
 
@@ -506,7 +506,7 @@ TEST(a_state_replaces_a_conflict)
 	net_compact(&net, A, 6);
 	net_start(&net, C);
 	net_run(&net, 500);
-	assert_int_equal(net.nodes[C].wanted.obtain.kind, OBTAIN_STATE);
+	assert_int_equal(net.nodes[C].wanted.type, EFFECT_FETCH_SNAPSHOT);
 	assert_true(net_fetch(&net, C));
 	net_run(&net, 300);
 	assert_int_equal(net.nodes[C].final, 9);

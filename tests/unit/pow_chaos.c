@@ -3,7 +3,7 @@
  *
  * Four honest voters receive three branches in random order, so they leave one
  * branch for another again and again. They receive the proof that a quorum
- * attested a block (the first round) late, or never. Now and then one of them
+ * prevoted a block (the first round) late, or never. Now and then one of them
  * restarts. The fifth voter lies: it votes for every block. There must never be
  * final blocks on two branches.
  */
@@ -19,9 +19,9 @@ struct chaos {
 	struct pow_world *nodes[HONEST];
 	size_t given[HONEST][BRANCHES]; /* number of blocks sent to each node */
 	/* The voters of each block, one bit for each voter. */
-	uint8_t attested[BRANCHES][LENGTH], signed_by[BRANCHES][LENGTH];
+	uint8_t prevoted[BRANCHES][LENGTH], signed_by[BRANCHES][LENGTH];
 	size_t seen[HONEST][2];
-	/* Runs in which a quorum attested two branches, and runs with a final
+	/* Runs in which a quorum prevoted two branches, and runs with a final
 	 * block. */
 	size_t divided, final;
 };
@@ -60,11 +60,11 @@ static bool is_enough(uint8_t voters)
 static void count_votes(struct chaos *chaos, size_t who)
 {
 	const struct pow_world *node = chaos->nodes[who];
-	for (size_t *at = &chaos->seen[who][0]; *at < node->attested_count;
+	for (size_t *at = &chaos->seen[who][0]; *at < node->prevoted_count;
 		(*at)++) {
-		const struct pow_checkpoint *vote = &node->attests[*at % 64];
+		const struct pow_checkpoint *vote = &node->prevotes[*at % 64];
 		size_t branch = branch_of(&vote->hash, vote->height);
-		chaos->attested[branch][vote->height - 1] |=
+		chaos->prevoted[branch][vote->height - 1] |=
 			(uint8_t)(1u << who);
 	}
 	for (size_t *at = &chaos->seen[who][1]; *at < node->signed_count;
@@ -85,11 +85,11 @@ static void send_next_block(struct chaos *chaos, size_t who)
 		world_announce(4, &branches[branch][(*given)++]);
 }
 
-/* Pick a random block. If a quorum has attested it, send the node the proof. */
+/* Pick a random block. If a quorum has prevoted it, send the node the proof. */
 static void send_proof(struct chaos *chaos)
 {
 	size_t branch = draw(chaos, BRANCHES), at = draw(chaos, LENGTH);
-	if (is_enough(chaos->attested[branch][at]))
+	if (is_enough(chaos->prevoted[branch][at]))
 		world_quorum_vote(EVENT_JUSTIFIED, &branches[branch][at]);
 }
 
@@ -125,7 +125,7 @@ static void check_run(struct chaos *chaos)
 		bool is_final = false, is_justified = false;
 		for (size_t at = 0; at < LENGTH; at++) {
 			is_final |= is_enough(chaos->signed_by[i][at]);
-			is_justified |= is_enough(chaos->attested[i][at]);
+			is_justified |= is_enough(chaos->prevoted[i][at]);
 		}
 		final += is_final;
 		justified += is_justified;
@@ -138,7 +138,7 @@ static void check_run(struct chaos *chaos)
 static void run(struct chaos *chaos)
 {
 	memset(chaos->given, 0, sizeof(chaos->given));
-	memset(chaos->attested, 0, sizeof(chaos->attested));
+	memset(chaos->prevoted, 0, sizeof(chaos->prevoted));
 	memset(chaos->signed_by, 0, sizeof(chaos->signed_by));
 	memset(chaos->seen, 0, sizeof(chaos->seen));
 

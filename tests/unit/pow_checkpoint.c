@@ -58,18 +58,18 @@ TEST(the_lighter_branch_is_final)
 	assert_int_equal(world->tip, 3);
 }
 
-TEST(nothing_is_attested_while_the_final_block_is_unknown)
+TEST(nothing_is_prevoted_while_the_final_block_is_unknown)
 {
 	world_make_chain(blocks, 6, NULL, INTERVAL, 0);
 	world_make_chain(others, 3, NULL, INTERVAL, 1);
 	certify(&others[1]);
 	world_announce_all(1, blocks, 6);
 	assert_int_equal(world->tip, 6);
-	assert_int_equal(world->attested_count, 0);
-	/* The final block is still missing after a restart, so the node attests
-	 * nothing. */
+	assert_int_equal(world->prevoted_count, 0);
+	/* The final block is still missing after a restart, so the node
+	 * prevotes nothing. */
 	world_restart(blocks, 6);
-	assert_int_equal(world->attested_count, 0);
+	assert_int_equal(world->prevoted_count, 0);
 }
 
 TEST(old_branches_are_pruned)
@@ -142,8 +142,8 @@ TEST(nobody_mines_far_ahead_of_what_is_final)
 		world->now += 10;
 		world_announce(1, &chain[i]);
 		assert_int_equal(world->tip, i + 1);
-		assert_int_equal(world->obtain,
-			i + 1 <= most ? OBTAIN_BLOCK : OBTAIN_NONE);
+		assert_int_equal(world->job,
+			i + 1 <= most ? EFFECT_PROPOSE : EFFECT_CANCEL_JOB);
 		if (i + 1 <= most)
 			continue;
 
@@ -158,10 +158,10 @@ TEST(nobody_mines_far_ahead_of_what_is_final)
 	/* Mining slows down, but never stops. */
 	world->now = world->pow->mine_at - 1;
 	world_wait(0);
-	assert_int_equal(world->obtain, OBTAIN_NONE);
+	assert_int_equal(world->job, EFFECT_CANCEL_JOB);
 	assert_true(world->timer_at <= world->pow->mine_at);
 	world_wait(1);
-	assert_int_equal(world->obtain, OBTAIN_BLOCK);
+	assert_int_equal(world->job, EFFECT_PROPOSE);
 }
 
 /* Let peer 1 announce POW_REORG_MAX blocks. Return the third last of them. */
@@ -180,10 +180,10 @@ static const struct mined_block *announce_long_chain(void)
 TEST(what_becomes_final_is_mined_on_at_once)
 {
 	const struct mined_block *block = announce_long_chain();
-	assert_int_equal(world->obtain, OBTAIN_NONE);
+	assert_int_equal(world->job, EFFECT_CANCEL_JOB);
 	certify(block);
 	assert_int_equal(world->final, POW_REORG_MAX - 2);
-	assert_int_equal(world->obtain, OBTAIN_BLOCK);
+	assert_int_equal(world->job, EFFECT_PROPOSE);
 }
 
 /* Mining also waits if the ledger can no longer revert to the final block. */
@@ -194,15 +194,15 @@ TEST(nobody_mines_what_cannot_be_reverted)
 	world_make_chain(blocks, late + 1, NULL, INTERVAL, 0);
 	world->undo_limit = 1;
 	for (size_t i = 0; i <= late; i++) {
-		assert_int_equal(world->obtain, OBTAIN_BLOCK);
+		assert_int_equal(world->job, EFFECT_PROPOSE);
 		world->now += 10;
 		world_announce(1, &blocks[i]);
 	}
-	assert_int_equal(world->obtain, OBTAIN_NONE);
+	assert_int_equal(world->job, EFFECT_CANCEL_JOB);
 	assert_true(world->pow->mine_at > world->now + 10000 * INTERVAL);
 	certify(&blocks[0]);
 	assert_int_equal(world->final, 1);
-	assert_int_equal(world->obtain, OBTAIN_BLOCK);
+	assert_int_equal(world->job, EFFECT_PROPOSE);
 }
 
 /* With depth 0 nodes sign no blocks, so mining waits for no final block. */
@@ -212,7 +212,7 @@ TEST(without_checkpoints_nobody_waits)
 	world_begin();
 	(void)announce_long_chain();
 	assert_int_equal(world->tip, POW_REORG_MAX);
-	assert_int_equal(world->obtain, OBTAIN_BLOCK);
+	assert_int_equal(world->job, EFFECT_PROPOSE);
 }
 
 /* The engine never reverts further than the ledger can. */
@@ -249,7 +249,7 @@ TEST(no_way_back_from_an_invalid_branch)
 	}
 	assert_int_equal(world->reverts, 1);
 	assert_tip(&others[1]);
-	assert_int_equal(world->obtain, OBTAIN_BLOCK);
+	assert_int_equal(world->job, EFFECT_PROPOSE);
 }
 
 /* ---- forks too deep to revert ---- */

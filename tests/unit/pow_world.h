@@ -69,10 +69,10 @@ struct pow_world {
 	uint64_t undo_limit, reported_undo_limit;
 	uint64_t replay_height;
 	unsigned reverts, saves, drops, replays;
-	enum obtain_kind obtain; /* the engine's last request */
-	size_t signed_count, attested_count;
-	/* the latest 64 signed blocks, and the latest 64 attested blocks */
-	struct pow_checkpoint signs[64], attests[64];
+	enum effect_type job; /* the engine's last request */
+	size_t signed_count, prevoted_count;
+	/* the latest 64 signed blocks, and the latest 64 prevoted blocks */
+	struct pow_checkpoint signs[64], prevotes[64];
 	unsigned reads_confirmed, reads_failed;
 	size_t fault_count;
 	enum engine_fault last_fault;
@@ -263,8 +263,8 @@ static void world_apply_effect(const struct effect *effect)
 			(struct pow_checkpoint){
 				effect->sign.height, effect->sign.hash};
 		return;
-	case EFFECT_ATTEST:
-		world->attests[world->attested_count++ % 64] =
+	case EFFECT_PREVOTE:
+		world->prevotes[world->prevoted_count++ % 64] =
 			(struct pow_checkpoint){
 				effect->sign.height, effect->sign.hash};
 		return;
@@ -275,8 +275,10 @@ static void world_apply_effect(const struct effect *effect)
 		world->fault_count++;
 		world->last_fault = effect->fault.fault;
 		return;
-	case EFFECT_OBTAIN:
-		world->obtain = effect->obtain.kind;
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
+		world->job = effect->type;
 		return;
 	case EFFECT_REPLAY:
 		CHECK(effect->replay.height >= world->final);
@@ -326,7 +328,7 @@ static void world_step(struct event *event)
 	}
 }
 
-/* Report to the engine that a quorum has attested this block, or signed it. */
+/* Report to the engine that a quorum has prevoted this block, or signed it. */
 UNUSED static void world_quorum_vote(
 	enum event_type type, const struct mined_block *block)
 {
@@ -482,7 +484,7 @@ UNUSED static void world_restart(const struct mined_block *chain, size_t count)
 	for (size_t i = 0; i < count; i++)
 		engine_find("pow")->restore(world->pow, &chain[i].block);
 	world->tip = count;
-	world->signed_count = world->attested_count = 0;
+	world->signed_count = world->prevoted_count = 0;
 	world_start();
 }
 

@@ -4,7 +4,7 @@
  */
 #include "chain_fixture.h"
 #include "directory.h"
-#include "endorse.h"
+#include "certificate_builder.h"
 #include "evaluator_fixture.h"
 
 #include "client/port_reader.h"
@@ -52,14 +52,14 @@ static void offer_state(void)
 /* Make the nodes send a certificate of the state's block. */
 static void certify_state(void)
 {
-	struct checkpoint_statement statement = checkpoint_of(&scene.head);
+	struct vote_statement statement = statement_of(&scene.head);
 	struct certificate certificate = {0};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
-	certificate.statement = view_of(bytes,
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
+	certificate.statement = view_of(
+		bytes, vote_statement_encode(bytes, sizeof(bytes), &statement));
 	for (size_t i = 0; i < FAKE_NODES; i++)
-		endorse(&certificate, &statement, &net.nodes[i].pair,
+		add_signature(&certificate, &statement, &net.nodes[i].pair,
 			&net.chain.network);
 	size_t size = certificate_encode(
 		scene.certificate, sizeof(scene.certificate), &certificate);

@@ -521,8 +521,7 @@ TEST(weights)
 	for (int i = 0; i < NODES; i++)
 		assert_int_equal(set_weight(i, 0),
 			i == NODES - 1 ? REFUSAL_UNBALANCED : REFUSAL_GRANTED);
-	assert_int_equal(
-		slash(1, 0, &(struct checkpoint_statement){.round = 1}),
+	assert_int_equal(slash(1, 0, &(struct vote_statement){.round = 1}),
 		REFUSAL_EVIDENCE);
 	assert_int_equal(set_engine(CHAIN_POW, 9), REFUSAL_ENGINE);
 }

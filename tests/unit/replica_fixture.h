@@ -152,12 +152,11 @@ UNUSED static struct tx_builder *costly_tx(uint64_t number)
 }
 
 /* Deliver a signature for a block, sent by node `from`. */
-static enum err deliver_signed(
-	int from, const struct signed_checkpoint *checkpoint)
+static enum err deliver_signed(int from, const struct signed_vote *precommit)
 {
-	uint8_t message[CHECKPOINT_BYTES_MAX];
-	size_t size = checkpoint_to_bytes(message, checkpoint);
-	enum err err = replica_checkpoint(self.replica, &self.tick,
+	uint8_t message[PRECOMMIT_BYTES_MAX];
+	size_t size = vote_to_bytes(message, precommit);
+	enum err err = replica_precommit(self.replica, &self.tick,
 		&node_keys(from)->key, view_of(message, size), &self.out);
 
 	if (err == ERR_OK)
@@ -166,13 +165,12 @@ static enum err deliver_signed(
 }
 
 /* Let a node sign a block and send the signature. */
-UNUSED static void sign_as(int by, const struct checkpoint_statement *statement)
+UNUSED static void sign_as(int by, const struct vote_statement *statement)
 {
-	struct signed_checkpoint checkpoint =
-		checkpoint_sign(MESSAGE_CHECKPOINT, statement, node_keys(by),
-			&self.genesis->network);
+	struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT, statement,
+		node_keys(by), &self.genesis->network);
 
-	assert_int_equal(deliver_signed(by, &checkpoint), ERR_OK);
+	assert_int_equal(deliver_signed(by, &precommit), ERR_OK);
 }
 
 #endif

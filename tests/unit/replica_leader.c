@@ -25,8 +25,8 @@ static void record_output(const struct output *output)
 	bench.recovered += output->type == OUTPUT_RECOVERED;
 	if (output->type == OUTPUT_FORWARD)
 		bench.sent_tx = output->bytes;
-	bench.answers += output->type == OUTPUT_CHECKPOINT;
-	bench.questions += output->type == OUTPUT_CHECKPOINT_QUERY;
+	bench.answers += output->type == OUTPUT_PRECOMMIT;
+	bench.questions += output->type == OUTPUT_PRECOMMIT_QUERY;
 	bench.signs += output->type == OUTPUT_SIGN;
 
 	if (output->moves != NULL)
@@ -34,7 +34,7 @@ static void record_output(const struct output *output)
 	if (output->type == OUTPUT_SAVE && output->block_count > 0)
 		bench.saved_to = output->blocks[output->block_count - 1]
 					 .ref.header.height;
-	if (output->type == OUTPUT_UNSAVE)
+	if (output->type == OUTPUT_TRUNCATE)
 		bench.saved_to = output->height;
 	bench.acknowledged |= output->type == OUTPUT_SEND;
 
@@ -302,10 +302,10 @@ static void commit(void)
 }
 
 /* Let nodes 1 and 2 sign the block at this height. */
-static struct checkpoint_statement sign_by_others(uint64_t height)
+static struct vote_statement sign_by_others(uint64_t height)
 {
 	struct block_ref block = block_at(height);
-	struct checkpoint_statement at = checkpoint_of(&block);
+	struct vote_statement at = statement_of(&block);
 	sign_as(1, &at);
 	sign_as(2, &at);
 	return at;
@@ -359,7 +359,7 @@ TEST(few_answers_to_one_peer)
 	begin();
 	assert_int_equal(append(1, 1), ERR_OK);
 	commit();
-	struct checkpoint_statement at = sign_by_others(1);
+	struct vote_statement at = sign_by_others(1);
 	assert_int_equal(replica_final(self.replica), 1);
 	bench.answers = 0;
 	sign_as(1, &at);
@@ -394,12 +394,12 @@ TEST(missing_signatures_are_asked_for)
 
 	/* Node 2 requests signatures from this node. */
 	bench.answers = 0;
-	replica_checkpoint_query(
+	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 2, &self.out);
 	carry_out();
 	assert_int_equal(bench.answers, 0); /* height 2 is not final here */
 
-	replica_checkpoint_query(
+	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
 	carry_out();
 	assert_int_equal(bench.answers, 2); /* signatures of nodes 1 and 2 */
@@ -412,17 +412,17 @@ TEST(lost_signatures)
 	begin();
 	assert_int_equal(append(1, 1), ERR_OK);
 	commit();
-	struct checkpoint_statement at = sign_by_others(1);
+	struct vote_statement at = sign_by_others(1);
 	assert_int_equal(replica_final(self.replica), 1);
 	self.replica->certified = 0;
 	certify_clear(self.replica->certify, 1);
 	bench.signs = bench.answers = 0;
-	replica_checkpoint_query(
+	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
 	carry_out();
 	assert_int_equal(bench.signs, 1);
-	struct signed_checkpoint own = checkpoint_sign(
-		MESSAGE_CHECKPOINT, &at, node_keys(0), &self.genesis->network);
+	struct signed_vote own = vote_sign(
+		MESSAGE_PRECOMMIT, &at, node_keys(0), &self.genesis->network);
 	replica_signed(self.replica, &self.tick, &own, &self.out);
 	carry_out();
 	assert_int_equal(bench.answers, 2); /* sent to nodes 1 and 2 */
@@ -443,7 +443,7 @@ TEST(a_signature_that_is_enough_later)
 		ERR_OK);
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
-	struct checkpoint_statement at = checkpoint_of(&block);
+	struct vote_statement at = statement_of(&block);
 	sign_as(1, &at);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
 	carry_out();
@@ -492,7 +492,7 @@ TEST(the_moves_of_another_block)
 		block = build_as(&self.maker, 1, self.tick.wall + i, true);
 		extend(&block, 0);
 	}
-	struct checkpoint_statement at = checkpoint_of(&block);
+	struct vote_statement at = statement_of(&block);
 	sign_as(1, &at);
 	sign_as(2, &at);
 	remove_node(2, 100);
@@ -515,7 +515,7 @@ TEST(final_blocks_free_their_slots_for_moves)
 		struct block_ref block =
 			build_as(&self.maker, 1, self.tick.wall + i, true);
 		extend(&block, 0);
-		struct checkpoint_statement at = checkpoint_of(&block);
+		struct vote_statement at = statement_of(&block);
 		sign_as(1, &at);
 		sign_as(2, &at);
 	}

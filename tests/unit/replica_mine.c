@@ -44,8 +44,8 @@ static void record_output(const struct output *output)
 	} else if (output->type == OUTPUT_REPLAY) {
 		bench.replays++;
 		bench.replay_at = output->height;
-	} else if (output->type == OUTPUT_CHECKPOINT ||
-		   output->type == OUTPUT_ATTESTATION) {
+	} else if (output->type == OUTPUT_PRECOMMIT ||
+		   output->type == OUTPUT_PREVOTE) {
 		bench.passed_on++;
 	}
 
@@ -220,7 +220,7 @@ TEST(never)
 }
 
 /* Let the other two voters sign a block. */
-static void sign(const struct checkpoint_statement *statement)
+static void sign(const struct vote_statement *statement)
 {
 	for (int node = 1; node < NODES; node++)
 		sign_as(node, statement);
@@ -229,7 +229,7 @@ static void sign(const struct checkpoint_statement *statement)
 static void sign_all(uint64_t at)
 {
 	struct block_ref block = block_at(at);
-	struct checkpoint_statement statement = checkpoint_of(&block);
+	struct vote_statement statement = statement_of(&block);
 	sign(&statement);
 }
 
@@ -325,7 +325,7 @@ TEST(restarts_from_the_final_block)
 	assert_int_equal(chain_undo_limit(replica_chain(self.replica)), 9);
 
 	struct block_ref block = block_at(6);
-	struct checkpoint_statement statement = checkpoint_of(&block);
+	struct vote_statement statement = statement_of(&block);
 	statement.hash.bytes[0] ^= 1;
 	sign(&statement);
 
@@ -347,27 +347,25 @@ TEST(restarts_from_the_final_block)
 static unsigned deliver_signatures(int by, int via, uint64_t last)
 {
 	const struct key *from = &node_keys(via)->key;
-	struct checkpoint_statement statement = {
+	struct vote_statement statement = {
 		.chain = engine_find("pow")->chain,
 		.hash = {{(uint8_t)by}}, /* no quorum agrees */
 	};
-	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+	uint8_t bytes[PRECOMMIT_BYTES_MAX];
 
 	bench.passed_on = 0;
 	while (++statement.height <= last) {
-		struct signed_checkpoint attestation =
-			checkpoint_sign(MESSAGE_ATTESTATION, &statement,
-				node_keys(by), &self.genesis->network);
-		size_t size = checkpoint_to_bytes(bytes, &attestation);
-		assert_int_equal(replica_attestation(self.replica, &self.tick,
-					 from, view_of(bytes, size), &self.out),
+		struct signed_vote prevote = vote_sign(MESSAGE_PREVOTE,
+			&statement, node_keys(by), &self.genesis->network);
+		size_t size = vote_to_bytes(bytes, &prevote);
+		assert_int_equal(replica_prevote(self.replica, &self.tick, from,
+					 view_of(bytes, size), &self.out),
 			ERR_OK);
 		carry_out();
 
-		struct signed_checkpoint checkpoint =
-			checkpoint_sign(MESSAGE_CHECKPOINT, &statement,
-				node_keys(by), &self.genesis->network);
-		assert_int_equal(deliver_signed(via, &checkpoint), ERR_OK);
+		struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT,
+			&statement, node_keys(by), &self.genesis->network);
+		assert_int_equal(deliver_signed(via, &precommit), ERR_OK);
 	}
 	return bench.passed_on;
 }

@@ -6,7 +6,7 @@
 #include "ledger_ops.h"
 
 #include "base/random.h"
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/policy/location.h"
 
 struct state_pair {

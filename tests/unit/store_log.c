@@ -95,8 +95,8 @@ TEST(truncated_blocks_do_not_come_back)
 	struct fake_disk *fake = fake_disk_new(4);
 	struct block_log *log = must_open(fake);
 
-	/* The new block 2 equals the removed one. Only the epoch, which each
-	 * truncation increases, shows that the old block 3 behind it is no
+	/* The new block 2 equals the removed one. Only the generation, which
+	 * each truncation increases, shows that the old block 3 behind it is no
 	 * longer valid. */
 	append(log, 1, "one");
 	append(log, 2, "two");

@@ -5,7 +5,7 @@
 #define PERCH_TESTS_UNIT_TX_BUILDER_H
 
 #include "contract_fixture.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* A transaction that a test is writing. */
 struct tx_builder {
@@ -114,28 +114,27 @@ UNUSED static void add_set_node(
 }
 
 /* Append the proof that a node has signed this vote, and another one for
- * another block. type: MESSAGE_CHECKPOINT or MESSAGE_ATTESTATION. */
+ * another block. type: MESSAGE_PRECOMMIT or MESSAGE_PREVOTE. */
 UNUSED static void add_slash(struct tx_builder *builder, int node,
-	enum message_type type, struct checkpoint_statement vote,
+	enum message_type type, struct vote_statement vote,
 	const struct hash *network)
 {
-	uint8_t bytes[2][CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[2][VOTE_STATEMENT_BYTES_MAX];
 	uint8_t evidence_bytes[DOUBLE_SIGNING_BYTES_MAX];
-	struct signed_checkpoint first =
-		checkpoint_sign(type, &vote, node_keys(node), network);
+	struct signed_vote first =
+		vote_sign(type, &vote, node_keys(node), network);
 	struct double_signing evidence = {
 		.signer = first.signer,
-		.first = view_of(bytes[0], checkpoint_statement_encode(bytes[0],
+		.first = view_of(bytes[0], vote_statement_encode(bytes[0],
 						   sizeof(bytes[0]), &vote)),
 		.first_signature = first.signature,
 	};
 
 	vote.hash.bytes[0] ^= 1;
 	evidence.second = view_of(bytes[1],
-		checkpoint_statement_encode(bytes[1], sizeof(bytes[1]), &vote));
+		vote_statement_encode(bytes[1], sizeof(bytes[1]), &vote));
 	evidence.second_signature =
-		checkpoint_sign(type, &vote, node_keys(node), network)
-			.signature;
+		vote_sign(type, &vote, node_keys(node), network).signature;
 	struct op_slash op = {view_of(
 		evidence_bytes, double_signing_encode(evidence_bytes,
 					sizeof(evidence_bytes), &evidence))};

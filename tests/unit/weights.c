@@ -89,8 +89,7 @@ TEST(when_the_nodes_change)
 
 /* ---- voters that sign twice ---- */
 
-static const struct checkpoint_statement vote = {
-	.chain = 2, .height = 5, .round = 3};
+static const struct vote_statement vote = {.chain = 2, .height = 5, .round = 3};
 
 TEST(slash)
 {
@@ -102,8 +101,7 @@ TEST(slash)
 
 	/* Two prevotes are a proof, too. */
 	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(2)->key;
-	add_slash(&f->builder, 1, MESSAGE_ATTESTATION, vote,
-		&f->genesis->network);
+	add_slash(&f->builder, 1, MESSAGE_PREVOTE, vote, &f->genesis->network);
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(weight_of(1), 0);
 
@@ -137,7 +135,7 @@ TEST(enough_voters_stay)
 
 TEST(no_proof)
 {
-	struct checkpoint_statement other = vote;
+	struct vote_statement other = vote;
 
 	other.round = 0;
 	assert_int_equal(slash(1, 2, &other), REFUSAL_EVIDENCE);
@@ -152,7 +150,7 @@ TEST(no_proof)
 	/* The last byte of the operation is in the second signature. */
 	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(1)->key;
 	add_slash(
-		&f->builder, 0, MESSAGE_CHECKPOINT, vote, &f->genesis->network);
+		&f->builder, 0, MESSAGE_PRECOMMIT, vote, &f->genesis->network);
 	f->builder.bodies[0][f->builder.tx.ops[0].body.size - 1] ^= 1;
 	assert_int_equal(submit_op(), REFUSAL_EVIDENCE);
 	assert_true(f->member_free);
@@ -163,7 +161,7 @@ TEST(no_proof)
 	f->member_free = true;
 	new_tx(ALICE, TX_MODE_EACH)->tx.wallet = node_keys(1)->key;
 	for (int i = 0; i < 2; i++)
-		add_slash(&f->builder, 0, MESSAGE_CHECKPOINT, vote,
+		add_slash(&f->builder, 0, MESSAGE_PRECOMMIT, vote,
 			&f->genesis->network);
 	assert_int_equal(submit_op(), REFUSAL_MALFORMED);
 	assert_int_equal(weight_of(0), 1);
@@ -176,12 +174,12 @@ TEST(who_may_slash)
 	assert_int_equal(set_node(9, 1), 0);
 	next_block(1);
 	assert_int_equal(slash(9, 2, &vote), 0);
-	add_slash(new_tx(AUTHORITY, TX_MODE_ALL), 1, MESSAGE_CHECKPOINT, vote,
+	add_slash(new_tx(AUTHORITY, TX_MODE_ALL), 1, MESSAGE_PRECOMMIT, vote,
 		&f->genesis->network);
 	assert_int_equal(submit_op(), REFUSAL_ROLE);
 	new_tx(ALICE, TX_MODE_ALL)->tx.wallet = node_keys(8)->key;
 	add_slash(
-		&f->builder, 1, MESSAGE_CHECKPOINT, vote, &f->genesis->network);
+		&f->builder, 1, MESSAGE_PRECOMMIT, vote, &f->genesis->network);
 	assert_int_equal(submit(), REFUSAL_ROLE);
 }
 

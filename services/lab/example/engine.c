@@ -95,10 +95,9 @@ static void go_on(const struct boss *e, struct effects *out)
 		effect->sign.hash = e->hashes[e->tip % RECENT];
 	}
 	if (e->is_boss) {
-		struct effect *effect = effects_add(out, EFFECT_OBTAIN);
-		effect->obtain.kind = OBTAIN_BLOCK;
-		effect->obtain.height = e->tip + 1;
-		effect->obtain.hash = e->hashes[e->tip % RECENT];
+		struct effect *effect = effects_add(out, EFFECT_PROPOSE);
+		effect->job.height = e->tip + 1;
+		effect->job.hash = e->hashes[e->tip % RECENT];
 	}
 }
 
@@ -135,8 +134,8 @@ static void step(void *state, struct effects *out, const struct event *event)
 			event->now + e->config.heartbeat_ms;
 		if (!e->is_saving)
 			go_on(e, out);
-	} else if (type == EVENT_OBTAINED) {
-		save(e, out, event->obtained.block);
+	} else if (type == EVENT_JOB_DONE) {
+		save(e, out, event->job_done.block);
 	} else if (type == EVENT_RECEIVE) {
 		receive(e, out, event);
 	} else if (type == EVENT_SAVED) {

@@ -14,7 +14,7 @@
 enum {
 	BASE64 = sodium_base64_VARIANT_ORIGINAL,
 	KEY_MAX = ETCD_PREFIX_MAX + 32,
-	ERA_KEY_MAX = 32,
+	EPOCH_KEY_MAX = 32,
 	HEAD_MAX = 24 + 2 * HASH_SIZE,
 };
 
@@ -50,18 +50,18 @@ static void write_key(struct json *json, const char *name, const char *prefix,
 
 /* Return the name of the key `head` or `leader`. After a change of the engine,
  * it has the height of the last block before. */
-static const char *era_key(
-	char out[ERA_KEY_MAX], const char *key, uint64_t since)
+static const char *epoch_key(
+	char out[EPOCH_KEY_MAX], const char *key, uint64_t since)
 {
-	snprintf(out, ERA_KEY_MAX, "%s/%016" PRIu64, key, since);
+	snprintf(out, EPOCH_KEY_MAX, "%s/%016" PRIu64, key, since);
 	return since == 0 ? key : out;
 }
 
-static void write_era_key(
+static void write_epoch_key(
 	struct json *json, const char *prefix, const char *key, uint64_t since)
 {
-	char text[ERA_KEY_MAX];
-	write_key(json, "key", prefix, era_key(text, key, since));
+	char text[EPOCH_KEY_MAX];
+	write_key(json, "key", prefix, epoch_key(text, key, since));
 }
 
 static void write_block_key(struct json *json, const char *name,
@@ -108,7 +108,7 @@ static void write_view(struct json *json, const char *name, const char *prefix,
 	json_array(json, name);
 	for (size_t i = 0; i < 2; i++) {
 		begin_operation(json, "request_range");
-		write_era_key(json, prefix, keys[i], request->since);
+		write_epoch_key(json, prefix, keys[i], request->since);
 		end_operation(json);
 	}
 	begin_operation(json, "request_range");
@@ -123,7 +123,7 @@ static void write_is_term(
 	struct json *json, const char *prefix, uint64_t since, uint64_t term)
 {
 	json_object(json, NULL);
-	write_era_key(json, prefix, "leader", since);
+	write_epoch_key(json, prefix, "leader", since);
 	json_text(json, "target", "MOD");
 	write_number(json, "mod_revision", term);
 	json_end(json);
@@ -151,7 +151,7 @@ static void write_is_head(struct json *json, const char *prefix,
 	const struct etcd_request *request)
 {
 	json_object(json, NULL);
-	write_era_key(json, prefix, "head", request->since);
+	write_epoch_key(json, prefix, "head", request->since);
 	if (request->from > request->since) {
 		json_text(json, "target", "VALUE");
 		write_head(json, request->from, &request->hash);
@@ -174,7 +174,7 @@ static void write_changes(struct json *json, const char *prefix,
 	end_operation(json);
 
 	begin_operation(json, "request_put");
-	write_era_key(json, prefix, "head", request->since);
+	write_epoch_key(json, prefix, "head", request->since);
 	write_head(json, height, &request->next);
 	end_operation(json);
 
@@ -216,7 +216,7 @@ const char *etcd_lead_body(char *body, const char *prefix, uint64_t since,
 
 	json_array(&json, "success");
 	begin_operation(&json, "request_put");
-	write_era_key(&json, prefix, "leader", since);
+	write_epoch_key(&json, prefix, "leader", since);
 	write_bytes(&json, "value", view_text(hex));
 	write_number(&json, "lease", lease);
 	end_operation(&json);
@@ -351,7 +351,7 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 	const struct etcd_request *request, uint64_t *lease,
 	char why[ETCD_WHY_MAX])
 {
-	char name[ERA_KEY_MAX];
+	char name[EPOCH_KEY_MAX];
 
 	if (cJSON_GetArraySize(cJSON_GetObjectItem(answer, "responses")) != 3) {
 		snprintf(why, ETCD_WHY_MAX, "it does not have three responses");
@@ -369,7 +369,7 @@ struct etcd_result *etcd_read_view(const cJSON *answer, const char *prefix,
 
 	const char *wrong = read_keys(answer, request, &out->answer, lease);
 	if (wrong != NULL) {
-		wrong = era_key(name, wrong, request->since);
+		wrong = epoch_key(name, wrong, request->since);
 		snprintf(why, ETCD_WHY_MAX,
 			"a key has an impossible value. If this is the right "
 			"etcd, run etcdctl del %s%s",

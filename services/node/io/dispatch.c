@@ -115,7 +115,7 @@ static void keep_evidence(struct io *io, const struct output *output)
 	job->key = output->to;
 	io_index(io, job);
 	io_slash(io, output);
-	log_error("checkpoint",
+	log_error("finality",
 		"%s signed two blocks at height %llu; the evidence is kept. "
 		"Its key must be taken out of the network",
 		peer == NULL ? "a node" : peer->name,
@@ -171,14 +171,14 @@ static void log_fault(struct io *io, const struct output *output)
 
 static void ask_signature(struct io *io, const struct output *output)
 {
-	struct checkpoint_query query = {
+	struct precommit_query query = {
 		.chain = io->config.engine->chain,
 		.height = output->height,
 	};
-	uint8_t body[CHECKPOINT_QUERY_BYTES_MAX];
-	size_t size = checkpoint_query_encode(body, sizeof(body), &query);
+	uint8_t body[PRECOMMIT_QUERY_BYTES_MAX];
+	size_t size = precommit_query_encode(body, sizeof(body), &query);
 	CHECK(size > 0);
-	links_send(io->links, &output->to, MESSAGE_CHECKPOINT_QUERY,
+	links_send(io->links, &output->to, MESSAGE_PRECOMMIT_QUERY,
 		view_of(body, size));
 }
 
@@ -187,9 +187,9 @@ static void send(struct io *io, const struct output *output)
 	struct links *links = io->links;
 
 	/* `bft` asks the members in turn. If most of its requests were dropped,
-	 * a stand-by would never catch up. `pow` asks only members that it is
+	 * a learner would never catch up. `pow` asks only members that it is
 	 * connected to (receive.c). */
-	if (links->standby && !io->config.engine->mines)
+	if (links->learner && !io->config.engine->mines)
 		links_keep(links, &output->to, clock_monotonic());
 
 	if (output->type == OUTPUT_SEND)
@@ -197,12 +197,12 @@ static void send(struct io *io, const struct output *output)
 	else if (output->type == OUTPUT_FORWARD)
 		links_forward(links, io->config.engine->chain, &output->to,
 			output->bytes);
-	else if (output->type == OUTPUT_CHECKPOINT_QUERY)
+	else if (output->type == OUTPUT_PRECOMMIT_QUERY)
 		ask_signature(io, output);
 	else
 		links_send(links, &output->to,
-			output->type == OUTPUT_CHECKPOINT ? MESSAGE_CHECKPOINT
-							  : MESSAGE_ATTESTATION,
+			output->type == OUTPUT_PRECOMMIT ? MESSAGE_PRECOMMIT
+							 : MESSAGE_PREVOTE,
 			output->bytes);
 }
 
@@ -261,15 +261,15 @@ static void carry_out(struct io *io, const struct output *output)
 	switch (output->type) {
 	case OUTPUT_SEND:
 	case OUTPUT_FORWARD:
-	case OUTPUT_CHECKPOINT:
-	case OUTPUT_CHECKPOINT_QUERY:
-	case OUTPUT_ATTESTATION:
+	case OUTPUT_PRECOMMIT:
+	case OUTPUT_PRECOMMIT_QUERY:
+	case OUTPUT_PREVOTE:
 		send(io, output);
 		return;
 	case OUTPUT_SAVE:
 		save(io, output);
 		return;
-	case OUTPUT_UNSAVE:
+	case OUTPUT_TRUNCATE:
 		worker_submit(io->log_writer,
 			log_job_new(LOG_JOB_TRUNCATE, output->height));
 		return;

@@ -20,7 +20,7 @@ enum err io_etcd_start(struct io *io, char why[300])
 void io_etcd_contradicted(const struct io *io, const struct output *output)
 {
 	char prefix[ETCD_PREFIX_MAX], hash[2 * HASH_SIZE + 1], head[32];
-	uint64_t since = state_era(io_ledger(io)).since;
+	uint64_t since = state_epoch(io_ledger(io)).since;
 
 	etcd_prefix(prefix, &io->config.genesis->network);
 	hex_encode(hash, view_of(output->hash.bytes, HASH_SIZE));

@@ -34,7 +34,7 @@ static void begin(struct io *io)
 	const struct io_config *config = &io->config;
 	struct wanted_state *wanted = &io->wanted;
 
-	/* A stand-by asks its nearest member first. If that fails, it asks the
+	/* A learner asks its nearest member first. If that fails, it asks the
 	 * member that the engine named, and so on by turns. Other nodes ask
 	 * only the named member. */
 	struct peer *peer =

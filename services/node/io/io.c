@@ -18,14 +18,14 @@ static void give_engine(struct io *io, struct event event)
 /* Process what other files have for the core. */
 static void take_later(struct io *io)
 {
-	uint8_t before[CHECKPOINT_BYTES_MAX];
+	uint8_t before[PRECOMMIT_BYTES_MAX];
 
 	for (size_t i = 0; i < io->later_count; i++)
 		give_engine(io, io->later[i]);
 	io->later_count = 0;
 
 	for (size_t i = 0; i < io->certify_count; i++) {
-		const struct checkpoint_statement *next = &io->certify[i];
+		const struct vote_statement *next = &io->certify[i];
 		struct node_event event = {
 			.type = NODE_CERTIFY,
 			.statement = next,
@@ -79,8 +79,7 @@ static void take_justified(struct io *io, struct view certificate)
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("checkpoint", "the kept attestations: %s",
-			err_text(err));
+		log_warn("finality", "the kept prevotes: %s", err_text(err));
 }
 
 static struct index_job *next_indexed(struct io *io)

@@ -84,7 +84,7 @@ struct io {
 	size_t later_count;
 	struct event later[LATER_MAX];
 	size_t certify_count;
-	struct checkpoint_statement certify[NODE_CERTIFICATES_MAX];
+	struct vote_statement certify[NODE_CERTIFICATES_MAX];
 	time_ms timer_at;
 	time_ms index_commit_at; /* next commit of the index */
 	uint64_t handled_final;  /* height of the last block handled as final */
@@ -115,11 +115,11 @@ void io_later(struct io *io, struct event event);
  * ERR_BEHIND: the block is not final here. ERR_NOT_FOUND: the log no longer has
  * it. */
 MUST_CHECK enum err io_statement(
-	struct io *io, uint64_t height, struct checkpoint_statement *out);
+	struct io *io, uint64_t height, struct vote_statement *out);
 
 /* Return this node's stored signature at this height, or an empty view. */
 struct view io_signed_before(
-	struct io *io, uint64_t height, uint8_t bytes[CHECKPOINT_BYTES_MAX]);
+	struct io *io, uint64_t height, uint8_t bytes[PRECOMMIT_BYTES_MAX]);
 
 /* ---- index.c ---- */
 

@@ -200,7 +200,7 @@ void io_members_work(struct io *io, time_ms now)
  * io_statement. */
 static enum err check_reset(struct io *io, const struct members *received)
 {
-	struct checkpoint_statement own;
+	struct vote_statement own;
 	if (received->reset.height != received->height)
 		return ERR_OK; /* not a reset: nothing to check */
 	enum err err = io_statement(io, received->height, &own);

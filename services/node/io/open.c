@@ -579,11 +579,11 @@ static void load(struct io *io, enum node_event_type type, const char *name,
 	enum err err = io_step(
 		io, &(struct node_event){.type = type, .bytes = certificate});
 	if (err != ERR_OK)
-		log_warn("checkpoint", "%s: %s", name, err_text(err));
+		log_warn("finality", "%s: %s", name, err_text(err));
 }
 
 /* Load the newest certificates. With them, this node can prove again which
- * blocks are final, and which block a quorum has attested (pow/attest.c) or
+ * blocks are final, and which block a quorum has prevoted (pow/votes.c) or
  * prevoted (bft/decide.c). */
 static void load_certificates(struct io *io)
 {
@@ -591,7 +591,7 @@ static void load_certificates(struct io *io)
 	size_t size;
 	if (index_find_proof(
 		    io->index, INDEX_JUSTIFIED, 0, bytes, &size, sizeof(bytes)))
-		load(io, NODE_JUSTIFIED, "the kept attestations",
+		load(io, NODE_JUSTIFIED, "the kept prevotes",
 			view_of(bytes, size));
 	if (find_newest(io, bytes, &size))
 		load(io, NODE_CERTIFICATE, "the newest certificate",

@@ -39,7 +39,7 @@ const struct state *io_ledger(const struct io *io)
 /* ---- certificates ---- */
 
 enum err io_statement(
-	struct io *io, uint64_t height, struct checkpoint_statement *out)
+	struct io *io, uint64_t height, struct vote_statement *out)
 {
 	struct block_ref block;
 	uint8_t bytes[BLOCK_BYTES_MAX];
@@ -49,7 +49,7 @@ enum err io_statement(
 		return ERR_NOT_FOUND;
 	enum err err = io_open_block(io, height, bytes, &block);
 	if (err == ERR_OK)
-		*out = checkpoint_of(&block);
+		*out = statement_of(&block);
 	return err;
 }
 
@@ -65,24 +65,23 @@ enum err io_add_block(struct io *io, uint64_t height, struct view certificate,
 	uint8_t out[CERTIFIED_BYTES_MAX], size_t *size)
 {
 	struct certificate decoded;
-	struct checkpoint_statement statement;
-	struct certified certified = {.endorsements_count = 0};
+	struct vote_statement statement;
+	struct certified certified = {.signatures_count = 0};
 	uint8_t block[BLOCK_BYTES_MAX];
 	size_t block_size;
 
 	enum err err = certificate_decode(&decoded, certificate);
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(
-			&statement, decoded.statement);
+		err = vote_statement_decode(&statement, decoded.statement);
 	if (err == ERR_OK)
 		err = io_block(io, height, block, &block_size);
 	if (err != ERR_OK)
 		return err;
 
 	certified.block = view_of(block, block_size);
-	certified.endorsements_count = decoded.endorsements_count;
-	memcpy(certified.endorsements, decoded.endorsements,
-		sizeof(certified.endorsements));
+	certified.signatures_count = decoded.signatures_count;
+	memcpy(certified.signatures, decoded.signatures,
+		sizeof(certified.signatures));
 	certified.round = statement.round;
 
 	*size = certified_encode(out, CERTIFIED_BYTES_MAX, &certified);
@@ -91,12 +90,12 @@ enum err io_add_block(struct io *io, uint64_t height, struct view certificate,
 }
 
 struct view io_signed_before(
-	struct io *io, uint64_t height, uint8_t bytes[CHECKPOINT_BYTES_MAX])
+	struct io *io, uint64_t height, uint8_t bytes[PRECOMMIT_BYTES_MAX])
 {
 	size_t size;
 	return io->config.engine->mines &&
 			       index_find_proof(io->index, INDEX_SIGNED, height,
-				       bytes, &size, CHECKPOINT_BYTES_MAX)
+				       bytes, &size, PRECOMMIT_BYTES_MAX)
 		       ? view_of(bytes, size)
 		       : view_of(NULL, 0);
 }

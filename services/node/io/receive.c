@@ -21,11 +21,11 @@ static struct io *io_of(struct io *io, uint64_t chain)
 }
 
 /* True if this node must ignore the peer's message. A miner announces its
- * blocks to every member. A stand-by (a node without a vote) connects to only a
+ * blocks to every member. A learner (a node without a vote) connects to only a
  * few members, and cannot request a block from any other. */
 static bool must_ignore(const struct io *io, const struct peer *peer)
 {
-	return io->config.engine->mines && io->links->standby &&
+	return io->config.engine->mines && io->links->learner &&
 	       peer->socket == NULL;
 }
 
@@ -77,35 +77,34 @@ static void receive_forward(
 	}
 }
 
-/* Process a `checkpoint` or an `attestation`. */
+/* Process a `precommit` or a `prevote`. */
 static void receive_signature(struct io *io, struct peer *peer,
 	enum message_type type, struct view body)
 {
-	struct signed_checkpoint checkpoint;
-	if (checkpoint_open(&checkpoint, body) != ERR_OK)
+	struct signed_vote vote;
+	if (vote_open(&vote, body) != ERR_OK)
 		return;
 
-	io = io_of(io, checkpoint.statement.chain);
+	io = io_of(io, vote.statement.chain);
 	if (io == NULL)
 		return;
 
 	/* The peer gets its last signature back when it connects again
 	 * (replica/rollback.c). */
-	if (type == MESSAGE_CHECKPOINT && !io->config.engine->mines &&
-		key_equal(&checkpoint.signer, &peer->key) &&
-		checkpoint.statement.height >
-			peer->last_signed.statement.height)
-		peer->last_signed = checkpoint;
+	if (type == MESSAGE_PRECOMMIT && !io->config.engine->mines &&
+		key_equal(&vote.signer, &peer->key) &&
+		vote.statement.height > peer->last_signed.statement.height)
+		peer->last_signed = vote;
 
 	struct node_event event = {
-		.type = type == MESSAGE_CHECKPOINT ? NODE_CHECKPOINT
-						   : NODE_ATTESTATION,
+		.type = type == MESSAGE_PRECOMMIT ? NODE_PRECOMMIT
+						  : NODE_PREVOTE,
 		.from = peer->key,
 		.bytes = body,
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("checkpoint", "refused one of %s: %s", peer->name,
+		log_warn("finality", "refused one of %s: %s", peer->name,
 			err_text(err));
 }
 
@@ -114,7 +113,7 @@ static void receive_signature(struct io *io, struct peer *peer,
  * what a quorum has signed. Otherwise, the nodes that have the block could not
  * prove it any more. */
 static enum err find_statement(
-	struct io *io, uint64_t height, struct checkpoint_statement *out)
+	struct io *io, uint64_t height, struct vote_statement *out)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	struct certificate certificate;
@@ -125,15 +124,15 @@ static enum err find_statement(
 		return err;
 	err = certificate_decode(&certificate, view_of(bytes, size));
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(out, certificate.statement);
+		err = vote_statement_decode(out, certificate.statement);
 	out->round = 0;
 	return err;
 }
 
 void io_on_query(struct io *io, const struct key *from, uint64_t height)
 {
-	struct checkpoint_statement statement;
-	uint8_t before[CHECKPOINT_BYTES_MAX];
+	struct vote_statement statement;
+	uint8_t before[PRECOMMIT_BYTES_MAX];
 	bool is_known = find_statement(io, height, &statement) == ERR_OK;
 	struct node_event event = {
 		.type = NODE_QUERY,
@@ -145,11 +144,11 @@ void io_on_query(struct io *io, const struct key *from, uint64_t height)
 	io_step(io, &event);
 }
 
-static void receive_checkpoint_query(
+static void receive_precommit_query(
 	struct io *io, const struct peer *peer, struct view body)
 {
-	struct checkpoint_query query;
-	if (checkpoint_query_decode(&query, body) != ERR_OK)
+	struct precommit_query query;
+	if (precommit_query_decode(&query, body) != ERR_OK)
 		return;
 	io = io_of(io, query.chain);
 	if (io != NULL)
@@ -241,12 +240,12 @@ void io_receive(struct io *io, const struct bus_message *message)
 	case MESSAGE_FORWARD:
 		receive_forward(io, peer, envelope.body);
 		break;
-	case MESSAGE_CHECKPOINT:
-	case MESSAGE_ATTESTATION:
+	case MESSAGE_PRECOMMIT:
+	case MESSAGE_PREVOTE:
 		receive_signature(io, peer, type, envelope.body);
 		break;
-	case MESSAGE_CHECKPOINT_QUERY:
-		receive_checkpoint_query(io, peer, envelope.body);
+	case MESSAGE_PRECOMMIT_QUERY:
+		receive_precommit_query(io, peer, envelope.body);
 		break;
 	case MESSAGE_CHANGE_QUERY:
 	case MESSAGE_CERTIFIED:

@@ -146,17 +146,17 @@ static void log_engine(struct io *io)
 {
 	const struct state *state = io_ledger(io);
 	struct engine_plan before = io->reports.plan;
-	struct era era = replica_era(io->replica);
+	struct epoch epoch = replica_epoch(io->replica);
 	io->reports.plan = state_engine_plan(state);
-	if (era.since != io->reports.era.since)
+	if (epoch.since != io->reports.epoch.since)
 		log_info("engine", "%s makes the blocks from %llu on",
-			chain_name(era.engine),
-			(unsigned long long)era.since + 1);
-	else if (before.height != 0 && before.height != era.since &&
+			chain_name(epoch.engine),
+			(unsigned long long)epoch.since + 1);
+	else if (before.height != 0 && before.height != epoch.since &&
 		 io->reports.plan.height == 0 &&
 		 state_height(state) > before.height)
 		log_dropped(io, before);
-	io->reports.era = era;
+	io->reports.epoch = epoch;
 }
 
 void io_rules_work(struct io *io, time_ms now)
@@ -183,8 +183,8 @@ static time_ms election_needed(const struct io *io)
 		voters += links->items[i]->role == MEMBER_VOTER;
 	time_ms round_trip = links_round_trip(
 		links, quorum_of(voters, io->config.genesis->liars) - 1);
-	if (state_era(io_ledger(io)).engine != CHAIN_ORDERED ||
-		links->standby || 2 * round_trip <= io->config.election_ms)
+	if (state_epoch(io_ledger(io)).engine != CHAIN_ORDERED ||
+		links->learner || 2 * round_trip <= io->config.election_ms)
 		return 0;
 	return (4 * round_trip / 100 + 1) * 100;
 }
@@ -274,7 +274,7 @@ void io_slash_work(struct io *io, time_ms now)
 	uint8_t bytes[OP_SLASH_BYTES_MAX];
 
 	if (slash->size == 0 || now < slash->at ||
-		state_era(state).engine != CHAIN_BFT)
+		state_epoch(state).engine != CHAIN_BFT)
 		return;
 	slash->at = now + SLASH_AGAIN_MS;
 	if (io->recovers)

@@ -5,7 +5,7 @@
 #define PERCH_NODE_IO_REPORT_H
 
 #include "replica/output.h"
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 
 struct io;
 
@@ -29,7 +29,7 @@ struct reports {
 	time_ms kept_warn_at;    /* next warning that they fill their list */
 	uint64_t kept_percent;   /* used part of that list */
 	time_ms engines_at;      /* when to report the engines again */
-	struct era era;          /* the engine that was logged */
+	struct epoch epoch;      /* the engine that was logged */
 	struct engine_plan plan; /* planned change when last checked */
 };
 

@@ -16,7 +16,7 @@
  * to one voter, or has another block at that height. */
 static bool is_older_than_reset(struct io *io)
 {
-	const struct checkpoint_statement *reset = &io->proved.current.reset;
+	const struct vote_statement *reset = &io->proved.current.reset;
 	struct block_ref block;
 	uint8_t bytes[BLOCK_BYTES_MAX];
 	if (reset->height == 0 || block_log_must_recover(io->log))

@@ -84,7 +84,7 @@ static enum err take_certificate(
 	struct fetch *fetch, struct view body, const struct hash *network)
 {
 	struct certificate certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 
 	enum err err = certificate_decode(&certificate, body);
 	if (err == ERR_OK)

@@ -9,7 +9,7 @@
 #define PERCH_NODE_PEERS_FETCH_H
 
 #include "bus/bus.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum {
 	FETCH_TIMEOUT_MS = 5000, /* time until a request is sent again */

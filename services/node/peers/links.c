@@ -23,7 +23,7 @@ void links_init(struct links *links, struct bus *bus,
 	links->network = *network;
 	links->finder = finder;
 	links->joining = true;
-	links->standby = true;
+	links->learner = true;
 }
 
 /* ---- the table of members ---- */
@@ -129,7 +129,7 @@ void links_update(struct links *links, const struct state *state)
 
 	links->joining =
 		!state_node(state, &links->self->key, &node) || node.role == 0;
-	links->standby = links->joining || node.role != 2;
+	links->learner = links->joining || node.role != 2;
 
 	for (size_t i = links->count; i-- > 0;) {
 		struct peer *peer = links->items[i];
@@ -292,7 +292,7 @@ static void send_hello(struct links *links, struct peer *peer)
  * (replica/rollback.c). */
 static void greet(struct links *links, struct peer *peer)
 {
-	uint8_t message[CHECKPOINT_BYTES_MAX];
+	uint8_t message[PRECOMMIT_BYTES_MAX];
 	uint32_t connection = bus_link_count(peer->socket);
 	if (peer->greeted_on == connection)
 		return;
@@ -301,8 +301,8 @@ static void greet(struct links *links, struct peer *peer)
 
 	if (peer->last_signed.statement.height == 0)
 		return;
-	size_t size = checkpoint_to_bytes(message, &peer->last_signed);
-	send_to(links, peer, MESSAGE_CHECKPOINT, view_of(message, size));
+	size_t size = vote_to_bytes(message, &peer->last_signed);
+	send_to(links, peer, MESSAGE_PRECOMMIT, view_of(message, size));
 }
 
 static void send_to(struct links *links, struct peer *peer,

@@ -7,7 +7,7 @@
  * addresses in the address book one after another, until the node at an address
  * proves that it has the member's key.
  *
- * A stand-by (a member without a vote) does not stay connected to every member.
+ * A learner (a member without a vote) does not stay connected to every member.
  * It measures the round-trip times, and keeps only the connections to the
  * nearest member, to the leader and, unless it mines, to those that its engine
  * sends to.
@@ -21,7 +21,7 @@
 #include "gen/contract.h"
 #include "gen/request.h"
 #include "gen/table.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum {
 	LINKS_MAX = 64,
@@ -32,7 +32,7 @@ enum {
 	LINKS_REFUSED_MS = 3000, /* time to try an address that refuses us */
 	LINKS_SHAKING_MS = 5000, /* time to shake hands with a distant node */
 	LINKS_WARN_MS = 5000,    /* time until a missing member is logged */
-	LINKS_KEEP_MS = 30000,   /* time until a stand-by drops unused links */
+	LINKS_KEEP_MS = 30000,   /* time until a learner drops unused links */
 	LINKS_LOST_MS = 2000,    /* wait for a lost nearest member to return */
 	LINKS_MEASURE_MS = 3000,
 	LINKS_MEASURE_AGAIN_MS = 60000,
@@ -75,7 +75,7 @@ struct peer {
 	bool refuses; /* the peer answers, but does not admit this node */
 	bool hangs;   /* its machine answers, but the handshake does not end */
 	time_ms lost_at;
-	time_ms keep_until;  /* when a stand-by may close this connection */
+	time_ms keep_until;  /* when a learner may close this connection */
 	uint64_t pinged_us;  /* when the last ping was sent; 0: answered */
 	uint64_t rtt_us;     /* round-trip time; 0: not measured */
 	time_ms received_at; /* time of the peer's last message; 0: none */
@@ -91,7 +91,7 @@ struct peer {
 	bool is_accepted; /* its last hello had this protocol and network */
 	char fault[33];   /* reason to refuse the peer's last hello, or "" */
 	/* Newest signature from this peer; height 0: none. */
-	struct signed_checkpoint last_signed;
+	struct signed_vote last_signed;
 	/* Connection on which the peer was sent `hello`; 0: none. */
 	uint32_t greeted_on;
 	/* Transactions to forward to this peer, all of one chain: */
@@ -111,7 +111,7 @@ struct links {
 	time_ms check_at, hello_at, ping_at, ask_at;
 	size_t asked_index; /* index of the member last asked for its list */
 	bool joining;       /* this node is not in its own ledger */
-	bool standby;       /* this node has no vote in its ledger */
+	bool learner;       /* this node has no vote in its ledger */
 	bool recovers;      /* this node lost the record of its votes */
 	bool has_nearest;
 	struct key nearest;
@@ -162,9 +162,9 @@ void links_work(struct links *links, time_ms now);
 
 /* Return the member with this key, or NULL. */
 struct peer *links_find(struct links *links, const struct key *key);
-/* A stand-by keeps its connection to this member for LINKS_KEEP_MS. */
+/* A learner keeps its connection to this member for LINKS_KEEP_MS. */
 void links_keep(struct links *links, const struct key *key, time_ms now);
-/* Return the member with the shortest round trip if this node is a stand-by, or
+/* Return the member with the shortest round trip if this node is a learner, or
  * NULL. */
 struct peer *links_nearest(struct links *links);
 /* Connect to members, try other addresses, and close connections that are not

@@ -225,14 +225,14 @@ uint32_t links_lost_packets(const struct links *links, time_ms now)
 
 struct peer *links_nearest(struct links *links)
 {
-	return links->standby && links->has_nearest
+	return links->learner && links->has_nearest
 		       ? links_find(links, &links->nearest)
 		       : NULL;
 }
 
 void links_keep(struct links *links, const struct key *key, time_ms now)
 {
-	struct peer *peer = links->standby ? links_find(links, key) : NULL;
+	struct peer *peer = links->learner ? links_find(links, key) : NULL;
 	if (peer == NULL)
 		return;
 	if (peer->keep_until <= now)
@@ -289,7 +289,7 @@ static void keep_nearest(struct links *links, time_ms now)
 
 static bool is_needed(struct links *links, const struct peer *peer, time_ms now)
 {
-	return !links->standby || links->measure_until != 0 ||
+	return !links->learner || links->measure_until != 0 ||
 	       now < peer->keep_until || peer == links_nearest(links);
 }
 
@@ -324,7 +324,7 @@ time_ms links_round_trip(const struct links *links, size_t count)
 
 void links_connect(struct links *links, time_ms now)
 {
-	if (links->standby)
+	if (links->learner)
 		keep_nearest(links, now);
 	else
 		links->measure_until = 0;

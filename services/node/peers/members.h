@@ -17,7 +17,7 @@ enum { MEMBERS_MAX = 64 };
 struct members {
 	uint64_t height; /* height of the last applied change; 0: none */
 	/* The last change that left a single voter; height 0: none. */
-	struct checkpoint_statement reset;
+	struct vote_statement reset;
 	size_t liars;
 	struct signers signers;
 	size_t count;

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 
 /* Answer with a certificate, and with its block if the client asked for both.
  */

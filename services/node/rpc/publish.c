@@ -306,10 +306,10 @@ static void put_rules(struct node_chain *chain, struct chain_status *status)
 static void put_engines(struct node_chain *chain, struct chain_status *status)
 {
 	const struct state *state = io_ledger(chain->io);
-	struct era era = state_era(state);
+	struct epoch epoch = state_epoch(state);
 	struct engine_plan plan = state_engine_plan(state);
-	put_number(status, "engine", era.engine);
-	put_number(status, "engine_since", era.since);
+	put_number(status, "engine", epoch.engine);
+	put_number(status, "engine_since", epoch.since);
 	put_number(status, "engine_next", plan.engine);
 	put_number(status, "engine_last", plan.height);
 	put_number(status, "engines_said",

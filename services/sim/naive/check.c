@@ -297,7 +297,7 @@ static bool weights_differ(struct naive *naive, const struct state *state)
 
 static bool engines_differ(struct naive *naive, const struct state *state)
 {
-	struct era own = naive_next_era(naive), era = state_era(state);
+	struct epoch own = naive_next_epoch(naive), epoch = state_epoch(state);
 	struct engine_plan plan = state_engine_plan(state);
 
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
@@ -307,11 +307,11 @@ static bool engines_differ(struct naive *naive, const struct state *state)
 			    state_node_engines(state, key)))
 			return true;
 	}
-	return naive_differs(naive, "engine", own.engine, era.engine) ||
-	       naive_differs(naive, "era", own.since, era.since) ||
+	return naive_differs(naive, "engine", own.engine, epoch.engine) ||
+	       naive_differs(naive, "epoch", own.since, epoch.since) ||
 	       naive_differs(naive, "planned engine", naive->plan.engine,
 		       plan.engine) ||
-	       naive_differs(naive, "end of the era", naive->plan.height,
+	       naive_differs(naive, "end of the epoch", naive->plan.height,
 		       plan.height);
 }
 

@@ -103,7 +103,7 @@ void naive_begin(struct naive *naive, time_ms now)
 {
 	struct naive_entry *due;
 
-	naive->era = naive_next_era(naive);
+	naive->epoch = naive_next_epoch(naive);
 	if (naive->height == naive->plan.height)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;

@@ -58,7 +58,7 @@ struct naive {
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */
 	bool weight_changed;           /* true: this block has set a weight */
-	struct era era;                /* the test sets the first engine */
+	struct epoch epoch;            /* the test sets the first engine */
 	struct engine_plan plan;
 	uint64_t engines[NAIVE_NODES]; /* engines that each node has reported */
 	/* The last pause, and the last one of more than 5 minutes. `earliest`:
@@ -276,8 +276,8 @@ enum reservation_state naive_last_state(
 void naive_pause(struct naive *naive, time_ms now);
 /* Return when the next block is due. */
 time_ms naive_block_due(const struct naive *naive);
-/* Return the era of the next block. */
-struct era naive_next_era(const struct naive *naive);
+/* Return the epoch of the next block. */
+struct epoch naive_next_epoch(const struct naive *naive);
 
 /* ---- changes of reservations ---- */
 

@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "gen/table.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 #include "naive.h"
 
 enum { EMERGENCY = 15 * 60 * 1000 };
@@ -524,7 +524,7 @@ enum refusal naive_set_weight(
 
 	if (op_set_weight_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
-	if (naive->era.engine != 2)
+	if (naive->epoch.engine != 2)
 		return REFUSAL_ONE_VOTE;
 	size_t at = find_voter(naive, &op.node);
 	if (at == NAIVE_NODES)
@@ -558,15 +558,15 @@ enum refusal naive_slash(
 {
 	struct op_slash op;
 	struct double_signing evidence;
-	struct checkpoint_statement first;
+	struct vote_statement first;
 
 	if (op_slash_decode(&op, context->body) != ERR_OK ||
 		context->tx->ops_count != 1)
 		return REFUSAL_MALFORMED;
-	if (naive->era.engine != 2)
+	if (naive->epoch.engine != 2)
 		return REFUSAL_ONE_VOTE;
 	if (double_signing_decode(&evidence, op.evidence) != ERR_OK ||
-		checkpoint_statement_decode(&first, evidence.first) != ERR_OK ||
+		vote_statement_decode(&first, evidence.first) != ERR_OK ||
 		first.chain != 0 || first.round == 0)
 		return REFUSAL_EVIDENCE;
 	size_t at = find_voter(naive, &evidence.signer);
@@ -601,20 +601,20 @@ static bool has_weights(const struct naive *naive)
 	return false;
 }
 
-struct era naive_next_era(const struct naive *naive)
+struct epoch naive_next_epoch(const struct naive *naive)
 {
-	struct era next = {naive->plan.engine, naive->plan.height};
+	struct epoch next = {naive->plan.engine, naive->plan.height};
 
 	if (naive->height == 0 || naive->height != naive->plan.height ||
 		(next.engine != 2 && has_weights(naive)))
-		return naive->era;
+		return naive->epoch;
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		uint64_t engines = naive->engines[i];
 
 		for (unsigned k = 0; k < next.engine; k++)
 			engines /= 2;
 		if (engines % 2 == 0)
-			return naive->era;
+			return naive->epoch;
 	}
 	return next;
 }
@@ -641,9 +641,9 @@ enum refusal naive_set_engine(
 
 	if (op_set_engine_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
-	if (naive->era.engine == 1 || op.engine == 1 || op.engine > 3)
+	if (naive->epoch.engine == 1 || op.engine == 1 || op.engine > 3)
 		return REFUSAL_ENGINE;
-	if (op.engine != naive->era.engine) {
+	if (op.engine != naive->epoch.engine) {
 		if (op.height <= naive->height)
 			return REFUSAL_PAST;
 		if (op.engine != 2 && has_weights(naive))

@@ -97,7 +97,7 @@ void naive_pause(struct naive *naive, time_ms now)
 {
 	time_ms length = now - naive->now;
 
-	if (naive->era.engine == 1 ||
+	if (naive->epoch.engine == 1 ||
 		(length <= 15 * SECOND && naive->earliest == 0))
 		return;
 
@@ -141,7 +141,7 @@ time_ms naive_block_due(const struct naive *naive)
 		if (deadline < first)
 			first = deadline;
 	}
-	if (naive->era.engine == 1 || first <= naive->now + 10 * SECOND)
+	if (naive->epoch.engine == 1 || first <= naive->now + 10 * SECOND)
 		return first;
 	if (first <= naive->now + 10 * SECOND + 6 * MINUTE)
 		return naive->now + 10 * SECOND;

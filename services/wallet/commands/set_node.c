@@ -13,7 +13,7 @@ static const struct setting own[] = {
 	{"name", "NAME", "name of the node", NULL, true},
 	{"node-key", "KEY", "public key of the node, 64 hex digits", NULL,
 		true},
-	{"role", "ROLE", "voter, standby, or none to remove the node", NULL,
+	{"role", "ROLE", "voter, learner, or none to remove the node", NULL,
 		true},
 	{"request", "TCP",
 		"address where clients send requests, like "
@@ -25,15 +25,15 @@ static const struct setting own[] = {
 
 static enum perch_node_role read_role(const struct wallet *wallet)
 {
-	static const char *const names[] = {"none", "standby", "voter"};
+	static const char *const names[] = {"none", "learner", "voter"};
 	const char *text = wallet_text(wallet, "role");
 
 	for (int i = 0; i < 3; i++) {
 		if (strcmp(names[i], text) == 0)
 			return (enum perch_node_role)i;
 	}
-	wallet_refuse(wallet, "--role", "expected voter, standby or none",
-		"voter、standby、none のどれかにしてください");
+	wallet_refuse(wallet, "--role", "expected voter, learner or none",
+		"voter、learner、none のどれかにしてください");
 }
 
 /* True if others can connect to this endpoint. One with the host "*" is only
@@ -177,7 +177,7 @@ const struct command command_set_node = {
 	.name = "set-node",
 	.group = GROUP_AUTHORITY,
 	.summary = "add, change or remove a node",
-	.doc = "Add, change or remove a node. Add a new one as a standby "
+	.doc = "Add, change or remove a node. Add a new one as a learner "
 	       "first, with its three addresses. It can become a voter when it "
 	       "has copied the ledger. "
 	       "The change is not sent if it would stop the network. If nodes "

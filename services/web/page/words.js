@@ -60,7 +60,7 @@ const WORDS = {
   leader: ["leads", "リーダー"],
   follower: ["follows", "フォロワー"],
   candidate: ["asks for votes", "立候補中"],
-  standby: ["stand-by", "待機系"],
+  learner: ["learner", "ラーナー"],
   miner: ["mines", "マイニング中"],
   voter: ["votes", "投票に参加"],
   down_since: ["down since {0}", "{0}から停止"],

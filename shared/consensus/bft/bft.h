@@ -117,9 +117,9 @@ bool bft_finalise(struct bft *b, struct effects *out);
 /* Note that a quorum has signed this block. If a later one is known to be
  * final, and is in the log, that decides. */
 void bft_note_decided(struct bft *b, uint64_t height, const struct hash *hash);
-struct effect *bft_obtain(struct bft *b, enum obtain_kind kind);
-/* Cancel the latest request, if it is of this kind. */
-void bft_cancel(struct bft *b, struct effects *out, enum obtain_kind kind);
+struct effect *bft_new_job(struct bft *b, enum effect_type type);
+/* Cancel the latest job, if it is of this type. */
+void bft_cancel(struct bft *b, struct effects *out, enum effect_type type);
 
 /* ---- decide.c: the algorithm ---- */
 

@@ -33,7 +33,7 @@ static void begin_step(struct bft *b, enum bft_step step, uint8_t nil)
 
 static void begin_round(struct bft *b, struct effects *out, uint64_t round)
 {
-	bft_cancel(b, out, OBTAIN_BLOCK);
+	bft_cancel(b, out, EFFECT_PROPOSE);
 	b->round = round;
 	begin_step(b, BFT_PROPOSE, 0);
 	if (round != b->first_round)
@@ -192,19 +192,18 @@ static bool propose(struct bft *b, struct effects *out)
 	}
 	/* A quorum has prevoted the block that this node proposed before it was
 	 * restarted. */
-	if (b->wanted.obtain.kind == OBTAIN_BLOCK ||
-		prevoted(b, b->round) != NULL)
+	if (b->wanted.type == EFFECT_PROPOSE || prevoted(b, b->round) != NULL)
 		return false;
 
 	if (b->entries.tip > b->final)
 		bft_cut(b, out);
 	struct bft_field field = {.round = b->round};
-	struct effect *wanted = bft_obtain(b, OBTAIN_BLOCK);
-	wanted->obtain.height = height;
-	wanted->obtain.field_size = bft_field_encode(
-		wanted->obtain.field, sizeof(wanted->obtain.field), &field);
-	wanted->obtain.member_free = true;
-	*effects_add(out, EFFECT_OBTAIN) = *wanted;
+	struct effect *wanted = bft_new_job(b, EFFECT_PROPOSE);
+	wanted->job.height = height;
+	wanted->job.field_size = bft_field_encode(
+		wanted->job.field, sizeof(wanted->job.field), &field);
+	wanted->job.member_free = true;
+	*effects_add(out, EFFECT_PROPOSE) = *wanted;
 	return false;
 }
 
@@ -217,7 +216,7 @@ void bft_on_built_block(
 		.hash = block->ref.hash,
 	};
 
-	b->wanted.obtain.kind = OBTAIN_NONE;
+	b->wanted.type = EFFECT_CANCEL_JOB;
 	/* A node that is left alone decides only the authority's order. */
 	bool is_order = block->has_change && block->change.role == MEMBER_ALONE;
 	if ((b->alone && !is_order) || !bft_keep(b, out, block) ||

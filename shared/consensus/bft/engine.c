@@ -100,13 +100,13 @@ static void on_start(struct bft *b, struct effects *out, struct view record)
 	b->begins_height = true;
 }
 
-static void on_obtained(
+static void on_job_done(
 	struct bft *b, struct effects *out, const struct event *event)
 {
-	bool is_wanted = event->obtained.task == b->obtain_task;
-	if (is_wanted && b->wanted.obtain.kind == OBTAIN_BLOCK)
-		bft_on_built_block(b, out, event->obtained.block);
-	else if (is_wanted && b->wanted.obtain.kind == OBTAIN_STATE)
+	bool is_wanted = event->job_done.task == b->job_task;
+	if (is_wanted && b->wanted.type == EFFECT_PROPOSE)
+		bft_on_built_block(b, out, event->job_done.block);
+	else if (is_wanted && b->wanted.type == EFFECT_FETCH_SNAPSHOT)
 		bft_on_fetched_state(b, out, event);
 	else /* the ledger has executed a block that is not needed any more */
 		effects_add(out, EFFECT_REVERT)->revert.height = b->entries.tip;
@@ -190,8 +190,8 @@ static void on_event(
 		if (event->saved.task > b->saved_task)
 			b->saved_task = event->saved.task;
 		return;
-	case EVENT_OBTAINED:
-		on_obtained(b, out, event);
+	case EVENT_JOB_DONE:
+		on_job_done(b, out, event);
 		return;
 	case EVENT_READ:
 		reads_add(&b->reads, out, event->read.task, b->now);
@@ -279,7 +279,7 @@ static void status(const void *state, struct engine_status *out)
 {
 	const struct bft *b = state;
 	memset(out, 0, sizeof(*out));
-	out->role = bft_is_voter(b, b->self_at) ? ENGINE_VOTER : ENGINE_STANDBY;
+	out->role = bft_is_voter(b, b->self_at) ? ENGINE_VOTER : ENGINE_LEARNER;
 	out->term = b->round - rounds_first(b->round) + 1;
 	out->has_leader = bft_has_quorum(b) && !lacks_votes(b);
 	if (out->has_leader)

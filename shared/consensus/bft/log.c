@@ -339,7 +339,7 @@ bool bft_load(struct bft *b, struct effects *out, const struct hash *hash)
 		return false;
 
 	bft_cut(b, out);
-	bft_cancel(b, out, OBTAIN_BLOCK);
+	bft_cancel(b, out, EFFECT_PROPOSE);
 	append(b, hash, block->made_in, block->size);
 
 	if (b->stored_height == b->final + 1 && hash_equal(&b->stored, hash)) {
@@ -403,22 +403,22 @@ bool bft_finalise(struct bft *b, struct effects *out)
 	b->final = height;
 	b->final_at = b->now;
 
-	bft_cancel(b, out, OBTAIN_STATE);
+	bft_cancel(b, out, EFFECT_FETCH_SNAPSHOT);
 	drop_old_blocks(b, out);
 	return true;
 }
 
-struct effect *bft_obtain(struct bft *b, enum obtain_kind kind)
+struct effect *bft_new_job(struct bft *b, enum effect_type type)
 {
 	memset(&b->wanted, 0, sizeof(b->wanted));
-	b->wanted.type = EFFECT_OBTAIN;
-	b->wanted.obtain.kind = kind;
-	b->wanted.obtain.task = ++b->obtain_task;
+	b->wanted.type = type;
+	b->wanted.job.task = ++b->job_task;
 	return &b->wanted;
 }
 
-void bft_cancel(struct bft *b, struct effects *out, enum obtain_kind kind)
+void bft_cancel(struct bft *b, struct effects *out, enum effect_type type)
 {
-	if (b->wanted.obtain.kind == kind)
-		*effects_add(out, EFFECT_OBTAIN) = *bft_obtain(b, OBTAIN_NONE);
+	if (b->wanted.type == type)
+		*effects_add(out, EFFECT_CANCEL_JOB) =
+			*bft_new_job(b, EFFECT_CANCEL_JOB);
 }

@@ -180,10 +180,10 @@ struct bft {
 	struct bft_block blocks[BFT_BLOCKS_MAX];
 
 	/* ---- requests ---- */
-	struct effect wanted; /* the latest EFFECT_OBTAIN */
+	struct effect wanted; /* the latest job */
 	/* Until when to wait for a state, and for how long. */
 	time_ms state_until, state_ms;
-	uint64_t obtain_task;
+	uint64_t job_task;
 	struct hash missing; /* ask peers for this block; zero: none */
 	/* A node that is no member as far as this node knows, and its height.
 	 * If the members have changed, only such nodes may be left. */

@@ -470,8 +470,8 @@ static void on_blocks(struct bft *b, struct effects *out,
 		bft_append(b, &blocks[i].ref);
 	bft_save(b, out, blocks + first, count - first);
 
-	bft_cancel(b, out, OBTAIN_STATE);
-	bft_cancel(b, out, OBTAIN_BLOCK);
+	bft_cancel(b, out, EFFECT_FETCH_SNAPSHOT);
+	bft_cancel(b, out, EFFECT_PROPOSE);
 	b->ask_at = b->now + 2 * BFT_SERVE_MS; /* ask for the next ones */
 }
 
@@ -481,26 +481,26 @@ static void on_snapshot(
 	struct bft *b, struct effects *out, const struct key *from, uint64_t at)
 {
 	if (!bft_is_behind(b) || at <= b->final ||
-		(b->wanted.obtain.kind == OBTAIN_STATE &&
+		(b->wanted.type == EFFECT_FETCH_SNAPSHOT &&
 			b->now < b->state_until))
 		return;
-	b->state_ms = b->wanted.obtain.kind == OBTAIN_STATE
+	b->state_ms = b->wanted.type == EFFECT_FETCH_SNAPSHOT
 			      ? 2 * b->state_ms
 			      : 10 * b->election_ms;
 	b->state_until = b->now + b->state_ms;
-	struct effect *state = bft_obtain(b, OBTAIN_STATE);
-	state->obtain.height = at;
-	state->obtain.peer = *from;
-	*effects_add(out, EFFECT_OBTAIN) = *state;
+	struct effect *state = bft_new_job(b, EFFECT_FETCH_SNAPSHOT);
+	state->job.height = at;
+	state->job.peer = *from;
+	*effects_add(out, EFFECT_FETCH_SNAPSHOT) = *state;
 }
 
 void bft_on_fetched_state(
 	struct bft *b, struct effects *out, const struct event *event)
 {
-	const struct block_ref *ref = &event->obtained.block->ref;
+	const struct block_ref *ref = &event->job_done.block->ref;
 	uint64_t height = ref->header.height;
-	CHECK(height == b->wanted.obtain.height && height > b->final);
-	b->wanted.obtain.kind = OBTAIN_NONE;
+	CHECK(height == b->wanted.job.height && height > b->final);
+	b->wanted.type = EFFECT_CANCEL_JOB;
 	entries_init(&b->entries, height, &ref->hash,
 		rounds_first(bft_made_in(ref->header.engine)));
 	b->final = height;

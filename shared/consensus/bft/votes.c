@@ -176,7 +176,7 @@ static size_t support(const struct bft_poll *poll, size_t member,
 bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 {
 	const struct bft *b = state;
-	const struct checkpoint_statement *at = &vote->body.statement;
+	const struct vote_statement *at = &vote->body.statement;
 	const struct bft_round *round =
 		bft_find_round(b, at->height, at->round);
 	size_t member = bft_find(b, &vote->body.signer);
@@ -215,7 +215,7 @@ static bool is_claimed(const struct bft *b, const struct bft_round *round,
 static bool replaces(struct bft *b, struct effects *out,
 	struct bft_round *round, size_t member, const struct engine_vote *vote)
 {
-	const struct checkpoint_statement *at = &vote->body.statement;
+	const struct vote_statement *at = &vote->body.statement;
 	struct bft_poll *poll =
 		vote->precommit ? &round->precommits : &round->prevotes;
 	struct bft_vote *known = &poll->votes[member];
@@ -246,7 +246,7 @@ static bool replaces(struct bft *b, struct effects *out,
 void bft_on_vote(
 	struct bft *b, struct effects *out, const struct engine_vote *vote)
 {
-	const struct checkpoint_statement *at = &vote->body.statement;
+	const struct vote_statement *at = &vote->body.statement;
 	size_t member = bft_find(b, &vote->body.signer);
 
 	if (!bft_is_voter(b, member) || !is_near(b, vote))

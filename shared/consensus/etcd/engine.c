@@ -33,9 +33,8 @@ static void step_log(
 		if (effect->type == EFFECT_SEND &&
 			key_equal(&effect->send.to, &etcd_key))
 			continue;
-		if (effect->type == EFFECT_OBTAIN &&
-			effect->obtain.kind == OBTAIN_STATE)
-			effect->obtain.peer = e->source;
+		if (effect->type == EFFECT_FETCH_SNAPSHOT)
+			effect->job.peer = e->source;
 		out->items[kept++] = *effect;
 	}
 	out->count = kept;
@@ -302,18 +301,18 @@ static void ask(struct etcd *e, struct effects *out)
 
 /* ---- other events ---- */
 
-static void on_obtained(
+static void on_job_done(
 	struct etcd *e, struct effects *out, const struct event *event)
 {
 	struct ordered *log = &e->log;
-	if (log->wanted.obtain.kind != OBTAIN_BLOCK ||
-		event->obtained.task != log->wanted.obtain.task) {
+	if (log->wanted.type != EFFECT_PROPOSE ||
+		event->job_done.task != log->wanted.job.task) {
 		step_log(e, out, event);
 		return;
 	}
-	log->wanted.obtain.kind = OBTAIN_NONE;
+	log->wanted.type = EFFECT_CANCEL_JOB;
 	append(e, out, event, log->entries.tip, log->commit,
-		event->obtained.block, 1);
+		event->job_done.block, 1);
 }
 
 static void on_receive(
@@ -379,8 +378,8 @@ static void step(void *state, struct effects *out, const struct event *event)
 	case EVENT_RECEIVE:
 		on_receive(e, out, event);
 		break;
-	case EVENT_OBTAINED:
-		on_obtained(e, out, event);
+	case EVENT_JOB_DONE:
+		on_job_done(e, out, event);
 		break;
 	case EVENT_REJECT_LEADER:
 		on_rejected(e, out, event->reject_leader.height);

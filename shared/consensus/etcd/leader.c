@@ -105,22 +105,21 @@ void etcd_request_block(struct etcd *e, struct effects *out)
 
 	if (!etcd_may_add(e) || !etcd_may_lead(e) || tip > log->commit ||
 		(tip - log->final >= ORDERED_WINDOW && !is_alone(e))) {
-		if (current->obtain.kind == OBTAIN_BLOCK)
-			ordered_cancel_obtain(log, out);
+		if (current->type == EFFECT_PROPOSE)
+			ordered_cancel_job(log, out);
 		return;
 	}
 
-	if (current->obtain.kind == OBTAIN_BLOCK &&
-		current->obtain.height == tip + 1 &&
-		current->obtain.member_free == member_free)
+	if (current->type == EFFECT_PROPOSE && current->job.height == tip + 1 &&
+		current->job.member_free == member_free)
 		return;
 
-	struct effect *wanted = ordered_obtain(log, OBTAIN_BLOCK);
+	struct effect *wanted = ordered_new_job(log, EFFECT_PROPOSE);
 	const struct ordered_field field = {.term = 1};
-	wanted->obtain.height = tip + 1;
-	wanted->obtain.field_size = ordered_field_encode(
-		wanted->obtain.field, sizeof(wanted->obtain.field), &field);
-	CHECK(wanted->obtain.field_size > 0);
-	wanted->obtain.member_free = member_free;
-	ordered_obtain_emit(log, out);
+	wanted->job.height = tip + 1;
+	wanted->job.field_size = ordered_field_encode(
+		wanted->job.field, sizeof(wanted->job.field), &field);
+	CHECK(wanted->job.field_size > 0);
+	wanted->job.member_free = member_free;
+	ordered_emit_job(log, out);
 }

@@ -21,7 +21,7 @@ static struct key choose_source(const struct etcd *e)
 void etcd_ask_peer(struct etcd *e, struct effects *out)
 {
 	struct ordered *log = &e->log;
-	bool fetches = log->wanted.obtain.kind == OBTAIN_STATE;
+	bool fetches = log->wanted.type == EFFECT_FETCH_SNAPSHOT;
 	bool is_alone = log->peer_count == 0 && (e->term == 0 || etcd_leads(e));
 
 	if (!e->is_behind || log->now < e->source_at || is_alone ||
@@ -31,7 +31,7 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 	if (e->asks >= (fetches ? e->patience : 1)) {
 		if (fetches)
 			e->patience *= 2;
-		ordered_cancel_obtain(log, out);
+		ordered_cancel_job(log, out);
 		e->source = choose_source(e);
 		e->asks = 0;
 	}

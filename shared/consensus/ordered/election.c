@@ -50,7 +50,7 @@ void ordered_become_follower(struct ordered *o, struct effects *out,
 	}
 
 	if (o->role == ENGINE_LEADER) {
-		ordered_cancel_obtain(o, out);
+		ordered_cancel_job(o, out);
 		o->transferring = false;
 	}
 

@@ -134,26 +134,25 @@ bool ordered_record_durable(const struct ordered *o)
 	return !o->record_dirty && o->record_task <= o->saved_task;
 }
 
-struct effect *ordered_obtain(struct ordered *o, enum obtain_kind kind)
+struct effect *ordered_new_job(struct ordered *o, enum effect_type type)
 {
 	memset(&o->wanted, 0, sizeof(o->wanted));
-	o->wanted.type = EFFECT_OBTAIN;
-	o->wanted.obtain.kind = kind;
-	o->wanted.obtain.task = ++o->obtain_task;
+	o->wanted.type = type;
+	o->wanted.job.task = ++o->job_task;
 	return &o->wanted;
 }
 
-void ordered_obtain_emit(const struct ordered *o, struct effects *out)
+void ordered_emit_job(const struct ordered *o, struct effects *out)
 {
-	*effects_add(out, EFFECT_OBTAIN) = o->wanted;
+	*effects_add(out, o->wanted.type) = o->wanted;
 }
 
-void ordered_cancel_obtain(struct ordered *o, struct effects *out)
+void ordered_cancel_job(struct ordered *o, struct effects *out)
 {
-	if (o->wanted.obtain.kind == OBTAIN_NONE)
+	if (o->wanted.type == EFFECT_CANCEL_JOB)
 		return;
-	ordered_obtain(o, OBTAIN_NONE);
-	ordered_obtain_emit(o, out);
+	ordered_new_job(o, EFFECT_CANCEL_JOB);
+	ordered_emit_job(o, out);
 }
 
 bool ordered_block_term(const struct engine_block *block, uint64_t *term)
@@ -334,20 +333,18 @@ static void on_saved(struct ordered *o, struct effects *out, uint64_t task)
 	ordered_advance(o, out);
 }
 
-static void on_obtained(
+static void on_job_done(
 	struct ordered *o, struct effects *out, const struct event *event)
 {
-	if (event->obtained.task == o->obtain_task) {
-		switch (o->wanted.obtain.kind) {
-		case OBTAIN_BLOCK:
-			ordered_on_built_block(o, out, event->obtained.block);
-			return;
-		case OBTAIN_STATE:
-			ordered_on_fetched_state(o, out, event);
-			return;
-		case OBTAIN_NONE:
-			break;
-		}
+	bool is_wanted = event->job_done.task == o->job_task;
+
+	if (is_wanted && o->wanted.type == EFFECT_PROPOSE) {
+		ordered_on_built_block(o, out, event->job_done.block);
+		return;
+	}
+	if (is_wanted && o->wanted.type == EFFECT_FETCH_SNAPSHOT) {
+		ordered_on_fetched_state(o, out, event);
+		return;
 	}
 
 	/* The request for this block was cancelled or replaced, but the ledger
@@ -485,8 +482,8 @@ static void step(void *state, struct effects *out, const struct event *event)
 	case EVENT_SAVED:
 		on_saved(o, out, event->saved.task);
 		break;
-	case EVENT_OBTAINED:
-		on_obtained(o, out, event);
+	case EVENT_JOB_DONE:
+		on_job_done(o, out, event);
 		break;
 	case EVENT_READ:
 		reads_add(&o->reads, out, event->read.task, o->now);
@@ -519,7 +516,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		ordered_advance(o, out);
 		break;
 	case EVENT_CONNECTED: /* this engine never requests this event */
-	case EVENT_JUSTIFIED: /* `ordered` has no attestations */
+	case EVENT_JUSTIFIED: /* `ordered` has no prevotes */
 	case EVENT_ETCD:
 	case EVENT_VOTE:
 		break;
@@ -538,7 +535,7 @@ static void status(const void *state, struct engine_status *out)
 	memset(out, 0, sizeof(*out));
 	out->role = o->role;
 	if (o->role == ENGINE_FOLLOWER && o->self_role != MEMBER_VOTER)
-		out->role = ENGINE_STANDBY;
+		out->role = ENGINE_LEARNER;
 
 	out->term = o->term;
 	out->has_leader = o->has_leader;

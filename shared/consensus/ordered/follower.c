@@ -282,8 +282,8 @@ void ordered_on_append(struct ordered *o, struct effects *out,
 	bool grew;
 	if (!append_blocks(o, out, blocks, count, &grew))
 		return;
-	if (o->wanted.obtain.kind == OBTAIN_STATE)
-		ordered_cancel_obtain(o, out);
+	if (o->wanted.type == EFFECT_FETCH_SNAPSHOT)
+		ordered_cancel_job(o, out);
 
 	/* This message proved that the logs are equal up to `end`. Later blocks
 	 * in this node's log may still differ from the leader's. */
@@ -311,14 +311,14 @@ static void request_state(struct ordered *o, struct effects *out,
 	const struct key *from, const struct ordered_message *message)
 {
 	const struct effect *current = &o->wanted;
-	if (current->obtain.kind == OBTAIN_STATE &&
-		current->obtain.height == message->height &&
-		key_equal(&current->obtain.peer, from))
+	if (current->type == EFFECT_FETCH_SNAPSHOT &&
+		current->job.height == message->height &&
+		key_equal(&current->job.peer, from))
 		return;
-	struct effect *wanted = ordered_obtain(o, OBTAIN_STATE);
-	wanted->obtain.height = message->height;
-	wanted->obtain.peer = *from;
-	ordered_obtain_emit(o, out);
+	struct effect *wanted = ordered_new_job(o, EFFECT_FETCH_SNAPSHOT);
+	wanted->job.height = message->height;
+	wanted->job.peer = *from;
+	ordered_emit_job(o, out);
 }
 
 void ordered_on_snapshot(struct ordered *o, struct effects *out,
@@ -330,8 +330,8 @@ void ordered_on_snapshot(struct ordered *o, struct effects *out,
 	if (matches(o, message, NULL, 0)) {
 		/* Up to this height, the log equals the leader's, and is
 		 * committed. So this node need not fetch a state. */
-		if (o->wanted.obtain.kind == OBTAIN_STATE)
-			ordered_cancel_obtain(o, out);
+		if (o->wanted.type == EFFECT_FETCH_SNAPSHOT)
+			ordered_cancel_job(o, out);
 		if (message->height > o->leader_match)
 			o->leader_match = message->height;
 		if (message->height > o->commit)
@@ -364,22 +364,22 @@ void ordered_on_snapshot(struct ordered *o, struct effects *out,
 void ordered_on_fetched_state(
 	struct ordered *o, struct effects *out, const struct event *event)
 {
-	const struct block_ref *ref = &event->obtained.block->ref;
+	const struct block_ref *ref = &event->job_done.block->ref;
 	uint64_t term;
 
-	CHECK(ref->header.height == o->wanted.obtain.height);
-	CHECK(ordered_block_term(event->obtained.block, &term));
+	CHECK(ref->header.height == o->wanted.job.height);
+	CHECK(ordered_block_term(event->job_done.block, &term));
 	CHECK(ref->header.height > o->final);
 
-	o->wanted.obtain.kind = OBTAIN_NONE;
+	o->wanted.type = EFFECT_CANCEL_JOB;
 	if (o->role == ENGINE_CANDIDATE || term > o->term)
 		ordered_become_follower(
 			o, out, term > o->term ? term : o->term, NULL);
 
 	uint64_t height = ref->header.height;
 	entries_init(&o->entries, height, &ref->hash, term);
-	ordered_members_set(o, height, event->obtained.members,
-		event->obtained.member_count);
+	ordered_members_set(o, height, event->job_done.members,
+		event->job_done.member_count);
 	o->commit = o->certified = o->final = o->leader_match = height;
 
 	if (height > o->promised) {

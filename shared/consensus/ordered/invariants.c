@@ -54,8 +54,7 @@ static bool members_hold(const struct ordered *o)
 static bool follower_holds(const struct ordered *o)
 {
 	return o->leader_match <= o->entries.tip &&
-	       o->acked <= o->leader_match &&
-	       o->wanted.obtain.kind != OBTAIN_BLOCK;
+	       o->acked <= o->leader_match && o->wanted.type != EFFECT_PROPOSE;
 }
 
 static bool candidate_holds(const struct ordered *o)
@@ -63,7 +62,7 @@ static bool candidate_holds(const struct ordered *o)
 	bool real = o->has_vote && key_equal(&o->vote, &o->self);
 	return !o->has_leader && (o->pre_vote || real) &&
 	       !(o->pre_vote && o->votes_requested) &&
-	       o->wanted.obtain.kind != OBTAIN_BLOCK;
+	       o->wanted.type != EFFECT_PROPOSE;
 }
 
 static bool peer_holds(const struct ordered *o, const struct raft_peer *peer)
@@ -78,19 +77,18 @@ static bool peer_holds(const struct ordered *o, const struct raft_peer *peer)
 
 static bool leader_holds(const struct ordered *o)
 {
-	bool holds =
-		o->has_leader && key_equal(&o->leader, &o->self) &&
-		o->has_vote && key_equal(&o->vote, &o->self) &&
-		(o->record_task <= o->saved_task ||
-			o->renewed_term == o->term) &&
-		o->term_start <= o->entries.tip + 1 &&
-		o->wanted.obtain.kind != OBTAIN_STATE &&
-		!(o->transferring && o->wanted.obtain.kind == OBTAIN_BLOCK);
+	bool holds = o->has_leader && key_equal(&o->leader, &o->self) &&
+		     o->has_vote && key_equal(&o->vote, &o->self) &&
+		     (o->record_task <= o->saved_task ||
+			     o->renewed_term == o->term) &&
+		     o->term_start <= o->entries.tip + 1 &&
+		     o->wanted.type != EFFECT_FETCH_SNAPSHOT &&
+		     !(o->transferring && o->wanted.type == EFFECT_PROPOSE);
 
 	if (o->entries.tip >= o->term_start)
 		holds = holds && o->entries.tip_term == o->term;
-	if (o->wanted.obtain.kind == OBTAIN_BLOCK)
-		holds = holds && o->wanted.obtain.height == o->entries.tip + 1;
+	if (o->wanted.type == EFFECT_PROPOSE)
+		holds = holds && o->wanted.job.height == o->entries.tip + 1;
 
 	for (size_t i = 0; i < o->peer_count; i++)
 		holds = holds && peer_holds(o, &o->peers[i]);
@@ -112,7 +110,7 @@ bool ordered_is_consistent(const void *state)
 		return holds;
 	switch (o->role) {
 	case ENGINE_FOLLOWER:
-	case ENGINE_STANDBY:
+	case ENGINE_LEARNER:
 		return holds && follower_holds(o);
 	case ENGINE_CANDIDATE:
 		return holds && candidate_holds(o);

@@ -129,27 +129,27 @@ static void request_block(struct ordered *o, struct effects *out)
 	 * final. */
 	bool member_free = o->commit >= o->term_start &&
 			   (alone || o->members.height <= o->final);
-	if (o->wanted.obtain.kind == OBTAIN_BLOCK &&
-		o->wanted.obtain.height == o->entries.tip + 1 &&
-		o->wanted.obtain.member_free == member_free)
+	if (o->wanted.type == EFFECT_PROPOSE &&
+		o->wanted.job.height == o->entries.tip + 1 &&
+		o->wanted.job.member_free == member_free)
 		return;
 
-	struct effect *wanted = ordered_obtain(o, OBTAIN_BLOCK);
+	struct effect *wanted = ordered_new_job(o, EFFECT_PROPOSE);
 	struct ordered_field field = {.term = o->term};
-	wanted->obtain.height = o->entries.tip + 1;
-	(void)entries_hash(&o->entries, o->entries.tip, &wanted->obtain.hash);
-	wanted->obtain.field_size = ordered_field_encode(
-		wanted->obtain.field, sizeof(wanted->obtain.field), &field);
-	CHECK(wanted->obtain.field_size > 0);
-	wanted->obtain.empty = !has_own_block;
-	wanted->obtain.member_free = member_free;
+	wanted->job.height = o->entries.tip + 1;
+	(void)entries_hash(&o->entries, o->entries.tip, &wanted->job.hash);
+	wanted->job.field_size = ordered_field_encode(
+		wanted->job.field, sizeof(wanted->job.field), &field);
+	CHECK(wanted->job.field_size > 0);
+	wanted->job.empty = !has_own_block;
+	wanted->job.member_free = member_free;
 
-	ordered_obtain_emit(o, out);
+	ordered_emit_job(o, out);
 }
 
 void ordered_lead(struct ordered *o, struct effects *out)
 {
-	ordered_cancel_obtain(o, out);
+	ordered_cancel_job(o, out);
 
 	o->has_leader = true;
 	o->leader = o->self;
@@ -179,10 +179,10 @@ void ordered_on_built_block(struct ordered *o, struct effects *out,
 
 	CHECK(ordered_block_term(block, &term) && term == o->term);
 	CHECK(header->height == o->entries.tip + 1);
-	CHECK(hash_equal(&header->parent, &o->wanted.obtain.hash));
-	CHECK(!block->has_change || o->wanted.obtain.member_free);
+	CHECK(hash_equal(&header->parent, &o->wanted.job.hash));
+	CHECK(!block->has_change || o->wanted.job.member_free);
 
-	o->wanted.obtain.kind = OBTAIN_NONE;
+	o->wanted.type = EFFECT_CANCEL_JOB;
 	ordered_append_entry(o, block);
 	if (o->heartbeat_at > o->now + o->heartbeat_ms) /* no longer idle */
 		o->heartbeat_at = o->now + o->heartbeat_ms;
@@ -249,7 +249,7 @@ void ordered_transfer(struct ordered *o, struct effects *out)
 	o->transfer_until = o->now + o->election_ms;
 	/* Build no new blocks, so that the successor can catch up. This has a
 	 * time limit, because the successor may fail. */
-	ordered_cancel_obtain(o, out);
+	ordered_cancel_job(o, out);
 	try_transfer(o, out);
 }
 

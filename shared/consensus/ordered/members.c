@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 struct raft_peer *ordered_find_peer(struct ordered *o, const struct key *key)
 {

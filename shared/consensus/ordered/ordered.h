@@ -44,11 +44,11 @@ void ordered_send_voters(const struct ordered *o, struct effects *out,
 void ordered_save(struct ordered *o, struct effects *out,
 	const struct engine_block *blocks, size_t count);
 bool ordered_record_durable(const struct ordered *o);
-void ordered_cancel_obtain(struct ordered *o, struct effects *out);
-/* Replace the current EFFECT_OBTAIN. Return the new one, with its kind and task
+void ordered_cancel_job(struct ordered *o, struct effects *out);
+/* Replace the current job. Return the new one, with its type and task
  * set. */
-struct effect *ordered_obtain(struct ordered *o, enum obtain_kind kind);
-void ordered_obtain_emit(const struct ordered *o, struct effects *out);
+struct effect *ordered_new_job(struct ordered *o, enum effect_type type);
+void ordered_emit_job(const struct ordered *o, struct effects *out);
 /* Add a block's metadata to the log, at tip + 1. CHECKs its engine field. */
 void ordered_append_entry(struct ordered *o, const struct engine_block *block);
 /* Read the term of a block. False: its engine field is invalid. */

@@ -50,7 +50,7 @@ static bool promise(struct ordered *o)
 		height = change;
 	if (o->must_recover || is_behind || o->alone_until != 0 ||
 		!is_signer(o, height) ||
-		o->wanted.obtain.kind == OBTAIN_STATE ||
+		o->wanted.type == EFFECT_FETCH_SNAPSHOT ||
 		height <= o->promised || height <= o->sign_above)
 		return false;
 
@@ -120,9 +120,9 @@ static void certified(struct ordered *o, struct effects *out, uint64_t height,
 	}
 
 	o->certified = height;
-	if (o->wanted.obtain.kind == OBTAIN_STATE &&
-		o->wanted.obtain.height <= height)
-		ordered_cancel_obtain(o, out);
+	if (o->wanted.type == EFFECT_FETCH_SNAPSHOT &&
+		o->wanted.job.height <= height)
+		ordered_cancel_job(o, out);
 	if (height > o->commit)
 		o->commit = height;
 }

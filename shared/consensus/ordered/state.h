@@ -187,8 +187,8 @@ struct ordered {
 	size_t peer_count;
 	struct raft_peer peers[ORDERED_PEERS_MAX];
 
-	struct effect wanted; /* current EFFECT_OBTAIN, or OBTAIN_NONE */
-	uint64_t obtain_task;
+	struct effect wanted; /* current job, or EFFECT_CANCEL_JOB */
+	uint64_t job_task;
 
 	struct reads reads;
 

@@ -213,15 +213,14 @@ static void request_block(struct pow *pow, struct effects *out)
 	struct pow_field field = {
 		.bits = pow_next_bits(&pow->config.pow, &tip->block),
 	};
-	struct effect *effect = effects_add(out, EFFECT_OBTAIN);
+	struct effect *effect = effects_add(out, EFFECT_PROPOSE);
 	pow->mine_at = 0;
-	effect->obtain.kind = OBTAIN_BLOCK;
-	effect->obtain.task = ++pow->build_task;
-	effect->obtain.height = tip->block.height + 1;
-	effect->obtain.hash = tip->hash;
-	effect->obtain.field_size = POW_FIELD_SIZE;
-	effect->obtain.member_free = true;
-	pow_field_put(effect->obtain.field, &field);
+	effect->job.task = ++pow->build_task;
+	effect->job.height = tip->block.height + 1;
+	effect->job.hash = tip->hash;
+	effect->job.field_size = POW_FIELD_SIZE;
+	effect->job.member_free = true;
+	pow_field_put(effect->job.field, &field);
 }
 
 /* Return how long to wait before mining the next block, in ms.
@@ -259,7 +258,7 @@ static time_ms mining_delay(const struct pow *pow)
 
 static void pause_mining(struct pow *pow, struct effects *out, time_ms wait)
 {
-	effects_add(out, EFFECT_OBTAIN)->obtain.kind = OBTAIN_NONE;
+	effects_add(out, EFFECT_CANCEL_JOB);
 	pow->build_task++;
 	pow->mine_at = pow->now + wait;
 }
@@ -271,7 +270,7 @@ static void on_best_tip(struct pow *pow, struct effects *out)
 
 	pow->connect_count = 0;
 	pow_finalise(pow, out);
-	pow_attest(pow, out);
+	pow_prevote(pow, out);
 
 	time_ms wait = mining_delay(pow);
 	if (hash_equal(&pow->mined_parent, tip) && pow->build_task > 0) {
@@ -298,7 +297,7 @@ static bool may_stay(const struct pow *pow)
 
 /* True if the branch of `best` splits from the chain below the lowest height to
  * which the ledger can be reverted. Then the branch is given up. But return
- * false if the chain must go through it, because a quorum has attested or
+ * false if the chain must go through it, because a quorum has prevoted or
  * signed one of its blocks: the node then restarts (pow_replay). */
 static bool is_too_deep(struct pow *pow, pow_index best, pow_index fork)
 {
@@ -436,7 +435,7 @@ static uint64_t root_height(const struct pow *pow)
 	uint64_t deepest = tip > POW_REORG_MAX ? tip - POW_REORG_MAX : 0;
 	if (deepest < pow->undo_limit)
 		deepest = pow->undo_limit;
-	/* Keep the highest block that a quorum has attested in the tree,
+	/* Keep the highest block that a quorum has prevoted in the tree,
 	 * because the votes need it. */
 	if (pow->justified.height > pow->final &&
 		pow->justified.height < deepest && pow_required_block(pow) != 0)

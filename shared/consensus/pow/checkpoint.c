@@ -1,7 +1,7 @@
 /* consensus/pow/checkpoint.c -- final blocks, which no other branch can
  * replace.
  *
- * A block that a quorum has signed is final (attest.c), and the chain must go
+ * A block that a quorum has signed is final (votes.c), and the chain must go
  * through it, even if another branch has more work. This file stores the final
  * block in a record that survives a crash. It also brings this node to a final
  * block that is on another branch.
@@ -12,18 +12,18 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* ---- the record, which must survive a crash ---- */
 
 /* Layout of the record. At RECORD_JUSTIFIED_AT is the block that a quorum
- * attested. */
+ * prevoted. */
 enum {
-	RECORD_JUSTIFIED_AT = 49, /* position of the attested block */
+	RECORD_JUSTIFIED_AT = 49, /* position of the prevoted block */
 	RECORD_OFF_CHAIN =
 		0x80, /* flag: the certified block is not on the chain */
-	/* Size of the attested block's data: its distance below this node's
-	 * last attested height (2 bytes), its hash and its state root. */
+	/* Size of the prevoted block's data: its distance below this node's
+	 * last prevoted height (2 bytes), its hash and its state root. */
 	RECORD_JUSTIFIED = 2 + 2 * HASH_SIZE,
 	RECORD_FINAL = 8, /* final height; present only with RECORD_OFF_CHAIN */
 	RECORD_SIZE = RECORD_JUSTIFIED_AT + RECORD_JUSTIFIED + RECORD_FINAL,
@@ -31,11 +31,11 @@ enum {
 _Static_assert((int)RECORD_SIZE <= (int)ENGINE_RECORD_MAX, "too long");
 
 static uint8_t *write_justified(
-	const struct pow *pow, uint64_t attested, uint8_t *at)
+	const struct pow *pow, uint64_t prevoted, uint8_t *at)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	const struct pow_checkpoint *justified = &pow->justified;
-	uint64_t below = attested - justified->height;
+	uint64_t below = prevoted - justified->height;
 	CHECK(below <= UINT16_MAX);
 	at[0] = (uint8_t)below;
 	at[1] = (uint8_t)(below >> 8);
@@ -50,12 +50,12 @@ static size_t write_record(struct pow *pow, uint8_t out[RECORD_SIZE])
 {
 	uint8_t *at = out + RECORD_JUSTIFIED_AT;
 	const struct pow_checkpoint *certified = &pow->certified;
-	uint64_t attested = pow->attested.height;
+	uint64_t prevoted = pow->prevoted.height;
 
 	if (pow->missing_certified.height > certified->height)
 		certified = &pow->missing_certified;
-	if (pow->justified.height > attested)
-		attested = pow->justified.height;
+	if (pow->justified.height > prevoted)
+		prevoted = pow->justified.height;
 
 	bool above = pow->justified.height > certified->height;
 	pow->off_chain = certified->height > pow->final &&
@@ -63,10 +63,10 @@ static size_t write_record(struct pow *pow, uint8_t out[RECORD_SIZE])
 
 	little_put64(out, certified->height);
 	memcpy(out + 8, certified->hash.bytes, HASH_SIZE);
-	little_put64(out + 40, attested);
+	little_put64(out + 40, prevoted);
 	out[48] = (uint8_t)(above | (pow->off_chain ? RECORD_OFF_CHAIN : 0));
 	if (above)
-		at = write_justified(pow, attested, at);
+		at = write_justified(pow, prevoted, at);
 	if (pow->off_chain) {
 		little_put64(at, pow->final);
 		at += RECORD_FINAL;
@@ -89,11 +89,11 @@ uint64_t pow_read_record(struct pow *pow, struct view record)
 	pow->certified.height = little_get64(record.data);
 	memcpy(pow->certified.hash.bytes, record.data + 8, HASH_SIZE);
 	pow->justified = pow->certified;
-	pow->attested.height = little_get64(record.data + 40);
-	pow->abandoned_height = pow->attested.height;
+	pow->prevoted.height = little_get64(record.data + 40);
+	pow->abandoned_height = pow->prevoted.height;
 	if (count == 1) {
 		pow->justified.height =
-			pow->attested.height -
+			pow->prevoted.height -
 			((uint64_t)at[0] | (uint64_t)at[1] << 8);
 		memcpy(pow->justified.hash.bytes, at + 2, HASH_SIZE);
 		at += RECORD_JUSTIFIED;

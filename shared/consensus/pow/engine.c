@@ -78,13 +78,13 @@ static void resume(struct pow *pow, struct effects *out, uint64_t final)
 }
 
 /* Go on without a record, from the last block that was final. What this node
- * attested after it is unknown. It was on the same chain, unless a
+ * prevoted after it is unknown. It was on the same chain, unless a
  * reorganisation has reverted more than pow.depth blocks since. */
 static void start_without_record(struct pow *pow, struct effects *out)
 {
 	resume(pow, out, pow->config.final_height);
 	pow->justified = pow->best_justified = pow->certified;
-	pow->attested = pow->signed_block = pow->certified;
+	pow->prevoted = pow->signed_block = pow->certified;
 	pow->abandoned_height = pow->certified.height;
 }
 
@@ -127,14 +127,14 @@ static void on_start(
 	pow->repair_task = pow_save_record(pow, out);
 }
 
-static void on_obtained(
+static void on_job_done(
 	struct pow *pow, struct effects *out, const struct event *event)
 {
-	if (event->obtained.task != pow->build_task)
-		return; /* a later EFFECT_OBTAIN has replaced this one */
-	pow_index at = pow_accept_header(pow, out, event->obtained.block, -1);
+	if (event->job_done.task != pow->build_task)
+		return; /* a later job has replaced this one */
+	pow_index at = pow_accept_header(pow, out, event->job_done.block, -1);
 	if (at != 0)
-		pow_keep_body(pow, out, at, event->obtained.block);
+		pow_keep_body(pow, out, at, event->job_done.block);
 }
 
 static void handle_event(
@@ -152,8 +152,8 @@ static void handle_event(
 			pow->saved_task = event->saved.task;
 		pow_finalise(pow, out);
 		break;
-	case EVENT_OBTAINED:
-		on_obtained(pow, out, event);
+	case EVENT_JOB_DONE:
+		on_job_done(pow, out, event);
 		break;
 	case EVENT_READ:
 		reads_add(&pow->reads, out, event->read.task, pow->now);
@@ -274,7 +274,7 @@ static void status(const void *state, struct engine_status *out)
 
 	memset(out, 0, sizeof(*out));
 	out->role = pow_is_voter(pow, &pow->config.self) ? ENGINE_MINER
-							 : ENGINE_STANDBY;
+							 : ENGINE_LEARNER;
 	out->tip = tip->block.height;
 	out->final = pow->final;
 	out->sign_above = pow->must_recover ? UINT64_MAX : 0;

@@ -41,7 +41,7 @@ static bool votes_hold(const struct pow *pow)
 {
 	return pow->justified.height >= pow->certified.height &&
 	       pow->best_justified.height >= pow->justified.height &&
-	       pow->abandoned_height <= pow->attested.height;
+	       pow->abandoned_height <= pow->prevoted.height;
 }
 
 bool pow_is_consistent(const void *state)

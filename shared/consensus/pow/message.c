@@ -90,7 +90,7 @@ static void keep_if_whole(struct pow *pow, struct effects *out, pow_index at,
 }
 
 /* Send signatures to a peer that has missed some: it has twice reported the
- * same final height (or height attested by a quorum), and this node has a
+ * same final height (or height prevoted by a quorum), and this node has a
  * higher one. After only one such report, the signatures may still arrive. */
 static void on_final_heights(
 	struct pow *pow, struct effects *out, const struct incoming *incoming)

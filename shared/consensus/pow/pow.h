@@ -82,28 +82,28 @@ bool pow_count_served(
  * this second that the peer would refuse more. */
 bool pow_may_request(struct pow *pow, int slot);
 
-/* ---- attest.c: the two rounds of votes ---- */
+/* ---- votes.c: the two rounds of votes ---- */
 
 /* True if the chain goes through this block, or if it is the genesis. */
 bool pow_is_on_chain(const struct pow *pow, const struct pow_checkpoint *block);
-/* Return the highest block that a quorum has attested. The chain must go
+/* Return the highest block that a quorum has prevoted. The chain must go
  * through it. 0: it is not here. */
 pow_index pow_required_block(const struct pow *pow);
-/* Return the highest block that a quorum has attested, even if its body is
+/* Return the highest block that a quorum has prevoted, even if its body is
  * missing. The best chain of headers must go through it. */
 pow_index pow_required_header(const struct pow *pow);
-/* Accept that a quorum has attested this block. */
+/* Accept that a quorum has prevoted this block. */
 void pow_justify(struct pow *pow, struct effects *out, uint64_t height,
 	const struct hash *hash);
-/* Make later votes build on the certified block, unless a quorum has attested a
+/* Make later votes build on the certified block, unless a quorum has prevoted a
  * higher block that descends from it. */
 void pow_justify_final(struct pow *pow);
-/* Attest the next block that is deep enough below the tip. */
-void pow_attest(struct pow *pow, struct effects *out);
-/* Send this node's attestation once it is on disk, and sign the block that a
- * quorum has attested. */
+/* Prevote the next block that is deep enough below the tip. */
+void pow_prevote(struct pow *pow, struct effects *out);
+/* Send this node's prevote once it is on disk, and sign the block that a
+ * quorum has prevoted. */
 void pow_vote(struct pow *pow, struct effects *out);
-/* Send this node's last attestation and signature again, in case they were
+/* Send this node's last prevote and signature again, in case they were
  * lost. */
 void pow_vote_again(struct pow *pow, struct effects *out);
 /* Handle EVENT_RECOVERED: let this node vote again. */

@@ -43,7 +43,7 @@ enum {
 	/* Request fewer from a peer: its seconds begin at other times than this
 	 * node's, and this node may have restarted. */
 	POW_REQUESTED_MAX = 256,
-	POW_ATTEST_BACK = 3,    /* max. old blocks to attest after a pause */
+	POW_PREVOTE_BACK = 3,   /* max. old blocks to prevote after a pause */
 	POW_READ_PAUSE_MS = 50, /* least time between two read queries */
 };
 
@@ -116,21 +116,21 @@ struct pow {
 	time_ms deep_fork_at;
 	bool must_restart; /* a final block cannot be added here: restart */
 	bool replaying;    /* the node is about to restart: ignore all events */
-	bool must_recover; /* disk was lost: neither attest nor sign */
+	bool must_recover; /* disk was lost: neither prevote nor sign */
 
-	/* The two voting rounds: see attest.c. */
-	struct pow_checkpoint justified; /* highest block a quorum attested */
-	/* Highest block that a quorum attested, even if it is missing here. */
+	/* The two voting rounds: see votes.c. */
+	struct pow_checkpoint justified; /* highest block a quorum prevoted */
+	/* Highest block that a quorum prevoted, even if it is missing here. */
 	struct pow_checkpoint best_justified;
-	/* Latest block that this node attested. After a restart, its hash is 0.
+	/* Latest block that this node prevoted. After a restart, its hash is 0.
 	 */
-	struct pow_checkpoint attested;
+	struct pow_checkpoint prevoted;
 	struct pow_checkpoint signed_block; /* last block this node signed */
-	/* Height of the highest block that this node attested and from which
-	 * the latest attested block does not descend. */
+	/* Height of the highest block that this node prevoted and from which
+	 * the latest prevoted block does not descend. */
 	uint64_t abandoned_height;
 	uint64_t justified_task; /* EFFECT_SAVE with `justified` */
-	uint64_t attest_task;    /* EFFECT_SAVE with `attested`; 0: none */
+	uint64_t prevote_task;   /* EFFECT_SAVE with `prevoted`; 0: none */
 
 	struct reads reads;
 

@@ -13,7 +13,7 @@
  */
 #include "contract/booking/pause.h"
 
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/booking/reservation.h"
 
 enum {
@@ -34,7 +34,7 @@ enum {
 /* With `pow`, nobody knows how long the next block takes. */
 static bool is_watched(const struct state *state)
 {
-	return era_of_block(state).engine != CHAIN_POW;
+	return epoch_of_block(state).engine != CHAIN_POW;
 }
 
 time_ms state_block_due(const struct state *state)

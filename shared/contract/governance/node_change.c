@@ -74,12 +74,12 @@ enum err node_change_open(
 		return ERR_ROOT;
 	if (!node_change_find(&block, &change))
 		return ERR_NOT_FOUND;
-	change.statement = checkpoint_of(&ref);
+	change.statement = statement_of(&ref);
 	change.statement.round = certified.round;
 	change.time = (time_ms)ref.header.time;
-	change.endorsements_count = certified.endorsements_count;
-	for (size_t i = 0; i < certified.endorsements_count; i++)
-		change.endorsements[i] = certified.endorsements[i];
+	change.signatures_count = certified.signatures_count;
+	for (size_t i = 0; i < certified.signatures_count; i++)
+		change.signatures[i] = certified.signatures[i];
 	*out = change;
 	return ERR_OK;
 }
@@ -87,15 +87,15 @@ enum err node_change_open(
 enum err node_change_verify(const struct node_change *change,
 	const struct hash *network, const struct signers *before)
 {
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	struct signers alone = {
 		.needed = 1,
 		.count = 1,
 		.keys = {change->node.node},
 		.weights = {1},
 	};
-	size_t size = checkpoint_statement_encode(
-		bytes, sizeof(bytes), &change->statement);
+	size_t size =
+		vote_statement_encode(bytes, sizeof(bytes), &change->statement);
 
 	CHECK(size > 0);
 	if (change->node.role == NODE_ALONE) {
@@ -103,8 +103,8 @@ enum err node_change_verify(const struct node_change *change,
 			return ERR_SIGNERS;
 		before = &alone;
 	}
-	return endorsements_verify(view_of(bytes, size), change->endorsements,
-		change->endorsements_count, network, before);
+	return commit_signatures_verify(view_of(bytes, size),
+		change->signatures, change->signatures_count, network, before);
 }
 
 void node_change_apply(

@@ -11,13 +11,13 @@
 #define PERCH_CONTRACT_GOVERNANCE_NODE_CHANGE_H
 
 #include "gen/contract.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* Roles of a node in the ledger. The last two are only in struct node_change,
  * for a change that leaves the node's name and addresses as they are. */
 enum node_role {
 	NODE_NONE,
-	NODE_STANDBY,
+	NODE_LEARNER,
 	NODE_VOTER,
 	NODE_ALONE,   /* the only node that stays after `reset_nodes` */
 	NODE_WEIGHED, /* a voter whose weight has changed */
@@ -26,12 +26,12 @@ enum node_role {
 /* One change of a member and its signatures, read from a message `certified`.
  * Texts borrow from the message. */
 struct node_change {
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	time_ms time;
 	struct op_set_node node; /* node after the change; role 0: removed */
 	uint32_t weight;         /* new weight, if the role is NODE_WEIGHED */
-	size_t endorsements_count;
-	struct endorsement endorsements[CERTIFIED_ENDORSEMENTS_MAX];
+	size_t signatures_count;
+	struct commit_signature signatures[CERTIFIED_SIGNATURES_MAX];
 };
 
 /* Find the block's operation that changes a member, and set `node` and `weight`

@@ -8,12 +8,12 @@
  */
 #include "contract/governance/weight.h"
 
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/governance/node_change.h"
 
 bool votes_have_weights(const struct state *state)
 {
-	return era_of_block(state).engine == CHAIN_BFT;
+	return epoch_of_block(state).engine == CHAIN_BFT;
 }
 
 bool voter_find(

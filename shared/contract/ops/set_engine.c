@@ -1,9 +1,9 @@
 /* contract/ops/set_engine.c -- `set_engine`: plan a change of the engine.
  *
- * The nodes report which engines they can run only after this (era.c).
+ * The nodes report which engines they can run only after this (epoch.c).
  */
 #include "contract/policy/former.h"
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 
 #include "gen/operations.h"
 
@@ -21,7 +21,7 @@ enum refusal op_set_engine_apply(
 {
 	struct state *state = context->state;
 	struct engine_plan plan = {(uint8_t)op->engine, op->height};
-	uint8_t present = era_of_block(state).engine;
+	uint8_t present = epoch_of_block(state).engine;
 
 	if (!can_change(present) || !can_change(op->engine))
 		return REFUSAL_ENGINE;
@@ -29,7 +29,7 @@ enum refusal op_set_engine_apply(
 		plan = (struct engine_plan){.height = 0};
 	else if (op->height <= context->height)
 		return REFUSAL_PAST;
-	else if (!era_suits_weights(state, plan.engine))
+	else if (!epoch_suits_weights(state, plan.engine))
 		return REFUSAL_ONE_VOTE;
 
 	if (state->engine_plan.height != 0)

@@ -91,7 +91,7 @@ static void set_node(struct state *state, const struct op_set_node *op,
 	state->nodes_hash = nodes_hash(state);
 }
 
-/* A voter that stands by has the weight 1 when it votes again. */
+/* A voter that becomes a learner has the weight 1 when it votes again. */
 static void write_lost_weight(
 	struct op_context *context, const struct contract_node *node)
 {
@@ -118,7 +118,7 @@ enum refusal op_set_node_apply(
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	if (exists && op->role == NODE_STANDBY)
+	if (exists && op->role == NODE_LEARNER)
 		write_lost_weight(context, &state->nodes[place]);
 	set_node(state, op, place, exists);
 	*context->member_free = false;

@@ -18,18 +18,17 @@
 #include "contract/governance/weight.h"
 
 #include "gen/operations.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* Read the evidence, and find the place of the voter that it is about. False:
  * it is about another chain, not about votes, or the signer has no weight. */
 static bool find_culprit(const struct state *state, struct view bytes,
 	struct double_signing *evidence, uint32_t *place)
 {
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 
 	return double_signing_decode(evidence, bytes) == ERR_OK &&
-	       checkpoint_statement_decode(&statement, evidence->first) ==
-		       ERR_OK &&
+	       vote_statement_decode(&statement, evidence->first) == ERR_OK &&
 	       statement.chain == state->chain && statement.round > 0 &&
 	       voter_find(state, &evidence->signer, place) &&
 	       state->nodes[*place].weight > 0;

@@ -86,15 +86,15 @@ struct local_date local_date_at(const struct local_time *self, time_ms at)
 	time_ms wall = wall_at(self, at);
 	int64_t days = wall / LOCAL_DAY_MS;
 	int64_t since_year_0 = days - EPOCH_DAYS + 719468;
-	int64_t era = since_year_0 / 146097, of_era = since_year_0 % 146097;
-	int64_t year =
-		(of_era - of_era / 1460 + of_era / 36524 - of_era / 146096) /
-		365;
-	int64_t of_year = of_era - (365 * year + year / 4 - year / 100);
+	int64_t epoch = since_year_0 / 146097, of_epoch = since_year_0 % 146097;
+	int64_t year = (of_epoch - of_epoch / 1460 + of_epoch / 36524 -
+			       of_epoch / 146096) /
+		       365;
+	int64_t of_year = of_epoch - (365 * year + year / 4 - year / 100);
 	int64_t month = (5 * of_year + 2) / 153;
 
 	return (struct local_date){
-		.year = era * 400 + year + (month >= 10),
+		.year = epoch * 400 + year + (month >= 10),
 		.month = (month + 2) % 12 + 1,
 		.day = of_year - (153 * month + 2) / 5 + 1,
 		.weekday = days % 7 + 1,

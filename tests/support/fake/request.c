@@ -9,7 +9,7 @@
 #include "support/fake/internal.h"
 #include "gen/policy.h"
 #include "gen/ledger.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 enum { SHOWN_MAX = 4096 }; /* size limit of a forged block */
 
@@ -144,8 +144,8 @@ static void sort(struct keypair *pairs, size_t count)
 /* Sign a block with the keys of nodes 1 to 3 or, after the members changed, of
  * node 1 and two new nodes. Return the signed statement. Every second one is of
  * a round, because clients accept certificates of any round. */
-static struct checkpoint_statement endorse(
-	const struct fake *fake, struct view block, struct endorsement out[3])
+static struct vote_statement sign_statement(const struct fake *fake,
+	struct view block, struct commit_signature out[3])
 {
 	struct keypair pairs[3] = {fake_pair(1), fake_pair(2), fake_pair(3)};
 	struct block_ref ref;
@@ -155,20 +155,20 @@ static struct checkpoint_statement endorse(
 	uint64_t height = ref.header.height;
 	bool joined = height > fake->last_change && fake->last_change > 0;
 	enum fake_lie lie = height < fake->lie_from ? FAKE_TRUTH : fake->lie;
-	struct checkpoint_statement statement = checkpoint_of(&ref);
+	struct vote_statement statement = statement_of(&ref);
 	statement.round = height % 2;
 	for (size_t i = 1; i < 3 && (joined || lie == FAKE_PROPOSER); i++)
 		pairs[i] = fake_pair(FAKE_JOINED + (uint8_t)i);
 	sort(pairs, 3);
 	for (size_t i = 0; i < 3; i++) {
-		struct signed_checkpoint checkpoint =
-			checkpoint_sign(MESSAGE_CHECKPOINT, &statement,
+		struct signed_vote precommit =
+			vote_sign(MESSAGE_PRECOMMIT, &statement,
 				lie == FAKE_SIGNATURE ? &fake->chain->other_pair
 						      : &pairs[i],
 				&fake->chain->network);
 
 		out[i].signer = pairs[i].key;
-		out[i].signature = checkpoint.signature;
+		out[i].signature = precommit.signature;
 	}
 	return statement;
 }
@@ -176,9 +176,10 @@ static struct checkpoint_statement endorse(
 static void answer_certified(
 	struct fake *fake, const struct bus_message *to, struct view block)
 {
-	struct certified certified = {.block = block, .endorsements_count = 3};
+	struct certified certified = {.block = block, .signatures_count = 3};
 
-	certified.round = endorse(fake, block, certified.endorsements).round;
+	certified.round =
+		sign_statement(fake, block, certified.signatures).round;
 	fake_answer(fake, to, MESSAGE_CERTIFIED,
 		view_of(body,
 			certified_encode(body, sizeof(body), &certified)));
@@ -188,10 +189,10 @@ static void on_certificate(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
 	static uint8_t shown[SHOWN_MAX];
-	struct certificate certificate = {.endorsements_count = 3};
+	struct certificate certificate = {.signatures_count = 3};
 	struct certificate_query query;
-	struct checkpoint_statement statement;
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct vote_statement statement;
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 	enum err err = certificate_query_decode(&query, request);
 
 	CHECK(err == ERR_OK);
@@ -203,10 +204,10 @@ static void on_certificate(
 		fake_refuse(fake, to, "behind", "not here yet");
 		return;
 	}
-	statement = endorse(fake, block_shown(fake, query.height, shown),
-		certificate.endorsements);
-	certificate.statement = view_of(bytes,
-		checkpoint_statement_encode(bytes, sizeof(bytes), &statement));
+	statement = sign_statement(fake, block_shown(fake, query.height, shown),
+		certificate.signatures);
+	certificate.statement = view_of(
+		bytes, vote_statement_encode(bytes, sizeof(bytes), &statement));
 	fake_answer(fake, to, MESSAGE_CERTIFICATE,
 		view_of(body,
 			certificate_encode(body, sizeof(body), &certificate)));

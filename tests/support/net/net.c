@@ -10,10 +10,10 @@
 
 /* ---- the simulated cluster ---- */
 
-void net_init(struct net *net, size_t voters, size_t standbys, size_t others)
+void net_init(struct net *net, size_t voters, size_t learners, size_t others)
 {
 	memset(net, 0, sizeof(*net));
-	net->node_count = voters + standbys + others;
+	net->node_count = voters + learners + others;
 	CHECK(net->node_count <= NET_NODES_MAX);
 
 	net->election_ms = 1000;
@@ -34,13 +34,13 @@ void net_init(struct net *net, size_t voters, size_t standbys, size_t others)
 		node->engine = calloc(1, sizeof(struct ordered));
 		CHECK(node->engine != NULL);
 		node->timer_at = INT64_MAX;
-		if (i >= voters + standbys)
+		if (i >= voters + learners)
 			continue;
 
 		struct engine_member *member =
 			&net->genesis.list[net->genesis.count++];
 		member->key = net_key(i);
-		member->role = i < voters ? MEMBER_VOTER : MEMBER_STANDBY;
+		member->role = i < voters ? MEMBER_VOTER : MEMBER_LEARNER;
 		member->weight = 1;
 	}
 }
@@ -206,7 +206,9 @@ static void dispatch(struct net *net, size_t at, const struct effect *effect)
 	case EFFECT_TIMER:
 		node->timer_at = effect->timer.at;
 		return;
-	case EFFECT_OBTAIN:
+	case EFFECT_CANCEL_JOB:
+	case EFFECT_PROPOSE:
+	case EFFECT_FETCH_SNAPSHOT:
 		node->wanted = *effect;
 		return;
 	case EFFECT_READ_DONE:
@@ -224,7 +226,7 @@ static void dispatch(struct net *net, size_t at, const struct effect *effect)
 	case EFFECT_KEEP:
 	case EFFECT_DROP:
 	case EFFECT_CONNECT:
-	case EFFECT_ATTEST:
+	case EFFECT_PREVOTE:
 	case EFFECT_PROVE:
 	case EFFECT_FAULT:
 	case EFFECT_ETCD:
@@ -346,9 +348,8 @@ static void finish_step(struct net *net, size_t at)
 {
 	struct net_node *node = &net->nodes[at];
 	for (;;) {
-		if (net->proposes_own &&
-			node->wanted.obtain.kind == OBTAIN_BLOCK &&
-			node->wanted.obtain.empty)
+		if (net->proposes_own && node->wanted.type == EFFECT_PROPOSE &&
+			node->wanted.job.empty)
 			net_propose(net, at);
 		else if (net->saves_at_once && node->save_count > 0)
 			net_saved(net, at, node->save_count);
@@ -544,22 +545,21 @@ static bool propose(struct net *net, size_t at, struct net_block block)
 	struct net_node *node = &net->nodes[at];
 	struct ordered_field field;
 
-	if (!node->up || node->wanted.obtain.kind != OBTAIN_BLOCK ||
-		(block.has_change && !node->wanted.obtain.member_free))
+	if (!node->up || node->wanted.type != EFFECT_PROPOSE ||
+		(block.has_change && !node->wanted.job.member_free))
 		return false;
 
 	uint64_t tip = net_log_tip(&node->chain);
-	enum err err = ordered_field_decode(
-		&field, view_of(node->wanted.obtain.field,
-				node->wanted.obtain.field_size));
-	CHECK(err == ERR_OK && node->wanted.obtain.height == tip + 1);
+	enum err err = ordered_field_decode(&field,
+		view_of(node->wanted.job.field, node->wanted.job.field_size));
+	CHECK(err == ERR_OK && node->wanted.job.height == tip + 1);
 
 	block.parent = net_log_at(&node->chain, tip);
 	block.height = tip + 1;
 	block.term = field.term;
 	block.size = net->block_size;
 	struct hash parent = net_hash_of(net, block.parent);
-	if (!hash_equal(&parent, &node->wanted.obtain.hash))
+	if (!hash_equal(&parent, &node->wanted.job.hash))
 		net_violated(net, "a block is sought on another parent");
 
 	uint32_t number = net_make(net, &block);
@@ -567,10 +567,10 @@ static bool propose(struct net *net, size_t at, struct net_block block)
 
 	struct view_of_blocks view;
 	fill_block(net, &view, 0, number);
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = node->wanted.obtain.task;
-	event.obtained.block = &view.blocks[0];
-	node->wanted.obtain.kind = OBTAIN_NONE;
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = node->wanted.job.task;
+	event.job_done.block = &view.blocks[0];
+	node->wanted.type = EFFECT_CANCEL_JOB;
 	run_event(net, at, &event);
 	return true;
 }
@@ -578,7 +578,7 @@ static bool propose(struct net *net, size_t at, struct net_block block)
 bool net_propose(struct net *net, size_t at)
 {
 	struct net_block block = {.payload = 0};
-	if (!net->nodes[at].wanted.obtain.empty)
+	if (!net->nodes[at].wanted.job.empty)
 		block.payload = net->payload++;
 	return propose(net, at, block);
 }
@@ -604,27 +604,27 @@ bool net_fetch(struct net *net, size_t at)
 	struct net_node *node = &net->nodes[at];
 	const struct effect *wanted = &node->wanted;
 
-	if (!node->up || wanted->obtain.kind != OBTAIN_STATE)
+	if (!node->up || wanted->type != EFFECT_FETCH_SNAPSHOT)
 		return false;
 
-	size_t peer = net_find(net, &wanted->obtain.peer);
+	size_t peer = net_find(net, &wanted->job.peer);
 	uint32_t number = net->nodes[peer].chain.base_block;
 	if (!net->nodes[peer].up || number == 0 ||
-		net->nodes[peer].chain.base != wanted->obtain.height)
+		net->nodes[peer].chain.base != wanted->job.height)
 		return false;
 
 	struct net_members members = net_members_after(net, number);
 	struct view_of_blocks view;
 	fill_block(net, &view, 0, number);
-	struct event event = {.type = EVENT_OBTAINED};
-	event.obtained.task = wanted->obtain.task;
-	event.obtained.block = &view.blocks[0];
-	event.obtained.members = members.list;
-	event.obtained.member_count = members.count;
+	struct event event = {.type = EVENT_JOB_DONE};
+	event.job_done.task = wanted->job.task;
+	event.job_done.block = &view.blocks[0];
+	event.job_done.members = members.list;
+	event.job_done.member_count = members.count;
 
-	net_log_begin(&node->chain, wanted->obtain.height, number);
-	node->final = wanted->obtain.height;
-	node->wanted.obtain.kind = OBTAIN_NONE;
+	net_log_begin(&node->chain, wanted->job.height, number);
+	node->final = wanted->job.height;
+	node->wanted.type = EFFECT_CANCEL_JOB;
 
 	size_t before = node->save_count;
 	bool at_once = net->saves_at_once;

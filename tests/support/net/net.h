@@ -104,7 +104,7 @@ struct net_node {
 	/* Payload of the block that announces the node's return after the loss
 	 * of its disk. 0: no loss. */
 	uint64_t return_payload;
-	struct effect wanted;   /* last EFFECT_OBTAIN: block or state to get */
+	struct effect wanted;   /* last job: block or state to get */
 	uint64_t signed_height; /* height of the last signed block */
 	/* The last signed block. It is kept across restarts, because the other
 	 * nodes keep the signature. */
@@ -182,8 +182,8 @@ struct net {
 };
 
 /* Create a cluster without starting its nodes. Nodes 0 to voters - 1 vote. Then
- * come the stand-bys, then the nodes that are no members. */
-void net_init(struct net *net, size_t voters, size_t standbys, size_t others);
+ * come the learners, then the nodes that are no members. */
+void net_init(struct net *net, size_t voters, size_t learners, size_t others);
 void net_free(struct net *net);
 /* Copy a cluster. `out` must be zeroed, or have an earlier copy. */
 void net_copy(struct net *out, const struct net *in);

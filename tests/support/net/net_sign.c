@@ -3,7 +3,7 @@
  */
 #include "support/net/net.h"
 
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /* True if a node signed this block, or one that descends from it. */
 static bool has_signed(const struct net *net, size_t at, uint32_t number)

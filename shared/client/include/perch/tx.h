@@ -60,7 +60,7 @@ struct perch_tx {
 void perch_tx_start(struct perch_tx *tx, enum perch_mode mode);
 
 enum perch_movement { PERCH_ANY, PERCH_DEPARTURE, PERCH_ARRIVAL };
-enum perch_node_role { PERCH_NODE_NONE, PERCH_NODE_STANDBY, PERCH_NODE_VOTER };
+enum perch_node_role { PERCH_NODE_NONE, PERCH_NODE_LEARNER, PERCH_NODE_VOTER };
 /* If a pad was not measured, report it as unknown, never as empty. */
 enum perch_pad_state {
 	PERCH_PAD_UNKNOWN,

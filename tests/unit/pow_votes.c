@@ -1,5 +1,5 @@
-/* tests/unit/pow_attest.c -- the two rounds of votes (attest a block, then sign
- * it), and the three rules that each voter keeps (consensus/pow/attest.c).
+/* tests/unit/pow_votes.c -- the two rounds of votes (prevote a block, then sign
+ * it), and the three rules that each voter keeps (consensus/pow/votes.c).
  */
 #include "pow_world.h"
 
@@ -19,9 +19,9 @@ static void assert_latest(const struct pow_checkpoint votes[64], size_t count,
 	assert_true(hash_equal(&vote->hash, &block->block.ref.hash));
 }
 
-static void assert_attested(const struct mined_block *block)
+static void assert_prevoted(const struct mined_block *block)
 {
-	assert_latest(world->attests, world->attested_count, block);
+	assert_latest(world->prevotes, world->prevoted_count, block);
 }
 
 static void assert_signed(const struct mined_block *block)
@@ -31,20 +31,20 @@ static void assert_signed(const struct mined_block *block)
 
 /* ---- votes wait for the disk ---- */
 
-TEST(attests_at_depth_what_is_durable)
+TEST(prevotes_at_depth_what_is_durable)
 {
 	world_make_chain(blocks, 4, NULL, INTERVAL, 0);
 	world->slow_disk = true;
 	world_announce_all(1, blocks, 3);
-	assert_int_equal(world->pow->attested.height, 0);
+	assert_int_equal(world->pow->prevoted.height, 0);
 	world_saved(); /* the blocks are durable now */
-	assert_int_equal(world->pow->attested.height, 1);
-	assert_int_equal(world->attested_count, 0);
+	assert_int_equal(world->pow->prevoted.height, 1);
+	assert_int_equal(world->prevoted_count, 0);
 	world_saved(); /* the vote is durable now */
-	assert_attested(&blocks[0]);
+	assert_prevoted(&blocks[0]);
 	world->slow_disk = false;
 	world_announce(1, &blocks[3]);
-	assert_attested(&blocks[1]);
+	assert_prevoted(&blocks[1]);
 	assert_int_equal(world->signed_count, 0);
 }
 
@@ -63,30 +63,31 @@ TEST(signs_what_is_justified_and_durable)
 	assert_int_equal(world->signed_count, 1);
 }
 
-TEST(after_a_pause_only_the_newest_are_attested)
+TEST(after_a_pause_only_the_newest_are_prevoted)
 {
 	world_make_chain(blocks, 12, NULL, INTERVAL, 0);
 	world_send_chain(1, POW_HEADERS, 12, blocks, 12);
 	assert_int_equal(world->tip, 12);
-	assert_int_equal(world->attested_count, POW_ATTEST_BACK + 1);
-	assert_attested(&blocks[9]);
+	assert_int_equal(world->prevoted_count, POW_PREVOTE_BACK + 1);
+	assert_prevoted(&blocks[9]);
 }
 
-/* ---- rule 1: attest each height once ---- */
+/* ---- rule 1: prevote each height once ---- */
 
-TEST(attests_a_height_once)
+TEST(prevotes_a_height_once)
 {
 	world_fork(4, 6);
-	assert_attested(&blocks[1]);
+	assert_prevoted(&blocks[1]);
 	world_restart(blocks, 4);
 	world_announce_all(2, others, 6);
 	assert_int_equal(world->tip, 6);
-	assert_int_equal(world->attests[0].height, 3);
-	assert_attested(&others[3]);
-	assert_int_equal(world->attested_count, 2);
+	assert_int_equal(world->prevotes[0].height, 3);
+	assert_prevoted(&others[3]);
+	assert_int_equal(world->prevoted_count, 2);
 }
 
-/* ---- rule 2: after a quorum attested a block, attest only descendants ---- */
+/* ---- rule 2: after a quorum prevoted a block, prevote only descendants ----
+ */
 
 TEST(a_justified_block_outweighs_work)
 {
@@ -94,19 +95,19 @@ TEST(a_justified_block_outweighs_work)
 	justify(&blocks[1]);
 	world_announce_all(2, others, 9);
 	assert_int_equal(world->tip, 4);
-	assert_attested(&blocks[1]);
-	/* After a restart the node still stays on the attested branch. */
+	assert_prevoted(&blocks[1]);
+	/* After a restart the node still stays on the prevoted branch. */
 	world_restart(blocks, 4);
 	world_announce_all(2, others, 9);
 	assert_int_equal(world->tip, 4);
-	/* If a quorum attests a higher block of another branch, the node is
+	/* If a quorum prevotes a higher block of another branch, the node is
 	 * allowed to change to that branch. */
 	justify(&others[2]);
 	assert_int_equal(world->tip, 9);
-	assert_attested(&others[6]);
+	assert_prevoted(&others[6]);
 }
 
-/* The log has lost the block that a quorum attested. The node returns to that
+/* The log has lost the block that a quorum prevoted. The node returns to that
  * block as soon as a peer sends it, even from a branch with more work. */
 TEST(a_justified_block_comes_back_to_the_log)
 {
@@ -115,12 +116,12 @@ TEST(a_justified_block_comes_back_to_the_log)
 	world_restart(blocks, 0);
 	world_announce_all(2, others, 6);
 	assert_int_equal(world->tip, 6);
-	assert_int_equal(world->attested_count, 0);
+	assert_int_equal(world->prevoted_count, 0);
 	world_announce_all(1, blocks, 4);
 	assert_tip(&blocks[3]);
 }
 
-/* The proof that a quorum attested a block arrives before the block. The node
+/* The proof that a quorum prevoted a block arrives before the block. The node
  * requests this block before those of a branch with more work. */
 TEST(a_justified_block_is_fetched)
 {
@@ -140,15 +141,15 @@ TEST(a_justified_block_is_fetched)
 	assert_int_equal(world->pow->justified.height, 2);
 }
 
-/* ---- rule 3: sign no block outside the branch that this node attested ---- */
+/* ---- rule 3: sign no block outside the branch that this node prevoted ---- */
 
-TEST(signs_nothing_beside_what_it_attested)
+TEST(signs_nothing_beside_what_it_prevoted)
 {
 	world_fork(7, 12);
-	assert_attested(&blocks[4]);
+	assert_prevoted(&blocks[4]);
 	world_announce_all(2, others, 8);
-	assert_attested(&others[5]);
-	/* The node attested height 5 of the other branch, so it must not sign
+	assert_prevoted(&others[5]);
+	/* The node prevoted height 5 of the other branch, so it must not sign
 	 * height 4 of this one. */
 	justify(&others[3]);
 	world_wait(5 * INTERVAL);
@@ -157,7 +158,7 @@ TEST(signs_nothing_beside_what_it_attested)
 	world_wait(5 * INTERVAL);
 	assert_int_equal(world->signed_count, 0);
 	world_announce_all(2, others + 8, 4);
-	assert_attested(&others[9]);
+	assert_prevoted(&others[9]);
 	justify(&others[6]);
 	assert_signed(&others[6]);
 }
@@ -169,9 +170,9 @@ TEST(votes_are_repeated_until_the_block_is_final)
 	world_make_chain(blocks, 4, NULL, INTERVAL, 0);
 	world_announce_all(1, blocks, 4);
 	justify(&blocks[1]);
-	size_t attested = world->attested_count, signs = world->signed_count;
+	size_t prevoted = world->prevoted_count, signs = world->signed_count;
 	world_wait(5 * INTERVAL);
-	assert_int_equal(world->attested_count, attested + 1);
+	assert_int_equal(world->prevoted_count, prevoted + 1);
 	assert_int_equal(world->signed_count, signs + 1);
 	assert_signed(&blocks[1]);
 	world_restart(blocks, 4);
@@ -193,7 +194,7 @@ TEST(a_final_block_beside_the_justified_one)
 	world_quorum_vote(EVENT_CERTIFIED, &others[1]);
 	assert_int_equal(world->final, 2);
 	assert_int_equal(world->tip, 8);
-	assert_attested(&others[5]);
+	assert_prevoted(&others[5]);
 }
 
 /* ---- a restart without the record ---- */
@@ -209,8 +210,8 @@ TEST(a_lost_record)
 	world_restart(blocks, 12);
 	assert_int_equal(world->final, 8);
 	world_wait(0);
-	assert_int_equal(world->attests[0].height, 9);
-	assert_attested(&blocks[9]);
+	assert_int_equal(world->prevotes[0].height, 9);
+	assert_prevoted(&blocks[9]);
 	world_quorum_vote(EVENT_CERTIFIED, &blocks[9]);
 	assert_int_equal(world->final, 10);
 }

@@ -1,4 +1,4 @@
-/* replica/checkpoint.c -- collecting the signatures that make a block
+/* replica/precommit.c -- collecting the signatures that make a block
  * final.
  *
  * An engine requests this node's signature with EFFECT_SIGN, and the signature
@@ -11,7 +11,7 @@
 #include "replica/signatures.h"
 
 #include "base/check.h"
-#include "replica/era.h"
+#include "replica/epoch.h"
 
 void replica_signers(const struct replica *replica, struct signers *out)
 {
@@ -74,18 +74,18 @@ bool replica_signed_another(const struct replica *replica, uint64_t height)
 		       is_just_below(height, replica->status.sign_above));
 }
 
-/* A checkpoint statement names the block that its signer accepts at a height.
+/* A statement names the block that its signer accepts at a height.
  * True if this node has a different block at that height. */
-static bool has_other_block(const struct replica *replica,
-	const struct checkpoint_statement *statement)
+static bool has_other_block(
+	const struct replica *replica, const struct vote_statement *statement)
 {
 	struct block_ref block;
 	return replica_open_recent(replica, statement->height, &block) &&
 	       !hash_equal(&block.hash, &statement->hash);
 }
 
-bool replica_has_lost(const struct replica *replica,
-	const struct checkpoint_statement *statement)
+bool replica_has_lost(
+	const struct replica *replica, const struct vote_statement *statement)
 {
 	struct restored restored = replica_restored(replica);
 	return replica->ops->needs_vote != NULL &&
@@ -95,8 +95,8 @@ bool replica_has_lost(const struct replica *replica,
 /* True if this statement is from before a restore, and contradicts a block of
  * this node, or could do so later. The last block of the backup may have lost
  * against another one. */
-static bool is_about_lost_block(const struct replica *replica,
-	const struct checkpoint_statement *statement)
+static bool is_about_lost_block(
+	const struct replica *replica, const struct vote_statement *statement)
 {
 	return replica->ops->needs_vote != NULL &&
 	       statement->round < replica_restored(replica).round &&
@@ -107,8 +107,8 @@ static bool is_about_lost_block(const struct replica *replica,
 /* Compare this node's chain with a statement that a quorum has signed. True if
  * a different block of that height is final here. If the genesis allows no
  * lying nodes, a block that this node promised to sign counts as final. */
-static bool contradicts(const struct replica *replica,
-	const struct checkpoint_statement *statement)
+static bool contradicts(
+	const struct replica *replica, const struct vote_statement *statement)
 {
 	uint64_t height = replica->final;
 	if (replica->config.genesis->liars == 0 &&
@@ -122,7 +122,7 @@ static bool contradicts(const struct replica *replica,
 /* Build the certificate of a block, and store it. False: too few voters have
  * signed the block. */
 static bool build_certificate(struct replica *replica,
-	const struct checkpoint_statement *statement, bool strict,
+	const struct vote_statement *statement, bool strict,
 	struct outputs *out)
 {
 	struct signers now, genesis;
@@ -171,7 +171,7 @@ static bool build_certificate(struct replica *replica,
 }
 
 static void certify(struct replica *replica,
-	const struct checkpoint_statement *statement, bool strict,
+	const struct vote_statement *statement, bool strict,
 	struct outputs *out)
 {
 	/* Without the blocks below it, nobody knows whose precommits count. The
@@ -200,18 +200,18 @@ static const struct key *removed_voter(const struct replica *replica)
 }
 
 struct view replica_encode(
-	struct replica *replica, const struct signed_checkpoint *checkpoint)
+	struct replica *replica, const struct signed_vote *precommit)
 {
-	uint8_t bytes[CHECKPOINT_BYTES_MAX];
-	size_t size = checkpoint_to_bytes(bytes, checkpoint);
+	uint8_t bytes[PRECOMMIT_BYTES_MAX];
+	size_t size = vote_to_bytes(bytes, precommit);
 	return replica_copy_bytes(replica, view_of(bytes, size));
 }
 
 void replica_pass_on(struct replica *replica, enum output_type type,
-	const struct key *from, const struct signed_checkpoint *checkpoint,
+	const struct key *from, const struct signed_vote *precommit,
 	struct outputs *out)
 {
-	struct view message = replica_encode(replica, checkpoint);
+	struct view message = replica_encode(replica, precommit);
 	const struct engine_status *status = &replica->status;
 	const struct key *to[ENGINE_MEMBERS_MAX + 1];
 	size_t count = 0;
@@ -219,7 +219,7 @@ void replica_pass_on(struct replica *replica, enum output_type type,
 	for (size_t i = 0; i < status->member_count; i++)
 		to[count++] = &status->members[i].key;
 	/* A removed member needs the proof of its removal. */
-	if (checkpoint->statement.height == replica->change.height &&
+	if (precommit->statement.height == replica->change.height &&
 		removed_voter(replica) != NULL)
 		to[count++] = removed_voter(replica);
 
@@ -230,7 +230,7 @@ void replica_pass_on(struct replica *replica, enum output_type type,
 		struct output *output = outputs_add(out, type);
 		output->to = *to[i];
 		output->bytes = message;
-		output->height = checkpoint->statement.height;
+		output->height = precommit->statement.height;
 	}
 }
 
@@ -255,14 +255,14 @@ static bool find_state_root(const struct replica *replica,
 void replica_sign(struct replica *replica, const struct effect *effect,
 	struct outputs *out)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 	uint64_t height = effect->sign.height;
 
 	if (certify_find(replica->certify, height, &replica->config.self->key,
-		    &checkpoint) &&
-		hash_equal(&checkpoint.statement.hash, &effect->sign.hash)) {
+		    &precommit) &&
+		hash_equal(&precommit.statement.hash, &effect->sign.hash)) {
 		replica_pass_on(
-			replica, OUTPUT_CHECKPOINT, NULL, &checkpoint, out);
+			replica, OUTPUT_PRECOMMIT, NULL, &precommit, out);
 		return;
 	}
 
@@ -279,15 +279,14 @@ void replica_sign(struct replica *replica, const struct effect *effect,
 void replica_prove(struct replica *replica, enum output_type type,
 	const struct key *to, uint64_t height, struct outputs *out)
 {
-	const struct certify *certify = type == OUTPUT_CHECKPOINT
-						? replica->certify
-						: replica->attestations;
-	struct signed_checkpoint checkpoint;
+	const struct certify *certify =
+		type == OUTPUT_PRECOMMIT ? replica->certify : replica->prevotes;
+	struct signed_vote precommit;
 	size_t cursor = 0;
-	while (certify_next(certify, height, &cursor, &checkpoint)) {
+	while (certify_next(certify, height, &cursor, &precommit)) {
 		struct output *output = outputs_add(out, type);
 		output->to = *to;
-		output->bytes = replica_encode(replica, &checkpoint);
+		output->bytes = replica_encode(replica, &precommit);
 		output->height = height;
 	}
 }
@@ -323,17 +322,17 @@ static bool may_answer(
 }
 
 void replica_report_double_signing(struct replica *replica,
-	const struct signed_checkpoint *first,
-	const struct signed_checkpoint *second, struct outputs *out)
+	const struct signed_vote *first, const struct signed_vote *second,
+	struct outputs *out)
 {
-	uint8_t a[CHECKPOINT_STATEMENT_BYTES_MAX], b[sizeof(a)];
+	uint8_t a[VOTE_STATEMENT_BYTES_MAX], b[sizeof(a)];
 	uint8_t bytes[DOUBLE_SIGNING_BYTES_MAX];
 	struct double_signing evidence = {
 		.signer = first->signer,
-		.first = view_of(a, checkpoint_statement_encode(
-					    a, sizeof(a), &first->statement)),
+		.first = view_of(a,
+			vote_statement_encode(a, sizeof(a), &first->statement)),
 		.first_signature = first->signature,
-		.second = view_of(b, checkpoint_statement_encode(
+		.second = view_of(b, vote_statement_encode(
 					     b, sizeof(b), &second->statement)),
 		.second_signature = second->signature,
 	};
@@ -349,31 +348,31 @@ void replica_report_double_signing(struct replica *replica,
 /* True if the members need this signature from this node, in case it is new
  * here. `from` is NULL for this node's own signature. */
 static bool must_pass_on(const struct replica *replica, const struct key *from,
-	const struct signed_checkpoint *checkpoint)
+	const struct signed_vote *precommit)
 {
-	uint64_t height = checkpoint->statement.height;
+	uint64_t height = precommit->statement.height;
 	if (from == NULL &&
 		(height > replica->final || height > replica->certified))
 		return true;
-	if (certify_may_be_echo(replica->certify, from, checkpoint))
+	if (certify_may_be_echo(replica->certify, from, precommit))
 		return false;
 	return replica->ops->mines ||
 	       (height <= replica->final &&
-		       has_other_block(replica, &checkpoint->statement));
+		       has_other_block(replica, &precommit->statement));
 }
 
 static void collect(struct replica *replica, const struct key *from,
-	const struct signed_checkpoint *checkpoint, struct outputs *out)
+	const struct signed_vote *precommit, struct outputs *out)
 {
-	struct signed_checkpoint before, own;
-	bool passes_on = must_pass_on(replica, from, checkpoint);
+	struct signed_vote before, own;
+	bool passes_on = must_pass_on(replica, from, precommit);
 
-	switch (certify_add(replica->certify, checkpoint, &before)) {
+	switch (certify_add(replica->certify, precommit, &before)) {
 	case CERTIFY_NEW:
 		if (passes_on)
-			replica_pass_on(replica, OUTPUT_CHECKPOINT, from,
-				checkpoint, out);
-		certify(replica, &checkpoint->statement, false, out);
+			replica_pass_on(replica, OUTPUT_PRECOMMIT, from,
+				precommit, out);
+		certify(replica, &precommit->statement, false, out);
 		return;
 	case CERTIFY_DOUBLE_SIGNED:
 		/* The signer made two different statements. Send both, because
@@ -383,16 +382,15 @@ static void collect(struct replica *replica, const struct key *from,
 		if (certify_find(replica->certify, before.statement.height,
 			    &replica->config.self->key, &own))
 			replica_pass_on(
-				replica, OUTPUT_CHECKPOINT, NULL, &own, out);
-		replica_pass_on(replica, OUTPUT_CHECKPOINT, NULL, &before, out);
+				replica, OUTPUT_PRECOMMIT, NULL, &own, out);
+		replica_pass_on(replica, OUTPUT_PRECOMMIT, NULL, &before, out);
 		replica_pass_on(
-			replica, OUTPUT_CHECKPOINT, from, checkpoint, out);
-		replica_report_double_signing(
-			replica, &before, checkpoint, out);
-		certify(replica, &checkpoint->statement, false, out);
+			replica, OUTPUT_PRECOMMIT, from, precommit, out);
+		replica_report_double_signing(replica, &before, precommit, out);
+		certify(replica, &precommit->statement, false, out);
 		return;
 	case CERTIFY_REPLACED:
-		certify(replica, &checkpoint->statement, false, out);
+		certify(replica, &precommit->statement, false, out);
 		return;
 	case CERTIFY_REPEATED:
 	case CERTIFY_NOT_NEEDED:
@@ -404,8 +402,8 @@ static void collect(struct replica *replica, const struct key *from,
 void replica_collect(struct replica *replica, const struct effect *effect,
 	struct outputs *out)
 {
-	const struct signed_checkpoint *vote = &effect->given.vote.body;
-	struct signed_checkpoint before;
+	const struct signed_vote *vote = &effect->given.vote.body;
+	struct signed_vote before;
 	if (effect->given.first)
 		certify_clear(replica->certify, vote->statement.height);
 	certify_add(replica->certify, vote, &before);
@@ -433,14 +431,13 @@ bool replica_collects(const struct replica *replica,
  * nodes: send them. If the block changes the members, sign it, too: perhaps
  * this node got the certificate before the block, and never signed. */
 static void on_repeated(struct replica *replica, const struct key *from,
-	const struct signed_checkpoint *checkpoint, struct outputs *out)
+	const struct signed_vote *precommit, struct outputs *out)
 {
-	uint64_t height = checkpoint->statement.height;
-	if (replica->ops->mines || !key_equal(from, &checkpoint->signer) ||
+	uint64_t height = precommit->statement.height;
+	if (replica->ops->mines || !key_equal(from, &precommit->signer) ||
 		height > replica->final || !may_answer(replica, from, height))
 		return;
-	replica_prove(
-		replica, OUTPUT_CHECKPOINT, from, replica->certified, out);
+	replica_prove(replica, OUTPUT_PRECOMMIT, from, replica->certified, out);
 	if (height == replica->change.height &&
 		height > replica->status.sign_above) {
 		struct effect effect = {.type = EFFECT_SIGN};
@@ -450,36 +447,36 @@ static void on_repeated(struct replica *replica, const struct key *from,
 	}
 }
 
-enum err replica_checkpoint(struct replica *replica, const struct tick *tick,
+enum err replica_precommit(struct replica *replica, const struct tick *tick,
 	const struct key *from, struct view message, struct outputs *out)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	replica_begin(replica, tick, out);
-	enum err err = checkpoint_open(&checkpoint, message);
+	enum err err = vote_open(&precommit, message);
 	if (err != ERR_OK)
 		return err;
-	if (checkpoint.statement.chain != replica->config.engine->chain)
+	if (precommit.statement.chain != replica->config.engine->chain)
 		return ERR_NETWORK;
 
-	if (is_about_lost_block(replica, &checkpoint.statement))
+	if (is_about_lost_block(replica, &precommit.statement))
 		return ERR_OK;
-	if (checkpoint.statement.round > 0 &&
-		replica_counts_votes(replica, checkpoint.statement.height))
-		return replica_on_vote(replica, true, &checkpoint, out);
+	if (precommit.statement.round > 0 &&
+		replica_counts_votes(replica, precommit.statement.height))
+		return replica_on_vote(replica, true, &precommit, out);
 
 	if (!replica_collects(
-		    replica, replica->certify, checkpoint.statement.height))
+		    replica, replica->certify, precommit.statement.height))
 		return ERR_OK;
 
 	enum certify_result result =
-		certify_classify(replica->certify, &checkpoint);
+		certify_classify(replica->certify, &precommit);
 	if (result == CERTIFY_REPEATED) {
-		on_repeated(replica, from, &checkpoint, out);
+		on_repeated(replica, from, &precommit, out);
 		/* A block may have changed the members since this signature
 		 * first arrived, so fewer signatures may be enough now. */
-		if (checkpoint.statement.height > replica->final)
-			certify(replica, &checkpoint.statement, false, out);
+		if (precommit.statement.height > replica->final)
+			certify(replica, &precommit.statement, false, out);
 	}
 	if (result == CERTIFY_REPEATED || result == CERTIFY_NOT_NEEDED)
 		return ERR_OK;
@@ -487,14 +484,14 @@ enum err replica_checkpoint(struct replica *replica, const struct tick *tick,
 	/* A signature of a non-voter is no error: its signer may have become a
 	 * voter by a block that is not here yet. */
 	if (!replica_may_sign(
-		    replica, checkpoint.statement.height, &checkpoint.signer))
+		    replica, precommit.statement.height, &precommit.signer))
 		return ERR_OK;
-	err = checkpoint_verify(&checkpoint, MESSAGE_CHECKPOINT,
+	err = vote_verify(&precommit, MESSAGE_PRECOMMIT,
 		&replica->config.genesis->network);
 	if (err != ERR_OK)
 		return err;
 
-	collect(replica, from, &checkpoint, out);
+	collect(replica, from, &precommit, out);
 	return ERR_OK;
 }
 
@@ -514,15 +511,14 @@ static void sign_final(struct replica *replica, struct outputs *out)
 	output->state_root = head->state_root;
 }
 
-void replica_checkpoint_query(struct replica *replica, const struct tick *tick,
+void replica_precommit_query(struct replica *replica, const struct tick *tick,
 	const struct key *from, uint64_t height, struct outputs *out)
 {
 	replica_begin(replica, tick, out);
 	if (replica->ops->mines || height > replica->final ||
 		!may_answer(replica, from, height))
 		return;
-	replica_prove(
-		replica, OUTPUT_CHECKPOINT, from, replica->certified, out);
+	replica_prove(replica, OUTPUT_PRECOMMIT, from, replica->certified, out);
 	if (replica->certified < height)
 		sign_final(replica, out);
 }
@@ -551,14 +547,14 @@ void replica_ask_signatures(struct replica *replica, struct outputs *out)
 			key_equal(&member->key, &replica->config.self->key))
 			continue;
 		struct output *output =
-			outputs_add(out, OUTPUT_CHECKPOINT_QUERY);
+			outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
 		output->to = member->key;
 		output->height = status->final + 1;
 	}
 }
 
 void replica_signed(struct replica *replica, const struct tick *tick,
-	const struct signed_checkpoint *own, struct outputs *out)
+	const struct signed_vote *own, struct outputs *out)
 {
 	replica_begin(replica, tick, out);
 	CHECK(key_equal(&own->signer, &replica->config.self->key));
@@ -570,25 +566,24 @@ enum err replica_restore_certificate(struct replica *replica,
 {
 	const struct hash *network = &replica->config.genesis->network;
 	struct certificate certificate;
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	replica_begin(replica, tick, out);
 	enum err err = certificate_decode(&certificate, bytes);
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(
-			&checkpoint.statement, certificate.statement);
+		err = vote_statement_decode(
+			&precommit.statement, certificate.statement);
 	if (err == ERR_OK &&
-		checkpoint.statement.chain != replica->config.engine->chain)
+		precommit.statement.chain != replica->config.engine->chain)
 		err = ERR_NETWORK;
 
-	for (size_t i = 0; err == ERR_OK && i < certificate.endorsements_count;
+	for (size_t i = 0; err == ERR_OK && i < certificate.signatures_count;
 		i++) {
-		checkpoint.signer = certificate.endorsements[i].signer;
-		checkpoint.signature = certificate.endorsements[i].signature;
-		err = checkpoint_verify(
-			&checkpoint, MESSAGE_CHECKPOINT, network);
+		precommit.signer = certificate.signatures[i].signer;
+		precommit.signature = certificate.signatures[i].signature;
+		err = vote_verify(&precommit, MESSAGE_PRECOMMIT, network);
 		if (err == ERR_OK)
-			collect(replica, &checkpoint.signer, &checkpoint, out);
+			collect(replica, &precommit.signer, &precommit, out);
 	}
 	return err;
 }
@@ -597,9 +592,9 @@ static bool is_enough(
 	const struct certificate *certificate, const struct signers *signers)
 {
 	size_t weight = 0;
-	for (size_t i = 0; i < certificate->endorsements_count; i++)
+	for (size_t i = 0; i < certificate->signatures_count; i++)
 		weight += signers_weight(
-			signers, &certificate->endorsements[i].signer);
+			signers, &certificate->signatures[i].signer);
 	return signers_suffice(signers, weight);
 }
 
@@ -616,7 +611,7 @@ bool replica_certificate_suffices(
 }
 
 void replica_certify(struct replica *replica, const struct tick *tick,
-	const struct checkpoint_statement *statement, bool strict,
+	const struct vote_statement *statement, bool strict,
 	struct outputs *out)
 {
 	replica_begin(replica, tick, out);

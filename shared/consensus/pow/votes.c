@@ -1,31 +1,31 @@
-/* consensus/pow/attest.c -- how the voters agree on a block that becomes final.
+/* consensus/pow/votes.c -- how the voters agree on a block that becomes final.
  *
  * There are two rounds, as in Casper (Buterin and Griffith 2017). First, a
- * voter attests the block `depth` blocks below its tip. A block that a quorum
- * of voters has attested is justified. Second, voters sign the checkpoint of
+ * voter prevotes the block `depth` blocks below its tip. A block that a quorum
+ * of voters has prevoted is justified. Second, voters precommit
  * the justified block, and a quorum of these signatures makes it final.
  */
 #include "consensus/pow/pow.h"
 
 #include "base/check.h"
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 /*~ A voter keeps three rules:
- * 1. It attests each height once, in ascending order. So at most one block of a
- *    height is ever justified (attested by a quorum).
- * 2. It attests only descendants of the highest justified block that it has.
- * 3. It signs a justified block only if all higher blocks that it has attested
+ * 1. It prevotes each height once, in ascending order. So at most one block of
+ * a height is ever justified (prevoted by a quorum).
+ * 2. It prevotes only descendants of the highest justified block that it has.
+ * 3. It signs a justified block only if all higher blocks that it has prevoted
  *    descend from that one.
  *
  * Why all final blocks are on one chain: let block F be final, and let block J
  * be the lowest justified block above F that does not descend from F. Both
- * needed a quorum, so an honest voter signed F and attested J. If it attested J
+ * needed a quorum, so an honest voter signed F and prevoted J. If it prevoted J
  * first, rule 3 forbade it to sign F. If it signed F first, its highest
- * justified block was F or above when it attested J. That block descends from F
- * because J is the lowest that does not, so rule 2 forbade it to attest J.
+ * justified block was F or above when it prevoted J. That block descends from F
+ * because J is the lowest that does not, so rule 2 forbade it to prevote J.
  *
  * Why there is always a next final block: no voter is bound to what it
- * attested. As soon as the honest voters are on one chain, its next blocks are
+ * prevoted. As soon as the honest voters are on one chain, its next blocks are
  * justified, and rule 3 holds for all of them.
  */
 
@@ -56,9 +56,9 @@ bool pow_is_on_chain(const struct pow *pow, const struct pow_checkpoint *block)
 		       hash_equal(&pow_entry_at(tree, at)->hash, &block->hash));
 }
 
-/* ---- the highest justified block (attested by a quorum) ---- */
+/* ---- the highest justified block (prevoted by a quorum) ---- */
 
-/* Store that a quorum has attested this block, if its body is here and no
+/* Store that a quorum has prevoted this block, if its body is here and no
  * higher one is stored. The record of this must be on disk before this node
  * signs the block. */
 static void store_justified(struct pow *pow, struct effects *out,
@@ -82,7 +82,7 @@ void pow_justify(struct pow *pow, struct effects *out, uint64_t height,
 	store_justified(pow, out, &block);
 }
 
-/* Later votes must build on the certified block, so replace an attested block
+/* Later votes must build on the certified block, so replace an prevoted block
  * that is lower or on another branch. Another branch is possible only if more
  * members lie than the network tolerates. */
 void pow_justify_final(struct pow *pow)
@@ -98,7 +98,7 @@ void pow_justify_final(struct pow *pow)
 	}
 }
 
-/* ---- the first round: attestations ---- */
+/* ---- the first round: prevotes ---- */
 
 static bool is_on_best_chain(const struct pow *pow)
 {
@@ -107,69 +107,69 @@ static bool is_on_best_chain(const struct pow *pow)
 				    &pow_entry_of(pow, pow->active)->work) <= 0;
 }
 
-/* Return the next block to attest, above the last one that this node attested;
+/* Return the next block to prevote, above the last one that this node prevoted;
  * 0: the chain is not long enough. */
-static pow_index next_to_attest(const struct pow *pow)
+static pow_index next_to_prevote(const struct pow *pow)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	uint64_t tip = pow_height_of(pow, pow->active);
 	uint64_t depth = pow->config.pow.depth;
-	uint64_t next = pow->attested.height;
+	uint64_t next = pow->prevoted.height;
 	if (pow->justified.height > next)
 		next = pow->justified.height;
 	next++;
 	if (next + depth > tip)
 		return 0;
-	if (next + depth + POW_ATTEST_BACK < tip)
-		next = tip - depth - POW_ATTEST_BACK;
+	if (next + depth + POW_PREVOTE_BACK < tip)
+		next = tip - depth - POW_PREVOTE_BACK;
 	return pow_tree_ancestor(tree, pow->active, next);
 }
 
-void pow_attest(struct pow *pow, struct effects *out)
+void pow_prevote(struct pow *pow, struct effects *out)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 
-	/* Attest nothing while a final block is missing here: this chain may be
-	 * the losing branch. */
+	/* Prevote nothing while a final block is missing here: this chain may
+	 * be the losing branch. */
 	if (pow->must_recover || pow->config.pow.depth == 0 ||
-		pow->attest_task != 0 || pow->missing_certified.height != 0 ||
+		pow->prevote_task != 0 || pow->missing_certified.height != 0 ||
 		!pow_is_voter(pow, &pow->config.self) ||
 		!pow_is_on_chain(pow, &pow->justified) ||
 		!is_on_best_chain(pow))
 		return;
 
-	pow_index at = next_to_attest(pow);
+	pow_index at = next_to_prevote(pow);
 	const struct pow_entry *entry = pow_entry_at(tree, at);
 	/* Log and record are separate files. Wait until the log has the block:
-	 * a power failure must not leave the attestation without it. */
+	 * a power failure must not leave the prevote without it. */
 	if (at == 0 || entry->save_task > pow->saved_task)
 		return;
 
-	pow_index last = pow_tree_find(tree, &pow->attested.hash);
+	pow_index last = pow_tree_find(tree, &pow->prevoted.hash);
 	if (last == 0 || !pow_tree_descends(tree, at, last))
-		pow->abandoned_height = pow->attested.height;
-	pow->attested =
+		pow->abandoned_height = pow->prevoted.height;
+	pow->prevoted =
 		(struct pow_checkpoint){entry->block.height, entry->hash};
-	pow->attest_task = pow_save_record(pow, out);
+	pow->prevote_task = pow_save_record(pow, out);
 }
 
 /* ---- the second round: signatures ---- */
 
-/* True if this node is allowed to sign the block that a quorum has attested.
- * All higher blocks that this node attested must descend from that block, and
+/* True if this node is allowed to sign the block that a quorum has prevoted.
+ * All higher blocks that this node prevoted must descend from that block, and
  * both the block and the engine's record of it must be on disk. */
 static bool may_sign(const struct pow *pow)
 {
 	const struct pow_tree *tree = pow_tree_of(pow);
 	pow_index at = pow_tree_find(tree, &pow->justified.hash);
-	pow_index last = pow_tree_find(tree, &pow->attested.hash);
+	pow_index last = pow_tree_find(tree, &pow->prevoted.hash);
 	if (pow->must_recover || at == 0 ||
 		pow->justified_task > pow->saved_task ||
 		pow_entry_at(tree, at)->save_task > pow->saved_task ||
 		!pow_is_on_chain(pow, &pow->justified) ||
 		!pow_is_voter(pow, &pow->config.self))
 		return false;
-	return pow->justified.height >= pow->attested.height ||
+	return pow->justified.height >= pow->prevoted.height ||
 	       (pow->justified.height >= pow->abandoned_height && last != 0 &&
 		       pow_tree_descends(tree, last, at));
 }
@@ -190,9 +190,9 @@ void pow_vote(struct pow *pow, struct effects *out)
 {
 	if (pow->best_justified.height > pow->justified.height)
 		store_justified(pow, out, &pow->best_justified);
-	if (pow->attest_task != 0 && pow->attest_task <= pow->saved_task) {
-		emit_vote(pow, out, EFFECT_ATTEST, &pow->attested);
-		pow->attest_task = 0;
+	if (pow->prevote_task != 0 && pow->prevote_task <= pow->saved_task) {
+		emit_vote(pow, out, EFFECT_PREVOTE, &pow->prevoted);
+		pow->prevote_task = 0;
 	}
 	if (pow->justified.height > pow->signed_block.height && may_sign(pow)) {
 		pow->signed_block = pow->justified;
@@ -202,9 +202,9 @@ void pow_vote(struct pow *pow, struct effects *out)
 
 void pow_vote_again(struct pow *pow, struct effects *out)
 {
-	if (pow->attest_task == 0 && pow->attested.height > pow->final &&
-		pow_is_on_chain(pow, &pow->attested))
-		emit_vote(pow, out, EFFECT_ATTEST, &pow->attested);
+	if (pow->prevote_task == 0 && pow->prevoted.height > pow->final &&
+		pow_is_on_chain(pow, &pow->prevoted))
+		emit_vote(pow, out, EFFECT_PREVOTE, &pow->prevoted);
 	if (pow->justified.height > pow->final &&
 		pow->justified.height == pow->signed_block.height &&
 		may_sign(pow))
@@ -212,18 +212,18 @@ void pow_vote_again(struct pow *pow, struct effects *out)
 }
 
 /* Vote again after a lost disk, from the certified block on. Any block that
- * this node attested before the loss is below that one, or has no quorum of
- * attestations. */
+ * this node prevoted before the loss is below that one, or has no quorum of
+ * prevotes. */
 void pow_recovered(struct pow *pow, struct effects *out)
 {
 	CHECK(pow->must_recover);
 	pow->must_recover = false;
-	pow->attested = pow->signed_block = pow->certified;
+	pow->prevoted = pow->signed_block = pow->certified;
 	pow->abandoned_height = pow->certified.height;
 	pow_save_record(pow, out);
 }
 
-/* A signed block can never become final if a quorum has attested a higher block
+/* A signed block can never become final if a quorum has prevoted a higher block
  * that does not descend from it. Then only blocks up to their last common
  * ancestor can be final. */
 uint64_t pow_signed_height(const struct pow *pow)

@@ -1,18 +1,18 @@
-/* ledger/checkpoint.h -- signed checkpoints, and the certificates and evidence
+/* ledger/vote.h -- signed votes, and the certificates and evidence
  * that are made of them.
  *
- * A checkpoint is a node's signed statement that a block is final, or its vote
+ * A precommit is a node's signed statement that a block is final, or its vote
  * for the block in one round of the engine `bft`. Signatures of M of N nodes
  * under the same statement are a certificate, which can be verified without a
  * network. Statements of different rounds differ, so their signatures never
  * count together. Two different statements that one key signed for one height
- * and round are evidence against that key. The type name `checkpoint` is part
+ * and round are evidence against that key. The type name `precommit` is part
  * of the signed bytes, so the signature is invalid for any other message.
  */
-#ifndef PERCH_LEDGER_CHECKPOINT_H
-#define PERCH_LEDGER_CHECKPOINT_H
+#ifndef PERCH_LEDGER_VOTE_H
+#define PERCH_LEDGER_VOTE_H
 
-#include "gen/checkpoint.h"
+#include "gen/vote.h"
 #include "gen/table.h"
 #include "ledger/block.h"
 
@@ -52,58 +52,56 @@ void signers_set_needed(struct signers *signers, size_t liars);
 /* True if signatures of this weight are enough for a certificate. */
 bool signers_suffice(const struct signers *signers, size_t weight);
 
-struct signed_checkpoint {
-	struct checkpoint_statement statement;
+struct signed_vote {
+	struct vote_statement statement;
 	struct key signer;
 	struct signature signature;
 };
 
 /* Return the statement that a block is final (round 0). */
-struct checkpoint_statement checkpoint_of(const struct block_ref *block);
+struct vote_statement statement_of(const struct block_ref *block);
 /* True if both statements are about the same block, in any rounds. */
-bool statement_same_block(const struct checkpoint_statement *a,
-	const struct checkpoint_statement *b);
-bool statement_equal(const struct checkpoint_statement *a,
-	const struct checkpoint_statement *b);
+bool statement_same_block(
+	const struct vote_statement *a, const struct vote_statement *b);
+bool statement_equal(
+	const struct vote_statement *a, const struct vote_statement *b);
 
-/* Sign or verify a statement. type: MESSAGE_CHECKPOINT, or MESSAGE_ATTESTATION
+/* Sign or verify a statement. type: MESSAGE_PRECOMMIT, or MESSAGE_PREVOTE
  * for the first of the two votes on a block in the engines `pow` and `bft`. The
- * type is part of the signed bytes, so an attestation never counts as a
- * checkpoint. */
-struct signed_checkpoint checkpoint_sign(enum message_type type,
-	const struct checkpoint_statement *statement,
-	const struct keypair *pair, const struct hash *network);
-MUST_CHECK enum err checkpoint_verify(
-	const struct signed_checkpoint *checkpoint, enum message_type type,
+ * type is part of the signed bytes, so a prevote never counts as a
+ * precommit. */
+struct signed_vote vote_sign(enum message_type type,
+	const struct vote_statement *statement, const struct keypair *pair,
 	const struct hash *network);
+MUST_CHECK enum err vote_verify(const struct signed_vote *vote,
+	enum message_type type, const struct hash *network);
 
-/* Encode a signed checkpoint or attestation: both messages have the same form.
- * `out` holds CHECKPOINT_BYTES_MAX. Return the size. */
-size_t checkpoint_to_bytes(uint8_t out[CHECKPOINT_BYTES_MAX],
-	const struct signed_checkpoint *checkpoint);
-/* Decode a signed checkpoint or attestation without verifying the signature.
+/* Encode a signed precommit or prevote: both messages have the same form.
+ * `out` holds PRECOMMIT_BYTES_MAX. Return the size. */
+size_t vote_to_bytes(
+	uint8_t out[PRECOMMIT_BYTES_MAX], const struct signed_vote *vote);
+/* Decode a signed precommit or prevote without verifying the signature.
  * ERR_ENCODING, ERR_LENGTH. */
-MUST_CHECK enum err checkpoint_open(
-	struct signed_checkpoint *out, struct view bytes);
+MUST_CHECK enum err vote_open(struct signed_vote *out, struct view bytes);
 
-/* Verify a list of signatures under one encoded checkpoint_statement. Every
+/* Verify a list of signatures under one encoded vote_statement. Every
  * signature must be valid, and the keys must ascend. Those in `signers` must
  * have the weight signers->needed; other keys do no harm. Errors: ERR_ENCODING:
  * wrong order; ERR_SIGNATURE: one is invalid; ERR_SIGNERS: too little weight.
  */
-MUST_CHECK enum err endorsements_verify(struct view statement,
-	const struct endorsement *endorsements, size_t count,
+MUST_CHECK enum err commit_signatures_verify(struct view statement,
+	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers);
 
 /* Verify a certificate, and set `out` to the statement that it certifies.
- * Errors: see endorsements_verify. */
-MUST_CHECK enum err certificate_verify(struct checkpoint_statement *out,
+ * Errors: see commit_signatures_verify. */
+MUST_CHECK enum err certificate_verify(struct vote_statement *out,
 	const struct certificate *certificate, const struct hash *network,
 	const struct signers *signers);
 
 /* Verify that one key signed two different statements for the same chain,
- * height and round: two checkpoints or, if the round is not 0, two
- * attestations. Otherwise return ERR_ENCODING or ERR_SIGNATURE. */
+ * height and round: two precommits or, if the round is not 0, two
+ * prevotes. Otherwise return ERR_ENCODING or ERR_SIGNATURE. */
 MUST_CHECK enum err double_signing_verify(
 	const struct double_signing *evidence, const struct hash *network);
 

@@ -1,7 +1,7 @@
-/* tests/unit/eras.c -- the authority plans another engine (`set_engine`), and
+/* tests/unit/epochs.c -- the authority plans another engine (`set_engine`), and
  * the nodes report which engines they can run (`know_engines`).
  */
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 #include "contract/governance/weight.h"
 #include "ledger_ops.h"
 
@@ -20,13 +20,13 @@ static void report(int nodes, uint64_t engines)
 		assert_int_equal(know_engines(i, engines), 0);
 }
 
-/* Check the era of the next block. */
-static void assert_era(uint8_t engine, uint64_t since)
+/* Check the epoch of the next block. */
+static void assert_epoch(uint8_t engine, uint64_t since)
 {
-	struct era era = state_era(f->memory.state);
+	struct epoch epoch = state_epoch(f->memory.state);
 
-	assert_int_equal(era.engine, engine);
-	assert_int_equal(era.since, since);
+	assert_int_equal(epoch.engine, engine);
+	assert_int_equal(epoch.since, since);
 }
 
 static void assert_plan(uint8_t engine, uint64_t height)
@@ -49,17 +49,17 @@ static void go_to(uint64_t height)
  * weights. */
 TEST(there_and_back)
 {
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	assert_plan(CHAIN_BFT, 3);
 	report(NODES, ORDERED_OR_BFT);
 	go_to(2);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(3);
-	assert_era(CHAIN_BFT, 3);
+	assert_epoch(CHAIN_BFT, 3);
 	assert_int_equal(set_weight(0, 2), REFUSAL_ONE_VOTE);
 	go_to(4);
-	assert_era(CHAIN_BFT, 3);
+	assert_epoch(CHAIN_BFT, 3);
 	assert_plan(0, 0);
 	assert_int_equal(set_weight(0, 2), 0);
 	assert_int_equal(set_weight(0, 1), 0);
@@ -68,14 +68,14 @@ TEST(there_and_back)
 	go_to(6);
 	assert_int_equal(set_weight(0, 1), 0);
 	go_to(7);
-	assert_era(CHAIN_ORDERED, 6);
+	assert_epoch(CHAIN_ORDERED, 6);
 	assert_int_equal(set_weight(0, 1), REFUSAL_ONE_VOTE);
 }
 
 /* After a change to `bft`, votes name the ledger by its first engine. */
 TEST(slash_after_a_change)
 {
-	struct checkpoint_statement vote = {
+	struct vote_statement vote = {
 		.chain = CHAIN_ORDERED, .height = 5, .round = 3};
 
 	report(NODES, ORDERED_OR_BFT);
@@ -88,7 +88,7 @@ TEST(slash_after_a_change)
 	assert_int_equal(slash(1, 2, &vote), 0);
 }
 
-/* The last block of an era can still move the change. */
+/* The last block of an epoch can still move the change. */
 TEST(the_last_block_decides)
 {
 	report(NODES, ORDERED_OR_BFT);
@@ -96,36 +96,36 @@ TEST(the_last_block_decides)
 	go_to(3);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), REFUSAL_PAST);
 	assert_int_equal(set_engine(CHAIN_BFT, 5), 0);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(5);
-	assert_era(CHAIN_BFT, 5);
+	assert_epoch(CHAIN_BFT, 5);
 	assert_int_equal(know_engines(1, CAN_RUN_ORDERED), 0);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(6);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	assert_plan(0, 0);
 }
 
-/* Every node must be able to follow the ledger, also a stand-by. */
+/* Every node must be able to follow the ledger, also a learner. */
 TEST(a_node_has_not_reported)
 {
 	report(NODES, ORDERED_OR_BFT);
 	assert_int_equal(set_node(3, 1), 0);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(3);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(4);
 	assert_plan(0, 0);
 	assert_int_equal(know_engines(3, ORDERED_OR_BFT), 0);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 
 	assert_int_equal(set_engine(CHAIN_ETCD, 5), 0);
 	go_to(6);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 	report(NODES + 1, ORDERED_OR_BFT | CAN_RUN_ETCD);
 	assert_int_equal(set_engine(CHAIN_ETCD, 7), 0);
 	go_to(8);
-	assert_era(CHAIN_ETCD, 7);
+	assert_epoch(CHAIN_ETCD, 7);
 }
 
 TEST(votes_have_weights_again)
@@ -137,7 +137,7 @@ TEST(votes_have_weights_again)
 	assert_int_equal(set_engine(CHAIN_ORDERED, 3), REFUSAL_ONE_VOTE);
 	assert_plan(CHAIN_ORDERED, 3);
 	go_to(4);
-	assert_era(CHAIN_BFT, 0);
+	assert_epoch(CHAIN_BFT, 0);
 	assert_plan(0, 0);
 }
 
@@ -148,7 +148,7 @@ TEST(cancelled)
 	assert_int_equal(set_engine(CHAIN_ORDERED, 0), 0);
 	assert_plan(0, 0);
 	go_to(4);
-	assert_era(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_ORDERED, 0);
 }
 
 /* A report belongs to a node as long as that is in the ledger, wherever its
@@ -175,16 +175,16 @@ TEST(when_the_nodes_change)
 
 /* ---- the state ---- */
 
-/* Check that a copy of the state, made from its snapshot, has the same era and
- * plan. */
+/* Check that a copy of the state, made from its snapshot, has the same epoch
+ * and plan. */
 static void assert_copied(void)
 {
 	struct state *state = f->memory.state;
 	struct state_memory copy;
 
 	ledger_copy(&copy);
-	assert_int_equal(copy.state->era.engine, state->era.engine);
-	assert_int_equal(copy.state->era.since, state->era.since);
+	assert_int_equal(copy.state->epoch.engine, state->epoch.engine);
+	assert_int_equal(copy.state->epoch.since, state->epoch.since);
 	assert_int_equal(
 		copy.state->engine_plan.engine, state->engine_plan.engine);
 	assert_int_equal(
@@ -214,14 +214,14 @@ TEST(root_and_snapshot)
 	go_to(3);
 	assert_copied();
 	go_to(4);
-	assert_era(CHAIN_BFT, 3);
+	assert_epoch(CHAIN_BFT, 3);
 	assert_copied();
 	assert_int_equal(set_weight(1, 5), 0);
 	assert_copied();
 }
 
-/* The first block of a new era is reverted, and so is the last one of the old
- * era. */
+/* The first block of a new epoch is reverted, and so is the last one of the old
+ * epoch. */
 TEST(reverted)
 {
 	struct state *state = f->memory.state;
@@ -241,7 +241,8 @@ TEST(reverted)
 		struct hash root = state_root(state);
 		assert_true(hash_equal(&root, &roots[i]));
 		assert_plan(CHAIN_BFT, 3);
-		assert_era(i == 1 ? CHAIN_BFT : CHAIN_ORDERED, i == 1 ? 3 : 0);
-		assert_int_equal(era_of_block(state).engine, CHAIN_ORDERED);
+		assert_epoch(
+			i == 1 ? CHAIN_BFT : CHAIN_ORDERED, i == 1 ? 3 : 0);
+		assert_int_equal(epoch_of_block(state).engine, CHAIN_ORDERED);
 	}
 }

@@ -1,22 +1,22 @@
-/* contract/governance/era.h -- which engine makes the blocks, and a planned
+/* contract/governance/epoch.h -- which engine makes the blocks, and a planned
  * change of it.
  *
  * For shared/contract only; state.h has the functions for other folders.
  */
-#ifndef PERCH_CONTRACT_GOVERNANCE_ERA_H
-#define PERCH_CONTRACT_GOVERNANCE_ERA_H
+#ifndef PERCH_CONTRACT_GOVERNANCE_EPOCH_H
+#define PERCH_CONTRACT_GOVERNANCE_EPOCH_H
 
 #include "contract/internal.h"
 
 /* Call this when a block begins, before state->height is its height. After the
- * last block before a planned change, begin the new era or drop the plan. */
-void era_begin(struct state *state);
-/* Return the era of the block that is being executed. state_era returns that of
- * the next one. */
-struct era era_of_block(const struct state *state);
+ * last block before a planned change, begin the new epoch or drop the plan. */
+void epoch_begin(struct state *state);
+/* Return the epoch of the block that is being executed. state_epoch returns
+ * that of the next one. */
+struct epoch epoch_of_block(const struct state *state);
 /* True if the voters can change to this engine: without weights, each voter has
  * one vote. */
-bool era_suits_weights(const struct state *state, uint8_t engine);
+bool epoch_suits_weights(const struct state *state, uint8_t engine);
 void engine_plan_set(struct state *state, struct engine_plan plan);
 
 void record_of_engines(const struct state *state, struct record_engines *out);

@@ -1,5 +1,5 @@
-/* tests/unit/checkpoint.c -- signatures of checkpoints are collected into
- * certificates, and a node that signs two checkpoints at one height is
+/* tests/unit/certificate.c -- signatures of precommits are collected into
+ * certificates, and a node that signs two precommits at one height is
  * detected.
  */
 #include "unit.h"
@@ -34,9 +34,9 @@ static void begin(void)
 
 AROUND_EACH(begin, NULL);
 
-static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
+static struct vote_statement statement_at(uint64_t height, uint8_t which)
 {
-	struct checkpoint_statement statement = {.height = height};
+	struct vote_statement statement = {.height = height};
 
 	memset(&statement.hash, which, sizeof(statement.hash));
 	memset(&statement.state_root, 0x77, sizeof(statement.state_root));
@@ -44,26 +44,25 @@ static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
 }
 
 static enum certify_result add_statement(
-	size_t node, const struct checkpoint_statement *statement)
+	size_t node, const struct vote_statement *statement)
 {
-	struct signed_checkpoint before;
-	struct signed_checkpoint checkpoint = checkpoint_sign(
-		MESSAGE_CHECKPOINT, statement, &pairs[node], &network);
+	struct signed_vote before;
+	struct signed_vote precommit =
+		vote_sign(MESSAGE_PRECOMMIT, statement, &pairs[node], &network);
 
 	assert_int_equal(
-		checkpoint_verify(&checkpoint, MESSAGE_CHECKPOINT, &network),
-		ERR_OK);
-	enum certify_result seen = certify_classify(certify, &checkpoint);
-	assert_int_equal(certify_add(certify, &checkpoint, &before), seen);
+		vote_verify(&precommit, MESSAGE_PRECOMMIT, &network), ERR_OK);
+	enum certify_result seen = certify_classify(certify, &precommit);
+	assert_int_equal(certify_add(certify, &precommit, &before), seen);
 	if (seen == CERTIFY_DOUBLE_SIGNED)
 		assert_false(statement_equal(
-			&before.statement, &checkpoint.statement));
+			&before.statement, &precommit.statement));
 	return seen;
 }
 
 static enum certify_result add(size_t node, uint64_t height, uint8_t which)
 {
-	struct checkpoint_statement statement = statement_at(height, which);
+	struct vote_statement statement = statement_at(height, which);
 
 	return add_statement(node, &statement);
 }
@@ -71,7 +70,7 @@ static enum certify_result add(size_t node, uint64_t height, uint8_t which)
 /* Add a node's vote for a block of height 5 in this round. */
 static enum certify_result vote(size_t node, uint64_t round, uint8_t which)
 {
-	struct checkpoint_statement statement = statement_at(5, which);
+	struct vote_statement statement = statement_at(5, which);
 
 	statement.round = round;
 	return add_statement(node, &statement);
@@ -81,7 +80,7 @@ static enum certify_result vote(size_t node, uint64_t round, uint8_t which)
 static size_t count_votes(
 	uint64_t round, uint8_t which, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
-	struct checkpoint_statement statement = statement_at(5, which);
+	struct vote_statement statement = statement_at(5, which);
 
 	statement.round = round;
 	return certify_build(certify, &statement, &signers, NULL, out);
@@ -90,7 +89,7 @@ static size_t count_votes(
 static size_t make_certificate(uint64_t height, uint8_t which,
 	const struct signers *also, uint8_t out[CERTIFICATE_BYTES_MAX])
 {
-	struct checkpoint_statement statement = statement_at(height, which);
+	struct vote_statement statement = statement_at(height, which);
 
 	return certify_build(certify, &statement, &signers, also, out);
 }
@@ -98,7 +97,7 @@ static size_t make_certificate(uint64_t height, uint8_t which,
 static enum err verify(struct view bytes, const struct signers *by)
 {
 	struct certificate certificate;
-	struct checkpoint_statement out;
+	struct vote_statement out;
 	enum err err = certificate_decode(&certificate, bytes);
 
 	return err != ERR_OK
@@ -264,7 +263,7 @@ TEST(rounds_do_not_add_up)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	struct certificate certificate;
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 
 	vote(0, 1, 1);
 	vote(1, 1, 1);
@@ -279,12 +278,12 @@ TEST(rounds_do_not_add_up)
 	assert_int_equal(
 		certificate_decode(&certificate, view_of(bytes, size)), ERR_OK);
 	for (uint64_t round = 0; round < 3; round++) {
-		uint8_t other[CHECKPOINT_STATEMENT_BYTES_MAX];
+		uint8_t other[VOTE_STATEMENT_BYTES_MAX];
 
 		statement = statement_at(5, 1);
 		statement.round = round;
 		certificate.statement =
-			view_of(other, checkpoint_statement_encode(other,
+			view_of(other, vote_statement_encode(other,
 					       sizeof(other), &statement));
 		assert_int_equal(certificate_verify(&statement, &certificate,
 					 &network, &signers),
@@ -337,20 +336,19 @@ struct signed_statement {
 
 static enum err verify_evidence(const struct signed_statement by[2])
 {
-	uint8_t bytes[2][CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[2][VOTE_STATEMENT_BYTES_MAX];
 	struct signature signatures[2];
 	struct view views[2];
 
 	for (size_t i = 0; i < 2; i++) {
-		struct checkpoint_statement statement =
-			statement_at(5, by[i].which);
+		struct vote_statement statement = statement_at(5, by[i].which);
 
 		statement.round = by[i].round;
-		signatures[i] = checkpoint_sign(
-			by[i].type, &statement, &pairs[1], &network)
-					.signature;
+		signatures[i] =
+			vote_sign(by[i].type, &statement, &pairs[1], &network)
+				.signature;
 		views[i] = view_of(
-			bytes[i], checkpoint_statement_encode(bytes[i],
+			bytes[i], vote_statement_encode(bytes[i],
 					  sizeof(bytes[i]), &statement));
 	}
 	struct double_signing evidence = {
@@ -369,26 +367,25 @@ TEST(evidence)
 		struct signed_statement by[2];
 		enum err err;
 	} cases[] = {
-		{{{MESSAGE_CHECKPOINT, 0, 1}, {MESSAGE_CHECKPOINT, 0, 2}},
+		{{{MESSAGE_PRECOMMIT, 0, 1}, {MESSAGE_PRECOMMIT, 0, 2}},
 			ERR_OK},
-		{{{MESSAGE_CHECKPOINT, 0, 1}, {MESSAGE_CHECKPOINT, 0, 1}},
+		{{{MESSAGE_PRECOMMIT, 0, 1}, {MESSAGE_PRECOMMIT, 0, 1}},
 			ERR_ENCODING},
-		{{{MESSAGE_CHECKPOINT, 3, 1}, {MESSAGE_CHECKPOINT, 3, 2}},
+		{{{MESSAGE_PRECOMMIT, 3, 1}, {MESSAGE_PRECOMMIT, 3, 2}},
 			ERR_OK},
-		{{{MESSAGE_ATTESTATION, 3, 1}, {MESSAGE_ATTESTATION, 3, 2}},
-			ERR_OK},
-		/* With engine `pow`, an attestation is no promise. */
-		{{{MESSAGE_ATTESTATION, 0, 1}, {MESSAGE_ATTESTATION, 0, 2}},
+		{{{MESSAGE_PREVOTE, 3, 1}, {MESSAGE_PREVOTE, 3, 2}}, ERR_OK},
+		/* With engine `pow`, a prevote is no promise. */
+		{{{MESSAGE_PREVOTE, 0, 1}, {MESSAGE_PREVOTE, 0, 2}},
 			ERR_SIGNATURE},
 		/* An honest node may prevote one block and precommit another
 		 * one, or vote for another one in the next round. */
-		{{{MESSAGE_ATTESTATION, 3, 1}, {MESSAGE_CHECKPOINT, 3, 2}},
+		{{{MESSAGE_PREVOTE, 3, 1}, {MESSAGE_PRECOMMIT, 3, 2}},
 			ERR_SIGNATURE},
-		{{{MESSAGE_CHECKPOINT, 3, 1}, {MESSAGE_ATTESTATION, 3, 2}},
+		{{{MESSAGE_PRECOMMIT, 3, 1}, {MESSAGE_PREVOTE, 3, 2}},
 			ERR_SIGNATURE},
-		{{{MESSAGE_CHECKPOINT, 3, 1}, {MESSAGE_CHECKPOINT, 4, 2}},
+		{{{MESSAGE_PRECOMMIT, 3, 1}, {MESSAGE_PRECOMMIT, 4, 2}},
 			ERR_ENCODING},
-		{{{MESSAGE_CHECKPOINT, 3, 1}, {MESSAGE_CHECKPOINT, 0, 2}},
+		{{{MESSAGE_PRECOMMIT, 3, 1}, {MESSAGE_PRECOMMIT, 0, 2}},
 			ERR_ENCODING},
 	};
 
@@ -398,16 +395,16 @@ TEST(evidence)
 
 TEST(the_least_used_height_goes)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	for (uint64_t height = 1; height <= HEIGHTS; height++)
 		add(0, height, 1);
 	add(1, 1, 1); /* height 1 got the newest signature */
 	add(0, HEIGHTS + 1, 1);
-	assert_true(certify_find(certify, 1, &pairs[0].key, &checkpoint));
-	assert_false(certify_find(certify, 2, &pairs[0].key, &checkpoint));
+	assert_true(certify_find(certify, 1, &pairs[0].key, &precommit));
+	assert_false(certify_find(certify, 2, &pairs[0].key, &precommit));
 	assert_true(
-		certify_find(certify, HEIGHTS + 1, &pairs[0].key, &checkpoint));
+		certify_find(certify, HEIGHTS + 1, &pairs[0].key, &precommit));
 }
 
 /* A single node that signs arbitrary heights cannot push other heights out of
@@ -415,17 +412,17 @@ TEST(the_least_used_height_goes)
  * whose certificate was requested. */
 TEST(one_signer_replaces_no_height)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	add(0, 1, 1);
 	add(1, 1, 1);
 	certify_add_height(certify, 2);
 	for (uint64_t height = 100; height < 200; height++)
 		add(4, height, 1);
-	assert_true(certify_find(certify, 1, &pairs[0].key, &checkpoint));
+	assert_true(certify_find(certify, 1, &pairs[0].key, &precommit));
 	assert_true(certify_has_height(certify, 2));
-	assert_true(certify_find(certify, 199, &pairs[4].key, &checkpoint));
-	assert_false(certify_find(certify, 197, &pairs[4].key, &checkpoint));
+	assert_true(certify_find(certify, 199, &pairs[4].key, &precommit));
+	assert_false(certify_find(certify, 197, &pairs[4].key, &precommit));
 }
 
 /* When the table of signatures is full, final heights are replaced first. If
@@ -433,7 +430,7 @@ TEST(one_signer_replaces_no_height)
  * count as new whenever they arrive. */
 TEST(what_is_final_makes_room)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	for (uint64_t height = 1; height <= HEIGHTS; height++) {
 		add(0, height, 1);
@@ -444,7 +441,7 @@ TEST(what_is_final_makes_room)
 		add(0, height, 1);
 	for (uint64_t height = HEIGHTS + 1; height <= HEIGHTS + 2; height++)
 		assert_true(certify_find(
-			certify, height, &pairs[0].key, &checkpoint));
+			certify, height, &pairs[0].key, &precommit));
 	/* The newest final heights stay in the table, so that double signing is
 	 * still detected there. */
 	assert_true(certify_has_height(certify, HEIGHTS));
@@ -474,26 +471,25 @@ TEST(so_many_cases_are_enough)
 	assert_int_equal(add(2, 500, 2), CERTIFY_DOUBLE_SIGNED);
 }
 
-/* A signed checkpoint is decoded unchanged. A change of any byte is refused. */
+/* A signed precommit is decoded unchanged. A change of any byte is refused. */
 TEST(a_message)
 {
-	struct checkpoint_statement statement = statement_at(1000, 4);
-	struct signed_checkpoint back;
-	struct signed_checkpoint checkpoint = checkpoint_sign(
-		MESSAGE_CHECKPOINT, &statement, &pairs[0], &network);
-	uint8_t bytes[CHECKPOINT_BYTES_MAX];
+	struct vote_statement statement = statement_at(1000, 4);
+	struct signed_vote back;
+	struct signed_vote precommit =
+		vote_sign(MESSAGE_PRECOMMIT, &statement, &pairs[0], &network);
+	uint8_t bytes[PRECOMMIT_BYTES_MAX];
 
-	size_t size = checkpoint_to_bytes(bytes, &checkpoint);
-	assert_int_equal(checkpoint_open(&back, view_of(bytes, size)), ERR_OK);
+	size_t size = vote_to_bytes(bytes, &precommit);
+	assert_int_equal(vote_open(&back, view_of(bytes, size)), ERR_OK);
 	assert_true(statement_equal(&back.statement, &statement));
 	assert_int_equal(
-		checkpoint_verify(&back, MESSAGE_CHECKPOINT, &network), ERR_OK);
+		vote_verify(&back, MESSAGE_PRECOMMIT, &network), ERR_OK);
 	for (size_t i = 0; i < size; i++) {
 		bytes[i] ^= 1;
-		if (checkpoint_open(&back, view_of(bytes, size)) == ERR_OK)
+		if (vote_open(&back, view_of(bytes, size)) == ERR_OK)
 			assert_int_not_equal(
-				checkpoint_verify(
-					&back, MESSAGE_CHECKPOINT, &network),
+				vote_verify(&back, MESSAGE_PRECOMMIT, &network),
 				ERR_OK);
 		bytes[i] ^= 1;
 	}
@@ -521,14 +517,14 @@ TEST(a_changed_certificate)
 	}
 	struct hash other = {{0x56}};
 	struct certificate certificate;
-	struct checkpoint_statement out;
+	struct vote_statement out;
 	assert_int_equal(
 		certificate_decode(&certificate, view_of(bytes, size)), ERR_OK);
 	assert_int_equal(
 		certificate_verify(&out, &certificate, &other, &signers),
 		ERR_SIGNATURE);
 	/* A certificate with the same signer twice is refused. */
-	certificate.endorsements[1] = certificate.endorsements[0];
+	certificate.signatures[1] = certificate.signatures[0];
 	assert_int_equal(
 		certificate_verify(&out, &certificate, &network, &signers),
 		ERR_ENCODING);

@@ -1,4 +1,4 @@
-/* tests/unit/replica_checkpoint.c -- a replica turns signatures of nodes into
+/* tests/unit/replica_precommit.c -- a replica turns signatures of nodes into
  * certificates and final blocks, and into evidence of double signing.
  */
 #include "replica_fixture.h"
@@ -19,10 +19,10 @@ static struct {
 	size_t header_size, field;
 	uint8_t header[BLOCK_HEADER_BYTES_MAX];
 	bool sign;
-	struct checkpoint_statement wanted;
-	/* this node's last attestation, and the proof that a quorum attested a
+	struct vote_statement wanted;
+	/* this node's last prevote, and the proof that a quorum prevoted a
 	 * block */
-	struct checkpoint_statement attested;
+	struct vote_statement prevoted;
 	bool is_slow; /* true: the proof does not become durable */
 	size_t justified_size;
 	uint8_t justified[CERTIFICATE_BYTES_MAX];
@@ -44,7 +44,7 @@ static void take_evidence(const struct output *output)
 
 static void record_output(const struct output *output)
 {
-	struct signed_checkpoint checkpoint;
+	struct signed_vote precommit;
 
 	if (output->type == OUTPUT_CERTIFIED) {
 		bench.certified++;
@@ -53,11 +53,10 @@ static void record_output(const struct output *output)
 			output->bytes.size);
 	} else if (output->type == OUTPUT_CONTRADICTION) {
 		bench.contradictions++;
-	} else if (output->type == OUTPUT_CHECKPOINT) {
-		assert_int_equal(
-			checkpoint_open(&checkpoint, output->bytes), ERR_OK);
+	} else if (output->type == OUTPUT_PRECOMMIT) {
+		assert_int_equal(vote_open(&precommit, output->bytes), ERR_OK);
 		if (bench.passed++ == 0)
-			bench.first_passed = checkpoint.signer;
+			bench.first_passed = precommit.signer;
 	} else if (output->type == OUTPUT_EVIDENCE) {
 		take_evidence(output);
 	} else if (output->type == OUTPUT_FINAL) {
@@ -69,19 +68,18 @@ static void record_output(const struct output *output)
 		if (output->bytes.size > 0)
 			memcpy(bench.header, output->bytes.data,
 				output->bytes.size);
-	} else if (output->type == OUTPUT_ATTESTATION) {
-		assert_int_equal(
-			checkpoint_open(&checkpoint, output->bytes), ERR_OK);
-		if (key_equal(&checkpoint.signer, &node_keys(0)->key) &&
-			checkpoint.statement.height > bench.attested.height)
-			bench.attested = checkpoint.statement;
+	} else if (output->type == OUTPUT_PREVOTE) {
+		assert_int_equal(vote_open(&precommit, output->bytes), ERR_OK);
+		if (key_equal(&precommit.signer, &node_keys(0)->key) &&
+			precommit.statement.height > bench.prevoted.height)
+			bench.prevoted = precommit.statement;
 	} else if (output->type == OUTPUT_JUSTIFIED) {
 		bench.justified_size = output->bytes.size;
 		memcpy(bench.justified, output->bytes.data, output->bytes.size);
 	} else if (output->type == OUTPUT_SIGN) {
 		struct block_ref block = block_at(output->height);
 		bench.sign = true;
-		bench.wanted = checkpoint_of(&block);
+		bench.wanted = statement_of(&block);
 		assert_true(hash_equal(&block.hash, &output->hash));
 	}
 }
@@ -110,35 +108,35 @@ static void reset_counts(void)
 	bench.certified = bench.passed = bench.evidence = 0;
 }
 
-static struct checkpoint_statement statement_at(uint64_t height, uint8_t which)
+static struct vote_statement statement_at(uint64_t height, uint8_t which)
 {
-	struct checkpoint_statement statement = {.height = height};
+	struct vote_statement statement = {.height = height};
 
 	memset(&statement.hash, which, sizeof(statement.hash));
 	return statement;
 }
 
-static struct signed_checkpoint signed_by(
-	int node, const struct checkpoint_statement *statement)
+static struct signed_vote signed_by(
+	int node, const struct vote_statement *statement)
 {
-	return checkpoint_sign(MESSAGE_CHECKPOINT, statement, node_keys(node),
+	return vote_sign(MESSAGE_PRECOMMIT, statement, node_keys(node),
 		&self.genesis->network);
 }
 
 /* Deliver the signature of node `by` for a block. Node `from` sends it. */
-static enum err deliver_checkpoint(
-	int by, int from, const struct checkpoint_statement *statement)
+static enum err deliver_precommit(
+	int by, int from, const struct vote_statement *statement)
 {
-	struct signed_checkpoint checkpoint = signed_by(by, statement);
+	struct signed_vote precommit = signed_by(by, statement);
 
 	reset_counts();
-	return deliver_signed(from, &checkpoint);
+	return deliver_signed(from, &precommit);
 }
 
 /* Let the tested node sign a block. */
-static void sign_own(const struct checkpoint_statement *statement)
+static void sign_own(const struct vote_statement *statement)
 {
-	struct signed_checkpoint own = signed_by(0, statement);
+	struct signed_vote own = signed_by(0, statement);
 
 	reset_counts();
 	replica_signed(self.replica, &self.tick, &own, &self.out);
@@ -146,18 +144,18 @@ static void sign_own(const struct checkpoint_statement *statement)
 }
 
 static void assert_certifies(
-	const struct checkpoint_statement *statement, size_t signers_count)
+	const struct vote_statement *statement, size_t signers_count)
 {
 	struct signers signers;
 	struct certificate certificate;
-	struct checkpoint_statement out;
+	struct vote_statement out;
 
 	replica_signers(self.replica, &signers);
 	assert_int_equal(
 		certificate_decode(&certificate,
 			view_of(bench.certificate, bench.certificate_size)),
 		ERR_OK);
-	assert_int_equal(certificate.endorsements_count, signers_count);
+	assert_int_equal(certificate.signatures_count, signers_count);
 	assert_int_equal(certificate_verify(&out, &certificate,
 				 &self.genesis->network, &signers),
 		ERR_OK);
@@ -168,15 +166,15 @@ static void assert_certifies(
 
 TEST(a_certificate)
 {
-	struct checkpoint_statement at = statement_at(3, 1);
+	struct vote_statement at = statement_at(3, 1);
 
 	begin("ordered");
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified + bench.passed, 0);
 	/* Node 2 passes on node 1's signature, which counts only once. */
-	assert_int_equal(deliver_checkpoint(1, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
-	assert_int_equal(deliver_checkpoint(2, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 1);
 	assert_int_equal(bench.passed, 0);
 	assert_certifies(&at, 2);
@@ -191,56 +189,56 @@ TEST(a_certificate)
 
 TEST(what_is_refused)
 {
-	struct checkpoint_statement at = statement_at(3, 1), other = at;
-	uint8_t message[CHECKPOINT_BYTES_MAX];
+	struct vote_statement at = statement_at(3, 1), other = at;
+	uint8_t message[PRECOMMIT_BYTES_MAX];
 
 	begin("ordered");
 	other.chain = 1;
-	assert_int_equal(deliver_checkpoint(1, 1, &other), ERR_NETWORK);
-	struct signed_checkpoint checkpoint = signed_by(1, &at);
-	checkpoint.signature.bytes[9] ^= 1;
-	assert_int_equal(deliver_signed(1, &checkpoint), ERR_SIGNATURE);
-	size_t size = checkpoint_to_bytes(message, &checkpoint);
+	assert_int_equal(deliver_precommit(1, 1, &other), ERR_NETWORK);
+	struct signed_vote precommit = signed_by(1, &at);
+	precommit.signature.bytes[9] ^= 1;
+	assert_int_equal(deliver_signed(1, &precommit), ERR_SIGNATURE);
+	size_t size = vote_to_bytes(message, &precommit);
 	assert_int_equal(
-		replica_checkpoint(self.replica, &self.tick, &node_keys(1)->key,
+		replica_precommit(self.replica, &self.tick, &node_keys(1)->key,
 			view_of(message, size - 1), &self.out),
 		ERR_ENCODING);
 	/* Signatures of non-voters are not counted, nor those for the genesis
 	 * or for a height far above the chain. */
-	assert_int_equal(deliver_checkpoint(7, 1, &at), ERR_OK);
-	assert_int_equal(deliver_checkpoint(8, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(7, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(8, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
 	at = statement_at(0, 1); /* height 0 is the genesis */
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
-	assert_int_equal(deliver_checkpoint(2, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
 	at = statement_at(1000000, 1);
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
-	assert_int_equal(deliver_checkpoint(2, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
 	replica_certify(self.replica, &self.tick, &at, true, &self.out);
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
-	assert_int_equal(deliver_checkpoint(2, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 1);
 }
 
 TEST(a_double_signer)
 {
-	struct checkpoint_statement one = statement_at(3, 1);
-	struct checkpoint_statement two = statement_at(3, 2);
-	struct checkpoint_statement three = statement_at(3, 3);
+	struct vote_statement one = statement_at(3, 1);
+	struct vote_statement two = statement_at(3, 2);
+	struct vote_statement three = statement_at(3, 3);
 
 	begin("ordered");
-	assert_int_equal(deliver_checkpoint(1, 1, &one), ERR_OK);
-	assert_int_equal(deliver_checkpoint(1, 2, &two), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &one), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 2, &two), ERR_OK);
 	assert_int_equal(bench.evidence, 1);
 	assert_true(
 		key_equal(&bench.double_signing.signer, &node_keys(1)->key));
 	/* This node passes the first signature on to both other nodes, but the
 	 * second one not back to its sender. */
 	assert_int_equal(bench.passed, 3);
-	assert_int_equal(deliver_checkpoint(1, 1, &two), ERR_OK);
-	assert_int_equal(deliver_checkpoint(1, 1, &three), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &two), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &three), ERR_OK);
 	assert_int_equal(bench.evidence + bench.passed, 0);
 }
 
@@ -289,13 +287,12 @@ static void announce_tips(void)
 	}
 }
 
-/* Deliver an attestation of node `by`. */
-static enum err deliver_attestation(
-	int by, const struct signed_checkpoint *attestation)
+/* Deliver a prevote of node `by`. */
+static enum err deliver_prevote(int by, const struct signed_vote *prevote)
 {
-	uint8_t message[CHECKPOINT_BYTES_MAX];
-	size_t size = checkpoint_to_bytes(message, attestation);
-	enum err err = replica_attestation(self.replica, &self.tick,
+	uint8_t message[PRECOMMIT_BYTES_MAX];
+	size_t size = vote_to_bytes(message, prevote);
+	enum err err = replica_prevote(self.replica, &self.tick,
 		&node_keys(by)->key, view_of(message, size), &self.out);
 
 	if (err == ERR_OK) {
@@ -305,48 +302,48 @@ static enum err deliver_attestation(
 	return err;
 }
 
-/* Let a node attest the block that this node has attested. */
-static struct signed_checkpoint attested_by(int node)
+/* Let a node prevote the block that this node has prevoted. */
+static struct signed_vote prevoted_by(int node)
 {
-	return checkpoint_sign(MESSAGE_ATTESTATION, &bench.attested,
-		node_keys(node), &self.genesis->network);
+	return vote_sign(MESSAGE_PREVOTE, &bench.prevoted, node_keys(node),
+		&self.genesis->network);
 }
 
-static void attest(int by)
+static void prevote(int by)
 {
-	struct signed_checkpoint attestation = attested_by(by);
+	struct signed_vote prevote = prevoted_by(by);
 
-	assert_int_equal(deliver_attestation(by, &attestation), ERR_OK);
+	assert_int_equal(deliver_prevote(by, &prevote), ERR_OK);
 }
 
-/* Mine blocks, and let all voters attest them, until the replica requests this
+/* Mine blocks, and let all voters prevote them, until the replica requests this
  * node's signature for a block at this height. */
 static void mine_until_signed(uint64_t height)
 {
 	while (bench.wanted.height < height) {
 		mine();
 		announce_tips();
-		for (int by = 1; by < 4 && bench.attested.height > 0; by++)
-			attest(by);
+		for (int by = 1; by < 4 && bench.prevoted.height > 0; by++)
+			prevote(by);
 	}
 }
 
 TEST(justified_when_that_is_durable)
 {
 	begin("pow");
-	while (bench.attested.height == 0) {
+	while (bench.prevoted.height == 0) {
 		mine();
 		announce_tips();
 	}
 	assert_int_equal(tip_height(), 3);
 
-	struct signed_checkpoint checkpoint = attested_by(1);
-	checkpoint.signature.bytes[9] ^= 1;
-	assert_int_equal(deliver_attestation(1, &checkpoint), ERR_SIGNATURE);
+	struct signed_vote precommit = prevoted_by(1);
+	precommit.signature.bytes[9] ^= 1;
+	assert_int_equal(deliver_prevote(1, &precommit), ERR_SIGNATURE);
 	assert_int_equal(bench.justified_size, 0);
 
 	bench.is_slow = true;
-	attest(1);
+	prevote(1);
 	assert_true(bench.justified_size > 0);
 	assert_false(bench.sign);
 
@@ -354,19 +351,19 @@ TEST(justified_when_that_is_durable)
 	keep_justified();
 	assert_true(bench.sign);
 
-	/* An attestation does not count as a signature, nor vice versa. */
-	checkpoint = attested_by(2);
-	assert_int_equal(deliver_signed(2, &checkpoint), ERR_SIGNATURE);
-	checkpoint = signed_by(2, &bench.attested);
-	checkpoint.statement.hash.bytes[0] ^= 1;
-	assert_int_equal(deliver_attestation(2, &checkpoint), ERR_SIGNATURE);
+	/* A prevote does not count as a signature, nor vice versa. */
+	precommit = prevoted_by(2);
+	assert_int_equal(deliver_signed(2, &precommit), ERR_SIGNATURE);
+	precommit = signed_by(2, &bench.prevoted);
+	precommit.statement.hash.bytes[0] ^= 1;
+	assert_int_equal(deliver_prevote(2, &precommit), ERR_SIGNATURE);
 }
 
 TEST(finality)
 {
 	begin("pow");
 	mine_until_signed(1);
-	struct checkpoint_statement at = bench.wanted;
+	struct vote_statement at = bench.wanted;
 
 	sign_own(&at);
 	assert_int_equal(bench.passed, 2); /* sent to both other nodes */
@@ -374,7 +371,7 @@ TEST(finality)
 	assert_int_equal(bench.final, 0);
 
 	/* The second signature is passed on, and makes the block final. */
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.passed, 1);
 	assert_int_equal(bench.certified, 1);
 	assert_certifies(&at, 2);
@@ -382,14 +379,14 @@ TEST(finality)
 	assert_int_equal(replica_final(self.replica), 1);
 
 	/* The same signature is not passed on again. */
-	assert_int_equal(deliver_checkpoint(1, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 2, &at), ERR_OK);
 	assert_int_equal(bench.passed, 0);
 
 	/* A signature for another block at a final height is still evidence of
 	 * double signing. */
-	struct checkpoint_statement other = at;
+	struct vote_statement other = at;
 	other.hash.bytes[0] ^= 1;
-	assert_int_equal(deliver_checkpoint(1, 2, &other), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 2, &other), ERR_OK);
 	assert_int_equal(bench.evidence, 1);
 }
 
@@ -401,20 +398,20 @@ TEST(a_contradiction)
 
 	begin("pow");
 	mine_until_signed(1);
-	struct checkpoint_statement at = bench.wanted, other = at;
+	struct vote_statement at = bench.wanted, other = at;
 	other.hash.bytes[0] ^= 1;
 	sign_own(&at);
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.final, 1);
-	assert_int_equal(deliver_checkpoint(1, 1, &other), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &other), ERR_OK);
 	assert_int_equal(bench.evidence, 1);
 	/* This node sends its own signature first, then those of node 1. So a
 	 * node with the other block detects the contradiction, too. */
 	assert_int_equal(bench.passed, 5);
 	assert_true(key_equal(&bench.first_passed, &node_keys(0)->key));
-	assert_int_equal(deliver_checkpoint(2, 2, &other), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &other), ERR_OK);
 	assert_int_equal(bench.contradictions, 0);
-	assert_int_equal(deliver_checkpoint(1, 2, &other), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 2, &other), ERR_OK);
 	assert_int_equal(bench.contradictions, 1);
 	assert_int_equal(bench.certified, 0);
 	/* This node keeps the block that it made final. */
@@ -440,7 +437,7 @@ static void restart(void)
 	start_replica();
 }
 
-/* The disk has room for only one proof that a quorum attested a block. Late
+/* The disk has room for only one proof that a quorum prevoted a block. Late
  * votes for a lower block must not replace the proof for a higher one. */
 TEST(the_highest_proof_stays_after_a_restart)
 {
@@ -448,14 +445,14 @@ TEST(the_highest_proof_stays_after_a_restart)
 
 	begin("pow");
 	mine_until_signed(1);
-	struct checkpoint_statement low = bench.wanted;
+	struct vote_statement low = bench.wanted;
 	bench.is_slow = true;
 	while (bench.justified_size == 0) {
 		mine();
 		announce_tips();
-		attest(1);
+		prevote(1);
 	}
-	assert_true(bench.attested.height > low.height);
+	assert_true(bench.prevoted.height > low.height);
 	size_t size = bench.justified_size;
 	memcpy(proof, bench.justified, size);
 	restart();
@@ -464,9 +461,9 @@ TEST(the_highest_proof_stays_after_a_restart)
 		ERR_OK);
 	carry_out();
 	bench.justified_size = 0;
-	bench.attested = low;
-	attest(1);
-	attest(2);
+	bench.prevoted = low;
+	prevote(1);
+	prevote(2);
 	assert_int_equal(bench.justified_size, 0);
 }
 
@@ -488,12 +485,12 @@ TEST(a_change_of_members)
 	add_set_node(&builder, 3, "fourth", 0);
 	submit_tx(&builder, AUTHORITY);
 	mine_until_signed(2); /* block 2 has the change */
-	struct checkpoint_statement at = bench.wanted;
+	struct vote_statement at = bench.wanted;
 	restart();
 	sign_own(&at);
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
-	assert_int_equal(deliver_checkpoint(3, 3, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(3, 3, &at), ERR_OK);
 	assert_int_equal(bench.certified, 1);
 	assert_certifies(&at, 3);
 }
@@ -511,11 +508,11 @@ TEST(a_change_of_weights)
 	ADD_OP(&builder, op_set_weight, &op);
 	submit_tx(&builder, AUTHORITY);
 	mine_until_signed(2); /* block 2 has the change */
-	struct checkpoint_statement at = bench.wanted;
+	struct vote_statement at = bench.wanted;
 	sign_own(&at);
-	assert_int_equal(deliver_checkpoint(1, 1, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
-	assert_int_equal(deliver_checkpoint(2, 2, &at), ERR_OK);
+	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 1);
 	assert_certifies(&at, 3);
 }

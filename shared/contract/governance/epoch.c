@@ -1,15 +1,15 @@
-/* contract/governance/era.c -- which engine makes the blocks.
+/* contract/governance/epoch.c -- which engine makes the blocks.
  *
  * The authority plans another engine for the time after a certain block. Each
  * node reports on the ledger which engines it can run. The change takes place
  * if every node can run the new engine: a node without it could not follow the
  * ledger any more. Otherwise the plan is dropped, and the old engine goes on.
  */
-#include "contract/governance/era.h"
+#include "contract/governance/epoch.h"
 
 #include "contract/governance/node_change.h"
 
-bool era_suits_weights(const struct state *state, uint8_t engine)
+bool epoch_suits_weights(const struct state *state, uint8_t engine)
 {
 	for (uint32_t i = 0; i < state->node_count; i++) {
 		const struct contract_node *node = &state->nodes[i];
@@ -29,10 +29,10 @@ static bool all_can_run(const struct state *state, uint8_t engine)
 	return true;
 }
 
-struct era era_of_block(const struct state *state)
+struct epoch epoch_of_block(const struct state *state)
 {
-	return state->era.since != 0 ? state->era
-				     : (struct era){.engine = state->chain};
+	return state->epoch.since != 0 ? state->epoch
+				       : (struct epoch){.engine = state->chain};
 }
 
 static bool is_last_block(const struct state *state)
@@ -41,14 +41,14 @@ static bool is_last_block(const struct state *state)
 	       state->height >= state->engine_plan.height;
 }
 
-struct era state_era(const struct state *state)
+struct epoch state_epoch(const struct state *state)
 {
 	const struct engine_plan *plan = &state->engine_plan;
 
 	return is_last_block(state) && all_can_run(state, plan->engine) &&
-			       era_suits_weights(state, plan->engine)
-		       ? (struct era){plan->engine, plan->height}
-		       : era_of_block(state);
+			       epoch_suits_weights(state, plan->engine)
+		       ? (struct epoch){plan->engine, plan->height}
+		       : epoch_of_block(state);
 }
 
 void engine_plan_set(struct state *state, struct engine_plan plan)
@@ -58,16 +58,16 @@ void engine_plan_set(struct state *state, struct engine_plan plan)
 	state->engine_plan = plan;
 }
 
-void era_begin(struct state *state)
+void epoch_begin(struct state *state)
 {
-	struct era era = state_era(state);
+	struct epoch epoch = state_epoch(state);
 
 	if (!is_last_block(state))
 		return;
 	engine_plan_set(state, (struct engine_plan){.height = 0});
-	if (era.since != state->era.since) {
-		arena_touch(state->arena, &state->era, sizeof(state->era));
-		state->era = era;
+	if (epoch.since != state->epoch.since) {
+		arena_touch(state->arena, &state->epoch, sizeof(state->epoch));
+		state->epoch = epoch;
 	}
 }
 
@@ -90,8 +90,8 @@ uint8_t state_node_engines(const struct state *state, const struct key *key)
 
 void record_of_engines(const struct state *state, struct record_engines *out)
 {
-	out->engine = state->era.engine;
-	out->since = state->era.since;
+	out->engine = state->epoch.engine;
+	out->since = state->epoch.since;
 	out->next = state->engine_plan.engine;
 	out->last = state->engine_plan.height;
 	out->known_count = state->node_count;
@@ -107,7 +107,7 @@ enum err state_add_engines(
 		(record->since == 0 && record->engine != 0) ||
 		(record->last == 0 && record->next != 0))
 		return ERR_ENCODING;
-	state->era = (struct era){(uint8_t)record->engine, record->since};
+	state->epoch = (struct epoch){(uint8_t)record->engine, record->since};
 	state->engine_plan =
 		(struct engine_plan){(uint8_t)record->next, record->last};
 	for (uint32_t i = 0; i < state->node_count; i++)

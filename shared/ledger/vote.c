@@ -1,7 +1,7 @@
-/* ledger/checkpoint.c -- sign, encode and verify checkpoints, certificates and
+/* ledger/vote.c -- sign, encode and verify votes, certificates and
  * evidence.
  */
-#include "ledger/checkpoint.h"
+#include "ledger/vote.h"
 
 #include <string.h>
 
@@ -112,9 +112,9 @@ bool signers_suffice(const struct signers *signers, size_t weight)
 	return weight > 0 && weight >= signers->needed;
 }
 
-struct checkpoint_statement checkpoint_of(const struct block_ref *block)
+struct vote_statement statement_of(const struct block_ref *block)
 {
-	return (struct checkpoint_statement){
+	return (struct vote_statement){
 		.chain = block->header.chain,
 		.height = block->header.height,
 		.hash = block->hash,
@@ -122,25 +122,25 @@ struct checkpoint_statement checkpoint_of(const struct block_ref *block)
 	};
 }
 
-bool statement_same_block(const struct checkpoint_statement *a,
-	const struct checkpoint_statement *b)
+bool statement_same_block(
+	const struct vote_statement *a, const struct vote_statement *b)
 {
 	return a->chain == b->chain && a->height == b->height &&
 	       hash_equal(&a->hash, &b->hash) &&
 	       hash_equal(&a->state_root, &b->state_root);
 }
 
-bool statement_equal(const struct checkpoint_statement *a,
-	const struct checkpoint_statement *b)
+bool statement_equal(
+	const struct vote_statement *a, const struct vote_statement *b)
 {
 	return a->round == b->round && statement_same_block(a, b);
 }
 
-static struct view encode(uint8_t out[CHECKPOINT_STATEMENT_BYTES_MAX],
-	const struct checkpoint_statement *statement)
+static struct view encode(uint8_t out[VOTE_STATEMENT_BYTES_MAX],
+	const struct vote_statement *statement)
 {
-	size_t size = checkpoint_statement_encode(
-		out, CHECKPOINT_STATEMENT_BYTES_MAX, statement);
+	size_t size =
+		vote_statement_encode(out, VOTE_STATEMENT_BYTES_MAX, statement);
 
 	CHECK(size > 0);
 	return view_of(out, size);
@@ -154,52 +154,50 @@ static enum err check(enum message_type type, struct view statement,
 		signature, signer, message_name(type), network, statement);
 }
 
-struct signed_checkpoint checkpoint_sign(enum message_type type,
-	const struct checkpoint_statement *statement,
-	const struct keypair *pair, const struct hash *network)
+struct signed_vote vote_sign(enum message_type type,
+	const struct vote_statement *statement, const struct keypair *pair,
+	const struct hash *network)
 {
-	struct signed_checkpoint out = {
-		.statement = *statement, .signer = pair->key};
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	struct signed_vote out = {.statement = *statement, .signer = pair->key};
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
 	signature_make(&out.signature, pair, message_name(type), network,
 		encode(bytes, statement));
 	return out;
 }
 
-enum err checkpoint_verify(const struct signed_checkpoint *checkpoint,
-	enum message_type type, const struct hash *network)
+enum err vote_verify(const struct signed_vote *vote, enum message_type type,
+	const struct hash *network)
 {
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
 
-	return signature_check(&checkpoint->signature, &checkpoint->signer,
-		message_name(type), network,
-		encode(bytes, &checkpoint->statement));
+	return signature_check(&vote->signature, &vote->signer,
+		message_name(type), network, encode(bytes, &vote->statement));
 }
 
-size_t checkpoint_to_bytes(uint8_t out[CHECKPOINT_BYTES_MAX],
-	const struct signed_checkpoint *checkpoint)
+size_t vote_to_bytes(
+	uint8_t out[PRECOMMIT_BYTES_MAX], const struct signed_vote *vote)
 {
-	uint8_t bytes[CHECKPOINT_STATEMENT_BYTES_MAX];
-	struct checkpoint message = {
-		.body = encode(bytes, &checkpoint->statement),
-		.signer = checkpoint->signer,
-		.signature = checkpoint->signature,
+	uint8_t bytes[VOTE_STATEMENT_BYTES_MAX];
+	struct precommit message = {
+		.body = encode(bytes, &vote->statement),
+		.signer = vote->signer,
+		.signature = vote->signature,
 	};
-	size_t size = checkpoint_encode(out, CHECKPOINT_BYTES_MAX, &message);
+	size_t size = precommit_encode(out, PRECOMMIT_BYTES_MAX, &message);
 
 	CHECK(size > 0);
 	return size;
 }
 
-enum err checkpoint_open(struct signed_checkpoint *out, struct view bytes)
+enum err vote_open(struct signed_vote *out, struct view bytes)
 {
-	struct checkpoint message;
-	struct checkpoint_statement statement;
-	enum err err = checkpoint_decode(&message, bytes);
+	struct precommit message;
+	struct vote_statement statement;
+	enum err err = precommit_decode(&message, bytes);
 
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(&statement, message.body);
+		err = vote_statement_decode(&statement, message.body);
 	if (err != ERR_OK)
 		return err;
 	out->statement = statement;
@@ -212,19 +210,19 @@ enum err checkpoint_open(struct signed_checkpoint *out, struct view bytes)
  * not count. So a changed byte anywhere is detected. The keys must be in
  * strictly ascending order, so a key that signs twice never counts twice.
  */
-enum err endorsements_verify(struct view statement,
-	const struct endorsement *endorsements, size_t count,
+enum err commit_signatures_verify(struct view statement,
+	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers)
 {
 	size_t weight = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		const struct endorsement *by = &endorsements[i];
+		const struct commit_signature *by = &signatures[i];
 
 		if (i > 0 && memcmp(by->signer.bytes, by[-1].signer.bytes,
 				     KEY_SIZE) <= 0)
 			return ERR_ENCODING;
-		enum err err = check(MESSAGE_CHECKPOINT, statement, &by->signer,
+		enum err err = check(MESSAGE_PRECOMMIT, statement, &by->signer,
 			&by->signature, network);
 		if (err != ERR_OK)
 			return err;
@@ -233,18 +231,18 @@ enum err endorsements_verify(struct view statement,
 	return signers_suffice(signers, weight) ? ERR_OK : ERR_SIGNERS;
 }
 
-enum err certificate_verify(struct checkpoint_statement *out,
+enum err certificate_verify(struct vote_statement *out,
 	const struct certificate *certificate, const struct hash *network,
 	const struct signers *signers)
 {
-	struct checkpoint_statement statement;
+	struct vote_statement statement;
 	enum err err =
-		checkpoint_statement_decode(&statement, certificate->statement);
+		vote_statement_decode(&statement, certificate->statement);
 
 	if (err == ERR_OK)
-		err = endorsements_verify(certificate->statement,
-			certificate->endorsements,
-			certificate->endorsements_count, network, signers);
+		err = commit_signatures_verify(certificate->statement,
+			certificate->signatures, certificate->signatures_count,
+			network, signers);
 	if (err != ERR_OK)
 		return err;
 	*out = statement;
@@ -265,11 +263,11 @@ static enum err check_both(enum message_type type,
 enum err double_signing_verify(
 	const struct double_signing *evidence, const struct hash *network)
 {
-	struct checkpoint_statement first, second;
-	enum err err = checkpoint_statement_decode(&first, evidence->first);
+	struct vote_statement first, second;
+	enum err err = vote_statement_decode(&first, evidence->first);
 
 	if (err == ERR_OK)
-		err = checkpoint_statement_decode(&second, evidence->second);
+		err = vote_statement_decode(&second, evidence->second);
 	if (err == ERR_OK &&
 		(first.chain != second.chain || first.height != second.height ||
 			first.round != second.round ||
@@ -277,11 +275,11 @@ enum err double_signing_verify(
 		err = ERR_ENCODING;
 	if (err != ERR_OK)
 		return err;
-	err = check_both(MESSAGE_CHECKPOINT, evidence, network);
+	err = check_both(MESSAGE_PRECOMMIT, evidence, network);
 	/* A node may prevote one block and precommit another one in the same
 	 * round, so two votes contradict each other only if their types are
-	 * equal. In round 0, an attestation promises nothing. */
+	 * equal. In round 0, a prevote promises nothing. */
 	return err == ERR_SIGNATURE && first.round > 0
-		       ? check_both(MESSAGE_ATTESTATION, evidence, network)
+		       ? check_both(MESSAGE_PREVOTE, evidence, network)
 		       : err;
 }

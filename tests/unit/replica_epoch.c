@@ -1,4 +1,4 @@
-/* tests/unit/replica_era.c -- a replica and a change of the engine. Node 0
+/* tests/unit/replica_epoch.c -- a replica and a change of the engine. Node 0
  * runs. The test plays the other nodes.
  */
 #include "replica_fixture.h"
@@ -20,7 +20,7 @@ static struct {
 	uint64_t fetched, snapshot;
 	uint64_t sign;      /* height of a block to sign, or 0 */
 	uint64_t read;      /* the last answered read */
-	unsigned announced; /* messages that only say which era it is */
+	unsigned announced; /* messages that only say which epoch it is */
 	bool recovered;     /* no block is missing any more */
 	struct disk {
 		size_t record_size, sizes[DISK_BLOCKS_MAX + 1];
@@ -51,10 +51,10 @@ static void write_disk(const struct output *output)
 
 static void record_output(const struct output *output)
 {
-	struct era_message message;
+	struct epoch_message message;
 
 	if (output->type == OUTPUT_SEND) {
-		bench.announced += era_message_decode(&message,
+		bench.announced += epoch_message_decode(&message,
 					   output->message) == ERR_OK &&
 				   message.message.size == 0;
 	} else if (output->type == OUTPUT_READ_DONE) {
@@ -92,12 +92,12 @@ static void deliver(int from, struct view message)
 
 /* Let node `from` claim that another engine makes the blocks after `since`, and
  * that it has the state at this height. */
-static void claim_era(int from, uint64_t since, uint64_t state)
+static void claim_epoch(int from, uint64_t since, uint64_t state)
 {
-	uint8_t bytes[ERA_MESSAGE_BYTES_MAX];
-	struct era_message claim = {.since = since, .state = state};
+	uint8_t bytes[EPOCH_MESSAGE_BYTES_MAX];
+	struct epoch_message claim = {.since = since, .state = state};
 
-	deliver(from, view_of(bytes, era_message_encode(
+	deliver(from, view_of(bytes, epoch_message_encode(
 					     bytes, sizeof(bytes), &claim)));
 }
 
@@ -163,7 +163,7 @@ TEST(an_invented_change)
 	const struct state *old = chain_state(self.maker.chain);
 
 	begin("ordered");
-	claim_era(2, 1, 1);
+	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 1);
 	assert_false(replica_accepts(self.replica, old, &made));
@@ -176,7 +176,7 @@ TEST(an_invented_change_and_a_true_state)
 	const struct state *offered = chain_state(self.maker.chain);
 
 	begin("ordered");
-	claim_era(2, 1, 1);
+	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	offer_state(1, 9);
 	assert_fetches(2, 1);
@@ -189,8 +189,8 @@ TEST(an_invented_change_and_a_true_state)
 TEST(a_state_from_another_member)
 {
 	begin("ordered");
-	claim_era(1, 1, 1);
-	claim_era(2, 1, 1);
+	claim_epoch(1, 1, 1);
+	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	for (int turn = 0; turn < 4; turn++) {
 		struct key before = bench.fetched_from;
@@ -227,7 +227,7 @@ TEST(a_missed_change)
 	begin("ordered");
 	plan_change();
 	(void)build_as(&self.maker, 1, self.tick.wall + 1, true);
-	claim_era(2, 2, 2);
+	claim_epoch(2, 2, 2);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 2);
 	assert_false(replica_accepts(self.replica, state, &made));
@@ -242,7 +242,7 @@ static void append_signed(uint64_t height)
 	struct chain_tip tip = chain_tip(replica_chain(self.replica));
 	struct block_ref block = build_as(
 		&self.maker, 1, self.tick.wall + (time_ms)height, true);
-	struct checkpoint_statement at = checkpoint_of(&block);
+	struct vote_statement at = statement_of(&block);
 	struct ordered_message append = {
 		.kind = ORDERED_APPEND,
 		.term = 7, /* term of the blocks that build_as() makes */
@@ -278,7 +278,7 @@ TEST(a_read_during_the_change)
 	append_signed(2);
 	assert_int_equal(bench.read, 0);
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, 2);
+	assert_int_equal(replica_epoch(self.replica).since, 2);
 	assert_int_equal(bench.announced, NODES - 1);
 	for (int i = 0; i < 40 && bench.read == 0; i++)
 		let_pass(ELECTION_MS);
@@ -295,12 +295,12 @@ TEST(a_signature_before_the_change)
 	append_signed(2);
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 3, true);
-	struct checkpoint_statement at = checkpoint_of(&block);
+	struct vote_statement at = statement_of(&block);
 	sign_as(1, &at);
 	sign_as(2, &at);
-	assert_int_equal(replica_era(self.replica).since, 0);
+	assert_int_equal(replica_epoch(self.replica).since, 0);
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, 2);
+	assert_int_equal(replica_epoch(self.replica).since, 2);
 	const struct etcd *engine = self.replica->engine;
 	assert_int_equal(engine->log.missing_certified, 3);
 }
@@ -353,7 +353,7 @@ TEST(a_snapshot_just_before_the_last_block)
 	replica_event(self.replica, &self.tick, saved, &self.out);
 	carry_out();
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, last);
+	assert_int_equal(replica_epoch(self.replica).since, last);
 	assert_int_equal(bench.snapshot, last);
 }
 
@@ -362,10 +362,9 @@ static void sign_own(void)
 {
 	while (bench.sign != 0) {
 		struct block_ref block = block_at(bench.sign);
-		struct checkpoint_statement at = checkpoint_of(&block);
-		struct signed_checkpoint own =
-			checkpoint_sign(MESSAGE_CHECKPOINT, &at, node_keys(0),
-				&self.genesis->network);
+		struct vote_statement at = statement_of(&block);
+		struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &at,
+			node_keys(0), &self.genesis->network);
 
 		bench.sign = 0;
 		replica_signed(self.replica, &self.tick, &own, &self.out);
@@ -408,7 +407,7 @@ TEST(a_restart_after_the_change)
 	assert_int_equal(tip_height(), 4);
 	before = bench.disk;
 	sign_own();
-	assert_int_equal(replica_era(self.replica).since, 4);
+	assert_int_equal(replica_epoch(self.replica).since, 4);
 	self.is_slow = true;
 	reserve(11);
 	assert_int_equal(tip_height(), 5);
@@ -417,19 +416,19 @@ TEST(a_restart_after_the_change)
 
 	/* Perhaps node 0 has voted for block 5, so it must keep the block. */
 	assert_int_equal(restart(&after, 5), 5);
-	assert_false(replica_lost_era(self.replica));
+	assert_false(replica_lost_epoch(self.replica));
 	start_replica();
-	assert_int_equal(replica_era(self.replica).since, 4);
+	assert_int_equal(replica_epoch(self.replica).since, 4);
 	assert_int_equal(
 		replica_signed_height(engine_find("ordered"), self.record), 4);
 	/* A log without the last block of `ordered` is not enough. */
 	assert_int_equal(restart(&after, 3), 3);
-	assert_true(replica_lost_era(self.replica));
-	/* The record of the new era was not durable yet. Block 4 may not be
+	assert_true(replica_lost_epoch(self.replica));
+	/* The record of the new epoch was not durable yet. Block 4 may not be
 	 * final, so `ordered` goes on. */
 	assert_int_equal(restart(&before, 5), 4);
 	start_replica();
-	assert_int_equal(replica_era(self.replica).since, 0);
+	assert_int_equal(replica_epoch(self.replica).since, 0);
 	assert_int_equal(replica_final(self.replica), 0);
 }
 
@@ -449,7 +448,7 @@ TEST(lost_signatures_outlive_their_engine)
 	append_signed(1);
 	append_signed(2);
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, 2);
+	assert_int_equal(replica_epoch(self.replica).since, 2);
 	assert_true(replica_signed_another(self.replica, 2));
 
 	after = bench.disk;
@@ -487,7 +486,7 @@ TEST(lost_blocks_of_the_earlier_engine)
 	submit(report_engines(0), node_keys(0));
 	reserve(10);
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, 3);
+	assert_int_equal(replica_epoch(self.replica).since, 3);
 	let_pass(2 * ELECTION_MS);
 	replica_status(self.replica, &status);
 	assert_int_equal(status.role, ENGINE_LEADER);
@@ -504,6 +503,6 @@ TEST(a_late_message_of_the_earlier_engine)
 	append_signed(2);
 	assert_true(replica_unwrap(self.replica, &node_keys(1)->key, &late));
 	let_pass(HEARTBEAT_MS);
-	assert_int_equal(replica_era(self.replica).since, 2);
+	assert_int_equal(replica_epoch(self.replica).since, 2);
 	assert_false(replica_unwrap(self.replica, &node_keys(1)->key, &late));
 }

@@ -1,17 +1,17 @@
-/* replica/era.c -- changing the engine of a running ledger.
+/* replica/epoch.c -- changing the engine of a running ledger.
  *
- * An era is the time in which one engine makes the blocks. The authority plans
- * the next one (`set_engine`): the present engine makes the blocks up to a
- * height. When that block is final here, the next engine starts with an empty
+ * An epoch is the time in which one engine makes the blocks. The authority
+ * plans the next one (`set_engine`): the present engine makes the blocks up to
+ * a height. When that block is final here, the next engine starts with an empty
  * log after it.
  *
- * An engine's messages and its record on disk have a meaning only in their era.
- * So after the first change of the engine, both name it. An engine that mines
- * is never changed, and its record never names an era.
+ * An engine's messages and its record on disk have a meaning only in their
+ * epoch. So after the first change of the engine, both name it. An engine that
+ * mines is never changed, and its record never names an epoch.
  *
  * A node may miss the change, because it was down or cut off. The members that
  * have made the change no longer answer its engine. Then the node fetches a
- * state of the new era from one of them.
+ * state of the new epoch from one of them.
  */
 #include "replica/replica_state.h"
 
@@ -44,22 +44,22 @@ static const struct engine_ops *engine_of(uint8_t number)
 
 /* ---- the record on disk ---- */
 
-struct era_head {
-	struct era era;
+struct epoch_head {
+	struct epoch epoch;
 	uint64_t signed_lost;
 };
 
 /* Split a record into its head and the engine's part. */
-static struct era_head open_record(
+static struct epoch_head open_record(
 	const struct engine_ops *first_engine, struct view *record)
 {
-	struct era_head head = {.era.engine = first_engine->chain};
+	struct epoch_head head = {.epoch.engine = first_engine->chain};
 	size_t size = RECORD_HEAD;
 	if (first_engine->mines || record->size < RECORD_HEAD ||
 		record->data[0] < RECORD_MARK)
 		return head;
-	head.era.engine = record->data[0] % RECORD_LOST;
-	head.era.since = big_get64(record->data + 1);
+	head.epoch.engine = record->data[0] % RECORD_LOST;
+	head.epoch.since = big_get64(record->data + 1);
 	if ((record->data[0] & RECORD_LOST) != 0 && record->size >= size + 8) {
 		head.signed_lost = big_get64(record->data + size);
 		size += 8;
@@ -71,35 +71,35 @@ static struct era_head open_record(
 uint64_t replica_signed_height(
 	const struct engine_ops *first_engine, struct view record)
 {
-	struct era_head head = open_record(first_engine, &record);
-	uint64_t height = engine_of(head.era.engine)->signed_height(record);
+	struct epoch_head head = open_record(first_engine, &record);
+	uint64_t height = engine_of(head.epoch.engine)->signed_height(record);
 	if (head.signed_lost > height)
 		height = head.signed_lost;
-	return height > head.era.since ? height : head.era.since;
+	return height > head.epoch.since ? height : head.epoch.since;
 }
 
-/* Return the last block of the era before the one of the record on disk. */
+/* Return the last block of the epoch before the one of the record on disk. */
 static uint64_t record_since(const struct replica *replica)
 {
 	struct view record = view_of(replica->record, replica->record_size);
-	return open_record(replica->config.engine, &record).era.since;
+	return open_record(replica->config.engine, &record).epoch.since;
 }
 
-bool replica_lost_era(const struct replica *replica)
+bool replica_lost_epoch(const struct replica *replica)
 {
-	return record_since(replica) > state_era(replica->state).since;
+	return record_since(replica) > state_epoch(replica->state).since;
 }
 
 struct view replica_keep_record(struct replica *replica, struct view record)
 {
-	size_t head = replica->era.since == 0 ? 0 : RECORD_HEAD;
+	size_t head = replica->epoch.since == 0 ? 0 : RECORD_HEAD;
 
 	CHECK(head > 0 || record.size == 0 || replica->ops->mines ||
 		record.data[0] < RECORD_MARK);
 
 	if (head > 0) {
-		replica->record[0] = RECORD_MARK + replica->era.engine;
-		big_put64(replica->record + 1, replica->era.since);
+		replica->record[0] = RECORD_MARK + replica->epoch.engine;
+		big_put64(replica->record + 1, replica->epoch.since);
 	}
 	if (head > 0 && replica->signed_lost > 0) {
 		replica->record[0] |= RECORD_LOST;
@@ -123,9 +123,9 @@ static void note_lost(struct replica *replica, uint64_t height)
 		replica->signed_lost = height;
 }
 
-/* Persist that this node is in a new era. Until then, it starts the earlier
+/* Persist that this node is in a new epoch. Until then, it starts the earlier
  * engine again after a crash. */
-static void save_era(struct replica *replica, struct outputs *out)
+static void save_epoch(struct replica *replica, struct outputs *out)
 {
 	struct output *output = outputs_add(out, OUTPUT_SAVE);
 	output->task = ++replica->save_task;
@@ -136,8 +136,8 @@ static void save_era(struct replica *replica, struct outputs *out)
 
 struct restored replica_restored(const struct replica *replica)
 {
-	/* The votes of an era that began later are all new. */
-	return replica->era.since > replica->config.restored.height
+	/* The votes of an epoch that began later are all new. */
+	return replica->epoch.since > replica->config.restored.height
 		       ? (struct restored){.round = 0}
 		       : replica->config.restored;
 }
@@ -147,9 +147,10 @@ void replica_engine_init(
 {
 	struct chain_tip tip = chain_tip(replica->chain);
 
-	replica->era = state_era(replica->state);
-	replica->ops = replica->era.since == 0 ? replica->config.engine
-					       : engine_of(replica->era.engine);
+	replica->epoch = state_epoch(replica->state);
+	replica->ops = replica->epoch.since == 0
+			       ? replica->config.engine
+			       : engine_of(replica->epoch.engine);
 	replica->log_base = tip.height;
 
 	struct engine_config config = {
@@ -159,7 +160,7 @@ void replica_engine_init(
 		.base_hash = tip.hash,
 		.base_field = field,
 		.base_time = tip.time,
-		.since = replica->era.since,
+		.since = replica->epoch.since,
 		.leads_first = leads_first,
 		.skew_ms = replica->config.skew_ms,
 		.network = replica->config.genesis->network,
@@ -180,10 +181,10 @@ void replica_engine_init(
 
 bool replica_engine_restore(struct replica *replica)
 {
-	bool ends = replica->engine_ready && replica_era_ends(replica);
-	/* If the record on disk is of the next era, this node took part in the
-	 * change, so the newest block is final. */
-	if (ends && record_since(replica) < state_era(replica->state).since)
+	bool ends = replica->engine_ready && replica_epoch_ends(replica);
+	/* If the record on disk is of the next epoch, this node took part in
+	 * the change, so the newest block is final. */
+	if (ends && record_since(replica) < state_epoch(replica->state).since)
 		return false;
 	if (ends || !replica->engine_ready)
 		replica_engine_init(replica, view_of(NULL, 0), false);
@@ -196,17 +197,17 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 	struct event event = {.type = EVENT_START};
 
 	event.start.undo_limit = chain_undo_limit(replica->chain);
-	struct era_head head = open_record(replica->config.engine, &record);
-	const struct engine_ops *writer = engine_of(head.era.engine);
+	struct epoch_head head = open_record(replica->config.engine, &record);
+	const struct engine_ops *writer = engine_of(head.epoch.engine);
 	note_lost(replica, head.signed_lost);
 
-	if (head.era.since == replica->era.since) {
+	if (head.epoch.since == replica->epoch.since) {
 		event.start.record = record;
-	} else if (replica->era.since > 0) {
+	} else if (replica->epoch.since > 0) {
 		if (writer->is_ordered_outside) /* a state has skipped its end
 						 */
 			note_lost(replica, writer->signed_height(record));
-		save_era(replica, out);
+		save_epoch(replica, out);
 	}
 
 	/* The engine numbers its tasks from 1 on. */
@@ -216,9 +217,9 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 		replica_finalise(replica, replica->log_base, out);
 	replica_step(replica, &event, out);
 
-	if (replica->era.since == 0 || replica->certified < replica->log_base)
+	if (replica->epoch.since == 0 || replica->certified < replica->log_base)
 		return;
-	/* Other nodes may have signed blocks of this era already. */
+	/* Other nodes may have signed blocks of this epoch already. */
 	struct event certified = {.type = EVENT_CERTIFIED};
 	certified.certified.height = replica->certified;
 	certified.certified.hash = replica->certified_hash;
@@ -228,7 +229,7 @@ void replica_engine_start(struct replica *replica, struct outputs *out)
 /* Drop what the earlier engine has requested. */
 static void drop_requests(struct replica *replica)
 {
-	replica->wanted.obtain.kind = OBTAIN_NONE;
+	replica->wanted.type = EFFECT_CANCEL_JOB;
 	replica->own_vote_count = 0;
 	/* A block of the next engine is refused before the change. */
 	replica->refused = (struct refused_block){.height = 0};
@@ -261,7 +262,7 @@ static void forget_lost_blocks(struct replica *replica, struct outputs *out)
 	replica->config.lost_height = 0;
 }
 
-void replica_enter_era(
+void replica_enter_epoch(
 	struct replica *replica, struct view field, struct outputs *out)
 {
 	struct block_ref last;
@@ -277,45 +278,45 @@ void replica_enter_era(
 	ask_reads_again(replica, out);
 }
 
-bool replica_era_ends(const struct replica *replica)
+bool replica_epoch_ends(const struct replica *replica)
 {
-	return state_era(replica->state).since != replica->era.since;
+	return state_epoch(replica->state).since != replica->epoch.since;
 }
 
 void replica_change_engine(struct replica *replica, struct outputs *out)
 {
-	if (replica->halted || !replica_era_ends(replica) ||
+	if (replica->halted || !replica_epoch_ends(replica) ||
 		replica->final != chain_tip(replica->chain).height)
 		return;
 	/* All other blocks that the engine's record names are final. */
 	if (replica_may_lose_signed(replica))
 		note_lost(replica, replica->status.sign_above);
 	(void)replica_keep_record(replica, view_of(NULL, 0));
-	replica_enter_era(replica, view_of(NULL, 0), out);
+	replica_enter_epoch(replica, view_of(NULL, 0), out);
 }
 
-/* ---- messages that name their era ---- */
+/* ---- messages that name their epoch ---- */
 
 struct view replica_wrap(struct replica *replica, struct view message)
 {
-	uint8_t bytes[ERA_MESSAGE_BYTES_MAX];
-	struct era_message wrapped = {
-		.since = replica->era.since,
+	uint8_t bytes[EPOCH_MESSAGE_BYTES_MAX];
+	struct epoch_message wrapped = {
+		.since = replica->epoch.since,
 		.state = replica->log_base,
 		.message = message,
 	};
-	if (replica->era.since == 0)
+	if (replica->epoch.since == 0)
 		return replica_copy_bytes(replica, message);
-	size_t size = era_message_encode(bytes, sizeof(bytes), &wrapped);
+	size_t size = epoch_message_encode(bytes, sizeof(bytes), &wrapped);
 	CHECK(size > 0);
 	return replica_copy_bytes(replica, view_of(bytes, size));
 }
 
-/* Note that a node has a state of a newer era. */
+/* Note that a node has a state of a newer epoch. */
 static void note_claim(struct replica *replica, const struct key *from,
-	const struct era_message *message)
+	const struct epoch_message *message)
 {
-	struct newer_era *newer = &replica->newer;
+	struct newer_epoch *newer = &replica->newer;
 	size_t at = 0;
 
 	if (message->state < message->since)
@@ -332,7 +333,7 @@ static void note_claim(struct replica *replica, const struct key *from,
 		key_equal(from, &newer->fetch_from) &&
 		newer->claims[at].state != message->state)
 		newer->fetch_at = replica->tick.now;
-	newer->claims[at] = (struct era_claim){*from, message->state};
+	newer->claims[at] = (struct epoch_claim){*from, message->state};
 
 	if (at < newer->claim_count)
 		return;
@@ -346,22 +347,22 @@ static void note_claim(struct replica *replica, const struct key *from,
 bool replica_unwrap(
 	struct replica *replica, const struct key *from, struct view *message)
 {
-	struct era_message wrapped;
-	if (era_message_decode(&wrapped, *message) != ERR_OK)
-		wrapped = (struct era_message){.message = *message};
+	struct epoch_message wrapped;
+	if (epoch_message_decode(&wrapped, *message) != ERR_OK)
+		wrapped = (struct epoch_message){.message = *message};
 	*message = wrapped.message;
-	if (wrapped.since > replica->era.since)
+	if (wrapped.since > replica->epoch.since)
 		note_claim(replica, from, &wrapped);
-	return wrapped.since == replica->era.since && message->size > 0;
+	return wrapped.since == replica->epoch.since && message->size > 0;
 }
 
-/* Tell all members which era this is. One that missed the change may send
+/* Tell all members which epoch this is. One that missed the change may send
  * nothing to which this node would answer. */
-static void announce_era(struct replica *replica, struct outputs *out)
+static void announce_epoch(struct replica *replica, struct outputs *out)
 {
 	const struct engine_status *status = &replica->status;
 
-	if (replica->era.since == 0 ||
+	if (replica->epoch.since == 0 ||
 		replica->tick.now < replica->newer.announce_at)
 		return;
 
@@ -385,20 +386,20 @@ uint64_t replica_fetching(const struct replica *replica)
 {
 	if (replica->newer.fetch_task != 0)
 		return replica->newer.fetch_task;
-	return replica->wanted.obtain.kind == OBTAIN_STATE
-		       ? replica->task_base + replica->wanted.obtain.task
+	return replica->wanted.type == EFFECT_FETCH_SNAPSHOT
+		       ? replica->task_base + replica->wanted.job.task
 		       : 0;
 }
 
 /* True if the state belongs to blocks that were lost when all nodes restored a
  * backup. */
-static bool is_lost(const struct replica *replica, const struct era *era,
+static bool is_lost(const struct replica *replica, const struct epoch *epoch,
 	const struct header *header)
 {
 	struct restored restored = replica_restored(replica);
 	struct bft_field field;
 	return replica->ops->needs_vote != NULL &&
-	       era->since == replica->era.since &&
+	       epoch->since == replica->epoch.since &&
 	       bft_field_decode(&field, header->engine) == ERR_OK &&
 	       rounds_are_lost(&restored, header->height, field.round);
 }
@@ -406,24 +407,24 @@ static bool is_lost(const struct replica *replica, const struct era *era,
 bool replica_accepts(const struct replica *replica, const struct state *state,
 	const struct header *header)
 {
-	struct era era = state_era(state);
-	return !is_lost(replica, &era, header) &&
+	struct epoch epoch = state_epoch(state);
+	return !is_lost(replica, &epoch, header) &&
 	       (replica->newer.fetch_task == 0 ||
-		       era.since > replica->era.since);
+		       epoch.since > replica->epoch.since);
 }
 
-/* Fetch a state of the newer era. Also ask for the signatures of the newest
- * block: perhaps it is the last one of this era, and only they are missing. */
+/* Fetch a state of the newer epoch. Also ask for the signatures of the newest
+ * block: perhaps it is the last one of this epoch, and only they are missing.
+ */
 static void fetch_state(struct replica *replica, struct outputs *out)
 {
-	struct newer_era *newer = &replica->newer;
-	const struct era_claim *claim =
+	struct newer_epoch *newer = &replica->newer;
+	const struct epoch_claim *claim =
 		&newer->claims[newer->task_count % newer->claim_count];
 	uint64_t tip = chain_tip(replica->chain).height;
 
 	if (tip > replica->final) {
-		struct output *query =
-			outputs_add(out, OUTPUT_CHECKPOINT_QUERY);
+		struct output *query = outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
 		query->to = claim->from;
 		query->height = tip;
 	}
@@ -444,27 +445,27 @@ static void stop_fetching(struct replica *replica, struct outputs *out)
 	replica_fetch_wanted(replica, out);
 }
 
-/* Fetch a state of the newer era, or the one that the engine wants. They take
- * turns, because a member could invent the newer era. */
+/* Fetch a state of the newer epoch, or the one that the engine wants. They take
+ * turns, because a member could invent the newer epoch. */
 static void take_turns(struct replica *replica, struct outputs *out)
 {
-	struct newer_era *newer = &replica->newer;
+	struct newer_epoch *newer = &replica->newer;
 	newer->fetch_at = replica->tick.now +
 			  ((time_ms)FETCH_TIMEOUTS << newer->fetches) *
 				  replica->config.election_ms;
 	newer->fetches += newer->fetches < FETCH_DOUBLINGS;
 	if (newer->fetch_task != 0 &&
-		replica->wanted.obtain.kind == OBTAIN_STATE)
+		replica->wanted.type == EFFECT_FETCH_SNAPSHOT)
 		stop_fetching(replica, out);
 	else
 		fetch_state(replica, out);
 }
 
-void replica_follow_era(struct replica *replica, struct outputs *out)
+void replica_follow_epoch(struct replica *replica, struct outputs *out)
 {
-	struct newer_era *newer = &replica->newer;
+	struct newer_epoch *newer = &replica->newer;
 
-	announce_era(replica, out);
+	announce_epoch(replica, out);
 	/* Liars alone must not keep this node from fetching another state. */
 	if (newer->claim_count <= replica->config.genesis->liars ||
 		replica->halted)
