@@ -26,7 +26,7 @@ An operation has these annotations, too:
     ;@ by operator authority   the roles that may sign it
     ;@ by suspended            a party that the authority has suspended may
                                sign it, too
-    ;@ since 2                 first version of the rules that has it
+    ;@ since 2                 first protocol version that has it
     ;@ refused state version   the refusals of this operation; `role` and
                                `malformed` are left out, because any operation
                                can have them
@@ -137,7 +137,7 @@ class Rule:
         return "Signed by: %s%s.%s%s" % (
             ", ".join(self.roles),
             " (also if it is suspended)" if self.suspended else "",
-            " Since version %d of the rules; before, it is `malformed`." % (
+            " Since protocol version %d; before, it is `malformed`." % (
                 self.since)
             if self.since > 1 else "",
             " Refusals: %s." % ", ".join("`%s`" % r for r in self.refusals)

@@ -286,12 +286,12 @@ foreach(lie false_timetable:evaluator:timetable_write
 	target_link_options(perch-${name} PRIVATE -Wl,--wrap=${function})
 endforeach()
 
-# A later release, with a version 2 of the ledger's rules that only tests have.
-add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/support/later/rules.c)
+# A later release, with a protocol version 2 that only tests have.
+add_library(perch_later OBJECT ${CMAKE_SOURCE_DIR}/tests/support/later/protocol.c)
 target_link_libraries(perch_later PUBLIC perch_contract)
 target_link_options(perch_later INTERFACE
-	-Wl,--wrap=rules_supported,--wrap=op_find,--wrap=op_apply)
-target_link_libraries(unit_later_rules perch_later)
+	-Wl,--wrap=protocol_supported,--wrap=op_find,--wrap=op_apply)
+target_link_libraries(unit_later_protocol perch_later)
 add_executable(perch-later_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
 target_link_libraries(perch-later_node perch_later perch_node)
 add_executable(perch-later_evaluator

@@ -58,8 +58,8 @@ struct evaluator {
 	struct archive *archive;
 	/* Timetables that clients read. Index: client % BUS_CLIENTS_MAX. */
 	struct copy *copies[BUS_CLIENTS_MAX];
-	/* ERR_ROOT: a block is invalid or has newer rules. ERR_RESTORED: the
-	 * nodes have replaced final blocks. Then answer and store nothing. */
+	/* ERR_ROOT: a block is invalid or needs an upgrade. ERR_RESTORED: the
+	 * nodes have replaced final blocks. Then do nothing more. */
 	enum err alarm;
 	bool is_stalled; /* no node has sent the block after `replay` */
 	bool is_ahead;   /* most nodes lack its last block: do not answer */
@@ -75,7 +75,7 @@ struct evaluator {
 /* Load the newest stored state, or else start with that of the genesis. */
 MUST_CHECK enum err execute_open(struct evaluator *evaluator, char *why);
 /* Execute the next final block. Return false after an alarm: the block is
- * invalid, or follows newer rules than this release supports. */
+ * invalid, or has a newer protocol version than this release supports. */
 bool execute_block(struct evaluator *evaluator, struct view bytes);
 /* Execute the next block of a gap, and archive its changes from the number
  * *sequence on, which advances. Return false after an alarm. */

@@ -83,7 +83,7 @@ static bool run(struct evaluator *evaluator, struct replay *replay,
 	enum err err = replay_block(replay, bytes, block, alarm);
 	if (err == ERR_OK && alarm[0] == '\0')
 		return true;
-	log_error(err == ERR_VERSION ? "rules" : "alarm",
+	log_error(err == ERR_VERSION ? "upgrade" : "alarm",
 		"%s. All queries are refused", alarm);
 	evaluator->alarm = ERR_ROOT;
 	return false;

@@ -36,8 +36,8 @@ static const char *command_of(const struct perch_op *op)
 		[PERCH_OP_CLOSE_PAD] = "closed",
 		[PERCH_OP_OPEN_PAD] = "ended its closure of",
 		[PERCH_OP_REPORT_UNUSABLE] = "reported as unusable:",
-		[PERCH_OP_KNOW_RULES] = "reported the rules that it supports",
-		[PERCH_OP_SET_RULES] = "planned new rules",
+		[PERCH_OP_SIGNAL_VERSION] = "signalled its protocol version",
+		[PERCH_OP_UPGRADE] = "planned an upgrade",
 		[PERCH_OP_REPLACE_KEY] = "replaced a key",
 		[PERCH_OP_SET_PORT] = "changed a port",
 		[PERCH_OP_SET_APPROVALS] =
@@ -47,7 +47,7 @@ static const char *command_of(const struct perch_op *op)
 		[PERCH_OP_SET_LOCATION] = "located a port",
 		[PERCH_OP_SET_WEIGHT] = "set the weight of a voter",
 		[PERCH_OP_SLASH] = "slashed a voter that signed twice",
-		[PERCH_OP_KNOW_ENGINES] =
+		[PERCH_OP_SIGNAL_ENGINES] =
 			"reported the engines that it can run",
 		[PERCH_OP_SET_ENGINE] = "planned another engine",
 		[PERCH_OP_SET_TIME] = "corrected the ledger's time",

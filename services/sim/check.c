@@ -295,7 +295,7 @@ static const char *execute_tx(
 		return apply_weight(world, &tx->view, &receipt)
 			       ? NULL
 			       : "its receipt about a weight is wrong";
-	if (tx->view.body.ops[0].kind == OP_KNOW_ENGINES ||
+	if (tx->view.body.ops[0].kind == OP_SIGNAL_ENGINES ||
 		tx->view.body.ops[0].kind == OP_SET_ENGINE)
 		return NULL; /* see copy_engines */
 

@@ -204,18 +204,18 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 		node->status.sign_above == UINT64_MAX)
 		return;
 
-	uint8_t op[OP_KNOW_ENGINES_BYTES_MAX], bytes[TX_BYTES_MAX];
-	const struct op_know_engines report = {.engines = ENGINES};
+	uint8_t op[OP_SIGNAL_ENGINES_BYTES_MAX], bytes[TX_BYTES_MAX];
+	const struct op_signal_engines report = {.engines = ENGINES};
 	struct tx body = {
 		.wallet = node->self->key,
 		.valid_until = (uint64_t)tick.wall + 10000,
 		.ops_count = 1,
-		.ops[0].kind = OP_KNOW_ENGINES,
+		.ops[0].kind = OP_SIGNAL_ENGINES,
 	};
 	struct tx_view tx;
 
 	body.ops[0].body =
-		view_of(op, op_know_engines_encode(op, sizeof(op), &report));
+		view_of(op, op_signal_engines_encode(op, sizeof(op), &report));
 	memcpy(body.id.bytes, &tick.random, sizeof(tick.random));
 	size_t size = tx_sign(
 		bytes, &body, node->self, &world->setup->genesis->network);

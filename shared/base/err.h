@@ -31,7 +31,7 @@ enum again {
 	X(TYPE, "type", NEVER,                                                 \
 		"unknown or unexpected message type; see schemas/protocol.md") \
 	X(VERSION, "version", NEVER,                                           \
-		"another protocol version; use the same release")              \
+		"another wire version; use the same release")                  \
 	X(NETWORK, "network", NEVER,                                           \
 		"another network; use the genesis file of this one")           \
 	X(KEY, "key", NEVER,                                                   \

@@ -115,7 +115,7 @@ void conn_open(struct perch *client, struct conn *conn)
 static enum err hello_send(struct perch *client, struct conn *conn)
 {
 	struct hello hello = {
-		.protocol = PROTOCOL_VERSION,
+		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
 		.network = client->network,
 		.key = client->pair.key,
@@ -371,7 +371,7 @@ static void hello_refused(
 static enum err hello_check(const struct perch *client, const struct conn *conn,
 	const struct hello *hello)
 {
-	if (hello->protocol != PROTOCOL_VERSION)
+	if (hello->wire_version != WIRE_VERSION)
 		return ERR_VERSION;
 	if (!hash_equal(&hello->network, &client->network))
 		return ERR_NETWORK;

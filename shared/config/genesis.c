@@ -203,13 +203,14 @@ static bool read_perch_item(
 		out->observers_anyone = true;
 	else if (streq(name, "liars") && is_number(text, 1))
 		out->liars = (uint32_t)strtoul(text, NULL, 10);
-	else if (streq(name, "rules") && is_number(text, 2) &&
+	else if (streq(name, "protocol-version") && is_number(text, 2) &&
 		 strtoul(text, NULL, 10) > 0)
-		out->rules = (uint8_t)strtoul(text, NULL, 10);
+		out->protocol_version = (uint8_t)strtoul(text, NULL, 10);
 	else if (!streq(name, "observers") || !streq(text, "enrolled"))
 		return refuse(reader,
 			"expected name, time, observers (anyone or enrolled), "
-			"liars (0 to 5) or rules (from 1 on)");
+			"liars (0 to 5) or protocol-version "
+			"(from 1 on)");
 	return true;
 }
 
@@ -220,9 +221,9 @@ static bool read_perch(struct genesis_reader *reader, zconfig_t *section)
 		return false;
 	if (out->name[0] == '\0' || out->time == 0)
 		return refuse(reader, "name and time are needed");
-	return out->rules <= rules_supported() ||
-	       refuse_below(reader, "rules",
-		       "this release lacks these rules; remove the line for a "
+	return out->protocol_version <= protocol_supported() ||
+	       refuse_below(reader, "protocol-version",
+		       "this release lacks this version; remove the line for a "
 		       "new network, or change the release");
 }
 

@@ -75,8 +75,8 @@ void chain_reset(struct chain *chain, struct chain_tip tip)
 
 bool chain_supports_next(const struct chain *chain)
 {
-	return state_rules_at(chain->state, chain->tip.height + 1) <=
-	       rules_supported();
+	return state_protocol_at(chain->state, chain->tip.height + 1) <=
+	       protocol_supported();
 }
 
 void chain_share_work(struct chain *chain, struct work_shares *shares)

@@ -32,8 +32,8 @@ size_t chain_bytes(void);
 struct chain *chain_init(void *memory, struct state *state,
 	const struct genesis *genesis, uint8_t number);
 
-/* False if the next block follows rules that this release does not support.
- * Only a newer release can continue then. */
+/* False if the next block has a protocol version that this release does not
+ * support. Only a newer release can continue then. */
 bool chain_supports_next(const struct chain *chain);
 
 /* Charge these accounts for each transaction that is executed from now on. */
@@ -61,7 +61,7 @@ struct chain_template {
 /*
  * Build, execute and sign the next block from the pool's transactions, whose
  * wallets take turns, and move the tip to it. A block without transactions is
- * valid. This release must support the block's rules (CHECK).
+ * valid. This release must support the block's protocol version (CHECK).
  *
  * Transactions that can have no effect (executed before, or not valid at this
  * time) are removed from the pool; those in the block stay in the pool, and so
@@ -84,11 +84,12 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 /*
  * Execute a block on the tip. The caller has verified all signatures. On an
  * error nothing has changed. ERR_VERSION: this release does not support the
- * block's rules. ERR_PARENT: the block is not the tip's child, or is of another
- * chain. ERR_TIME: it is not later than its parent. ERR_ROOT: a receipt, or the
- * root of transactions, receipts or state, differs. ERR_ENCODING, ERR_KEY: the
- * block or the key of a wallet is malformed. ERR_REPLAY, ERR_EXPIRED, ERR_FULL:
- * one of the transactions is not allowed in this block.
+ * block's protocol version. ERR_PARENT: the block is not the tip's child, or is
+ * of another chain. ERR_TIME: it is not later than its parent. ERR_ROOT: a
+ * receipt, or the root of transactions, receipts or state, differs.
+ * ERR_ENCODING, ERR_KEY: the block or the key of a wallet is malformed.
+ * ERR_REPLAY, ERR_EXPIRED, ERR_FULL: one of the transactions is not allowed in
+ * this block.
  */
 MUST_CHECK enum err chain_connect(struct chain *chain,
 	const struct block_ref *block, struct moves *moves);

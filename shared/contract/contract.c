@@ -9,7 +9,7 @@
 #include "contract/governance/epoch.h"
 #include "contract/booking/pause.h"
 #include "contract/booking/reservation.h"
-#include "contract/governance/rules.h"
+#include "contract/governance/protocol.h"
 #include "gen/table.h"
 
 /* ---- starting a block ---- */
@@ -33,7 +33,7 @@ void contract_begin(
 	state->freed_count = 0;
 	set_u32(state, &state->effort, 0);
 	set_u32(state, &state->lines, 0);
-	rules_begin(state);
+	protocol_begin(state);
 	pause_begin(state, before);
 	seen_sweep(state);
 	for (int i = 0; i < TIME_EFFECTS_MAX && state_deadline(state) <= now;
@@ -103,7 +103,7 @@ static enum refusal run_op(struct op_context *context, const struct op *op)
 	const struct op_kind *kind = op_find(op->kind);
 	uint8_t role = role_of(context);
 
-	if (kind == NULL || kind->since > context->state->rules.version)
+	if (kind == NULL || kind->since > context->state->protocol.version)
 		return REFUSAL_MALFORMED;
 	if ((kind->roles >> role & 1) == 0)
 		return REFUSAL_ROLE;
@@ -259,7 +259,7 @@ static bool is_from_node(const struct state *state, const struct tx *tx)
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		const struct op_kind *kind = op_find(tx->ops[i].kind);
 
-		if (kind == NULL || kind->since > state->rules.version ||
+		if (kind == NULL || kind->since > state->protocol.version ||
 			(kind->roles >> ROLE_NODE & 1) == 0)
 			return false;
 	}

@@ -154,7 +154,7 @@ struct op_context {
 
 struct op_kind {
 	const char *name;
-	uint8_t since;  /* first version of the rules that has this operation */
+	uint8_t since;  /* first protocol version that has this operation */
 	unsigned roles; /* mask of the roles that may sign: 1 << party_role */
 	/* True: also accepted from a party that the authority has suspended.
 	 * These are reported facts (such as `landed`) and go-arounds. */

@@ -157,7 +157,7 @@ struct state {
 	uint32_t node_count;
 	struct contract_node *nodes; /* the network's nodes, sorted by key */
 	struct hash nodes_hash;
-	struct rules rules;
+	struct protocol protocol;
 	struct epoch epoch; /* since 0: the first, of the engine `chain` */
 	struct engine_plan engine_plan;
 	struct pause pause;

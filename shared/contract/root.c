@@ -9,7 +9,7 @@
  *                  root over the waiting lists of each port ||
  *                  root over the ports' locations ||
  *                  root over the ports' policies || height || time ||
- *                  seen_swept || record_rules || record_approvals ||
+ *                  seen_swept || record_protocol || record_approvals ||
  *                  record_weights || record_engines || record_pause)
  *
  * This structure gives the timetable of one port a short proof, and after a
@@ -24,7 +24,7 @@
 #include "contract/booking/pause.h"
 #include "contract/policy/policy_state.h"
 #include "contract/booking/reservation.h"
-#include "contract/governance/rules.h"
+#include "contract/governance/protocol.h"
 #include "contract/governance/weight.h"
 
 #include <string.h>
@@ -272,7 +272,7 @@ struct hash state_rest(struct state *state)
 	hash_start(&hasher);
 	hash_add(&hasher, view_of(roots, sizeof(roots)));
 	hash_add(&hasher, view_of(numbers, sizeof(numbers)));
-	ADD_RECORD(&hasher, state, rules, RECORD_RULES_BYTES_MAX);
+	ADD_RECORD(&hasher, state, protocol, RECORD_PROTOCOL_BYTES_MAX);
 	ADD_RECORD(&hasher, state, approvals, RECORD_APPROVALS_BYTES_MAX);
 	ADD_RECORD(&hasher, state, weights, RECORD_WEIGHTS_BYTES_MAX);
 	ADD_RECORD(&hasher, state, engines, RECORD_ENGINES_BYTES_MAX);

@@ -11,7 +11,7 @@
 #include "contract/booking/loose_end.h"
 #include "contract/booking/pause.h"
 #include "contract/policy/policy_state.h"
-#include "contract/governance/rules.h"
+#include "contract/governance/protocol.h"
 #include "contract/prices/terms.h"
 #include "contract/governance/weight.h"
 #include "contract/booking/window.h"
@@ -41,7 +41,7 @@ size_t state_save_bytes(const struct state *state)
 	       state->port_count * (SIZE_BYTES + RECORD_PORT_BYTES_MAX) +
 	       state->parties.count * (SIZE_BYTES + RECORD_PARTY_BYTES_MAX) +
 	       state->node_count * (SIZE_BYTES + RECORD_NODE_BYTES_MAX) +
-	       SIZE_BYTES + RECORD_RULES_BYTES_MAX + SIZE_BYTES +
+	       SIZE_BYTES + RECORD_PROTOCOL_BYTES_MAX + SIZE_BYTES +
 	       RECORD_APPROVALS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_LOCATIONS_BYTES_MAX + SIZE_BYTES +
 	       RECORD_WEIGHTS_BYTES_MAX + SIZE_BYTES +
@@ -207,21 +207,21 @@ static uint8_t *save_fixed(const struct state *state, uint8_t *at)
 /* Save the records of which a state has exactly one. */
 static uint8_t *save_singles(const struct state *state, uint8_t *at)
 {
-	struct record_rules rules;
+	struct record_protocol protocol;
 	struct record_approvals approvals;
 	struct record_locations locations;
 	struct record_weights weights;
 	struct record_engines engines;
 	struct record_pause pause;
 
-	record_of_rules(state, &rules);
+	record_of_protocol(state, &protocol);
 	record_of_approvals(state, &approvals);
 	record_of_locations(state, &locations);
 	record_of_weights(state, &weights);
 	record_of_engines(state, &engines);
 	record_of_pause(state, &pause);
 
-	at = SAVE(record_rules, at, &rules);
+	at = SAVE(record_protocol, at, &protocol);
 	at = SAVE(record_approvals, at, &approvals);
 	at = SAVE(record_locations, at, &locations);
 	at = SAVE(record_weights, at, &weights);
@@ -319,14 +319,14 @@ static enum err load_fixed(struct state *state,
 /* Load the records of which a state has exactly one. */
 static enum err load_singles(struct state *state, struct view *rest)
 {
-	struct record_rules rules;
+	struct record_protocol protocol;
 	struct record_approvals approvals;
 	struct record_locations locations;
 	struct record_weights weights;
 	struct record_engines engines;
 	struct record_pause pause;
 
-	enum err err = LOAD(record_rules, rest, &rules);
+	enum err err = LOAD(record_protocol, rest, &protocol);
 	if (err == ERR_OK)
 		err = LOAD(record_approvals, rest, &approvals);
 	if (err == ERR_OK)
@@ -339,7 +339,7 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = LOAD(record_pause, rest, &pause);
 
 	if (err == ERR_OK)
-		err = state_add_rules(state, &rules);
+		err = state_add_protocol(state, &protocol);
 	if (err == ERR_OK)
 		err = state_add_approvals(state, &approvals);
 	if (err == ERR_OK)

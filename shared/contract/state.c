@@ -122,7 +122,7 @@ void state_clear(struct state *state)
 	state->chain = chain;
 	state->ring_size = ring_size(&limits);
 	state->keys_version = version + 1;
-	state->rules.version = 1;
+	state->protocol.version = 1;
 	state->approvals_needed = 1;
 	state->ports =
 		arena_take(arena, limits.ports_max * sizeof(struct port));
@@ -376,8 +376,8 @@ enum err state_fill(struct state *state, const struct genesis *genesis)
 	for (size_t i = 0; err == ERR_OK && i < genesis->node_count; i++)
 		err = state_add_node(state, &genesis->nodes[i]);
 	state->nodes_hash = nodes_hash(state);
-	if (genesis->rules != 0)
-		state->rules.version = genesis->rules;
+	if (genesis->protocol_version != 0)
+		state->protocol.version = genesis->protocol_version;
 	state_drop_undo(state);
 	return err;
 }

@@ -83,7 +83,7 @@ extern const struct state_limits state_limits_small;   /* for tests */
 enum { GENESIS_PORTS_MAX = 1024, GENESIS_PARTIES_MAX = 1024 };
 struct genesis {
 	struct hash network; /* hash of the canonical genesis: the network id */
-	uint8_t rules;       /* version of the rules at height 0; 0 means 1 */
+	uint8_t protocol_version; /* at height 0; 0 means 1 */
 	char name[33];
 	time_ms time; /* block time of height 0 */
 	bool observers_anyone;
@@ -97,9 +97,9 @@ struct genesis {
 	struct record_location locations[GENESIS_PORTS_MAX];
 };
 
-/* The version of the rules that the ledger follows, and the planned next one
+/* The protocol version that the ledger follows, and the planned next one
  * with the height at which it starts (next 0: none is planned). */
-struct rules {
+struct protocol {
 	uint8_t version, next;
 	uint64_t height;
 };
@@ -145,14 +145,14 @@ time_ms state_block_due(const struct state *state);
  * an earlier one after `set_time`. */
 time_ms state_time_floor(const struct state *state);
 
-/* Return the latest version of the rules that this release supports. */
-uint8_t rules_supported(void);
-struct rules state_rules(const struct state *state);
-/* Return the version of the rules for a block of this height, if the planned
+/* Return the latest protocol version that this release supports. */
+uint8_t protocol_supported(void);
+struct protocol state_protocol(const struct state *state);
+/* Return the protocol version for a block of this height, if the planned
  * version and the voters stay as they are. */
-uint8_t state_rules_at(const struct state *state, uint64_t height);
-/* Return the version of the rules that a node supports; 0: not reported. */
-uint8_t state_node_rules(const struct state *state, const struct key *key);
+uint8_t state_protocol_at(const struct state *state, uint64_t height);
+/* Return the protocol version that a node supports; 0: not reported. */
+uint8_t state_node_protocol(const struct state *state, const struct key *key);
 /* Return how much the vote of a node counts (`set_weight`): 1 at first. */
 uint32_t state_node_weight(const struct state *state, const struct key *key);
 /* True if this voter would lose its weight for signing twice. Too few voters
@@ -164,8 +164,8 @@ bool state_can_slash(const struct state *state, const struct key *key);
  * change takes place, this is the new epoch already. */
 struct epoch state_epoch(const struct state *state);
 struct engine_plan state_engine_plan(const struct state *state);
-/* Return the engines that a node has reported (`know_engines`): the sum of 2^n
- * for the number n of each; 0: not reported. */
+/* Return the engines that a node has reported (`signal_engines`): the sum of
+ * 2^n for the number n of each; 0: not reported. */
 uint8_t state_node_engines(const struct state *state, const struct key *key);
 
 /* ---- queries; texts in a record borrow from the state ---- */

@@ -12,7 +12,7 @@
 
 enum {
 	/* Programs work together only if their `hello` has this version. */
-	PROTOCOL_VERSION = 3,
+	WIRE_VERSION = 3,
 	/* Envelopes and headers have this one. It changes only with their
 	 * layout, so a program of another protocol can read its refusal. */
 	ENCODING_VERSION = 1,
@@ -25,7 +25,7 @@ size_t envelope_build(uint8_t *out, size_t size, enum message_type type,
 	const struct hash *network);
 
 /* Decode an envelope and verify its signature. Errors: ERR_ENCODING,
- * ERR_LENGTH; ERR_VERSION: another protocol version; ERR_TYPE: an unknown type,
+ * ERR_LENGTH; ERR_VERSION: another wire version; ERR_TYPE: an unknown type,
  * or a transaction; ERR_SIGNATURE: missing, superfluous or invalid. Use tx_open
  * and tx_verify for transactions: their signatures are worth verifying in
  * batches. */

@@ -207,7 +207,7 @@ void replica_refuse(struct replica *replica, const struct block_ref *block,
 /* Stop for good, with an OUTPUT_HALT that gives the reason. */
 void replica_halt(struct replica *replica, enum err err,
 	const struct block_ref *block, struct outputs *out);
-/* Halt and return true if the next block needs rules of a later release. */
+/* Halt and return true if the next block needs a later protocol version. */
 bool replica_halt_outdated(struct replica *replica, struct outputs *out);
 void replica_report_fault(const struct key *culprit, enum engine_fault fault,
 	uint64_t height, const struct hash *hash, struct outputs *out);

@@ -10,7 +10,7 @@
 
 enum { OP_TEXT_SIZE = 4096 };
 
-/* Write a line like `set_rules version=13 height=900`, and return `out`. Bytes
+/* Write a line like `upgrade version=13 height=900`, and return `out`. Bytes
  * are in hex, dates in UTC. Empty fields are left out, and hidden characters
  * become `?`. `body` may have any bytes. */
 const char *op_text(char out[OP_TEXT_SIZE], unsigned kind, struct view body);

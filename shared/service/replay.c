@@ -112,8 +112,9 @@ enum err replay_block(struct replay *replay, struct view bytes,
 	err = execute(replay, block);
 	if (err == ERR_VERSION)
 		snprintf(alarm, REPLAY_ALARM_MAX,
-			"with block %llu the ledger follows rules that this "
-			"release does not know. Install a newer one",
+			"with block %llu the ledger has a protocol version "
+			"that this release does not support. Install a newer "
+			"one",
 			(unsigned long long)block->header.height);
 	else if (err != ERR_OK)
 		what = err == ERR_ROLE ? "its proposer may not propose"

@@ -35,8 +35,8 @@ MUST_CHECK enum err replay_restore(struct replay *replay,
 	const struct block_ref *head, struct view snapshot);
 /* Open and execute the next final block. alarm: empty, or a text about what is
  * wrong. After an error, the replay cannot continue: the block is invalid, or
- * this release does not support its rules (ERR_VERSION). ERR_OK with an alarm:
- * the block has broken a safety rule (contract/invariants.h). */
+ * this release does not support its protocol version (ERR_VERSION). ERR_OK with
+ * an alarm: the block has broken a safety rule (contract/invariants.h). */
 MUST_CHECK enum err replay_block(struct replay *replay, struct view bytes,
 	struct block_ref *block, char alarm[REPLAY_ALARM_MAX]);
 

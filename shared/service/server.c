@@ -89,12 +89,12 @@ static enum err serve_hello(struct server *server, const struct query *query)
 	enum err err = hello_decode(&hello, query->body);
 	if (err != ERR_OK)
 		return err;
-	if (hello.protocol != PROTOCOL_VERSION)
+	if (hello.wire_version != WIRE_VERSION)
 		return ERR_VERSION;
 	if (!hash_equal(&hello.network, server->network))
 		return ERR_NETWORK;
 	hello = (struct hello){
-		.protocol = PROTOCOL_VERSION,
+		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
 		.network = *server->network,
 		.key = server->self->key,

@@ -20,7 +20,7 @@ import tempfile
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 GEN = os.path.join(ROOT, "schemas", "gen.py")
 PUBLIC = os.path.join(ROOT, "schemas", "public.py")
-PROTOCOL = os.path.join(ROOT, "schemas", "protocol.md")
+WIRE_VERSION = os.path.join(ROOT, "schemas", "protocol.md")
 MESSAGES = os.path.join(ROOT, "schemas", "messages.json")
 VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
 REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
@@ -201,7 +201,7 @@ def reference():
 
 def protocol():
     """Return the text of protocol.md, with its generated parts renewed."""
-    with open(PROTOCOL, encoding="utf-8") as file:
+    with open(WIRE_VERSION, encoding="utf-8") as file:
         text = file.read()
     numbers = " · ".join("%d %s" % row for row in enumerate(states()))
     for name, part in ("example", example()), ("states", numbers):

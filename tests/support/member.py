@@ -24,7 +24,7 @@ class Member:
         return pyclient.Link(self.context, self.identity, node["request"],
                              bytes.fromhex(node["key"]))
 
-    def connect(self, name, protocol=pyclient.PROTOCOL):
+    def connect(self, name, wire_version=pyclient.WIRE_VERSION):
         """Connect to the socket on which a node receives messages
         of other members."""
         key = bytes.fromhex(self.nodes[name]["key"])
@@ -33,7 +33,7 @@ class Member:
         socket = self.identity.connect(self.context, zmq.DEALER, at, key)
         pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT),
                       "no connection")
-        socket.send(self.identity.hello(protocol))
+        socket.send(self.identity.hello(wire_version))
         self.sockets[name] = socket
 
     def double_signing(self, chain):
@@ -125,7 +125,7 @@ class Server(Member):
 
     def hello(self, _):
         return "hello", pyclient.pack(
-            "hello", protocol=pyclient.PROTOCOL, release="0.1.0", features=[],
+            "hello", wire_version=pyclient.WIRE_VERSION, release="0.1.0", features=[],
             network=self.identity.network, key=self.identity.key)
 
     def sign_statement(self, statement, signers):

@@ -20,7 +20,7 @@ import perch_messages as messages  # noqa: E402
 from perch_messages import NAMES, RULES, h, merkle_top  # noqa: E402
 from perch_messages import signed_bytes  # noqa: E402
 
-PROTOCOL = 3
+WIRE_VERSION = 3
 PATIENCE_MS = 45000
 PRICE_ANY = 10 ** 12
 
@@ -100,10 +100,10 @@ def open_envelope(network, data):
 
 
 class Identity(messages.Identity):
-    def hello(self, protocol=PROTOCOL):
+    def hello(self, wire_version=WIRE_VERSION):
         """Return the envelope with which a node greets another one."""
         return self.envelope("hello", pack(
-            "hello", protocol=protocol, release="pyclient", features=[],
+            "hello", wire_version=wire_version, release="pyclient", features=[],
             network=self.network, key=self.key))
 
     def connect(self, context, kind, endpoint, server):
@@ -137,7 +137,7 @@ class Link:
         self.waiting = {}
         must(self.socket.poll(PATIENCE_MS, zmq.POLLOUT), "no connection")
         name, hello = self.ask(
-            "hello", protocol=PROTOCOL, release="pyclient", features=[],
+            "hello", wire_version=WIRE_VERSION, release="pyclient", features=[],
             network=network or identity.network, key=identity.key)
         must(name == "hello" and hello["network"] == identity.network and
              hello["key"] == server, "hello of somebody else")

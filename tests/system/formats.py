@@ -95,20 +95,20 @@ def old_programs():
         member = Member(c, old)
         try:
             member.link(name).ask(
-                "hello", protocol=1, release="0.16.0", features=["since"],
+                "hello", wire_version=1, release="0.16.0", features=["since"],
                 network=member.identity.network, key=member.identity.key)
             expect(False, "a client of 0.16 is accepted")
         except Refused as refused:
             expect(refused.code == "version", refused)
 
         # The messages of one connection arrive in order.
-        member.connect(name, protocol=1)
+        member.connect(name, wire_version=1)
         ignored = forward(c, member, name)
         member.sockets[name].send(member.identity.hello())
         taken = forward(c, member, name)
         until(lambda: taken() == FINAL, 20, "an accepted peer is heard")
         expect(ignored() == 0, "a refused peer is heard")
-        expect(old + " is refused: another protocol" in c.log(name), c.log(name))
+        expect(old + " is refused: another wire" in c.log(name), c.log(name))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """tests/system/upgrade.py -- a rolling upgrade under load, between two releases
-that support different versions of the ledger's rules, and a planned engine.
+that support different protocol versions, and a planned engine.
 
 After the last node was upgraded, the authority switches the ledger to the later
 version.
@@ -19,8 +19,8 @@ ORDERED, BFT = 0, 2  # numbers of engines
 
 
 def later_release(c):
-    """Return a directory of programs that support version 2 of the rules, which
-    tests/support/later/rules.c defines."""
+    """Return a directory of programs that support protocol version 2, which
+    tests/support/later/protocol.c defines."""
     where = os.path.join(c.base, "later")
     os.mkdir(where)
     for name in os.listdir(BIN):
@@ -40,8 +40,8 @@ def reserve_long(c, day, code=0):
                     "--from", "+%dd" % day, "--for", "13h", code=code)
 
 
-def set_rules(c, *more, code=0):
-    return c.wallet("authority", "set-rules", "--rules", "2", *more, code=code)
+def upgrade(c, *more, code=0):
+    return c.wallet("authority", "upgrade", "--protocol-version", "2", *more, code=code)
 
 
 def rolling():
@@ -54,14 +54,14 @@ def rolling():
             c.script("stop", "evaluator")
             c.script("restart", "evaluator")
             for name in names:
-                answer = set_rules(c, "--timeout", "1s", code=1)
+                answer = upgrade(c, "--timeout", "1s", code=1)
                 expect(answer["code"] == "not_ready", answer)
                 c.script("stop", name)
                 c.script("restart", name)
                 wait_finals(watched, RATE)
             made = reserve_long(c, 20)
-            set_rules(c)
-            until(lambda: all(numbers(c, name)["rules"] == 2
+            upgrade(c)
+            until(lambda: all(numbers(c, name)["protocol_version"] == 2
                               for name in names), 30, "version 2 holds")
             wait_finals(watched, RATE)
         rows = finals(watched)
@@ -81,8 +81,8 @@ def rolling():
 
 
 def left_behind():
-    """A learner of the older release stops before the block that needs newer
-    rules. The newer release goes on from there."""
+    """A learner of the older release stops before the block that needs a newer
+    version. The newer release goes on from there."""
     c = Cluster(nodes=3)
     os.environ["PERCH_BIN"] = later_release(c)
     with c:
@@ -91,7 +91,7 @@ def left_behind():
         fourth.start("perch-later_node")
         height = fourth.change("learner")["height"]
         until(lambda: fourth.has(height), 20, "the learner has the ledger")
-        planned = set_rules(c, "--height", height + 20)["height"]
+        planned = upgrade(c, "--height", height + 20)["height"]
         fourth.stop()
         fourth.start()
         until(lambda: "knows 1. This node stops then" in fourth.log(), 20,
@@ -116,7 +116,7 @@ def plans_an_engine():
         names = [n["name"] for n in c.json["nodes"]]
         plan = partial(c.wallet, "authority", "set-engine")
         plan("bft", "--at", 1000000)
-        until(lambda: all(numbers(c, name).get("engines_said") ==
+        until(lambda: all(numbers(c, name).get("engines_signalled") ==
                           1 << ORDERED | 1 << BFT for name in names), 30,
               "each node reports its engines")
         found = numbers(c, names[0])

@@ -442,8 +442,8 @@ TEST(closing)
 		REFUSAL_PAD_CLOSED);
 }
 
-/* The authority changes the rules and replaces keys while the network runs. */
-TEST(rules_and_keys)
+/* The authority plans upgrades and replaces keys while the network runs. */
+TEST(upgrades_and_keys)
 {
 	enum { NEXT = 2 };
 	const struct key *alice = &keys_of(ALICE)->key;
@@ -451,15 +451,15 @@ TEST(rules_and_keys)
 
 	while (!key_is_valid(&fresh))
 		fresh.bytes[0]++;
-	assert_int_equal(set_rules(NEXT, 9), REFUSAL_RULES);
-	assert_int_equal(know_rules(0, NEXT), 0);
-	assert_int_equal(set_rules(NEXT, 9), REFUSAL_RULES);
+	assert_int_equal(upgrade(NEXT, 9), REFUSAL_PROTOCOL_VERSION);
+	assert_int_equal(signal_version(0, NEXT), 0);
+	assert_int_equal(upgrade(NEXT, 9), REFUSAL_PROTOCOL_VERSION);
 	for (int i = 1; i < NODES; i++)
-		assert_int_equal(know_rules(i, NEXT), 0);
-	assert_int_equal(set_rules(NEXT - 1, 9), REFUSAL_RULES);
-	assert_int_equal(set_rules(NEXT, f->height), REFUSAL_PAST);
-	assert_int_equal(set_rules(NEXT, 9), 0);
-	assert_int_equal(set_node(9, 2), REFUSAL_RULES);
+		assert_int_equal(signal_version(i, NEXT), 0);
+	assert_int_equal(upgrade(NEXT - 1, 9), REFUSAL_PROTOCOL_VERSION);
+	assert_int_equal(upgrade(NEXT, f->height), REFUSAL_PAST);
+	assert_int_equal(upgrade(NEXT, 9), 0);
+	assert_int_equal(set_node(9, 2), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(register_party(AUTHORITY, &node_keys(8)->key, "new",
 				 ROLE_OBSERVER),
 		0);

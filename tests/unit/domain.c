@@ -419,11 +419,11 @@ static void put_slash(struct test_run *t)
 static void put_report(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
-	struct op_know_engines op = {draw(t, 10) ? 13 : draw(t, 16)};
+	struct op_signal_engines op = {draw(t, 10) ? 13 : draw(t, 16)};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	t->builder.tx.wallet = node->key;
-	ADD_OP(&t->builder, op_know_engines, &op);
+	ADD_OP(&t->builder, op_signal_engines, &op);
 	assert_int_equal(
 		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
 		ERR_OK);

@@ -1,5 +1,5 @@
 /* tests/unit/epochs.c -- the authority plans another engine (`set_engine`), and
- * the nodes report which engines they can run (`know_engines`).
+ * the nodes report which engines they can run (`signal_engines`).
  */
 #include "contract/governance/epoch.h"
 #include "contract/governance/weight.h"
@@ -17,7 +17,7 @@ enum {
 static void report(int nodes, uint64_t engines)
 {
 	for (int i = 0; i < nodes; i++)
-		assert_int_equal(know_engines(i, engines), 0);
+		assert_int_equal(signal_engines(i, engines), 0);
 }
 
 /* Check the epoch of the next block. */
@@ -99,7 +99,7 @@ TEST(the_last_block_decides)
 	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(5);
 	assert_epoch(CHAIN_BFT, 5);
-	assert_int_equal(know_engines(1, CAN_RUN_ORDERED), 0);
+	assert_int_equal(signal_engines(1, CAN_RUN_ORDERED), 0);
 	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(6);
 	assert_epoch(CHAIN_ORDERED, 0);
@@ -116,7 +116,7 @@ TEST(a_node_has_not_reported)
 	assert_epoch(CHAIN_ORDERED, 0);
 	go_to(4);
 	assert_plan(0, 0);
-	assert_int_equal(know_engines(3, ORDERED_OR_BFT), 0);
+	assert_int_equal(signal_engines(3, ORDERED_OR_BFT), 0);
 	assert_epoch(CHAIN_ORDERED, 0);
 
 	assert_int_equal(set_engine(CHAIN_ETCD, 5), 0);
@@ -158,7 +158,7 @@ TEST(when_the_nodes_change)
 	const struct state *state = f->memory.state;
 
 	for (int i = 0; i < NODES; i++)
-		assert_int_equal(know_engines(i, (uint64_t)i + 1), 0);
+		assert_int_equal(signal_engines(i, (uint64_t)i + 1), 0);
 	for (int i = NODES; i < 9;
 		i++) /* some of them come before the others */
 		assert_int_equal(set_node(i, 1), 0);

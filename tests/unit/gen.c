@@ -125,7 +125,7 @@ TEST(later_fields)
 	memcpy(sample, vector.bytes, vector.size);
 	size = add_field(sample, vector.size);
 	assert_int_equal(hello_decode(&hello, view_of(sample, size)), ERR_OK);
-	assert_int_equal(hello.protocol, 255);
+	assert_int_equal(hello.wire_version, 255);
 	assert_int_equal(
 		hello_decode(&hello, view_of(sample, size - 1)), ERR_ENCODING);
 	/* The schema allows no added values in `head`. */

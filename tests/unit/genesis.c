@@ -25,7 +25,7 @@ static const char good[] = "# a comment\n"
 			   "    time = 2026-01-31T08:30:00Z\n"
 			   "    observers = enrolled\n"
 			   "    liars = 0\n"
-			   "    rules = 1\n"
+			   "    protocol-version = 1\n"
 			   "pow\n"
 			   "    interval = 10s\n"
 			   "    bits = 1d00ffff\n"
@@ -311,8 +311,10 @@ static const struct {
 	{"= 35.5494", "= .5", "haneda/latitude: degrees are like"},
 	{"= -0.12345678", "= -180.1", "haneda/longitude: degrees are like"},
 	{"        latitude = 35.5494\n", "", "haneda: give latitude and"},
-	{"rules = 1", "rules = 0", "perch/rules: expected"},
-	{"rules = 1", "rules = 2", "perch/rules: this release lacks"},
+	{"protocol-version = 1", "protocol-version = 0",
+		"perch/protocol-version: expected"},
+	{"protocol-version = 1", "protocol-version = 2",
+		"perch/protocol-version: this release lacks"},
 	{"role = learner", "role = leader", "nodes/white/role: expected"},
 	{"tcp://a.example:1\n", "udp://a.example:1\n", "nodes/white/request"},
 	{"tcp://a.example:1\n", "tcp://a.example\n", "nodes/white/request"},

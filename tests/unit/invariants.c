@@ -481,11 +481,11 @@ TEST(blocks_of_tiers)
 }
 
 /* Nodes send transactions, too: an empty operation after the loss of their
- * disk, and an announcement of the version of the rules that they support. */
+ * disk, and an announcement of the protocol version that they support. */
 TEST(blocks_of_a_node)
 {
 	struct stage *s = stage_open();
-	struct op_know_rules op = {.version = 1};
+	struct op_signal_version op = {.version = 1};
 	uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
 
@@ -495,7 +495,7 @@ TEST(blocks_of_a_node)
 		builder->tx.wallet = node_keys(0)->key;
 		builder->tx.ops_count = i == 0; /* i = 0: an empty operation */
 		if (i == 1)
-			ADD_OP(builder, op_know_rules, &op);
+			ADD_OP(builder, op_signal_version, &op);
 		size_t size = tx_sign(bytes, &builder->tx, node_keys(0),
 			&s->genesis->network);
 		assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);

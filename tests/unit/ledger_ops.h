@@ -23,22 +23,22 @@ UNUSED static void ledger_restart_hold(time_ms east, time_ms west)
 	ledger_restart(&state_limits_small);
 }
 
-/* Let a node announce the version of the rules that its release supports. */
-UNUSED static uint64_t know_rules(int node, uint64_t version)
+/* Let a node announce the protocol version that its release supports. */
+UNUSED static uint64_t signal_version(int node, uint64_t version)
 {
-	struct op_know_rules op = {.version = version};
+	struct op_signal_version op = {.version = version};
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
 
 	builder->tx.wallet = node_keys(node)->key;
-	ADD_OP(builder, op_know_rules, &op);
+	ADD_OP(builder, op_signal_version, &op);
 	return submit_op();
 }
 
-UNUSED static uint64_t set_rules(uint64_t version, uint64_t height)
+UNUSED static uint64_t upgrade(uint64_t version, uint64_t height)
 {
-	struct op_set_rules op = {.version = version, .height = height};
+	struct op_upgrade op = {.version = version, .height = height};
 
-	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_rules, &op);
+	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_upgrade, &op);
 	return submit_op();
 }
 
@@ -115,13 +115,13 @@ UNUSED static uint64_t slash(
 }
 
 /* Let a node report which engines it can run: the sum of 2^n for each. */
-UNUSED static uint64_t know_engines(int node, uint64_t engines)
+UNUSED static uint64_t signal_engines(int node, uint64_t engines)
 {
-	struct op_know_engines op = {.engines = engines};
+	struct op_signal_engines op = {.engines = engines};
 	struct tx_builder *builder = new_tx(ALICE, TX_MODE_ALL);
 
 	builder->tx.wallet = node_keys(node)->key;
-	ADD_OP(builder, op_know_engines, &op);
+	ADD_OP(builder, op_signal_engines, &op);
 	return submit_op();
 }
 

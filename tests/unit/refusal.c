@@ -606,8 +606,8 @@ TEST(priority)
 	assert_int_equal(register_party(AUTHORITY, &keys_of(BOB)->key, "bob2",
 				 ROLE_OPERATOR),
 		REFUSAL_EXISTS);
-	assert_int_equal(know_rules(0, 3), 0);
-	assert_int_equal(set_rules(3, 9), REFUSAL_RULES);
+	assert_int_equal(signal_version(0, 3), 0);
+	assert_int_equal(upgrade(3, 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(set_approvals(AUTHORITY, 2), REFUSAL_TOO_FEW_KEYS);
 	assert_int_equal(set_time(f->now), REFUSAL_NO_JUMP);
 }

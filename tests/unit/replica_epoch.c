@@ -146,11 +146,11 @@ static struct tx_builder *plan_engine(uint64_t engine, uint64_t height)
 static struct tx_builder *report_engines(int node)
 {
 	static struct tx_builder builder;
-	struct op_know_engines op = {.engines = 15};
+	struct op_signal_engines op = {.engines = 15};
 
 	start_tx(&builder, ALICE, 2, self.tick.wall + MINUTE, 0);
 	builder.tx.wallet = node_keys(node)->key;
-	ADD_OP(&builder, op_know_engines, &op);
+	ADD_OP(&builder, op_signal_engines, &op);
 	return &builder;
 }
 

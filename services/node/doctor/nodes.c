@@ -168,7 +168,7 @@ static void check_crowd(struct diagnosis *diagnosis)
 static void check_chain(struct diagnosis *diagnosis, size_t self,
 	const struct perch_chain_status *own)
 {
-	uint64_t best = 0, next = perch_status_number(own, "rules_next");
+	uint64_t best = 0, next = perch_status_number(own, "protocol_next");
 
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
 		const struct perch_node_status *other = &diagnosis->answers[i];
@@ -183,12 +183,13 @@ static void check_chain(struct diagnosis *diagnosis, size_t self,
 		}
 	}
 
-	if (next > perch_status_number(own, "rules_known"))
+	if (next > perch_status_number(own, "protocol_supported"))
 		doctor_fault(diagnosis,
-			"from block %llu on the ledger follows rules that this "
-			"release does not know. Install a newer release before",
+			"from block %llu on the ledger has a protocol version "
+			"that this release does not support. Install a newer "
+			"release before",
 			(unsigned long long)perch_status_number(
-				own, "rules_from"));
+				own, "protocol_from"));
 
 	if (perch_status_number(own, "contradiction") != 0)
 		doctor_fault(diagnosis,

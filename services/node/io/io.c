@@ -193,7 +193,7 @@ void io_flush(struct io *io)
 
 	io_peers_work(io, time);
 	io_members_work(io, time);
-	io_rules_work(io, time);
+	io_protocol_work(io, time);
 	io_distance_work(io, time);
 	io_crowd_work(io, time);
 	io_slash_work(io, time);

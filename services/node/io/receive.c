@@ -167,14 +167,14 @@ static void refuse_peer(struct io *io, const struct peer *peer, enum err err)
 	links_send(io->links, &peer->key, MESSAGE_REFUSED, view_of(body, size));
 }
 
-/* Check a peer's network, protocol version and key. Each refusal is sent to the
+/* Check a peer's network, wire version and key. Each refusal is sent to the
  * peer, but logged here only when its reason changes. */
 static void receive_hello(struct io *io, struct peer *peer, struct view body)
 {
 	struct hello hello;
 
 	enum err err = hello_decode(&hello, body);
-	if (err == ERR_OK && hello.protocol != PROTOCOL_VERSION)
+	if (err == ERR_OK && hello.wire_version != WIRE_VERSION)
 		err = ERR_VERSION;
 	else if (err == ERR_OK &&
 		 !hash_equal(&hello.network, &io->config.genesis->network))

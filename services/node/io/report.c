@@ -1,7 +1,7 @@
 /* node/io/report.c -- a node's own reports on the ledger.
  *
- * A node announces which rules its release supports as soon as they are later
- * than those in force, and again after a downgrade.
+ * A node announces which protocol version its release supports as soon as it is
+ * later than the one in force, and again after a downgrade.
  */
 #include "io_state.h"
 #include "verify.h"
@@ -26,16 +26,16 @@ enum {
 	SLASH_AGAIN_MS = 5000,
 };
 
-/* True if this node must announce which rules it supports: the ledger has
- * another version for it. A lower version matters only if this release supports
- * newer rules than those in force. */
+/* True if this node must announce which protocol version it supports: the
+ * ledger has another version for it. A lower version matters only if this
+ * release supports a newer version than the one in force. */
 static bool must_announce(const struct io *io)
 {
 	const struct state *state = io_ledger(io);
-	uint8_t supported = rules_supported();
-	uint8_t announced = state_node_rules(state, &io->config.self->key);
+	uint8_t supported = protocol_supported();
+	uint8_t announced = state_node_protocol(state, &io->config.self->key);
 	return announced != supported &&
-	       (supported > state_rules(state).version ||
+	       (supported > state_protocol(state).version ||
 		       announced > supported);
 }
 
@@ -60,26 +60,27 @@ static bool submit(struct io *io, enum op_number kind, struct view operation)
 
 static void announce(struct io *io, time_ms now)
 {
-	uint8_t bytes[OP_KNOW_RULES_BYTES_MAX];
-	struct op_know_rules op = {.version = rules_supported()};
-	size_t size = op_know_rules_encode(bytes, sizeof(bytes), &op);
+	uint8_t bytes[OP_SIGNAL_VERSION_BYTES_MAX];
+	struct op_signal_version op = {.version = protocol_supported()};
+	size_t size = op_signal_version_encode(bytes, sizeof(bytes), &op);
 	/* Without success, this is repeated after CHECK_MS. */
-	if (submit(io, OP_KNOW_RULES, view_of(bytes, size)))
-		io->reports.rules_at = now + VALID_MS;
+	if (submit(io, OP_SIGNAL_VERSION, view_of(bytes, size)))
+		io->reports.protocol_at = now + VALID_MS;
 }
 
 static void warn(struct io *io, time_ms now)
 {
-	struct rules rules = state_rules(io_ledger(io));
-	if (rules.next <= rules_supported() || now < io->reports.rules_warn_at)
+	struct protocol protocol = state_protocol(io_ledger(io));
+	if (protocol.next <= protocol_supported() ||
+		now < io->reports.protocol_warn_at)
 		return;
-	io->reports.rules_warn_at = now + WARN_MS;
-	log_warn("rules",
-		"with block %llu the ledger follows version %u of the rules, "
+	io->reports.protocol_warn_at = now + WARN_MS;
+	log_warn("upgrade",
+		"with block %llu the ledger has protocol version %u, "
 		"and this release knows %u. This node stops then. Install a "
 		"newer release before",
-		(unsigned long long)rules.height, rules.next,
-		rules_supported());
+		(unsigned long long)protocol.height, protocol.next,
+		protocol_supported());
 }
 
 /* Return the engines that this node can run, as the ledger stores them: the sum
@@ -98,16 +99,16 @@ static uint8_t engines_of(const struct io *io)
 static void report_engines(struct io *io, time_ms now)
 {
 	const struct state *state = io_ledger(io);
-	uint8_t bytes[OP_KNOW_ENGINES_BYTES_MAX];
-	struct op_know_engines op = {.engines = engines_of(io)};
+	uint8_t bytes[OP_SIGNAL_ENGINES_BYTES_MAX];
+	struct op_signal_engines op = {.engines = engines_of(io)};
 	if (state_engine_plan(state).height == 0 ||
 		now < io->reports.engines_at ||
 		state_node_engines(state, &io->config.self->key) ==
 			op.engines ||
 		!io_is_member(io) || io->recovers)
 		return;
-	size_t size = op_know_engines_encode(bytes, sizeof(bytes), &op);
-	bool sent = submit(io, OP_KNOW_ENGINES, view_of(bytes, size));
+	size_t size = op_signal_engines_encode(bytes, sizeof(bytes), &op);
+	bool sent = submit(io, OP_SIGNAL_ENGINES, view_of(bytes, size));
 	io->reports.engines_at = now + (sent ? VALID_MS : BUSY_MS);
 }
 
@@ -159,13 +160,13 @@ static void log_engine(struct io *io)
 	io->reports.epoch = epoch;
 }
 
-void io_rules_work(struct io *io, time_ms now)
+void io_protocol_work(struct io *io, time_ms now)
 {
 	log_engine(io);
 	report_engines(io, now);
-	if (now < io->reports.rules_at)
+	if (now < io->reports.protocol_at)
 		return;
-	io->reports.rules_at = now + CHECK_MS;
+	io->reports.protocol_at = now + CHECK_MS;
 	warn(io, now);
 	if (must_announce(io) && io_is_member(io) && !io->recovers)
 		announce(io, now);

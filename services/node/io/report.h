@@ -1,5 +1,6 @@
-/* node/io/report.h -- a node's own reports on the ledger: the rules that it
- * supports, the engines that it can run, and voters that have signed twice.
+/* node/io/report.h -- a node's own reports on the ledger: the protocol version
+ * that it supports, the engines that it can run, and voters that have signed
+ * twice.
  */
 #ifndef PERCH_NODE_IO_REPORT_H
 #define PERCH_NODE_IO_REPORT_H
@@ -20,23 +21,24 @@ struct slash {
 
 /* When this node reports, and what it has logged. */
 struct reports {
-	time_ms rules_at;        /* next check of the rules */
-	time_ms rules_warn_at;   /* next warning about newer rules */
-	time_ms far_since;       /* when the other voters were last near */
-	time_ms far_warn_at;     /* next warning that they are far away */
-	time_ms election_needed; /* then: the setting that helps; else 0 */
-	time_ms kept_at;         /* next look at the executed transactions */
-	time_ms kept_warn_at;    /* next warning that they fill their list */
-	uint64_t kept_percent;   /* used part of that list */
-	time_ms engines_at;      /* when to report the engines again */
-	struct epoch epoch;      /* the engine that was logged */
-	struct engine_plan plan; /* planned change when last checked */
+	time_ms protocol_at;      /* next check of the version */
+	time_ms protocol_warn_at; /* next warning about an upgrade */
+	time_ms far_since;        /* when the other voters were last near */
+	time_ms far_warn_at;      /* next warning that they are far away */
+	time_ms election_needed;  /* then: the setting that helps; else 0 */
+	time_ms kept_at;          /* next look at the executed transactions */
+	time_ms kept_warn_at;     /* next warning that they fill their list */
+	uint64_t kept_percent;    /* used part of that list */
+	time_ms engines_at;       /* when to report the engines again */
+	struct epoch epoch;       /* the engine that was logged */
+	struct engine_plan plan;  /* planned change when last checked */
 };
 
-/* If requested, announce on the ledger which rules this release supports. Warn
- * before the ledger changes to rules that it does not support. If a change of
- * the engine is planned, report which engines this node can run. */
-void io_rules_work(struct io *io, time_ms now);
+/* If requested, announce on the ledger which protocol version this release
+ * supports. Warn before the ledger changes to a version that it does not
+ * support. If a change of the engine is planned, report which engines this node
+ * can run. */
+void io_protocol_work(struct io *io, time_ms now);
 /* With the engine `ordered`, warn if the voters are so far apart that no leader
  * can stay. */
 void io_distance_work(struct io *io, time_ms now);

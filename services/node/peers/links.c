@@ -268,7 +268,7 @@ static void send_hello(struct links *links, struct peer *peer)
 {
 	char clock[33];
 	struct hello hello = {
-		.protocol = PROTOCOL_VERSION,
+		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
 		.network = links->network,
 		.key = links->self->key,

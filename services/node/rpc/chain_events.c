@@ -90,8 +90,9 @@ static void on_halt(struct node *node, const struct output *output)
 	if (output->err == ERR_VERSION)
 		log_error("node",
 			"stops before block %llu: from there on the ledger "
-			"follows rules that this release does not know. "
-			"Install a newer one, and start it. Nothing is lost",
+			"has a protocol version that this release does not "
+			"support. Install a newer one, and start it. Nothing "
+			"is lost",
 			(unsigned long long)output->height);
 	else
 		log_error("node",

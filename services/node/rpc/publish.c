@@ -287,18 +287,18 @@ static void put_clock(struct node_chain *chain, struct chain_status *status)
 		chain->io->clock_fault == CLOCK_UNCONFIRMED);
 }
 
-/* Add the versions of the ledger's rules to the status: current, supported by
+/* Add the protocol versions to the status: current, supported by
  * this release, announced by this node, and planned. */
-static void put_rules(struct node_chain *chain, struct chain_status *status)
+static void put_protocol(struct node_chain *chain, struct chain_status *status)
 {
 	const struct state *state = io_ledger(chain->io);
-	struct rules rules = state_rules(state);
-	put_number(status, "rules", rules.version);
-	put_number(status, "rules_known", rules_supported());
-	put_number(status, "rules_said",
-		state_node_rules(state, &chain->node->self->key));
-	put_number(status, "rules_next", rules.next);
-	put_number(status, "rules_from", rules.height);
+	struct protocol protocol = state_protocol(state);
+	put_number(status, "protocol_version", protocol.version);
+	put_number(status, "protocol_supported", protocol_supported());
+	put_number(status, "protocol_signalled",
+		state_node_protocol(state, &chain->node->self->key));
+	put_number(status, "protocol_next", protocol.next);
+	put_number(status, "protocol_from", protocol.height);
 }
 
 /* Add the engine of the next block to the status, the planned one, and those
@@ -312,7 +312,7 @@ static void put_engines(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "engine_since", epoch.since);
 	put_number(status, "engine_next", plan.engine);
 	put_number(status, "engine_last", plan.height);
-	put_number(status, "engines_said",
+	put_number(status, "engines_signalled",
 		state_node_engines(state, &chain->node->self->key));
 }
 
@@ -355,7 +355,7 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "log_bytes", block_log_bytes(chain->io->log));
 	put_number(status, "log_bytes_max", chain->io->space.log_max);
 
-	put_rules(chain, status);
+	put_protocol(chain, status);
 	put_engines(chain, status);
 	put_number(status, "contradiction", chain->io->contradiction);
 	put_number(status, "certified", chain->io->certified_height);

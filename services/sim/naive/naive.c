@@ -158,7 +158,7 @@ static const struct {
 	[OP_SET_LOCATION] = {naive_set_location, CONTROLLER | AUTHORITY},
 	[OP_SET_WEIGHT] = {naive_set_weight, AUTHORITY},
 	[OP_SLASH] = {naive_slash, NODE},
-	[OP_KNOW_ENGINES] = {naive_know_engines, NODE},
+	[OP_SIGNAL_ENGINES] = {naive_signal_engines, NODE},
 	[OP_SET_ENGINE] = {naive_set_engine, AUTHORITY},
 	[OP_SET_TIME] = {naive_set_time, AUTHORITY},
 	[OP_LEND_AIRCRAFT] = {naive_lend_aircraft, OPERATOR},

@@ -619,13 +619,13 @@ struct epoch naive_next_epoch(const struct naive *naive)
 	return next;
 }
 
-enum refusal naive_know_engines(
+enum refusal naive_signal_engines(
 	struct naive *naive, const struct naive_context *context)
 {
-	struct op_know_engines op;
+	struct op_signal_engines op;
 	size_t at = 0;
 
-	if (op_know_engines_decode(&op, context->body) != ERR_OK ||
+	if (op_signal_engines_decode(&op, context->body) != ERR_OK ||
 		op.engines == 0)
 		return REFUSAL_MALFORMED;
 	while (!key_equal(&naive->genesis->nodes[at].key, &context->tx->wallet))

@@ -148,8 +148,8 @@ struct contract_node {
 	struct key key;
 	struct name name;
 	uint8_t role;
-	uint8_t rules;   /* latest rules that the node supports; 0: unknown */
-	uint8_t engines; /* as in state_node_engines */
+	uint8_t protocol_version; /* latest one that it supports; 0: unknown */
+	uint8_t engines;          /* as in state_node_engines */
 	uint32_t weight; /* its vote's weight; 1 unless it is a voter */
 	struct address request, publish, peer;
 };

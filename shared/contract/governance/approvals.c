@@ -57,8 +57,8 @@ struct hash approval_hash(const struct tx *tx)
 
 /* True if the authority may sign one of the operations. Only `withdraw` is
  * exempt: a key that can close pads or cancel reservations alone can stop the
- * network. An operation of later rules does not count: a release that lacks it
- * must do the same. */
+ * network. An operation of a later protocol version does not count: a release
+ * that lacks it must do the same. */
 static bool needs_authority(const struct state *state, const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
@@ -66,7 +66,7 @@ static bool needs_authority(const struct state *state, const struct tx *tx)
 
 		if (kind != NULL && tx->ops[i].kind != OP_WITHDRAW &&
 			(kind->roles >> ROLE_AUTHORITY & 1) != 0 &&
-			kind->since <= state->rules.version)
+			kind->since <= state->protocol.version)
 			return true;
 	}
 	return false;

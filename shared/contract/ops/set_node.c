@@ -45,16 +45,18 @@ static enum refusal may_set(const struct op_context *context,
 		return REFUSAL_UNKNOWN_NODE;
 	if (exists && op->role != NODE_VOTER && !has_other_voter(state, place))
 		return REFUSAL_MEMBERSHIP;
-	/* A key with another role could not report which rules it supports. */
+	/* A key with another role could not report which protocol version it
+	 * supports. */
 	if (!exists && has_other_role(state, &op->node))
 		return REFUSAL_EXISTS;
 	if (!exists && state->node_count == state->limits.nodes_max)
 		return REFUSAL_FULL;
-	/* Refuse a voter that does not support the planned rules: it would
-	 * cancel the plan, or stop when they begin. */
-	if (op->role == NODE_VOTER && state->rules.next != 0 &&
-		(!exists || state->nodes[place].rules < state->rules.next))
-		return REFUSAL_RULES;
+	/* Refuse a voter that does not support the planned protocol version: it
+	 * would cancel the plan, or stop when it begins. */
+	if (op->role == NODE_VOTER && state->protocol.next != 0 &&
+		(!exists || state->nodes[place].protocol_version <
+				    state->protocol.next))
+		return REFUSAL_PROTOCOL_VERSION;
 	return REFUSAL_GRANTED;
 }
 
@@ -80,7 +82,8 @@ static void set_node(struct state *state, const struct op_set_node *op,
 		};
 		struct contract_node before = nodes[place];
 		node_set(&nodes[place], &record);
-		nodes[place].rules = exists ? before.rules : 0;
+		nodes[place].protocol_version =
+			exists ? before.protocol_version : 0;
 		nodes[place].engines = exists ? before.engines : 0;
 		if (exists && before.role == NODE_VOTER &&
 			op->role == NODE_VOTER)

@@ -6,7 +6,7 @@
  * grammar.
  *
  * Nodes must agree on what is an expression. So a change of the parser or its
- * checks needs a new version of the ledger's rules.
+ * checks needs a new protocol version.
  */
 #ifndef PERCH_CONTRACT_POLICY_EXPRESSION_H
 #define PERCH_CONTRACT_POLICY_EXPRESSION_H

@@ -85,7 +85,7 @@ static void answer_hello(struct fake *fake, const struct bus_message *to)
 {
 	uint8_t body[HELLO_BYTES_MAX];
 	struct hello hello = {
-		.protocol = PROTOCOL_VERSION,
+		.wire_version = WIRE_VERSION,
 		.release = view_text("0.1.0"),
 		.network = fake->chain->network,
 		.key = fake->pair.key,
@@ -99,7 +99,7 @@ static void answer_hello(struct fake *fake, const struct bus_message *to)
 		hello.network.bytes[0] ^= 1;
 		break;
 	case FAKE_HELLO_VERSION:
-		hello.protocol = PROTOCOL_VERSION + 1;
+		hello.wire_version = WIRE_VERSION + 1;
 		break;
 	case FAKE_HELLO_KEY:
 		hello.key = fake->chain->other_pair.key;

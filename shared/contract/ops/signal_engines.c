@@ -1,5 +1,5 @@
-/* contract/ops/know_rules.c -- `know_rules`: a node reports its supported
- * rules.
+/* contract/ops/signal_engines.c -- `signal_engines`: a node reports which
+ * engines it can run.
  *
  * The node signs with its own key. It need not be registered as a party.
  */
@@ -7,17 +7,17 @@
 
 #include "gen/operations.h"
 
-enum refusal op_know_rules_apply(
-	struct op_context *context, const struct op_know_rules *op)
+enum refusal op_signal_engines_apply(
+	struct op_context *context, const struct op_signal_engines *op)
 {
 	struct state *state = context->state;
 	const struct key *wallet = &context->tx->body.wallet;
 
-	if (op->version == 0)
+	if (op->engines == 0)
 		return REFUSAL_MALFORMED;
 	struct contract_node *node =
 		&state->nodes[state_node_place(state, wallet)];
-	arena_touch(state->arena, &node->rules, sizeof(node->rules));
-	node->rules = (uint8_t)op->version;
+	arena_touch(state->arena, &node->engines, sizeof(node->engines));
+	node->engines = (uint8_t)op->engines;
 	return REFUSAL_GRANTED;
 }

@@ -1,17 +1,17 @@
-/* tests/unit/later_rules.c -- the change to a later version of the rules.
+/* tests/unit/later_protocol.c -- the change to a later protocol version.
  *
- * This program is linked with tests/support/later/rules.c, so it supports
+ * This program is linked with tests/support/later/protocol.c, so it supports
  * version 2.
  */
-#include "support/later/rules.h"
+#include "support/later/protocol.h"
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
-static void announce_rules(uint64_t version)
+static void signal_from_all(uint64_t version)
 {
 	for (int i = 0; i < NODES; i++)
-		assert_int_equal(know_rules(i, version), 0);
+		assert_int_equal(signal_version(i, version), 0);
 }
 
 static uint64_t send_later_op(void)
@@ -32,7 +32,7 @@ static uint64_t reserve_long(void)
 		ALICE, "east", "a", start, start + LATER_WINDOW_MS_MAX + 1);
 }
 
-/* Check how the ledger acts, and that a snapshot keeps the rules. */
+/* Check how the ledger acts, and that a snapshot keeps the version. */
 static void assert_follows(uint8_t version, uint8_t next)
 {
 	struct state_memory copy;
@@ -41,37 +41,37 @@ static void assert_follows(uint8_t version, uint8_t next)
 	assert_int_equal(reserve_long(), version == 1 ? 0 : REFUSAL_BAD_WINDOW);
 
 	ledger_copy(&copy);
-	assert_int_equal(state_rules(copy.state).version, version);
-	assert_int_equal(state_rules(copy.state).next, next);
+	assert_int_equal(state_protocol(copy.state).version, version);
+	assert_int_equal(state_protocol(copy.state).next, next);
 	state_memory_close(&copy);
 }
 
 TEST(they_begin_at_the_planned_height)
 {
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
+	signal_from_all(2);
+	assert_int_equal(upgrade(2, 3), 0);
 	next_block(1);
 	assert_follows(1, 2);
 
 	next_block(1);
 	assert_follows(2, 0);
-	assert_int_equal(set_rules(1, 9), REFUSAL_RULES);
+	assert_int_equal(upgrade(1, 9), REFUSAL_PROTOCOL_VERSION);
 }
 
 TEST(a_genesis_begins_with_them)
 {
-	f->genesis->rules = 2;
+	f->genesis->protocol_version = 2;
 	ledger_restart(&state_limits_small);
 	assert_follows(2, 0);
 }
 
-/* A voter goes back to an older release, so the planned rules never come into
- * force. */
+/* A voter goes back to an older release, so the planned version never comes
+ * into force. */
 TEST(a_voter_is_downgraded)
 {
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
-	assert_int_equal(know_rules(1, 1), 0);
+	signal_from_all(2);
+	assert_int_equal(upgrade(2, 3), 0);
+	assert_int_equal(signal_version(1, 1), 0);
 	next_block(1);
 	next_block(1);
 	assert_follows(1, 0);
@@ -79,9 +79,9 @@ TEST(a_voter_is_downgraded)
 
 TEST(the_plan_is_cancelled)
 {
-	announce_rules(2);
-	assert_int_equal(set_rules(2, 3), 0);
-	assert_int_equal(set_rules(0, 0), 0);
+	signal_from_all(2);
+	assert_int_equal(upgrade(2, 3), 0);
+	assert_int_equal(upgrade(0, 0), 0);
 	next_block(1);
 	next_block(1);
 	assert_follows(1, 0);
@@ -101,12 +101,12 @@ TEST(names_unready_voters)
 {
 	struct detail_unready detail;
 
-	assert_int_equal(set_rules(1, 9), REFUSAL_RULES);
+	assert_int_equal(upgrade(1, 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
 
-	assert_int_equal(know_rules(0, 2), 0);
-	assert_int_equal(know_rules(2, 2), 0);
-	assert_int_equal(set_rules(2, 9), REFUSAL_RULES);
+	assert_int_equal(signal_version(0, 2), 0);
+	assert_int_equal(signal_version(2, 2), 0);
+	assert_int_equal(upgrade(2, 9), REFUSAL_PROTOCOL_VERSION);
 	assert_int_equal(detail_unready_decode(
 				 &detail, f->result.receipt.ops[0].details),
 		ERR_OK);
@@ -122,9 +122,9 @@ TEST(a_removed_node_reports_nothing)
 		add_set_node(new_tx(AUTHORITY, TX_MODE_ALL), gone, "gone", 0);
 		assert_int_equal(submit_op(), 0);
 
-		assert_int_equal(know_rules(gone, 9), REFUSAL_ROLE);
+		assert_int_equal(signal_version(gone, 9), REFUSAL_ROLE);
 		for (int i = 0; i < NODES; i++)
-			assert_int_equal(state_node_rules(f->memory.state,
+			assert_int_equal(state_node_protocol(f->memory.state,
 						 &node_keys(i)->key),
 				0);
 	}

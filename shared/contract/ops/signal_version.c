@@ -1,5 +1,5 @@
-/* contract/ops/know_engines.c -- `know_engines`: a node reports which engines
- * it can run.
+/* contract/ops/signal_version.c -- `signal_version`: a node signals the
+ * protocol version that it supports.
  *
  * The node signs with its own key. It need not be registered as a party.
  */
@@ -7,17 +7,18 @@
 
 #include "gen/operations.h"
 
-enum refusal op_know_engines_apply(
-	struct op_context *context, const struct op_know_engines *op)
+enum refusal op_signal_version_apply(
+	struct op_context *context, const struct op_signal_version *op)
 {
 	struct state *state = context->state;
 	const struct key *wallet = &context->tx->body.wallet;
 
-	if (op->engines == 0)
+	if (op->version == 0)
 		return REFUSAL_MALFORMED;
 	struct contract_node *node =
 		&state->nodes[state_node_place(state, wallet)];
-	arena_touch(state->arena, &node->engines, sizeof(node->engines));
-	node->engines = (uint8_t)op->engines;
+	arena_touch(state->arena, &node->protocol_version,
+		sizeof(node->protocol_version));
+	node->protocol_version = (uint8_t)op->version;
 	return REFUSAL_GRANTED;
 }

@@ -1,11 +1,11 @@
-/* tests/support/later/rules.c -- a version 2 of the ledger's rules, for tests
+/* tests/support/later/protocol.c -- a protocol version 2, for tests
  * only.
  *
  * A program that is linked with this file acts like a later release. Version 2
  * changes one operation and adds one: a window of `reserve` lasts 12 hours at
  * most, and the authority can send OP_LATER, which does nothing.
  */
-#include "rules.h"
+#include "protocol.h"
 
 #include "contract/contract.h"
 #include "gen/contract.h"
@@ -15,9 +15,9 @@ const struct op_kind *__real_op_find(uint64_t number);
 const struct op_kind *__wrap_op_find(uint64_t number);
 enum refusal __real_op_apply(struct op_context *context, const struct op *op);
 enum refusal __wrap_op_apply(struct op_context *context, const struct op *op);
-uint8_t __wrap_rules_supported(void);
+uint8_t __wrap_protocol_supported(void);
 
-uint8_t __wrap_rules_supported(void)
+uint8_t __wrap_protocol_supported(void)
 {
 	return 2;
 }
@@ -46,7 +46,7 @@ enum refusal __wrap_op_apply(struct op_context *context, const struct op *op)
 {
 	if (op->kind == OP_LATER)
 		return REFUSAL_GRANTED;
-	if (state_rules(context->state).version >= 2 && is_too_long(op))
+	if (state_protocol(context->state).version >= 2 && is_too_long(op))
 		return REFUSAL_BAD_WINDOW;
 	return __real_op_apply(context, op);
 }

@@ -1,10 +1,10 @@
-/* contract/ops/set_rules.c -- `set_rules`: plan a later version of the rules.
+/* contract/ops/upgrade.c -- `upgrade`: plan a later protocol version.
  *
  * The ledger follows the new version from a given height on. Each voter must
- * have reported that its release supports that version (`know_rules`).
+ * have reported that its release supports that version (`signal_version`).
  */
 #include "contract/policy/former.h"
-#include "contract/governance/rules.h"
+#include "contract/governance/protocol.h"
 #include "contract/booking/window.h"
 
 #include <string.h>
@@ -22,30 +22,30 @@ static void write_unready(
 	CHECK(context->details_size > 0);
 }
 
-enum refusal op_set_rules_apply(
-	struct op_context *context, const struct op_set_rules *op)
+enum refusal op_upgrade_apply(
+	struct op_context *context, const struct op_upgrade *op)
 {
 	struct state *state = context->state;
-	struct rules rules = state->rules;
+	struct protocol protocol = state->protocol;
 
 	if (op->version != 0) {
 		const struct contract_node *node =
-			rules_unready(state, op->version);
+			protocol_unready(state, op->version);
 
-		if (op->version <= rules.version)
-			return REFUSAL_RULES;
+		if (op->version <= protocol.version)
+			return REFUSAL_PROTOCOL_VERSION;
 		if (node != NULL) {
 			write_unready(context, node);
-			return REFUSAL_RULES;
+			return REFUSAL_PROTOCOL_VERSION;
 		}
 		if (op->height <= context->height)
 			return REFUSAL_PAST;
 	}
 
-	if (rules.next != 0)
-		FORMER(context, op_set_rules, rules.next, rules.height);
-	rules.next = (uint8_t)op->version;
-	rules.height = op->version == 0 ? 0 : op->height;
-	rules_set(state, rules);
+	if (protocol.next != 0)
+		FORMER(context, op_upgrade, protocol.next, protocol.height);
+	protocol.next = (uint8_t)op->version;
+	protocol.height = op->version == 0 ? 0 : op->height;
+	protocol_set(state, protocol);
 	return REFUSAL_GRANTED;
 }

@@ -1,7 +1,7 @@
-/* wallet/commands/set_rules.c -- `set-rules`: switch the ledger to a later
- * version of its rules.
+/* wallet/commands/upgrade.c -- `upgrade`: switch the ledger to a later
+ * protocol version.
  *
- * `set-rules` first waits until every node's release supports that version.
+ * `upgrade` first waits until every node's release supports that version.
  */
 #include "wallet/lookup.h"
 
@@ -12,11 +12,11 @@
 enum { STATUS_MS = 2000, RETRY_MS = 300 };
 
 static const struct setting own[] = {
-	{"rules", "VERSION",
-		"new version of the rules; 0: cancel a planned one", NULL,
-		true},
+	{"protocol-version", "VERSION",
+		"new protocol version; 0: cancel a planned one", NULL, true},
 	{"height", "N",
-		"first block with the new rules (default: 10 blocks from now)"},
+		"first block with the new version (default: 10 blocks from "
+		"now)"},
 	{0},
 };
 
@@ -24,9 +24,10 @@ static const struct setting own[] = {
  * It reports no version that is in force already. */
 static bool is_ready(const struct perch_chain_status *chain, uint64_t version)
 {
-	return perch_status_number(chain, "rules_known") >= version &&
-	       (perch_status_number(chain, "rules_said") >= version ||
-		       perch_status_number(chain, "rules") >= version);
+	return perch_status_number(chain, "protocol_supported") >= version &&
+	       (perch_status_number(chain, "protocol_signalled") >= version ||
+		       perch_status_number(chain, "protocol_version") >=
+			       version);
 }
 
 /* Return the name of a node that does not answer, or that supports only older
@@ -45,7 +46,7 @@ static const char *find_outdated_node(struct wallet *wallet, uint64_t version)
 	return NULL;
 }
 
-/* Wait until every node supports this version of the rules, or the time is up.
+/* Wait until every node supports this protocol version, or the time is up.
  * Return NULL, or the name of a node that does not support it. */
 static const char *wait_for_all(
 	struct wallet *wallet, uint64_t version, int64_t until)
@@ -61,7 +62,7 @@ static const char *wait_for_all(
 	return name;
 }
 
-/* Wait until every node supports these rules, at most for --timeout. Return 0,
+/* Wait until every node supports this version, at most for --timeout. Return 0,
  * or the exit code. */
 static int wait_until_ready(struct wallet *wallet, uint64_t version)
 {
@@ -73,9 +74,10 @@ static int wait_until_ready(struct wallet *wallet, uint64_t version)
 		return 0;
 	snprintf(reason, sizeof(reason),
 		wallet_localize(wallet,
-			"%s does not know these rules, or is down; upgrade it "
-			"and start it first",
-			"%s がこの規則を知らないか、停止しています。"
+			"%s does not support this protocol version, or is "
+			"down; upgrade it and start it first",
+			"%s がこのプロトコルバージョンに未対応か、"
+			"停止しています。"
 			"先に更新して起動してください"),
 		name);
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
@@ -86,7 +88,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	uint64_t version, height = 0;
 	int code;
 
-	version = options_number(&wallet->options, "rules", 0, 255);
+	version = options_number(&wallet->options, "protocol-version", 0, 255);
 	if (wallet_text(wallet, "height") != NULL)
 		height = options_number(
 			&wallet->options, "height", 1, INT64_MAX >> 10);
@@ -96,27 +98,28 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		code = lookup_planned_height(wallet, &height);
 	if (code != EXIT_GRANTED)
 		return code;
-	return perch_tx_set_rules(tx, (unsigned)version, height) == PERCH_OK
+	return perch_tx_upgrade(tx, (unsigned)version, height) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;
 }
 
-const struct command command_set_rules = {
-	.name = "set-rules",
+const struct command command_upgrade = {
+	.name = "upgrade",
 	.group = GROUP_AUTHORITY,
-	.summary = "switch to later rules of the ledger",
-	.doc = "Switch the ledger to a later version of its rules. First "
+	.summary = "switch to a later protocol version",
+	.doc = "Switch the ledger to a later protocol version. First "
 	       "upgrade all nodes, evaluators, observers and controllers: the "
 	       "change is refused while a node does not support that version, "
 	       "and no program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
-	       "(rules), and the one that each node supports (rules_known). "
+	       "(protocol_version), and the one that each node supports "
+	       "(protocol_supported). "
 	       "The authority must sign this; if several keys must sign, give "
 	       "each command the same --height.",
-	.examples = "  perch-wallet set-rules --rules 2 --config "
-		    "authority.conf",
+	.examples = "  perch-wallet upgrade --protocol-version 2 "
+		    "--config authority.conf",
 	.settings = own,
-	.granted = "the rules are planned",
-	.granted_ja = "規則の変更を予定しました",
+	.granted = "the upgrade is planned",
+	.granted_ja = "アップグレードを予定しました",
 	.write_tx = write_tx,
 };
