@@ -210,33 +210,35 @@ cJSON *booking_values(
 }
 
 /* True if the company itself has cancelled the reservation, or has used it. */
-static bool is_own_end(const struct move *move, const struct perch_block *block)
+static bool is_own_end(
+	const struct transition *transition, const struct perch_block *block)
 {
 	static struct block decoded;
 	struct tx_view tx;
 
-	if (move->to != RESERVATION_CANCELLED || move->cause != PERCH_OP_CANCEL)
-		return move->to == RESERVATION_RELEASED;
+	if (transition->to != RESERVATION_CANCELLED ||
+		transition->cause != PERCH_OP_CANCEL)
+		return transition->to == RESERVATION_RELEASED;
 
 	/* The replay has opened the block and its transactions. */
 	CHECK(block_decode(&decoded, view_of(block->bytes, block->size)) ==
 		ERR_OK);
-	CHECK(tx_open(&tx, decoded.txs[move->tx_index]) == ERR_OK);
-	return key_equal(&tx.body.wallet, &move->record.operator_key);
+	CHECK(tx_open(&tx, decoded.txs[transition->tx_index]) == ERR_OK);
+	return key_equal(&tx.body.wallet, &transition->record.operator_key);
 }
 
-static void keep_ended(const struct airway *airway, const struct move *move,
-	const struct perch_block *block)
+static void keep_ended(const struct airway *airway,
+	const struct transition *transition, const struct perch_block *block)
 {
 	const struct state *state = ledger_state(airway);
 	char group[UUID_SIZE];
-	cJSON *values = booking_values(airway, &move->record);
-	bool has_group = group_name(group, &move->record) != NULL;
+	cJSON *values = booking_values(airway, &transition->record);
+	bool has_group = group_name(group, &transition->record) != NULL;
 
 	cJSON_AddStringToObject(values, "grouped", has_group ? group : NULL);
 	cJSON_AddBoolToObject(
-		values, "lost", has_group && !is_own_end(move, block));
-	cJSON_AddNumberToObject(values, "state", move->to);
+		values, "lost", has_group && !is_own_end(transition, block));
+	cJSON_AddNumberToObject(values, "state", transition->to);
 	cJSON_AddNumberToObject(values, "now", (double)state_time(state));
 
 	db_run("INSERT INTO notes VALUES (:id, :company, :grouped, NULL, NULL,"
@@ -272,20 +274,22 @@ static void keep_added(const struct record_reservation *added)
 void bookings_keep_ended(
 	const struct airway *airway, const struct perch_block *block)
 {
-	const struct moves *moves = &airway->replay.moves;
+	const struct transitions *transitions = &airway->replay.transitions;
 
-	for (size_t i = 0; i < moves->count; i++) {
-		const struct move *move = &moves->items[i];
-		if (move->to >= RESERVATION_RELEASED &&
-			!is_added(&move->record) &&
-			company_of(airway, &move->record.operator_key) != NULL)
-			keep_ended(airway, move, block);
+	for (size_t i = 0; i < transitions->count; i++) {
+		const struct transition *transition = &transitions->items[i];
+		if (transition->to >= RESERVATION_RELEASED &&
+			!is_added(&transition->record) &&
+			company_of(airway, &transition->record.operator_key) !=
+				NULL)
+			keep_ended(airway, transition, block);
 	}
 
-	for (size_t i = 0; i < moves->count; i++) {
-		const struct move *move = &moves->items[i];
-		if (move->to >= RESERVATION_RELEASED && is_added(&move->record))
-			keep_added(&move->record);
+	for (size_t i = 0; i < transitions->count; i++) {
+		const struct transition *transition = &transitions->items[i];
+		if (transition->to >= RESERVATION_RELEASED &&
+			is_added(&transition->record))
+			keep_added(&transition->record);
 	}
 }
 

@@ -142,15 +142,16 @@ static bool index_all(const struct airway *airway)
 
 void groups_follow(const struct airway *airway)
 {
-	const struct moves *moves = &airway->replay.moves;
+	const struct transitions *transitions = &airway->replay.transitions;
 	uint64_t height = state_height(ledger_state(airway));
-	bool is_whole = indexed_height == height - 1 && moves->lost == 0;
+	bool is_whole = indexed_height == height - 1 && transitions->lost == 0;
 
-	for (size_t i = 0; is_whole && i < moves->count; i++) {
-		const struct move *move = &moves->items[i];
-		bool is_live = move->to < RESERVATION_RELEASED;
-		if (move->from == RESERVATION_NONE || !is_live)
-			is_whole = index_one(airway, &move->record, is_live);
+	for (size_t i = 0; is_whole && i < transitions->count; i++) {
+		const struct transition *transition = &transitions->items[i];
+		bool is_live = transition->to < RESERVATION_RELEASED;
+		if (transition->from == RESERVATION_NONE || !is_live)
+			is_whole =
+				index_one(airway, &transition->record, is_live);
 	}
 
 	indexed_height = is_whole ? height : UINT64_MAX;

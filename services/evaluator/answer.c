@@ -122,8 +122,8 @@ static enum err on_history(struct evaluator *evaluator,
 		!view_equal(asked->wallet, view_of(&nobody, sizeof(nobody))))
 		return ERR_BEHIND;
 
-	found.moves_count = archive_find(evaluator->archive, name, asked->after,
-		found.moves, LIST_MAX, &more);
+	found.transitions_count = archive_find(evaluator->archive, name,
+		asked->after, found.transitions, LIST_MAX, &more);
 	found.more = more;
 	found.since = archive_since(evaluator->archive);
 	found.gaps_count = gaps_list(evaluator->archive, found.gaps);

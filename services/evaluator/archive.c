@@ -411,8 +411,8 @@ static void list_keys(
 		big_put64(out[i] + ARCHIVE_PREFIX_MAX, entry->sequence);
 }
 
-void archive_put_move(struct archive *archive, uint64_t sequence,
-	const struct header *header, const struct move *move)
+void archive_put_transition(struct archive *archive, uint64_t sequence,
+	const struct header *header, const struct transition *transition)
 {
 	uint8_t key[9], bytes[HISTORY_ENTRY_BYTES_MAX];
 	uint8_t keys[LISTS][KEY_BYTES_MAX];
@@ -420,10 +420,10 @@ void archive_put_move(struct archive *archive, uint64_t sequence,
 		.sequence = sequence,
 		.height = header->height,
 		.time = header->time,
-		.from = move->from,
-		.to = move->to,
-		.cause = move->cause,
-		.reservation = move->record,
+		.from = transition->from,
+		.to = transition->to,
+		.cause = transition->cause,
+		.reservation = transition->record,
 	};
 
 	size_t size = history_entry_encode(bytes, sizeof(bytes), &entry);
@@ -436,7 +436,7 @@ void archive_put_move(struct archive *archive, uint64_t sequence,
 			view_text("1"));
 }
 
-bool archive_remove_move(struct archive *archive, uint64_t sequence)
+bool archive_remove_transition(struct archive *archive, uint64_t sequence)
 {
 	uint8_t key[9], keys[LISTS][KEY_BYTES_MAX];
 	struct history_entry entry;

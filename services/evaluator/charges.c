@@ -189,25 +189,25 @@ static void add_line(struct archive *archive, const struct state *state,
 }
 
 void charges_add_lines(struct archive *archive, const struct state *state,
-	const struct moves *moves, const struct view *txs)
+	const struct transitions *transitions, const struct view *txs)
 {
 	struct tx_view tx;
 
-	for (size_t i = 0; i < moves->due_count; i++) {
-		const struct due *due = &moves->dues[i];
+	for (size_t i = 0; i < transitions->due_count; i++) {
+		const struct due *due = &transitions->dues[i];
 		bool has_tx = due->cause != 0 && due->reason == DUE_OPEN &&
 			      tx_open(&tx, txs[due->tx_index]) == ERR_OK;
 
 		add_line(archive, state, due, has_tx ? &tx.body : NULL);
 	}
 
-	if (moves->dues_lost > 0)
+	if (transitions->dues_lost > 0)
 		log_error("statement",
 			"block %llu has %zu lines of statements more than can "
 			"be listed; the receipts of that block have their "
 			"prices",
 			(unsigned long long)state_height(state),
-			moves->dues_lost);
+			transitions->dues_lost);
 }
 
 void charges_add_op(struct archive *archive, const struct op *op,

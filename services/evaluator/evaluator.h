@@ -23,7 +23,7 @@ enum { WHY_MAX = 300 };
 enum { SAVE_BLOCKS = 1000 };
 /* The archive takes so many changes of one block: each live reservation can
  * change twice. Otherwise a party could hide others' changes behind its own. */
-enum { ARCHIVED_MOVES_MAX = MOVES_MAX + (1 << 17) };
+enum { ARCHIVED_TRANSITIONS_MAX = TRANSITIONS_MAX + (1 << 17) };
 
 struct archive; /* defined in archive.c */
 struct copy;    /* defined in timetable.c */
@@ -66,9 +66,9 @@ struct evaluator {
 	struct verifier verifier;
 	struct verify_job *next_job; /* signatures to verify next */
 	struct block block_body;
-	struct move *more_moves; /* for replay.moves; lasts until the exit */
-	time_ms save_at;         /* when the history is stored next */
-	uint64_t saved_height;   /* height of the last stored state */
+	struct transition *more_transitions; /* for `replay`; never freed */
+	time_ms save_at;       /* when the history is stored next */
+	uint64_t saved_height; /* height of the last stored state */
 };
 
 /* ---- execute.c: execution of blocks ---- */
@@ -141,10 +141,10 @@ uint64_t archive_height(const struct archive *archive);
 uint64_t archive_advance(
 	struct archive *archive, uint64_t height, uint64_t count);
 /* Add a change of a reservation in this block to the history. */
-void archive_put_move(struct archive *archive, uint64_t sequence,
-	const struct header *header, const struct move *move);
+void archive_put_transition(struct archive *archive, uint64_t sequence,
+	const struct header *header, const struct transition *transition);
 /* Remove an entry of the history. Return false if there is none. */
-bool archive_remove_move(struct archive *archive, uint64_t sequence);
+bool archive_remove_transition(struct archive *archive, uint64_t sequence);
 /* Write all changes to disk before returning, all at once. */
 void archive_commit(struct archive *archive);
 /* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height
@@ -217,9 +217,10 @@ void flights_add_op(struct archive *archive, const struct replay *replay,
 	const struct op_receipt *receipt);
 /* Add the history's entry of this number to the log. `body` is the block that
  * has caused it, or NULL for the mark of a gap. */
-void flights_add_move(struct archive *archive, const struct state *state,
-	uint64_t sequence, const struct move *move, const struct block *body);
-void flights_remove_move(struct archive *archive, uint64_t sequence);
+void flights_add_transition(struct archive *archive, const struct state *state,
+	uint64_t sequence, const struct transition *transition,
+	const struct block *body);
+void flights_remove_transition(struct archive *archive, uint64_t sequence);
 /* Answer a flight_log_query. ERR_NOT_FOUND: there is no such port. */
 MUST_CHECK enum err flights_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);
@@ -228,7 +229,7 @@ MUST_CHECK enum err flights_answer(struct evaluator *evaluator,
 /* Archive the lines of the block that led to `state`, and has these
  * transactions. */
 void charges_add_lines(struct archive *archive, const struct state *state,
-	const struct moves *moves, const struct view *txs);
+	const struct transitions *transitions, const struct view *txs);
 /* Archive it if an operation has replaced a key. */
 void charges_add_op(struct archive *archive, const struct op *op,
 	const struct op_receipt *receipt);

@@ -11,7 +11,7 @@
 #include "service/log.h"
 #include "service/memory.h"
 
-enum { MORE_MOVES_MAX = ARCHIVED_MOVES_MAX - MOVES_MAX };
+enum { MORE_TRANSITIONS_MAX = ARCHIVED_TRANSITIONS_MAX - TRANSITIONS_MAX };
 
 enum err execute_load(struct evaluator *evaluator, uint64_t name)
 {
@@ -23,8 +23,8 @@ enum err execute_load(struct evaluator *evaluator, uint64_t name)
 	enum err err = replay_open(
 		replay, evaluator->genesis, evaluator->chain_number);
 	CHECK(err == ERR_OK); /* execute_open has used this genesis */
-	replay->moves.more = evaluator->more_moves;
-	replay->moves.more_max = MORE_MOVES_MAX;
+	replay->transitions.more = evaluator->more_transitions;
+	replay->transitions.more_max = MORE_TRANSITIONS_MAX;
 
 	if (!archive_get_state(evaluator->archive, name, &head,
 		    &evaluator->genesis->network, &snapshot))
@@ -69,9 +69,9 @@ enum err execute_open(struct evaluator *evaluator, char *why)
 		return err;
 	}
 
-	if (evaluator->more_moves == NULL)
-		evaluator->more_moves =
-			memory_new(MORE_MOVES_MAX * sizeof(struct move));
+	if (evaluator->more_transitions == NULL)
+		evaluator->more_transitions = memory_new(
+			MORE_TRANSITIONS_MAX * sizeof(struct transition));
 	return restore(evaluator, why);
 }
 
@@ -112,16 +112,17 @@ static void archive_receipts(struct evaluator *evaluator, struct view bytes)
 	}
 
 	charges_add_lines(evaluator->archive, evaluator->replay.state,
-		&evaluator->replay.moves, body->txs);
+		&evaluator->replay.transitions, body->txs);
 }
 
 /* Return the number of changes that the last block adds to the history. */
-static size_t count_moves(const struct evaluator *evaluator)
+static size_t count_transitions(const struct evaluator *evaluator)
 {
-	const struct moves *moves = &evaluator->replay.moves;
+	const struct transitions *transitions = &evaluator->replay.transitions;
 
-	return moves->count +
-	       (moves->lost < moves->more_max ? moves->lost : moves->more_max);
+	return transitions->count + (transitions->lost < transitions->more_max
+						    ? transitions->lost
+						    : transitions->more_max);
 }
 
 /* Archive the block that was just executed. Its changes get the sequence
@@ -132,18 +133,20 @@ static void archive_block(
 	const struct replay *replay = &evaluator->replay;
 
 	archive_receipts(evaluator, bytes);
-	for (size_t i = 0; i < count_moves(evaluator); i++) {
-		const struct move *move =
-			i < MOVES_MAX ? &replay->moves.items[i]
-				      : &replay->moves.more[i - MOVES_MAX];
+	for (size_t i = 0; i < count_transitions(evaluator); i++) {
+		const struct transition *transition =
+			i < TRANSITIONS_MAX
+				? &replay->transitions.items[i]
+				: &replay->transitions
+					   .more[i - TRANSITIONS_MAX];
 
-		archive_put_move(evaluator->archive, first + i,
-			&replay->head.header, move);
-		flights_add_move(evaluator->archive, replay->state, first + i,
-			move, &evaluator->block_body);
+		archive_put_transition(evaluator->archive, first + i,
+			&replay->head.header, transition);
+		flights_add_transition(evaluator->archive, replay->state,
+			first + i, transition, &evaluator->block_body);
 	}
 
-	if (replay->moves.lost > replay->moves.more_max)
+	if (replay->transitions.lost > replay->transitions.more_max)
 		log_error("history",
 			"block %llu has more changes than can be listed; its "
 			"receipts have them",
@@ -162,7 +165,7 @@ bool execute_block(struct evaluator *evaluator, struct view bytes)
 	if (block.header.height > archive_height(evaluator->archive))
 		archive_block(evaluator, bytes,
 			archive_advance(evaluator->archive, block.header.height,
-				count_moves(evaluator)));
+				count_transitions(evaluator)));
 	return true;
 }
 
@@ -175,7 +178,7 @@ bool execute_missed(
 	signatures_submit(evaluator, &block);
 
 	archive_block(evaluator, bytes, *sequence);
-	*sequence += count_moves(evaluator);
+	*sequence += count_transitions(evaluator);
 	return true;
 }
 

@@ -138,7 +138,8 @@ struct flight_step flights_step(
 /* Find the report by which a transaction has caused a change. A report also
  * changes the other half of a flight, but its time is not that half's. */
 static void find_report(struct flight_step *step, const struct state *state,
-	const struct move *move, const struct tx *tx, struct view receipt_bytes)
+	const struct transition *transition, const struct tx *tx,
+	struct view receipt_bytes)
 {
 	struct receipt receipt;
 
@@ -147,20 +148,22 @@ static void find_report(struct flight_step *step, const struct state *state,
 		struct op_landed report;
 		struct detail_fact fact;
 
-		if (tx->ops[i].kind != move->cause ||
+		if (tx->ops[i].kind != transition->cause ||
 			receipt.ops[i].code != REFUSAL_GRANTED ||
 			!read_report(state, &tx->ops[i], &report) ||
 			detail_fact_decode(&fact, receipt.ops[i].details) !=
 				ERR_OK ||
-			fact.state != move->to)
+			fact.state != transition->to)
 			continue;
 
-		if (move->cause == OP_VACATED
-				? view_equal(report.port, move->record.port) &&
-					  view_equal(
-						  report.pad, move->record.pad)
+		if (transition->cause == OP_VACATED
+				? view_equal(report.port,
+					  transition->record.port) &&
+					  view_equal(report.pad,
+						  transition->record.pad)
 				: view_equal(report.reservation,
-					  view_of(&move->record.id, ID_SIZE))) {
+					  view_of(&transition->record.id,
+						  ID_SIZE))) {
 			step->observed = report.time;
 			step->incursion = fact.incursion;
 			return;
@@ -200,10 +203,11 @@ static void put_place(struct archive *archive, enum flight_list list,
 	archive_put(archive, key, view_of(number, sizeof(number)));
 }
 
-void flights_add_move(struct archive *archive, const struct state *state,
-	uint64_t sequence, const struct move *move, const struct block *body)
+void flights_add_transition(struct archive *archive, const struct state *state,
+	uint64_t sequence, const struct transition *transition,
+	const struct block *body)
 {
-	const struct record_reservation *record = &move->record;
+	const struct record_reservation *record = &transition->record;
 	struct flight_step step = {
 		.offset = offset_at(state, record->port, record->start),
 		.is_mark = body == NULL,
@@ -211,13 +215,14 @@ void flights_add_move(struct archive *archive, const struct state *state,
 	struct tx_view tx;
 
 	find_names(&step, state, record);
-	if (body != NULL && move->cause != 0) {
-		CHECK(move->tx_index < body->txs_count &&
-			tx_open(&tx, body->txs[move->tx_index]) == ERR_OK);
+	if (body != NULL && transition->cause != 0) {
+		CHECK(transition->tx_index < body->txs_count &&
+			tx_open(&tx, body->txs[transition->tx_index]) ==
+				ERR_OK);
 		step.tx = view_of(&tx.body.id, ID_SIZE);
 		step.signer = view_of(&tx.body.wallet, KEY_SIZE);
-		find_report(&step, state, move, &tx.body,
-			body->receipts[move->tx_index]);
+		find_report(&step, state, transition, &tx.body,
+			body->receipts[transition->tx_index]);
 	}
 
 	put_step(archive, sequence, &step);
@@ -226,7 +231,7 @@ void flights_add_move(struct archive *archive, const struct state *state,
 	put_place(archive, FLIGHTS_OF_PORT, record, sequence);
 }
 
-void flights_remove_move(struct archive *archive, uint64_t sequence)
+void flights_remove_transition(struct archive *archive, uint64_t sequence)
 {
 	uint8_t key[STEP_KEY_BYTES];
 	archive_remove(archive, step_key(key, sequence));

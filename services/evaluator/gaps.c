@@ -108,31 +108,33 @@ void gaps_log(const struct archived_gap *gap)
 /* ---- marks ---- */
 
 static void put_mark(struct archive *archive, const struct archived_gap *gap,
-	const struct state *state, uint64_t sequence, const struct move *move)
+	const struct state *state, uint64_t sequence,
+	const struct transition *transition)
 {
 	struct header last = {
 		.height = gap->blocks.last, .time = gap->blocks.until};
 
-	archive_put_move(archive, sequence, &last, move);
-	flights_add_move(archive, state, sequence, move, NULL);
+	archive_put_transition(archive, sequence, &last, transition);
+	flights_add_transition(archive, state, sequence, transition, NULL);
 }
 
 static void remove_marks(struct archive *archive, uint64_t first)
 {
-	for (uint64_t at = first; archive_remove_move(archive, at); at++)
-		flights_remove_move(archive, at);
+	for (uint64_t at = first; archive_remove_transition(archive, at); at++)
+		flights_remove_transition(archive, at);
 }
 
 static void mark_live(struct archive *archive, const struct archived_gap *gap,
 	const struct state *after)
 {
 	uint64_t sequence = gap->marks + MARKS_MAX;
-	struct move move = {0};
+	struct transition transition = {0};
 	uint32_t cursor = 0;
 
-	while (state_reservation_next(after, &cursor, &move.record)) {
-		move.from = move.to = (uint8_t)move.record.state;
-		put_mark(archive, gap, after, sequence++, &move);
+	while (state_reservation_next(after, &cursor, &transition.record)) {
+		transition.from = transition.to =
+			(uint8_t)transition.record.state;
+		put_mark(archive, gap, after, sequence++, &transition);
 	}
 }
 
@@ -156,15 +158,15 @@ static void mark_ended(struct archive *archive, const struct archived_gap *gap,
 	const struct state *before)
 {
 	uint64_t sequence = gap->marks;
-	struct move move = {.to = RESERVATION_NONE};
+	struct transition transition = {.to = RESERVATION_NONE};
 	uint32_t cursor = 0;
 
-	while (state_reservation_next(before, &cursor, &move.record)) {
-		if (outlives(archive, gap, &move.record))
+	while (state_reservation_next(before, &cursor, &transition.record)) {
+		if (outlives(archive, gap, &transition.record))
 			continue;
-		move.from = (uint8_t)move.record.state;
-		move.record.state = RESERVATION_NONE;
-		put_mark(archive, gap, before, sequence++, &move);
+		transition.from = (uint8_t)transition.record.state;
+		transition.record.state = RESERVATION_NONE;
+		put_mark(archive, gap, before, sequence++, &transition);
 	}
 }
 
@@ -198,7 +200,7 @@ void gaps_add(struct archive *archive, const struct replay *before,
 {
 	struct chain_tip last = chain_tip(after->chain);
 	uint64_t room = (last.height - chain_tip(before->chain).height) *
-			ARCHIVED_MOVES_MAX;
+			ARCHIVED_TRANSITIONS_MAX;
 	struct archived_gap gap = {
 		.blocks = {.last = last.height, .until = (uint64_t)last.time},
 		.hash = last.hash,

@@ -86,10 +86,10 @@ static const char *time_text(char room[12], int64_t time)
 static bool find_changed(const struct monitor *monitor,
 	const struct perch_id *id, struct perch_reservation *out)
 {
-	const struct moves *moves =
-		monitor->replay == NULL ? NULL : &monitor->replay->moves;
-	for (size_t i = 0; moves != NULL && i < moves->count; i++) {
-		record_reservation_export(out, &moves->items[i].record);
+	const struct transitions *transitions =
+		monitor->replay == NULL ? NULL : &monitor->replay->transitions;
+	for (size_t i = 0; transitions != NULL && i < transitions->count; i++) {
+		record_reservation_export(out, &transitions->items[i].record);
 		if (memcmp(&out->id, id, sizeof(*id)) == 0)
 			return true;
 	}

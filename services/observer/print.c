@@ -54,16 +54,18 @@ static void print_txs(
 	}
 }
 
-static void print_moves(
+static void print_transitions(
 	const struct observer *observer, const struct perch_block *block)
 {
-	const struct moves *moves = &observer->monitor.replay->moves;
-	for (size_t i = 0; i < moves->count; i++) {
+	const struct transitions *transitions =
+		&observer->monitor.replay->transitions;
+	for (size_t i = 0; i < transitions->count; i++) {
 		struct json json = begin("slot");
 		json_text(&json, "chain", chain_name(block->chain));
 		json_number(&json, "height", (int64_t)block->height);
 		json_number(&json, "time", block->time);
-		describe_move(&json, &observer->monitor, &moves->items[i]);
+		describe_transition(
+			&json, &observer->monitor, &transitions->items[i]);
 		finish(&json);
 	}
 }
@@ -174,7 +176,7 @@ static void print_final(
 		print_txs(observer, block);
 	if ((observer->json_events & JSON_SLOT) &&
 		observer->monitor.replay != NULL)
-		print_moves(observer, block);
+		print_transitions(observer, block);
 }
 
 void print_event(struct observer *observer, const struct perch_event *event)

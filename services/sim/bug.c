@@ -207,17 +207,17 @@ void __wrap_arena_rollback(struct arena *arena, arena_mark mark)
 
 bool __real_contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
-	uint8_t *scratch, struct moves *moves);
+	uint8_t *scratch, struct transitions *transitions);
 bool __wrap_contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
-	uint8_t *scratch, struct moves *moves);
+	uint8_t *scratch, struct transitions *transitions);
 bool __wrap_contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
-	uint8_t *scratch, struct moves *moves)
+	uint8_t *scratch, struct transitions *transitions)
 {
 	arena_mark mark = arena_now(state_arena(state));
-	bool done = __real_contract_execute(
-		state, tx, tx_index, member_free, receipt, scratch, moves);
+	bool done = __real_contract_execute(state, tx, tx_index, member_free,
+		receipt, scratch, transitions);
 	if (planted == BUG_OVERLAP && done && tx->hash.bytes[0] < 64)
 		__real_arena_rollback(state_arena(state), mark);
 	return done;

@@ -41,7 +41,7 @@ void check_clear(struct sim_world *world)
 void check_free(struct checker *checker)
 {
 	free(checker->final);
-	free(checker->moves);
+	free(checker->transitions);
 	free(checker->acknowledged);
 	memset(checker, 0, sizeof(*checker));
 }
@@ -192,13 +192,13 @@ static void append_final(struct sim_world *world, const struct sim_block *block)
 		checker->final_room = 2 * height + 1024;
 		checker->final = realloc(checker->final,
 			checker->final_room * sizeof(*checker->final));
-		checker->moves = realloc(checker->moves,
-			checker->final_room * sizeof(*checker->moves));
-		CHECK(checker->final && checker->moves);
+		checker->transitions = realloc(checker->transitions,
+			checker->final_room * sizeof(*checker->transitions));
+		CHECK(checker->final && checker->transitions);
 	}
 
 	checker->final[height] = block;
-	checker->moves[height] = 0;
+	checker->transitions[height] = 0;
 	checker->final_tip = height;
 	world->totals.blocks++;
 	world->totals.txs += block->tx_count;
@@ -386,25 +386,27 @@ void check_signed(struct sim_world *world, const struct sim_node *node,
 	*at = block;
 }
 
-void check_moves(struct sim_world *world, const struct sim_node *node,
-	const struct sim_block *block, const struct moves *moves)
+void check_transitions(struct sim_world *world, const struct sim_node *node,
+	const struct sim_block *block, const struct transitions *transitions)
 {
 	struct sim_trace digest = {.hash = 1};
 
 	if (is_liar(world, node->number))
 		return;
 
-	trace_bytes(&digest, &moves->count, sizeof(moves->count));
-	for (size_t i = 0; i < moves->count; i++) {
-		const struct move *move = &moves->items[i];
-		const uint64_t numbers[] = {move->from, move->to, move->cause,
-			move->tx_index, move->record.version,
-			move->record.start, move->record.end};
+	trace_bytes(&digest, &transitions->count, sizeof(transitions->count));
+	for (size_t i = 0; i < transitions->count; i++) {
+		const struct transition *transition = &transitions->items[i];
+		const uint64_t numbers[] = {transition->from, transition->to,
+			transition->cause, transition->tx_index,
+			transition->record.version, transition->record.start,
+			transition->record.end};
 		trace_bytes(&digest, numbers, sizeof(numbers));
-		trace_bytes(&digest, &move->record.id, ID_SIZE);
+		trace_bytes(&digest, &transition->record.id, ID_SIZE);
 	}
 
-	uint64_t *expected = &world->checker.moves[block->ref.header.height];
+	uint64_t *expected =
+		&world->checker.transitions[block->ref.header.height];
 	if (*expected == 0)
 		*expected = digest.hash;
 	if (*expected != digest.hash)

@@ -62,7 +62,7 @@ struct checker {
 	bool may_differ;   /* the ledger and the naive contract */
 	/* Digest of each block's reservation changes, by height; 0: none
 	 * yet. */
-	uint64_t *moves;
+	uint64_t *transitions;
 	uint64_t acknowledged_height; /* highest final height in any answer */
 	size_t acknowledged_count, acknowledged_room;
 	struct acknowledged *acknowledged;
@@ -97,8 +97,8 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 void check_signed(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block);
 /* Check that all nodes report the same reservation changes for a block. */
-void check_moves(struct sim_world *world, const struct sim_node *node,
-	const struct sim_block *block, const struct moves *moves);
+void check_transitions(struct sim_world *world, const struct sim_node *node,
+	const struct sim_block *block, const struct transitions *transitions);
 /* Check that a node starts from a snapshot of a final block. */
 void check_snapshot(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block);

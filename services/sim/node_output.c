@@ -201,8 +201,9 @@ static void on_final(struct sim_world *world, struct sim_node *node,
 		if (world->result != RESULT_PASSED)
 			return;
 
-		if (height == output->height && output->moves)
-			check_moves(world, node, block, output->moves);
+		if (height == output->height && output->transitions)
+			check_transitions(
+				world, node, block, output->transitions);
 		node_answer_final(world, node, block);
 	}
 }

@@ -73,11 +73,11 @@ static struct sky *begin(struct sim_world *world, bool is_day)
 
 /* ---- blocks ---- */
 
-static struct moves *new_moves(const struct sky *sky)
+static struct transitions *new_transitions(const struct sky *sky)
 {
-	static struct moves moves;
-	moves.count = moves.due_count = 0;
-	return sky->world->trace.out || sky->prices.is_on ? &moves : NULL;
+	static struct transitions transitions;
+	transitions.count = transitions.due_count = 0;
+	return sky->world->trace.out || sky->prices.is_on ? &transitions : NULL;
 }
 
 static double seconds_of(const struct sky *sky, uint64_t time)
@@ -86,10 +86,13 @@ static double seconds_of(const struct sky *sky, uint64_t time)
 			 : (double)((time_ms)time - sky->setup->start) / 1e3;
 }
 
-static void trace_moves(const struct sky *sky, const struct moves *moves)
+static void trace_transitions(
+	const struct sky *sky, const struct transitions *transitions)
 {
-	for (size_t i = 0; sky->world->trace.out && i < moves->count; i++) {
-		const struct record_reservation *at = &moves->items[i].record;
+	for (size_t i = 0; sky->world->trace.out && i < transitions->count;
+		i++) {
+		const struct record_reservation *at =
+			&transitions->items[i].record;
 		trace_remark(&sky->world->trace,
 			"  %02x%02x%02x %.*s at %.*s %.*s, movement %" PRIu64
 			", %.0f to %.0f: state %d -> %d, flags %" PRIu64
@@ -99,8 +102,8 @@ static void trace_moves(const struct sky *sky, const struct moves *moves)
 			(int)at->port.size, (const char *)at->port.data,
 			(int)at->pad.size, (const char *)at->pad.data,
 			at->movement, seconds_of(sky, at->start),
-			seconds_of(sky, at->end), moves->items[i].from,
-			moves->items[i].to, at->flags,
+			seconds_of(sky, at->end), transitions->items[i].from,
+			transitions->items[i].to, at->flags,
 			seconds_of(sky, at->until));
 	}
 }
@@ -133,22 +136,22 @@ static enum refusal execute(
 	struct sky *sky, const struct tx_view *tx, size_t index, bool is_trial)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
-	struct moves *moves = new_moves(sky);
+	struct transitions *transitions = new_transitions(sky);
 	arena_mark mark = arena_now(&sky->arena);
 	struct receipt receipt;
 	bool member_free = true;
 
 	contract_execute(sky->state, tx, (uint16_t)index, &member_free,
-		&receipt, scratch, moves);
+		&receipt, scratch, transitions);
 	if (is_trial) {
 		arena_rollback(&sky->arena, mark);
 		return code_of(&receipt);
 	}
 
 	trace_tx(sky, &tx->body, &receipt);
-	trace_moves(sky, moves);
+	trace_transitions(sky, transitions);
 	sky_check_receipt(sky, &tx->body, &receipt);
-	sky_read_prices(sky, &tx->body, &receipt, moves);
+	sky_read_prices(sky, &tx->body, &receipt, transitions);
 	sky_read_receipt(sky, &tx->body, &receipt);
 	return code_of(&receipt);
 }
@@ -178,12 +181,13 @@ enum refusal sky_execute(
 
 static void begin_block(struct sky *sky, time_ms time)
 {
-	struct moves *moves = new_moves(sky);
+	struct transitions *transitions = new_transitions(sky);
 
 	arena_keep(&sky->arena, arena_now(&sky->arena));
-	contract_begin(sky->state, state_height(sky->state) + 1, time, moves);
-	trace_moves(sky, moves);
-	sky_read_lines(sky, moves);
+	contract_begin(
+		sky->state, state_height(sky->state) + 1, time, transitions);
+	trace_transitions(sky, transitions);
+	sky_read_lines(sky, transitions);
 }
 
 static void end_block(struct sky *sky)

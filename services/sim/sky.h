@@ -201,9 +201,9 @@ void sky_change_prices(struct sky *sky);
 /* Give the operations of a transaction their highest prices. */
 void sky_sign_prices(struct sky *sky, struct sky_letter *letter);
 /* Check the lines of statements that time has caused, or a transaction. */
-void sky_read_lines(struct sky *sky, const struct moves *moves);
+void sky_read_lines(struct sky *sky, const struct transitions *transitions);
 void sky_read_prices(struct sky *sky, const struct tx *tx,
-	const struct receipt *receipt, const struct moves *moves);
+	const struct receipt *receipt, const struct transitions *transitions);
 /* Check that the reservations that have ended are settled. */
 void sky_close_accounts(struct sky *sky);
 

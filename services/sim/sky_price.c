@@ -195,7 +195,7 @@ static uint64_t hourly_limit(
 
 /* The booking signs for a window that its operator takes in the air: the price
  * for one at another port, and the hourly rate for the time. */
-static void note_move(struct sky_account *account, const struct due *line)
+static void note_transition(struct sky_account *account, const struct due *line)
 {
 	bool is_own = line->cause == OP_GO_AROUND ||
 		      line->cause == OP_DECLARE_EMERGENCY;
@@ -237,10 +237,11 @@ static void check_line(
 		account->left -= line->amount;
 }
 
-void sky_read_lines(struct sky *sky, const struct moves *moves)
+void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 {
-	for (size_t i = 0; sky->prices.is_on && i < moves->due_count; i++) {
-		const struct due *line = &moves->dues[i];
+	for (size_t i = 0; sky->prices.is_on && i < transitions->due_count;
+		i++) {
+		const struct due *line = &transitions->dues[i];
 		struct sky_account *account =
 			find_account(sky, &line->reservation);
 
@@ -255,12 +256,12 @@ void sky_read_lines(struct sky *sky, const struct moves *moves)
 			account->is_open = line->reason == DUE_OPEN;
 		if (line->reason != DUE_OPEN)
 			check_line(sky, account, line);
-		note_move(account, line);
+		note_transition(account, line);
 	}
 }
 
 void sky_read_prices(struct sky *sky, const struct tx *tx,
-	const struct receipt *receipt, const struct moves *moves)
+	const struct receipt *receipt, const struct transitions *transitions)
 {
 	struct op_reserve reserve;
 	struct id id;
@@ -276,7 +277,7 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 		memcpy(&id, receipt->ops[i].reservation.data, ID_SIZE);
 		open_account(sky, &id, &tx->wallet, &reserve);
 	}
-	sky_read_lines(sky, moves);
+	sky_read_lines(sky, transitions);
 
 	/* A change is alone in its transaction. */
 	if (!sky->prices.is_on || receipt->ops_count != 1 ||
@@ -287,8 +288,8 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 	struct sky_account *account = find_account(sky, &id);
 	if (account && key_equal(&account->owner, &tx->wallet))
 		note_change(account, &tx->ops[0],
-			moves->due_count > 0 &&
-				moves->dues[0].reason != DUE_OPEN);
+			transitions->due_count > 0 &&
+				transitions->dues[0].reason != DUE_OPEN);
 }
 
 void sky_close_accounts(struct sky *sky)

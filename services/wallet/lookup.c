@@ -49,15 +49,15 @@ int lookup_print_not_found(
 			"ん"));
 }
 
-const struct perch_move *history_next(
+const struct perch_transition *history_next(
 	struct wallet *wallet, struct history_reader *history)
 {
 	struct perch_event *event = &history->event;
-	const struct perch_move *move;
+	const struct perch_transition *transition;
 	uint64_t request;
 
 	if (event->type != PERCH_EVENT_HISTORY ||
-		(history->next == event->history->moves_count &&
+		(history->next == event->history->transitions_count &&
 			event->history->more)) {
 		*event = (struct perch_event){0};
 		history->next = 0;
@@ -70,11 +70,11 @@ const struct perch_move *history_next(
 	if (event->type != PERCH_EVENT_HISTORY)
 		return NULL;
 	history->since = (int64_t)event->history->since;
-	if (history->next == event->history->moves_count)
+	if (history->next == event->history->transitions_count)
 		return NULL;
-	move = &event->history->moves[history->next++];
-	history->after = move->sequence;
-	return move;
+	transition = &event->history->transitions[history->next++];
+	history->after = transition->sequence;
+	return transition;
 }
 
 int history_check(
@@ -91,12 +91,12 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found)
 {
 	struct history_reader history = {.reservation = id};
-	const struct perch_move *move;
+	const struct perch_transition *transition;
 	int code;
 
 	wallet_await_evaluator(wallet);
-	while ((move = history_next(wallet, &history)) != NULL)
-		*out = move->reservation;
+	while ((transition = history_next(wallet, &history)) != NULL)
+		*out = transition->reservation;
 	code = history_check(wallet, &history);
 	if (code == EXIT_GRANTED && history.after == 0 &&
 		(found == NULL || history.since != 1))
@@ -157,20 +157,22 @@ static bool find_closure(struct perch_op *out, const struct perch_block *block,
 	return count == 1;
 }
 
-void lookup_print_closure(struct wallet *wallet, const struct perch_move *move)
+void lookup_print_closure(
+	struct wallet *wallet, const struct perch_transition *transition)
 {
 	int64_t until = perch_now() + CLOSURE_MS;
 	struct perch_event event = {0};
 	struct perch_op op;
-	if (move->cause != PERCH_OP_CLOSE_PAD ||
-		perch_follow(wallet->client, move->height, NULL) != PERCH_OK)
+	if (transition->cause != PERCH_OP_CLOSE_PAD ||
+		perch_follow(wallet->client, transition->height, NULL) !=
+			PERCH_OK)
 		return;
 	while (event.type != PERCH_EVENT_BLOCK &&
 		event.type != PERCH_EVENT_WAKE && perch_now() < until)
 		perch_next(wallet->client, &event, until - perch_now());
 	if (event.type == PERCH_EVENT_BLOCK &&
-		event.block->height == move->height &&
-		find_closure(&op, event.block, &move->reservation))
+		event.block->height == transition->height &&
+		find_closure(&op, event.block, &transition->reservation))
 		print_closure(wallet, &op);
 	perch_unfollow(wallet->client);
 }

@@ -23,7 +23,7 @@ struct history_reader {
 };
 /* Return the next state change, which is valid until the next request. NULL:
  * there is none, or the evaluator did not answer (see history_check). */
-const struct perch_move *history_next(
+const struct perch_transition *history_next(
 	struct wallet *wallet, struct history_reader *history);
 /* Return EXIT_GRANTED if the evaluator has answered, or the exit code after
  * printing the error. */
@@ -39,7 +39,8 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 
 /* If a pad's closure has caused this state change, print its reason. Print
  * nothing if no node has the block any more. */
-void lookup_print_closure(struct wallet *wallet, const struct perch_move *move);
+void lookup_print_closure(
+	struct wallet *wallet, const struct perch_transition *transition);
 
 /* ---- uncleared.c: why a clearance does not come ---- */
 

@@ -143,12 +143,12 @@ static bool explain_destination(struct wallet *wallet,
 {
 	struct history_reader history = {.reservation = &r->pair};
 	struct perch_reservation landing = {0};
-	const struct perch_move *move;
+	const struct perch_transition *transition;
 
 	if (!r->has_pair || r->movement != PERCH_DEPARTURE)
 		return false;
-	while ((move = history_next(wallet, &history)) != NULL)
-		landing = move->reservation;
+	while ((transition = history_next(wallet, &history)) != NULL)
+		landing = transition->reservation;
 	return landing.state == PERCH_CONFIRMED &&
 	       explain_pad(wallet, &landing, out, size);
 }

@@ -255,7 +255,7 @@ void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of);
 void wallet_print_reservation(
 	const struct wallet *wallet, const struct perch_reservation *r);
 /* Print a state change of a reservation: one JSON object, or two text lines. */
-void wallet_print_move(
-	const struct wallet *wallet, const struct perch_move *move);
+void wallet_print_transition(
+	const struct wallet *wallet, const struct perch_transition *transition);
 
 #endif

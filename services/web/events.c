@@ -25,7 +25,7 @@ enum {
 /* ---- blocks ---- */
 
 const char *events_block(struct web *web, const struct perch_block *block,
-	const struct moves *changes)
+	const struct transitions *changes)
 {
 	struct json *json = json_start();
 	size_t granted, refused;
@@ -47,7 +47,7 @@ const char *events_block(struct web *web, const struct perch_block *block,
 		json_array(json, "changes");
 	for (size_t i = 0; changes != NULL && i < changes->count; i++) {
 		json_object(json, NULL);
-		describe_move(json, &web->monitor, &changes->items[i]);
+		describe_transition(json, &web->monitor, &changes->items[i]);
 		json_end(json);
 	}
 	if (changes != NULL)
@@ -70,7 +70,8 @@ static void take_state(struct web *web, const struct perch_event *event)
 	if (event->type == PERCH_EVENT_BLOCK && height == blocks->height + 1) {
 		proposals_take(web, event->block);
 		feed_add(blocks, height, "block",
-			events_block(web, event->block, &web->replay.moves));
+			events_block(
+				web, event->block, &web->replay.transitions));
 	} else {
 		feed_restart(blocks, height);
 	}

@@ -183,7 +183,7 @@ time_ms events_pause(const struct web *web);
 /* Write a block of the feed or of the archive as one JSON object. changes: how
  * it has changed reservations; NULL: unknown. */
 const char *events_block(struct web *web, const struct perch_block *block,
-	const struct moves *changes);
+	const struct transitions *changes);
 /* Write the state of all nodes and the last happenings as server-sent events,
  * for a new reader. The caller frees the text. */
 char *events_greeting(const struct web *web);

@@ -103,7 +103,8 @@ static struct undo_point *undo_point_at(
 }
 
 /* Start the next block. Note where its changes begin in the undo journal. */
-static void begin(struct chain *chain, time_ms time, struct moves *moves)
+static void begin(
+	struct chain *chain, time_ms time, struct transitions *transitions)
 {
 	uint64_t height = chain->tip.height + 1;
 
@@ -114,7 +115,7 @@ static void begin(struct chain *chain, time_ms time, struct moves *moves)
 	};
 	if (height - chain->base > UNDO_POINTS_MAX)
 		chain->base = height - UNDO_POINTS_MAX;
-	contract_begin(chain->state, height, time, moves);
+	contract_begin(chain->state, height, time, transitions);
 }
 
 static void undo(struct chain *chain, uint64_t height)
@@ -242,7 +243,7 @@ static struct view store_item(struct chain *chain, struct view bytes)
 /* Execute the tx_index-th transaction and write its receipt to `encoded`.
  * ERR_*: the transaction is not allowed in this block. */
 static enum err execute(struct chain *chain, const struct tx_view *tx,
-	size_t tx_index, bool member_free, struct moves *moves,
+	size_t tx_index, bool member_free, struct transitions *transitions,
 	uint8_t encoded[RECEIPT_BYTES_MAX], struct view *out)
 {
 	struct receipt receipt;
@@ -252,7 +253,7 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 	if (!state_may_send(chain->state, &tx->body.wallet))
 		return ERR_ROLE;
 	if (!contract_execute(chain->state, tx, (uint16_t)tx_index,
-		    &member_free, &receipt, chain->scratch, moves) ||
+		    &member_free, &receipt, chain->scratch, transitions) ||
 		receipt.code == REFUSAL_REPLAY)
 		return ERR_REPLAY;
 	if (receipt.code == REFUSAL_EXPIRED)
@@ -270,14 +271,14 @@ static enum err execute(struct chain *chain, const struct tx_view *tx,
 
 static enum tx_outcome add_tx(struct chain *chain,
 	const struct mempool_item *item, const struct chain_template *template,
-	struct moves *moves)
+	struct transitions *transitions)
 {
 	struct view bytes = item->bytes;
 	uint8_t encoded[RECEIPT_BYTES_MAX];
 	struct block *body = &chain->body;
 	struct arena *arena = state_arena(chain->state);
 	arena_mark mark = arena_now(arena);
-	struct moves_mark listed = moves_now(moves);
+	struct transitions_mark listed = transitions_now(transitions);
 	struct tx_view tx;
 	struct view receipt;
 	struct record_seen seen;
@@ -304,13 +305,13 @@ static enum tx_outcome add_tx(struct chain *chain,
 		return POSTPONED;
 	if (!fits(chain, ITEM_BYTES + bytes.size))
 		return BLOCK_FULL;
-	enum err err = execute(
-		chain, &tx, body->txs_count, change, moves, encoded, &receipt);
+	enum err err = execute(chain, &tx, body->txs_count, change, transitions,
+		encoded, &receipt);
 	if (err != ERR_OK)
 		return err == ERR_FULL ? BLOCK_FULL : REJECTED;
 	if (!fits(chain, 2 * ITEM_BYTES + bytes.size + receipt.size)) {
 		arena_rollback(arena, mark);
-		moves_rollback(moves, listed);
+		transitions_rollback(transitions, listed);
 		return body->txs_count > 0 ? BLOCK_FULL : REJECTED;
 	}
 	body->txs[body->txs_count++] = store_item(chain, bytes);
@@ -319,7 +320,7 @@ static enum tx_outcome add_tx(struct chain *chain,
 }
 
 static void add_txs(struct chain *chain, struct mempool *pool,
-	const struct chain_template *template, struct moves *moves)
+	const struct chain_template *template, struct transitions *transitions)
 {
 	struct mempool_item item;
 	enum tx_outcome outcome = ADDED;
@@ -338,7 +339,7 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 		chain->body.txs_count < template->txs_max &&
 		mempool_walk_next(pool, &walk, &item) &&
 		(turns_left > 0 || walk.turn == last_turn)) {
-		outcome = add_tx(chain, &item, template, moves);
+		outcome = add_tx(chain, &item, template, transitions);
 		/* A turn counts only if it is used. Otherwise a wallet that has
 		 * to wait would hold up the later turns of all others. */
 		if (outcome == ADDED && walk.turn != last_turn) {
@@ -384,7 +385,7 @@ static time_ms next_time(const struct chain *chain, time_ms now)
 
 void chain_build(struct chain *chain, struct mempool *pool,
 	const struct chain_template *template, uint8_t *out,
-	struct block_ref *block, struct moves *moves)
+	struct block_ref *block, struct transitions *transitions)
 {
 	const struct hash *network = &chain->genesis->network;
 	uint8_t header_bytes[BLOCK_HEADER_BYTES_MAX];
@@ -392,8 +393,8 @@ void chain_build(struct chain *chain, struct mempool *pool,
 	time_ms time = next_time(chain, template->now);
 
 	CHECK(chain_supports_next(chain));
-	begin(chain, time, moves);
-	add_txs(chain, pool, template, moves);
+	begin(chain, time, transitions);
+	add_txs(chain, pool, template, transitions);
 	struct header header = header_of(chain, template, time);
 	size_t size =
 		header_encode(header_bytes, sizeof(header_bytes), &header);
@@ -460,7 +461,7 @@ static enum err check_block(struct chain *chain, const struct block_ref *block)
 }
 
 static enum err connect_tx(
-	struct chain *chain, size_t tx_index, struct moves *moves)
+	struct chain *chain, size_t tx_index, struct transitions *transitions)
 {
 	uint8_t encoded[RECEIPT_BYTES_MAX];
 	const struct block *body = &chain->body;
@@ -469,17 +470,17 @@ static enum err connect_tx(
 
 	enum err err = tx_open(&tx, body->txs[tx_index]);
 	if (err == ERR_OK)
-		err = execute(chain, &tx, tx_index, body->txs_count == 1, moves,
-			encoded, &receipt);
+		err = execute(chain, &tx, tx_index, body->txs_count == 1,
+			transitions, encoded, &receipt);
 	if (err == ERR_OK && !view_equal(receipt, body->receipts[tx_index]))
 		err = ERR_ROOT;
 	return err;
 }
 
-enum err chain_connect(
-	struct chain *chain, const struct block_ref *block, struct moves *moves)
+enum err chain_connect(struct chain *chain, const struct block_ref *block,
+	struct transitions *transitions)
 {
-	struct moves_mark listed = moves_now(moves);
+	struct transitions_mark listed = transitions_now(transitions);
 	time_ms time = (time_ms)block->header.time;
 
 	enum err err = check_block(chain, block);
@@ -487,9 +488,9 @@ enum err chain_connect(
 		err = ERR_VERSION;
 	if (err != ERR_OK)
 		return err;
-	begin(chain, time, moves);
+	begin(chain, time, transitions);
 	for (size_t i = 0; err == ERR_OK && i < chain->body.txs_count; i++)
-		err = connect_tx(chain, i, moves);
+		err = connect_tx(chain, i, transitions);
 	if (err == ERR_OK) {
 		struct hash root = state_root(chain->state);
 		if (!hash_equal(&root, &block->header.state_root))
@@ -497,7 +498,7 @@ enum err chain_connect(
 	}
 	if (err != ERR_OK) {
 		undo(chain, chain->tip.height + 1);
-		moves_rollback(moves, listed);
+		transitions_rollback(transitions, listed);
 		return err;
 	}
 	chain->tip = (struct chain_tip){

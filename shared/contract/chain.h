@@ -69,11 +69,11 @@ struct chain_template {
  * of their weights gets a block of its own. A `reset_nodes`, which removes all
  * nodes but one, is taken only if the proposer is the node that stays. `out`
  * holds BLOCK_BYTES_MAX, and `block` borrows from it. Changes of reservations
- * are added to `moves`, if that is not NULL.
+ * are added to `transitions`, if that is not NULL.
  */
 void chain_build(struct chain *chain, struct mempool *pool,
 	const struct chain_template *template, uint8_t *out,
-	struct block_ref *block, struct moves *moves);
+	struct block_ref *block, struct transitions *transitions);
 
 /* True if a `reset_nodes` in the pool would leave this node as the only one. To
  * find out whether enough keys of the authority have signed it, the function
@@ -92,7 +92,7 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
  * this block.
  */
 MUST_CHECK enum err chain_connect(struct chain *chain,
-	const struct block_ref *block, struct moves *moves);
+	const struct block_ref *block, struct transitions *transitions);
 
 /* Revert the blocks above `height`. CHECKs that `height` is at least
  * chain_undo_limit. */

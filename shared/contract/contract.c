@@ -14,16 +14,16 @@
 
 /* ---- starting a block ---- */
 
-void contract_begin(
-	struct state *state, uint64_t height, time_ms now, struct moves *moves)
+void contract_begin(struct state *state, uint64_t height, time_ms now,
+	struct transitions *transitions)
 {
-	struct cause cause = {.moves = moves};
+	struct cause cause = {.transitions = transitions};
 	time_ms before = state->time;
 
 	CHECK(height == state->height + 1);
 	CHECK(now > state_time_floor(state));
-	if (moves != NULL)
-		moves->due_count = moves->dues_lost = 0;
+	if (transitions != NULL)
+		transitions->due_count = transitions->dues_lost = 0;
 
 	epoch_begin(state);
 	arena_touch(state->arena, &state->height, sizeof(state->height));
@@ -47,7 +47,7 @@ void contract_begin(
 /* A savepoint within a block, to which the state can be rolled back. */
 struct savepoint {
 	arena_mark mark;
-	struct moves_mark listed;
+	struct transitions_mark listed;
 	bool member_free;
 };
 
@@ -55,7 +55,7 @@ static struct savepoint savepoint_take(const struct op_context *context)
 {
 	return (struct savepoint){
 		.mark = arena_now(context->state->arena),
-		.listed = moves_now(context->cause.moves),
+		.listed = transitions_now(context->cause.transitions),
 		.member_free = *context->member_free,
 	};
 }
@@ -66,7 +66,7 @@ static void savepoint_restore(
 	arena_rollback(context->state->arena, savepoint->mark);
 	*context->member_free = savepoint->member_free;
 	context->state->freed_count = 0;
-	moves_rollback(context->cause.moves, savepoint->listed);
+	transitions_rollback(context->cause.transitions, savepoint->listed);
 }
 
 /* Return the role in which the signer acts. The genesis registers its nodes as
@@ -291,7 +291,7 @@ static enum refusal check_party(
 
 bool contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
-	uint8_t *scratch, struct moves *moves)
+	uint8_t *scratch, struct transitions *transitions)
 {
 	struct op_context context = {
 		.state = state,
@@ -299,7 +299,7 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		.height = state->height,
 		.tx = tx,
 		.party = table_find(&state->parties, &tx->body.wallet),
-		.cause = {.moves = moves, .tx_index = tx_index},
+		.cause = {.transitions = transitions, .tx_index = tx_index},
 		.member_free = member_free,
 	};
 	struct seen_key key = {tx->body.wallet, tx->body.id};

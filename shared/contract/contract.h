@@ -37,7 +37,7 @@ enum { TX_MODE_ALL, TX_MODE_EACH };
 /* One reservation's change of state, for subscribers and the history. The
  * record is a copy taken after the change, so later changes do not affect
  * it. */
-struct move {
+struct transition {
 	enum reservation_state from, to;
 	uint8_t cause; /* causing operation; 0: time, or a slot became free */
 	uint16_t tx_index;
@@ -46,39 +46,41 @@ struct move {
 };
 
 /* All changes of reservations' states in a block, in order. Those beyond
- * MOVES_MAX are counted, not stored. contract_begin empties the lines of
+ * TRANSITIONS_MAX are counted, not stored. contract_begin empties the lines of
  * statements. A block with more than DUES_MAX / 4 takes no further
  * transaction, and an operation that would exceed DUES_MAX is refused. */
-enum { MOVES_MAX = 2048, DUES_MAX = 8192 };
-struct moves {
+enum { TRANSITIONS_MAX = 2048, DUES_MAX = 8192 };
+struct transitions {
 	size_t count;
 	size_t lost;
 	size_t due_count, dues_lost;
 	/* A reader that must lose no change gives room for the next ones. They
 	 * count as `lost`, too. */
-	struct move *more;
+	struct transition *more;
 	size_t more_max;
-	struct move items[MOVES_MAX];
+	struct transition items[TRANSITIONS_MAX];
 	struct due dues[DUES_MAX];
 };
 
-/* A mark lets `moves`, which may be NULL, be rolled back with the state. */
-struct moves_mark {
+/* A mark lets `transitions`, which may be NULL, be rolled back with the state.
+ */
+struct transitions_mark {
 	size_t count, lost, due_count, dues_lost;
 };
-struct moves_mark moves_now(const struct moves *moves);
-void moves_rollback(struct moves *moves, struct moves_mark mark);
+struct transitions_mark transitions_now(const struct transitions *transitions);
+void transitions_rollback(
+	struct transitions *transitions, struct transitions_mark mark);
 
 /*
  * Start a block at block time `now`, which is later than state_time_floor
  * (CHECK). Changes that time alone causes, such as an expired hold, come first,
  * in order of their deadline. One block makes at most TIME_EFFECTS_MAX of them.
  * The others follow in the next block, which is due at once (state_deadline).
- * All changes are added to `moves`, if that is not NULL.
+ * All changes are added to `transitions`, if that is not NULL.
  */
 enum { TIME_EFFECTS_MAX = 1024 };
-void contract_begin(
-	struct state *state, uint64_t height, time_ms now, struct moves *moves);
+void contract_begin(struct state *state, uint64_t height, time_ms now,
+	struct transitions *transitions);
 
 /*
  * Execute one transaction, whose signature was verified, and write its receipt.
@@ -96,7 +98,7 @@ void contract_begin(
 enum { RECEIPT_SCRATCH = 40000 };
 bool contract_execute(struct state *state, const struct tx_view *tx,
 	uint16_t tx_index, bool *member_free, struct receipt *receipt,
-	uint8_t *scratch, struct moves *moves);
+	uint8_t *scratch, struct transitions *transitions);
 
 /* Return the id of the reservation that an operation of a transaction makes. */
 struct id reservation_id_of(
@@ -126,7 +128,8 @@ size_t contract_free_slots(const struct state *state, size_t port,
 /* ---- interface of the operations (ops/NAME.c) ---- */
 
 struct cause {
-	struct moves *moves; /* list that gets the change of state, or NULL */
+	/* List that gets the change of state, or NULL. */
+	struct transitions *transitions;
 	uint8_t kind; /* causing operation; 0: time, or a slot became free */
 	uint16_t tx_index;
 	uint32_t signer; /* index of the party, if `kind` is not 0 */

@@ -67,10 +67,10 @@ struct recent_events {
 };
 
 /* Check a block that was just connected, and all that it changed. `state` is
- * the state after this block. `moves` has all changes of reservations in this
- * block, and no others. True: a violation was found. */
+ * the state after this block. `transitions` has all changes of reservations in
+ * this block, and no others. True: a violation was found. */
 bool violation_in_block(struct recent_events *recent, const struct state *state,
-	const struct block_ref *block, const struct moves *moves,
+	const struct block_ref *block, const struct transitions *transitions,
 	struct violation *found);
 
 /* ---- shared by invariants.c and invariants_block.c ---- */

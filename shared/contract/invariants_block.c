@@ -1,7 +1,7 @@
 /* contract/invariants_block.c -- checks a block for what must never happen.
  *
- * The checks cover the block's operations and receipts, and its moves: the
- * changes of reservations' states.
+ * The checks cover the block's operations and receipts, and its transitions:
+ * the changes of reservations' states.
  */
 #include <string.h>
 
@@ -17,7 +17,7 @@
 struct block_check {
 	struct recent_events *recent;
 	const struct state *state;
-	const struct moves *moves;
+	const struct transitions *transitions;
 	struct violation *found;
 	time_ms time;
 	size_t tx_index;
@@ -87,13 +87,14 @@ static void store_request(struct block_check *check, struct view body)
  * it. */
 static void void_landing_request(struct block_check *check)
 {
-	for (size_t i = 0; i < check->moves->count; i++) {
-		const struct move *move = &check->moves->items[i];
-		struct view pair = move->record.pair;
+	for (size_t i = 0; i < check->transitions->count; i++) {
+		const struct transition *transition =
+			&check->transitions->items[i];
+		struct view pair = transition->record.pair;
 
-		if (move->tx_index != check->tx_index ||
-			move->to != RESERVATION_CLEARED ||
-			move->record.movement != MOVEMENT_DEPARTURE ||
+		if (transition->tx_index != check->tx_index ||
+			transition->to != RESERVATION_CLEARED ||
+			transition->record.movement != MOVEMENT_DEPARTURE ||
 			pair.size != ID_SIZE)
 			continue;
 		size_t slot = slot_of(pair.data);
@@ -140,27 +141,30 @@ static bool violation_in_clear(
 
 /* True if this change of state used a clearance that was valid at `time`. It
  * may have lapsed before the movement was reported. */
-static bool uses_clearance(const struct move *move, uint64_t time)
+static bool uses_clearance(const struct transition *transition, uint64_t time)
 {
-	return move->from == RESERVATION_CLEARED ||
-	       ((move->from == RESERVATION_CONFIRMED ||
-			move->from == RESERVATION_CONTINGENT) &&
-		       time < move->record.until);
+	return transition->from == RESERVATION_CLEARED ||
+	       ((transition->from == RESERVATION_CONFIRMED ||
+			transition->from == RESERVATION_CONTINGENT) &&
+		       time < transition->record.until);
 }
 
 /* Return the change of state by which this transaction used a clearance for a
  * movement at `time`, or NULL. */
-static const struct move *find_used_clearance(const struct block_check *check,
-	struct view reservation, uint8_t cause, uint64_t time)
+static const struct transition *find_used_clearance(
+	const struct block_check *check, struct view reservation, uint8_t cause,
+	uint64_t time)
 {
-	for (size_t i = 0; i < check->moves->count; i++) {
-		const struct move *move = &check->moves->items[i];
+	for (size_t i = 0; i < check->transitions->count; i++) {
+		const struct transition *transition =
+			&check->transitions->items[i];
 
-		if (move->tx_index == check->tx_index && move->cause == cause &&
-			uses_clearance(move, time) &&
-			view_equal(view_of(&move->record.id, ID_SIZE),
+		if (transition->tx_index == check->tx_index &&
+			transition->cause == cause &&
+			uses_clearance(transition, time) &&
+			view_equal(view_of(&transition->record.id, ID_SIZE),
 				reservation))
-			return move;
+			return transition;
 	}
 	return NULL;
 }
@@ -179,13 +183,14 @@ static bool violation_in_fact(
 	if (detail.incursion != 0) {
 		if (detail.blocked == 0)
 			return violation_report(check->found, 4, NULL);
-	} else if (check->moves->lost == 0) {
-		const struct move *move = find_used_clearance(
+	} else if (check->transitions->lost == 0) {
+		const struct transition *transition = find_used_clearance(
 			check, fact.reservation, (uint8_t)op->kind, fact.time);
-		if (move == NULL ||
-			!view_equal(move->record.aircraft, fact.aircraft) ||
-			!view_equal(move->record.pad, fact.pad) ||
-			!view_equal(move->record.port, fact.port))
+		if (transition == NULL ||
+			!view_equal(
+				transition->record.aircraft, fact.aircraft) ||
+			!view_equal(transition->record.pad, fact.pad) ||
+			!view_equal(transition->record.port, fact.port))
 			return violation_report(check->found, 4, NULL);
 	}
 	if (fact.aircraft.size > 0)
@@ -239,21 +244,24 @@ static bool violation_in_op(struct block_check *check, const struct op *op,
 static bool violation_in_reports(
 	struct block_check *check, const struct key *wallet)
 {
-	for (size_t i = 0; i < check->moves->count; i++) {
-		const struct move *move = &check->moves->items[i];
+	for (size_t i = 0; i < check->transitions->count; i++) {
+		const struct transition *transition =
+			&check->transitions->items[i];
 		uint32_t port;
 
-		if (move->tx_index == check->tx_index &&
-			(move->cause == OP_LANDED ||
-				move->cause == OP_VACATED) &&
+		if (transition->tx_index == check->tx_index &&
+			(transition->cause == OP_LANDED ||
+				transition->cause == OP_VACATED) &&
 			!check->drops_keys &&
-			(move->from != move->to ||
-				(move->record.flags & RECORD_DISPUTED) == 0) &&
-			port_find(check->state, move->record.port, &port) &&
+			(transition->from != transition->to ||
+				(transition->record.flags & RECORD_DISPUTED) ==
+					0) &&
+			port_find(
+				check->state, transition->record.port, &port) &&
 			!key_equal(
 				&check->state->ports[port].controller, wallet))
 			return violation_report(
-				check->found, 8, &move->record.id);
+				check->found, 8, &transition->record.id);
 	}
 	return false;
 }
@@ -291,14 +299,14 @@ static bool violation_in_tx(struct block_check *check,
 
 /* ---- checks of reservations that changed ---- */
 
-/* True if the reservation changes its state again in this block, in a move at
- * position `from` or later. */
+/* True if the reservation changes its state again in this block, in a
+ * transition at position `from` or later. */
 static bool changes_again(
 	const struct block_check *check, size_t from, struct view id)
 {
-	for (size_t i = from; i < check->moves->count; i++) {
-		if (view_equal(
-			    view_of(&check->moves->items[i].record.id, ID_SIZE),
+	for (size_t i = from; i < check->transitions->count; i++) {
+		if (view_equal(view_of(&check->transitions->items[i].record.id,
+				       ID_SIZE),
 			    id))
 			return true;
 	}
@@ -308,35 +316,36 @@ static bool changes_again(
 /* True if a reservation was displaced rightly: by a new one of a higher tier,
  * in the same transaction, and while its own aircraft was not in the air. */
 static bool is_valid_displacement(
-	const struct block_check *check, const struct move *move)
+	const struct block_check *check, const struct transition *transition)
 {
-	for (size_t i = 0; i < check->moves->count; i++) {
-		const struct move *other = &check->moves->items[i];
+	for (size_t i = 0; i < check->transitions->count; i++) {
+		const struct transition *other = &check->transitions->items[i];
 
-		if (other->tx_index == move->tx_index &&
+		if (other->tx_index == transition->tx_index &&
 			other->cause == OP_RESERVE &&
 			other->from == RESERVATION_NONE &&
-			other->record.tier > move->record.tier)
-			return move->cause == OP_RESERVE &&
-			       (move->record.flags & RECORD_AIRBORNE) == 0;
+			other->record.tier > transition->record.tier)
+			return transition->cause == OP_RESERVE &&
+			       (transition->record.flags & RECORD_AIRBORNE) ==
+				       0;
 	}
 	return false;
 }
 
 /* True if the landing of a cleared departure is confirmed and its pad is open,
  * or if other changes in this block prevent the check. */
-static bool has_destination(
-	const struct block_check *check, size_t index, const struct move *move)
+static bool has_destination(const struct block_check *check, size_t index,
+	const struct transition *transition)
 {
 	const struct state *state = check->state;
 	struct id id;
 
-	if (move->record.pair.size != ID_SIZE ||
-		move->record.movement != MOVEMENT_DEPARTURE ||
+	if (transition->record.pair.size != ID_SIZE ||
+		transition->record.movement != MOVEMENT_DEPARTURE ||
 		check->closes_pads ||
-		changes_again(check, index + 1, move->record.pair))
+		changes_again(check, index + 1, transition->record.pair))
 		return true;
-	memcpy(&id, move->record.pair.data, ID_SIZE);
+	memcpy(&id, transition->record.pair.data, ID_SIZE);
 	uint32_t half = reservation_find(state, &id);
 	if (half == TABLE_NONE)
 		return false;
@@ -349,9 +358,9 @@ static bool has_destination(
 }
 
 static bool violation_in_new(
-	const struct block_check *check, const struct move *move)
+	const struct block_check *check, const struct transition *transition)
 {
-	const struct record_reservation *record = &move->record;
+	const struct record_reservation *record = &transition->record;
 	const struct key *owner = &record->operator_key;
 	struct record_party party;
 	struct window where;
@@ -361,7 +370,7 @@ static bool violation_in_new(
 		return violation_report(check->found, 12, &record->id);
 	const struct pad *pad =
 		&check->state->ports[where.port].pads[where.pad];
-	if (!check->closes_pads && move->to != RESERVATION_WAITLISTED &&
+	if (!check->closes_pads && transition->to != RESERVATION_WAITLISTED &&
 		!pad_is_open(pad, (time_ms)record->start, (time_ms)record->end))
 		return violation_report(check->found, 9, &record->id);
 	if (!state_party(check->state, owner, &party))
@@ -395,20 +404,22 @@ static bool has_flight(
 	       loose_end_exists(state, LOOSE_DEPARTURE, &own, 0, INT64_MAX);
 }
 
-/* True if a move can be the landing of an aircraft that had left with this
- * operator. Later in the block, the ledger can forget that flight: by a change
- * of the aircraft's reservations, or to make room for another take-off. */
+/* True if a transition can be the landing of an aircraft that had left with
+ * this operator. Later in the block, the ledger can forget that flight: by a
+ * change of the aircraft's reservations, or to make room for another take-off.
+ */
 static bool may_be_way_down(const struct block_check *check, size_t index)
 {
-	const struct moves *moves = check->moves;
-	const struct record_reservation *record = &moves->items[index].record;
+	const struct transitions *transitions = check->transitions;
+	const struct record_reservation *record =
+		&transitions->items[index].record;
 
 	if (record->movement != MOVEMENT_ARRIVAL || record->pair.size > 0 ||
 		(time_ms)record->start > check->time + 3 * 3600000)
 		return false;
 
-	for (size_t i = index + 1; i < moves->count; i++) {
-		const struct move *later = &moves->items[i];
+	for (size_t i = index + 1; i < transitions->count; i++) {
+		const struct transition *later = &transitions->items[i];
 
 		if (later->from != RESERVATION_NONE &&
 			key_equal(&later->record.operator_key,
@@ -418,23 +429,23 @@ static bool may_be_way_down(const struct block_check *check, size_t index)
 					record->aircraft)))
 			return true;
 	}
-	return moves->lost > 0 || has_flight(check->state, record);
+	return transitions->lost > 0 || has_flight(check->state, record);
 }
 
-/* True if a reservation got its pad in this move, and another operator has
- * registered the aircraft and has not lent it to this one. */
+/* True if a reservation got its pad in this transition, and another operator
+ * has registered the aircraft and has not lent it to this one. */
 static bool takes_aircraft(const struct block_check *check, size_t index)
 {
-	const struct move *move = &check->moves->items[index];
+	const struct transition *transition = &check->transitions->items[index];
 	const struct state *state = check->state;
-	struct view serial = move->record.aircraft;
+	struct view serial = transition->record.aircraft;
 
-	return (move->from == RESERVATION_NONE ||
-		       move->from == RESERVATION_WAITLISTED) &&
-	       move->to < RESERVATION_WAITLISTED && !check->drops_keys &&
+	return (transition->from == RESERVATION_NONE ||
+		       transition->from == RESERVATION_WAITLISTED) &&
+	       transition->to < RESERVATION_WAITLISTED && !check->drops_keys &&
 	       aircraft_registrant(state, serial) != TABLE_NONE &&
 	       !state_aircraft_is_usable(
-		       state, serial, &move->record.operator_key) &&
+		       state, serial, &transition->record.operator_key) &&
 	       !check->changes_hands[slot_of_aircraft(serial)] &&
 	       !may_be_way_down(check, index);
 }
@@ -442,41 +453,49 @@ static bool takes_aircraft(const struct block_check *check, size_t index)
 /* True if people may end the landing place of an aircraft in the air: another
  * port reports that it has landed there, or its window ended an hour ago. */
 static bool may_end_in_flight(
-	const struct block_check *check, const struct move *move)
+	const struct block_check *check, const struct transition *transition)
 {
-	if ((time_ms)move->record.end + 3600000 <= check->time)
-		return move->cause == OP_CANCEL || move->cause == OP_REVOKE;
-	return move->cause == OP_CANCEL &&
-	       (move->record.flags & RECORD_DISPUTED) != 0;
+	if ((time_ms)transition->record.end + 3600000 <= check->time)
+		return transition->cause == OP_CANCEL ||
+		       transition->cause == OP_REVOKE;
+	return transition->cause == OP_CANCEL &&
+	       (transition->record.flags & RECORD_DISPUTED) != 0;
 }
 
-static bool violation_in_move(const struct block_check *check, size_t index)
+static bool violation_in_transition(
+	const struct block_check *check, size_t index)
 {
-	const struct move *move = &check->moves->items[index];
-	const struct record_reservation *record = &move->record;
+	const struct transition *transition = &check->transitions->items[index];
+	const struct record_reservation *record = &transition->record;
 	const struct id *id = &record->id;
 
-	if (!move_allowed(move->from, move->to) || record->state != move->to)
+	if (!transition_allowed(transition->from, transition->to) ||
+		record->state != transition->to)
 		return violation_report(check->found, 12, id);
-	if (move->to >= RESERVATION_RELEASED &&
+	if (transition->to >= RESERVATION_RELEASED &&
 		(record->flags & RECORD_AIRBORNE) != 0 &&
-		move->cause != OP_TERMINATE && !may_end_in_flight(check, move))
+		transition->cause != OP_TERMINATE &&
+		!may_end_in_flight(check, transition))
 		return violation_report(check->found, 8, id);
-	if (move->to == RESERVATION_PREEMPTED && check->moves->lost == 0 &&
-		!is_valid_displacement(check, move))
+	if (transition->to == RESERVATION_PREEMPTED &&
+		check->transitions->lost == 0 &&
+		!is_valid_displacement(check, transition))
 		return violation_report(check->found, 10, id);
-	if (move->from == RESERVATION_OVERSTAY &&
-		move->to == RESERVATION_RELEASED && move->cause != OP_VACATED &&
-		move->cause != OP_DEPARTED && move->cause != OP_TERMINATE)
+	if (transition->from == RESERVATION_OVERSTAY &&
+		transition->to == RESERVATION_RELEASED &&
+		transition->cause != OP_VACATED &&
+		transition->cause != OP_DEPARTED &&
+		transition->cause != OP_TERMINATE)
 		return violation_report(check->found, 11, id);
-	if (move->to == RESERVATION_CLEARED &&
-		move->from != RESERVATION_CLEARED &&
-		(move->cause != OP_CLEAR ||
-			!has_destination(check, index, move)))
+	if (transition->to == RESERVATION_CLEARED &&
+		transition->from != RESERVATION_CLEARED &&
+		(transition->cause != OP_CLEAR ||
+			!has_destination(check, index, transition)))
 		return violation_report(check->found, 6, id);
 	if (takes_aircraft(check, index))
 		return violation_report(check->found, 19, id);
-	return move->from == RESERVATION_NONE && violation_in_new(check, move);
+	return transition->from == RESERVATION_NONE &&
+	       violation_in_new(check, transition);
 }
 
 /* Check the ports and the aircraft of all reservations that changed. If some
@@ -485,9 +504,9 @@ static bool violation_in_changed(const struct block_check *check)
 {
 	uint64_t checked_ports[1 + UINT16_MAX / 64] = {0};
 
-	for (size_t i = 0; i < check->moves->count; i++) {
+	for (size_t i = 0; i < check->transitions->count; i++) {
 		const struct record_reservation *record =
-			&check->moves->items[i].record;
+			&check->transitions->items[i].record;
 		uint32_t port;
 
 		if (!port_find(check->state, record->port, &port))
@@ -501,7 +520,7 @@ static bool violation_in_changed(const struct block_check *check)
 			    check->found))
 			return true;
 	}
-	return check->moves->lost > 0 &&
+	return check->transitions->lost > 0 &&
 	       violation_in_state(check->state, check->found);
 }
 
@@ -541,13 +560,13 @@ static void find_changes(struct block_check *check, const struct block *body)
 }
 
 bool violation_in_block(struct recent_events *recent, const struct state *state,
-	const struct block_ref *block, const struct moves *moves,
+	const struct block_ref *block, const struct transitions *transitions,
 	struct violation *found)
 {
 	struct block_check check = {
 		.recent = recent,
 		.state = state,
-		.moves = moves,
+		.transitions = transitions,
 		.found = found,
 		.time = (time_ms)block->header.time,
 	};
@@ -565,12 +584,12 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 			    &check, block, body.txs[i], body.receipts[i]))
 			return true;
 	}
-	for (size_t i = 0; i < moves->count; i++) {
-		if (violation_in_move(&check, i))
+	for (size_t i = 0; i < transitions->count; i++) {
+		if (violation_in_transition(&check, i))
 			return true;
 	}
-	for (size_t i = 0; i < moves->due_count; i++) {
-		const struct due *line = &moves->dues[i];
+	for (size_t i = 0; i < transitions->due_count; i++) {
+		const struct due *line = &transitions->dues[i];
 
 		if (line->amount >
 			(due_is_free(line->reason) ? 0 : line->limit))

@@ -243,14 +243,14 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 	describe_terms(json, reservation);
 }
 
-void describe_move(struct json *json, const struct monitor *monitor,
-	const struct move *move)
+void describe_transition(struct json *json, const struct monitor *monitor,
+	const struct transition *transition)
 {
 	struct perch_reservation now;
-	record_reservation_export(&now, &move->record);
-	json_text(json, "from", perch_state_name((unsigned)move->from));
-	json_text(json, "to", perch_state_name((unsigned)move->to));
-	json_text(json, "cause", kind_word(move->cause));
+	record_reservation_export(&now, &transition->record);
+	json_text(json, "from", perch_state_name((unsigned)transition->from));
+	json_text(json, "to", perch_state_name((unsigned)transition->to));
+	json_text(json, "cause", kind_word(transition->cause));
 	describe_reservation(json, monitor, &now);
 }
 

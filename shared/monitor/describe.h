@@ -27,8 +27,8 @@ bool describe_contradicts(const struct perch_outcome *outcome);
 void describe_reservation(struct json *json, const struct monitor *monitor,
 	const struct perch_reservation *reservation);
 /* A change of a reservation by the last block. */
-void describe_move(struct json *json, const struct monitor *monitor,
-	const struct move *move);
+void describe_transition(struct json *json, const struct monitor *monitor,
+	const struct transition *transition);
 void describe_happening(struct json *json, const struct happening *happening);
 enum { HAPPENING_TEXT_SIZE = 160 };
 /* Write a sentence about a happening to `room`, and return `room`. */

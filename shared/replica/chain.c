@@ -100,61 +100,62 @@ enum err replica_open_block(const struct replica *replica,
 	return find_change((struct replica *)replica, out);
 }
 
-/* Return the slot with the moves (changed reservations) of the block at
- * `height`; REPLICA_MOVES_MAX: there is none. */
-static size_t find_moves(const struct replica *replica, uint64_t height)
+/* Return the slot with the transitions of the block at
+ * `height`; REPLICA_TRANSITIONS_MAX: there is none. */
+static size_t find_transitions(const struct replica *replica, uint64_t height)
 {
 	size_t slot = 0;
-	while (slot < REPLICA_MOVES_MAX &&
-		replica->moves_heights[slot] != height)
+	while (slot < REPLICA_TRANSITIONS_MAX &&
+		replica->transitions_heights[slot] != height)
 		slot++;
 	return slot;
 }
 
-static void drop_moves(struct replica *replica, uint64_t height)
+static void drop_transitions(struct replica *replica, uint64_t height)
 {
-	size_t slot = find_moves(replica, height);
-	if (slot < REPLICA_MOVES_MAX)
-		replica->moves_heights[slot] = 0;
+	size_t slot = find_transitions(replica, height);
+	if (slot < REPLICA_TRANSITIONS_MAX)
+		replica->transitions_heights[slot] = 0;
 }
 
 static struct output *output_with(
-	struct outputs *out, const struct moves *moves)
+	struct outputs *out, const struct transitions *transitions)
 {
 	for (size_t i = 0; i < out->count; i++) {
-		if (out->items[i].moves == moves)
+		if (out->items[i].transitions == transitions)
 			return &out->items[i];
 	}
 	return NULL;
 }
 
-/* Return empty memory for the moves of the block at `height`. A slot has a
- * megabyte, so take the first free one: the others then need no memory. If none
- * is free, the oldest block is reported without moves. */
-static struct moves *clear_moves(
+/* Return empty memory for the transitions of the block at `height`. A slot has
+ * a megabyte, so take the first free one: the others then need no memory. If
+ * none is free, the oldest block is reported without transitions. */
+static struct transitions *clear_transitions(
 	struct replica *replica, uint64_t height, struct outputs *out)
 {
-	uint64_t *heights = replica->moves_heights;
+	uint64_t *heights = replica->transitions_heights;
 	size_t slot = 0;
 
-	drop_moves(replica, height);
-	for (size_t i = 0; i < replica->config.limits.moves_blocks; i++) {
-		bool is_free = heights[i] <= replica->final &&
-			       output_with(out, &replica->moves[i]) == NULL;
+	drop_transitions(replica, height);
+	for (size_t i = 0; i < replica->config.limits.transitions_blocks; i++) {
+		bool is_free =
+			heights[i] <= replica->final &&
+			output_with(out, &replica->transitions[i]) == NULL;
 		if (is_free || heights[i] < heights[slot])
 			slot = i;
 		if (is_free)
 			break;
 	}
 
-	struct moves *moves = &replica->moves[slot];
-	struct output *reported = output_with(out, moves);
+	struct transitions *transitions = &replica->transitions[slot];
+	struct output *reported = output_with(out, transitions);
 	if (reported != NULL)
-		reported->moves = NULL;
+		reported->transitions = NULL;
 
 	heights[slot] = height;
-	moves->count = moves->lost = moves->more_max = 0;
-	return moves;
+	transitions->count = transitions->lost = transitions->more_max = 0;
+	return transitions;
 }
 
 void replica_take_snapshot(
@@ -244,10 +245,11 @@ enum err replica_connect(struct replica *replica,
 	if (replica_halt_outdated(replica, out))
 		return ERR_VERSION;
 
-	struct moves *moves = clear_moves(replica, tip.height + 1, out);
+	struct transitions *transitions =
+		clear_transitions(replica, tip.height + 1, out);
 	struct signers before;
 	replica_signers(replica, &before);
-	enum err err = chain_connect(replica->chain, &block->ref, moves);
+	enum err err = chain_connect(replica->chain, &block->ref, transitions);
 	if (err != ERR_OK)
 		return err;
 
@@ -326,7 +328,7 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 		if (h <= keep_to)
 			keep(replica, h);
 		cache_drop(&replica->cache, h);
-		drop_moves(replica, h);
+		drop_transitions(replica, h);
 	}
 
 	if (replica->snapshot_height > height)
@@ -354,9 +356,9 @@ static void finalise_one(struct replica *replica, struct outputs *out)
 		replica->final_head.state_root =
 			output->block.header.state_root;
 	}
-	size_t slot = find_moves(replica, height);
-	if (slot < REPLICA_MOVES_MAX)
-		output->moves = &replica->moves[slot];
+	size_t slot = find_transitions(replica, height);
+	if (slot < REPLICA_TRANSITIONS_MAX)
+		output->transitions = &replica->transitions[slot];
 }
 
 /* Report the snapshot once its block is final. By then the block's body may
@@ -491,9 +493,10 @@ bool replica_build_block(struct replica *replica, struct engine_block *built,
 	struct block_ref block;
 	struct signers before;
 	replica_signers(replica, &before);
-	struct moves *moves = clear_moves(replica, height, out);
+	struct transitions *transitions =
+		clear_transitions(replica, height, out);
 	chain_build(replica->chain, replica->pool, &template,
-		cache_room(&replica->cache), &block, moves);
+		cache_room(&replica->cache), &block, transitions);
 
 	struct view bytes = cache_put(&replica->cache, height, block.bytes);
 	enum err err = replica_open_block(replica, built, bytes);

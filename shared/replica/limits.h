@@ -16,7 +16,7 @@ struct replica_limits {
 	size_t block_txs_max, block_bytes_max;
 	/* Changed reservations are kept for so many blocks that are not final:
 	 * 1 to 32. Each takes a megabyte. */
-	size_t moves_blocks;
+	size_t transitions_blocks;
 	uint32_t mempool_txs_max;
 	size_t mempool_bytes_max;
 	uint64_t snapshot_every; /* blocks between snapshots; 0: no snapshots */

@@ -17,7 +17,7 @@ const struct replica_limits replica_limits_default = {
 	.cache_bytes = 8 << 20,
 	.block_txs_max = BLOCK_TXS_MAX,
 	.block_bytes_max = BLOCK_BYTES_MAX,
-	.moves_blocks = REPLICA_MOVES_MAX,
+	.transitions_blocks = REPLICA_TRANSITIONS_MAX,
 	.mempool_txs_max = MEMPOOL_TXS_MAX,
 	.mempool_bytes_max = MEMPOOL_BYTES_MAX,
 	.snapshot_every = 2000,
@@ -31,7 +31,7 @@ const struct replica_limits replica_limits_small = {
 	.cache_bytes = 1 << 20,
 	.block_txs_max = BLOCK_TXS_MAX,
 	.block_bytes_max = BLOCK_BYTES_MAX,
-	.moves_blocks = REPLICA_MOVES_MAX,
+	.transitions_blocks = REPLICA_TRANSITIONS_MAX,
 	.mempool_txs_max = 256,
 	.mempool_bytes_max = 256 << 10,
 	.snapshot_every = 16,
@@ -83,7 +83,7 @@ size_t replica_bytes(const struct replica_config *config)
 	       align(chain_bytes()) +
 	       2 * align(certify_bytes(limits->certify_heights)) +
 	       align(engine_bytes(config)) +
-	       align(limits->moves_blocks * sizeof(struct moves)) +
+	       align(limits->transitions_blocks * sizeof(struct transitions)) +
 	       align(body_store_bytes(limits->block_bytes_max));
 }
 
@@ -96,8 +96,8 @@ enum err replica_init(
 
 	CHECK(limits->journal_bytes >= CHAIN_JOURNAL_BYTES_MIN ||
 		limits->block_bytes_max < BLOCK_BYTES_MAX);
-	CHECK(limits->moves_blocks > 0 &&
-		limits->moves_blocks <= REPLICA_MOVES_MAX);
+	CHECK(limits->transitions_blocks > 0 &&
+		limits->transitions_blocks <= REPLICA_TRANSITIONS_MAX);
 
 	at += align(sizeof(*replica));
 	replica->config = *config;
@@ -140,8 +140,8 @@ enum err replica_init(
 	at += align(certify_bytes(limits->certify_heights));
 	replica->engine = at;
 	at += align(engine_bytes(config));
-	replica->moves = (void *)at;
-	at += align(limits->moves_blocks * sizeof(struct moves));
+	replica->transitions = (void *)at;
+	at += align(limits->transitions_blocks * sizeof(struct transitions));
 	body_store_init(&replica->body_store, at, limits->block_bytes_max);
 
 	replica->final_head.tip = chain_tip(replica->chain);

@@ -99,7 +99,8 @@ struct output {
 	 * certificate of block.hash; JUSTIFIED: the certificate; EVIDENCE: the
 	 * proof; MINE: the header; ETCD: the block to add */
 	struct view bytes;
-	const struct moves *moves; /* FINAL: changed reservations, or NULL */
+	/* FINAL: changed reservations, or NULL. */
+	const struct transitions *transitions;
 	struct etcd_request etcd;
 };
 

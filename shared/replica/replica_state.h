@@ -14,7 +14,8 @@
 #include "replica/recover.h"
 
 enum {
-	REPLICA_MOVES_MAX = 32, /* keep reservation changes of so many blocks */
+	REPLICA_TRANSITIONS_MAX =
+		32,             /* keep reservation changes of so many blocks */
 	REPLICA_SAVES_MAX = 64, /* maximum of blocks that one step saves */
 	REPLICA_SCRATCH = 64 * 1024,
 	FORWARD_RETRY_MS = 1000,
@@ -172,8 +173,8 @@ struct replica {
 	struct block body; /* memory to decode one block at a time */
 	/* Changed reservations of the blocks at these heights, to be reported
 	 * once a block is final. */
-	uint64_t moves_heights[REPLICA_MOVES_MAX];
-	struct moves *moves; /* limits.moves_blocks of them */
+	uint64_t transitions_heights[REPLICA_TRANSITIONS_MAX];
+	struct transitions *transitions; /* limits.transitions_blocks of them */
 };
 
 /* ---- replica.c ---- */

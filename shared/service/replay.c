@@ -85,8 +85,9 @@ static enum err execute(struct replay *replay, const struct block_ref *block)
 	if (!state_node(replay->state, &block->header.proposer, &proposer) ||
 		proposer.role != 2)
 		return ERR_ROLE;
-	replay->moves.count = replay->moves.lost = 0;
-	enum err err = chain_connect(replay->chain, block, &replay->moves);
+	replay->transitions.count = replay->transitions.lost = 0;
+	enum err err =
+		chain_connect(replay->chain, block, &replay->transitions);
 	if (err != ERR_OK)
 		return err;
 	chain_set_final(replay->chain, block->header.height);
@@ -120,7 +121,7 @@ enum err replay_block(struct replay *replay, struct view bytes,
 		what = err == ERR_ROLE ? "its proposer may not propose"
 				       : err_text(err);
 	else if (violation_in_block(&replay->recent, replay->state, block,
-			 &replay->moves, &violation))
+			 &replay->transitions, &violation))
 		what = violation.what;
 
 	if (what != NULL)

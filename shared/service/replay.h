@@ -19,7 +19,8 @@ struct replay {
 	struct chain *chain;
 	struct block_ref head; /* header and signature of the last block */
 	uint8_t head_bytes[BLOCK_HEADER_BYTES_MAX];
-	struct moves moves; /* changes of reservations by the last block */
+	/* Changes of reservations by the last block. */
+	struct transitions transitions;
 	struct recent_events recent; /* last events, to check invariants */
 };
 

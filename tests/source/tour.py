@@ -35,7 +35,7 @@ STOPS = [
     ("shared/store/block_log.c", "data->epoch++;", "", "unit_store_log"),
     ("shared/contract/booking/window.c", "window->start, gap);",
      "window->start, gap) + 1;", "unit_operation"),
-    ("shared/contract/booking/moves.c", "TO(CONFIRMED) | TO(RELEASED) | TO(OCCUPIED)",
+    ("shared/contract/booking/transitions.c", "TO(CONFIRMED) | TO(RELEASED) | TO(OCCUPIED)",
      "TO(CONFIRMED) | TO(CANCELLED) | TO(OCCUPIED)", "unit_operation"),
     ("shared/base/arena.c", "if (size == 0)", "if (size <= 1)", "unit_arena"),
     ("shared/ledger/vote.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0",

@@ -144,8 +144,8 @@ def killed_between_clear_and_landed():
         c.script("kill", "kansai")
         c.script("restart", "kansai")
         wait_state(c, arrival, OCCUPIED, 30)
-        moves = history(c, arrival)
-        expect(moves.count(CLEARED) == 1 and moves.count(OCCUPIED) == 1, moves)
+        transitions = history(c, arrival)
+        expect(transitions.count(CLEARED) == 1 and transitions.count(OCCUPIED) == 1, transitions)
         # Kill the controller again while the aircraft is on the pad. It must
         # not report the landing twice.
         c.script("kill", "kansai")
@@ -159,7 +159,7 @@ def killed_between_clear_and_landed():
         # The controller may have been killed before it could print this.
         expect(len(c.log_rows("kansai", event="final", op="landed")) <= 1,
                c.log_rows("kansai"))
-        expect(history(c, arrival) == moves, history(c, arrival))
+        expect(history(c, arrival) == transitions, history(c, arrival))
         expect(not [row for row in c.log_rows("kansai", event="refused")
                     if row["code"] != "pad_stale"], c.log_rows("kansai"))
 
@@ -233,8 +233,8 @@ def device_lost_at_a_take_off():
         c.wait_rows("haneda", event="final", op="departed", aircraft="JA07")
         c.wait_rows("haneda", event="final", op="usable")
         # The take-off has kept its clearance, and the flight its landing.
-        moves = history(c, departure)
-        expect(moves == [CONFIRMED, CLEARED, "released"], moves)
+        transitions = history(c, departure)
+        expect(transitions == [CONFIRMED, CLEARED, "released"], transitions)
         code, text, _ = c.try_wallet("alice", "cancel", arrival.hex())
         expect(code == 1 and "airborne" in text, text)
         alice.close()
@@ -365,8 +365,8 @@ def goes_around():
         until(asked, 20, "a request in the new window")
         c.wait_rows("kansai", 60, event="final", op="landed")
         wait_state(c, arrival, "released")
-        moves = history(c, arrival)
-        expect(moves.count(CLEARED) == 2 and OCCUPIED in moves, moves)
+        transitions = history(c, arrival)
+        expect(transitions.count(CLEARED) == 2 and OCCUPIED in transitions, transitions)
 
         c.wait_rows("naha", 90, event="final", op="stayed", aircraft="JA08")
         c.wallet("bob", "cancel", unused.hex())

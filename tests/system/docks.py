@@ -134,7 +134,7 @@ def refusals(c):
 def unseen_landing(c):
     """An object comes while the port is silent. Only a person can say that it
     is the aircraft."""
-    def moves():
+    def transitions():
         return [row for row in c.wallet_rows("alice", "history", landing)
                 if "to" in row]
 
@@ -158,16 +158,16 @@ def unseen_landing(c):
     wait_pad(c, "kansai", "C", **{"is": "unknown"})
 
     until(is_occupied, 20, "an object on the pad")
-    until(lambda: is_occupied() and moves()[-1]["to"] == "contingent", 20,
+    until(lambda: is_occupied() and transitions()[-1]["to"] == "contingent", 20,
           "the clearance is withdrawn")
-    expect(not c.log_rows("kansai", event="submitted", op="landed"), moves())
+    expect(not c.log_rows("kansai", event="submitted", op="landed"), transitions())
     sign = (os.path.join(BIN, "perch-wallet"), "landed", landing, "--config",
             c.conf("kansai"), "--lang", "en")
     expect(run(*sign)[0] == 0, "the report")
     for name in "silence", "outside":
         fault(c, "kansai-C", name, "0")
     c.wait_rows("kansai", event="final", op="vacated", pad="C")
-    until(lambda: moves()[-1]["to"] == "released", 20, "the landing's end")
+    until(lambda: transitions()[-1]["to"] == "released", 20, "the landing's end")
     expect(run(*sign)[0] != 0, "a second report")
 
 

@@ -29,7 +29,7 @@ def reserve_until(c, height):
     return ids[0], ids[-1]
 
 
-def moves(c, reservation):
+def transitions(c, reservation):
     return [(row["from"], row["to"])
             for row in c.wallet_rows("alice", "history", reservation)]
 
@@ -50,8 +50,8 @@ def starts_from_a_state():
         start_new(c, "the history is complete")
         expect("answers from height %d on" % KEPT in c.log("evaluator"),
                c.log("evaluator"))
-        expect(moves(c, first) == WHOLE, "the first reservation's history")
-        expect(moves(c, last) == WHOLE, "the last reservation's history")
+        expect(transitions(c, first) == WHOLE, "the first reservation's history")
+        expect(transitions(c, last) == WHOLE, "the last reservation's history")
 
 
 def begins_where_the_log_begins():
@@ -63,14 +63,14 @@ def begins_where_the_log_begins():
         fill(c, LOG_BYTES + (LOG_BYTES >> 3))
         start_new(c, "the history lacks the blocks 1 to")
         _, last = reserve_until(c, 0)
-        until(lambda: moves(c, last) == WHOLE, 20,
+        until(lambda: transitions(c, last) == WHOLE, 20,
               "the last reservation's history")
         # The evaluator cannot know whether an old block has this one.
         code, out, err = c.try_wallet("alice", "history", first)
         expect(code == 3 and "old_blocks" in out, "an old history: %d %s%s" % (
             code, out, err))
         # It has the reservations of the state with which it began.
-        expect(moves(c, live) == [("confirmed", "confirmed")], moves(c, live))
+        expect(transitions(c, live) == [("confirmed", "confirmed")], transitions(c, live))
         c.wallet("alice", "amend", live, "--from", "+10h")
 
 

@@ -50,7 +50,7 @@ def all_of_them():
         expect(len(rows) == COUNT and all(
             row["to"] == "confirmed" for row in rows), rows[-3:])
         expect(len({row["reservation"]["reservation"] for row in rows}) ==
-               COUNT, "one reservation, two moves")
+               COUNT, "one reservation, two transitions")
         c.wait_agreement()
         print("%d of %d final, %.0f a second" % (COUNT, COUNT,
                                                  COUNT / seconds))

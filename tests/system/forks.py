@@ -69,7 +69,7 @@ def under_load(c, while_cut):
     expect(len(rows) == COUNT and all(
         row["to"] == "confirmed" for row in rows), rows[-3:])
     expect(len({row["reservation"]["reservation"] for row in rows}) == COUNT,
-           "one reservation, two moves")
+           "one reservation, two transitions")
     c.wait_agreement(SETTLE_S)
     numbers = [chain["numbers"] for chain in chains(c)]
     print("%d of %d final once each; reorganisations %s, the deepest %d blocks;"

@@ -61,9 +61,9 @@ def statement(c, *words):
 
 def answers(c, *words):
     """Return all that an evaluator says about alice."""
-    moves = c.wallet_rows("alice", "history", *words)
+    transitions = c.wallet_rows("alice", "history", *words)
     codes, rows = statement(c, *words)
-    return ([dict(move, sequence=0) for move in moves], codes,
+    return ([dict(transition, sequence=0) for transition in transitions], codes,
             [row for row in rows if "price" in row],
             flight_log(c, "alice", *words))
 

@@ -196,9 +196,9 @@ def check_topics(world):
     must(digest == block["hash"] == reply["block"], "another block")
     slot = next_topic(world, topics, node, counters, "topic_slot",
                       lambda s: s["height"] == reply["height"])
-    must(any(move["reservation"]["id"] == world.alice.reservation_id(
-        tx_id, 0) and move["to"] == 2 for move in slot["moves"]),
-        "no move of this reservation: %s" % slot)
+    must(any(transition["reservation"]["id"] == world.alice.reservation_id(
+        tx_id, 0) and transition["to"] == 2 for transition in slot["transitions"]),
+        "no transition of this reservation: %s" % slot)
     next_topic(world, topics, node, counters, "topic_tx",
                lambda t: any(step["id"] == tx_id and step["status"] == 3
                              for step in t["steps"]))

@@ -15,7 +15,7 @@ from cluster import BIN, Cluster, Failed, expect, main, run, until  # noqa: E402
 SLOT = ["--port", "haneda", "--pad", "A", "--from", "+10h", "--for", "5m"]
 
 
-def moves(c, reservation):
+def transitions(c, reservation):
     """Return the changes of a reservation's state, as (from, to), oldest first.
     The list is empty while the evaluator does not have the reservation yet."""
     code, out, err = c.try_wallet("alice", "history", reservation)
@@ -24,14 +24,14 @@ def moves(c, reservation):
     return [(row["from"], row["to"]) for row in rows]
 
 
-def wait_moves(c, reservation, expected):
+def wait_transitions(c, reservation, expected):
     """Wait for these changes, because the evaluator is a moment
     behind the nodes."""
     try:
-        until(lambda: moves(c, reservation) == expected, 10, "")
+        until(lambda: transitions(c, reservation) == expected, 10, "")
     except Failed:
         raise Failed("history: %s, not %s" % (
-            moves(c, reservation), expected)) from None
+            transitions(c, reservation), expected)) from None
 
 
 def session(c, node):
@@ -44,14 +44,14 @@ def session(c, node):
     receipt = made["receipts"][0]
     expect((receipt["port"], receipt["pad"]) == ("haneda", "A"), made)
     reservation = receipt["reservation"]
-    wait_moves(c, reservation, [("none", "confirmed")])
+    wait_transitions(c, reservation, [("none", "confirmed")])
     state = c.wallet("alice", "status", made["id"], *at)
     expect((state["status"], state["result"], state["height"]) == (
         "final", "granted", made["height"]), state)
     gone = c.wallet("alice", "cancel", reservation, *at)
     expect(gone["status"] == "final" and gone["result"] == "granted", gone)
     expect(gone["height"] > made["height"], gone)
-    wait_moves(c, reservation, [("none", "confirmed"),
+    wait_transitions(c, reservation, [("none", "confirmed"),
                                 ("confirmed", "cancelled")])
     again = c.wallet("alice", "cancel", reservation, *at, code=1)
     expect(again["result"] == "refused" and again["status"] == "final" and

@@ -403,7 +403,7 @@ TEST(a_round_trip)
 }
 
 /* The order of an aircraft's list differs on a node that started from a
- * snapshot, so it must not show in the moves. */
+ * snapshot, so it must not show in the transitions. */
 TEST(a_landing_releases_other_places_in_order_of_id)
 {
 	for (int i = 0; i < 4; i++) {
@@ -414,13 +414,13 @@ TEST(a_landing_releases_other_places_in_order_of_id)
 		assert_int_equal(emergency(ALICE, ids[0], "west", "b"), 0);
 		assert_int_equal(emergency(ALICE, ids[1], "west", "b"), 0);
 
-		f->moves->count = 0;
+		f->transitions->count = 0;
 		assert_int_equal(
 			landed(WEST_TOWER, "west", "b", NULL, "X1"), 0);
-		assert_int_equal(f->moves->count, 2);
-		assert_true(
-			memcmp(&f->moves->items[0].record.id,
-				&f->moves->items[1].record.id, ID_SIZE) < 0);
+		assert_int_equal(f->transitions->count, 2);
+		assert_true(memcmp(&f->transitions->items[0].record.id,
+				    &f->transitions->items[1].record.id,
+				    ID_SIZE) < 0);
 	}
 }
 

@@ -30,11 +30,12 @@ static void put(enum who who)
 	assert_int_equal(pool_put(&fixture, &builder, who, genesis), ERR_OK);
 }
 
-static void assert_same_moves(const struct moves *a, const struct moves *b)
+static void assert_same_transitions(
+	const struct transitions *a, const struct transitions *b)
 {
 	assert_int_equal(a->count, b->count);
 	for (size_t i = 0; i < a->count; i++) {
-		const struct move *x = &a->items[i], *y = &b->items[i];
+		const struct transition *x = &a->items[i], *y = &b->items[i];
 
 		assert_int_equal(x->from, y->from);
 		assert_int_equal(x->to, y->to);
@@ -165,11 +166,11 @@ TEST(full_table)
 		put(ALICE);
 	}
 	build(&fixture, T0 + 1, false);
-	assert_int_equal(fixture.moves->count, 2);
+	assert_int_equal(fixture.transitions->count, 2);
 	/* The third transaction waits in the pool until the table of executed
 	 * transactions has room. */
 	build(&fixture, T0 + 2, false);
-	assert_int_equal(fixture.moves->count, 0);
+	assert_int_equal(fixture.transitions->count, 0);
 	assert_int_equal(mempool_count(fixture.pool), 1);
 	end();
 }
@@ -257,7 +258,7 @@ TEST(hidden_characters)
 		"X1\xe2\x80\x8b", 0, MOVEMENT_ANY);
 	put(ALICE);
 	build(&fixture, T0 + 1, false);
-	assert_int_equal(fixture.moves->count, 0);
+	assert_int_equal(fixture.transitions->count, 0);
 	end();
 }
 
@@ -273,17 +274,17 @@ TEST(useless)
 	}
 
 	build(&fixture, T0 + 100, false);
-	assert_int_equal(fixture.moves->count, 1);
+	assert_int_equal(fixture.transitions->count, 1);
 	assert_int_equal(mempool_count(fixture.pool), 1);
 
 	/* The transaction in the block stays in the pool until the next block
 	 * is built, so it is not lost if its block is reverted. */
 	chain_disconnect(fixture.chain, 0);
 	build(&fixture, T0 + 50, false);
-	assert_int_equal(fixture.moves->count, 1);
+	assert_int_equal(fixture.transitions->count, 1);
 
 	build(&fixture, T0 + 51, false);
-	assert_int_equal(fixture.moves->count, 0);
+	assert_int_equal(fixture.transitions->count, 0);
 	assert_int_equal(mempool_count(fixture.pool), 0);
 
 	end();
@@ -427,7 +428,7 @@ TEST(no_lines_of_a_transaction_that_is_left_out)
 	}
 	struct block_ref block = build(&fixture, T0 + 2, false);
 	assert_true(mempool_count(fixture.pool) > 0);
-	assert_int_equal(fixture.moves->due_count, txs_in(&block));
+	assert_int_equal(fixture.transitions->due_count, txs_in(&block));
 	end();
 }
 
@@ -523,10 +524,11 @@ static void reserve_flights(struct id ids[FLIGHTS])
 			continue;
 		put(ALICE);
 		build(&fixture, T0 + 1, false);
-		for (size_t k = 0; k < fixture.moves->count; k += 2)
+		for (size_t k = 0; k < fixture.transitions->count; k += 2)
 			ids[i / 32 * 32 + k / 2] =
-				fixture.moves->items[k].record.id;
-		assert_int_equal(fixture.moves->count, builder.tx.ops_count);
+				fixture.transitions->items[k].record.id;
+		assert_int_equal(
+			fixture.transitions->count, builder.tx.ops_count);
 	}
 }
 
@@ -550,14 +552,14 @@ TEST(journal)
 	arena_mark mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_time = arena_now(&fixture.memory.arena) - mark;
-	assert_int_equal(fixture.moves->count, MOVES_MAX);
+	assert_int_equal(fixture.transitions->count, TRANSITIONS_MAX);
 	chain_disconnect(fixture.chain, height);
 
 	state_set_chain(fixture.memory.state, CHAIN_ORDERED);
 	mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_pause = arena_now(&fixture.memory.arena) - mark;
-	assert_int_equal(fixture.moves->count, 0);
+	assert_int_equal(fixture.transitions->count, 0);
 	chain_disconnect(fixture.chain, height);
 
 	struct op_set_port change = {
@@ -593,12 +595,12 @@ TEST(journal)
 	struct block_ref block = build(&fixture, T0 + 1, false);
 	uint64_t by_cancel = arena_now(&fixture.memory.arena) - mark;
 	assert_true(block.bytes.size > BLOCK_BYTES_MAX * 9 / 10);
-	assert_true(fixture.moves->count > MOVES_MAX / 2);
+	assert_true(fixture.transitions->count > TRANSITIONS_MAX / 2);
 	printf("journal: %llu bytes by time, %llu by a port, %llu by %zu "
-	       "moves\n",
+	       "transitions\n",
 		(unsigned long long)by_time, (unsigned long long)by_port,
 		(unsigned long long)by_cancel,
-		fixture.moves->count + fixture.moves->lost);
+		fixture.transitions->count + fixture.transitions->lost);
 	assert_true(by_time + by_cancel < CHAIN_JOURNAL_BYTES_MIN);
 	free(ids);
 	end();
@@ -608,8 +610,8 @@ TEST(journal)
 
 enum { WALK_BLOCKS_MAX = 600 };
 
-static void write_random(
-	struct random *random, time_ms now, const struct moves *moves)
+static void write_random(struct random *random, time_ms now,
+	const struct transitions *transitions)
 {
 	static const char *const ports[] = {"east", "north", "west"};
 	static const char *const pads[] = {"a", "b", "c"};
@@ -621,11 +623,12 @@ static void write_random(
 		struct id id = {{0}};
 		uint64_t version = 1;
 
-		if (moves->count > 0) {
-			const struct move *move = &moves->items[random_below(
-				random, moves->count)];
-			id = move->record.id;
-			version = move->record.version;
+		if (transitions->count > 0) {
+			const struct transition *transition =
+				&transitions->items[random_below(
+					random, transitions->count)];
+			id = transition->record.id;
+			version = transition->record.version;
 		}
 		switch (random_below(random, 5)) {
 		case 0:
@@ -675,17 +678,18 @@ TEST(walk)
 					(time_ms)random_below(
 						&random, TX_VALID_MS_MAX),
 				random_below(&random, 2));
-			write_random(&random, now, fixture.moves);
+			write_random(&random, now, fixture.transitions);
 			put(who);
 		}
 
 		struct block_ref block = build(&fixture, now, true);
-		checker.moves->count = 0;
-		assert_int_equal(
-			chain_connect(checker.chain, &block, checker.moves),
+		checker.transitions->count = 0;
+		assert_int_equal(chain_connect(checker.chain, &block,
+					 checker.transitions),
 			ERR_OK);
 		assert_same(&fixture, &checker);
-		assert_same_moves(fixture.moves, checker.moves);
+		assert_same_transitions(
+			fixture.transitions, checker.transitions);
 
 		tip = chain_tip(fixture.chain);
 		roots[tip.height] = root_of(&fixture);

@@ -9,7 +9,7 @@ struct chain_fixture {
 	struct state_memory memory;
 	struct chain *chain;
 	struct mempool *pool;
-	struct moves *moves;
+	struct transitions *transitions;
 	uint8_t *block;  /* bytes of the last block built */
 	bool has_quorum; /* a quorum is up, so reset_nodes is refused */
 };
@@ -26,10 +26,10 @@ UNUSED static void chain_fixture_open_journal(struct chain_fixture *fixture,
 	assert_non_null(memory);
 	memset(memory, 0, size);
 	fixture->pool = mempool_init(memory, 1000, 1 << 20);
-	fixture->moves = calloc(1, sizeof(*fixture->moves));
+	fixture->transitions = calloc(1, sizeof(*fixture->transitions));
 	fixture->block = malloc(BLOCK_BYTES_MAX);
 	fixture->has_quorum = false;
-	assert_non_null(fixture->moves);
+	assert_non_null(fixture->transitions);
 	assert_non_null(fixture->block);
 }
 
@@ -45,7 +45,7 @@ UNUSED static void chain_fixture_close(struct chain_fixture *fixture)
 	state_memory_close(&fixture->memory);
 	free(fixture->chain);
 	free(fixture->pool);
-	free(fixture->moves);
+	free(fixture->transitions);
 	free(fixture->block);
 }
 
@@ -100,9 +100,9 @@ UNUSED static struct block_ref build_as(
 	};
 	struct block_ref block;
 
-	fixture->moves->count = 0;
+	fixture->transitions->count = 0;
 	chain_build(fixture->chain, fixture->pool, &template, fixture->block,
-		&block, fixture->moves);
+		&block, fixture->transitions);
 	return block;
 }
 

@@ -549,7 +549,7 @@ TEST(evaluator)
 		perch_history(net.client, NULL, NULL, "haneda", 0, &request),
 		PERCH_OK);
 	await(PERCH_EVENT_HISTORY);
-	assert_int_equal(net.event.history->moves[0].to, PERCH_CONFIRMED);
+	assert_int_equal(net.event.history->transitions[0].to, PERCH_CONFIRMED);
 
 	/* The evaluator's refusal is returned unchanged. */
 	net.evaluator.refusal = "unknown_pad";

@@ -21,11 +21,11 @@ static bool is_open_at(time_ms start)
 /* Return the last state of a reservation that has ended in this block. */
 static unsigned ended_as(const struct id *id)
 {
-	const struct moves *moves = f->moves;
+	const struct transitions *transitions = f->transitions;
 
-	for (size_t i = moves->count; i-- > 0;) {
-		if (id_equal(&moves->items[i].record.id, id))
-			return moves->items[i].to;
+	for (size_t i = transitions->count; i-- > 0;) {
+		if (id_equal(&transitions->items[i].record.id, id))
+			return transitions->items[i].to;
 	}
 	return RESERVATION_NONE;
 }

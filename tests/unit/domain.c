@@ -325,9 +325,9 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 		}
 	}
 	if (violation_in_block(&t->watch, t->fixture.memory.state, block,
-		    t->fixture.moves, &found))
+		    t->fixture.transitions, &found))
 		fail_msg("must never happen: %s", found.what);
-	if (naive_dues_differ(&t->naive, t->fixture.moves))
+	if (naive_dues_differ(&t->naive, t->fixture.transitions))
 		fail_msg("in block %llu: %s",
 			(unsigned long long)t->naive.height, t->naive.why);
 	check_state(&t->naive, t->fixture.memory.state);

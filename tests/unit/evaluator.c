@@ -470,7 +470,8 @@ TEST(the_history_has_all_changes_of_a_large_block)
 			ERR_OK);
 		execute_pool(t);
 		for (size_t k = 0; k < 32; k++)
-			ids[i + k] = t->maker.moves->items[2 * k].record.id;
+			ids[i + k] =
+				t->maker.transitions->items[2 * k].record.id;
 	}
 
 	for (size_t i = 0; i < FLIGHTS; i += 64) {
@@ -483,7 +484,7 @@ TEST(the_history_has_all_changes_of_a_large_block)
 			ERR_OK);
 	}
 	execute_pool(t);
-	assert_true(t->maker.moves->lost > 0);
+	assert_true(t->maker.transitions->lost > 0);
 
 	for (size_t i = 0; i < FLIGHTS; i++)
 		assert_int_equal(archive_find(t->evaluator.archive,
@@ -502,14 +503,15 @@ static void archive_three(struct archive *archive, uint64_t height)
 	const char *const ports[] = {"east", "west", "east"};
 
 	for (size_t i = 0; i < 3; i++) {
-		struct move move = {0};
-		struct record_reservation *record = &move.record;
+		struct transition transition = {0};
+		struct record_reservation *record = &transition.record;
 		record->id = id_of(height);
 		record->operator_key = keys_of(ALICE)->key;
 		record->port = view_text(ports[i]);
 		record->pad = view_text("a");
 		record->end = 1;
-		archive_put_move(archive, first + i, &header, &move);
+		archive_put_transition(
+			archive, first + i, &header, &transition);
 	}
 }
 

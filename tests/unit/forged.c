@@ -71,16 +71,16 @@ static enum err connect_forged(struct forgery *f, bool fix_roots)
 	assert_int_equal(block_open(&block, view_of(f->bytes, size),
 				 &f->genesis->network),
 		ERR_OK);
-	f->checker.moves->count = 1;
+	f->checker.transitions->count = 1;
 	enum err err =
-		chain_connect(f->checker.chain, &block, f->checker.moves);
+		chain_connect(f->checker.chain, &block, f->checker.transitions);
 	struct hash after = root_of(&f->checker);
 	struct chain_tip now = chain_tip(f->checker.chain);
 	if (err != ERR_OK) {
 		assert_true(hash_equal(&before, &after));
 		assert_true(hash_equal(&tip.hash, &now.hash));
 		assert_int_equal(tip.height, now.height);
-		assert_int_equal(f->checker.moves->count, 1);
+		assert_int_equal(f->checker.transitions->count, 1);
 	}
 	return err;
 }

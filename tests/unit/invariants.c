@@ -94,7 +94,7 @@ TEST(group)
 TEST(flight)
 {
 	struct flight_plan flight = plan_flight(HOUR);
-	struct cause cause = {.moves = NULL};
+	struct cause cause = {.transitions = NULL};
 	arena_mark mark = arena_now(&f->memory.arena);
 
 	reservation_end(f->memory.state,
@@ -189,7 +189,7 @@ static void stage_block(struct stage *s, enum who who)
 	s->now += 1000;
 	s->block = build(&s->fixture, s->now, false);
 	mempool_remove(s->fixture.pool, &key, &id);
-	assert_true(s->fixture.moves->count > 0 ||
+	assert_true(s->fixture.transitions->count > 0 ||
 		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE);
 }
 
@@ -201,7 +201,7 @@ static int violated_rule(struct stage *s)
 	assert_non_null(watch);
 	*watch = s->watch;
 	bool bad = violation_in_block(watch, s->fixture.memory.state, &s->block,
-		s->fixture.moves, &found);
+		s->fixture.transitions, &found);
 	assert_int_equal(bad, found.rule != 0);
 	free(watch);
 	return found.rule;
@@ -213,7 +213,7 @@ static void accept_block(struct stage *s)
 	struct violation found;
 
 	assert_false(violation_in_block(&s->watch, s->fixture.memory.state,
-		&s->block, s->fixture.moves, &found));
+		&s->block, s->fixture.transitions, &found));
 	assert_int_equal(
 		violated_rule(s), 13); /* a repeated block breaks rule 13 */
 }
@@ -238,7 +238,7 @@ static struct party *stage_party(struct stage *s, enum who who)
 
 static void plant_reserved(struct stage *s)
 {
-	struct move *move = &s->fixture.moves->items[0];
+	struct transition *transition = &s->fixture.transitions->items[0];
 	struct state *state = s->fixture.memory.state;
 	uint32_t east;
 
@@ -252,8 +252,8 @@ static void plant_reserved(struct stage *s)
 	aircraft_register(state, view_text("X1"), bob);
 	assert_int_equal(violated_rule(s), 19);
 	aircraft_register(state, view_text("X1"), TABLE_NONE);
-	EXPECT_RULE(s, move->to, RESERVATION_OCCUPIED, 12);
-	EXPECT_RULE(s, move->record.state, RESERVATION_HELD, 12);
+	EXPECT_RULE(s, transition->to, RESERVATION_OCCUPIED, 12);
+	EXPECT_RULE(s, transition->record.state, RESERVATION_HELD, 12);
 	EXPECT_RULE(s, s->block.header.time, s->block.header.time + 1, 13);
 }
 
@@ -287,14 +287,15 @@ static void plant_cleared(
 
 static void plant_departed(struct stage *s)
 {
-	struct moves *moves = s->fixture.moves;
+	struct transitions *transitions = s->fixture.transitions;
 	struct state *state = s->fixture.memory.state;
 	struct state_memory other;
 
-	EXPECT_RULE(s, moves->count, 0, 4);
-	EXPECT_RULE(s, moves->items[0].record.aircraft, view_text("X2"), 4);
-	EXPECT_RULE(s, moves->items[0].record.pad, view_text("b"), 4);
-	EXPECT_RULE(s, moves->items[0].record.flags, RECORD_AIRBORNE, 8);
+	EXPECT_RULE(s, transitions->count, 0, 4);
+	EXPECT_RULE(
+		s, transitions->items[0].record.aircraft, view_text("X2"), 4);
+	EXPECT_RULE(s, transitions->items[0].record.pad, view_text("b"), 4);
+	EXPECT_RULE(s, transitions->items[0].record.flags, RECORD_AIRBORNE, 8);
 	/* The block's transaction was never executed in this state, which
 	 * breaks rule 15. */
 	state_memory_open(
@@ -310,7 +311,7 @@ static void plant_departed(struct stage *s)
  * the landing place, which people can end then. */
 static void plant_disputed(struct stage *s, const struct id *arrival)
 {
-	struct move *move = &s->fixture.moves->items[0];
+	struct transition *transition = &s->fixture.transitions->items[0];
 	struct op_cancel cancel = {.reservation = *arrival};
 	struct op_landed landed = {
 		.port = view_text("north"),
@@ -320,14 +321,14 @@ static void plant_disputed(struct stage *s, const struct id *arrival)
 
 	ADD_OP(stage_write(s, TOWER), op_landed, &landed);
 	stage_block(s, TOWER);
-	assert_int_equal(s->fixture.moves->count, 1);
-	EXPECT_RULE(s, move->record.flags, RECORD_AIRBORNE, 8);
+	assert_int_equal(s->fixture.transitions->count, 1);
+	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
 	accept_block(s);
 	ADD_OP(stage_write(s, AUTHORITY), op_cancel, &cancel);
 	stage_block(s, AUTHORITY);
-	assert_int_equal(move->to, RESERVATION_CANCELLED);
-	EXPECT_RULE(s, move->cause, OP_REVOKE, 8);
-	EXPECT_RULE(s, move->record.flags, RECORD_AIRBORNE, 8);
+	assert_int_equal(transition->to, RESERVATION_CANCELLED);
+	EXPECT_RULE(s, transition->cause, OP_REVOKE, 8);
+	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
 	accept_block(s);
 }
 
@@ -350,8 +351,8 @@ TEST(blocks_of_a_flight)
 	half.end += (uint64_t)MINUTE;
 	ADD_OP(builder, op_reserve, &half);
 	stage_block(s, ALICE);
-	departure = s->fixture.moves->items[0].record.id;
-	arrival = s->fixture.moves->items[1].record.id;
+	departure = s->fixture.transitions->items[0].record.id;
+	arrival = s->fixture.transitions->items[1].record.id;
 	plant_reserved(s);
 	accept_block(s);
 
@@ -407,7 +408,8 @@ TEST(blocks_of_a_landing_for_the_aircraft_of_another)
 		table_find(&state->parties, &keys_of(BOB)->key));
 	assert_int_equal(violated_rule(s), 19);
 
-	struct record_reservation *made = &s->fixture.moves->items[0].record;
+	struct record_reservation *made =
+		&s->fixture.transitions->items[0].record;
 	loose_end_add(state, LOOSE_DEPARTURE,
 		reservation_at(state, reservation_find(state, &made->id)),
 		s->now);
@@ -443,7 +445,7 @@ TEST(blocks_of_a_landing_that_is_used_at_once)
 	stage_block(s, TOWER);
 
 	assert_int_equal(violated_rule(s), 0);
-	EXPECT_RULE(s, s->fixture.moves->count, 1, 19);
+	EXPECT_RULE(s, s->fixture.transitions->count, 1, 19);
 	stage_close(s);
 }
 
@@ -459,23 +461,23 @@ TEST(blocks_of_tiers)
 	op.tier = 1;
 	ADD_OP(stage_write(s, ALICE), op_reserve, &op);
 	stage_block(s, ALICE);
-	struct moves *moves = s->fixture.moves;
-	assert_int_equal(moves->count, 2);
-	assert_int_equal(moves->items[0].to, RESERVATION_PREEMPTED);
-	EXPECT_RULE(s, moves->items[1].record.tier, 0, 10);
-	EXPECT_RULE(s, moves->items[0].cause, OP_CANCEL, 10);
-	EXPECT_RULE(s, moves->items[0].record.flags, RECORD_AIRBORNE, 8);
-	moves->dues[0] =
+	struct transitions *transitions = s->fixture.transitions;
+	assert_int_equal(transitions->count, 2);
+	assert_int_equal(transitions->items[0].to, RESERVATION_PREEMPTED);
+	EXPECT_RULE(s, transitions->items[1].record.tier, 0, 10);
+	EXPECT_RULE(s, transitions->items[0].cause, OP_CANCEL, 10);
+	EXPECT_RULE(s, transitions->items[0].record.flags, RECORD_AIRBORNE, 8);
+	transitions->dues[0] =
 		(struct due){.reason = DUE_USED, .amount = 5, .limit = 5};
-	moves->due_count = 1;
-	EXPECT_RULE(s, moves->dues[0].amount, 6, 21);
-	EXPECT_RULE(s, moves->dues[0].reason, DUE_IN_TIME, 21);
-	struct move was = moves->items[0];
-	moves->items[0].from = RESERVATION_OVERSTAY;
-	moves->items[0].to = RESERVATION_RELEASED;
-	moves->items[0].record.state = RESERVATION_RELEASED;
+	transitions->due_count = 1;
+	EXPECT_RULE(s, transitions->dues[0].amount, 6, 21);
+	EXPECT_RULE(s, transitions->dues[0].reason, DUE_IN_TIME, 21);
+	struct transition was = transitions->items[0];
+	transitions->items[0].from = RESERVATION_OVERSTAY;
+	transitions->items[0].to = RESERVATION_RELEASED;
+	transitions->items[0].record.state = RESERVATION_RELEASED;
 	assert_int_equal(violated_rule(s), 11);
-	moves->items[0] = was;
+	transitions->items[0] = was;
 	accept_block(s);
 	stage_close(s);
 }
@@ -526,7 +528,7 @@ TEST(blocks_of_a_new_key)
 		pool_put(&s->fixture, &s->builder, ALICE, s->genesis), ERR_OK);
 	ADD_OP(stage_write(s, AUTHORITY), op_replace_key, &op);
 	stage_block(s, AUTHORITY);
-	assert_int_equal(s->fixture.moves->count, 1);
+	assert_int_equal(s->fixture.transitions->count, 1);
 	assert_int_equal(violated_rule(s), 0);
 	accept_block(s);
 	stage_close(s);

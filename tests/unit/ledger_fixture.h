@@ -12,7 +12,7 @@ struct ledger_fixture {
 	struct state_memory memory;
 	struct tx_builder builder;
 	struct tx_result result;
-	struct moves *moves;
+	struct transitions *transitions;
 	uint64_t number; /* number of the last transaction */
 	uint64_t height;
 	time_ms now;
@@ -31,7 +31,7 @@ UNUSED static void begin_block(time_ms now)
 	f->now = now;
 	f->height++;
 	f->member_free = true;
-	contract_begin(f->memory.state, f->height, f->now, f->moves);
+	contract_begin(f->memory.state, f->height, f->now, f->transitions);
 }
 
 /* Begin the next block after this time, and before it those that are due in the
@@ -40,7 +40,7 @@ UNUSED static void next_block(time_ms later)
 {
 	time_ms now = f->now + later, due;
 
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	while ((due = state_block_due(f->memory.state)) < now &&
 		f->now + 1 < now)
 		begin_block(due > f->now ? due : f->now + 1);
@@ -50,7 +50,7 @@ UNUSED static void next_block(time_ms later)
 /* Begin the next block after an outage: no block was made when it was due. */
 UNUSED static void next_block_after_outage(time_ms later)
 {
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	begin_block(f->now + later);
 }
 
@@ -59,7 +59,7 @@ UNUSED static void ledger_open(void)
 	f = calloc(1, sizeof(*f));
 	assert_non_null(f);
 	f->genesis = genesis_new();
-	f->moves = calloc(1, sizeof(*f->moves));
+	f->transitions = calloc(1, sizeof(*f->transitions));
 	state_memory_open(
 		&f->memory, f->genesis, &state_limits_small, JOURNAL_BYTES);
 	f->now = T0;
@@ -94,7 +94,7 @@ UNUSED static void ledger_close(void)
 {
 	state_memory_close(&f->memory);
 	free(f->genesis);
-	free(f->moves);
+	free(f->transitions);
 	free(f);
 }
 
@@ -108,7 +108,7 @@ UNUSED static struct tx_builder *new_tx(enum who who, uint64_t mode)
 UNUSED static uint64_t submit(void)
 {
 	execute_tx(f->memory.state, &f->builder, 3, &f->member_free, &f->result,
-		f->moves);
+		f->transitions);
 	assert_true(f->result.fresh);
 	reproduced[f->result.receipt.code] = true;
 	for (size_t i = 0; i < f->result.receipt.ops_count; i++) {

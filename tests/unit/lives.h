@@ -134,15 +134,15 @@ static void archive_lines(void)
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct view txs[4] = {{0}}; /* `submit` makes each one the fourth */
 
-	for (enum who who = 0; who < WHO_COUNT && f->moves->due_count > 0;
+	for (enum who who = 0; who < WHO_COUNT && f->transitions->due_count > 0;
 		who++) {
 		if (key_equal(&f->builder.tx.wallet, &keys_of(who)->key))
 			txs[3] = view_of(bytes,
 				tx_sign(bytes, &f->builder.tx, keys_of(who),
 					&f->genesis->network));
 	}
-	charges_add_lines(world.archive, f->memory.state, f->moves, txs);
-	f->moves->count = f->moves->due_count = 0;
+	charges_add_lines(world.archive, f->memory.state, f->transitions, txs);
+	f->transitions->count = f->transitions->due_count = 0;
 }
 
 /* Check that an operation was granted. */
@@ -193,7 +193,7 @@ static struct detail_quote refused_quote(uint64_t code)
 	struct detail_quote quote;
 
 	assert_int_equal(code, REFUSAL_PRICE);
-	assert_int_equal(f->moves->due_count, 0);
+	assert_int_equal(f->transitions->due_count, 0);
 	assert_int_equal(
 		detail_quote_decode(&quote, f->result.receipt.ops[0].details),
 		ERR_OK);

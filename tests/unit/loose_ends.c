@@ -88,7 +88,8 @@ TEST(the_operator_can_give_it_back_and_book_another)
 	assert_int_equal(cancel(ALICE, &first), 0);
 
 	/* The observer raises an alarm if an airborne landing is cancelled. */
-	const struct move *last = &f->moves->items[f->moves->count - 1];
+	const struct transition *last =
+		&f->transitions->items[f->transitions->count - 1];
 	assert_int_equal(last->to, RESERVATION_CANCELLED);
 	assert_int_equal(last->record.flags & RECORD_AIRBORNE, 0);
 

@@ -34,11 +34,11 @@ TEST(granted)
 	assert_int_equal(detail.version, 1);
 	assert_true(state_party(f->memory.state, &keys_of(ALICE)->key, &party));
 	assert_int_equal(party.live, 1);
-	assert_int_equal(f->moves->count, 1);
-	assert_int_equal(f->moves->items[0].from, RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_CONFIRMED);
-	assert_int_equal(f->moves->items[0].cause, OP_RESERVE);
-	assert_int_equal(f->moves->items[0].tx_index, 3);
+	assert_int_equal(f->transitions->count, 1);
+	assert_int_equal(f->transitions->items[0].from, RESERVATION_NONE);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_CONFIRMED);
+	assert_int_equal(f->transitions->items[0].cause, OP_RESERVE);
+	assert_int_equal(f->transitions->items[0].tx_index, 3);
 	assert_int_equal(state_deadline(f->memory.state), start + HOUR);
 }
 
@@ -89,7 +89,7 @@ TEST(modes)
 		add_reserve(builder, "east", "a", at, at + HOUR, "", 0, 0);
 		add_reserve(builder, "east", "b", at, at + HOUR, "", 0, 0);
 		add_reserve(builder, "east", "c", at, at + HOUR, "", 0, 0);
-		f->moves->count = 0;
+		f->transitions->count = 0;
 		assert_int_equal(submit(), REFUSAL_GRANTED);
 		const struct op_receipt *ops = f->result.receipt.ops;
 		uint64_t others = mode == TX_MODE_ALL ? REFUSAL_ROLLED_BACK
@@ -102,7 +102,7 @@ TEST(modes)
 		assert_int_equal(ops[0].details.size > 0, kept > 0);
 		assert_int_equal(ops[0].reservation.size > 0, kept > 0);
 		assert_int_equal(state_live_count(f->memory.state), kept);
-		assert_int_equal(f->moves->count, kept);
+		assert_int_equal(f->transitions->count, kept);
 	}
 }
 
@@ -237,14 +237,15 @@ TEST(time)
 	assert_int_equal(reserve(BOB, "east", "c", at, at + 2 * HOUR), 0);
 	assert_int_equal(state_deadline(f->memory.state), at + 5 * MINUTE);
 	next_block(at + 5 * MINUTE - 1 - f->now);
-	assert_int_equal(f->moves->count, 0);
+	assert_int_equal(f->transitions->count, 0);
 	assert_int_equal(state_live_count(f->memory.state), 3);
 	/* The flight did not begin, so its landing slot is free, too. */
 	next_block(1);
-	assert_int_equal(f->moves->count, 2);
+	assert_int_equal(f->transitions->count, 2);
 	for (int i = 0; i < 2; i++) {
-		assert_int_equal(f->moves->items[i].to, RESERVATION_NO_SHOW);
-		assert_int_equal(f->moves->items[i].cause, 0);
+		assert_int_equal(
+			f->transitions->items[i].to, RESERVATION_NO_SHOW);
+		assert_int_equal(f->transitions->items[i].cause, 0);
 	}
 	assert_int_equal(state_live_count(f->memory.state), 1);
 	next_block(12 * HOUR);
@@ -259,27 +260,27 @@ TEST(time_and_aircraft)
 	assert_int_equal(reserve(BOB, "east", "c", at, at + HOUR), 0);
 	struct id id = granted_id();
 	uint32_t index = reservation_find(f->memory.state, &id);
-	struct cause cause = {.moves = NULL};
+	struct cause cause = {.transitions = NULL};
 	reservation_set_state(
 		f->memory.state, index, RESERVATION_CLEARED, &cause);
 	reservation_set_state(
 		f->memory.state, index, RESERVATION_OCCUPIED, &cause);
 	next_block(3 * HOUR);
-	assert_int_equal(f->moves->count, 1);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_OVERSTAY);
+	assert_int_equal(f->transitions->count, 1);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_OVERSTAY);
 	assert_int_equal(state_live_count(f->memory.state), 1);
 	assert_int_equal(state_deadline(f->memory.state), INT64_MAX);
 	next_block(30 * HOUR);
-	assert_int_equal(f->moves->count, 0);
-	cause.moves = f->moves;
+	assert_int_equal(f->transitions->count, 0);
+	cause.transitions = f->transitions;
 	reservation_end(f->memory.state, index, RESERVATION_RELEASED, &cause);
-	assert_int_equal(f->moves->count, 1);
+	assert_int_equal(f->transitions->count, 1);
 }
 
 static void leave_table(void *argument)
 {
 	(void)argument;
-	struct cause cause = {.moves = NULL};
+	struct cause cause = {.transitions = NULL};
 
 	reservation_end(f->memory.state, deadline_first(f->memory.state),
 		RESERVATION_RELEASED, &cause);
@@ -296,12 +297,12 @@ TEST(table_of_states)
 		for (int to = RESERVATION_CANCELLED; to <= RESERVATION_REVOKED;
 			to++) {
 			if (near || from >= RESERVATION_RELEASED)
-				assert_false(move_allowed(from, to));
+				assert_false(transition_allowed(from, to));
 		}
-		assert_false(move_allowed(from, RESERVATION_NONE));
-		enum reservation_state end = move_at_deadline(from);
+		assert_false(transition_allowed(from, RESERVATION_NONE));
+		enum reservation_state end = transition_at_deadline(from);
 		if (end != RESERVATION_NONE)
-			assert_true(move_allowed(from, end));
+			assert_true(transition_allowed(from, end));
 	}
 	assert_int_equal(reserve(BOB, "east", "c", f->now, f->now + HOUR), 0);
 	assert_true(unit_aborts(leave_table, NULL));

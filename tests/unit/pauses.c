@@ -52,7 +52,7 @@ TEST(an_outage_costs_no_slot)
 	assert_int_equal(request_clearance(ALICE, &id, 1), 0);
 	next_block(1);
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_NO_SHOW);
 }
 
 /* No block was due, so the ledger has not kept the pilot from anything. */
@@ -66,7 +66,7 @@ TEST(an_idle_time_spares_no_later_change)
 	assert_copied();
 	next_block(SECOND + MINUTE);
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_NO_SHOW);
 }
 
 /* The outage ends two seconds before the deadline. */
@@ -93,9 +93,10 @@ TEST(a_window_within_an_outage)
 	next_block_after_outage(10 * MINUTE);
 	assert_int_equal(state_live_count(f->memory.state), 2);
 	next_block(GRACE);
-	assert_int_equal(f->moves->count, 2);
+	assert_int_equal(f->transitions->count, 2);
 	for (int i = 0; i < 2; i++)
-		assert_int_equal(f->moves->items[i].to, RESERVATION_EXPIRED);
+		assert_int_equal(
+			f->transitions->items[i].to, RESERVATION_EXPIRED);
 }
 
 TEST(a_hold_outlasts_an_outage)
@@ -146,7 +147,7 @@ TEST(an_idle_time_is_no_outage)
 		state_block_due(f->memory.state), f->now + 10 * SECOND);
 	next_block(start + MINUTE - f->now);
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_NO_SHOW);
 	assert_int_equal(state_block_due(f->memory.state), INT64_MAX);
 }
 

@@ -119,7 +119,7 @@ TEST(any_timetable)
 	for (int round = 0; round < ROUNDS; round++) {
 		enum port_read_result result;
 		size_t hidden = LIST_MAX;
-		bool moves = random_chance(&random, 300);
+		bool transitions = random_chance(&random, 300);
 
 		change_ledger(&random);
 		if (random_chance(&random, 300) && ledger.count > 0)
@@ -129,7 +129,7 @@ TEST(any_timetable)
 		result = send_proof();
 		while (result == PORT_READ_PARTIAL) {
 			assert_int_equal(port_reader.request, 7);
-			if (moves && random_chance(&random, 300))
+			if (transitions && random_chance(&random, 300))
 				change_ledger(&random);
 			result = send_page(hidden);
 		}

@@ -332,19 +332,19 @@ TEST(amend)
 	assert_int_equal(record.end, at + HOUR);
 	assert_int_equal(record.version, 1);
 
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	assert_int_equal(amend(ALICE, &id, 1, "c", at + MINUTE, at + 2 * HOUR),
 		REFUSAL_GRANTED);
 	assert_true(state_reservation(f->memory.state, &id, &record));
 	assert_true(view_equal(record.pad, view_text("c")));
 	assert_int_equal(record.version, 2);
-	assert_int_equal(f->moves->items[0].from, RESERVATION_CONFIRMED);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_CONFIRMED);
+	assert_int_equal(f->transitions->items[0].from, RESERVATION_CONFIRMED);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_CONFIRMED);
 	assert_int_equal(reserve(BOB, "east", "b", at, at + HOUR), 0);
 
 	uint32_t index = reservation_find(f->memory.state, &id);
 	arena_mark mark = arena_now(&f->memory.arena);
-	struct cause cause = {.moves = NULL};
+	struct cause cause = {.transitions = NULL};
 	reservation_set_state(
 		f->memory.state, index, RESERVATION_CLEARED, &cause);
 	assert_int_equal(
@@ -370,7 +370,7 @@ TEST(cancel)
 	assert_int_equal(cancel(BOB, &first), REFUSAL_NOT_OWNER);
 	/* A cleared flight can no longer be cancelled by its operator. */
 	arena_mark before = arena_now(&f->memory.arena);
-	struct cause cause = {.moves = NULL};
+	struct cause cause = {.transitions = NULL};
 	reservation_set_state(
 		f->memory.state, departure, RESERVATION_CLEARED, &cause);
 	assert_int_equal(cancel(ALICE, &first), REFUSAL_STATE);
@@ -388,18 +388,19 @@ TEST(cancel)
 	arena_rollback(&f->memory.arena, before);
 
 	/* The authority may cancel a flight: both of its reservations end. */
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	assert_int_equal(cancel(AUTHORITY, &second), REFUSAL_GRANTED);
 	assert_int_equal(state_live_count(f->memory.state), 0);
-	assert_int_equal(f->moves->count, 2);
+	assert_int_equal(f->transitions->count, 2);
 	for (int i = 0; i < 2; i++) {
-		assert_int_equal(f->moves->items[i].to, RESERVATION_CANCELLED);
 		assert_int_equal(
-			f->moves->items[i].record.state, RESERVATION_CANCELLED);
-		assert_int_equal(f->moves->items[i].record.version, 2);
+			f->transitions->items[i].to, RESERVATION_CANCELLED);
+		assert_int_equal(f->transitions->items[i].record.state,
+			RESERVATION_CANCELLED);
+		assert_int_equal(f->transitions->items[i].record.version, 2);
 	}
-	assert_true(view_equal(
-		f->moves->items[1].record.pair, view_of(&second, ID_SIZE)));
+	assert_true(view_equal(f->transitions->items[1].record.pair,
+		view_of(&second, ID_SIZE)));
 	struct id answered = receipt_id(&f->result.receipt, 0);
 	assert_true(id_equal(&answered, &second));
 	assert_int_equal(state_deadline(f->memory.state), INT64_MAX);

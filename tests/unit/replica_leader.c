@@ -13,7 +13,8 @@ static struct {
 	/* numbers of outputs since the test began */
 	unsigned reports, forwarded, answers, questions, recovered;
 	unsigned signs; /* blocks that this node has to sign */
-	size_t moves;   /* number of changes of reservations in final blocks */
+	/* Number of changes of reservations in final blocks. */
+	size_t transitions;
 	struct view sent_tx; /* last transaction sent to the leader */
 	uint64_t saved_to;   /* height to which blocks are in the log */
 	bool acknowledged;   /* a message to a leader followed a SAVE */
@@ -29,8 +30,8 @@ static void record_output(const struct output *output)
 	bench.questions += output->type == OUTPUT_PRECOMMIT_QUERY;
 	bench.signs += output->type == OUTPUT_SIGN;
 
-	if (output->moves != NULL)
-		bench.moves += output->moves->count;
+	if (output->transitions != NULL)
+		bench.transitions += output->transitions->count;
 	if (output->type == OUTPUT_SAVE && output->block_count > 0)
 		bench.saved_to = output->blocks[output->block_count - 1]
 					 .ref.header.height;
@@ -481,14 +482,14 @@ static void report_saved(void)
  * many blocks become final, and in the same call node 0 becomes leader and
  * builds the next block. Only that block changes a reservation, and it is not
  * final yet, so no change is reported. */
-TEST(the_moves_of_another_block)
+TEST(the_transitions_of_another_block)
 {
 	struct block_ref block;
 
 	begin();
 	self.is_slow = true;
 	submit(1);
-	for (int i = 1; i <= REPLICA_MOVES_MAX; i++) {
+	for (int i = 1; i <= REPLICA_TRANSITIONS_MAX; i++) {
 		block = build_as(&self.maker, 1, self.tick.wall + i, true);
 		extend(&block, 0);
 	}
@@ -502,13 +503,13 @@ TEST(the_moves_of_another_block)
 	carry_out();
 	assert_int_equal(replica_final(self.replica), 0);
 	report_saved();
-	assert_int_equal(replica_final(self.replica), REPLICA_MOVES_MAX);
-	assert_int_equal(tip_height(), REPLICA_MOVES_MAX + 3);
-	assert_int_equal(bench.moves, 0);
+	assert_int_equal(replica_final(self.replica), REPLICA_TRANSITIONS_MAX);
+	assert_int_equal(tip_height(), REPLICA_TRANSITIONS_MAX + 3);
+	assert_int_equal(bench.transitions, 0);
 }
 
 /* Each slot that was ever used takes up to a megabyte. */
-TEST(final_blocks_free_their_slots_for_moves)
+TEST(final_blocks_free_their_slots_for_transitions)
 {
 	begin();
 	for (int i = 1; i <= 5; i++) {
@@ -519,8 +520,8 @@ TEST(final_blocks_free_their_slots_for_moves)
 		sign_as(1, &at);
 		sign_as(2, &at);
 	}
-	assert_int_equal(self.replica->moves_heights[0], 5);
-	assert_int_equal(self.replica->moves_heights[1], 0);
+	assert_int_equal(self.replica->transitions_heights[0], 5);
+	assert_int_equal(self.replica->transitions_heights[1], 0);
 }
 
 /* Let a transaction with an invalid signature wait for node 1's next block. */

@@ -33,7 +33,8 @@ TEST(hold)
 	assert_int_equal(state_of(&flight.departure), RESERVATION_NONE);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
 	for (int i = 0; i < 2; i++)
-		assert_int_equal(f->moves->items[i].to, RESERVATION_EXPIRED);
+		assert_int_equal(
+			f->transitions->items[i].to, RESERVATION_EXPIRED);
 }
 
 /* If too many deadlines pass at once, an expired reservation can stay in the
@@ -62,7 +63,7 @@ TEST(no_show)
 	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
 	next_block(1);
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_NO_SHOW);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_NO_SHOW);
 }
 
 TEST(waiting)
@@ -90,12 +91,12 @@ TEST(waiting)
 	assert_int_equal(party.live, 1);
 
 	add_cancel(new_tx(ALICE, TX_MODE_ALL), &first);
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	assert_int_equal(submit_op(), 0);
 	/* The first waiting reservation gets the slot in the same block. */
-	assert_int_equal(f->moves->count, 2);
-	assert_int_equal(f->moves->items[1].from, RESERVATION_WAITLISTED);
-	assert_int_equal(f->moves->items[1].cause, 0);
+	assert_int_equal(f->transitions->count, 2);
+	assert_int_equal(f->transitions->items[1].from, RESERVATION_WAITLISTED);
+	assert_int_equal(f->transitions->items[1].cause, 0);
 	assert_int_equal(state_of(&waits[0]), RESERVATION_CONFIRMED);
 	assert_int_equal(state_of(&waits[1]), RESERVATION_WAITLISTED);
 
@@ -108,7 +109,7 @@ TEST(waiting)
 	/* A reservation that still waits when its slot begins expires. */
 	next_block(at - f->now);
 	assert_int_equal(state_of(&waits[1]), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[0].to, RESERVATION_EXPIRED);
+	assert_int_equal(f->transitions->items[0].to, RESERVATION_EXPIRED);
 
 	/* The owner may cancel a reservation on the waiting list. */
 	assert_int_equal(
@@ -153,7 +154,7 @@ TEST(tiers)
 	struct id ended = granted_id();
 	struct flight_plan flight = plan_flight(HOUR + 20 * MINUTE);
 
-	f->moves->count = 0;
+	f->transitions->count = 0;
 	assert_int_equal(reserve_tier(BOB, "east", "a", at, at + HOUR, 2), 0);
 	assert_int_equal(grant_detail().displaced, 3);
 	assert_int_equal(state_of(&moved), RESERVATION_CONFIRMED);
@@ -165,7 +166,7 @@ TEST(tiers)
 	assert_int_equal(record.alternate_port.size, 0);
 	assert_int_equal(state_of(&ended), RESERVATION_NONE);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_NONE);
-	assert_int_equal(f->moves->items[1].to, RESERVATION_PREEMPTED);
+	assert_int_equal(f->transitions->items[1].to, RESERVATION_PREEMPTED);
 
 	/* No priority tier displaces a flight that is in the air. */
 	ledger_restart(&state_limits_small);

@@ -210,12 +210,12 @@ TEST(time_is_bounded)
 			REFUSAL_GRANTED);
 	time_ms first = state_deadline(f->memory.state);
 	next_block_after_outage(24 * HOUR);
-	assert_int_equal(f->moves->count, TIME_EFFECTS_MAX);
-	assert_int_equal(f->moves->items[0].record.end, first);
+	assert_int_equal(f->transitions->count, TIME_EFFECTS_MAX);
+	assert_int_equal(f->transitions->items[0].record.end, first);
 	assert_int_equal(state_live_count(f->memory.state), 300);
 	/* The next block handles the other 300 deadlines. */
 	assert_true(state_deadline(f->memory.state) < f->now);
 	next_block(1);
-	assert_int_equal(f->moves->count, 300);
+	assert_int_equal(f->transitions->count, 300);
 	assert_int_equal(state_deadline(f->memory.state), INT64_MAX);
 }

@@ -14,7 +14,7 @@ struct state_pair {
 	struct state_memory one, two;
 	struct tx_builder *builder;
 	struct tx_result *result;
-	struct moves *moves[2];
+	struct transitions *transitions[2];
 	struct random random;
 	uint64_t number;
 	size_t id_count;
@@ -31,8 +31,8 @@ static struct state_pair *state_pair_new(const char *what)
 	p->genesis = genesis_new();
 	p->builder = malloc(sizeof(*p->builder));
 	p->result = malloc(sizeof(*p->result));
-	p->moves[0] = calloc(1, sizeof(struct moves));
-	p->moves[1] = calloc(1, sizeof(struct moves));
+	p->transitions[0] = calloc(1, sizeof(struct transitions));
+	p->transitions[1] = calloc(1, sizeof(struct transitions));
 	state_memory_open(
 		&p->one, p->genesis, &state_limits_small, JOURNAL_BYTES);
 	state_memory_open(
@@ -45,8 +45,8 @@ static void state_pair_free(struct state_pair *p)
 {
 	state_memory_close(&p->one);
 	state_memory_close(&p->two);
-	free(p->moves[0]);
-	free(p->moves[1]);
+	free(p->transitions[0]);
+	free(p->transitions[1]);
 	free(p->builder);
 	free(p->result);
 	free(p->genesis);
@@ -98,9 +98,9 @@ static void step(struct state_pair *p, int count)
 		now += 2 * HOUR;
 
 	for (int i = 0; i < count; i++) {
-		p->moves[i]->count = 0;
+		p->transitions[i]->count = 0;
 		contract_begin(states[i], state_height(states[i]) + 1, now,
-			p->moves[i]);
+			p->transitions[i]);
 	}
 	for (uint64_t t = 0; t < txs; t++) {
 		bool member_free = true;
@@ -113,7 +113,7 @@ static void step(struct state_pair *p, int count)
 		write_random(p, now);
 		for (int i = 0; i < count; i++)
 			execute_tx(states[i], p->builder, (uint16_t)t,
-				&member_free, p->result, p->moves[i]);
+				&member_free, p->result, p->transitions[i]);
 		if (p->result->receipt.ops_count > 0 &&
 			p->result->receipt.ops[0].reservation.size > 0)
 			p->ids[p->id_count++ % 256] =
@@ -145,12 +145,12 @@ static void assert_same(struct state_pair *p)
 		state_deadline(p->one.state), state_deadline(p->two.state));
 }
 
-static void assert_same_moves(struct state_pair *p)
+static void assert_same_transitions(struct state_pair *p)
 {
-	assert_int_equal(p->moves[0]->count, p->moves[1]->count);
-	for (size_t i = 0; i < p->moves[0]->count; i++) {
-		const struct move *x = &p->moves[0]->items[i];
-		const struct move *y = &p->moves[1]->items[i];
+	assert_int_equal(p->transitions[0]->count, p->transitions[1]->count);
+	for (size_t i = 0; i < p->transitions[0]->count; i++) {
+		const struct transition *x = &p->transitions[0]->items[i];
+		const struct transition *y = &p->transitions[1]->items[i];
 
 		assert_int_equal(x->to, y->to);
 		assert_true(id_equal(&x->record.id, &y->record.id));
@@ -191,7 +191,7 @@ TEST(round)
 		for (int i = 0; i < 60; i++) {
 			step(p, 2);
 			assert_same(p);
-			assert_same_moves(p);
+			assert_same_transitions(p);
 		}
 
 		arena_rollback(&p->two.arena, mark);

@@ -18,8 +18,8 @@ UNUSED static void open_ledger(void)
 
 UNUSED static void read_lines(void)
 {
-	for (size_t i = 0; i < f->moves->due_count; i++) {
-		const struct due *line = &f->moves->dues[i];
+	for (size_t i = 0; i < f->transitions->due_count; i++) {
+		const struct due *line = &f->transitions->dues[i];
 		size_t at = 0;
 
 		while (at < line_count &&
@@ -33,7 +33,7 @@ UNUSED static void read_lines(void)
 		line_count += at == line_count;
 		lines[at] = *line;
 	}
-	f->moves->due_count = 0;
+	f->transitions->due_count = 0;
 }
 
 UNUSED static void wait_until(time_ms time)

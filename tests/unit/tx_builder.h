@@ -165,12 +165,12 @@ struct tx_result {
 
 UNUSED static void execute_tx(struct state *state, struct tx_builder *builder,
 	uint16_t tx_index, bool *member_free, struct tx_result *result,
-	struct moves *moves)
+	struct transitions *transitions)
 {
 	struct tx_view view = builder_view(builder);
 
 	result->fresh = contract_execute(state, &view, tx_index, member_free,
-		&result->receipt, result->scratch, moves);
+		&result->receipt, result->scratch, transitions);
 }
 
 UNUSED static struct id receipt_id(const struct receipt *receipt, size_t op)

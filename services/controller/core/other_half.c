@@ -128,11 +128,11 @@ void other_halves_step(struct other_halves *self, struct perch *client,
 static void on_history(struct other_halves *self, struct perch *client,
 	const struct perch_history *history)
 {
-	const struct perch_move *last;
+	const struct perch_transition *last;
 
-	if (history->moves_count == 0)
+	if (history->transitions_count == 0)
 		return;
-	last = &history->moves[history->moves_count - 1];
+	last = &history->transitions[history->transitions_count - 1];
 	if (history->more) {
 		ask_history(self, client, last->sequence);
 		return;

@@ -27,7 +27,7 @@ static const uint64_t NUMBER_MAX = (UINT64_C(1) << 53) - 1;
 /* Times between two status messages: usually, and if a mined chain has
  * changed. */
 enum { STATUS_MS = 1000, STATUS_TIP_MS = 100 };
-enum { PAUSE_MS = 20, MOVES_MESSAGE_MAX = 64 };
+enum { PAUSE_MS = 20, TRANSITIONS_MESSAGE_MAX = 64 };
 
 void publish_topics(struct node *node)
 {
@@ -119,33 +119,36 @@ time_ms publish_timeout(const struct node *node)
 	return due > now ? due - now : 0;
 }
 
-static void publish_moves(struct node *node, const struct output *output)
+static void publish_transitions(struct node *node, const struct output *output)
 {
-	const struct moves *moves = output->moves;
-	size_t count = moves == NULL ? 0 : moves->count;
+	const struct transitions *transitions = output->transitions;
+	size_t count = transitions == NULL ? 0 : transitions->count;
 	struct topic_slot slot;
 
 	if (count == 0 || !has_subscriber(node, TOPIC_SLOT))
 		return;
 
-	for (size_t first = 0; first < count; first += MOVES_MESSAGE_MAX) {
+	for (size_t first = 0; first < count;
+		first += TRANSITIONS_MESSAGE_MAX) {
 		memset(&slot, 0, sizeof(slot));
 		slot.chain = output->block.header.chain;
 		slot.height = output->height;
 		slot.time = output->block.header.time;
 
 		for (size_t i = first;
-			i < count && i < first + MOVES_MESSAGE_MAX; i++) {
-			const struct move *move = &moves->items[i];
-			slot.moves[slot.moves_count++] = (struct history_entry){
-				.sequence = i,
-				.height = output->height,
-				.time = output->block.header.time,
-				.from = move->from,
-				.to = move->to,
-				.cause = move->cause,
-				.reservation = move->record,
-			};
+			i < count && i < first + TRANSITIONS_MESSAGE_MAX; i++) {
+			const struct transition *transition =
+				&transitions->items[i];
+			slot.transitions[slot.transitions_count++] =
+				(struct history_entry){
+					.sequence = i,
+					.height = output->height,
+					.time = output->block.header.time,
+					.from = transition->from,
+					.to = transition->to,
+					.cause = transition->cause,
+					.reservation = transition->record,
+				};
 		}
 
 		publish(node, TOPIC_SLOT, MESSAGE_TOPIC_SLOT,
@@ -167,7 +170,7 @@ void publish_block(struct node *node, const struct output *output)
 		publish(node, TOPIC_BLOCK, MESSAGE_TOPIC_BLOCK,
 			topic_block_encode(
 				node->body, sizeof(node->body), &block));
-	publish_moves(node, output);
+	publish_transitions(node, output);
 }
 
 void publish_chain(struct node_chain *chain, uint8_t event, uint64_t height,

@@ -284,13 +284,14 @@ bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 			       naive, "backed", own->backed, got->backed));
 }
 
-bool naive_dues_differ(struct naive *naive, const struct moves *moves)
+bool naive_dues_differ(
+	struct naive *naive, const struct transitions *transitions)
 {
 	uint64_t sum = 0;
 
-	for (size_t i = 0; i < moves->due_count; i++) {
-		if (moves->dues[i].reason != DUE_OPEN)
-			sum += moves->dues[i].amount;
+	for (size_t i = 0; i < transitions->due_count; i++) {
+		if (transitions->dues[i].reason != DUE_OPEN)
+			sum += transitions->dues[i].amount;
 	}
 	return naive_differs(
 		naive, "what a block has settled", naive->billed, sum);

@@ -93,6 +93,7 @@ void naive_note_gone(
 bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 	const struct record_reservation *record);
 /* Compare the sum of the lines that the present block has settled. */
-bool naive_dues_differ(struct naive *naive, const struct moves *moves);
+bool naive_dues_differ(
+	struct naive *naive, const struct transitions *transitions);
 
 #endif

@@ -42,31 +42,32 @@ struct clearance_block {
 /* Store the height of this state change if its block is a better proof than the
  * stored one. A clearance is better than a grant or change of the reservation,
  * and a newer block is better than an older one. */
-static void consider_move(struct clearance_block *block,
-	const struct perch_move *move, bool *is_clearance)
+static void consider_transition(struct clearance_block *block,
+	const struct perch_transition *transition, bool *is_clearance)
 {
-	bool clears =
-		move->cause == PERCH_OP_CLEAR && move->to == PERCH_CLEARED;
-	bool grants = move->cause != 0 &&
-		      (move->to == PERCH_HELD || move->to == PERCH_CONFIRMED);
+	bool clears = transition->cause == PERCH_OP_CLEAR &&
+		      transition->to == PERCH_CLEARED;
+	bool grants = transition->cause != 0 &&
+		      (transition->to == PERCH_HELD ||
+			      transition->to == PERCH_CONFIRMED);
 
 	if (!clears && (*is_clearance || !grants))
 		return;
 	*is_clearance = clears;
 	block->found = true;
-	block->height = move->height;
+	block->height = transition->height;
 }
 
 static int find_by_history(struct wallet *wallet, struct clearance_block *block)
 {
 	struct history_reader history = {.reservation = &block->reservation};
-	const struct perch_move *move;
+	const struct perch_transition *transition;
 	bool is_clearance = false;
 
 	wallet_await_evaluator(wallet);
-	while ((move = history_next(wallet, &history)) != NULL) {
-		consider_move(block, move, &is_clearance);
-		block->last = move->reservation;
+	while ((transition = history_next(wallet, &history)) != NULL) {
+		consider_transition(block, transition, &is_clearance);
+		block->last = transition->reservation;
 	}
 	int code = history_check(wallet, &history);
 	if (code == EXIT_GRANTED && !block->found && history.since != 1)

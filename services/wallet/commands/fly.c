@@ -330,22 +330,23 @@ static bool pause_for(struct flight *flight, int64_t how_long)
 	return true;
 }
 
-static void on_move(
-	struct flight *flight, struct leg *leg, const struct perch_move *move)
+static void on_transition(struct flight *flight, struct leg *leg,
+	const struct perch_transition *transition)
 {
-	leg->last_sequence = move->sequence;
-	leg->reservation = move->reservation;
+	leg->last_sequence = transition->sequence;
+	leg->reservation = transition->reservation;
 	leg->changed = true;
-	if (move->to != PERCH_CONFIRMED || move->reservation.asked == 0)
+	if (transition->to != PERCH_CONFIRMED ||
+		transition->reservation.asked == 0)
 		leg->nonce = 0;
 	/* The report of the take-off voids an earlier request to land. */
 	if (!leg->is_arrival)
 		flight->legs[1].nonce = 0;
-	if (move->to == PERCH_OCCUPIED ||
-		(move->reservation.flags & PERCH_ON_PAD) != 0)
+	if (transition->to == PERCH_OCCUPIED ||
+		(transition->reservation.flags & PERCH_ON_PAD) != 0)
 		leg->was_on_pad = true;
-	if (move->to == PERCH_CLEARED)
-		leg->cleared_height = move->height;
+	if (transition->to == PERCH_CLEARED)
+		leg->cleared_height = transition->height;
 	print_step(flight, leg, NULL);
 }
 
@@ -357,13 +358,13 @@ static bool read_history(struct flight *flight, struct leg *leg)
 		.reservation = &leg->reservation.id,
 		.after = leg->last_sequence,
 	};
-	const struct perch_move *move;
-	struct perch_move closure = {0};
+	const struct perch_transition *transition;
+	struct perch_transition closure = {0};
 
-	while ((move = history_next(flight->wallet, &history)) != NULL) {
-		on_move(flight, leg, move);
-		if (move->cause == PERCH_OP_CLOSE_PAD)
-			closure = *move;
+	while ((transition = history_next(flight->wallet, &history)) != NULL) {
+		on_transition(flight, leg, transition);
+		if (transition->cause == PERCH_OP_CLOSE_PAD)
+			closure = *transition;
 	}
 
 	if (closure.height > flight->closure_height) {

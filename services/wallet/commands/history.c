@@ -22,18 +22,19 @@ static const struct setting own[] = {
 	{0},
 };
 
-static int print_moves(struct wallet *wallet, struct history_reader history)
+static int print_transitions(
+	struct wallet *wallet, struct history_reader history)
 {
-	const struct perch_move *move;
-	struct perch_move closure = {0};
+	const struct perch_transition *transition;
+	struct perch_transition closure = {0};
 	struct perch_reservation last = {0};
 	int code;
 
-	while ((move = history_next(wallet, &history)) != NULL) {
-		wallet_print_move(wallet, move);
-		last = move->reservation;
-		if (move->cause == PERCH_OP_CLOSE_PAD)
-			closure = *move;
+	while ((transition = history_next(wallet, &history)) != NULL) {
+		wallet_print_transition(wallet, transition);
+		last = transition->reservation;
+		if (transition->cause == PERCH_OP_CLOSE_PAD)
+			closure = *transition;
 	}
 	if (history.reservation != NULL && !wallet->json) {
 		lookup_print_closure(wallet, &closure);
@@ -117,7 +118,7 @@ static int run_command(struct wallet *wallet)
 
 	return wallet_close(wallet,
 		is_log ? flight_log_print(wallet, &log)
-		       : print_moves(wallet,
+		       : print_transitions(wallet,
 				 (struct history_reader){has_id ? &id : NULL,
 					 log.wallet, log.port}));
 }

@@ -106,14 +106,15 @@ static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
 		struct history_reader history = {.port = port, .after = middle};
-		const struct perch_move *move = history_next(wallet, &history);
+		const struct perch_transition *transition =
+			history_next(wallet, &history);
 
 		if (history.event.type != PERCH_EVENT_HISTORY)
 			return false;
-		if (move == NULL || move->height > height)
+		if (transition == NULL || transition->height > height)
 			high = middle;
 		else
-			low = move->sequence;
+			low = transition->sequence;
 	}
 	*last = low;
 	return true;
@@ -122,12 +123,12 @@ static bool find_last(struct wallet *wallet, const char *port, uint64_t height,
 static bool list_port(struct wallet *wallet, const char *port, uint64_t height)
 {
 	struct history_reader history = {.port = port};
-	const struct perch_move *move;
+	const struct perch_transition *transition;
 
 	if (!find_last(wallet, port, height, &history.after))
 		return false;
-	while ((move = history_next(wallet, &history)) != NULL)
-		wallet_print_move(wallet, move);
+	while ((transition = history_next(wallet, &history)) != NULL)
+		wallet_print_transition(wallet, transition);
 	return history.event.type == PERCH_EVENT_HISTORY;
 }
 

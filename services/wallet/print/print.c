@@ -706,26 +706,27 @@ void wallet_print_reservation(
 					      "陸を予約してください"));
 }
 
-void wallet_print_move(
-	const struct wallet *wallet, const struct perch_move *move)
+void wallet_print_transition(
+	const struct wallet *wallet, const struct perch_transition *transition)
 {
 	struct json json;
 	char when[64];
 
 	if (!wallet->json) {
-		printf("%s  %s -> %s\n", wallet_format_time(when, move->time),
-			perch_state_name(move->from),
-			wallet_state_name(move->to));
-		wallet_print_reservation(wallet, &move->reservation);
+		printf("%s  %s -> %s\n",
+			wallet_format_time(when, transition->time),
+			perch_state_name(transition->from),
+			wallet_state_name(transition->to));
+		wallet_print_reservation(wallet, &transition->reservation);
 		return;
 	}
 	json = wallet_json();
-	json_number(&json, "sequence", (int64_t)move->sequence);
-	json_number(&json, "height", (int64_t)move->height);
-	json_number(&json, "time", move->time);
-	json_text(&json, "from", perch_state_name(move->from));
-	json_text(&json, "to", wallet_state_name(move->to));
-	json_number(&json, "cause", move->cause);
-	wallet_json_reservation(&json, "reservation", &move->reservation);
+	json_number(&json, "sequence", (int64_t)transition->sequence);
+	json_number(&json, "height", (int64_t)transition->height);
+	json_number(&json, "time", transition->time);
+	json_text(&json, "from", perch_state_name(transition->from));
+	json_text(&json, "to", wallet_state_name(transition->to));
+	json_number(&json, "cause", transition->cause);
+	wallet_json_reservation(&json, "reservation", &transition->reservation);
 	wallet_json_print(&json);
 }

@@ -66,8 +66,8 @@ enum refusal fact_find_reservation(const struct op_context *context,
 }
 
 /* If there are several landing places, only the one with the lowest id is in
- * the receipt and the moves: the order of this list differs on a node that
- * started from a snapshot. */
+ * the receipt and the transitions: the order of this list differs on a node
+ * that started from a snapshot. */
 void fact_dispute(
 	struct op_context *context, const struct fact *fact, bool landed)
 {
@@ -95,7 +95,7 @@ void fact_dispute(
 		}
 	}
 	if (has_changed)
-		moves_add(state, first, first->state, &context->cause);
+		transitions_add(state, first, first->state, &context->cause);
 	if (first != NULL && landed) {
 		context->reservation = first->id;
 		context->has_reservation = true;

@@ -581,7 +581,7 @@ void reservation_end_edit(struct state *state, uint32_t index,
 		return;
 	}
 	self->version++;
-	moves_add(state, self, from, cause);
+	transitions_add(state, self, from, cause);
 }
 
 void reservation_set_state(struct state *state, uint32_t index,
@@ -639,7 +639,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 	self->state = (uint8_t)to;
 	self->version++;
 	attach(state, index);
-	moves_add(state, self, from, cause);
+	transitions_add(state, self, from, cause);
 }
 
 void reservation_end(struct state *state, uint32_t index,
@@ -654,7 +654,7 @@ void reservation_end(struct state *state, uint32_t index,
 	table_touch(&state->reservations, index);
 	self->state = (uint8_t)to;
 	self->version++;
-	moves_add(state, self, from, cause);
+	transitions_add(state, self, from, cause);
 	usage_count(state, self);
 	table_remove(&state->reservations, index);
 }

@@ -39,7 +39,7 @@ uint32_t reservation_insert(
 /* Change fields other than the pad, the start and the aircraft: call
  * reservation_begin_edit, write to its result, call reservation_end_edit.
  * `from` is the state before the change. If `cause` is NULL, the state must be
- * the same, and no move is recorded. */
+ * the same, and no transition is recorded. */
 struct reservation *reservation_begin_edit(struct state *state, uint32_t index);
 void reservation_end_edit(struct state *state, uint32_t index,
 	enum reservation_state from, const struct cause *cause);
@@ -162,12 +162,12 @@ void waiting_serve(struct state *state, const struct cause *cause, bool in_tx);
 void waiting_serve_before(
 	struct state *state, const struct tx *tx, const struct cause *cause);
 
-/* ---- moves.c: allowed changes of state ---- */
+/* ---- transitions.c: allowed changes of state ---- */
 
-bool move_allowed(enum reservation_state from, enum reservation_state to);
+bool transition_allowed(enum reservation_state from, enum reservation_state to);
 /* Return a reservation's state after its deadline; NONE: no change. */
-enum reservation_state move_at_deadline(enum reservation_state from);
-void moves_add(const struct state *state, const struct reservation *after,
+enum reservation_state transition_at_deadline(enum reservation_state from);
+void transitions_add(const struct state *state, const struct reservation *after,
 	enum reservation_state from, const struct cause *cause);
 
 /* ---- root.c: marks for hashes that must be recomputed ---- */

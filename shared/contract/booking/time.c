@@ -87,7 +87,7 @@ static enum reservation_state next_state(
 	const struct state *state, const struct reservation *self)
 {
 	if (self->state != RESERVATION_CONFIRMED)
-		return move_at_deadline(self->state);
+		return transition_at_deadline(self->state);
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		return RESERVATION_CONTINGENT;
 	if ((self->flags & FLAG_UNREPORTED) != 0)

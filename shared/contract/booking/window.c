@@ -444,7 +444,7 @@ enum refusal window_reserve(
 	const struct reservation *self = reservation_at(state, index);
 	deal_close(state, index, &deal, &draft->window, self->state,
 		&context->cause);
-	moves_add(state, self, RESERVATION_NONE, &context->cause);
+	transitions_add(state, self, RESERVATION_NONE, &context->cause);
 
 	flight_rebook(state, index);
 	flight_adopt(state, index, &context->cause);

@@ -122,7 +122,8 @@ void landing_end(struct state *state, uint32_t index, enum reservation_state to,
 bool contingent_blocks(
 	const struct state *state, const struct reservation *self);
 /* End the window of such a reservation. An aircraft in the air keeps the
- * reservation, but it needs another window. `cause` NULL: record no move. */
+ * reservation, but it needs another window. `cause` NULL: record no transition.
+ */
 void contingent_end_window(
 	struct state *state, uint32_t index, const struct cause *cause);
 

@@ -20,7 +20,7 @@ static enum refusal may_cancel(const struct op_context *context,
 	if (landing_is_doubtful(state, self) &&
 		self->state != RESERVATION_CLEARED)
 		return REFUSAL_GRANTED;
-	if (!move_allowed(self->state, RESERVATION_CANCELLED))
+	if (!transition_allowed(self->state, RESERVATION_CANCELLED))
 		return REFUSAL_STATE;
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		return REFUSAL_AIRBORNE;
@@ -30,7 +30,7 @@ static enum refusal may_cancel(const struct op_context *context,
 	const struct reservation *other = reservation_at(state, half);
 	if ((other->flags & FLAG_AIRBORNE) != 0)
 		return REFUSAL_AIRBORNE;
-	return move_allowed(other->state, RESERVATION_CANCELLED)
+	return transition_allowed(other->state, RESERVATION_CANCELLED)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_STATE;
 }

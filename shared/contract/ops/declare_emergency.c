@@ -38,9 +38,9 @@ static bool can_move(
 }
 
 /* An aircraft has one emergency: its earlier ones no longer block a pad. That
- * is in no moves, because their order would differ on a node that started from
- * a snapshot. A take-off keeps its approach, because the aircraft may still use
- * its clearance. */
+ * is in no transitions, because their order would differ on a node that started
+ * from a snapshot. A take-off keeps its approach, because the aircraft may
+ * still use its clearance. */
 static void end_others(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;

@@ -10,7 +10,7 @@
 #include "gen/operations.h"
 
 /* Release the reservation. Without a valid clearance, it becomes CONTINGENT
- * first, because the table of states allows no direct move. */
+ * first, because the table of states allows no direct transition. */
 static void release(struct op_context *context, const struct fact *fact)
 {
 	struct state *state = context->state;

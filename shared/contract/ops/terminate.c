@@ -39,7 +39,7 @@ static void end_one(
 
 	if (self->state == RESERVATION_WAITLISTED)
 		to = RESERVATION_CANCELLED;
-	else if (!move_allowed(self->state, to))
+	else if (!transition_allowed(self->state, to))
 		to = RESERVATION_RELEASED;
 	reservation_end(state, index, to, cause);
 }

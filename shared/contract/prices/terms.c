@@ -59,16 +59,16 @@ static void copy_text(char *out, struct view text)
 		memcpy(out, text.data, text.size);
 }
 
-static void add_line(
-	struct state *state, struct moves *moves, const struct due *line)
+static void add_line(struct state *state, struct transitions *transitions,
+	const struct due *line)
 {
 	set_u32(state, &state->lines, state->lines + 1);
-	if (moves == NULL)
+	if (transitions == NULL)
 		return;
-	if (moves->due_count == DUES_MAX)
-		moves->dues_lost++;
+	if (transitions->due_count == DUES_MAX)
+		transitions->dues_lost++;
 	else
-		moves->dues[moves->due_count++] = *line;
+		transitions->dues[transitions->due_count++] = *line;
 }
 
 /* Return the line of a window, up to the end that was booked. */
@@ -112,7 +112,7 @@ void terms_list(struct state *state, uint32_t index,
 
 	struct due line = first_line(state, index, terms, window, to, cause);
 	line.reason = reason;
-	add_line(state, cause->moves, &line);
+	add_line(state, cause->transitions, &line);
 	if (!terms->extended)
 		return;
 
@@ -121,7 +121,7 @@ void terms_list(struct state *state, uint32_t index,
 	line.until = (time_ms)terms->until;
 	line.amount = terms->added;
 	line.limit = terms->added_limit;
-	add_line(state, cause->moves, &line);
+	add_line(state, cause->transitions, &line);
 }
 
 /* An overstay costs what `extend` would have, up to the signed rate. */
@@ -149,7 +149,7 @@ static void list_overstay(struct state *state, uint32_t index,
 		rate_cost(state, index, window.port, rate,
 			terms->carried + terms->until - (uint64_t)window.start,
 			length));
-	add_line(state, cause->moves, &line);
+	add_line(state, cause->transitions, &line);
 }
 
 /* ---- settling ---- */

@@ -46,8 +46,8 @@ struct record_terms terms_of(const struct state *state, uint32_t index);
 /* Store them. Their texts are copied. */
 void terms_store(
 	struct state *state, uint32_t index, const struct record_terms *terms);
-/* Add the lines of a window to the cause's moves. `to`: the reservation's state
- * after the change. */
+/* Add the lines of a window to the cause's transitions. `to`: the reservation's
+ * state after the change. */
 void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,

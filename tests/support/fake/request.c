@@ -427,8 +427,8 @@ static void on_history(
 	history.as_of.height = fake->chain->count - fake->lag;
 	fake->lag -= fake->lag > 0;
 	if (query.after == 0) {
-		history.moves_count = 1;
-		history.moves[0] = (struct history_entry){
+		history.transitions_count = 1;
+		history.transitions[0] = (struct history_entry){
 			.sequence = 1,
 			.height = 1,
 			.time = 1700000000001,
