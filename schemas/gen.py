@@ -437,7 +437,7 @@ OPERATION_KIND = """	[%(op)d] = {
 		.name = "%(short)s",
 		.since = %(since)d,
 		.roles = %(mask)s,
-		.when_party_down = %(down)s,
+		.when_suspended = %(suspended)s,
 	},"""
 
 OPERATION_CASE = """	case %(op)d:
@@ -466,7 +466,7 @@ def c_operations(rules):
     ops = [dict(vars(r), short=r.name.removeprefix("op_"), mask=" | ".join(
         "1u << ROLE_" + role.upper() for role in r.roles),
         ids=c_aircraft_ids(r),
-        down="true" if r.suspended else "false") for r in rules if r.op]
+        suspended="true" if r.suspended else "false") for r in rules if r.op]
 
     def each(text):
         return "\n".join(text % op for op in ops)

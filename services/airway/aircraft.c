@@ -308,7 +308,7 @@ static bool check_claim(
 		return false;
 
 	if (!key_is_in_force(call->airway, &call->company->pair.key))
-		call->refusal.code = REFUSAL_PARTY_DOWN;
+		call->refusal.code = REFUSAL_SUSPENDED;
 	else if (!state_aircraft_is_usable(ledger_state(call->airway),
 			 view_text(serial), &call->company->pair.key))
 		call->refusal.code = REFUSAL_AIRCRAFT_TAKEN;

@@ -89,7 +89,7 @@ static void try_cancel(struct sky *sky, const struct record_reservation *record)
 
 	SKY_OP(&letter.ops[0], OP_CANCEL, op_cancel, &op);
 	enum refusal code = sky_execute(sky, &letter, true);
-	if (code != REFUSAL_GRANTED && code != REFUSAL_PARTY_DOWN)
+	if (code != REFUSAL_GRANTED && code != REFUSAL_SUSPENDED)
 		fail(sky,
 			"%02x%02x%02x begins in days, and cannot be cancelled "
 			"(%d)",

@@ -271,10 +271,10 @@ static bool is_for_suspended(uint64_t kind)
 {
 	const struct op_kind *found = op_find(kind);
 
-	return found != NULL && found->when_party_down;
+	return found != NULL && found->when_suspended;
 }
 
-/* Check that the signer is allowed to act now. Refusals: ROLE, PARTY_DOWN. */
+/* Check that the signer is allowed to act now. Refusals: ROLE, SUSPENDED. */
 static enum refusal check_party(
 	const struct state *state, uint32_t party, const struct tx *tx)
 {
@@ -284,7 +284,7 @@ static enum refusal check_party(
 		return REFUSAL_GRANTED;
 	for (size_t i = 0; i < tx->ops_count; i++) {
 		if (!is_for_suspended(tx->ops[i].kind))
-			return REFUSAL_PARTY_DOWN;
+			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;
 }

@@ -161,7 +161,7 @@ struct op_kind {
 	unsigned roles; /* mask of the roles that may sign: 1 << party_role */
 	/* True: also accepted from a party that the authority has suspended.
 	 * These are reported facts (such as `landed`) and go-arounds. */
-	bool when_party_down;
+	bool when_suspended;
 };
 
 /* Return the operation with this number, or NULL. The table is made from

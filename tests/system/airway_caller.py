@@ -348,15 +348,15 @@ def a_suspended_company_harms_nobody(c, service):
     plan = Plan("haneda", "naha", 9600, 40, new_id())
     AirwaySystem(bob).confirm(plan)
 
-    c.wallet("authority", *party, "--set", "down")
+    c.wallet("authority", *party, "--set", "suspended")
     alice.refused(403, "DELETE", "/reserve/" + plan.port_ids[0],
                   dronePortReservationIdFlag="true")
     alice.refused(403, "DELETE", CLAIM + "/" + plan.aircraft_id,
                   aircraftReservationIdFlag="true")
     text = alice.refused(409, "POST", CLAIM, claim(new_id(), 9600, 9700))
-    expect("party_down" in text, text)
+    expect("suspended" in text, text)
 
-    c.wallet("authority", *party, "--set", "up")
+    c.wallet("authority", *party, "--set", "active")
     AirwaySystem(alice).cancel(plan)
 
 

@@ -177,10 +177,10 @@ def one_key_is_suspended_and_replaced(c, first):
     group, old = new_id(), c.public_key("alice")
     [made] = post("alice", group)[1]["dronePortReservationIds"]
 
-    c.wallet("authority", "set-party", "--party", old, "--set", "down",
+    c.wallet("authority", "set-party", "--party", old, "--set", "suspended",
              "--quota", "1000")
     status, answer = post("alice")
-    expect(status == 409 and "party_down" in answer["errorDetail"], answer)
+    expect(status == 409 and "suspended" in answer["errorDetail"], answer)
     bob_books()
     logs(c, service, "connecting with that of " + airways.COMPANIES["bob"])
 

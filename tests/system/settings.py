@@ -55,10 +55,10 @@ def unnamed_hours_for_two_seasons(c):
 def a_quota_readmits_nobody(c):
     party = "authority", "set-party", "--party", c.public_key("bob")
     reserve = "bob", "reserve", "--port", "kansai", "--from", "+1h"
-    c.wallet(*party, "--set", "down")
+    c.wallet(*party, "--set", "suspended")
     expect(receipt(c, *party, "--quota", 0)["replaced"].endswith("up=0"), "up")
-    expect(c.wallet(*reserve, code=1)["code"] == "party_down", "readmitted")
-    c.wallet(*party, "--set", "up")
+    expect(c.wallet(*reserve, code=1)["code"] == "suspended", "readmitted")
+    c.wallet(*party, "--set", "active")
     expect(c.wallet(*reserve, code=1)["code"] == "quota", "another quota")
 
 

@@ -160,7 +160,7 @@ TEST(flights)
 		terminate(AUTHORITY, &nothing), REFUSAL_UNKNOWN_RESERVATION);
 	assert_int_equal(terminate(AUTHORITY, &id), REFUSAL_STATE);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
-	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_PARTY_DOWN);
+	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_SUSPENDED);
 }
 
 TEST(windows)
@@ -288,7 +288,7 @@ TEST(clear)
 	op.on_pad = view_text("X2");
 	assert_int_equal(clear_with(TOWER, &op), REFUSAL_PAD_BUSY);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
-	assert_int_equal(clear(TOWER, id, 1), REFUSAL_PARTY_DOWN);
+	assert_int_equal(clear(TOWER, id, 1), REFUSAL_SUSPENDED);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 1), 0);
 	/* A closure ends the reservations in its window, sometimes only after
 	 * several blocks. Until then, such a reservation gets no clearance. */

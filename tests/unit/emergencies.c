@@ -216,7 +216,7 @@ TEST(a_suspended_operator_has_none)
 	op.reservation = flight.arrival;
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 9, 0), 0);
 	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_declare_emergency, &op);
-	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 }
 
 /* If no more reservations fit into the wanted group, the aircraft has its own

@@ -209,7 +209,7 @@ TEST(group)
 	assert_int_equal(clear(TOWER, &second, MOVEMENT_ARRIVAL), 0);
 }
 
-TEST(party_down)
+TEST(a_suspended_operator_is_not_cleared)
 {
 	struct flight_plan flight = plan_flight(HOUR);
 	uint32_t party =
@@ -218,8 +218,7 @@ TEST(party_down)
 	assert_int_equal(request_clearance(ALICE, &flight.departure, 1), 0);
 	next_block(HOUR);
 	state_party_at(f->memory.state, party)->up = false;
-	assert_int_equal(
-		clear(TOWER, &flight.departure, 1), REFUSAL_PARTY_DOWN);
+	assert_int_equal(clear(TOWER, &flight.departure, 1), REFUSAL_SUSPENDED);
 }
 
 /* A request from before the aircraft's last flight gets no clearance (PX4

@@ -168,7 +168,7 @@ TEST(whole_transaction)
 	struct record_seen seen;
 
 	add_reservation(new_tx(DOWN, TX_MODE_ALL), "east");
-	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	assert_int_equal(f->result.receipt.ops_count, 0);
 	/* The ledger also stores the id of a refused transaction. */
 	assert_true(state_seen(f->memory.state, &keys_of(DOWN)->key,

@@ -423,7 +423,7 @@ TEST(parties)
 		REFUSAL_QUOTA);
 	assert_int_equal(set_party(AUTHORITY, unknown, 9, 0), 0);
 	add_reservation(new_tx(UNKNOWN_KEY, TX_MODE_ALL), "east");
-	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 }
 
 /* A suspended party can neither reserve nor clear, but its reports of
@@ -437,7 +437,7 @@ TEST(down_in_flight)
 	assert_int_equal(
 		set_party(AUTHORITY, &keys_of(WEST_TOWER)->key, 0, 0), 0);
 	add_cancel(new_tx(ALICE, TX_MODE_ALL), id);
-	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	/* A suspended party may go around only in a transaction without other
 	 * operations. */
 	struct op_go_around op = {.reservation = *id,
@@ -445,7 +445,7 @@ TEST(down_in_flight)
 		.pad = view_text("")};
 	ADD_OP(new_tx(ALICE, TX_MODE_EACH), op_go_around, &op);
 	add_reservation(&f->builder, "east");
-	assert_int_equal(submit(), REFUSAL_PARTY_DOWN);
+	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 	assert_int_equal(go_around(ALICE, id, NULL, NULL, 0, 0), 0);
 	assert_int_equal(state_of(id), RESERVATION_CONTINGENT);

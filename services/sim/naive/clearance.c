@@ -57,7 +57,7 @@ enum refusal naive_request_clearance(
 	if (!key_equal(&self->owner, &context->tx->wallet))
 		return REFUSAL_NOT_OWNER;
 	if (!context->signer->up && !self->airborne)
-		return REFUSAL_PARTY_DOWN;
+		return REFUSAL_SUSPENDED;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op.nonce <= self->nonce)
@@ -238,7 +238,7 @@ enum refusal naive_clear(
 		return REFUSAL_NONCE;
 	if (!naive_party(naive, &self->owner)->up &&
 		!(self->airborne && op.movement == 2))
-		return REFUSAL_PARTY_DOWN;
+		return REFUSAL_SUSPENDED;
 	if (now < self->start || until <= now || until > self->end ||
 		until - now > 300000)
 		return REFUSAL_WINDOW;

@@ -129,8 +129,8 @@ enum {
 
 static const struct {
 	naive_op_fn *apply;
-	unsigned roles;       /* roles that may sign the operation */
-	bool when_party_down; /* a suspended party may sign this operation */
+	unsigned roles;      /* roles that may sign the operation */
+	bool when_suspended; /* a suspended party may sign this operation */
 } kinds[OP_LAST + 1] = {
 	[OP_RESERVE] = {naive_reserve, OPERATOR},
 	[OP_AMEND] = {naive_amend, OPERATOR},
@@ -191,8 +191,8 @@ static enum refusal check_signer(const struct naive_context *context)
 		uint64_t kind = tx->ops[i].kind;
 
 		if (!context->signer->up &&
-			!(naive_has(kind) && kinds[kind].when_party_down))
-			return REFUSAL_PARTY_DOWN;
+			!(naive_has(kind) && kinds[kind].when_suspended))
+			return REFUSAL_SUSPENDED;
 	}
 	return REFUSAL_GRANTED;
 }

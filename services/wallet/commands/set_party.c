@@ -11,7 +11,7 @@ static const struct setting own[] = {
 		"how many pad-hours it may reserve at a time (default: as "
 		"before)"},
 	{"set", "WORD",
-		"down to suspend the party, up to readmit it (default: as "
+		"suspended, or active to readmit the party (default: as "
 		"before)"},
 	{0},
 };
@@ -33,11 +33,12 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"missing; give one of the two, or both",
 			"少なくとも一方を指定してください");
 
-	if (set != NULL && strcmp(set, "up") != 0 && strcmp(set, "down") != 0)
-		wallet_refuse(wallet, "--set", "expected up or down",
-			"up か down にしてください");
+	if (set != NULL && strcmp(set, "active") != 0 &&
+		strcmp(set, "suspended") != 0)
+		wallet_refuse(wallet, "--set", "expected active or suspended",
+			"active か suspended にしてください");
 	if (set != NULL)
-		up = strcmp(set, "up") == 0;
+		up = strcmp(set, "active") == 0;
 
 	return perch_tx_set_party(tx, &party, quota, up) == PERCH_OK
 		       ? EXIT_GRANTED
@@ -51,7 +52,7 @@ const struct command command_set_party = {
 	.doc = "Set the quota of a party, and suspend or readmit it. While it "
 	       "is suspended, it can only report movements and go around. The "
 	       "authority must sign this.",
-	.examples = "  perch-wallet set-party --party b1c4... --set down "
+	.examples = "  perch-wallet set-party --party b1c4... --set suspended "
 		    "--config authority.conf",
 	.settings = own,
 	.granted = "the party is set",

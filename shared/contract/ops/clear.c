@@ -58,7 +58,7 @@ static enum refusal check_request(const struct op_context *context,
 			 op->movement == MOVEMENT_ARRIVAL;
 	return must_land || state_party_at(context->state, self->party)->up
 		       ? REFUSAL_GRANTED
-		       : REFUSAL_PARTY_DOWN;
+		       : REFUSAL_SUSPENDED;
 }
 
 static enum refusal check_window(const struct op_context *context,

@@ -76,7 +76,7 @@ enum refusal op_request_clearance_apply(
 	/* A suspended operator still has to bring its aircraft down. */
 	if (!state_party_at(state, self->party)->up &&
 		(self->flags & FLAG_AIRBORNE) == 0)
-		return REFUSAL_PARTY_DOWN;
+		return REFUSAL_SUSPENDED;
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op->nonce <= self->nonce)

@@ -1,9 +1,9 @@
 /* contract/ops/set_party.c -- `set_party`: set a party's quota and status.
  *
- * The status is up or down. A party that is down may send only reported facts
- * (such as `landed`) and go-arounds. The authority is never down, because
- * nobody could change that again. A quota below the number of live reservations
- * prevents new ones, but ends no existing one.
+ * A party is active or suspended. A suspended party may send only reported
+ * facts (such as `landed`) and go-arounds. The authority is never suspended,
+ * because nobody could change that again. A quota below the number of live
+ * reservations prevents new ones, but ends no existing one.
  */
 #include "contract/policy/former.h"
 #include "contract/booking/window.h"
