@@ -43,14 +43,14 @@ groups:
             {{ $value | humanizeDuration }} ahead of the clock.
           handbook: run/docs/operating/recover.md#the-ledgers-time-is-ahead
 
-      - alert: PerchCrowded
-        expr: perch_crowded_ratio > 0
+      - alert: PerchReplayCacheFull
+        expr: perch_replay_cache_full_ratio > 0
         labels: {severity: page}
         annotations:
           summary: "Somebody sends too many transactions"
           description: >-
-            {{ $value | humanizePercentage }} of the ledger's list of executed
-            transactions are used. The logs of the nodes name the party.
+            {{ $value | humanizePercentage }} of the ledger's replay cache
+            is used. The logs of the nodes name the party.
           handbook: run/docs/operating/monitor.md#monitor-the-network
 
       - alert: PerchNoSpareNode

@@ -219,13 +219,13 @@ static void submit_cancels(struct api_call *call, const char *id)
 static bool has_open_attempt(const struct api_call *call, const cJSON *attempts)
 {
 	const cJSON *attempt;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	struct id id;
 
 	cJSON_ArrayForEach (attempt, attempts) {
 		if (uuid_read(&id, field_text(attempt, "tx")) &&
-			!state_seen(ledger_state(call->airway),
-				&call->company->pair.key, &id, &seen))
+			!state_executed_tx(ledger_state(call->airway),
+				&call->company->pair.key, &id, &executed))
 			return true;
 	}
 	return false;

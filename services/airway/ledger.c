@@ -292,21 +292,21 @@ static void start_again(struct api_call *call)
 static void find_tx(struct api_call *call, const struct perch_block *block)
 {
 	static struct block decoded;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 
-	if (!state_seen(ledger_state(call->airway), &call->wallet, &call->tx_id,
-		    &seen))
+	if (!state_executed_tx(ledger_state(call->airway), &call->wallet,
+		    &call->tx_id, &executed))
 		return;
-	if (seen.height != block->height ||
-		!hash_equal(&seen.tx, &call->tx_hash)) {
+	if (executed.height != block->height ||
+		!hash_equal(&executed.tx, &call->tx_hash)) {
 		start_again(call);
 		return;
 	}
 
 	enum err err =
 		block_decode(&decoded, view_of(block->bytes, block->size));
-	CHECK(err == ERR_OK && seen.index < decoded.receipts_count);
-	read_receipt(call, decoded.receipts[seen.index]);
+	CHECK(err == ERR_OK && executed.index < decoded.receipts_count);
+	read_receipt(call, decoded.receipts[executed.index]);
 
 	call->has_tx = call->needs_no_state = false;
 	call->is_fresh = true;

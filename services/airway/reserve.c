@@ -458,12 +458,13 @@ static bool write_free_round(struct reserve_request *request,
 	const struct flight_end *other, bool is_choosy)
 {
 	const struct api_call *call = request->call;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 
 	for (uint8_t round = 0; round < ROUNDS_MAX; round++) {
 		request->tx_id.bytes[ID_SIZE - 1] = round;
-		if (state_seen(ledger_state(call->airway),
-			    &call->company->pair.key, &request->tx_id, &seen))
+		if (state_executed_tx(ledger_state(call->airway),
+			    &call->company->pair.key, &request->tx_id,
+			    &executed))
 			continue;
 
 		struct id id = write_booking(request, &request->tx_id, other);

@@ -74,8 +74,7 @@ struct evaluator {
 /* ---- execute.c: execution of blocks ---- */
 /* Load the newest stored state, or else start with that of the genesis. */
 MUST_CHECK enum err execute_open(struct evaluator *evaluator, char *why);
-/* Execute the next final block. Return false after an alarm: the block is
- * invalid, or has a newer protocol version than this release supports. */
+/* Execute the next final block. False: `alarm` is set, and says why. */
 bool execute_block(struct evaluator *evaluator, struct view bytes);
 /* Execute the next block of a gap, and archive its changes from the number
  * *sequence on, which advances. Return false after an alarm. */

@@ -22,12 +22,14 @@ uint64_t blocks_highest(const struct model *model, unsigned chain, bool final)
 {
 	uint64_t height = 0;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		const struct seen_chain *seen_chain = &node->chains[chain];
-		uint64_t own =
-			final ? seen_chain->final_height : seen_chain->height;
-		if (seen_chain->is_reported &&
-			(final || node->seen == SEEN_UP) && own > height)
+		const struct observed_node *node = &model->nodes[i];
+		const struct observed_chain *observed_chain =
+			&node->chains[chain];
+		uint64_t own = final ? observed_chain->final_height
+				     : observed_chain->height;
+		if (observed_chain->is_reported &&
+			(final || node->liveness == LIVENESS_UP) &&
+			own > height)
 			height = own;
 	}
 	return height;
@@ -61,13 +63,13 @@ static bool is_forked(const struct model *model, unsigned chain,
 		return true;
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_chain *seen_chain =
+		const struct observed_chain *observed_chain =
 			&model->nodes[i].chains[chain];
 		const struct perch_hash *other =
-			seen_chain_block(seen_chain, height);
-		if (model->nodes[i].seen == SEEN_UP && other != NULL &&
+			observed_chain_block(observed_chain, height);
+		if (model->nodes[i].liveness == LIVENESS_UP && other != NULL &&
 			!same_hash(other, hash) &&
-			(!final || height <= seen_chain->final_height))
+			(!final || height <= observed_chain->final_height))
 			return true;
 	}
 	return false;
@@ -79,7 +81,7 @@ static void draw_hash(struct line_writer *line, const struct model *model,
 	unsigned chain, uint64_t height, const struct perch_hash *hash)
 {
 	char room[12];
-	const struct seen_node *proposer =
+	const struct observed_node *proposer =
 		fork_proposer(model, chain, height, hash);
 	perch_hex(room, hash, 3);
 	if (proposer == NULL) {
@@ -91,14 +93,16 @@ static void draw_hash(struct line_writer *line, const struct model *model,
 }
 
 static void draw_block(struct line_writer *line, const struct model *model,
-	const struct seen_chain *seen_chain, unsigned chain, uint64_t height)
+	const struct observed_chain *observed_chain, unsigned chain,
+	uint64_t height)
 {
-	const struct perch_hash *hash = seen_chain_block(seen_chain, height);
+	const struct perch_hash *hash =
+		observed_chain_block(observed_chain, height);
 	if (hash == NULL) {
 		line_pad(line, line->column + BLOCK_COLUMNS - 1);
 		return;
 	}
-	bool final = height <= seen_chain->final_height;
+	bool final = height <= observed_chain->final_height;
 	bool forked = is_forked(model, chain, height, hash, final);
 	const char *form = forked ? "{}" : final ? "[]" : "<>";
 	enum style style = forked ? BAD : final ? BOLD : PLAIN;
@@ -108,37 +112,41 @@ static void draw_block(struct line_writer *line, const struct model *model,
 }
 
 void blocks_draw(struct line_writer *line, const struct model *model,
-	const struct seen_chain *seen_chain, unsigned chain,
+	const struct observed_chain *observed_chain, unsigned chain,
 	const struct block_range *range)
 {
 	uint64_t height = range->first;
 
-	if (!seen_chain->is_reported || range->first > range->last)
+	if (!observed_chain->is_reported || range->first > range->last)
 		return;
 
-	if (seen_chain->height < range->first) {
+	if (observed_chain->height < range->first) {
 		char text[48];
-		draw_block(line, model, seen_chain, chain, seen_chain->height);
+		draw_block(line, model, observed_chain, chain,
+			observed_chain->height);
 		snprintf(text, sizeof(text), " %llu blocks behind",
-			(unsigned long long)(range->last - seen_chain->height));
+			(unsigned long long)(range->last -
+					     observed_chain->height));
 		line_put_words(line, NOTICE, text, "");
 		return;
 	}
 
-	draw_block(line, model, seen_chain, chain, height);
+	draw_block(line, model, observed_chain, chain, height);
 	while (height++ < range->last) {
-		bool linked = seen_chain_block(seen_chain, height) != NULL &&
-			      seen_chain_block(seen_chain, height - 1) != NULL;
+		bool linked =
+			observed_chain_block(observed_chain, height) != NULL &&
+			observed_chain_block(observed_chain, height - 1) !=
+				NULL;
 		line_put(line, DIM, linked ? "-" : " ");
-		draw_block(line, model, seen_chain, chain, height);
+		draw_block(line, model, observed_chain, chain, height);
 	}
 }
 
-bool branch_is_shown(const struct seen_chain *seen_chain,
+bool branch_is_shown(const struct observed_chain *observed_chain,
 	const struct block_range *range, int64_t now)
 {
-	const struct branch *reverted = &seen_chain->reverted;
-	return seen_chain->is_reported && reverted->top >= range->first &&
+	const struct branch *reverted = &observed_chain->reverted;
+	return observed_chain->is_reported && reverted->top >= range->first &&
 	       reverted->above < range->last && reverted->top > 0 &&
 	       now - reverted->time < BRANCH_MS;
 }

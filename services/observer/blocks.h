@@ -33,12 +33,12 @@ struct block_range blocks_range(const struct frame *frame,
 
 /* Draw a node's blocks: [3:a45], <3:a45> or {3:a45}, as render.h says. */
 void blocks_draw(struct line_writer *line, const struct model *model,
-	const struct seen_chain *seen_chain, unsigned chain,
+	const struct observed_chain *observed_chain, unsigned chain,
 	const struct block_range *range);
 
 /* True if the view shows blocks that the node has reverted within the last
  * minute. They stand below the blocks that replaced them. */
-bool branch_is_shown(const struct seen_chain *seen_chain,
+bool branch_is_shown(const struct observed_chain *observed_chain,
 	const struct block_range *range, int64_t now);
 void branch_draw(struct line_writer *line, const struct model *model,
 	const struct branch *reverted, unsigned chain,

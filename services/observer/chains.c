@@ -33,7 +33,7 @@ static struct columns columns_of(
 	int score = 3;
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		size_t size = strlen(node->name);
 		int digits = snprintf(
 			NULL, 0, "%llu", (unsigned long long)node->score);
@@ -69,7 +69,7 @@ static uint64_t median_wait(
 	uint64_t sorted[PERCH_NODES_MAX];
 	size_t count = 0;
 	for (size_t i = 0; i < model->node_count; i++) {
-		uint64_t us = seen_chain_number(
+		uint64_t us = observed_chain_number(
 			&model->nodes[i].chains[chain], number);
 		size_t at = count;
 		if (us == 0)
@@ -105,18 +105,18 @@ static void draw_head(
 		unsigned rank;
 	} steps[] = {{"received", "received_us", 5},
 		{"ordered", "ordered_us", 3}, {"final", "final_us", 2}};
-	const struct seen_engine *engine = &model->engines[chain];
+	const struct observed_engine *engine = &model->engines[chain];
 	struct pieces pieces = {0};
 	uint64_t reorganisations = 0, deepest = 0;
 	char room[16];
 	struct line_writer line = line_begin(frame);
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_chain *seen_chain =
+		const struct observed_chain *observed_chain =
 			&model->nodes[i].chains[chain];
-		reorganisations += seen_chain->reorganisations;
-		if (seen_chain->deepest > deepest)
-			deepest = seen_chain->deepest;
+		reorganisations += observed_chain->reorganisations;
+		if (observed_chain->deepest > deepest)
+			deepest = observed_chain->deepest;
 	}
 
 	draw_total(&line, model, chain);
@@ -165,10 +165,12 @@ static const char *amount_text(char room[16], double amount)
 	return room;
 }
 
-static void add_work(struct pieces *pieces, const struct seen_chain *seen_chain)
+static void add_work(
+	struct pieces *pieces, const struct observed_chain *observed_chain)
 {
-	double work = (double)seen_chain_number(seen_chain, "work");
-	double rate = (double)seen_chain_number(seen_chain, "hash_rate");
+	double work = (double)observed_chain_number(observed_chain, "work");
+	double rate =
+		(double)observed_chain_number(observed_chain, "hash_rate");
 	char room[16];
 	pieces_add(pieces, 6, PLAIN, "work %s  ", amount_text(room, work));
 	if (rate > 0)
@@ -176,10 +178,11 @@ static void add_work(struct pieces *pieces, const struct seen_chain *seen_chain)
 			pieces, 4, PLAIN, "%sH/s  ", amount_text(room, rate));
 }
 
-static void draw_down(struct line_writer *line, const struct seen_node *node)
+static void draw_down(
+	struct line_writer *line, const struct observed_node *node)
 {
 	char room[12];
-	if (node->seen == SEEN_NEVER) {
+	if (node->liveness == LIVENESS_UNKNOWN) {
 		line_put(line, DIM, "connecting");
 		return;
 	}
@@ -191,7 +194,7 @@ static void draw_down(struct line_writer *line, const struct seen_node *node)
 
 /* Draw the most important state of a running node, if it has a special one. */
 static void draw_state(struct line_writer *line, const struct model *model,
-	const struct seen_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain)
 {
 	enum { CANDIDATE = 1, LEARNER = 3 };
 	const char *silent = monitor_why_silent(node);
@@ -206,21 +209,21 @@ static void draw_state(struct line_writer *line, const struct model *model,
 }
 
 static void draw_details(struct line_writer *line, const struct model *model,
-	const struct seen_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain)
 {
 	struct pieces pieces = {0};
-	const struct seen_chain *seen_chain = &node->chains[chain];
-	unsigned engine = seen_chain_engine(seen_chain, chain).now;
+	const struct observed_chain *observed_chain = &node->chains[chain];
+	unsigned engine = observed_chain_engine(observed_chain, chain).now;
 
-	if (node->seen != SEEN_UP) {
-		if (seen_chain->is_reported)
+	if (node->liveness != LIVENESS_UP) {
+		if (observed_chain->is_reported)
 			line_put(line, DIM, "was at height %llu",
-				(unsigned long long)seen_chain->height);
+				(unsigned long long)observed_chain->height);
 		return;
 	}
 
 	if (engine == CHAIN_POW)
-		add_work(&pieces, seen_chain);
+		add_work(&pieces, observed_chain);
 	else if (engine != CHAIN_BFT)
 		pieces_add(&pieces, 6, PLAIN, "term %llu  ",
 			(unsigned long long)node->term);
@@ -229,19 +232,19 @@ static void draw_details(struct line_writer *line, const struct model *model,
 			(unsigned long long)node->term);
 
 	pieces_add(&pieces, 1, PLAIN, "height %llu",
-		(unsigned long long)seen_chain->height);
+		(unsigned long long)observed_chain->height);
 	pieces_add(&pieces, 0, PLAIN, "  final %llu",
-		(unsigned long long)seen_chain->final_height);
+		(unsigned long long)observed_chain->final_height);
 
-	uint64_t lag =
-		blocks_highest(model, chain, true) - seen_chain->final_height;
+	uint64_t lag = blocks_highest(model, chain, true) -
+		       observed_chain->final_height;
 	if (lag > 0)
 		pieces_add(&pieces, 0, NOTICE, "  lag %llu",
 			(unsigned long long)lag);
 
-	if (seen_chain->reorganisations > 0)
+	if (observed_chain->reorganisations > 0)
 		pieces_add(&pieces, 5, NOTICE, "  reorganised %llu",
-			(unsigned long long)seen_chain->reorganisations);
+			(unsigned long long)observed_chain->reorganisations);
 	pieces_add(&pieces, 2, PLAIN, "  mempool %u", node->mempool);
 	pieces_add(&pieces, 3, PLAIN, "  peers %u", node->peers);
 
@@ -252,7 +255,7 @@ static void draw_details(struct line_writer *line, const struct model *model,
 
 /* True if the view has lines for this chain of the node. A node that has not
  * reported any chain gets lines for the ordered one. */
-static bool is_drawn(const struct seen_node *node, unsigned chain)
+static bool is_drawn(const struct observed_node *node, unsigned chain)
 {
 	return node->chains[chain].is_reported ||
 	       &node->chains[chain] == model_first_chain(node);
@@ -261,7 +264,7 @@ static bool is_drawn(const struct seen_node *node, unsigned chain)
 /* Draw a node's mark and name, or the name of its second chain. The score is of
  * the chain whose blocks are verified. */
 static void draw_label(struct line_writer *line, const struct model *model,
-	const struct seen_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain)
 {
 	size_t index = (size_t)(node - model->nodes);
 	unsigned end = columns_of(line->frame, model).state - 1;
@@ -285,7 +288,7 @@ static void draw_label(struct line_writer *line, const struct model *model,
 }
 
 static void draw_node(struct frame *frame, const struct model *model,
-	const struct seen_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain)
 {
 	struct columns columns = columns_of(frame, model);
 	struct block_range range =
@@ -295,7 +298,7 @@ static void draw_node(struct frame *frame, const struct model *model,
 	draw_label(&line, model, node, chain);
 	line_pad(&line, columns.state);
 
-	if (node->seen != SEEN_UP) {
+	if (node->liveness != LIVENESS_UP) {
 		draw_down(&line, node);
 	} else {
 		if (columns.blocks > columns.state)
@@ -308,16 +311,16 @@ static void draw_node(struct frame *frame, const struct model *model,
 }
 
 static bool has_branch(const struct frame *frame, const struct model *model,
-	const struct seen_node *node, unsigned chain, int64_t now)
+	const struct observed_node *node, unsigned chain, int64_t now)
 {
 	struct block_range range = blocks_range(
 		frame, model, chain, columns_of(frame, model).blocks);
-	return node->seen == SEEN_UP &&
+	return node->liveness == LIVENESS_UP &&
 	       branch_is_shown(&node->chains[chain], &range, now);
 }
 
 static void draw_branch(struct frame *frame, const struct model *model,
-	const struct seen_node *node, unsigned chain)
+	const struct observed_node *node, unsigned chain)
 {
 	const struct branch *reverted = &node->chains[chain].reverted;
 	struct block_range range = blocks_range(
@@ -332,7 +335,7 @@ static void draw_branch(struct frame *frame, const struct model *model,
 }
 
 static void draw_chains(struct frame *frame, const struct model *model,
-	const struct seen_node *node, bool details, int64_t now)
+	const struct observed_node *node, bool details, int64_t now)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (!is_drawn(node, chain))
@@ -350,7 +353,7 @@ static void draw_chains(struct frame *frame, const struct model *model,
 }
 
 static unsigned node_rows(const struct frame *frame, const struct model *model,
-	const struct seen_node *node, bool details, int64_t now)
+	const struct observed_node *node, bool details, int64_t now)
 {
 	unsigned count = 0;
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
@@ -367,7 +370,7 @@ void chains_draw_nodes(struct frame *frame, const struct model *model,
 {
 	size_t count = model->node_count;
 	for (size_t i = 0; i < count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		unsigned end = frame->count +
 			       node_rows(frame, model, node, details, now);
 		if (end + (i + 1 < count) > frame->rows) {

@@ -100,7 +100,7 @@ static void print_status(
 {
 	const struct monitor *monitor = &observer->monitor;
 	const struct perch_node_status *status = event->status;
-	const struct seen_node *node = &monitor->model.nodes[event->node];
+	const struct observed_node *node = &monitor->model.nodes[event->node];
 	char room[PERCH_NAME_MAX + 1];
 
 	struct json json = begin("status");

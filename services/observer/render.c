@@ -10,7 +10,7 @@
 #include "chains.h"
 #include "events.h"
 #include "monitor/ahead.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 #include "pad_text.h"
 
 enum {
@@ -60,10 +60,11 @@ static void draw_head(
 		lines_put(frame, ALARM, ahead_text(text, ahead), ALARM_ROWS);
 	}
 
-	unsigned crowd = model_crowd(model);
-	if (crowd > 0) {
-		char text[CROWD_TEXT_SIZE];
-		lines_put(frame, ALARM, crowd_text(text, crowd), ALARM_ROWS);
+	unsigned percent = model_replay_cache_full(model);
+	if (percent > 0) {
+		char text[REPLAY_CACHE_TEXT_SIZE];
+		lines_put(frame, ALARM, replay_cache_text(text, percent),
+			ALARM_ROWS);
 	}
 }
 
@@ -77,7 +78,7 @@ static void draw_operators(struct frame *frame, const struct model *model)
 		(unsigned long long)model->refused);
 
 	for (size_t i = 0; i < model->party_count; i++) {
-		const struct seen_party *party = &model->parties[i];
+		const struct observed_party *party = &model->parties[i];
 		if (!party->is_operator)
 			continue;
 		int size = snprintf(NULL, 0, "  %s %llu", party->name,

@@ -8,7 +8,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "monitor/ahead.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 #include "monitor/describe.h"
 #include "monitor/engine.h"
 
@@ -27,8 +27,8 @@ static void report_json(const struct model *model, struct quorum quorum)
 	json_object(&json, NULL);
 	json_array(&json, "nodes");
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		bool up = node->seen == SEEN_UP;
+		const struct observed_node *node = &model->nodes[i];
+		bool up = node->liveness == LIVENESS_UP;
 
 		json_object(&json, NULL);
 		json_text(&json, "name", node->name);
@@ -65,9 +65,11 @@ static void report_json(const struct model *model, struct quorum quorum)
 }
 
 /* Format a node's hashes per second: "11.8M", or "-" if it does not mine. */
-static const char *rate_text(char out[12], const struct seen_chain *seen_chain)
+static const char *rate_text(
+	char out[12], const struct observed_chain *observed_chain)
 {
-	double rate = (double)seen_chain_number(seen_chain, "hash_rate");
+	double rate =
+		(double)observed_chain_number(observed_chain, "hash_rate");
 	if (rate == 0)
 		snprintf(out, 12, "-");
 	else if (rate < 1e6)
@@ -79,11 +81,15 @@ static const char *rate_text(char out[12], const struct seen_chain *seen_chain)
 
 /* Format the size of the blocks on a node's disk, and the limit above which it
  * deletes the oldest ones: "3.1/50 GB", or "3.1 GB" without a limit. */
-static const char *size_text(char out[24], const struct seen_chain *seen_chain)
+static const char *size_text(
+	char out[24], const struct observed_chain *observed_chain)
 {
-	double size = (double)seen_chain_number(seen_chain, "log_bytes") / 1e9;
+	double size =
+		(double)observed_chain_number(observed_chain, "log_bytes") /
+		1e9;
 	double max =
-		(double)seen_chain_number(seen_chain, "log_bytes_max") / 1e9;
+		(double)observed_chain_number(observed_chain, "log_bytes_max") /
+		1e9;
 	if (max == 0)
 		snprintf(out, 24, "%.1f GB", size);
 	else
@@ -98,8 +104,8 @@ static void report_table(const struct model *model)
 		"state root", "mempool", "peers", "hashes/s", "blocks");
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		if (node->seen != SEEN_UP)
+		const struct observed_node *node = &model->nodes[i];
+		if (node->liveness != LIVENESS_UP)
 			printf("%-20s %-9s %s\n", node->name,
 				node->is_hidden ? "hidden" : "down", node->why);
 		else if (node->invented != 0)
@@ -107,27 +113,29 @@ static void report_table(const struct model *model)
 				model_role(node->role));
 
 		for (unsigned chain = 0; chain < CHAINS; chain++) {
-			const struct seen_chain *seen_chain =
+			const struct observed_chain *observed_chain =
 				&node->chains[chain];
-			struct seen_engine engine =
-				seen_chain_engine(seen_chain, chain);
+			struct observed_engine engine =
+				observed_chain_engine(observed_chain, chain);
 			const char *silent = monitor_why_silent(node);
 			char hash[11], root[11], rate[12], size[24];
 
-			if (node->seen != SEEN_UP || !seen_chain->is_reported)
+			if (node->liveness != LIVENESS_UP ||
+				!observed_chain->is_reported)
 				continue;
 			printf("%-20s %-9s %-8s %10llu %10llu %-10s %-10s "
 			       "%7u %5u %8s %12s\n",
 				node->name,
 				silent ? silent : model_role(node->role),
 				chain_name(engine.now),
-				(unsigned long long)seen_chain->height,
-				(unsigned long long)seen_chain->final_height,
-				perch_hex(hash, &seen_chain->final_hash, 5),
-				perch_hex(root, &seen_chain->state_root, 5),
+				(unsigned long long)observed_chain->height,
+				(unsigned long long)
+					observed_chain->final_height,
+				perch_hex(hash, &observed_chain->final_hash, 5),
+				perch_hex(root, &observed_chain->state_root, 5),
 				node->mempool, node->peers,
-				rate_text(rate, seen_chain),
-				size_text(size, seen_chain));
+				rate_text(rate, observed_chain),
+				size_text(size, observed_chain));
 		}
 	}
 }
@@ -183,7 +191,7 @@ static void report_quorum(const struct monitor *monitor, struct quorum quorum)
 static void report_plans(const struct model *model)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		const struct seen_engine *engine = &model->engines[chain];
+		const struct observed_engine *engine = &model->engines[chain];
 		if (engine->next_from > 0)
 			printf("Planned: %s makes the blocks from %llu on.\n",
 				chain_name(engine->next),
@@ -192,14 +200,17 @@ static void report_plans(const struct model *model)
 }
 
 /* Return false if a node does not lead because of its clock, and print that. */
-static bool report_clock(const struct seen_node *node)
+static bool report_clock(const struct observed_node *node)
 {
-	const struct seen_chain *seen_chain = model_first_chain(node);
-	uint64_t ahead = seen_chain_number(seen_chain, "clock_ahead_ms");
-	uint64_t behind = seen_chain_number(seen_chain, "clock_behind_ms");
-	bool differs = seen_chain_number(seen_chain, "clock_wrong") != 0;
+	const struct observed_chain *observed_chain = model_first_chain(node);
+	uint64_t ahead =
+		observed_chain_number(observed_chain, "clock_ahead_ms");
+	uint64_t behind =
+		observed_chain_number(observed_chain, "clock_behind_ms");
+	bool differs =
+		observed_chain_number(observed_chain, "clock_wrong") != 0;
 	bool unconfirmed =
-		seen_chain_number(seen_chain, "clock_unconfirmed") != 0;
+		observed_chain_number(observed_chain, "clock_unconfirmed") != 0;
 
 	if (differs)
 		fprintf(stderr,
@@ -228,7 +239,7 @@ static bool report_clocks(const struct model *model)
 		fprintf(stderr, "perch-observer: %s\n",
 			ahead_text(text, ahead));
 	for (size_t i = 0; i < model->node_count; i++) {
-		if (model->nodes[i].seen == SEEN_UP)
+		if (model->nodes[i].liveness == LIVENESS_UP)
 			good = report_clock(&model->nodes[i]) && good;
 	}
 	return good;
@@ -241,10 +252,10 @@ static bool report_lost_packets(const struct model *model)
 	bool good = true;
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		uint64_t size = seen_chain_number(
+		const struct observed_node *node = &model->nodes[i];
+		uint64_t size = observed_chain_number(
 			model_first_chain(node), "lost_packets");
-		if (node->seen != SEEN_UP || size == 0)
+		if (node->liveness != LIVENESS_UP || size == 0)
 			continue;
 
 		fprintf(stderr,
@@ -263,7 +274,7 @@ static bool report_impossible(const struct model *model)
 {
 	bool good = true;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		if (node->invented == 0)
 			continue;
 		fprintf(stderr,
@@ -276,14 +287,14 @@ static bool report_impossible(const struct model *model)
 	return good;
 }
 
-/* Return false if the list of executed transactions fills, and print that. */
-static bool report_crowd(const struct model *model)
+/* Return false if the replay cache fills, and print that. */
+static bool report_replay_cache(const struct model *model)
 {
-	char text[CROWD_TEXT_SIZE];
-	unsigned percent = model_crowd(model);
+	char text[REPLAY_CACHE_TEXT_SIZE];
+	unsigned percent = model_replay_cache_full(model);
 	if (percent > 0)
 		fprintf(stderr, "perch-observer: %s\n",
-			crowd_text(text, percent));
+			replay_cache_text(text, percent));
 	return percent == 0;
 }
 
@@ -313,7 +324,7 @@ static bool ask_nodes(struct observer *observer, uint64_t nodes)
 	for (size_t i = 0; i < monitor->model.node_count; i++) {
 		uint64_t request;
 		if ((nodes >> i & 1) != 0 &&
-			monitor->model.nodes[i].seen == SEEN_NEVER &&
+			monitor->model.nodes[i].liveness == LIVENESS_UNKNOWN &&
 			perch_ask_status(monitor->client, i, &request) ==
 				PERCH_OK)
 			monitor->unanswered++;
@@ -360,7 +371,7 @@ static void ask_all_nodes(struct observer *observer)
 	}
 
 	for (size_t i = 0; i < monitor->model.node_count; i++) {
-		if (monitor->model.nodes[i].seen != SEEN_UP &&
+		if (monitor->model.nodes[i].liveness != LIVENESS_UP &&
 			perch_node_at(monitor->client, (int)i, &info))
 			model_link(&monitor->model, i, false,
 				info.link == PERCH_UP ? "does not answer"
@@ -406,7 +417,7 @@ int report_status(struct observer *observer, bool as_json)
 	bool good = report_clocks(model);
 	good &= report_lost_packets(model);
 	good &= report_impossible(model);
-	good &= report_crowd(model);
+	good &= report_replay_cache(model);
 	return good && quorum.up >= quorum.needed &&
 			       !monitor_is_leaderless(monitor, 0)
 		       ? 0

@@ -185,16 +185,19 @@ enum bug bug_planted(void)
 	return planted;
 }
 
-bool __real_state_seen(const struct state *state, const struct key *wallet,
-	const struct id *id, struct record_seen *out);
-bool __wrap_state_seen(const struct state *state, const struct key *wallet,
-	const struct id *id, struct record_seen *out);
-bool __wrap_state_seen(const struct state *state, const struct key *wallet,
-	const struct id *id, struct record_seen *out)
+bool __real_state_executed_tx(const struct state *state,
+	const struct key *wallet, const struct id *id,
+	struct record_executed_tx *out);
+bool __wrap_state_executed_tx(const struct state *state,
+	const struct key *wallet, const struct id *id,
+	struct record_executed_tx *out);
+bool __wrap_state_executed_tx(const struct state *state,
+	const struct key *wallet, const struct id *id,
+	struct record_executed_tx *out)
 {
 	if (planted == BUG_TWICE)
 		return false;
-	return __real_state_seen(state, wallet, id, out);
+	return __real_state_executed_tx(state, wallet, id, out);
 }
 
 void __real_arena_rollback(struct arena *arena, arena_mark mark);

@@ -313,7 +313,8 @@ static bool may_differ(struct checker *checker, const struct sim_block *block)
 	checker->executed += block->tx_count;
 	checker->may_differ |=
 		checker->naive.jump_end != 0 &&
-		checker->executed >= checker->naive.limits->seen_max / 2;
+		checker->executed >=
+			checker->naive.limits->replay_cache_max / 2;
 	return checker->may_differ;
 }
 

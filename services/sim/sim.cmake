@@ -16,7 +16,7 @@ target_link_libraries(perch-sim perch_node perch_naive m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
 # save time.
 target_link_options(perch-sim PRIVATE
-	-Wl,--wrap=state_seen,--wrap=arena_rollback,--wrap=contract_execute
+	-Wl,--wrap=state_executed_tx,--wrap=arena_rollback,--wrap=contract_execute
 	-Wl,--wrap=core_answer_query,--wrap=core_report_saves
 	-Wl,--wrap=core_verified,--wrap=signature_make,--wrap=signature_check
 	-Wl,--wrap=bft_load,--wrap=bft_store_record,--wrap=bft_read_record

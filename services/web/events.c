@@ -80,12 +80,12 @@ static void take_state(struct web *web, const struct perch_event *event)
 
 /* ---- nodes ---- */
 
-void describe_node(
-	struct json *json, const struct web *web, const struct seen_node *node)
+void describe_node(struct json *json, const struct web *web,
+	const struct observed_node *node)
 {
 	const struct model *model = &web->monitor.model;
 	char room[PERCH_NAME_MAX + 1];
-	bool up = node->seen == SEEN_UP;
+	bool up = node->liveness == LIVENESS_UP;
 
 	json_text(json, "node", node->name);
 	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
@@ -129,7 +129,7 @@ void describe_node(
 static void put_recent_block(struct json *json, const struct model *model,
 	unsigned chain, uint64_t height, const struct perch_hash *hash)
 {
-	const struct seen_node *proposer =
+	const struct observed_node *proposer =
 		fork_proposer(model, chain, height, hash);
 	json_object(json, NULL);
 	json_hex(json, "hash", view_of(hash, SHORT_HASH));
@@ -140,18 +140,19 @@ static void put_recent_block(struct json *json, const struct model *model,
 /* Add the newest blocks of a node, oldest first, and those that it has
  * reverted. */
 static void put_recent(struct json *json, const struct model *model,
-	unsigned chain, const struct seen_chain *seen)
+	unsigned chain, const struct observed_chain *observed)
 {
-	const struct branch *branch = &seen->reverted;
+	const struct branch *branch = &observed->reverted;
 	const struct perch_hash *hash;
 
 	json_text(json, "chain", chain_name(chain));
-	json_number(json, "height", (int64_t)seen->height);
-	json_number(json, "final_height", (int64_t)seen->final_height);
+	json_number(json, "height", (int64_t)observed->height);
+	json_number(json, "final_height", (int64_t)observed->final_height);
 
 	json_array(json, "blocks");
-	for (uint64_t height = seen->lowest; height <= seen->height; height++) {
-		if ((hash = seen_chain_block(seen, height)) != NULL)
+	for (uint64_t height = observed->lowest; height <= observed->height;
+		height++) {
+		if ((hash = observed_chain_block(observed, height)) != NULL)
 			put_recent_block(json, model, chain, height, hash);
 	}
 	json_end(json);
@@ -176,7 +177,7 @@ static const char *finish(struct json *json)
 }
 
 static const char *recent_line(
-	const struct web *web, const struct seen_node *node, unsigned chain)
+	const struct web *web, const struct observed_node *node, unsigned chain)
 {
 	struct json *json = json_start();
 	json_text(json, "node", node->name);
@@ -185,7 +186,7 @@ static const char *recent_line(
 }
 
 static const char *status_line(
-	const struct web *web, const struct seen_node *node)
+	const struct web *web, const struct observed_node *node)
 {
 	struct json *json = json_start();
 	describe_node(json, web, node);
@@ -238,7 +239,7 @@ static void add_happenings(struct web *web)
 
 static void add_news(struct web *web, size_t index)
 {
-	const struct seen_node *node = &web->monitor.model.nodes[index];
+	const struct observed_node *node = &web->monitor.model.nodes[index];
 	if (web->has_status[index])
 		feed_add(&web->live, 0, "status", status_line(web, node));
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
@@ -343,7 +344,7 @@ char *events_greeting(const struct web *web)
 
 	CHECK(text.bytes != NULL);
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		append(&text, "status", status_line(web, node));
 		for (unsigned chain = 0; chain < CHAINS; chain++) {
 			if (node->chains[chain].is_reported)

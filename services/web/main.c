@@ -113,7 +113,7 @@ static void log_impossible(const struct model *model)
 {
 	static uint64_t named;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		if (node->invented == 0 || (named >> i & 1) != 0)
 			continue;
 		named |= UINT64_C(1) << i;

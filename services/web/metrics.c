@@ -15,7 +15,7 @@
 #include "clock/clock.h"
 #include "ledger/block.h"
 #include "monitor/ahead.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 
 /* An election takes less than LEADER_MS. */
 enum { FRESH_S = 10, LEADER_MS = 3000, UNKNOWN_CODE = 255 };
@@ -75,7 +75,7 @@ static bool is_informed(const struct web *web)
 	const struct model *model = &web->monitor.model;
 	size_t up = 0;
 	for (size_t i = 0; i < model->node_count; i++)
-		up += model->nodes[i].seen == SEEN_UP;
+		up += model->nodes[i].liveness == LIVENESS_UP;
 	return up > perch_network_of(web->monitor.client)->liars;
 }
 
@@ -252,14 +252,14 @@ static void put_measured(FILE *out, const struct family *families,
 
 /* Return a number in a larger unit, or NAN if the node does not report it. */
 static double number_of(
-	const struct seen_chain *chain, const char *name, double unit)
+	const struct observed_chain *chain, const char *name, double unit)
 {
-	uint64_t number = seen_chain_number(chain, name);
+	uint64_t number = observed_chain_number(chain, name);
 	return number == 0 ? NAN : (double)number / unit;
 }
 
 static double count_double_signings(
-	const struct monitor *monitor, const struct seen_node *node)
+	const struct monitor *monitor, const struct observed_node *node)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < monitor->evidence_count && i < EVIDENCE_MAX; i++)
@@ -307,16 +307,16 @@ static const struct family node_families[NODE_FAMILIES] = {
 };
 
 static struct measured measure_node(
-	const struct web *web, const struct seen_node *node)
+	const struct web *web, const struct observed_node *node)
 {
 	struct measured out = measured_start(node->name, NULL);
-	const struct seen_chain *chain = model_first_chain(node);
+	const struct observed_chain *chain = model_first_chain(node);
 
-	out.values[NODE_UP] = node->seen == SEEN_UP;
+	out.values[NODE_UP] = node->liveness == LIVENESS_UP;
 	out.values[NODE_DOUBLE_SIGNINGS] =
 		count_double_signings(&web->monitor, node);
 
-	if (node->seen != SEEN_UP)
+	if (node->liveness != LIVENESS_UP)
 		return out;
 
 	out.values[NODE_TERM] = (double)node->term;
@@ -324,11 +324,12 @@ static struct measured measure_node(
 	out.values[NODE_PEERS] = node->peers;
 	out.values[NODE_UPTIME] = (double)node->uptime / 1000;
 	out.values[NODE_CLOCK] =
-		((double)seen_chain_number(chain, "clock_ahead_ms") -
-			(double)seen_chain_number(chain, "clock_behind_ms")) /
+		((double)observed_chain_number(chain, "clock_ahead_ms") -
+			(double)observed_chain_number(
+				chain, "clock_behind_ms")) /
 		1000;
 	out.values[NODE_DISK_FULL] =
-		(double)seen_chain_number(chain, "disk_full");
+		(double)observed_chain_number(chain, "disk_full");
 	out.values[NODE_DISK_FREE] = number_of(chain, "disk_free", 1);
 	return out;
 }
@@ -344,19 +345,19 @@ static void put_states(FILE *out, const struct model *model)
 
 	put_family(out, &state);
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		const char *silent = monitor_why_silent(node);
 		put_sample(out, state.name, 1, "node", node->name, "state",
-			node->seen != SEEN_UP ? "down"
-			: silent != NULL      ? silent
-					      : model_role(node->role),
+			node->liveness != LIVENESS_UP ? "down"
+			: silent != NULL              ? silent
+						      : model_role(node->role),
 			NULL);
 	}
 
 	put_family(out, &info);
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		if (node->seen == SEEN_UP)
+		const struct observed_node *node = &model->nodes[i];
+		if (node->liveness == LIVENESS_UP)
 			put_sample(out, info.name, 1, "node", node->name,
 				"release", node->release, NULL);
 	}
@@ -395,13 +396,13 @@ static const struct family chain_families[CHAIN_FAMILIES] = {
 };
 
 static struct measured measure_chain(
-	const struct seen_node *node, unsigned number)
+	const struct observed_node *node, unsigned number)
 {
 	struct measured out = measured_start(node->name, chain_name(number));
-	const struct seen_chain *chain = &node->chains[number];
+	const struct observed_chain *chain = &node->chains[number];
 	out.values[CHAIN_REORGANISATIONS] = (double)chain->reorganisations;
 	out.values[CHAIN_DEEPEST] = (double)chain->deepest;
-	if (node->seen != SEEN_UP)
+	if (node->liveness != LIVENESS_UP)
 		return out;
 	out.values[CHAIN_HEIGHT] = (double)chain->height;
 	out.values[CHAIN_FINAL_HEIGHT] = (double)chain->final_height;
@@ -420,7 +421,7 @@ static void put_nodes(FILE *out, const struct web *web)
 	size_t count = 0;
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		nodes[i] = measure_node(web, node);
 		for (unsigned chain = 0; chain < CHAINS; chain++) {
 			if (node->chains[chain].is_reported)
@@ -458,10 +459,10 @@ static void put_network(FILE *out, const struct web *web)
 		"How far the ledger's time is ahead of the clock, if "
 		"transactions expire because of it. Always 0 if all is well.",
 		(double)model_ahead(&monitor->model, clock_wall()) / 1000);
-	put_single(out, "perch_crowded_ratio", "gauge",
-		"Used part of the ledger's list of executed transactions, from "
+	put_single(out, "perch_replay_cache_full_ratio", "gauge",
+		"Used part of the ledger's replay cache, from "
 		"about half on. Always 0 if all is well.",
-		(double)model_crowd(&monitor->model) / 100);
+		(double)model_replay_cache_full(&monitor->model) / 100);
 
 	put_single(out, "perch_state_height", "gauge",
 		"Newest final block that perch-web has verified and executed.",
@@ -579,16 +580,16 @@ void serve_health(struct exchange *exchange)
 	bool is_leaderless =
 		has_quorum && monitor_is_leaderless(&web->monitor, LEADER_MS);
 	int64_t ahead = model_ahead(&web->monitor.model, clock_wall());
-	unsigned crowd = model_crowd(&web->monitor.model);
+	unsigned percent = model_replay_cache_full(&web->monitor.model);
 
 	if (age <= FRESH_S && has_quorum && !is_leaderless && ahead == 0) {
 		json_text(json, "status", "ok");
 		/* One operator that sends too much must not make a load
 		 * balancer drop the page of all. */
-		if (crowd > 0) {
+		if (percent > 0) {
 			json_array(json, "warnings");
-			put_reason(
-				json, "crowded", "%s", crowd_text(text, crowd));
+			put_reason(json, "replay_cache_full", "%s",
+				replay_cache_text(text, percent));
 			json_end(json);
 		}
 		http_json(exchange, MHD_HTTP_OK, json);

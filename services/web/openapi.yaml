@@ -263,7 +263,7 @@ components:
               height: {type: integer, description: newest verified block}
               stale: {type: boolean, description: "true: blocks do not come"}
               ahead: {type: integer, description: "milliseconds by which the ledger's time is ahead of the clock, if transactions expire because of it; else 0"}
-              crowded: {type: integer, description: "used part of the ledger's list of executed transactions, in percent, from about half on; else 0"}
+              replay_cache_full: {type: integer, description: "used part of the ledger's replay cache, in percent, from about half on; else 0"}
               final:
                 type: object
                 required: [signatures_needed, voters, voters_up]

@@ -12,7 +12,7 @@
 #include "contract/policy/opening_hours.h"
 #include "contract/refusal.h"
 #include "monitor/ahead.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 #include "service/nearest.h"
 
 enum { RESERVATIONS_MAX = 1000 };
@@ -64,7 +64,7 @@ bool find_port(struct exchange *exchange, const char *name, size_t *index)
 /* ---- status ---- */
 
 /* Add the chain's engine, and a planned change of it. */
-static void put_engine(struct json *json, const struct seen_engine *engine)
+static void put_engine(struct json *json, const struct observed_engine *engine)
 {
 	describe_text(json, "engine",
 		engine->from > 0 ? chain_name(engine->now) : NULL);
@@ -92,7 +92,7 @@ void serve_status(struct exchange *exchange)
 	json_number(json, "height", (int64_t)web->blocks.height);
 	json_bool(json, "stale", model->is_stale);
 	json_number(json, "ahead", model_ahead(model, clock_wall()));
-	json_number(json, "crowded", model_crowd(model));
+	json_number(json, "replay_cache_full", model_replay_cache_full(model));
 
 	json_object(json, "final");
 	json_number(json, "signatures_needed", (int64_t)quorum.needed);

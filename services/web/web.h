@@ -188,8 +188,8 @@ const char *events_block(struct web *web, const struct perch_block *block,
  * for a new reader. The caller frees the text. */
 char *events_greeting(const struct web *web);
 /* Add a node's state to the object that is open in `json`. */
-void describe_node(
-	struct json *json, const struct web *web, const struct seen_node *node);
+void describe_node(struct json *json, const struct web *web,
+	const struct observed_node *node);
 
 /* ---- stream.c: readers of the event stream ---- */
 void serve_events(struct exchange *exchange);

@@ -281,12 +281,13 @@ static enum tx_outcome add_tx(struct chain *chain,
 	struct transitions_mark listed = transitions_now(transitions);
 	struct tx_view tx;
 	struct view receipt;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	struct key survivor;
 
 	/* Other wallets may still have room. */
 	if (state_share_is_used(chain->state, &item->wallet, 0))
-		return state_seen(chain->state, &item->wallet, &item->id, &seen)
+		return state_executed_tx(chain->state, &item->wallet, &item->id,
+			       &executed)
 			       ? REJECTED
 			       : POSTPONED;
 	if (chain->shares != NULL &&

@@ -35,7 +35,7 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	set_u32(state, &state->lines, 0);
 	protocol_begin(state);
 	pause_begin(state, before);
-	seen_sweep(state);
+	replay_cache_sweep(state);
 	for (int i = 0; i < TIME_EFFECTS_MAX && state_deadline(state) <= now;
 		i++)
 		time_apply_deadline(state, deadline_first(state), &cause);
@@ -230,7 +230,7 @@ static bool lacks_setting(
 static enum refusal record_executed(
 	struct state *state, const struct tx_view *tx, uint16_t tx_index)
 {
-	struct record_seen record = {
+	struct record_executed_tx record = {
 		.wallet = tx->body.wallet,
 		.id = tx->body.id,
 		.tx = tx->hash,
@@ -245,7 +245,7 @@ static enum refusal record_executed(
 	if (state->lines > DUES_MAX / 4)
 		return REFUSAL_FULL;
 	return !state_share_is_used(state, &record.wallet, 0) &&
-			       seen_put(state, &record)
+			       replay_cache_put(state, &record)
 		       ? REFUSAL_GRANTED
 		       : REFUSAL_FULL;
 }
@@ -302,17 +302,18 @@ bool contract_execute(struct state *state, const struct tx_view *tx,
 		.cause = {.transitions = transitions, .tx_index = tx_index},
 		.member_free = member_free,
 	};
-	struct seen_key key = {tx->body.wallet, tx->body.id};
-	uint32_t seen_index = table_find(&state->seen, &key);
+	struct executed_tx_key key = {tx->body.wallet, tx->body.id};
+	uint32_t executed_index = table_find(&state->replay_cache, &key);
 
 	state->rules_work = 0;
 	state->work = WORK_OP * tx->body.ops_count;
 	receipt->tx = tx->hash;
 	receipt->ops_count = 0;
 	receipt->code = REFUSAL_REPLAY;
-	if (seen_index != TABLE_NONE) {
-		const struct seen *seen = table_at(&state->seen, seen_index);
-		return !hash_equal(&seen->tx, &tx->hash);
+	if (executed_index != TABLE_NONE) {
+		const struct executed_tx *executed =
+			table_at(&state->replay_cache, executed_index);
+		return !hash_equal(&executed->tx, &tx->hash);
 	}
 
 	receipt->code = record_executed(state, tx, tx_index);

@@ -19,10 +19,10 @@ enum {
 	PADS_MAX = RECORD_PORT_PADS_MAX,
 	LIVE_BUCKETS = 256, /* a port's buckets: one per first byte of an id */
 	/* Executed transactions are in slots, by the time of their expiry. */
-	SEEN_SLOTS = 256,
-	SEEN_SLOT_MS = 2000,
+	REPLAY_SLOTS = 256,
+	REPLAY_SLOT_MS = 2000,
 	/* A block drops up to so many expired transactions. It adds fewer. */
-	SEEN_DROPS_MAX = 512,
+	REPLAY_DROPS_MAX = 512,
 	WAITING_MAX = 8,  /* waitlisted reservations per pad group, at most */
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
 
@@ -119,9 +119,9 @@ struct freed {
 };
 
 /* Executed transactions whose validity ends in the same interval of
- * SEEN_SLOT_MS. tip = H(... H(base || first) ... || last), so that the state
+ * REPLAY_SLOT_MS. tip = H(... H(base || first) ... || last), so that the state
  * root covers every entry and the first ones can be dropped. */
-struct seen_slot {
+struct replay_slot {
 	struct hash base, tip;
 	uint32_t first, last, count;
 };
@@ -183,12 +183,13 @@ struct state {
 	uint32_t freed_count;
 	struct freed *freed; /* a port is there once at most */
 
-	struct table seen;
+	struct table replay_cache;
 	struct table senders;
-	/* Expired transactions were removed up to this time / SEEN_SLOT_MS. */
-	uint64_t seen_swept;
-	struct seen_slot seen_slots[SEEN_SLOTS];
-	struct tree seen_tree;
+	/* Expired transactions were removed up to this time / REPLAY_SLOT_MS.
+	 */
+	uint64_t replay_swept;
+	struct replay_slot replay_slots[REPLAY_SLOTS];
+	struct tree replay_tree;
 };
 
 /* Count work of the present transaction. The counter is no part of the ledger,
@@ -252,15 +253,18 @@ void record_of_reservation(const struct state *state,
 void record_of_port(const struct port *port, struct record_port *out);
 void record_of_party(const struct party *party, struct record_party *out);
 void record_of_node(const struct contract_node *node, struct record_node *out);
-void record_of_seen(const struct seen *seen, struct record_seen *out);
+void record_of_executed_tx(
+	const struct executed_tx *executed, struct record_executed_tx *out);
 
-/* ---- seen.c: executed transactions ---- */
+/* ---- replay_cache.c: executed transactions ---- */
 
 /* Store an executed transaction, whose key is new (CHECK). False: no room. */
-bool seen_put(struct state *state, const struct record_seen *record);
-/* Drop transactions that have expired, at most SEEN_DROPS_MAX. */
-void seen_sweep(struct state *state);
-struct hash seen_chain(const struct hash *before, const struct seen *seen);
+bool replay_cache_put(
+	struct state *state, const struct record_executed_tx *record);
+/* Drop transactions that have expired, at most REPLAY_DROPS_MAX. */
+void replay_cache_sweep(struct state *state);
+struct hash replay_slot_chain(
+	const struct hash *before, const struct executed_tx *executed);
 
 /* ---- root.c: parts of the state root ---- */
 

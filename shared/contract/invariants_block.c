@@ -271,16 +271,17 @@ static bool violation_in_tx(struct block_check *check,
 	struct view receipt_bytes)
 {
 	struct receipt receipt;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	struct tx_view tx;
 
 	if (tx_open(&tx, bytes) != ERR_OK ||
 		receipt_decode(&receipt, receipt_bytes) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
-	if (!state_seen(check->state, &tx.body.wallet, &tx.body.id, &seen) ||
-		seen.height != block->header.height ||
-		seen.index != check->tx_index ||
-		!hash_equal(&seen.tx, &tx.hash))
+	if (!state_executed_tx(
+		    check->state, &tx.body.wallet, &tx.body.id, &executed) ||
+		executed.height != block->header.height ||
+		executed.index != check->tx_index ||
+		!hash_equal(&executed.tx, &tx.hash))
 		return violation_report(check->found, 15, &tx.body.id);
 	if (receipt.code != REFUSAL_GRANTED)
 		return false;

@@ -244,14 +244,14 @@ bool state_may_send(const struct state *state, const struct key *wallet)
 	       state_node(state, wallet, &node);
 }
 
-bool state_seen(const struct state *state, const struct key *wallet,
-	const struct id *id, struct record_seen *out)
+bool state_executed_tx(const struct state *state, const struct key *wallet,
+	const struct id *id, struct record_executed_tx *out)
 {
-	struct seen_key key = {*wallet, *id};
-	uint32_t index = table_find(&state->seen, &key);
+	struct executed_tx_key key = {*wallet, *id};
+	uint32_t index = table_find(&state->replay_cache, &key);
 
 	if (index == TABLE_NONE)
 		return false;
-	record_of_seen(table_at(&state->seen, index), out);
+	record_of_executed_tx(table_at(&state->replay_cache, index), out);
 	return true;
 }

@@ -169,14 +169,15 @@ void record_of_node(const struct contract_node *node, struct record_node *out)
 	};
 }
 
-void record_of_seen(const struct seen *seen, struct record_seen *out)
+void record_of_executed_tx(
+	const struct executed_tx *executed, struct record_executed_tx *out)
 {
-	*out = (struct record_seen){
-		.wallet = seen->key.wallet,
-		.id = seen->key.id,
-		.tx = seen->tx,
-		.height = seen->height,
-		.index = seen->index,
-		.valid_until = (uint64_t)seen->valid_until,
+	*out = (struct record_executed_tx){
+		.wallet = executed->key.wallet,
+		.id = executed->key.id,
+		.tx = executed->tx,
+		.height = executed->height,
+		.index = executed->index,
+		.valid_until = (uint64_t)executed->valid_until,
 	};
 }

@@ -5,11 +5,11 @@
  *   a bucket   = H(its live reservations, in order of id), or zero
  *   a party    = leaf(record_party || record_registered || record_described ||
  *                     record_loose_ends)
- *   rest       = H(root over parties || nodes || root over seen slots ||
+ *   rest       = H(root over parties || nodes || root over replay slots ||
  *                  root over the waiting lists of each port ||
  *                  root over the ports' locations ||
  *                  root over the ports' policies || height || time ||
- *                  seen_swept || record_protocol || record_approvals ||
+ *                  replay_swept || record_protocol || record_approvals ||
  *                  record_weights || record_engines || record_pause)
  *
  * This structure gives the timetable of one port a short proof, and after a
@@ -206,21 +206,21 @@ static struct hash waiting_root(struct state *state)
 	return tree_root(&state->waiting_tree);
 }
 
-static struct hash seen_root(struct state *state)
+static struct hash replay_cache_root(struct state *state)
 {
 	uint32_t place;
 
 	for (uint32_t from = 0;
-		tree_next_marked(&state->seen_tree, from, &place);
+		tree_next_marked(&state->replay_tree, from, &place);
 		from = place + 1) {
-		const struct seen_slot *slot = &state->seen_slots[place];
+		const struct replay_slot *slot = &state->replay_slots[place];
 		struct hash leaf = {{0}};
 
 		if (slot->count > 0)
 			leaf = merkle_node(&slot->base, &slot->tip);
-		tree_set(&state->seen_tree, place, &leaf);
+		tree_set(&state->replay_tree, place, &leaf);
 	}
-	return tree_root(&state->seen_tree);
+	return tree_root(&state->replay_tree);
 }
 
 struct hash nodes_hash(const struct state *state)
@@ -257,7 +257,7 @@ struct hash state_rest(struct state *state)
 	struct hash roots[] = {
 		parties_root(state),
 		state->nodes_hash,
-		seen_root(state),
+		replay_cache_root(state),
 		waiting_root(state),
 		locations_root(state),
 		policies_root(state),
@@ -267,7 +267,7 @@ struct hash state_rest(struct state *state)
 
 	big_put64(numbers, state->height);
 	big_put64(numbers + 8, (uint64_t)state->time);
-	big_put64(numbers + 16, state->seen_swept);
+	big_put64(numbers + 16, state->replay_swept);
 
 	hash_start(&hasher);
 	hash_add(&hasher, view_of(roots, sizeof(roots)));

@@ -51,8 +51,9 @@ size_t state_save_bytes(const struct state *state)
 	       SNAPSHOT_POLICIES_BYTES_MAX + policies_bytes(state) +
 	       state->reservations.count *
 		       (SIZE_BYTES + RECORD_RESERVATION_BYTES_MAX) +
-	       SEEN_SLOTS * (SIZE_BYTES + SNAPSHOT_SLOT_BYTES_MAX) +
-	       state->seen.count * (SIZE_BYTES + RECORD_SEEN_BYTES_MAX);
+	       REPLAY_SLOTS * (SIZE_BYTES + SNAPSHOT_SLOT_BYTES_MAX) +
+	       state->replay_cache.count *
+		       (SIZE_BYTES + RECORD_EXECUTED_TX_BYTES_MAX);
 }
 
 /* Write the size of a record at `at`, in front of the record itself. Returns
@@ -146,10 +147,10 @@ static uint8_t *save_policies(const struct state *state, uint8_t *at)
 	return at;
 }
 
-static uint8_t *save_seen(const struct state *state, uint8_t *at)
+static uint8_t *save_replay_cache(const struct state *state, uint8_t *at)
 {
-	for (size_t i = 0; i < SEEN_SLOTS; i++) {
-		const struct seen_slot *slot = &state->seen_slots[i];
+	for (size_t i = 0; i < REPLAY_SLOTS; i++) {
+		const struct replay_slot *slot = &state->replay_slots[i];
 		struct snapshot_slot head = {
 			.place = i,
 			.base = slot->base,
@@ -161,12 +162,13 @@ static uint8_t *save_seen(const struct state *state, uint8_t *at)
 			continue;
 		at = SAVE(snapshot_slot, at, &head);
 		for (uint32_t k = 0; k < slot->count; k++) {
-			const struct seen *seen = table_at(&state->seen, index);
-			struct record_seen record;
+			const struct executed_tx *executed =
+				table_at(&state->replay_cache, index);
+			struct record_executed_tx record;
 
-			record_of_seen(seen, &record);
-			at = SAVE(record_seen, at, &record);
-			index = seen->next;
+			record_of_executed_tx(executed, &record);
+			at = SAVE(record_executed_tx, at, &record);
+			index = executed->next;
 		}
 	}
 	return at;
@@ -176,8 +178,8 @@ static uint64_t slots_in_use(const struct state *state)
 {
 	uint64_t count = 0;
 
-	for (size_t i = 0; i < SEEN_SLOTS; i++)
-		count += state->seen_slots[i].count > 0;
+	for (size_t i = 0; i < REPLAY_SLOTS; i++)
+		count += state->replay_slots[i].count > 0;
 	return count;
 }
 
@@ -235,7 +237,7 @@ size_t state_save(const struct state *state, uint8_t *out)
 		.version = SNAPSHOT_FORMAT,
 		.height = state->height,
 		.time = (uint64_t)state->time,
-		.swept = state->seen_swept,
+		.swept = state->replay_swept,
 		.ports = state->port_count,
 		.parties = state->parties.count,
 		.nodes = state->node_count,
@@ -255,7 +257,7 @@ size_t state_save(const struct state *state, uint8_t *out)
 		at = save_port(state, port_ranked(state, i), at);
 	for (uint32_t i = 0; i < state->port_count; i++)
 		at = save_waiting(state, port_ranked(state, i), at);
-	return (size_t)(save_seen(state, at) - out);
+	return (size_t)(save_replay_cache(state, at) - out);
 }
 
 /* ---- loading a snapshot ---- */
@@ -530,26 +532,26 @@ static enum err load_slot(
 	struct state *state, uint64_t from, struct view *rest, uint64_t *place)
 {
 	struct snapshot_slot head;
-	struct record_seen record;
+	struct record_executed_tx record;
 
 	enum err err = LOAD(snapshot_slot, rest, &head);
 	if (err != ERR_OK)
 		return err;
 	if (head.place < from || head.count == 0)
 		return ERR_ENCODING;
-	struct seen_slot *slot = &state->seen_slots[head.place];
+	struct replay_slot *slot = &state->replay_slots[head.place];
 	slot->base = head.base;
 	slot->tip = head.base;
 	for (uint64_t i = 0; i < head.count; i++) {
-		err = LOAD(record_seen, rest, &record);
+		err = LOAD(record_executed_tx, rest, &record);
 		if (err != ERR_OK)
 			return err;
-		struct seen_key key = {record.wallet, record.id};
-		if (record.valid_until / SEEN_SLOT_MS % SEEN_SLOTS !=
+		struct executed_tx_key key = {record.wallet, record.id};
+		if (record.valid_until / REPLAY_SLOT_MS % REPLAY_SLOTS !=
 				head.place ||
-			table_find(&state->seen, &key) != TABLE_NONE)
+			table_find(&state->replay_cache, &key) != TABLE_NONE)
 			return ERR_ENCODING;
-		if (!seen_put(state, &record))
+		if (!replay_cache_put(state, &record))
 			return ERR_FULL;
 	}
 	*place = head.place;
@@ -590,7 +592,7 @@ static enum err load(struct state *state, struct view bytes)
 		return ERR_VERSION;
 	state->height = head.height;
 	state->time = (time_ms)head.time;
-	state->seen_swept = head.swept;
+	state->replay_swept = head.swept;
 	err = load_fixed(state, &head, &rest);
 	if (err == ERR_OK)
 		err = load_singles(state, &rest);

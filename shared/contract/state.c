@@ -15,7 +15,7 @@ const struct state_limits state_limits_default = {
 	.nodes_max = 16,
 	.reservations_max = 65536,
 	.group_max = 2048,
-	.seen_max = 1 << 20,
+	.replay_cache_max = 1 << 20,
 };
 
 const struct state_limits state_limits_small = {
@@ -24,7 +24,7 @@ const struct state_limits state_limits_small = {
 	.nodes_max = 16,
 	.reservations_max = 1024,
 	.group_max = 128,
-	.seen_max = 16384,
+	.replay_cache_max = 16384,
 };
 
 static uint32_t ring_size(const struct state_limits *limits)
@@ -72,9 +72,11 @@ size_t state_bytes(const struct state_limits *limits)
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
 	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
 	       3 * aligned(tree_bytes(limits->ports_max)) +
-	       aligned(table_bytes(sizeof(struct seen), limits->seen_max)) +
-	       aligned(table_bytes(sizeof(struct sender), limits->seen_max)) +
-	       aligned(tree_bytes(SEEN_SLOTS)) + 16 * 64;
+	       aligned(table_bytes(
+		       sizeof(struct executed_tx), limits->replay_cache_max)) +
+	       aligned(table_bytes(
+		       sizeof(struct sender), limits->replay_cache_max)) +
+	       aligned(tree_bytes(REPLAY_SLOTS)) + 16 * 64;
 }
 
 /* Set up a port's rings, buckets and hash tree. Their memory may have old
@@ -156,12 +158,12 @@ void state_clear(struct state *state)
 	state->deadlines = arena_take(
 		arena, limits.reservations_max * sizeof(struct deadline));
 
-	table_init(&state->seen, arena, sizeof(struct seen_key),
-		sizeof(struct seen), limits.seen_max);
+	table_init(&state->replay_cache, arena, sizeof(struct executed_tx_key),
+		sizeof(struct executed_tx), limits.replay_cache_max);
 	table_init(&state->senders, arena, sizeof(struct key),
-		sizeof(struct sender), limits.seen_max);
+		sizeof(struct sender), limits.replay_cache_max);
 
-	tree_init(&state->seen_tree, arena, SEEN_SLOTS, SEEN_SLOTS);
+	tree_init(&state->replay_tree, arena, REPLAY_SLOTS, REPLAY_SLOTS);
 	tree_init(&state->ports_tree, arena, limits.ports_max, 0);
 	tree_init(&state->waiting_tree, arena, limits.ports_max, 0);
 	tree_init(&state->locations_tree, arena, limits.ports_max, 0);
@@ -362,7 +364,7 @@ enum err state_fill(struct state *state, const struct genesis *genesis)
 
 	state_clear(state);
 	state->time = genesis->time;
-	state->seen_swept = (uint64_t)genesis->time / SEEN_SLOT_MS;
+	state->replay_swept = (uint64_t)genesis->time / REPLAY_SLOT_MS;
 	for (size_t i = 0; err == ERR_OK && i < genesis->port_count; i++) {
 		const struct record_location *location = &genesis->locations[i];
 

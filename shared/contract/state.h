@@ -73,7 +73,7 @@ struct state_limits {
 	uint32_t nodes_max;
 	uint32_t reservations_max; /* live or waitlisted reservations */
 	uint32_t group_max;        /* live reservations of one pad group */
-	uint32_t seen_max;         /* executed txs that have not expired */
+	uint32_t replay_cache_max; /* executed txs that have not expired */
 };
 
 extern const struct state_limits state_limits_default; /* for real nodes */
@@ -234,17 +234,17 @@ bool state_may_send(const struct state *state, const struct key *wallet);
 bool state_share_is_used(
 	const struct state *state, const struct key *wallet, uint32_t waiting);
 /* How many executed transactions the state stores, and who sent most. */
-struct seen_use {
+struct replay_cache_use {
 	uint32_t count, max;
 	uint32_t most_count;
 	struct key most;
 };
-struct seen_use state_seen_use(const struct state *state);
+struct replay_cache_use state_replay_cache_use(const struct state *state);
 
 /* True if the transaction (wallet, id) was executed recently. The state stores
  * a transaction until its `valid_until` is past, and a little longer. */
-bool state_seen(const struct state *state, const struct key *wallet,
-	const struct id *id, struct record_seen *out);
+bool state_executed_tx(const struct state *state, const struct key *wallet,
+	const struct id *id, struct record_executed_tx *out);
 
 /* Write the proof that a port's record belongs to the state root: all of the
  * message `proof` (gen/request.h) but the block's header and signature. `port`

@@ -25,8 +25,8 @@ int64_t model_ahead(const struct model *model, int64_t now)
 	int64_t times[PERCH_NODES_MAX];
 	size_t count = 0;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
-		if (node->seen == SEEN_UP)
+		const struct observed_node *node = &model->nodes[i];
+		if (node->liveness == LIVENESS_UP)
 			times[count++] = node->chains[model->chain].time;
 	}
 	return ledger_ahead(times, count, now);

@@ -342,25 +342,26 @@ void describe_happening(struct json *json, const struct happening *happening)
 	json_number(json, "time", happening->time);
 }
 
-void describe_chain(
-	struct json *json, unsigned chain, const struct seen_chain *seen_chain)
+void describe_chain(struct json *json, unsigned chain,
+	const struct observed_chain *observed_chain)
 {
 	json_text(json, "chain", chain_name(chain));
 	json_text(json, "engine",
-		chain_name(seen_chain_engine(seen_chain, chain).now));
-	json_number(json, "height", (int64_t)seen_chain->height);
-	describe_hash(json, "hash", &seen_chain->hash);
-	json_number(json, "final_height", (int64_t)seen_chain->final_height);
-	describe_hash(json, "final_hash", &seen_chain->final_hash);
-	describe_hash(json, "state_root", &seen_chain->state_root);
+		chain_name(observed_chain_engine(observed_chain, chain).now));
+	json_number(json, "height", (int64_t)observed_chain->height);
+	describe_hash(json, "hash", &observed_chain->hash);
+	json_number(
+		json, "final_height", (int64_t)observed_chain->final_height);
+	describe_hash(json, "final_hash", &observed_chain->final_hash);
+	describe_hash(json, "state_root", &observed_chain->state_root);
 
 	json_object(json, "numbers");
-	for (size_t i = 0; i < seen_chain->number_count; i++)
-		json_number(json, seen_chain->numbers[i].name,
-			(int64_t)seen_chain->numbers[i].value);
+	for (size_t i = 0; i < observed_chain->number_count; i++)
+		json_number(json, observed_chain->numbers[i].name,
+			(int64_t)observed_chain->numbers[i].value);
 	json_end(json);
 
-	json_number(
-		json, "reorganisations", (int64_t)seen_chain->reorganisations);
-	json_number(json, "deepest", (int64_t)seen_chain->deepest);
+	json_number(json, "reorganisations",
+		(int64_t)observed_chain->reorganisations);
+	json_number(json, "deepest", (int64_t)observed_chain->deepest);
 }

@@ -37,8 +37,8 @@ const char *happening_text(
 /* Return the name of a happening's kind, such as "fork". */
 const char *happening_name(enum happening_kind kind);
 /* A node's copy of a chain: heights, hashes and numbers. */
-void describe_chain(
-	struct json *json, unsigned chain, const struct seen_chain *seen_chain);
+void describe_chain(struct json *json, unsigned chain,
+	const struct observed_chain *observed_chain);
 
 /* ---- describe_policy.c ---- */
 /* The price of an outcome, the fault of its expression, or the rule that has

@@ -6,21 +6,22 @@
  */
 #include "monitor/engine.h"
 
-struct seen_engine seen_chain_engine(
-	const struct seen_chain *seen_chain, unsigned chain)
+struct observed_engine observed_chain_engine(
+	const struct observed_chain *observed_chain, unsigned chain)
 {
-	uint64_t since = seen_chain_number(seen_chain, "engine_since");
-	uint64_t last = seen_chain_number(seen_chain, "engine_last");
-	uint64_t now = seen_chain_number(seen_chain, "engine");
-	return (struct seen_engine){
+	uint64_t since = observed_chain_number(observed_chain, "engine_since");
+	uint64_t last = observed_chain_number(observed_chain, "engine_last");
+	uint64_t now = observed_chain_number(observed_chain, "engine");
+	return (struct observed_engine){
 		.now = since == 0 ? chain : (unsigned)now,
-		.next = (unsigned)seen_chain_number(seen_chain, "engine_next"),
+		.next = (unsigned)observed_chain_number(
+			observed_chain, "engine_next"),
 		.from = since + 1,
 		.next_from = last == 0 ? 0 : last + 1,
 	};
 }
 
-static bool same_engine(struct seen_engine a, struct seen_engine b)
+static bool same_engine(struct observed_engine a, struct observed_engine b)
 {
 	return a.now == b.now && a.from == b.from && a.next == b.next &&
 	       a.next_from == b.next_from;
@@ -29,18 +30,18 @@ static bool same_engine(struct seen_engine a, struct seen_engine b)
 void engine_update(
 	struct model *model, size_t node, unsigned chain, int64_t now)
 {
-	struct seen_engine *engine = &model->engines[chain];
-	struct seen_engine reported =
-		seen_chain_engine(&model->nodes[node].chains[chain], chain);
+	struct observed_engine *engine = &model->engines[chain];
+	struct observed_engine reported =
+		observed_chain_engine(&model->nodes[node].chains[chain], chain);
 	size_t running = 0, agreeing = 0;
 
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *other = &model->nodes[i];
-		if (other->seen != SEEN_UP)
+		const struct observed_node *other = &model->nodes[i];
+		if (other->liveness != LIVENESS_UP)
 			continue;
 		running++;
 		agreeing += same_engine(reported,
-			seen_chain_engine(&other->chains[chain], chain));
+			observed_chain_engine(&other->chains[chain], chain));
 	}
 
 	if (2 * agreeing <= running)

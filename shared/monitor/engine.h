@@ -5,8 +5,8 @@
 #include "monitor/model.h"
 
 /* Return the engine that makes a node's next block. */
-struct seen_engine seen_chain_engine(
-	const struct seen_chain *seen_chain, unsigned chain);
+struct observed_engine observed_chain_engine(
+	const struct observed_chain *observed_chain, unsigned chain);
 /* Update the engine of a chain after a node's status, if most running nodes
  * report the same as this one. */
 void engine_update(

@@ -12,15 +12,16 @@
 
 void evidence_status(struct monitor *monitor, size_t node)
 {
-	struct seen_node *seen = &monitor->model.nodes[node];
+	struct observed_node *observed = &monitor->model.nodes[node];
 	uint64_t count = 0;
 	for (unsigned chain = 0; chain < CHAINS; chain++)
-		count += seen_chain_number(&seen->chains[chain], "evidence");
+		count += observed_chain_number(
+			&observed->chains[chain], "evidence");
 	/* If the answer is lost, the next status causes another request. */
-	if (count > seen->evidence &&
+	if (count > observed->evidence &&
 		perch_ask_evidence(monitor->client, node,
-			(unsigned)seen->evidence,
-			&seen->evidence_request) == PERCH_OK)
+			(unsigned)observed->evidence,
+			&observed->evidence_request) == PERCH_OK)
 		monitor->unanswered++;
 }
 
@@ -41,7 +42,7 @@ static bool is_new(
 
 void evidence_event(struct monitor *monitor, const struct perch_event *event)
 {
-	struct seen_node *node = &monitor->model.nodes[event->node];
+	struct observed_node *node = &monitor->model.nodes[event->node];
 	const struct perch_evidence *evidence = event->evidence;
 	char room[12], a[11], b[11];
 

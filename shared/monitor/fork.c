@@ -72,8 +72,8 @@ void fork_set_proposer(struct model *model, unsigned chain, uint64_t height,
 		rivals->proposers[i] = *proposer;
 }
 
-const struct seen_node *fork_proposer(const struct model *model, unsigned chain,
-	uint64_t height, const struct perch_hash *hash)
+const struct observed_node *fork_proposer(const struct model *model,
+	unsigned chain, uint64_t height, const struct perch_hash *hash)
 {
 	const struct rivals *rivals =
 		&model->rivals[chain][height % MODEL_HEIGHTS_MAX];
@@ -87,14 +87,14 @@ const struct seen_node *fork_proposer(const struct model *model, unsigned chain,
 
 /* True if another block is final at the height of one of these blocks. */
 static bool has_lost(const struct model *model, unsigned chain,
-	const struct seen_chain *seen_chain)
+	const struct observed_chain *observed_chain)
 {
-	for (uint64_t height = seen_chain->lowest; height <= seen_chain->height;
-		height++) {
+	for (uint64_t height = observed_chain->lowest;
+		height <= observed_chain->height; height++) {
 		const struct final_block *final_block =
 			&model->final_blocks[chain][height % MODEL_FINAL_MAX];
 		const struct perch_hash *hash =
-			seen_chain_block(seen_chain, height);
+			observed_chain_block(observed_chain, height);
 		if (hash != NULL && final_block->height == height &&
 			!same_hash(&final_block->hash, hash))
 			return true;
@@ -104,25 +104,28 @@ static bool has_lost(const struct model *model, unsigned chain,
 
 /* True if both chains have different blocks at the highest height that they
  * share. */
-static bool differ(const struct seen_chain *a, const struct seen_chain *b)
+static bool differ(
+	const struct observed_chain *a, const struct observed_chain *b)
 {
 	uint64_t height = a->height < b->height ? a->height : b->height;
-	const struct perch_hash *first = seen_chain_block(a, height);
-	const struct perch_hash *second = seen_chain_block(b, height);
+	const struct perch_hash *first = observed_chain_block(a, height);
+	const struct perch_hash *second = observed_chain_block(b, height);
 	return first != NULL && second != NULL && !same_hash(first, second);
 }
 
-bool fork_loses(
-	const struct model *model, unsigned chain, const struct seen_node *node)
+bool fork_loses(const struct model *model, unsigned chain,
+	const struct observed_node *node)
 {
-	const struct seen_chain *own = &node->chains[chain];
-	uint64_t work = seen_chain_number(own, "work");
+	const struct observed_chain *own = &node->chains[chain];
+	uint64_t work = observed_chain_number(own, "work");
 	if (has_lost(model, chain, own))
 		return true;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_chain *other = &model->nodes[i].chains[chain];
-		if (model->nodes[i].seen == SEEN_UP && differ(own, other) &&
-			seen_chain_number(other, "work") > work &&
+		const struct observed_chain *other =
+			&model->nodes[i].chains[chain];
+		if (model->nodes[i].liveness == LIVENESS_UP &&
+			differ(own, other) &&
+			observed_chain_number(other, "work") > work &&
 			!has_lost(model, chain, other))
 			return true;
 	}
@@ -142,10 +145,10 @@ const struct perch_hash *branch_at(const struct branch *branch, uint64_t height)
 /* Add a reverted block to the stored branch. A node reverts its newest block
  * first. If the array is full, each further block overwrites the highest one,
  * so the lowest blocks of the branch are kept. */
-void fork_revert_block(struct seen_chain *seen_chain, uint64_t height,
+void fork_revert_block(struct observed_chain *observed_chain, uint64_t height,
 	const struct perch_hash *hash, int64_t now)
 {
-	struct branch *reverted = &seen_chain->reverted;
+	struct branch *reverted = &observed_chain->reverted;
 	if (!reverted->open || height != reverted->above)
 		*reverted = (struct branch){.top = height, .open = true};
 	reverted->above = height - 1;
@@ -156,8 +159,9 @@ void fork_revert_block(struct seen_chain *seen_chain, uint64_t height,
 void fork_connect_block(struct model *model, unsigned chain, size_t node,
 	const struct perch_hash *hash, int64_t now)
 {
-	struct seen_chain *seen_chain = &model->nodes[node].chains[chain];
-	struct branch *reverted = &seen_chain->reverted;
+	struct observed_chain *observed_chain =
+		&model->nodes[node].chains[chain];
+	struct branch *reverted = &observed_chain->reverted;
 
 	if (!reverted->open)
 		return;
@@ -165,9 +169,9 @@ void fork_connect_block(struct model *model, unsigned chain, size_t node,
 
 	uint64_t depth = reverted->top - reverted->above;
 	const struct perch_hash *old = branch_at(reverted, reverted->above + 1);
-	seen_chain->reorganisations++;
-	if (depth > seen_chain->deepest)
-		seen_chain->deepest = depth;
+	observed_chain->reorganisations++;
+	if (depth > observed_chain->deepest)
+		observed_chain->deepest = depth;
 
 	struct happening *happening =
 		model_happening(model, HAPPENED_REORGANISATION, node, now);

@@ -14,16 +14,16 @@ void fork_add_block(struct model *model, unsigned chain, size_t node,
 void fork_set_proposer(struct model *model, unsigned chain, uint64_t height,
 	const struct perch_hash *hash, const struct perch_key *proposer);
 /* Return the node that proposed a block, or NULL if it is not known. */
-const struct seen_node *fork_proposer(const struct model *model, unsigned chain,
-	uint64_t height, const struct perch_hash *hash);
+const struct observed_node *fork_proposer(const struct model *model,
+	unsigned chain, uint64_t height, const struct perch_hash *hash);
 /* True if a running node will revert its newest block as soon as all nodes are
  * connected: because another node has a different final block, or a chain with
  * more work. */
 bool fork_loses(const struct model *model, unsigned chain,
-	const struct seen_node *node);
+	const struct observed_node *node);
 /* Record that a node reverted this block. Call it for the newest block
  * first. */
-void fork_revert_block(struct seen_chain *seen_chain, uint64_t height,
+void fork_revert_block(struct observed_chain *observed_chain, uint64_t height,
 	const struct perch_hash *hash, int64_t now);
 /* Call this for each new block of a node. If the node has just reverted other
  * blocks, record a reorganisation; else do nothing. */

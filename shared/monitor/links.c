@@ -14,17 +14,17 @@
 
 enum { ASK_AGAIN_MS = 1000 };
 
-static size_t count_links(const struct seen_node *node)
+static size_t count_links(const struct observed_node *node)
 {
 	return (size_t)__builtin_popcountll(node->links);
 }
 
 static bool is_doubtful(const struct model *model, size_t index)
 {
-	const struct seen_node *node = &model->nodes[index];
+	const struct observed_node *node = &model->nodes[index];
 	for (size_t i = 0; i < model->node_count; i++) {
 		if ((node->links >> i & 1) != 0 &&
-			(model->nodes[i].seen != SEEN_UP ||
+			(model->nodes[i].liveness != LIVENESS_UP ||
 				(model->nodes[i].links >> index & 1) == 0))
 			return true;
 	}
@@ -33,7 +33,7 @@ static bool is_doubtful(const struct model *model, size_t index)
 
 static void on_status(struct monitor *monitor, size_t index)
 {
-	struct seen_node *node = &monitor->model.nodes[index];
+	struct observed_node *node = &monitor->model.nodes[index];
 	time_ms now = clock_monotonic();
 	if (node->peers == 0)
 		node->links = 0;
@@ -56,7 +56,7 @@ static void on_members(struct monitor *monitor)
 	for (size_t i = 0; i < model->node_count; i++)
 		model->nodes[i].links = 0;
 	for (size_t i = 0; i < model->node_count; i++) {
-		if (model->nodes[i].seen == SEEN_UP)
+		if (model->nodes[i].liveness == LIVENESS_UP)
 			on_status(monitor, i);
 	}
 }
@@ -67,7 +67,8 @@ static void on_peers(
 	uint64_t links = 0;
 	for (size_t i = 0; i < peers->peers_count; i++) {
 		const struct perch_peer *peer = &peers->peers[i];
-		const struct seen_node *other = model_node(model, &peer->key);
+		const struct observed_node *other =
+			model_node(model, &peer->key);
 		if (peer->up && other != NULL && other != &model->nodes[index])
 			links |= UINT64_C(1) << (other - model->nodes);
 	}
@@ -78,7 +79,7 @@ static void on_peers(
  * may reach all. */
 static bool may_reach(const struct model *model, size_t from, size_t to)
 {
-	const struct seen_node *node = &model->nodes[from];
+	const struct observed_node *node = &model->nodes[from];
 	return node->peers != count_links(node) || (node->links >> to & 1) != 0;
 }
 
@@ -86,8 +87,8 @@ static bool may_reach(const struct model *model, size_t from, size_t to)
  * then the other one's list counts. */
 static bool are_linked(const struct model *model, size_t a, size_t b)
 {
-	bool sees_a = model->nodes[a].seen == SEEN_UP;
-	bool sees_b = model->nodes[b].seen == SEEN_UP;
+	bool sees_a = model->nodes[a].liveness == LIVENESS_UP;
+	bool sees_b = model->nodes[b].liveness == LIVENESS_UP;
 	if (sees_a && sees_b)
 		return may_reach(model, a, b) && may_reach(model, b, a);
 	return (sees_a && (model->nodes[a].links >> b & 1) != 0) ||
@@ -98,7 +99,7 @@ static bool are_linked(const struct model *model, size_t a, size_t b)
 static bool is_hidden(const struct model *model, size_t index)
 {
 	for (size_t i = 0; i < model->node_count; i++) {
-		if (model->nodes[index].seen != SEEN_UP &&
+		if (model->nodes[index].liveness != LIVENESS_UP &&
 			are_linked(model, i, index))
 			return true;
 	}
@@ -134,7 +135,7 @@ static void update_alone(struct monitor *monitor)
 		size_t votes = 0;
 		bool is_voter = false;
 		for (size_t j = 0; j < network->signer_count; j++) {
-			const struct seen_node *voter =
+			const struct observed_node *voter =
 				model_node(model, &network->signers[j]);
 			if (voter == NULL)
 				continue;

@@ -29,7 +29,7 @@ const char *model_role(unsigned role)
 	return role < 6 ? names[role] : "unknown";
 }
 
-const struct seen_chain *model_first_chain(const struct seen_node *node)
+const struct observed_chain *model_first_chain(const struct observed_node *node)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (node->chains[chain].is_reported)
@@ -46,7 +46,7 @@ const char *clock_text(char room[12], int64_t time, bool seconds)
 	return room;
 }
 
-static const struct seen_node *find_node(const struct seen_node *nodes,
+static const struct observed_node *find_node(const struct observed_node *nodes,
 	size_t count, const struct perch_key *key)
 {
 	for (size_t i = 0; i < count; i++) {
@@ -56,7 +56,7 @@ static const struct seen_node *find_node(const struct seen_node *nodes,
 	return NULL;
 }
 
-const struct seen_node *model_node(
+const struct observed_node *model_node(
 	const struct model *model, const struct perch_key *key)
 {
 	return find_node(model->nodes, model->node_count, key);
@@ -77,7 +77,7 @@ const char *model_name(
 	int party = model_party(model, key);
 	if (party >= 0)
 		return model->parties[party].name;
-	const struct seen_node *node = model_node(model, key);
+	const struct observed_node *node = model_node(model, key);
 	return node != NULL ? node->name : perch_hex(room, key, 5);
 }
 
@@ -196,7 +196,7 @@ static bool check_final(struct model *model, unsigned chain,
 
 void model_set_members(struct model *model, const struct perch_network *network)
 {
-	struct seen_node *old = malloc(sizeof(model->nodes));
+	struct observed_node *old = malloc(sizeof(model->nodes));
 	size_t count = model->node_count;
 
 	CHECK(old != NULL);
@@ -206,11 +206,11 @@ void model_set_members(struct model *model, const struct perch_network *network)
 	model->node_count = network->node_count;
 	for (size_t i = 0; i < network->node_count; i++) {
 		const struct perch_node *from = &network->nodes[i];
-		struct seen_node *node = &model->nodes[i];
-		const struct seen_node *seen =
+		struct observed_node *node = &model->nodes[i];
+		const struct observed_node *observed =
 			find_node(old, count, &from->key);
-		if (seen != NULL)
-			*node = *seen;
+		if (observed != NULL)
+			*node = *observed;
 		memcpy(node->name, from->name, sizeof(node->name));
 		node->key = from->key;
 	}
@@ -218,52 +218,53 @@ void model_set_members(struct model *model, const struct perch_network *network)
 	free(old);
 }
 
-const struct perch_hash *seen_chain_block(
-	const struct seen_chain *seen_chain, uint64_t height)
+const struct perch_hash *observed_chain_block(
+	const struct observed_chain *observed_chain, uint64_t height)
 {
-	if (!seen_chain->is_reported || height < seen_chain->lowest ||
-		height > seen_chain->height || height == 0)
+	if (!observed_chain->is_reported || height < observed_chain->lowest ||
+		height > observed_chain->height || height == 0)
 		return NULL;
-	return &seen_chain->recent[height % MODEL_RECENT_MAX];
+	return &observed_chain->recent[height % MODEL_RECENT_MAX];
 }
 
-uint64_t seen_chain_number(
-	const struct seen_chain *seen_chain, const char *name)
+uint64_t observed_chain_number(
+	const struct observed_chain *observed_chain, const char *name)
 {
-	for (size_t i = 0; i < seen_chain->number_count; i++) {
-		if (strcmp(seen_chain->numbers[i].name, name) == 0)
-			return seen_chain->numbers[i].value;
+	for (size_t i = 0; i < observed_chain->number_count; i++) {
+		if (strcmp(observed_chain->numbers[i].name, name) == 0)
+			return observed_chain->numbers[i].value;
 	}
 	return 0;
 }
 
-static void seen_chain_put(struct seen_chain *seen_chain, uint64_t height,
-	const struct perch_hash *hash)
+static void observed_chain_put(struct observed_chain *observed_chain,
+	uint64_t height, const struct perch_hash *hash)
 {
-	if (!seen_chain->is_reported || height != seen_chain->height + 1)
-		seen_chain->lowest = height;
-	seen_chain->is_reported = true;
-	seen_chain->height = height;
-	seen_chain->hash = *hash;
-	seen_chain->recent[height % MODEL_RECENT_MAX] = *hash;
-	if (height - seen_chain->lowest >= MODEL_RECENT_MAX)
-		seen_chain->lowest = height - MODEL_RECENT_MAX + 1;
+	if (!observed_chain->is_reported ||
+		height != observed_chain->height + 1)
+		observed_chain->lowest = height;
+	observed_chain->is_reported = true;
+	observed_chain->height = height;
+	observed_chain->hash = *hash;
+	observed_chain->recent[height % MODEL_RECENT_MAX] = *hash;
+	if (height - observed_chain->lowest >= MODEL_RECENT_MAX)
+		observed_chain->lowest = height - MODEL_RECENT_MAX + 1;
 }
 
 void model_link(
 	struct model *model, size_t node, bool up, const char *why, int64_t now)
 {
-	struct seen_node *seen = &model->nodes[node];
-	enum seen_state state = up ? SEEN_UP : SEEN_DOWN;
-	if (seen->seen != state) {
+	struct observed_node *observed = &model->nodes[node];
+	enum liveness state = up ? LIVENESS_UP : LIVENESS_DOWN;
+	if (observed->liveness != state) {
 		struct happening *happening =
 			model_happening(model, HAPPENED_NODE, node, now);
 		happening->up = up;
 		snprintf(happening->why, sizeof(happening->why), "%s", why);
-		seen->since = now;
+		observed->since = now;
 	}
-	seen->seen = state;
-	snprintf(seen->why, sizeof(seen->why), "%s", why);
+	observed->liveness = state;
+	snprintf(observed->why, sizeof(observed->why), "%s", why);
 }
 
 /* Find blocks that the node has reverted, in case its messages about them were
@@ -271,13 +272,13 @@ void model_link(
 static void find_reverted(struct model *model, size_t node,
 	const struct perch_chain_status *status, int64_t now)
 {
-	struct seen_chain *seen_chain =
+	struct observed_chain *observed_chain =
 		&model->nodes[node].chains[status->chain];
 	uint64_t first = status->height - status->recent_count + 1, differs = 0;
 
 	for (uint64_t height = first; height <= status->height; height++) {
 		const struct perch_hash *stored =
-			seen_chain_block(seen_chain, height);
+			observed_chain_block(observed_chain, height);
 		const struct perch_hash *reported =
 			&status->recent[height - first];
 
@@ -290,9 +291,10 @@ static void find_reverted(struct model *model, size_t node,
 
 	if (differs == 0)
 		return;
-	for (uint64_t height = seen_chain->height; height >= differs; height--)
-		fork_revert_block(seen_chain, height,
-			seen_chain_block(seen_chain, height), now);
+	for (uint64_t height = observed_chain->height; height >= differs;
+		height--)
+		fork_revert_block(observed_chain, height,
+			observed_chain_block(observed_chain, height), now);
 	fork_connect_block(model, status->chain, node,
 		&status->recent[differs - first], now);
 }
@@ -316,51 +318,52 @@ static void add_proposers(
 static bool is_possible(
 	struct model *model, size_t node, uint64_t height, int64_t now)
 {
-	struct seen_node *seen = &model->nodes[node];
+	struct observed_node *observed = &model->nodes[node];
 	if (block_is_possible(height, now))
 		return true;
-	if (seen->invented == 0)
+	if (observed->invented == 0)
 		model_note(model, now, true,
-			"%s reports block %llu, which cannot exist", seen->name,
-			(unsigned long long)height);
-	seen->invented = height;
+			"%s reports block %llu, which cannot exist",
+			observed->name, (unsigned long long)height);
+	observed->invented = height;
 	return false;
 }
 
 static bool update_chain(struct model *model, size_t node,
 	const struct perch_chain_status *status, int64_t now)
 {
-	struct seen_chain *seen_chain =
+	struct observed_chain *observed_chain =
 		&model->nodes[node].chains[status->chain];
 	uint64_t alarmed_height =
-		seen_chain_number(seen_chain, "contradiction");
+		observed_chain_number(observed_chain, "contradiction");
 
 	find_reverted(model, node, status, now);
 	add_proposers(model, status);
 
-	seen_chain->is_reported = false;
+	observed_chain->is_reported = false;
 	for (size_t i = 0; i < status->recent_count; i++)
-		seen_chain_put(seen_chain,
+		observed_chain_put(observed_chain,
 			status->height - status->recent_count + 1 + i,
 			&status->recent[i]);
 	if (status->recent_count == 0)
-		seen_chain->lowest = status->height + 1;
+		observed_chain->lowest = status->height + 1;
 
-	seen_chain->is_reported = true;
-	seen_chain->height = status->height;
-	seen_chain->time = status->time;
-	seen_chain->hash = status->hash;
-	seen_chain->final_height = status->final_height;
-	seen_chain->final_hash = status->final_hash;
-	seen_chain->state_root = status->state_root;
-	seen_chain->number_count = status->numbers_count;
-	memcpy(seen_chain->numbers, status->numbers,
-		sizeof(seen_chain->numbers));
+	observed_chain->is_reported = true;
+	observed_chain->height = status->height;
+	observed_chain->time = status->time;
+	observed_chain->hash = status->hash;
+	observed_chain->final_height = status->final_height;
+	observed_chain->final_hash = status->final_hash;
+	observed_chain->state_root = status->state_root;
+	observed_chain->number_count = status->numbers_count;
+	memcpy(observed_chain->numbers, status->numbers,
+		sizeof(observed_chain->numbers));
 	engine_update(model, node, status->chain, now);
 
 	/* The node reports a height at which it and a quorum have signed
 	 * different blocks. */
-	uint64_t height = seen_chain_number(seen_chain, "contradiction");
+	uint64_t height =
+		observed_chain_number(observed_chain, "contradiction");
 	bool good = height == 0 || height == alarmed_height;
 	if (!good)
 		model_alarm(model,
@@ -378,24 +381,25 @@ static bool update_chain(struct model *model, size_t node,
 bool model_status(struct model *model, size_t node,
 	const struct perch_node_status *status, int64_t now)
 {
-	struct seen_node *seen = &model->nodes[node];
+	struct observed_node *observed = &model->nodes[node];
 	bool good = true;
 
-	if (seen->seen == SEEN_UP && seen->role != status->role) {
+	if (observed->liveness == LIVENESS_UP &&
+		observed->role != status->role) {
 		struct happening *happening =
 			model_happening(model, HAPPENED_ROLE, node, now);
 		happening->role = status->role;
 		happening->term = status->term;
 	}
 
-	seen->role = status->role;
-	seen->term = status->term;
-	seen->mempool = status->mempool;
-	seen->peers = status->peers;
-	memcpy(seen->release, status->release, sizeof(seen->release));
-	seen->has_leader = status->has_leader;
-	seen->leader = status->leader;
-	seen->uptime = status->uptime;
+	observed->role = status->role;
+	observed->term = status->term;
+	observed->mempool = status->mempool;
+	observed->peers = status->peers;
+	memcpy(observed->release, status->release, sizeof(observed->release));
+	observed->has_leader = status->has_leader;
+	observed->leader = status->leader;
+	observed->uptime = status->uptime;
 	model_link(model, node, true, "", now);
 
 	for (size_t i = 0; i < status->chains_count; i++) {
@@ -417,28 +421,30 @@ bool model_chain(struct model *model, size_t node,
 		!is_possible(model, node, hint->height, now))
 		return true;
 
-	struct seen_chain *seen_chain = &model->nodes[node].chains[hint->chain];
+	struct observed_chain *observed_chain =
+		&model->nodes[node].chains[hint->chain];
 	switch (hint->event) {
 	case CONNECTED:
 		fork_add_block(model, hint->chain, node, hint->height,
 			&hint->hash, now);
 		fork_connect_block(model, hint->chain, node, &hint->hash, now);
-		seen_chain_put(seen_chain, hint->height, &hint->hash);
+		observed_chain_put(observed_chain, hint->height, &hint->hash);
 		break;
 	case DISCONNECTED:
-		if (!seen_chain->is_reported ||
-			hint->height > seen_chain->height)
+		if (!observed_chain->is_reported ||
+			hint->height > observed_chain->height)
 			break;
-		fork_revert_block(seen_chain, hint->height, &hint->hash, now);
-		seen_chain->height = hint->height - 1;
-		seen_chain->hash = hint->parent;
-		if (seen_chain->lowest > hint->height)
-			seen_chain->lowest = hint->height;
+		fork_revert_block(
+			observed_chain, hint->height, &hint->hash, now);
+		observed_chain->height = hint->height - 1;
+		observed_chain->hash = hint->parent;
+		if (observed_chain->lowest > hint->height)
+			observed_chain->lowest = hint->height;
 		break;
 	case FINAL:
-		if (hint->height > seen_chain->final_height) {
-			seen_chain->final_height = hint->height;
-			seen_chain->final_hash = hint->hash;
+		if (hint->height > observed_chain->final_height) {
+			observed_chain->final_height = hint->height;
+			observed_chain->final_hash = hint->hash;
 		}
 		return check_final(model, hint->chain, &model->nodes[node].key,
 			hint->height, &hint->hash, NULL);
@@ -452,7 +458,8 @@ bool model_block(struct model *model, const struct perch_block *block,
 	size_t granted, size_t refused)
 {
 	int64_t second = block->time / 1000;
-	const struct seen_node *proposer = model_node(model, &block->proposer);
+	const struct observed_node *proposer =
+		model_node(model, &block->proposer);
 
 	if (proposer != NULL)
 		model->nodes[proposer - model->nodes].score++;

@@ -24,7 +24,7 @@ enum {
 	MODEL_HEIGHTS_MAX = 256, /* number of last heights checked for forks */
 	MODEL_RIVALS_MAX = 16,   /* maximum of blocks stored for one height */
 	MODEL_HAPPENINGS_MAX = 64,
-	MODEL_LEADER = 2, /* value of seen_node.role for a leader */
+	MODEL_LEADER = 2, /* value of observed_node.role for a leader */
 };
 
 /* The last branch that a node reverted when it switched to other blocks. */
@@ -37,7 +37,7 @@ struct branch {
 };
 
 /* One node's copy of one chain, with its last blocks. */
-struct seen_chain {
+struct observed_chain {
 	bool is_reported;
 	struct branch reverted;
 	/* Reorganisations since the start, and the depth of the deepest. */
@@ -52,18 +52,18 @@ struct seen_chain {
 };
 
 /* The engine that makes a chain's blocks, and a planned change of it. */
-struct seen_engine {
+struct observed_engine {
 	unsigned now, next; /* such as CHAIN_ORDERED */
 	uint64_t from;      /* height of the first block of `now` */
 	uint64_t next_from; /* the same of `next`; 0: no change is planned */
 };
 
-enum seen_state { SEEN_NEVER, SEEN_UP, SEEN_DOWN };
+enum liveness { LIVENESS_UNKNOWN, LIVENESS_UP, LIVENESS_DOWN };
 
-struct seen_node {
+struct observed_node {
 	char name[PERCH_NAME_MAX + 1];
 	struct perch_key key;
-	enum seen_state seen;
+	enum liveness liveness;
 	int64_t since; /* time when the node came up or went down */
 	char why[PERCH_WHY_MAX];
 	unsigned role, mempool, peers;
@@ -80,7 +80,7 @@ struct seen_node {
 	uint64_t invented; /* height of a false report; 0: none */
 	uint64_t evidence; /* number of reported double signings */
 	uint64_t evidence_request; /* id of the last request for evidence */
-	struct seen_chain chains[CHAINS];
+	struct observed_chain chains[CHAINS];
 };
 
 /* Different blocks of one height that nodes have or had. */
@@ -130,7 +130,7 @@ struct final_block {
 	struct perch_key node; /* reporter's key; zeros: the observer itself */
 };
 
-struct seen_party {
+struct observed_party {
 	char name[PERCH_NAME_MAX + 1];
 	struct perch_key key;
 	bool is_operator;
@@ -159,8 +159,8 @@ struct model {
 	char network[PERCH_NAME_MAX + 1];
 	unsigned chain; /* chain whose blocks and timetable are shown */
 	size_t node_count, party_count, row_count, booking_count;
-	struct seen_node nodes[PERCH_NODES_MAX];
-	struct seen_party parties[MODEL_PARTIES_MAX];
+	struct observed_node nodes[PERCH_NODES_MAX];
+	struct observed_party parties[MODEL_PARTIES_MAX];
 	struct row rows[MODEL_ROWS_MAX];
 	size_t rows_left_out;
 	struct booking bookings[MODEL_BOOKINGS_MAX];
@@ -170,7 +170,7 @@ struct model {
 	/* Number of forks. Each further block of one height counts as one. */
 	uint64_t forks[CHAINS];
 	/* Each chain's engine. `from` is 0 until a node reports the chain. */
-	struct seen_engine engines[CHAINS];
+	struct observed_engine engines[CHAINS];
 	uint64_t happening_count;
 	struct happening happenings[MODEL_HAPPENINGS_MAX];
 	unsigned alarms;
@@ -214,7 +214,7 @@ void model_note(struct model *model, int64_t time, bool refused,
 /* Return the transactions per second, over the last 9 full seconds. */
 double model_rate(const struct model *model, int64_t now);
 /* Return the node with this key, or NULL. */
-const struct seen_node *model_node(
+const struct observed_node *model_node(
 	const struct model *model, const struct perch_key *key);
 /* Return the index of the party with this key, or -1. */
 int model_party(const struct model *model, const struct perch_key *key);
@@ -223,17 +223,18 @@ int model_party(const struct model *model, const struct perch_key *key);
 const char *model_name(
 	const struct model *model, const struct perch_key *key, char room[12]);
 /* Return the hash of a node's block at a height, or NULL if not stored. */
-const struct perch_hash *seen_chain_block(
-	const struct seen_chain *seen_chain, uint64_t height);
+const struct perch_hash *observed_chain_block(
+	const struct observed_chain *observed_chain, uint64_t height);
 /* Return the number with this name, like "hash_rate", from the node's last
  * status, or 0. */
-uint64_t seen_chain_number(
-	const struct seen_chain *seen_chain, const char *name);
+uint64_t observed_chain_number(
+	const struct observed_chain *observed_chain, const char *name);
 /* Return a role's name, like "leader". Never NULL. */
 const char *model_role(unsigned role);
 /* Return the first chain that the node has reported. If there is none, return
  * the ordered one. */
-const struct seen_chain *model_first_chain(const struct seen_node *node);
+const struct observed_chain *model_first_chain(
+	const struct observed_node *node);
 /* Write a UTC time to `room`, as "14:03", or as "14:03:22" with `seconds`.
  * Return `room`. */
 const char *clock_text(char room[12], int64_t time, bool seconds);

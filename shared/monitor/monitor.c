@@ -24,7 +24,7 @@ static void read_parties(struct model *model, const struct genesis *genesis)
 	snprintf(model->network, sizeof(model->network), "%s", genesis->name);
 	for (size_t i = 0; i < genesis->party_count; i++) {
 		const struct record_party *from = &genesis->parties[i];
-		struct seen_party *party =
+		struct observed_party *party =
 			&model->parties[model->party_count++];
 		convert_text(party->name, sizeof(party->name), from->name);
 		memcpy(&party->key, &from->key, sizeof(party->key));
@@ -290,9 +290,9 @@ static size_t count_votes(const struct monitor *monitor, uint64_t height)
 	const struct perch_network *network = perch_network_of(monitor->client);
 	size_t votes = 0;
 	for (size_t i = 0; i < network->signer_count; i++) {
-		const struct seen_node *node =
+		const struct observed_node *node =
 			model_node(&monitor->model, &network->signers[i]);
-		if (node != NULL && node->seen == SEEN_UP &&
+		if (node != NULL && node->liveness == LIVENESS_UP &&
 			node->chains[monitor->chain].height >= height)
 			votes += network->weights[i];
 	}
@@ -306,9 +306,9 @@ uint64_t monitor_final_height(const struct monitor *monitor)
 	size_t up = count_votes(monitor, 0);
 	uint64_t height = 0;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		uint64_t own = node->chains[monitor->chain].final_height;
-		if (node->seen == SEEN_UP && own > height &&
+		if (node->liveness == LIVENESS_UP && own > height &&
 			count_votes(monitor, own) >=
 				(up < needed ? up : needed))
 			height = own;
@@ -352,9 +352,9 @@ static bool has_leader(const struct monitor *monitor)
 {
 	const struct model *model = &monitor->model;
 	for (size_t i = 0; i < model->node_count; i++) {
-		const struct seen_node *node = &model->nodes[i];
+		const struct observed_node *node = &model->nodes[i];
 		/* This machine may not reach the leader, but a follower. */
-		if (node->seen == SEEN_UP &&
+		if (node->liveness == LIVENESS_UP &&
 			(node->role == MODEL_LEADER || node->has_leader))
 			return true;
 	}
@@ -370,7 +370,7 @@ void monitor_tick(struct monitor *monitor)
 	if (has_leader(monitor))
 		monitor->led_at = now;
 	for (size_t i = 0; i < model->node_count; i++) {
-		if (model->nodes[i].seen == SEEN_UP &&
+		if (model->nodes[i].liveness == LIVENESS_UP &&
 			now - model->nodes[i].status_at > SILENT_MS)
 			model_link(model, i, false, "connected, but silent",
 				clock_wall());
@@ -383,7 +383,7 @@ time_ms monitor_timeout(const struct monitor *monitor)
 	time_ms now = clock_monotonic(), at = monitor->ask_at;
 	for (size_t i = 0; i < model->node_count; i++) {
 		time_ms silent_at = model->nodes[i].status_at + SILENT_MS + 1;
-		if (model->nodes[i].seen == SEEN_UP && silent_at < at)
+		if (model->nodes[i].liveness == LIVENESS_UP && silent_at < at)
 			at = silent_at;
 	}
 	return at > now ? at - now : 0;
@@ -432,13 +432,14 @@ void monitor_event(struct monitor *monitor, const struct perch_event *event)
 
 /* ---- questions about the network ---- */
 
-const char *monitor_why_silent(const struct seen_node *node)
+const char *monitor_why_silent(const struct observed_node *node)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		const struct seen_chain *seen_chain = &node->chains[chain];
-		if (seen_chain_number(seen_chain, "contradiction") != 0)
+		const struct observed_chain *observed_chain =
+			&node->chains[chain];
+		if (observed_chain_number(observed_chain, "contradiction") != 0)
 			return "stopped";
-		if (seen_chain_number(seen_chain, "recovering") != 0)
+		if (observed_chain_number(observed_chain, "recovering") != 0)
 			return "recovers";
 	}
 	return node->is_alone ? "alone" : NULL;
@@ -446,7 +447,7 @@ const char *monitor_why_silent(const struct seen_node *node)
 
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long)
 {
-	const struct seen_engine *engine =
+	const struct observed_engine *engine =
 		&monitor->model.engines[monitor->chain];
 	return engine->from > 0 &&
 	       (engine->now == CHAIN_ORDERED || engine->now == CHAIN_ETCD) &&
@@ -462,11 +463,11 @@ struct quorum monitor_quorum(const struct monitor *monitor)
 	};
 
 	for (size_t i = 0; i < network->signer_count; i++) {
-		const struct seen_node *node =
+		const struct observed_node *node =
 			model_node(&monitor->model, &network->signers[i]);
 		quorum.voters += network->weights[i];
 		if (node != NULL &&
-			(node->seen == SEEN_UP || node->is_hidden) &&
+			(node->liveness == LIVENESS_UP || node->is_hidden) &&
 			monitor_why_silent(node) == NULL)
 			quorum.up += network->weights[i];
 	}
@@ -479,7 +480,7 @@ const char *monitor_name(const struct monitor *monitor,
 	struct record_party party;
 	struct key own = write_key(key);
 	int index = model_party(&monitor->model, key);
-	const struct seen_node *node = model_node(&monitor->model, key);
+	const struct observed_node *node = model_node(&monitor->model, key);
 	if (monitor->replay != NULL &&
 		state_party(monitor->replay->state, &own, &party)) {
 		convert_printable(room, PERCH_NAME_MAX + 1, party.name);

@@ -98,7 +98,7 @@ struct quorum monitor_quorum(const struct monitor *monitor);
 uint64_t monitor_final_height(const struct monitor *monitor);
 /* Return why the votes of a running node do not count, or NULL if they do:
  * "stopped", "recovers", or "alone" if it reaches too few other voters. */
-const char *monitor_why_silent(const struct seen_node *node);
+const char *monitor_why_silent(const struct observed_node *node);
 /* True if the engine has a leader and no node has led for `how_long` ms. Then
  * nothing becomes final. */
 bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long);

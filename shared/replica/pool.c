@@ -66,12 +66,13 @@ static bool should_resend(struct replica *replica)
 static bool has_no_effect(
 	const struct replica *replica, const struct mempool_item *item)
 {
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	time_ms now = state_time(replica->state);
 	time_ms latest = now > replica->tick.wall ? now : replica->tick.wall;
 	return item->valid_until <= now ||
 	       item->valid_until > latest + 2 * TX_VALID_MS_MAX ||
-	       state_seen(replica->state, &item->wallet, &item->id, &seen);
+	       state_executed_tx(
+		       replica->state, &item->wallet, &item->id, &executed);
 }
 
 void replica_sweep_pool(struct replica *replica, struct outputs *out)

@@ -79,14 +79,15 @@ void replica_recover(struct replica *replica, struct outputs *out)
 {
 	struct recovery *recovery = &replica->recovery;
 	const struct key *self = &replica->config.self->key;
-	struct record_seen seen;
+	struct record_executed_tx executed;
 
 	if (!recovery->needed || replica->halted)
 		return;
 
 	if (recovery->height == 0 && recovery->until != 0 &&
-		state_seen(replica->state, self, &recovery->id, &seen))
-		recovery->height = seen.height;
+		state_executed_tx(
+			replica->state, self, &recovery->id, &executed))
+		recovery->height = executed.height;
 	if (recovery->height == 0) {
 		if (recovery->until < latest_time(replica) &&
 			is_member(replica, self))

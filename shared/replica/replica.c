@@ -522,15 +522,16 @@ enum err replica_submit(struct replica *replica, const struct tick *tick,
 	const struct tx_view *tx, bool local, struct outputs *out)
 {
 	replica_begin(replica, tick, out);
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	time_ms valid_until = (time_ms)tx->body.valid_until;
 	time_ms latest = state_time(replica->state);
 	if (latest < tick->wall)
 		latest = tick->wall;
 
-	if (state_seen(replica->state, &tx->body.wallet, &tx->body.id, &seen))
-		return hash_equal(&seen.tx, &tx->hash) ? ERR_EXISTS
-						       : ERR_REPLAY;
+	if (state_executed_tx(
+		    replica->state, &tx->body.wallet, &tx->body.id, &executed))
+		return hash_equal(&executed.tx, &tx->hash) ? ERR_EXISTS
+							   : ERR_REPLAY;
 
 	/* The time of later blocks is never much behind this node's clock, so
 	 * none of them could contain an expired transaction. While the clock is
@@ -608,14 +609,14 @@ bool replica_block(
 bool replica_tx_status(const struct replica *replica, const struct key *wallet,
 	const struct id *id, struct replica_tx_status *out)
 {
-	struct record_seen seen;
+	struct record_executed_tx executed;
 	memset(out, 0, sizeof(*out));
-	if (state_seen(replica->state, wallet, id, &seen)) {
-		out->status =
-			seen.height <= replica->final ? TX_FINAL : TX_ORDERED;
-		out->tx = seen.tx;
-		out->height = seen.height;
-		out->index = (uint16_t)seen.index;
+	if (state_executed_tx(replica->state, wallet, id, &executed)) {
+		out->status = executed.height <= replica->final ? TX_FINAL
+								: TX_ORDERED;
+		out->tx = executed.tx;
+		out->height = executed.height;
+		out->index = (uint16_t)executed.index;
 		return true;
 	}
 	if (!mempool_find(replica->pool, wallet, id, &out->tx))

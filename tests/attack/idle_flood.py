@@ -23,7 +23,7 @@ SECONDS = 60 if LONG else 8
 WAITING_MAX = 200  # requests without an answer
 VALID_MS = 290000  # the longest time is five minutes
 RECEIVED = 0  # field `wait` of submit: answer when the transaction is on disk
-CAUSE = re.compile("list of executed transactions are used")
+CAUSE = re.compile("replay cache is used")
 
 
 class Mallory(Signer):

@@ -3,7 +3,7 @@
  */
 #include "replica/replica.h"
 
-enum { SEEN_MAX = 2000 };
+enum { REPLAY_CACHE_MAX = 2000 };
 
 enum err __real_replica_init(struct replica **out, void *memory,
 	const struct replica_config *config);
@@ -17,7 +17,7 @@ enum err __wrap_replica_init(
 	struct replica_config own = *config;
 
 	limits = state_limits_default;
-	limits.seen_max = SEEN_MAX;
+	limits.replay_cache_max = REPLAY_CACHE_MAX;
 	own.limits.state = &limits;
 	return __real_replica_init(out, memory, &own);
 }

@@ -157,7 +157,7 @@ TEST(full_table)
 {
 	struct state_limits limits = state_limits_small;
 
-	limits.seen_max = 4; /* one wallet may fill half */
+	limits.replay_cache_max = 4; /* one wallet may fill half */
 	begin(&limits);
 	for (uint64_t i = 1; i <= 3; i++) {
 		start_tx(&builder, ALICE, i, T0 + MINUTE + (time_ms)i,
@@ -189,7 +189,7 @@ TEST(full_share)
 {
 	struct state_limits limits = state_limits_small;
 
-	limits.seen_max = 100;
+	limits.replay_cache_max = 100;
 	begin(&limits);
 	for (uint64_t i = 0; i < 80; i++)
 		put_cancel(ALICE, i);
@@ -198,7 +198,8 @@ TEST(full_share)
 	build(&fixture, T0 + 1, false);
 	build(&fixture, T0 + 2, false);
 	assert_int_equal(mempool_count(fixture.pool), 32);
-	struct seen_use use = state_seen_use(fixture.memory.state);
+	struct replay_cache_use use =
+		state_replay_cache_use(fixture.memory.state);
 	assert_int_equal(use.count, 53);
 	assert_int_equal(use.most_count, 48);
 	assert_true(key_equal(&use.most, &keys_of(ALICE)->key));
@@ -226,21 +227,21 @@ static enum err connect_lie(const struct state_limits *limits, enum who who)
 	for (uint64_t i = 0; i < 3; i++)
 		put_cancel(who, i);
 	struct block_ref block = build(&fixture, T0 + 1, false);
-	assert_int_equal(state_seen_use(fixture.memory.state).count, 3);
+	assert_int_equal(state_replay_cache_use(fixture.memory.state).count, 3);
 	enum err err = chain_connect(honest.chain, &block, NULL);
-	assert_int_equal(state_seen_use(honest.memory.state).count, 0);
+	assert_int_equal(state_replay_cache_use(honest.memory.state).count, 0);
 	chain_fixture_close(&honest);
 	end();
 	return err;
 }
 
-/* A lying leader cannot fill the list of executed transactions: neither with
+/* A lying leader cannot fill the replay cache: neither with
  * those of one wallet, nor with those of many strangers. */
 TEST(leader_ignores_shares)
 {
 	struct state_limits limits = state_limits_small;
 
-	limits.seen_max = 4;
+	limits.replay_cache_max = 4;
 	assert_int_equal(connect_lie(&limits, ALICE), ERR_FULL);
 	assert_int_equal(
 		connect_lie(&state_limits_small, UNKNOWN_KEY), ERR_ROLE);

@@ -32,7 +32,7 @@ static const struct state_limits limits = {
 	.nodes_max = 16,
 	.reservations_max = RESERVATIONS_MAX,
 	.group_max = 7,
-	.seen_max = 4096,
+	.replay_cache_max = 4096,
 };
 
 static const char *const ports[] = {"west", "east", "north", "wide", "none"};

@@ -75,7 +75,7 @@ static bool send_hint(
 static void assert_block_at(uint64_t height, uint64_t number)
 {
 	const struct perch_hash *found =
-		seen_chain_block(&model.nodes[0].chains[0], height);
+		observed_chain_block(&model.nodes[0].chains[0], height);
 	struct perch_hash wanted = hash(number);
 	assert_non_null(found);
 	assert_memory_equal(found, &wanted, sizeof(wanted));
@@ -84,15 +84,15 @@ static void assert_block_at(uint64_t height, uint64_t number)
 TEST(blocks_are_kept_by_height)
 {
 	assert_true(send_status(0, 10, 1));
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 6));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 6));
 	assert_block_at(7, 7);
 	assert_block_at(10, 10);
 	for (uint64_t height = 11; height <= 40; height++)
 		assert_true(send_hint(0, 1, height, height));
 	assert_block_at(40, 40);
 	assert_block_at(25, 25);
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 24));
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 41));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 24));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 41));
 }
 
 TEST(a_contradiction_is_reported_once)
@@ -110,18 +110,18 @@ TEST(a_contradiction_is_reported_once)
 
 TEST(numbers_have_names)
 {
-	const struct seen_chain *chain = &model.nodes[0].chains[0];
+	const struct observed_chain *chain = &model.nodes[0].chains[0];
 	struct perch_node_status reported = status(10, 1);
-	assert_int_equal(seen_chain_number(chain, "hash_rate"), 0);
+	assert_int_equal(observed_chain_number(chain, "hash_rate"), 0);
 	reported.chains[0].numbers_count = 2;
 	reported.chains[0].numbers[0] = (struct perch_number){"hashes", 7};
 	reported.chains[0].numbers[1] = (struct perch_number){"hash_rate", 9};
 	assert_true(model_status(&model, 0, &reported, NOW));
-	assert_int_equal(seen_chain_number(chain, "hash_rate"), 9);
-	assert_int_equal(seen_chain_number(chain, "hash"), 0);
+	assert_int_equal(observed_chain_number(chain, "hash_rate"), 9);
+	assert_int_equal(observed_chain_number(chain, "hash"), 0);
 	reported.chains[0].numbers_count = 1;
 	assert_true(model_status(&model, 0, &reported, NOW));
-	assert_int_equal(seen_chain_number(chain, "hash_rate"), 0);
+	assert_int_equal(observed_chain_number(chain, "hash_rate"), 0);
 }
 
 TEST(disconnected_blocks_are_gone)
@@ -129,7 +129,7 @@ TEST(disconnected_blocks_are_gone)
 	assert_true(send_status(0, 10, 1));
 	assert_true(send_hint(0, 2, 10, 10));
 	assert_int_equal(model.nodes[0].chains[0].height, 9);
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 10));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 10));
 	assert_true(send_hint(0, 1, 10, 77));
 	assert_block_at(9, 9);
 	assert_block_at(10, 77);
@@ -148,7 +148,7 @@ TEST(a_reorganisation_is_reported_once)
 	for (uint64_t height = 8; height < 13; height++)
 		assert_true(send_hint(0, 1, height, 100 + height));
 
-	const struct seen_chain *chain = &model.nodes[0].chains[0];
+	const struct observed_chain *chain = &model.nodes[0].chains[0];
 	assert_int_equal(chain->reorganisations, 1);
 	assert_int_equal(chain->deepest, 3);
 	for (uint64_t height = 8; height <= 10; height++) {
@@ -191,7 +191,7 @@ TEST(a_lost_reorganisation_is_found)
 	for (size_t i = 1; i < 4; i++)
 		reported.chains[0].recent[i] = hash(108 + i);
 	assert_true(model_status(&model, 0, &reported, NOW));
-	const struct seen_chain *chain = &model.nodes[0].chains[0];
+	const struct observed_chain *chain = &model.nodes[0].chains[0];
 	assert_int_equal(chain->reorganisations, 1);
 	assert_int_equal(chain->deepest, 2);
 	assert_int_equal(chain->reverted.above, 8);
@@ -288,7 +288,7 @@ TEST(rivals_are_bounded)
 static void assert_proposer(uint64_t height, uint64_t number, int node)
 {
 	struct perch_hash block = hash(number);
-	const struct seen_node *found =
+	const struct observed_node *found =
 		fork_proposer(&model, 0, height, &block);
 	assert_int_equal(found == NULL ? -1 : found - model.nodes, node);
 }
@@ -333,8 +333,8 @@ TEST(a_gap_removes_older_blocks)
 	assert_true(send_status(0, 10, 1));
 	assert_true(send_hint(0, 1, 100, 100));
 	assert_block_at(100, 100);
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 99));
-	assert_null(seen_chain_block(&model.nodes[0].chains[0], 10));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 99));
+	assert_null(observed_chain_block(&model.nodes[0].chains[0], 10));
 }
 
 TEST(nodes_that_agree_raise_nothing)
@@ -415,7 +415,7 @@ TEST(up_and_down_are_reported_once)
 	model_link(&model, 0, false, "gone", NOW + 5);
 	model_link(&model, 0, false, "gone still", NOW + 9);
 	assert_int_equal(model.happening_count, 2);
-	assert_int_equal(model.nodes[0].seen, SEEN_DOWN);
+	assert_int_equal(model.nodes[0].liveness, LIVENESS_DOWN);
 	assert_int_equal(model.nodes[0].since, NOW + 5);
 }
 
@@ -501,7 +501,7 @@ TEST(the_ledger_is_ahead_of_the_clock)
 TEST(an_impossible_height_is_ignored)
 {
 	struct perch_node_status reported = status(7, 1);
-	const struct seen_node *node = &model.nodes[0];
+	const struct observed_node *node = &model.nodes[0];
 	const struct perch_chain_hint hint = {
 		.event = 3, .height = (UINT64_C(1) << 53) - 1};
 

@@ -37,7 +37,7 @@ static void setup(void)
 	model.first_height = 1;
 
 	for (size_t i = 0; i < 5; i++) {
-		struct seen_node *node = &model.nodes[model.node_count++];
+		struct observed_node *node = &model.nodes[model.node_count++];
 		memcpy(node->name, names[i], strlen(names[i]) + 1);
 		node->key.bytes[0] = (uint8_t)(100 + i);
 	}
@@ -62,7 +62,8 @@ static void setup(void)
 
 	add_ports(&haneda);
 	for (size_t i = 0; i < 2; i++) {
-		struct seen_party *party = &model.parties[model.party_count++];
+		struct observed_party *party =
+			&model.parties[model.party_count++];
 		memcpy(party->name, i == 0 ? "alice" : "bob", 6 - 2 * i);
 		party->is_operator = true;
 		party->key.bytes[0] = (uint8_t)(i + 1);

@@ -230,8 +230,8 @@ TEST(status_of_all)
 		set_cases(i, 1);
 	assert_int_equal(report_status(&scene.observer, false), 1);
 	for (size_t i = 0; i < NODES; i++)
-		assert_int_equal(
-			scene.observer.monitor.model.nodes[i].seen, SEEN_UP);
+		assert_int_equal(scene.observer.monitor.model.nodes[i].liveness,
+			LIVENESS_UP);
 	assert_int_equal(scene.observer.monitor.model.alarms, 1);
 }
 
@@ -244,8 +244,8 @@ TEST(status_by_slow_names)
 		assert_int_equal(report_status(&scene.observer, false), 0);
 		for (size_t i = 0; i < NODES; i++)
 			assert_int_equal(
-				scene.observer.monitor.model.nodes[i].seen,
-				SEEN_UP);
+				scene.observer.monitor.model.nodes[i].liveness,
+				LIVENESS_UP);
 	}
 }
 

@@ -251,7 +251,7 @@ TEST(too_many_transactions)
 	struct op_cancel nothing = {0};
 	time_ms now = f->now;
 
-	limits.seen_max = 8;
+	limits.replay_cache_max = 8;
 	ledger_restart(&limits);
 	next_block_after_outage(9 * HOUR);
 	for (int i = 0; i < 4; i++) {

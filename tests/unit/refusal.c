@@ -165,16 +165,16 @@ TEST(aircraft_busy)
 
 TEST(whole_transaction)
 {
-	struct record_seen seen;
+	struct record_executed_tx executed;
 
 	add_reservation(new_tx(DOWN, TX_MODE_ALL), "east");
 	assert_int_equal(submit(), REFUSAL_SUSPENDED);
 	assert_int_equal(f->result.receipt.ops_count, 0);
 	/* The ledger also stores the id of a refused transaction. */
-	assert_true(state_seen(f->memory.state, &keys_of(DOWN)->key,
-		&f->builder.tx.id, &seen));
-	assert_int_equal(seen.height, f->height);
-	assert_int_equal(seen.index, 3);
+	assert_true(state_executed_tx(f->memory.state, &keys_of(DOWN)->key,
+		&f->builder.tx.id, &executed));
+	assert_int_equal(executed.height, f->height);
+	assert_int_equal(executed.index, 3);
 	execute_tx(f->memory.state, &f->builder, 4, &f->member_free, &f->result,
 		NULL);
 	assert_false(f->result.fresh);
@@ -192,8 +192,8 @@ TEST(whole_transaction)
 		TX_MODE_ALL);
 	add_reservation(&f->builder, "east");
 	assert_int_equal(submit(), REFUSAL_EXPIRED);
-	assert_false(state_seen(f->memory.state, &keys_of(ALICE)->key,
-		&f->builder.tx.id, &seen));
+	assert_false(state_executed_tx(f->memory.state, &keys_of(ALICE)->key,
+		&f->builder.tx.id, &executed));
 	start_tx(
 		&f->builder, ALICE, 900, f->now + TX_VALID_MS_MAX, TX_MODE_ALL);
 	add_reservation(&f->builder, "east");
@@ -412,7 +412,7 @@ TEST(full)
 
 	limits.reservations_max = 3;
 	limits.group_max = 2;
-	limits.seen_max = 14;
+	limits.replay_cache_max = 14;
 	ledger_restart(&limits);
 	time_ms at = f->now + HOUR;
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + 1000), 0);

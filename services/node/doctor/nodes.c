@@ -8,7 +8,7 @@
 #include "clock/clock.h"
 #include "ledger/block.h"
 #include "monitor/ahead.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 
 enum {
 	ANSWER_MS = 5000,   /* longest wait for the nodes' answers */
@@ -147,21 +147,22 @@ static void check_time(struct diagnosis *diagnosis)
 		doctor_fault(diagnosis, "%s", ahead_text(text, ahead));
 }
 
-/* Check that the ledger's list of executed transactions does not fill. */
-static void check_crowd(struct diagnosis *diagnosis)
+/* Check that the ledger's replay cache does not fill. */
+static void check_replay_cache(struct diagnosis *diagnosis)
 {
-	char text[CROWD_TEXT_SIZE];
+	char text[REPLAY_CACHE_TEXT_SIZE];
 	uint64_t most = 0;
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
 		const struct perch_node_status *answer = &diagnosis->answers[i];
 		if (!diagnosis->answered[i] || answer->chains_count == 0)
 			continue;
-		uint64_t percent =
-			perch_status_number(answer->chains, "kept_percent");
+		uint64_t percent = perch_status_number(
+			answer->chains, "replay_cache_percent");
 		most = percent > most ? percent : most;
 	}
-	if (is_crowded(most))
-		doctor_fault(diagnosis, "%s", crowd_text(text, (unsigned)most));
+	if (replay_cache_is_full(most))
+		doctor_fault(diagnosis, "%s",
+			replay_cache_text(text, (unsigned)most));
 }
 
 /* Compare a chain of this node with the same chain of the other nodes. */
@@ -399,5 +400,5 @@ void doctor_check_nodes(struct diagnosis *diagnosis, size_t self)
 	check_recovery(diagnosis, self);
 	check_clock(diagnosis, self);
 	check_time(diagnosis);
-	check_crowd(diagnosis);
+	check_replay_cache(diagnosis);
 }

@@ -13,7 +13,7 @@
 #include "base/hex.h"
 #include "clock/clock.h"
 #include "gen/table.h"
-#include "monitor/crowd.h"
+#include "monitor/replay_cache.h"
 #include "service/log.h"
 #include "service/options.h"
 
@@ -22,7 +22,7 @@ enum {
 	VALID_MS = 60000, /* time until an announcement expires */
 	BUSY_MS = 100,    /* pause if the node was too busy to take one */
 	WARN_MS = 60 * 60 * 1000,
-	CROWD_WARN_MS = 5 * 60 * 1000,
+	REPLAY_CACHE_WARN_MS = 5 * 60 * 1000,
 	SLASH_AGAIN_MS = 5000,
 };
 
@@ -228,7 +228,7 @@ static void name_party(
 	snprintf(out, 40, "%.16s", hex);
 }
 
-void io_crowd_work(struct io *io, time_ms now)
+void io_replay_cache_work(struct io *io, time_ms now)
 {
 	struct reports *reports = &io->reports;
 	char name[40];
@@ -238,21 +238,22 @@ void io_crowd_work(struct io *io, time_ms now)
 	reports->kept_at = now + CHECK_MS;
 
 	const struct state *state = io_ledger(io);
-	struct seen_use use = state_seen_use(state);
-	reports->kept_percent = (uint64_t)use.count * 100 / use.max;
+	struct replay_cache_use use = state_replay_cache_use(state);
+	reports->replay_cache_percent = (uint64_t)use.count * 100 / use.max;
 
-	if (!is_crowded(reports->kept_percent) || now < reports->kept_warn_at)
+	if (!replay_cache_is_full(reports->replay_cache_percent) ||
+		now < reports->replay_cache_warn_at)
 		return;
 
-	reports->kept_warn_at = now + CROWD_WARN_MS;
+	reports->replay_cache_warn_at = now + REPLAY_CACHE_WARN_MS;
 	name_party(state, &use.most, name);
-	log_warn("crowd",
-		"%llu %% of the list of executed transactions are used, and "
+	log_warn("replay_cache",
+		"%llu %% of the replay cache is used, and "
 		"%u of %u entries are those of %s. It gets the answer `busy` "
 		"until some expire. Ask it to send less, or suspend it: "
 		"perch-wallet set-party",
-		(unsigned long long)reports->kept_percent, use.most_count,
-		use.count, name);
+		(unsigned long long)reports->replay_cache_percent,
+		use.most_count, use.count, name);
 }
 
 /* ---- voters that have signed twice ---- */

@@ -27,11 +27,11 @@ struct reports {
 	time_ms far_warn_at;      /* next warning that they are far away */
 	time_ms election_needed;  /* then: the setting that helps; else 0 */
 	time_ms kept_at;          /* next look at the executed transactions */
-	time_ms kept_warn_at;     /* next warning that they fill their list */
-	uint64_t kept_percent;    /* used part of that list */
-	time_ms engines_at;       /* when to report the engines again */
-	struct epoch epoch;       /* the engine that was logged */
-	struct engine_plan plan;  /* planned change when last checked */
+	time_ms replay_cache_warn_at;  /* next warning that the cache fills */
+	uint64_t replay_cache_percent; /* used part of that cache */
+	time_ms engines_at;            /* when to report the engines again */
+	struct epoch epoch;            /* the engine that was logged */
+	struct engine_plan plan;       /* planned change when last checked */
 };
 
 /* If requested, announce on the ledger which protocol version this release
@@ -42,9 +42,9 @@ void io_protocol_work(struct io *io, time_ms now);
 /* With the engine `ordered`, warn if the voters are so far apart that no leader
  * can stay. */
 void io_distance_work(struct io *io, time_ms now);
-/* Warn if the ledger's list of executed transactions fills, and name the party
+/* Warn if the ledger's replay cache fills, and name the party
  * that sends most. */
-void io_crowd_work(struct io *io, time_ms now);
+void io_replay_cache_work(struct io *io, time_ms now);
 /* With the engine `bft`, take the weight of a voter that has signed twice. */
 void io_slash(struct io *io, const struct output *output);
 void io_slash_work(struct io *io, time_ms now);

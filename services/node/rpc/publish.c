@@ -352,7 +352,8 @@ static void put_chain(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "election_needed",
 		(uint64_t)chain->io->reports.election_needed);
 
-	put_number(status, "kept_percent", chain->io->reports.kept_percent);
+	put_number(status, "replay_cache_percent",
+		chain->io->reports.replay_cache_percent);
 	put_number(status, "disk_free", chain->io->space.free);
 	put_number(status, "disk_full", chain->io->space.is_low);
 	put_number(status, "log_bytes", block_log_bytes(chain->io->log));

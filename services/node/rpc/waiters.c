@@ -225,7 +225,7 @@ enum err serve_submit(struct node_chain *chain, const struct query *query)
 }
 
 /* True if a transaction was refused because its wallet has used its share of
- * the ledger's list of executed transactions. */
+ * the ledger's replay cache. */
 static bool is_share_used(
 	const struct node_chain *chain, const struct key *wallet)
 {

@@ -38,8 +38,8 @@ export function summary(state, link) {
     return {mood: "bad", text: say("scattered")};
   if (state.network.ahead > 0)
     return {mood: "bad", text: say("ahead", duration(state.network.ahead))};
-  if (state.network.crowded > 0)
-    return {mood: "bad", text: say("crowded", number(state.network.crowded))};
+  if (state.network.replay_cache_full > 0)
+    return {mood: "bad", text: say("replay_cache_full", number(state.network.replay_cache_full))};
   const lossy = up.find((node) => node.numbers.lost_packets);
   if (lossy)
     return {mood: "bad", text: say("lossy_link", lossy.node,

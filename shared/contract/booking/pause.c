@@ -153,7 +153,7 @@ bool pause_keeps_executed(struct state *state)
 	if (!is_open(&state->pause, state->time) ||
 		state->pause.long_from == state->pause.long_end)
 		return false;
-	if (state->seen.count < state->limits.seen_max / 2)
+	if (state->replay_cache.count < state->limits.replay_cache_max / 2)
 		return true;
 	arena_touch(state->arena, &state->pause, sizeof(state->pause));
 	state->pause.long_from = state->pause.long_end;

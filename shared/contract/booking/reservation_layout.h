@@ -117,7 +117,7 @@ struct approval {
 };
 
 /* Key of an executed transaction. */
-struct seen_key {
+struct executed_tx_key {
 	struct key wallet;
 	struct id id;
 };
@@ -128,12 +128,12 @@ struct sender {
 	uint32_t count; /* number of these transactions, never 0 */
 };
 
-struct seen {
-	struct seen_key key;
+struct executed_tx {
+	struct executed_tx_key key;
 	struct hash tx;
 	uint64_t height;
 	time_ms valid_until;
-	uint32_t next; /* index of the next entry in the same seen_slot */
+	uint32_t next; /* index of the next entry in the same replay_slot */
 	uint16_t index;
 };
 

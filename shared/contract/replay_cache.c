@@ -1,4 +1,5 @@
-/* contract/seen.c -- executed transactions, stored until they have expired.
+/* contract/replay_cache.c -- the replay cache: executed transactions, stored
+ * until they have expired.
  *
  * So a transaction takes effect only once, however often it arrives. Entries
  * are in a ring of slots, by their time of expiry. The hashes in a slot form a
@@ -6,10 +7,10 @@
  * drops a bounded number of them, however long the ledger stood still.
  *
  * A wallet may have as many entries as are free. So one wallet alone fills half
- * of the list, n wallets leave 1/(n + 1) of it, and one that sends little finds
- * room at any time. The rule is that of shared switch buffers: Choudhury and
- * Hahne, "Dynamic queue length thresholds for shared-memory packet switches",
- * 1998.
+ * of the cache, n wallets leave 1/(n + 1) of it, and one that sends little
+ * finds room at any time. The rule is that of shared switch buffers: Choudhury
+ * and Hahne, "Dynamic queue length thresholds for shared-memory packet
+ * switches", 1998.
  */
 #include "contract/booking/pause.h"
 
@@ -17,27 +18,29 @@
 
 #include "base/check.h"
 
-struct hash seen_chain(const struct hash *before, const struct seen *seen)
+struct hash replay_slot_chain(
+	const struct hash *before, const struct executed_tx *executed)
 {
-	uint8_t bytes[HASH_SIZE + RECORD_SEEN_BYTES_MAX];
-	struct record_seen record;
+	uint8_t bytes[HASH_SIZE + RECORD_EXECUTED_TX_BYTES_MAX];
+	struct record_executed_tx record;
 
-	record_of_seen(seen, &record);
+	record_of_executed_tx(executed, &record);
 	memcpy(bytes, before, HASH_SIZE);
-	size_t size = record_seen_encode(
-		bytes + HASH_SIZE, RECORD_SEEN_BYTES_MAX, &record);
+	size_t size = record_executed_tx_encode(
+		bytes + HASH_SIZE, RECORD_EXECUTED_TX_BYTES_MAX, &record);
 	CHECK(size > 0);
 	return hash_bytes(view_of(bytes, HASH_SIZE + size));
 }
 
 static uint32_t slot_of(time_ms time)
 {
-	return (uint32_t)((uint64_t)time / SEEN_SLOT_MS % SEEN_SLOTS);
+	return (uint32_t)((uint64_t)time / REPLAY_SLOT_MS % REPLAY_SLOTS);
 }
 
-static struct seen *seen_at(const struct state *state, uint32_t index)
+static struct executed_tx *executed_at(
+	const struct state *state, uint32_t index)
 {
-	return table_at(&state->seen, index);
+	return table_at(&state->replay_cache, index);
 }
 
 /* ---- the share of each wallet ---- */
@@ -70,16 +73,17 @@ static void change_sent(
 bool state_share_is_used(
 	const struct state *state, const struct key *wallet, uint32_t waiting)
 {
-	uint32_t free = state->limits.seen_max - state->seen.count;
+	uint32_t free =
+		state->limits.replay_cache_max - state->replay_cache.count;
 
 	return count_sent(state, wallet) + waiting >= free;
 }
 
-struct seen_use state_seen_use(const struct state *state)
+struct replay_cache_use state_replay_cache_use(const struct state *state)
 {
-	struct seen_use use = {
-		.count = state->seen.count,
-		.max = state->limits.seen_max,
+	struct replay_cache_use use = {
+		.count = state->replay_cache.count,
+		.max = state->limits.replay_cache_max,
 	};
 	uint32_t at = table_next(&state->senders, 0);
 
@@ -96,49 +100,50 @@ struct seen_use state_seen_use(const struct state *state)
 
 /* ---- adding and dropping ---- */
 
-bool seen_put(struct state *state, const struct record_seen *record)
+bool replay_cache_put(
+	struct state *state, const struct record_executed_tx *record)
 {
-	struct seen_key key = {record->wallet, record->id};
+	struct executed_tx_key key = {record->wallet, record->id};
 
-	if (state->seen.count >= state->limits.seen_max)
+	if (state->replay_cache.count >= state->limits.replay_cache_max)
 		return false;
-	uint32_t index = table_put(&state->seen, &key);
+	uint32_t index = table_put(&state->replay_cache, &key);
 	CHECK(index != TABLE_NONE);
 	/* No arena_touch is needed: table_put has saved the old bytes for a
 	 * rollback. */
-	struct seen *seen = seen_at(state, index);
-	seen->tx = record->tx;
-	seen->height = record->height;
-	seen->valid_until = (time_ms)record->valid_until;
-	seen->index = (uint16_t)record->index;
-	seen->next = TABLE_NONE;
+	struct executed_tx *executed = executed_at(state, index);
+	executed->tx = record->tx;
+	executed->height = record->height;
+	executed->valid_until = (time_ms)record->valid_until;
+	executed->index = (uint16_t)record->index;
+	executed->next = TABLE_NONE;
 	change_sent(state, &record->wallet, true);
 
-	uint32_t place = slot_of(seen->valid_until);
-	struct seen_slot *slot = &state->seen_slots[place];
+	uint32_t place = slot_of(executed->valid_until);
+	struct replay_slot *slot = &state->replay_slots[place];
 	arena_touch(state->arena, slot, sizeof(*slot));
 	if (slot->count == 0)
 		slot->first = index;
 	else
-		set_u32(state, &seen_at(state, slot->last)->next, index);
+		set_u32(state, &executed_at(state, slot->last)->next, index);
 	slot->last = index;
 	slot->count++;
-	slot->tip = seen_chain(&slot->tip, seen);
-	tree_mark(&state->seen_tree, place);
+	slot->tip = replay_slot_chain(&slot->tip, executed);
+	tree_mark(&state->replay_tree, place);
 	return true;
 }
 
 /* Count the expired transactions at the start of a slot, up to `most`. */
-static uint32_t count_ended(
-	const struct state *state, const struct seen_slot *slot, uint32_t most)
+static uint32_t count_ended(const struct state *state,
+	const struct replay_slot *slot, uint32_t most)
 {
 	uint32_t index = slot->first, ended = 0;
 
 	if (most > slot->count)
 		most = slot->count;
 	while (ended < most &&
-		seen_at(state, index)->valid_until <= state->time) {
-		index = seen_at(state, index)->next;
+		executed_at(state, index)->valid_until <= state->time) {
+		index = executed_at(state, index)->next;
 		ended++;
 	}
 	return ended;
@@ -146,22 +151,23 @@ static uint32_t count_ended(
 
 static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 {
-	struct seen_slot *slot = &state->seen_slots[place];
+	struct replay_slot *slot = &state->replay_slots[place];
 	uint32_t ended = count_ended(state, slot, most);
 
 	if (ended == 0)
 		return 0;
 	bool whole = ended == slot->count;
 	arena_touch(state->arena, slot, sizeof(*slot));
-	tree_mark(&state->seen_tree, place);
+	tree_mark(&state->replay_tree, place);
 	for (uint32_t i = 0; i < ended; i++) {
-		const struct seen *seen = seen_at(state, slot->first);
-		uint32_t next = seen->next;
+		const struct executed_tx *executed =
+			executed_at(state, slot->first);
+		uint32_t next = executed->next;
 
 		if (!whole)
-			slot->base = seen_chain(&slot->base, seen);
-		change_sent(state, &seen->key.wallet, false);
-		table_remove(&state->seen, slot->first);
+			slot->base = replay_slot_chain(&slot->base, executed);
+		change_sent(state, &executed->key.wallet, false);
+		table_remove(&state->replay_cache, slot->first);
 		slot->first = next;
 	}
 	slot->count -= ended;
@@ -170,26 +176,26 @@ static uint32_t sweep_slot(struct state *state, uint32_t place, uint32_t most)
 	return ended;
 }
 
-void seen_sweep(struct state *state)
+void replay_cache_sweep(struct state *state)
 {
-	uint64_t past = (uint64_t)state->time / SEEN_SLOT_MS;
-	uint64_t at = state->seen_swept;
-	uint32_t left = SEEN_DROPS_MAX;
+	uint64_t past = (uint64_t)state->time / REPLAY_SLOT_MS;
+	uint64_t at = state->replay_swept;
+	uint32_t left = REPLAY_DROPS_MAX;
 
 	if (pause_keeps_executed(state))
 		return;
 	/* One round covers the whole ring. `past` is below `at` if the ledger's
 	 * time has gone back. */
-	if (past < at || past - at > SEEN_SLOTS)
-		at = past - SEEN_SLOTS;
+	if (past < at || past - at > REPLAY_SLOTS)
+		at = past - REPLAY_SLOTS;
 	while (at < past) {
-		left -= sweep_slot(state, (uint32_t)(at % SEEN_SLOTS), left);
+		left -= sweep_slot(state, (uint32_t)(at % REPLAY_SLOTS), left);
 		if (left == 0)
 			break;
 		at++;
 	}
-	if (at == state->seen_swept)
+	if (at == state->replay_swept)
 		return;
-	arena_touch(state->arena, &state->seen_swept, sizeof(uint64_t));
-	state->seen_swept = at;
+	arena_touch(state->arena, &state->replay_swept, sizeof(uint64_t));
+	state->replay_swept = at;
 }

@@ -1,5 +1,5 @@
-/* tests/unit/seen.c -- how long the ledger stores a transaction's id, and how
- * many ids a block drops.
+/* tests/unit/replay_cache.c -- how long the ledger stores a transaction's id,
+ * and how many ids a block drops.
  */
 #include "ledger_fixture.h"
 
@@ -8,12 +8,13 @@
 
 AROUND_EACH(ledger_open, ledger_close);
 
-static bool is_seen(enum who who, uint64_t number)
+static bool is_cached(enum who who, uint64_t number)
 {
 	struct id id = id_of(number);
-	struct record_seen seen;
+	struct record_executed_tx executed;
 
-	return state_seen(f->memory.state, &keys_of(who)->key, &id, &seen);
+	return state_executed_tx(
+		f->memory.state, &keys_of(who)->key, &id, &executed);
 }
 
 static void submit_empty(uint64_t number, time_ms valid_until)
@@ -23,7 +24,7 @@ static void submit_empty(uint64_t number, time_ms valid_until)
 	start_tx(&f->builder, ALICE, number, valid_until, TX_MODE_ALL);
 	add_cancel(&f->builder, &none);
 	assert_int_equal(submit(), REFUSAL_GRANTED);
-	assert_true(is_seen(ALICE, number));
+	assert_true(is_cached(ALICE, number));
 }
 
 /* An id is stored while the transaction is valid, and dropped soon after. */
@@ -42,21 +43,23 @@ TEST(dropped_in_time)
 			   (time_ms)random_below(&random, TX_VALID_MS_MAX);
 		submit_empty(i, until[i]);
 		for (uint64_t k = 0; k <= i; k++) {
-			bool seen = is_seen(ALICE, k);
+			bool executed = is_cached(ALICE, k);
 
-			assert_true(seen || until[k] <= f->now);
-			assert_true(!seen || until[k] + SEEN_SLOT_MS > f->now);
-			assert_false(is_seen(BOB, k));
+			assert_true(executed || until[k] <= f->now);
+			assert_true(!executed ||
+				    until[k] + REPLAY_SLOT_MS > f->now);
+			assert_false(is_cached(BOB, k));
 		}
 	}
 	for (int i = 0; i < 160; i++)
-		next_block(SEEN_SLOT_MS);
+		next_block(REPLAY_SLOT_MS);
 	for (uint64_t i = 0; i < COUNT; i++)
-		stored += is_seen(ALICE, i);
+		stored += is_cached(ALICE, i);
 	assert_int_equal(stored, 0);
 }
 
-/* A block drops SEEN_DROPS_MAX ids at most. The state root covers the rest. */
+/* A block drops REPLAY_DROPS_MAX ids at most. The state root covers the rest.
+ */
 TEST(bounded)
 {
 	enum { COUNT = 1300 };
@@ -71,12 +74,12 @@ TEST(bounded)
 		size_t now = 0;
 
 		for (uint64_t i = 0; i < COUNT; i++)
-			now += is_seen(ALICE, i);
+			now += is_cached(ALICE, i);
 		assert_int_equal(left - now,
-			left < SEEN_DROPS_MAX ? left : SEEN_DROPS_MAX);
+			left < REPLAY_DROPS_MAX ? left : REPLAY_DROPS_MAX);
 		left = now;
 		/* The oldest ids go first. A snapshot has the remaining ids. */
-		assert_false(is_seen(ALICE, COUNT - 1 - left));
+		assert_false(is_cached(ALICE, COUNT - 1 - left));
 		struct state_memory copy;
 		ledger_copy(&copy);
 		contract_begin(copy.state, f->height + 1, f->now + 1, NULL);
@@ -90,7 +93,7 @@ TEST(bounded)
 	struct hash again = state_root(f->memory.state);
 	assert_true(hash_equal(&full, &again));
 	for (uint64_t i = 0; i < COUNT; i++)
-		assert_true(is_seen(ALICE, i));
+		assert_true(is_cached(ALICE, i));
 }
 
 /* The state root covers all stored ids, so a snapshot cannot omit any. */
@@ -98,16 +101,17 @@ TEST(base_is_covered)
 {
 	struct state *state = f->memory.state;
 	time_ms until = f->now + MINUTE;
-	uint32_t slot_index = (uint32_t)(until / SEEN_SLOT_MS % SEEN_SLOTS);
-	struct seen_slot *slot = &state->seen_slots[slot_index];
+	uint32_t slot_index = (uint32_t)(until / REPLAY_SLOT_MS % REPLAY_SLOTS);
+	struct replay_slot *slot = &state->replay_slots[slot_index];
 
 	submit_empty(1, until);
 	submit_empty(2, until);
 	assert_int_equal(slot->count, 2);
 	struct hash root = state_root(state);
-	const struct seen *first = table_at(&state->seen, slot->first);
-	slot->base = seen_chain(&slot->base, first);
-	tree_mark(&state->seen_tree, slot_index);
+	const struct executed_tx *first =
+		table_at(&state->replay_cache, slot->first);
+	slot->base = replay_slot_chain(&slot->base, first);
+	tree_mark(&state->replay_tree, slot_index);
 	struct hash other = state_root(state);
 	assert_false(hash_equal(&root, &other));
 }
@@ -135,7 +139,7 @@ TEST(shares)
 {
 	struct state_limits limits = state_limits_small;
 
-	limits.seen_max = 100;
+	limits.replay_cache_max = 100;
 	ledger_restart(&limits);
 	time_ms until = f->now + MINUTE;
 	assert_int_equal(flood(ALICE, until), 50);
@@ -151,20 +155,20 @@ TEST(shares_are_free_again)
 	struct state_limits limits = state_limits_small;
 	struct state_memory copy;
 
-	limits.seen_max = 1000;
+	limits.replay_cache_max = 1000;
 	ledger_restart(&limits);
 	arena_mark mark = arena_now(&f->memory.arena);
 	assert_int_equal(flood(ALICE, f->now + MINUTE), 500);
 	arena_rollback(&f->memory.arena, mark);
-	assert_int_equal(state_seen_use(f->memory.state).most_count, 0);
+	assert_int_equal(state_replay_cache_use(f->memory.state).most_count, 0);
 	assert_int_equal(flood(ALICE, f->now + MINUTE), 500);
 	assert_int_equal(flood(BOB, f->now + 3 * MINUTE), 250);
 	ledger_copy(&copy);
-	assert_int_equal(state_seen_use(copy.state).most_count, 500);
-	assert_int_equal(state_seen_use(copy.state).count, 750);
+	assert_int_equal(state_replay_cache_use(copy.state).most_count, 500);
+	assert_int_equal(state_replay_cache_use(copy.state).count, 750);
 	state_memory_close(&copy);
 	next_block(2 * MINUTE);
-	struct seen_use use = state_seen_use(f->memory.state);
+	struct replay_cache_use use = state_replay_cache_use(f->memory.state);
 	assert_int_equal(use.count, 250);
 	assert_int_equal(use.most_count, 250);
 	assert_true(key_equal(&use.most, &keys_of(BOB)->key));
@@ -174,7 +178,7 @@ TEST(shares_are_free_again)
 /* When a time slot is used again, old ids are dropped and new ones stay. */
 TEST(round)
 {
-	time_ms round = (time_ms)SEEN_SLOTS * SEEN_SLOT_MS;
+	time_ms round = (time_ms)REPLAY_SLOTS * REPLAY_SLOT_MS;
 
 	for (uint64_t i = 0; i < 700; i++)
 		submit_empty(i, f->now + MINUTE);
@@ -185,11 +189,11 @@ TEST(round)
 	next_block(MINUTE);
 	submit_empty(1000, f->now + MINUTE);
 	next_block(1);
-	assert_true(is_seen(ALICE, 1000));
+	assert_true(is_cached(ALICE, 1000));
 	for (uint64_t i = 0; i < 700; i++)
-		assert_false(is_seen(ALICE, i));
-	next_block(MINUTE + SEEN_SLOT_MS);
-	assert_false(is_seen(ALICE, 1000));
+		assert_false(is_cached(ALICE, i));
+	next_block(MINUTE + REPLAY_SLOT_MS);
+	assert_false(is_cached(ALICE, 1000));
 }
 
 /* A block handles a bounded number of deadlines, however many have passed. */
