@@ -209,8 +209,7 @@ static bool read_perch_item(
 	else if (!streq(name, "observers") || !streq(text, "enrolled"))
 		return refuse(reader,
 			"expected name, time, observers (anyone or enrolled), "
-			"liars (0 to 5) or protocol-version "
-			"(from 1 on)");
+			"liars (0 to 5) or protocol-version");
 	return true;
 }
 
