@@ -12,7 +12,8 @@ for compiler in gcc clang; do
 			$compiler $flags -Ishared -o "$folder/$test" \
 				tests/support/compilers/$test.c shared/base/check.c \
 				shared/base/random.c shared/base/view.c \
-				shared/contract/expression*.c shared/contract/policy/sun.c || {
+				shared/contract/policy/expression*.c \
+				shared/contract/policy/sun.c || {
 				echo "$0: $compiler $flags cannot build; run as root:" \
 					"apt-get install clang gcc-multilib" >&2
 				exit 1
