@@ -21,7 +21,6 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq)
 pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq)
-pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb)
 pkg_check_modules(MOSQUITTO REQUIRED IMPORTED_TARGET libmosquitto)
 pkg_check_modules(QRENCODE REQUIRED IMPORTED_TARGET libqrencode libpng)
 pkg_check_modules(HTTP REQUIRED IMPORTED_TARGET libmicrohttpd)
@@ -195,7 +194,6 @@ foreach(folder ${service_folders})
 endforeach()
 
 target_link_libraries(perch_node PUBLIC PkgConfig::CJSON)
-target_link_libraries(perch_evaluator PUBLIC PkgConfig::LMDB)
 target_link_libraries(perch_airway PUBLIC perch_mqtt PkgConfig::AIRWAY
 	PkgConfig::HTTP)
 

@@ -23,7 +23,7 @@ usage() {
 [ $# -le 1 ] || usage 2 >&2
 programs="gcc libc6-dev cmake ninja-build pkg-config python3 libzmq3-dev
 libcjose-dev libjansson-dev libsqlite3-dev
-libczmq-dev libsodium-dev libmsgpack-dev libleveldb-dev liblmdb-dev libssl-dev
+libczmq-dev libsodium-dev libmsgpack-dev libleveldb-dev libssl-dev
 libcurl4-openssl-dev libcjson-dev libqrencode-dev libpng-dev libmicrohttpd-dev
 libmosquitto-dev node-d3 iproute2"
 # Debian has lib25519 since 13. Without it, signatures take longer to verify.

@@ -78,7 +78,7 @@ set(tests_of_controller autopilots controller controller_facts controller_refusa
 	controller_flight controller_weather
 	fleet interlock mavlink dji dji_reports iso5491 mqtt
 	orders pads program senders)
-set(tests_of_evaluator evaluator lists present statements)
+set(tests_of_evaluator archive evaluator lists present statements)
 set(tests_of_node clock_guard etcd_json fetch finder links log_writer miner
 	publish io search serve space tx_queue waiters)
 set(tests_of_observer observer_model observer_render observer_report)

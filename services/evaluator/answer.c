@@ -17,18 +17,6 @@ enum {
 	RETRY_MS = 1000, /* suggested while blocks are missing */
 };
 
-struct as_of answer_as_of(const struct evaluator *evaluator)
-{
-	struct chain_tip tip = chain_tip(evaluator->newest->chain);
-	return (struct as_of){
-		.chain = evaluator->chain_number,
-		.height = tip.height,
-		.hash = tip.hash,
-		.time = (uint64_t)tip.time,
-		.state_root = state_root(evaluator->newest->state),
-	};
-}
-
 /* True if the pad is free from `start` to `end`: then the first free slot of
  * that length begins at `start`. */
 static bool is_free(const struct evaluator *evaluator, size_t port,
@@ -53,7 +41,7 @@ static enum err on_inquire(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
 	const struct inquire_query *asked = &query->inquire;
-	struct inquire found = {.as_of = answer_as_of(evaluator)};
+	struct inquire found = {.as_of = as_of_newest(evaluator)};
 	struct record_port port;
 	struct record_reservation record;
 	size_t index;
@@ -98,7 +86,7 @@ static enum err on_history(struct evaluator *evaluator,
 {
 	static const struct key nobody;
 	const struct history_query *asked = &query->history;
-	struct history found = {.as_of = answer_as_of(evaluator)};
+	struct history found = {.as_of = as_of_newest(evaluator)};
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
 	bool more;
 	struct view name;
@@ -136,7 +124,7 @@ static enum err on_history(struct evaluator *evaluator,
 static enum err on_simulate(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	struct simulate found = {.as_of = answer_as_of(evaluator)};
+	struct simulate found = {.as_of = as_of_newest(evaluator)};
 	struct tx_view tx;
 	struct receipt receipt;
 	uint8_t scratch[RECEIPT_SCRATCH], bytes[RECEIPT_SCRATCH];
@@ -198,7 +186,7 @@ static enum err on_proof(struct evaluator *evaluator, const struct query *query,
 static enum err on_ports(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
-	struct ports found = {.as_of = answer_as_of(evaluator)};
+	struct ports found = {.as_of = as_of_newest(evaluator)};
 	const struct wire_writer empty = *out;
 	const struct state *state = evaluator->newest->state;
 	size_t count = state_port_count(state), skip = query->ports.skip;
@@ -223,7 +211,7 @@ static enum err on_locations(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
 	(void)query;
-	struct locations found = {.as_of = answer_as_of(evaluator)};
+	struct locations found = {.as_of = as_of_newest(evaluator)};
 	const struct state *state = evaluator->newest->state;
 	for (size_t i = 0; i < state_port_count(state); i++)
 		found.ports_count += state_location_at(
@@ -235,7 +223,7 @@ static enum err on_locations(struct evaluator *evaluator,
 static enum err on_aircraft(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	struct aircraft_owner found = {.as_of = answer_as_of(evaluator)};
+	struct aircraft_owner found = {.as_of = as_of_newest(evaluator)};
 	struct record_party party;
 	struct record_description kind;
 	struct aircraft_id id;
@@ -265,7 +253,7 @@ static enum err on_aircraft(struct evaluator *evaluator,
 static enum err on_policy(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	struct policy_answer found = {.as_of = answer_as_of(evaluator)};
+	struct policy_answer found = {.as_of = as_of_newest(evaluator)};
 	size_t port;
 	if (!state_port_find(
 		    evaluator->newest->state, query->policy.port, &port))
@@ -280,7 +268,7 @@ static enum err on_week(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
 	const struct state *state = evaluator->newest->state;
-	struct week found = {.as_of = answer_as_of(evaluator)};
+	struct week found = {.as_of = as_of_newest(evaluator)};
 	size_t port;
 
 	if (!state_port_find(state, query->week.port, &port))
@@ -293,7 +281,7 @@ static enum err on_week(struct evaluator *evaluator, const struct query *query,
 static enum err on_rule_trial(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	struct rule_trial found = {.as_of = answer_as_of(evaluator)};
+	struct rule_trial found = {.as_of = as_of_newest(evaluator)};
 	enum err err =
 		state_try_rule(evaluator->newest->state, &query->trial, &found);
 	if (err == ERR_OK)
@@ -306,7 +294,7 @@ static enum err on_quote(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
 	const struct state *state = evaluator->newest->state;
-	struct quote_answer found = {.as_of = answer_as_of(evaluator)};
+	struct quote_answer found = {.as_of = as_of_newest(evaluator)};
 	time_ms now = clock_wall();
 	struct key wallet = {{0}};
 
@@ -386,6 +374,7 @@ static enum err serve(void *context, struct query *query)
 			return err;
 
 		err = handlers[i].handle(evaluator, query, &out);
+		archive_release(evaluator->archive);
 		const char *why = wrong_query(query, err);
 		if (why != NULL) {
 			server_refuse_because(server, &query->origin, err, why);

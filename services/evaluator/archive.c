@@ -1,22 +1,17 @@
-/* evaluator/archive.c -- keeps every reservation's history for ever, in LMDB.
+/* evaluator/archive.c -- keeps every reservation's history for ever.
  *
  * An entry is one change of a reservation's state. It is stored once under its
- * number, and listed under its reservation, its operator and its port. An LMDB
- * write transaction is always open. Queries run inside it, because it has the
- * newest entries. It is committed with the height of the last block, so a crash
- * never leaves half a block.
+ * number, and listed under its reservation, its operator and its port. Queries
+ * read a draft of the database, because it has the newest entries. The draft is
+ * committed with the height of the last block, so a crash never leaves half a
+ * block.
  */
-#include "evaluator.h"
+#include "archive.h"
 
-#include <errno.h>
 #include <fcntl.h>
-#include <lmdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -24,6 +19,7 @@
 #include "base/integers.h"
 #include "service/log.h"
 #include "store/directory.h"
+#include "store/draft.h"
 
 enum {
 	DAMAGED_MAX = 99, /* number of damaged archives that are kept */
@@ -31,66 +27,26 @@ enum {
 	LISTS = 3, /* an entry is in so many lists */
 	CHUNK_BYTES = 1 << 20,
 	SNAPSHOT_CHUNKS_MAX = 512,
-	ARCHIVE_FORMAT = 5,
 	STATE_KEY_MAX = 64,
+	FORMAT_OTHER = 2, /* for format_refusal: not the first format */
 };
-#define MAP_SIZE_STEP ((uint64_t)64 << 30)
-#define MAP_SIZE_MAX ((uint64_t)16 << 40)
+
+static const struct database_kind database_kind = {
+	.name = "archive",
+	.format = "perch-archive 6",
+	.if_found = "the next start makes the archive again from the nodes' "
+		    "blocks. " ARCHIVE_KEPT,
+	.if_refused = "it is made again from the blocks",
+	.if_dropped = "their blocks are executed again",
+};
 
 struct archive {
 	struct directory directory;
-	MDB_env *env;
-	MDB_txn *txn; /* the open write transaction */
-	MDB_dbi dbi;
+	struct database *database;
+	struct draft *draft;
 	uint64_t sequence; /* number of the newest entry */
 	uint64_t height;   /* height of the last archived block */
 };
-
-bool archive_move_aside(const struct archive *archive)
-{
-	int directory = archive->directory.fd;
-	int failed = -1;
-
-	for (int i = 1; i <= DAMAGED_MAX && failed != 0; i++) {
-		char name[32];
-
-		snprintf(name, sizeof(name), "damaged-%d.mdb", i);
-		failed = renameat2(directory, "data.mdb", directory, name,
-			RENAME_NOREPLACE);
-	}
-	return failed == 0;
-}
-
-static _Noreturn void stop(const struct archive *archive, bool is_damaged,
-	const char *what, const char *error)
-{
-	const char *fix = "make room or replace the disk, then start again";
-
-	if (is_damaged && archive_move_aside(archive))
-		fix = "start again: the archive is made again from the "
-		      "nodes' blocks. " ARCHIVE_KEPT;
-	fprintf(stderr, "perch-evaluator: archive: %s: %s; %s\n", what, error,
-		fix);
-	abort();
-}
-
-static bool is_damage(int code)
-{
-	/* From "page not found" to "file is not an LMDB file". */
-	return code >= MDB_PAGE_NOTFOUND && code <= MDB_INVALID;
-}
-
-static void must(const struct archive *archive, int code, const char *what)
-{
-	if (code != 0)
-		stop(archive, is_damage(code), what, mdb_strerror(code));
-}
-
-/* LMDB calls this if a page contradicts another one. */
-static void on_contradiction(MDB_env *env, const char *error)
-{
-	stop(mdb_env_get_userctx(env), true, "read", error);
-}
 
 struct view archive_prefix(
 	uint8_t out[ARCHIVE_PREFIX_MAX], char kind, struct view name)
@@ -106,26 +62,17 @@ struct view archive_prefix(
 
 struct view archive_get(const struct archive *archive, struct view key)
 {
-	MDB_val name = {key.size, (void *)key.data}, value;
-	int code = mdb_get(archive->txn, archive->dbi, &name, &value);
-	if (code == MDB_NOTFOUND)
-		return view_of(NULL, 0);
-	must(archive, code, "read");
-	return view_of(value.mv_data, value.mv_size);
+	return draft_get(archive->draft, key);
 }
 
 struct view archive_next_key(const struct archive *archive, struct view from)
 {
-	MDB_val key = {from.size, (void *)from.data}, value;
-	MDB_cursor *cursor;
-	must(archive, mdb_cursor_open(archive->txn, archive->dbi, &cursor),
-		"read");
-	int code = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
-	mdb_cursor_close(cursor);
-	if (code == MDB_NOTFOUND)
-		return view_of(NULL, 0);
-	must(archive, code, "read");
-	return view_of(key.mv_data, key.mv_size);
+	return draft_next_key(archive->draft, from);
+}
+
+void archive_release(const struct archive *archive)
+{
+	draft_release(archive->draft);
 }
 
 static uint64_t get_number(const struct archive *archive, const char *name)
@@ -145,37 +92,25 @@ size_t archive_find(const struct archive *archive, struct view prefix,
 	uint64_t after, struct history_entry *out, size_t out_max, bool *more)
 {
 	uint8_t from[KEY_BYTES_MAX], key_bytes[9];
-	size_t count = 0;
-	MDB_cursor *cursor;
+	size_t size = prefix.size + 8;
 
-	*more = false;
 	memcpy(from, prefix.data, prefix.size);
-	big_put64(from + prefix.size, after + 1);
-	MDB_val key = {prefix.size + 8, from}, value;
-	must(archive, mdb_cursor_open(archive->txn, archive->dbi, &cursor),
-		"read");
+	for (size_t count = 0;; count++) {
+		big_put64(from + prefix.size, after + 1);
+		struct view key =
+			archive_next_key(archive, view_of(from, size));
 
-	int code = mdb_cursor_get(cursor, &key, &value, MDB_SET_RANGE);
-	while (code == 0 && key.mv_size == prefix.size + 8 &&
-		memcmp(key.mv_data, prefix.data, prefix.size) == 0) {
-		uint64_t sequence =
-			big_get64((uint8_t *)key.mv_data + prefix.size);
-		*more = true;
-		if (count == out_max ||
-			history_entry_decode(&out[count],
-				archive_get(archive,
-					entry_key(key_bytes, sequence))) !=
-				ERR_OK)
-			break;
-		*more = false;
-		count++;
-		code = mdb_cursor_get(cursor, &key, &value, MDB_NEXT);
+		*more = key.size == size &&
+			memcmp(key.data, prefix.data, prefix.size) == 0;
+		if (!*more || count == out_max)
+			return count;
+
+		after = big_get64(key.data + prefix.size);
+		if (history_entry_decode(&out[count],
+			    archive_get(archive,
+				    entry_key(key_bytes, after))) != ERR_OK)
+			return count;
 	}
-
-	mdb_cursor_close(cursor);
-	if (code != MDB_NOTFOUND)
-		must(archive, code, "read");
-	return count;
 }
 
 /* Write the key of a part of a stored state. Return `out`. */
@@ -230,89 +165,61 @@ bool archive_get_state(const struct archive *archive, uint64_t name,
 
 /* ---- opening the archive ---- */
 
-static bool has_addresses_for(size_t size)
+bool archive_mark_damaged(const struct archive *archive)
 {
-	void *space =
-		mmap(NULL, size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-	return space != MAP_FAILED && munmap(space, size) == 0;
+	return database_mark_damaged(archive->database);
 }
 
-/* LMDB maps the whole archive into memory, and ends when this space is full. So
- * let it be as large as the disk, if the process has so many addresses: many
- * kernels for arm64 give it only 512 GiB. */
-static size_t map_size(const struct archive *archive)
+/* Keep a damaged database under another name, because the nodes may have
+ * deleted blocks whose history it has. */
+static bool move_aside(const struct archive *archive)
 {
-	struct statvfs disk;
-	uint64_t size = 0;
-	if (fstatvfs(archive->directory.fd, &disk) == 0)
-		size = (uint64_t)disk.f_blocks * disk.f_frsize;
-	size -= size % MAP_SIZE_STEP;
-	size = size < MAP_SIZE_MAX ? size + MAP_SIZE_STEP : MAP_SIZE_MAX;
-	while (size > MAP_SIZE_STEP && !has_addresses_for(size))
-		size -= MAP_SIZE_STEP;
-	return size;
+	int directory = archive->directory.fd;
+	int failed = -1;
+
+	for (int i = 1; i <= DAMAGED_MAX && failed != 0; i++) {
+		char name[32];
+
+		snprintf(name, sizeof(name), "damaged-%d", i);
+		failed = renameat2(directory, database_kind.name, directory,
+			name, RENAME_NOREPLACE);
+	}
+	return failed == 0;
 }
 
-/* Make the file as long as LMDB expects, because reading beyond its end would
- * raise SIGBUS. The missing pages were never used, or the file was cut short:
- * then they read as zeros. Return 0, an errno value or a code of LMDB. */
-static int extend(const struct archive *archive)
+static enum err open_database(
+	struct archive *archive, const char *directory, char *why)
 {
-	int file =
-		openat(archive->directory.fd, "data.mdb", O_WRONLY | O_CLOEXEC);
-	struct stat status;
-	MDB_envinfo info;
-	MDB_stat pages;
-
-	int code = file < 0 ? errno : mdb_env_info(archive->env, &info);
-	if (code == 0)
-		code = mdb_env_stat(archive->env, &pages);
-	if (code == 0 && fstat(file, &status) != 0)
-		code = errno;
-
-	if (code == 0) {
-		off_t size = (off_t)(info.me_last_pgno + 1) * pages.ms_psize;
-		if (status.st_size < size && ftruncate(file, size) != 0)
-			code = errno;
+	if (faccessat(archive->directory.fd, "data.mdb", F_OK, 0) == 0) {
+		snprintf(why, WHY_MAX,
+			"%.100s/data.mdb is the archive of an earlier release, "
+			"which this one cannot read: move it away. A new one "
+			"is "
+			"made from the nodes' blocks, and --fill adds older "
+			"ones",
+			directory);
+		return ERR_VERSION;
 	}
 
-	if (file >= 0)
-		close(file);
-	return code;
-}
+	enum err err = database_open(
+		&archive->database, &database_kind, directory, false, why);
+	if (err == ERR_DAMAGED && move_aside(archive)) {
+		log_warn("archive", "%s. " ARCHIVE_KEPT, why);
+		err = database_open(&archive->database, &database_kind,
+			directory, false, why);
+	}
 
-static int open_env(struct archive *archive, const char *path)
-{
-	int code = mdb_env_create(&archive->env);
-	if (code == 0)
-		code = mdb_env_set_mapsize(archive->env, map_size(archive));
-	if (code == 0)
-		code = mdb_env_set_userctx(archive->env, archive);
-	if (code == 0)
-		code = mdb_env_set_assert(archive->env, on_contradiction);
-	if (code == 0)
-		code = mdb_env_open(archive->env, path, MDB_NOTLS, 0600);
-
-	if (code == 0)
-		code = extend(archive);
-	if (code == 0)
-		code = mdb_txn_begin(archive->env, NULL, 0, &archive->txn);
-	if (code == 0)
-		code = mdb_dbi_open(archive->txn, NULL, 0, &archive->dbi);
-	return code;
-}
-
-/* Return the version of the archive's format. Version 1 has a height, but no
- * number of its own. */
-static uint64_t read_format(const struct archive *archive)
-{
-	uint64_t format = get_number(archive, "format");
-
-	if (format != 0)
-		return format;
-	return archive_get(archive, view_text("height")).size > 0
-		       ? 1
-		       : ARCHIVE_FORMAT;
+	if (err == ERR_DAMAGED)
+		snprintf(why, WHY_MAX,
+			"%.150s/archive is damaged, and cannot be renamed to "
+			"damaged-N; move it away",
+			directory);
+	else if (err == ERR_VERSION)
+		snprintf(why, WHY_MAX, "%.85s %s", directory,
+			format_refusal(FORMAT_OTHER));
+	else if (err == ERR_OK && why[0] != '\0')
+		log_warn("archive", "%s", why);
+	return err;
 }
 
 enum err archive_open(struct archive **out, const char *directory, char *why)
@@ -325,34 +232,13 @@ enum err archive_open(struct archive **out, const char *directory, char *why)
 	struct archive *archive = calloc(1, sizeof(*archive));
 	CHECK(archive != NULL);
 	archive->directory = locked;
-
-	int code = open_env(archive, directory);
-	if (is_damage(code) && archive_move_aside(archive)) {
-		log_warn("archive",
-			"%s: %s. It is made again from the "
-			"blocks. " ARCHIVE_KEPT,
-			directory, mdb_strerror(code));
-		mdb_txn_abort(archive->txn);
-		archive->txn = NULL;
-		mdb_env_close(archive->env);
-		code = open_env(archive, directory);
-	}
-
-	if (code != 0) {
-		snprintf(why, WHY_MAX,
-			"%.150s: %s; check the disk and its rights", directory,
-			mdb_strerror(code));
+	err = open_database(archive, directory, why);
+	if (err != ERR_OK) {
 		archive_close(&archive);
-		return ERR_IO;
-	}
-	uint64_t format = read_format(archive);
-	if (format != ARCHIVE_FORMAT) {
-		snprintf(why, WHY_MAX, "%.85s %s", directory,
-			format_refusal(format));
-		archive_close(&archive);
-		return ERR_VERSION;
+		return err;
 	}
 
+	archive->draft = draft_new(archive->database);
 	archive->sequence = get_number(archive, "sequence");
 	archive->height = get_number(archive, "height");
 	*out = archive;
@@ -365,8 +251,8 @@ void archive_close(struct archive **closed)
 	*closed = NULL;
 	if (archive == NULL)
 		return;
-	mdb_txn_abort(archive->txn);
-	mdb_env_close(archive->env);
+	draft_free(&archive->draft);
+	database_close(&archive->database);
 	directory_unlock(&archive->directory);
 	free(archive);
 }
@@ -375,18 +261,12 @@ void archive_close(struct archive **closed)
 
 void archive_put(struct archive *archive, struct view key, struct view value)
 {
-	MDB_val name = {key.size, (void *)key.data};
-	MDB_val bytes = {value.size, (void *)value.data};
-	must(archive, mdb_put(archive->txn, archive->dbi, &name, &bytes, 0),
-		"write");
+	draft_put(archive->draft, key, value);
 }
 
 void archive_remove(struct archive *archive, struct view key)
 {
-	MDB_val name = {key.size, (void *)key.data};
-	int code = mdb_del(archive->txn, archive->dbi, &name, NULL);
-	if (code != MDB_NOTFOUND)
-		must(archive, code, "write");
+	draft_remove(archive->draft, key);
 }
 
 static void put_number(
@@ -510,10 +390,7 @@ void archive_put_state(
 
 void archive_commit(struct archive *archive)
 {
-	put_number(archive, "format", ARCHIVE_FORMAT);
 	put_number(archive, "sequence", archive->sequence);
 	put_number(archive, "height", archive->height);
-	must(archive, mdb_txn_commit(archive->txn), "commit");
-	must(archive, mdb_txn_begin(archive->env, NULL, 0, &archive->txn),
-		"begin");
+	draft_commit(archive->draft);
 }

@@ -290,7 +290,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
 	const struct statement_query *asked = &query->statement;
-	struct statement found = {.as_of = answer_as_of(evaluator),
+	struct statement found = {.as_of = as_of_newest(evaluator),
 		.since = archive_since(evaluator->archive)};
 	uint8_t next[PLACE_BYTES];
 	size_t port;

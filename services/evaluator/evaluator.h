@@ -8,6 +8,7 @@
 #ifndef PERCH_EVALUATOR_H
 #define PERCH_EVALUATOR_H
 
+#include "archive.h"
 #include "client/host.h"
 #include "gen/request.h"
 #include "lacked.h"
@@ -17,7 +18,6 @@
 #include "service/server.h"
 #include "service/verifier.h"
 
-enum { WHY_MAX = 300 };
 /* Blocks between two commits of the archive, which keeps all that changes
  * between them in memory. */
 enum { SAVE_BLOCKS = 1000 };
@@ -25,8 +25,7 @@ enum { SAVE_BLOCKS = 1000 };
  * change twice. Otherwise a party could hide others' changes behind its own. */
 enum { ARCHIVED_TRANSITIONS_MAX = TRANSITIONS_MAX + (1 << 17) };
 
-struct archive; /* defined in archive.c */
-struct copy;    /* defined in timetable.c */
+struct copy; /* defined in timetable.c */
 
 /* The newest state, while the archive lacks blocks (present.c). */
 struct present {
@@ -118,63 +117,6 @@ bool signatures_are_behind(struct evaluator *evaluator);
  * after an alarm. */
 bool signatures_wait(struct evaluator *evaluator);
 
-/* ---- archive.c: the history of all reservations, in LMDB ---- */
-/* Open the archive in this directory, and lock it against other processes.
- * ERR_IN_USE, ERR_IO: `why`, of WHY_MAX bytes, has the cause. */
-MUST_CHECK enum err archive_open(
-	struct archive **out, const char *directory, char *why);
-void archive_close(struct archive **archive);
-/* Keep a damaged archive under another name, because the nodes may have deleted
- * blocks whose history it has. The next archive_open makes a new one. Return
- * false on an error. */
-#define ARCHIVE_KEPT "The damaged one is kept as damaged-N.mdb"
-bool archive_move_aside(const struct archive *archive);
-/* The fix for an archive whose blocks the nodes have lost. */
-#define ARCHIVE_RESTART                                                        \
-	"stop this evaluator, rename its data directory, which has the only "  \
-	"record of what was lost, and start it again"
-/* Return the height of the newest archived block. */
-uint64_t archive_height(const struct archive *archive);
-/* Let the archive reach a greater height, and take `count` sequence numbers for
- * the changes up to there. Return the first of them. */
-uint64_t archive_advance(
-	struct archive *archive, uint64_t height, uint64_t count);
-/* Add a change of a reservation in this block to the history. */
-void archive_put_transition(struct archive *archive, uint64_t sequence,
-	const struct header *header, const struct transition *transition);
-/* Remove an entry of the history. Return false if there is none. */
-bool archive_remove_transition(struct archive *archive, uint64_t sequence);
-/* Write all changes to disk before returning, all at once. */
-void archive_commit(struct archive *archive);
-/* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height
- * of the gap that follows it. */
-enum { ARCHIVE_NEWEST = 0 };
-void archive_put_state(
-	struct archive *archive, uint64_t name, const struct replay *replay);
-void archive_remove_state(struct archive *archive, uint64_t name);
-/* Read a stored state. Return false if there is none. The caller frees `bytes`.
- * `head` points into the archive, and is valid until the next write. */
-bool archive_get_state(const struct archive *archive, uint64_t name,
-	struct block_ref *head, const struct hash *network, struct view *bytes);
-/* Find history entries after a sequence number, oldest first. `prefix` selects
- * a reservation, a wallet or a port. Entries that are not durable yet are
- * included, so this never waits for the disk. Entries in `out` are valid until
- * the next write. */
-size_t archive_find(const struct archive *archive, struct view prefix,
-	uint64_t after, struct history_entry *out, size_t out_max, bool *more);
-/* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
- * wallet, or 'p' for a port. */
-enum { ARCHIVE_PREFIX_MAX = 33 };
-struct view archive_prefix(
-	uint8_t out[ARCHIVE_PREFIX_MAX], char kind, struct view name);
-/* Read and write single entries. A key begins with a letter for its kind. A
- * result is empty if there is none, and valid until the next write.
- * archive_next_key returns the first key that is not below `from`. */
-struct view archive_get(const struct archive *archive, struct view key);
-struct view archive_next_key(const struct archive *archive, struct view from);
-void archive_put(struct archive *archive, struct view key, struct view value);
-void archive_remove(struct archive *archive, struct view key);
-
 /* ---- gaps.c: blocks that the archive lacks ---- */
 struct archived_gap {
 	struct history_gap blocks;
@@ -249,10 +191,12 @@ void proposals_add(
 MUST_CHECK enum err proposals_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out);
 
+/* ---- as_of.c ---- */
+/* Return the block from whose state queries are answered. */
+struct as_of as_of_newest(const struct evaluator *evaluator);
+
 /* ---- answer.c: answers to queries ---- */
 void answer_requests(struct evaluator *evaluator);
-/* Return the block from whose state queries are answered. */
-struct as_of answer_as_of(const struct evaluator *evaluator);
 
 /* ---- timetable.c: timetables, page by page ---- */
 /* Copy a port's timetable for the client that sent this query. Its next queries

@@ -32,6 +32,7 @@ enum err execute_load(struct evaluator *evaluator, uint64_t name)
 
 	err = replay_restore(replay, &head, snapshot);
 	free((void *)snapshot.data);
+	archive_release(evaluator->archive);
 	return err;
 }
 
@@ -40,7 +41,7 @@ static enum err restore(struct evaluator *evaluator, char *why)
 	enum err err = execute_load(evaluator, ARCHIVE_NEWEST);
 	if (err != ERR_OK) {
 		bool moved = err != ERR_VERSION &&
-			     archive_move_aside(evaluator->archive);
+			     archive_mark_damaged(evaluator->archive);
 		snprintf(why, WHY_MAX, "the kept state does not load (%s); %s",
 			err_name(err),
 			moved ? "start again: it is made again from the "

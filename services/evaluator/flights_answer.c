@@ -358,7 +358,7 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 	struct wire_writer *out)
 {
 	const struct flight_log_query *asked = &query->flight_log;
-	struct flight_log found = {.as_of = answer_as_of(evaluator)};
+	struct flight_log found = {.as_of = as_of_newest(evaluator)};
 	struct log_reader reader = {
 		evaluator->archive, evaluator->newest->state};
 	struct line_bytes bytes[FLIGHT_LOG_FLIGHTS_MAX];

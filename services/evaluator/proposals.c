@@ -48,7 +48,7 @@ static void add_ops(const struct archive *archive, struct proposal *proposal)
 enum err proposals_answer(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	struct proposals found = {.as_of = answer_as_of(evaluator)};
+	struct proposals found = {.as_of = as_of_newest(evaluator)};
 	(void)query;
 	/* An idle ledger makes no block, so its own time can be days old. */
 	state_proposals(evaluator->newest->state, clock_wall(), &found);

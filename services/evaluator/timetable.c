@@ -158,7 +158,7 @@ void timetable_copy(struct evaluator *evaluator, const struct query *query,
 	copy->client = query->origin.client;
 	copy->sender = query->sender;
 	copy->used_at = clock_monotonic();
-	copy->as_of = answer_as_of(evaluator);
+	copy->as_of = as_of_newest(evaluator);
 	*place = copy;
 }
 

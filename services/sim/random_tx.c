@@ -14,19 +14,19 @@
 enum { DRAFT_OPS_MAX = 4, DRAFT_BODY_MAX = 512 };
 
 /* A transaction that is being built. */
-struct draft {
+struct tx_draft {
 	struct tx body;
 	uint8_t bodies[DRAFT_OPS_MAX][DRAFT_BODY_MAX];
 };
 
-static uint8_t *next_body(struct draft *draft)
+static uint8_t *next_body(struct tx_draft *draft)
 {
 	CHECK(draft->body.ops_count < DRAFT_OPS_MAX);
 	return draft->bodies[draft->body.ops_count];
 }
 
 static void add_encoded_op(
-	struct draft *draft, enum op_number kind, size_t size)
+	struct tx_draft *draft, enum op_number kind, size_t size)
 {
 	struct op *op = &draft->body.ops[draft->body.ops_count];
 	CHECK(size > 0);
@@ -81,7 +81,7 @@ static struct view any_aircraft(struct sim_world *world)
 	return view_text(names[world_random(world, 3)]);
 }
 
-static void reserve(struct sim_world *world, struct draft *draft)
+static void reserve(struct sim_world *world, struct tx_draft *draft)
 {
 	uint32_t port = (uint32_t)world_random(world, SIM_PORTS);
 	struct op_reserve op = {
@@ -98,7 +98,7 @@ static void reserve(struct sim_world *world, struct draft *draft)
 
 /* Reserve a departure from one port and an arrival at the other, sometimes too
  * soon after the departure. */
-static void pair(struct sim_world *world, struct draft *draft)
+static void pair(struct sim_world *world, struct tx_draft *draft)
 {
 	struct op_reserve op = {
 		.port = port_name(0),
@@ -120,7 +120,7 @@ static void pair(struct sim_world *world, struct draft *draft)
 	ADD_OP(draft, OP_RESERVE, op_reserve, &op);
 }
 
-static void reservation(struct sim_world *world, struct draft *draft)
+static void reservation(struct sim_world *world, struct tx_draft *draft)
 {
 	uint32_t port = (uint32_t)world_random(world, SIM_PORTS);
 	struct op_reservation op = {port_name(port), PRICE_ANY, PRICE_ANY};
@@ -135,7 +135,7 @@ static struct sim_grant *any_grant(struct sim_world *world)
 	return &clients->grants[world_random(world, clients->grant_count)];
 }
 
-static void amend(struct sim_world *world, struct draft *draft)
+static void amend(struct sim_world *world, struct tx_draft *draft)
 {
 	const struct sim_grant *grant = any_grant(world);
 	if (!grant) {
@@ -153,7 +153,7 @@ static void amend(struct sim_world *world, struct draft *draft)
 	ADD_OP(draft, OP_AMEND, op_amend, &op);
 }
 
-static void cancel(struct sim_world *world, struct draft *draft)
+static void cancel(struct sim_world *world, struct tx_draft *draft)
 {
 	const struct sim_grant *grant = any_grant(world);
 	struct op_cancel op = {{{0}}};
@@ -162,7 +162,7 @@ static void cancel(struct sim_world *world, struct draft *draft)
 	ADD_OP(draft, OP_CANCEL, op_cancel, &op);
 }
 
-static void any_op(struct sim_world *world, struct draft *draft)
+static void any_op(struct sim_world *world, struct tx_draft *draft)
 {
 	uint64_t pick = world_random(world, 100);
 	if (pick < 50)
@@ -221,7 +221,7 @@ bool client_must_set_time(const struct sim_world *world)
 /* Correct the ledger's time, which is ahead. */
 static struct sim_tx *set_time(struct sim_world *world)
 {
-	struct draft draft = {.body = {.mode = 0}};
+	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_set_time op = {.now = (uint64_t)world_wall(world)};
 	ADD_OP(&draft, OP_SET_TIME, op_set_time, &op);
 	draft.body.valid_until = (uint64_t)(world->checker.naive.now + 10000);
@@ -250,7 +250,7 @@ static const struct naive_entry *find_departure(const struct sim_world *world)
 static struct sim_tx *report(struct sim_world *world)
 {
 	const struct naive_entry *departure = find_departure(world);
-	struct draft draft = {.body = {.mode = 0}};
+	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_departed op = {
 		.port = port_name(0),
 		.time = (uint64_t)world_wall(world),
@@ -330,7 +330,7 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 			return change_policy(world, node);
 	}
 
-	struct draft draft = {.body = {.mode = world_random(world, 2)}};
+	struct tx_draft draft = {.body = {.mode = world_random(world, 2)}};
 	uint32_t owner = any_operator(world);
 	const struct keypair *pair = &world->setup->operators[owner];
 	size_t ops = world_chance(world, 800) ? 1 : 2;
@@ -368,7 +368,7 @@ static bool too_few_voters(const struct sim_world *world)
  * so 1 is frequent. Return false if the drawn change is not possible now. */
 static bool change_weight(struct sim_world *world)
 {
-	struct draft draft = {.body = {.mode = 0}};
+	struct tx_draft draft = {.body = {.mode = 0}};
 	uint32_t number, weight;
 
 	do {
@@ -413,7 +413,7 @@ bool client_change_members(struct sim_world *world)
 			return change_weight(world);
 	}
 
-	struct draft draft = {.body = {.mode = 0}};
+	struct tx_draft draft = {.body = {.mode = 0}};
 	uint32_t number = (uint32_t)world_random(world, world->node_count);
 	struct sim_node *node = &world->nodes[number];
 	const struct checker_member *member = &checker->members[number];
@@ -458,7 +458,7 @@ bool client_change_members(struct sim_world *world)
 void client_change_engine(struct sim_world *world)
 {
 	static const uint8_t numbers[] = {CHAIN_ORDERED, CHAIN_BFT, CHAIN_ETCD};
-	struct draft draft = {.body = {.mode = 0}};
+	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_set_engine op = {
 		.engine = numbers[world_random(world, sizeof(numbers))],
 		.height = world->checker.final_tip +

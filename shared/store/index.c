@@ -1,66 +1,72 @@
-/* store/index.c -- open, commit and close the index.
+/* store/index.c -- the keys and values of the index's records.
  *
- * After an error, the process prints the cause and aborts, as everywhere in the
- * store. If a record is damaged, a file named `damaged` makes the next
- * index_open report it.
+ * The key of a record begins with one byte, its enum index_kind. So the records
+ * of a kind lie together, sorted by the rest of their keys. Numbers in keys are
+ * big-endian. If the newest record must come first, the key has ~height instead
+ * of the height.
+ *
+ * Every read copies its result, so any thread may read while one writes.
  */
 #include "store/index.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "store/index_state.h"
+#include "base/table.h"
+#include "crypto/crypto.h"
+#include "store/database.h"
 
-/* Format of the index. Change this text whenever the format of any record
- * changes. */
-#define FORMAT "perch-index 6"
-#define DAMAGED "damaged"
+static const struct database_kind database_kind = {
+	.name = "index",
+	.format = "perch-index 6",
+	.if_found = "the next start removes it, and the log rebuilds it",
+	.if_refused = "remove it: the log rebuilds it",
+	.if_dropped = "the log gives the blocks again",
+};
 
-enum { FILTER_BITS = 10 }; /* Bloom filter bits per key: 1 % false positives */
+enum {
+	INDEX_KEY_MAX = 33,
+	POSITION_KEY = 16, /* key of a tx or block: first bytes of a hash */
+	POSITION_VALUE = HASH_SIZE + 8,
+	RECEIVED_MAX = 20000,
+	/* Check the limits only after so many new records, because a check
+	 * reads all records of a kind. */
+	SURPLUS_MAX = 4096,
+	/* After so many new positions, look at REVIEW times as many old ones.
+	 * Then records of deleted blocks are an eighth of all, at most. */
+	POSITIONS_NEW = 1024,
+	REVIEW = 8,
+};
 
-/* Return true if a file is missing or has wrong content. An empty table causes
- * an IO error, because mmap refuses it with EINVAL. */
-static bool is_damage(const char *error)
-{
-	const char *invalid = strerror(EINVAL);
-	size_t size = strlen(error), end = strlen(invalid);
+struct index_key {
+	size_t size;
+	uint8_t bytes[INDEX_KEY_MAX];
+};
 
-	return strncmp(error, "Corruption", 10) == 0 ||
-	       strncmp(error, "NotFound", 8) == 0 ||
-	       (size > end && strcmp(error + size - end, invalid) == 0);
-}
+/* Entry of the table of received transactions. */
+struct arrival {
+	uint8_t key[POSITION_KEY];
+	uint64_t number;
+};
 
-_Noreturn static void stop(
-	struct index *index, const char *action, const char *error)
-{
-	const char *fix = "make room, or check the disk (dmesg, "
-			  "smartctl) and the rights of its files";
-
-	if (is_damage(error)) {
-		int file = openat(index->directory.fd, DAMAGED,
-			O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-
-		fix = "the next start removes it, and the log rebuilds it";
-		if (file >= 0)
-			close(file);
-	}
-	fprintf(stderr,
-		"perch: %s: a %s failed: %s; %s. Stopped at once; start "
-		"again.\n",
-		index->where, action, error, fix);
-	abort();
-}
+struct index {
+	struct database *database;
+	size_t unchecked; /* new records since the limits were last checked */
+	uint64_t deleted; /* the log has deleted the blocks up to here */
+	size_t new_positions;  /* records of txs and blocks since the last
+				* removal of old ones */
+	struct index_key next; /* the next removal begins here */
+	uint64_t next_arrival;
+	struct arena arena;     /* memory of `received` */
+	struct table *received; /* struct arrival of each received tx */
+	uint8_t journal[1024];  /* undo log of the arena, never read */
+};
 
 /* ---- reading and writing records ---- */
 
-struct index_key index_key(enum index_kind kind, struct view rest)
+static struct index_key index_key(enum index_kind kind, struct view rest)
 {
 	struct index_key key = {
 		.size = 1 + rest.size, .bytes = {(uint8_t)kind}};
@@ -71,7 +77,8 @@ struct index_key index_key(enum index_kind kind, struct view rest)
 	return key;
 }
 
-struct index_key index_key_of_number(enum index_kind kind, uint64_t number)
+static struct index_key index_key_of_number(
+	enum index_kind kind, uint64_t number)
 {
 	uint8_t bytes[8];
 
@@ -79,96 +86,560 @@ struct index_key index_key_of_number(enum index_kind kind, uint64_t number)
 	return index_key(kind, view_of(bytes, sizeof(bytes)));
 }
 
-void index_put(struct index *index, struct index_key key, struct view value)
+static void index_put(
+	struct index *index, struct index_key key, struct view value)
 {
-	leveldb_writebatch_put(index->batch, (const char *)key.bytes, key.size,
-		(const char *)value.data, value.size);
+	database_put(index->database, view_of(key.bytes, key.size), value);
 }
 
-void index_remove(struct index *index, struct index_key key)
+static void index_remove(struct index *index, struct index_key key)
 {
-	leveldb_writebatch_delete(
-		index->batch, (const char *)key.bytes, key.size);
+	database_remove(index->database, view_of(key.bytes, key.size));
 }
 
-void index_write(struct index *index, const leveldb_writeoptions_t *options)
-{
-	char *error = NULL;
-
-	leveldb_write(index->db, options, index->batch, &error);
-	if (error)
-		stop(index, "write", error);
-	/* Use a new batch: clearing the old one would free no memory. */
-	leveldb_writebatch_destroy(index->batch);
-	index->batch = leveldb_writebatch_create();
-}
-
-bool index_get(struct index *index, struct index_key key, void *out,
+/* Copy the value of a committed record. Return false if it is missing or larger
+ * than size_max. */
+static bool index_get(struct index *index, struct index_key key, void *out,
 	size_t *size, size_t size_max)
 {
-	char *error = NULL;
 	size_t found_size;
-	char *found = leveldb_get(index->db, index->read,
-		(const char *)key.bytes, key.size, &found_size, &error);
+	void *found = database_get(
+		index->database, view_of(key.bytes, key.size), &found_size);
 	bool fits = found && found_size <= size_max;
 
-	if (error)
-		stop(index, "read", error);
 	if (fits) {
 		memcpy(out, found, found_size);
 		*size = found_size;
 	}
-	leveldb_free(found);
+	free(found);
 	return fits;
 }
 
-struct index_walk index_walk(struct index *index, struct index_key from)
-{
-	struct index_walk walk = {.index = index, .kind = from.bytes[0]};
+/* A walk over the committed records of one kind, in the order of their keys:
+ *
+ *     struct index_walk walk = index_walk(index, first_key);
+ *     while (index_walk_next(&walk))
+ *             use(walk.key, walk.value);
+ *     index_walk_end(&walk);
+ */
+struct index_walk {
+	struct database_cursor cursor;
+	uint8_t kind;
+	struct view key;   /* without the kind; valid until index_walk_next */
+	struct view value; /* valid until index_walk_next */
+};
 
-	walk.iterator = leveldb_create_iterator(index->db, index->read);
-	leveldb_iter_seek(walk.iterator, (const char *)from.bytes, from.size);
+/* Begin at the first record of the kind whose key is not below `from`. */
+static struct index_walk index_walk(struct index *index, struct index_key from)
+{
+	struct index_walk walk = {
+		.cursor = database_cursor_open(index->database),
+		.kind = from.bytes[0],
+	};
+
+	database_cursor_seek(&walk.cursor, view_of(from.bytes, from.size));
 	return walk;
 }
 
-bool index_walk_next(struct index_walk *walk)
+static bool index_walk_next(struct index_walk *walk)
 {
-	char *error = NULL;
-	struct view key;
+	const struct view *key = &walk->cursor.key;
 
 	if (walk->key.data)
-		leveldb_iter_next(walk->iterator);
-	if (!leveldb_iter_valid(walk->iterator)) {
-		leveldb_iter_get_error(walk->iterator, &error);
-		if (error)
-			stop(walk->index, "read", error);
+		database_cursor_next(&walk->cursor);
+	if (key->size == 0 || key->data[0] != walk->kind)
 		return false;
-	}
-	key.data = (const uint8_t *)leveldb_iter_key(walk->iterator, &key.size);
-	if (key.data[0] != walk->kind)
-		return false;
-	walk->key = view_of(key.data + 1, key.size - 1);
-	walk->value.data = (const uint8_t *)leveldb_iter_value(
-		walk->iterator, &walk->value.size);
+	walk->key = view_of(key->data + 1, key->size - 1);
+	walk->value = walk->cursor.value;
 	return true;
 }
 
-void index_walk_end(struct index_walk *walk)
+static void index_walk_end(struct index_walk *walk)
 {
-	leveldb_iter_destroy(walk->iterator);
+	database_cursor_close(&walk->cursor);
+}
+
+/* ---- transactions and blocks ---- */
+
+/* The key of a transaction's or a block's position is the start of a hash: over
+ * wallet and id, or over the block's hash. */
+static struct hash key_of_tx(const struct key *wallet, const struct id *id)
+{
+	struct view parts[] = {
+		view_of(wallet->bytes, KEY_SIZE), view_of(id->bytes, ID_SIZE)};
+
+	return hash_parts(parts, 2);
+}
+
+static struct hash key_of_block(const struct hash *block)
+{
+	return hash_bytes(view_of(block->bytes, HASH_SIZE));
+}
+
+static void put_position(struct index *index, struct hash key,
+	const struct hash *hash, uint64_t height, uint16_t tx_index)
+{
+	uint8_t value[POSITION_VALUE];
+
+	CHECK(height >> 48 == 0);
+	memcpy(value, hash->bytes, HASH_SIZE);
+	big_put64(value + HASH_SIZE, height << 16 | tx_index);
+	index_put(index,
+		index_key(INDEX_BLOCK, view_of(key.bytes, POSITION_KEY)),
+		view_of(value, sizeof(value)));
+	index->new_positions++;
+}
+
+static bool find_position(struct index *index, struct hash key,
+	struct hash *hash, uint64_t *height, uint16_t *tx_index)
+{
+	uint8_t value[POSITION_VALUE];
+	size_t size;
+
+	if (!index_get(index,
+		    index_key(INDEX_BLOCK, view_of(key.bytes, POSITION_KEY)),
+		    value, &size, sizeof(value)))
+		return false;
+	memcpy(hash->bytes, value, HASH_SIZE);
+	*height = big_get64(value + HASH_SIZE) >> 16;
+	*tx_index = (uint16_t)big_get64(value + HASH_SIZE);
+	return true;
+}
+
+void index_put_tx(struct index *index, const struct key *wallet,
+	const struct id *id, const struct hash *tx, uint64_t height,
+	uint16_t tx_index)
+{
+	put_position(index, key_of_tx(wallet, id), tx, height, tx_index);
+}
+
+bool index_find_tx(struct index *index, const struct key *wallet,
+	const struct id *id, struct hash *tx, uint64_t *height,
+	uint16_t *tx_index)
+{
+	return find_position(
+		index, key_of_tx(wallet, id), tx, height, tx_index);
+}
+
+void index_put_block(
+	struct index *index, const struct hash *hash, uint64_t height)
+{
+	put_position(index, key_of_block(hash), hash, height, 0);
+}
+
+bool index_find_block(
+	struct index *index, const struct hash *hash, uint64_t *height)
+{
+	struct hash found;
+	uint16_t unused;
+
+	return find_position(
+		       index, key_of_block(hash), &found, height, &unused) &&
+	       hash_equal(&found, hash);
+}
+
+void index_forget(struct index *index, uint64_t height)
+{
+	index->deleted = height;
+}
+
+/* The keys are hashes, so the records of old blocks lie everywhere. Each call
+ * continues where the last one ended, and begins again after the end. The first
+ * one begins anywhere, because the place is not stored. Return false if it is
+ * too early. */
+static bool remove_deleted(struct index *index)
+{
+	size_t count = REVIEW * index->new_positions;
+	struct index_walk walk;
+
+	if (index->deleted == 0 || index->new_positions < POSITIONS_NEW)
+		return false;
+	if (index->next.size == 0)
+		index->next = index_key_of_number(
+			INDEX_BLOCK, database_commits(index->database) *
+					     UINT64_C(0x9e3779b97f4a7c15));
+	walk = index_walk(index, index->next);
+	index->next = index_key_of_number(INDEX_BLOCK, 0);
+	while (index_walk_next(&walk)) {
+		struct index_key key = index_key(INDEX_BLOCK, walk.key);
+
+		if (count-- == 0) {
+			index->next = key;
+			break;
+		}
+		if (walk.value.size == POSITION_VALUE &&
+			big_get64(walk.value.data + HASH_SIZE) >> 16 <=
+				index->deleted)
+			index_remove(index, key);
+	}
+	index_walk_end(&walk);
+	index->new_positions = 0;
+	return true;
+}
+
+/* ---- received transactions ---- */
+
+/* Add a received transaction to the table. An imported index can have a
+ * transaction twice, or too many: remove the surplus record. */
+static void load_arrival(struct index *index, const struct index_walk *walk)
+{
+	const uint8_t *key = walk->value.data;
+	uint64_t number = big_get64(walk->key.data);
+	uint32_t at = table_find(index->received, key) == TABLE_NONE
+			      ? table_put(index->received, key)
+			      : TABLE_NONE;
+
+	index->next_arrival = number + 1;
+	if (at != TABLE_NONE) {
+		struct arrival *arrival = table_at(index->received, at);
+
+		arrival->number = number;
+	} else {
+		index_remove(
+			index, index_key_of_number(INDEX_RECEIVED, number));
+	}
+}
+
+static void load_received(struct index *index)
+{
+	size_t size = table_bytes(sizeof(struct arrival), RECEIVED_MAX) +
+		      sizeof(struct table) + 4096;
+	struct index_walk walk =
+		index_walk(index, index_key_of_number(INDEX_RECEIVED, 0));
+	uint8_t *memory = aligned_alloc(64, (size + 63) & ~(size_t)63);
+
+	CHECK(memory);
+	memset(memory, 0, size);
+	arena_init(&index->arena, memory, size, index->journal,
+		sizeof(index->journal));
+	index->received = arena_take(&index->arena, sizeof(struct table));
+	table_init(index->received, &index->arena, POSITION_KEY,
+		sizeof(struct arrival), RECEIVED_MAX);
+	while (index_walk_next(&walk))
+		load_arrival(index, &walk);
+	index_walk_end(&walk);
+}
+
+static void remove_arrival(struct index *index, uint32_t at)
+{
+	const struct arrival *arrival;
+
+	if (at == TABLE_NONE)
+		return;
+	arrival = table_at(index->received, at);
+	index_remove(
+		index, index_key_of_number(INDEX_RECEIVED, arrival->number));
+	table_remove(index->received, at);
+}
+
+static uint32_t find_oldest(const struct table *received)
+{
+	uint32_t oldest = table_next(received, 0);
+
+	for (uint32_t at = oldest; at != TABLE_NONE;
+		at = table_next(received, at + 1)) {
+		const struct arrival *a = table_at(received, at);
+		const struct arrival *b = table_at(received, oldest);
+
+		if (a->number < b->number)
+			oldest = at;
+	}
+	return oldest;
+}
+
+void index_put_received(struct index *index, const struct key *wallet,
+	const struct id *id, struct view tx)
+{
+	uint64_t number = index->next_arrival++;
+	struct hash key = key_of_tx(wallet, id);
+	uint8_t *value = malloc(POSITION_KEY + tx.size);
+	struct arrival *arrival;
+
+	CHECK(value && tx.size > 0);
+	memcpy(value, key.bytes, POSITION_KEY);
+	memcpy(value + POSITION_KEY, tx.data, tx.size);
+	remove_arrival(index, table_find(index->received, value));
+	if (index->received->count == RECEIVED_MAX)
+		remove_arrival(index, find_oldest(index->received));
+	arrival = table_at(index->received, table_put(index->received, value));
+	arrival->number = number;
+	index_put(index, index_key_of_number(INDEX_RECEIVED, number),
+		view_of(value, POSITION_KEY + tx.size));
+	free(value);
+}
+
+void index_remove_received(
+	struct index *index, const struct key *wallet, const struct id *id)
+{
+	struct hash key = key_of_tx(wallet, id);
+
+	remove_arrival(index, table_find(index->received, key.bytes));
+}
+
+/* Copy a value without its first `skip` bytes. Return false if it is larger
+ * than size_max. */
+static bool copy(struct view value, size_t skip, uint8_t *out, size_t *size,
+	size_t size_max)
+{
+	if (value.size < skip || value.size - skip > size_max)
+		return false;
+	*size = value.size - skip;
+	memcpy(out, value.data + skip, *size);
+	return true;
+}
+
+bool index_next_received(struct index *index, uint64_t *cursor, uint8_t *out,
+	size_t *size, size_t size_max)
+{
+	struct index_walk walk =
+		index_walk(index, index_key_of_number(INDEX_RECEIVED, *cursor));
+	bool found = false;
+
+	while (!found && index_walk_next(&walk)) {
+		*cursor = big_get64(walk.key.data) + 1;
+		found = copy(walk.value, POSITION_KEY, out, size, size_max);
+	}
+	index_walk_end(&walk);
+	return found;
+}
+
+/* ---- snapshots ---- */
+
+enum {
+	CHUNK_SIZE = 32704,
+	AT_SIGNATURE = 8,
+	AT_HEADER = AT_SIGNATURE + SIGNATURE_SIZE,
+};
+
+/* Chunk 0 has the snapshot's size, signature and header. The snapshot's bytes
+ * begin in chunk 1. */
+static struct index_key chunk_key(uint64_t height, uint32_t chunk)
+{
+	uint8_t bytes[12];
+
+	big_put64(bytes, ~height);
+	big_put32(bytes + 8, chunk);
+	return index_key(INDEX_SNAPSHOT, view_of(bytes, sizeof(bytes)));
+}
+
+void index_put_snapshot(struct index *index, uint64_t height,
+	struct view header, const struct signature *signature,
+	struct view bytes)
+{
+	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
+	uint32_t chunk = 0;
+
+	CHECK(header.size <= BLOCK_HEADER_BYTES_MAX);
+	big_put64(whole, bytes.size);
+	memcpy(whole + AT_SIGNATURE, signature->bytes, SIGNATURE_SIZE);
+	memcpy(whole + AT_HEADER, header.data, header.size);
+	index_put(index, chunk_key(height, 0),
+		view_of(whole, AT_HEADER + header.size));
+	for (size_t at = 0; at < bytes.size; at += CHUNK_SIZE) {
+		size_t left = bytes.size - at;
+
+		index_put(index, chunk_key(height, ++chunk),
+			view_of(bytes.data + at,
+				left < CHUNK_SIZE ? left : CHUNK_SIZE));
+	}
+	index->unchecked = SURPLUS_MAX;
+}
+
+/* Return the height of the newest snapshot at or below `height`; 0: none. */
+static uint64_t find_newest(struct index *index, uint64_t height)
+{
+	struct index_walk walk = index_walk(index, chunk_key(height, 0));
+	uint64_t found = index_walk_next(&walk) ? ~big_get64(walk.key.data) : 0;
+
+	index_walk_end(&walk);
+	return found;
+}
+
+/* Copy up to `room` bytes of a snapshot, from `offset` on, and set *size.
+ * Return false if a chunk is missing. */
+static bool copy_bytes(struct index *index, uint64_t height, uint64_t total,
+	uint64_t offset, uint8_t *out, size_t room, size_t *size)
+{
+	uint8_t chunk[CHUNK_SIZE];
+	size_t done = 0;
+
+	while (done < room && offset + done < total) {
+		uint64_t from = offset + done;
+		size_t skip = (size_t)(from % CHUNK_SIZE);
+		struct index_key key =
+			chunk_key(height, 1 + (uint32_t)(from / CHUNK_SIZE));
+		size_t part;
+
+		if (!index_get(index, key, chunk, &part, sizeof(chunk)) ||
+			part <= skip)
+			return false;
+		part -= skip;
+		if (part > room - done)
+			part = room - done;
+		memcpy(out + done, chunk + skip, part);
+		done += part;
+	}
+	*size = done;
+	return true;
+}
+
+bool index_find_snapshot(struct index *index, uint64_t *height,
+	uint8_t header[BLOCK_HEADER_BYTES_MAX], size_t *header_size,
+	struct signature *signature, uint64_t offset, uint8_t *out,
+	size_t *size, uint64_t *total)
+{
+	uint64_t found =
+		find_newest(index, *height == 0 ? UINT64_MAX : *height);
+	uint8_t whole[AT_HEADER + BLOCK_HEADER_BYTES_MAX];
+	size_t whole_size;
+
+	if (found == 0 ||
+		!index_get(index, chunk_key(found, 0), whole, &whole_size,
+			sizeof(whole)) ||
+		whole_size < AT_HEADER || offset > big_get64(whole) ||
+		!copy_bytes(index, found, big_get64(whole), offset, out, *size,
+			size))
+		return false;
+	*height = found;
+	*total = big_get64(whole);
+	memcpy(signature->bytes, whole + AT_SIGNATURE, SIGNATURE_SIZE);
+	*header_size = whole_size - AT_HEADER;
+	memcpy(header, whole + AT_HEADER, *header_size);
+	return true;
+}
+
+/* ---- peers, proofs, evidence ---- */
+
+void index_put_peer(
+	struct index *index, const struct key *key, struct view entry)
+{
+	index_put(index, index_key(INDEX_PEER, view_of(key->bytes, KEY_SIZE)),
+		entry);
+}
+
+void index_remove_peer(struct index *index, const struct key *key)
+{
+	index_remove(
+		index, index_key(INDEX_PEER, view_of(key->bytes, KEY_SIZE)));
+}
+
+static struct index_key proof_key(enum index_kind kind, uint64_t height)
+{
+	if (kind == INDEX_JUSTIFIED)
+		return index_key(INDEX_META, view_text("justified"));
+	return index_key_of_number(
+		kind, kind == INDEX_CHANGE ? height : ~height);
+}
+
+void index_put_proof(struct index *index, enum index_kind kind, uint64_t height,
+	struct view proof)
+{
+	index_put(index, proof_key(kind, height), proof);
+	index->unchecked++;
+}
+
+bool index_find_proof(struct index *index, enum index_kind kind,
+	uint64_t height, uint8_t *out, size_t *size, size_t size_max)
+{
+	return index_get(index, proof_key(kind, height), out, size, size_max);
+}
+
+void index_put_evidence(struct index *index, uint64_t height,
+	const struct key *signer, struct view evidence)
+{
+	uint8_t bytes[8 + 24];
+
+	big_put64(bytes, height);
+	memcpy(bytes + 8, signer->bytes, sizeof(bytes) - 8);
+	index_put(index,
+		index_key(INDEX_EVIDENCE, view_of(bytes, sizeof(bytes))),
+		evidence);
+	index->unchecked = SURPLUS_MAX;
+}
+
+bool index_find_change(struct index *index, uint64_t after, uint8_t *out,
+	size_t *size, size_t size_max)
+{
+	struct index_walk walk =
+		index_walk(index, index_key_of_number(INDEX_CHANGE, after + 1));
+	bool found = index_walk_next(&walk) &&
+		     copy(walk.value, 0, out, size, size_max);
+
+	index_walk_end(&walk);
+	return found;
+}
+
+/* Copy the record that follows the first *cursor records, and advance the
+ * cursor. Skip records above size_max. Return false at the end. Each call walks
+ * from the first record: this is fast enough for a few records. */
+bool index_next(struct index *index, enum index_kind kind, uint64_t *cursor,
+	uint8_t *out, size_t *size, size_t size_max)
+{
+	struct index_walk walk =
+		index_walk(index, index_key_of_number(kind, 0));
+	uint64_t count = 0;
+	bool found = false;
+
+	while (!found && index_walk_next(&walk))
+		found = ++count > *cursor &&
+			copy(walk.value, 0, out, size, size_max);
+	index_walk_end(&walk);
+	if (count > *cursor)
+		*cursor = count;
+	return found;
+}
+
+size_t index_evidence_count(struct index *index)
+{
+	struct index_walk walk =
+		index_walk(index, index_key_of_number(INDEX_EVIDENCE, 0));
+	size_t count = 0;
+
+	while (index_walk_next(&walk))
+		count++;
+	index_walk_end(&walk);
+	return count;
+}
+
+/* ---- removing records above the limits ---- */
+
+/* Walk from the key `from`, keep the first `keep` records, and remove all
+ * others of the same kind. */
+static void remove_rest(struct index *index, struct index_key from, size_t keep)
+{
+	struct index_walk walk = index_walk(index, from);
+
+	while (index_walk_next(&walk)) {
+		if (keep > 0)
+			keep--;
+		else
+			index_remove(index, index_key(walk.kind, walk.key));
+	}
+	index_walk_end(&walk);
+}
+
+/* Remove all snapshots but the newest two. */
+static void remove_old_snapshots(struct index *index)
+{
+	uint64_t newest = find_newest(index, UINT64_MAX);
+	uint64_t second = newest > 0 ? find_newest(index, newest - 1) : 0;
+
+	if (second > 0)
+		remove_rest(index, chunk_key(second - 1, 0), 0);
+}
+
+static void remove_surplus(struct index *index)
+{
+	remove_old_snapshots(index);
+	remove_rest(index, index_key_of_number(INDEX_SIGNED, 0),
+		INDEX_PRECOMMITS_MAX);
+	remove_rest(index, index_key_of_number(INDEX_CERTIFICATE, 0),
+		INDEX_PRECOMMITS_MAX);
+	remove_rest(index, index_key_of_number(INDEX_EVIDENCE, 0),
+		INDEX_EVIDENCE_MAX);
 }
 
 /* ---- commits ---- */
-
-/* Each commit replaces the previous commit's record. So if a commit in the
- * middle is lost, more than one record is left (has_all_commits). */
-static void put_commit(struct index *index)
-{
-	index_remove(index, index_key_of_number(INDEX_COMMIT, index->commit));
-	index->commit++;
-	index_put(index, index_key_of_number(INDEX_COMMIT, index->commit),
-		view_text(""));
-}
 
 void index_commit(struct index *index, uint64_t applied_height)
 {
@@ -177,15 +648,15 @@ void index_commit(struct index *index, uint64_t applied_height)
 	big_put64(height, applied_height);
 	index_put(index, index_key(INDEX_META, view_text("applied")),
 		view_of(height, sizeof(height)));
-	put_commit(index);
-	index_write(index, index->sync);
-	if (index_remove_deleted(index))
-		index_write(index, index->no_sync);
+	database_commit(index->database);
+
+	if (remove_deleted(index))
+		database_write(index->database);
 	if (index->unchecked < SURPLUS_MAX)
 		return;
 	index->unchecked = 0;
-	index_remove_surplus(index);
-	index_write(index, index->no_sync);
+	remove_surplus(index);
+	database_write(index->database);
 }
 
 uint64_t index_applied(struct index *index)
@@ -225,198 +696,19 @@ bool index_find_extent(struct index *index, struct index_extent *out)
 
 /* ---- opening the index ---- */
 
-static void make_options(struct index *index)
-{
-	index->filter = leveldb_filterpolicy_create_bloom(FILTER_BITS);
-	index->options = leveldb_options_create();
-	leveldb_options_set_create_if_missing(index->options, 1);
-	leveldb_options_set_filter_policy(index->options, index->filter);
-	leveldb_options_set_compression(index->options, leveldb_no_compression);
-	index->read = leveldb_readoptions_create();
-	leveldb_readoptions_set_verify_checksums(index->read, 1);
-	index->sync = leveldb_writeoptions_create();
-	leveldb_writeoptions_set_sync(index->sync, 1);
-	index->no_sync = leveldb_writeoptions_create();
-	index->batch = leveldb_writebatch_create();
-}
-
-/* Find the number of the last commit. Return false if an earlier commit is
- * missing. */
-static bool has_all_commits(struct index *index)
-{
-	struct index_walk walk =
-		index_walk(index, index_key_of_number(INDEX_COMMIT, 0));
-	size_t count = 0;
-
-	for (; index_walk_next(&walk); count++)
-		index->commit = big_get64(walk.key.data);
-	index_walk_end(&walk);
-	return count == 1;
-}
-
-/* Compare the sizes of all tables with LevelDB's list. LevelDB itself opens a
- * table only when it reads it, and an error would then end the process. */
-static bool has_whole_tables(const struct index *index)
-{
-	char *list = leveldb_property_value(index->db, "leveldb.sstables");
-	bool are_whole = true;
-
-	/* The line of a table is like " 17:2048['first key' .. 'last key']". */
-	for (const char *line = list; line; line = strchr(line + 1, '\n')) {
-		unsigned long long number, size;
-		struct stat status;
-		char name[32];
-
-		if (sscanf(line, " %llu:%llu[", &number, &size) != 2)
-			continue;
-		snprintf(name, sizeof(name), "%06llu.ldb", number);
-		/* LevelDB may have replaced the table meanwhile. */
-		if (fstatat(index->directory.fd, name, &status, 0) == 0 &&
-			(unsigned long long)status.st_size != size)
-			are_whole = false;
-	}
-	leveldb_free(list);
-	return are_whole;
-}
-
-static char *open_db(struct index *index, const char *path, bool strict)
-{
-	char *error = NULL;
-
-	leveldb_options_set_paranoid_checks(index->options, strict);
-	index->db = leveldb_open(index->options, path, &error);
-	if (error || has_whole_tables(index))
-		return error;
-	leveldb_close(index->db);
-	index->db = NULL;
-	return strdup("Corruption: a table is cut off");
-}
-
-/* Open the database. Return an error text, or NULL. Write to `why` if changes
- * were dropped.
- *
- * A power failure can leave a torn commit at the end of LevelDB's log. With
- * strict checks, LevelDB then refuses to open the database. Without them, it
- * drops all damaged parts of the log. Accept that only if no older commit is
- * missing. A wrong bit in the log's last 32 KiB can cost several of the newest
- * commits. */
-static char *open_or_repair(
-	struct index *index, const char *path, char why[200])
-{
-	char *error = open_db(index, path, true);
-
-	if (!error || !is_damage(error))
-		return error;
-	char *second = open_db(index, path, false);
-
-	if (!second && has_all_commits(index)) {
-		snprintf(why, 200,
-			"%.80s: the last changes were damaged, as after a "
-			"power failure. They are dropped; the log gives the "
-			"blocks again",
-			index->where);
-		leveldb_free(error);
-		leveldb_close(index->db);
-		return open_db(index, path, true);
-	}
-	leveldb_free(second);
-	return error;
-}
-
-/* Store the format in a new index. Return false if an index has another format,
- * or if commits are missing. */
-static bool check_format(struct index *index)
-{
-	struct index_key key = index_key(INDEX_META, view_text("format"));
-	leveldb_iterator_t *any;
-	char format[sizeof(FORMAT)];
-	size_t size;
-	bool is_new;
-
-	if (index_get(index, key, format, &size, sizeof(format)))
-		return size == strlen(FORMAT) &&
-		       memcmp(format, FORMAT, size) == 0 &&
-		       has_all_commits(index);
-	any = leveldb_create_iterator(index->db, index->read);
-	leveldb_iter_seek_to_first(any);
-	is_new = !leveldb_iter_valid(any);
-	leveldb_iter_destroy(any);
-	if (!is_new)
-		return false;
-	index_put(index, key, view_text(FORMAT));
-	put_commit(index);
-	index_write(index, index->sync);
-	return true;
-}
-
-/* Write the cause and the fix to `why`, and return ERR_DAMAGED or ERR_IO. */
-static enum err refuse(
-	const struct index *index, const char *error, char why[200])
-{
-	bool damaged = is_damage(error);
-
-	snprintf(why, 200, "%.80s: %.70s; %s", index->where, error,
-		damaged ? "remove it: the log rebuilds it"
-			: "check the disk and its rights");
-	return damaged ? ERR_DAMAGED : ERR_IO;
-}
-
-/* Read all records, which verifies their checksums. Return an error text, or
- * NULL. */
-static char *read_all(struct index *index)
-{
-	leveldb_iterator_t *iterator =
-		leveldb_create_iterator(index->db, index->read);
-	char *error = NULL;
-
-	leveldb_iter_seek_to_first(iterator);
-	while (leveldb_iter_valid(iterator))
-		leveldb_iter_next(iterator);
-	leveldb_iter_get_error(iterator, &error);
-	leveldb_iter_destroy(iterator);
-	return error;
-}
-
 static enum err open_index(
 	struct index **out, const char *directory, bool whole, char why[200])
 {
+	struct database *database;
+	enum err err =
+		database_open(&database, &database_kind, directory, whole, why);
+	if (err)
+		return err == ERR_VERSION ? ERR_DAMAGED : err;
+
 	struct index *index = calloc(1, sizeof(*index));
-	char path[4096];
-	char *error = NULL;
-	enum err err;
-
 	CHECK(index);
-	why[0] = '\0';
-	err = directory_lock(&index->directory, directory, "index", why);
-	if (err) {
-		free(index);
-		return err;
-	}
-
-	snprintf(index->where, sizeof(index->where), "%.90s/index", directory);
-	snprintf(path, sizeof(path), "%s/index", directory);
-	make_options(index);
-
-	if (faccessat(index->directory.fd, DAMAGED, F_OK, 0) == 0) {
-		err = refuse(index, "Corruption: a record is damaged", why);
-		goto out;
-	}
-	error = open_or_repair(index, path, why);
-	if (!error && whole)
-		error = read_all(index);
-	if (error)
-		err = refuse(index, error, why);
-	else if (!check_format(index))
-		err = refuse(index, "Corruption: it is incomplete", why);
-	leveldb_free(error);
-
-out:
-	if (err) {
-		index_close(&index);
-		return err;
-	}
-
-	index_load_received(index);
+	index->database = database;
+	load_received(index);
 	/* Check the limits at the next commit, for existing records, too. */
 	index->unchecked = SURPLUS_MAX;
 	*out = index;
@@ -436,25 +728,7 @@ enum err index_open_whole(
 
 enum err index_throw_away(const char *directory, char why[200])
 {
-	struct directory taken;
-	char path[4096];
-	char *error = NULL;
-	enum err err = directory_lock(&taken, directory, "index", why);
-
-	if (err)
-		return err;
-	snprintf(path, sizeof(path), "%s/index", directory);
-	leveldb_options_t *options = leveldb_options_create();
-	leveldb_destroy_db(options, path, &error);
-	leveldb_options_destroy(options);
-	if (error || (unlinkat(taken.fd, DAMAGED, 0) != 0 && errno != ENOENT)) {
-		snprintf(why, 200, "%.90s/index cannot be removed: %.80s",
-			directory, error ? error : strerror(errno));
-		err = ERR_IO;
-	}
-	leveldb_free(error);
-	directory_unlock(&taken);
-	return err;
+	return database_destroy(&database_kind, directory, why);
 }
 
 void index_close(struct index **closed)
@@ -464,15 +738,7 @@ void index_close(struct index **closed)
 	if (!index)
 		return;
 	*closed = NULL;
-	if (index->db)
-		leveldb_close(index->db);
-	leveldb_writebatch_destroy(index->batch);
-	leveldb_writeoptions_destroy(index->no_sync);
-	leveldb_writeoptions_destroy(index->sync);
-	leveldb_readoptions_destroy(index->read);
-	leveldb_options_destroy(index->options);
-	leveldb_filterpolicy_destroy(index->filter);
+	database_close(&index->database);
 	free(index->arena.memory);
-	directory_unlock(&index->directory);
 	free(index);
 }

@@ -47,7 +47,7 @@ lab=share/perch/lab.html
 	fail "the laboratory is not where perch-web looks for it"
 
 depends=$(dpkg-deb -f "$build"/package/perch_*.deb Depends)
-for library in libzmq5 libsodium23 libleveldb1d liblmdb0 libmicrohttpd12 \
+for library in libzmq5 libsodium23 libleveldb1d libmicrohttpd12 \
 	libcjson1; do
 	case $depends in
 	*"$library"*) ;;

@@ -28,11 +28,11 @@ TANGLED = (
 
     "shared/contract", "services/sim/naive",
 
-    "shared/client", "shared/monitor", "shared/service", "shared/store",
+    "shared/client", "shared/monitor", "shared/service",
 
     "services/web", "services/airway",
 
-    "services/evaluator", "services/wallet",
+    "services/wallet",
 
     "services/controller", "services/demo", "tests",
 

@@ -28,7 +28,6 @@ OUTSIDE = {
     "mosquitto.h": ("shared/mqtt",),
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),
-    "lmdb.h": ("services/evaluator",),
     "zmq.h": ("shared/bus", "tests"),
     "czmq.h": ("shared/config", "shared/service"),
     "msgpack.h": ("shared/wire",),

@@ -19,9 +19,8 @@ FINAL = 3
 
 
 def contents(directory):
-    """Return the files, except the one in which LMDB keeps only its locks."""
     return {path: path.read_bytes() for path in directory.rglob("*")
-            if path.is_file() and path.name != "lock.mdb"}
+            if path.is_file()}
 
 
 def replace(directory, pattern, *pairs):
@@ -67,8 +66,9 @@ def old_data():
         c.script("stop", "all")
 
         old_logs(c, name)
-        replace(archive, "data.mdb", (b"format", b"formas"))
-        refuses(archive, OLD, "evaluator", "--config", c.conf("evaluator"))
+        (archive / "data.mdb").write_bytes(b"old")
+        refuses(archive, "of an earlier release",
+                "evaluator", "--config", c.conf("evaluator"))
 
         airway = pathlib.Path(c.dir, "data", "airway")
         with contextlib.closing(sqlite3.connect(airway / "airway.sqlite")) as db:

@@ -8,8 +8,6 @@
 
 #include <fcntl.h>
 #include <glob.h>
-#include <sys/resource.h>
-#include <sys/statvfs.h>
 #include <sys/syscall.h>
 
 #include <perch/client.h>
@@ -18,16 +16,6 @@
 #include "store/block_log.h"
 
 enum { BLOCKS = 200, MANY = 7 };
-
-static const uint64_t DISK_SIZE = (uint64_t)300 << 30;
-
-/* Replace libc's fstatvfs in this program. */
-int fstatvfs(int fd, struct statvfs *out)
-{
-	(void)fd;
-	*out = (struct statvfs){.f_frsize = 4096, .f_blocks = DISK_SIZE / 4096};
-	return 0;
-}
 
 struct test_run {
 	struct genesis *genesis;
@@ -538,72 +526,6 @@ static uint64_t read_all(struct archive *archive, char kind, struct view name)
 	return sum;
 }
 
-/* ---- a damaged archive ---- */
-
-enum damage { EMPTY, CUT, ZEROS, GARBAGE, MISSING, DAMAGES };
-
-static void damage_file(const char *path, enum damage damage)
-{
-	static uint8_t bytes[1 << 20];
-	int file = open(path, O_WRONLY);
-	off_t size = lseek(file, 0, SEEK_END);
-
-	assert_true(size > 0 && size < (off_t)sizeof(bytes));
-	memset(bytes, damage == GARBAGE ? 0xa5 : 0, sizeof(bytes));
-	if (damage == EMPTY || damage == CUT)
-		assert_int_equal(
-			ftruncate(file, damage == CUT ? size / 2 : 0), 0);
-	else if (damage == MISSING)
-		assert_int_equal(unlink(path), 0);
-	else
-		assert_int_equal(pwrite(file, bytes, (size_t)size, 0), size);
-	close(file);
-}
-
-/* Open the archive, read all of it, and write to it. */
-static void use_archive(void *argument)
-{
-	struct test_run *t = argument;
-	struct archive *archive;
-	uint8_t prefix[ARCHIVE_PREFIX_MAX];
-	struct history_entry entry = {0};
-	struct view alice = view_of(keys_of(ALICE)->key.bytes, KEY_SIZE);
-	struct view listed = archive_prefix(prefix, 'w', alice);
-	char why[WHY_MAX];
-	bool more = true;
-
-	if (archive_open(&archive, t->data, why) != ERR_OK)
-		_exit(1);
-	while (more)
-		archive_find(archive, listed, entry.sequence, &entry, 1, &more);
-	archive_three(archive, BLOCKS + 1);
-	archive_commit(archive);
-	archive_close(&archive);
-}
-
-/* If the file was cut off or overwritten, the evaluator works again, at the
- * latest after one aborted start. */
-TEST(a_damaged_archive_is_made_again)
-{
-	for (enum damage damage = 0; damage < DAMAGES; damage++) {
-		struct test_run *t = test_run_new();
-		char path[PATH_SIZE];
-		int code;
-
-		for (uint64_t height = 1; height <= BLOCKS; height++)
-			archive_three(t->evaluator.archive, height);
-		archive_commit(t->evaluator.archive);
-		archive_close(&t->evaluator.archive);
-		damage_file(path_of(path, t->data, "data.mdb"), damage);
-		code = unit_run(use_archive, t);
-		if (code == -1)
-			code = unit_run(use_archive, t);
-		if (code != 0)
-			fail_msg("damage %d", damage);
-		test_run_free(t);
-	}
-}
-
 TEST(a_damaged_state_is_made_again)
 {
 	struct test_run *t = test_run_new();
@@ -642,44 +564,4 @@ TEST(history_is_read_before_it_is_durable)
 		read_all(archive, 'p', view_text("east")), 1 + 3 + 4 + 6);
 	assert_int_equal(read_all(archive, 'p', view_text("west")), 2 + 5);
 	test_run_free(t);
-}
-
-/* The archive grows for years, until the disk is full. */
-TEST(an_archive_can_fill_its_disk)
-{
-	struct test_run *t = test_run_new();
-	uint64_t largest = 0;
-	char line[4096];
-	FILE *maps = fopen("/proc/self/maps", "r");
-
-	assert_non_null(maps);
-	while (fgets(line, sizeof(line), maps) != NULL) {
-		char *end;
-		uint64_t from = strtoull(line, &end, 16);
-		uint64_t size = strtoull(end + 1, NULL, 16) - from;
-
-		if (strstr(line, "data.mdb") != NULL && size > largest)
-			largest = size;
-	}
-	fclose(maps);
-	assert_true(largest >= DISK_SIZE);
-	test_run_free(t);
-}
-
-/* Many kernels for arm64 give a process only 512 GiB of addresses. */
-TEST(the_disk_is_larger_than_the_address_space)
-{
-	struct rlimit before, small;
-	char pages[32];
-	FILE *used = fopen("/proc/self/statm", "r");
-	assert_non_null(used);
-	assert_non_null(fgets(pages, sizeof(pages), used));
-	fclose(used);
-	assert_int_equal(getrlimit(RLIMIT_AS, &before), 0);
-	small = before;
-	small.rlim_cur = strtoul(pages, NULL, 10) * (size_t)getpagesize() +
-			 DISK_SIZE / 2;
-	assert_int_equal(setrlimit(RLIMIT_AS, &small), 0);
-	test_run_free(test_run_new());
-	assert_int_equal(setrlimit(RLIMIT_AS, &before), 0);
 }

@@ -1,0 +1,73 @@
+/* evaluator/archive.h -- the history of all reservations, and the states from
+ * which a restart continues.
+ */
+#ifndef PERCH_EVALUATOR_ARCHIVE_H
+#define PERCH_EVALUATOR_ARCHIVE_H
+
+#include "gen/request.h"
+#include "service/replay.h"
+
+enum { WHY_MAX = 300 };
+
+struct archive;
+
+/* Open the archive in this directory, and lock it against other processes.
+ * ERR_IN_USE, ERR_VERSION, ERR_DAMAGED, ERR_IO: `why`, of WHY_MAX bytes, has
+ * the cause. */
+MUST_CHECK enum err archive_open(
+	struct archive **out, const char *directory, char *why);
+void archive_close(struct archive **archive);
+/* Let the next archive_open keep this archive under another name, and make a
+ * new one. Return false on an error. */
+#define ARCHIVE_KEPT "The damaged one is kept as damaged-N"
+bool archive_mark_damaged(const struct archive *archive);
+/* The fix for an archive whose blocks the nodes have lost. */
+#define ARCHIVE_RESTART                                                        \
+	"stop this evaluator, rename its data directory, which has the only "  \
+	"record of what was lost, and start it again"
+/* Return the height of the newest archived block. */
+uint64_t archive_height(const struct archive *archive);
+/* Let the archive reach a greater height, and take `count` sequence numbers for
+ * the changes up to there. Return the first of them. */
+uint64_t archive_advance(
+	struct archive *archive, uint64_t height, uint64_t count);
+/* Add a change of a reservation in this block to the history. */
+void archive_put_transition(struct archive *archive, uint64_t sequence,
+	const struct header *header, const struct transition *transition);
+/* Remove an entry of the history. Return false if there is none. */
+bool archive_remove_transition(struct archive *archive, uint64_t sequence);
+/* Write all changes to disk before returning, all at once. */
+void archive_commit(struct archive *archive);
+/* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height
+ * of the gap that follows it. */
+enum { ARCHIVE_NEWEST = 0 };
+void archive_put_state(
+	struct archive *archive, uint64_t name, const struct replay *replay);
+void archive_remove_state(struct archive *archive, uint64_t name);
+/* Read a stored state. Return false if there is none. The caller frees `bytes`.
+ * `head` points into the archive, and is valid until the next write. */
+bool archive_get_state(const struct archive *archive, uint64_t name,
+	struct block_ref *head, const struct hash *network, struct view *bytes);
+/* Find history entries after a sequence number, oldest first. `prefix` selects
+ * a reservation, a wallet or a port. Entries that are not durable yet are
+ * included, so this never waits for the disk. Entries in `out` are valid until
+ * the next write. */
+size_t archive_find(const struct archive *archive, struct view prefix,
+	uint64_t after, struct history_entry *out, size_t out_max, bool *more);
+/* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
+ * wallet, or 'p' for a port. */
+enum { ARCHIVE_PREFIX_MAX = 33 };
+struct view archive_prefix(
+	uint8_t out[ARCHIVE_PREFIX_MAX], char kind, struct view name);
+/* Read and write single entries. A key begins with a letter for its kind, other
+ * than the database's own. A result is empty if there is none, and valid until
+ * the next write. archive_next_key returns the first key that is not below
+ * `from`; its next call ends that key, too. */
+struct view archive_get(const struct archive *archive, struct view key);
+struct view archive_next_key(const struct archive *archive, struct view from);
+void archive_put(struct archive *archive, struct view key, struct view value);
+void archive_remove(struct archive *archive, struct view key);
+/* Free the memory of all that was read. Like a write, this ends all results. */
+void archive_release(const struct archive *archive);
+
+#endif
