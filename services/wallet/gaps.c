@@ -102,8 +102,3 @@ void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count)
 	}
 	json_end(json);
 }
-
-const char *wallet_state_name(unsigned state)
-{
-	return state == 0 ? "unknown" : perch_state_name(state);
-}

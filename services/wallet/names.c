@@ -303,7 +303,9 @@ void names_check_filter(const struct wallet *wallet)
 			hint);
 }
 
-void names_refuse_key(const struct wallet *wallet, const char *name)
+/* Exit because the setting `name` is no key. If it is near the name of a party
+ * in the genesis, print that party's key. */
+static _Noreturn void refuse_key(const struct wallet *wallet, const char *name)
 {
 	const struct genesis *genesis = names_genesis(wallet);
 	struct nearest nearest = {.typed = typed(wallet, name)};
@@ -330,4 +332,14 @@ void names_refuse_key(const struct wallet *wallet, const char *name)
 	}
 	wallet_refuse(
 		wallet, name, "a key is 64 hex digits", "鍵は16進数64桁です");
+}
+
+struct perch_key wallet_key(const struct wallet *wallet, const char *name)
+{
+	struct perch_key key;
+
+	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
+		PERCH_OK)
+		refuse_key(wallet, name);
+	return key;
 }

@@ -15,9 +15,6 @@
 struct result names_add_hint(const struct wallet *wallet, struct result result);
 /* Warn if --port, which only selects what is printed, names no port. */
 void names_check_filter(const struct wallet *wallet);
-/* Exit because the setting `name` is no key. If it is near the name of a party
- * in the genesis, print that party's key. */
-_Noreturn void names_refuse_key(const struct wallet *wallet, const char *name);
 
 /* ---- names_state.c ---- */
 

@@ -9,7 +9,6 @@
 
 #include "base/check.h"
 #include "config/duration.h"
-#include "names.h"
 #include "service/translate.h"
 #include "wire/aircraft_id.h"
 
@@ -229,16 +228,6 @@ bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx)
 			"位置は 35.5494,139.7798 のように緯度,経度で"
 			"書いてください");
 	return true;
-}
-
-struct perch_key wallet_key(const struct wallet *wallet, const char *name)
-{
-	struct perch_key key;
-
-	if (perch_unhex(&key, sizeof(key), wallet_text(wallet, name)) !=
-		PERCH_OK)
-		names_refuse_key(wallet, name);
-	return key;
 }
 
 const char *wallet_aircraft(const struct wallet *wallet, const char *text)

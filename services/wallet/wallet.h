@@ -117,12 +117,15 @@ bool wallet_port(const struct wallet *wallet, struct perch_port *out);
 /* If --at is given, add the operation that sets the location of the port
  * --name. Return false if it is not given. Exit if it is malformed. */
 bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx);
-/* Read a setting that is a public key. Exit if it is malformed. */
-struct perch_key wallet_key(const struct wallet *wallet, const char *name);
 /* Print what is wrong with a setting, in the user's language, and exit with
  * EXIT_USAGE. */
 _Noreturn void wallet_refuse(const struct wallet *wallet, const char *name,
 	const char *english, const char *japanese);
+
+/* ---- names.c ---- */
+
+/* Read a setting that is a public key. Exit if it is malformed. */
+struct perch_key wallet_key(const struct wallet *wallet, const char *name);
 
 /* ---- time.c ---- */
 
@@ -192,7 +195,7 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 /* Send a transaction, print the result and disconnect. Return the exit code. */
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
 
-/* ---- print.c ---- */
+/* ---- print/text.c ---- */
 
 /* Reason in a result: the answer may be in old blocks, which are missing.
  * libperch has the same word in a failure. */
@@ -216,8 +219,13 @@ const char *wallet_format_slot(
 /* Return the name of a reservation's state. The evaluator has the state 0 for
  * one whose end is unknown. */
 const char *wallet_state_name(unsigned state);
+
+/* ---- print/flight_log.c ---- */
+
 /* Print a text as a cell of CSV (RFC 4180), and a comma. */
 void wallet_print_cell(const char *text);
+
+/* ---- print/print.c ---- */
 
 /* Print a result as one JSON object (--json) or as sentences. Return
  * result->exit_code. */

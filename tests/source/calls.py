@@ -32,8 +32,6 @@ TANGLED = (
 
     "services/web", "services/airway",
 
-    "services/wallet",
-
     "services/controller", "services/demo", "tests",
 
     "services/sim",

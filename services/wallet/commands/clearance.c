@@ -6,13 +6,9 @@
 #include "wallet/lookup.h"
 #include "wallet/print/clearance_file.h"
 
-#include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/check.h"
 
@@ -222,61 +218,6 @@ static int make_clearance(struct wallet *wallet,
 out:
 	free(block_bytes);
 	return code;
-}
-
-/* Store the name under which clearance_save writes a file: path.new or, if this
- * is anything but a regular file, like a pipe, the path itself. Return false if
- * it is too long. */
-static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
-{
-	struct stat old;
-
-	*is_regular = stat(path, &old) != 0 || S_ISREG(old.st_mode);
-	int length = snprintf(
-		out, PATH_MAX, "%s%s", path, *is_regular ? ".new" : "");
-	errno = ENAMETOOLONG;
-	return length >= 0 && length < PATH_MAX;
-}
-
-void clearance_check_path(const struct wallet *wallet, const char *path)
-{
-	char new_path[PATH_MAX];
-	bool is_regular;
-	FILE *file = NULL;
-
-	if (name_new(new_path, path, &is_regular)) {
-		if (!is_regular && access(path, W_OK) == 0)
-			return;
-		if (is_regular)
-			file = fopen(new_path, "wb");
-	}
-	if (file == NULL)
-		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
-	fclose(file);
-	unlink(new_path);
-}
-
-/* Write path.new and rename it, so that an old file stays until the new one is
- * complete. */
-bool clearance_save(const struct wallet *wallet, const char *path,
-	const void *bytes, size_t size)
-{
-	char new_path[PATH_MAX];
-	bool is_regular, good = false;
-	FILE *file = NULL;
-
-	if (name_new(new_path, path, &is_regular))
-		file = fopen(new_path, "wb");
-	if (file != NULL) {
-		good = fwrite(bytes, 1, size, file) == size;
-		good = fclose(file) == 0 && good && rename(new_path, path) == 0;
-	}
-	if (!good) {
-		fprintf(stderr, "%s: ", wallet->program), perror(path);
-		if (file != NULL && is_regular)
-			unlink(new_path);
-	}
-	return good;
 }
 
 /* Return what --qr says: NULL if it is not given, "" for the terminal, or the

@@ -1,7 +1,13 @@
-/* wallet/print/clearance_file.c -- print the content of a clearance file, as
- * text or JSON.
+/* wallet/print/clearance_file.c -- write a clearance file, and print its
+ * content as text or JSON.
  */
 #include "clearance_file.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 static const char *movement_name(unsigned movement)
 {
@@ -115,4 +121,61 @@ int clearance_print(const struct wallet *wallet, enum perch_verdict verdict,
 	else
 		print_text(wallet, verdict, clearance, path, picture);
 	return verdict == PERCH_VERDICT_VALID ? EXIT_GRANTED : EXIT_REFUSED;
+}
+
+/* ---- writing the file ---- */
+
+/* Store the name under which clearance_save writes a file: path.new or, if this
+ * is anything but a regular file, like a pipe, the path itself. Return false if
+ * it is too long. */
+static bool name_new(char out[PATH_MAX], const char *path, bool *is_regular)
+{
+	struct stat old;
+
+	*is_regular = stat(path, &old) != 0 || S_ISREG(old.st_mode);
+	int length = snprintf(
+		out, PATH_MAX, "%s%s", path, *is_regular ? ".new" : "");
+	errno = ENAMETOOLONG;
+	return length >= 0 && length < PATH_MAX;
+}
+
+void clearance_check_path(const struct wallet *wallet, const char *path)
+{
+	char new_path[PATH_MAX];
+	bool is_regular;
+	FILE *file = NULL;
+
+	if (name_new(new_path, path, &is_regular)) {
+		if (!is_regular && access(path, W_OK) == 0)
+			return;
+		if (is_regular)
+			file = fopen(new_path, "wb");
+	}
+	if (file == NULL)
+		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+	fclose(file);
+	unlink(new_path);
+}
+
+/* Write path.new and rename it, so that an old file stays until the new one is
+ * complete. */
+bool clearance_save(const struct wallet *wallet, const char *path,
+	const void *bytes, size_t size)
+{
+	char new_path[PATH_MAX];
+	bool is_regular, good = false;
+	FILE *file = NULL;
+
+	if (name_new(new_path, path, &is_regular))
+		file = fopen(new_path, "wb");
+	if (file != NULL) {
+		good = fwrite(bytes, 1, size, file) == size;
+		good = fclose(file) == 0 && good && rename(new_path, path) == 0;
+	}
+	if (!good) {
+		fprintf(stderr, "%s: ", wallet->program), perror(path);
+		if (file != NULL && is_regular)
+			unlink(new_path);
+	}
+	return good;
 }
