@@ -1,118 +1,16 @@
 /* client/answer.c -- decode answers and check them against their request.
  */
+#include "client/answer.h"
+
 #include <string.h>
 
-#include "client/internal.h"
+#include "client/missing.h"
+#include "client/prove.h"
+#include "client/tx_status.h"
 #include "clock/clock.h"
-#include "contract/refusal.h"
 #include "ledger/vote.h"
 
-static void report_answer(struct perch *client, struct request *request,
-	const struct conn *conn, enum perch_event_type type,
-	struct perch_event *event)
-{
-	event->type = type;
-	event->request = request->number;
-	event->node = request->query.evaluator ? PERCH_EVALUATOR : conn->index;
-	event->err = PERCH_OK;
-	event->tx_status =
-		&client->answer->tx_status; /* all answers share this memory */
-	request_end(client, request);
-}
-
 /* ---- the outcome of a transaction ---- */
-
-enum err tx_status_check(const struct perch *client,
-	const struct request *request, const struct tx_status *tx_status,
-	struct receipt *receipt)
-{
-	enum err err;
-
-	if (!key_equal(&tx_status->wallet, &request->tx.wallet) ||
-		!id_equal(&tx_status->id, &request->tx.id))
-		return ERR_NOT_FOUND;
-	if (tx_status->chain != client->chain)
-		return ERR_NETWORK;
-	if (tx_status->status < PERCH_ORDERED)
-		return tx_status->receipt.size == 0 ? ERR_OK : ERR_ENCODING;
-	err = receipt_decode(receipt, tx_status->receipt);
-	if (err != ERR_OK)
-		return err;
-	if (!request->tx.has_content)
-		return ERR_OK;
-	if (!hash_equal(&receipt->tx, &request->tx.hash))
-		return ERR_REPLAY;
-	if (receipt->code == REFUSAL_GRANTED &&
-		receipt->ops_count != request->tx.op_count)
-		return ERR_LENGTH;
-	return ERR_OK;
-}
-
-/* Clear all but the outcomes from `op_count` on: these are up to 50 KB. */
-static void tx_status_clear(struct perch_tx_status *tx_status, size_t op_count)
-{
-	memset(tx_status, 0, offsetof(struct perch_tx_status, ops));
-	memset(tx_status->ops, 0, op_count * sizeof(tx_status->ops[0]));
-	memset(&tx_status->chain, 0,
-		sizeof(*tx_status) - offsetof(struct perch_tx_status, chain));
-}
-
-static enum err tx_status_fill(struct perch_tx_status *out,
-	const struct tx_status *tx_status, const struct receipt *receipt,
-	bool proved, uint64_t since)
-{
-	convert_id(&out->id, &tx_status->id);
-	convert_key(&out->wallet, &tx_status->wallet);
-	out->status = (enum perch_status)tx_status->status;
-	out->chain = (unsigned)tx_status->chain;
-	out->proved = proved;
-	out->as_of = tx_status->as_of;
-	out->as_of_time = (int64_t)tx_status->as_of_time;
-	out->since = (int64_t)since;
-
-	if (tx_status->status < PERCH_ORDERED)
-		return ERR_OK;
-	out->height = tx_status->height;
-	out->index = (unsigned)tx_status->index;
-	convert_hash(&out->block, &tx_status->block);
-	out->receipt = (struct perch_bytes){
-		tx_status->receipt.data, tx_status->receipt.size};
-	return convert_receipt(out, receipt);
-}
-
-enum err tx_status_report(struct perch *client, struct request *request,
-	const struct conn *conn, const struct tx_status *tx_status, bool proved,
-	struct perch_event *event)
-{
-	struct receipt *receipt = &client->decoded->receipt;
-	struct tx_status copy;
-
-	/* Ending the request frees the receipt, and the outcomes borrow from
-	 * it. So decode a copy. */
-	if (request->checking) {
-		memcpy(client->scratch, tx_status->receipt.data,
-			tx_status->receipt.size);
-		copy = *tx_status;
-		copy.receipt.data = client->scratch;
-		tx_status = &copy;
-	}
-
-	enum err err = tx_status_check(client, request, tx_status, receipt);
-	if (err != ERR_OK)
-		return err;
-
-	tx_status_clear(&client->answer->tx_status,
-		request->tx.has_content ? request->tx.op_count : PERCH_OPS_MAX);
-	err = tx_status_fill(&client->answer->tx_status, tx_status, receipt,
-		proved, missing_since(&request->tx, tx_status));
-	if (err != ERR_OK)
-		return err;
-
-	if (tx_status->status == PERCH_ORDERED && request->tx.has_content)
-		watch_start(client, request, conn, tx_status);
-	report_answer(client, request, conn, PERCH_EVENT_TX_STATUS, event);
-	return ERR_OK;
-}
 
 static enum err answer_tx_status(struct perch *client, struct request *request,
 	const struct conn *conn, struct view body, struct perch_event *event)
@@ -142,8 +40,7 @@ static enum err answer_tx_status(struct perch *client, struct request *request,
 	if (tx_status.status == PERCH_UNKNOWN)
 		return missing_on_tx_status(
 			client, request, conn, &tx_status, event);
-	return tx_status_report(
-		client, request, conn, &tx_status, false, event);
+	return watch_report(client, request, conn, &tx_status, event);
 }
 
 static enum err answer_proof_of_tx_status(struct perch *client,
@@ -304,14 +201,19 @@ static enum err answer_proof(struct perch *client, struct request *request,
 
 	if (err != ERR_OK)
 		return err;
-	if (!hash_equal(&block.hash, &client->certified))
-		return request_start_check(client, request,
-			MESSAGE_CERTIFICATE_QUERY, MESSAGE_CERTIFICATE,
-			ENCODE(client, certificate_query, .chain = block.chain,
-				.height = block.height),
-			body);
-	report_answer(client, request, conn, PERCH_EVENT_PROOF, event);
-	return ERR_OK;
+	if (hash_equal(&block.hash, &client->certified)) {
+		request_report(client, request, conn, PERCH_EVENT_PROOF, event);
+		return ERR_OK;
+	}
+
+	err = request_start_check(client, request, MESSAGE_CERTIFICATE_QUERY,
+		MESSAGE_CERTIFICATE,
+		ENCODE(client, certificate_query, .chain = block.chain,
+			.height = block.height),
+		body);
+	if (err == ERR_OK)
+		conns_send(client, request, clock_monotonic());
+	return err;
 }
 
 /* Check the evaluator's proof of a port's reservations against the certificate
@@ -343,7 +245,7 @@ static enum err answer_proof_certified(struct perch *client,
 	}
 	client->certified = block.hash;
 	request->query.evaluator = true;
-	report_answer(client, request, evaluator, PERCH_EVENT_PROOF, event);
+	request_report(client, request, evaluator, PERCH_EVENT_PROOF, event);
 	return ERR_OK;
 }
 
@@ -374,7 +276,7 @@ enum err answer_read(struct perch *client, struct request *request,
 			err = check_subject(client, request);
 		if (err != ERR_OK)
 			return err;
-		report_answer(client, request, conn, answers[i].type, event);
+		request_report(client, request, conn, answers[i].type, event);
 		return ERR_OK;
 	}
 	return ERR_TYPE;

@@ -6,9 +6,10 @@
 
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/leader.h"
 #include "clock/clock.h"
-#include "wire/aircraft_id.h"
 #include "ledger/trial.h"
+#include "wire/aircraft_id.h"
 
 /* The target of a request is the index of a node, or one of these constants. */
 enum { ANY_NODE = -1, EVALUATOR = -2 };
@@ -51,7 +52,7 @@ static enum err ask_new(struct perch *client, int target, struct request **out,
 static enum perch_err ask_send(
 	struct perch *client, struct request *request, uint64_t *number)
 {
-	request_send(client, request, clock_monotonic());
+	conns_send(client, request, clock_monotonic());
 	*number = request->number;
 	return PERCH_OK;
 }
@@ -157,7 +158,7 @@ enum perch_err perch_submit_signed(struct perch *client, const uint8_t *bytes,
 	pending->tx.valid_until = tx.body.valid_until;
 	pending->tx.wait = wait;
 	*request = pending->number;
-	request_send(client, pending, clock_monotonic());
+	conns_send(client, pending, clock_monotonic());
 	leader_search(client, clock_monotonic());
 	return PERCH_OK;
 }

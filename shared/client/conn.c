@@ -7,6 +7,7 @@
 #include "client/conn.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/check.h"
 #include "client/host.h"
@@ -34,6 +35,12 @@ void conn_close(struct perch *client, struct conn *conn)
 	bus_drop(client->bus, &conn->publish_socket);
 }
 
+void conns_forget_leader(struct perch *client, unsigned txs_before_search)
+{
+	client->leader = NO_LEADER;
+	client->txs_before_search = txs_before_search;
+}
+
 void conn_fail(
 	struct perch *client, struct conn *conn, enum err err, const char *why)
 {
@@ -45,7 +52,7 @@ void conn_fail(
 	conn->state = PERCH_DOWN;
 	conn->err = err;
 	if (conn->index == client->leader)
-		leader_forget(client, 0);
+		conns_forget_leader(client, 0);
 	snprintf(conn->why, sizeof(conn->why), "%s",
 		why != NULL ? why : err_text(err));
 	conn->since = now;
@@ -413,6 +420,25 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 		client->member_search.next_at = now;
 }
 
+/* ---- choosing a node for a request ---- */
+
+/* Return the connection to the leader if this request should use it, or NULL.
+ * Transactions should, and queries for their outcome, because at first no other
+ * node may have them. */
+static struct conn *leader_for(
+	struct perch *client, const struct request *request, time_ms now)
+{
+	struct conn *conn;
+
+	if (client->leader < 0 || request->pinned ||
+		request->query.answer_type != MESSAGE_TX_STATUS ||
+		(request->tried & UINT64_C(1) << client->leader) != 0)
+		return NULL;
+	conn = &client->conns[client->leader];
+	return conn->state == PERCH_UP && now >= conn->avoid_until ? conn
+								   : NULL;
+}
+
 /* True if this request should wait for the preferred node, which may connect
  * soon. */
 static bool preferred_is_connecting(
@@ -429,7 +455,8 @@ static bool preferred_is_connecting(
 	return true;
 }
 
-struct conn *conn_choose(
+/* Return the connection that a request should use, or NULL. */
+static struct conn *conn_choose(
 	struct perch *client, struct request *request, time_ms now)
 {
 	struct conn *up = NULL, *untried = NULL;
@@ -468,6 +495,79 @@ struct conn *conn_choose(
 	return untried != NULL ? untried : up;
 }
 
+/* Return how long to wait for a node: longer over a slow link, or if a block
+ * must be mined first. */
+static time_ms patience(const struct perch *client,
+	const struct request *request, const struct conn *conn)
+{
+	bool slow = client->chain == CHAIN_POW &&
+		    request->query.type == MESSAGE_SUBMIT &&
+		    request->tx.wait > PERCH_RECEIVED;
+
+	return client->patience_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
+	       2 * conn->round_trip;
+}
+
+void conns_send(struct perch *client, struct request *request, time_ms now)
+{
+	struct conn *conn = conn_choose(client, request, now);
+	struct view frames[2];
+	enum err err;
+
+	if (conn == NULL && request->checking) {
+		request_cancel_check(client, request);
+		conn = conn_choose(client, request, now);
+	}
+	if (conn == NULL)
+		return;
+	frames[0] = view_of(&request->id, sizeof(request->id));
+	frames[1] = view_of(request->query.frame, request->query.frame_size);
+	err = bus_send(conn->request_socket, frames, 2);
+	if (err == ERR_BUSY) {
+		request->not_before = now + 1;
+		requests_check_by(client, request->not_before);
+		return;
+	}
+	if (err != ERR_OK) {
+		conn_fail(client, conn, ERR_UNREACHABLE,
+			"the connection was lost");
+		requests_check_by(client, now);
+		return;
+	}
+	request->node = conn->index;
+	if (conn->index < (int)client->net.node_count)
+		request->tried |= UINT64_C(1) << conn->index;
+	request->sent++;
+	request->sent_at = now;
+	request->patience_until = now + patience(client, request, conn);
+	conn->in_flight++;
+	requests_check_by(client, request->patience_until);
+	requests_check_by(client, request->deadline);
+}
+
+time_ms conns_next_after(struct perch *client, uint64_t tried, bool opens)
+{
+	struct conn *idle = NULL;
+	time_ms after = -1;
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		struct conn *conn = &client->conns[i];
+
+		if ((tried >> i & 1) != 0)
+			continue;
+		if (conn->state == PERCH_UP)
+			return 0;
+		if (conn->state == PERCH_CONNECTING)
+			after = CLIENT_RETRY_MS;
+		else if (conn->state == PERCH_IDLE)
+			idle = conn;
+	}
+	if (after >= 0 || idle == NULL || !opens)
+		return after;
+	conn_open(client, idle);
+	return CLIENT_RETRY_MS;
+}
+
 /* True if a node has rejected this client when it connected. A failed handshake
  * is no rejection: the node may be stopped, and a forwarder listen for it. */
 static bool has_rejected_client(const struct conn *conn)
@@ -491,4 +591,37 @@ bool conns_all_reject(const struct perch *client, const struct request *request)
 			return false;
 	}
 	return true;
+}
+
+/* True if no node of the genesis file's network can be reached. */
+static bool all_are_unreachable(const struct perch *client)
+{
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		if (client->conns[i].err != ERR_UNREACHABLE)
+			return false;
+	}
+	return client->net.genesis[0] != '\0';
+}
+
+void conns_explain_unreachable(
+	const struct perch *client, size_t index, struct perch_failure *failure)
+{
+	static const char replaced[] =
+		"If all nodes were replaced, copy the file GENESIS.members "
+		"from a machine that knows the new ones";
+	const struct conn *conn = &client->conns[index];
+	const char *why = conn_why(conn);
+	bool advise =
+		index < client->net.node_count && all_are_unreachable(client);
+
+	if (why[0] == '\0')
+		why = err_text(ERR_UNREACHABLE);
+	snprintf(failure->code, sizeof(failure->code), "%s",
+		err_name(conn->err != ERR_OK ? conn->err : ERR_UNREACHABLE));
+	snprintf(failure->text, sizeof(failure->text), "%s: %.250s%s%s",
+		conn->node.name, why,
+		!advise                       ? ""
+		: why[strlen(why) - 1] == '?' ? " "
+					      : ". ",
+		advise ? replaced : "");
 }

@@ -9,7 +9,7 @@
 struct perch;
 struct request;
 
-enum { CONN_TOPICS = 5 };
+enum { CONN_TOPICS = 5, NO_LEADER = -1 };
 
 /* The last message of one topic of one node, to detect lost messages. */
 struct sequence {
@@ -70,9 +70,6 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 /* True if requests can be sent to the node. They follow hello at once: to wait
  * for its answer first would cost a round trip. */
 bool conn_is_open(const struct conn *conn);
-/* Return the connection that a request should use, or NULL. */
-struct conn *conn_choose(
-	struct perch *client, struct request *request, time_ms now);
 /* True if every node that could answer this request has rejected the client for
  * good: other network, version or key, or not enrolled. */
 bool conns_all_reject(
@@ -81,14 +78,17 @@ bool conns_all_reject(
 time_ms conns_deadline(const struct perch *client, time_ms now);
 /* Return why the node is not connected, or an empty text. */
 const char *conn_why(const struct conn *conn);
-
-/* ---- topic.c ---- */
-
-/* Subscribe to the topics that the user and the client need from this node. */
-MUST_CHECK enum err topics_update(struct perch *client, struct conn *conn);
-/* Handle a published message. Return true if `event` was filled. */
-bool topic_read(struct perch *client, struct conn *conn,
-	const struct bus_message *message, struct perch_event *event,
-	time_ms now);
+/* Send transactions to the preferred node again. Ask for the leader after this
+ * many more transactions, beside the next one. */
+void conns_forget_leader(struct perch *client, unsigned txs_before_search);
+/* Send a request over the best connection that is up, if there is one. */
+void conns_send(struct perch *client, struct request *request, time_ms now);
+/* Return after how many milliseconds to ask a node whose bit is not in `tried`:
+ * 0 if one is connected, more if one soon may be, -1 if there is none. `opens`:
+ * connect to one more node if necessary. */
+time_ms conns_next_after(struct perch *client, uint64_t tried, bool opens);
+/* Explain why nothing can be sent to the node with this index. */
+void conns_explain_unreachable(const struct perch *client, size_t index,
+	struct perch_failure *failure);
 
 #endif

@@ -175,3 +175,12 @@ enum err convert_receipt(struct perch_tx_status *out, const struct receipt *in)
 	out->op_count = in->ops_count;
 	return ERR_OK;
 }
+
+enum err err_from_name(struct view name, enum err otherwise)
+{
+	for (int i = 0; i <= ERR_LAST; i++) {
+		if (view_equal(name, view_text(err_name((enum err)i))))
+			return (enum err)i;
+	}
+	return otherwise;
+}

@@ -32,5 +32,7 @@ MUST_CHECK enum err convert_outcome(
 	struct perch_outcome *out, const struct op_receipt *in);
 MUST_CHECK enum err convert_receipt(
 	struct perch_tx_status *out, const struct receipt *in);
+/* Return the error with this name (as in a refusal), or `otherwise` if none. */
+enum err err_from_name(struct view name, enum err otherwise);
 
 #endif

@@ -94,7 +94,7 @@ struct perch {
 	size_t conn_count; /* number of nodes, plus the evaluator */
 	size_t prefer;
 	int leader; /* index of the leading node, or -1: unknown */
-	unsigned txs_before_search; /* see leader_forget */
+	unsigned txs_before_search; /* see conns_forget_leader */
 	uint64_t leader_request;    /* id of the last query for the leader */
 	struct conn conns[CLIENT_CONNS_MAX];
 
@@ -129,86 +129,5 @@ static inline time_ms earliest(time_ms a, time_ms b)
 {
 	return a < b ? a : b;
 }
-
-/* ---- leader.c ---- */
-
-/* Send transactions to the preferred node again. Ask for the leader after this
- * many more transactions, beside the next one. */
-void leader_forget(struct perch *client, unsigned txs_before_search);
-/* Ask a node for the leader if enough transactions were sent. Call this after
- * each of them. */
-void leader_search(struct perch *client, time_ms now);
-MUST_CHECK enum err leader_on_answer(struct perch *client, struct view body);
-/* Return the connection to the leader if this request should use it, or NULL.
- * Transactions should, and queries for their outcome, because at first no other
- * node may have them. */
-struct conn *leader_for(
-	struct perch *client, const struct request *request, time_ms now);
-
-/* ---- answer.c ---- */
-
-/* Decode and check the answer to a request. If `event` was filled (its type is
- * not PERCH_EVENT_NONE), the request has ended. On an error, the sender is at
- * fault. */
-MUST_CHECK enum err answer_read(struct perch *client, struct request *request,
-	struct conn *conn, struct view body, struct perch_event *event);
-
-/* Report an old transaction as final without proof, because no node has its
- * block any more. Return false if this client has submitted the transaction:
- * its block is new, so some node must have it. */
-bool answer_unproved(struct perch *client, struct request *request,
-	const struct conn *conn, struct perch_event *event);
-
-/* Check that `tx_status` is about the request's transaction. `receipt`
- * is filled if the outcome has one. */
-MUST_CHECK enum err tx_status_check(const struct perch *client,
-	const struct request *request, const struct tx_status *tx_status,
-	struct receipt *receipt);
-/* Fill `event` with a transaction's `tx_status`, and end the request. */
-MUST_CHECK enum err tx_status_report(struct perch *client,
-	struct request *request, const struct conn *conn,
-	const struct tx_status *tx_status, bool proved,
-	struct perch_event *event);
-
-/* ---- missing.c ---- */
-
-/* Value of `since` in a struct tx_status: every block was searched. */
-enum { SEARCHED_ALL = 1 };
-/* Return `since` of an answer with the status PERCH_UNKNOWN; or SEARCHED_ALL,
- * if this client knows when the transaction was valid, and every block that can
- * have it was searched. */
-uint64_t missing_since(
-	const struct request_tx *tx, const struct tx_status *tx_status);
-/* Handle the answer of a node that does not have a transaction: ask the next
- * node, or fill `event` with the best answer. */
-MUST_CHECK enum err missing_on_tx_status(struct perch *client,
-	struct request *request, const struct conn *conn,
-	const struct tx_status *tx_status, struct perch_event *event);
-/* The same for a node that has the transaction, but no longer its block. Return
- * true if `event` was filled. */
-bool missing_on_deleted(struct perch *client, struct request *request,
-	const struct conn *conn, struct perch_event *event);
-/* End a request with the best answer of the nodes that do not have its
- * transaction. Return false if there is none. */
-bool missing_report(struct perch *client, struct request *request,
-	struct perch_event *event);
-
-/* ---- prove.c ---- */
-
-/* Decode a block, and check that its transactions and receipts match its
- * header. `decoded` points into `bytes`. */
-MUST_CHECK enum err block_check(const struct perch *client,
-	struct block_ref *out, struct block *decoded, struct view bytes);
-/* Store a node's report that a transaction is final, and ask for the block. */
-MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
-	const struct tx_status *tx_status);
-/* Check the stored report about a transaction against its block, which a quorum
- * of the known voters must have signed. */
-MUST_CHECK enum err prove_finish(struct perch *client,
-	const struct request *request, const struct certified *certified);
-/* Decode a proof of a port's reservations, and check it against the block
- * header in it. The caller checks that a quorum has signed `block`. */
-MUST_CHECK enum err prove_port(struct perch *client, struct view body,
-	struct perch_proof *out, struct vote_statement *block);
 
 #endif

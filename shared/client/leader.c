@@ -9,24 +9,19 @@
  * The ledger can get another engine while the client runs. So the nodes'
  * status decides whether there is a leader, not the number of the chain.
  */
+#include "client/leader.h"
+
 #include <string.h>
 
-#include "client/internal.h"
+#include "client/renumber.h"
 
 enum {
-	NO_LEADER = -1,
 	/* Transactions between two queries. An old leader forwards them, so the
 	 * client notices a change late, but loses little time. */
 	SEARCH_TXS = 32,
 	/* Role in the status of a node that takes turns to make blocks. */
 	ROLE_VOTER = 5,
 };
-
-void leader_forget(struct perch *client, unsigned txs_before_search)
-{
-	client->leader = NO_LEADER;
-	client->txs_before_search = txs_before_search;
-}
 
 void leader_search(struct perch *client, time_ms now)
 {
@@ -46,7 +41,7 @@ void leader_search(struct perch *client, time_ms now)
 		    ENCODE(client, status_query, .zero = 0)) != ERR_OK)
 		return;
 	client->leader_request = request->id;
-	request_send(client, request, now);
+	conns_send(client, request, now);
 }
 
 enum err leader_on_answer(struct perch *client, struct view body)
@@ -72,18 +67,4 @@ enum err leader_on_answer(struct perch *client, struct view body)
 		client->conns[client->leader].state == PERCH_IDLE)
 		conn_open(client, &client->conns[client->leader]);
 	return ERR_OK;
-}
-
-struct conn *leader_for(
-	struct perch *client, const struct request *request, time_ms now)
-{
-	struct conn *conn;
-
-	if (client->leader < 0 || request->pinned ||
-		request->query.answer_type != MESSAGE_TX_STATUS ||
-		(request->tried & UINT64_C(1) << client->leader) != 0)
-		return NULL;
-	conn = &client->conns[client->leader];
-	return conn->state == PERCH_UP && now >= conn->avoid_until ? conn
-								   : NULL;
 }

@@ -80,11 +80,4 @@ void members_on_block(
 void members_tick(struct perch *client, time_ms now);
 time_ms members_deadline(const struct perch *client);
 
-/* ---- renumber.c ---- */
-
-/* Create, move or close connections, so that conns[i] belongs to node i. */
-void conns_renumber(struct perch *client);
-/* Return the index of the node with this key, or -1. */
-int node_index_of(const struct perch *client, const struct key *key);
-
 #endif

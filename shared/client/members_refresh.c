@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "client/internal.h"
+#include "client/renumber.h"
 
 enum { SEARCH_MS = 60000, SEARCH_SOON_MS = 200, RESET_MS = 2000 };
 
@@ -46,7 +47,7 @@ static enum err ask(struct perch *client, int first, time_ms now)
 	client->member_search.request_id = request->id;
 	request->tried = first < 0 ? client->member_search.asked
 				   : ~(UINT64_C(1) << (unsigned)first);
-	request_send(client, request, now);
+	conns_send(client, request, now);
 	return ERR_OK;
 }
 

@@ -6,21 +6,13 @@
  * proves the transaction wins, then one that has searched every block which can
  * have it.
  */
+#include "client/missing.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "client/internal.h"
+#include "client/tx_status.h"
 #include "clock/clock.h"
-#include "ledger/block.h"
-
-uint64_t missing_since(
-	const struct request_tx *tx, const struct tx_status *tx_status)
-{
-	bool is_covered = tx->has_content && tx_status->since > 0 &&
-			  tx_status->since + TX_VALID_MS_MAX < tx->valid_until;
-
-	return is_covered ? SEARCHED_ALL : tx_status->since;
-}
 
 /* True if `a` says more than `b`: 0 says nothing, and else the earlier time
  * says more. */
@@ -42,7 +34,7 @@ static bool ask_next(
 		return true; /* a late answer: the next node was asked */
 	if (is_certain && request->query.type == MESSAGE_SUBMIT)
 		return false;
-	after = request_next_after(client, tx->denied, !is_certain);
+	after = conns_next_after(client, tx->denied, !is_certain);
 	if (after < 0 || (after > 0 && is_certain))
 		return false;
 	request->tried |= tx->denied;
@@ -76,14 +68,14 @@ enum err missing_on_tx_status(struct perch *client, struct request *request,
 	struct perch_event *event)
 {
 	struct request_tx *tx = &request->tx;
-	uint64_t since = missing_since(tx, tx_status);
+	uint64_t since = tx_status_since(tx, tx_status);
 	enum err err = tx_status_check(
 		client, request, tx_status, &client->decoded->receipt);
 
 	if (err != ERR_OK)
 		return err;
 	if (tx->denied == 0 || tx->tx_status.status != PERCH_UNKNOWN ||
-		is_better(since, missing_since(tx, &tx->tx_status))) {
+		is_better(since, tx_status_since(tx, &tx->tx_status))) {
 		tx->tx_status = *tx_status;
 		tx->tx_status.receipt = view_of(NULL, 0);
 		tx->denier = conn->index;

@@ -5,8 +5,12 @@
  */
 #include <string.h>
 
+#include "client/answer.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/leader.h"
+#include "client/retry.h"
+#include "client/topic.h"
 #include "clock/clock.h"
 #include "ledger/envelope.h"
 

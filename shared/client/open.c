@@ -127,7 +127,7 @@ static struct perch *client_new(const struct perch_config *config)
 	client->requests =
 		zeroed(client->table_size, sizeof(*client->requests));
 	client->check_at = INT64_MAX;
-	leader_forget(client, 1);
+	conns_forget_leader(client, 1);
 	/* Serial numbers of requests start at random, are never 0 and never
 	 * wrap. */
 	client->serial = 1 + (clock_random() >> (CLIENT_INDEX_BITS + 8));
@@ -248,7 +248,7 @@ void perch_prefer(struct perch *client, size_t index)
 	if (index >= client->net.node_count)
 		return;
 	client->prefer = index;
-	leader_forget(client, 1);
+	conns_forget_leader(client, 1);
 	if (client->conns[index].state == PERCH_IDLE)
 		conn_open(client, &client->conns[index]);
 }

@@ -5,11 +5,13 @@
  * of its transactions, its receipts and the state after it. So the client
  * checks receipts and reservations against a signed header.
  */
+#include "client/prove.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
-#include "client/internal.h"
+#include "clock/clock.h"
 #include "contract/proof.h"
 #include "contract/state.h"
 #include "ledger/vote.h"
@@ -67,9 +69,13 @@ enum err prove_start(struct perch *client, struct request *request,
 			.height = tx_status->height),
 		tx_status->receipt);
 
-	/* If the block cannot be requested, the first query is repeated. */
-	if (err != ERR_OK || !request->checking)
+	if (err != ERR_OK)
 		return err;
+	conns_send(client, request, clock_monotonic());
+
+	/* If the block cannot be requested, the first query is repeated. */
+	if (!request->checking)
+		return ERR_OK;
 	request->tx.tx_status = *tx_status;
 	request->tx.tx_status.receipt = request->kept;
 	return ERR_OK;

@@ -4,11 +4,12 @@
  * the network, and the evaluator's come last. If the nodes change, everything
  * that stores an index gets the new one here.
  */
+#include "client/renumber.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
-#include "client/internal.h"
 #include "clock/clock.h"
 
 enum { GONE = -1 };

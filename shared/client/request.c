@@ -1,11 +1,11 @@
-/* client/request.c -- send requests, retry them and end them.
+/* client/request.c -- the table of open requests.
  *
  * Every request ends in exactly one event: an answer, a refusal or a time-out.
- * Until then, it waits for the answer of one node, or for a connection.
+ * Until then, it waits for the answer of one node, or for a connection. conn.c
+ * sends it, and retry.c decides when to send it again.
  */
 #include "client/request.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -58,7 +58,7 @@ static enum err query_encode(const struct perch *client,
 	return ERR_OK;
 }
 
-static void check_by(struct perch *client, time_ms at)
+void requests_check_by(struct perch *client, time_ms at)
 {
 	client->check_at = earliest(client->check_at, at);
 }
@@ -90,7 +90,7 @@ enum err request_new(struct perch *client, struct request **out,
 	request->purpose = purpose;
 	request->node = -1;
 	request->deadline = now + client->timeout_ms;
-	check_by(client, request->deadline);
+	requests_check_by(client, request->deadline);
 	if (purpose == REQUEST_USER)
 		client->in_flight++;
 	*out = request;
@@ -122,7 +122,6 @@ enum err request_start_check(struct perch *client, struct request *request,
 	request->node = -1;
 	request->id =
 		request_new_id(client, (unsigned)(request - client->requests));
-	request_send(client, request, clock_monotonic());
 	return ERR_OK;
 }
 
@@ -134,7 +133,7 @@ bool request_is_tx(const struct request *request)
 	return query->answer_type == MESSAGE_TX_STATUS;
 }
 
-static void request_restore(struct perch *client, struct request *request)
+void request_cancel_check(struct perch *client, struct request *request)
 {
 	free(request->query.frame);
 	free((void *)request->kept.data);
@@ -148,7 +147,7 @@ static void request_restore(struct perch *client, struct request *request)
 static void request_detach(struct perch *client, struct request *request)
 {
 	if (request->checking)
-		request_restore(client, request);
+		request_cancel_check(client, request);
 	if (request->node < 0)
 		return;
 	CHECK(client->conns[request->node].in_flight > 0);
@@ -171,7 +170,7 @@ void request_requeue(
 {
 	request_detach(client, request);
 	request->not_before = not_before;
-	check_by(client, not_before);
+	requests_check_by(client, not_before);
 }
 
 void request_end(struct perch *client, struct request *request)
@@ -183,54 +182,17 @@ void request_end(struct perch *client, struct request *request)
 	memset(request, 0, sizeof(*request));
 }
 
-/* Return how long to wait for a node: longer over a slow link, or if a block
- * must be mined first. */
-static time_ms patience(const struct perch *client,
-	const struct request *request, const struct conn *conn)
+void request_report(struct perch *client, struct request *request,
+	const struct conn *conn, enum perch_event_type type,
+	struct perch_event *event)
 {
-	bool slow = client->chain == CHAIN_POW &&
-		    request->query.type == MESSAGE_SUBMIT &&
-		    request->tx.wait > PERCH_RECEIVED;
-
-	return client->patience_ms * (slow ? CLIENT_MINING_FACTOR : 1) +
-	       2 * conn->round_trip;
-}
-
-void request_send(struct perch *client, struct request *request, time_ms now)
-{
-	struct conn *conn = conn_choose(client, request, now);
-	struct view frames[2];
-	enum err err;
-
-	if (conn == NULL && request->checking) {
-		request_restore(client, request);
-		conn = conn_choose(client, request, now);
-	}
-	if (conn == NULL)
-		return;
-	frames[0] = view_of(&request->id, sizeof(request->id));
-	frames[1] = view_of(request->query.frame, request->query.frame_size);
-	err = bus_send(conn->request_socket, frames, 2);
-	if (err == ERR_BUSY) {
-		request->not_before = now + 1;
-		check_by(client, request->not_before);
-		return;
-	}
-	if (err != ERR_OK) {
-		conn_fail(client, conn, ERR_UNREACHABLE,
-			"the connection was lost");
-		check_by(client, now);
-		return;
-	}
-	request->node = conn->index;
-	if (conn->index < (int)client->net.node_count)
-		request->tried |= UINT64_C(1) << conn->index;
-	request->sent++;
-	request->sent_at = now;
-	request->patience_until = now + patience(client, request, conn);
-	conn->in_flight++;
-	check_by(client, request->patience_until);
-	check_by(client, request->deadline);
+	event->type = type;
+	event->request = request->number;
+	event->node = request->query.evaluator ? PERCH_EVALUATOR : conn->index;
+	event->err = PERCH_OK;
+	event->tx_status =
+		&client->answer->tx_status; /* all answers share this memory */
+	request_end(client, request);
 }
 
 void request_fail(struct perch *client, struct request *request, enum err err,
@@ -262,190 +224,6 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 	request_end(client, request);
 }
 
-/* True if no node of the genesis file's network can be reached. */
-static bool all_are_unreachable(const struct perch *client)
-{
-	for (size_t i = 0; i < client->net.node_count; i++) {
-		if (client->conns[i].err != ERR_UNREACHABLE)
-			return false;
-	}
-	return client->net.genesis[0] != '\0';
-}
-
-void explain_unreachable(
-	const struct perch *client, size_t index, struct perch_failure *failure)
-{
-	static const char replaced[] =
-		"If all nodes were replaced, copy the file GENESIS.members "
-		"from a machine that knows the new ones";
-	const struct conn *conn = &client->conns[index];
-	const char *why = conn_why(conn);
-	bool advise =
-		index < client->net.node_count && all_are_unreachable(client);
-
-	if (why[0] == '\0')
-		why = err_text(ERR_UNREACHABLE);
-	snprintf(failure->code, sizeof(failure->code), "%s",
-		err_name(conn->err != ERR_OK ? conn->err : ERR_UNREACHABLE));
-	snprintf(failure->text, sizeof(failure->text), "%s: %.250s%s%s",
-		conn->node.name, why,
-		!advise                       ? ""
-		: why[strlen(why) - 1] == '?' ? " "
-					      : ". ",
-		advise ? replaced : "");
-}
-
-/* Explain a time-out: report the last temporary refusal, if there was one. */
-static void explain_timeout(const struct perch *client,
-	const struct request *request, struct perch_failure *failure)
-{
-	enum err err = ERR_TIMEOUT;
-
-	if (client->member_search.reset_at != 0)
-		err = ERR_RESET;
-	else if (request->last_refusal != 0)
-		err = (enum err)request->last_refusal;
-	snprintf(failure->code, sizeof(failure->code), "%s", err_name(err));
-	snprintf(failure->text, sizeof(failure->text), "%s", err_text(err));
-	/* A busy node may have said why. */
-	if (err == ERR_BUSY)
-		*failure = client->refusal;
-}
-
-/* End a failed request of the client itself. The user gets no event. */
-static void request_fail_own(struct perch *client, struct request *request,
-	enum err err, time_ms now)
-{
-	enum request_purpose purpose = request->purpose;
-	int node = request->node;
-
-	request_end(client, request);
-	if (purpose == REQUEST_WATCH)
-		watch_on_failure(client, now);
-	else if (purpose == REQUEST_MEMBERS)
-		members_on_failure(client, node, err == ERR_NOT_FOUND, now);
-	else if (purpose != REQUEST_LEADER)
-		stream_on_failure(client, err, now);
-}
-
-/* End a request that no node has answered in time, or that all would refuse.
- * Return true if `event` was filled. */
-static bool request_time_out(struct perch *client, struct request *request,
-	struct perch_event *event, time_ms now)
-{
-	struct perch_failure failure = {.code = "timeout"};
-	enum err err = request->sent > request->in_vain ? ERR_TIMEOUT
-							: ERR_UNREACHABLE;
-
-	if (request->purpose != REQUEST_USER) {
-		request_fail_own(client, request, err, now);
-		return false;
-	}
-	if (request_is_tx(request) && missing_report(client, request, event))
-		return true;
-	if (request->pinned && request->pin < 0)
-		failure = (struct perch_failure){
-			"unreachable", "the node has left the network"};
-	else if (err == ERR_UNREACHABLE)
-		explain_unreachable(client,
-			request->query.evaluator ? client->net.node_count
-			: request->pinned        ? (size_t)request->pin
-						 : client->prefer,
-			&failure);
-	else
-		explain_timeout(client, request, &failure);
-	request_fail(client, request, err, &failure, false, event);
-	return true;
-}
-
-/* Handle a node that has not answered in time. Drop the connection if the node
- * answers no request at all. Otherwise, send only this request to another node,
- * if others may answer it. */
-static void request_overdue(
-	struct perch *client, struct request *request, time_ms now)
-{
-	struct conn *conn = &client->conns[request->node];
-
-	/* Changes of members are not urgent: a late answer about them is no
-	 * reason to drop the connection. */
-	if (conn->received_at <= request->sent_at &&
-		request->purpose != REQUEST_MEMBERS) {
-		conn_distrust(client, conn, ERR_TIMEOUT,
-			"it does not answer; the next node is asked");
-		return;
-	}
-	if (request->pinned || request->query.evaluator)
-		request->patience_until = now + client->patience_ms;
-	else
-		request_requeue(client, request, now);
-}
-
-static bool request_tick(struct perch *client, struct request *request,
-	struct perch_event *event, time_ms now)
-{
-	if (now >= request->deadline ||
-		(request->sent == request->in_vain &&
-			conns_all_reject(client, request)))
-		return request_time_out(client, request, event, now);
-	if (request->node >= 0 && now >= request->patience_until)
-		request_overdue(client, request, now);
-	if (request->node < 0 && now >= request->not_before)
-		request_send(client, request, now);
-	if (request->node >= 0)
-		check_by(client, request->patience_until);
-	else if (request->not_before > now)
-		check_by(client, request->not_before);
-	check_by(client, request->deadline);
-	return false;
-}
-
-bool requests_tick(struct perch *client, struct perch_event *event, time_ms now)
-{
-	if (now < client->check_at && client->check_from == 0)
-		return false;
-	if (client->check_from == 0)
-		client->check_at = INT64_MAX;
-	while (client->check_from < client->table_size) {
-		struct request *request =
-			&client->requests[client->check_from++];
-
-		if (request->id != 0 &&
-			request_tick(client, request, event, now))
-			return true;
-	}
-	client->check_from = 0;
-	return false;
-}
-
-enum err err_from_name(struct view name, enum err otherwise)
-{
-	for (int i = 0; i <= ERR_LAST; i++) {
-		if (view_equal(name, view_text(err_name((enum err)i))))
-			return (enum err)i;
-	}
-	return otherwise;
-}
-
-/* True if a refusal is temporary, so that the request should be sent again. */
-static bool refusal_is_temporary(enum err err)
-{
-	enum again again = err_again(err);
-
-	return again == AGAIN_LATER || again == AGAIN_OTHER_OR_LATER;
-}
-
-/* Return the delay that the node asked for, up to 5 s; 50 ms if it did not. */
-static time_ms retry_delay(const struct refused *refused)
-{
-	struct wire_reader reader = wire_reader_of(refused->details);
-	uint64_t wait = wire_read_uint(&reader, UINT64_MAX);
-
-	if (wire_read_end(&reader) != ERR_OK || wait == 0)
-		return CLIENT_RETRY_MS;
-	return wait < CLIENT_BACKOFF_MAX_MS ? (time_ms)wait
-					    : CLIENT_BACKOFF_MAX_MS;
-}
-
 bool request_was_sent(const struct request *request, const struct conn *conn)
 {
 	return request->purpose == REQUEST_USER &&
@@ -461,106 +239,4 @@ void request_assign(
 		client->conns[request->node].in_flight--;
 	request->node = conn->index;
 	client->conns[conn->index].in_flight++;
-}
-
-time_ms request_next_after(struct perch *client, uint64_t tried, bool opens)
-{
-	struct conn *idle = NULL;
-	time_ms after = -1;
-
-	for (size_t i = 0; i < client->net.node_count; i++) {
-		struct conn *conn = &client->conns[i];
-
-		if ((tried >> i & 1) != 0)
-			continue;
-		if (conn->state == PERCH_UP)
-			return 0;
-		if (conn->state == PERCH_CONNECTING)
-			after = CLIENT_RETRY_MS;
-		else if (conn->state == PERCH_IDLE)
-			idle = conn;
-	}
-	if (after >= 0 || idle == NULL || !opens)
-		return after;
-	conn_open(client, idle);
-	return CLIENT_RETRY_MS;
-}
-
-/* Prefer other nodes for some seconds: this one is cut off, was removed, or has
- * a wrong clock. */
-static void avoid_briefly(struct conn *conn, time_ms now)
-{
-	if (conn->avoid_until < now + CLIENT_BACKOFF_MAX_MS)
-		conn->avoid_until = now + CLIENT_BACKOFF_MAX_MS;
-}
-
-/* Send a refused request to another node, which may have the requested data, or
- * a better clock. */
-static bool try_another_node(struct perch *client, struct request *request,
-	enum err err, time_ms now)
-{
-	time_ms after;
-
-	if (request->query.evaluator ||
-		(request->pinned && !request->checking) ||
-		err_again(err) != AGAIN_OTHER_NODE)
-		return false;
-	after = request_next_after(client, request->tried, true);
-	if (after >= 0)
-		request_requeue(client, request, now + after);
-	return after >= 0;
-}
-
-static void read_refusal(
-	struct perch_failure *failure, const struct refused *refused)
-{
-	convert_printable(failure->code, sizeof(failure->code), refused->code);
-	convert_printable(failure->text, sizeof(failure->text), refused->text);
-}
-
-bool request_on_refusal(struct perch *client, struct request *request,
-	struct conn *conn, const struct refused *refused,
-	struct perch_event *event, time_ms now)
-{
-	enum err err = err_from_name(refused->code, ERR_NOT_FOUND);
-	struct perch_failure failure;
-	bool is_deleted;
-
-	if (err == ERR_BEHIND || err == ERR_EXPIRED)
-		avoid_briefly(conn, now);
-	if (refusal_is_temporary(err)) {
-		request->last_refusal = (uint8_t)err;
-		if (err == ERR_BUSY)
-			read_refusal(&client->refusal, refused);
-		request_requeue(client, request, now + retry_delay(refused));
-		return false;
-	}
-
-	if (request->purpose == REQUEST_BLOCKS) {
-		request_end(client, request);
-		stream_on_refusal(client, conn, err, now);
-		return false;
-	}
-	if (request->purpose != REQUEST_USER) {
-		request_fail_own(client, request, err, now);
-		return false;
-	}
-
-	is_deleted =
-		request_is_tx(request) &&
-		view_equal(refused->code, view_text(err_name(ERR_NOT_FOUND)));
-	if (is_deleted && !request->checking)
-		return missing_on_deleted(client, request, conn, event);
-
-	request->expired += err == ERR_EXPIRED;
-	if (try_another_node(client, request, err, now))
-		return false;
-	if (is_deleted && answer_unproved(client, request, conn, event))
-		return true;
-	if (err == ERR_EXPIRED && missing_report(client, request, event))
-		return true;
-
-	read_refusal(&failure, refused);
-	request_fail(client, request, err, &failure, true, event);
-	return true;
 }

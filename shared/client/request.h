@@ -93,17 +93,19 @@ MUST_CHECK enum err request_new(struct perch *client, struct request **out,
 	struct view body);
 /* Return the request with this id, or NULL if it has ended. */
 struct request *request_find(struct perch *client, uint64_t id);
-/* Send a request over the best connection that is up, if there is one. */
-void request_send(struct perch *client, struct request *request, time_ms now);
 /* Withdraw a request from its node. Send it again at not_before or later. */
 void request_requeue(
 	struct perch *client, struct request *request, time_ms not_before);
-/* Send a second query, which checks the answer to a request. It goes to the
+/* Prepare a second query, which checks the answer to a request. It goes to the
  * same node or, if the evaluator answered, to any node. If it fails, the first
  * query is sent again. `kept` is copied to request->kept. */
 MUST_CHECK enum err request_start_check(struct perch *client,
 	struct request *request, uint8_t query_type, uint8_t answer_type,
 	struct view body, struct view kept);
+/* Drop the second query of a request, and go back to the first. */
+void request_cancel_check(struct perch *client, struct request *request);
+/* Let requests_tick look at the requests at this time, or earlier. */
+void requests_check_by(struct perch *client, time_ms at);
 /* True if the answer to a request is the outcome of a transaction. */
 bool request_is_tx(const struct request *request);
 /* True if a late answer of this node is acceptable: the node got the request
@@ -112,28 +114,17 @@ bool request_was_sent(const struct request *request, const struct conn *conn);
 /* Assign a request to a node that answered after another node had got it. */
 void request_assign(
 	struct perch *client, struct request *request, const struct conn *conn);
-/* Return after how many milliseconds to ask a node whose bit is not in `tried`:
- * 0 if one is connected, more if one soon may be, -1 if there is none. `opens`:
- * connect to one more node if necessary. */
-time_ms request_next_after(struct perch *client, uint64_t tried, bool opens);
 void request_end(struct perch *client, struct request *request);
+/* End a request, and fill `event` with its answer, which is in client->answer.
+ * `conn`: the node that has answered. */
+void request_report(struct perch *client, struct request *request,
+	const struct conn *conn, enum perch_event_type type,
+	struct perch_event *event);
 /* End a request that was refused or got no answer. For a transaction, report
  * the status PERCH_UNKNOWN, and set tx_status->refused only if `refused` is
  * true and no other node can have accepted the transaction. */
 void request_fail(struct perch *client, struct request *request, enum err err,
 	const struct perch_failure *failure, bool refused,
 	struct perch_event *event);
-/* Explain why nothing can be sent to the node with this index. */
-void explain_unreachable(const struct perch *client, size_t index,
-	struct perch_failure *failure);
-/* Send, retry and time out requests. Return true if `event` was filled. */
-bool requests_tick(
-	struct perch *client, struct perch_event *event, time_ms now);
-/* Handle a node's refusal of a request. Return true if `event` was filled. */
-bool request_on_refusal(struct perch *client, struct request *request,
-	struct conn *conn, const struct refused *refused,
-	struct perch_event *event, time_ms now);
-/* Return the error with this name (as in a refusal), or `otherwise` if none. */
-enum err err_from_name(struct view name, enum err otherwise);
 
 #endif

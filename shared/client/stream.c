@@ -19,9 +19,11 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "clock/clock.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/prove.h"
+#include "client/subscription.h"
+#include "clock/clock.h"
 
 enum { ASK_AGAIN_MS = 1000, JOIN_MS = 5 };
 
@@ -231,7 +233,7 @@ static enum err ask(struct perch *client, enum request_purpose purpose,
 	/* Ask only the node that reported the newest height to prove it. */
 	request->pinned = purpose == REQUEST_PROOF && !client->stream.located;
 	request->pin = client->stream.source;
-	request_send(client, request, now);
+	conns_send(client, request, now);
 	return ERR_OK;
 }
 
@@ -388,7 +390,7 @@ static void explain_stall(struct perch *client)
 	enum err err = client->stream.err;
 
 	if (err == ERR_UNREACHABLE) {
-		explain_unreachable(client, client->prefer, failure);
+		conns_explain_unreachable(client, client->prefer, failure);
 		return;
 	}
 	snprintf(failure->code, sizeof(failure->code), "%s", err_name(err));
@@ -704,7 +706,7 @@ static time_ms next_connection(struct perch *client)
 		if (client->conns[i].state == PERCH_UP)
 			up |= UINT64_C(1) << i;
 	}
-	return request_next_after(client, up, true);
+	return conns_next_after(client, up, true);
 }
 
 void stream_on_refusal(struct perch *client, const struct conn *conn,

@@ -5,89 +5,16 @@
  * has a counter, and a gap is reported. Blocks are not reported here: they only
  * wake the stream (stream.c), which fetches all missing blocks.
  */
+#include "client/topic.h"
+
 #include <string.h>
 
 #include "base/integers.h"
-#include "client/internal.h"
+#include "client/subscription.h"
 #include "clock/clock.h"
 #include "ledger/envelope.h"
 
 enum { SEQUENCE_SIZE = 16 };
-
-/* The topic of new blocks: only the stream subscribes to it, never the user. */
-enum { TOPIC_BLOCKS = 16 };
-
-static const struct {
-	const char *name;
-	unsigned bit;
-	uint8_t type;
-	enum perch_event_type event;
-} topics[CONN_TOPICS] = {
-	{"status", PERCH_TOPIC_STATUS, MESSAGE_STATUS, PERCH_EVENT_HINT_STATUS},
-	{"tx", PERCH_TOPIC_TX, MESSAGE_TOPIC_TX, PERCH_EVENT_HINT_TX},
-	{"slot", PERCH_TOPIC_SLOT, MESSAGE_TOPIC_SLOT, PERCH_EVENT_HINT_SLOT},
-	{"chain", PERCH_TOPIC_CHAIN, MESSAGE_TOPIC_CHAIN,
-		PERCH_EVENT_HINT_CHAIN},
-	{"block", TOPIC_BLOCKS, MESSAGE_TOPIC_BLOCK, PERCH_EVENT_NONE},
-};
-
-static enum err publisher_connect(struct perch *client, struct conn *conn)
-{
-	if (conn->node.publish[0] == '\0')
-		return ERR_CONFIG;
-	return bus_connect(client->bus, &conn->publish_socket, BUS_SUBSCRIBE,
-		conn->node.publish, &conn->key);
-}
-
-enum err topics_update(struct perch *client, struct conn *conn)
-{
-	unsigned wanted = conn->topics;
-	enum err err = ERR_OK;
-
-	if (client->stream.on && client->stream.publisher == conn->index)
-		wanted |= TOPIC_BLOCKS | PERCH_TOPIC_STATUS;
-	if (client->watch_publisher == conn->index)
-		wanted |= PERCH_TOPIC_CHAIN;
-	/* Keep a connection that is open: a new one would miss some
-	 * messages. */
-	if (conn->publish_socket != NULL && wanted == 0)
-		bus_drop(client->bus, &conn->publish_socket);
-	if (conn->publish_socket == NULL) {
-		conn->subscribed = 0;
-		conn->published_at = clock_monotonic();
-		if (wanted != 0)
-			err = publisher_connect(client, conn);
-	}
-	if (err != ERR_OK)
-		return err;
-	for (size_t i = 0; i < CONN_TOPICS; i++) {
-		if (wanted & ~conn->subscribed & topics[i].bit)
-			bus_subscribe(conn->publish_socket, topics[i].name);
-		if (conn->subscribed & ~wanted & topics[i].bit &&
-			conn->publish_socket != NULL)
-			bus_unsubscribe(conn->publish_socket, topics[i].name);
-	}
-	conn->subscribed = wanted;
-	return ERR_OK;
-}
-
-enum perch_err perch_subscribe(
-	struct perch *client, size_t node, unsigned wanted)
-{
-	struct conn *conn;
-	unsigned before;
-	enum err err;
-
-	if (node >= client->net.node_count)
-		return PERCH_ERR_NOT_FOUND;
-	conn = &client->conns[node];
-	before = conn->topics;
-	conn->topics = wanted & (TOPIC_BLOCKS - 1);
-	err = topics_update(client, conn);
-	if (err != ERR_OK)
-		conn->topics = before;
-	return (enum perch_err)err;
-}
 
 /* ---- lost messages ---- */
 
@@ -130,8 +57,8 @@ static void message_use(struct perch *client, const struct conn *conn,
 static size_t topic_of(struct view name, uint64_t type)
 {
 	for (size_t i = 0; i < CONN_TOPICS; i++) {
-		if (view_equal(name, view_text(topics[i].name)))
-			return topics[i].type == type ? i : CONN_TOPICS;
+		if (view_equal(name, view_text(topic_kinds[i].name)))
+			return topic_kinds[i].type == type ? i : CONN_TOPICS;
 	}
 	return CONN_TOPICS;
 }
@@ -184,24 +111,24 @@ bool topic_read(struct perch *client, struct conn *conn,
 	conn->published_at = now;
 	event->lost =
 		count_lost(&conn->sequences[topic], message->frames[1].data);
-	if (topics[topic].bit == TOPIC_BLOCKS && event->lost > 0)
+	if (topic_kinds[topic].bit == TOPIC_BLOCKS && event->lost > 0)
 		stream_poll_soon(client, now);
-	if (topics[topic].bit == PERCH_TOPIC_CHAIN && event->lost > 0)
+	if (topic_kinds[topic].bit == PERCH_TOPIC_CHAIN && event->lost > 0)
 		watch_check_soon(client, conn, now);
-	if (topics[topic].bit == TOPIC_BLOCKS) {
+	if (topic_kinds[topic].bit == TOPIC_BLOCKS) {
 		err = stream_on_block(client, conn, envelope.body, now);
 	} else {
 		err = message_read(&client->answer->message,
-			&client->decoded->message, topics[topic].type,
+			&client->decoded->message, topic_kinds[topic].type,
 			envelope.body);
 		if (err == ERR_OK)
-			message_use(client, conn, topics[topic].type, now);
+			message_use(client, conn, topic_kinds[topic].type, now);
 	}
 	if (err != ERR_OK)
 		conn->hint_err = err;
-	if (err != ERR_OK || (conn->topics & topics[topic].bit) == 0)
+	if (err != ERR_OK || (conn->topics & topic_kinds[topic].bit) == 0)
 		return false;
-	event->type = topics[topic].event;
+	event->type = topic_kinds[topic].event;
 	event->tx_status =
 		&client->answer->tx_status; /* all types share this memory */
 	return true;

@@ -12,6 +12,9 @@
 
 #include "base/check.h"
 #include "client/internal.h"
+#include "client/prove.h"
+#include "client/subscription.h"
+#include "client/tx_status.h"
 #include "clock/clock.h"
 
 enum { CHECK_MS = 10000, RETRY_MS = 300 };
@@ -50,7 +53,7 @@ static void subscribe(struct perch *client, const struct conn *conn)
 		return;
 }
 
-void watch_start(struct perch *client, const struct request *request,
+static void watch_start(struct perch *client, const struct request *request,
 	const struct conn *conn, const struct tx_status *tx_status)
 {
 	struct watched_tx *watched = find(client, request->number);
@@ -68,6 +71,20 @@ void watch_start(struct perch *client, const struct request *request,
 		.ask_at = clock_monotonic() + CHECK_MS,
 	};
 	subscribe(client, conn);
+}
+
+enum err watch_report(struct perch *client, struct request *request,
+	const struct conn *conn, const struct tx_status *tx_status,
+	struct perch_event *event)
+{
+	enum err err = tx_status_convert(client, request, tx_status, false);
+
+	if (err != ERR_OK)
+		return err;
+	if (tx_status->status == PERCH_ORDERED && request->tx.has_content)
+		watch_start(client, request, conn, tx_status);
+	request_report(client, request, conn, PERCH_EVENT_TX_STATUS, event);
+	return ERR_OK;
 }
 
 /* ---- when to check a transaction ---- */
@@ -133,7 +150,7 @@ static void ask(
 		request->pin = watched->node;
 	}
 	client->watch_request = watched->request_number;
-	request_send(client, request, now);
+	conns_send(client, request, now);
 }
 
 void watch_check_due(struct perch *client, time_ms now)
@@ -186,7 +203,7 @@ static enum err report_new_tx_status(struct perch *client,
 {
 	bool expired = tx_status->status == PERCH_UNKNOWN &&
 		       tx_status->as_of_time > watched->tx.valid_until &&
-		       missing_since(&watched->tx, tx_status) == SEARCHED_ALL;
+		       tx_status_since(&watched->tx, tx_status) == SEARCHED_ALL;
 
 	if (tx_status->status < PERCH_ORDERED && !expired) {
 		watched->ask_at = now + RETRY_MS;
@@ -201,7 +218,7 @@ static enum err report_new_tx_status(struct perch *client,
 		client->in_flight++;
 		return prove_start(client, request, tx_status);
 	}
-	return tx_status_report(client, request, conn, tx_status, false, event);
+	return watch_report(client, request, conn, tx_status, event);
 }
 
 enum err watch_on_answer(struct perch *client, struct request *request,

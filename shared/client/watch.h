@@ -17,9 +17,11 @@ struct watched_tx {
 	time_ms ask_at; /* time of the next query to the node */
 };
 
-/* Start to watch a transaction: the user now gets the status PERCH_ORDERED. */
-void watch_start(struct perch *client, const struct request *request,
-	const struct conn *conn, const struct tx_status *tx_status);
+/* Fill `event` with an unproved `tx_status`, and end the request. If the
+ * client's own transaction is PERCH_ORDERED, start to watch it. */
+MUST_CHECK enum err watch_report(struct perch *client, struct request *request,
+	const struct conn *conn, const struct tx_status *tx_status,
+	struct perch_event *event);
 /* True if one more transaction can be watched. */
 bool watch_has_room(const struct perch *client);
 /* Ask for the outcome of a transaction whose check is due. */

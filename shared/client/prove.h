@@ -1,0 +1,23 @@
+/* client/prove.h -- check answers against signed blocks. */
+#ifndef PERCH_CLIENT_PROVE_H
+#define PERCH_CLIENT_PROVE_H
+
+#include "client/internal.h"
+
+/* Decode a block, and check that its transactions and receipts match its
+ * header. `decoded` points into `bytes`. */
+MUST_CHECK enum err block_check(const struct perch *client,
+	struct block_ref *out, struct block *decoded, struct view bytes);
+/* Store a node's report that a transaction is final, and ask for the block. */
+MUST_CHECK enum err prove_start(struct perch *client, struct request *request,
+	const struct tx_status *tx_status);
+/* Check the stored report about a transaction against its block, which a quorum
+ * of the known voters must have signed. */
+MUST_CHECK enum err prove_finish(struct perch *client,
+	const struct request *request, const struct certified *certified);
+/* Decode a proof of a port's reservations, and check it against the block
+ * header in it. The caller checks that a quorum has signed `block`. */
+MUST_CHECK enum err prove_port(struct perch *client, struct view body,
+	struct perch_proof *out, struct vote_statement *block);
+
+#endif

@@ -1,0 +1,12 @@
+/* client/renumber.h -- the indices of the nodes. */
+#ifndef PERCH_CLIENT_RENUMBER_H
+#define PERCH_CLIENT_RENUMBER_H
+
+#include "client/internal.h"
+
+/* Create, move or close connections, so that conns[i] belongs to node i. */
+void conns_renumber(struct perch *client);
+/* Return the index of the node with this key, or -1. */
+int node_index_of(const struct perch *client, const struct key *key);
+
+#endif

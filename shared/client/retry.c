@@ -1,0 +1,230 @@
+/* client/retry.c -- retry requests that were refused or not answered in time,
+ * and end them if that is of no use.
+ */
+#include "client/retry.h"
+
+#include <stdio.h>
+
+#include "client/answer.h"
+#include "client/missing.h"
+
+/* Explain a time-out: report the last temporary refusal, if there was one. */
+static void explain_timeout(const struct perch *client,
+	const struct request *request, struct perch_failure *failure)
+{
+	enum err err = ERR_TIMEOUT;
+
+	if (client->member_search.reset_at != 0)
+		err = ERR_RESET;
+	else if (request->last_refusal != 0)
+		err = (enum err)request->last_refusal;
+	snprintf(failure->code, sizeof(failure->code), "%s", err_name(err));
+	snprintf(failure->text, sizeof(failure->text), "%s", err_text(err));
+	/* A busy node may have said why. */
+	if (err == ERR_BUSY)
+		*failure = client->refusal;
+}
+
+/* End a failed request of the client itself. The user gets no event. */
+static void request_fail_own(struct perch *client, struct request *request,
+	enum err err, time_ms now)
+{
+	enum request_purpose purpose = request->purpose;
+	int node = request->node;
+
+	request_end(client, request);
+	if (purpose == REQUEST_WATCH)
+		watch_on_failure(client, now);
+	else if (purpose == REQUEST_MEMBERS)
+		members_on_failure(client, node, err == ERR_NOT_FOUND, now);
+	else if (purpose != REQUEST_LEADER)
+		stream_on_failure(client, err, now);
+}
+
+/* End a request that no node has answered in time, or that all would refuse.
+ * Return true if `event` was filled. */
+static bool request_time_out(struct perch *client, struct request *request,
+	struct perch_event *event, time_ms now)
+{
+	struct perch_failure failure = {.code = "timeout"};
+	enum err err = request->sent > request->in_vain ? ERR_TIMEOUT
+							: ERR_UNREACHABLE;
+
+	if (request->purpose != REQUEST_USER) {
+		request_fail_own(client, request, err, now);
+		return false;
+	}
+	if (request_is_tx(request) && missing_report(client, request, event))
+		return true;
+	if (request->pinned && request->pin < 0)
+		failure = (struct perch_failure){
+			"unreachable", "the node has left the network"};
+	else if (err == ERR_UNREACHABLE)
+		conns_explain_unreachable(client,
+			request->query.evaluator ? client->net.node_count
+			: request->pinned        ? (size_t)request->pin
+						 : client->prefer,
+			&failure);
+	else
+		explain_timeout(client, request, &failure);
+	request_fail(client, request, err, &failure, false, event);
+	return true;
+}
+
+/* Handle a node that has not answered in time. Drop the connection if the node
+ * answers no request at all. Otherwise, send only this request to another node,
+ * if others may answer it. */
+static void request_overdue(
+	struct perch *client, struct request *request, time_ms now)
+{
+	struct conn *conn = &client->conns[request->node];
+
+	/* Changes of members are not urgent: a late answer about them is no
+	 * reason to drop the connection. */
+	if (conn->received_at <= request->sent_at &&
+		request->purpose != REQUEST_MEMBERS) {
+		conn_distrust(client, conn, ERR_TIMEOUT,
+			"it does not answer; the next node is asked");
+		return;
+	}
+	if (request->pinned || request->query.evaluator)
+		request->patience_until = now + client->patience_ms;
+	else
+		request_requeue(client, request, now);
+}
+
+static bool request_tick(struct perch *client, struct request *request,
+	struct perch_event *event, time_ms now)
+{
+	if (now >= request->deadline ||
+		(request->sent == request->in_vain &&
+			conns_all_reject(client, request)))
+		return request_time_out(client, request, event, now);
+	if (request->node >= 0 && now >= request->patience_until)
+		request_overdue(client, request, now);
+	if (request->node < 0 && now >= request->not_before)
+		conns_send(client, request, now);
+	if (request->node >= 0)
+		requests_check_by(client, request->patience_until);
+	else if (request->not_before > now)
+		requests_check_by(client, request->not_before);
+	requests_check_by(client, request->deadline);
+	return false;
+}
+
+bool requests_tick(struct perch *client, struct perch_event *event, time_ms now)
+{
+	if (now < client->check_at && client->check_from == 0)
+		return false;
+	if (client->check_from == 0)
+		client->check_at = INT64_MAX;
+	while (client->check_from < client->table_size) {
+		struct request *request =
+			&client->requests[client->check_from++];
+
+		if (request->id != 0 &&
+			request_tick(client, request, event, now))
+			return true;
+	}
+	client->check_from = 0;
+	return false;
+}
+
+/* True if a refusal is temporary, so that the request should be sent again. */
+static bool refusal_is_temporary(enum err err)
+{
+	enum again again = err_again(err);
+
+	return again == AGAIN_LATER || again == AGAIN_OTHER_OR_LATER;
+}
+
+/* Return the delay that the node asked for, up to 5 s; 50 ms if it did not. */
+static time_ms retry_delay(const struct refused *refused)
+{
+	struct wire_reader reader = wire_reader_of(refused->details);
+	uint64_t wait = wire_read_uint(&reader, UINT64_MAX);
+
+	if (wire_read_end(&reader) != ERR_OK || wait == 0)
+		return CLIENT_RETRY_MS;
+	return wait < CLIENT_BACKOFF_MAX_MS ? (time_ms)wait
+					    : CLIENT_BACKOFF_MAX_MS;
+}
+
+/* Prefer other nodes for some seconds: this one is cut off, was removed, or has
+ * a wrong clock. */
+static void avoid_briefly(struct conn *conn, time_ms now)
+{
+	if (conn->avoid_until < now + CLIENT_BACKOFF_MAX_MS)
+		conn->avoid_until = now + CLIENT_BACKOFF_MAX_MS;
+}
+
+/* Send a refused request to another node, which may have the requested data, or
+ * a better clock. */
+static bool try_another_node(struct perch *client, struct request *request,
+	enum err err, time_ms now)
+{
+	time_ms after;
+
+	if (request->query.evaluator ||
+		(request->pinned && !request->checking) ||
+		err_again(err) != AGAIN_OTHER_NODE)
+		return false;
+	after = conns_next_after(client, request->tried, true);
+	if (after >= 0)
+		request_requeue(client, request, now + after);
+	return after >= 0;
+}
+
+static void read_refusal(
+	struct perch_failure *failure, const struct refused *refused)
+{
+	convert_printable(failure->code, sizeof(failure->code), refused->code);
+	convert_printable(failure->text, sizeof(failure->text), refused->text);
+}
+
+bool request_on_refusal(struct perch *client, struct request *request,
+	struct conn *conn, const struct refused *refused,
+	struct perch_event *event, time_ms now)
+{
+	enum err err = err_from_name(refused->code, ERR_NOT_FOUND);
+	struct perch_failure failure;
+	bool is_deleted;
+
+	if (err == ERR_BEHIND || err == ERR_EXPIRED)
+		avoid_briefly(conn, now);
+	if (refusal_is_temporary(err)) {
+		request->last_refusal = (uint8_t)err;
+		if (err == ERR_BUSY)
+			read_refusal(&client->refusal, refused);
+		request_requeue(client, request, now + retry_delay(refused));
+		return false;
+	}
+
+	if (request->purpose == REQUEST_BLOCKS) {
+		request_end(client, request);
+		stream_on_refusal(client, conn, err, now);
+		return false;
+	}
+	if (request->purpose != REQUEST_USER) {
+		request_fail_own(client, request, err, now);
+		return false;
+	}
+
+	is_deleted =
+		request_is_tx(request) &&
+		view_equal(refused->code, view_text(err_name(ERR_NOT_FOUND)));
+	if (is_deleted && !request->checking)
+		return missing_on_deleted(client, request, conn, event);
+
+	request->expired += err == ERR_EXPIRED;
+	if (try_another_node(client, request, err, now))
+		return false;
+	if (is_deleted && answer_unproved(client, request, conn, event))
+		return true;
+	if (err == ERR_EXPIRED && missing_report(client, request, event))
+		return true;
+
+	read_refusal(&failure, refused);
+	request_fail(client, request, err, &failure, true, event);
+	return true;
+}
