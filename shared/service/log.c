@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -17,7 +18,6 @@
 #include "clock/clock.h"
 #include "service/json.h"
 #include "service/printer.h"
-#include "service/process.h"
 
 enum { LINE_MAX_BYTES = 1024, GUARDS = 64, GUARD_LINES = 20, GUARD_MS = 10000 };
 
@@ -72,6 +72,23 @@ static FILE *open_stream(cookie_write_function_t *write)
 
 	CHECK(file != NULL && setvbuf(file, NULL, _IOLBF, BUFSIZ) == 0);
 	return file;
+}
+
+/* True if systemd's journal reads standard error. The journal stores the time
+ * of each line itself, and takes the level from a prefix like <4>
+ * (systemd.exec(5), sd-daemon(3)). */
+static bool systemd_reads_log(void)
+{
+	const char *journal = getenv("JOURNAL_STREAM");
+	struct stat status;
+	char own[48];
+
+	if (journal == NULL || fstat(STDERR_FILENO, &status) != 0)
+		return false;
+	snprintf(own, sizeof(own), "%llu:%llu",
+		(unsigned long long)status.st_dev,
+		(unsigned long long)status.st_ino);
+	return strcmp(journal, own) == 0;
 }
 
 void log_start(enum log_level lowest, bool json)

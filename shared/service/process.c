@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <signal.h>
 #include <stddef.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -13,7 +12,6 @@
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -89,18 +87,4 @@ void systemd_ready(void)
 			strerror(errno));
 	if (fd >= 0)
 		close(fd);
-}
-
-bool systemd_reads_log(void)
-{
-	const char *journal = getenv("JOURNAL_STREAM");
-	struct stat status;
-	char own[48];
-
-	if (journal == NULL || fstat(STDERR_FILENO, &status) != 0)
-		return false;
-	snprintf(own, sizeof(own), "%llu:%llu",
-		(unsigned long long)status.st_dev,
-		(unsigned long long)status.st_ino);
-	return strcmp(journal, own) == 0;
 }

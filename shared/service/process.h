@@ -22,9 +22,5 @@ int signals_take(int fd);
 /* Report to systemd that the service is ready: `systemctl start` then returns
  * (sd_notify(3)). Without systemd, this does nothing. */
 void systemd_ready(void);
-/* True if systemd's journal reads standard error. The journal stores the time
- * of each line itself, and takes the level from a prefix like <4>
- * (systemd.exec(5), sd-daemon(3)). */
-bool systemd_reads_log(void);
 
 #endif
