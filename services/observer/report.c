@@ -8,9 +8,10 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "monitor/ahead.h"
-#include "monitor/replay_cache.h"
 #include "monitor/describe.h"
 #include "monitor/engine.h"
+#include "monitor/model_update.h"
+#include "monitor/replay_cache.h"
 
 enum {
 	REPORT_BYTES = 256 << 10,

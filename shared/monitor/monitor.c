@@ -10,6 +10,7 @@
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "ledger/block.h"
+#include "monitor/model_update.h"
 
 enum {
 	SILENT_MS = 3500,

@@ -28,7 +28,6 @@ TANGLED = (
 
     "shared/contract", "services/sim/naive",
 
-    "shared/client", "shared/monitor", "shared/service",
 
     "services/web", "services/airway",
 
@@ -36,7 +35,6 @@ TANGLED = (
 
     "services/sim",
 )
-
 
 def targets(build):
     """Return {target: {object: its source}}, for the objects that exist."""
@@ -48,7 +46,6 @@ def targets(build):
         if not is_generated and os.path.exists(os.path.join(build, made[1])):
             found[made[2]][made[1]] = os.path.relpath(entry["file"], repo.ROOT)
     return found
-
 
 def calls(build, sources):
     """Return {source: sources that it calls}."""
@@ -69,7 +66,6 @@ def calls(build, sources):
             graph[source].add(defined[name])
     return graph
 
-
 def find_circle(graph):
     """Return the files of a circle of calls, or an empty list."""
     while graph:
@@ -83,7 +79,6 @@ def find_circle(graph):
                  if file not in last}
     return []
 
-
 def check(build):
     for sources in targets(build).values():
         sources = {made: source for made, source in sources.items()
@@ -92,7 +87,6 @@ def check(build):
         if circle:
             yield (circle[0], 1, "%s: join these files, or move what they "
                    "share to a lower one" % " calls ".join(circle))
-
 
 if __name__ == "__main__":
     BUILD = (sys.argv + [os.environ.get("PERCH_BUILD")])[1] or os.path.join(

@@ -44,7 +44,7 @@ STOPS = [
      "unit_client_submit"),
     ("services/wallet/network.c", "as_of.height >= height",
      "as_of.height > 0", "unit_wallet"),
-    ("shared/monitor/model.c", "if (!same_hash(&final_block->hash, hash))",
+    ("shared/monitor/model_update.c", "if (!same_hash(&final_block->hash, hash))",
      "if (false)", "unit_observer_model"),
     ("services/controller/core/core.c", "about, attempt}", "about, core->now}",
      "unit_controller"),

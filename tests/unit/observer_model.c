@@ -10,6 +10,7 @@
 #include "monitor/ahead.h"
 #include "monitor/describe.h"
 #include "monitor/fork.h"
+#include "monitor/model_update.h"
 
 enum { NOW = 1000000 };
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "monitor/model_update.h"
 #include "observer/blocks.h"
 
 enum { MINUTE = 60000, NOW = 1000 * MINUTE };
