@@ -102,7 +102,7 @@ PLANTED = [
     (texts, "run/planted/x.conf", "x\n", "is missing: what is this folder"),
     (texts, "run/README.md", "[x](nowhere.md)\n", "nowhere.md is not there"),
     (texts, "run/CHANGELOG.md", "# Changes\n\n## 0.0.1\n", "what changed in"),
-    (tour, C, c("/*~ A stop. */\n"), "README.md does not list"),
+    (tour, C, c("/*~ A stop. */\n"), "architecture.md does not list"),
     (tour, "shared/wire/wire.c", "/* wire/wire.c -- planted. */\n",
      "no stop of the tour any more"),
     (tour, "shared/wire/wire.c", "/*~ A stop without its code. */\n",

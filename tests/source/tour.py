@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""tests/source/tour.py -- checks that the tour in README.md is true.
+"""tests/source/tour.py -- checks that the tour of the code is true.
 
-    tour.py           every stop (a comment that begins with /*~) is in README.md
+    tour.py           every stop (a comment that begins with /*~) is in PAGE
                       and in the table below, and the code still has the line
                       that its claim depends on
     tour.py --break   change that line at each stop, and check that the stop's
@@ -19,6 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
+PAGE = "run/docs/internals/architecture.md"
 BUILD = os.path.join(repo.ROOT, "build", "release")
 
 # (file, a line that its claim depends on, a change that breaks the claim, the
@@ -64,21 +65,21 @@ STOPS = [
 
 
 def check(root):
-    listed = re.findall(r"^\d+\. \[[^]]*\]\(([^)]+)\)",
-                        repo.read(root, "README.md"), re.M)
+    listed = re.findall(r"^\d+\. \[[^]]*\]\(\.\./\.\./\.\./([^)]+)\)",
+                        repo.read(root, PAGE), re.M)
     stops = {}
     for path in repo.files(root, ".c", ".h"):
         for line, row in repo.lines(repo.read(root, path)):
             if row.lstrip().startswith("/*~"):
                 stops.setdefault(path, line)
     for path in sorted(set(stops) - set(listed)):
-        yield (path, stops[path], "a stop of the tour that README.md does not "
-               "list")
+        yield (path, stops[path], "a stop of the tour that %s does not list" %
+               PAGE)
     for path in sorted(set(listed) - set(stops)):
-        yield "README.md", 1, "%s is no stop of the tour any more" % path
+        yield PAGE, 1, "%s is no stop of the tour any more" % path
     if [stop[0] for stop in STOPS] != listed:
-        yield ("tests/source/tour.py", 1, "list the same stops as README.md, "
-               "in the same order")
+        yield ("tests/source/tour.py", 1, "list the same stops as %s, in the "
+               "same order" % PAGE)
     for path, text, _, _ in STOPS:
         if path in stops and repo.read(root, path).count(text) != 1:
             yield (path, stops[path], "the tour needs the line %r. If the code "
