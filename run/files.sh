@@ -82,7 +82,7 @@ write_genesis() {
 
 write_json() {
 	local name port=$port_base comma="" chain=$engine
-	[ "$engine" != compare ] || chain=ordered
+	[ "$engine" != compare ] || chain=raft
 	echo "{\"network\": \"$(sha_of_network)\", \"engine\": \"$chain\","
 	echo " \"nodes\": ["
 	for name in $(node_names); do
@@ -293,7 +293,7 @@ write_confs() {
 		etcd=$(sed -n 's/^etcd = "\(.*\)"/\1/p' "$before")
 	[ "$engine" != etcd ] || [ -n "$etcd" ] || etcd=new
 	[ "$etcd" != new ] || make_etcd
-	[ "$engine" != compare ] || chain=ordered
+	[ "$engine" != compare ] || chain=raft
 	for name in $(node_names); do
 		cat >"$dir/conf/$name.conf" <<END || unwritable
 genesis = "$dir/genesis.zpl"

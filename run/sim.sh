@@ -4,7 +4,7 @@
 # usage:
 #   run/sim.sh [options]
 #
-#   --engine NAME    ordered (default), pow, bft or etcd
+#   --engine NAME    raft (default), pow, bft or etcd
 #   --seed S         first seed (1)
 #   --seeds N        number of seeds to run (100)
 #   --fresh          new runs: the first seed is the current time

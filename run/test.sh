@@ -64,7 +64,7 @@ try() {
 
 # A run that fails prints the command that replays it.
 simulate() {
-	for engine in ordered pow bft etcd; do
+	for engine in raft pow bft etcd; do
 		run/sim.sh --fresh --engine "$engine" --liars 1 --go-on \
 			--seeds 2000 || bad="$bad sim_$engine"
 	done
@@ -110,7 +110,7 @@ arm64)
 long)
 	export PERCH_LONG=1
 	try release -R attack_
-	for engine in ordered bft; do
+	for engine in raft bft; do
 		"build/release/bin/unit_${engine}_exhaustive" large ||
 			bad="$bad ${engine}_exhaustive"
 	done

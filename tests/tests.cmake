@@ -16,7 +16,7 @@ target_link_libraries(perch_support PUBLIC perch_naive)
 target_compile_definitions(perch_support PRIVATE
 	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
 
-# perch_net: a cluster of the engine `ordered` in one process, for unit tests
+# perch_net: a cluster of the engine `raft` in one process, for unit tests
 # and traces.
 file(GLOB net CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/support/net/*.c)
 add_library(perch_net STATIC ${net})
@@ -238,13 +238,13 @@ endif()
 
 # The sanitizer runs of run/test.sh skip the label `long`: these tests take
 # long, and the other tests cover the same memory accesses.
-set_property(TEST unit_gen unit_wallet unit_ordered_chaos unit_interlock
+set_property(TEST unit_gen unit_wallet unit_raft_chaos unit_interlock
 	APPEND PROPERTY LABELS long)
-set_property(TEST unit_ordered_exhaustive unit_bft_exhaustive source_planted
+set_property(TEST unit_raft_exhaustive unit_bft_exhaustive source_planted
 	APPEND PROPERTY LABELS long rest)
 set_property(TEST unit_backup APPEND PROPERTY LABELS rest)
 # Start the longest calculations early, so that none runs alone at the end.
-set_tests_properties(unit_ordered_exhaustive unit_bft_exhaustive unit_backup
+set_tests_properties(unit_raft_exhaustive unit_bft_exhaustive unit_backup
 	PROPERTIES COST 50)
 
 # run/test.sh arm64: the unit tests of the controller and of libperch, and of

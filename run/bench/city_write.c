@@ -1,6 +1,6 @@
 /* run/bench/city_write.c -- writes the files of a node after a city's day.
  *
- * The replica of a real node makes the blocks, with the engine `ordered` and
+ * The replica of a real node makes the blocks, with the engine `raft` and
  * one voter, so a node finds the log that it would have written itself. But
  * here the disk is not synced after each block.
  */
@@ -128,7 +128,7 @@ static void open_writer(
 	char path[PATH_SIZE], why[200];
 	uint64_t first_bad;
 	struct replica_config config = {
-		.engine = engine_find("ordered"),
+		.engine = engine_find("raft"),
 		.genesis = &city->genesis,
 		.self = &city->nodes[0],
 		.limits = replica_limits_default,

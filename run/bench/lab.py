@@ -20,7 +20,7 @@ from browser import LAB, Page, browser  # noqa: E402
 PLAY_MS = 10000
 STEPS = 7
 HEADING = "engine            step back  slowest  frames/s   frame p95   busy"
-PAIRS = ["ordered&vs=pow", "bft&vs=etcd"]
+PAIRS = ["raft&vs=pow", "bft&vs=etcd"]
 
 STEP_BACK = """
 const done = arguments[0], begin = performance.now();

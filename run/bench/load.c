@@ -53,7 +53,7 @@ static struct setting settings[] = {
 	{"conflicts", NULL, "every third window is taken"},
 	{"prove", NULL, "verify the signatures of each block, as wallets do"},
 	{"node", "NAME", "ask only this node"},
-	{"chain", "NAME", "the chain of this engine (ordered)"},
+	{"chain", "NAME", "the chain of this engine (raft)"},
 	{"wallets", "N", "number of wallets (1)", "1"},
 	{"seed", "N", "first window", "0"},
 	{"live", "N", "most live reservations (60000)", "60000"},

@@ -136,7 +136,7 @@ class Running:
 class Cluster(Running):
     """Nodes with an empty ledger. `build`: the directory of perch-node."""
 
-    def __init__(self, nodes, wallets=64, engine="ordered", liars=0, build=BIN):
+    def __init__(self, nodes, wallets=64, engine="raft", liars=0, build=BIN):
         super().__init__()
         self.program = os.path.join(build, "perch-node")
         self.engine = engine

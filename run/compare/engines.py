@@ -14,7 +14,7 @@ Engine = collections.namedtuple("Engine", [
     "liar", "split"])    # what happens then
 
 ENGINES = {
-    "ordered": Engine(
+    "raft": Engine(
         names=("Raft", "Raft"), colours=("#0072b2", "#5cb3ec"), patience_s=30,
         votes=1, delays=("4 messages", "メッセージ4回"),
         expels=False,

@@ -31,8 +31,8 @@ APPEND, TIP, PROPOSAL = 5, 1, 2  # kinds of messages in schemas/peer.cddl
 def lead(status, chain, _):
     """Claim to lead a later term."""
     term = status["term"] + 1
-    return pack("ordered_field", term=term), pack(
-        "ordered_message", kind=APPEND, term=term, hash=chain["final_hash"],
+    return pack("raft_field", term=term), pack(
+        "raft_message", kind=APPEND, term=term, hash=chain["final_hash"],
         height=chain["final_height"])
 
 
@@ -55,7 +55,7 @@ def propose(_, chain, number):
 
 
 # engine: its claim, and the rounds in which its nodes vote
-LIES = {"ordered": (lead, [0]), "pow": (mine, [0]),
+LIES = {"raft": (lead, [0]), "pow": (mine, [0]),
         "bft": (propose, [1, 2, 3]), "etcd": (lead, [0])}
 
 

@@ -42,7 +42,7 @@ static struct setting settings[] = {
 	{"key", "FILE", "key of the wallet", NULL, true},
 	{"workload", "FILE", "transactions to send", NULL, true},
 	{"wallet", "NAME", "name of the wallet in that file", NULL, true},
-	{"chain", "NAME", "ordered or pow"},
+	{"chain", "NAME", "raft or pow"},
 	{"epoch", "MS", "UTC; slots are counted from here", "0"},
 	{"begin", "MS", "UTC; lines are sent from here on", "0"},
 	{"patience", "S", "how long to wait after the last line (60)", "60"},

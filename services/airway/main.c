@@ -82,7 +82,7 @@ static struct setting settings[] = {
 		"publicDataExtract is refused"},
 	BROKER_SETTINGS,
 	TELEMETRY_SETTING,
-	{"chain", "NAME", "chain to use: ordered (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
 	{"node", "NAME", "node to ask first"},
 	{"timeout", "TIME", "time until an outcome is unknown (20s)", "20s"},
 	{"lang", "LANG",

@@ -29,7 +29,7 @@ static const struct setting own[] = {
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100"},
 	{"node", "NAME", "name of the node to contact first"},
-	{"chain", "NAME", "chain to use: ordered (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
 	{"clearance", "TIME",
 		"how long a clearance is valid, 15s to 290s (default: 60s)",
 		"60s"},

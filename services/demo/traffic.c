@@ -25,7 +25,7 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file of the network", NULL, true},
 	{"key", "FILE", "key file of the first wallet", NULL, true},
 	{"other", "FILE", "key file of the second wallet", NULL, true},
-	{"chain", "NAME", "chain to use: ordered (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
 	{"timeout", "TIME", "time until an outcome is unknown (10s)", "10s"},
 	{"rate", "TX/S", "transactions a second (1)", "1"},
 	{"max-price", "AMOUNT",

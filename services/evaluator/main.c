@@ -27,8 +27,7 @@ static struct setting settings[] = {
 	{"request", "ENDPOINT",
 		"address where clients send queries, like tcp://127.0.0.1:7100",
 		NULL, true},
-	{"chain", "NAME",
-		"chain to execute: ordered (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain to execute: raft (default), pow, bft or etcd"},
 	{"fill", "BACKUP",
 		"do not answer queries, but fill the gaps of the history, and "
 		"exit. The blocks come from this directory of `perch-node "

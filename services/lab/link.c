@@ -185,7 +185,7 @@ bool lab_link_read(
 	if (text.size > 0 && memchr(text.data, '#', text.size))
 		take(&text, '#');
 
-	out->engine = engine_find("ordered");
+	out->engine = engine_find("raft");
 	out->second_engine = NULL;
 	out->at_us = 0;
 	out->click_count = 0;

@@ -175,13 +175,13 @@ static void write_chain(struct json *json, const struct lab *lab)
 
 /* ---- messages ---- */
 
-/* True for the first four kinds of an ordered_message (schemas/peer.cddl). */
+/* True for the first four kinds of a raft_message (schemas/peer.cddl). */
 static bool is_election(const struct lab *lab, const struct packet *packet)
 {
-	struct ordered_message message;
+	struct raft_message message;
 	struct view bytes = view_of(packet->message, packet->message_size);
 	return lab->link.engine->leads &&
-	       ordered_message_decode(&message, bytes) == ERR_OK &&
+	       raft_message_decode(&message, bytes) == ERR_OK &&
 	       message.kind <= 4;
 }
 

@@ -27,12 +27,12 @@ static struct setting settings[] = {
 	{"key", "FILE", "key file of this node", NULL, true},
 	{"data", "DIR", "directory of the blocks and the state", NULL, true},
 	{"engine", "NAME",
-		"how the first blocks of the ledger are ordered: ordered (by a "
+		"how the first blocks of the ledger are ordered: raft (by a "
 		"leader, the default), pow (by proof of work), compare (both, "
 		"side by side), bft (by votes, tolerates Byzantine nodes) or "
 		"etcd (by an etcd cluster). Keep this setting: perch-wallet "
 		"set-engine changes the engine later",
-		"ordered"},
+		"raft"},
 	{"etcd", "URL...",
 		"address of a member of an etcd cluster; may be repeated. With "
 		"it, the ledger can change to the engine etcd (default with "
@@ -342,7 +342,7 @@ struct chain_config {
  * directory. */
 static size_t read_chain_configs(struct chain_config configs[NODE_CHAINS_MAX])
 {
-	static const char *const both[NODE_CHAINS_MAX] = {"ordered", "pow"};
+	static const char *const both[NODE_CHAINS_MAX] = {"raft", "pow"};
 	const char *name = options_text(&options, "engine");
 	const char *data = options_text(&options, "data");
 

@@ -254,7 +254,7 @@ static void draw_details(struct line_writer *line, const struct model *model,
 /* ---- all nodes ---- */
 
 /* True if the view has lines for this chain of the node. A node that has not
- * reported any chain gets lines for the ordered one. */
+ * reported any chain gets lines for that of `raft`. */
 static bool is_drawn(const struct observed_node *node, unsigned chain)
 {
 	return node->chains[chain].is_reported ||

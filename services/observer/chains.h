@@ -5,7 +5,7 @@
 
 #include "line_writer.h"
 
-/* Draw a line of totals for each chain (ordered, pow) that any node has. */
+/* Draw a line of totals for each chain (raft, pow) that any node has. */
 void chains_draw_heads(struct frame *frame, const struct model *model);
 /* Draw every node's chains: its mark, name, score, state and last blocks.
  * `details`: another line for each with its height, links and so on. */

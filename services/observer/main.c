@@ -25,7 +25,7 @@ static struct setting settings[] = {
 		"observers"},
 	{"chain", "NAME",
 		"chain whose blocks are verified and whose timetable is shown: "
-		"ordered (default), pow, bft or etcd"},
+		"raft (default), pow, bft or etcd"},
 	{"chains", NULL, "show only the chains, without the timetable"},
 	{"status", NULL, "print the state of every node once, and exit"},
 	{"follow", "TOPIC",

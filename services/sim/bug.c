@@ -40,8 +40,7 @@ bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars)
 {
 	if (liars > 0)
 		return bug == BUG_ANY_SIGNATURE ||
-		       (bug == BUG_LATE_RESULT &&
-			       engine->chain == CHAIN_ORDERED);
+		       (bug == BUG_LATE_RESULT && engine->chain == CHAIN_RAFT);
 	return bug < BUG_ANY_SIGNATURE || bug_is_of_flights(bug)
 		       ? engine->chain != CHAIN_BFT
 		       : bug >= BUG_EARLY_VOTE && engine->chain == CHAIN_BFT;

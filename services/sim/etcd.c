@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "consensus/ordered/state.h"
+#include "consensus/raft/state.h"
 #include "world.h"
 
 /* A request, and then its answer. */
@@ -24,11 +24,11 @@ void etcd_begin(struct sim_world *world)
 {
 	struct sim_etcd *etcd = &world->etcd;
 	memset(etcd, 0, sizeof(*etcd));
-	/* A leader is at most ORDERED_WINDOW blocks ahead of the final one. So,
+	/* A leader is at most RAFT_WINDOW blocks ahead of the final one. So,
 	 * as in the real etcd, all deleted blocks are final: they are on the
 	 * disks of a quorum. */
-	etcd->keep = (uint64_t)world_between(
-		world, ORDERED_WINDOW, ORDERED_WINDOW + 30);
+	etcd->keep =
+		(uint64_t)world_between(world, RAFT_WINDOW, RAFT_WINDOW + 30);
 	etcd->loss = (unsigned)world_between(world, 0, 60);
 	etcd->can_lose = world_chance(world, 300);
 	for (size_t i = 0; i < SIM_NODES_MAX; i++)

@@ -7,9 +7,8 @@
 #include "study.h"
 
 static struct setting settings[] = {
-	{"engine", "NAME",
-		"consensus engine: ordered (default), pow, bft or etcd",
-		"ordered"},
+	{"engine", "NAME", "consensus engine: raft (default), pow, bft or etcd",
+		"raft"},
 	{"seed", "S", "first seed (1)", "1"},
 	{"seeds", "N", "number of seeds to run (100)", "100"},
 	{"nodes", "N",
@@ -111,7 +110,7 @@ int main(int argc, char **argv)
 	const char *bug = options_text(&given, "plant");
 	if (options.engine == NULL)
 		options_refuse(
-			&given, "engine", "expected ordered, pow, bft or etcd");
+			&given, "engine", "expected raft, pow, bft or etcd");
 	if (faults != NULL && !fault_parse(faults, &options.faults))
 		options_refuse(
 			&given, "faults", "services/sim/fault.h has the names");

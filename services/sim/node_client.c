@@ -191,9 +191,7 @@ void node_forwarded(struct sim_world *world, struct sim_node *node,
 
 void node_report_engines(struct sim_world *world, struct sim_node *node)
 {
-	enum {
-		ENGINES = 1 << CHAIN_ORDERED | 1 << CHAIN_BFT | 1 << CHAIN_ETCD
-	};
+	enum { ENGINES = 1 << CHAIN_RAFT | 1 << CHAIN_BFT | 1 << CHAIN_ETCD };
 	const struct state *state =
 		chain_state(replica_chain(node->core.replica));
 	struct tick tick = node_tick(world, node);

@@ -457,7 +457,7 @@ bool client_change_members(struct sim_world *world)
  * only a few. */
 void client_change_engine(struct sim_world *world)
 {
-	static const uint8_t numbers[] = {CHAIN_ORDERED, CHAIN_BFT, CHAIN_ETCD};
+	static const uint8_t numbers[] = {CHAIN_RAFT, CHAIN_BFT, CHAIN_ETCD};
 	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_set_engine op = {
 		.engine = numbers[world_random(world, sizeof(numbers))],
@@ -468,7 +468,7 @@ void client_change_engine(struct sim_world *world)
 	/* To plan the present engine is to cancel the change. */
 	if (op.engine == world->checker.naive.epoch.engine &&
 		world_chance(world, 800))
-		op.engine = op.engine == CHAIN_BFT ? CHAIN_ORDERED : CHAIN_BFT;
+		op.engine = op.engine == CHAIN_BFT ? CHAIN_RAFT : CHAIN_BFT;
 	ADD_OP(&draft, OP_SET_ENGINE, op_set_engine, &op);
 	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
 	client_submit(world, client_sign(world, &world->setup->authority,

@@ -52,7 +52,7 @@ foreach(engine ${engines})
 endforeach()
 sim_test(study "long;rest" --engine pow --nodes 100)
 # A search for a planted bug ends with the first seed that finds it.
-sim_test(planted_ordered "long;rest" --plant-all --seed 938 --seeds 200)
+sim_test(planted_raft "long;rest" --plant-all --seed 938 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
 sim_test(planted_liar "long;rest" --plant-all --liars 1 --seed 712 --seeds 200)
 
@@ -66,7 +66,7 @@ target_link_options(perch-sim-example PRIVATE
 block()
 	set(GEN ${GEN}/example)
 	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
-		engine_ordered engine_boss)
+		engine_raft engine_boss)
 endblock()
 # C is cut off, the boss restarts, and C loses its disk. After B has died, each
 # final block needs C. At most 25 blocks are made before that.

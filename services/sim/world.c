@@ -12,7 +12,7 @@
 enum {
 	SETTLE_CHECK_US = 20000,
 	/* Time limits from the last fault to the end of a run: in block
-	 * intervals for `pow`, in longest election timeouts for `ordered`. */
+	 * intervals for `pow`, in longest election timeouts for `raft`. */
 	SETTLE_INTERVALS = 300,
 	SETTLE_ELECTIONS = 25,
 	/* Maximum of events at one time: with more, the run is in an endless
@@ -91,10 +91,10 @@ static void trace_bft(struct sim_world *world, struct view bytes)
 		message.seen_count);
 }
 
-static void trace_ordered(struct sim_world *world, struct view bytes)
+static void trace_raft(struct sim_world *world, struct view bytes)
 {
-	struct ordered_message message;
-	if (ordered_message_decode(&message, bytes) != ERR_OK)
+	struct raft_message message;
+	if (raft_message_decode(&message, bytes) != ERR_OK)
 		return;
 	static const char *const kinds[] = {"?", "pre-vote", "pre-vote reply",
 		"vote", "vote reply", "append", "append reply", "snapshot",
@@ -114,7 +114,7 @@ void world_trace_message(struct sim_world *world, struct view bytes)
 	if (world->trace.out && strcmp(engine, "bft") == 0)
 		trace_bft(world, bytes);
 	else if (world->trace.out && !world->options->engine->mines)
-		trace_ordered(world, bytes);
+		trace_raft(world, bytes);
 }
 
 /* ---- new blocks ---- */

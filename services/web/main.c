@@ -36,7 +36,7 @@ static struct setting settings[] = {
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
 	{"chain", "NAME",
-		"chain whose blocks are shown: ordered (default), pow, bft or "
+		"chain whose blocks are shown: raft (default), pow, bft or "
 		"etcd"},
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},

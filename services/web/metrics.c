@@ -145,7 +145,7 @@ static void count_results(
 	}
 }
 
-/* Upper limits of the histogram's buckets, in seconds. The engine `ordered`
+/* Upper limits of the histogram's buckets, in seconds. The engine `raft`
  * needs milliseconds, `pow` some intervals between blocks. */
 static const double limits[FINAL_BUCKETS] = {0.005, 0.01, 0.025, 0.05, 0.1,
 	0.25, 0.5, 1, 2.5, 5, 10, 15, 20, 30, 60, 120, 300};

@@ -257,8 +257,8 @@ components:
                 properties: {name: {type: string}, id: {$ref: "#/components/schemas/Hash"}}
               release: {type: string}
               chain: {$ref: "#/components/schemas/Chain"}
-              engine: {type: string, nullable: true, enum: [ordered, pow, bft, etcd, unknown, null], description: "makes the next blocks; null: no node has answered yet"}
-              next_engine: {type: string, nullable: true, enum: [ordered, pow, bft, etcd, unknown, null], description: "null: no change of the engine is planned"}
+              engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "makes the next blocks; null: no node has answered yet"}
+              next_engine: {type: string, nullable: true, enum: [raft, pow, bft, etcd, unknown, null], description: "null: no change of the engine is planned"}
               next_engine_from: {type: integer, description: "height of the first block of `next_engine`, or 0"}
               height: {type: integer, description: newest verified block}
               stale: {type: boolean, description: "true: blocks do not come"}
@@ -426,8 +426,8 @@ components:
   schemas:
     Hash: {type: string, pattern: "^[0-9a-f]{64}$"}
     Id: {type: string, pattern: "^[0-9a-f]{32}$"}
-    Chain: {type: string, enum: [ordered, pow, bft, etcd], description: "names the ledger, by its first engine"}
-    Engine: {type: string, enum: [ordered, pow, bft, etcd, unknown], description: "makes the blocks; can change while the ledger runs"}
+    Chain: {type: string, enum: [raft, pow, bft, etcd], description: "names the ledger, by its first engine"}
+    Engine: {type: string, enum: [raft, pow, bft, etcd, unknown], description: "makes the blocks; can change while the ledger runs"}
     State: {type: string, enum: [none, held, confirmed, cleared, occupied, overstay, contingent, waitlisted, released, cancelled, expired, no_show, preempted, revoked]}
     AsOf:
       type: object

@@ -104,7 +104,7 @@ struct engine_status {
 };
 
 struct engine_ops {
-	const char *name; /* such as "ordered" */
+	const char *name; /* such as "raft" */
 	/* The engine's number. A ledger keeps the number of its first engine in
 	 * all messages. */
 	uint8_t chain;

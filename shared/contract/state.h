@@ -106,7 +106,7 @@ struct protocol {
 
 /* An epoch is the time in which one engine makes the blocks. */
 struct epoch {
-	uint8_t engine; /* such as CHAIN_ORDERED */
+	uint8_t engine; /* such as CHAIN_RAFT */
 	uint64_t since; /* last block of the epoch before; 0: there was none */
 };
 

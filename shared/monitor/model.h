@@ -53,7 +53,7 @@ struct observed_chain {
 
 /* The engine that makes a chain's blocks, and a planned change of it. */
 struct observed_engine {
-	unsigned now, next; /* such as CHAIN_ORDERED */
+	unsigned now, next; /* such as CHAIN_RAFT */
 	uint64_t from;      /* height of the first block of `now` */
 	uint64_t next_from; /* the same of `next`; 0: no change is planned */
 };
@@ -217,7 +217,7 @@ uint64_t observed_chain_number(
 /* Return a role's name, like "leader". Never NULL. */
 const char *model_role(unsigned role);
 /* Return the first chain that the node has reported. If there is none, return
- * the ordered one. */
+ * that of `raft`. */
 const struct observed_chain *model_first_chain(
 	const struct observed_node *node);
 /* Write a UTC time to `room`, as "14:03", or as "14:03:22" with `seconds`.

@@ -451,7 +451,7 @@ bool monitor_is_leaderless(const struct monitor *monitor, time_ms how_long)
 	const struct observed_engine *engine =
 		&monitor->model.engines[monitor->chain];
 	return engine->from > 0 &&
-	       (engine->now == CHAIN_ORDERED || engine->now == CHAIN_ETCD) &&
+	       (engine->now == CHAIN_RAFT || engine->now == CHAIN_ETCD) &&
 	       !has_leader(monitor) &&
 	       clock_monotonic() - monitor->led_at >= how_long;
 }

@@ -444,8 +444,7 @@ uint64_t options_number(const struct options *options, const char *name,
 	options_refuse(options, name, why);
 }
 
-static const char *const chain_names[CHAINS] = {
-	"ordered", "pow", "bft", "etcd"};
+static const char *const chain_names[CHAINS] = {"raft", "pow", "bft", "etcd"};
 
 const char *chain_name(unsigned chain)
 {
@@ -459,7 +458,7 @@ unsigned options_chain(const struct options *options)
 		if (name == NULL || strcmp(name, chain_names[chain]) == 0)
 			return chain;
 	}
-	options_refuse(options, "chain", "expected ordered, pow, bft or etcd");
+	options_refuse(options, "chain", "expected raft, pow, bft or etcd");
 }
 
 bool options_japanese(const struct options *options)

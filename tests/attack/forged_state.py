@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.signing  # noqa: E402
-from member import ORDERED, Server  # noqa: E402
+from member import RAFT, Server  # noqa: E402
 from pyclient import h, now_ms, pack, unpack  # noqa: E402
 from cluster import Cluster, expect, main, until  # noqa: E402
 
@@ -31,13 +31,13 @@ class Liar(Server):
     def state_query(self, _):
         self.given += 1
         return "state_chunk", pack(
-            "state_chunk", chain=ORDERED, height=self.height, total=5,
+            "state_chunk", chain=RAFT, height=self.height, total=5,
             offset=0, header=self.shown["header"],
             signature=self.shown["signature"], bytes=b"false")
 
     def send_offer(self, name):
         term, _ = self.status(name)
-        self.send_ordered(
+        self.send_raft(
             name, SNAPSHOT, term + 1, height=self.height, log_term=term + 1,
             hash=h(self.shown["header"]), round=1)
 
@@ -46,9 +46,9 @@ def real_block(c, name):
     """Return the newest final block of a node, and its certificate."""
     height = c.chains(name)[0]["final_height"]
     link = Server(c, name).link(name)
-    _, blocks = link.ask("blocks_query", chain=ORDERED, blocks_max=1,
+    _, blocks = link.ask("blocks_query", chain=RAFT, blocks_max=1,
                          **{"from": height})
-    _, certificate = link.ask("certificate_query", chain=ORDERED,
+    _, certificate = link.ask("certificate_query", chain=RAFT,
                               height=height)
     return unpack("block", blocks["blocks"][0]), pack("certificate",
                                                       **certificate)
@@ -58,9 +58,9 @@ def false_block(liar, height):
     """Return a false block, and its certificate, signed by the liar and
     an unknown key."""
     block = unpack("block", liar.block(
-        chain=ORDERED, height=height, parent=bytes(32), time=now_ms(),
-        state_root=bytes(32), engine=pack("ordered_field", term=1)))
-    statement = pack("vote_statement", chain=ORDERED, height=height,
+        chain=RAFT, height=height, parent=bytes(32), time=now_ms(),
+        state_root=bytes(32), engine=pack("raft_field", term=1)))
+    statement = pack("vote_statement", chain=RAFT, height=height,
                      hash=h(block["header"]), state_root=bytes(32))
     return block, pack("certificate", statement=statement,
                        signatures=liar.sign_statement(statement, [

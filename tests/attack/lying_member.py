@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 import nacl.signing  # noqa: E402
-from member import ORDERED, Member  # noqa: E402
+from member import RAFT, Member  # noqa: E402
 from pyclient import now_ms, pack  # noqa: E402
 from cluster import Cluster, expect, main, processes, until  # noqa: E402
 
@@ -32,11 +32,11 @@ def send_false_terms(c, liar, leader, others):
     for number in range(ROUNDS):
         for name in others:
             for claimed in (1 << 52, now_ms() + 60000, term + 1):
-                liar.send_ordered(name, VOTE, claimed, height=1 << 40,
+                liar.send_raft(name, VOTE, claimed, height=1 << 40,
                                   log_term=claimed)
-                liar.send_ordered(name, APPEND, claimed, height=1 << 40)
-                liar.send_ordered(name, SNAPSHOT, claimed, height=1 << 40)
-            liar.send_ordered(name, APPEND_REPLY, term + 1, flags=REJECT)
+                liar.send_raft(name, APPEND, claimed, height=1 << 40)
+                liar.send_raft(name, SNAPSHOT, claimed, height=1 << 40)
+            liar.send_raft(name, APPEND_REPLY, term + 1, flags=REJECT)
         if number % 10 == 0:
             is_final(c, 10 + 2 * number)
     expect(c.leader() == leader, "%s does not lead any more" % leader)
@@ -50,11 +50,11 @@ def send_false_blocks(c, liar, name, wrong):
     def send_block():
         term, chain = liar.status(name)
         block = liar.block(
-            chain=ORDERED, height=chain["height"] + 1, parent=chain["hash"],
+            chain=RAFT, height=chain["height"] + 1, parent=chain["hash"],
             time=max(now_ms(), chain["time"] + 1),
-            engine=pack("ordered_field", term=term + 1),
+            engine=pack("raft_field", term=term + 1),
             **wrong(chain))
-        liar.send_ordered(name, APPEND, term + 1, [block],
+        liar.send_raft(name, APPEND, term + 1, [block],
                           height=chain["height"], hash=chain["hash"], round=1)
         return "gave an invalid block" in c.log(name)[seen:]
     until(send_block, 20, "%s refuses the block" % name)

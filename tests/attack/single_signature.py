@@ -45,7 +45,7 @@ class Node(Server):
             height=1, parent=self.identity.network, time=now_ms(),
             proposer=self.identity.key, tx_root=merkle_root([tx]),
             receipt_root=merkle_root([receipt]), state_root=bytes(32),
-            engine=pack("ordered_field", term=1))
+            engine=pack("raft_field", term=1))
         self.block = pack(
             "block", header=header, txs=[tx], receipts=[receipt],
             signature=self.identity.secret.sign(signed_bytes(

@@ -24,7 +24,7 @@ TANGLED = (
     "shared/replica",
 
     "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
-    "shared/consensus/ordered", "shared/consensus/raft",
+    "shared/consensus/raft",
 
     "shared/contract", "services/sim/naive",
 

@@ -149,8 +149,8 @@ def states():
 
 def engines():
     """Return the engines, in the order of their chains' numbers."""
-    names = re.search(r"enum \{ (CHAIN_ORDERED.*?) \}",
-                      header_with("enum { CHAIN_ORDERED")).group(1)
+    names = re.search(r"enum \{ (CHAIN_RAFT.*?) \}",
+                      header_with("enum { CHAIN_RAFT")).group(1)
     return [name.lower() for name in re.findall(r"CHAIN_(\w+)", names)]
 
 

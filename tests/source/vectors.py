@@ -208,7 +208,7 @@ def example(out):
                     bytes.fromhex("a0" * 16)),
             granted(reserve("narita", "b2", START + 1500000, 2),
                     bytes.fromhex("a1" * 16))]})
-    field = out.vector("ordered_field", "term_3", {"term": 3})
+    field = out.vector("raft_field", "term_3", {"term": 3})
     header = out.vector("header", "height_1", {
         "version": 1, "network": network, "chain": 0, "height": 1,
         "parent": network, "time": START, "proposer": node_key,
@@ -281,7 +281,7 @@ def proof_example(out, network, node):
         "parent": blake2b(b"block 1"), "time": START + 1000,
         "proposer": node.verify_key.encode(), "tx_root": merkle_root([]),
         "receipt_root": merkle_root([]), "state_root": root,
-        "engine": out.pack("ordered_field", {"term": 3})})
+        "engine": out.pack("raft_field", {"term": 3})})
     out.vector("proof", "narita", {
         "header": header,
         "signature": node.sign(signed(network, "block", header)).signature,
@@ -339,7 +339,7 @@ def certificate_example(out, network):
             "tx": blake2b(body), "code": 0,
             "ops": [granted if number == 2 else refused]}))
     for label, chain, number, engine in (
-            ("cleared", 0, 0, out.pack("ordered_field", {"term": 3})),
+            ("cleared", 0, 0, out.pack("raft_field", {"term": 3})),
             ("voted", 2, 3, b"")):
         clearance_example(out, network, nodes, txs, receipts, reservation,
                           label, chain, number, engine)

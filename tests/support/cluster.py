@@ -34,7 +34,7 @@ POLL_S = 0.05
 PATIENCE = 3  # factor for all timeouts, because the machine may be busy
 WALLET_S = 120  # default timeout of a wallet
 # The options of a small, quick Cluster with each engine
-ENGINES = {"ordered": {}, "bft": {"nodes": 4}, "etcd": {},
+ENGINES = {"raft": {}, "bft": {"nodes": 4}, "etcd": {},
            "pow": {"interval": "500ms", "bits": "1f010000"}}
 
 

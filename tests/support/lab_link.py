@@ -8,7 +8,7 @@ import subprocess
 
 from cluster import BIN, expect
 
-ENGINES = ["ordered", "bft", "pow", "etcd"]
+ENGINES = ["raft", "bft", "pow", "etcd"]
 LIES = ["silent", "two", "state", "censor"]
 
 

@@ -8,7 +8,7 @@ import zmq.utils.z85
 
 import pyclient
 
-ORDERED = 0  # the chain's number
+RAFT = 0  # the chain's number
 
 
 class Member:
@@ -66,11 +66,11 @@ class Member:
             "relay", pyclient.pack("relay", chain=chain, message=message,
                                    blocks=blocks)))
 
-    def send_ordered(self, name, kind, term, blocks=(), **more):
-        """Send a message of the engine `ordered`."""
+    def send_raft(self, name, kind, term, blocks=(), **more):
+        """Send a message of the engine `raft`."""
         fields = dict(height=0, log_term=0, hash=bytes(32), commit=0, round=0,
                       flags=0, hint=0, hint_term=0)
-        self.relay(name, ORDERED, pyclient.pack("ordered_message", **dict(
+        self.relay(name, RAFT, pyclient.pack("raft_message", **dict(
             fields, kind=kind, term=term, **more)), list(blocks))
 
     def status(self, name):

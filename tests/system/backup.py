@@ -160,7 +160,7 @@ def restored_by_mistake():
         expect(tip_of(back_up(c, name, "nightly")) > good, good)
 
 
-def ordered():
+def raft():
     lose_all()
 
 
@@ -169,5 +169,5 @@ def mined():
 
 
 if __name__ == "__main__":
-    main(ordered, only_one, old_backups, restored_by_mistake,
+    main(raft, only_one, old_backups, restored_by_mistake,
          *([mined] if LONG else []))

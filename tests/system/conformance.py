@@ -3,7 +3,7 @@
 faults of a network, for run/conformance.sh.
 
 Without arguments, it tests the observers of schemas/observers: with the engine
-`ordered`, or with PERCH_LONG=1, with each engine.
+`raft`, or with PERCH_LONG=1, with each engine.
 """
 import concurrent.futures
 import contextlib
@@ -341,7 +341,7 @@ def observers():
         if missing:
             print("observer.mjs: left out: " + missing)
             commands.pop()
-        expect(all_conform(commands, ENGINES if LONG else ["ordered"]),
+        expect(all_conform(commands, ENGINES if LONG else ["raft"]),
                "see above")
 
 

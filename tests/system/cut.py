@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """tests/system/cut.py -- links are cut, delayed and healed while all nodes run.
 
-The leader of `ordered` is cut off under load. The majority must go on. The old
+The leader of `raft` is cut off under load. The majority must go on. The old
 leader must step down, and refuse confirmed reads. After the links were healed,
 all nodes must have one ledger with every acknowledged transaction. In another
 test, each node has three neighbours at most.

@@ -17,7 +17,7 @@ from cluster import until, wait_finals  # noqa: E402
 CHANGES = 100 if LONG else 6
 RATE = 50 if LONG else 15
 GAP_S = 10 if SANITIZED else 1 if LONG else 3
-ORDER = ["bft", "etcd", "ordered", "etcd", "bft", "ordered"]
+ORDER = ["bft", "etcd", "raft", "etcd", "bft", "raft"]
 SKIPPED = 77
 
 
@@ -54,7 +54,7 @@ def longest_gap(watched):
 
 
 def changes():
-    with Cluster(nodes=4, engine="ordered", etcd="new") as c:
+    with Cluster(nodes=4, engine="raft", etcd="new") as c:
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)
             for i in range(CHANGES):
@@ -69,7 +69,7 @@ def changes():
             c.script("restart", away)
             until(lambda: c.node(away)["up"] and engines(c) == {"bft"}, 30,
                   "the node that was away follows")
-            change(c, "ordered")
+            change(c, "raft")
             c.script("kill", "all")
             c.script("restart", "all")
             wait_finals(watched, RATE)
@@ -82,7 +82,7 @@ def changes():
 
 def a_new_node_joins():
     """It begins with the first engine, and cannot run etcd."""
-    with Cluster(nodes=3, engine="ordered", etcd="new", traffic=RATE) as c:
+    with Cluster(nodes=3, engine="raft", etcd="new", traffic=RATE) as c:
         change(c, "bft")
         new = Joiner(c, "fourth")
         height = new.change("learner")["height"]
@@ -95,7 +95,7 @@ def a_new_node_joins():
         expect(engines(c) == {"bft"}, "a node cannot follow: %s" % engines(c))
         until(lambda: "fourth has not reported that it can run it" in
               new.log(), 20, "the log says why")
-        change(c, "ordered")
+        change(c, "raft")
         until(lambda: new.has(last + 4 * RATE), 20, "the new node goes on")
 
 

@@ -80,8 +80,8 @@ def settings():
         check(2, ["none.conf", "No such file"], [NODE, "--config", "none.conf"])
         check(2, ["topology", "star or mesh"],
               [NODE, "--config", conf("= star", "= ring")])
-        check(2, ["engine"], [NODE, "--config", conf("= ordered", "= coin")])
-        good = [NODE, "--config", conf("= ordered", "= ordered")]
+        check(2, ["engine"], [NODE, "--config", conf("= raft", "= coin")])
+        good = [NODE, "--config", conf("= raft", "= raft")]
         check(2, ["mine", "always, demand or never"], good + ["--mine", "now"])
         check(2, ["miners", "0 to 16"], good + ["--miners", "17"])
         for name in "listen", "request", "publish":
@@ -475,6 +475,9 @@ def launcher():
         c.script("down")
         check(1, ["holds a cluster of 3 nodes"],
               [SCRIPT, "up", "--nodes", "4", "--dir", c.dir])
+        check(0, [], [SCRIPT, "up", "--dir", c.dir,
+                      "--engine", "ordered"])  # an alias of raft
+        c.script("down")
         lock = os.path.join(c.dir, "lock")
         os.remove(lock)
         os.mkdir(lock)
@@ -525,7 +528,7 @@ def interrupted(second):
            "%d: %s" % (begun.returncode, output))
     expect(not processes(second), "Ctrl-C left something running")
     check(1, ["made with --engine compare"],
-          [SCRIPT, "up", "--dir", second, "--engine", "ordered"])
+          [SCRIPT, "up", "--dir", second, "--engine", "raft"])
     code, out, err = run(SCRIPT, "up", "--web", "--dir", second, seconds=30)
     expect(code == 0, out + err)
     with urllib.request.urlopen(re.search("http://[^ #]*", out)[0]) as page:

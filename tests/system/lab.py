@@ -183,7 +183,7 @@ def side_by_side(lab):
     link = "do=9000000.cut.AB.CDEZ&at=30000000&engine="
     lab.load(link + "pow")
     alone = lab.moment()[1]
-    lab.load(link + "ordered")
+    lab.load(link + "raft")
     first = lab.moment()[1]
     lab.choose("#vs", "pow")
     expect(lab.moment()[1:] == [first, alone], lab.moment())

@@ -75,8 +75,8 @@ def miners_fork_and_one_branch_is_reverted():
 
 
 def another_node_leads_after_a_kill():
-    first = leader("ordered", 8)
-    seen = view("ordered", 30, (8, "kill." + first), (20, "restart." + first))
+    first = leader("raft", 8)
+    seen = view("raft", 30, (8, "kill." + first), (20, "restart." + first))
     kinds = [item["kind"] for item in reversed(seen["news"])]
     expect(kinds == ["role", "down", "role", "up"], kinds)
 
@@ -93,7 +93,7 @@ def requests_expire_without_a_quorum():
 
 
 def a_leader_with_a_wrong_clock_is_replaced():
-    seen = view("ordered", 40, (8, "clock.%s.600" % leader("ordered", 8)))
+    seen = view("raft", 40, (8, "clock.%s.600" % leader("raft", 8)))
     expect(len(news(seen, "role")) > 1 and seen["ledger_ms"] < seen["wall_ms"],
            seen["news"])
 
@@ -106,11 +106,11 @@ def one_of_two_equal_requests_is_granted():
 
 
 def each_lie_of_a_leader_is_noticed():
-    liar = leader("ordered", 8, nodes=4, liars=1)
+    liar = leader("raft", 8, nodes=4, liars=1)
     for way, kind, word in [("silent", "role", ""), ("two", "evidence", ""),
                             ("state", "blames", "invalid"),
                             ("censor", "blames", "censorship")]:
-        seen = view("ordered", 45, (8, "lie.%s.%s" % (liar, way)), nodes=4,
+        seen = view("raft", 45, (8, "lie.%s.%s" % (liar, way)), nodes=4,
                     liars=1)
         expect(not seen["stopped"] and any(
             item["time"] > 8e6 and item["word"] == word and
@@ -119,7 +119,7 @@ def each_lie_of_a_leader_is_noticed():
 
 def a_liar_that_is_not_tolerated_breaks_the_ledger():
     """This needs a second block that honest nodes find valid."""
-    text = link("ordered", 30, (8, "lie.%s.two" % leader("ordered", 8)))
+    text = link("raft", 30, (8, "lie.%s.two" % leader("raft", 8)))
     expect(view_of(text)["stopped"]["kind"] in ("two_finals", "contradiction"),
            text)
     done = replay(text)
@@ -134,11 +134,11 @@ def the_last_honest_node_cannot_lie():
 def only_an_unguarded_lost_disk_breaks_the_ledger():
     """A follower misses blocks that the others make final. Then the leader
     dies, and the other follower loses its disk."""
-    first = leader("ordered", 8, nodes=3)
+    first = leader("raft", 8, nodes=3)
     late, lost = sorted(set("ABC") - {first})
 
     def after(command):
-        return view("ordered", 50, (8, "cut.%s.ABC" % late),
+        return view("raft", 50, (8, "cut.%s.ABC" % late),
                     (15, "kill." + first), (15, command + "." + lost),
                     (15, "heal"), nodes=3)
     guarded = after("lose")
@@ -160,7 +160,7 @@ def a_leader_with_two_chains_frames_nobody():
     height. With these seeds, a deceived node is asked for the second one."""
     for seed in (178, 290):
         clicks, settings = random_run(seed, tolerated=True)
-        text = link("ordered", 80, (0, "lie.A.two"), *clicks, (25, "heal"),
+        text = link("raft", 80, (0, "lie.A.two"), *clicks, (25, "heal"),
                     (25, "slow.1"), *[(26, "restart." + n) for n in "ABCD"],
                     **settings)
         expect(view_of(text)["stopped"] is None, text)

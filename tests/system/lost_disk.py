@@ -30,7 +30,7 @@ def older(c, name):
                     os.path.join(c.dir, "data", name))
 
 
-def lose(how, engine="ordered", **options):
+def lose(how, engine="raft", **options):
     with Cluster(nodes=3, engine=engine, **options) as c:
         first, second, third = (n["name"] for n in c.json["nodes"])
         c.wallet("alice", "reserve", "--port", "kansai", "--pad", "A",

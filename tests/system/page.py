@@ -56,7 +56,7 @@ Promise.all(["model", "summary", "log"].map((name) => import(`/${name}.js`)))
     .then(([{apply, emptyState}, {summary}, {newsText}]) => {
         const state = emptyState();
         state.verified = 5;
-        state.network = {engine: "ordered", final: {signatures_needed: 1}};
+        state.network = {engine: "raft", final: {signatures_needed: 1}};
         state.nodes.set("a", {node: "a", up: true, role: "voter", links: [],
             numbers: {}});
         const before = summary(state, null).text;
@@ -70,7 +70,7 @@ Promise.all(["model", "summary", "log"].map((name) => import(`/${name}.js`)))
 
 
 def voters_need_no_leader(page):
-    """After a change from `ordered` to `bft`, no node leads, and all is
+    """After a change from `raft` to `bft`, no node leads, and all is
     well, until large packets vanish."""
     expect(page.driver.execute_async_script(NEW_ENGINE) == [
         "No leader: the nodes elect one", "All 1 nodes have the same chain",

@@ -82,8 +82,8 @@ def lose_power(engine):
         del os.environ["LD_PRELOAD"], os.environ["PERCH_UNSYNCED"]
 
 
-def ordered():
-    lose_power("ordered")
+def raft():
+    lose_power("raft")
 
 
 def mined():
@@ -94,4 +94,4 @@ if __name__ == "__main__":
     if SANITIZED or not os.path.exists(UNSYNCED):
         print("skipped: no %s, or sanitizers, which come first" % UNSYNCED)
         sys.exit(77)
-    main(ordered, *([mined] if LONG else []))
+    main(raft, *([mined] if LONG else []))

@@ -58,7 +58,7 @@ def replace_all(c, engine):
 
 def every_node(chain, members, rate, **options):
     with Cluster(nodes=3, **options) as c:
-        engine = "engine = %s" % options.get("engine", "ordered")
+        engine = "engine = %s" % options.get("engine", "raft")
         with c.traffic(rate) as watched:
             until(lambda: finals(watched), 60, "a final answer")
             fresh = replace_all(c, engine)
@@ -120,7 +120,7 @@ def down_meanwhile():
             node.close()
 
 
-def ordered():
+def raft():
     every_node(0, ".members", 50 if LONG else 15)
 
 
@@ -130,4 +130,4 @@ def mined():
 
 
 if __name__ == "__main__":
-    main(down_meanwhile, ordered, *([mined] if LONG else []))
+    main(down_meanwhile, raft, *([mined] if LONG else []))

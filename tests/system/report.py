@@ -116,7 +116,7 @@ def report():
     try:
         code, out, err = compare(
             "--quick", "--seconds", 2, "--nodes", NODES, "--rate", 10,
-            "--engines", "ordered,pow,bft", "--bits", "1f010000", "--out", base)
+            "--engines", "raft,pow,bft", "--bits", "1f010000", "--out", base)
         expect(code == 0, out + err)
         code, out, err = compare("--check", base)
         expect(code == 0, out + err)

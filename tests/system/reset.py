@@ -130,8 +130,8 @@ def one_of_four(engine):
         c.wallet("alice", "reserve", *slot(2))
 
 
-def one_of_four_ordered():
-    one_of_four("ordered")
+def one_of_four_raft():
+    one_of_four("raft")
 
 
 def one_of_four_bft():
@@ -139,4 +139,4 @@ def one_of_four_bft():
 
 
 if __name__ == "__main__":
-    main(one_stays, one_of_four_bft, *([one_of_four_ordered] if LONG else []))
+    main(one_stays, one_of_four_bft, *([one_of_four_raft] if LONG else []))

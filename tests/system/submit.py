@@ -23,7 +23,7 @@ class Client(perch.Client):
     def __init__(self, folder, *replies):
         path = os.path.join(folder, "cluster.json")
         with open(path, "w", encoding="utf-8") as file:
-            json.dump({"network": "00" * 32, "engine": "ordered",
+            json.dump({"network": "00" * 32, "engine": "raft",
                        "nodes": [{"name": "a"}, {"name": "b"}]}, file)
         super().__init__(path)
         self.file, self.replies = os.path.join(folder, "tx"), list(replies)

@@ -15,7 +15,7 @@ QUICK = {"engine": "compare", "interval": "500ms", "bits": "1f010000"}
 
 
 def chains(cluster, name):
-    """Return a node's chains, {"ordered": ..., "pow": ...}."""
+    """Return a node's chains, {"raft": ..., "pow": ...}."""
     return {c["chain"]: c for c in cluster.chains(name)}
 
 
@@ -39,13 +39,13 @@ def both_chains():
     with Cluster(nodes=3, **QUICK) as c:
         made = {c.wallet("alice", "reserve", "--port", "naha", "--from",
                          "+%dm" % (60 + 10 * i))["id"] for i in range(COUNT)}
-        ordered, pow_ = (on_chain(c, chain, made)
-                         for chain in ("ordered", "pow"))
-        expect(set(ordered) == set(pow_), "%s %s" % (ordered, pow_))
+        raft, pow_ = (on_chain(c, chain, made)
+                         for chain in ("raft", "pow"))
+        expect(set(raft) == set(pow_), "%s %s" % (raft, pow_))
         for name in (node["name"] for node in c.json["nodes"]):
-            expect(set(chains(c, name)) == {"ordered", "pow"}, c.status())
+            expect(set(chains(c, name)) == {"raft", "pow"}, c.status())
         some = sorted(made)[0]
-        for chain, seen in (("ordered", ordered), ("pow", pow_)):
+        for chain, seen in (("raft", raft), ("pow", pow_)):
             row = c.wallet("alice", "status", some, "--chain", chain)
             expect(row["chain"] == chain, row)
             expect(row["height"] == seen[some], row)
@@ -61,8 +61,8 @@ def comes_back(c, made):
 
     def goes_on():
         now = chains(c, name)
-        return (len(now) == 2 and now["ordered"]["final_height"] >=
-                before["ordered"]["final_height"] and
+        return (len(now) == 2 and now["raft"]["final_height"] >=
+                before["raft"]["final_height"] and
                 now["pow"]["final_height"] > before["pow"]["final_height"])
     until(goes_on, 60, "%s with both chains: %s" % (name, before))
     made.add(c.wallet("alice", "reserve", "--port", "naha", "--from",

@@ -15,7 +15,7 @@ from cluster import BIN, LONG, Cluster, expect, finals, main  # noqa: E402
 from cluster import print_gap, until, wait_finals  # noqa: E402
 
 RATE = 50 if LONG else 15
-ORDERED, BFT = 0, 2  # numbers of engines
+RAFT, BFT = 0, 2  # numbers of engines
 
 
 def later_release(c):
@@ -117,12 +117,12 @@ def plans_an_engine():
         plan = partial(c.wallet, "authority", "set-engine")
         plan("bft", "--at", 1000000)
         until(lambda: all(numbers(c, name).get("engines_signalled") ==
-                          1 << ORDERED | 1 << BFT for name in names), 30,
+                          1 << RAFT | 1 << BFT for name in names), 30,
               "each node reports its engines")
         found = numbers(c, names[0])
         expect((found["engine_next"], found["engine_last"]) ==
                (BFT, 1000000), found)
-        plan("ordered")
+        plan("raft")
         until(lambda: all("engine_last" not in numbers(c, name)
                           for name in names), 30, "the change is cancelled")
 

@@ -157,7 +157,7 @@ def everything_is_described(c, web):
         expect(web.ask("GET", "/api/v1/" + path)[0] == 200, path)
     expect(web.ask("GET", "/healthz")[0] == 200, "perch-web is healthy")
     _, status = web.ask("GET", "/api/v1/status")
-    expect(status["engine"] == "ordered" and not status["next_engine"], status)
+    expect(status["engine"] == "raft" and not status["next_engine"], status)
     made = c.wallet("alice", "reserve", "--port", "haneda", "--pad", "A",
                     "--from", "+30m", "--for", "5m")
     taken = c.wallet("bob", "reserve", "--port", "haneda", "--pad", "A",

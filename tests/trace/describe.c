@@ -17,7 +17,7 @@ static void add_blocks(FILE *out, uint64_t from, uint64_t to)
 		fprintf(out, "blocks %lu to %lu", from, to);
 }
 
-static void add_log_end(FILE *out, const struct ordered_message *decoded)
+static void add_log_end(FILE *out, const struct raft_message *decoded)
 {
 	if (decoded->height == 0)
 		fprintf(out, "my log is empty");
@@ -27,7 +27,7 @@ static void add_log_end(FILE *out, const struct ordered_message *decoded)
 }
 
 static void add_append(
-	FILE *out, const struct ordered_message *decoded, size_t count)
+	FILE *out, const struct raft_message *decoded, size_t count)
 {
 	if (count > 0) {
 		fprintf(out, "take ");
@@ -47,13 +47,13 @@ static void add_append(
 		fprintf(out, "; my disk has up to %lu", decoded->hint);
 }
 
-static void add_reply(FILE *out, const struct ordered_message *decoded)
+static void add_reply(FILE *out, const struct raft_message *decoded)
 {
-	if ((decoded->flags & ORDERED_REJECT) == 0 &&
-		decoded->kind == ORDERED_COPY_REPLY)
+	if ((decoded->flags & RAFT_REJECT) == 0 &&
+		decoded->kind == RAFT_COPY_REPLY)
 		fprintf(out, "I have copied up to %lu, but do not count me",
 			decoded->height);
-	else if ((decoded->flags & ORDERED_REJECT) == 0)
+	else if ((decoded->flags & RAFT_REJECT) == 0)
 		fprintf(out, "I have on disk what you have, up to %lu",
 			decoded->height);
 	else if (decoded->height == 0)
@@ -67,57 +67,57 @@ static void add_reply(FILE *out, const struct ordered_message *decoded)
 }
 
 static void add_message(
-	FILE *out, const struct ordered_message *decoded, size_t count)
+	FILE *out, const struct raft_message *decoded, size_t count)
 {
-	bool reject = (decoded->flags & ORDERED_REJECT) != 0;
-	switch ((enum ordered_kind)decoded->kind) {
-	case ORDERED_PRE_VOTE:
+	bool reject = (decoded->flags & RAFT_REJECT) != 0;
+	switch ((enum raft_kind)decoded->kind) {
+	case RAFT_PRE_VOTE:
 		fprintf(out, "would you vote for me in term %lu? ",
 			decoded->term);
 		add_log_end(out, decoded);
 		return;
-	case ORDERED_PRE_VOTE_REPLY:
+	case RAFT_PRE_VOTE_REPLY:
 		if (reject)
 			fprintf(out, "no (here it is term %lu)", decoded->term);
 		else
 			fprintf(out, "yes, in term %lu I would", decoded->term);
 		return;
-	case ORDERED_VOTE:
+	case RAFT_VOTE:
 		fprintf(out, "vote for me in term %lu! ", decoded->term);
 		add_log_end(out, decoded);
 		return;
-	case ORDERED_VOTE_REPLY:
+	case RAFT_VOTE_REPLY:
 		fprintf(out,
 			reject ? "no, not in term %lu"
 			       : "you have my vote in term %lu",
 			decoded->term);
 		return;
-	case ORDERED_APPEND:
+	case RAFT_APPEND:
 		add_append(out, decoded, count);
 		return;
-	case ORDERED_APPEND_REPLY:
-	case ORDERED_COPY_REPLY:
+	case RAFT_APPEND_REPLY:
+	case RAFT_COPY_REPLY:
 		add_reply(out, decoded);
 		return;
-	case ORDERED_SNAPSHOT:
+	case RAFT_SNAPSHOT:
 		fprintf(out,
 			"my log begins after block %lu; fetch the state "
 			"there",
 			decoded->height);
 		return;
-	case ORDERED_SNAPSHOT_REPLY:
+	case RAFT_SNAPSHOT_REPLY:
 		fprintf(out, "I am at it");
 		return;
-	case ORDERED_TIMEOUT_NOW:
+	case RAFT_TIMEOUT_NOW:
 		fprintf(out, "take over, now");
 		return;
-	case ORDERED_SUCCESSOR:
+	case RAFT_SUCCESSOR:
 		fprintf(out, "%c leads next", decoded->hash.bytes[0]);
 		return;
-	case ORDERED_READ:
+	case RAFT_READ:
 		fprintf(out, "what have you signed?");
 		return;
-	case ORDERED_READ_REPLY:
+	case RAFT_READ_REPLY:
 		fprintf(out, "no block above %lu", decoded->height);
 		return;
 	}
@@ -125,8 +125,8 @@ static void add_message(
 
 static void add_encoded(FILE *out, struct view message, size_t count)
 {
-	struct ordered_message decoded;
-	enum err err = ordered_message_decode(&decoded, message);
+	struct raft_message decoded;
+	enum err err = raft_message_decode(&decoded, message);
 	CHECK(err == ERR_OK);
 	add_message(out, &decoded, count);
 }
@@ -240,9 +240,9 @@ static void add_save(FILE *out, char name, const struct effect *effect)
 		fprintf(out, " term %lu", big_get64(record->data));
 		if (record->data[8] == 1)
 			fprintf(out, ", vote for %c", record->data[9]);
-		if (count == 0 && engine_ordered.signed_height(*record) > 0)
+		if (count == 0 && engine_raft.signed_height(*record) > 0)
 			fprintf(out, ", signs up to %lu",
-				engine_ordered.signed_height(*record));
+				engine_raft.signed_height(*record));
 	}
 
 	if (record->size > 9 && count > 0)
@@ -356,7 +356,7 @@ static void add_change(struct trace *trace, size_t node)
 	struct engine_status *before = &trace->before[node], now;
 	FILE *out = trace->out;
 	char name = (char)('A' + node);
-	engine_ordered.status(trace->net.nodes[node].engine, &now);
+	engine_raft.status(trace->net.nodes[node].engine, &now);
 	bool follows = now.has_leader && now.role != ENGINE_LEADER;
 	bool followed = before->has_leader && before->role != ENGINE_LEADER &&
 			key_equal(&before->leader, &now.leader);
@@ -373,7 +373,7 @@ void trace_step(struct trace *trace, size_t node, const struct event *event,
 	const struct effects *effects)
 {
 	if (trace->silent) {
-		engine_ordered.status(
+		engine_raft.status(
 			trace->net.nodes[node].engine, &trace->before[node]);
 		return;
 	}
@@ -396,7 +396,7 @@ void trace_show(struct trace *trace)
 			continue;
 		}
 
-		engine_ordered.status(node->engine, &status);
+		engine_raft.status(node->engine, &status);
 		fprintf(trace->out,
 			"    %c is %s, term %lu; log:", (char)('A' + i),
 			engine_role_name(status.role), status.term);

@@ -224,7 +224,7 @@ static bool do_line(struct trace *trace, const char *line)
 	if (trace->is_bft)
 		return bft_do_line(line);
 	/* The order matters: do_node would take "start all" for "start a", and
-	 * do_cluster takes any engine for `ordered`. */
+	 * do_cluster takes any engine for `raft`. */
 	return bft_begin(trace, line) || do_cluster(trace, line) ||
 	       do_global(trace, line) || do_disk(trace, line) ||
 	       do_message(trace, line) || do_split(trace, line) ||

@@ -556,7 +556,7 @@ TEST(journal)
 	assert_int_equal(fixture.transitions->count, TRANSITIONS_MAX);
 	chain_disconnect(fixture.chain, height);
 
-	state_set_chain(fixture.memory.state, CHAIN_ORDERED);
+	state_set_chain(fixture.memory.state, CHAIN_RAFT);
 	mark = arena_now(&fixture.memory.arena);
 	build(&fixture, T0 + 24 * 30 * HOUR, false);
 	uint64_t by_pause = arena_now(&fixture.memory.arena) - mark;

@@ -699,8 +699,8 @@ TEST(weights)
 	assert_int_equal(set_weight(0, 0), REFUSAL_UNBALANCED);
 	vote.round = 1;
 	assert_int_equal(slash(1, 0, &vote), REFUSAL_UNBALANCED);
-	assert_int_equal(set_engine(CHAIN_ORDERED, 9), REFUSAL_ONE_VOTE);
-	assert_int_equal(set_engine(CHAIN_ORDERED, 1), REFUSAL_PAST);
+	assert_int_equal(set_engine(CHAIN_RAFT, 9), REFUSAL_ONE_VOTE);
+	assert_int_equal(set_engine(CHAIN_RAFT, 1), REFUSAL_PAST);
 	assert_int_equal(set_engine(CHAIN_POW, 9), REFUSAL_ENGINE);
 	assert_int_equal(set_time(f->now), REFUSAL_NO_JUMP);
 }

@@ -8,10 +8,10 @@
 AROUND_EACH(ledger_open, ledger_close);
 
 enum {
-	CAN_RUN_ORDERED = 1 << CHAIN_ORDERED,
+	CAN_RUN_RAFT = 1 << CHAIN_RAFT,
 	CAN_RUN_BFT = 1 << CHAIN_BFT,
 	CAN_RUN_ETCD = 1 << CHAIN_ETCD,
-	ORDERED_OR_BFT = CAN_RUN_ORDERED | CAN_RUN_BFT,
+	RAFT_OR_BFT = CAN_RUN_RAFT | CAN_RUN_BFT,
 };
 
 static void report(int nodes, uint64_t engines)
@@ -45,16 +45,16 @@ static void go_to(uint64_t height)
 }
 
 /* The ledger starts at height 1. After block 3, `bft` makes the blocks, and
- * after block 6 `ordered` again. Each engine decides whether votes have
+ * after block 6 `raft` again. Each engine decides whether votes have
  * weights. */
 TEST(there_and_back)
 {
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	assert_plan(CHAIN_BFT, 3);
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	go_to(2);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	go_to(3);
 	assert_epoch(CHAIN_BFT, 3);
 	assert_int_equal(set_weight(0, 2), REFUSAL_ONE_VOTE);
@@ -64,11 +64,11 @@ TEST(there_and_back)
 	assert_int_equal(set_weight(0, 2), 0);
 	assert_int_equal(set_weight(0, 1), 0);
 
-	assert_int_equal(set_engine(CHAIN_ORDERED, 6), 0);
+	assert_int_equal(set_engine(CHAIN_RAFT, 6), 0);
 	go_to(6);
 	assert_int_equal(set_weight(0, 1), 0);
 	go_to(7);
-	assert_epoch(CHAIN_ORDERED, 6);
+	assert_epoch(CHAIN_RAFT, 6);
 	assert_int_equal(set_weight(0, 1), REFUSAL_ONE_VOTE);
 }
 
@@ -76,53 +76,53 @@ TEST(there_and_back)
 TEST(slash_after_a_change)
 {
 	struct vote_statement vote = {
-		.chain = CHAIN_ORDERED, .height = 5, .round = 3};
+		.chain = CHAIN_RAFT, .height = 5, .round = 3};
 
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	assert_int_equal(slash(1, 2, &vote), REFUSAL_ONE_VOTE);
 	go_to(4);
 	vote.chain = CHAIN_BFT;
 	assert_int_equal(slash(1, 2, &vote), REFUSAL_EVIDENCE);
-	vote.chain = CHAIN_ORDERED;
+	vote.chain = CHAIN_RAFT;
 	assert_int_equal(slash(1, 2, &vote), 0);
 }
 
 /* The last block of an epoch can still move the change. */
 TEST(the_last_block_decides)
 {
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(3);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), REFUSAL_PAST);
 	assert_int_equal(set_engine(CHAIN_BFT, 5), 0);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	go_to(5);
 	assert_epoch(CHAIN_BFT, 5);
-	assert_int_equal(signal_engines(1, CAN_RUN_ORDERED), 0);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_int_equal(signal_engines(1, CAN_RUN_RAFT), 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	go_to(6);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	assert_plan(0, 0);
 }
 
 /* Every node must be able to follow the ledger, also a learner. */
 TEST(a_node_has_not_reported)
 {
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_node(3, 1), 0);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(3);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 	go_to(4);
 	assert_plan(0, 0);
-	assert_int_equal(signal_engines(3, ORDERED_OR_BFT), 0);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_int_equal(signal_engines(3, RAFT_OR_BFT), 0);
+	assert_epoch(CHAIN_RAFT, 0);
 
 	assert_int_equal(set_engine(CHAIN_ETCD, 5), 0);
 	go_to(6);
-	assert_epoch(CHAIN_ORDERED, 0);
-	report(NODES + 1, ORDERED_OR_BFT | CAN_RUN_ETCD);
+	assert_epoch(CHAIN_RAFT, 0);
+	report(NODES + 1, RAFT_OR_BFT | CAN_RUN_ETCD);
 	assert_int_equal(set_engine(CHAIN_ETCD, 7), 0);
 	go_to(8);
 	assert_epoch(CHAIN_ETCD, 7);
@@ -131,11 +131,11 @@ TEST(a_node_has_not_reported)
 TEST(votes_have_weights_again)
 {
 	state_set_chain(f->memory.state, CHAIN_BFT);
-	report(NODES, ORDERED_OR_BFT);
-	assert_int_equal(set_engine(CHAIN_ORDERED, 3), 0);
+	report(NODES, RAFT_OR_BFT);
+	assert_int_equal(set_engine(CHAIN_RAFT, 3), 0);
 	assert_int_equal(set_weight(1, 2), 0);
-	assert_int_equal(set_engine(CHAIN_ORDERED, 3), REFUSAL_ONE_VOTE);
-	assert_plan(CHAIN_ORDERED, 3);
+	assert_int_equal(set_engine(CHAIN_RAFT, 3), REFUSAL_ONE_VOTE);
+	assert_plan(CHAIN_RAFT, 3);
 	go_to(4);
 	assert_epoch(CHAIN_BFT, 0);
 	assert_plan(0, 0);
@@ -143,12 +143,12 @@ TEST(votes_have_weights_again)
 
 TEST(cancelled)
 {
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
-	assert_int_equal(set_engine(CHAIN_ORDERED, 0), 0);
+	assert_int_equal(set_engine(CHAIN_RAFT, 0), 0);
 	assert_plan(0, 0);
 	go_to(4);
-	assert_epoch(CHAIN_ORDERED, 0);
+	assert_epoch(CHAIN_RAFT, 0);
 }
 
 /* A report belongs to a node as long as that is in the ledger, wherever its
@@ -209,7 +209,7 @@ TEST(root_and_snapshot)
 	struct hash cancelled = state_root(state);
 	assert_true(hash_equal(&cancelled, &plain));
 
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(3);
 	assert_copied();
@@ -226,7 +226,7 @@ TEST(reverted)
 {
 	struct state *state = f->memory.state;
 
-	report(NODES, ORDERED_OR_BFT);
+	report(NODES, RAFT_OR_BFT);
 	assert_int_equal(set_engine(CHAIN_BFT, 3), 0);
 	go_to(2);
 	struct hash roots[2] = {state_root(state)};
@@ -241,8 +241,7 @@ TEST(reverted)
 		struct hash root = state_root(state);
 		assert_true(hash_equal(&root, &roots[i]));
 		assert_plan(CHAIN_BFT, 3);
-		assert_epoch(
-			i == 1 ? CHAIN_BFT : CHAIN_ORDERED, i == 1 ? 3 : 0);
-		assert_int_equal(epoch_of_block(state).engine, CHAIN_ORDERED);
+		assert_epoch(i == 1 ? CHAIN_BFT : CHAIN_RAFT, i == 1 ? 3 : 0);
+		assert_int_equal(epoch_of_block(state).engine, CHAIN_RAFT);
 	}
 }

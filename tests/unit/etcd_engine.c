@@ -8,7 +8,7 @@
 
 #include "base/random.h"
 #include "replica/cache.h"
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 
 enum { SELF, B, C, VOTERS, NOBODY = VOTERS, HEARTBEAT = 10 };
 
@@ -36,11 +36,11 @@ static struct key key_of(size_t node)
 /* Note a question for blocks, or for a vote. */
 static void note_message(struct view bytes)
 {
-	struct ordered_message message;
-	assert_int_equal(ordered_message_decode(&message, bytes), ERR_OK);
-	asks_of_peers += message.kind == ORDERED_APPEND_REPLY;
-	votes += message.kind == ORDERED_PRE_VOTE_REPLY;
-	if (message.kind != ORDERED_PRE_VOTE)
+	struct raft_message message;
+	assert_int_equal(raft_message_decode(&message, bytes), ERR_OK);
+	asks_of_peers += message.kind == RAFT_APPEND_REPLY;
+	votes += message.kind == RAFT_PRE_VOTE_REPLY;
+	if (message.kind != RAFT_PRE_VOTE)
 		return;
 	vote_height = message.height;
 	vote_term = message.round;
@@ -97,8 +97,8 @@ static void save_all(void)
 /* Build two chains of blocks, which differ from `fork` on. */
 static void make_chains(uint64_t fork)
 {
-	const struct ordered_field first = {.term = 1};
-	size_t size = ordered_field_encode(field, sizeof(field), &first);
+	const struct raft_field first = {.term = 1};
+	size_t size = raft_field_encode(field, sizeof(field), &first);
 	for (size_t chain = 0; chain < 2; chain++) {
 		for (uint64_t height = 1; height < 10; height++) {
 			struct engine_block *block = &blocks[chain][height];
@@ -193,21 +193,21 @@ static void make_block(uint64_t height)
 	});
 }
 
-static void receive(size_t from, const struct ordered_message *message)
+static void receive(size_t from, const struct raft_message *message)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 	struct event event = {
 		.type = EVENT_RECEIVE, .receive.from = key_of(from)};
 	event.receive.message = view_of(
-		bytes, ordered_message_encode(bytes, sizeof(bytes), message));
+		bytes, raft_message_encode(bytes, sizeof(bytes), message));
 	step(event);
 }
 
 /* Let a voter agree with this node as the leader. */
 static void agree(size_t voter)
 {
-	const struct ordered_message message = {
-		.kind = ORDERED_PRE_VOTE_REPLY,
+	const struct raft_message message = {
+		.kind = RAFT_PRE_VOTE_REPLY,
 		.term = 1,
 		.round = vote_term,
 	};
@@ -412,7 +412,7 @@ TEST(a_node_replaces_the_leader_only_with_the_votes_of_a_quorum)
 
 TEST(a_voter_agrees_if_the_leader_has_what_it_signed)
 {
-	struct ordered_message message = {.kind = ORDERED_PRE_VOTE, .term = 1};
+	struct raft_message message = {.kind = RAFT_PRE_VOTE, .term = 1};
 	answer(B, 0, 3, 0);
 	message.height = 2; /* etcd was restored, and B did not have block 3 */
 	receive(B, &message);
@@ -451,12 +451,12 @@ TEST(an_invalid_block_is_reported)
 /* Both peers send the first three blocks. Only one of them was asked. */
 static void send_deleted(void)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
-	struct ordered_message message = {.kind = ORDERED_APPEND, .term = 1};
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
+	struct raft_message message = {.kind = RAFT_APPEND, .term = 1};
 	message.hash = blocks[0][0].ref.hash;
 	struct event event = {.type = EVENT_RECEIVE};
 	event.receive.message = view_of(
-		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
+		bytes, raft_message_encode(bytes, sizeof(bytes), &message));
 	event.receive.blocks = &blocks[0][1];
 	event.receive.block_count = 3;
 	for (size_t peer = B; peer <= C; peer++) {
@@ -554,24 +554,23 @@ static void answer_anything(void)
 /* Let both other voters agree with any leader, or send blocks. */
 static void receive_anything(void)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 	struct event event = {.type = EVENT_RECEIVE};
 	struct engine_status status;
 
 	ops->status(engine, &status);
-	struct ordered_message message = {.kind = ORDERED_PRE_VOTE_REPLY,
-		.term = 1,
-		.round = status.term};
+	struct raft_message message = {
+		.kind = RAFT_PRE_VOTE_REPLY, .term = 1, .round = status.term};
 
 	if (draw(2) == 0) {
 		event.receive.blocks = some_blocks(&event.receive.block_count);
-		message.kind = ORDERED_APPEND;
+		message.kind = RAFT_APPEND;
 		message.height = event.receive.blocks->ref.header.height - 1;
 		message.hash = event.receive.blocks->ref.header.parent;
 	}
 
 	event.receive.message = view_of(
-		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
+		bytes, raft_message_encode(bytes, sizeof(bytes), &message));
 	for (size_t peer = B; peer <= C; peer++) {
 		event.receive.from = key_of(peer);
 		step(event);

@@ -448,7 +448,7 @@ TEST(it_reports_its_engines)
 		work();
 	}
 	assert_int_equal(state_node_engines(state, self),
-		1 << CHAIN_ORDERED | 1 << CHAIN_BFT);
+		1 << CHAIN_RAFT | 1 << CHAIN_BFT);
 	assert_int_equal(state_engine_plan(state).height, 1000);
 }
 

@@ -59,7 +59,7 @@ UNUSED static void set_up(void)
 	memset(&bench, 0, sizeof(bench));
 	bench.genesis = genesis_new();
 	bench.genesis->node_count = 1;
-	bench.engine = engine_find("ordered");
+	bench.engine = engine_find("raft");
 	make_top();
 	assert_int_equal(block_log_init(top, bench.why), ERR_OK);
 	assert_int_equal(bus_open(&bench.bus, node_keys(0)), ERR_OK);

@@ -3,7 +3,7 @@
  */
 #include "replica_fixture.h"
 
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 #include "replica/node_core.h"
 
 AROUND_EACH(set_up, tear_down);
@@ -60,7 +60,7 @@ static enum err give(struct node_event event)
 static void open_core(uint64_t log_tip)
 {
 	struct node_core_config config = {
-		.engine = engine_find("ordered"),
+		.engine = engine_find("raft"),
 		.genesis = self.genesis,
 		.self = node_keys(0),
 		.limits = &replica_limits_small,
@@ -68,7 +68,7 @@ static void open_core(uint64_t log_tip)
 		.log_tip = log_tip,
 	};
 	free(self.memory);
-	open_replica("ordered", MINE_NEVER);
+	open_replica("raft", MINE_NEVER);
 	node_core_open(&bench.core, &config, self.replica);
 	give((struct node_event){.type = NODE_START});
 	memset(&bench.seen, 0, offsetof(struct core_seen, record));
@@ -84,9 +84,9 @@ static void begin(void)
 static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 	const struct view *blocks, size_t count)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = 7, /* term of the blocks that build_as() makes */
 		.round = commit + 1,
 		.height = height,
@@ -95,7 +95,7 @@ static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 		.hash = *parent,
 	};
 
-	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
+	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
 	assert_int_equal(give((struct node_event){
 				 .type = NODE_RECEIVE,
 				 .from = node_keys(1)->key,
@@ -147,7 +147,7 @@ static void verify(uint64_t bad)
 static void return_own(uint64_t height)
 {
 	const struct vote_statement statement = {
-		.chain = CHAIN_ORDERED, .height = height};
+		.chain = CHAIN_RAFT, .height = height};
 	struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &statement,
 		node_keys(0), &self.genesis->network);
 	uint8_t bytes[PRECOMMIT_BYTES_MAX];
@@ -221,7 +221,7 @@ TEST(a_lost_block_is_no_rollback)
 	save();
 	self.record = view_of(bench.seen.record, bench.seen.record_size);
 	uint64_t height =
-		replica_signed_height(engine_find("ordered"), self.record);
+		replica_signed_height(engine_find("raft"), self.record);
 	assert_int_equal(height, 1);
 	open_core(0);
 	return_own(1);

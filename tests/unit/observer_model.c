@@ -258,7 +258,7 @@ TEST(most_nodes_decide_which_engine_it_is)
 	for (size_t node = 0; node < 3; node++)
 		assert_true(send_status(node, 10, 1));
 	report_bft(0, 1000000);
-	assert_int_equal(model.engines[0].now, CHAIN_ORDERED);
+	assert_int_equal(model.engines[0].now, CHAIN_RAFT);
 	assert_int_equal(model.happening_count, 3); /* each node is up */
 	report_bft(1, 1200);
 	report_bft(2, 1200);

@@ -129,7 +129,7 @@ TEST(a_chain_is_drawn_newest_right)
 		"[1:0f0]-[2:101]-[3:111]-[4:121]-[5:131]-<1:141>");
 	assert_line("the_leader_node", "  0 leader    [");
 	assert_string_equal(line_with("forks"),
-		"ordered       final 19  forks 0  reorganised 0");
+		"raft          final 19  forks 0  reorganised 0");
 	frame.rows = 40;
 	draw(NOW);
 	line_with("  term 3  height 20  final 19  mempool 0  peers 4");
@@ -239,8 +239,8 @@ TEST(two_chains_are_two_lines)
 	assert_true(model_status(&model, 0, &status, NOW));
 	draw(NOW);
 	assert_line("pow  ", "ordered in 2.1 s");
-	assert_line("ordered  ", "ordered in 0.42 ms");
-	assert_line("ordered  ", "final in 920 ms");
+	assert_line("raft  ", "ordered in 0.42 ms");
+	assert_line("raft  ", "final in 920 ms");
 	line_with("1 the_leader_node   0 leader    <00000>");
 	line_with("  pow                           <77777>");
 
@@ -273,14 +273,14 @@ TEST(the_engine_changes)
 	frame.rows = 40;
 	report_numbers(planned, 2);
 	draw(NOW);
-	assert_line("ordered ", "  bft from block 1201 on  forks 0");
+	assert_line("raft ", "  bft from block 1201 on  forks 0");
 	line_with("  term 2  height");
 	report_numbers(changed, 2);
 	draw(NOW);
 	assert_line("bft  ", "  forks 0");
 	line_with("  round 2  height");
 	line_with("16:40:00 bft makes the blocks from 1201 on");
-	assert_false(is_shown("ordered"));
+	assert_false(is_shown("raft"));
 	assert_false(is_shown("from block"));
 }
 
@@ -322,7 +322,7 @@ TEST(important_events_stay)
 		model_note(&model, NOW, false, "note %d", i);
 
 	draw(NOW);
-	line_with("16:40:00 ordered: fork at 21, the_blue_sky has 55555 "
+	line_with("16:40:00 raft: fork at 21, the_blue_sky has 55555 "
 		  "beside 15151");
 	line_with("16:40:00 the_blue_sky is leader of term 4");
 	line_with("note 99");

@@ -30,7 +30,7 @@ static _Noreturn void program(int argc, char **argv)
 		{"data", "DIR", "where blocks are kept", NULL, true},
 		{"key", "FILE", "the key file", NULL, true},
 		{"election", "MS", "election timeout", "500"},
-		{"engine", "NAME", "consensus engine", "ordered"},
+		{"engine", "NAME", "consensus engine", "raft"},
 		{"json", NULL, "JSON lines"},
 		{"peer", "NAME...", "any number of them"},
 		{"draw", "FILE", "a picture", .optional = true},
@@ -140,13 +140,13 @@ TEST(command_line)
 {
 	struct run got = run("--data d --key k");
 
-	assert_string_equal(got.out, "d k 500 ordered 0\n");
+	assert_string_equal(got.out, "d k 500 raft 0\n");
 	assert_string_equal(got.error, "");
 	assert_int_equal(got.exit_code, 0);
 	got = run("--key=k one --json --election 10 --data=d two");
-	assert_string_equal(got.out, "d k 10 ordered 1 one two\n");
+	assert_string_equal(got.out, "d k 10 raft 1 one two\n");
 	got = run("--data d --key k --key l");
-	assert_string_equal(got.out, "d l 500 ordered 0\n");
+	assert_string_equal(got.out, "d l 500 raft 0\n");
 }
 
 TEST(file)
@@ -160,21 +160,21 @@ TEST(file)
 
 	assert_string_equal(got.error, "");
 	assert_string_equal(
-		got.out, "/var/lib/perch blue sky.key 1000 ordered 1\n");
+		got.out, "/var/lib/perch blue sky.key 1000 raft 1\n");
 	/* The command line overrides the file. */
 	got = run_file(
 		"data = d\nkey = k\nelection = 1\n", "--election 20 --key l");
-	assert_string_equal(got.out, "d l 20 ordered 0\n");
+	assert_string_equal(got.out, "d l 20 raft 0\n");
 	/* A Windows program has written the file. */
 	got = run_file("\xef\xbb\xbf"
 		       "data = d\r\nkey = \"k\"\r\njson = yes\r\n\x1a",
 		"");
 	assert_string_equal(got.error, "");
-	assert_string_equal(got.out, "d k 500 ordered 1\n");
+	assert_string_equal(got.out, "d k 500 raft 1\n");
 	/* Another program has appended a line end after Ctrl-Z. */
 	got = run_file("data = d\r\nkey = \"k\"\r\n\x1a\r\n", "");
 	assert_string_equal(got.error, "");
-	assert_string_equal(got.out, "d k 500 ordered 0\n");
+	assert_string_equal(got.out, "d k 500 raft 0\n");
 }
 
 /* If a setting is given several times, all its values count. Values on the
@@ -184,11 +184,11 @@ TEST(repeated)
 	struct run got = run("--data d --key k --peer a --peer=b=c");
 
 	assert_string_equal(got.error, "");
-	assert_string_equal(got.out, "d k 500 ordered 0 [a b=c]\n");
+	assert_string_equal(got.out, "d k 500 raft 0 [a b=c]\n");
 	got = run_file("data = d\nkey = k\npeer = \"a b\"\npeer = c\n", "");
-	assert_string_equal(got.out, "d k 500 ordered 0 [a b c]\n");
+	assert_string_equal(got.out, "d k 500 raft 0 [a b c]\n");
 	got = run_file("data = d\nkey = k\npeer = a\n", "--peer b --peer c");
-	assert_string_equal(got.out, "d k 500 ordered 0 [b c]\n");
+	assert_string_equal(got.out, "d k 500 raft 0 [b c]\n");
 }
 
 /* An option may stand without its argument. The next word is the argument if it
@@ -214,9 +214,9 @@ TEST(optional_argument)
 			cases[i].arguments);
 		struct run got = run(all);
 		assert_string_equal(got.error, "");
-		assert_non_null(strstr(got.out, "d k 500 ordered 0"));
+		assert_non_null(strstr(got.out, "d k 500 raft 0"));
 		assert_string_equal(
-			got.out + strlen("d k 500 ordered 0"), cases[i].out);
+			got.out + strlen("d k 500 raft 0"), cases[i].out);
 	}
 	assert_non_null(strstr(run("--help").out, "--draw[=FILE]"));
 }

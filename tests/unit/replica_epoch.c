@@ -4,7 +4,7 @@
 #include "replica_fixture.h"
 
 #include "consensus/etcd/state.h"
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 #include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
@@ -104,16 +104,16 @@ static void claim_epoch(int from, uint64_t since, uint64_t state)
 /* Let leader `from` offer the state at this height. */
 static void offer_state(int from, uint64_t height)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
-	struct ordered_message offer = {
-		.kind = ORDERED_SNAPSHOT,
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
+	struct raft_message offer = {
+		.kind = RAFT_SNAPSHOT,
 		.term = 1,
 		.log_term = 1,
 		.height = height,
 		.commit = height,
 	};
 
-	deliver(from, view_of(bytes, ordered_message_encode(
+	deliver(from, view_of(bytes, raft_message_encode(
 					     bytes, sizeof(bytes), &offer)));
 }
 
@@ -162,7 +162,7 @@ TEST(an_invented_change)
 {
 	const struct state *old = chain_state(self.maker.chain);
 
-	begin("ordered");
+	begin("raft");
 	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 1);
@@ -175,7 +175,7 @@ TEST(an_invented_change_and_a_true_state)
 {
 	const struct state *offered = chain_state(self.maker.chain);
 
-	begin("ordered");
+	begin("raft");
 	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	offer_state(1, 9);
@@ -188,7 +188,7 @@ TEST(an_invented_change_and_a_true_state)
 /* One of two members may be down by now. So node 0 asks them by turns. */
 TEST(a_state_from_another_member)
 {
-	begin("ordered");
+	begin("raft");
 	claim_epoch(1, 1, 1);
 	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
@@ -224,7 +224,7 @@ TEST(a_missed_change)
 {
 	const struct state *state = chain_state(self.maker.chain);
 
-	begin("ordered");
+	begin("raft");
 	plan_change();
 	(void)build_as(&self.maker, 1, self.tick.wall + 1, true);
 	claim_epoch(2, 2, 2);
@@ -238,20 +238,20 @@ TEST(a_missed_change)
 /* Let leader 1 append the next block, and let the other nodes sign it. */
 static void append_signed(uint64_t height)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 	struct chain_tip tip = chain_tip(replica_chain(self.replica));
 	struct block_ref block = build_as(
 		&self.maker, 1, self.tick.wall + (time_ms)height, true);
 	struct vote_statement at = statement_of(&block);
-	struct ordered_message append = {
-		.kind = ORDERED_APPEND,
+	struct raft_message append = {
+		.kind = RAFT_APPEND,
 		.term = 7, /* term of the blocks that build_as() makes */
 		.height = tip.height,
 		.hash = tip.hash,
 		.log_term = tip.height > 0 ? 7 : 0,
 		.commit = height,
 	};
-	size_t size = ordered_message_encode(bytes, sizeof(bytes), &append);
+	size_t size = raft_message_encode(bytes, sizeof(bytes), &append);
 
 	assert_int_equal(
 		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
@@ -270,7 +270,7 @@ TEST(a_read_during_the_change)
 {
 	struct event read = {.type = EVENT_READ, .read.task = 5};
 
-	begin("ordered");
+	begin("raft");
 	plan_change();
 	append_signed(1);
 	replica_event(self.replica, &self.tick, read, &self.out);
@@ -289,7 +289,7 @@ TEST(a_read_during_the_change)
  * They do not sign that block again. */
 TEST(a_signature_before_the_change)
 {
-	begin("ordered");
+	begin("raft");
 	plan_change_to(CHAIN_ETCD);
 	append_signed(1);
 	append_signed(2);
@@ -340,7 +340,7 @@ TEST(a_snapshot_just_before_the_last_block)
 
 	self.genesis->node_count = 1;
 	begin("bft");
-	submit(plan_engine(CHAIN_ORDERED, last), keys_of(AUTHORITY));
+	submit(plan_engine(CHAIN_RAFT, last), keys_of(AUTHORITY));
 	submit(report_engines(0), node_keys(0));
 	while (tip_height() < SNAPSHOT_EVERY - 1)
 		reserve(10 + tip_height());
@@ -381,7 +381,7 @@ static uint64_t restart(const struct disk *disk, uint64_t count)
 
 	free(self.memory);
 	self.record = view_of(disk->record, disk->record_size);
-	open_replica("ordered", MINE_NEVER);
+	open_replica("raft", MINE_NEVER);
 	while (height < count &&
 		replica_restore_block(self.replica,
 			view_of(bench.disk.blocks[height + 1],
@@ -390,14 +390,14 @@ static uint64_t restart(const struct disk *disk, uint64_t count)
 	return height;
 }
 
-/* Node 0 is the only voter. Block 4 is the last one of `ordered`, and `bft` has
+/* Node 0 is the only voter. Block 4 is the last one of `raft`, and `bft` has
  * made block 5, which is on the disk but not final. */
 TEST(a_restart_after_the_change)
 {
 	static struct disk before, after;
 
 	self.genesis->node_count = 1;
-	begin("ordered");
+	begin("raft");
 	sign_own();
 	submit(plan_engine(CHAIN_BFT, 4), keys_of(AUTHORITY));
 	sign_own();
@@ -420,29 +420,29 @@ TEST(a_restart_after_the_change)
 	start_replica();
 	assert_int_equal(replica_epoch(self.replica).since, 4);
 	assert_int_equal(
-		replica_signed_height(engine_find("ordered"), self.record), 4);
-	/* A log without the last block of `ordered` is not enough. */
+		replica_signed_height(engine_find("raft"), self.record), 4);
+	/* A log without the last block of `raft` is not enough. */
 	assert_int_equal(restart(&after, 3), 3);
 	assert_true(replica_lost_epoch(self.replica));
 	/* The record of the new epoch was not durable yet. Block 4 may not be
-	 * final, so `ordered` goes on. */
+	 * final, so `raft` goes on. */
 	assert_int_equal(restart(&before, 5), 4);
 	start_replica();
 	assert_int_equal(replica_epoch(self.replica).since, 0);
 	assert_int_equal(replica_final(self.replica), 0);
 }
 
-/* Node 0 has signed blocks up to height 3 that etcd has lost. `ordered` plays
+/* Node 0 has signed blocks up to height 3 that etcd has lost. `raft` plays
  * etcd here. No later engine may sign others there, also after a restart. */
 TEST(lost_signatures_outlive_their_engine)
 {
 	static struct disk after;
-	struct engine_ops outside = engine_ordered;
+	struct engine_ops outside = engine_raft;
 	outside.is_ordered_outside = true;
 
-	begin("ordered");
+	begin("raft");
 	self.replica->ops = &outside;
-	((struct ordered *)self.replica->engine)->sign_above = 3;
+	((struct raft *)self.replica->engine)->sign_above = 3;
 	plan_change_to(CHAIN_BFT);
 
 	append_signed(1);
@@ -456,8 +456,7 @@ TEST(lost_signatures_outlive_their_engine)
 	start_replica();
 	assert_true(replica_signed_another(self.replica, 3));
 	assert_false(replica_signed_another(self.replica, 4));
-	assert_int_equal(
-		replica_signed_height(&engine_ordered, self.record), 3);
+	assert_int_equal(replica_signed_height(&engine_raft, self.record), 3);
 }
 
 /* A lying leader gave node 0 blocks up to height 3, and it signed them. A
@@ -465,7 +464,7 @@ TEST(lost_signatures_outlive_their_engine)
  * liar. */
 TEST(a_deceived_node_signs_no_second_block)
 {
-	begin("ordered");
+	begin("raft");
 	self.replica->status.sign_above = 3;
 	assert_false(replica_signed_another(self.replica, 3));
 	self.genesis->liars = 1;
@@ -482,7 +481,7 @@ TEST(lost_blocks_of_the_earlier_engine)
 	self.genesis->node_count = 1;
 	begin("bft");
 	self.replica->config.lost_height = 40;
-	submit(plan_engine(CHAIN_ORDERED, 3), keys_of(AUTHORITY));
+	submit(plan_engine(CHAIN_RAFT, 3), keys_of(AUTHORITY));
 	submit(report_engines(0), node_keys(0));
 	reserve(10);
 	let_pass(HEARTBEAT_MS);
@@ -497,7 +496,7 @@ TEST(a_late_message_of_the_earlier_engine)
 {
 	struct view late = view_text("late");
 
-	begin("ordered");
+	begin("raft");
 	plan_change();
 	append_signed(1);
 	append_signed(2);

@@ -3,7 +3,7 @@
  */
 #include "replica_fixture.h"
 
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 #include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
@@ -50,18 +50,18 @@ static void record_output(const struct output *output)
 static void begin(void)
 {
 	memset(&bench, 0, sizeof(bench));
-	open_replica("ordered", MINE_NEVER);
+	open_replica("raft", MINE_NEVER);
 	start_replica();
 }
 
 /* Deliver a message of node `from`, with this block; NULL: without a block. */
 static enum err deliver(
-	int from, struct ordered_message message, const struct block_ref *block)
+	int from, struct raft_message message, const struct block_ref *block)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 
 	message.round = ++bench.round;
-	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
+	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
 	return replica_receive(self.replica, &self.tick, &node_keys(from)->key,
 		view_of(bytes, size), block == NULL ? NULL : &block->bytes,
 		block != NULL, &self.out);
@@ -71,8 +71,8 @@ static enum err deliver(
  * a block. */
 static enum err deliver_append(int from, const struct block_ref *block)
 {
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = 7, /* term of the blocks that build_as() makes */
 		.hash = self.genesis->network,
 	};
@@ -195,7 +195,7 @@ TEST(a_block_is_reverted_before_it_is_executed)
  * stopped before it executed the block. */
 TEST(a_block_without_an_enrolled_key_is_not_restored)
 {
-	open_replica("ordered", MINE_NEVER);
+	open_replica("raft", MINE_NEVER);
 	struct block_ref block =
 		build_as(&self.maker, NODES, self.tick.wall + 1, true);
 	assert_int_equal(
@@ -283,8 +283,8 @@ TEST(an_expired_transaction)
 static void extend(const struct block_ref *block, uint64_t commit)
 {
 	struct chain_tip tip = chain_tip(replica_chain(self.replica));
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = 7,
 		.height = tip.height,
 		.hash = tip.hash,
@@ -590,9 +590,8 @@ TEST(an_early_result)
  * has done nothing wrong. */
 TEST(a_late_result_of_a_replaced_block)
 {
-	struct ordered_message append = {.kind = ORDERED_APPEND,
-		.term = 8,
-		.hash = self.genesis->network};
+	struct raft_message append = {
+		.kind = RAFT_APPEND, .term = 8, .hash = self.genesis->network};
 
 	begin();
 	self.is_slow = true;

@@ -162,13 +162,13 @@ static void assert_certifies(
 	assert_true(statement_equal(&out, statement));
 }
 
-/* ---- certificates, with the engine `ordered` ---- */
+/* ---- certificates, with the engine `raft` ---- */
 
 TEST(a_certificate)
 {
 	struct vote_statement at = statement_at(3, 1);
 
-	begin("ordered");
+	begin("raft");
 	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(bench.certified + bench.passed, 0);
 	/* Node 2 passes on node 1's signature, which counts only once. */
@@ -192,7 +192,7 @@ TEST(what_is_refused)
 	struct vote_statement at = statement_at(3, 1), other = at;
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 
-	begin("ordered");
+	begin("raft");
 	other.chain = 1;
 	assert_int_equal(deliver_precommit(1, 1, &other), ERR_NETWORK);
 	struct signed_vote precommit = signed_by(1, &at);
@@ -228,7 +228,7 @@ TEST(a_double_signer)
 	struct vote_statement two = statement_at(3, 2);
 	struct vote_statement three = statement_at(3, 3);
 
-	begin("ordered");
+	begin("raft");
 	assert_int_equal(deliver_precommit(1, 1, &one), ERR_OK);
 	assert_int_equal(deliver_precommit(1, 2, &two), ERR_OK);
 	assert_int_equal(bench.evidence, 1);

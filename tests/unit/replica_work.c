@@ -29,7 +29,7 @@ static uint32_t waiting(enum who who)
 static void lead_beside_tower(void)
 {
 	self.genesis->node_count = 1;
-	open_replica("ordered", MINE_NEVER);
+	open_replica("raft", MINE_NEVER);
 	start_replica();
 	self.tick.now += MINUTE;
 	replica_timer(self.replica, &self.tick, &self.out);

@@ -66,7 +66,7 @@ TEST(usage)
 		{"amend 00112233445566778899aabbccddeeff --config %C",
 			"different"},
 		{"set-engine --config %C", "ENGINE: missing"},
-		{"set-engine raft --config %C", "ordered, bft or etcd"},
+		{"set-engine paxos --config %C", "raft, bft or etcd"},
 		{"set-engine pow --config %C", "takes no part"},
 		{"set-engine bft --at soon --config %C", "not a number"},
 	};

@@ -8,7 +8,7 @@ import sys
 sys.path.insert(0, sys.path[0] + "/../../../tests/support")
 from browser import LAB, Page, browser  # noqa: E402
 
-LINK = "#engine=ordered&vs=pow&seed=3&do=14000000.cut.AB.CDEZ&at=36100000"
+LINK = "#engine=raft&vs=pow&seed=3&do=14000000.cut.AB.CDEZ&at=36100000"
 PICTURE = pathlib.Path(__file__).resolve().parents[3] / ".github" / "lab.png"
 
 with browser() as driver:

@@ -7,7 +7,7 @@ export const SECOND = 1e6; // all moments are in simulated microseconds
 export const END = 600 * SECOND;
 
 export const newRun = (values) => ({
-  engine: "ordered",
+  engine: "raft",
   vs: "", // a second engine, side by side
   seed: 1, nodes: 5, liars: 0,
   story: "",

@@ -69,7 +69,7 @@ const fork = {
 const dead = (view) => view.nodes.find((d) => !d.up);
 
 const leader = {
-  run: {engine: "ordered", nodes: 5, seed: 7, at: 12 * SECOND},
+  run: {engine: "raft", nodes: 5, seed: 7, at: 12 * SECOND},
   pages: [{
     see: seeLeader,
     act: (view) => ["kill." + leaderOf(view.nodes).node],
@@ -99,7 +99,7 @@ const trio = (view) => groups(view)[0]?.length === 3 &&
   leaderOf(groups(view)[0]) && groups(view)[0];
 
 const three = {
-  run: {engine: "ordered", nodes: 5, seed: 2, at: 12 * SECOND},
+  run: {engine: "raft", nodes: 5, seed: 2, at: 12 * SECOND},
   pages: [{
     see: seeLeader,
     act: (view) => [isolation(view,
@@ -162,7 +162,7 @@ function cast(view) {
 const lonely = (view) => view.nodes.find((d) => d.links.length === 0);
 
 const disk = {
-  run: {engine: "ordered", nodes: 3, seed: 2, at: 12 * SECOND},
+  run: {engine: "raft", nodes: 3, seed: 2, at: 12 * SECOND},
   pages: [{
     see: seeLeader,
     act: (view) => [isolation(view,
@@ -196,7 +196,7 @@ const rivals = (view) => view.requests.filter((d) => d.clash).slice(0, 2)
   .sort((a, b) => (b.code === "granted") - (a.code === "granted"));
 
 const order = {
-  run: {engine: "ordered", nodes: 5, seed: 5, at: 12 * SECOND},
+  run: {engine: "raft", nodes: 5, seed: 5, at: 12 * SECOND},
   pages: [{
     see: seeLeader,
     act: () => ["clash"],

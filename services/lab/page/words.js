@@ -63,7 +63,7 @@ addWords({
   message_other: ["other", "その他"],
   message_false: ["false", "嘘"],
   // engines
-  engine_ordered: ["a leader", "リーダー方式"],
+  engine_raft: ["a leader", "リーダー方式"],
   engine_pow: ["mining", "マイニング"],
   engine_bft: ["voting", "投票方式"],
   engine_etcd: ["a shared log", "共有ログ方式"],

@@ -87,7 +87,7 @@ static void warn(struct io *io, time_ms now)
  * of 2^n for the number n of each. */
 static uint8_t engines_of(const struct io *io)
 {
-	unsigned sum = 1u << CHAIN_ORDERED | 1u << CHAIN_BFT;
+	unsigned sum = 1u << CHAIN_RAFT | 1u << CHAIN_BFT;
 
 	if (io->config.etcd != NULL)
 		sum |= 1u << CHAIN_ETCD;
@@ -184,8 +184,8 @@ static time_ms election_needed(const struct io *io)
 		voters += links->items[i]->role == MEMBER_VOTER;
 	time_ms round_trip = links_round_trip(
 		links, quorum_of(voters, io->config.genesis->liars) - 1);
-	if (state_epoch(io_ledger(io)).engine != CHAIN_ORDERED ||
-		links->learner || 2 * round_trip <= io->config.election_ms)
+	if (state_epoch(io_ledger(io)).engine != CHAIN_RAFT || links->learner ||
+		2 * round_trip <= io->config.election_ms)
 		return 0;
 	return (4 * round_trip / 100 + 1) * 100;
 }

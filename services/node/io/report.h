@@ -39,7 +39,7 @@ struct reports {
  * support. If a change of the engine is planned, report which engines this node
  * can run. */
 void io_protocol_work(struct io *io, time_ms now);
-/* With the engine `ordered`, warn if the voters are so far apart that no leader
+/* With the engine `raft`, warn if the voters are so far apart that no leader
  * can stay. */
 void io_distance_work(struct io *io, time_ms now);
 /* Warn if the ledger's replay cache fills, and name the party

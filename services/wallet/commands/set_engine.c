@@ -27,12 +27,12 @@ static unsigned read_engine(const struct wallet *wallet)
 	if (engine == CHAIN_POW)
 		wallet_refuse(wallet, "ENGINE",
 			"pow takes no part in changes of the engine; use "
-			"ordered, bft or etcd",
+			"raft, bft or etcd",
 			"pow は変更できません。"
-			"ordered、bft、etcd のどれかにしてください");
+			"raft、bft、etcd のどれかにしてください");
 	if (engine == CHAINS)
-		wallet_refuse(wallet, "ENGINE", "expected ordered, bft or etcd",
-			"ordered、bft、etcd のどれかにしてください");
+		wallet_refuse(wallet, "ENGINE", "expected raft, bft or etcd",
+			"raft、bft、etcd のどれかにしてください");
 	return engine;
 }
 
@@ -95,7 +95,7 @@ const struct command command_set_engine = {
 	.group = GROUP_AUTHORITY,
 	.summary = "let another engine make the blocks",
 	.doc = "Change the engine that makes the blocks, without a pause: "
-	       "ordered, bft or etcd. Each node that can run the new engine "
+	       "raft, bft or etcd. Each node that can run the new engine "
 	       "reports that on the ledger by itself. If one of them has not "
 	       "done so by the last block of the present engine, or if a "
 	       "voter's weight is not 1 and the new engine is not bft, the "

@@ -46,7 +46,7 @@ export function summary(state, link) {
       number(lossy.numbers.lost_packets))};
   if (forks > 1)
     return {mood: "warn", text: say("forked", number(forks))};
-  if (["ordered", "etcd"].includes(state.network.engine) && !leader)
+  if (["raft", "etcd"].includes(state.network.engine) && !leader)
     return {mood: "warn", text: say("no_leader")};
   if (state.verified === 0)
     return {mood: "wait", text: say("no_block")};

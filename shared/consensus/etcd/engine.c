@@ -1,8 +1,8 @@
 /* consensus/etcd/engine.c -- blocks in the order in which etcd has them.
  *
- * etcd plays the leader of the engine `ordered`: every node follows it, and no
+ * etcd plays the leader of the engine `raft`: every node follows it, and no
  * node can be elected. So the log, the signatures that make a block final, the
- * reads and a node's recovery are those of `ordered`. This file sends the
+ * reads and a node's recovery are those of `raft`. This file sends the
  * requests to etcd, and passes the answers on as a leader's messages.
  *
  * Of the nodes, one at a time may add blocks. etcd decides which one: in its
@@ -22,12 +22,12 @@ enum {
 /* The key of etcd as the leader. No node has it. */
 static const struct key etcd_key;
 
-/* Pass an event to the engine `ordered`, and drop its messages to etcd. */
+/* Pass an event to the engine `raft`, and drop its messages to etcd. */
 static void step_log(
 	struct etcd *e, struct effects *out, const struct event *event)
 {
 	size_t kept = out->count, next = kept;
-	engine_ordered.step(&e->log, out, event);
+	engine_raft.step(&e->log, out, event);
 	for (; next < out->count; next++) {
 		struct effect *effect = &out->items[next];
 		if (effect->type == EFFECT_SEND &&
@@ -41,15 +41,15 @@ static void step_log(
 }
 
 void etcd_receive(struct etcd *e, struct effects *out,
-	const struct event *event, struct ordered_message message,
+	const struct event *event, struct raft_message message,
 	const struct engine_block *blocks, size_t count)
 {
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 	struct event received = *event;
 	message.term = e->log.term > 0 ? e->log.term : 1;
 	message.log_term = 0; /* hashes are compared instead */
-	message.flags = ORDERED_NO_REPLY;
-	size_t size = ordered_message_encode(bytes, sizeof(bytes), &message);
+	message.flags = RAFT_NO_REPLY;
+	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
 	CHECK(size > 0);
 	received.type = EVENT_RECEIVE;
 	received.receive.from = etcd_key;
@@ -65,8 +65,8 @@ static void append(struct etcd *e, struct effects *out,
 	const struct event *event, uint64_t height, uint64_t head,
 	const struct engine_block *blocks, size_t count)
 {
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.height = height,
 		.commit = head,
 	};
@@ -97,7 +97,7 @@ static uint64_t locked_height(const struct etcd *e)
 static void cut(struct etcd *e, struct effects *out, uint64_t height)
 {
 	e->peer_tip = min(e->peer_tip, height);
-	if (height < e->log.entries.tip && !ordered_cut(&e->log, out, height))
+	if (height < e->log.entries.tip && !raft_cut(&e->log, out, height))
 		effects_add(out, EFFECT_REPLAY)->replay.height = e->log.final;
 }
 
@@ -113,7 +113,7 @@ bool etcd_is_invalid(const struct etcd *e, const struct engine_block *block)
 	uint64_t term;
 	return (e->log.now < e->invalid_until &&
 		       hash_equal(&block->ref.hash, &e->invalid)) ||
-	       !ordered_block_term(block, &term) || term != 1;
+	       !raft_block_term(block, &term) || term != 1;
 }
 
 /* True if etcd has lost or changed a block that it had before, or has an
@@ -267,7 +267,7 @@ static void on_answer(
 
 static void ask(struct etcd *e, struct effects *out)
 {
-	const struct ordered *log = &e->log;
+	const struct raft *log = &e->log;
 	bool has_more = log->entries.tip > log->commit;
 	struct etcd_request request = {
 		.since = e->since,
@@ -304,7 +304,7 @@ static void ask(struct etcd *e, struct effects *out)
 static void on_job_done(
 	struct etcd *e, struct effects *out, const struct event *event)
 {
-	struct ordered *log = &e->log;
+	struct raft *log = &e->log;
 	if (log->wanted.type != EFFECT_PROPOSE ||
 		event->job_done.task != log->wanted.job.task) {
 		step_log(e, out, event);
@@ -318,13 +318,13 @@ static void on_job_done(
 static void on_receive(
 	struct etcd *e, struct effects *out, const struct event *event)
 {
-	struct ordered_message message;
-	if (ordered_message_decode(&message, event->receive.message) != ERR_OK)
+	struct raft_message message;
+	if (raft_message_decode(&message, event->receive.message) != ERR_OK)
 		return;
-	if (message.kind == ORDERED_READ || message.kind == ORDERED_READ_REPLY)
+	if (message.kind == RAFT_READ || message.kind == RAFT_READ_REPLY)
 		step_log(e, out, event);
-	else if (message.kind == ORDERED_PRE_VOTE ||
-		 message.kind == ORDERED_PRE_VOTE_REPLY)
+	else if (message.kind == RAFT_PRE_VOTE ||
+		 message.kind == RAFT_PRE_VOTE_REPLY)
 		etcd_on_vote(e, out, &event->receive.from, &message);
 	else
 		etcd_on_peer(e, out, event, &message);
@@ -410,7 +410,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 
 	step_log(e, out, &idle);
 	etcd_count_voters(e);
-	ordered_sign(&e->log, out);
+	raft_sign(&e->log, out);
 	etcd_request_block(e, out);
 	ask(e, out);
 	etcd_ask_peer(e, out);
@@ -421,7 +421,7 @@ static void init(void *state, const struct engine_config *config)
 {
 	struct etcd *e = state;
 	memset(e, 0, sizeof(*e));
-	engine_ordered.init(&e->log, config);
+	engine_raft.init(&e->log, config);
 	e->log.abstains = true;       /* etcd leads for ever */
 	e->log.trusts_commit = false; /* etcd can lose committed blocks */
 	e->since = config->since;
@@ -431,20 +431,20 @@ static void init(void *state, const struct engine_config *config)
 
 static void restore(void *state, const struct engine_block *block)
 {
-	engine_ordered.restore(&((struct etcd *)state)->log, block);
+	engine_raft.restore(&((struct etcd *)state)->log, block);
 }
 
 static bool is_consistent(const void *state)
 {
 	const struct etcd *e = state;
-	return ordered_log_is_consistent(&e->log) &&
+	return raft_log_is_consistent(&e->log) &&
 	       e->log.role == ENGINE_FOLLOWER;
 }
 
 static void status(const void *state, struct engine_status *out)
 {
 	const struct etcd *e = state;
-	engine_ordered.status(&e->log, out);
+	engine_raft.status(&e->log, out);
 	if (etcd_leads(e))
 		out->role = ENGINE_LEADER;
 	out->term = e->term;
@@ -454,7 +454,7 @@ static void status(const void *state, struct engine_status *out)
 
 static uint64_t signed_height(struct view record)
 {
-	return engine_ordered.signed_height(record);
+	return engine_raft.signed_height(record);
 }
 
 const struct engine_ops engine_etcd = {

@@ -38,15 +38,14 @@ static bool is_alone(const struct etcd *e)
  * other. */
 void etcd_ask_voters(struct etcd *e, struct effects *out)
 {
-	struct ordered_message message =
-		ordered_new_message(&e->log, ORDERED_PRE_VOTE);
+	struct raft_message message = raft_new_message(&e->log, RAFT_PRE_VOTE);
 	bool needs_votes =
 		etcd_leads(e) ? e->confirmed != e->term : etcd_rejects(e);
 	if (!e->is_current || !needs_votes)
 		return;
 	message.round = e->term;
 	message.height = e->log.commit;
-	ordered_send_voters(&e->log, out, &message);
+	raft_send_voters(&e->log, out, &message);
 }
 
 static bool has_voters(const struct etcd *e)
@@ -55,7 +54,7 @@ static bool has_voters(const struct etcd *e)
 	for (size_t i = 0; i < e->log.peer_count; i++)
 		count += e->log.peers[i].role == MEMBER_VOTER &&
 			 e->log.peers[i].voted;
-	return count >= ordered_quorum(&e->log);
+	return count >= raft_quorum(&e->log);
 }
 
 void etcd_count_voters(struct etcd *e)
@@ -76,16 +75,16 @@ bool etcd_may_replace(const struct etcd *e)
 }
 
 void etcd_on_vote(struct etcd *e, struct effects *out, const struct key *from,
-	const struct ordered_message *message)
+	const struct raft_message *message)
 {
-	struct raft_peer *peer = ordered_find_peer(&e->log, from);
-	struct ordered_message reply =
-		ordered_new_message(&e->log, ORDERED_PRE_VOTE_REPLY);
+	struct raft_peer *peer = raft_find_peer(&e->log, from);
+	struct raft_message reply =
+		raft_new_message(&e->log, RAFT_PRE_VOTE_REPLY);
 	reply.round = message->round;
-	if (message->kind == ORDERED_PRE_VOTE && !e->log.must_recover &&
+	if (message->kind == RAFT_PRE_VOTE && !e->log.must_recover &&
 		!e->is_contradicted && e->log.promised <= message->height)
-		ordered_send(out, from, &reply, 0, 0);
-	if (message->kind == ORDERED_PRE_VOTE_REPLY && peer != NULL &&
+		raft_send(out, from, &reply, 0, 0);
+	if (message->kind == RAFT_PRE_VOTE_REPLY && peer != NULL &&
 		message->round == e->term)
 		peer->voted = true;
 }
@@ -98,15 +97,15 @@ bool etcd_may_add(const struct etcd *e)
 
 void etcd_request_block(struct etcd *e, struct effects *out)
 {
-	struct ordered *log = &e->log;
+	struct raft *log = &e->log;
 	uint64_t tip = log->entries.tip;
 	bool member_free = is_alone(e) || log->members.height <= log->final;
 	const struct effect *current = &log->wanted;
 
 	if (!etcd_may_add(e) || !etcd_may_lead(e) || tip > log->commit ||
-		(tip - log->final >= ORDERED_WINDOW && !is_alone(e))) {
+		(tip - log->final >= RAFT_WINDOW && !is_alone(e))) {
 		if (current->type == EFFECT_PROPOSE)
-			ordered_cancel_job(log, out);
+			raft_cancel_job(log, out);
 		return;
 	}
 
@@ -114,12 +113,12 @@ void etcd_request_block(struct etcd *e, struct effects *out)
 		current->job.member_free == member_free)
 		return;
 
-	struct effect *wanted = ordered_new_job(log, EFFECT_PROPOSE);
-	const struct ordered_field field = {.term = 1};
+	struct effect *wanted = raft_new_job(log, EFFECT_PROPOSE);
+	const struct raft_field field = {.term = 1};
 	wanted->job.height = tip + 1;
-	wanted->job.field_size = ordered_field_encode(
+	wanted->job.field_size = raft_field_encode(
 		wanted->job.field, sizeof(wanted->job.field), &field);
 	CHECK(wanted->job.field_size > 0);
 	wanted->job.member_free = member_free;
-	ordered_emit_job(log, out);
+	raft_emit_job(log, out);
 }

@@ -10,7 +10,7 @@
  * may know none of the present members. */
 static struct key choose_source(const struct etcd *e)
 {
-	const struct ordered *log = &e->log;
+	const struct raft *log = &e->log;
 	bool has_leader = e->term != 0 && !etcd_leads(e);
 	size_t pick = log->random % (log->peer_count + has_leader);
 	return pick < log->peer_count ? log->peers[pick].key : e->leader;
@@ -20,7 +20,7 @@ static struct key choose_source(const struct etcd *e)
  * helped. A state can take long to arrive. */
 void etcd_ask_peer(struct etcd *e, struct effects *out)
 {
-	struct ordered *log = &e->log;
+	struct raft *log = &e->log;
 	bool fetches = log->wanted.type == EFFECT_FETCH_SNAPSHOT;
 	bool is_alone = log->peer_count == 0 && (e->term == 0 || etcd_leads(e));
 
@@ -31,15 +31,14 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 	if (e->asks >= (fetches ? e->patience : 1)) {
 		if (fetches)
 			e->patience *= 2;
-		ordered_cancel_job(log, out);
+		raft_cancel_job(log, out);
 		e->source = choose_source(e);
 		e->asks = 0;
 	}
 
-	struct ordered_message message =
-		ordered_new_message(log, ORDERED_APPEND_REPLY);
+	struct raft_message message = raft_new_message(log, RAFT_APPEND_REPLY);
 	message.height = log->entries.tip;
-	ordered_send(out, &e->source, &message, 0, 0);
+	raft_send(out, &e->source, &message, 0, 0);
 
 	e->asks++;
 	e->source_at = log->now + log->election_ms;
@@ -48,7 +47,7 @@ void etcd_ask_peer(struct etcd *e, struct effects *out)
 /* Handle blocks, or the offer of a state. Nothing that a peer sends counts as
  * being in etcd. */
 static void on_blocks(struct etcd *e, struct effects *out,
-	const struct event *event, struct ordered_message message)
+	const struct event *event, struct raft_message message)
 {
 	const struct engine_block *blocks = event->receive.blocks;
 	size_t count = event->receive.block_count;
@@ -62,13 +61,13 @@ static void on_blocks(struct etcd *e, struct effects *out,
 		if (etcd_is_invalid(e, &blocks[i]))
 			return;
 	}
-	if (message.kind == ORDERED_SNAPSHOT ? message.height <= tip
-					     : message.height != tip)
+	if (message.kind == RAFT_SNAPSHOT ? message.height <= tip
+					  : message.height != tip)
 		return;
 
 	/* The peers do not agree. At least one of them has last blocks that
 	 * etcd never got, so ask again for all of them. */
-	if (message.kind == ORDERED_APPEND && !hash_is_zero(&message.hash) &&
+	if (message.kind == RAFT_APPEND && !hash_is_zero(&message.hash) &&
 		etcd_differs(e, tip, &message.hash)) {
 		etcd_cut_tail(e, out);
 		return;
@@ -90,15 +89,14 @@ static void on_question(struct etcd *e, struct effects *out,
 {
 	struct raft_peer peer = {.key = *from, .next = height + 1};
 	if (height <= e->log.entries.tip)
-		(void)ordered_replicate(&e->log, out, &peer);
+		(void)raft_replicate(&e->log, out, &peer);
 }
 
 void etcd_on_peer(struct etcd *e, struct effects *out,
-	const struct event *event, const struct ordered_message *message)
+	const struct event *event, const struct raft_message *message)
 {
-	if (message->kind == ORDERED_APPEND_REPLY)
+	if (message->kind == RAFT_APPEND_REPLY)
 		on_question(e, out, &event->receive.from, message->height);
-	else if (message->kind == ORDERED_APPEND ||
-		 message->kind == ORDERED_SNAPSHOT)
+	else if (message->kind == RAFT_APPEND || message->kind == RAFT_SNAPSHOT)
 		on_blocks(e, out, event, *message);
 }

@@ -2,16 +2,16 @@
 #ifndef PERCH_CONSENSUS_ETCD_STATE_H
 #define PERCH_CONSENSUS_ETCD_STATE_H
 
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 
 /* Requests to a peer until another one is asked for a state. This doubles each
  * time. */
 enum { ETCD_PATIENCE = 20 };
 
 struct etcd {
-	struct ordered log; /* blocks on this node, and its promises */
-	uint64_t since;     /* see struct engine_config */
-	time_ms beat_at;    /* next heartbeat */
+	struct raft log; /* blocks on this node, and its promises */
+	uint64_t since;  /* see struct engine_config */
+	time_ms beat_at; /* next heartbeat */
 
 	uint64_t request_task;
 	struct etcd_request asked; /* the last request */
@@ -51,7 +51,7 @@ struct etcd {
 
 /* Pass on a message as if etcd had sent it as the leader. */
 void etcd_receive(struct etcd *e, struct effects *out,
-	const struct event *event, struct ordered_message message,
+	const struct event *event, struct raft_message message,
 	const struct engine_block *blocks, size_t count);
 /* True if no honest node has made this block. */
 bool etcd_is_invalid(const struct etcd *e, const struct engine_block *block);
@@ -75,7 +75,7 @@ void etcd_begin_term(struct etcd *e);
 void etcd_ask_voters(struct etcd *e, struct effects *out);
 /* Handle such a question, or the answer to it. */
 void etcd_on_vote(struct etcd *e, struct effects *out, const struct key *from,
-	const struct ordered_message *message);
+	const struct raft_message *message);
 void etcd_count_voters(struct etcd *e);
 /* True if this node rejects the leader for now. */
 bool etcd_rejects(const struct etcd *e);
@@ -90,6 +90,6 @@ void etcd_request_block(struct etcd *e, struct effects *out);
 void etcd_ask_peer(struct etcd *e, struct effects *out);
 /* Handle a peer's question for blocks, or its answer. */
 void etcd_on_peer(struct etcd *e, struct effects *out,
-	const struct event *event, const struct ordered_message *message);
+	const struct event *event, const struct raft_message *message);
 
 #endif

@@ -12,7 +12,7 @@
  * certain to be the last one. */
 static bool can_change(uint64_t engine)
 {
-	return engine == CHAIN_ORDERED || engine == CHAIN_BFT ||
+	return engine == CHAIN_RAFT || engine == CHAIN_BFT ||
 	       engine == CHAIN_ETCD;
 }
 

@@ -31,7 +31,7 @@ void net_init(struct net *net, size_t voters, size_t learners, size_t others)
 
 	for (size_t i = 0; i < net->node_count; i++) {
 		struct net_node *node = &net->nodes[i];
-		node->engine = calloc(1, sizeof(struct ordered));
+		node->engine = calloc(1, sizeof(struct raft));
 		CHECK(node->engine != NULL);
 		node->timer_at = INT64_MAX;
 		if (i >= voters + learners)
@@ -64,7 +64,7 @@ void net_free(struct net *net)
  * as in its header. */
 struct view_of_blocks {
 	struct engine_block blocks[ENGINE_ATTACH_MAX];
-	uint8_t fields[ENGINE_ATTACH_MAX][ORDERED_FIELD_BYTES_MAX];
+	uint8_t fields[ENGINE_ATTACH_MAX][RAFT_FIELD_BYTES_MAX];
 };
 
 static void fill_block(const struct net *net, struct view_of_blocks *view,
@@ -72,12 +72,12 @@ static void fill_block(const struct net *net, struct view_of_blocks *view,
 {
 	const struct net_block *block = net_block(net, number);
 	struct engine_block *out = &view->blocks[at];
-	struct ordered_field field = {.term = block->term};
+	struct raft_field field = {.term = block->term};
 	memset(out, 0, sizeof(*out));
 	out->ref.hash = block->hash;
 	out->ref.header.height = block->height;
 	out->ref.header.parent = net_hash_of(net, block->parent);
-	size_t size = ordered_field_encode(
+	size_t size = raft_field_encode(
 		view->fields[at], sizeof(view->fields[at]), &field);
 	out->ref.header.engine = view_of(view->fields[at], size);
 	/* The engine reads only the size of a block, not its bytes. */
@@ -239,16 +239,16 @@ static void dispatch(struct net *net, size_t at, const struct effect *effect)
 	}
 }
 
-static void plant_bug(struct net *net, struct ordered *o)
+static void plant_bug(struct net *net, struct raft *r)
 {
-	if (net->bug == NET_OLD_TERMS_COUNT && o->role == ENGINE_LEADER &&
-		o->term_start > o->entries.base + 1)
-		o->term_start = o->entries.base + 1;
-	if (net->bug == NET_VOTES_TWICE && o->role == ENGINE_FOLLOWER)
-		o->has_vote = false;
-	for (size_t i = 0; net->bug == NET_COPIES_COUNT && i < o->peer_count;
+	if (net->bug == NET_OLD_TERMS_COUNT && r->role == ENGINE_LEADER &&
+		r->term_start > r->entries.base + 1)
+		r->term_start = r->entries.base + 1;
+	if (net->bug == NET_VOTES_TWICE && r->role == ENGINE_FOLLOWER)
+		r->has_vote = false;
+	for (size_t i = 0; net->bug == NET_COPIES_COUNT && i < r->peer_count;
 		i++)
-		o->peers[i].must_recover = false;
+		r->peers[i].must_recover = false;
 }
 
 static void step(struct net *net, size_t at, struct event *event)
@@ -262,7 +262,7 @@ static void step(struct net *net, size_t at, struct event *event)
 	effects_clear(&net->effects);
 	plant_bug(net, node->engine);
 	bool led = node->engine->role == ENGINE_LEADER;
-	engine_ordered.step(node->engine, &net->effects, event);
+	engine_raft.step(node->engine, &net->effects, event);
 	for (size_t i = 0; i < net->effects.count; i++)
 		dispatch(net, at, &net->effects.items[i]);
 	if (!led && node->engine->role == ENGINE_LEADER)
@@ -284,8 +284,8 @@ static void certified(
 static bool certify_committed(struct net *net, size_t at)
 {
 	const struct net_node *node = &net->nodes[at];
-	const struct ordered *o = node->engine;
-	uint64_t height = o->commit < o->durable ? o->commit : o->durable;
+	const struct raft *r = node->engine;
+	uint64_t height = r->commit < r->durable ? r->commit : r->durable;
 	if (height <= node->final)
 		return false;
 	struct hash hash = net_hash_of(net, net_log_at(&node->chain, height));
@@ -373,8 +373,8 @@ void net_start(struct net *net, size_t at)
 
 	uint32_t base = node->disk.base_block;
 	struct net_members members = net_members_after(net, base);
-	struct ordered_field field = {0};
-	uint8_t bytes[ORDERED_FIELD_BYTES_MAX];
+	struct raft_field field = {0};
+	uint8_t bytes[RAFT_FIELD_BYTES_MAX];
 	if (base > 0)
 		field.term = net_block(net, base)->term;
 
@@ -383,8 +383,8 @@ void net_start(struct net *net, size_t at)
 		.member_count = members.count,
 		.base_height = node->disk.base,
 		.base_hash = net_hash_of(net, base),
-		.base_field = view_of(bytes,
-			ordered_field_encode(bytes, sizeof(bytes), &field)),
+		.base_field = view_of(
+			bytes, raft_field_encode(bytes, sizeof(bytes), &field)),
 		.election_ms = net->election_ms,
 		.heartbeat_ms = net->heartbeat_ms,
 		.liars = net->liars,
@@ -404,11 +404,11 @@ void net_start(struct net *net, size_t at)
 	node->certified_height = 0;
 	node->must_restart = false;
 
-	engine_ordered.init(node->engine, &config);
+	engine_raft.init(node->engine, &config);
 	for (size_t i = 0; i < node->disk.count; i++) {
 		struct view_of_blocks view;
 		fill_block(net, &view, 0, node->disk.blocks[i]);
-		engine_ordered.restore(node->engine, &view.blocks[0]);
+		engine_raft.restore(node->engine, &view.blocks[0]);
 	}
 
 	struct event event = {.type = EVENT_START};
@@ -543,14 +543,14 @@ void net_saved_all(struct net *net, size_t at)
 static bool propose(struct net *net, size_t at, struct net_block block)
 {
 	struct net_node *node = &net->nodes[at];
-	struct ordered_field field;
+	struct raft_field field;
 
 	if (!node->up || node->wanted.type != EFFECT_PROPOSE ||
 		(block.has_change && !node->wanted.job.member_free))
 		return false;
 
 	uint64_t tip = net_log_tip(&node->chain);
-	enum err err = ordered_field_decode(&field,
+	enum err err = raft_field_decode(&field,
 		view_of(node->wanted.job.field, node->wanted.job.field_size));
 	CHECK(err == ERR_OK && node->wanted.job.height == tip + 1);
 

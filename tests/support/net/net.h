@@ -1,5 +1,5 @@
 /* tests/support/net/net.h -- a small cluster in one process, for tests of
- * `ordered`.
+ * `raft`.
  *
  * Each node is an engine with a disk that can be slow and a chain of made-up
  * blocks. Messages wait in a list, and time stands still, until a test delivers
@@ -11,7 +11,7 @@
 #define PERCH_TESTS_SUPPORT_NET_NET_H
 
 #include "base/random.h"
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 
 enum {
 	NET_NODES_MAX = 18,
@@ -72,7 +72,7 @@ struct net_message {
 	uint8_t from;
 	uint8_t to;
 	size_t size;
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
 	uint64_t first_height;
 	size_t count;
 	uint32_t blocks[ENGINE_ATTACH_MAX];
@@ -89,7 +89,7 @@ struct net_read {
 
 struct net_node {
 	bool up;
-	struct ordered *engine;
+	struct raft *engine;
 	time_ms skew;     /* the node's clock minus net.now */
 	time_ms timer_at; /* due time of the timer; INT64_MAX: none */
 	uint64_t final;
@@ -266,7 +266,7 @@ void net_deliver_at(struct net *net, size_t at, bool keep);
 bool net_deliver(struct net *net, size_t from, size_t to);
 void net_drop(struct net *net, size_t from, size_t to);
 void net_inject(struct net *net, size_t from, size_t to,
-	const struct ordered_message *message, const uint32_t *blocks,
+	const struct raft_message *message, const uint32_t *blocks,
 	size_t count);
 
 /* Deliver all messages and finish all writes, until none is left. */
@@ -291,11 +291,11 @@ void net_disk_write(struct net *net, size_t node, const char *terms);
 const char *net_terms(const struct net *net, size_t node, char text[256]);
 /* Find the newest pending message of a kind. Return false if there is none. */
 bool net_find_message(const struct net *net, size_t from, size_t to,
-	enum ordered_kind kind, struct ordered_message *out);
+	enum raft_kind kind, struct raft_message *out);
 /* Return the number of pending messages of a kind. `from` and `to` may be
  * node_count, which stands for any node. */
 size_t net_count(
-	const struct net *net, size_t from, size_t to, enum ordered_kind kind);
+	const struct net *net, size_t from, size_t to, enum raft_kind kind);
 /* Drop all pending messages. */
 void net_drop_all(struct net *net);
 /* Deliver an append message as if the node `from` were a leader: `count` blocks

@@ -29,7 +29,7 @@ static bool disk_vote_is(const struct net_node *node, const struct key *key)
 }
 
 static void check_ack(struct net *net, size_t at, size_t to,
-	const struct ordered_message *message)
+	const struct raft_message *message)
 {
 	const struct net_node *node = &net->nodes[at];
 	uint32_t number = net_log_at(&node->chain, message->height);
@@ -52,8 +52,8 @@ static void check_ack(struct net *net, size_t at, size_t to,
 void net_check_send(struct net *net, size_t at, const struct effect *effect)
 {
 	struct net_node *node = &net->nodes[at];
-	struct ordered_message message;
-	enum err err = ordered_message_decode(&message, effect->send.message);
+	struct raft_message message;
+	enum err err = raft_message_decode(&message, effect->send.message);
 	if (err != ERR_OK) {
 		net_violated(net, "a message is not canonical");
 		return;
@@ -62,43 +62,43 @@ void net_check_send(struct net *net, size_t at, const struct effect *effect)
 	if (net->only_global)
 		return;
 
-	bool reject = (message.flags & ORDERED_REJECT) != 0;
+	bool reject = (message.flags & RAFT_REJECT) != 0;
 	struct key self = net_key(at);
 	uint64_t term = disk_term(node);
-	switch ((enum ordered_kind)message.kind) {
-	case ORDERED_PRE_VOTE:
+	switch ((enum raft_kind)message.kind) {
+	case RAFT_PRE_VOTE:
 		return;
-	case ORDERED_PRE_VOTE_REPLY:
+	case RAFT_PRE_VOTE_REPLY:
 		if (reject && message.term != term)
 			net_violated(net, "a term before it is durable");
 		return;
-	case ORDERED_VOTE:
+	case RAFT_VOTE:
 		if (message.term != term || !disk_vote_is(node, &self))
 			net_violated(net, "asks before its vote is durable");
 		return;
-	case ORDERED_VOTE_REPLY:
+	case RAFT_VOTE_REPLY:
 		if (message.term != term ||
 			(!reject && !disk_vote_is(node, &effect->send.to)))
 			net_violated(net, "votes before it is durable");
 		return;
-	case ORDERED_APPEND_REPLY:
+	case RAFT_APPEND_REPLY:
 		if (message.term != term)
 			net_violated(net, "a term before it is durable");
 		if (!reject)
 			check_ack(net, at, net_find(net, &effect->send.to),
 				&message);
 		return;
-	case ORDERED_APPEND:
-	case ORDERED_COPY_REPLY:
-	case ORDERED_SNAPSHOT:
-	case ORDERED_SNAPSHOT_REPLY:
-	case ORDERED_TIMEOUT_NOW:
-	case ORDERED_SUCCESSOR:
+	case RAFT_APPEND:
+	case RAFT_COPY_REPLY:
+	case RAFT_SNAPSHOT:
+	case RAFT_SNAPSHOT_REPLY:
+	case RAFT_TIMEOUT_NOW:
+	case RAFT_SUCCESSOR:
 		if (message.term != term)
 			net_violated(net, "a term before it is durable");
 		return;
-	case ORDERED_READ:
-	case ORDERED_READ_REPLY:
+	case RAFT_READ:
+	case RAFT_READ_REPLY:
 		return;
 	}
 
@@ -171,8 +171,8 @@ void net_check_state(struct net *net, size_t at)
 {
 	const struct net_node *node = &net->nodes[at];
 	struct engine_status status;
-	engine_ordered.status(node->engine, &status);
-	if (!net->only_global && !engine_ordered.is_consistent(node->engine))
+	engine_raft.status(node->engine, &status);
+	if (!net->only_global && !engine_raft.is_consistent(node->engine))
 		net_violated(net, "an invariant of the engine is broken");
 	if (status.tip != net_log_tip(&node->chain) ||
 		status.final != node->final)

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 
-static void engine_copy(struct ordered *out, const struct ordered *in)
+static void engine_copy(struct raft *out, const struct raft *in)
 {
 	/* Copy only the used part of entries.ring, the last member of the
 	 * struct. */
@@ -16,13 +16,13 @@ static void engine_copy(struct ordered *out, const struct ordered *in)
 	if (used > ENTRIES_RING_MAX)
 		used = ENTRIES_RING_MAX;
 	memcpy(out, in,
-		offsetof(struct ordered, entries.ring) +
+		offsetof(struct raft, entries.ring) +
 			used * sizeof(struct log_entry));
 }
 
 static void node_copy(struct net_node *out, const struct net_node *in)
 {
-	struct ordered *engine = out->engine;
+	struct raft *engine = out->engine;
 	struct net_log chain = out->chain, disk = out->disk;
 	if (engine == NULL)
 		engine = calloc(1, sizeof(*engine));

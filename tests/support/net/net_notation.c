@@ -32,13 +32,13 @@ static bool is_on_link(const struct net *net, const struct net_message *message,
 }
 
 bool net_find_message(const struct net *net, size_t from, size_t to,
-	enum ordered_kind kind, struct ordered_message *out)
+	enum raft_kind kind, struct raft_message *out)
 {
 	for (size_t i = net->message_count; i > 0; i--) {
 		const struct net_message *message = &net->messages[i - 1];
 		if (!is_on_link(net, message, from, to))
 			continue;
-		enum err err = ordered_message_decode(
+		enum err err = raft_message_decode(
 			out, view_of(message->bytes, message->size));
 		CHECK(err == ERR_OK);
 		if (out->kind == kind)
@@ -49,13 +49,13 @@ bool net_find_message(const struct net *net, size_t from, size_t to,
 }
 
 size_t net_count(
-	const struct net *net, size_t from, size_t to, enum ordered_kind kind)
+	const struct net *net, size_t from, size_t to, enum raft_kind kind)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < net->message_count; i++) {
-		struct ordered_message decoded;
+		struct raft_message decoded;
 		const struct net_message *message = &net->messages[i];
-		enum err err = ordered_message_decode(
+		enum err err = raft_message_decode(
 			&decoded, view_of(message->bytes, message->size));
 		CHECK(err == ERR_OK);
 		count += is_on_link(net, message, from, to) &&
@@ -74,8 +74,8 @@ void net_append(struct net *net, size_t from, size_t to, uint64_t term,
 {
 	const struct net_log *disk = &net->nodes[from].disk;
 	uint32_t prev = net_log_at(disk, height);
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = term,
 		.height = height,
 		.log_term = prev == 0 ? 0 : net_block(net, prev)->term,

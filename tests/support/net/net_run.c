@@ -18,12 +18,12 @@ static void take_out(struct net *net, size_t at)
  * NET_WHOLE_LOG_ACKED is planted. */
 static void forge_ack(struct net *net, struct net_message *message)
 {
-	struct ordered_message decoded;
+	struct raft_message decoded;
 	if (net->bug != NET_WHOLE_LOG_ACKED ||
-		ordered_message_decode(&decoded,
+		raft_message_decode(&decoded,
 			view_of(message->bytes, message->size)) != ERR_OK ||
-		decoded.kind != ORDERED_APPEND_REPLY ||
-		(decoded.flags & ORDERED_REJECT) != 0)
+		decoded.kind != RAFT_APPEND_REPLY ||
+		(decoded.flags & RAFT_REJECT) != 0)
 		return;
 	uint64_t tip = net_log_tip(&net->nodes[message->from].disk);
 	uint64_t there = net_log_tip(&net->nodes[message->to].chain);
@@ -32,7 +32,7 @@ static void forge_ack(struct net *net, struct net_message *message)
 	if (tip <= decoded.height)
 		return;
 	decoded.height = tip;
-	message->size = ordered_message_encode(
+	message->size = raft_message_encode(
 		message->bytes, sizeof(message->bytes), &decoded);
 }
 
@@ -74,7 +74,7 @@ void net_drop(struct net *net, size_t from, size_t to)
 }
 
 void net_inject(struct net *net, size_t from, size_t to,
-	const struct ordered_message *message, const uint32_t *blocks,
+	const struct raft_message *message, const uint32_t *blocks,
 	size_t count)
 {
 	CHECK(net->message_count < NET_MESSAGES_MAX);
@@ -84,7 +84,7 @@ void net_inject(struct net *net, size_t from, size_t to,
 	put->from = (uint8_t)from;
 	put->to = (uint8_t)to;
 	put->size =
-		ordered_message_encode(put->bytes, sizeof(put->bytes), message);
+		raft_message_encode(put->bytes, sizeof(put->bytes), message);
 	put->first_height = message->height + 1;
 	put->count = count;
 	for (size_t i = 0; i < count; i++)

@@ -79,7 +79,7 @@ struct perch_config {
 	const struct perch_network *network; /* needed; perch_open copies it */
 	const struct perch_node *evaluator;  /* NULL: no evaluator is used */
 	const uint8_t *seed;   /* 32 bytes; NULL: a temporary random key */
-	unsigned chain;        /* engine: 0 ordered, 1 pow, 2 bft, 3 etcd */
+	unsigned chain;        /* engine: 0 raft, 1 pow, 2 bft, 3 etcd */
 	unsigned requests_max; /* limit of open requests, <= 32768; 0: 1024 */
 	unsigned links_max;    /* nodes to keep connected; 0 means 3 */
 	int64_t timeout_ms;    /* time limit of a request; 0 means 10 s */

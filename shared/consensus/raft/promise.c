@@ -1,4 +1,4 @@
-/* consensus/ordered/promise.c -- signatures, which make a committed block
+/* consensus/raft/promise.c -- signatures, which make a committed block
  * final.
  *
  * RAFT commits a block once a quorum has it on disk, and a follower takes its
@@ -23,14 +23,14 @@
  * could sign two chains. If it kept them all, it would refuse an honest leader
  * for the sake of blocks that were never committed.
  */
-#include "consensus/ordered/ordered.h"
+#include "consensus/raft/raft.h"
 
 /* True if this node's signature of the block at `height` counts: the node is a
  * voter, or was one until that block. */
-static bool is_signer(const struct ordered *o, uint64_t height)
+static bool is_signer(const struct raft *r, uint64_t height)
 {
-	return o->self_role == MEMBER_VOTER ||
-	       (height == o->members.height && ordered_was_voter(o));
+	return r->self_role == MEMBER_VOTER ||
+	       (height == r->members.height && raft_was_voter(r));
 }
 
 /* Promise to sign the highest block that this node is allowed to sign now.
@@ -40,113 +40,113 @@ static bool is_signer(const struct ordered *o, uint64_t height)
  * signed it, too. So clients that know only the earlier members can verify it.
  * Until then, no voter signs a block above the change. A node that is still
  * catching up does not sign, because no other node waits for its signature. */
-static bool promise(struct ordered *o)
+static bool promise(struct raft *r)
 {
-	uint64_t height = min(o->commit, o->durable);
-	uint64_t change = o->members.height;
-	bool is_behind = o->role != ENGINE_LEADER && height < o->leader_commit;
+	uint64_t height = min(r->commit, r->durable);
+	uint64_t change = r->members.height;
+	bool is_behind = r->role != ENGINE_LEADER && height < r->leader_commit;
 
-	if (change > o->final && change >= o->promised && change < height)
+	if (change > r->final && change >= r->promised && change < height)
 		height = change;
-	if (o->must_recover || is_behind || o->alone_until != 0 ||
-		!is_signer(o, height) ||
-		o->wanted.type == EFFECT_FETCH_SNAPSHOT ||
-		height <= o->promised || height <= o->sign_above)
+	if (r->must_recover || is_behind || r->alone_until != 0 ||
+		!is_signer(r, height) ||
+		r->wanted.type == EFFECT_FETCH_SNAPSHOT ||
+		height <= r->promised || height <= r->sign_above)
 		return false;
 
-	o->promised = height;
-	if (!o->trusts_commit)
-		o->promise_dirty = true;
-	else if (o->promise_at == INT64_MAX)
-		o->promise_at = o->now + o->heartbeat_ms;
+	r->promised = height;
+	if (!r->trusts_commit)
+		r->promise_dirty = true;
+	else if (r->promise_at == INT64_MAX)
+		r->promise_at = r->now + r->heartbeat_ms;
 	return true;
 }
 
-static void sign(const struct ordered *o, struct effects *out, uint64_t height)
+static void sign(const struct raft *r, struct effects *out, uint64_t height)
 {
 	struct hash hash;
-	if (height <= o->final || height <= o->sign_above ||
-		!entries_hash(&o->entries, height, &hash))
+	if (height <= r->final || height <= r->sign_above ||
+		!entries_hash(&r->entries, height, &hash))
 		return;
 	struct effect *effect = effects_add(out, EFFECT_SIGN);
 	effect->sign.height = height;
 	effect->sign.hash = hash;
 }
 
-void ordered_sign(struct ordered *o, struct effects *out)
+void raft_sign(struct raft *r, struct effects *out)
 {
-	bool is_requested = o->signed_height == o->promised;
-	if (o->must_recover || o->promise_dirty ||
-		o->promise_task > o->saved_task ||
-		(is_requested && o->now < o->signed_at + o->heartbeat_ms))
+	bool is_requested = r->signed_height == r->promised;
+	if (r->must_recover || r->promise_dirty ||
+		r->promise_task > r->saved_task ||
+		(is_requested && r->now < r->signed_at + r->heartbeat_ms))
 		return;
-	o->signed_height = o->promised;
-	o->signed_at = o->now;
-	sign(o, out, o->promised);
+	r->signed_height = r->promised;
+	r->signed_at = r->now;
+	sign(r, out, r->promised);
 	/* Sign the latest change of members, too: after a restart, other nodes
 	 * may still need that signature. */
-	if (o->members.height < o->promised)
-		sign(o, out, o->members.height);
+	if (r->members.height < r->promised)
+		sign(r, out, r->members.height);
 }
 
 /* Restart from the final block, because a quorum has signed another block than
  * the one in this log. Either a leader lied, or this node's disk returned wrong
  * data. */
-static void restart_from_final(struct ordered *o, struct effects *out)
+static void restart_from_final(struct raft *r, struct effects *out)
 {
-	effects_add(out, EFFECT_REPLAY)->replay.height = o->final;
+	effects_add(out, EFFECT_REPLAY)->replay.height = r->final;
 }
 
-static void certified(struct ordered *o, struct effects *out, uint64_t height,
+static void certified(struct raft *r, struct effects *out, uint64_t height,
 	const struct hash *hash)
 {
 	struct hash here;
 
-	if (height <= o->certified)
+	if (height <= r->certified)
 		return;
-	if (height > o->entries.tip) {
-		if (height > o->missing_certified) {
-			o->missing_certified = height;
-			o->missing_hash = *hash;
+	if (height > r->entries.tip) {
+		if (height > r->missing_certified) {
+			r->missing_certified = height;
+			r->missing_hash = *hash;
 		}
 		return;
 	}
 
-	if (!entries_hash(&o->entries, height, &here))
+	if (!entries_hash(&r->entries, height, &here))
 		return; /* block too old to compare: wait for a newer one */
 	if (!hash_equal(&here, hash)) {
-		restart_from_final(o, out);
+		restart_from_final(r, out);
 		return;
 	}
 
-	o->certified = height;
-	if (o->wanted.type == EFFECT_FETCH_SNAPSHOT &&
-		o->wanted.job.height <= height)
-		ordered_cancel_job(o, out);
-	if (height > o->commit)
-		o->commit = height;
+	r->certified = height;
+	if (r->wanted.type == EFFECT_FETCH_SNAPSHOT &&
+		r->wanted.job.height <= height)
+		raft_cancel_job(r, out);
+	if (height > r->commit)
+		r->commit = height;
 }
 
-void ordered_certified(struct ordered *o, struct effects *out, uint64_t height,
+void raft_certified(struct raft *r, struct effects *out, uint64_t height,
 	const struct hash *hash)
 {
-	certified(o, out, height, hash);
-	ordered_finalise(o, out);
+	certified(r, out, height, hash);
+	raft_finalise(r, out);
 }
 
-void ordered_finalise(struct ordered *o, struct effects *out)
+void raft_finalise(struct raft *r, struct effects *out)
 {
-	if (o->missing_certified != 0 &&
-		o->missing_certified <= o->entries.tip) {
-		uint64_t height = o->missing_certified;
-		o->missing_certified = 0;
-		certified(o, out, height, &o->missing_hash);
+	if (r->missing_certified != 0 &&
+		r->missing_certified <= r->entries.tip) {
+		uint64_t height = r->missing_certified;
+		r->missing_certified = 0;
+		certified(r, out, height, &r->missing_hash);
 	}
-	uint64_t final = min(o->certified, o->durable);
-	if (final > o->final) {
-		o->final = final;
+	uint64_t final = min(r->certified, r->durable);
+	if (final > r->final) {
+		r->final = final;
 		effects_add(out, EFFECT_FINALISE)->finalise.height = final;
 	}
-	if (promise(o))
-		ordered_sign(o, out);
+	if (promise(r))
+		raft_sign(r, out);
 }

@@ -1,7 +1,7 @@
-/* unit/ordered_last.c -- changes of the engine: `ordered` makes its last block
+/* unit/raft_last.c -- changes of the engine: `raft` makes its last block
  * final although no block follows, and takes over from another engine.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -92,7 +92,7 @@ TEST(the_new_term_is_durable_first)
 }
 
 /* Start an engine after block 7, which another engine made. */
-static void take_over(struct ordered *o, size_t node, bool leads_first)
+static void take_over(struct raft *r, size_t node, bool leads_first)
 {
 	static struct effects effects;
 	struct engine_config config = {
@@ -107,23 +107,23 @@ static void take_over(struct ordered *o, size_t node, bool leads_first)
 	struct event event = {.type = EVENT_START, .now = net.now};
 
 	memcpy(config.members, net.genesis.list, sizeof(config.members));
-	engine_ordered.init(o, &config);
+	engine_raft.init(r, &config);
 	effects_clear(&effects);
-	engine_ordered.step(o, &effects, &event);
+	engine_raft.step(r, &effects, &event);
 	assert_int_equal(
-		o->role, leads_first ? ENGINE_CANDIDATE : ENGINE_FOLLOWER);
+		r->role, leads_first ? ENGINE_CANDIDATE : ENGINE_FOLLOWER);
 
 	event = (struct event){.type = EVENT_SAVED, .now = net.now};
-	event.saved.task = o->save_task;
+	event.saved.task = r->save_task;
 	effects_clear(&effects);
-	engine_ordered.step(o, &effects, &event);
+	engine_raft.step(r, &effects, &event);
 }
 
 /* The proposer of the earlier engine's last block leads in term 1, without an
  * election. No other node can lead in this term, because nobody votes in it. */
 TEST(the_last_proposer_leads_first)
 {
-	static struct ordered first, other;
+	static struct raft first, other;
 	take_over(&first, A, true);
 	take_over(&other, B, false);
 	assert_int_equal(first.role, ENGINE_LEADER);

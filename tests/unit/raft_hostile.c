@@ -1,10 +1,10 @@
-/* unit/ordered_hostile.c -- members that send arbitrary messages.
+/* unit/raft_hostile.c -- members that send arbitrary messages.
  *
  * Raft guarantees no agreement if members lie. But no message may stop a node,
  * break an invariant, revert a block that the node has made final, or cause
  * more effects than one step may have.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 enum { MOVES = 4000, SEEDS = RUNS_OF(150) };
 
@@ -26,7 +26,7 @@ static uint64_t near(uint64_t value)
 	case 2:
 		return draw(5);
 	case 3:
-		return draw(100) == 0 ? ORDERED_TERM_MAX / 2 : value;
+		return draw(100) == 0 ? RAFT_TERM_MAX / 2 : value;
 	default:
 		return value;
 	}
@@ -61,20 +61,20 @@ static uint32_t some_block(const struct net_node *node)
 static void lie(size_t from, size_t to)
 {
 	const struct net_node *node = &net.nodes[to];
-	const struct ordered *o = node->engine;
+	const struct raft *r = node->engine;
 	uint64_t tip = net_log_tip(&node->chain);
 	uint64_t prev = near(tip), term = 0;
 
-	(void)entries_term(&o->entries, prev, &term);
-	struct ordered_message message = {
+	(void)entries_term(&r->entries, prev, &term);
+	struct raft_message message = {
 		.kind = draw(13),
-		.term = near(o->term),
+		.term = near(r->term),
 		.height = prev,
 		.log_term = near(term),
 		.hash = some_hash(),
 		.commit = near(tip),
 		.round = near(
-			o->role == ENGINE_LEADER ? o->round : o->reply_round),
+			r->role == ENGINE_LEADER ? r->round : r->reply_round),
 		.flags = draw(8) == 0 ? draw(16) : draw(2),
 		.hint = near(tip),
 		.hint_term = near(term),
@@ -87,14 +87,14 @@ static void lie(size_t from, size_t to)
 
 	if (count > 0 && draw(2) == 0) {
 		const struct net_block *first = net_block(&net, blocks[0]);
-		message.kind = ORDERED_APPEND;
+		message.kind = RAFT_APPEND;
 		message.height = first->height - 1;
 		message.hash = net_hash_of(&net, first->parent);
 		message.log_term = draw(2) == 0 ? 0 : message.log_term;
 	}
 
-	if (o->reads.count > 0 && draw(3) == 0)
-		message.round = o->reads.round;
+	if (r->reads.count > 0 && draw(3) == 0)
+		message.round = r->reads.round;
 	net_inject(&net, from, to, &message, blocks, count);
 }
 
@@ -103,9 +103,9 @@ static void watch(void *context, struct net *of, size_t node,
 {
 	(void)context;
 	(void)event;
-	if (!engine_ordered.is_consistent(of->nodes[node].engine))
+	if (!engine_raft.is_consistent(of->nodes[node].engine))
 		print_message("event %d\n", (int)event->type);
-	assert_true(engine_ordered.is_consistent(of->nodes[node].engine));
+	assert_true(engine_raft.is_consistent(of->nodes[node].engine));
 	for (size_t i = 0; i < effects->count; i++) {
 		const struct effect *effect = &effects->items[i];
 		if (effect->type == EFFECT_REVERT)
@@ -175,7 +175,7 @@ TEST(the_largest_step)
 	net_elect(&net, 0);
 	for (uint64_t task = 1; task <= READS_MAX + 8; task++)
 		net_read(&net, task % 2 == 0 ? 0 : 1 + task % 15, task);
-	for (int i = 0; i < ORDERED_WINDOW; i++)
+	for (int i = 0; i < RAFT_WINDOW; i++)
 		(void)net_propose(&net, 0);
 	net_settle(&net);
 	assert_null(net.violation);

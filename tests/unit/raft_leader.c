@@ -1,7 +1,7 @@
-/* unit/ordered_leader.c -- how a leader replicates blocks, counts
+/* unit/raft_leader.c -- how a leader replicates blocks, counts
  * acknowledgements and hands over leadership.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -57,9 +57,9 @@ TEST(a_leader_builds_its_own_block_at_once)
 	assert_int_equal(wanted->job.height, 1);
 	assert_true(wanted->job.empty);
 	assert_false(wanted->job.member_free);
-	struct ordered_field field;
+	struct raft_field field;
 	assert_int_equal(
-		ordered_field_decode(&field,
+		raft_field_decode(&field,
 			view_of(wanted->job.field, wanted->job.field_size)),
 		ERR_OK);
 	assert_int_equal(field.term, 1);
@@ -176,12 +176,12 @@ TEST(uncommitted_blocks_are_bounded)
 {
 	start_led_by_a();
 	net_cut(&net, A, true);
-	for (int i = 0; i < ORDERED_WINDOW; i++)
+	for (int i = 0; i < RAFT_WINDOW; i++)
 		assert_true(net_propose(&net, A));
 	assert_false(net_propose(&net, A)); /* too many unacknowledged blocks */
 	net_cut(&net, A, false);
 	net_run(&net, 300);
-	assert_int_equal(net.nodes[A].final, 1 + ORDERED_WINDOW);
+	assert_int_equal(net.nodes[A].final, 1 + RAFT_WINDOW);
 	assert_true(net_propose(&net, A));
 }
 
@@ -220,8 +220,8 @@ static void catch_up(uint32_t block_size, size_t per_message)
 			assert_true(message->count * block_size <=
 				    ENGINE_ATTACH_BYTES_MAX);
 		}
-		assert_true(net_count(&net, A, C, ORDERED_APPEND) <=
-			    ORDERED_INFLIGHT_MAX + 2);
+		assert_true(net_count(&net, A, C, RAFT_APPEND) <=
+			    RAFT_INFLIGHT_MAX + 2);
 		net_deliver_at(&net, 0, false);
 	}
 
@@ -291,14 +291,14 @@ TEST(back_off_is_a_term_at_a_time)
 	start_c_late(4);
 	size_t rejections = 0;
 	while (net.message_count > 0) {
-		struct ordered_message reply;
+		struct raft_message reply;
 		const struct net_message *message = &net.messages[0];
 		assert_int_equal(
-			ordered_message_decode(
+			raft_message_decode(
 				&reply, view_of(message->bytes, message->size)),
 			ERR_OK);
-		rejections += reply.kind == ORDERED_APPEND_REPLY &&
-			      reply.flags == ORDERED_REJECT;
+		rejections += reply.kind == RAFT_APPEND_REPLY &&
+			      reply.flags == RAFT_REJECT;
 		net_deliver_at(&net, 0, false);
 	}
 
@@ -342,7 +342,7 @@ TEST(answers_in_any_order)
 	/* A sends each block at once, without waiting for answers. */
 	while (net_deliver(&net, A, B))
 		;
-	assert_int_equal(net_count(&net, B, A, ORDERED_APPEND_REPLY), 8);
+	assert_int_equal(net_count(&net, B, A, RAFT_APPEND_REPLY), 8);
 
 	for (int i = 0; i < 8; i++) {
 		/* Deliver the newest answer first. Older ones must not lower
@@ -372,12 +372,12 @@ TEST(impossible_answers_are_ignored)
 		{1, 1, 9, 0},    /* A does not have this block */
 		{1, 1000, 2, 0}, /* answers a request that A never sent */
 		{0, 1, 2, 0},    /* the term is older */
-		{1, 1, 99, ORDERED_REJECT},
-		{1, 1, 0, ORDERED_REJECT},
+		{1, 1, 99, RAFT_REJECT},
+		{1, 1, 0, RAFT_REJECT},
 	};
 
 	for (size_t i = 0; i < 5; i++) {
-		struct ordered_message message = {.kind = ORDERED_APPEND_REPLY,
+		struct raft_message message = {.kind = RAFT_APPEND_REPLY,
 			.term = answers[i].term,
 			.round = answers[i].round,
 			.height = answers[i].height,
@@ -397,13 +397,13 @@ TEST(a_repaired_follower_gets_its_blocks)
 		add_block(A);
 	}
 
-	struct ordered_message late = {.kind = ORDERED_APPEND_REPLY,
+	struct raft_message late = {.kind = RAFT_APPEND_REPLY,
 		.term = 1,
 		.height = 5,
 		.hint = 2,
 		.hint_term = 1,
 		.round = engine(A)->peers[1].match_round,
-		.flags = ORDERED_REJECT};
+		.flags = RAFT_REJECT};
 	send_as(C, A, late);
 	assert_int_equal(engine(A)->peers[1].match, 10);
 	assert_int_equal(engine(A)->peers[1].state, PEER_REPLICATE);
@@ -442,7 +442,7 @@ static void deliver_wrong_block(void *argument)
 	event.job_done.task = net.nodes[A].wanted.job.task;
 	event.job_done.block = block;
 	effects_clear(&net.effects);
-	engine_ordered.step(net.nodes[A].engine, &net.effects, &event);
+	engine_raft.step(net.nodes[A].engine, &net.effects, &event);
 }
 
 TEST(a_block_of_another_parent_aborts)
@@ -470,7 +470,7 @@ TEST(transfer)
 	start_led_by_a();
 	time_ms begun = net.now;
 	net_transfer(&net, A);
-	assert_int_equal(net_count(&net, A, 3, ORDERED_TIMEOUT_NOW), 1);
+	assert_int_equal(net_count(&net, A, 3, RAFT_TIMEOUT_NOW), 1);
 	assert_false(net_propose(&net, A)); /* A proposes no more blocks */
 	net_settle(&net);
 	assert_int_equal(net.now, begun); /* no time passed: no timeout */
@@ -486,7 +486,7 @@ TEST(transfer_waits_until_the_successor_has_all)
 	net_cut(&net, C, true);
 	assert_true(net_propose(&net, A));
 	net_transfer(&net, A);
-	assert_int_equal(net_count(&net, A, 3, ORDERED_TIMEOUT_NOW), 0);
+	assert_int_equal(net_count(&net, A, 3, RAFT_TIMEOUT_NOW), 0);
 	net_settle(&net);
 	assert_true(leads(B));
 	assert_log(B, "112");
@@ -500,8 +500,8 @@ TEST(the_successor_is_who_lacks_least)
 	net_drop(&net, A, B);
 	exchange(A, C);
 	net_transfer(&net, A);
-	assert_int_equal(net_count(&net, A, C, ORDERED_TIMEOUT_NOW), 1);
-	assert_int_equal(net_count(&net, A, B, ORDERED_TIMEOUT_NOW), 0);
+	assert_int_equal(net_count(&net, A, C, RAFT_TIMEOUT_NOW), 1);
+	assert_int_equal(net_count(&net, A, B, RAFT_TIMEOUT_NOW), 0);
 	net_settle(&net);
 	assert_true(leads(C));
 }
@@ -538,11 +538,11 @@ TEST(transfer_that_cannot_be)
 TEST(only_the_leader_may_hand_over)
 {
 	start_led_by_a();
-	send_kind(C, B, ORDERED_TIMEOUT_NOW, 1);
+	send_kind(C, B, RAFT_TIMEOUT_NOW, 1);
 	assert_int_equal(engine(B)->role, ENGINE_FOLLOWER);
-	send_kind(A, B, ORDERED_TIMEOUT_NOW, 0);
+	send_kind(A, B, RAFT_TIMEOUT_NOW, 0);
 	assert_int_equal(engine(B)->role, ENGINE_FOLLOWER);
-	send_kind(A, B, ORDERED_TIMEOUT_NOW, 1);
+	send_kind(A, B, RAFT_TIMEOUT_NOW, 1);
 	assert_int_equal(engine(B)->role, ENGINE_CANDIDATE);
 	assert_int_equal(engine(B)->term, 2);
 }
@@ -577,7 +577,7 @@ TEST(one_round_trip_makes_a_block_final)
 	assert_int_equal(net.nodes[B].signed_height, 2);
 	assert_true(net_deliver(&net, B, A));
 	assert_int_equal(net.nodes[A].final, 2);
-	assert_int_equal(net_count(&net, A, B, ORDERED_APPEND), 0);
+	assert_int_equal(net_count(&net, A, B, RAFT_APPEND), 0);
 }
 
 TEST(a_follower_counts_only_its_own_disk)
@@ -596,7 +596,7 @@ static uint64_t commit_after(
 	size_t leader, size_t node, uint64_t term, uint64_t durable)
 {
 	send_as(leader, node,
-		(struct ordered_message){.kind = ORDERED_APPEND,
+		(struct raft_message){.kind = RAFT_APPEND,
 			.term = term,
 			.height = 1,
 			.log_term = 1,
@@ -637,7 +637,7 @@ TEST(two_of_four_are_no_quorum)
 	write_at_b();
 	write_at_a();
 	send_as(A, B,
-		(struct ordered_message){.kind = ORDERED_APPEND,
+		(struct raft_message){.kind = RAFT_APPEND,
 			.term = 1,
 			.height = 2,
 			.log_term = 1,
@@ -662,9 +662,9 @@ TEST(a_follower_that_does_not_count_gets_the_commit_height)
 	write_at_a();
 	net_drop_all(&net);
 	send_as(B, A,
-		(struct ordered_message){
-			.kind = ORDERED_APPEND_REPLY, .term = 1, .height = 2});
-	assert_int_equal(pending(A, B, ORDERED_APPEND).commit, 2);
+		(struct raft_message){
+			.kind = RAFT_APPEND_REPLY, .term = 1, .height = 2});
+	assert_int_equal(pending(A, B, RAFT_APPEND).commit, 2);
 }
 
 /* ---- an idle leader ---- */

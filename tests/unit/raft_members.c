@@ -1,7 +1,7 @@
-/* unit/ordered_members.c -- learners, changes of members, and snapshots
+/* unit/raft_members.c -- learners, changes of members, and snapshots
  * that replace old blocks.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -13,7 +13,7 @@ AROUND_EACH(setup, teardown);
 static struct engine_status status_of(size_t node)
 {
 	struct engine_status status;
-	engine_ordered.status(engine(node), &status);
+	engine_raft.status(engine(node), &status);
 	return status;
 }
 
@@ -72,9 +72,9 @@ TEST(a_learner_is_no_candidate)
 	/* C asks only voters for their vote, so it gets no majority. */
 	assert_false(leads(C));
 	net_timer(&net, C);
-	assert_int_equal(net_count(&net, C, B, ORDERED_PRE_VOTE), 1);
-	assert_int_equal(net_count(&net, C, D, ORDERED_PRE_VOTE), 0);
-	send_kind(A, D, ORDERED_TIMEOUT_NOW, 1);
+	assert_int_equal(net_count(&net, C, B, RAFT_PRE_VOTE), 1);
+	assert_int_equal(net_count(&net, C, D, RAFT_PRE_VOTE), 0);
+	send_kind(A, D, RAFT_TIMEOUT_NOW, 1);
 	assert_int_equal(engine(D)->role, ENGINE_FOLLOWER);
 }
 
@@ -82,14 +82,14 @@ TEST(votes_of_learners_do_not_count)
 {
 	net_start(&net, A);
 	net_timer(&net, A);
-	send_kind(D, A, ORDERED_PRE_VOTE_REPLY, 1);
+	send_kind(D, A, RAFT_PRE_VOTE_REPLY, 1);
 	assert_int_equal(engine(A)->term, 0);
-	send_kind(B, A, ORDERED_PRE_VOTE_REPLY, 1);
+	send_kind(B, A, RAFT_PRE_VOTE_REPLY, 1);
 	assert_int_equal(engine(A)->term, 1);
-	send_kind(D, A, ORDERED_VOTE_REPLY, 1);
-	send_kind(E, A, ORDERED_VOTE_REPLY, 1);
+	send_kind(D, A, RAFT_VOTE_REPLY, 1);
+	send_kind(E, A, RAFT_VOTE_REPLY, 1);
 	assert_false(leads(A));
-	send_kind(C, A, ORDERED_VOTE_REPLY, 1);
+	send_kind(C, A, RAFT_VOTE_REPLY, 1);
 	assert_true(leads(A));
 }
 
@@ -369,9 +369,9 @@ TEST(a_state_is_fetched)
 	assert_true(net_fetch(&net, C));
 	/* C acknowledges the state only when it is durable. */
 	assert_int_equal(net.nodes[C].final, 24);
-	assert_int_equal(net_count(&net, C, A, ORDERED_APPEND_REPLY), 0);
+	assert_int_equal(net_count(&net, C, A, RAFT_APPEND_REPLY), 0);
 	net_saved_all(&net, C);
-	assert_int_equal(net_count(&net, C, A, ORDERED_APPEND_REPLY), 1);
+	assert_int_equal(net_count(&net, C, A, RAFT_APPEND_REPLY), 1);
 
 	net_settle(&net);
 	assert_int_equal(net.nodes[C].final, 27);
@@ -389,8 +389,8 @@ TEST(a_state_under_a_false_name)
 {
 	start_behind(15);
 	net_drop_all(&net);
-	struct ordered_message message = {
-		.kind = ORDERED_SNAPSHOT,
+	struct raft_message message = {
+		.kind = RAFT_SNAPSHOT,
 		.term = engine(A)->term,
 		.height = 15,
 		.log_term = 1,
@@ -419,8 +419,8 @@ TEST(a_state_that_is_not_needed)
 TEST(a_snapshot_of_what_is_there_commits_it)
 {
 	start_with(B, "1111");
-	struct ordered_message message = {
-		.kind = ORDERED_SNAPSHOT,
+	struct raft_message message = {
+		.kind = RAFT_SNAPSHOT,
 		.term = 2,
 		.height = 3,
 		.log_term = 1,
@@ -431,7 +431,7 @@ TEST(a_snapshot_of_what_is_there_commits_it)
 	assert_int_equal(net.nodes[B].final, 3);
 	/* B keeps block 4, but acknowledges only the snapshot's blocks. */
 	assert_int_equal(net_log_tip(&net.nodes[B].chain), 4);
-	assert_int_equal(pending(B, A, ORDERED_APPEND_REPLY).height, 3);
+	assert_int_equal(pending(B, A, RAFT_APPEND_REPLY).height, 3);
 }
 
 /* B cannot compare its blocks with the leader's snapshot. It keeps them,
@@ -443,8 +443,8 @@ TEST(a_snapshot_that_cannot_be_compared)
 	net_disk_record(&net, B, 400);
 	net_start(&net, B);
 
-	struct ordered_message message = {
-		.kind = ORDERED_SNAPSHOT,
+	struct raft_message message = {
+		.kind = RAFT_SNAPSHOT,
 		.term = 401,
 		.height = 100,
 		.log_term = 7,

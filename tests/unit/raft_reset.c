@@ -1,7 +1,7 @@
-/* unit/ordered_reset.c -- most voters are lost, and the authority lets a
+/* unit/raft_reset.c -- most voters are lost, and the authority lets a
  * remaining one go on alone.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {

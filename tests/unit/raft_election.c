@@ -1,6 +1,6 @@
-/* unit/ordered_election.c -- which candidates get votes, and which node leads.
+/* unit/raft_election.c -- which candidates get votes, and which node leads.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -10,10 +10,10 @@ static void setup(void)
 AROUND_EACH(setup, teardown);
 
 static void request_vote(
-	enum ordered_kind kind, size_t from, uint64_t term, const char *log)
+	enum raft_kind kind, size_t from, uint64_t term, const char *log)
 {
 	size_t size = strlen(log);
-	struct ordered_message message = {
+	struct raft_message message = {
 		.kind = kind,
 		.term = term,
 		.height = size,
@@ -25,8 +25,7 @@ static void request_vote(
 /* Send B the leader's message that names its successor. */
 static void name_successor(size_t leader, uint64_t term, size_t successor)
 {
-	struct ordered_message message = {
-		.kind = ORDERED_SUCCESSOR, .term = term};
+	struct raft_message message = {.kind = RAFT_SUCCESSOR, .term = term};
 	struct key key = net_key(successor);
 	memcpy(message.hash.bytes, key.bytes, KEY_SIZE);
 	send_as(leader, B, message);
@@ -97,13 +96,13 @@ static void begin_case(const struct vote_case *row)
 }
 
 static void check_answer(
-	const char *what, enum ordered_kind kind, enum vote_reply expected)
+	const char *what, enum raft_kind kind, enum vote_reply expected)
 {
-	struct ordered_message reply;
+	struct raft_message reply;
 	bool is_answered = net_find_message(&net, B, A, kind, &reply);
-	enum vote_reply answer = !is_answered                          ? NOTHING
-				 : (reply.flags & ORDERED_REJECT) != 0 ? NO
-								       : YES;
+	enum vote_reply answer = !is_answered                       ? NOTHING
+				 : (reply.flags & RAFT_REJECT) != 0 ? NO
+								    : YES;
 	if (answer != expected)
 		print_message("%s (kind %d)\n", what, (int)kind);
 	assert_int_equal(answer, expected);
@@ -117,14 +116,12 @@ TEST(votes)
 		begin_case(row);
 		if (row->is_successor)
 			name_successor(C, row->term, A);
-		request_vote(ORDERED_VOTE, A, row->asked_term, row->asked_log);
-		check_answer(row->what, ORDERED_VOTE_REPLY, row->vote_answer);
+		request_vote(RAFT_VOTE, A, row->asked_term, row->asked_log);
+		check_answer(row->what, RAFT_VOTE_REPLY, row->vote_answer);
 		assert_int_equal(engine(B)->term, row->term_after);
 		begin_case(row);
-		request_vote(
-			ORDERED_PRE_VOTE, A, row->asked_term, row->asked_log);
-		check_answer(
-			row->what, ORDERED_PRE_VOTE_REPLY, row->pre_answer);
+		request_vote(RAFT_PRE_VOTE, A, row->asked_term, row->asked_log);
+		check_answer(row->what, RAFT_PRE_VOTE_REPLY, row->pre_answer);
 		/* A pre-vote does not change the term. */
 		assert_int_equal(engine(B)->term, row->term);
 	}
@@ -134,32 +131,31 @@ TEST(a_vote_is_durable_before_the_answer)
 {
 	net.saves_at_once = false;
 	net_start(&net, B);
-	request_vote(ORDERED_VOTE, A, 1, "");
+	request_vote(RAFT_VOTE, A, 1, "");
 	assert_int_equal(net.message_count, 0);
 	assert_int_equal(net.nodes[B].save_count, 1);
 	net_saved_all(&net, B);
-	check_answer("after the save", ORDERED_VOTE_REPLY, YES);
+	check_answer("after the save", RAFT_VOTE_REPLY, YES);
 }
 
 TEST(a_vote_survives_a_crash)
 {
 	net_start(&net, B);
-	request_vote(ORDERED_VOTE, A, 1, "");
-	check_answer("before", ORDERED_VOTE_REPLY, YES);
+	request_vote(RAFT_VOTE, A, 1, "");
+	check_answer("before", RAFT_VOTE_REPLY, YES);
 	net_drop_all(&net);
 	restart(B);
-	send_kind(C, B, ORDERED_VOTE, 1);
-	assert_int_equal(
-		pending(B, C, ORDERED_VOTE_REPLY).flags, ORDERED_REJECT);
-	request_vote(ORDERED_VOTE, A, 1, "");
-	check_answer("the same again", ORDERED_VOTE_REPLY, YES);
+	send_kind(C, B, RAFT_VOTE, 1);
+	assert_int_equal(pending(B, C, RAFT_VOTE_REPLY).flags, RAFT_REJECT);
+	request_vote(RAFT_VOTE, A, 1, "");
+	check_answer("the same again", RAFT_VOTE_REPLY, YES);
 }
 
 TEST(a_vote_that_is_lost_was_not_given)
 {
 	net.saves_at_once = false;
 	net_start(&net, B);
-	request_vote(ORDERED_VOTE, A, 1, "");
+	request_vote(RAFT_VOTE, A, 1, "");
 	net_crash(&net, B, 0);
 	assert_int_equal(net.message_count, 0);
 	net_start(&net, B);
@@ -171,11 +167,11 @@ TEST(a_lost_record_votes_for_nobody)
 	net_disk_write(&net, B, "13");
 	net_start(&net, B);
 	assert_int_equal(engine(B)->term, 3);
-	request_vote(ORDERED_VOTE, A, 3, "13");
-	check_answer("the term of its log", ORDERED_VOTE_REPLY, NO);
+	request_vote(RAFT_VOTE, A, 3, "13");
+	check_answer("the term of its log", RAFT_VOTE_REPLY, NO);
 	net_drop_all(&net);
-	request_vote(ORDERED_VOTE, A, 4, "13");
-	check_answer("the next", ORDERED_VOTE_REPLY, YES);
+	request_vote(RAFT_VOTE, A, 4, "13");
+	check_answer("the next", RAFT_VOTE_REPLY, YES);
 }
 
 /* B is in term 4. It had acknowledged three blocks, the last one of term
@@ -219,12 +215,12 @@ TEST(a_repaired_voter_needs_a_full_log)
 		enum vote_reply answer = repaired_cases[i].answer;
 		net_free(&net);
 		begin_repaired(repaired_cases[i].log_term);
-		request_vote(ORDERED_PRE_VOTE, A, 5, log);
+		request_vote(RAFT_PRE_VOTE, A, 5, log);
 		check_answer(
-			log, ORDERED_PRE_VOTE_REPLY, answer == YES ? YES : NO);
+			log, RAFT_PRE_VOTE_REPLY, answer == YES ? YES : NO);
 		net_drop_all(&net);
-		request_vote(ORDERED_VOTE, A, 5, log);
-		check_answer(log, ORDERED_VOTE_REPLY, answer);
+		request_vote(RAFT_VOTE, A, 5, log);
+		check_answer(log, RAFT_VOTE_REPLY, answer);
 	}
 }
 
@@ -232,8 +228,8 @@ TEST(a_voter_without_term_never_votes)
 {
 	net_free(&net);
 	begin_repaired(0);
-	request_vote(ORDERED_VOTE, A, 9, "1299");
-	check_answer("any log", ORDERED_VOTE_REPLY, NO);
+	request_vote(RAFT_VOTE, A, 9, "1299");
+	check_answer("any log", RAFT_VOTE_REPLY, NO);
 }
 
 TEST(a_repaired_node_is_no_candidate)
@@ -246,7 +242,7 @@ TEST(a_repaired_node_is_no_candidate)
 	/* Leader C hands over to B, but B remains a follower. */
 	net_disk_write(&net, C, "122");
 	net_append(&net, C, B, 4, 1, 0, 1);
-	send_kind(C, B, ORDERED_TIMEOUT_NOW, 4);
+	send_kind(C, B, RAFT_TIMEOUT_NOW, 4);
 	assert_int_equal(engine(B)->role, ENGINE_FOLLOWER);
 	/* After a leader has sent B the lost blocks, B is a normal voter. */
 	net_append(&net, C, B, 4, 1, 2, 1);
@@ -254,8 +250,8 @@ TEST(a_repaired_node_is_no_candidate)
 	net_run(&net, 2000);
 	assert_int_equal(engine(B)->role, ENGINE_CANDIDATE);
 	net_drop_all(&net);
-	request_vote(ORDERED_VOTE, A, 9, "122");
-	check_answer("as always", ORDERED_VOTE_REPLY, YES);
+	request_vote(RAFT_VOTE, A, 9, "122");
+	check_answer("as always", RAFT_VOTE_REPLY, YES);
 }
 
 TEST(a_candidate_asks_when_its_vote_is_durable)
@@ -263,14 +259,14 @@ TEST(a_candidate_asks_when_its_vote_is_durable)
 	net.saves_at_once = false;
 	net_start_all(&net);
 	net_timer(&net, A);
-	assert_int_equal(net_count(&net, A, 3, ORDERED_PRE_VOTE), 2);
+	assert_int_equal(net_count(&net, A, 3, RAFT_PRE_VOTE), 2);
 	assert_int_equal(engine(A)->term, 0);
 	exchange(A, B);
 	assert_int_equal(engine(A)->term, 1);
-	assert_int_equal(net_count(&net, A, 3, ORDERED_VOTE), 0);
+	assert_int_equal(net_count(&net, A, 3, RAFT_VOTE), 0);
 	net_saved_all(&net, A);
-	assert_int_equal(net_count(&net, A, 3, ORDERED_VOTE), 2);
-	assert_int_equal(pending(A, B, ORDERED_VOTE).term, 1);
+	assert_int_equal(net_count(&net, A, 3, RAFT_VOTE), 2);
+	assert_int_equal(pending(A, B, RAFT_VOTE).term, 1);
 	assert_false(leads(A));
 }
 
@@ -372,8 +368,8 @@ TEST(a_stale_leader_gives_way)
 	assert_true(leads(A));
 	net_timer(&net, A); /* A sends a heartbeat */
 	assert_true(net_deliver(&net, A, C));
-	struct ordered_message message = pending(C, A, ORDERED_APPEND_REPLY);
-	assert_int_equal(message.flags, ORDERED_REJECT);
+	struct raft_message message = pending(C, A, RAFT_APPEND_REPLY);
+	assert_int_equal(message.flags, RAFT_REJECT);
 	assert_int_equal(message.term, engine(B)->term);
 
 	assert_true(net_deliver(&net, C, A));
@@ -409,18 +405,18 @@ TEST(votes_of_old_elections_do_not_count)
 	net_disk_record(&net, A, 2);
 	net_start_all(&net);
 	/* A ignores votes that it did not ask for, and those of other terms. */
-	send_kind(B, A, ORDERED_VOTE_REPLY, 2);
+	send_kind(B, A, RAFT_VOTE_REPLY, 2);
 	net_timer(&net, A);
-	send_kind(B, A, ORDERED_VOTE_REPLY, 2);
-	send_kind(B, A, ORDERED_PRE_VOTE_REPLY, 2);
+	send_kind(B, A, RAFT_VOTE_REPLY, 2);
+	send_kind(B, A, RAFT_PRE_VOTE_REPLY, 2);
 	assert_int_equal(engine(A)->term, 2);
 	exchange(A, B);
 	assert_int_equal(engine(A)->term, 3);
-	send_kind(B, A, ORDERED_VOTE_REPLY, 2);
-	struct ordered_message no = {
-		.kind = ORDERED_VOTE_REPLY, .term = 3, .flags = ORDERED_REJECT};
+	send_kind(B, A, RAFT_VOTE_REPLY, 2);
+	struct raft_message no = {
+		.kind = RAFT_VOTE_REPLY, .term = 3, .flags = RAFT_REJECT};
 	send_as(B, A, no);
-	send_kind(A, A, ORDERED_VOTE_REPLY, 3); /* a vote from A itself */
+	send_kind(A, A, RAFT_VOTE_REPLY, 3); /* a vote from A itself */
 	assert_int_equal(engine(A)->role, ENGINE_CANDIDATE);
 	net_settle(&net);
 	assert_true(leads(A));
@@ -429,13 +425,13 @@ TEST(votes_of_old_elections_do_not_count)
 TEST(nonsense_is_ignored)
 {
 	net_start_all(&net);
-	send_kind(B, B, ORDERED_VOTE, 9); /* B ignores messages from itself */
-	send_kind(B, B, ORDERED_APPEND, 9);
+	send_kind(B, B, RAFT_VOTE, 9); /* B ignores messages from itself */
+	send_kind(B, B, RAFT_APPEND, 9);
 	assert_int_equal(engine(B)->term, 0);
 
 	net_elect(&net, A);
-	struct ordered before = *engine(B);
-	send_kind(A, B, ORDERED_APPEND, ORDERED_TERM_MAX + 1);
+	struct raft before = *engine(B);
+	send_kind(A, B, RAFT_APPEND, RAFT_TERM_MAX + 1);
 	send_kind(A, B, 31, 1);
 	send_kind(A, B, 0, 1);
 
@@ -443,7 +439,7 @@ TEST(nonsense_is_ignored)
 	event.receive.from = net_key(A);
 	event.receive.message = view_text("no msgpack");
 	effects_clear(&net.effects);
-	engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
+	engine_raft.step(net.nodes[B].engine, &net.effects, &event);
 	assert_int_equal(net.effects.count, 0);
 
 	assert_int_equal(engine(B)->term, before.term);

@@ -1,4 +1,4 @@
-/* unit/ordered_exhaustive.c -- every possible run of a very small cluster.
+/* unit/raft_exhaustive.c -- every possible run of a very small cluster.
  *
  * Three nodes have a few elections, at most two blocks and at most two crashes.
  * The test tries every order of delivery, every moment at which a disk write
@@ -74,11 +74,11 @@ static uint64_t mix_blocks(uint64_t sum, const uint32_t *blocks, size_t count)
 }
 
 static uint64_t mix_peer(
-	uint64_t sum, const struct ordered *o, const struct raft_peer *peer)
+	uint64_t sum, const struct raft *r, const struct raft_peer *peer)
 {
 	sum = mix(sum, (uint64_t)peer->must_recover << 16 |
 			       (uint64_t)peer->voted << 8 | peer->waiting);
-	if (o->role != ENGINE_LEADER)
+	if (r->role != ENGINE_LEADER)
 		return sum;
 	sum = mix(
 		sum, peer->sent_durable << 8 | peer->counts << 4 | peer->state);
@@ -88,44 +88,44 @@ static uint64_t mix_peer(
 }
 
 static uint64_t mix_peers(
-	uint64_t sum, const uint8_t *names, const struct ordered *o)
+	uint64_t sum, const uint8_t *names, const struct raft *r)
 {
 	for (uint8_t name = 0; name < NODES; name++) {
-		for (size_t i = 0; i < o->peer_count; i++) {
-			const struct raft_peer *peer = &o->peers[i];
+		for (size_t i = 0; i < r->peer_count; i++) {
+			const struct raft_peer *peer = &r->peers[i];
 			if (names[peer->key.bytes[0] - 'A'] == name)
-				sum = mix_peer(sum, o, peer);
+				sum = mix_peer(sum, r, peer);
 		}
 	}
 	return sum;
 }
 
 static uint64_t mix_engine(
-	uint64_t sum, const uint8_t *names, const struct ordered *o)
+	uint64_t sum, const uint8_t *names, const struct raft *r)
 {
-	sum = mix(sum, o->term << 8 | o->role);
-	sum = mix_key(sum, names, o->has_vote, &o->vote);
-	sum = mix_key(sum, names, o->has_leader, &o->leader);
-	sum = mix(sum, (uint64_t)o->must_recover << 1 |
-			       (o->record_task > o->saved_task));
-	sum = mix(sum, o->durable << 32 | o->commit);
-	sum = mix(sum, (uint64_t)o->pre_vote << 3 |
-			       (uint64_t)o->votes_requested << 2 |
-			       (uint64_t)o->vote_due << 1 | o->reply_due);
+	sum = mix(sum, r->term << 8 | r->role);
+	sum = mix_key(sum, names, r->has_vote, &r->vote);
+	sum = mix_key(sum, names, r->has_leader, &r->leader);
+	sum = mix(sum, (uint64_t)r->must_recover << 1 |
+			       (r->record_task > r->saved_task));
+	sum = mix(sum, r->durable << 32 | r->commit);
+	sum = mix(sum, (uint64_t)r->pre_vote << 3 |
+			       (uint64_t)r->votes_requested << 2 |
+			       (uint64_t)r->vote_due << 1 | r->reply_due);
 
-	if (o->role == ENGINE_FOLLOWER) {
-		sum = mix(sum, o->leader_match << 32 | o->acked);
-		sum = mix(sum, o->leader_durable << 32 | o->reply_round);
-		if (o->reply_due)
-			sum = mix(sum, o->reply_height << 32 |
-					       o->reply_term << 1 |
-					       o->reply_reject);
+	if (r->role == ENGINE_FOLLOWER) {
+		sum = mix(sum, r->leader_match << 32 | r->acked);
+		sum = mix(sum, r->leader_durable << 32 | r->reply_round);
+		if (r->reply_due)
+			sum = mix(sum, r->reply_height << 32 |
+					       r->reply_term << 1 |
+					       r->reply_reject);
 	}
 
-	if (o->role == ENGINE_LEADER)
-		sum = mix(sum, o->term_start << 32 | o->round);
-	if (o->role != ENGINE_FOLLOWER)
-		sum = mix_peers(sum, names, o);
+	if (r->role == ENGINE_LEADER)
+		sum = mix(sum, r->term_start << 32 | r->round);
+	if (r->role != ENGINE_FOLLOWER)
+		sum = mix_peers(sum, names, r);
 	return sum;
 }
 
@@ -216,8 +216,8 @@ static uint64_t digest(const struct net *net, const struct budget *budget)
 static bool is_one_of(
 	const struct net_message *message, uint64_t kind_a, uint64_t kind_b)
 {
-	struct ordered_message decoded;
-	enum err err = ordered_message_decode(
+	struct raft_message decoded;
+	enum err err = raft_message_decode(
 		&decoded, view_of(message->bytes, message->size));
 	assert_int_equal(err, ERR_OK);
 	return decoded.kind == kind_a || decoded.kind == kind_b;
@@ -230,7 +230,7 @@ static void drop_empties(struct net *net)
 	for (size_t i = 0; i < net->message_count; i++) {
 		const struct net_message *message = &net->messages[i];
 		if (message->count > 0 ||
-			!is_one_of(message, ORDERED_APPEND, ORDERED_APPEND))
+			!is_one_of(message, RAFT_APPEND, RAFT_APPEND))
 			net->messages[kept++] = net->messages[i];
 	}
 	net->message_count = kept;
@@ -270,13 +270,13 @@ static void deliver_pre_votes(struct net *net, bool reject)
 {
 	for (size_t i = 0; i < net->message_count;) {
 		const struct net_message *message = &net->messages[i];
-		struct ordered_message decoded;
-		enum err err = ordered_message_decode(
+		struct raft_message decoded;
+		enum err err = raft_message_decode(
 			&decoded, view_of(message->bytes, message->size));
 		assert_int_equal(err, ERR_OK);
-		bool rejects = (decoded.flags & ORDERED_REJECT) != 0;
-		if (decoded.kind == ORDERED_PRE_VOTE ||
-			(decoded.kind == ORDERED_PRE_VOTE_REPLY &&
+		bool rejects = (decoded.flags & RAFT_REJECT) != 0;
+		if (decoded.kind == RAFT_PRE_VOTE ||
+			(decoded.kind == RAFT_PRE_VOTE_REPLY &&
 				rejects == reject)) {
 			end_leases(net);
 			net_deliver_at(net, i, false);
@@ -293,15 +293,15 @@ static void deliver_pre_votes(struct net *net, bool reject)
 static bool time_out(struct net *net, size_t at)
 {
 	struct net_node *node = &net->nodes[at];
-	const struct ordered *o = node->engine;
-	for (uint64_t term = o->term;; term = o->term) {
-		node->skew = o->election_at - net->now;
-		node->timer_at = o->election_at;
+	const struct raft *r = node->engine;
+	for (uint64_t term = r->term;; term = r->term) {
+		node->skew = r->election_at - net->now;
+		node->timer_at = r->election_at;
 		net_timer(net, at);
 		deliver_pre_votes(net, false);
-		bool won = o->role == ENGINE_CANDIDATE && !o->pre_vote;
+		bool won = r->role == ENGINE_CANDIDATE && !r->pre_vote;
 		deliver_pre_votes(net, true);
-		if (won || o->term == term)
+		if (won || r->term == term)
 			return won;
 	}
 }

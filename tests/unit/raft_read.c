@@ -1,7 +1,7 @@
-/* unit/ordered_read.c -- a read with the engine `ordered` returns a state that
+/* unit/raft_read.c -- a read with the engine `raft` returns a state that
  * is at least as new as the request. reads.c tests what the answers prove.
  */
-#include "unit/ordered_fixture.h"
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -38,7 +38,7 @@ TEST(every_node_asks_the_voters)
 	for (size_t node = A; node <= D; node++) {
 		size_t other = node == B ? C : B;
 		net_read(&net, node, 1);
-		assert_int_equal(net_count(&net, node, D, ORDERED_READ), 0);
+		assert_int_equal(net_count(&net, node, D, RAFT_READ), 0);
 		assert_null(answer_to(node, 1));
 		exchange(node, other);
 		if (node == D) { /* D has no vote, so it needs two answers */
@@ -97,7 +97,7 @@ TEST(answers_from_before_a_restart)
 	net.random_value = 1ull << 40;
 	net_read(&net, C, 1);
 	assert_true(net_deliver(&net, C, B));
-	struct ordered_message reply = pending(B, C, ORDERED_READ_REPLY);
+	struct raft_message reply = pending(B, C, RAFT_READ_REPLY);
 	net_drop_all(&net);
 	net_crash(&net, C, 0);
 	net.random_value = 2ull << 40; /* C's queries get new numbers */
@@ -122,14 +122,14 @@ TEST(what_was_signed_and_is_lost)
 	net_start(&net, B);
 	net_read(&net, C, 1);
 	assert_true(net_deliver(&net, C, B));
-	assert_int_equal(pending(B, C, ORDERED_READ_REPLY).height, 2);
+	assert_int_equal(pending(B, C, RAFT_READ_REPLY).height, 2);
 }
 
 /* Return the height that a node names to a reader. */
 static uint64_t named_height(size_t node)
 {
-	send_kind(D, node, ORDERED_READ, engine(node)->term);
-	return pending(node, D, ORDERED_READ_REPLY).height;
+	send_kind(D, node, RAFT_READ, engine(node)->term);
+	return pending(node, D, RAFT_READ_REPLY).height;
 }
 
 /* A and B make block 2 final. B restarts before it has saved its promise, and A

@@ -1,5 +1,5 @@
-/* unit/ordered_append.c -- which blocks a follower accepts, and its answers. */
-#include "unit/ordered_fixture.h"
+/* unit/raft_append.c -- which blocks a follower accepts, and its answers. */
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -9,9 +9,9 @@ static void setup(void)
 AROUND_EACH(setup, teardown);
 
 /* Return follower B's answer. The test fails if there is none. */
-static struct ordered_message answer(void)
+static struct raft_message answer(void)
 {
-	return pending(B, A, ORDERED_APPEND_REPLY);
+	return pending(B, A, RAFT_APPEND_REPLY);
 }
 
 /* RAFT §5.3. Leader A sends `count` blocks after height `prev`. The text "112"
@@ -88,9 +88,9 @@ TEST(appends)
 		net_append(&net, A, B, row->term, row->prev, row->count,
 			row->commit);
 
-		struct ordered_message reply = answer();
+		struct raft_message reply = answer();
 		char text[256];
-		bool good = !(reply.flags & ORDERED_REJECT) == row->accepted &&
+		bool good = !(reply.flags & RAFT_REJECT) == row->accepted &&
 			    reply.term == row->term &&
 			    reply.height == row->height &&
 			    reply.hint == row->hint &&
@@ -109,7 +109,7 @@ TEST(appends)
 		net_drop_all(&net);
 		net_append(&net, A, B, row->term, row->prev, row->count,
 			row->commit);
-		struct ordered_message again = answer();
+		struct raft_message again = answer();
 		assert_memory_equal(&again, &reply, sizeof(reply));
 		assert_log(B, row->after);
 	}
@@ -170,7 +170,7 @@ TEST(the_answer_waits_for_the_disk)
 	net_saved(&net, B, 1);
 	assert_int_equal(answer().height, 3);
 	assert_int_equal(net.nodes[B].final, 3);
-	assert_int_equal(net_count(&net, B, C, ORDERED_APPEND_REPLY), 0);
+	assert_int_equal(net_count(&net, B, C, RAFT_APPEND_REPLY), 0);
 }
 
 TEST(a_save_that_was_cut_acknowledges_nothing)
@@ -188,10 +188,10 @@ TEST(a_save_that_was_cut_acknowledges_nothing)
 	net_saved(&net, B, 1);
 	assert_int_equal(net.message_count, 0);
 	net_saved(&net, B, 1);
-	struct ordered_message reply = pending(B, C, ORDERED_APPEND_REPLY);
+	struct raft_message reply = pending(B, C, RAFT_APPEND_REPLY);
 	assert_int_equal(reply.height, 3);
 	assert_int_equal(reply.term, 2);
-	assert_int_equal(net_count(&net, B, A, ORDERED_APPEND_REPLY), 0);
+	assert_int_equal(net_count(&net, B, A, RAFT_APPEND_REPLY), 0);
 }
 
 TEST(an_old_save_does_not_count_for_new_blocks)
@@ -202,15 +202,15 @@ TEST(an_old_save_does_not_count_for_new_blocks)
 	net_start(&net, B);
 	net_append(&net, A, B, 1, 0, 3, 0); /* B begins to save three blocks */
 	net.now += net.election_ms;
-	struct ordered_message vote = {
-		.kind = ORDERED_VOTE, .term = 2, .height = 9, .log_term = 9};
+	struct raft_message vote = {
+		.kind = RAFT_VOTE, .term = 2, .height = 9, .log_term = 9};
 	/* B now has to save its vote, then two blocks that replace old ones. */
 	send_as(C, B, vote);
 	net_append(&net, C, B, 2, 0, 3, 0);
 	net_saved(&net, B, 2);
-	assert_int_equal(pending(B, C, ORDERED_APPEND_REPLY).height, 1);
+	assert_int_equal(pending(B, C, RAFT_APPEND_REPLY).height, 1);
 	net_saved_all(&net, B);
-	assert_int_equal(pending(B, C, ORDERED_APPEND_REPLY).height, 3);
+	assert_int_equal(pending(B, C, RAFT_APPEND_REPLY).height, 3);
 }
 
 TEST(many_saves_at_once)
@@ -234,7 +234,7 @@ TEST(a_term_that_is_new_is_durable_first)
 	net_append(&net, A, B, 2, 2, 0, 0);
 	assert_int_equal(net.message_count, 0);
 	net_saved_all(&net, B);
-	assert_int_equal(answer().flags, ORDERED_REJECT);
+	assert_int_equal(answer().flags, RAFT_REJECT);
 	assert_int_equal(answer().term, 2);
 }
 
@@ -242,13 +242,13 @@ TEST(quiet_appends_get_no_answer)
 {
 	net_disk_write(&net, A, "11");
 	start_with(B, "11");
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = 1,
 		.height = 2,
 		.log_term = 1,
 		.commit = 1,
-		.flags = ORDERED_NO_REPLY,
+		.flags = RAFT_NO_REPLY,
 	};
 	net_append(&net, A, B, 1, 2, 0, 0);
 	net_drop_all(&net);
@@ -257,7 +257,7 @@ TEST(quiet_appends_get_no_answer)
 	assert_int_equal(net.nodes[B].final, 1);
 	message.height = 3;
 	send_as(A, B, message);
-	assert_int_equal(answer().flags, ORDERED_REJECT);
+	assert_int_equal(answer().flags, RAFT_REJECT);
 }
 
 /* ---- rejected messages and blocks ---- */
@@ -278,8 +278,8 @@ static uint32_t make_block(uint32_t parent, uint64_t height, uint64_t term)
  * True if B appends them. */
 static bool is_appended(uint32_t first, uint32_t second, struct hash hash)
 {
-	struct ordered_message message = {
-		.kind = ORDERED_APPEND,
+	struct raft_message message = {
+		.kind = RAFT_APPEND,
 		.term = 3,
 		.height = 2,
 		.log_term = 1,
@@ -332,13 +332,13 @@ TEST(a_field_of_another_engine_is_ignored)
 	net_start(&net, B);
 
 	struct engine_block block = {0};
-	uint8_t bytes[ORDERED_MESSAGE_BYTES_MAX];
-	struct ordered_message message = {.kind = ORDERED_APPEND, .term = 1};
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
+	struct raft_message message = {.kind = RAFT_APPEND, .term = 1};
 	struct event event = {.type = EVENT_RECEIVE, .now = net.now};
 
 	event.receive.from = net_key(A);
 	event.receive.message = view_of(
-		bytes, ordered_message_encode(bytes, sizeof(bytes), &message));
+		bytes, raft_message_encode(bytes, sizeof(bytes), &message));
 	event.receive.blocks = &block;
 	event.receive.block_count = 1;
 	block.ref.header.height = 1;
@@ -349,12 +349,12 @@ TEST(a_field_of_another_engine_is_ignored)
 	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
 		block.ref.header.engine = view_text(fields[i]);
 		effects_clear(&net.effects);
-		engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
+		engine_raft.step(net.nodes[B].engine, &net.effects, &event);
 		assert_int_equal(net.effects.count, 0);
 	}
 
 	block.ref.header.engine = view_text("\x91\x01");
-	engine_ordered.step(net.nodes[B].engine, &net.effects, &event);
+	engine_raft.step(net.nodes[B].engine, &net.effects, &event);
 	assert_int_equal(net.effects.items[0].type, EFFECT_SAVE);
 }
 
@@ -379,20 +379,20 @@ TEST(back_off_ends_at_what_is_final)
 	start_with(B, "1222");
 	net_append(&net, A, B, 2, 4, 0, 3);
 	assert_int_equal(net.nodes[B].final, 3);
-	struct ordered_message message = {.kind = ORDERED_APPEND,
+	struct raft_message message = {.kind = RAFT_APPEND,
 		.term = 3,
 		.height = 4,
 		.log_term = 1,
 		.round = 1};
 	send_as(A, B, message);
-	assert_int_equal(answer().flags, ORDERED_REJECT);
+	assert_int_equal(answer().flags, RAFT_REJECT);
 	assert_int_equal(answer().hint, 3);
 }
 
 TEST(blocks_come_with_appends_only)
 {
 	net_start(&net, B);
-	struct ordered_message message = {.kind = ORDERED_VOTE, .term = 1};
+	struct raft_message message = {.kind = RAFT_VOTE, .term = 1};
 	uint32_t block = make_block(0, 1, 1);
 	net_inject(&net, A, B, &message, &block, 1);
 	assert_int_equal(net.message_count, 0);
@@ -458,7 +458,7 @@ TEST(blocks_of_compacted_terms)
 	assert_int_equal(net_log_tip(&net.nodes[B].chain), 6000);
 	/* B no longer has the term of block 100, so it rejects the append. */
 	net_append(&net, A, B, 400, 100, 1, 0);
-	assert_int_equal(answer().flags, ORDERED_REJECT);
+	assert_int_equal(answer().flags, RAFT_REJECT);
 	assert_int_equal(answer().hint, 0);
 	net_append(&net, A, B, 400, 6000, 0, 0);
 	assert_int_equal(answer().height, 6000);
@@ -484,8 +484,8 @@ TEST(an_older_leader_is_refused)
 	net_disk_record(&net, B, 5);
 	net_start(&net, B);
 	net_append(&net, A, B, 4, 0, 2, 2);
-	struct ordered_message reply = answer();
-	assert_int_equal(reply.flags, ORDERED_REJECT);
+	struct raft_message reply = answer();
+	assert_int_equal(reply.flags, RAFT_REJECT);
 	assert_int_equal(reply.term, 5);
 	assert_log(B, "");
 	assert_false(engine(B)->has_leader);
@@ -501,12 +501,12 @@ TEST(unknown_nodes_are_ignored)
 	net_drop_all(&net);
 
 	net_append(&net, C, B, 2, 0, 1, 0);
-	struct ordered_message message = {
-		.kind = ORDERED_VOTE, .term = 9, .height = 9, .log_term = 9};
+	struct raft_message message = {
+		.kind = RAFT_VOTE, .term = 9, .height = 9, .log_term = 9};
 	send_as(C, B, message);
-	message.kind = ORDERED_PRE_VOTE;
+	message.kind = RAFT_PRE_VOTE;
 	send_as(C, B, message);
-	send_kind(C, B, ORDERED_READ, 9);
+	send_kind(C, B, RAFT_READ, 9);
 
 	assert_int_equal(net.message_count, 0);
 	assert_log(B, "1");

@@ -1,4 +1,4 @@
-/* consensus/ordered/state.h -- the complete state of the engine `ordered`.
+/* consensus/raft/state.h -- the complete state of the engine `raft`.
  *
  * RAFT = Ongaro, Ousterhout, "In Search of an Understandable Consensus
  * Algorithm (Extended Version)", 2014; ONGARO = his thesis, Stanford 2014. A
@@ -10,30 +10,30 @@
  * this node's disk), commit (on a quorum's disks), certified (signed by a
  * quorum of voters, see promise.c), and final (certified, and durable here).
  */
-#ifndef PERCH_CONSENSUS_ORDERED_STATE_H
-#define PERCH_CONSENSUS_ORDERED_STATE_H
+#ifndef PERCH_CONSENSUS_RAFT_STATE_H
+#define PERCH_CONSENSUS_RAFT_STATE_H
 
 #include "consensus/engine.h"
 #include "consensus/entries.h"
 #include "consensus/reads.h"
 
 enum {
-	ORDERED_WINDOW = 16,       /* maximum of blocks that are not final */
-	ORDERED_INFLIGHT_MAX = 16, /* maximum of unanswered appends to a peer */
+	RAFT_WINDOW = 16,       /* maximum of blocks that are not final */
+	RAFT_INFLIGHT_MAX = 16, /* maximum of unanswered appends to a peer */
 	/* Once a step has this many effects, each peer gets only one append. */
-	ORDERED_BURST_MAX = 48,
-	ORDERED_SAVES_MAX = 32,
-	ORDERED_PEERS_MAX = ENGINE_MEMBERS_MAX + 1, /* + 1: a removed member */
-	ORDERED_TERMS_AHEAD = 1000,  /* maximum lead of a received term */
-	ORDERED_BAN_TIMEOUTS = 20,   /* ban length, in election timeouts */
-	ORDERED_ALONE_TIMEOUTS = 20, /* max. election timeouts without quorum */
-	ORDERED_LOSER_TIMEOUTS = 4,
-	ORDERED_VOTES_MAX = 3, /* max. votes for a candidate that never leads */
+	RAFT_BURST_MAX = 48,
+	RAFT_SAVES_MAX = 32,
+	RAFT_PEERS_MAX = ENGINE_MEMBERS_MAX + 1, /* + 1: a removed member */
+	RAFT_TERMS_AHEAD = 1000,  /* maximum lead of a received term */
+	RAFT_BAN_TIMEOUTS = 20,   /* ban length, in election timeouts */
+	RAFT_ALONE_TIMEOUTS = 20, /* max. election timeouts without quorum */
+	RAFT_LOSER_TIMEOUTS = 4,
+	RAFT_VOTES_MAX = 3, /* max. votes for a candidate that never leads */
 };
 
 /* Larger terms are invalid, so that sums of terms fit the wire type `height`.
  */
-#define ORDERED_TERM_MAX ((uint64_t)1 << 52)
+#define RAFT_TERM_MAX ((uint64_t)1 << 52)
 
 /* How a leader sends to one follower. */
 enum peer_state {
@@ -47,7 +47,7 @@ struct raft_peer {
 	uint8_t role;
 	bool voted;        /* voted for this node in the current election */
 	bool must_recover; /* lost its disk, so it acknowledges no block */
-	bool counts;       /* its last reply had ORDERED_COUNTS */
+	bool counts;       /* its last reply had RAFT_COUNTS */
 	enum peer_state state;
 	bool waiting;          /* an append of PEER_PROBE is unanswered */
 	uint64_t match;        /* blocks up to here are on the peer's disk */
@@ -60,7 +60,7 @@ struct raft_peer {
 	uint32_t inflight_first;
 	uint32_t inflight_count;
 	/* Last height in each append that the peer has not answered. */
-	uint64_t inflight[ORDERED_INFLIGHT_MAX];
+	uint64_t inflight[RAFT_INFLIGHT_MAX];
 };
 
 /* A member that is not accepted as leader before `until`. */
@@ -83,7 +83,7 @@ struct save {
 	uint64_t tip;
 };
 
-struct ordered {
+struct raft {
 	struct key self;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
@@ -111,7 +111,7 @@ struct ordered {
 	uint64_t promised;   /* highest block that this node promised to sign */
 	uint64_t sign_above; /* this node signs only blocks above this height */
 	/* The block on the tip counts as one of this later term: see
-	 * ordered_renew_last. 0: no block does. */
+	 * raft_renew_last. 0: no block does. */
 	uint64_t renewed_term;
 	struct hash renewed;
 	bool record_dirty; /* term or vote is not in an EFFECT_SAVE yet */
@@ -127,7 +127,7 @@ struct ordered {
 	uint64_t record_task;  /* EFFECT_SAVE with the current term and vote */
 	uint64_t promise_task; /* EFFECT_SAVE that signatures wait for */
 	uint32_t save_count;
-	struct save saves[ORDERED_SAVES_MAX];
+	struct save saves[RAFT_SAVES_MAX];
 
 	uint64_t durable;
 	uint64_t commit;        /* highest committed block in this log */
@@ -185,7 +185,7 @@ struct ordered {
 	struct key transfer_to;
 	time_ms transfer_until;
 	size_t peer_count;
-	struct raft_peer peers[ORDERED_PEERS_MAX];
+	struct raft_peer peers[RAFT_PEERS_MAX];
 
 	struct effect wanted; /* current job, or EFFECT_CANCEL_JOB */
 	uint64_t job_task;

@@ -1,8 +1,8 @@
-/* unit/ordered_fixture.h -- a cluster of the engine `ordered` for one test, and
+/* unit/raft_fixture.h -- a cluster of the engine `raft` for one test, and
  * the steps that many tests take.
  */
-#ifndef PERCH_TESTS_UNIT_ORDERED_FIXTURE_H
-#define PERCH_TESTS_UNIT_ORDERED_FIXTURE_H
+#ifndef PERCH_TESTS_UNIT_RAFT_FIXTURE_H
+#define PERCH_TESTS_UNIT_RAFT_FIXTURE_H
 
 #include "unit/unit.h"
 
@@ -30,7 +30,7 @@ static inline void teardown(void)
 	net_free(&net);
 }
 
-static inline const struct ordered *engine(size_t node)
+static inline const struct raft *engine(size_t node)
 {
 	return net.nodes[node].engine;
 }
@@ -89,25 +89,24 @@ static inline void exchange(size_t from, size_t to)
 }
 
 /* Deliver a message without blocks. */
-static inline void send_as(
-	size_t from, size_t to, struct ordered_message message)
+static inline void send_as(size_t from, size_t to, struct raft_message message)
 {
 	net_inject(&net, from, to, &message, NULL, 0);
 }
 
 static inline void send_kind(
-	size_t from, size_t to, enum ordered_kind kind, uint64_t term)
+	size_t from, size_t to, enum raft_kind kind, uint64_t term)
 {
-	struct ordered_message message = {.kind = kind, .term = term};
+	struct raft_message message = {.kind = kind, .term = term};
 	net_inject(&net, from, to, &message, NULL, 0);
 }
 
 /* Return the newest pending message of a kind. The test fails if there is
  * none. */
-static inline struct ordered_message pending(
-	size_t from, size_t to, enum ordered_kind kind)
+static inline struct raft_message pending(
+	size_t from, size_t to, enum raft_kind kind)
 {
-	struct ordered_message message;
+	struct raft_message message;
 	assert_true(net_find_message(&net, from, to, kind, &message));
 	return message;
 }

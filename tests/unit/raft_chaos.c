@@ -1,4 +1,4 @@
-/* unit/ordered_chaos.c -- thousands of random steps with faults, then a calm
+/* unit/raft_chaos.c -- thousands of random steps with faults, then a calm
  * phase.
  *
  * The faults test safety: messages are lost, duplicated and reordered, disks
@@ -73,7 +73,7 @@ static void move_members(struct net *net)
 	uint8_t role = (uint8_t)random_below(&net->random, 3);
 	size_t voters = 0;
 	struct engine_status status;
-	engine_ordered.status(net->nodes[leader].engine, &status);
+	engine_raft.status(net->nodes[leader].engine, &status);
 	for (size_t i = 0; i < status.member_count; i++)
 		voters += status.members[i].role == MEMBER_VOTER;
 	if (role != MEMBER_VOTER && voters <= 2)
@@ -172,11 +172,11 @@ static void calm_down(struct chaos *chaos)
 	assert_int_equal(net->nodes[leader].final, (long)net_log_tip(log));
 
 	struct engine_status status;
-	engine_ordered.status(net->nodes[leader].engine, &status);
+	engine_raft.status(net->nodes[leader].engine, &status);
 	for (size_t i = 0; i < status.member_count; i++) {
 		size_t at = net_find(net, &status.members[i].key);
-		const struct ordered *o = net->nodes[at].engine;
-		if (engine_find_member(o->members.list, o->members.count,
+		const struct raft *r = net->nodes[at].engine;
+		if (engine_find_member(r->members.list, r->members.count,
 			    &net->nodes[leader].engine->self) == NULL)
 			continue; /* node was offline when the leader joined */
 		assert_int_equal(
@@ -216,7 +216,7 @@ static bool finds_fault(enum net_bug fault)
 	return false;
 }
 
-/* The test unit_ordered_exhaustive detects the other deliberate faults. */
+/* The test unit_raft_exhaustive detects the other deliberate faults. */
 TEST(planted_faults_are_found)
 {
 	assert_true(finds_fault(NET_DISK_LIES));

@@ -1,5 +1,5 @@
-/* unit/ordered_trust.c -- one lying member, and what it cannot do. */
-#include "unit/ordered_fixture.h"
+/* unit/raft_trust.c -- one lying member, and what it cannot do. */
+#include "unit/raft_fixture.h"
 
 static void setup(void)
 {
@@ -9,14 +9,14 @@ static void setup(void)
 AROUND_EACH(setup, teardown);
 
 static void send_false(
-	size_t from, size_t to, enum ordered_kind kind, uint64_t term)
+	size_t from, size_t to, enum raft_kind kind, uint64_t term)
 {
-	struct ordered_message message = {
+	struct raft_message message = {
 		.kind = kind,
 		.term = term,
 		.height = 1000,
 		.log_term = term,
-		.flags = kind == ORDERED_APPEND_REPLY ? ORDERED_REJECT : 0,
+		.flags = kind == RAFT_APPEND_REPLY ? RAFT_REJECT : 0,
 	};
 	send_as(from, to, message);
 }
@@ -28,12 +28,12 @@ TEST(a_term_is_not_used_up)
 	start_led_by_a();
 	uint64_t term = engine(A)->term;
 	net.now += 2 * net.election_ms; /* now B accepts a new leader */
-	send_false(E, B, ORDERED_VOTE, ORDERED_TERM_MAX);
-	send_false(E, B, ORDERED_APPEND, ORDERED_TERM_MAX);
-	send_false(E, B, ORDERED_VOTE, term + ORDERED_TERMS_AHEAD + 1);
+	send_false(E, B, RAFT_VOTE, RAFT_TERM_MAX);
+	send_false(E, B, RAFT_APPEND, RAFT_TERM_MAX);
+	send_false(E, B, RAFT_VOTE, term + RAFT_TERMS_AHEAD + 1);
 	assert_int_equal(engine(B)->term, term);
-	send_false(E, B, ORDERED_VOTE, term + ORDERED_TERMS_AHEAD);
-	assert_int_equal(engine(B)->term, term + ORDERED_TERMS_AHEAD);
+	send_false(E, B, RAFT_VOTE, term + RAFT_TERMS_AHEAD);
+	assert_int_equal(engine(B)->term, term + RAFT_TERMS_AHEAD);
 	net_run(&net, 20 * net.election_ms);
 	assert_true(net_leader(&net) < net.node_count);
 }
@@ -45,13 +45,13 @@ TEST(one_member_deposes_nobody)
 	for (int i = 0; i < 50; i++) {
 		uint64_t term = engine(A)->term + 1;
 		size_t to = (size_t)i % E;
-		send_false(E, to, ORDERED_VOTE, term);
-		send_false(E, to, ORDERED_APPEND, term);
-		send_false(E, to, ORDERED_SNAPSHOT, term);
-		send_false(E, to, ORDERED_TIMEOUT_NOW, engine(A)->term);
-		send_false(E, to, ORDERED_SUCCESSOR, engine(A)->term);
-		send_false(E, A, ORDERED_APPEND_REPLY, term);
-		send_false(E, A, ORDERED_VOTE_REPLY, term);
+		send_false(E, to, RAFT_VOTE, term);
+		send_false(E, to, RAFT_APPEND, term);
+		send_false(E, to, RAFT_SNAPSHOT, term);
+		send_false(E, to, RAFT_TIMEOUT_NOW, engine(A)->term);
+		send_false(E, to, RAFT_SUCCESSOR, engine(A)->term);
+		send_false(E, A, RAFT_APPEND_REPLY, term);
+		send_false(E, A, RAFT_VOTE_REPLY, term);
 		net_run(&net, 30);
 		assert_int_equal(net_leader(&net), A);
 		assert_true(net_propose(&net, A));
@@ -69,7 +69,7 @@ TEST(votes_in_vain)
 	net_cut(&net, E, true); /* the test sends E's messages itself */
 	for (int i = 0; i < 400; i++) {
 		for (size_t to = A; to < E; to++)
-			send_false(E, to, ORDERED_VOTE, engine(to)->term + 1);
+			send_false(E, to, RAFT_VOTE, engine(to)->term + 1);
 		net_run(&net, net.election_ms / 10);
 		if (net_leader(&net) < E)
 			return;
@@ -159,7 +159,7 @@ TEST(with_a_liar_a_signature_waits_for_the_disk)
 
 static uint64_t saved_promise(size_t node)
 {
-	return engine_ordered.signed_height(
+	return engine_raft.signed_height(
 		view_of(net.nodes[node].record, net.nodes[node].record_size));
 }
 
