@@ -50,7 +50,7 @@ write_genesis() {
 	echo "    name = demo"
 	echo "    time = $(date -u +%Y-%m-%dT%H:%M:%SZ)"
 	echo "    observers = anyone"
-	echo "    liars = ${liars:-0}"
+	echo "    max-faulty = ${max_faulty:-0}"
 	case $engine in pow | compare) write_rules ;; esac
 	echo "authority"
 	echo "    authority"

@@ -16,7 +16,7 @@
 #                    after; harsh: the faults never end; mixed: the seed decides
 #                    (mixed)
 #   --faults A,B     use only these kinds of faults (all)
-#   --liars N        voters that send false messages, 0 to 2 (0)
+#   --byzantine N    voters that send false messages, 0 to 2 (0)
 #   --jobs N         number of parallel processes (2)
 #   --plant NAME     plant this bug; a run must find it
 #   --plant-all      plant each bug in turn; the runs must find it

@@ -65,7 +65,7 @@ try() {
 # A run that fails prints the command that replays it.
 simulate() {
 	for engine in raft pow bft etcd; do
-		run/sim.sh --fresh --engine "$engine" --liars 1 --go-on \
+		run/sim.sh --fresh --engine "$engine" --byzantine 1 --go-on \
 			--seeds 2000 || bad="$bad sim_$engine"
 	done
 }

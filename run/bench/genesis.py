@@ -2,7 +2,7 @@
 """run/bench/genesis.py -- writes the keys and the genesis of a cluster for
 run/bench.sh.
 
-    run/bench/genesis.py DIR NODES [WALLETS [LIARS]]
+    run/bench/genesis.py DIR NODES [WALLETS [MAX_FAULTY]]
 
 The genesis has free TCP ports for the nodes, 20 landing ports with 4 pads each,
 and an operator for each wallet (1), with a large quota. Their keys are
@@ -38,7 +38,7 @@ def free_ports(count):
 def main():
     directory, nodes = sys.argv[1], int(sys.argv[2])
     wallets = int(sys.argv[3]) if len(sys.argv) > 3 else 1
-    liars = int(sys.argv[4]) if len(sys.argv) > 4 else 0
+    max_faulty = int(sys.argv[4]) if len(sys.argv) > 4 else 0
     ports = free_ports(3 * nodes)
 
     def key(name, ending=""):
@@ -52,7 +52,8 @@ def main():
         return public
 
     lines = ["perch", "    name = bench", "    time = 2026-01-01T00:00:00Z",
-             "    observers = anyone", "    liars = %d" % liars, "nodes"]
+             "    observers = anyone", "    max-faulty = %d" % max_faulty,
+             "nodes"]
     for i, name in enumerate(NAMES[:nodes]):
         lines += [f"    {name}", f"        key = {key(name)}"]
         for j, kind in enumerate(["request", "publish", "peer"]):

@@ -136,14 +136,15 @@ class Running:
 class Cluster(Running):
     """Nodes with an empty ledger. `build`: the directory of perch-node."""
 
-    def __init__(self, nodes, wallets=64, engine="raft", liars=0, build=BIN):
+    def __init__(self, nodes, wallets=64, engine="raft", max_faulty=0,
+                 build=BIN):
         super().__init__()
         self.program = os.path.join(build, "perch-node")
         self.engine = engine
         self.nodes = {}
         self.seed = 0
         self.leader = None
-        self.counts = nodes, wallets, liars
+        self.counts = nodes, wallets, max_faulty
 
     def running(self):
         return self.nodes.values()

@@ -5,9 +5,9 @@ run/compare.sh.
 Every engine gets the same transactions, those of DIR/workload.txt, in a new
 cluster for each run. A run begins with normal operation. Then the leader is
 killed and restarted. Then it is cut off, with as many other nodes as the
-network can spare, and reconnected. At last, a liar takes the place of the
-leader. DIR/events.csv contains all that wallets and an observer reported. All
-numbers of the report, DIR/report.html, are derived from these events alone.
+network can spare, and reconnected. At last, a Byzantine node takes the place of
+the leader. DIR/events.csv contains all that wallets and an observer reported.
+All numbers of the report, DIR/report.html, are derived from these events alone.
 """
 import argparse
 import csv
@@ -23,7 +23,7 @@ import time
 
 import figures
 import page
-from engines import ENGINES, LIARS, quorum
+from engines import ENGINES, MAX_FAULTY, quorum
 
 ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
@@ -40,7 +40,7 @@ PHASES, QUICK_PHASES = (8, 6, 16, 8, 10), (2, 1, 3, 2, 3)
 QUICK = {"seconds": 4, "topologies": "star", "interval": "500ms",
          "bits": "1e040000"}
 LEDGER_S = 60             # timeout for reading all blocks at the end
-VERDICT_S = 30            # timeout for the nodes to notice the liar
+VERDICT_S = 30            # timeout for the nodes to notice the Byzantine node
 SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
 
@@ -92,7 +92,7 @@ def parse():
     for name in options.topologies:
         if name not in TOPOLOGIES:
             parser.error("--topologies %s: there are %s" % (name, TOPOLOGIES))
-    least = 3 * LIARS + 1
+    least = 3 * MAX_FAULTY + 1
     if options.nodes < least or options.seconds < 1 or options.rate <= 0:
         parser.error("at least %d nodes, 1 second, a rate above 0 are needed"
                      % least)
@@ -140,7 +140,8 @@ class Run:
         self.base = tempfile.mkdtemp(prefix="perch-compare-")
         self.dir = os.path.join(self.base, "cluster")
         self.up = ["--engine", engine, "--topology", topology, "--nodes",
-                   str(options.nodes), "--liars", str(LIARS), "--chaos"]
+                   str(options.nodes), "--max-faulty", str(MAX_FAULTY),
+                   "--chaos"]
         if engine == "pow":
             self.up += ["--interval", options.interval, "--bits",
                         options.bits]
@@ -265,13 +266,14 @@ class Run:
         self.script("heal")
         leader = self.leader_at(begin, at + cut + healed)
         self.mark("lied", leader)
-        self.start(sys.executable, os.path.join(ROOT, "run/compare/liar.py"),
-                   self.dir, leader, file="liar")
+        self.start(sys.executable,
+                   os.path.join(ROOT, "run/compare/byzantine.py"),
+                   self.dir, leader, file="byzantine")
 
     def wait_verdict(self):
-        """Wait until the observer has evidence against the liar, and until it
-        has lost its vote, if the engine expels liars. Write how many nodes have
-        a vote."""
+        """Wait until the observer has evidence against the Byzantine node, and
+        until it has lost its vote, if the engine expels such nodes. Write how
+        many nodes have a vote."""
         expels, end = ENGINES[self.engine].expels, time.time() + VERDICT_S
         while True:
             voters = self.status()["final"]["voters"]
@@ -281,7 +283,8 @@ class Run:
                 break
             if time.time() > end:
                 sys.exit("run/compare.sh: %s: after %d s, the nodes have not"
-                         " dealt with the liar (%d have a vote). Run it again;"
+                         " dealt with the Byzantine node (%d have a vote)."
+                         " Run it again;"
                          " the machine may be too busy" % (
                              self.name, VERDICT_S, voters))
         self.row(time.time_ns() // 1000, "run", "voters", value=voters)

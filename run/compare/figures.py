@@ -3,8 +3,8 @@ events.
 
 An event is a row of events.csv. Marks divide a run into phases: peace is normal
 operation (begin to killed), death begins when the leader is killed (killed to
-cut), split when a minority is cut off (cut to lied), and lie when a liar takes
-the place of the leader (lied to end).
+cut), split when a minority is cut off (cut to lied), and lie when a Byzantine
+node takes the place of the leader (lied to end).
 """
 import csv
 import os

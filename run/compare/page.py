@@ -11,7 +11,7 @@ import re
 import time
 
 import figures as numbers
-from engines import ENGINES, LIARS, quorum
+from engines import ENGINES, MAX_FAULTY, quorum
 
 STYLE = """
 :root { color-scheme: light dark; --ink: #1c1f23; --paper: #ffffff;
@@ -146,7 +146,7 @@ def facts(runs, found):
          "リーダー停止後の最長の空白", measured("death_silence", seconds)),
         ("longest pause after the leader was cut off",
          "リーダー分断後の最長の空白", measured("split_silence", seconds)),
-        ("longest pause while a liar had the leader's place",
+        ("longest pause while a Byzantine node had the leader's place",
          "リーダーが不正な間の最長の空白", measured("lie_silence", seconds)),
         ("nodes that still had a vote after that", "その後に票が残ったノード",
          measured("voters", numbers.text)),
@@ -163,9 +163,9 @@ def facts(runs, found):
         ("how many of %d nodes may be down" % nodes,
          "%d台のうち停止してよい台数" % nodes,
          ["<b>%d</b>" % (nodes - needed)] * len(first)),
-        ("%d of %d nodes lies" % (LIARS, nodes),
-         "%d台中%d台が不正" % (nodes, LIARS),
-         known(lambda engine: engine.liar)),
+        ("%d of %d nodes lies" % (MAX_FAULTY, nodes),
+         "%d台中%d台が不正" % (nodes, MAX_FAULTY),
+         known(lambda engine: engine.byzantine)),
         ("the network splits", "ネットワークの分断",
          known(lambda engine: engine.split))]
     return both("h2", "What each engine costs and survives",
@@ -317,7 +317,8 @@ def setup(runs):
         " recorded transactions, from real processes on one machine. After some"
         " seconds of normal operation, the leader was killed and restarted."
         " Then it was cut off and reconnected. At last, it was killed again,"
-        " and a liar took its place with its key: it sent each node another"
+        " and a Byzantine node took its place with its key: it sent each"
+        " node another"
         " false block, again and again, and then also signed two different"
         " votes in each round. Tendermint's nodes can prove this, and took its"
         " vote away. If an engine has no leader, this was the first node. Times"

@@ -27,5 +27,5 @@ bool lacked_is_lost(
 
 	*lacked = (struct lacked_block){lacked->height, lacked->answers};
 	return !waits &&
-	       (pruned > network->liars || pruned == network->node_count);
+	       (pruned > network->max_faulty || pruned == network->node_count);
 }

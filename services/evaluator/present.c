@@ -91,7 +91,7 @@ static void on_no_state(struct evaluator *evaluator)
 	struct present *present = &evaluator->present;
 	const struct perch_network *network = perch_network_of(present->client);
 	uint64_t request;
-	if (present->node >= network->liars) {
+	if (present->node >= network->max_faulty) {
 		present_close(evaluator);
 		return;
 	}

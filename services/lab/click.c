@@ -61,7 +61,8 @@ static void lose_disk(
 /* The checkers and the wallets need one node that has never lied. */
 static void lie(struct sim_world *world, uint32_t node, enum lie_way way)
 {
-	if (is_liar(world, node) || world->lies.count + 1 < world->node_count)
+	if (is_byzantine(world, node) ||
+		world->lies.count + 1 < world->node_count)
 		lie_choose(world, node, way);
 }
 

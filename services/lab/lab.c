@@ -44,7 +44,7 @@ static void set_genesis(struct lab *lab)
 {
 	struct genesis *genesis = lab->setup.genesis;
 	setup_members(&lab->setup, lab->link.nodes, 0);
-	genesis->liars = lab->link.liars;
+	genesis->max_faulty = lab->link.max_faulty;
 	memset(&genesis->pow, 0, sizeof(genesis->pow));
 	for (size_t i = 0; i < genesis->party_count; i++) {
 		if (genesis->parties[i].role == ROLE_OPERATOR)
@@ -176,7 +176,8 @@ static bool can_continue(const struct lab *lab, const struct lab_link *link)
 	const struct lab_link *had = &lab->link;
 	size_t done = lab->clicks_done;
 	if (link->engine != had->engine || link->seed != had->seed ||
-		link->nodes != had->nodes || link->liars != had->liars ||
+		link->nodes != had->nodes ||
+		link->max_faulty != had->max_faulty ||
 		link->at_us < lab->world.now_us || link->click_count < done)
 		return false;
 	for (size_t i = 0; i < done; i++) {

@@ -179,7 +179,7 @@ static bool read_engine(const struct engine_ops **out,
 bool lab_link_read(
 	struct lab_link *out, char error[LAB_ERROR_MAX], struct view text)
 {
-	int64_t seed = 1, nodes = 5, liars = 0;
+	int64_t seed = 1, nodes = 5, max_faulty = 0;
 	struct view clicks;
 
 	if (text.size > 0 && memchr(text.data, '#', text.size))
@@ -194,13 +194,13 @@ bool lab_link_read(
 		!read_engine(&out->second_engine, error, text, "vs") ||
 		!read_setting(&seed, error, text, "seed", 0, UINT32_MAX) ||
 		!read_setting(&nodes, error, text, "nodes", 2, LAB_NODES_MAX) ||
-		!read_setting(
-			&liars, error, text, "liars", 0, (nodes - 1) / 3) ||
+		!read_setting(&max_faulty, error, text, "max_faulty", 0,
+			(nodes - 1) / 3) ||
 		!read_setting(&out->at_us, error, text, "at", 0, LAB_END_US))
 		return false;
 
 	out->seed = (uint32_t)seed;
 	out->nodes = (uint32_t)nodes;
-	out->liars = (uint32_t)liars;
+	out->max_faulty = (uint32_t)max_faulty;
 	return !find(&clicks, text, "do") || read_clicks(out, error, clicks);
 }

@@ -49,7 +49,7 @@ struct click {
 struct lab_link {
 	const struct engine_ops *engine;
 	const struct engine_ops *second_engine; /* side by side, or NULL */
-	uint32_t seed, nodes, liars;
+	uint32_t seed, nodes, max_faulty;
 	int64_t at_us;
 	size_t click_count;
 	struct click clicks[LAB_CLICKS_MAX]; /* earliest first */

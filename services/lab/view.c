@@ -503,8 +503,8 @@ void lab_write_view(char out[LAB_VIEW_BYTES], const struct lab *lab)
 	json_text(&json, "engine", engine->name);
 	json_bool(&json, "mines", engine->mines);
 	json_bool(&json, "has_etcd", engine->is_ordered_outside);
-	write_count(
-		&json, "quorum", quorum_of(lab->link.nodes, lab->link.liars));
+	write_count(&json, "quorum",
+		quorum_of(lab->link.nodes, lab->link.max_faulty));
 	json_number(&json, "slow", lab->slowness);
 
 	json_array(&json, "nodes");

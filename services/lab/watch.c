@@ -11,8 +11,8 @@
 
 enum { REPEATED_US = 10000000 };
 
-/* Nodes repeat an accusation as long as its cause lasts, and a liar can make a
- * node give up the same blocks again and again. */
+/* Nodes repeat an accusation as long as its cause lasts, and a Byzantine node
+ * can make a node give up the same blocks again and again. */
 static bool is_repeated(
 	const struct lab_watch *watch, const struct lab_news *item)
 {
@@ -54,7 +54,7 @@ static void on_note(struct sim_world *world, const struct sim_node *node,
 	struct lab *lab = (struct lab *)world;
 	uint32_t self = node->number, other = (uint32_t)numbers[0];
 
-	if (is_liar(world, self))
+	if (is_byzantine(world, self))
 		return;
 
 	if (note == NOTE_RECOVERED)
@@ -167,7 +167,7 @@ static void watch_node(struct lab *lab, const struct sim_node *node)
 			add_block(lab, disk_written(&node->disk, height)))
 			height--;
 		if (seen->tip && node->up &&
-			!is_liar(&lab->world, node->number))
+			!is_byzantine(&lab->world, node->number))
 			mark_reverted(lab, node, seen->tip);
 		lab->watch.is_step = true;
 	}

@@ -36,9 +36,10 @@ bool bug_find(const char *name, enum bug *bug)
 	return false;
 }
 
-bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars)
+bool bug_is_for(
+	enum bug bug, const struct engine_ops *engine, unsigned byzantine)
 {
-	if (liars > 0)
+	if (byzantine > 0)
 		return bug == BUG_ANY_SIGNATURE ||
 		       (bug == BUG_LATE_RESULT && engine->chain == CHAIN_RAFT);
 	return bug < BUG_ANY_SIGNATURE || bug_is_of_flights(bug)

@@ -56,7 +56,8 @@
 	X(FORGET_SAVE, "forget-save",                                          \
 		"a write counts as done before it is on disk")                 \
 	X(ANY_SIGNATURE, "any-signature",                                      \
-		"a liar's invalid signature under a block counts as valid")    \
+		"a Byzantine node's invalid signature under a block counts "   \
+		"as valid")                                                    \
 	X(LATE_RESULT, "late-result",                                          \
 		"an invalid signature counts against the block that has "      \
 		"replaced its own")
@@ -90,8 +91,9 @@ const char *bug_name(enum bug bug);
 const char *bug_text(enum bug bug);
 bool bug_find(const char *name, enum bug *bug);
 /* True if --plant-all plants this bug in runs of this engine, with so many
- * liars. */
-bool bug_is_for(enum bug bug, const struct engine_ops *engine, unsigned liars);
+ * Byzantine nodes. */
+bool bug_is_for(
+	enum bug bug, const struct engine_ops *engine, unsigned byzantine);
 
 /* True if the bug is in the contract's rules for flights. */
 bool bug_is_of_flights(enum bug bug);

@@ -60,16 +60,16 @@ bool __wrap_bft_is_quorum(const struct bft *b, uint32_t mask)
 }
 
 size_t __real_engine_quorum(
-	const struct engine_member *list, size_t count, size_t liars);
+	const struct engine_member *list, size_t count, size_t max_faulty);
 size_t __wrap_engine_quorum(
-	const struct engine_member *list, size_t count, size_t liars);
+	const struct engine_member *list, size_t count, size_t max_faulty);
 size_t __wrap_engine_quorum(
-	const struct engine_member *list, size_t count, size_t liars)
+	const struct engine_member *list, size_t count, size_t max_faulty)
 {
 	size_t voters = 0;
 	for (size_t i = 0; i < count; i++)
 		voters += list[i].role == MEMBER_VOTER;
 	return bug_planted() == BUG_COUNT_VOTERS
-		       ? quorum_of(voters, liars)
-		       : __real_engine_quorum(list, count, liars);
+		       ? quorum_of(voters, max_faulty)
+		       : __real_engine_quorum(list, count, max_faulty);
 }

@@ -84,7 +84,8 @@ int64_t check_margin(
 			weights[count++] =
 				i == number ? weight : members[i].weight;
 	}
-	return weights_margin(weights, count, world->setup->genesis->liars);
+	return weights_margin(
+		weights, count, world->setup->genesis->max_faulty);
 }
 
 /* ---- final blocks ---- */
@@ -129,7 +130,8 @@ static void check_durable(struct sim_world *world, const struct sim_node *node,
 	for (uint32_t i = 0; i < world->node_count; i++) {
 		const struct checker_member *member = &checker->members[i];
 		all += member->weight;
-		if (!is_liar(world, i) && !has_durably(&world->nodes[i], block))
+		if (!is_byzantine(world, i) &&
+			!has_durably(&world->nodes[i], block))
 			continue;
 		if (member->voter)
 			has += member->weight;
@@ -137,11 +139,12 @@ static void check_durable(struct sim_world *world, const struct sim_node *node,
 			others++;
 	}
 
-	size_t liars = world->setup->genesis->liars;
-	bool enough = has >= quorum_of_weights(weights, count, liars);
+	size_t max_faulty = world->setup->genesis->max_faulty;
+	bool enough = has >= quorum_of_weights(weights, count, max_faulty);
 	if (!enough && !voted && world->fault.member_changes > 0)
-		enough = has >= quorum_of(all - 1, liars) ||
-			 (others > 0 && has + 1 >= quorum_of(all + 1, liars));
+		enough = has >= quorum_of(all - 1, max_faulty) ||
+			 (others > 0 &&
+				 has + 1 >= quorum_of(all + 1, max_faulty));
 
 	if (!enough)
 		world_fail(world, RESULT_WRONG,
@@ -326,7 +329,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 	struct checker *checker = &world->checker;
 	uint64_t height = block->ref.header.height;
 
-	if (is_liar(world, node->number))
+	if (is_byzantine(world, node->number))
 		return;
 	if (height > checker->final_tip + 1) {
 		world_fail(world, RESULT_WRONG,
@@ -375,7 +378,7 @@ void check_signed(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block)
 {
 	uint64_t height = block->ref.header.height;
-	if (is_liar(world, node->number) || node->is_unguarded)
+	if (is_byzantine(world, node->number) || node->is_unguarded)
 		return;
 	CHECK(height < CHECK_SIGNED_MAX);
 	const struct sim_block **at =
@@ -392,7 +395,7 @@ void check_transitions(struct sim_world *world, const struct sim_node *node,
 {
 	struct sim_trace digest = {.hash = 1};
 
-	if (is_liar(world, node->number))
+	if (is_byzantine(world, node->number))
 		return;
 
 	trace_bytes(&digest, &transitions->count, sizeof(transitions->count));
@@ -473,7 +476,8 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 	struct checker *checker = &world->checker;
 	uint64_t term = node->status.term;
 
-	if (node->status.role != ENGINE_LEADER || is_liar(world, node->number))
+	if (node->status.role != ENGINE_LEADER ||
+		is_byzantine(world, node->number))
 		return;
 
 	struct check_leader *leader = &checker->leaders[term % CHECK_TERMS_MAX];
@@ -601,7 +605,7 @@ void check_end(struct sim_world *world)
 	for (size_t i = 0; i < checker->acknowledged_count; i++)
 		check_still_final(world, &checker->acknowledged[i]);
 	for (size_t i = 0; i < world->node_count; i++) {
-		if (world->nodes[i].up && !is_liar(world, (uint32_t)i))
+		if (world->nodes[i].up && !is_byzantine(world, (uint32_t)i))
 			check_root(world, &world->nodes[i]);
 	}
 }

@@ -142,9 +142,9 @@ static uint32_t any_node(struct sim_world *world)
 			break;
 		pick = (uint32_t)((pick + 1) % world->node_count);
 	}
-	/* Do not ask a liar: other tests check how a wallet treats a lying
-	 * node. */
-	while (is_liar(world, pick))
+	/* Do not ask a Byzantine node: other tests check how a wallet treats a
+	 * lying node. */
+	while (is_byzantine(world, pick))
 		pick = (uint32_t)((pick + 1) % world->node_count);
 	return pick;
 }

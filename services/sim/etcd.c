@@ -327,8 +327,9 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 		call->request.since <= world->checker.final_tip)
 		begin_epoch(world, &call->request);
 
-	/* The node missed the change. Or it is a liar, and no honest node has
-	 * reported the last block of the earlier engine as final yet. */
+	/* The node missed the change. Or it is a Byzantine node, and no honest
+	 * node has reported the last block of the earlier engine as final yet.
+	 */
 	if (call->request.since != etcd->since) {
 		fail_call(world, call);
 		return;

@@ -278,7 +278,7 @@ static bool do_disk(struct sim_world *world, struct sim_node *node)
 static bool do_clock(struct sim_world *world, struct sim_node *node)
 {
 	int64_t most = SKEW_MS * 1000 / 2;
-	if (is_liar(world, node->number))
+	if (is_byzantine(world, node->number))
 		return false;
 	if (world->harsh && world_chance(world, 200))
 		most *= 20;
@@ -365,8 +365,8 @@ static size_t incomplete_votes(const struct sim_world *world)
 	return votes;
 }
 
-/* Return how much weight can fail, besides silent liars, while the rest is
- * still a quorum. Each liar may have the greatest weight. */
+/* Return how much weight can fail, besides silent Byzantine nodes, while the
+ * rest is still a quorum. Each Byzantine node may have the greatest weight. */
 static size_t spare_of(
 	const struct sim_world *world, const uint32_t *weights, size_t count)
 {
@@ -376,8 +376,8 @@ static size_t spare_of(
 		if (weights[i] > greatest)
 			greatest = weights[i];
 	}
-	size_t needed = quorum_of_weights(
-				weights, count, world->setup->genesis->liars) +
+	size_t needed = quorum_of_weights(weights, count,
+				world->setup->genesis->max_faulty) +
 			world->lies.count * greatest;
 	return all > needed ? all - needed : 0;
 }
@@ -709,7 +709,7 @@ void fault_heal(struct sim_world *world)
 		if (healthy[i] && !node->up && !node->gone)
 			node_start(world, node);
 		node->healthy = healthy[i] && !node->gone &&
-				!is_liar(world, node->number);
+				!is_byzantine(world, node->number);
 		if (node->stopped_us > world->now_us)
 			node->stopped_us = world->now_us;
 	}

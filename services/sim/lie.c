@@ -1,4 +1,4 @@
-/* sim/lie.c -- changes the liars' messages, blocks and signatures.
+/* sim/lie.c -- changes the Byzantine nodes' messages, blocks and signatures.
  *
  * Messages are changed as canonical msgpack, so the code is the same for all
  * engines: one number or one hash is replaced by another plausible one. Changed
@@ -19,7 +19,7 @@ void lie_begin(struct sim_world *world, size_t voters)
 {
 	struct lies *lies = &world->lies;
 	uint64_t first = world_random(world, voters);
-	lies->count = world->options->liars;
+	lies->count = world->options->byzantine;
 	for (uint32_t i = 0; i < lies->count; i++)
 		lies->mask |= (uint32_t)1 << (first + i) % voters;
 	lies->are_eager =
@@ -28,7 +28,7 @@ void lie_begin(struct sim_world *world, size_t voters)
 		(unsigned)world_between(world, 50, lies->are_eager ? 50 : 900);
 }
 
-bool is_liar(const struct sim_world *world, uint32_t node)
+bool is_byzantine(const struct sim_world *world, uint32_t node)
 {
 	return node < SIM_NODES_MAX && (world->lies.mask >> node & 1) != 0;
 }
@@ -210,7 +210,7 @@ static const struct sim_block *keep_forged(
 }
 
 const struct sim_block *lie_seal(struct sim_world *world,
-	const struct keypair *liar, const struct header *header,
+	const struct keypair *byzantine, const struct header *header,
 	struct block *body, bool must_mine)
 {
 	static struct mining mining;
@@ -221,16 +221,16 @@ const struct sim_block *lie_seal(struct sim_world *world,
 	if (must_mine)
 		mine_again(world, &mining);
 	body->header = view_of(mining.header, mining.header_size);
-	signature_make(&body->signature, liar, message_name(MESSAGE_BLOCK),
+	signature_make(&body->signature, byzantine, message_name(MESSAGE_BLOCK),
 		&world->setup->genesis->network, body->header);
 	return keep_forged(world, body);
 }
 
-/* Make a block of the liar from this one. Either one field of the header is
- * changed, and sometimes the body is missing. Or only the
- * signature is invalid: then the block has the same hash. */
+/* Make a block of the Byzantine node from this one. Either one field of the
+ * header is changed, and sometimes the body is missing. Or only the signature
+ * is invalid: then the block has the same hash. */
 static const struct sim_block *forge(struct sim_world *world,
-	const struct keypair *liar, const struct sim_block *block,
+	const struct keypair *byzantine, const struct sim_block *block,
 	bool is_signed)
 {
 	static struct block body;
@@ -238,31 +238,31 @@ static const struct sim_block *forge(struct sim_world *world,
 	enum err err = block_decode(&body, block->ref.bytes);
 	CHECK(err == ERR_OK);
 	if (!is_signed) {
-		signature_make(&body.signature, liar,
+		signature_make(&body.signature, byzantine,
 			message_name(MESSAGE_BLOCK),
 			&world->setup->genesis->network, body.header);
 		body.signature.bytes[0] ^= 1;
 		return keep_forged(world, &body);
 	}
-	header.proposer = liar->key;
+	header.proposer = byzantine->key;
 	change_header(world, &header);
 	if (world_chance(world, 200))
 		body.txs_count = body.receipts_count = 0;
-	return lie_seal(
-		world, liar, &header, &body, world->options->engine->mines);
+	return lie_seal(world, byzantine, &header, &body,
+		world->options->engine->mines);
 }
 
-/* Some of its own blocks, a liar sends to nobody with a valid signature. So
- * another leader replaces them. */
+/* Some of its own blocks, a Byzantine node sends to nobody with a valid
+ * signature. So another leader replaces them. */
 static void spoil_own_blocks(struct sim_world *world, struct packet *packet)
 {
-	const struct keypair *liar = &world->setup->nodes[packet->from];
+	const struct keypair *byzantine = &world->setup->nodes[packet->from];
 	for (size_t i = 0; i < packet->block_count; i++) {
 		const struct block_ref *ref = &packet->blocks[i]->ref;
 		if (ref->hash.bytes[0] < 16 &&
-			key_equal(&ref->header.proposer, &liar->key))
-			packet->blocks[i] =
-				forge(world, liar, packet->blocks[i], false);
+			key_equal(&ref->header.proposer, &byzantine->key))
+			packet->blocks[i] = forge(
+				world, byzantine, packet->blocks[i], false);
 	}
 }
 
@@ -307,8 +307,8 @@ void lie_sign(struct sim_world *world, struct packet *packet,
 	packet->message_size = vote_to_bytes(packet->message, &precommit);
 }
 
-/* Change a signature: replace the liar's own by its signature under another
- * block, and damage signatures of other nodes. */
+/* Change a signature: replace the Byzantine node's own by its signature under
+ * another block, and damage signatures of other nodes. */
 static void change_precommit(struct sim_world *world, struct packet *packet)
 {
 	struct signed_vote precommit;
@@ -360,16 +360,17 @@ static void copy_packet(struct packet *to, const struct packet *from)
 }
 
 /* Send an old packet again, to a random node. */
-static void replay_packet(struct sim_world *world, uint32_t liar)
+static void replay_packet(struct sim_world *world, uint32_t byzantine)
 {
 	const struct lies *lies = &world->lies;
 	if (lies->old_count == 0)
 		return;
-	struct packet *packet = packet_new(&world->net, PACKET_RELAY, liar, 0);
+	struct packet *packet =
+		packet_new(&world->net, PACKET_RELAY, byzantine, 0);
 	copy_packet(packet, &lies->old[world_random(world, lies->old_count)]);
-	packet->from = liar;
+	packet->from = byzantine;
 	packet->to = (uint32_t)world_random(world, world->node_count);
-	if (packet->to == liar)
+	if (packet->to == byzantine)
 		packet_drop(&world->net, packet);
 	else
 		net_send_unchanged(world, packet);

@@ -20,7 +20,7 @@ enum lie_way {
 	LIE_CENSOR, /* drops the requests of the first operator */
 };
 
-/* A block of a liar, and the one that it sends instead. */
+/* A block of a Byzantine node, and the one that it sends instead. */
 struct forgery {
 	enum lie_way way;
 	struct hash original;
@@ -28,10 +28,11 @@ struct forgery {
 };
 
 struct lies {
-	uint32_t count; /* number of liars */
+	uint32_t count; /* number of Byzantine nodes */
 	uint32_t mask;  /* bit i: node i lies */
-	/* The liars want to lead: they start elections early, and seldom lie
-	 * in other ways than by an invalid signature under their own blocks. */
+	/* The Byzantine nodes want to lead: they start elections early, and
+	 * seldom lie in other ways than by an invalid signature under their own
+	 * blocks. */
 	bool are_eager;
 	unsigned permille; /* share of changed packets, permille */
 	size_t old_count;
@@ -47,18 +48,19 @@ struct sim_world;
 
 /* End all lies, and free their memory. */
 void lie_clear(struct lies *lies);
-/* Choose the liars among the voters, and how often they lie. */
+/* Choose the Byzantine nodes among the voters, and how often they lie. */
 void lie_begin(struct sim_world *world, size_t voters);
-bool is_liar(const struct sim_world *world, uint32_t node);
-/* Change a packet of a liar. Return false if it must not be sent. */
+bool is_byzantine(const struct sim_world *world, uint32_t node);
+/* Change a packet of a Byzantine node. Return false if it must not be sent. */
 bool lie_change_packet(struct sim_world *world, struct packet *packet);
-/* Answer a signature that a liar received: sign the same statement for the
- * sender, even if the liar signed another one for other nodes. */
+/* Answer a signature that a Byzantine node received: sign the same statement
+ * for the sender, even if the Byzantine node signed another one for other
+ * nodes. */
 void lie_countersign(struct sim_world *world, const struct packet *received);
-/* Return a block with this header and body, signed by the liar. With
+/* Return a block with this header and body, signed by the Byzantine node. With
  * `must_mine`, search a new nonce first. The store does not list the block. */
 const struct sim_block *lie_seal(struct sim_world *world,
-	const struct keypair *liar, const struct header *header,
+	const struct keypair *byzantine, const struct header *header,
 	struct block *body, bool must_mine);
 /* Replace the signed statement in a packet by this one, signed by its sender.
  */
@@ -73,10 +75,10 @@ void lie_choose(struct sim_world *world, uint32_t node, enum lie_way way);
 bool lie_send(struct sim_world *world, struct packet *packet);
 /* Change a packet that arrives at a node. Return false if it is dropped. */
 bool lie_receive(struct sim_world *world, struct packet *packet);
-/* Return the block that a liar sends in place of this one, which may be the
- * same. */
-const struct sim_block *lie_chosen_block(
-	struct sim_world *world, uint32_t liar, const struct sim_block *block);
+/* Return the block that a Byzantine node sends in place of this one, which may
+ * be the same. */
+const struct sim_block *lie_chosen_block(struct sim_world *world,
+	uint32_t byzantine, const struct sim_block *block);
 bool lie_has_forged(const struct lies *lies, const struct hash *hash);
 
 #endif

@@ -1,8 +1,8 @@
 /* sim/lie_chosen.c -- the lies that a person chooses in the laboratory.
  *
  * The random lies of lie.c search for bugs. These ones are consistent, so that
- * a class can follow them. The liar's replica stays honest: its packets are
- * translated when they leave, and the answers when they arrive.
+ * a class can follow them. The Byzantine node's replica stays honest: its
+ * packets are translated when they leave, and the answers when they arrive.
  */
 #include "lie.h"
 
@@ -14,8 +14,8 @@
 
 enum { SECOND_HEIGHTS_MAX = 4096, SECOND_JOURNAL_BYTES = 1 << 20 };
 
-/* A ledger of the liars' own. A second block is valid only if it names the
- * state that it really leads to. */
+/* A ledger of the Byzantine nodes' own. A second block is valid only if it
+ * names the state that it really leads to. */
 struct second_chain {
 	size_t size; /* bytes of this struct and of the memory after it */
 	struct arena arena;
@@ -36,7 +36,7 @@ void lie_choose(struct sim_world *world, uint32_t node, enum lie_way way)
 {
 	struct lies *lies = &world->lies;
 	lies->ways[node] = way;
-	if (way == LIE_NO || is_liar(world, node))
+	if (way == LIE_NO || is_byzantine(world, node))
 		return;
 	lies->count++;
 	lies->mask |= (uint32_t)1 << node;
@@ -134,7 +134,7 @@ static bool move_to(
 /* Return a valid block at the same height, without transactions, or NULL. A
  * leader continues its second chain; others fork anew each time. */
 static const struct sim_block *second_block(struct sim_world *world,
-	const struct keypair *liar, const struct header *first)
+	const struct keypair *byzantine, const struct header *first)
 {
 	static uint8_t bytes[BLOCK_BYTES_MAX];
 	static struct block body;
@@ -152,7 +152,7 @@ static const struct sim_block *second_block(struct sim_world *world,
 
 	struct chain_template template = {
 		.now = (time_ms)first->time + 1,
-		.proposer = liar,
+		.proposer = byzantine,
 		.engine = first->engine,
 		.txs_max = 1,
 	};
@@ -163,28 +163,28 @@ static const struct sim_block *second_block(struct sim_world *world,
 
 	enum err err = block_decode(&body, built.bytes);
 	CHECK(err == ERR_OK);
-	return lie_seal(world, liar, &built.header, &body, engine->mines);
+	return lie_seal(world, byzantine, &built.header, &body, engine->mines);
 }
 
 static const struct sim_block *false_state(struct sim_world *world,
-	const struct keypair *liar, const struct sim_block *block)
+	const struct keypair *byzantine, const struct sim_block *block)
 {
 	static struct block body;
 	struct header header = block->ref.header;
 	enum err err = block_decode(&body, block->ref.bytes);
 	CHECK(err == ERR_OK);
 	header.state_root.bytes[0] ^= 1;
-	return lie_seal(
-		world, liar, &header, &body, world->options->engine->mines);
+	return lie_seal(world, byzantine, &header, &body,
+		world->options->engine->mines);
 }
 
-const struct sim_block *lie_chosen_block(
-	struct sim_world *world, uint32_t liar, const struct sim_block *block)
+const struct sim_block *lie_chosen_block(struct sim_world *world,
+	uint32_t byzantine, const struct sim_block *block)
 {
 	struct lies *lies = &world->lies;
-	const struct keypair *pair = world->nodes[liar].self;
+	const struct keypair *pair = world->nodes[byzantine].self;
 	const struct block_ref *ref = &block->ref;
-	enum lie_way way = lies->ways[liar];
+	enum lie_way way = lies->ways[byzantine];
 
 	if (!key_equal(&ref->header.proposer, &pair->key))
 		return block;
@@ -208,15 +208,15 @@ const struct sim_block *lie_chosen_block(
 
 /* ---- packets ---- */
 
-/* True if the liar sends its forged blocks to this node. The last half of the
- * others, rounded down, gets the second of two blocks. */
+/* True if the Byzantine node sends its forged blocks to this node. The last
+ * half of the others, rounded down, gets the second of two blocks. */
 static bool is_deceived(
-	const struct sim_world *world, uint32_t liar, uint32_t node)
+	const struct sim_world *world, uint32_t byzantine, uint32_t node)
 {
-	enum lie_way way = world->lies.ways[liar];
+	enum lie_way way = world->lies.ways[byzantine];
 	if (node >= SIM_CLIENT)
 		return false;
-	size_t place = node > liar ? node - 1 : node;
+	size_t place = node > byzantine ? node - 1 : node;
 	return way == LIE_STATE ||
 	       (way == LIE_TWO && place >= world->node_count / 2);
 }

@@ -86,7 +86,8 @@ static void put(
 
 void net_send(struct sim_world *world, struct packet *packet)
 {
-	if (is_liar(world, packet->from) && !lie_change_packet(world, packet))
+	if (is_byzantine(world, packet->from) &&
+		!lie_change_packet(world, packet))
 		packet_drop(&world->net, packet);
 	else
 		net_send_unchanged(world, packet);

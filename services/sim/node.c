@@ -80,7 +80,7 @@ static uint64_t find_final_height(
 	if (height > node->disk.durable.tip)
 		height = node->disk.durable.tip;
 	const struct sim_block *block = disk_durable(&node->disk, height);
-	/* A liar can be ahead of the checker's chain. */
+	/* A Byzantine node can be ahead of the checker's chain. */
 	bool is_final = block != NULL && height <= world->checker.final_tip &&
 			block == world->checker.final[height];
 	return is_final ? height : 0;
@@ -89,7 +89,8 @@ static uint64_t find_final_height(
 static struct replica *fresh_replica(
 	struct sim_world *world, struct sim_node *node)
 {
-	bool is_eager = is_liar(world, node->number) && world->lies.are_eager;
+	bool is_eager =
+		is_byzantine(world, node->number) && world->lies.are_eager;
 	struct replica_config config = {
 		.engine = world->options->engine,
 		.genesis = world->setup->genesis,
@@ -139,9 +140,9 @@ static const struct sim_snapshot *boot_snapshot(
 }
 
 /* Remove a block that this node wrote, but did not acknowledge before it
- * stopped (services/node/io/open.c): a liar's block, or one of a new engine
- * whose first record was lost. Return false if the node may have signed the
- * block. */
+ * stopped (services/node/io/open.c): a Byzantine node's block, or one of a new
+ * engine whose first record was lost. Return false if the node may have signed
+ * the block. */
 static bool forget_refused(struct sim_world *world, struct sim_node *node,
 	uint64_t height, enum err err)
 {
@@ -212,8 +213,8 @@ static void open_core(struct sim_world *world, struct sim_node *node)
 	if (disk->tip > config.log_tip)
 		config.log_tip = disk->tip;
 	node_core_open(&node->core, &config, node->core.replica);
-	/* A liar signs anything. */
-	if (is_liar(world, node->number) || node->is_unguarded)
+	/* A Byzantine node signs anything. */
+	if (is_byzantine(world, node->number) || node->is_unguarded)
 		node->core.signed_height = UINT64_MAX;
 }
 

@@ -169,12 +169,12 @@ void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	};
 	struct tick tick = node_tick(world, node);
 	trace_vote(world, node, packet);
-	if (is_liar(world, node->number) && !is_liar(world, packet->from) &&
-		!world->options->by_hand)
+	if (is_byzantine(world, node->number) &&
+		!is_byzantine(world, packet->from) && !world->options->by_hand)
 		lie_countersign(world, packet);
 	enum err err = node_step(world, node, &tick, &event);
 	node_carry_out(world, node);
-	if (err != ERR_OK && !is_liar(world, packet->from))
+	if (err != ERR_OK && !is_byzantine(world, packet->from))
 		world_fail(world, RESULT_WRONG,
 			"node %u refuses a precommit of node %u: %s",
 			node->number, packet->from, err_name(err));
@@ -263,8 +263,8 @@ void node_report_fault(struct sim_world *world, struct sim_node *node,
 
 	world_note(world, node, NOTE_BLAME, accused ? accused->number : 99,
 		output->fault, output->height);
-	/* With a liar, nodes can blame an honest node for any fault, because
-	 * honest nodes relay the liar's blocks. */
+	/* With a Byzantine node, nodes can blame an honest node for any fault,
+	 * because honest nodes relay the Byzantine node's blocks. */
 	if (!honest[output->fault] && world->lies.count == 0 &&
 		(output->fault != ENGINE_FAULT_STORM ||
 			!may_see_storm(world, node, accused)))

@@ -271,8 +271,8 @@ static void on_evidence(struct sim_world *world, struct sim_node *node,
 	const struct output *output)
 {
 	const struct sim_node *accused = node_of_key(world, &output->to);
-	if (!accused ||
-		!(is_liar(world, accused->number) || accused->is_unguarded))
+	if (!accused || !(is_byzantine(world, accused->number) ||
+				accused->is_unguarded))
 		world_fail(world, RESULT_WRONG,
 			"node %u: evidence that an honest node signed twice "
 			"at height %llu",
@@ -295,7 +295,7 @@ static void on_halt(struct sim_world *world, struct sim_node *node,
 	const char *why = output->type == OUTPUT_HALT
 				  ? err_name(output->err)
 				  : "a quorum has signed another one there";
-	if (output->type == OUTPUT_CONTRADICTION && !world->liar_acts)
+	if (output->type == OUTPUT_CONTRADICTION && !world->byzantine_acts)
 		world->checker.contradicted = output->height;
 	world_note(world, node, NOTE_HALT, output->err, output->height, 0);
 	world_fail(world, RESULT_WRONG, "node %u stops at block %llu: %s",
@@ -309,8 +309,9 @@ static void on_members(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_MEMBERS, 0, 0, 0);
 }
 
-/* The check of signatures takes a while. Without a liar, all are valid. A liar
- * can add many others, so that the result comes when another node leads. */
+/* The check of signatures takes a while. Without a Byzantine node, all are
+ * valid. A Byzantine node can add many others, so that the result comes when
+ * another node leads. */
 static void on_verify(struct sim_world *world, struct sim_node *node,
 	const struct output *output)
 {

@@ -230,7 +230,7 @@ static void on_relay(
 		return;
 
 	world_note(world, node, NOTE_REFUSE, from, err, 0);
-	if (err != ERR_TIME && !is_liar(world, from))
+	if (err != ERR_TIME && !is_byzantine(world, from))
 		world_fail(world, RESULT_WRONG,
 			"node %u refuses an honest message of node %u: %s",
 			node->number, from, err_name(err));

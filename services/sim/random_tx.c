@@ -352,8 +352,8 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 
 /* ---- changes by the authority ---- */
 
-/* True if no voter may leave. With a liar, four voters must remain, even if
- * every pending change removes one. */
+/* True if no voter may leave. With a Byzantine node, four voters must remain,
+ * even if every pending change removes one. */
 static bool too_few_voters(const struct sim_world *world)
 {
 	size_t voters = world->checker.voters;
@@ -363,9 +363,10 @@ static bool too_few_voters(const struct sim_world *world)
 		       : voters <= 2;
 }
 
-/* Give a voter another weight. The ledger refuses one that would give the liars
- * a third of all votes, so draw few of these. Other engines need equal weights,
- * so 1 is frequent. Return false if the drawn change is not possible now. */
+/* Give a voter another weight. The ledger refuses one that would give the
+ * Byzantine nodes a third of all votes, so draw few of these. Other engines
+ * need equal weights, so 1 is frequent. Return false if the drawn change is not
+ * possible now. */
 static bool change_weight(struct sim_world *world)
 {
 	struct tx_draft draft = {.body = {.mode = 0}};

@@ -222,8 +222,8 @@ void print_replay(const struct sim_options *options, uint64_t seed)
 		printf(" --hours %u", options->hours);
 	if (options->nodes)
 		printf(" --nodes %u", options->nodes);
-	if (options->liars)
-		printf(" --liars %u", options->liars);
+	if (options->byzantine)
+		printf(" --byzantine %u", options->byzantine);
 	if (options->bug)
 		printf(" --plant %s", bug_name(options->bug));
 	if (options->faults != (1u << FAULT_KINDS) - 1) {

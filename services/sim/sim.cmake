@@ -44,7 +44,7 @@ foreach(engine ${engines})
 		set(labels "")
 	endif()
 	sim_test(${engine} "${labels}" --engine ${engine} --seed 101 --seeds 12)
-	sim_test(liar_${engine} "long;rest" --engine ${engine} --liars 1
+	sim_test(byzantine_${engine} "long;rest" --engine ${engine} --byzantine 1
 		--seed 101 --seeds 20)
 	# All nodes fail at once, again and again, at heights up to some hundreds.
 	sim_test(restart_${engine} long --engine ${engine} --faults power
@@ -54,7 +54,7 @@ sim_test(study "long;rest" --engine pow --nodes 100)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_raft "long;rest" --plant-all --seed 938 --seeds 200)
 sim_test(planted_bft "long;rest" --plant-all --engine bft --seed 583 --seeds 200)
-sim_test(planted_liar "long;rest" --plant-all --liars 1 --seed 712 --seeds 200)
+sim_test(planted_byzantine "long;rest" --plant-all --byzantine 1 --seed 712 --seeds 200)
 
 # The example engine of the handbook, in the simulator's objects with a table of
 # engines of its own.

@@ -243,7 +243,7 @@ static void cheat_as_operator(struct sky *sky)
 static void report_falsely(struct sky *sky, size_t port, struct view pad,
 	const struct record_reservation *record)
 {
-	const struct keypair *liar = &sky->setup->controllers[port];
+	const struct keypair *byzantine = &sky->setup->controllers[port];
 	struct view name = sky_port_name(sky, port);
 	struct view id =
 		view_of(&record->id, sky_chance(sky, 800) ? ID_SIZE : 0);
@@ -256,13 +256,13 @@ static void report_falsely(struct sky *sky, size_t port, struct view pad,
 	size_t pick = sky_random(sky, 10);
 
 	if (pick < 3)
-		SKY_SEND(sky, liar, OP_DEPARTED, op_departed, &departed);
+		SKY_SEND(sky, byzantine, OP_DEPARTED, op_departed, &departed);
 	else if (pick < 5)
-		SKY_SEND(sky, liar, OP_LANDED, op_landed, &landed);
+		SKY_SEND(sky, byzantine, OP_LANDED, op_landed, &landed);
 	else if (pick < 7)
-		SKY_SEND(sky, liar, OP_STAYED, op_stayed, &stayed);
+		SKY_SEND(sky, byzantine, OP_STAYED, op_stayed, &stayed);
 	else
-		SKY_SEND(sky, liar, OP_VACATED, op_vacated, &vacated);
+		SKY_SEND(sky, byzantine, OP_VACATED, op_vacated, &vacated);
 }
 
 static void cheat_as_port(
@@ -275,7 +275,7 @@ static void cheat_as_port(
 		pad = sky_any_pad(sky, port);
 	}
 
-	const struct keypair *liar = &sky->setup->controllers[port];
+	const struct keypair *byzantine = &sky->setup->controllers[port];
 	bool leaves = record->movement == MOVEMENT_DEPARTURE;
 	struct op_clear clear = {record->id, record->nonce,
 		leaves ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
@@ -292,15 +292,15 @@ static void cheat_as_port(
 	size_t pick = sky_random(sky, 20);
 
 	if (record->asked != 0 && pick < 16)
-		SKY_SEND(sky, liar, OP_CLEAR, op_clear, &clear);
+		SKY_SEND(sky, byzantine, OP_CLEAR, op_clear, &clear);
 	else if (pick < 16)
 		report_falsely(sky, port, closure.pad, record);
 	else if (pick < 18)
-		go_around(sky, liar, record);
+		go_around(sky, byzantine, record);
 	else if (pick < 19)
-		SKY_SEND(sky, liar, OP_REVOKE, op_revoke, &revoke);
+		SKY_SEND(sky, byzantine, OP_REVOKE, op_revoke, &revoke);
 	else
-		SKY_SEND(sky, liar, OP_CLOSE_PAD, op_close_pad, &closure);
+		SKY_SEND(sky, byzantine, OP_CLOSE_PAD, op_close_pad, &closure);
 }
 
 /* ---- one key of the authority ---- */

@@ -168,7 +168,7 @@ int run_planted(const struct sim_options *options)
 	for (int bug = BUG_NONE + 1; bug < BUGS; bug++) {
 		if (options->bug ? options->bug != (enum bug)bug
 				 : !bug_is_for((enum bug)bug, options->engine,
-					   options->liars))
+					   options->byzantine))
 			continue;
 		missed += !find_bug(options, (enum bug)bug, &last);
 	}

@@ -25,7 +25,7 @@ enum {
 void world_fail(struct sim_world *world, enum sim_result result,
 	const char *format, ...)
 {
-	if (world->result != RESULT_PASSED || world->liar_acts)
+	if (world->result != RESULT_PASSED || world->byzantine_acts)
 		return;
 	world->result = result;
 	va_list arguments;
@@ -150,8 +150,8 @@ const struct sim_block *world_block(
 	if (listed && view_equal(listed->ref.bytes, ref->bytes))
 		return listed;
 
-	/* A liar's block with an invalid signature can have the hash of another
-	 * one, so do not list it. */
+	/* A Byzantine node's block with an invalid signature can have the hash
+	 * of another one, so do not list it. */
 	if (world->lies.count > 0 && block_verify(ref, network) != ERR_OK) {
 		struct sim_block *block =
 			block_store_unlisted(&world->store, ref, network);
@@ -196,15 +196,16 @@ void world_close(struct sim_world *world)
 	lie_clear(&world->lies);
 }
 
-/* Draw the number of voters. With one liar, there are at least four, and with
- * two at least seven, so that the others are a quorum. */
+/* Draw the number of voters. With one Byzantine node, there are at least four,
+ * and with two at least seven, so that the others are a quorum. */
 static size_t draw_voters(struct sim_world *world)
 {
-	static const uint8_t with_liar[] = {4, 5, 5, 5, 7};
-	if (world->options->liars > 1)
-		return 3 * world->options->liars + 1;
-	if (world->options->liars == 1)
-		return with_liar[world_random(world, sizeof(with_liar))];
+	static const uint8_t with_byzantine[] = {4, 5, 5, 5, 7};
+	if (world->options->byzantine > 1)
+		return 3 * world->options->byzantine + 1;
+	if (world->options->byzantine == 1)
+		return with_byzantine[world_random(
+			world, sizeof(with_byzantine))];
 	static const uint8_t sizes[] = {1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 7};
 	return sizes[world_random(world, sizeof(sizes))];
 }
@@ -268,8 +269,8 @@ static void draw_settings(
 	world->node_count = voters + others;
 	setup_members(world->setup, voters, learners);
 
-	world->setup->genesis->liars = options->liars;
-	if (options->liars > 0)
+	world->setup->genesis->max_faulty = options->byzantine;
+	if (options->byzantine > 0)
 		lie_begin(world, voters);
 }
 
@@ -285,8 +286,8 @@ static void begin_nodes(struct sim_world *world)
 		node->wall_us = world_between(world, -most, most);
 		node->gone = i >= members;
 
-		/* The liar's clock is ahead. */
-		if (is_liar(world, i) && !world->lies.are_eager)
+		/* The Byzantine node's clock is ahead. */
+		if (is_byzantine(world, i) && !world->lies.are_eager)
 			node->wall_us = world_between(world, 0, 4 * most);
 		if (world->options->engine->mines)
 			node->mining.rate = draw_rate(world);
@@ -429,7 +430,7 @@ static void on_packet(struct sim_world *world, const struct plan *plan)
 	if (packet->to >= SIM_CLIENT) {
 		client_packet(world, packet);
 	} else if (world->nodes[packet->to].up && net_passes(world, packet)) {
-		world->liar_acts = is_liar(world, packet->to);
+		world->byzantine_acts = is_byzantine(world, packet->to);
 		if (packet->is_copy)
 			world->nodes[packet->to].copied_us = world->now_us;
 		if (lie_receive(world, packet))
@@ -472,7 +473,7 @@ static void run_plan(struct sim_world *world, const struct plan *plan)
 	case PLAN_JUSTIFIED:
 	case PLAN_ANSWER:
 	case PLAN_FETCH:
-		world->liar_acts = is_liar(world, plan->who);
+		world->byzantine_acts = is_byzantine(world, plan->who);
 		node_on_plan(world, &world->nodes[plan->who], plan);
 		return;
 	case PLAN_ETCD:
@@ -486,8 +487,8 @@ static void run_plan(struct sim_world *world, const struct plan *plan)
 	case PLAN_MEND:
 	case PLAN_WIPE:
 	case PLAN_LOSE:
-		world->liar_acts =
-			plan->kind == PLAN_START && is_liar(world, plan->who);
+		world->byzantine_acts = plan->kind == PLAN_START &&
+					is_byzantine(world, plan->who);
 		fault_on_plan(world, plan);
 		return;
 	case PLAN_HEAL:
@@ -513,7 +514,7 @@ void world_step(struct sim_world *world, const struct plan *plan)
 		world_fail(world, RESULT_STUCK, "time stands still");
 	if (!postpone(world, plan))
 		run_plan(world, plan);
-	world->liar_acts = false;
+	world->byzantine_acts = false;
 }
 
 static bool is_void(const struct sim_world *world, bool has_cluster)

@@ -38,7 +38,7 @@ struct sim_options {
 	unsigned jobs;
 	unsigned faults; /* allowed kinds of faults, as bits */
 	enum bug bug;
-	unsigned liars; /* number of voters that lie */
+	unsigned byzantine; /* number of voters that lie */
 	/* A person chooses the faults (services/lab), and may choose more than
 	 * the network tolerates. */
 	bool by_hand;
@@ -90,7 +90,8 @@ struct sim_world {
 	struct sky *sky; /* NULL in the laboratory */
 	struct fault_state fault;
 	struct lies lies;
-	bool liar_acts; /* the liar makes a step: failed checks do not count */
+	bool byzantine_acts; /* the Byzantine node makes a step: failed checks
+				do not count */
 	struct checker checker;
 	struct totals totals;
 	struct outputs outputs;

@@ -34,7 +34,7 @@ static bool has_enough_votes(const struct wallet *wallet,
 		all += votes;
 		up += peer->up ? votes : 0;
 	}
-	signers_set_needed(&later, wallet->network->liars);
+	signers_set_needed(&later, wallet->network->max_faulty);
 	if (up >= later.needed)
 		return true;
 	snprintf(reason, REASON_SIZE,

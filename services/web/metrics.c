@@ -76,7 +76,7 @@ static bool is_informed(const struct web *web)
 	size_t up = 0;
 	for (size_t i = 0; i < model->node_count; i++)
 		up += model->nodes[i].liveness == LIVENESS_UP;
-	return up > perch_network_of(web->monitor.client)->liars;
+	return up > perch_network_of(web->monitor.client)->max_faulty;
 }
 
 /* Blocks come a moment after the nodes' reports about them. So note a height

@@ -50,8 +50,8 @@ enum perch_err perch_genesis_read(
 		if (genesis->nodes[i].role == 2)
 			signers_set(&signers, &genesis->nodes[i].key, 1);
 	}
-	out->liars = genesis->liars;
-	signers_set_needed(&signers, genesis->liars);
+	out->max_faulty = genesis->max_faulty;
+	signers_set_needed(&signers, genesis->max_faulty);
 	members_set_signers(out, &signers);
 out:
 	genesis_free(genesis);

@@ -105,7 +105,7 @@ void members_apply(
 
 	members_signers(network, &before);
 	signers = before;
-	node_change_apply(&signers, change, network->liars);
+	node_change_apply(&signers, change, network->max_faulty);
 	members_set_signers(network, &signers);
 	record_changes(network, change, &before, &signers);
 	update_nodes(network, &change->node);
@@ -179,6 +179,6 @@ bool members_signers_at(const struct perch_network *network, uint64_t height,
 
 		signers_set(out, &key, network->changes[i].weight);
 	}
-	signers_set_needed(out, network->liars);
+	signers_set_needed(out, network->max_faulty);
 	return i < network->change_count;
 }

@@ -93,10 +93,11 @@ bool members_refresh_retry(struct perch *client, struct request *request,
 }
 
 /* True if so many nodes include an honest one. A reset can leave fewer nodes
- * than the number of tolerated liars: then all nodes are enough. */
+ * than the number of tolerated Byzantine nodes: then all nodes are enough. */
 static bool is_enough(const struct perch *client, unsigned nodes)
 {
-	return nodes > client->net.liars || nodes == client->net.node_count;
+	return nodes > client->net.max_faulty ||
+	       nodes == client->net.node_count;
 }
 
 static void search_end(struct perch *client, time_ms now)

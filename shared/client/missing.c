@@ -27,7 +27,7 @@ static bool ask_next(
 	struct perch *client, struct request *request, const struct conn *conn)
 {
 	const struct request_tx *tx = &request->tx;
-	bool is_certain = tx->certain > client->net.liars;
+	bool is_certain = tx->certain > client->net.max_faulty;
 	time_ms after;
 
 	if (request->node != conn->index)

@@ -115,8 +115,8 @@ static struct perch *client_new(const struct perch_config *config)
 	client->prove = config->prove;
 	client->wake_fd = -1;
 	client->conns_max = or_default(config->links_max, CLIENT_CONNS_DEFAULT);
-	if (client->conns_max <= client->net.liars)
-		client->conns_max = client->net.liars + 1;
+	if (client->conns_max <= client->net.max_faulty)
+		client->conns_max = client->net.max_faulty + 1;
 	client->timeout_ms = config->timeout_ms == 0 ? CLIENT_TIMEOUT_MS
 						     : config->timeout_ms;
 	client->patience_ms = config->patience_ms == 0 ? CLIENT_PATIENCE_MS

@@ -201,15 +201,15 @@ static bool read_perch_item(
 		snprintf(out->name, sizeof(out->name), "%s", text);
 	else if (streq(name, "observers") && streq(text, "anyone"))
 		out->observers_anyone = true;
-	else if (streq(name, "liars") && is_number(text, 1))
-		out->liars = (uint32_t)strtoul(text, NULL, 10);
+	else if (streq(name, "max-faulty") && is_number(text, 1))
+		out->max_faulty = (uint32_t)strtoul(text, NULL, 10);
 	else if (streq(name, "protocol-version") && is_number(text, 2) &&
 		 strtoul(text, NULL, 10) > 0)
 		out->protocol_version = (uint8_t)strtoul(text, NULL, 10);
 	else if (!streq(name, "observers") || !streq(text, "enrolled"))
 		return refuse(reader,
 			"expected name, time, observers (anyone or enrolled), "
-			"liars (0 to 5) or protocol-version");
+			"max-faulty (0 to 5) or protocol-version");
 	return true;
 }
 
@@ -507,16 +507,16 @@ static bool read_section(
 }
 
 /* The honest voters must be a quorum even if all lying nodes are silent. */
-static bool check_liars(struct genesis_reader *reader)
+static bool check_max_faulty(struct genesis_reader *reader)
 {
 	const struct genesis *out = reader->out;
 	size_t voters = 0;
 	for (size_t i = 0; i < out->node_count; i++)
 		voters += out->nodes[i].role == 2;
-	return out->liars == 0 || voters >= 3 * (size_t)out->liars + 1 ||
-	       refuse_below(reader, "perch/liars",
-		       "one liar needs at least 4 voters, two need 7, three "
-		       "need 10");
+	return out->max_faulty == 0 ||
+	       voters >= 3 * (size_t)out->max_faulty + 1 ||
+	       refuse_below(reader, "perch/max-faulty",
+		       "1 needs at least 4 voters, 2 needs 7, 3 needs 10");
 }
 
 static bool read_all(struct genesis_reader *reader, zconfig_t *root)
@@ -531,7 +531,7 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
-	return check_liars(reader);
+	return check_max_faulty(reader);
 }
 
 enum err genesis_load(struct genesis *out, const char *path, char *why)

@@ -61,9 +61,9 @@ struct engine_config {
 	bool must_recover;
 	struct restored restored;
 	struct hash network;
-	time_ms base_time;    /* time of the block at base_height */
-	size_t liars;         /* number of lying voters that are tolerated */
-	time_ms skew_ms;      /* maximum lead of a block's time over clock */
+	time_ms base_time; /* time of the block at base_height */
+	size_t max_faulty; /* number of Byzantine voters that are tolerated */
+	time_ms skew_ms;   /* maximum lead of a block's time over clock */
 	struct pow_rules pow; /* for an engine that mines */
 };
 

@@ -25,7 +25,7 @@ bool engine_is_voter(
 }
 
 size_t engine_quorum(
-	const struct engine_member *list, size_t count, size_t liars)
+	const struct engine_member *list, size_t count, size_t max_faulty)
 {
 	uint32_t weights[ENGINE_MEMBERS_MAX];
 	size_t voters = 0;
@@ -34,7 +34,7 @@ size_t engine_quorum(
 		if (list[i].role == MEMBER_VOTER)
 			weights[voters++] = list[i].weight;
 	}
-	return quorum_of_weights(weights, voters, liars);
+	return quorum_of_weights(weights, voters, max_faulty);
 }
 
 bool engine_change_members(struct engine_member *list, size_t *count,

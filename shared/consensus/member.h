@@ -37,7 +37,7 @@ bool engine_is_voter(
 
 /* Return the weight that the votes of a quorum have: see quorum_of_weights. */
 size_t engine_quorum(
-	const struct engine_member *list, size_t count, size_t liars);
+	const struct engine_member *list, size_t count, size_t max_faulty);
 
 /* Apply a change to a list of members with room for ENGINE_MEMBERS_MAX. A node
  * that becomes a voter has the weight 1. False: the change is impossible (a

@@ -73,7 +73,7 @@ static bool is_confirmed(struct reads *reads,
 	}
 	return confirmed > 0 &&
 	       confirmed >= engine_quorum(context->members,
-				    context->member_count, context->liars);
+				    context->member_count, context->max_faulty);
 }
 
 static void answer_reads(struct reads *reads, struct effects *out,

@@ -51,7 +51,7 @@ struct reads_context {
 	uint64_t final;
 	const struct engine_member *members;
 	size_t member_count;
-	size_t liars;
+	size_t max_faulty;
 	struct key self;
 	uint64_t signed_height; /* highest block that this node signed */
 };

@@ -131,9 +131,9 @@ struct state {
 	size_t arena_from; /* offset of this state in the arena */
 	struct state_limits limits;
 	struct hash network;
-	uint32_t liars;     /* lying voters that the network tolerates */
-	uint8_t chain;      /* number of the first engine */
-	uint32_t ring_size; /* entries in a pad group's ring: a power of two */
+	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
+	uint8_t chain;       /* number of the first engine */
+	uint32_t ring_size;  /* entries in a pad group's ring: a power of two */
 	uint64_t height;
 	time_ms time;
 

@@ -107,7 +107,7 @@ void state_clear(struct state *state)
 	struct arena *arena = state->arena;
 	struct state_limits limits = state->limits;
 	struct hash network = state->network;
-	uint32_t liars = state->liars;
+	uint32_t max_faulty = state->max_faulty;
 	uint8_t chain = state->chain;
 	size_t from = state->arena_from;
 	uint32_t version = state->keys_version;
@@ -120,7 +120,7 @@ void state_clear(struct state *state)
 	state->arena_from = from;
 	state->limits = limits;
 	state->network = network;
-	state->liars = liars;
+	state->max_faulty = max_faulty;
 	state->chain = chain;
 	state->ring_size = ring_size(&limits);
 	state->keys_version = version + 1;
@@ -402,7 +402,7 @@ enum err state_init(struct state **out, struct arena *arena,
 	state->arena_from = from;
 	state->limits = *limits;
 	state->network = genesis->network;
-	state->liars = genesis->liars;
+	state->max_faulty = genesis->max_faulty;
 	state->chain = 0;
 	enum err err = state_fill(state, genesis);
 	if (err != ERR_OK) {

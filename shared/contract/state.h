@@ -87,7 +87,7 @@ struct genesis {
 	char name[33];
 	time_ms time; /* block time of height 0 */
 	bool observers_anyone;
-	uint32_t liars; /* lying voters that the network tolerates */
+	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
 	struct pow_rules pow;
 	size_t port_count, party_count, node_count;
 	struct record_port ports[GENESIS_PORTS_MAX];

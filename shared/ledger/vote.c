@@ -7,9 +7,9 @@
 
 #include "base/check.h"
 
-size_t quorum_of(size_t voters, size_t liars)
+size_t quorum_of(size_t voters, size_t max_faulty)
 {
-	size_t quorum = (voters + liars + 2) / 2;
+	size_t quorum = (voters + max_faulty + 2) / 2;
 
 	return quorum < voters ? quorum : voters;
 }
@@ -39,20 +39,21 @@ static size_t sum_greatest(const uint32_t *weights, size_t count, size_t most)
 	return sum;
 }
 
-size_t quorum_of_weights(const uint32_t *weights, size_t count, size_t liars)
+size_t quorum_of_weights(
+	const uint32_t *weights, size_t count, size_t max_faulty)
 {
 	size_t all = sum_greatest(weights, count, count);
 
 	/* If no vote counts, nothing can become final. */
 	if (count > 0 && all == 0)
 		return 1;
-	return quorum_of(all, sum_greatest(weights, count, liars));
+	return quorum_of(all, sum_greatest(weights, count, max_faulty));
 }
 
-int64_t weights_margin(const uint32_t *weights, size_t count, size_t liars)
+int64_t weights_margin(const uint32_t *weights, size_t count, size_t max_faulty)
 {
 	int64_t all = (int64_t)sum_greatest(weights, count, count);
-	int64_t lies = (int64_t)sum_greatest(weights, count, liars);
+	int64_t lies = (int64_t)sum_greatest(weights, count, max_faulty);
 
 	return all > 0 ? all - 3 * lies : INT64_MIN;
 }
@@ -101,10 +102,10 @@ void signers_remove(struct signers *signers, const struct key *key)
 	signers->weights[at] = signers->weights[signers->count];
 }
 
-void signers_set_needed(struct signers *signers, size_t liars)
+void signers_set_needed(struct signers *signers, size_t max_faulty)
 {
 	signers->needed =
-		quorum_of_weights(signers->weights, signers->count, liars);
+		quorum_of_weights(signers->weights, signers->count, max_faulty);
 }
 
 bool signers_suffice(const struct signers *signers, size_t weight)

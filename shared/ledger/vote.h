@@ -28,17 +28,20 @@ struct signers {
 };
 
 /* Return how many voters decide an election, a commit or a certificate. Any two
- * such groups share at least liars + 1 voters, so at least one honest one. That
- * is the ceiling of (voters + liars + 1) / 2, but at most all voters. */
-size_t quorum_of(size_t voters, size_t liars);
-/* Return the weight of a quorum if votes count by weight. Any `liars` of the
- * voters may lie, so the formula has the sum of the weights in place of voters,
- * and that of the `liars` greatest ones in place of liars. */
-size_t quorum_of_weights(const uint32_t *weights, size_t count, size_t liars);
-/* Return the sum of the weights, minus three times that of the `liars` greatest
- * ones; INT64_MIN if no vote counts. Above 0, no `liars` voters have a third of
- * all votes. Otherwise they could stop the network. */
-int64_t weights_margin(const uint32_t *weights, size_t count, size_t liars);
+ * such groups share at least max_faulty + 1 voters, so at least one honest one.
+ * That is the ceiling of (voters + max_faulty + 1) / 2, but at most all voters.
+ */
+size_t quorum_of(size_t voters, size_t max_faulty);
+/* Return the weight of a quorum if votes count by weight. Any `max_faulty` of
+ * the voters may lie, so the formula has the sum of the weights in place of
+ * voters, and that of the `max_faulty` greatest ones in place of max_faulty. */
+size_t quorum_of_weights(
+	const uint32_t *weights, size_t count, size_t max_faulty);
+/* Return the sum of the weights, minus three times that of the `max_faulty`
+ * greatest ones; INT64_MIN if no vote counts. Above 0, no `max_faulty` voters
+ * have a third of all votes. Otherwise they could stop the network. */
+int64_t weights_margin(
+	const uint32_t *weights, size_t count, size_t max_faulty);
 
 bool signers_have(const struct signers *signers, const struct key *key);
 /* Return the weight of this key's signature; 0: it does not count. */
@@ -48,7 +51,7 @@ size_t signers_weight(const struct signers *signers, const struct key *key);
 void signers_set(
 	struct signers *signers, const struct key *key, uint32_t weight);
 void signers_remove(struct signers *signers, const struct key *key);
-void signers_set_needed(struct signers *signers, size_t liars);
+void signers_set_needed(struct signers *signers, size_t max_faulty);
 /* True if signatures of this weight are enough for a certificate. */
 bool signers_suffice(const struct signers *signers, size_t weight);
 

@@ -164,7 +164,7 @@ void replica_engine_init(
 		.leads_first = leads_first,
 		.skew_ms = replica->config.skew_ms,
 		.network = replica->config.genesis->network,
-		.liars = replica->config.genesis->liars,
+		.max_faulty = replica->config.genesis->max_faulty,
 		.pow = replica->config.genesis->pow,
 		.election_ms = replica->config.election_ms,
 		.heartbeat_ms = replica->config.heartbeat_ms,
@@ -466,8 +466,9 @@ void replica_follow_epoch(struct replica *replica, struct outputs *out)
 	struct newer_epoch *newer = &replica->newer;
 
 	announce_epoch(replica, out);
-	/* Liars alone must not keep this node from fetching another state. */
-	if (newer->claim_count <= replica->config.genesis->liars ||
+	/* Byzantine nodes alone must not keep this node from fetching another
+	 * state. */
+	if (newer->claim_count <= replica->config.genesis->max_faulty ||
 		replica->halted)
 		return;
 

@@ -23,7 +23,7 @@ void replica_signers(const struct replica *replica, struct signers *out)
 			signers_set(out, &node.key,
 				state_node_weight(replica->state, &node.key));
 	}
-	signers_set_needed(out, replica->config.genesis->liars);
+	signers_set_needed(out, replica->config.genesis->max_faulty);
 }
 
 /* List the genesis' voters that still vote. A client that has only the genesis
@@ -43,7 +43,7 @@ static bool genesis_voters(const struct replica *replica, struct signers *out)
 			node.role == MEMBER_VOTER)
 			signers_set(out, key, 1);
 	}
-	out->needed = quorum_of(voters, genesis->liars);
+	out->needed = quorum_of(voters, genesis->max_faulty);
 	return out->count >= out->needed;
 }
 
@@ -64,7 +64,7 @@ static bool is_just_below(uint64_t height, uint64_t top)
 bool replica_may_lose_signed(const struct replica *replica)
 {
 	return replica->ops->is_ordered_outside ||
-	       (replica->ops->leads && replica->config.genesis->liars > 0);
+	       (replica->ops->leads && replica->config.genesis->max_faulty > 0);
 }
 
 bool replica_signed_another(const struct replica *replica, uint64_t height)
@@ -111,7 +111,7 @@ static bool contradicts(
 	const struct replica *replica, const struct vote_statement *statement)
 {
 	uint64_t height = replica->final;
-	if (replica->config.genesis->liars == 0 &&
+	if (replica->config.genesis->max_faulty == 0 &&
 		!replica->ops->is_ordered_outside &&
 		replica->status.promised > height)
 		height = replica->status.promised;

@@ -290,9 +290,10 @@ static bool refuses_early(struct replica *replica)
 	return now - early->since < patience;
 }
 
-/* The hash does not cover the signature, so a liar can send a valid block with
- * a false one. Verify it at once if this node may vote for the block. For later
- * blocks, replica_bad_signature follows. `pow` verifies its blocks itself. */
+/* The hash does not cover the signature, so a Byzantine node can send a valid
+ * block with a false one. Verify it at once if this node may vote for the
+ * block. For later blocks, replica_bad_signature follows. `pow` verifies its
+ * blocks itself. */
 static bool is_false_copy(const struct replica *replica,
 	const struct block_ref *block, size_t block_count)
 {

@@ -45,7 +45,7 @@ static bool was_lost(struct node_core *core, const struct key *from,
 {
 	size_t count = count_returned(core, from);
 	return replica_has_lost(core->replica, statement) &&
-	       count <= core->config.genesis->liars;
+	       count <= core->config.genesis->max_faulty;
 }
 
 bool core_find_rollback(struct node_core *core, const struct node_event *event,

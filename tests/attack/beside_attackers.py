@@ -110,14 +110,14 @@ def new_rules(c):
 def member(c):
     """Forward bob's transactions, with signatures of somebody else."""
     leader, follower = c.leader(), c.stopped
-    liar = Member(c, follower)
-    liar.connect(leader)
+    byzantine = Member(c, follower)
+    byzantine.connect(leader)
     bob = pyclient.Identity(bytes.fromhex(c.json["network"]), os.urandom(32))
     bob.key = pyclient.Identity(bob.network, c.seed("bob")).key
     while True:
         forged = [bob.tx([("op_cancel", {"reservation": bytes(16)})])[2]
                   for _ in range(FORWARDED)]
-        liar.sockets[leader].send(liar.identity.envelope(
+        byzantine.sockets[leader].send(byzantine.identity.envelope(
             "forward", pyclient.pack("forward", chain=0, txs=forged)))
         yield
 

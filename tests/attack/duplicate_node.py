@@ -48,7 +48,7 @@ def reserve(c, wallet, node, slot):
 
 
 def two_with_one_key():
-    with Cluster(nodes=5, liars=1) as c:
+    with Cluster(nodes=5, max_faulty=1) as c:
         c.wait_leader()
         names = [node["name"] for node in c.json["nodes"]]
         ports = {node["name"]: peer_port(node) for node in c.json["nodes"]}

@@ -43,11 +43,11 @@ def wait_obstacle(c, port, aircraft, code):
     return until(reported, 20, "%s warns: %s" % (port, code))[0]
 
 
-def answer_instead(c, liar):
+def answer_instead(c, program):
     """Replace the evaluator by a lying one with the same key,
     address and data."""
     c.script("stop", "evaluator")
-    c.start("liar", os.path.join(BIN, "perch-" + liar), "--config",
+    c.start("byzantine", os.path.join(BIN, "perch-" + program), "--config",
             c.conf("evaluator"))
 
 
@@ -79,7 +79,7 @@ def an_old_timetable(c, alice):
     expect(c.json["evaluator"]["key"] in old["text"], old)
     c.wait_rows("haneda", event="synced", synced=False)
     expect(not c.log_rows("haneda", event="submitted"), "it submits something")
-    c.stop("liar")
+    c.stop("byzantine")
     c.script("restart", "evaluator")  # the honest evaluator
     c.wait_rows("haneda", event="order", order="land", aircraft="JA03")
 

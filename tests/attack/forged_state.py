@@ -2,9 +2,9 @@
 """tests/attack/forged_state.py -- a member offers a false state to a node that
 lags behind.
 
-The first offer is a false block, signed by the liar and an unknown key only.
-The second one is a real block with a false state. The node must reject both,
-and keep its own state.
+The first offer is a false block, signed by the Byzantine node and an unknown
+key only. The second one is a real block with a false state. The node must
+reject both, and keep its own state.
 """
 import sys
 
@@ -17,7 +17,7 @@ from cluster import Cluster, expect, main, until  # noqa: E402
 SNAPSHOT = 7  # schemas/peer.cddl
 
 
-class Liar(Server):
+class Byzantine(Server):
     """A member that offers a false state after a given block."""
 
     def offer(self, block, certificate):
@@ -54,25 +54,25 @@ def real_block(c, name):
                                                       **certificate)
 
 
-def false_block(liar, height):
-    """Return a false block, and its certificate, signed by the liar and
-    an unknown key."""
-    block = unpack("block", liar.block(
+def false_block(byzantine, height):
+    """Return a false block, and its certificate, signed by the Byzantine node
+    and an unknown key."""
+    block = unpack("block", byzantine.block(
         chain=RAFT, height=height, parent=bytes(32), time=now_ms(),
         state_root=bytes(32), engine=pack("raft_field", term=1)))
     statement = pack("vote_statement", chain=RAFT, height=height,
                      hash=h(block["header"]), state_root=bytes(32))
     return block, pack("certificate", statement=statement,
-                       signatures=liar.sign_statement(statement, [
-                           liar.identity.secret,
+                       signatures=byzantine.sign_statement(statement, [
+                           byzantine.identity.secret,
                            nacl.signing.SigningKey.generate()]))
 
 
-def expect_refusal(c, liar, name, why=""):
+def expect_refusal(c, byzantine, name, why=""):
     seen = len(c.log(name))
 
     def offer():
-        liar.send_offer(name)
+        byzantine.send_offer(name)
         return "is not taken: " + why in c.log(name)[seen:]
     until(offer, 20, "%s refuses the state: %s" % (name, why))
 
@@ -89,14 +89,14 @@ def a_false_state():
         c.script("kill", b)
         c.script("restart", behind)
         before = c.chains(behind)[0]["state_root"]
-        with Liar(c, a) as liar:
-            liar.connect(behind)
-            liar.offer(*false_block(liar, 1000))
-            expect_refusal(c, liar, behind, "too few signatures")
-            expect(liar.given == 0, "it asked for the state")
-            liar.offer(*real)
-            expect_refusal(c, liar, behind)
-            expect(liar.given > 0, "it did not ask for the state")
+        with Byzantine(c, a) as byzantine:
+            byzantine.connect(behind)
+            byzantine.offer(*false_block(byzantine, 1000))
+            expect_refusal(c, byzantine, behind, "too few signatures")
+            expect(byzantine.given == 0, "it asked for the state")
+            byzantine.offer(*real)
+            expect_refusal(c, byzantine, behind)
+            expect(byzantine.given > 0, "it did not ask for the state")
         expect(c.chains(behind)[0]["state_root"] == before, "another state")
         c.script("restart", a)
         c.script("restart", b)

@@ -24,14 +24,14 @@ def height(c, name):
 
 def a_miner_ahead():
     with Cluster(nodes=3, engine="pow", interval="500ms", bits="1f010000") as c:
-        liar, honest, _ = [node["name"] for node in c.json["nodes"]]
+        byzantine, honest, _ = [node["name"] for node in c.json["nodes"]]
         os.environ.update(LD_PRELOAD=SHIFT, PERCH_SHIFT_MS=str(AHEAD_MS))
         try:
-            c.script("restart", liar)
+            c.script("restart", byzantine)
         finally:
             del os.environ["LD_PRELOAD"], os.environ["PERCH_SHIFT_MS"]
-        begun = height(c, liar)
-        until(lambda: height(c, liar) > begun + 3, 60, "it mines")
+        begun = height(c, byzantine)
+        until(lambda: height(c, byzantine) > begun + 3, 60, "it mines")
         for minute in (10, 20, 30):
             row = c.wallet("alice", "reserve", "--port", "haneda", "--from",
                            "+%dm" % minute)

@@ -30,10 +30,10 @@ def health(port):
 
 def an_impossible_report():
     with Cluster(nodes=3) as c:
-        liar, honest, _ = [node["name"] for node in c.json["nodes"]]
-        c.script("stop", liar)
-        c.start(liar, os.path.join(BIN, "perch-boaster"), "--config",
-                c.dir + "/conf/%s.conf" % liar)
+        byzantine, honest, _ = [node["name"] for node in c.json["nodes"]]
+        c.script("stop", byzantine)
+        c.start(byzantine, os.path.join(BIN, "perch-boaster"), "--config",
+                c.dir + "/conf/%s.conf" % byzantine)
         row = c.wallet("alice", "reserve", "--port", "haneda")
         expect(row["status"] == "final", row)
         port = c.free_ports(1)
@@ -42,12 +42,12 @@ def an_impossible_report():
                 "127.0.0.1:%d" % port)
         until(lambda: health(port)["status"] == "ok", 20,
               "perch-web is healthy: %s" % health(port))
-        until(lambda: liar + " reports" in c.log("web"), 5,
-              "the log of perch-web names the liar")
+        until(lambda: byzantine + " reports" in c.log("web"), 5,
+              "the log of perch-web names the Byzantine node")
         code, out, err = run(os.path.join(BIN, "perch-observer"), "--status",
                              "--config", c.dir + "/conf/observer.conf")
-        expect(code == 1 and IMPOSSIBLE not in out and liar in out and
-               liar + " reports" in err, out + err)
+        expect(code == 1 and IMPOSSIBLE not in out and byzantine in out and
+               byzantine + " reports" in err, out + err)
         _, out, err = run(os.path.join(BIN, "perch-node"), "doctor",
                           "--config", c.dir + "/conf/%s.conf" % honest)
         expect(IMPOSSIBLE not in out, out + err)

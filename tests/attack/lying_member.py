@@ -2,9 +2,9 @@
 """tests/attack/lying_member.py -- one of five members lies.
 
 First it sends false terms, votes and blocks while an honest node leads: that
-node must stay the leader. Then the liar leads, and proposes invalid blocks: the
-other nodes must report it in their logs and elect an honest leader. No node may
-crash.
+node must stay the leader. Then the Byzantine node leads, and proposes invalid
+blocks: the other nodes must report it in their logs and elect an honest leader.
+No node may crash.
 """
 import sys
 
@@ -25,36 +25,36 @@ def is_final(c, minutes):
     expect(row["status"] == "final", row)
 
 
-def send_false_terms(c, liar, leader, others):
+def send_false_terms(c, byzantine, leader, others):
     """Send messages with false terms. The honest leader must
     stay the leader."""
-    term, _ = liar.status(leader)
+    term, _ = byzantine.status(leader)
     for number in range(ROUNDS):
         for name in others:
             for claimed in (1 << 52, now_ms() + 60000, term + 1):
-                liar.send_raft(name, VOTE, claimed, height=1 << 40,
+                byzantine.send_raft(name, VOTE, claimed, height=1 << 40,
                                   log_term=claimed)
-                liar.send_raft(name, APPEND, claimed, height=1 << 40)
-                liar.send_raft(name, SNAPSHOT, claimed, height=1 << 40)
-            liar.send_raft(name, APPEND_REPLY, term + 1, flags=REJECT)
+                byzantine.send_raft(name, APPEND, claimed, height=1 << 40)
+                byzantine.send_raft(name, SNAPSHOT, claimed, height=1 << 40)
+            byzantine.send_raft(name, APPEND_REPLY, term + 1, flags=REJECT)
         if number % 10 == 0:
             is_final(c, 10 + 2 * number)
     expect(c.leader() == leader, "%s does not lead any more" % leader)
 
 
-def send_false_blocks(c, liar, name, wrong):
+def send_false_blocks(c, byzantine, name, wrong):
     """Send invalid blocks to a node as its leader, until the
     node reports them."""
     seen = len(c.log(name))
 
     def send_block():
-        term, chain = liar.status(name)
-        block = liar.block(
+        term, chain = byzantine.status(name)
+        block = byzantine.block(
             chain=RAFT, height=chain["height"] + 1, parent=chain["hash"],
             time=max(now_ms(), chain["time"] + 1),
             engine=pack("raft_field", term=term + 1),
             **wrong(chain))
-        liar.send_raft(name, APPEND, term + 1, [block],
+        byzantine.send_raft(name, APPEND, term + 1, [block],
                           height=chain["height"], hash=chain["hash"], round=1)
         return "gave an invalid block" in c.log(name)[seen:]
     until(send_block, 20, "%s refuses the block" % name)
@@ -62,7 +62,8 @@ def send_false_blocks(c, liar, name, wrong):
 
 def a_lying_member():
     with Cluster(nodes=5) as c:
-        # Only the liar may cause an election here, not a busy machine.
+        # Only the Byzantine node may cause an election here, not a busy
+        # machine.
         for node in c.json["nodes"]:
             c.set_conf(node["name"], "election = 3000")
         c.script("restart", "all")
@@ -70,11 +71,11 @@ def a_lying_member():
         name, *others = [n["name"] for n in c.json["nodes"]
                          if n["name"] != leader]
         c.script("kill", name)
-        liar = Member(c, name)
+        byzantine = Member(c, name)
         for other in [leader, *others]:
-            liar.connect(other)
+            byzantine.connect(other)
         before = processes(c.dir + "/conf/")
-        send_false_terms(c, liar, leader, [leader, *others])
+        send_false_terms(c, byzantine, leader, [leader, *others])
         expect(processes(c.dir + "/conf/") == before, "a node died")
         # Without a leader, the nodes follow any member that claims to lead. The
         # two other nodes are no majority of five, so they cannot elect a
@@ -82,9 +83,9 @@ def a_lying_member():
         c.script("kill", leader)
         c.script("kill", others[2])
         before = processes(c.dir + "/conf/")
-        send_false_blocks(c, liar, others[0], lambda chain: {
+        send_false_blocks(c, byzantine, others[0], lambda chain: {
             "state_root": bytes(32)})
-        send_false_blocks(c, liar, others[1], lambda chain: {
+        send_false_blocks(c, byzantine, others[1], lambda chain: {
             "state_root": chain["state_root"],
             "sign_with": nacl.signing.SigningKey.generate()})
         expect(processes(c.dir + "/conf/") == before, "a node died")

@@ -24,15 +24,15 @@ def peak_mb(c, name):
 
 def many_frames():
     with Cluster(nodes=3) as c:
-        liar, victim, _ = [node["name"] for node in c.json["nodes"]]
-        c.script("stop", liar)
+        byzantine, victim, _ = [node["name"] for node in c.json["nodes"]]
+        c.script("stop", byzantine)
         before = peak_mb(c, victim)
-        member = Member(c, liar)
+        member = Member(c, byzantine)
         member.connect(victim)
         for _ in range(MESSAGES):
             member.sockets[victim].send_multipart(FRAMES * [FRAME])
         until(lambda: "messages of many frames" in c.log(victim), 20,
-              "the log names the liar's address")
+              "the log names the member's address")
         row = c.wallet("alice", "reserve", "--port", "haneda")
         expect(row["status"] == "final", row)
         grown = peak_mb(c, victim) - before

@@ -19,7 +19,7 @@ from pyclient import Refused, h, pack, unpack  # noqa: E402
 from signer import Signer  # noqa: E402
 
 BFT = 2  # the chain's number
-OPTIONS = {"nodes": 4, "liars": 1, "engine": "bft"}
+OPTIONS = {"nodes": 4, "max_faulty": 1, "engine": "bft"}
 
 
 def slash_all(c):
@@ -85,9 +85,9 @@ def certificate(c, height):
             for by in found["signatures"]]
 
 
-def send_signatures(c, liar, names, signatures):
+def send_signatures(c, byzantine, names, signatures):
     """Let a member, which is down, send signatures to these nodes."""
-    member = Member(c, liar)
+    member = Member(c, byzantine)
     for name in names:
         member.connect(name)
         for key, statement, signature in signatures:

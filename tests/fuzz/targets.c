@@ -230,7 +230,7 @@ static void fuzz_lab_link(struct view input)
 		CHECK(error[0] != '\0' && error[strlen(error) - 1] == '.');
 		return;
 	}
-	CHECK(link.engine != NULL && link.nodes > 3 * link.liars);
+	CHECK(link.engine != NULL && link.nodes > 3 * link.max_faulty);
 	CHECK(link.nodes <= LAB_NODES_MAX &&
 		link.click_count <= LAB_CLICKS_MAX);
 	for (size_t i = 0; i < link.click_count; i++) {

@@ -35,7 +35,7 @@ def random_run(seed, tolerated):
     lie than the genesis allows, and all guards stay on."""
     draw = random.Random(seed)
     count = draw.choice([4, 5, 7] if tolerated else [2, 3, 4, 5, 5, 7])
-    liars = (count - 1) // 3 if tolerated else draw.randint(0, count // 4)
+    max_faulty = (count - 1) // 3 if tolerated else draw.randint(0, count // 4)
     nodes = "ABCDEFG"[:count]
 
     def some():
@@ -43,16 +43,16 @@ def random_run(seed, tolerated):
 
     def click():
         node = draw.choice(nodes)
-        liar = draw.choice(nodes[:liars]) if tolerated else node
+        byzantine = draw.choice(nodes[:max_faulty]) if tolerated else node
         return draw.choice([
             "cut.%s.%sZ" % (some(), nodes), "cut.%s.%s" % (some(), some()),
             "join.%s.%s" % (some(), some()), "heal", "kill." + node,
             "restart." + node, "lose." + node, "clash",
-            "lie.%s.%s" % (liar, draw.choice(LIES + ["no"])),
-            "lie.%s.two" % liar, "slow.%d" % draw.choice([1, 2, 5, 20]),
+            "lie.%s.%s" % (byzantine, draw.choice(LIES + ["no"])),
+            "lie.%s.two" % byzantine, "slow.%d" % draw.choice([1, 2, 5, 20]),
             "clock.%s.%d" % (node, draw.choice([0, 5, -60, 3600])),
             "heal" if tolerated else "forget." + node])
 
     times = sorted(draw.uniform(0, 25) for _ in range(draw.randint(3, 12)))
     return ([(time, click()) for time in times],
-            {"seed": seed, "nodes": count, "liars": liars})
+            {"seed": seed, "nodes": count, "max_faulty": max_faulty})

@@ -92,7 +92,7 @@ def lose_all(**options):
 def only_one():
     """One node of four gets a backup, although it needs none. It refuses what it
     takes for lost, and says what to do."""
-    with Cluster(nodes=4, liars=1, engine="bft") as c:
+    with Cluster(nodes=4, max_faulty=1, engine="bft") as c:
         name = c.json["nodes"][0]["name"]
         data = os.path.join(c.dir, "data", name)
         reserve(c, 1)

@@ -22,7 +22,7 @@ GAP_S = 10 if SANITIZED else 3
 
 
 def one_node_fails():
-    with Cluster(nodes=4, engine="bft", liars=1) as c:
+    with Cluster(nodes=4, engine="bft", max_faulty=1) as c:
         name = c.json["nodes"][1]["name"]
         with c.traffic(RATE) as watched:
             wait_finals(watched, RATE)
@@ -49,10 +49,10 @@ def one_node_fails():
 
 
 def one_node_votes_twice():
-    with Cluster(nodes=4, engine="bft", liars=1) as c:
-        honest, liar = (node["name"] for node in c.json["nodes"][:2])
-        c.script("kill", liar)
-        member = Member(c, liar)
+    with Cluster(nodes=4, engine="bft", max_faulty=1) as c:
+        honest, byzantine = (node["name"] for node in c.json["nodes"][:2])
+        c.script("kill", byzantine)
+        member = Member(c, byzantine)
         member.connect(honest)
         for block in (b"a", b"b"):
             vote = pack("vote_statement", chain=BFT, round=1, hash=32 *

@@ -145,19 +145,19 @@ def mined():
 def sign_twice(world, name, other, height, chain=0):
     """Sign two blocks at one height with the key of `name`, which is down. Send
     both signatures to `other`."""
-    liar = pyclient.identity_of(world.running, name)
+    byzantine = pyclient.identity_of(world.running, name)
     _, peers = world.link(other).ask("peers_query", zero=0)
     to = next(p for p in peers["peers"] if p["key"] == world.keys[other])
-    socket = liar.connect(world.context, zmq.DEALER, to["peer"], to["key"])
+    socket = byzantine.connect(world.context, zmq.DEALER, to["peer"], to["key"])
     must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT), "no connection")
-    socket.send(liar.hello())
+    socket.send(byzantine.hello())
     for which in (b"one", b"two"):
         statement = pack("vote_statement", chain=chain, height=height,
                          hash=pyclient.h(which), state_root=bytes(32))
-        signature = liar.secret.sign(pyclient.signed_bytes(
+        signature = byzantine.secret.sign(pyclient.signed_bytes(
             "precommit", world.network, statement)).signature
-        socket.send(liar.envelope("precommit", pack(
-            "precommit", body=statement, signer=liar.key,
+        socket.send(byzantine.envelope("precommit", pack(
+            "precommit", body=statement, signer=byzantine.key,
             signature=signature)))
     return socket
 
@@ -168,26 +168,26 @@ def evidence_of(world, name):
     return answer["items"]
 
 
-def expect_alarm(running, liar):
-    """The observer must raise one alarm, which names the liar."""
+def expect_alarm(running, byzantine):
+    """The observer must raise one alarm, which names the Byzantine node."""
     with lines.Lines(
             os.path.join(cluster.BIN, "perch-observer"), "--genesis",
             running.json["genesis"], "--json") as observer:
         found = cluster.until(lambda: [
             row for _, row in observer.rows if row["event"] == "alarm"], 10,
             "an alarm")
-    must(found[0]["text"].startswith(liar + " signed two blocks") and
+    must(found[0]["text"].startswith(byzantine + " signed two blocks") and
          len(found) == 1, "alarms: %s" % found)
 
 
-def expect_evidence(world, name, liar, chain, height):
+def expect_evidence(world, name, byzantine, chain, height):
     """The node must have both signatures as evidence, and a line about them
     in its log."""
     found = cluster.until(lambda: evidence_of(world, name), 20,
                           "evidence at " + name)
     must(len(found) == 1, "%d cases" % len(found))
     item = found[0]
-    must(item["signer"] == world.keys[liar], "of another")
+    must(item["signer"] == world.keys[byzantine], "of another")
     statements = [unpack("vote_statement", item[part])
                   for part in ("first", "second")]
     must(statements[0] != statements[1] and all(
@@ -218,14 +218,14 @@ def a_double_signer():
         world = World(running)
         height = world.reserve(10)
         running.wait_agreement()
-        liar, *honest = world.names[-1:] + world.names[:-1]
+        byzantine, *honest = world.names[-1:] + world.names[:-1]
         must(not any(evidence_of(world, name) for name in honest), "so early")
-        running.script("kill", liar)
-        socket = sign_twice(world, liar, honest[0], height + 3)
+        running.script("kill", byzantine)
+        socket = sign_twice(world, byzantine, honest[0], height + 3)
         for name in honest:
-            expect_evidence(world, name, liar, 0, height + 3)
+            expect_evidence(world, name, byzantine, 0, height + 3)
         socket.close()
-        expect_alarm(running, liar)
+        expect_alarm(running, byzantine)
         keeps_evidence(world, honest[0])
 
 
@@ -243,14 +243,14 @@ def a_double_signer_who_mines():
                          bits="1f010000") as running:
         world = World(running)
         cluster.until(lambda: min(final_heights(running)) >= 1, 90, "final")
-        liar, *honest = world.names[-1:] + world.names[:-1]
-        running.script("kill", liar)
+        byzantine, *honest = world.names[-1:] + world.names[:-1]
+        running.script("kill", byzantine)
         height = max(final_heights(running)) + 100
-        socket = sign_twice(world, liar, honest[0], height, chain=1)
+        socket = sign_twice(world, byzantine, honest[0], height, chain=1)
         for name in honest:
-            expect_evidence(world, name, liar, 1, height)
+            expect_evidence(world, name, byzantine, 1, height)
         socket.close()
-        expect_alarm(running, liar)
+        expect_alarm(running, byzantine)
         keeps_evidence(world, honest[0])
         before = max(final_at(world, name) for name in honest)
         for name in honest:

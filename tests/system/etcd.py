@@ -165,7 +165,7 @@ def survives():
         print("%d final, none lost" % len(final))
 
 
-class Liar(http.server.ThreadingHTTPServer):
+class LyingEtcd(http.server.ThreadingHTTPServer):
     """Passes requests on to an etcd. While there is a `lie`, it changes the
     answers to transactions."""
     daemon_threads = True
@@ -173,7 +173,7 @@ class Liar(http.server.ThreadingHTTPServer):
     def __init__(self, port, etcd_port):
         self.lie, self.lies = None, 0
         self.etcd = "http://127.0.0.1:%d" % etcd_port
-        super().__init__(("127.0.0.1", port), Liar.Handler)
+        super().__init__(("127.0.0.1", port), LyingEtcd.Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -237,11 +237,11 @@ def lies():
     c = Cluster(nodes=3)
     etcd, port = c.first_port + 30, c.first_port + 32
     c.options += ["--engine", "etcd", "--etcd", "http://127.0.0.1:%d" % port]
-    with Liar(port, etcd) as liar, tempfile.TemporaryDirectory() as data:
+    with LyingEtcd(port, etcd) as lying, tempfile.TemporaryDirectory() as data:
         member = subprocess.Popen(
             ["etcd", "--data-dir", data, "--log-level", "error",
-             "--listen-client-urls", liar.etcd, "--advertise-client-urls",
-             liar.etcd, "--listen-peer-urls", "http://127.0.0.1:0"],
+             "--listen-client-urls", lying.etcd, "--advertise-client-urls",
+             lying.etcd, "--listen-peer-urls", "http://127.0.0.1:0"],
             stderr=subprocess.DEVNULL)
         try:
             with c:
@@ -249,9 +249,9 @@ def lies():
                 with c.traffic(RATE) as watched:
                     wait_finals(watched, RATE)
                     for name, lie in LIES.items():
-                        liar.lies, liar.lie = 0, lie
-                        until(lambda: liar.lies >= 20, 20, name)
-                        liar.lie = None
+                        lying.lies, lying.lie = 0, lie
+                        until(lambda: lying.lies >= 20, 20, name)
+                        lying.lie = None
                         wait_finals(watched, RATE)
                         expect({n["name"] for n in c.status()["nodes"]
                                 if n["up"]} == alive, name + " ends a node")
@@ -261,7 +261,7 @@ def lies():
         finally:
             member.terminate()
             member.wait()
-            liar.shutdown()
+            lying.shutdown()
 
 
 def start_member(c, number):

@@ -5,14 +5,14 @@ that it does not send.
 It sends a megabyte of headers without work several times. The nodes must report
 each fault by its name, keep nothing of it, and go on making blocks final. The
 honest miners work on demand. So the chain does not grow during the attack, and
-the liar does not have to be faster than they are.
+the Byzantine node does not have to be faster than they are.
 """
 import hashlib
 import struct
 
-from liar import (  # noqa: E402
-    AT_ONCE, HEADERS, TIP, Liar, chain, expect_fault, set_mining)
-import pyclient  # noqa: E402  (liar.py has set the path)
+from lying_miner import (  # noqa: E402
+    AT_ONCE, HEADERS, TIP, LyingMiner, chain, expect_fault, set_mining)
+import pyclient  # noqa: E402  (lying_miner.py has set the path)
 from cluster import Cluster, expect, main, memory_kb, until  # noqa: E402
 from pyclient import pack  # noqa: E402
 
@@ -36,8 +36,8 @@ def resident(c, name):
     return 1024 * memory_kb(c.pid(name))
 
 
-class Forger(Liar):
-    """A liar that makes headers, and can mine."""
+class Forger(LyingMiner):
+    """A Byzantine node that makes headers, and can mine."""
 
     def tip(self, name):
         """Return (height, hash, time, bits of the next block) of a
@@ -157,13 +157,13 @@ def goes_on(c, names, minutes):
 def a_forger():
     with Cluster(nodes=3, engine="pow", interval="500ms",
                  bits="1f010000") as c:
-        liar, *others = (n["name"] for n in c.json["nodes"])
+        byzantine, *others = (n["name"] for n in c.json["nodes"])
         until(lambda: all(chain(c, n)["final_height"] >= 1
-                          for n in [liar, *others]), 90, "final blocks")
-        c.script("stop", liar)
+                          for n in [byzantine, *others]), 90, "final blocks")
+        c.script("stop", byzantine)
         for name in others:
             set_mining(c, name, "demand")
-        forger = Forger(c, liar)
+        forger = Forger(c, byzantine)
         stood = tips(c, forger, others)
         for name in others:
             forger.connect(name)
@@ -173,7 +173,7 @@ def a_forger():
         tips(c, forger, others)
         a_block_that_nobody_gets(c, forger, others)
         goes_on(c, others, 30)
-        set_mining(c, liar, "demand")
+        set_mining(c, byzantine, "demand")
         c.wait_agreement(90)
         print("faults: %s" % {n: number_of(c, n, "faults") for n in others})
 

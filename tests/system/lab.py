@@ -19,7 +19,7 @@ ADDRESS = pathlib.Path(LAB).as_uri()
 BYTES_MAX = 400000  # compressed
 # The right guess of each story, and words of its answer
 STORIES = {"fork": (2, "gave up its branch"), "leader": (3, "follows"),
-           "three": (3, "stands still"), "liar": (2, "have one chain"),
+           "three": (3, "stands still"), "byzantine": (2, "have one chain"),
            "disk": (3, "Two different blocks"), "order": (2, "another result")}
 
 
@@ -242,7 +242,7 @@ def looks(lab):
             print("accessibility: left out: " + missing)
         for width, scheme, link in [
                 (390, "light", "story=order"), (390, "dark", "vs=etcd"),
-                (1920, "dark", "story=liar&turns=1,2"),
+                (1920, "dark", "story=byzantine&turns=1,2"),
                 (1920, "light", "engine=pow&vs=bft")]:
             lab.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
                 "width": width, "height": 900, "deviceScaleFactor": 1,

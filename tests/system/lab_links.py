@@ -30,7 +30,7 @@ def wrong_links_are_explained():
     for text, cause in [
             ("lab.html", "no link"), ("engine=paxos", "this build lacks"),
             ("nodes=8", '"nodes". Use a number from 2 to 7'),
-            ("nodes=3&liars=1", '"liars". Use a number from 0 to 0'),
+            ("nodes=3&max_faulty=1", '"max_faulty". Use a number from 0 to 0'),
             ("at=600000001", '"at"'), ("seed=1e3", '"seed"'),
             ("do=5.heal,4.heal", "Click 2 of the link has a wrong time"),
             ("do=5.melt", "unknown command"), ("do=5.kill.F", "unknown node"),
@@ -106,18 +106,19 @@ def one_of_two_equal_requests_is_granted():
 
 
 def each_lie_of_a_leader_is_noticed():
-    liar = leader("raft", 8, nodes=4, liars=1)
+    byzantine = leader("raft", 8, nodes=4, max_faulty=1)
     for way, kind, word in [("silent", "role", ""), ("two", "evidence", ""),
                             ("state", "blames", "invalid"),
                             ("censor", "blames", "censorship")]:
-        seen = view("raft", 45, (8, "lie.%s.%s" % (liar, way)), nodes=4,
-                    liars=1)
+        seen = view("raft", 45, (8, "lie.%s.%s" % (byzantine, way)), nodes=4,
+                    max_faulty=1)
         expect(not seen["stopped"] and any(
             item["time"] > 8e6 and item["word"] == word and
-            item["other"] in (liar, None) for item in news(seen, kind)), way)
+            item["other"] in (byzantine, None) for item in news(seen, kind)),
+               way)
 
 
-def a_liar_that_is_not_tolerated_breaks_the_ledger():
+def a_byzantine_node_that_is_not_tolerated_breaks_the_ledger():
     """This needs a second block that honest nodes find valid."""
     text = link("raft", 30, (8, "lie.%s.two" % leader("raft", 8)))
     expect(view_of(text)["stopped"]["kind"] in ("two_finals", "contradiction"),
@@ -166,12 +167,12 @@ def a_leader_with_two_chains_frames_nobody():
         expect(view_of(text)["stopped"] is None, text)
 
 
-def two_liars_of_seven_do_not_stop_the_voters():
-    """Some nodes lock on a second block. At the others, the liars' two votes
-    have equal support."""
+def two_byzantine_of_seven_do_not_stop_the_voters():
+    """Some nodes lock on a second block. At the others, the Byzantine nodes'
+    two votes have equal support."""
     for seed in 1, 2, 3:
         seen = view("bft", 120, (1, "lie.A.two"), (1, "lie.B.two"), seed=seed,
-                    nodes=7, liars=2)
+                    nodes=7, max_faulty=2)
         expect(not seen["stopped"] and seen["final"] > 15, seen["final"])
 
 
@@ -188,8 +189,8 @@ main(wrong_links_are_explained, an_address_is_a_link,
      a_slow_network_takes_longer, requests_expire_without_a_quorum,
      a_leader_with_a_wrong_clock_is_replaced,
      one_of_two_equal_requests_is_granted, each_lie_of_a_leader_is_noticed,
-     a_liar_that_is_not_tolerated_breaks_the_ledger,
+     a_byzantine_node_that_is_not_tolerated_breaks_the_ledger,
      the_last_honest_node_cannot_lie,
      only_an_unguarded_lost_disk_breaks_the_ledger,
      tolerated_faults_break_no_promise, a_leader_with_two_chains_frames_nobody,
-     two_liars_of_seven_do_not_stop_the_voters, the_longest_run_has_room)
+     two_byzantine_of_seven_do_not_stop_the_voters, the_longest_run_has_room)

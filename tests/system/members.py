@@ -92,8 +92,8 @@ def endpoints_stay():
         context.destroy(0)
 
 
-def a_liar_names_no_address():
-    with Cluster(nodes=4, liars=1) as c:
+def a_byzantine_node_names_no_address():
+    with Cluster(nodes=4, max_faulty=1) as c:
         node = c.json["nodes"][1]
         words = [os.path.join(BIN, "perch-wallet"), "set-node", "--config",
                  c.wallet_conf("authority"), "--name", node["name"],
@@ -173,5 +173,5 @@ def votes_have_weights():
 
 
 if __name__ == "__main__":
-    main(joins_and_leaves, endpoints_stay, a_liar_names_no_address,
+    main(joins_and_leaves, endpoints_stay, a_byzantine_node_names_no_address,
          would_stop_the_network, votes_have_weights)

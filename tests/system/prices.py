@@ -10,7 +10,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
-from liar import Liar  # noqa: E402
+from lying_evaluator import LyingEvaluator  # noqa: E402
 from pyclient import Link, expect_refused, now_ms  # noqa: E402
 from signer import Signer  # noqa: E402
 
@@ -165,22 +165,22 @@ def a_shown_price_is_kept(c):
 
 def received_is_no_certain_refusal(c):
     """A fast node has a receipt anyway, so the question is checked, too."""
-    with Liar(c) as liar:
+    with LyingEvaluator(c) as lying:
         row = c.wallet("alice", "reserve", *slot(14), "--wait", "received",
-                       *liar.option)
-    expect("quote_query" in dict(liar.heard), liar.heard)
+                       *lying.option)
+    expect("quote_query" in dict(lying.heard), lying.heard)
     expect(row["receipts"][0]["price"] == 299, row)
 
 
 def the_evaluator_cannot_submit_a_trial(c):
-    with Liar(c) as liar:
-        c.wallet("alice", "reserve", *slot(15), "--dry-run", *liar.option)
-        trials = [query["tx"] for name, query in liar.heard
+    with LyingEvaluator(c) as lying:
+        c.wallet("alice", "reserve", *slot(15), "--dry-run", *lying.option)
+        trials = [query["tx"] for name, query in lying.heard
                   if name == "simulate_query"]
-        expect(len(trials) == 2, liar.heard)
+        expect(len(trials) == 2, lying.heard)
 
         node = c.json["nodes"][0]
-        link = Link(liar.context, liar.identity, node["request"],
+        link = Link(lying.context, lying.identity, node["request"],
                     bytes.fromhex(node["key"]))
         for tx in trials:
             expect_refused("signature", lambda: link.ask(
@@ -192,10 +192,11 @@ def a_false_quote_is_not_signed(c):
         if name == "quote_answer":
             fields["quote"][0].update(price=10 ** 11, hourly=10 ** 11)
 
-    with Liar(c, lie) as liar:
-        quote, = c.wallet("alice", "inquire", *slot(15), *liar.option)["quotes"]
+    with LyingEvaluator(c, lie) as lying:
+        quote, = c.wallet("alice", "inquire", *slot(15),
+                          *lying.option)["quotes"]
         made, = c.wallet("alice", "reserve", *slot(15), "--wait", "received",
-                         *liar.option)["receipts"]
+                         *lying.option)["receipts"]
     expect(quote["price"] == 10 ** 11 and
            lines_of(c, made) == [("booked", "open", 299, 299)], made)
 
@@ -209,8 +210,8 @@ def a_limit_holds_for_the_whole_flight(c):
     set_price(c, "haneda", 0)
     pair = ("alice", "pair", *slot(16), "--to-port", "naha", "--to-pad", "A",
             "--arrive", DAY + "T17:00:00Z")
-    with Liar(c, lie) as liar:
-        row = c.wallet(*pair, "--max-price", 1299, "--dry-run", *liar.option,
+    with LyingEvaluator(c, lie) as lying:
+        row = c.wallet(*pair, "--max-price", 1299, "--dry-run", *lying.option,
                        code=1)
     expect("--max-price" in row["text"], row)
 
@@ -230,10 +231,11 @@ def an_unknown_line_is_no_success(c):
             fields["charges"][0]["state"] = 0
 
     ask = "alice", "statement", "--month", DAY[:7]
-    with Liar(c, lie) as liar:
-        expect(" unknown " in text(c, *ask, *liar.option, code=3), "text")
-        expect(",unknown," in text(c, *ask, "--csv", *liar.option, code=3), "CSV")
-        code, out, _ = c.try_wallet(*ask, *liar.option)
+    with LyingEvaluator(c, lie) as lying:
+        expect(" unknown " in text(c, *ask, *lying.option, code=3), "text")
+        expect(",unknown," in text(c, *ask, "--csv", *lying.option, code=3),
+               "CSV")
+        code, out, _ = c.try_wallet(*ask, *lying.option)
 
     *lines, sums, error = map(json.loads, out.splitlines())
     expect(code == 3 and error["code"] == "unknown_lines", out)
@@ -277,11 +279,11 @@ def a_go_around_is_never_refused(c):
     c.in_air = made["reservation"]
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
     set_price(c, "kansai", 10 ** 11)
-    with Liar(c) as liar:
-        row = c.wallet(*around, "naha", "--max-price", "700JPY", *liar.option)
+    with LyingEvaluator(c) as lying:
+        row = c.wallet(*around, "naha", "--max-price", "700JPY", *lying.option)
         expect(row["receipts"][0]["price"] == 700, row)
-        c.wallet(*around, "kansai", *liar.option)
-    expect(all(name != "quote_query" for name, _ in liar.heard), liar.heard)
+        c.wallet(*around, "kansai", *lying.option)
+    expect(all(name != "quote_query" for name, _ in lying.heard), lying.heard)
     lines = lines_of(c, made)
     expect([line[2:] for line in lines] == [(10, 50), (50, 50)], lines)
     set_price(c, "kansai", 1000)

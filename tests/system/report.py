@@ -67,7 +67,7 @@ def check_numbers(directory):
         found = figures.derive(rows)
         with open(os.path.join(directory, "workload.txt")) as file:
             expect(found["sent"] == len(file.readlines()), name)
-        sent = figures.sent_times(rows)  # not what expels the liar
+        sent = figures.sent_times(rows)  # without the expulsion
         ids = [r["subject"] for r in rows
                if r["event"] == "entry" and r["subject"] in sent]
         expect(found["twice"] == len(ids) - len(set(ids)) == 0, name)

@@ -111,7 +111,7 @@ def one_of_four(engine):
     """One of four nodes may lie. So a client needs two nodes that confirm a
     change of the members, but only one is left. The new nodes copy its ledger,
     although no second node has it."""
-    with Cluster(nodes=4, liars=1, engine=engine) as c:
+    with Cluster(nodes=4, max_faulty=1, engine=engine) as c:
         stays, *lost = (n["name"] for n in c.json["nodes"])
         c.wallet("alice", "reserve", *slot(1))
         c.wait_agreement()

@@ -447,26 +447,26 @@ static bool do_lie(const char *line)
 		    &builder, &height) != 5)
 		return false;
 
-	const struct member *liar = &net->members[member_of(from)];
+	const struct member *byzantine = &net->members[member_of(from)];
 	const struct key key = key_of(member_of(to));
 	const struct bft_message proposal = {
 		.kind = BFT_PROPOSAL,
 		.height = height,
-		.round = liar->bft.round,
+		.round = byzantine->bft.round,
 	};
 
-	if (height != liar->final + 1u)
+	if (height != byzantine->final + 1u)
 		return false;
 
-	uint8_t number = make_block(
-		liar->chain[liar->final], (uint8_t)(builder - 'A' + 1));
+	uint8_t number = make_block(byzantine->chain[byzantine->final],
+		(uint8_t)(builder - 'A' + 1));
 	if (strcmp(act, "propose") == 0) {
-		add_packet(liar, PACKET_MESSAGE, &key)->message = proposal;
+		add_packet(byzantine, PACKET_MESSAGE, &key)->message = proposal;
 		net->queue[net->count - 1].count = 1;
 		net->queue[net->count - 1].blocks[0] = number;
 	} else if (strcmp(act, "prevote") == 0) {
-		add_packet(liar, PACKET_VOTE, &key)->vote =
-			vote_of(liar->at, false, proposal.round, number);
+		add_packet(byzantine, PACKET_VOTE, &key)->vote =
+			vote_of(byzantine->at, false, proposal.round, number);
 	} else {
 		return false;
 	}

@@ -1,10 +1,10 @@
 /* unit/bft_exhaustive.c -- every possible run of a very small network.
  *
- * Three honest members and one liar decide one height, for which there are two
- * blocks. The test tries every order of their steps. The liar may show each
- * member any proposal, any vote and any progress at any moment. A timeout may
- * pass at any moment, and an honest member may stop between any two writes and
- * start again with what is on its disk.
+ * Three honest members and one Byzantine node decide one height, for which
+ * there are two blocks. The test tries every order of their steps. The
+ * Byzantine node may show each member any proposal, any vote and any progress
+ * at any moment. A timeout may pass at any moment, and an honest member may
+ * stop between any two writes and start again with what is on its disk.
  *
  * In every state, at most one block has a quorum of precommits. No member signs
  * two votes in one step of a round, also after a restart. It precommits only a
@@ -88,9 +88,9 @@ static bool get_vote(struct member *m, size_t from, bool precommit,
 	return is_needed || !has_bug(NO_BUG);
 }
 
-/* Get all votes for a block in one round. The liar's vote comes last: if the
- * member has its vote for the other block, it now keeps this one, which more
- * members share. */
+/* Get all votes for a block in one round. The Byzantine node's vote comes last:
+ * if the member has its vote for the other block, it now keeps this one, which
+ * more members share. */
 static bool get_votes(
 	struct member *m, bool precommit, uint64_t round, uint8_t number)
 {
@@ -104,7 +104,7 @@ static bool get_votes(
 	if (!has_honest)
 		return false;
 	got |= get_vote(m, OUTSIDER, precommit, round, number);
-	got |= get_vote(m, scenario.liar, precommit, round, number);
+	got |= get_vote(m, scenario.byzantine, precommit, round, number);
 	return got;
 }
 
@@ -137,7 +137,7 @@ static bool step_proposal(struct member *m, int choice)
 	unsigned bit = proposal_bit(number, message.valid_round);
 	if (m->bft.step != BFT_PROPOSE || from == m->at ||
 		message.valid_round >= round ||
-		(from != scenario.liar &&
+		(from != scenario.byzantine &&
 			(now->proposals[round] >> bit & 1) == 0))
 		return false;
 	change_lock(m, &message, number);
@@ -160,8 +160,8 @@ static void get_progress(struct member *m, size_t from, uint64_t height,
 	member_receive(m, from, &message, NULL, 0);
 }
 
-/* Learn how far the others are, up to this round. The liar claims to have voted
- * for no block there. */
+/* Learn how far the others are, up to this round. The Byzantine node claims to
+ * have voted for no block there. */
 static void get_all_progress(struct member *m, uint64_t last)
 {
 	for (size_t i = 0; i < MEMBERS; i++) {
@@ -172,7 +172,7 @@ static void get_all_progress(struct member *m, uint64_t last)
 		enum bft_step step = precommit != 0 ? BFT_PRECOMMITTED
 				     : prevote != 0 ? BFT_PREVOTED
 						    : BFT_PROPOSE;
-		if (i == scenario.liar)
+		if (i == scenario.byzantine)
 			get_progress(m, i, 1, last, BFT_PRECOMMITTED, 3, 0);
 		else if (i != m->at)
 			get_progress(m, i, 1, round, step,
@@ -214,12 +214,12 @@ static bool step_block(struct member *m, int choice)
 	const struct bft_message body = {.kind = BFT_BODY, .height = 1};
 	if (!hash_equal(&m->bft.missing, &hash))
 		return false;
-	member_receive(m, scenario.liar, &body, &number, 1);
+	member_receive(m, scenario.byzantine, &body, &number, 1);
 	return true;
 }
 
-/* Hear from members that have decided, and get the block from the liar. It
- * first sends the block that `choice` names. */
+/* Hear from members that have decided, and get the block from the Byzantine
+ * node. It first sends the block that `choice` names. */
 static bool step_catch_up(struct member *m, int choice)
 {
 	const struct bft_message blocks = {.kind = BFT_BLOCKS, .height = 1};
@@ -230,15 +230,15 @@ static bool step_catch_up(struct member *m, int choice)
 
 	for (int i = 0; i < 4 && m->final == 0; i++) {
 		for (size_t from = 0; from < MEMBERS; from++) {
-			bool lies = from == scenario.liar;
+			bool lies = from == scenario.byzantine;
 			if (from != m->at)
 				get_progress(m, from, 2, 1, BFT_PROPOSE, 0,
 					lies ? number : decided);
 		}
 
-		m->bft.peers[scenario.liar].asked_height = 1;
+		m->bft.peers[scenario.byzantine].asked_height = 1;
 		if (m->final == 0)
-			member_receive(m, scenario.liar, &blocks,
+			member_receive(m, scenario.byzantine, &blocks,
 				i == 0 ? &number : &decided, 1);
 		while (m->pending_count > 0)
 			member_saved(m);
@@ -373,11 +373,11 @@ static void explore(int depth)
 	for (size_t at = 0; at < MEMBERS; at++) {
 		bool is_final = world->members[at]->final > 0;
 		for (size_t i = 0; i < count; i++) {
-			if (at != scenario.liar &&
+			if (at != scenario.byzantine &&
 				(!is_final || all_steps[i].when_final))
 				try_steps(depth, at, &all_steps[i]);
 		}
-		if (at != scenario.liar)
+		if (at != scenario.byzantine)
 			try_steps(depth, at, &restarts);
 	}
 }
@@ -439,7 +439,7 @@ static void begin_search(void)
 		m->now = 1000;
 		m->tag = i == FIRST_PROPOSER + 1 ? 2 : 1;
 		now->sent[i].round = 1;
-		if (i != scenario.liar)
+		if (i != scenario.byzantine)
 			member_start(m);
 		now->digests[i] = digest_member(m);
 	}
@@ -470,7 +470,7 @@ static const char *try_all(const char *name, struct scenario tried)
 	scenario = tried;
 	begin_search();
 	clock_t begun = clock();
-	enter(0, scenario.liar == 0);
+	enter(0, scenario.byzantine == 0);
 	bool exhausted = !explored_is_full(&search->explored);
 	if (violation != NULL && scenario.bug == NO_BUG)
 		print_steps();
@@ -492,25 +492,27 @@ static void expect_clean(const char *name, struct scenario tried)
 
 TEST(two_rounds)
 {
-	expect_clean("the liar proposes first",
-		(struct scenario){.liar = 2, .rounds = 2});
-	expect_clean("the liar proposes next",
-		(struct scenario){.liar = 3, .rounds = 2});
-	expect_clean("the liar does not propose",
-		(struct scenario){.liar = 0, .rounds = 2});
+	expect_clean("the Byzantine node proposes first",
+		(struct scenario){.byzantine = 2, .rounds = 2});
+	expect_clean("the Byzantine node proposes next",
+		(struct scenario){.byzantine = 3, .rounds = 2});
+	expect_clean("the Byzantine node does not propose",
+		(struct scenario){.byzantine = 0, .rounds = 2});
 }
 
 TEST(a_restart)
 {
 	expect_clean("a restart",
-		(struct scenario){.liar = 0, .rounds = 2, .crashes = 1});
+		(struct scenario){.byzantine = 0, .rounds = 2, .crashes = 1});
 }
 
-/* A block that a liar proposes next may come while another one is written. */
+/* A block that a Byzantine node proposes next may come while another one is
+ * written. */
 TEST(slow_disks)
 {
 	expect_clean("slow disks",
-		(struct scenario){.liar = 3, .rounds = 2, .slow_disks = true});
+		(struct scenario){
+			.byzantine = 3, .rounds = 2, .slow_disks = true});
 }
 
 /* These scenarios take a minute. They run only if the program has an argument.
@@ -518,25 +520,29 @@ TEST(slow_disks)
 static void test_large(void **state)
 {
 	(void)state;
-	expect_clean("a restart, the liar proposes first",
-		(struct scenario){.liar = 2, .rounds = 2, .crashes = 1});
-	expect_clean("a restart, the liar proposes next",
-		(struct scenario){.liar = 3, .rounds = 2, .crashes = 1});
-	expect_clean("slow disks, the liar proposes first",
-		(struct scenario){.liar = 2, .rounds = 2, .slow_disks = true});
-	expect_clean("slow disks, the liar does not propose",
-		(struct scenario){.liar = 0, .rounds = 2, .slow_disks = true});
-	expect_clean("three rounds, the liar proposes first",
-		(struct scenario){.liar = 2, .rounds = 3});
+	expect_clean("a restart, the Byzantine node proposes first",
+		(struct scenario){.byzantine = 2, .rounds = 2, .crashes = 1});
+	expect_clean("a restart, the Byzantine node proposes next",
+		(struct scenario){.byzantine = 3, .rounds = 2, .crashes = 1});
+	expect_clean("slow disks, the Byzantine node proposes first",
+		(struct scenario){
+			.byzantine = 2, .rounds = 2, .slow_disks = true});
+	expect_clean("slow disks, the Byzantine node does not propose",
+		(struct scenario){
+			.byzantine = 0, .rounds = 2, .slow_disks = true});
+	expect_clean("three rounds, the Byzantine node proposes first",
+		(struct scenario){.byzantine = 2, .rounds = 3});
 	expect_clean("two restarts",
-		(struct scenario){.liar = 0, .rounds = 2, .crashes = 2});
+		(struct scenario){.byzantine = 0, .rounds = 2, .crashes = 2});
 }
 
 static void expect_bug(
 	const char *name, enum bft_bug bug, uint8_t rounds, uint8_t crashes)
 {
-	struct scenario tried = {
-		.liar = 2, .rounds = rounds, .crashes = crashes, .bug = bug};
+	struct scenario tried = {.byzantine = 2,
+		.rounds = rounds,
+		.crashes = crashes,
+		.bug = bug};
 	assert_non_null(try_all(name, tried));
 }
 

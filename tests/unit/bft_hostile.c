@@ -1,13 +1,13 @@
 /* unit/bft_hostile.c -- a member that sends arbitrary messages.
  *
  * The other three must not stop or disagree, although links are cut. Once the
- * liar is silent, they decide again.
+ * Byzantine node is silent, they decide again.
  */
 #include "unit/bft_fixture.h"
 
 #include "base/random.h"
 
-enum { LIAR = 3, SEEDS = RUNS_OF(500), MOVES = 1000, HEIGHTS = 8 };
+enum { BYZANTINE = 3, SEEDS = RUNS_OF(500), MOVES = 1000, HEIGHTS = 8 };
 
 static struct random dice;
 
@@ -71,7 +71,8 @@ static void lie_in_message(struct member *m)
 		count++;
 	}
 
-	member_receive(m, LIAR, &message, blocks, draw(8) == 0 ? 0 : count);
+	member_receive(
+		m, BYZANTINE, &message, blocks, draw(8) == 0 ? 0 : count);
 }
 
 static void lie(struct member *m)
@@ -83,7 +84,7 @@ static void lie(struct member *m)
 		uint8_t number =
 			draw(2) == 0 ? m->chain[m->tip] : some_block(m);
 		struct engine_vote vote =
-			vote_of(LIAR, draw(2), near(m->bft.round), number);
+			vote_of(BYZANTINE, draw(2), near(m->bft.round), number);
 		(void)member_vote(m, &vote);
 	}
 	finish_writes(m);
@@ -91,7 +92,7 @@ static void lie(struct member *m)
 
 static void move(void)
 {
-	struct member *m = &net->members[draw(LIAR)];
+	struct member *m = &net->members[draw(BYZANTINE)];
 	uint64_t choice = draw(100);
 	if (net->count > QUEUE_MAX / 2)
 		net->count = 0;
@@ -114,9 +115,9 @@ static void move(void)
 /* A member has no blocks below the state that it fetched. */
 static void assert_agreement(void)
 {
-	for (size_t i = 0; i < LIAR; i++) {
+	for (size_t i = 0; i < BYZANTINE; i++) {
 		const struct member *m = &net->members[i];
-		const struct member *other = &net->members[(i + 1) % LIAR];
+		const struct member *other = &net->members[(i + 1) % BYZANTINE];
 		assert_true(bft_is_consistent(&m->bft));
 		for (uint8_t h = 1; h <= m->final && h <= other->final; h++)
 			assert_true(h < m->base || h < other->base ||
@@ -124,13 +125,13 @@ static void assert_agreement(void)
 	}
 }
 
-TEST(a_liar_stops_nobody)
+TEST(a_byzantine_node_stops_nobody)
 {
 	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
 		set_up();
 		random_seed(&dice, seed);
 		(void)make_block(0, MEMBERS);
-		for (size_t i = 0; i < LIAR; i++)
+		for (size_t i = 0; i < BYZANTINE; i++)
 			start(i);
 		want(HEIGHTS);
 		for (int i = 0; i < MOVES; i++) {
@@ -140,7 +141,7 @@ TEST(a_liar_stops_nobody)
 		memset(net->cut, 0, sizeof(net->cut));
 		run(100 * ELECTION_MS);
 		assert_agreement();
-		for (size_t i = 0; i < LIAR; i++)
+		for (size_t i = 0; i < BYZANTINE; i++)
 			assert_true(net->members[i].final >= HEIGHTS);
 		tear_down();
 	}

@@ -534,7 +534,7 @@ static inline void member_start(struct member *m)
 		.election_ms = ELECTION_MS,
 		.heartbeat_ms = HEARTBEAT_MS,
 		.final_height = disk->final,
-		.liars = 1,
+		.max_faulty = 1,
 		.restored = disk->restored,
 	};
 	struct event event = {.type = EVENT_START};

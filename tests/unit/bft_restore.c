@@ -48,7 +48,7 @@ TEST(a_restored_member_votes_in_new_rounds)
 	made_in = 1;
 }
 
-/* A liar may have kept them. */
+/* A Byzantine node may have kept them. */
 TEST(lost_votes_and_blocks_count_for_nothing)
 {
 	const uint8_t blocks[1] = {a};

@@ -67,7 +67,7 @@ TEST(a_block_from_a_wrong_clock)
 TEST(a_repeated_block_from_a_wrong_clock)
 {
 	m->early = a;
-	m->bft.liars = 0;
+	m->bft.max_faulty = 0;
 	propose(2, 1, a);
 	finish_writes(m);
 	assert_int_equal(signed_in(1, PREVOTE), 0);
@@ -151,7 +151,8 @@ TEST(a_proof_that_is_newer_than_the_lock)
 	assert_int_equal(m->bft.locked.round, 2);
 }
 
-/* A liar may send its precommit only to one member, which then decides. */
+/* A Byzantine node may send its precommit only to one member, which then
+ * decides. */
 TEST(a_member_that_has_decided_sends_the_proof)
 {
 	propose(2, 1, a);
@@ -319,8 +320,8 @@ static uint8_t fetch_three(void)
 	return blocks[2];
 }
 
-/* The ledger refuses the blocks of a liar, which have replaced a block that
- * this member has prevoted. Both are gone then. */
+/* The ledger refuses the blocks of a Byzantine node, which have replaced a
+ * block that this member has prevoted. Both are gone then. */
 TEST(a_prevote_whose_block_was_replaced)
 {
 	const uint8_t blocks[1] = {b};
@@ -423,8 +424,9 @@ TEST(alone_with_a_damaged_log)
 	assert_true(bft_is_behind(&m->bft));
 }
 
-/* Nor can a liar that invents blocks keep such a member from the others. */
-TEST(a_lost_disk_and_a_liar)
+/* Nor can a Byzantine node that invents blocks keep such a member from the
+ * others. */
+TEST(a_lost_disk_and_a_byzantine_node)
 {
 	const uint8_t blocks[2] = {b, make_block(b, 1)};
 	lose_disk();
@@ -561,7 +563,7 @@ TEST(a_repaired_log_gets_no_proposed_block)
 
 /* Nor may the blocks that a peer sends into the gap pass for final: it may lie.
  */
-TEST(a_repaired_log_and_a_liar)
+TEST(a_repaired_log_and_a_byzantine_node)
 {
 	propose(2, 1, a);
 	all_vote(PREVOTE, 1, a);

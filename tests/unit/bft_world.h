@@ -37,7 +37,7 @@ enum bft_bug {
 };
 
 struct scenario {
-	size_t liar; /* members 2, 3, 0 and 1 propose, in this order */
+	size_t byzantine; /* members 2, 3, 0 and 1 propose, in this order */
 	uint8_t rounds;
 	uint8_t crashes;
 	bool slow_disks; /* a write can end later, not only at once */
@@ -82,7 +82,7 @@ static void violated(const char *what)
 
 static bool has_quorum(bool precommit, uint64_t round, uint8_t number)
 {
-	size_t count = 1; /* the liar votes for everything */
+	size_t count = 1; /* the Byzantine node votes for everything */
 	for (size_t i = 0; i < MEMBERS; i++)
 		count += now->sent[i].votes[precommit][round] == number;
 	return count >= QUORUM;
@@ -138,7 +138,7 @@ static void on_send(const struct member *m, const struct effect *effect)
 static void on_output(struct member *m, const struct effect *effect,
 	const struct engine_vote *vote)
 {
-	struct key liar = key_of(scenario.liar);
+	struct key byzantine = key_of(scenario.byzantine);
 	if (effect->type == EFFECT_VOTE &&
 		!hash_equal(&effect->vote.hash, &vote->body.statement.hash))
 		violated("a member signs another block than it means");
@@ -150,7 +150,7 @@ static void on_output(struct member *m, const struct effect *effect,
 	else if (effect->type == EFFECT_REPLAY)
 		violated("a member must replay its log");
 	else if (effect->type == EFFECT_DOUBLE_VOTE &&
-		 !key_equal(&effect->double_vote[0].signer, &liar))
+		 !key_equal(&effect->double_vote[0].signer, &byzantine))
 		violated("an honest member is accused");
 	else if (effect->type == EFFECT_FINALISE && m->chain[1] != now->decided)
 		violated("a block is final that no quorum has precommitted");
@@ -226,7 +226,7 @@ static uint64_t digest(const struct bft_world *world)
 	uint64_t sum = world->crashes, alike = 0;
 	for (size_t i = 0; i < MEMBERS; i++) {
 		size_t turn = (i + MEMBERS - FIRST_PROPOSER) % MEMBERS;
-		if (i == scenario.liar)
+		if (i == scenario.byzantine)
 			continue;
 		uint64_t one = mix_sent(world->digests[i], &world->sent[i]);
 		if (turn >= scenario.rounds)

@@ -171,9 +171,9 @@ static size_t weight_of(const uint32_t *weights, unsigned voters)
 	return weight;
 }
 
-/* Two quorums share more weight than any liar has, and if the liar's weight is
- * tolerated, the others are a quorum without it. Four voters have all
- * combinations of the weights 0 to 4. */
+/* Two quorums share more weight than any Byzantine node has, and if the
+ * Byzantine node's weight is tolerated, the others are a quorum without it.
+ * Four voters have all combinations of the weights 0 to 4. */
 TEST(quorums_share_an_honest_voter)
 {
 	for (unsigned code = 1; code < 5 * 5 * 5 * 5; code++) {
@@ -183,8 +183,8 @@ TEST(quorums_share_an_honest_voter)
 		size_t all = weight_of(weights, 15);
 		bool tolerates = weights_margin(weights, 4, 1) > 0;
 
-		for (unsigned liar = 1; liar < 16; liar *= 2) {
-			size_t lies = weight_of(weights, liar);
+		for (unsigned byzantine = 1; byzantine < 16; byzantine *= 2) {
+			size_t lies = weight_of(weights, byzantine);
 
 			assert_true(!tolerates || all - lies >= needed);
 			for (unsigned a = 0; a < 16 * 16; a++) {

@@ -98,7 +98,7 @@ TEST(no_change_is_left_out)
 {
 	let_two_join();
 	net.nodes[0].hidden_change = 1;
-	net.network.liars = 1;
+	net.network.max_faulty = 1;
 	assert_int_equal(until_settled()->node_count, 5);
 }
 
@@ -108,7 +108,7 @@ TEST(another_node_connects)
 {
 	struct perch_node_info info;
 
-	net.network.liars = 1;
+	net.network.max_faulty = 1;
 	net.nodes[1].hello = net.nodes[2].hello = FAKE_HELLO_NONE;
 	fake_network_open(&net);
 	assert_true(fake_network_until_link(&net, 0, PERCH_UP, &info));

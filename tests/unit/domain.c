@@ -90,7 +90,7 @@ static struct test_run *test_run_new(uint64_t seed)
 			};
 	}
 	t->genesis->node_count = VOTERS;
-	t->genesis->liars = 1;
+	t->genesis->max_faulty = 1;
 	chain_fixture_open(&t->fixture, t->genesis, &limits);
 	naive_start(&t->naive, t->genesis, &limits);
 	random_seed(&t->random, seed);

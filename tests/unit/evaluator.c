@@ -364,7 +364,7 @@ ssize_t pread(int fd, void *to, size_t size, off_t offset)
  * read for its time, and then by the first pass. */
 TEST(a_backup_that_changes_leaves_no_false_history)
 {
-	struct test_run *t = test_run_new(), *liar = test_run_new();
+	struct test_run *t = test_run_new(), *byzantine = test_run_new();
 	char honest[PATH_SIZE], forged[PATH_SIZE], copy[3 * PATH_SIZE];
 	struct block_log *log;
 	uint64_t bad;
@@ -374,7 +374,7 @@ TEST(a_backup_that_changes_leaves_no_false_history)
 		path_of(forged, t->directory, "forged"));
 	assert_int_equal(system(copy), 0);
 	miss(t, honest, SAVE_BLOCKS + 1, 0, false);
-	miss(liar, forged, SAVE_BLOCKS + 1, 1, false);
+	miss(byzantine, forged, SAVE_BLOCKS + 1, 1, false);
 	skip_to(t, honest);
 
 	assert_int_equal(block_log_open(&log, honest, &bad, copy), ERR_OK);
@@ -393,17 +393,17 @@ TEST(a_backup_that_changes_leaves_no_false_history)
 	expect_gaps(t, "1-1001 ");
 	swap_files();
 	assert_true(fill(t, honest));
-	test_run_free(liar);
+	test_run_free(byzantine);
 	test_run_free(t);
 }
 
 /* Return after how many answers block 5 is given up, or 0 for never. `nodes`
  * has a letter for each: p if it has deleted the block, h if it says that it
  * has it. */
-static size_t answers_until_lost(const char *nodes, unsigned liars)
+static size_t answers_until_lost(const char *nodes, unsigned max_faulty)
 {
 	struct perch_network network = {
-		.node_count = strlen(nodes), .liars = liars};
+		.node_count = strlen(nodes), .max_faulty = max_faulty};
 	struct lacked_block lacked = {.height = 5};
 
 	for (size_t i = 0; i < 10000; i++) {

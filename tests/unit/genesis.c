@@ -24,7 +24,7 @@ static const char good[] = "# a comment\n"
 			   "    name = demo\n"
 			   "    time = 2026-01-31T08:30:00Z\n"
 			   "    observers = enrolled\n"
-			   "    liars = 0\n"
+			   "    max-faulty = 0\n"
 			   "    protocol-version = 1\n"
 			   "pow\n"
 			   "    interval = 10s\n"
@@ -146,7 +146,7 @@ TEST(everything_is_read)
 	assert_string_equal(genesis.name, "demo");
 	assert_int_equal(genesis.time, 1769848200000);
 	assert_false(genesis.observers_anyone);
-	assert_int_equal(genesis.liars, 0);
+	assert_int_equal(genesis.max_faulty, 0);
 	assert_int_equal(genesis.pow.interval_ms, 10000);
 	assert_int_equal(genesis.pow.bits, 0x1d00ffff);
 	assert_int_equal(genesis.pow.retarget, POW_RETARGET_WINDOW);
@@ -275,8 +275,13 @@ static const struct {
 	{"quota = 7", "limit = 7", "operators/alice/limit: expected"},
 	{"key = $7", "key = $7\n        quota = 5", "observers/eve/quota"},
 	/* wrong settings for proof of work */
-	{"liars = 0", "liars = 1", "perch/liars: one liar needs"},
-	{"liars = 0", "liars = some", "perch/liars: expected"},
+	{"max-faulty = 0", "max-faulty = 1",
+		"perch/max-faulty: 1 needs at least 4 voters"},
+	{"max-faulty = 0", "max-faulty = some", "perch/max-faulty: expected"},
+	/* A misnamed setting must not leave the default of 0 in place. */
+	{"max-faulty = 0", "liars = 1",
+		"perch/liars: expected name, time, observers (anyone or "
+		"enrolled), max-faulty (0 to 5)"},
 	{"interval = 10s", "interval = 0s", "pow/interval: it must not"},
 	{"interval = 10s", "pause = 10s", "pow/pause: expected interval"},
 	{"half-life = 1h", "half-life = long", "pow/half-life: a duration"},

@@ -97,18 +97,18 @@ static void assert_log(uint64_t tip, uint64_t lost_tip)
 	block_log_close(&log);
 }
 
-/* The node stopped after it wrote a liar's block, and before it executed the
- * block. Its record shows that it never signed the block. */
+/* The node stopped after it wrote a Byzantine node's block, and before it
+ * executed the block. Its record shows that it never signed the block. */
 TEST(an_invalid_last_block_is_cut)
 {
 	bench.genesis->node_count = 3;
-	bench.genesis->liars = 1;
+	bench.genesis->max_faulty = 1;
 	write_invalid_block(1);
 	assert_int_equal(open_io(), ERR_OK);
 	assert_log(0, 0);
 }
 
-/* Without liars, the record may lack the last signatures. */
+/* With max_faulty = 0, the record may lack the last signatures. */
 TEST(a_block_that_may_be_final_counts_as_lost)
 {
 	bench.genesis->node_count = 3;
@@ -491,7 +491,7 @@ static size_t forge_reset(uint8_t *out, struct chain_fixture *fixture)
  * could invent one. The node refuses it. */
 TEST(an_invented_reset_is_refused)
 {
-	struct peer liar = {.name = "liar"};
+	struct peer byzantine = {.name = "byzantine"};
 	struct chain_fixture fixture;
 	uint8_t *bytes = malloc(CERTIFIED_BYTES_MAX);
 	assert_non_null(bytes);
@@ -504,7 +504,7 @@ TEST(an_invented_reset_is_refused)
 	proved->missing_at = 1; /* a proof of a change of members is missing */
 	members_from_genesis(&proved->rebuilt, bench.genesis);
 	io_members_receive(
-		bench.io, &liar, MESSAGE_CERTIFIED, view_of(bytes, size));
+		bench.io, &byzantine, MESSAGE_CERTIFIED, view_of(bytes, size));
 	assert_int_equal(proved->rebuilt.height, 0);
 	assert_int_equal(proved->current.reset.height, 0);
 	chain_fixture_close(&fixture);

@@ -212,12 +212,13 @@ TEST(endless_looking)
 
 TEST(reported_members_are_bounded)
 {
-	struct keypair honest = pair_of(11), liar = pair_of(12);
+	struct keypair honest = pair_of(11), byzantine = pair_of(12);
 	struct peer_entry entry = entry_of(&honest, "honest");
 	links_add_vouched(&links, "a test", &voucher, &entry);
-	entry = entry_of(&liar, "liar");
+	entry = entry_of(&byzantine, "byzantine");
 	struct peer *by = links_add_vouched(&links, "a test", &voucher, &entry);
-	by->vouched = false; /* pretend that the ledger lists the liar */
+	by->vouched =
+		false; /* pretend that the ledger lists the Byzantine node */
 
 	for (uint8_t i = 0; i < 200; i++) {
 		struct keypair pair = pair_of(20u + i);

@@ -146,7 +146,7 @@ static void run(struct chaos *chaos)
 		world_open();
 		chaos->nodes[i] = world;
 		world->self = i;
-		world->liars = 1;
+		world->max_faulty = 1;
 		world->now += 100000000;
 		world->rules = RULES;
 		world_begin();

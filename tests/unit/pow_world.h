@@ -53,7 +53,7 @@ struct pow_world {
 	struct effects effects;
 	struct event event;
 	struct pow_rules rules;
-	size_t liars;          /* number of lying nodes to tolerate */
+	size_t max_faulty;     /* number of lying nodes to tolerate */
 	size_t self;           /* index of the tested node's key */
 	uint64_t index_final;  /* final height that the index has at a start */
 	time_ms now, wall_lag; /* monotonic time, wall clock's lag, in ms */
@@ -407,7 +407,7 @@ static void world_begin(void)
 		.base_time = WALL,
 		.skew_ms = SKEW,
 		.pow = world->rules,
-		.liars = world->liars,
+		.max_faulty = world->max_faulty,
 		.final_height = world->index_final,
 	};
 	for (size_t i = 0; i < PEERS; i++)

@@ -82,7 +82,7 @@ static void setup(void)
 	evaluator->self = node_keys(1);
 	listen_for_queries(evaluator);
 	path_of(net.network.genesis, scene.directory, "genesis.zpl");
-	net.network.liars = 1;
+	net.network.max_faulty = 1;
 	fake_network_open(&net);
 	evaluator->client = net.client;
 	enum err err = archive_open(&evaluator->archive, scene.directory, why);

@@ -148,9 +148,9 @@ static void commit_with_slow_disk(void)
 	assert_int_equal(engine(B)->promised, 3);
 }
 
-TEST(with_a_liar_a_signature_waits_for_the_disk)
+TEST(with_a_byzantine_node_a_signature_waits_for_the_disk)
 {
-	net.liars = 1;
+	net.max_faulty = 1;
 	commit_with_slow_disk();
 	assert_int_equal(net.nodes[B].signed_height, 2);
 	net_saved_all(&net, B);
@@ -163,7 +163,7 @@ static uint64_t saved_promise(size_t node)
 		view_of(net.nodes[node].record, net.nodes[node].record_size));
 }
 
-TEST(without_a_liar_the_promise_is_saved_later)
+TEST(without_a_byzantine_node_the_promise_is_saved_later)
 {
 	commit_with_slow_disk();
 	assert_int_equal(net.nodes[B].signed_height, 3);
@@ -195,9 +195,9 @@ TEST(a_node_saves_its_promise_before_it_stops)
  * signed one: C is an honest leader, and may need B for a quorum. */
 TEST(a_block_that_was_not_signed_is_replaced)
 {
-	for (size_t liars = 0; liars < 2; liars++) {
+	for (size_t max_faulty = 0; max_faulty < 2; max_faulty++) {
 		renew(5, 0, 0);
-		net.liars = liars;
+		net.max_faulty = max_faulty;
 		net.certificates = NET_NONE;
 		net_disk_write(&net, A, "11");
 		net_disk_write(&net, C, "122");
@@ -242,7 +242,7 @@ TEST(a_member_signs_that_it_leaves)
  * block 2. */
 static void sign_and_restart(void)
 {
-	net.liars = 1;
+	net.max_faulty = 1;
 	net.certificates = NET_NONE;
 	net_disk_write(&net, A, "11");
 	net_disk_write(&net, C, "122");

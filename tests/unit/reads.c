@@ -89,9 +89,9 @@ TEST(a_quorum_confirms)
 	assert_true(reads_deadline(&reads) == INT64_MAX);
 }
 
-TEST(with_a_liar_it_takes_more)
+TEST(with_a_byzantine_node_it_takes_more)
 {
-	context.liars = 1;
+	context.max_faulty = 1;
 	query(1);
 	answer(1, 7);
 	answer(2, 7);

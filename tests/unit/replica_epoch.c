@@ -461,13 +461,13 @@ TEST(lost_signatures_outlive_their_engine)
 
 /* A lying leader gave node 0 blocks up to height 3, and it signed them. A
  * quorum signed others. Its signature under those would make it look like a
- * liar. */
+ * Byzantine node. */
 TEST(a_deceived_node_signs_no_second_block)
 {
 	begin("raft");
 	self.replica->status.sign_above = 3;
 	assert_false(replica_signed_another(self.replica, 3));
-	self.genesis->liars = 1;
+	self.genesis->max_faulty = 1;
 	assert_true(replica_signed_another(self.replica, 3));
 	assert_false(replica_signed_another(self.replica, 4));
 }

@@ -381,6 +381,7 @@ TEST(a_dropped_signature_is_not_passed_on_again)
 		deliver_signatures(1, 2, heights), 2 * heights * others);
 	assert_int_equal(deliver_signatures(1, 2, heights), 0);
 	assert_int_equal(deliver_signatures(2, 1, 1), 2 * others);
-	/* A liar cannot hide its own signatures by filling the table. */
+	/* A Byzantine node cannot hide its own signatures by filling the table.
+	 */
 	assert_int_equal(deliver_signatures(1, 1, 2), 4 * others);
 }

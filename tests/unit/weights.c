@@ -30,10 +30,10 @@ static void add_voters(void)
 }
 
 /* Start the ledger again with five voters. One of them may lie. */
-static void restart_with_liar(void)
+static void restart_with_byzantine(void)
 {
 	add_voters();
-	f->genesis->liars = 1;
+	f->genesis->max_faulty = 1;
 	ledger_restart(&state_limits_small);
 	state_set_chain(f->memory.state, CHAIN_BFT);
 }
@@ -41,7 +41,7 @@ static void restart_with_liar(void)
 /* Whichever voter lies, the others must have more than twice its weight. */
 TEST(one_may_lie)
 {
-	restart_with_liar();
+	restart_with_byzantine();
 	assert_int_equal(set_weight(0, 2), REFUSAL_UNBALANCED); /* 2 of 6 */
 	assert_int_equal(set_weight(1, 0), 0);
 	assert_int_equal(set_weight(2, 0), REFUSAL_UNBALANCED); /* 1 of 3 */
@@ -119,7 +119,7 @@ TEST(slash)
  * not use the block's only change of nodes. */
 TEST(enough_voters_stay)
 {
-	restart_with_liar();
+	restart_with_byzantine();
 	assert_int_equal(slash(1, 4, &vote), 0);
 	for (int i = 0; i < 4; i++) {
 		next_block(1);
@@ -187,7 +187,7 @@ TEST(who_may_slash)
  * of all votes. The authority can make that better, but not worse. */
 TEST(too_few_with_a_weight)
 {
-	restart_with_liar();
+	restart_with_byzantine();
 	for (int i = 2; i < 5; i++)
 		weight_set(f->memory.state,
 			state_node_place(f->memory.state, &node_keys(i)->key),

@@ -9,7 +9,7 @@ const NODES = [2, 3, 4, 5, 6, 7];
 const SLOW = [1, 2, 5, 10, 20];
 
 const find = (name) => document.getElementById(name);
-const liarsMax = (nodes) => Math.floor((nodes - 1) / 3);
+const faultyLimit = (nodes) => Math.floor((nodes - 1) / 3);
 
 // Return the click that cuts some nodes off from all others, and from etcd.
 export const isolation = (view, names) => `cut.${names.join("")}.${view.nodes
@@ -41,9 +41,9 @@ export function offer(name, values, value, text = String) {
 // Connect the controls. Return the function that draws them.
 export function createHands(player, commands, engines) {
   function begin(values) {
-    const {engine, vs, seed, nodes, liars} = {...player.run, ...values};
+    const {engine, vs, seed, nodes, max_faulty} = {...player.run, ...values};
     player.open(newRun({engine, vs, seed, nodes,
-      liars: Math.min(liars, liarsMax(nodes))}), true);
+      max_faulty: Math.min(max_faulty, faultyLimit(nodes))}), true);
   }
 
   find("split").onclick = () => split(toState(player.views[0]), commands);
@@ -53,7 +53,7 @@ export function createHands(player, commands, engines) {
   // Another engine gets the same clicks, and is shown at the same moment.
   for (const name of ["engine", "vs"])
     find(name).onchange = ({target}) => player.change({[name]: target.value});
-  for (const name of ["nodes", "liars", "seed"])
+  for (const name of ["nodes", "max_faulty", "seed"])
     find(name).onchange = ({target}) => target.reportValidity() &&
       begin({[name]: Number(target.value)});
   find("new").onclick = () => begin({seed: Math.floor(Math.random() * 1e5)});
@@ -70,7 +70,8 @@ export function createHands(player, commands, engines) {
     offer("vs", ["", ...engines], run.vs,
       (name) => name ? engineName(name) : say("nothing"));
     offer("nodes", NODES, run.nodes);
-    offer("liars", [0, 1, 2].slice(0, liarsMax(run.nodes) + 1), run.liars);
+    offer("max_faulty", [0, 1, 2].slice(0, faultyLimit(run.nodes) + 1),
+      run.max_faulty);
     if (document.activeElement !== find("seed"))
       find("seed").value = run.seed;
   };

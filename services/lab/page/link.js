@@ -1,7 +1,7 @@
 // A run, and its link: the text after the # of the page's address.
 //
-// The simulator reads engine, seed, nodes, liars, at and do, and refuses bad
-// values. The other names belong to the page.
+// The simulator reads engine, seed, nodes, max_faulty, at and do, and refuses
+// bad values. The other names belong to the page.
 
 export const SECOND = 1e6; // all moments are in simulated microseconds
 export const END = 600 * SECOND;
@@ -9,7 +9,7 @@ export const END = 600 * SECOND;
 export const newRun = (values) => ({
   engine: "raft",
   vs: "", // a second engine, side by side
-  seed: 1, nodes: 5, liars: 0,
+  seed: 1, nodes: 5, max_faulty: 0,
   story: "",
   turns: [], // the moments at which the story's pages were turned
   guess: "", // number of the viewer's answer to the story's question

@@ -96,7 +96,7 @@ export function verdict(view) {
       Object.assign(node, {role: null, why: "alone"});
   }
   const {mood, text} = summary(state, null);
-  const liars = view.nodes.filter((node) => node.lie).map((node) => node.node);
-  return liars.length === 0 ? {mood, text}
-    : {mood: "warn", text: `${text} · ${say("lying", liars.join(", "))}`};
+  const lying = view.nodes.filter((node) => node.lie).map((node) => node.node);
+  return lying.length === 0 ? {mood, text}
+    : {mood: "warn", text: `${text} · ${say("lying", lying.join(", "))}`};
 }

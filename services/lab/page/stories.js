@@ -122,31 +122,31 @@ const three = {
     result(3, "three_answer", view.final, view.figures.waiting),
 };
 
-const liarOf = (view) => view.nodes.find((d) => d.lie);
+const byzantineOf = (view) => view.nodes.find((d) => d.lie);
 const honest = (view) => view.nodes.filter((d) => !d.lie);
 
-const liar = {
-  run: {engine: "bft", nodes: 4, liars: 1, seed: 1, at: 12 * SECOND},
+const byzantine = {
+  run: {engine: "bft", nodes: 4, max_faulty: 1, seed: 1, at: 12 * SECOND},
   pages: [{
     see: (view) => isWhole(view) && [view.final],
     act: () => ["lie.D.silent"],
-    isDone: (view) => liarOf(view)?.lie === "silent",
+    isDone: (view) => byzantineOf(view)?.lie === "silent",
   }, {
-    see: (view, then) => liarOf(view)?.lie === "silent" &&
+    see: (view, then) => byzantineOf(view)?.lie === "silent" &&
       view.final >= then.final + 3 &&
-      [liarOf(view).node, view.final - then.final],
+      [byzantineOf(view).node, view.final - then.final],
   }, {
-    see: (view) => liarOf(view) && [liarOf(view).node],
-    act: (view) => [`lie.${liarOf(view).node}.two`],
+    see: (view) => byzantineOf(view) && [byzantineOf(view).node],
+    act: (view) => [`lie.${byzantineOf(view).node}.two`],
   }],
   answer(view, then) {
     if (view.stopped)
       return view.stopped.kind === "two_finals" &&
-        result(1, "liar_split", view.stopped.height);
+        result(1, "byzantine_split", view.stopped.height);
     const forged = view.blocks.find((d) => d.forged && d.height > then.final);
     const final = Math.min(...honest(view).map((d) => d.final));
     return forged && final > forged.height &&
-      result(2, "liar_answer", forged.height, list(honest(view)), final);
+      result(2, "byzantine_answer", forged.height, list(honest(view)), final);
   },
 };
 
@@ -226,4 +226,4 @@ const order = {
   },
 };
 
-export const STORIES = {fork, leader, three, liar, disk, order};
+export const STORIES = {fork, leader, three, byzantine, disk, order};

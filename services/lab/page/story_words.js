@@ -112,37 +112,41 @@ addWords({
   "チェーンはブロック {0} で止まり、{1}件の申請が待っています。どの組にも3票が" +
     "ありません。Perch は、1つのパッドを2機に割り当てるより止まるほうを選びます。"],
 
-  liar_title: ["A liar among four", "4台の中の嘘つき"],
-  liar_page1: ["These four nodes take turns to propose a block, and vote on " +
-    "it twice. Each vote needs three of the four. Now one of them turns bad.",
+  byzantine_title: ["A Byzantine node among four",
+    "4台の中のビザンチンノード"],
+  byzantine_page1: ["These four nodes take turns to propose a block, and " +
+    "vote on it twice. Each vote needs three of the four. Now one of them " +
+    "turns bad.",
   "この4台は順番にブロックを提案し、2回ずつ投票します。どちらの投票にも" +
     "4台中3台の賛成が必要です。ここで1台が裏切ります。"],
-  liar_seen1: ["The chain is final up to block {0}.",
+  byzantine_seen1: ["The chain is final up to block {0}.",
     "チェーンはブロック {0} まで確定しています。"],
-  liar_act1: ["Let D stay silent", "D を沈黙させる"],
-  liar_page2: ["The simplest attack is to say nothing. When it is the liar's " +
-    "turn, the others wait for a while. Then the next node proposes.",
-  "いちばん簡単な攻撃は、何も言わないことです。嘘つきの番になると、" +
+  byzantine_act1: ["Let D stay silent", "D を沈黙させる"],
+  byzantine_page2: ["The simplest attack is to say nothing. When it is " +
+    "the Byzantine node's turn, the others wait for a while. Then the next " +
+    "node proposes.",
+  "いちばん簡単な攻撃は、何も言わないことです。ビザンチンノードの番になると、" +
     "ほかのノードはしばらく待ち、次のノードが提案します。"],
-  liar_seen2: ["{0} is silent, and {1} more blocks are final.",
+  byzantine_seen2: ["{0} is silent, and {1} more blocks are final.",
     "{0} は沈黙していますが、さらに{1}ブロックが確定しました。"],
-  liar_page3: ["Now the liar sends one block to some nodes and another to " +
-    "the rest, and votes for both. What happens? Your guess starts the lie.",
-  "今度は嘘つきが相手によって違うブロックを送り、両方に投票します。" +
+  byzantine_page3: ["Now the Byzantine node sends one block to some nodes " +
+    "and another to the rest, and votes for both. What happens? Your guess " +
+    "starts the lie.",
+  "今度はビザンチンノードが相手によって違うブロックを送り、両方に投票します。" +
     "どうなるでしょう? 予想を選ぶと嘘が始まります。"],
-  liar_seen3: ["The liar is {0}.", "嘘つきは {0} です。"],
-  liar_guess1: ["Both blocks become final", "両方のブロックが確定する"],
-  liar_guess2: ["The honest nodes keep one chain",
+  byzantine_seen3: ["The Byzantine node is {0}.", "ビザンチンノードは {0} です。"],
+  byzantine_guess1: ["Both blocks become final", "両方のブロックが確定する"],
+  byzantine_guess2: ["The honest nodes keep one chain",
     "正直なノードは1本のチェーンを保つ"],
-  liar_guess3: ["The network stops for good", "ネットワークが止まったままになる"],
-  liar_answer: ["The liar made a second block {0}. Still {1} have one chain, " +
-    "final up to block {2}. Any two groups of three share an honest node, " +
-    "and it votes for only one block.",
-  "嘘つきは高さ {0} で2つ目のブロックを作りました。それでも {1} のチェーンは" +
+  byzantine_guess3: ["The network stops for good", "ネットワークが止まったままになる"],
+  byzantine_answer: ["The Byzantine node made a second block {0}. Still {1} " +
+    "have one chain, final up to block {2}. Any two groups of three share " +
+    "an honest node, and it votes for only one block.",
+  "ビザンチンノードは高さ {0} で2つ目のブロックを作りました。それでも {1} のチェーンは" +
     "1本で、ブロック {2} まで確定しています。3台の組を2つ選ぶと必ず正直な" +
     "ノードが重なり、そのノードは片方にしか投票しないからです。"],
-  liar_split: ["Two blocks are final at height {0}. Four nodes tolerate only " +
-    "one faulty node, and this run had more.",
+  byzantine_split: ["Two blocks are final at height {0}. Four nodes " +
+    "tolerate only one faulty node, and this run had more.",
   "高さ {0} で2つのブロックが確定しました。4台で耐えられる不正は1台までですが、" +
     "この実験ではそれを超えました。"],
 

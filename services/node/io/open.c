@@ -253,7 +253,7 @@ static bool cut_unchecked(
 	if (height <= replica_signed_height(engine, view_of(record, size)))
 		return false;
 
-	if (io->config.genesis->liars > 0 || err == ERR_ROLE)
+	if (io->config.genesis->max_faulty > 0 || err == ERR_ROLE)
 		block_log_truncate(io->log, height - 1);
 	else if (!is_own_block(io, height))
 		block_log_discard(io->log, height - 1);

@@ -183,7 +183,7 @@ static time_ms election_needed(const struct io *io)
 	for (size_t i = 0; i < links->count; i++)
 		voters += links->items[i]->role == MEMBER_VOTER;
 	time_ms round_trip = links_round_trip(
-		links, quorum_of(voters, io->config.genesis->liars) - 1);
+		links, quorum_of(voters, io->config.genesis->max_faulty) - 1);
 	if (state_epoch(io_ledger(io)).engine != CHAIN_RAFT || links->learner ||
 		2 * round_trip <= io->config.election_ms)
 		return 0;

@@ -59,21 +59,21 @@ static void apply(struct members *members, const struct node_change *change)
 		members->count = 1;
 		members->reset = change->statement;
 	}
-	node_change_apply(&members->signers, change, members->liars);
+	node_change_apply(&members->signers, change, members->max_faulty);
 	members->height = change->statement.height;
 }
 
 void members_from_genesis(
 	struct members *members, const struct genesis *genesis)
 {
-	*members = (struct members){.liars = genesis->liars};
+	*members = (struct members){.max_faulty = genesis->max_faulty};
 	for (size_t i = 0; i < genesis->node_count; i++) {
 		const struct record_node *node = &genesis->nodes[i];
 		set(members, node);
 		if (node->role == NODE_VOTER)
 			signers_set(&members->signers, &node->key, 1);
 	}
-	signers_set_needed(&members->signers, members->liars);
+	signers_set_needed(&members->signers, members->max_faulty);
 }
 
 enum err members_apply_stored(struct members *members, struct view certified,

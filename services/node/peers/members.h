@@ -18,7 +18,7 @@ struct members {
 	uint64_t height; /* height of the last applied change; 0: none */
 	/* The last change that left a single voter; height 0: none. */
 	struct vote_statement reset;
-	size_t liars;
+	size_t max_faulty;
 	struct signers signers;
 	size_t count;
 	struct {

@@ -497,11 +497,11 @@ static uint64_t heaviest(const struct naive *naive, uint64_t most)
 }
 
 /* Return how much more weight the voters have than three times that of the
- * liars, or a large negative number if they have none. */
+ * Byzantine nodes, or a large negative number if they have none. */
 static int64_t margin(const struct naive *naive)
 {
 	uint64_t all = heaviest(naive, NAIVE_NODES);
-	uint64_t lies = heaviest(naive, naive->genesis->liars);
+	uint64_t lies = heaviest(naive, naive->genesis->max_faulty);
 
 	return all == 0 ? -1000000000 : (int64_t)all - 3 * (int64_t)lies;
 }
@@ -575,8 +575,8 @@ enum refusal naive_slash(
 	uint64_t weight = naive->weights[at];
 	int64_t before = margin(naive);
 	naive->weights[at] = 0;
-	if (count_silent(naive) > naive->genesis->liars && margin(naive) <= 0 &&
-		margin(naive) < before) {
+	if (count_silent(naive) > naive->genesis->max_faulty &&
+		margin(naive) <= 0 && margin(naive) < before) {
 		naive->weights[at] = weight;
 		return REFUSAL_UNBALANCED;
 	}

@@ -96,7 +96,8 @@ static void keep_endpoints(
 static void check_endpoints(
 	const struct wallet *wallet, const struct perch_peer *update)
 {
-	if (wallet->network->liars == 0 || update->role == PERCH_NODE_NONE ||
+	if (wallet->network->max_faulty == 0 ||
+		update->role == PERCH_NODE_NONE ||
 		(update->request[0] != '\0' && update->publish[0] != '\0' &&
 			update->peer[0] != '\0'))
 		return;
@@ -166,7 +167,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	code = ready_wait(wallet, &update, NULL, &peers);
 	if (code != EXIT_GRANTED)
 		return code;
-	if (wallet->network->liars == 0)
+	if (wallet->network->max_faulty == 0)
 		keep_endpoints(peers, &update);
 	check_complete(wallet, &update);
 	write_change(wallet, tx, &update);
@@ -181,7 +182,7 @@ const struct command command_set_node = {
 	       "first, with its three addresses. It can become a voter when it "
 	       "has copied the ledger. "
 	       "The change is not sent if it would stop the network. If nodes "
-	       "may lie (perch/liars in the genesis), give all three "
+	       "may lie (perch/max-faulty in the genesis), give all three "
 	       "addresses, also of a node that the ledger has. The authority "
 	       "must sign this.",
 	.examples = "  perch-wallet set-node --name green_planet --node-key "

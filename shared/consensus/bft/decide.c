@@ -279,14 +279,15 @@ void bft_on_proposal(struct bft *b, struct effects *out, size_t from,
 /* True if this block's time is too far ahead, and too few members have prevoted
  * the block. If all clocks were ahead for a moment, other members may be locked
  * on a block from that moment: then only its decision lets the ledger go on. A
- * member with a wrong clock counts as one of the liars.
+ * member with a wrong clock counts as one of the Byzantine nodes.
  *
  * The other prevotes may be lost. But only a locked member proposes one block
  * in two rounds. So if no member lies, the second proposal is enough. */
 static bool is_too_early(const struct bft *b, const struct bft_block *block)
 {
 	uint32_t mask = 0, count = 0;
-	if (!block->is_early || (b->liars == 0 && block->made_in < b->round))
+	if (!block->is_early ||
+		(b->max_faulty == 0 && block->made_in < b->round))
 		return false;
 	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
 		const struct bft_round *round = &b->rounds[i];
@@ -296,7 +297,7 @@ static bool is_too_early(const struct bft *b, const struct bft_block *block)
 	}
 	for (; mask != 0; mask &= mask - 1)
 		count++;
-	return count < 2 || count <= b->liars;
+	return count < 2 || count <= b->max_faulty;
 }
 
 /* Lines 22 to 33: prevote the proposed block, unless this node is locked on

@@ -17,7 +17,7 @@ static void init(void *state, const struct engine_config *config)
 	memset(b, 0, sizeof(*b));
 	b->self = config->self;
 	b->chain = config->chain;
-	b->liars = config->liars;
+	b->max_faulty = config->max_faulty;
 	b->election_ms = config->election_ms;
 	b->heartbeat_ms = config->heartbeat_ms;
 	b->must_recover = config->must_recover;

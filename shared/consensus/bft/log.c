@@ -153,7 +153,8 @@ static void append(
 	struct bft *b, const struct hash *hash, uint64_t made_in, size_t size)
 {
 	uint64_t first = rounds_first(made_in);
-	/* Only a liar makes a block with a lower one, or fills the table. */
+	/* Only a Byzantine node makes a block with a lower one, or fills the
+	 * table. */
 	if (first < b->entries.tip_term ||
 		b->entries.run_count == ENTRIES_RUNS_MAX)
 		first = b->entries.tip_term;

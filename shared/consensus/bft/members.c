@@ -68,8 +68,8 @@ bool bft_is_quorum(const struct bft *b, uint32_t mask)
 	uint64_t votes = weight_of(b, mask);
 	if (b->alone)
 		return mask >> b->self_at & 1;
-	return votes > 0 &&
-	       votes >= engine_quorum(b->members, b->member_count, b->liars);
+	return votes > 0 && votes >= engine_quorum(b->members, b->member_count,
+					     b->max_faulty);
 }
 
 bool bft_has_honest(const struct bft *b, uint32_t mask)
@@ -77,7 +77,7 @@ bool bft_has_honest(const struct bft *b, uint32_t mask)
 	size_t voters = 0;
 	for (size_t i = 0; i < b->member_count; i++)
 		voters += (mask >> i & 1) != 0 && weight(b, i) > 0;
-	return voters > b->liars;
+	return voters > b->max_faulty;
 }
 
 /* The first proposer of a height is drawn by weight: the fractional parts of

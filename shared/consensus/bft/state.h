@@ -111,7 +111,7 @@ struct bft_record {
 struct bft {
 	struct key self;
 	uint8_t chain; /* see struct engine_config */
-	size_t liars;
+	size_t max_faulty;
 	time_ms election_ms, heartbeat_ms;
 	bool started;
 	bool must_recover; /* this node lost its disk, and votes for nothing */

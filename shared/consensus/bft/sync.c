@@ -237,9 +237,9 @@ static bool has_other_voter(const struct bft *b)
 /* Usually, more members than may lie must have decided a height. But if most
  * disks were lost, only one member has the newest blocks. So a node that cannot
  * vote accepts a single voter's word if nothing has become final here for a
- * while. It does so half of the time: in the other half, a liar that invents
- * blocks cannot keep it from the others. The only voter does the same if its
- * log was damaged: the lost blocks may have given a vote to others. */
+ * while. It does so half of the time: in the other half, a Byzantine node that
+ * invents blocks cannot keep it from the others. The only voter does the same
+ * if its log was damaged: the lost blocks may have given a vote to others. */
 static bool accepts_one(const struct bft *b)
 {
 	time_ms period = BFT_ACCEPT_TIMEOUTS * b->election_ms;
@@ -408,8 +408,8 @@ static void on_get(const struct bft *b, struct effects *out,
 		effects_add(out, EFFECT_PROVE)->prove.to = *from;
 }
 
-/* Accept only the answer to a request. A liar could otherwise replace the
- * blocks of others at any time. */
+/* Accept only the answer to a request. A Byzantine node could otherwise replace
+ * the blocks of others at any time. */
 static bool is_answer(uint64_t *asked_height, uint64_t height)
 {
 	bool is_asked = height > 0 && height == *asked_height;
@@ -572,7 +572,7 @@ void bft_update_reads(struct bft *b, struct effects *out)
 		.final = b->begins_height ? 0 : b->final,
 		.members = b->members,
 		.member_count = b->member_count,
-		.liars = b->liars,
+		.max_faulty = b->max_faulty,
 		.self = b->self,
 		.signed_height =
 			b->must_recover ? UINT64_MAX : bft_signed_height(b),

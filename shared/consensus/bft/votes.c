@@ -209,8 +209,9 @@ static bool is_claimed(const struct bft *b, const struct bft_round *round,
 }
 
 /* Report a member that has signed two votes. Keep the vote that more of the
- * others share. But several liars can make two blocks look equal here, while
- * other members are locked on one of them. So a proposal's claim comes first.
+ * others share. But several Byzantine nodes can make two blocks look equal
+ * here, while other members are locked on one of them. So a proposal's claim
+ * comes first.
  */
 static bool replaces(struct bft *b, struct effects *out,
 	struct bft_round *round, size_t member, const struct engine_vote *vote)

@@ -71,7 +71,7 @@ struct incoming {
 };
 
 /* True if nothing of this block is missing or false. Its header was verified
- * before, but a liar can send it again with another signature. */
+ * before, but a Byzantine node can send it again with another signature. */
 static bool is_whole(const struct pow *pow, const struct engine_block *block)
 {
 	return block->whole &&

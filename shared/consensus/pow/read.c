@@ -36,7 +36,7 @@ void pow_update_reads(struct pow *pow, struct effects *out)
 		.final = pow->final,
 		.members = pow->members,
 		.member_count = pow->member_count,
-		.liars = pow->config.liars,
+		.max_faulty = pow->config.max_faulty,
 		.self = pow->config.self,
 		.signed_height = pow_signed_height(pow),
 	};

@@ -185,8 +185,8 @@ static void init(void *state, const struct engine_config *config)
 	r->self = config->self;
 	r->election_ms = config->election_ms;
 	r->heartbeat_ms = config->heartbeat_ms;
-	r->liars = config->liars;
-	r->trusts_commit = config->liars == 0;
+	r->max_faulty = config->max_faulty;
+	r->trusts_commit = config->max_faulty == 0;
 	r->lost_height = config->lost_height;
 	r->must_recover = config->must_recover;
 	r->restored_final = config->final_height;

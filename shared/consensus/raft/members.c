@@ -23,7 +23,8 @@ struct raft_peer *raft_find_peer(struct raft *r, const struct key *key)
 
 size_t raft_quorum(const struct raft *r)
 {
-	return r->alone_until != 0 ? 1 : quorum_of(r->voter_count, r->liars);
+	return r->alone_until != 0 ? 1
+				   : quorum_of(r->voter_count, r->max_faulty);
 }
 
 static size_t count_voters(const struct member_set *members)

@@ -18,10 +18,10 @@
  * guards against disks that lose synced data unnoticed. After a crash, the
  * blocks of the last heartbeat lack this guard, as all blocks do in RAFT.
  *
- * With a liar, the signature must wait. After a restart, a node could not tell
- * which blocks at the end of its log it has signed. If it replaced them, it
- * could sign two chains. If it kept them all, it would refuse an honest leader
- * for the sake of blocks that were never committed.
+ * With a Byzantine node, the signature must wait. After a restart, a node could
+ * not tell which blocks at the end of its log it has signed. If it replaced
+ * them, it could sign two chains. If it kept them all, it would refuse an
+ * honest leader for the sake of blocks that were never committed.
  */
 #include "consensus/raft/raft.h"
 

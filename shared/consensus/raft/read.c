@@ -36,7 +36,7 @@ void raft_update_reads(struct raft *r, struct effects *out)
 		.final = r->final,
 		.members = r->members.list,
 		.member_count = r->members.count,
-		.liars = r->liars,
+		.max_faulty = r->max_faulty,
 		.self = r->self,
 		.signed_height = signed_height(r),
 	};

@@ -87,7 +87,7 @@ struct raft {
 	struct key self;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
-	size_t liars;       /* number of lying voters that are tolerated */
+	size_t max_faulty;  /* number of Byzantine voters that are tolerated */
 	bool trusts_commit; /* a committed block is never replaced */
 	time_ms now;        /* time of the current step */
 	time_ms wall;       /* time of the current step in UTC */

@@ -107,8 +107,8 @@ enum err node_change_verify(const struct node_change *change,
 		change->signatures, change->signatures_count, network, before);
 }
 
-void node_change_apply(
-	struct signers *signers, const struct node_change *change, size_t liars)
+void node_change_apply(struct signers *signers,
+	const struct node_change *change, size_t max_faulty)
 {
 	const struct key *key = &change->node.node;
 	uint64_t role = change->node.role;
@@ -121,5 +121,5 @@ void node_change_apply(
 		signers_remove(signers, key);
 	else if (!signers_have(signers, key))
 		signers_set(signers, key, 1);
-	signers_set_needed(signers, liars);
+	signers_set_needed(signers, max_faulty);
 }

@@ -50,6 +50,6 @@ MUST_CHECK enum err node_change_verify(const struct node_change *change,
 	const struct hash *network, const struct signers *before);
 /* Apply a change to the list of voters. It needs only `node` and `weight`. */
 void node_change_apply(struct signers *signers,
-	const struct node_change *change, size_t liars);
+	const struct node_change *change, size_t max_faulty);
 
 #endif

@@ -38,7 +38,7 @@ static int64_t margin_with(
 			weights[voters++] =
 				i == place ? weight : state->nodes[i].weight;
 	}
-	return weights_margin(weights, voters, state->liars);
+	return weights_margin(weights, voters, state->max_faulty);
 }
 
 bool weight_is_tolerable(
@@ -57,7 +57,8 @@ bool weight_can_end(const struct state *state, uint32_t place)
 	for (uint32_t i = 0; i < state->node_count; i++)
 		ended += i != place && state->nodes[i].role == NODE_VOTER &&
 			 state->nodes[i].weight == 0;
-	return ended <= state->liars || weight_is_tolerable(state, place, 0);
+	return ended <= state->max_faulty ||
+	       weight_is_tolerable(state, place, 0);
 }
 
 bool state_can_slash(const struct state *state, const struct key *key)

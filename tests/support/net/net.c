@@ -387,7 +387,7 @@ void net_start(struct net *net, size_t at)
 			bytes, raft_field_encode(bytes, sizeof(bytes), &field)),
 		.election_ms = net->election_ms,
 		.heartbeat_ms = net->heartbeat_ms,
-		.liars = net->liars,
+		.max_faulty = net->max_faulty,
 		.lost_height = node->lost_height,
 		.must_recover = node->return_payload != 0 &&
 				net->bug != NET_LOSS_UNKNOWN,

@@ -145,7 +145,7 @@ struct net {
 	time_ms now;
 	time_ms election_ms;
 	time_ms heartbeat_ms;
-	size_t liars; /* lying voters that the nodes tolerate */
+	size_t max_faulty; /* Byzantine voters that the nodes tolerate */
 	/* Each event gets this random number, unless draws_random is set. */
 	uint64_t random_value;
 	bool draws_random;

@@ -31,7 +31,7 @@ static bool is_certified(const struct net *net, size_t at, uint32_t number)
 		signers += !net->cut[signer][at] &&
 			   has_signed(net, signer, number);
 	}
-	return signers >= quorum_of(voters, net->liars);
+	return signers >= quorum_of(voters, net->max_faulty);
 }
 
 uint32_t net_newly_signed(const struct net *net, size_t at)

@@ -46,7 +46,7 @@ struct perch_network {
 	char unkept[PERCH_WHY_MAX]; /* empty, or why changes were not saved */
 	size_t node_count;
 	struct perch_node nodes[PERCH_NODES_MAX]; /* nodes are asked in order */
-	unsigned liars;        /* number of lying voters that are tolerated */
+	unsigned max_faulty; /* number of Byzantine voters that are tolerated */
 	size_t signers_needed; /* signatures needed, each with its weight */
 	size_t signer_count;   /* number of voters, which sign certificates */
 	struct perch_key signers[PERCH_NODES_MAX];

@@ -1,5 +1,5 @@
-"""tests/support/liar.py -- an evaluator that lies. It asks the real one, and
-changes the answers."""
+"""tests/support/lying_evaluator.py -- an evaluator that lies. It asks the real
+one, and changes the answers."""
 import threading
 
 import pyclient
@@ -7,7 +7,7 @@ import zmq
 from zmq.utils import z85
 
 
-class Liar:
+class LyingEvaluator:
     """lie(name, fields) changes an answer in place. `heard` has each query as
     (name, fields), and `option` makes a wallet ask this evaluator."""
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""tests/system/liar.py -- a lying miner sends false data to two honest nodes.
+"""tests/system/lying_miner.py -- a lying miner sends false data to two honest
+nodes.
 
 First it offers a branch that it has mined in secret. The branch begins below a
 checkpoint, and has more total work than the honest chain. Then it sends a
@@ -50,7 +51,7 @@ def blocks_of(c, name, first):
     return [found[n] for n in range(first, height + 1)]
 
 
-class Liar(Member):
+class LyingMiner(Member):
     """The lying miner. sample: one of its blocks."""
 
     def __init__(self, c, name):
@@ -102,7 +103,7 @@ def mine_in_secret(c, secret, others):
                       for n in others), 60, "what was final stays it")
     expect(secret_work > max(work(c, n) for n in others),
            "not heavier any more")
-    return Liar(c, secret), fork, blocks
+    return LyingMiner(c, secret), fork, blocks
 
 
 def expect_fault(c, name, what, lie):
@@ -114,44 +115,45 @@ def expect_fault(c, name, what, lie):
     until(lambda: chain(c, name)["numbers"]["faults"] > before, 20, "a fault")
 
 
-def send_orphans(liar, c, name, count):
+def send_orphans(byzantine, c, name, count):
     """Send blocks a little above the node's newest one, whose parents
     do not exist."""
-    block = unpack("block", liar.sample)
+    block = unpack("block", byzantine.sample)
     header = unpack("header", block["header"])
     header["height"] = chain(c, name)["height"] + 50
     for number in range(count):
         header["parent"] = pyclient.h(b"lost %d" % number)
-        liar.send_pow(name, TIP, header["height"], [pack("block", **dict(
+        byzantine.send_pow(name, TIP, header["height"], [pack("block", **dict(
             block, header=pack("header", **header)))])
 
 
-def a_liar():
-    """The liar mines with eight threads, and the two honest nodes with one."""
+def a_lying_miner():
+    """The Byzantine node mines with eight threads, and the two honest nodes
+    with one."""
     with Cluster(nodes=3, engine="pow", interval="500ms", bits="1f010000",
                  chaos=True) as c:
         secret, *others = (n["name"] for n in c.json["nodes"])
         c.set_conf(secret, "miners = 8")
         c.script("restart", secret)
         set_mining(c, others[1], "never")
-        liar, parted, blocks = mine_in_secret(c, secret, others)
-        high, liar.sample = parted + len(blocks), blocks[-1]
+        byzantine, parted, blocks = mine_in_secret(c, secret, others)
+        high, byzantine.sample = parted + len(blocks), blocks[-1]
         deepest = {n: chain(c, n)["numbers"]["deepest"] for n in others}
         for name in others:
-            liar.connect(name)
+            byzantine.connect(name)
             expect_fault(c, name, "encoding",
-                         lambda at=name: until(lambda: liar.send_pow(
+                         lambda at=name: until(lambda: byzantine.send_pow(
                              at, TIP, high, []) or "(encoding)" in c.log(at),
-                             20, "the liar is heard"))
+                             20, "the miner is heard"))
             expect_fault(c, name, "checkpoint",
-                         lambda at=name: liar.offer(at, high, blocks))
+                         lambda at=name: byzantine.offer(at, high, blocks))
         set_mining(c, others[0], "always")
-        liar.connect(others[0])
+        byzantine.connect(others[0])
         for name in others:
             expect_fault(c, name, "parent",
-                         lambda at=name: send_orphans(liar, c, at, 100))
+                         lambda at=name: send_orphans(byzantine, c, at, 100))
             expect_fault(c, name, "storm",
-                         lambda at=name: send_orphans(liar, c, at, STORM))
+                         lambda at=name: send_orphans(byzantine, c, at, STORM))
         final = max(chain(c, n)["final_height"] for n in others)
         until(lambda: min(chain(c, n)["final_height"] for n in others) >
               final, 60, "they go on")
@@ -167,4 +169,4 @@ def a_liar():
 
 
 if __name__ == "__main__":
-    main(a_liar)
+    main(a_lying_miner)

@@ -1,9 +1,10 @@
-"""run/compare/liar.py -- kills a node, and lies with its key until it is
-stopped. Usage: run/compare/liar.py DIR NAME, with the directory of a cluster.
+"""run/compare/byzantine.py -- kills a node, and lies with its key until it is
+stopped. Usage: run/compare/byzantine.py DIR NAME, with the directory of a
+cluster.
 
-The liar sends each node another false block, again and again, as if it were its
-turn to make one. After a while, it also signs two different votes in each
-round. With the engine `bft`, this costs its vote.
+The Byzantine node sends each node another false block, again and again, as if
+it were its turn to make one. After a while, it also signs two different votes
+in each round. With the engine `bft`, this costs its vote.
 """
 import os
 import signal
@@ -25,8 +26,9 @@ BLOCKS_ONLY_S = 1  # then it also votes
 APPEND, TIP, PROPOSAL = 5, 1, 2  # kinds of messages in schemas/peer.cddl
 
 
-# Each of these functions claims that the next block is the liar's. It returns
-# the member `engine` of the block's header, and the message with the block.
+# Each of these functions claims that the next block is the Byzantine node's. It
+# returns the member `engine` of the block's header, and the message with the
+# block.
 
 def lead(status, chain, _):
     """Claim to lead a later term."""
@@ -48,7 +50,7 @@ def mine(_, chain, __):
 
 def propose(_, chain, number):
     """Propose a block in a round. The nodes look at it if it is the turn of the
-    liar."""
+    Byzantine node."""
     return pack("bft_field", round=number), pack(
         "bft_message", kind=PROPOSAL, height=chain["final_height"] + 1,
         round=number)
@@ -59,7 +61,7 @@ LIES = {"raft": (lead, [0]), "pow": (mine, [0]),
         "bft": (propose, [1, 2, 3]), "etcd": (lead, [0])}
 
 
-class Liar(perch.Client):
+class Byzantine(perch.Client):
     def __init__(self, directory, name):
         super().__init__(os.path.join(directory, "cluster.json"),
                          os.path.join(directory, "keys", name + ".key"))
@@ -128,9 +130,9 @@ def main():
     if len(sys.argv) != 3:
         sys.exit(__doc__)
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # ends without a traceback
-    liar = Liar(*sys.argv[1:])
+    byzantine = Byzantine(*sys.argv[1:])
     while True:
-        liar.lie()
+        byzantine.lie()
         time.sleep(PAUSE_S)
 
 
