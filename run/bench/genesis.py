@@ -2,15 +2,14 @@
 """run/bench/genesis.py -- writes the keys and the genesis of a cluster for
 run/bench.sh.
 
-    run/bench/genesis.py DIR NODES [WALLETS [MAX_FAULTY]]
+    run/bench/genesis.py DIR PORT NODES [WALLETS [MAX_FAULTY]]
 
-The genesis has free TCP ports for the nodes, 20 landing ports with 4 pads each,
-and an operator for each wallet (1), with a large quota. Their keys are
-load.key, load.key.1, load.key.2 ... Prints the names of the nodes, one per
-line.
+The genesis has three TCP ports for each node, from PORT on, 20 landing ports
+with 4 pads each, and an operator for each wallet (1), with a large quota. Their
+keys are load.key, load.key.1, load.key.2 ... Prints the names of the nodes, one
+per line.
 """
 import os
-import socket
 import sys
 
 from nacl.signing import SigningKey
@@ -20,26 +19,10 @@ NAMES = ["the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine",
          "ninth_node"]
 
 
-def free_ports(count):
-    """Return free TCP ports below those that the kernel uses
-    for outgoing connections."""
-    found, port = [], 20000 + os.getpid() % 5000
-    while len(found) < count:
-        port += 1
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-                found.append(port)
-            except OSError:
-                pass
-    return found
-
-
 def main():
-    directory, nodes = sys.argv[1], int(sys.argv[2])
-    wallets = int(sys.argv[3]) if len(sys.argv) > 3 else 1
-    max_faulty = int(sys.argv[4]) if len(sys.argv) > 4 else 0
-    ports = free_ports(3 * nodes)
+    directory, port, nodes = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
+    wallets = int(sys.argv[4]) if len(sys.argv) > 4 else 1
+    max_faulty = int(sys.argv[5]) if len(sys.argv) > 5 else 0
 
     def key(name, ending=""):
         pair = SigningKey.generate()
@@ -58,7 +41,7 @@ def main():
         lines += [f"    {name}", f"        key = {key(name)}"]
         for j, kind in enumerate(["request", "publish", "peer"]):
             lines.append(f"        {kind} = "
-                         f"\"tcp://127.0.0.1:{ports[3 * i + j]}\"")
+                         f"\"tcp://127.0.0.1:{port + 3 * i + j}\"")
     lines.append("ports")
     for i in range(20):
         lines += [f"    p{i}", f"        controller = {key(f'c{i}')}",

@@ -14,10 +14,10 @@ import sys
 import tempfile
 import time
 
-ROOT = os.path.normpath(os.path.join(os.path.dirname(
-    os.path.abspath(__file__)), "..", ".."))
-BIN = os.environ.get("PERCH_BIN") or os.path.join(
-    ROOT, "build", "release", "bin")
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "..", "tests", "support"))
+from cluster import BIN, ROOT, reserve_ports  # noqa: E402
+
 TICKS = os.sysconf("SC_CLK_TCK")
 START_S = 60  # timeout for the start of a cluster
 
@@ -111,10 +111,11 @@ def busy_limit(name):
 
 
 class Running:
-    """Processes with a temporary directory. They run from start() until the end
-    of `with`."""
+    """Processes with a temporary directory, and with the ports from first_port
+    on. They run from start() until the end of `with`."""
 
     def __init__(self):
+        self.first_port, self.reserved = reserve_ports()
         self.dir = tempfile.mkdtemp(prefix="perch-bench-")
 
     def __enter__(self):
@@ -128,6 +129,7 @@ class Running:
     def __exit__(self, *_):
         stop(self.running())
         shutil.rmtree(self.dir, ignore_errors=True)
+        self.reserved.close()
 
     def path(self, name):
         return os.path.join(self.dir, name)
@@ -151,7 +153,7 @@ class Cluster(Running):
 
     def start(self):
         names = output("/usr/bin/python3", os.path.join(
-            ROOT, "run", "bench", "genesis.py"), self.dir,
+            ROOT, "run", "bench", "genesis.py"), self.dir, self.first_port,
             *self.counts).split()
         for name in names:
             options = ["--genesis", self.path("genesis.zpl"), "--key",

@@ -17,7 +17,6 @@ import os
 import pwd
 import re
 import signal
-import socket
 import statistics
 import subprocess
 import sys
@@ -94,21 +93,10 @@ class Peer(Running):
                 stdin=subprocess.DEVNULL))
 
 
-def free_ports(count):
-    """Return free TCP ports."""
-    probes = [socket.socket() for _ in range(count)]
-    for probe in probes:
-        probe.bind(("127.0.0.1", 0))
-    ports = [probe.getsockname()[1] for probe in probes]
-    for probe in probes:
-        probe.close()
-    return ports
-
-
 class PostgreSQL(Peer):
     def start(self):
         self.bin = max(glob.glob("/usr/lib/postgresql/*/bin"))
-        self.port, second = free_ports(2)
+        self.port, second = self.first_port, self.first_port + 1
         self.run(self.bin + "/initdb", "-D", "primary", "-U", "perch", "-A",
                  "trust", "--no-locale", "-E", "UTF8", "--no-sync")
         self.write("primary/postgresql.conf", "unix_socket_directories = ''\n"
@@ -172,7 +160,7 @@ class PostgreSQL(Peer):
 
 class Etcd(Peer):
     def start(self):
-        ports = free_ports(6)
+        ports = range(self.first_port, self.first_port + 6)
         self.clients = ["http://127.0.0.1:%d" % port for port in ports[:3]]
         peers = ["http://127.0.0.1:%d" % port for port in ports[3:]]
         members = ",".join("m%d=%s" % pair for pair in enumerate(peers))

@@ -24,12 +24,17 @@ class Member:
         return pyclient.Link(self.context, self.identity, node["request"],
                              bytes.fromhex(node["key"]))
 
-    def connect(self, name, wire_version=pyclient.WIRE_VERSION):
-        """Connect to the socket on which a node receives messages
-        of other members."""
+    def address(self, name):
+        """Return the address at which a node receives messages of other
+        members."""
         key = bytes.fromhex(self.nodes[name]["key"])
         _, answer = self.link(name).ask("peers_query", zero=0)
-        at = next(p["peer"] for p in answer["peers"] if p["key"] == key)
+        return next(p["peer"] for p in answer["peers"] if p["key"] == key)
+
+    def connect(self, name, wire_version=pyclient.WIRE_VERSION, at=None):
+        """Connect to a node's address(), or to another one that leads there."""
+        key = bytes.fromhex(self.nodes[name]["key"])
+        at = at or self.address(name)
         socket = self.identity.connect(self.context, zmq.DEALER, at, key)
         pyclient.must(socket.poll(pyclient.PATIENCE_MS, zmq.POLLOUT),
                       "no connection")

@@ -12,7 +12,6 @@ import collections
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -20,9 +19,9 @@ import threading
 import time
 import urllib.request
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")
-BIN = os.environ.get("PERCH_BIN") or os.path.join(
-    ROOT, "build", "release", "bin")
+sys.path.insert(0, sys.path[0] + "/../../../tests/support")
+from cluster import BIN, ROOT, reserve_ports  # noqa: E402
+
 SPEED = 3
 REST_S = 4  # the last picture stands still before the animation begins again
 SHOWN_MAX = 13  # columns of blocks
@@ -43,9 +42,7 @@ class Recorder:
     """What the miners report, from the event stream of perch-web."""
 
     def __init__(self, base):
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1]
+        self.port, self.reserved = reserve_ports()
         self.web = subprocess.Popen([
             os.path.join(BIN, "perch-web"), "--genesis", base + "/genesis.zpl",
             "--chain", "pow", "--listen", "127.0.0.1:%d" % self.port])
