@@ -34,4 +34,4 @@ if [ ! -x "${PERCH_BIN:-$root/build/release/bin}/perch-relay" ]; then
 	"$root/run/setup.sh" >&2
 	"$root/run/build.sh" programs >&2
 fi
-exec /usr/bin/python3 "$root/tests/system/conformance.py" "$@"
+exec /usr/bin/python3 "$root/tests/system/conformance.py" --client "$@"

@@ -3,7 +3,7 @@
 #
 # A system test that fails gets one second try. The last lines name each of
 # them: "second try needed: NAME". A name that you see twice is a bug: find its
-# cause.
+# cause. They also name each test that lacks a tool: "skipped: NAME: REASON".
 #
 # usage:
 #   run/test.sh            the short run: five minutes at most on two cores
@@ -34,13 +34,20 @@ short | all | asan | tsan | long | arm64) ;;
 esac
 run/setup.sh || exit 1
 
-bad="" second=""
+bad="" second="" skipped=""
 
 # Tests with real processes mostly wait, so ten run at a time. The limit of
 # time only ends a test that hangs: on a busy machine, miners are very slow.
 tests() {
 	ctest --test-dir "build/$name" -j10 --output-on-failure \
 		--timeout 1800 --no-tests=error "$@"
+	code=$?
+
+	skipped="$skipped
+$(awk '/^[0-9]+\/[0-9]+ Test: / { test = $3 }
+	sub(/^skipped: /, "") { print "skipped: " test ": " $0 }' \
+		"build/$name/Testing/Temporary/LastTest.log")"
+	return $code
 }
 
 # Run the failed tests again if all of them are system tests, which depend on
@@ -117,6 +124,7 @@ long)
 	simulate
 	;;
 esac
+printf '%s\n' "$skipped" | sed '/^$/d' | sort -u
 for name in $second; do echo "second try needed: $name"; done
 [ -z "$bad" ] || {
 	echo "run/test.sh: not good:$bad" >&2

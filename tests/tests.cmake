@@ -30,6 +30,28 @@ add_library(perch_fake STATIC ${fake})
 target_include_directories(perch_fake PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(perch_fake PUBLIC perch_client)
 
+# A part of a file that needs a tool of its own is a test of its own, so that
+# ctest can report it as skipped. Set OUT to the names of these parts: the list
+# in the first group of REGEX.
+function(find_apart out file regex)
+	file(STRINGS ${file} names REGEX "${regex}")
+	if(names)
+		list(TRANSFORM names REPLACE "${regex}" "\\1")
+		string(REPLACE ", " ";" names "${names}")
+		set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
+			${file})
+	endif()
+	set(${out} ${names} PARENT_SCOPE)
+endfunction()
+
+function(add_unit_test name)
+	add_test(NAME ${name} COMMAND ${ARGN})
+	# Debian's libzmq, LevelDB and czmq are not instrumented for the thread
+	# sanitizer.
+	set_tests_properties(${name} PROPERTIES LABELS unit SKIP_RETURN_CODE 77
+		ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
+endfunction()
+
 # Unit tests: each tests/unit/NAME.c is one cmocka program, except unit.c, which
 # has the main() of all.
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/*.c)
@@ -51,11 +73,13 @@ foreach(file ${unit_tests})
 	if(TARGET perch-${name}) # the test runs this program
 		add_dependencies(unit_${name} perch-${name})
 	endif()
-	add_test(NAME unit_${name} COMMAND unit_${name})
-	# Debian's libzmq, LevelDB and czmq are not instrumented for the thread
-	# sanitizer.
-	set_tests_properties(unit_${name} PROPERTIES LABELS unit
-		ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
+	add_unit_test(unit_${name} unit_${name})
+	set(tests_in_${name} unit_${name})
+	find_apart(parts ${file} "^TEST_APART\\((.*)\\)$")
+	foreach(part ${parts})
+		add_unit_test(unit_${name}_${part} unit_${name} ${part})
+		list(APPEND tests_in_${name} unit_${name}_${part})
+	endforeach()
 endforeach()
 
 # Tests of multi-threaded code, for run/test.sh tsan.
@@ -126,7 +150,11 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 	add_test(NAME install_package COMMAND
 		${CMAKE_SOURCE_DIR}/tests/install/package.sh ${CMAKE_BINARY_DIR})
 	set_tests_properties(install_package PROPERTIES LABELS "system;rest"
-		COST 50)
+		COST 50 FIXTURES_SETUP package)
+	add_test(NAME install_units COMMAND
+		${CMAKE_SOURCE_DIR}/tests/install/units.sh ${CMAKE_BINARY_DIR})
+	set_tests_properties(install_units PROPERTIES LABELS "system;rest"
+		FIXTURES_REQUIRED package SKIP_RETURN_CODE 77)
 endif()
 
 # Checks of the source code. They need Debian's Python and its packages.
@@ -152,7 +180,13 @@ foreach(file ${system_tests})
 	get_filename_component(folder ${file} DIRECTORY)
 	get_filename_component(kind ${folder} NAME)
 	add_test(NAME ${kind}_${name} COMMAND ${DEBIAN_PYTHON} ${file})
-	set_tests_properties(${kind}_${name} PROPERTIES
+	find_apart(parts ${file} "^.*apart=\\[([a-z_, ]+)\\].*$")
+	foreach(part ${parts})
+		add_test(NAME ${kind}_${name}_${part}
+			COMMAND ${DEBIAN_PYTHON} ${file} ${part})
+	endforeach()
+	list(TRANSFORM parts PREPEND ${kind}_${name}_)
+	set_tests_properties(${kind}_${name} ${parts} PROPERTIES
 		LABELS "system;rest;long" COST 100 SKIP_RETURN_CODE 77 ENVIRONMENT
 		"PERCH_BIN=${CMAKE_BINARY_DIR}/bin;PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE};ASAN_OPTIONS=detect_leaks=0;TSAN_OPTIONS=ignore_noninstrumented_modules=1:halt_on_error=1")
 endforeach()
@@ -256,7 +290,7 @@ add_custom_target(tests_on_arm64)
 foreach(name ${tests_of_controller} ${tests_of_libperch} clearance_file details
 	port_reader base crypto example wire)
 	add_dependencies(tests_on_arm64 unit_${name})
-	set_property(TEST unit_${name} APPEND PROPERTY LABELS arm64)
+	set_property(TEST ${tests_in_${name}} APPEND PROPERTY LABELS arm64)
 endforeach()
 
 # A million expressions, and the sun, give the same answers in every build.

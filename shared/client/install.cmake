@@ -30,4 +30,7 @@ add_test(NAME install_perch COMMAND
 	${CMAKE_SOURCE_DIR}/tests/install/check.sh ${CMAKE_BINARY_DIR}
 	"${CMAKE_C_COMPILER}"
 	"${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${build_type}}")
-set_tests_properties(install_perch PROPERTIES LABELS system)
+add_test(NAME install_cpp COMMAND
+	${CMAKE_SOURCE_DIR}/tests/install/cpp.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(install_perch install_cpp PROPERTIES LABELS system
+	SKIP_RETURN_CODE 77)

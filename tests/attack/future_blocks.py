@@ -11,7 +11,8 @@ import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, SANITIZED, Cluster, expect, main, until  # noqa: E402
+from cluster import BIN, SANITIZED, Cluster, expect, main, skip  # noqa: E402
+from cluster import until  # noqa: E402
 
 SHIFT = os.path.join(BIN, "libperch-shift.so")
 AHEAD_MS = 118000
@@ -47,6 +48,5 @@ def a_miner_ahead():
 
 if __name__ == "__main__":
     if SANITIZED or not os.path.exists(SHIFT):
-        print("skipped: no %s, or sanitizers, which come first" % SHIFT)
-        sys.exit(77)
+        skip("no %s, or sanitizers, which come first" % SHIFT)
     main(a_miner_ahead)

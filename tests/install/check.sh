@@ -30,19 +30,13 @@ $cc $flags -std=c11 -Wall -Wextra -Wpedantic -Werror \
 	"$source/schemas/examples/libperch.c" \
 	$(pkg-config --cflags --libs perch) -o "$dir/example"
 
-# Every public header compiles alone in C. client.h also compiles in C++.
+# Every public header compiles alone in C.
 for header in "$dir"/include/perch/*.h; do
 	echo "#include <perch/${header##*/}>" >"$dir/alone.c"
 	# shellcheck disable=SC2046
 	$cc -std=c11 -fsyntax-only $(pkg-config --cflags perch) "$dir/alone.c" ||
 		fail "${header##*/} does not stand alone"
 done
-echo '#include <perch/client.h>' >"$dir/alone.cc"
-if command -v c++ >/dev/null; then
-	# shellcheck disable=SC2046
-	c++ -fsyntax-only $(pkg-config --cflags perch) "$dir/alone.cc" ||
-		fail "the headers do not compile as C++"
-fi
 
 others=$(nm -D --defined-only "$dir/lib/libperch.so" |
 	awk '$3 !~ /^perch_/ { print $3 }')

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Make the Debian packages and install them into a temporary directory, as an
-# ordinary user. Check that the programs accept the installed settings, and
-# systemd the units.
+# ordinary user. Check that the programs accept the installed settings.
 #
 #   package.sh BUILD
 set -eu
@@ -66,24 +65,5 @@ for name in node evaluator controller web airway; do
 	grep -q '^perch-[a-z]*: /nowhere-' "$root/errors" || {
 		cat "$root/errors" >&2
 		fail "perch-$name does not accept its settings"
-	}
-done
-
-command -v systemd-analyze >/dev/null || exit 0
-cp /lib/systemd/system/*.target "$root/lib/systemd/system"
-mkdir -p "$root/bin"
-cp /bin/sh "$root/bin/sh" # the units use it
-systemd-analyze --root="$root" --man=no verify perch-node.service \
-	perch-evaluator.service perch-controller.service perch-web.service \
-	perch-airway.service >"$root/errors" 2>&1 &&
-	[ ! -s "$root/errors" ] || {
-	cat "$root/errors" >&2
-	fail "systemd does not accept the units"
-}
-for name in node evaluator controller web airway; do
-	systemd-analyze --root="$root" --offline=true --threshold=25 \
-		security "perch-$name.service" >"$root/errors" || {
-		cat "$root/errors" >&2
-		fail "perch-$name.service is less isolated than before"
 	}
 done

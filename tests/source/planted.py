@@ -144,8 +144,6 @@ CLEAN = ("extern const char *const g[]; const char *const g[] = {\"a\"};"
 def findings(check, root, path=None):
     if check is layout:
         return list(layout.check(root, [path])) if path else []
-    if check is texts:  # shellcheck is slow, and not ours to test
-        return list(texts.check(root, lint=False))
     return list(check.check(root))
 
 

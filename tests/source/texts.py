@@ -8,7 +8,6 @@ begins with the release that is built.
 """
 import os
 import re
-import shutil
 import subprocess
 import sys
 
@@ -23,7 +22,7 @@ FIRST = {".c": "/* ", ".h": "/* ", ".py": '"""', ".sh": "# ", ".cddl": "; ",
          ".cmake": "# ", "CMakeLists.txt": "# ", ".js": "// "}
 
 
-def check(root, lint=True):
+def check(root):
     for name in sorted(os.listdir(root)):
         if name not in TOP and repo.is_source(name):
             yield name, 1, "only %s stand at the top" % " ".join(sorted(TOP))
@@ -35,7 +34,7 @@ def check(root, lint=True):
         if path.endswith(".md"):
             yield from links(root, path)
     yield from changelog(root)
-    yield from scripts(root, lint)
+    yield from scripts(root)
 
 
 def changelog(root):
@@ -84,12 +83,8 @@ def links(root, path):
                 yield path, line, "%s is not there" % target
 
 
-def scripts(root, lint):
-    found = [p for p in repo.files(root, ".sh")]
-    if os.path.exists(os.path.join(root, ".ci", "run")):
-        found.append(".ci/run")
-    shellcheck = shutil.which("shellcheck")
-    for path in found:
+def scripts(root):
+    for path in repo.scripts(root):
         shell = "bash" if "bash" in repo.read(root, path).split(
             "\n")[0] else "sh"
         done = subprocess.run([shell, "-n", path], cwd=root, check=False,
@@ -98,15 +93,6 @@ def scripts(root, lint):
             yield path, 1, done.stderr.strip().split("\n")[0]
         if not os.access(os.path.join(root, path), os.X_OK):
             yield path, 1, "is not executable; chmod +x"
-    if shellcheck and lint and found:
-        done = subprocess.run([shellcheck, "-S", "warning", "-f", "gcc", "-x",
-                               *found],
-                              cwd=root, check=False, capture_output=True,
-                              text=True)
-        for row in done.stdout.splitlines():
-            match = re.match(r"(.*?):(\d+):\d+: (.*)", row)
-            if match:
-                yield match.group(1), int(match.group(2)), match.group(3)
 
 
 if __name__ == "__main__":

@@ -5,17 +5,16 @@ exit code 77 (skipped).
 import contextlib
 import os
 import re
-import sys
+import tempfile
 
-from cluster import BIN, expect, until
+from cluster import BIN, expect, npm, skip, until
 
 try:
     from selenium import webdriver
     from selenium.common.exceptions import WebDriverException
     from selenium.webdriver.chrome.service import Service
 except ImportError:
-    print("skipped: there is no browser; run/setup.sh browser installs it")
-    sys.exit(77)
+    skip("there is no browser; run/setup.sh browser installs it")
 
 ARGUMENTS = ["--headless=new", "--no-sandbox", "--window-size=1280,900",
              "--disable-dev-shm-usage"]
@@ -73,12 +72,20 @@ class Page:
               seconds, "%s has %r: %s" % (selector, text, self.read(selector)))
 
 
-def is_accessible(page, where):
-    with open(os.path.join(where, "node_modules", "axe-core",
-                           "axe.min.js"), encoding="utf-8") as file:
-        page.driver.execute_script(file.read())
-    found = page.driver.execute_async_script(
-        "const done = arguments[0]; axe.run().then((result) => done("
-        "result.violations.map((rule) => rule.id + ': ' + rule.help + ' '"
-        " + rule.nodes[0].target)))")
-    expect(found == [], found)
+@contextlib.contextmanager
+def axe():
+    """Install axe-core, or skip the test. Yield a function that checks a page
+    with it."""
+    def is_accessible(page):
+        with open(os.path.join(where, "node_modules", "axe-core",
+                               "axe.min.js"), encoding="utf-8") as file:
+            page.driver.execute_script(file.read())
+        found = page.driver.execute_async_script(
+            "const done = arguments[0]; axe.run().then((result) => done("
+            "result.violations.map((rule) => rule.id + ': ' + rule.help + ' '"
+            " + rule.nodes[0].target)))")
+        expect(found == [], found)
+
+    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
+        npm(where, ["axe-core"])
+        yield is_accessible

@@ -32,6 +32,7 @@ LONG = bool(os.environ.get("PERCH_LONG"))
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")
 POLL_S = 0.05
 PATIENCE = 3  # factor for all timeouts, because the machine may be busy
+SKIPPED = 77  # the exit code that ctest reports as skipped
 WALLET_S = 120  # default timeout of a wallet
 # The options of a small, quick Cluster with each engine
 ENGINES = {"raft": {}, "bft": {"nodes": 4}, "etcd": {},
@@ -45,6 +46,18 @@ class Failed(Exception):
 def expect(condition, text):
     if not condition:
         raise Failed(text)
+
+
+def skip(reason):
+    """End a test that cannot run here. run/test.sh repeats the reason."""
+    print("skipped: " + reason, flush=True)
+    sys.exit(SKIPPED)
+
+
+def needs(program, how):
+    """Skip the test if a program is missing. `how` says how to get it."""
+    if not shutil.which(program):
+        skip("there is no %s; %s" % (program, how))
 
 
 def until(condition, seconds, text):
@@ -86,16 +99,15 @@ def set_line(path, line):
 
 
 def npm(where, packages):
-    """Install npm packages into a directory. Return why that
-    failed, or None."""
-    if not shutil.which("npm"):
-        return "there is no npm"
+    """Install npm packages into a directory, or skip the test."""
+    needs("npm", "install Debian's npm")
     try:
         code, _, err = run("npm", "install", "--no-audit", "--no-fund",
                            "--prefix", where, *packages)
     except subprocess.TimeoutExpired:
-        return "npm install takes too long"
-    return "npm install: %s" % err[-300:] if code else None
+        skip("npm install takes too long")
+    if code:
+        skip("npm install: " + " ".join(err[-300:].split()))
 
 
 def processes(directory):
@@ -130,8 +142,9 @@ PORTS = range(10000, 21000, PORTS_EACH)  # run/cluster.sh alone uses higher ones
 
 
 def reserve_ports():
-    """Reserve fifty free ports. Return the first one, and a socket: until it is
-    closed, its name keeps other tests from taking these ports."""
+    """Reserve fifty free TCP ports; the first one is free for UDP, too. Return
+    that one, and a socket: until it is closed, its name keeps other tests from
+    taking these ports. A socket that asks for any port gets a higher one."""
     for first in random.sample(PORTS, len(PORTS)):
         name = socket.socket(socket.AF_UNIX)
         try:
@@ -141,6 +154,8 @@ def reserve_ports():
                     probe.setsockopt(socket.SOL_SOCKET,
                                      socket.SO_REUSEADDR, 1)
                     probe.bind(("127.0.0.1", port))
+            with socket.socket(type=socket.SOCK_DGRAM) as probe:
+                probe.bind(("127.0.0.1", first))
             return first, name
         except OSError:
             name.close()
@@ -180,6 +195,7 @@ class Cluster:
         self.base = tempfile.mkdtemp(prefix="perch-test-")
         self.dir = os.path.join(self.base, "cluster")
         self.processes = {}
+        self.last_port = 0  # the last one that free_ports() has returned
         self.options = ["--nodes", nodes, "--topology", topology,
                         "--port-base", self.first_port]
         for name, value in options.items():
@@ -302,15 +318,17 @@ class Cluster:
 
     def free_ports(self, count):
         """Return the first of `count` consecutive free TCP ports that belong
-        to this cluster."""
-        used = 3 * len(self.json["nodes"]) + 3
-        for first in range(self.first_port + used,
-                           self.first_port + PORTS_EACH - count + 1):
+        to this cluster. Take them in turn: a port that an earlier call has
+        returned looks free until its program has started."""
+        firsts = range(self.first_port + 3 * len(self.json["nodes"]) + 3,
+                       self.first_port + PORTS_EACH - count + 1)
+        for first in sorted(firsts, key=lambda port: port <= self.last_port):
             with contextlib.ExitStack() as stack:
                 try:
                     for port in range(first, first + count):
                         probe = stack.enter_context(socket.socket())
                         probe.bind(("127.0.0.1", port))
+                    self.last_port = first + count - 1
                     return first
                 except OSError:
                     pass
@@ -449,22 +467,32 @@ class Cluster:
         return [json.loads(row) for row in out.splitlines()]
 
 
-def main(*tests, arguments=()):
-    """Run the tests that the command line names, or all. Exit with 1 if
-    one has failed."""
-    wanted = sys.argv[1:]
-    bad = 0
-    for test in tests:
-        if wanted and test.__name__ not in wanted:
-            continue
+def main(*tests, apart=(), arguments=()):
+    """Run the tests that the command line names, or else `tests`. Exit with 1
+    if one has failed, and with SKIPPED if one could not run.
+
+    A test in `apart` needs a tool that the others do not. ctest runs each one
+    as a test of its own, so the others pass while it is skipped."""
+    known = {test.__name__: test for test in (*tests, *apart)}
+    for name in sys.argv[1:]:
+        if name not in known:
+            sys.exit("there is no test %s; use %s" % (name, ", ".join(known)))
+
+    results = []
+    for test in [known[name] for name in sys.argv[1:]] or tests:
         begin = time.monotonic()
         try:
             test(*arguments)
-            text = "ok"
+            code, text = 0, "ok"
         except (Failed, subprocess.TimeoutExpired) as failure:
-            text = "FAILED: %s" % failure
-            bad += 1
+            code, text = 1, "FAILED: %s" % failure
+        except SystemExit as end:
+            if end.code != SKIPPED:
+                raise
+            code, text = SKIPPED, "not run"
+        results.append(code)
         print("%s: %s (%.1f s)" % (test.__name__, text,
                                    time.monotonic() - begin), flush=True)
-    if bad:
-        sys.exit(1)
+
+    if any(results):
+        sys.exit(1 if 1 in results else SKIPPED)

@@ -33,6 +33,12 @@ def files(root, *endings, under=""):
                 yield os.path.relpath(os.path.join(folder, name), root)
 
 
+def scripts(root):
+    """Return the paths of all shell scripts."""
+    has_ci = os.path.exists(os.path.join(root, ".ci", "run"))
+    return [*files(root, ".sh"), *([".ci/run"] if has_ci else [])]
+
+
 def read(root, path):
     with open(os.path.join(root, path), encoding="utf-8") as file:
         return file.read()

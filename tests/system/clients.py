@@ -144,28 +144,34 @@ def aircraft_ids(c):
         expect(False, "no id, but %s" % answer)
 
 
-def javascript(c, schemas):
-    code, out, err = run(
-        "node", os.path.join(ROOT, "tests", "support", "client.mjs"),
-        os.path.join(schemas, "javascript", "perch.mjs"), c.dir)
-    expect(code == 0, "%s%s" % (out, err))
+def clusters():
+    for engine in ENGINES if LONG else ["bft"]:
+        yield Cluster(engine=engine, **ENGINES[engine])
 
 
 def each_engine():
+    for each in clusters():
+        with each as c:
+            python(c)
+            policy(c)
+            aircraft_ids(c)
+
+
+def javascript():
+    """client.mjs expects the port's rules and the aircraft of these steps."""
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
         schemas = shutil.copytree(os.path.join(ROOT, "schemas"),
                                   os.path.join(where, "schemas"))
-        missing = npm(os.path.join(schemas, "javascript"), [])
-        for engine in ENGINES if LONG else ["bft"]:
-            with Cluster(engine=engine, **ENGINES[engine]) as c:
-                python(c)
+        npm(os.path.join(schemas, "javascript"), [])
+        for each in clusters():
+            with each as c:
                 policy(c)
                 aircraft_ids(c)
-                if missing:
-                    print("the client in JavaScript: left out: " + missing)
-                else:
-                    javascript(c, schemas)
+                code, out, err = run(
+                    "node", os.path.join(ROOT, "tests/support/client.mjs"),
+                    os.path.join(schemas, "javascript", "perch.mjs"), c.dir)
+                expect(code == 0, out + err)
 
 
 if __name__ == "__main__":
-    main(each_engine)
+    main(each_engine, apart=[javascript])

@@ -14,8 +14,8 @@ import sys
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, SANITIZED, Cluster, expect, main  # noqa: E402
-from cluster import run, until  # noqa: E402
+from cluster import BIN, SANITIZED, Cluster, expect, main, run  # noqa: E402
+from cluster import skip, until  # noqa: E402
 from metrics import Web  # noqa: E402
 
 SHIFT = os.path.join(BIN, "libperch-shift.so")
@@ -216,6 +216,5 @@ def corrected():
 
 if __name__ == "__main__":
     if SANITIZED or not os.path.exists(SHIFT):
-        print("skipped: no %s, or sanitizers, which come first" % SHIFT)
-        sys.exit(77)
+        skip("no %s, or sanitizers, which come first" % SHIFT)
     main(five_seconds, an_hour, ledger_ahead, corrected)

@@ -2,8 +2,8 @@
 """tests/system/conformance.py -- runs a client of any language against the
 faults of a network, for run/conformance.sh.
 
-Without arguments, it tests the observers of schemas/observers: with the engine
-`raft`, or with PERCH_LONG=1, with each engine.
+Without `--client COMMAND`, it tests the observers of schemas/observers: with
+the engine `raft`, or with PERCH_LONG=1, with each engine.
 """
 import concurrent.futures
 import contextlib
@@ -316,36 +316,40 @@ def conforms(command, engine):
         " ".join(command), engine, len(CASES) - bad, len(CASES)), not bad
 
 
-def all_conform(commands, engines):
-    """Run all cases with each client and engine, at the same time. Return True
+def all_conform(command, engines):
+    """Run all cases with each engine, at the same time. Return True
     if all pass."""
-    if "etcd" in engines and not shutil.which("etcd"):
-        print("engine etcd: left out: run/setup.sh etcd installs etcd")
-        engines = [engine for engine in engines if engine != "etcd"]
-    runs = [(command, engine) for command in commands for engine in engines]
+    usable = [name for name in engines if name != "etcd" or shutil.which(name)]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        results = list(pool.map(lambda run: conforms(*run), runs))
+        results = list(pool.map(lambda name: conforms(command, name), usable))
+
     for summary, _ in results:
         print(summary)
+    if len(usable) < len(engines):
+        print("engine etcd: not tried; run/setup.sh etcd installs etcd")
     return all(good for _, good in results)
 
 
-def observers():
-    """Test the observers of schemas/observers, with the packages that
-    package.json names."""
+def observer_conforms(*command):
+    if LONG:
+        cluster.needs("etcd", "run/setup.sh etcd installs it")
+    expect(all_conform(list(command), ENGINES if LONG else ["raft"]),
+           "see above")
+
+
+def python():
+    observer_conforms(os.path.join(SCHEMAS, "observers", "observer.py"))
+
+
+def javascript():
+    """Test observer.mjs, with the packages that package.json names."""
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
         copy = shutil.copytree(SCHEMAS, os.path.join(where, "schemas"))
-        missing = cluster.npm(os.path.join(copy, "javascript"), [])
-        commands = [[os.path.join(copy, "observers", "observer.py")],
-                    ["node", os.path.join(copy, "observers", "observer.mjs")]]
-        if missing:
-            print("observer.mjs: left out: " + missing)
-            commands.pop()
-        expect(all_conform(commands, ENGINES if LONG else ["raft"]),
-               "see above")
+        cluster.npm(os.path.join(copy, "javascript"), [])
+        observer_conforms("node", os.path.join(copy, "observers/observer.mjs"))
 
 
 if __name__ == "__main__":
-    if len(sys.argv) > 1:
-        sys.exit(0 if all_conform([sys.argv[1:]], ENGINES) else 1)
-    cluster.main(observers)
+    if sys.argv[1:2] == ["--client"]:
+        sys.exit(0 if all_conform(sys.argv[2:], ENGINES) else 1)
+    cluster.main(python, apart=[javascript])

@@ -9,7 +9,7 @@ import socket
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, skip, until  # noqa: E402
 
 NAME = "white_noise"
 SHIFT = {"LD_PRELOAD": os.path.join(BIN, "libperch-shift.so"),
@@ -93,8 +93,7 @@ def large_packets():
               "nft add table ip t && nft add chain ip t c "
               "'{ type filter hook input priority 0; }' && exec \"$@\"", "-"]
     if run(*inside, "true")[0]:
-        print("no network namespace or no nft here: not tried")
-        return
+        skip("there is no nft, or this system allows no network namespace")
     code, out, err = run(*inside, sys.executable, os.path.abspath(__file__),
                          "tunnel", seconds=120)
     expect(code == 0, out + err)
@@ -119,5 +118,7 @@ def tunnel():
 
 
 if __name__ == "__main__":
-    main(*([tunnel] if "tunnel" in sys.argv else
-           [running, stopped, large_packets]))
+    if sys.argv[1:] == ["tunnel"]:
+        main(tunnel)
+    else:
+        main(running, stopped, apart=[large_packets])

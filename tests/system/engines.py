@@ -6,19 +6,17 @@ change follows the others, also if the change was made by nodes that were killed
 right after it.
 """
 import re
-import shutil
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from joiner import Joiner  # noqa: E402
 from cluster import LONG, SANITIZED, Cluster, expect, finals, main  # noqa: E402
-from cluster import until, wait_finals  # noqa: E402
+from cluster import needs, until, wait_finals  # noqa: E402
 
 CHANGES = 100 if LONG else 6
 RATE = 50 if LONG else 15
 GAP_S = 10 if SANITIZED else 1 if LONG else 3
 ORDER = ["bft", "etcd", "raft", "etcd", "bft", "raft"]
-SKIPPED = 77
 
 
 def engines(c):
@@ -100,7 +98,5 @@ def a_new_node_joins():
 
 
 if __name__ == "__main__":
-    if not shutil.which("etcd"):
-        print("skipped: there is no etcd; run/setup.sh installs it")
-        sys.exit(SKIPPED)
+    needs("etcd", "run/setup.sh etcd installs it")
     main(changes, a_new_node_joins)

@@ -23,13 +23,12 @@ import urllib.error
 import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import LONG, Cluster, expect, finals, main, until  # noqa: E402
-from cluster import wait_finals  # noqa: E402
+from cluster import LONG, Cluster, expect, finals, main, needs  # noqa: E402
+from cluster import until, wait_finals  # noqa: E402
 
 RATE = 20
 MEMBERS = 3  # of the etcd cluster in random_kills
 KILLS_S = 600
-SKIPPED = 77
 
 
 def call(c, path, token=None, **body):
@@ -319,7 +318,5 @@ def random_kills():
 
 
 if __name__ == "__main__":
-    if not shutil.which("etcd"):
-        print("skipped: there is no etcd; run/setup.sh installs it")
-        sys.exit(SKIPPED)
+    needs("etcd", "run/setup.sh etcd installs it")
     main(survives, lies, *([random_kills] if LONG else []))

@@ -32,7 +32,7 @@ import time
 sys.path.insert(0, sys.path[0] + "/../support")
 import pyclient  # noqa: E402
 import zmq  # noqa: E402
-from cluster import LONG, Cluster, expect, main, until  # noqa: E402
+from cluster import LONG, Cluster, expect, main, skip, until  # noqa: E402
 
 CORES = len(os.sched_getaffinity(0))
 OTHERS = 3                 # threads that compete with one miner
@@ -140,12 +140,10 @@ def four_times_and_a_quarter():
         while len(changes) < ROUNDS and max(changes, default=0) < CHANGED:
             changes.append(change_hash_power(network))
     if max(changes) < CHANGED:
-        print("skipped: the hash power changed only %.1f times" % max(changes))
-        sys.exit(77)
+        skip("the hash power changed only %.1f times" % max(changes))
 
 
 if __name__ == "__main__":
     if not LONG:
-        print("skipped: only with PERCH_LONG=1")
-        sys.exit(77)
+        skip("only with PERCH_LONG=1")
     main(four_times_and_a_quarter)

@@ -7,11 +7,10 @@ import gzip
 import os
 import pathlib
 import sys
-import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from browser import LAB, Page, address, browser, is_accessible  # noqa: E402
-from cluster import BIN, Cluster, expect, main, npm, run, until  # noqa: E402
+from browser import LAB, Page, address, axe, browser  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, skip, until  # noqa: E402
 from selenium.webdriver import ActionChains, Keys  # noqa: E402
 from selenium.webdriver.support.select import Select  # noqa: E402
 
@@ -233,33 +232,37 @@ def trap(lab):
     lab.sees("#failure-link", "seed=9")
 
 
-def looks(lab):
-    """Check a narrow and a wide screen, light and dark, in both languages."""
+def screens(lab):
+    """Show a narrow and a wide screen, light and dark, in both languages."""
     busy = "do=8000000.lie.A.two,8000000.kill.B,9000000.clash&at=14000000&"
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        missing = npm(where, ["axe-core"])
-        if missing:
-            print("accessibility: left out: " + missing)
-        for width, scheme, link in [
-                (390, "light", "story=order"), (390, "dark", "vs=etcd"),
-                (1920, "dark", "story=byzantine&turns=1,2"),
-                (1920, "light", "engine=pow&vs=bft")]:
-            lab.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-                "width": width, "height": 900, "deviceScaleFactor": 1,
-                "mobile": False})
-            lab.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
-                "features": [{"name": "prefers-color-scheme",
-                              "value": scheme}]})
-            lab.load(busy + link)
-            lab.press("#language")
-            expect(lab.driver.execute_script(
-                "const {scrollWidth, clientWidth} = document.documentElement;"
-                "return scrollWidth <= clientWidth"), "no scrolling sideways")
-            if not missing:
-                is_accessible(lab, where)
-        if not missing:
-            lab.press(".scores .more")
-            is_accessible(lab, where)
+    for width, scheme, link in [
+            (390, "light", "story=order"), (390, "dark", "vs=etcd"),
+            (1920, "dark", "story=byzantine&turns=1,2"),
+            (1920, "light", "engine=pow&vs=bft")]:
+        lab.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+            "width": width, "height": 900, "deviceScaleFactor": 1,
+            "mobile": False})
+        lab.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
+            "features": [{"name": "prefers-color-scheme",
+                          "value": scheme}]})
+        lab.load(busy + link)
+        lab.press("#language")
+        yield
+
+
+def looks(lab):
+    for _ in screens(lab):
+        expect(lab.driver.execute_script(
+            "const {scrollWidth, clientWidth} = document.documentElement;"
+            "return scrollWidth <= clientWidth"), "no scrolling sideways")
+
+
+def accessibility(lab):
+    with axe() as is_accessible:
+        for _ in screens(lab):
+            is_accessible(lab)
+        lab.press(".scores .more")
+        is_accessible(lab)
 
 
 def is_served(lab):
@@ -279,9 +282,8 @@ def no_errors(lab):
 
 if __name__ == "__main__":
     if not os.path.exists(LAB):
-        print("skipped: there is no %s; run/lab.sh builds it" % LAB)
-        sys.exit(77)
+        skip("there is no %s; run/lab.sh builds it" % LAB)
     with browser() as chromium:
         main(is_small, stories, story_follows_the_run, faults, steps, keyboard,
              side_by_side, bad_links, trap, looks, is_served, no_errors,
-             arguments=[Lab(chromium, ADDRESS)])
+             apart=[accessibility], arguments=[Lab(chromium, ADDRESS)])

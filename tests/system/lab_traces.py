@@ -9,7 +9,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from browser import browser  # noqa: E402
-from cluster import BIN, expect, main  # noqa: E402
+from cluster import BIN, expect, main, skip  # noqa: E402
 from lab_link import ENGINES, link, random_run, view_of  # noqa: E402
 
 SEEDS = 50
@@ -87,8 +87,7 @@ def a_step_back_undoes_a_step_on(driver):
 
 
 if not os.path.exists(WASM):
-    print("skipped: the laboratory is not built; run/lab.sh builds it")
-    sys.exit(77)
+    skip("the laboratory is not built; run/lab.sh builds it")
 with browser() as chromium, open(WASM, "rb") as file:
     chromium.execute_async_script(OPEN, base64.b64encode(file.read()).decode())
     main(the_browser_runs_the_native_trace, a_step_back_undoes_a_step_on,

@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import Cluster, expect, main, run, until  # noqa: E402
+from cluster import Cluster, expect, main, run, skip, until  # noqa: E402
 
 
 def disk_limit():
@@ -37,8 +37,7 @@ def disk_full():
     needs no root."""
     inside = ["unshare", "--map-root-user", "--mount"]
     if run(*inside, "true")[0]:
-        print("disk_full: left out, this system allows no namespace")
-        return
+        skip("this system allows no user namespace")
     code, out, err = run(*inside, sys.executable, os.path.abspath(__file__),
                          "--mount", seconds=180)
     expect(code == 0, out + err)
@@ -86,4 +85,4 @@ if __name__ == "__main__":
         sys.argv.pop()
         main(small_disk)
     else:
-        main(disk_limit, disk_full)
+        main(disk_limit, apart=[disk_full])

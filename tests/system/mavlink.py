@@ -11,7 +11,6 @@ import contextlib
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
@@ -20,6 +19,7 @@ import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, ROOT, expect, main, npm, until  # noqa: E402
+from cluster import reserve_ports  # noqa: E402
 
 PACKAGES = ["node-mavlink@2.3.0"]
 ACCEPTED, REJECTED, DENIED = 0, 1, 2
@@ -73,20 +73,15 @@ class Talk:
         return self.wait_row(begin, **fields)
 
 
-def free_udp():
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 class Airfield:
     """A controller with pad A, and the aircraft JA01 on this pad."""
 
     def __init__(self, version, *passphrase):
         self.version, self.passphrase = version, passphrase
         self.where = tempfile.mkdtemp(prefix="perch-test-")
-        self.port = free_udp()
+        self.port, reserved = reserve_ports()
         self.stack = contextlib.ExitStack()
+        self.stack.enter_context(reserved)
 
     def __enter__(self):
         log = self.stack.enter_context(open(self.path("log"), "w"))
@@ -273,10 +268,7 @@ def impostor_without_key():
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as packages:
-        missing = npm(packages, PACKAGES)
-        if missing:
-            print("skipped: " + missing)
-            sys.exit(77)
+        npm(packages, PACKAGES)
         os.environ["NODE_PATH"] = os.path.join(packages, "node_modules")
         main(version_1, version_2, signed, new_key, refused_go_around,
              impostor, impostor_without_key)

@@ -15,7 +15,8 @@ import urllib.error
 import urllib.request
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, ROOT, Cluster, expect, main, run, until  # noqa: E402
+from cluster import BIN, ROOT, Cluster, expect, main, needs, run  # noqa: E402
+from cluster import until  # noqa: E402
 
 CONF = os.path.join(ROOT, "run", "conf")
 SAMPLE = re.compile(r"(\w+)(?:\{(.*)\})? (\S+)")
@@ -65,7 +66,8 @@ class Web:
 
 
 def lose_nodes():
-    """Return the metrics of all three moments."""
+    """Return the metrics of all three moments, and two answers as text: that of
+    a healthy perch-web, and that of one without a state."""
     with Cluster(nodes=3, traffic=10) as c:
         web = Web(c)
         until(web.is_well, 20, "perch-web is healthy")
@@ -80,9 +82,9 @@ def lose_nodes():
         c.stop("astray")
         moments = [web.samples()]
         check_numbers(moments[0], leader, shutil.disk_usage(c.dir).total)
-        text = web.get("/metrics")[1]
-        check_format(text)
-        check_dashboard(text)
+        texts = [web.get("/metrics")[1]]
+        for query in queries():  # the dashboard names metrics of perch-web
+            expect(names(query) <= names(texts[0]), query)
         c.script("kill", leader)
         another = until(lambda: web.nodes("down") == [leader] and
                         web.is_well() and web.nodes("leader"), 20,
@@ -102,13 +104,13 @@ def lose_nodes():
             expect(late.samples()[readers] == 1, "it reads events")
         until(lambda: late.samples()[readers] == 0, 20,
               "a reader has gone, although there is no news")
-        check_format(late.get("/metrics")[1])
+        texts.append(late.get("/metrics")[1])
         until(lambda: web.reasons() == ["behind", "quorum"], 30,
               "the state is old")
         c.script("restart", "all")
         until(web.is_well, 30, "perch-web is healthy again")
         until(late.is_well, 30, "the new one is healthy, too")
-    return moments
+    return moments, texts
 
 
 def check_numbers(samples, leader, disk):
@@ -133,19 +135,6 @@ def names(text):
 def promtool(*arguments, text=""):
     code, out, err = run("promtool", *arguments, input=text)
     expect(code == 0, out + err)
-
-
-def has_promtool():
-    if shutil.which("promtool"):
-        return True
-    print("left out: promtool is missing; install Debian's prometheus")
-    return False
-
-
-def check_format(text):
-    """The answer must follow the format and the conventions for names."""
-    if has_promtool():
-        promtool("check", "metrics", text=text)
 
 
 def moment(samples, used, rising):
@@ -208,15 +197,12 @@ def queries():
             yield target["expr"].replace("$__rate_interval", "1m")
 
 
-def check_dashboard(text):
-    """Its queries must be valid, and name metrics of perch-web."""
-    for query in queries():
-        expect(names(query) <= names(text), query)
-    if has_promtool():
-        promtool("check", "rules", "/dev/stdin", text=json.dumps({
-            "groups": [{"name": "dashboard", "rules": [
-                {"record": "query:%d" % i, "expr": query}
-                for i, query in enumerate(queries())]}]}))
+def check_dashboard():
+    """Its queries must be valid."""
+    promtool("check", "rules", "/dev/stdin", text=json.dumps({
+        "groups": [{"name": "dashboard", "rules": [
+            {"record": "query:%d" % i, "expr": query}
+            for i, query in enumerate(queries())]}]}))
 
 
 def scattered():
@@ -237,11 +223,16 @@ def scattered():
         until(web.is_well, 20, "perch-web is healthy again")
 
 
-def metrics():
-    moments = lose_nodes()
-    if has_promtool():
-        fire_alerts(*moments)
+def prometheus():
+    """Prometheus' own tool checks the format, the conventions for names, the
+    dashboard and the alerts."""
+    needs("promtool", "install Debian's prometheus")
+    moments, texts = lose_nodes()
+    for text in texts:
+        promtool("check", "metrics", text=text)
+    check_dashboard()
+    fire_alerts(*moments)
 
 
 if __name__ == "__main__":
-    main(metrics, scattered)
+    main(lose_nodes, scattered, apart=[prometheus])

@@ -134,8 +134,5 @@ def compare(packages, weeks):
 if __name__ == "__main__":
     random.seed(int(sys.argv[2]) if sys.argv[2:] else 1)
     with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where:
-        missing = npm(where, ["opening_hours@3.15.0"])
-        if missing:
-            print("skipped: " + missing)
-            sys.exit(77)
+        npm(where, ["opening_hours@3.15.0"])
         sys.exit(not compare(where, int(sys.argv[1]) if sys.argv[1:] else 200))

@@ -4,11 +4,10 @@ refusal, the past, a server that comes back, and the accessibility rules of
 axe-core. Exit code 77 (skipped) without Selenium.
 """
 import sys
-import tempfile
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from browser import Page, address, browser, is_accessible  # noqa: E402
-from cluster import Cluster, expect, main, npm, until  # noqa: E402
+from browser import Page, address, axe, browser  # noqa: E402
+from cluster import Cluster, expect, main, until  # noqa: E402
 
 
 def fork_heals(page):
@@ -159,11 +158,13 @@ def server_returns(c, page):
     page.sees("#state", "All 3 nodes", 60)
 
 
+def miners():
+    return Cluster(nodes=3, engine="pow", interval="500ms",
+                   bits="1f010000", chaos=True, web=True)
+
+
 def page():
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where, \
-            Cluster(nodes=3, engine="pow", interval="500ms",
-                    bits="1f010000", chaos=True, web=True) as c, \
-            browser() as driver:
+    with miners() as c, browser() as driver:
         view = Page(driver, address(c))
         late_node_is_no_fork(view)
         voters_need_no_leader(view)
@@ -174,16 +175,19 @@ def page():
         tabs_share_a_stream(view)
         worker_does_not_load(view)
         server_returns(c, view)
-        missing = npm(where, ["axe-core"])
-        if missing:
-            print("accessibility: left out: " + missing)
-        else:
-            is_accessible(view, where)
         errors = [row for row in driver.get_log("browser")
                   if row["level"] == "SEVERE" and
                   row["source"] not in ("network", "worker")]
         expect(errors == [], errors)
 
 
+def accessibility():
+    with axe() as is_accessible, miners() as c, browser() as driver:
+        view = Page(driver, address(c))
+        fork_heals(view)
+        refusal_is_explained(c, view)
+        is_accessible(view)
+
+
 if __name__ == "__main__":
-    main(page)
+    main(page, apart=[accessibility])

@@ -12,7 +12,7 @@ import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, LONG, SANITIZED, Cluster, expect, finals  # noqa: E402
-from cluster import has_ended, main, until  # noqa: E402
+from cluster import has_ended, main, skip, until  # noqa: E402
 
 UNSYNCED = os.path.join(BIN, "libperch-unsynced.so")
 CUTS = 5
@@ -92,6 +92,5 @@ def mined():
 
 if __name__ == "__main__":
     if SANITIZED or not os.path.exists(UNSYNCED):
-        print("skipped: no %s, or sanitizers, which come first" % UNSYNCED)
-        sys.exit(77)
+        skip("no %s, or sanitizers, which come first" % UNSYNCED)
     main(raft, *([mined] if LONG else []))

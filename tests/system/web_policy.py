@@ -1,15 +1,14 @@
 #!/usr/bin/env python3
 """tests/system/web_policy.py -- a port's rules and prices, and proposals, in
-the API of perch-web, in the observer and on the page. Without Selenium, the
-page is left out, and the exit code is 77 (skipped).
+the API of perch-web, in the observer and on the page.
 """
+import contextlib
 import os
 import sys
-import tempfile
 import time
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import BIN, Cluster, expect, main, npm, run, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 from keys import change_genesis  # noqa: E402
 from signer import Signer  # noqa: E402
 from web import RAW, Web  # noqa: E402
@@ -181,28 +180,10 @@ def page_follows(c, view):
         "%H:%M UTC+09:00", time.gmtime(BEGIN // 1000 + 9 * 3600)))
 
 
-def page_shows_it(c, web):
-    from browser import Page, browser, is_accessible  # exits without Selenium
-    with tempfile.TemporaryDirectory(prefix="perch-test-npm-") as where, \
-            browser() as driver:
-        view = Page(driver, "http://127.0.0.1:%d/" % web.port)
-        view.sees("#proposals", "1 of 2 keys have agreed: ")
-        rules_are_shown(view)
-        missing = npm(where, ["axe-core"])
-        if missing:
-            print("accessibility: left out: " + missing)
-        else:
-            is_accessible(view, where)
-            view.click("#sheet form button")
-            is_accessible(view, where)
-        page_follows(c, view)
-        week_is_shown(c, view)
-        errors = [row for row in driver.get_log("browser")
-                  if row["level"] == "SEVERE"]
-        expect(errors == [], errors)
-
-
-def web_policy():
+@contextlib.contextmanager
+def served():
+    """Yield a cluster with rules, outcomes and a proposal, and its perch-web.
+    Check its answers on the way."""
     with Cluster(nodes=1) as c:
         change_genesis(c, "nodes\n", "    second\n        key = %s\nnodes\n" %
                        c.new_wallet("second"))
@@ -210,10 +191,44 @@ def web_policy():
         c.wait_leader()
         web = Web(c)
         c.json["network"] = get(web, "status")["network"]["id"]  # for Signer
-        for test in (policy_is_served, outcomes_are_explained,
-                     proposal_is_served, page_shows_it):
+        for test in policy_is_served, outcomes_are_explained, proposal_is_served:
             test(c, web)
+        yield c, web
+
+
+@contextlib.contextmanager
+def shown():
+    """Yield that cluster, and its page with the sheet of a port's rules."""
+    from browser import Page, browser  # skips the test without Selenium
+    with served() as (c, web), browser() as driver:
+        view = Page(driver, "http://127.0.0.1:%d/" % web.port)
+        view.sees("#proposals", "1 of 2 keys have agreed: ")
+        rules_are_shown(view)
+        yield c, view
+
+
+def api():
+    with served():
+        pass
+
+
+def page():
+    with shown() as (c, view):
+        view.click("#sheet form button")
+        page_follows(c, view)
+        week_is_shown(c, view)
+        errors = [row for row in view.driver.get_log("browser")
+                  if row["level"] == "SEVERE"]
+        expect(errors == [], errors)
+
+
+def accessibility():
+    from browser import axe
+    with axe() as is_accessible, shown() as (_, view):
+        is_accessible(view)
+        view.click("#sheet form button")
+        is_accessible(view)
 
 
 if __name__ == "__main__":
-    main(web_policy)
+    main(api, apart=[page, accessibility])

@@ -463,15 +463,13 @@ static void replay_flight(struct view tlog, time_ms abort_at)
 	finish();
 }
 
-TEST(a_recorded_flight)
+TEST_APART(a_recorded_flight)
 {
 	static uint8_t bytes[1 << 16];
 	FILE *file = fopen(PERCH_VECTORS "/arducopter_flight.tlog", "r");
 
-	if (file == NULL) {
-		print_message("skipped: no vectors in " PERCH_VECTORS "\n");
-		skip();
-	}
+	if (file == NULL)
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	size_t size = fread(bytes, 1, sizeof(bytes), file);
 	fclose(file);
 

@@ -149,7 +149,7 @@ static bool verifies(
 	       odd_verify(&bare);
 }
 
-TEST(wycheproof)
+TEST_APART(wycheproof)
 {
 	char *text = read_vectors(PERCH_VECTORS "/wycheproof_ed25519.json");
 	static char key[TEXT_MAX], message[TEXT_MAX], signature[TEXT_MAX];
@@ -158,7 +158,7 @@ TEST(wycheproof)
 	char name[16];
 
 	if (text == NULL)
-		skip();
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	const char *at = text;
 	while ((at = next_pair(at, name, value)) != NULL) {
 		if (strcmp(name, "pk") == 0) {

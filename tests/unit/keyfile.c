@@ -162,14 +162,14 @@ TEST(others_must_not_read_it)
 
 /* systemd and Kubernetes give a service keys that belong to root, and that a
  * group may read. The service cannot change their mode. */
-TEST(root_gives_a_key_to_a_group)
+TEST_APART(root_gives_a_key_to_a_group)
 {
 	const uid_t nobody = 65534;
 	struct keypair pair = pair_of(5);
 	struct keypair got;
 
 	if (geteuid() != 0)
-		skip();
+		unit_skip("only root can give a file to another group");
 	assert_int_equal(keyfile_save(file("l"), &pair, NULL, why), ERR_OK);
 	assert_int_equal(chown(file("l"), 0, nobody), 0);
 	assert_int_equal(chmod(top, 0755), 0);

@@ -234,16 +234,14 @@ static bool follows(const uint8_t header[80], const uint8_t parent[80])
 	return memcmp(header + 4, hash, 32) == 0;
 }
 
-TEST(bitcoins_first_blocks)
+TEST_APART(bitcoins_first_blocks)
 {
 	static uint8_t headers[HEADERS_MAX][80];
 	size_t count = headers_of("bitcoin_blocks_1-255.bz2", headers, 0);
 	struct number work = {{0}};
 
-	if (count == 0) {
-		print_message("skipped: no vectors in " PERCH_VECTORS "\n");
-		skip();
-	}
+	if (count == 0)
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	assert_int_equal(count, 255);
 	for (size_t i = 0; i < count; i++) {
 		struct number one = work_of_bits(get_32(headers[i] + 72));
@@ -271,7 +269,7 @@ static pow_index grow(struct pow_tree *tree, const uint8_t header[80])
 /* The main chain has blocks 0 to 4. Blocks 3A, 4A and 5A leave it after block
  * 2. Both branches have equal work at equal length. With one block more, the
  * second branch has more work. */
-TEST(bitcoins_fork_in_a_tree)
+TEST_APART(bitcoins_fork_in_a_tree)
 {
 	static uint8_t headers[HEADERS_MAX][80];
 	size_t count =
@@ -283,8 +281,7 @@ TEST(bitcoins_fork_in_a_tree)
 
 	if (count == 0) {
 		free(tree);
-		print_message("skipped: no vectors in " PERCH_VECTORS "\n");
-		skip();
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	}
 	assert_int_equal(count, 5);
 	count = headers_of("bitcoin_fork_blk_3A.dat.bz2", headers, count);

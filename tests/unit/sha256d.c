@@ -66,7 +66,7 @@ TEST(genesis)
 
 /* Each real header meets its target and names the previous header, and the
  * search finds its nonce again. */
-TEST(bitcoin)
+TEST_APART(bitcoin)
 {
 	uint8_t before[32], hash[32], start[8], header[MINED_HEADER_SIZE];
 	static uint8_t rest[1 << 20];
@@ -74,7 +74,7 @@ TEST(bitcoin)
 	FILE *file = fopen(PERCH_VECTORS "/bitcoin_blocks_1-255.bz2", "r");
 
 	if (file == NULL)
-		skip();
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	fclose(file);
 	file = popen("python3 -c 'import bz2, sys; sys.stdout.buffer.write("
 		     "bz2.open(\"" PERCH_VECTORS

@@ -54,6 +54,17 @@
 	}                                                                      \
 	static void test_##name(__attribute__((unused)) void **unit_state)
 
+/* Define a test that needs something that a machine may lack. It runs only if
+ * the command line names it, and ctest runs it as unit_FILE_NAME. So the file's
+ * other tests pass while this one calls unit_skip(). */
+#define TEST_APART(name)                                                       \
+	static void test_##name(void **);                                      \
+	UNIT_EARLY static void unit_add_##name(void)                           \
+	{                                                                      \
+		unit_add_apart(#name, test_##name);                            \
+	}                                                                      \
+	static void test_##name(__attribute__((unused)) void **unit_state)
+
 /* Run two functions before and after each test, even if the test fails, or once
  * before and after all tests. Either function may be NULL. */
 #define AROUND_EACH(before, after)                                             \
@@ -68,6 +79,10 @@ struct unit_around {
 extern const struct unit_around unit_each, unit_all;
 
 void unit_add(const char *name, CMUnitTestFunction function);
+void unit_add_apart(const char *name, CMUnitTestFunction function);
+
+/* End a test that cannot run here. run/test.sh repeats the reason. */
+void unit_skip(const char *reason);
 
 /* Run all tests and return the exit code. A program with arguments defines its
  * own main(), which calls this. */

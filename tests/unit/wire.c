@@ -409,18 +409,15 @@ static bool accepts(const char *hex)
 	return true;
 }
 
-TEST(suite)
+TEST_APART(suite)
 {
 	FILE *file = fopen(PERCH_VECTORS "/msgpack-test-suite.json", "r");
 	unsigned values = 0, encodings = 0, accepted = 0, supported = 0;
 	bool profile = false, inside = false;
 	char line[1024], hex[512];
 
-	if (file == NULL) {
-		print_message("skipped: no %s\n",
-			PERCH_VECTORS "/msgpack-test-suite.json");
-		skip();
-	}
+	if (file == NULL)
+		unit_skip("no test vectors in " PERCH_VECTORS);
 	while (fgets(line, sizeof(line), file) != NULL) {
 		if (strncmp(line, "  {", 3) == 0) {
 			profile = false;

@@ -1,0 +1,26 @@
+#!/usr/bin/env python3
+"""tests/source/shell.py -- checks the shell scripts with shellcheck."""
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "support"))
+import repo  # noqa: E402
+
+
+def check(root):
+    done = subprocess.run(
+        ["shellcheck", "-S", "warning", "-f", "gcc", "-x", *repo.scripts(root)],
+        cwd=root, check=False, capture_output=True, text=True)
+    for path, line, text in re.findall(r"(.*?):(\d+):\d+: (.*)", done.stdout):
+        yield path, int(line), text
+
+
+if __name__ == "__main__":
+    if not shutil.which("shellcheck"):
+        print("skipped: there is no shellcheck; install Debian's shellcheck")
+        sys.exit(77)
+    repo.main(check, "shell")
