@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """run/bench/airway.py -- measures what perch-airway adds to a reservation.
 
-    run/bench/airway.py [TURNS [NODES]]
+    run/bench.sh airway [TURNS [NODES]]
 
 The wallet's library (perch-load --prove, on an open connection) and POST
 /reserve take turns: each makes 50 reservations a second for 2 seconds, TURNS

@@ -2,7 +2,7 @@
 """run/bench/airway_fairness.py -- measures a booking through perch-airway while
 another company calls at its full speed.
 
-    run/bench/airway_fairness.py [NODES [FLOOD...]]
+    run/bench.sh airway-flood [NODES [FLOOD...]]
 
 Alice has 3,072 reservations, and floods over 60 connections, in one way after
 the other (support/airway_floods.py). Bob books 50 landings, 20 ms apart: on the

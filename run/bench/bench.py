@@ -13,6 +13,7 @@ import sys
 import tempfile
 
 import machine
+import named
 import peers
 import plot
 import report
@@ -25,9 +26,11 @@ MANY = ("--flight", 64, "--wallets", 64)
 
 def parse():
     parser = argparse.ArgumentParser(
-        prog="run/bench.sh", allow_abbrev=False, description="Measure Perch"
-        " and the limits of this machine in one run, and print a table that"
-        " compares them. Nothing else should run meanwhile.")
+        prog="run/bench.sh", allow_abbrev=False, epilog=named.help_text(),
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        description="Measure Perch and the limits of this machine in one run,"
+        " and print a table that\ncompares them. Nothing else should run"
+        " meanwhile.")
     parser.add_argument("--seconds", type=int, default=5, metavar="N",
                         help="duration of each measurement (5)")
     parser.add_argument("--out", metavar="DIR", help="directory for the raw"
@@ -61,14 +64,14 @@ def parse():
     return options
 
 
-def prepare(options):
+def prepare(has_peers, builds=()):
     """Install missing packages, and build Perch unless PERCH_BIN names the
     programs to measure."""
     commands = [["run/setup.sh"]]
-    if options.peers or options.docs:
+    if has_peers:
         commands.append(["run/setup.sh", "peers"])
     if "PERCH_BIN" not in os.environ:
-        commands.append(["run/build.sh", "programs"])
+        commands += [["run/build.sh", "programs"], *builds]
     for command in commands:
         if subprocess.run(command, cwd=machine.ROOT, check=False).returncode:
             sys.exit(1)
@@ -205,8 +208,14 @@ def main():
         sys.exit(128 + number)
     for number in signals:
         signal.signal(number, end)
+
+    name, *arguments = sys.argv[1:] or [None]
+    if name in named.BENCHMARKS and not {"-h", "--help"} & set(arguments):
+        prepare(False, named.builds(name))
+        named.run(name, arguments)
+
     options = parse()
-    prepare(options)
+    prepare(options.peers or options.docs)
     run(options)
 
 

@@ -2,7 +2,7 @@
 """run/bench/clearance.py -- measures the time until a clearance is final, and
 until a request for a contested pad is final.
 
-    run/bench/clearance.py [SAMPLES [SECONDS]]
+    run/bench.sh clearance [SAMPLES [SECONDS]]
 
 The cluster has 5 nodes and simulated controllers. Clearances: the time from an
 operator's request until the controller has the final, signed clearance, SAMPLES

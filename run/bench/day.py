@@ -2,7 +2,7 @@
 """run/bench/day.py -- measures how long real programs need for the ledger of
 a city's day.
 
-    run/bench/day.py [HOURS [DIR]]
+    run/bench.sh catch-up [HOURS [DIR]]
 
 First perch-bench-day writes the chain of HOURS (24). This takes some minutes and
 is not measured. The chain stays in DIR for the next run; without DIR, it is

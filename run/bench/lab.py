@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """run/bench/lab.py -- the laboratory's speed on a phone's processor.
 
-usage: run/bench/lab.py [SLOWDOWN]
+usage: run/bench.sh lab [SLOWDOWN]
 
 Chromium runs SLOWDOWN times slower (default 4). Five nodes of each engine have
 run for a minute. The table has the time from a click on "one step back" to the

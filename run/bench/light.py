@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """run/bench/light.py -- what Perch costs a small machine.
 
-usage: run/bench/light.py idle [SECONDS [OPTION...]]
-       run/bench/light.py web [SECONDS]
+usage: run/bench.sh idle [SECONDS [OPTION...]]
+       run/bench.sh web [SECONDS]
 
 idle: wake-ups and processor time of each program in a network without
 transactions. The options go to run/cluster.sh, like --engine bft.
@@ -34,7 +34,8 @@ class Demo(machine.Running):
                               *words, "--dir", self.path("cluster"))
 
     def start(self):
-        self.command("up", "--web", *self.options)
+        self.command("up", "--web", "--port-base", self.first_port,
+                     *self.options)
 
     def running(self):
         return []

@@ -1,5 +1,5 @@
 """run/bench/plot.py -- draws how the cost of a transaction grows, for
-README.md.
+run/docs/internals/performance.md.
 
 The four panels have one scale. The colours have enough contrast on white and on
 black.

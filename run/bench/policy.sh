@@ -7,7 +7,7 @@
 # With --check PROGRAM, fail if hours, daylight and 8 rules add more than 5 %.
 set -eu
 cd "$(dirname "$0")/../.."
-program=${2:-build/release/bin/perch-bench-policy}
+program=${2:-${PERCH_BIN:-build/release/bin}/perch-bench-policy}
 out=$(mktemp)
 trap 'rm -f "$out"' EXIT
 
@@ -30,10 +30,16 @@ compare() {
 }
 
 if [ "${1:-}" = --check ]; then
-	command -v valgrind >/dev/null || exit 77
+	command -v valgrind >/dev/null || {
+		echo "skipped: there is no valgrind; install Debian's valgrind"
+		exit 77
+	}
 	policies=all lives=200
 else
-	ninja -C build/release --quiet perch-bench-policy
+	command -v valgrind >/dev/null || {
+		echo "run/bench.sh: policy needs valgrind; install it" >&2
+		exit 1
+	}
 	policies="rules all" lives="500 2000 7500"
 fi
 
