@@ -16,6 +16,7 @@
 #include "config/genesis.h"
 #include "contract/contract.h"
 #include "contract/refusal.h"
+#include "controller/core/query.h"
 #include "service/nearest.h"
 #include "service/process.h"
 

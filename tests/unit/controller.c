@@ -4,6 +4,7 @@
 #include "core_fixture.h"
 
 #include "base/random.h"
+#include "controller/core/query.h"
 
 TEST(nothing_moves_before_it_is_final)
 {

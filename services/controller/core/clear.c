@@ -3,10 +3,15 @@
  * Requests become clearances on the ledger, and clearances that are proved
  * become orders to the pad driver.
  */
-#include "internal.h"
+#include "clear.h"
 
 #include <stdio.h>
 #include <string.h>
+
+#include "actions.h"
+#include "facts.h"
+#include "permit.h"
+#include "query.h"
 
 enum { PREPARE_RETRY_MS = 2 * CORE_RETRY_MS };
 
@@ -24,11 +29,6 @@ static enum perch_movement movement_of(
 			       strcmp(state->aircraft, r->aircraft) == 0
 		       ? PERCH_DEPARTURE
 		       : PERCH_ARRIVAL;
-}
-
-bool core_same_group(const struct core *core, size_t a, size_t b)
-{
-	return strcmp(core->port.pads[a].group, core->port.pads[b].group) == 0;
 }
 
 /* True if another aircraft is cleared for the same approach (pad group), or
@@ -128,32 +128,6 @@ static enum core_obstacle find_obstacle(
 	return obstacle == OBSTACLE_NONE && is_unready(core, reservation)
 		       ? OBSTACLE_UNREADY
 		       : obstacle;
-}
-
-bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
-	enum core_obstacle obstacle, struct core_actions *out)
-{
-	struct core_action *action = core_add_action(out, ACTION_OBSTACLE, pad);
-
-	if (action == NULL)
-		return false;
-	action->obstacle = obstacle;
-	action->tx = core_tx_of(CORE_TX_NONE, pad, reservation);
-	memcpy(action->tx.aircraft, reservation->ledger.aircraft,
-		sizeof(action->tx.aircraft));
-	return true;
-}
-
-void core_report_obstacle(struct core_reservation *reservation, size_t pad,
-	enum core_obstacle obstacle, struct core_actions *out)
-{
-	if (reservation->reported_obstacle == obstacle &&
-		reservation->obstacle_nonce == reservation->ledger.nonce)
-		return;
-	reservation->reported_obstacle = obstacle;
-	reservation->obstacle_nonce = reservation->ledger.nonce;
-	if (obstacle != OBSTACLE_NONE)
-		core_add_obstacle(reservation, pad, obstacle, out);
 }
 
 void core_report_dispute(
@@ -442,15 +416,4 @@ void core_decide_movements(struct core *core, struct core_actions *out)
 			prepare(core, reservation, out);
 	}
 	answer_requests(core, out);
-}
-
-/* ---- names for output ---- */
-
-const char *core_tx_name(enum core_tx_kind kind)
-{
-	static const char *const names[] = {"none", "clear", "revoke",
-		"go_around", "departed", "stayed", "landed", "vacated",
-		"report_weather", "unusable", "usable"};
-
-	return names[kind];
 }

@@ -5,110 +5,22 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions.h"
 #include "base/check.h"
+#include "clear.h"
 #include "contract/contract.h"
 #include "contract/refusal.h"
-#include "internal.h"
+#include "facts.h"
+#include "guard.h"
 #include "ledger/block.h"
+#include "permit.h"
+#include "query.h"
+#include "unusable.h"
 
 void core_start(struct core *core, const struct core_config *config)
 {
 	memset(core, 0, sizeof(*core));
 	core->config = *config;
-}
-
-struct core_action *core_add_action(
-	struct core_actions *out, enum core_action_type type, size_t pad)
-{
-	struct core_action *action;
-
-	if (out->count == CORE_ACTIONS_MAX)
-		return NULL;
-	action = &out->items[out->count++];
-	*action = (struct core_action){.type = type, .pad = pad};
-	return action;
-}
-
-/* ---- making transactions ---- */
-
-static bool same_id(const struct perch_id *a, const struct perch_id *b)
-{
-	return memcmp(a, b, sizeof(*a)) == 0;
-}
-
-/*~ The ledger executes each transaction id only once, so a transaction can
- * safely be sent again. The id is not random: it is a hash of what the
- * transaction is about, such as the port, the reservation and the number of the
- * request. A controller that is killed between `clear` and `landed` restarts
- * without any state of its own. It sends the same transaction again, and so
- * gets the result of the first one. Only after the ledger has refused a
- * transaction is it tried again under another id. */
-static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
-	uint64_t about, unsigned attempt)
-{
-	uint64_t numbers[] = {(uint64_t)tx->kind, tx->nonce, about, attempt};
-	const char *pad = core->port.pads[tx->pad].name;
-	struct view parts[] = {view_text("perch-controller"),
-		view_text(core->config.port), view_of("", 1), view_text(pad),
-		view_of("", 1),
-		view_of(&tx->reservation, sizeof(tx->reservation)),
-		view_of(numbers, sizeof(numbers)), view_text(tx->aircraft)};
-	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
-	struct perch_id id;
-
-	memcpy(&id, &hash, sizeof(id));
-	return id;
-}
-
-struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
-	const struct core_reservation *reservation)
-{
-	struct core_tx tx = {.kind = kind, .pad = pad};
-
-	if (reservation == NULL)
-		return tx;
-	tx.has_reservation = true;
-	tx.reservation = reservation->ledger.id;
-	tx.nonce = reservation->ledger.nonce;
-	return tx;
-}
-
-static bool same_tx(const struct core_tx *a, const struct core_tx *b)
-{
-	return a->kind == b->kind && a->nonce == b->nonce &&
-	       same_id(&a->reservation, &b->reservation);
-}
-
-bool core_submit(struct core *core, struct pending_submit *pending,
-	const struct core_tx *tx, uint64_t about, struct core_actions *out)
-{
-	struct core_action *action;
-
-	if (pending->is_sent)
-		return false;
-	if (!same_tx(&pending->tx, tx))
-		pending->attempt = 0;
-	else if (core->now < pending->retry_at)
-		return false;
-	action = core_add_action(out, ACTION_SUBMIT, tx->pad);
-	if (action == NULL)
-		return false;
-	pending->tx = *tx;
-	pending->tx.id = tx_id(core, tx, about, pending->attempt);
-	pending->tx.valid_until = core->now + CORE_VALID_MS;
-	pending->is_sent = true;
-	pending->id_was_used = false;
-	pending->retry_at = core->now + CORE_ASK_MS;
-	action->tx = pending->tx;
-	return true;
-}
-
-/* ---- finding pads and reservations ---- */
-
-bool core_is_synced(const struct core *core)
-{
-	return core->has_ledger && core->synced_at > 0 &&
-	       core->now - core->synced_at <= CORE_SYNCED_MS;
 }
 
 bool core_may_rest(const struct core *core)
@@ -128,69 +40,6 @@ bool core_may_rest(const struct core *core)
 			return false;
 	}
 	return true;
-}
-
-bool core_pad_is_fresh(const struct core *core, size_t pad)
-{
-	const struct pad_state *state = &core->pads[pad].state;
-
-	return state->is != PAD_UNKNOWN &&
-	       core->now - state->measured <= CORE_MEASURED_MS &&
-	       state->measured - core->now <= CORE_MEASURED_MS;
-}
-
-int core_pad_named(const struct core *core, const char *name)
-{
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (strcmp(core->port.pads[i].name, name) == 0)
-			return (int)i;
-	}
-	return -1;
-}
-
-struct core_reservation *core_find(struct core *core, const struct perch_id *id)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		if (same_id(&core->reservations[i].ledger.id, id))
-			return &core->reservations[i];
-	}
-	return NULL;
-}
-
-static bool is_on_pad(const struct perch_reservation *r)
-{
-	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
-	       (r->state == PERCH_CONTINGENT && (r->flags & PERCH_ON_PAD) != 0);
-}
-
-struct core_reservation *core_occupant(struct core *core, size_t pad)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-
-		if (reservation->pad == pad && is_on_pad(&reservation->ledger))
-			return reservation;
-	}
-	return NULL;
-}
-
-bool core_is_cleared(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	return reservation->ledger.state == PERCH_CLEARED &&
-	       core->now < reservation->ledger.until;
-}
-
-struct core_reservation *core_find_cleared(struct core *core, size_t pad)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-
-		if (reservation->pad == pad &&
-			core_is_cleared(core, reservation))
-			return reservation;
-	}
-	return NULL;
 }
 
 /* ---- processing events ---- */
@@ -304,7 +153,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 		core->count++;
 		*reservation = none;
 		for (size_t j = 0; j < old_count; j++) {
-			if (same_id(&old[j].ledger.id, &r->id))
+			if (core_same_id(&old[j].ledger.id, &r->id))
 				*reservation = old[j];
 		}
 		reservation->ledger = *r;
@@ -437,20 +286,20 @@ static struct pending_submit *find_pending(
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct pending_submit *pending = &core->pads[i].pending;
 
-		if (pending->is_sent && same_id(&pending->tx.id, id))
+		if (pending->is_sent && core_same_id(&pending->tx.id, id))
 			return pending;
 		pending = &core->pads[i].outage.pending;
-		if (pending->is_sent && same_id(&pending->tx.id, id))
+		if (pending->is_sent && core_same_id(&pending->tx.id, id))
 			return pending;
 	}
 	for (size_t i = 0; i < core->count; i++) {
 		struct pending_submit *pending = &core->reservations[i].pending;
 
-		if (pending->is_sent && same_id(&pending->tx.id, id))
+		if (pending->is_sent && core_same_id(&pending->tx.id, id))
 			return pending;
 	}
 	return core->weather_report.is_sent &&
-			       same_id(&core->weather_report.tx.id, id)
+			       core_same_id(&core->weather_report.tx.id, id)
 		       ? &core->weather_report
 		       : NULL;
 }
@@ -558,19 +407,6 @@ static void on_tx_status(struct core *core, const struct core_event *event,
 		core_rule_refused(core, pending, event->outcome);
 	pending->attempt++;
 	pending->retry_at = core->now + retry_delay(pending, event->code);
-}
-
-bool core_is_unusable(const struct core_pad *pad)
-{
-	return pad->refused_since != 0 && !pad->state.is_weather;
-}
-
-bool core_was_occupied(const struct core_pad *pad)
-{
-	return pad->was_measured &&
-	       (pad->state.is == PAD_OCCUPIED ||
-		       (pad->state.is == PAD_UNKNOWN &&
-			       pad->state.aircraft[0] != '\0'));
 }
 
 static void on_pads(struct core *core, const struct core_event *event)
@@ -690,4 +526,13 @@ void core_step(struct core *core, const struct core_event *event,
 	}
 
 	decide(core, out);
+}
+
+const char *core_tx_name(enum core_tx_kind kind)
+{
+	static const char *const names[] = {"none", "clear", "revoke",
+		"go_around", "departed", "stayed", "landed", "vacated",
+		"report_weather", "unusable", "usable"};
+
+	return names[kind];
 }

@@ -259,8 +259,6 @@ void core_start(struct core *core, const struct core_config *config);
 void core_step(struct core *core, const struct core_event *event,
 	struct core_actions *out);
 
-/* True if the core has the newest ledger and may issue clearances. */
-bool core_is_synced(const struct core *core);
 /* True if no reservation is near and all pads are in order. Then the passing of
  * time causes no action. */
 bool core_may_rest(const struct core *core);

@@ -3,12 +3,14 @@
  *
  * An event is a difference between the ledger and the measurements.
  */
-#include "internal.h"
+#include "facts.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "actions.h"
 #include "contract/contract.h"
+#include "query.h"
 
 enum { SHORT_WINDOW_MS = 5 * 60000 }; /* a go-around at a busy port */
 

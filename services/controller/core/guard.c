@@ -6,9 +6,14 @@
  * reports the pad as unusable (unusable.c). An aircraft in the air that
  * has waited too long is sent to another pad.
  */
-#include "internal.h"
+#include "guard.h"
 
 #include <string.h>
+
+#include "actions.h"
+#include "facts.h"
+#include "query.h"
+#include "unusable.h"
 
 /* A reservation that begins within this time makes a pad's state matter. */
 enum { NEAR_MS = 60000 };
@@ -22,15 +27,6 @@ static void revoke(struct core *core, size_t pad,
 		core_add_action(out, ACTION_ABORT, pad);
 		core->pads[pad].has_order = false;
 	}
-}
-
-bool core_is_waiting(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	return core_is_cleared(core, reservation) ||
-	       (r->state == PERCH_CONFIRMED && r->asked != 0 &&
-		       r->start <= core->now && core->now < r->end);
 }
 
 static bool is_taking_off(

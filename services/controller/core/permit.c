@@ -5,9 +5,12 @@
  * clearance or the emergency is final. Nothing moves before a certificate
  * proves it.
  */
-#include "internal.h"
+#include "permit.h"
 
 #include <string.h>
+
+#include "actions.h"
+#include "query.h"
 
 /* Return the number that a permit of this reservation must have: the number of
  * the last request or, in an emergency, the reservation's version. */

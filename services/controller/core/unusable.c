@@ -6,23 +6,20 @@
  * trouble doubles the time for which the pad must be in order again. So a
  * device that flickers, or refuses each take-off, causes few blocks.
  */
-#include "internal.h"
+#include "unusable.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "actions.h"
 #include "contract/state.h"
+#include "query.h"
 
 enum {
 	REPEAT_MS = 60000, /* least time between two reports of one trouble */
 	CALM_MS = 10 * 60000, /* a trouble after this long is a first one */
 	DOUBLINGS_MAX = 5,    /* a delay grows to 32 times at most */
 };
-
-bool core_is_reported(const struct core_pad *pad)
-{
-	return pad->ledger.unusable[0] != '\0';
-}
 
 static int64_t doubled(int64_t time, unsigned count)
 {

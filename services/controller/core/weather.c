@@ -13,8 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions.h"
 #include "contract/policy/policy.h"
-#include "internal.h"
+#include "query.h"
 
 enum {
 	MEASURE_MAX = 100000, /* `measure` in policy.cddl */

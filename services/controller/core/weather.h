@@ -53,4 +53,31 @@ struct weather_watch {
 	int64_t sent_at;           /* 0: an earlier process has sent it */
 };
 
+/* core.h includes this header. */
+struct core;
+struct core_actions;
+struct core_event;
+struct core_reservation;
+struct pending_submit;
+
+/* Store the port's weather: the worst values that its pads have measured. */
+void core_weather_measured(struct core *core, const struct pad_state *states);
+/* Return the weather to report with a `clear`. */
+struct core_weather core_weather_to_report(const struct core *core);
+/* Note that a transaction with this weather was sent. */
+void core_weather_sent(struct core *core, const struct core_weather *weather);
+/* True if a value that a rule reads is measured for less than a report's span,
+ * as after a restart. Then it may be a lull. */
+bool core_weather_is_new(const struct core *core);
+/* Keep the ledger's report true, and name the values that rules lack. */
+void core_report_weather(struct core *core, struct core_actions *out);
+/* Process the refusal of a `clear` by a rule. */
+void core_rule_refused(struct core *core, const struct pending_submit *pending,
+	const struct perch_outcome *outcome);
+/* Process the event CORE_RULES. */
+void core_rules_changed(struct core *core, const struct core_event *event);
+/* True if a rule has refused this request, and it is too early to try again. */
+bool core_waits_for_weather(
+	const struct core *core, const struct core_reservation *reservation);
+
 #endif

@@ -1,0 +1,30 @@
+/* controller/core/actions.h -- appends transactions and obstacles to the list
+ * of actions. */
+#ifndef PERCH_CONTROLLER_CORE_ACTIONS_H
+#define PERCH_CONTROLLER_CORE_ACTIONS_H
+
+#include "core.h"
+
+/* Append an action. Return NULL if the list is full: most callers then try
+ * again at the next event. */
+struct core_action *core_add_action(
+	struct core_actions *out, enum core_action_type type, size_t pad);
+/* Prepare a transaction about a reservation, or about the pad if reservation is
+ * NULL. */
+struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
+	const struct core_reservation *reservation);
+/* Send a transaction. Return false if the previous one is unanswered, or if the
+ * same one was refused a moment ago. `about`: a number that distinguishes the
+ * transaction from earlier ones of its kind. */
+bool core_submit(struct core *core, struct pending_submit *pending,
+	const struct core_tx *tx, uint64_t about, struct core_actions *out);
+
+/* Append an ACTION_OBSTACLE. Return false if the list is full. */
+bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
+	enum core_obstacle obstacle, struct core_actions *out);
+/* Report why the reservation's aircraft must not move now, unless the last
+ * report for the same request gave the same reason. */
+void core_report_obstacle(struct core_reservation *reservation, size_t pad,
+	enum core_obstacle obstacle, struct core_actions *out);
+
+#endif

@@ -1,0 +1,13 @@
+/* controller/core/unusable.h -- reports pads that cannot be used now. */
+#ifndef PERCH_CONTROLLER_CORE_UNUSABLE_H
+#define PERCH_CONTROLLER_CORE_UNUSABLE_H
+
+#include "core.h"
+
+/* Bring the ledger up to date about the pad's trouble; reason NULL: none. */
+void core_report_trouble(struct core *core, size_t pad, const char *reason,
+	struct core_actions *out);
+/* Process a granted CORE_TX_UNUSABLE or CORE_TX_USABLE. */
+void core_on_report(struct core *core, const struct core_tx *tx);
+
+#endif
