@@ -1,46 +1,19 @@
 /* controller/drivers/mqtt/dji.c -- the dialect of DJI's docks: their messages
  * and questions.
  */
-#include "dji.h"
-
 #include <stdio.h>
 #include <string.h>
 
+#include "dji_aircraft.h"
+#include "dji_call.h"
+#include "dji_landing.h"
+#include "dji_read.h"
+#include "dji_settings.h"
+#include "dji_task.h"
+
 enum { COVER_CLOSED = 0, COVER_FAULTY = 3, HEAVY_RAIN = 3 };
 
-static const struct {
-	int64_t code;
-	struct phrase reason;
-} errors[] = {
-	{314003, {"the route file has a wrong format",
-			 "経路ファイルの形式が不正"}},
-	{316016, {"the landing timed out; look for the aircraft",
-			 "着陸が時間切れ。機体の確認を"}},
-	{316026,
-		{"the dock's emergency stop is pressed", "ドックが非常停止中"}},
-	{316050, {"the aircraft has landed outside: low battery",
-			 "電池不足でドック外に着陸"}},
-	{316051, {"the aircraft has landed outside the dock",
-			 "機体がドック外に着陸"}},
-	{316052, {"the aircraft flies to its alternate site",
-			 "機体が予備着陸点へ移動"}},
-	{316053, {"a pilot has landed the aircraft outside",
-			 "操縦者がドック外に着陸"}},
-	{319001, {"the dock is busy with another task", "ドックは別の作業中"}},
-	{322283, {"somebody has called the aircraft back",
-			 "帰還の指示で経路を中断"}},
-	{514107, {"the dock's cover does not open", "ドックの蓋が開きません"}},
-	{514108, {"the dock's cover does not close", "ドックの蓋が閉じません"}},
-	{514121,
-		{"the dock's emergency stop is pressed", "ドックが非常停止中"}},
-	{514134, {"heavy rain at the dock", "ドックで強い雨"}},
-	{514135, {"too much wind at the dock", "ドックで強い風"}},
-	{514159, {"an aircraft is in the landing dock",
-			 "着陸先のドックに機体あり"}},
-};
-
 static const struct phrase
-	other_error = {"the dock refuses", "ドックが拒否"},
 	stopped = {"the dock's emergency stop is pressed",
 		"ドックの非常停止が押されています"},
 	stuck = {"the dock's cover is stuck", "ドックの蓋が動きません"},
@@ -49,114 +22,6 @@ static const struct phrase
 	rain = {"heavy rain at the dock", "ドックで強い雨が降っています"},
 	left_open = {"the dock is open, so something may lie in it",
 		"ドックが開いていて中が不明です"};
-
-struct dji_dock *dji_dock(const struct mqtt *m, size_t pad)
-{
-	return &((struct dji *)m->own)->docks[pad];
-}
-
-struct dji_dock *dji_find(const struct mqtt *m, const char *serial)
-{
-	struct dji *dji = m->own;
-	for (size_t i = 0; i < dji->count; i++) {
-		if (strcmp(dji->docks[i].serial, serial) == 0)
-			return &dji->docks[i];
-	}
-	return NULL;
-}
-
-static struct aircraft_id id_or_none(const char *text)
-{
-	struct aircraft_id id;
-
-	return aircraft_id_read(&id, view_text(text)) == ERR_OK
-		       ? id
-		       : (struct aircraft_id){""};
-}
-
-struct aircraft_id dji_name(const struct mqtt *m, const char *serial)
-{
-	const struct dji *dji = m->own;
-	struct aircraft_id id = id_or_none(serial);
-	const cJSON *name;
-
-	cJSON_ArrayForEach (name, message_at(dji->settings, "aircraft")) {
-		if (strcmp(id_or_none(name->string).text, id.text) == 0)
-			return id_or_none(name->valuestring);
-	}
-	return id;
-}
-
-void dji_translate(
-	const struct mqtt *m, int64_t code, char out[DRIVER_REASON_SIZE])
-{
-	const struct phrase *reason = &other_error;
-	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
-		if (errors[i].code == code)
-			reason = &errors[i].reason;
-	}
-	snprintf(out, DRIVER_REASON_SIZE, code > 0 ? "%s (DJI %lld)" : "%s",
-		mqtt_localize(m, reason), (long long)code);
-}
-
-/* ---- commands and replies ---- */
-
-static cJSON *envelope(const struct mqtt *m, const char *tid, const char *bid,
-	const char *method, cJSON *data)
-{
-	cJSON *json = cJSON_CreateObject();
-	cJSON_AddStringToObject(json, "tid", tid);
-	cJSON_AddStringToObject(json, "bid", bid);
-	cJSON_AddNumberToObject(json, "timestamp", (double)m->now);
-	cJSON_AddStringToObject(json, "method", method);
-	cJSON_AddItemToObject(json, "data", data);
-	return json;
-}
-
-void dji_end_call(struct dji_dock *dock)
-{
-	cJSON_Delete(dock->call.message);
-	dock->call = (struct dji_call){0};
-}
-
-void dji_call(struct mqtt *m, size_t pad, const char *method, cJSON *data)
-{
-	struct dji_dock *dock = dji_dock(m, pad);
-	char tid[DIALECT_UUID_SIZE], bid[DIALECT_UUID_SIZE];
-	dji_end_call(dock);
-	dock->call.message = envelope(
-		m, mqtt_uuid(tid, NULL), mqtt_uuid(bid, NULL), method, data);
-	dock->call.since = m->now;
-}
-
-bool dji_repeat_call(struct mqtt *m, size_t pad)
-{
-	struct dji_dock *dock = dji_dock(m, pad);
-	const char *method = message_text(dock->call.message, "method");
-
-	if (!mqtt_is_recent(m, dock->call.since, DIALECT_ANSWER_MS))
-		return false;
-	/* DJI does not say what this command does to an aircraft in the air. */
-	if (strcmp(method, "flighttask_stop") == 0 &&
-		dji_aircraft_flies(m, pad))
-		return true;
-	if (mqtt_is_recent(m, dock->call.sent_at, DIALECT_REPEAT_MS))
-		return true;
-
-	dock->call.sent_at = m->now;
-	mqtt_publish(m, cJSON_Duplicate(dock->call.message, true), DELIVER_NOW,
-		DJI_TOPIC, dock->serial, "services");
-	return true;
-}
-
-static void reply(
-	struct mqtt *m, const char *topic, const cJSON *to, cJSON *data)
-{
-	mqtt_publish(m,
-		envelope(m, message_text(to, "tid"), message_text(to, "bid"),
-			message_text(to, "method"), data),
-		DELIVER_NOW, "%s_reply", topic);
-}
 
 /* Return the data of a reply. It takes `output`; NULL: the request fails. */
 static cJSON *result_of(cJSON *output)
@@ -283,7 +148,7 @@ static void confirm(struct mqtt *m, const char *topic, const cJSON *json)
 	if (message_read_flag(&reader, &is_needed, "need_reply") !=
 			VALUE_ABSENT &&
 		is_needed)
-		reply(m, topic, json, result_of(cJSON_CreateObject()));
+		dji_reply(m, topic, json, result_of(cJSON_CreateObject()));
 }
 
 /* Process a message on thing/product/SERIAL/`kind` of the pad's aircraft. */
@@ -315,6 +180,24 @@ static void on_aircraft(struct mqtt *m, size_t pad, const char *topic,
 	}
 }
 
+static void on_reply(struct mqtt *m, struct dji_dock *from, const cJSON *json)
+{
+	struct message_reader reader = {.object = json};
+	int64_t result = dji_read_reply(&reader);
+
+	/* Replies to other programs' commands have other forms. */
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		const cJSON *call = dji_dock(m, i)->call.message;
+		if (call == NULL || strcmp(message_text(call, "tid"),
+					    message_text(json, "tid")) != 0)
+			continue;
+
+		dji_note_unclear(m, from, &reader);
+		if (reader.unclear == NULL)
+			dji_task_answered(m, i, from, result);
+	}
+}
+
 /* Do the same for a dock. */
 static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 	const char *kind, const cJSON *json)
@@ -333,7 +216,7 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 				"flighttask_progress") == 0)
 		dji_read_progress(m, dock, json);
 	if (strcmp(kind, "services_reply") == 0)
-		dji_read_reply(m, dock, json);
+		on_reply(m, dock, json);
 	if (strcmp(kind, "services") == 0)
 		dji_landing_copy(m, dock, json);
 
@@ -348,7 +231,7 @@ static void on_dock(struct mqtt *m, struct dji_dock *dock, const char *topic,
 	else if (is_event || is_state)
 		confirm(m, topic, json);
 	if (data != NULL)
-		reply(m, topic, json, data);
+		dji_reply(m, topic, json, data);
 }
 
 static void dji_receive(
@@ -434,7 +317,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 	out->weather[WEATHER_WIND] = dock->wind;
 	out->by_air = dock->by_air;
 	out->is_bound = out->ready.is_arrival = true;
-	if (dji_landing_is_coming(dock))
+	if (dji_aircraft_is_coming(dock))
 		memcpy(out->ready.aircraft, dock->landing_aircraft,
 			DRIVER_NAME_SIZE);
 

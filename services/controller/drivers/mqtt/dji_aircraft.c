@@ -4,11 +4,13 @@
  * one aircraft for each dock: the one that flies in from another dock, or else
  * the paired one. So it reads nothing of other aircraft at the broker.
  */
-#include "dji.h"
+#include "dji_aircraft.h"
 
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "dji_read.h"
 
 static const char *const kinds[] = {"osd", "state", "events"};
 
@@ -19,6 +21,12 @@ enum {
 };
 
 static_assert(KINDS * PERCH_PADS_MAX <= BROKER_PLACES, "topics of aircraft");
+
+bool dji_aircraft_is_coming(const struct dji_dock *dock)
+{
+	return !dji_is_final(&dock->progress) && dock->landing[0] != '\0' &&
+	       strcmp(dock->progress.flight, dock->landing) == 0;
+}
 
 void dji_aircraft_follow(struct mqtt *m, size_t pad)
 {
@@ -73,7 +81,7 @@ static enum dji_phase phase_of(int64_t mode)
 static void note_unclear(const struct mqtt *m, struct dji_dock *dock,
 	const struct message_reader *reader)
 {
-	if (dock->fields[DJI_INSIDE].value == 1 || dji_landing_is_coming(dock))
+	if (dock->fields[DJI_INSIDE].value == 1 || dji_aircraft_is_coming(dock))
 		dji_note_unclear(m, dock, reader);
 }
 

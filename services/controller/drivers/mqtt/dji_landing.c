@@ -6,11 +6,15 @@
  * returns again has a pilot's command, or a low battery. An aircraft that
  * reports a reason why it cannot wait is never held.
  */
-#include "dji.h"
+#include "dji_landing.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "dji_aircraft.h"
+#include "dji_call.h"
+#include "dji_read.h"
+#include "dji_settings.h"
 #include "service/log.h"
 
 enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
@@ -71,12 +75,6 @@ static void expect(struct dji_dock *dock, const struct perch_reservation *r,
 	dock->origin = origin;
 	dock->guest[0] = '\0';
 	dock->steering = DJI_SENT_NOTHING;
-}
-
-bool dji_landing_is_coming(const struct dji_dock *dock)
-{
-	return !dji_is_final(&dock->progress) && dock->landing[0] != '\0' &&
-	       strcmp(dock->progress.flight, dock->landing) == 0;
 }
 
 /* ---- the commands of the take-off's controller ---- */
@@ -356,7 +354,7 @@ const struct dji_progress *dji_landing_progress(
 	const struct dji_dock *dock = dji_dock(m, pad);
 	const struct dji_progress *kept = &dock->origin_progress;
 
-	if (!dji_landing_is_coming(dock) ||
+	if (!dji_aircraft_is_coming(dock) ||
 		is_sound(&other->progress, dock->landing) ||
 		!is_needed(m, pad, true, NULL))
 		return &other->progress;
@@ -549,7 +547,7 @@ static void keep_landing(struct mqtt *m, size_t pad)
 	struct dji_dock *dock = dji_dock(m, pad);
 	cJSON *json = cJSON_CreateObject();
 
-	if (dji_landing_is_coming(dock)) {
+	if (dji_aircraft_is_coming(dock)) {
 		cJSON_AddStringToObject(json, "flight_id", dock->landing);
 		cJSON_AddStringToObject(json, "guest", dock->guest);
 		cJSON_AddStringToObject(json, "origin",
@@ -626,7 +624,7 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 			? NULL
 			: find_landing(m, pad, progress->flight, false);
 
-	if (r != NULL && !dji_landing_is_coming(dock))
+	if (r != NULL && !dji_aircraft_is_coming(dock))
 		expect(dock, r, progress->flight, NULL);
 	/* A request for a clearance may name the aircraft only now. */
 	if (r != NULL)
@@ -649,7 +647,7 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 
 	if (!claim_holds(m, pad))
 		return;
-	if (dji_landing_is_coming(dock) && !is_inside)
+	if (dji_aircraft_is_coming(dock) && !is_inside)
 		steer(m, pad);
 	stop_with_peer(m, pad, lands_here);
 

@@ -4,13 +4,12 @@
  * A value of another type is converted. One that is still not understood, is
  * null, or is no code that DJI lists makes the dock's pad unknown.
  */
-#include "dji.h"
+#include "dji_read.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "controller/core/interlock.h"
-
 #include "service/log.h"
 
 enum { NETWORK_RTK = 3 }; /* source_type */
@@ -378,26 +377,13 @@ void dji_read_progress(
 		dock->urged_at = 0;
 }
 
-void dji_read_reply(struct mqtt *m, struct dji_dock *from, const cJSON *json)
+int64_t dji_read_reply(struct message_reader *reader)
 {
 	static const char path[] = "data.output.status";
-	struct message_reader reader = {.object = json};
-	char status[sizeof(from->progress.status)];
+	char status[DJI_STATUS_SIZE];
 
-	read_text(&reader, status, sizeof(status), path);
+	read_text(reader, status, sizeof(status), path);
 	if (status[0] != '\0' && outcome_of(status) == OUTCOME_UNKNOWN)
-		(void)message_reject(&reader, path);
-	int64_t result = read_result(&reader, outcome_of(status));
-
-	/* Replies to other programs' commands have other forms. */
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
-		const cJSON *call = dji_dock(m, i)->call.message;
-		if (call == NULL || strcmp(message_text(call, "tid"),
-					    message_text(json, "tid")) != 0)
-			continue;
-
-		dji_note_unclear(m, from, &reader);
-		if (reader.unclear == NULL)
-			dji_task_answered(m, i, from, result);
-	}
+		(void)message_reject(reader, path);
+	return read_result(reader, outcome_of(status));
 }

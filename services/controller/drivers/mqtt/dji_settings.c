@@ -4,7 +4,7 @@
  * run/docs/integrating/pads.md shows one. Most of it goes to the docks as it
  * is.
  */
-#include "dji.h"
+#include "dji_settings.h"
 
 #include <errno.h>
 #include <stdio.h>

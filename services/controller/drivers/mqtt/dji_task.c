@@ -10,11 +10,14 @@
  * that ends with the permission, so a dock refuses a command that comes late.
  * An aircraft that has left is never called back: its landing is elsewhere.
  */
-#include "dji.h"
+#include "dji_task.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "dji_call.h"
+#include "dji_read.h"
+#include "dji_settings.h"
 #include "service/log.h"
 
 enum { EARLY_MS = 5000 }; /* the dock's clock may be behind */

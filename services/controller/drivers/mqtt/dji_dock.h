@@ -1,10 +1,10 @@
-/* controller/drivers/mqtt/dji.h -- state that the files of the dialect `dji`
- * share.
+/* controller/drivers/mqtt/dji_dock.h -- the state of DJI's docks, their names,
+ * and their error codes.
  *
  * Sources: DJI's Cloud API 1.11.3, and a recorded flight of a Dock 3. dji.c
  * answers the docks' questions, dji_read.c reads their reports, dji_aircraft.c
- * follows the aircraft, dji_task.c starts a flight, and dji_landing.c brings it
- * in.
+ * follows the aircraft, dji_call.c sends commands, dji_task.c starts a flight,
+ * and dji_landing.c brings it in.
  *
  * A task's flight_id is the id of the take-off's reservation. A controller
  * commands only its own docks. A flight between two docks needs the same
@@ -12,8 +12,8 @@
  * if the ledger has that flight's landing on its pad, and its take-off at the
  * dock that they were sent to.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_H
+#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_DOCK_H
+#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_DOCK_H
 
 #include "dialect.h"
 
@@ -25,7 +25,8 @@
 
 enum {
 	DJI_DOCKS_MAX = 96, /* this port's, and those that its routes name */
-	DJI_AT_WORK = 4,    /* a dock's mode_code */
+	DJI_STATUS_SIZE = 24,
+	DJI_AT_WORK = 4,             /* a dock's mode_code */
 	DJI_FLIGHT_MS_MAX = 3600000, /* no aircraft of a dock flies longer */
 };
 
@@ -58,7 +59,7 @@ struct dji_reading {
 
 /* The last flighttask_progress of a dock. */
 struct dji_progress {
-	char flight[DIALECT_ID_SIZE], status[24];
+	char flight[DIALECT_ID_SIZE], status[DJI_STATUS_SIZE];
 	int64_t step, percent; /* only passed on to the other dock */
 	int64_t result;        /* -1: an error without a code */
 	time_ms at, began_at;  /* this event, and the first one of the task */
@@ -156,7 +157,6 @@ struct dji {
 	struct dji_dock docks[DJI_DOCKS_MAX]; /* first one for each pad */
 };
 
-/* ---- dji.c ---- */
 struct dji_dock *dji_dock(const struct mqtt *m, size_t pad);
 /* Return the dock with this serial number, or NULL. */
 struct dji_dock *dji_find(const struct mqtt *m, const char *serial);
@@ -166,73 +166,5 @@ struct aircraft_id dji_name(const struct mqtt *m, const char *serial);
 /* Write what an error code of DJI means. */
 void dji_translate(
 	const struct mqtt *m, int64_t code, char out[DRIVER_REASON_SIZE]);
-/* Begin a command, in place of an unanswered one. It takes `data`. */
-void dji_call(struct mqtt *m, size_t pad, const char *method, cJSON *data);
-void dji_end_call(struct dji_dock *dock);
-/* Send the command if that is due. False: its time for an answer is over. */
-bool dji_repeat_call(struct mqtt *m, size_t pad);
-
-/* ---- dji_read.c ---- */
-/* Record the reader's unclear field, which makes an own dock's pad unknown. */
-void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
-	const struct message_reader *reader);
-/* Return the message's time, or 0. */
-time_ms dji_read_time(struct message_reader *reader);
-/* Read a code from 0 to `last`. Return -1 if it is missing or unclear. */
-int64_t dji_read_code(
-	struct message_reader *reader, const char *path, int64_t last);
-/* Copy the fields that a task for two docks needs. `is_old`: replace none.
- * Return true if `from` has any. */
-bool dji_read_properties(const struct mqtt *m, struct dji_dock *dock,
-	const cJSON *from, bool is_old);
-void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
-void dji_read_progress(
-	const struct mqtt *m, struct dji_dock *dock, const cJSON *json);
-void dji_read_reply(struct mqtt *m, struct dji_dock *from, const cJSON *json);
-bool dji_is_final(const struct dji_progress *progress);
-/* True if both docks are calibrated with one network RTK service. */
-bool dji_share_rtk(const struct dji_dock *a, const struct dji_dock *b);
-
-/* ---- dji_aircraft.c ---- */
-/* Subscribe to the aircraft that the pad's dock has or expects. */
-void dji_aircraft_follow(struct mqtt *m, size_t pad);
-void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json);
-void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json);
-/* Return the phase that the aircraft has reported in the last seconds. If it is
- * silent, its last report and the dock's state of the route may show it. */
-enum dji_phase dji_aircraft_phase(const struct mqtt *m, size_t pad);
-/* True if the aircraft last said that it flies, and may still do so. */
-bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
-
-/* ---- dji_settings.c: a wrong setting ends the program ---- */
-void dji_read_settings(struct mqtt *m);
-/* Return the field of "routes" or "docks" for the reservation's PORT/PAD, or
- * else for its port, or NULL. `r` is NULL: return the field "*". */
-const cJSON *dji_place(const struct mqtt *m, const char *table,
-	const struct perch_reservation *r);
-/* Return the dock of that place, or NULL. */
-struct dji_dock *dji_dock_at(
-	const struct mqtt *m, const struct perch_reservation *r);
-
-/* ---- dji_task.c ---- */
-void dji_task_step(struct mqtt *m, size_t pad);
-/* Process the answer of `from` to the pad's command. */
-void dji_task_answered(struct mqtt *m, size_t pad, const struct dji_dock *from,
-	int64_t result);
-/* Return the route file of a flight that may start now, or NULL. */
-const cJSON *dji_task_file(struct mqtt *m, size_t pad, const char *flight);
-
-/* ---- dji_landing.c ---- */
-void dji_landing_step(struct mqtt *m, size_t pad);
-/* Process a command that another controller has sent to its dock. */
-void dji_landing_copy(
-	struct mqtt *m, struct dji_dock *from, const cJSON *command);
-/* Continue the landing that an earlier process has kept at the broker. */
-void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
-/* Return the progress of `other` for the pad's dock to read, or NULL. */
-const struct dji_progress *dji_landing_progress(
-	const struct mqtt *m, size_t pad, const struct dji_dock *other);
-/* True if the dock's task brings `landing_aircraft` here now. */
-bool dji_landing_is_coming(const struct dji_dock *dock);
 
 #endif

@@ -1,0 +1,17 @@
+/* controller/drivers/mqtt/dji_landing.h -- brings a flight into a DJI dock. */
+#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_LANDING_H
+#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_LANDING_H
+
+#include "dji_dock.h"
+
+void dji_landing_step(struct mqtt *m, size_t pad);
+/* Process a command that another controller has sent to its dock. */
+void dji_landing_copy(
+	struct mqtt *m, struct dji_dock *from, const cJSON *command);
+/* Continue the landing that an earlier process has kept at the broker. */
+void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
+/* Return the progress of `other` for the pad's dock to read, or NULL. */
+const struct dji_progress *dji_landing_progress(
+	const struct mqtt *m, size_t pad, const struct dji_dock *other);
+
+#endif
