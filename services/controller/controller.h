@@ -1,5 +1,5 @@
-/* controller/controller.h -- state that the files of perch-controller share:
- * its settings, the pad driver and the open orders.
+/* controller/controller.h -- the pad driver of a running controller, its
+ * settings and the open orders.
  */
 #ifndef PERCH_CONTROLLER_CONTROLLER_H
 #define PERCH_CONTROLLER_CONTROLLER_H
@@ -20,25 +20,11 @@ struct controller {
 	struct orders orders;
 };
 
-/* Return one of the two texts, by the user's language. */
-const char *controller_localize(const struct controller *controller,
-	const char *english, const char *japanese);
 /* Open the pad driver. A wrong setting ends the program. */
 void controller_open(struct controller *controller);
 void controller_close(struct controller *controller);
 /* Measure the pads, and print those that have changed. The first time, print
  * all. */
 void controller_measure(struct controller *controller);
-
-/* ---- print.c: output for people or as JSON lines ---- */
-void print_pad(const struct controller *controller, size_t pad);
-/* Print the result of an order that a person has typed (--try). */
-void print_result(const struct controller *controller, const char *order,
-	const char *result);
-
-/* ---- try.c: orders that a person types (--try) ---- */
-/* Control the pads without a ledger: read orders from standard input, and print
- * each change of a pad. Return the exit code. */
-int controller_try(struct controller *controller);
 
 #endif

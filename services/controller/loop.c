@@ -17,6 +17,7 @@
 #include "contract/contract.h"
 #include "contract/refusal.h"
 #include "controller/core/query.h"
+#include "print.h"
 #include "service/nearest.h"
 #include "service/process.h"
 
@@ -284,7 +285,7 @@ static bool is_outdated(struct loop *loop)
 		return false;
 	if (is_long && loop->evaluator_fault == NULL)
 		report_evaluator_fault(loop, "old_answer",
-			controller_localize(loop->controller,
+			print_localize(loop->controller,
 				"it does not show what final blocks have "
 				"changed here, so nothing is cleared; see that "
 				"it runs and follows the nodes",
@@ -450,7 +451,7 @@ static void on_stalled(struct loop *loop, const struct perch_event *event)
 static void on_false_timetable(struct loop *loop)
 {
 	report_evaluator_fault(loop, "false_answer",
-		controller_localize(loop->controller,
+		print_localize(loop->controller,
 			"its answer is not what the ledger proves, so nothing "
 			"is cleared on it; use another evaluator, and ask who "
 			"runs this one",

@@ -42,18 +42,4 @@ struct loop {
 /* Run until a signal arrives. Return the exit code. */
 int loop_run(struct loop *loop);
 
-/* ---- print.c: output for people or as JSON lines ---- */
-void print_tx(const struct loop *loop, const char *event,
-	const struct core_action *action);
-void print_order(const struct loop *loop, const char *order,
-	const struct core_action *action);
-void print_obstacle(const struct loop *loop, const struct core_action *action);
-/* Warn that rules read these kinds of weather, which the devices lack. */
-void print_unmeasured(const struct loop *loop, unsigned kinds);
-void print_synced(const struct loop *loop, bool synced);
-void print_event(const struct loop *loop, const char *event, const char *what);
-/* Report why the evaluator is not trusted, as a word and as a sentence. */
-void print_evaluator_fault(
-	const struct loop *loop, const char *code, const char *what);
-
 #endif

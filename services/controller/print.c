@@ -1,7 +1,7 @@
 /* controller/print.c -- prints what the controller does, for people or as JSON
  * lines.
  */
-#include "loop.h"
+#include "print.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,6 +12,12 @@
 #include "service/json.h"
 #include "service/output.h"
 #include "wire/wire.h"
+
+const char *print_localize(const struct controller *controller,
+	const char *english, const char *japanese)
+{
+	return controller->japanese ? japanese : english;
+}
 
 enum { LINE_BYTES = 1024 };
 
@@ -93,7 +99,7 @@ static void put_rule(struct json *json, char text[LINE_BYTES / 2],
 	snprintf(text, LINE_BYTES / 2,
 		rule->unknown[0] == '\0'
 			? "%s/%s: %s%s"
-			: controller_localize(controller,
+			: print_localize(controller,
 				  "%s/%s: %s (the port has not measured `%s`)",
 				  "%s/%s: %s (%s の計測がありません)"),
 		rule->port, rule->rule, words, rule->unknown);
@@ -126,9 +132,8 @@ void print_tx(
 		put_rule(&json, why, loop->controller, a->outcome);
 	else if (refused)
 		snprintf(why, sizeof(why), "%s",
-			perch_refusal_text(
-				a->code, controller_localize(loop->controller,
-						 "en", "ja")));
+			perch_refusal_text(a->code,
+				print_localize(loop->controller, "en", "ja")));
 	end(loop->controller, &json, "%s %s/%s %s %.8s%s%s%s",
 		core_tx_name(tx->kind), loop->core.config.port, pad,
 		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,
@@ -177,7 +182,7 @@ void print_unmeasured(const struct loop *loop, unsigned kinds)
 		if ((kinds >> i & 1) == 0)
 			continue;
 		snprintf(text, sizeof(text),
-			controller_localize(loop->controller,
+			print_localize(loop->controller,
 				"a rule reads `%s`, which no device here "
 				"measures, so it can refuse clearances, also "
 				"take-offs to here; connect a sensor, or "
@@ -235,7 +240,7 @@ void print_synced(const struct loop *loop, bool synced)
 
 	json_bool(&json, "synced", synced);
 	end(loop->controller, &json, "%s",
-		synced ? controller_localize(loop->controller,
+		synced ? print_localize(loop->controller,
 				 "has the newest state of the ledger",
 				 "台帳の最新状態を確認しました")
 		       : core_obstacle_text(
@@ -260,8 +265,7 @@ void print_evaluator_fault(
 	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));
 	snprintf(message, sizeof(message), "%s %s@%s: %s",
-		controller_localize(
-			loop->controller, "the evaluator", "評価器"),
+		print_localize(loop->controller, "the evaluator", "評価器"),
 		key, info.node.request, what);
 	json_text(&json, "code", code);
 	json_text(&json, "text", message);

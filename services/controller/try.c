@@ -2,7 +2,7 @@
  *
  * No ledger is needed. This is for people who write a driver or install a pad.
  */
-#include "controller.h"
+#include "try.h"
 
 #include <poll.h>
 #include <stdio.h>
@@ -11,6 +11,7 @@
 
 #include "clock/clock.h"
 #include "config/duration.h"
+#include "print.h"
 #include "service/process.h"
 #include "wire/aircraft_id.h"
 
@@ -40,7 +41,7 @@ static enum err order(struct controller *controller, size_t pad,
  * result or, if it is no valid order, how to write one. */
 static const char *dispatch(struct controller *controller, const char *line)
 {
-	const char *usage = controller_localize(controller,
+	const char *usage = print_localize(controller,
 		"expected prepare, expect, depart, land, stop or close, then "
 		"PAD, AIRCRAFT and how long (30s)",
 		"prepare、expect、depart、land、stop、close の"

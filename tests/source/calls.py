@@ -31,7 +31,7 @@ TANGLED = (
 
     "services/web", "services/airway",
 
-    "services/controller", "services/demo", "tests",
+    "services/demo", "tests",
 
     "services/sim",
 )

@@ -1,0 +1,29 @@
+/* controller/print.h -- output for people or as JSON lines. */
+#ifndef PERCH_CONTROLLER_PRINT_H
+#define PERCH_CONTROLLER_PRINT_H
+
+#include "loop.h"
+
+/* Return one of the two texts, by the user's language. */
+const char *print_localize(const struct controller *controller,
+	const char *english, const char *japanese);
+
+void print_pad(const struct controller *controller, size_t pad);
+/* Print the result of an order that a person has typed (--try). */
+void print_result(const struct controller *controller, const char *order,
+	const char *result);
+
+void print_tx(const struct loop *loop, const char *event,
+	const struct core_action *action);
+void print_order(const struct loop *loop, const char *order,
+	const struct core_action *action);
+void print_obstacle(const struct loop *loop, const struct core_action *action);
+/* Warn that rules read these kinds of weather, which the devices lack. */
+void print_unmeasured(const struct loop *loop, unsigned kinds);
+void print_synced(const struct loop *loop, bool synced);
+void print_event(const struct loop *loop, const char *event, const char *what);
+/* Report why the evaluator is not trusted, as a word and as a sentence. */
+void print_evaluator_fault(
+	const struct loop *loop, const char *code, const char *what);
+
+#endif
