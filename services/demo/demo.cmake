@@ -9,7 +9,7 @@ target_link_libraries(perch-traffic perch_client perch_service)
 
 # Unit tests use the library with a broker in memory.
 add_library(perch_ports STATIC ${demo}/ports/ports.c ${demo}/ports/dock.c
-	${demo}/ports/port.c)
+	${demo}/ports/port.c ${demo}/ports/device.c)
 target_include_directories(perch_ports PUBLIC ${CMAKE_SOURCE_DIR}/services)
 target_link_libraries(perch_ports PUBLIC perch_mqtt)
 add_executable(perch-ports ${demo}/ports/main.c)

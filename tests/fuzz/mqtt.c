@@ -19,6 +19,7 @@
 #include "demo/ports/settings.h"
 #include "service/log.h"
 #include "wire/wire.h"
+#include "demo/ports/device.h"
 
 #define KEPT "perch/device/haneda-B/landing"
 

@@ -31,8 +31,6 @@ TANGLED = (
 
     "services/web", "services/airway",
 
-    "services/demo", "tests",
-
     "services/sim",
 )
 

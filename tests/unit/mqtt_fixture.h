@@ -12,6 +12,7 @@
 #include "controller/drivers/mqtt/dialect.h"
 #include "support/broker/memory_broker.h"
 #include "demo/ports/settings.h"
+#include "demo/ports/device.h"
 
 enum { HANEDA, KANSAI, RIVAL, SIDES };
 enum { STEP_MS = 100, SOON_MS = 20000, MINUTE = 60000, SENT_MAX = 16384 };

@@ -5,10 +5,12 @@
  * this dock. A task for two docks lands in the other one. Any other route ends
  * outside of a dock.
  */
+#include "dock.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "ports.h"
+#include "device.h"
 
 #define THING "thing/product/%s/"
 #define HEAD "{'tid':'%s','bid':'b','timestamp':%lld,'gateway':'%s',"

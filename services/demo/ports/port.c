@@ -1,11 +1,13 @@
 /* demo/ports/port.c -- a simulated port that follows ISO 5491, as Japan's
  * drone airways publish it. Its droneportStatus is EMPTY or OCCUPIED.
  */
+#include "port.h"
+
 #include <stdio.h>
 #include <string.h>
 
 #include "config/duration.h"
-#include "ports.h"
+#include "device.h"
 
 #define RESULTS "airway/operator/" PORTS_OPERATOR "/vis/droneport/%s/cmdRes"
 

@@ -1,9 +1,11 @@
 /* demo/ports/ports.c -- see ports.h. */
 #include "ports.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
+
+#include "device.h"
+#include "dock.h"
+#include "port.h"
 
 const char *const port_fault_names[PORT_FAULTS] = {
 	"silence", "cover", "stop", "rain", "intruder", "outside", "clock"};
@@ -40,44 +42,6 @@ void ports_close(struct simulated_ports *ports)
 	broker_close(&ports->broker);
 	for (size_t i = 0; i < ports->count; i++)
 		cJSON_Delete(ports->list[i].claim);
-}
-
-bool ports_has(const struct simulated_ports *ports,
-	const struct simulated_port *port, enum port_fault fault)
-{
-	return ports->now < port->faults[fault];
-}
-
-time_ms ports_clock(
-	const struct simulated_ports *ports, const struct simulated_port *port)
-{
-	return ports->now + (ports_has(ports, port, PORT_CLOCK) ? 30000 : 0);
-}
-
-void ports_publish(struct simulated_ports *ports,
-	const struct simulated_port *port, const char *topic,
-	const char *format, ...)
-{
-	char name[BROKER_TOPIC_SIZE], text[2048];
-	va_list arguments;
-	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
-	va_end(arguments);
-	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
-		*at = '"';
-	snprintf(name, sizeof(name), topic, port->id);
-	if (!ports_has(ports, port, PORT_SILENCE))
-		broker_publish(ports->broker, name, text, DELIVER_NOW);
-}
-
-void ports_put(struct simulated_ports *ports, struct simulated_port *port,
-	const char *aircraft)
-{
-	snprintf(port->aircraft, sizeof(port->aircraft), "%s", aircraft);
-	snprintf(port->paired, sizeof(port->paired), "%s",
-		port->is_dock ? aircraft : "");
-	port->needed_at = ports->now;
-	port->report_at = 0;
 }
 
 static void on_fault(struct simulated_ports *ports, struct simulated_port *port,

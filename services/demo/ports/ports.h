@@ -106,26 +106,4 @@ void ports_close(struct simulated_ports *ports);
 /* Process all messages, and move on to this time. */
 void ports_step(struct simulated_ports *ports, time_ms now);
 
-/* ---- for dock.c and port.c ---- */
-bool ports_has(const struct simulated_ports *ports,
-	const struct simulated_port *port, enum port_fault fault);
-/* Return the time on the device's clock. */
-time_ms ports_clock(
-	const struct simulated_ports *ports, const struct simulated_port *port);
-/* Publish on the topic that `format` makes of the device's id. In the message,
- * ' stands for ". */
-__attribute__((format(printf, 4, 5))) void ports_publish(
-	struct simulated_ports *ports, const struct simulated_port *port,
-	const char *topic, const char *format, ...);
-/* Put an aircraft on the pad, or with "" take it away. */
-void ports_put(struct simulated_ports *ports, struct simulated_port *port,
-	const char *aircraft);
-
-void dock_receive(struct simulated_ports *ports, struct simulated_port *dock,
-	const char *topic, const cJSON *json);
-void dock_step(struct simulated_ports *ports, struct simulated_port *dock);
-void port_receive(struct simulated_ports *ports, struct simulated_port *port,
-	const char *topic, const cJSON *json);
-void port_step(struct simulated_ports *ports, struct simulated_port *port);
-
 #endif

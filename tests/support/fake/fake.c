@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "support/fake/internal.h"
+#include "support/fake/request.h"
 #include "gen/topic.h"
 #include "ledger/envelope.h"
 
@@ -45,41 +45,6 @@ void fake_stop(struct fake *fake)
 }
 
 /* ---- answers ---- */
-
-void fake_answer(struct fake *fake, const struct bus_message *to,
-	enum message_type type, struct view body)
-{
-	static uint8_t frame[BUS_FRAME_MAX];
-	struct view frames[2] = {to->frames[0]};
-	size_t size = envelope_build(frame, sizeof(frame), type, body,
-		&fake->pair, &fake->chain->network);
-
-	CHECK(size > 0);
-	if (fake->lie == FAKE_GARBAGE && type != MESSAGE_HELLO)
-		frame[0] ^= 0x10;
-	frames[1] = view_of(frame, size);
-	if (bus_answer(fake->request, to, frames, 2) != ERR_OK)
-		return; /* the client has disconnected */
-}
-
-void fake_refuse(struct fake *fake, const struct bus_message *to,
-	const char *code, const char *text)
-{
-	uint8_t body[REFUSED_BYTES_MAX], details[16];
-	struct wire_writer writer = wire_writer_of(details, sizeof(details));
-	struct refused refused = {
-		.code = view_text(code),
-		.text = view_text(text),
-	};
-	size_t size;
-
-	if (fake->retry_ms > 0) {
-		wire_write_uint(&writer, fake->retry_ms, UINT64_MAX);
-		refused.details = view_of(details, wire_write_end(&writer));
-	}
-	size = refused_encode(body, sizeof(body), &refused);
-	fake_answer(fake, to, MESSAGE_REFUSED, view_of(body, size));
-}
 
 static void answer_hello(struct fake *fake, const struct bus_message *to)
 {

@@ -11,6 +11,7 @@
 #include "controller/drivers/mqtt/dialect.h"
 #include "support/broker/memory_broker.h"
 #include "demo/ports/settings.h"
+#include "demo/ports/device.h"
 
 struct mqtt_rig {
 	struct simulated_ports ports;

@@ -1,7 +1,6 @@
-/* tests/support/fake/internal.h -- functions that the files of the fake node
- * share. */
-#ifndef PERCH_TESTS_SUPPORT_FAKE_INTERNAL_H
-#define PERCH_TESTS_SUPPORT_FAKE_INTERNAL_H
+/* tests/support/fake/request.h -- the answers of a fake node. */
+#ifndef PERCH_TESTS_SUPPORT_FAKE_REQUEST_H
+#define PERCH_TESTS_SUPPORT_FAKE_REQUEST_H
 
 #include "support/fake/fake.h"
 #include "gen/common.h"
