@@ -17,6 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "support"))
 sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
 import calls  # noqa: E402
+import documents  # noqa: E402
 import format as layout  # noqa: E402
 import layers  # noqa: E402
 import names  # noqa: E402
@@ -32,6 +33,7 @@ import words  # noqa: E402
 TOP = "/* base/planted.%s -- planted. */\n"
 C = "shared/base/planted.c"
 H = "shared/base/planted.h"
+PAGE = "run/conf/README.md"
 DIVE = ";@ op 99\n;@ by operator\nop_dive = [\n  depth: uint .le 9,\n]\n"
 LONG = "int planted(int x)\n{\n" + "\tx++;\n" * 69 + "}\n"
 
@@ -99,9 +101,18 @@ PLANTED = [
     (texts, "run/planted.sh", "#!/bin/sh\necho\n", "what this file is for"),
     (texts, "run/planted.sh", "#!/bin/sh\n# x\nif\n", "planted.sh: 4"),
     (texts, "planted/README.md", "x\n", "stand at the top"),
-    (texts, "run/planted/x.conf", "x\n", "is missing: what is this folder"),
-    (texts, "run/README.md", "[x](nowhere.md)\n", "nowhere.md is not there"),
     (texts, "run/CHANGELOG.md", "# Changes\n\n## 0.0.1\n", "what changed in"),
+    (documents, PAGE, "[x](nowhere.md)\n", "nowhere.md is not there"),
+    (documents, PAGE, "[x\ny](../docs/start.md#none)\n", "has no heading #none"),
+    (documents, PAGE, "```\n# Code\n```\n[x](#code)\n", "has no heading"),
+    (documents, PAGE, "`run/nowhere.sh --help`\n", "no file run/nowhere.sh"),
+    (documents, PAGE, "`nowhere.c`\n", "no file nowhere.c"),
+    (documents, PAGE, "`shared/NAME/nowhere`\n", "no file shared/NAME"),
+    (documents, C, c('"see run/docs/start.md#none";\n'), "#none is not there"),
+    (documents, PAGE, "x\n" * 31, "has 31 lines"),
+    (documents, "run/docs/planted.md", "x\n", "no link leads here"),
+    (documents, "tests/planted.md", "x\n", "prose belongs in run/docs"),
+    (documents, "shared/planted/x.c", "x\n", "does not name its folder"),
     (tour, C, c("/*~ A stop. */\n"), "architecture.md does not list"),
     (tour, "shared/wire/wire.c", "/* wire/wire.c -- planted. */\n",
      "no stop of the tour any more"),
@@ -120,6 +131,8 @@ QUIET = [  # correct files, which must have no finding
      c('#include "replica/replica_state.h"\n')),
     (names, "tests/unit/planted.c", c("struct wire_reader {\n")),
     (texts, "landing.clearance", "a file that git ignores"),
+    (documents, PAGE, "# A `b`, c\n# A b c\n[x](#a-b-c) [y](#a-b-c-1)\n"
+     "`*.sh` `shared/NAME/engine.h` `[x](y)` `DIR/logs`\n"),
 ]
 # C code that is not pure, and a part of the expected finding.
 IMPURE = [

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""tests/source/texts.py -- checks the documentation, and the syntax of shell
-scripts.
+"""tests/source/texts.py -- checks the first lines of files, and the syntax of
+shell scripts.
 
-Every folder has a README.md. Every file begins with its purpose. The top folder
-contains agreed names only. Links between documents are valid. The changelog
-begins with the release that is built.
+Every file begins with its purpose. The top folder contains agreed names only.
+The changelog begins with the release that is built.
 """
 import os
 import re
@@ -26,13 +25,10 @@ def check(root):
     for name in sorted(os.listdir(root)):
         if name not in TOP and repo.is_source(name):
             yield name, 1, "only %s stand at the top" % " ".join(sorted(TOP))
-    yield from readmes(root)
-    for path in [*repo.files(root), ".github/CONTRIBUTING.md"]:
+    for path in repo.files(root):
         for ending, begin in FIRST.items():
             if path.endswith(ending):
                 yield from first(root, path, begin)
-        if path.endswith(".md"):
-            yield from links(root, path)
     yield from changelog(root)
     yield from scripts(root)
 
@@ -48,18 +44,6 @@ def changelog(root):
             return
 
 
-def readmes(root):
-    folders = {os.path.dirname(path) for path in repo.files(root)}
-    folders |= {os.path.dirname(folder) for folder in folders}
-    for folder in sorted(folders):
-        if folder.count("/") > 1:  # its parent's README describes it
-            continue
-        if not os.path.exists(os.path.join(root, folder, "README.md")):
-            yield (os.path.join(folder, "README.md"), 1,
-                   "is missing: what is this folder, what to read first, "
-                   "which rules hold here?")
-
-
 def first(root, path, begin):
     rows = repo.read(root, path).split("\n")
     line = 2 if rows[0].startswith("#!") else 1
@@ -71,16 +55,6 @@ def first(root, path, begin):
         if " -- " not in row or not ("/" + path).endswith("/" + name):
             yield (path, line, "begin with its own path: %sfolder/name -- "
                    "what it is for" % begin)
-
-
-def links(root, path):
-    for line, row in repo.lines(repo.read(root, path)):
-        for target in re.findall(r"\]\(([^)#\s]+)[^)]*\)", row):
-            if "://" in target or target.startswith("mailto:"):
-                continue
-            there = os.path.join(root, os.path.dirname(path), target)
-            if not os.path.exists(there):
-                yield path, line, "%s is not there" % target
 
 
 def scripts(root):

@@ -74,8 +74,8 @@ def land_order(c, alice, arrival, aircraft):
 # ---- a whole flight ----
 
 def use_program(c, port):
-    """Connect the port's pads with the example program, as README.md of the
-    controller shows."""
+    """Connect the port's pads with the example program, as
+    run/docs/integrating/pads.md shows."""
     shutil.copy(os.path.join(ROOT, "services/controller/drivers/program/pads.py"), c.dir)
     c.set_conf(port, "driver = program")
     c.set_conf(port, 'program = "env -C %s %s/pads.py"' % (c.dir, c.dir))

@@ -114,7 +114,7 @@ def few_readers(c):
            way["reservation"] == reservation and
            not way.get("operator"), refused)
     check_shown_text(c, reservation, opened)
-    # Decrypt the details without Perch's code, as the README describes it.
+    # Decrypt the details without Perch's code, as protocol.md describes it.
     op = reserve_op_of(c, row["height"])
     expect(decrypt_by_hand(c.seed("haneda"), op) == TEXT, "by hand")
     expect(decrypt_by_hand(c.seed("bob"), op) is None, "by bob's hand")

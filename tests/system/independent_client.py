@@ -101,7 +101,7 @@ def check_chain(world, height):
 
 
 def check_refusals(world):
-    """Invalid requests must be refused with the codes of the README."""
+    """Invalid requests must be refused with the codes of messages.md."""
     alice = world.alice
     expect_refused("network", lambda: world.link(network=bytes(32)))
     link = world.link()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""run/docs/pictures/fork.py -- makes .github/fork.svg, the animation of README.md:
+"""run/docs/pictures/fork.py -- makes .github/fork.svg, an animation:
 miners that cannot reach each other build two chains, and the one with less work
 loses.
 

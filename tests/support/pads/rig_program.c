@@ -65,7 +65,7 @@ static void end(struct rig *rig)
 	free(own);
 }
 
-/* The README forbids a program to stop motors for any of these commands. */
+/* A pad's program must not stop motors for any of these commands. */
 static bool spares_motors(struct rig *rig)
 {
 	const struct program_rig *own = rig->own;
