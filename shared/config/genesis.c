@@ -26,7 +26,7 @@ struct genesis_reader {
 
 static bool refuse(const struct genesis_reader *reader, const char *cause)
 {
-	snprintf(reader->why, GENESIS_WHY, "%.84s: %.110s: %s", reader->path,
+	snprintf(reader->why, GENESIS_WHY, "%.84s: %.119s: %s", reader->path,
 		reader->at, cause);
 	return false;
 }
