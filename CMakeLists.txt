@@ -115,7 +115,15 @@ function(layer name)
 endfunction()
 
 add_custom_target(perch_gen DEPENDS ${GEN_C} ${OPERATIONS_C} ${PUBLIC_C})
-layer(base)
+layer(po)
+add_custom_command(OUTPUT ${GEN}/po_japanese.c
+	COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/shared/po/catalog.py
+		${CMAKE_SOURCE_DIR}/shared/po/ja.po ${GEN}/po_japanese.c
+	DEPENDS ${CMAKE_SOURCE_DIR}/shared/po/catalog.py
+		${CMAKE_SOURCE_DIR}/shared/po/ja.po
+	COMMENT "ja.po -> C")
+target_sources(perch_po PRIVATE ${GEN}/po_japanese.c)
+layer(base perch_po)
 layer(wire perch_base)
 target_sources(perch_wire PRIVATE ${GEN_C})
 layer(crypto perch_base PkgConfig::SODIUM PkgConfig::CRYPTO)

@@ -12,7 +12,7 @@ python=/usr/bin/python3
 [ -x $python ] || python=python3
 build=build/release
 
-libraries="base wire crypto ledger contract consensus replica node"
+libraries="po base wire crypto ledger contract consensus replica node"
 build() {
 	cmake -S . -B $build -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null &&
 		for layer in $libraries; do echo "perch_$layer"; done |

@@ -41,7 +41,7 @@ etcd=$(server etcd-server etcd)
 broker=$(server mosquitto mosquitto)
 tests="$etcd $broker libcmocka-dev clang-format python3-zmq python3-msgpack
 python3-nacl python3-jwt python3-cryptography python3-paho-mqtt
-python3-yaml python3-jsonschema debhelper help2man openssl tzdata"
+python3-yaml python3-jsonschema debhelper gettext help2man openssl tzdata"
 case ${1:-} in
 "") packages="$programs $tests" ;;
 programs) packages=$programs ;;

@@ -150,11 +150,8 @@ static bool read_id(struct api_call *call, struct id *id)
 	}
 
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call,
-			"there is no reservation %s; see GET "
-			"/aircraft/reserve/list",
-			"予約 %s はありません。GET /aircraft/reserve/list "
-			"で確かめてください"),
+		TEXT(call, "there is no reservation %s; see GET "
+			   "/aircraft/reserve/list"),
 		call->id);
 	return false;
 }
@@ -276,22 +273,16 @@ static void store_claim(struct api_call *call)
 
 	if (other != NULL && other->child != NULL)
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"the aircraft is reserved from %s to %s; "
-				"choose another time",
-				"機体は %s～%s "
-				"に予約されています。別の日時を選んでください"),
+			TEXT(call, "the aircraft is reserved from %s to %s; "
+				   "choose another time"),
 			field_text(other, "fromTime"),
 			field_text(other, "toTime"));
 	else if (stored == NULL)
 		call_fail(call);
 	else if (stored->child == NULL)
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"this company has %d reservations of aircraft; "
-				"cancel one",
-				"機体予約が%"
-				"d件あります。不要なものを取り消してください"),
+			TEXT(call, "this company has %d reservations of "
+				   "aircraft; cancel one"),
 			CLAIMS_MAX);
 
 	cJSON_Delete(stored);
@@ -395,11 +386,8 @@ void serve_aircraft_cancel(struct api_call *call)
 
 	if (is_single && has_checksum(&id, call->company, true))
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"this is a flight on the ledger; cancel the "
-				"reservations of its ports",
-				"台帳上の飛行です。離着陸場の予約を取り消してく"
-				"ださい"));
+			TEXT(call, "this is a flight on the ledger; cancel the "
+				   "reservations of its ports"));
 	else if (db_run(is_single ? "DELETE FROM claims WHERE id = :id"
 				  : "DELETE FROM claims WHERE company = "
 				    ":company AND grouped = :id",

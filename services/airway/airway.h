@@ -13,6 +13,7 @@
 #include "crypto/crypto.h"
 #include "mqtt/broker.h"
 #include "monitor/monitor.h"
+#include "po/po.h"
 #include "wire/aircraft_id.h"
 #include "token.h"
 #include "scheduler.h"
@@ -140,8 +141,7 @@ struct api_call {
 };
 
 /* Choose a text or a format in the language of a call. */
-#define TEXT(call, english, japanese)                                          \
-	((call)->is_japanese ? (japanese) : (english))
+#define TEXT(call, text) po_text((call)->is_japanese, text)
 
 /* ---- http.c: connections, routes and tokens ---- */
 

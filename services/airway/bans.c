@@ -17,14 +17,12 @@
 #define BAN_WHEN "tier < 7 and lead >= 0"
 
 static const struct {
-	const char *name, *text, *text_ja;
+	const char *name, *text;
 } bans[] = {
 	[BAN_EMERGENCY] = {"emergency-only",
-		"This pad is for emergencies only; choose another one",
-		"緊急着陸地点です。別の離着陸場を選んでください"},
+		N_("This pad is for emergencies only; choose another one")},
 	[BAN_REMOVED] = {"removed",
-		"Its owner has removed this pad; choose another one",
-		"削除された離着陸場です。別の離着陸場を選んでください"},
+		N_("Its owner has removed this pad; choose another one")},
 };
 
 /* A pad's name may be too long for that of a rule, so this has its number. */
@@ -74,7 +72,7 @@ static void write_rule(struct perch_tx *tx, const struct named_pad *pad,
 		.pad = pad->port.pads[pad->pad].name,
 		.when = when,
 		.text = bans[ban].text,
-		.text_ja = bans[ban].text_ja,
+		.text_ja = po_text(true, bans[ban].text),
 	};
 	CHECK(perch_tx_set_port_rule(tx, &rule) == PERCH_OK);
 }

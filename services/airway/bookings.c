@@ -166,11 +166,8 @@ cJSON *booking_find(struct api_call *call, bool is_needed)
 		call_answer(call, NULL);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"there is no reservation %s; see GET "
-				"/reserve/list",
-				"予約 %s はありません。"
-				"GET /reserve/list で確かめてください"),
+			TEXT(call, "there is no reservation %s; see GET "
+				   "/reserve/list"),
 			field_text(call->values, "id"));
 
 	cJSON_Delete(row);

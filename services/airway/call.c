@@ -75,35 +75,27 @@ void call_refuse(
 void call_fail(struct api_call *call)
 {
 	call_refuse(call, MHD_HTTP_INTERNAL_SERVER_ERROR,
-		TEXT(call,
-			"this service cannot use its database; its log has "
-			"the cause",
-			"データベースを使用できません。"
-			"原因はサービスのログにあります"));
+		TEXT(call, "this service cannot use its database; its log has "
+			   "the cause"));
 }
 
 void call_forbid(struct api_call *call)
 {
-	call_refuse(call, MHD_HTTP_FORBIDDEN,
-		TEXT(call, "this is not permitted", "権限がありません"));
+	call_refuse(
+		call, MHD_HTTP_FORBIDDEN, TEXT(call, "this is not permitted"));
 }
 
 void call_refuse_busy(struct api_call *call)
 {
 	call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-		TEXT(call,
-			"too many calls of this company are open; wait for "
-			"their answers",
-			"処理中の要求が多すぎます。応答を待ってください"));
+		TEXT(call, "too many calls of this company are open; wait for "
+			   "their answers"));
 }
 
 void call_refuse_port(struct api_call *call, const char *id)
 {
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "there is no port %s; see GET /info/list",
-			"離着陸場 %s はありません。"
-			"GET /info/list で確かめてください"),
-		id);
+		TEXT(call, "there is no port %s; see GET /info/list"), id);
 }
 
 /* ---- input ---- */
@@ -111,32 +103,21 @@ void call_refuse_port(struct api_call *call, const char *id)
 /* Return a format with the field's name, min and max. */
 static const char *expected(const struct api_call *call, enum field_type type)
 {
-	static const char *const formats[][2] = {
-		[FIELD_TEXT] = {"%s: give a text of %d to %d characters",
-			"%s: %d～%d文字で指定してください"},
-		[FIELD_UUID] = {"%s: give a UUID",
-			"%s: UUIDを指定してください"},
-		[FIELD_TIME] = {"%s: give a time like 2027-01-31T08:30:00Z",
-			"%s: 2027-01-31T08:30:00Z の形式で"
-			"指定してください"},
-		[FIELD_INTEGER] = {"%s: give a whole number from %d to %d",
-			"%s: %d～%dの整数を指定してください"},
-		[FIELD_NUMBER] = {"%s: give a number from %d to %d",
-			"%s: %d～%dの数値を指定してください"},
-		[FIELD_FLAG] = {"%s: give true or false",
-			"%s: true か false を指定してください"},
-		[FIELD_DIGITS] = {"%s: give numbers from %d to %d, with commas",
-			"%s: %d～%dをカンマ区切りで"
-			"指定してください"},
-		[FIELD_IMAGE] = {"%s: give a data URI of png, jpeg or heif "
-				 "with %d to %d bytes",
-			"%s: png、jpeg、heif のデータURI"
-			"(%d～%dバイト)を指定してください"},
-		[FIELD_ARRAY] = {"%s: give an array of %d to %d objects",
-			"%s: %d～%d件の配列を指定してください"},
+	static const char *const formats[] = {
+		[FIELD_TEXT] = N_("%s: give a text of %d to %d characters"),
+		[FIELD_UUID] = N_("%s: give a UUID"),
+		[FIELD_TIME] = N_("%s: give a time like 2027-01-31T08:30:00Z"),
+		[FIELD_INTEGER] = N_("%s: give a whole number from %d to %d"),
+		[FIELD_NUMBER] = N_("%s: give a number from %d to %d"),
+		[FIELD_FLAG] = N_("%s: give true or false"),
+		[FIELD_DIGITS] =
+			N_("%s: give numbers from %d to %d, with commas"),
+		[FIELD_IMAGE] = N_("%s: give a data URI of png, jpeg or heif "
+				   "with %d to %d bytes"),
+		[FIELD_ARRAY] = N_("%s: give an array of %d to %d objects"),
 	};
 
-	return formats[type][call->is_japanese];
+	return TEXT(call, formats[type]);
 }
 
 bool call_check(struct api_call *call, cJSON *to, const struct field *table,
@@ -167,8 +148,7 @@ bool call_check_window(struct api_call *call, time_ms start, time_ms end)
 	if (start < end)
 		return true;
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "give an end after the start",
-			"終了日時は開始日時より後にしてください"));
+		TEXT(call, "give an end after the start"));
 	return false;
 }
 
@@ -188,8 +168,8 @@ static void append_window(char text[DETAIL_MAX], const struct api_call *call,
 	time_ms start, time_ms end)
 {
 	char from[TIME_SIZE], to[TIME_SIZE];
-	append(text, TEXT(call, "%s to %s", "%s～%s"),
-		rfc3339_write(from, start), rfc3339_write(to, end));
+	append(text, TEXT(call, "%s to %s"), rfc3339_write(from, start),
+		rfc3339_write(to, end));
 }
 
 /* Append the name of the port's rule that has refused, and its owner's words.
@@ -198,31 +178,28 @@ static void append_rule(char text[DETAIL_MAX], const struct api_call *call)
 {
 	const struct perch_outcome *refusal = &call->refusal;
 	if (refusal->is_price)
-		append(text,
-			TEXT(call, ". The price %s cannot be computed",
-				"。料金 %s を計算できません"),
+		append(text, TEXT(call, ". The price %s cannot be computed"),
 			refusal->rule);
 	else
-		append(text, TEXT(call, ". Rule %s: %s", "。規則 %s: %s"),
-			refusal->rule,
+		append(text, TEXT(call, ". Rule %s: %s"), refusal->rule,
 			call->is_japanese && refusal->text_ja[0] != '\0'
 				? refusal->text_ja
 				: refusal->text);
 
 	if (refusal->unknown[0] != '\0')
-		append(text,
-			TEXT(call, " (`%s` is not known)", "(%s が不明です)"),
+		append(text, TEXT(call, " (`%s` is not known)"),
 			refusal->unknown);
 }
 
 void call_explain(struct api_call *call, const char *id)
 {
 	const struct perch_outcome *refusal = &call->refusal;
-	const char *comma = TEXT(call, ", ", "、");
+	const char *comma = TEXT(call, ", ");
 	char text[DETAIL_MAX] = "";
 
 	append(text, "%s: %s (%s)", id,
-		perch_refusal_text(refusal->code, TEXT(call, "en", "ja")),
+		perch_refusal_text(
+			refusal->code, call->is_japanese ? "ja" : "en"),
 		perch_refusal_name(refusal->code));
 	if (refusal->has_rule)
 		append_rule(text, call);
@@ -232,30 +209,22 @@ void call_explain(struct api_call *call, const char *id)
 				". It costs %llu %s now; ask resourcePriceList "
 				"for this window, and book again. If that "
 				"fails, an hour of overstay costs more than "
-				"the service's --max-untold",
-				"。現在の料金は %llu %s "
-				"です。resourcePriceList "
-				"でこの枠の料金を確かめ、予約し直してください。"
-				"それでも断られる場合は、1時間の超過駐機の料金"
-				"がサービスの --max-untold を超えています"),
+				"the service's --max-untold"),
 			(unsigned long long)refusal->price, refusal->currency);
 
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {
 		const struct perch_conflict *other = &refusal->conflicts[i];
 		append(text, "%s%s ",
-			i > 0 ? comma
-			      : TEXT(call, ". In the way: ", "。重なる予約: "),
+			i > 0 ? comma : TEXT(call, ". In the way: "),
 			other->operator_name[0] != '\0'
 				? other->operator_name
-				: TEXT(call, "(confidential)", "(非公開)"));
+				: TEXT(call, "(confidential)"));
 		append_window(text, call, other->start, other->end);
 	}
 
 	for (size_t i = 0; i < refusal->free_count; i++) {
 		append(text, "%s",
-			i > 0 ? comma
-			      : TEXT(call, ". Next free slots: ",
-					"。次の空き枠: "));
+			i > 0 ? comma : TEXT(call, ". Next free slots: "));
 		append_window(text, call, refusal->free[i].start,
 			refusal->free[i].end);
 	}

@@ -54,11 +54,8 @@ static bool is_possible(struct api_call *call,
 		return true;
 
 	call_refuse(call, MHD_HTTP_CONFLICT,
-		TEXT(call,
-			"a reservation keeps its port, aircraft and usageType; "
-			"cancel it, and book a new one",
-			"予約の離着陸場、機体、利用形態は変更できません。"
-			"取り消して予約し直してください"));
+		TEXT(call, "a reservation keeps its port, aircraft and "
+			   "usageType; cancel it, and book a new one"));
 	return false;
 }
 
@@ -180,11 +177,8 @@ void serve_change(struct api_call *call)
 	cJSON *ended = booking_find(call, true);
 	if (ended != NULL)
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"this reservation has ended, so it cannot "
-				"change; book a new one",
-				"終了または取消済みの予約は変更できません。"
-				"新しく予約してください"));
+			TEXT(call, "this reservation has ended, so it cannot "
+				   "change; book a new one"));
 	cJSON_Delete(ended);
 }
 
@@ -251,22 +245,15 @@ static void answer_empty(struct api_call *call, const char *id)
 		call_fail(call);
 	else if (has_open_attempt(call, attempts))
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-			TEXT(call,
-				"a booking of this group may still take "
-				"effect; try again",
-				"この一括予約には処理中の予約があります。"
-				"やり直してください"));
+			TEXT(call, "a booking of this group may still take "
+				   "effect; try again"));
 	else if (note->child != NULL || call->has_sent)
 		call_answer(call, NULL);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"this company has no group %s; for one "
-				"reservation, add "
-				"?dronePortReservationIdFlag=true",
-				"一括予約 %s はありません。個別の予約には "
-				"?dronePortReservationIdFlag=true を"
-				"付けてください"),
+			TEXT(call, "this company has no group %s; for one "
+				   "reservation, add "
+				   "?dronePortReservationIdFlag=true"),
 			id);
 
 	cJSON_Delete(attempts);

@@ -53,8 +53,8 @@ static bool need(struct api_call *call, const cJSON *values, const char *name)
 	const cJSON *value = field_of(values, name);
 	if (value != NULL && !cJSON_IsNull(value))
 		return true;
-	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "%s is missing", "%s を指定してください"), name);
+	call_refuse(
+		call, MHD_HTTP_BAD_REQUEST, TEXT(call, "%s is missing"), name);
 	return false;
 }
 
@@ -103,11 +103,8 @@ static bool check_status(struct api_call *call)
 		return true;
 
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call,
-			"inactiveTimeFrom and inactiveTimeTo need activeStatus "
-			"3 or 4",
-			"使用不可日時は activeStatus が"
-			"3か4のときだけ指定できます"));
+		TEXT(call, "inactiveTimeFrom and inactiveTimeTo need "
+			   "activeStatus 3 or 4"));
 	return false;
 }
 
@@ -215,11 +212,7 @@ static void submit(struct api_call *call, const struct named_pad *named,
 		TEXT(call,
 			"only its controller closes, opens, bans or prices %s; "
 			"use perch-wallet close-pad, open-pad, set-rule or "
-			"set-price, or start this service with --controller",
-			"%s の閉鎖、再開、使用禁止、料金設定には"
-			"管制者の鍵が必要です。"
-			"perch-wallet close-pad、open-pad、set-rule、set-price "
-			"を使うか、--controller を設定してください"),
+			"set-price, or start this service with --controller"),
 		id);
 }
 
@@ -254,9 +247,7 @@ static bool check_removed(
 		return forget(call);
 
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call, "this port was removed; POST adds it again",
-			"削除された離着陸場です。"
-			"POST で登録し直してください"));
+		TEXT(call, "this port was removed; POST adds it again"));
 	return false;
 }
 
@@ -329,14 +320,10 @@ static bool choose_pad(struct api_call *call)
 		call_fail(call);
 	else if (id == NULL)
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"the ledger has no such port without a "
-				"description; ask the authority to register "
-				"OPERATOR-MAKER-NUMBER, or name a port in "
-				"dronePortId",
-				"該当する未登録の離着陸場が台帳にありません。"
-				"管理者に 事業者-メーカー-連番 の登録を頼むか、"
-				"dronePortId を指定してください"));
+			TEXT(call, "the ledger has no such port without a "
+				   "description; ask the authority to register "
+				   "OPERATOR-MAKER-NUMBER, or name a port in "
+				   "dronePortId"));
 
 	cJSON_Delete(row);
 	return call->status == 0;

@@ -191,11 +191,8 @@ void serve_aircraft(struct api_call *call)
 		call_fail(call);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"this company has no aircraft %s; see GET "
-				"/aircraft/info/list",
-				"機体 %s はありません。GET /aircraft/info/list "
-				"で確かめてください"),
+			TEXT(call, "this company has no aircraft %s; see GET "
+				   "/aircraft/info/list"),
 			call->id);
 	cJSON_Delete(row);
 }

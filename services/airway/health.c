@@ -29,9 +29,6 @@ void serve_health(struct api_call *call)
 		call_answer(call, NULL);
 	else
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-			TEXT(call,
-				"the ledger does not answer; see "
-				"perch-observer --status",
-				"台帳が応答しません。perch-observer --status "
-				"で確かめてください"));
+			TEXT(call, "the ledger does not answer; see "
+				   "perch-observer --status"));
 }

@@ -194,8 +194,7 @@ static void refuse_unknown(struct api_call *call, const char *why)
 {
 	log_info("token", "refused a call: %s", why);
 	call_refuse(call, MHD_HTTP_UNAUTHORIZED,
-		TEXT(call, "valid credentials are needed",
-			"有効な認証情報が必要です"));
+		TEXT(call, "valid credentials are needed"));
 }
 
 static void check_api_key(struct api_call *call)
@@ -260,9 +259,7 @@ static bool is_too_long(const struct api_call *call)
 static void refuse_size(struct api_call *call)
 {
 	call_refuse(call, MHD_HTTP_CONTENT_TOO_LARGE,
-		TEXT(call, "the body has more than %zu bytes; send less",
-			"本文が%zuバイトを超えています。"
-			"小さくしてください"),
+		TEXT(call, "the body has more than %zu bytes; send less"),
 		call->body_max);
 }
 
@@ -276,11 +273,8 @@ static void begin(struct api_call *call, const char *method, const char *path)
 
 	if (route == NULL)
 		call_refuse(call, MHD_HTTP_NOT_FOUND,
-			TEXT(call,
-				"there is no such call; check its method and "
-				"its path",
-				"該当するAPIはありません。"
-				"メソッドとパスを確かめてください"));
+			TEXT(call, "there is no such call; check its method "
+				   "and its path"));
 	else if (route->access == FOR_ANYBODY)
 		call->company = &call->airway->open_data;
 	else if (route->access == FOR_API_KEY)
@@ -313,9 +307,7 @@ static bool take_body(struct api_call *call, const char *data, size_t size)
 	if (call->status == 0 && call->body_marks > BODY_MARKS_MAX)
 		call_refuse(call, MHD_HTTP_CONTENT_TOO_LARGE,
 			TEXT(call,
-				"the body has more than %d values; send less",
-				"本文の値が%d個を超えています。"
-				"少なくしてください"),
+				"the body has more than %d values; send less"),
 			BODY_MARKS_MAX);
 
 	if (call->status == 0) {
@@ -354,9 +346,8 @@ static void serve(struct api_call *call, const char *method)
 		ledger_serve(call);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "the body has to be a JSON object in UTF-8",
-				"本文はUTF-8のJSONオブジェクトに"
-				"してください"));
+			TEXT(call,
+				"the body has to be a JSON object in UTF-8"));
 }
 
 static enum MHD_Result queue(struct api_call *call)

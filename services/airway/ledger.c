@@ -78,10 +78,7 @@ static void refuse_key(struct api_call *call)
 		TEXT(call,
 			"the ledger does not have this company's key: it was "
 			"replaced, or never enrolled; ask the authority, and "
-			"give the valid key to this service's administrator",
-			"この事業者の鍵は台帳にありません(交換済みか未登録)。"
-			"台帳の管理者に確かめ、有効な鍵をこのサービスの"
-			"管理者に渡してください"));
+			"give the valid key to this service's administrator"));
 }
 
 void ledger_serve(struct api_call *call)
@@ -90,11 +87,8 @@ void ledger_serve(struct api_call *call)
 
 	if (call->airway->monitor.model.alarms > 0) {
 		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-			TEXT(call,
-				"the ledger has raised an alarm; ask this "
-				"service's administrator",
-				"台帳で警報が発生しました。"
-				"管理者に問い合わせてください"));
+			TEXT(call, "the ledger has raised an alarm; ask this "
+				   "service's administrator"));
 		return;
 	}
 
@@ -150,17 +144,10 @@ static void give_up(struct api_call *call, enum perch_err err, const char *why)
 	call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
 		call->has_sent
 			? TEXT(call,
-				  "the outcome is unknown (%s); send the "
-				  "same request again: it takes effect "
-				  "only once",
-				  "結果が不明です(%s)。"
-				  "同じ要求を再送してください。"
-				  "二重には実行されません")
+				  "the outcome is unknown (%s); send the same "
+				  "request again: it takes effect only once")
 			: TEXT(call,
-				  "the ledger does not answer (%s); try "
-				  "again",
-				  "台帳が応答しません(%s)。"
-				  "やり直してください"),
+				  "the ledger does not answer (%s); try again"),
 		perch_err_name(err));
 }
 

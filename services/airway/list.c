@@ -136,11 +136,8 @@ static void open_list(struct api_call *call, const struct listing *listing)
 	if (code == SQLITE_OK &&
 		(code = set_order(list, call->values)) == SQLITE_ERROR)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"sortColumns: name a field of the list's "
-				"elements for each number of sortOrders",
-				"sortColumns: 一覧の項目名を sortOrders と"
-				"同じ数だけ指定してください"));
+			TEXT(call, "sortColumns: name a field of the list's "
+				   "elements for each number of sortOrders"));
 	else if (code != SQLITE_OK)
 		fail(call, code);
 }
@@ -259,11 +256,8 @@ void list_go_on(struct api_call *call)
 
 	if (list->page == 0 && list->total > ROWS_MAX)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"the list has more than %d elements; add a "
-				"filter, or ask for pages",
-				"該当が%d件を超えています。"
-				"条件かページを指定してください"),
+			TEXT(call, "the list has more than %d elements; add a "
+				   "filter, or ask for pages"),
 			ROWS_MAX);
 	else if (code == SQLITE_ROW)
 		call_queue(call);
@@ -283,8 +277,7 @@ void list_serve(struct api_call *call, const struct listing *listing)
 	if ((field_of(call->values, "page") == NULL) !=
 		(field_of(call->values, "perPage") == NULL)) {
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call, "give both page and perPage, or neither",
-				"page と perPage は両方指定してください"));
+			TEXT(call, "give both page and perPage, or neither"));
 		return;
 	}
 

@@ -134,11 +134,8 @@ static bool check_box(struct api_call *call)
 		    (field_of(call->values, "maxLon") != NULL);
 	if (count % 4 != 0)
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"give all of minLat, minLon, maxLat and "
-				"maxLon, or none",
-				"minLat、minLon、maxLat、maxLon は"
-				"すべて指定してください"));
+			TEXT(call, "give all of minLat, minLon, maxLat and "
+				   "maxLon, or none"));
 	return count % 4 == 0;
 }
 

@@ -358,16 +358,10 @@ static void add_quote(struct api_call *call, cJSON *resource,
 
 	if (quote.applies && !quote.is_known) {
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"%s has a price that is no amount of yen for "
-				"this "
-				"company; see perch-wallet rules, and give the "
-				"aircraft's class and mass with "
-				"register-aircraft",
-				"%s の料金を円で計算できません。"
-				"perch-wallet rules "
-				"で確かめ、register-aircraft "
-				"で機体の区分と重量を登録してください"),
+			TEXT(call, "%s has a price that is no amount of yen "
+				   "for this company; see perch-wallet rules, "
+				   "and give the aircraft's class and mass "
+				   "with register-aircraft"),
 			self->pad_id);
 		return;
 	}
@@ -450,8 +444,7 @@ void serve_prices(struct api_call *call)
 			add_resource(call, list, id);
 		else
 			call_refuse(call, MHD_HTTP_BAD_REQUEST,
-				TEXT(call, "resourceId: name %d ports at most",
-					"resourceId: %d件までにしてください"),
+				TEXT(call, "resourceId: name %d ports at most"),
 				RESOURCES_MAX);
 	}
 

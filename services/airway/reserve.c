@@ -482,10 +482,8 @@ static void submit(
 	if (!write_free_round(request, other, true) &&
 		!write_free_round(request, other, false)) {
 		call_refuse(call, MHD_HTTP_TOO_MANY_REQUESTS,
-			TEXT(call,
-				"the same request came too often; wait a "
-				"minute",
-				"同じ要求が多すぎます。1分お待ちください"));
+			TEXT(call, "the same request came too often; wait a "
+				   "minute"));
 		return;
 	}
 
@@ -503,11 +501,8 @@ static void submit(
 static void refuse_lost(struct api_call *call, const struct element *one)
 {
 	call_refuse(call, MHD_HTTP_CONFLICT,
-		TEXT(call,
-			"%s: the other end of this flight was booked, but has "
-			"lost its slot; cancel it, and book both again",
-			"%s: この飛行のもう一方の予約が失われました。"
-			"取り消して、両方を予約し直してください"),
+		TEXT(call, "%s: the other end of this flight was booked, but "
+			   "has lost its slot; cancel it, and book both again"),
 		one->pad_id);
 }
 
@@ -624,13 +619,9 @@ static void answer_booked(const struct reserve_request *request)
 			    &request->elements[i].end))
 			continue;
 		call_refuse(call, MHD_HTTP_CONFLICT,
-			TEXT(call,
-				"this request was booked before, and a part of "
-				"it has moved or ended; cancel the rest, or "
-				"send only that part",
-				"この要求は予約済みで、一部は変更または終了して"
-				"います。残りを取り消すか、"
-				"その分だけを送ってください"));
+			TEXT(call, "this request was booked before, and a part "
+				   "of it has moved or ended; cancel the rest, "
+				   "or send only that part"));
 		return;
 	}
 
@@ -698,10 +689,7 @@ void serve_reserve(struct api_call *call)
 		answer_booked(&request);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
-			TEXT(call,
-				"this group has %d reservations or more; use "
-				"another groupReservationId",
-				"この一括予約は%d件以上あります。"
-				"別の groupReservationId を使ってください"),
+			TEXT(call, "this group has %d reservations or more; "
+				   "use another groupReservationId"),
 			GROUP_MEMBERS_MAX);
 }

@@ -165,13 +165,9 @@ static bool read_rate(
 		return call_check_window(
 			call, rate->time.from, rate->time.until);
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
-		TEXT(call,
-			"priceInfos: give price, effectiveStartTime, and both "
-			"priceType and "
-			"pricePerUnit, for a unit of whole minutes",
-			"priceInfos: "
-			"price、effectiveStartTime、priceType、pricePerUnit "
-			"を指定し、課金単位は分の整数倍にしてください"));
+		TEXT(call, "priceInfos: give price, effectiveStartTime, and "
+			   "both priceType and pricePerUnit, for a unit of "
+			   "whole minutes"));
 	return false;
 }
 
@@ -214,10 +210,7 @@ static struct tariff_row *find_row(
 	call_refuse(call, MHD_HTTP_BAD_REQUEST,
 		TEXT(call,
 			"priceId: name a price that this API has set for this "
-			"port; "
-			"perch-wallet set-price changes the others",
-			"priceId: このAPIで設定した料金を指定してください。"
-			"ほかの料金は perch-wallet set-price で変更します"));
+			"port; perch-wallet set-price changes the others"));
 	return NULL;
 }
 
@@ -284,16 +277,9 @@ static bool check_overlaps(struct api_call *call, const struct tariff *tariff)
 				b->time.until <= a->time.from)
 				continue;
 			call_refuse(call, MHD_HTTP_CONFLICT,
-				TEXT(call,
-					"priceInfos: the ledger adds up prices "
-					"and has no "
-					"priority; give each one a time of its "
-					"own",
-					"priceInfos: "
-					"台帳は料金を合算し、優先度はありません"
-					"。"
-					"適用期間が重ならないようにしてくださ"
-					"い"));
+				TEXT(call, "priceInfos: the ledger adds up "
+					   "prices and has no priority; give "
+					   "each one a time of its own"));
 			return false;
 		}
 	}

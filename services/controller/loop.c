@@ -288,10 +288,7 @@ static bool is_outdated(struct loop *loop)
 			print_localize(loop->controller,
 				"it does not show what final blocks have "
 				"changed here, so nothing is cleared; see that "
-				"it runs and follows the nodes",
-				"確定したブロックによる変更を示しません。"
-				"何も許可しません。評価器が動いてノードに"
-				"追いついているか確かめてください"));
+				"it runs and follows the nodes"));
 	return is_long || !loop->reported_synced;
 }
 
@@ -454,10 +451,7 @@ static void on_false_timetable(struct loop *loop)
 		print_localize(loop->controller,
 			"its answer is not what the ledger proves, so nothing "
 			"is cleared on it; use another evaluator, and ask who "
-			"runs this one",
-			"答えが台帳の証明と一致しません。"
-			"これでは何も許可しません。"
-			"別の評価器を使い、運用者に確かめてください"));
+			"runs this one"));
 	mark_outdated(loop);
 }
 

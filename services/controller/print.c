@@ -9,14 +9,15 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "contract/policy/expression.h"
+#include "po/po.h"
 #include "service/json.h"
 #include "service/output.h"
 #include "wire/wire.h"
 
-const char *print_localize(const struct controller *controller,
-	const char *english, const char *japanese)
+const char *print_localize(
+	const struct controller *controller, const char *text)
 {
-	return controller->japanese ? japanese : english;
+	return po_text(controller->japanese, text);
 }
 
 enum { LINE_BYTES = 1024 };
@@ -100,8 +101,7 @@ static void put_rule(struct json *json, char text[LINE_BYTES / 2],
 		rule->unknown[0] == '\0'
 			? "%s/%s: %s%s"
 			: print_localize(controller,
-				  "%s/%s: %s (the port has not measured `%s`)",
-				  "%s/%s: %s (%s の計測がありません)"),
+				  "%s/%s: %s (the port has not measured `%s`)"),
 		rule->port, rule->rule, words, rule->unknown);
 	text_make_plain(text);
 }
@@ -133,7 +133,7 @@ void print_tx(
 	else if (refused)
 		snprintf(why, sizeof(why), "%s",
 			perch_refusal_text(a->code,
-				print_localize(loop->controller, "en", "ja")));
+				loop->controller->japanese ? "ja" : "en"));
 	end(loop->controller, &json, "%s %s/%s %s %.8s%s%s%s",
 		core_tx_name(tx->kind), loop->core.config.port, pad,
 		tx->kind == CORE_TX_UNUSABLE ? tx->state.refusal : tx->aircraft,
@@ -187,13 +187,7 @@ void print_unmeasured(const struct loop *loop, unsigned kinds)
 				"measures, so it can refuse clearances, also "
 				"take-offs to here; connect a sensor, or "
 				"change the rule. A port without any sensor "
-				"uses perch-wallet report-weather",
-				"規則が読む %s をどの装置も計測していないため、"
-				"ここへ向かう離陸も含めて"
-				"許可が拒否されることがあります。"
-				"センサーをつなぐか、規則を変えてください。"
-				"センサーが全くないポートは "
-				"perch-wallet report-weather を使います"),
+				"uses perch-wallet report-weather"),
 			name);
 
 		struct json json = begin("warning");
@@ -241,8 +235,7 @@ void print_synced(const struct loop *loop, bool synced)
 	json_bool(&json, "synced", synced);
 	end(loop->controller, &json, "%s",
 		synced ? print_localize(loop->controller,
-				 "has the newest state of the ledger",
-				 "台帳の最新状態を確認しました")
+				 "has the newest state of the ledger")
 		       : core_obstacle_text(
 				 OBSTACLE_CUT_OFF, loop->controller->japanese));
 }
@@ -265,8 +258,8 @@ void print_evaluator_fault(
 	if (perch_node_at(loop->client, PERCH_EVALUATOR, &info))
 		perch_hex(key, &info.node.key, sizeof(info.node.key));
 	snprintf(message, sizeof(message), "%s %s@%s: %s",
-		print_localize(loop->controller, "the evaluator", "評価器"),
-		key, info.node.request, what);
+		print_localize(loop->controller, "the evaluator"), key,
+		info.node.request, what);
 	json_text(&json, "code", code);
 	json_text(&json, "text", message);
 	end(loop->controller, &json, "not believed: %s", message);

@@ -5,8 +5,8 @@
 #include "loop.h"
 
 /* Return one of the two texts, by the user's language. */
-const char *print_localize(const struct controller *controller,
-	const char *english, const char *japanese);
+__attribute__((format_arg(2))) const char *print_localize(
+	const struct controller *controller, const char *text);
 
 void print_pad(const struct controller *controller, size_t pad);
 /* Print the result of an order that a person has typed (--try). */

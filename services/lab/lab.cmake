@@ -12,7 +12,7 @@ add_custom_command(OUTPUT ${LAB}/sodium/libsodium.o
 
 # The pure layers, and the simulator without its processes and real files.
 set(lab_sources ${CMAKE_SOURCE_DIR}/shared/service/json.c)
-foreach(layer base wire crypto ledger contract consensus replica)
+foreach(layer po base wire crypto ledger contract consensus replica)
 	get_target_property(sources perch_${layer} SOURCES)
 	list(APPEND lab_sources ${sources})
 endforeach()

@@ -29,13 +29,10 @@ static const char *describe(const struct wallet *wallet, char out[GAP_TEXT_MAX],
 	snprintf(out, GAP_TEXT_MAX,
 		wallet_localize(wallet,
 			"The evaluator lacks the blocks %" PRIu64 " to %" PRIu64
-			", from %s to %s.",
-			"評価器にはブロック %" PRIu64 " から %" PRIu64
-			" (%s から %s まで) がありません。"),
+			", from %s to %s."),
 		gap->first, gap->last,
-		gap->first == 1
-			? wallet_localize(wallet, "the beginning", "最初")
-			: wallet_format_time(from, gap->from),
+		gap->first == 1 ? wallet_localize(wallet, "the beginning")
+				: wallet_format_time(from, gap->from),
 		wallet_format_time(until, gap->until));
 	return out;
 }
@@ -45,17 +42,15 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 {
 	char text[(GAPS_MAX + 3) * GAP_TEXT_MAX], one[GAP_TEXT_MAX];
 	size_t size = (size_t)snprintf(text, sizeof(text), "%.200s%s", why,
-		wallet_localize(wallet, ".", "。"));
+		wallet_localize(wallet, "."));
 
 	for (size_t i = 0; i < count; i++)
 		size += (size_t)snprintf(text + size, sizeof(text) - size,
 			" %s", describe(wallet, one, &gaps[i]));
 	snprintf(text + size, sizeof(text) - size, " %s",
 		wallet_localize(wallet,
-			"Ask another evaluator, or have them added from a "
-			"backup with `perch-evaluator --fill`",
-			"別の評価器に問い合わせるか、perch-evaluator --fill で"
-			"バックアップから補ってもらってください"));
+			"Ask another evaluator, or have them added "
+			"from a backup with `perch-evaluator --fill`"));
 	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
 }
 
@@ -73,8 +68,7 @@ int gaps_check(const struct wallet *wallet, const struct perch_gap *gaps,
 	if (found_count == 0)
 		return EXIT_GRANTED;
 	return gaps_print_error(wallet,
-		wallet_localize(wallet, "lines may be missing or out of date",
-			"明細が欠けているか、古いかもしれません"),
+		wallet_localize(wallet, "lines may be missing or out of date"),
 		found, found_count);
 }
 
@@ -85,8 +79,7 @@ void gaps_warn(
 
 	for (size_t i = 0; i < count; i++)
 		fprintf(stderr, "%s %s\n", describe(wallet, text, &gaps[i]),
-			wallet_localize(wallet, "Their changes are missing.",
-				"その間の変更は表示されません。"));
+			wallet_localize(wallet, "Their changes are missing."));
 }
 
 void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count)

@@ -39,14 +39,10 @@ int lookup_print_not_found(
 	if (history->since == 1)
 		return wallet_print_not_found(wallet,
 			"no reservation has this id; see `perch-wallet "
-			"history`",
-			"この番号の予約はありません。"
-			"perch-wallet history で確かめてください");
+			"history`");
 	return lookup_print_unknown(wallet, history,
-		wallet_localize(wallet,
-			"not found, but it may be in missing blocks",
-			"見つかりませんが、欠けているブロックにあるかもしれませ"
-			"ん"));
+		wallet_localize(
+			wallet, "not found, but it may be in missing blocks"));
 }
 
 const struct perch_transition *history_next(
@@ -103,11 +99,8 @@ int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 		return lookup_print_not_found(wallet, &history);
 	if (code == EXIT_GRANTED && history.after > 0 && out->state == 0)
 		return lookup_print_unknown(wallet, &history,
-			wallet_localize(wallet,
-				"this reservation has ended, and how is "
-				"unknown",
-				"この予約は終了しましたが、その結果は不明で"
-				"す"));
+			wallet_localize(wallet, "this reservation has ended, "
+						"and how is unknown"));
 	if (found != NULL)
 		*found = history.after > 0;
 	return code;
@@ -118,8 +111,7 @@ static void print_closure(const struct wallet *wallet, struct perch_op *op)
 	struct json json;
 	if (!wallet->json) {
 		text_make_plain(op->reason);
-		printf(wallet_localize(wallet, "%s/%s was closed: %s\n",
-			       "%s/%s は閉鎖されました: %s\n"),
+		printf(wallet_localize(wallet, "%s/%s was closed: %s\n"),
 			op->port, op->pad, op->reason);
 		fflush(stdout);
 		return;
@@ -237,8 +229,7 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 
 	if (perch_inquire(wallet->client, port, NULL, start, end, &request) !=
 		PERCH_OK)
-		wallet_refuse(wallet, port, "not a name of a port",
-			"ポートの名前ではありません");
+		wallet_refuse(wallet, port, "not a name of a port");
 	if (!wallet_wait(wallet, request, &event))
 		return EXIT_UNKNOWN;
 	if (event.type != PERCH_EVENT_INQUIRE)
@@ -254,9 +245,8 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 		memcpy(pad, found->reservations[0].pad, PERCH_NAME_MAX + 1);
 	else
 		return wallet_print_not_found(wallet,
-			"no pad of this port is open then; choose another time",
-			"その時間に開いているパッドがありません。"
-			"別の時間を指定してください");
+			"no pad of this port is open then; choose "
+			"another time");
 	return EXIT_GRANTED;
 }
 

@@ -109,10 +109,8 @@ static int without_command(int argc, char **argv)
 	}
 
 	fprintf(stderr,
-		uses_japanese() ? "perch-wallet: %s: 動詞がありません"
-				  " (perch-wallet --help を参照)\n"
-				: "perch-wallet: %s: and which command? (see "
-				  "perch-wallet --help)\n",
+		po_text(uses_japanese(), "perch-wallet: %s: and which command? "
+					 "(see perch-wallet --help)\n"),
 		argv[1]);
 	return EXIT_USAGE;
 }
@@ -128,10 +126,8 @@ static int refuse_command(const char *word)
 		nearest_text(hint, &nearest, uses_japanese());
 
 	fprintf(stderr,
-		uses_japanese() ? "perch-wallet: %s: このような動詞はありません"
-				  " (perch-wallet --help を参照)%s\n"
-				: "perch-wallet: %s: no such command (see "
-				  "perch-wallet --help)%s\n",
+		po_text(uses_japanese(), "perch-wallet: %s: no such command "
+					 "(see perch-wallet --help)%s\n"),
 		word, hint);
 	return EXIT_USAGE;
 }

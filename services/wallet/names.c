@@ -43,8 +43,7 @@ static const char *typed_word(
 
 /* Write the hint, unless the name is known. Return true if there is one. */
 static bool write_hint(const struct wallet *wallet,
-	const struct nearest *nearest, const char *english,
-	const char *japanese)
+	const struct nearest *nearest, const char *kind)
 {
 	char text[NEAREST_TEXT_SIZE];
 
@@ -52,10 +51,8 @@ static bool write_hint(const struct wallet *wallet,
 		nearest_text(text, nearest, wallet->japanese)[0] == '\0')
 		return false;
 	snprintf(hint, sizeof(hint),
-		wallet_localize(wallet, ". The %s \"%.64s\" is unknown%s",
-			"。%s \"%.64s\" は見つかりません%s"),
-		wallet_localize(wallet, english, japanese), nearest->typed,
-		text);
+		wallet_localize(wallet, ". The %s \"%.64s\" is unknown%s"),
+		wallet_localize(wallet, kind), nearest->typed, text);
 	return true;
 }
 
@@ -122,8 +119,8 @@ static bool hint_place(
 		return false;
 	if (!wallet->has_evaluator || !ask_evaluator(wallet, &place))
 		ask_nodes(wallet, &place);
-	return write_hint(wallet, &place.port, "port", "ポート") ||
-	       write_hint(wallet, &place.pad, "pad", "パッド");
+	return write_hint(wallet, &place.port, N_("port")) ||
+	       write_hint(wallet, &place.pad, N_("pad"));
 }
 
 /* Look for --pad at the port of the reservation that the command changes. */
@@ -193,8 +190,8 @@ static bool hint_clause(const struct wallet *wallet)
 		nearest_offer(&nearest, policy.prices[i].name);
 	for (size_t i = 0; !is_price && i < policy.rules_count; i++)
 		nearest_offer(&nearest, policy.rules[i].name);
-	return is_price ? write_hint(wallet, &nearest, "price", "料金")
-			: write_hint(wallet, &nearest, "rule", "規則");
+	return is_price ? write_hint(wallet, &nearest, N_("price"))
+			: write_hint(wallet, &nearest, N_("rule"));
 }
 
 /* A key is only suggested after a slip: any other one is somebody else's. */
@@ -212,7 +209,7 @@ static bool hint_party(const struct wallet *wallet)
 			&nearest, view_text(perch_hex(hex, &key, sizeof(key))));
 	}
 	return nearest_is_close(&nearest) &&
-	       write_hint(wallet, &nearest, "key", "鍵");
+	       write_hint(wallet, &nearest, N_("key"));
 }
 
 /* Only the wallet's own aircraft are suggested. */
@@ -231,7 +228,7 @@ static bool hint_aircraft(const struct wallet *wallet)
 	struct nearest nearest = {.typed = wallet_aircraft(wallet, serial)};
 	for (size_t i = 0; i < own.aircraft_count; i++)
 		nearest_offer(&nearest, own.aircraft[i]);
-	return write_hint(wallet, &nearest, "aircraft", "機体");
+	return write_hint(wallet, &nearest, N_("aircraft"));
 }
 
 /* ---- messages ---- */
@@ -298,8 +295,7 @@ void names_check_filter(const struct wallet *wallet)
 
 	if (find_hint(wallet, "not_found")[0] != '\0')
 		fprintf(stderr, "%s: --port: %s%s\n", wallet->program,
-			wallet_localize(wallet, "nothing may be printed",
-				"何も表示されないかもしれません"),
+			wallet_localize(wallet, "nothing may be printed"),
 			hint);
 }
 
@@ -322,16 +318,13 @@ static _Noreturn void refuse_key(const struct wallet *wallet, const char *name)
 			continue;
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
-				"a key is 64 hex digits; in the genesis, "
-				"\"%s\" has the key %s",
-				"鍵は16進数64桁です。genesis の \"%s\" の鍵は "
-				"%s です"),
+				"a key is 64 hex digits; in the "
+				"genesis, \"%s\" has the key %s"),
 			nearest.names[0].text,
 			perch_hex(hex, &party->key, KEY_SIZE));
-		wallet_refuse(wallet, name, text, text);
+		wallet_refuse(wallet, name, text);
 	}
-	wallet_refuse(
-		wallet, name, "a key is 64 hex digits", "鍵は16進数64桁です");
+	wallet_refuse(wallet, name, "a key is 64 hex digits");
 }
 
 struct perch_key wallet_key(const struct wallet *wallet, const char *name)

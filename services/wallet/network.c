@@ -38,17 +38,14 @@ const char *wallet_passphrase(const struct wallet *wallet)
 		return getenv("PERCH_PASSPHRASE");
 	file = fopen(path, "r");
 	if (file == NULL)
-		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+		wallet_refuse(wallet, path, strerror(errno));
 	err = secret_read(file, passphrase, sizeof(passphrase));
 	fclose(file);
 	if (err == ERR_ENCODING)
-		wallet_refuse(wallet, path, WINDOWS_UTF16,
-			"UTF-16です。UTF-8に変換してください: iconv -f UTF-16 "
-			"-t UTF-8");
+		wallet_refuse(wallet, path, WALLET_UTF16);
 	passphrase[strcspn(passphrase, "\r")] = '\0';
 	if (err != ERR_OK || passphrase[0] == '\0')
-		wallet_refuse(wallet, path, "its first line is empty",
-			"1行目が空です");
+		wallet_refuse(wallet, path, "its first line is empty");
 	return passphrase;
 }
 
@@ -64,8 +61,7 @@ static const char *ask_passphrase(const struct wallet *wallet)
 		return NULL;
 	echo_off = echo_on;
 	echo_off.c_lflag &= ~(tcflag_t)ECHO;
-	fprintf(stderr, "%s ",
-		wallet_localize(wallet, "passphrase:", "パスフレーズ:"));
+	fprintf(stderr, "%s ", wallet_localize(wallet, "passphrase:"));
 	tcsetattr(STDIN_FILENO, TCSAFLUSH, &echo_off);
 	err = secret_read(stdin, passphrase, sizeof(passphrase));
 	tcsetattr(STDIN_FILENO, TCSAFLUSH, &echo_on);
@@ -95,22 +91,16 @@ static void check_needs(const struct wallet *wallet, unsigned needs)
 {
 	if (wallet_text(wallet, "genesis") == NULL)
 		wallet_refuse(wallet, "--genesis",
-			"which network? give its genesis file, or --config",
-			"ネットワークが不明です。genesis ファイルか --config "
-			"を指定してください");
+			"which network? give its genesis file, or --config");
 
 	if ((needs & NEED_EVALUATOR) && !wallet->has_evaluator)
 		wallet_refuse(wallet, "--evaluator",
 			"this needs the evaluator; give its "
-			"KEY@tcp://host:port",
-			"評価器が必要です。KEY@tcp://host:port "
-			"で指定してください");
+			"KEY@tcp://host:port");
 
 	if ((needs & NEED_KEY) && !wallet->has_key)
 		wallet_refuse(wallet, "--key",
 			"this is signed; give the wallet's key file "
-			"(perch-wallet key new)",
-			"署名が必要です。鍵ファイルを指定してください"
 			"(perch-wallet key new)");
 }
 
@@ -145,8 +135,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 		refuse(wallet, why);
 	if (!wallet->has_key && !network.observers_anyone)
 		wallet_refuse(wallet, "--key",
-			"this network admits enrolled keys only",
-			"このネットワークには登録済みの鍵が必要です");
+			"this network admits enrolled keys only");
 
 	config.network = &network;
 	if (needs & NEED_EVERY_NODE)
@@ -159,9 +148,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 			    &evaluator, wallet_text(wallet, "evaluator")))
 			wallet_refuse(wallet, "--evaluator",
 				"expected its key as 64 hex digits, @, and "
-				"tcp://host:port",
-				"鍵(16進数64桁)@tcp://host:port "
-				"の形で書いてください");
+				"tcp://host:port");
 		config.evaluator = &evaluator;
 	}
 

@@ -18,8 +18,7 @@ int policy_await(struct wallet *wallet, enum perch_err err,
 {
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"names are 1 to 32 letters, digits, _ or -");
 
 	if (!wallet_wait(wallet, *request, event))
 		return EXIT_UNKNOWN;
@@ -118,25 +117,19 @@ static int64_t read_time(const struct wallet *wallet,
 		strpbrk(strchr(text, 'T'), "Z+-") == NULL)
 		wallet_refuse(wallet, option,
 			"this could be your time or the port's; add the "
-			"offset, as in 2027-01-31T06:00+09:00",
-			"手元の時刻かポートの時刻か分かりません。2027-01-31T06:"
-			"00+09:00 のように時差を付けてください");
+			"offset, as in 2027-01-31T06:00+09:00");
 
 	if (strlen(text) != strlen("2027-01-01") || text[4] != '-')
 		return wallet_time(wallet, name);
 	if (policy == NULL)
 		wallet_refuse(wallet, option,
 			"a day needs the port's local time; give --evaluator, "
-			"or a time like 2026-12-31T15:00:00Z",
-			"日付にはポートの現地時刻が必要です。--evaluator か、"
-			"2026-12-31T15:00:00Z のような時刻を指定してください");
+			"or a time like 2026-12-31T15:00:00Z");
 
 	int64_t time = day_begins(policy, text);
 	if (time < 0)
 		wallet_refuse(wallet, option,
-			"this day does not exist; a day is like 2027-01-31",
-			"この日は存在しません。2027-01-31 "
-			"のように書いてください");
+			"this day does not exist; a day is like 2027-01-31");
 	return time;
 }
 
@@ -170,10 +163,8 @@ void policy_refuse_at(const struct wallet *wallet, const char *option,
 void policy_refuse_names(const struct wallet *wallet)
 {
 	wallet_refuse(wallet, "--port --name --pad --text --text-ja",
-		"names are 1 to 32 letters, digits, _ or -; a text has "
-		"110 bytes at most, a Japanese one 150 (50 characters)",
-		"名前は英数字と _ - で1から32文字、--text は110バイト、"
-		"--text-ja は150バイト(50文字)までです");
+		"names are 1 to 32 letters, digits, _ or -; a text has 110 "
+		"bytes at most, a Japanese one 150 (50 characters)");
 }
 
 const char *policy_expression(const struct wallet *wallet, const char *name)
@@ -202,9 +193,8 @@ uint32_t policy_parse(const struct wallet *wallet, const char *option,
 		    &expression, &error, view_text(text), use))
 		return expression.fields;
 	const struct fault_words *fault = &fault_kinds[error.fault];
-	policy_refuse_at(wallet, option,
-		wallet_localize(wallet, fault->english, fault->japanese), text,
-		error.span);
+	policy_refuse_at(wallet, option, wallet_localize(wallet, fault->text),
+		text, error.span);
 }
 
 static void warn(const struct wallet *wallet, const struct perch_policy *policy,
@@ -214,32 +204,24 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 		0)
 		fputs(wallet_localize(wallet,
 			      "This can refuse requests that do not state the "
-			      "movement, class or mass that it reads.\n",
-			      "必要な movement、class、mass "
-			      "を示さない申請は、拒否されることがあります。\n"),
+			      "movement, class or mass that it reads.\n"),
 			stderr);
 	if (change->use == EXPRESSION_RULE &&
 		(change->fields & FIELDS_COUNTS) != 0 &&
 		(change->fields & FIELDS_OWN_COUNTS) == 0)
 		fputs(wallet_localize(wallet,
-			      "One operator can use up this limit, unless a "
-			      "rule "
-			      "with own_per_hour or own_per_day gives each a "
-			      "share.\n",
-			      "own_per_hour か own_per_day の規則がないと、"
-			      "1つの運航者がこの上限を使い切れます。\n"),
+			      "One operator can use up this limit, "
+			      "unless a rule with own_per_hour or "
+			      "own_per_day gives each a share.\n"),
 			stderr);
 
 	if (!policy->has_local_time &&
 		((change->fields & FIELDS_LOCAL) != 0 || change->from != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%s has no local time, so its hours and days "
-				"are those of UTC. To change that: "
-				"perch-wallet "
-				"set-local-time --port %s --zone Asia/Tokyo\n",
-				"%s には現地時刻がなく、時刻と日付は UTC です。"
-				"変更するには: perch-wallet set-local-time "
+				"%s has no local time, so its hours "
+				"and days are those of UTC. To change "
+				"that: perch-wallet set-local-time "
 				"--port %s --zone Asia/Tokyo\n"),
 			change->port, change->port);
 }
@@ -257,16 +239,11 @@ static void warn_of_weather(const struct wallet *wallet,
 			continue;
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%s has not reported `%s` in the last hour. "
-				"Until it does, this rule can refuse "
-				"clearances, also take-offs to there. Its "
-				"controller reports what it measures, and logs "
-				"what it cannot.\n",
-				"%s はこの1時間 %s を報告していません。"
-				"報告されるまで、そこへ向かう離陸も含めて"
-				"許可が拒否されることがあります。"
-				"コントローラーは計測できる値を報告し、"
-				"できない値をログに出します。\n"),
+				"%s has not reported `%s` in the last "
+				"hour. Until it does, this rule can "
+				"refuse clearances, also take-offs to "
+				"there. Its controller reports what it "
+				"measures, and logs what it cannot.\n"),
 			change->port, field_kinds[i].name);
 	}
 }
@@ -304,9 +281,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 		(change->until <= change->from || change->until <= perch_now()))
 		wallet_refuse(wallet, "--until",
 			"the end is not after the start, or it is past; give a "
-			"later one",
-			"終了が開始より後でないか、過去です。もっと後にしてくだ"
-			"さい");
+			"later one");
 
 	if (policy != NULL && policy->has_local_time)
 		change->clock = policy_local_time(policy);

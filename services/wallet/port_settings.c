@@ -39,22 +39,16 @@ static bool accept_location(const struct wallet *wallet,
 
 	if (!fits_clock(&change->clock, op.longitude)) {
 		fprintf(stderr,
-			wallet_localize(wallet,
-				"%s has set a location that is far from its "
-				"time zone.\n",
-				"%s が設定した位置は、タイムゾーンから"
-				"大きく離れています。\n"),
+			wallet_localize(wallet, "%s has set a location that is "
+						"far from its time zone.\n"),
 			port);
 		return false;
 	}
 
 	fprintf(stderr,
-		wallet_localize(wallet,
-			"This also signs the location that %s has set: "
-			"%.4f,%.4f. If that is wrong, correct it with "
-			"`set-port --at`.\n",
-			"%s が設定した位置 %.4f,%.4f にも署名します。"
-			"誤りなら set-port --at で直してください。\n"),
+		wallet_localize(wallet, "This also signs the location that %s "
+					"has set: %.4f,%.4f. If that is wrong, "
+					"correct it with `set-port --at`.\n"),
 		port, (double)op.latitude / 1e7 - 90,
 		(double)op.longitude / 1e7 - 180);
 	return true;
@@ -81,26 +75,21 @@ static bool accept_local_time(
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"%s has planned changes of its clock that no "
-				"time zone of this machine has.\n",
-				"%s は、このマシンのどのタイムゾーンにもない"
-				"時刻の切り替えを予定しています。\n"),
+				"time zone of this machine has.\n"),
 			port);
 		return false;
 	}
 
 	fprintf(stderr,
 		wallet_localize(wallet,
-			"This also signs the local time that %s has set: "
-			"UTC%s%s. If that is wrong, correct it with "
-			"`set-local-time`.\n",
-			"%s が設定した現地時刻 UTC%s%s にも署名します。"
-			"誤りなら set-local-time で直してください。\n"),
+			"This also signs the local time that %s has "
+			"set: UTC%s%s. If that is wrong, correct it "
+			"with `set-local-time`.\n"),
 		port,
 		policy_format_offset(
 			offset, (unsigned)local_date_at(&local, now).offset),
 		has_changes ? wallet_localize(wallet,
-				      " now, with changes for summer time",
-				      "(現在。夏時間の切り替えあり)")
+				      " now, with changes for summer time")
 			    : "");
 	return true;
 }

@@ -40,10 +40,7 @@ static bool read_amount(const struct wallet *wallet, const char *option,
 			strcmp(unit, quotes->currency) != 0))
 		wallet_refuse(wallet, option,
 			"give a whole number of up to 12 digits, like 500 or "
-			"500JPY; both limits have one currency",
-			"500 や 500JPY "
-			"のように、12桁までの整数で指定してください。"
-			"2つの上限の通貨は同じです");
+			"500JPY; both limits have one currency");
 	if (unit[0] != '\0')
 		memcpy(quotes->currency, unit, strlen(unit) + 1);
 	return true;
@@ -111,26 +108,18 @@ static const char *check_limits(const struct wallet *wallet,
 	if (self->currency[0] != '\0' &&
 		has_other_currency(quote, self->currency))
 		return wallet_localize(wallet,
-			"the price is in another currency than your limit; "
-			"give the limit in that one, or without one if the "
-			"ports have two",
-			"料金の通貨が上限の通貨と異なります。その通貨で上限を指"
-			"定してください。ポートごとに通貨が違う場合は、通貨を省"
-			"いてください");
+			"the price is in another currency than your "
+			"limit; give the limit in that one, or without "
+			"one if the ports have two");
 	if (self->has_max_price && sum > self->max_price)
 		return wallet_localize(wallet,
-			"the price is above --max-price; raise that, or choose "
-			"another slot",
-			"料金が --max-price "
-			"を超えています。上限を上げるか、別の枠を選んでくださ"
-			"い");
+			"the price is above --max-price; raise that, "
+			"or choose another slot");
 	if (larger(quote->hourly, quote->alternate_hourly) >
 		hourly_limit(self, quote))
 		return wallet_localize(wallet,
 			"an overstay would cost more than your limit; if you "
-			"agree to its rate, give that as --max-hourly",
-			"超過駐機の料金が上限を超えています。同意する場合は、そ"
-			"の額を --max-hourly で指定してください");
+			"agree to its rate, give that as --max-hourly");
 	return NULL;
 }
 
@@ -175,9 +164,7 @@ static bool ask(const struct wallet *wallet)
 	char line[64] = "";
 
 	tcflush(STDIN_FILENO, TCIFLUSH);
-	fputs(wallet_localize(wallet, "Sign this price? [y/N] ",
-		      "この料金で署名しますか? [y/N] "),
-		stderr);
+	fputs(wallet_localize(wallet, "Sign this price? [y/N] "), stderr);
 	fflush(stderr);
 
 	return poll(inputs, 2, -1) > 0 && inputs[1].revents == 0 &&
@@ -211,25 +198,16 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 		(is_known && (!is_covered(quote, &seen, false) ||
 				     quote->forfeit > agreed->forfeit)))
 		return wallet_localize(wallet,
-			"the price or the notice has risen since the quote, so "
-			"nothing has "
-			"changed; if you agree to the new one, run the command "
-			"again",
-			"見積もりの後に料金か取消期限が変わったため、何も変更し"
-			"ていません"
-			"。新しい料金に同意する場合は、もう一度実行してくださ"
-			"い");
+			"the price or the notice has risen since the "
+			"quote, so nothing has changed; if you agree "
+			"to the new one, run the command again");
 
 	if (exceeds_shown(wallet, self, quote))
 		return wallet_localize(wallet,
 			"the price or the notice has risen since `inquire` or "
 			"--dry-run has shown it, so nothing has changed; if "
 			"you agree to the new one, give it as --max-price, "
-			"with its currency",
-			"inquire や --dry-run "
-			"で表示した後に料金か取消期限が変わったため、何も変更し"
-			"ていません。新しい料金に同意する場合は、通貨を付けて "
-			"--max-price で指定してください");
+			"with its currency");
 
 	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
@@ -238,10 +216,8 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 	if (!is_known && (!wallet->json || must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
 	if (!is_known && must_ask(wallet, self) && !ask(wallet))
-		return wallet_localize(wallet,
-			"you have not agreed to the price, so nothing has "
-			"changed",
-			"料金に同意しなかったため、何も変更していません");
+		return wallet_localize(wallet, "you have not agreed to the "
+					       "price, so nothing has changed");
 	*agreed = *quote;
 	return NULL;
 }

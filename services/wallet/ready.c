@@ -39,12 +39,9 @@ static bool has_enough_votes(const struct wallet *wallet,
 		return true;
 	snprintf(reason, REASON_SIZE,
 		wallet_localize(wallet,
-			"it would stop the network: voters with %zu of %zu "
-			"votes would be up, and %zu are needed; start the "
-			"others first",
-			"ネットワークが止まります。%2$zu 票のうち %1$zu "
-			"票の投票者しか動かず、%3$zu 票必要です。"
-			"先に他を起動してください"),
+			"it would stop the network: voters with %zu of "
+			"%zu votes would be up, and %zu are needed; "
+			"start the others first"),
 		up, all, later.needed);
 	return false;
 }
@@ -68,19 +65,13 @@ static bool find_reason(const struct wallet *wallet,
 	if (update->role == PERCH_NODE_VOTER && !exists)
 		snprintf(reason, REASON_SIZE, "%s",
 			wallet_localize(wallet,
-				"no node has this key yet; add it with --role "
-				"learner and start it",
-				"この鍵のノードはまだありません。"
-				"先に --role learner で追加し、"
-				"起動してください"));
+				"no node has this key yet; add it with "
+				"--role learner and start it"));
 	else if (update->role == PERCH_NODE_VOTER && is_copying)
 		snprintf(reason, REASON_SIZE, "%s",
 			wallet_localize(wallet,
-				"the node is not up, or has not copied the "
-				"ledger yet; start it and wait",
-				"このノードは停止中か、台帳の複製が"
-				"まだ終わっていません。"
-				"起動してお待ちください"));
+				"the node is not up, or has not copied "
+				"the ledger yet; start it and wait"));
 	else if (has_enough_votes(wallet, peers, update, weight, reason))
 		return false;
 	return true;

@@ -70,11 +70,11 @@ const char *wallet_text(const struct wallet *wallet, const char *name)
 	return text != NULL && text[0] == '\0' ? NULL : text;
 }
 
-void wallet_refuse(const struct wallet *wallet, const char *name,
-	const char *english, const char *japanese)
+void wallet_refuse(
+	const struct wallet *wallet, const char *name, const char *text)
 {
 	fprintf(stderr, "%s: %s: %s\n", wallet->program, name,
-		wallet_localize(wallet, english, japanese));
+		wallet_localize(wallet, text));
 	exit(EXIT_USAGE);
 }
 
@@ -88,8 +88,7 @@ static enum perch_status read_wait(const struct wallet *wallet)
 				0)
 			return (enum perch_status)i;
 	}
-	wallet_refuse(wallet, "--wait", "expected received, ordered or final",
-		"received、ordered、final のどれかにしてください");
+	wallet_refuse(wallet, "--wait", "expected received, ordered or final");
 }
 
 /* Count the arguments in a text like "ID [FILE]". Those in brackets are
@@ -133,9 +132,8 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 				      options_flag(&wallet->options, s->name);
 	wallet->timeout_ms = wallet_duration(wallet, "timeout");
 	if (wallet->timeout_ms <= 0)
-		wallet_refuse(wallet, "--timeout",
-			"expected a duration like 10s",
-			"10s のように時間を書いてください");
+		wallet_refuse(
+			wallet, "--timeout", "expected a duration like 10s");
 }
 
 int64_t wallet_duration(const struct wallet *wallet, const char *name)
@@ -146,8 +144,7 @@ int64_t wallet_duration(const struct wallet *wallet, const char *name)
 	if (text == NULL)
 		return -1;
 	if (duration_parse(text, &out) != ERR_OK)
-		wallet_refuse(wallet, name, "a duration is like 90s, 5m or 2h",
-			"時間は 90s、5m、2h のように書いてください");
+		wallet_refuse(wallet, name, "a duration is like 90s, 5m or 2h");
 	return out;
 }
 
@@ -171,8 +168,7 @@ struct wallet_place wallet_place(const struct wallet *wallet, const char *name)
 	size = strcspn(text, "/");
 	if (text[size] == '\0' || !take_name(place.port, text, size) ||
 		!take_name(place.pad, text + size + 1, strlen(text + size + 1)))
-		wallet_refuse(wallet, name, "a place is PORT/PAD",
-			"場所は PORT/PAD の形です");
+		wallet_refuse(wallet, name, "a place is PORT/PAD");
 	return place;
 }
 
@@ -224,9 +220,7 @@ bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx)
 			longitude) != PERCH_OK)
 		wallet_refuse(wallet, "--at",
 			"a location is LATITUDE,LONGITUDE in degrees, like "
-			"35.5494,139.7798",
-			"位置は 35.5494,139.7798 のように緯度,経度で"
-			"書いてください");
+			"35.5494,139.7798");
 	return true;
 }
 
@@ -239,8 +233,8 @@ const char *wallet_aircraft(const struct wallet *wallet, const char *text)
 
 	enum err err = aircraft_id_read(&id, view_text(text));
 	if (err != ERR_OK)
-		wallet_refuse(wallet, text, aircraft_id_advice(err, false),
-			aircraft_id_advice(err, true));
+		wallet_refuse(wallet, text,
+			aircraft_id_advice(err, wallet->japanese));
 	return id.text;
 }
 
@@ -249,7 +243,6 @@ struct perch_id wallet_id(const struct wallet *wallet, const char *text)
 	struct perch_id id;
 
 	if (perch_unhex(&id, sizeof(id), text) != PERCH_OK)
-		wallet_refuse(wallet, text, "an id is 32 hex digits",
-			"番号は16進数32桁です");
+		wallet_refuse(wallet, text, "an id is 32 hex digits");
 	return id;
 }

@@ -111,10 +111,8 @@ void shown_keep(const struct wallet *wallet, const struct perch_outcome *quote,
 	if (!is_kept && quote->price + quote->hourly > 0)
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"%s.quotes: %s, so this quote is not kept; "
-				"book with --max-price\n",
-				"%s.quotes: %s。見積もりを保存できないため、"
-				"--max-price を付けて予約してください\n"),
+				"%s.quotes: %s, so this quote is not "
+				"kept; book with --max-price\n"),
 			wallet_text(wallet, "key"), strerror(errno));
 	if (fd >= 0)
 		close(fd);

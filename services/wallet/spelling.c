@@ -47,7 +47,8 @@ static const struct spelled_word {
 };
 
 /* Signs and printed pages have these for a range. */
-static const char *const dashes[] = {"–", "〜", "～"};
+/* An en dash, a wave dash and a full-width tilde. */
+static const char *const dashes[] = {"\u2013", "\u301c", "\uff5e"};
 
 struct speller {
 	char *out;

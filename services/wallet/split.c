@@ -99,10 +99,7 @@ static int print_split(
 			"%s and %s have different final blocks at height %llu. "
 			"A final block never changes, so the history has split "
 			"or one of them is Byzantine. Rely on no reservation "
-			"until the nodes' operators have found out",
-			"%s と %s の確定ブロックが高さ %llu で異なります。"
-			"台帳の分裂か、ノードの誤りです。運営者が確かめるまで、"
-			"予約を信用しないでください"),
+			"until the nodes' operators have found out"),
 		wallet->network->nodes[one].name,
 		wallet->network->nodes[other].name, (unsigned long long)height);
 	return wallet_print_error(wallet, EXIT_REFUSED, "split", text);

@@ -109,17 +109,14 @@ static struct result answered_result(const struct wallet *wallet,
 		if (tx_status->status == PERCH_UNKNOWN &&
 			is_in_no_block(tx, tx_status))
 			result.text =
-				wallet_localize(wallet, "no block has it yet",
-					"まだどのブロックにもありません");
+				wallet_localize(wallet, "no block has it yet");
 		return result;
 	}
 	result.exit_code = EXIT_REFUSED;
 	result.reason = perch_err_name(PERCH_ERR_EXPIRED);
-	result.text = wallet_localize(wallet,
-		"it expired before a block had it, and has no effect; send a "
-		"new one",
-		"ブロックに入る前に期限が切れ、無効になりました。"
-		"新しく送ってください");
+	result.text =
+		wallet_localize(wallet, "it expired before a block had it, and "
+					"has no effect; send a new one");
 	return result;
 }
 
@@ -158,18 +155,14 @@ static struct result result_of(struct wallet *wallet, const struct perch_tx *tx,
 	result.reason = failure.code;
 	if (result.tx_status == NULL) {
 		result.text = wallet_localize(wallet,
-			"a node has it on disk, but it is in no block yet",
-			"ノードのディスクにありますが、"
-			"まだ台帳にありません");
+			"a node has it on disk, but it is in no block yet");
 		return result;
 	}
 
 	result.tx_status = NULL; /* the block can still be reverted */
 	result.exit_code = EXIT_UNKNOWN;
 	result.text = wallet_localize(wallet,
-		"it is in a block that is not final, and may be reverted",
-		"ブロックに入りましたが未確定で、"
-		"取り消される可能性があります");
+		"it is in a block that is not final, and may be reverted");
 	return result;
 }
 
@@ -180,8 +173,7 @@ static void accept_any(const struct wallet *wallet, struct result *result)
 			continue;
 		result->exit_code = EXIT_GRANTED;
 		result->reason = perch_refusal_name(0);
-		result->text = perch_refusal_text(
-			0, wallet_localize(wallet, "en", "ja"));
+		result->text = perch_refusal_text(0, wallet_language(wallet));
 	}
 }
 
@@ -260,8 +252,7 @@ struct result wallet_send(
 	if (wallet_wait(wallet, *request, &event))
 		return result_of(wallet, tx, &event);
 	return unknown_result(wallet, tx, PERCH_ERR_TIMEOUT, "interrupted",
-		wallet_localize(wallet, "interrupted; it may have been sent",
-			"中断されました。送信済みかもしれません"));
+		wallet_localize(wallet, "interrupted; it may have been sent"));
 }
 
 int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,

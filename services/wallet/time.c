@@ -17,18 +17,16 @@ enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
 /* Refuse a setting because of what is wrong with it, and name the two times
  * that the user can type instead. `format` is strftime's. */
 static _Noreturn void refuse(const struct wallet *wallet, const char *name,
-	const char *english, const char *japanese, const char *format,
-	const struct tm *first, const struct tm *second)
+	const char *text, const char *format, const struct tm *first,
+	const struct tm *second)
 {
-	char texts[2][FORMATTED_MAX], in_english[256], in_japanese[256];
+	char texts[2][FORMATTED_MAX], why[256];
 
 	strftime(texts[0], FORMATTED_MAX, format, first);
 	strftime(texts[1], FORMATTED_MAX, format, second);
-	snprintf(in_english, sizeof(in_english), "%s: use %s or %s", english,
-		texts[0], texts[1]);
-	snprintf(in_japanese, sizeof(in_japanese),
-		"%s。%s か %s と書いてください", japanese, texts[0], texts[1]);
-	wallet_refuse(wallet, name, in_english, in_japanese);
+	snprintf(why, sizeof(why), wallet_localize(wallet, "%s: use %s or %s"),
+		wallet_localize(wallet, text), texts[0], texts[1]);
+	wallet_refuse(wallet, name, why);
 }
 
 /* Refuse a date like 2026-02-30. */
@@ -49,8 +47,8 @@ static void check_day(
 	gmtime_r(&moment, &next);
 	moment -= DAY;
 	gmtime_r(&moment, &last);
-	refuse(wallet, name, "this day does not exist", "この日は存在しません",
-		"%Y-%m-%d", &last, &next);
+	refuse(wallet, name, N_("this day does not exist"), "%Y-%m-%d", &last,
+		&next);
 }
 
 /* Return how far the local clocks are ahead of UTC, in seconds. */
@@ -81,8 +79,7 @@ static _Noreturn void refuse_skipped(const struct wallet *wallet,
 	localtime_r(&before, &last);
 	localtime_r(&after, &next);
 	refuse(wallet, name,
-		"this time does not exist, because the clocks here skip it",
-		"この現地時刻は、時計が進められるため存在しません",
+		N_("this time does not exist, because the clocks here skip it"),
 		"%Y-%m-%dT%H:%M", &last, &next);
 }
 
@@ -105,9 +102,8 @@ static time_t find_moment(
 		gmtime_r(&early, &first);
 		gmtime_r(&late, &second);
 		refuse(wallet, name,
-			"the clocks here show this time twice, because they "
-			"are put back",
-			"この現地時刻は、時計が戻されるため2回あります",
+			N_("the clocks here show this time twice, because they "
+			   "are put back"),
 			"%Y-%m-%dT%H:%M:%SZ", &first, &second);
 	}
 	return early_fits ? early : late;
@@ -162,7 +158,5 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 		return out;
 	wallet_refuse(wallet, name,
 		"a time is like +10m, 2026-01-31T08:30 (here) or "
-		"2026-01-31T08:30:00Z",
-		"時刻は +10m、2026-01-31T08:30(現地)、"
-		"2026-01-31T08:30:00Z のように書いてください");
+		"2026-01-31T08:30:00Z");
 }

@@ -40,22 +40,16 @@ static void print_trial_end(const struct wallet *wallet, struct json *json,
 
 	printf(wallet_localize(wallet,
 		       "The rule would have refused %zu of %zu reservations. "
-		       "They would stay. Nothing was sent.\n",
-		       "この規則では予約 %zu 件 (全 %zu 件) が拒否されます。"
-		       "既存の予約は残ります。何も送信していません。\n"),
+		       "They would stay. Nothing was sent.\n"),
 		refused, checked);
 
 	if ((change->fields & (FIELDS_WEATHER | FIELD_BIT(LEAD))) != 0)
 		puts(wallet_localize(wallet,
-			"`lead` and the weather are not known for them, so "
-			"more may be refused.",
-			"lead "
-			"と天候は不明のため、実際にはもっと拒否されることがあり"
-			"ます。"));
+			"`lead` and the weather are not known for "
+			"them, so more may be refused."));
 	if ((change->fields & (FIELDS_TRAFFIC | FIELD_BIT(WEEK_HOURS))) != 0)
 		puts(wallet_localize(wallet,
-			"Each one was checked as if it had come last.",
-			"それぞれを最後に申請されたものとして判定しました。"));
+			"Each one was checked as if it had come last."));
 }
 
 int policy_try(struct wallet *wallet, const struct clause_change *change)
@@ -69,9 +63,8 @@ int policy_try(struct wallet *wallet, const struct clause_change *change)
 	json_array(&json, "refused");
 	if (!wallet->json)
 		output_line("%s %s",
-			is_hours ? wallet_localize(wallet, "open", "運用時間:")
-				 : wallet_localize(wallet, "refuse when",
-					   "拒否する条件:"),
+			is_hours ? wallet_localize(wallet, "open")
+				 : wallet_localize(wallet, "refuse when"),
 			change->expression);
 
 	do {

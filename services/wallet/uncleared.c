@@ -94,16 +94,12 @@ static void print_refusal(const struct wallet *wallet, const char *text,
 
 	printf(wallet_localize(wallet,
 		       "not cleared yet: %s\n  The port tries again while the "
-		       "request is open.\n",
-		       "まだ許可されません: %s\n"
-		       "  申請が有効な間、ポートが再び試みます。\n"),
+		       "request is open.\n"),
 		text);
 	if ((r->flags & PERCH_AIRBORNE) != 0)
 		printf(wallet_localize(wallet,
 			       "  If the aircraft is in the air and cannot "
-			       "wait: perch-wallet emergency %s\n",
-			       "  飛行中で待てないときは: perch-wallet "
-			       "emergency %s\n"),
+			       "wait: perch-wallet emergency %s\n"),
 			id);
 	fflush(stdout);
 }
@@ -129,8 +125,7 @@ static bool explain_pad(struct wallet *wallet,
 		if (reason == NULL || strcmp(port->pads[i].name, r->pad) != 0)
 			continue;
 		snprintf(out, size,
-			wallet_localize(wallet, "%s/%s cannot be used now: %s",
-				"%s/%s は現在使用できません: %s"),
+			wallet_localize(wallet, "%s/%s cannot be used now: %s"),
 			r->port, r->pad, reason);
 		return true;
 	}
@@ -172,8 +167,7 @@ static bool explain_rule(struct wallet *wallet, struct uncleared *search,
 	snprintf(out, sizeof(search->text), "%s%s",
 		is_here ? ""
 			: wallet_localize(wallet,
-				  "the destination would refuse the landing: ",
-				  "着陸先が着陸を拒否します: "),
+				  "the destination would refuse the landing: "),
 		policy_refusal_text(wallet, outcome));
 	return true;
 }

@@ -9,6 +9,7 @@
 
 #include <perch/client.h>
 
+#include "po/po.h"
 #include "service/json.h"
 #include "service/options.h"
 
@@ -65,7 +66,7 @@ struct command {
 	 * common settings are added. */
 	const struct setting *settings;
 	/* Sentence to print when the transaction is granted. */
-	const char *granted, *granted_ja;
+	const char *granted;
 	/* True: one granted operation is enough. (Cancelling one half of a pair
 	 * cancels both, so cancelling the other half is refused.) */
 	bool one_is_enough;
@@ -119,13 +120,18 @@ bool wallet_port(const struct wallet *wallet, struct perch_port *out);
 bool wallet_add_location(const struct wallet *wallet, struct perch_tx *tx);
 /* Print what is wrong with a setting, in the user's language, and exit with
  * EXIT_USAGE. */
-_Noreturn void wallet_refuse(const struct wallet *wallet, const char *name,
-	const char *english, const char *japanese);
+_Noreturn void wallet_refuse(
+	const struct wallet *wallet, const char *name, const char *text);
 
 /* ---- names.c ---- */
 
 /* Read a setting that is a public key. Exit if it is malformed. */
 struct perch_key wallet_key(const struct wallet *wallet, const char *name);
+
+/* WINDOWS_UTF16, which has a shorter translation here. */
+#define WALLET_UTF16                                                           \
+	NC_("wallet", "this is UTF-16, which PowerShell's > writes; convert "  \
+		      "it: iconv -f UTF-16 -t UTF-8")
 
 /* ---- time.c ---- */
 
@@ -201,9 +207,11 @@ int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
  * libperch has the same word in a failure. */
 #define OLD_BLOCKS "old_blocks"
 
-/* Return one of the two texts, by the user's language. */
-const char *wallet_localize(
-	const struct wallet *wallet, const char *english, const char *japanese);
+/* Return a text in the user's language (po/po.h). */
+__attribute__((format_arg(2))) const char *wallet_localize(
+	const struct wallet *wallet, const char *text);
+/* Return the user's language for libperch: "en" or "ja". */
+const char *wallet_language(const struct wallet *wallet);
 /* Return the sentence for a libperch error, in English if there is no Japanese
  * one. */
 const char *wallet_err_text(const struct wallet *wallet, enum perch_err err);
@@ -243,8 +251,7 @@ struct result wallet_result_of(
 int wallet_print_failure(
 	const struct wallet *wallet, const struct perch_event *event);
 /* Print that the requested thing does not exist. Return EXIT_REFUSED. */
-int wallet_print_not_found(
-	const struct wallet *wallet, const char *english, const char *japanese);
+int wallet_print_not_found(const struct wallet *wallet, const char *text);
 
 /* Print an error that concerns no transaction: a stable `word` for scripts and
  * a sentence. Return `code`. */

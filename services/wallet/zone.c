@@ -165,18 +165,11 @@ static void print_unknown(const struct wallet *wallet, const char *setting,
 			? wallet_localize(wallet,
 				  "this machine has no such zone as \"%s\", "
 				  "and no database of zones; install the "
-				  "package tzdata, or give an offset like %s",
-				  "タイムゾーンのデータがないため、\"%s\" "
-				  "は使えません。tzdata を入れるか、%s "
-				  "のような時差を指定してください")
+				  "package tzdata, or give an offset like %s")
 			: wallet_localize(wallet,
-				  "this machine has no such zone as \"%s\"; "
-				  "give one like Asia/Tokyo, or an offset like "
-				  "%s",
-				  "タイムゾーン \"%s\" "
-				  "はありません。Asia/Tokyo "
-				  "のような名前か、%s "
-				  "のような時差を指定してください"),
+				  "this machine has no such zone as "
+				  "\"%s\"; give one like Asia/Tokyo, "
+				  "or an offset like %s"),
 		name, offset);
 
 	if (strlen(nearest.typed) >= SUGGESTED_MIN &&
@@ -205,10 +198,7 @@ static void warn_of_sign(const struct wallet *wallet, const char *name)
 			wallet_localize(wallet,
 				"%s: TZ: \"%s\" means the offset %+03ld:00, "
 				"because TZ counts to the west; better give a "
-				"zone like Asia/Tokyo\n",
-				"%s: TZ: 符号が逆に解釈されるため、\"%s\" "
-				"は時差 %+03ld:00 です。Asia/Tokyo "
-				"のような名前を指定してください\n"),
+				"zone like Asia/Tokyo\n"),
 			wallet->program, name, -west);
 }
 

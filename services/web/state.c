@@ -13,6 +13,7 @@
 #include "contract/refusal.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
+#include "po/po.h"
 #include "service/nearest.h"
 
 enum { RESERVATIONS_MAX = 1000 };
@@ -359,8 +360,8 @@ static void put_faults(
 {
 	for (size_t i = 0; i < count; i++) {
 		json_object(json, faults[i].name);
-		json_text(json, "en", faults[i].english);
-		json_text(json, "ja", faults[i].japanese);
+		json_text(json, "en", faults[i].text);
+		json_text(json, "ja", po_text(true, faults[i].text));
 		json_end(json);
 	}
 }

@@ -3,6 +3,8 @@
 
 #include <stddef.h>
 
+#include "po/po.h"
+
 const char *err_name(enum err err)
 {
 	switch (err) {

@@ -19,9 +19,9 @@ enum again {
 };
 
 /* X(NAME, name on the wire and in logs, enum again, English sentence: cause,
- * then fix) */
+ * then fix). N_ marks the sentences that the wallet translates. */
 #define ERR_LIST(X)                                                            \
-	X(OK, "ok", NEVER, "done")                                             \
+	X(OK, "ok", NEVER, N_("done"))                                         \
 	X(ENCODING, "encoding", NEVER,                                         \
 		"not the canonical encoding of this type; see "                \
 		"schemas/protocol.md")                                         \
@@ -31,30 +31,31 @@ enum again {
 	X(TYPE, "type", NEVER,                                                 \
 		"unknown or unexpected message type; see schemas/protocol.md") \
 	X(VERSION, "version", NEVER,                                           \
-		"another wire version; use the same release")                  \
+		N_("another wire version; use the same release"))              \
 	X(NETWORK, "network", NEVER,                                           \
-		"another network; use the genesis file of this one")           \
+		N_("another network; use the genesis file of this one"))       \
 	X(KEY, "key", NEVER,                                                   \
-		"not a valid key, or not the key of the sender; use the one "  \
-		"in the genesis")                                              \
+		N_("not a valid key, or not the key of the sender; use the "   \
+		   "one in the genesis"))                                      \
 	X(SIGNATURE, "signature", NEVER,                                       \
-		"the signature does not verify; sign the bytes that are "      \
-		"sent, for this network and type")                             \
+		N_("the signature does not verify; sign the bytes that are "   \
+		   "sent, for this network and type"))                         \
 	X(ROLE, "role", NEVER,                                                 \
-		"this key is not enrolled, or its role does not permit this; " \
-		"use another key, or ask the authority")                       \
+		N_("this key is not enrolled, or its role does not permit "    \
+		   "this; use another key, or ask the authority"))             \
 	X(REPLAY, "replay", NEVER,                                             \
-		"this id was used with other content; choose a new id")        \
+		N_("this id was used with other content; choose a new id"))    \
 	X(EXPIRED, "expired", OTHER_NODE,                                      \
-		"valid-until (in milliseconds) is past, or more than 5 "       \
-		"minutes ahead; compare this clock with the node's, then "     \
-		"sign again")                                                  \
+		N_("valid-until (in milliseconds) is past, or more than 5 "    \
+		   "minutes ahead; compare this clock with the node's, then "  \
+		   "sign again"))                                              \
 	X(BUSY, "busy", LATER,                                                 \
-		"this node has too much to do; send again later")              \
+		N_("this node has too much to do; send again later"))          \
 	X(FULL, "full", LATER,                                                 \
-		"a table has reached its limit; try again later")              \
+		N_("a table has reached its limit; try again later"))          \
 	X(NOT_FOUND, "not_found", OTHER_NODE,                                  \
-		"nothing here has this name; correct it, or ask another node") \
+		N_("nothing here has this name; correct it, or ask another "   \
+		   "node"))                                                    \
 	X(EXISTS, "exists", NEVER, "it exists already; use another name")      \
 	X(PARENT, "parent", NEVER,                                             \
 		"the block does not follow the tip; ask for what is between")  \
@@ -79,37 +80,37 @@ enum again {
 	X(IN_USE, "in_use", NEVER,                                             \
 		"the address or database is in use by another process; stop "  \
 		"that one, or use another")                                    \
-	X(TIMEOUT, "timeout", LATER, "no answer in time; ask again by id")     \
+	X(TIMEOUT, "timeout", LATER, N_("no answer in time; ask again by id")) \
 	X(UNREACHABLE, "unreachable", OTHER_OR_LATER,                          \
-		"no connection to the peer; see that it runs and can be "      \
-		"reached")                                                     \
+		N_("no connection to the peer; see that it runs and can be "   \
+		   "reached"))                                                 \
 	X(BEHIND, "behind", OTHER_OR_LATER,                                    \
-		"this node or evaluator is cut off or behind and vouches for " \
-		"nothing; try again later, or ask another one")                \
+		N_("this node or evaluator is cut off or behind and vouches "  \
+		   "for nothing; try again later, or ask another one"))        \
 	X(SIGNERS, "signers", LATER,                                           \
-		"too few signatures of this network's signers; ask again "     \
-		"when more nodes are up")                                      \
+		N_("too few signatures of this network's signers; ask again "  \
+		   "when more nodes are up"))                                  \
 	X(DISK, "disk_full", OTHER_OR_LATER,                                   \
-		"this node's disk is nearly full and it takes nothing new; "   \
-		"make room there, or use another node")                        \
+		N_("this node's disk is nearly full and it takes nothing "     \
+		   "new; make room there, or use another node"))               \
 	X(CHAIN, "chain", NEVER,                                               \
-		"this network has no such chain; choose the other one")        \
+		N_("this network has no such chain; choose the other one"))    \
 	X(TEXT, "text", NEVER,                                                 \
-		"a name or a text has characters that cannot be seen; write "  \
-		"it without them")                                             \
+		N_("a name or a text has characters that cannot be seen; "     \
+		   "write it without them"))                                   \
 	X(RESET, "reset", NEVER,                                               \
-		"a node says that the authority left it as the only one; ask " \
-		"the authority, and copy its file GENESIS.members beside "     \
-		"this genesis")                                                \
+		N_("a node says that the authority left it as the only one; "  \
+		   "ask the authority, and copy its file GENESIS.members "     \
+		   "beside this genesis"))                                     \
 	X(WAITS, "waits", LATER,                                               \
-		"a query of this connection waits for the next block "         \
-		"already; read its answer first, or use another "              \
-		"connection")                                                  \
+		N_("a query of this connection waits for the next block "      \
+		   "already; read its answer first, or use another "           \
+		   "connection"))                                              \
 	X(RESTORED, "restored", NEVER,                                         \
-		"a quorum has signed another block in place of a final one: "  \
-		"the nodes were restored from a backup, were reset, or are "   \
-		"Byzantine; "                                                  \
-		"ask their operators, then start this program again")
+		N_("a quorum has signed another block in place of a final "    \
+		   "one: the nodes were restored from a backup, were reset, "  \
+		   "or are Byzantine; ask their operators, then start this "   \
+		   "program again"))
 
 enum err {
 #define X(name, word, again, text) ERR_##name,

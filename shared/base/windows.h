@@ -11,11 +11,12 @@
 #include <stdbool.h>
 
 #include "base/view.h"
+#include "po/po.h"
 
 /* The cause and the fix, for an error message. */
 #define WINDOWS_UTF16                                                          \
-	"this is UTF-16, which PowerShell's > writes; convert it: iconv -f "   \
-	"UTF-16 -t UTF-8"
+	N_("this is UTF-16, which PowerShell's > writes; convert it: iconv "   \
+	   "-f UTF-16 -t UTF-8")
 
 /* True if the text is UTF-16, with or without a byte order mark. */
 bool windows_is_utf16(struct view text);

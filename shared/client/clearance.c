@@ -8,6 +8,7 @@
 #include "client/internal.h"
 #include "client/clearance_text.h"
 #include "contract/clearance_file.h"
+#include "po/po.h"
 #include "wire/aircraft_id.h"
 
 _Static_assert((int)PERCH_CLEARANCE_BYTES_MAX == (int)CLEARANCE_FILE_BYTES_MAX,
@@ -183,9 +184,9 @@ enum perch_verdict perch_clearance_check(const struct perch_network *network,
 }
 
 static const struct {
-	const char *word, *english, *japanese;
+	const char *word, *text;
 } verdicts[] = {
-#define X(name, word, english, japanese) {word, english, japanese},
+#define X(name, word, text) {word, text},
 	PERCH_VERDICT_LIST(X)
 #undef X
 };
@@ -201,6 +202,5 @@ const char *perch_verdict_text(enum perch_verdict verdict, const char *language)
 {
 	if ((size_t)verdict >= sizeof(verdicts) / sizeof(verdicts[0]))
 		return "unknown";
-	return strcmp(language, "ja") == 0 ? verdicts[verdict].japanese
-					   : verdicts[verdict].english;
+	return po_text(strcmp(language, "ja") == 0, verdicts[verdict].text);
 }

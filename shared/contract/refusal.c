@@ -4,13 +4,14 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "po/po.h"
+
 struct words {
-	const char *name, *english, *japanese;
+	const char *name, *text;
 };
 
 static const struct words table[] = {
-#define X(name, number, word, again, english, japanese)                        \
-	[number] = {word, english, japanese},
+#define X(name, number, word, again, text) [number] = {word, text},
 #include "contract/refusals.def"
 #undef X
 };
@@ -18,9 +19,9 @@ static const struct words table[] = {
 /* A later release can have more refusals. Its blocks reach this one, too. */
 static const struct words *words_of(enum refusal code)
 {
-	static const struct words unknown = {"unknown",
-		"this release does not know the reason; install a newer one",
-		"この版では理由が分かりません。新しい版を入れてください"};
+	static const struct words unknown = {
+		"unknown", N_("this release does not know the reason; install "
+			      "a newer one")};
 	return (size_t)code <= REFUSAL_LAST ? &table[code] : &unknown;
 }
 
@@ -33,5 +34,5 @@ const char *refusal_text(enum refusal code, const char *language)
 {
 	const struct words *words = words_of(code);
 
-	return strcmp(language, "ja") == 0 ? words->japanese : words->english;
+	return po_text(strcmp(language, "ja") == 0, words->text);
 }

@@ -8,14 +8,14 @@
 #define PERCH_CONTRACT_REFUSAL_H
 
 enum refusal {
-#define X(name, number, word, again, english, japanese) REFUSAL_##name = number,
+#define X(name, number, word, again, text) REFUSAL_##name = number,
 #include "contract/refusals.def"
 #undef X
 };
 
 /* Refusals are numbered without a gap, so the number of rows gives the highest
  * code. */
-#define X(name, number, word, again, english, japanese) +1
+#define X(name, number, word, again, text) +1
 enum {
 	REFUSAL_LAST = -1
 #include "contract/refusals.def"

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "client/host.h"
+#include "po/po.h"
 #include "service/nearest.h"
 
 size_t node_names_find(const struct options *options,
@@ -20,8 +21,7 @@ size_t node_names_find(const struct options *options,
 	for (size_t i = 0; i < network->node_count; i++)
 		nearest_offer(&nearest, view_text(network->nodes[i].name));
 	fprintf(stderr, "%s: %s: %s%s\n", options->program, name,
-		is_japanese ? "この名前のノードはネットワークにありません"
-			    : "the network has no node of this name",
+		po_text(is_japanese, "the network has no node of this name"),
 		nearest_text(hint, &nearest, is_japanese));
 	exit(EXIT_USAGE);
 }

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "po/po.h"
+
 enum {
 	CLOSE_MAX = 3, /* letters that a slip changes */
 	PART_MIN = 4,  /* letters from which a part of a name stands for it */
@@ -89,21 +91,18 @@ const char *nearest_text(char out[NEAREST_TEXT_SIZE],
 			break;
 		size += (size_t)snprintf(list + size, sizeof(list) - size,
 			"%s\"%s\"",
-			i == 0        ? ""
-			: is_japanese ? "、"
-			: is_close    ? " or "
-				      : ", ",
+			i == 0 ? ""
+			       : po_text(is_japanese,
+					 is_close ? NC_("names", " or ")
+						  : NC_("names", ", ")),
 			nearest->names[i].text);
 	}
 
 	if (is_close)
 		snprintf(out, NEAREST_TEXT_SIZE,
-			is_japanese ? "。%s のことですか"
-				    : "; did you mean %s?",
-			list);
+			po_text(is_japanese, "; did you mean %s?"), list);
 	else
 		snprintf(out, NEAREST_TEXT_SIZE,
-			is_japanese ? "。近い名前: %s" : "; nearest names: %s",
-			list);
+			po_text(is_japanese, "; nearest names: %s"), list);
 	return out;
 }

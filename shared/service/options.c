@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "base/windows.h"
+#include "po/po.h"
 #include "service/log.h"
 #include "service/nearest.h"
 #include "service/translate.h"
@@ -45,9 +46,7 @@ static struct setting *find(const struct options *options, const char *name)
 
 static _Noreturn void end_with(const struct options *options)
 {
-	fprintf(stderr,
-		uses_japanese() ? " (%s --help を参照)\n"
-				: " (see %s --help)\n",
+	fprintf(stderr, po_text(uses_japanese(), " (see %s --help)\n"),
 		options->program);
 	exit(EXIT_USAGE);
 }
@@ -140,9 +139,7 @@ static _Noreturn void refuse_key(
 		fprintf(stderr, "--%s: %s", key,
 			translate_text("no such option"));
 	else
-		fprintf(stderr,
-			japanese ? "%s: 設定 \"%s\" はありません"
-				 : "%s: unknown setting \"%s\"",
+		fprintf(stderr, po_text(japanese, "%s: unknown setting \"%s\""),
 			where, key);
 	if (nearest_is_close(&nearest))
 		fputs(nearest_text(hint, &nearest, japanese), stderr);
@@ -198,8 +195,8 @@ static void take_setting(struct options_parser *parser, zconfig_t *item)
 			zconfig_name(item));
 	if (zconfig_child(item) != NULL)
 		refuse_file(parser, setting->name,
-			"nothing belongs below it; begin the next line "
-			"without spaces");
+			"nothing belongs below it; begin the next line without "
+			"spaces");
 
 	size_t index = (size_t)(setting - parser->options->settings);
 	bool again = parser->written[index];
@@ -437,9 +434,8 @@ uint64_t options_number(const struct options *options, const char *name,
 		value >= min && value <= max)
 		return value;
 	snprintf(why, sizeof(why),
-		uses_japanese()
-			? "\"%.20s\" は %llu から %llu までの数ではありません"
-			: "\"%.20s\" is not a number from %llu to %llu",
+		po_text(uses_japanese(),
+			"\"%.20s\" is not a number from %llu to %llu"),
 		text, (unsigned long long)min, (unsigned long long)max);
 	options_refuse(options, name, why);
 }

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "po/po.h"
 #include "service/printer.h"
 #include "service/translate.h"
 #include "wire/wire.h"
@@ -124,9 +125,7 @@ bool output_flush(const char *program)
 	if (poll(&reader, 1, 0) == 1 && (reader.revents & POLLERR) != 0)
 		return true;
 	fprintf(stderr, "%s: %s\n", program,
-		uses_japanese() ? "標準出力に書き込めません。"
-				  "ディスクの空きを確かめてください"
-				: "not everything could be written to "
-				  "standard output; is the disk full?");
+		po_text(uses_japanese(), "not everything could be written to "
+					 "standard output; is the disk full?"));
 	return false;
 }

@@ -6,44 +6,33 @@
 #include <string.h>
 
 #include "base/windows.h"
+#include "po/po.h"
 
-static const struct {
-	const char *english, *japanese;
-} sentences[] = {
-	{"missing", "指定されていません"},
-	{"must be given", "指定してください"},
-	{"no such word", "この語は使えません"},
-	{"one word too many", "語が一つ多すぎます"},
-	{"no such option", "このようなオプションはありません"},
-	{"it needs a value", "値が必要です"},
-	{"is there twice", "2回書かれています"},
-	{"nothing belongs below it; begin the next line without spaces",
-		"この下には何も書けません。次の行は空白なしで始めてください"},
-	{"not a text of at most 64 KiB", "64KiB以下のテキストではありません"},
-	{"not ZPL: each line is \"name = value\", without spaces before it",
-		"ZPLではありません。各行は「名前 = "
-		"値」の形で、行頭に空白を入れないでください"},
-	{WINDOWS_UTF16,
-		"UTF-16です。PowerShellの > が書く形式です。UTF-8に変換してくだ"
-		"さい: iconv -f UTF-16 -t UTF-8"},
-	{"No such file or directory", "そのようなファイルはありません"},
-	{"Permission denied", "許可がありません"},
-	{"Is a directory", "ディレクトリです"},
-	{"expected 1 or 0, or yes or no",
-		"1か0、またはyesかnoと書いてください"},
-	{"expected debug, info, warn or error",
-		"debug、info、warn、errorのどれかを書いてください"},
-	{"expected star or mesh", "starかmeshと書いてください"},
-	{"expected raft, pow, bft or etcd",
-		"raft、pow、bft、etcdのどれかを書いてください"},
-	{"expected always, demand or never",
-		"always、demand、neverのどれかを書いてください"},
-	{"expected en or ja", "enかjaと書いてください"},
-	{"no such engine", "このような合意方式はありません"},
-	{"no node of the genesis has this name",
-		"この名前のノードはgenesisにありません"},
-	{"this key is not in the genesis, so its endpoints must be given",
-		"この鍵はgenesisにないので、アドレスを指定してください"},
+/* The sentences with which other files refuse a setting. */
+static const char *const sentences[] = {
+	N_("missing"),
+	N_("must be given"),
+	N_("no such word"),
+	N_("one word too many"),
+	N_("no such option"),
+	N_("it needs a value"),
+	N_("is there twice"),
+	N_("nothing belongs below it; begin the next line without spaces"),
+	N_("not a text of at most 64 KiB"),
+	N_("not ZPL: each line is \"name = value\", without spaces before it"),
+	WINDOWS_UTF16,
+	NC_("strerror", "No such file or directory"),
+	NC_("strerror", "Permission denied"),
+	NC_("strerror", "Is a directory"),
+	N_("expected 1 or 0, or yes or no"),
+	N_("expected debug, info, warn or error"),
+	N_("expected star or mesh"),
+	N_("expected raft, pow, bft or etcd"),
+	N_("expected always, demand or never"),
+	N_("expected en or ja"),
+	N_("no such engine"),
+	N_("no node of the genesis has this name"),
+	N_("this key is not in the genesis, so its endpoints must be given"),
 };
 
 bool uses_japanese(void)
@@ -62,8 +51,8 @@ const char *translate_text(const char *english)
 	if (!uses_japanese())
 		return english;
 	for (size_t i = 0; i < sizeof(sentences) / sizeof(sentences[0]); i++) {
-		if (strcmp(sentences[i].english, english) == 0)
-			return sentences[i].japanese;
+		if (strcmp(po_text(false, sentences[i]), english) == 0)
+			return po_text(true, sentences[i]);
 	}
 	return english;
 }

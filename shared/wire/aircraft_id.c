@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "po/po.h"
 #include "wire/wire.h"
 
 enum {
@@ -97,16 +98,10 @@ bool aircraft_id_is_canonical(struct view text)
 const char *aircraft_id_advice(enum err err, bool japanese)
 {
 	if (err == ERR_LENGTH)
-		return japanese ? "機体IDの英数字は32文字までです。"
-				  "登録記号か製造番号を指定してください"
-				: "an aircraft's id has at most 32 letters and "
-				  "digits; give its registration mark or "
-				  "serial number";
-	return japanese ? "機体IDは英字 A-Z と数字で書きます。"
-			  "JU1234567890 のような登録記号か、"
-			  "製造番号を指定してください"
-			: "an aircraft's id is made of the letters A to Z and "
-			  "digits; "
-			  "give its serial number, or its registration mark, "
-			  "like JU1234567890";
+		return po_text(japanese,
+			"an aircraft's id has at most 32 letters and digits; "
+			"give its registration mark or serial number");
+	return po_text(japanese, "an aircraft's id is made of the letters A to "
+				 "Z and digits; give its serial number, or its "
+				 "registration mark, like JU1234567890");
 }

@@ -28,6 +28,7 @@ import shares  # noqa: E402
 import sizes  # noqa: E402
 import texts  # noqa: E402
 import tour  # noqa: E402
+import translations  # noqa: E402
 import words  # noqa: E402
 
 TOP = "/* base/planted.%s -- planted. */\n"
@@ -152,6 +153,17 @@ IMPURE = [
 ]
 CLEAN = ("extern const char *const g[]; const char *const g[] = {\"a\"};"
          "const char *f(int i) { return g[i]; }")
+PO = repo.read(repo.ROOT, translations.PO)
+NAMES = 'msgstr "。近い名前: %s"'
+if translations.IS_INSTALLED:
+    PLANTED += [(translations, *row) for row in (
+        (C, c('char *x = "予約";\n'), "Japanese in C"),
+        (C, c('char *x = N_("planted");\n'), 'missing: "planted"'),
+        (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
+        (translations.PO, PO.replace("#, c-format", "#, fuzzy", 1), "fuzzy"),
+        (translations.PO, PO.replace(NAMES, 'msgstr ""'), "not translated"),
+        (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
+        (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"))]
 
 
 def findings(check, root, path=None):

@@ -18,11 +18,16 @@ import sys
 import tempfile
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
+sys.path.insert(0, os.path.join(ROOT, "shared", "po"))
+sys.dont_write_bytecode = True
+import catalog  # noqa: E402
+
 GEN = os.path.join(ROOT, "schemas", "gen.py")
 PUBLIC = os.path.join(ROOT, "schemas", "public.py")
 WIRE_VERSION = os.path.join(ROOT, "schemas", "protocol.md")
 MESSAGES = os.path.join(ROOT, "schemas", "messages.json")
 VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
+JAPANESE = os.path.join(ROOT, "shared", "po", "ja.po")
 REFUSALS = os.path.join(ROOT, "shared", "contract", "refusals.def")
 HEADERS = glob.glob(os.path.join(ROOT, "shared", "*", "*.h"))
 REFERENCE = """# Messages
@@ -130,7 +135,7 @@ def table_of(macro):
 
 def rows_of(text, cells):
     """Return the X() rows of a table. cells: the kind of each cell."""
-    string = r'((?:"(?:[^"\\]|\\.)*"\s*)+)'
+    string = r'(?:N_\(\s*)?((?:"(?:[^"\\]|\\.)*"\s*)+)(?:\)(?=\)))?'
     kinds = {"word": r"(\w+)\s*", "text": string}
     rows = re.findall(r"X\(\s*" + r",\s*".join(kinds[c] for c in cells)
                       + r"\)", text)
@@ -157,9 +162,11 @@ def engines():
 def refusals():
     """Return [number, word, again, English, Japanese] of each refusal of an
     operation."""
+    japanese = {entry.msgid: entry.msgstr for entry in catalog.read(JAPANESE)
+                if entry.msgctxt is None}
     with open(REFUSALS, encoding="utf-8") as file:
-        return [row[1:] for row in rows_of(file.read(), (
-            "word", "word", "text", "word", "text", "text"))]
+        return [[*row[1:], japanese.get(row[-1], "")] for row in rows_of(
+            file.read(), ("word", "word", "text", "word", "text"))]
 
 
 def made_by_gen(option):

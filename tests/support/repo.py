@@ -11,7 +11,7 @@ import sys
 
 ROOT = os.path.normpath(os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", ".."))
-PURE = ["base", "wire", "crypto", "ledger", "contract", "consensus",
+PURE = ["po", "base", "wire", "crypto", "ledger", "contract", "consensus",
         "replica"]
 # Folders whose C files test or measure Perch, and are no part of it.
 TESTS = ("tests/", "run/bench/", "run/compare/")

@@ -8,6 +8,7 @@
 
 #include "config/duration.h"
 #include "device.h"
+#include "mqtt/iso5491_words.h"
 
 #define RESULTS "airway/operator/" PORTS_OPERATOR "/vis/droneport/%s/cmdRes"
 
@@ -53,14 +54,14 @@ static void answer(struct simulated_ports *ports, struct simulated_port *port,
 		port->id, booking->reservation, (long long)booking->sequence,
 		2 * booking->is_landing + is_second,
 		refusal == NULL ? "true" : "false",
-		refusal == NULL ? "なし" : refusal);
+		refusal == NULL ? ISO_INFO_NONE : refusal);
 }
 
 static void accept(struct simulated_ports *ports, struct simulated_port *port,
 	bool is_booked)
 {
 	answer(ports, port, &port->booking, false,
-		is_booked ? NULL : "該当予約なし");
+		is_booked ? NULL : ISO_INFO_NO_RESERVATION);
 	port->booking.step = is_booked ? BOOKING_ACCEPTED : BOOKING_NONE;
 	port->booking.since = ports->now;
 }
@@ -70,7 +71,8 @@ static void on_prepare(struct simulated_ports *ports,
 {
 	if (port->booking.step > BOOKING_ASKED &&
 		strcmp(port->booking.reservation, asked->reservation) == 0) {
-		answer(ports, port, asked, false, "準備指示受付済み");
+		answer(ports, port, asked, false,
+			ISO_INFO_PREPARATION ISO_INFO_ACCEPTED);
 		return;
 	}
 	port->booking = *asked;
@@ -109,9 +111,10 @@ void port_receive(struct simulated_ports *ports, struct simulated_port *port,
 static void become_ready(
 	struct simulated_ports *ports, struct simulated_port *port)
 {
-	const char *refusal = ports_has(ports, port, PORT_COVER) ? "機器故障"
+	const char *refusal = ports_has(ports, port, PORT_COVER)
+				      ? ISO_INFO_DEVICE_FAILED
 			      : ports_has(ports, port, PORT_RAIN)
-				      ? "離陸（着陸）判定NG"
+				      ? ISO_INFO_MOVEMENT ISO_INFO_UNSAFE
 				      : NULL;
 	answer(ports, port, &port->booking, true, refusal);
 	port->booking.step = refusal == NULL ? BOOKING_READY : BOOKING_NONE;

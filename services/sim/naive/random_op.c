@@ -92,7 +92,8 @@ static void choose_numbers(struct sample *s)
 static void choose_texts(struct sample *s)
 {
 	static const char *const serials[] = {"", "X1", "X2", "X3"};
-	static const char *const misspelled[] = {"x1", "X-2", "Ｘ３", "X/3"};
+	static const char *const misspelled[] = {
+		"x1", "X-2", "\uff38\uff13", "X/3"};
 	const struct state *state = s->source->state;
 	const struct record_pad *pads = s->port.pads;
 	struct record_port other;

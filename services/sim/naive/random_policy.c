@@ -260,7 +260,9 @@ static size_t write_rule(const struct op_source *source, size_t port,
 		.pad = clause.pad,
 		.when = clause.expression,
 		.text = view_text(draw(source, 40) ? PICK(source, texts) : ""),
-		.text_ja = view_text(draw(source, 2) ? "禁止です。" : ""),
+		.text_ja = view_text(draw(source, 2)
+					     ? "\u7981\u6b62\u3067\u3059\u3002"
+					     : ""),
 		.from = clause.from,
 		.until = clause.until,
 	};

@@ -31,8 +31,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (pad == NULL && start < 0 && duration < 0)
 		wallet_refuse(wallet, "--from --for --pad",
-			"what shall be different?",
-			"変更する内容を指定してください");
+			"what shall be different?");
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	/* The signed change names the reservation's version, so that
 	 * simultaneous changes cannot overwrite each other. */
@@ -52,8 +51,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				       start,
 				       start + duration,
 			       }) != PERCH_OK)
-		wallet_refuse(wallet, pad, "not a name of a pad",
-			"パッドの名前ではありません");
+		wallet_refuse(wallet, pad, "not a name of a pad");
 	return EXIT_GRANTED;
 }
 
@@ -71,8 +69,7 @@ const struct command command_amend = {
 	.examples = "  perch-wallet amend 5f0c... --from +20m --config "
 		    "alice.conf",
 	.settings = own,
-	.granted = "amended",
-	.granted_ja = "変更しました",
+	.granted = N_("amended"),
 	.has_price = true,
 	.write_tx = write_tx,
 };

@@ -55,9 +55,7 @@ struct perch_hash proposal_named(const struct wallet *wallet)
 		PERCH_OK)
 		wallet_refuse(wallet, "HASH",
 			"give the 64 hex digits that `perch-wallet proposals` "
-			"shows",
-			"perch-wallet proposals "
-			"が示す16進数64桁を指定してください");
+			"shows");
 	return hash;
 }
 
@@ -83,10 +81,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			return EXIT_GRANTED;
 	}
 	return wallet_print_not_found(wallet,
-		"no such proposal waits, or it needs the first key's command; "
-		"see `perch-wallet proposals`",
-		"この提案は同意待ちにないか、最初の鍵と同じコマンドが必要です。"
-		"perch-wallet proposals で確認してください");
+		"no such proposal waits, or it needs the first key's "
+		"command; see `perch-wallet proposals`");
 }
 
 const struct command command_approve = {
@@ -102,7 +98,6 @@ const struct command command_approve = {
 	       "approval back.",
 	.words = "HASH",
 	.examples = "  perch-wallet approve 7d1e... --config authority.conf",
-	.granted = "enough keys have agreed; the change is made",
-	.granted_ja = "必要な数の鍵が同意し、変更されました",
+	.granted = N_("enough keys have agreed; the change is made"),
 	.write_tx = write_tx,
 };

@@ -35,9 +35,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (is_tx && !cancel_all(tx, event.tx_status))
 		return wallet_print_not_found(wallet,
 			"this transaction reserved nothing; see "
-			"`perch-wallet status`",
-			"この取引による予約はありません。"
-			"perch-wallet status で確かめてください");
+			"`perch-wallet status`");
 	if (!is_tx && perch_tx_cancel(tx, &id) != PERCH_OK)
 		return EXIT_USAGE;
 	return EXIT_GRANTED;
@@ -55,8 +53,7 @@ const struct command command_cancel = {
 	       "after its window.",
 	.words = "ID",
 	.examples = "  perch-wallet cancel 5f0c... --config alice.conf",
-	.granted = "cancelled",
-	.granted_ja = "取り消しました",
+	.granted = N_("cancelled"),
 	.one_is_enough = true,
 	.write_tx = write_tx,
 };

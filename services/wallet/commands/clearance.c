@@ -128,9 +128,7 @@ static int find_block(struct wallet *wallet, const struct perch_id *id,
 	if (!wallet->has_evaluator)
 		wallet_refuse(wallet, "--evaluator",
 			"no transaction of this wallet has this id; to look "
-			"for a reservation, give the evaluator",
-			"この番号の取引はありません。予約を探すには"
-			"評価器を指定してください");
+			"for a reservation, give the evaluator");
 	block->reservation = *id;
 	code = find_by_history(wallet, block);
 	if (code == EXIT_GRANTED && !block->found && missing.since != 1)
@@ -230,8 +228,7 @@ static const char *read_qr(const struct wallet *wallet)
 		return text == NULL ? NULL : "";
 	if (!qr_is_picture(text))
 		wallet_refuse(wallet, "--qr",
-			"the name of a picture ends with .png or .svg",
-			"画像の名前は .png か .svg で終わります");
+			"the name of a picture ends with .png or .svg");
 	return text;
 }
 
@@ -299,8 +296,7 @@ static int run_command(struct wallet *wallet)
 
 	id = wallet_id(wallet, wallet->options.args[0]);
 	if (read_qr(wallet) == NULL && wallet_text(wallet, "out") == NULL)
-		wallet_refuse(wallet, "--out", "which file? or --qr",
-			"ファイルか --qr を指定してください");
+		wallet_refuse(wallet, "--out", "which file? or --qr");
 
 	wallet_open(wallet, NEED_NODES);
 	until = perch_now() + wallet->timeout_ms;
@@ -332,12 +328,7 @@ static int run_command(struct wallet *wallet)
 					"clearance file. The port's controller "
 					"clears it all the same; for a file, "
 					"reserve with fewer operations in one "
-					"transaction",
-					"取引が大きすぎて許可ファイルに"
-					"できません。ポートの管制装置からの"
-					"許可は受けられます。ファイルが"
-					"必要なら、1回の取引の操作を減らして"
-					"予約してください")));
+					"transaction")));
 	if (err != PERCH_OK) {
 		fprintf(stderr, "%s: %s\n", wallet->program,
 			wallet_err_text(wallet, err));

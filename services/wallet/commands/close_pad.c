@@ -33,9 +33,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		    wallet_text(wallet, "reason")) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad --reason",
 			"names are 1 to 32 letters, digits, _ or -; a reason "
-			"is at most 64 bytes",
-			"名前は英数字と _ - で1から32文字、"
-			"理由は64バイト以内です");
+			"is at most 64 bytes");
 	return EXIT_GRANTED;
 }
 
@@ -57,7 +55,6 @@ const struct command command_close_pad = {
 		    "+1h --until +3h \\\n"
 		    "      --config authority.conf",
 	.settings = own,
-	.granted = "the pad is closed",
-	.granted_ja = "パッドを閉鎖しました",
+	.granted = NC_("granted", "the pad is closed"),
 	.write_tx = write_tx,
 };

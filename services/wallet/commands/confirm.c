@@ -27,7 +27,6 @@ const struct command command_confirm = {
 	       "time. ID is the reservation's id.",
 	.words = "ID",
 	.examples = "  perch-wallet confirm 5f0c... --config alice.conf",
-	.granted = "reserved",
-	.granted_ja = "予約しました",
+	.granted = N_("reserved"),
 	.write_tx = write_tx,
 };

@@ -31,21 +31,21 @@ enum details_result {
 };
 
 static const struct {
-	const char *word, *english, *japanese;
+	const char *word, *text;
 	int code;
 } results[] = {
-	[DETAILS_DECRYPTED] = {"opened", "these are the details",
-		"詳細は次のとおりです", EXIT_GRANTED},
+	[DETAILS_DECRYPTED] = {"opened", N_("these are the details"),
+		EXIT_GRANTED},
 	[DETAILS_MATCH] = {"fit",
-		"these are the details that were committed to",
-		"予約時に約束された詳細と一致します", EXIT_GRANTED},
+		N_("these are the details that were committed to"),
+		EXIT_GRANTED},
 	[DETAILS_MISMATCH] = {"others",
-		"not what was committed to: another text, or another salt",
-		"予約時に約束された詳細と一致しません", EXIT_REFUSED},
-	[DETAILS_UNREADABLE] = {"sealed", "sealed, and not to this key",
-		"封印されていて、この鍵では開けません", EXIT_REFUSED},
-	[DETAILS_NONE] = {"none", "no such reservation, or it has no details",
-		"その予約がないか、詳細がありません", EXIT_REFUSED},
+		N_("not what was committed to: another text, or another salt"),
+		EXIT_REFUSED},
+	[DETAILS_UNREADABLE] = {"sealed", N_("sealed, and not to this key"),
+		EXIT_REFUSED},
+	[DETAILS_NONE] = {"none",
+		N_("no such reservation, or it has no details"), EXIT_REFUSED},
 };
 
 /* Find the operation of this block that made the reservation. Return false if
@@ -117,8 +117,7 @@ static int print_details(const struct wallet *wallet,
 	enum details_result result, const struct perch_op *op,
 	const struct perch_details *details)
 {
-	const char *text = wallet_localize(
-		wallet, results[result].english, results[result].japanese);
+	const char *text = wallet_localize(wallet, results[result].text);
 	bool is_decrypted = result == DETAILS_DECRYPTED;
 	char hex[65];
 	struct json json;
@@ -128,8 +127,7 @@ static int print_details(const struct wallet *wallet,
 		if (is_decrypted)
 			output_line("  %s", details->text);
 		if (is_decrypted)
-			printf("  %s %s\n",
-				wallet_localize(wallet, "salt", "ソルト"),
+			printf("  %s %s\n", wallet_localize(wallet, "salt"),
 				perch_hex(hex, details->salt,
 					sizeof(details->salt)));
 		return results[result].code;
@@ -169,8 +167,7 @@ static int run_command(struct wallet *wallet)
 		(salt != NULL && perch_unhex(details.salt, sizeof(details.salt),
 					 salt) != PERCH_OK))
 		wallet_refuse(wallet, "--text --salt",
-			"both, and a salt is 32 hex digits",
-			"両方を指定し、ソルトは16進数32桁にしてください");
+			"both, and a salt is 32 hex digits");
 	wallet_open(wallet, NEED_NODES | NEED_EVALUATOR |
 				    (text == NULL ? (unsigned)NEED_KEY : 0));
 	int code = lookup_reservation(wallet, &id, &found, &exists);

@@ -16,9 +16,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (perch_tx_declare_emergency(tx, &id, wallet_text(wallet, "port"),
 		    wallet_text(wallet, "pad")) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
-			"name both, a port and a pad, or neither",
-			"ポートとパッドは両方を指定するか、"
-			"どちらも省いてください");
+			"name both, a port and a pad, or neither");
 	return EXIT_GRANTED;
 }
 
@@ -36,7 +34,6 @@ const struct command command_emergency = {
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
 		    "--config alice.conf",
 	.settings = own,
-	.granted = "the emergency is on the ledger",
-	.granted_ja = "緊急事態を宣言しました",
+	.granted = N_("the emergency is on the ledger"),
 	.write_tx = write_tx,
 };

@@ -17,8 +17,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (perch_tx_extend(tx, &id, wallet_time(wallet, "until"), 0, NULL) !=
 		PERCH_OK)
-		wallet_refuse(wallet, "--until", "the time is before 2100",
-			"時刻は2100年より前です");
+		wallet_refuse(wallet, "--until", "the time is before 2100");
 	return EXIT_GRANTED;
 }
 
@@ -33,8 +32,7 @@ const struct command command_extend = {
 	.examples = "  perch-wallet extend 5f0c... --until +20m --config "
 		    "alice.conf",
 	.settings = own,
-	.granted = "extended",
-	.granted_ja = "延長しました",
+	.granted = N_("extended"),
 	.has_price = true,
 	.write_tx = write_tx,
 };

@@ -91,14 +91,18 @@ struct flight {
 
 static const char *state_word(const struct wallet *wallet, unsigned state)
 {
-	static const char *const words[] = {"不明", "仮予約", "予約確定",
-		"許可", "駐機中", "超過駐機", "緊急対応", "順番待ち", "終了",
-		"取消", "期限切れ", "不着", "優先予約により取消",
-		"取消(管理者)"};
+	static const char *const words[] = {NC_("state", "unknown"),
+		NC_("state", "held"), NC_("state", "confirmed"),
+		NC_("state", "cleared"), NC_("state", "occupied"),
+		NC_("state", "overstay"), NC_("state", "contingent"),
+		NC_("state", "waitlisted"), NC_("state", "released"),
+		NC_("state", "cancelled"), NC_("state", "expired"),
+		NC_("state", "no_show"), NC_("state", "preempted"),
+		NC_("state", "revoked")};
 
 	if (!wallet->japanese || state > PERCH_REVOKED)
 		return wallet_state_name(state);
-	return words[state];
+	return wallet_localize(wallet, words[state]);
 }
 
 static void print_step(
@@ -111,9 +115,8 @@ static void print_step(
 
 	if (!wallet->json) {
 		printf("%s: %s %s  %s\n",
-			leg->is_arrival
-				? wallet_localize(wallet, "landing", "着陸")
-				: wallet_localize(wallet, "take-off", "離陸"),
+			leg->is_arrival ? wallet_localize(wallet, "landing")
+					: wallet_localize(wallet, "take-off"),
 			step != NULL ? step : state_word(wallet, r->state),
 			r->port,
 			wallet_format_slot(when, r->pad, r->start, r->end));
@@ -138,15 +141,12 @@ static int print_end(const struct flight *flight, int code, const char *word)
 	if (!wallet->json) {
 		printf("%s: %s\n", flight->aircraft,
 			code == EXIT_GRANTED
-				? wallet_localize(
-					  wallet, "arrived", "到着しました")
+				? wallet_localize(wallet, "arrived")
 			: code == EXIT_REFUSED
-				? wallet_localize(wallet,
-					  "the flight has ended",
-					  "飛行は終了しました")
-				: wallet_localize(wallet,
-					  "the outcome is not known",
-					  "結果は不明です"));
+				? wallet_localize(
+					  wallet, "the flight has ended")
+				: wallet_localize(
+					  wallet, "the outcome is not known"));
 		return code;
 	}
 	json = wallet_json();
@@ -183,9 +183,8 @@ static int choose_ports(struct flight *flight)
 	if (event.type != PERCH_EVENT_PORTS)
 		return wallet_print_failure(wallet, &event);
 	if (event.ports->ports_count < 2)
-		return wallet_print_not_found(wallet,
-			"there are no two ports to fly between",
-			"飛行に必要な二つのポートがありません");
+		return wallet_print_not_found(
+			wallet, "there are no two ports to fly between");
 	for (size_t i = 0; i < 2; i++) {
 		const char *other = flight->ports[1 - i];
 
@@ -269,9 +268,7 @@ static int try_pair(
 	if (perch_tx_pair(&tx, &halves[0], &halves[1]) != PERCH_OK)
 		wallet_refuse(wallet, "--from --to --aircraft --for",
 			"names are 1 to 32 letters, digits, _ or -; the times "
-			"are before 2100",
-			"名前は英数字と _ - で1から32文字、"
-			"時刻は2100年より前です");
+			"are before 2100");
 	result = quotes_send(wallet, &flight->quotes, &tx, &request);
 	if (result.tx_status == NULL || flight->quotes.was_refused)
 		return wallet_print_result(wallet, &result);
@@ -293,11 +290,9 @@ static int reserve_pair(struct flight *flight)
 	int code = TRY_AGAIN;
 
 	if (wallet_duration(wallet, "for") <= 0)
-		wallet_refuse(wallet, "--for", "longer than 0s",
-			"0s より長くしてください");
+		wallet_refuse(wallet, "--for", "longer than 0s");
 	if (flight_ms < FLIGHT_MS)
-		wallet_refuse(wallet, "--flight", "at least 60s",
-			"60s 以上にしてください");
+		wallet_refuse(wallet, "--flight", "at least 60s");
 	wallet_await_evaluator(wallet);
 	for (int i = 1; code == TRY_AGAIN; i++) {
 		start = wallet_time(wallet, "depart");
@@ -410,8 +405,7 @@ static void request_clearance(struct flight *flight, struct leg *leg)
 	if (result.exit_code == EXIT_GRANTED) {
 		leg->nonce = (uint64_t)now;
 		leg->uncleared = (struct uncleared){result.tx_status->height};
-		print_step(flight, leg,
-			wallet_localize(wallet, "requested", "申請"));
+		print_step(flight, leg, wallet_localize(wallet, "requested"));
 		return;
 	}
 	/* Print a refusal. After a time-out, a later call tries again. */

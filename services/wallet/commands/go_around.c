@@ -34,15 +34,11 @@ static void check_window(
 	if (end <= start || end - start > EMERGENCY_MS)
 		wallet_refuse(wallet, "--for",
 			"the window of a go-around lasts up to 15m; give a "
-			"shorter one, longer than 0s",
-			"着陸復行の枠は15分までです。0s より長く、15m "
-			"以下にしてください");
+			"shorter one, longer than 0s");
 	if (end > perch_now() + GO_AROUND_MS_MAX)
 		wallet_refuse(wallet, "--from --for",
 			"the window of a go-around ends within 30m from now; "
-			"give an earlier one",
-			"着陸復行の枠は30分以内に終わる必要があります。もっと早"
-			"くしてください");
+			"give an earlier one");
 }
 
 static int run_command(struct wallet *wallet)
@@ -66,9 +62,7 @@ static int run_command(struct wallet *wallet)
 					    end,
 				    }) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
-			"name both, a port and a pad, or neither",
-			"ポートとパッドは両方を指定するか、"
-			"どちらも省いてください");
+			"name both, a port and a pad, or neither");
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (port != NULL)
@@ -82,12 +76,9 @@ static int run_command(struct wallet *wallet)
 			strcmp(result.tx_status->ops[0].port, port) != 0))
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"The window that you named is not free, or a "
-				"rule forbids it: see `perch-wallet rules "
-				"%s`.\n",
-				"指定の枠は空いていないか、規則で禁止されていま"
-				"す。perch-wallet rules %s "
-				"で確かめてください。\n"),
+				"The window that you named is not "
+				"free, or a rule forbids it: see "
+				"`perch-wallet rules %s`.\n"),
 			port);
 
 	return wallet_finish(wallet, &tx, request, &result);
@@ -112,7 +103,6 @@ const struct command command_go_around = {
 		    "--from +2m --for 5m \\\n"
 		    "      --config alice.conf",
 	.settings = own,
-	.granted = "it has a place to land",
-	.granted_ja = "着陸場所を変更しました",
+	.granted = N_("it has a place to land"),
 	.run = run_command,
 };

@@ -29,7 +29,6 @@ const struct command command_grant_tier = {
 	.examples = "  perch-wallet grant-tier --party b1c4... --tier 3 "
 		    "--config authority.conf",
 	.settings = own,
-	.granted = "the tier is granted",
-	.granted_ja = "優先度を与えました",
+	.granted = N_("the tier is granted"),
 	.write_tx = write_tx,
 };

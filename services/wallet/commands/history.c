@@ -43,8 +43,7 @@ static int print_transitions(
 
 	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
 		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"a name is 1 to 32 letters, digits, _ or -");
 
 	code = history_check(wallet, &history);
 	if (code == EXIT_GRANTED && history.after == 0 &&
@@ -52,12 +51,10 @@ static int print_transitions(
 		return lookup_print_not_found(wallet, &history);
 	if (code == EXIT_GRANTED && history.after == 0 && !wallet->json)
 		puts(history.since == 1
-				? wallet_localize(wallet,
-					  "nothing has happened yet",
-					  "まだ何もありません")
+				? wallet_localize(
+					  wallet, "nothing has happened yet")
 				: wallet_localize(wallet,
-					  "the evaluator has no changes",
-					  "評価器に変更の記録はありません"));
+					  "the evaluator has no changes"));
 
 	if (code == EXIT_GRANTED)
 		gaps_warn(wallet, history.event.history->gaps,
@@ -98,15 +95,14 @@ static int run_command(struct wallet *wallet)
 		       (log.aircraft != NULL);
 	if (subjects > 1)
 		wallet_refuse(wallet, "ID --port --wallet --aircraft",
-			"one of them at a time", "どれか一つにしてください");
+			"one of them at a time");
 	if (is_log && (has_id || wallet->json))
 		wallet_refuse(wallet, has_id ? "ID --csv" : "--csv --json",
-			"give one of the two", "どちらか一つにしてください");
+			"give one of the two");
 	if (!is_log &&
 		(log.aircraft != NULL || log.from != NULL || log.to != NULL))
 		wallet_refuse(wallet, "--aircraft --from --to",
-			"these select from the flight log; add --csv",
-			"飛行記録の条件です。--csv を付けてください");
+			"these select from the flight log; add --csv");
 
 	wallet_open(wallet,
 		NEED_EVALUATOR | (subjects == 0 ? (unsigned)NEED_KEY : 0));

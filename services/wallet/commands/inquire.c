@@ -37,8 +37,7 @@ static int await_answer(struct wallet *wallet, enum perch_err err,
 {
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"names are 1 to 32 letters, digits, _ or -");
 	if (!wallet_wait(wallet, request, event))
 		return EXIT_UNKNOWN;
 	if (event->type == PERCH_EVENT_FAILED)
@@ -52,8 +51,8 @@ static void print_as_of(
 	char when[64];
 
 	printf("%s %" PRIu64 ", %s\n",
-		wallet_localize(wallet, "as of final height", "確定した高さ"),
-		as_of->height, wallet_format_time(when, as_of->time));
+		wallet_localize(wallet, "as of final height"), as_of->height,
+		wallet_format_time(when, as_of->time));
 }
 
 static void print_pad(const struct wallet *wallet, const char *port,
@@ -64,11 +63,10 @@ static void print_pad(const struct wallet *wallet, const char *port,
 
 	if (perch_pad_closure(pad, now, now + 1) != NULL)
 		output_line("%s %s  (%s)", port, pad->name,
-			wallet_localize(wallet, "closed", "閉鎖中"));
+			wallet_localize(wallet, "closed"));
 	else if (reason != NULL)
 		output_line("%s %s  (%s: %s)", port, pad->name,
-			wallet_localize(wallet, "unusable", "使用不可"),
-			reason);
+			wallet_localize(wallet, "unusable"), reason);
 	else
 		output_line("%s %s", port, pad->name);
 }
@@ -173,17 +171,14 @@ static int print_aircraft(struct wallet *wallet, const char *serial)
 	if (!wallet->json) {
 		output_line("%s: %s%s", serial,
 			owner->has_party ? owner->name
-					 : wallet_localize(wallet, "free",
-						   "登録も予約もありません"),
+					 : wallet_localize(wallet, "free"),
 			owner->has_party && !owner->registered
 				? wallet_localize(wallet,
-					  " (has reservations for it, but has "
-					  "not registered it)",
-					  " (予約がありますが、未登録です)")
+					  " (has reservations for it, "
+					  "but has not registered it)")
 				: "");
 		if (owner->mass > 0)
-			printf(wallet_localize(wallet, "  class %u, %u g\n",
-				       "  クラス %u、%u g\n"),
+			printf(wallet_localize(wallet, "  class %u, %u g\n"),
 				owner->aircraft_class, owner->mass);
 		print_as_of(wallet, &owner->as_of);
 		return EXIT_GRANTED;
@@ -216,19 +211,16 @@ static void print_free(const struct wallet *wallet, struct json *json,
 		json_text(json, NULL, answer->free[i]);
 		if (!wallet->json)
 			output_line("%s %s %s",
-				wallet_localize(wallet, "free:", "空き:"), port,
+				wallet_localize(wallet, "free:"), port,
 				answer->free[i]);
 	}
 
 	if (!wallet->json &&
 		answer->free_count + answer->reservations_count == 0)
-		output_line(
-			wallet_localize(wallet,
-				"no pad is free: it is too soon or too far, "
-				"the pads are closed, or see `perch-wallet "
-				"rules %s`",
-				"空きはありません。時刻が範囲外か、閉鎖中か、規"
-				"則によるものです (perch-wallet rules %s)"),
+		output_line(wallet_localize(wallet,
+				    "no pad is free: it is too soon or "
+				    "too far, the pads are closed, or "
+				    "see `perch-wallet rules %s`"),
 			port);
 	json_end(json);
 }
@@ -246,9 +238,7 @@ static void print_unquoted(const struct wallet *wallet, struct json *json,
 	if (!wallet->json)
 		output_line(wallet_localize(wallet,
 				    "  the price of %s %s is not known; see "
-				    "`perch-wallet reserve --dry-run`",
-				    "  %s %s の料金は不明です。perch-wallet "
-				    "reserve --dry-run で確かめてください"),
+				    "`perch-wallet reserve --dry-run`"),
 			want->port, want->pad);
 }
 
@@ -367,9 +357,8 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 {
 	enum port_read_result result = PORT_READ_OUTDATED;
 	const char *code = "busy";
-	const char *text = wallet_localize(wallet,
-		"blocks come faster than the proof; try again",
-		"ブロックの更新が速すぎます。もう一度試してください");
+	const char *text = wallet_localize(
+		wallet, "blocks come faster than the proof; try again");
 
 	for (int i = 0; i < TRIES_MAX && result == PORT_READ_OUTDATED; i++) {
 		port_reader_request(reader, wallet->client);
@@ -391,10 +380,8 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 	if (result == PORT_READ_FALSE) {
 		code = perch_err_name(PERCH_ERR_ROOT);
 		text = wallet_localize(wallet,
-			"the evaluator's answer is not what the ledger proves; "
-			"do not use it",
-			"評価器の答えは台帳の証明と一致しません。"
-			"使わないでください");
+			"the evaluator's answer is not what the ledger "
+			"proves; do not use it");
 	}
 	fprintf(stderr, "%s: %s: %s\n", wallet->program, code, text);
 	return EXIT_UNKNOWN;
@@ -435,9 +422,8 @@ static int print_timetable(struct wallet *wallet, const char *port)
 
 	if (pad != NULL && !has_pad(&event.timetable->port, pad))
 		return wallet_print_not_found(wallet,
-			"this port has no such pad; see `perch-wallet inquire`",
-			"このポートにそのパッドはありません。"
-			"perch-wallet inquire で確かめてください");
+			"this port has no such pad; see `perch-wallet "
+			"inquire`");
 
 	json = wallet_json();
 	json_text(&json, "port", port);
@@ -462,9 +448,8 @@ static int print_timetable(struct wallet *wallet, const char *port)
 
 	if (proved)
 		printf("%s\n",
-			wallet_localize(wallet,
-				"proved: nothing is missing, added or changed",
-				"証明済み: 欠落、追加、変更はありません"));
+			wallet_localize(wallet, "proved: nothing is missing, "
+						"added or changed"));
 	print_as_of(wallet, &as_of);
 	return EXIT_GRANTED;
 }
@@ -478,8 +463,7 @@ static int run_command(struct wallet *wallet)
 
 	start = wallet_time(wallet, "from");
 	if (wallet_duration(wallet, "for") <= 0)
-		wallet_refuse(wallet, "--for", "longer than 0s",
-			"0s より長くしてください");
+		wallet_refuse(wallet, "--for", "longer than 0s");
 	port = wallet_text(wallet, "port");
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
@@ -487,9 +471,7 @@ static int run_command(struct wallet *wallet)
 		(port == NULL || start >= 0))
 		wallet_refuse(wallet, "--prove",
 			"only a port's list of reservations can be proved; "
-			"name PORT, and leave out --from",
-			"証明できるのはポートの予約一覧だけです。"
-			"PORT を指定し、--from を省いてください");
+			"name PORT, and leave out --from");
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);
 	if (aircraft != NULL)

@@ -20,7 +20,6 @@ const struct command command_join = {
 	       "ids in either order.",
 	.words = "ID ID",
 	.examples = "  perch-wallet join 5f0c... 91be... --config alice.conf",
-	.granted = "joined",
-	.granted_ja = "一つの飛行にしました",
+	.granted = N_("joined"),
 	.write_tx = write_tx,
 };

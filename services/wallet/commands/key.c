@@ -24,9 +24,8 @@ static void print_key(const struct wallet *wallet, const struct perch_key *key,
 	perch_hex(hex, key, sizeof(*key));
 	memcpy(identity.bytes, key->bytes, sizeof(identity.bytes));
 	if (!wallet->json) {
-		printf("%s %s\n%s %s\n",
-			wallet_localize(wallet, "key ", "公開鍵"), hex,
-			wallet_localize(wallet, "file", "ファイル"), path);
+		printf("%s %s\n%s %s\n", wallet_localize(wallet, "key "), hex,
+			wallet_localize(wallet, "file"), path);
 		return;
 	}
 	json = wallet_json();
@@ -48,8 +47,7 @@ static int run_command(struct wallet *wallet)
 	is_new = strcmp(wallet->options.args[0], "new") == 0;
 	if (!is_new && strcmp(wallet->options.args[0], "show") != 0)
 		wallet_refuse(wallet, wallet->options.args[0],
-			"use `key new` or `key show`",
-			"key new か key show にしてください");
+			"use `key new` or `key show`");
 	if (wallet->options.arg_count == 2)
 		path = wallet->options.args[1];
 	if (path == NULL && is_new)
@@ -57,8 +55,8 @@ static int run_command(struct wallet *wallet)
 	if (path == NULL)
 		path = wallet_text(wallet, "key");
 	if (path == NULL)
-		wallet_refuse(wallet, is_new ? "--out" : "--key", "which file?",
-			"ファイルを指定してください");
+		wallet_refuse(
+			wallet, is_new ? "--out" : "--key", "which file?");
 	if (!is_new) {
 		wallet_seed(wallet, path, seed);
 		key = perch_key_of(seed);

@@ -22,8 +22,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 					  landing.state == PERCH_CONTINGENT));
 	if (!is_awaited)
 		wallet_refuse(wallet, wallet->options.args[0],
-			"expected a landing whose aircraft may be in the air",
-			"飛行中の可能性がある機体の着陸を指定してください");
+			"expected a landing whose aircraft may be in the air");
 
 	return perch_tx_landed(tx, landing.port, landing.pad, &id,
 		       landing.aircraft, clock_wall()) == PERCH_OK
@@ -44,7 +43,6 @@ const struct command command_landed = {
 	       "controller must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet landed 5f0c... --config haneda.conf",
-	.granted = "reported",
-	.granted_ja = "報告しました",
+	.granted = N_("reported"),
 	.write_tx = write_tx,
 };

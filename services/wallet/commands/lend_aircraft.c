@@ -16,8 +16,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_key hirer = {{0}};
 
 	if (ends == (wallet_text(wallet, "party") != NULL))
-		wallet_refuse(wallet, "--end --party", "give one of the two",
-			"どちらか一つにしてください");
+		wallet_refuse(wallet, "--end --party", "give one of the two");
 	if (!ends)
 		hirer = wallet_key(wallet, "party");
 
@@ -41,7 +40,6 @@ const struct command command_lend_aircraft = {
 		    "b1c4...\n"
 		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end",
 	.settings = own,
-	.granted = "done",
-	.granted_ja = "完了しました",
+	.granted = N_("done"),
 	.write_tx = write_tx,
 };

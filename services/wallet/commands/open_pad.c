@@ -16,8 +16,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		    wallet_text(wallet, "pad"),
 		    options_flag(&wallet->options, "planned")) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad",
-			"names are 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"names are 1 to 32 letters, digits, _ or -");
 	return EXIT_GRANTED;
 }
 
@@ -31,7 +30,6 @@ const struct command command_open_pad = {
 	.examples = "  perch-wallet open-pad --port haneda --pad A --config "
 		    "authority.conf",
 	.settings = own,
-	.granted = "your closure is ended",
-	.granted_ja = "閉鎖を解除しました",
+	.granted = N_("your closure is ended"),
 	.write_tx = write_tx,
 };

@@ -57,9 +57,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (perch_tx_pair(tx, &departure, &arrival) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad --to-port --to-pad",
 			"names are 1 to 32 letters, digits, _ or -; the times "
-			"are before 2100",
-			"名前は英数字と _ - で1から32文字、"
-			"時刻は2100年より前です");
+			"are before 2100");
 	return EXIT_GRANTED;
 }
 
@@ -75,8 +73,7 @@ const struct command command_pair = {
 		    "      --to-port kansai --to-pad B --arrive +70m \\\n"
 		    "      --aircraft JA01XY --config alice.conf",
 	.settings = own,
-	.granted = "both reserved",
-	.granted_ja = "離陸と着陸の両方を予約しました",
+	.granted = N_("both reserved"),
 	.has_price = true,
 	.write_tx = write_tx,
 };

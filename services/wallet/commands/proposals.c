@@ -20,8 +20,7 @@ static void print_proposal(const struct wallet *wallet,
 {
 	char text[OP_TEXT_SIZE], hex[65], when[64];
 	printf(wallet_localize(wallet,
-		       "%zu of %u keys have agreed; it waits until %s\n",
-		       "%zu / %u の鍵が同意済みです。期限は %s です\n"),
+		       "%zu of %u keys have agreed; it waits until %s\n"),
 		proposal->approvers_count, needed,
 		wallet_format_time(when, proposal->until));
 
@@ -29,37 +28,28 @@ static void print_proposal(const struct wallet *wallet,
 		printf("  %s\n", text_of(text, &proposal->ops[i]));
 	if (proposal->op_count == 0)
 		puts(wallet_localize(wallet,
-			"  the evaluator lacks the block with its operations; "
-			"ask who has agreed",
-			"  "
-			"評価器に内容のブロックがありません。同意した人に確かめ"
-			"てください"));
+			"  the evaluator lacks the block with its "
+			"operations; ask who has agreed"));
 	else if (proposal->ops_count < proposal->op_count)
-		printf(wallet_localize(wallet, "  and %zu more operations\n",
-			       "  ほかに %zu 件の操作\n"),
+		printf(wallet_localize(wallet, "  and %zu more operations\n"),
 			proposal->op_count - proposal->ops_count);
 
 	for (size_t i = 0; i < proposal->approvers_count; i++)
-		output_line("  %s %s %s",
-			wallet_localize(wallet, "agreed:", "同意:"),
+		output_line("  %s %s %s", wallet_localize(wallet, "agreed:"),
 			proposal->approvers[i].name,
 			perch_hex(hex, &proposal->approvers[i].key,
 				sizeof(struct perch_key)));
 
 	if (proposal_copy(&copy, proposal))
 		printf("  %s perch-wallet approve %s\n",
-			wallet_localize(wallet, "to agree:", "同意するには:"),
+			wallet_localize(wallet, "to agree:"),
 			perch_hex(
 				hex, &proposal->hash, sizeof(proposal->hash)));
 	else
-		puts(wallet_localize(wallet,
-			"  to agree, run the same command as the first key did",
-			"  "
-			"同意するには、最初の鍵と同じコマンドを実行してくださ"
-			"い"));
+		puts(wallet_localize(wallet, "  to agree, run the same command "
+					     "as the first key did"));
 	printf("  %s perch-wallet withdraw %s\n",
-		wallet_localize(wallet,
-			"to take back your approval:", "同意を撤回するには:"),
+		wallet_localize(wallet, "to take back your approval:"),
 		perch_hex(hex, &proposal->hash, sizeof(proposal->hash)));
 }
 
@@ -109,9 +99,7 @@ static void print_all(
 
 	if (all->waiting_count == 0)
 		printf(wallet_localize(wallet,
-			       "nothing waits; keys that a change needs: %u\n",
-			       "同意待ちはありません。変更に必要な鍵の数: "
-			       "%u\n"),
+			       "nothing waits; keys that a change needs: %u\n"),
 			all->needed);
 	for (size_t i = 0; i < all->waiting_count; i++)
 		print_proposal(wallet, &all->waiting[i], all->needed);

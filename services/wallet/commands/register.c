@@ -58,8 +58,7 @@ static enum perch_err write_port(
 
 	if (wallet_text(wallet, "pads") == NULL)
 		wallet_refuse(wallet, "--pads",
-			"missing; name the pads of the port, like A,B",
-			"A,B のようにポートのパッドを指定してください");
+			"missing; name the pads of the port, like A,B");
 	if (!wallet_port(wallet, &port) || port.pads_count == 0)
 		return PERCH_ERR_LENGTH;
 	port.controller = *key;
@@ -96,9 +95,7 @@ static enum perch_role role_of(const struct wallet *wallet, const char *word)
 	if (strcmp(word, "observer") == 0)
 		return PERCH_ROLE_OBSERVER;
 	wallet_refuse(wallet, word,
-		"expected operator, controller, observer or port",
-		"operator、controller、observer、port "
-		"のどれかにしてください");
+		"expected operator, controller, observer or port");
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
@@ -117,10 +114,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				&wallet->options, "quota", 0, 1000000));
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, "--name --pads",
-			"names are 1 to 32 letters, digits, _ or -; a port "
-			"has 1 to 16 pads",
-			"名前は英数字と _ - で1から32文字、"
-			"パッドは1から16です");
+			"names are 1 to 32 letters, digits, _ or -; a port has "
+			"1 to 16 pads");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (strcmp(what, "port") == 0 &&
 		!register_controller(wallet, &key, name))
@@ -144,7 +139,6 @@ const struct command command_register = {
 		    "c2d5... \\\n"
 		    "      --pads A/north,B/north,C",
 	.settings = own,
-	.granted = "registered",
-	.granted_ja = "登録しました",
+	.granted = N_("registered"),
 	.write_tx = write_tx,
 };

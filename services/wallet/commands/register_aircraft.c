@@ -29,9 +29,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	if ((text == NULL) != (wallet_text(wallet, "class") == NULL) ||
 		(text != NULL && ends))
 		wallet_refuse(wallet, "--mass --class",
-			"give both or neither, and not with --end",
-			"両方を指定するか、どちらも省いてください。--end "
-			"とは使えません");
+			"give both or neither, and not with --end");
 	if (text == NULL)
 		return 0;
 
@@ -39,9 +37,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 	grams *= strcmp(unit, "kg") == 0 ? 1000 : strcmp(unit, "g") == 0;
 	if (!(grams >= 1 && grams <= (double)field_kinds[FIELD_MASS].max))
 		wallet_refuse(wallet, "--mass",
-			"a mass is like 249g or 4.2kg, up to 10000kg",
-			"質量は 249g や 4.2kg のように、10000kg "
-			"までで書いてください");
+			"a mass is like 249g or 4.2kg, up to 10000kg");
 	return (unsigned)(grams + 0.5);
 }
 
@@ -57,8 +53,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_key party = {{0}};
 
 	if (ends && names_party)
-		wallet_refuse(wallet, "--end --party", "give one of the two",
-			"どちらか一つにしてください");
+		wallet_refuse(wallet, "--end --party", "give one of the two");
 	if (names_party)
 		party = wallet_key(wallet, "party");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
@@ -94,8 +89,7 @@ const struct command command_register_aircraft = {
 		"b1c4... \\\n"
 		"      --config authority.conf",
 	.settings = own,
-	.granted = "done; `perch-wallet inquire --aircraft` shows whose it is",
-	.granted_ja = "完了しました。perch-wallet inquire --aircraft "
-		      "で確かめられます",
+	.granted =
+		N_("done; `perch-wallet inquire --aircraft` shows whose it is"),
 	.write_tx = write_tx,
 };

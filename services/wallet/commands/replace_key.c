@@ -32,7 +32,6 @@ const struct command command_replace_key = {
 		    "\\\n"
 		    "      --config authority.conf",
 	.settings = own,
-	.granted = "the new key is in force",
-	.granted_ja = "新しい鍵が有効になりました",
+	.granted = N_("the new key is in force"),
 	.write_tx = write_tx,
 };

@@ -19,9 +19,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		    wallet_text(wallet, "reason")) != PERCH_OK)
 		wallet_refuse(wallet, "--port --pad --reason",
 			"names are 1 to 32 letters, digits, _ or -; a reason "
-			"is at most 64 bytes",
-			"名前は英数字と _ - で1から32文字、"
-			"理由は64バイト以内です");
+			"is at most 64 bytes");
 	return EXIT_GRANTED;
 }
 
@@ -38,7 +36,6 @@ const struct command command_report_unusable = {
 	.examples = "  perch-wallet report-unusable --port haneda --pad A "
 		    "--reason shower",
 	.settings = own,
-	.granted = "the pad's state is reported",
-	.granted_ja = "パッドの状態を報告しました",
+	.granted = N_("the pad's state is reported"),
 	.write_tx = write_tx,
 };

@@ -32,9 +32,7 @@ static unsigned read_measure(
 		!(value >= 0 && value <= (double)kind->max))
 		wallet_refuse(wallet, kind->name,
 			"give a number without a unit, like 4.5; --help has "
-			"the unit",
-			"4.5 のように単位なしの数を書いてください。単位は "
-			"--help にあります");
+			"the unit");
 
 	unsigned whole = (unsigned)value;
 	*has |= 1u << (field - FIELD_WIND);
@@ -54,13 +52,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	report.visibility = read_measure(wallet, FIELD_VISIBILITY, &report.has);
 	if (report.has == 0)
 		wallet_refuse(wallet, "--wind --gust --rain --visibility",
-			"give at least one of them",
-			"少なくとも一つ指定してください");
+			"give at least one of them");
 
 	if (perch_tx_report_weather(tx, &report) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"a name is 1 to 32 letters, digits, _ or -");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	return EXIT_GRANTED;
 }
@@ -77,7 +73,6 @@ const struct command command_report_weather = {
 	.examples = "  perch-wallet report-weather --port haneda --wind 4.5 "
 		    "--gust 7 --rain 0",
 	.settings = own,
-	.granted = "the weather is reported",
-	.granted_ja = "天候を報告しました",
+	.granted = N_("the weather is reported"),
 	.write_tx = write_tx,
 };

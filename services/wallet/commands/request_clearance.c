@@ -35,7 +35,6 @@ const struct command command_request_clearance = {
 	.examples =
 		"  perch-wallet request-clearance 5f0c... --config alice.conf",
 	.settings = own,
-	.granted = "asked; the controller answers",
-	.granted_ja = "申請しました。管制者の返答をお待ちください",
+	.granted = N_("asked; the controller answers"),
 	.write_tx = write_tx,
 };

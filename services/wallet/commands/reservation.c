@@ -20,8 +20,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		port = wallet->options.args[0];
 	if (port == NULL ||
 		perch_tx_reservation(tx, port, 0, 0, NULL, 0) != PERCH_OK)
-		wallet_refuse(wallet, "--port", "which port?",
-			"ポートを指定してください");
+		wallet_refuse(wallet, "--port", "which port?");
 	return EXIT_GRANTED;
 }
 
@@ -34,8 +33,7 @@ const struct command command_reservation = {
 	.words = "[PORT]",
 	.examples = "  perch-wallet reservation haneda --config alice.conf",
 	.settings = own,
-	.granted = "reserved",
-	.granted_ja = "予約しました",
+	.granted = N_("reserved"),
 	.has_price = true,
 	.write_tx = write_tx,
 };

@@ -63,16 +63,15 @@ static void encrypt_details(struct wallet *wallet, struct perch_reserve *want)
 		if (size == 64)
 			memcpy(hex, at, size);
 		if (perch_unhex(&readers[count++], 32, hex) != PERCH_OK)
-			wallet_refuse(wallet, "--reader",
-				"a key is 64 hex digits", "鍵は16進数64桁です");
+			wallet_refuse(
+				wallet, "--reader", "a key is 64 hex digits");
 		at += size + (at[size] == ' ');
 	}
 	if ((at != NULL && *at != '\0') ||
 		perch_details_seal(text, readers, count, encrypted, &size,
 			&commitment) != PERCH_OK)
 		wallet_refuse(wallet, "--details --reader",
-			"at most 111 bytes, for 1 to 3 readers",
-			"111バイト以内で、読む人を1から3人指定してください");
+			"at most 111 bytes, for 1 to 3 readers");
 	want->commitment = &commitment;
 	want->sealed = (struct perch_bytes){encrypted, size};
 }
@@ -83,7 +82,7 @@ static void print_requested(
 {
 	char text[160];
 
-	printf("  %s %s %s\n", wallet_localize(wallet, "asked for:", "希望:"),
+	printf("  %s %s %s\n", wallet_localize(wallet, "asked for:"),
 		want->port,
 		wallet_format_slot(text, want->pad, want->start, want->end));
 }
@@ -97,9 +96,7 @@ static void make_tx(const struct wallet *wallet,
 	if (err != PERCH_OK)
 		wallet_refuse(wallet, perch_err_name(err),
 			"a port or pad has a name of 1 to 32 letters, digits, "
-			"_ or -; the times are before 2100",
-			"ポートとパッドの名前は英数字と _ - で1から32文字、"
-			"時刻は2100年より前です");
+			"_ or -; the times are before 2100");
 }
 
 /* Make the transaction for a free pad, the one at *pick or a later one: a rule
@@ -161,9 +158,8 @@ static unsigned read_movement(const struct wallet *wallet)
 	const char *text = wallet_text(wallet, "movement");
 	if (text != NULL && strcmp(text, "departure") != 0 &&
 		strcmp(text, "arrival") != 0)
-		wallet_refuse(wallet, "--movement",
-			"expected departure or arrival",
-			"departure か arrival にしてください");
+		wallet_refuse(
+			wallet, "--movement", "expected departure or arrival");
 	return text == NULL     ? PERCH_ANY
 	       : text[0] == 'd' ? PERCH_DEPARTURE
 				: PERCH_ARRIVAL;
@@ -214,7 +210,6 @@ const struct command command_reserve = {
 		    "2026-01-31T08:30:00Z \\\n"
 		    "      --aircraft JA01XY",
 	.settings = own,
-	.granted = "reserved",
-	.granted_ja = "予約しました",
+	.granted = N_("reserved"),
 	.run = run_command,
 };

@@ -53,12 +53,9 @@ static int check_reset(
 	if (!can_vote(status) || !signers_have(&signers, &key))
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
-				"this node is no voter, has to recover, or "
-				"does not answer; start it, or name another "
-				"one",
-				"このノードは投票者でないか、復旧中か、"
-				"応答しません。起動するか、別のノードを"
-				"指定してください"));
+				"this node is no voter, has to "
+				"recover, or does not answer; start "
+				"it, or name another one"));
 
 	*out = *status;
 	uint64_t highest = status->height;
@@ -79,17 +76,13 @@ static int check_reset(
 		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
 			wallet_localize(wallet,
 				"enough voters are up, so nothing is lost; "
-				"replace the others with set-node",
-				"投票者は足りています。他のノードは set-node "
-				"で交換してください"));
+				"replace the others with set-node"));
 
 	if (best == survivor)
 		return 0;
 	snprintf(reason, sizeof(reason),
-		wallet_localize(wallet,
-			"%s has a later block; let that one stay",
-			"%s の方が新しいブロックを持っています。"
-			"そちらを残してください"),
+		wallet_localize(
+			wallet, "%s has a later block; let that one stay"),
 		network->nodes[best].name);
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
@@ -160,16 +153,13 @@ static bool list_lost(struct wallet *wallet, uint64_t height)
 	if (ports.as_of.height <= height) {
 		if (!wallet->json)
 			puts(wallet_localize(wallet,
-				"The evaluator has no later block, either.",
-				"評価器にも後のブロックはありません。"));
+				"The evaluator has no later block, either."));
 		return true;
 	}
 	if (!wallet->json)
 		printf(wallet_localize(wallet,
 			       "The evaluator has blocks up to %" PRIu64
-			       ". What changed in them:\n",
-			       "評価器はブロック %" PRIu64
-			       " まで持っています。その間の変更:\n"),
+			       ". What changed in them:\n"),
 			ports.as_of.height);
 	for (;;) {
 		for (size_t i = 0; i < ports.ports_count; i++) {
@@ -199,18 +189,14 @@ static void print_plan(struct wallet *wallet, const char *name,
 	} else {
 		printf(wallet_localize(wallet,
 			       "%s has the ledger up to block %" PRIu64
-			       " of %s. What came later is lost.\n",
-			       "%s の台帳はブロック %" PRIu64
-			       " (%s)までです。それより後は失われます。\n"),
+			       " of %s. What came later is lost.\n"),
 			name, status->height,
 			wallet_format_time(when, status->time));
 	}
 	if (!list_lost(wallet, status->height) && !wallet->json)
 		puts(wallet_localize(wallet,
-			"No evaluator says what changed later. Ask the ports "
-			"and the operators.",
-			"評価器がないため、その後の変更は不明です。"
-			"ポートと運航者に確認してください。"));
+			"No evaluator says what changed later. Ask the "
+			"ports and the operators."));
 }
 
 static int run_command(struct wallet *wallet)
@@ -229,10 +215,8 @@ static int run_command(struct wallet *wallet)
 	if (!options_flag(&wallet->options, "yes")) {
 		if (!wallet->json)
 			puts(wallet_localize(wallet,
-				"Nothing is changed yet. Repeat it with --yes "
-				"to do it.",
-				"まだ何も変更していません。実行するには --yes "
-				"を付けてください。"));
+				"Nothing is changed yet. Repeat it "
+				"with --yes to do it."));
 		return wallet_close(wallet, EXIT_GRANTED);
 	}
 	perch_prefer(wallet->client, survivor);
@@ -262,9 +246,7 @@ const struct command command_reset_nodes = {
 		    "  perch-wallet reset-nodes --name sky --yes --config "
 		    "authority.conf",
 	.settings = own,
-	.granted = "this node goes on alone; give the file "
-		   "GENESIS.members of this machine to all others",
-	.granted_ja = "このノードだけで続けます。このマシンの "
-		      "GENESIS.members を全員に配ってください",
+	.granted = N_("this node goes on alone; give the file GENESIS.members "
+		      "of this machine to all others"),
 	.run = run_command,
 };

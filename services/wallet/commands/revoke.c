@@ -8,8 +8,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 
 	if (perch_tx_revoke(tx, &id) != PERCH_OK)
-		wallet_refuse(wallet, wallet->options.args[0], "no such id",
-			"番号が正しくありません");
+		wallet_refuse(wallet, wallet->options.args[0], "no such id");
 	return EXIT_GRANTED;
 }
 
@@ -25,7 +24,6 @@ const struct command command_revoke = {
 	       "controller or the authority must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet revoke 5f0c... --config authority.conf",
-	.granted = "revoked",
-	.granted_ja = "取り消しました",
+	.granted = N_("revoked"),
 	.write_tx = write_tx,
 };

@@ -18,12 +18,11 @@ static void print_hours(const struct wallet *wallet, const char *text)
 {
 	struct hours_parts parts = hours_split(view_text(text));
 
-	output_line("  %s %.*s", wallet_localize(wallet, "open", "時間:"),
+	output_line("  %s %.*s", wallet_localize(wallet, NC_("clause", "open")),
 		(int)parts.open.size, text);
 	if (parts.when.size > 0)
 		output_line("  %s %s",
-			wallet_localize(
-				wallet, "for requests with", "対象の条件:"),
+			wallet_localize(wallet, "for requests with"),
 			(const char *)parts.when.data);
 }
 
@@ -36,9 +35,8 @@ static void print_clause(const struct wallet *wallet,
 	if (use != EXPRESSION_PRICE)
 		output_line("%s %s: %s",
 			use == EXPRESSION_HOURS
-				? wallet_localize(
-					  wallet, "opening hours", "運用時間")
-				: wallet_localize(wallet, "rule", "規則"),
+				? wallet_localize(wallet, "opening hours")
+				: wallet_localize(wallet, "rule"),
 			clause->name,
 			wallet->japanese && clause->text_ja[0] != '\0'
 				? clause->text_ja
@@ -47,31 +45,25 @@ static void print_clause(const struct wallet *wallet,
 	if (use == EXPRESSION_HOURS) {
 		print_hours(wallet, clause->expression);
 	} else if (use == EXPRESSION_RULE) {
-		output_line("  %s %s",
-			wallet_localize(
-				wallet, "refuses when", "拒否する条件:"),
+		output_line("  %s %s", wallet_localize(wallet, "refuses when"),
 			clause->expression);
 	} else {
-		output_line("%s %s: %s%s%s",
-			wallet_localize(wallet, "price", "料金"), clause->name,
-			clause->expression,
+		output_line("%s %s: %s%s%s", wallet_localize(wallet, "price"),
+			clause->name, clause->expression,
 			clause->currency[0] != '\0' ? "  " : "",
 			clause->currency);
 	}
 
 	if (clause->pad[0] != '\0')
-		printf(wallet_localize(
-			       wallet, "  on pad %s\n", "  パッド %s のみ\n"),
-			clause->pad);
+		printf(wallet_localize(wallet, "  on pad %s\n"), clause->pad);
 	if (clause->from != 0)
-		printf(wallet_localize(wallet, "  from %s\n", "  %s から\n"),
+		printf(wallet_localize(wallet, "  from %s\n"),
 			policy_format_time(when, policy, clause->from));
 	if (clause->until != 0)
-		printf(wallet_localize(wallet, "  until %s\n", "  %s まで\n"),
+		printf(wallet_localize(wallet, "  until %s\n"),
 			policy_format_time(when, policy, clause->until));
 	if (clause->by_authority)
-		puts(wallet_localize(
-			wallet, "  set by the authority", "  管理者が設定"));
+		puts(wallet_localize(wallet, "  set by the authority"));
 }
 
 /* Write the weather as JSON, or print it if `json` is NULL. */
@@ -85,7 +77,7 @@ static void print_weather(
 	char when[64];
 	if (weather->measured == 0)
 		return;
-	printf(wallet_localize(wallet, "weather of %s\n", "%s の天候\n"),
+	printf(wallet_localize(wallet, "weather of %s\n"),
 		policy_format_time(when, policy, weather->measured));
 	for (unsigned i = 0; i < 4; i++) {
 		if ((weather->has >> i & 1) != 0)
@@ -98,13 +90,11 @@ static void print_policy(
 	const struct wallet *wallet, const struct perch_policy *policy)
 {
 	char when[64];
-	printf(wallet_localize(wallet, "local time at %s: %s%s\n",
-		       "%s の現地時刻: %s%s\n"),
+	printf(wallet_localize(wallet, "local time at %s: %s%s\n"),
 		policy->port, policy_format_time(when, policy, perch_now()),
 		policy->has_local_time
 			? ""
-			: wallet_localize(wallet, " (not set, so UTC)",
-				  " (未設定のため UTC)"));
+			: wallet_localize(wallet, " (not set, so UTC)"));
 
 	for (size_t i = 0; i < policy->changes_count; i++) {
 		int64_t at = policy->changes[i].at;
@@ -112,21 +102,18 @@ static void print_policy(
 		if (i + 1 == policy->changes_count ||
 			(at > perch_now() &&
 				at < perch_now() + 366 * LOCAL_DAY_MS))
-			printf(wallet_localize(wallet,
-				       "  the clock changes to %s%s\n",
-				       "  時計の切り替え: %s%s\n"),
+			printf(wallet_localize(
+				       wallet, "  the clock changes to %s%s\n"),
 				policy_format_time(when, policy, at),
 				i + 1 < policy->changes_count
 					? ""
 					: wallet_localize(wallet,
-						  " (the last known change)",
-						  " (登録済みの最後)"));
+						  " (the last known change)"));
 	}
 
 	if (policy->hours_count + policy->rules_count + policy->prices_count ==
 		0)
-		puts(wallet_localize(wallet, "no rules and no prices",
-			"規則も料金もありません"));
+		puts(wallet_localize(wallet, "no rules and no prices"));
 	for (size_t i = 0; i < policy->hours_count; i++)
 		print_clause(
 			wallet, policy, &policy->hours[i], EXPRESSION_HOURS);
@@ -138,9 +125,8 @@ static void print_policy(
 			wallet, policy, &policy->prices[i], EXPRESSION_PRICE);
 	if (policy->prices_count > 0 || policy->notice > 0) {
 		puts(wallet_localize(wallet,
-			"terms: a no-show pays all; an overstay pays like an "
-			"extension",
-			"条件: 不着は全額、超過駐機は延長と同じ料金です"));
+			"terms: a no-show pays all; an overstay pays "
+			"like an extension"));
 		quote_print_notice(wallet, stdout, policy->notice);
 	}
 	print_weather(wallet, policy);
@@ -193,9 +179,7 @@ static int run_command(struct wallet *wallet)
 
 	if (port == NULL)
 		wallet_refuse(wallet, "PORT",
-			"name a port; `perch-wallet inquire` lists them",
-			"ポートを指定してください。perch-wallet inquire "
-			"に一覧があります");
+			"name a port; `perch-wallet inquire` lists them");
 
 	wallet_open(wallet, NEED_EVALUATOR);
 	wallet_await_evaluator(wallet);

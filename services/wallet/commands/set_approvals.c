@@ -32,7 +32,6 @@ const struct command command_set_approvals = {
 	.examples = "  perch-wallet set-approvals --keys 2 --config "
 		    "authority.conf",
 	.settings = own,
-	.granted = "so many authorities must agree from now on",
-	.granted_ja = "必要な管理者の数を変更しました",
+	.granted = N_("so many authorities must agree from now on"),
 	.write_tx = write_tx,
 };

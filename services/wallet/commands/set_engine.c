@@ -26,13 +26,10 @@ static unsigned read_engine(const struct wallet *wallet)
 		engine++;
 	if (engine == CHAIN_POW)
 		wallet_refuse(wallet, "ENGINE",
-			"pow takes no part in changes of the engine; use "
-			"raft, bft or etcd",
-			"pow は変更できません。"
-			"raft、bft、etcd のどれかにしてください");
+			"pow takes no part in changes of the engine; use raft, "
+			"bft or etcd");
 	if (engine == CHAINS)
-		wallet_refuse(wallet, "ENGINE", "expected raft, bft or etcd",
-			"raft、bft、etcd のどれかにしてください");
+		wallet_refuse(wallet, "ENGINE", "expected raft, bft or etcd");
 	return engine;
 }
 
@@ -45,11 +42,8 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 	wallet->granted = text;
 	if (height == 0) {
 		snprintf(text, sizeof(text),
-			wallet_localize(wallet,
-				"no change is planned any more; the engine %s "
-				"goes on",
-				"変更の予定はなくなりました。"
-				"エンジン %s が続けます"),
+			wallet_localize(wallet, "no change is planned any "
+						"more; the engine %s goes on"),
 			chain_name(engine));
 		return;
 	}
@@ -57,10 +51,7 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 		wallet_localize(wallet,
 			"after block %" PRIu64 ", the engine %s makes the "
 			"blocks if every node can run it; "
-			"`perch-observer --status` shows whether it does",
-			"ブロック %" PRIu64 " の後は、すべてのノードで動けば"
-			"エンジン %s がブロックを作ります。結果は "
-			"perch-observer --status で確かめてください"),
+			"`perch-observer --status` shows whether it does"),
 		height, chain_name(engine));
 }
 

@@ -64,9 +64,7 @@ static size_t read_dates(const struct wallet *wallet, const char *option,
 			policy_refuse_at(wallet, option,
 				wallet_localize(wallet,
 					"write up to 64 days of the calendar, "
-					"like 2027-01-01 01-11",
-					"2027-01-01 01-11 のように、"
-					"実在する日付を64個まで書いてください"),
+					"like 2027-01-01 01-11"),
 				text,
 				(struct text_span){
 					(uint16_t)at, (uint16_t)size});
@@ -84,13 +82,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (added_count + removed_count == 0)
 		wallet_refuse(wallet, "--add --remove",
-			"no date is given; write one like 2027-01-01",
-			"日付がありません。2027-01-01 のように書いてください");
+			"no date is given; write one like 2027-01-01");
 	if (perch_tx_set_holidays(tx, wallet_text(wallet, "port"), added,
 		    added_count, removed, removed_count) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"a name is 1 to 32 letters, digits, _ or -");
 	return EXIT_GRANTED;
 }
 
@@ -111,7 +107,6 @@ const struct command command_set_holidays = {
 		    "  perch-wallet set-holidays --port haneda --remove "
 		    "2027-02-23",
 	.settings = own,
-	.granted = "the holidays are changed",
-	.granted_ja = "祝日を変更しました",
+	.granted = N_("the holidays are changed"),
 	.write_tx = write_tx,
 };

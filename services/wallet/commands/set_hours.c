@@ -53,11 +53,8 @@ static void warn_of_dates(
 
 	if (hours->uses_dates && !hours->uses_holidays &&
 		opening_hours_first_open(hours, &equator, now, end) == end)
-		fputs(wallet_localize(wallet,
-			      "These hours close the port for years: check "
-			      "their dates.\n",
-			      "この運用時間では何年も閉鎖されたままです。"
-			      "日付を確かめてください。\n"),
+		fputs(wallet_localize(wallet, "These hours close the port for "
+					      "years: check their dates.\n"),
 			stderr);
 }
 
@@ -73,9 +70,8 @@ static void read_hours(
 	hours_spell(text, policy_expression(wallet, "open"));
 	if (!opening_hours_parse(&hours, &error, view_text(text)))
 		policy_refuse_at(wallet, "--open",
-			wallet_localize(wallet,
-				opening_faults[error.fault].english,
-				opening_faults[error.fault].japanese),
+			wallet_localize(
+				wallet, opening_faults[error.fault].text),
 			text, error.span);
 	warn_of_dates(wallet, &hours);
 
@@ -92,17 +88,18 @@ static void read_hours(
 	snprintf(text + size, sizeof(text) - size, HOURS_IF "%s", when);
 	if (strlen(text) > EXPRESSION_BYTES_MAX)
 		wallet_refuse(wallet, "--open --when",
-			"together these have more than 508 bytes; shorten one",
-			"合わせて508バイトを超えています。短くしてください");
+			"together these have more than 508 bytes; shorten one");
 }
 
 /* Return the words that explain hours without a condition. */
-static const char *default_words(char *room, size_t size, const char *before,
-	const char *hours, const char *instead)
+static const char *default_words(
+	char *room, size_t size, bool is_japanese, const char *hours)
 {
-	return (size_t)snprintf(room, size, "%s%s", before, hours) < size
-		       ? room
-		       : instead;
+	if ((size_t)snprintf(room, size, "%s%s", po_text(is_japanese, "Open "),
+		    hours) < size)
+		return room;
+	return po_text(is_japanese,
+		"Closed then; `perch-wallet rules PORT` has the hours");
 }
 
 int hours_submit(struct wallet *wallet, const struct clause_change *change)
@@ -122,26 +119,21 @@ int hours_submit(struct wallet *wallet, const struct clause_change *change)
 	struct perch_tx tx;
 
 	if (hours.hours != NULL && hours.text == NULL) {
-		hours.text = default_words(text, sizeof(text), "Open ",
-			hours.hours,
-			"Closed then; `perch-wallet rules PORT` has the hours");
+		hours.text =
+			default_words(text, sizeof(text), false, hours.hours);
 		if (hours.text_ja == NULL)
-			hours.text_ja = default_words(text_ja, sizeof(text_ja),
-				"運用時間: ", hours.hours,
-				"運用時間外です。perch-wallet rules PORT "
-				"をご覧ください");
+			hours.text_ja = default_words(
+				text_ja, sizeof(text_ja), true, hours.hours);
 	}
 
 	perch_tx_start(&tx, PERCH_ALL);
 	if (perch_tx_set_hours(&tx, &hours) != PERCH_OK)
 		policy_refuse_names(wallet);
 
-	wallet->granted = wallet_localize(
-		wallet, "the hours are removed", "運用時間を削除しました");
+	wallet->granted = wallet_localize(wallet, "the hours are removed");
 	if (hours.hours != NULL) {
 		snprintf(granted, sizeof(granted),
-			wallet_localize(wallet, "the hours are set: %s",
-				"運用時間を設定しました: %s"),
+			wallet_localize(wallet, "the hours are set: %s"),
 			hours.hours);
 		wallet->granted = granted;
 	}
@@ -156,14 +148,12 @@ static void check_settings(const struct wallet *wallet)
 	if (removes == (wallet_text(wallet, "open") != NULL) ||
 		(removes && (wallet->is_dry_run || has_condition)))
 		wallet_refuse(wallet, "--open --remove",
-			"give opening hours, or else --remove alone",
-			"運用時間か、--remove だけを指定してください");
+			"give opening hours, or else --remove alone");
 	if (has_condition && !wallet->is_dry_run &&
 		wallet_text(wallet, "text") == NULL)
 		wallet_refuse(wallet, "--text",
 			"a refused operator must know for whom the hours are; "
-			"give a sentence",
-			"この運用時間の対象を示す文を指定してください");
+			"give a sentence");
 }
 
 /* Hours for different conditions, such as summer and winter, must not replace

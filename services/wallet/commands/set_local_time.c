@@ -103,21 +103,16 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (perch_tx_set_local_time(tx, wallet_text(wallet, "port"),
 		    zone.offset, zone.changes, zone.count) != PERCH_OK)
 		wallet_refuse(wallet, "--port",
-			"a name is 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"a name is 1 to 32 letters, digits, _ or -");
 
 	int size = snprintf(granted, sizeof(granted),
-		wallet_localize(wallet, "the port's local time is UTC%s",
-			"ポートの現地時刻は UTC%s です"),
+		wallet_localize(wallet, "the port's local time is UTC%s"),
 		policy_format_offset(offset, zone.offset));
 	if (zone.count > 0)
 		snprintf(granted + size, sizeof(granted) - (size_t)size,
 			wallet_localize(wallet,
 				", with its changes until %.10s; run this "
-				"again before then, and if the law changes",
-				"。%.10s "
-				"までの切り替えを含みます。その前と、制度の変更"
-				"時に再実行してください"),
+				"again before then, and if the law changes"),
 			utc_format(last, zone.changes[zone.count - 1].at));
 
 	wallet->granted = granted;

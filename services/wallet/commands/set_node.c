@@ -32,8 +32,7 @@ static enum perch_node_role read_role(const struct wallet *wallet)
 		if (strcmp(names[i], text) == 0)
 			return (enum perch_node_role)i;
 	}
-	wallet_refuse(wallet, "--role", "expected voter, learner or none",
-		"voter、learner、none のどれかにしてください");
+	wallet_refuse(wallet, "--role", "expected voter, learner or none");
 }
 
 /* True if others can connect to this endpoint. One with the host "*" is only
@@ -61,11 +60,7 @@ static void read_endpoint(
 		wallet_refuse(wallet, name,
 			"others must be able to connect to it: give "
 			"tcp://host:port with the node's IPv4 address or its "
-			"host name in ASCII (xn--...)",
-			"他から接続できる宛先を tcp://host:port の形で指定して"
-			"ください。host "
-			"はノードのIPv4アドレスか、ASCIIのホスト名"
-			"です");
+			"host name in ASCII (xn--...)");
 	snprintf(out, PERCH_ENDPOINT_MAX + 1, "%s", text);
 }
 
@@ -102,9 +97,7 @@ static void check_endpoints(
 			update->peer[0] != '\0'))
 		return;
 	wallet_refuse(wallet, "--request, --publish, --peer",
-		"give all three: a node of this network may lie about them",
-		"このネットワークのノードは偽りを答えることがあります。"
-		"3つとも指定してください");
+		"give all three: a node of this network may lie about them");
 }
 
 /* Exit if the ledger would lack an address of the node. Others could not reach
@@ -123,9 +116,7 @@ static void check_complete(
 	if (missing[0] != '\0')
 		wallet_refuse(wallet, missing + 1,
 			"missing, and the ledger has no such address of this "
-			"node: give it, so that others can reach the node",
-			"台帳にこのノードの宛先がありません。"
-			"他から接続できるように指定してください");
+			"node: give it, so that others can reach the node");
 }
 
 static void write_change(const struct wallet *wallet, struct perch_tx *tx,
@@ -143,8 +134,7 @@ static void write_change(const struct wallet *wallet, struct perch_tx *tx,
 	perch_tx_start(tx, PERCH_ALL);
 	if (perch_tx_set_node(tx, &change) != PERCH_OK)
 		wallet_refuse(wallet, "--name",
-			"a name is 1 to 32 letters, digits, _ or -",
-			"名前は英数字と _ - で1から32文字です");
+			"a name is 1 to 32 letters, digits, _ or -");
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
@@ -191,7 +181,6 @@ const struct command command_set_node = {
 		    "tcp://10.0.0.5:7002 \\\n"
 		    "      --peer tcp://10.0.0.5:7003 --config authority.conf",
 	.settings = own,
-	.granted = "the cluster has changed",
-	.granted_ja = "構成を変更しました",
+	.granted = N_("the cluster has changed"),
 	.write_tx = write_tx,
 };

@@ -16,12 +16,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	int64_t notice = wallet_duration(wallet, "notice");
 
 	if (notice > INT64_C(30) * 24 * 60 * 60 * 1000)
-		wallet_refuse(wallet, "--notice", "it is 30 days at most",
-			"30日までです");
+		wallet_refuse(wallet, "--notice", "it is 30 days at most");
 	if (perch_tx_set_notice(tx, wallet_text(wallet, "port"), notice) !=
 		PERCH_OK)
-		wallet_refuse(wallet, "--port", "not a name of a port",
-			"ポートの名前ではありません");
+		wallet_refuse(wallet, "--port", "not a name of a port");
 	return EXIT_GRANTED;
 }
 
@@ -37,7 +35,6 @@ const struct command command_set_notice = {
 	       "controller or the authority must sign this.",
 	.examples = "  perch-wallet set-notice --port haneda --notice 2h",
 	.settings = own,
-	.granted = "the notice is set",
-	.granted_ja = "無料キャンセルの期限を設定しました",
+	.granted = N_("the notice is set"),
 	.write_tx = write_tx,
 };

@@ -30,13 +30,11 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			&wallet->options, "quota", 0, QUOTA_KEPT - 1);
 	else if (set == NULL)
 		wallet_refuse(wallet, "--quota --set",
-			"missing; give one of the two, or both",
-			"少なくとも一方を指定してください");
+			"missing; give one of the two, or both");
 
 	if (set != NULL && strcmp(set, "active") != 0 &&
 		strcmp(set, "suspended") != 0)
-		wallet_refuse(wallet, "--set", "expected active or suspended",
-			"active か suspended にしてください");
+		wallet_refuse(wallet, "--set", "expected active or suspended");
 	if (set != NULL)
 		up = strcmp(set, "active") == 0;
 
@@ -55,7 +53,6 @@ const struct command command_set_party = {
 	.examples = "  perch-wallet set-party --party b1c4... --set suspended "
 		    "--config authority.conf",
 	.settings = own,
-	.granted = "the party is set",
-	.granted_ja = "参加者を設定しました",
+	.granted = N_("the party is set"),
 	.write_tx = write_tx,
 };

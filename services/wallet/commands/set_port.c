@@ -44,9 +44,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (!is_valid || perch_tx_set_port(tx, &port) != PERCH_OK)
 		wallet_refuse(wallet, "--name --pads",
 			"names are 1 to 32 letters, digits, _ or -; a port has "
-			"at most 16 pads",
-			"名前は英数字と _ - で1から32文字、"
-			"パッドは16までです");
+			"at most 16 pads");
 	return EXIT_GRANTED;
 }
 
@@ -67,7 +65,6 @@ const struct command command_set_port = {
 		    "  perch-wallet set-port --name naha --at "
 		    "26.1958,127.6460 --config naha.conf",
 	.settings = own,
-	.granted = "the port is changed",
-	.granted_ja = "ポートを変更しました",
+	.granted = N_("the port is changed"),
 	.write_tx = write_tx,
 };

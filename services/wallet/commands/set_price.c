@@ -43,8 +43,8 @@ static int run_command(struct wallet *wallet)
 
 	if (options_flag(&wallet->options, "remove") ==
 		(change.expression != NULL))
-		wallet_refuse(wallet, "--price --remove", "give one of the two",
-			"どちらか一つを指定してください");
+		wallet_refuse(wallet, "--price --remove",
+			NC_("options", "give one of the two"));
 
 	int code = policy_prepare(
 		wallet, &change, "--price", NEED_NODES | NEED_KEY);
@@ -68,13 +68,11 @@ static int run_command(struct wallet *wallet)
 		perch_tx_set_price(&tx, &price) != PERCH_OK)
 		wallet_refuse(wallet, "--port --name --pad --currency",
 			"names are 1 to 32 letters, digits, _ or -; a currency "
-			"has 8 of them at most",
-			"名前は英数字と _ - "
-			"で1から32文字、通貨は8文字までです");
+			"has 8 of them at most");
 
 	if (change.expression == NULL)
-		wallet->granted = wallet_localize(
-			wallet, "the price is removed", "料金を削除しました");
+		wallet->granted =
+			wallet_localize(wallet, "the price is removed");
 	return policy_submit(wallet, &change, &tx);
 }
 
@@ -108,7 +106,6 @@ const struct command command_set_price = {
 		    "      --from 2027-04-01",
 	.notes = policy_help,
 	.settings = own,
-	.granted = "the price is set",
-	.granted_ja = "料金を設定しました",
+	.granted = N_("the price is set"),
 	.run = run_command,
 };

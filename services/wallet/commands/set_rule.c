@@ -38,21 +38,17 @@ static void check_settings(const struct wallet *wallet,
 		(removes && wallet->is_dry_run))
 		wallet_refuse(wallet, "--when --open --remove",
 			"give a condition or opening hours, or else --remove "
-			"alone",
-			"条件か運用時間、または --remove "
-			"だけを指定してください");
+			"alone");
 
 	if (wallet->is_dry_run)
 		return;
 	if (change->name == NULL)
-		wallet_refuse(wallet, "--name",
-			"give the rule's name, like curfew",
-			"curfew のように規則の名前を指定してください");
+		wallet_refuse(
+			wallet, "--name", "give the rule's name, like curfew");
 	if (!removes && text == NULL)
 		wallet_refuse(wallet, "--text",
 			"an operator that is refused must know why; give a "
-			"sentence",
-			"拒否された運航者に示す文を指定してください");
+			"sentence");
 }
 
 /* If no rule has the name, it may be that of hours, which `--open` has set. */
@@ -61,8 +57,7 @@ static int remove_rule(struct wallet *wallet,
 {
 	uint64_t request;
 
-	wallet->granted = wallet_localize(
-		wallet, "the rule is removed", "規則を削除しました");
+	wallet->granted = wallet_localize(wallet, "the rule is removed");
 	struct result result = wallet_send(wallet, tx, &request);
 
 	if (result.exit_code == EXIT_REFUSED &&
@@ -143,7 +138,6 @@ const struct command command_set_rule = {
 		"  perch-wallet set-rule --port haneda --name curfew --remove",
 	.notes = policy_help,
 	.settings = own,
-	.granted = "the rule is set",
-	.granted_ja = "規則を設定しました",
+	.granted = N_("the rule is set"),
 	.run = run_command,
 };

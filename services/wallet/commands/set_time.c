@@ -45,9 +45,7 @@ const struct command command_set_time = {
 	       "minutes.",
 	.examples = "  perch-wallet set-time --config authority.conf",
 	.settings = own,
-	.granted = "the ledger's time is being corrected; it works as usual "
-		   "within five minutes",
-	.granted_ja = "台帳の時刻を直しています。"
-		      "5分以内に通常どおり使えます",
+	.granted = N_("the ledger's time is being corrected; it works as usual "
+		      "within five minutes"),
 	.write_tx = write_tx,
 };

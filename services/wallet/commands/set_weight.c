@@ -15,8 +15,7 @@ static unsigned read_weight(const struct wallet *wallet)
 
 	if (*text < '0' || *text > '9' || *end != '\0' || weight > WEIGHT_MAX)
 		wallet_refuse(wallet, "WEIGHT",
-			"expected a number from 0 to 1000000",
-			"0から1000000までの数にしてください");
+			"expected a number from 0 to 1000000");
 	return (unsigned)weight;
 }
 
@@ -53,7 +52,6 @@ const struct command command_set_weight = {
 	.words = "NODE WEIGHT",
 	.examples = "  perch-wallet set-weight green_planet 3 --config "
 		    "authority.conf",
-	.granted = "the weight has changed",
-	.granted_ja = "重みを変更しました",
+	.granted = N_("the weight has changed"),
 	.write_tx = write_tx,
 };

@@ -17,7 +17,6 @@ const struct command command_split = {
 	       "the id of either half.",
 	.words = "ID",
 	.examples = "  perch-wallet split 5f0c... --config alice.conf",
-	.granted = "split",
-	.granted_ja = "二つの予約に分けました",
+	.granted = N_("split"),
 	.write_tx = write_tx,
 };

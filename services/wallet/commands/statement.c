@@ -178,10 +178,9 @@ static void print_sum(const struct wallet *wallet, const struct subtotal *sum)
 {
 	const char *space = sum->currency[0] != '\0' ? " " : "";
 	printf(wallet_localize(wallet,
-		       "%s: %" PRIu64 "%s%s due, %" PRIu64 "%s%s open\n",
-		       "%s: 確定 %" PRIu64 "%s%s、未確定 %" PRIu64 "%s%s\n"),
+		       "%s: %" PRIu64 "%s%s due, %" PRIu64 "%s%s open\n"),
 		sum->name[0] != '\0' ? sum->name
-				     : wallet_localize(wallet, "total", "合計"),
+				     : wallet_localize(wallet, "total"),
 		sum->amounts[PAYMENT_DUE], space, sum->currency,
 		sum->amounts[PAYMENT_OPEN], space, sum->currency);
 }
@@ -212,9 +211,8 @@ static void print_sums(
 	if (wallet->json)
 		wallet_json_print(&json);
 	else if (run->count == 0)
-		puts(wallet_localize(wallet,
-			"nothing is due or open in this month",
-			"この月の料金はありません"));
+		puts(wallet_localize(
+			wallet, "nothing is due or open in this month"));
 }
 
 /* ---- lines ---- */
@@ -320,8 +318,7 @@ static unsigned read_month(const struct wallet *wallet, time_ms *begins)
 	snprintf(first, sizeof(first), "%s-01T00:00:00Z", text);
 	if (strlen(text) != strlen("2027-01") ||
 		utc_parse(first, begins) != ERR_OK)
-		wallet_refuse(wallet, "--month", "a month is like 2027-01",
-			"月は 2027-01 のように書いてください");
+		wallet_refuse(wallet, "--month", "a month is like 2027-01");
 	return (unsigned)(strtoul(text, NULL, 10) * 100 +
 			  strtoul(text + 5, NULL, 10));
 }
@@ -397,12 +394,9 @@ static int print_statement(struct statement_run *run, struct perch_key key,
 		return code;
 	return wallet_print_error(run->wallet, EXIT_UNKNOWN, "unknown_lines",
 		wallet_localize(run->wallet,
-			"the sums lack the lines that are `unknown`, because "
-			"the evaluator has not seen their end; its log says "
-			"why",
-			"評価器が終了を確認していない明細 (unknown) "
-			"は、合計に含まれません。理由は評価器のログにありま"
-			"す"));
+			"the sums lack the lines that are "
+			"`unknown`, because the evaluator has not "
+			"seen their end; its log says why"));
 }
 
 static int run_command(struct wallet *wallet)
@@ -420,7 +414,7 @@ static int run_command(struct wallet *wallet)
 		wallet_refuse(wallet,
 			run.csv && wallet->json ? "--csv --json"
 						: "--port --wallet",
-			"give one of the two", "どちらか一つにしてください");
+			"give one of the two");
 
 	wallet_open(wallet, NEED_EVALUATOR | (is_own ? NEED_KEY : 0u));
 	wallet_await_evaluator(wallet);

@@ -19,8 +19,7 @@ static int print_reservation(
 	struct json json;
 
 	if (!wallet->json) {
-		printf("%s %s\n",
-			wallet_localize(wallet, "reservation:", "予約:"),
+		printf("%s %s\n", wallet_localize(wallet, "reservation:"),
 			perch_state_name(r->state));
 		wallet_print_reservation(wallet, r);
 		return EXIT_GRANTED;

@@ -19,9 +19,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		departure.state == PERCH_CLEARED)
 		wallet_refuse(wallet, wallet->options.args[0],
 			"expected a take-off whose clearance is over and "
-			"unreported; `revoke` ends a clearance",
-			"許可が終わり、報告のない離陸を指定してください。"
-			"許可は revoke で取り消せます");
+			"unreported; `revoke` ends a clearance");
 
 	return perch_tx_stayed(tx, departure.port, departure.pad, &id,
 		       departure.aircraft, clock_wall()) == PERCH_OK
@@ -41,7 +39,6 @@ const struct command command_stayed = {
 	       "take-off. The port's controller must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet stayed 5f0c... --config haneda.conf",
-	.granted = "reported",
-	.granted_ja = "報告しました",
+	.granted = N_("reported"),
 	.write_tx = write_tx,
 };

@@ -15,8 +15,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 	if (perch_tx_terminate(tx, &id, wallet_text(wallet, "reason")) !=
 		PERCH_OK)
-		wallet_refuse(wallet, "--reason", "a reason is 1 to 64 bytes",
-			"理由は1から64バイトです");
+		wallet_refuse(wallet, "--reason", "a reason is 1 to 64 bytes");
 	return EXIT_GRANTED;
 }
 
@@ -36,7 +35,6 @@ const struct command command_terminate = {
 		    "\\\n"
 		    "      --config authority.conf",
 	.settings = own,
-	.granted = "terminated",
-	.granted_ja = "強制終了しました",
+	.granted = N_("terminated"),
 	.write_tx = write_tx,
 };

@@ -74,11 +74,8 @@ static int wait_until_ready(struct wallet *wallet, uint64_t version)
 		return 0;
 	snprintf(reason, sizeof(reason),
 		wallet_localize(wallet,
-			"%s does not support this protocol version, or is "
-			"down; upgrade it and start it first",
-			"%s がこのプロトコルバージョンに未対応か、"
-			"停止しています。"
-			"先に更新して起動してください"),
+			"%s does not support this protocol version, or "
+			"is down; upgrade it and start it first"),
 		name);
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
@@ -119,7 +116,6 @@ const struct command command_upgrade = {
 	.examples = "  perch-wallet upgrade --protocol-version 2 "
 		    "--config authority.conf",
 	.settings = own,
-	.granted = "the upgrade is planned",
-	.granted_ja = "アップグレードを予定しました",
+	.granted = N_("the upgrade is planned"),
 	.write_tx = write_tx,
 };

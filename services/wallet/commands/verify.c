@@ -40,8 +40,7 @@ static unsigned movement_of(const struct wallet *wallet)
 		return 1;
 	if (strcmp(text, "arrival") == 0)
 		return 2;
-	wallet_refuse(wallet, "--movement", "expected departure or arrival",
-		"departure か arrival にしてください");
+	wallet_refuse(wallet, "--movement", "expected departure or arrival");
 }
 
 /* Read at most INPUT_MAX bytes. A longer file fails the check all the same. */
@@ -55,7 +54,7 @@ static size_t read_file(
 	if (file != NULL)
 		size = fread(out, 1, INPUT_MAX, file);
 	if (file == NULL || ferror(file))
-		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+		wallet_refuse(wallet, path, strerror(errno));
 	if (!is_stdin)
 		fclose(file);
 	return size;
@@ -80,8 +79,7 @@ static int run_command(struct wallet *wallet)
 
 	if (wallet_text(wallet, "genesis") == NULL)
 		wallet_refuse(wallet, "--genesis",
-			"which network? give its genesis file",
-			"ネットワークの genesis ファイルを指定してください");
+			"which network? give its genesis file");
 	expected = (struct perch_expected){
 		.port = wallet_text(wallet, "port"),
 		.pad = wallet_text(wallet, "pad"),
@@ -102,9 +100,7 @@ static int run_command(struct wallet *wallet)
 	perch_members_read(&network, options_chain(&wallet->options));
 	size_t size = read_file(wallet, wallet->options.args[0], bytes);
 	if (is_utf16(view_of(bytes, size)))
-		wallet_refuse(wallet, wallet->options.args[0], WINDOWS_UTF16,
-			"UTF-16です。UTF-8に変換してください: iconv -f UTF-16 "
-			"-t UTF-8");
+		wallet_refuse(wallet, wallet->options.args[0], WALLET_UTF16);
 	enum perch_verdict verdict = perch_clearance_check(
 		&network, bytes, size, &expected, &clearance);
 	bool proved = verdict == PERCH_VERDICT_VALID ||

@@ -22,7 +22,6 @@ const struct command command_withdraw = {
 	       "with the last one.",
 	.words = "HASH",
 	.examples = "  perch-wallet withdraw 7d1e... --config authority.conf",
-	.granted = "your approval is withdrawn",
-	.granted_ja = "同意を撤回しました",
+	.granted = N_("your approval is withdrawn"),
 	.write_tx = write_tx,
 };

@@ -26,8 +26,7 @@ static void print_json(const struct wallet *wallet, enum perch_verdict verdict,
 		verdict == PERCH_VERDICT_VALID ? "valid" : "refused");
 	json_text(&json, "code", perch_verdict_name(verdict));
 	json_text(&json, "text",
-		perch_verdict_text(
-			verdict, wallet_localize(wallet, "en", "ja")));
+		perch_verdict_text(verdict, wallet_language(wallet)));
 
 	if (path != NULL)
 		json_text(&json, "file", path);
@@ -68,13 +67,12 @@ static const char *kind_of(
 	const struct wallet *wallet, const struct perch_clearance *clearance)
 {
 	if (!clearance->is_clearance)
-		return wallet_localize(wallet, "reservation", "予約");
+		return wallet_localize(wallet, "reservation");
 	if (clearance->movement == 1)
-		return wallet_localize(
-			wallet, "clearance to take off", "離陸許可");
+		return wallet_localize(wallet, "clearance to take off");
 	if (clearance->movement == 2)
-		return wallet_localize(wallet, "clearance to land", "着陸許可");
-	return wallet_localize(wallet, "clearance", "許可");
+		return wallet_localize(wallet, "clearance to land");
+	return wallet_localize(wallet, "clearance");
 }
 
 static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
@@ -83,31 +81,27 @@ static void print_text(const struct wallet *wallet, enum perch_verdict verdict,
 {
 	const char *written[] = {path, picture};
 	char from[64], until[64];
-	const char *text = perch_verdict_text(
-		verdict, wallet_localize(wallet, "en", "ja"));
+	const char *text = perch_verdict_text(verdict, wallet_language(wallet));
 
 	if (verdict == PERCH_VERDICT_VALID)
 		printf("%s\n", text);
 	else
-		printf("%s %s\n",
-			wallet_localize(wallet, "not valid:", "無効:"), text);
+		printf("%s %s\n", wallet_localize(wallet, "not valid:"), text);
 	if (clearance == NULL)
 		return;
 	printf("  %s  %s %s  %s\n", kind_of(wallet, clearance), clearance->port,
 		clearance->pad,
 		clearance->aircraft[0] == '\0'
-			? wallet_localize(wallet, "(no aircraft named)",
-				  "(機体の指定なし)")
+			? wallet_localize(wallet, "(no aircraft named)")
 			: clearance->aircraft);
 	printf("  %s - %s\n", wallet_format_time(from, clearance->from),
 		wallet_format_time(until, clearance->until));
-	printf(wallet_localize(wallet, "  block %llu, signed by %zu nodes\n",
-		       "  ブロック %llu、署名ノード数 %zu\n"),
+	printf(wallet_localize(wallet, "  block %llu, signed by %zu nodes\n"),
 		(unsigned long long)clearance->height, clearance->signer_count);
 	for (size_t i = 0; i < 2; i++) {
 		if (written[i] != NULL)
 			printf("  %s %s\n",
-				wallet_localize(wallet, "written to", "保存先"),
+				wallet_localize(wallet, "written to"),
 				written[i]);
 	}
 }
@@ -152,7 +146,7 @@ void clearance_check_path(const struct wallet *wallet, const char *path)
 			file = fopen(new_path, "wb");
 	}
 	if (file == NULL)
-		wallet_refuse(wallet, path, strerror(errno), strerror(errno));
+		wallet_refuse(wallet, path, strerror(errno));
 	fclose(file);
 	unlink(new_path);
 }

@@ -39,7 +39,7 @@ struct log_days {
 static bool is_formula(const char *text)
 {
 	static const char *const signs[] = {
-		"=", "+", "-", "@", "＝", "＋", "－", "＠"};
+		"=", "+", "-", "@", "\uff1d", "\uff0b", "\uff0d", "\uff20"};
 
 	text += strspn(text, " \"\t\r");
 	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++) {
@@ -183,8 +183,7 @@ static int64_t read_date(
 	snprintf(midnight, sizeof(midnight), "%.10sT00:00:00Z", text);
 	if (strlen(text) != strlen("2027-01-31") ||
 		utc_parse(midnight, &at) != ERR_OK)
-		wallet_refuse(wallet, name, "a date is like 2027-01-31",
-			"日付は 2027-01-31 のように書いてください");
+		wallet_refuse(wallet, name, "a date is like 2027-01-31");
 	return at;
 }
 
@@ -200,8 +199,7 @@ static struct log_days read_days(
 			read_date(wallet, "--to", request->to) + LOCAL_DAY_MS;
 	if (days.until <= days.from)
 		wallet_refuse(wallet, "--from --to",
-			"the last day is before the first one",
-			"最終日が初日より前です");
+			"the last day is before the first one");
 	return days;
 }
 
@@ -235,9 +233,7 @@ static int print_end(const struct wallet *wallet,
 		return wallet_print_error(wallet, EXIT_UNKNOWN, "io",
 			wallet_localize(wallet,
 				"the log is not written completely; make room "
-				"on the disk, and try again",
-				"記録を最後まで書けませんでした。"
-				"ディスクを空けてやり直してください"));
+				"on the disk, and try again"));
 	return gaps_check(
 		wallet, last->gaps, last->gaps_count, days.from, days.until);
 }

@@ -15,37 +15,26 @@ static const char *fix_for(const struct wallet *wallet, const char *field)
 {
 	if (strcmp(field, "movement") == 0)
 		return wallet_localize(wallet,
-			"state it with `reserve --movement`, or use `pair`",
-			"reserve --movement で指定するか、pair "
-			"を使ってください");
+			"state it with `reserve --movement`, or use `pair`");
 	if (strcmp(field, "class") == 0 || strcmp(field, "mass") == 0)
 		return wallet_localize(wallet,
 			"name the aircraft with --aircraft, after "
-			"`perch-wallet "
-			"register-aircraft SERIAL --class N --mass MASS`",
-			"perch-wallet register-aircraft SERIAL --class N "
-			"--mass MASS で登録した機体を --aircraft "
-			"で指定してください");
+			"`perch-wallet register-aircraft SERIAL "
+			"--class N --mass MASS`");
 	if (strcmp(field, "holiday") == 0)
 		return wallet_localize(wallet,
-			"the holidays of that year are missing; ask the port",
-			"その年の祝日が未登録です。ポートに問い合わせてくださ"
-			"い");
+			"the holidays of that year are missing; ask the port");
 	if (strcmp(field, "result") == 0)
 		return wallet_localize(wallet,
-			"it divides by zero or is too large; tell the port",
-			"0で割っているか、大きすぎます。ポートに知らせてくださ"
-			"い");
-	return wallet_localize(wallet, "the port must report the weather",
-		"ポートによる天候の報告が必要です");
+			"it divides by zero or is too large; tell the port");
+	return wallet_localize(wallet, "the port must report the weather");
 }
 
 static const char *fault_text(const struct wallet *wallet, const char *name)
 {
 	for (size_t i = 0; i < FAULT_COUNT; i++) {
 		if (strcmp(fault_kinds[i].name, name) == 0)
-			return wallet_localize(wallet, fault_kinds[i].english,
-				fault_kinds[i].japanese);
+			return wallet_localize(wallet, fault_kinds[i].text);
 	}
 	return name;
 }
@@ -60,24 +49,22 @@ const char *policy_refusal_text(
 
 	if (outcome->has_fault) {
 		snprintf(text, sizeof(text),
-			wallet_localize(
-				wallet, "at byte %u: %s", "%u バイト目: %s"),
-			outcome->at, fault_text(wallet, outcome->fault));
+			wallet_localize(wallet, "at byte %u: %s"), outcome->at,
+			fault_text(wallet, outcome->fault));
 		return text;
 	}
 
 	if (!outcome->has_rule)
 		return NULL;
 	if (outcome->is_price)
-		words = wallet_localize(wallet, "this price cannot be computed",
-			"この料金を計算できません");
+		words = wallet_localize(
+			wallet, "this price cannot be computed");
 
 	size_t size = (size_t)snprintf(text, sizeof(text), "%s/%s: %s",
 		outcome->port, outcome->rule, words);
 	if (outcome->unknown[0] != '\0')
 		snprintf(text + size, sizeof(text) - size,
-			wallet_localize(wallet, " (`%s` is not known: %s)",
-				" (%s が不明です。%s)"),
+			wallet_localize(wallet, " (`%s` is not known: %s)"),
 			outcome->unknown, fix_for(wallet, outcome->unknown));
 	return text;
 }
@@ -88,8 +75,7 @@ void policy_print_price(
 	if (outcome->has_quote)
 		quote_print(wallet, stdout, outcome);
 	if (outcome->has_price)
-		printf(wallet_localize(wallet, "  price at %s: %llu%s%s\n",
-			       "  %s の料金: %llu%s%s\n"),
+		printf(wallet_localize(wallet, "  price at %s: %llu%s%s\n"),
 			outcome->port, (unsigned long long)outcome->price,
 			outcome->currency[0] != '\0' ? " " : "",
 			outcome->currency);
@@ -98,32 +84,25 @@ void policy_print_price(
 static void print_namesake(
 	const struct wallet *wallet, const struct perch_namesake *old)
 {
-	static const char *const effects[][2] = {
-		{"no longer applies:", "適用しなくなるもの:"},
-		{"stays for its own time:", "その期間は残るもの:"},
-		{"applies as well:", "あわせて適用するもの:"},
+	static const char *const effects[] = {
+		N_("no longer applies:"),
+		N_("stays for its own time:"),
+		N_("applies as well:"),
 	};
 	char from[64], until[64];
 
 	output_line("  %s %s%s%s%s%s",
-		wallet_localize(wallet, effects[old->effect][0],
-			effects[old->effect][1]),
-		old->expression, old->currency[0] != '\0' ? " " : "",
-		old->currency,
-		old->pad[0] != '\0'
-			? wallet_localize(wallet, ", on pad ", "、パッド ")
-			: "",
+		wallet_localize(wallet, effects[old->effect]), old->expression,
+		old->currency[0] != '\0' ? " " : "", old->currency,
+		old->pad[0] != '\0' ? wallet_localize(wallet, ", on pad ") : "",
 		old->pad);
 
 	wallet_format_time(from, old->from);
 	if (old->until == 0)
-		printf(wallet_localize(
-			       wallet, "    from %s on\n", "    %s 以降\n"),
-			from);
+		printf(wallet_localize(wallet, "    from %s on\n"), from);
 	else
-		printf(wallet_localize(wallet, "    from %s until %s\n",
-			       "    %s から %s まで\n"),
-			from, wallet_format_time(until, old->until));
+		printf(wallet_localize(wallet, "    from %s until %s\n"), from,
+			wallet_format_time(until, old->until));
 }
 
 void policy_print_replaced(
@@ -135,21 +114,15 @@ void policy_print_replaced(
 	if (outcome->has_former)
 		output_line("  %s %s",
 			outcome->code == 0
-				? wallet_localize(
-					  wallet, "replaced:", "変更前:")
-				: wallet_localize(wallet,
-					  "the port has set:", "ポートの設定:"),
+				? wallet_localize(wallet, "replaced:")
+				: wallet_localize(wallet, "the port has set:"),
 			op_text(text, former->kind,
 				view_of(former->body.data, former->body.size)));
 
 	for (size_t i = 0; i < outcome->namesakes_count; i++)
 		print_namesake(wallet, &outcome->namesakes[i]);
 	if (outcome->namesakes_total > outcome->namesakes_count)
-		printf(wallet_localize(wallet,
-			       "  and %zu more of this name; see perch-wallet "
-			       "rules\n",
-			       "  ほかに同じ名前のものが %zu "
-			       "件あります。perch-wallet rules "
-			       "で確かめてください\n"),
+		printf(wallet_localize(wallet, "  and %zu more of this name; "
+					       "see perch-wallet rules\n"),
 			outcome->namesakes_total - outcome->namesakes_count);
 }

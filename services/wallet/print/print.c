@@ -61,8 +61,7 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 	json_object(json, NULL);
 	json_text(json, "code", perch_refusal_name(outcome->code));
 	json_text(json, "text",
-		perch_refusal_text(
-			outcome->code, wallet_localize(wallet, "en", "ja")));
+		perch_refusal_text(outcome->code, wallet_language(wallet)));
 	if (outcome->has_reservation)
 		json_hex(json, "reservation",
 			view_of(&outcome->reservation,
@@ -226,18 +225,17 @@ static void print_outcome(
 	policy_print_replaced(wallet, outcome);
 	if (outcome->has_reservation && !wallet->is_dry_run)
 		printf("  %s %s\n",
-			wallet_localize(wallet, "reservation", "予約番号"),
+			wallet_localize(wallet, NC_("id", "reservation")),
 			perch_hex(hex, &outcome->reservation,
 				sizeof(outcome->reservation)));
 	if (outcome->has_quota)
-		printf(wallet_localize(wallet, "  used: %u of %u pad-hours\n",
-			       "  使用中: %u / %u パッド時間\n"),
+		printf(wallet_localize(wallet, "  used: %u of %u pad-hours\n"),
 			outcome->used, outcome->quota);
 	for (size_t i = 0; i < outcome->conflicts_count; i++) {
 		const struct perch_conflict *at = &outcome->conflicts[i];
 
 		printf("  %s %s  %s  %s\n",
-			wallet_localize(wallet, "in the way:", "先約:"),
+			wallet_localize(wallet, "in the way:"),
 			wallet_format_slot(slot, at->pad, at->start, at->end),
 			perch_hex(
 				hex, &at->reservation, sizeof(at->reservation)),
@@ -247,14 +245,11 @@ static void print_outcome(
 		printf("  %s\n",
 			wallet_localize(wallet,
 				"more may be in the way; see perch-wallet "
-				"inquire PORT --from TIME --for TIME",
-				"ほかにもあるかもしれません。perch-wallet "
-				"inquire PORT --from TIME --for TIME "
-				"で確かめてください"));
+				"inquire PORT --from TIME --for TIME"));
 	for (size_t i = 0; i < outcome->free_count; i++) {
 		const struct perch_slot *at = &outcome->free[i];
 
-		printf("  %s %s\n", wallet_localize(wallet, "free:", "空き:"),
+		printf("  %s %s\n", wallet_localize(wallet, "free:"),
 			wallet_format_slot(slot, at->pad, at->start, at->end));
 	}
 }
@@ -271,24 +266,17 @@ static const char *caveat_text(
 			continue;
 		if (op->has_slot && op->state == PERCH_HELD)
 			return wallet_localize(wallet,
-				"held; confirm it in time, or it lapses",
-				"仮予約です。期限までに confirm "
-				"してください");
+				"held; confirm it in time, or it lapses");
 		if (op->has_slot && op->state == PERCH_WAITLISTED)
 			return wallet_localize(wallet,
-				"on the waiting list; there is no pad yet",
-				"順番待ちです。パッドはまだありません");
+				"on the waiting list; there is no pad yet");
 		if (op->has_slot && op->state == PERCH_CONTINGENT)
 			return wallet_localize(wallet,
-				"contingent: it has this pad, although others "
-				"may have reserved it, too",
-				"緊急扱いです。ほかの予約と重なっても、"
-				"このパッドを使えます");
+				"contingent: it has this pad, although "
+				"others may have reserved it, too");
 		if (op->has_fact && op->incursion)
 			return wallet_localize(wallet,
-				"recorded as an incursion; the pad is blocked",
-				"無許可の離着陸として記録し、"
-				"パッドを止めました");
+				"recorded as an incursion; the pad is blocked");
 	}
 	return NULL;
 }
@@ -301,16 +289,13 @@ static void print_receipt(
 	char hex[33];
 
 	if (result->exit_code == EXIT_REFUSED)
-		printf("%s: %s: %s\n",
-			wallet_localize(wallet, "refused", "拒否"),
+		printf("%s: %s: %s\n", wallet_localize(wallet, "refused"),
 			result->reason, result->text);
 	else if (wallet->is_dry_run)
-		puts(wallet_localize(
-			wallet, "would be granted now", "今なら承認されます"));
+		puts(wallet_localize(wallet, "would be granted now"));
 	else if (result->status < PERCH_FINAL)
 		printf("%s\n",
-			wallet_localize(wallet, "granted, but not final yet",
-				"承認されましたが、まだ確定していません"));
+			wallet_localize(wallet, "granted, but not final yet"));
 	else
 		printf("%s\n",
 			caveat_text(wallet, tx_status) != NULL
@@ -318,20 +303,18 @@ static void print_receipt(
 			: wallet->granted != NULL ? wallet->granted
 			: command->granted == NULL
 				? result->text
-				: wallet_localize(wallet, command->granted,
-					  command->granted_ja));
+				: wallet_localize(wallet, command->granted));
 	for (size_t i = 0; i < tx_status->op_count; i++)
 		print_outcome(wallet, &tx_status->ops[i]);
 	if (wallet->is_dry_run) {
-		puts(wallet_localize(wallet, "  nothing was sent",
-			"  何も送信していません"));
+		puts(wallet_localize(wallet, "  nothing was sent"));
 		return;
 	}
 	printf("  %s %s, %s, %s %" PRIu64 "\n",
-		wallet_localize(wallet, "transaction", "取引"),
+		wallet_localize(wallet, "transaction"),
 		perch_hex(hex, &result->id, sizeof(result->id)),
 		perch_status_name(result->status),
-		wallet_localize(wallet, "height", "高さ"), tx_status->height);
+		wallet_localize(wallet, "height"), tx_status->height);
 }
 
 /* Print an option for a shell: in quotes, unless it has only usual letters. */
@@ -364,33 +347,28 @@ static void print_unknown(
 
 	if (result->not_sent) {
 		fprintf(stderr, "%s: %s: %s\n",
-			wallet_localize(wallet, "not sent", "未送信"),
-			result->reason, result->text);
+			wallet_localize(wallet, "not sent"), result->reason,
+			result->text);
 		return;
 	}
 
 	fprintf(stderr, "%s: %s: %s\n",
-		wallet_localize(wallet, "outcome unknown", "結果は不明"),
-		result->reason, result->text);
+		wallet_localize(wallet, "outcome unknown"), result->reason,
+		result->text);
 	if (result->valid_until > perch_now())
 		fprintf(stderr,
 			wallet_localize(wallet,
-				"a block can still take it until %s; if a "
-				"later block does not have it, it never will\n",
-				"%s まではブロックに入る可能性があります。"
-				"それより後のブロックになければ、"
-				"今後も載りません\n"),
+				"a block can still take it until %s; "
+				"if a later block does not have it, it "
+				"never will\n"),
 			wallet_format_time(when, result->valid_until));
 	else if (result->valid_until > 0)
 		fprintf(stderr, "%s\n",
-			wallet_localize(wallet,
-				"it has expired: if no block has it by now, "
-				"none will",
-				"期限が切れました。今どのブロックにもなければ、"
-				"今後も載りません"));
+			wallet_localize(wallet, "it has expired: if no block "
+						"has it by now, none will"));
 
 	fprintf(stderr, "%s: perch-wallet status %s",
-		wallet_localize(wallet, "ask again", "問い合わせ"),
+		wallet_localize(wallet, "ask again"),
 		perch_hex(hex, &result->id, sizeof(result->id)));
 	if (options->config != NULL)
 		print_option("config", options->config);
@@ -413,8 +391,7 @@ int wallet_print_result(const struct wallet *wallet, const struct result *plain)
 		return result->exit_code;
 	}
 	if (result->exit_code == EXIT_REFUSED)
-		printf("%s: %s: %s\n",
-			wallet_localize(wallet, "refused", "拒否"),
+		printf("%s: %s: %s\n", wallet_localize(wallet, "refused"),
 			result->reason, result->text);
 	else
 		print_unknown(wallet, result);
@@ -430,10 +407,8 @@ void wallet_print_reverted(
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "reverted",
 		.text = wallet_localize(wallet,
-			"the block that it was in has gone; it waits for "
-			"another one",
-			"入っていたブロックが失われました。"
-			"次のブロックを待っています"),
+			"the block that it was in has gone; it waits "
+			"for another one"),
 		.tx_status = tx_status,
 	};
 	char hex[33];
@@ -443,10 +418,10 @@ void wallet_print_reverted(
 		return;
 	}
 	printf("%s: %s\n  %s %s, %s %" PRIu64 "\n",
-		wallet_localize(wallet, "reverted", "取り消し"), result.text,
-		wallet_localize(wallet, "transaction", "取引"),
+		wallet_localize(wallet, "reverted"), result.text,
+		wallet_localize(wallet, "transaction"),
 		perch_hex(hex, &tx_status->id, sizeof(tx_status->id)),
-		wallet_localize(wallet, "height", "高さ"), tx_status->height);
+		wallet_localize(wallet, "height"), tx_status->height);
 	fflush(stdout);
 }
 
@@ -463,29 +438,19 @@ static const char *missing_text(
 				"the ledger does not have it, up to its last "
 				"block of %s; if it expired before that, it "
 				"never will. Transactions expire five minutes "
-				"after they are signed, or earlier",
-				"%s の最新のブロックまでの台帳にありません。"
-				"それより前に期限が切れていれば、"
-				"今後も載りません。"
-				"期限は署名から5分以内です"),
+				"after they are signed, or earlier"),
 			wallet_format_time(when, tx_status->as_of_time));
 		return text;
 	}
 	if (tx_status->since == 0)
 		return wallet_localize(wallet,
 			"no node that answers has it, and none says whether it "
-			"has all old blocks; ask again later",
-			"応答したノードにはありません。古いブロックをすべて"
-			"持つかどうかも不明です。しばらくしてから"
-			"問い合わせ直してください");
+			"has all old blocks; ask again later");
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
-			"no node that answers has blocks from before %s, and "
-			"no later block has it; ask when a node is up that "
-			"keeps more blocks",
-			"%s より前のブロックを持つノードが応答していません。"
-			"それ以後のブロックにはありません。古いブロックを残す"
-			"ノードの稼働中に問い合わせ直してください"),
+			"no node that answers has blocks from before "
+			"%s, and no later block has it; ask when a "
+			"node is up that keeps more blocks"),
 		wallet_format_time(when, tx_status->since));
 	return text;
 }
@@ -498,9 +463,8 @@ struct result wallet_result_of(
 		.status = tx_status->status,
 		.exit_code = EXIT_UNKNOWN,
 		.reason = "received",
-		.text = wallet_localize(wallet,
-			"a node has it; it is in no block yet",
-			"ノードが受け取りましたが、まだ台帳にありません"),
+		.text = wallet_localize(
+			wallet, "a node has it; it is in no block yet"),
 	};
 	unsigned code = tx_status->code;
 	const char *words = NULL;
@@ -525,10 +489,9 @@ struct result wallet_result_of(
 	result.tx_status = tx_status;
 	result.exit_code = code == 0 ? EXIT_GRANTED : EXIT_REFUSED;
 	result.reason = perch_refusal_name(code);
-	result.text = words != NULL
-			      ? words
-			      : perch_refusal_text(code,
-					wallet_localize(wallet, "en", "ja"));
+	result.text = words != NULL ? words
+				    : perch_refusal_text(
+					      code, wallet_language(wallet));
 	return result;
 }
 
@@ -558,12 +521,11 @@ int wallet_print_failure(
 		wallet_failure_text(wallet, event->err, event->failure));
 }
 
-int wallet_print_not_found(
-	const struct wallet *wallet, const char *english, const char *japanese)
+int wallet_print_not_found(const struct wallet *wallet, const char *text)
 {
 	return wallet_print_error(wallet, EXIT_REFUSED,
 		perch_err_name(PERCH_ERR_NOT_FOUND),
-		wallet_localize(wallet, english, japanese));
+		wallet_localize(wallet, text));
 }
 
 void wallet_print_reservation(
@@ -581,20 +543,15 @@ void wallet_print_reservation(
 		output_line("    %s",
 			wallet_localize(wallet,
 				"a port reports that this aircraft is on the "
-				"ground there; if it is, cancel this",
-				"この機体が地上にいるとの報告があります。"
-				"本当なら、この予約を取り消してください"));
+				"ground there; if it is, cancel this"));
 	else if ((r->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
 		output_line(
 			"    %s", wallet_localize(wallet,
-					  "the aircraft may be in the air",
-					  "機体は飛行中の可能性があります"));
+					  "the aircraft may be in the air"));
 	else if ((r->flags & PERCH_STRANDED) != 0)
-		output_line("    %s", wallet_localize(wallet,
-					      "its landing was taken away; "
-					      "reserve another one",
-					      "着陸の予約が失われました。別の着"
-					      "陸を予約してください"));
+		output_line("    %s",
+			wallet_localize(wallet, "its landing was taken away; "
+						"reserve another one"));
 }
 
 void wallet_print_transition(

@@ -111,12 +111,9 @@ static int draw_if_it_fits(const struct wallet *wallet, const QRcode *code)
 	}
 	snprintf(text, sizeof(text),
 		wallet_localize(wallet,
-			"the code needs %d columns and %d rows, and this "
-			"terminal has %d and %d; choose a smaller font, or "
-			"write a picture: --qr FILE.png",
-			"QRコードには %d 桁 %d 行が必要ですが、この端末は "
-			"%d 桁 %d 行です。文字を小さくするか、"
-			"--qr FILE.png で画像にしてください"),
+			"the code needs %d columns and %d rows, and "
+			"this terminal has %d and %d; choose a smaller "
+			"font, or write a picture: --qr FILE.png"),
 		columns, rows, size.ws_col, size.ws_row);
 	return print_refusal(wallet, text);
 }
@@ -211,10 +208,7 @@ int qr_output(const struct wallet *wallet, const char *path,
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet,
 				"the clearance has %zu bytes, and a QR code "
-				"holds %d; save it as a file: --out FILE",
-				"許可は %zu バイトで、QRコードに入るのは %d "
-				"バイトまでです。--out FILE で"
-				"ファイルに保存してください"),
+				"holds %d; save it as a file: --out FILE"),
 			size, BYTES_MAX);
 		return print_refusal(wallet, text);
 	}

@@ -23,15 +23,12 @@ void quote_print_notice(const struct wallet *wallet, FILE *out, int64_t notice)
 
 	if (notice > 0)
 		fprintf(out,
-			wallet_localize(wallet,
-				"    time that you give back is free if it is "
-				"%s ahead\n",
-				"    %s 以上先の時間は無料で返却できます\n"),
+			wallet_localize(wallet, "    time that you give back "
+						"is free if it is %s ahead\n"),
 			duration_format(time, notice));
 	else
 		fputs(wallet_localize(wallet,
-			      "    cancelling is free until the start\n",
-			      "    開始までは無料で取り消せます\n"),
+			      "    cancelling is free until the start\n"),
 			out);
 }
 
@@ -40,37 +37,28 @@ void quote_print(const struct wallet *wallet, FILE *out,
 {
 	char amount[MONEY_SIZE], hourly[MONEY_SIZE], time[32];
 
-	fprintf(out,
-		wallet_localize(wallet, "  quote for %s %s: %s\n",
-			"  %s %s の見積もり: %s\n"),
+	fprintf(out, wallet_localize(wallet, "  quote for %s %s: %s\n"),
 		quote->port, quote->pad,
 		money(amount, quote->price, quote->currency));
 	if (quote->forfeit > 0)
 		fprintf(out,
 			wallet_localize(wallet,
 				"    and %" PRIu64 " for the old window, which "
-				"is given back too late\n",
-				"    ほかに、返却が遅い元の枠の料金 %" PRIu64
-				"\n"),
+				"is given back too late\n"),
 			quote->forfeit);
 
 	quote_print_notice(wallet, out, quote->notice);
 	if (quote->hourly > 0)
 		fprintf(out,
-			wallet_localize(wallet,
-				"    an overstay costs up to %s an hour, for "
-				"%s at most\n",
-				"    超過駐機は1時間あたり %s まで、最長 %s "
-				"です\n"),
+			wallet_localize(wallet, "    an overstay costs up to "
+						"%s an hour, for %s at most\n"),
 			money(hourly, quote->hourly, quote->currency),
 			duration_format(time, quote->overstay));
 
 	if (quote->alternate_price + quote->alternate_hourly > 0)
 		fprintf(out,
-			wallet_localize(wallet,
-				"    at the alternate: %s, and up to %s an "
-				"hour\n",
-				"    代替ポートでは %s、1時間あたり %s まで\n"),
+			wallet_localize(wallet, "    at the alternate: %s, and "
+						"up to %s an hour\n"),
 			money(amount, quote->alternate_price,
 				quote->alternate_currency),
 			money(hourly, quote->alternate_hourly,
@@ -84,8 +72,7 @@ void quote_print_terms(
 	char amount[MONEY_SIZE];
 
 	if (r->terms_count > 0 && terms->rate_count > 0)
-		output_line("    %s %s",
-			wallet_localize(wallet, "price:", "料金:"),
+		output_line("    %s %s", wallet_localize(wallet, "price:"),
 			money(amount, terms->due + terms->added,
 				terms->rate[0].currency));
 }

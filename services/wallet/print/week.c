@@ -35,15 +35,15 @@ static void print_day(const struct wallet *wallet,
 	const struct perch_policy *policy, const struct perch_pad_week *pad,
 	struct period day)
 {
-	static const char *const names[][2] = {{"Mo", "月"}, {"Tu", "火"},
-		{"We", "水"}, {"Th", "木"}, {"Fr", "金"}, {"Sa", "土"},
-		{"Su", "日"}};
+	static const char *const names[] = {NC_("weekday", "Mo"),
+		NC_("weekday", "Tu"), NC_("weekday", "We"),
+		NC_("weekday", "Th"), NC_("weekday", "Fr"),
+		NC_("weekday", "Sa"), NC_("weekday", "Su")};
 	struct local_time local = policy_local_time(policy);
-	const char *const *name =
-		names[local_date_at(&local, day.from).weekday - 1];
+	const char *name = names[local_date_at(&local, day.from).weekday - 1];
 	char when[64], joint = ' ';
 
-	printf("  %s %.10s ", wallet_localize(wallet, name[0], name[1]),
+	printf("  %s %.10s ", wallet_localize(wallet, name),
 		policy_format_time(when, policy, day.from));
 
 	for (size_t i = 0; i < pad->times_count; i++) {
@@ -61,11 +61,9 @@ static void print_day(const struct wallet *wallet,
 	}
 
 	if (pad->until < day.until)
-		puts(wallet_localize(wallet, " ... (too many times to list)",
-			" ...(多すぎるため省略)"));
+		puts(wallet_localize(wallet, " ... (too many times to list)"));
 	else
-		puts(joint == ' ' ? wallet_localize(wallet, " closed", " 休止")
-				  : "");
+		puts(joint == ' ' ? wallet_localize(wallet, " closed") : "");
 }
 
 static void print_pad(const struct wallet *wallet,
@@ -74,16 +72,13 @@ static void print_pad(const struct wallet *wallet,
 {
 	if (pad->pad[0] != '\0')
 		output_line(
-			wallet_localize(wallet, "the coming week on pad %s:",
-				"今後1週間の運用時間(パッド %s):"),
+			wallet_localize(wallet, "the coming week on pad %s:"),
 			pad->pad);
 	else if (week->pads_count > 1)
-		puts(wallet_localize(wallet,
-			"the coming week on the other pads:",
-			"今後1週間の運用時間(その他のパッド):"));
-	else
 		puts(wallet_localize(
-			wallet, "the coming week:", "今後1週間の運用時間:"));
+			wallet, "the coming week on the other pads:"));
+	else
+		puts(wallet_localize(wallet, "the coming week:"));
 
 	for (size_t i = 0; i + 1 < week->days_count; i++)
 		print_day(wallet, policy, pad,
@@ -93,21 +88,15 @@ static void print_pad(const struct wallet *wallet,
 void policy_print_week(const struct wallet *wallet,
 	const struct perch_policy *policy, const struct perch_week *week)
 {
-	print_holidays(wallet_localize(wallet, "holidays", "祝日"),
-		policy->holidays, policy->holidays_count);
-	print_holidays(wallet_localize(wallet, "holidays of the authority",
-			       "管理者が定めた祝日"),
+	print_holidays(wallet_localize(wallet, "holidays"), policy->holidays,
+		policy->holidays_count);
+	print_holidays(wallet_localize(wallet, "holidays of the authority"),
 		policy->authority_holidays, policy->authority_holidays_count);
 	if (week->lacking_year != 0)
 		printf(wallet_localize(wallet,
 			       "The holidays of %u are missing, so requests "
-			       "that "
-			       "depend on them are refused. Add them with "
-			       "`perch-wallet set-holidays`.\n",
-			       "%u "
-			       "年の祝日が未登録のため、祝日に左右される申請は"
-			       "拒否されます。perch-wallet set-holidays "
-			       "で登録してください。\n"),
+			       "that depend on them are refused. Add them with "
+			       "`perch-wallet set-holidays`.\n"),
 			week->lacking_year);
 
 	if (policy->hours_count + policy->rules_count == 0)
@@ -116,8 +105,6 @@ void policy_print_week(const struct wallet *wallet,
 	for (size_t i = 0; i < week->pads_count; i++)
 		print_pad(wallet, policy, week, &week->pads[i]);
 	puts(wallet_localize(wallet,
-		"These times are for tier 0. Rules about the aircraft, the "
-		"traffic or the weather can refuse in them.",
-		"優先度 0 の場合です。この時間内でも、機体、混雑、天候の規則で"
-		"拒否されることがあります。"));
+		"These times are for tier 0. Rules about the aircraft, "
+		"the traffic or the weather can refuse in them."));
 }

@@ -140,7 +140,7 @@ enum { FAULT_COUNT = FAULT_NO_VALUE + 1 };
 
 /* The word of a fault in receipts, and its cause and fix for people. */
 struct fault_words {
-	const char *name, *english, *japanese;
+	const char *name, *text;
 };
 extern const struct fault_words fault_kinds[FAULT_COUNT];
 

@@ -3,17 +3,14 @@
  */
 #include "contract/policy/expression.h"
 
+#include "po/po.h"
+
 enum { MANY = 1000000 };
 
-/* Formatted by hand: clang-format cannot break Japanese text. */
-/* clang-format off */
 const struct field_kind field_kinds[FIELD_COUNT] = {
-	[FIELD_MOVEMENT] = {"movement", 1, 2,
-		"`departure` or `arrival`"},
-	[FIELD_TIER] = {"tier", 0, 7,
-		"priority: 0 (ordinary) to 7"},
-	[FIELD_CLASS] = {"class", 0, 15,
-		"class of the aircraft: 0 to 15"},
+	[FIELD_MOVEMENT] = {"movement", 1, 2, "`departure` or `arrival`"},
+	[FIELD_TIER] = {"tier", 0, 7, "priority: 0 (ordinary) to 7"},
+	[FIELD_CLASS] = {"class", 0, 15, "class of the aircraft: 0 to 15"},
 	[FIELD_MASS] = {"mass", 1, 10000000,
 		"maximum take-off mass in grams, up to 10000000"},
 	[FIELD_LENGTH] = {"length", 1, 1440,
@@ -24,16 +21,14 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 		"local time at which the window starts: 1320 or `22:00`"},
 	[FIELD_MINUTE] = {"minute", 0, 1439,
 		"the same for each minute of the window; see below"},
-	[FIELD_WEEKDAY] = {"weekday", 1, 7,
-		"1 (`mon`) to 7 (`sun`)"},
-	[FIELD_DAY] = {"day", 1, 31,
-		"day of the month: 1 to 31"},
-	[FIELD_MONTH] = {"month", 1, 12,
-		"1 to 12"},
+	[FIELD_WEEKDAY] = {"weekday", 1, 7, "1 (`mon`) to 7 (`sun`)"},
+	[FIELD_DAY] = {"day", 1, 31, "day of the month: 1 to 31"},
+	[FIELD_MONTH] = {"month", 1, 12, "1 to 12"},
 	[FIELD_DAYLIGHT] = {"daylight", 0, 1,
 		"true from sunrise to sunset; needs the port's location"},
 	[FIELD_HOLIDAY] = {"holiday", 0, 1,
-		"true on a date of set-holidays; unknown in a year without one"},
+		"true on a date of set-holidays; unknown in a year without "
+		"one"},
 	[FIELD_PER_HOUR] = {"per_hour", 1, MANY,
 		"movements at the port in this clock hour, with this one"},
 	[FIELD_PER_DAY] = {"per_day", 1, MANY,
@@ -50,12 +45,9 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 		"minutes to the nearest window of the pad group, rounded down"},
 	[FIELD_WEEK_HOURS] = {"week_hours", 1, MANY,
 		"the operator's hours here this week, with these, rounded up"},
-	[FIELD_WIND] = {"wind", 0, 200,
-		"wind in m/s, rounded up"},
-	[FIELD_GUST] = {"gust", 0, 200,
-		"gusts in m/s, rounded up"},
-	[FIELD_RAIN] = {"rain", 0, 1000,
-		"rain in mm/h, rounded up"},
+	[FIELD_WIND] = {"wind", 0, 200, "wind in m/s, rounded up"},
+	[FIELD_GUST] = {"gust", 0, 200, "gusts in m/s, rounded up"},
+	[FIELD_RAIN] = {"rain", 0, 1000, "rain in mm/h, rounded up"},
 	[FIELD_VISIBILITY] = {"visibility", 0, 100000,
 		"visibility in metres, rounded down"},
 	[FIELD_WEATHER_AGE] = {"weather_age", 0, 3600,
@@ -64,59 +56,37 @@ const struct field_kind field_kinds[FIELD_COUNT] = {
 
 const struct fault_words fault_kinds[FAULT_COUNT] = {
 	[FAULT_NO_OPERAND] = {"no_operand",
-		"a number, a field or a bracket must stand here",
-		"ここには数、項目、または括弧が必要です"},
+		N_("a number, a field or a bracket must stand here")},
 	[FAULT_NO_OPERATOR] = {"no_operator",
-		"an operator or the end must stand here; the operators are "
-		"+ - * / % < <= > >= == != and or",
-		"ここには演算子が必要です。"
-		"使えるのは + - * / % < <= > >= == != and or です"},
+		N_("an operator or the end must stand here; the operators are "
+		   "+ - * / % < <= > >= == != and or")},
 	[FAULT_UNKNOWN_FIELD] = {"unknown_field",
-		"no field has this name; `perch-wallet set-rule --help` lists "
-		"the fields",
-		"この名前の項目はありません。"
-		"perch-wallet set-rule --help に一覧があります"},
+		N_("no field has this name; `perch-wallet set-rule --help` "
+		   "lists the fields")},
 	[FAULT_BAD_NUMBER] = {"bad_number",
-		"write a whole number without a unit or a leading zero (25 kg "
-		"is 25000), or a time from 00:00 to 24:00",
-		"単位のない整数(25 kg は 25000)か、"
-		"00:00 から 24:00 の時刻を書いてください"},
+		N_("write a whole number without a unit or a leading zero (25 "
+		   "kg is 25000), or a time from 00:00 to 24:00")},
 	[FAULT_OPEN_BRACKET] = {"open_bracket",
-		"this bracket is not closed; add the `)`",
-		"この括弧が閉じていません。) を加えてください"},
+		N_("this bracket is not closed; add the `)`")},
 	[FAULT_TOO_LONG] = {"too_long",
-		"an expression has 64 numbers, fields and operators and 512 "
-		"bytes at most; make two of it",
-		"式は数、項目、演算子を合わせて64個、512バイトまでです。"
-		"二つに分けてください"},
-	[FAULT_TOO_DEEP] = {"too_deep",
-		"brackets, `not` and `-` are nested 16 deep at most; simplify "
-		"this",
-		"括弧、not、- の入れ子は16段までです。簡単にしてください"},
+		N_("an expression has 64 numbers, fields and operators and 512 "
+		   "bytes at most; make two of it")},
+	[FAULT_TOO_DEEP] = {"too_deep", N_("brackets, `not` and `-` are nested "
+					   "16 deep at most; simplify this")},
 	[FAULT_NO_CONDITION] = {"no_condition",
-		"this is a number, but a condition must stand here; compare "
-		"it, as in `weekday == sat or weekday == sun`",
-		"ここには条件が必要です。"
-		"weekday == sat or weekday == sun のように比べてください"},
-	[FAULT_CHAINED] = {"chained",
-		"a comparison has two sides; join two comparisons with `and`",
-		"比較は続けて書けません。and でつないでください"},
+		N_("this is a number, but a condition must stand here; compare "
+		   "it, as in `weekday == sat or weekday == sun`")},
+	[FAULT_CHAINED] = {"chained", N_("a comparison has two sides; join two "
+					 "comparisons with `and`")},
 	[FAULT_WEATHER] = {"weather",
-		"a price cannot depend on the weather, which is not known when "
-		"a pad is reserved; remove this field",
-		"予約時には天候が分からないため、料金には使えません。"
-		"この項目を除いてください"},
+		N_("a price cannot depend on the weather, which is not known "
+		   "when a pad is reserved; remove this field")},
 	[FAULT_NEVER_TRUE] = {"never_true",
-		"this is never true, so it never applies; check the unit and "
-		"range of its fields, and `and` against `or`",
-		"この部分は決して成り立ちません。"
-		"項目の単位と範囲、and と or の違いを確かめてください"},
+		N_("this is never true, so it never applies; check the unit "
+		   "and range of its fields, and `and` against `or`")},
 	[FAULT_NEVER_FALSE] = {"never_false",
-		"nobody could satisfy this rule: it refuses every request; state when to refuse, or close the pad",
-		"この規則はすべての申請を拒否します。"
-		"拒否する場合を書くか、パッドを閉鎖してください"},
+		N_("nobody could satisfy this rule: it refuses every request; "
+		   "state when to refuse, or close the pad")},
 	[FAULT_NO_VALUE] = {"no_value",
-		"this always divides by zero or overflows; correct it",
-		"この式は常に0で割るか桁あふれします。直してください"},
+		N_("this always divides by zero or overflows; correct it")},
 };
-/* clang-format on */

@@ -7,45 +7,31 @@
 
 #include <string.h>
 
+#include "po/po.h"
+
 const struct fault_words opening_faults[OPENING_FAULT_COUNT] = {
 	[OPENING_UNEXPECTED] = {"unexpected",
-		"this does not belong here; write dates, weekdays and times in "
-		"this order, as in Mo-Fr 08:00-12:00,13:00-sunset; PH off",
-		"ここには書けません。Mo-Fr 08:00-12:00,13:00-sunset; PH off "
-		"のように、日付、曜日、時刻の順に書いてください"},
+		N_("this does not belong here; write dates, weekdays and times "
+		   "in this order, as in Mo-Fr 08:00-12:00,13:00-sunset; PH "
+		   "off")},
 	[OPENING_UNSUPPORTED] = {"unsupported",
-		"Perch does not support this part of OpenStreetMap's notation; "
-		"write it with dates, weekdays and times",
-		"OpenStreetMap "
-		"のこの記法には対応していません。日付、曜日、時刻で書いてくださ"
-		"い"},
+		N_("Perch does not support this part of OpenStreetMap's "
+		   "notation; write it with dates, weekdays and times")},
 	[OPENING_BAD_TIME] = {"bad_time",
-		"this is no valid time; write 00:00 to 23:59, an end up to "
-		"48:00, or an offset such as (sunset-00:30) up to 12:00",
-		"時刻が正しくありません。開始は 00:00 から 23:59、終了は 48:00 "
-		"まで、(sunset-00:30) のような差は 12:00 までです"},
+		N_("this is no valid time; write 00:00 to 23:59, an end up to "
+		   "48:00, or an offset such as (sunset-00:30) up to 12:00")},
 	[OPENING_BAD_DATE] = {"bad_date",
-		"this date does not exist, or its year is unclear; write Dec "
-		"29-Jan 03, or give each date its year",
-		"存在しない日付か、年が不明確です。Dec 29-Jan 03 "
-		"のように書くか、すべての日付に年を付けてください"},
+		N_("this date does not exist, or its year is unclear; write "
+		   "Dec 29-Jan 03, or give each date its year")},
 	[OPENING_TOO_LONG] = {"too_many",
-		"the hours have more than 512 bytes, 24 rules, 32 times or 32 "
-		"dates; join days that have the same times",
-		"512 バイト、規則 24 個、時間帯 32 個、日付 32 "
-		"個の上限を超えています。同じ時間帯の日をまとめてください"},
+		N_("the hours have more than 512 bytes, 24 rules, 32 times or "
+		   "32 dates; join days that have the same times")},
 	[OPENING_REPLACES_ALL] = {"replaces_all",
-		"after ';' a rule without days replaces all rules before it; "
-		"name its days, put it first, or add it with ','",
-		"「;"
-		"」の後の日の指定がない規則は、前の規則をすべて置き換えます。日"
-		"を指定するか、先頭に置くか、「,」で追加してください"},
+		N_("after ';' a rule without days replaces all rules before "
+		   "it; name its days, put it first, or add it with ','")},
 	[OPENING_NEVER_OPEN] = {"never_open",
-		"this is never open; begin with the open times, as in 24/7; Su "
-		"off, or write only off to close for good",
-		"開いている時間がありません。24/7; Su off "
-		"のように開いている時間を先に書いてください。常に閉じるには "
-		"off とだけ書きます"},
+		N_("this is never open; begin with the open times, as in 24/7; "
+		   "Su off, or write only off to close for good")},
 };
 
 /* ---- tokens ---- */

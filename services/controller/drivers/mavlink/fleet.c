@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "po/po.h"
+
 static int cleared_to_land(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -366,18 +368,17 @@ static bool name_defect(const struct fleet *fleet,
 
 	if (vehicle->reported == UNDEFINED)
 		snprintf(text, sizeof(text),
-			fleet->japanese ? "landed_state %u が不明です: %s"
-					: "unknown landed_state %u from %s",
+			po_text(fleet->japanese,
+				"unknown landed_state %u from %s"),
 			vehicle->reported_value, vehicle->aircraft);
 	else if (needs_position)
 		snprintf(text, sizeof(text),
-			fleet->japanese ? "機体の位置が不明です: %s"
-					: "no usable position of %s",
+			po_text(fleet->japanese, "no usable position of %s"),
 			vehicle->aircraft);
 	else if (fleet_lands_uncleared(fleet, vehicle) && vehicle->near == pad)
 		snprintf(text, sizeof(text),
-			fleet->japanese ? "許可なく着陸中です: %s"
-					: "landing without a clearance: %s",
+			po_text(fleet->japanese,
+				"landing without a clearance: %s"),
 			vehicle->aircraft);
 	else
 		return false;

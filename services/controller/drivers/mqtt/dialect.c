@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "clock/clock.h"
+#include "po/po.h"
 #include "wire/wire.h"
 
 /* A larger difference of the clocks would leave a measurement no time. */
@@ -74,20 +75,19 @@ bool mqtt_is_recent(const struct mqtt *m, time_ms at, time_ms how_long)
 	return at > m->now - how_long && at < m->now + how_long;
 }
 
-const char *mqtt_localize(const struct mqtt *m, const struct phrase *reason)
+const char *mqtt_localize(const struct mqtt *m, const char *reason)
 {
-	return m->setup.japanese ? reason->japanese : reason->english;
+	return po_text(m->setup.japanese, reason);
 }
 
 void mqtt_name_unclear(
 	const struct mqtt *m, char out[DRIVER_REASON_SIZE], const char *path)
 {
-	static const struct phrase unclear = {
-		"unreadable value of the device", "装置の値を解釈できません"};
+	static const char unclear[] = N_("unreadable value of the device");
 	const char *dot = strrchr(path, '.');
 	char text[4 * DRIVER_REASON_SIZE];
 
-	snprintf(text, sizeof(text), "%s: %s", mqtt_localize(m, &unclear),
+	snprintf(text, sizeof(text), "%s: %s", mqtt_localize(m, unclear),
 		dot == NULL ? path : dot + 1);
 	driver_copy_reason(out, view_text(text));
 }

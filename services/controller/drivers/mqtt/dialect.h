@@ -25,11 +25,6 @@ enum {
 	CLAIM_MS = 1000, /* time between two claims */
 };
 
-/* A reason for people, in English and in Japanese; 64 bytes each. */
-struct phrase {
-	const char *english, *japanese;
-};
-
 struct mqtt_pad {
 	char device[DIALECT_ID_SIZE];
 	struct pad_state state; /* as of the last poll */
@@ -109,7 +104,9 @@ bool mqtt_is_current(struct mqtt *m, size_t pad, time_ms stamp);
 /* True if `at` is less than how_long ms away. The clock may have been set back.
  */
 bool mqtt_is_recent(const struct mqtt *m, time_ms at, time_ms how_long);
-const char *mqtt_localize(const struct mqtt *m, const struct phrase *reason);
+/* Return a reason in the language of the controller. In each language, it has
+ * at most 64 bytes. */
+const char *mqtt_localize(const struct mqtt *m, const char *reason);
 /* Write the reason that names a field whose value is not understood
  * (message_reader.unclear). The dialect reports PAD_UNKNOWN with it. */
 void mqtt_name_unclear(

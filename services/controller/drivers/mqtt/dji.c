@@ -10,18 +10,16 @@
 #include "dji_read.h"
 #include "dji_settings.h"
 #include "dji_task.h"
+#include "po/po.h"
 
 enum { COVER_CLOSED = 0, COVER_FAULTY = 3, HEAVY_RAIN = 3 };
 
-static const struct phrase
-	stopped = {"the dock's emergency stop is pressed",
-		"ドックの非常停止が押されています"},
-	stuck = {"the dock's cover is stuck", "ドックの蓋が動きません"},
-	serviced = {"the dock is being serviced or upgraded",
-		"ドックは整備中か更新中です"},
-	rain = {"heavy rain at the dock", "ドックで強い雨が降っています"},
-	left_open = {"the dock is open, so something may lie in it",
-		"ドックが開いていて中が不明です"};
+static const char stopped[] = N_("the dock's emergency stop is pressed");
+static const char stuck[] = N_("the dock's cover is stuck");
+static const char serviced[] = N_("the dock is being serviced or upgraded");
+static const char rain[] = N_("heavy rain at the dock");
+static const char left_open[] =
+	N_("the dock is open, so something may lie in it");
 
 /* Return the data of a reply. It takes `output`; NULL: the request fails. */
 static cJSON *result_of(cJSON *output)
@@ -275,17 +273,17 @@ static void dji_receive(
 
 /* ---- functions of the dialect ---- */
 
-static const struct phrase *find_fault(const struct dji_reading *fields)
+static const char *find_fault(const struct dji_reading *fields)
 {
 	if (fields[DJI_STOP].value != 0)
-		return &stopped;
+		return stopped;
 	if (fields[DJI_COVER].value == COVER_FAULTY)
-		return &stuck;
+		return stuck;
 	if (fields[DJI_MODE].value != 0 &&
 		fields[DJI_MODE].value != DJI_AT_WORK)
-		return &serviced;
+		return serviced;
 	if (fields[DJI_RAIN].value == HEAVY_RAIN)
-		return &rain;
+		return rain;
 	return NULL;
 }
 
@@ -305,7 +303,7 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 {
 	const struct dji_dock *dock = dji_dock(m, pad);
 	const struct dji_reading *fields = dock->fields;
-	const struct phrase *fault = find_fault(fields);
+	const char *fault = find_fault(fields);
 
 	out->measured = fields[DJI_INSIDE].at;
 	for (size_t i = 0; i < DJI_FIELDS; i++) {
@@ -340,13 +338,13 @@ static void dji_measure(const struct mqtt *m, size_t pad, struct pad_state *out)
 			   fields[DJI_COVER].value != COVER_FAULTY)) {
 		out->is = PAD_EMPTY;
 	} else if (fault == NULL) {
-		fault = &left_open;
+		fault = left_open;
 	}
 
 	/* A refusal would abort a flight that the dock may still start. */
 	if (dock->executed_at != 0)
 		return;
-	out->is_weather = dock->lost == 0 && fault == &rain;
+	out->is_weather = dock->lost == 0 && fault == rain;
 	if (dock->lost != 0)
 		dji_translate(m, dock->lost, out->refusal);
 	else if (fault != NULL)

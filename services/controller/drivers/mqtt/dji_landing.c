@@ -15,18 +15,17 @@
 #include "dji_call.h"
 #include "dji_read.h"
 #include "dji_settings.h"
+#include "po/po.h"
 #include "service/log.h"
 
 enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
 /* A sender repeats its task within this time. */
 enum { KEPT_MS = DIALECT_REPEAT_MS + 1000 };
 
-static const struct phrase no_task = {
-	"the dock takes only an aircraft that has started in a dock",
-	"ドックから離陸した機体しか着陸できません"};
-static const struct phrase no_origin = {
-	"the flight's take-off cannot be read; check the evaluator",
-	"離陸地を台帳から読めません。評価器の確認を"};
+static const char no_task[] =
+	N_("the dock takes only an aircraft that has started in a dock");
+static const char no_origin[] =
+	N_("the flight's take-off cannot be read; check the evaluator");
 
 /* True if a reservation without a pair is for the return of the dock's own
  * aircraft from this flight. */
@@ -279,7 +278,7 @@ static void check_origin(struct mqtt *m, size_t pad)
 	} else if (!mqtt_is_recent(
 			   m, dock->no_origin_since, DIALECT_ANSWER_MS)) {
 		dock->no_origin_since = 0;
-		mqtt_refuse(m, pad, mqtt_localize(m, &no_origin));
+		mqtt_refuse(m, pad, mqtt_localize(m, no_origin));
 	}
 }
 
@@ -610,7 +609,7 @@ static void check_task(struct mqtt *m, size_t pad)
 		dock->no_task_since = m->now;
 	if (mqtt_is_recent(m, dock->no_task_since, DIALECT_ANSWER_MS))
 		return;
-	mqtt_refuse(m, pad, mqtt_localize(m, &no_task));
+	mqtt_refuse(m, pad, mqtt_localize(m, no_task));
 	dock->no_task_since = m->now;
 }
 

@@ -18,26 +18,23 @@
 #include "dji_call.h"
 #include "dji_read.h"
 #include "dji_settings.h"
+#include "po/po.h"
 #include "service/log.h"
 
 enum { EARLY_MS = 5000 }; /* the dock's clock may be behind */
 
-static const struct phrase
-	no_route = {"the dock has no route to %s", "経路がありません: %s"},
-	no_destination = {"the flight's landing cannot be read",
-		"着陸先を台帳から読めません"},
-	busy = {"the dock is busy with another task", "ドックは別の作業中です"},
-	no_answer = {"the dock does not answer the task",
-		"ドックが飛行指示に応答しません"},
-	no_peer = {"the landing dock does not take the task",
-		"着陸先のドックが応答しません"},
-	no_pairing = {"a dock has not sent its position or pairing; restart it",
-		"ドックの位置か無線設定が不明です"},
-	other_rtk = {"calibrate both docks with the same network RTK source",
-		"両ドックのRTK補正元が同じではありません"},
-	too_slow = {"the dock did not start in time; allow a longer clearance",
-		"許可の時間内に離陸しませんでした"},
-	peer_says = {"at the landing: %s", "着陸先: %s"};
+static const char no_route[] = N_("the dock has no route to %s");
+static const char no_destination[] = N_("the flight's landing cannot be read");
+static const char busy[] = N_("the dock is busy with another task");
+static const char no_answer[] = N_("the dock does not answer the task");
+static const char no_peer[] = N_("the landing dock does not take the task");
+static const char no_pairing[] =
+	N_("a dock has not sent its position or pairing; restart it");
+static const char other_rtk[] =
+	N_("calibrate both docks with the same network RTK source");
+static const char too_slow[] =
+	N_("the dock did not start in time; allow a longer clearance");
+static const char peer_says[] = N_("at the landing: %s");
 
 /* ---- the route ---- */
 
@@ -188,14 +185,14 @@ static cJSON *two_docks(const struct dji_dock *dock)
 
 /* Return why the aircraft cannot fly to the landing dock, or NULL. With another
  * RTK source, it would miss that dock. */
-static const struct phrase *find_mismatch(const struct dji_dock *dock)
+static const char *find_mismatch(const struct dji_dock *dock)
 {
 	if (dock->peer == NULL)
 		return NULL;
 	if (!is_described(dock) || !is_described(dock->peer) ||
 		pairing_of(dock) == NULL || channel_of(dock) < 1)
-		return &no_pairing;
-	return dji_share_rtk(dock, dock->peer) ? NULL : &other_rtk;
+		return no_pairing;
+	return dji_share_rtk(dock, dock->peer) ? NULL : other_rtk;
 }
 
 /* ---- steps ---- */
@@ -232,7 +229,7 @@ static void fail(struct mqtt *m, size_t pad, const char *reason)
 static void execute(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
-	const struct phrase *mismatch = find_mismatch(dock);
+	const char *mismatch = find_mismatch(dock);
 	cJSON *data;
 
 	if (mismatch != NULL) {
@@ -269,7 +266,7 @@ static bool choose_route(struct mqtt *m, size_t pad)
 	find_route(m, pad);
 	if (dji_dock(m, pad)->route != NULL)
 		return true;
-	snprintf(text, sizeof(text), mqtt_localize(m, &no_route),
+	snprintf(text, sizeof(text), mqtt_localize(m, no_route),
 		p->has_destination ? p->destination.port : "*");
 	fail(m, pad, text);
 	return false;
@@ -292,12 +289,12 @@ static void begin(struct mqtt *m, size_t pad)
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct mqtt_pad *p = &m->pads[pad];
 	const struct perch_reservation *r = mqtt_reservation(m, pad, &p->order);
-	const struct phrase *wait = NULL;
+	const char *wait = NULL;
 
 	if (dock->fields[DJI_MODE].value == DJI_AT_WORK)
-		wait = &busy;
+		wait = busy;
 	else if (m->has_timetable && !knows_landing(p, r))
-		wait = &no_destination;
+		wait = no_destination;
 	else if (choose_route(m, pad))
 		wait = find_mismatch(dock);
 	else
@@ -336,7 +333,7 @@ void dji_task_answered(
 
 	dji_translate(m, result, reason);
 	snprintf(text, sizeof(text),
-		from == dock ? "%s" : mqtt_localize(m, &peer_says), reason);
+		from == dock ? "%s" : mqtt_localize(m, peer_says), reason);
 	if (dock->step == DJI_PREPARE || dock->step == DJI_EXECUTE) {
 		fail(m, pad, text);
 		return;
@@ -438,8 +435,8 @@ static void await_answers(struct mqtt *m, size_t pad)
 	if ((dock->step == DJI_PREPARE || dock->step == DJI_EXECUTE) &&
 		!dji_repeat_call(m, pad))
 		fail(m, pad,
-			mqtt_localize(m,
-				dock->call.own_done ? &no_peer : &no_answer));
+			mqtt_localize(
+				m, dock->call.own_done ? no_peer : no_answer));
 }
 
 void dji_task_step(struct mqtt *m, size_t pad)
@@ -456,7 +453,7 @@ void dji_task_step(struct mqtt *m, size_t pad)
 		dock->waits_since = 0;
 	if (is_begun && !may_start && dock->fields[DJI_INSIDE].value == 1) {
 		if (mqtt_is_recent(m, p->order.until, DIALECT_REPEAT_MS))
-			fail(m, pad, mqtt_localize(m, &too_slow));
+			fail(m, pad, mqtt_localize(m, too_slow));
 		else
 			undo(m, pad);
 	} else if (is_begun && dock->step != DJI_PREPARE &&

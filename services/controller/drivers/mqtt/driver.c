@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "dialect.h"
 #include "mqtt/telemetry.h"
+#include "po/po.h"
 #include "service/log.h"
 #include "wire/wire.h"
 
@@ -41,19 +42,13 @@ static const struct setting settings[] = {
 	{0},
 };
 
-static const struct phrase
-	no_broker = {"no link to the MQTT broker",
-		"MQTTブローカーに接続できません"},
-	rival = {"two controllers command this pad; stop one",
-		"管制プログラムが二つ動いています"},
-	silent = {"the pad's device is silent", "パッドの装置が応答しません"},
-	no_echo = {"the broker does not pass the topics "
-		   "perch/#; permit them",
-		"ブローカーが perch/# を通しません"},
-	ahead = {"the device's clock is %s ahead; set it",
-		"装置の時計が %s 進んでいます"},
-	behind = {"the device's clock or link is %s behind",
-		"装置の時計か通信が %s 遅れています"};
+static const char no_broker[] = N_("no link to the MQTT broker");
+static const char rival[] = N_("two controllers command this pad; stop one");
+static const char silent[] = N_("the pad's device is silent");
+static const char no_echo[] =
+	N_("the broker does not pass the topics perch/#; permit them");
+static const char ahead[] = N_("the device's clock is %s ahead; set it");
+static const char behind[] = N_("the device's clock or link is %s behind");
 
 /* ---- settings ---- */
 
@@ -129,11 +124,11 @@ static void write_skew(const struct mqtt *m, time_ms skew, char *out)
 	else
 		snprintf(amount, sizeof(amount), "%lld h", seconds / 3600);
 	snprintf(out, DRIVER_REASON_SIZE,
-		mqtt_localize(m, skew > 0 ? &ahead : &behind), amount);
+		mqtt_localize(m, skew > 0 ? ahead : behind), amount);
 }
 
-static void set_reason(const struct mqtt *m, struct pad_state *state,
-	const struct phrase *reason)
+static void set_reason(
+	const struct mqtt *m, struct pad_state *state, const char *reason)
 {
 	driver_copy_reason(state->refusal, view_text(mqtt_localize(m, reason)));
 }
@@ -146,11 +141,11 @@ static void explain_silence(
 	else if (m->session == 0 ||
 		 (p->echo_since != 0 &&
 			 !mqtt_is_recent(m, p->echo_at, DIALECT_FRESH_MS / 2)))
-		set_reason(m, state, &no_broker);
+		set_reason(m, state, no_broker);
 	else if (mqtt_is_recent(m, p->skew_at, DIALECT_FRESH_MS))
 		write_skew(m, p->skew, state->refusal);
 	else
-		set_reason(m, state, &silent);
+		set_reason(m, state, silent);
 }
 
 /* One message must not clear a pad. So a new state counts only when later
@@ -189,14 +184,14 @@ static void measure(struct mqtt *m, size_t pad)
 		explain_silence(m, p, &state);
 	} else if (claim_has_rival(m, pad)) {
 		state.is = PAD_UNKNOWN;
-		set_reason(m, &state, &rival);
+		set_reason(m, &state, rival);
 	} else if (mqtt_is_recent(m, p->refused_at, DRIVER_REFUSAL_MS)) {
 		memcpy(state.refusal, p->refusal, sizeof(state.refusal));
 		state.is_weather = false;
 	} else if (p->echo_since == 0 &&
 		   !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS) &&
 		   is_confirmed(p, &state)) {
-		set_reason(m, &state, &no_echo);
+		set_reason(m, &state, no_echo);
 	}
 
 	if (mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS) &&

@@ -19,6 +19,8 @@
 #include "config/duration.h"
 #include "controller/core/interlock.h"
 #include "iso5491_sensors.h"
+#include "mqtt/iso5491_words.h"
+#include "po/po.h"
 
 #define COMMAND "airway/operator/%s/vis/droneport/%s/cmd"
 #define QUESTION "cmd/dadc/hitachi/droneport/booking/list/%s"
@@ -57,24 +59,20 @@ struct iso {
 
 static const struct {
 	const char *info;
-	struct phrase reason;
+	const char *reason;
 } refusals[] = {
-	{"該当予約なし", {"the port does not know this reservation",
-				 "ポートに該当する予約がありません"}},
-	{"使用不可", {"the port is out of service", "ポートは使用できません"}},
-	{"機器故障", {"a device of the port has failed",
-			     "ポートの機器が故障中です"}},
-	{"ポート動作不成立", {"the port has given up its preparation",
-				     "ポートが準備を中断しました"}},
-	{"判定NG", {"the port judges it unsafe", "ポートが危険と判定"}},
+	{ISO_INFO_NO_RESERVATION,
+		N_("the port does not know this reservation")},
+	{ISO_INFO_OUT_OF_SERVICE, N_("the port is out of service")},
+	{ISO_INFO_DEVICE_FAILED, N_("a device of the port has failed")},
+	{ISO_INFO_GIVEN_UP, N_("the port has given up its preparation")},
+	{ISO_INFO_UNSAFE, N_("the port judges it unsafe")},
 };
 
-static const struct phrase
-	declined = {"the port refuses", "ポートが拒否"},
-	no_answer = {"the port does not accept the preparation in time",
-		"ポートが準備指示に応答しません"},
-	not_ready = {"the port does not become ready in time",
-		"ポートの準備が終わりません"};
+static const char declined[] = N_("the port refuses");
+static const char no_answer[] =
+	N_("the port does not accept the preparation in time");
+static const char not_ready[] = N_("the port does not become ready in time");
 
 static struct iso_port *port_of(const struct mqtt *m, size_t pad)
 {
@@ -155,8 +153,8 @@ static void finish(struct mqtt *m, size_t pad, int kind)
 	*p = (struct preparation){0};
 }
 
-static void refuse(struct mqtt *m, size_t pad, const struct phrase *reason,
-	const char *detail)
+static void refuse(
+	struct mqtt *m, size_t pad, const char *reason, const char *detail)
 {
 	char text[DRIVER_REASON_SIZE];
 	iso_write_reason(m, text, reason, detail);
@@ -247,10 +245,10 @@ static void iso_step(struct mqtt *m, size_t pad)
 	if (p->step == ISO_ACCEPTED && p->session != m->session)
 		p->step = ISO_ASKED;
 	if (p->step == ISO_ACCEPTED && !mqtt_is_recent(m, p->since, READY_MS))
-		refuse(m, pad, &not_ready, "");
+		refuse(m, pad, not_ready, "");
 	if (p->step == ISO_ASKED &&
 		!mqtt_is_recent(m, p->since, DIALECT_ANSWER_MS))
-		refuse(m, pad, &no_answer, "");
+		refuse(m, pad, no_answer, "");
 
 	if (p->step != ISO_ASKED ||
 		mqtt_is_recent(m, p->sent_at, DIALECT_REPEAT_MS))
@@ -262,11 +260,11 @@ static void iso_step(struct mqtt *m, size_t pad)
 
 /* ---- messages of the port ---- */
 
-static const struct phrase *find_refusal(const char *info)
+static const char *find_refusal(const char *info)
 {
 	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
 		if (strstr(info, refusals[i].info) != NULL)
-			return &refusals[i].reason;
+			return refusals[i].reason;
 	}
 	return NULL;
 }
@@ -274,19 +272,19 @@ static const struct phrase *find_refusal(const char *info)
 static void on_refusal(struct mqtt *m, size_t pad, const char *info)
 {
 	const struct iso_sensors *sensors = &port_of(m, pad)->sensors;
-	const struct phrase *reason = find_refusal(info);
+	const char *reason = find_refusal(info);
 	char weather[DRIVER_REASON_SIZE] = "";
 
-	if (strstr(info, "判定NG") != NULL &&
+	if (strstr(info, ISO_INFO_UNSAFE) != NULL &&
 		iso_is_measured(m, &sensors->wind) &&
 		iso_is_measured(m, &sensors->rain))
 		snprintf(weather, sizeof(weather),
-			m->setup.japanese ? "風 %.3g m/s 雨 %.3g mm"
-					  : "wind %.3g m/s, rain %.3g mm",
+			po_text(m->setup.japanese,
+				"wind %.3g m/s, rain %.3g mm"),
 			sensors->wind.value, sensors->rain.value);
 
 	if (reason == NULL)
-		refuse(m, pad, &declined, info);
+		refuse(m, pad, declined, info);
 	else
 		refuse(m, pad, reason, weather);
 }
@@ -348,7 +346,8 @@ static void on_result(struct mqtt *m, size_t pad, const cJSON *json)
 	bool is_second = answer.kind % 2 == 1;
 	if (reader.unclear != NULL) {
 		reject_answer(m, pad, reader.unclear);
-	} else if (strstr(answer.info, "受付済み") != NULL && !is_second) {
+	} else if (strstr(answer.info, ISO_INFO_ACCEPTED) != NULL &&
+		   !is_second) {
 		/* "Already accepted". If we have missed the first answer, we
 		 * may have missed "ready", too. So begin anew. */
 		if (p->step != ISO_ASKED)
@@ -467,7 +466,8 @@ static void on_question(struct mqtt *m, size_t pad, const cJSON *json)
 	cJSON_AddBoolToObject(answer, "response_status", found != NULL);
 	if (found == NULL) {
 		cJSON_AddNullToObject(answer, "reservation_info");
-		cJSON_AddStringToObject(answer, "info", "該当予約なし");
+		cJSON_AddStringToObject(
+			answer, "info", ISO_INFO_NO_RESERVATION);
 	} else {
 		cJSON *info = cJSON_CreateObject();
 		cJSON_AddStringToObject(

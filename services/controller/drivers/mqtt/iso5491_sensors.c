@@ -6,20 +6,20 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "po/po.h"
+
 enum { WEATHER_MS = 10 * 60000 }; /* how long wind and rain count */
 
-static const struct phrase
-	intruder = {"an intruder is on the pad", "パッドに侵入物があります"},
-	storm = {"the wind is above the port's limit",
-		"風速が上限を超えています"},
-	no_wind = {"the port does not measure the wind", "風速が不明です"},
-	strange = {"unknown droneportStatus", "不明なdroneportStatus"},
-	contradiction = {"the port's messages contradict each other",
-		"ポートの報告が矛盾しています"},
-	failed = {"the port reports an error", "ポートの異常"};
+static const char intruder[] = N_("an intruder is on the pad");
+static const char storm[] = N_("the wind is above the port's limit");
+static const char no_wind[] = N_("the port does not measure the wind");
+static const char strange[] = N_("unknown droneportStatus");
+static const char contradiction[] =
+	N_("the port's messages contradict each other");
+static const char failed[] = N_("the port reports an error");
 
 void iso_write_reason(const struct mqtt *m, char out[DRIVER_REASON_SIZE],
-	const struct phrase *reason, const char *detail)
+	const char *reason, const char *detail)
 {
 	char text[4 * DRIVER_REASON_SIZE];
 	snprintf(text, sizeof(text), "%s%s%s", mqtt_localize(m, reason),
@@ -30,8 +30,7 @@ void iso_write_reason(const struct mqtt *m, char out[DRIVER_REASON_SIZE],
 /* ---- warnings ---- */
 
 static void warn(struct iso_sensors *s, const struct mqtt *m,
-	enum iso_warning_kind kind, const struct phrase *reason,
-	const char *detail)
+	enum iso_warning_kind kind, const char *reason, const char *detail)
 {
 	iso_write_reason(m, s->warnings[kind].reason, reason, detail);
 	s->warnings[kind].at = m->now;
@@ -97,11 +96,11 @@ static void check_wind(
 	if (limit == 0)
 		return;
 	if (wind > limit || gust > limit)
-		warn(s, m, WARNING_WEATHER, &storm, "");
+		warn(s, m, WARNING_WEATHER, storm, "");
 	else if (wind < 0 || (isnan(wind) && isnan(gust)))
-		warn(s, m, WARNING_WEATHER, &no_wind, "windSpeed");
+		warn(s, m, WARNING_WEATHER, no_wind, "windSpeed");
 	else if (gust < 0)
-		warn(s, m, WARNING_WEATHER, &no_wind, "maxinstWindSpeed");
+		warn(s, m, WARNING_WEATHER, no_wind, "maxinstWindSpeed");
 }
 
 /* ---- the state of the pad ---- */
@@ -140,10 +139,10 @@ static enum pad_is read_state(
 
 	check_wind(s, m, t);
 	if (has_error)
-		warn(s, m, WARNING_ERROR, &failed, error);
+		warn(s, m, WARNING_ERROR, failed, error);
 
 	if (t->has_intruder)
-		warn(s, m, WARNING_BLIND, &intruder, "");
+		warn(s, m, WARNING_BLIND, intruder, "");
 	else if (t->unclear != NULL)
 		iso_sensors_reject(s, m, t->unclear);
 	else if (has_lost_intruder(s, m, t))
@@ -151,9 +150,9 @@ static enum pad_is read_state(
 	else if (is_empty != is_occupied)
 		return is_empty ? PAD_EMPTY : PAD_OCCUPIED;
 	else if (has_error)
-		warn(s, m, WARNING_BLIND, &failed, error);
+		warn(s, m, WARNING_BLIND, failed, error);
 	else
-		warn(s, m, WARNING_BLIND, &strange, t->status);
+		warn(s, m, WARNING_BLIND, strange, t->status);
 	return PAD_UNKNOWN;
 }
 
@@ -164,7 +163,7 @@ static void take_older(struct iso_sensors *s, const struct mqtt *m,
 {
 	if (is != PAD_UNKNOWN && s->is != PAD_UNKNOWN && is != s->is &&
 		(is == PAD_OCCUPIED || observed > s->measured))
-		warn(s, m, WARNING_BLIND, &contradiction, "");
+		warn(s, m, WARNING_BLIND, contradiction, "");
 }
 
 enum pad_is iso_sensors_take(struct iso_sensors *s, struct mqtt *m, size_t pad,

@@ -52,6 +52,6 @@ bool iso_is_measured(
 	const struct mqtt *m, const struct weather_reading *reading);
 /* Write a reason, and after it a text of the port, if there is one. */
 void iso_write_reason(const struct mqtt *m, char out[DRIVER_REASON_SIZE],
-	const struct phrase *reason, const char *detail);
+	const char *reason, const char *detail);
 
 #endif

@@ -18,6 +18,7 @@
 #include "child.h"
 #include "controller/core/interlock.h"
 #include "pad_report.h"
+#include "po/po.h"
 #include "service/log.h"
 #include "wire/wire.h"
 
@@ -234,7 +235,7 @@ static void on_wrong_line(struct program *p, struct view line, const char *why)
 	}
 
 	snprintf(reason, sizeof(reason), "%s: %s",
-		p->setup.japanese ? "解釈できない行" : "unreadable line", text);
+		po_text(p->setup.japanese, "unreadable line"), text);
 	on_refusal(p, report.pad, view_text(reason));
 	p->pads[report.pad].unclear_at = p->now;
 	p->pads[report.pad].state.measured = 0;

@@ -56,48 +56,34 @@ struct perch_expected {
 	bool reservation_will_do; /* accept a reservation, too */
 };
 
-/* The verdicts: X(NAME, word, English sentence, Japanese sentence) */
-#define PERCH_VERDICT_LIST(X)                                                                       \
-	X(VALID, "valid", "valid", "有効です")                                                      \
-	X(ENCODING, "encoding",                                                                     \
-		"not a clearance, or it was changed; use its file, or the "                         \
-		"text of its QR code exactly as a reader returns it",                               \
-		"許可ではないか、書き換えられています。許可ファイルか、" \
-		"QRコードから読み取った文字列をそのまま使ってください")                             \
-	X(NETWORK, "network",                                                                       \
-		"of another network; use the genesis file of that one",                             \
-		"別のネットワークのものです。その genesis ファイルを"          \
-		"使ってください")                                                                   \
-	X(SIGNATURE, "signature",                                                                   \
-		"invalid signature: it was changed or forged",                                      \
-		"署名が正しくありません。書き換えか偽造です")                                       \
-	X(SIGNERS, "signers",                                                                       \
-		"too few signatures of the network's members; if they have "                        \
-		"changed, ask the ledger anything, so that this is learned",                        \
-		"ネットワークの署名者の署名が足りません。構成が変わった" \
-		"場合は、一度台帳に接続してください")                                               \
-	X(ROOT, "root", "the block that was signed does not hold this",                             \
-		"署名されたブロックにこの内容はありません")                                         \
-	X(NOT_GRANTED, "not_granted", "the ledger granted nothing here",                            \
-		"台帳はこれを許可していません")                                                     \
-	X(NOT_CLEARANCE, "not_clearance",                                                           \
-		"a reservation, which permits no movement; ask for a "                              \
-		"clearance",                                                                        \
-		"予約であり、離着陸の許可ではありません。"                      \
-		"許可を申請してください")                                                           \
-	X(WRONG_PORT, "wrong_port", "for another port",                                             \
-		"別のポートのものです")                                                             \
-	X(WRONG_PAD, "wrong_pad", "for another pad", "別のパッドのものです")                        \
-	X(WRONG_AIRCRAFT, "wrong_aircraft", "for another aircraft",                                 \
-		"別の機体のものです")                                                               \
-	X(WRONG_MOVEMENT, "wrong_movement",                                                         \
-		"for a landing or a take-off, the other one",                                       \
-		"離陸と着陸が違います")                                                             \
-	X(EARLY, "early", "not valid yet", "まだ有効ではありません")                                \
-	X(EXPIRED, "expired", "no longer valid", "有効期限が過ぎています")
+/* The verdicts: VERDICT(NAME, word, English sentence) */
+#define PERCH_VERDICT_LIST(VERDICT)                                            \
+	VERDICT(VALID, "valid", "valid")                                       \
+	VERDICT(ENCODING, "encoding",                                          \
+		"not a clearance, or it was changed; use its file, or the "    \
+		"text of its QR code exactly as a reader returns it")          \
+	VERDICT(NETWORK, "network",                                            \
+		"of another network; use the genesis file of that one")        \
+	VERDICT(SIGNATURE, "signature",                                        \
+		"invalid signature: it was changed or forged")                 \
+	VERDICT(SIGNERS, "signers",                                            \
+		"too few signatures of the network's members; if they have "   \
+		"changed, ask the ledger anything, so that this is learned")   \
+	VERDICT(ROOT, "root", "the block that was signed does not hold this")  \
+	VERDICT(NOT_GRANTED, "not_granted", "the ledger granted nothing here") \
+	VERDICT(NOT_CLEARANCE, "not_clearance",                                \
+		"a reservation, which permits no movement; ask for a "         \
+		"clearance")                                                   \
+	VERDICT(WRONG_PORT, "wrong_port", "for another port")                  \
+	VERDICT(WRONG_PAD, "wrong_pad", "for another pad")                     \
+	VERDICT(WRONG_AIRCRAFT, "wrong_aircraft", "for another aircraft")      \
+	VERDICT(WRONG_MOVEMENT, "wrong_movement",                              \
+		"for a landing or a take-off, the other one")                  \
+	VERDICT(EARLY, "early", "not valid yet")                               \
+	VERDICT(EXPIRED, "expired", "no longer valid")
 
 enum perch_verdict {
-#define X(name, word, english, japanese) PERCH_VERDICT_##name,
+#define X(name, word, text) PERCH_VERDICT_##name,
 	PERCH_VERDICT_LIST(X)
 #undef X
 };

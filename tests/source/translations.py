@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""tests/source/translations.py -- checks that ja.po translates exactly the
+marked texts, and that C files have no Japanese.
+
+    translations.py [--write]
+
+--write updates ja.po from the source, with xgettext and msgmerge. Exit code 77
+(skipped) without the tools of GNU gettext.
+"""
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+sys.path.insert(0, os.path.join(os.path.dirname(
+    os.path.abspath(__file__)), "..", "support"))
+import repo  # noqa: E402
+
+sys.path.insert(0, os.path.join(repo.ROOT, "shared", "po"))
+sys.dont_write_bytecode = True
+import catalog  # noqa: E402
+
+PO = "shared/po/ja.po"
+PROTOCOL_WORDS = "shared/mqtt/iso5491_words.h"
+JAPANESE = re.compile("[\u3000-\u9fff\uff00-\uffef]")
+# The macros and functions that take a text, and the number of that argument.
+KEYWORDS = ["N_", "NC_:1c,2", "po_text:2", "TEXT:2", "VERDICT:3",
+            "print_localize:2", "wallet_localize:2", "wallet_refuse:3",
+            "wallet_print_not_found:2"]
+UPDATE = "run tests/source/translations.py --write"
+IS_INSTALLED = all(map(shutil.which, ("xgettext", "msgmerge", "msgfmt")))
+
+
+def sources(root):
+    return [path for top in ("services", "shared")
+            for path in repo.files(root, ".c", ".h", ".def", under=top)]
+
+
+def extract(root, template):
+    """Write the marked texts to a template."""
+    names = re.compile(r"\b(%s)\(" % "|".join(
+        keyword.split(":")[0] for keyword in KEYWORDS))
+    subprocess.run(
+        ["xgettext", "--language=C", "--from-code=UTF-8", "--keyword",
+         *("--keyword=" + keyword for keyword in KEYWORDS),
+         "--add-location=file", "--omit-header", "--output", template,
+         *(p for p in sources(root) if names.search(repo.read(root, p)))],
+        cwd=root, check=True)
+
+
+def check_code(root):
+    for path in sources(root):
+        text = repo.read(root, path)
+        found = JAPANESE.search(text)
+        if found and path != PROTOCOL_WORDS:
+            yield (path, text.count("\n", 0, found.start()) + 1,
+                   "Japanese in C; write English here, and translate it in "
+                   + PO)
+
+
+def check_entries(entries, marked):
+    missing = {(entry.msgctxt, entry.msgid): entry for entry in marked}
+    for entry in entries:
+        source = missing.pop((entry.msgctxt, entry.msgid), None)
+        if entry.is_obsolete or source is None:
+            yield PO, entry.line, "obsolete: no code has this text; remove it"
+        elif "fuzzy" in entry.flags:
+            yield PO, entry.line, "fuzzy; correct it, and remove the flag"
+        elif not entry.msgstr:
+            yield PO, entry.line, "not translated; write its msgstr"
+        elif entry.flags != source.flags:
+            yield PO, entry.line, "its flags are out of date; " + UPDATE
+    for _, text in missing:
+        yield PO, 1, 'missing: "%s"; %s' % (text, UPDATE)
+
+
+def check(root):
+    yield from check_code(root)
+
+    compiled = subprocess.run(["msgfmt", "--check", "--output", os.devnull, PO],
+                              cwd=root, capture_output=True, text=True,
+                              check=False)
+    if compiled.returncode:
+        yield PO, 1, "msgfmt refuses it: " + compiled.stderr.strip()
+
+    with tempfile.NamedTemporaryFile() as template:
+        extract(root, template.name)
+        marked = catalog.read(template.name)
+    try:
+        entries = catalog.read(os.path.join(root, PO))
+        yield from check_entries(entries, marked)
+        catalog.table(entries)
+    except catalog.Refused as refused:
+        yield PO, *refused.args
+
+
+def write(root):
+    with tempfile.NamedTemporaryFile() as template:
+        extract(root, template.name)
+        subprocess.run(["msgmerge", "--quiet", "--previous", "--no-wrap",
+                        "--add-location=file", "--output", PO, PO,
+                        template.name], cwd=root, check=True)
+
+
+if __name__ == "__main__":
+    if not IS_INSTALLED:
+        print("skipped: install the package gettext")
+        sys.exit(77)
+    if sys.argv[1:] == ["--write"]:
+        write(repo.ROOT)
+    repo.main(check, "translations")
