@@ -5,11 +5,15 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/deadline.h"
+#include "contract/booking/pause.h"
+#include "contract/booking/time.h"
+#include "contract/booking/waiting.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
-#include "contract/booking/pause.h"
-#include "contract/booking/reservation.h"
 #include "contract/governance/protocol.h"
+#include "contract/replay_cache.h"
+#include "contract/state/party.h"
 #include "gen/table.h"
 
 /* ---- starting a block ---- */

@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "contract/booking/pad.h"
-#include "contract/policy/policy_state.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/policy_layout.h"
+#include "contract/state/timetable.h"
 
 const char *invariant_text(int rule)
 {

@@ -5,12 +5,14 @@
  */
 #include <string.h>
 
-#include "contract/booking/aircraft.h"
-#include "contract/chain.h"
-#include "contract/invariants.h"
 #include "contract/booking/loose_end.h"
-#include "contract/booking/reservation.h"
-#include "contract/booking/window.h"
+#include "contract/booking/transitions.h"
+#include "contract/invariants.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/name.h"
+#include "contract/state/pad.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/table.h"
 #include "wire/aircraft_id.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 void proof_add_record(
 	struct hasher *hasher, const struct record_reservation *record)
@@ -14,6 +14,26 @@ void proof_add_record(
 
 	CHECK(size > 0);
 	hash_add(hasher, view_of(bytes, size));
+}
+
+struct hash port_leaf(struct view port, const struct hash *live)
+{
+	uint8_t bytes[RECORD_PORT_BYTES_MAX + HASH_SIZE];
+
+	CHECK(port.size <= RECORD_PORT_BYTES_MAX);
+	memcpy(bytes, port.data, port.size);
+	memcpy(bytes + port.size, live, HASH_SIZE);
+	return merkle_leaf(view_of(bytes, port.size + HASH_SIZE));
+}
+
+struct hash state_root_of(const struct hash *ports, const struct hash *rest)
+{
+	struct view parts[] = {
+		view_text("perch/state"),
+		view_of(ports, HASH_SIZE),
+		view_of(rest, HASH_SIZE),
+	};
+	return hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
 }
 
 enum err proof_check(const struct proof *proof, const struct hash *root)

@@ -9,8 +9,14 @@
 #ifndef PERCH_CONTRACT_PROOF_H
 #define PERCH_CONTRACT_PROOF_H
 
+#include "base/check.h"
+#include "contract/contract.h"
 #include "contract/state.h"
+#include "contract/state/entries.h"
+#include "contract/state/tree.h"
+#include "contract/work.h"
 #include "gen/request.h"
+#include "gen/snapshot.h"
 
 /* Verify a port's record and bucket hashes, but not the block's header.
  * ERR_ROOT: they do not belong to this state root. ERR_LENGTH: the length of
@@ -28,5 +34,10 @@ MUST_CHECK enum err proof_timetable(const struct hash buckets[256],
 /* Add one reservation to a bucket's hash. Call this in order of id. */
 void proof_add_record(
 	struct hasher *hasher, const struct record_reservation *record);
+
+/* Combine the root over the ports with the hash of all else (root.c). */
+struct hash state_root_of(const struct hash *ports, const struct hash *rest);
+/* Hash a port's record, at most RECORD_PORT_BYTES_MAX encoded bytes (CHECK). */
+struct hash port_leaf(struct view port, const struct hash *live);
 
 #endif

@@ -12,11 +12,13 @@
  * and Hahne, "Dynamic queue length thresholds for shared-memory packet
  * switches", 1998.
  */
-#include "contract/booking/pause.h"
+#include "contract/replay_cache.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/pause.h"
+#include "contract/state/record.h"
 
 struct hash replay_slot_chain(
 	const struct hash *before, const struct executed_tx *executed)
@@ -68,6 +70,18 @@ static void change_sent(
 		more ? sender->count + 1 : sender->count - 1);
 	if (sender->count == 0)
 		table_remove(&state->senders, index);
+}
+
+bool state_executed_tx(const struct state *state, const struct key *wallet,
+	const struct id *id, struct record_executed_tx *out)
+{
+	struct executed_tx_key key = {*wallet, *id};
+	uint32_t index = table_find(&state->replay_cache, &key);
+
+	if (index == TABLE_NONE)
+		return false;
+	record_of_executed_tx(table_at(&state->replay_cache, index), out);
+	return true;
 }
 
 bool state_share_is_used(

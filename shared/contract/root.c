@@ -16,47 +16,22 @@
  * change of a reservation, only its bucket and the two paths above it are
  * hashed again.
  */
-#include "contract/booking/aircraft.h"
-#include "contract/governance/approvals.h"
-#include "contract/governance/epoch.h"
-#include "contract/policy/location.h"
-#include "contract/booking/loose_end.h"
-#include "contract/booking/pause.h"
-#include "contract/policy/policy_state.h"
-#include "contract/booking/reservation.h"
-#include "contract/governance/protocol.h"
-#include "contract/governance/weight.h"
-
-#include <string.h>
+#include "contract/root.h"
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "contract/booking/loose_end.h"
+#include "contract/booking/pause.h"
+#include "contract/governance/approvals.h"
+#include "contract/governance/epoch.h"
+#include "contract/governance/protocol.h"
+#include "contract/governance/weight.h"
+#include "contract/policy/record.h"
 #include "contract/proof.h"
-
-void mark_port(struct state *state, uint32_t port)
-{
-	tree_mark(&state->ports_tree, state->ports[port].rank);
-}
-
-void mark_party(struct state *state, uint32_t party)
-{
-	tree_mark(&state->parties_tree, state->party_rank[party]);
-}
-
-void mark_reservation(
-	struct state *state, const struct reservation *reservation)
-{
-	struct port *port = &state->ports[reservation->port];
-
-	/* The state root will hash all reservations of its bucket. */
-	size_t live = 0;
-	for (size_t i = 0; i < port->group_count; i++)
-		live += port->groups[i].count;
-	work_add(state, WORK_CHANGE + WORK_RECORD * live / LIVE_BUCKETS);
-
-	tree_mark(&port->live, reservation->id.bytes[0]);
-	mark_port(state, reservation->port);
-}
+#include "contract/state/aircraft.h"
+#include "contract/state/location.h"
+#include "contract/state/party.h"
+#include "contract/state/record.h"
 
 static struct hash bucket_hash(
 	const struct state *state, const struct port *port, uint32_t bucket)
@@ -96,16 +71,6 @@ static struct view encode_port(
 	size_t size = record_port_encode(bytes, RECORD_PORT_BYTES_MAX, &record);
 	CHECK(size > 0);
 	return view_of(bytes, size);
-}
-
-struct hash port_leaf(struct view port, const struct hash *live)
-{
-	uint8_t bytes[RECORD_PORT_BYTES_MAX + HASH_SIZE];
-
-	CHECK(port.size <= RECORD_PORT_BYTES_MAX);
-	memcpy(bytes, port.data, port.size);
-	memcpy(bytes + port.size, live, HASH_SIZE);
-	return merkle_leaf(view_of(bytes, port.size + HASH_SIZE));
 }
 
 static struct hash ports_root(struct state *state)
@@ -223,23 +188,6 @@ static struct hash replay_cache_root(struct state *state)
 	return tree_root(&state->replay_tree);
 }
 
-struct hash nodes_hash(const struct state *state)
-{
-	struct hasher hasher;
-
-	hash_start(&hasher);
-	for (uint32_t i = 0; i < state->node_count; i++) {
-		uint8_t bytes[RECORD_NODE_BYTES_MAX];
-		struct record_node record;
-
-		record_of_node(&state->nodes[i], &record);
-		size_t size = record_node_encode(bytes, sizeof(bytes), &record);
-		CHECK(size > 0);
-		hash_add(&hasher, view_of(bytes, size));
-	}
-	return hash_end(&hasher);
-}
-
 /* Add the state's only record of type record_`name` to a hash. */
 #define ADD_RECORD(hasher, state, name, bytes_max)                             \
 	do {                                                                   \
@@ -278,16 +226,6 @@ struct hash state_rest(struct state *state)
 	ADD_RECORD(&hasher, state, engines, RECORD_ENGINES_BYTES_MAX);
 	ADD_RECORD(&hasher, state, pause, RECORD_PAUSE_BYTES_MAX);
 	return hash_end(&hasher);
-}
-
-struct hash state_root_of(const struct hash *ports, const struct hash *rest)
-{
-	struct view parts[] = {
-		view_text("perch/state"),
-		view_of(ports, HASH_SIZE),
-		view_of(rest, HASH_SIZE),
-	};
-	return hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
 }
 
 struct hash state_root(struct state *state)

@@ -4,21 +4,29 @@
  * another order. A loaded snapshot is not trusted before its state root is the
  * expected one. Until then, false content can waste time but do no other harm.
  */
-#include "contract/booking/aircraft.h"
-#include "contract/governance/approvals.h"
-#include "contract/governance/epoch.h"
-#include "contract/policy/location.h"
-#include "contract/booking/loose_end.h"
-#include "contract/booking/pause.h"
-#include "contract/policy/policy_state.h"
-#include "contract/governance/protocol.h"
-#include "contract/prices/terms.h"
-#include "contract/governance/weight.h"
-#include "contract/booking/window.h"
-
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/loose_end.h"
+#include "contract/booking/pause.h"
+#include "contract/booking/reservation.h"
+#include "contract/governance/approvals.h"
+#include "contract/governance/epoch.h"
+#include "contract/governance/protocol.h"
+#include "contract/governance/weight.h"
+#include "contract/policy/policy.h"
+#include "contract/policy/record.h"
+#include "contract/prices/terms.h"
+#include "contract/replay_cache.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/fill.h"
+#include "contract/state/location.h"
+#include "contract/state/name.h"
+#include "contract/state/node.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/record.h"
+#include "contract/state/timetable.h"
 #include "gen/snapshot.h"
 
 enum {

@@ -9,7 +9,10 @@
 
 #include "base/arena.h"
 #include "base/table.h"
+#include "contract/policy/expression.h"
+#include "contract/policy/local_time.h"
 #include "contract/pow_rules.h"
+#include "contract/state.h"
 #include "gen/contract.h"
 #include "ledger/block.h"
 
@@ -189,6 +192,11 @@ struct key state_party_key(const struct state *state, uint32_t rank);
  * else one that has a live reservation for it. False: there is none. */
 bool state_aircraft_party(const struct state *state, struct view serial,
 	struct record_party *out, bool *registered);
+
+/* Return the class and mass of an aircraft. False: nobody has described it. */
+bool state_aircraft_description(const struct state *state, struct view serial,
+	struct record_description *out);
+
 /* True if this party may reserve for the aircraft: it is its owner or its
  * hirer, or the aircraft is nobody's. */
 bool state_aircraft_is_usable(

@@ -1,7 +1,7 @@
 /* contract/work.c -- see work.h. */
 #include "contract/work.h"
 
-#include "contract/internal.h"
+#include "contract/state/node.h"
 
 static size_t account_of(const struct state *state, const struct key *wallet)
 {

@@ -17,7 +17,7 @@
 #include "contract/state.h"
 
 /* The work of a transaction, in steps of about 5 ns. A port's rules count their
- * own steps (policy/check.h). */
+ * own steps (policy/application.h). */
 enum {
 	WORK_STEP_NS = 5,
 	WORK_TX = 8000, /* its signature, and hashing a party or a policy */

@@ -6,7 +6,7 @@
 No file calls back into a file that has called it, also not through a third one.
 So a reader can follow an event from file to file. The check reads the objects
 of each library and program, and leaves out generated code: its tables name the
-plug-ins.
+plug-ins. The folders of the contract are layers, and none calls a higher one.
 """
 import collections
 import json
@@ -26,13 +26,17 @@ TANGLED = (
     "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
     "shared/consensus/raft",
 
-    "shared/contract", "services/sim/naive",
+    "services/sim/naive",
 
 
     "services/web", "services/airway",
 
     "services/sim",
 )
+# The layers of shared/contract, from the bottom.
+CONTRACT = ["shared/contract" + room for room in (
+    "/state", "/governance", "/policy", "/prices", "/booking", "/ops", "")]
+
 
 def targets(build):
     """Return {target: {object: its source}}, for the objects that exist."""
@@ -77,11 +81,24 @@ def find_circle(graph):
                  if file not in last}
     return []
 
+def calls_upwards(graph):
+    """Yield a finding for each call to a higher layer of the contract."""
+    level = {file: CONTRACT.index(os.path.dirname(file)) for file in graph
+             if os.path.dirname(file) in CONTRACT}
+    for file in sorted(level):
+        for called in sorted(graph[file] & level.keys()):
+            if level[called] > level[file]:
+                yield (file, 1, "calls %s in a higher layer: move one of the "
+                       "two functions" % called)
+
+
 def check(build):
     for sources in targets(build).values():
         sources = {made: source for made, source in sources.items()
                    if not source.startswith(TANGLED)}
-        circle = len(sources) > 1 and find_circle(calls(build, sources))
+        graph = calls(build, sources) if len(sources) > 1 else {}
+        yield from calls_upwards(graph)
+        circle = find_circle(graph)
         if circle:
             yield (circle[0], 1, "%s: join these files, or move what they "
                    "share to a lower one" % " calls ".join(circle))

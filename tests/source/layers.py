@@ -49,7 +49,7 @@ BORROWS = {
     "lab": ("services/sim/main.c",),
     "node": ("services/sim/files.c",),
 }
-PRIVATE = re.compile(r"(^|/)(internal|\w+_state)\.h$")
+PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")
 
 
 def uses(root):

@@ -249,6 +249,11 @@ def test_calls(folder):
         if (name == "c") != ("a.c calls b.c calls c.c calls a.c" in found):
             yield "calls: after %s.c it has found %s" % (name, found)
 
+    low, high = "shared/contract/state/a.c", "shared/contract/ops/b.c"
+    if [found[0] for found in calls.calls_upwards(
+            {low: {high}, high: {low}})] != [low]:
+        yield "calls: a call to a higher layer was not seen"
+
 
 def test_planted(root):
     for check, path, text, expected in PLANTED:
@@ -280,7 +285,7 @@ def main():
     for problem in problems:
         print(problem)
     print("planted: %d errors planted, %s" % (
-        len(PLANTED) + len(QUIET) + len(IMPURE) + 4,
+        len(PLANTED) + len(QUIET) + len(IMPURE) + 5,
         "%d not found" % len(problems) if problems else "all found"))
     return 1 if problems else 0
 

@@ -34,7 +34,7 @@ STOPS = [
     ("services/node/io/dispatch.c", "&outputs->items[i]);\n}",
      "&outputs->items[outputs->count - 1 - i]);\n}", "unit_io"),
     ("shared/store/block_log.c", "data->generation++;", "", "unit_store_log"),
-    ("shared/contract/booking/window.c", "window->start, gap);",
+    ("shared/contract/state/timetable.c", "window->start, gap);",
      "window->start, gap) + 1;", "unit_operation"),
     ("shared/contract/booking/transitions.c", "TO(CONFIRMED) | TO(RELEASED) | TO(OCCUPIED)",
      "TO(CONFIRMED) | TO(CANCELLED) | TO(OCCUPIED)", "unit_operation"),

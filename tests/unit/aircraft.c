@@ -3,9 +3,9 @@
  */
 #include "ledger_ops.h"
 
-#include "contract/booking/aircraft.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/timetable.h"
 #include "contract/invariants.h"
-#include "contract/booking/reservation.h"
 #include "wire/aircraft_id.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -4,7 +4,7 @@
 #include "chain_fixture.h"
 
 #include "base/random.h"
-#include "contract/internal.h"
+#include "contract/state/fill.h"
 #include "contract/governance/node_change.h"
 #include "gen/policy.h"
 

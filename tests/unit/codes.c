@@ -3,8 +3,8 @@
  *
  * The last test compares the codes that occurred with the schema.
  */
-#include "contract/internal.h"
-#include "contract/booking/reservation.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,7 +1,7 @@
 /* tests/unit/emergencies.c -- an emergency is granted at once, but takes one
  * pad for minutes.
  */
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

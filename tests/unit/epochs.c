@@ -2,7 +2,6 @@
  * the nodes report which engines they can run (`signal_engines`).
  */
 #include "contract/governance/epoch.h"
-#include "contract/governance/weight.h"
 #include "ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -6,12 +6,15 @@
 #include "policy_ops.h"
 
 #include "chain_fixture.h"
-#include "contract/booking/aircraft.h"
-#include "contract/internal.h"
-#include "contract/invariants.h"
 #include "contract/booking/loose_end.h"
-#include "contract/policy/policy_state.h"
 #include "contract/booking/reservation.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/name.h"
+#include "contract/state/party.h"
+#include "contract/state/policy_layout.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
+#include "contract/invariants.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

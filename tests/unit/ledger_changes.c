@@ -1,7 +1,7 @@
 /* tests/unit/ledger_changes.c -- changes in the life of a ledger: the keys of
  * its parties, and its ports.
  */
-#include "contract/booking/reservation.h"
+#include "contract/state/layout.h"
 #include "ledger_ops.h"
 #include "support/keys.h"
 

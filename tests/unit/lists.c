@@ -8,6 +8,7 @@
 
 #include "client/port_reader.h"
 #include "contract/booking/reservation.h"
+#include "contract/state/port.h"
 
 enum { PORTS = 300, ARRIVALS = 200, GREEDY = 100 };
 

@@ -3,8 +3,11 @@
  */
 #include "ledger_fixture.h"
 
-#include "contract/internal.h"
+#include "contract/booking/deadline.h"
 #include "contract/booking/reservation.h"
+#include "contract/booking/transitions.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

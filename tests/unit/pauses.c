@@ -1,8 +1,7 @@
 /* tests/unit/pauses.c -- reservations outlast a time without blocks, and the
  * authority corrects the ledger's time (`set_time`).
  */
-#include "contract/internal.h"
-#include "contract/booking/pause.h"
+#include "contract/state/layout.h"
 #include "ledger_ops.h"
 
 enum { SECOND = 1000, GRACE = 5 * MINUTE };

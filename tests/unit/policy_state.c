@@ -3,7 +3,8 @@
  */
 #include "policy_ops.h"
 
-#include "contract/policy/check.h"
+#include "contract/policy/record.h"
+#include "contract/policy/slots.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "contract/invariants.h"
-#include "contract/policy/check.h"
+#include "contract/policy/application.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

@@ -9,6 +9,7 @@
 
 #include "client/port_reader.h"
 #include "contract/booking/reservation.h"
+#include "contract/state/port.h"
 
 enum { HEIGHT = 3 };
 

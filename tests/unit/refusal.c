@@ -4,6 +4,7 @@
 #include "policy_ops.h"
 
 #include "contract/booking/reservation.h"
+#include "contract/state/timetable.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

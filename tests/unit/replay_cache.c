@@ -4,7 +4,7 @@
 #include "ledger_fixture.h"
 
 #include "base/random.h"
-#include "contract/internal.h"
+#include "contract/replay_cache.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 

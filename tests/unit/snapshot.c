@@ -6,8 +6,7 @@
 #include "ledger_ops.h"
 
 #include "base/random.h"
-#include "contract/governance/epoch.h"
-#include "contract/policy/location.h"
+#include "contract/state/location.h"
 
 struct state_pair {
 	struct genesis *genesis;

@@ -3,7 +3,7 @@
  */
 #include "terms_fixture.h"
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 AROUND_EACH(open_ledger, ledger_close);
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "contract/tree.h"
+#include "contract/state/tree.h"
 
 enum { CAPACITY = 300, JOURNAL = 1 << 20 };
 

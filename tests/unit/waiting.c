@@ -1,6 +1,6 @@
 /* tests/unit/waiting.c -- the waiting list obeys the rules of the moment, comes
  * before newcomers, and waits for a transaction's `join`. */
-#include "contract/booking/window.h"
+#include "contract/state/layout.h"
 #include "contract/work.h"
 #include "halves.h"
 #include "policy_ops.h"

@@ -2,6 +2,7 @@
  * sets it with `set_weight`, and a voter that signs twice loses it (`slash`).
  */
 #include "contract/governance/weight.h"
+#include "contract/state/node.h"
 #include "gen/policy.h"
 #include "ledger_ops.h"
 

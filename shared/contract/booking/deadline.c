@@ -1,5 +1,5 @@
-/* contract/booking/deadline.c -- a heap of the times at which reservations
- * change.
+/* contract/booking/deadline.c -- when time alone changes a reservation, and a
+ * heap of these times.
  *
  * Reservations that change at the same time are in order of id, not of table
  * index: indexes differ on a node that started from a snapshot. A reservation
@@ -7,11 +7,99 @@
  * the middle. An entry has its own copy of the time, so that a comparison of
  * two entries does not load their reservations.
  */
-#include "contract/booking/reservation.h"
+#include "contract/booking/deadline.h"
 
 #include <string.h>
 
 #include "base/check.h"
+
+/* How long a reservation is kept after an unused clearance. Perhaps it was
+ * used, and the report is late. */
+enum { REPORT_MS = 5 * 60 * 1000 };
+
+static time_ms later_of(time_ms a, time_ms b)
+{
+	return a > b ? a : b;
+}
+
+/* Return until when a pad is kept for an aircraft that does not come: to the
+ * end of the window if it is in the air, or else for the port's tolerance
+ * (no_show). */
+static time_ms no_show_deadline(
+	const struct state *state, const struct reservation *self)
+{
+	time_ms no_show = state->ports[self->port].no_show;
+
+	if (no_show == 0 || (self->flags & (FLAG_AIRBORNE | FLAG_SPARED)) != 0)
+		return self->end;
+	return earlier_of(self->end, self->start + no_show);
+}
+
+time_ms reservation_own_deadline(
+	const struct state *state, const struct reservation *self)
+{
+	if ((self->flags & FLAG_UNREPORTED) != 0 &&
+		self->state != RESERVATION_CLEARED)
+		return later_of(self->end, self->until + OVERDUE_MS);
+
+	switch ((enum reservation_state)self->state) {
+	case RESERVATION_HELD:
+	case RESERVATION_CLEARED:
+		return self->until;
+	case RESERVATION_CONFIRMED: /* until: of a clearance that has lapsed */
+		return later_of(no_show_deadline(state, self),
+			self->until == 0 ? 0 : self->until + REPORT_MS);
+	case RESERVATION_OCCUPIED:
+		return self->end;
+	case RESERVATION_CONTINGENT:
+		return (self->flags & (FLAG_AIRBORNE | FLAG_ON_PAD)) == 0
+			       ? self->end
+			       : INT64_MAX;
+	case RESERVATION_WAITLISTED:
+		return self->start;
+	case RESERVATION_NONE:
+	case RESERVATION_OVERSTAY:
+	case RESERVATION_RELEASED:
+	case RESERVATION_CANCELLED:
+	case RESERVATION_EXPIRED:
+	case RESERVATION_NO_SHOW:
+	case RESERVATION_PREEMPTED:
+	case RESERVATION_REVOKED:
+		break;
+	}
+	return INT64_MAX;
+}
+
+time_ms pause_extend(const struct state *state, const struct reservation *self,
+	time_ms deadline)
+{
+	const struct pause *pause = &state->pause;
+	time_ms grace = pause->end + PAUSE_GRACE_MS;
+	bool is_ended_by_time = self->state == RESERVATION_HELD ||
+				self->state == RESERVATION_WAITLISTED ||
+				(self->state == RESERVATION_CONFIRMED &&
+					(self->flags & FLAG_AIRBORNE) == 0);
+
+	return is_ended_by_time && self->height < pause->height &&
+			       deadline > pause->since && deadline < grace
+		       ? grace
+		       : deadline;
+}
+
+time_ms reservation_deadline(
+	const struct state *state, const struct reservation *self)
+{
+	return pause_extend(state, self, reservation_own_deadline(state, self));
+}
+
+time_ms reservation_hold_until(
+	const struct state *state, const struct reservation *self)
+{
+	return earlier_of(
+		self->end, state->time + state->ports[self->port].hold);
+}
+
+/* ---- the heap ---- */
 
 static bool sooner(const struct state *state, const struct deadline *a,
 	const struct deadline *b)

@@ -4,7 +4,21 @@
  * A tier is a priority. A displaced reservation moves to its alternate pad, if
  * its owner has named one and that is free.
  */
+#include "contract/booking/divert.h"
+
+#include <string.h>
+
 #include "contract/booking/flight.h"
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/prices/quote.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/pad.h"
+#include "contract/state/timetable.h"
+
+enum { CANCELLED_MAX = 256 };
 
 /* True if two windows are in one pad group and overlap, buffers included. */
 static bool collides(const struct state *state, const struct window *a,
@@ -119,4 +133,64 @@ void displace(struct state *state, uint32_t index, const struct window *taken,
 {
 	if (!divert(state, index, taken, cause))
 		flight_end(state, index, to, cause);
+}
+
+/* True if an aircraft in the air needs this landing, which is not confirmed
+ * yet. */
+static bool is_held_for_flight(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = window_of(self);
+	struct application application = application_of(state, index, &window);
+
+	return self->state == RESERVATION_HELD && !self->paired &&
+	       self->movement == MOVEMENT_ARRIVAL &&
+	       flight_needs_landing(state, &application);
+}
+
+/* Find the other parties' reservations for the aircraft, except those with
+ * which it may be in the air or on a pad. Writes the lowest ids in order, which
+ * is the same on all nodes, and returns how many: at most CANCELLED_MAX. */
+static size_t find_others(const struct state *state, struct view serial,
+	struct id out[CANCELLED_MAX + 1])
+{
+	uint32_t owner = aircraft_registrant(state, serial);
+	uint32_t hirer = aircraft_hirer(state, serial);
+	uint32_t index = aircraft_first(state, serial);
+	size_t count = 0;
+
+	for (; index != TABLE_NONE;
+		index = reservation_at(state, index)->aircraft_next) {
+		const struct reservation *at = reservation_at(state, index);
+		size_t place = count;
+
+		if (at->party == owner || at->party == hirer ||
+			flight_may_be_in_air(at) ||
+			is_held_for_flight(state, index) ||
+			!can_displace(state, index, UINT8_MAX))
+			continue;
+		for (; place > 0 &&
+			memcmp(&out[place - 1], &at->id, ID_SIZE) > 0;
+			place--)
+			out[place] = out[place - 1];
+		out[place] = at->id;
+		count += count < CANCELLED_MAX;
+	}
+	return count;
+}
+
+void aircraft_cancel_others(struct op_context *context, struct view serial)
+{
+	struct state *state = context->state;
+	struct id ids[CANCELLED_MAX + 1];
+	size_t count = find_others(state, serial, ids);
+
+	for (size_t i = 0; i < count; i++) {
+		uint32_t index = reservation_find(state, &ids[i]);
+
+		/* Skip one that has ended as the other half of a flight. */
+		if (index != TABLE_NONE && effort_spend(state))
+			flight_end(state, index, RESERVATION_CANCELLED,
+				&context->cause);
+	}
 }

@@ -5,6 +5,11 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/transitions.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 
 enum refusal fact_find_pad(const struct op_context *context, struct view port,
 	struct view pad, struct fact *out)

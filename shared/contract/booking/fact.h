@@ -13,7 +13,7 @@
 #ifndef PERCH_CONTRACT_BOOKING_FACT_H
 #define PERCH_CONTRACT_BOOKING_FACT_H
 
-#include "contract/booking/window.h"
+#include "contract/state/layout.h"
 
 struct fact {
 	struct window where; /* only `port` and `pad` are set */

@@ -1,79 +1,22 @@
 /* contract/booking/flight.c -- links a take-off with its landing. */
 #include "contract/booking/flight.h"
 
-#include <string.h>
-
 #include "contract/booking/loose_end.h"
+#include "contract/booking/reservation.h"
+#include "contract/policy/check.h"
+#include "contract/prices/terms.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/mark.h"
+#include "contract/state/name.h"
+#include "contract/state/timetable.h"
 
 /* How long after a take-off without a landing its aircraft counts as flying. */
 enum { ENDURANCE_MS = 3 * 3600 * 1000 };
-
-bool flight_times_fit(const struct window *departure, time_ms lands)
-{
-	return lands >= departure->start + PAIR_FLIGHT_MS_MIN &&
-	       lands <= departure->end + PAIR_FLIGHT_MS_MAX;
-}
-
-/* True if `a` starts first. Ids decide a tie, because the order of an
- * aircraft's list differs on a node that started from a snapshot. */
-static bool is_before(const struct reservation *a, const struct reservation *b)
-{
-	return a->start != b->start ? a->start < b->start
-				    : memcmp(&a->id, &b->id, ID_SIZE) < 0;
-}
-
-/* Return the operator's reservation for the same aircraft that is next after
- * this one, or next before it. Irregular ones and those that were used do not
- * count. */
-static uint32_t neighbour(
-	const struct state *state, const struct reservation *self, bool after)
-{
-	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
-	uint32_t best = TABLE_NONE;
-
-	for (; at != TABLE_NONE;
-		at = reservation_at(state, at)->aircraft_next) {
-		const struct reservation *one = reservation_at(state, at);
-
-		if (one == self || one->party != self->party ||
-			one->state > RESERVATION_CLEARED ||
-			is_before(self, one) != after)
-			continue;
-		if (best == TABLE_NONE ||
-			is_before(one, reservation_at(state, best)) == after)
-			best = at;
-	}
-	return best;
-}
-
-/* True if two neighbours that nobody has joined can be a flight. */
-static bool look_like_flight(
-	const struct reservation *departure, const struct reservation *landing)
-{
-	return departure->movement != MOVEMENT_ARRIVAL &&
-	       landing->movement != MOVEMENT_DEPARTURE &&
-	       landing->start <= departure->end + PAIR_FLIGHT_MS_MAX;
-}
 
 /* True if no take-off has led to this landing, or was joined with it. */
 static bool is_unclaimed(const struct reservation *landing)
 {
 	return !landing->paired && (landing->flags & FLAG_AIRBORNE) == 0;
-}
-
-uint32_t flight_destination(
-	const struct state *state, const struct reservation *self)
-{
-	uint32_t half = reservation_half(state, self);
-
-	if (half != TABLE_NONE)
-		return half;
-
-	uint32_t next = neighbour(state, self, true);
-	return next != TABLE_NONE && look_like_flight(
-					     self, reservation_at(state, next))
-		       ? next
-		       : TABLE_NONE;
 }
 
 uint32_t flight_landing(const struct state *state, uint32_t departure)
@@ -85,22 +28,6 @@ uint32_t flight_landing(const struct state *state, uint32_t departure)
 		return landing;
 	return is_unclaimed(reservation_at(state, landing)) ? landing
 							    : TABLE_NONE;
-}
-
-const struct id *flight_may_overlap(
-	const struct state *state, const struct reservation *self)
-{
-	uint32_t index = self->paired ? reservation_find(state, &self->pair)
-				      : TABLE_NONE;
-
-	if (index == TABLE_NONE)
-		return NULL;
-
-	const struct reservation *other = reservation_at(state, index);
-	bool is_joined = reservation_half(state, self) == index &&
-			 ((self->flags | other->flags) & FLAG_PRESUMED) == 0;
-	return is_joined || other->state == RESERVATION_CONTINGENT ? &self->pair
-								   : NULL;
 }
 
 static void name_half(struct state *state, uint32_t index, uint32_t half)
@@ -286,7 +213,7 @@ static void guess_landing(
 		    self->start))
 		return;
 
-	uint32_t next = neighbour(state, self, true);
+	uint32_t next = itinerary_neighbour(state, self, true);
 	if (next != TABLE_NONE &&
 		flight_is_guessed(state, reservation_at(state, next)))
 		flight_drop_guess(state, next);
@@ -302,7 +229,7 @@ void flight_adopt(
 
 	if (self->state != RESERVATION_CONFIRMED || !is_unclaimed(self))
 		return;
-	uint32_t before = neighbour(state, self, false);
+	uint32_t before = itinerary_neighbour(state, self, false);
 	if (before == TABLE_NONE) {
 		guess_landing(state, landing, cause);
 		return;
@@ -322,7 +249,7 @@ void flight_guess_again(struct state *state, const struct reservation *changed,
 		return;
 
 	earliest.start = INT64_MIN;
-	uint32_t first = neighbour(state, &earliest, true);
+	uint32_t first = itinerary_neighbour(state, &earliest, true);
 	if (first != TABLE_NONE)
 		flight_adopt(state, first, cause);
 }
@@ -372,12 +299,12 @@ static void set_stranded(struct state *state, uint32_t landing, bool stranded)
 
 	if (!is_unclaimed(arrival) || arrival->state == RESERVATION_WAITLISTED)
 		return;
-	uint32_t index = neighbour(state, arrival, false);
+	uint32_t index = itinerary_neighbour(state, arrival, false);
 	if (index == TABLE_NONE)
 		return;
 
 	const struct reservation *self = reservation_at(state, index);
-	if (!self->paired && look_like_flight(self, arrival) &&
+	if (!self->paired && itinerary_is_flight(self, arrival) &&
 		((self->flags & FLAG_STRANDED) != 0) != stranded)
 		flip_stranded(state, index);
 }
@@ -401,7 +328,7 @@ void flight_strand_new(struct state *state, uint32_t departure)
 		!loose_end_exists(state, LOOSE_LANDING, self, from, to))
 		return;
 
-	uint32_t next = neighbour(state, self, true);
+	uint32_t next = itinerary_neighbour(state, self, true);
 	if (next != TABLE_NONE && reservation_at(state, next)->start <= to)
 		to = reservation_at(state, next)->start - 1;
 	if (loose_end_exists(state, LOOSE_LANDING, self, from, to))

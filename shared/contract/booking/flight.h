@@ -8,22 +8,10 @@
 #ifndef PERCH_CONTRACT_BOOKING_FLIGHT_H
 #define PERCH_CONTRACT_BOOKING_FLIGHT_H
 
-#include "contract/booking/window.h"
+#include "contract/policy/application.h"
 
-/* True if a landing that starts at `lands` can follow this take-off. */
-bool flight_times_fit(const struct window *departure, time_ms lands);
-/* Return where a take-off leads: to its other half, or else to the operator's
- * next reservation for the aircraft, if that can be a landing. TABLE_NONE:
- * nowhere. */
-uint32_t flight_destination(
-	const struct state *state, const struct reservation *departure);
 /* The same, unless that is the landing of another take-off. */
 uint32_t flight_landing(const struct state *state, uint32_t departure);
-/* Return the id of the reservation whose window this one may overlap, though it
- * has the same aircraft, or NULL. A presumed pair can become two again, so its
- * halves must not overlap. */
-const struct id *flight_may_overlap(
-	const struct state *state, const struct reservation *self);
 /* Make two reservations the halves of a flight. */
 void flight_pair(struct state *state, uint32_t departure, uint32_t landing);
 /* Protect the landing of an unreported take-off, if it has one. They are paired

@@ -4,7 +4,10 @@
  * aircraft may have landed elsewhere, or never have taken off: then its
  * operator, the port or the authority can end it.
  */
-#include "contract/booking/window.h"
+#include "contract/booking/landing.h"
+
+#include "contract/booking/reservation.h"
+#include "contract/state/timetable.h"
 
 bool landing_is_doubtful(
 	const struct state *state, const struct reservation *self)

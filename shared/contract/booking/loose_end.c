@@ -5,7 +5,9 @@
 
 #include <string.h>
 
-#include "contract/booking/reservation.h"
+#include "contract/state/mark.h"
+#include "contract/state/name.h"
+#include "contract/state/party.h"
 
 static struct loose_ends *list_of(
 	const struct state *state, uint32_t party, enum loose_end_kind kind)

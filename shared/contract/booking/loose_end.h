@@ -9,7 +9,7 @@
 #ifndef PERCH_CONTRACT_BOOKING_LOOSE_END_H
 #define PERCH_CONTRACT_BOOKING_LOOSE_END_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* Remember a time for the party and the aircraft of this reservation. A
  * reservation without an aircraft leaves nothing. */

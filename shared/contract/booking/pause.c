@@ -5,7 +5,8 @@
  * every few seconds, even if it is empty (state_block_due). Then a pause near a
  * deadline was no idle time: nobody could use or confirm a reservation. Such a
  * pause must not cost anybody a slot. So a reservation whose deadline is in the
- * pause, or soon after it, is kept until PAUSE_GRACE_MS after the pause.
+ * pause, or soon after it, is kept until PAUSE_GRACE_MS after the pause
+ * (deadline.c).
  *
  * If the clocks were wrong, the authority can take the pause back (`set_time`):
  * the next block then has an earlier time. By the rule above, no reservation
@@ -13,8 +14,8 @@
  */
 #include "contract/booking/pause.h"
 
+#include "contract/booking/deadline.h"
 #include "contract/governance/epoch.h"
-#include "contract/booking/reservation.h"
 
 enum {
 	/* Less than WATCH_MS before a deadline, a block is due after PULSE_MS.
@@ -23,7 +24,6 @@ enum {
 	 */
 	PULSE_MS = 10 * 1000,
 	PAUSE_MS = 15 * 1000,
-	PAUSE_GRACE_MS = 5 * 60 * 1000,
 	/* After an idle time, the grace is over before the next deadline. */
 	WATCH_MS = PAUSE_GRACE_MS + 60 * 1000,
 	/* Pauses that follow each other count as one, but not for longer than
@@ -106,22 +106,6 @@ void pause_begin(struct state *state, time_ms before)
 		deadline_renew(state);
 	else
 		state->pause.height = 0;
-}
-
-time_ms pause_extend(const struct state *state, const struct reservation *self,
-	time_ms deadline)
-{
-	const struct pause *pause = &state->pause;
-	time_ms grace = pause->end + PAUSE_GRACE_MS;
-	bool is_ended_by_time = self->state == RESERVATION_HELD ||
-				self->state == RESERVATION_WAITLISTED ||
-				(self->state == RESERVATION_CONFIRMED &&
-					(self->flags & FLAG_AIRBORNE) == 0);
-
-	return is_ended_by_time && self->height < pause->height &&
-			       deadline > pause->since && deadline < grace
-		       ? grace
-		       : deadline;
 }
 
 bool pause_may_excuse(

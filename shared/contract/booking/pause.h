@@ -6,15 +6,11 @@
 #ifndef PERCH_CONTRACT_BOOKING_PAUSE_H
 #define PERCH_CONTRACT_BOOKING_PAUSE_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* Call this when a block begins, with the time of the block before. Notice a
  * pause, and compute the deadlines again if it affects them. */
 void pause_begin(struct state *state, time_ms before);
-/* Return until when a reservation with this deadline is kept: later than the
- * deadline if that was in a pause or soon after it. */
-time_ms pause_extend(const struct state *state, const struct reservation *self,
-	time_ms deadline);
 /* True if the last pause could let a reservation expire, free of charge, if its
  * window had this end. */
 bool pause_may_excuse(

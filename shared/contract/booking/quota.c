@@ -6,7 +6,9 @@
  */
 #include "contract/booking/quota.h"
 
-#include "contract/booking/window.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 
 enum { HOUR_MS = 60 * 60 * 1000 };
 

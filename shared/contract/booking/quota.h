@@ -5,7 +5,7 @@
 #ifndef PERCH_CONTRACT_BOOKING_QUOTA_H
 #define PERCH_CONTRACT_BOOKING_QUOTA_H
 
-#include "contract/booking/reservation.h"
+#include "contract/state/layout.h"
 
 /* Add a reservation to what its operator uses, or subtract it. Call this before
  * and after each change of a window's length. */

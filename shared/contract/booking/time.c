@@ -4,80 +4,62 @@
  * marks an overstay. It never frees a pad with an aircraft on it, and never
  * takes the landing place of an aircraft in the air.
  */
-#include "contract/booking/flight.h"
-#include "contract/booking/pad.h"
-#include "contract/booking/pause.h"
+#include "contract/booking/time.h"
 
 #include "base/check.h"
+#include "contract/booking/deadline.h"
+#include "contract/booking/flight.h"
+#include "contract/booking/reservation.h"
+#include "contract/booking/transitions.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/timetable.h"
 
-/* How long a reservation is kept after an unused clearance. Perhaps it was
- * used, and the report is late. */
-enum { REPORT_MS = 5 * 60 * 1000 };
+/* An operator needs this long to get ready after a pad was unusable. */
+enum { RECOVERY_MS = 5 * 60 * 1000 };
 
-static time_ms later_of(time_ms a, time_ms b)
-{
-	return a > b ? a : b;
-}
-
-/* Return until when a pad is kept for an aircraft that does not come: to the
- * end of the window if it is in the air, or else for the port's tolerance
- * (no_show). */
-static time_ms no_show_deadline(
+static time_ms unusable_until(
 	const struct state *state, const struct reservation *self)
 {
-	time_ms no_show = state->ports[self->port].no_show;
-
-	if (no_show == 0 || (self->flags & (FLAG_AIRBORNE | FLAG_SPARED)) != 0)
-		return self->end;
-	return earlier_of(self->end, self->start + no_show);
+	return state->ports[self->port].pads[self->pad].unusable_until;
 }
 
-static time_ms own_deadline(
-	const struct state *state, const struct reservation *self)
+bool flight_was_hindered(
+	const struct state *state, const struct reservation *self, time_ms at)
 {
-	if ((self->flags & FLAG_UNREPORTED) != 0 &&
-		self->state != RESERVATION_CLEARED)
-		return later_of(self->end, self->until + OVERDUE_MS);
+	uint32_t index = self->paired ? reservation_half(state, self)
+				      : flight_destination(state, self);
+	const struct reservation *half =
+		index == TABLE_NONE ? self : reservation_at(state, index);
+	time_ms since = self->start < half->start ? self->start : half->start;
 
-	switch ((enum reservation_state)self->state) {
-	case RESERVATION_HELD:
-	case RESERVATION_CLEARED:
-		return self->until;
-	case RESERVATION_CONFIRMED: /* until: of a clearance that has lapsed */
-		return later_of(no_show_deadline(state, self),
-			self->until == 0 ? 0 : self->until + REPORT_MS);
-	case RESERVATION_OCCUPIED:
-		return self->end;
-	case RESERVATION_CONTINGENT:
-		return (self->flags & (FLAG_AIRBORNE | FLAG_ON_PAD)) == 0
-			       ? self->end
-			       : INT64_MAX;
-	case RESERVATION_WAITLISTED:
-		return self->start;
-	case RESERVATION_NONE:
-	case RESERVATION_OVERSTAY:
-	case RESERVATION_RELEASED:
-	case RESERVATION_CANCELLED:
-	case RESERVATION_EXPIRED:
-	case RESERVATION_NO_SHOW:
-	case RESERVATION_PREEMPTED:
-	case RESERVATION_REVOKED:
-		break;
-	}
-	return INT64_MAX;
+	if (since < at - RECOVERY_MS)
+		since = at - RECOVERY_MS;
+	return unusable_until(state, self) > since ||
+	       unusable_until(state, half) > since;
 }
 
-time_ms reservation_deadline(
-	const struct state *state, const struct reservation *self)
+static void spare(struct state *state, uint32_t index)
 {
-	return pause_extend(state, self, own_deadline(state, self));
+	struct reservation *self = reservation_begin_edit(state, index);
+
+	self->flags |= FLAG_SPARED;
+	reservation_end_edit(state, index, self->state, NULL);
 }
 
-time_ms reservation_hold_until(
-	const struct state *state, const struct reservation *self)
+bool flight_spare(struct state *state, uint32_t index, time_ms deadline)
 {
-	return earlier_of(
-		self->end, state->time + state->ports[self->port].hold);
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t half = reservation_half(state, self);
+
+	if (self->state != RESERVATION_CONFIRMED || self->end <= state->time ||
+		(self->flags & FLAG_SPARED) != 0 ||
+		!flight_was_hindered(state, self, deadline))
+		return false;
+
+	spare(state, index);
+	if (half != TABLE_NONE)
+		spare(state, half);
+	return true;
 }
 
 /* If a pause took the time in which a reservation could be used, or a pad was
@@ -93,7 +75,7 @@ static enum reservation_state next_state(
 	if ((self->flags & FLAG_UNREPORTED) != 0)
 		return RESERVATION_EXPIRED;
 
-	time_ms own = own_deadline(state, self);
+	time_ms own = reservation_own_deadline(state, self);
 	if (flight_was_hindered(state, self, own))
 		return RESERVATION_EXPIRED;
 	return self->end <= state->time && pause_extend(state, self, own) > own
@@ -111,7 +93,7 @@ void time_apply_deadline(
 	enum reservation_state to = next_state(state, self);
 
 	CHECK(to != RESERVATION_NONE);
-	if (flight_spare(state, index, own_deadline(state, self)))
+	if (flight_spare(state, index, reservation_own_deadline(state, self)))
 		return;
 	if (to < RESERVATION_RELEASED) {
 		reservation_lapse(state, index, to, cause);

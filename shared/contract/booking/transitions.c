@@ -4,11 +4,12 @@
  * Every change of a reservation is CHECKed against this table. An operation
  * that makes a transition outside the table is a bug, not a refusal.
  */
-#include "contract/booking/reservation.h"
+#include "contract/booking/transitions.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/state/record.h"
 
 #define TO(name) (1u << RESERVATION_##name)
 

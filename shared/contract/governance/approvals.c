@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "contract/state/party.h"
 #include "gen/policy.h"
 #include "gen/table.h"
 

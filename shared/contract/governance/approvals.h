@@ -6,7 +6,7 @@
 #ifndef PERCH_CONTRACT_GOVERNANCE_APPROVALS_H
 #define PERCH_CONTRACT_GOVERNANCE_APPROVALS_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* True if this transaction needs several keys of the authority. */
 bool approvals_apply(const struct op_context *context);

@@ -8,6 +8,7 @@
 #include "contract/governance/epoch.h"
 
 #include "contract/governance/node_change.h"
+#include "contract/state/node.h"
 
 bool epoch_suits_weights(const struct state *state, uint8_t engine)
 {

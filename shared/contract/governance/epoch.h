@@ -6,7 +6,7 @@
 #ifndef PERCH_CONTRACT_GOVERNANCE_EPOCH_H
 #define PERCH_CONTRACT_GOVERNANCE_EPOCH_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* Call this when a block begins, before state->height is its height. After the
  * last block before a planned change, begin the new epoch or drop the plan. */

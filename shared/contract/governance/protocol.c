@@ -13,6 +13,7 @@
 #include "contract/governance/protocol.h"
 
 #include "contract/governance/node_change.h"
+#include "contract/state/node.h"
 
 uint8_t protocol_supported(void)
 {

@@ -6,7 +6,7 @@
 #ifndef PERCH_CONTRACT_GOVERNANCE_PROTOCOL_H
 #define PERCH_CONTRACT_GOVERNANCE_PROTOCOL_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* At the planned height, switch to the planned version, or drop the plan if a
  * voter does not support it. */

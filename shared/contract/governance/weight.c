@@ -10,6 +10,7 @@
 
 #include "contract/governance/epoch.h"
 #include "contract/governance/node_change.h"
+#include "contract/state/node.h"
 
 bool votes_have_weights(const struct state *state)
 {

@@ -5,7 +5,7 @@
 #ifndef PERCH_CONTRACT_GOVERNANCE_WEIGHT_H
 #define PERCH_CONTRACT_GOVERNANCE_WEIGHT_H
 
-#include "contract/internal.h"
+#include "contract/state/layout.h"
 
 /* True if the engine counts votes by weight. Otherwise each voter has one. */
 bool votes_have_weights(const struct state *state);

@@ -3,9 +3,18 @@
  * If the operation is refused, the reservation stays as it is.
  */
 #include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/pause.h"
 #include "contract/booking/quota.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/policy/enforce.h"
+#include "contract/prices/quote.h"
+#include "contract/state/freed.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* True if the flight's take-off and landing are a flight apart after the

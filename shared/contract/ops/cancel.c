@@ -4,7 +4,11 @@
  * together.
  */
 #include "contract/booking/flight.h"
-
+#include "contract/booking/landing.h"
+#include "contract/booking/reservation.h"
+#include "contract/booking/transitions.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static enum refusal may_cancel(const struct op_context *context,

@@ -5,9 +5,15 @@
  * about this moment: which aircraft is on the pad, measured seconds ago, which
  * other aircraft may be moving, and whether the flight has a place to land.
  */
+#include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"
-#include "contract/booking/pad.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/policy/enforce.h"
+#include "contract/prices/terms.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 enum { PAD_UNKNOWN, PAD_EMPTY, PAD_OCCUPIED };

@@ -10,8 +10,14 @@
  * none of the four changes another. A second immediate closure is merged with
  * the first. A second plan is refused until the first is over, or ended.
  */
+#include "contract/booking/divert.h"
 #include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/state/mark.h"
+#include "contract/state/pad.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 #define FOR_EVER INT64_C(4102444800000)

@@ -3,8 +3,11 @@
  * A hold expires if it is not confirmed in time. A flight's take-off and
  * landing are confirmed together.
  */
+#include "contract/booking/deadline.h"
 #include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static enum refusal may_confirm(const struct op_context *context,

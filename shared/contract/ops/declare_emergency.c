@@ -7,8 +7,15 @@
  * one. The port can end its window earlier (`revoke`).
  */
 #include "contract/booking/flight.h"
-#include "contract/booking/pad.h"
-
+#include "contract/booking/landing.h"
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/prices/quote.h"
+#include "contract/prices/terms.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* Return the present time. If another reservation of the pad group has this

@@ -5,8 +5,10 @@
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/flight.h"
-#include "contract/booking/pad.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/prices/terms.h"
+#include "contract/state/pad.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* Release the reservation. Without a valid clearance, it becomes CONTINGENT

@@ -4,9 +4,9 @@
  * The ledger cannot weigh it. It records what the operator has signed, until
  * the authority signs a description: only the authority changes that one.
  */
-#include "contract/policy/former.h"
-#include "contract/booking/aircraft.h"
-
+#include "contract/state/aircraft.h"
+#include "contract/state/former.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum refusal op_describe_aircraft_apply(

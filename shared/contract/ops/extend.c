@@ -4,9 +4,17 @@
  * start, too, and while its aircraft is on the pad. An open request for a
  * clearance stays open.
  */
-#include "contract/booking/flight.h"
+#include "contract/booking/landing.h"
 #include "contract/booking/quota.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/policy/enforce.h"
+#include "contract/prices/quote.h"
+#include "contract/prices/terms.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/pad.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static enum refusal may_extend(

@@ -7,8 +7,19 @@
  * No quota applies, so the new window is short and soon. It counts one
  * pad-hour, which is the least that the old one counted.
  */
+#include "contract/booking/divert.h"
 #include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/prices/quote.h"
+#include "contract/prices/settle.h"
+#include "contract/prices/terms.h"
+#include "contract/state/mark.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* True if the aircraft is in the air: its take-off was cleared, or it is

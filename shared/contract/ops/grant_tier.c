@@ -3,9 +3,9 @@
  * A tier is a priority: a higher one displaces a lower one. The operator may
  * reserve with tiers up to this one. Its present reservations keep their tier.
  */
-#include "contract/policy/former.h"
-#include "contract/booking/window.h"
-
+#include "contract/state/former.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum refusal op_grant_tier_apply(

@@ -3,9 +3,14 @@
  * Some systems book a take-off and its landing in two calls. Joined, they are
  * what a pair of `reserve` would have made: if one ends, the other ends, too.
  */
-#include "contract/booking/aircraft.h"
 #include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/prices/terms.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static enum refusal may_join(

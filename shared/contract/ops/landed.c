@@ -1,9 +1,11 @@
 /* contract/ops/landed.c -- `landed`: an aircraft is on the pad. */
-#include "contract/booking/fact.h"
-#include "contract/booking/flight.h"
-
 #include <string.h>
 
+#include "contract/booking/fact.h"
+#include "contract/booking/flight.h"
+#include "contract/booking/reservation.h"
+#include "contract/prices/terms.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* True if the other port of this flight has not reported a take-off. */

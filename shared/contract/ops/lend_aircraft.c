@@ -5,10 +5,10 @@
  * ports' prices. The owner can take the aircraft back at any time, but a flight
  * that has begun keeps its landing place.
  */
-#include "contract/policy/former.h"
-#include "contract/booking/aircraft.h"
-#include "contract/booking/window.h"
-
+#include "contract/booking/divert.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/former.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum refusal op_lend_aircraft_apply(
@@ -17,7 +17,7 @@ enum refusal op_lend_aircraft_apply(
 	struct state *state = context->state;
 	uint32_t owner = aircraft_registrant(state, op->aircraft), hirer;
 
-	enum refusal code = aircraft_find_operator(state, op->party, &hirer);
+	enum refusal code = party_find_operator(state, op->party, &hirer);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (owner == TABLE_NONE)

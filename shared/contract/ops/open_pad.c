@@ -4,8 +4,10 @@
  * A pad that is blocked after an incursion stays blocked until it is measured
  * empty.
  */
-#include "contract/booking/window.h"
-
+#include "contract/state/freed.h"
+#include "contract/state/mark.h"
+#include "contract/state/pad.h"
+#include "contract/state/port.h"
 #include "gen/operations.h"
 
 enum refusal op_open_pad_apply(

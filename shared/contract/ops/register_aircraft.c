@@ -5,91 +5,10 @@
  * register a free aircraft for itself. The authority can register any aircraft
  * for any operator, which settles a dispute.
  */
-#include "contract/booking/aircraft.h"
-#include "contract/booking/flight.h"
-
-#include <string.h>
-
+#include "contract/booking/divert.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
-
-enum { CANCELLED_MAX = 256 };
-
-enum refusal aircraft_find_operator(
-	const struct state *state, struct view key, uint32_t *party)
-{
-	*party = TABLE_NONE;
-	if (key.size == 0)
-		return REFUSAL_GRANTED;
-	if (key.size != KEY_SIZE)
-		return REFUSAL_MALFORMED;
-
-	*party = table_find(&state->parties, key.data);
-	if (*party == TABLE_NONE)
-		return REFUSAL_UNKNOWN_PARTY;
-	return state_party_at(state, *party)->role == ROLE_OPERATOR
-		       ? REFUSAL_GRANTED
-		       : REFUSAL_ROLE;
-}
-
-/* True if an aircraft in the air needs this landing, which is not confirmed
- * yet. */
-static bool is_held_for_flight(const struct state *state, uint32_t index)
-{
-	const struct reservation *self = reservation_at(state, index);
-	struct window window = window_of(self);
-	struct application application = application_of(state, index, &window);
-
-	return self->state == RESERVATION_HELD && !self->paired &&
-	       self->movement == MOVEMENT_ARRIVAL &&
-	       flight_needs_landing(state, &application);
-}
-
-/* Find the other parties' reservations for the aircraft, except those with
- * which it may be in the air or on a pad. Writes the lowest ids in order, which
- * is the same on all nodes, and returns how many: at most CANCELLED_MAX. */
-static size_t find_others(const struct state *state, struct view serial,
-	struct id out[CANCELLED_MAX + 1])
-{
-	uint32_t owner = aircraft_registrant(state, serial);
-	uint32_t hirer = aircraft_hirer(state, serial);
-	uint32_t index = aircraft_first(state, serial);
-	size_t count = 0;
-
-	for (; index != TABLE_NONE;
-		index = reservation_at(state, index)->aircraft_next) {
-		const struct reservation *at = reservation_at(state, index);
-		size_t place = count;
-
-		if (at->party == owner || at->party == hirer ||
-			flight_may_be_in_air(at) ||
-			is_held_for_flight(state, index) ||
-			!can_displace(state, index, UINT8_MAX))
-			continue;
-		for (; place > 0 &&
-			memcmp(&out[place - 1], &at->id, ID_SIZE) > 0;
-			place--)
-			out[place] = out[place - 1];
-		out[place] = at->id;
-		count += count < CANCELLED_MAX;
-	}
-	return count;
-}
-
-void aircraft_cancel_others(struct op_context *context, struct view serial)
-{
-	struct state *state = context->state;
-	struct id ids[CANCELLED_MAX + 1];
-	size_t count = find_others(state, serial, ids);
-
-	for (size_t i = 0; i < count; i++) {
-		uint32_t index = reservation_find(state, &ids[i]);
-
-		/* Skip one that has ended as the other half of a flight. */
-		if (index != TABLE_NONE && effort_spend(state))
-			flight_end(state, index, RESERVATION_CANCELLED,
-				&context->cause);
-	}
-}
 
 enum refusal op_register_aircraft_apply(
 	struct op_context *context, const struct op_register_aircraft *op)
@@ -101,7 +20,7 @@ enum refusal op_register_aircraft_apply(
 
 	if (op->aircraft.size == 0)
 		return REFUSAL_MALFORMED;
-	enum refusal code = aircraft_find_operator(state, op->party, &party);
+	enum refusal code = party_find_operator(state, op->party, &party);
 	if (code != REFUSAL_GRANTED)
 		return code;
 	if (signer->role == ROLE_OPERATOR) {

@@ -4,7 +4,9 @@
  * changes.
  */
 #include "contract/booking/window.h"
-
+#include "contract/state/fill.h"
+#include "contract/state/name.h"
+#include "contract/state/read.h"
 #include "gen/operations.h"
 
 static bool is_role(uint64_t role)

@@ -3,10 +3,12 @@
  * All pads are open at first. The controller must be a registered party that
  * controls no other port.
  */
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/booking/window.h"
+#include "contract/state/fill.h"
+#include "contract/state/name.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 static bool controls_another(const struct state *state, const struct key *key)

@@ -4,9 +4,10 @@
  * by its index in the table, so they stay the same. Their records show the key,
  * so their hashes must be recomputed.
  */
-#include "contract/booking/aircraft.h"
-#include "contract/booking/window.h"
-
+#include "contract/state/aircraft.h"
+#include "contract/state/fill.h"
+#include "contract/state/mark.h"
+#include "contract/state/read.h"
 #include "gen/operations.h"
 
 /* Visiting all reservations is slow, so it counts as this many of the

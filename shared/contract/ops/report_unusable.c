@@ -4,10 +4,10 @@
  * The report changes no reservation. It lapses unless the controller repeats
  * it, so a forgotten one does not stay.
  */
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/state/mark.h"
+#include "contract/state/port.h"
 #include "gen/operations.h"
 
 enum refusal op_report_unusable_apply(

@@ -4,9 +4,9 @@
  * Nobody knows the weather when a pad is reserved. So rules about it decide
  * about clearances, with the last report.
  */
-#include "contract/policy/policy_state.h"
-#include "contract/booking/window.h"
-
+#include "contract/policy/clauses.h"
+#include "contract/policy/policy.h"
+#include "contract/state/port.h"
 #include "gen/operations.h"
 
 enum refusal op_report_weather_apply(

@@ -5,9 +5,14 @@
  * So a clearance never answers a request from before the aircraft's last
  * movement. PX4 had this bug (its issue 12685).
  */
-#include "contract/booking/aircraft.h"
 #include "contract/booking/flight.h"
-
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/prices/terms.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* Check that a reservation without an aircraft can get this one. */

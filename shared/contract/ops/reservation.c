@@ -4,8 +4,10 @@
  * begins as soon as the port's lead time allows, and has the port's default
  * duration.
  */
+#include "contract/booking/draft.h"
 #include "contract/booking/window.h"
-
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* Find the first open pad that is free in this window. SLOT_TAKEN: none is

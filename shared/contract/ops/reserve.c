@@ -4,10 +4,15 @@
  * flight. If the slot is taken, the reservation can wait for it, or displace
  * one of a lower tier (priority).
  */
-#include "contract/booking/flight.h"
-
 #include <string.h>
 
+#include "contract/booking/divert.h"
+#include "contract/booking/draft.h"
+#include "contract/booking/window.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 #include "gen/table.h"
 

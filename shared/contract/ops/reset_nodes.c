@@ -4,11 +4,10 @@
  * can agree to a change then, so the authority decides. The voter that stays
  * orders this operation without the other nodes (replica/reset.c).
  */
-#include "contract/governance/node_change.h"
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/governance/node_change.h"
+#include "contract/state/node.h"
 #include "gen/operations.h"
 
 static void keep_one(struct state *state, uint32_t place)

@@ -6,7 +6,11 @@
  * arrive after its end.
  */
 #include "contract/booking/flight.h"
-
+#include "contract/booking/landing.h"
+#include "contract/prices/settle.h"
+#include "contract/prices/terms.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 enum refusal op_revoke_apply(

@@ -2,7 +2,7 @@
  *
  * The nodes report which engines they can run only after this (epoch.c).
  */
-#include "contract/policy/former.h"
+#include "contract/state/former.h"
 #include "contract/governance/epoch.h"
 
 #include "gen/operations.h"

@@ -4,9 +4,10 @@
  * The port and the authority each have a list of their own. So neither erases
  * a date of the other, and no rule of the authority reads a date of the port.
  */
-#include "contract/policy/policy_state.h"
-#include "contract/booking/window.h"
-
+#include "contract/policy/clauses.h"
+#include "contract/policy/rights.h"
+#include "contract/state/freed.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 /* Apply the operation to a list in this year. False: a date is wrong, or the

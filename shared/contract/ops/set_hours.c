@@ -3,8 +3,7 @@
  * They decide about later requests, as a rule does. Reservations that exist
  * stay.
  */
-#include "contract/policy/policy_state.h"
-
+#include "contract/policy/set.h"
 #include "gen/operations.h"
 
 enum refusal op_set_hours_apply(

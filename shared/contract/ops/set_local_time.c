@@ -1,10 +1,10 @@
 /* contract/ops/set_local_time.c -- `set_local_time`: set the clock that a
  * port's rules and prices use.
  */
-#include "contract/policy/former.h"
-#include "contract/policy/policy_state.h"
-#include "contract/booking/window.h"
-
+#include "contract/policy/clauses.h"
+#include "contract/policy/rights.h"
+#include "contract/state/freed.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum refusal op_set_local_time_apply(

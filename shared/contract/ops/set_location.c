@@ -1,9 +1,9 @@
 /* contract/ops/set_location.c -- `set_location`: set the location of a port. */
-#include "contract/policy/former.h"
-#include "contract/policy/location.h"
-#include "contract/policy/policy_state.h"
-#include "contract/booking/window.h"
-
+#include "contract/policy/clauses.h"
+#include "contract/policy/rights.h"
+#include "contract/state/freed.h"
+#include "contract/state/location.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum refusal op_set_location_apply(

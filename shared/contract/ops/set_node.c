@@ -3,12 +3,13 @@
  * A block has one such change and no other transaction. The engine allows the
  * next change when this one is final (Ongaro's thesis on Raft, §4.1).
  */
-#include "contract/policy/former.h"
-#include "contract/governance/node_change.h"
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/governance/node_change.h"
+#include "contract/state/former.h"
+#include "contract/state/name.h"
+#include "contract/state/node.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 #include "gen/table.h"
 

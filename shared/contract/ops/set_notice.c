@@ -1,9 +1,9 @@
 /* contract/ops/set_notice.c -- `set_notice`: say until when giving a window
  * back is free. Reservations that exist keep the notice of their terms.
  */
-#include "contract/policy/former.h"
-#include "contract/booking/window.h"
-
+#include "contract/policy/clauses.h"
+#include "contract/state/former.h"
+#include "contract/state/port.h"
 #include "gen/operations.h"
 
 enum refusal op_set_notice_apply(

@@ -5,9 +5,9 @@
  * because nobody could change that again. A quota below the number of live
  * reservations prevents new ones, but ends no existing one.
  */
-#include "contract/policy/former.h"
-#include "contract/booking/window.h"
-
+#include "contract/state/former.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
 #include "gen/operations.h"
 
 enum { QUOTA_UNCHANGED = 1000001, UP_UNCHANGED = 2 };

@@ -5,10 +5,16 @@
  * them overlap. A pad keeps its position and is never removed, because records
  * of the past name it.
  */
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/booking/deadline.h"
+#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/state/freed.h"
+#include "contract/state/mark.h"
+#include "contract/state/name.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 enum { UNCHANGED_BITS = 53 };

@@ -3,8 +3,7 @@
  *
  * The rule decides about later requests. Reservations that exist stay.
  */
-#include "contract/policy/policy_state.h"
-
+#include "contract/policy/set.h"
 #include "gen/operations.h"
 
 enum refusal op_set_port_rule_apply(

@@ -3,8 +3,7 @@
  * The ledger moves no money. It records the price in the receipt of a
  * reservation, so that the port and the operator can both prove it.
  */
-#include "contract/policy/policy_state.h"
-
+#include "contract/policy/set.h"
 #include "gen/operations.h"
 
 enum refusal op_set_price_apply(

@@ -3,8 +3,7 @@
  *
  * The node signs with its own key. It need not be registered as a party.
  */
-#include "contract/booking/window.h"
-
+#include "contract/state/node.h"
 #include "gen/operations.h"
 
 enum refusal op_signal_engines_apply(

@@ -3,8 +3,8 @@
  * This undoes `join`. So a take-off can get another landing and keep its slot
  * and its id: `split`, `cancel`, `reserve` and `join` in one transaction.
  */
-#include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static bool is_planned(const struct reservation *self)

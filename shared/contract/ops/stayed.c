@@ -4,9 +4,12 @@
  * over. Only this report makes the flight an ordinary reservation again, which
  * can be cancelled and displaced.
  */
+#include "contract/booking/divert.h"
 #include "contract/booking/fact.h"
-#include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/time.h"
+#include "contract/state/pad.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* True if the measurement shows that this take-off did not happen. */

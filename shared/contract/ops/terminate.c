@@ -6,7 +6,11 @@
  * block.
  */
 #include "contract/booking/flight.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/booking/transitions.h"
+#include "contract/state/mark.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 static bool may_terminate(

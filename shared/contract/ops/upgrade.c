@@ -3,12 +3,10 @@
  * The ledger follows the new version from a given height on. Each voter must
  * have reported that its release supports that version (`signal_version`).
  */
-#include "contract/policy/former.h"
-#include "contract/governance/protocol.h"
-#include "contract/booking/window.h"
-
 #include <string.h>
 
+#include "contract/governance/protocol.h"
+#include "contract/state/former.h"
 #include "gen/operations.h"
 
 /* Write the name of a node that does not support the version to the receipt. */

@@ -4,7 +4,10 @@
  * `vacated` or `departed`, never by time alone.
  */
 #include "contract/booking/fact.h"
-
+#include "contract/booking/reservation.h"
+#include "contract/prices/terms.h"
+#include "contract/state/mark.h"
+#include "contract/state/timetable.h"
 #include "gen/operations.h"
 
 /* Return the first reservation with an aircraft on the pad, or TABLE_NONE. */

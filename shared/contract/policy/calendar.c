@@ -4,11 +4,11 @@
  * Each function answers for a moment, and says how long the answer lasts. It
  * looks no further than its caller needs, because the sun is costly.
  */
-#include "contract/policy/check.h"
+#include "contract/policy/calendar.h"
 
 #include "contract/policy/sun.h"
 
-/* Work (check.h) for one day, in the worst case. */
+/* Work (application.h) for one day, in the worst case. */
 enum { SUN_WORK = 256, HOURS_WORK = 48, HOURS_PART_WORK = 4 };
 
 /* Sunset is never later than so many minutes after the mean noon. */
@@ -65,6 +65,18 @@ struct near_days {
 	unsigned known,
 		unknown; /* a bit for each that is or may be a holiday */
 };
+
+int64_t policy_holiday(const struct policy *policy, bool for_authority,
+	const struct local_date *date)
+{
+	enum holiday found = holidays_at(&policy->holidays[true], date);
+
+	if (!for_authority) {
+		enum holiday own = holidays_at(&policy->holidays[false], date);
+		found = own > found ? own : found;
+	}
+	return found == HOLIDAY_UNKNOWN ? NO_VALUE : found == HOLIDAY_YES;
+}
 
 static struct near_days near_days_of(const struct policy *policy,
 	const struct port_clause *clause, int64_t today)

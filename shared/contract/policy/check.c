@@ -9,7 +9,8 @@
  */
 #include "contract/policy/check.h"
 
-#include "contract/booking/window.h"
+#include "contract/policy/calendar.h"
+#include "contract/policy/fields.h"
 
 /* Limit of one price, so that the sum of all is an `amount` (policy.cddl). */
 #define PRICE_MAX INT64_C(100000000000)
@@ -45,16 +46,6 @@ static int64_t evaluate(
 {
 	check->work += RUN_WORK + expression->count;
 	return expression_run(expression, check->values);
-}
-
-void policy_check_fill_for(struct policy_check *check,
-	const struct port_clause *clause, time_ms at)
-{
-	if (check->for_authority != clause->by_authority)
-		check->known &= ~FIELD_BIT(HOLIDAY);
-	check->for_authority = clause->by_authority;
-
-	policy_check_fill(check, clause->expression.fields, at);
 }
 
 static int64_t run(struct policy_check *check, const struct port_clause *clause,
@@ -159,17 +150,11 @@ int64_t policy_check_rule(struct policy_check *check,
 
 /* ---- all rules of a port ---- */
 
-struct verdict {
-	const struct port_clause *clause; /* NULL: no rule refuses */
-	int64_t value;
-	time_ms until;
-};
-
-static struct verdict first_refusal(struct policy_check *check)
+struct policy_verdict policy_check_refusal(struct policy_check *check)
 {
 	const struct application *asked = &check->application;
 	uint32_t skipped = (asked->skipped | FIELDS_WEATHER) & ~asked->needed;
-	struct verdict verdict = {.clause = NULL};
+	struct policy_verdict verdict = {.clause = NULL};
 	const struct port_clause *rule;
 
 	for (size_t i = 0; (rule = policy_decider(check->policy, i)) != NULL;
@@ -196,7 +181,7 @@ bool policy_permits(struct state *state, const struct application *application)
 	if (!state->ports[application->window.port].has_policy)
 		return true;
 	policy_check_begin(&check, state, application);
-	bool permits = first_refusal(&check).clause == NULL;
+	bool permits = policy_check_refusal(&check).clause == NULL;
 	state->rules_work += check.work;
 	return permits;
 }
@@ -260,7 +245,7 @@ static time_ms next_other_start(
 
 time_ms policy_check_next_start(struct policy_check *check)
 {
-	struct verdict verdict = first_refusal(check);
+	struct policy_verdict verdict = policy_check_refusal(check);
 	time_ms start = check->application.window.start;
 	if (verdict.clause == NULL)
 		return start;
@@ -272,53 +257,6 @@ time_ms policy_check_next_start(struct policy_check *check)
 }
 
 /* ---- refusals and prices ---- */
-
-/* Return the first field of a clause that has no value, or else "result". */
-static const char *unknown_field(
-	const struct policy_check *check, const struct port_clause *clause)
-{
-	for (size_t i = 0; i < FIELD_COUNT; i++) {
-		if ((clause->expression.fields >> i & 1) != 0 &&
-			check->values[i] == NO_VALUE)
-			return field_kinds[i].name;
-	}
-	return clause->is_hours && check->lacks_holidays
-		       ? field_kinds[FIELD_HOLIDAY].name
-		       : "result";
-}
-
-static enum refusal refuse(struct op_context *context,
-	const struct policy_check *check, struct verdict verdict, bool is_price)
-{
-	const struct application *asked = &check->application;
-	const struct port_clause *clause = verdict.clause;
-	struct detail_port_rule detail = {
-		.port = name_view(&check->port->name),
-		.rule = name_view(&clause->name),
-		.is_price = is_price,
-		.text = view_of(clause->text, clause->text_size),
-		.text_ja = view_of(clause->text_ja, clause->text_ja_size),
-		.unknown = view_text(verdict.value == NO_VALUE
-					     ? unknown_field(check, clause)
-					     : ""),
-	};
-
-	/* Nobody waits for a free slot, so all rules decide about it. */
-	struct application anew = *asked;
-	anew.skipped = 0;
-	/* Displaced reservations come back after the refusal, so the slots that
-	 * are free now may not stay so. */
-	if (asked->part.until == 0 && !is_price && context->displaced == 0)
-		detail.free_count =
-			slots_find(context->state, &anew, false, detail.free);
-
-	_Static_assert(DETAIL_PORT_RULE_BYTES_MAX <= sizeof(context->details),
-		"the details fit");
-	context->details_size = detail_port_rule_encode(
-		context->details, sizeof(context->details), &detail);
-	CHECK(context->details_size > 0);
-	return REFUSAL_PORT_RULE;
-}
 
 bool policy_price_applies(
 	const struct port_clause *price, const struct window *window)
@@ -356,37 +294,4 @@ const struct port_clause *policy_check_price(
 	out->amount = (uint64_t)((sums[0] > 0 ? sums[0] : 0) +
 				 (sums[1] > 0 ? sums[1] : 0));
 	return NULL;
-}
-
-static enum refusal apply(struct op_context *context,
-	const struct application *application, bool is_price)
-{
-	struct policy_check check;
-	struct price_sum sum;
-
-	if (!context->state->ports[application->window.port].has_policy)
-		return REFUSAL_GRANTED;
-
-	policy_check_begin(&check, context->state, application);
-	struct verdict verdict =
-		is_price ? (struct verdict){policy_check_price(&check, &sum),
-				   NO_VALUE}
-			 : first_refusal(&check);
-
-	context->state->rules_work += check.work;
-	return verdict.clause == NULL
-		       ? REFUSAL_GRANTED
-		       : refuse(context, &check, verdict, is_price);
-}
-
-enum refusal policy_enforce(
-	struct op_context *context, const struct application *application)
-{
-	return apply(context, application, false);
-}
-
-enum refusal policy_check_prices(
-	struct op_context *context, const struct application *application)
-{
-	return apply(context, application, true);
 }

@@ -5,9 +5,12 @@
  * the operator read an entry for each reservation of the port in their hour,
  * day or week.
  */
-#include "contract/policy/check.h"
+#include "contract/policy/fields.h"
 
-#include "contract/booking/aircraft.h"
+#include "contract/policy/calendar.h"
+#include "contract/policy/policy.h"
+#include "contract/policy/usage.h"
+#include "contract/state/timetable.h"
 
 enum { SEARCH_WORK = 12 }; /* steps of a binary search in a pad group */
 
@@ -379,4 +382,14 @@ void policy_check_fill(struct policy_check *check, uint32_t fields, time_ms at)
 		else
 			fill_weather(check);
 	}
+}
+
+void policy_check_fill_for(struct policy_check *check,
+	const struct port_clause *clause, time_ms at)
+{
+	if (check->for_authority != clause->by_authority)
+		check->known &= ~FIELD_BIT(HOLIDAY);
+	check->for_authority = clause->by_authority;
+
+	policy_check_fill(check, clause->expression.fields, at);
 }

@@ -20,9 +20,6 @@ bool state_policy_at(
 /* Return the date that the port's clock shows at a moment. */
 struct local_date state_local_date(
 	const struct state *state, size_t port, time_ms at);
-/* Return the class and mass of an aircraft. False: nobody has described it. */
-bool state_aircraft_description(const struct state *state, struct view serial,
-	struct record_description *out);
 
 /* The sum of a port's prices for one window. */
 struct price_sum {

@@ -2,11 +2,14 @@
  * the times that they forbid, and the reservations that a new rule would
  * refuse.
  */
-#include "contract/policy/check.h"
-
 #include <string.h>
 
-#include "contract/booking/window.h"
+#include "contract/policy/calendar.h"
+#include "contract/policy/check.h"
+#include "contract/policy/clauses.h"
+#include "contract/policy/fields.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 
 enum { TRIAL_WORK_MAX = 1 << 19 }; /* for one answer: some milliseconds */
 enum { WEEK_WORK_MAX = 1 << 21 };  /* about 10 ms */

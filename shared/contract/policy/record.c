@@ -1,9 +1,13 @@
 /* contract/policy/record.c -- converts between a port's policy and its records,
  * for queries, the state root and snapshots.
  */
-#include "contract/policy/policy_state.h"
+#include "contract/policy/record.h"
 
 #include <string.h>
+
+#include "contract/policy/clauses.h"
+#include "contract/policy/policy.h"
+#include "contract/state/party.h"
 
 static size_t record_of_list(
 	const struct port *port, enum expression_use use, struct clause *out)

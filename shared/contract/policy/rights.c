@@ -5,10 +5,12 @@
  * place under the sun. So the authority signs these before it relies on them,
  * and the port cannot change them while it does.
  */
-#include "contract/policy/policy_state.h"
+#include "contract/policy/rights.h"
 
-#include "contract/policy/former.h"
-#include "contract/booking/window.h"
+#include <string.h>
+
+#include "contract/policy/calendar.h"
+#include "contract/state/port.h"
 #include "gen/table.h"
 
 enum refusal policy_find_port(
@@ -20,12 +22,6 @@ enum refusal policy_find_port(
 		return REFUSAL_UNKNOWN_PAD;
 	*port = where.port;
 	return window_check_signer(context, &where);
-}
-
-bool is_by_authority(const struct op_context *context)
-{
-	return state_party_at(context->state, context->party)->role ==
-	       ROLE_AUTHORITY;
 }
 
 bool authority_reads(
@@ -45,16 +41,15 @@ bool authority_reads(
 	return false;
 }
 
-int64_t policy_holiday(const struct policy *policy, bool for_authority,
-	const struct local_date *date)
+struct view former_local_time(uint8_t room[FORMER_BYTES_MAX], struct view port,
+	const struct local_time *local)
 {
-	enum holiday found = holidays_at(&policy->holidays[true], date);
+	struct op_set_local_time op = {
+		port, local->offset, .changes_count = local->count};
 
-	if (!for_authority) {
-		enum holiday own = holidays_at(&policy->holidays[false], date);
-		found = own > found ? own : found;
-	}
-	return found == HOLIDAY_UNKNOWN ? NO_VALUE : found == HOLIDAY_YES;
+	memcpy(op.changes, local->changes, sizeof(op.changes));
+	return view_of(
+		room, op_set_local_time_encode(room, FORMER_BYTES_MAX, &op));
 }
 
 /* Refuse with the operation by which the authority signs the port's setting. */

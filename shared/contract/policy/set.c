@@ -8,11 +8,14 @@
  *
  * The contract rolls a refused operation back, so the limits are checked last.
  */
-#include "contract/policy/policy_state.h"
+#include "contract/policy/set.h"
 
 #include <string.h>
 
-#include "contract/booking/window.h"
+#include "contract/policy/clauses.h"
+#include "contract/policy/rights.h"
+#include "contract/state/freed.h"
+#include "contract/state/party.h"
 
 /* The values of namesake.effect (policy.cddl). */
 enum namesake_effect {

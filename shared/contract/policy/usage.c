@@ -4,7 +4,9 @@
  * that was used is a movement. It also counts for its operator's hours, and so
  * does a no-show. A cancelled one counts for nothing.
  */
-#include "contract/policy/policy_state.h"
+#include "contract/policy/usage.h"
+
+#include "contract/policy/clauses.h"
 
 /* Return the start of a period as a record has it, which is never negative. */
 static time_ms start_of(struct period period)

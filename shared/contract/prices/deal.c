@@ -3,9 +3,12 @@
  * A plan changes nothing. So a quote is the plan that the operation would make,
  * and the two cannot differ.
  */
-#include "contract/prices/terms.h"
+#include "contract/prices/deal.h"
 
-#include "contract/booking/window.h"
+#include "contract/policy/check.h"
+#include "contract/prices/rate.h"
+#include "contract/prices/settle.h"
+#include "contract/prices/terms.h"
 
 static uint64_t amount_sum(uint64_t a, uint64_t b)
 {

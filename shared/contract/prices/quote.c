@@ -1,7 +1,14 @@
 /* contract/prices/quote.c -- quotes a deal, refuses it, or carries it out. */
-#include "contract/prices/terms.h"
+#include "contract/prices/quote.h"
 
-#include "contract/booking/window.h"
+#include "contract/policy/enforce.h"
+#include "contract/prices/rate.h"
+#include "contract/prices/settle.h"
+#include "contract/prices/terms.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/port.h"
+#include "contract/state/timetable.h"
 #include "gen/table.h"
 
 static struct detail_quote quote_of(const struct state *state,

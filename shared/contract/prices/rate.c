@@ -5,9 +5,11 @@
  * give the price of another length. After a change, straight lines through the
  * three values do, which is exact for a formula like `a + b * length`.
  */
-#include "contract/prices/terms.h"
+#include "contract/prices/rate.h"
 
 #include "base/integers.h"
+#include "contract/policy/check.h"
+#include "contract/policy/fields.h"
 
 enum { MINUTES_MAX = WINDOW_MS_MAX / LOCAL_MINUTE_MS };
 

@@ -1,17 +1,22 @@
-/* contract/prices/terms.c -- keeps the terms of reservations, and settles them.
+/* contract/prices/terms.c -- keeps the terms of reservations, and notes the
+ * events that decide who pays.
  *
- * An operator pays for the time in which it kept others from the pad, and never
- * for what only another party has done or said.
+ * A reservation's own fields do not serve for this: a port's report can void a
+ * request, and a second request replaces the time of the first.
  */
 #include "contract/prices/terms.h"
 
 #include <string.h>
 
-#include "contract/booking/window.h"
-#include "gen/table.h"
+#include "contract/state/itinerary.h"
+#include "contract/state/mark.h"
+#include "contract/state/timetable.h"
 
-/* A request for a clearance in this first part of a window is not late. */
-enum { ASK_MS = 15 * 60 * 1000 };
+enum {
+	ANSWER_MS = 5 * 60 * 1000, /* a port's time to answer a request */
+	CLEARANCE_MS_MIN = 5000,   /* no aircraft can use a shorter one */
+	REPLACE_MS = 15 * 1000, /* a port's `clear` can be on its way so long */
+};
 
 struct record_terms terms_of(const struct state *state, uint32_t index)
 {
@@ -51,303 +56,207 @@ void terms_store(
 	mark_reservation(state, self);
 }
 
-/* ---- lines of a statement ---- */
+/* ---- events that decide who pays ---- */
 
-static void copy_text(char *out, struct view text)
+static bool has_terms(const struct state *state, uint32_t index)
 {
-	if (text.size > 0)
-		memcpy(out, text.data, text.size);
+	return index != TABLE_NONE && reservation_at(state, index)->has_terms;
 }
 
-static void add_line(struct state *state, struct transitions *transitions,
-	const struct due *line)
+/* True if this reservation or the other half of its flight has terms. A
+ * take-off without a price can excuse its landing. */
+static bool flight_has_terms(const struct state *state, uint32_t index)
 {
-	set_u32(state, &state->lines, state->lines + 1);
-	if (transitions == NULL)
-		return;
-	if (transitions->due_count == DUES_MAX)
-		transitions->dues_lost++;
-	else
-		transitions->dues[transitions->due_count++] = *line;
+	return has_terms(state, index) ||
+	       has_terms(state,
+		       reservation_half(state, reservation_at(state, index)));
 }
 
-/* Return the line of a window, up to the end that was booked. */
-static struct due first_line(const struct state *state, uint32_t index,
-	const struct record_terms *terms, const struct window *window,
-	enum reservation_state to, const struct cause *cause)
+/* True if an aircraft of the operator is on the pad, and is in the way. */
+static bool blocks_itself(
+	const struct state *state, const struct reservation *self)
 {
-	const struct reservation *self = reservation_at(state, index);
-	const struct port *port = &state->ports[window->port];
-	struct due line = {
-		.reservation = self->id,
-		.height = self->height,
-		.window = terms->window,
-		.kind = (enum due_kind)terms->kind,
-		.start = window->start,
-		.end = window->end,
-		.from = window->start,
-		.until = (time_ms)terms->booked,
-		.amount = terms->due,
-		.limit = terms->limit,
-		.operator_key = state_party_at(state, self->party)->key,
-		.state = (uint8_t)to,
-		.cause = cause->kind,
-		.tx_index = cause->tx_index,
-	};
+	const struct group *group = group_of(state, self->port, self->pad);
 
-	copy_text(line.port, name_view(&port->name));
-	copy_text(line.pad, name_view(&port->pads[window->pad].name));
-	copy_text(line.aircraft, name_view(&self->aircraft));
-	copy_text(line.currency, terms->rate[0].currency);
-	return line;
-}
+	if (state->ports[self->port].pads[self->pad].occupants == 0)
+		return false;
+	for (uint32_t i = 0; i < group->count; i++) {
+		const struct reservation *one =
+			reservation_at(state, group_at(state, group, i));
 
-void terms_list(struct state *state, uint32_t index,
-	const struct record_terms *terms, const struct window *window,
-	enum due_reason reason, enum reservation_state to,
-	const struct cause *cause)
-{
-	if (terms->rate_count == 0)
-		return;
-
-	struct due line = first_line(state, index, terms, window, to, cause);
-	line.reason = reason;
-	add_line(state, cause->transitions, &line);
-	if (!terms->extended)
-		return;
-
-	line.kind = DUE_EXTENSION;
-	line.from = (time_ms)terms->booked;
-	line.until = (time_ms)terms->until;
-	line.amount = terms->added;
-	line.limit = terms->added_limit;
-	add_line(state, cause->transitions, &line);
-}
-
-/* An overstay costs what `extend` would have, up to the signed rate. */
-static void list_overstay(struct state *state, uint32_t index,
-	const struct record_terms *terms, const struct cause *cause)
-{
-	const struct record_rate *rate = terms->rate;
-	struct window window = window_of(reservation_at(state, index));
-	struct due line = first_line(
-		state, index, terms, &window, RESERVATION_RELEASED, cause);
-
-	/* An aircraft that lands after its window was not there before. */
-	line.from = (time_ms)(terms->claimed > terms->until ? terms->claimed
-							    : terms->until);
-	line.until = earlier_of(line.from + OVERSTAY_MS_MAX,
-		terms->gone != 0 ? (time_ms)terms->gone : state->time);
-	if (line.until <= line.from)
-		return;
-
-	uint64_t length = (uint64_t)(line.until - line.from);
-	line.kind = DUE_OVERSTAY;
-	line.reason = DUE_USED;
-	line.limit = rate_for_time(rate->hourly_max, length);
-	line.amount = amount_min(line.limit,
-		rate_cost(state, index, window.port, rate,
-			terms->carried + terms->until - (uint64_t)window.start,
-			length));
-	add_line(state, cause->transitions, &line);
-}
-
-/* ---- settling ---- */
-
-void terms_cut(const struct state *state, uint32_t index,
-	struct record_terms *terms, time_ms until)
-{
-	const struct reservation *self = reservation_at(state, index);
-	uint64_t start = (uint64_t)self->start;
-	uint64_t end = until > self->start ? (uint64_t)until : start;
-
-	if (terms->rate_count == 0 || end >= terms->until)
-		return;
-
-	if (end < terms->booked) {
-		terms->booked = end;
-		terms->due = amount_min(terms->due,
-			rate_cost(state, index, self->port, terms->rate,
-				terms->carried, end - start));
+		if (one->pad == self->pad && one->party == self->party &&
+			reservation_on_pad(one) &&
+			(self->movement == MOVEMENT_ARRIVAL ||
+				!view_equal(name_view(&one->aircraft),
+					name_view(&self->aircraft))))
+			return true;
 	}
-	terms->until = end;
-	if (terms->added > 0)
-		terms->added = amount_min(terms->added,
-			rate_cost(state, index, self->port, terms->rate,
-				terms->carried + terms->booked - start,
-				end - terms->booked));
+	return false;
 }
 
-/* Make a window free. Its lines still show how long it has blocked the pad. */
-static enum due_reason waive(const struct state *state, uint32_t index,
-	struct record_terms *terms, time_ms now, enum due_reason reason)
+/* False if the operator has itself made a clearance impossible: the landing's
+ * take-off is still ahead, the take-off's landing is only held, or its own
+ * aircraft is on the pad. */
+static bool can_be_cleared(
+	const struct state *state, const struct reservation *self)
 {
-	terms_cut(state, index, terms, now);
-	terms->due = terms->added = 0;
-	return reason;
-}
-
-static bool is_overdue(const struct record_terms *terms, time_ms now)
-{
-	return terms->overdue != 0 && (time_ms)terms->overdue <= now;
-}
-
-/* True if the port has failed to clear the other half of the flight. */
-static bool half_is_overdue(
-	const struct state *state, uint32_t index, time_ms now)
-{
-	uint32_t half = reservation_half(state, reservation_at(state, index));
-
-	return half != TABLE_NONE && reservation_at(state, half)->has_terms &&
-	       is_overdue(&state->terms[half].record, now);
-}
-
-/* Settle a window that was not used because of a port or the authority.
- * Otherwise return DUE_OPEN. */
-static enum due_reason excuse(const struct state *state, uint32_t index,
-	struct record_terms *terms, time_ms now)
-{
-	const struct reservation *self = reservation_at(state, index);
-	bool is_other = half_is_overdue(state, index, now);
-
-	/* A suspended operator can neither cancel nor ask for a clearance. */
-	if (!state_party_at(state, self->party)->up &&
+	if (self->movement == MOVEMENT_ARRIVAL && self->paired &&
 		(self->flags & FLAG_AIRBORNE) == 0)
-		return waive(state, index, terms, now, DUE_TAKEN_AWAY);
-	if (!is_other && !is_overdue(terms, now))
-		return DUE_OPEN;
-	if (is_other || (time_ms)terms->asked <= self->start + ASK_MS)
-		return waive(state, index, terms, now, DUE_NOT_CLEARED);
+		return false;
 
-	terms_cut(state, index, terms, (time_ms)terms->asked);
-	return DUE_ASKED_LATE;
+	uint32_t landing = self->movement == MOVEMENT_DEPARTURE
+				   ? flight_destination(state, self)
+				   : TABLE_NONE;
+	return (landing == TABLE_NONE ||
+		       reservation_at(state, landing)->state !=
+			       RESERVATION_HELD) &&
+	       !blocks_itself(state, self);
 }
 
-/* True if a port's report has kept the operator from cancelling, and the
- * operator has done nothing that agrees with it. */
-static bool is_claimed(const struct record_terms *terms)
+/* True if the port still has time to answer a request. */
+static bool is_pending(const struct state *state, uint32_t index)
 {
-	return terms->claimed != 0 && !terms->backed;
+	return has_terms(state, index) &&
+	       (time_ms)state->terms[index].record.overdue > state->time;
 }
 
-/* Return the end of the time that is paid if the window is given back now. */
-static time_ms paid_until(const struct reservation *self,
-	const struct record_terms *terms, time_ms now)
+/* One report can void many requests, so this saves only 16 bytes for an undo.
+ */
+void terms_note_void(struct state *state, uint32_t index)
 {
-	time_ms at = is_claimed(terms) ? (time_ms)terms->claimed : now;
+	struct record_terms *terms = &state->terms[index].record;
 
-	return earlier_of((time_ms)terms->until,
-		earlier_of(at, self->end) + (time_ms)terms->rate[0].notice);
+	if (!is_pending(state, index))
+		return;
+	arena_touch(state->arena, &terms->asked, sizeof(terms->asked));
+	arena_touch(state->arena, &terms->overdue, sizeof(terms->overdue));
+	terms->asked = terms->overdue = 0;
+	mark_reservation(state, reservation_at(state, index));
 }
 
-static enum due_reason give_back(const struct state *state, uint32_t index,
-	struct record_terms *terms, const struct window *next, time_ms now)
+void terms_note_empty(
+	struct state *state, const struct window *where, time_ms time)
 {
-	const struct reservation *self = reservation_at(state, index);
-	const struct pad *pad = &state->ports[self->port].pads[self->pad];
-	time_ms until = paid_until(self, terms, now);
+	const struct group *group = group_of(state, where->port, where->pad);
 
-	/* Time that the next window keeps at this port is paid only once. */
-	if (next != NULL && next->port == self->port && next->end >= until)
-		until = earlier_of(until, next->start);
-	if (until <= self->start)
-		return waive(state, index, terms, self->start,
-			is_claimed(terms) ? DUE_PORT_ALONE : DUE_IN_TIME);
+	for (uint32_t i = 0; i < group->count; i++) {
+		uint32_t index = group_at(state, group, i);
+		const struct reservation *one = reservation_at(state, index);
 
-	if (!pad_is_open(pad, self->start, self->end) ||
-		(pad_is_unusable(pad, state->time) &&
-			pad->unusable_until > self->start))
-		return waive(state, index, terms, now, DUE_TAKEN_AWAY);
-	enum due_reason reason = excuse(state, index, terms, now);
-	if (reason != DUE_OPEN)
-		return reason;
-
-	terms_cut(state, index, terms, until);
-	return is_claimed(terms) ? DUE_PORT_ALONE : DUE_GIVEN_BACK;
-}
-
-enum due_reason terms_leave(const struct state *state, uint32_t index,
-	struct record_terms *terms, const struct window *next, time_ms now,
-	bool is_own)
-{
-	const struct reservation *self = reservation_at(state, index);
-
-	return is_own || landing_was_missed(self, now)
-		       ? give_back(state, index, terms, next, now)
-		       : waive(state, index, terms, now, DUE_TAKEN_AWAY);
-}
-
-/* True if the aircraft has moved with this reservation, as its port says. */
-static bool was_used(const struct reservation *self, const struct cause *cause)
-{
-	return cause->kind != OP_TERMINATE &&
-	       (reservation_on_pad(self) || cause->kind == OP_DEPARTED);
-}
-
-/* Reduce the terms of a reservation that ends to what is due. */
-static enum due_reason settle(const struct state *state, uint32_t index,
-	struct record_terms *terms, enum reservation_state to,
-	const struct cause *cause)
-{
-	const struct reservation *self = reservation_at(state, index);
-	time_ms now = state->time;
-
-	if (self->state == RESERVATION_WAITLISTED)
-		return waive(state, index, terms, self->start, DUE_IN_TIME);
-	if (to == RESERVATION_EXPIRED && self->state == RESERVATION_HELD)
-		return give_back(state, index, terms, NULL,
-			earlier_of(now, self->until));
-	if (to == RESERVATION_EXPIRED)
-		return waive(state, index, terms, now, DUE_EXPIRED);
-
-	if (to == RESERVATION_NO_SHOW && !is_claimed(terms)) {
-		enum due_reason reason = excuse(state, index, terms, now);
-		return reason != DUE_OPEN ? reason : DUE_NO_SHOW;
+		if (one->start > earlier_of(time, state->time))
+			return;
+		if (one->pad == where->pad &&
+			one->movement == MOVEMENT_DEPARTURE)
+			terms_note_void(state, index);
 	}
-
-	if (to == RESERVATION_RELEASED && was_used(self, cause)) {
-		time_ms until = paid_until(self, terms, now);
-
-		if (!terms->backed) {
-			terms_cut(state, index, terms, until);
-			return DUE_PORT_ALONE;
-		}
-		terms_cut(state, index, terms,
-			until > self->start ? until : self->start + 1);
-		return DUE_USED;
-	}
-
-	/* A flight that has gone on releases the windows that it has left. */
-	bool is_left =
-		(to == RESERVATION_RELEASED || to == RESERVATION_NO_SHOW) &&
-		cause->kind != OP_CANCEL && cause->kind != OP_REVOKE &&
-		cause->kind != OP_TERMINATE;
-	return terms_leave(state, index, terms, NULL, now,
-		is_left || cause_is_by(cause, self->party));
 }
 
-void terms_end(struct state *state, uint32_t index, enum reservation_state to,
-	const struct cause *cause)
+void terms_note_request(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
+	bool is_in_air = (self->flags & FLAG_AIRBORNE) != 0;
 
-	if (!self->has_terms)
+	if (!flight_has_terms(state, index))
+		return;
+
+	/* A `clear` names its request, so an operator could outrun the port
+	 * with new ones. */
+	time_ms open_since =
+		self->asked > self->start ? self->asked : self->start;
+	if (self->asked != 0 && state->time < open_since + REPLACE_MS)
+		terms_note_void(state, index);
+
+	time_ms span = self->end - self->start;
+	time_ms no_show = state->ports[self->port].no_show;
+	if (no_show != 0 && no_show < span && !is_in_air)
+		span = no_show;
+	time_ms overdue =
+		(state->time > self->start ? state->time : self->start) +
+		(span / 2 < ANSWER_MS ? span / 2 : ANSWER_MS);
+
+	struct record_terms terms = terms_of(state, index);
+	terms.backed = 1;
+	if (terms.overdue == 0 && overdue <= self->start + span &&
+		can_be_cleared(state, self)) {
+		terms.asked = (uint64_t)state->time;
+		terms.overdue = (uint64_t)overdue;
+	}
+	terms_store(state, index, &terms);
+}
+
+void terms_note_clearance(struct state *state, uint32_t index, time_ms until)
+{
+	if (!has_terms(state, index))
+		return;
+	if (until - state->time < CLEARANCE_MS_MIN &&
+		until < reservation_at(state, index)->end)
 		return;
 
 	struct record_terms terms = terms_of(state, index);
-	struct window window = window_of(self);
-	enum due_reason reason = settle(state, index, &terms, to, cause);
-	terms_list(state, index, &terms, &window, reason, to, cause);
-	if (reason == DUE_USED && terms.rate_count > 0 &&
-		reservation_on_pad(self))
-		list_overstay(state, index, &terms, cause);
+	terms.asked = terms.overdue = 0;
 	terms_store(state, index, &terms);
+}
 
-	/* The other half ends next, and has the same excuse. After a take-off,
-	 * it stays. */
-	uint32_t half = reservation_half(state, self);
-	if (half != TABLE_NONE && to != RESERVATION_RELEASED &&
-		is_overdue(&terms, state->time) &&
-		(reservation_at(state, half)->flags & FLAG_AIRBORNE) == 0)
-		terms_note_hindrance(state, half);
+void terms_note_hindrance(struct state *state, uint32_t index)
+{
+	if (!flight_has_terms(state, index))
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.asked = 0;
+	terms.overdue = (uint64_t)state->time;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_backing(struct state *state, uint32_t index)
+{
+	if (!has_terms(state, index))
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.backed = 1;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_claim(struct state *state, uint32_t index)
+{
+	if (!has_terms(state, index) || state->terms[index].record.claimed != 0)
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.claimed = (uint64_t)state->time;
+	terms_store(state, index, &terms);
+}
+
+void terms_note_gone(struct state *state, uint32_t index, time_ms time)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	/* A report from before the window is about an earlier visit. */
+	if (!self->has_terms || !reservation_on_pad(self) || time < self->start)
+		return;
+
+	/* One report can be about many reservations, and the undo journal must
+	 * hold a whole block. So only the first one counts, and saves 8 bytes.
+	 */
+	uint64_t *gone = &state->terms[index].record.gone;
+	if (*gone != 0)
+		return;
+	arena_touch(state->arena, gone, sizeof(*gone));
+	*gone = (uint64_t)(time < state->time ? time : state->time);
+	mark_reservation(state, self);
+}
+
+void terms_note_seen(struct state *state, struct view aircraft,
+	const struct window *where, time_ms time_there, time_ms time)
+{
+	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		terms_note_gone(state, at,
+			one->port == where->port && one->pad == where->pad
+				? time_there
+				: time);
+	}
 }

@@ -1,0 +1,45 @@
+/* contract/booking/divert.h -- reservations that a higher tier or a closure
+ * displaces.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_BOOKING_DIVERT_H
+#define PERCH_CONTRACT_BOOKING_DIVERT_H
+
+#include "contract/state/layout.h"
+
+/* True if a reservation can move to the window `to` while another one takes the
+ * window `taken` (or NULL). The start can be in the past: an aircraft in the
+ * air needs no lead time. */
+bool can_divert_to(const struct state *state, uint32_t index,
+	const struct window *to, const struct window *taken);
+/* The same, without regard to the other plans of its aircraft. */
+bool pad_is_free_for(const struct state *state, uint32_t index,
+	const struct window *to, const struct window *taken);
+/* True if the rules of the port permit such a move; with `only_authority`,
+ * those that the authority has set. */
+bool rules_permit_diversion(struct state *state, uint32_t index,
+	const struct window *to, bool only_authority);
+/* Move a reservation to the window `to` on its alternate pad. False: that is
+ * not free, or a rule of its port refuses. */
+bool divert_to(struct state *state, uint32_t index, const struct window *to,
+	const struct window *taken, const struct cause *cause);
+/* Move a reservation to its alternate pad, in the same window. False: it has no
+ * alternate pad, that pad is not free, or a rule of its port refuses. */
+bool divert(struct state *state, uint32_t index, const struct window *taken,
+	const struct cause *cause);
+/* True if a reservation of this tier (priority) may displace the one at
+ * `index`. */
+bool can_displace(const struct state *state, uint32_t index, uint8_t tier);
+/* End a reservation and its flight's other half in the final state `to`. */
+void flight_end(struct state *state, uint32_t index, enum reservation_state to,
+	const struct cause *cause);
+/* Move a reservation to its alternate pad, or else end it and its flight's
+ * other half in state `to`. */
+void displace(struct state *state, uint32_t index, const struct window *taken,
+	enum reservation_state to, const struct cause *cause);
+/* Cancel the reservations for a registered aircraft of all who may not use it.
+ * Those that are too many for one block stay, but get no clearance. */
+void aircraft_cancel_others(struct op_context *context, struct view serial);
+
+#endif

@@ -1,0 +1,29 @@
+/* contract/prices/quote.h -- quotes a deal, refuses it, or carries it out.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_PRICES_QUOTE_H
+#define PERCH_CONTRACT_PRICES_QUOTE_H
+
+#include "contract/prices/deal.h"
+
+/* Refuse a deal for a window with PRICE, and write its quote to the context. */
+enum refusal deal_refuse(struct op_context *context, const struct deal *deal,
+	const struct window *window);
+/* Refuse with PORT_RULE, because a price for the application or for its
+ * alternate has no value. */
+enum refusal deal_refuse_unknown(struct op_context *context,
+	const struct application *application, const struct window *alternate);
+/* Put the price of a deal into the context, for the receipt. */
+void deal_report(struct op_context *context, uint32_t index, uint64_t price);
+/* Carry out a deal, before the reservation gets this window and state. One that
+ * is too dear counts as an emergency of its operator. */
+void deal_close(struct state *state, uint32_t index, const struct deal *deal,
+	const struct window *window, enum reservation_state to,
+	const struct cause *cause);
+/* Plan a move with the cause's bid, and carry that out likewise. */
+void deal_relocate(struct state *state, uint32_t index,
+	const struct window *window, enum reservation_state to,
+	const struct cause *cause);
+
+#endif

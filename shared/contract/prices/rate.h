@@ -1,0 +1,30 @@
+/* contract/prices/rate.h -- the price of a window, and that of other lengths.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_PRICES_RATE_H
+#define PERCH_CONTRACT_PRICES_RATE_H
+
+#include "contract/policy/application.h"
+
+static inline uint64_t amount_min(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
+
+/* Return the number by which a rate names this port. A port's index would
+ * differ on a node that started from a snapshot. */
+uint64_t rate_port(const struct state *state, uint32_t port);
+/* Return the price of `length` ms at an hourly price, by the minute. */
+uint64_t rate_for_time(uint64_t hourly, uint64_t length);
+/* Evaluate the port's prices for an application at the time `now`, and set all
+ * of `out` but the signed limits. *count is 0 if no price applies, or else 1.
+ * False: a price has no value. */
+bool rate_make(const struct state *state, const struct application *application,
+	time_ms now, struct record_rate *out, size_t *count);
+/* Return what `more` ms cost after `before` ms, by the rate that a reservation
+ * has at this port. */
+uint64_t rate_cost(const struct state *state, uint32_t index, uint32_t port,
+	const struct record_rate *rate, uint64_t before, uint64_t more);
+
+#endif

@@ -1,0 +1,157 @@
+/* contract/state/entries.h -- layout of reservations, pauses, approvals,
+ * executed transactions and nodes.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_STATE_ENTRIES_H
+#define PERCH_CONTRACT_STATE_ENTRIES_H
+
+#include "contract/state.h"
+
+enum { NAME_BYTES_MAX = 32 };
+
+struct name {
+	uint8_t size;
+	char text[NAME_BYTES_MAX];
+};
+
+/* Bits of reservation.flags. */
+enum {
+	/* The aircraft may be in the air, and lands with this reservation. */
+	FLAG_AIRBORNE = RECORD_AIRBORNE,
+	FLAG_ON_PAD = RECORD_ON_PAD, /* CONTINGENT, aircraft is on the pad */
+	/* Another port reports that this aircraft has landed there. */
+	FLAG_DISPUTED = RECORD_DISPUTED,
+	/* This take-off is paired with its landing only while unreported. */
+	FLAG_PRESUMED = RECORD_PRESUMED,
+	/* The weather has cost this flight a window: it lands in the next. */
+	FLAG_DELAYED = RECORD_DELAYED,
+	/* The landing after this take-off was taken away. */
+	FLAG_STRANDED = RECORD_STRANDED,
+	/* This take-off was cleared, and its port has not said what became of
+	 * that. */
+	FLAG_UNREPORTED = RECORD_UNREPORTED,
+	/* A pad was unusable, so the port's no_show does not apply. */
+	FLAG_SPARED = RECORD_SPARED,
+	FLAGS_IN_AIR = FLAG_AIRBORNE | FLAG_DISPUTED | FLAG_DELAYED,
+};
+
+/* All fields that searches read are in the first 64 bytes, one cache line.
+ * Loading a reservation from memory costs more time than all work that is done
+ * with it. */
+struct reservation {
+	struct id id;
+	time_ms start, end;
+	uint32_t bucket_next; /* next reservation in the bucket, by id */
+	uint32_t aircraft_next;
+	uint32_t port, party; /* indexes of the port and the operator */
+	uint32_t version;
+	uint32_t heap_index; /* position in heap of deadlines, or TABLE_NONE */
+	uint32_t aircraft_index; /* index in state->aircraft, or TABLE_NONE */
+	uint8_t pad;
+	uint8_t state; /* enum reservation_state */
+	uint8_t movement;
+	bool paired : 1;
+	bool is_private : 1; /* has confidential details */
+	bool has_terms : 1;  /* state->terms has them at its index */
+
+	struct id pair; /* the flight's other reservation, if paired */
+	uint64_t height;
+	uint32_t aircraft_before;
+	struct name aircraft;
+	uint8_t tier;
+	uint8_t flags;
+	uint8_t alternate_pad;
+
+	struct hash commitment;
+	time_ms until, asked;
+	uint64_t nonce;
+	uint32_t alternate_port; /* port's index; TABLE_NONE: no alternate */
+	uint32_t place; /* position in the block: 64 * tx index + op index */
+};
+_Static_assert(sizeof(struct reservation) == 192, "three lines of a cache");
+
+/* The terms of a reservation. The record's texts point into `currencies`. */
+struct stored_terms {
+	struct record_terms record;
+	uint8_t currencies[3][RECORD_RATE_CURRENCY_BYTES_MAX];
+};
+
+/* An entry in the heap of deadlines: the time, and the reservation's index. */
+struct deadline {
+	time_ms at;
+	uint32_t index;
+};
+
+/* An aircraft with live reservations. */
+struct aircraft {
+	struct name serial;
+	uint32_t first;
+};
+
+/* The last pause in which the ledger made no block (pause.c). Times are 0 if
+ * there was none. */
+struct pause {
+	time_ms since;   /* time of the last block before it */
+	time_ms end;     /* time of the first block after it */
+	uint64_t height; /* that block's height */
+	/* The last pause that was longer than a transaction can be valid: times
+	 * of the blocks before and after it. */
+	time_ms long_from, long_end;
+	/* The pause is being taken back: the next block's time is later than
+	 * this, but may be earlier than that of the last block. */
+	time_ms floor;
+};
+
+enum {
+	APPROVALS_MAX = 8, /* limit of the signatures that can be required */
+	APPROVALS_WAITING_MAX = 16,
+};
+
+/* Operations that too few keys of the authority have signed so far. */
+struct approval {
+	struct hash ops;
+	time_ms until;
+	uint32_t count;
+	struct key keys[APPROVALS_MAX];
+};
+
+/* Key of an executed transaction. */
+struct executed_tx_key {
+	struct key wallet;
+	struct id id;
+};
+
+/* A wallet with executed transactions in the state. */
+struct sender {
+	struct key wallet;
+	uint32_t count; /* number of these transactions, never 0 */
+};
+
+struct executed_tx {
+	struct executed_tx_key key;
+	struct hash tx;
+	uint64_t height;
+	time_ms valid_until;
+	uint32_t next; /* index of the next entry in the same replay_slot */
+	uint16_t index;
+};
+
+enum { ADDRESS_BYTES_MAX = 128 };
+
+struct address {
+	uint8_t size;
+	char text[ADDRESS_BYTES_MAX];
+};
+
+struct contract_node {
+	struct key key;
+	struct name name;
+	uint8_t role;
+	uint8_t protocol_version; /* latest one that it supports; 0: unknown */
+	uint8_t engines;          /* as in state_node_engines */
+	uint32_t weight; /* its vote's weight; 1 unless it is a voter */
+	struct address request, publish, peer;
+};
+
+#endif

@@ -1,0 +1,419 @@
+/* contract/state/fill.c -- lays out a state in its arena, and fills it. */
+#include "contract/state/fill.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "contract/state/aircraft.h"
+#include "contract/state/location.h"
+#include "contract/state/name.h"
+#include "contract/state/node.h"
+#include "contract/state/pad.h"
+#include "contract/state/party.h"
+#include "contract/state/policy_layout.h"
+#include "contract/state/port.h"
+
+const struct state_limits state_limits_default = {
+	.ports_max = 1024,
+	.parties_max = 4096,
+	.nodes_max = 16,
+	.reservations_max = 65536,
+	.group_max = 2048,
+	.replay_cache_max = 1 << 20,
+};
+
+const struct state_limits state_limits_small = {
+	.ports_max = 16,
+	.parties_max = 64,
+	.nodes_max = 16,
+	.reservations_max = 1024,
+	.group_max = 128,
+	.replay_cache_max = 16384,
+};
+
+static uint32_t ring_size(const struct state_limits *limits)
+{
+	uint32_t size = 1;
+
+	while (size < limits->group_max)
+		size *= 2;
+	return size;
+}
+
+static size_t aligned(size_t size)
+{
+	return (size + 63) / 64 * 64;
+}
+
+/* Size of a port's rings, buckets, hash tree and policy, outside struct port.
+ */
+static size_t port_part_bytes(const struct state_limits *limits)
+{
+	return aligned(PADS_MAX * ring_size(limits) * sizeof(uint32_t) +
+		       LIVE_BUCKETS * sizeof(uint32_t) +
+		       tree_bytes(LIVE_BUCKETS)) +
+	       aligned(sizeof(struct policy));
+}
+
+size_t state_bytes(const struct state_limits *limits)
+{
+	size_t port = sizeof(struct port) + port_part_bytes(limits) +
+		      sizeof(uint32_t) + sizeof(struct freed);
+
+	return aligned(sizeof(struct state)) +
+	       aligned(limits->ports_max * port) +
+	       aligned(tree_bytes(limits->ports_max)) +
+	       aligned(table_bytes(sizeof(struct party), limits->parties_max)) +
+	       2 * aligned(limits->parties_max * sizeof(uint32_t)) +
+	       aligned(tree_bytes(limits->parties_max)) +
+	       aligned(table_bytes(sizeof(struct registration),
+		       limits->parties_max * AIRCRAFT_MAX)) +
+	       aligned(limits->nodes_max * sizeof(struct contract_node)) +
+	       aligned(table_bytes(
+		       sizeof(struct reservation), limits->reservations_max)) +
+	       aligned(table_bytes(
+		       sizeof(struct aircraft), limits->reservations_max)) +
+	       aligned(limits->reservations_max * sizeof(struct deadline)) +
+	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
+	       3 * aligned(tree_bytes(limits->ports_max)) +
+	       aligned(table_bytes(
+		       sizeof(struct executed_tx), limits->replay_cache_max)) +
+	       aligned(table_bytes(
+		       sizeof(struct sender), limits->replay_cache_max)) +
+	       aligned(tree_bytes(REPLAY_SLOTS)) + 16 * 64;
+}
+
+/* Set up a port's rings, buckets and hash tree. Their memory may have old
+ * content, from a block that was reverted. */
+static void lay_out_port(struct state *state, struct port *port)
+{
+	size_t ring = state->ring_size * sizeof(uint32_t);
+	size_t index = (size_t)(port - state->ports);
+	uint8_t *part =
+		state->port_parts + index * port_part_bytes(&state->limits);
+	uint8_t *buckets = part + PADS_MAX * ring;
+
+	for (size_t i = 0; i < PADS_MAX; i++)
+		port->groups[i].ring = (uint32_t *)(void *)(part + i * ring);
+	port->buckets = (uint32_t *)(void *)buckets;
+	memset(port->buckets, 0xff, LIVE_BUCKETS * sizeof(uint32_t));
+	tree_init_at(&port->live, state->arena,
+		buckets + LIVE_BUCKETS * sizeof(uint32_t), LIVE_BUCKETS,
+		LIVE_BUCKETS);
+	port->policy = (void *)(part + port_part_bytes(&state->limits) -
+				aligned(sizeof(struct policy)));
+}
+
+/* The memory may hold an older state. So neither this function nor a table
+ * reads bytes that it has not written. */
+void state_clear(struct state *state)
+{
+	struct arena *arena = state->arena;
+	struct state_limits limits = state->limits;
+	struct hash network = state->network;
+	uint32_t max_faulty = state->max_faulty;
+	uint8_t chain = state->chain;
+	size_t from = state->arena_from;
+	uint32_t version = state->keys_version;
+
+	memset(state, 0, sizeof(*state));
+	arena->used = from;
+	CHECK(arena_take(arena, sizeof(*state)) == state);
+
+	state->arena = arena;
+	state->arena_from = from;
+	state->limits = limits;
+	state->network = network;
+	state->max_faulty = max_faulty;
+	state->chain = chain;
+	state->ring_size = ring_size(&limits);
+	state->keys_version = version + 1;
+	state->protocol.version = 1;
+	state->approvals_needed = 1;
+	state->ports =
+		arena_take(arena, limits.ports_max * sizeof(struct port));
+	memset(state->ports, 0, limits.ports_max * sizeof(struct port));
+	state->port_order =
+		arena_take(arena, limits.ports_max * sizeof(uint32_t));
+	state->freed =
+		arena_take(arena, limits.ports_max * sizeof(struct freed));
+	state->port_parts =
+
+		arena_take(arena, limits.ports_max * port_part_bytes(&limits));
+
+	table_init(&state->parties, arena, sizeof(struct key),
+		sizeof(struct party), limits.parties_max);
+	state->party_order =
+		arena_take(arena, limits.parties_max * sizeof(uint32_t));
+	state->party_rank =
+		arena_take(arena, limits.parties_max * sizeof(uint32_t));
+	table_init(&state->registrations, arena, sizeof(struct name),
+		sizeof(struct registration), limits.parties_max * AIRCRAFT_MAX);
+
+	state->nodes = arena_take(
+		arena, limits.nodes_max * sizeof(struct contract_node));
+
+	table_init(&state->reservations, arena, sizeof(struct id),
+		sizeof(struct reservation), limits.reservations_max);
+	state->terms = arena_take(
+		arena, limits.reservations_max * sizeof(struct stored_terms));
+	table_init(&state->aircraft, arena, sizeof(struct name),
+		sizeof(struct aircraft), limits.reservations_max);
+	state->deadlines = arena_take(
+		arena, limits.reservations_max * sizeof(struct deadline));
+
+	table_init(&state->replay_cache, arena, sizeof(struct executed_tx_key),
+		sizeof(struct executed_tx), limits.replay_cache_max);
+	table_init(&state->senders, arena, sizeof(struct key),
+		sizeof(struct sender), limits.replay_cache_max);
+
+	tree_init(&state->replay_tree, arena, REPLAY_SLOTS, REPLAY_SLOTS);
+	tree_init(&state->ports_tree, arena, limits.ports_max, 0);
+	tree_init(&state->waiting_tree, arena, limits.ports_max, 0);
+	tree_init(&state->locations_tree, arena, limits.ports_max, 0);
+	tree_init(&state->policies_tree, arena, limits.ports_max, 0);
+	tree_init(&state->parties_tree, arena, limits.parties_max, 0);
+}
+
+static bool find_group(
+	const struct port *port, struct view name, uint8_t *group)
+{
+	for (uint8_t i = 0; i < port->group_count; i++) {
+		if (view_equal(name_view(&port->groups[i].name), name)) {
+			*group = i;
+			return true;
+		}
+	}
+	return false;
+}
+
+static void set_outages(struct pad *pad, const struct record_pad *record)
+{
+	for (size_t i = 0; i < record->closures_count; i++) {
+		const struct record_closure *closure = &record->closures[i];
+		size_t at = closure_index(
+			closure->by_authority != 0, closure->planned != 0);
+
+		pad->closures[at].from = (time_ms)closure->from;
+		pad->closures[at].until = (time_ms)closure->until;
+	}
+
+	pad->unusable_until = (time_ms)record->unusable_until;
+	pad->unusable_size = (uint8_t)record->unusable.size;
+	if (record->unusable.size > 0)
+		memcpy(pad->unusable, record->unusable.data,
+			record->unusable.size);
+}
+
+static enum err add_pad(struct port *port, const struct record_pad *record)
+{
+	struct pad *pad = &port->pads[port->pad_count];
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (view_equal(name_view(&port->pads[i].name), record->name))
+			return ERR_CONFIG;
+	}
+	if (!find_group(port, record->group, &pad->group)) {
+		pad->group = port->group_count++;
+		name_set(&port->groups[pad->group].name, record->group);
+		port->groups[pad->group].cleared = TABLE_NONE;
+	}
+	name_set(&pad->name, record->name);
+	pad->open = record->open != 0;
+	pad->blocked = record->blocked != 0;
+	set_outages(pad, record);
+	pad->incursions = (uint32_t)record->incursions;
+	pad->departing_until = (time_ms)record->departing_until;
+	port->pad_count++;
+	return ERR_OK;
+}
+
+/* Fill the next port, except for its rank (position in order of name). */
+static enum err fill_port(struct state *state, const struct record_port *record)
+{
+	struct port *port = &state->ports[state->port_count];
+
+	memset(port, 0, sizeof(*port));
+	name_set(&port->name, record->name);
+	port->controller = record->controller;
+	port->lead = (time_ms)record->lead;
+	port->before = (time_ms)record->before;
+	port->after = (time_ms)record->after;
+	port->duration = (time_ms)record->duration;
+	port->hold = (time_ms)record->hold;
+	port->no_show = (time_ms)record->no_show;
+	for (size_t i = 0; i < record->pads_count; i++) {
+		enum err err = add_pad(port, &record->pads[i]);
+
+		if (err != ERR_OK)
+			return err;
+	}
+	lay_out_port(state, port);
+	return ERR_OK;
+}
+
+enum err state_add_port(struct state *state, const struct record_port *record)
+{
+	uint32_t index = state->port_count, rank = index, existing;
+
+	if (index == state->limits.ports_max)
+		return ERR_FULL;
+	if (port_find(state, record->name, &existing))
+		return ERR_CONFIG;
+	while (rank > 0 &&
+		view_order(name_view(&port_ranked(state, rank - 1)->name),
+			record->name) > 0)
+		rank--;
+	arena_touch(state->arena, &state->ports[index], sizeof(struct port));
+	enum err err = fill_port(state, record);
+	if (err != ERR_OK)
+		return err;
+	arena_touch(state->arena, &state->port_order[rank],
+		(index + 1 - rank) * sizeof(uint32_t));
+	for (uint32_t at = index; at > rank; at--) {
+		state->port_order[at] = state->port_order[at - 1];
+		set_u32(state, &state->ports[state->port_order[at]].rank, at);
+	}
+	state->port_order[rank] = index;
+	state->ports[index].rank = rank;
+	set_u32(state, &state->port_count, index + 1);
+	tree_grow(&state->ports_tree);
+	tree_grow(&state->waiting_tree);
+	tree_grow(&state->locations_tree);
+	tree_grow(&state->policies_tree);
+	return ERR_OK;
+}
+
+/* Move an entry of party_order, whose key is new, to its sorted position. */
+static void place_party(struct state *state, uint32_t at)
+{
+	uint32_t *order = state->party_order;
+	uint32_t count = state->parties.count, index = order[at];
+	const struct key *key = &state_party_at(state, index)->key;
+
+	arena_touch(state->arena, order, count * sizeof(uint32_t));
+	while (at > 0 && memcmp(state_party_at(state, order[at - 1]), key,
+				 KEY_SIZE) > 0) {
+		order[at] = order[at - 1];
+		at--;
+	}
+	while (at + 1 < count && memcmp(state_party_at(state, order[at + 1]),
+					 key, KEY_SIZE) < 0) {
+		order[at] = order[at + 1];
+		at++;
+	}
+	order[at] = index;
+	for (uint32_t rank = 0; rank < count; rank++) {
+		if (rank == at || state->party_rank[order[rank]] != rank) {
+			set_u32(state, &state->party_rank[order[rank]], rank);
+			tree_mark(&state->parties_tree, rank);
+		}
+	}
+	state->keys_version++;
+}
+
+enum err state_add_party(struct state *state, const struct record_party *record)
+{
+	uint32_t count = state->parties.count;
+
+	if (count == state->limits.parties_max)
+		return ERR_FULL;
+	if (table_find(&state->parties, &record->key) != TABLE_NONE)
+		return ERR_CONFIG;
+	uint32_t index = table_put(&state->parties, &record->key);
+	struct party *party = state_party_at(state, index);
+	name_set(&party->name, record->name);
+	party->role = (uint8_t)record->role;
+	party->up = record->up != 0;
+	party->quota = (uint32_t)record->quota;
+	party->tier = (uint8_t)record->tier;
+	party->emergencies = (uint32_t)record->emergencies;
+	party->aircraft = TABLE_NONE;
+	set_u32(state, &state->party_order[count], index);
+	tree_grow(&state->parties_tree);
+	place_party(state, count);
+	return ERR_OK;
+}
+
+void state_replace_key(
+	struct state *state, uint32_t index, const struct key *key)
+{
+	table_change_key(&state->parties, index, key);
+	place_party(state, state->party_rank[index]);
+}
+
+enum err state_add_node(struct state *state, const struct record_node *record)
+{
+	uint32_t place = state_node_place(state, &record->key);
+	struct contract_node *node = &state->nodes[place];
+
+	if (state->node_count == state->limits.nodes_max)
+		return ERR_FULL;
+	if (place < state->node_count && key_equal(&node->key, &record->key))
+		return ERR_CONFIG;
+	memmove(node + 1, node, (state->node_count - place) * sizeof(*node));
+	node_set(node, record);
+	state->node_count++;
+	return ERR_OK;
+}
+
+void state_drop_undo(struct state *state)
+{
+	arena_keep(state->arena, arena_now(state->arena));
+}
+
+enum err state_fill(struct state *state, const struct genesis *genesis)
+{
+	enum err err = ERR_OK;
+
+	state_clear(state);
+	state->time = genesis->time;
+	state->replay_swept = (uint64_t)genesis->time / REPLAY_SLOT_MS;
+	for (size_t i = 0; err == ERR_OK && i < genesis->port_count; i++) {
+		const struct record_location *location = &genesis->locations[i];
+
+		err = state_add_port(state, &genesis->ports[i]);
+		if (err == ERR_OK && location->port.size > 0)
+			location_set(state, (uint32_t)i, location->latitude,
+				location->longitude);
+	}
+	for (size_t i = 0; err == ERR_OK && i < genesis->party_count; i++)
+		err = state_add_party(state, &genesis->parties[i]);
+	for (size_t i = 0; err == ERR_OK && i < genesis->node_count; i++)
+		err = state_add_node(state, &genesis->nodes[i]);
+	state->nodes_hash = nodes_hash(state);
+	if (genesis->protocol_version != 0)
+		state->protocol.version = genesis->protocol_version;
+	state_drop_undo(state);
+	return err;
+}
+
+void state_set_chain(struct state *state, uint8_t chain)
+{
+	state->chain = chain;
+}
+
+enum err state_init(struct state **out, struct arena *arena,
+	const struct state_limits *limits, const struct genesis *genesis)
+{
+	size_t from = arena->used;
+	struct state *state = arena_take(arena, sizeof(*state));
+
+	CHECK(limits->parties_max <= TREE_LEAVES_MAX);
+	CHECK(limits->reservations_max <= RING_INDEXES);
+	CHECK(limits->ports_max <= TREE_LEAVES_MAX);
+	state->arena = arena;
+	state->arena_from = from;
+	state->limits = *limits;
+	state->network = genesis->network;
+	state->max_faulty = genesis->max_faulty;
+	state->chain = 0;
+	enum err err = state_fill(state, genesis);
+	if (err != ERR_OK) {
+		arena->used = from;
+		return err;
+	}
+	CHECK(arena->used - from <= state_bytes(limits));
+	*out = state;
+	return ERR_OK;
+}

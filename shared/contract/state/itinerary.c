@@ -1,0 +1,82 @@
+/* contract/state/itinerary.c -- the order of an aircraft's reservations, and
+ * which of them form a flight.
+ */
+#include "contract/state/itinerary.h"
+
+#include <string.h>
+
+#include "contract/state/timetable.h"
+
+bool flight_times_fit(const struct window *departure, time_ms lands)
+{
+	return lands >= departure->start + PAIR_FLIGHT_MS_MIN &&
+	       lands <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+/* True if `a` starts first. Ids decide a tie, because the order of an
+ * aircraft's list differs on a node that started from a snapshot. */
+static bool is_before(const struct reservation *a, const struct reservation *b)
+{
+	return a->start != b->start ? a->start < b->start
+				    : memcmp(&a->id, &b->id, ID_SIZE) < 0;
+}
+
+uint32_t itinerary_neighbour(
+	const struct state *state, const struct reservation *self, bool after)
+{
+	uint32_t at = aircraft_first(state, name_view(&self->aircraft));
+	uint32_t best = TABLE_NONE;
+
+	for (; at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one == self || one->party != self->party ||
+			one->state > RESERVATION_CLEARED ||
+			is_before(self, one) != after)
+			continue;
+		if (best == TABLE_NONE ||
+			is_before(one, reservation_at(state, best)) == after)
+			best = at;
+	}
+	return best;
+}
+
+bool itinerary_is_flight(
+	const struct reservation *departure, const struct reservation *landing)
+{
+	return departure->movement != MOVEMENT_ARRIVAL &&
+	       landing->movement != MOVEMENT_DEPARTURE &&
+	       landing->start <= departure->end + PAIR_FLIGHT_MS_MAX;
+}
+
+uint32_t flight_destination(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t half = reservation_half(state, self);
+
+	if (half != TABLE_NONE)
+		return half;
+
+	uint32_t next = itinerary_neighbour(state, self, true);
+	return next != TABLE_NONE && itinerary_is_flight(
+					     self, reservation_at(state, next))
+		       ? next
+		       : TABLE_NONE;
+}
+
+const struct id *flight_may_overlap(
+	const struct state *state, const struct reservation *self)
+{
+	uint32_t index = self->paired ? reservation_find(state, &self->pair)
+				      : TABLE_NONE;
+
+	if (index == TABLE_NONE)
+		return NULL;
+
+	const struct reservation *other = reservation_at(state, index);
+	bool is_joined = reservation_half(state, self) == index &&
+			 ((self->flags | other->flags) & FLAG_PRESUMED) == 0;
+	return is_joined || other->state == RESERVATION_CONTINGENT ? &self->pair
+								   : NULL;
+}

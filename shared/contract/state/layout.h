@@ -1,0 +1,244 @@
+/* contract/state/layout.h -- memory layout of a state; for shared/contract
+ * only.
+ *
+ * Structs here are compact and of fixed size. The records of contract.cddl are
+ * made from them for hashing, queries and snapshots. Call arena_touch before
+ * any change, so that it can be rolled back. No result may depend on a table's
+ * indexes, because they differ on a node that started from a snapshot.
+ */
+#ifndef PERCH_CONTRACT_STATE_LAYOUT_H
+#define PERCH_CONTRACT_STATE_LAYOUT_H
+
+#include "base/check.h"
+#include "contract/contract.h"
+#include "contract/state/entries.h"
+#include "contract/state/tree.h"
+#include "contract/work.h"
+#include "gen/snapshot.h"
+
+enum {
+	PADS_MAX = RECORD_PORT_PADS_MAX,
+	LIVE_BUCKETS = 256, /* a port's buckets: one per first byte of an id */
+	/* Executed transactions are in slots, by the time of their expiry. */
+	REPLAY_SLOTS = 256,
+	REPLAY_SLOT_MS = 2000,
+	/* A block drops up to so many expired transactions. It adds fewer. */
+	REPLAY_DROPS_MAX = 512,
+	WAITING_MAX = 8,  /* waitlisted reservations per pad group, at most */
+	EFFORT_MAX = 512, /* limit of expensive steps per block */
+
+};
+
+/* The bits of an index into pad.closures. */
+enum { CLOSURE_PLANNED = 1, CLOSURE_BY_AUTHORITY = 2, CLOSURES_MAX = 4 };
+
+struct pad_closure {
+	time_ms from, until; /* both 0: none */
+};
+
+struct pad {
+	struct name name;
+	uint8_t group;
+	bool open;
+	bool blocked;       /* blocked after an incursion, until found empty */
+	uint32_t occupants; /* count of reservations with aircraft on the pad */
+	uint32_t incursions;
+	struct pad_closure closures[CLOSURES_MAX];
+	/* The end of a take-off's clearance whose reservation an emergency has
+	 * moved; 0: none, or the take-off was reported. */
+	time_ms departing_until;
+	time_ms unusable_until; /* the end of the last report; 0: none */
+	uint8_t unusable_size;  /* 0: the report was withdrawn */
+	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
+};
+
+/* An entry of a ring is a reservation's index, plus RING_INDEXES times its
+ * party. So a search for a party's reservations need not load the others. */
+enum { RING_INDEXES = 1 << 20 };
+
+/* Pads that share one approach. Their live reservations are in order of start,
+ * and no two start together. They do not overlap, so they are in order of end
+ * as well, except for contingent ones (irregular flights). A ring holds them,
+ * so that the oldest one can leave without moving the rest. */
+struct group {
+	struct name name;
+	uint32_t first;
+	uint32_t count;
+	uint32_t cleared; /* the reservation with a clearance, or TABLE_NONE */
+	uint32_t contingent;
+	uint32_t *ring; /* see RING_INDEXES; in order of start */
+	uint32_t waiting_count;
+	uint32_t waiting[WAITING_MAX]; /* waiting list, in order of service */
+};
+
+struct port {
+	struct name name;
+	struct key controller;
+	time_ms lead, before, after, duration, hold, no_show;
+	bool is_located, has_policy;
+	uint32_t latitude, longitude; /* as in record_location */
+	uint32_t rank; /* position in order of name, also in ports_tree */
+	uint8_t pad_count, group_count;
+	struct pad pads[PADS_MAX];
+	struct group groups[PADS_MAX];
+	uint32_t *buckets; /* each bucket's first reservation, or TABLE_NONE */
+	struct tree live;  /* Merkle tree over the buckets */
+	struct policy *policy; /* policy_layout.h; valid if has_policy */
+};
+
+/* booking/loose_end.h explains these. */
+enum loose_end_kind {
+	LOOSE_DEPARTURE, /* the aircraft left at `time`, and had no landing */
+	LOOSE_LANDING,   /* its landing that starts at `time` was taken away */
+	LOOSE_KINDS,
+};
+enum { LOOSE_ENDS_MAX = RECORD_LOOSE_ENDS_DEPARTURES_MAX };
+
+struct loose_ends {
+	uint32_t count;
+	struct loose_end {
+		struct name aircraft;
+		time_ms time;
+	} items[LOOSE_ENDS_MAX]; /* the oldest first */
+};
+
+struct party {
+	struct key key;
+	struct name name;
+	uint8_t role;
+	bool up;
+	uint8_t tier;
+	uint32_t quota, live, emergencies;
+	uint32_t aircraft; /* the first one that it registered, or TABLE_NONE */
+	struct loose_ends loose_ends[LOOSE_KINDS];
+};
+
+/* Pad groups of a port whose waiting lists are to be served. */
+struct freed {
+	uint32_t port;
+	uint32_t groups; /* one bit for each */
+};
+
+/* Executed transactions whose validity ends in the same interval of
+ * REPLAY_SLOT_MS. tip = H(... H(base || first) ... || last), so that the state
+ * root covers every entry and the first ones can be dropped. */
+struct replay_slot {
+	struct hash base, tip;
+	uint32_t first, last, count;
+};
+
+/* A pad and a time on it. */
+struct window {
+	uint32_t port; /* index in state->ports */
+	uint8_t pad;
+	time_ms start, end;
+};
+
+struct state {
+	struct arena *arena;
+	size_t arena_from; /* offset of this state in the arena */
+	struct state_limits limits;
+	struct hash network;
+	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
+	uint8_t chain;       /* number of the first engine */
+	uint32_t ring_size;  /* entries in a pad group's ring: a power of two */
+	uint64_t height;
+	time_ms time;
+
+	uint32_t port_count;
+	struct port *ports;   /* unsorted; a new port is added at the end */
+	uint32_t *port_order; /* indexes of ports, in order of name */
+	uint8_t *port_parts;  /* each port's rings, buckets, tree, policy */
+	struct tree ports_tree;
+	struct tree locations_tree;
+	uint32_t policy_count; /* number of ports that have a policy */
+	struct tree policies_tree;
+
+	struct table parties;
+	uint32_t *party_order; /* indexes of parties, in order of key */
+	uint32_t *party_rank;  /* each party's position in order of key */
+	struct tree parties_tree;
+	uint32_t keys_version; /* grows when a key changes; never rolled back */
+	struct table registrations; /* aircraft (aircraft.h) */
+	uint32_t described_count;   /* registrations with a class and a mass */
+
+	uint32_t node_count;
+	struct contract_node *nodes; /* the network's nodes, sorted by key */
+	struct hash nodes_hash;
+	struct protocol protocol;
+	struct epoch epoch; /* since 0: the first, of the engine `chain` */
+	struct engine_plan engine_plan;
+	struct pause pause;
+	/* Number of the authority's keys that must sign (0 means 1), and the
+	 * operations that wait for more signatures, oldest first. */
+	uint32_t approvals_needed;
+	uint32_t approval_count;
+	struct approval approvals[APPROVALS_WAITING_MAX];
+
+	struct table reservations;
+	struct stored_terms *terms; /* one for each entry of that table */
+	struct table aircraft;
+	uint32_t deadline_count;
+	struct deadline *deadlines; /* binary heap, earliest deadline first */
+
+	struct tree waiting_tree; /* hashes of the ports' waiting lists */
+	uint32_t waiting_count;
+	uint32_t effort;   /* expensive steps in this block, up to EFFORT_MAX */
+	uint32_t lines;    /* statement lines in this block, up to DUES_MAX */
+	size_t rules_work; /* application.h; no rollback restores it */
+	size_t work;       /* all other work of this transaction (work.h) */
+	/* Ports with windows freed since waiting lists were served. */
+	uint32_t freed_count;
+	struct freed *freed; /* a port is there once at most */
+
+	struct table replay_cache;
+	struct table senders;
+	/* Expired transactions were removed up to this time / REPLAY_SLOT_MS.
+	 */
+	uint64_t replay_swept;
+	struct replay_slot replay_slots[REPLAY_SLOTS];
+	struct tree replay_tree;
+};
+
+/* Count work of the present transaction. The counter is no part of the ledger,
+ * so code that only reads the state counts, too. */
+static inline void work_add(const struct state *state, size_t steps)
+{
+	((struct state *)state)->work += steps;
+}
+static inline struct view name_view(const struct name *name)
+{
+	return view_of(name->text, name->size);
+}
+
+/* Return the port at this position in order of name. */
+static inline struct port *port_ranked(const struct state *state, uint32_t rank)
+{
+	CHECK(rank < state->port_count);
+	return &state->ports[state->port_order[rank]];
+}
+
+static inline void set_u32(struct state *state, uint32_t *at, uint32_t value)
+{
+	arena_touch(state->arena, at, sizeof(*at));
+	*at = value;
+}
+
+/* Return the reservation at a valid index. Unlike table_at, this does not check
+ * that the entry is live, which would cost a cache miss in each search step.
+ * Every search comes here, so this is where its work is counted. */
+static inline struct reservation *reservation_at(
+	const struct state *state, uint32_t index)
+{
+	CHECK(index < state->reservations.used_max);
+	work_add(state, WORK_VISIT);
+	return (struct reservation *)(void *)state->reservations.records +
+	       index;
+}
+
+static inline bool cause_is_by(const struct cause *cause, uint32_t party)
+{
+	return cause->kind != 0 && cause->signer == party;
+}
+
+#endif

@@ -1,0 +1,85 @@
+/* contract/state/location.c -- the locations of the ports.
+ *
+ * Maps show them, and they decide when a port has daylight.
+ */
+#include "contract/state/location.h"
+
+#include "base/check.h"
+
+void location_set(struct state *state, uint32_t port, uint64_t latitude,
+	uint64_t longitude)
+{
+	struct port *self = &state->ports[port];
+
+	if (!self->is_located) {
+		arena_touch(state->arena, &self->is_located,
+			sizeof(self->is_located));
+		self->is_located = true;
+	}
+	set_u32(state, &self->latitude, (uint32_t)latitude);
+	set_u32(state, &self->longitude, (uint32_t)longitude);
+	tree_mark(&state->locations_tree, self->rank);
+}
+
+bool state_location_at(
+	const struct state *state, size_t index, struct record_location *out)
+{
+	const struct port *port = port_ranked(state, (uint32_t)index);
+
+	*out = (struct record_location){
+		.port = name_view(&port->name),
+		.latitude = port->latitude,
+		.longitude = port->longitude,
+	};
+	return port->is_located;
+}
+
+struct hash locations_root(struct state *state)
+{
+	uint32_t at;
+
+	for (uint32_t from = 0;
+		tree_next_marked(&state->locations_tree, from, &at);
+		from = at + 1) {
+		struct record_location record;
+		uint8_t bytes[RECORD_LOCATION_BYTES_MAX];
+		struct hash leaf = {{0}};
+
+		if (state_location_at(state, at, &record)) {
+			size_t size = record_location_encode(
+				bytes, sizeof(bytes), &record);
+			CHECK(size > 0);
+			leaf = merkle_leaf(view_of(bytes, size));
+		}
+		tree_set(&state->locations_tree, at, &leaf);
+	}
+	return tree_root(&state->locations_tree);
+}
+
+void record_of_locations(
+	const struct state *state, struct record_locations *out)
+{
+	out->ports_count = 0;
+	for (uint32_t i = 0; i < state->port_count; i++)
+		out->ports_count += state_location_at(
+			state, i, &out->ports[out->ports_count]);
+}
+
+enum err state_add_locations(
+	struct state *state, const struct record_locations *record)
+{
+	size_t next = 0;
+
+	for (size_t i = 0; i < record->ports_count; i++) {
+		const struct record_location *location = &record->ports[i];
+		size_t rank;
+
+		if (!state_port_find(state, location->port, &rank) ||
+			rank < next)
+			return ERR_ENCODING;
+		location_set(state, state->port_order[rank], location->latitude,
+			location->longitude);
+		next = rank + 1;
+	}
+	return ERR_OK;
+}

@@ -1,0 +1,22 @@
+/* contract/state/location.h -- the locations of the ports.
+ *
+ * For shared/contract only; state.h has the query for other folders.
+ */
+#ifndef PERCH_CONTRACT_STATE_LOCATION_H
+#define PERCH_CONTRACT_STATE_LOCATION_H
+
+#include "contract/state/layout.h"
+
+void location_set(struct state *state, uint32_t port, uint64_t latitude,
+	uint64_t longitude);
+/* Return the Merkle root over the locations of all ports, in order of name. The
+ * leaf of a port without a location is zero. */
+struct hash locations_root(struct state *state);
+void record_of_locations(
+	const struct state *state, struct record_locations *out);
+/* Load the locations of a snapshot, after all its ports. ERR_ENCODING: a port
+ * is unknown, or they are not in order of name. */
+MUST_CHECK enum err state_add_locations(
+	struct state *state, const struct record_locations *record);
+
+#endif

@@ -1,0 +1,31 @@
+/* contract/state/pad.h -- when a pad can be used: its closures, and the
+ * port's report that it is unusable now.
+ */
+#ifndef PERCH_CONTRACT_STATE_PAD_H
+#define PERCH_CONTRACT_STATE_PAD_H
+
+#include "contract/state/layout.h"
+
+/* Return the index of a closure in pad.closures. */
+size_t closure_index(bool by_authority, bool is_planned);
+/* Return the index of the signer's own closure. */
+size_t closure_of_signer(const struct op_context *context, bool is_planned);
+
+/* Return the end of a closure that overlaps [from, until), or 0. */
+time_ms pad_closed_until(const struct pad *pad, time_ms from, time_ms until);
+/* True if the pad is open, with no closure, in the whole of [from, until). */
+bool pad_is_open(const struct pad *pad, time_ms from, time_ms until);
+/* True if the port reports that the pad cannot be used at this time. */
+bool pad_is_unusable(const struct pad *pad, time_ms now);
+/* True if the port can give a clearance on the pad now: it is neither unusable
+ * nor blocked, and its controller is not suspended. */
+bool pad_is_in_service(const struct state *state, uint32_t port, uint8_t pad);
+
+/* Keep the approach of a pad for a take-off whose reservation has moved away.
+ * `until`: the end of its clearance, or 0 when the take-off is reported. */
+void pad_set_departing(
+	struct state *state, uint32_t port, uint8_t pad, time_ms until);
+/* True if such a take-off can happen in this pad group. */
+bool group_has_departing(const struct port *port, uint8_t group, time_ms now);
+
+#endif

@@ -1,0 +1,35 @@
+/* contract/state/party.c -- finds parties, and counts their emergencies. */
+#include "contract/state/party.h"
+
+#include "contract/state/mark.h"
+
+enum refusal party_find_operator(
+	const struct state *state, struct view key, uint32_t *party)
+{
+	*party = TABLE_NONE;
+	if (key.size == 0)
+		return REFUSAL_GRANTED;
+	if (key.size != KEY_SIZE)
+		return REFUSAL_MALFORMED;
+
+	*party = table_find(&state->parties, key.data);
+	if (*party == TABLE_NONE)
+		return REFUSAL_UNKNOWN_PARTY;
+	return state_party_at(state, *party)->role == ROLE_OPERATOR
+		       ? REFUSAL_GRANTED
+		       : REFUSAL_ROLE;
+}
+
+bool is_by_authority(const struct op_context *context)
+{
+	return state_party_at(context->state, context->party)->role ==
+	       ROLE_AUTHORITY;
+}
+
+void party_count_emergency(struct state *state, uint32_t index)
+{
+	struct party *party = state_party_at(state, index);
+
+	set_u32(state, &party->emergencies, party->emergencies + 1);
+	mark_party(state, index);
+}

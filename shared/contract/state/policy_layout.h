@@ -1,0 +1,86 @@
+/* contract/state/policy_layout.h -- the policies of the ports, as a state keeps
+ * them.
+ *
+ * For shared/contract only. Each port has room for a whole policy, so no port
+ * can take the room of another. That memory is first used when a port sets a
+ * part of its policy.
+ */
+#ifndef PERCH_CONTRACT_STATE_POLICY_LAYOUT_H
+#define PERCH_CONTRACT_STATE_POLICY_LAYOUT_H
+
+#include "contract/policy/holidays.h"
+#include "contract/policy/opening_hours.h"
+#include "contract/state/layout.h"
+
+enum {
+	CLAUSE_LISTS = 3, /* one for each enum expression_use */
+	CLAUSE_LIST_MAX = POLICY_RECORD_RULES_MAX, /* the longest one */
+	PORT_HOURS_MAX = POLICY_RECORD_HOURS_MAX,
+	PORT_CLAUSES_MAX = POLICY_RECORD_RULES_MAX + POLICY_RECORD_PRICES_MAX +
+			   PORT_HOURS_MAX,
+	WEEK_USERS_MAX = RECORD_USAGE_IN_WEEK_MAX,
+	PAD_ANY = UINT8_MAX,
+};
+
+/* Hours, a rule or a price, for one stretch of time. The clauses of one name
+ * and pad are a time line: they do not overlap, so a decision needs only `time`
+ * to find the one that applies. The members that it reads come first. */
+struct port_clause {
+	struct period time; /* when it applies */
+	uint8_t pad;        /* index, or PAD_ANY */
+	bool by_authority, is_hours;
+	uint8_t opening; /* hours: their position in policy.openings */
+	uint32_t reads;  /* the fields of `expression`, and hours_fields */
+	struct expression expression; /* hours: their condition, if any */
+	time_ms planned; /* the start that it was set for, if in the future */
+	struct name name, currency;
+	uint16_t source_size, text_size, text_ja_size;
+	char source[EXPRESSION_BYTES_MAX], text[110], text_ja[150];
+};
+
+/* The rules of a port, or its prices. `slots` has positions in policy.clauses:
+ * `count` used ones in the order of clause_order, then the free ones. */
+struct clause_list {
+	uint8_t count, max;
+	uint8_t slots[CLAUSE_LIST_MAX];
+};
+
+/* Reservations that have ended in an hour or a day, for each pad. */
+struct pad_tally {
+	time_ms from; /* start of that hour or day */
+	uint32_t counts[PADS_MAX];
+};
+
+/* Ended reservations leave the state, but a limit for a day must still count
+ * them. No new reservation starts in the past, so only the present hour, day
+ * and week are kept. */
+struct usage {
+	struct pad_tally hour, day;
+	time_ms week; /* start of the week */
+	uint32_t user_count;
+	struct week_user {
+		uint32_t party;
+		time_ms time;
+	} users[WEEK_USERS_MAX];
+};
+
+struct policy {
+	uint32_t fields; /* all fields that its clauses read */
+	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
+	struct local_time local;
+	struct weather weather;
+	time_ms notice;
+	bool own_time, own_location; /* the controller has set them last */
+	struct holidays holidays[2]; /* by `by_authority` */
+	struct port_clause clauses[PORT_CLAUSES_MAX];
+	struct opening_hours openings[PORT_HOURS_MAX];
+	struct usage usage;
+};
+
+static inline const struct port_clause *policy_clause(
+	const struct policy *policy, enum expression_use use, size_t place)
+{
+	return &policy->clauses[policy->lists[use].slots[place]];
+}
+
+#endif

@@ -1,0 +1,201 @@
+/* contract/state/read.c -- queries on a state. */
+#include "contract/state/read.h"
+
+#include "base/check.h"
+#include "contract/state/node.h"
+#include "contract/state/party.h"
+#include "contract/state/record.h"
+#include "contract/state/timetable.h"
+
+struct arena *state_arena(const struct state *state)
+{
+	return state->arena;
+}
+
+uint64_t state_height(const struct state *state)
+{
+	return state->height;
+}
+
+time_ms state_time(const struct state *state)
+{
+	return state->time;
+}
+
+bool state_reservation(const struct state *state, const struct id *id,
+	struct record_reservation *out)
+{
+	uint32_t index = reservation_find(state, id);
+
+	if (index == TABLE_NONE)
+		return false;
+	record_of_reservation(state, reservation_at(state, index), out);
+	return true;
+}
+
+bool state_reservation_next(const struct state *state, uint32_t *cursor,
+	struct record_reservation *out)
+{
+	uint32_t index = table_next(&state->reservations, *cursor);
+
+	if (index == TABLE_NONE)
+		return false;
+	record_of_reservation(state, reservation_at(state, index), out);
+	*cursor = index + 1;
+	return true;
+}
+
+size_t state_live_count(const struct state *state)
+{
+	return state->reservations.count - state->waiting_count;
+}
+
+uint32_t state_keys_version(const struct state *state)
+{
+	return state->keys_version;
+}
+
+uint32_t state_party_count(const struct state *state)
+{
+	return state->parties.count;
+}
+
+struct key state_party_key(const struct state *state, uint32_t rank)
+{
+	CHECK(rank < state->parties.count);
+	return state_party_at(state, state->party_order[rank])->key;
+}
+
+bool state_party(const struct state *state, const struct key *key,
+	struct record_party *out)
+{
+	uint32_t index = table_find(&state->parties, key);
+
+	if (index == TABLE_NONE)
+		return false;
+	record_of_party(state_party_at(state, index), out);
+	return true;
+}
+
+bool state_node(const struct state *state, const struct key *key,
+	struct record_node *out)
+{
+	uint32_t place = state_node_place(state, key);
+
+	if (place == state->node_count ||
+		!key_equal(&state->nodes[place].key, key))
+		return false;
+	record_of_node(&state->nodes[place], out);
+	return true;
+}
+
+bool key_is_used(const struct state *state, const struct key *key)
+{
+	struct record_node node;
+
+	return table_find(&state->parties, key) != TABLE_NONE ||
+	       state_node(state, key, &node);
+}
+
+size_t state_node_count(const struct state *state)
+{
+	return state->node_count;
+}
+
+void state_node_at(
+	const struct state *state, size_t index, struct record_node *out)
+{
+	CHECK(index < state->node_count);
+	record_of_node(&state->nodes[index], out);
+}
+
+size_t state_port_count(const struct state *state)
+{
+	return state->port_count;
+}
+
+void state_port_at(
+	const struct state *state, size_t index, struct record_port *out)
+{
+	record_of_port(port_ranked(state, (uint32_t)index), out);
+}
+
+/* A cursor in a port's timetable is the next (start, pad) to look for. It is
+ * unique, because no two reservations of a pad group start together. */
+enum { CURSOR_PADS = 32 };
+
+static uint64_t cursor_of(const struct reservation *reservation)
+{
+	return (uint64_t)reservation->start * CURSOR_PADS + reservation->pad;
+}
+
+/* True if the timetable has this reservation: it ends after `from`, or its
+ * aircraft is on the pad or may be on its way. */
+static bool is_in_timetable(const struct reservation *self, time_ms from)
+{
+	return self->end > from || reservation_on_pad(self) ||
+	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0;
+}
+
+/* Return the first reservation of a group that is in the timetable and not
+ * before the cursor, or NULL. */
+static const struct reservation *group_next(const struct state *state,
+	const struct group *group, time_ms from, uint64_t cursor)
+{
+	uint32_t place =
+		group_place(state, group, (time_ms)(cursor / CURSOR_PADS));
+
+	for (; place < group->count; place++) {
+		const struct reservation *at =
+			reservation_at(state, group_at(state, group, place));
+
+		if (cursor_of(at) >= cursor && is_in_timetable(at, from))
+			return at;
+	}
+	return NULL;
+}
+
+bool state_timetable_next(const struct state *state, size_t port, time_ms from,
+	uint64_t *cursor, struct record_reservation *out)
+{
+	const struct port *at = port_ranked(state, (uint32_t)port);
+	const struct reservation *best = NULL;
+
+	for (size_t i = 0; i < at->group_count; i++) {
+		const struct reservation *next =
+			group_next(state, &at->groups[i], from, *cursor);
+
+		if (next != NULL &&
+			(best == NULL || cursor_of(next) < cursor_of(best)))
+			best = next;
+	}
+	if (best == NULL)
+		return false;
+	*cursor = cursor_of(best) + 1;
+	record_of_reservation(state, best, out);
+	return true;
+}
+
+bool state_group_next(const struct state *state, size_t port, size_t pad,
+	time_ms from, uint64_t *cursor, struct record_reservation *out)
+{
+	const struct port *at = port_ranked(state, (uint32_t)port);
+	uint64_t first = (uint64_t)from * CURSOR_PADS;
+	const struct reservation *next =
+		group_next(state, &at->groups[at->pads[pad].group], 0,
+			*cursor > first ? *cursor : first);
+
+	if (next == NULL)
+		return false;
+	*cursor = cursor_of(next) + 1;
+	record_of_reservation(state, next, out);
+	return true;
+}
+
+bool state_may_send(const struct state *state, const struct key *wallet)
+{
+	struct record_node node;
+
+	return table_find(&state->parties, wallet) != TABLE_NONE ||
+	       state_node(state, wallet, &node);
+}

@@ -1,0 +1,142 @@
+/* contract/state/record.c -- converts between stored structs and records.
+ *
+ * Records are hashed, sent and saved in snapshots. Their views borrow from the
+ * state.
+ */
+#include "contract/state/record.h"
+
+#include "contract/state/party.h"
+
+void record_of_reservation(const struct state *state,
+	const struct reservation *reservation, struct record_reservation *out)
+{
+	const struct port *port = &state->ports[reservation->port];
+	const struct party *party = state_party_at(state, reservation->party);
+	const struct port *other = NULL;
+
+	if (reservation->alternate_port != TABLE_NONE)
+		other = &state->ports[reservation->alternate_port];
+	*out = (struct record_reservation){
+		.id = reservation->id,
+		.port = name_view(&port->name),
+		.pad = name_view(&port->pads[reservation->pad].name),
+		.start = (uint64_t)reservation->start,
+		.end = (uint64_t)reservation->end,
+		.operator_key = party->key,
+		.aircraft = name_view(&reservation->aircraft),
+		.state = reservation->state,
+		.version = reservation->version,
+		.pair = view_of(reservation->pair.bytes,
+			reservation->paired ? ID_SIZE : 0),
+		.movement = reservation->movement,
+		.height = reservation->height,
+		.place = reservation->place,
+		.until = (uint64_t)reservation->until,
+		.nonce = reservation->nonce,
+		.asked = (uint64_t)reservation->asked,
+		.tier = reservation->tier,
+		.flags = reservation->flags,
+		.commitment = view_of(reservation->commitment.bytes,
+			reservation->is_private ? HASH_SIZE : 0),
+	};
+	if (reservation->has_terms) {
+		out->terms_count = 1;
+		out->terms[0] =
+			state->terms[reservation -
+				     (const struct reservation *)(const void *)
+					     state->reservations.records]
+				.record;
+	}
+	if (other != NULL) {
+		const struct pad *pad =
+			&other->pads[reservation->alternate_pad];
+		out->alternate_port = name_view(&other->name);
+		out->alternate_pad = name_view(&pad->name);
+	}
+}
+
+static void record_closures(const struct pad *pad, struct record_pad *out)
+{
+	for (size_t i = 0; i < CLOSURES_MAX; i++) {
+		if (pad->closures[i].until == 0)
+			continue;
+		out->closures[out->closures_count++] = (struct record_closure){
+			.by_authority = (i & CLOSURE_BY_AUTHORITY) != 0,
+			.planned = (i & CLOSURE_PLANNED) != 0,
+			.from = (uint64_t)pad->closures[i].from,
+			.until = (uint64_t)pad->closures[i].until,
+		};
+	}
+}
+
+void record_of_port(const struct port *port, struct record_port *out)
+{
+	out->name = name_view(&port->name);
+	out->controller = port->controller;
+	out->lead = (uint64_t)port->lead;
+	out->before = (uint64_t)port->before;
+	out->after = (uint64_t)port->after;
+	out->duration = (uint64_t)port->duration;
+	out->hold = (uint64_t)port->hold;
+	out->no_show = (uint64_t)port->no_show;
+	out->pads_count = port->pad_count;
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct pad *pad = &port->pads[i];
+
+		out->pads[i] = (struct record_pad){
+			.name = name_view(&pad->name),
+			.group = name_view(&port->groups[pad->group].name),
+			.open = pad->open,
+			.blocked = pad->blocked,
+			.unusable = view_of(pad->unusable, pad->unusable_size),
+			.unusable_until = (uint64_t)pad->unusable_until,
+			.departing_until = (uint64_t)pad->departing_until,
+			.incursions = pad->incursions,
+		};
+		record_closures(pad, &out->pads[i]);
+	}
+}
+
+void record_of_party(const struct party *party, struct record_party *out)
+{
+	*out = (struct record_party){
+		.key = party->key,
+		.name = name_view(&party->name),
+		.role = party->role,
+		.quota = party->quota,
+		.live = party->live,
+		.up = party->up,
+		.tier = party->tier,
+		.emergencies = party->emergencies,
+	};
+}
+
+static struct view address_view(const struct address *address)
+{
+	return view_of(address->text, address->size);
+}
+
+void record_of_node(const struct contract_node *node, struct record_node *out)
+{
+	*out = (struct record_node){
+		.key = node->key,
+		.name = name_view(&node->name),
+		.role = node->role,
+		.request = address_view(&node->request),
+		.publish = address_view(&node->publish),
+		.peer = address_view(&node->peer),
+	};
+}
+
+void record_of_executed_tx(
+	const struct executed_tx *executed, struct record_executed_tx *out)
+{
+	*out = (struct record_executed_tx){
+		.wallet = executed->key.wallet,
+		.id = executed->key.id,
+		.tx = executed->tx,
+		.height = executed->height,
+		.index = executed->index,
+		.valid_until = (uint64_t)executed->valid_until,
+	};
+}

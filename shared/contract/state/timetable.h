@@ -1,0 +1,104 @@
+/* contract/state/timetable.h -- finds live reservations, and keeps their
+ * indexes.
+ *
+ * For shared/contract only. Operations change a reservation through
+ * booking/reservation.h.
+ */
+#ifndef PERCH_CONTRACT_STATE_TIMETABLE_H
+#define PERCH_CONTRACT_STATE_TIMETABLE_H
+
+#include "contract/state/layout.h"
+
+uint32_t reservation_find(const struct state *state, const struct id *id);
+/* True if the pad's group and the state have room for one more reservation. */
+bool reservation_has_room(
+	const struct state *state, uint32_t port, uint8_t pad);
+/* Assign a port's live reservations to its pad groups again, after its pads,
+ * groups or buffers have changed. The caller has saved the whole port with
+ * arena_touch. SLOT_TAKEN: *conflict now overlaps another reservation.
+ * PAD_BUSY: a group would have two clearances. FULL, WAITLIST_FULL: a group is
+ * full. */
+enum refusal reservation_regroup(
+	struct state *state, uint32_t port, uint32_t *conflict);
+
+static inline bool reservation_on_pad(const struct reservation *self)
+{
+	return self->state == RESERVATION_OCCUPIED ||
+	       self->state == RESERVATION_OVERSTAY ||
+	       (self->state == RESERVATION_CONTINGENT &&
+		       (self->flags & FLAG_ON_PAD) != 0);
+}
+
+/* Return the other half of the flight: its other reservation while that is
+ * live and names this one, or else TABLE_NONE. */
+uint32_t reservation_half(
+	const struct state *state, const struct reservation *reservation);
+
+/* Return the first reservation of an aircraft, or TABLE_NONE. aircraft_next
+ * leads to the next one. */
+uint32_t aircraft_first(const struct state *state, struct view aircraft);
+/* Name the aircraft of a reservation that had none. */
+void reservation_set_aircraft(
+	struct state *state, uint32_t index, struct view aircraft);
+
+static inline struct group *group_of(
+	const struct state *state, uint32_t port, uint8_t pad)
+{
+	struct port *at = &state->ports[port];
+
+	return &at->groups[at->pads[pad].group];
+}
+
+/* Add a waitlisted reservation to a list of `count` others, in the order of
+ * service. */
+void waiting_sort_in(const struct state *state, uint32_t *list, size_t count,
+	uint32_t index);
+uint32_t group_at(
+	const struct state *state, const struct group *group, uint32_t place);
+/* Return the position of the group's first reservation that starts at or after
+ * `start`. */
+uint32_t group_place(
+	const struct state *state, const struct group *group, time_ms start);
+
+/* The positions [first, end) in a pad group. */
+struct places {
+	uint32_t first, end;
+};
+
+/* The same as group_place, but search only these positions. */
+uint32_t group_place_in(const struct state *state, const struct group *group,
+	struct places within, time_ms start);
+
+/* Return the position of the group's first reservation that can end after
+ * `start` - `gap`. */
+uint32_t group_search_start(const struct state *state,
+	const struct group *group, time_ms start, time_ms gap);
+
+/* Return the pad and the times of a reservation. */
+static inline struct window window_of(const struct reservation *reservation)
+{
+	return (struct window){
+		.port = reservation->port,
+		.pad = reservation->pad,
+		.start = reservation->start,
+		.end = reservation->end,
+	};
+}
+
+/* Find the reservations of a pad's group that overlap a window, buffers
+ * included. Writes at most `max` indexes to `out`, and returns how many. */
+size_t window_conflicts(const struct state *state, const struct window *window,
+	uint32_t without, uint32_t *out, size_t max);
+/* Add a reservation to the counts of its pad and its group, or take it out.
+ * Its state and its flags change only between the two. */
+void timetable_count_in(struct state *state, uint32_t index);
+void timetable_count_out(struct state *state, uint32_t index);
+
+/* Enter `self`, the reservation at this index, into all indexes, or remove it
+ * from them. Its pad, window and aircraft change only between the two. */
+void timetable_add(
+	struct state *state, uint32_t index, struct reservation *self);
+void timetable_remove(
+	struct state *state, uint32_t index, const struct reservation *self);
+
+#endif
