@@ -26,8 +26,6 @@ TANGLED = (
     "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
     "shared/consensus/raft",
 
-    "services/sim/naive",
-
 
     "services/web", "services/airway",
 

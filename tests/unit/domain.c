@@ -12,6 +12,8 @@
 
 #include "base/random.h"
 #include "sim/naive/random_policy.h"
+#include "sim/naive/bill.h"
+#include "sim/naive/policy_check.h"
 
 enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
 

@@ -14,6 +14,8 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
+#include "sim/naive/list.h"
+#include "sim/naive/window.h"
 
 enum {
 	PAIRS = RUNS_OF(10000),

@@ -1,11 +1,12 @@
 /* sim/naive/aircraft.c -- the naive contract (naive.h): which
  * operator an aircraft belongs to.
  */
+#include "aircraft.h"
+
 #include <string.h>
 
-#include "base/check.h"
+#include "differs.h"
 #include "gen/table.h"
-#include "naive.h"
 #include "wire/aircraft_id.h"
 
 static const struct key nobody;
@@ -61,9 +62,7 @@ bool naive_share(const struct naive *naive, const char *aircraft,
 	return false;
 }
 
-/* Count the live reservations for the aircraft: those of this operator, and
- * those of others. */
-static void count_users(const struct naive *naive, const char *aircraft,
+void naive_count_users(const struct naive *naive, const char *aircraft,
 	const struct key *owner, size_t *own, size_t *others)
 {
 	*own = *others = 0;
@@ -92,162 +91,8 @@ bool naive_has_aircraft(
 	if (registration != NULL)
 		return key_equal(&registration->owner, owner) ||
 		       key_equal(&registration->hirer, owner);
-	count_users(naive, aircraft, owner, &own, &others);
+	naive_count_users(naive, aircraft, owner, &own, &others);
 	return own > 0 || others == 0;
-}
-
-/* Return the reservation with the lowest id of those that another operator has
- * for this aircraft, and that can be cancelled; or NULL. */
-static struct naive_entry *first_to_cancel(
-	struct naive *naive, const char *aircraft, const struct key *owner)
-{
-	struct naive_entry *first = NULL;
-
-	for (size_t i = 0; i < naive->count; i++) {
-		struct naive_entry *at = &naive->list[i];
-
-		if (strcmp(at->aircraft, aircraft) == 0 &&
-			!key_equal(&at->owner, owner) &&
-			!naive_share(naive, aircraft, &at->owner, owner) &&
-			naive_can_displace(naive, at, 255) &&
-			!(at->state == RESERVATION_HELD && !at->paired &&
-				at->movement == 2 &&
-				naive_needs_landing(naive, at)) &&
-			(at->until == 0 || at->movement != 2 ||
-				at->state != RESERVATION_CONFIRMED) &&
-			(first == NULL ||
-				memcmp(&at->id, &first->id, ID_SIZE) < 0))
-			first = at;
-	}
-	return first;
-}
-
-static void cancel_others(
-	struct naive *naive, const char *aircraft, const struct key *owner)
-{
-	struct naive_entry *at;
-
-	while ((at = first_to_cancel(naive, aircraft, owner)) != NULL) {
-		naive_strand(naive, at);
-		naive_end_flight(naive, at);
-	}
-}
-
-enum refusal naive_register_aircraft(
-	struct naive *naive, const struct naive_context *context)
-{
-	const struct key *signer = &context->tx->wallet;
-	bool is_authority = context->signer->role == ROLE_AUTHORITY;
-	struct naive_registration new = {.aircraft = ""};
-	struct op_register_aircraft op;
-	size_t own, others, count = 0;
-
-	if (op_register_aircraft_decode(&op, context->body) != ERR_OK ||
-		op.aircraft.size == 0 || op.party.size % KEY_SIZE != 0)
-		return REFUSAL_MALFORMED;
-
-	memcpy(new.aircraft, op.aircraft.data, op.aircraft.size);
-	if (op.party.size > 0) {
-		memcpy(&new.owner, op.party.data, KEY_SIZE);
-		const struct record_party *party =
-			naive_party(naive, &new.owner);
-		if (party == NULL)
-			return REFUSAL_UNKNOWN_PARTY;
-		if (party->role != ROLE_OPERATOR ||
-			(!is_authority && !key_equal(&new.owner, signer)))
-			return REFUSAL_ROLE;
-	}
-
-	struct naive_registration *old =
-		naive_registration(naive, new.aircraft);
-	count_users(naive, new.aircraft, signer, &own, &others);
-	if (!is_authority &&
-		(old != NULL ? !key_equal(&old->owner, signer) : others > 0))
-		return REFUSAL_AIRCRAFT_TAKEN;
-	if (!is_authority && op.party.size == 0 && old != NULL &&
-		!key_equal(&old->hirer, &nobody))
-		return REFUSAL_AIRCRAFT_TAKEN;
-	if (!is_authority && op.party.size == 0 && old != NULL &&
-		old->by_authority)
-		return REFUSAL_AUTHORITY_MASS;
-	if (old != NULL && !key_equal(&old->owner, &new.owner))
-		old->hirer = nobody;
-	if (old != NULL &&
-		(key_equal(&old->owner, &new.owner) || old->by_authority)) {
-		old->owner = new.owner;
-		new = *old; /* the description stays */
-	}
-	if (old != NULL)
-		*old = naive->registrations[--naive->registration_count];
-	if (op.party.size == 0)
-		return REFUSAL_GRANTED;
-
-	for (size_t i = 0; i < naive->registration_count; i++)
-		count += key_equal(&naive->registrations[i].owner, &new.owner);
-	CHECK(count < 256 && naive->registration_count < NAIVE_AIRCRAFT);
-	naive->registrations[naive->registration_count++] = new;
-
-	if (is_authority)
-		cancel_others(naive, new.aircraft, &new.owner);
-	return REFUSAL_GRANTED;
-}
-
-enum refusal naive_lend_aircraft(
-	struct naive *naive, const struct naive_context *context)
-{
-	const struct key *signer = &context->tx->wallet;
-	struct op_lend_aircraft op;
-	struct key hirer = *signer;
-	char aircraft[33] = "";
-
-	if (op_lend_aircraft_decode(&op, context->body) != ERR_OK ||
-		op.party.size % KEY_SIZE != 0)
-		return REFUSAL_MALFORMED;
-	if (op.party.size > 0)
-		memcpy(&hirer, op.party.data, KEY_SIZE);
-	if (naive_party(naive, &hirer) == NULL)
-		return REFUSAL_UNKNOWN_PARTY;
-	if (naive_party(naive, &hirer)->role != ROLE_OPERATOR)
-		return REFUSAL_ROLE;
-
-	if (op.aircraft.size > 0)
-		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
-	struct naive_registration *own = naive_registration(naive, aircraft);
-	if (own == NULL)
-		return REFUSAL_UNREGISTERED;
-	if (!key_equal(&own->owner, signer))
-		return REFUSAL_AIRCRAFT_TAKEN;
-
-	own->hirer = key_equal(&hirer, signer) ? nobody : hirer;
-	cancel_others(naive, aircraft, signer);
-	return REFUSAL_GRANTED;
-}
-
-enum refusal naive_describe_aircraft(
-	struct naive *naive, const struct naive_context *context)
-{
-	struct op_describe_aircraft op;
-	char aircraft[33] = "";
-	if (op_describe_aircraft_decode(&op, context->body) != ERR_OK ||
-		op.mass == 0)
-		return REFUSAL_MALFORMED;
-	if (op.aircraft.size > 0)
-		memcpy(aircraft, op.aircraft.data, op.aircraft.size);
-	struct naive_registration *own = naive_registration(naive, aircraft);
-	if (own == NULL)
-		return REFUSAL_UNREGISTERED;
-	if (context->signer->role != ROLE_AUTHORITY &&
-		!key_equal(&own->owner, &context->tx->wallet))
-		return REFUSAL_AIRCRAFT_TAKEN;
-	if (context->signer->role == ROLE_AUTHORITY)
-		own->by_authority = true;
-	else if (own->by_authority &&
-		 (own->mass != op.mass ||
-			 own->aircraft_class != op.aircraft_class))
-		return REFUSAL_AUTHORITY_MASS;
-	own->aircraft_class = op.aircraft_class;
-	own->mass = op.mass;
-	return REFUSAL_GRANTED;
 }
 
 static bool description_differs(struct naive *naive, const struct state *state,

@@ -1,12 +1,16 @@
 /* sim/naive/bill.c -- the naive contract (naive.h): what is due for a
  * window that is left.
  */
+#include "bill.h"
+
 #include <string.h>
 
+#include "differs.h"
+#include "flight.h"
 #include "gen/table.h"
-#include "naive.h"
-
-enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE };
+#include "list.h"
+#include "rate.h"
+#include "units.h"
 
 void naive_cut(struct naive *naive, struct naive_entry *entry, time_ms until)
 {

@@ -1,12 +1,12 @@
 /* sim/naive/calendar.c -- the naive contract (naive.h): the local
  * time of a port, with the calendar of the C library.
  */
+#include "calendar.h"
+
 #include <time.h>
 
 #include "base/check.h"
-#include "naive.h"
-
-enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
+#include "units.h"
 
 /* Return what the port's clock shows, in ms since 1970. */
 static time_ms shown(const struct naive_site *site, time_ms at)

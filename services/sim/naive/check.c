@@ -1,21 +1,20 @@
 /* sim/naive/check.c -- compares the ledger's receipts and states with
  * those of the naive contract.
  */
+#include "check.h"
+
 #include <stdio.h>
 #include <string.h>
 
-#include "naive.h"
-
-bool naive_differs(
-	struct naive *naive, const char *what, uint64_t own, uint64_t ledger)
-{
-	if (own != ledger)
-		snprintf(naive->why, sizeof(naive->why),
-			"%s: the naive contract says %llu, the ledger %llu",
-			what, (unsigned long long)own,
-			(unsigned long long)ledger);
-	return own != ledger;
-}
+#include "aircraft.h"
+#include "bill.h"
+#include "differs.h"
+#include "governance.h"
+#include "list.h"
+#include "pause.h"
+#include "policy_check.h"
+#include "time_line.h"
+#include "window.h"
 
 /* ---- comparison of receipts ---- */
 

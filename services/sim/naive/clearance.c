@@ -3,9 +3,15 @@
  */
 #include <string.h>
 
-#include "base/check.h"
+#include "aircraft.h"
+#include "bill.h"
+#include "change.h"
+#include "decide.h"
+#include "flight.h"
 #include "gen/table.h"
-#include "naive.h"
+#include "list.h"
+#include "pause.h"
+#include "window.h"
 #include "wire/aircraft_id.h"
 
 static bool has_aircraft(const struct naive_entry *entry, struct view aircraft)

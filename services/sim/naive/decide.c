@@ -1,12 +1,17 @@
 /* sim/naive/decide.c -- the naive contract (naive.h): the fields of a
  * reservation, and the decisions of a port's rules and prices.
  */
+#include "decide.h"
+
 #include <string.h>
 
+#include "aircraft.h"
 #include "base/check.h"
-#include "naive.h"
+#include "calendar.h"
+#include "hours.h"
+#include "list.h"
+#include "units.h"
 
-enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
 #define PRICE_MAX INT64_C(100000000000)
 
 /* ---- reservations that have ended ---- */

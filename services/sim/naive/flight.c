@@ -1,13 +1,13 @@
-/* sim/naive/flight.c -- the naive contract (naive.h): links a
- * take-off with its landing, and has the operations join, split and
- * terminate.
+/* sim/naive/flight.c -- the naive contract (naive.h): links a take-off with its
+ * landing.
  */
+#include "flight.h"
+
 #include <string.h>
 
-#include "gen/table.h"
-#include "naive.h"
-
-enum { DAY = 24 * 3600 * 1000 };
+#include "aircraft.h"
+#include "list.h"
+#include "units.h"
 
 /* True if `at` is a planned use of the same aircraft by the same operator. */
 static bool is_planned_with(
@@ -339,155 +339,9 @@ void naive_link(struct naive_entry *a, struct naive_entry *b)
 	b->pair = a->id;
 }
 
-struct naive_entry *naive_fly_on(
-	struct naive *naive, struct naive_entry *landing)
-{
-	struct naive_entry *departure = naive_pair(naive, landing);
-	struct id id = landing->id;
-
-	naive_forget_left(naive, landing);
-	if (departure == NULL)
-		return landing;
-
-	departure->state = RESERVATION_CONTINGENT;
-	departure->version++;
-	departure->paired = departure->presumed = false;
-	departure->asked = 0;
-
-	time_ms end = departure->start + 1;
-	if (end < naive->now)
-		end = naive->now;
-	if (end < departure->until)
-		end = departure->until;
-	if (!departure->unreported)
-		naive_release(naive, departure);
-	else if (end < departure->end)
-		departure->end = end;
-	return naive_find(naive, &id);
-}
-
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
 {
 	naive_set(entry, RESERVATION_CONFIRMED);
 	if (entry->movement == 1)
 		entry->until = naive->now;
-}
-
-enum refusal naive_join(
-	struct naive *naive, const struct naive_context *context)
-{
-	struct op_join op;
-
-	if (op_join_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *both[2] = {
-		naive_find(naive, &op.first), naive_find(naive, &op.second)};
-	if (both[0] == NULL || both[1] == NULL)
-		return REFUSAL_UNKNOWN_RESERVATION;
-	for (size_t i = 0; i < 2; i++) {
-		if (!key_equal(&both[i]->owner, &context->tx->wallet))
-			return REFUSAL_NOT_OWNER;
-		if (both[i]->state != RESERVATION_CONFIRMED ||
-			both[i]->paired ||
-			(both[i]->airborne &&
-				!naive_is_guessed(naive, both[i])) ||
-			both[i]->unreported)
-			return REFUSAL_STATE;
-	}
-
-	bool swapped = both[1]->start < both[0]->start;
-	struct naive_entry *up = both[swapped], *down = both[!swapped];
-	struct naive_entry *named = up->aircraft[0] != '\0' ? up : down;
-	struct naive_entry *other = named == up ? down : up;
-	struct naive_window window = {
-		other->port, other->pad, other->start, other->end};
-	bool gets_name = other->aircraft[0] == '\0';
-	if (!gets_name && strcmp(up->aircraft, down->aircraft) != 0)
-		return REFUSAL_AIRCRAFT;
-	if (gets_name &&
-		!naive_has_aircraft(naive, named->aircraft, &other->owner))
-		return REFUSAL_AIRCRAFT_TAKEN;
-
-	struct naive_entry renamed = *other;
-	memcpy(renamed.aircraft, named->aircraft, sizeof(renamed.aircraft));
-	if (gets_name ? naive_busy(naive, &renamed, &window, &named->id)
-		      : naive_partner_is_busy(naive, named->aircraft,
-				&other->owner, &window, named))
-		return REFUSAL_AIRCRAFT_BUSY;
-	if (up->movement == 2 || down->movement == 1 ||
-		up->tier != down->tier || down->start - up->start < 60000 ||
-		down->start - up->end > DAY)
-		return REFUSAL_PAIR_TIME;
-
-	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
-	naive_note_void(naive, down);
-	naive_link(up, down);
-	up->movement = 1;
-	down->movement = 2;
-	up->stranded = down->stranded = false;
-	up->airborne = down->airborne = up->disputed = down->disputed = false;
-	up->version++;
-	down->version++;
-	return REFUSAL_GRANTED;
-}
-
-enum refusal naive_split(
-	struct naive *naive, const struct naive_context *context)
-{
-	struct op_split op;
-
-	if (op_split_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *a = naive_find(naive, &op.reservation);
-	if (a == NULL)
-		return REFUSAL_UNKNOWN_RESERVATION;
-	if (!key_equal(&a->owner, &context->tx->wallet))
-		return REFUSAL_NOT_OWNER;
-
-	struct naive_entry *b = naive_pair(naive, a);
-	if (b == NULL || a->state != RESERVATION_CONFIRMED ||
-		b->state != RESERVATION_CONFIRMED || a->airborne ||
-		b->airborne || a->unreported || b->unreported)
-		return REFUSAL_STATE;
-	if (a->aircraft[0] != '\0' && a->start < b->end && b->start < a->end)
-		return REFUSAL_AIRCRAFT_BUSY;
-
-	a->paired = b->paired = false;
-	a->version++;
-	b->version++;
-	return REFUSAL_GRANTED;
-}
-
-static void terminate_one(struct naive *naive, struct naive_entry *entry)
-{
-	if (naive_is_on_pad(entry))
-		naive->pads[entry->port][entry->pad].blocked = 1;
-	if (naive_is_on_pad(entry) || entry->state == RESERVATION_CONTINGENT)
-		naive_release(naive, entry);
-	else
-		naive_end(naive, entry);
-}
-
-enum refusal naive_terminate(
-	struct naive *naive, const struct naive_context *context)
-{
-	struct op_terminate op;
-
-	if (op_terminate_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *self = naive_find(naive, &op.reservation);
-	if (self == NULL)
-		return REFUSAL_UNKNOWN_RESERVATION;
-	if (naive_party(naive, &self->owner)->up && !self->airborne &&
-		!self->unreported)
-		return REFUSAL_STATE;
-
-	struct naive_entry ended = *self;
-	naive_strand(naive, self);
-	if (self->airborne)
-		naive_end_guesses(naive, self);
-	terminate_one(naive, self);
-	if (naive_pair(naive, &ended) != NULL)
-		terminate_one(naive, naive_pair(naive, &ended));
-	return REFUSAL_GRANTED;
 }

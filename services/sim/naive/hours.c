@@ -1,11 +1,15 @@
 /* sim/naive/hours.c -- the naive contract (naive.h): opening hours,
  * daylight and holidays, for one moment at a time.
  */
+#include "hours.h"
+
 #include <string.h>
 #include <time.h>
 
 #include "base/check.h"
-#include "naive.h"
+#include "calendar.h"
+#include "differs.h"
+#include "time_line.h"
 
 enum { DAY_SECONDS = 24 * 60 * 60 };
 

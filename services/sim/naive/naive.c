@@ -5,8 +5,19 @@
 
 #include <string.h>
 
+#include "aircraft.h"
 #include "base/check.h"
+#include "change.h"
+#include "check.h"
+#include "decide.h"
+#include "differs.h"
+#include "flight.h"
 #include "gen/table.h"
+#include "governance.h"
+#include "list.h"
+#include "pause.h"
+#include "serve.h"
+#include "waiting.h"
 
 void naive_start(struct naive *naive, const struct genesis *genesis,
 	const struct state_limits *limits)
@@ -25,17 +36,6 @@ void naive_start(struct naive *naive, const struct genesis *genesis,
 	memcpy(naive->locations, genesis->locations, sizeof(naive->locations));
 	for (size_t i = 0; i < NAIVE_NODES; i++)
 		naive->weights[i] = 1;
-}
-
-void naive_copy(struct naive *to, const struct naive *from)
-{
-	memcpy(to, from,
-		offsetof(struct naive, list) +
-			from->count * sizeof(from->list[0]));
-	memcpy(to->clauses, from->clauses,
-		from->clause_count * sizeof(from->clauses[0]));
-	memcpy(to->ended, from->ended,
-		from->ended_count * sizeof(from->ended[0]));
 }
 
 /* ---- changes of reservations at their deadlines ---- */

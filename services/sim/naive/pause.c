@@ -1,9 +1,11 @@
 /* sim/naive/pause.c -- the naive contract (naive.h): when time alone
  * changes a reservation, and pauses, in which the ledger made no block.
  */
-#include "naive.h"
+#include "pause.h"
 
-enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };
+#include "flight.h"
+#include "ops.h"
+#include "units.h"
 
 static time_ms usual_deadline(
 	const struct naive *naive, const struct naive_entry *entry)

@@ -1,13 +1,19 @@
 /* sim/naive/policy_check.c -- compares what the ledger says about
  * rules, prices and free slots with the naive contract.
  */
+#include "policy_check.h"
+
 #include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
-#include "naive.h"
-
-enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE };
+#include "calendar.h"
+#include "decide.h"
+#include "differs.h"
+#include "hours.h"
+#include "list.h"
+#include "units.h"
+#include "window.h"
 
 static bool text_differs(
 	struct naive *naive, const char *what, const char *own, struct view got)

@@ -10,11 +10,10 @@
 #include "base/check.h"
 #include "contract/policy/policy.h"
 #include "gen/table.h"
+#include "units.h"
 
 #define PICK(source, list)                                                     \
 	(list)[draw(source, sizeof(list) / sizeof((list)[0]))]
-
-enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE, DAY = 24 * HOUR };
 
 static const char *const rules[] = {
 	"minute >= T and minute < T + 5",

@@ -4,8 +4,14 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "change.h"
+#include "decide.h"
+#include "flight.h"
 #include "gen/table.h"
-#include "naive.h"
+#include "list.h"
+#include "terms.h"
+#include "waiting.h"
+#include "window.h"
 
 static struct id id_of(const struct naive_context *context, size_t index)
 {

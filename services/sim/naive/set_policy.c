@@ -3,11 +3,13 @@
  */
 #include <string.h>
 
-#include "base/check.h"
 #include "gen/table.h"
-#include "naive.h"
+#include "hours.h"
+#include "list.h"
+#include "time_line.h"
+#include "units.h"
+#include "waiting.h"
 
-enum { MINUTE = 60 * 1000, HOUR = 60 * MINUTE };
 enum { AHEAD = 5000 }; /* the clock of a controller may be so many ms ahead */
 
 /* Find a port that the signer may change. */

@@ -5,80 +5,19 @@
 
 #include <string.h>
 
-#include "naive.h"
-
-enum { MINUTE = 60 * 1000 };
-
-static uint64_t lower(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
+#include "bill.h"
+#include "decide.h"
+#include "list.h"
+#include "rate.h"
+#include "units.h"
 
 static uint64_t total(const struct naive_entry *entry)
 {
-	return lower(PRICE_ANY,
+	return naive_lower(PRICE_ANY,
 		entry->terms.parts[0].amount + entry->terms.parts[1].amount);
 }
 
 /* ---- rates ---- */
-
-static uint64_t formulas_total(struct naive *naive,
-	const struct naive_entry *entry, time_ms time, int64_t minutes,
-	uint64_t otherwise)
-{
-	struct naive_verdict unused;
-	struct naive_sum sum;
-
-	return naive_add_prices(naive, entry, time, minutes, &sum, &unused)
-		       ? sum.amount
-		       : otherwise;
-}
-
-/* Return the price of the first so many ms by the reservation's rate. */
-static uint64_t price_of(
-	struct naive *naive, const struct naive_entry *entry, time_ms length)
-{
-	const struct naive_rate *rate = &entry->terms.rate;
-	int64_t minutes = (length + MINUTE - 1) / MINUTE;
-	int64_t more = minutes - rate->minutes;
-	uint64_t agreed = rate->agreed.amount;
-	struct naive_entry then = *entry;
-	struct naive_verdict unused;
-	struct naive_sum now;
-
-	if (length == 0 || !rate->agreed.applies)
-		return 0;
-	uint64_t price =
-		more >= 0 ? agreed + rate->hourly * (uint64_t)more / 60
-			  : rate->least + (agreed - rate->least) *
-						  (uint64_t)(minutes - 1) /
-						  (uint64_t)(rate->minutes - 1);
-
-	then.pad = rate->pad;
-	then.start = rate->start;
-	then.end = rate->start + rate->minutes * MINUTE;
-	if (minutes <= 1440 && !rate->agreed.reads_traffic &&
-		naive_add_prices(naive, &then, rate->time, rate->minutes, &now,
-			&unused) &&
-		now.amount == agreed &&
-		hash_equal(&now.formulas, &rate->agreed.formulas))
-		price = formulas_total(
-			naive, &then, rate->time, minutes, price);
-
-	if (more >= 0 ? price < agreed : price > agreed)
-		return agreed;
-	return price < rate->least ? rate->least : price;
-}
-
-uint64_t naive_cost(struct naive *naive, const struct naive_entry *entry,
-	time_ms from, time_ms until)
-{
-	time_ms shift = entry->terms.carried - entry->start;
-	uint64_t low = price_of(naive, entry, from + shift);
-	uint64_t high = price_of(naive, entry, until + shift);
-
-	return high < low ? 0 : lower(high - low, PRICE_ANY);
-}
 
 static struct naive_bid in_currency(
 	struct naive_bid bid, const struct naive_rate *rate)
@@ -105,13 +44,16 @@ static enum refusal make_rate(struct naive *naive,
 	if (!sum.applies)
 		return REFUSAL_GRANTED;
 
-	uint64_t high = formulas_total(naive, entry, naive->now, from + 60, 0);
-	uint64_t low = formulas_total(naive, entry, naive->now, from, high);
+	uint64_t high =
+		naive_formulas_total(naive, entry, naive->now, from + 60, 0);
+	uint64_t low =
+		naive_formulas_total(naive, entry, naive->now, from, high);
 	*out = (struct naive_rate){
 		.agreed = sum,
-		.least = lower(sum.amount, formulas_total(naive, entry,
-						   naive->now, 1, sum.amount)),
-		.hourly = high - lower(high, low),
+		.least = naive_lower(
+			sum.amount, naive_formulas_total(naive, entry,
+					    naive->now, 1, sum.amount)),
+		.hourly = high - naive_lower(high, low),
 		.minutes = minutes,
 		.notice = (time_ms)naive->sites[entry->port].notice,
 		.time = naive->now,
@@ -197,7 +139,7 @@ enum refusal naive_agree(struct naive *naive, struct naive_entry *entry,
 	}
 
 	begin_window(&terms, entry->end,
-		lower(terms.rate.agreed.amount, terms.rate.price_max));
+		naive_lower(terms.rate.agreed.amount, terms.rate.price_max));
 	entry->terms = terms;
 	expect_price(naive, entry, total(entry));
 	return REFUSAL_GRANTED;
@@ -221,7 +163,8 @@ bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 					       end - added->until));
 		naive_party(naive, &entry->owner)->emergencies += price > limit;
 		added->until = end;
-		added->amount = lower(before + lower(price, limit), PRICE_ANY);
+		added->amount = naive_lower(
+			before + naive_lower(price, limit), PRICE_ANY);
 	}
 	expect_price(naive, entry, added->amount - before);
 	return true;
@@ -246,7 +189,7 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	}
 
 	if (rest.price != PRICE_ANY)
-		rest.price -= lower(rest.price, total(entry));
+		rest.price -= naive_lower(rest.price, total(entry));
 	if (!naive_pay_longer(naive, entry, to->end, rest, false))
 		return REFUSAL_PRICE;
 
@@ -320,9 +263,9 @@ static void price_anew(
 		if (strcmp(old->agreed.currency, rate->agreed.currency) != 0)
 			continue;
 
-		uint64_t hourly = lower(old->hourly_max, old->hourly);
+		uint64_t hourly = naive_lower(old->hourly_max, old->hourly);
 		uint64_t price =
-			lower(old->price_max, old->agreed.amount) +
+			naive_lower(old->price_max, old->agreed.amount) +
 			by_the_hour(hourly,
 				(rate->minutes - old->minutes) * MINUTE);
 		rate->price_max = higher(rate->price_max, price);
@@ -390,12 +333,13 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	terms->backed |= entry->airborne && is_own;
 	if (terms->claimed != 0 && !terms->backed)
 		limit = 0;
-	begin_window(terms, to->end, lower(limit, price));
+	begin_window(terms, to->end, naive_lower(limit, price));
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 
 	if (!naive->is_bidding)
 		return;
 	naive_party(naive, &entry->owner)->emergencies += price > limit;
-	expect_price(naive, entry, total(entry) - lower(total(entry), refund));
+	expect_price(
+		naive, entry, total(entry) - naive_lower(total(entry), refund));
 }

@@ -4,10 +4,12 @@
  * It cuts time at every start and end, asks for each slice which clause has it,
  * and builds the port's list anew from the answers.
  */
+#include "time_line.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "naive.h"
+#include "differs.h"
 
 enum { LIST_MAX = 80 };
 

@@ -1,10 +1,13 @@
-/* sim/naive/waiting.c -- the waiting list of the naive contract. */
-#include "naive.h"
+/* sim/naive/waiting.c -- the naive contract (naive.h): the waiting lists, and
+ * which of them are to be served.
+ */
+#include "waiting.h"
 
+#include "decide.h"
 #include "gen/table.h"
+#include "list.h"
 
-static bool goes_before(
-	const struct naive_entry *a, const struct naive_entry *b)
+bool naive_goes_before(const struct naive_entry *a, const struct naive_entry *b)
 {
 	if (a->tier != b->tier)
 		return a->tier > b->tier;
@@ -12,66 +15,10 @@ static bool goes_before(
 				      : a->order < b->order;
 }
 
-static bool can_reserve(struct naive *naive, const struct naive_entry *entry,
-	const struct naive_window *window)
-{
-	return naive_party(naive, &entry->owner)->up &&
-	       entry->tier <= naive_party(naive, &entry->owner)->tier &&
-	       naive_window_check(naive, window) == REFUSAL_GRANTED &&
-	       naive_conflict(naive, window, entry) == NULL &&
-	       naive_may_book(naive, entry) &&
-	       !naive_busy(naive, entry, window, NULL) &&
-	       !naive_group_full(naive, window) &&
-	       naive_permits(naive, entry, NAIVE_RESERVE, entry->start,
-		       entry->end, NULL);
-}
-
-static bool waits_at(
-	const struct naive_entry *at, const struct naive_pads *pads)
+bool naive_waits_at(const struct naive_entry *at, const struct naive_pads *pads)
 {
 	return at->state == RESERVATION_WAITLISTED && at->port == pads->port &&
 	       pads->has[at->pad];
-}
-
-/* Go through the reservations that wait for these pads once, in order. Give
- * each its window if that is free now. */
-static void serve(struct naive *naive, const struct naive_pads *pads)
-{
-	struct naive_entry before = {.paired = false};
-
-	for (bool is_first = true;; is_first = false) {
-		struct naive_entry *next = NULL;
-
-		for (size_t i = 0; i < naive->count; i++) {
-			struct naive_entry *at = &naive->list[i];
-
-			if (waits_at(at, pads) &&
-				(is_first || goes_before(&before, at)) &&
-				(next == NULL || goes_before(at, next)))
-				next = at;
-		}
-		if (next == NULL)
-			return;
-
-		before = *next;
-		struct naive_window window = {
-			next->port, next->pad, next->start, next->end};
-		if (!can_reserve(naive, next, &window))
-			continue;
-		naive_move(naive, next, &window,
-			naive->genesis->ports[next->port].hold > 0
-				? RESERVATION_HELD
-				: RESERVATION_CONFIRMED);
-		naive_strand_new(naive, next);
-		naive_adopt(naive, next);
-	}
-}
-
-void naive_serve(struct naive *naive)
-{
-	for (size_t i = 0; i < naive->freed_count; i++)
-		serve(naive, &naive->freed[i]);
-	naive->freed_count = 0;
 }
 
 /* Return the pads of a pad's group; NAIVE_PADS: all pads of the port. */
@@ -94,7 +41,7 @@ static size_t places(const struct naive *naive, const struct naive_entry *new,
 	size_t count = 0;
 
 	for (size_t i = 0; i < naive->count; i++)
-		count += waits_at(&naive->list[i], &pads) &&
+		count += naive_waits_at(&naive->list[i], &pads) &&
 			 (owner == NULL ||
 				 key_equal(owner, &naive->list[i].owner));
 	return count;
@@ -118,9 +65,9 @@ struct naive_entry *naive_surplus(
 		for (size_t i = 0; i < naive->count; i++) {
 			struct naive_entry *at = &naive->list[i];
 
-			if (waits_at(at, &pads) &&
+			if (naive_waits_at(at, &pads) &&
 				places(naive, new, &at->owner) == many &&
-				(last == NULL || goes_before(last, at)))
+				(last == NULL || naive_goes_before(last, at)))
 				last = at;
 		}
 	}
@@ -133,7 +80,7 @@ static void note(struct naive *naive, struct naive_pads pads)
 	size_t at = 0;
 
 	for (size_t i = 0; i < naive->count; i++)
-		is_wanted |= waits_at(&naive->list[i], &pads);
+		is_wanted |= naive_waits_at(&naive->list[i], &pads);
 	if (!is_wanted)
 		return;
 
@@ -155,62 +102,6 @@ void naive_pad_freed(struct naive *naive, size_t port, size_t pad)
 void naive_port_freed(struct naive *naive, size_t port)
 {
 	note(naive, pads_of(naive, port, NAIVE_PADS));
-}
-
-/* Find the pad that an operation asks for. False: it asks for none. */
-static bool find_asked(
-	struct naive *naive, const struct op *op, struct naive_window *out)
-{
-	struct op_reserve reserve;
-	struct op_reservation any;
-	struct op_amend amend;
-	struct op_extend extend;
-	const struct naive_entry *at;
-
-	if (op->kind == OP_RESERVE)
-		return op_reserve_decode(&reserve, op->body) == ERR_OK &&
-		       naive_pad(naive, reserve.port, reserve.pad, out);
-	if (op->kind == OP_AMEND)
-		return op_amend_decode(&amend, op->body) == ERR_OK &&
-		       (at = naive_find(naive, &amend.reservation)) != NULL &&
-		       naive_pad(naive, naive->genesis->ports[at->port].name,
-			       amend.pad, out);
-
-	if (op->kind == OP_EXTEND &&
-		op_extend_decode(&extend, op->body) == ERR_OK &&
-		(at = naive_find(naive, &extend.reservation)) != NULL) {
-		*out = (struct naive_window){.port = at->port, .pad = at->pad};
-		return true;
-	}
-
-	if (op->kind != OP_RESERVATION ||
-		op_reservation_decode(&any, op->body) != ERR_OK)
-		return false;
-	for (size_t i = 0; i < naive->genesis->port_count; i++) {
-		*out = (struct naive_window){.port = i, .pad = NAIVE_PADS};
-		if (view_equal(naive->genesis->ports[i].name, any.port))
-			return true;
-	}
-	return false;
-}
-
-void naive_serve_before(struct naive *naive, const struct tx *tx)
-{
-	bool is_amended = false;
-
-	for (size_t i = 1; i < tx->ops_count; i++)
-		is_amended |= tx->ops[i].kind == OP_AMEND;
-
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		struct naive_window asked;
-
-		if (!find_asked(naive, &tx->ops[i], &asked))
-			continue;
-		if (is_amended && tx->ops[i].kind == OP_RESERVE)
-			asked.pad = NAIVE_PADS;
-		naive_pad_freed(naive, asked.port, asked.pad);
-	}
-	naive_serve(naive);
 }
 
 void naive_op_done(

@@ -1,0 +1,132 @@
+/* sim/naive/change.c -- the naive contract (naive.h): ends and moves
+ * reservations, which frees their windows for others.
+ */
+#include "change.h"
+
+#include "bill.h"
+#include "decide.h"
+#include "flight.h"
+#include "list.h"
+#include "terms.h"
+#include "waiting.h"
+#include "window.h"
+
+void naive_end(struct naive *naive, struct naive_entry *entry)
+{
+	naive_bill_end(naive, entry);
+	if (entry->state != RESERVATION_WAITLISTED)
+		naive_pad_freed(naive, entry->port, entry->pad);
+	*entry = naive->list[--naive->count];
+}
+
+void naive_release(struct naive *naive, struct naive_entry *entry)
+{
+	naive_count_end(naive, entry, RESERVATION_RELEASED);
+	naive_end(naive, entry);
+}
+
+void naive_give_up(struct naive *naive, struct naive_entry *entry)
+{
+	if (entry->state == RESERVATION_CONTINGENT)
+		naive_release(naive, entry);
+	else
+		naive_end(naive, entry);
+}
+
+void naive_end_flight(struct naive *naive, struct naive_entry *entry)
+{
+	struct naive_entry ended = *entry;
+
+	naive_end(naive, entry);
+	struct naive_entry *half = naive_pair(naive, &ended);
+	if (half != NULL)
+		naive_end(naive, half);
+}
+
+void naive_move(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *to, enum reservation_state state)
+{
+	time_ms hold = (time_ms)naive->genesis->ports[to->port].hold;
+
+	if (entry->state != RESERVATION_WAITLISTED)
+		naive_pad_freed(naive, entry->port, entry->pad);
+	if (entry->state != state || state != RESERVATION_HELD)
+		entry->until =
+			state == RESERVATION_HELD ? naive->now + hold : 0;
+	if (state == RESERVATION_HELD && entry->until > to->end)
+		entry->until = to->end;
+	entry->spared = false;
+	entry->port = to->port;
+	entry->pad = to->pad;
+	entry->start = to->start;
+	entry->end = to->end;
+	entry->asked = 0;
+	entry->state = state;
+	entry->version++;
+}
+
+bool naive_divert(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *taken)
+{
+	struct naive_window to = {entry->alternate.port, entry->alternate.pad,
+		entry->start, entry->end};
+
+	if (!entry->alternate.named ||
+		!naive_can_move(naive, entry, &to, taken) ||
+		!naive_may_move(naive, entry, &to))
+		return false;
+	naive_pay_move(naive, entry, &to);
+	entry->alternate.named = false;
+	naive_move(naive, entry, &to,
+		entry->state == RESERVATION_HELD ? RESERVATION_HELD
+						 : RESERVATION_CONFIRMED);
+	return true;
+}
+
+void naive_displace(struct naive *naive, struct naive_entry *entry,
+	const struct naive_window *taken)
+{
+	if (naive_divert(naive, entry, taken))
+		return;
+	naive_strand(naive, entry);
+	naive_end_flight(naive, entry);
+}
+
+struct naive_entry *naive_fly_on(
+	struct naive *naive, struct naive_entry *landing)
+{
+	struct naive_entry *departure = naive_pair(naive, landing);
+	struct id id = landing->id;
+
+	naive_forget_left(naive, landing);
+	if (departure == NULL)
+		return landing;
+
+	departure->state = RESERVATION_CONTINGENT;
+	departure->version++;
+	departure->paired = departure->presumed = false;
+	departure->asked = 0;
+
+	time_ms end = departure->start + 1;
+	if (end < naive->now)
+		end = naive->now;
+	if (end < departure->until)
+		end = departure->until;
+	if (!departure->unreported)
+		naive_release(naive, departure);
+	else if (end < departure->end)
+		departure->end = end;
+	return naive_find(naive, &id);
+}
+
+bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
+{
+	time_ms end = naive->now;
+
+	if (end <= entry->start)
+		end = entry->start + 1;
+	if (entry->state != RESERVATION_CONTINGENT || entry->end <= end)
+		return false;
+	entry->end = end;
+	return true;
+}

@@ -1,0 +1,253 @@
+/* sim/naive/emergency.c -- the naive contract (naive.h): go-arounds and
+ * emergencies.
+ */
+#include <string.h>
+
+#include "bill.h"
+#include "change.h"
+#include "decide.h"
+#include "flight.h"
+#include "gen/table.h"
+#include "list.h"
+#include "terms.h"
+#include "window.h"
+
+enum { EMERGENCY = 15 * 60 * 1000 };
+
+static bool is_exempt(const struct naive *naive, const struct naive_entry *self,
+	const struct naive_window *to)
+{
+	return self->state == RESERVATION_CONTINGENT &&
+	       to->port == self->port && to->end <= naive->now + EMERGENCY;
+}
+
+static bool rules_let_go_around(struct naive *naive,
+	const struct naive_context *context, const struct naive_entry *self,
+	const struct naive_window *to)
+{
+	struct naive_entry moved = naive_moved(self, to);
+	if (is_exempt(naive, self, to))
+		return true;
+	return naive_permits(naive, &moved,
+		naive_controls(naive, context, to->port) ? NAIVE_OFFER
+							 : NAIVE_MOVE,
+		to->start, to->end, NULL);
+}
+
+static bool is_calm(struct naive *naive, const struct naive_entry *entry)
+{
+	struct naive_entry landing = *entry;
+
+	landing.movement = 2;
+	return naive_permits(
+		naive, &landing, NAIVE_CLEAR, naive->now, naive->now + 1, NULL);
+}
+
+/* True if the port could clear this landing now. */
+static bool is_welcome(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_party *controller = naive_party(
+		naive, &naive->genesis->ports[entry->port].controller);
+
+	return controller != NULL && controller->up &&
+	       !naive->pads[entry->port][entry->pad].blocked &&
+	       !naive_is_unusable(naive, entry) && is_calm(naive, entry);
+}
+
+/* Go around to the alternate; with `if_calm`, only if it is welcome there. */
+static bool go_to_alternate(
+	struct naive *naive, struct naive_entry *self, bool if_calm)
+{
+	struct naive_window to = {self->alternate.port, self->alternate.pad,
+		self->start, self->end};
+
+	if (self->end - naive->now < 60000) {
+		to.start = naive->now;
+		to.end = naive->now + EMERGENCY;
+	}
+	struct naive_entry there = naive_moved(self, &to);
+	if (!self->alternate.named || (if_calm && !is_welcome(naive, &there)) ||
+		!naive_can_move(naive, self, &to, NULL) ||
+		!naive_may_move(naive, self, &to))
+		return false;
+
+	naive_pay_move(naive, self, &to);
+	self->alternate.named = false;
+	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
+	return true;
+}
+
+/* Go around to the window that the operation names. */
+static bool go_to_window(struct naive *naive,
+	const struct naive_context *context, struct naive_entry *self,
+	const struct op_go_around *op)
+{
+	struct naive_window to;
+
+	if (op->port.size == 0 || !naive_pad(naive, op->port, op->pad, &to))
+		return false;
+	to.start = (time_ms)op->start;
+	to.end = (time_ms)op->end;
+
+	/* A port's own pad is given in spite of the aircraft's other plans. */
+	bool is_busy =
+		naive_busy(naive, self, &to, naive_may_overlap(naive, self));
+	char first = self->aircraft[0];
+	if (naive_controls(naive, context, to.port))
+		self->aircraft[0] = '\0';
+	bool is_free = naive_can_move(naive, self, &to, NULL);
+	self->aircraft[0] = first;
+
+	if (to.start < naive->now || to.end < to.start + 1000 ||
+		to.end - to.start > EMERGENCY ||
+		to.end > naive->now + 2 * EMERGENCY || !is_free ||
+		!rules_let_go_around(naive, context, self, &to))
+		return false;
+
+	naive_pay_move(naive, self, &to);
+	if (is_exempt(naive, self, &to))
+		self->movement = 2;
+	naive_move(naive, self, &to,
+		is_busy ? RESERVATION_CONTINGENT : RESERVATION_CONFIRMED);
+	return true;
+}
+
+enum refusal naive_go_around(
+	struct naive *naive, const struct naive_context *context)
+{
+	bool by_port = context->signer->role == ROLE_CONTROLLER;
+	struct op_go_around op;
+
+	if (op_go_around_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (context->signer->role == ROLE_OPERATOR &&
+		!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+	if (context->signer->role == ROLE_CONTROLLER &&
+		!naive_controls(naive, context, self->port))
+		return REFUSAL_NOT_CONTROLLER;
+	if (naive_is_on_pad(self) ||
+		!(self->airborne || (self->state == RESERVATION_CLEARED &&
+					    self->movement == 2)))
+		return REFUSAL_STATE;
+	struct naive_entry *half = naive_pair(naive, self);
+	if (by_port && half != NULL && half->state == RESERVATION_CLEARED)
+		return REFUSAL_STATE;
+
+	bool delayed = by_port && !is_calm(naive, self);
+	self = naive_fly_on(naive, self);
+	self->airborne = true;
+	self->delayed |= delayed;
+
+	naive->is_bidding = !by_port;
+	naive->bid =
+		(struct naive_bid){op.price_max, op.hourly_max, op.currency};
+	if (by_port && naive->now < self->end)
+		naive_note_hindrance(naive, self);
+	if (!by_port)
+		self->terms.backed |= self->terms.was_priced;
+
+	bool has_moved = (delayed && go_to_alternate(naive, self, true)) ||
+			 go_to_window(naive, context, self, &op) ||
+			 go_to_alternate(naive, self, false);
+	if (!has_moved && self->state != RESERVATION_CONTINGENT)
+		naive_set(self, RESERVATION_CONTINGENT);
+	return REFUSAL_GRANTED;
+}
+
+static bool start_is_taken(
+	const struct naive *naive, const struct naive_window *to)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->state != RESERVATION_WAITLISTED &&
+			at->port == to->port && at->start == to->start &&
+			naive_same_group(naive, to->port, at->pad, to->pad))
+			return true;
+	}
+	return false;
+}
+
+/* True if the aircraft is in the air or on the pad, or was permitted to move in
+ * the last minutes. */
+static bool can_move(const struct naive *naive, const struct naive_entry *entry)
+{
+	bool was_cleared = entry->state != RESERVATION_HELD && entry->until > 0;
+
+	return entry->airborne || naive_is_on_pad(entry) ||
+	       (was_cleared && naive->now < entry->until + EMERGENCY);
+}
+
+/* Give the aircraft a pad, starting now. */
+static void take_pad(struct naive *naive, struct naive_entry *self,
+	const struct naive_window *wanted)
+{
+	struct naive_window to = {self->port, self->pad, 0, 0};
+
+	if (wanted != NULL &&
+		(!naive_group_full(naive, wanted) ||
+			(wanted->port == self->port &&
+				naive_same_group(naive, self->port, self->pad,
+					wanted->pad))))
+		to = *wanted;
+	to.start = naive->now;
+	while (start_is_taken(naive, &to))
+		to.start++;
+	to.end = to.start + EMERGENCY;
+
+	if (self->unreported && self->until > naive->now)
+		naive->pads[self->port][self->pad].departing_until =
+			(uint64_t)self->until;
+	self->airborne = true;
+	self->unreported = self->stranded = false;
+	self->movement = 2;
+	naive_pay_move(naive, self, &to);
+	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
+}
+
+enum refusal naive_declare_emergency(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_declare_emergency op;
+	struct naive_window wanted;
+
+	if (op_declare_emergency_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL || self->state == RESERVATION_WAITLISTED)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (!key_equal(&self->owner, &context->tx->wallet))
+		return REFUSAL_NOT_OWNER;
+	if (op.port.size > 0 && !naive_pad(naive, op.port, op.pad, &wanted))
+		return REFUSAL_UNKNOWN_PAD;
+	struct naive_entry *half = naive_pair(naive, self);
+	if (!can_move(naive, self) && (half == NULL || !can_move(naive, half)))
+		return REFUSAL_GROUNDED;
+	self = naive_fly_on(
+		naive, half != NULL && self->movement == 1 ? half : self);
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (at != self && self->aircraft[0] != '\0' &&
+			strcmp(at->aircraft, self->aircraft) == 0 &&
+			key_equal(&at->owner, &self->owner) && !at->unreported)
+			naive_stop_blocking(naive, at);
+	}
+	self->terms.backed |= self->terms.was_priced;
+	if (naive_is_on_pad(self)) {
+		naive_set(self, RESERVATION_CONTINGENT);
+		self->on_pad = true;
+		self->asked = 0;
+		self->end = self->start > naive->now ? self->start : naive->now;
+		self->end += EMERGENCY;
+	} else {
+		take_pad(naive, self, op.port.size > 0 ? &wanted : NULL);
+	}
+	context->signer->emergencies++;
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,221 @@
+/* sim/naive/governance.c -- the naive contract (naive.h): the authority's
+ * operations on parties, weights and engines.
+ */
+#include "governance.h"
+
+#include "gen/table.h"
+#include "ledger/vote.h"
+#include "list.h"
+
+enum refusal naive_set_party(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_party op;
+
+	if (op_set_party_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct record_party *party = naive_party(naive, &op.party);
+	if (party == NULL)
+		return REFUSAL_UNKNOWN_PARTY;
+	if (party->role == ROLE_AUTHORITY && op.up == 0)
+		return REFUSAL_ROLE;
+	party->quota = op.quota <= 1000000 ? op.quota : party->quota;
+	party->up = op.up <= 1 ? op.up : party->up;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_grant_tier(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_grant_tier op;
+
+	if (op_grant_tier_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	struct record_party *party = naive_party(naive, &op.party);
+	if (party == NULL)
+		return REFUSAL_UNKNOWN_PARTY;
+	party->tier = op.tier;
+	return REFUSAL_GRANTED;
+}
+
+/* Return how much weight the `most` heaviest voters have together. */
+static uint64_t heaviest(const struct naive *naive, uint64_t most)
+{
+	uint64_t sum = 0;
+	bool counted[NAIVE_NODES] = {false};
+
+	for (; most > 0; most--) {
+		size_t best = NAIVE_NODES;
+
+		for (size_t i = 0; i < naive->genesis->node_count; i++) {
+			if (naive->genesis->nodes[i].role == 2 && !counted[i] &&
+				(best == NAIVE_NODES ||
+					naive->weights[i] >
+						naive->weights[best]))
+				best = i;
+		}
+		if (best == NAIVE_NODES)
+			return sum;
+		counted[best] = true;
+		sum += naive->weights[best];
+	}
+	return sum;
+}
+
+/* Return how much more weight the voters have than three times that of the
+ * Byzantine nodes, or a large negative number if they have none. */
+static int64_t margin(const struct naive *naive)
+{
+	uint64_t all = heaviest(naive, NAIVE_NODES);
+	uint64_t lies = heaviest(naive, naive->genesis->max_faulty);
+
+	return all == 0 ? -1000000000 : (int64_t)all - 3 * (int64_t)lies;
+}
+
+/* Return the number of a voter of the genesis, or NAIVE_NODES. */
+static size_t find_voter(const struct naive *naive, const struct key *key)
+{
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		if (key_equal(&naive->genesis->nodes[i].key, key) &&
+			naive->genesis->nodes[i].role == 2)
+			return i;
+	}
+	return NAIVE_NODES;
+}
+
+enum refusal naive_set_weight(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_weight op;
+
+	if (op_set_weight_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	if (naive->epoch.engine != 2)
+		return REFUSAL_ONE_VOTE;
+	size_t at = find_voter(naive, &op.node);
+	if (at == NAIVE_NODES)
+		return REFUSAL_UNKNOWN_NODE;
+	if (naive->weight_changed)
+		return REFUSAL_MEMBERSHIP;
+	uint64_t weight = naive->weights[at];
+	int64_t before = margin(naive);
+	naive->weights[at] = op.weight;
+	if (margin(naive) <= 0 && margin(naive) < before) {
+		naive->weights[at] = weight;
+		return REFUSAL_UNBALANCED;
+	}
+	naive->weight_changed = true;
+	return REFUSAL_GRANTED;
+}
+
+/* Return the number of voters whose votes do not count. */
+static size_t count_silent(const struct naive *naive)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < naive->genesis->node_count; i++)
+		count += naive->genesis->nodes[i].role == 2 &&
+			 naive->weights[i] == 0;
+	return count;
+}
+
+enum refusal naive_slash(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_slash op;
+	struct double_signing evidence;
+	struct vote_statement first;
+
+	if (op_slash_decode(&op, context->body) != ERR_OK ||
+		context->tx->ops_count != 1)
+		return REFUSAL_MALFORMED;
+	if (naive->epoch.engine != 2)
+		return REFUSAL_ONE_VOTE;
+	if (double_signing_decode(&evidence, op.evidence) != ERR_OK ||
+		vote_statement_decode(&first, evidence.first) != ERR_OK ||
+		first.chain != 0 || first.round == 0)
+		return REFUSAL_EVIDENCE;
+	size_t at = find_voter(naive, &evidence.signer);
+	if (at == NAIVE_NODES || naive->weights[at] == 0)
+		return REFUSAL_EVIDENCE;
+	uint64_t weight = naive->weights[at];
+	int64_t before = margin(naive);
+	naive->weights[at] = 0;
+	if (count_silent(naive) > naive->genesis->max_faulty &&
+		margin(naive) <= 0 && margin(naive) < before) {
+		naive->weights[at] = weight;
+		return REFUSAL_UNBALANCED;
+	}
+	if (naive->tx_count != 1 ||
+		double_signing_verify(&evidence, &naive->genesis->network) !=
+			ERR_OK) {
+		naive->weights[at] = weight;
+		return REFUSAL_EVIDENCE;
+	}
+	return REFUSAL_GRANTED;
+}
+
+static bool has_weights(const struct naive *naive)
+{
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		if (naive->genesis->nodes[i].role == 2 &&
+			naive->weights[i] != 1)
+			return true;
+	}
+	return false;
+}
+
+struct epoch naive_next_epoch(const struct naive *naive)
+{
+	struct epoch next = {naive->plan.engine, naive->plan.height};
+
+	if (naive->height == 0 || naive->height != naive->plan.height ||
+		(next.engine != 2 && has_weights(naive)))
+		return naive->epoch;
+	for (size_t i = 0; i < naive->genesis->node_count; i++) {
+		uint64_t engines = naive->engines[i];
+
+		for (unsigned k = 0; k < next.engine; k++)
+			engines /= 2;
+		if (engines % 2 == 0)
+			return naive->epoch;
+	}
+	return next;
+}
+
+enum refusal naive_signal_engines(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_signal_engines op;
+	size_t at = 0;
+
+	if (op_signal_engines_decode(&op, context->body) != ERR_OK ||
+		op.engines == 0)
+		return REFUSAL_MALFORMED;
+	while (!key_equal(&naive->genesis->nodes[at].key, &context->tx->wallet))
+		at++;
+	naive->engines[at] = op.engines;
+	return REFUSAL_GRANTED;
+}
+
+enum refusal naive_set_engine(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_set_engine op;
+
+	if (op_set_engine_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	if (naive->epoch.engine == 1 || op.engine == 1 || op.engine > 3)
+		return REFUSAL_ENGINE;
+	if (op.engine != naive->epoch.engine) {
+		if (op.height <= naive->height)
+			return REFUSAL_PAST;
+		if (op.engine != 2 && has_weights(naive))
+			return REFUSAL_ONE_VOTE;
+		naive->plan =
+			(struct engine_plan){(uint8_t)op.engine, op.height};
+	} else {
+		naive->plan = (struct engine_plan){0, 0};
+	}
+	return REFUSAL_GRANTED;
+}

@@ -1,0 +1,12 @@
+/* sim/naive/governance.h -- the naive contract (naive.h): the authority's
+ * operations on parties, weights and engines.
+ */
+#ifndef PERCH_SIM_NAIVE_GOVERNANCE_H
+#define PERCH_SIM_NAIVE_GOVERNANCE_H
+
+#include "naive.h"
+
+/* Return the epoch of the next block. */
+struct epoch naive_next_epoch(const struct naive *naive);
+
+#endif

@@ -1,0 +1,180 @@
+/* sim/naive/list.c -- the naive contract (naive.h): finds reservations, pads
+ * and parties, and answers simple questions about them.
+ */
+#include "list.h"
+
+#include <string.h>
+
+void naive_copy(struct naive *to, const struct naive *from)
+{
+	memcpy(to, from,
+		offsetof(struct naive, list) +
+			from->count * sizeof(from->list[0]));
+	memcpy(to->clauses, from->clauses,
+		from->clause_count * sizeof(from->clauses[0]));
+	memcpy(to->ended, from->ended,
+		from->ended_count * sizeof(from->ended[0]));
+}
+
+struct record_party *naive_party(struct naive *naive, const struct key *key)
+{
+	for (size_t i = 0; i < naive->genesis->party_count; i++) {
+		if (key_equal(&naive->parties[i].key, key))
+			return &naive->parties[i];
+	}
+	return NULL;
+}
+
+bool naive_pad(const struct naive *naive, struct view port, struct view pad,
+	struct naive_window *out)
+{
+	for (size_t i = 0; i < naive->genesis->port_count; i++) {
+		const struct record_port *at = &naive->genesis->ports[i];
+
+		for (size_t k = 0; k < at->pads_count; k++) {
+			if (view_equal(at->name, port) &&
+				view_equal(at->pads[k].name, pad)) {
+				out->port = i;
+				out->pad = k;
+				return true;
+			}
+		}
+	}
+	return false;
+}
+
+struct naive_entry *naive_find(struct naive *naive, const struct id *id)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		if (id_equal(&naive->list[i].id, id))
+			return &naive->list[i];
+	}
+	return NULL;
+}
+
+struct naive_entry *naive_pair(
+	struct naive *naive, const struct naive_entry *entry)
+{
+	struct naive_entry *half =
+		entry->paired ? naive_find(naive, &entry->pair) : NULL;
+
+	return half != NULL && half->paired && id_equal(&half->pair, &entry->id)
+		       ? half
+		       : NULL;
+}
+
+struct naive_entry naive_moved(
+	const struct naive_entry *entry, const struct naive_window *to)
+{
+	struct naive_entry moved = *entry;
+	moved.port = to->port;
+	moved.pad = to->pad;
+	moved.start = to->start;
+	moved.end = to->end;
+	return moved;
+}
+
+bool naive_same_group(
+	const struct naive *naive, size_t port, size_t a, size_t b)
+{
+	const struct record_pad *pads = naive->genesis->ports[port].pads;
+
+	return view_equal(pads[a].group, pads[b].group);
+}
+
+bool naive_is_on_pad(const struct naive_entry *entry)
+{
+	return entry->state == RESERVATION_OCCUPIED ||
+	       entry->state == RESERVATION_OVERSTAY ||
+	       (entry->state == RESERVATION_CONTINGENT && entry->on_pad);
+}
+
+bool naive_is_doubtful(struct naive *naive, const struct naive_entry *entry)
+{
+	return entry->airborne && naive_pair(naive, entry) == NULL &&
+	       (entry->disputed || naive->now >= entry->end + 3600 * 1000);
+}
+
+bool naive_is_open(const struct naive *naive, const struct naive_window *window)
+{
+	const struct record_pad *pad = &naive->pads[window->port][window->pad];
+
+	for (size_t i = 0; i < 4; i++) {
+		if ((uint64_t)window->start < pad->closures[i].until &&
+			(uint64_t)window->end > pad->closures[i].from)
+			return false;
+	}
+	return pad->open != 0;
+}
+
+bool naive_is_unusable(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	const struct record_pad *pad = &naive->pads[entry->port][entry->pad];
+
+	return pad->unusable.size > 0 &&
+	       (uint64_t)naive->now < pad->unusable_until;
+}
+
+bool naive_controls(const struct naive *naive,
+	const struct naive_context *context, size_t port)
+{
+	return key_equal(
+		&naive->genesis->ports[port].controller, &context->tx->wallet);
+}
+
+bool naive_group_full(
+	const struct naive *naive, const struct naive_window *window)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		count +=
+			at->state != RESERVATION_WAITLISTED &&
+			at->port == window->port &&
+			naive_same_group(naive, at->port, at->pad, window->pad);
+	}
+	return count >= naive->limits->group_max;
+}
+
+uint64_t naive_hours(time_ms start, time_ms end)
+{
+	uint64_t hours = 0;
+
+	for (; start < end; start += 3600 * 1000)
+		hours++;
+	return hours;
+}
+
+uint64_t naive_used(const struct naive *naive, const struct key *party)
+{
+	uint64_t hours = 0;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (key_equal(&at->owner, party))
+			hours += naive_hours(at->start, at->end);
+	}
+	return hours;
+}
+
+bool naive_may_last(
+	struct naive *naive, const struct naive_entry *entry, time_ms length)
+{
+	uint64_t now = naive_hours(entry->start, entry->end);
+	uint64_t then = naive_hours(0, length);
+	uint64_t others = naive_used(naive, &entry->owner) - now;
+
+	return then <= now ||
+	       others + then <= naive_party(naive, &entry->owner)->quota;
+}
+
+void naive_set(struct naive_entry *entry, enum reservation_state state)
+{
+	entry->state = state;
+	entry->until = 0;
+	entry->version++;
+}

@@ -1,0 +1,29 @@
+/* sim/naive/pause.h -- the naive contract (naive.h): when time alone changes a
+ * reservation, and pauses, in which the ledger made no block.
+ */
+#ifndef PERCH_SIM_NAIVE_PAUSE_H
+#define PERCH_SIM_NAIVE_PAUSE_H
+
+#include "naive.h"
+
+/* True if a pad of the flight was unusable shortly before its deadline. */
+bool naive_was_hindered(
+	const struct naive *naive, const struct naive_entry *entry);
+/* The same for another deadline than its own. */
+bool naive_was_hindered_at(const struct naive *naive,
+	const struct naive_entry *entry, time_ms end);
+/* Return the time at which a reservation ends or changes without a
+ * transaction. */
+time_ms naive_deadline(
+	const struct naive *naive, const struct naive_entry *entry);
+
+/* Return the state in which a reservation ends at its deadline. */
+enum reservation_state naive_last_state(
+	const struct naive *naive, const struct naive_entry *entry);
+
+/* Notice a pause, before a block with this time begins. */
+void naive_pause(struct naive *naive, time_ms now);
+/* Return when the next block is due. */
+time_ms naive_block_due(const struct naive *naive);
+
+#endif

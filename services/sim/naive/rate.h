@@ -1,0 +1,18 @@
+/* sim/naive/rate.h -- the naive contract (naive.h): what time costs at an
+ * agreed rate.
+ */
+#ifndef PERCH_SIM_NAIVE_RATE_H
+#define PERCH_SIM_NAIVE_RATE_H
+
+#include "naive.h"
+
+/* Return what the time from `from` to `until` of a reservation costs, after the
+ * time before it. */
+uint64_t naive_cost(struct naive *naive, const struct naive_entry *entry,
+	time_ms from, time_ms until);
+uint64_t naive_lower(uint64_t a, uint64_t b);
+uint64_t naive_formulas_total(struct naive *naive,
+	const struct naive_entry *entry, time_ms time, int64_t minutes,
+	uint64_t otherwise);
+
+#endif

@@ -1,0 +1,40 @@
+/* sim/naive/window.h -- the naive contract (naive.h): whether a window is free,
+ * and whom a higher tier may displace.
+ */
+#ifndef PERCH_SIM_NAIVE_WINDOW_H
+#define PERCH_SIM_NAIVE_WINDOW_H
+
+#include "naive.h"
+
+enum refusal naive_window_check(
+	const struct naive *naive, const struct naive_window *window);
+/* True if the reservation collides with the window. A waitlisted reservation
+ * never does. */
+bool naive_collides(const struct naive *naive,
+	const struct naive_window *window, const struct naive_entry *entry);
+/* Return the first reservation (by start) that collides with the window, or
+ * NULL. Ignore the reservation `without`. */
+struct naive_entry *naive_conflict(struct naive *naive,
+	const struct naive_window *window, const struct naive_entry *without);
+/* True if the operator that shares the aircraft needs it in this window, or
+ * between that and `half`, which may be NULL. */
+bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
+	const struct key *owner, const struct naive_window *window,
+	const struct naive_entry *half);
+/* True if the operator has another reservation for the entry's aircraft, except
+ * `pair`, at the time of the window. */
+bool naive_busy(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *window, const struct id *pair);
+/* True if a reservation can move to the window `to`. `taken` is NULL or a
+ * window that must stay free. */
+bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
+	const struct naive_window *to, const struct naive_window *taken);
+/* True if a new reservation of this priority tier may displace an old one. */
+bool naive_can_displace(
+	struct naive *naive, const struct naive_entry *entry, uint64_t tier);
+/* True if a new reservation of this tier may displace all reservations that
+ * collide with its window, and these are eight at most. */
+bool naive_can_displace_all(
+	struct naive *naive, const struct naive_window *window, uint64_t tier);
+
+#endif
