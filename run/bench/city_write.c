@@ -28,7 +28,7 @@ struct writer {
 	struct replica *replica;
 	struct block_log *log;
 	const struct city *city;
-	struct outputs outputs;
+	struct replica_effects effects;
 	struct tick tick;
 	size_t sign_count;
 	/* Statements (block hash and state root) that the voter must still
@@ -154,15 +154,16 @@ static void open_writer(
 	exit(1);
 }
 
-static void queue_statement(struct writer *writer, const struct output *output)
+static void queue_statement(
+	struct writer *writer, const struct replica_effect *effect)
 {
 	CHECK(writer->sign_count < SIGNS_MAX);
 	memmove(writer->to_sign + 1, writer->to_sign,
 		writer->sign_count++ * sizeof(writer->to_sign[0]));
 	writer->to_sign[0] = (struct vote_statement){
-		.height = output->height,
-		.hash = output->hash,
-		.state_root = output->state_root,
+		.height = effect->height,
+		.hash = effect->hash,
+		.state_root = effect->state_root,
 	};
 }
 
@@ -173,35 +174,35 @@ static void sign_oldest(struct writer *writer)
 		&writer->city->genesis.network);
 
 	replica_signed(
-		writer->replica, &writer->tick, &precommit, &writer->outputs);
+		writer->replica, &writer->tick, &precommit, &writer->effects);
 }
 
-/* Carry out the replica's outputs. Then report one finished write or signature
- * to the replica, which can add outputs. Return false if there is none. */
+/* Carry out the replica's effects. Then report one finished write or signature
+ * to the replica, which can add effects. Return false if there is none. */
 static bool dispatch(struct writer *writer)
 {
 	uint64_t task = 0;
 
-	for (size_t i = 0; i < writer->outputs.count; i++) {
-		const struct output *output = &writer->outputs.items[i];
+	for (size_t i = 0; i < writer->effects.count; i++) {
+		const struct replica_effect *effect = &writer->effects.items[i];
 
-		CHECK(output->type != OUTPUT_HALT);
-		if (output->type == OUTPUT_SIGN)
-			queue_statement(writer, output);
-		if (output->type != OUTPUT_SAVE)
+		CHECK(effect->type != REPLICA_HALT);
+		if (effect->type == REPLICA_SIGN)
+			queue_statement(writer, effect);
+		if (effect->type != REPLICA_SAVE)
 			continue;
-		task = output->task;
-		for (uint32_t k = 0; k < output->block_count; k++)
+		task = effect->task;
+		for (uint32_t k = 0; k < effect->block_count; k++)
 			block_log_append(writer->log,
-				output->blocks[k].ref.header.height,
-				output->blocks[k].ref.bytes);
-		if (output->message.size > 0)
-			block_log_save_vote(writer->log, output->message);
+				effect->blocks[k].ref.header.height,
+				effect->blocks[k].ref.bytes);
+		if (effect->message.size > 0)
+			block_log_save_vote(writer->log, effect->message);
 	}
 	struct event saved = {.type = EVENT_SAVED, .saved.task = task};
 	if (task != 0)
 		replica_event(writer->replica, &writer->tick, saved,
-			&writer->outputs);
+			&writer->effects);
 	else if (writer->sign_count > 0)
 		sign_oldest(writer);
 	else
@@ -220,7 +221,7 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 	struct mempool *pool = replica_mempool(writer->replica);
 
 	set_time(writer, 0);
-	replica_start(writer->replica, &writer->tick, &writer->outputs);
+	replica_start(writer->replica, &writer->tick, &writer->effects);
 	while (dispatch(writer))
 		;
 	for (int64_t now = 1; now <= seconds; now++) {
@@ -228,7 +229,7 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 		city_fill(pool, now);
 		*txs += mempool_count(pool);
 		replica_event(writer->replica, &writer->tick,
-			(struct event){.type = EVENT_SUBMIT}, &writer->outputs);
+			(struct event){.type = EVENT_SUBMIT}, &writer->effects);
 		while (dispatch(writer))
 			;
 		CHECK(mempool_count(pool) == 0);

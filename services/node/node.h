@@ -158,9 +158,10 @@ void answer_head(struct node_chain *chain, const struct origin *origin);
 enum err serve_certificate(struct node_chain *chain, const struct query *query);
 enum err serve_change(struct node_chain *chain, const struct query *query);
 enum err serve_evidence(struct node_chain *chain, const struct query *query);
-/* Answer the queries that wait for this certificate. If output has no bytes,
+/* Answer the queries that wait for this certificate. If effect has no bytes,
  * the certificate could not be gathered, and the queries are refused. */
-void answer_certificates(struct node_chain *chain, const struct output *output);
+void answer_certificates(
+	struct node_chain *chain, const struct replica_effect *effect);
 
 /* ---- tx_status.c: the status of a transaction ---- */
 void answer_tx_status(struct node_chain *chain, const struct origin *origin,
@@ -194,7 +195,7 @@ void waiters_sweep(struct node_chain *chain, time_ms block_time);
 /* Announce the names of all topics. Call this right after the socket was
  * bound. */
 void publish_topics(struct node *node);
-void publish_block(struct node *node, const struct output *output);
+void publish_block(struct node *node, const struct replica_effect *effect);
 void publish_chain(struct node_chain *chain, uint8_t event, uint64_t height,
 	const struct hash *hash, const struct hash *parent);
 /* List the transactions of a block. publish_txs() adds their status. */

@@ -140,8 +140,8 @@ bool bug_reads_at_once(struct sim_world *world, struct sim_node *node)
 {
 	if (!bug_is_planted(world, BUG_STALE_READ))
 		return false;
-	struct output done = {
-		.type = OUTPUT_READ_DONE,
+	struct replica_effect done = {
+		.type = REPLICA_READ_DONE,
 		.task = node->read_task,
 		.ok = true,
 		.height = node->final,
@@ -229,23 +229,27 @@ bool __wrap_contract_execute(struct state *state, const struct tx_view *tx,
 /* ---- decisions of the core ---- */
 
 void __real_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct outputs *out);
+	const struct node_event *event, struct replica_effects *out);
 void __wrap_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct outputs *out);
+	const struct node_event *event, struct replica_effects *out);
 void __wrap_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct outputs *out)
+	const struct node_event *event, struct replica_effects *out)
 {
 	__real_core_answer_query(core, event, out);
 	if (planted != BUG_SIGN_ANY || event->statement == NULL)
 		return;
-	struct output *output = outputs_add(out, OUTPUT_SIGNED);
-	output->height = event->height;
-	output->hash = event->statement->hash;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_SIGNED);
+	effect->height = event->height;
+	effect->hash = event->statement->hash;
 }
 
-bool __real_core_report_saves(struct node_core *core, struct outputs *out);
-bool __wrap_core_report_saves(struct node_core *core, struct outputs *out);
-bool __wrap_core_report_saves(struct node_core *core, struct outputs *out)
+bool __real_core_report_saves(
+	struct node_core *core, struct replica_effects *out);
+bool __wrap_core_report_saves(
+	struct node_core *core, struct replica_effects *out);
+bool __wrap_core_report_saves(
+	struct node_core *core, struct replica_effects *out)
 {
 	if (planted == BUG_FORGET_SAVE)
 		core->saves_durable = core->saves_next;
@@ -265,11 +269,11 @@ static void mistake_block(struct node_core *core, struct node_event *result)
 }
 
 void __real_core_verified(struct node_core *core,
-	const struct node_event *event, struct outputs *out);
+	const struct node_event *event, struct replica_effects *out);
 void __wrap_core_verified(struct node_core *core,
-	const struct node_event *event, struct outputs *out);
+	const struct node_event *event, struct replica_effects *out);
 void __wrap_core_verified(struct node_core *core,
-	const struct node_event *event, struct outputs *out)
+	const struct node_event *event, struct replica_effects *out)
 {
 	struct node_event result = *event;
 	if (planted == BUG_ANY_SIGNATURE)

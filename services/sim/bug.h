@@ -82,7 +82,7 @@ enum bug {
 
 struct engine_ops;
 struct sim_node;
-struct output;
+struct replica_effect;
 struct packet;
 struct sim_tx;
 struct sim_world;

@@ -120,7 +120,7 @@ void disk_empty_log(struct sim_disk *disk, uint64_t height);
  * store/block_log.h does. */
 void disk_damage(struct sim_disk *disk, uint64_t height);
 /* While the node is down: remove the blocks above `height`, because the replica
- * wants to restart without them (OUTPUT_REPLAY). */
+ * wants to restart without them (REPLICA_REPLAY). */
 void disk_truncate(struct sim_disk *disk, uint64_t height);
 /* While the node is down: remove the blocks above `height`, which it never
  * executed. */

@@ -96,18 +96,19 @@ static void restore_backup(struct sim_world *world)
 	world_note(world, NULL, NOTE_ETCD_RESTORED, etcd->head, lost, 0);
 }
 
-void etcd_on_advice(struct sim_world *world, const struct output *output)
+void etcd_on_advice(
+	struct sim_world *world, const struct replica_effect *effect)
 {
 	struct sim_etcd *etcd = &world->etcd;
 	const struct sim_block *block =
-		block_store_find(&world->store, &output->hash);
-	CHECK(block && block->ref.header.height == output->height);
+		block_store_find(&world->store, &effect->hash);
+	CHECK(block && block->ref.header.height == effect->height);
 	if (!etcd->advised)
 		etcd->advised_at = etcd->head;
 	if (!etcd->advised)
 		world_plan(world, world_between(world, 0, 4000000), PLAN_ETCD,
 			0, 0);
-	if (!etcd->advised || output->height > etcd->advised->ref.header.height)
+	if (!etcd->advised || effect->height > etcd->advised->ref.header.height)
 		etcd->advised = block;
 }
 
@@ -183,25 +184,25 @@ static bool is_lost(struct sim_world *world, uint32_t node)
 }
 
 void etcd_ask(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	struct etcd_call *call =
 		block_store_alloc(&world->store, sizeof(*call));
 	memset(call, 0, sizeof(*call));
-	call->request = output->etcd;
+	call->request = effect->etcd;
 	call->node = node->number;
 	call->incarnation = node->incarnation;
 
-	if (output->etcd.put)
+	if (effect->etcd.put)
 		call->block =
-			block_store_find(&world->store, &output->etcd.next);
-	CHECK(!output->etcd.put || call->block);
+			block_store_find(&world->store, &effect->etcd.next);
+	CHECK(!effect->etcd.put || call->block);
 	if (call->block && world->lies.ways[node->number] == LIE_STATE)
 		call->block =
 			lie_chosen_block(world, node->number, call->block);
 
-	world_note(world, node, NOTE_ETCD, output->etcd.from, output->etcd.put,
-		output->etcd.lead);
+	world_note(world, node, NOTE_ETCD, effect->etcd.from, effect->etcd.put,
+		effect->etcd.lead);
 	draw_fault(world, node->number);
 	world->etcd.last[node->number] = call;
 
@@ -380,7 +381,7 @@ void etcd_answered(
 		.blocks = call->blocks,
 		.block_count = call->block_count,
 	};
-	enum err err = node_give(world, node, &event);
+	enum err err = node_step(world, node, &event);
 	if (err != ERR_OK && err != ERR_TIME)
 		world_fail(world, RESULT_WRONG,
 			"node %u refuses a block of etcd: %s", node->number,

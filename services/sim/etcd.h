@@ -12,7 +12,7 @@
 
 enum { ETCD_BLOCKS_MAX = 32768 };
 
-struct output;
+struct replica_effect;
 struct plan;
 struct sim_node;
 struct sim_world;
@@ -44,11 +44,12 @@ void etcd_begin(struct sim_world *world);
 /* Follow the next advice if the head is a block that no healthy member has: the
  * node that named it has lost its disk since. */
 void etcd_heal(struct sim_world *world);
-/* Carry out an OUTPUT_ETCD. */
+/* Carry out a REPLICA_ETCD. */
 void etcd_ask(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 /* Handle a node's report that etcd and the node have different blocks. */
-void etcd_on_advice(struct sim_world *world, const struct output *output);
+void etcd_on_advice(
+	struct sim_world *world, const struct replica_effect *effect);
 /* Handle a PLAN_ETCD: a request arrives, or has waited long enough. */
 void etcd_on_plan(struct sim_world *world, const struct plan *plan);
 /* Handle a PLAN_ANSWER: an answer arrives at its node. */

@@ -253,7 +253,7 @@ void node_start(struct sim_world *world, struct sim_node *node)
 		return;
 	}
 
-	node_give(world, node, &(struct node_event){.type = NODE_START});
+	node_step(world, node, &(struct node_event){.type = NODE_START});
 	node_load_certificates(world, node);
 	node_resubmit(world, node);
 }
@@ -296,7 +296,7 @@ void node_restart(struct sim_world *world, struct sim_node *node)
 void node_event(
 	struct sim_world *world, struct sim_node *node, struct event event)
 {
-	node_give(world, node,
+	node_step(world, node,
 		&(struct node_event){.type = NODE_ENGINE, .engine = event});
 }
 

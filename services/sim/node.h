@@ -1,7 +1,7 @@
 /* sim/node.h -- a simulated node: the loop around one replica.
  *
  * Like the I/O loop of a real node (services/node/io/io.h), it gives events to
- * the core (replica/node_core.h) and carries out its outputs. The disk, the
+ * the core (replica/node_core.h) and carries out its effects. The disk, the
  * clock and the network are simulated.
  */
 #ifndef PERCH_SIM_NODE_H
@@ -107,10 +107,10 @@ void node_start(struct sim_world *world, struct sim_node *node);
 /* Crash a node. With `kept_all`, only the process dies, and no write is
  * lost. */
 void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all);
-/* Restart the node with its log up to restart_height, after OUTPUT_REPLAY. */
+/* Restart the node with its log up to restart_height, after REPLICA_REPLAY. */
 void node_restart(struct sim_world *world, struct sim_node *node);
-/* Give an event to the node's core, and carry out the outputs. */
-enum err node_give(struct sim_world *world, struct sim_node *node,
+/* Give an event to the node's core, and carry out the effects. */
+enum err node_step(struct sim_world *world, struct sim_node *node,
 	const struct node_event *event);
 /* Give an event for the engine to the core. */
 void node_event(
@@ -137,10 +137,10 @@ int64_t node_disk_us(struct sim_world *world, const struct sim_node *node);
 void node_plan_timer(
 	struct sim_world *world, struct sim_node *node, time_ms at);
 
-/* The two halves of node_give. */
-enum err node_step(struct sim_world *world, struct sim_node *node,
+/* The two halves of node_step. */
+enum err node_begin_step(struct sim_world *world, struct sim_node *node,
 	const struct tick *tick, const struct node_event *event);
-void node_carry_out(struct sim_world *world, struct sim_node *node);
+void node_dispatch(struct sim_world *world, struct sim_node *node);
 
 void node_submit(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
@@ -159,7 +159,7 @@ void node_read(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
 /* ---- node_mine.c: mining and signatures ---- */
 void node_mine(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 /* Search a nonce with which the header meets its target. `*extra` gets the
  * extra nonce that belongs to it. */
 uint32_t node_search_nonce(
@@ -167,29 +167,29 @@ uint32_t node_search_nonce(
 void node_on_nonce(
 	struct sim_world *world, struct sim_node *node, uint64_t task);
 void node_sign(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 void node_signed(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 void node_send_vote(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 void node_precommit_query(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
 /* Handle a PACKET_PRECOMMIT or PACKET_PREVOTE. */
 void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet);
-/* Handle OUTPUT_JUSTIFIED: write the certificate of the first voting round, and
- * call node_justified when it is durable. */
+/* Handle REPLICA_JUSTIFIED: write the certificate of the first voting round,
+ * and call node_justified when it is durable. */
 void node_keep_justified(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 void node_justified(struct sim_world *world, struct sim_node *node,
 	struct view certificate);
 void node_certified(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 /* Give the certificates on disk to the replica after a restart. */
 void node_load_certificates(struct sim_world *world, struct sim_node *node);
 void node_report_fault(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 void node_read_done(struct sim_world *world, struct sim_node *node,
-	const struct output *output);
+	const struct replica_effect *effect);
 
 #endif

@@ -136,12 +136,12 @@ void node_answer_received(
 	}
 }
 
-/* Give a transaction to the core. The caller carries out the outputs. */
+/* Give a transaction to the core. The caller carries out the effects. */
 static enum err submit(struct sim_world *world, struct sim_node *node,
 	const struct tx_view *tx, bool is_local)
 {
 	struct tick tick = node_tick(world, node);
-	return node_step(world, node, &tick,
+	return node_begin_step(world, node, &tick,
 		&(struct node_event){
 			.type = NODE_SUBMIT, .tx = tx, .is_local = is_local});
 }
@@ -167,13 +167,13 @@ void node_submit(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_SUBMIT, packet->from, tx->index, err);
 	if (err != ERR_OK && err != ERR_EXISTS) {
 		answer_refused(world, node, &waiter, err);
-		node_carry_out(world, node);
+		node_dispatch(world, node);
 		return;
 	}
 
 	add_waiter(node, &waiter);
 	keep_received(world, node, tx);
-	node_carry_out(world, node);
+	node_dispatch(world, node);
 	if (err == ERR_OK)
 		plan_build(world, node);
 }
@@ -184,7 +184,7 @@ void node_forwarded(struct sim_world *world, struct sim_node *node,
 	enum err err = submit(world, node, &packet->tx->view, false);
 	world_note(world, node, NOTE_FORWARDED, packet->from, packet->tx->index,
 		err);
-	node_carry_out(world, node);
+	node_dispatch(world, node);
 	if (err == ERR_OK)
 		plan_build(world, node);
 }
@@ -226,8 +226,8 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 		.tx = &tx,
 		.is_local = true,
 	};
-	err = node_step(world, node, &tick, &event);
-	node_carry_out(world, node);
+	err = node_begin_step(world, node, &tick, &event);
+	node_dispatch(world, node);
 	if (err == ERR_OK) /* else it is no member, or reports again */
 		plan_build(world, node);
 }
@@ -240,7 +240,7 @@ void node_resubmit(struct sim_world *world, struct sim_node *node)
 	for (size_t i = 0; i < node->received_count; i++) {
 		struct sim_received one = node->received[i];
 		enum err err = submit(world, node, &one.tx->view, true);
-		node_carry_out(world, node);
+		node_dispatch(world, node);
 		/* ERR_BEHIND: the node has halted, and starts again. */
 		if (err == ERR_OK || err == ERR_EXISTS || err == ERR_BUSY ||
 			err == ERR_BEHIND)
@@ -274,22 +274,22 @@ void node_read(struct sim_world *world, struct sim_node *node,
 /* Answer a read with this node's final state. The state must include all blocks
  * that any node reported to a client as final before the read began. */
 void node_read_done(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	world_note(world, node, NOTE_READ_DONE, output->task, output->ok,
-		output->height);
+	world_note(world, node, NOTE_READ_DONE, effect->task, effect->ok,
+		effect->height);
 	for (size_t i = 0; i < node->read_count; i++) {
 		struct sim_read read = node->reads[i];
-		if (read.task != output->task)
+		if (read.task != effect->task)
 			continue;
 		node->reads[i] = node->reads[--node->read_count];
 		struct packet *packet = packet_new(
 			&world->net, PACKET_ANSWER, node->number, read.client);
 		packet->number = read.request;
-		packet->status = output->ok ? ANSWER_READ : ANSWER_REFUSED;
-		packet->err = output->ok ? ERR_OK : ERR_BEHIND;
-		if (output->ok)
-			check_read(world, node, output->height, read.floor);
+		packet->status = effect->ok ? ANSWER_READ : ANSWER_REFUSED;
+		packet->err = effect->ok ? ERR_OK : ERR_BEHIND;
+		if (effect->ok)
+			check_read(world, node, effect->height, read.floor);
 		send_answer(world, node, packet);
 		return;
 	}

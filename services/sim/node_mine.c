@@ -15,26 +15,26 @@
 #include "world.h"
 
 void node_mine(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	struct mining *mining = &node->mining;
-	mining->task = output->task;
-	mining->header_size = output->bytes.size;
-	world_note(world, node, NOTE_MINE, output->task, output->height,
-		output->bytes.size);
-	if (output->bytes.size == 0)
+	mining->task = effect->task;
+	mining->header_size = effect->bytes.size;
+	world_note(world, node, NOTE_MINE, effect->task, effect->height,
+		effect->bytes.size);
+	if (effect->bytes.size == 0)
 		return;
-	CHECK(output->bytes.size <= sizeof(mining->header));
-	memcpy(mining->header, output->bytes.data, output->bytes.size);
-	mining->field = output->field;
-	mining->bits = output->bits;
-	struct number work = work_of_bits(output->bits);
+	CHECK(effect->bytes.size <= sizeof(mining->header));
+	memcpy(mining->header, effect->bytes.data, effect->bytes.size);
+	mining->field = effect->field;
+	mining->bits = effect->bits;
+	struct number work = work_of_bits(effect->bits);
 	double chance = (double)(world_random(world, 1 << 30) + 1) / (1 << 30);
 	double seconds = -log(chance) * number_double(&work) / mining->rate;
 	if (seconds > 3600)
 		seconds = 3600;
 	node_plan(world, node, (int64_t)(seconds * 1e6), PLAN_FOUND,
-		output->task, NULL);
+		effect->task, NULL);
 }
 
 uint32_t node_search_nonce(
@@ -70,51 +70,51 @@ void node_on_nonce(
 		.extra = extra,
 		.nonce = nonce,
 	};
-	node_give(world, node, &event);
+	node_step(world, node, &event);
 }
 
 /* ---- signatures ---- */
 
 void node_sign(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	const struct sim_block *block =
-		block_store_find(&world->store, &output->hash);
+		block_store_find(&world->store, &effect->hash);
 	if (!block ||
-		!hash_equal(&block->ref.header.state_root, &output->state_root))
+		!hash_equal(&block->ref.header.state_root, &effect->state_root))
 		world_fail(world, RESULT_WRONG,
 			"node %u signs a block that nobody made", node->number);
-	world_note(world, node, NOTE_SIGN, output->height,
+	world_note(world, node, NOTE_SIGN, effect->height,
 		block ? block->number : 0, 0);
 	if (world->result == RESULT_PASSED)
 		node_plan(world, node, 0, PLAN_SIGN, 0, block);
 }
 
 void node_signed(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	const struct sim_block *block =
-		block_store_find(&world->store, &output->hash);
+		block_store_find(&world->store, &effect->hash);
 	CHECK(block);
 	check_signed(world, node, block);
 }
 
 void node_send_vote(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_node *to = node_of_key(world, &output->to);
-	enum packet_kind kind = output->type == OUTPUT_PRECOMMIT
+	const struct sim_node *to = node_of_key(world, &effect->to);
+	enum packet_kind kind = effect->type == REPLICA_PRECOMMIT
 					? PACKET_PRECOMMIT
 					: PACKET_PREVOTE;
-	if (output->type == OUTPUT_PRECOMMIT_QUERY)
+	if (effect->type == REPLICA_PRECOMMIT_QUERY)
 		kind = PACKET_PRECOMMIT_QUERY;
-	CHECK(to && output->bytes.size <= ENGINE_MESSAGE_MAX);
+	CHECK(to && effect->bytes.size <= ENGINE_MESSAGE_MAX);
 	struct packet *packet =
 		packet_new(&world->net, kind, node->number, to->number);
-	packet->number = output->height;
-	packet->message_size = output->bytes.size;
-	if (output->bytes.size > 0)
-		memcpy(packet->message, output->bytes.data, output->bytes.size);
+	packet->number = effect->height;
+	packet->message_size = effect->bytes.size;
+	if (effect->bytes.size > 0)
+		memcpy(packet->message, effect->bytes.data, effect->bytes.size);
 	net_send(world, packet);
 }
 
@@ -133,7 +133,7 @@ void node_precommit_query(struct sim_world *world, struct sim_node *node,
 		statement = statement_of(&block->ref);
 		event.statement = &statement;
 	}
-	node_give(world, node, &event);
+	node_step(world, node, &event);
 }
 
 /* Print a vote of the engine `bft`, for readers of a trace. */
@@ -172,8 +172,8 @@ void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	if (is_byzantine(world, node->number) &&
 		!is_byzantine(world, packet->from) && !world->options->by_hand)
 		lie_countersign(world, packet);
-	enum err err = node_step(world, node, &tick, &event);
-	node_carry_out(world, node);
+	enum err err = node_begin_step(world, node, &tick, &event);
+	node_dispatch(world, node);
 	if (err != ERR_OK && !is_byzantine(world, packet->from))
 		world_fail(world, RESULT_WRONG,
 			"node %u refuses a precommit of node %u: %s",
@@ -183,17 +183,17 @@ void node_receive_vote(struct sim_world *world, struct sim_node *node,
 /* Store a certificate. It is durable at once, so after a crash the node can
  * have the certificate without its block. */
 void node_certified(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	world_note(world, node, NOTE_CERTIFIED, output->height, 0, 0);
-	node->certificate = block_store_copy(&world->store, output->bytes);
+	world_note(world, node, NOTE_CERTIFIED, effect->height, 0, 0);
+	node->certificate = block_store_copy(&world->store, effect->bytes);
 }
 
 void node_keep_justified(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	struct view kept = block_store_copy(&world->store, output->bytes);
-	world_note(world, node, NOTE_JUSTIFIED, output->height, 0, 0);
+	struct view kept = block_store_copy(&world->store, effect->bytes);
+	world_note(world, node, NOTE_JUSTIFIED, effect->height, 0, 0);
 	node_plan(world, node, node_disk_us(world, node), PLAN_JUSTIFIED,
 		kept.size, kept.data);
 }
@@ -206,7 +206,7 @@ void node_justified(
 		.type = NODE_JUSTIFIED,
 		.bytes = certificate,
 	};
-	enum err err = node_give(world, node, &event);
+	enum err err = node_step(world, node, &event);
 	CHECK(err == ERR_OK);
 }
 
@@ -220,7 +220,7 @@ void node_load_certificates(struct sim_world *world, struct sim_node *node)
 		.type = NODE_CERTIFICATE,
 		.bytes = node->certificate,
 	};
-	enum err err = node_give(world, node, &event);
+	enum err err = node_step(world, node, &event);
 	CHECK(err == ERR_OK);
 }
 
@@ -243,7 +243,7 @@ static bool may_see_storm(const struct sim_world *world,
 }
 
 void node_report_fault(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	static const bool honest[ENGINE_FAULTS] = {
 		/* Faults that honest nodes can report about each other, because
@@ -254,23 +254,23 @@ void node_report_fault(struct sim_world *world, struct sim_node *node,
 		[ENGINE_FAULT_WITHHELD] = true,
 		[ENGINE_FAULT_CENSORSHIP] = true,
 	};
-	const struct sim_node *accused = node_of_key(world, &output->to);
+	const struct sim_node *accused = node_of_key(world, &effect->to);
 
-	if (output->fault == ENGINE_FAULT_ETCD && world->etcd.can_lose) {
-		etcd_on_advice(world, output);
+	if (effect->fault == ENGINE_FAULT_ETCD && world->etcd.can_lose) {
+		etcd_on_advice(world, effect);
 		return;
 	}
 
 	world_note(world, node, NOTE_BLAME, accused ? accused->number : 99,
-		output->fault, output->height);
+		effect->fault, effect->height);
 	/* With a Byzantine node, nodes can blame an honest node for any fault,
 	 * because honest nodes relay the Byzantine node's blocks. */
-	if (!honest[output->fault] && world->lies.count == 0 &&
-		(output->fault != ENGINE_FAULT_STORM ||
+	if (!honest[effect->fault] && world->lies.count == 0 &&
+		(effect->fault != ENGINE_FAULT_STORM ||
 			!may_see_storm(world, node, accused)))
 		world_fail(world, RESULT_WRONG,
 			"node %u blames node %u: %s (height %llu)",
 			node->number, accused ? accused->number : 99,
-			engine_fault_text(output->fault),
-			(unsigned long long)output->height);
+			engine_fault_text(effect->fault),
+			(unsigned long long)effect->height);
 }

@@ -50,8 +50,9 @@ static void on_timer(
 		return;
 	}
 	world_note(world, node, NOTE_TIMER, 0, 0, 0);
-	node_step(world, node, &tick, &(struct node_event){.type = NODE_TIMER});
-	node_carry_out(world, node);
+	node_begin_step(
+		world, node, &tick, &(struct node_event){.type = NODE_TIMER});
+	node_dispatch(world, node);
 	node_report_engines(world, node);
 }
 
@@ -78,7 +79,7 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 			world_chance(world, 200)))
 		return;
 
-	node_give(world, node,
+	node_step(world, node,
 		&(struct node_event){.type = NODE_SAVED, .task = task});
 	if (voted)
 		fault_on_vote(world, node);
@@ -93,7 +94,7 @@ static void on_verified(
 		event.height = node->bad->ref.header.height;
 		event.hash = node->bad->ref.hash;
 	}
-	node_give(world, node, &event);
+	node_step(world, node, &event);
 	node->bad = NULL;
 }
 
@@ -175,7 +176,7 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 		.block = &header,
 		.bytes = state->bytes,
 	};
-	node_give(world, node, &event);
+	node_step(world, node, &event);
 	node->revert_floor = UINT64_MAX;
 	world->totals.fetches++;
 }
@@ -225,7 +226,7 @@ static void on_relay(
 		.blocks = blocks,
 		.block_count = packet->block_count,
 	};
-	enum err err = node_give(world, node, &event);
+	enum err err = node_step(world, node, &event);
 	if (err == ERR_OK)
 		return;
 
@@ -288,7 +289,7 @@ void node_on_plan(
 	else if (plan->kind == PLAN_DISK)
 		on_disk(world, node);
 	else if (plan->kind == PLAN_SAVED)
-		node_give(world, node,
+		node_step(world, node,
 			&(struct node_event){
 				.type = NODE_SAVED, .task = plan->value});
 	else if (plan->kind == PLAN_VERIFIED)
@@ -300,7 +301,7 @@ void node_on_plan(
 	else if (plan->kind == PLAN_FOUND)
 		node_on_nonce(world, node, plan->value);
 	else if (plan->kind == PLAN_SIGN)
-		node_give(world, node, &(struct node_event){.type = NODE_SIGN});
+		node_step(world, node, &(struct node_event){.type = NODE_SIGN});
 	else if (plan->kind == PLAN_JUSTIFIED)
 		node_justified(world, node, view_of(plan->what, plan->value));
 	else if (plan->kind == PLAN_ANSWER)

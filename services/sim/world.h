@@ -94,7 +94,7 @@ struct sim_world {
 				do not count */
 	struct checker checker;
 	struct totals totals;
-	struct outputs outputs;
+	struct replica_effects effects;
 	enum sim_result result;
 	char why[400];
 };

@@ -33,24 +33,25 @@ void core_note_certified(struct node_core *core, uint64_t height)
 	core->certificate_count--;
 }
 
-static void ask_voters(
-	const struct node_core *core, uint64_t height, struct outputs *out)
+static void ask_voters(const struct node_core *core, uint64_t height,
+	struct replica_effects *out)
 {
 	struct signers voters;
 	replica_signers(core->replica, &voters);
 	for (size_t i = 0; i < voters.count; i++) {
 		if (key_equal(&voters.keys[i], &core->config.self->key))
 			continue;
-		struct output *query = outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
+		struct replica_effect *query =
+			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
 		query->to = voters.keys[i];
 		query->height = height;
 	}
 }
 
-static bool is_certified(const struct outputs *out, uint64_t height)
+static bool is_certified(const struct replica_effects *out, uint64_t height)
 {
 	for (size_t i = 0; i < out->count; i++) {
-		if (out->items[i].type == OUTPUT_CERTIFIED &&
+		if (out->items[i].type == REPLICA_CERTIFIED &&
 			out->items[i].height == height)
 			return true;
 	}
@@ -58,7 +59,7 @@ static bool is_certified(const struct outputs *out, uint64_t height)
 }
 
 void core_certify(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	uint64_t height = event->statement->height;
 	if (find(core, height) != NULL)
@@ -66,7 +67,8 @@ void core_certify(struct node_core *core, const struct node_event *event,
 
 	struct node_certificate *waiting = find(core, 0);
 	if (waiting == NULL) {
-		struct output *refusal = outputs_add(out, OUTPUT_CERTIFIED);
+		struct replica_effect *refusal =
+			replica_effects_add(out, REPLICA_CERTIFIED);
 		refusal->height = height;
 		refusal->err = ERR_BUSY;
 		return;
@@ -91,7 +93,7 @@ void core_certify(struct node_core *core, const struct node_event *event,
 
 /* Continue with a certificate. False: it has to wait. */
 static bool go_on(struct node_core *core, struct node_certificate *waiting,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	uint64_t height = waiting->statement.height;
 	const struct tick *tick = &core->tick;
@@ -112,14 +114,14 @@ static bool go_on(struct node_core *core, struct node_certificate *waiting,
 
 	replica_certify(core->replica, tick, &waiting->statement, false, out);
 	if (!is_certified(out, height)) /* too few voters have signed in time */
-		outputs_add(out, OUTPUT_CERTIFIED)->height = height;
+		replica_effects_add(out, REPLICA_CERTIFIED)->height = height;
 	return true;
 }
 
 /* Ask the voters for their signatures at the highest height that this node has
  * signed or finalised. If a quorum has signed another block there, the replica
  * detects the contradiction (replica/precommit.c). */
-static bool compare_heads(struct node_core *core, struct outputs *out)
+static bool compare_heads(struct node_core *core, struct replica_effects *out)
 {
 	struct engine_status status;
 	if (core->tick.now < core->compare_at)
@@ -133,7 +135,7 @@ static bool compare_heads(struct node_core *core, struct outputs *out)
 	return true;
 }
 
-bool core_gather(struct node_core *core, struct outputs *out)
+bool core_gather(struct node_core *core, struct replica_effects *out)
 {
 	for (size_t i = 0;
 		i < NODE_CERTIFICATES_MAX && core->certificate_count > 0; i++) {
@@ -143,13 +145,13 @@ bool core_gather(struct node_core *core, struct outputs *out)
 	return compare_heads(core, out);
 }
 
-bool core_give_up(struct node_core *core, struct outputs *out)
+bool core_give_up(struct node_core *core, struct replica_effects *out)
 {
 	for (size_t i = 0; i < NODE_CERTIFICATES_MAX; i++) {
 		uint64_t height = core->certificates[i].statement.height;
 		if (height == 0)
 			continue;
-		outputs_add(out, OUTPUT_CERTIFIED)->height = height;
+		replica_effects_add(out, REPLICA_CERTIFIED)->height = height;
 		return true;
 	}
 	return false;

@@ -8,21 +8,23 @@
 #include "base/check.h"
 #include "contract/governance/node_change.h"
 
-struct output *outputs_add(struct outputs *out, enum output_type type)
+struct replica_effect *replica_effects_add(
+	struct replica_effects *out, enum replica_effect_type type)
 {
-	CHECK(out->count < OUTPUTS_MAX);
-	struct output *output = &out->items[out->count++];
-	memset(output, 0, sizeof(*output));
-	output->type = type;
-	return output;
+	CHECK(out->count < REPLICA_EFFECTS_MAX);
+	struct replica_effect *effect = &out->items[out->count++];
+	memset(effect, 0, sizeof(*effect));
+	effect->type = type;
+	return effect;
 }
 
-struct output *outputs_add_first(struct outputs *out, enum output_type type)
+struct replica_effect *replica_effects_add_first(
+	struct replica_effects *out, enum replica_effect_type type)
 {
-	struct output output = *outputs_add(out, type);
+	struct replica_effect effect = *replica_effects_add(out, type);
 	memmove(out->items + 1, out->items,
 		(out->count - 1) * sizeof(out->items[0]));
-	out->items[0] = output;
+	out->items[0] = effect;
 	return out->items;
 }
 
@@ -118,8 +120,8 @@ static void drop_transitions(struct replica *replica, uint64_t height)
 		replica->transitions_heights[slot] = 0;
 }
 
-static struct output *output_with(
-	struct outputs *out, const struct transitions *transitions)
+static struct replica_effect *effect_with(
+	struct replica_effects *out, const struct transitions *transitions)
 {
 	for (size_t i = 0; i < out->count; i++) {
 		if (out->items[i].transitions == transitions)
@@ -132,7 +134,7 @@ static struct output *output_with(
  * a megabyte, so take the first free one: the others then need no memory. If
  * none is free, the oldest block is reported without transitions. */
 static struct transitions *clear_transitions(
-	struct replica *replica, uint64_t height, struct outputs *out)
+	struct replica *replica, uint64_t height, struct replica_effects *out)
 {
 	uint64_t *heights = replica->transitions_heights;
 	size_t slot = 0;
@@ -141,7 +143,7 @@ static struct transitions *clear_transitions(
 	for (size_t i = 0; i < replica->config.limits.transitions_blocks; i++) {
 		bool is_free =
 			heights[i] <= replica->final &&
-			output_with(out, &replica->transitions[i]) == NULL;
+			effect_with(out, &replica->transitions[i]) == NULL;
 		if (is_free || heights[i] < heights[slot])
 			slot = i;
 		if (is_free)
@@ -149,7 +151,7 @@ static struct transitions *clear_transitions(
 	}
 
 	struct transitions *transitions = &replica->transitions[slot];
-	struct output *reported = output_with(out, transitions);
+	struct replica_effect *reported = effect_with(out, transitions);
 	if (reported != NULL)
 		reported->transitions = NULL;
 
@@ -183,13 +185,14 @@ void replica_take_snapshot(
 
 /* Report this block as the new tip. */
 static void note_tip(struct replica *replica, const struct block_ref *block,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	uint64_t height = block->header.height;
 	replica_take_snapshot(replica, block);
-	struct output *output = outputs_add(out, OUTPUT_NEW_TIP);
-	output->height = height;
-	output->block = *block;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_NEW_TIP);
+	effect->height = height;
+	effect->block = *block;
 }
 
 /* True if this key is a voter in the current state, and so is allowed to
@@ -230,7 +233,7 @@ void replica_note_change(struct replica *replica,
 }
 
 enum err replica_connect(struct replica *replica,
-	const struct engine_block *block, struct outputs *out)
+	const struct engine_block *block, struct replica_effects *out)
 {
 	struct chain_tip tip = chain_tip(replica->chain);
 	if (tip.height >= block->ref.header.height) {
@@ -309,7 +312,7 @@ static void keep(struct replica *replica, uint64_t height)
 }
 
 void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct chain_tip tip = chain_tip(replica->chain);
 	CHECK(height >= replica->final);
@@ -339,58 +342,62 @@ void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 		replica->recovery.height = 0;
 	replica->forward_at = 0;
 
-	struct output *output = outputs_add(out, OUTPUT_REVERTED);
-	output->height = height;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_REVERTED);
+	effect->height = height;
 }
 
-static void finalise_one(struct replica *replica, struct outputs *out)
+static void finalise_one(struct replica *replica, struct replica_effects *out)
 {
 	uint64_t height = replica->final;
-	struct output *output = outputs_add(out, OUTPUT_FINAL);
-	output->height = height;
-	if (replica_open_recent(replica, height, &output->block)) {
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_FINAL);
+	effect->height = height;
+	if (replica_open_recent(replica, height, &effect->block)) {
 		replica->final_head.tip.height = height;
-		replica->final_head.tip.hash = output->block.hash;
+		replica->final_head.tip.hash = effect->block.hash;
 		replica->final_head.tip.time =
-			(time_ms)output->block.header.time;
+			(time_ms)effect->block.header.time;
 		replica->final_head.state_root =
-			output->block.header.state_root;
+			effect->block.header.state_root;
 	}
 	size_t slot = find_transitions(replica, height);
 	if (slot < REPLICA_TRANSITIONS_MAX)
-		output->transitions = &replica->transitions[slot];
+		effect->transitions = &replica->transitions[slot];
 }
 
 /* Report the snapshot once its block is final. By then the block's body may
  * have left the cache, so the header was kept with the snapshot. */
-static void finalise_snapshot(struct replica *replica, struct outputs *out)
+static void finalise_snapshot(
+	struct replica *replica, struct replica_effects *out)
 {
 	uint64_t height = replica->snapshot_height;
 	if (height == 0 || height > replica->final)
 		return;
-	struct output *output = outputs_add(out, OUTPUT_SNAPSHOT);
-	output->height = height;
-	enum err err = block_open_header(&output->block,
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_SNAPSHOT);
+	effect->height = height;
+	enum err err = block_open_header(&effect->block,
 		view_of(replica->snapshot_header,
 			replica->snapshot_header_size),
 		&replica->snapshot_signature,
 		&replica->config.genesis->network);
 	CHECK(err == ERR_OK);
-	output->bytes = view_of(replica->snapshot, replica->snapshot_size);
+	effect->bytes = view_of(replica->snapshot, replica->snapshot_size);
 	replica->snapshot_height = 0;
 	replica->snapshot_is_lent = true;
 }
 
 void replica_finalise(
-	struct replica *replica, uint64_t height, struct outputs *out)
+	struct replica *replica, uint64_t height, struct replica_effects *out)
 {
 	CHECK(height <= chain_tip(replica->chain).height);
 	while (replica->final < height) {
 		replica->final++;
 		/* After a restart, thousands of blocks may become final at
-		 * once. When the outputs are half full, report only the last
+		 * once. When the effects are half full, report only the last
 		 * block: all blocks below it are final, too. */
-		if (out->count < OUTPUTS_MAX / 2 || replica->final == height)
+		if (out->count < REPLICA_EFFECTS_MAX / 2 ||
+			replica->final == height)
 			finalise_one(replica, out);
 	}
 	finalise_snapshot(replica, out);
@@ -468,7 +475,7 @@ static bool should_build(const struct replica *replica)
  * the next block. So batches grow with the load, without a timer, and a single
  * transaction never waits for others to arrive. */
 bool replica_build_block(struct replica *replica, struct engine_block *built,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct effect *wanted = &replica->wanted;
 	uint64_t height = wanted->job.height;

@@ -125,11 +125,11 @@ static void note_lost(struct replica *replica, uint64_t height)
 
 /* Persist that this node is in a new epoch. Until then, it starts the earlier
  * engine again after a crash. */
-static void save_epoch(struct replica *replica, struct outputs *out)
+static void save_epoch(struct replica *replica, struct replica_effects *out)
 {
-	struct output *output = outputs_add(out, OUTPUT_SAVE);
-	output->task = ++replica->save_task;
-	output->message = replica_keep_record(replica, view_of(NULL, 0));
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SAVE);
+	effect->task = ++replica->save_task;
+	effect->message = replica_keep_record(replica, view_of(NULL, 0));
 }
 
 /* ---- starting an engine ---- */
@@ -191,7 +191,7 @@ bool replica_engine_restore(struct replica *replica)
 	return true;
 }
 
-void replica_engine_start(struct replica *replica, struct outputs *out)
+void replica_engine_start(struct replica *replica, struct replica_effects *out)
 {
 	struct view record = view_of(replica->record, replica->record_size);
 	struct event event = {.type = EVENT_START};
@@ -240,7 +240,8 @@ static void drop_requests(struct replica *replica)
 	replica->newer.fetch_task = 0;
 }
 
-static void ask_reads_again(struct replica *replica, struct outputs *out)
+static void ask_reads_again(
+	struct replica *replica, struct replica_effects *out)
 {
 	uint64_t reads[READS_MAX];
 	size_t count = replica->read_count;
@@ -254,16 +255,18 @@ static void ask_reads_again(struct replica *replica, struct outputs *out)
 
 /* The blocks that a repair has removed were those of the earlier engine. The
  * next one needs none of them, also after a restart. */
-static void forget_lost_blocks(struct replica *replica, struct outputs *out)
+static void forget_lost_blocks(
+	struct replica *replica, struct replica_effects *out)
 {
 	if (replica->config.lost_height > replica->final &&
 		!replica->recovery.needed)
-		outputs_add(out, OUTPUT_RECOVERED)->height = replica->final;
+		replica_effects_add(out, REPLICA_RECOVERED)->height =
+			replica->final;
 	replica->config.lost_height = 0;
 }
 
 void replica_enter_epoch(
-	struct replica *replica, struct view field, struct outputs *out)
+	struct replica *replica, struct view field, struct replica_effects *out)
 {
 	struct block_ref last;
 	/* The proposer of the last block was up a moment ago. */
@@ -283,7 +286,7 @@ bool replica_epoch_ends(const struct replica *replica)
 	return state_epoch(replica->state).since != replica->epoch.since;
 }
 
-void replica_change_engine(struct replica *replica, struct outputs *out)
+void replica_change_engine(struct replica *replica, struct replica_effects *out)
 {
 	if (replica->halted || !replica_epoch_ends(replica) ||
 		replica->final != chain_tip(replica->chain).height)
@@ -358,7 +361,7 @@ bool replica_unwrap(
 
 /* Tell all members which epoch this is. One that missed the change may send
  * nothing to which this node would answer. */
-static void announce_epoch(struct replica *replica, struct outputs *out)
+static void announce_epoch(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->status;
 
@@ -373,9 +376,10 @@ static void announce_epoch(struct replica *replica, struct outputs *out)
 	for (size_t i = 0; i < status->member_count; i++) {
 		const struct key *to = &status->members[i].key;
 		if (!key_equal(to, &replica->config.self->key)) {
-			struct output *output = outputs_add(out, OUTPUT_SEND);
-			output->to = *to;
-			output->message = message;
+			struct replica_effect *effect =
+				replica_effects_add(out, REPLICA_SEND);
+			effect->to = *to;
+			effect->message = message;
 		}
 	}
 }
@@ -416,7 +420,7 @@ bool replica_accepts(const struct replica *replica, const struct state *state,
 /* Fetch a state of the newer epoch. Also ask for the signatures of the newest
  * block: perhaps it is the last one of this epoch, and only they are missing.
  */
-static void fetch_state(struct replica *replica, struct outputs *out)
+static void fetch_state(struct replica *replica, struct replica_effects *out)
 {
 	struct newer_epoch *newer = &replica->newer;
 	const struct epoch_claim *claim =
@@ -424,20 +428,21 @@ static void fetch_state(struct replica *replica, struct outputs *out)
 	uint64_t tip = chain_tip(replica->chain).height;
 
 	if (tip > replica->final) {
-		struct output *query = outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
+		struct replica_effect *query =
+			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
 		query->to = claim->from;
 		query->height = tip;
 	}
 
 	newer->fetch_task = FETCH_TASKS + ++newer->task_count;
 	newer->fetch_from = claim->from;
-	struct output *output = outputs_add(out, OUTPUT_FETCH);
-	output->task = newer->fetch_task;
-	output->height = claim->state;
-	output->to = claim->from;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_FETCH);
+	effect->task = newer->fetch_task;
+	effect->height = claim->state;
+	effect->to = claim->from;
 }
 
-static void stop_fetching(struct replica *replica, struct outputs *out)
+static void stop_fetching(struct replica *replica, struct replica_effects *out)
 {
 	if (replica->newer.fetch_task == 0)
 		return;
@@ -447,7 +452,7 @@ static void stop_fetching(struct replica *replica, struct outputs *out)
 
 /* Fetch a state of the newer epoch, or the one that the engine wants. They take
  * turns, because a member could invent the newer epoch. */
-static void take_turns(struct replica *replica, struct outputs *out)
+static void take_turns(struct replica *replica, struct replica_effects *out)
 {
 	struct newer_epoch *newer = &replica->newer;
 	newer->fetch_at = replica->tick.now +
@@ -461,7 +466,7 @@ static void take_turns(struct replica *replica, struct outputs *out)
 		fetch_state(replica, out);
 }
 
-void replica_follow_epoch(struct replica *replica, struct outputs *out)
+void replica_follow_epoch(struct replica *replica, struct replica_effects *out)
 {
 	struct newer_epoch *newer = &replica->newer;
 

@@ -5,7 +5,7 @@
 #ifndef PERCH_REPLICA_EPOCH_H
 #define PERCH_REPLICA_EPOCH_H
 
-#include "replica/output.h"
+#include "replica/effect.h"
 
 struct replica;
 
@@ -41,18 +41,19 @@ struct restored replica_restored(const struct replica *replica);
 bool replica_engine_restore(struct replica *replica);
 /* Start the engine after its log was restored. It gets its own record, if the
  * record on disk is of this epoch. */
-void replica_engine_start(struct replica *replica, struct outputs *out);
+void replica_engine_start(struct replica *replica, struct replica_effects *out);
 /* Start the engine of a new epoch after the newest block, which is final. */
-void replica_enter_epoch(
-	struct replica *replica, struct view field, struct outputs *out);
+void replica_enter_epoch(struct replica *replica, struct view field,
+	struct replica_effects *out);
 
 /* True if another engine makes the next block. */
 bool replica_epoch_ends(const struct replica *replica);
 /* If this epoch has ended, and its last block is final, start the next engine.
  */
-void replica_change_engine(struct replica *replica, struct outputs *out);
+void replica_change_engine(
+	struct replica *replica, struct replica_effects *out);
 /* Tell other members about this epoch, and follow them to a newer one. */
-void replica_follow_epoch(struct replica *replica, struct outputs *out);
+void replica_follow_epoch(struct replica *replica, struct replica_effects *out);
 
 /* Add the epoch to an engine's record. Return bytes that are valid until the
  * next step. */

@@ -28,8 +28,8 @@ static enum err check_signatures(
 	return err;
 }
 
-static enum err connect_stored(
-	struct replica *replica, const struct hash *hash, struct outputs *out)
+static enum err connect_stored(struct replica *replica, const struct hash *hash,
+	struct replica_effects *out)
 {
 	struct engine_block block;
 	struct view bytes;
@@ -53,13 +53,13 @@ static enum err connect_stored(
 }
 
 void replica_connect_stored(struct replica *replica,
-	const struct effect *effect, struct outputs *out)
+	const struct effect *request, struct replica_effects *out)
 {
 	CHECK(!replica->connecting.event_due);
-	CHECK(effect->connect.height == chain_tip(replica->chain).height + 1);
-	replica->connecting.hash = effect->connect.hash;
+	CHECK(request->connect.height == chain_tip(replica->chain).height + 1);
+	replica->connecting.hash = request->connect.hash;
 	replica->connecting.err =
-		connect_stored(replica, &effect->connect.hash, out);
+		connect_stored(replica, &request->connect.hash, out);
 	replica->connecting.event_due = true;
 }
 
@@ -87,15 +87,15 @@ static bool should_mine(const struct replica *replica)
 	       state_block_due(replica->state) <= replica->tick.wall;
 }
 
-static void stop_mining(struct replica *replica, struct outputs *out)
+static void stop_mining(struct replica *replica, struct replica_effects *out)
 {
 	struct mining_template *template = &replica->template;
 	if (!template->active)
 		return;
 	template->active = false;
 	template->task++;
-	struct output *output = outputs_add(out, OUTPUT_MINE);
-	output->task = template->task;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_MINE);
+	effect->task = template->task;
 }
 
 /* Return when a newer template should replace the one that is being mined. */
@@ -110,7 +110,7 @@ static time_ms replace_at(const struct replica *replica)
 	return template->made_at + TEMPLATE_STALE_MS;
 }
 
-static void make_template(struct replica *replica, struct outputs *out)
+static void make_template(struct replica *replica, struct replica_effects *out)
 {
 	struct mining_template *template = &replica->template;
 	struct chain_tip tip = chain_tip(replica->chain);
@@ -143,15 +143,16 @@ static void make_template(struct replica *replica, struct outputs *out)
 	template->field_at =
 		(size_t)(block.header.engine.data - block.header_bytes.data);
 
-	struct output *output = outputs_add(out, OUTPUT_MINE);
-	output->task = template->task;
-	output->height = block.header.height;
-	output->bytes = block.header_bytes;
-	output->field = template->field_at;
-	output->bits = pow_field_of(block.header.engine.data).bits;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_MINE);
+	effect->task = template->task;
+	effect->height = block.header.height;
+	effect->bytes = block.header_bytes;
+	effect->field = template->field_at;
+	effect->bits = pow_field_of(block.header.engine.data).bits;
 }
 
-void replica_update_template(struct replica *replica, struct outputs *out)
+void replica_update_template(
+	struct replica *replica, struct replica_effects *out)
 {
 	if (!should_mine(replica)) {
 		stop_mining(replica, out);
@@ -160,7 +161,8 @@ void replica_update_template(struct replica *replica, struct outputs *out)
 	if (replica->tick.now >= replace_at(replica))
 		make_template(replica, out);
 	if (replace_at(replica) < replica->timer_at)
-		outputs_add(out, OUTPUT_TIMER)->at = replace_at(replica);
+		replica_effects_add(out, REPLICA_TIMER)->at =
+			replace_at(replica);
 }
 
 /* ---- a nonce was found ---- */
@@ -187,7 +189,8 @@ static size_t complete(struct replica *replica, const struct pow_field *field,
 }
 
 bool replica_mined(struct replica *replica, const struct tick *tick,
-	uint64_t task, uint64_t extra, uint32_t nonce, struct outputs *out)
+	uint64_t task, uint64_t extra, uint32_t nonce,
+	struct replica_effects *out)
 {
 	struct mining_template *template = &replica->template;
 	uint8_t *header = template->bytes + template->header_at;
@@ -222,12 +225,12 @@ bool replica_mined(struct replica *replica, const struct tick *tick,
 /* ---- blocks to send to peers ---- */
 
 bool replica_attached(const struct replica *replica,
-	const struct output *output, uint64_t index, struct view *bytes)
+	const struct replica_effect *effect, uint64_t index, struct view *bytes)
 {
-	if (hash_is_zero(&output->hash))
+	if (hash_is_zero(&effect->hash))
 		return replica_block(
-			replica, output->blocks_from + index, bytes);
-	return body_store_find(&replica->body_store, &output->hash, bytes);
+			replica, effect->blocks_from + index, bytes);
+	return body_store_find(&replica->body_store, &effect->hash, bytes);
 }
 
 size_t replica_header_only(uint8_t *out, struct view bytes)

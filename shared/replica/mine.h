@@ -3,14 +3,14 @@
 #ifndef PERCH_REPLICA_MINE_H
 #define PERCH_REPLICA_MINE_H
 
-#include "replica/output.h"
+#include "replica/effect.h"
 
 struct replica;
 
 /* A block whose nonce is being searched. Its execution was reverted, and only
  * the bytes are kept. */
 struct mining_template {
-	uint64_t task; /* task of the last OUTPUT_MINE */
+	uint64_t task; /* task of the last REPLICA_MINE */
 	bool active;   /* miners are searching for the nonce */
 	struct hash parent;
 	time_ms made_at;
@@ -25,8 +25,9 @@ struct mining_template {
 /* EFFECT_CONNECT: execute a block of the body store, and store the result in
  * replica->connecting. */
 void replica_connect_stored(struct replica *replica,
-	const struct effect *effect, struct outputs *out);
+	const struct effect *request, struct replica_effects *out);
 /* Give the miners a new block to mine if the current one is out of date. */
-void replica_update_template(struct replica *replica, struct outputs *out);
+void replica_update_template(
+	struct replica *replica, struct replica_effects *out);
 
 #endif

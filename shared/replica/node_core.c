@@ -1,7 +1,7 @@
 /* replica/node_core.c -- one event after the other.
  *
- * Each event goes to the replica. The core then looks at the outputs: some
- * change what it knows, and some need an output of its own.
+ * Each event goes to the replica. The core then looks at the effects: some
+ * change what it knows, and some need an effect of its own.
  */
 #include "replica/node_core.h"
 
@@ -26,7 +26,7 @@ void node_core_open(struct node_core *core,
 		!config->must_recover && replica_lost_epoch(replica);
 }
 
-static void start(struct node_core *core, struct outputs *out)
+static void start(struct node_core *core, struct replica_effects *out)
 {
 	struct engine_status status;
 	replica_start(core->replica, &core->tick, out);
@@ -40,7 +40,7 @@ static void start(struct node_core *core, struct outputs *out)
 /* Replace the ledger's state. Empty the log before anything is written to it.
  */
 static void take_state(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	/* If the missing blocks have arrived meanwhile, the engine no longer
 	 * wants the state. */
@@ -48,12 +48,12 @@ static void take_state(struct node_core *core, const struct node_event *event,
 		return;
 	replica_fetched(core->replica, &core->tick, event->task, event->block,
 		event->bytes, out);
-	outputs_add_first(out, OUTPUT_RESET)->height =
+	replica_effects_add_first(out, REPLICA_RESET)->height =
 		event->block->header.height;
 }
 
 static enum err handle(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct replica *replica = core->replica;
 	const struct tick *tick = &core->tick;
@@ -121,42 +121,43 @@ static enum err handle(struct node_core *core, const struct node_event *event,
 }
 
 /* After this node has halted, it ignores all but its clients. */
-static enum err refuse(const struct node_event *event, struct outputs *out)
+static enum err refuse(
+	const struct node_event *event, struct replica_effects *out)
 {
 	if (event->type == NODE_ENGINE && event->engine.type == EVENT_READ)
-		outputs_add(out, OUTPUT_READ_DONE)->task =
+		replica_effects_add(out, REPLICA_READ_DONE)->task =
 			event->engine.read.task;
 	if (event->type == NODE_CERTIFY)
-		outputs_add(out, OUTPUT_CERTIFIED)->height =
+		replica_effects_add(out, REPLICA_CERTIFIED)->height =
 			event->statement->height;
 	return event->type == NODE_SUBMIT ? ERR_BEHIND : ERR_OK;
 }
 
-/* Look at the replica's outputs. */
-static void follow(struct node_core *core, struct outputs *out)
+/* Look at the replica's effects. */
+static void follow(struct node_core *core, struct replica_effects *out)
 {
 	size_t count = out->count;
 	for (size_t i = 0; i < count; i++) {
-		const struct output *output = &out->items[i];
-		if (output->type == OUTPUT_SAVE)
-			core_note_save(core, output, out);
-		else if (output->type == OUTPUT_TRUNCATE)
-			core_note_truncate(core, output->height);
-		else if (output->type == OUTPUT_SIGN)
-			core_queue_signing(core, output);
-		else if (output->type == OUTPUT_CERTIFIED)
-			core_note_certified(core, output->height);
-		else if (output->type == OUTPUT_HALT ||
-			 output->type == OUTPUT_REPLAY ||
-			 output->type == OUTPUT_CONTRADICTION)
+		const struct replica_effect *effect = &out->items[i];
+		if (effect->type == REPLICA_SAVE)
+			core_note_save(core, effect, out);
+		else if (effect->type == REPLICA_TRUNCATE)
+			core_note_truncate(core, effect->height);
+		else if (effect->type == REPLICA_SIGN)
+			core_queue_signing(core, effect);
+		else if (effect->type == REPLICA_CERTIFIED)
+			core_note_certified(core, effect->height);
+		else if (effect->type == REPLICA_HALT ||
+			 effect->type == REPLICA_REPLAY ||
+			 effect->type == REPLICA_CONTRADICTION)
 			core->halted = true;
 	}
 }
 
 enum err node_core_step(struct node_core *core, const struct tick *tick,
-	const struct node_event *event, struct outputs *out)
+	const struct node_event *event, struct replica_effects *out)
 {
-	CHECK(core->is_idle); /* no output may lead to an event at once */
+	CHECK(core->is_idle); /* no effect may lead to an event at once */
 	core->is_idle = false;
 	core->tick = *tick;
 	out->count = 0;
@@ -166,7 +167,7 @@ enum err node_core_step(struct node_core *core, const struct tick *tick,
 	return err;
 }
 
-bool node_core_next(struct node_core *core, struct outputs *out)
+bool node_core_next(struct node_core *core, struct replica_effects *out)
 {
 	bool more = replica_execute(core->replica, out);
 	if (!more)

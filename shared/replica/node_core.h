@@ -1,7 +1,7 @@
 /* replica/node_core.h -- decides what a node does next.
  *
  * The core has no socket, file, thread or clock. node_core_step() takes one
- * event and fills a list of outputs. The node, or the simulator, carries them
+ * event and fills a list of effects. The node, or the simulator, carries them
  * out in their order, and calls node_core_next() until that returns false. Only
  * then comes the next event. So the simulator runs the code that decides in a
  * real node.
@@ -27,26 +27,26 @@ enum {
 
 enum node_event_type {
 	NODE_START, /* the ledger is restored: take part in the network */
-	NODE_TIMER, /* the time of the last OUTPUT_TIMER has come */
+	NODE_TIMER, /* the time of the last REPLICA_TIMER has come */
 	/* Pass `engine` on: an EVENT_READ, EVENT_COMPACTED, EVENT_TRANSFER,
 	 * EVENT_ABSTAIN or EVENT_SUBMIT. */
 	NODE_ENGINE,
 	NODE_RECEIVE, /* `from` has sent an engine's message with blocks */
 	NODE_SUBMIT,  /* a transaction, whose signature was verified */
 	NODE_SAVED,   /* all writes up to `task` are durable */
-	/* The signatures of an OUTPUT_VERIFY were verified. `height` and `hash`
+	/* The signatures of a REPLICA_VERIFY were verified. `height` and `hash`
 	 * name the first block with a false one; `height` 0: all are valid. */
 	NODE_VERIFIED,
-	NODE_FETCHED,     /* the state of an OUTPUT_FETCH is on disk */
-	NODE_MINED,       /* a nonce for the header of an OUTPUT_MINE */
-	NODE_ETCD,        /* the answer to an OUTPUT_ETCD */
+	NODE_FETCHED,     /* the state of a REPLICA_FETCH is on disk */
+	NODE_MINED,       /* a nonce for the header of a REPLICA_MINE */
+	NODE_ETCD,        /* the answer to a REPLICA_ETCD */
 	NODE_PRECOMMIT,   /* `from` has sent a signature under a block */
 	NODE_PREVOTE,     /* the same for the first of two votes */
 	NODE_QUERY,       /* `from` asks for this node's signature */
-	NODE_SIGN,        /* sign the next block of an OUTPUT_SIGN */
+	NODE_SIGN,        /* sign the next block of a REPLICA_SIGN */
 	NODE_CERTIFY,     /* a client waits for the certificate of a block */
 	NODE_CERTIFICATE, /* after a restart: the newest stored certificate */
-	NODE_JUSTIFIED, /* the certificate of an OUTPUT_JUSTIFIED is durable */
+	NODE_JUSTIFIED, /* the certificate of a REPLICA_JUSTIFIED is durable */
 };
 
 /* Members without a comment are those of the event types above. The core
@@ -61,7 +61,7 @@ struct node_event {
 	struct event engine;
 	/* RECEIVE, PRECOMMIT, PREVOTE: the message; FETCHED: the state;
 	 * CERTIFICATE, JUSTIFIED: the certificate; QUERY, CERTIFY: an earlier
-	 * signature of this node at this height (OUTPUT_SIGNED), if any */
+	 * signature of this node at this height (REPLICA_SIGNED), if any */
 	struct view bytes;
 	const struct view *blocks; /* RECEIVE, ETCD */
 	size_t block_count;
@@ -86,7 +86,7 @@ struct node_core_config {
 	uint64_t log_tip;   /* highest block that the log has, or had */
 };
 
-/* A write to the log (OUTPUT_SAVE) that is not done yet. */
+/* A write to the log (REPLICA_SAVE) that is not done yet. */
 struct node_save {
 	uint64_t height;   /* height of the first block to write; 0: none */
 	size_t unverified; /* blocks whose signatures are being verified */
@@ -105,7 +105,7 @@ struct node_core {
 	struct node_core_config config;
 	struct replica *replica;
 	struct tick tick; /* time of the last event */
-	bool is_idle;     /* all outputs of the last event were carried out */
+	bool is_idle;     /* all effects of the last event were carried out */
 	/* This node takes no part any more. The caller may set this, too. */
 	bool halted;
 	/* The disk was rolled back: begin again, and recover. */
@@ -117,7 +117,7 @@ struct node_core {
 	uint64_t signed_height; /* highest block this node may have signed */
 	size_t sign_count;
 	struct vote_statement sign_queue[NODE_SIGN_MAX];
-	uint8_t signature[PRECOMMIT_BYTES_MAX]; /* bytes of an OUTPUT_SIGNED */
+	uint8_t signature[PRECOMMIT_BYTES_MAX]; /* bytes of a REPLICA_SIGNED */
 	size_t certificate_count;
 	struct node_certificate certificates[NODE_CERTIFICATES_MAX];
 	time_ms compare_at; /* next comparison with other nodes' blocks */
@@ -134,11 +134,11 @@ void node_core_open(struct node_core *core,
 
 /* Process an event. Errors: those of the replica's function for a RECEIVE,
  * SUBMIT, ETCD, PRECOMMIT, PREVOTE, CERTIFICATE or JUSTIFIED; ERR_BEHIND:
- * the node has halted. The outputs have to be carried out in any case. */
+ * the node has halted. The effects have to be carried out in any case. */
 enum err node_core_step(struct node_core *core, const struct tick *tick,
-	const struct node_event *event, struct outputs *out);
-/* Continue when the outputs were carried out. False: nothing is left to do. */
-bool node_core_next(struct node_core *core, struct outputs *out);
+	const struct node_event *event, struct replica_effects *out);
+/* Continue when the effects were carried out. False: nothing is left to do. */
+bool node_core_next(struct node_core *core, struct replica_effects *out);
 /* Return when an event must come, although nothing has happened. It may be any
  * one. */
 time_ms node_core_due(const struct node_core *core);

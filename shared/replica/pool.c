@@ -7,18 +7,19 @@
 
 /* Send a transaction to a member, unless that is this node. */
 static void forward_to(const struct replica *replica, struct view tx,
-	const struct key *to, struct outputs *out)
+	const struct key *to, struct replica_effects *out)
 {
 	if (key_equal(to, &replica->config.self->key) ||
-		out->count >= OUTPUTS_MAX / 2)
+		out->count >= REPLICA_EFFECTS_MAX / 2)
 		return; /* if `out` is full, the transaction is sent later */
-	struct output *output = outputs_add(out, OUTPUT_FORWARD);
-	output->to = *to;
-	output->bytes = tx;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_FORWARD);
+	effect->to = *to;
+	effect->bytes = tx;
 }
 
-static void forward_to_all(
-	const struct replica *replica, struct view tx, struct outputs *out)
+static void forward_to_all(const struct replica *replica, struct view tx,
+	struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->status;
 	for (size_t i = 0; i < status->member_count; i++)
@@ -26,7 +27,7 @@ static void forward_to_all(
 }
 
 void replica_forward(
-	struct replica *replica, struct view tx, struct outputs *out)
+	struct replica *replica, struct view tx, struct replica_effects *out)
 {
 	if (replica->config.mesh || !replica->ops->leads)
 		forward_to_all(replica, tx, out);
@@ -75,7 +76,7 @@ static bool has_no_effect(
 		       replica->state, &item->wallet, &item->id, &executed);
 }
 
-void replica_sweep_pool(struct replica *replica, struct outputs *out)
+void replica_sweep_pool(struct replica *replica, struct replica_effects *out)
 {
 	bool resend = should_resend(replica);
 	if (!resend && replica->tick.now < replica->forward_at)
@@ -151,7 +152,7 @@ static bool is_left_out(
 }
 
 static void report(struct replica *replica, const struct mempool_item *item,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	replica_report_fault(&replica->status.leader, ENGINE_FAULT_CENSORSHIP,
 		0, &item->hash, out);
@@ -177,7 +178,7 @@ static bool find_oldest(
  * the leader, and sends the transaction to all members. Each member then waits
  * on its own, and rejects the leader if the transaction is still left out. So
  * only a quorum can replace a leader, and a single lying node cannot. */
-void replica_watch_leader(struct replica *replica, struct outputs *out)
+void replica_watch_leader(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->status;
 	struct overdue_tx *overdue = &replica->overdue_tx;

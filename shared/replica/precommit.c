@@ -123,7 +123,7 @@ static bool contradicts(
  * signed the block. */
 static bool build_certificate(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct signers now, genesis;
 	const struct signers *also = NULL;
@@ -160,19 +160,19 @@ static bool build_certificate(struct replica *replica,
 		replica->certified_hash = statement->hash;
 	}
 
-	struct output *output = outputs_add(
-		out, is_good ? OUTPUT_CERTIFIED : OUTPUT_CONTRADICTION);
-	output->height = statement->height;
-	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
-	output->block.hash = statement->hash;
-	output->ok = is_change;
+	struct replica_effect *effect = replica_effects_add(
+		out, is_good ? REPLICA_CERTIFIED : REPLICA_CONTRADICTION);
+	effect->height = statement->height;
+	effect->bytes = replica_copy_bytes(replica, view_of(bytes, size));
+	effect->block.hash = statement->hash;
+	effect->ok = is_change;
 	replica->halted = replica->halted || !is_good;
 	return true;
 }
 
 static void certify(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	/* Without the blocks below it, nobody knows whose precommits count. The
 	 * peer sends them again. */
@@ -207,9 +207,9 @@ struct view replica_encode(
 	return replica_copy_bytes(replica, view_of(bytes, size));
 }
 
-void replica_pass_on(struct replica *replica, enum output_type type,
+void replica_pass_on(struct replica *replica, enum replica_effect_type type,
 	const struct key *from, const struct signed_vote *precommit,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct view message = replica_encode(replica, precommit);
 	const struct engine_status *status = &replica->status;
@@ -227,10 +227,10 @@ void replica_pass_on(struct replica *replica, enum output_type type,
 		if (key_equal(to[i], &replica->config.self->key) ||
 			(from != NULL && key_equal(to[i], from)))
 			continue;
-		struct output *output = outputs_add(out, type);
-		output->to = *to[i];
-		output->bytes = message;
-		output->height = precommit->statement.height;
+		struct replica_effect *effect = replica_effects_add(out, type);
+		effect->to = *to[i];
+		effect->bytes = message;
+		effect->height = precommit->statement.height;
 	}
 }
 
@@ -238,13 +238,13 @@ void replica_pass_on(struct replica *replica, enum output_type type,
  * know it, so take it from the cached block. False: the block is no longer
  * cached, so the other voters signed it long ago. */
 static bool find_state_root(const struct replica *replica,
-	const struct effect *effect, struct hash *out)
+	const struct effect *request, struct hash *out)
 {
 	struct block_ref block;
-	*out = effect->sign.state_root;
+	*out = request->sign.state_root;
 	if (replica->ops->mines)
 		return true;
-	if (!replica_open_recent(replica, effect->sign.height, &block))
+	if (!replica_open_recent(replica, request->sign.height, &block))
 		return false;
 	*out = block.header.state_root;
 	return true;
@@ -252,42 +252,43 @@ static bool find_state_root(const struct replica *replica,
 
 /* Sign a block, or send the signature again to peers that may have missed it.
  */
-void replica_sign(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+void replica_sign(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
 	struct signed_vote precommit;
-	uint64_t height = effect->sign.height;
+	uint64_t height = request->sign.height;
 
 	if (certify_find(replica->certify, height, &replica->config.self->key,
 		    &precommit) &&
-		hash_equal(&precommit.statement.hash, &effect->sign.hash)) {
+		hash_equal(&precommit.statement.hash, &request->sign.hash)) {
 		replica_pass_on(
-			replica, OUTPUT_PRECOMMIT, NULL, &precommit, out);
+			replica, REPLICA_PRECOMMIT, NULL, &precommit, out);
 		return;
 	}
 
 	struct hash state_root;
-	if (!find_state_root(replica, effect, &state_root))
+	if (!find_state_root(replica, request, &state_root))
 		return;
 
-	struct output *output = outputs_add(out, OUTPUT_SIGN);
-	output->height = height;
-	output->hash = effect->sign.hash;
-	output->state_root = state_root;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SIGN);
+	effect->height = height;
+	effect->hash = request->sign.hash;
+	effect->state_root = state_root;
 }
 
-void replica_prove(struct replica *replica, enum output_type type,
-	const struct key *to, uint64_t height, struct outputs *out)
+void replica_prove(struct replica *replica, enum replica_effect_type type,
+	const struct key *to, uint64_t height, struct replica_effects *out)
 {
-	const struct certify *certify =
-		type == OUTPUT_PRECOMMIT ? replica->certify : replica->prevotes;
+	const struct certify *certify = type == REPLICA_PRECOMMIT
+						? replica->certify
+						: replica->prevotes;
 	struct signed_vote precommit;
 	size_t cursor = 0;
 	while (certify_next(certify, height, &cursor, &precommit)) {
-		struct output *output = outputs_add(out, type);
-		output->to = *to;
-		output->bytes = replica_encode(replica, &precommit);
-		output->height = height;
+		struct replica_effect *effect = replica_effects_add(out, type);
+		effect->to = *to;
+		effect->bytes = replica_encode(replica, &precommit);
+		effect->height = height;
 	}
 }
 
@@ -323,7 +324,7 @@ static bool may_answer(
 
 void replica_report_double_signing(struct replica *replica,
 	const struct signed_vote *first, const struct signed_vote *second,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	uint8_t a[VOTE_STATEMENT_BYTES_MAX], b[sizeof(a)];
 	uint8_t bytes[DOUBLE_SIGNING_BYTES_MAX];
@@ -339,10 +340,11 @@ void replica_report_double_signing(struct replica *replica,
 	size_t size = double_signing_encode(bytes, sizeof(bytes), &evidence);
 	CHECK(size > 0);
 
-	struct output *output = outputs_add(out, OUTPUT_EVIDENCE);
-	output->height = first->statement.height;
-	output->to = first->signer;
-	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EVIDENCE);
+	effect->height = first->statement.height;
+	effect->to = first->signer;
+	effect->bytes = replica_copy_bytes(replica, view_of(bytes, size));
 }
 
 /* True if the members need this signature from this node, in case it is new
@@ -362,7 +364,7 @@ static bool must_pass_on(const struct replica *replica, const struct key *from,
 }
 
 static void collect(struct replica *replica, const struct key *from,
-	const struct signed_vote *precommit, struct outputs *out)
+	const struct signed_vote *precommit, struct replica_effects *out)
 {
 	struct signed_vote before, own;
 	bool passes_on = must_pass_on(replica, from, precommit);
@@ -370,7 +372,7 @@ static void collect(struct replica *replica, const struct key *from,
 	switch (certify_add(replica->certify, precommit, &before)) {
 	case CERTIFY_NEW:
 		if (passes_on)
-			replica_pass_on(replica, OUTPUT_PRECOMMIT, from,
+			replica_pass_on(replica, REPLICA_PRECOMMIT, from,
 				precommit, out);
 		certify(replica, &precommit->statement, false, out);
 		return;
@@ -382,10 +384,10 @@ static void collect(struct replica *replica, const struct key *from,
 		if (certify_find(replica->certify, before.statement.height,
 			    &replica->config.self->key, &own))
 			replica_pass_on(
-				replica, OUTPUT_PRECOMMIT, NULL, &own, out);
-		replica_pass_on(replica, OUTPUT_PRECOMMIT, NULL, &before, out);
+				replica, REPLICA_PRECOMMIT, NULL, &own, out);
+		replica_pass_on(replica, REPLICA_PRECOMMIT, NULL, &before, out);
 		replica_pass_on(
-			replica, OUTPUT_PRECOMMIT, from, precommit, out);
+			replica, REPLICA_PRECOMMIT, from, precommit, out);
 		replica_report_double_signing(replica, &before, precommit, out);
 		certify(replica, &precommit->statement, false, out);
 		return;
@@ -399,15 +401,15 @@ static void collect(struct replica *replica, const struct key *from,
 	}
 }
 
-void replica_collect(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+void replica_collect(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	const struct signed_vote *vote = &effect->given.vote.body;
+	const struct signed_vote *vote = &request->given.vote.body;
 	struct signed_vote before;
-	if (effect->given.first)
+	if (request->given.first)
 		certify_clear(replica->certify, vote->statement.height);
 	certify_add(replica->certify, vote, &before);
-	if (effect->given.last)
+	if (request->given.last)
 		build_certificate(replica, &vote->statement, false, out);
 }
 
@@ -431,24 +433,26 @@ bool replica_collects(const struct replica *replica,
  * nodes: send them. If the block changes the members, sign it, too: perhaps
  * this node got the certificate before the block, and never signed. */
 static void on_repeated(struct replica *replica, const struct key *from,
-	const struct signed_vote *precommit, struct outputs *out)
+	const struct signed_vote *precommit, struct replica_effects *out)
 {
 	uint64_t height = precommit->statement.height;
 	if (replica->ops->mines || !key_equal(from, &precommit->signer) ||
 		height > replica->final || !may_answer(replica, from, height))
 		return;
-	replica_prove(replica, OUTPUT_PRECOMMIT, from, replica->certified, out);
+	replica_prove(
+		replica, REPLICA_PRECOMMIT, from, replica->certified, out);
 	if (height == replica->change.height &&
 		height > replica->status.sign_above) {
-		struct effect effect = {.type = EFFECT_SIGN};
-		effect.sign.height = height;
-		effect.sign.hash = replica->change.hash;
-		replica_sign(replica, &effect, out);
+		struct effect request = {.type = EFFECT_SIGN};
+		request.sign.height = height;
+		request.sign.hash = replica->change.hash;
+		replica_sign(replica, &request, out);
 	}
 }
 
 enum err replica_precommit(struct replica *replica, const struct tick *tick,
-	const struct key *from, struct view message, struct outputs *out)
+	const struct key *from, struct view message,
+	struct replica_effects *out)
 {
 	struct signed_vote precommit;
 
@@ -498,27 +502,28 @@ enum err replica_precommit(struct replica *replica, const struct tick *tick,
 /* Sign the newest final block again. A node keeps the signatures of others in
  * memory for a second before they are on disk. If they were lost, a peer that
  * lacks them needs this one. */
-static void sign_final(struct replica *replica, struct outputs *out)
+static void sign_final(struct replica *replica, struct replica_effects *out)
 {
 	const struct replica_head *head = &replica->final_head;
 	if (head->tip.height <= replica->status.sign_above ||
 		replica_counts_votes(replica, head->tip.height) ||
 		!replica_is_voter(replica, &replica->config.self->key))
 		return;
-	struct output *output = outputs_add(out, OUTPUT_SIGN);
-	output->height = head->tip.height;
-	output->hash = head->tip.hash;
-	output->state_root = head->state_root;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SIGN);
+	effect->height = head->tip.height;
+	effect->hash = head->tip.hash;
+	effect->state_root = head->state_root;
 }
 
 void replica_precommit_query(struct replica *replica, const struct tick *tick,
-	const struct key *from, uint64_t height, struct outputs *out)
+	const struct key *from, uint64_t height, struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	if (replica->ops->mines || height > replica->final ||
 		!may_answer(replica, from, height))
 		return;
-	replica_prove(replica, OUTPUT_PRECOMMIT, from, replica->certified, out);
+	replica_prove(
+		replica, REPLICA_PRECOMMIT, from, replica->certified, out);
 	if (replica->certified < height)
 		sign_final(replica, out);
 }
@@ -526,7 +531,8 @@ void replica_precommit_query(struct replica *replica, const struct tick *tick,
 /* Ask for signatures of a committed block that does not become final. Perhaps
  * this node has missed them. Or it signs no block above a change of members,
  * because it does not know yet that this change is final. */
-void replica_ask_signatures(struct replica *replica, struct outputs *out)
+void replica_ask_signatures(
+	struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->status;
 	time_ms now = replica->tick.now;
@@ -546,15 +552,15 @@ void replica_ask_signatures(struct replica *replica, struct outputs *out)
 		if (member->role != MEMBER_VOTER ||
 			key_equal(&member->key, &replica->config.self->key))
 			continue;
-		struct output *output =
-			outputs_add(out, OUTPUT_PRECOMMIT_QUERY);
-		output->to = member->key;
-		output->height = status->final + 1;
+		struct replica_effect *effect =
+			replica_effects_add(out, REPLICA_PRECOMMIT_QUERY);
+		effect->to = member->key;
+		effect->height = status->final + 1;
 	}
 }
 
 void replica_signed(struct replica *replica, const struct tick *tick,
-	const struct signed_vote *own, struct outputs *out)
+	const struct signed_vote *own, struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	CHECK(key_equal(&own->signer, &replica->config.self->key));
@@ -562,7 +568,7 @@ void replica_signed(struct replica *replica, const struct tick *tick,
 }
 
 enum err replica_restore_certificate(struct replica *replica,
-	const struct tick *tick, struct view bytes, struct outputs *out)
+	const struct tick *tick, struct view bytes, struct replica_effects *out)
 {
 	const struct hash *network = &replica->config.genesis->network;
 	struct certificate certificate;
@@ -612,7 +618,7 @@ bool replica_certificate_suffices(
 
 void replica_certify(struct replica *replica, const struct tick *tick,
 	const struct vote_statement *statement, bool strict,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	certify_add_height(replica->certify, statement->height);

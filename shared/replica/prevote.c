@@ -27,7 +27,7 @@ static size_t gather(struct replica *replica,
 }
 
 static void collect(struct replica *replica, const struct key *from,
-	const struct signed_vote *prevote, struct outputs *out)
+	const struct signed_vote *prevote, struct replica_effects *out)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	struct signed_vote before;
@@ -38,36 +38,37 @@ static void collect(struct replica *replica, const struct key *from,
 	/* The signer signed two statements at one height. Send both, because
 	 * other nodes may have received only one. */
 	if (result == CERTIFY_DOUBLE_SIGNED)
-		replica_pass_on(replica, OUTPUT_PREVOTE, NULL, &before, out);
+		replica_pass_on(replica, REPLICA_PREVOTE, NULL, &before, out);
 	if (result == CERTIFY_DOUBLE_SIGNED ||
 		(result == CERTIFY_NEW && !is_echo))
-		replica_pass_on(replica, OUTPUT_PREVOTE, from, prevote, out);
+		replica_pass_on(replica, REPLICA_PREVOTE, from, prevote, out);
 
 	size_t size = gather(replica, &prevote->statement, bytes);
 	if (size == 0 || prevote->statement.height <= replica->justified)
 		return;
 
 	replica->justified = prevote->statement.height;
-	struct output *output = outputs_add(out, OUTPUT_JUSTIFIED);
-	output->height = prevote->statement.height;
-	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_JUSTIFIED);
+	effect->height = prevote->statement.height;
+	effect->bytes = replica_copy_bytes(replica, view_of(bytes, size));
 }
 
-void replica_sign_prevote(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+void replica_sign_prevote(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
 	const struct keypair *self = replica->config.self;
 	const struct vote_statement statement = {
 		.chain = replica->config.engine->chain,
-		.height = effect->sign.height,
-		.hash = effect->sign.hash,
-		.state_root = effect->sign.state_root,
+		.height = request->sign.height,
+		.hash = request->sign.hash,
+		.state_root = request->sign.state_root,
 	};
 	struct signed_vote prevote;
 
 	if (certify_find(replica->prevotes, statement.height, &self->key,
 		    &prevote)) {
-		replica_pass_on(replica, OUTPUT_PREVOTE, NULL, &prevote, out);
+		replica_pass_on(replica, REPLICA_PREVOTE, NULL, &prevote, out);
 		return;
 	}
 
@@ -77,7 +78,8 @@ void replica_sign_prevote(struct replica *replica, const struct effect *effect,
 }
 
 enum err replica_prevote(struct replica *replica, const struct tick *tick,
-	const struct key *from, struct view message, struct outputs *out)
+	const struct key *from, struct view message,
+	struct replica_effects *out)
 {
 	struct signed_vote prevote;
 
@@ -110,7 +112,7 @@ enum err replica_prevote(struct replica *replica, const struct tick *tick,
 }
 
 enum err replica_justified(struct replica *replica, const struct tick *tick,
-	struct view bytes, struct outputs *out)
+	struct view bytes, struct replica_effects *out)
 {
 	struct certificate certificate;
 	struct signed_vote prevote, before;

@@ -47,7 +47,7 @@ static time_ms latest_time(const struct replica *replica)
 	return replica->tick.wall > now ? replica->tick.wall : now;
 }
 
-static void announce(struct replica *replica, struct outputs *out)
+static void announce(struct replica *replica, struct replica_effects *out)
 {
 	struct recovery *recovery = &replica->recovery;
 	uint8_t bytes[TX_BYTES_MAX];
@@ -75,7 +75,7 @@ static void announce(struct replica *replica, struct outputs *out)
 	replica_forward(replica, tx.bytes, out);
 }
 
-void replica_recover(struct replica *replica, struct outputs *out)
+void replica_recover(struct replica *replica, struct replica_effects *out)
 {
 	struct recovery *recovery = &replica->recovery;
 	const struct key *self = &replica->config.self->key;
@@ -100,5 +100,5 @@ void replica_recover(struct replica *replica, struct outputs *out)
 	struct event event = {.type = EVENT_RECOVERED};
 	memset(recovery, 0, sizeof(*recovery));
 	replica_step(replica, &event, out);
-	outputs_add(out, OUTPUT_RECOVERED)->height = replica->final;
+	replica_effects_add(out, REPLICA_RECOVERED)->height = replica->final;
 }

@@ -14,6 +14,6 @@ struct recovery {
 
 /* Announce that this node returns after it lost its disk. Once the announcement
  * is final, give the engine an EVENT_RECOVERED. Call this after every step. */
-void replica_recover(struct replica *replica, struct outputs *out);
+void replica_recover(struct replica *replica, struct replica_effects *out);
 
 #endif

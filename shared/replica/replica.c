@@ -2,7 +2,7 @@
  *
  * Each public step does the same three things. It gives one event to the
  * engine. It carries out the effects in order. Then it builds a block if one is
- * due, which is another event for the engine. The outputs keep the order of the
+ * due, which is another event for the engine. The effects keep the order of the
  * effects. So no message is sent before the save that it depends on.
  */
 #include "replica/replica.h"
@@ -35,8 +35,8 @@ static bool is_block_due(const struct replica *replica)
 	       state_block_due(replica->state) <= replica->tick.wall;
 }
 
-static void step_once(
-	struct replica *replica, struct event *event, struct outputs *out)
+static void step_once(struct replica *replica, struct event *event,
+	struct replica_effects *out)
 {
 	if (replica->halted)
 		return;
@@ -60,7 +60,7 @@ static void step_once(
 	struct engine_status before = replica->status;
 	replica->ops->status(replica->engine, &replica->status);
 	if (!same_members(&before, &replica->status))
-		outputs_add(out, OUTPUT_MEMBERS);
+		replica_effects_add(out, REPLICA_MEMBERS);
 
 	for (size_t i = 0; i < replica->effects.count; i++) {
 		if (replica->halted)
@@ -70,7 +70,7 @@ static void step_once(
 }
 
 /* Give the engine the events that answer its effects. */
-static void answer_effects(struct replica *replica, struct outputs *out)
+static void answer_effects(struct replica *replica, struct replica_effects *out)
 {
 	while (replica->refused.event_due && !replica->halted) {
 		struct event refused = {.type = EVENT_REJECT_LEADER};
@@ -101,14 +101,14 @@ static void answer_effects(struct replica *replica, struct outputs *out)
 	}
 }
 
-void replica_step(
-	struct replica *replica, struct event *event, struct outputs *out)
+void replica_step(struct replica *replica, struct event *event,
+	struct replica_effects *out)
 {
 	step_once(replica, event, out);
 	answer_effects(replica, out);
 }
 
-void replica_finish_step(struct replica *replica, struct outputs *out)
+void replica_finish_step(struct replica *replica, struct replica_effects *out)
 {
 	struct engine_block built;
 
@@ -121,7 +121,7 @@ void replica_finish_step(struct replica *replica, struct outputs *out)
 		return;
 	}
 
-	while (!replica->halted && out->count < OUTPUTS_MAX / 2 &&
+	while (!replica->halted && out->count < REPLICA_EFFECTS_MAX / 2 &&
 		replica->save_count < REPLICA_SAVES_MAX / 2 &&
 		replica_build_block(replica, &built, out)) {
 		struct event event = {.type = EVENT_JOB_DONE};
@@ -137,8 +137,8 @@ void replica_finish_step(struct replica *replica, struct outputs *out)
 	replica_follow_epoch(replica, out);
 }
 
-void replica_begin(
-	struct replica *replica, const struct tick *tick, struct outputs *out)
+void replica_begin(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out)
 {
 	out->count = 0;
 	replica->tick = *tick;
@@ -152,7 +152,7 @@ void replica_begin(
 /* ---- changing the replica ---- */
 
 void replica_event(struct replica *replica, const struct tick *tick,
-	struct event event, struct outputs *out)
+	struct event event, struct replica_effects *out)
 {
 	CHECK(event.type == EVENT_SUBMIT || event.type == EVENT_SAVED ||
 		event.type == EVENT_READ || event.type == EVENT_COMPACTED ||
@@ -192,7 +192,7 @@ static bool is_replaced(const struct replica *replica, size_t at, size_t count)
  * disk, the threads that verify signatures and this function work at the same
  * time. The block is acknowledged only after an EVENT_SAVED, which comes when
  * all three are done. An invalid block is removed from the log again. */
-bool replica_execute(struct replica *replica, struct outputs *out)
+bool replica_execute(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_block *blocks = replica->saves;
 	size_t count = replica->save_count, next = 0;
@@ -213,7 +213,7 @@ bool replica_execute(struct replica *replica, struct outputs *out)
 
 	if (next < count) {
 		uint64_t height = blocks[next].ref.header.height;
-		outputs_add(out, OUTPUT_TRUNCATE)->height = height - 1;
+		replica_effects_add(out, REPLICA_TRUNCATE)->height = height - 1;
 		if (!replica->halted)
 			replica_refuse(replica, &blocks[next].ref, out);
 	}
@@ -223,8 +223,8 @@ bool replica_execute(struct replica *replica, struct outputs *out)
 	return true;
 }
 
-void replica_start(
-	struct replica *replica, const struct tick *tick, struct outputs *out)
+void replica_start(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	(void)replica_engine_restore(replica);
@@ -232,15 +232,15 @@ void replica_start(
 	replica_finish_step(replica, out);
 }
 
-void replica_timer(
-	struct replica *replica, const struct tick *tick, struct outputs *out)
+void replica_timer(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	struct event event = {.type = EVENT_TIMER};
 	if (tick->now >= replica->timer_at)
 		replica_step(replica, &event, out);
 	else if (replica->ops->mines)
-		outputs_add(out, OUTPUT_TIMER)->at = replica->timer_at;
+		replica_effects_add(out, REPLICA_TIMER)->at = replica->timer_at;
 	replica_finish_step(replica, out);
 }
 
@@ -362,7 +362,7 @@ static bool is_excused(
 /* Reject a leader whose block this node cannot accept. Otherwise the node would
  * follow this leader, but accept no block. `at`: index of that block. */
 static void reject_leader(struct replica *replica, const struct key *from,
-	enum err err, size_t at, struct outputs *out)
+	enum err err, size_t at, struct replica_effects *out)
 {
 	struct event event = {.type = EVENT_REJECT_LEADER};
 	if (!replica->ops->leads || !replica->status.has_leader ||
@@ -376,7 +376,7 @@ static void reject_leader(struct replica *replica, const struct key *from,
 
 enum err replica_receive(struct replica *replica, const struct tick *tick,
 	const struct key *from, struct view message, const struct view *blocks,
-	size_t block_count, struct outputs *out)
+	size_t block_count, struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	size_t opened;
@@ -406,7 +406,7 @@ enum err replica_receive(struct replica *replica, const struct tick *tick,
 
 enum err replica_etcd_answer(struct replica *replica, const struct tick *tick,
 	const struct etcd_answer *answer, const struct view *blocks,
-	size_t block_count, struct outputs *out)
+	size_t block_count, struct replica_effects *out)
 {
 	struct event event = {.type = EVENT_ETCD, .etcd.answer = *answer};
 	replica_begin(replica, tick, out);
@@ -423,7 +423,7 @@ enum err replica_etcd_answer(struct replica *replica, const struct tick *tick,
 
 void replica_fetched(struct replica *replica, const struct tick *tick,
 	uint64_t task, const struct block_ref *block, struct view bytes,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	CHECK(task != 0 && task == replica_fetching(replica));
@@ -475,7 +475,7 @@ static bool is_gone(
 }
 
 bool replica_bad_signature(struct replica *replica, const struct tick *tick,
-	uint64_t height, const struct hash *hash, struct outputs *out)
+	uint64_t height, const struct hash *hash, struct replica_effects *out)
 {
 	static const struct hash unknown = {{0}};
 	struct event event = {.type = EVENT_REJECT_LEADER};
@@ -484,7 +484,7 @@ bool replica_bad_signature(struct replica *replica, const struct tick *tick,
 	replica_begin(replica, tick, out);
 	replica_report_fault(&replica->status.leader, ENGINE_FAULT_INVALID,
 		height, &unknown, out);
-	outputs_add(out, OUTPUT_TRUNCATE)->height = height - 1;
+	replica_effects_add(out, REPLICA_TRUNCATE)->height = height - 1;
 	event.reject_leader.height = height;
 	replica_step(replica, &event, out);
 	replica_finish_step(replica, out);
@@ -520,7 +520,7 @@ static bool is_full(
 }
 
 enum err replica_submit(struct replica *replica, const struct tick *tick,
-	const struct tx_view *tx, bool local, struct outputs *out)
+	const struct tx_view *tx, bool local, struct replica_effects *out)
 {
 	replica_begin(replica, tick, out);
 	struct record_executed_tx executed;

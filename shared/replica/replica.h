@@ -2,7 +2,7 @@
  *
  * A replica carries out the effects of its engine that concern the ledger:
  * build, execute, revert and finalise blocks. All other effects (send, save,
- * timer) become outputs for the caller. The node and the simulator run the same
+ * timer) become effects for the caller. The node and the simulator run the same
  * replica, so tests in the simulator cover the code that runs in production. No
  * function does I/O, reads a clock, starts a thread or allocates: the caller
  * provides the memory.
@@ -11,7 +11,7 @@
 #define PERCH_REPLICA_REPLICA_H
 
 #include "base/rounds.h"
-#include "replica/output.h"
+#include "replica/effect.h"
 #include "replica/limits.h"
 #include "contract/chain.h"
 #include "ledger/vote.h"
@@ -37,7 +37,7 @@ struct replica_config {
 	uint64_t final_height; /* final height before the restart */
 	bool must_recover;
 	struct restored restored;
-	/* The newest record of an OUTPUT_SAVE, or empty. It is copied. */
+	/* The newest record of a REPLICA_SAVE, or empty. It is copied. */
 	struct view record;
 	bool mesh; /* send transactions to all members, not only the leader */
 	enum replica_mine mine; /* when to mine, if the engine mines */
@@ -76,32 +76,33 @@ struct tick {
 	 * does not go back by itself. */
 	bool clock_unconfirmed;
 };
-void replica_start(
-	struct replica *replica, const struct tick *tick, struct outputs *out);
-void replica_timer(
-	struct replica *replica, const struct tick *tick, struct outputs *out);
+void replica_start(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out);
+void replica_timer(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out);
 /* Handle an engine's message with the blocks attached to it. ERR_*: the message
  * is refused (malformed, too far in the future), and the sender is at fault. If
  * the sender is the leader, this node stops following it. */
 MUST_CHECK enum err replica_receive(struct replica *replica,
 	const struct tick *tick, const struct key *from, struct view message,
-	const struct view *blocks, size_t block_count, struct outputs *out);
+	const struct view *blocks, size_t block_count,
+	struct replica_effects *out);
 /* Pass an event to the engine: EVENT_SAVED, EVENT_READ, EVENT_COMPACTED,
  * EVENT_TRANSFER, EVENT_ABSTAIN or EVENT_SUBMIT. Repeat EVENT_ABSTAIN while the
  * clock is wrong. Send EVENT_SUBMIT once after a batch of submissions, so that
  * the batch makes one block. */
 void replica_event(struct replica *replica, const struct tick *tick,
-	struct event event, struct outputs *out);
-/* Execute the blocks of the last OUTPUT_SAVE. Call this again and again, each
- * time after all outputs were carried out, until it returns false: then nothing
+	struct event event, struct replica_effects *out);
+/* Execute the blocks of the last REPLICA_SAVE. Call this again and again, each
+ * time after all effects were carried out, until it returns false: then nothing
  * is left to execute, and `out` is unchanged. */
-bool replica_execute(struct replica *replica, struct outputs *out);
+bool replica_execute(struct replica *replica, struct replica_effects *out);
 /* Report an invalid signature (a proposer's or a wallet's) in this block of a
  * SAVE. An EVENT_SAVED for that SAVE is still allowed. False: another leader
  * has replaced the block meanwhile; nothing has changed, also not `out`. */
 bool replica_bad_signature(struct replica *replica, const struct tick *tick,
-	uint64_t height, const struct hash *hash, struct outputs *out);
-/* Return the task of the OUTPUT_FETCH that waits for replica_fetched, or 0. */
+	uint64_t height, const struct hash *hash, struct replica_effects *out);
+/* Return the task of the REPLICA_FETCH that waits for replica_fetched, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
 /* True if the state that was fetched for this task can replace the present one.
  * header: that of its block. Call this before anything on disk is replaced. If
@@ -110,21 +111,23 @@ uint64_t replica_fetching(const struct replica *replica);
 bool replica_accepts(const struct replica *replica, const struct state *state,
 	const struct header *header);
 /* Install a fetched state. If the bytes are not the state of that block
- * (ERR_ROOT, ERR_ENCODING, ERR_FULL in an OUTPUT_HALT), this node must stop and
+ * (ERR_ROOT, ERR_ENCODING, ERR_FULL in a REPLICA_HALT), this node must stop and
  * restart from its log. */
 void replica_fetched(struct replica *replica, const struct tick *tick,
 	uint64_t task, const struct block_ref *block, struct view bytes,
-	struct outputs *out);
+	struct replica_effects *out);
 /* Complete a block with the nonce that a miner found for this task. False: the
  * hash is above the target. A nonce for an older task changes nothing. */
 bool replica_mined(struct replica *replica, const struct tick *tick,
-	uint64_t task, uint64_t extra, uint32_t nonce, struct outputs *out);
-/* Handle the answer to an OUTPUT_ETCD, with the blocks that are in etcd. ERR_*:
+	uint64_t task, uint64_t extra, uint32_t nonce,
+	struct replica_effects *out);
+/* Handle the answer to a REPLICA_ETCD, with the blocks that are in etcd. ERR_*:
  * this block and the later ones are not used. ERR_TIME: the block's time is too
  * far ahead of this clock. */
 MUST_CHECK enum err replica_etcd_answer(struct replica *replica,
 	const struct tick *tick, const struct etcd_answer *answer,
-	const struct view *blocks, size_t block_count, struct outputs *out);
+	const struct view *blocks, size_t block_count,
+	struct replica_effects *out);
 /* Add a transaction whose signature was verified. ERR_OK: it waits for a block.
  * ERR_EXISTS: the same transaction waits already or is in a block (see
  * replica_tx_status). ERR_REPLAY, ERR_EXPIRED, ERR_ROLE, ERR_TEXT,
@@ -132,7 +135,7 @@ MUST_CHECK enum err replica_etcd_answer(struct replica *replica,
  * function builds no block: see EVENT_SUBMIT. */
 MUST_CHECK enum err replica_submit(struct replica *replica,
 	const struct tick *tick, const struct tx_view *tx, bool local,
-	struct outputs *out);
+	struct replica_effects *out);
 
 /* ---- precommits and prevotes: signatures under blocks ---- */
 
@@ -140,24 +143,25 @@ MUST_CHECK enum err replica_submit(struct replica *replica,
  * ERR_NETWORK (another chain), ERR_SIGNATURE: the sender is at fault. */
 MUST_CHECK enum err replica_precommit(struct replica *replica,
 	const struct tick *tick, const struct key *from, struct view message,
-	struct outputs *out);
+	struct replica_effects *out);
 /* Answer a peer that lacks signatures of the block at `height`: send it the
  * signatures of the newest certified block. */
 void replica_precommit_query(struct replica *replica, const struct tick *tick,
-	const struct key *from, uint64_t height, struct outputs *out);
+	const struct key *from, uint64_t height, struct replica_effects *out);
 /* Collect a precommit that this node signed. It will sign no other block at
  * that height. */
 void replica_signed(struct replica *replica, const struct tick *tick,
-	const struct signed_vote *own, struct outputs *out);
+	const struct signed_vote *own, struct replica_effects *out);
 /* Collect the signatures of a stored certificate again, after a restart. */
 MUST_CHECK enum err replica_restore_certificate(struct replica *replica,
-	const struct tick *tick, struct view bytes, struct outputs *out);
-/* Request a certificate of this statement. OUTPUT_CERTIFIED follows now, or
+	const struct tick *tick, struct view bytes,
+	struct replica_effects *out);
+/* Request a certificate of this statement. REPLICA_CERTIFIED follows now, or
  * when enough voters have signed. `strict`: also require a quorum of the
  * genesis' voters, if that many still vote. */
 void replica_certify(struct replica *replica, const struct tick *tick,
 	const struct vote_statement *statement, bool strict,
-	struct outputs *out);
+	struct replica_effects *out);
 /* True if this certificate has enough signatures of the current voters, and
  * enough of the genesis' voters, if that many still vote. Then a client that
  * has only the genesis can verify it, too. */
@@ -167,11 +171,12 @@ bool replica_certificate_suffices(
  * replica_precommit. */
 MUST_CHECK enum err replica_prevote(struct replica *replica,
 	const struct tick *tick, const struct key *from, struct view message,
-	struct outputs *out);
-/* Report that the certificate of an OUTPUT_JUSTIFIED is durable. Also call this
+	struct replica_effects *out);
+/* Report that the certificate of a REPLICA_JUSTIFIED is durable. Also call this
  * once after a restart. */
 MUST_CHECK enum err replica_justified(struct replica *replica,
-	const struct tick *tick, struct view bytes, struct outputs *out);
+	const struct tick *tick, struct view bytes,
+	struct replica_effects *out);
 /* Return the current voters, and how many of them must sign. */
 void replica_signers(const struct replica *replica, struct signers *out);
 /* True if this member's signature counts at `height`: it is a voter, or it was
@@ -210,11 +215,12 @@ time_ms replica_share_due(const struct replica *replica);
  * step. */
 bool replica_block(
 	const struct replica *replica, uint64_t height, struct view *bytes);
-/* Return one of the blocks that an OUTPUT_SEND attaches. The bytes are valid
+/* Return one of the blocks that a REPLICA_SEND attaches. The bytes are valid
  * until the next step. False: only the log has the block, at the height
  * blocks_from + index. */
 bool replica_attached(const struct replica *replica,
-	const struct output *output, uint64_t index, struct view *bytes);
+	const struct replica_effect *effect, uint64_t index,
+	struct view *bytes);
 /* Copy a block without its body, only header and signature, to out, which has
  * REPLICA_HEADER_MAX bytes. Return the size. */
 enum { REPLICA_HEADER_MAX = 512 };

@@ -130,7 +130,7 @@ struct replica {
 	bool engine_ready;
 	struct epoch epoch;
 	uint64_t log_base;  /* the engine's log begins after this block */
-	uint64_t save_task; /* number of the last OUTPUT_SAVE */
+	uint64_t save_task; /* number of the last REPLICA_SAVE */
 	/* Added to the numbers of the engine's tasks, so that no answer to an
 	 * earlier engine passes for one to this engine. */
 	uint64_t save_base, task_base;
@@ -158,7 +158,7 @@ struct replica {
 	size_t snapshot_header_size;
 	uint8_t snapshot_header[BLOCK_HEADER_BYTES_MAX];
 	struct signature snapshot_signature;
-	bool snapshot_is_lent; /* an output of this step uses `snapshot` */
+	bool snapshot_is_lent; /* an effect of this step uses `snapshot` */
 	uint8_t scratch[REPLICA_SCRATCH];
 	size_t scratch_used;
 	struct engine_block saves[REPLICA_SAVES_MAX];
@@ -179,39 +179,40 @@ struct replica {
 
 /* ---- replica.c ---- */
 
-/* Begin a public step: clear the outputs and store the time. */
-void replica_begin(
-	struct replica *replica, const struct tick *tick, struct outputs *out);
+/* Begin a public step: clear the effects and store the time. */
+void replica_begin(struct replica *replica, const struct tick *tick,
+	struct replica_effects *out);
 /* Give the engine one event, and then the events that answer its effects. */
-void replica_step(
-	struct replica *replica, struct event *event, struct outputs *out);
+void replica_step(struct replica *replica, struct event *event,
+	struct replica_effects *out);
 /* End a public step: build a block if one is due, and look after the mempool.
  */
-void replica_finish_step(struct replica *replica, struct outputs *out);
+void replica_finish_step(struct replica *replica, struct replica_effects *out);
 
 /* ---- open.c: memory, and restoring the log ---- */
 
 /* Set chain and final height to this block, whose state was just loaded. */
 void replica_install(struct replica *replica, const struct block_ref *block);
 
-/* ---- effect.c: carrying out the engine's effects ---- */
+/* ---- host.c: carrying out the engine's effects ---- */
 
-void replica_carry_out(struct replica *replica, const struct effect *effect,
-	struct outputs *out);
+void replica_carry_out(struct replica *replica, const struct effect *request,
+	struct replica_effects *out);
 /* Fetch the state that the engine wants, if any. While a state of a newer epoch
  * is fetched, the engine's request waits. */
-void replica_fetch_wanted(struct replica *replica, struct outputs *out);
+void replica_fetch_wanted(struct replica *replica, struct replica_effects *out);
 /* Refuse an invalid block. The engine gets its EVENT_REJECT_LEADER with the
  * next answers of replica_step. */
 void replica_refuse(struct replica *replica, const struct block_ref *block,
-	struct outputs *out);
-/* Stop for good, with an OUTPUT_HALT that gives the reason. */
+	struct replica_effects *out);
+/* Stop for good, with a REPLICA_HALT that gives the reason. */
 void replica_halt(struct replica *replica, enum err err,
-	const struct block_ref *block, struct outputs *out);
+	const struct block_ref *block, struct replica_effects *out);
 /* Halt and return true if the next block needs a later protocol version. */
-bool replica_halt_outdated(struct replica *replica, struct outputs *out);
+bool replica_halt_outdated(
+	struct replica *replica, struct replica_effects *out);
 void replica_report_fault(const struct key *culprit, enum engine_fault fault,
-	uint64_t height, const struct hash *hash, struct outputs *out);
+	uint64_t height, const struct hash *hash, struct replica_effects *out);
 
 /* ---- chain.c: blocks and the chain ---- */
 
@@ -223,19 +224,19 @@ bool replica_open_recent(
 	const struct replica *replica, uint64_t height, struct block_ref *out);
 /* Execute a block on top of the tip, unless the chain has it already. */
 enum err replica_connect(struct replica *replica,
-	const struct engine_block *block, struct outputs *out);
+	const struct engine_block *block, struct replica_effects *out);
 /* Revert the blocks above `height`, and put those up to `keep_to` in the body
  * store. */
 void replica_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
-	struct outputs *out);
+	struct replica_effects *out);
 void replica_finalise(
-	struct replica *replica, uint64_t height, struct outputs *out);
+	struct replica *replica, uint64_t height, struct replica_effects *out);
 /* True if the next block can have a transaction that waits. */
 bool replica_has_txs(const struct replica *replica);
 /* Build the block that the engine requested, unless it must wait for
  * transactions. Return true if `built` is the new block. */
 bool replica_build_block(struct replica *replica, struct engine_block *built,
-	struct outputs *out);
+	struct replica_effects *out);
 /* Store the change of members that this block makes, if any. `before`: the
  * signers before this block. */
 void replica_note_change(struct replica *replica,

@@ -25,7 +25,7 @@ static bool may_reset(const struct replica *replica)
 	return !engine->mines && !replica->status.has_leader;
 }
 
-void replica_watch_reset(struct replica *replica, struct outputs *out)
+void replica_watch_reset(struct replica *replica, struct replica_effects *out)
 {
 	struct event event = {.type = EVENT_LEAD_ALONE};
 	time_ms wait = replica->config.election_ms;

@@ -10,7 +10,7 @@
  *
  * This fails if the other nodes were restarted as well, because they keep the
  * signatures in memory only. If blocks are mined, each node stores its own
- * signatures instead (OUTPUT_SIGNED), and does not make this check.
+ * signatures instead (REPLICA_SIGNED), and does not make this check.
  */
 #include "replica/internal.h"
 
@@ -49,7 +49,7 @@ static bool was_lost(struct node_core *core, const struct key *from,
 }
 
 bool core_find_rollback(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	const struct node_core_config *config = &core->config;
 	struct signed_vote own;
@@ -64,9 +64,10 @@ bool core_find_rollback(struct node_core *core, const struct node_event *event,
 		was_lost(core, &event->from, &own.statement))
 		return false;
 
-	struct output *output = outputs_add(out, OUTPUT_ROLLED_BACK);
-	output->to = event->from;
-	output->height = own.statement.height;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_ROLLED_BACK);
+	effect->to = event->from;
+	effect->height = own.statement.height;
 	core->rolled_back = core->halted = true;
 	return true;
 }

@@ -16,7 +16,8 @@ static struct node_save *save_of(struct node_core *core, uint64_t task)
 /* True if the blocks of this write need a check of their signatures. Those of
  * the transactions in an own block were verified before. Anybody can mine an
  * invalid block, so the replica verifies mined ones before it executes them. */
-static bool must_verify(const struct node_core *core, const struct output *save)
+static bool must_verify(
+	const struct node_core *core, const struct replica_effect *save)
 {
 	for (size_t i = 0; i < save->block_count; i++) {
 		if (!save->blocks[i].is_own)
@@ -31,34 +32,35 @@ bool core_is_full(const struct node_core *core)
 	       core->unverified + ENGINE_ATTACH_MAX > NODE_UNVERIFIED_MAX;
 }
 
-void core_note_save(struct node_core *core, const struct output *output,
-	struct outputs *out)
+void core_note_save(struct node_core *core, const struct replica_effect *effect,
+	struct replica_effects *out)
 {
-	struct node_save *save = save_of(core, output->task);
+	struct node_save *save = save_of(core, effect->task);
 
 	if (core->saves_next == 0)
-		core->saves_first = output->task;
-	CHECK(core->saves_next == 0 || output->task == core->saves_next);
-	CHECK(output->task - core->saves_first < NODE_SAVES_MAX);
-	core->saves_next = output->task + 1;
+		core->saves_first = effect->task;
+	CHECK(core->saves_next == 0 || effect->task == core->saves_next);
+	CHECK(effect->task - core->saves_first < NODE_SAVES_MAX);
+	core->saves_next = effect->task + 1;
 
 	*save = (struct node_save){.height = 0};
-	if (output->block_count == 0)
+	if (effect->block_count == 0)
 		return;
 
-	save->height = output->blocks[0].ref.header.height;
+	save->height = effect->blocks[0].ref.header.height;
 	/* With the engine `bft`, a node signs a block as soon as it is on
 	 * disk. */
-	core_raise_signed(core, save->height + output->block_count - 1);
+	core_raise_signed(core, save->height + effect->block_count - 1);
 
-	if (!must_verify(core, output))
+	if (!must_verify(core, effect))
 		return;
-	save->unverified = output->block_count;
+	save->unverified = effect->block_count;
 	core->unverified += save->unverified;
-	struct output *verify = outputs_add(out, OUTPUT_VERIFY);
-	verify->task = output->task;
-	verify->blocks = output->blocks;
-	verify->block_count = output->block_count;
+	struct replica_effect *verify =
+		replica_effects_add(out, REPLICA_VERIFY);
+	verify->task = effect->task;
+	verify->blocks = effect->blocks;
+	verify->block_count = effect->block_count;
 }
 
 void core_note_truncate(struct node_core *core, uint64_t height)
@@ -71,7 +73,7 @@ void core_note_truncate(struct node_core *core, uint64_t height)
 }
 
 void core_verified(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct node_save *save = save_of(core, event->task);
 	CHECK(event->task >= core->saves_first &&
@@ -83,7 +85,7 @@ void core_verified(struct node_core *core, const struct node_event *event,
 			&event->hash, out);
 }
 
-bool core_report_saves(struct node_core *core, struct outputs *out)
+bool core_report_saves(struct node_core *core, struct replica_effects *out)
 {
 	struct event saved = {.type = EVENT_SAVED};
 	while (core->saves_first < core->saves_next &&

@@ -10,13 +10,14 @@
 #include <string.h>
 
 static void report(struct node_core *core, const struct signed_vote *own,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	/* Store the signature before it is sent. */
-	struct output *output = outputs_add_first(out, OUTPUT_SIGNED);
-	output->height = own->statement.height;
-	output->hash = own->statement.hash;
-	output->bytes =
+	struct replica_effect *effect =
+		replica_effects_add_first(out, REPLICA_SIGNED);
+	effect->height = own->statement.height;
+	effect->hash = own->statement.hash;
+	effect->bytes =
 		view_of(core->signature, vote_to_bytes(core->signature, own));
 	core_raise_signed(core, own->statement.height);
 }
@@ -29,22 +30,23 @@ static struct signed_vote make(
 }
 
 /* The engine requests only one signature per height, also after a restart. */
-void core_queue_signing(struct node_core *core, const struct output *output)
+void core_queue_signing(
+	struct node_core *core, const struct replica_effect *effect)
 {
 	if (core->sign_count == NODE_SIGN_MAX ||
-		replica_signed_another(core->replica, output->height) ||
+		replica_signed_another(core->replica, effect->height) ||
 		!replica_may_sign(
-			core->replica, output->height, &core->config.self->key))
+			core->replica, effect->height, &core->config.self->key))
 		return; /* the engine requests it again */
 	core->sign_queue[core->sign_count++] = (struct vote_statement){
 		.chain = core->config.engine->chain,
-		.height = output->height,
-		.hash = output->hash,
-		.state_root = output->state_root,
+		.height = effect->height,
+		.hash = effect->hash,
+		.state_root = effect->state_root,
 	};
 }
 
-void core_sign_next(struct node_core *core, struct outputs *out)
+void core_sign_next(struct node_core *core, struct replica_effects *out)
 {
 	struct vote_statement *next = core->sign_queue;
 	if (core->sign_count == 0)
@@ -76,7 +78,8 @@ static bool may_sign(const struct node_core *core, uint64_t height)
 /* A mined chain may lose a block that this node has signed. The node must still
  * never sign another one at that height, so it stores its signatures. */
 bool core_sign(struct node_core *core, const struct vote_statement *statement,
-	struct view before, struct signed_vote *own, struct outputs *out)
+	struct view before, struct signed_vote *own,
+	struct replica_effects *out)
 {
 	if (!may_sign(core, statement->height))
 		return false;
@@ -91,7 +94,7 @@ bool core_sign(struct node_core *core, const struct vote_statement *statement,
 /* Send the peer what it lacks. If the block is not final here yet, this node
  * does not sign it: the peer asks again. */
 void core_answer_query(struct node_core *core, const struct node_event *event,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	struct signed_vote own;
 	replica_precommit_query(
@@ -99,7 +102,8 @@ void core_answer_query(struct node_core *core, const struct node_event *event,
 	if (event->statement == NULL ||
 		!core_sign(core, event->statement, event->bytes, &own, out))
 		return;
-	struct output *answer = outputs_add(out, OUTPUT_PRECOMMIT);
+	struct replica_effect *answer =
+		replica_effects_add(out, REPLICA_PRECOMMIT);
 	answer->to = event->from;
 	answer->height = event->height;
 	answer->bytes =

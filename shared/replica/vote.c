@@ -16,43 +16,44 @@ static enum message_type type_of(const struct engine_vote *vote)
 	return vote->precommit ? MESSAGE_PRECOMMIT : MESSAGE_PREVOTE;
 }
 
-static enum output_type output_of(const struct engine_vote *vote)
+static enum replica_effect_type effect_of(const struct engine_vote *vote)
 {
-	return vote->precommit ? OUTPUT_PRECOMMIT : OUTPUT_PREVOTE;
+	return vote->precommit ? REPLICA_PRECOMMIT : REPLICA_PREVOTE;
 }
 
-static void sign_vote(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void sign_vote(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
 	struct block_ref block;
 	struct engine_vote *own = &replica->own_votes[replica->own_vote_count];
 
 	CHECK(replica->own_vote_count < OWN_VOTES_MAX);
-	if (!replica_open_recent(replica, effect->vote.height, &block)) {
+	if (!replica_open_recent(replica, request->vote.height, &block)) {
 		/* Only its state was fetched. Other nodes have the block. */
-		CHECK(effect->vote.height <= replica->final);
+		CHECK(request->vote.height <= replica->final);
 		return;
 	}
 
-	CHECK(hash_equal(&block.hash, &effect->vote.hash));
+	CHECK(hash_equal(&block.hash, &request->vote.hash));
 	struct vote_statement statement = statement_of(&block);
-	statement.round = effect->vote.round;
-	own->precommit = effect->vote.precommit;
+	statement.round = request->vote.round;
+	own->precommit = request->vote.precommit;
 	own->body = vote_sign(type_of(own), &statement, replica->config.self,
 		&replica->config.genesis->network);
 	replica->own_vote_count++;
 
-	replica_pass_on(replica, output_of(own), NULL, &own->body, out);
+	replica_pass_on(replica, effect_of(own), NULL, &own->body, out);
 }
 
-static void pass_vote(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void pass_vote(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	const struct engine_vote *vote = &effect->given.vote;
-	struct output *output = outputs_add(out, output_of(vote));
-	output->to = effect->given.to;
-	output->bytes = replica_encode(replica, &vote->body);
-	output->height = vote->body.statement.height;
+	const struct engine_vote *vote = &request->given.vote;
+	struct replica_effect *effect =
+		replica_effects_add(out, effect_of(vote));
+	effect->to = request->given.to;
+	effect->bytes = replica_encode(replica, &vote->body);
+	effect->height = vote->body.statement.height;
 }
 
 bool replica_counts_votes(const struct replica *replica, uint64_t height)
@@ -64,7 +65,7 @@ bool replica_counts_votes(const struct replica *replica, uint64_t height)
 }
 
 enum err replica_on_vote(struct replica *replica, bool precommit,
-	const struct signed_vote *body, struct outputs *out)
+	const struct signed_vote *body, struct replica_effects *out)
 {
 	const struct engine_ops *engine = replica->ops;
 	const struct engine_vote vote = {.precommit = precommit, .body = *body};
@@ -80,18 +81,18 @@ enum err replica_on_vote(struct replica *replica, bool precommit,
 	return ERR_OK;
 }
 
-static void keep_prevote(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void keep_prevote(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	const struct signed_vote *vote = &effect->given.vote.body;
+	const struct signed_vote *vote = &request->given.vote.body;
 	struct signed_vote before;
 	struct signers signers;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 
-	if (effect->given.first)
+	if (request->given.first)
 		certify_clear(replica->prevotes, vote->statement.height);
 	certify_add(replica->prevotes, vote, &before);
-	if (!effect->given.last)
+	if (!request->given.last)
 		return;
 
 	/* The newest block may be the one that has this proof. Its change of
@@ -104,14 +105,15 @@ static void keep_prevote(struct replica *replica, const struct effect *effect,
 	if (size == 0)
 		return;
 
-	struct output *output = outputs_add(out, OUTPUT_JUSTIFIED);
-	output->height = vote->statement.height;
-	output->bytes = replica_copy_bytes(replica, view_of(bytes, size));
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_JUSTIFIED);
+	effect->height = vote->statement.height;
+	effect->bytes = replica_copy_bytes(replica, view_of(bytes, size));
 }
 
 enum err replica_restore_prevotes(struct replica *replica,
 	const struct certificate *certificate,
-	const struct vote_statement *statement, struct outputs *out)
+	const struct vote_statement *statement, struct replica_effects *out)
 {
 	enum err err = ERR_OK;
 
@@ -141,17 +143,17 @@ enum err replica_restore_prevotes(struct replica *replica,
 }
 
 void replica_carry_out_vote(struct replica *replica,
-	const struct effect *effect, struct outputs *out)
+	const struct effect *request, struct replica_effects *out)
 {
-	if (effect->type == EFFECT_VOTE)
-		sign_vote(replica, effect, out);
-	else if (effect->type == EFFECT_PASS_VOTE)
-		pass_vote(replica, effect, out);
-	else if (effect->type == EFFECT_DOUBLE_VOTE)
-		replica_report_double_signing(replica, &effect->double_vote[0],
-			&effect->double_vote[1], out);
-	else if (effect->given.vote.precommit)
-		replica_collect(replica, effect, out);
+	if (request->type == EFFECT_VOTE)
+		sign_vote(replica, request, out);
+	else if (request->type == EFFECT_PASS_VOTE)
+		pass_vote(replica, request, out);
+	else if (request->type == EFFECT_DOUBLE_VOTE)
+		replica_report_double_signing(replica, &request->double_vote[0],
+			&request->double_vote[1], out);
+	else if (request->given.vote.precommit)
+		replica_collect(replica, request, out);
 	else
-		keep_prevote(replica, effect, out);
+		keep_prevote(replica, request, out);
 }

@@ -359,7 +359,8 @@ TEST(the_engine_offers_a_state_that_exists)
  * the index has to catch up with the log before that. */
 TEST(a_busy_index_answers_every_client)
 {
-	struct output final = {.type = OUTPUT_FINAL, .height = BLOCKS + 1};
+	struct replica_effect final = {
+		.type = REPLICA_FINAL, .height = BLOCKS + 1};
 	make_ledger();
 	assert_int_equal(index_throw_away(top, bench.why), ERR_OK);
 	start_io();
@@ -367,8 +368,8 @@ TEST(a_busy_index_answers_every_client)
 	while (worker_load(bench.io->index_worker) <= WORKER_JOBS_MAX / 2)
 		worker_submit(bench.io->index_worker,
 			index_job_new(INDEX_PEER, 0, view_of(NULL, 0)));
-	bench.io->outputs.items[0] = final;
-	bench.io->outputs.count = 1;
+	bench.io->effects.items[0] = final;
+	bench.io->effects.count = 1;
 	io_dispatch(bench.io);
 	assert_int_equal(bench.received, 0);
 	time_ms until = clock_monotonic() + DEADLINE_MS;
@@ -456,10 +457,11 @@ TEST(it_reports_its_engines)
  * synced, too. */
 TEST(a_contradiction_halts_for_good)
 {
-	struct output output = {.type = OUTPUT_CONTRADICTION, .height = 1};
+	struct replica_effect effect = {
+		.type = REPLICA_CONTRADICTION, .height = 1};
 	start_io();
 	directory_syncs = 0;
-	io_on_contradiction(bench.io, &output);
+	io_on_contradiction(bench.io, &effect);
 	assert_int_equal(directory_syncs, 1);
 	io_close(&bench.io);
 	start_io();
@@ -573,8 +575,8 @@ TEST(a_refused_block_leaves_the_log)
 	uint64_t bad;
 	start_io();
 	until_final(1);
-	bench.io->outputs.count = 0;
-	outputs_add(&bench.io->outputs, OUTPUT_TRUNCATE)->height = 0;
+	bench.io->effects.count = 0;
+	replica_effects_add(&bench.io->effects, REPLICA_TRUNCATE)->height = 0;
 	io_dispatch(bench.io);
 	io_close(&bench.io);
 	assert_int_equal(block_log_open(&log, top, &bad, bench.why), ERR_OK);
@@ -590,11 +592,11 @@ TEST(a_reverted_block_is_not_in_the_index)
 	chain_fixture_open(&maker, bench.genesis, &state_limits_small);
 	struct block_ref block = build(&maker, clock_wall(), true);
 	assert_int_equal(open_io(), ERR_OK);
-	struct outputs *out = &bench.io->outputs;
+	struct replica_effects *out = &bench.io->effects;
 	out->count = 0;
-	*outputs_add(out, OUTPUT_NEW_TIP) = (struct output){
-		.type = OUTPUT_NEW_TIP, .height = 1, .block = block};
-	outputs_add(out, OUTPUT_REVERTED)->height = 0;
+	*replica_effects_add(out, REPLICA_NEW_TIP) = (struct replica_effect){
+		.type = REPLICA_NEW_TIP, .height = 1, .block = block};
+	replica_effects_add(out, REPLICA_REVERTED)->height = 0;
 	io_dispatch(bench.io);
 	io_close(&bench.io);
 	assert_int_equal(open_io(), ERR_OK);

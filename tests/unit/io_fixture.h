@@ -31,11 +31,11 @@ static struct {
 	char why[300];
 } bench;
 
-UNUSED static void on_output(void *context, const struct output *output)
+UNUSED static void on_effect(void *context, const struct replica_effect *effect)
 {
 	(void)context;
-	if (output->type == OUTPUT_FINAL)
-		bench.final = output->height;
+	if (effect->type == REPLICA_FINAL)
+		bench.final = effect->height;
 }
 
 UNUSED static void note_submit_result(
@@ -94,7 +94,7 @@ UNUSED static enum err open_io(void)
 		.election_ms = 20,
 		.heartbeat_ms = 5,
 		.skew_ms = 10000,
-		.on_output = on_output,
+		.on_effect = on_effect,
 		.on_submit_result = note_submit_result,
 		.on_received = note_received,
 	};

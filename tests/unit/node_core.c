@@ -20,39 +20,39 @@ static struct {
 	} seen;
 } bench;
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
 	struct core_seen *seen = &bench.seen;
 
-	seen->acks += output->type == OUTPUT_SEND;
-	seen->faults += output->type == OUTPUT_FAULT;
-	seen->rollbacks += output->type == OUTPUT_ROLLED_BACK;
+	seen->acks += effect->type == REPLICA_SEND;
+	seen->faults += effect->type == REPLICA_FAULT;
+	seen->rollbacks += effect->type == REPLICA_ROLLED_BACK;
 
-	if (output->type == OUTPUT_VERIFY)
-		seen->verify = output->task;
-	if (output->type == OUTPUT_SIGNED)
-		seen->signed_height = output->height;
-	if (output->type == OUTPUT_CERTIFIED && output->bytes.size == 0)
-		seen->missing = output->height;
-	if (output->type == OUTPUT_CERTIFIED)
-		seen->why_missing = output->err;
+	if (effect->type == REPLICA_VERIFY)
+		seen->verify = effect->task;
+	if (effect->type == REPLICA_SIGNED)
+		seen->signed_height = effect->height;
+	if (effect->type == REPLICA_CERTIFIED && effect->bytes.size == 0)
+		seen->missing = effect->height;
+	if (effect->type == REPLICA_CERTIFIED)
+		seen->why_missing = effect->err;
 
-	if (output->type != OUTPUT_SAVE)
+	if (effect->type != REPLICA_SAVE)
 		return;
-	seen->save = output->task;
-	if (output->message.size > 0) {
-		seen->record_size = output->message.size;
-		memcpy(seen->record, output->message.data, seen->record_size);
+	seen->save = effect->task;
+	if (effect->message.size > 0) {
+		seen->record_size = effect->message.size;
+		memcpy(seen->record, effect->message.data, seen->record_size);
 	}
 }
 
-static enum err give(struct node_event event)
+static enum err step(struct node_event event)
 {
 	enum err err =
 		node_core_step(&bench.core, &self.tick, &event, &self.out);
 	do {
 		for (size_t i = 0; i < self.out.count; i++)
-			record_output(&self.out.items[i]);
+			record_effect(&self.out.items[i]);
 	} while (node_core_next(&bench.core, &self.out));
 	return err;
 }
@@ -70,7 +70,7 @@ static void open_core(uint64_t log_tip)
 	free(self.memory);
 	open_replica("raft", MINE_NEVER);
 	node_core_open(&bench.core, &config, self.replica);
-	give((struct node_event){.type = NODE_START});
+	step((struct node_event){.type = NODE_START});
 	memset(&bench.seen, 0, offsetof(struct core_seen, record));
 }
 
@@ -96,7 +96,7 @@ static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 	};
 
 	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
-	assert_int_equal(give((struct node_event){
+	assert_int_equal(step((struct node_event){
 				 .type = NODE_RECEIVE,
 				 .from = node_keys(1)->key,
 				 .bytes = view_of(bytes, size),
@@ -129,7 +129,7 @@ static void append_two(void)
 
 static void save(void)
 {
-	give((struct node_event){.type = NODE_SAVED, .task = bench.seen.save});
+	step((struct node_event){.type = NODE_SAVED, .task = bench.seen.save});
 }
 
 /* `bad`: height of the block with an invalid signature, or 0. */
@@ -140,7 +140,7 @@ static void verify(uint64_t bad)
 		.height = bad};
 	if (bad > 0)
 		event.hash = block_at(bad).hash;
-	give(event);
+	step(event);
 }
 
 /* Return the signature of node 0 from before its disk was rolled back. */
@@ -151,7 +151,7 @@ static void return_own(uint64_t height)
 	struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &statement,
 		node_keys(0), &self.genesis->network);
 	uint8_t bytes[PRECOMMIT_BYTES_MAX];
-	(void)give((struct node_event){
+	(void)step((struct node_event){
 		.type = NODE_PRECOMMIT,
 		.from = node_keys(1)->key,
 		.bytes = view_of(bytes, vote_to_bytes(bytes, &own)),
@@ -236,7 +236,7 @@ TEST(a_client_gets_an_answer_after_the_halt)
 	const struct vote_statement statement = {.height = 5};
 	begin();
 	bench.core.halted = true;
-	give((struct node_event){
+	step((struct node_event){
 		.type = NODE_CERTIFY, .statement = &statement});
 	assert_int_equal(bench.seen.missing, 5);
 }
@@ -246,7 +246,7 @@ TEST(a_certificate_too_many_is_refused_as_busy)
 	struct vote_statement statement = {.height = 0};
 	begin();
 	while (bench.seen.missing == 0 && ++statement.height < 1000)
-		give((struct node_event){
+		step((struct node_event){
 			.type = NODE_CERTIFY, .statement = &statement});
 	assert_int_equal(bench.seen.missing, NODE_CERTIFICATES_MAX + 1);
 	assert_int_equal(bench.seen.why_missing, ERR_BUSY);

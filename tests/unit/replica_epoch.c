@@ -29,12 +29,12 @@ static struct {
 	} disk;
 } bench;
 
-static void write_disk(const struct output *output)
+static void write_disk(const struct replica_effect *effect)
 {
 	struct disk *disk = &bench.disk;
 
-	for (size_t i = 0; i < output->block_count; i++) {
-		const struct block_ref *block = &output->blocks[i].ref;
+	for (size_t i = 0; i < effect->block_count; i++) {
+		const struct block_ref *block = &effect->blocks[i].ref;
 		uint64_t height = block->header.height;
 
 		if (height > DISK_BLOCKS_MAX)
@@ -43,33 +43,33 @@ static void write_disk(const struct output *output)
 		memcpy(disk->blocks[height], block->bytes.data,
 			block->bytes.size);
 	}
-	if (output->message.size == 0)
+	if (effect->message.size == 0)
 		return;
-	disk->record_size = output->message.size;
-	memcpy(disk->record, output->message.data, output->message.size);
+	disk->record_size = effect->message.size;
+	memcpy(disk->record, effect->message.data, effect->message.size);
 }
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
 	struct epoch_message message;
 
-	if (output->type == OUTPUT_SEND) {
+	if (effect->type == REPLICA_SEND) {
 		bench.announced += epoch_message_decode(&message,
-					   output->message) == ERR_OK &&
+					   effect->message) == ERR_OK &&
 				   message.message.size == 0;
-	} else if (output->type == OUTPUT_READ_DONE) {
-		bench.read = output->task;
-	} else if (output->type == OUTPUT_SAVE) {
-		write_disk(output);
-	} else if (output->type == OUTPUT_SIGN) {
-		bench.sign = output->height;
-	} else if (output->type == OUTPUT_FETCH) {
-		bench.fetched_from = output->to;
-		bench.fetched = output->height;
-	} else if (output->type == OUTPUT_RECOVERED) {
+	} else if (effect->type == REPLICA_READ_DONE) {
+		bench.read = effect->task;
+	} else if (effect->type == REPLICA_SAVE) {
+		write_disk(effect);
+	} else if (effect->type == REPLICA_SIGN) {
+		bench.sign = effect->height;
+	} else if (effect->type == REPLICA_FETCH) {
+		bench.fetched_from = effect->to;
+		bench.fetched = effect->height;
+	} else if (effect->type == REPLICA_RECOVERED) {
 		bench.recovered = true;
-	} else if (output->type == OUTPUT_SNAPSHOT) {
-		bench.snapshot = output->height;
+	} else if (effect->type == REPLICA_SNAPSHOT) {
+		bench.snapshot = effect->height;
 	}
 }
 
@@ -87,7 +87,7 @@ static void deliver(int from, struct view message)
 		replica_receive(self.replica, &self.tick, &node_keys(from)->key,
 			message, NULL, 0, &self.out),
 		ERR_OK);
-	carry_out();
+	dispatch();
 }
 
 /* Let node `from` claim that another engine makes the blocks after `since`, and
@@ -121,7 +121,7 @@ static void let_pass(time_ms ms)
 {
 	self.tick.now += ms;
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 }
 
 static void assert_fetches(int from, uint64_t height)
@@ -257,7 +257,7 @@ static void append_signed(uint64_t height)
 		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
 			view_of(bytes, size), &block.bytes, 1, &self.out),
 		ERR_OK);
-	carry_out();
+	dispatch();
 	sign_as(1, &at);
 	sign_as(2, &at);
 	assert_int_equal(replica_final(self.replica), height);
@@ -274,7 +274,7 @@ TEST(a_read_during_the_change)
 	plan_change();
 	append_signed(1);
 	replica_event(self.replica, &self.tick, read, &self.out);
-	carry_out();
+	dispatch();
 	append_signed(2);
 	assert_int_equal(bench.read, 0);
 	let_pass(HEARTBEAT_MS);
@@ -317,9 +317,9 @@ static void submit(struct tx_builder *builder, const struct keypair *signer)
 	assert_int_equal(
 		replica_submit(self.replica, &self.tick, &tx, true, &self.out),
 		ERR_OK);
-	carry_out();
+	dispatch();
 	replica_event(self.replica, &self.tick, event, &self.out);
-	carry_out();
+	dispatch();
 }
 
 static void reserve(uint64_t number)
@@ -351,7 +351,7 @@ TEST(a_snapshot_just_before_the_last_block)
 	self.is_slow = false;
 	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
 	replica_event(self.replica, &self.tick, saved, &self.out);
-	carry_out();
+	dispatch();
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_epoch(self.replica).since, last);
 	assert_int_equal(bench.snapshot, last);
@@ -368,7 +368,7 @@ static void sign_own(void)
 
 		bench.sign = 0;
 		replica_signed(self.replica, &self.tick, &own, &self.out);
-		carry_out();
+		dispatch();
 	}
 	let_pass(HEARTBEAT_MS);
 }

@@ -19,7 +19,7 @@ static struct {
 	void *memory;
 	struct replica *replica;
 	struct tick tick;
-	struct outputs out;
+	struct replica_effects out;
 	uint64_t saved; /* number of the last disk write */
 	bool is_slow;   /* true: a write ends only when the test reports it */
 	bool must_recover;          /* the node has lost its disk */
@@ -27,8 +27,8 @@ static struct {
 	struct chain_fixture maker; /* builds the blocks of other nodes */
 } self;
 
-/* Each test defines this function. carry_out() calls it for each output. */
-static void record_output(const struct output *output);
+/* Each test defines this function. dispatch() calls it for each effect. */
+static void record_effect(const struct replica_effect *effect);
 
 static void set_up(void)
 {
@@ -50,16 +50,16 @@ static void tear_down(void)
 	free(self.genesis);
 }
 
-/* Carry out all outputs of the replica. */
-static void carry_out(void)
+/* Carry out all effects of the replica. */
+static void dispatch(void)
 {
 	uint64_t before = self.saved;
 
 	do {
 		for (size_t i = 0; i < self.out.count; i++) {
-			if (self.out.items[i].type == OUTPUT_SAVE)
+			if (self.out.items[i].type == REPLICA_SAVE)
 				self.saved = self.out.items[i].task;
-			record_output(&self.out.items[i]);
+			record_effect(&self.out.items[i]);
 		}
 	} while (replica_execute(self.replica, &self.out));
 	assert_true(replica_is_consistent(self.replica));
@@ -67,7 +67,7 @@ static void carry_out(void)
 		return;
 	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
 	replica_event(self.replica, &self.tick, saved, &self.out);
-	carry_out();
+	dispatch();
 }
 
 /* Create the replica without starting it. */
@@ -99,7 +99,7 @@ static void open_replica(const char *engine, enum replica_mine mine)
 UNUSED static void start_replica(void)
 {
 	replica_start(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 }
 
 UNUSED static uint64_t tip_height(void)
@@ -129,7 +129,7 @@ UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	enum err err =
 		replica_submit(self.replica, &self.tick, &tx, true, &self.out);
-	carry_out();
+	dispatch();
 	return err;
 }
 
@@ -160,7 +160,7 @@ static enum err deliver_signed(int from, const struct signed_vote *precommit)
 		&node_keys(from)->key, view_of(message, size), &self.out);
 
 	if (err == ERR_OK)
-		carry_out();
+		dispatch();
 	return err;
 }
 

@@ -10,7 +10,7 @@ AROUND_EACH(set_up, tear_down);
 
 static struct {
 	uint64_t round;
-	/* numbers of outputs since the test began */
+	/* numbers of effects since the test began */
 	unsigned reports, forwarded, answers, questions, recovered;
 	unsigned signs; /* blocks that this node has to sign */
 	/* Number of changes of reservations in final blocks. */
@@ -20,30 +20,30 @@ static struct {
 	bool acknowledged;   /* a message to a leader followed a SAVE */
 } bench;
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
-	bench.forwarded += output->type == OUTPUT_FORWARD;
-	bench.recovered += output->type == OUTPUT_RECOVERED;
-	if (output->type == OUTPUT_FORWARD)
-		bench.sent_tx = output->bytes;
-	bench.answers += output->type == OUTPUT_PRECOMMIT;
-	bench.questions += output->type == OUTPUT_PRECOMMIT_QUERY;
-	bench.signs += output->type == OUTPUT_SIGN;
+	bench.forwarded += effect->type == REPLICA_FORWARD;
+	bench.recovered += effect->type == REPLICA_RECOVERED;
+	if (effect->type == REPLICA_FORWARD)
+		bench.sent_tx = effect->bytes;
+	bench.answers += effect->type == REPLICA_PRECOMMIT;
+	bench.questions += effect->type == REPLICA_PRECOMMIT_QUERY;
+	bench.signs += effect->type == REPLICA_SIGN;
 
-	if (output->transitions != NULL)
-		bench.transitions += output->transitions->count;
-	if (output->type == OUTPUT_SAVE && output->block_count > 0)
-		bench.saved_to = output->blocks[output->block_count - 1]
+	if (effect->transitions != NULL)
+		bench.transitions += effect->transitions->count;
+	if (effect->type == REPLICA_SAVE && effect->block_count > 0)
+		bench.saved_to = effect->blocks[effect->block_count - 1]
 					 .ref.header.height;
-	if (output->type == OUTPUT_TRUNCATE)
-		bench.saved_to = output->height;
-	bench.acknowledged |= output->type == OUTPUT_SEND;
+	if (effect->type == REPLICA_TRUNCATE)
+		bench.saved_to = effect->height;
+	bench.acknowledged |= effect->type == REPLICA_SEND;
 
-	if (output->type != OUTPUT_FAULT ||
-		output->fault == ENGINE_FAULT_INVALID)
+	if (effect->type != REPLICA_FAULT ||
+		effect->fault == ENGINE_FAULT_INVALID)
 		return;
-	assert_int_equal(output->fault, ENGINE_FAULT_CENSORSHIP);
-	assert_true(key_equal(&output->to, &node_keys(1)->key));
+	assert_int_equal(effect->fault, ENGINE_FAULT_CENSORSHIP);
+	assert_true(key_equal(&effect->to, &node_keys(1)->key));
 	bench.reports++;
 }
 
@@ -95,7 +95,7 @@ static enum err append_of(int from, int proposer, time_ms ahead)
 		chain_fixture_open(
 			&self.maker, self.genesis, &state_limits_small);
 	}
-	carry_out();
+	dispatch();
 	return err;
 }
 
@@ -172,10 +172,10 @@ TEST(a_block_is_saved_before_it_is_executed)
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
-	record_output(&self.out.items[0]);
+	record_effect(&self.out.items[0]);
 	assert_int_equal(bench.saved_to, 1);
 	assert_int_equal(tip_height(), 0);
-	carry_out();
+	dispatch();
 	assert_int_equal(tip_height(), 1);
 }
 
@@ -293,7 +293,7 @@ static void extend(const struct block_ref *block, uint64_t commit)
 	};
 
 	assert_int_equal(deliver(1, message, block), ERR_OK);
-	carry_out();
+	dispatch();
 }
 
 /* Let the leader report that the tip is committed. */
@@ -397,12 +397,12 @@ TEST(missing_signatures_are_asked_for)
 	bench.answers = 0;
 	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 2, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.answers, 0); /* height 2 is not final here */
 
 	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.answers, 2); /* signatures of nodes 1 and 2 */
 }
 
@@ -420,12 +420,12 @@ TEST(lost_signatures)
 	bench.signs = bench.answers = 0;
 	replica_precommit_query(
 		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.signs, 1);
 	struct signed_vote own = vote_sign(
 		MESSAGE_PRECOMMIT, &at, node_keys(0), &self.genesis->network);
 	replica_signed(self.replica, &self.tick, &own, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.answers, 2); /* sent to nodes 1 and 2 */
 }
 
@@ -447,7 +447,7 @@ TEST(a_signature_that_is_enough_later)
 	struct vote_statement at = statement_of(&block);
 	sign_as(1, &at);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
-	carry_out();
+	dispatch();
 	commit();
 	assert_int_equal(replica_final(self.replica), 0);
 	sign_as(1, &at);
@@ -475,7 +475,7 @@ static void report_saved(void)
 	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
 
 	replica_event(self.replica, &self.tick, saved, &self.out);
-	carry_out();
+	dispatch();
 }
 
 /* Node 0 becomes the only voter while its disk is slow. When the disk is done,
@@ -500,7 +500,7 @@ TEST(the_transitions_of_another_block)
 	remove_node(1, 200);
 	self.tick.now += 2 * ELECTION_MS;
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(replica_final(self.replica), 0);
 	report_saved();
 	assert_int_equal(replica_final(self.replica), REPLICA_TRANSITIONS_MAX);
@@ -577,10 +577,10 @@ TEST(an_early_result)
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
-	record_output(&self.out.items[0]);
+	record_effect(&self.out.items[0]);
 	replica_bad_signature(
 		self.replica, &self.tick, 1, &block.hash, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.saved_to, 0);
 	assert_int_equal(tip_height(), 0);
 	assert_false(follows());
@@ -600,7 +600,7 @@ TEST(a_late_result_of_a_replaced_block)
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	struct hash replaced = first.hash;
 	assert_int_equal(deliver_append(1, &first), ERR_OK);
-	carry_out();
+	dispatch();
 	chain_fixture_close(&self.maker);
 	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
 	struct block_ref second =
@@ -608,13 +608,13 @@ TEST(a_late_result_of_a_replaced_block)
 	for (int i = 0; i < 30; i++) { /* the first leader is silent */
 		self.tick.now += HEARTBEAT_MS;
 		replica_timer(self.replica, &self.tick, &self.out);
-		carry_out();
+		dispatch();
 	}
 	assert_int_equal(deliver(2, append, &second), ERR_OK);
-	carry_out();
+	dispatch();
 	replica_bad_signature(
 		self.replica, &self.tick, 1, &replaced, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(tip_height(), 1);
 	struct block_ref here = block_at(1);
 	assert_true(hash_equal(&here.hash, &second.hash));
@@ -627,7 +627,7 @@ static void lead_alone(void)
 	begin();
 	self.tick.now += 2 * ELECTION_MS;
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 	self.is_slow = true;
 }
 
@@ -636,7 +636,7 @@ static void build_if_due(void)
 	struct event event = {.type = EVENT_SUBMIT};
 
 	replica_event(self.replica, &self.tick, event, &self.out);
-	carry_out();
+	dispatch();
 }
 
 /* While the disk writes a block, transactions wait, and then share the next
@@ -705,7 +705,7 @@ TEST(a_node_returns_when_that_is_final)
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(tx_open(&tx, bench.sent_tx), ERR_OK);
 	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);
 	struct block_ref block =

@@ -26,32 +26,32 @@ static struct {
 	time_ms timer_at;
 } bench;
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
-	if (output->type == OUTPUT_MINE) {
+	if (effect->type == REPLICA_MINE) {
 		bench.job.count++;
-		bench.job.task = output->task;
-		bench.job.size = output->bytes.size;
-		if (output->bytes.size > 0)
-			memcpy(bench.job.header, output->bytes.data,
-				output->bytes.size);
-		bench.job.field = output->field;
-		bench.job.bits = output->bits;
-	} else if (output->type == OUTPUT_NEW_TIP) {
+		bench.job.task = effect->task;
+		bench.job.size = effect->bytes.size;
+		if (effect->bytes.size > 0)
+			memcpy(bench.job.header, effect->bytes.data,
+				effect->bytes.size);
+		bench.job.field = effect->field;
+		bench.job.bits = effect->bits;
+	} else if (effect->type == REPLICA_NEW_TIP) {
 		bench.ordered++;
-	} else if (output->type == OUTPUT_TIMER) {
-		bench.timer_at = output->at;
-	} else if (output->type == OUTPUT_REPLAY) {
+	} else if (effect->type == REPLICA_TIMER) {
+		bench.timer_at = effect->at;
+	} else if (effect->type == REPLICA_REPLAY) {
 		bench.replays++;
-		bench.replay_at = output->height;
-	} else if (output->type == OUTPUT_PRECOMMIT ||
-		   output->type == OUTPUT_PREVOTE) {
+		bench.replay_at = effect->height;
+	} else if (effect->type == REPLICA_PRECOMMIT ||
+		   effect->type == REPLICA_PREVOTE) {
 		bench.passed_on++;
 	}
 
-	assert_true(output->type != OUTPUT_HALT &&
-		    output->type != OUTPUT_FAULT &&
-		    output->type != OUTPUT_ETCD);
+	assert_true(effect->type != REPLICA_HALT &&
+		    effect->type != REPLICA_FAULT &&
+		    effect->type != REPLICA_ETCD);
 }
 
 static void open_with(enum replica_mine mine)
@@ -68,7 +68,7 @@ static void advance(time_ms ms)
 	self.tick.wall += ms;
 	self.tick.random++;
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 }
 
 /* Return a nonce that meets the target or, if `meets` is false, misses it. */
@@ -96,7 +96,7 @@ static bool answer(uint64_t task, uint64_t extra, uint32_t nonce)
 {
 	bool meets = replica_mined(
 		self.replica, &self.tick, task, extra, nonce, &self.out);
-	carry_out();
+	dispatch();
 	return meets;
 }
 
@@ -118,7 +118,7 @@ static void submit(uint64_t number)
 	submit_tx(&builder, ALICE);
 	struct event event = {.type = EVENT_SUBMIT};
 	replica_event(self.replica, &self.tick, event, &self.out);
-	carry_out();
+	dispatch();
 }
 
 /* Each nonce completes a block. Then the replica requests the next nonce. */
@@ -304,10 +304,10 @@ static void deliver_other_branch(uint64_t at)
 		ERR_OK);
 
 	for (size_t i = 0; i < self.out.count; i++) {
-		if (self.out.items[i].type == OUTPUT_FAULT)
-			self.out.items[i].type = OUTPUT_READ_DONE;
+		if (self.out.items[i].type == REPLICA_FAULT)
+			self.out.items[i].type = REPLICA_READ_DONE;
 	}
-	carry_out();
+	dispatch();
 }
 
 /* The other nodes have signed another chain. The ledger cannot revert to the
@@ -361,7 +361,7 @@ static unsigned deliver_signatures(int by, int via, uint64_t last)
 		assert_int_equal(replica_prevote(self.replica, &self.tick, from,
 					 view_of(bytes, size), &self.out),
 			ERR_OK);
-		carry_out();
+		dispatch();
 
 		struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT,
 			&statement, node_keys(by), &self.genesis->network);

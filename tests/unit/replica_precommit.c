@@ -7,7 +7,7 @@ AROUND_EACH(set_up, tear_down);
 
 static struct {
 	uint64_t final;
-	/* outputs of each kind; reset_counts() clears the first three */
+	/* effects of each kind; reset_counts() clears the first three */
 	unsigned certified, passed, evidence, contradictions;
 	struct key first_passed; /* signer of the first signature passed on */
 	size_t certificate_size;
@@ -28,59 +28,59 @@ static struct {
 	uint8_t justified[CERTIFICATE_BYTES_MAX];
 } bench;
 
-static void take_evidence(const struct output *output)
+static void take_evidence(const struct replica_effect *effect)
 {
 	bench.evidence++;
-	memcpy(bench.double_signing_bytes, output->bytes.data,
-		output->bytes.size);
+	memcpy(bench.double_signing_bytes, effect->bytes.data,
+		effect->bytes.size);
 	assert_int_equal(double_signing_decode(&bench.double_signing,
 				 view_of(bench.double_signing_bytes,
-					 output->bytes.size)),
+					 effect->bytes.size)),
 		ERR_OK);
 	assert_int_equal(double_signing_verify(
 				 &bench.double_signing, &self.genesis->network),
 		ERR_OK);
 }
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
 	struct signed_vote precommit;
 
-	if (output->type == OUTPUT_CERTIFIED) {
+	if (effect->type == REPLICA_CERTIFIED) {
 		bench.certified++;
-		bench.certificate_size = output->bytes.size;
-		memcpy(bench.certificate, output->bytes.data,
-			output->bytes.size);
-	} else if (output->type == OUTPUT_CONTRADICTION) {
+		bench.certificate_size = effect->bytes.size;
+		memcpy(bench.certificate, effect->bytes.data,
+			effect->bytes.size);
+	} else if (effect->type == REPLICA_CONTRADICTION) {
 		bench.contradictions++;
-	} else if (output->type == OUTPUT_PRECOMMIT) {
-		assert_int_equal(vote_open(&precommit, output->bytes), ERR_OK);
+	} else if (effect->type == REPLICA_PRECOMMIT) {
+		assert_int_equal(vote_open(&precommit, effect->bytes), ERR_OK);
 		if (bench.passed++ == 0)
 			bench.first_passed = precommit.signer;
-	} else if (output->type == OUTPUT_EVIDENCE) {
-		take_evidence(output);
-	} else if (output->type == OUTPUT_FINAL) {
-		bench.final = output->height;
-	} else if (output->type == OUTPUT_MINE) {
-		bench.mine_task = output->task;
-		bench.header_size = output->bytes.size;
-		bench.field = output->field;
-		if (output->bytes.size > 0)
-			memcpy(bench.header, output->bytes.data,
-				output->bytes.size);
-	} else if (output->type == OUTPUT_PREVOTE) {
-		assert_int_equal(vote_open(&precommit, output->bytes), ERR_OK);
+	} else if (effect->type == REPLICA_EVIDENCE) {
+		take_evidence(effect);
+	} else if (effect->type == REPLICA_FINAL) {
+		bench.final = effect->height;
+	} else if (effect->type == REPLICA_MINE) {
+		bench.mine_task = effect->task;
+		bench.header_size = effect->bytes.size;
+		bench.field = effect->field;
+		if (effect->bytes.size > 0)
+			memcpy(bench.header, effect->bytes.data,
+				effect->bytes.size);
+	} else if (effect->type == REPLICA_PREVOTE) {
+		assert_int_equal(vote_open(&precommit, effect->bytes), ERR_OK);
 		if (key_equal(&precommit.signer, &node_keys(0)->key) &&
 			precommit.statement.height > bench.prevoted.height)
 			bench.prevoted = precommit.statement;
-	} else if (output->type == OUTPUT_JUSTIFIED) {
-		bench.justified_size = output->bytes.size;
-		memcpy(bench.justified, output->bytes.data, output->bytes.size);
-	} else if (output->type == OUTPUT_SIGN) {
-		struct block_ref block = block_at(output->height);
+	} else if (effect->type == REPLICA_JUSTIFIED) {
+		bench.justified_size = effect->bytes.size;
+		memcpy(bench.justified, effect->bytes.data, effect->bytes.size);
+	} else if (effect->type == REPLICA_SIGN) {
+		struct block_ref block = block_at(effect->height);
 		bench.sign = true;
 		bench.wanted = statement_of(&block);
-		assert_true(hash_equal(&block.hash, &output->hash));
+		assert_true(hash_equal(&block.hash, &effect->hash));
 	}
 }
 
@@ -93,7 +93,7 @@ static void keep_justified(void)
 	assert_int_equal(
 		replica_justified(self.replica, &self.tick, bytes, &self.out),
 		ERR_OK);
-	carry_out();
+	dispatch();
 }
 
 static void begin(const char *engine)
@@ -140,7 +140,7 @@ static void sign_own(const struct vote_statement *statement)
 
 	reset_counts();
 	replica_signed(self.replica, &self.tick, &own, &self.out);
-	carry_out();
+	dispatch();
 }
 
 static void assert_certifies(
@@ -182,7 +182,7 @@ TEST(a_certificate)
 	sign_own(&at);
 	assert_int_equal(bench.certified, 0);
 	replica_certify(self.replica, &self.tick, &at, true, &self.out);
-	carry_out();
+	dispatch();
 	assert_int_equal(bench.certified, 1);
 	assert_certifies(&at, 3);
 }
@@ -254,7 +254,7 @@ static void mine(void)
 		self.tick.wall += 1000;
 		bool good = replica_mined(self.replica, &self.tick,
 			bench.mine_task, nonce, nonce, &self.out);
-		carry_out();
+		dispatch();
 		if (good)
 			break;
 	}
@@ -283,7 +283,7 @@ static void announce_tips(void)
 				&node_keys(from)->key, view_of(bytes, size),
 				&block, 1, &self.out),
 			ERR_OK);
-		carry_out();
+		dispatch();
 	}
 }
 
@@ -296,7 +296,7 @@ static enum err deliver_prevote(int by, const struct signed_vote *prevote)
 		&node_keys(by)->key, view_of(message, size), &self.out);
 
 	if (err == ERR_OK) {
-		carry_out();
+		dispatch();
 		keep_justified();
 	}
 	return err;
@@ -459,7 +459,7 @@ TEST(the_highest_proof_stays_after_a_restart)
 	assert_int_equal(replica_justified(self.replica, &self.tick,
 				 view_of(proof, size), &self.out),
 		ERR_OK);
-	carry_out();
+	dispatch();
 	bench.justified_size = 0;
 	bench.prevoted = low;
 	prevote(1);

@@ -5,9 +5,9 @@
 
 AROUND_EACH(set_up, tear_down);
 
-static void record_output(const struct output *output)
+static void record_effect(const struct replica_effect *effect)
 {
-	(void)output;
+	(void)effect;
 }
 
 static void build_if_due(void)
@@ -15,7 +15,7 @@ static void build_if_due(void)
 	struct event event = {.type = EVENT_SUBMIT};
 
 	replica_event(self.replica, &self.tick, event, &self.out);
-	carry_out();
+	dispatch();
 }
 
 static uint32_t waiting(enum who who)
@@ -33,7 +33,7 @@ static void lead_beside_tower(void)
 	start_replica();
 	self.tick.now += MINUTE;
 	replica_timer(self.replica, &self.tick, &self.out);
-	carry_out();
+	dispatch();
 
 	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)
 		submit_tx(costly_tx(i), TOWER);

@@ -49,7 +49,7 @@ static void put_hex(FILE *file, const char *name, struct view bytes)
 	fprintf(file, "\n");
 }
 
-void io_on_contradiction(struct io *io, const struct output *output)
+void io_on_contradiction(struct io *io, const struct replica_effect *effect)
 {
 	uint8_t own[CERTIFICATE_BYTES_MAX];
 	char path[PATH_SIZE];
@@ -59,10 +59,10 @@ void io_on_contradiction(struct io *io, const struct output *output)
 	FILE *file = fopen(path, "we");
 	if (file != NULL) {
 		fprintf(file, "height = %llu\n",
-			(unsigned long long)output->height);
-		put_hex(file, "other-certificate", output->bytes);
+			(unsigned long long)effect->height);
+		put_hex(file, "other-certificate", effect->bytes);
 		if (index_find_proof(io->index, INDEX_CERTIFICATE,
-			    output->height, own, &size, sizeof(own)))
+			    effect->height, own, &size, sizeof(own)))
 			put_hex(file, "own-certificate", view_of(own, size));
 	}
 
@@ -72,7 +72,7 @@ void io_on_contradiction(struct io *io, const struct output *output)
 	if (file != NULL)
 		fclose(file);
 
-	stop(io, output->height);
+	stop(io, effect->height);
 }
 
 void io_restore_halt(struct io *io)

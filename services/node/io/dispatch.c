@@ -1,4 +1,4 @@
-/* node/io/dispatch.c -- carry out the core's outputs, in their order. */
+/* node/io/dispatch.c -- carry out the core's effects, in their order. */
 #include "etcd_events.h"
 #include "verify.h"
 
@@ -13,18 +13,18 @@
 
 /* Find a block to attach to a message, in the replica's memory or in the log. A
  * block from the log, or a header without its body, is copied to room. */
-static bool attach(struct io *io, const struct output *output, size_t index,
-	uint8_t *room, struct view *out)
+static bool attach(struct io *io, const struct replica_effect *effect,
+	size_t index, uint8_t *room, struct view *out)
 {
 	uint8_t header[REPLICA_HEADER_MAX];
 	size_t size;
-	if (!replica_attached(io->replica, output, index, out)) {
-		if (block_log_read(io->log, output->blocks_from + index, room,
+	if (!replica_attached(io->replica, effect, index, out)) {
+		if (block_log_read(io->log, effect->blocks_from + index, room,
 			    &size) != ERR_OK)
 			return false;
 		*out = view_of(room, size);
 	}
-	if (output->headers) {
+	if (effect->headers) {
 		size = replica_header_only(header, *out);
 		memcpy(room, header, size);
 		*out = view_of(room, size);
@@ -34,129 +34,129 @@ static bool attach(struct io *io, const struct output *output, size_t index,
 
 /* Send an engine's message to one member. If a block to attach is no longer
  * stored, nothing is sent: the engine gets no answer and retries. */
-static void send_relay(struct io *io, const struct output *output)
+static void send_relay(struct io *io, const struct replica_effect *effect)
 {
 	struct relay_buffer *buffer = io->relay;
 	struct relay relay = {
 		.chain = io->config.engine->chain,
-		.message = output->message,
-		.blocks_count = output->block_count,
+		.message = effect->message,
+		.blocks_count = effect->block_count,
 	};
 
-	CHECK(output->block_count <= ENGINE_ATTACH_MAX);
-	for (size_t i = 0; i < output->block_count; i++) {
-		if (!attach(io, output, i, buffer->room[i], &relay.blocks[i]))
+	CHECK(effect->block_count <= ENGINE_ATTACH_MAX);
+	for (size_t i = 0; i < effect->block_count; i++) {
+		if (!attach(io, effect, i, buffer->room[i], &relay.blocks[i]))
 			return;
 	}
 
 	size_t size = relay_encode(buffer->body, sizeof(buffer->body), &relay);
 	CHECK(size > 0);
-	links_send(io->links, &output->to, MESSAGE_RELAY,
+	links_send(io->links, &effect->to, MESSAGE_RELAY,
 		view_of(buffer->body, size));
 }
 
-static void save(struct io *io, const struct output *output)
+static void save(struct io *io, const struct replica_effect *effect)
 {
 	worker_submit(
-		io->log_writer, log_job_save(output->task, output->message,
-					output->blocks, output->block_count));
+		io->log_writer, log_job_save(effect->task, effect->message,
+					effect->blocks, effect->block_count));
 }
 
 /* ---- storing ---- */
 
-static void keep(
-	struct io *io, enum index_kind kind, const struct output *output)
+static void keep(struct io *io, enum index_kind kind,
+	const struct replica_effect *effect)
 {
-	io_index(io, index_job_new(kind, output->height, output->bytes));
+	io_index(io, index_job_new(kind, effect->height, effect->bytes));
 }
 
-static void keep_snapshot(struct io *io, const struct output *output)
+static void keep_snapshot(struct io *io, const struct replica_effect *effect)
 {
 	struct index_job *job =
-		index_job_new(INDEX_SNAPSHOT, output->height, output->bytes);
-	CHECK(output->block.header_bytes.size <= sizeof(job->header));
-	job->header_size = output->block.header_bytes.size;
-	memcpy(job->header, output->block.header_bytes.data, job->header_size);
-	job->signature = output->block.signature;
-	memory_release(output->bytes); /* unused until the next snapshot */
+		index_job_new(INDEX_SNAPSHOT, effect->height, effect->bytes);
+	CHECK(effect->block.header_bytes.size <= sizeof(job->header));
+	job->header_size = effect->block.header_bytes.size;
+	memcpy(job->header, effect->block.header_bytes.data, job->header_size);
+	job->signature = effect->block.signature;
+	memory_release(effect->bytes); /* unused until the next snapshot */
 	io_index(io, job);
 }
 
-static void keep_certificate(struct io *io, const struct output *output)
+static void keep_certificate(struct io *io, const struct replica_effect *effect)
 {
 	uint8_t proof[CERTIFIED_BYTES_MAX];
 	size_t size;
 
-	if (output->bytes.size == 0)
+	if (effect->bytes.size == 0)
 		return; /* too few voters have signed */
 
 	/* Store the certificate of a member change together with its block.
 	 * With both, a client that has the earlier members can verify the new
 	 * ones. */
-	if (output->ok && io_add_block(io, output->height, output->bytes, proof,
+	if (effect->ok && io_add_block(io, effect->height, effect->bytes, proof,
 				  &size) == ERR_OK)
-		io_keep_change(io, output->height, view_of(proof, size));
-	keep(io, INDEX_CERTIFICATE, output);
+		io_keep_change(io, effect->height, view_of(proof, size));
+	keep(io, INDEX_CERTIFICATE, effect);
 
 	/* If blocks are mined, a block is final only with its certificate, so
 	 * write the certificate to disk at once. */
 	if (io->config.engine->mines)
 		io_index(io, index_job_new(INDEX_COMMIT, 0, view_of(NULL, 0)));
 
-	if (output->height > io->certified_height)
-		io->certified_height = output->height;
+	if (effect->height > io->certified_height)
+		io->certified_height = effect->height;
 }
 
-static void keep_evidence(struct io *io, const struct output *output)
+static void keep_evidence(struct io *io, const struct replica_effect *effect)
 {
-	const struct peer *peer = links_find(io->links, &output->to);
+	const struct peer *peer = links_find(io->links, &effect->to);
 	struct index_job *job =
-		index_job_new(INDEX_EVIDENCE, output->height, output->bytes);
-	job->key = output->to;
+		index_job_new(INDEX_EVIDENCE, effect->height, effect->bytes);
+	job->key = effect->to;
 	io_index(io, job);
-	io_slash(io, output);
+	io_slash(io, effect);
 	log_error("finality",
 		"%s signed two blocks at height %llu; the evidence is kept. "
 		"Its key must be taken out of the network",
 		peer == NULL ? "a node" : peer->name,
-		(unsigned long long)output->height);
+		(unsigned long long)effect->height);
 }
 
-static void store(struct io *io, const struct output *output)
+static void store(struct io *io, const struct replica_effect *effect)
 {
-	if (output->type == OUTPUT_SNAPSHOT)
-		keep_snapshot(io, output);
-	else if (output->type == OUTPUT_JUSTIFIED)
-		keep(io, INDEX_JUSTIFIED, output);
+	if (effect->type == REPLICA_SNAPSHOT)
+		keep_snapshot(io, effect);
+	else if (effect->type == REPLICA_JUSTIFIED)
+		keep(io, INDEX_JUSTIFIED, effect);
 	else if (io->config.engine->mines)
-		keep(io, INDEX_SIGNED, output);
+		keep(io, INDEX_SIGNED, effect);
 }
 
 /* ---- messages and reports ---- */
 
-static void log_fault(struct io *io, const struct output *output)
+static void log_fault(struct io *io, const struct replica_effect *effect)
 {
 	char hash[2 * HASH_SIZE + 1];
-	const struct peer *peer = links_find(io->links, &output->to);
+	const struct peer *peer = links_find(io->links, &effect->to);
 	const char *name = peer == NULL ? "an unknown node" : peer->name;
 
-	hex_encode(hash, view_of(output->hash.bytes, HASH_SIZE));
-	if (output->fault == ENGINE_FAULT_ETCD)
-		io_etcd_contradicted(io, output);
-	else if (output->fault == ENGINE_FAULT_RESTORED)
+	hex_encode(hash, view_of(effect->hash.bytes, HASH_SIZE));
+	if (effect->fault == ENGINE_FAULT_ETCD)
+		io_etcd_contradicted(io, effect);
+	else if (effect->fault == ENGINE_FAULT_RESTORED)
 		log_error("store",
 			"%s is a backup up to block %llu, but the other nodes "
 			"have later blocks. A single node needs no backup: "
 			"stop it, delete that directory, and start it again. "
 			"Then it recovers",
 			io->config.directory,
-			(unsigned long long)output->height);
+			(unsigned long long)effect->height);
 	else if (io->config.engine->mines)
 		log_warn("peer", "%s: %s (%s): height %llu, block %.16s", name,
-			engine_fault_text(output->fault),
-			engine_fault_name(output->fault),
-			(unsigned long long)output->height, hash);
-	else if (output->fault == ENGINE_FAULT_CENSORSHIP)
+			engine_fault_text(effect->fault),
+			engine_fault_name(effect->fault),
+			(unsigned long long)effect->height, hash);
+	else if (effect->fault == ENGINE_FAULT_CENSORSHIP)
 		log_error("leader",
 			"%s leaves out the transaction %.16s. All members have "
 			"it now; if it stays out, they elect another leader",
@@ -166,23 +166,23 @@ static void log_fault(struct io *io, const struct output *output)
 			"%s gave an invalid block at height %llu. It is "
 			"refused, and another leader is supported. Look at "
 			"the machine and the release of %s",
-			name, (unsigned long long)output->height, name);
+			name, (unsigned long long)effect->height, name);
 }
 
-static void ask_signature(struct io *io, const struct output *output)
+static void ask_signature(struct io *io, const struct replica_effect *effect)
 {
 	struct precommit_query query = {
 		.chain = io->config.engine->chain,
-		.height = output->height,
+		.height = effect->height,
 	};
 	uint8_t body[PRECOMMIT_QUERY_BYTES_MAX];
 	size_t size = precommit_query_encode(body, sizeof(body), &query);
 	CHECK(size > 0);
-	links_send(io->links, &output->to, MESSAGE_PRECOMMIT_QUERY,
+	links_send(io->links, &effect->to, MESSAGE_PRECOMMIT_QUERY,
 		view_of(body, size));
 }
 
-static void send(struct io *io, const struct output *output)
+static void send(struct io *io, const struct replica_effect *effect)
 {
 	struct links *links = io->links;
 
@@ -190,20 +190,20 @@ static void send(struct io *io, const struct output *output)
 	 * a learner would never catch up. `pow` asks only members that it is
 	 * connected to (receive.c). */
 	if (links->learner && !io->config.engine->mines)
-		links_keep(links, &output->to, clock_monotonic());
+		links_keep(links, &effect->to, clock_monotonic());
 
-	if (output->type == OUTPUT_SEND)
-		send_relay(io, output);
-	else if (output->type == OUTPUT_FORWARD)
-		links_forward(links, io->config.engine->chain, &output->to,
-			output->bytes);
-	else if (output->type == OUTPUT_PRECOMMIT_QUERY)
-		ask_signature(io, output);
+	if (effect->type == REPLICA_SEND)
+		send_relay(io, effect);
+	else if (effect->type == REPLICA_FORWARD)
+		links_forward(links, io->config.engine->chain, &effect->to,
+			effect->bytes);
+	else if (effect->type == REPLICA_PRECOMMIT_QUERY)
+		ask_signature(io, effect);
 	else
-		links_send(links, &output->to,
-			output->type == OUTPUT_PRECOMMIT ? MESSAGE_PRECOMMIT
-							 : MESSAGE_PREVOTE,
-			output->bytes);
+		links_send(links, &effect->to,
+			effect->type == REPLICA_PRECOMMIT ? MESSAGE_PRECOMMIT
+							  : MESSAGE_PREVOTE,
+			effect->bytes);
 }
 
 static void on_recovered(struct io *io, uint64_t height)
@@ -225,9 +225,9 @@ static void on_reset(struct io *io, uint64_t height)
 		(unsigned long long)height);
 }
 
-static void log_rollback(struct io *io, const struct output *output)
+static void log_rollback(struct io *io, const struct replica_effect *effect)
 {
-	const struct peer *peer = links_find(io->links, &output->to);
+	const struct peer *peer = links_find(io->links, &effect->to);
 	log_error("store",
 		"%s was rolled back: %s has a signature of this node for block "
 		"%llu, which is not there. This node begins again and "
@@ -235,96 +235,96 @@ static void log_rollback(struct io *io, const struct output *output)
 		"that one",
 		io->config.directory,
 		peer == NULL ? "another node" : peer->name,
-		(unsigned long long)output->height);
+		(unsigned long long)effect->height);
 }
 
 /* Do what other files of the node need to know, too. */
-static void report(struct io *io, const struct output *output)
+static void report(struct io *io, const struct replica_effect *effect)
 {
-	if (output->type == OUTPUT_FINAL)
-		io_finalise(io, output);
-	else if (output->type == OUTPUT_CERTIFIED)
-		keep_certificate(io, output);
-	else if (output->type == OUTPUT_EVIDENCE)
-		keep_evidence(io, output);
-	else if (output->type == OUTPUT_MEMBERS)
+	if (effect->type == REPLICA_FINAL)
+		io_finalise(io, effect);
+	else if (effect->type == REPLICA_CERTIFIED)
+		keep_certificate(io, effect);
+	else if (effect->type == REPLICA_EVIDENCE)
+		keep_evidence(io, effect);
+	else if (effect->type == REPLICA_MEMBERS)
 		io->members_changed = true;
-	else if (output->type == OUTPUT_REPLAY)
+	else if (effect->type == REPLICA_REPLAY)
 		/* The process restarts, and replays the log. */
 		worker_submit(io->log_writer,
-			log_job_new(LOG_JOB_TRUNCATE_ACKED, output->height));
-	io->config.on_output(io->config.context, output);
+			log_job_new(LOG_JOB_TRUNCATE_ACKED, effect->height));
+	io->config.on_effect(io->config.context, effect);
 }
 
-static void carry_out(struct io *io, const struct output *output)
+static void dispatch(struct io *io, const struct replica_effect *effect)
 {
-	switch (output->type) {
-	case OUTPUT_SEND:
-	case OUTPUT_FORWARD:
-	case OUTPUT_PRECOMMIT:
-	case OUTPUT_PRECOMMIT_QUERY:
-	case OUTPUT_PREVOTE:
-		send(io, output);
+	switch (effect->type) {
+	case REPLICA_SEND:
+	case REPLICA_FORWARD:
+	case REPLICA_PRECOMMIT:
+	case REPLICA_PRECOMMIT_QUERY:
+	case REPLICA_PREVOTE:
+		send(io, effect);
 		return;
-	case OUTPUT_SAVE:
-		save(io, output);
+	case REPLICA_SAVE:
+		save(io, effect);
 		return;
-	case OUTPUT_TRUNCATE:
+	case REPLICA_TRUNCATE:
 		worker_submit(io->log_writer,
-			log_job_new(LOG_JOB_TRUNCATE, output->height));
+			log_job_new(LOG_JOB_TRUNCATE, effect->height));
 		return;
-	case OUTPUT_VERIFY:
-		io_verify_save(io, output);
+	case REPLICA_VERIFY:
+		io_verify_save(io, effect);
 		return;
-	case OUTPUT_TIMER:
-		io->timer_at = output->at;
+	case REPLICA_TIMER:
+		io->timer_at = effect->at;
 		return;
-	case OUTPUT_FETCH:
-		io_fetch_start(io, output);
+	case REPLICA_FETCH:
+		io_fetch_start(io, effect);
 		return;
-	case OUTPUT_RESET:
-		on_reset(io, output->height);
+	case REPLICA_RESET:
+		on_reset(io, effect->height);
 		return;
-	case OUTPUT_MINE:
-		io_mine_update(io, output);
+	case REPLICA_MINE:
+		io_mine_update(io, effect);
 		return;
-	case OUTPUT_ETCD:
-		etcd_ask(io->etcd, &output->etcd, output->bytes);
+	case REPLICA_ETCD:
+		etcd_ask(io->etcd, &effect->etcd, effect->bytes);
 		return;
-	case OUTPUT_RECOVERED:
-		on_recovered(io, output->height);
+	case REPLICA_RECOVERED:
+		on_recovered(io, effect->height);
 		return;
-	case OUTPUT_FAULT:
-		log_fault(io, output);
+	case REPLICA_FAULT:
+		log_fault(io, effect);
 		return;
-	case OUTPUT_ROLLED_BACK:
-		log_rollback(io, output);
+	case REPLICA_ROLLED_BACK:
+		log_rollback(io, effect);
 		return;
-	case OUTPUT_CONTRADICTION:
-		io_on_contradiction(io, output);
+	case REPLICA_CONTRADICTION:
+		io_on_contradiction(io, effect);
 		return;
-	case OUTPUT_SNAPSHOT:
-	case OUTPUT_JUSTIFIED:
-	case OUTPUT_SIGNED:
-		store(io, output);
+	case REPLICA_SNAPSHOT:
+	case REPLICA_JUSTIFIED:
+	case REPLICA_SIGNED:
+		store(io, effect);
 		return;
-	case OUTPUT_FINAL:
-	case OUTPUT_CERTIFIED:
-	case OUTPUT_EVIDENCE:
-	case OUTPUT_MEMBERS:
-	case OUTPUT_REPLAY:
-	case OUTPUT_HALT:
-	case OUTPUT_NEW_TIP:
-	case OUTPUT_REVERTED:
-	case OUTPUT_READ_DONE:
-		report(io, output);
+	case REPLICA_FINAL:
+	case REPLICA_CERTIFIED:
+	case REPLICA_EVIDENCE:
+	case REPLICA_MEMBERS:
+	case REPLICA_REPLAY:
+	case REPLICA_HALT:
+	case REPLICA_NEW_TIP:
+	case REPLICA_REVERTED:
+	case REPLICA_READ_DONE:
+		report(io, effect);
 		return;
-	case OUTPUT_SIGN:
+	case REPLICA_SIGN:
 		return; /* io_flush lets the core sign */
 	}
 }
 
-/*~ The core returns a list of outputs, in the order in which they must take
+/*~ The core returns a list of effects, in the order in which they must take
  * effect. This loop carries out the whole list before the core's next step.
  * That is enough for durability, so the loop needs no rule of any engine. For
  * example, a vote may be sent only when it is on disk. So the replica first
@@ -333,7 +333,7 @@ static void carry_out(struct io *io, const struct output *output)
  */
 void io_dispatch(struct io *io)
 {
-	const struct outputs *outputs = &io->outputs;
-	for (size_t i = 0; i < outputs->count; i++)
-		carry_out(io, &outputs->items[i]);
+	const struct replica_effects *effects = &io->effects;
+	for (size_t i = 0; i < effects->count; i++)
+		dispatch(io, &effects->items[i]);
 }

@@ -17,13 +17,14 @@ enum err io_etcd_start(struct io *io, char why[300])
 		&config->self->key, config->bus, why);
 }
 
-void io_etcd_contradicted(const struct io *io, const struct output *output)
+void io_etcd_contradicted(
+	const struct io *io, const struct replica_effect *effect)
 {
 	char prefix[ETCD_PREFIX_MAX], hash[2 * HASH_SIZE + 1], head[32];
 	uint64_t since = state_epoch(io_ledger(io)).since;
 
 	etcd_prefix(prefix, &io->config.genesis->network);
-	hex_encode(hash, view_of(output->hash.bytes, HASH_SIZE));
+	hex_encode(hash, view_of(effect->hash.bytes, HASH_SIZE));
 	snprintf(head, sizeof(head), since == 0 ? "head" : "head/%016llu",
 		(unsigned long long)since);
 
@@ -35,6 +36,6 @@ void io_etcd_contradicted(const struct io *io, const struct output *output)
 		"makes blocks any more, take the highest block that a node "
 		"names in such a line, and run: etcdctl del --prefix %sblock "
 		"&& etcdctl put %s%s '%llu %s'",
-		(unsigned long long)output->height, prefix, prefix, head,
-		(unsigned long long)output->height, hash);
+		(unsigned long long)effect->height, prefix, prefix, head,
+		(unsigned long long)effect->height, hash);
 }

@@ -9,6 +9,7 @@
 /* Start the thread, if the engine needs it. */
 MUST_CHECK enum err io_etcd_start(struct io *io, char why[300]);
 /* Log that etcd and this node have different blocks, with the fix. */
-void io_etcd_contradicted(const struct io *io, const struct output *output);
+void io_etcd_contradicted(
+	const struct io *io, const struct replica_effect *effect);
 
 #endif

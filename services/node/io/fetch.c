@@ -58,15 +58,15 @@ static void begin(struct io *io)
 			err_text(err));
 }
 
-/* Start the download that an OUTPUT_FETCH requests. If an earlier snapshot is
+/* Start the download that a REPLICA_FETCH requests. If an earlier snapshot is
  * complete and still being stored, the new download starts after that. */
-void io_fetch_start(struct io *io, const struct output *output)
+void io_fetch_start(struct io *io, const struct replica_effect *effect)
 {
 	const struct fetch *fetch = &io->fetch;
 	io->wanted = (struct wanted_state){
-		.task = output->task,
-		.height = output->height,
-		.from = output->to,
+		.task = effect->task,
+		.height = effect->height,
+		.from = effect->to,
 	};
 	if (!fetch->active || fetch->socket != NULL)
 		begin(io);

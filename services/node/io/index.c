@@ -7,7 +7,7 @@
 #include "clock/clock.h"
 
 /* Wait until the indexer has room for a job. Keep its finished jobs for later:
- * handling one may give the core an event, while its outputs are carried out.
+ * handling one may give the core an event, while its effects are carried out.
  * Only a job that wrote a block needs no handling. */
 static void wait_for_indexer(struct io *io)
 {
@@ -71,16 +71,16 @@ static void index_from_log(struct io *io, uint64_t height)
 	free(bytes);
 }
 
-void io_finalise(struct io *io, const struct output *output)
+void io_finalise(struct io *io, const struct replica_effect *effect)
 {
 	/* The replica has no bytes of an old block: they are only in the
 	 * log. */
-	bool is_old = output->block.bytes.size == 0;
-	index_from_log(io, is_old ? output->height : output->height - 1);
+	bool is_old = effect->block.bytes.size == 0;
+	index_from_log(io, is_old ? effect->height : effect->height - 1);
 	if (!is_old)
-		index_block(io, output->height, output->block.bytes,
-			&output->block.hash);
-	io->handled_final = output->height;
+		index_block(io, effect->height, effect->block.bytes,
+			&effect->block.hash);
+	io->handled_final = effect->height;
 }
 
 void io_keep_received(struct io *io, struct view tx, uint64_t token)

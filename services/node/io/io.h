@@ -55,12 +55,12 @@ struct io_config {
 	/* Refuse new transactions when this percentage of the disk is used; 0:
 	 * never. */
 	int disk_percent;
-	/* Called in the main thread for the outputs (replica/output.h)
+	/* Called in the main thread for the effects (replica/effect.h)
 	 * NEW_TIP, REVERTED, FINAL, READ_DONE, MEMBERS, CERTIFIED (without
 	 * bytes: the certificate could not be gathered), EVIDENCE, HALT and
 	 * REPLAY. This callback must not call functions of this header that
 	 * change the I/O loop. */
-	void (*on_output)(void *context, const struct output *output);
+	void (*on_effect)(void *context, const struct replica_effect *effect);
 	/* Called with the result of io_submit for a transaction, and its
 	 * token. token 0: no client waits for the result. ERR_OK: the
 	 * transaction waits for its block. ERR_EXISTS: this node has it
@@ -108,12 +108,12 @@ void io_flush(struct io *io);
 void io_keep_received(struct io *io, struct view tx, uint64_t token);
 
 /* Confirm with the other voters that this node's final blocks are up to date.
- * OUTPUT_READ_DONE with this task has the result. */
+ * REPLICA_READ_DONE with this task has the result. */
 void io_confirm_current(struct io *io, uint64_t task);
 /* Hand leadership over to another node, before this one stops. */
 void io_transfer(struct io *io);
 
-/* Gather the certificate of a final block. OUTPUT_CERTIFIED has the result,
+/* Gather the certificate of a final block. REPLICA_CERTIFIED has the result,
  * in a later round. ERR_BEHIND: the block is not final here yet, or
  * the node has halted. ERR_NOT_FOUND: the log no longer has it. ERR_BUSY: too
  * many were requested in this round. */

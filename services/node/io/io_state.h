@@ -64,7 +64,7 @@ struct io {
 	struct index_job *indexed_jobs; /* finished index jobs, to be handled */
 	struct verifier verifier;
 	struct verify_job *verified_jobs; /* those verified without a worker */
-	/* The result of the oldest OUTPUT_VERIFY so far. */
+	/* The result of the oldest REPLICA_VERIFY so far. */
 	bool has_invalid;
 	struct node_event verify_result;
 	struct miner *miner;      /* NULL: this node does not mine */
@@ -75,7 +75,7 @@ struct io {
 	struct io *second; /* the second chain's I/O loop, or NULL */
 	struct fetch fetch;
 	struct wanted_state wanted;
-	struct outputs outputs;
+	struct replica_effects effects;
 	struct verified *verified;
 	struct relay_buffer *relay;
 	struct tx_queue *unverified;
@@ -105,7 +105,7 @@ struct io {
 };
 
 /* The files call each other in one direction only: those further up here never
- * call those further down. So an output never leads to an event at once. */
+ * call those further down. So an effect never leads to an event at once. */
 
 /* ---- read.c ---- */
 
@@ -125,8 +125,8 @@ struct view io_signed_before(
 
 /* Pass a record to the indexer, which commits it within INDEX_COMMIT_MS. */
 void io_index(struct io *io, struct index_job *job);
-/* Index the blocks that an OUTPUT_FINAL makes final. */
-void io_finalise(struct io *io, const struct output *output);
+/* Index the blocks that a REPLICA_FINAL makes final. */
+void io_finalise(struct io *io, const struct replica_effect *effect);
 
 /* ---- rollback.c ---- */
 
@@ -165,8 +165,8 @@ void io_peers_receive(struct io *io, struct peer *peer, enum message_type type,
 
 /* ---- fetch.c ---- */
 
-/* Start the download that an OUTPUT_FETCH requests. */
-void io_fetch_start(struct io *io, const struct output *output);
+/* Start the download that a REPLICA_FETCH requests. */
+void io_fetch_start(struct io *io, const struct replica_effect *effect);
 void io_fetch_work(struct io *io);
 /* Return the time at which io_fetch_work must run, even if no message
  * arrives. */
@@ -179,25 +179,25 @@ void io_fetch_stop(struct io *io);
 
 /* ---- contradiction.c ---- */
 
-/* Handle an OUTPUT_CONTRADICTION: store both certificates. */
-void io_on_contradiction(struct io *io, const struct output *output);
+/* Handle a REPLICA_CONTRADICTION: store both certificates. */
+void io_on_contradiction(struct io *io, const struct replica_effect *effect);
 /* Halt if a contradiction was found before the restart. */
 void io_restore_halt(struct io *io);
 
 /* ---- mine.c ---- */
 
 void io_mine_start(struct io *io);
-/* Start or stop mining, as an OUTPUT_MINE requests. */
-void io_mine_update(struct io *io, const struct output *output);
+/* Start or stop mining, as a REPLICA_MINE requests. */
+void io_mine_update(struct io *io, const struct replica_effect *effect);
 
 /* ---- dispatch.c ---- */
 
-/* Carry out the outputs of the core's last step, in their order. */
+/* Carry out the effects of the core's last step, in their order. */
 void io_dispatch(struct io *io);
 
 /* ---- step.c ---- */
 
-/* Give an event to the core, and carry out the outputs. Return what
+/* Give an event to the core, and carry out the effects. Return what
  * node_core_step returns. */
 enum err io_step(struct io *io, const struct node_event *event);
 /* Process verified signatures, and free the job. */

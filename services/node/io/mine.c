@@ -20,21 +20,21 @@ void io_mine_start(struct io *io)
 		mined_header_build);
 }
 
-void io_mine_update(struct io *io, const struct output *output)
+void io_mine_update(struct io *io, const struct replica_effect *effect)
 {
 	struct number target;
 	uint8_t bytes[32];
 	if (io->miner == NULL)
 		return;
-	if (output->bytes.size == 0) {
+	if (effect->bytes.size == 0) {
 		miner_cancel(io->miner);
 		return;
 	}
-	bool exists = target_of_bits(&target, output->bits);
+	bool exists = target_of_bits(&target, effect->bits);
 	CHECK(exists);
 	number_little(&target, bytes);
 	miner_search(
-		io->miner, output->task, output->bytes, output->field, bytes);
+		io->miner, effect->task, effect->bytes, effect->field, bytes);
 }
 
 void io_let_mine(struct io *io, bool allowed)

@@ -258,12 +258,12 @@ void io_replay_cache_work(struct io *io, time_ms now)
 
 /* ---- voters that have signed twice ---- */
 
-void io_slash(struct io *io, const struct output *output)
+void io_slash(struct io *io, const struct replica_effect *effect)
 {
-	CHECK(output->bytes.size <= sizeof(io->slash.evidence));
-	memcpy(io->slash.evidence, output->bytes.data, output->bytes.size);
-	io->slash.size = output->bytes.size;
-	io->slash.culprit = output->to;
+	CHECK(effect->bytes.size <= sizeof(io->slash.evidence));
+	memcpy(io->slash.evidence, effect->bytes.data, effect->bytes.size);
+	io->slash.size = effect->bytes.size;
+	io->slash.culprit = effect->to;
 	io->slash.at = 0;
 }
 

@@ -5,7 +5,7 @@
 #ifndef PERCH_NODE_IO_REPORT_H
 #define PERCH_NODE_IO_REPORT_H
 
-#include "replica/output.h"
+#include "replica/effect.h"
 #include "gen/vote.h"
 
 struct io;
@@ -46,7 +46,7 @@ void io_distance_work(struct io *io, time_ms now);
  * that sends most. */
 void io_replay_cache_work(struct io *io, time_ms now);
 /* With the engine `bft`, take the weight of a voter that has signed twice. */
-void io_slash(struct io *io, const struct output *output);
+void io_slash(struct io *io, const struct replica_effect *effect);
 void io_slash_work(struct io *io, time_ms now);
 
 #endif

@@ -18,13 +18,13 @@ static struct tick now(struct io *io)
 	};
 }
 
-static enum err give(struct io *io, const struct node_event *event)
+static enum err step(struct io *io, const struct node_event *event)
 {
 	struct tick tick = now(io);
-	enum err err = node_core_step(&io->core, &tick, event, &io->outputs);
+	enum err err = node_core_step(&io->core, &tick, event, &io->effects);
 	do
 		io_dispatch(io);
-	while (node_core_next(&io->core, &io->outputs));
+	while (node_core_next(&io->core, &io->effects));
 	return err;
 }
 
@@ -54,7 +54,7 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 			.tx = &item->tx,
 			.is_local = item->local,
 		};
-		err = give(io, &event);
+		err = step(io, &event);
 	}
 	if (err == ERR_OK)
 		space_count(&io->space, &item->tx, now);
@@ -66,7 +66,7 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 		count_forged(io, &item->member);
 }
 
-/* Note the result of a part of an OUTPUT_VERIFY. The parts come back in their
+/* Note the result of a part of a REPLICA_VERIFY. The parts come back in their
  * order. */
 static void on_save_verified(struct io *io, const struct verify_job *job)
 {
@@ -91,7 +91,7 @@ static void on_save_verified(struct io *io, const struct verify_job *job)
 	if (!io->has_invalid)
 		result->height = 0;
 	io->has_invalid = false;
-	give(io, result);
+	step(io, result);
 }
 
 void io_on_verified(struct io *io, struct verify_job *job)
@@ -116,7 +116,7 @@ void io_take_verified(struct io *io)
 
 enum err io_step(struct io *io, const struct node_event *event)
 {
-	enum err err = give(io, event);
+	enum err err = step(io, event);
 	io_take_verified(io);
 	return err;
 }

@@ -136,13 +136,13 @@ static bool add_block(
 	return err == ERR_OK;
 }
 
-void io_verify_save(struct io *io, const struct output *output)
+void io_verify_save(struct io *io, const struct replica_effect *effect)
 {
 	struct verify_job *job =
-		verify_job_new(&io->config.genesis->network, output->task);
+		verify_job_new(&io->config.genesis->network, effect->task);
 	/* Ignore a block that does not decode: the replica refuses it. */
-	for (size_t i = 0; i < output->block_count; i++) {
-		if (!add_block(io, &job, &output->blocks[i].ref))
+	for (size_t i = 0; i < effect->block_count; i++) {
+		if (!add_block(io, &job, &effect->blocks[i].ref))
 			break;
 	}
 	job->is_last = true;

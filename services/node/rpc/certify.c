@@ -80,7 +80,8 @@ enum err serve_change(struct node_chain *chain, const struct query *query)
 	return ERR_OK;
 }
 
-void answer_certificates(struct node_chain *chain, const struct output *output)
+void answer_certificates(
+	struct node_chain *chain, const struct replica_effect *effect)
 {
 	struct node *node = chain->node;
 
@@ -88,16 +89,16 @@ void answer_certificates(struct node_chain *chain, const struct output *output)
 		struct waiting_query *wait = &node->certificates[i];
 		const struct query *query = &wait->query;
 		if (wait->chain != chain ||
-			query->certificate.height != output->height)
+			query->certificate.height != effect->height)
 			continue;
 
 		wait->chain = NULL;
-		if (output->bytes.size == 0)
+		if (effect->bytes.size == 0)
 			server_refuse(&node->server, &query->origin,
-				output->err != ERR_OK ? output->err
+				effect->err != ERR_OK ? effect->err
 						      : ERR_SIGNERS);
 		else
-			send_certificate(chain, query, output->bytes);
+			send_certificate(chain, query, effect->bytes);
 	}
 }
 

@@ -49,13 +49,14 @@ static void on_reverted(struct node_chain *chain, uint64_t height)
 	}
 }
 
-static void on_new_tip(struct node_chain *chain, const struct output *output)
+static void on_new_tip(
+	struct node_chain *chain, const struct replica_effect *effect)
 {
-	const struct block_ref *block = &output->block;
+	const struct block_ref *block = &effect->block;
 
 	set_recent(chain, block);
-	chain->connected_height = output->height;
-	publish_chain(chain, CHAIN_CONNECTED, output->height, &block->hash,
+	chain->connected_height = effect->height;
+	publish_chain(chain, CHAIN_CONNECTED, effect->height, &block->hash,
 		&block->header.parent);
 
 	/* With mining, a block is ordered long before it is final, so publish
@@ -63,7 +64,7 @@ static void on_new_tip(struct node_chain *chain, const struct output *output)
 	if (chain->mines) {
 		chain->node->publisher.new_tip = true;
 		struct topic_tx *txs =
-			&chain->recent_txs[output->height % RECENT_KEPT];
+			&chain->recent_txs[effect->height % RECENT_KEPT];
 		fill_tx_topic(chain->node, block, txs);
 		publish_txs(chain->node, txs, TX_ORDERED);
 	}
@@ -71,72 +72,73 @@ static void on_new_tip(struct node_chain *chain, const struct output *output)
 	waiters_block(chain, block, TX_ORDERED);
 }
 
-static void on_final(struct node_chain *chain, const struct output *output)
+static void on_final(
+	struct node_chain *chain, const struct replica_effect *effect)
 {
 	struct node *node = chain->node;
-	const struct block_ref *block = &output->block;
+	const struct block_ref *block = &effect->block;
 	if (block->bytes.size == 0)
 		return; /* the block was already final before a restart */
 	set_recent(chain, block);
 	waiters_block(chain, block, TX_FINAL);
-	publish_block(node, output);
+	publish_block(node, effect);
 	publish_final_txs(node, block);
-	publish_chain(chain, CHAIN_FINAL, output->height, &block->hash,
+	publish_chain(chain, CHAIN_FINAL, effect->height, &block->hash,
 		&block->header.parent);
 }
 
-static void on_halt(struct node *node, const struct output *output)
+static void on_halt(struct node *node, const struct replica_effect *effect)
 {
-	if (output->err == ERR_VERSION)
+	if (effect->err == ERR_VERSION)
 		log_error("node",
 			"stops before block %llu: from there on the ledger "
 			"has a protocol version that this release does not "
 			"support. Install a newer one, and start it. Nothing "
 			"is lost",
-			(unsigned long long)output->height);
+			(unsigned long long)effect->height);
 	else
 		log_error("node",
 			"stops: the others have signed block %llu, and it does "
 			"not execute here (%s). Start this node again. If it "
 			"stops again, compare its release with the others' and "
 			"have its memory tested",
-			(unsigned long long)output->height,
-			err_name(output->err));
+			(unsigned long long)effect->height,
+			err_name(effect->err));
 
 	node->halted = true;
 }
 
-static void on_replay(struct node *node, const struct output *output)
+static void on_replay(struct node *node, const struct replica_effect *effect)
 {
 	log_warn("node",
 		"begins again with block %llu: what the nodes have signed "
 		"leaves this chain where it cannot be reverted",
-		(unsigned long long)output->height);
+		(unsigned long long)effect->height);
 	node->halted = node->restart = true;
 }
 
-static void on_output(void *context, const struct output *output)
+static void on_effect(void *context, const struct replica_effect *effect)
 {
 	struct node_chain *chain = context;
-	if (output->type == OUTPUT_NEW_TIP)
-		on_new_tip(chain, output);
-	else if (output->type == OUTPUT_FINAL)
-		on_final(chain, output);
-	else if (output->type == OUTPUT_REVERTED)
-		on_reverted(chain, output->height);
-	else if (output->type == OUTPUT_READ_DONE)
-		finish_read(chain, output->task, output->ok);
-	else if (output->type == OUTPUT_CERTIFIED)
-		answer_certificates(chain, output);
-	else if (output->type == OUTPUT_HALT)
-		on_halt(chain->node, output);
-	else if (output->type == OUTPUT_REPLAY)
-		on_replay(chain->node, output);
+	if (effect->type == REPLICA_NEW_TIP)
+		on_new_tip(chain, effect);
+	else if (effect->type == REPLICA_FINAL)
+		on_final(chain, effect);
+	else if (effect->type == REPLICA_REVERTED)
+		on_reverted(chain, effect->height);
+	else if (effect->type == REPLICA_READ_DONE)
+		finish_read(chain, effect->task, effect->ok);
+	else if (effect->type == REPLICA_CERTIFIED)
+		answer_certificates(chain, effect);
+	else if (effect->type == REPLICA_HALT)
+		on_halt(chain->node, effect);
+	else if (effect->type == REPLICA_REPLAY)
+		on_replay(chain->node, effect);
 }
 
 void node_set_callbacks(struct node_chain *chain, struct io_config *config)
 {
-	config->on_output = on_output;
+	config->on_effect = on_effect;
 	config->on_submit_result = on_submit_result;
 	config->on_received = on_received;
 	config->context = chain;

@@ -119,9 +119,10 @@ time_ms publish_timeout(const struct node *node)
 	return due > now ? due - now : 0;
 }
 
-static void publish_transitions(struct node *node, const struct output *output)
+static void publish_transitions(
+	struct node *node, const struct replica_effect *effect)
 {
-	const struct transitions *transitions = output->transitions;
+	const struct transitions *transitions = effect->transitions;
 	size_t count = transitions == NULL ? 0 : transitions->count;
 	struct topic_slot slot;
 
@@ -131,9 +132,9 @@ static void publish_transitions(struct node *node, const struct output *output)
 	for (size_t first = 0; first < count;
 		first += TRANSITIONS_MESSAGE_MAX) {
 		memset(&slot, 0, sizeof(slot));
-		slot.chain = output->block.header.chain;
-		slot.height = output->height;
-		slot.time = output->block.header.time;
+		slot.chain = effect->block.header.chain;
+		slot.height = effect->height;
+		slot.time = effect->block.header.time;
 
 		for (size_t i = first;
 			i < count && i < first + TRANSITIONS_MESSAGE_MAX; i++) {
@@ -142,8 +143,8 @@ static void publish_transitions(struct node *node, const struct output *output)
 			slot.transitions[slot.transitions_count++] =
 				(struct history_entry){
 					.sequence = i,
-					.height = output->height,
-					.time = output->block.header.time,
+					.height = effect->height,
+					.time = effect->block.header.time,
 					.from = transition->from,
 					.to = transition->to,
 					.cause = transition->cause,
@@ -157,20 +158,20 @@ static void publish_transitions(struct node *node, const struct output *output)
 	}
 }
 
-void publish_block(struct node *node, const struct output *output)
+void publish_block(struct node *node, const struct replica_effect *effect)
 {
 	struct topic_block block = {
-		.chain = output->block.header.chain,
-		.height = output->height,
-		.hash = output->block.hash,
+		.chain = effect->block.header.chain,
+		.height = effect->height,
+		.hash = effect->block.hash,
 		.final = 1,
-		.block = output->block.bytes,
+		.block = effect->block.bytes,
 	};
 	if (has_subscriber(node, TOPIC_BLOCK))
 		publish(node, TOPIC_BLOCK, MESSAGE_TOPIC_BLOCK,
 			topic_block_encode(
 				node->body, sizeof(node->body), &block));
-	publish_transitions(node, output);
+	publish_transitions(node, effect);
 }
 
 void publish_chain(struct node_chain *chain, uint8_t event, uint64_t height,

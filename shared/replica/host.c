@@ -1,6 +1,6 @@
-/* replica/effect.c -- carrying out the effects of an engine.
+/* replica/host.c -- carrying out the effects of an engine.
  *
- * Each effect becomes an output for the node, or it changes the chain, the
+ * Each effect becomes an effect for the node, or it changes the chain, the
  * body store or the current request for a block. The order of the effects is
  * kept.
  */
@@ -10,29 +10,29 @@
 
 #include "base/check.h"
 
-static void send(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void send(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	struct output *output = outputs_add(out, OUTPUT_SEND);
-	output->to = effect->send.to;
-	output->message = replica_wrap(replica, effect->send.message);
-	output->blocks_from = effect->send.blocks_from;
-	output->block_count = effect->send.block_count;
-	output->hash = effect->send.stored;
-	output->headers = effect->send.headers;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SEND);
+	effect->to = request->send.to;
+	effect->message = replica_wrap(replica, request->send.message);
+	effect->blocks_from = request->send.blocks_from;
+	effect->block_count = request->send.block_count;
+	effect->hash = request->send.stored;
+	effect->headers = request->send.headers;
 }
 
 void replica_halt(struct replica *replica, enum err err,
-	const struct block_ref *block, struct outputs *out)
+	const struct block_ref *block, struct replica_effects *out)
 {
-	struct output *output = outputs_add(out, OUTPUT_HALT);
-	output->err = err;
-	output->block = *block;
-	output->height = block->header.height;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_HALT);
+	effect->err = err;
+	effect->block = *block;
+	effect->height = block->header.height;
 	replica->halted = true;
 }
 
-bool replica_halt_outdated(struct replica *replica, struct outputs *out)
+bool replica_halt_outdated(struct replica *replica, struct replica_effects *out)
 {
 	struct block_ref block = {
 		.header.height = chain_tip(replica->chain).height + 1,
@@ -45,19 +45,19 @@ bool replica_halt_outdated(struct replica *replica, struct outputs *out)
 }
 
 void replica_report_fault(const struct key *culprit, enum engine_fault fault,
-	uint64_t height, const struct hash *hash, struct outputs *out)
+	uint64_t height, const struct hash *hash, struct replica_effects *out)
 {
-	struct output *output = outputs_add(out, OUTPUT_FAULT);
-	output->to = *culprit;
-	output->fault = fault;
-	output->height = height;
-	output->hash = *hash;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_FAULT);
+	effect->to = *culprit;
+	effect->fault = fault;
+	effect->height = height;
+	effect->hash = *hash;
 }
 
 /* If the body does not match the header, a peer may have replaced the body of a
  * valid block. So the hash of that block is not stored as refused. */
 void replica_refuse(struct replica *replica, const struct block_ref *block,
-	struct outputs *out)
+	struct replica_effects *out)
 {
 	static const struct hash unknown = {{0}};
 	bool whole = block_decode(&replica->body, block->bytes) == ERR_OK &&
@@ -129,146 +129,148 @@ static bool is_own(const struct replica *replica, const struct block_ref *block)
 		       sizeof(block->signature)) == 0;
 }
 
-static void save(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void save(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
 	struct engine_block *kept = &replica->saves[replica->save_count];
-	size_t count = effect->save.block_count;
+	size_t count = request->save.block_count;
 
 	CHECK(replica->save_count + count <= REPLICA_SAVES_MAX);
 	replica->save_count += count;
 	for (size_t i = 0; i < count; i++) {
-		keep_block(replica, &kept[i], &effect->save.blocks[i]);
+		keep_block(replica, &kept[i], &request->save.blocks[i]);
 		kept[i].is_own = is_own(replica, &kept[i].ref);
 	}
 	memset(&replica->is_save_reverted[kept - replica->saves], 0, count);
 
-	struct output *output = outputs_add(out, OUTPUT_SAVE);
-	output->task = replica->save_base + effect->save.task;
-	replica->save_task = output->task;
-	output->blocks = kept;
-	output->block_count = (uint32_t)count;
-	if (effect->save.record.size > 0)
-		output->message =
-			replica_keep_record(replica, effect->save.record);
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SAVE);
+	effect->task = replica->save_base + request->save.task;
+	replica->save_task = effect->task;
+	effect->blocks = kept;
+	effect->block_count = (uint32_t)count;
+	if (request->save.record.size > 0)
+		effect->message =
+			replica_keep_record(replica, request->save.record);
 }
 
-void replica_fetch_wanted(struct replica *replica, struct outputs *out)
+void replica_fetch_wanted(struct replica *replica, struct replica_effects *out)
 {
 	const struct effect *wanted = &replica->wanted;
 	if (wanted->type != EFFECT_FETCH_SNAPSHOT ||
 		replica->newer.fetch_task != 0)
 		return;
-	struct output *output = outputs_add(out, OUTPUT_FETCH);
-	output->task = replica->task_base + wanted->job.task;
-	output->height = wanted->job.height;
-	output->to = wanted->job.peer;
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_FETCH);
+	effect->task = replica->task_base + wanted->job.task;
+	effect->height = wanted->job.height;
+	effect->to = wanted->job.peer;
 }
 
 /* A block is built at the end of the step. */
-static void take_job(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void take_job(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	replica->wanted = *effect;
+	replica->wanted = *request;
 	replica_fetch_wanted(replica, out);
 }
 
-static void read_done(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void read_done(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
 	for (size_t i = 0; i < replica->read_count; i++) {
-		if (replica->reads[i] == effect->read_done.task)
+		if (replica->reads[i] == request->read_done.task)
 			replica->reads[i] =
 				replica->reads[--replica->read_count];
 	}
-	struct output *output = outputs_add(out, OUTPUT_READ_DONE);
-	output->task = effect->read_done.task;
-	output->ok = effect->read_done.ok;
-	output->height = effect->read_done.height;
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_READ_DONE);
+	effect->task = request->read_done.task;
+	effect->ok = request->read_done.ok;
+	effect->height = request->read_done.height;
 }
 
-static void ask_etcd(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+static void ask_etcd(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	struct output *output = outputs_add(out, OUTPUT_ETCD);
-	output->etcd = effect->etcd;
-	output->etcd.task += replica->task_base;
-	if (!effect->etcd.put)
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_ETCD);
+	effect->etcd = request->etcd;
+	effect->etcd.task += replica->task_base;
+	if (!request->etcd.put)
 		return;
 	bool found = cache_find(
-		&replica->cache, effect->etcd.from + 1, &output->bytes);
+		&replica->cache, request->etcd.from + 1, &effect->bytes);
 	CHECK(found); /* etcd has all blocks but the last few */
 }
 
-void replica_carry_out(struct replica *replica, const struct effect *effect,
-	struct outputs *out)
+void replica_carry_out(struct replica *replica, const struct effect *request,
+	struct replica_effects *out)
 {
-	switch (effect->type) {
+	switch (request->type) {
 	case EFFECT_SEND:
-		send(replica, effect, out);
+		send(replica, request, out);
 		return;
 	case EFFECT_SAVE:
-		save(replica, effect, out);
+		save(replica, request, out);
 		return;
 	case EFFECT_FINALISE:
-		replica_finalise(replica, effect->finalise.height, out);
+		replica_finalise(replica, request->finalise.height, out);
 		return;
 	case EFFECT_REVERT:
-		replica_revert(replica, effect->revert.height,
-			effect->revert.keep_to, out);
+		replica_revert(replica, request->revert.height,
+			request->revert.keep_to, out);
 		return;
 	case EFFECT_REPLAY:
-		CHECK(effect->replay.height >= replica->final);
-		outputs_add(out, OUTPUT_REPLAY)->height = effect->replay.height;
+		CHECK(request->replay.height >= replica->final);
+		replica_effects_add(out, REPLICA_REPLAY)->height =
+			request->replay.height;
 		replica->halted = true;
 		return;
 	case EFFECT_TIMER:
-		replica->timer_at = effect->timer.at;
-		outputs_add(out, OUTPUT_TIMER)->at = effect->timer.at;
+		replica->timer_at = request->timer.at;
+		replica_effects_add(out, REPLICA_TIMER)->at = request->timer.at;
 		return;
 	case EFFECT_CANCEL_JOB:
 	case EFFECT_PROPOSE:
 	case EFFECT_FETCH_SNAPSHOT:
-		take_job(replica, effect, out);
+		take_job(replica, request, out);
 		return;
 	case EFFECT_READ_DONE:
-		read_done(replica, effect, out);
+		read_done(replica, request, out);
 		return;
 	case EFFECT_KEEP:
 		body_store_put(&replica->body_store,
-			&effect->keep.block->ref.hash,
-			effect->keep.block->ref.bytes);
+			&request->keep.block->ref.hash,
+			request->keep.block->ref.bytes);
 		return;
 	case EFFECT_DROP:
-		body_store_drop(&replica->body_store, &effect->drop.hash);
+		body_store_drop(&replica->body_store, &request->drop.hash);
 		return;
 	case EFFECT_CONNECT:
-		replica_connect_stored(replica, effect, out);
+		replica_connect_stored(replica, request, out);
 		return;
 	case EFFECT_PREVOTE:
-		replica_sign_prevote(replica, effect, out);
+		replica_sign_prevote(replica, request, out);
 		return;
 	case EFFECT_SIGN:
-		replica_sign(replica, effect, out);
+		replica_sign(replica, request, out);
 		return;
 	case EFFECT_PROVE:
-		replica_prove(replica, OUTPUT_PRECOMMIT, &effect->prove.to,
+		replica_prove(replica, REPLICA_PRECOMMIT, &request->prove.to,
 			replica->certified, out);
-		replica_prove(replica, OUTPUT_PREVOTE, &effect->prove.to,
-			effect->prove.justified, out);
+		replica_prove(replica, REPLICA_PREVOTE, &request->prove.to,
+			request->prove.justified, out);
 		return;
 	case EFFECT_FAULT:
-		replica_report_fault(&effect->fault.from, effect->fault.fault,
-			effect->fault.height, &effect->fault.hash, out);
+		replica_report_fault(&request->fault.from, request->fault.fault,
+			request->fault.height, &request->fault.hash, out);
 		return;
 	case EFFECT_ETCD:
-		ask_etcd(replica, effect, out);
+		ask_etcd(replica, request, out);
 		return;
 	case EFFECT_VOTE:
 	case EFFECT_PASS_VOTE:
 	case EFFECT_COLLECT:
 	case EFFECT_DOUBLE_VOTE:
-		replica_carry_out_vote(replica, effect, out);
+		replica_carry_out_vote(replica, request, out);
 		return;
 	}
 }

@@ -1,4 +1,5 @@
-/* sim/node_output.c -- carries out the outputs of a replica, in their order. */
+/* sim/node_dispatch.c -- carries out the effects of a replica, in their order.
+ */
 #include "node.h"
 
 #include <string.h>
@@ -10,32 +11,33 @@ enum { SINGLE_SYNCS_MAX = 64 };
 
 /* Return a block to send, from the replica's memory or the log. */
 static const struct sim_block *attached(struct sim_world *world,
-	struct sim_node *node, const struct output *output, uint64_t index)
+	struct sim_node *node, const struct replica_effect *effect,
+	uint64_t index)
 {
 	struct block_ref ref;
 	struct view bytes;
-	if (!replica_attached(node->core.replica, output, index, &bytes))
-		return disk_written(&node->disk, output->blocks_from + index);
+	if (!replica_attached(node->core.replica, effect, index, &bytes))
+		return disk_written(&node->disk, effect->blocks_from + index);
 	enum err err = block_open(&ref, bytes, &world->setup->genesis->network);
 	CHECK(err == ERR_OK);
 	return world_block(world, &ref);
 }
 
-/* Attach the blocks of an output to its packet. Return false if one of them is
+/* Attach the blocks of an effect to its packet. Return false if one of them is
  * no longer in the log. */
 static bool attach(struct sim_world *world, struct sim_node *node,
-	struct packet *packet, const struct output *output)
+	struct packet *packet, const struct replica_effect *effect)
 {
 	size_t bytes_used = 0;
 	uint64_t offset = bug_is_planted(world, BUG_WRONG_BLOCKS);
-	packet->headers = output->headers;
-	CHECK(output->block_count <= ENGINE_ATTACH_MAX);
-	for (uint32_t i = 0; i < output->block_count; i++) {
+	packet->headers = effect->headers;
+	CHECK(effect->block_count <= ENGINE_ATTACH_MAX);
+	for (uint32_t i = 0; i < effect->block_count; i++) {
 		const struct sim_block *block =
-			attached(world, node, output, i + offset);
+			attached(world, node, effect, i + offset);
 		if (!block)
 			return false;
-		bytes_used += output->headers ? REPLICA_HEADER_MAX
+		bytes_used += effect->headers ? REPLICA_HEADER_MAX
 					      : block->ref.bytes.size;
 		packet->blocks[packet->block_count++] = block;
 	}
@@ -44,15 +46,15 @@ static bool attach(struct sim_world *world, struct sim_node *node,
 }
 
 static void on_send(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_node *to = node_of_key(world, &output->to);
-	CHECK(to && output->message.size <= ENGINE_MESSAGE_MAX);
+	const struct sim_node *to = node_of_key(world, &effect->to);
+	CHECK(to && effect->message.size <= ENGINE_MESSAGE_MAX);
 	struct packet *packet =
 		packet_new(&world->net, PACKET_RELAY, node->number, to->number);
-	packet->message_size = output->message.size;
-	memcpy(packet->message, output->message.data, output->message.size);
-	if (!attach(world, node, packet, output)) {
+	packet->message_size = effect->message.size;
+	memcpy(packet->message, effect->message.data, effect->message.size);
+	if (!attach(world, node, packet, effect)) {
 		packet_drop(&world->net, packet);
 		return;
 	}
@@ -62,10 +64,10 @@ static void on_send(struct sim_world *world, struct sim_node *node,
 }
 
 static void on_forward(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_node *to = node_of_key(world, &output->to);
-	struct sim_tx *tx = client_tx_of_bytes(world, output->bytes);
+	const struct sim_node *to = node_of_key(world, &effect->to);
+	struct sim_tx *tx = client_tx_of_bytes(world, effect->bytes);
 	CHECK(to);
 	if (!tx) {
 		world_fail(world, RESULT_WRONG,
@@ -110,15 +112,15 @@ static const struct sim_block *block_to_save(
 }
 
 static void on_save(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	struct sim_disk *disk = &node->disk;
 
-	if (output->message.size > 0)
-		disk_record(disk, output->message);
-	for (uint32_t i = 0; i < output->block_count; i++) {
+	if (effect->message.size > 0)
+		disk_record(disk, effect->message);
+	for (uint32_t i = 0; i < effect->block_count; i++) {
 		const struct sim_block *block =
-			block_to_save(world, &output->blocks[i].ref);
+			block_to_save(world, &effect->blocks[i].ref);
 		uint64_t height = block->ref.header.height;
 		if (height <= disk->written.base ||
 			height > disk->written.tip + 1) {
@@ -133,61 +135,61 @@ static void on_save(struct sim_world *world, struct sim_node *node,
 		disk_append(disk, block);
 	}
 
-	disk_sync(disk, output->task, output->message, output->blocks,
-		output->block_count);
-	world_note(world, node, NOTE_SAVE, output->task, output->block_count,
-		output->message.size);
+	disk_sync(disk, effect->task, effect->message, effect->blocks,
+		effect->block_count);
+	world_note(world, node, NOTE_SAVE, effect->task, effect->block_count,
+		effect->message.size);
 	plan_sync(world, node);
-	bug_after_save(world, node, output->task);
+	bug_after_save(world, node, effect->task);
 }
 
 static void on_truncate(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	const struct sim_block *first =
-		disk_written(&node->disk, output->height + 1);
+		disk_written(&node->disk, effect->height + 1);
 	if (node->bad && first &&
 		!hash_equal(&first->ref.hash, &node->bad->ref.hash))
 		world_fail(world, RESULT_WRONG,
 			"node %u drops height %llu for another block's invalid "
 			"signature",
-			node->number, (unsigned long long)output->height + 1);
-	disk_cut(&node->disk, output->height);
+			node->number, (unsigned long long)effect->height + 1);
+	disk_cut(&node->disk, effect->height);
 }
 
 static void on_timer(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	if (!bug_loses_timer(world))
-		node_plan_timer(world, node, output->at);
+		node_plan_timer(world, node, effect->at);
 }
 
 static void on_fetch(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_node *from = node_of_key(world, &output->to);
+	const struct sim_node *from = node_of_key(world, &effect->to);
 	CHECK(from);
-	node->fetch_task = output->task;
-	node->fetch_height = output->height;
-	node->fetch_from = output->to;
-	world_note(world, node, NOTE_FETCH, output->height, from->number, 0);
-	node_plan(world, node, 0, PLAN_FETCH, output->task, NULL);
+	node->fetch_task = effect->task;
+	node->fetch_height = effect->height;
+	node->fetch_from = effect->to;
+	world_note(world, node, NOTE_FETCH, effect->height, from->number, 0);
+	node_plan(world, node, 0, PLAN_FETCH, effect->task, NULL);
 }
 
-/* Report all blocks up to output->height as final. One output can stand for
+/* Report all blocks up to effect->height as final. One effect can stand for
  * several heights, whose blocks are in the log. */
 static void on_final(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	while (node->final < output->height) {
+	while (node->final < effect->height) {
 		uint64_t height = ++node->final;
 		const struct sim_block *block =
 			disk_written(&node->disk, height);
 
-		if (!block || (height == output->height &&
-				      output->block.bytes.size > 0 &&
+		if (!block || (height == effect->height &&
+				      effect->block.bytes.size > 0 &&
 				      !hash_equal(&block->ref.hash,
-					      &output->block.hash))) {
+					      &effect->block.hash))) {
 			world_fail(world, RESULT_WRONG,
 				"node %u says height %llu is final and has "
 				"%s block there",
@@ -201,54 +203,54 @@ static void on_final(struct sim_world *world, struct sim_node *node,
 		if (world->result != RESULT_PASSED)
 			return;
 
-		if (height == output->height && output->transitions)
+		if (height == effect->height && effect->transitions)
 			check_transitions(
-				world, node, block, output->transitions);
+				world, node, block, effect->transitions);
 		node_answer_final(world, node, block);
 	}
 }
 
 static void on_new_tip(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_block *block = world_block(world, &output->block);
+	const struct sim_block *block = world_block(world, &effect->block);
 	if (!block)
 		return;
 	disk_list(&node->disk, block);
-	world_note(world, node, NOTE_ORDERED, output->height, block->number, 0);
+	world_note(world, node, NOTE_ORDERED, effect->height, block->number, 0);
 	bug_on_ordered(world, node, block);
 }
 
 static void on_reverted(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	world->totals.reverts++;
-	world_note(world, node, NOTE_REVERTED, output->height, 0, 0);
+	world_note(world, node, NOTE_REVERTED, effect->height, 0, 0);
 	uint64_t floor = node->final < node->revert_floor ? node->final
 							  : node->revert_floor;
-	if (output->height < floor)
+	if (effect->height < floor)
 		world_fail(world, RESULT_WRONG,
 			"node %u undoes above %llu, which is below its final "
 			"%llu",
-			node->number, (unsigned long long)output->height,
+			node->number, (unsigned long long)effect->height,
 			(unsigned long long)floor);
 }
 
 static void on_snapshot(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	const struct sim_block *block =
-		block_store_find(&world->store, &output->block.hash);
-	CHECK(block); /* an earlier OUTPUT_NEW_TIP has stored the block */
+		block_store_find(&world->store, &effect->block.hash);
+	CHECK(block); /* an earlier REPLICA_NEW_TIP has stored the block */
 	const struct sim_snapshot *state =
-		block_store_put_state(&world->store, block, output->bytes);
-	world_note(world, node, NOTE_SNAPSHOT, output->height,
-		output->bytes.size, 0);
+		block_store_put_state(&world->store, block, effect->bytes);
+	world_note(world, node, NOTE_SNAPSHOT, effect->height,
+		effect->bytes.size, 0);
 	if (!state) {
 		world_fail(world, RESULT_WRONG,
 			"node %u: its snapshot at height %llu differs from "
 			"another node's",
-			node->number, (unsigned long long)output->height);
+			node->number, (unsigned long long)effect->height);
 		return;
 	}
 	world->totals.snapshots++;
@@ -257,55 +259,55 @@ static void on_snapshot(struct sim_world *world, struct sim_node *node,
 		PLAN_SNAPSHOT_SAVED, 0, state);
 }
 
-/* Plan the restart for later: the other outputs of this list must be carried
+/* Plan the restart for later: the other effects of this list must be carried
  * out first. */
 static void on_replay(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	node->must_restart = true;
-	node->restart_height = output->height;
+	node->restart_height = effect->height;
 	node_plan(world, node, 0, PLAN_START, 0, NULL);
 }
 
 static void on_evidence(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const struct sim_node *accused = node_of_key(world, &output->to);
+	const struct sim_node *accused = node_of_key(world, &effect->to);
 	if (!accused || !(is_byzantine(world, accused->number) ||
 				accused->is_unguarded))
 		world_fail(world, RESULT_WRONG,
 			"node %u: evidence that an honest node signed twice "
 			"at height %llu",
-			node->number, (unsigned long long)output->height);
+			node->number, (unsigned long long)effect->height);
 	else if (world->options->by_hand)
 		world_note(world, node, NOTE_EVIDENCE, accused->number,
-			output->height, 0);
+			effect->height, 0);
 }
 
 static void on_recovered(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	world_note(world, node, NOTE_RECOVERED, output->height, 0, 0);
+	world_note(world, node, NOTE_RECOVERED, effect->height, 0, 0);
 	disk_recovered(&node->disk);
 }
 
 static void on_halt(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	const char *why = output->type == OUTPUT_HALT
-				  ? err_name(output->err)
+	const char *why = effect->type == REPLICA_HALT
+				  ? err_name(effect->err)
 				  : "a quorum has signed another one there";
-	if (output->type == OUTPUT_CONTRADICTION && !world->byzantine_acts)
-		world->checker.contradicted = output->height;
-	world_note(world, node, NOTE_HALT, output->err, output->height, 0);
+	if (effect->type == REPLICA_CONTRADICTION && !world->byzantine_acts)
+		world->checker.contradicted = effect->height;
+	world_note(world, node, NOTE_HALT, effect->err, effect->height, 0);
 	world_fail(world, RESULT_WRONG, "node %u stops at block %llu: %s",
-		node->number, (unsigned long long)output->height, why);
+		node->number, (unsigned long long)effect->height, why);
 }
 
 static void on_members(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
-	(void)output;
+	(void)effect;
 	world_note(world, node, NOTE_MEMBERS, 0, 0, 0);
 }
 
@@ -313,102 +315,103 @@ static void on_members(struct sim_world *world, struct sim_node *node,
  * valid. A Byzantine node can add many others, so that the result comes when
  * another node leads. */
 static void on_verify(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	const struct hash *network = &world->setup->genesis->network;
 	const struct sim_block *bad = NULL;
 	int64_t after_us = world_between(world, 0, 3000);
-	for (uint32_t i = 0; i < output->block_count && !bad; i++) {
+	for (uint32_t i = 0; i < effect->block_count && !bad; i++) {
 		if (world->lies.count > 0 &&
-			block_verify(&output->blocks[i].ref, network) != ERR_OK)
-			bad = block_to_save(world, &output->blocks[i].ref);
+			block_verify(&effect->blocks[i].ref, network) != ERR_OK)
+			bad = block_to_save(world, &effect->blocks[i].ref);
 	}
 	if (bad && world_chance(world, 500))
 		after_us = world_between(world, 0, 6000 * world->election_ms);
-	node_plan(world, node, after_us, PLAN_VERIFIED, output->task, bad);
+	node_plan(world, node, after_us, PLAN_VERIFIED, effect->task, bad);
 }
 
 /* A fetched state takes over: empty the log. The next write makes this
  * durable. */
 static void on_reset(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	if (!bug_is_planted(world, BUG_KEEP_LOG))
-		disk_reset(&node->disk, output->height);
-	/* The next outputs can revert blocks above the old final height. */
+		disk_reset(&node->disk, effect->height);
+	/* The next effects can revert blocks above the old final height. */
 	node->revert_floor = node->final;
-	node->final = output->height;
+	node->final = effect->height;
 }
 
 static void on_rolled_back(struct sim_world *world, struct sim_node *node,
-	const struct output *output)
+	const struct replica_effect *effect)
 {
 	world_fail(world, RESULT_WRONG,
 		"node %u says that its disk was rolled back from height %llu",
-		node->number, (unsigned long long)output->height);
+		node->number, (unsigned long long)effect->height);
 }
 
-/* The function that carries out each type of output. */
-static void (*const carry_out[])(struct sim_world *world, struct sim_node *node,
-	const struct output *output) = {
-	[OUTPUT_SEND] = on_send,
-	[OUTPUT_FORWARD] = on_forward,
-	[OUTPUT_SAVE] = on_save,
-	[OUTPUT_TRUNCATE] = on_truncate,
-	[OUTPUT_TIMER] = on_timer,
-	[OUTPUT_FETCH] = on_fetch,
-	[OUTPUT_NEW_TIP] = on_new_tip,
-	[OUTPUT_REVERTED] = on_reverted,
-	[OUTPUT_FINAL] = on_final,
-	[OUTPUT_SNAPSHOT] = on_snapshot,
-	[OUTPUT_READ_DONE] = node_read_done,
-	[OUTPUT_MEMBERS] = on_members,
-	[OUTPUT_PRECOMMIT] = node_send_vote,
-	[OUTPUT_PRECOMMIT_QUERY] = node_send_vote,
-	[OUTPUT_CERTIFIED] = node_certified,
-	[OUTPUT_CONTRADICTION] = on_halt,
-	[OUTPUT_EVIDENCE] = on_evidence,
-	[OUTPUT_HALT] = on_halt,
-	[OUTPUT_REPLAY] = on_replay,
-	[OUTPUT_MINE] = node_mine,
-	[OUTPUT_PREVOTE] = node_send_vote,
-	[OUTPUT_JUSTIFIED] = node_keep_justified,
-	[OUTPUT_RECOVERED] = on_recovered,
-	[OUTPUT_SIGN] = node_sign,
-	[OUTPUT_FAULT] = node_report_fault,
-	[OUTPUT_ETCD] = etcd_ask,
-	[OUTPUT_VERIFY] = on_verify,
-	[OUTPUT_SIGNED] = node_signed,
-	[OUTPUT_RESET] = on_reset,
-	[OUTPUT_ROLLED_BACK] = on_rolled_back,
+/* The function that carries out each type of effect. */
+static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect) = {
+	[REPLICA_SEND] = on_send,
+	[REPLICA_FORWARD] = on_forward,
+	[REPLICA_SAVE] = on_save,
+	[REPLICA_TRUNCATE] = on_truncate,
+	[REPLICA_TIMER] = on_timer,
+	[REPLICA_FETCH] = on_fetch,
+	[REPLICA_NEW_TIP] = on_new_tip,
+	[REPLICA_REVERTED] = on_reverted,
+	[REPLICA_FINAL] = on_final,
+	[REPLICA_SNAPSHOT] = on_snapshot,
+	[REPLICA_READ_DONE] = node_read_done,
+	[REPLICA_MEMBERS] = on_members,
+	[REPLICA_PRECOMMIT] = node_send_vote,
+	[REPLICA_PRECOMMIT_QUERY] = node_send_vote,
+	[REPLICA_CERTIFIED] = node_certified,
+	[REPLICA_CONTRADICTION] = on_halt,
+	[REPLICA_EVIDENCE] = on_evidence,
+	[REPLICA_HALT] = on_halt,
+	[REPLICA_REPLAY] = on_replay,
+	[REPLICA_MINE] = node_mine,
+	[REPLICA_PREVOTE] = node_send_vote,
+	[REPLICA_JUSTIFIED] = node_keep_justified,
+	[REPLICA_RECOVERED] = on_recovered,
+	[REPLICA_SIGN] = node_sign,
+	[REPLICA_FAULT] = node_report_fault,
+	[REPLICA_ETCD] = etcd_ask,
+	[REPLICA_VERIFY] = on_verify,
+	[REPLICA_SIGNED] = node_signed,
+	[REPLICA_RESET] = on_reset,
+	[REPLICA_ROLLED_BACK] = on_rolled_back,
 };
 
-enum err node_step(struct sim_world *world, struct sim_node *node,
+enum err node_begin_step(struct sim_world *world, struct sim_node *node,
 	const struct tick *tick, const struct node_event *event)
 {
 	if (world->result != RESULT_PASSED)
 		return ERR_OK; /* the run is over */
-	return node_core_step(&node->core, tick, event, &world->outputs);
+	return node_core_step(&node->core, tick, event, &world->effects);
 }
 
-enum err node_give(struct sim_world *world, struct sim_node *node,
+enum err node_step(struct sim_world *world, struct sim_node *node,
 	const struct node_event *event)
 {
 	struct tick tick = node_tick(world, node);
-	enum err err = node_step(world, node, &tick, event);
-	node_carry_out(world, node);
+	enum err err = node_begin_step(world, node, &tick, event);
+	node_dispatch(world, node);
 	return err;
 }
 
-void node_carry_out(struct sim_world *world, struct sim_node *node)
+void node_dispatch(struct sim_world *world, struct sim_node *node)
 {
 	do {
-		for (size_t i = 0; i < world->outputs.count; i++) {
+		for (size_t i = 0; i < world->effects.count; i++) {
 			if (world->result != RESULT_PASSED)
 				return;
-			const struct output *output = &world->outputs.items[i];
-			carry_out[output->type](world, node, output);
+			const struct replica_effect *effect =
+				&world->effects.items[i];
+			dispatch[effect->type](world, node, effect);
 		}
-	} while (node_core_next(&node->core, &world->outputs));
+	} while (node_core_next(&node->core, &world->effects));
 	check_node(world, node);
 }

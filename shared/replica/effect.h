@@ -1,74 +1,74 @@
-/* replica/output.h -- the orders that a replica returns to its node.
+/* replica/effect.h -- the orders that a replica returns to its node.
  *
  * A replica does no I/O itself. The node, or the simulator, carries out each
- * list of outputs in order. SEND, SAVE, TIMER, FETCH, READ_DONE, REPLAY and
+ * list of effects in order. SEND, SAVE, TIMER, FETCH, READ_DONE, REPLAY and
  * FAULT pass on an effect of the engine (effect.h).
  */
-#ifndef PERCH_REPLICA_OUTPUT_H
-#define PERCH_REPLICA_OUTPUT_H
+#ifndef PERCH_REPLICA_EFFECT_H
+#define PERCH_REPLICA_EFFECT_H
 
 #include "consensus/engine.h"
 #include "contract/contract.h"
 
-/* Bytes that an output points to are valid until the next call of a replica
+/* Bytes that an effect points to are valid until the next call of a replica
  * function that takes a `struct tick`. */
-enum output_type {
-	OUTPUT_SEND,    /* send an engine's message to one member */
-	OUTPUT_FORWARD, /* send a transaction to one member */
-	OUTPUT_SAVE,    /* write to the log, then send EVENT_SAVED */
+enum replica_effect_type {
+	REPLICA_SEND,    /* send an engine's message to one member */
+	REPLICA_FORWARD, /* send a transaction to one member */
+	REPLICA_SAVE,    /* write to the log, then send EVENT_SAVED */
 	/* Remove the blocks above `height` from the log: they are invalid, or
 	 * need a newer release. None of them was acknowledged. */
-	OUTPUT_TRUNCATE,
-	OUTPUT_TIMER,
-	OUTPUT_FETCH,     /* get a snapshot, then call replica_fetched */
-	OUTPUT_NEW_TIP,   /* a block is the new tip */
-	OUTPUT_REVERTED,  /* the blocks above `height` are reverted */
-	OUTPUT_FINAL,     /* a block is final: report it to clients */
-	OUTPUT_SNAPSHOT,  /* store a snapshot: the state after `height` */
-	OUTPUT_READ_DONE, /* a read is confirmed, or has failed: see `ok` */
-	OUTPUT_MEMBERS,   /* the members changed: see replica_status */
-	OUTPUT_PRECOMMIT, /* send message `precommit` to one member */
-	OUTPUT_PRECOMMIT_QUERY, /* ask one member for missing signatures */
-	OUTPUT_CERTIFIED,       /* store a quorum's signatures of a block */
+	REPLICA_TRUNCATE,
+	REPLICA_TIMER,
+	REPLICA_FETCH,     /* get a snapshot, then call replica_fetched */
+	REPLICA_NEW_TIP,   /* a block is the new tip */
+	REPLICA_REVERTED,  /* the blocks above `height` are reverted */
+	REPLICA_FINAL,     /* a block is final: report it to clients */
+	REPLICA_SNAPSHOT,  /* store a snapshot: the state after `height` */
+	REPLICA_READ_DONE, /* a read is confirmed, or has failed: see `ok` */
+	REPLICA_MEMBERS,   /* the members changed: see replica_status */
+	REPLICA_PRECOMMIT, /* send message `precommit` to one member */
+	REPLICA_PRECOMMIT_QUERY, /* ask one member for missing signatures */
+	REPLICA_CERTIFIED,       /* store a quorum's signatures of a block */
 	/* A quorum has signed a block, but this node has another final block at
 	 * that height. Store the certificate as evidence. The replica takes no
 	 * further step. */
-	OUTPUT_CONTRADICTION,
+	REPLICA_CONTRADICTION,
 	/* Store the proof that a node signed two blocks at one height, and
 	 * raise an alarm. */
-	OUTPUT_EVIDENCE,
+	REPLICA_EVIDENCE,
 	/* Stop this node: a block or state that it needs is invalid here, or
 	 * needs a newer release. */
-	OUTPUT_HALT,
+	REPLICA_HALT,
 	/* Restart the replica with a log that ends at `height`. */
-	OUTPUT_REPLAY,
+	REPLICA_REPLAY,
 	/* Search for a nonce, then call replica_mined. `bytes` is the header,
 	 * with the engine's data at offset `field`. Empty `bytes`: stop
 	 * searching. This replaces the previous search. */
-	OUTPUT_MINE,
-	OUTPUT_PREVOTE, /* send message `prevote` to one member */
+	REPLICA_MINE,
+	REPLICA_PREVOTE, /* send message `prevote` to one member */
 	/* Store this certificate of prevotes in place of the previous one,
 	 * then call replica_justified. */
-	OUTPUT_JUSTIFIED,
-	OUTPUT_RECOVERED, /* persist that this node has recovered */
-	OUTPUT_SIGN,      /* sign this block, then call replica_signed */
-	OUTPUT_FAULT,     /* log a fault of a peer */
+	REPLICA_JUSTIFIED,
+	REPLICA_RECOVERED, /* persist that this node has recovered */
+	REPLICA_SIGN,      /* sign this block, then call replica_signed */
+	REPLICA_FAULT,     /* log a fault of a peer */
 	/* Send a request to etcd, then call replica_etcd_answer. This replaces
 	 * the previous request, unless that one adds a block. */
-	OUTPUT_ETCD,
+	REPLICA_ETCD,
 
 	/* The core adds these (replica/node_core.h). */
-	OUTPUT_VERIFY, /* verify all signatures in the blocks of a SAVE */
-	OUTPUT_SIGNED, /* if blocks are mined, store this node's signature */
+	REPLICA_VERIFY, /* verify all signatures in the blocks of a SAVE */
+	REPLICA_SIGNED, /* if blocks are mined, store this node's signature */
 	/* Remove all blocks from the log, which continues after `height`. */
-	OUTPUT_RESET,
+	REPLICA_RESET,
 	/* A member has this node's signature under a later block than the disk
 	 * shows. Begin again, and recover. */
-	OUTPUT_ROLLED_BACK,
+	REPLICA_ROLLED_BACK,
 };
 
-struct output {
-	enum output_type type;
+struct replica_effect {
+	enum replica_effect_type type;
 	/* Height of a block. Not used by SEND, FORWARD, SAVE, TIMER, MEMBERS
 	 * and PREVOTE. */
 	uint64_t height;
@@ -88,10 +88,10 @@ struct output {
 	 * block of the body store. */
 	struct hash hash;
 	struct hash state_root;
-	time_ms at;   /* time of a TIMER */
-	bool ok;      /* READ_DONE: confirmed; CERTIFIED: changes the members */
-	enum err err; /* reason of a HALT; ERR_BUSY: no room to gather a
-			 CERTIFIED */
+	time_ms at; /* time of a TIMER */
+	bool ok;    /* READ_DONE: confirmed; CERTIFIED: changes the members */
+	/* Reason of a HALT; ERR_BUSY: no room to gather a CERTIFIED. */
+	enum err err;
 	struct block_ref block; /* block of NEW_TIP, FINAL, SNAPSHOT, HALT */
 	const struct engine_block *blocks; /* SAVE, VERIFY */
 	/* SNAPSHOT: the state; FORWARD: one transaction; PRECOMMIT,
@@ -104,15 +104,17 @@ struct output {
 	struct etcd_request etcd;
 };
 
-enum { OUTPUTS_MAX = 512 };
-struct outputs {
+enum { REPLICA_EFFECTS_MAX = 512 };
+struct replica_effects {
 	size_t count;
-	struct output items[OUTPUTS_MAX];
+	struct replica_effect items[REPLICA_EFFECTS_MAX];
 };
 
-/* Add an output whose other members are zero. */
-struct output *outputs_add(struct outputs *out, enum output_type type);
+/* Add an effect whose other members are zero. */
+struct replica_effect *replica_effects_add(
+	struct replica_effects *out, enum replica_effect_type type);
 /* The same, before all others. */
-struct output *outputs_add_first(struct outputs *out, enum output_type type);
+struct replica_effect *replica_effects_add_first(
+	struct replica_effects *out, enum replica_effect_type type);
 
 #endif
