@@ -19,7 +19,7 @@
 #include "replica/replica.h"
 #include "store/block_log.h"
 
-enum { PATH_SIZE = 4096, SYNC_BLOCKS = 256, SIGNS_MAX = 64 };
+enum { PATH_SIZE = 4096, SYNC_BLOCKS = 256 };
 
 static const char *const node_names[CITY_NODES] = {
 	"the_leader_node", "the_blue_sky"};
@@ -30,10 +30,7 @@ struct writer {
 	const struct city *city;
 	struct replica_effects effects;
 	struct tick tick;
-	size_t sign_count;
-	/* Statements (block hash and state root) that the voter must still
-	 * sign, newest first. */
-	struct vote_statement to_sign[SIGNS_MAX];
+	uint64_t written; /* a write that is not reported yet, or 0 */
 };
 
 static void path_of(char out[PATH_SIZE], const char *directory,
@@ -154,44 +151,16 @@ static void open_writer(
 	exit(1);
 }
 
-static void queue_statement(
-	struct writer *writer, const struct replica_effect *effect)
+/* Write the blocks and records of the replica's effects. */
+static void dispatch(struct writer *writer)
 {
-	CHECK(writer->sign_count < SIGNS_MAX);
-	memmove(writer->to_sign + 1, writer->to_sign,
-		writer->sign_count++ * sizeof(writer->to_sign[0]));
-	writer->to_sign[0] = (struct vote_statement){
-		.height = effect->height,
-		.hash = effect->hash,
-		.state_root = effect->state_root,
-	};
-}
-
-static void sign_oldest(struct writer *writer)
-{
-	struct signed_vote precommit = vote_sign(MESSAGE_PRECOMMIT,
-		&writer->to_sign[--writer->sign_count], &writer->city->nodes[0],
-		&writer->city->genesis.network);
-
-	replica_signed(
-		writer->replica, &writer->tick, &precommit, &writer->effects);
-}
-
-/* Carry out the replica's effects. Then report one finished write or signature
- * to the replica, which can add effects. Return false if there is none. */
-static bool dispatch(struct writer *writer)
-{
-	uint64_t task = 0;
-
 	for (size_t i = 0; i < writer->effects.count; i++) {
 		const struct replica_effect *effect = &writer->effects.items[i];
 
 		CHECK(effect->type != REPLICA_HALT);
-		if (effect->type == REPLICA_SIGN)
-			queue_statement(writer, effect);
 		if (effect->type != REPLICA_SAVE)
 			continue;
-		task = effect->task;
+		writer->written = effect->task;
 		for (uint32_t k = 0; k < effect->block_count; k++)
 			block_log_append(writer->log,
 				effect->blocks[k].ref.header.height,
@@ -199,15 +168,29 @@ static bool dispatch(struct writer *writer)
 		if (effect->message.size > 0)
 			block_log_save_vote(writer->log, effect->message);
 	}
-	struct event saved = {.type = EVENT_SAVED, .saved.task = task};
-	if (task != 0)
-		replica_event(writer->replica, &writer->tick, saved,
-			&writer->effects);
-	else if (writer->sign_count > 0)
-		sign_oldest(writer);
-	else
-		return false;
-	return true;
+}
+
+/* Step the replica, until all its writes and signatures are done. */
+static void run(struct writer *writer, enum replica_event_type type)
+{
+	struct replica_event event = {.type = type, .tick = writer->tick};
+
+	for (;;) {
+		replica_step(writer->replica, &event, &writer->effects);
+		dispatch(writer);
+
+		if (writer->effects.more) {
+			event.type = REPLICA_ON_CONTINUE;
+		} else if (writer->written != 0) {
+			event.type = REPLICA_ON_SAVED;
+			event.saved.task = writer->written;
+			writer->written = 0;
+		} else if (replica_wants_to_sign(writer->replica)) {
+			event.type = REPLICA_ON_SIGN;
+		} else {
+			return;
+		}
+	}
 }
 
 static void set_time(struct writer *writer, int64_t second)
@@ -221,17 +204,12 @@ static void write_seconds(struct writer *writer, int64_t seconds, uint64_t *txs)
 	struct mempool *pool = replica_mempool(writer->replica);
 
 	set_time(writer, 0);
-	replica_start(writer->replica, &writer->tick, &writer->effects);
-	while (dispatch(writer))
-		;
+	run(writer, REPLICA_ON_START);
 	for (int64_t now = 1; now <= seconds; now++) {
 		set_time(writer, now);
 		city_fill(pool, now);
 		*txs += mempool_count(pool);
-		replica_event(writer->replica, &writer->tick,
-			(struct event){.type = EVENT_SUBMIT}, &writer->effects);
-		while (dispatch(writer))
-			;
+		run(writer, REPLICA_ON_FLUSH);
 		CHECK(mempool_count(pool) == 0);
 		if (now % SYNC_BLOCKS == 0)
 			block_log_sync(writer->log);

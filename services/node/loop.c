@@ -122,7 +122,7 @@ int node_run(struct node *node, int signal_fd)
 			io_let_mine(node->chains[i].io, !leads);
 			if (now >= sweep_at)
 				sweep(&node->chains[i]);
-			if (node->chains[i].io->core.rolled_back)
+			if (replica_is_rolled_back(node->chains[i].io->replica))
 				node->halted = node->restart = true;
 		}
 

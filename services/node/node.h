@@ -18,7 +18,7 @@ enum {
 	 * the queue of the index's thread, which also needs room for blocks. */
 	DISK_WAITERS_MAX = WORKER_JOBS_MAX / 2,
 	READS_MAX = 1024, /* maximum of queries waiting for a majority */
-	CERTIFICATES_MAX = NODE_CERTIFICATES_MAX, /* ... for signatures */
+	CERTIFICATES_MAX = REPLICA_CERTIFICATES_MAX, /* ... for signatures */
 	REQUESTS_ROUND = 256,  /* maximum of requests served in one round */
 	RECENT_MAX = 16,       /* maximum of block hashes in a status */
 	RECENT_KEPT = 128,     /* blocks kept to publish their reverts */
@@ -132,7 +132,7 @@ struct node {
 
 /* ---- chain_events.c: what is new on a chain ---- */
 /* Set the callbacks by which the I/O loop of a chain reports to this node. They
- * must not call functions that give the core an event (io/step.c). */
+ * must not call functions that give the replica an event (io/step.c). */
 void node_set_callbacks(struct node_chain *chain, struct io_config *config);
 
 /* ---- serve.c: answers to clients ---- */

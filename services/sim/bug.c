@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "replica/saves.h"
+#include "replica/signer.h"
 #include "world.h"
 
 struct bug_row {
@@ -226,59 +228,54 @@ bool __wrap_contract_execute(struct state *state, const struct tx_view *tx,
 	return done;
 }
 
-/* ---- decisions of the core ---- */
+/* ---- decisions of the replica ---- */
 
-void __real_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out);
-void __wrap_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out);
-void __wrap_core_answer_query(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out)
+void __real_signer_answer_query(struct replica *replica,
+	const struct replica_event *event, struct replica_effects *out);
+void __wrap_signer_answer_query(struct replica *replica,
+	const struct replica_event *event, struct replica_effects *out);
+void __wrap_signer_answer_query(struct replica *replica,
+	const struct replica_event *event, struct replica_effects *out)
 {
-	__real_core_answer_query(core, event, out);
-	if (planted != BUG_SIGN_ANY || event->statement == NULL)
+	__real_signer_answer_query(replica, event, out);
+	if (planted != BUG_SIGN_ANY || event->query.statement == NULL)
 		return;
 	struct replica_effect *effect =
 		replica_effects_add(out, REPLICA_SIGNED);
-	effect->height = event->height;
-	effect->hash = event->statement->hash;
+	effect->height = event->query.height;
+	effect->hash = event->query.statement->hash;
 }
 
-bool __real_core_report_saves(
-	struct node_core *core, struct replica_effects *out);
-bool __wrap_core_report_saves(
-	struct node_core *core, struct replica_effects *out);
-bool __wrap_core_report_saves(
-	struct node_core *core, struct replica_effects *out)
+bool __real_saves_have_done(const struct saves *saves);
+bool __wrap_saves_have_done(struct saves *saves);
+bool __wrap_saves_have_done(struct saves *saves)
 {
 	if (planted == BUG_FORGET_SAVE)
-		core->saves_durable = core->saves_next;
-	return __real_core_report_saves(core, out);
+		saves->durable = saves->last;
+	return __real_saves_have_done(saves);
 }
 
-/* Take the result of a write for the block that is at its height now. */
-static void mistake_block(struct node_core *core, struct node_event *result)
+bool __real_saves_verified(struct saves *saves, uint64_t task);
+bool __wrap_saves_verified(struct saves *saves, uint64_t task);
+bool __wrap_saves_verified(struct saves *saves, uint64_t task)
+{
+	return __real_saves_verified(saves, task) || planted == BUG_LATE_RESULT;
+}
+
+/* Overlook an invalid signature, or take the result of a write for the block
+ * that is at its height now. */
+void bug_change_result(const struct sim_world *world,
+	const struct sim_node *node, struct replica_event *result)
 {
 	struct block_ref here;
 	struct view bytes;
-	if (replica_block(core->replica, result->height, &bytes) &&
-		block_open(&here, bytes, &core->config.genesis->network) ==
-			ERR_OK)
-		result->hash = here.hash;
-	core->saves[result->task % NODE_SAVES_MAX].is_refused = false;
-}
 
-void __real_core_verified(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out);
-void __wrap_core_verified(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out);
-void __wrap_core_verified(struct node_core *core,
-	const struct node_event *event, struct replica_effects *out)
-{
-	struct node_event result = *event;
-	if (planted == BUG_ANY_SIGNATURE)
-		result.height = 0;
-	if (planted == BUG_LATE_RESULT && result.height != 0)
-		mistake_block(core, &result);
-	__real_core_verified(core, &result, out);
+	if (bug_is_planted(world, BUG_ANY_SIGNATURE))
+		result->verified.height = 0;
+	if (bug_is_planted(world, BUG_LATE_RESULT) &&
+		result->verified.height != 0 &&
+		replica_block(node->replica, result->verified.height, &bytes) &&
+		block_open(&here, bytes, &world->setup->genesis->network) ==
+			ERR_OK)
+		result->verified.hash = here.hash;
 }

@@ -2,7 +2,7 @@
  * be found, and the same seeds must pass without a bug.
  *
  * Some are bugs of the simulated disk or network. The others replace a function
- * of the core or the replica, at link time. The bugs of the last list are in
+ * of the replica, at link time. The bugs of the last list are in
  * the engine `bft` (bug_bft.c), and those of bug_flight.h in the contract.
  */
 #ifndef PERCH_SIM_BUG_H
@@ -83,6 +83,7 @@ enum bug {
 struct engine_ops;
 struct sim_node;
 struct replica_effect;
+struct replica_event;
 struct packet;
 struct sim_tx;
 struct sim_world;
@@ -113,6 +114,8 @@ bool bug_allows_saved(
 uint32_t bug_change_sender(
 	struct sim_world *world, const struct packet *packet);
 bool bug_loses_timer(struct sim_world *world);
+void bug_change_result(const struct sim_world *world,
+	const struct sim_node *node, struct replica_event *result);
 bool bug_is_planted(const struct sim_world *world, enum bug bug);
 void bug_on_ordered(struct sim_world *world, struct sim_node *node,
 	const struct sim_block *block);

@@ -104,7 +104,7 @@ static bool has_durably(
 /* True if the engine `bft` has made this block, which the node reports. */
 static bool is_voted(const struct sim_node *node, const struct sim_block *block)
 {
-	struct epoch epoch = replica_epoch(node->core.replica);
+	struct epoch epoch = replica_epoch(node->replica);
 	return epoch.engine == CHAIN_BFT &&
 	       block->ref.header.height > epoch.since;
 }
@@ -481,7 +481,7 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 		return;
 
 	struct check_leader *leader = &checker->leaders[term % CHECK_TERMS_MAX];
-	uint64_t since = replica_epoch(node->core.replica).since;
+	uint64_t since = replica_epoch(node->replica).since;
 	bool same = leader->term == term && leader->since == since;
 	if (same && leader->node == node->number + 1)
 		return;
@@ -501,7 +501,7 @@ static void check_leader(struct sim_world *world, const struct sim_node *node)
 
 static void check_engine(struct sim_world *world, struct sim_node *node)
 {
-	struct epoch epoch = replica_epoch(node->core.replica);
+	struct epoch epoch = replica_epoch(node->replica);
 	if (epoch.since == node->since)
 		return;
 	node->since = epoch.since;
@@ -516,16 +516,16 @@ static void check_engine(struct sim_world *world, struct sim_node *node)
 void check_node(struct sim_world *world, struct sim_node *node)
 {
 	check_engine(world, node);
-	replica_status(node->core.replica, &node->status);
+	replica_status(node->replica, &node->status);
 	check_leader(world, node);
-	if (!replica_is_consistent(node->core.replica))
+	if (!replica_is_consistent(node->replica))
 		world_fail(world, RESULT_WRONG,
 			"node %u: an invariant of its engine does not hold",
 			node->number);
-	if (replica_final(node->core.replica) != node->final)
+	if (replica_final(node->replica) != node->final)
 		world_fail(world, RESULT_WRONG,
 			"node %u: final height is %llu, and it reported %llu",
-			node->number, (big)replica_final(node->core.replica),
+			node->number, (big)replica_final(node->replica),
 			(big)node->final);
 }
 
@@ -575,7 +575,7 @@ static void copy_engines(struct naive *naive, const struct state *state)
 
 static void check_root(struct sim_world *world, const struct sim_node *node)
 {
-	const struct chain *chain = replica_chain(node->core.replica);
+	const struct chain *chain = replica_chain(node->replica);
 	struct chain_tip tip = chain_tip(chain);
 	const struct sim_block *block = disk_written(&node->disk, tip.height);
 	if (!block)

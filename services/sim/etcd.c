@@ -375,11 +375,11 @@ void etcd_answered(
 	const struct etcd_call *call = plan->what;
 	world_note(world, node, NOTE_ETCD_ANSWER, call->answer.head,
 		call->answer.term, call->block_count);
-	struct node_event event = {
-		.type = NODE_ETCD,
-		.etcd = &call->answer,
-		.blocks = call->blocks,
-		.block_count = call->block_count,
+	struct replica_event event = {
+		.type = REPLICA_ON_ETCD,
+		.etcd.answer = &call->answer,
+		.etcd.blocks = call->blocks,
+		.etcd.block_count = call->block_count,
 	};
 	enum err err = node_step(world, node, &event);
 	if (err != ERR_OK && err != ERR_TIME)

@@ -489,7 +489,7 @@ static bool do_lose(struct sim_world *world, struct sim_node *node)
 	return true;
 }
 
-static bool carry_out(
+static bool inject(
 	struct sim_world *world, struct sim_node *node, enum sim_fault kind)
 {
 	switch (kind) {
@@ -532,7 +532,8 @@ static bool carry_out(
 	case FAULT_TRANSFER:
 		if (!node->up || node->status.role != ENGINE_LEADER)
 			return false;
-		node_event(world, node, (struct event){.type = EVENT_TRANSFER});
+		node_step(world, node,
+			&(struct replica_event){.type = REPLICA_ON_TRANSFER});
 		return true;
 	case FAULT_MEMBER:
 		return client_change_members(world);
@@ -574,7 +575,7 @@ static void next_fault(struct sim_world *world)
 	struct sim_node *node = any_node(world);
 	world_note(world, NULL, NOTE_FAULT, kind, node->number, 0);
 	trace_remark(&world->trace, "(%s)", fault_name(kind));
-	if (carry_out(world, node, kind)) {
+	if (inject(world, node, kind)) {
 		world->totals.faults[kind]++;
 		world->fault.count++;
 	}

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "pages.h"
+#include "replica/restore.h"
 #include "world.h"
 
 void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
@@ -100,11 +101,14 @@ static struct replica *fresh_replica(
 		.heartbeat_ms = world->heartbeat_ms,
 		.skew_ms = SKEW_MS,
 		.mesh = world->mesh,
-		.lost_height = disk_reported_lost(&node->disk),
-		.final_height = find_final_height(world, node),
-		.must_recover = node->disk.durable.must_recover,
-		.restored = node->restored,
-		.record = view_of(node->disk.durable.record,
+		/* A Byzantine node signs anything. */
+		.ignores_rollback =
+			is_byzantine(world, node->number) || node->is_unguarded,
+		.disk.lost_height = disk_reported_lost(&node->disk),
+		.disk.final_height = find_final_height(world, node),
+		.disk.must_recover = node->disk.durable.must_recover,
+		.disk.restored = node->restored,
+		.disk.record = view_of(node->disk.durable.record,
 			node->disk.durable.record_size),
 	};
 
@@ -146,11 +150,9 @@ static const struct sim_snapshot *boot_snapshot(
 static bool forget_refused(struct sim_world *world, struct sim_node *node,
 	uint64_t height, enum err err)
 {
-	const struct disk_image *disk = &node->disk.durable;
-	struct view record = view_of(disk->record, disk->record_size);
 	const struct engine_ops *engine = world->options->engine;
 	if ((world->lies.count == 0 && err != ERR_ROLE) || engine->mines ||
-		height <= replica_signed_height(engine, record))
+		height <= replica_signed_height(node->replica))
 		return false;
 	disk_forget(&node->disk, height - 1);
 	return true;
@@ -164,8 +166,8 @@ static void restore(struct sim_world *world, struct sim_node *node)
 
 	if (snapshot) {
 		height = snapshot->block->ref.header.height;
-		err = replica_restore_snapshot(node->core.replica,
-			&snapshot->block->ref, snapshot->bytes);
+		err = replica_restore_snapshot(
+			node->replica, &snapshot->block->ref, snapshot->bytes);
 	}
 	node->final = height;
 	if (snapshot)
@@ -179,7 +181,7 @@ static void restore(struct sim_world *world, struct sim_node *node)
 				&block->ref, &world->setup->genesis->network);
 		if (err == ERR_OK)
 			err = replica_restore_block(
-				node->core.replica, block->ref.bytes);
+				node->replica, block->ref.bytes);
 		if (err == ERR_OK)
 			block = world_block(world, &block->ref);
 		if (err == ERR_OK && block)
@@ -187,7 +189,7 @@ static void restore(struct sim_world *world, struct sim_node *node)
 	}
 
 	if (err != ERR_OK && forget_refused(world, node, height, err)) {
-		node->core.replica = fresh_replica(world, node);
+		node->replica = fresh_replica(world, node);
 		restore(world, node);
 		return;
 	}
@@ -196,26 +198,6 @@ static void restore(struct sim_world *world, struct sim_node *node)
 			"node %u: its own disk is refused at height %llu: %s",
 			node->number, (unsigned long long)height,
 			err_name(err));
-}
-
-static void open_core(struct sim_world *world, struct sim_node *node)
-{
-	const struct disk_image *disk = &node->disk.durable;
-	struct node_core_config config = {
-		.engine = world->options->engine,
-		.genesis = world->setup->genesis,
-		.self = node->self,
-		.limits = &world->limits,
-		.must_recover = disk->must_recover,
-		.record = view_of(disk->record, disk->record_size),
-		.log_tip = disk_reported_lost(&node->disk),
-	};
-	if (disk->tip > config.log_tip)
-		config.log_tip = disk->tip;
-	node_core_open(&node->core, &config, node->core.replica);
-	/* A Byzantine node signs anything. */
-	if (is_byzantine(world, node->number) || node->is_unguarded)
-		node->core.signed_height = UINT64_MAX;
 }
 
 void node_start(struct sim_world *world, struct sim_node *node)
@@ -236,7 +218,7 @@ void node_start(struct sim_world *world, struct sim_node *node)
 	node->read_count = 0;
 	memset(&node->status, 0, sizeof(node->status));
 
-	node->core.replica = fresh_replica(world, node);
+	node->replica = fresh_replica(world, node);
 	restore(world, node);
 	struct disk_image *disk = &node->disk.durable;
 	world_note(world, node, NOTE_START, disk->tip, disk->base,
@@ -245,15 +227,16 @@ void node_start(struct sim_world *world, struct sim_node *node)
 	if (world->result != RESULT_PASSED)
 		return;
 
-	open_core(world, node);
-	if (node->core.rolled_back) {
+	replica_restore_end(node->replica);
+	if (replica_is_rolled_back(node->replica)) {
 		/* The log lacks blocks from before a change of the engine. */
 		fault_lose_disk(world, node, false);
 		node_start(world, node);
 		return;
 	}
 
-	node_step(world, node, &(struct node_event){.type = NODE_START});
+	node_step(
+		world, node, &(struct replica_event){.type = REPLICA_ON_START});
 	node_load_certificates(world, node);
 	node_resubmit(world, node);
 }
@@ -281,7 +264,7 @@ void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
 	node->up = false;
 	node->stopped_us = 0;
 	node->incarnation++;
-	node->core.replica = NULL;
+	node->replica = NULL;
 	world_note(world, node, NOTE_CRASH, lost, 0, 0);
 }
 
@@ -291,13 +274,6 @@ void node_restart(struct sim_world *world, struct sim_node *node)
 	node_crash(world, node, true);
 	disk_truncate(&node->disk, height);
 	node_start(world, node);
-}
-
-void node_event(
-	struct sim_world *world, struct sim_node *node, struct event event)
-{
-	node_step(world, node,
-		&(struct node_event){.type = NODE_ENGINE, .engine = event});
 }
 
 /* Delete the beginning of the log, which a snapshot replaces. A real log
@@ -316,7 +292,7 @@ void node_compact(struct sim_world *world, struct sim_node *node)
 	uint64_t left = world_random(world, height - disk->written.base);
 	disk_compact(disk, height - left);
 	world_note(world, node, NOTE_COMPACT, height, left, 0);
-	struct event event = {
-		.type = EVENT_COMPACTED, .compacted.height = height};
-	node_event(world, node, event);
+	struct replica_event event = {
+		.type = REPLICA_ON_COMPACTED, .compacted.height = height};
+	node_step(world, node, &event);
 }

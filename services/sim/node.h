@@ -1,13 +1,13 @@
 /* sim/node.h -- a simulated node: the loop around one replica.
  *
  * Like the I/O loop of a real node (services/node/io/io.h), it gives events to
- * the core (replica/node_core.h) and carries out its effects. The disk, the
+ * the replica (replica/replica.h) and dispatches its effects. The disk, the
  * clock and the network are simulated.
  */
 #ifndef PERCH_SIM_NODE_H
 #define PERCH_SIM_NODE_H
 
-#include "replica/node_core.h"
+#include "replica/replica.h"
 #include "disk.h"
 #include "net.h"
 #include "queue.h"
@@ -64,8 +64,8 @@ struct sim_node {
 	int64_t copied_us; /* when a doubled packet arrived last */
 	void *memory;
 	size_t memory_size;
-	struct node_core core;
-	/* While the core learns of an invalid signature: the first block of
+	struct replica *replica;
+	/* While the replica learns of an invalid signature: the first block of
 	 * that write. */
 	const struct sim_block *bad;
 	struct sim_disk disk;
@@ -109,12 +109,9 @@ void node_start(struct sim_world *world, struct sim_node *node);
 void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all);
 /* Restart the node with its log up to restart_height, after REPLICA_REPLAY. */
 void node_restart(struct sim_world *world, struct sim_node *node);
-/* Give an event to the node's core, and carry out the effects. */
+/* Step the node's replica at the present time, and dispatch its effects. */
 enum err node_step(struct sim_world *world, struct sim_node *node,
-	const struct node_event *event);
-/* Give an event for the engine to the core. */
-void node_event(
-	struct sim_world *world, struct sim_node *node, struct event event);
+	const struct replica_event *event);
 void node_compact(struct sim_world *world, struct sim_node *node);
 
 /* Handle a packet. The caller still owns it. */
@@ -139,7 +136,7 @@ void node_plan_timer(
 
 /* The two halves of node_step. */
 enum err node_begin_step(struct sim_world *world, struct sim_node *node,
-	const struct tick *tick, const struct node_event *event);
+	const struct tick *tick, const struct replica_event *event);
 void node_dispatch(struct sim_world *world, struct sim_node *node);
 
 void node_submit(struct sim_world *world, struct sim_node *node,

@@ -136,14 +136,15 @@ void node_answer_received(
 	}
 }
 
-/* Give a transaction to the core. The caller carries out the effects. */
+/* Give a transaction to the replica. The caller dispatches the effects. */
 static enum err submit(struct sim_world *world, struct sim_node *node,
 	const struct tx_view *tx, bool is_local)
 {
 	struct tick tick = node_tick(world, node);
 	return node_begin_step(world, node, &tick,
-		&(struct node_event){
-			.type = NODE_SUBMIT, .tx = tx, .is_local = is_local});
+		&(struct replica_event){.type = REPLICA_ON_SUBMIT,
+			.submit.tx = tx,
+			.submit.is_local = is_local});
 }
 
 void node_submit(struct sim_world *world, struct sim_node *node,
@@ -192,8 +193,7 @@ void node_forwarded(struct sim_world *world, struct sim_node *node,
 void node_report_engines(struct sim_world *world, struct sim_node *node)
 {
 	enum { ENGINES = 1 << CHAIN_RAFT | 1 << CHAIN_BFT | 1 << CHAIN_ETCD };
-	const struct state *state =
-		chain_state(replica_chain(node->core.replica));
+	const struct state *state = chain_state(replica_chain(node->replica));
 	struct tick tick = node_tick(world, node);
 
 	if (world->result != RESULT_PASSED || tick.now < node->engines_at ||
@@ -221,10 +221,10 @@ void node_report_engines(struct sim_world *world, struct sim_node *node)
 	CHECK(err == ERR_OK);
 
 	node->engines_at = tick.now + 2 * world->election_ms;
-	struct node_event event = {
-		.type = NODE_SUBMIT,
-		.tx = &tx,
-		.is_local = true,
+	struct replica_event event = {
+		.type = REPLICA_ON_SUBMIT,
+		.submit.tx = &tx,
+		.submit.is_local = true,
 	};
 	err = node_begin_step(world, node, &tick, &event);
 	node_dispatch(world, node);
@@ -267,8 +267,9 @@ void node_read(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_READ, packet->from, read->task, 0);
 	if (bug_reads_at_once(world, node))
 		return;
-	node_event(world, node,
-		(struct event){.type = EVENT_READ, .read.task = read->task});
+	node_step(world, node,
+		&(struct replica_event){
+			.type = REPLICA_ON_READ, .read.task = read->task});
 }
 
 /* Answer a read with this node's final state. The state must include all blocks

@@ -1,4 +1,4 @@
-/* sim/node_dispatch.c -- carries out the effects of a replica, in their order.
+/* sim/node_dispatch.c -- dispatches the effects of a replica, in their order.
  */
 #include "node.h"
 
@@ -16,7 +16,7 @@ static const struct sim_block *attached(struct sim_world *world,
 {
 	struct block_ref ref;
 	struct view bytes;
-	if (!replica_attached(node->core.replica, effect, index, &bytes))
+	if (!replica_attached(node->replica, effect, index, &bytes))
 		return disk_written(&node->disk, effect->blocks_from + index);
 	enum err err = block_open(&ref, bytes, &world->setup->genesis->network);
 	CHECK(err == ERR_OK);
@@ -350,7 +350,7 @@ static void on_rolled_back(struct sim_world *world, struct sim_node *node,
 		node->number, (unsigned long long)effect->height);
 }
 
-/* The function that carries out each type of effect. */
+/* The function that dispatches each type of effect. */
 static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect) = {
 	[REPLICA_SEND] = on_send,
@@ -386,15 +386,18 @@ static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 };
 
 enum err node_begin_step(struct sim_world *world, struct sim_node *node,
-	const struct tick *tick, const struct node_event *event)
+	const struct tick *tick, const struct replica_event *event)
 {
 	if (world->result != RESULT_PASSED)
 		return ERR_OK; /* the run is over */
-	return node_core_step(&node->core, tick, event, &world->effects);
+
+	struct replica_event timed = *event;
+	timed.tick = *tick;
+	return replica_step(node->replica, &timed, &world->effects);
 }
 
 enum err node_step(struct sim_world *world, struct sim_node *node,
-	const struct node_event *event)
+	const struct replica_event *event)
 {
 	struct tick tick = node_tick(world, node);
 	enum err err = node_begin_step(world, node, &tick, event);
@@ -404,14 +407,19 @@ enum err node_step(struct sim_world *world, struct sim_node *node,
 
 void node_dispatch(struct sim_world *world, struct sim_node *node)
 {
-	do {
-		for (size_t i = 0; i < world->effects.count; i++) {
+	static const struct replica_event go_on = {.type = REPLICA_ON_CONTINUE};
+	struct replica_effects *effects = &world->effects;
+
+	for (;;) {
+		for (size_t i = 0; i < effects->count; i++) {
 			if (world->result != RESULT_PASSED)
 				return;
-			const struct replica_effect *effect =
-				&world->effects.items[i];
-			dispatch[effect->type](world, node, effect);
+			dispatch[effects->items[i].type](
+				world, node, &effects->items[i]);
 		}
-	} while (node_core_next(&node->core, &world->effects));
+		if (!effects->more)
+			break;
+		replica_step(node->replica, &go_on, effects);
+	}
 	check_node(world, node);
 }

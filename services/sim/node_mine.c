@@ -64,13 +64,14 @@ void node_on_nonce(
 		return;
 	uint32_t nonce = node_search_nonce(world, mining, &extra);
 	world_note(world, node, NOTE_MINED, task, 0, 0);
-	struct node_event event = {
-		.type = NODE_MINED,
-		.task = task,
-		.extra = extra,
-		.nonce = nonce,
+	struct replica_event event = {
+		.type = REPLICA_ON_MINED,
+		.mined.task = task,
+		.mined.extra = extra,
+		.mined.nonce = nonce,
 	};
-	node_step(world, node, &event);
+	enum err err = node_step(world, node, &event);
+	CHECK(err == ERR_OK);
 }
 
 /* ---- signatures ---- */
@@ -124,14 +125,14 @@ void node_precommit_query(struct sim_world *world, struct sim_node *node,
 	const struct sim_block *block =
 		disk_written(&node->disk, packet->number);
 	struct vote_statement statement;
-	struct node_event event = {
-		.type = NODE_QUERY,
-		.from = world->nodes[packet->from].self->key,
-		.height = packet->number,
+	struct replica_event event = {
+		.type = REPLICA_ON_QUERY,
+		.query.from = world->nodes[packet->from].self->key,
+		.query.height = packet->number,
 	};
 	if (block) {
 		statement = statement_of(&block->ref);
-		event.statement = &statement;
+		event.query.statement = &statement;
 	}
 	node_step(world, node, &event);
 }
@@ -161,11 +162,12 @@ static void trace_vote(struct sim_world *world, const struct sim_node *node,
 void node_receive_vote(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet)
 {
-	struct node_event event = {
-		.type = packet->kind == PACKET_PRECOMMIT ? NODE_PRECOMMIT
-							 : NODE_PREVOTE,
-		.from = world->nodes[packet->from].self->key,
-		.bytes = view_of(packet->message, packet->message_size),
+	struct replica_event event = {
+		.type = packet->kind == PACKET_PRECOMMIT ? REPLICA_ON_PRECOMMIT
+							 : REPLICA_ON_PREVOTE,
+		.receive.from = world->nodes[packet->from].self->key,
+		.receive.message =
+			view_of(packet->message, packet->message_size),
 	};
 	struct tick tick = node_tick(world, node);
 	trace_vote(world, node, packet);
@@ -202,9 +204,9 @@ void node_justified(
 	struct sim_world *world, struct sim_node *node, struct view certificate)
 {
 	node->justified = certificate;
-	struct node_event event = {
-		.type = NODE_JUSTIFIED,
-		.bytes = certificate,
+	struct replica_event event = {
+		.type = REPLICA_ON_JUSTIFIED,
+		.certificate = certificate,
 	};
 	enum err err = node_step(world, node, &event);
 	CHECK(err == ERR_OK);
@@ -216,9 +218,9 @@ void node_load_certificates(struct sim_world *world, struct sim_node *node)
 		node_justified(world, node, node->justified);
 	if (node->certificate.size == 0 || world->result != RESULT_PASSED)
 		return;
-	struct node_event event = {
-		.type = NODE_CERTIFICATE,
-		.bytes = node->certificate,
+	struct replica_event event = {
+		.type = REPLICA_ON_CERTIFICATE,
+		.certificate = node->certificate,
 	};
 	enum err err = node_step(world, node, &event);
 	CHECK(err == ERR_OK);

@@ -50,8 +50,8 @@ static void on_timer(
 		return;
 	}
 	world_note(world, node, NOTE_TIMER, 0, 0, 0);
-	node_begin_step(
-		world, node, &tick, &(struct node_event){.type = NODE_TIMER});
+	node_begin_step(world, node, &tick,
+		&(struct replica_event){.type = REPLICA_ON_TIMER});
 	node_dispatch(world, node);
 	node_report_engines(world, node);
 }
@@ -80,7 +80,8 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 		return;
 
 	node_step(world, node,
-		&(struct node_event){.type = NODE_SAVED, .task = task});
+		&(struct replica_event){
+			.type = REPLICA_ON_SAVED, .saved.task = task});
 	if (voted)
 		fault_on_vote(world, node);
 }
@@ -88,12 +89,14 @@ static void on_disk(struct sim_world *world, struct sim_node *node)
 static void on_verified(
 	struct sim_world *world, struct sim_node *node, const struct plan *plan)
 {
-	struct node_event event = {.type = NODE_VERIFIED, .task = plan->value};
+	struct replica_event event = {
+		.type = REPLICA_ON_VERIFIED, .verified.task = plan->value};
 	node->bad = plan->what;
 	if (node->bad != NULL) {
-		event.height = node->bad->ref.header.height;
-		event.hash = node->bad->ref.hash;
+		event.verified.height = node->bad->ref.header.height;
+		event.verified.hash = node->bad->ref.hash;
 	}
+	bug_change_result(world, node, &event);
 	node_step(world, node, &event);
 	node->bad = NULL;
 }
@@ -103,8 +106,7 @@ static void on_verified(
 static void on_fetch(
 	struct sim_world *world, struct sim_node *node, uint64_t task)
 {
-	if (replica_fetching(node->core.replica) != task ||
-		node->fetch_task != task)
+	if (replica_fetching(node->replica) != task || node->fetch_task != task)
 		return;
 	struct sim_node *peer = node_of_key(world, &node->fetch_from);
 	struct packet *ask = packet_new(
@@ -128,13 +130,14 @@ static void on_ask_state(struct sim_world *world, struct sim_node *node,
 	net_send(world, answer);
 }
 
-/* True if the core can use a fetched state, or must find out why it cannot. */
+/* True if the replica can use a fetched state, or must find out why it cannot.
+ */
 static bool is_accepted(
 	const struct sim_node *node, const struct sim_snapshot *snapshot)
 {
-	size_t size = node_core_state_bytes(&node->core);
+	size_t size = replica_check_bytes(node->replica);
 	void *memory = pages_new(size);
-	enum err err = node_core_check_state(&node->core,
+	enum err err = replica_check_snapshot(node->replica,
 		&snapshot->block->ref.header, snapshot->bytes, memory);
 	pages_free(memory, size);
 	return err != ERR_BEHIND;
@@ -144,7 +147,7 @@ static bool is_accepted(
 static void on_state(struct sim_world *world, struct sim_node *node,
 	const struct packet *packet)
 {
-	if (replica_fetching(node->core.replica) != node->fetch_task ||
+	if (replica_fetching(node->replica) != node->fetch_task ||
 		packet->number != node->fetch_height ||
 		!is_accepted(node, packet->state))
 		return;
@@ -158,7 +161,7 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 {
 	/* The state is no longer needed if the blocks have arrived
 	 * meanwhile. */
-	if (replica_fetching(node->core.replica) != task)
+	if (replica_fetching(node->replica) != task)
 		return;
 
 	const struct block_ref *ref = &state->block->ref;
@@ -170,11 +173,11 @@ static void install_state(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_FETCHED, ref->header.height, 0, task);
 	check_snapshot(world, node, state->block);
 
-	struct node_event event = {
-		.type = NODE_FETCHED,
-		.task = task,
-		.block = &header,
-		.bytes = state->bytes,
+	struct replica_event event = {
+		.type = REPLICA_ON_FETCHED,
+		.fetched.task = task,
+		.fetched.block = &header,
+		.fetched.state = state->bytes,
 	};
 	node_step(world, node, &event);
 	node->revert_floor = UINT64_MAX;
@@ -219,12 +222,12 @@ static void on_relay(
 	trace_bytes(&world->trace, message.data, message.size);
 	world_trace_message(world, message);
 
-	struct node_event event = {
-		.type = NODE_RECEIVE,
-		.from = world->nodes[from].self->key,
-		.bytes = message,
-		.blocks = blocks,
-		.block_count = packet->block_count,
+	struct replica_event event = {
+		.type = REPLICA_ON_RECEIVE,
+		.receive.from = world->nodes[from].self->key,
+		.receive.message = message,
+		.receive.blocks = blocks,
+		.receive.block_count = packet->block_count,
 	};
 	enum err err = node_step(world, node, &event);
 	if (err == ERR_OK)
@@ -241,7 +244,8 @@ static void on_build(struct sim_world *world, struct sim_node *node)
 {
 	node->build_planned = false;
 	world_note(world, node, NOTE_BUILD, 0, 0, 0);
-	node_event(world, node, (struct event){.type = EVENT_SUBMIT});
+	node_step(
+		world, node, &(struct replica_event){.type = REPLICA_ON_FLUSH});
 }
 
 void node_packet(
@@ -290,8 +294,8 @@ void node_on_plan(
 		on_disk(world, node);
 	else if (plan->kind == PLAN_SAVED)
 		node_step(world, node,
-			&(struct node_event){
-				.type = NODE_SAVED, .task = plan->value});
+			&(struct replica_event){.type = REPLICA_ON_SAVED,
+				.saved.task = plan->value});
 	else if (plan->kind == PLAN_VERIFIED)
 		on_verified(world, node, plan);
 	else if (plan->kind == PLAN_SNAPSHOT_SAVED)
@@ -301,7 +305,8 @@ void node_on_plan(
 	else if (plan->kind == PLAN_FOUND)
 		node_on_nonce(world, node, plan->value);
 	else if (plan->kind == PLAN_SIGN)
-		node_step(world, node, &(struct node_event){.type = NODE_SIGN});
+		node_step(world, node,
+			&(struct replica_event){.type = REPLICA_ON_SIGN});
 	else if (plan->kind == PLAN_JUSTIFIED)
 		node_justified(world, node, view_of(plan->what, plan->value));
 	else if (plan->kind == PLAN_ANSWER)

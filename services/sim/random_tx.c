@@ -292,7 +292,7 @@ static struct sim_tx *change_policy(
 		OP_SET_LOCATION};
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct op_source source = {
-		.state = chain_state(replica_chain(node->core.replica)),
+		.state = chain_state(replica_chain(node->replica)),
 		.now = world_wall(world),
 		.draw = draw,
 		.context = world,

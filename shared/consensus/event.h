@@ -28,7 +28,7 @@ enum event_type {
 	EVENT_CERTIFIED, /* a quorum of voters has signed this block */
 	/* A quorum of the other voters has signed a block that was made after
 	 * this node lost its disk, and that block is final here: see
-	 * replica/recover.c. */
+	 * replica/recovery.c. */
 	EVENT_RECOVERED,
 	/* `on` is true: this node's clock is wrong, so it must not lead. `on`
 	 * is false: the clock is right again. */

@@ -1,8 +1,7 @@
-/* replica/effect.h -- the orders that a replica returns to its node.
+/* replica/effect.h -- the effects that a replica returns: see replica_step.
  *
- * A replica does no I/O itself. The node, or the simulator, carries out each
- * list of effects in order. SEND, SAVE, TIMER, FETCH, READ_DONE, REPLAY and
- * FAULT pass on an effect of the engine (effect.h).
+ * The caller dispatches each list in order. The bytes that an effect points to
+ * are valid until the next step.
  */
 #ifndef PERCH_REPLICA_EFFECT_H
 #define PERCH_REPLICA_EFFECT_H
@@ -10,111 +9,160 @@
 #include "consensus/engine.h"
 #include "contract/contract.h"
 
-/* Bytes that an effect points to are valid until the next call of a replica
- * function that takes a `struct tick`. */
+/* Each comment names the fields that the effect uses. */
 enum replica_effect_type {
-	REPLICA_SEND,    /* send an engine's message to one member */
-	REPLICA_FORWARD, /* send a transaction to one member */
-	REPLICA_SAVE,    /* write to the log, then send EVENT_SAVED */
-	/* Remove the blocks above `height` from the log: they are invalid, or
-	 * need a newer release. None of them was acknowledged. */
-	REPLICA_TRUNCATE,
-	REPLICA_TIMER,
-	REPLICA_FETCH,     /* get a snapshot, then call replica_fetched */
-	REPLICA_NEW_TIP,   /* a block is the new tip */
-	REPLICA_REVERTED,  /* the blocks above `height` are reverted */
-	REPLICA_FINAL,     /* a block is final: report it to clients */
-	REPLICA_SNAPSHOT,  /* store a snapshot: the state after `height` */
-	REPLICA_READ_DONE, /* a read is confirmed, or has failed: see `ok` */
-	REPLICA_MEMBERS,   /* the members changed: see replica_status */
-	REPLICA_PRECOMMIT, /* send message `precommit` to one member */
-	REPLICA_PRECOMMIT_QUERY, /* ask one member for missing signatures */
-	REPLICA_CERTIFIED,       /* store a quorum's signatures of a block */
-	/* A quorum has signed a block, but this node has another final block at
-	 * that height. Store the certificate as evidence. The replica takes no
-	 * further step. */
-	REPLICA_CONTRADICTION,
-	/* Store the proof that a node signed two blocks at one height, and
-	 * raise an alarm. */
-	REPLICA_EVIDENCE,
-	/* Stop this node: a block or state that it needs is invalid here, or
-	 * needs a newer release. */
-	REPLICA_HALT,
-	/* Restart the replica with a log that ends at `height`. */
-	REPLICA_REPLAY,
-	/* Search for a nonce, then call replica_mined. `bytes` is the header,
-	 * with the engine's data at offset `field`. Empty `bytes`: stop
-	 * searching. This replaces the previous search. */
-	REPLICA_MINE,
-	REPLICA_PREVOTE, /* send message `prevote` to one member */
-	/* Store this certificate of prevotes in place of the previous one,
-	 * then call replica_justified. */
-	REPLICA_JUSTIFIED,
-	REPLICA_RECOVERED, /* persist that this node has recovered */
-	REPLICA_SIGN,      /* sign this block, then call replica_signed */
-	REPLICA_FAULT,     /* log a fault of a peer */
-	/* Send a request to etcd, then call replica_etcd_answer. This replaces
-	 * the previous request, unless that one adds a block. */
+	/* ---- network: `to` is the receiver, and a message may be lost ---- */
+
+	/* Send the engine's `message`, with `block_count` blocks attached (see
+	 * replica_attached). With `headers`, leave out their bodies. */
+	REPLICA_SEND,
+	/* Send the transaction `bytes`. */
+	REPLICA_FORWARD,
+	/* Send the signed vote `bytes`, which is about the block at `height`.
+	 */
+	REPLICA_PREVOTE,
+	REPLICA_PRECOMMIT,
+	/* Ask for signatures of the block at `height`. */
+	REPLICA_PRECOMMIT_QUERY,
+	/* Download the snapshot at `height`, and answer `task` with
+	 * REPLICA_ON_FETCHED. Retry while replica_fetching returns `task`. */
+	REPLICA_FETCH,
+	/* Send the request `etcd`, with the block `bytes`, and answer with
+	 * REPLICA_ON_ETCD. This replaces the last request, unless that one adds
+	 * a block. */
 	REPLICA_ETCD,
 
-	/* The core adds these (replica/node_core.h). */
-	REPLICA_VERIFY, /* verify all signatures in the blocks of a SAVE */
-	REPLICA_SIGNED, /* if blocks are mined, store this node's signature */
-	/* Remove all blocks from the log, which continues after `height`. */
+	/* ---- log: these must reach the disk in their order ---- */
+
+	/* Write the record `message`, unless it is empty, and then `blocks`, in
+	 * place of any at or above their height. Answer `task` with
+	 * REPLICA_ON_SAVED. */
+	REPLICA_SAVE,
+	/* Remove the blocks above `height`: they are invalid, or need a newer
+	 * release. None of them was acknowledged. */
+	REPLICA_TRUNCATE,
+	/* Remove all blocks: a snapshot replaces those up to `height`. */
 	REPLICA_RESET,
-	/* A member has this node's signature under a later block than the disk
-	 * shows. Begin again, and recover. */
+	/* Persist that this node has recovered, with the block at `height`. */
+	REPLICA_RECOVERED,
+
+	/* ---- other storage: `bytes` belongs to the block at `height` ---- */
+
+	/* Store a snapshot: the state after `block`. */
+	REPLICA_SNAPSHOT,
+	/* Store the certificate of `block.hash`; `ok`: that block changes the
+	 * members. Empty `bytes` answers a REPLICA_ON_CERTIFY in vain: too few
+	 * voters have signed or, if `err` is ERR_BUSY, too many clients wait.
+	 */
+	REPLICA_CERTIFIED,
+	/* Store a certificate of prevotes in place of the last one, and answer
+	 * with REPLICA_ON_JUSTIFIED. */
+	REPLICA_JUSTIFIED,
+	/* If blocks are mined, store this node's precommit for `hash`. */
+	REPLICA_SIGNED,
+	/* Store the proof that `to` signed two blocks, and raise an alarm. */
+	REPLICA_EVIDENCE,
+
+	/* ---- work ---- */
+
+	/* Send REPLICA_ON_TIMER at the time `at`. This replaces the last timer.
+	 */
+	REPLICA_TIMER,
+	/* Verify all signatures in the `blocks` of the REPLICA_SAVE with this
+	 * `task`, and answer with REPLICA_ON_VERIFIED. */
+	REPLICA_VERIFY,
+	/* The block with `height`, `hash` and `state_root` needs this node's
+	 * signature: send REPLICA_ON_SIGN. */
+	REPLICA_SIGN,
+	/* Search for a nonce with which the header `bytes` meets the target
+	 * `bits`, and answer `task` with REPLICA_ON_MINED. The engine's data is
+	 * at the offset `field`. This replaces the last search; empty `bytes`
+	 * only ends it. */
+	REPLICA_MINE,
+
+	/* ---- reports ---- */
+
+	/* `block`, at `height`, was executed and is the tip. */
+	REPLICA_NEW_TIP,
+	/* The blocks above `height` are reverted. */
+	REPLICA_REVERTED,
+	/* The blocks up to `height` are final. `block` is the last one, if it
+	 * is still cached, and `transitions` has its changed reservations, or
+	 * is NULL. */
+	REPLICA_FINAL,
+	/* The read `task` is confirmed at the final `height`, if `ok`. */
+	REPLICA_READ_DONE,
+	/* The members have changed: see replica_status. */
+	REPLICA_MEMBERS,
+	/* The peer `to` has committed `fault`, with `height` and `hash`. */
+	REPLICA_FAULT,
+
+	/* ---- the end: the replica has halted ---- */
+
+	/* `block`, at `height`, or its state is invalid here, or needs a newer
+	 * release. `err` is the reason. */
+	REPLICA_HALT,
+	/* Restart with a log that ends at `height`. */
+	REPLICA_REPLAY,
+	/* A quorum has signed `block.hash`, but another block is final here at
+	 * `height`. Store the certificate `bytes` as evidence. */
+	REPLICA_CONTRADICTION,
+	/* `to` has this node's signature at `height`, which is above all that
+	 * the disk shows. Restart, and recover as after a lost disk. */
 	REPLICA_ROLLED_BACK,
 };
 
+/* The fields that a type does not use are zero. */
 struct replica_effect {
 	enum replica_effect_type type;
-	/* Height of a block. Not used by SEND, FORWARD, SAVE, TIMER, MEMBERS
-	 * and PREVOTE. */
 	uint64_t height;
-	uint64_t task; /* number of a SAVE, VERIFY, FETCH, READ_DONE or MINE */
-	/* SEND, FORWARD, PRECOMMIT, PRECOMMIT_QUERY, PREVOTE: the
-	 * receiver; FETCH: the source; FAULT, EVIDENCE: the culprit;
-	 * ROLLED_BACK: the member */
+	uint64_t task;
 	struct key to;
-	struct view message;  /* SEND: a message; SAVE: the engine's state */
+	struct view message;
+	struct view bytes;
+	struct hash hash; /* SEND: if not zero, the one block to attach */
+	struct hash state_root;
+	struct block_ref block;
+	const struct engine_block *blocks;
 	uint64_t blocks_from; /* SEND: height of the first attached block */
 	uint32_t block_count;
-	bool headers;  /* SEND: attach headers without bodies */
-	size_t field;  /* MINE: offset of the engine's data in `bytes` */
-	uint32_t bits; /* MINE: the target, in compact form */
-	enum engine_fault fault;
-	/* Block of a SIGN, SIGNED or FAULT. SEND: if not zero, attach this
-	 * block of the body store. */
-	struct hash hash;
-	struct hash state_root;
-	time_ms at; /* time of a TIMER */
-	bool ok;    /* READ_DONE: confirmed; CERTIFIED: changes the members */
-	/* Reason of a HALT; ERR_BUSY: no room to gather a CERTIFIED. */
+	bool headers;
+	bool ok;
 	enum err err;
-	struct block_ref block; /* block of NEW_TIP, FINAL, SNAPSHOT, HALT */
-	const struct engine_block *blocks; /* SAVE, VERIFY */
-	/* SNAPSHOT: the state; FORWARD: one transaction; PRECOMMIT,
-	 * PREVOTE, SIGNED: the message; CERTIFIED, CONTRADICTION: the
-	 * certificate of block.hash; JUSTIFIED: the certificate; EVIDENCE: the
-	 * proof; MINE: the header; ETCD: the block to add */
-	struct view bytes;
-	/* FINAL: changed reservations, or NULL. */
+	enum engine_fault fault;
+	time_ms at;
+	size_t field;
+	uint32_t bits; /* the target, in compact form */
 	const struct transitions *transitions;
 	struct etcd_request etcd;
 };
 
-enum { REPLICA_EFFECTS_MAX = 512 };
+enum { REPLICA_EFFECTS_MAX = 512, REPLICA_SCRATCH = 64 * 1024 };
+
 struct replica_effects {
 	size_t count;
+	/* The replica has more to do: after the last effect, send
+	 * REPLICA_ON_CONTINUE, and no other event. */
+	bool more;
 	struct replica_effect items[REPLICA_EFFECTS_MAX];
+	size_t scratch_used;
+	uint8_t scratch[REPLICA_SCRATCH];
 };
 
-/* Add an effect whose other members are zero. */
+/* ---- filling a list, which only the replica and tests do ---- */
+
+void replica_effects_clear(struct replica_effects *out);
+/* Append an effect whose other fields are zero. CHECKs that it has room. */
 struct replica_effect *replica_effects_add(
 	struct replica_effects *out, enum replica_effect_type type);
 /* The same, before all others. */
 struct replica_effect *replica_effects_add_first(
 	struct replica_effects *out, enum replica_effect_type type);
+void replica_effects_add_fault(struct replica_effects *out,
+	const struct key *culprit, enum engine_fault fault, uint64_t height,
+	const struct hash *hash);
+/* Copy bytes into the scratch memory of this list. */
+struct view replica_effects_copy(
+	struct replica_effects *out, struct view bytes);
 
 #endif

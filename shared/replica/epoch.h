@@ -1,67 +1,61 @@
-/* replica/epoch.h -- one engine after the other on one ledger.
+/* replica/epoch.h -- the epoch, which an engine's record and messages name.
  *
  * An epoch is the time in which one engine makes the blocks: see state_epoch.
+ * An engine's messages and its record on disk have a meaning only in their
+ * epoch. So after the first change of the engine, both name it. An engine that
+ * mines is never changed, and its record never names an epoch.
  */
 #ifndef PERCH_REPLICA_EPOCH_H
 #define PERCH_REPLICA_EPOCH_H
 
-#include "replica/effect.h"
+#include "replica/replica.h"
 
-struct replica;
-
-/* A member that has a state of a newer epoch. */
-struct epoch_claim {
-	struct key from;
-	uint64_t state; /* height of that state */
+struct replica_epoch {
+	struct epoch current;
+	uint64_t log_base;    /* the engine's log begins after this block */
+	uint64_t signed_lost; /* see epoch_note_lost */
+	size_t record_size;   /* the newest record, as it is on disk */
+	uint8_t record[ENGINE_RECORD_MAX];
 };
 
-/* A node that has missed a change of the engine follows the others. */
-struct newer_epoch {
-	size_t claim_count;
-	struct epoch_claim claims[ENGINE_MEMBERS_MAX];
-	uint64_t final;      /* this node's final height when it last grew */
-	uint64_t fetch_task; /* the state that is being fetched; 0: none */
-	struct key fetch_from;
-	time_ms fetch_at; /* when to fetch a state */
-	uint32_t fetches;
-	uint64_t task_count;
-	time_ms announce_at; /* when to name this epoch to the others again */
-};
-
-/* Set up the engine of this ledger's epoch, with a log that begins after the
- * newest block. `field`: the engine's data in that block; empty if another
- * engine made it. leads_first: see struct engine_config. */
-void replica_engine_init(
-	struct replica *replica, struct view field, bool leads_first);
-/* Return from which backup all nodes were restored in this epoch, if any. */
-struct restored replica_restored(const struct replica *replica);
-/* While the log is restored: set up the engine that made the next block. False:
- * the present engine has made its last block, and this node has not started
- * another one. */
-bool replica_engine_restore(struct replica *replica);
-/* Start the engine after its log was restored. It gets its own record, if the
- * record on disk is of this epoch. */
-void replica_engine_start(struct replica *replica, struct replica_effects *out);
-/* Start the engine of a new epoch after the newest block, which is final. */
-void replica_enter_epoch(struct replica *replica, struct view field,
-	struct replica_effects *out);
-
-/* True if another engine makes the next block. */
-bool replica_epoch_ends(const struct replica *replica);
-/* If this epoch has ended, and its last block is final, start the next engine.
+/* Return the engine with this number. */
+const struct engine_ops *epoch_engine(uint8_t number);
+/* Enter the epoch of the ledger's state, with a log that begins after the tip.
  */
-void replica_change_engine(
-	struct replica *replica, struct replica_effects *out);
-/* Tell other members about this epoch, and follow them to a newer one. */
-void replica_follow_epoch(struct replica *replica, struct replica_effects *out);
-
-/* Add the epoch to an engine's record. Return bytes that are valid until the
- * next step. */
-struct view replica_keep_record(struct replica *replica, struct view record);
+void epoch_follow_state(struct replica *replica);
+/* True if another engine makes the next block. */
+bool epoch_ends(const struct replica *replica);
+/* Note that a snapshot replaces the log's blocks up to `height`. */
+void epoch_compacted(struct replica *replica, uint64_t height);
+/* Return from which backup all nodes were restored in this epoch, if any. */
+struct restored epoch_restored(const struct replica *replica);
+/* True if this statement is about a block that was lost when all nodes restored
+ * a backup (base/rounds.h). */
+bool epoch_has_lost(
+	const struct replica *replica, const struct vote_statement *statement);
+/* True if a block that this node has signed can lose against another one: etcd
+ * can lose it, or a lying leader can give most nodes a second block. */
+bool epoch_may_lose_signed(const struct replica *replica);
+/* Blocks can be lost after this node has signed them (epoch_may_lose_signed).
+ * Later engines must not sign others at these heights. UINT64_MAX: unknown. */
+void epoch_note_lost(struct replica *replica, uint64_t height);
+/* True if this node may have signed another block than the final one at this
+ * height. A second signature there would be evidence against it. */
+bool epoch_signed_another(const struct replica *replica, uint64_t height);
+/* Return the highest block that a node may have signed, according to its newest
+ * record. The ledger's first engine must be one that does not mine. */
+uint64_t epoch_signed_height(
+	const struct engine_ops *first_engine, struct view record);
+/* Return the last block of the epoch before the one of the record on disk. */
+uint64_t epoch_of_record(const struct replica *replica);
+/* Find the engine's part of the record on disk, when the engine starts. False:
+ * the record is that of another epoch. */
+bool epoch_load_record(struct replica *replica, struct view *out);
+/* Add the epoch to an engine's record. Return the bytes to save, which are
+ * valid until the next call. */
+struct view epoch_keep_record(struct replica *replica, struct view record);
 /* Add the epoch to an engine's message. */
-struct view replica_wrap(struct replica *replica, struct view message);
-/* Take the epoch off a message. False: the message is not for this engine. */
-bool replica_unwrap(
-	struct replica *replica, const struct key *from, struct view *message);
+struct view epoch_wrap(const struct replica *replica, struct view message,
+	struct replica_effects *out);
 
 #endif

@@ -4,6 +4,13 @@
 
 #include "contract/state.h"
 
+enum {
+	/* Maximum of blocks in the log whose signatures are not verified yet. A
+	 * node that starts must verify so many again. */
+	REPLICA_UNVERIFIED_MAX = 256,
+	REPLICA_CERTIFICATES_MAX = 128, /* gathered at the same time */
+};
+
 struct replica_limits {
 	const struct state_limits *state;
 	/* A power of two. CHAIN_JOURNAL_BYTES_MIN, or more, unless the blocks

@@ -1,15 +1,16 @@
-/* replica/open.c -- a replica's memory, and restoring its chain at
- * start.
+/* replica/open.c -- a replica's memory.
  *
- * A replica lies in one piece of memory, which replica_init divides. It starts
- * with the genesis or a snapshot, and executes the blocks of its log on top of
- * that. Only then does it take part in consensus.
+ * A replica lies in one piece of memory, which replica_init divides among its
+ * parts. It begins with the genesis.
  */
-#include "replica/replica_state.h"
+#include "replica/replica.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "replica/replica_state.h"
+
+enum { REPOOL_BLOCKS = 16 }; /* reverted blocks that the mempool takes back */
 
 const struct replica_limits replica_limits_default = {
 	.state = &state_limits_default,
@@ -101,117 +102,57 @@ enum err replica_init(
 
 	at += align(sizeof(*replica));
 	replica->config = *config;
-	replica->ops = config->engine;
-	CHECK(config->record.size <= sizeof(replica->record));
-	if (config->record.size > 0)
-		memcpy(replica->record, config->record.data,
-			config->record.size);
-	replica->record_size = config->record.size;
+	replica->host.ops = config->engine;
+	CHECK(config->disk.record.size <= sizeof(replica->epoch.record));
+	if (config->disk.record.size > 0)
+		memcpy(replica->epoch.record, config->disk.record.data,
+			config->disk.record.size);
+	replica->epoch.record_size = config->disk.record.size;
+	replica->config.disk.record = view_of(NULL, 0); /* only borrowed */
 
 	void *state_memory = at;
 	at += align(state_bytes(limits->state));
-	arena_init(&replica->arena, state_memory, state_bytes(limits->state),
-		at, limits->journal_bytes);
+	arena_init(&replica->ledger.arena, state_memory,
+		state_bytes(limits->state), at, limits->journal_bytes);
 	at += align(limits->journal_bytes);
-	enum err err = state_init(&replica->state, &replica->arena,
-		limits->state, config->genesis);
+	enum err err = state_init(&replica->ledger.state,
+		&replica->ledger.arena, limits->state, config->genesis);
 	if (err != ERR_OK)
 		return err;
 
-	cache_init(&replica->cache, at, limits->cache_bytes);
+	cache_init(&replica->ledger.cache, at, limits->cache_bytes);
 	at += align(limits->cache_bytes);
-	replica->pool =
+	replica->pool.txs =
 		mempool_init(at, pool_txs_max(limits), pool_bytes_max(limits));
 	at += align(pool_bytes(limits));
-	replica->snapshot = at;
+	replica->ledger.snapshot.bytes = at;
 	at += align(limits->snapshot_bytes_max);
 
-	replica->chain = chain_init(
-		at, replica->state, config->genesis, config->engine->chain);
+	replica->ledger.chain = chain_init(at, replica->ledger.state,
+		config->genesis, config->engine->chain);
 	/* A miner builds the same block again and again, and would charge its
 	 * wallets each time. */
 	if (!config->engine->mines)
-		chain_share_work(replica->chain, &replica->shares);
+		chain_share_work(replica->ledger.chain, &replica->pool.shares);
 	at += align(chain_bytes());
 
-	replica->certify = certify_init(at, limits->certify_heights);
+	replica->tally.precommits = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));
-	replica->prevotes = certify_init(at, limits->certify_heights);
+	replica->tally.prevotes = certify_init(at, limits->certify_heights);
 	at += align(certify_bytes(limits->certify_heights));
-	replica->engine = at;
+	replica->host.engine = at;
 	at += align(engine_bytes(config));
-	replica->transitions = (void *)at;
+	replica->ledger.transitions = (void *)at;
 	at += align(limits->transitions_blocks * sizeof(struct transitions));
-	body_store_init(&replica->body_store, at, limits->block_bytes_max);
+	body_store_init(
+		&replica->ledger.body_store, at, limits->block_bytes_max);
 
-	replica->final_head.tip = chain_tip(replica->chain);
-	replica->final_head.state_root = state_root(replica->state);
-	replica->timer_at = INT64_MAX;
-	replica->recovery.needed = config->must_recover;
+	replica->ledger.final_head.tip = chain_tip(replica->ledger.chain);
+	replica->ledger.final_head.state_root =
+		state_root(replica->ledger.state);
+	replica->host.timer_at = INT64_MAX;
+	replica->recovery.needed = config->disk.must_recover;
+	replica->recovery.lost_height = config->disk.lost_height;
 	*out = replica;
-	return ERR_OK;
-}
-
-void replica_install(struct replica *replica, const struct block_ref *block)
-{
-	struct chain_tip tip = {
-		.height = block->header.height,
-		.hash = block->hash,
-		.time = (time_ms)block->header.time,
-	};
-
-	chain_reset(replica->chain, tip);
-	/* The cache can hold blocks that were proposed but never final. One of
-	 * them would pass for this replica's block at that height. */
-	cache_drop_all(&replica->cache);
-
-	replica->final = tip.height;
-	certify_set_final(replica->certify, tip.height);
-	certify_set_final(replica->prevotes, tip.height);
-	replica->final_head.tip = tip;
-	replica->final_head.state_root = block->header.state_root;
-
-	replica->snapshot_height = 0;
-	replica->change.height = 0;
-	replica->recovery.height = 0;
-}
-
-enum err replica_restore_snapshot(struct replica *replica,
-	const struct block_ref *block, struct view bytes)
-{
-	CHECK(!replica->engine_ready);
-	enum err err = state_load(replica->state, replica->config.genesis,
-		bytes, &block->header.state_root);
-	if (err != ERR_OK)
-		return err;
-	replica_install(replica, block);
-	replica_engine_init(replica, block->header.engine, false);
-	return ERR_OK;
-}
-
-enum err replica_restore_block(struct replica *replica, struct view bytes)
-{
-	if (!replica_engine_restore(replica))
-		return ERR_ROLE;
-
-	struct engine_block block;
-	struct signers before;
-	replica_signers(replica, &before);
-	enum err err = replica_open_block(replica, &block, bytes);
-	if (err == ERR_OK &&
-		!replica_is_voter(replica, &block.ref.header.proposer))
-		err = ERR_ROLE;
-	if (err == ERR_OK)
-		err = chain_connect(replica->chain, &block.ref, NULL);
-	if (err != ERR_OK)
-		return err;
-
-	bytes = cache_put(&replica->cache, block.ref.header.height, bytes);
-	err = replica_open_block(replica, &block, bytes);
-	CHECK(err == ERR_OK);
-
-	replica_note_change(replica, &block, &before);
-	replica_take_snapshot(replica, &block.ref);
-	replica->ops->restore(replica->engine, &block);
 	return ERR_OK;
 }

@@ -1,26 +1,71 @@
-/* replica/pool.h -- waiting transactions while another node leads,
- * and the reset to one voter when no leader can be elected.
+/* replica/pool.h -- transactions that wait for a block: admitting them, sending
+ * them to the leader, and checking that it orders them.
  */
 #ifndef PERCH_REPLICA_POOL_H
 #define PERCH_REPLICA_POOL_H
 
-#include "replica/replica_state.h"
+#include "replica/replica.h"
 
-/* ---- pool.c ---- */
+enum {
+	/* Maximum of transactions of one wallet in a leader's block. So the
+	 * block stays small, and the others do not wait long for the next
+	 * one. */
+	BLOCK_WALLET_TXS_MAX = 64,
+	/* Maximum of waiting transactions of a wallet that causes much work
+	 * (work_is_heavy). */
+	HEAVY_WAITING_MAX = 16,
+};
 
+/* The transaction that has waited longest under the current leader. */
+struct overdue_tx {
+	struct key wallet;
+	struct id id;
+	struct key leader;
+	time_ms since;
+	bool reported; /* the leader was reported */
+};
+
+struct replica_pool {
+	struct mempool *txs;
+	uint64_t txs_added; /* transactions added so far */
+	struct work_shares shares;
+
+	time_ms forward_at;      /* when to send waiting transactions again */
+	uint64_t forward_cursor; /* position of the next transaction to send */
+	struct key forward_to;   /* leader that got waiting transactions last */
+
+	time_ms block_at;    /* when the last received block was executed */
+	time_ms had_room_at; /* time of the last block that was not full */
+	struct overdue_tx overdue_tx;
+};
+
+void pool_begin_step(struct replica *replica);
 /* Send a transaction to the leader, or to all members if config.mesh is set or
  * the engine has no leader. */
-void replica_forward(
+void pool_forward(
 	struct replica *replica, struct view tx, struct replica_effects *out);
+/* Send the waiting transactions again with the next pool_sweep. */
+void pool_resend_soon(struct replica *replica);
 /* Drop waiting transactions that are expired or already in a block, and send
  * the rest again from time to time. */
-void replica_sweep_pool(struct replica *replica, struct replica_effects *out);
-/* Report, and then reject, a leader that leaves out a waiting transaction. */
-void replica_watch_leader(struct replica *replica, struct replica_effects *out);
-
-/* ---- reset.c ---- */
-
-/* Lead alone if the authority has decided that this node is the only voter. */
-void replica_watch_reset(struct replica *replica, struct replica_effects *out);
+void pool_sweep(struct replica *replica, struct replica_effects *out);
+/* Add a transaction without any check. Errors: those of mempool_put. */
+enum err pool_add(
+	struct replica *replica, const struct tx_view *tx, bool local);
+/* Handle a REPLICA_ON_SUBMIT. */
+enum err pool_submit(struct replica *replica, const struct tx_view *tx,
+	bool local, struct replica_effects *out);
+/* Remove the transactions of a block from the mempool. */
+void pool_remove_block(struct replica *replica, const struct block *body);
+/* Note that a received block of `size` bytes was executed. */
+void pool_note_block(
+	struct replica *replica, const struct block *body, size_t size);
+/* Take back the transactions of a reverted block. */
+void pool_return_block(struct replica *replica, const struct block *body);
+/* True if the next block can have a transaction that waits. */
+bool pool_has_txs(const struct replica *replica);
+/* Report a leader that leaves out a waiting transaction. True: it still does,
+ * so the engine must reject it. */
+bool pool_watch_leader(struct replica *replica, struct replica_effects *out);
 
 #endif

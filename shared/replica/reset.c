@@ -10,40 +10,48 @@
  * If the blocks are ordered outside of the nodes, there is always a leader, and
  * only one history. Then the node waits until it leads, or rejects the leader.
  */
-#include "replica/pool.h"
+#include "replica/reset.h"
+
+#include "replica/replica_state.h"
 
 enum { RESET_TIMEOUTS = 4 /* time without a leader, in election timeouts */ };
 
 /* True if this node could make the block that resets the members. */
 static bool may_reset(const struct replica *replica)
 {
-	const struct engine_ops *engine = replica->ops;
+	const struct engine_ops *engine = replica->host.ops;
 	if (engine->is_ordered_outside)
-		return replica->status.role == ENGINE_LEADER ||
-		       (replica->status.term != 0 &&
-			       !replica->status.has_leader);
-	return !engine->mines && !replica->status.has_leader;
+		return replica->host.status.role == ENGINE_LEADER ||
+		       (replica->host.status.term != 0 &&
+			       !replica->host.status.has_leader);
+	return !engine->mines && !replica->host.status.has_leader;
 }
 
-void replica_watch_reset(struct replica *replica, struct replica_effects *out)
+void reset_watch(struct replica *replica, struct replica_effects *out)
 {
 	struct event event = {.type = EVENT_LEAD_ALONE};
 	time_ms wait = replica->config.election_ms;
 
 	if (!may_reset(replica) || replica->halted) {
-		replica->reset_at = 0;
+		replica->reset.check_at = 0;
 		return;
 	}
 
-	if (replica->reset_at == 0)
-		replica->reset_at = replica->tick.now + RESET_TIMEOUTS * wait;
-	if (replica->tick.now < replica->reset_at)
+	if (replica->reset.check_at == 0)
+		replica->reset.check_at =
+			replica->tick.now + RESET_TIMEOUTS * wait;
+	if (replica->tick.now < replica->reset.check_at)
 		return;
 
-	replica->reset_at = replica->tick.now + wait;
-	if (!chain_has_reset_nodes(replica->chain, replica->pool,
+	replica->reset.check_at = replica->tick.now + wait;
+	if (!chain_has_reset_nodes(replica->ledger.chain, replica->pool.txs,
 		    &replica->config.self->key, replica->tick.wall))
 		return;
-	replica_step(replica, &event, out);
-	replica->reset_term = replica->status.term;
+	host_step(replica, &event, out);
+	replica->reset.term = replica->host.status.term;
+}
+
+void reset_clear(struct replica *replica)
+{
+	replica->reset.term = 0;
 }

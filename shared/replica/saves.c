@@ -1,99 +1,152 @@
-/* replica/saves.c -- when a write to the log counts as done.
- *
- * A node writes blocks to its log while their signatures are verified. The
- * replica hears of a write when both are done, for it and all earlier ones.
- * Only then this node acknowledges the blocks or signs them.
- */
-#include "replica/internal.h"
+/* replica/saves.c -- the writes to the log that are not done yet. */
+#include "replica/saves.h"
+
+#include <string.h>
 
 #include "base/check.h"
 
-static struct node_save *save_of(struct node_core *core, uint64_t task)
+struct engine_block *saves_room(struct saves *saves, size_t count)
 {
-	return &core->saves[task % NODE_SAVES_MAX];
+	size_t at = saves->block_count;
+
+	CHECK(at + count <= SAVES_BLOCKS_MAX);
+	saves->block_count += count;
+	memset(&saves->is_reverted[at], 0, count);
+	return &saves->blocks[at];
 }
 
-/* True if the blocks of this write need a check of their signatures. Those of
- * the transactions in an own block were verified before. Anybody can mine an
- * invalid block, so the replica verifies mined ones before it executes them. */
-static bool must_verify(
-	const struct node_core *core, const struct replica_effect *save)
+void saves_add(struct saves *saves, struct view record,
+	const struct engine_block *blocks, size_t count,
+	struct replica_effects *out)
+{
+	uint64_t task = ++saves->last;
+
+	CHECK(task - saves->done <= SAVES_PENDING_MAX);
+	saves->pending[task % SAVES_PENDING_MAX] = (struct pending_save){
+		.height = count > 0 ? blocks[0].ref.header.height : 0,
+	};
+
+	struct replica_effect *effect = replica_effects_add(out, REPLICA_SAVE);
+	effect->task = task;
+	effect->blocks = blocks;
+	effect->block_count = (uint32_t)count;
+	if (record.size > 0)
+		effect->message = replica_effects_copy(out, record);
+}
+
+void saves_truncate(
+	struct saves *saves, uint64_t height, struct replica_effects *out)
+{
+	for (uint64_t task = saves->done + 1; task <= saves->last; task++) {
+		struct pending_save *save =
+			&saves->pending[task % SAVES_PENDING_MAX];
+		save->is_refused = save->is_refused || save->height > height;
+	}
+	replica_effects_add(out, REPLICA_TRUNCATE)->height = height;
+}
+
+bool saves_are_full(const struct saves *saves)
+{
+	return saves->last - saves->done > SAVES_PENDING_MAX / 2 ||
+	       saves->unverified + ENGINE_ATTACH_MAX > REPLICA_UNVERIFIED_MAX;
+}
+
+/* ---- verified and durable ---- */
+
+/* The transactions in this node's own blocks were verified before. */
+static bool has_foreign_block(const struct replica_effect *save)
 {
 	for (size_t i = 0; i < save->block_count; i++) {
 		if (!save->blocks[i].is_own)
-			return !core->config.engine->mines;
+			return true;
 	}
 	return false;
 }
 
-bool core_is_full(const struct node_core *core)
+void saves_request_verify(struct saves *saves, struct replica_effects *out)
 {
-	return core->saves_next - core->saves_first > NODE_SAVES_MAX / 2 ||
-	       core->unverified + ENGINE_ATTACH_MAX > NODE_UNVERIFIED_MAX;
-}
+	for (size_t i = 0, count = out->count; i < count; i++) {
+		const struct replica_effect *save = &out->items[i];
+		if (save->type != REPLICA_SAVE || !has_foreign_block(save))
+			continue;
 
-void core_note_save(struct node_core *core, const struct replica_effect *effect,
-	struct replica_effects *out)
-{
-	struct node_save *save = save_of(core, effect->task);
+		saves->pending[save->task % SAVES_PENDING_MAX].unverified =
+			save->block_count;
+		saves->unverified += save->block_count;
 
-	if (core->saves_next == 0)
-		core->saves_first = effect->task;
-	CHECK(core->saves_next == 0 || effect->task == core->saves_next);
-	CHECK(effect->task - core->saves_first < NODE_SAVES_MAX);
-	core->saves_next = effect->task + 1;
-
-	*save = (struct node_save){.height = 0};
-	if (effect->block_count == 0)
-		return;
-
-	save->height = effect->blocks[0].ref.header.height;
-	/* With the engine `bft`, a node signs a block as soon as it is on
-	 * disk. */
-	core_raise_signed(core, save->height + effect->block_count - 1);
-
-	if (!must_verify(core, effect))
-		return;
-	save->unverified = effect->block_count;
-	core->unverified += save->unverified;
-	struct replica_effect *verify =
-		replica_effects_add(out, REPLICA_VERIFY);
-	verify->task = effect->task;
-	verify->blocks = effect->blocks;
-	verify->block_count = effect->block_count;
-}
-
-void core_note_truncate(struct node_core *core, uint64_t height)
-{
-	for (uint64_t task = core->saves_first; task < core->saves_next;
-		task++) {
-		struct node_save *save = save_of(core, task);
-		save->is_refused = save->is_refused || save->height > height;
+		struct replica_effect *verify =
+			replica_effects_add(out, REPLICA_VERIFY);
+		verify->task = save->task;
+		verify->blocks = save->blocks;
+		verify->block_count = save->block_count;
 	}
 }
 
-void core_verified(struct node_core *core, const struct node_event *event,
-	struct replica_effects *out)
+bool saves_verified(struct saves *saves, uint64_t task)
 {
-	struct node_save *save = save_of(core, event->task);
-	CHECK(event->task >= core->saves_first &&
-		event->task < core->saves_next && save->unverified > 0);
-	core->unverified -= save->unverified;
+	struct pending_save *save = &saves->pending[task % SAVES_PENDING_MAX];
+
+	CHECK(task > saves->done && task <= saves->last &&
+		save->unverified > 0);
+	saves->unverified -= save->unverified;
 	save->unverified = 0;
-	if (event->height != 0 && !save->is_refused)
-		replica_bad_signature(core->replica, &core->tick, event->height,
-			&event->hash, out);
+	return !save->is_refused;
 }
 
-bool core_report_saves(struct node_core *core, struct replica_effects *out)
+void saves_durable(struct saves *saves, uint64_t task)
 {
-	struct event saved = {.type = EVENT_SAVED};
-	while (core->saves_first < core->saves_next &&
-		core->saves_first <= core->saves_durable &&
-		save_of(core, core->saves_first)->unverified == 0)
-		saved.saved.task = core->saves_first++;
-	if (saved.saved.task == 0)
-		return false;
-	replica_event(core->replica, &core->tick, saved, out);
-	return true;
+	saves->durable = task;
+}
+
+bool saves_have_done(const struct saves *saves)
+{
+	uint64_t task = saves->done + 1;
+
+	return task <= saves->last && task <= saves->durable &&
+	       saves->pending[task % SAVES_PENDING_MAX].unverified == 0;
+}
+
+uint64_t saves_take_done(struct saves *saves)
+{
+	uint64_t task = 0;
+
+	while (saves_have_done(saves))
+		task = ++saves->done;
+	return task;
+}
+
+/* ---- the blocks of this step ---- */
+
+void saves_revert(struct saves *saves, uint64_t height)
+{
+	for (size_t i = 0; i < saves->block_count; i++)
+		saves->is_reverted[i] |=
+			saves->blocks[i].ref.header.height > height;
+}
+
+bool saves_is_replaced(const struct saves *saves, size_t at)
+{
+	uint64_t height = saves->blocks[at].ref.header.height;
+
+	for (size_t i = at + 1; i < saves->block_count; i++) {
+		if (saves->blocks[i].ref.header.height <= height)
+			return true;
+	}
+	return saves->is_reverted[at];
+}
+
+size_t saves_first_above(const struct saves *saves, uint64_t tip)
+{
+	size_t at = 0;
+
+	while (at < saves->block_count &&
+		(saves->blocks[at].ref.header.height <= tip ||
+			saves_is_replaced(saves, at)))
+		at++;
+	return at;
+}
+
+void saves_forget_blocks(struct saves *saves)
+{
+	saves->block_count = 0;
 }

@@ -21,7 +21,6 @@ import repo  # noqa: E402
 
 # These folders still have circles.
 TANGLED = (
-    "shared/replica",
 
     "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
     "shared/consensus/raft",

@@ -5,7 +5,6 @@
 
 #include "consensus/etcd/state.h"
 #include "consensus/raft/raft.h"
-#include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
 
@@ -18,7 +17,6 @@ static struct {
 	/* the last request for a state, and the last snapshot */
 	struct key fetched_from;
 	uint64_t fetched, snapshot;
-	uint64_t sign;      /* height of a block to sign, or 0 */
 	uint64_t read;      /* the last answered read */
 	unsigned announced; /* messages that only say which epoch it is */
 	bool recovered;     /* no block is missing any more */
@@ -61,8 +59,6 @@ static void record_effect(const struct replica_effect *effect)
 		bench.read = effect->task;
 	} else if (effect->type == REPLICA_SAVE) {
 		write_disk(effect);
-	} else if (effect->type == REPLICA_SIGN) {
-		bench.sign = effect->height;
 	} else if (effect->type == REPLICA_FETCH) {
 		bench.fetched_from = effect->to;
 		bench.fetched = effect->height;
@@ -84,9 +80,7 @@ static void begin(const char *engine)
 static void deliver(int from, struct view message)
 {
 	assert_int_equal(
-		replica_receive(self.replica, &self.tick, &node_keys(from)->key,
-			message, NULL, 0, &self.out),
-		ERR_OK);
+		step_receive(&node_keys(from)->key, message, NULL, 0), ERR_OK);
 	dispatch();
 }
 
@@ -120,7 +114,7 @@ static void offer_state(int from, uint64_t height)
 static void let_pass(time_ms ms)
 {
 	self.tick.now += ms;
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 }
 
@@ -166,7 +160,7 @@ TEST(an_invented_change)
 	claim_epoch(2, 1, 1);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 1);
-	assert_false(replica_accepts(self.replica, old, &made));
+	assert_false(catchup_accepts(self.replica, old, &made));
 }
 
 /* Nor does the invented change keep node 0 from the state that its leader
@@ -182,7 +176,7 @@ TEST(an_invented_change_and_a_true_state)
 	assert_fetches(2, 1);
 	let_pass(10 * ELECTION_MS);
 	assert_fetches(1, 9);
-	assert_true(replica_accepts(self.replica, offered, &made));
+	assert_true(catchup_accepts(self.replica, offered, &made));
 }
 
 /* One of two members may be down by now. So node 0 asks them by turns. */
@@ -230,9 +224,9 @@ TEST(a_missed_change)
 	claim_epoch(2, 2, 2);
 	let_pass(ELECTION_MS);
 	assert_fetches(2, 2);
-	assert_false(replica_accepts(self.replica, state, &made));
+	assert_false(catchup_accepts(self.replica, state, &made));
 	(void)build_as(&self.maker, 1, self.tick.wall + 2, true);
-	assert_true(replica_accepts(self.replica, state, &made));
+	assert_true(catchup_accepts(self.replica, state, &made));
 }
 
 /* Let leader 1 append the next block, and let the other nodes sign it. */
@@ -253,9 +247,8 @@ static void append_signed(uint64_t height)
 	};
 	size_t size = raft_message_encode(bytes, sizeof(bytes), &append);
 
-	assert_int_equal(
-		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
-			view_of(bytes, size), &block.bytes, 1, &self.out),
+	assert_int_equal(step_receive(&node_keys(1)->key, view_of(bytes, size),
+				 &block.bytes, 1),
 		ERR_OK);
 	dispatch();
 	sign_as(1, &at);
@@ -268,12 +261,12 @@ static void append_signed(uint64_t height)
  * may have missed it. */
 TEST(a_read_during_the_change)
 {
-	struct event read = {.type = EVENT_READ, .read.task = 5};
+	struct replica_event read = {.type = REPLICA_ON_READ, .read.task = 5};
 
 	begin("raft");
 	plan_change();
 	append_signed(1);
-	replica_event(self.replica, &self.tick, read, &self.out);
+	step(read);
 	dispatch();
 	append_signed(2);
 	assert_int_equal(bench.read, 0);
@@ -301,7 +294,7 @@ TEST(a_signature_before_the_change)
 	assert_int_equal(replica_epoch(self.replica).since, 0);
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_epoch(self.replica).since, 2);
-	const struct etcd *engine = self.replica->engine;
+	const struct etcd *engine = self.replica->host.engine;
 	assert_int_equal(engine->log.missing_certified, 3);
 }
 
@@ -309,16 +302,16 @@ static void submit(struct tx_builder *builder, const struct keypair *signer)
 {
 	static uint8_t bytes[TX_BYTES_MAX];
 	struct tx_view tx;
-	struct event event = {.type = EVENT_SUBMIT};
+	struct replica_event event = {.type = REPLICA_ON_FLUSH};
 	size_t size =
 		tx_sign(bytes, &builder->tx, signer, &self.genesis->network);
 
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-	assert_int_equal(
-		replica_submit(self.replica, &self.tick, &tx, true, &self.out),
+	assert_int_equal(step((struct replica_event){.type = REPLICA_ON_SUBMIT,
+				 .submit = {&tx, true}}),
 		ERR_OK);
 	dispatch();
-	replica_event(self.replica, &self.tick, event, &self.out);
+	step(event);
 	dispatch();
 }
 
@@ -349,9 +342,7 @@ TEST(a_snapshot_just_before_the_last_block)
 	reserve(51);
 	assert_int_equal(tip_height(), SNAPSHOT_EVERY);
 	self.is_slow = false;
-	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
-	replica_event(self.replica, &self.tick, saved, &self.out);
-	dispatch();
+	finish_writes();
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_epoch(self.replica).since, last);
 	assert_int_equal(bench.snapshot, last);
@@ -360,14 +351,8 @@ TEST(a_snapshot_just_before_the_last_block)
 /* Sign the blocks that wait for node 0's signature. */
 static void sign_own(void)
 {
-	while (bench.sign != 0) {
-		struct block_ref block = block_at(bench.sign);
-		struct vote_statement at = statement_of(&block);
-		struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &at,
-			node_keys(0), &self.genesis->network);
-
-		bench.sign = 0;
-		replica_signed(self.replica, &self.tick, &own, &self.out);
+	while (replica_wants_to_sign(self.replica)) {
+		step_type(REPLICA_ON_SIGN);
 		dispatch();
 	}
 	let_pass(HEARTBEAT_MS);
@@ -416,14 +401,14 @@ TEST(a_restart_after_the_change)
 
 	/* Perhaps node 0 has voted for block 5, so it must keep the block. */
 	assert_int_equal(restart(&after, 5), 5);
-	assert_false(replica_lost_epoch(self.replica));
 	start_replica();
+	assert_false(replica_is_rolled_back(self.replica));
 	assert_int_equal(replica_epoch(self.replica).since, 4);
-	assert_int_equal(
-		replica_signed_height(engine_find("raft"), self.record), 4);
+	assert_int_equal(replica_signed_height(self.replica), 4);
 	/* A log without the last block of `raft` is not enough. */
 	assert_int_equal(restart(&after, 3), 3);
-	assert_true(replica_lost_epoch(self.replica));
+	replica_restore_end(self.replica);
+	assert_true(replica_is_rolled_back(self.replica));
 	/* The record of the new epoch was not durable yet. Block 4 may not be
 	 * final, so `raft` goes on. */
 	assert_int_equal(restart(&before, 5), 4);
@@ -441,22 +426,22 @@ TEST(lost_signatures_outlive_their_engine)
 	outside.is_ordered_outside = true;
 
 	begin("raft");
-	self.replica->ops = &outside;
-	((struct raft *)self.replica->engine)->sign_above = 3;
+	self.replica->host.ops = &outside;
+	((struct raft *)self.replica->host.engine)->sign_above = 3;
 	plan_change_to(CHAIN_BFT);
 
 	append_signed(1);
 	append_signed(2);
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_epoch(self.replica).since, 2);
-	assert_true(replica_signed_another(self.replica, 2));
+	assert_true(epoch_signed_another(self.replica, 2));
 
 	after = bench.disk;
 	assert_int_equal(restart(&after, 2), 2);
 	start_replica();
-	assert_true(replica_signed_another(self.replica, 3));
-	assert_false(replica_signed_another(self.replica, 4));
-	assert_int_equal(replica_signed_height(&engine_raft, self.record), 3);
+	assert_true(epoch_signed_another(self.replica, 3));
+	assert_false(epoch_signed_another(self.replica, 4));
+	assert_int_equal(replica_signed_height(self.replica), 3);
 }
 
 /* A lying leader gave node 0 blocks up to height 3, and it signed them. A
@@ -465,11 +450,11 @@ TEST(lost_signatures_outlive_their_engine)
 TEST(a_deceived_node_signs_no_second_block)
 {
 	begin("raft");
-	self.replica->status.sign_above = 3;
-	assert_false(replica_signed_another(self.replica, 3));
+	self.replica->host.status.sign_above = 3;
+	assert_false(epoch_signed_another(self.replica, 3));
 	self.genesis->max_faulty = 1;
-	assert_true(replica_signed_another(self.replica, 3));
-	assert_false(replica_signed_another(self.replica, 4));
+	assert_true(epoch_signed_another(self.replica, 3));
+	assert_false(epoch_signed_another(self.replica, 4));
 }
 
 /* The log of node 0 has lost blocks that the earlier engine did not make final.
@@ -480,7 +465,7 @@ TEST(lost_blocks_of_the_earlier_engine)
 
 	self.genesis->node_count = 1;
 	begin("bft");
-	self.replica->config.lost_height = 40;
+	self.replica->recovery.lost_height = 40;
 	submit(plan_engine(CHAIN_RAFT, 3), keys_of(AUTHORITY));
 	submit(report_engines(0), node_keys(0));
 	reserve(10);
@@ -500,8 +485,8 @@ TEST(a_late_message_of_the_earlier_engine)
 	plan_change();
 	append_signed(1);
 	append_signed(2);
-	assert_true(replica_unwrap(self.replica, &node_keys(1)->key, &late));
+	assert_true(catchup_unwrap(self.replica, &node_keys(1)->key, &late));
 	let_pass(HEARTBEAT_MS);
 	assert_int_equal(replica_epoch(self.replica).since, 2);
-	assert_false(replica_unwrap(self.replica, &node_keys(1)->key, &late));
+	assert_false(catchup_unwrap(self.replica, &node_keys(1)->key, &late));
 }

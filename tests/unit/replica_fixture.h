@@ -6,9 +6,11 @@
 
 #include "chain_fixture.h"
 
-#include "replica/replica.h"
 #include "gen/peer.h"
 #include "gen/policy.h"
+#include "replica/replica_state.h"
+#include "replica/restore.h"
+#include "replica/votes.h"
 
 enum { ELECTION_MS = 500, HEARTBEAT_MS = 100, SKEW_MS = 10000 };
 /* Every second hash meets the target EASY_BITS. */
@@ -21,7 +23,10 @@ static struct {
 	struct tick tick;
 	struct replica_effects out;
 	uint64_t saved; /* number of the last disk write */
-	bool is_slow;   /* true: a write ends only when the test reports it */
+			/* the writes whose signatures are being verified */
+	size_t verify_count;
+	uint64_t verifies[REPLICA_UNVERIFIED_MAX];
+	bool is_slow; /* true: a write ends only when the test reports it */
 	bool must_recover;          /* the node has lost its disk */
 	struct view record;         /* the engine's record on disk */
 	struct chain_fixture maker; /* builds the blocks of other nodes */
@@ -50,23 +55,98 @@ static void tear_down(void)
 	free(self.genesis);
 }
 
-/* Carry out all effects of the replica. */
+/* Step the replica at the test's time. dispatch() must follow. */
+static enum err step(struct replica_event event)
+{
+	event.tick = self.tick;
+	return replica_step(self.replica, &event, &self.out);
+}
+
+static void step_type(enum replica_event_type type)
+{
+	assert_int_equal(step((struct replica_event){.type = type}), ERR_OK);
+}
+
+UNUSED static enum err step_receive(const struct key *from, struct view message,
+	const struct view *blocks, size_t count)
+{
+	return step((struct replica_event){
+		.type = REPLICA_ON_RECEIVE,
+		.receive = {*from, message, blocks, count},
+	});
+}
+
+static enum err step_vote(enum replica_event_type type, const struct key *from,
+	struct view message)
+{
+	return step((struct replica_event){
+		.type = type, .receive = {*from, message}});
+}
+
+/* Return false if the nonce misses the target. */
+UNUSED static bool step_mined(uint64_t task, uint64_t extra, uint32_t nonce)
+{
+	return step((struct replica_event){
+		       .type = REPLICA_ON_MINED,
+		       .mined = {task, extra, nonce},
+	       }) == ERR_OK;
+}
+
+/* Return the list for a call to one of the replica's modules, which no event
+ * could cause at this moment. dispatch() must follow. */
+UNUSED static struct replica_effects *direct_step(void)
+{
+	self.replica->tick = self.tick;
+	replica_effects_clear(&self.out);
+	self.out.more = true;
+	return &self.out;
+}
+
+/* Dispatch the effects of the last step, and of those that continue it. */
+static void dispatch_only(void)
+{
+	for (;;) {
+		for (size_t i = 0; i < self.out.count; i++) {
+			const struct replica_effect *effect =
+				&self.out.items[i];
+			if (effect->type == REPLICA_SAVE)
+				self.saved = effect->task;
+			if (effect->type == REPLICA_VERIFY)
+				self.verifies[self.verify_count++] =
+					effect->task;
+			record_effect(effect);
+		}
+		if (!self.out.more)
+			break;
+		step_type(REPLICA_ON_CONTINUE);
+	}
+	assert_true(replica_is_consistent(self.replica));
+}
+
+static void finish_writes(void);
+
+/* The same, and finish the new writes unless the disk is slow. */
 static void dispatch(void)
 {
 	uint64_t before = self.saved;
 
-	do {
-		for (size_t i = 0; i < self.out.count; i++) {
-			if (self.out.items[i].type == REPLICA_SAVE)
-				self.saved = self.out.items[i].task;
-			record_effect(&self.out.items[i]);
-		}
-	} while (replica_execute(self.replica, &self.out));
-	assert_true(replica_is_consistent(self.replica));
-	if (self.saved == before || self.is_slow)
-		return;
-	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
-	replica_event(self.replica, &self.tick, saved, &self.out);
+	dispatch_only();
+	if (self.saved != before && !self.is_slow)
+		finish_writes();
+}
+
+/* Report that all writes are durable, and that their signatures are valid. */
+static void finish_writes(void)
+{
+	while (self.verify_count > 0) {
+		step((struct replica_event){
+			.type = REPLICA_ON_VERIFIED,
+			.verified.task = self.verifies[--self.verify_count],
+		});
+		dispatch_only();
+	}
+	step((struct replica_event){
+		.type = REPLICA_ON_SAVED, .saved.task = self.saved});
 	dispatch();
 }
 
@@ -82,15 +162,15 @@ static void open_replica(const char *engine, enum replica_mine mine)
 		.heartbeat_ms = HEARTBEAT_MS,
 		.skew_ms = SKEW_MS,
 		.mine = mine,
-		.must_recover = self.must_recover,
-		.record = self.record,
+		.disk.must_recover = self.must_recover,
+		.disk.record = self.record,
 	};
 	size_t size = (replica_bytes(&config) + 63) / 64 * 64;
 
 	self.memory = aligned_alloc(64, size);
 	assert_non_null(self.memory);
 	memset(self.memory, 0, size);
-	self.saved = 0;
+	self.saved = self.verify_count = 0;
 	self.tick = (struct tick){.now = 1000, .wall = T0 + 1000};
 	assert_int_equal(
 		replica_init(&self.replica, self.memory, &config), ERR_OK);
@@ -98,7 +178,8 @@ static void open_replica(const char *engine, enum replica_mine mine)
 
 UNUSED static void start_replica(void)
 {
-	replica_start(self.replica, &self.tick, &self.out);
+	replica_restore_end(self.replica);
+	step_type(REPLICA_ON_START);
 	dispatch();
 }
 
@@ -127,8 +208,8 @@ UNUSED static enum err try_submit_tx(struct tx_builder *builder, enum who who)
 		bytes, &builder->tx, keys_of(who), &self.genesis->network);
 
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-	enum err err =
-		replica_submit(self.replica, &self.tick, &tx, true, &self.out);
+	enum err err = step((struct replica_event){
+		.type = REPLICA_ON_SUBMIT, .submit = {&tx, true}});
 	dispatch();
 	return err;
 }
@@ -156,8 +237,8 @@ static enum err deliver_signed(int from, const struct signed_vote *precommit)
 {
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 	size_t size = vote_to_bytes(message, precommit);
-	enum err err = replica_precommit(self.replica, &self.tick,
-		&node_keys(from)->key, view_of(message, size), &self.out);
+	enum err err = step_vote(REPLICA_ON_PRECOMMIT, &node_keys(from)->key,
+		view_of(message, size));
 
 	if (err == ERR_OK)
 		dispatch();

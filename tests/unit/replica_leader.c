@@ -4,7 +4,6 @@
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"
-#include "replica/replica_state.h"
 
 AROUND_EACH(set_up, tear_down);
 
@@ -62,9 +61,8 @@ static enum err deliver(
 
 	message.round = ++bench.round;
 	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
-	return replica_receive(self.replica, &self.tick, &node_keys(from)->key,
-		view_of(bytes, size), block == NULL ? NULL : &block->bytes,
-		block != NULL, &self.out);
+	return step_receive(&node_keys(from)->key, view_of(bytes, size),
+		block == NULL ? NULL : &block->bytes, block != NULL);
 }
 
 /* Deliver an append of node `from`, with this block at height 1; NULL: without
@@ -186,8 +184,9 @@ TEST(a_block_is_reverted_before_it_is_executed)
 	struct block_ref block =
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
-	replica_revert(self.replica, 0, 0, &self.out);
-	assert_false(replica_execute(self.replica, &self.out));
+	ledger_revert(self.replica, 0, 0, &self.out);
+	step_type(REPLICA_ON_CONTINUE);
+	assert_false(self.out.more);
 	assert_int_equal(tip_height(), 0);
 }
 
@@ -395,13 +394,13 @@ TEST(missing_signatures_are_asked_for)
 
 	/* Node 2 requests signatures from this node. */
 	bench.answers = 0;
-	replica_precommit_query(
-		self.replica, &self.tick, &node_keys(2)->key, 2, &self.out);
+	step((struct replica_event){
+		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 2}});
 	dispatch();
 	assert_int_equal(bench.answers, 0); /* height 2 is not final here */
 
-	replica_precommit_query(
-		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
+	step((struct replica_event){
+		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 1}});
 	dispatch();
 	assert_int_equal(bench.answers, 2); /* signatures of nodes 1 and 2 */
 }
@@ -415,16 +414,16 @@ TEST(lost_signatures)
 	commit();
 	struct vote_statement at = sign_by_others(1);
 	assert_int_equal(replica_final(self.replica), 1);
-	self.replica->certified = 0;
-	certify_clear(self.replica->certify, 1);
+	self.replica->tally.certified = 0;
+	certify_clear(self.replica->tally.precommits, 1);
 	bench.signs = bench.answers = 0;
-	replica_precommit_query(
-		self.replica, &self.tick, &node_keys(2)->key, 1, &self.out);
+	step((struct replica_event){
+		.type = REPLICA_ON_QUERY, .query = {node_keys(2)->key, 1}});
 	dispatch();
 	assert_int_equal(bench.signs, 1);
 	struct signed_vote own = vote_sign(
 		MESSAGE_PRECOMMIT, &at, node_keys(0), &self.genesis->network);
-	replica_signed(self.replica, &self.tick, &own, &self.out);
+	votes_add_own(self.replica, &own, direct_step());
 	dispatch();
 	assert_int_equal(bench.answers, 2); /* sent to nodes 1 and 2 */
 }
@@ -469,15 +468,6 @@ static void remove_node(int node, time_ms later)
 	extend(&block, 0);
 }
 
-/* Report to the replica that its writes are durable. */
-static void report_saved(void)
-{
-	struct event saved = {.type = EVENT_SAVED, .saved.task = self.saved};
-
-	replica_event(self.replica, &self.tick, saved, &self.out);
-	dispatch();
-}
-
 /* Node 0 becomes the only voter while its disk is slow. When the disk is done,
  * many blocks become final, and in the same call node 0 becomes leader and
  * builds the next block. Only that block changes a reservation, and it is not
@@ -499,10 +489,10 @@ TEST(the_transitions_of_another_block)
 	remove_node(2, 100);
 	remove_node(1, 200);
 	self.tick.now += 2 * ELECTION_MS;
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 	assert_int_equal(replica_final(self.replica), 0);
-	report_saved();
+	finish_writes();
 	assert_int_equal(replica_final(self.replica), REPLICA_TRANSITIONS_MAX);
 	assert_int_equal(tip_height(), REPLICA_TRANSITIONS_MAX + 3);
 	assert_int_equal(bench.transitions, 0);
@@ -520,8 +510,8 @@ TEST(final_blocks_free_their_slots_for_transitions)
 		sign_as(1, &at);
 		sign_as(2, &at);
 	}
-	assert_int_equal(self.replica->transitions_heights[0], 5);
-	assert_int_equal(self.replica->transitions_heights[1], 0);
+	assert_int_equal(self.replica->ledger.transitions_heights[0], 5);
+	assert_int_equal(self.replica->ledger.transitions_heights[1], 0);
 }
 
 /* Let a transaction with an invalid signature wait for node 1's next block. */
@@ -538,6 +528,16 @@ static void pool_forged(uint64_t number)
 	bytes[size - SIGNATURE_SIZE] ^= 1;
 	assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
 	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);
+}
+
+/* Report an invalid signature in the oldest write that is being verified. */
+static void report_invalid(uint64_t height, const struct hash *hash)
+{
+	assert_true(self.verify_count > 0);
+	step((struct replica_event){
+		.type = REPLICA_ON_VERIFIED,
+		.verified = {self.verifies[0], height, *hash},
+	});
 }
 
 /* A lying leader puts a forged transaction into its block. When the block is
@@ -560,8 +560,7 @@ TEST(a_forged_transaction_does_not_wait_again)
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	extend(&block, 0);
 	assert_int_equal(tip_height(), 1);
-	replica_bad_signature(
-		self.replica, &self.tick, 1, &block.hash, &self.out);
+	report_invalid(1, &block.hash);
 	assert_int_equal(tip_height(), 0);
 	struct mempool *pool = replica_mempool(self.replica);
 	assert_int_equal(mempool_count(pool), 1);
@@ -578,8 +577,7 @@ TEST(an_early_result)
 		build_as(&self.maker, 1, self.tick.wall + 1, true);
 	assert_int_equal(deliver_append(1, &block), ERR_OK);
 	record_effect(&self.out.items[0]);
-	replica_bad_signature(
-		self.replica, &self.tick, 1, &block.hash, &self.out);
+	receive_invalid_signature(self.replica, 1, &block.hash, direct_step());
 	dispatch();
 	assert_int_equal(bench.saved_to, 0);
 	assert_int_equal(tip_height(), 0);
@@ -607,13 +605,12 @@ TEST(a_late_result_of_a_replaced_block)
 		build_as(&self.maker, 2, self.tick.wall + 2, true);
 	for (int i = 0; i < 30; i++) { /* the first leader is silent */
 		self.tick.now += HEARTBEAT_MS;
-		replica_timer(self.replica, &self.tick, &self.out);
+		step_type(REPLICA_ON_TIMER);
 		dispatch();
 	}
 	assert_int_equal(deliver(2, append, &second), ERR_OK);
 	dispatch();
-	replica_bad_signature(
-		self.replica, &self.tick, 1, &replaced, &self.out);
+	report_invalid(1, &replaced);
 	dispatch();
 	assert_int_equal(tip_height(), 1);
 	struct block_ref here = block_at(1);
@@ -626,16 +623,16 @@ static void lead_alone(void)
 	self.genesis->node_count = 1;
 	begin();
 	self.tick.now += 2 * ELECTION_MS;
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 	self.is_slow = true;
 }
 
 static void build_if_due(void)
 {
-	struct event event = {.type = EVENT_SUBMIT};
+	struct replica_event event = {.type = REPLICA_ON_FLUSH};
 
-	replica_event(self.replica, &self.tick, event, &self.out);
+	step(event);
 	dispatch();
 }
 
@@ -650,9 +647,9 @@ TEST(few_transactions_wait_for_the_disk)
 		build_if_due();
 		assert_int_equal(tip_height(), tip + 1);
 	}
-	report_saved();
+	finish_writes();
 	assert_int_equal(tip_height(), tip + 2);
-	report_saved();
+	finish_writes();
 	assert_int_equal(tip_height(), tip + 2);
 }
 
@@ -704,7 +701,7 @@ TEST(a_node_returns_when_that_is_final)
 	self.must_recover = true;
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 	assert_int_equal(tx_open(&tx, bench.sent_tx), ERR_OK);
 	assert_int_equal(mempool_put(self.maker.pool, &tx, true), ERR_OK);

@@ -67,7 +67,7 @@ static void advance(time_ms ms)
 	self.tick.now += ms;
 	self.tick.wall += ms;
 	self.tick.random++;
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 }
 
@@ -94,8 +94,7 @@ static uint32_t nonce_of(
 
 static bool answer(uint64_t task, uint64_t extra, uint32_t nonce)
 {
-	bool meets = replica_mined(
-		self.replica, &self.tick, task, extra, nonce, &self.out);
+	bool meets = step_mined(task, extra, nonce);
 	dispatch();
 	return meets;
 }
@@ -116,8 +115,8 @@ static void submit(uint64_t number)
 		T0 + HOUR + (time_ms)number * 10 * MINUTE + 5 * MINUTE, "", 0,
 		0);
 	submit_tx(&builder, ALICE);
-	struct event event = {.type = EVENT_SUBMIT};
-	replica_event(self.replica, &self.tick, event, &self.out);
+	struct replica_event event = {.type = REPLICA_ON_FLUSH};
+	step(event);
 	dispatch();
 }
 
@@ -298,9 +297,8 @@ static void deliver_other_branch(uint64_t at)
 	struct view blocks = view_of(bytes, size);
 
 	size = pow_message_encode(message, sizeof(message), &headers);
-	assert_int_equal(
-		replica_receive(self.replica, &self.tick, &node_keys(1)->key,
-			view_of(message, size), &blocks, 1, &self.out),
+	assert_int_equal(step_receive(&node_keys(1)->key,
+				 view_of(message, size), &blocks, 1),
 		ERR_OK);
 
 	for (size_t i = 0; i < self.out.count; i++) {
@@ -358,8 +356,8 @@ static unsigned deliver_signatures(int by, int via, uint64_t last)
 		struct signed_vote prevote = vote_sign(MESSAGE_PREVOTE,
 			&statement, node_keys(by), &self.genesis->network);
 		size_t size = vote_to_bytes(bytes, &prevote);
-		assert_int_equal(replica_prevote(self.replica, &self.tick, from,
-					 view_of(bytes, size), &self.out),
+		assert_int_equal(step_vote(REPLICA_ON_PREVOTE, from,
+					 view_of(bytes, size)),
 			ERR_OK);
 		dispatch();
 

@@ -91,7 +91,8 @@ static void keep_justified(void)
 		return;
 	bench.justified_size = 0;
 	assert_int_equal(
-		replica_justified(self.replica, &self.tick, bytes, &self.out),
+		step((struct replica_event){
+			.type = REPLICA_ON_JUSTIFIED, .certificate = bytes}),
 		ERR_OK);
 	dispatch();
 }
@@ -139,7 +140,7 @@ static void sign_own(const struct vote_statement *statement)
 	struct signed_vote own = signed_by(0, statement);
 
 	reset_counts();
-	replica_signed(self.replica, &self.tick, &own, &self.out);
+	votes_add_own(self.replica, &own, direct_step());
 	dispatch();
 }
 
@@ -181,7 +182,7 @@ TEST(a_certificate)
 	/* A later copy of the certificate has this node's signature, too. */
 	sign_own(&at);
 	assert_int_equal(bench.certified, 0);
-	replica_certify(self.replica, &self.tick, &at, true, &self.out);
+	votes_certify(self.replica, &at, true, direct_step());
 	dispatch();
 	assert_int_equal(bench.certified, 1);
 	assert_certifies(&at, 3);
@@ -199,9 +200,8 @@ TEST(what_is_refused)
 	precommit.signature.bytes[9] ^= 1;
 	assert_int_equal(deliver_signed(1, &precommit), ERR_SIGNATURE);
 	size_t size = vote_to_bytes(message, &precommit);
-	assert_int_equal(
-		replica_precommit(self.replica, &self.tick, &node_keys(1)->key,
-			view_of(message, size - 1), &self.out),
+	assert_int_equal(step_vote(REPLICA_ON_PRECOMMIT, &node_keys(1)->key,
+				 view_of(message, size - 1)),
 		ERR_ENCODING);
 	/* Signatures of non-voters are not counted, nor those for the genesis
 	 * or for a height far above the chain. */
@@ -216,7 +216,7 @@ TEST(what_is_refused)
 	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 0);
-	replica_certify(self.replica, &self.tick, &at, true, &self.out);
+	votes_certify(self.replica, &at, true, direct_step());
 	assert_int_equal(deliver_precommit(1, 1, &at), ERR_OK);
 	assert_int_equal(deliver_precommit(2, 2, &at), ERR_OK);
 	assert_int_equal(bench.certified, 1);
@@ -252,8 +252,7 @@ static void mine(void)
 	for (uint32_t nonce = 0; nonce < TRIES; nonce++) {
 		self.tick.now += 1000;
 		self.tick.wall += 1000;
-		bool good = replica_mined(self.replica, &self.tick,
-			bench.mine_task, nonce, nonce, &self.out);
+		bool good = step_mined(bench.mine_task, nonce, nonce);
 		dispatch();
 		if (good)
 			break;
@@ -278,10 +277,8 @@ static void announce_tips(void)
 	assert_true(replica_block(self.replica, tip.height, &block));
 	block = view_of(header, replica_header_only(header, block));
 	for (int from = 1; from < 4; from++) {
-		assert_int_equal(
-			replica_receive(self.replica, &self.tick,
-				&node_keys(from)->key, view_of(bytes, size),
-				&block, 1, &self.out),
+		assert_int_equal(step_receive(&node_keys(from)->key,
+					 view_of(bytes, size), &block, 1),
 			ERR_OK);
 		dispatch();
 	}
@@ -292,8 +289,8 @@ static enum err deliver_prevote(int by, const struct signed_vote *prevote)
 {
 	uint8_t message[PRECOMMIT_BYTES_MAX];
 	size_t size = vote_to_bytes(message, prevote);
-	enum err err = replica_prevote(self.replica, &self.tick,
-		&node_keys(by)->key, view_of(message, size), &self.out);
+	enum err err = step_vote(REPLICA_ON_PREVOTE, &node_keys(by)->key,
+		view_of(message, size));
 
 	if (err == ERR_OK) {
 		dispatch();
@@ -456,8 +453,9 @@ TEST(the_highest_proof_stays_after_a_restart)
 	size_t size = bench.justified_size;
 	memcpy(proof, bench.justified, size);
 	restart();
-	assert_int_equal(replica_justified(self.replica, &self.tick,
-				 view_of(proof, size), &self.out),
+	assert_int_equal(
+		step((struct replica_event){.type = REPLICA_ON_JUSTIFIED,
+			.certificate = view_of(proof, size)}),
 		ERR_OK);
 	dispatch();
 	bench.justified_size = 0;

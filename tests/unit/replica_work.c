@@ -1,8 +1,6 @@
 /* tests/unit/replica_work.c -- a leader gives each wallet a share of work. */
 #include "replica_fixture.h"
 
-#include "replica/replica_state.h"
-
 AROUND_EACH(set_up, tear_down);
 
 static void record_effect(const struct replica_effect *effect)
@@ -12,9 +10,9 @@ static void record_effect(const struct replica_effect *effect)
 
 static void build_if_due(void)
 {
-	struct event event = {.type = EVENT_SUBMIT};
+	struct replica_event event = {.type = REPLICA_ON_FLUSH};
 
-	replica_event(self.replica, &self.tick, event, &self.out);
+	step(event);
 	dispatch();
 }
 
@@ -32,7 +30,7 @@ static void lead_beside_tower(void)
 	open_replica("raft", MINE_NEVER);
 	start_replica();
 	self.tick.now += MINUTE;
-	replica_timer(self.replica, &self.tick, &self.out);
+	step_type(REPLICA_ON_TIMER);
 	dispatch();
 
 	for (uint64_t i = 1; i <= HEAVY_WAITING_MAX; i++)

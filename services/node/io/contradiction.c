@@ -23,12 +23,11 @@ static void path_of(const struct io *io, char out[PATH_SIZE])
 	snprintf(out, PATH_SIZE, "%s/contradiction", io->config.directory);
 }
 
-static void stop(struct io *io, uint64_t height)
+static void report(struct io *io, uint64_t height)
 {
 	char path[PATH_SIZE];
 	path_of(io, path);
 	io->contradiction = height;
-	io->core.halted = true;
 	log_error("node",
 		"stops taking part: two blocks contradict each other at height "
 		"%llu. This node signed one, and a quorum signed the other "
@@ -72,10 +71,10 @@ void io_on_contradiction(struct io *io, const struct replica_effect *effect)
 	if (file != NULL)
 		fclose(file);
 
-	stop(io, effect->height);
+	report(io, effect->height);
 }
 
-void io_restore_halt(struct io *io)
+bool io_has_contradiction(struct io *io)
 {
 	static const char begin[] = "height = ";
 	char path[PATH_SIZE], line[40] = "";
@@ -83,12 +82,13 @@ void io_restore_halt(struct io *io)
 	path_of(io, path);
 	FILE *file = fopen(path, "re");
 	if (file == NULL)
-		return;
+		return false;
 	if (fgets(line, sizeof(line), file) != NULL &&
 		strncmp(line, begin, strlen(begin)) == 0)
 		height = strtoull(line + strlen(begin), NULL, 10);
 	fclose(file);
 	/* The file exists only after a contradiction, so stop the node even if
 	 * its height is unreadable. */
-	stop(io, height == 0 ? 1 : height);
+	report(io, height == 0 ? 1 : height);
+	return true;
 }

@@ -1,4 +1,4 @@
-/* node/io/dispatch.c -- carry out the core's effects, in their order. */
+/* node/io/dispatch.c -- dispatch the replica's effects, in their order. */
 #include "etcd_events.h"
 #include "verify.h"
 
@@ -320,15 +320,15 @@ static void dispatch(struct io *io, const struct replica_effect *effect)
 		report(io, effect);
 		return;
 	case REPLICA_SIGN:
-		return; /* io_flush lets the core sign */
+		return; /* io_flush lets the replica sign */
 	}
 }
 
-/*~ The core returns a list of effects, in the order in which they must take
- * effect. This loop carries out the whole list before the core's next step.
+/*~ The replica returns a list of effects, in the order in which they must take
+ * effect. This loop dispatches the whole list before the replica's next step.
  * That is enough for durability, so the loop needs no rule of any engine. For
  * example, a vote may be sent only when it is on disk. So the replica first
- * lists a SAVE of the vote. It lists the message to send only after the core
+ * lists a SAVE of the vote. It lists the message to send only after the replica
  * has reported that the SAVE is durable.
  */
 void io_dispatch(struct io *io)

@@ -83,10 +83,10 @@ time_ms io_fetch_at(const struct io *io)
 static enum err check_state(const struct io *io, const struct header *header)
 {
 	const struct fetch *fetch = &io->fetch;
-	size_t size = node_core_state_bytes(&io->core);
+	size_t size = replica_check_bytes(io->replica);
 	void *memory = memory_new(size);
-	enum err err = node_core_check_state(
-		&io->core, header, view_of(fetch->bytes, fetch->total), memory);
+	enum err err = replica_check_snapshot(io->replica, header,
+		view_of(fetch->bytes, fetch->total), memory);
 	memory_free(memory, size);
 	return err;
 }
@@ -119,7 +119,8 @@ void io_fetch_work(struct io *io)
 
 	/* The engine requests a snapshot only once, so restart a failed
 	 * download. */
-	if (!fetch->active && is_wanted(io) && !io->core.halted &&
+	if (!fetch->active && is_wanted(io) &&
+		!replica_is_halted(io->replica) &&
 		clock_monotonic() >= io->wanted.again_at)
 		begin(io);
 	if (!fetch->active || fetch->socket == NULL)

@@ -7,7 +7,7 @@
 #include "clock/clock.h"
 
 /* Wait until the indexer has room for a job. Keep its finished jobs for later:
- * handling one may give the core an event, while its effects are carried out.
+ * handling one may give the replica an event, while its effects are dispatched.
  * Only a job that wrote a block needs no handling. */
 static void wait_for_indexer(struct io *io)
 {

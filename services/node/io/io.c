@@ -6,30 +6,26 @@
 
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
 
-static void give_engine(struct io *io, struct event event)
-{
-	struct node_event for_engine = {.type = NODE_ENGINE, .engine = event};
-	io_step(io, &for_engine);
-}
-
-/* Process what other files have for the core. */
+/* Process what other files have for the replica. */
 static void take_later(struct io *io)
 {
 	uint8_t before[PRECOMMIT_BYTES_MAX];
 
 	for (size_t i = 0; i < io->later_count; i++)
-		give_engine(io, io->later[i]);
+		io_step(io, &io->later[i]);
 	io->later_count = 0;
 
 	for (size_t i = 0; i < io->certify_count; i++) {
 		const struct vote_statement *next = &io->certify[i];
-		struct node_event event = {
-			.type = NODE_CERTIFY,
-			.statement = next,
-			.bytes = io_signed_before(io, next->height, before),
+		struct replica_event event = {
+			.type = REPLICA_ON_CERTIFY,
+			.certify.statement = next,
+			.certify.signed_before =
+				io_signed_before(io, next->height, before),
 		};
 		io_step(io, &event);
 	}
@@ -41,13 +37,13 @@ static void take_later(struct io *io)
 static void take_log_jobs(struct io *io)
 {
 	struct log_job *job;
-	struct node_event event = {.type = NODE_SAVED};
+	struct replica_event event = {.type = REPLICA_ON_SAVED};
 	while ((job = worker_take(io->log_writer)) != NULL) {
 		if (job->kind == LOG_JOB_SAVE)
-			event.task = job->task;
+			event.saved.task = job->task;
 		free(job);
 	}
-	if (event.task != 0)
+	if (event.saved.task != 0)
 		io_step(io, &event);
 }
 
@@ -61,11 +57,11 @@ static void take_snapshot(struct io *io, uint64_t height)
 	take_later(io);
 	if (!io_fetch_is_done(io, height, &block))
 		return;
-	struct node_event event = {
-		.type = NODE_FETCHED,
-		.task = fetch->task,
-		.block = &block,
-		.bytes = view_of(fetch->bytes, fetch->total),
+	struct replica_event event = {
+		.type = REPLICA_ON_FETCHED,
+		.fetched.task = fetch->task,
+		.fetched.block = &block,
+		.fetched.state = view_of(fetch->bytes, fetch->total),
 	};
 	io_step(io, &event);
 	io_fetch_stop(io);
@@ -73,9 +69,9 @@ static void take_snapshot(struct io *io, uint64_t height)
 
 static void take_justified(struct io *io, struct view certificate)
 {
-	struct node_event event = {
-		.type = NODE_JUSTIFIED,
-		.bytes = certificate,
+	struct replica_event event = {
+		.type = REPLICA_ON_JUSTIFIED,
+		.certificate = certificate,
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
@@ -109,13 +105,14 @@ static void take_nonces(struct io *io)
 {
 	struct search_job found;
 	while (io->miner != NULL && miner_take(io->miner, &found)) {
-		struct node_event event = {
-			.type = NODE_MINED,
-			.task = found.task,
-			.extra = found.extra,
-			.nonce = found.nonce,
+		struct replica_event event = {
+			.type = REPLICA_ON_MINED,
+			.mined.task = found.task,
+			.mined.extra = found.extra,
+			.mined.nonce = found.nonce,
 		};
-		io_step(io, &event);
+		enum err err = io_step(io, &event);
+		CHECK(err == ERR_OK); /* the miner has checked the target */
 	}
 }
 
@@ -126,11 +123,11 @@ static void take_etcd_answer(struct io *io)
 	if (result == NULL)
 		return;
 
-	struct node_event event = {
-		.type = NODE_ETCD,
-		.etcd = &result->answer,
-		.blocks = result->blocks,
-		.block_count = result->block_count,
+	struct replica_event event = {
+		.type = REPLICA_ON_ETCD,
+		.etcd.answer = &result->answer,
+		.etcd.blocks = result->blocks,
+		.etcd.block_count = result->block_count,
 	};
 
 	enum err err = io_step(io, &event);
@@ -159,7 +156,8 @@ bool io_work(struct io *io)
 	size_t taken = 0;
 	bool receives =
 		io->peer_server != NULL && !bus_is_empty(io->peer_server);
-	while (receives && taken < RECEIVE_ROUND && !io->core.halted) {
+	while (receives && taken < RECEIVE_ROUND &&
+		!replica_is_halted(io->replica)) {
 		enum err err = bus_receive(io->peer_server, &message);
 		if (err == ERR_TIMEOUT)
 			break;
@@ -169,9 +167,10 @@ bool io_work(struct io *io)
 	}
 
 	io_fetch_work(io);
-	if (clock_monotonic() >= io->timer_at && !io->core.halted) {
+	if (clock_monotonic() >= io->timer_at &&
+		!replica_is_halted(io->replica)) {
 		io->timer_at = INT64_MAX;
-		io_step(io, &(struct node_event){.type = NODE_TIMER});
+		io_step(io, &(struct replica_event){.type = REPLICA_ON_TIMER});
 	}
 	return taken == RECEIVE_ROUND;
 }
@@ -181,15 +180,15 @@ void io_flush(struct io *io)
 	time_ms time = clock_monotonic();
 
 	take_later(io);
-	if (io->core.halted)
+	if (replica_is_halted(io->replica))
 		return;
 
 	io_verify_queued(io);
 	io_take_verified(io);
-	give_engine(io, (struct event){.type = EVENT_SUBMIT});
+	io_step(io, &(struct replica_event){.type = REPLICA_ON_FLUSH});
 	links_flush(io->links);
-	while (io->core.sign_count > 0 && !io->core.halted)
-		io_step(io, &(struct node_event){.type = NODE_SIGN});
+	while (replica_wants_to_sign(io->replica))
+		io_step(io, &(struct replica_event){.type = REPLICA_ON_SIGN});
 
 	io_peers_work(io, time);
 	io_members_work(io, time);
@@ -210,7 +209,7 @@ size_t io_sockets(
 	const struct io *io, struct bus_socket *sockets[IO_SOCKETS_MAX])
 {
 	size_t count = 0;
-	if (io->peer_server != NULL && !io->core.halted)
+	if (io->peer_server != NULL && !replica_is_halted(io->replica))
 		sockets[count++] = io->peer_server;
 	if (io->fetch.socket != NULL)
 		sockets[count++] = io->fetch.socket;
@@ -221,14 +220,14 @@ time_ms io_timeout(const struct io *io)
 {
 	time_ms now = clock_monotonic();
 	time_ms at = io->timer_at;
-	if (io->core.halted)
+	if (replica_is_halted(io->replica))
 		return HALTED_MS;
 	if (io->later_count > 0 || io->certify_count > 0)
 		return 0;
 	if (io->index_commit_at < at)
 		at = io->index_commit_at;
-	if (node_core_due(&io->core) < at)
-		at = node_core_due(&io->core);
+	if (replica_due(io->replica) < at)
+		at = replica_due(io->replica);
 	time_ms share_due = replica_share_due(io->replica);
 	if (share_due < at)
 		at = share_due;

@@ -1,6 +1,6 @@
-/* node/io/io.h -- runs one chain: carries out what its core requests.
+/* node/io/io.h -- runs one chain: dispatches what its replica requests.
  *
- * The core decides without I/O (replica/node_core.h). The I/O loop owns the
+ * The replica decides without I/O (replica/replica.h). The I/O loop owns the
  * log, the worker threads and the links to the other members. A transaction
  * passes these steps: frame, bounded decode, signature check (in batches),
  * mempool, engine, block, log (group commit), contract, and the answer to the

@@ -4,7 +4,7 @@
 #define PERCH_NODE_IO_IO_STATE_H
 
 #include "node/peers/clock_guard.h"
-#include "replica/node_core.h"
+#include "replica/replica.h"
 #include "node/peers/fetch.h"
 #include "gen/common.h"
 #include "indexer.h"
@@ -53,8 +53,7 @@ struct proved_members {
 
 struct io {
 	struct io_config config;
-	struct replica *replica; /* that of the core */
-	struct node_core core;
+	struct replica *replica;
 	void *memory;
 	size_t memory_size;
 	struct block_log *log;
@@ -66,7 +65,7 @@ struct io {
 	struct verify_job *verified_jobs; /* those verified without a worker */
 	/* The result of the oldest REPLICA_VERIFY so far. */
 	bool has_invalid;
-	struct node_event verify_result;
+	struct replica_event verify_result;
 	struct miner *miner;      /* NULL: this node does not mine */
 	struct etcd_client *etcd; /* NULL: the engine does not use etcd */
 	struct bus_socket *peer_server;
@@ -80,11 +79,12 @@ struct io {
 	struct relay_buffer *relay;
 	struct tx_queue *unverified;
 	size_t txs_at_verifier;
-	/* Events that other files have for the core, until the next round. */
+	/* Events that other files have for the replica, until the next round.
+	 */
 	size_t later_count;
-	struct event later[LATER_MAX];
+	struct replica_event later[LATER_MAX];
 	size_t certify_count;
-	struct vote_statement certify[NODE_CERTIFICATES_MAX];
+	struct vote_statement certify[REPLICA_CERTIFICATES_MAX];
 	time_ms timer_at;
 	time_ms index_commit_at; /* next commit of the index */
 	uint64_t handled_final;  /* height of the last block handled as final */
@@ -109,8 +109,8 @@ struct io {
 
 /* ---- read.c ---- */
 
-/* Let the core process this event in the next round. */
-void io_later(struct io *io, struct event event);
+/* Let the replica process this event in the next round. */
+void io_later(struct io *io, struct replica_event event);
 /* Fill in the statement that a signature of this final block covers.
  * ERR_BEHIND: the block is not final here. ERR_NOT_FOUND: the log no longer has
  * it. */
@@ -132,11 +132,11 @@ void io_finalise(struct io *io, const struct replica_effect *effect);
 
 /* ERR_KEY: the directory is that of another node; `why` has the fix. */
 MUST_CHECK enum err io_check_owner(struct io *io, char why[300]);
-/* Stop this node if its ledger is from before a reset of the members. */
-void io_check_reset(struct io *io);
-/* Call this after the log is closed. If the disk was rolled back, mark the log,
- * so that the node recovers at the next start. */
-void io_rollback_close(struct io *io);
+/* True if the ledger is from before a reset of the members. */
+bool io_predates_reset(struct io *io);
+/* Mark the closed log as rolled back, so that the node recovers at the next
+ * start. */
+void io_mark_rolled_back(struct io *io);
 
 /* ---- members.c ---- */
 
@@ -181,8 +181,8 @@ void io_fetch_stop(struct io *io);
 
 /* Handle a REPLICA_CONTRADICTION: store both certificates. */
 void io_on_contradiction(struct io *io, const struct replica_effect *effect);
-/* Halt if a contradiction was found before the restart. */
-void io_restore_halt(struct io *io);
+/* True if a contradiction was found before the restart. */
+bool io_has_contradiction(struct io *io);
 
 /* ---- mine.c ---- */
 
@@ -192,14 +192,14 @@ void io_mine_update(struct io *io, const struct replica_effect *effect);
 
 /* ---- dispatch.c ---- */
 
-/* Carry out the effects of the core's last step, in their order. */
+/* Dispatch the effects of the replica's last step, in their order. */
 void io_dispatch(struct io *io);
 
 /* ---- step.c ---- */
 
-/* Give an event to the core, and carry out the effects. Return what
- * node_core_step returns. */
-enum err io_step(struct io *io, const struct node_event *event);
+/* Step the replica at the present time, and dispatch its effects. Return what
+ * replica_step returns. */
+enum err io_step(struct io *io, const struct replica_event *event);
 /* Process verified signatures, and free the job. */
 void io_on_verified(struct io *io, struct verify_job *job);
 /* Process those that were verified without a worker. */

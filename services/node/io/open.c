@@ -15,6 +15,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "replica/restore.h"
 #include "service/log.h"
 #include "service/memory.h"
 
@@ -94,11 +95,12 @@ static enum err open_replica(struct io *io, char why[300])
 		.skew_ms = io->config.skew_ms,
 		.mesh = io->config.mesh,
 		.mine = io->config.mine,
-		.lost_height = block_log_lost_tip(io->log),
-		.final_height = find_final_height(io),
-		.must_recover = block_log_must_recover(io->log),
-		.restored = block_log_restored(io->log),
-		.record = view_of(record, block_log_load_vote(io->log, record)),
+		.disk.lost_height = block_log_lost_tip(io->log),
+		.disk.final_height = find_final_height(io),
+		.disk.must_recover = block_log_must_recover(io->log),
+		.disk.restored = block_log_restored(io->log),
+		.disk.record =
+			view_of(record, block_log_load_vote(io->log, record)),
 	};
 
 	if (io->config.keep_blocks > 0)
@@ -240,17 +242,15 @@ static bool is_own_block(struct io *io, uint64_t height)
 static bool cut_unchecked(
 	struct io *io, uint64_t height, enum err err, char why[300])
 {
-	uint8_t record[LOG_VOTE_MAX];
 	const struct engine_ops *engine = io->config.engine;
 
 	if (engine->mines || err == ERR_IO || err == ERR_DAMAGED ||
 		err == ERR_VERSION || err == ERR_NETWORK ||
 		height <= find_final_height(io) ||
-		height + NODE_UNVERIFIED_MAX <= block_log_tip(io->log))
+		height + REPLICA_UNVERIFIED_MAX <= block_log_tip(io->log))
 		return false;
 
-	size_t size = block_log_load_vote(io->log, record);
-	if (height <= replica_signed_height(engine, view_of(record, size)))
+	if (height <= replica_signed_height(io->replica))
 		return false;
 
 	if (io->config.genesis->max_faulty > 0 || err == ERR_ROLE)
@@ -278,7 +278,7 @@ static enum err replay(struct io *io, bool *repaired, char why[300])
 	for (uint64_t height = from; height <= tip; height++) {
 		size_t size;
 		err = block_log_read(io->log, height, bytes, &size);
-		if (err == ERR_OK && height + NODE_UNVERIFIED_MAX > tip)
+		if (err == ERR_OK && height + REPLICA_UNVERIFIED_MAX > tip)
 			err = reverify_block(io, view_of(bytes, size));
 		if (err == ERR_OK)
 			err = replica_restore_block(
@@ -410,25 +410,6 @@ static enum err open_state(struct io *io, char why[300])
 	}
 }
 
-static void open_core(struct io *io)
-{
-	const struct io_config *config = &io->config;
-	uint64_t tip = block_log_tip(io->log);
-	uint64_t lost = block_log_lost_tip(io->log);
-	uint8_t record[LOG_VOTE_MAX];
-	struct node_core_config core = {
-		.engine = config->engine,
-		.genesis = config->genesis,
-		.self = config->self,
-		.limits = &replica_limits_default,
-		.must_recover = block_log_must_recover(io->log),
-		.record = view_of(record, block_log_load_vote(io->log, record)),
-		.log_tip = tip > lost ? tip : lost,
-	};
-
-	node_core_open(&io->core, &core, io->replica);
-}
-
 static void start_workers(struct io *io)
 {
 	struct bus *bus = io->config.bus;
@@ -455,7 +436,7 @@ static enum err open_all(struct io *io, char why[300])
 	if (err != ERR_OK)
 		return err;
 
-	open_core(io);
+	replica_restore_end(io->replica);
 	io_space_start(io);
 	start_workers(io);
 
@@ -532,8 +513,11 @@ void io_close(struct io **closed)
 
 	if (io->peer_server != NULL)
 		bus_drop(io->config.bus, &io->peer_server);
+	bool is_rolled_back =
+		io->replica != NULL && replica_is_rolled_back(io->replica);
 	close_state(io);
-	io_rollback_close(io);
+	if (is_rolled_back)
+		io_mark_rolled_back(io);
 
 	tx_queue_free(&io->unverified);
 	memory_free(io->verified, sizeof(*io->verified));
@@ -573,11 +557,11 @@ static bool find_newest(
 	return height > last;
 }
 
-static void load(struct io *io, enum node_event_type type, const char *name,
+static void load(struct io *io, enum replica_event_type type, const char *name,
 	struct view certificate)
 {
-	enum err err = io_step(
-		io, &(struct node_event){.type = type, .bytes = certificate});
+	enum err err = io_step(io, &(struct replica_event){.type = type,
+					   .certificate = certificate});
 	if (err != ERR_OK)
 		log_warn("finality", "%s: %s", name, err_text(err));
 }
@@ -591,10 +575,10 @@ static void load_certificates(struct io *io)
 	size_t size;
 	if (index_find_proof(
 		    io->index, INDEX_JUSTIFIED, 0, bytes, &size, sizeof(bytes)))
-		load(io, NODE_JUSTIFIED, "the kept prevotes",
+		load(io, REPLICA_ON_JUSTIFIED, "the kept prevotes",
 			view_of(bytes, size));
 	if (find_newest(io, bytes, &size))
-		load(io, NODE_CERTIFICATE, "the newest certificate",
+		load(io, REPLICA_ON_CERTIFICATE, "the newest certificate",
 			view_of(bytes, size));
 }
 
@@ -604,7 +588,7 @@ void io_start(struct io *io)
 		io_peers_start(io);
 	io_members_start(io);
 
-	if (io->core.rolled_back) {
+	if (replica_is_rolled_back(io->replica)) {
 		log_error("store",
 			"%s has lost blocks from before a change of the "
 			"engine. This node begins again and recovers",
@@ -612,7 +596,7 @@ void io_start(struct io *io)
 		return;
 	}
 
-	io_step(io, &(struct node_event){.type = NODE_START});
+	io_step(io, &(struct replica_event){.type = REPLICA_ON_START});
 	if (block_log_must_recover(io->log))
 		log_warn("store",
 			"%s/log is %s: this node has to recover. It votes and "
@@ -622,9 +606,13 @@ void io_start(struct io *io)
 			block_log_is_copy(io->log) ? "a copy"
 						   : "new or was damaged");
 
-	io_check_reset(io);
-	io_restore_halt(io);
-	if (io->core.halted)
+	struct replica_event halt = {
+		.type = REPLICA_ON_HALT,
+		.halt.is_rolled_back = io_predates_reset(io),
+	};
+	if (io_has_contradiction(io) || halt.halt.is_rolled_back)
+		io_step(io, &halt);
+	if (replica_is_halted(io->replica))
 		return;
 
 	load_certificates(io);

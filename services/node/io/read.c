@@ -1,4 +1,4 @@
-/* node/io/read.c -- reads a chain, and takes requests for its core. */
+/* node/io/read.c -- reads a chain, and takes requests for its replica. */
 #include "io_state.h"
 
 #include <string.h>
@@ -100,9 +100,9 @@ struct view io_signed_before(
 		       : view_of(NULL, 0);
 }
 
-/* ---- requests that the core gets in the next round ---- */
+/* ---- requests that the replica gets in the next round ---- */
 
-void io_later(struct io *io, struct event event)
+void io_later(struct io *io, struct replica_event event)
 {
 	CHECK(io->later_count < LATER_MAX);
 	io->later[io->later_count++] = event;
@@ -110,19 +110,20 @@ void io_later(struct io *io, struct event event)
 
 void io_confirm_current(struct io *io, uint64_t task)
 {
-	io_later(io, (struct event){.type = EVENT_READ, .read.task = task});
+	io_later(io, (struct replica_event){
+			     .type = REPLICA_ON_READ, .read.task = task});
 }
 
 void io_transfer(struct io *io)
 {
-	io_later(io, (struct event){.type = EVENT_TRANSFER});
+	io_later(io, (struct replica_event){.type = REPLICA_ON_TRANSFER});
 }
 
 enum err io_certify(struct io *io, uint64_t height)
 {
-	if (io->core.halted)
+	if (replica_is_halted(io->replica))
 		return ERR_BEHIND;
-	if (io->certify_count == NODE_CERTIFICATES_MAX)
+	if (io->certify_count == REPLICA_CERTIFICATES_MAX)
 		return ERR_BUSY;
 	enum err err =
 		io_statement(io, height, &io->certify[io->certify_count]);

@@ -41,12 +41,12 @@ static void receive_relay(struct io *io, struct peer *peer, struct view body)
 	if (err == ERR_OK) {
 		if (must_ignore(io, peer))
 			return;
-		struct node_event event = {
-			.type = NODE_RECEIVE,
-			.from = peer->key,
-			.bytes = relay.message,
-			.blocks = relay.blocks,
-			.block_count = relay.blocks_count,
+		struct replica_event event = {
+			.type = REPLICA_ON_RECEIVE,
+			.receive.from = peer->key,
+			.receive.message = relay.message,
+			.receive.blocks = relay.blocks,
+			.receive.block_count = relay.blocks_count,
 		};
 		err = io_step(io, &event);
 	}
@@ -96,11 +96,11 @@ static void receive_signature(struct io *io, struct peer *peer,
 		vote.statement.height > peer->last_signed.statement.height)
 		peer->last_signed = vote;
 
-	struct node_event event = {
-		.type = type == MESSAGE_PRECOMMIT ? NODE_PRECOMMIT
-						  : NODE_PREVOTE,
-		.from = peer->key,
-		.bytes = body,
+	struct replica_event event = {
+		.type = type == MESSAGE_PRECOMMIT ? REPLICA_ON_PRECOMMIT
+						  : REPLICA_ON_PREVOTE,
+		.receive.from = peer->key,
+		.receive.message = body,
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
@@ -134,12 +134,12 @@ void io_on_query(struct io *io, const struct key *from, uint64_t height)
 	struct vote_statement statement;
 	uint8_t before[PRECOMMIT_BYTES_MAX];
 	bool is_known = find_statement(io, height, &statement) == ERR_OK;
-	struct node_event event = {
-		.type = NODE_QUERY,
-		.from = *from,
-		.height = height,
-		.statement = is_known ? &statement : NULL,
-		.bytes = io_signed_before(io, height, before),
+	struct replica_event event = {
+		.type = REPLICA_ON_QUERY,
+		.query.from = *from,
+		.query.height = height,
+		.query.statement = is_known ? &statement : NULL,
+		.query.signed_before = io_signed_before(io, height, before),
 	};
 	io_step(io, &event);
 }

@@ -2,7 +2,7 @@
  *
  * A node does not start with the directory of another node: it would vote again
  * where it has voted already. If its disk was rolled back, it recovers as after
- * a lost disk. The core finds that out from the node's own signatures
+ * a lost disk. The replica finds that out from the node's own signatures
  * (replica/rollback.c).
  */
 #include "io_state.h"
@@ -29,17 +29,17 @@ static bool is_older_than_reset(struct io *io)
 
 /* Two nodes from before a reset could otherwise continue a history that all
  * other nodes have given up. */
-void io_check_reset(struct io *io)
+bool io_predates_reset(struct io *io)
 {
 	if (!is_older_than_reset(io))
-		return;
+		return false;
 	log_error("store",
 		"%s is from before the authority reset the nodes in block "
 		"%llu. Stop this node and delete that directory. Until then it "
 		"votes for nobody",
 		io->config.directory,
 		(unsigned long long)io->proved.current.reset.height);
-	io->core.rolled_back = io->core.halted = true;
+	return true;
 }
 
 /* Write a node's name to `room`, or the first digits of an unknown key. */
@@ -78,11 +78,9 @@ enum err io_check_owner(struct io *io, char why[300])
 	return ERR_OK;
 }
 
-void io_rollback_close(struct io *io)
+void io_mark_rolled_back(struct io *io)
 {
 	char why[200];
-	if (!io->core.rolled_back)
-		return;
 	enum err err = block_log_mark_rolled_back(io->config.directory, why);
 	if (err != ERR_OK)
 		log_error("store", "%s", why);

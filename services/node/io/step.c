@@ -1,4 +1,4 @@
-/* node/io/step.c -- gives events to the core, one after the other. */
+/* node/io/step.c -- gives events to the replica, one after the other. */
 #include "io_state.h"
 
 #include <stdlib.h>
@@ -18,13 +18,18 @@ static struct tick now(struct io *io)
 	};
 }
 
-static enum err step(struct io *io, const struct node_event *event)
+static enum err step(struct io *io, const struct replica_event *event)
 {
-	struct tick tick = now(io);
-	enum err err = node_core_step(&io->core, &tick, event, &io->effects);
-	do
+	static const struct replica_event go_on = {.type = REPLICA_ON_CONTINUE};
+	struct replica_event timed = *event;
+
+	timed.tick = now(io);
+	enum err err = replica_step(io->replica, &timed, &io->effects);
+	io_dispatch(io);
+	while (io->effects.more) {
+		replica_step(io->replica, &go_on, &io->effects);
 		io_dispatch(io);
-	while (node_core_next(&io->core, &io->effects));
+	}
 	return err;
 }
 
@@ -49,10 +54,10 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
 		err = ERR_BUSY;
 	} else if (item->valid) {
 		verified_add(io->verified, &item->tx);
-		struct node_event event = {
-			.type = NODE_SUBMIT,
-			.tx = &item->tx,
-			.is_local = item->local,
+		struct replica_event event = {
+			.type = REPLICA_ON_SUBMIT,
+			.submit.tx = &item->tx,
+			.submit.is_local = item->local,
 		};
 		err = step(io, &event);
 	}
@@ -70,13 +75,13 @@ static void on_tx_verified(struct io *io, const struct verify_item *item)
  * order. */
 static void on_save_verified(struct io *io, const struct verify_job *job)
 {
-	struct node_event *result = &io->verify_result;
+	struct replica_event *result = &io->verify_result;
 
 	for (size_t i = 0; i < job->count; i++) {
 		const struct verify_item *item = &job->items[i];
 		if (item->is_block && !io->has_invalid) {
-			result->height = item->block.header.height;
-			result->hash = item->block.hash;
+			result->verified.height = item->block.header.height;
+			result->verified.hash = item->block.hash;
 		}
 		if (!item->valid)
 			io->has_invalid = true;
@@ -86,10 +91,10 @@ static void on_save_verified(struct io *io, const struct verify_job *job)
 
 	if (!job->is_last)
 		return;
-	result->type = NODE_VERIFIED;
-	result->task = job->task;
+	result->type = REPLICA_ON_VERIFIED;
+	result->verified.task = job->task;
 	if (!io->has_invalid)
-		result->height = 0;
+		result->verified.height = 0;
 	io->has_invalid = false;
 	step(io, result);
 }
@@ -114,7 +119,7 @@ void io_take_verified(struct io *io)
 	}
 }
 
-enum err io_step(struct io *io, const struct node_event *event)
+enum err io_step(struct io *io, const struct replica_event *event)
 {
 	enum err err = step(io, event);
 	io_take_verified(io);

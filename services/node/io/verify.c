@@ -92,7 +92,7 @@ void io_verify_queued(struct io *io)
 enum err io_submit(
 	struct io *io, const struct key *client, struct view tx, uint64_t token)
 {
-	if (io->core.halted)
+	if (replica_is_halted(io->replica))
 		return ERR_BEHIND;
 	if (io->space.is_low)
 		return ERR_DISK;

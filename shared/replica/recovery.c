@@ -1,4 +1,4 @@
-/* replica/recover.c -- how a node that lost its disk may vote again.
+/* replica/recovery.c -- how a node that lost its disk may vote again.
  *
  * The disk was lost, or was restored from an old copy. The other nodes still
  * count on what this node voted, acknowledged and signed before. So for now the
@@ -6,12 +6,12 @@
  * transaction that does nothing. Once the block with this transaction is final,
  * the engine takes part again.
  */
-#include "replica/recover.h"
+#include "replica/recovery.h"
 
 #include <string.h>
 
 #include "base/check.h"
-#include "replica/pool.h"
+#include "replica/replica_state.h"
 
 /*~ Why it is safe to vote again: let R be the block with the announcement. This
  * node signed nothing in the meantime, so a quorum of other voters has signed
@@ -36,14 +36,14 @@ enum { ANNOUNCED_MS = 4 * 60 * 1000 };
 static bool is_member(const struct replica *replica, const struct key *key)
 {
 	struct record_node node;
-	return state_node(replica->state, key, &node) && node.role != 0;
+	return state_node(replica->ledger.state, key, &node) && node.role != 0;
 }
 
 /* Return this node's time or the ledger's, whichever is later: the clock of a
  * new machine may be behind. */
 static time_ms latest_time(const struct replica *replica)
 {
-	time_ms now = state_time(replica->state);
+	time_ms now = state_time(replica->ledger.state);
 	return replica->tick.wall > now ? replica->tick.wall : now;
 }
 
@@ -57,48 +57,61 @@ static void announce(struct replica *replica, struct replica_effects *out)
 		.valid_until = (uint64_t)(latest_time(replica) + ANNOUNCED_MS),
 		.ops_count = 1,
 	};
-	uint64_t random[2] = {replica->tick.random, body.valid_until};
+	uint64_t random[2] = {replica->host.random, body.valid_until};
 
 	memcpy(body.id.bytes, random, sizeof(random));
 	size_t size = tx_sign(bytes, &body, replica->config.self,
 		&replica->config.genesis->network);
 	CHECK(size > 0);
 	enum err err =
-		tx_open(&tx, replica_copy_bytes(replica, view_of(bytes, size)));
+		tx_open(&tx, replica_effects_copy(out, view_of(bytes, size)));
 	CHECK(err == ERR_OK);
 
-	if (mempool_put(replica->pool, &tx, true) != ERR_OK)
+	if (pool_add(replica, &tx, true) != ERR_OK)
 		return;
-	replica->txs_added++;
 	recovery->id = body.id;
 	recovery->until = (time_ms)body.valid_until;
-	replica_forward(replica, tx.bytes, out);
+	pool_forward(replica, tx.bytes, out);
 }
 
-void replica_recover(struct replica *replica, struct replica_effects *out)
+bool recovery_work(struct replica *replica, struct replica_effects *out)
 {
 	struct recovery *recovery = &replica->recovery;
 	const struct key *self = &replica->config.self->key;
 	struct record_executed_tx executed;
 
 	if (!recovery->needed || replica->halted)
-		return;
+		return false;
 
 	if (recovery->height == 0 && recovery->until != 0 &&
 		state_executed_tx(
-			replica->state, self, &recovery->id, &executed))
+			replica->ledger.state, self, &recovery->id, &executed))
 		recovery->height = executed.height;
 	if (recovery->height == 0) {
 		if (recovery->until < latest_time(replica) &&
 			is_member(replica, self))
 			announce(replica, out);
-		return;
+		return false;
 	}
 
-	if (recovery->height > replica->final)
-		return;
-	struct event event = {.type = EVENT_RECOVERED};
-	memset(recovery, 0, sizeof(*recovery));
-	replica_step(replica, &event, out);
-	replica_effects_add(out, REPLICA_RECOVERED)->height = replica->final;
+	if (recovery->height > replica->ledger.final)
+		return false;
+	*recovery = (struct recovery){.lost_height = recovery->lost_height};
+	return true;
+}
+
+void recovery_revert(struct replica *replica, uint64_t height)
+{
+	if (replica->recovery.height > height)
+		replica->recovery.height = 0;
+}
+
+void recovery_forget_lost_blocks(
+	struct replica *replica, struct replica_effects *out)
+{
+	if (replica->recovery.lost_height > replica->ledger.final &&
+		!replica->recovery.needed)
+		replica_effects_add(out, REPLICA_RECOVERED)->height =
+			replica->ledger.final;
+	replica->recovery.lost_height = 0;
 }

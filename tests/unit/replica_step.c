@@ -1,16 +1,15 @@
-/* tests/unit/node_core.c -- the decisions around a replica. The test plays the
- * disk, the threads that verify signatures, and node 1, which leads.
+/* tests/unit/replica_step.c -- when a write is done, a rolled back disk, and
+ * the halt. The test plays the disk, the threads that verify signatures, and
+ * node 1, which leads.
  */
 #include "replica_fixture.h"
 
 #include "consensus/raft/raft.h"
-#include "replica/node_core.h"
 
 AROUND_EACH(set_up, tear_down);
 
 static struct {
-	struct node_core core;
-	struct core_seen {
+	struct counts {
 		unsigned acks, faults, rollbacks, signatures;
 		uint64_t save, verify; /* number of the last one */
 		uint64_t signed_height, missing;
@@ -22,7 +21,7 @@ static struct {
 
 static void record_effect(const struct replica_effect *effect)
 {
-	struct core_seen *seen = &bench.seen;
+	struct counts *seen = &bench.seen;
 
 	seen->acks += effect->type == REPLICA_SEND;
 	seen->faults += effect->type == REPLICA_FAULT;
@@ -46,38 +45,28 @@ static void record_effect(const struct replica_effect *effect)
 	}
 }
 
-static enum err step(struct node_event event)
+static enum err run(struct replica_event event)
 {
-	enum err err =
-		node_core_step(&bench.core, &self.tick, &event, &self.out);
-	do {
-		for (size_t i = 0; i < self.out.count; i++)
-			record_effect(&self.out.items[i]);
-	} while (node_core_next(&bench.core, &self.out));
+	enum err err = step(event);
+
+	dispatch_only();
 	return err;
 }
 
-static void open_core(uint64_t log_tip)
+/* Start the replica with an empty log. */
+static void restart(void)
 {
-	struct node_core_config config = {
-		.engine = engine_find("raft"),
-		.genesis = self.genesis,
-		.self = node_keys(0),
-		.limits = &replica_limits_small,
-		.record = self.record,
-		.log_tip = log_tip,
-	};
 	free(self.memory);
 	open_replica("raft", MINE_NEVER);
-	node_core_open(&bench.core, &config, self.replica);
-	step((struct node_event){.type = NODE_START});
-	memset(&bench.seen, 0, offsetof(struct core_seen, record));
+	replica_restore_end(self.replica);
+	run((struct replica_event){.type = REPLICA_ON_START});
+	memset(&bench.seen, 0, offsetof(struct counts, record));
 }
 
 static void begin(void)
 {
 	memset(&bench, 0, sizeof(bench));
-	open_core(0);
+	restart();
 }
 
 /* Let node 1 append blocks after the one with this hash. */
@@ -96,12 +85,12 @@ static void receive(const struct hash *parent, uint64_t height, uint64_t commit,
 	};
 
 	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
-	assert_int_equal(step((struct node_event){
-				 .type = NODE_RECEIVE,
-				 .from = node_keys(1)->key,
-				 .bytes = view_of(bytes, size),
-				 .blocks = blocks,
-				 .block_count = count,
+	assert_int_equal(run((struct replica_event){
+				 .type = REPLICA_ON_RECEIVE,
+				 .receive.from = node_keys(1)->key,
+				 .receive.message = view_of(bytes, size),
+				 .receive.blocks = blocks,
+				 .receive.block_count = count,
 			 }),
 		ERR_OK);
 }
@@ -129,18 +118,19 @@ static void append_two(void)
 
 static void save(void)
 {
-	step((struct node_event){.type = NODE_SAVED, .task = bench.seen.save});
+	run((struct replica_event){
+		.type = REPLICA_ON_SAVED, .saved.task = bench.seen.save});
 }
 
 /* `bad`: height of the block with an invalid signature, or 0. */
 static void verify(uint64_t bad)
 {
-	struct node_event event = {.type = NODE_VERIFIED,
-		.task = bench.seen.verify,
-		.height = bad};
+	struct replica_event event = {.type = REPLICA_ON_VERIFIED,
+		.verified.task = bench.seen.verify,
+		.verified.height = bad};
 	if (bad > 0)
-		event.hash = block_at(bad).hash;
-	step(event);
+		event.verified.hash = block_at(bad).hash;
+	run(event);
 }
 
 /* Return the signature of node 0 from before its disk was rolled back. */
@@ -151,10 +141,10 @@ static void return_own(uint64_t height)
 	struct signed_vote own = vote_sign(MESSAGE_PRECOMMIT, &statement,
 		node_keys(0), &self.genesis->network);
 	uint8_t bytes[PRECOMMIT_BYTES_MAX];
-	(void)step((struct node_event){
-		.type = NODE_PRECOMMIT,
-		.from = node_keys(1)->key,
-		.bytes = view_of(bytes, vote_to_bytes(bytes, &own)),
+	(void)run((struct replica_event){
+		.type = REPLICA_ON_PRECOMMIT,
+		.receive.from = node_keys(1)->key,
+		.receive.message = view_of(bytes, vote_to_bytes(bytes, &own)),
 	});
 }
 
@@ -201,10 +191,11 @@ TEST(the_valid_blocks_of_the_same_write_stay)
 TEST(few_blocks_wait_for_their_check)
 {
 	begin();
-	for (int i = 0; i < NODE_UNVERIFIED_MAX; i++)
+	for (int i = 0; i < REPLICA_UNVERIFIED_MAX; i++)
 		append_two();
-	assert_in_range(tip_height(), NODE_UNVERIFIED_MAX - ENGINE_ATTACH_MAX,
-		NODE_UNVERIFIED_MAX);
+	assert_in_range(tip_height(),
+		REPLICA_UNVERIFIED_MAX - ENGINE_ATTACH_MAX,
+		REPLICA_UNVERIFIED_MAX);
 }
 
 /* A crash can remove a signed block that another one was replacing. The record
@@ -220,24 +211,23 @@ TEST(a_lost_block_is_no_rollback)
 	append(1);
 	save();
 	self.record = view_of(bench.seen.record, bench.seen.record_size);
-	uint64_t height =
-		replica_signed_height(engine_find("raft"), self.record);
-	assert_int_equal(height, 1);
-	open_core(0);
+	restart();
+	assert_int_equal(replica_signed_height(self.replica), 1);
 	return_own(1);
 	assert_int_equal(bench.seen.rollbacks, 0);
 	return_own(2);
 	assert_int_equal(bench.seen.rollbacks, 1);
-	assert_true(bench.core.halted && bench.core.rolled_back);
+	assert_true(replica_is_halted(self.replica));
+	assert_true(replica_is_rolled_back(self.replica));
 }
 
 TEST(a_client_gets_an_answer_after_the_halt)
 {
 	const struct vote_statement statement = {.height = 5};
 	begin();
-	bench.core.halted = true;
-	step((struct node_event){
-		.type = NODE_CERTIFY, .statement = &statement});
+	run((struct replica_event){.type = REPLICA_ON_HALT});
+	run((struct replica_event){
+		.type = REPLICA_ON_CERTIFY, .certify.statement = &statement});
 	assert_int_equal(bench.seen.missing, 5);
 }
 
@@ -246,8 +236,8 @@ TEST(a_certificate_too_many_is_refused_as_busy)
 	struct vote_statement statement = {.height = 0};
 	begin();
 	while (bench.seen.missing == 0 && ++statement.height < 1000)
-		step((struct node_event){
-			.type = NODE_CERTIFY, .statement = &statement});
-	assert_int_equal(bench.seen.missing, NODE_CERTIFICATES_MAX + 1);
+		run((struct replica_event){.type = REPLICA_ON_CERTIFY,
+			.certify.statement = &statement});
+	assert_int_equal(bench.seen.missing, REPLICA_CERTIFICATES_MAX + 1);
 	assert_int_equal(bench.seen.why_missing, ERR_BUSY);
 }

@@ -1,0 +1,43 @@
+/* replica/catchup.h -- following the other nodes to a newer epoch.
+ *
+ * A node may miss a change of the engine, because it was down or cut off. The
+ * members that have made the change no longer answer its engine. Then the node
+ * fetches a state of the new epoch from one of them.
+ */
+#ifndef PERCH_REPLICA_CATCHUP_H
+#define PERCH_REPLICA_CATCHUP_H
+
+#include "replica/replica.h"
+
+/* A member that has a state of a newer epoch. */
+struct epoch_claim {
+	struct key from;
+	uint64_t state; /* height of that state */
+};
+
+struct catchup {
+	size_t claim_count;
+	struct epoch_claim claims[ENGINE_MEMBERS_MAX];
+	uint64_t final;      /* this node's final height when it last grew */
+	uint64_t fetch_task; /* the state that is being fetched; 0: none */
+	struct key fetch_from;
+	time_ms fetch_at; /* when to fetch a state */
+	uint32_t fetches;
+	uint64_t task_count;
+	time_ms announce_at; /* when to name this epoch to the others again */
+};
+
+/* Drop all claims, because this node has entered a new epoch. */
+void catchup_clear(struct replica *replica);
+/* Take the epoch off a message. False: the message is not for this engine. */
+bool catchup_unwrap(
+	struct replica *replica, const struct key *from, struct view *message);
+/* Announce this epoch to the other members, and follow them to a newer one. */
+void catchup_work(struct replica *replica, struct replica_effects *out);
+/* True if a fetched state, with this block, can replace the present one. If
+ * this node has missed a change of the engine, it accepts only a state from
+ * after the change. A member could invent a change, and send an old state. */
+bool catchup_accepts(const struct replica *replica, const struct state *state,
+	const struct header *header);
+
+#endif

@@ -1,0 +1,167 @@
+/* replica/event.h -- the events that a replica gets: see replica_step.
+ *
+ * Many events answer an effect (effect.h), and repeat its number in `task`. The
+ * replica borrows all that an event points to until a step clears `more`.
+ */
+#ifndef PERCH_REPLICA_EVENT_H
+#define PERCH_REPLICA_EVENT_H
+
+#include "consensus/engine.h"
+#include "ledger/block.h"
+
+/* The clocks and the randomness that a replica cannot read itself. */
+struct tick {
+	time_ms now;     /* monotonic clock */
+	time_ms wall;    /* UTC, for block time */
+	uint64_t random; /* 64 fresh random bits */
+	/* `wall` may be far ahead: make no block, because the ledger's time
+	 * does not go back by itself. */
+	bool clock_unconfirmed;
+};
+
+/* An event has no error, unless its comment names one. */
+enum replica_event_type {
+	/* ---- control ---- */
+
+	/* The log is restored: take part in the network. This comes first. */
+	REPLICA_ON_START,
+	/* The last list of effects had `more` set, and was dispatched. The time
+	 * stays that of the last event, so `tick` is ignored. */
+	REPLICA_ON_CONTINUE,
+	/* The time of the last REPLICA_TIMER has come. */
+	REPLICA_ON_TIMER,
+	/* Hand over leadership, because this node is about to stop. */
+	REPLICA_ON_TRANSFER,
+	/* This node's clock is wrong, so it must not lead, or is right again.
+	 * Repeat the event while the clock is wrong. */
+	REPLICA_ON_ABSTAIN,
+	/* Take no further part: the disk shows a reason to stop. */
+	REPLICA_ON_HALT,
+
+	/* ---- clients ---- */
+
+	/* Add a transaction with a verified signature to the mempool. ERR_OK:
+	 * it waits for a block. ERR_EXISTS: it waits already or is in a block.
+	 * ERR_REPLAY, ERR_EXPIRED, ERR_ROLE, ERR_TEXT, ERR_ENCODING, ERR_BUSY:
+	 * it is refused. ERR_BEHIND: the replica has halted. */
+	REPLICA_ON_SUBMIT,
+	/* Build a block if one is due. Send this once after a batch of
+	 * submissions, so that the batch makes one block. */
+	REPLICA_ON_FLUSH,
+	/* Confirm that every final block is here. REPLICA_READ_DONE follows. */
+	REPLICA_ON_READ,
+	/* Gather the certificate of a final block. REPLICA_CERTIFIED follows.
+	 */
+	REPLICA_ON_CERTIFY,
+
+	/* ---- peers: an error means that the sender is at fault ---- */
+
+	/* An engine's message, with blocks. If the message is refused
+	 * (malformed, or too far in the future) and its sender leads, this node
+	 * stops following it. */
+	REPLICA_ON_RECEIVE,
+	/* A signed vote. ERR_ENCODING, ERR_LENGTH, ERR_NETWORK, ERR_SIGNATURE.
+	 */
+	REPLICA_ON_PREVOTE,
+	REPLICA_ON_PRECOMMIT,
+	/* A peer lacks signatures of a block. */
+	REPLICA_ON_QUERY,
+
+	/* ---- answers to effects ---- */
+
+	/* Every REPLICA_SAVE up to this one is durable. */
+	REPLICA_ON_SAVED,
+	/* The signatures of a REPLICA_VERIFY were checked. */
+	REPLICA_ON_VERIFIED,
+	/* Sign the next block, if replica_wants_to_sign. The caller chooses the
+	 * moment, so that messages can leave first. */
+	REPLICA_ON_SIGN,
+	/* The snapshot of a REPLICA_FETCH has passed replica_check_snapshot,
+	 * and is durable. */
+	REPLICA_ON_FETCHED,
+	/* A durable snapshot replaces the log's blocks up to this height. */
+	REPLICA_ON_COMPACTED,
+	/* A nonce for a REPLICA_MINE; one for an older task changes nothing.
+	 * ERR_ROOT: the hash is above the target. */
+	REPLICA_ON_MINED,
+	/* The answer to a REPLICA_ETCD. An error: a block and the later ones
+	 * are not used. ERR_TIME: that block's time is too far ahead. */
+	REPLICA_ON_ETCD,
+	/* The certificate of a REPLICA_JUSTIFIED is durable. Repeat this after
+	 * a restart. An error: the certificate is invalid. */
+	REPLICA_ON_JUSTIFIED,
+	/* After a restart: the newest certificate of a REPLICA_CERTIFIED. An
+	 * error: the certificate is invalid. */
+	REPLICA_ON_CERTIFICATE,
+};
+
+/* Each type uses the field of its name, if there is one. */
+struct replica_event {
+	enum replica_event_type type;
+	struct tick tick;
+	union {
+		struct {
+			bool on; /* false: the clock is right again */
+		} abstain;
+		struct {
+			bool is_rolled_back; /* see replica_is_rolled_back */
+		} halt;
+		struct {
+			const struct tx_view *tx;
+			bool is_local; /* a client of this node has sent it */
+		} submit;
+		struct {
+			uint64_t task; /* any number; the answer repeats it */
+		} read;
+		struct {
+			const struct vote_statement *statement;
+			/* The stored REPLICA_SIGNED of this height, if any. */
+			struct view signed_before;
+		} certify;
+		struct {
+			struct key from;
+			struct view message;
+			const struct view *blocks;
+			size_t block_count;
+		} receive; /* also for a prevote or precommit, without blocks */
+		struct {
+			struct key from;
+			uint64_t height;
+			/* The statement about the log's block there, or NULL.
+			 */
+			const struct vote_statement *statement;
+			struct view signed_before; /* as above */
+		} query;
+		struct {
+			uint64_t task;
+		} saved;
+		struct {
+			uint64_t task;
+			/* The first block with an invalid signature. Height 0:
+			 * all are valid. */
+			uint64_t height;
+			struct hash hash;
+		} verified;
+		struct {
+			uint64_t task;
+			const struct block_ref *block; /* needs no body */
+			struct view state; /* the state after that block */
+		} fetched;
+		struct {
+			uint64_t height;
+		} compacted;
+		struct {
+			uint64_t task;
+			uint64_t extra;
+			uint32_t nonce;
+		} mined;
+		struct {
+			const struct etcd_answer *answer;
+			const struct view *blocks;
+			size_t block_count;
+		} etcd;
+		struct view certificate; /* also for REPLICA_ON_JUSTIFIED */
+	};
+};
+
+#endif

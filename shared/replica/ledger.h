@@ -1,0 +1,120 @@
+/* replica/ledger.h -- a replica's copy of the ledger: building, executing,
+ * reverting and finalising blocks.
+ */
+#ifndef PERCH_REPLICA_LEDGER_H
+#define PERCH_REPLICA_LEDGER_H
+
+#include "replica/body_store.h"
+#include "replica/cache.h"
+#include "replica/replica.h"
+
+/* The changed reservations are kept for at most so many blocks. */
+enum { REPLICA_TRANSITIONS_MAX = 32 };
+
+/* The newest block that changes the members. */
+struct member_change {
+	uint64_t height; /* newest change of members; 0: none since the start */
+	struct hash hash;
+	struct signers before;
+};
+
+/* A leader's block that is invalid here. */
+struct refused_block {
+	uint64_t height; /* 0: none so far */
+	struct hash hash;
+};
+
+/* The state after a block, kept until that block is final. */
+struct pending_snapshot {
+	uint64_t height; /* 0: no snapshot waits */
+	uint8_t *bytes;
+	size_t size;
+	bool is_lent; /* an effect of this step uses `bytes` */
+	size_t header_size;
+	uint8_t header[BLOCK_HEADER_BYTES_MAX];
+	struct signature signature;
+};
+
+struct replica_ledger {
+	struct arena arena;
+	struct state *state;
+	struct chain *chain;
+	uint64_t final;
+	struct replica_head final_head;
+	uint64_t nonempty_height; /* newest stored block with transactions */
+	struct member_change change;
+	struct refused_block refused;
+	struct pending_snapshot snapshot;
+
+	struct cache cache;
+	struct body_store body_store; /* blocks of EFFECT_KEEP */
+	/* The last block that this node has built. */
+	struct hash built_hash;
+	struct signature built_signature;
+	/* Changed reservations of the blocks at these heights, to be reported
+	 * once a block is final. */
+	uint64_t transitions_heights[REPLICA_TRANSITIONS_MAX];
+	struct transitions *transitions; /* limits.transitions_blocks of them */
+};
+
+/* Release the memory that the effects of the last step have borrowed. */
+void ledger_begin_step(struct replica *replica);
+/* Stop for good, with a REPLICA_HALT that gives the reason. */
+void ledger_halt(struct replica *replica, enum err err,
+	const struct block_ref *block, struct replica_effects *out);
+/* Halt and return true if the next block needs a later protocol version. */
+bool ledger_halt_outdated(struct replica *replica, struct replica_effects *out);
+void ledger_members(const struct replica *replica,
+	struct engine_member members[ENGINE_MEMBERS_MAX], size_t *count);
+/* True if this key is a voter in the current state, and so is allowed to
+ * propose the next block. */
+bool ledger_is_voter(const struct replica *replica, const struct key *key);
+/* True if this member's signature counts at `height`: it is a voter, or it was
+ * one before the block at `height` changed the members. */
+bool ledger_may_sign(const struct replica *replica, uint64_t height,
+	const struct key *member);
+/* Open a recent block of the chain. False: it has left the cache. */
+bool ledger_open_recent(
+	const struct replica *replica, uint64_t height, struct block_ref *out);
+/* Decode a block, with the change of members that it makes, if any. */
+enum err ledger_open_block(
+	struct replica *replica, struct engine_block *out, struct view bytes);
+/* Copy a block, with bytes that are valid until its REPLICA_SAVE is dispatched.
+ */
+void ledger_keep_block(struct replica *replica, struct engine_block *kept,
+	const struct engine_block *block);
+/* Put a block into the body store. */
+void ledger_store_body(struct replica *replica, const struct block_ref *block);
+void ledger_drop_body(struct replica *replica, const struct hash *hash);
+/* Return BLOCK_BYTES_MAX bytes in which to encode the next block. */
+uint8_t *ledger_room(struct replica *replica);
+/* Execute a block on top of the tip, unless the chain has it already. */
+enum err ledger_connect(struct replica *replica,
+	const struct engine_block *block, struct replica_effects *out);
+/* Execute a block of the body store on top of the tip. */
+enum err ledger_connect_stored(struct replica *replica, const struct hash *hash,
+	struct replica_effects *out);
+/* Report an invalid block of the leader, and keep its hash. */
+void ledger_refuse(struct replica *replica, const struct block_ref *block,
+	struct replica_effects *out);
+void ledger_forget_refused(struct replica *replica);
+/* Build a block from the mempool on top of the tip, and execute it. False: the
+ * block was discarded, because it was empty and `may_be_empty` is false. */
+bool ledger_build(struct replica *replica,
+	const struct chain_template *template, bool may_be_empty,
+	struct engine_block *built, struct replica_effects *out);
+/* Execute a block of the log at start, and open it. */
+enum err ledger_replay(
+	struct replica *replica, struct engine_block *block, struct view bytes);
+/* Replace the state by a snapshot, whose block becomes the tip and is final.
+ * Errors: those of state_load. */
+enum err ledger_install(struct replica *replica, const struct block_ref *block,
+	struct view state);
+/* Revert the blocks above `height`, and put those up to `keep_to` in the body
+ * store. */
+void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
+	struct replica_effects *out);
+void ledger_finalise(
+	struct replica *replica, uint64_t height, struct replica_effects *out);
+
+#endif

@@ -1,0 +1,32 @@
+/* replica/votes.h -- verifying signed votes, and reporting quorums to the
+ * engine.
+ */
+#ifndef PERCH_REPLICA_VOTES_H
+#define PERCH_REPLICA_VOTES_H
+
+#include "replica/replica.h"
+
+/* Request a certificate of this statement. REPLICA_CERTIFIED follows now, or
+ * when enough voters have signed. `strict`: also require a quorum of the
+ * genesis' voters, if that many still vote. */
+void votes_certify(struct replica *replica,
+	const struct vote_statement *statement, bool strict,
+	struct replica_effects *out);
+/* Collect a precommit that this node signed. It will sign no other block at
+ * that height. */
+void votes_add_own(struct replica *replica, const struct signed_vote *own,
+	struct replica_effects *out);
+/* Handle a REPLICA_ON_PRECOMMIT. */
+enum err votes_on_precommit(struct replica *replica, const struct key *from,
+	struct view message, struct replica_effects *out);
+/* Handle a REPLICA_ON_PREVOTE. */
+enum err votes_on_prevote(struct replica *replica, const struct key *from,
+	struct view message, struct replica_effects *out);
+/* Handle a REPLICA_ON_CERTIFICATE. */
+enum err votes_on_certificate(struct replica *replica, struct view bytes,
+	struct replica_effects *out);
+/* Handle a REPLICA_ON_JUSTIFIED. */
+enum err votes_on_justified(struct replica *replica, struct view bytes,
+	struct replica_effects *out);
+
+#endif
