@@ -570,7 +570,8 @@ const struct command command_fly = {
 	.examples = "  perch-wallet fly --from haneda --to kansai --config "
 		    "alice.conf\n"
 		    "  perch-wallet fly --clearance-out landing.clearance "
-		    "--json --config alice.conf",
+		    "--json \\\n"
+		    "      --config alice.conf",
 	.settings = own,
 	.run = run_command,
 };
