@@ -51,7 +51,7 @@ const struct command command_set_party = {
 	       "is suspended, it can only report movements and go around. The "
 	       "authority must sign this.",
 	.examples = "  perch-wallet set-party --party b1c4... --set suspended "
-		    "--config authority.conf",
+		    "\\\n      --config authority.conf",
 	.settings = own,
 	.granted = N_("the party is set"),
 	.write_tx = write_tx,
