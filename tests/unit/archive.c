@@ -121,7 +121,7 @@ TEST(a_damaged_archive_is_kept_and_made_again)
 {
 	static const char *const files[] = {"archive/*.ldb", "archive/*.log",
 		"archive/MANIFEST-*", "archive/CURRENT"};
-	char path[PATH_SIZE], name[32];
+	char path[PATH_SIZE], name[32], kept[64];
 
 	for (unsigned i = 0; i < DAMAGES * sizeof(files) / sizeof(*files);
 		i++) {
@@ -130,6 +130,9 @@ TEST(a_damaged_archive_is_kept_and_made_again)
 
 		snprintf(name, sizeof(name), "%u", i);
 		make_archive(name);
+		assert_true(find_file(path, files[0]));
+		snprintf(kept, sizeof(kept), "damaged-1%.20s",
+			strrchr(path, '/'));
 		assert_true(find_file(path, file));
 		damage_file(path, damage);
 
@@ -143,10 +146,29 @@ TEST(a_damaged_archive_is_kept_and_made_again)
 		if (file == files[1])
 			code = unit_run(check_and_add, &(uint64_t){2 * BLOCKS});
 		else if (file != files[0] || damage != MISSING)
-			code = !find_file(path, "damaged-1/*.ldb");
+			code = !find_file(path, kept);
 		if (code != 0)
 			fail_msg(
 				"%s, damage %d: history is lost", file, damage);
+	}
+}
+
+/* LevelDB's own cursor would skip a damaged block in the middle of a list. */
+TEST(a_damaged_block_leaves_no_hole_in_the_history)
+{
+	char path[PATH_SIZE], name[32];
+
+	for (off_t percent = 60; percent < 100; percent += 2) {
+		snprintf(name, sizeof(name), "%d", (int)percent);
+		make_archive(name);
+		assert_true(find_file(path, "archive/*.ldb"));
+
+		int file = open(path, O_WRONLY);
+		off_t at = lseek(file, 0, SEEK_END) * percent / 100;
+
+		assert_int_equal(pwrite(file, "\xa5", 1, at), 1);
+		close(file);
+		assert_int_not_equal(unit_run(check_and_add, NULL), WRONG);
 	}
 }
 
