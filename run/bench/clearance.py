@@ -68,13 +68,24 @@ class Log:
         raise AssertionError("no clearance for %d" % nonce)
 
 
+def warm_up(operator, port, log, landing):
+    """Get one clearance that is not measured. Then the window has begun, and
+    the controller has the ledger and has measured the pad."""
+    nonce = signer.now_ms()
+    until(lambda: operator.request(landing, nonce) == "granted", 20, "a request")
+    log.wait(nonce, 300)
+    word = port.do("op_revoke", reservation=landing)[0]
+    assert word == "granted", word
+
+
 def clearances(c, samples):
     alice = signer.Signer(c, "alice")
     ports = {p: signer.Signer(c, p) for p, _ in PADS}
     logs = {p: Log(c, p) for p, _ in PADS}
     landing = {(p, pad): alice.reserve(p, pad, 2, 3600, "JA%s%s" % (
-        p[0], pad), 2) for p, pad in PADS}
-    time.sleep(3)  # until the windows have begun and the pads were measured
+        p[0].upper(), pad), 2) for p, pad in PADS}
+    for port, pad in PADS:
+        warm_up(alice, ports[port], logs[port], landing[port, pad])
     took, final = [], []
     with c.traffic(TRAFFIC) as others:
         until(lambda: len(others.rows) > TRAFFIC, 20, "traffic")
@@ -100,9 +111,9 @@ def clearances(c, samples):
 def busy_port(c, samples):
     alice, haneda = (signer.Signer(c, who) for who in ("alice", "haneda"))
     log, took = Log(c, "haneda"), []
-    landing = alice.reserve("haneda", "A", 2, 3600, "JAbusy", 2)
+    landing = alice.reserve("haneda", "A", 2, 3600, "JABUSY", 2)
     with Changes(c, "haneda", "B", RESERVATIONS, CHANGES) as changes:
-        time.sleep(3)  # until the window has begun
+        warm_up(alice, haneda, log, landing)
         begin, before = time.monotonic(), sum(changes.counts)
         for _ in range(samples):
             nonce, sent = signer.now_ms(), time.time()
@@ -160,10 +171,12 @@ def contest(c, seconds):
 def main():
     samples = int(sys.argv[1]) if len(sys.argv) > 1 else 300
     seconds = float(sys.argv[2]) if len(sys.argv) > 2 else 20
-    with Cluster(nodes=5, controllers="sim") as c:
+
+    # At real speed, no aircraft lands before its clearance is revoked.
+    with Cluster(nodes=5, controllers="sim", speed=1) as c:
         clearances(c, samples)
         contest(c, seconds)
-    with Cluster(nodes=5, controllers="sim") as c:
+    with Cluster(nodes=5, controllers="sim", speed=1) as c:
         busy_port(c, samples // 10 + 1)
 
 

@@ -20,8 +20,9 @@ network. Each step prints one line of JSON:
 expected block. `cpu_s` is the CPU time of each process until then. `memory_mb`
 is its resident memory: the peak, the anonymous pages, and the pages of files,
 which the system can drop. `others_cpu_s` is the CPU time of all other processes
-on the machine: if it is high, `seconds` is not reliable. PERCH_BIN: directory
-of the programs.
+on the machine: if it is high, `seconds` is not reliable. Without a time service,
+`own_log` includes the 30 s that a node waits for its clock after a long rest.
+PERCH_BIN: directory of the programs.
 """
 import contextlib
 import json
@@ -72,12 +73,11 @@ class Day:
     def make(self, hours):
         """Write the chain, unless it exists from an earlier run."""
         if not os.path.exists(self.path("day.json")):
-            first_port, name = reserve_ports()
+            first_port, self.reserved = reserve_ports()
             made = subprocess.run(
                 [MAKER, "--hours", str(hours),
                  "--out", self.dir, "--port", str(first_port)],
                 check=True, stdout=subprocess.PIPE).stdout
-            name.close()
             with open(self.path("day.json"), "wb") as file:
                 file.write(made)
         with open(self.path("day.json")) as file:
