@@ -102,7 +102,7 @@ last_rules() {
 }
 
 # Write the new rules, and wait until the relay applies them.
-set_rules() {
+set_link_rules() {
 	local pid rules="$dir/relay/rules" number end=$((SECONDS + STOP_S))
 	[ -d "$dir/relay" ] || fail "the links of this cluster cannot be cut;" \
 		"run down, and then up --chaos --dir $dir"

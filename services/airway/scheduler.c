@@ -73,7 +73,7 @@ static uint64_t share_of(const struct scheduler *scheduler,
 	if (queue == NULL || (queue == ticket && ticket->next == NULL))
 		return SCHEDULER_SHARE;
 	return SCHEDULER_SHARE *
-	       (busy > SCHEDULER_CROWD_MIN ? busy : SCHEDULER_CROWD_MIN);
+	       (busy > SCHEDULER_BUSY_MIN ? busy : SCHEDULER_BUSY_MIN);
 }
 
 void scheduler_charge(struct scheduler *scheduler,

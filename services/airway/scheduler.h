@@ -28,7 +28,7 @@ enum {
 		25000, /* work that a rested company gets at once */
 	/* While another company has called lately, one with a queue gets this
 	 * part of its share at most. */
-	SCHEDULER_CROWD_MIN = 4,
+	SCHEDULER_BUSY_MIN = 4,
 	SCHEDULER_LATELY_US = 10000000,
 	/* A longer step means that the process was stopped. */
 	SCHEDULER_COST_US_MAX = 500000,

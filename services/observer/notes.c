@@ -7,9 +7,9 @@
 #include "client/convert.h"
 #include "monitor/describe.h"
 
-static const char *command_of(const struct perch_op *op)
+static const char *action_of(const struct perch_op *op)
 {
-	static const char *const verbs[] = {
+	static const char *const actions[] = {
 		[0] = "did",
 		[PERCH_OP_RESERVE] = "reserved",
 		[PERCH_OP_AMEND] = "amended",
@@ -73,7 +73,7 @@ static const char *command_of(const struct perch_op *op)
 		return "removed the hours";
 	if (kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] == '\0')
 		return "reported as usable:";
-	return verbs[kind < sizeof(verbs) / sizeof(verbs[0]) ? kind : 0];
+	return actions[kind < sizeof(actions) / sizeof(actions[0]) ? kind : 0];
 }
 
 /* Format a UTC time as "02:50", with seconds only if they are not 0. */
@@ -143,7 +143,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 	char room[12], from[12], to[12], where[130] = "", id[33],
 					 also[200] = "";
 	bool refused = outcome->code != 0;
-	const char *verb = command_of(op);
+	const char *action = action_of(op);
 
 	if ((op->kind == PERCH_OP_CANCEL || op->kind == PERCH_OP_AMEND) &&
 		find_changed(monitor, &op->reservation, &old)) {
@@ -181,7 +181,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 
 	model_note(model, block->time, refused, "%s %s%s%s%s%s",
 		model_name(model, &tx->wallet, room),
-		refused ? "refused:" : verb, where, refused ? " " : "",
+		refused ? "refused:" : action, where, refused ? " " : "",
 		refused ? perch_refusal_name(outcome->code) : "", also);
 }
 

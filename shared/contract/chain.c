@@ -326,9 +326,9 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	struct mempool_item item;
 	enum tx_outcome outcome = ADDED;
 	struct fair_queue_walk walk = mempool_walk_first(pool);
-	uint32_t turns_left = template->wallet_txs_max == 0
-				      ? UINT32_MAX
-				      : template->wallet_txs_max;
+	uint32_t rounds_left = template->wallet_txs_max == 0
+				       ? UINT32_MAX
+				       : template->wallet_txs_max;
 	uint64_t last_turn = UINT64_MAX;
 
 	CHECK(template->txs_max <= BLOCK_TXS_MAX);
@@ -339,13 +339,13 @@ static void add_txs(struct chain *chain, struct mempool *pool,
 	while (outcome != BLOCK_FULL && outcome != ADDED_LAST &&
 		chain->body.txs_count < template->txs_max &&
 		mempool_walk_next(pool, &walk, &item) &&
-		(turns_left > 0 || walk.turn == last_turn)) {
+		(rounds_left > 0 || walk.turn == last_turn)) {
 		outcome = add_tx(chain, &item, template, transitions);
 		/* A turn counts only if it is used. Otherwise a wallet that has
 		 * to wait would hold up the later turns of all others. */
 		if (outcome == ADDED && walk.turn != last_turn) {
 			last_turn = walk.turn;
-			turns_left--;
+			rounds_left--;
 		}
 		if (outcome == REJECTED) {
 			struct key wallet = item.wallet;

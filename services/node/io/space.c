@@ -74,7 +74,7 @@ static uint64_t last_older(struct io *io, time_ms age, uint64_t height)
 
 /* Return the default limit, or 0 if the log has far more blocks than the
  * default would have left. Then it was made with another setting. Deleting
- * cannot be undone, so its owner has to decide. */
+ * is permanent, so its owner has to decide. */
 static uint64_t find_default(struct io *io)
 {
 	const struct block_log *log = io->log;

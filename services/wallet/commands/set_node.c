@@ -97,7 +97,7 @@ static void check_endpoints(
 			update->peer[0] != '\0'))
 		return;
 	wallet_refuse(wallet, "--request, --publish, --peer",
-		"give all three: a node of this network may lie about them");
+		"give all three: a node of this network may be Byzantine");
 }
 
 /* Exit if the ledger would lack an address of the node. Others could not reach
@@ -172,9 +172,9 @@ const struct command command_set_node = {
 	       "first, with its three addresses. It can become a voter when it "
 	       "has copied the ledger. "
 	       "The change is not sent if it would stop the network. If nodes "
-	       "may lie (perch/max-faulty in the genesis), give all three "
-	       "addresses, also of a node that the ledger has. The authority "
-	       "must sign this.",
+	       "may be Byzantine (perch/max-faulty in the genesis), give all "
+	       "three addresses, also of a node that the ledger has. The "
+	       "authority must sign this.",
 	.examples = "  perch-wallet set-node --name green_planet --node-key "
 		    "b1c4... --role voter \\\n"
 		    "      --request tcp://10.0.0.5:7001 --publish "

@@ -96,8 +96,8 @@ size_t bft_proposer(const struct bft *b, uint64_t height, uint64_t round)
 	while (ticket >= weight(b, at))
 		ticket -= weight(b, at++);
 
-	for (uint64_t turns = (round - 1) % b->member_count; turns > 0;
-		turns--) {
+	for (uint64_t steps = (round - 1) % b->member_count; steps > 0;
+		steps--) {
 		do
 			at = (at + 1) % b->member_count;
 		while (weight(b, at) == 0);

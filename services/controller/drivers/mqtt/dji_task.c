@@ -401,7 +401,7 @@ static void follow_aircraft(struct mqtt *m, size_t pad)
 
 /* Take over a start that an earlier process has commanded. Wait until the
  * controller has had time to permit it again. */
-static void adopt(struct mqtt *m, size_t pad)
+static void take_over(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	if (dock->flight[0] != '\0' || dock->executed_at == 0 ||
@@ -445,7 +445,7 @@ void dji_task_step(struct mqtt *m, size_t pad)
 	const struct mqtt_pad *p = &m->pads[pad];
 
 	follow_aircraft(m, pad);
-	adopt(m, pad);
+	take_over(m, pad);
 
 	bool may_start = p->is_permitted && !p->order.is_arrival;
 	bool is_begun = dock->step != DJI_IDLE && dock->step != DJI_UNDO;
