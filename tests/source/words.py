@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """tests/source/words.py -- finds forbidden calls, words that mark unfinished
-work, and comments that do not name their subject.
+work, retired words, and comments that do not name their subject.
 """
+import functools
 import os
 import re
 import sys
@@ -51,9 +52,144 @@ BAD_OPENING = re.compile(
     re.I)
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt",
          ".html", "run")
+PICTURES = (".png", ".gif", ".jpg", ".webp")
+
+
+# Retired words, in lower case, and the ones to write. No file or file name has
+# them.
+RETIRED = [
+    ("perch-contract", "perch-evaluator"),
+    ("node adopt", "restore"),
+    ("cuttable", "chaos"),
+    ("engine(_| = | `| )ordered", "raft"),
+    ("liars(?<=--liars)", "max-faulty"),
+    ("chain(?<=--chain) (ordered|bft|etcd)", "the chain's name"),
+    ("runners?", "the I/O loop, io"),
+    ("eras?", "epoch"),
+    ("stand-?bys?", "learner"),
+    ("attest(s|ed|ations?)?", "prevote"),
+    ("endorse(s|d|ments?)?", "signature"),
+    ("unsave", "TRUNCATE"),
+    ("set[-_]rules", "upgrade"),
+    ("know[-_]rules", "signal_version"),
+    ("party_down", "suspended"),
+    ("perchcrowded", "PerchReplayCacheFull"),
+    ("fates?", "tx_status"),
+    ("perch[_/]pass", "clearance"),
+    (r"pass(?<=\.pass)\b", ".clearance"),
+    ("undone", "reverted"),
+    ("schema_member", "field"),
+    ("carry_out", "dispatch"),
+    ("cure[sd]?", "fix"),
+    ("false[ _]signatures?", "invalid signature"),
+]
+# These are also plain English, so comments and documents may have them. A name
+# in a program or a schema may not, nor a text that a program prints.
+RETIRED_IN_CODE = [
+    ("verbs?", "command"),
+    ("overview", "monitor"),
+    ("liars?", "Byzantine, or max_faulty"),
+    ("checkpoints?", "precommit"),
+    ("wish(es)?", "submitted"),
+    ("crowd(ed)?", "replay cache"),
+    ("set[ _]down", "suspended"),
+    ("newcomers", "handshake limiter"),
+]
+# These have another sense as a part of a name or a text. Only a whole one is
+# refused.
+RETIRED_NAMES = [
+    (r"\w+_obtain", "PROPOSE or FETCH_SNAPSHOT"),
+    ("moves", "transitions"),
+    (r"(record|state)_seen(_\w+)?|seen_(max|slots)", "replay_cache"),
+    ("(record|state)_rules|rules_(supported|known|unready)",
+     "protocol_version"),
+    ("pass", "clearance"),
+    (r"turns(_\w+)?", "fair_queue, or rounds"),
+    (r"(\w+_)?give", "step, push or submit"),
+    ("doubt", "warning"),
+    ("sure", "synced"),
+    ("(block_log_)?adopt", "restore"),
+]
+# The standard word of another field, and the files that have it in that sense.
+OTHER_SENSES = {
+    # Proof of work, where no branch may leave a checkpoint.
+    "checkpoint": ("shared/consensus/pow/", "shared/consensus/effect.h",
+                   "services/sim/node_mine.c"),
+    # PostgreSQL's replicas, and a mode of DJI's aircraft.
+    "standby": ("run/bench/", "README.md", "run/docs/internals/performance.md",
+                "services/controller/drivers/mqtt/"),
+}
+# These files list the old words, or are not ours to write.
+MAY_BE_OLD = ("run/CHANGELOG.md", "tests/source/words.py",
+              "tests/source/planted.py", "tests/fuzz/corpus.txt", "LICENSE")
+SAY = re.compile(r"(^|[:;,] (and |or )?|[.?] )say [^.]")
+STRING = re.compile(r"/\*.*?\*/|'(?:\\.|[^'\\\n])+'"
+                    r'|((?:"(?:\\.|[^"\\\n])*"\s*)+)', re.S)
+
+
+def find_words(table, text):
+    """Yield (line, word, the one to write) for the table's words in a text."""
+    for pattern, better in table:
+        for match in re.finditer(pattern + "(?![a-z])", text):
+            start = match.start()
+            if not re.match("[a-z]", text[start - 1:start]):
+                yield text.count("\n", 0, start) + 1, match[0], better
+
+
+@functools.lru_cache(None)
+def better_name(name):
+    """Return the name to write, or None if this one is not retired."""
+    return next((better for pattern, better in RETIRED_NAMES
+                 if re.fullmatch(pattern, name)), None)
+
+
+def strings(text):
+    """Return the strings of C code, each joined and on its first line."""
+    rows = [""] * (text.count("\n") + 1)
+    row, at = 0, 0
+    for match in STRING.finditer(text):
+        if match[1]:
+            row += text.count("\n", at, match.start())
+            at = match.start()
+            rows[row] += re.sub(r'"\s*"', "", match[1].strip()[1:-1]) + "\t"
+    return "\n".join(rows)
+
+
+def retired_in_code(path, text):
+    """Like find_words, for the names and strings of C code or a schema."""
+    is_schema = path.endswith(".cddl")
+    names = (re.sub(";.*", "", text) if is_schema else repo.code(text)).lower()
+    printed = "" if is_schema else strings(text).lower()
+    yield from find_words(RETIRED_IN_CODE, names)
+    yield from find_words(RETIRED_IN_CODE, printed)
+
+    for name in filter(better_name, sorted(set(re.findall(r"\w+", names)))):
+        yield next(find_words([(r"\b%s\b" % name, better_name(name))], names))
+    for line, row in repo.lines(printed):
+        for string in filter(None, row.split("\t")):
+            if better_name(string):
+                yield line, string, better_name(string)
+            if SAY.search(string):
+                yield line, '"say X"', '"use X" or "expected X"'
+
+
+@functools.lru_cache(None)
+def retired_words(path, text):
+    """Return the findings of retired words in a file and its name."""
+    found = [*find_words(RETIRED, path), *find_words(RETIRED, text.lower())]
+    if path.startswith(("shared/", "services/", "schemas/")) and path.endswith(
+            (".c", ".h", ".def", ".cddl")):
+        found += retired_in_code(path, text)
+    return [(path, line, "%s is retired: write %s" % (word, better))
+            for line, word, better in found
+            if not path.startswith(OTHER_SENSES.get(word, ()))]
 
 
 def check(root):
+    for path in repo.files(root):
+        if path not in MAY_BE_OLD and not path.endswith(PICTURES):
+            yield from retired_words(path, repo.read(root, path))
+
     call = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
     calls = [(re.compile(call % names), allowed, fix)
              for names, allowed, fix in CALLS]
