@@ -120,7 +120,7 @@ void miner_stop(struct miner **stopped)
  * threads of one node start at different points: each draws its two nonces,
  * `extra` and `nonce`, at random from 2^96 pairs.
  */
-static void give(struct miner *miner, struct thread *thread)
+static void submit(struct miner *miner, struct thread *thread)
 {
 	if (!miner->searching || miner->paused ||
 		thread->last_round == miner->wanted.round ||
@@ -135,10 +135,10 @@ static void give(struct miner *miner, struct thread *thread)
 	worker_submit(thread->worker, job);
 }
 
-static void give_all(struct miner *miner)
+static void submit_all(struct miner *miner)
 {
 	for (size_t i = 0; i < miner->count; i++)
-		give(miner, &miner->threads[i]);
+		submit(miner, &miner->threads[i]);
 }
 
 /* Start a new round. Every running job becomes outdated. */
@@ -160,7 +160,7 @@ void miner_search(struct miner *miner, uint64_t task, struct view header,
 	memcpy(wanted->target, target, sizeof(wanted->target));
 	memcpy(wanted->header, header.data, header.size);
 	wanted->header_size = header.size;
-	give_all(miner);
+	submit_all(miner);
 }
 
 void miner_cancel(struct miner *miner)
@@ -174,7 +174,7 @@ void miner_pause(struct miner *miner, bool paused)
 		return;
 	miner->paused = paused;
 	begin_round(miner, miner->searching);
-	give_all(miner);
+	submit_all(miner);
 }
 
 static bool take_one(
@@ -196,7 +196,7 @@ bool miner_take(struct miner *miner, struct search_job *out)
 	bool found = false;
 	for (size_t i = 0; i < miner->count && !found; i++)
 		found = take_one(miner, &miner->threads[i], out);
-	give_all(miner);
+	submit_all(miner);
 	return found;
 }
 
