@@ -51,6 +51,11 @@ write_genesis() {
 	echo "    time = $(date -u +%Y-%m-%dT%H:%M:%SZ)"
 	echo "    observers = anyone"
 	echo "    max-faulty = ${max_faulty:-0}"
+	echo "chains"
+	case $engine in
+	compare) printf '    %s\n' "main = raft" "side = pow" ;;
+	*) echo "    main = $engine" ;;
+	esac
 	case $engine in pow | compare) write_rules ;; esac
 	echo "authority"
 	echo "    authority"
@@ -121,7 +126,6 @@ print_wallet() {
 genesis = "$dir/genesis.zpl"
 key = "$dir/keys/$1.key"
 evaluator = "$(key_of evaluator)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
-chain = $chain
 timeout = $timeout
 END
 	shift
@@ -136,7 +140,6 @@ port = $1
 genesis = "$dir/genesis.zpl"
 key = "$dir/keys/$1.key"
 evaluator = "$(key_of evaluator)@tcp://127.0.0.1:$((port_base + 3 * nodes))"
-chain = $chain
 END
 	[ "$controllers" = sim ] || {
 		print_mqtt "$1"
@@ -157,7 +160,7 @@ END
 # him displace reservations of lower tiers. Alice declares an emergency in every
 # fifth flight.
 write_clients() {
-	local chain=$1 name conf="$dir/conf" way=()
+	local name conf="$dir/conf" way=()
 	for name in alice bob authority "${ports[@]}"; do
 		print_wallet "$name" >"$dir/wallets/$name.conf" || return
 	done
@@ -195,7 +198,6 @@ print_web() {
 	cat <<END
 genesis = "$dir/genesis.zpl"
 listen = "127.0.0.1:$((port_base + 3 * nodes + 2))"
-chain = $1
 control = "$dir/control"
 token = $(od -An -N8 -tx8 /dev/urandom | tr -d ' ')
 END
@@ -204,7 +206,6 @@ END
 print_observer() {
 	cat <<END
 genesis = "$dir/genesis.zpl"
-chain = $1
 END
 	[ -z "$web" ] || echo "page = \"$(web_address)\""
 }
@@ -235,7 +236,6 @@ write_airway() {
 genesis = "$dir/genesis.zpl"
 data = "$dir/data/airway"
 listen = "127.0.0.1:$((port_base + 3 * nodes + 1))"
-chain = $1
 company = "alice=$dir/keys/alice.key"
 company = "bob=$dir/keys/bob.key"
 owner = alice
@@ -288,18 +288,16 @@ make_etcd() {
 }
 
 write_confs() {
-	local name chain=$engine before="$dir/conf/${names[0]}.conf"
+	local name before="$dir/conf/${names[0]}.conf"
 	[ -n "$etcd" ] || [ ! -f "$before" ] ||
 		etcd=$(sed -n 's/^etcd = "\(.*\)"/\1/p' "$before")
 	[ "$engine" != etcd ] || [ -n "$etcd" ] || etcd=new
 	[ "$etcd" != new ] || make_etcd
-	[ "$engine" != compare ] || chain=raft
 	for name in $(node_names); do
 		cat >"$dir/conf/$name.conf" <<END || unwritable
 genesis = "$dir/genesis.zpl"
 key = "$dir/keys/$name.key"
 data = "$dir/data/$name"
-engine = $engine
 topology = $topology
 mine = ${mine:-always}
 miners = ${miners:-1}
@@ -315,17 +313,16 @@ genesis = "$dir/genesis.zpl"
 key = "$dir/keys/evaluator.key"
 data = "$dir/data/evaluator"
 request = "tcp://127.0.0.1:$((port_base + 3 * nodes))"
-chain = $chain
 END
 	write_control || unwritable
 	rm -f "$dir/conf/web.conf" "$dir/conf/observer.conf"
 	(
 		umask 077 # both files have the token
-		[ -z "$web" ] || print_web "$chain" >"$dir/conf/web.conf" &&
-			print_observer "$chain" >"$dir/conf/observer.conf"
+		[ -z "$web" ] || print_web >"$dir/conf/web.conf" &&
+			print_observer >"$dir/conf/observer.conf"
 	) || unwritable
-	write_clients $chain || unwritable
-	write_airway "$chain" || unwritable
+	write_clients || unwritable
+	write_airway || unwritable
 }
 
 # Write all files of a new cluster. cluster.made is the last one: a directory
@@ -342,8 +339,8 @@ make_cluster() {
 	write_genesis >"$dir/genesis.zpl" || unwritable
 	for name in $(node_names); do
 		"$bin/perch-node" init --genesis "$dir/genesis.zpl" \
-			--key "$dir/keys/$name.key" --data "$dir/data/$name" \
-			--engine "$engine" || fail "no directory for $name"
+			--key "$dir/keys/$name.key" --data "$dir/data/$name" ||
+			fail "no directory for $name"
 	done
 	write_json >"$dir/cluster.json" &&
 		! grep -q 'key = $' "$dir/genesis.zpl" &&

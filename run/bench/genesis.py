@@ -2,7 +2,7 @@
 """run/bench/genesis.py -- writes the keys and the genesis of a cluster for
 run/bench.sh.
 
-    run/bench/genesis.py DIR PORT NODES [WALLETS [MAX_FAULTY]]
+    run/bench/genesis.py DIR PORT NODES [WALLETS [MAX_FAULTY [ENGINE]]]
 
 The genesis has three TCP ports for each node, from PORT on, 20 landing ports
 with 4 pads each, and an operator for each wallet (1), with a large quota. Their
@@ -23,6 +23,7 @@ def main():
     directory, port, nodes = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
     wallets = int(sys.argv[4]) if len(sys.argv) > 4 else 1
     max_faulty = int(sys.argv[5]) if len(sys.argv) > 5 else 0
+    engine = sys.argv[6] if len(sys.argv) > 6 else "raft"
 
     def key(name, ending=""):
         pair = SigningKey.generate()
@@ -36,7 +37,7 @@ def main():
 
     lines = ["perch", "    name = bench", "    time = 2026-01-01T00:00:00Z",
              "    observers = anyone", "    max-faulty = %d" % max_faulty,
-             "nodes"]
+             "chains", "    main = " + engine, "nodes"]
     for i, name in enumerate(NAMES[:nodes]):
         lines += [f"    {name}", f"        key = {key(name)}"]
         for j, kind in enumerate(["request", "publish", "peer"]):

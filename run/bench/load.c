@@ -53,7 +53,7 @@ static struct setting settings[] = {
 	{"conflicts", NULL, "every third window is taken"},
 	{"prove", NULL, "verify the signatures of each block, as wallets do"},
 	{"node", "NAME", "ask only this node"},
-	{"chain", "NAME", "the chain of this engine (raft)"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"wallets", "N", "number of wallets (1)", "1"},
 	{"seed", "N", "first window", "0"},
 	{"live", "N", "most live reservations (60000)", "60000"},
@@ -486,8 +486,7 @@ static bool keep_node(struct perch_network *network, const char *name)
 /* Open a client for each wallet, and wait until it has made a reservation. A
  * node refuses too many new connections at once. */
 static bool open_wallets(struct load *load, const char *key,
-	const struct perch_network *network, unsigned chain,
-	char why[PERCH_WHY_MAX])
+	const struct perch_network *network, char why[PERCH_WHY_MAX])
 {
 	uint8_t seed[32];
 	struct perch_config config = {
@@ -496,7 +495,6 @@ static bool open_wallets(struct load *load, const char *key,
 		.requests_max = options.pending_max + 1,
 		.links_max = 5,
 		.prove = options.proves,
-		.chain = chain,
 	};
 
 	for (unsigned i = 0; i < options.wallets; i++) {
@@ -529,7 +527,9 @@ int main(int argc, char **argv)
 	limits_set();
 
 	if (perch_genesis_read(options_text(&given, "genesis"), &network,
-		    why) != PERCH_OK) {
+		    why) != PERCH_OK ||
+		perch_chain_select(&network, options_text(&given, "chain"),
+			why) != PERCH_OK) {
 		fprintf(stderr, "perch-load: %s\n", why);
 		return 2;
 	}
@@ -542,8 +542,7 @@ int main(int argc, char **argv)
 	load.next_window = options_number(&given, "seed", 0, UINT32_MAX);
 	load.epoch = next_epoch();
 
-	if (!open_wallets(&load, options_text(&given, "key"), &network,
-		    options_chain(&given), why)) {
+	if (!open_wallets(&load, options_text(&given, "key"), &network, why)) {
 		fprintf(stderr, "perch-load: %s\n", why);
 		return 2;
 	}

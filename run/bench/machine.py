@@ -146,7 +146,7 @@ class Cluster(Running):
         self.nodes = {}
         self.seed = 0
         self.leader = None
-        self.counts = nodes, wallets, max_faulty
+        self.settings = nodes, wallets, max_faulty, engine
 
     def running(self):
         return self.nodes.values()
@@ -154,21 +154,20 @@ class Cluster(Running):
     def start(self):
         names = output("/usr/bin/python3", os.path.join(
             ROOT, "run", "bench", "genesis.py"), self.dir, self.first_port,
-            *self.counts).split()
+            *self.settings).split()
         for name in names:
             options = ["--genesis", self.path("genesis.zpl"), "--key",
                        self.path(name + ".key"), "--data", self.path(name)]
             output(self.program, "init", *options)
             with open(self.path(name + ".log"), "w") as log:
                 self.nodes[name] = subprocess.Popen(
-                    [self.program, *options, "--engine", self.engine],
-                    stdout=log, stderr=log,
+                    [self.program, *options], stdout=log, stderr=log,
                     stdin=subprocess.DEVNULL)
 
     def find_leader(self):
         done = subprocess.run(
             [program("perch-observer"), "--genesis", self.path("genesis.zpl"),
-             "--status", "--json", "--chain", self.engine], check=False, stdout=subprocess.PIPE,
+             "--status", "--json"], check=False, stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL)
         if done.returncode:
             return False
@@ -196,7 +195,7 @@ class Cluster(Running):
                 [program("perch-load"), "--genesis", self.path("genesis.zpl"),
                  "--key", self.path("load.key"), "--seconds", str(seconds),
                  "--seed", str(self.seed), "--node", node or self.leader,
-                 "--chain", self.engine, *map(str, options)], text=True, stdout=subprocess.PIPE,
+                 *map(str, options)], text=True, stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE) as process:
             try:
                 line = process.stderr.readline()

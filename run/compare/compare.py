@@ -228,7 +228,7 @@ class Run:
         senders = [self.start(
             "perch-replay", "--genesis", self.dir + "/genesis.zpl", "--key",
             "%s/keys/%s.key" % (self.dir, name), "--workload", workload,
-            "--wallet", name, "--chain", self.engine, "--epoch", str(epoch),
+            "--wallet", name, "--epoch", str(epoch),
             "--begin", str(begin), "--patience",
             str(ENGINES[self.engine].patience_s),
             file=name + ".csv") for name in WALLETS]

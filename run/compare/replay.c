@@ -42,7 +42,6 @@ static struct setting settings[] = {
 	{"key", "FILE", "key of the wallet", NULL, true},
 	{"workload", "FILE", "transactions to send", NULL, true},
 	{"wallet", "NAME", "name of the wallet in that file", NULL, true},
-	{"chain", "NAME", "raft or pow"},
 	{"epoch", "MS", "UTC; slots are counted from here", "0"},
 	{"begin", "MS", "UTC; lines are sent from here on", "0"},
 	{"patience", "S", "how long to wait after the last line (60)", "60"},
@@ -299,7 +298,6 @@ int main(int argc, char **argv)
 	struct perch_config config = {
 		.network = &network,
 		.seed = seed,
-		.chain = options_chain(&given),
 		.requests_max = 8192,
 		.timeout_ms = options.patience_ms,
 	};

@@ -7,6 +7,8 @@ perch
     name = example
     time = 2026-01-01T00:00:00Z
     observers = anyone
+chains
+    main = raft
 pow
     interval = 2s
     bits = 1e010000

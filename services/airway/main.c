@@ -82,7 +82,7 @@ static struct setting settings[] = {
 		"publicDataExtract is refused"},
 	BROKER_SETTINGS,
 	TELEMETRY_SETTING,
-	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"node", "NAME", "node to ask first"},
 	{"timeout", "TIME", "time until an outcome is unknown (20s)", "20s"},
 	{"lang", "LANG",
@@ -279,8 +279,8 @@ static void open_ledger(const struct genesis *genesis)
 	monitor->requests_max = 2 * COMPANY_CONNECTIONS_MAX *
 				((unsigned)airway.company_count + 1);
 	if (monitor_open(monitor, genesis, options_text(&options, "genesis"),
-		    options_chain(&options), identity_key(&airway)->secret,
-		    why) != PERCH_OK)
+		    options_text(&options, "chain"),
+		    identity_key(&airway)->secret, why) != PERCH_OK)
 		end_with(why);
 
 	enum err err = monitor_execute(monitor, &airway.replay);

@@ -30,7 +30,7 @@ static const struct setting own[] = {
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100"},
 	{"node", "NAME", "name of the node to contact first"},
-	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"clearance", "TIME",
 		"how long a clearance is valid, 15s to 290s (default: 60s)",
 		"60s"},
@@ -255,7 +255,9 @@ static struct perch *open_client(void)
 			getenv("PERCH_PASSPHRASE"), seed, why);
 	config.network = &network;
 	config.seed = seed;
-	config.chain = options_chain(&options);
+	if (err == PERCH_OK)
+		err = perch_chain_select(
+			&network, options_text(&options, "chain"), why);
 	if (err == PERCH_OK)
 		err = perch_open(&client, &config, why);
 	memset(seed, 0, sizeof(seed));

@@ -25,7 +25,7 @@ static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file of the network", NULL, true},
 	{"key", "FILE", "key file of the first wallet", NULL, true},
 	{"other", "FILE", "key file of the second wallet", NULL, true},
-	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"timeout", "TIME", "time until an outcome is unknown (10s)", "10s"},
 	{"rate", "TX/S", "transactions a second (1)", "1"},
 	{"max-price", "AMOUNT",
@@ -187,7 +187,6 @@ static void open_wallets(struct traffic *traffic)
 	struct perch_config config = {
 		.network = &network,
 		.seed = seed,
-		.chain = options_chain(&options),
 	};
 
 	if (duration_parse(options_text(&options, "timeout"),
@@ -198,6 +197,9 @@ static void open_wallets(struct traffic *traffic)
 		genesis_load(&traffic->genesis, path, why) != ERR_OK ||
 		traffic->genesis.port_count == 0)
 		options_refuse(&options, "genesis", why);
+	if (perch_chain_select(
+		    &network, options_text(&options, "chain"), why) != PERCH_OK)
+		options_refuse(&options, "chain", why);
 
 	for (size_t i = 0; i < WALLETS; i++) {
 		struct perch **client = &traffic->actors[i].client;

@@ -53,7 +53,7 @@ struct evaluator {
 	bool follows;         /* `client` follows the blocks after those */
 	struct present present;
 	struct replay *newest; /* state from which queries are answered */
-	unsigned chain_number; /* chain to execute: raft, pow, bft or etcd */
+	unsigned chain_number; /* chain to execute */
 	struct archive *archive;
 	/* Timetables that clients read. Index: client % BUS_CLIENTS_MAX. */
 	struct copy *copies[BUS_CLIENTS_MAX];

@@ -27,7 +27,7 @@ static struct setting settings[] = {
 	{"request", "ENDPOINT",
 		"address where clients send queries, like tcp://127.0.0.1:7100",
 		NULL, true},
-	{"chain", "NAME", "chain to execute: raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"fill", "BACKUP",
 		"do not answer queries, but fill the gaps of the history, and "
 		"exit. The blocks come from this directory of `perch-node "
@@ -76,19 +76,22 @@ static bool may_connect(
 					     party_key, &party));
 }
 
-static bool open_client(struct evaluator *evaluator, char *why)
+static bool read_network(struct perch_network *network, char *why)
 {
-	static struct perch_network network;
+	return perch_genesis_read(options_text(&options, "genesis"), network,
+		       why) == PERCH_OK &&
+	       perch_chain_select(network, options_text(&options, "chain"),
+		       why) == PERCH_OK;
+}
+
+static bool open_client(struct evaluator *evaluator,
+	const struct perch_network *network, char *why)
+{
 	struct perch_config config = {0};
 	char cause[PERCH_WHY_MAX];
 
-	if (perch_genesis_read(options_text(&options, "genesis"), &network,
-		    cause) != PERCH_OK)
-		goto failed;
-
-	config.network = &network;
+	config.network = network;
 	config.seed = evaluator->self->secret;
-	config.chain = evaluator->chain_number;
 	/* Perhaps a single node still has the oldest blocks. */
 	config.links_max = PERCH_NODES_MAX;
 	if (perch_open(&evaluator->client, &config, cause) == PERCH_OK) {
@@ -96,7 +99,6 @@ static bool open_client(struct evaluator *evaluator, char *why)
 		return true;
 	}
 
-failed:
 	snprintf(why, WHY_MAX, "%s", cause);
 	return false;
 }
@@ -232,6 +234,7 @@ static int fill(struct evaluator *evaluator, const char *first)
 int main(int argc, char **argv)
 {
 	static struct genesis genesis;
+	static struct perch_network network;
 	static struct evaluator evaluator;
 	static struct keypair pair;
 	char why[WHY_MAX] = "";
@@ -250,10 +253,10 @@ int main(int argc, char **argv)
 
 	evaluator.self = &pair;
 	evaluator.genesis = &genesis;
-	evaluator.chain_number = options_chain(&options);
 
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
+		!read_network(&network, why) ||
 		keyfile_load(options_text(&options, "key"),
 			getenv("PERCH_PASSPHRASE"), &pair, why) != ERR_OK) {
 		fprintf(stderr, "perch-evaluator: %s\n", why);
@@ -261,10 +264,11 @@ int main(int argc, char **argv)
 	}
 
 	int code = 1;
+	evaluator.chain_number = network.chain;
 	if (archive_open(&evaluator.archive, options_text(&options, "data"),
 		    why) == ERR_OK &&
 		execute_open(&evaluator, why) == ERR_OK &&
-		open_client(&evaluator, why) &&
+		open_client(&evaluator, &network, why) &&
 		(backup != NULL || listen(&evaluator, why))) {
 		verifier_start(&evaluator.verifier, evaluator.bus);
 		code = backup == NULL ? run(&evaluator, fd)

@@ -208,7 +208,6 @@ static void connect(struct evaluator *evaluator)
 	struct perch_config config = {
 		.network = &network,
 		.seed = evaluator->self->secret,
-		.chain = evaluator->chain_number,
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];

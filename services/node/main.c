@@ -12,6 +12,7 @@
 #include "backups.h"
 #include "base/check.h"
 #include "clock/clock.h"
+#include "config/engine_names.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
 #include "node/doctor/doctor.h"
@@ -26,17 +27,10 @@ static struct setting settings[] = {
 		true},
 	{"key", "FILE", "key file of this node", NULL, true},
 	{"data", "DIR", "directory of the blocks and the state", NULL, true},
-	{"engine", "NAME",
-		"how the first blocks of the ledger are ordered: raft (by a "
-		"leader, the default), pow (by proof of work), compare (both, "
-		"side by side), bft (by votes, tolerates Byzantine nodes) or "
-		"etcd (by an etcd cluster). Keep this setting: perch-wallet "
-		"set-engine changes the engine later",
-		"raft"},
 	{"etcd", "URL...",
 		"address of a member of an etcd cluster; may be repeated. With "
-		"it, the ledger can change to the engine etcd (default with "
-		"--engine etcd: http://127.0.0.1:2379)"},
+		"it, the ledger can change to the engine etcd (default if it "
+		"is the first engine: http://127.0.0.1:2379)"},
 	{"etcd-ca", "FILE",
 		"etcd: certificate of the authority that its members have"},
 	{"etcd-cert", "FILE", "etcd: certificate of this node"},
@@ -324,49 +318,40 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 	return err == ERR_OK;
 }
 
-static const struct engine_ops *find_engine(const char *name)
-{
-	const struct engine_ops *engine = engine_find(name);
-	if (engine == NULL)
-		options_refuse(&options, "engine", "no such engine");
-	return engine;
-}
-
 /* The engine and the directory of one chain of this node. */
 struct chain_config {
 	const struct engine_ops *engine;
 	char directory[4096];
 };
 
-/* List this node's chains. With two engines, each chain has its own
- * directory. */
-static size_t read_chain_configs(struct chain_config configs[NODE_CHAINS_MAX])
+/* List the chains of a genesis. If there are two, each has a directory with
+ * its name. */
+static size_t list_chains(struct chain_config configs[NODE_CHAINS_MAX],
+	const struct genesis *genesis)
 {
-	static const char *const both[NODE_CHAINS_MAX] = {"raft", "pow"};
-	const char *name = options_text(&options, "engine");
 	const char *data = options_text(&options, "data");
+	bool has_two = genesis->chain_count > 1;
 
-	if (strcmp(name, "compare") != 0) {
-		configs[0].engine = find_engine(name);
-		snprintf(configs[0].directory, sizeof(configs[0].directory),
-			"%s", data);
-		return 1;
-	}
+	CHECK(genesis->chain_count <= NODE_CHAINS_MAX);
+	if (has_two)
+		mkdir(data, 0700);
 
-	mkdir(data, 0700);
-	for (size_t i = 0; i < NODE_CHAINS_MAX; i++) {
-		configs[i].engine = find_engine(both[i]);
+	for (size_t i = 0; i < genesis->chain_count; i++) {
+		const struct genesis_chain *chain = &genesis->chains[i];
+		configs[i].engine = engine_find(engine_name(chain->number));
+		CHECK(configs[i].engine != NULL);
 		snprintf(configs[i].directory, sizeof(configs[i].directory),
-			"%s/%s", data, both[i]);
+			"%s%s%s", data, has_two ? "/" : "",
+			has_two ? chain->name : "");
 	}
-	return NODE_CHAINS_MAX;
+	return genesis->chain_count;
 }
 
 static bool open_chains(struct node *node, const char *peer)
 {
 	/* Static, because the chains keep pointers to the directory names. */
 	static struct chain_config configs[NODE_CHAINS_MAX];
-	size_t count = read_chain_configs(configs);
+	size_t count = list_chains(configs, node->genesis);
 	for (size_t i = 0; i < count; i++) {
 		if (!open_chain(node, configs[i].engine, configs[i].directory,
 			    peer))
@@ -376,14 +361,14 @@ static bool open_chains(struct node *node, const char *peer)
 }
 
 /* Return the settings for the commands that ask the nodes. */
-static struct doctor_config read_doctor_config(void)
+static struct doctor_config read_doctor_config(const struct genesis *genesis)
 {
 	/* Static, because the result points to the directory names. */
 	static struct chain_config configs[NODE_CHAINS_MAX];
 	struct doctor_config config = {
 		.genesis = options_text(&options, "genesis"),
 		.key = options_text(&options, "key"),
-		.count = read_chain_configs(configs),
+		.count = list_chains(configs, genesis),
 		.endpoints = {options_text(&options, "request"),
 			options_text(&options, "publish"),
 			options_text(&options, "listen")},
@@ -400,14 +385,14 @@ static struct doctor_config read_doctor_config(void)
 	return config;
 }
 
-static int run_doctor(void)
+static int run_doctor(const struct genesis *genesis)
 {
-	struct doctor_config config = read_doctor_config();
+	struct doctor_config config = read_doctor_config(genesis);
 
 	return doctor(&config);
 }
 
-static int run_backup(const char *to)
+static int run_backup(const struct genesis *genesis, const char *to)
 {
 	if (to == NULL || to[0] == '\0') {
 		fprintf(stderr, "perch-node: backup needs the directory that "
@@ -415,21 +400,18 @@ static int run_backup(const char *to)
 		return EXIT_USAGE;
 	}
 
-	struct doctor_config config = read_doctor_config();
+	struct doctor_config config = read_doctor_config(genesis);
 	return backups_make(&config, options_text(&options, "data"), to);
 }
 
 /* Warn of a genesis with an address to which nobody can connect: its network
  * may not run yet. */
-static void warn_of_addresses(void)
+static void warn_of_addresses(const struct genesis *genesis)
 {
-	static struct genesis genesis;
-	const char *path = options_text(&options, "genesis");
 	char why[GENESIS_WHY];
-	if (path != NULL && genesis_load(&genesis, path, why) == ERR_OK &&
-		endpoint_find_fault(&genesis, why))
-		fprintf(stderr, "perch-node: warning: %s: %s\n", path, why);
-	genesis_free(&genesis);
+	if (endpoint_find_fault(genesis, why))
+		fprintf(stderr, "perch-node: warning: %s: %s\n",
+			options_text(&options, "genesis"), why);
 }
 
 /* Print why a command has failed. A disk that was rolled back looks like any
@@ -452,7 +434,7 @@ static void print_failure(const char *word, enum err err, const char *why)
 /* Run the command init, restore or rejoin. Each records in the data directories
  * whether the node has all its earlier votes. If not, the node must recover
  * before it votes again. */
-static int run_command(const char *word)
+static int run_command(const struct genesis *genesis, const char *word)
 {
 	enum { INIT, RESTORE, REJOIN, COUNT };
 	static const struct {
@@ -475,14 +457,14 @@ static int run_command(const char *word)
 	}
 
 	if (command == INIT)
-		warn_of_addresses();
+		warn_of_addresses(genesis);
 	if (command == RESTORE) {
-		struct doctor_config config = read_doctor_config();
+		struct doctor_config config = read_doctor_config(genesis);
 		if (!backups_check_copy(&config))
 			return 1;
 	}
 
-	size_t count = read_chain_configs(configs);
+	size_t count = list_chains(configs, genesis);
 	for (size_t i = 0; i < count; i++) {
 		char why[200];
 		enum err err = commands[command].run(configs[i].directory, why);
@@ -572,6 +554,34 @@ static void restart_process(char **argv)
 	log_error("node", "cannot begin again: %s. Start it", strerror(errno));
 }
 
+/* Run the command that the arguments name, in place of the node. */
+static int run_arguments(struct genesis *genesis)
+{
+	const char *word = options.args[0];
+	bool is_backup = strcmp(word, "backup") == 0;
+	char why[GENESIS_WHY];
+
+	if (options.arg_count > 1 && !is_backup) {
+		fprintf(stderr, "perch-node: %s is said alone; see --help\n",
+			word);
+		return EXIT_USAGE;
+	}
+
+	crypto_start();
+	enum err err =
+		genesis_load(genesis, options_text(&options, "genesis"), why);
+	/* The doctor reports a bad genesis as one of its findings. */
+	if (strcmp(word, "doctor") == 0)
+		return run_doctor(genesis);
+	if (err != ERR_OK) {
+		fprintf(stderr, "perch-node: %s\n", why);
+		return EXIT_USAGE;
+	}
+
+	return is_backup ? run_backup(genesis, options.args[1])
+			 : run_command(genesis, word);
+}
+
 int main(int argc, char **argv)
 {
 	static struct genesis genesis;
@@ -582,21 +592,8 @@ int main(int argc, char **argv)
 	options_read(&options, argc, argv);
 	check_ports();
 
-	if (options.arg_count > 0) {
-		crypto_start();
-		const char *word = options.args[0];
-		if (strcmp(word, "backup") == 0)
-			return run_backup(options.args[1]);
-		if (options.arg_count > 1) {
-			fprintf(stderr,
-				"perch-node: %s is said alone; see --help\n",
-				word);
-			return EXIT_USAGE;
-		}
-		if (strcmp(word, "doctor") == 0)
-			return run_doctor();
-		return run_command(word);
-	}
+	if (options.arg_count > 0)
+		return run_arguments(&genesis);
 
 	options_start_log(&options);
 	limits_set();

@@ -10,6 +10,7 @@
 #include "monitor/engine.h"
 #include "monitor/fork.h"
 #include "monitor/monitor.h"
+#include "config/engine_names.h"
 
 enum {
 	MARK_COLUMNS = 2,   /* width of "1 " */
@@ -91,7 +92,7 @@ static void draw_total(
 	unsigned end = columns_of(line->frame, model).state - 1;
 	unsigned size = (unsigned)snprintf(text, sizeof(text), "final %llu",
 		(unsigned long long)blocks_highest(model, chain, true));
-	line_put(line, BOLD, "%s ", chain_name(model->engines[chain].now));
+	line_put(line, BOLD, "%s ", engine_name(model->engines[chain].now));
 	if (end > size)
 		line_pad(line, end - size);
 	line_put(line, BOLD, "%s", text);
@@ -122,7 +123,7 @@ static void draw_head(
 	draw_total(&line, model, chain);
 	if (engine->next_from > 0)
 		pieces_add(&pieces, 0, NOTICE, "  %s from block %llu on",
-			chain_name(engine->next),
+			engine_name(engine->next),
 			(unsigned long long)engine->next_from);
 
 	pieces_add(&pieces, 1, model->forks[chain] > 0 ? NOTICE : PLAIN,
@@ -272,8 +273,8 @@ static void draw_label(struct line_writer *line, const struct model *model,
 
 	if (chain != 0 && is_drawn(node, 0)) {
 		line_pad(line, MARK_COLUMNS);
-		line_put(
-			line, DIM, "%s", chain_name(model->engines[chain].now));
+		line_put(line, DIM, "%s",
+			engine_name(model->engines[chain].now));
 	} else {
 		line_put(line, node_style(index), "%c", node_mark(index));
 		line_put(line, BOLD, " %s", node->name);

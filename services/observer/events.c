@@ -78,7 +78,7 @@ static void draw_happenings(struct frame *frame, const struct model *model)
 			&model->happenings[number % MODEL_HAPPENINGS_MAX];
 		if (is_important(model, oldest, number))
 			draw_event(frame, happening->time, BOLD,
-				happening_text(text, happening));
+				happening_text(text, model, happening));
 	}
 }
 

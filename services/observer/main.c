@@ -23,9 +23,7 @@ static struct setting settings[] = {
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
-	{"chain", "NAME",
-		"chain whose blocks are verified and whose timetable is shown: "
-		"raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"chains", NULL, "show only the chains, without the timetable"},
 	{"status", NULL, "print the state of every node once, and exit"},
 	{"follow", "TOPIC",
@@ -89,8 +87,8 @@ static enum perch_err open_monitor(
 	if (err == PERCH_OK)
 		err = monitor_open(monitor, genesis,
 			options_text(&options, "genesis"),
-			options_chain(&options), key != NULL ? seed : NULL,
-			why);
+			options_text(&options, "chain"),
+			key != NULL ? seed : NULL, why);
 	explicit_bzero(seed, sizeof(seed));
 	return err;
 }

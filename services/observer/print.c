@@ -44,7 +44,9 @@ static void print_txs(
 {
 	for (size_t i = 0; i < block->tx_count; i++) {
 		struct json json = begin("tx");
-		json_text(&json, "chain", chain_name(block->chain));
+		json_text(&json, "chain",
+			model_chain_name(
+				&observer->monitor.model, block->chain));
 		json_number(&json, "height", (int64_t)block->height);
 		json_number(&json, "index", (int64_t)i);
 		json_number(&json, "time", block->time);
@@ -61,7 +63,9 @@ static void print_transitions(
 		&observer->monitor.replay->transitions;
 	for (size_t i = 0; i < transitions->count; i++) {
 		struct json json = begin("slot");
-		json_text(&json, "chain", chain_name(block->chain));
+		json_text(&json, "chain",
+			model_chain_name(
+				&observer->monitor.model, block->chain));
 		json_number(&json, "height", (int64_t)block->height);
 		json_number(&json, "time", block->time);
 		describe_transition(
@@ -80,7 +84,8 @@ static void print_chain(
 	struct json json = begin("chain");
 	json_text(
 		&json, "node", observer->monitor.model.nodes[event->node].name);
-	json_text(&json, "chain", chain_name(hint->chain));
+	json_text(&json, "chain",
+		model_chain_name(&observer->monitor.model, hint->chain));
 	json_text(&json, "change",
 		words[hint->event > 0 && hint->event < 4 ? hint->event : 0]);
 	json_number(&json, "height", (int64_t)hint->height);
@@ -117,7 +122,8 @@ static void print_status(
 	for (size_t i = 0; i < status->chains_count; i++) {
 		unsigned chain = status->chains[i].chain;
 		json_object(&json, NULL);
-		describe_chain(&json, chain, &node->chains[chain % CHAINS]);
+		describe_chain(&json, &observer->monitor.model, chain,
+			&node->chains[chain % CHAINS]);
 		json_end(&json);
 	}
 	json_end(&json);
@@ -151,7 +157,8 @@ static void print_happenings(struct observer *observer)
 			!observer->chains_only)
 			output_line("%s %s",
 				clock_text(time, happening->time, true),
-				happening_text(text, happening));
+				happening_text(text, &observer->monitor.model,
+					happening));
 
 		bool is_chain = happening->kind == HAPPENED_FORK ||
 				happening->kind == HAPPENED_REORGANISATION ||
@@ -160,7 +167,7 @@ static void print_happenings(struct observer *observer)
 			    (is_chain ? JSON_CHAIN : JSON_NODE)))
 			continue;
 		struct json json = begin(happening_name(happening->kind));
-		describe_happening(&json, happening);
+		describe_happening(&json, &observer->monitor.model, happening);
 		finish(&json);
 	}
 }

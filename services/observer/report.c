@@ -12,6 +12,7 @@
 #include "monitor/engine.h"
 #include "monitor/model_update.h"
 #include "monitor/replay_cache.h"
+#include "config/engine_names.h"
 
 enum {
 	REPORT_BYTES = 256 << 10,
@@ -42,7 +43,8 @@ static void report_json(const struct model *model, struct quorum quorum)
 			if (!node->chains[chain].is_reported)
 				continue;
 			json_object(&json, NULL);
-			describe_chain(&json, chain, &node->chains[chain]);
+			describe_chain(
+				&json, model, chain, &node->chains[chain]);
 			json_end(&json);
 		}
 		json_end(&json);
@@ -128,7 +130,7 @@ static void report_table(const struct model *model)
 			       "%7u %5u %8s %12s\n",
 				node->name,
 				silent ? silent : model_role(node->role),
-				chain_name(engine.now),
+				engine_name(engine.now),
 				(unsigned long long)observed_chain->height,
 				(unsigned long long)
 					observed_chain->final_height,
@@ -195,7 +197,7 @@ static void report_plans(const struct model *model)
 		const struct observed_engine *engine = &model->engines[chain];
 		if (engine->next_from > 0)
 			printf("Planned: %s makes the blocks from %llu on.\n",
-				chain_name(engine->next),
+				engine_name(engine->next),
 				(unsigned long long)engine->next_from);
 	}
 }

@@ -253,7 +253,7 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node)
 {
-	unsigned chain = options_chain(&wallet->options);
+	unsigned chain = wallet->network->chain;
 	struct perch_event event;
 	uint64_t request;
 

@@ -84,8 +84,7 @@ static const struct state *fetch_state(const struct wallet *wallet)
 	uint64_t request;
 
 	if (genesis == NULL ||
-		replay_open(&replay, genesis,
-			options_chain(&wallet->options)) != ERR_OK)
+		replay_open(&replay, genesis, wallet->network->chain) != ERR_OK)
 		return NULL;
 	if (perch_ask_head(wallet->client, false, &request) != PERCH_OK ||
 		perch_wait(wallet->client, request, &event) != PERCH_OK ||

@@ -118,6 +118,18 @@ void wallet_prefer(struct wallet *wallet)
 		perch_prefer(wallet->client, wallet_node(wallet, name));
 }
 
+void wallet_select_chain(
+	const struct wallet *wallet, struct perch_network *network)
+{
+	char why[PERCH_WHY_MAX];
+
+	if (perch_chain_select(network, wallet_text(wallet, "chain"), why) !=
+		PERCH_OK)
+		wallet_refuse(wallet, "--chain",
+			"the genesis has no such chain; leave this setting "
+			"out");
+}
+
 void wallet_open(struct wallet *wallet, unsigned needs)
 {
 	static struct perch_network network;
@@ -133,6 +145,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	if (perch_genesis_read(wallet_text(wallet, "genesis"), &network, why) !=
 		PERCH_OK)
 		refuse(wallet, why);
+	wallet_select_chain(wallet, &network);
 	if (!wallet->has_key && !network.observers_anyone)
 		wallet_refuse(wallet, "--key",
 			"this network admits enrolled keys only");
@@ -141,7 +154,6 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	if (needs & NEED_EVERY_NODE)
 		config.links_max = PERCH_NODES_MAX;
 	config.timeout_ms = wallet->timeout_ms;
-	config.chain = options_chain(&wallet->options);
 
 	if (wallet->has_evaluator) {
 		if (!perch_evaluator_parse(

@@ -24,7 +24,7 @@ static const struct setting common[] = {
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "
 		"b1c4...@tcp://127.0.0.1:7100"},
-	{"chain", "NAME", "chain to use: raft (default), pow, bft or etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"wait", "STEP",
 		"wait until the transaction is received, ordered or final "
 		"(default)",

@@ -28,7 +28,7 @@ static void store_head(const struct wallet *wallet,
 	for (size_t i = 0; i < event->status->chains_count; i++) {
 		const struct perch_chain_status *chain =
 			&event->status->chains[i];
-		if (chain->chain != options_chain(&wallet->options))
+		if (chain->chain != wallet->network->chain)
 			continue;
 		out[event->node].height = chain->final_height;
 		out[event->node].hash = chain->final_hash;

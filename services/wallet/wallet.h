@@ -152,6 +152,9 @@ enum need {
 /* Connect to the network. `needs`: values of enum need, or-ed. Exit if a
  * setting for one of these needs is missing. */
 void wallet_open(struct wallet *wallet, unsigned needs);
+/* Use the chain of the setting "chain". Exit if the genesis lacks it. */
+void wallet_select_chain(
+	const struct wallet *wallet, struct perch_network *network);
 /* Return the index of the node that has this name. Exit if there is none. */
 size_t wallet_node(const struct wallet *wallet, const char *name);
 /* Send each request to the node of --node first, if that is given. */

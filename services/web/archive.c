@@ -84,7 +84,6 @@ static void start(struct archive_reader *reader, struct exchange *exchange,
 	struct perch_config config = {
 		.network = &network,
 		.seed = web->seed,
-		.chain = web->monitor.chain,
 		.links_max = PERCH_NODES_MAX,
 	};
 	char why[PERCH_WHY_MAX];

@@ -118,7 +118,7 @@ void describe_node(struct json *json, const struct web *web,
 		if (!node->chains[chain].is_reported)
 			continue;
 		json_object(json, NULL);
-		describe_chain(json, chain, &node->chains[chain]);
+		describe_chain(json, model, chain, &node->chains[chain]);
 		json_end(json);
 	}
 	json_end(json);
@@ -145,7 +145,7 @@ static void put_recent(struct json *json, const struct model *model,
 	const struct branch *branch = &observed->reverted;
 	const struct perch_hash *hash;
 
-	json_text(json, "chain", chain_name(chain));
+	json_text(json, "chain", model_chain_name(model, chain));
 	json_number(json, "height", (int64_t)observed->height);
 	json_number(json, "final_height", (int64_t)observed->final_height);
 
@@ -199,7 +199,7 @@ static const char *happening_line(const struct web *web, uint64_t number)
 	struct json *json = json_start();
 	json_number(json, "number", (int64_t)number);
 	describe_happening(
-		json, &model->happenings[number % MODEL_HAPPENINGS_MAX]);
+		json, model, &model->happenings[number % MODEL_HAPPENINGS_MAX]);
 	return finish(json);
 }
 

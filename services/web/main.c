@@ -35,9 +35,7 @@ static struct setting settings[] = {
 	{"key", "FILE",
 		"key file; needed if the genesis admits only enrolled "
 		"observers"},
-	{"chain", "NAME",
-		"chain whose blocks are shown: raft (default), pow, bft or "
-		"etcd"},
+	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"control", "FILE",
 		"program that cuts links and stops nodes of a demo cluster"},
 	{"token", "TEXT",
@@ -83,8 +81,8 @@ static bool open_monitor(const struct genesis *genesis, char *why)
 	web.seed = key != NULL ? seed : NULL;
 
 	if (monitor_open(&web.monitor, genesis,
-		    options_text(&options, "genesis"), options_chain(&options),
-		    web.seed, why) != PERCH_OK)
+		    options_text(&options, "genesis"),
+		    options_text(&options, "chain"), web.seed, why) != PERCH_OK)
 		return false;
 
 	enum err err = monitor_execute(&web.monitor, &web.replay);
@@ -92,20 +90,6 @@ static bool open_monitor(const struct genesis *genesis, char *why)
 		snprintf(why, PERCH_WHY_MAX, "the genesis cannot be used: %s",
 			err_text(err));
 	return err == ERR_OK;
-}
-
-/* Without its chain, a node sends no blocks, and also no error. */
-static void log_missing_chain(const struct perch_node_status *status)
-{
-	for (size_t i = 0; i < status->chains_count; i++) {
-		if (status->chains[i].chain == web.monitor.chain)
-			return;
-	}
-	if (status->chains_count > 0)
-		log_warn("chain",
-			"%s has no blocks of the chain %s; use --chain %s",
-			status->name, chain_name(web.monitor.chain),
-			chain_name(status->chains[0].chain));
 }
 
 /* Name each node once that reports a block which cannot exist. */
@@ -132,8 +116,6 @@ static void log_event(const struct perch_event *event)
 	if (event->type == PERCH_EVENT_STALLED)
 		log_warn("follow", "blocks do not come: %s",
 			event->failure->text);
-	if (event->type == PERCH_EVENT_STATUS) /* once for each connection */
-		log_missing_chain(event->status);
 	log_impossible(model);
 	if (model->alarms != alarms)
 		log_error("alarm", "%s", model->alarm);

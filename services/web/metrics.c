@@ -395,10 +395,11 @@ static const struct family chain_families[CHAIN_FAMILIES] = {
 		"Hashes that the node has computed to mine blocks."},
 };
 
-static struct measured measure_chain(
+static struct measured measure_chain(const struct model *model,
 	const struct observed_node *node, unsigned number)
 {
-	struct measured out = measured_start(node->name, chain_name(number));
+	struct measured out =
+		measured_start(node->name, model_chain_name(model, number));
 	const struct observed_chain *chain = &node->chains[number];
 	out.values[CHAIN_REORGANISATIONS] = (double)chain->reorganisations;
 	out.values[CHAIN_DEEPEST] = (double)chain->deepest;
@@ -424,8 +425,10 @@ static void put_nodes(FILE *out, const struct web *web)
 		const struct observed_node *node = &model->nodes[i];
 		nodes[i] = measure_node(web, node);
 		for (unsigned chain = 0; chain < CHAINS; chain++) {
-			if (node->chains[chain].is_reported)
-				chains[count++] = measure_chain(node, chain);
+			if (node->chains[chain].is_reported &&
+				model->chain_names[chain][0] != '\0')
+				chains[count++] =
+					measure_chain(model, node, chain);
 		}
 	}
 
@@ -478,9 +481,11 @@ static void put_forks(FILE *out, const struct model *model)
 	static const struct family forks = {"perch_forks_total", "counter",
 		"Blocks beside another one of the same height."};
 	put_family(out, &forks);
-	for (unsigned chain = 0; chain < CHAINS; chain++)
-		put_sample(out, forks.name, (double)model->forks[chain],
-			"chain", chain_name(chain), NULL);
+	for (unsigned chain = 0; chain < CHAINS; chain++) {
+		if (model->chain_names[chain][0] != '\0')
+			put_sample(out, forks.name, (double)model->forks[chain],
+				"chain", model->chain_names[chain], NULL);
+	}
 }
 
 static void put_server(FILE *out, const struct web *web)
@@ -527,7 +532,8 @@ void serve_metrics(struct exchange *exchange)
 		"counter", "Final operations, by their result."};
 	struct web *web = exchange->web;
 	const struct metrics *metrics = &web->metrics;
-	const char *chain = chain_name(web->monitor.chain);
+	const char *chain =
+		model_chain_name(&web->monitor.model, web->monitor.chain);
 	char *text = NULL;
 	size_t size = 0;
 

@@ -426,7 +426,7 @@ components:
   schemas:
     Hash: {type: string, pattern: "^[0-9a-f]{64}$"}
     Id: {type: string, pattern: "^[0-9a-f]{32}$"}
-    Chain: {type: string, enum: [raft, pow, bft, etcd], description: "names the ledger, by its first engine"}
+    Chain: {type: string, description: "the name that the genesis gives to the chain, such as main"}
     Engine: {type: string, enum: [raft, pow, bft, etcd, unknown], description: "makes the blocks; can change while the ledger runs"}
     State: {type: string, enum: [none, held, confirmed, cleared, occupied, overstay, contingent, waitlisted, released, cancelled, expired, no_show, preempted, revoked]}
     AsOf:

@@ -15,6 +15,7 @@
 #include "monitor/replay_cache.h"
 #include "po/po.h"
 #include "service/nearest.h"
+#include "config/engine_names.h"
 
 enum { RESERVATIONS_MAX = 1000 };
 
@@ -68,9 +69,9 @@ bool find_port(struct exchange *exchange, const char *name, size_t *index)
 static void put_engine(struct json *json, const struct observed_engine *engine)
 {
 	describe_text(json, "engine",
-		engine->from > 0 ? chain_name(engine->now) : NULL);
+		engine->from > 0 ? engine_name(engine->now) : NULL);
 	describe_text(json, "next_engine",
-		engine->next_from > 0 ? chain_name(engine->next) : NULL);
+		engine->next_from > 0 ? engine_name(engine->next) : NULL);
 	json_number(json, "next_engine_from", (int64_t)engine->next_from);
 }
 
@@ -88,7 +89,8 @@ void serve_status(struct exchange *exchange)
 	json_end(json);
 
 	json_text(json, "release", PERCH_RELEASE);
-	json_text(json, "chain", chain_name(web->monitor.chain));
+	json_text(json, "chain",
+		model_chain_name(&web->monitor.model, web->monitor.chain));
 	put_engine(json, &model->engines[web->monitor.chain]);
 	json_number(json, "height", (int64_t)web->blocks.height);
 	json_bool(json, "stale", model->is_stale);

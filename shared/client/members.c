@@ -156,12 +156,12 @@ bool members_load(struct perch_network *network, unsigned chain,
 	return network->changed > before;
 }
 
-void perch_members_read(struct perch_network *network, unsigned chain)
+void perch_members_read(struct perch_network *network)
 {
 	struct member_changes member_changes = {0};
 
 	crypto_start();
-	members_load(network, chain, &member_changes);
+	members_load(network, network->chain, &member_changes);
 	member_changes_free(&member_changes);
 }
 

@@ -26,7 +26,7 @@ static enum err config_check(const struct perch_config *config, char *why)
 		wrong = "no signers are given";
 	else if (config->requests_max > CLIENT_REQUESTS_MAX)
 		wrong = "requests_max is above 32768";
-	else if (config->chain > 7)
+	else if (config->network->chain > 7)
 		wrong = "there is no such chain";
 	else if (config->timeout_ms < 0 || config->patience_ms < 0)
 		wrong = "a time is negative";
@@ -111,7 +111,7 @@ static struct perch *client_new(const struct perch_config *config)
 
 	client->net = *config->network;
 	client->network = write_hash(&client->net.id);
-	client->chain = config->chain;
+	client->chain = config->network->chain;
 	client->prove = config->prove;
 	client->wake_fd = -1;
 	client->conns_max = or_default(config->links_max, CLIENT_CONNS_DEFAULT);

@@ -12,7 +12,9 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "config/duration.h"
+#include "config/engine_names.h"
 #include "config/zpl.h"
+#include "ledger/block.h"
 
 enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
 
@@ -474,9 +476,43 @@ static bool read_port(struct genesis_reader *reader, zconfig_t *entry)
 			.key = port->controller, .role = ROLE_CONTROLLER});
 }
 
+/* Read `NAME = ENGINE`. A node runs a second chain only to compare raft with
+ * mining. */
+static bool read_chain(struct genesis_reader *reader, zconfig_t *entry)
+{
+	struct genesis *out = reader->out;
+	const char *name = zconfig_name(entry);
+	unsigned engine = engine_number(value_of(entry));
+
+	if (!is_name(name))
+		return refuse(reader, "a name is 1 to 32 of a-z A-Z 0-9 _ -");
+	if (engine_number(name) != CHAINS)
+		return refuse(reader,
+			"a chain keeps its name when its engine changes, so "
+			"use no engine's name, but one like main");
+	if (engine == CHAINS || zconfig_child(entry) != NULL)
+		return refuse(reader,
+			"expected the chain's first engine: raft, pow, bft or "
+			"etcd");
+	if (out->chain_count == GENESIS_CHAINS_MAX ||
+		(out->chain_count == 1 &&
+			(out->chains[0].number != CHAIN_RAFT ||
+				engine != CHAIN_POW)))
+		return refuse(reader,
+			"expected one chain, or two to compare engines: first "
+			"one with raft, then one with pow");
+
+	struct genesis_chain *chain = &out->chains[out->chain_count++];
+	snprintf(chain->name, sizeof(chain->name), "%s", name);
+	chain->number = (uint8_t)engine;
+	return true;
+}
+
 static bool read_entry(
 	struct genesis_reader *reader, zconfig_t *entry, void *section)
 {
+	if (streq(section, "chains"))
+		return read_chain(reader, entry);
 	if (streq(section, "nodes"))
 		return read_node(reader, entry);
 	if (streq(section, "ports"))
@@ -488,8 +524,8 @@ static bool read_entry(
 	if (streq(section, "observers"))
 		return read_party(reader, entry, ROLE_OBSERVER);
 	return refuse(reader,
-		"expected perch, pow, authority, nodes, ports, operators, "
-		"observers");
+		"expected perch, chains, pow, authority, nodes, ports, "
+		"operators, observers");
 }
 
 static bool read_section(
@@ -528,6 +564,9 @@ static bool read_all(struct genesis_reader *reader, zconfig_t *root)
 		return refuse_below(reader, "perch", "this section is missing");
 	if (out->node_count == 0)
 		return refuse_below(reader, "nodes", "at least one is needed");
+	if (out->chain_count == 0)
+		out->chains[out->chain_count++] =
+			(struct genesis_chain){"main", CHAIN_RAFT};
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;

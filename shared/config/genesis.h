@@ -1,7 +1,7 @@
 /* config/genesis.h -- load the genesis: the file that defines a network.
  *
- * The file lists the nodes, the ports, and the keys that may reserve. Its
- * format is ZPL, and its hash is the network id.
+ * The file lists the chains, the nodes, the ports, and the keys that may
+ * reserve. Its format is ZPL, and its hash is the network id.
  */
 #ifndef PERCH_CONFIG_GENESIS_H
 #define PERCH_CONFIG_GENESIS_H

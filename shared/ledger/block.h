@@ -16,7 +16,7 @@
 enum { BLOCK_BYTES_MAX = 60000, BLOCK_TXS_MAX = 256, TX_BYTES_MAX = 40000 };
 enum { TX_VALID_MS_MAX = 5 * 60 * 1000 };
 
-/* header.chain: the engine that made the block. */
+/* The numbers of the engines. header.chain is that of the chain's first one. */
 enum { CHAIN_RAFT, CHAIN_POW, CHAIN_BFT, CHAIN_ETCD };
 
 /* An opened transaction. Views borrow from the envelope's bytes. */

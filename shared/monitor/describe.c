@@ -9,6 +9,7 @@
 #include "client/convert.h"
 #include "contract/contract.h"
 #include "monitor/engine.h"
+#include "config/engine_names.h"
 
 void describe_text(struct json *json, const char *name, const char *text)
 {
@@ -43,7 +44,8 @@ static void put_party(struct json *json, const struct monitor *monitor,
 void describe_block(struct json *json, const struct monitor *monitor,
 	const struct perch_block *block, size_t granted, size_t refused)
 {
-	json_text(json, "chain", chain_name(block->chain));
+	json_text(
+		json, "chain", model_chain_name(&monitor->model, block->chain));
 	json_number(json, "height", (int64_t)block->height);
 	describe_hash(json, "hash", &block->hash);
 	describe_hash(json, "parent", &block->parent);
@@ -263,8 +265,8 @@ const char *happening_name(enum happening_kind kind)
 	return names[kind];
 }
 
-const char *happening_text(
-	char room[HAPPENING_TEXT_SIZE], const struct happening *happening)
+const char *happening_text(char room[HAPPENING_TEXT_SIZE],
+	const struct model *model, const struct happening *happening)
 {
 	const struct happening *h = happening;
 	char hash[7], other[7];
@@ -276,14 +278,14 @@ const char *happening_text(
 	case HAPPENED_FORK:
 		snprintf(room, HAPPENING_TEXT_SIZE,
 			"%s: fork at %llu, %s has %.5s beside %.5s",
-			chain_name(h->chain), (unsigned long long)h->height,
-			h->node, hash, other);
+			model_chain_name(model, h->chain),
+			(unsigned long long)h->height, h->node, hash, other);
 		break;
 	case HAPPENED_REORGANISATION:
 		snprintf(room, HAPPENING_TEXT_SIZE,
 			"%s: %s reverted %llu block%s above %llu, %.5s is now "
 			"%.5s",
-			chain_name(h->chain), h->node,
+			model_chain_name(model, h->chain), h->node,
 			(unsigned long long)h->depth, h->depth == 1 ? "" : "s",
 			(unsigned long long)h->height, other, hash);
 		break;
@@ -299,26 +301,29 @@ const char *happening_text(
 	case HAPPENED_ENGINE:
 		snprintf(room, HAPPENING_TEXT_SIZE,
 			"%s makes the blocks from %llu on",
-			chain_name(h->engine), (unsigned long long)h->height);
+			engine_name(h->engine), (unsigned long long)h->height);
 		break;
 	}
 	return room;
 }
 
-void describe_happening(struct json *json, const struct happening *happening)
+void describe_happening(struct json *json, const struct model *model,
+	const struct happening *happening)
 {
 	if (happening->kind != HAPPENED_ENGINE)
 		json_text(json, "node", happening->node);
 
 	switch (happening->kind) {
 	case HAPPENED_FORK:
-		json_text(json, "chain", chain_name(happening->chain));
+		json_text(json, "chain",
+			model_chain_name(model, happening->chain));
 		json_number(json, "height", (int64_t)happening->height);
 		describe_hash(json, "hash", &happening->hash);
 		describe_hash(json, "beside", &happening->other);
 		break;
 	case HAPPENED_REORGANISATION:
-		json_text(json, "chain", chain_name(happening->chain));
+		json_text(json, "chain",
+			model_chain_name(model, happening->chain));
 		json_number(json, "above", (int64_t)happening->height);
 		json_number(json, "depth", (int64_t)happening->depth);
 		describe_hash(json, "left", &happening->other);
@@ -333,8 +338,9 @@ void describe_happening(struct json *json, const struct happening *happening)
 		json_number(json, "term", (int64_t)happening->term);
 		break;
 	case HAPPENED_ENGINE:
-		json_text(json, "chain", chain_name(happening->chain));
-		json_text(json, "engine", chain_name(happening->engine));
+		json_text(json, "chain",
+			model_chain_name(model, happening->chain));
+		json_text(json, "engine", engine_name(happening->engine));
 		json_number(json, "from", (int64_t)happening->height);
 		break;
 	}
@@ -342,12 +348,12 @@ void describe_happening(struct json *json, const struct happening *happening)
 	json_number(json, "time", happening->time);
 }
 
-void describe_chain(struct json *json, unsigned chain,
-	const struct observed_chain *observed_chain)
+void describe_chain(struct json *json, const struct model *model,
+	unsigned chain, const struct observed_chain *observed_chain)
 {
-	json_text(json, "chain", chain_name(chain));
+	json_text(json, "chain", model_chain_name(model, chain));
 	json_text(json, "engine",
-		chain_name(observed_chain_engine(observed_chain, chain).now));
+		engine_name(observed_chain_engine(observed_chain, chain).now));
 	json_number(json, "height", (int64_t)observed_chain->height);
 	describe_hash(json, "hash", &observed_chain->hash);
 	json_number(

@@ -29,16 +29,17 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 /* A change of a reservation by the last block. */
 void describe_transition(struct json *json, const struct monitor *monitor,
 	const struct transition *transition);
-void describe_happening(struct json *json, const struct happening *happening);
+void describe_happening(struct json *json, const struct model *model,
+	const struct happening *happening);
 enum { HAPPENING_TEXT_SIZE = 160 };
 /* Write a sentence about a happening to `room`, and return `room`. */
-const char *happening_text(
-	char room[HAPPENING_TEXT_SIZE], const struct happening *happening);
+const char *happening_text(char room[HAPPENING_TEXT_SIZE],
+	const struct model *model, const struct happening *happening);
 /* Return the name of a happening's kind, such as "fork". */
 const char *happening_name(enum happening_kind kind);
 /* A node's copy of a chain: heights, hashes and numbers. */
-void describe_chain(struct json *json, unsigned chain,
-	const struct observed_chain *observed_chain);
+void describe_chain(struct json *json, const struct model *model,
+	unsigned chain, const struct observed_chain *observed_chain);
 
 /* ---- describe_policy.c ---- */
 /* The price of an outcome, the fault of its expression, or the rule that has

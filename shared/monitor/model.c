@@ -21,6 +21,12 @@ const char *model_role(unsigned role)
 	return role < 6 ? names[role] : "unknown";
 }
 
+const char *model_chain_name(const struct model *model, unsigned chain)
+{
+	bool is_named = chain < CHAINS && model->chain_names[chain][0] != '\0';
+	return is_named ? model->chain_names[chain] : "unknown";
+}
+
 const struct observed_chain *model_first_chain(const struct observed_node *node)
 {
 	for (unsigned chain = 0; chain < CHAINS; chain++) {

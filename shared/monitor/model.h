@@ -10,6 +10,7 @@
 #include "gen/request.h"
 #include "service/options.h"
 #include <perch/client.h>
+#include "config/engine_names.h"
 
 enum {
 	MODEL_RECENT_MAX = 16,  /* number of last blocks drawn for each node */
@@ -158,6 +159,8 @@ struct note {
 struct model {
 	char network[PERCH_NAME_MAX + 1];
 	unsigned chain; /* chain whose blocks and timetable are shown */
+	/* The names of the chains, by number. Empty: the genesis lacks it. */
+	char chain_names[CHAINS][PERCH_NAME_MAX + 1];
 	size_t node_count, party_count, row_count, booking_count;
 	struct observed_node nodes[PERCH_NODES_MAX];
 	struct observed_party parties[MODEL_PARTIES_MAX];
@@ -196,6 +199,8 @@ void model_alarm(struct model *model, const char *format, ...)
 void model_note(struct model *model, int64_t time, bool refused,
 	const char *format, ...) __attribute__((format(printf, 4, 5)));
 
+/* Return the name of a chain, or "unknown". */
+const char *model_chain_name(const struct model *model, unsigned chain);
 /* Return the transactions per second, over the last 9 full seconds. */
 double model_rate(const struct model *model, int64_t now);
 /* Return the node with this key, or NULL. */

@@ -58,7 +58,7 @@ static void update_nodes(struct monitor *monitor)
 }
 
 enum perch_err monitor_open(struct monitor *monitor,
-	const struct genesis *genesis, const char *path, unsigned chain,
+	const struct genesis *genesis, const char *path, const char *chain,
 	const uint8_t *seed, char *why)
 {
 	static struct perch_network network;
@@ -68,18 +68,22 @@ enum perch_err monitor_open(struct monitor *monitor,
 		.seed = seed,
 		.links_max = monitor->only_follows ? 0 : PERCH_NODES_MAX,
 		.timeout_ms = MONITOR_TIMEOUT_MS,
-		.chain = chain,
 		.requests_max = monitor->requests_max,
 		.prove = true,
 	};
 
+	if (err == PERCH_OK)
+		err = perch_chain_select(&network, chain, why);
 	if (err == PERCH_OK)
 		err = perch_open(&monitor->client, &config, why);
 	if (err != PERCH_OK)
 		return err;
 
 	monitor->genesis = genesis;
-	monitor->chain = monitor->model.chain = chain;
+	monitor->chain = monitor->model.chain = network.chain;
+	for (size_t i = 0; i < network.chain_count; i++)
+		memcpy(monitor->model.chain_names[network.chains[i].number],
+			network.chains[i].name, sizeof(network.chains[i].name));
 	monitor->ask_at = INT64_MAX;
 	read_parties(&monitor->model, genesis);
 	update_nodes(monitor);

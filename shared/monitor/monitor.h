@@ -60,7 +60,7 @@ struct monitor {
 /* Connect to all nodes. seed: 32 bytes, or NULL for a temporary key. `why`:
  * PERCH_WHY_MAX bytes to explain an error. `genesis` is borrowed. */
 enum perch_err monitor_open(struct monitor *monitor,
-	const struct genesis *genesis, const char *path, unsigned chain,
+	const struct genesis *genesis, const char *path, const char *chain,
 	const uint8_t *seed, char *why);
 void monitor_close(struct monitor *monitor);
 /* Execute the blocks that monitor_follow delivers. ERR_CONFIG: the genesis

@@ -440,23 +440,6 @@ uint64_t options_number(const struct options *options, const char *name,
 	options_refuse(options, name, why);
 }
 
-static const char *const chain_names[CHAINS] = {"raft", "pow", "bft", "etcd"};
-
-const char *chain_name(unsigned chain)
-{
-	return chain < CHAINS ? chain_names[chain] : "unknown";
-}
-
-unsigned options_chain(const struct options *options)
-{
-	const char *name = options_text(options, "chain");
-	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		if (name == NULL || strcmp(name, chain_names[chain]) == 0)
-			return chain;
-	}
-	options_refuse(options, "chain", "expected raft, pow, bft or etcd");
-}
-
 bool options_japanese(const struct options *options)
 {
 	const char *text = options_text(options, "lang");

@@ -61,12 +61,6 @@ bool options_flag(const struct options *options, const char *name);
 uint64_t options_number(const struct options *options, const char *name,
 	uint64_t min, uint64_t max);
 
-enum { CHAINS = 4 }; /* number of chains: one for each engine */
-/* Return the name of a chain's engine. */
-const char *chain_name(unsigned chain);
-/* Return the number of the chain in the setting "chain". The default is 0. */
-unsigned options_chain(const struct options *options);
-
 /* Return true if the setting "lang" is ja, or if it is not given and the locale
  * is Japanese. */
 bool options_japanese(const struct options *options);

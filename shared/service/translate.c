@@ -27,10 +27,8 @@ static const char *const sentences[] = {
 	N_("expected 1 or 0, or yes or no"),
 	N_("expected debug, info, warn or error"),
 	N_("expected star or mesh"),
-	N_("expected raft, pow, bft or etcd"),
 	N_("expected always, demand or never"),
 	N_("expected en or ja"),
-	N_("no such engine"),
 	N_("no node of the genesis has this name"),
 	N_("this key is not in the genesis, so its endpoints must be given"),
 };

@@ -206,7 +206,6 @@ class Service:
         self.set_keys(json.dumps({"keys": [jwk(KEY)]}))
         self.command = [
             PROGRAM, "--genesis", cluster.json["genesis"],
-            "--chain", cluster.json["engine"],
             "--data", os.path.join(cluster.base, name), "--lang", "en",
             "--listen", "127.0.0.1:%d" % self.port, "--jwt-keys", self.keys,
             "--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE,

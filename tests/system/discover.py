@@ -198,8 +198,7 @@ def nearest(blocks=0, **options):
             file.write("1\n" + "".join("delay near %s %d\n" % row
                                        for row in delays.items()))
         c.start("wires", os.path.join(BIN, "perch-relay"), relay)
-        near = Joiner(c, "near", "discover = command", "engine = %s" %
-                      options.get("engine", "raft"), 'peer = "%s"' % " ".join(
+        near = Joiner(c, "near", "discover = command", 'peer = "%s"' % " ".join(
             "%s=tcp://%s" % row for row in wire.items()), ports=port + 1)
         height = near.change("learner")["height"]
         until(lambda: near.has(height), 60, "the learner has the ledger")

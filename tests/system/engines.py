@@ -82,6 +82,8 @@ def a_new_node_joins():
     """It begins with the first engine, and cannot run etcd."""
     with Cluster(nodes=3, engine="raft", etcd="new", traffic=RATE) as c:
         change(c, "bft")
+        expect([each["chain"] for each in c.chains(c.json["nodes"][0]["name"])]
+               == ["main"], "the chain keeps its id")
         new = Joiner(c, "fourth")
         height = new.change("learner")["height"]
         until(lambda: new.has(height), 20, "the learner has the ledger")

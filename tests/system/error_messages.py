@@ -80,8 +80,9 @@ def settings():
         check(2, ["none.conf", "No such file"], [NODE, "--config", "none.conf"])
         check(2, ["topology", "star or mesh"],
               [NODE, "--config", conf("= star", "= ring")])
-        check(2, ["engine"], [NODE, "--config", conf("= raft", "= coin")])
-        good = [NODE, "--config", conf("= raft", "= raft")]
+        check(2, ['unknown setting "engine"'],
+              [NODE, "--config", conf("topology = star", "engine = bft")])
+        good = [NODE, "--config", conf("= star", "= star")]
         check(2, ["mine", "always, demand or never"], good + ["--mine", "now"])
         check(2, ["miners", "0 to 16"], good + ["--miners", "17"])
         for name in "listen", "request", "publish":
@@ -185,8 +186,9 @@ def files_and_ports():
         other = write(c.base + "/other.zpl", read(c.json["genesis"]).replace(
             "name = demo", "name = other"))
         check(1, ["network", data], node + ["--genesis", other])
-        check(1, [data, "another network or engine"],
-              node + ["--engine", "pow"])
+        mined = write(c.base + "/mined.zpl", read(c.json["genesis"]).replace(
+            "main = raft", "main = pow"))
+        check(1, ["network", data], node + ["--genesis", mined])
         check(1, ["tcp://192.0.2.1:5555", "address of this machine"],
               node + ["--request", "tcp://192.0.2.1:5555"])
         damage(c, name, data)
@@ -234,7 +236,14 @@ def wallets():
         check(2, ["--evaluator", "tcp://host:port"], reserve + [
             "--evaluator", "%064d@127.0.0.1:1" % 1])
         check(1, ["unknown_reservation"], [WALLET, "cancel", *alice, NOBODY])
-        check(1, ["no such chain"], reserve + ["--chain", "pow"])
+        check(2, ["no such chain", "leave"], reserve + ["--chain", "raft"])
+        for command in ([os.path.join(BIN, "perch-observer"), *alice],
+                        [os.path.join(BIN, "perch-web"), "--genesis",
+                         c.json["genesis"]],
+                        [os.path.join(BIN, "perch-evaluator"), "--config",
+                         c.conf("evaluator")]):
+            check(2, ['no chain "raft"', "use main"],
+                  command + ["--chain", "raft"])
         check(1, ["unknown_pad"], [
             WALLET, "reserve", *alice, "--port", "nowhere", "--pad", "A"])
         check(1, ["past"], reserve + ["--from", "2020-01-01T00:00:00Z"])

@@ -71,15 +71,11 @@ def lose_nodes():
     with Cluster(nodes=3, traffic=10) as c:
         web = Web(c)
         until(web.is_well, 20, "perch-web is healthy")
-        done = 'perch_operations_total{chain="raft",code="granted"}'
+        done = 'perch_operations_total{chain="main",code="granted"}'
         until(lambda: web.samples()[done] > 0, 20, "operations are counted")
         leader, = until(lambda: web.samples()["perch_voters_up{}"] == 3 and
                         web.nodes("leader") == [c.leader()] and
                         web.nodes("leader"), 20, "one of three leads")
-        Web(c, "astray", "--chain", "pow")
-        until(lambda: "use --chain raft" in c.log("astray"), 20,
-              "perch-web names the chain that the nodes have")
-        c.stop("astray")
         moments = [web.samples()]
         check_numbers(moments[0], leader, shutil.disk_usage(c.dir).total)
         texts = [web.get("/metrics")[1]]
@@ -114,8 +110,8 @@ def lose_nodes():
 
 
 def check_numbers(samples, leader, disk):
-    blocks = samples['perch_block_final_seconds_count{chain="raft"}']
-    longest = 'perch_block_final_seconds_bucket{chain="raft",le="300"}'
+    blocks = samples['perch_block_final_seconds_count{chain="main"}']
+    longest = 'perch_block_final_seconds_bucket{chain="main",le="300"}'
     expect(0 < samples[longest] <= blocks, samples)
     expect(samples["perch_voters{}"] == 3 and
            samples["perch_voters_needed{}"] == 2 and

@@ -40,13 +40,13 @@ def proves(node, chain):
     return True
 
 
-def replace_all(c, engine):
+def replace_all(c):
     """Replace the nodes of the genesis, one after another. Return
     the new ones."""
     fresh = []
     for i, old in enumerate(c.json["nodes"]):
         # The new node has only the genesis, as on a machine of its own.
-        node = Joiner(c, "fresh_%d" % i, engine, files=[""])
+        node = Joiner(c, "fresh_%d" % i, files=[""])
         node.change("learner")
         node.change("voter")
         remove(c, old)
@@ -58,10 +58,9 @@ def replace_all(c, engine):
 
 def every_node(chain, members, rate, **options):
     with Cluster(nodes=3, **options) as c:
-        engine = "engine = %s" % options.get("engine", "raft")
         with c.traffic(rate) as watched:
             until(lambda: finals(watched), 60, "a final answer")
-            fresh = replace_all(c, engine)
+            fresh = replace_all(c)
         print_gap(watched)
         there = c.ledger(max(row["height"] for _, row in finals(watched)))
         expect(all(row["id"] in there for _, row in finals(watched)),
@@ -82,7 +81,7 @@ def every_node(chain, members, rate, **options):
         expect(made["id"] in c.ledger(made["height"]), "it is in the ledger")
         # No node of the genesis is left to connect to. The file GENESIS.members
         # lists the new ones.
-        last = Joiner(c, "last", engine, files=["", members])
+        last = Joiner(c, "last", files=["", members])
         height = last.change("learner")["height"]
         until(lambda: last.has(height), 30, "the last one has the ledger")
         for node in [*fresh, last]:

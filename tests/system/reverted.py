@@ -78,7 +78,7 @@ def check_watchers():
                   "the watch says final")
             until(lambda: reports_all(seen.rows, lonely), 20,
                   "the observer tells the reorganisation and the fork")
-            expect(all(row["chain"] == "pow" and row["node"] in [
+            expect(all(row["chain"] == "main" and row["node"] in [
                 lonely, *others] for _, row in list(seen.rows)), seen.rows)
             printed = codes(watched.rows, first["id"])
             print("the watch: %s" % printed)
@@ -91,7 +91,7 @@ def steps_of(rows):
 
 def check_holder(rows, first):
     steps = steps_of(rows)
-    expect(all(row["id"] == first["id"] and row["chain"] == "pow"
+    expect(all(row["id"] == first["id"] and row["chain"] == "main"
                for _, row in rows), rows)
     expect(once_each([code for status, code in steps if status != "final"]),
            steps)

@@ -5,6 +5,7 @@ A transaction is signed once, and is on both chains, exactly once on each.
 Requests and answers name their chain. A killed node comes back with both
 chains.
 """
+import os
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
@@ -15,7 +16,7 @@ QUICK = {"engine": "compare", "interval": "500ms", "bits": "1f010000"}
 
 
 def chains(cluster, name):
-    """Return a node's chains, {"raft": ..., "pow": ...}."""
+    """Return a node's chains, {"main": ..., "side": ...}."""
     return {c["chain"]: c for c in cluster.chains(name)}
 
 
@@ -39,13 +40,16 @@ def both_chains():
     with Cluster(nodes=3, **QUICK) as c:
         made = {c.wallet("alice", "reserve", "--port", "naha", "--from",
                          "+%dm" % (60 + 10 * i))["id"] for i in range(COUNT)}
-        raft, pow_ = (on_chain(c, chain, made)
-                         for chain in ("raft", "pow"))
+        raft, pow_ = (on_chain(c, chain, made) for chain in ("main", "side"))
         expect(set(raft) == set(pow_), "%s %s" % (raft, pow_))
         for name in (node["name"] for node in c.json["nodes"]):
-            expect(set(chains(c, name)) == {"raft", "pow"}, c.status())
+            expect([(each["chain"], each["engine"]) for each in c.chains(name)]
+                   == [("main", "raft"), ("side", "pow")], c.status())
+            expect(sorted(os.listdir(os.path.join(c.dir, "data", name))) ==
+                   ["main", "side"], "each chain has a directory")
         some = sorted(made)[0]
-        for chain, seen in (("raft", raft), ("pow", pow_)):
+        expect(c.wallet("alice", "status", some)["chain"] == "main", "default")
+        for chain, seen in (("main", raft), ("side", pow_)):
             row = c.wallet("alice", "status", some, "--chain", chain)
             expect(row["chain"] == chain, row)
             expect(row["height"] == seen[some], row)
@@ -61,13 +65,13 @@ def comes_back(c, made):
 
     def goes_on():
         now = chains(c, name)
-        return (len(now) == 2 and now["raft"]["final_height"] >=
-                before["raft"]["final_height"] and
-                now["pow"]["final_height"] > before["pow"]["final_height"])
+        return (len(now) == 2 and now["main"]["final_height"] >=
+                before["main"]["final_height"] and
+                now["side"]["final_height"] > before["side"]["final_height"])
     until(goes_on, 60, "%s with both chains: %s" % (name, before))
     made.add(c.wallet("alice", "reserve", "--port", "naha", "--from",
                       "+6h")["id"])
-    on_chain(c, "pow", made)
+    on_chain(c, "side", made)
 
 
 def the_leader_does_not_mine():

@@ -122,7 +122,7 @@ TEST(the_engine_changes)
 {
 	enum { FOLLOWER = 0, VOTER = 5 };
 
-	net.config.chain = CHAIN_BFT;
+	net.network.chain = CHAIN_BFT;
 	net.chain.number = CHAIN_BFT;
 	set_roles(VOTER);
 	set_leader(2);
@@ -202,7 +202,7 @@ TEST(no_search_when_blocks_are_mined)
 	struct perch_tx tx;
 	uint64_t request;
 
-	net.config.chain = 1;
+	net.network.chain = 1;
 	open_connected();
 	for (int i = 0; i < 3; i++) {
 		fake_network_tx(&tx);

@@ -140,7 +140,7 @@ TEST(outlives_the_client)
 	fake_network_open(&net);
 	assert_int_equal(perch_network_of(net.client)->changed, 1);
 	assert_int_equal(until_settled()->changed, 2);
-	perch_members_read(&net.network, 0);
+	perch_members_read(&net.network);
 	assert_int_equal(net.network.changed, 2);
 }
 

@@ -26,6 +26,9 @@ static const char good[] = "# a comment\n"
 			   "    observers = enrolled\n"
 			   "    max-faulty = 0\n"
 			   "    protocol-version = 1\n"
+			   "chains\n"
+			   "    tokyo = raft\n"
+			   "    side = pow\n"
 			   "pow\n"
 			   "    interval = 10s\n"
 			   "    bits = 1d00ffff\n"
@@ -147,6 +150,11 @@ TEST(everything_is_read)
 	assert_int_equal(genesis.time, 1769848200000);
 	assert_false(genesis.observers_anyone);
 	assert_int_equal(genesis.max_faulty, 0);
+	assert_int_equal(genesis.chain_count, 2);
+	assert_string_equal(genesis.chains[0].name, "tokyo");
+	assert_int_equal(genesis.chains[0].number, 0);
+	assert_string_equal(genesis.chains[1].name, "side");
+	assert_int_equal(genesis.chains[1].number, 1);
 	assert_int_equal(genesis.pow.interval_ms, 10000);
 	assert_int_equal(genesis.pow.bits, 0x1d00ffff);
 	assert_int_equal(genesis.pow.retarget, POW_RETARGET_WINDOW);
@@ -274,7 +282,7 @@ static const struct {
 		"ports/haneda/pads/C: a pad"},
 	{"quota = 7", "limit = 7", "operators/alice/limit: expected"},
 	{"key = $7", "key = $7\n        quota = 5", "observers/eve/quota"},
-	/* wrong settings for proof of work */
+	/* wrong numbers of Byzantine nodes */
 	{"max-faulty = 0", "max-faulty = 1",
 		"perch/max-faulty: 1 needs at least 4 voters"},
 	{"max-faulty = 0", "max-faulty = some", "perch/max-faulty: expected"},
@@ -282,6 +290,18 @@ static const struct {
 	{"max-faulty = 0", "liars = 1",
 		"perch/liars: expected name, time, observers (anyone or "
 		"enrolled), max-faulty (0 to 5)"},
+	/* wrong chains */
+	{"tokyo = raft", "tokyo = coin", "chains/tokyo: expected the chain's"},
+	{"tokyo = raft", "tokyo", "chains/tokyo: expected the chain's"},
+	{"tokyo = raft", "raft = raft", "chains/raft: a chain keeps its name"},
+	{"tokyo = raft", "a23456789012345678901234567890123 = raft",
+		"a name is"},
+	{"tokyo = raft", "tokyo = bft", "chains/side: expected one chain"},
+	{"side = pow", "side = raft", "chains/side: expected one chain"},
+	{"side = pow", "side = pow\n    third = pow",
+		"chains/third: expected one chain"},
+	{"side = pow", "tokyo = pow", "tokyo"},
+	/* wrong settings for proof of work */
 	{"interval = 10s", "interval = 0s", "pow/interval: it must not"},
 	{"interval = 10s", "pause = 10s", "pow/pause: expected interval"},
 	{"half-life = 1h", "half-life = long", "pow/half-life: a duration"},
@@ -355,16 +375,19 @@ TEST(every_mistake_is_named)
 	}
 }
 
-TEST(without_proof_of_work)
+TEST(without_chains_and_proof_of_work)
 {
 	char pattern[TEXT_MAX];
 	char why[GENESIS_WHY] = "";
-	const char *at = strstr(good, "pow\n");
+	const char *at = strstr(good, "chains\n");
 	const char *end = strstr(good, "authority\n");
 
 	snprintf(pattern, sizeof(pattern), "%.*s%s", (int)(at - good), good,
 		end);
 	assert_int_equal(load_pattern(pattern, why), ERR_OK);
+	assert_int_equal(genesis.chain_count, 1);
+	assert_string_equal(genesis.chains[0].name, "main");
+	assert_int_equal(genesis.chains[0].number, 0);
 	assert_int_equal(genesis.pow.interval_ms, POW_INTERVAL_MS_DEFAULT);
 	assert_int_equal(genesis.pow.bits, POW_BITS_DEFAULT);
 	assert_int_equal(genesis.pow.retarget, POW_RETARGET_ASERT);

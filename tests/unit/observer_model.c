@@ -265,7 +265,7 @@ TEST(most_nodes_decide_which_engine_it_is)
 	report_bft(0, 1200);
 	assert_int_equal(model.engines[0].now, CHAIN_BFT);
 	assert_int_equal(model.happening_count, 4);
-	assert_string_equal(happening_text(text, &model.happenings[3]),
+	assert_string_equal(happening_text(text, &model, &model.happenings[3]),
 		"bft makes the blocks from 1201 on");
 }
 

@@ -35,6 +35,7 @@ static void setup(void)
 	memset(&model, 0, sizeof(model));
 	memset(&frame, 0, sizeof(frame));
 	memcpy(model.network, "demo", 5);
+	memcpy(model.chain_names[0], "main", 5);
 	model.first_height = 1;
 
 	for (size_t i = 0; i < 5; i++) {
@@ -322,7 +323,7 @@ TEST(important_events_stay)
 		model_note(&model, NOW, false, "note %d", i);
 
 	draw(NOW);
-	line_with("16:40:00 raft: fork at 21, the_blue_sky has 55555 "
+	line_with("16:40:00 main: fork at 21, the_blue_sky has 55555 "
 		  "beside 15151");
 	line_with("16:40:00 the_blue_sky is leader of term 4");
 	line_with("note 99");

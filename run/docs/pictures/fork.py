@@ -45,7 +45,7 @@ class Recorder:
         self.port, self.reserved = reserve_ports()
         self.web = subprocess.Popen([
             os.path.join(BIN, "perch-web"), "--genesis", base + "/genesis.zpl",
-            "--chain", "pow", "--listen", "127.0.0.1:%d" % self.port])
+            "--listen", "127.0.0.1:%d" % self.port])
         self.seen = {}  # hash -> (time, height, hash of the parent)
         self.by = {}    # hash -> miner
         self.chains = {}  # miner -> its blocks, by height

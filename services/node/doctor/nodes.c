@@ -365,7 +365,6 @@ bool doctor_open_client(struct diagnosis *diagnosis, char why[PERCH_WHY_MAX])
 		.network = &network,
 		/* An Ed25519 secret key begins with its seed (libsodium). */
 		.seed = diagnosis->self.secret,
-		.chain = diagnosis->config->chains[0],
 		.links_max = PERCH_NODES_MAX,
 	};
 

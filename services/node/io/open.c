@@ -295,8 +295,8 @@ static enum err replay(struct io *io, bool *repaired, char why[300])
 		if (err == ERR_NETWORK)
 			snprintf(why, 300,
 				"the log in %s is of another network or "
-				"engine; use the one that wrote it, or another "
-				"directory",
+				"chain; use the genesis that wrote it, or "
+				"another directory",
 				io->config.directory);
 
 		*repaired = cut_unchecked(io, height, err, why);

@@ -16,6 +16,7 @@
 #include "monitor/replay_cache.h"
 #include "service/log.h"
 #include "service/options.h"
+#include "config/engine_names.h"
 
 enum {
 	CHECK_MS = 2000,
@@ -139,7 +140,7 @@ static void log_dropped(const struct io *io, struct engine_plan plan)
 		"after block %llu, %s should have made the blocks, but %s. The "
 		"present engine goes on. Fix that, and run perch-wallet "
 		"set-engine again",
-		(unsigned long long)plan.height, chain_name(plan.engine), why);
+		(unsigned long long)plan.height, engine_name(plan.engine), why);
 }
 
 /* Log a change of the engine, or that a planned one did not take place. */
@@ -151,7 +152,7 @@ static void log_engine(struct io *io)
 	io->reports.plan = state_engine_plan(state);
 	if (epoch.since != io->reports.epoch.since)
 		log_info("engine", "%s makes the blocks from %llu on",
-			chain_name(epoch.engine),
+			engine_name(epoch.engine),
 			(unsigned long long)epoch.since + 1);
 	else if (before.height != 0 && before.height != epoch.since &&
 		 io->reports.plan.height == 0 &&

@@ -9,6 +9,7 @@
 
 #include "client/host.h"
 #include "ledger/block.h"
+#include "config/engine_names.h"
 
 static const struct setting own[] = {
 	{"at", "HEIGHT",
@@ -20,10 +21,8 @@ static const struct setting own[] = {
 static unsigned read_engine(const struct wallet *wallet)
 {
 	const char *name = wallet->options.args[0];
-	unsigned engine = 0;
+	unsigned engine = engine_number(name);
 
-	while (engine < CHAINS && strcmp(name, chain_name(engine)) != 0)
-		engine++;
 	if (engine == CHAIN_POW)
 		wallet_refuse(wallet, "ENGINE",
 			"pow takes no part in changes of the engine; use raft, "
@@ -44,7 +43,7 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 		snprintf(text, sizeof(text),
 			wallet_localize(wallet, "no change is planned any "
 						"more; the engine %s goes on"),
-			chain_name(engine));
+			engine_name(engine));
 		return;
 	}
 	snprintf(text, sizeof(text),
@@ -52,7 +51,7 @@ static void announce(struct wallet *wallet, unsigned engine, uint64_t height)
 			"after block %" PRIu64 ", the engine %s makes the "
 			"blocks if every node can run it; "
 			"`perch-observer --status` shows whether it does"),
-		height, chain_name(engine));
+		height, engine_name(engine));
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)

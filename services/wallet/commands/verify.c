@@ -97,7 +97,8 @@ static int run_command(struct wallet *wallet)
 		fprintf(stderr, "%s: %s\n", wallet->program, why);
 		return EXIT_USAGE;
 	}
-	perch_members_read(&network, options_chain(&wallet->options));
+	wallet_select_chain(wallet, &network);
+	perch_members_read(&network);
 	size_t size = read_file(wallet, wallet->options.args[0], bytes);
 	if (is_utf16(view_of(bytes, size)))
 		wallet_refuse(wallet, wallet->options.args[0], WALLET_UTF16);

@@ -134,7 +134,8 @@ static void print_steps(
 		json_text(&json, "id", hex);
 		json_text(&json, "status", perch_status_name(status));
 		json_text(&json, "code", code);
-		json_text(&json, "chain", chain_name(hint->chain));
+		json_text(&json, "chain",
+			perch_chain_name(wallet->network, hint->chain));
 		wallet_json_print(&json);
 	}
 }
@@ -190,7 +191,7 @@ static int run_command(struct wallet *wallet)
 	for (;;) {
 		perch_next(wallet->client, &event, -1);
 		if (steps && event.type == PERCH_EVENT_HINT_TX &&
-			event.tx_hint->chain == options_chain(&wallet->options))
+			event.tx_hint->chain == wallet->network->chain)
 			print_steps(wallet, event.tx_hint);
 		if (steps && event.type == PERCH_EVENT_NODE &&
 			event.node == (int)node &&

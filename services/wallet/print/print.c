@@ -206,7 +206,8 @@ static int print_json(const struct wallet *wallet, const struct result *result)
 		json_number(&json, "valid_until", result->valid_until);
 	if (tx_status != NULL) {
 		json_bool(&json, "proved", tx_status->proved);
-		json_text(&json, "chain", chain_name(tx_status->chain));
+		json_text(&json, "chain",
+			perch_chain_name(wallet->network, tx_status->chain));
 	}
 	wallet_json_print(&json);
 	return result->exit_code;

@@ -35,12 +35,22 @@ extern "C" {
 
 /* ---- files: a network's genesis, a wallet's key ---- */
 
+/* A chain, as the genesis names it. Most networks have only one. */
+enum { PERCH_CHAINS_MAX = 2 };
+struct perch_chain {
+	char name[PERCH_NAME_MAX + 1];
+	unsigned number; /* messages and events carry this */
+};
+
 /* A network and its nodes: the genesis plus all changes that are known. */
 struct perch_network {
 	struct perch_hash id; /* hash of the genesis */
 	char name[PERCH_NAME_MAX + 1];
 	char genesis[PERCH_PATH_MAX]; /* path of the genesis file, or empty */
 	bool observers_anyone;        /* any key may read, enrolled or not */
+	size_t chain_count;
+	struct perch_chain chains[PERCH_CHAINS_MAX];
+	unsigned chain;   /* number of the chain that a client uses */
 	uint64_t changed; /* height of the last known change of nodes, or 0 */
 	bool settled;     /* nodes confirmed that no later change exists */
 	char unkept[PERCH_WHY_MAX]; /* empty, or why changes were not saved */
@@ -58,10 +68,17 @@ struct perch_network {
 /* Read a genesis file. `why`: PERCH_WHY_MAX bytes to explain an error. */
 enum perch_err perch_genesis_read(
 	const char *path, struct perch_network *out, char *why);
+/* Use the chain with this name, or with NULL the first one, as after
+ * perch_genesis_read. PERCH_ERR_CHAIN: the genesis has no such chain. */
+enum perch_err perch_chain_select(
+	struct perch_network *network, const char *name, char *why);
+/* Return the name of the chain with this number, or "unknown". */
+const char *perch_chain_name(
+	const struct perch_network *network, unsigned number);
 /* Apply the changes of nodes that clients have stored, with proofs, in
  * GENESIS.members. Only checks without a client (perch/clearance.h) need this.
  */
-void perch_members_read(struct perch_network *network, unsigned chain);
+void perch_members_read(struct perch_network *network);
 /* Read a key file. passphrase: NULL if none. PERCH_ERR_PASSPHRASE: missing or
  * wrong. PERCH_ERR_MODE: other users can read the file. */
 enum perch_err perch_key_read(
@@ -79,7 +96,6 @@ struct perch_config {
 	const struct perch_network *network; /* needed; perch_open copies it */
 	const struct perch_node *evaluator;  /* NULL: no evaluator is used */
 	const uint8_t *seed;   /* 32 bytes; NULL: a temporary random key */
-	unsigned chain;        /* engine: 0 raft, 1 pow, 2 bft, 3 etcd */
 	unsigned requests_max; /* limit of open requests, <= 32768; 0: 1024 */
 	unsigned links_max;    /* nodes to keep connected; 0 means 3 */
 	int64_t timeout_ms;    /* time limit of a request; 0 means 10 s */
