@@ -163,14 +163,16 @@ IMPURE = [
 CLEAN = ("extern const char *const g[]; const char *const g[] = {\"a\"};"
          "const char *f(int i) { return g[i]; }")
 PO = repo.read(repo.ROOT, translations.PO)
+# The copy lacks most C files, but it has the source of this text.
+GRANTED = 'msgid "granted"\n'
 NAMES = 'msgstr "。近い名前: %s"'
 if translations.IS_INSTALLED:
     PLANTED += [(translations, *row) for row in (
         (C, c('char *x = "予約";\n'), "Japanese in C"),
         (C, c('char *x = N_("planted");\n'), 'missing: "planted"'),
         (translations.PO, PO + '\nmsgid "x"\nmsgstr "y"\n', "obsolete"),
-        (translations.PO, PO.replace("#, c-format", "#, fuzzy", 1), "fuzzy"),
-        (translations.PO, PO.replace(NAMES, 'msgstr ""'), "not translated"),
+        (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),
+        (translations.PO, PO.replace('"承認されました"', '""'), "not translated"),
         (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
         (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"))]
 
