@@ -125,6 +125,20 @@ def processes(directory):
     return found
 
 
+def wrap_programs(directory, first_lines):
+    """Fill a directory for PERCH_BIN. Each program that first_lines names runs
+    this line of sh before it starts."""
+    for name in os.listdir(BIN):
+        path = os.path.join(directory, name)
+        if name not in first_lines:
+            os.symlink(os.path.join(BIN, name), path)
+            continue
+        with open(path, "w") as file:
+            file.write('#!/bin/sh\n%s\nexec "%s/%s" "$@"\n' % (
+                first_lines[name], BIN, name))
+        os.chmod(path, 0o755)
+
+
 def has_ended(pid):
     """True if a killed process has closed its files. It loses its arguments
     before that, and its main thread can end while another waits for the disk.

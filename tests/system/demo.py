@@ -134,6 +134,43 @@ def goes_on():
         c.wait_agreement()
 
 
+def spares_others():
+    """A demo in the directory of a running cluster leaves that alone. No signal
+    goes to a process that has got the id of a node."""
+    with Cluster(nodes=1) as c:
+        running = processes(c.dir)
+        code, _, err = run(SCRIPT, "--dir", c.dir)
+        expect(code == 1 and "is up already" in err, err)
+        expect(processes(c.dir) == running, processes(c.dir))
+
+        c.script("down")
+        c.start("other", "tail", "-f", c.conf(NAMES[0]))
+        other = c.processes["other"]
+        with open(os.path.join(c.dir, "pids", NAMES[0]), "w") as file:
+            print(other.pid, file=file)
+        c.script("kill", NAMES[0])
+        expect(other.poll() is None, "another process was killed")
+
+
+def paths_with_spaces():
+    """The launcher runs from any path, and writes nothing beside itself."""
+    with Cluster(nodes=1) as c:
+        c.script("down")
+        copy = os.path.join(c.base, "Ann's checkout", "run")
+        shutil.copytree(SCRIPT.removesuffix(".sh"), copy + "/cluster",
+                        ignore=shutil.ignore_patterns("__pycache__"))
+        script = shutil.copy(SCRIPT, copy)
+        before = list(os.walk(copy))
+
+        c.dir = os.path.join(c.base, "Ann's cluster")
+        code, out, err = run(script, "up", *c.options, "--dir", c.dir,
+                             env={**os.environ, "PERCH_BIN": BIN})
+        expect(code == 0, out + err)
+        code, out, err = run(os.path.join(c.dir, "control"), "down")
+        expect(code == 0 and not processes(c.dir), out + err)
+        expect(list(os.walk(copy)) == before, list(os.walk(copy)))
+
+
 class Lesson:
     """Runs the script without --dir, as in a classroom. The programs have a
     directory of their own here, so this cluster is the only one that
@@ -194,4 +231,5 @@ def lesson():
 
 
 if __name__ == "__main__":
-    main(in_a_terminal, without_a_terminal, stops_on_sigterm, goes_on, lesson)
+    main(in_a_terminal, without_a_terminal, stops_on_sigterm, goes_on,
+         spares_others, paths_with_spaces, lesson)

@@ -19,6 +19,7 @@ import urllib.request
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SCRIPT, Cluster, expect, main  # noqa: E402
 from cluster import processes, run, reserve_ports, until  # noqa: E402
+from cluster import wrap_programs  # noqa: E402
 
 NODE = os.path.join(BIN, "perch-node")
 WALLET = os.path.join(BIN, "perch-wallet")
@@ -146,8 +147,7 @@ def scripts():
     unbuilt = {"PERCH_BIN": nothing, "PERCH_BUILD": nothing}
     for script in sorted(os.listdir(os.path.dirname(SCRIPT))):
         path = os.path.join(os.path.dirname(SCRIPT), script)
-        if (os.path.isfile(path) and os.access(path, os.X_OK) and
-                script not in ("docks.sh", "files.sh", "status.sh", "wires.sh")):
+        if os.path.isfile(path) and os.access(path, os.X_OK):
             check(0, [script.split(".")[0]], [path, "--help"], unbuilt)
             check(2, ["usage" if script != "cluster.sh" else "--help"],
                   [path, "--nonsense"], unbuilt)
@@ -513,21 +513,12 @@ def interrupted(second):
     with the engine that it was made with. Then its page answers at once."""
     slow = second + "-bin"  # with a `status` that never ends, and a slow start
     os.mkdir(slow)
-    for name in os.listdir(BIN):
-        os.symlink(os.path.join(BIN, name), os.path.join(slow, name))
-    os.remove(os.path.join(slow, "perch-wallet"))
-    write(os.path.join(slow, "perch-wallet"), "#!/bin/sh\n"
-          "[ $1 != status ] || exec sleep 60\nexec %s \"$@\"\n" % WALLET)
-    write(os.path.join(slow, "perl"), "#!/bin/sh\n"
-          "case $* in *evaluator*) sleep 1 ;; esac\nexec %s \"$@\"\n" %
-          shutil.which("perl"))
-    for name in ("perch-wallet", "perl"):
-        os.chmod(os.path.join(slow, name), 0o755)
+    wrap_programs(slow, {"perch-wallet": "[ $1 != status ] || exec sleep 60",
+                         "perch-evaluator": "sleep 1"})
     base, ports_name = reserve_ports()
     with subprocess.Popen([SCRIPT, "up", "--nodes", "2", "--dir", second,
                            "--engine", "compare", "--port-base", str(base)],
-                          env={**os.environ, "PERCH_BIN": slow, "PATH":
-                               slow + ":" + os.environ["PATH"]}, text=True,
+                          env={**os.environ, "PERCH_BIN": slow}, text=True,
                           stderr=subprocess.PIPE,
                           start_new_session=True) as begun:
         until(lambda: processes(second + "/conf/evaluator"), 30, "the last one")

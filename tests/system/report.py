@@ -19,7 +19,7 @@ sys.path.insert(0, sys.path[0] + "/../support")
 sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "..", "run", "compare"))
 from cluster import ROOT, expect, main, processes  # noqa: E402
-from cluster import run, until  # noqa: E402
+from cluster import run, until, wrap_programs  # noqa: E402
 import figures  # noqa: E402
 
 NODES = 4
@@ -173,14 +173,11 @@ def interrupted():
         base = tempfile.mkdtemp(prefix="perch-test-")
         slow = tempfile.mkdtemp(prefix="perch-test-")
         try:
-            with open(os.path.join(slow, "perl"), "w") as file:
-                file.write("#!/bin/sh\n>%s/begun\nsleep 0.5\n"
-                           'exec /usr/bin/perl "$@"\n' % slow)
-            os.chmod(file.name, 0o700)
+            wrap_programs(slow, {"perch-node": '[ $1 = init ] || '
+                                 '{ >%s/begun; sleep 0.5; }' % slow})
             with subprocess.Popen(
                     [SCRIPT, "--out", os.path.join(base, "out")], text=True,
-                    env={**os.environ, "TMPDIR": base,
-                         "PATH": slow + ":" + os.environ["PATH"]},
+                    env={**os.environ, "TMPDIR": base, "PERCH_BIN": slow},
                     start_new_session=True, stderr=subprocess.PIPE) as begun:
                 until(lambda: os.path.exists(slow + "/begun"), 60, "a node")
                 kill(begun.pid, signal_number)

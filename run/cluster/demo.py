@@ -1,0 +1,85 @@
+"""run/cluster/demo.py -- run/cluster.sh without a command: builds Perch, starts
+a cluster with everything that can be watched, and shows it until Ctrl-C."""
+import contextlib
+import os
+import shutil
+import signal
+import tempfile
+from pathlib import Path
+
+import processes
+import signals
+from console import Failure, say
+from layout import Cluster, load, locked
+from lookup import observer
+from options import Options
+from programs import spawn
+from up import build, prepare, print_next_steps, start_all
+
+
+def temporary_directory() -> str:
+    parent = os.environ.get("TMPDIR") or "/tmp"
+    try:
+        return tempfile.mkdtemp(prefix="perch-demo-", dir=parent)
+    except OSError as error:
+        raise Failure(f"no temporary directory in {parent}: {error.strerror}; "
+                      "set TMPDIR, or use --dir") from None
+
+
+def add_defaults(options: Options) -> None:
+    """Turn on what a demo has and `up` has not."""
+    existing = load(Path(options.dir), options)
+    engine = existing.engine if existing else options.engine or "raft"
+    options.chaos = options.web = True
+    if options.traffic is None:
+        options.traffic = 2
+    if engine in ("raft", "bft", "etcd"):
+        options.controllers = options.controllers or "sim"
+    options.faults = options.faults or "goaround=200,lost=100,overstay=50"
+
+
+def watch(cluster: Cluster, seconds: int | None) -> None:
+    """Run the observer until it ends, or a signal comes. Meanwhile, collect the
+    processes that other commands stop, so that none stays a zombie."""
+    view = spawn([*observer(cluster), "--directory", cluster.dir,
+                  *(["--seconds", str(seconds)] if seconds else [])])
+    try:
+        while (ended := os.waitpid(-1, os.WNOHANG)[0]) != view:
+            if not ended:
+                signals.await_child()
+    except signals.Interrupted:
+        os.kill(view, signal.SIGTERM)
+        os.waitpid(view, 0)
+        raise
+    signals.check()
+
+
+def finish(cluster: Cluster) -> None:
+    """Stop everything. Let a restart that runs now end first, to stop what it
+    starts; but stop also without the lock."""
+    say("stop: everything")
+    signals.ignore()
+    with contextlib.ExitStack() as lock:
+        with contextlib.suppress(Failure):
+            lock.enter_context(locked(cluster.dir, processes.STOP_S))
+        processes.stop(cluster, cluster.everyone())
+
+
+def demo(options: Options) -> int:
+    signals.hold()
+    with contextlib.ExitStack() as cleanup:
+        if not options.dir:
+            options.dir = temporary_directory()
+            cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
+        build()
+        add_defaults(options)
+
+        with contextlib.ExitStack() as locks:
+            cluster = prepare(options, locks)
+            cleanup.callback(finish, cluster)
+            start_all(cluster)
+
+        say(f"ready: in {cluster.dir}; Ctrl-C stops everything")
+        print_next_steps(cluster, options)
+        watch(cluster, options.seconds)
+    return 0

@@ -1,0 +1,141 @@
+"""run/cluster/genesis.py -- makes a new cluster: keys, the genesis, the nodes'
+data, and cluster.json, which describes the cluster to scripts."""
+import hashlib
+import json
+import time
+
+from console import Failure
+from layout import OPERATORS, PADS, Cluster, read, write
+from options import Options
+from programs import BIN, capture, json_object, run
+
+# Latitude and longitude of each port
+POSITIONS = {"haneda": ("35.5494", "139.7798"),
+             "kansai": ("34.4347", "135.2440"),
+             "naha": ("26.1958", "127.6460")}
+
+
+def make_key(cluster: Cluster, name: str) -> None:
+    """Create a key unless it exists."""
+    path = cluster.key(name)
+    if not path.is_file():
+        code, _ = capture([BIN / "perch-wallet", "key", "new", "--out", path])
+        if code != 0:
+            raise Failure(f"no key for {name}")
+
+
+def public_key(cluster: Cluster, name: str) -> str:
+    """Return a public key, 64 hex digits."""
+    for line in read(cluster.key(name)).splitlines():
+        if line.startswith("public "):
+            return line.removeprefix("public ").strip()
+    raise Failure(f"{cluster.key(name)} holds no key; restore it, or use "
+                  "another --dir")
+
+
+def curve_key(cluster: Cluster, name: str) -> str:
+    """Return the CURVE key that is derived from a public key."""
+    _, output = capture([BIN / "perch-wallet", "key", "show", "--key",
+                         cluster.key(name), "--json"])
+    if curve := json_object(output).get("curve"):
+        return curve
+    raise Failure(f"no key for {name}")
+
+
+def address(port: int) -> str:
+    return f"tcp://127.0.0.1:{port}"
+
+
+def chains(cluster: Cluster) -> dict[str, str]:
+    """Return the first engine of each chain."""
+    if cluster.engine == "compare":
+        return {"main": "raft", "side": "pow"}
+    return {"main": cluster.engine}
+
+
+def zpl(tree: dict, depth: int = 0) -> list[str]:
+    """Return the lines of nested sections in the genesis' format."""
+    lines = []
+    for name, value in tree.items():
+        if isinstance(value, dict):
+            lines += ["    " * depth + name, *zpl(value, depth + 1)]
+        else:
+            lines.append("    " * depth + f"{name} = {value}")
+    return lines
+
+
+def genesis(cluster: Cluster, options: Options) -> dict:
+    """Return the sections of the genesis."""
+    def key(name: str) -> dict:
+        return {"key": public_key(cluster, name)}
+
+    def node(name: str) -> dict:
+        request, publish, peer = (f'"{address(port)}"'
+                                  for port in cluster.node_ports(name))
+        return {**key(name), "request": request, "publish": publish,
+                "peer": peer}
+
+    def port(name: str) -> dict:
+        latitude, longitude = POSITIONS[name]
+        return {"controller": public_key(cluster, name), "latitude": latitude,
+                "longitude": longitude, "pads": {pad: {} for pad in PADS[name]}}
+
+    mining = {"pow": {"interval": options.interval, "bits": options.bits}}
+    return {
+        "perch": {"name": "demo",
+                  "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+                  "observers": "anyone",
+                  "max-faulty": options.max_faulty},
+        "chains": chains(cluster),
+        **(mining if "pow" in chains(cluster).values() else {}),
+        "authority": {"authority": key("authority")},
+        "nodes": {name: node(name) for name in cluster.nodes},
+        "ports": {name: port(name) for name in PADS},
+        "operators": {"alice": {**key("alice"), "quota": 100000},
+                      "bob": {**key("bob"), "quota": 100000, "tier": 3}},
+        "observers": {"evaluator": key("evaluator")},
+    }
+
+
+def description(cluster: Cluster) -> dict:
+    """Return the content of cluster.json."""
+    def node(name: str) -> dict:
+        request, publish, _ = map(address, cluster.node_ports(name))
+        return {"name": name, "key": public_key(cluster, name),
+                "request": request, "publish": publish,
+                "curve": curve_key(cluster, name)}
+
+    network = hashlib.blake2b(cluster.genesis.read_bytes(), digest_size=32)
+    return {
+        "network": network.hexdigest(),
+        "engine": chains(cluster)["main"],
+        "nodes": [node(name) for name in cluster.nodes],
+        "evaluator": {"key": public_key(cluster, "evaluator"),
+                      "request": address(cluster.evaluator_port)},
+        "ports": [{"name": name, "pads": pads,
+                   "controller": public_key(cluster, name)}
+                  for name, pads in PADS.items()],
+        "wallets": OPERATORS,
+        "genesis": str(cluster.genesis),
+    }
+
+
+def make_cluster(cluster: Cluster, options: Options) -> None:
+    """Write all files of a new cluster, but for the settings."""
+    for folder in ("keys", "conf", "data", "wallets", "logs", "pids"):
+        (cluster.dir / folder).mkdir(exist_ok=True)
+    (cluster.dir / "keys").chmod(0o700)
+    for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *PADS):
+        make_key(cluster, name)
+
+    write(cluster.genesis,
+          "#   The network of this cluster; its hash is the network id.",
+          *zpl(genesis(cluster, options)))
+    for name in cluster.nodes:
+        if not run([BIN / "perch-node", "init", "--genesis", cluster.genesis,
+                    "--key", cluster.key(name), "--data", cluster.data(name)]):
+            raise Failure(f"no directory for {name}")
+
+    write(cluster.dir / "cluster.json",
+          json.dumps(description(cluster), indent=1, ensure_ascii=False))
+    cluster.mark()

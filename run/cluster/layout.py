@@ -1,0 +1,165 @@
+"""run/cluster/layout.py -- the parts of a cluster: their names, their files in
+the cluster's directory, and their TCP ports."""
+import contextlib
+import fcntl
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+from console import Failure
+from options import ENGINES, Options
+from signals import attempts
+
+NODE_NAMES = ("the_leader_node", "the_blue_sky", "white_noise",
+              "yellow_submarine", "green_planet")
+OPERATORS = ("alice", "bob")
+PILOTS = ("pilot_alice", "pilot_bob")
+# The drone ports, and their pads. A port's controller has the port's name.
+PADS = {"haneda": ("A", "B"), "kansai": ("A", "B", "C"), "naha": ("A",)}
+# Each of these processes belongs to a cluster if it has settings there.
+SERVICES = ("airway", "web", "traffic", *PILOTS, *PADS, "docks", "broker",
+            "evaluator")
+MARK = "cluster.made"  # a directory without this file has no cluster
+
+
+class Cluster:
+    """A cluster's directory, and the facts that never change in it."""
+
+    def __init__(self, directory: Path, size: int, port_base: int,
+                 engine: str) -> None:
+        self.dir = directory
+        self.engine = engine  # the first one; the ledger may have changed it
+        self.nodes = [NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}"
+                      for i in range(size)]
+        self.genesis = directory / "genesis.zpl"
+
+        # Each node has three TCP ports. The relay has the port of the airway,
+        # but at other addresses.
+        self.tcp_ports = range(port_base, port_base + port_count(size))
+        self.evaluator_port, self.airway_port, self.web_port = (
+            self.tcp_ports[-3:])
+        self.relay_port = self.airway_port
+
+    def node_ports(self, name: str) -> range:
+        """Return a node's ports for requests, for publishing and for peers."""
+        first = 3 * self.nodes.index(name)
+        return self.tcp_ports[first:first + 3]
+
+    def server_port(self, folder: str) -> int:
+        """Return the port of etcd or of the broker, from its folder."""
+        path = self.dir / folder / "port"
+        try:
+            return int(path.read_text())
+        except ValueError:
+            raise Failure(f"{path} holds no TCP port; remove it, and run up "
+                          "again") from None
+
+    def conf(self, name: str) -> Path:
+        return self.dir / "conf" / f"{name}.conf"
+
+    def wallet(self, name: str) -> Path:
+        return self.dir / "wallets" / f"{name}.conf"
+
+    def key(self, name: str) -> Path:
+        return self.dir / "keys" / f"{name}.key"
+
+    def data(self, name: str) -> Path:
+        return self.dir / "data" / name
+
+    def log(self, name: str) -> Path:
+        return self.dir / "logs" / f"{name}.log"
+
+    def pid_file(self, name: str) -> Path:
+        return self.dir / "pids" / name
+
+    def has_folder(self, name: str) -> bool:
+        return (self.dir / name).is_dir()
+
+    def everyone(self) -> list[str]:
+        """Return the names of all processes, in the order in which they are
+        stopped."""
+        return [*(name for name in SERVICES if self.conf(name).is_file()),
+                *self.nodes, *filter(self.has_folder, ("etcd", "relay"))]
+
+    def mark(self) -> None:
+        """Record the facts for load(). This completes a new cluster."""
+        write(self.dir / MARK,
+              f"{len(self.nodes)} {self.tcp_ports[0]} {self.engine}")
+
+
+def port_count(size: int) -> int:
+    """Return the number of TCP ports of a cluster with `size` nodes."""
+    return 3 * size + 3
+
+
+def load(directory: Path, options: Options) -> Cluster | None:
+    """Return the cluster in a directory, if there is one. Fail if --nodes or
+    --port-base contradict it."""
+    path = directory / MARK
+    if not os.path.isfile(path):
+        return None
+    match read(path).split():
+        case [size, base, engine] if (size.isdecimal() and base.isdecimal()
+                                      and engine in ENGINES):
+            cluster = Cluster(directory, int(size), int(base), engine)
+        case _:
+            raise Failure(f"{path} is damaged, or from another release; use "
+                          "another --dir")
+
+    if (options.nodes not in (None, int(size))
+            or options.port_base not in (None, int(base))):
+        raise Failure(f"{directory} holds a cluster of {size} nodes on ports "
+                      f"from {base}, which are part of its network; use "
+                      "another --dir, or leave --nodes and --port-base out")
+    return cluster
+
+
+def read(path: Path) -> str:
+    """Return the text of a file, or nothing if there is no such file."""
+    try:
+        return os.fsdecode(path.read_bytes())
+    except FileNotFoundError:
+        return ""
+
+
+def write(path: Path, *lines: str, mode: int = 0o666) -> None:
+    """Write a text file. The mode applies if the file is new."""
+    with open(path, "wb",
+              opener=lambda name, flags: os.open(name, flags, mode)) as file:
+        file.write(os.fsencode("".join(line + "\n" for line in lines)))
+
+
+@contextlib.contextmanager
+def writing(directory: Path) -> Iterator[None]:
+    """Explain an error of the file system in a cluster's directory."""
+    try:
+        yield
+    except OSError as error:
+        cause = ": ".join(map(str, filter(None, (error.filename,
+                                                 error.strerror))))
+        raise Failure(f"cannot write everything to {directory}; is the disk "
+                      f"full? ({cause})") from None
+
+
+def try_lock(descriptor: int, seconds: float) -> bool:
+    """Lock an open file until it is closed. Return False after `seconds`."""
+    for _ in attempts(seconds):
+        with contextlib.suppress(BlockingIOError):
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            return True
+    return False
+
+
+@contextlib.contextmanager
+def locked(directory: Path, seconds: float = 60) -> Iterator[None]:
+    """Let one launcher at a time change a cluster."""
+    try:
+        file = open(directory / "lock", "wb")
+    except OSError:
+        raise Failure(f"cannot write {directory}/lock; whose is this "
+                      "directory?") from None
+    with file:
+        if not try_lock(file.fileno(), seconds):
+            raise Failure(f"another run/cluster.sh works in {directory}; wait "
+                          "for it")
+        yield

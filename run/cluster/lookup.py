@@ -1,0 +1,74 @@
+"""run/cluster/lookup.py -- finds the cluster that a command means, and asks its
+nodes for their state."""
+import os
+from pathlib import Path
+
+from console import Failure, UsageError
+from layout import MARK, Cluster, load
+from options import Options
+from processes import STOP_S, proc
+from programs import BIN, Command, ask
+from signals import attempts
+
+LEADERLESS_ROLES = ("miner", "voter")  # those of pow and bft
+
+
+def running_clusters() -> list[str]:
+    """Return the directories of all clusters that run the programs in BIN, and
+    that this user may change."""
+    found: set[str] = set()
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        program, *arguments = proc(int(pid), "cmdline").split("\0")
+        if program.startswith(f"{BIN}/perch-"):
+            found.update(path.rpartition("/conf/")[0]
+                         for path in arguments if path.endswith(".conf"))
+    return sorted(directory for directory in found
+                  if directory and os.access(f"{directory}/{MARK}", os.W_OK))
+
+
+def only_running_cluster() -> str:
+    found = running_clusters()
+    if not found:
+        raise Failure("no cluster runs; start one with run/cluster.sh, or name "
+                      "a stopped one with --dir DIR")
+    if len(found) > 1:
+        choices = " or ".join(f"--dir {directory}" for directory in found)
+        raise UsageError(f"{len(found)} clusters run; add {choices}")
+    return found[0]
+
+
+def open_cluster(directory: Path, options: Options) -> Cluster:
+    if cluster := load(directory, options):
+        return cluster
+    raise Failure(f"{directory} is no cluster's; run/cluster.sh up --dir "
+                  f"{directory}")
+
+
+def find_cluster(options: Options) -> Cluster:
+    """Return the cluster of --dir, or else the only one that runs."""
+    directory = os.path.realpath(options.dir or only_running_cluster())
+    return open_cluster(Path(directory), options)
+
+
+def observer(cluster: Cluster) -> Command:
+    return [BIN / "perch-observer", "--config", cluster.conf("observer")]
+
+
+def answering_nodes(cluster: Cluster) -> list[dict]:
+    """Return the observer's report of each node that answers."""
+    report = ask([*observer(cluster), "--status"])
+    return [node for node in report.get("nodes", []) if node["up"]]
+
+
+def find_leader(cluster: Cluster) -> str:
+    """Return the name of the leader. Wait while there is none, or while an old
+    one does not know yet that it was replaced."""
+    for _ in attempts(STOP_S, pause=0.1):
+        nodes = answering_nodes(cluster)
+        if any(node["role"] in LEADERLESS_ROLES for node in nodes):
+            raise UsageError("with this engine, no node leads; name one: "
+                             + " ".join(cluster.nodes))
+        leaders = [node["name"] for node in nodes if node["role"] == "leader"]
+        if len(leaders) == 1:
+            return leaders[0]
+    raise Failure("no node leads; run/cluster.sh status has the reason")

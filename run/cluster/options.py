@@ -1,0 +1,164 @@
+"""run/cluster/options.py -- reads and checks the command line."""
+import re
+from collections.abc import Callable
+
+import console
+from console import UsageError
+
+ENGINES = ("raft", "pow", "bft", "etcd", "compare")
+
+
+class Options:
+    """The command line. None means that the default depends on the command, or
+    on the cluster that the directory holds already."""
+    command: str = "demo"
+    words: list[str]  # the words after the command
+
+    dir: str = ""
+    nodes: int | None = None
+    max_faulty: int = 0
+    engine: str | None = None
+    etcd: str = ""
+    topology: str = "star"
+    port_base: int | None = None
+    traffic: int | None = None
+    seconds: int | None = None
+    mine: str = "always"
+    miners: int = 1
+    interval: str = "2s"
+    bits: str = "1e010000"
+    controllers: str = ""
+    speed: int = 20
+    faults: str = ""
+    neighbours: int | None = None
+    seed: int | None = None
+
+    json: bool = False
+    airway: bool = False
+    chaos: bool = False
+    web: bool = False
+
+
+# A reader gets an option's name and text. It returns the value, or raises
+# UsageError. An empty value leaves the default.
+Reader = Callable[[str, str], int | str]
+
+
+def number(least: int, most: int) -> Callable[[str, str], int]:
+    def read(name: str, text: str) -> int:
+        if not (re.fullmatch("[0-9]{1,5}", text)
+                and least <= int(text) <= most):
+            raise UsageError(f"{name} {text}: a number from {least} to {most} "
+                             "is needed")
+        return int(text)
+    return read
+
+
+def matching(pattern: str, fix: str) -> Reader:
+    def read(name: str, text: str) -> str:
+        if text and not re.fullmatch(pattern, text):
+            raise UsageError(f"{name} {text}: {fix}")
+        return text
+    return read
+
+
+def any_text(_name: str, text: str) -> str:
+    return text
+
+
+def engine(name: str, text: str) -> str:
+    if text == "ordered":
+        return "raft"
+    if text and text not in ENGINES:
+        raise UsageError(f"{name} {text}: there are {', '.join(ENGINES[:-1])} "
+                         f"and {ENGINES[-1]}")
+    return text
+
+
+def topology(name: str, text: str) -> str:
+    if text not in ("", "star", "mesh"):
+        raise UsageError(f"{name}: star or mesh")
+    return text
+
+
+FLAGS = ("--json", "--airway", "--chaos", "--web")
+READERS: dict[str, Reader] = {
+    "--dir": any_text,
+    "--nodes": number(1, 16),
+    "--max-faulty": number(0, 5),
+    "--engine": engine,
+    "--etcd": any_text,
+    "--topology": topology,
+    "--port-base": number(1024, 65535),
+    "--traffic": number(0, 99999),
+    "--seconds": number(1, 99999),
+    "--mine": matching("always|demand|never",
+                       "expected always, demand or never"),
+    "--miners": number(0, 16),
+    "--interval": matching("[1-9][0-9]{0,5}(ms|s|m)",
+                           "expected a time like 500ms"),
+    "--bits": matching("[0-9a-f]{8}", "eight hexadecimal digits are needed"),
+    "--controllers": matching("sim|dji|iso5491|dji,iso5491",
+                              "expected sim, dji, iso5491 or dji,iso5491"),
+    "--speed": number(1, 1000),
+    "--faults": matching("[a-z0-9=,]*", "expected goaround=100,lost=5"),
+    "--neighbours": number(2, 15),
+    "--seed": number(0, 99999),
+}
+
+
+def check_words(options: Options) -> None:
+    """Raise UsageError unless the command exists, and has the right number of
+    words."""
+    command, words = options.command, options.words
+    if command in ("up", "status", "down"):
+        if words:
+            raise UsageError(f"{command} takes no name")
+    elif command in ("kill", "stop", "restart"):
+        if not words:
+            raise UsageError(f"{command} needs a name")
+    elif command == "cut":
+        if not words and not options.neighbours:
+            raise UsageError("cut needs two names")
+        if len(words) == 1 or (len(words) > 2 and words[-1] != "all"):
+            raise UsageError("cut needs two names, or names and all")
+    elif command == "delay":
+        if len(words) != 3:
+            raise UsageError("delay needs two names and milliseconds")
+    elif command == "heal":
+        if words:
+            raise UsageError("heal takes no name: it heals everything")
+    else:
+        raise UsageError(f"no such command: {command}")
+
+
+def parse(arguments: list[str]) -> Options:
+    """Read the command line. Options may stand before and after the words."""
+    options = Options()
+    words = []
+    rest = iter(arguments)
+    for argument in rest:
+        attribute = argument.removeprefix("--").replace("-", "_")
+        if argument in ("--help", "-h"):
+            options.command = "help"
+            return options
+        if argument in FLAGS:
+            setattr(options, attribute, True)
+        elif argument in READERS:
+            text = next(rest, None)
+            if text is None:
+                raise UsageError(f"{argument} needs a value")
+            value = READERS[argument](argument, text)
+            if value != "":
+                setattr(options, attribute, value)
+        elif argument.startswith("-"):
+            raise UsageError(f"no such option: {argument}")
+        else:
+            words.append(argument)
+
+    options.words = words[1:]
+    if words:
+        options.command = words[0]
+        check_words(options)
+    console.quiet = options.json
+    return options

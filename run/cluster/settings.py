@@ -1,0 +1,142 @@
+"""run/cluster/settings.py -- writes the settings of all programs of a cluster.
+
+Each `up` writes them again, from its options. A service without a file in
+DIR/conf is not started.
+"""
+import os
+import shlex
+
+import links
+from airway import write_airway
+from docks import Docks
+from genesis import address, public_key
+from layout import OPERATORS, PADS, PILOTS, SERVICES, Cluster, read, write
+from options import Options
+from programs import BIN, SCRIPT
+from servers import prepare_etcd
+
+
+def setting(cluster: Cluster, name: str, key: str) -> str:
+    """Return a value from the settings of a program, or nothing."""
+    for line in read(cluster.conf(name)).splitlines():
+        if line.startswith(f"{key} = "):
+            return line.removeprefix(f"{key} = ").strip('"')
+    return ""
+
+
+def identity(cluster: Cluster, name: str) -> list[str]:
+    return [f'genesis = "{cluster.genesis}"', f'key = "{cluster.key(name)}"']
+
+
+def client(cluster: Cluster, name: str) -> list[str]:
+    """Return the settings of a client that signs with the key of `name`."""
+    evaluator = (public_key(cluster, "evaluator") + "@"
+                 + address(cluster.evaluator_port))
+    return [*identity(cluster, name), f'evaluator = "{evaluator}"']
+
+
+def wallet(cluster: Cluster, name: str) -> list[str]:
+    # With proof of work, a transaction needs more blocks to become final.
+    timeout = "2m" if cluster.engine == "pow" else "10s"
+    return [*client(cluster, name), f"timeout = {timeout}"]
+
+
+def etcd_url(cluster: Cluster, options: Options) -> str:
+    """Return the URL of the nodes' etcd, or nothing. Without --etcd, a cluster
+    keeps the one that it had."""
+    url = options.etcd or setting(cluster, cluster.nodes[0], "etcd")
+    if url == "new" or (not url and cluster.engine == "etcd"):
+        return prepare_etcd(cluster)
+    return url
+
+
+def write_nodes(cluster: Cluster, options: Options) -> None:
+    etcd = etcd_url(cluster, options)
+    for name in cluster.nodes:
+        write(cluster.conf(name), *identity(cluster, name),
+              f'data = "{cluster.data(name)}"',
+              f"topology = {options.topology}",
+              f"mine = {options.mine}",
+              f"miners = {options.miners}",
+              *([f'etcd = "{etcd}"'] if etcd else []),
+              *(links.node_settings(cluster, name) if options.chaos else []))
+
+
+def write_evaluator(cluster: Cluster) -> None:
+    write(cluster.conf("evaluator"), *identity(cluster, "evaluator"),
+          f'data = "{cluster.data("evaluator")}"',
+          f'request = "{address(cluster.evaluator_port)}"')
+
+
+def write_views(cluster: Cluster, options: Options) -> None:
+    """Write the settings of the observer and of the web page, and DIR/control,
+    with which the page runs a command for this cluster.
+
+    Only the page's address has the token, so no other page can stop nodes. Both
+    files of settings have it, so only their owner may read them.
+    """
+    control = cluster.dir / "control"
+    programs, script, directory = (shlex.quote(str(path))
+                                   for path in (BIN, SCRIPT, cluster.dir))
+    write(control, "#!/bin/sh",
+          f'PERCH_BIN={programs} exec {script} "$@" --dir {directory}',
+          mode=0o777)
+
+    genesis = f'genesis = "{cluster.genesis}"'
+    page = []
+    if options.web:
+        listen, token = f"127.0.0.1:{cluster.web_port}", os.urandom(8).hex()
+        write(cluster.conf("web"), genesis, f'listen = "{listen}"',
+              f'control = "{control}"', f"token = {token}", mode=0o600)
+        page = [f'page = "http://{listen}/#{token}"']
+    write(cluster.conf("observer"), genesis, *page, mode=0o600)
+
+
+def write_controllers(cluster: Cluster, options: Options,
+                      docks: Docks | None) -> None:
+    """With the driver sim, the controllers share one simulation of pads and
+    aircraft, in DIR/world."""
+    sim = ["driver = sim", f'sim-world = "{cluster.dir}/world"',
+           f"sim-speed = {options.speed}",
+           f'sim-faults = "{options.faults}"' if options.faults else ""]
+    for port in PADS:
+        write(cluster.conf(port), f"port = {port}", *client(cluster, port),
+              *(docks.driver_settings(port) if docks else sim))
+
+
+def write_pilots(cluster: Cluster, options: Options) -> None:
+    """Alice and Bob fly between the ports again and again. Bob's tier lets him
+    displace reservations of lower tiers. Alice declares an emergency in every
+    fifth flight."""
+    # A DJI dock receives only an aircraft that has started in one.
+    way = (["from = haneda", "to = kansai"]
+           if options.controllers == "dji,iso5491" else [])
+    habits = ("emergency = 20", "tier = 3")
+    for pilot, operator, habit in zip(PILOTS, OPERATORS, habits):
+        write(cluster.conf(pilot), *wallet(cluster, operator), "again = yes",
+              "for = 90s", habit, *way)
+
+
+def write_settings(cluster: Cluster, options: Options) -> None:
+    for name in (*SERVICES, "observer"):
+        cluster.conf(name).unlink(missing_ok=True)
+    write_nodes(cluster, options)
+    write_evaluator(cluster)
+    write_views(cluster, options)
+
+    for name in (*OPERATORS, "authority", *PADS):
+        write(cluster.wallet(name), *wallet(cluster, name))
+    if options.traffic:
+        write(cluster.conf("traffic"), *wallet(cluster, "alice"),
+              f"rate = {options.traffic}", f'other = "{cluster.key("bob")}"')
+
+    docks = None
+    if options.controllers not in ("", "sim"):
+        docks = Docks(cluster, options.controllers)
+        docks.write_files()
+    if options.controllers:
+        write_controllers(cluster, options, docks)
+    if options.controllers and options.command == "demo":
+        write_pilots(cluster, options)
+    if options.airway:
+        write_airway(cluster, docks.airway_settings() if docks else [])

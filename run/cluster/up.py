@@ -1,0 +1,195 @@
+"""run/cluster/up.py -- the command up: makes a cluster or continues one, starts
+its processes, and waits until it accepts transactions."""
+import contextlib
+import os
+import shutil
+from pathlib import Path
+
+import airway
+import links
+import processes
+import signals
+import tcp
+from console import Failure, UsageError, complain, say, warn
+from genesis import make_cluster
+from layout import Cluster, load, locked, port_count, writing
+from lookup import answering_nodes
+from options import Options
+from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
+from settings import setting, write_settings
+
+DEFAULT_NODES = 5
+
+
+def build() -> None:
+    """Install and build what a cluster needs, unless PERCH_BIN names programs.
+    """
+    if os.environ.get("PERCH_BIN"):
+        return
+    for script, purpose in (("setup", "what Perch needs of Debian"),
+                            ("build", "into build/release")):
+        say(f"{script}: {purpose}")
+        if not run([ROOT / f"run/{script}.sh", "programs"], STDOUT_TO_STDERR):
+            raise SystemExit(1)  # the script has printed cause and fix
+
+
+def plan(directory: Path, options: Options,
+         locks: contextlib.ExitStack) -> Cluster:
+    """Choose the TCP ports of a new cluster, and check its options."""
+    size = options.nodes or DEFAULT_NODES
+    port_base = options.port_base
+    if not port_base:
+        locks.enter_context(tcp.choosing())
+        port_base = tcp.free_ports(port_count(size))
+
+    cluster = Cluster(directory, size, port_base, options.engine or "raft")
+    tcp.check_free(cluster.tcp_ports)
+    if size <= 3 * options.max_faulty:
+        raise UsageError(f"--max-faulty {options.max_faulty} needs --nodes "
+                         f"{3 * options.max_faulty + 1}")
+    return cluster
+
+
+def check_can_continue(cluster: Cluster, options: Options) -> None:
+    if options.engine not in (None, cluster.engine):
+        raise Failure(f"{cluster.dir} holds a cluster that was made with "
+                      f"--engine {cluster.engine}; use another --dir, or leave "
+                      "--engine out")
+    if any(processes.find(cluster, name) for name in cluster.everyone()):
+        raise Failure(f"{cluster.dir} is up already; first: run/cluster.sh "
+                      f"down --dir {cluster.dir}")
+    tcp.check_free(cluster.tcp_ports)
+
+
+def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
+    """Lock the directory, and write the files of its cluster. The caller keeps
+    the locks until the processes listen."""
+    if not options.dir:
+        raise UsageError("--dir is missing")
+    directory = Path(os.path.realpath(options.dir))
+
+    # Check the options first, so that a wrong one leaves no directory behind.
+    cluster = load(directory, options) or plan(directory, options, locks)
+    try:
+        directory.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise Failure(f"cannot make {directory}: {error.strerror}; use another "
+                      "--dir") from None
+    locks.enter_context(locked(directory))
+
+    with writing(directory):
+        # Another launcher may have made a cluster while this one waited.
+        if existing := load(directory, options):
+            cluster = existing
+            check_can_continue(cluster, options)
+        else:
+            make_cluster(cluster, options)
+
+        if cluster.has_folder("relay"):
+            shutil.rmtree(directory / "relay")
+        if options.chaos:
+            links.write_links(cluster)
+        write_settings(cluster, options)
+    return cluster
+
+
+def first_ended(cluster: Cluster, names: list[str]) -> str | None:
+    return next((name for name in names if not processes.find(cluster, name)),
+                None)
+
+
+def why_unready(cluster: Cluster) -> str | None:
+    """Return None if the cluster accepts transactions: a majority confirms that
+    an unused id is not in the ledger, and every node and the evaluator answer.
+    """
+    wallet = BIN / "perch-wallet"
+    alice = ("--timeout", "2s", "--config", cluster.wallet("alice"))
+    if ask([wallet, "status", "0" * 32, *alice]).get("code") != "not_found":
+        return "no majority answers"
+
+    nodes = answering_nodes(cluster)
+    if len(nodes) != len(cluster.nodes):
+        return "not every node answers"
+    # On a machine without a time service, this takes half a minute after a long
+    # rest.
+    if any(chain["numbers"].get("clock_unconfirmed")
+           for node in nodes for chain in node["chains"]):
+        return "a clock is not confirmed yet"
+
+    code, _ = capture([wallet, "inquire", "--port", "haneda", *alice],
+                      NO_STDERR)
+    return "the evaluator does not answer" if code != 0 else None
+
+
+def await_ready(cluster: Cluster) -> None:
+    """Wait until the cluster is ready. If it fails, print the end of the log of
+    a process that has ended, or else of all logs."""
+    for _ in signals.attempts(processes.READY_S, pause=0.1):
+        if ended := first_ended(cluster, [*cluster.nodes, "evaluator"]):
+            warn(f"{cluster.log(ended)} ends with:")
+            warn(processes.last_lines(cluster.log(ended), 5))
+            why: str | None = f"{ended} ended"
+            break
+        if not (why := why_unready(cluster)):
+            return
+    else:
+        warn("\n\n".join(f"==> {log} <==\n{processes.last_lines(log, 2)}"
+                         for log in sorted(cluster.dir.glob("logs/*.log"))))
+    raise Failure(f"the cluster is not ready: {why}; the cause is in the lines "
+                  "above; fix it and run up again")
+
+
+def start_all(cluster: Cluster) -> None:
+    """Start the nodes, and their clients when the nodes are ready."""
+    signals.hold()
+    everyone = cluster.everyone()
+    say(f"start: {' '.join(cluster.nodes)} and the evaluator")
+    servers = [name for name in ("relay", "etcd") if name in everyone]
+    processes.start(cluster, [*servers, *cluster.nodes, "evaluator"])
+    await_ready(cluster)
+
+    processes.start(cluster, reversed(everyone))
+    sites = [name for name in ("web", "airway") if name in everyone]
+    if ended := first_ended(cluster, sites):
+        warn(processes.last_lines(cluster.log(ended), 2))
+        raise Failure(f"perch-{ended} has ended; the cause is in the lines "
+                      "above")
+
+
+def print_next_steps(cluster: Cluster, options: Options) -> None:
+    """Name what people do with a running cluster."""
+    node = cluster.nodes[0] if cluster.engine in ("pow", "bft") else "leader"
+    chaos = f"cut {node} all, heal, " if options.chaos else ""
+    say(f"  run/cluster.sh kill {node}, restart all, {chaos}status")
+    if options.web:
+        page = setting(cluster, "observer", "page")
+        say(f"  {page}   the same in the browser")
+    if options.airway:
+        say(f"  {airway.first_call(cluster)}")
+    say("  build/release/bin/perch-wallet reserve --port haneda --pad A --from "
+        f"+10m --for 5m --config {cluster.wallet('alice')}")
+    if cluster.conf("docks").is_file():
+        say("  build/release/bin/perch-ports --device haneda-A --fault rain "
+            f"--config {cluster.conf('docks')}")
+
+
+def up(options: Options) -> int:
+    if not os.access(BIN / "perch-node", os.X_OK):
+        build()
+
+    with contextlib.ExitStack() as locks:
+        cluster = prepare(options, locks)
+        try:
+            start_all(cluster)
+            signals.check()
+        except signals.Interrupted:
+            complain("interrupted; stopping what was started")
+            processes.stop(cluster, cluster.everyone())
+            return 130
+        except BaseException:
+            processes.stop(cluster, cluster.everyone())
+            raise
+
+    say(f"up: {cluster.dir}/cluster.json")
+    print_next_steps(cluster, options)
+    return 0
