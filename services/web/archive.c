@@ -4,13 +4,15 @@
  * own reads them from the nodes, and verifies them. A few can do so at the same
  * time.
  */
-#include "web.h"
+#include "archive.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "events.h"
+#include "http.h"
 
 enum { BLOCKS_MAX = 100, PATIENCE_MS = 10000, ANSWER_BYTES_MAX = 4 << 20 };
 

@@ -4,12 +4,13 @@
  * run/cluster.sh prints. The request has the token in a header, which no page
  * of another site can send.
  */
-#include "web.h"
+#include "demo.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "crypto/crypto.h"
+#include "http.h"
 
 /* The most names in `a`. The command itself and `b` are words, too. */
 enum { DEMO_NAMES_MAX = CONTROL_WORDS_MAX - 2 };

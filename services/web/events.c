@@ -4,7 +4,7 @@
  * A node can report hundreds of changes a second. Readers get its newest blocks
  * together, at most every 100 ms.
  */
-#include "web.h"
+#include "events.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +14,9 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "monitor/fork.h"
+#include "http.h"
+#include "proposals.h"
+#include "state.h"
 
 enum {
 	FLUSH_MS = 100,
@@ -79,50 +82,6 @@ static void take_state(struct web *web, const struct perch_event *event)
 }
 
 /* ---- nodes ---- */
-
-void describe_node(struct json *json, const struct web *web,
-	const struct observed_node *node)
-{
-	const struct model *model = &web->monitor.model;
-	char room[PERCH_NAME_MAX + 1];
-	bool up = node->liveness == LIVENESS_UP;
-
-	json_text(json, "node", node->name);
-	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
-	json_bool(json, "up", up);
-	describe_text(json, "why", up ? monitor_why_silent(node) : node->why);
-	json_number(json, "since", node->since);
-	json_text(json, "release", node->release);
-
-	describe_text(json, "role", up ? model_role(node->role) : NULL);
-	json_number(json, "term", (int64_t)node->term);
-	describe_text(json, "leader",
-		node->has_leader
-			? monitor_name(&web->monitor, &node->leader, room)
-			: NULL);
-	json_number(json, "mempool", node->mempool);
-	json_number(json, "peers", node->peers);
-
-	json_array(json, "links");
-	for (size_t i = 0; i < model->node_count; i++) {
-		if ((node->links >> i & 1) != 0)
-			json_text(json, NULL, model->nodes[i].name);
-	}
-	json_end(json);
-
-	json_number(json, "uptime", node->uptime);
-	json_number(json, "score", (int64_t)node->score);
-
-	json_array(json, "chains");
-	for (unsigned chain = 0; chain < CHAINS; chain++) {
-		if (!node->chains[chain].is_reported)
-			continue;
-		json_object(json, NULL);
-		describe_chain(json, model, chain, &node->chains[chain]);
-		json_end(json);
-	}
-	json_end(json);
-}
 
 /* Add a block that may not be final: the first digits of its hash, and the node
  * that proposed it. */
@@ -304,17 +263,19 @@ time_ms events_pause(const struct web *web)
 		       : pause;
 }
 
-void events_flush(struct web *web)
+bool events_flush(struct web *web)
 {
 	time_ms now = clock_monotonic();
 	if (now < flush_due(web))
-		return;
+		return false;
+
 	for (size_t i = 0; i < web->monitor.model.node_count; i++)
 		add_news(web, i);
 	add_happenings(web);
-	streams_wake(web);
+
 	web->is_dirty = false;
 	web->flush_at = now + FLUSH_MS;
+	return true;
 }
 
 /* ---- the greeting ---- */

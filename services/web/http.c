@@ -1,54 +1,14 @@
-/* web/http.c -- HTTP requests and answers, with libmicrohttpd.
- *
- * A browser sends requests for any site that a person has open. So pages of
- * other sites must not read or change anything here:
- * - No answer allows other origins, and each POST has a type or a header that
- *   makes browsers ask first.
- * - A name of another site can be made to point to this server (DNS rebinding).
- *   So it only answers requests for an address or a name of its own.
- */
-#include "web.h"
+/* web/http.c -- the parameters of an HTTP request, and its answer. */
+#include "http.h"
 
-#include <arpa/inet.h>
-#include <netdb.h>
-#include <netinet/tcp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/check.h"
-#include "clock/clock.h"
-#include "service/log.h"
 
-enum {
-	IDLE_S = 30, /* a client that neither sends nor takes anything */
-	HOST_LOG_MS = 60000,
-	MEMORY_MAX = 32 << 10,
-	BODY_MAX = PERCH_TX_BYTES_MAX,
-	SMALL_ANSWER = 64 << 10
-};
-
-static const struct route routes[] = {
-	{"GET", "/api/v1/status", serve_status},
-	{"GET", "/api/v1/ports", serve_ports},
-	{"GET", "/api/v1/reservations", serve_reservations},
-	{"GET", "/api/v1/reservations/", serve_reservation},
-	{"GET", "/api/v1/policies/", serve_policy},
-	{"GET", "/api/v1/forbidden", serve_forbidden},
-	{"GET", "/api/v1/proposals", serve_proposals},
-	{"GET", "/api/v1/refusals", serve_refusals},
-	{"GET", "/api/v1/blocks", serve_blocks},
-	{"GET", "/api/v1/events", serve_events},
-	{"GET", "/api/v1/transactions/", serve_transaction},
-	{"POST", "/api/v1/transactions", serve_submit},
-	{"POST", "/api/v1/demo/", serve_demo},
-	{"GET", "/metrics", serve_metrics},
-	{"GET", "/healthz", serve_health},
-	{"GET", "/lab", serve_lab},
-	{"GET", "/", serve_page},
-};
+enum { SMALL_ANSWER = 64 << 10 };
 
 /* ---- answers ---- */
 
@@ -114,7 +74,7 @@ bool http_has_room(struct exchange *exchange, size_t size)
 	return false;
 }
 
-static void add_header(
+void http_add_header(
 	struct MHD_Response *response, const char *name, const char *value)
 {
 	enum MHD_Result added = MHD_add_response_header(response, name, value);
@@ -141,10 +101,10 @@ void http_json(struct exchange *exchange, unsigned status, struct json *json)
 	struct MHD_Response *response = MHD_create_response_from_buffer(
 		size, (void *)line, MHD_RESPMEM_MUST_COPY);
 	CHECK(response != NULL);
-	add_header(response, "Content-Type", "application/json");
-	add_header(response, "Cache-Control", "no-store");
+	http_add_header(response, "Content-Type", "application/json");
+	http_add_header(response, "Cache-Control", "no-store");
 	if (status == MHD_HTTP_SERVICE_UNAVAILABLE)
-		add_header(response, "Retry-After", "1");
+		http_add_header(response, "Retry-After", "1");
 	http_answer(exchange, status, response, size);
 }
 
@@ -162,7 +122,7 @@ void http_refuse(struct exchange *exchange, unsigned status, const char *name,
 	http_json(exchange, status, json);
 }
 
-/* ---- requests ---- */
+/* ---- parameters ---- */
 
 const char *http_parameter(const struct exchange *exchange, const char *name)
 {
@@ -186,289 +146,4 @@ bool http_number(struct exchange *exchange, const char *name, uint64_t max,
 	}
 	*out = value;
 	return true;
-}
-
-static const char *header(const struct exchange *exchange, const char *name)
-{
-	const char *value = MHD_lookup_connection_value(
-		exchange->connection, MHD_HEADER_KIND, name);
-	return value == NULL ? "" : value;
-}
-
-/* True if this word is in a list with spaces. */
-static bool has_word(const char *list, const char *word)
-{
-	size_t size = strlen(word);
-	for (; list != NULL && *list != '\0'; list += strcspn(list, " ")) {
-		list += strspn(list, " ");
-		if (strcspn(list, " ") == size &&
-			strncasecmp(list, word, size) == 0)
-			return true;
-	}
-	return false;
-}
-
-/* True if the header `Host` names this server. No other site can have an
- * address as its name. But a name that only begins like one can belong to any
- * site. */
-static bool is_own_name(const struct web *web, const char *name)
-{
-	struct in6_addr address;
-	return name[0] == '\0' || /* HTTP/1.0; browsers always send a name */
-	       strcasecmp(name, "localhost") == 0 ||
-	       inet_pton(AF_INET, name, &address) == 1 ||
-	       inet_pton(AF_INET6, name, &address) == 1 ||
-	       has_word(web->hosts, name);
-}
-
-/* Refuse a request for another site. Log the name now and then: programs like
- * Prometheus do not show the answer. */
-static void check_host(struct exchange *exchange)
-{
-	const char *host = header(exchange, "Host");
-	bool is_v6 = host[0] == '[';
-	char name[256];
-
-	host += is_v6;
-	snprintf(name, sizeof(name), "%.*s",
-		(int)strcspn(host, is_v6 ? "]" : ":"), host);
-
-	if (is_own_name(exchange->web, name))
-		return;
-
-	http_refuse(exchange, MHD_HTTP_MISDIRECTED_REQUEST, "host",
-		"the request is for %.100s; if this is a name of this server, "
-		"start perch-web with --host %.100s",
-		name, name);
-
-	if (clock_monotonic() < exchange->web->host_log_at)
-		return;
-	exchange->web->host_log_at = clock_monotonic() + HOST_LOG_MS;
-	log_warn("host",
-		"refused a request for %.100s; if this is a name of this "
-		"server, use --host %.100s",
-		name, name);
-}
-
-static bool matches(const struct route *route, const char *path)
-{
-	size_t size = strlen(route->path);
-	return route->path[size - 1] == '/'
-		       ? strncmp(path, route->path, size) == 0
-		       : strcmp(path, route->path) == 0;
-}
-
-/* Find the resource. Answer with an error if there is none. */
-static void find_route(
-	struct exchange *exchange, const char *method, const char *path)
-{
-	const struct route *other = NULL;
-
-	if (strcmp(method, "HEAD") == 0)
-		method = "GET";
-
-	for (size_t i = 0; i < sizeof(routes) / sizeof(*routes); i++) {
-		if (!matches(&routes[i], path))
-			continue;
-		if (strcmp(method, routes[i].method) == 0) {
-			exchange->route = &routes[i];
-			exchange->rest = path + strlen(routes[i].path);
-			return;
-		}
-		other = other == NULL ? &routes[i] : other;
-	}
-
-	http_refuse(exchange, MHD_HTTP_METHOD_NOT_ALLOWED, "method",
-		"%.10s is not possible here; use %s", method,
-		other == NULL ? "GET" : other->method);
-	add_header(exchange->response, "Allow",
-		other == NULL ? "GET" : other->method);
-}
-
-/* Prepare an exchange. Answer at once if the request is wrong: libmicrohttpd
- * then reads no body. */
-static struct exchange *begin(struct web *web,
-	struct MHD_Connection *connection, const char *method, const char *path)
-{
-	struct exchange *exchange = calloc(1, sizeof(*exchange));
-	CHECK(exchange != NULL);
-
-	exchange->web = web;
-	exchange->connection = connection;
-	exchange->visitor = visitors_find(connection);
-	exchange->visitor->since = clock_monotonic();
-
-	check_host(exchange);
-	if (exchange->response == NULL)
-		find_route(exchange, method, path);
-
-	if (exchange->response == NULL && strcmp(method, "POST") == 0) {
-		uint64_t size =
-			strtoull(header(exchange, "Content-Length"), NULL, 10);
-		if (size > BODY_MAX)
-			http_refuse(exchange, MHD_HTTP_CONTENT_TOO_LARGE,
-				"length",
-				"the body has more than %d bytes; split the "
-				"transaction",
-				BODY_MAX);
-		exchange->body = malloc(BODY_MAX);
-		CHECK(exchange->body != NULL);
-	}
-	return exchange;
-}
-
-static enum MHD_Result queue(struct exchange *exchange)
-{
-	struct MHD_Response *response = exchange->response;
-	metrics_answer(exchange->web, exchange->status);
-	add_header(response, "X-Content-Type-Options", "nosniff");
-	if (MHD_get_response_header(response, "Content-Security-Policy") ==
-		NULL)
-		add_header(response, "Content-Security-Policy",
-			"default-src 'self'; img-src 'self' data:; "
-			"frame-ancestors 'none'");
-	enum MHD_Result queued = MHD_queue_response(
-		exchange->connection, exchange->status, response);
-	MHD_destroy_response(response);
-	exchange->response = NULL;
-	return queued;
-}
-
-static enum MHD_Result on_request(void *context,
-	struct MHD_Connection *connection, const char *path, const char *method,
-	const char *version, const char *data, size_t *size, void **state)
-{
-	struct exchange *exchange = *state;
-	(void)version;
-
-	if (exchange == NULL) {
-		*state = exchange = begin(context, connection, method, path);
-		return exchange->response == NULL ? MHD_YES : queue(exchange);
-	}
-
-	if (*size > 0) {
-		if (exchange->body == NULL ||
-			*size > BODY_MAX - exchange->body_size)
-			return MHD_NO; /* close the connection */
-		memcpy(exchange->body + exchange->body_size, data, *size);
-		exchange->body_size += *size;
-		*size = 0;
-		return MHD_YES;
-	}
-
-	if (exchange->response == NULL)
-		exchange->route->serve(exchange);
-	return exchange->response == NULL ? MHD_YES : queue(exchange);
-}
-
-static void on_end(void *context, struct MHD_Connection *connection,
-	void **state, enum MHD_RequestTerminationCode code)
-{
-	struct exchange *exchange = *state;
-	(void)context;
-	(void)connection;
-	(void)code;
-	if (exchange == NULL)
-		return;
-	CHECK(!exchange->waits);
-	if (exchange->response != NULL)
-		MHD_destroy_response(exchange->response);
-	exchange->web->answer_bytes -= exchange->size;
-	free(exchange->body);
-	free(exchange);
-}
-
-/* ---- the server ---- */
-
-static void split(const char *listen, char host[256], char port[16])
-{
-	const char *colon = strrchr(listen, ':');
-	size_t size = colon == NULL ? 0 : (size_t)(colon - listen);
-	if (size > 1 && listen[0] == '[') {
-		listen++;
-		size -= 2;
-	}
-	snprintf(host, 256, "%.*s", (int)size, listen);
-	snprintf(port, 16, "%s", colon == NULL ? listen : colon + 1);
-}
-
-/* End a connection whose client takes nothing for IDLE_S seconds. Accepted
- * sockets inherit this from the one that listens. */
-static void set_patience(const struct web *web)
-{
-	const unsigned patience_ms = 1000 * IDLE_S;
-	int fd = MHD_get_daemon_info(web->daemon, MHD_DAEMON_INFO_LISTEN_FD)
-			 ->listen_fd;
-	int err = setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms,
-		sizeof(patience_ms));
-	CHECK(err == 0);
-}
-
-bool http_open(struct web *web, const char *listen, char *why)
-{
-	char host[256], port[16];
-	struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
-
-	split(listen, host, port);
-	int err = getaddrinfo(
-		host[0] == '\0' ? "127.0.0.1" : host, port, &hints, &found);
-	if (err != 0) {
-		snprintf(why, PERCH_WHY_MAX,
-			"--listen %s: %s; use the form 127.0.0.1:8080", listen,
-			gai_strerror(err));
-		return false;
-	}
-
-	web->daemon = MHD_start_daemon(
-		MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
-			(found->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0),
-		0, NULL, NULL, on_request, web, MHD_OPTION_SOCK_ADDR,
-		found->ai_addr, MHD_OPTION_NOTIFY_COMPLETED, on_end, web,
-		MHD_OPTION_NOTIFY_CONNECTION, visitors_notify, web,
-		MHD_OPTION_CONNECTION_LIMIT, (unsigned)VISITORS_MAX,
-		MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S,
-		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)MEMORY_MAX,
-		MHD_OPTION_SIGPIPE_HANDLED_BY_APP, 1, MHD_OPTION_END);
-	freeaddrinfo(found);
-
-	if (web->daemon == NULL)
-		snprintf(why, PERCH_WHY_MAX,
-			"cannot listen on %s; is the port in use? Choose "
-			"another one with --listen",
-			listen);
-	else
-		set_patience(web);
-	return web->daemon != NULL;
-}
-
-void http_close(struct web *web)
-{
-	/* libmicrohttpd cannot stop while connections are suspended. */
-	while (web->waiting != NULL)
-		http_refuse(web->waiting, MHD_HTTP_SERVICE_UNAVAILABLE,
-			"unreachable", "the server stops; ask again later");
-	streams_wake(web);
-	if (web->daemon != NULL)
-		MHD_stop_daemon(web->daemon);
-	web->daemon = NULL;
-}
-
-int http_fd(const struct web *web)
-{
-	return MHD_get_daemon_info(web->daemon, MHD_DAEMON_INFO_EPOLL_FD)
-		->epoll_fd;
-}
-
-time_ms http_timeout(const struct web *web)
-{
-	MHD_UNSIGNED_LONG_LONG timeout;
-	return MHD_get_timeout(web->daemon, &timeout) == MHD_YES
-		       ? (time_ms)timeout
-		       : INT64_MAX;
-}
-
-void http_run(struct web *web)
-{
-	enum MHD_Result ran = MHD_run(web->daemon);
-	CHECK(ran == MHD_YES);
 }

@@ -11,7 +11,13 @@
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
-#include "web.h"
+#include "archive.h"
+#include "demo.h"
+#include "events.h"
+#include "metrics.h"
+#include "server.h"
+#include "stream.h"
+#include "transactions.h"
 
 enum {
 	FEED_BYTES_MAX = 64 << 20,
@@ -134,7 +140,7 @@ static void take_event(const struct perch_event *event)
 /* Return how long to wait for the next event. */
 static time_ms next_timeout(void)
 {
-	time_ms wait_ms = events_timeout(&web), http_ms = http_timeout(&web);
+	time_ms wait_ms = events_timeout(&web), http_ms = server_timeout(&web);
 	time_ms tick_ms = monitor_timeout(&web.monitor);
 	if (wait_ms > http_ms)
 		wait_ms = http_ms;
@@ -182,8 +188,9 @@ static void run(int signal_fd, int wake_fd)
 		monitor_tick(&web.monitor);
 		archive_work(&web);
 		demo_work(&web);
-		events_flush(&web);
-		http_run(&web);
+		if (events_flush(&web))
+			streams_wake(&web);
+		server_run(&web);
 	}
 }
 
@@ -210,19 +217,20 @@ int main(int argc, char **argv)
 
 	if (genesis_load(&genesis, options_text(&options, "genesis"), why) !=
 			ERR_OK ||
-		!open_monitor(&genesis, why) || !http_open(&web, listen, why)) {
+		!open_monitor(&genesis, why) ||
+		!server_open(&web, listen, why)) {
 		fprintf(stderr, "perch-web: %s\n", why);
 		return EXIT_USAGE;
 	}
 
-	int wake_fd = signals_join(signal_fd, http_fd(&web));
+	int wake_fd = signals_join(signal_fd, server_fd(&web));
 	perch_wake_on(web.monitor.client, wake_fd);
 	log_info("web", "the page is at http://%s/", listen);
 	systemd_ready();
 	run(signal_fd, wake_fd);
 
 	log_info("web", "stopping");
-	http_close(&web);
+	server_close(&web);
 	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);

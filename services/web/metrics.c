@@ -3,7 +3,7 @@
  * The counters of blocks start when the state is up to date for the first time.
  * Otherwise, each start would look like a burst of old transactions.
  */
-#include "web.h"
+#include "metrics.h"
 
 #include <math.h>
 #include <stdarg.h>
@@ -16,6 +16,7 @@
 #include "ledger/block.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
+#include "http.h"
 
 /* An election takes less than LEADER_MS. */
 enum { FRESH_S = 10, LEADER_MS = 3000, UNKNOWN_CODE = 255 };

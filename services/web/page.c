@@ -8,11 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "web.h"
-
 #include "base/check.h"
 #include "base/hex.h"
 #include "crypto/crypto.h"
+#include "http.h"
 
 static const struct page_file *find(const char *path)
 {

@@ -12,4 +12,9 @@ struct page_file {
 
 extern const struct page_file page_files[]; /* ends with a NULL name */
 
+struct exchange;
+void serve_page(struct exchange *exchange);
+/* Answer with the laboratory, if its file is beside the program. */
+void serve_lab(struct exchange *exchange);
+
 #endif

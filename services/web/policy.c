@@ -4,11 +4,13 @@
  * Both are read from the verified state when a client asks. A block costs
  * nothing here.
  */
-#include "web.h"
+#include "policy.h"
 
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
+#include "http.h"
+#include "state.h"
 
 enum {
 	RANGE_MS_MAX = 24 * 60 * 60 * 1000,

@@ -4,7 +4,7 @@
  * hash, from the blocks that it executes. It needs no evaluator, but it lacks
  * the operations that were last signed before its first state.
  */
-#include "web.h"
+#include "proposals.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +15,8 @@
 #include "contract/refusal.h"
 #include "gen/policy.h"
 #include "service/op_text.h"
+#include "http.h"
+#include "state.h"
 
 /* A transaction whose operations wait, or have waited, for more keys. */
 struct proposed_tx {

@@ -1,7 +1,7 @@
 /* web/state.c -- answers from the state that perch-web has computed from
  * verified blocks.
  */
-#include "web.h"
+#include "state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,6 +16,7 @@
 #include "po/po.h"
 #include "service/nearest.h"
 #include "config/engine_names.h"
+#include "http.h"
 
 enum { RESERVATIONS_MAX = 1000 };
 
@@ -73,6 +74,50 @@ static void put_engine(struct json *json, const struct observed_engine *engine)
 	describe_text(json, "next_engine",
 		engine->next_from > 0 ? engine_name(engine->next) : NULL);
 	json_number(json, "next_engine_from", (int64_t)engine->next_from);
+}
+
+void describe_node(struct json *json, const struct web *web,
+	const struct observed_node *node)
+{
+	const struct model *model = &web->monitor.model;
+	char room[PERCH_NAME_MAX + 1];
+	bool up = node->liveness == LIVENESS_UP;
+
+	json_text(json, "node", node->name);
+	json_hex(json, "key", view_of(&node->key, sizeof(node->key)));
+	json_bool(json, "up", up);
+	describe_text(json, "why", up ? monitor_why_silent(node) : node->why);
+	json_number(json, "since", node->since);
+	json_text(json, "release", node->release);
+
+	describe_text(json, "role", up ? model_role(node->role) : NULL);
+	json_number(json, "term", (int64_t)node->term);
+	describe_text(json, "leader",
+		node->has_leader
+			? monitor_name(&web->monitor, &node->leader, room)
+			: NULL);
+	json_number(json, "mempool", node->mempool);
+	json_number(json, "peers", node->peers);
+
+	json_array(json, "links");
+	for (size_t i = 0; i < model->node_count; i++) {
+		if ((node->links >> i & 1) != 0)
+			json_text(json, NULL, model->nodes[i].name);
+	}
+	json_end(json);
+
+	json_number(json, "uptime", node->uptime);
+	json_number(json, "score", (int64_t)node->score);
+
+	json_array(json, "chains");
+	for (unsigned chain = 0; chain < CHAINS; chain++) {
+		if (!node->chains[chain].is_reported)
+			continue;
+		json_object(json, NULL);
+		describe_chain(json, model, chain, &node->chains[chain]);
+		json_end(json);
+	}
+	json_end(json);
 }
 
 void serve_status(struct exchange *exchange)

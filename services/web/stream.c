@@ -4,13 +4,16 @@
  * block without gaps and doubles, and the news of the nodes. A browser that has
  * lost the connection sends the height of its last block (`Last-Event-ID`).
  */
-#include "web.h"
+#include "stream.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "events.h"
+#include "http.h"
+#include "visitors.h"
 
 enum { BLOCK_SIZE = 16 << 10, SILENT_MS = 5000 };
 

@@ -3,11 +3,12 @@
  * perch-web has no key that can sign for anybody: a transaction is signed where
  * its key is.
  */
-#include "web.h"
+#include "transactions.h"
 
 #include <string.h>
 
 #include "ledger/block.h"
+#include "http.h"
 
 enum { FINAL_MS = 120000 }; /* a mined block needs minutes until it is final */
 

@@ -5,7 +5,7 @@
  * /healthz. So the limit is never reached: when all places are taken, a new
  * connection gets the place of another one that waits for no answer.
  */
-#include "web.h"
+#include "visitors.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>

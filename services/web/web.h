@@ -1,4 +1,4 @@
-/* web/web.h -- state and functions that the files of perch-web share.
+/* web/web.h -- the state that the files of perch-web share.
  *
  * One thread does everything. libmicrohttpd and libperch have a descriptor
  * each, and perch_next waits for both.
@@ -111,9 +111,10 @@ struct web {
 	/* stream.c */
 	struct event_reader *streams;
 	size_t stream_count;
-	/* http.c */
+	/* server.c */
 	const char *hosts; /* names of this server, separated by spaces */
 	time_ms host_log_at;
+	/* http.c */
 	struct exchange *waiting;
 	size_t waiting_count;
 	size_t answer_bytes; /* memory of all answers */
@@ -128,120 +129,5 @@ struct web {
 	/* metrics.c */
 	struct metrics metrics;
 };
-
-/* ---- http.c: requests and answers ---- */
-/* Listen on HOST:PORT. `why` (PERCH_WHY_MAX bytes) explains a failure. */
-bool http_open(struct web *web, const char *listen, char *why);
-void http_close(struct web *web);
-/* Return a descriptor that is readable when http_run has to be called. */
-int http_fd(const struct web *web);
-/* Return after how many ms it has to be called at the latest. */
-time_ms http_timeout(const struct web *web);
-void http_run(struct web *web);
-/* Return a parameter of the query, or NULL. */
-const char *http_parameter(const struct exchange *exchange, const char *name);
-/* Read a number from a parameter. If it is missing, `out` keeps its value. If
- * it is wrong, answer with 400 and return false. */
-bool http_number(struct exchange *exchange, const char *name, uint64_t max,
-	uint64_t *out);
-/* Answer later, with http_answer or http_refuse. */
-void http_wait(struct exchange *exchange);
-/* Return the waiting exchange of a request to libperch, or NULL. */
-struct exchange *http_waiting(const struct web *web, uint64_t request);
-/* Answer. The response is taken. size: its memory, which is in use until the
- * client has read everything. */
-void http_answer(struct exchange *exchange, unsigned status,
-	struct MHD_Response *response, size_t size);
-/* Return true if there is memory for an answer of this size. Otherwise, answer
- * with 503. Small answers are always possible. */
-bool http_has_room(struct exchange *exchange, size_t size);
-/* Answer with the JSON that json_start has begun, and which has one open object
- * left. */
-struct json *json_start(void);
-void http_json(struct exchange *exchange, unsigned status, struct json *json);
-/* Answer with an error: its name, the cause and the fix. */
-void http_refuse(struct exchange *exchange, unsigned status, const char *name,
-	const char *format, ...) __attribute__((format(printf, 4, 5)));
-
-/* ---- visitors.c: who may keep a connection ---- */
-/* Called by libmicrohttpd for each connection that begins or ends. */
-void visitors_notify(void *context, struct MHD_Connection *connection,
-	void **state, enum MHD_ConnectionNotificationCode code);
-struct visitor *visitors_find(struct MHD_Connection *connection);
-/* Make this client a reader of the event stream. If there are too many, another
- * client may lose one. False: there is no place. */
-bool visitors_take_reader(struct web *web, struct visitor *visitor);
-
-/* ---- events.c: from the monitor to the feeds ---- */
-void events_take(struct web *web, const struct perch_event *event);
-/* Send what is new to all readers, at most every 100 ms. */
-void events_flush(struct web *web);
-time_ms events_timeout(const struct web *web);
-/* Return for how many ms the nodes' messages may stay unread, because no reader
- * would get them sooner. */
-time_ms events_pause(const struct web *web);
-/* Write a block of the feed or of the archive as one JSON object. changes: how
- * it has changed reservations; NULL: unknown. */
-const char *events_block(struct web *web, const struct perch_block *block,
-	const struct transitions *changes);
-/* Write the state of all nodes and the last happenings as server-sent events,
- * for a new reader. The caller frees the text. */
-char *events_greeting(const struct web *web);
-/* Add a node's state to the object that is open in `json`. */
-void describe_node(struct json *json, const struct web *web,
-	const struct observed_node *node);
-
-/* ---- stream.c: readers of the event stream ---- */
-void serve_events(struct exchange *exchange);
-/* Let the readers continue: there are new messages. */
-void streams_wake(struct web *web);
-
-/* ---- state.c: answers from the verified state ---- */
-/* Add the block from whose state the answer is read. If there is no state yet,
- * answer with 503 and return false. */
-bool put_as_of(struct exchange *exchange, struct json *json);
-/* Find a port's position in order of name. If there is no such port, answer
- * with 404 and return false. */
-bool find_port(struct exchange *exchange, const char *name, size_t *index);
-void serve_status(struct exchange *exchange);
-void serve_ports(struct exchange *exchange);
-void serve_reservations(struct exchange *exchange);
-void serve_reservation(struct exchange *exchange);
-void serve_refusals(struct exchange *exchange);
-
-/* ---- policy.c: a port's own rules and prices ---- */
-void serve_policy(struct exchange *exchange);
-void serve_forbidden(struct exchange *exchange);
-
-/* ---- proposals.c: operations that wait for more keys of the authority ---- */
-/* Keep the waiting operations of the block that was just executed. */
-void proposals_take(struct web *web, const struct perch_block *block);
-void serve_proposals(struct exchange *exchange);
-
-/* ---- archive.c: blocks, also old ones ---- */
-void serve_blocks(struct exchange *exchange);
-void archive_work(struct web *web);
-bool archive_is_busy(const struct web *web);
-
-/* ---- transactions.c ---- */
-void serve_submit(struct exchange *exchange);
-void serve_transaction(struct exchange *exchange);
-void transactions_take(struct web *web, const struct perch_event *event);
-
-/* ---- demo.c: cut links and stop nodes ---- */
-void serve_demo(struct exchange *exchange);
-void demo_work(struct web *web);
-
-/* ---- metrics.c: for Prometheus and load balancers ---- */
-void metrics_take(struct web *web, const struct perch_event *event);
-/* Count an answer by its status code. */
-void metrics_answer(struct web *web, unsigned status);
-void serve_metrics(struct exchange *exchange);
-void serve_health(struct exchange *exchange);
-
-/* ---- page.c: the page's files ---- */
-void serve_page(struct exchange *exchange);
-/* Answer with the laboratory, if its file is beside the program. */
-void serve_lab(struct exchange *exchange);
 
 #endif

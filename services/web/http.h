@@ -1,0 +1,34 @@
+/* web/http.h -- the parameters of an HTTP request, and its answer. */
+#ifndef PERCH_WEB_HTTP_H
+#define PERCH_WEB_HTTP_H
+
+#include "web.h"
+
+/* Return a parameter of the query, or NULL. */
+const char *http_parameter(const struct exchange *exchange, const char *name);
+/* Read a number from a parameter. If it is missing, `out` keeps its value. If
+ * it is wrong, answer with 400 and return false. */
+bool http_number(struct exchange *exchange, const char *name, uint64_t max,
+	uint64_t *out);
+/* Answer later, with http_answer or http_refuse. */
+void http_wait(struct exchange *exchange);
+/* Return the waiting exchange of a request to libperch, or NULL. */
+struct exchange *http_waiting(const struct web *web, uint64_t request);
+/* Answer. The response is taken. size: its memory, which is in use until the
+ * client has read everything. */
+void http_answer(struct exchange *exchange, unsigned status,
+	struct MHD_Response *response, size_t size);
+/* Return true if there is memory for an answer of this size. Otherwise, answer
+ * with 503. Small answers are always possible. */
+bool http_has_room(struct exchange *exchange, size_t size);
+void http_add_header(
+	struct MHD_Response *response, const char *name, const char *value);
+/* Answer with the JSON that json_start has begun, and which has one open object
+ * left. */
+struct json *json_start(void);
+void http_json(struct exchange *exchange, unsigned status, struct json *json);
+/* Answer with an error: its name, the cause and the fix. */
+void http_refuse(struct exchange *exchange, unsigned status, const char *name,
+	const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+#endif
