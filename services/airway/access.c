@@ -3,9 +3,13 @@
 
 #include <string.h>
 
-#include "db.h"
-#include "handlers.h"
 #include "service/log.h"
+#include "bookings.h"
+#include "call.h"
+#include "change.h"
+#include "db.h"
+#include "identity.h"
+#include "ledger.h"
 
 _Static_assert(COMPANIES_MAX <= 64, "company.may_rescind has a bit for each");
 

@@ -18,4 +18,7 @@ const char *access_add_rescind(struct airway *airway, char *word);
  * let the caller withdraw its flights, or the caller is suspended. */
 bool access_act_for(struct api_call *call, struct company *company);
 
+void serve_booking_of_any(struct api_call *call);
+void serve_cancel_of_any(struct api_call *call);
+
 #endif

@@ -9,17 +9,23 @@
  * reservation. That must work without the database, too. So an id has the
  * window in it, and a checksum that shows the company.
  */
-#include "groups.h"
+#include "aircraft.h"
 
 #include <string.h>
 
-#include "access.h"
 #include "base/check.h"
 #include "client/convert.h"
 #include "contract/policy/local_time.h"
 #include "contract/refusal.h"
+#include "access.h"
+#include "call.h"
+#include "db.h"
 #include "fleet.h"
+#include "identity.h"
+#include "ledger.h"
 #include "list.h"
+#include "names.h"
+#include "tags.h"
 
 enum { CLAIMS_MAX = 10000 }; /* limit for one company */
 

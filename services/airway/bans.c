@@ -11,6 +11,8 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "contract/policy/policy.h"
+#include "ledger.h"
+#include "names.h"
 
 /* The ledger takes no rule that refuses everybody, so the highest tier passes.
  * A rule that reads `lead` does not apply to a go-around. */

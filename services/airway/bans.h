@@ -2,7 +2,7 @@
 #ifndef PERCH_AIRWAY_BANS_H
 #define PERCH_AIRWAY_BANS_H
 
-#include "airway.h"
+#include "names.h"
 
 enum pad_ban { BAN_NONE, BAN_EMERGENCY, BAN_REMOVED };
 enum pad_ban ban_of(const struct state *state, size_t port, size_t pad);

@@ -4,14 +4,21 @@
  * A company sees when a pad is taken. But it sees the ids and the operator of
  * its own reservations only. The filters get no more than the answer shows.
  */
-#include "groups.h"
+#include "bookings.h"
 
 #include <string.h>
 
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "call.h"
+#include "db.h"
+#include "groups.h"
+#include "ledger.h"
 #include "list.h"
+#include "names.h"
+#include "tables.h"
+#include "tags.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */

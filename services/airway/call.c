@@ -1,6 +1,6 @@
 /* airway/call.c -- check the input of a call, and write its answer. Each error
  * is a sentence for people, in English or Japanese. */
-#include "airway.h"
+#include "call.h"
 
 #include <stdarg.h>
 #include <stdio.h>

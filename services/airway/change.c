@@ -3,14 +3,23 @@
  * Both compare the ledger with what the caller wants, and send a transaction
  * only if they differ. So a repeated call succeeds, and changes nothing.
  */
-#include "groups.h"
-#include "prices.h"
+#include "change.h"
 
 #include <string.h>
 
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "bookings.h"
+#include "call.h"
+#include "db.h"
+#include "flights.h"
+#include "groups.h"
+#include "ledger.h"
+#include "names.h"
+#include "ports.h"
+#include "quotes.h"
+#include "tags.h"
 
 static struct perch_tx tx;
 

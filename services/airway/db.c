@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/format.h"
 #include "service/log.h"
+#include "tables.h"
 
 enum { STATEMENTS_MAX = 64, BUSY_MS = 2000, SCHEMA_VERSION = 3 };
 /* Steps of SQLite's machine that a statement may take, and more for each row

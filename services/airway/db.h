@@ -48,12 +48,4 @@ int db_take_steps(sqlite3_stmt *statement);
 /* Log a statement that has taken too many steps for its rows. */
 void db_check_steps(sqlite3_stmt *statement, int64_t steps, int64_t rows);
 
-/* tables.c: offer the ledger's state to SQL, without a copy. pads(KEY) has the
- * pad with this dronePortId, or all for NULL. live(KEY) has the live
- * reservations of a dronePortId, of AIRCRAFT_KEY and an aircraftId, or the one
- * with this UUID; NULL gives none. live(KEY, AFTER, BEFORE) may leave out
- * those that are not between these times. Return a code of SQLite. */
-#define AIRCRAFT_KEY "aircraft "
-int tables_add(sqlite3 *db, struct airway *airway);
-
 #endif

@@ -5,9 +5,7 @@
  * prices, which bind all companies: the port's controller key signs them for
  * the ledger.
  */
-#include "bans.h"
-#include "db.h"
-#include "prices.h"
+#include "describe.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -15,6 +13,14 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "bans.h"
+#include "call.h"
+#include "db.h"
+#include "ledger.h"
+#include "names.h"
+#include "ports.h"
+#include "prices.h"
+#include "set_prices.h"
 
 enum { STATUS_NOT_USABLE = 3, STATUS_MAINTENANCE = 4 };
 

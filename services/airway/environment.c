@@ -4,7 +4,7 @@
  * service answers for a port without telemetry. It is never 0: unknown wind is
  * not calm.
  */
-#include "airway.h"
+#include "environment.h"
 
 #include <math.h>
 #include <string.h>
@@ -12,6 +12,9 @@
 #include "clock/clock.h"
 #include "mqtt/telemetry.h"
 #include "service/log.h"
+#include "call.h"
+#include "names.h"
+#include "ports.h"
 
 enum {
 	FRESH_MS = 5 * 60 * 1000,

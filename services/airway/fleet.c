@@ -5,8 +5,11 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "contract/policy/policy.h"
+#include "call.h"
 #include "db.h"
+#include "ledger.h"
 #include "list.h"
+#include "names.h"
 
 enum { OWNED = 1, HIRED }; /* ownerType */
 

@@ -24,4 +24,7 @@ void fleet_note_question(
 bool fleet_was_asked(const struct api_call *call, struct view serial,
 	struct period window, bool is_exact);
 
+void serve_fleet(struct api_call *call);
+void serve_aircraft(struct api_call *call);
+
 #endif

@@ -5,12 +5,18 @@
  * landing. So a new end can come between two that were joined, and takes the
  * place of one of them. The result does not depend on the order of the calls.
  */
-#include "groups.h"
+#include "flights.h"
 
 #include <string.h>
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "call.h"
+#include "db.h"
+#include "groups.h"
+#include "ledger.h"
+#include "names.h"
+#include "tags.h"
 
 void end_read(struct flight_end *out, const struct airway *airway,
 	const struct record_reservation *record)

@@ -4,10 +4,11 @@
  * no token, so only a few of them ask the nodes at once. The others get the
  * last result.
  */
-#include "airway.h"
+#include "health.h"
 
 #include "clock/clock.h"
-#include "handlers.h"
+#include "call.h"
+#include "ledger.h"
 
 enum { ASKING_MAX = 4, RESULT_MS = 5000 };
 

@@ -8,7 +8,7 @@
  * A call's token is checked at once. Each further step waits for its company's
  * turn (scheduler.h): a part of the body, the handler, or a refusal.
  */
-#include "airway.h"
+#include "http.h"
 
 #include <netdb.h>
 #include <stdio.h>
@@ -16,12 +16,23 @@
 #include <string.h>
 #include <strings.h>
 
-#include "access.h"
 #include "base/check.h"
 #include "clock/clock.h"
-#include "handlers.h"
 #include "service/log.h"
+#include "access.h"
+#include "aircraft.h"
+#include "bookings.h"
+#include "call.h"
+#include "change.h"
+#include "describe.h"
+#include "dispatch.h"
+#include "environment.h"
+#include "fleet.h"
+#include "health.h"
 #include "list.h"
+#include "ports.h"
+#include "prices.h"
+#include "reserve.h"
 
 #define PORTS "/asset/api/droneport"
 #define AIRCRAFT "/asset/api/aircraft"
@@ -88,7 +99,7 @@ static void step_call(struct api_call *call)
 {
 	scheduler_remove(&call->airway->scheduler, &call->ticket);
 	if (call->waits) {
-		ledger_resume(call);
+		dispatch_resume(call);
 		return;
 	}
 	call->airway->has_answers = true;
@@ -343,7 +354,7 @@ static void serve(struct api_call *call, const char *method)
 	}
 
 	if (call->input != NULL)
-		ledger_serve(call);
+		dispatch_call(call);
 	else
 		call_refuse(call, MHD_HTTP_BAD_REQUEST,
 			TEXT(call,
@@ -530,7 +541,7 @@ void http_close(struct airway *airway)
 			if (at->call != NULL && at->call->ticket.is_queued)
 				end_guest(at);
 		}
-		ledger_expire(airway, INT64_MAX);
+		dispatch_expire(airway, INT64_MAX);
 		http_run(airway);
 	} while (airway->waiting != NULL ||
 		 scheduler_next_at(&airway->scheduler) != UINT64_MAX);

@@ -5,11 +5,12 @@
  * the nodes refuse that key, or its thief shares their time with this service.
  * So the service goes on with another one.
  */
-#include "airway.h"
+#include "identity.h"
 
 #include "client/host.h"
 #include "clock/clock.h"
 #include "service/log.h"
+#include "ledger.h"
 
 enum { ALL_REFUSED_MS = 5000 }; /* pause after every key has been refused */
 

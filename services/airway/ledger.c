@@ -9,15 +9,14 @@
  * does not: the ledger refuses whatever an old state would let pass, or its
  * receipt shows the difference.
  */
-#include "groups.h"
-
-#include <string.h>
+#include "ledger.h"
 
 #include "base/check.h"
 #include "client/convert.h"
 #include "client/host.h"
 #include "clock/clock.h"
 #include "service/log.h"
+#include "call.h"
 #include "list.h"
 
 enum {
@@ -26,9 +25,6 @@ enum {
 	 * 1 us more for each byte. That is more than a node charges. */
 	QUESTION_US = 300,
 	SUBMISSION_US = 500,
-	/* A call that needs the state executes the blocks of other companies
-	 * first. So they are fetched when there are this many. */
-	BEHIND_BLOCKS_MAX = 4,
 };
 
 const struct state *ledger_state(const struct airway *airway)
@@ -36,7 +32,7 @@ const struct state *ledger_state(const struct airway *airway)
 	return airway->replay.state;
 }
 
-/* ---- the list of waiting calls ---- */
+/* ---- waiting ---- */
 
 static void start_wait(struct api_call *call)
 {
@@ -50,95 +46,8 @@ static void start_wait(struct api_call *call)
 	MHD_suspend_connection(call->connection);
 }
 
-/* Hand the calls that have an answer back to libmicrohttpd. */
-static void release_answered(struct airway *airway)
-{
-	for (struct api_call **at = &airway->waiting; *at != NULL;) {
-		struct api_call *call = *at;
-		if (call->status == 0) {
-			at = &call->next;
-			continue;
-		}
-		*at = call->next;
-		call->waits = false;
-		airway->has_answers = true;
-		MHD_resume_connection(call->connection);
-	}
-}
-
-/* Without its key, a company's reservations would look like those of others,
- * and a DELETE would find nothing to cancel. */
-static void refuse_key(struct api_call *call)
-{
-	log_warn("key",
-		"the ledger does not have the key of %s; if it was replaced, "
-		"give the new one to --company",
-		call->company->id);
-	call_refuse(call, MHD_HTTP_FORBIDDEN,
-		TEXT(call,
-			"the ledger does not have this company's key: it was "
-			"replaced, or never enrolled; ask the authority, and "
-			"give the valid key to this service's administrator"));
-}
-
-void ledger_serve(struct api_call *call)
-{
-	struct record_party party;
-
-	if (call->airway->monitor.model.alarms > 0) {
-		call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
-			TEXT(call, "the ledger has raised an alarm; ask this "
-				   "service's administrator"));
-		return;
-	}
-
-	if (call->list != NULL) {
-		list_go_on(call);
-		return;
-	}
-
-	/* Many calls can be admitted before the first one has its answer. */
-	if (call->company->unread_bytes > UNREAD_BYTES_MAX && !call->has_sent) {
-		call_refuse_busy(call);
-		return;
-	}
-
-	if (call->needs_key && !state_party(ledger_state(call->airway),
-				       &call->company->pair.key, &party)) {
-		if (ledger_is_fresh(call))
-			refuse_key(call);
-		return;
-	}
-
-	cJSON_Delete(call->values);
-	call->values = cJSON_CreateObject();
-	cJSON_AddNumberToObject(call->values, "now", (double)clock_wall());
-	cJSON_AddStringToObject(call->values, "company", call->company->id);
-	cJSON_AddBoolToObject(
-		call->values, "is_owner", call->company == call->airway->owner);
-
-	call->serve(call);
-	CHECK(call->status != 0 || call->waits);
-}
-
-/* Run the handler after a wait, at its company's cost. */
-static void serve_again(struct api_call *call)
-{
-	uint64_t begun = clock_monotonic_us();
-	ledger_serve(call);
-	call_charge(call, clock_monotonic_us() - begun);
-}
-
-void ledger_resume(struct api_call *call)
-{
-	call->deadline = clock_monotonic() + call->airway->timeout_ms;
-	if (call->status == 0)
-		serve_again(call);
-	release_answered(call->airway);
-}
-
 /* The cause may name the nodes' addresses, so only the log has all of it. */
-static void give_up(struct api_call *call, enum perch_err err, const char *why)
+void ledger_give_up(struct api_call *call, enum perch_err err, const char *why)
 {
 	log_warn("ledger", "a call has failed: %s", why);
 	call_refuse(call, MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -149,34 +58,6 @@ static void give_up(struct api_call *call, enum perch_err err, const char *why)
 			: TEXT(call,
 				  "the ledger does not answer (%s); try again"),
 		perch_err_name(err));
-}
-
-time_ms ledger_expire(struct airway *airway, time_ms now)
-{
-	struct monitor *monitor = &airway->monitor;
-	time_ms next = INT64_MAX;
-	bool has_expired = false;
-
-	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
-		if (at->ticket.is_queued)
-			continue;
-		if (at->deadline > now) {
-			next = at->deadline < next ? at->deadline : next;
-			continue;
-		}
-		give_up(at, PERCH_ERR_TIMEOUT,
-			"no final block came in time; see perch-observer "
-			"--status");
-		has_expired = true;
-	}
-
-	/* The node may have named a newest block that does not exist. */
-	if (has_expired && monitor->model.node_count > 0)
-		perch_prefer(monitor->client,
-			monitor->state_node++ % monitor->model.node_count);
-
-	release_answered(airway);
-	return next;
 }
 
 /* ---- requests ---- */
@@ -193,7 +74,7 @@ bool ledger_is_fresh(struct api_call *call)
 	if (err == PERCH_OK)
 		start_wait(call);
 	else
-		give_up(call, err, perch_err_text(err));
+		ledger_give_up(call, err, perch_err_text(err));
 	return false;
 }
 
@@ -233,7 +114,7 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	enum perch_err err = perch_submit_signed(airway->monitor.client, bytes,
 		size, PERCH_FINAL, &call->request);
 	if (err != PERCH_OK) {
-		give_up(call, err, perch_err_text(err));
+		ledger_give_up(call, err, perch_err_text(err));
 		return;
 	}
 
@@ -244,157 +125,4 @@ void ledger_submit(struct api_call *call, const struct keypair *signer,
 	call->tx_id = body.id;
 	call->tx_hash = signed_tx.hash;
 	start_wait(call);
-}
-
-/* ---- answers and blocks ---- */
-
-/* Store the outcome of a call's transaction. */
-static void read_receipt(struct api_call *call, struct view bytes)
-{
-	struct receipt receipt;
-	enum err err = receipt_decode(&receipt, bytes);
-	CHECK(err == ERR_OK); /* the replay has made the same one */
-	call->refusal = (struct perch_outcome){.code = (unsigned)receipt.code};
-	call->refused_op = 0;
-	for (size_t i = 0; i < receipt.ops_count; i++) {
-		if (receipt.ops[i].code == REFUSAL_GRANTED ||
-			receipt.ops[i].code == REFUSAL_ROLLED_BACK)
-			continue;
-		err = convert_outcome(&call->refusal, &receipt.ops[i]);
-		CHECK(err == ERR_OK);
-		call->refused_op = i;
-	}
-	call->is_granted = call->refusal.code == REFUSAL_GRANTED;
-}
-
-/* An earlier attempt of the same request has used the transaction's id. Its
- * reservations may be cancelled since, so the call needs the newest state. */
-static void start_again(struct api_call *call)
-{
-	call->has_tx = call->is_fresh = false;
-	(void)ledger_is_fresh(call);
-}
-
-/* Continue a call if its transaction is in this block, the last one. */
-static void find_tx(struct api_call *call, const struct perch_block *block)
-{
-	static struct block decoded;
-	struct record_executed_tx executed;
-
-	if (!state_executed_tx(ledger_state(call->airway), &call->wallet,
-		    &call->tx_id, &executed))
-		return;
-	if (executed.height != block->height ||
-		!hash_equal(&executed.tx, &call->tx_hash)) {
-		start_again(call);
-		return;
-	}
-
-	enum err err =
-		block_decode(&decoded, view_of(block->bytes, block->size));
-	CHECK(err == ERR_OK && executed.index < decoded.receipts_count);
-	read_receipt(call, decoded.receipts[executed.index]);
-
-	call->has_tx = call->needs_no_state = false;
-	call->is_fresh = true;
-	call->request = 0;
-	serve_again(call);
-}
-
-/* True if a quorum has signed that all operations are granted, and that no
- * reservation is only held. */
-static bool is_granted(const struct perch_tx_status *tx_status)
-{
-	for (size_t i = 0; i < tx_status->op_count; i++) {
-		if (tx_status->ops[i].code != REFUSAL_GRANTED ||
-			tx_status->ops[i].state == PERCH_HELD)
-			return false;
-	}
-	return tx_status->proved && tx_status->status == PERCH_FINAL &&
-	       tx_status->has_receipt && tx_status->code == REFUSAL_GRANTED;
-}
-
-/* True if the newest block does not continue this service's state. A
- * longer chain shows that when its blocks arrive. */
-static bool lacks_ours(
-	const struct api_call *call, const struct perch_head *head)
-{
-	struct chain_tip tip = chain_tip(call->airway->replay.chain);
-	struct hash newest = write_hash(&head->hash);
-
-	return head->height < call->had_height ||
-	       (head->height == tip.height && tip.height > 0 &&
-		       !hash_equal(&newest, &tip.hash));
-}
-
-/* A new reservation is answered from its proof. All else needs the block. After
- * `replay`, that is the block of an earlier attempt. */
-static void on_answer(struct api_call *call, const struct perch_event *event)
-{
-	struct perch *client = call->airway->monitor.client;
-	call->request = 0;
-
-	if (event->type == PERCH_EVENT_HEAD && lacks_ours(call, event->head)) {
-		give_up(call, PERCH_ERR_RESTORED,
-			"the ledger lacks blocks that were final. If it was "
-			"restored from a backup, restart this service");
-	} else if (event->type == PERCH_EVENT_HEAD) {
-		call->height = event->head->final_height;
-		perch_follow_to(client, event->node, call->height);
-	} else if (event->err == PERCH_ERR_REPLAY) {
-		start_again(call);
-	} else if (event->err == PERCH_ERR_ROLE && call->needs_key &&
-		   event->type == PERCH_EVENT_TX_STATUS &&
-		   event->tx_status->refused) {
-		refuse_key(call);
-	} else if (event->err != PERCH_OK) {
-		give_up(call, event->err,
-			event->failure != NULL ? event->failure->text
-					       : perch_err_text(event->err));
-	} else if (call->needs_no_state && is_granted(event->tx_status)) {
-		call->is_granted = true;
-		serve_again(call);
-		if (event->tx_status->height >=
-			state_height(ledger_state(call->airway)) +
-				BEHIND_BLOCKS_MAX)
-			perch_follow_to(
-				client, event->node, event->tx_status->height);
-	} else {
-		perch_follow_to(client, event->node, event->tx_status->height);
-	}
-}
-
-void ledger_take(struct airway *airway, const struct perch_event *event)
-{
-	uint64_t before = state_height(ledger_state(airway));
-	monitor_event(&airway->monitor, event);
-
-	/* A downloaded state skips blocks, which may have ended bookings. */
-	uint64_t height = state_height(ledger_state(airway));
-	if (event->type == PERCH_EVENT_CERTIFICATE && height != before)
-		airway->was_fresh = false;
-
-	bool is_block = event->type == PERCH_EVENT_BLOCK &&
-			event->block->height == height;
-	if (is_block) {
-		groups_follow(airway);
-		bookings_keep_ended(airway, event->block);
-	}
-
-	for (struct api_call *at = airway->waiting; at != NULL; at = at->next) {
-		if (event->request != 0 && event->request == at->request)
-			on_answer(at, event);
-		else if (is_block && at->has_tx)
-			find_tx(at, event->block);
-		if (at->status == 0 && at->height <= height) {
-			if (!airway->was_fresh)
-				bookings_mark_missing();
-			at->is_fresh = airway->was_fresh = true;
-			at->height = UINT64_MAX;
-			if (call_admit(at))
-				serve_again(at);
-		}
-	}
-
-	release_answered(airway);
 }

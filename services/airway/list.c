@@ -12,8 +12,10 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "db.h"
 #include "service/log.h"
+#include "call.h"
+#include "db.h"
+#include "ledger.h"
 
 enum {
 	ROWS_MAX = 10000, /* limits an answer without pages */

@@ -4,20 +4,24 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-#include "access.h"
 #include "base/check.h"
 #include "base/hex.h"
 #include "client/host.h"
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "config/genesis.h"
-#include "db.h"
 #include "mqtt/telemetry.h"
 #include "monitor/node_names.h"
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
 #include "service/translate.h"
+#include "access.h"
+#include "db.h"
+#include "dispatch.h"
+#include "environment.h"
+#include "http.h"
+#include "identity.h"
 
 enum {
 	TICK_MS = 1000,
@@ -330,7 +334,7 @@ static void take_event(const struct perch_event *event)
 {
 	const struct model *model = &airway.monitor.model;
 	unsigned alarms = model->alarms;
-	ledger_take(&airway, event);
+	dispatch_event(&airway, event);
 	identity_take(&airway, event);
 	if (event->type == PERCH_EVENT_STALLED)
 		log_warn("follow", "blocks do not come: %s",
@@ -370,7 +374,7 @@ static void run(int signal_fd)
 			tick_at = now + TICK_MS;
 		}
 
-		time_ms until = earlier(tick_at, ledger_expire(&airway, now));
+		time_ms until = earlier(tick_at, dispatch_expire(&airway, now));
 		if (perch_next(airway.monitor.client, &event,
 			    earlier(until - now, http_timeout(&airway))) &&
 			event.type != PERCH_EVENT_WAKE) {

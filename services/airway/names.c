@@ -1,6 +1,6 @@
 /* airway/names.c -- the airways' names for the ledger's pads, aircraft and
  * operators. */
-#include "airway.h"
+#include "names.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "client/convert.h"
 #include "base/check.h"
+#include "ledger.h"
 
 /* No name on the ledger has a dot, so an id has one meaning. */
 bool pad_find(
@@ -160,4 +161,11 @@ const struct company *company_of(
 			return &airway->companies[i];
 	}
 	return NULL;
+}
+
+char *pad_operator_uuid(
+	char out[UUID_SIZE], const char *company, const struct named_pad *pad)
+{
+	return company != NULL ? company_uuid(out, company)
+			       : uuid_derive(out, "port", pad->port.name);
 }

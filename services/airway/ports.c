@@ -4,10 +4,15 @@
  * Every pad of the ledger is a port here, also if nobody has described it. The
  * ledger says when it is closed, removed, or for emergencies only.
  */
+#include "ports.h"
+
 #include "bans.h"
+#include "call.h"
 #include "db.h"
-#include "prices.h"
+#include "ledger.h"
 #include "list.h"
+#include "names.h"
+#include "prices.h"
 
 /* Formatted by hand: clang-format cannot break SQL. */
 /* clang-format off */
@@ -77,31 +82,6 @@ static const struct field filters[] = {
 	{0},
 };
 
-/* A port belongs to the company that has described it. Without one, its
- * operatorId is made from its name on the ledger. */
-static char *write_operator(
-	char out[UUID_SIZE], const cJSON *row, const struct named_pad *pad)
-{
-	const char *company = field_text(row, "operatorId");
-	return company != NULL ? company_uuid(out, company)
-			       : uuid_derive(out, "port", pad->port.name);
-}
-
-bool pad_operator(
-	char out[UUID_SIZE], const char *id, const struct named_pad *pad)
-{
-	cJSON *values = cJSON_CreateObject();
-	cJSON_AddStringToObject(values, "id", id);
-	cJSON *row = db_row(
-		"SELECT operatorId FROM ports WHERE dronePortId = :id", values);
-	bool has_run = row != NULL;
-
-	write_operator(out, row, pad);
-	cJSON_Delete(row);
-	cJSON_Delete(values);
-	return has_run;
-}
-
 /* Add the fields that SQL cannot compute. */
 static cJSON *complete(const struct api_call *call, cJSON *port)
 {
@@ -117,7 +97,7 @@ static cJSON *complete(const struct api_call *call, cJSON *port)
 		has_prices = false;
 	}
 
-	write_operator(operator_id, port, &pad);
+	pad_operator_uuid(operator_id, field_text(port, "operatorId"), &pad);
 	cJSON_ReplaceItemInObjectCaseSensitive(
 		port, "operatorId", cJSON_CreateString(operator_id));
 	cJSON_AddItemToObject(port, "priceInfos",

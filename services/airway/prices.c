@@ -13,8 +13,14 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "call.h"
+#include "db.h"
 #include "fleet.h"
-#include "groups.h"
+#include "flights.h"
+#include "ledger.h"
+#include "names.h"
+#include "quotes.h"
+#include "set_prices.h"
 
 enum {
 	RATES_MAX = 128,
@@ -96,11 +102,6 @@ static struct pricing *pricing_of(const struct api_call *call,
 		.pad = pad->pad,
 		.operator_key = call->company->pair.key};
 	return &self;
-}
-
-bool is_yen(struct view currency)
-{
-	return currency.size == 0 || view_equal(currency, view_text(YEN));
 }
 
 /* Try a movement, or both (PERCH_ANY), with each kind of aircraft. A
@@ -379,6 +380,22 @@ static void add_quote(struct api_call *call, cJSON *resource,
 		rate = (struct rate){.yen = quote.most, .minutes = DAY_MINUTES};
 	rate.time = window;
 	add_rate(list, self, &rate);
+}
+
+/* Write a port's operatorId. False: the database has failed. */
+static bool pad_operator(
+	char out[UUID_SIZE], const char *id, const struct named_pad *pad)
+{
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "id", id);
+	cJSON *row = db_row(
+		"SELECT operatorId FROM ports WHERE dronePortId = :id", values);
+	bool has_run = row != NULL;
+
+	pad_operator_uuid(out, field_text(row, "operatorId"), pad);
+	cJSON_Delete(row);
+	cJSON_Delete(values);
+	return has_run;
 }
 
 /* Add a port's element to the list, unless the ledger has no such pad. */

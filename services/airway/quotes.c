@@ -3,8 +3,7 @@
  * The caller asks for a price when it holds a flight, and books it later. Its
  * booking names no price. So the service keeps its answers, and signs no more.
  */
-#include "db.h"
-#include "prices.h"
+#include "quotes.h"
 
 #include <string.h>
 
@@ -14,6 +13,10 @@
 #include "client/convert.h"
 #include "clock/clock.h"
 #include "gen/table.h"
+#include "db.h"
+#include "ledger.h"
+#include "names.h"
+#include "prices.h"
 
 enum { PROMISES_MAX = 4096 };
 
@@ -23,6 +26,11 @@ struct promise {
 	uint64_t price, hourly;
 	time_ms notice;
 };
+
+bool is_yen(struct view currency)
+{
+	return currency.size == 0 || view_equal(currency, view_text(YEN));
+}
 
 static cJSON *values_of(const struct api_call *call, const char *port,
 	const char *pad, struct period window)

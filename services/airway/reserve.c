@@ -8,14 +8,24 @@
  * The ledger takes an id once. But a request may come again after a refusal or
  * a DELETE, and has to be tried anew. So the id's last byte counts the rounds.
  */
-#include "groups.h"
-#include "prices.h"
+#include "reserve.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "aircraft.h"
+#include "bookings.h"
+#include "call.h"
+#include "db.h"
+#include "flights.h"
+#include "groups.h"
+#include "ledger.h"
+#include "names.h"
+#include "ports.h"
+#include "quotes.h"
+#include "tags.h"
 
 enum {
 	ELEMENTS_MAX = PERCH_OPS_MAX / 2, /* each may need a `confirm`, too */

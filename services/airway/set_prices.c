@@ -6,7 +6,7 @@
  * would add them up. So the rates of a pad must not overlap. A priceId can
  * have several rates: the old one goes on before and after a new one's time.
  */
-#include "prices.h"
+#include "set_prices.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +16,10 @@
 #include "base/hex.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "call.h"
+#include "ledger.h"
+#include "names.h"
+#include "prices.h"
 
 #define FORMULA "%" PRId64 " * ((length + %" PRId64 ") / %" PRId64 ")"
 

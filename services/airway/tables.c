@@ -6,8 +6,7 @@
  * A block can arrive between two rows of a list (list.c). So a cursor keeps the
  * names that it needs to find its place again.
  */
-#include "bans.h"
-#include "groups.h"
+#include "tables.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +14,10 @@
 #include "base/check.h"
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "bans.h"
+#include "ledger.h"
+#include "names.h"
+#include "tags.h"
 
 /* The columns, in the order of their CREATE TABLE below. */
 enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };

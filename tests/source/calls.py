@@ -26,8 +26,6 @@ TANGLED = (
     "shared/consensus/raft",
 
 
-    "services/web", "services/airway",
-
     "services/sim",
 )
 # The layers of shared/contract, from the bottom.

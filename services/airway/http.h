@@ -1,0 +1,13 @@
+/* airway/http.h -- connections, routes and tokens. */
+#ifndef PERCH_AIRWAY_HTTP_H
+#define PERCH_AIRWAY_HTTP_H
+
+#include "airway.h"
+
+bool http_open(struct airway *airway, const char *listen, char *why);
+void http_close(struct airway *airway);
+int http_fd(const struct airway *airway);
+time_ms http_timeout(const struct airway *airway);
+void http_run(struct airway *airway);
+
+#endif
