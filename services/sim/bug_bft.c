@@ -4,6 +4,7 @@
 #include "bug.h"
 
 #include "consensus/bft/bft.h"
+#include "consensus/bft/log.h"
 
 /* The ledger executes a new block only after this step, so do not vote for it
  * at once. */

@@ -22,9 +22,6 @@ import repo  # noqa: E402
 # These folders still have circles.
 TANGLED = (
 
-    "shared/consensus/bft", "shared/consensus/etcd", "shared/consensus/pow",
-    "shared/consensus/raft",
-
 
     "services/sim",
 )

@@ -8,6 +8,9 @@
 #include "trace/trace.h"
 #include "unit/bft_fixture.h"
 
+#include "consensus/bft/log.h"
+#include "consensus/bft/votes.h"
+
 static struct trace *trace; /* gets the sentences */
 static bool prints_all;     /* also write events from which nothing follows */
 

@@ -27,6 +27,10 @@
 
 #include <time.h>
 
+#include "consensus/bft/decide.h"
+#include "consensus/bft/invariants.h"
+#include "consensus/bft/members.h"
+
 /* With a sanitizer, which is ten times slower, the test explores only the first
  * states of each scenario, but enough to find the planted bugs. */
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)

@@ -8,6 +8,8 @@
 
 #include "unit/bft_member.h"
 
+#include "consensus/bft/invariants.h"
+
 enum { QUEUE_MAX = 4096, VOTED_ROUNDS_MAX = 64 };
 
 enum bft_packet_kind {

@@ -6,6 +6,7 @@
 #include "unit/bft_fixture.h"
 
 #include "base/random.h"
+#include "consensus/bft/invariants.h"
 
 enum { BYZANTINE = 3, SEEDS = RUNS_OF(500), MOVES = 1000, HEIGHTS = 8 };
 

@@ -3,6 +3,9 @@
  */
 #include "unit/bft_scene.h"
 
+#include "consensus/bft/members.h"
+#include "consensus/bft/votes.h"
+
 static const uint64_t first = 3 * ROUNDS_MINUTE + 1;
 
 /* Replace the disk by an empty backup. */

@@ -1,6 +1,11 @@
 /* unit/bft_rules.c -- single rules of the engine `bft`. */
 #include "unit/bft_scene.h"
 
+#include "consensus/bft/behind.h"
+#include "consensus/bft/decide.h"
+#include "consensus/bft/members.h"
+#include "consensus/bft/votes.h"
+
 TEST(a_proposal_does_not_replace_a_block_to_precommit)
 {
 	propose(2, 1, a);

@@ -11,6 +11,7 @@
 
 #include <stddef.h>
 
+#include "consensus/bft/votes.h"
 #include "unit/explored.h"
 
 enum {

@@ -3,6 +3,8 @@
  */
 #include "pow_world.h"
 
+#include "consensus/pow/peer.h"
+
 AROUND_EACH(world_open, world_close);
 
 static struct mined_block one;

@@ -13,7 +13,7 @@
 
 #include "base/check.h"
 #include "consensus/pow/mined_header.h"
-#include "consensus/pow/pow.h"
+#include "consensus/pow/state.h"
 #include "gen/table.h"
 #include "ledger/envelope.h"
 

@@ -5,20 +5,13 @@
  * nobody needs to prove them to others, so a node's state says the same. And a
  * quorum of votes for no block ends a round at once, without a timeout.
  */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/decide.h"
 
-#include "base/check.h"
-
-struct bft_proposal *bft_find_proposal(
-	const struct bft *b, uint64_t height, uint64_t round)
-{
-	for (size_t i = 0; i < BFT_PROPOSALS_MAX; i++) {
-		const struct bft_proposal *found = &b->proposals[i];
-		if (found->height == height && found->round == round)
-			return (struct bft_proposal *)found;
-	}
-	return NULL;
-}
+#include "consensus/bft/behind.h"
+#include "consensus/bft/log.h"
+#include "consensus/bft/members.h"
+#include "consensus/bft/send.h"
+#include "consensus/bft/votes.h"
 
 /* ---- rounds and steps ---- */
 
@@ -110,27 +103,6 @@ static bool add_proposal(struct bft *b, const struct bft_proposal *proposal)
 		return false;
 	*room = *proposal;
 	return true;
-}
-
-void bft_send_proposal(
-	const struct bft *b, struct effects *out, size_t to, uint64_t round)
-{
-	uint64_t height = b->final + 1;
-	const struct bft_proposal *proposal =
-		bft_find_proposal(b, height, round);
-	if (proposal == NULL)
-		return;
-
-	struct bft_message message = {
-		.kind = BFT_PROPOSAL,
-		.height = height,
-		.round = round,
-		.valid_round = proposal->valid_round,
-	};
-	bft_send(out, &b->members[to].key, &message);
-	struct effect *effect = &out->items[out->count - 1];
-	effect->send.block_count = 1;
-	effect->send.stored = proposal->hash;
 }
 
 static void announce(struct bft *b, struct effects *out)

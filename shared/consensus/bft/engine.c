@@ -8,6 +8,12 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/bft/decide.h"
+#include "consensus/bft/invariants.h"
+#include "consensus/bft/log.h"
+#include "consensus/bft/members.h"
+#include "consensus/bft/sync.h"
+#include "consensus/bft/votes.h"
 
 static void init(void *state, const struct engine_config *config)
 {

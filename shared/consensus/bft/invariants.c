@@ -1,5 +1,7 @@
 /* consensus/bft/invariants.c -- invariants of the state between two steps. */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/invariants.h"
+
+#include "consensus/bft/members.h"
 
 static bool log_holds(const struct bft *b)
 {

@@ -6,12 +6,14 @@
  * disk is enough for all three. If another block is proposed later, it replaces
  * the first one in the log.
  */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/log.h"
 
 #include <string.h>
 
-#include "base/check.h"
 #include "base/integers.h"
+#include "consensus/bft/behind.h"
+#include "consensus/bft/members.h"
+#include "consensus/bft/votes.h"
 
 enum { RECORD_SIZE = 48 + HASH_SIZE };
 

@@ -1,7 +1,7 @@
 /* consensus/bft/members.c -- the members of the present height: their votes,
  * their turns to propose, and how far they are.
  */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/members.h"
 
 #include <string.h>
 

@@ -6,91 +6,19 @@
  * does not prevent it. A node that is behind fetches final blocks instead, or a
  * state if the blocks are gone.
  */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/sync.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/bft/behind.h"
+#include "consensus/bft/decide.h"
+#include "consensus/bft/log.h"
+#include "consensus/bft/members.h"
+#include "consensus/bft/send.h"
+#include "consensus/bft/votes.h"
 
 enum { VOTES_MAX = 24 /* maximum of votes sent in one answer */ };
-
-void bft_send(struct effects *out, const struct key *to,
-	const struct bft_message *message)
-{
-	uint8_t bytes[BFT_MESSAGE_BYTES_MAX];
-	size_t size = bft_message_encode(bytes, sizeof(bytes), message);
-	CHECK(size > 0);
-	struct effect *effect = effects_add(out, EFFECT_SEND);
-	effect->send.to = *to;
-	effect->send.message = effects_bytes(out, view_of(bytes, size));
-}
-
-/* ---- the state of this node ---- */
-
-/* List the votes that this node has. If it lacks the votes that release its
- * lock, it lists only votes for the proposed block there: a member may have
- * sent it another vote. */
-static void list_votes(const struct bft *b, struct bft_message *message)
-{
-	const struct bft_proposal *proposal =
-		bft_find_proposal(b, b->final + 1, b->round);
-
-	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
-		const struct bft_round *round = &b->rounds[i];
-		if (round->height != b->final + 1)
-			continue;
-
-		bool releases = proposal != NULL &&
-				proposal->valid_round == round->round &&
-				!round->prevotes.has_quorum;
-		message->seen[message->seen_count++] = (struct bft_seen){
-			.round = round->round,
-			.prevotes = bft_votes(&round->prevotes,
-				releases ? &proposal->hash : NULL),
-			.precommits = bft_votes(&round->precommits, NULL),
-		};
-	}
-}
-
-/* final: room for the hash of the newest final block. */
-static struct bft_message state_message(const struct bft *b, struct hash *final)
-{
-	const struct bft_peer *self = &b->peers[b->self_at];
-	struct bft_message message = {
-		.kind = BFT_STATE,
-		.height = b->final + 1,
-		.round = b->round,
-	};
-
-	/* Others count the steps of this node as its votes. */
-	if (bft_may_vote(b) && !b->begins_height) {
-		message.step = self->step;
-		message.nil = self->nil;
-	}
-
-	list_votes(b, &message);
-	if (entries_hash(&b->entries, b->final, final))
-		message.hash = view_of(final->bytes, HASH_SIZE);
-	return message;
-}
-
-void bft_send_state(struct bft *b, struct effects *out, size_t to)
-{
-	struct hash final;
-	struct bft_message message = state_message(b, &final);
-	bft_send(out, &b->members[to].key, &message);
-}
-
-void bft_send_states(struct bft *b, struct effects *out)
-{
-	struct hash final;
-	struct bft_message message = state_message(b, &final);
-	b->state_at = b->now + b->heartbeat_ms;
-	for (size_t i = 0; i < b->member_count; i++) {
-		if (i != b->self_at)
-			bft_send(out, &b->members[i].key, &message);
-	}
-}
 
 /* ---- the state of a peer ---- */
 
@@ -216,75 +144,10 @@ static void on_state(struct bft *b, struct effects *out, size_t from,
 
 /* ---- a node that is behind ---- */
 
-/* Return the members that have decided this height. */
-static uint32_t members_above(const struct bft *b, uint64_t height)
-{
-	uint32_t mask = 0;
-	for (size_t i = 0; i < b->member_count; i++)
-		mask |= (uint32_t)(b->peers[i].height > height) << i;
-	return mask;
-}
-
-static bool has_other_voter(const struct bft *b)
-{
-	for (size_t i = 0; i < b->member_count; i++) {
-		if (i != b->self_at && bft_is_voter(b, i))
-			return true;
-	}
-	return false;
-}
-
-/* Usually, more members than may lie must have decided a height. But if most
- * disks were lost, only one member has the newest blocks. So a node that cannot
- * vote accepts a single voter's word if nothing has become final here for a
- * while. It does so half of the time: in the other half, a Byzantine node that
- * invents blocks cannot keep it from the others. The only voter does the same
- * if its log was damaged: the lost blocks may have given a vote to others. */
-static bool accepts_one(const struct bft *b)
-{
-	time_ms period = BFT_ACCEPT_TIMEOUTS * b->election_ms;
-	bool has_lost = b->final + 1 < b->lost && !has_other_voter(b);
-	return (!bft_may_vote(b) || has_lost) &&
-	       b->now - b->final_at >= period && b->now / period % 2 == 1;
-}
-
-/* True if one of these members is a voter. If no other node is one at this
- * height, any member will do: the members may have changed since. */
-static bool has_voter(const struct bft *b, uint32_t mask)
-{
-	for (size_t i = 0; i < b->member_count; i++) {
-		if (i != b->self_at && (mask >> i & 1) != 0 &&
-			bft_is_voter(b, i))
-			return true;
-	}
-	return mask != 0 && !has_other_voter(b);
-}
-
-/* If too few voters of the next height answer, they may have left since. Then
- * any node may say that there are later blocks. */
-static bool is_decided(const struct bft *b, uint64_t height)
-{
-	uint32_t above = members_above(b, height);
-	return bft_has_honest(b, above) ||
-	       (accepts_one(b) && has_voter(b, above)) ||
-	       ((above != 0 || b->newcomer_height > height) &&
-		       !bft_has_quorum(b));
-}
-
-bool bft_is_behind(const struct bft *b)
-{
-	return is_decided(b, b->final + 1);
-}
-
-bool bft_is_far_behind(const struct bft *b)
-{
-	return is_decided(b, b->final + 2);
-}
-
 /* Ask one peer for what is missing. Ask another one the next time. */
 static void ask(struct bft *b, struct effects *out)
 {
-	uint32_t ahead = members_above(b, b->final + 1);
+	uint32_t ahead = bft_members_above(b, b->final + 1);
 	struct bft_message message = {
 		.kind = BFT_GET,
 		.height = b->entries.tip > b->final + 1 && !b->has_conflict
@@ -321,12 +184,6 @@ static bool lacks_something(const struct bft *b)
 	return bft_is_behind(b) || !hash_is_zero(&b->missing);
 }
 
-static bool is_idle(const struct bft *b)
-{
-	return !bft_may_vote(b) || (b->step == BFT_PROPOSE && b->step_at == 0 &&
-					   b->round == b->first_round);
-}
-
 /* Report that only this node was restored. It refuses the blocks that the
  * others have made since the backup. */
 static void watch_restore(struct bft *b, struct effects *out)
@@ -354,11 +211,7 @@ static void watch_restore(struct bft *b, struct effects *out)
 void bft_sync(struct bft *b, struct effects *out)
 {
 	watch_restore(b, out);
-	if (b->now >= b->state_at) {
-		bft_send_states(b, out);
-		if (is_idle(b))
-			b->state_at = b->now + b->election_ms;
-	}
+	bft_repeat_state(b, out);
 
 	/* A vote of a peer may arrive before the votes that it is based on. So
 	 * wait a little before asking. */

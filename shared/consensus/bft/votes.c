@@ -5,9 +5,9 @@
  * prevotes for that one. So no member may hide its vote from some of the others
  * (TENDERMINT section III, "gossip communication").
  */
-#include "consensus/bft/bft.h"
+#include "consensus/bft/votes.h"
 
-#include "base/check.h"
+#include "consensus/bft/members.h"
 
 struct bft_round *bft_find_round(
 	const struct bft *b, uint64_t height, uint64_t round)
@@ -16,6 +16,17 @@ struct bft_round *bft_find_round(
 		const struct bft_round *found = &b->rounds[i];
 		if (found->height == height && found->round == round)
 			return (struct bft_round *)found;
+	}
+	return NULL;
+}
+
+struct bft_proposal *bft_find_proposal(
+	const struct bft *b, uint64_t height, uint64_t round)
+{
+	for (size_t i = 0; i < BFT_PROPOSALS_MAX; i++) {
+		const struct bft_proposal *found = &b->proposals[i];
+		if (found->height == height && found->round == round)
+			return (struct bft_proposal *)found;
 	}
 	return NULL;
 }

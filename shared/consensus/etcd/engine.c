@@ -3,7 +3,7 @@
  * etcd plays the leader of the engine `raft`: every node follows it, and no
  * node can be elected. So the log, the signatures that make a block final, the
  * reads and a node's recovery are those of `raft`. This file sends the
- * requests to etcd, and passes the answers on as a leader's messages.
+ * requests to etcd, and log.c passes the answers on as a leader's messages.
  *
  * Of the nodes, one at a time may add blocks. etcd decides which one: in its
  * requests, that node `leads`.
@@ -12,109 +12,18 @@
 
 #include <string.h>
 
-#include "base/check.h"
+#include "consensus/etcd/leader.h"
+#include "consensus/etcd/log.h"
+#include "consensus/etcd/peer.h"
+#include "consensus/raft/invariants.h"
+#include "consensus/raft/promise.h"
 
 enum {
 	AHEAD_MAX = 64,   /* maximum of blocks that wait for this node's disk */
 	REPORT_MS = 60000 /* time until a contradiction is reported again */
 };
 
-/* The key of etcd as the leader. No node has it. */
-static const struct key etcd_key;
-
-/* Pass an event to the engine `raft`, and drop its messages to etcd. */
-static void step_log(
-	struct etcd *e, struct effects *out, const struct event *event)
-{
-	size_t kept = out->count, next = kept;
-	engine_raft.step(&e->log, out, event);
-	for (; next < out->count; next++) {
-		struct effect *effect = &out->items[next];
-		if (effect->type == EFFECT_SEND &&
-			key_equal(&effect->send.to, &etcd_key))
-			continue;
-		if (effect->type == EFFECT_FETCH_SNAPSHOT)
-			effect->job.peer = e->source;
-		out->items[kept++] = *effect;
-	}
-	out->count = kept;
-}
-
-void etcd_receive(struct etcd *e, struct effects *out,
-	const struct event *event, struct raft_message message,
-	const struct engine_block *blocks, size_t count)
-{
-	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
-	struct event received = *event;
-	message.term = e->log.term > 0 ? e->log.term : 1;
-	message.log_term = 0; /* hashes are compared instead */
-	message.flags = RAFT_NO_REPLY;
-	size_t size = raft_message_encode(bytes, sizeof(bytes), &message);
-	CHECK(size > 0);
-	received.type = EVENT_RECEIVE;
-	received.receive.from = etcd_key;
-	received.receive.message = view_of(bytes, size);
-	received.receive.blocks = blocks;
-	received.receive.block_count = count;
-	step_log(e, out, &received);
-}
-
-/* Append blocks after the one at `height`. `head`: etcd has the blocks up to
- * here. */
-static void append(struct etcd *e, struct effects *out,
-	const struct event *event, uint64_t height, uint64_t head,
-	const struct engine_block *blocks, size_t count)
-{
-	struct raft_message message = {
-		.kind = RAFT_APPEND,
-		.height = height,
-		.commit = head,
-	};
-	if (entries_hash(&e->log.entries, height, &message.hash))
-		etcd_receive(e, out, event, message, blocks, count);
-}
-
-bool etcd_differs(
-	const struct etcd *e, uint64_t height, const struct hash *hash)
-{
-	struct hash here;
-	if (height > e->log.entries.tip)
-		return true;
-	/* The hashes of old blocks, which are all final, are not stored. Every
-	 * node has the same genesis, whose height is 0. */
-	return height > 0 && entries_hash(&e->log.entries, height, &here) &&
-	       !hash_equal(&here, hash);
-}
-
-/* Return the height up to which etcd must never change a block. */
-static uint64_t locked_height(const struct etcd *e)
-{
-	return e->log.promised > e->log.commit ? e->log.promised
-					       : e->log.commit;
-}
-
-/* Drop the blocks above `height`. Etcd does not have them. */
-static void cut(struct etcd *e, struct effects *out, uint64_t height)
-{
-	e->peer_tip = min(e->peer_tip, height);
-	if (height < e->log.entries.tip && !raft_cut(&e->log, out, height))
-		effects_add(out, EFFECT_REPLAY)->replay.height = e->log.final;
-}
-
-void etcd_cut_tail(struct etcd *e, struct effects *out)
-{
-	cut(e, out, locked_height(e));
-}
-
 /* ---- the answers of etcd ---- */
-
-bool etcd_is_invalid(const struct etcd *e, const struct engine_block *block)
-{
-	uint64_t term;
-	return (e->log.now < e->invalid_until &&
-		       hash_equal(&block->ref.hash, &e->invalid)) ||
-	       !raft_block_term(block, &term) || term != 1;
-}
 
 /* True if etcd has lost or changed a block that it had before, or has an
  * invalid one. */
@@ -164,7 +73,7 @@ static bool let_go(struct etcd *e, struct effects *out)
 							   : e->log.certified;
 	if (kept >= e->log.commit)
 		return false;
-	cut(e, out, kept);
+	etcd_cut(e, out, kept);
 	e->floor = min(e->floor, kept);
 	return true;
 }
@@ -189,9 +98,10 @@ static void follow(struct etcd *e, struct effects *out,
 	e->is_behind = !fits && from == e->asked.from;
 
 	if (fits)
-		cut(e, out, from);
+		etcd_cut(e, out, from);
 	if (!e->is_behind)
-		append(e, out, event, from, head, blocks, fits ? count : 0);
+		etcd_append(
+			e, out, event, from, head, blocks, fits ? count : 0);
 	else if (!was_behind || head <= e->log.entries.tip ||
 		 (count > 0 &&
 			 blocks->ref.header.height <= e->log.entries.tip + 1))
@@ -212,7 +122,7 @@ static void on_answer(
 
 	e->waiting = e->is_current = false;
 	/* A block may have been refused since this request. */
-	e->floor = min(e->floor, locked_height(e));
+	e->floor = min(e->floor, etcd_locked_height(e));
 	if (answer->ok && answer->term != e->term)
 		etcd_begin_term(e);
 	e->term = answer->ok ? answer->term : 0;
@@ -250,7 +160,7 @@ static void on_answer(
 	if (etcd_differs(e, answer->head, &answer->head_hash)) {
 		follow(e, out, event, answer->head, blocks, count);
 	} else {
-		append(e, out, event, answer->head, answer->head, NULL, 0);
+		etcd_append(e, out, event, answer->head, answer->head, NULL, 0);
 		e->is_behind = false;
 	}
 
@@ -294,7 +204,7 @@ static void ask(struct etcd *e, struct effects *out)
 
 	request.task = ++e->request_task;
 	e->asked = request;
-	e->floor = locked_height(e);
+	e->floor = etcd_locked_height(e);
 	e->waiting = true;
 	effects_add(out, EFFECT_ETCD)->etcd = request;
 }
@@ -307,11 +217,11 @@ static void on_job_done(
 	struct raft *log = &e->log;
 	if (log->wanted.type != EFFECT_PROPOSE ||
 		event->job_done.task != log->wanted.job.task) {
-		step_log(e, out, event);
+		etcd_step_log(e, out, event);
 		return;
 	}
 	log->wanted.type = EFFECT_CANCEL_JOB;
-	append(e, out, event, log->entries.tip, log->commit,
+	etcd_append(e, out, event, log->entries.tip, log->commit,
 		event->job_done.block, 1);
 }
 
@@ -322,7 +232,7 @@ static void on_receive(
 	if (raft_message_decode(&message, event->receive.message) != ERR_OK)
 		return;
 	if (message.kind == RAFT_READ || message.kind == RAFT_READ_REPLY)
-		step_log(e, out, event);
+		etcd_step_log(e, out, event);
 	else if (message.kind == RAFT_PRE_VOTE ||
 		 message.kind == RAFT_PRE_VOTE_REPLY)
 		etcd_on_vote(e, out, &event->receive.from, &message);
@@ -344,7 +254,7 @@ static void on_rejected(struct etcd *e, struct effects *out, uint64_t height)
 		entries_hash(&e->log.entries, height, &e->invalid))
 		e->invalid_until = e->log.now + REPORT_MS;
 	e->asks = 1;
-	cut(e, out, height - 1);
+	etcd_cut(e, out, height - 1);
 }
 
 /* Request an EVENT_TIMER for each heartbeat: lost signatures are then sent
@@ -408,7 +318,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 		break;
 	}
 
-	step_log(e, out, &idle);
+	etcd_step_log(e, out, &idle);
 	etcd_count_voters(e);
 	raft_sign(&e->log, out);
 	etcd_request_block(e, out);

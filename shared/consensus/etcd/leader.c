@@ -1,7 +1,9 @@
 /* consensus/etcd/leader.c -- the node that adds blocks to etcd. */
-#include "consensus/etcd/state.h"
+#include "consensus/etcd/leader.h"
 
 #include "base/check.h"
+#include "consensus/raft/members.h"
+#include "consensus/raft/output.h"
 
 bool etcd_leads(const struct etcd *e)
 {

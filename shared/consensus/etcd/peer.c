@@ -4,7 +4,12 @@
  * other nodes for the rest, one after the other. They send blocks, or offer a
  * state if their own logs begin later.
  */
-#include "consensus/etcd/state.h"
+#include "consensus/etcd/peer.h"
+
+#include "consensus/etcd/leader.h"
+#include "consensus/etcd/log.h"
+#include "consensus/raft/output.h"
+#include "consensus/raft/replicate.h"
 
 /* Choose a peer at random. The leader counts, too: after a lost disk, this node
  * may know none of the present members. */

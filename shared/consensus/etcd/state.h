@@ -47,49 +47,4 @@ struct etcd {
 	time_ms source_at; /* time of the next request to it */
 };
 
-/* ---- engine.c ---- */
-
-/* Pass on a message as if etcd had sent it as the leader. */
-void etcd_receive(struct etcd *e, struct effects *out,
-	const struct event *event, struct raft_message message,
-	const struct engine_block *blocks, size_t count);
-/* True if no honest node has made this block. */
-bool etcd_is_invalid(const struct etcd *e, const struct engine_block *block);
-/* True if this node has another block, or none, at that height. */
-bool etcd_differs(
-	const struct etcd *e, uint64_t height, const struct hash *hash);
-/* Drop the last blocks here if etcd is not known to have them. */
-void etcd_cut_tail(struct etcd *e, struct effects *out);
-
-/* ---- leader.c ---- */
-
-/* True if this node leads, according to etcd. */
-bool etcd_leads(const struct etcd *e);
-/* True if this node is a voter that is able to lead. */
-bool etcd_may_lead(const struct etcd *e);
-/* True if this node may add blocks to etcd now. */
-bool etcd_may_add(const struct etcd *e);
-/* Forget the votes for the last leader, and ask for new ones at once. */
-void etcd_begin_term(struct etcd *e);
-/* Ask the other voters to agree with this node as the leader. */
-void etcd_ask_voters(struct etcd *e, struct effects *out);
-/* Handle such a question, or the answer to it. */
-void etcd_on_vote(struct etcd *e, struct effects *out, const struct key *from,
-	const struct raft_message *message);
-void etcd_count_voters(struct etcd *e);
-/* True if this node rejects the leader for now. */
-bool etcd_rejects(const struct etcd *e);
-/* True if, besides, the voters would agree with this node in its place. */
-bool etcd_may_replace(const struct etcd *e);
-/* Request the next block if this node may add one. */
-void etcd_request_block(struct etcd *e, struct effects *out);
-
-/* ---- peer.c ---- */
-
-/* Ask a peer for the next blocks if etcd no longer has them. */
-void etcd_ask_peer(struct etcd *e, struct effects *out);
-/* Handle a peer's question for blocks, or its answer. */
-void etcd_on_peer(struct etcd *e, struct effects *out,
-	const struct event *event, const struct raft_message *message);
-
 #endif

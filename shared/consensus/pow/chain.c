@@ -1,51 +1,14 @@
-/* consensus/pow/chain.c -- choose the chain with the most total work, and
- * connect its blocks.
- *
- * NAKAMOTO §5: nodes always consider the longest chain to be the correct one,
- * and of two equal ones the one they received first. Longest means most total
- * work: nine easy blocks count less than five hard ones.
- */
-#include "consensus/pow/pow.h"
+/* consensus/pow/chain.c -- move to the best chain (best.c): connect, revert and
+ * remove blocks. */
+#include "consensus/pow/chain.h"
 
 #include "base/check.h"
+#include "consensus/pow/best.h"
+#include "consensus/pow/checkpoint.h"
 #include "consensus/pow/mined_header.h"
-
-/* ---- choosing the best chain ---- */
-
-/* True if `a` has more total work than `b`. Of two blocks with equal work that
- * can be connected, the one that became ready first wins. */
-static bool is_better(
-	const struct pow_entry *a, const struct pow_entry *b, bool ready)
-{
-	int order = number_compare(&a->work, &b->work);
-	return order > 0 ||
-	       (order == 0 && ready && a->ready_order < b->ready_order);
-}
-
-/* Return the block with the most total work that is `needed` (0: any) or
- * descends from it. `ready`: only blocks that can be connected. */
-static pow_index find_best(const struct pow *pow, pow_index needed, bool ready)
-{
-	const struct pow_tree *tree = pow_tree_of(pow);
-	pow_index best = 0;
-	for (size_t i = 1; i <= tree->highest; i++) {
-		const struct pow_entry *entry = &tree->entries[i];
-		bool counts =
-			ready ? entry->ready : entry->ignored_until <= pow->now;
-		if (entry->used && counts && pow_is_open(pow, entry) &&
-			(best == 0 || is_better(entry, pow_entry_at(tree, best),
-					      ready)) &&
-			(needed == 0 ||
-				pow_tree_descends(tree, (pow_index)i, needed)))
-			best = (pow_index)i;
-	}
-	return best;
-}
-
-pow_index pow_best_header(const struct pow *pow)
-{
-	return find_best(pow, pow_required_header(pow), false);
-}
+#include "consensus/pow/peer.h"
+#include "consensus/pow/send.h"
+#include "consensus/pow/votes.h"
 
 /* ---- the body store ---- */
 
@@ -318,7 +281,7 @@ void pow_advance(struct pow *pow, struct effects *out)
 		pow->save_task - pow->saved_task >= POW_SAVES_MAX)
 		return;
 
-	pow_index best = find_best(pow, pow_required_block(pow), true);
+	pow_index best = pow_find_best(pow, pow_required_block(pow), true);
 	CHECK(best != 0);
 	const struct pow_entry *from = pow_entry_at(tree, pow->active);
 	const struct pow_entry *to = pow_entry_at(tree, best);
@@ -404,7 +367,9 @@ void pow_connected(
 
 /* ---- removing blocks that cannot win ---- */
 
-void pow_mark_dead(struct pow *pow)
+/* Mark all branches that the certified block excludes, so that they are
+ * removed. */
+static void mark_dead(struct pow *pow)
 {
 	struct pow_tree *tree = pow_tree_of(pow);
 	pow_index certified = pow_tree_find(tree, &pow->certified.hash);
@@ -425,6 +390,38 @@ void pow_mark_dead(struct pow *pow)
 	}
 
 	pow->has_dead = true;
+}
+
+/* Accept that a quorum has signed this block. From now on, the chain must go
+ * through this block. A branch without this block is refused, even if it has
+ * more work. */
+void pow_certified(struct pow *pow, struct effects *out, uint64_t height,
+	const struct hash *hash)
+{
+	struct pow_tree *tree = pow_tree_of(pow);
+	if (height <= pow->certified.height)
+		return;
+
+	pow_index at = pow_tree_find(tree, hash);
+	if (at == 0) {
+		if (height > pow->missing_certified.height) {
+			pow->missing_certified =
+				(struct pow_checkpoint){height, *hash};
+			pow_save_record(pow, out);
+		}
+		return;
+	}
+
+	if (pow_height_of(pow, at) != height || pow_entry_at(tree, at)->dead ||
+		pow_entry_at(tree, at)->invalid)
+		return;
+
+	pow->certified = (struct pow_checkpoint){height, *hash};
+	if (pow->missing_certified.height <= height)
+		pow->missing_certified = (struct pow_checkpoint){0};
+	mark_dead(pow);
+	pow_justify_final(pow);
+	pow->certified_task = pow_save_record(pow, out);
 }
 
 /* Return the height that the tree's root should have: the final height, or the

@@ -4,14 +4,15 @@
  * A block that a quorum has signed is final (votes.c), and the chain must go
  * through it, even if another branch has more work. This file stores the final
  * block in a record that survives a crash. It also brings this node to a final
- * block that is on another branch.
+ * block on a branch that splits off below the tree.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/checkpoint.h"
 
 #include <string.h>
 
 #include "base/check.h"
 #include "base/integers.h"
+#include "consensus/pow/best.h"
 #include "ledger/vote.h"
 
 /* ---- the record, which must survive a crash ---- */
@@ -114,38 +115,6 @@ uint64_t pow_save_record(struct pow *pow, struct effects *out)
 }
 
 /* ---- final blocks ---- */
-
-/* Accept that a quorum has signed this block. From now on, the chain must go
- * through this block. A branch without this block is refused, even if it has
- * more work. */
-void pow_certified(struct pow *pow, struct effects *out, uint64_t height,
-	const struct hash *hash)
-{
-	struct pow_tree *tree = pow_tree_of(pow);
-	if (height <= pow->certified.height)
-		return;
-
-	pow_index at = pow_tree_find(tree, hash);
-	if (at == 0) {
-		if (height > pow->missing_certified.height) {
-			pow->missing_certified =
-				(struct pow_checkpoint){height, *hash};
-			pow_save_record(pow, out);
-		}
-		return;
-	}
-
-	if (pow_height_of(pow, at) != height || pow_entry_at(tree, at)->dead ||
-		pow_entry_at(tree, at)->invalid)
-		return;
-
-	pow->certified = (struct pow_checkpoint){height, *hash};
-	if (pow->missing_certified.height <= height)
-		pow->missing_certified = (struct pow_checkpoint){0};
-	pow_mark_dead(pow);
-	pow_justify_final(pow);
-	pow->certified_task = pow_save_record(pow, out);
-}
 
 void pow_finalise(struct pow *pow, struct effects *out)
 {

@@ -5,11 +5,22 @@
  * that can no longer matter. So the code for an event need not handle what
  * follows from it.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/state.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/pow/best.h"
+#include "consensus/pow/chain.h"
+#include "consensus/pow/checkpoint.h"
+#include "consensus/pow/fetch.h"
+#include "consensus/pow/header.h"
+#include "consensus/pow/invariants.h"
+#include "consensus/pow/message.h"
+#include "consensus/pow/peer.h"
+#include "consensus/pow/read.h"
+#include "consensus/pow/send.h"
+#include "consensus/pow/votes.h"
 
 static void init(void *state, const struct engine_config *config)
 {

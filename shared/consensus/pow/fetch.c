@@ -5,9 +5,13 @@
  * one is asked. If no peer sends it, the block is ignored for a while, so that
  * it cannot keep this node from another chain whose blocks are available.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/fetch.h"
 
 #include <string.h>
+
+#include "consensus/pow/best.h"
+#include "consensus/pow/peer.h"
+#include "consensus/pow/send.h"
 
 /* List the missing bodies on the way to the block `best`, lowest first. Return
  * how many are listed, at most `count`. */

@@ -4,9 +4,12 @@
  * costs an attacker more than the node. Every refusal has a name and is
  * counted.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/header.h"
 
+#include "base/check.h"
+#include "consensus/pow/chain.h"
 #include "consensus/pow/mined_header.h"
+#include "consensus/pow/peer.h"
 
 /* Check that the header can be added to the tree. Return the fault, or
  * ENGINE_FAULTS if there is none. */

@@ -1,5 +1,5 @@
 /* consensus/pow/invariants.c -- invariants of the engine between two events. */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/invariants.h"
 
 static bool chain_holds(const struct pow *pow)
 {

@@ -1,67 +1,16 @@
-/* consensus/pow/message.c -- send, receive and answer the engine's messages.
+/* consensus/pow/message.c -- receive and answer the engine's messages.
  *
  * A tip is announced with its header only. A node that lacks the body requests
  * it, so no body is sent to a node that has it.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/message.h"
 
-#include "base/check.h"
-
-static struct effect *add_send(
-	struct pow *pow, struct effects *out, int slot, struct view bytes)
-{
-	struct effect *effect = effects_add(out, EFFECT_SEND);
-	effect->send.to = pow->peers[slot].key;
-	effect->send.message = bytes;
-	return effect;
-}
-
-static struct view encode(
-	struct pow *pow, struct effects *out, const struct pow_message *message)
-{
-	uint8_t bytes[POW_MESSAGE_BYTES_MAX];
-	const struct pow_entry *tip = pow_entry_of(pow, pow->active);
-	struct pow_message filled = *message;
-	filled.height = tip->block.height;
-	filled.hash = tip->hash;
-	size_t size = pow_message_encode(bytes, sizeof(bytes), &filled);
-	CHECK(size > 0);
-	return effects_bytes(out, view_of(bytes, size));
-}
-
-void pow_send(struct pow *pow, struct effects *out, int slot,
-	const struct pow_message *message)
-{
-	add_send(pow, out, slot, encode(pow, out, message));
-}
-
-void pow_announce_tip(struct pow *pow, struct effects *out, bool all)
-{
-	struct pow_entry *tip = pow_entry_of(pow, pow->active);
-	struct pow_message message = {.kind = POW_TIP, .heights_count = 2};
-	message.heights[0] = pow->final;
-	message.heights[1] = pow->justified.height;
-
-	if (tip->block.height == 0)
-		return;
-
-	struct view bytes = {0};
-	for (int slot = 0; slot < POW_PEERS_MAX; slot++) {
-		if (!pow->peers[slot].used ||
-			(!all && (tip->holders >> slot & 1) != 0))
-			continue;
-
-		if (bytes.size == 0)
-			bytes = encode(pow, out, &message);
-		struct effect *effect = add_send(pow, out, slot, bytes);
-		effect->send.blocks_from = tip->block.height;
-		effect->send.block_count = 1;
-		effect->send.headers = true;
-		pow->mining_stats.announced++;
-	}
-}
-
-/* ---- receiving ---- */
+#include "consensus/pow/chain.h"
+#include "consensus/pow/checkpoint.h"
+#include "consensus/pow/header.h"
+#include "consensus/pow/peer.h"
+#include "consensus/pow/read.h"
+#include "consensus/pow/send.h"
 
 struct incoming {
 	int slot;
@@ -305,8 +254,8 @@ static void on_getheaders(
 		count = ENGINE_ATTACH_MAX;
 	if (count == 0 || !pow_count_served(pow, out, incoming->slot, count))
 		return;
-	struct effect *effect =
-		add_send(pow, out, incoming->slot, encode(pow, out, &message));
+	struct effect *effect = pow_add_send(
+		pow, out, incoming->slot, pow_encode(pow, out, &message));
 	effect->send.blocks_from = first;
 	effect->send.block_count = (uint32_t)count;
 	effect->send.headers = true;
@@ -330,7 +279,7 @@ static bool send_block(struct pow *pow, struct effects *out, int slot,
 		return false;
 
 	struct effect *effect =
-		add_send(pow, out, slot, encode(pow, out, &message));
+		pow_add_send(pow, out, slot, pow_encode(pow, out, &message));
 	effect->send.block_count = 1;
 	if (by_height)
 		effect->send.blocks_from = height;

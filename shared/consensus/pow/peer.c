@@ -3,9 +3,7 @@
  * Faults are counted by reason. Each reason is reported at most once a second
  * for each peer, so a flood of faults does not cause a flood of reports.
  */
-#include "consensus/pow/pow.h"
-
-#include <string.h>
+#include "consensus/pow/peer.h"
 
 bool pow_is_voter(const struct pow *pow, const struct key *key)
 {

@@ -1,7 +1,11 @@
 /* consensus/pow/read.c -- messages that confirm that a read is up to date
  * (reads.h).
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/read.h"
+
+#include "consensus/pow/peer.h"
+#include "consensus/pow/send.h"
+#include "consensus/pow/votes.h"
 
 void pow_on_read(struct pow *pow, struct effects *out, int slot,
 	const struct pow_message *message)

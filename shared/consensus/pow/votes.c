@@ -5,9 +5,12 @@
  * of voters has prevoted is justified. Second, voters precommit
  * the justified block, and a quorum of these signatures makes it final.
  */
-#include "consensus/pow/pow.h"
+#include "consensus/pow/votes.h"
 
 #include "base/check.h"
+#include "consensus/pow/best.h"
+#include "consensus/pow/checkpoint.h"
+#include "consensus/pow/peer.h"
 #include "ledger/vote.h"
 
 /*~ A voter keeps three rules:
@@ -28,33 +31,6 @@
  * prevoted. As soon as the honest voters are on one chain, its next blocks are
  * justified, and rule 3 holds for all of them.
  */
-
-pow_index pow_required_block(const struct pow *pow)
-{
-	pow_index at = pow_tree_find(pow_tree_of(pow), &pow->justified.hash);
-	const struct pow_entry *entry = pow_entry_of(pow, at);
-	return at != 0 && entry->ready && pow_is_open(pow, entry) ? at : 0;
-}
-
-pow_index pow_required_header(const struct pow *pow)
-{
-	pow_index at =
-		pow_tree_find(pow_tree_of(pow), &pow->best_justified.hash);
-	const struct pow_entry *entry = pow_entry_of(pow, at);
-	return at != 0 && pow_is_open(pow, entry) &&
-			       entry->ignored_until <= pow->now
-		       ? at
-		       : pow_required_block(pow);
-}
-
-bool pow_is_on_chain(const struct pow *pow, const struct pow_checkpoint *block)
-{
-	const struct pow_tree *tree = pow_tree_of(pow);
-	pow_index at = pow_tree_ancestor(tree, pow->active, block->height);
-	return block->height == 0 ||
-	       (at != 0 &&
-		       hash_equal(&pow_entry_at(tree, at)->hash, &block->hash));
-}
 
 /* ---- the highest justified block (prevoted by a quorum) ---- */
 

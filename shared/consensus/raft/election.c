@@ -9,11 +9,15 @@
  * or when the old one has named a successor. So one member alone cannot depose
  * a leader.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/election.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/raft/log.h"
+#include "consensus/raft/members.h"
+#include "consensus/raft/output.h"
+#include "consensus/raft/trust.h"
 
 static void set_role(struct raft *r, enum engine_role role)
 {
@@ -122,11 +126,6 @@ void raft_see_term(struct raft *r, uint64_t term)
 		r->seen_term = term;
 }
 
-bool raft_was_voter(const struct raft *r)
-{
-	return engine_is_voter(r->previous.list, r->previous.count, &r->self);
-}
-
 /* True if this node is allowed to be a candidate. So is a node that its own log
  * removes from the members, until the removal is committed. The other nodes may
  * lack this change, and be unable to elect a leader among themselves (ONGARO
@@ -162,6 +161,15 @@ static bool is_elected(const struct raft *r)
 	for (size_t i = 0; i < r->peer_count; i++)
 		votes += r->peers[i].role == MEMBER_VOTER && r->peers[i].voted;
 	return votes >= raft_quorum(r);
+}
+
+/* Become the leader if a quorum has voted for this node. */
+static bool win_if_elected(struct raft *r)
+{
+	if (!is_elected(r))
+		return false;
+	set_role(r, ENGINE_LEADER);
+	return true;
 }
 
 /* Return a term above every term that any node has claimed, because a node does
@@ -242,20 +250,17 @@ static void grant_vote(struct raft *r, struct effects *out)
 	r->vote_due = false;
 }
 
-void raft_election_saved(struct raft *r, struct effects *out)
+bool raft_election_saved(struct raft *r, struct effects *out)
 {
 	if (!raft_record_durable(r))
-		return;
+		return false;
 	if (r->vote_due)
 		grant_vote(r, out);
 	if (r->role != ENGINE_CANDIDATE || r->pre_vote || r->votes_requested)
-		return;
+		return false;
 	r->votes_requested = true;
 	request_votes(r, out, RAFT_VOTE);
-	if (is_elected(r)) {
-		set_role(r, ENGINE_LEADER);
-		raft_lead(r, out);
-	}
+	return win_if_elected(r);
 }
 
 void raft_refuse(struct raft *r, struct effects *out, const struct key *to,
@@ -333,39 +338,34 @@ static void on_pre_vote_reply(struct raft *r, struct raft_peer *peer,
 		raft_campaign(r);
 }
 
-static void on_vote_reply(struct raft *r, struct effects *out,
-	struct raft_peer *peer, const struct raft_message *message)
+static bool on_vote_reply(struct raft *r, struct raft_peer *peer,
+	const struct raft_message *message)
 {
 	raft_see_term(r, message->term);
 	if (r->role != ENGINE_CANDIDATE || !r->votes_requested ||
 		message->term != r->term || (message->flags & RAFT_REJECT) != 0)
-		return;
+		return false;
 	peer->voted = true;
-	if (is_elected(r)) {
-		set_role(r, ENGINE_LEADER);
-		raft_lead(r, out);
-	}
+	return win_if_elected(r);
 }
 
-void raft_on_election(struct raft *r, struct effects *out,
+bool raft_on_election(struct raft *r, struct effects *out,
 	const struct key *from, const struct raft_message *message)
 {
 	struct raft_peer *peer = raft_find_peer(r, from);
 	switch ((enum raft_kind)message->kind) {
 	case RAFT_PRE_VOTE:
 		on_pre_vote(r, out, from, message);
-		return;
+		break;
 	case RAFT_PRE_VOTE_REPLY:
 		if (peer != NULL)
 			on_pre_vote_reply(r, peer, message);
-		return;
+		break;
 	case RAFT_VOTE:
 		on_vote(r, out, from, message);
-		return;
+		break;
 	case RAFT_VOTE_REPLY:
-		if (peer != NULL)
-			on_vote_reply(r, out, peer, message);
-		return;
+		return peer != NULL && on_vote_reply(r, peer, message);
 	case RAFT_TIMEOUT_NOW:
 		/* ONGARO §3.10: the leader asks this node to take over. */
 		if (message->term == r->term && r->self_role == MEMBER_VOTER &&
@@ -373,7 +373,7 @@ void raft_on_election(struct raft *r, struct effects *out,
 			!has_lost_blocks(r) && !r->abstains &&
 			key_equal(&r->leader, from))
 			raft_campaign(r);
-		return;
+		break;
 	case RAFT_SUCCESSOR:
 		if (message->term == r->term && r->has_leader &&
 			key_equal(&r->leader, from)) {
@@ -381,7 +381,7 @@ void raft_on_election(struct raft *r, struct effects *out,
 			memcpy(r->successor.bytes, message->hash.bytes,
 				KEY_SIZE);
 		}
-		return;
+		break;
 	case RAFT_APPEND:
 	case RAFT_APPEND_REPLY:
 	case RAFT_COPY_REPLY:
@@ -389,6 +389,7 @@ void raft_on_election(struct raft *r, struct effects *out,
 	case RAFT_SNAPSHOT_REPLY:
 	case RAFT_READ:
 	case RAFT_READ_REPLY:
-		return;
+		break;
 	}
+	return false;
 }

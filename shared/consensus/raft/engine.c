@@ -9,172 +9,15 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "base/integers.h"
-
-/* ---- functions that all files of this engine use ---- */
-
-struct raft_message raft_new_message(const struct raft *r, enum raft_kind kind)
-{
-	return (struct raft_message){.kind = kind, .term = r->term};
-}
-
-void raft_send(struct effects *out, const struct key *to,
-	const struct raft_message *message, uint64_t from, uint32_t count)
-{
-	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
-	size_t size = raft_message_encode(bytes, sizeof(bytes), message);
-	CHECK(size > 0);
-	struct effect *effect = effects_add(out, EFFECT_SEND);
-	effect->send.to = *to;
-	effect->send.message = effects_bytes(out, view_of(bytes, size));
-	effect->send.blocks_from = from;
-	effect->send.block_count = count;
-}
-
-void raft_send_voters(const struct raft *r, struct effects *out,
-	const struct raft_message *message)
-{
-	for (size_t i = 0; i < r->peer_count; i++) {
-		if (r->peers[i].role == MEMBER_VOTER)
-			raft_send(out, &r->peers[i].key, message, 0, 0);
-	}
-}
-
-/* Layout of the record that this engine persists: the term, this node's vote in
- * it (RAFT figure 2), the highest term of any block here (in case the blocks
- * are lost), and two heights that limit what this node signs (`promised` and
- * `sign_above`). The last two fields are there only after raft_renew_last.
- */
-enum {
-	RECORD_PROMISED_AT = 8 + 1 + KEY_SIZE + 8,
-	RECORD_SIZE = 16 + RECORD_PROMISED_AT,
-	RECORD_LAST_SIZE = RECORD_SIZE + 8 + HASH_SIZE,
-};
-
-static struct view record_put(const struct raft *r, uint8_t *bytes)
-{
-	big_put64(bytes, r->term);
-	bytes[8] = r->has_vote;
-	memcpy(bytes + 9, r->vote.bytes, KEY_SIZE);
-	big_put64(bytes + 9 + KEY_SIZE, r->log_term);
-	big_put64(bytes + RECORD_PROMISED_AT, r->promised);
-	big_put64(bytes + RECORD_PROMISED_AT + 8, r->sign_above);
-	if (r->renewed_term == 0)
-		return view_of(bytes, RECORD_SIZE);
-	big_put64(bytes + RECORD_SIZE, r->renewed_term);
-	memcpy(bytes + RECORD_SIZE + 8, r->renewed.bytes, HASH_SIZE);
-	return view_of(bytes, RECORD_LAST_SIZE);
-}
-
-static void record_get(struct raft *r, struct view record)
-{
-	struct hash tip;
-	CHECK(record.size == RECORD_SIZE || record.size == RECORD_LAST_SIZE);
-	CHECK(record.data[8] <= 1);
-
-	r->term = big_get64(record.data);
-	r->has_vote = record.data[8] == 1;
-	memcpy(r->vote.bytes, record.data + 9, KEY_SIZE);
-	r->log_term = big_get64(record.data + 9 + KEY_SIZE);
-	r->promised = big_get64(record.data + RECORD_PROMISED_AT);
-	r->sign_above = big_get64(record.data + RECORD_PROMISED_AT + 8);
-	if (record.size < RECORD_LAST_SIZE)
-		return;
-	r->renewed_term = big_get64(record.data + RECORD_SIZE);
-	memcpy(r->renewed.bytes, record.data + RECORD_SIZE + 8, HASH_SIZE);
-	if (r->renewed_term > r->entries.tip_term &&
-		entries_hash(&r->entries, r->entries.tip, &tip) &&
-		hash_equal(&tip, &r->renewed))
-		entries_renew_tip(&r->entries, r->renewed_term);
-}
-
-static bool must_save_record(const struct raft *r)
-{
-	return r->record_dirty || r->promise_dirty || r->now >= r->promise_at;
-}
-
-void raft_save(struct raft *r, struct effects *out,
-	const struct engine_block *blocks, size_t count)
-{
-	struct effect *effect = effects_add(out, EFFECT_SAVE);
-	effect->save.task = ++r->save_task;
-	effect->save.blocks = blocks;
-	effect->save.block_count = count;
-
-	bool later = r->entries.tip_term > r->log_term;
-	if (later)
-		r->log_term = r->entries.tip_term;
-	if (must_save_record(r) || later) {
-		uint8_t bytes[RECORD_LAST_SIZE];
-		effect->save.record = effects_bytes(out, record_put(r, bytes));
-		r->promise_at = INT64_MAX;
-	}
-
-	if (r->record_dirty) {
-		r->record_task = r->save_task;
-		r->record_dirty = false;
-	}
-	if (r->promise_dirty) {
-		r->promise_task = r->save_task;
-		r->promise_dirty = false;
-	}
-
-	/* If the table of unfinished saves is full, this save replaces the last
-	 * one. The blocks of the replaced save then count as durable a little
-	 * later, never too early. */
-	if (r->save_count == RAFT_SAVES_MAX)
-		r->save_count--;
-	r->saves[r->save_count++] =
-		(struct save){.task = r->save_task, .tip = r->entries.tip};
-}
-
-bool raft_record_durable(const struct raft *r)
-{
-	return !r->record_dirty && r->record_task <= r->saved_task;
-}
-
-struct effect *raft_new_job(struct raft *r, enum effect_type type)
-{
-	memset(&r->wanted, 0, sizeof(r->wanted));
-	r->wanted.type = type;
-	r->wanted.job.task = ++r->job_task;
-	return &r->wanted;
-}
-
-void raft_emit_job(const struct raft *r, struct effects *out)
-{
-	*effects_add(out, r->wanted.type) = r->wanted;
-}
-
-void raft_cancel_job(struct raft *r, struct effects *out)
-{
-	if (r->wanted.type == EFFECT_CANCEL_JOB)
-		return;
-	raft_new_job(r, EFFECT_CANCEL_JOB);
-	raft_emit_job(r, out);
-}
-
-bool raft_block_term(const struct engine_block *block, uint64_t *term)
-{
-	struct raft_field field;
-	if (raft_field_decode(&field, block->ref.header.engine) != ERR_OK ||
-		field.term == 0 || field.term > RAFT_TERM_MAX)
-		return false;
-	*term = field.term;
-	return true;
-}
-
-void raft_append_entry(struct raft *r, const struct engine_block *block)
-{
-	uint64_t term;
-	CHECK(raft_block_term(block, &term));
-	entries_append(
-		&r->entries, &block->ref.hash, term, block->ref.bytes.size);
-	if (block->has_change)
-		raft_members_change(r, r->entries.tip, &block->change);
-}
-
-/* ---- events ---- */
+#include "consensus/raft/election.h"
+#include "consensus/raft/follower.h"
+#include "consensus/raft/invariants.h"
+#include "consensus/raft/leader.h"
+#include "consensus/raft/log.h"
+#include "consensus/raft/members.h"
+#include "consensus/raft/promise.h"
+#include "consensus/raft/read.h"
+#include "consensus/raft/trust.h"
 
 static void init(void *state, const struct engine_config *config)
 {
@@ -241,7 +84,7 @@ static void on_start(struct raft *r, struct effects *out, struct view record)
 	r->started = true;
 
 	if (record.size > 0)
-		record_get(r, record);
+		raft_read_record(r, record);
 	if (r->term < r->entries.tip_term) {
 		/* The saved vote is lost. This node may have voted in the last
 		 * term of its log, so it gives no vote in that term. */
@@ -327,7 +170,8 @@ static void on_saved(struct raft *r, struct effects *out, uint64_t task)
 	/* Sign before raft_finalise promises to sign a later block. */
 	raft_sign(r, out);
 	raft_finalise(r, out);
-	raft_election_saved(r, out);
+	if (raft_election_saved(r, out))
+		raft_lead(r, out);
 	raft_follower_reply(r, out);
 	raft_advance(r, out);
 }
@@ -418,7 +262,8 @@ static void on_receive(
 		reads_answer(&r->reads, from, message.round, message.height);
 		return;
 	default: /* all other messages, even of unknown kinds */
-		raft_on_election(r, out, from, &message);
+		if (raft_on_election(r, out, from, &message))
+			raft_lead(r, out);
 		return;
 	}
 }
@@ -521,7 +366,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	}
 
 	raft_update_reads(r, out);
-	if (must_save_record(r))
+	if (raft_must_save_record(r))
 		raft_save(r, out, NULL, 0);
 	set_timer(r, out);
 }
@@ -548,17 +393,6 @@ static void status(const void *state, struct engine_status *out)
 	memcpy(out->members, r->members.list, sizeof(out->members));
 }
 
-static uint64_t signed_height(struct view record)
-{
-	if (record.size == 0)
-		return 0;
-	if (record.size < RECORD_SIZE)
-		return UINT64_MAX;
-	uint64_t promised = big_get64(record.data + RECORD_PROMISED_AT);
-	uint64_t above = big_get64(record.data + RECORD_PROMISED_AT + 8);
-	return promised > above ? promised : above;
-}
-
 const struct engine_ops engine_raft = {
 	.name = "raft",
 	.chain = CHAIN_RAFT,
@@ -569,5 +403,5 @@ const struct engine_ops engine_raft = {
 	.step = step,
 	.is_consistent = raft_is_consistent,
 	.status = status,
-	.signed_height = signed_height,
+	.signed_height = raft_record_signed,
 };

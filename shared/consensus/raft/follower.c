@@ -7,11 +7,15 @@
  * happens to be in this log. Second, the reply is sent only when those blocks
  * are durable.
  */
-#include "consensus/raft/raft.h"
-
-#include <string.h>
+#include "consensus/raft/follower.h"
 
 #include "base/check.h"
+#include "consensus/raft/election.h"
+#include "consensus/raft/log.h"
+#include "consensus/raft/members.h"
+#include "consensus/raft/output.h"
+#include "consensus/raft/promise.h"
+#include "consensus/raft/trust.h"
 
 /* Follow the sender if this node accepts it as the leader of the message's
  * term. False: ignore the message. */
@@ -32,6 +36,19 @@ static bool follow(struct raft *r, struct effects *out, const struct key *from,
 	if (message->round > r->reply_round)
 		r->reply_round = message->round;
 	return true;
+}
+
+void raft_reject_leader(struct raft *r, struct effects *out, uint64_t height)
+{
+	bool is_here = height != 0 && height <= r->entries.tip;
+	if (r->role == ENGINE_FOLLOWER && r->has_leader)
+		raft_ban(r, &r->leader, RAFT_BAN_TIMEOUTS);
+	/* If this node became leader itself after it accepted the invalid
+	 * block, it steps down, too. */
+	if (is_here || r->role == ENGINE_FOLLOWER)
+		raft_become_follower(r, out, r->term, NULL);
+	if (is_here && (height - 1 < r->final || !raft_cut(r, out, height - 1)))
+		effects_add(out, EFFECT_REPLAY)->replay.height = r->final;
 }
 
 /* ---- replies to the leader ---- */
@@ -190,30 +207,6 @@ static bool is_here(
 	return *certain && raft_block_term(block, &term) && term == here;
 }
 
-/* Return the height up to which blocks are never replaced. */
-static uint64_t locked_height(const struct raft *r)
-{
-	return r->promised > r->certified ? r->promised : r->certified;
-}
-
-bool raft_cut(struct raft *r, struct effects *out, uint64_t height)
-{
-	uint64_t term;
-	if (height < locked_height(r) || !raft_members_can_cut(r, height) ||
-		!entries_term(&r->entries, height, &term))
-		return false;
-	effects_add(out, EFFECT_REVERT)->revert.height = height;
-	entries_truncate(&r->entries, height);
-	raft_members_cut(r, height);
-	r->durable = min(r->durable, height);
-	r->commit = min(r->commit, height);
-	r->leader_match = min(r->leader_match, height);
-	r->acked = min(r->acked, height);
-	for (uint32_t i = 0; i < r->save_count; i++)
-		r->saves[i].tip = min(r->saves[i].tip, height);
-	return true;
-}
-
 /* Add the blocks that the log lacks. False: they do not connect to the log, or
  * they contradict blocks that must stay. */
 static bool append_blocks(struct raft *r, struct effects *out,
@@ -235,7 +228,7 @@ static bool append_blocks(struct raft *r, struct effects *out,
 	uint64_t before, term;
 	struct hash hash;
 
-	if (prev < locked_height(r)) {
+	if (prev < raft_locked_height(r)) {
 		/* A leader has every block that a quorum committed (RAFT
 		 * §5.4.3), and nodes promise to sign only such blocks. So a
 		 * leader that wants to replace a promised block lies, or an
@@ -341,7 +334,7 @@ void raft_on_snapshot(struct raft *r, struct effects *out,
 	}
 
 	uint64_t term;
-	if (message->height <= locked_height(r))
+	if (message->height <= raft_locked_height(r))
 		return;
 	if (message->height <= r->entries.tip &&
 		(message->log_term == 0 ||

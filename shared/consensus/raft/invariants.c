@@ -1,6 +1,6 @@
 /* consensus/raft/invariants.c -- invariants of the state between two steps.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/invariants.h"
 
 static bool heights_hold(const struct raft *r)
 {

@@ -4,11 +4,17 @@
  * RAFT §5.3 and §5.4.2. Replies of followers and EVENT_SAVED come in any order.
  * So all that can follow from either is in one function, raft_advance.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/leader.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/raft/election.h"
+#include "consensus/raft/log.h"
+#include "consensus/raft/members.h"
+#include "consensus/raft/output.h"
+#include "consensus/raft/promise.h"
+#include "consensus/raft/replicate.h"
 
 /* Return the greatest value (a height, heartbeat round or time) that a quorum
  * of the voters has reached. A voter that recovers from a lost disk counts as
@@ -278,28 +284,6 @@ static void step_down(struct raft *r, struct effects *out)
 	if (next != NULL && next->match == r->entries.tip)
 		timeout_now(r, out, &next->key);
 	raft_become_follower(r, out, r->term, NULL);
-}
-
-/* A leader commits the blocks of earlier terms together with a block of its own
- * (see below). But no block follows the last one of this engine. So the leader
- * gives that block its own term instead, and each follower does the same before
- * it acknowledges the block. This has the effect of a new block on all of them:
- * whoever is elected later has this block, because a quorum's newest block is
- * of this term.
- */
-void raft_renew_last(struct raft *r)
-{
-	bool has_leader = r->role == ENGINE_LEADER ||
-			  (r->has_leader && r->leader_match >= r->entries.tip);
-	if (!r->is_last || !has_leader || r->durable != r->entries.tip ||
-		r->entries.tip_term >= r->term)
-		return;
-	entries_renew_tip(&r->entries, r->term);
-	r->renewed_term = r->term;
-	(void)entries_hash(&r->entries, r->entries.tip, &r->renewed);
-	r->record_dirty = true;
-	if (r->role == ENGINE_LEADER)
-		r->term_start = r->entries.tip;
 }
 
 /*~ RAFT §5.4.2 and figure 8: the leader commits a block by counting copies only

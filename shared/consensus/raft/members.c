@@ -5,12 +5,23 @@
  * restores the earlier members. One earlier list is enough: a leader makes no
  * change while another is uncommitted, and committed blocks are never cut.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/members.h"
 
 #include <string.h>
 
 #include "base/check.h"
 #include "ledger/vote.h"
+
+void raft_peer_reset(struct raft_peer *peer, uint64_t next, time_ms now)
+{
+	*peer = (struct raft_peer){
+		.key = peer->key,
+		.role = peer->role,
+		.state = PEER_PROBE,
+		.next = next,
+		.received_at = now,
+	};
+}
 
 struct raft_peer *raft_find_peer(struct raft *r, const struct key *key)
 {
@@ -25,6 +36,11 @@ size_t raft_quorum(const struct raft *r)
 {
 	return r->alone_until != 0 ? 1
 				   : quorum_of(r->voter_count, r->max_faulty);
+}
+
+bool raft_was_voter(const struct raft *r)
+{
+	return engine_is_voter(r->previous.list, r->previous.count, &r->self);
 }
 
 static size_t count_voters(const struct member_set *members)

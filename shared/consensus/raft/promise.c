@@ -23,7 +23,10 @@
  * them, it could sign two chains. If it kept them all, it would refuse an
  * honest leader for the sake of blocks that were never committed.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/promise.h"
+
+#include "consensus/raft/members.h"
+#include "consensus/raft/output.h"
 
 /* True if this node's signature of the block at `height` counts: the node is a
  * voter, or was one until that block. */

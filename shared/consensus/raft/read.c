@@ -3,7 +3,9 @@
  * In ONGARO §6.4, the leader confirms a read. Here, the voters do, each for
  * itself. So a lying leader cannot hide a final block.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/read.h"
+
+#include "consensus/raft/output.h"
 
 /* Return a height above which this node has signed no block. */
 static uint64_t signed_height(const struct raft *r)

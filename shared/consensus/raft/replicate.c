@@ -8,20 +8,10 @@
  * leads back to PROBE. The follower's disk sets the pace: at most
  * RAFT_INFLIGHT_MAX appends are unanswered.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/replicate.h"
 
-#include "base/check.h"
-
-void raft_peer_reset(struct raft_peer *peer, uint64_t next, time_ms now)
-{
-	*peer = (struct raft_peer){
-		.key = peer->key,
-		.role = peer->role,
-		.state = PEER_PROBE,
-		.next = next,
-		.received_at = now,
-	};
-}
+#include "consensus/raft/log.h"
+#include "consensus/raft/output.h"
 
 /* Return the height up to which a peer may count this node's disk; 0: none. */
 static uint64_t durable_for(const struct raft *r, const struct raft_peer *peer)

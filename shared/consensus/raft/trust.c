@@ -5,7 +5,7 @@
  * other members elect a new leader. The ban ends by itself, because it may have
  * been a mistake.
  */
-#include "consensus/raft/raft.h"
+#include "consensus/raft/trust.h"
 
 bool raft_term_is_sane(const struct raft *r, uint64_t term)
 {
@@ -29,7 +29,7 @@ static struct ban *ban_of(struct raft *r, const struct key *key)
 	return oldest;
 }
 
-static void ban(struct raft *r, const struct key *key, time_ms timeouts)
+void raft_ban(struct raft *r, const struct key *key, time_ms timeouts)
 {
 	struct ban *entry = ban_of(r, key);
 	entry->until = r->now + timeouts * r->election_ms;
@@ -40,7 +40,7 @@ bool raft_count_vote(struct raft *r, const struct key *key)
 {
 	if (++ban_of(r, key)->votes <= RAFT_VOTES_MAX)
 		return true;
-	ban(r, key, RAFT_LOSER_TIMEOUTS);
+	raft_ban(r, key, RAFT_LOSER_TIMEOUTS);
 	return false;
 }
 
@@ -62,17 +62,4 @@ bool raft_is_banned(const struct raft *r, const struct key *from, uint64_t kind)
 			return true;
 	}
 	return false;
-}
-
-void raft_reject_leader(struct raft *r, struct effects *out, uint64_t height)
-{
-	bool is_here = height != 0 && height <= r->entries.tip;
-	if (r->role == ENGINE_FOLLOWER && r->has_leader)
-		ban(r, &r->leader, RAFT_BAN_TIMEOUTS);
-	/* If this node became leader itself after it accepted the invalid
-	 * block, it steps down, too. */
-	if (is_here || r->role == ENGINE_FOLLOWER)
-		raft_become_follower(r, out, r->term, NULL);
-	if (is_here && (height - 1 < r->final || !raft_cut(r, out, height - 1)))
-		effects_add(out, EFFECT_REPLAY)->replay.height = r->final;
 }
