@@ -9,10 +9,9 @@
 
 #include "base/arena.h"
 #include "base/table.h"
+#include "contract/genesis.h"
 #include "contract/policy/expression.h"
 #include "contract/policy/local_time.h"
-#include "contract/pow_rules.h"
-#include "contract/state.h"
 #include "gen/contract.h"
 #include "ledger/block.h"
 
@@ -81,32 +80,6 @@ struct state_limits {
 
 extern const struct state_limits state_limits_default; /* for real nodes */
 extern const struct state_limits state_limits_small;   /* for tests */
-
-/* A chain of the network. It keeps its name when its engine changes. */
-struct genesis_chain {
-	char name[33];
-	uint8_t number; /* on the wire; it is that of the first engine */
-};
-
-/* The genesis as plain data; config/genesis.c reads it from its file. */
-enum { GENESIS_PORTS_MAX = 1024, GENESIS_PARTIES_MAX = 1024 };
-enum { GENESIS_CHAINS_MAX = 2 };
-struct genesis {
-	struct hash network; /* hash of the canonical genesis: the network id */
-	uint8_t protocol_version; /* at height 0; 0 means 1 */
-	char name[33];
-	time_ms time; /* block time of height 0 */
-	bool observers_anyone;
-	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
-	struct pow_rules pow;
-	size_t chain_count, port_count, party_count, node_count;
-	struct genesis_chain chains[GENESIS_CHAINS_MAX];
-	struct record_port ports[GENESIS_PORTS_MAX];
-	struct record_party parties[GENESIS_PARTIES_MAX];
-	struct record_node nodes[64];
-	/* Locations of the ports. The name is empty if a port has none. */
-	struct record_location locations[GENESIS_PORTS_MAX];
-};
 
 /* The protocol version that the ledger follows, and the planned next one
  * with the height at which it starts (next 0: none is planned). */
