@@ -4,7 +4,7 @@
 
 #include "loop.h"
 
-/* Return one of the two texts, by the user's language. */
+/* Return a text in the user's language. */
 __attribute__((format_arg(2))) const char *print_localize(
 	const struct controller *controller, const char *text);
 

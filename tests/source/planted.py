@@ -166,6 +166,7 @@ PO = repo.read(repo.ROOT, translations.PO)
 # The copy lacks most C files, but it has the source of this text.
 GRANTED = 'msgid "granted"\n'
 NAMES = 'msgstr "。近い名前: %s"'
+ENTRY = '\nmsgid "%s"\nmsgstr "%s"\n'
 if translations.IS_INSTALLED:
     PLANTED += [(translations, *row) for row in (
         (C, c('char *x = "予約";\n'), "Japanese in C"),
@@ -174,7 +175,13 @@ if translations.IS_INSTALLED:
         (translations.PO, PO.replace(GRANTED, "#, fuzzy\n" + GRANTED), "fuzzy"),
         (translations.PO, PO.replace('"承認されました"', '""'), "not translated"),
         (translations.PO, PO.replace(NAMES, 'msgstr "%d"'), "other % dir"),
-        (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"))]
+        (translations.PO, PO.replace('"承認されました"', '"%s"'), "other % dir"),
+        (translations.PO, PO + ENTRY % ("%.9s", "%s"), "other % dir"),
+        (translations.PO, PO + ENTRY % ("%.*s", "%*s"), "other % dir"),
+        (translations.PO, PO + ENTRY % ("%.*s", "%1$.*s"), "other % dir"),
+        (translations.PO, PO + ENTRY % ("granted", "y"), "there twice"),
+        (translations.PO, PO.replace('msgstr "承認されました"', ""), "no msgstr"),
+        (translations.PO, PO + '\nmsgid "x"\nmsgid_plural "y"\n', "plurals"))]
 
 
 def findings(check, root, path=None):
