@@ -25,6 +25,9 @@
 
 enum {
 	FILTER_BITS = 10, /* Bloom filter bits per key: 1 % false positives */
+	/* LevelDB caches no block of a mapped table, so each read computes a
+	 * block's checksum. Small blocks make that cheap. */
+	TABLE_BLOCK_BYTES = 1024,
 	COMMIT_KEY_BYTES = 9,
 };
 
@@ -205,6 +208,7 @@ static void make_options(struct database *database)
 	database->options = leveldb_options_create();
 	leveldb_options_set_create_if_missing(database->options, 1);
 	leveldb_options_set_filter_policy(database->options, database->filter);
+	leveldb_options_set_block_size(database->options, TABLE_BLOCK_BYTES);
 	leveldb_options_set_compression(
 		database->options, leveldb_no_compression);
 	database->read = leveldb_readoptions_create();
@@ -350,12 +354,19 @@ static enum err check_format(struct database *database)
 static enum err refuse(
 	const struct database *database, const char *error, char why[200])
 {
-	bool damaged = is_damage(error);
+	if (is_damage(error)) {
+		snprintf(why, 200, "%.80s: %.70s; %s", database->where, error,
+			database->kind->if_refused);
+		return ERR_DAMAGED;
+	}
 
-	snprintf(why, 200, "%.80s: %.70s; %s", database->where, error,
-		damaged ? database->kind->if_refused
-			: "check the disk and its rights");
-	return damaged ? ERR_DAMAGED : ERR_IO;
+	/* An error is like "IO error: PATH: cause". The path leaves no room. */
+	const char *cause = strrchr(error, ':');
+
+	snprintf(why, 200,
+		"%.80s%.70s; make room, or check the disk and its rights",
+		database->where, cause ? cause : "");
+	return ERR_IO;
 }
 
 /* Read all records, which verifies their checksums. Return an error text, or

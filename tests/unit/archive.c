@@ -6,6 +6,7 @@
  */
 #include "unit.h"
 
+#include <errno.h>
 #include <glob.h>
 
 #include "directory.h"
@@ -199,6 +200,25 @@ TEST(a_crash_or_a_full_disk_leaves_the_last_commit)
 	assert_int_equal(unit_run(commit_to_a_full_disk, NULL), -1);
 	assert_int_equal(unit_run(check_and_add, &(uint64_t){2 * BLOCKS}), 0);
 	assert_false(find_file(path, "damaged-*"));
+}
+
+static void start_on_a_full_disk(void *unused)
+{
+	struct archive *archive;
+	char why[WHY_MAX];
+
+	(void)unused;
+	signal(SIGXFSZ, SIG_IGN);
+	must(setrlimit(RLIMIT_FSIZE, &(struct rlimit){4000, 4000}) == 0);
+	must(archive_open(&archive, data, why) == ERR_IO);
+	must(strstr(why, strerror(EFBIG)) != NULL);
+}
+
+TEST(a_start_on_a_full_disk_names_the_cause_and_loses_nothing)
+{
+	make_archive("a-data-directory-with-a-long-name");
+	assert_int_equal(unit_run(start_on_a_full_disk, NULL), 0);
+	assert_int_equal(unit_run(check_and_add, &(uint64_t){2 * BLOCKS}), 0);
 }
 
 static void open_another_format(void *unused)
