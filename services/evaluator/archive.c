@@ -388,6 +388,11 @@ void archive_put_state(
 	free(bytes);
 }
 
+bool archive_is_due(const struct archive *archive)
+{
+	return draft_bytes(archive->draft) >= ARCHIVE_DUE_BYTES;
+}
+
 void archive_commit(struct archive *archive)
 {
 	put_number(archive, "sequence", archive->sequence);

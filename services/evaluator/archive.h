@@ -36,6 +36,10 @@ void archive_put_transition(struct archive *archive, uint64_t sequence,
 	const struct header *header, const struct transition *transition);
 /* Remove an entry of the history. Return false if there is none. */
 bool archive_remove_transition(struct archive *archive, uint64_t sequence);
+/* True if so many changes wait that a commit should not wait for more. They
+ * take memory, and no query is answered during their commit. */
+enum { ARCHIVE_DUE_BYTES = 16 << 20 };
+bool archive_is_due(const struct archive *archive);
 /* Write all changes to disk before returning, all at once. */
 void archive_commit(struct archive *archive);
 /* A stored state has a number as its name: ARCHIVE_NEWEST, or the last height

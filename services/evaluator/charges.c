@@ -3,10 +3,10 @@
  * The ledger computes each line (contract/prices/due.h). The keys in the
  * archive are:
  *
- *   'c' name number                          the block of its last change, and
- * a line 'W' operator month start name number     the lists for statements 'P'
- * port month start name number 'k' key                                  the key
- * that this one has replaced
+ *   'c' name number                       a line, and its last change's block
+ *   'W' operator month start name number  the list for an operator's statement
+ *   'P' port month start name number      the list for a port's statement
+ *   'k' key                               the key that this one has replaced
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
@@ -269,14 +269,16 @@ void charges_list(const struct archive *archive, const struct state *state,
 	if (asked->next.size > 0)
 		memcpy(key + MONTH_BYTES, asked->next.data, asked->next.size);
 
-	for (;; size = sizeof(key)) { /* a key and a zero: the one after it */
+	/* A key and a zero is the lowest key after it. */
+	for (size_t read = 0;; read++, size = sizeof(key)) {
 		struct view next =
 			archive_next_key(archive, view_of(key, size));
 		if (next.size != LIST_KEY_BYTES ||
 			memcmp(next.data, key, MONTH_BYTES) != 0)
 			break;
 		memcpy(key, next.data, next.size);
-		if (out->charges_count == STATEMENT_CHARGES_MAX) {
+		if (out->charges_count == STATEMENT_CHARGES_MAX ||
+			read == CHARGES_READ_MAX) {
 			memcpy(room, key + MONTH_BYTES, PLACE_BYTES);
 			out->next = view_of(room, PLACE_BYTES);
 			break;

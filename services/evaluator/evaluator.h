@@ -91,9 +91,9 @@ void execute_restored(struct evaluator *evaluator, const struct replay *replay);
 /* Let this client deliver the blocks after those of the replay. */
 void execute_follow(struct perch *client, const struct replay *replay);
 /* Wait for the signatures, so that an alarm comes soon. Every SAVE_BLOCKS
- * blocks, and always if `last` is true, write the history and the state to
- * disk. A restart continues from there. Nothing is written after an alarm: the
- * restart finds the invalid block again. */
+ * blocks, if the archive is due, and always if `last` is true, write the
+ * history and the state to disk. A restart continues from there. Nothing is
+ * written after an alarm: the restart finds the invalid block again. */
 void execute_save(struct evaluator *evaluator, bool last);
 
 /* ---- present.c: the newest state, while the archive lacks blocks ---- */
@@ -175,8 +175,8 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 void charges_add_op(struct archive *archive, const struct op *op,
 	const struct op_receipt *receipt);
 /* Write the part of a statement that a query asks for. Its `next` is kept in
- * `room`. */
-enum { CHARGES_NEXT_BYTES = 40 };
+ * `room`. It reads at most CHARGES_READ_MAX lines, and may leave all out. */
+enum { CHARGES_NEXT_BYTES = 40, CHARGES_READ_MAX = 1024 };
 void charges_list(const struct archive *archive, const struct state *state,
 	const struct statement_query *asked, struct statement *out,
 	uint8_t room[CHARGES_NEXT_BYTES]);

@@ -219,8 +219,10 @@ void execute_save(struct evaluator *evaluator, bool last)
 	const struct replay *replay = &evaluator->replay;
 	uint64_t height = chain_tip(replay->chain).height;
 	uint64_t since = height - evaluator->saved_height;
-	if (!signatures_wait(evaluator) || since == 0 ||
-		(!last && since < SAVE_BLOCKS))
+	bool is_due = last || since >= SAVE_BLOCKS ||
+		      archive_is_due(evaluator->archive);
+
+	if (!signatures_wait(evaluator) || since == 0 || !is_due)
 		return;
 	archive_put_state(evaluator->archive, ARCHIVE_NEWEST, replay);
 	archive_commit(evaluator->archive);

@@ -28,6 +28,7 @@ struct skip_list {
 struct draft {
 	struct database *database;
 	struct skip_list changes, copies;
+	size_t changed_bytes;
 	/* The cursor is open from the first draft_next_key to draft_release. It
 	 * is at the first stored key that is not below `sought`. */
 	struct database_cursor cursor;
@@ -203,6 +204,7 @@ static void change(
 	free(item->value);
 	item->value = value;
 	item->size = size;
+	draft->changed_bytes += key.size + size;
 }
 
 void draft_put(struct draft *draft, struct view key, struct view value)
@@ -218,6 +220,11 @@ void draft_remove(struct draft *draft, struct view key)
 	change(draft, key, NULL, 0);
 }
 
+size_t draft_bytes(const struct draft *draft)
+{
+	return draft->changed_bytes;
+}
+
 void draft_commit(struct draft *draft)
 {
 	for (const struct item *item = draft->changes.first[0]; item;
@@ -230,6 +237,7 @@ void draft_commit(struct draft *draft)
 	}
 
 	clear(&draft->changes);
+	draft->changed_bytes = 0;
 	draft_release(draft);
 	database_commit(draft->database);
 }

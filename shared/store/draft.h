@@ -20,6 +20,9 @@ void draft_free(struct draft **draft);
 /* A key has 1 to DRAFT_KEY_MAX bytes, and a value has one byte or more. */
 void draft_put(struct draft *draft, struct view key, struct view value);
 void draft_remove(struct draft *draft, struct view key);
+/* Return the bytes of all changes since the last commit, also of those that
+ * were replaced. */
+size_t draft_bytes(const struct draft *draft);
 /* Make all changes durable at once. This includes draft_release. */
 void draft_commit(struct draft *draft);
 

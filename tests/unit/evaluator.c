@@ -123,6 +123,28 @@ TEST(signed)
 	test_run_free(t);
 }
 
+/* The changes of SAVE_BLOCKS full blocks would take a gigabyte of memory, and
+ * their commit would delay all queries for seconds. */
+TEST(many_changes_are_stored_early)
+{
+	static uint8_t changes[ARCHIVE_DUE_BYTES];
+	struct test_run *t = test_run_new();
+
+	assert_true(execute(t, false));
+	execute_save(&t->evaluator, false);
+	assert_int_equal(snapshot_height(t), 0);
+
+	archive_put(t->evaluator.archive, view_text("x"),
+		view_of(changes, sizeof(changes)));
+	execute_save(&t->evaluator, false);
+	assert_int_equal(snapshot_height(t), 1);
+
+	assert_true(execute(t, false));
+	execute_save(&t->evaluator, false);
+	assert_int_equal(snapshot_height(t), 1);
+	test_run_free(t);
+}
+
 /* A forged transaction in one of many blocks is found, and no state that
  * follows from it is stored. */
 TEST(forged)

@@ -5,6 +5,8 @@
 #include "directory.h"
 #include "lives.h"
 
+#include "contract/policy/policy.h"
+
 enum { LIVES = 1500 };
 
 static struct life lives[LIVES];
@@ -378,6 +380,53 @@ TEST(a_statement_is_the_sum_over_the_blocked_time)
 			.port = view_text(places[place].port)});
 	for (size_t i = 0; i < LIVES; i++)
 		check_sums(&lives[i]);
+
+	archive_close(&world.archive);
+	remove_top();
+	ledger_close();
+}
+
+/* A statement leaves out the windows that a reservation has left in time. An
+ * operator who moves one very often must not delay the queries of others. */
+TEST(a_part_of_a_statement_reads_a_limited_number_of_lines)
+{
+	static struct transitions changes = {.due_count = 1};
+	static struct statement part;
+	struct statement_query query = {.port = view_text(places[0].port)};
+	struct due *due = changes.dues;
+	uint8_t next[CHARGES_NEXT_BYTES];
+	size_t parts = 0, lines = 0;
+	char why[WHY_MAX];
+
+	ledger_open();
+	make_top();
+	assert_int_equal(archive_open(&world.archive, top, why), ERR_OK);
+	begin_block(T0 + SECOND);
+
+	*due = (struct due){.kind = DUE_BOOKED,
+		.reason = DUE_IN_TIME,
+		.start = T0,
+		.pad = "a",
+		.currency = "JPY"};
+	snprintf(due->port, sizeof(due->port), "%s", places[0].port);
+	for (; due->window <= 2 * CHARGES_READ_MAX; due->window++) {
+		if (due->window == 2 * CHARGES_READ_MAX)
+			due->state = RESERVATION_RELEASED;
+		charges_add_lines(
+			world.archive, f->memory.state, &changes, NULL);
+	}
+
+	struct local_date date = state_local_date(f->memory.state, 0, T0);
+	query.month = (uint64_t)(date.year * 100 + date.month);
+	do {
+		charges_list(
+			world.archive, f->memory.state, &query, &part, next);
+		query.next = part.next;
+		lines += part.charges_count;
+		parts++;
+	} while (part.next.size > 0);
+	assert_int_equal(lines, 1);
+	assert_int_equal(parts, 3);
 
 	archive_close(&world.archive);
 	remove_top();
