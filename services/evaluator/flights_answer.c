@@ -10,6 +10,9 @@
 enum {
 	FORMER_KEYS_MAX = 64, /* keys that one operator has had */
 	PLACES_MAX = 1024,    /* places that one answer reads */
+	/* An answer ends with the line that reads more entries than this. Each
+	 * line reads the whole history of its id, which can be used again. */
+	ENTRIES_READ_MAX = 2048,
 	ENTRIES_ROUND = 16,
 };
 
@@ -24,7 +27,7 @@ struct log_reader {
 	const struct archive *archive;
 	const struct state *state;
 	enum flight_list kind;
-	size_t count;
+	size_t count, entries_read;
 	struct log_list lists[FORMER_KEYS_MAX];
 };
 
@@ -248,9 +251,9 @@ static bool is_own(
 
 /* Make the line of the reservation at a place. False: the reservation has moved
  * to another place, or is another operator's. */
-static bool make_line(const struct log_reader *reader,
-	const struct log_list *list, const uint8_t place[FLIGHT_PLACE_BYTES],
-	struct logged_flight *line, struct line_bytes *bytes)
+static bool make_line(struct log_reader *reader, const struct log_list *list,
+	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
+	struct line_bytes *bytes)
 {
 	uint64_t made = big_get64(place + 8 + ID_SIZE), after = 0;
 	struct history_entry entries[ENTRIES_ROUND];
@@ -265,6 +268,7 @@ static bool make_line(const struct log_reader *reader,
 	while ((count = archive_find(reader->archive, name, after, entries,
 			ENTRIES_ROUND, &more)) > 0) {
 		after = entries[count - 1].sequence;
+		reader->entries_read += count;
 		for (const struct history_entry *entry = entries;
 			entry < entries + count; entry++) {
 			if (entry->reservation.height != made)
@@ -314,7 +318,7 @@ static bool has_moved(const struct log_reader *reader,
 	       is_listed(reader, list, &next);
 }
 
-static bool read_place(const struct log_reader *reader, struct log_list *list,
+static bool read_place(struct log_reader *reader, struct log_list *list,
 	const uint8_t place[FLIGHT_PLACE_BYTES], struct logged_flight *line,
 	struct line_bytes *bytes)
 {
@@ -378,7 +382,8 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 		read++) {
 		size_t count = found.flights_count;
 
-		if (count == FLIGHT_LOG_FLIGHTS_MAX || read == PLACES_MAX) {
+		if (count == FLIGHT_LOG_FLIGHTS_MAX || read == PLACES_MAX ||
+			reader.entries_read > ENTRIES_READ_MAX) {
 			found.next = view_of(place, sizeof(place));
 			break;
 		}

@@ -208,3 +208,51 @@ TEST(a_greedy_client)
 	assert_non_null(scene.evaluator.copies[1]);
 	assert_non_null(scene.evaluator.copies[GREEDY - 1]);
 }
+
+/* Archive a reservation that is made in this block, always with the same id. */
+static void add_reservation(uint64_t height)
+{
+	struct archive *archive = scene.evaluator.archive;
+	uint64_t sequence = archive_advance(archive, height, 1);
+	struct transition transition = {
+		.record = {.port = view_text(scene.names[0]),
+			.pad = view_text("a"),
+			.start = height,
+			.height = height},
+	};
+
+	archive_put_transition(archive, sequence,
+		&(struct header){.height = height}, &transition);
+	flights_add_transition(archive, scene.evaluator.replay.state, sequence,
+		&transition, NULL);
+}
+
+/* An operator who uses one id again and again must not delay the queries of
+ * others. So the answers get shorter, and still have all lines together. */
+TEST(flights_with_long_histories)
+{
+	enum { USES = 200 };
+	static uint8_t bytes[sizeof(scene.evaluator.server.body)];
+	static struct flight_log log;
+	struct query query = {.flight_log = {.port = view_text(scene.names[0]),
+				      .until = USES + 1}};
+	size_t count = 0;
+
+	for (uint64_t height = 1; height <= USES; height++)
+		add_reservation(height);
+
+	do {
+		struct wire_writer out = wire_writer_of(bytes, sizeof(bytes));
+
+		assert_int_equal(
+			flights_answer(&scene.evaluator, &query, &out), ERR_OK);
+		struct view answer = view_of(bytes, wire_write_end(&out));
+		assert_int_equal(flight_log_decode(&log, answer), ERR_OK);
+
+		assert_true(log.flights_count < FLIGHT_LOG_FLIGHTS_MAX / 2);
+		for (size_t i = 0; i < log.flights_count; i++)
+			assert_int_equal(log.flights[i].start, ++count);
+		query.flight_log.next = log.next;
+	} while (log.next.size > 0);
+	assert_int_equal(count, USES);
+}
