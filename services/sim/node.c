@@ -104,6 +104,8 @@ static struct replica *fresh_replica(
 		/* A Byzantine node signs anything. */
 		.ignores_rollback =
 			is_byzantine(world, node->number) || node->is_unguarded,
+		.disk.base = node->disk.durable.base,
+		.disk.tip = node->disk.durable.tip,
 		.disk.lost_height = disk_reported_lost(&node->disk),
 		.disk.final_height = find_final_height(world, node),
 		.disk.must_recover = node->disk.durable.must_recover,
@@ -143,61 +145,79 @@ static const struct sim_snapshot *boot_snapshot(
 	return snapshot;
 }
 
-/* Remove a block that this node wrote, but did not acknowledge before it
- * stopped (services/node/io/open.c): a Byzantine node's block, or one of a new
- * engine whose first record was lost. Return false if the node may have signed
- * the block. */
-static bool forget_refused(struct sim_world *world, struct sim_node *node,
-	uint64_t height, enum err err)
+static struct restore_verdict restore_snapshot(
+	struct sim_world *world, struct sim_node *node)
 {
-	const struct engine_ops *engine = world->options->engine;
-	if ((world->lies.count == 0 && err != ERR_ROLE) || engine->mines ||
-		height <= replica_signed_height(node->replica))
+	const struct sim_snapshot *snapshot = boot_snapshot(world, node);
+
+	node->replica = fresh_replica(world, node);
+	node->final = 0;
+	if (!snapshot)
+		return replica_restore_snapshot(node->replica, NULL);
+
+	const struct block_ref *block = &snapshot->block->ref;
+	const struct sim_block *logged =
+		disk_durable(&node->disk, block->header.height);
+	struct stored_snapshot stored = {
+		.header = block->header_bytes,
+		.signature = block->signature,
+		.state = snapshot->bytes,
+		.logged = logged ? &logged->ref.hash : NULL,
+	};
+	struct restore_verdict verdict =
+		replica_restore_snapshot(node->replica, &stored);
+
+	node->final = replica_final(node->replica);
+	check_snapshot(world, node, snapshot->block);
+	return verdict;
+}
+
+static struct restore_verdict replay(
+	struct sim_world *world, struct sim_node *node)
+{
+	struct restore_verdict verdict = restore_snapshot(world, node);
+
+	while (verdict.action == RESTORE_READ) {
+		const struct sim_block *block =
+			disk_durable(&node->disk, verdict.height);
+		verdict = replica_restore_block(
+			node->replica, ERR_OK, block->ref.bytes);
+		block = verdict.err == ERR_OK ? world_block(world, &block->ref)
+					      : NULL;
+		if (block)
+			disk_list(&node->disk, block);
+	}
+	return verdict;
+}
+
+/* Change the log as the replica has decided. False: no simulated fault explains
+ * that verdict. An invalid block is a Byzantine node's, or one of a new engine
+ * whose first record was lost. */
+static bool obey(struct sim_world *world, struct sim_node *node,
+	const struct restore_verdict *verdict)
+{
+	bool is_explained = world->lies.count > 0 || verdict->err == ERR_ROLE;
+
+	if (verdict->action == RESTORE_TRUNCATE && is_explained)
+		disk_forget(&node->disk, verdict->height - 1);
+	else if (verdict->action == RESTORE_DISCARD && is_explained)
+		disk_truncate(&node->disk, verdict->height - 1);
+	else
 		return false;
-	disk_forget(&node->disk, height - 1);
 	return true;
 }
 
 static void restore(struct sim_world *world, struct sim_node *node)
 {
-	const struct sim_snapshot *snapshot = boot_snapshot(world, node);
-	uint64_t height = 0;
-	enum err err = ERR_OK;
+	struct restore_verdict verdict = replay(world, node);
 
-	if (snapshot) {
-		height = snapshot->block->ref.header.height;
-		err = replica_restore_snapshot(
-			node->replica, &snapshot->block->ref, snapshot->bytes);
-	}
-	node->final = height;
-	if (snapshot)
-		check_snapshot(world, node, snapshot->block);
-
-	while (err == ERR_OK && height < node->disk.durable.tip) {
-		const struct sim_block *block =
-			disk_durable(&node->disk, ++height);
-		if (world->lies.count > 0)
-			err = block_verify(
-				&block->ref, &world->setup->genesis->network);
-		if (err == ERR_OK)
-			err = replica_restore_block(
-				node->replica, block->ref.bytes);
-		if (err == ERR_OK)
-			block = world_block(world, &block->ref);
-		if (err == ERR_OK && block)
-			disk_list(&node->disk, block);
-	}
-
-	if (err != ERR_OK && forget_refused(world, node, height, err)) {
-		node->replica = fresh_replica(world, node);
-		restore(world, node);
-		return;
-	}
-	if (err != ERR_OK)
+	while (obey(world, node, &verdict))
+		verdict = replay(world, node);
+	if (verdict.action != RESTORE_DONE)
 		world_fail(world, RESULT_WRONG,
 			"node %u: its own disk is refused at height %llu: %s",
-			node->number, (unsigned long long)height,
-			err_name(err));
+			node->number, (unsigned long long)verdict.height,
+			err_name(verdict.err));
 }
 
 void node_start(struct sim_world *world, struct sim_node *node)
@@ -218,7 +238,6 @@ void node_start(struct sim_world *world, struct sim_node *node)
 	node->read_count = 0;
 	memset(&node->status, 0, sizeof(node->status));
 
-	node->replica = fresh_replica(world, node);
 	restore(world, node);
 	struct disk_image *disk = &node->disk.durable;
 	world_note(world, node, NOTE_START, disk->tip, disk->base,
@@ -227,7 +246,6 @@ void node_start(struct sim_world *world, struct sim_node *node)
 	if (world->result != RESULT_PASSED)
 		return;
 
-	replica_restore_end(node->replica);
 	if (replica_is_rolled_back(node->replica)) {
 		/* The log lacks blocks from before a change of the engine. */
 		fault_lose_disk(world, node, false);

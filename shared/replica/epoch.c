@@ -113,10 +113,11 @@ static struct epoch_head open_record(
 	return head;
 }
 
-uint64_t epoch_signed_height(
-	const struct engine_ops *first_engine, struct view record)
+uint64_t epoch_signed_height(const struct replica *replica)
 {
-	struct epoch_head head = open_record(first_engine, &record);
+	struct view record =
+		view_of(replica->epoch.record, replica->epoch.record_size);
+	struct epoch_head head = open_record(replica->config.engine, &record);
 	uint64_t height =
 		epoch_engine(head.epoch.engine)->signed_height(record);
 	if (head.signed_lost > height)

@@ -42,10 +42,9 @@ void epoch_note_lost(struct replica *replica, uint64_t height);
 /* True if this node may have signed another block than the final one at this
  * height. A second signature there would be evidence against it. */
 bool epoch_signed_another(const struct replica *replica, uint64_t height);
-/* Return the highest block that a node may have signed, according to its newest
+/* Return the highest block that this node may have signed, according to its
  * record. The ledger's first engine must be one that does not mine. */
-uint64_t epoch_signed_height(
-	const struct engine_ops *first_engine, struct view record);
+uint64_t epoch_signed_height(const struct replica *replica);
 /* Return the last block of the epoch before the one of the record on disk. */
 uint64_t epoch_of_record(const struct replica *replica);
 /* Find the engine's part of the record on disk, when the engine starts. False:

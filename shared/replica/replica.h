@@ -46,6 +46,8 @@ enum replica_mine {
 /* The contents of a node's disk at its start, apart from blocks and snapshots.
  * A new node's disk is all zeros. */
 struct replica_disk {
+	uint64_t base, tip; /* the log has the blocks at heights (base, tip] */
+	struct key owner; /* the node that has cast the votes; zeros: unknown */
 	/* The newest record of a REPLICA_SAVE, or empty. It is copied. */
 	struct view record;
 	uint64_t lost_height;     /* highest acknowledged block that was lost */

@@ -365,12 +365,13 @@ static uint64_t restart(const struct disk *disk, uint64_t count)
 	uint64_t height = 0;
 
 	free(self.memory);
-	self.record = view_of(disk->record, disk->record_size);
+	self.disk.record = view_of(disk->record, disk->record_size);
+	self.disk.tip = count;
 	open_replica("raft", MINE_NEVER);
-	while (height < count &&
-		replica_restore_block(self.replica,
-			view_of(bench.disk.blocks[height + 1],
-				bench.disk.sizes[height + 1])) == ERR_OK)
+	while (height < count && replica_restore_block(self.replica, ERR_OK,
+					 view_of(bench.disk.blocks[height + 1],
+						 bench.disk.sizes[height + 1]))
+						 .err == ERR_OK)
 		height++;
 	return height;
 }
@@ -404,14 +405,14 @@ TEST(a_restart_after_the_change)
 	start_replica();
 	assert_false(replica_is_rolled_back(self.replica));
 	assert_int_equal(replica_epoch(self.replica).since, 4);
-	assert_int_equal(replica_signed_height(self.replica), 4);
+	assert_int_equal(epoch_signed_height(self.replica), 4);
 	/* A log without the last block of `raft` is not enough. */
 	assert_int_equal(restart(&after, 3), 3);
-	replica_restore_end(self.replica);
 	assert_true(replica_is_rolled_back(self.replica));
 	/* The record of the new epoch was not durable yet. Block 4 may not be
 	 * final, so `raft` goes on. */
 	assert_int_equal(restart(&before, 5), 4);
+	assert_int_equal(restart(&before, 4), 4);
 	start_replica();
 	assert_int_equal(replica_epoch(self.replica).since, 0);
 	assert_int_equal(replica_final(self.replica), 0);
@@ -441,7 +442,7 @@ TEST(lost_signatures_outlive_their_engine)
 	start_replica();
 	assert_true(epoch_signed_another(self.replica, 3));
 	assert_false(epoch_signed_another(self.replica, 4));
-	assert_int_equal(replica_signed_height(self.replica), 3);
+	assert_int_equal(epoch_signed_height(self.replica), 3);
 }
 
 /* A lying leader gave node 0 blocks up to height 3, and it signed them. A

@@ -27,8 +27,7 @@ static struct {
 	size_t verify_count;
 	uint64_t verifies[REPLICA_UNVERIFIED_MAX];
 	bool is_slow; /* true: a write ends only when the test reports it */
-	bool must_recover;          /* the node has lost its disk */
-	struct view record;         /* the engine's record on disk */
+	struct replica_disk disk;   /* at the next start */
 	struct chain_fixture maker; /* builds the blocks of other nodes */
 } self;
 
@@ -150,8 +149,8 @@ static void finish_writes(void)
 	dispatch();
 }
 
-/* Create the replica without starting it. */
-static void open_replica(const char *engine, enum replica_mine mine)
+/* Create the replica without restoring or starting it. */
+static void init_replica(const char *engine, enum replica_mine mine)
 {
 	struct replica_config config = {
 		.engine = engine_find(engine),
@@ -162,8 +161,7 @@ static void open_replica(const char *engine, enum replica_mine mine)
 		.heartbeat_ms = HEARTBEAT_MS,
 		.skew_ms = SKEW_MS,
 		.mine = mine,
-		.disk.must_recover = self.must_recover,
-		.disk.record = self.record,
+		.disk = self.disk,
 	};
 	size_t size = (replica_bytes(&config) + 63) / 64 * 64;
 
@@ -176,9 +174,16 @@ static void open_replica(const char *engine, enum replica_mine mine)
 		replica_init(&self.replica, self.memory, &config), ERR_OK);
 }
 
+/* The same, and restore it without a snapshot, until it needs a block. */
+static struct restore_verdict open_replica(
+	const char *engine, enum replica_mine mine)
+{
+	init_replica(engine, mine);
+	return replica_restore_snapshot(self.replica, NULL);
+}
+
 UNUSED static void start_replica(void)
 {
-	replica_restore_end(self.replica);
 	step_type(REPLICA_ON_START);
 	dispatch();
 }

@@ -190,17 +190,6 @@ TEST(a_block_is_reverted_before_it_is_executed)
 	assert_int_equal(tip_height(), 0);
 }
 
-/* The log can have a block that this node would have refused, if the node
- * stopped before it executed the block. */
-TEST(a_block_without_an_enrolled_key_is_not_restored)
-{
-	open_replica("raft", MINE_NEVER);
-	struct block_ref block =
-		build_as(&self.maker, NODES, self.tick.wall + 1, true);
-	assert_int_equal(
-		replica_restore_block(self.replica, block.bytes), ERR_ROLE);
-}
-
 /* A block turns out to be invalid when it is in the log already. */
 TEST(an_invalid_block_leaves_the_log)
 {
@@ -698,7 +687,7 @@ TEST(a_node_returns_when_that_is_final)
 {
 	struct tx_view tx;
 
-	self.must_recover = true;
+	self.disk.must_recover = true;
 	begin();
 	assert_int_equal(append(1, 0), ERR_OK);
 	step_type(REPLICA_ON_TIMER);

@@ -424,11 +424,13 @@ static void restart(void)
 	uint64_t tip = tip_height();
 	struct view bytes;
 
+	self.disk.tip = tip;
 	open_replica("pow", MINE_ALWAYS);
 	for (uint64_t height = 1; height <= tip; height++) {
 		assert_true(replica_block(old, height, &bytes));
 		assert_int_equal(
-			replica_restore_block(self.replica, bytes), ERR_OK);
+			replica_restore_block(self.replica, ERR_OK, bytes).err,
+			ERR_OK);
 	}
 	free(memory);
 	start_replica();

@@ -58,7 +58,6 @@ static void restart(void)
 {
 	free(self.memory);
 	open_replica("raft", MINE_NEVER);
-	replica_restore_end(self.replica);
 	run((struct replica_event){.type = REPLICA_ON_START});
 	memset(&bench.seen, 0, offsetof(struct counts, record));
 }
@@ -210,9 +209,9 @@ TEST(a_lost_block_is_no_rollback)
 	self.tick.now += 1000; /* the promise is saved a heartbeat later */
 	append(1);
 	save();
-	self.record = view_of(bench.seen.record, bench.seen.record_size);
+	self.disk.record = view_of(bench.seen.record, bench.seen.record_size);
 	restart();
-	assert_int_equal(replica_signed_height(self.replica), 1);
+	assert_int_equal(epoch_signed_height(self.replica), 1);
 	return_own(1);
 	assert_int_equal(bench.seen.rollbacks, 0);
 	return_own(2);

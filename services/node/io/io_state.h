@@ -128,16 +128,6 @@ void io_index(struct io *io, struct index_job *job);
 /* Index the blocks that a REPLICA_FINAL makes final. */
 void io_finalise(struct io *io, const struct replica_effect *effect);
 
-/* ---- rollback.c ---- */
-
-/* ERR_KEY: the directory is that of another node; `why` has the fix. */
-MUST_CHECK enum err io_check_owner(struct io *io, char why[300]);
-/* True if the ledger is from before a reset of the members. */
-bool io_predates_reset(struct io *io);
-/* Mark the closed log as rolled back, so that the node recovers at the next
- * start. */
-void io_mark_rolled_back(struct io *io);
-
 /* ---- members.c ---- */
 
 void io_members_start(struct io *io);

@@ -1,10 +1,8 @@
 /* node/io/open.c -- load a node's state from disk and start the node.
  *
- * The newest snapshot that the log covers is restored, and the log's blocks
- * after it are executed again. If a result differs from the block, the node
- * does not start. Damaged data is removed with a warning, if the rest still
- * shows how far this node has acknowledged blocks. The peers then send the
- * removed blocks again.
+ * The replica decides which snapshot and blocks count, and what to do about bad
+ * ones (replica/restore.h). This file reads them, changes the log as decided,
+ * and explains that to the operator.
  */
 #include "etcd_events.h"
 #include "verify.h"
@@ -14,6 +12,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/hex.h"
 #include "clock/clock.h"
 #include "replica/restore.h"
 #include "service/log.h"
@@ -95,6 +94,9 @@ static enum err open_replica(struct io *io, char why[300])
 		.skew_ms = io->config.skew_ms,
 		.mesh = io->config.mesh,
 		.mine = io->config.mine,
+		.disk.base = block_log_base(io->log),
+		.disk.tip = block_log_tip(io->log),
+		.disk.owner = block_log_owner(io->log),
 		.disk.lost_height = block_log_lost_tip(io->log),
 		.disk.final_height = find_final_height(io),
 		.disk.must_recover = block_log_must_recover(io->log),
@@ -115,95 +117,76 @@ static enum err open_replica(struct io *io, char why[300])
 	return err;
 }
 
-/* Empty the log if its block at the snapshot's height is not the snapshot's.
- * This happens when the node crashed after a fetched snapshot became durable
- * and before the log was emptied: the log may still have blocks that never
- * became final. */
-static void drop_other_branch(struct io *io, const struct block_ref *snapshot)
+/* Read the newest snapshot at or below *height, and set *height. The caller
+ * frees the result, which has the state. NULL: there is no complete one. */
+static uint8_t *read_snapshot(struct io *io, uint64_t *height,
+	uint8_t header[BLOCK_HEADER_BYTES_MAX], struct stored_snapshot *out)
 {
-	uint64_t height = snapshot->header.height;
-	struct block_ref block;
-	uint8_t bytes[BLOCK_BYTES_MAX];
-	if (read_block(io, height, bytes, &block) == ERR_OK &&
-		!hash_equal(&block.hash, &snapshot->hash)) {
-		log_warn("store", "the log begins anew after height %llu",
-			(unsigned long long)height);
-		block_log_reset(io->log, height);
-	}
-}
-
-/* Restore the newest snapshot from which the log continues. ERR_NOT_FOUND:
- * there is none. */
-static enum err restore_snapshot(struct io *io)
-{
-	uint8_t header[BLOCK_HEADER_BYTES_MAX], small[1];
+	uint8_t small[1];
 	size_t header_size, size = sizeof(small);
-	struct signature signature;
-	uint64_t height = block_log_tip(io->log), total;
+	uint64_t total;
 
-	if (height == 0 ||
-		!index_find_snapshot(io->index, &height, header, &header_size,
-			&signature, 0, small, &size, &total) ||
-		height < block_log_base(io->log))
-		return ERR_NOT_FOUND;
+	if (*height == 0 ||
+		!index_find_snapshot(io->index, height, header, &header_size,
+			&out->signature, 0, small, &size, &total))
+		return NULL;
 
 	uint8_t *bytes = malloc(total);
 	CHECK(bytes != NULL);
-
-	size_t got = 0;
-	enum err err = ERR_OK;
-	while (got < total && err == ERR_OK) {
+	for (size_t got = 0; got < total; got += size) {
 		size = total - got;
-		if (!index_find_snapshot(io->index, &height, header,
-			    &header_size, &signature, got, bytes + got, &size,
-			    &total) ||
-			size == 0)
-			err = ERR_NOT_FOUND;
-		else
-			got += size;
+		if (!index_find_snapshot(io->index, height, header,
+			    &header_size, &out->signature, got, bytes + got,
+			    &size, &total) ||
+			size == 0) {
+			free(bytes);
+			return NULL;
+		}
 	}
 
-	struct block_ref block;
-	if (err == ERR_OK)
-		err = block_open_header(&block, view_of(header, header_size),
-			&signature, &io->config.genesis->network);
-	if (err == ERR_OK)
-		err = replica_restore_snapshot(
-			io->replica, &block, view_of(bytes, total));
-	free(bytes);
-
-	if (err == ERR_OK) {
-		drop_other_branch(io, &block);
-		io->snapshot_height = height;
-		io->handled_final = height;
-	}
-	return err;
+	out->header = view_of(header, header_size);
+	out->state = view_of(bytes, total);
+	return bytes;
 }
 
-/* Verify all signatures in a block. The node may have stopped after it wrote
- * its last blocks, but before it verified and acknowledged them. */
-static enum err reverify_block(struct io *io, struct view bytes)
+static struct restore_verdict restore_snapshot(struct io *io)
 {
-	struct block_ref block;
-	const struct hash *network = &io->config.genesis->network;
-	struct block *body = malloc(sizeof(*body));
-	CHECK(body != NULL);
+	uint8_t header[BLOCK_HEADER_BYTES_MAX], bytes[BLOCK_BYTES_MAX];
+	struct stored_snapshot snapshot = {.logged = NULL};
+	uint64_t height = block_log_tip(io->log);
+	struct block_ref logged;
 
-	enum err err = block_open(&block, bytes, network);
-	if (err == ERR_OK)
-		err = block_verify(&block, network);
-	if (err == ERR_OK)
-		err = block_decode(body, block.bytes);
+	uint8_t *state = read_snapshot(io, &height, header, &snapshot);
+	if (state == NULL)
+		return replica_restore_snapshot(io->replica, NULL);
+	if (read_block(io, height, bytes, &logged) == ERR_OK)
+		snapshot.logged = &logged.hash;
 
-	for (size_t i = 0; err == ERR_OK && i < body->txs_count; i++) {
-		struct tx_view tx;
-		err = tx_open(&tx, body->txs[i]);
-		if (err == ERR_OK)
-			err = tx_verify(&tx, network);
+	struct restore_verdict verdict =
+		replica_restore_snapshot(io->replica, &snapshot);
+	free(state);
+	io->snapshot_height = io->handled_final = replica_final(io->replica);
+	return verdict;
+}
+
+static struct restore_verdict replay(struct io *io)
+{
+	struct restore_verdict verdict = restore_snapshot(io);
+	uint8_t bytes[BLOCK_BYTES_MAX];
+
+	while (verdict.action == RESTORE_READ) {
+		size_t size = 0;
+		enum err err =
+			block_log_read(io->log, verdict.height, bytes, &size);
+		verdict = replica_restore_block(
+			io->replica, err, view_of(bytes, size));
 	}
 
-	free(body);
-	return err;
+	if (verdict.action == RESTORE_DONE && verdict.height > 0)
+		log_info("store", "replayed blocks %llu to %llu",
+			(unsigned long long)io->snapshot_height + 1,
+			(unsigned long long)verdict.height);
+	return verdict;
 }
 
 /* Remove a damaged block and all later ones from the log. True: the log can be
@@ -223,92 +206,108 @@ static bool repair_log(
 	return err == ERR_OK;
 }
 
-static bool is_own_block(struct io *io, uint64_t height)
+/* Write a node's name to `room`, or the first digits of an unknown key. */
+static const char *name_of(
+	const struct io *io, const struct key *key, char room[33])
 {
-	uint8_t bytes[BLOCK_BYTES_MAX];
-	struct block_ref block;
-	return io_open_block(io, height, bytes, &block) == ERR_OK &&
-	       key_equal(&block.header.proposer, &io->config.self->key);
+	struct record_node node;
+	if (state_node(io_ledger(io), key, &node))
+		snprintf(room, 33, "%.*s", (int)node.name.size,
+			(const char *)node.name.data);
+	else
+		hex_encode(room, view_of(key, 5));
+	return room;
 }
 
-/* Remove an invalid block and all later ones from the log, unless they are
- * known to be signed. This node may have stopped after it wrote its last
- * blocks, but before it verified and executed them. False: nothing was removed.
- *
- * If no member may lie, the record can lack the last signatures, so the block
- * may be final, and the fault in this program. Then the proposer keeps the
- * block, and the others count it as lost: they elect no leader that lacks it.
- */
-static bool cut_unchecked(
-	struct io *io, uint64_t height, enum err err, char why[300])
+static void explain_owner(const struct io *io, char why[300])
 {
-	const struct engine_ops *engine = io->config.engine;
-
-	if (engine->mines || err == ERR_IO || err == ERR_DAMAGED ||
-		err == ERR_VERSION || err == ERR_NETWORK ||
-		height <= find_final_height(io) ||
-		height + REPLICA_UNVERIFIED_MAX <= block_log_tip(io->log))
-		return false;
-
-	if (height <= replica_signed_height(io->replica))
-		return false;
-
-	if (io->config.genesis->max_faulty > 0 || err == ERR_ROLE)
-		block_log_truncate(io->log, height - 1);
-	else if (!is_own_block(io, height))
-		block_log_discard(io->log, height - 1);
-	else
-		return false;
+	struct key owner = block_log_owner(io->log);
+	char names[2][33];
 
 	snprintf(why, 300,
-		"block %llu of the log in %.120s is invalid (%s); it is not "
-		"known to be final, and is removed",
-		(unsigned long long)height, io->config.directory,
-		err_name(err));
-	return true;
+		"%.80s has the votes of the node %s, but this key is that of "
+		"%s. Give each node its own directory, or an empty one if that "
+		"is lost",
+		io->config.directory, name_of(io, &owner, names[0]),
+		name_of(io, &io->config.self->key, names[1]));
 }
 
-static enum err replay(struct io *io, bool *repaired, char why[300])
+static void explain_block(const struct io *io,
+	const struct restore_verdict *verdict, char why[300])
 {
-	uint64_t tip = block_log_tip(io->log);
-	uint64_t from = chain_tip(replica_chain(io->replica)).height + 1;
-	uint8_t bytes[BLOCK_BYTES_MAX];
-	enum err err = ERR_OK;
-
-	for (uint64_t height = from; height <= tip; height++) {
-		size_t size;
-		err = block_log_read(io->log, height, bytes, &size);
-		if (err == ERR_OK && height + REPLICA_UNVERIFIED_MAX > tip)
-			err = reverify_block(io, view_of(bytes, size));
-		if (err == ERR_OK)
-			err = replica_restore_block(
-				io->replica, view_of(bytes, size));
-		if (err == ERR_OK)
-			continue;
-
+	if (verdict->err == ERR_NETWORK)
+		snprintf(why, 300,
+			"the log in %s is of another network or chain; use "
+			"the genesis that wrote it, or another directory",
+			io->config.directory);
+	else
 		snprintf(why, 300,
 			"block %llu of the log in %s does not replay (%s); "
 			"start the release that wrote it, or move the "
 			"directory away: then this node recovers",
-			(unsigned long long)height, io->config.directory,
-			err_name(err));
-		if (err == ERR_NETWORK)
-			snprintf(why, 300,
-				"the log in %s is of another network or "
-				"chain; use the genesis that wrote it, or "
-				"another directory",
-				io->config.directory);
+			(unsigned long long)verdict->height,
+			io->config.directory, err_name(verdict->err));
+}
 
-		*repaired = cut_unchecked(io, height, err, why);
-		if (!*repaired && (err == ERR_DAMAGED || err == ERR_SIGNATURE))
-			*repaired = repair_log(io, height, err, why);
+/* Act on the replica's last verdict. True: the log has changed, so the node
+ * begins again. Unless the disk is restored, `why` gets the reason. */
+static bool obey(
+	struct io *io, const struct restore_verdict *verdict, char why[300])
+{
+	const char *directory = io->config.directory;
+	const struct key *self = &io->config.self->key;
+	struct key owner = block_log_owner(io->log);
+	unsigned long long height = verdict->height;
+
+	switch (verdict->action) {
+	case RESTORE_READ:
+	case RESTORE_DONE:
+		if (!key_equal(&owner, self))
+			block_log_set_owner(io->log, self);
+		return false;
+
+	case RESTORE_RESET:
+		snprintf(why, 300, "the log begins anew after height %llu",
+			height);
+		block_log_reset(io->log, height);
+		return true;
+	case RESTORE_CLEAR:
+		snprintf(why, 300,
+			"the log in %s begins at height %llu but there is no "
+			"snapshot of the state there; it begins anew, and "
+			"peers give the state",
+			directory, height);
+		block_log_clear(io->log);
+		return true;
+	case RESTORE_TRUNCATE:
+	case RESTORE_DISCARD:
+		snprintf(why, 300,
+			"block %llu of the log in %.120s is invalid (%s); it "
+			"is not known to be final, and is removed",
+			height, directory, err_name(verdict->err));
+		if (verdict->action == RESTORE_TRUNCATE)
+			block_log_truncate(io->log, height - 1);
+		else
+			block_log_discard(io->log, height - 1);
+		return true;
+	case RESTORE_REPAIR:
+		return repair_log(io, height, verdict->err, why);
+
+	case RESTORE_BAD_SNAPSHOT:
+		snprintf(why, 300,
+			"the snapshot in %.120s has the format of another "
+			"release; run that release, or start with an empty "
+			"directory",
+			directory);
+		break;
+	case RESTORE_BAD_BLOCK:
+		explain_block(io, verdict, why);
+		break;
+	case RESTORE_BAD_OWNER:
+		explain_owner(io, why);
 		break;
 	}
-
-	if (err == ERR_OK && tip > 0)
-		log_info("store", "replayed blocks %llu to %llu",
-			(unsigned long long)from, (unsigned long long)tip);
-	return err;
+	return false;
 }
 
 static enum err open_log(struct io *io, char why[300])
@@ -340,18 +339,6 @@ static enum err open_index(struct io *io, char why[300])
 	return err;
 }
 
-/* Empty the log, because the ledger's state before its first block is
- * missing. */
-static void clear_log(struct io *io, char why[300])
-{
-	snprintf(why, 300,
-		"the log in %s begins at height %llu but there is no snapshot "
-		"of the state there; it begins anew, and peers give the state",
-		io->config.directory,
-		(unsigned long long)block_log_base(io->log) + 1);
-	block_log_clear(io->log);
-}
-
 static enum err try_state(struct io *io, bool *repaired, char why[300])
 {
 	enum err err = open_log(io, why);
@@ -365,22 +352,9 @@ static enum err try_state(struct io *io, bool *repaired, char why[300])
 	if (err != ERR_OK)
 		return err;
 
-	err = restore_snapshot(io);
-	if (err == ERR_VERSION) {
-		snprintf(why, 300,
-			"the snapshot in %.120s has the format of another "
-			"release; run that release, or start with an empty "
-			"directory",
-			io->config.directory);
-		return err;
-	}
-	if (err != ERR_OK && block_log_base(io->log) > 0) {
-		clear_log(io, why);
-		*repaired = true;
-		return ERR_DAMAGED;
-	}
-
-	return replay(io, repaired, why);
+	struct restore_verdict verdict = replay(io);
+	*repaired = obey(io, &verdict, why);
+	return verdict.err;
 }
 
 static void close_state(struct io *io)
@@ -430,13 +404,10 @@ static enum err open_all(struct io *io, char why[300])
 	if (tip.height > 0)
 		clock_guard_start(&io->clock_guard, tip.time, clock_uptime());
 
-	err = io_check_owner(io, why);
-	if (err == ERR_OK)
-		err = io_etcd_start(io, why);
+	err = io_etcd_start(io, why);
 	if (err != ERR_OK)
 		return err;
 
-	replica_restore_end(io->replica);
 	io_space_start(io);
 	start_workers(io);
 
@@ -481,6 +452,15 @@ enum err io_open(struct io **out, const struct io_config *config, char why[300])
 	return err;
 }
 
+/* Mark the closed log, so that the node recovers at the next start. */
+static void mark_rolled_back(const struct io *io)
+{
+	char why[200];
+
+	if (block_log_mark_rolled_back(io->config.directory, why) != ERR_OK)
+		log_error("store", "%s", why);
+}
+
 void io_close(struct io **closed)
 {
 	struct io *io = *closed;
@@ -517,7 +497,7 @@ void io_close(struct io **closed)
 		io->replica != NULL && replica_is_rolled_back(io->replica);
 	close_state(io);
 	if (is_rolled_back)
-		io_mark_rolled_back(io);
+		mark_rolled_back(io);
 
 	tx_queue_free(&io->unverified);
 	memory_free(io->verified, sizeof(*io->verified));
@@ -582,6 +562,25 @@ static void load_certificates(struct io *io)
 			view_of(bytes, size));
 }
 
+static bool predates_reset(struct io *io)
+{
+	const struct vote_statement *reset = &io->proved.current.reset;
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct block_ref block;
+	bool is_logged = reset->height > 0 && io_open_block(io, reset->height,
+						      bytes, &block) == ERR_OK;
+
+	if (!replica_predates_reset(
+		    io->replica, reset, is_logged ? &block.hash : NULL))
+		return false;
+	log_error("store",
+		"%s is from before the authority reset the nodes in block "
+		"%llu. Stop this node and delete that directory. Until then it "
+		"votes for nobody",
+		io->config.directory, (unsigned long long)reset->height);
+	return true;
+}
+
 void io_start(struct io *io)
 {
 	if (io->config.first == NULL)
@@ -608,7 +607,7 @@ void io_start(struct io *io)
 
 	struct replica_event halt = {
 		.type = REPLICA_ON_HALT,
-		.halt.is_rolled_back = io_predates_reset(io),
+		.halt.is_rolled_back = predates_reset(io),
 	};
 	if (io_has_contradiction(io) || halt.halt.is_rolled_back)
 		io_step(io, &halt);
