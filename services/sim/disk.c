@@ -440,11 +440,16 @@ void disk_forget(struct sim_disk *disk, uint64_t height)
 void disk_add_snapshot(struct sim_disk *disk, const struct sim_snapshot *state)
 {
 	uint64_t height = state->block->ref.header.height;
-	if (disk->snapshots[0] &&
-		disk->snapshots[0]->block->ref.header.height >= height)
+
+	if (disk_snapshot(disk, height))
 		return;
-	disk->snapshots[1] = disk->snapshots[0];
-	disk->snapshots[0] = state;
+	for (int i = 0; i < DISK_SNAPSHOTS_MAX && state; i++) {
+		const struct sim_snapshot *kept = disk->snapshots[i];
+		if (kept && kept->block->ref.header.height > height)
+			continue;
+		disk->snapshots[i] = state;
+		state = kept;
+	}
 }
 
 const struct sim_snapshot *disk_snapshot(
@@ -471,6 +476,16 @@ void disk_empty_log(struct sim_disk *disk, uint64_t height)
 	empty_log(disk, height);
 	if (has_files(disk))
 		files_empty_log(disk->files, height);
+	compare_files(disk);
+}
+
+void disk_discard_log(struct sim_disk *disk)
+{
+	if (disk->lost_tip < disk->durable.tip)
+		disk->lost_tip = disk->durable.tip;
+	empty_log(disk, 0);
+	if (has_files(disk))
+		files_discard_log(disk->files);
 	compare_files(disk);
 }
 

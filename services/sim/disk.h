@@ -115,6 +115,8 @@ void disk_lose(struct sim_disk *disk, bool back_up);
 void disk_back_up(struct sim_disk *disk);
 /* While the node is down: empty the log, which continues after `height`. */
 void disk_empty_log(struct sim_disk *disk, uint64_t height);
+/* While the node is down: remove all blocks, and record them as lost. */
+void disk_discard_log(struct sim_disk *disk);
 /* While the node is down: remove the blocks above `height`, as after a damaged
  * record. The disk keeps the height that the node had acknowledged, as
  * store/block_log.h does. */

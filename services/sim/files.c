@@ -186,6 +186,11 @@ void files_empty_log(struct files *files, uint64_t height)
 	block_log_reset(files->log, height);
 }
 
+void files_discard_log(struct files *files)
+{
+	block_log_clear(files->log);
+}
+
 void files_lose(struct files *files, bool back_up)
 {
 	uint64_t identity = files->disk->identity;

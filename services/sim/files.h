@@ -55,6 +55,8 @@ void files_forget(struct files *files, uint64_t height);
 /* Empty the log because a fetched state is above it. The log continues after
  * `height`. */
 void files_empty_log(struct files *files, uint64_t height);
+/* Remove all blocks, and record them as lost. */
+void files_discard_log(struct files *files);
 /* Replace the disk by an empty one or, with `back_up`, by the last backup. */
 void files_lose(struct files *files, bool back_up);
 

@@ -121,28 +121,30 @@ static struct replica *fresh_replica(
 	return replica;
 }
 
-/* Return the snapshot to start from, or NULL to start from the log alone. Empty
- * a log that does not match the snapshot. */
+/* Return the newest snapshot at or below the log's tip, or NULL. With the whole
+ * log, the index has sometimes lost its snapshots. */
 static const struct sim_snapshot *boot_snapshot(
 	struct sim_world *world, struct sim_node *node)
 {
-	struct sim_disk *disk = &node->disk;
-	const struct sim_snapshot *snapshot = disk->snapshots[0];
-	if (!snapshot)
-		return NULL;
-	uint64_t height = snapshot->block->ref.header.height;
-	if (height < disk->durable.base) {
-		world_fail(world, RESULT_WRONG,
-			"node %u: no snapshot reaches its log", node->number);
-		return NULL;
+	const struct sim_disk *disk = &node->disk;
+
+	for (size_t i = 0; i < DISK_SNAPSHOTS_MAX && disk->snapshots[i]; i++) {
+		uint64_t height = disk->snapshots[i]->block->ref.header.height;
+		if (height > disk->durable.tip)
+			continue;
+		if (disk->durable.base == 0 && world_chance(world, 500))
+			return NULL;
+		return disk->snapshots[i];
 	}
-	bool log_matches = height == disk->durable.base ||
-			   disk_durable(disk, height) == snapshot->block;
-	if (!log_matches)
-		disk_empty_log(disk, height);
-	else if (disk->durable.base == 0 && world_chance(world, 500))
-		return NULL; /* the log alone is enough */
-	return snapshot;
+	return NULL;
+}
+
+/* True if a snapshot is above the log's tip: the log was damaged, or the node
+ * crashed before it emptied the log for that snapshot. */
+static bool has_later_snapshot(const struct sim_disk *disk)
+{
+	return disk->snapshots[0] &&
+	       disk->snapshots[0]->block->ref.header.height > disk->durable.tip;
 }
 
 static struct restore_verdict restore_snapshot(
@@ -198,7 +200,12 @@ static bool obey(struct sim_world *world, struct sim_node *node,
 {
 	bool is_explained = world->lies.count > 0 || verdict->err == ERR_ROLE;
 
-	if (verdict->action == RESTORE_TRUNCATE && is_explained)
+	if (verdict->action == RESTORE_RESET)
+		disk_empty_log(&node->disk, verdict->height);
+	else if (verdict->action == RESTORE_CLEAR &&
+		 has_later_snapshot(&node->disk))
+		disk_discard_log(&node->disk);
+	else if (verdict->action == RESTORE_TRUNCATE && is_explained)
 		disk_forget(&node->disk, verdict->height - 1);
 	else if (verdict->action == RESTORE_DISCARD && is_explained)
 		disk_truncate(&node->disk, verdict->height - 1);
