@@ -3,12 +3,12 @@
  * They never look at an answer, so the seed and the clashes alone decide what
  * they ask for. Each wallet repeats its request until it is final or expired.
  */
-#include "lab.h"
-
 #include <string.h>
 
 #include "base/check.h"
 #include "gen/table.h"
+#include "lab.h"
+#include "sim/registry.h"
 
 enum {
 	MINUTE_MS = 60000,
@@ -64,7 +64,7 @@ static const struct lab_request *send_new(struct lab *lab,
 		.ops[0] = op,
 	};
 	CHECK(requests->count < LAB_REQUESTS_MAX && op.body.size > 0);
-	request.tx = client_sign(
+	request.tx = registry_sign(
 		world, &lab->setup.operators[owner], owner, &body, NULL);
 	request.sent_us = world->now_us;
 	if (!request.is_cancel)

@@ -3,11 +3,11 @@
  * Like the checkers, it reads the nodes' status, disks and packets, and nothing
  * inside of an engine. So a new engine needs no line here.
  */
-#include "lab.h"
-
 #include <string.h>
 
+#include "lab.h"
 #include "sim/grow.h"
+#include "sim/lie_chosen.h"
 
 enum { REPEATED_US = 10000000 };
 
@@ -115,7 +115,7 @@ static bool add_block(struct lab *lab, const struct sim_block *block)
 				&header->parent);
 	if (siblings == 1)
 		add_news(lab, "fork",
-			node_of_key(&lab->world, &header->proposer)->number,
+			world_node_of(&lab->world, &header->proposer)->number,
 			header->height, 0);
 
 	watch->blocks = grow(watch->blocks, &watch->block_room,
@@ -186,7 +186,8 @@ static void watch_signature(struct lab *lab, const struct packet *packet)
 	struct view message = view_of(packet->message, packet->message_size);
 	if (vote_open(&vote, message) != ERR_OK)
 		return;
-	const struct sim_node *signer = node_of_key(&lab->world, &vote.signer);
+	const struct sim_node *signer =
+		world_node_of(&lab->world, &vote.signer);
 	struct lab_block *block = find(&lab->watch, &vote.statement.hash);
 	if (!signer || !block)
 		return;

@@ -3,7 +3,7 @@
  *
  * Logs and packets refer to a block by a pointer into the store, so nothing
  * is copied. If two honest nodes make different bytes under one block hash,
- * world_block notices it at once.
+ * registry_block notices it at once.
  */
 #ifndef PERCH_SIM_BLOCK_STORE_H
 #define PERCH_SIM_BLOCK_STORE_H

@@ -61,14 +61,6 @@ bool bug_is_planted(const struct sim_world *world, enum bug bug)
 
 /* ---- bugs of the disk ---- */
 
-void bug_after_save(
-	struct sim_world *world, struct sim_node *node, uint64_t task)
-{
-	node->disk.keeps_old = bug_is_planted(world, BUG_KEEP_OLD);
-	if (bug_is_planted(world, BUG_EARLY_SAVED))
-		node_plan(world, node, 1, PLAN_SAVED, task, NULL);
-}
-
 bool bug_allows_saved(
 	struct sim_world *world, const struct sim_node *node, uint64_t *task)
 {
@@ -115,13 +107,6 @@ bool bug_loses_timer(struct sim_world *world)
 
 /* ---- bugs in answers to clients ---- */
 
-void bug_on_ordered(struct sim_world *world, struct sim_node *node,
-	const struct sim_block *block)
-{
-	if (bug_is_planted(world, BUG_ACK_ORDERED))
-		node_answer_final(world, node, block);
-}
-
 struct view bug_change_receipt(struct sim_world *world, struct view receipt)
 {
 	if (!bug_is_planted(world, BUG_FORGED_RECEIPT) ||
@@ -136,20 +121,6 @@ struct view bug_change_receipt(struct sim_world *world, struct view receipt)
 bool bug_loses_received(const struct sim_world *world)
 {
 	return bug_is_planted(world, BUG_FORGET_RECEIVED);
-}
-
-bool bug_reads_at_once(struct sim_world *world, struct sim_node *node)
-{
-	if (!bug_is_planted(world, BUG_STALE_READ))
-		return false;
-	struct replica_effect done = {
-		.type = REPLICA_READ_DONE,
-		.task = node->read_task,
-		.ok = true,
-		.height = node->final,
-	};
-	node_read_done(world, node, &done);
-	return true;
 }
 
 const struct sim_snapshot *bug_change_snapshot(

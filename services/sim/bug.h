@@ -105,8 +105,6 @@ void bug_plant(enum bug bug);
 /* Return that bug. */
 enum bug bug_planted(void);
 void bug_after_crash(struct sim_world *world, struct sim_node *node);
-void bug_after_save(
-	struct sim_world *world, struct sim_node *node, uint64_t task);
 /* Return false if the planted bug suppresses the report that a write is
  * durable. One bug changes `*task`, so that another write is reported. */
 bool bug_allows_saved(
@@ -117,11 +115,8 @@ bool bug_loses_timer(struct sim_world *world);
 void bug_change_result(const struct sim_world *world,
 	const struct sim_node *node, struct replica_event *result);
 bool bug_is_planted(const struct sim_world *world, enum bug bug);
-void bug_on_ordered(struct sim_world *world, struct sim_node *node,
-	const struct sim_block *block);
 struct view bug_change_receipt(struct sim_world *world, struct view receipt);
 bool bug_loses_received(const struct sim_world *world);
-bool bug_reads_at_once(struct sim_world *world, struct sim_node *node);
 const struct sim_snapshot *bug_change_snapshot(
 	struct sim_world *world, const struct sim_snapshot *state);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "fault_crash.h"
 #include "gen/table.h"
 #include "grow.h"
 #include "world.h"
@@ -31,7 +32,7 @@ void check_clear(struct sim_world *world)
 	memset(checker->members, 0, sizeof(checker->members));
 	for (size_t i = 0; i < genesis->node_count; i++) {
 		const struct sim_node *node =
-			node_of_key(world, &genesis->nodes[i].key);
+			world_node_of(world, &genesis->nodes[i].key);
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
 	naive_start(&checker->naive, genesis, world->limits.state);
@@ -235,8 +236,8 @@ static bool apply_change(struct sim_world *world, const struct tx_view *tx,
 	if (receipt->ops[0].code != REFUSAL_GRANTED)
 		return receipt->ops[0].code == REFUSAL_MEMBERSHIP ||
 		       receipt->ops[0].code == REFUSAL_UNKNOWN_NODE;
-	check_member(
-		world, node_of_key(world, &change.node), (uint8_t)change.role);
+	check_member(world, world_node_of(world, &change.node),
+		(uint8_t)change.role);
 	return true;
 }
 
@@ -252,7 +253,7 @@ static bool apply_weight(struct sim_world *world, const struct tx_view *tx,
 		return false;
 
 	uint64_t code = receipt->ops[0].code;
-	uint32_t number = node_of_key(world, &change.node)->number;
+	uint32_t number = world_node_of(world, &change.node)->number;
 	uint32_t weight = (uint32_t)change.weight;
 	struct checker_member *member = &world->checker.members[number];
 
@@ -556,7 +557,7 @@ static void copy_weights(struct sim_world *world)
 	struct naive *naive = &world->checker.naive;
 	for (size_t i = 0; i < naive->genesis->node_count; i++) {
 		const struct sim_node *node =
-			node_of_key(world, &naive->genesis->nodes[i].key);
+			world_node_of(world, &naive->genesis->nodes[i].key);
 		naive->weights[i] = world->checker.members[node->number].weight;
 	}
 }

@@ -4,8 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/check.h"
-#include "grow.h"
+#include "random_tx.h"
 #include "world.h"
 
 void client_free(struct clients *clients)
@@ -36,90 +35,6 @@ void client_begin(struct sim_world *world)
 	for (uint32_t i = 0; i < clients->slots; i++)
 		world_plan(world, world_between(world, 0, 1000000), PLAN_CLIENT,
 			i, 0);
-}
-
-/* ---- transactions and their bytes ---- */
-
-/* Keep the bytes of a signed transaction until the end of the run. */
-static struct sim_tx *keep_tx(
-	struct sim_world *world, struct view bytes, uint32_t owner)
-{
-	struct sim_tx *tx = block_store_alloc(&world->store, sizeof(*tx));
-	memset(tx, 0, sizeof(*tx));
-	enum err err =
-		tx_open(&tx->view, block_store_copy(&world->store, bytes));
-	CHECK(err == ERR_OK);
-	tx->owner = owner;
-	return tx;
-}
-
-/* Return a random id that contains the transaction's index. */
-static struct id new_id(struct sim_world *world, uint32_t index)
-{
-	struct id id;
-	uint64_t low = random_next(&world->random);
-	uint64_t high = random_next(&world->random);
-	memcpy(id.bytes, &low, 8);
-	memcpy(id.bytes + 8, &high, 8);
-	memcpy(id.bytes + 8, &index, sizeof(index));
-	return id;
-}
-
-struct sim_tx *client_sign(struct sim_world *world, const struct keypair *pair,
-	uint32_t owner, struct tx *body, struct sim_tx *same_id)
-{
-	struct clients *clients = &world->clients;
-	static uint8_t bytes[TX_BYTES_MAX];
-	uint32_t index = (uint32_t)clients->tx_count;
-	body->wallet = pair->key;
-	body->id = same_id ? same_id->view.body.id : new_id(world, index);
-	size_t size =
-		tx_sign(bytes, body, pair, &world->setup->genesis->network);
-	CHECK(size > 0);
-	struct sim_tx *tx = keep_tx(world, view_of(bytes, size), owner);
-	tx->index = index;
-	tx->twin = same_id;
-	if (same_id)
-		same_id->twin = tx;
-	clients->txs = grow(clients->txs, &clients->tx_room,
-		clients->tx_count + 1, sizeof(*clients->txs));
-	clients->txs[clients->tx_count++] = tx;
-	return tx;
-}
-
-/* Return a transaction that a node signed. Register it if it is new. A node
- * that lost its disk signs one to announce its return. */
-static struct sim_tx *tx_of_node(struct sim_world *world, struct view bytes)
-{
-	struct clients *clients = &world->clients;
-	struct sim_tx *tx = clients->node_txs;
-	while (tx && !view_equal(tx->view.bytes, bytes))
-		tx = tx->next;
-	if (tx)
-		return tx;
-	tx = keep_tx(world, bytes, OPERATORS);
-	tx->next = clients->node_txs;
-	clients->node_txs = tx;
-	return tx;
-}
-
-struct sim_tx *client_tx_of_bytes(struct sim_world *world, struct view bytes)
-{
-	struct tx_view view;
-	uint32_t index;
-	if (tx_open(&view, bytes) != ERR_OK)
-		return NULL;
-	if (node_of_key(world, &view.body.wallet))
-		return tx_of_node(world, bytes);
-	memcpy(&index, view.body.id.bytes + 8, sizeof(index));
-	if (index >= world->clients.tx_count)
-		return NULL;
-	struct sim_tx *tx = world->clients.txs[index];
-	for (int i = 0; i < 2 && tx; i++, tx = tx->twin) {
-		if (view_equal(tx->view.bytes, bytes))
-			return tx;
-	}
-	return NULL;
 }
 
 /* ---- sending requests ---- */
@@ -323,15 +238,6 @@ void client_packet(struct sim_world *world, const struct packet *packet)
 	}
 
 	request->busy = false;
-}
-
-void client_drop_promises(struct sim_world *world, const struct sim_node *node)
-{
-	for (size_t i = 0; i < world->clients.tx_count; i++) {
-		struct sim_tx *tx = world->clients.txs[i];
-		if (tx->promised_by == node->number)
-			tx->promised = false;
-	}
 }
 
 bool client_is_waiting(const struct sim_world *world)

@@ -82,34 +82,12 @@ void client_free(struct clients *clients);
 void client_on_plan(struct sim_world *world, const struct plan *plan);
 void client_packet(struct sim_world *world, const struct packet *packet);
 
-/* Return the transaction with exactly these bytes, or NULL. */
-struct sim_tx *client_tx_of_bytes(struct sim_world *world, struct view bytes);
-/* Call this after a node lost its disk: its answers "received" no longer
- * promise anything. */
-void client_drop_promises(struct sim_world *world, const struct sim_node *node);
-/* True if the ledger's time is ahead, and the clocks are right again. */
-bool client_must_set_time(const struct sim_world *world);
 /* True if the transaction was signed before a `set_time` took the ledger's time
  * back: it is valid too far ahead now, and no block can have it. */
 bool client_is_far_ahead(
 	const struct sim_world *world, const struct sim_tx *tx);
 bool client_is_waiting(const struct sim_world *world);
 
-/* ---- random_tx.c: random transactions ---- */
-
-/* Sign a random transaction of a random client. */
-struct sim_tx *client_random_tx(struct sim_world *world);
-/* Let the authority change the members at random. Return false if the drawn
- * change is not possible now. */
-bool client_change_members(struct sim_world *world);
-
-/* Let the authority plan a change of the engine. */
-void client_change_engine(struct sim_world *world);
-
-/* Sign and register a transaction. It reuses the id of `same_id` or, if that is
- * NULL, gets a new one. */
-struct sim_tx *client_sign(struct sim_world *world, const struct keypair *pair,
-	uint32_t owner, struct tx *body, struct sim_tx *same_id);
 /* Send a transaction to a random node, once. The answer comes to this slot. */
 void client_ask(struct sim_world *world, uint32_t slot, struct sim_tx *tx);
 /* Send a transaction to a node, and retry until it is final. Do nothing if all

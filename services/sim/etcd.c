@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "consensus/raft/state.h"
+#include "lie_chosen.h"
 #include "world.h"
 
 /* A request, and then its answer. */
@@ -369,21 +370,16 @@ void etcd_on_plan(struct sim_world *world, const struct plan *plan)
 	plan_call(world, call, election_us(world) / 2, PLAN_ETCD);
 }
 
-void etcd_answered(
+struct replica_event etcd_answered(
 	struct sim_world *world, struct sim_node *node, const struct plan *plan)
 {
 	const struct etcd_call *call = plan->what;
 	world_note(world, node, NOTE_ETCD_ANSWER, call->answer.head,
 		call->answer.term, call->block_count);
-	struct replica_event event = {
+	return (struct replica_event){
 		.type = REPLICA_ON_ETCD,
 		.etcd.answer = &call->answer,
 		.etcd.blocks = call->blocks,
 		.etcd.block_count = call->block_count,
 	};
-	enum err err = node_step(world, node, &event);
-	if (err != ERR_OK && err != ERR_TIME)
-		world_fail(world, RESULT_WRONG,
-			"node %u refuses a block of etcd: %s", node->number,
-			err_name(err));
 }

@@ -9,6 +9,7 @@
 #define PERCH_SIM_ETCD_H
 
 #include "net.h"
+#include "replica/event.h"
 
 enum { ETCD_BLOCKS_MAX = 32768 };
 
@@ -52,8 +53,8 @@ void etcd_on_advice(
 	struct sim_world *world, const struct replica_effect *effect);
 /* Handle a PLAN_ETCD: a request arrives, or has waited long enough. */
 void etcd_on_plan(struct sim_world *world, const struct plan *plan);
-/* Handle a PLAN_ANSWER: an answer arrives at its node. */
-void etcd_answered(struct sim_world *world, struct sim_node *node,
-	const struct plan *plan);
+/* Handle a PLAN_ANSWER: an answer arrives. Return the event for its node. */
+struct replica_event etcd_answered(struct sim_world *world,
+	struct sim_node *node, const struct plan *plan);
 
 #endif

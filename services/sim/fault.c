@@ -3,7 +3,12 @@
 
 #include <string.h>
 
-#include "base/check.h"
+#include "fault_crash.h"
+#include "fault_margin.h"
+#include "fault_members.h"
+#include "node_dispatch.h"
+#include "node_events.h"
+#include "node_start.h"
 #include "world.h"
 
 static const char *const names[FAULT_KINDS] = {
@@ -79,33 +84,6 @@ static int64_t election_us(const struct sim_world *world)
 	return world->election_ms * 1000;
 }
 
-bool fault_sync_fails(struct sim_world *world, struct sim_node *node)
-{
-	bool armed = world->fault.sync_fails[node->number];
-	world->fault.sync_fails[node->number] = false;
-	return armed;
-}
-
-void fault_restart_later(struct sim_world *world, struct sim_node *node)
-{
-	int64_t after = world_between(world, 20000, 12 * election_us(world));
-	world_plan(world, after, PLAN_START, node->number, node->incarnation);
-}
-
-/* Crash a node that just voted for another one, and restart it within 50 ms,
- * while candidates still ask for votes. */
-void fault_on_vote(struct sim_world *world, struct sim_node *node)
-{
-	if (!world->fault.crash_after_vote[node->number] ||
-		node->status.role == ENGINE_CANDIDATE ||
-		world->result != RESULT_PASSED)
-		return;
-	world->fault.crash_after_vote[node->number] = false;
-	node_crash(world, node, false);
-	world_plan(world, world_between(world, 100, 50000), PLAN_START,
-		node->number, node->incarnation);
-}
-
 /* ---- functions that cause a fault, or return false if they cannot ---- */
 
 static bool do_crash(struct sim_world *world, struct sim_node *node)
@@ -115,18 +93,6 @@ static bool do_crash(struct sim_world *world, struct sim_node *node)
 	node_crash(world, node, world_chance(world, 200));
 	fault_restart_later(world, node);
 	return true;
-}
-
-/* Sometimes erase the disk of a node that left, as its operator is allowed to.
- * The node thereby loses its last vote: if it joins again, it could vote twice
- * in a term. Still, this elects no second leader. A candidate that counts this
- * vote lacks the block by which the node left. A majority of the other voters
- * has that block and rejects the candidate. */
-void fault_on_leave(struct sim_world *world, uint32_t number)
-{
-	if (world_chance(world, 500))
-		world_plan(world, world_between(world, 0, 500000), PLAN_WIPE,
-			number, 0);
 }
 
 /* True if another node's log has this node as a member. The change that adds
@@ -144,20 +110,6 @@ static bool may_be_member(
 		}
 	}
 	return false;
-}
-
-void fault_lose_disk(
-	struct sim_world *world, struct sim_node *node, bool back_up)
-{
-	node_crash(world, node, false);
-	node->received_count = 0;
-	node->lost_disks++;
-	node->durable_final = 0;
-	node->certificate = node->justified = view_of(NULL, 0);
-	client_drop_promises(world, node);
-	disk_lose(&node->disk, back_up);
-	memset(&node->status, 0, sizeof(node->status));
-	world_note(world, node, NOTE_WIPE, back_up, 0, 0);
 }
 
 /* One of two voters may leave with the only certificate of that change, so the
@@ -299,121 +251,6 @@ static bool do_hours(struct sim_world *world)
 	return true;
 }
 
-/* True if the node lacks a block that it signed and that can still become
- * final. The height of its log does not show this: without a leader, blocks of
- * another branch can fill the heights that were cut. */
-static bool lacks_signed(
-	const struct sim_world *world, const struct sim_node *node)
-{
-	const struct checker *checker = &world->checker;
-	for (uint64_t height = 1; height < CHECK_SIGNED_MAX; height++) {
-		const struct sim_block *block =
-			checker->signed_at[node->number][height];
-		if (block && disk_durable(&node->disk, height) != block &&
-			(height > checker->final_tip ||
-				checker->final[height] == block))
-			return true;
-	}
-	return false;
-}
-
-static bool lacks_blocks(
-	const struct sim_world *world, const struct sim_node *node)
-{
-	return disk_lost_tip(&node->disk) > 0 ||
-	       node->disk.durable.must_recover ||
-	       (world->options->engine->mines && lacks_signed(world, node));
-}
-
-bool fault_is_pending(
-	const struct sim_world *world, const struct sim_tx *change)
-{
-	/* After the clocks were ahead, the authority sets the ledger's time
-	 * back. A change that had expired by then is valid again. */
-	time_ms now = world->checker.naive.now, wall = world_wall(world);
-	return change && !change->final &&
-	       (time_ms)change->view.body.valid_until >
-		       (wall < now ? wall : now);
-}
-
-size_t fault_incomplete_voters(const struct sim_world *world)
-{
-	size_t count = 0;
-	for (size_t i = 0; i < world->node_count; i++)
-		count += world->checker.members[i].voter &&
-			 lacks_blocks(world, &world->nodes[i]);
-	return count;
-}
-
-/* Return the weight of a voter as a part of spare_votes. One without a vote may
- * get one, so it counts, too. */
-static size_t votes_of(const struct sim_world *world, size_t number)
-{
-	uint32_t weight = world->checker.members[number].weight;
-	return weight > 0 ? weight : 1;
-}
-
-/* Return the weight of the voters that lack acknowledged blocks. */
-static size_t incomplete_votes(const struct sim_world *world)
-{
-	size_t votes = 0;
-	for (size_t i = 0; i < world->node_count; i++)
-		votes += world->checker.members[i].voter &&
-					 lacks_blocks(world, &world->nodes[i])
-				 ? votes_of(world, i)
-				 : 0;
-	return votes;
-}
-
-/* Return how much weight can fail, besides silent Byzantine nodes, while the
- * rest is still a quorum. Each Byzantine node may have the greatest weight. */
-static size_t spare_of(
-	const struct sim_world *world, const uint32_t *weights, size_t count)
-{
-	size_t all = 0, greatest = 0;
-	for (size_t i = 0; i < count; i++) {
-		all += weights[i];
-		if (weights[i] > greatest)
-			greatest = weights[i];
-	}
-	size_t needed = quorum_of_weights(weights, count,
-				world->setup->genesis->max_faulty) +
-			world->lies.count * greatest;
-	return all > needed ? all - needed : 0;
-}
-
-/* Return the smallest such weight according to any node's log, because a change
- * of members counts as soon as one log has it. */
-static size_t spare_votes(const struct sim_world *world)
-{
-	uint32_t weights[SIM_NODES_MAX];
-	size_t count = check_weights(&world->checker, weights);
-	size_t least = spare_of(world, weights, count);
-	for (size_t i = 0; i < world->node_count; i++) {
-		const struct engine_status *status = &world->nodes[i].status;
-		count = 0;
-		for (size_t j = 0; j < status->member_count; j++) {
-			if (status->members[j].role == 2)
-				weights[count++] = status->members[j].weight;
-		}
-		size_t spare = spare_of(world, weights, count);
-		if (count > 0 && spare < least)
-			least = spare;
-	}
-	return least;
-}
-
-/* True if the node may lose blocks: the voters that lack no blocks must still
- * be a quorum, also after a change of members that is pending. */
-static bool may_lose(const struct sim_world *world, const struct sim_node *node)
-{
-	return !lacks_blocks(world, node) &&
-	       !fault_is_pending(world, world->fault.member_change) &&
-	       !fault_is_pending(world, world->fault.weight_change) &&
-	       incomplete_votes(world) + votes_of(world, node->number) <=
-		       spare_votes(world);
-}
-
 /*
  * Damage a record while its node is down. At its next start, the node cuts its
  * log at this record and fetches the rest from peers. It had acknowledged the
@@ -426,7 +263,7 @@ static bool do_damage(struct sim_world *world, struct sim_node *node)
 	node_crash(world, node, false);
 	fault_restart_later(world, node);
 	uint64_t length = log->tip - log->base;
-	if (length == 0 || !may_lose(world, node))
+	if (length == 0 || !fault_may_lose(world, node))
 		return false;
 	disk_damage(&node->disk,
 		log->tip - 1 - world_random(world, length < 20 ? length : 20));
@@ -440,9 +277,9 @@ static bool do_damage(struct sim_world *world, struct sim_node *node)
 static void begin_worst_loss(
 	struct sim_world *world, const struct sim_node *node)
 {
-	size_t left = spare_votes(world);
+	size_t left = fault_spare_votes(world);
 	for (size_t i = 0; i < world->node_count; i++) {
-		size_t votes = votes_of(world, i);
+		size_t votes = fault_votes_of(world, i);
 		if (i == node->number || !world->checker.members[i].voter ||
 			votes > left)
 			continue;
@@ -457,7 +294,7 @@ static void begin_worst_loss(
 
 static void worst_loss(struct sim_world *world, struct sim_node *node)
 {
-	if (world->healed || !node->up || !may_lose(world, node))
+	if (world->healed || !node->up || !fault_may_lose(world, node))
 		return;
 	fault_lose_disk(world, node, world_chance(world, 300));
 	node_start(world, node);
@@ -478,7 +315,7 @@ static bool do_lose(struct sim_world *world, struct sim_node *node)
 		disk_back_up(&node->disk);
 		return true;
 	}
-	if (!may_lose(world, node))
+	if (!fault_may_lose(world, node))
 		return false;
 	if (world_chance(world, 400)) {
 		begin_worst_loss(world, node);
@@ -536,9 +373,9 @@ static bool inject(
 			&(struct replica_event){.type = REPLICA_ON_TRANSFER});
 		return true;
 	case FAULT_MEMBER:
-		return client_change_members(world);
+		return fault_change_members(world);
 	case FAULT_ENGINE:
-		client_change_engine(world);
+		fault_change_engine(world);
 		return true;
 	case FAULT_KINDS:
 		break;
@@ -658,7 +495,7 @@ static size_t choose_healthy(
 	uint32_t weights[SIM_NODES_MAX];
 	size_t count = check_weights(&world->checker, weights);
 	size_t spare = count > 0 ? (count - 1) / 2 : 0;
-	size_t votes = spare_of(world, weights, count);
+	size_t votes = fault_spare_of(world, weights, count);
 	size_t out = 0;
 
 	/* With proof of work, all nodes must be healthy: after a fork deeper

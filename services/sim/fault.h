@@ -70,21 +70,4 @@ void fault_heal(struct sim_world *world);
 /* Reset all links to their normal latency, without faults. */
 void fault_reset_links(struct sim_world *world);
 
-/* True if this transaction can still change the members or their weights. */
-bool fault_is_pending(
-	const struct sim_world *world, const struct sim_tx *change);
-/* Return the number of voters that lack blocks which they acknowledged. */
-size_t fault_incomplete_voters(const struct sim_world *world);
-/* True if the sync that is due now must fail. */
-bool fault_sync_fails(struct sim_world *world, struct sim_node *node);
-/* Crash the node right after it voted, if the fault "vote-crash" waits for
- * this. */
-void fault_on_vote(struct sim_world *world, struct sim_node *node);
-/* After a node left the cluster: sometimes erase its disk. */
-void fault_on_leave(struct sim_world *world, uint32_t number);
-/* Stop the node, and replace its disk by an empty one or by the last backup. */
-void fault_lose_disk(
-	struct sim_world *world, struct sim_node *node, bool back_up);
-void fault_restart_later(struct sim_world *world, struct sim_node *node);
-
 #endif

@@ -9,10 +9,11 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "consensus/pow/mined_header.h"
+#include "forge.h"
 #include "gen/peer.h"
 #include "gen/table.h"
 #include "ledger/envelope.h"
+#include "lie_chosen.h"
 #include "world.h"
 
 void lie_begin(struct sim_world *world, size_t voters)
@@ -26,11 +27,6 @@ void lie_begin(struct sim_world *world, size_t voters)
 		world->options->engine->leads && world_chance(world, 330);
 	lies->permille =
 		(unsigned)world_between(world, 50, lies->are_eager ? 50 : 900);
-}
-
-bool is_byzantine(const struct sim_world *world, uint32_t node)
-{
-	return node < SIM_NODES_MAX && (world->lies.mask >> node & 1) != 0;
 }
 
 /* ---- changed messages, for all engines ---- */
@@ -185,47 +181,6 @@ static void change_header(struct sim_world *world, struct header *header)
 		header->time -= 1;
 }
 
-/* Search a new nonce for the changed header, for engines that mine. */
-static void mine_again(struct sim_world *world, struct mining *mining)
-{
-	uint64_t extra;
-	struct pow_field field = pow_field_of(mining->header + mining->field);
-	mining->bits = field.bits;
-	field.nonce = node_search_nonce(world, mining, &extra);
-	field.extra = extra;
-	pow_field_put(mining->header + mining->field, &field);
-}
-
-/* Do not list a forged block in the store: the store lists it when an honest
- * node accepts it. */
-static const struct sim_block *keep_forged(
-	struct sim_world *world, const struct block *body)
-{
-	static uint8_t bytes[BLOCK_BYTES_MAX];
-	size_t size = block_encode(bytes, sizeof(bytes), body);
-	CHECK(size > 0);
-	return block_store_unlisted(&world->store,
-		&(struct block_ref){.bytes = view_of(bytes, size)},
-		&world->setup->genesis->network);
-}
-
-const struct sim_block *lie_seal(struct sim_world *world,
-	const struct keypair *byzantine, const struct header *header,
-	struct block *body, bool must_mine)
-{
-	static struct mining mining;
-	mining.header_size =
-		header_encode(mining.header, sizeof(mining.header), header);
-	CHECK(mining.header_size > 0);
-	mining.field = mining.header_size - header->engine.size;
-	if (must_mine)
-		mine_again(world, &mining);
-	body->header = view_of(mining.header, mining.header_size);
-	signature_make(&body->signature, byzantine, message_name(MESSAGE_BLOCK),
-		&world->setup->genesis->network, body->header);
-	return keep_forged(world, body);
-}
-
 /* Make a block of the Byzantine node from this one. Either one field of the
  * header is changed, and sometimes the body is missing. Or only the signature
  * is invalid: then the block has the same hash. */
@@ -242,13 +197,13 @@ static const struct sim_block *forge(struct sim_world *world,
 			message_name(MESSAGE_BLOCK),
 			&world->setup->genesis->network, body.header);
 		body.signature.bytes[0] ^= 1;
-		return keep_forged(world, &body);
+		return forge_keep(world, &body);
 	}
 	header.proposer = byzantine->key;
 	change_header(world, &header);
 	if (world_chance(world, 200))
 		body.txs_count = body.receipts_count = 0;
-	return lie_seal(world, byzantine, &header, &body,
+	return forge_block(world, byzantine, &header, &body,
 		world->options->engine->mines);
 }
 
@@ -296,17 +251,6 @@ static const struct sim_block *rival(
 	return NULL;
 }
 
-void lie_sign(struct sim_world *world, struct packet *packet,
-	const struct vote_statement *statement)
-{
-	struct signed_vote precommit =
-		vote_sign(packet->kind == PACKET_PRECOMMIT ? MESSAGE_PRECOMMIT
-							   : MESSAGE_PREVOTE,
-			statement, &world->setup->nodes[packet->from],
-			&world->setup->genesis->network);
-	packet->message_size = vote_to_bytes(packet->message, &precommit);
-}
-
 /* Change a signature: replace the Byzantine node's own by its signature under
  * another block, and damage signatures of other nodes. */
 static void change_precommit(struct sim_world *world, struct packet *packet)
@@ -335,7 +279,7 @@ static void change_precommit(struct sim_world *world, struct packet *packet)
 	statement->round = round;
 	if (round > 0 && world_chance(world, 300))
 		statement->round = other_number(world, round) % 100;
-	lie_sign(world, packet, statement);
+	forge_vote(world, packet, statement);
 }
 
 void lie_countersign(struct sim_world *world, const struct packet *received)
@@ -346,8 +290,8 @@ void lie_countersign(struct sim_world *world, const struct packet *received)
 		return;
 	struct packet *packet = packet_new(
 		&world->net, received->kind, received->to, received->from);
-	lie_sign(world, packet, &precommit.statement);
-	net_send_unchanged(world, packet);
+	forge_vote(world, packet, &precommit.statement);
+	net_send(world, packet);
 }
 
 /* ---- outgoing packets ---- */
@@ -373,7 +317,7 @@ static void replay_packet(struct sim_world *world, uint32_t byzantine)
 	if (packet->to == byzantine)
 		packet_drop(&world->net, packet);
 	else
-		net_send_unchanged(world, packet);
+		net_send(world, packet);
 }
 
 static void keep_packet(struct sim_world *world, const struct packet *packet)

@@ -46,39 +46,13 @@ struct lies {
 struct sim_node;
 struct sim_world;
 
-/* End all lies, and free their memory. */
-void lie_clear(struct lies *lies);
 /* Choose the Byzantine nodes among the voters, and how often they lie. */
 void lie_begin(struct sim_world *world, size_t voters);
-bool is_byzantine(const struct sim_world *world, uint32_t node);
 /* Change a packet of a Byzantine node. Return false if it must not be sent. */
 bool lie_change_packet(struct sim_world *world, struct packet *packet);
 /* Answer a signature that a Byzantine node received: sign the same statement
  * for the sender, even if the Byzantine node signed another one for other
  * nodes. */
 void lie_countersign(struct sim_world *world, const struct packet *received);
-/* Return a block with this header and body, signed by the Byzantine node. With
- * `must_mine`, search a new nonce first. The store does not list the block. */
-const struct sim_block *lie_seal(struct sim_world *world,
-	const struct keypair *byzantine, const struct header *header,
-	struct block *body, bool must_mine);
-/* Replace the signed statement in a packet by this one, signed by its sender.
- */
-void lie_sign(struct sim_world *world, struct packet *packet,
-	const struct vote_statement *statement);
-
-/* ---- lie_chosen.c ---- */
-
-/* Let a node lie in this way from now on. The checkers never trust it again. */
-void lie_choose(struct sim_world *world, uint32_t node, enum lie_way way);
-/* Like lie_change_packet, in the chosen way. */
-bool lie_send(struct sim_world *world, struct packet *packet);
-/* Change a packet that arrives at a node. Return false if it is dropped. */
-bool lie_receive(struct sim_world *world, struct packet *packet);
-/* Return the block that a Byzantine node sends in place of this one, which may
- * be the same. */
-const struct sim_block *lie_chosen_block(struct sim_world *world,
-	uint32_t byzantine, const struct sim_block *block);
-bool lie_has_forged(const struct lies *lies, const struct hash *hash);
 
 #endif

@@ -4,11 +4,13 @@
  * a class can follow them. The Byzantine node's replica stays honest: its
  * packets are translated when they leave, and the answers when they arrive.
  */
-#include "lie.h"
+#include "lie_chosen.h"
 
 #include <string.h>
 
 #include "base/check.h"
+#include "forge.h"
+#include "lie.h"
 #include "pages.h"
 #include "world.h"
 
@@ -163,7 +165,8 @@ static const struct sim_block *second_block(struct sim_world *world,
 
 	enum err err = block_decode(&body, built.bytes);
 	CHECK(err == ERR_OK);
-	return lie_seal(world, byzantine, &built.header, &body, engine->mines);
+	return forge_block(
+		world, byzantine, &built.header, &body, engine->mines);
 }
 
 static const struct sim_block *false_state(struct sim_world *world,
@@ -174,7 +177,7 @@ static const struct sim_block *false_state(struct sim_world *world,
 	enum err err = block_decode(&body, block->ref.bytes);
 	CHECK(err == ERR_OK);
 	header.state_root.bytes[0] ^= 1;
-	return lie_seal(world, byzantine, &header, &body,
+	return forge_block(world, byzantine, &header, &body,
 		world->options->engine->mines);
 }
 
@@ -271,7 +274,7 @@ static void send_signature(struct sim_world *world, struct packet *packet)
 	else
 		statement.state_root.bytes[0] ^= 1;
 	statement.round = own.statement.round;
-	lie_sign(world, packet, &statement);
+	forge_vote(world, packet, &statement);
 	packet->is_false = true;
 }
 

@@ -86,15 +86,6 @@ static void put(
 
 void net_send(struct sim_world *world, struct packet *packet)
 {
-	if (is_byzantine(world, packet->from) &&
-		!lie_change_packet(world, packet))
-		packet_drop(&world->net, packet);
-	else
-		net_send_unchanged(world, packet);
-}
-
-void net_send_unchanged(struct sim_world *world, struct packet *packet)
-{
 	const struct link *link = link_of(world, packet);
 	if (link->cut || (link->loss > 0 && world_chance(world, link->loss))) {
 		packet_drop(&world->net, packet);

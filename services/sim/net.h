@@ -70,11 +70,8 @@ void net_free(struct sim_net *net);
 struct packet *packet_new(
 	struct sim_net *net, enum packet_kind kind, uint32_t from, uint32_t to);
 void packet_drop(struct sim_net *net, struct packet *packet);
-/* Send a packet, which the network then owns. The Byzantine node's packets may
- * be changed first. */
+/* Send a packet, which the network then owns. */
 void net_send(struct sim_world *world, struct packet *packet);
-/* Send a packet unchanged, even if the Byzantine node sends it. */
-void net_send_unchanged(struct sim_world *world, struct packet *packet);
 /* Draw how long a message takes on this link, in microseconds. */
 int64_t net_latency(struct sim_world *world, const struct link *link);
 /* True if a packet that has arrived may be delivered: its link is not cut. */

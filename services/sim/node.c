@@ -1,12 +1,9 @@
-/* sim/node.c -- starts a node from its durable data, and crashes it. */
+/* sim/node.c -- a node's clocks, plans and packets, and its crash. */
 #include "node.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/check.h"
 #include "pages.h"
-#include "replica/restore.h"
 #include "world.h"
 
 void node_clear(struct sim_world *world, struct sim_node *node, uint32_t number)
@@ -31,15 +28,6 @@ void node_free(struct sim_node *node)
 	memset(node, 0, sizeof(*node));
 }
 
-struct sim_node *node_of_key(struct sim_world *world, const struct key *key)
-{
-	for (size_t i = 0; i < world->node_count; i++) {
-		if (key_equal(&world->nodes[i].self->key, key))
-			return &world->nodes[i];
-	}
-	return NULL;
-}
-
 /* Each monotonic clock starts at another time and runs a little fast or
  * slow. */
 int64_t node_now_us(const struct sim_world *world, const struct sim_node *node)
@@ -56,214 +44,6 @@ struct tick node_tick(struct sim_world *world, const struct sim_node *node)
 			(node->wall_us + world->fault.ahead_us) / 1000,
 		.random = random_next(&world->random),
 	};
-}
-
-/* Return zeroed memory for a new replica. The previous replica's memory is
- * reused if it is large enough. */
-static void *fresh_memory(struct sim_node *node, size_t size)
-{
-	if (node->memory_size >= size) {
-		pages_clear(node->memory, node->memory_size);
-		return node->memory;
-	}
-	pages_free(node->memory, node->memory_size);
-	node->memory = pages_new(size);
-	node->memory_size = size;
-	return node->memory;
-}
-
-/* Return the final height that the index has, as services/node/io/open.c
- * does. If the log has another block there, the index is ignored. */
-static uint64_t find_final_height(
-	const struct sim_world *world, const struct sim_node *node)
-{
-	uint64_t height = node->durable_final;
-	if (height > node->disk.durable.tip)
-		height = node->disk.durable.tip;
-	const struct sim_block *block = disk_durable(&node->disk, height);
-	/* A Byzantine node can be ahead of the checker's chain. */
-	bool is_final = block != NULL && height <= world->checker.final_tip &&
-			block == world->checker.final[height];
-	return is_final ? height : 0;
-}
-
-static struct replica *fresh_replica(
-	struct sim_world *world, struct sim_node *node)
-{
-	bool is_eager =
-		is_byzantine(world, node->number) && world->lies.are_eager;
-	struct replica_config config = {
-		.engine = world->options->engine,
-		.genesis = world->setup->genesis,
-		.self = node->self,
-		.limits = world->limits,
-		.election_ms = world->election_ms / (is_eager ? 2 : 1),
-		.heartbeat_ms = world->heartbeat_ms,
-		.skew_ms = SKEW_MS,
-		.mesh = world->mesh,
-		/* A Byzantine node signs anything. */
-		.ignores_rollback =
-			is_byzantine(world, node->number) || node->is_unguarded,
-		.disk.base = node->disk.durable.base,
-		.disk.tip = node->disk.durable.tip,
-		.disk.lost_height = disk_reported_lost(&node->disk),
-		.disk.final_height = find_final_height(world, node),
-		.disk.must_recover = node->disk.durable.must_recover,
-		.disk.restored = node->restored,
-		.disk.record = view_of(node->disk.durable.record,
-			node->disk.durable.record_size),
-	};
-
-	struct replica *replica = NULL;
-	void *memory = fresh_memory(node, replica_bytes(&config));
-	enum err err = replica_init(&replica, memory, &config);
-	CHECK(err == ERR_OK);
-	return replica;
-}
-
-/* Return the newest snapshot at or below the log's tip, or NULL. With the whole
- * log, the index has sometimes lost its snapshots. */
-static const struct sim_snapshot *boot_snapshot(
-	struct sim_world *world, struct sim_node *node)
-{
-	const struct sim_disk *disk = &node->disk;
-
-	for (size_t i = 0; i < DISK_SNAPSHOTS_MAX && disk->snapshots[i]; i++) {
-		uint64_t height = disk->snapshots[i]->block->ref.header.height;
-		if (height > disk->durable.tip)
-			continue;
-		if (disk->durable.base == 0 && world_chance(world, 500))
-			return NULL;
-		return disk->snapshots[i];
-	}
-	return NULL;
-}
-
-/* True if a snapshot is above the log's tip: the log was damaged, or the node
- * crashed before it emptied the log for that snapshot. */
-static bool has_later_snapshot(const struct sim_disk *disk)
-{
-	return disk->snapshots[0] &&
-	       disk->snapshots[0]->block->ref.header.height > disk->durable.tip;
-}
-
-static struct restore_verdict restore_snapshot(
-	struct sim_world *world, struct sim_node *node)
-{
-	const struct sim_snapshot *snapshot = boot_snapshot(world, node);
-
-	node->replica = fresh_replica(world, node);
-	node->final = 0;
-	if (!snapshot)
-		return replica_restore_snapshot(node->replica, NULL);
-
-	const struct block_ref *block = &snapshot->block->ref;
-	const struct sim_block *logged =
-		disk_durable(&node->disk, block->header.height);
-	struct stored_snapshot stored = {
-		.header = block->header_bytes,
-		.signature = block->signature,
-		.state = snapshot->bytes,
-		.logged = logged ? &logged->ref.hash : NULL,
-	};
-	struct restore_verdict verdict =
-		replica_restore_snapshot(node->replica, &stored);
-
-	node->final = replica_final(node->replica);
-	check_snapshot(world, node, snapshot->block);
-	return verdict;
-}
-
-static struct restore_verdict replay(
-	struct sim_world *world, struct sim_node *node)
-{
-	struct restore_verdict verdict = restore_snapshot(world, node);
-
-	while (verdict.action == RESTORE_READ) {
-		const struct sim_block *block =
-			disk_durable(&node->disk, verdict.height);
-		verdict = replica_restore_block(
-			node->replica, ERR_OK, block->ref.bytes);
-		block = verdict.err == ERR_OK ? world_block(world, &block->ref)
-					      : NULL;
-		if (block)
-			disk_list(&node->disk, block);
-	}
-	return verdict;
-}
-
-/* Change the log as the replica has decided. False: no simulated fault explains
- * that verdict. An invalid block is a Byzantine node's, or one of a new engine
- * whose first record was lost. */
-static bool obey(struct sim_world *world, struct sim_node *node,
-	const struct restore_verdict *verdict)
-{
-	bool is_explained = world->lies.count > 0 || verdict->err == ERR_ROLE;
-
-	if (verdict->action == RESTORE_RESET)
-		disk_empty_log(&node->disk, verdict->height);
-	else if (verdict->action == RESTORE_CLEAR &&
-		 has_later_snapshot(&node->disk))
-		disk_discard_log(&node->disk);
-	else if (verdict->action == RESTORE_TRUNCATE && is_explained)
-		disk_forget(&node->disk, verdict->height - 1);
-	else if (verdict->action == RESTORE_DISCARD && is_explained)
-		disk_truncate(&node->disk, verdict->height - 1);
-	else
-		return false;
-	return true;
-}
-
-static void restore(struct sim_world *world, struct sim_node *node)
-{
-	struct restore_verdict verdict = replay(world, node);
-
-	while (obey(world, node, &verdict))
-		verdict = replay(world, node);
-	if (verdict.action != RESTORE_DONE)
-		world_fail(world, RESULT_WRONG,
-			"node %u: its own disk is refused at height %llu: %s",
-			node->number, (unsigned long long)verdict.height,
-			err_name(verdict.err));
-}
-
-void node_start(struct sim_world *world, struct sim_node *node)
-{
-	CHECK(!node->up);
-
-	node->must_restart = false;
-	node->up = true;
-	node->stopped_us = 0;
-	node->started_before_us = node->started_us;
-	node->started_us = world->now_us;
-	node->incarnation++;
-
-	node->build_planned = false;
-	node->fetch_task = 0;
-	node->revert_floor = UINT64_MAX;
-	node->waiter_count = 0;
-	node->read_count = 0;
-	memset(&node->status, 0, sizeof(node->status));
-
-	restore(world, node);
-	struct disk_image *disk = &node->disk.durable;
-	world_note(world, node, NOTE_START, disk->tip, disk->base,
-		disk->record_size);
-
-	if (world->result != RESULT_PASSED)
-		return;
-
-	if (replica_is_rolled_back(node->replica)) {
-		/* The log lacks blocks from before a change of the engine. */
-		fault_lose_disk(world, node, false);
-		node_start(world, node);
-		return;
-	}
-
-	node_step(
-		world, node, &(struct replica_event){.type = REPLICA_ON_START});
-	node_load_certificates(world, node);
-	node_resubmit(world, node);
 }
 
 void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
@@ -293,31 +73,42 @@ void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all)
 	world_note(world, node, NOTE_CRASH, lost, 0, 0);
 }
 
-void node_restart(struct sim_world *world, struct sim_node *node)
+void node_plan(struct sim_world *world, const struct sim_node *node,
+	int64_t after_us, enum plan_kind kind, uint64_t value, const void *what)
 {
-	uint64_t height = node->restart_height;
-	node_crash(world, node, true);
-	disk_truncate(&node->disk, height);
-	node_start(world, node);
+	queue_put(&world->plans, (struct plan){
+					 .at_us = world->now_us + after_us,
+					 .kind = kind,
+					 .who = node->number,
+					 .incarnation = node->incarnation,
+					 .value = value,
+					 .what = (void *)what,
+				 });
 }
 
-/* Delete the beginning of the log, which a snapshot replaces. A real log
- * deletes only whole files, so some of these blocks may stay. */
-void node_compact(struct sim_world *world, struct sim_node *node)
+int64_t node_disk_us(struct sim_world *world, const struct sim_node *node)
 {
-	struct sim_disk *disk = &node->disk;
-	const struct sim_snapshot *snapshot =
-		disk->snapshots[disk->snapshots[1] && world_chance(world, 600)];
-	if (!snapshot)
-		return;
-	uint64_t height = snapshot->block->ref.header.height;
-	if (height > disk->durable.tip || height > node->final ||
-		height <= disk->written.base)
-		return;
-	uint64_t left = world_random(world, height - disk->written.base);
-	disk_compact(disk, height - left);
-	world_note(world, node, NOTE_COMPACT, height, left, 0);
-	struct replica_event event = {
-		.type = REPLICA_ON_COMPACTED, .compacted.height = height};
-	node_step(world, node, &event);
+	return world_between(world, 50, 2000) + node->disk.slow_us;
+}
+
+void node_plan_timer(struct sim_world *world, struct sim_node *node, time_ms at)
+{
+	struct tick tick = {.now = node_now_us(world, node) / 1000};
+	int64_t after = (at - tick.now) * 1000 + world_between(world, 0, 500);
+	int64_t most = 3600 * (int64_t)1000000;
+	if (after < 0)
+		after = 0;
+	if (at > tick.now + most / 1000)
+		after = most;
+	node_plan(world, node, after, PLAN_TIMER, ++node->timer_stamp, NULL);
+	node->timer_at = at;
+}
+
+void node_send(struct sim_world *world, struct packet *packet)
+{
+	if (is_byzantine(world, packet->from) &&
+		!lie_change_packet(world, packet))
+		packet_drop(&world->net, packet);
+	else
+		net_send(world, packet);
 }

@@ -7,10 +7,10 @@
 #ifndef PERCH_SIM_NODE_H
 #define PERCH_SIM_NODE_H
 
-#include "replica/replica.h"
 #include "disk.h"
 #include "net.h"
 #include "queue.h"
+#include "replica/replica.h"
 
 enum { WAITERS_MAX = 256, RECEIVED_MAX = 512 };
 
@@ -102,91 +102,20 @@ struct sim_node {
 void node_clear(
 	struct sim_world *world, struct sim_node *node, uint32_t number);
 void node_free(struct sim_node *node);
+/* Send a packet of a node. That of a Byzantine node may be changed first. */
+void node_send(struct sim_world *world, struct packet *packet);
 
-void node_start(struct sim_world *world, struct sim_node *node);
 /* Crash a node. With `kept_all`, only the process dies, and no write is
  * lost. */
 void node_crash(struct sim_world *world, struct sim_node *node, bool kept_all);
-/* Restart the node with its log up to restart_height, after REPLICA_REPLAY. */
-void node_restart(struct sim_world *world, struct sim_node *node);
-/* Step the node's replica at the present time, and dispatch its effects. */
-enum err node_step(struct sim_world *world, struct sim_node *node,
-	const struct replica_event *event);
-void node_compact(struct sim_world *world, struct sim_node *node);
-
-/* Handle a packet. The caller still owns it. */
-void node_packet(
-	struct sim_world *world, struct sim_node *node, struct packet *packet);
-/* Carry out a planned event of this node, unless the node has crashed since it
- * was planned. */
-void node_on_plan(struct sim_world *world, struct sim_node *node,
-	const struct plan *plan);
-
-/* ---- functions that the files of a node share ---- */
 
 int64_t node_now_us(const struct sim_world *world, const struct sim_node *node);
 struct tick node_tick(struct sim_world *world, const struct sim_node *node);
-struct sim_node *node_of_key(struct sim_world *world, const struct key *key);
 void node_plan(struct sim_world *world, const struct sim_node *node,
 	int64_t after_us, enum plan_kind kind, uint64_t value,
 	const void *what);
 int64_t node_disk_us(struct sim_world *world, const struct sim_node *node);
 void node_plan_timer(
 	struct sim_world *world, struct sim_node *node, time_ms at);
-
-/* The two halves of node_step. */
-enum err node_begin_step(struct sim_world *world, struct sim_node *node,
-	const struct tick *tick, const struct replica_event *event);
-void node_dispatch(struct sim_world *world, struct sim_node *node);
-
-void node_submit(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet);
-void node_forwarded(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet);
-/* Report which engines this node can run, if a change is planned
- * (services/node/io/report.c). */
-void node_report_engines(struct sim_world *world, struct sim_node *node);
-void node_answer_received(struct sim_world *world, struct sim_node *node,
-	const struct sim_tx *tx);
-/* After a restart, submit once more the received transactions on disk. */
-void node_resubmit(struct sim_world *world, struct sim_node *node);
-void node_answer_final(struct sim_world *world, struct sim_node *node,
-	const struct sim_block *block);
-void node_read(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet);
-/* ---- node_mine.c: mining and signatures ---- */
-void node_mine(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-/* Search a nonce with which the header meets its target. `*extra` gets the
- * extra nonce that belongs to it. */
-uint32_t node_search_nonce(
-	struct sim_world *world, const struct mining *mining, uint64_t *extra);
-void node_on_nonce(
-	struct sim_world *world, struct sim_node *node, uint64_t task);
-void node_sign(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-void node_signed(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-void node_send_vote(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-void node_precommit_query(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet);
-/* Handle a PACKET_PRECOMMIT or PACKET_PREVOTE. */
-void node_receive_vote(struct sim_world *world, struct sim_node *node,
-	const struct packet *packet);
-/* Handle REPLICA_JUSTIFIED: write the certificate of the first voting round,
- * and call node_justified when it is durable. */
-void node_keep_justified(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-void node_justified(struct sim_world *world, struct sim_node *node,
-	struct view certificate);
-void node_certified(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-/* Give the certificates on disk to the replica after a restart. */
-void node_load_certificates(struct sim_world *world, struct sim_node *node);
-void node_report_fault(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
-void node_read_done(struct sim_world *world, struct sim_node *node,
-	const struct replica_effect *effect);
 
 #endif

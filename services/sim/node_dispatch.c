@@ -1,10 +1,14 @@
 /* sim/node_dispatch.c -- dispatches the effects of a replica, in their order.
  */
-#include "node.h"
+#include "node_dispatch.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "consensus/pow/target.h"
+#include "node_answer.h"
+#include "registry.h"
 #include "world.h"
 
 enum { SINGLE_SYNCS_MAX = 64 };
@@ -20,7 +24,7 @@ static const struct sim_block *attached(struct sim_world *world,
 		return disk_written(&node->disk, effect->blocks_from + index);
 	enum err err = block_open(&ref, bytes, &world->setup->genesis->network);
 	CHECK(err == ERR_OK);
-	return world_block(world, &ref);
+	return registry_block(world, &ref);
 }
 
 /* Attach the blocks of an effect to its packet. Return false if one of them is
@@ -48,7 +52,7 @@ static bool attach(struct sim_world *world, struct sim_node *node,
 static void on_send(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const struct sim_node *to = node_of_key(world, &effect->to);
+	const struct sim_node *to = world_node_of(world, &effect->to);
 	CHECK(to && effect->message.size <= ENGINE_MESSAGE_MAX);
 	struct packet *packet =
 		packet_new(&world->net, PACKET_RELAY, node->number, to->number);
@@ -60,14 +64,14 @@ static void on_send(struct sim_world *world, struct sim_node *node,
 	}
 	world_note(world, node, NOTE_SEND, to->number, packet->message_size,
 		packet->block_count);
-	net_send(world, packet);
+	node_send(world, packet);
 }
 
 static void on_forward(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const struct sim_node *to = node_of_key(world, &effect->to);
-	struct sim_tx *tx = client_tx_of_bytes(world, effect->bytes);
+	const struct sim_node *to = world_node_of(world, &effect->to);
+	struct sim_tx *tx = registry_tx(world, effect->bytes);
 	CHECK(to);
 	if (!tx) {
 		world_fail(world, RESULT_WRONG,
@@ -81,7 +85,7 @@ static void on_forward(struct sim_world *world, struct sim_node *node,
 		&world->net, PACKET_FORWARD, node->number, to->number);
 	packet->tx = tx;
 	world_note(world, node, NOTE_FORWARD, to->number, tx->index, 0);
-	net_send(world, packet);
+	node_send(world, packet);
 }
 
 static void plan_sync(struct sim_world *world, struct sim_node *node)
@@ -140,7 +144,10 @@ static void on_save(struct sim_world *world, struct sim_node *node,
 	world_note(world, node, NOTE_SAVE, effect->task, effect->block_count,
 		effect->message.size);
 	plan_sync(world, node);
-	bug_after_save(world, node, effect->task);
+
+	disk->keeps_old = bug_is_planted(world, BUG_KEEP_OLD);
+	if (bug_is_planted(world, BUG_EARLY_SAVED))
+		node_plan(world, node, 1, PLAN_SAVED, effect->task, NULL);
 }
 
 static void on_truncate(struct sim_world *world, struct sim_node *node,
@@ -167,7 +174,7 @@ static void on_timer(struct sim_world *world, struct sim_node *node,
 static void on_fetch(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const struct sim_node *from = node_of_key(world, &effect->to);
+	const struct sim_node *from = world_node_of(world, &effect->to);
 	CHECK(from);
 	node->fetch_task = effect->task;
 	node->fetch_height = effect->height;
@@ -213,12 +220,13 @@ static void on_final(struct sim_world *world, struct sim_node *node,
 static void on_new_tip(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const struct sim_block *block = world_block(world, &effect->block);
+	const struct sim_block *block = registry_block(world, &effect->block);
 	if (!block)
 		return;
 	disk_list(&node->disk, block);
 	world_note(world, node, NOTE_ORDERED, effect->height, block->number, 0);
-	bug_on_ordered(world, node, block);
+	if (bug_is_planted(world, BUG_ACK_ORDERED))
+		node_answer_final(world, node, block);
 }
 
 static void on_reverted(struct sim_world *world, struct sim_node *node,
@@ -272,7 +280,7 @@ static void on_replay(struct sim_world *world, struct sim_node *node,
 static void on_evidence(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
-	const struct sim_node *accused = node_of_key(world, &effect->to);
+	const struct sim_node *accused = world_node_of(world, &effect->to);
 	if (!accused || !(is_byzantine(world, accused->number) ||
 				accused->is_unguarded))
 		world_fail(world, RESULT_WRONG,
@@ -350,6 +358,142 @@ static void on_rolled_back(struct sim_world *world, struct sim_node *node,
 		node->number, (unsigned long long)effect->height);
 }
 
+/* The time until a node finds a block is drawn from a Poisson process with the
+ * rate of its hash power. The nonce is then really searched, so the blocks have
+ * a valid proof of work. */
+static void on_mine(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	struct mining *mining = &node->mining;
+	mining->task = effect->task;
+	mining->header_size = effect->bytes.size;
+	world_note(world, node, NOTE_MINE, effect->task, effect->height,
+		effect->bytes.size);
+	if (effect->bytes.size == 0)
+		return;
+	CHECK(effect->bytes.size <= sizeof(mining->header));
+	memcpy(mining->header, effect->bytes.data, effect->bytes.size);
+	mining->field = effect->field;
+	mining->bits = effect->bits;
+	struct number work = work_of_bits(effect->bits);
+	double chance = (double)(world_random(world, 1 << 30) + 1) / (1 << 30);
+	double seconds = -log(chance) * number_double(&work) / mining->rate;
+	if (seconds > 3600)
+		seconds = 3600;
+	node_plan(world, node, (int64_t)(seconds * 1e6), PLAN_FOUND,
+		effect->task, NULL);
+}
+
+static void on_sign(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	const struct sim_block *block =
+		block_store_find(&world->store, &effect->hash);
+	if (!block ||
+		!hash_equal(&block->ref.header.state_root, &effect->state_root))
+		world_fail(world, RESULT_WRONG,
+			"node %u signs a block that nobody made", node->number);
+	world_note(world, node, NOTE_SIGN, effect->height,
+		block ? block->number : 0, 0);
+	if (world->result == RESULT_PASSED)
+		node_plan(world, node, 0, PLAN_SIGN, 0, block);
+}
+
+static void on_signed(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	const struct sim_block *block =
+		block_store_find(&world->store, &effect->hash);
+	CHECK(block);
+	check_signed(world, node, block);
+}
+
+static void on_vote(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	const struct sim_node *to = world_node_of(world, &effect->to);
+	enum packet_kind kind = effect->type == REPLICA_PRECOMMIT
+					? PACKET_PRECOMMIT
+					: PACKET_PREVOTE;
+	if (effect->type == REPLICA_PRECOMMIT_QUERY)
+		kind = PACKET_PRECOMMIT_QUERY;
+	CHECK(to && effect->bytes.size <= ENGINE_MESSAGE_MAX);
+	struct packet *packet =
+		packet_new(&world->net, kind, node->number, to->number);
+	packet->number = effect->height;
+	packet->message_size = effect->bytes.size;
+	if (effect->bytes.size > 0)
+		memcpy(packet->message, effect->bytes.data, effect->bytes.size);
+	node_send(world, packet);
+}
+
+/* Store a certificate. It is durable at once, so after a crash the node can
+ * have the certificate without its block. */
+static void on_certified(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	world_note(world, node, NOTE_CERTIFIED, effect->height, 0, 0);
+	node->certificate = block_store_copy(&world->store, effect->bytes);
+}
+
+static void on_justified(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	struct view kept = block_store_copy(&world->store, effect->bytes);
+	world_note(world, node, NOTE_JUSTIFIED, effect->height, 0, 0);
+	node_plan(world, node, node_disk_us(world, node), PLAN_JUSTIFIED,
+		kept.size, kept.data);
+}
+
+static bool is_recent(const struct sim_world *world, int64_t at_us)
+{
+	return world->now_us - at_us < 1000000;
+}
+
+/* True if an honest node can seem to send too much. Either the network has just
+ * doubled packets, or the accused node was started twice within a second, and
+ * has forgotten each time how many blocks it had requested. */
+static bool may_see_storm(const struct sim_world *world,
+	const struct sim_node *node, const struct sim_node *accused)
+{
+	return accused != NULL &&
+	       (is_recent(world, node->copied_us) ||
+		       is_recent(world, accused->started_before_us));
+}
+
+static void on_fault(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	static const bool honest[ENGINE_FAULTS] = {
+		/* Faults that honest nodes can report about each other, because
+		 * a clock is wrong or a packet was lost. */
+		[ENGINE_FAULT_TIME] = true,
+		[ENGINE_FAULT_CHECKPOINT] = true,
+		[ENGINE_FAULT_PARENT] = true,
+		[ENGINE_FAULT_WITHHELD] = true,
+		[ENGINE_FAULT_CENSORSHIP] = true,
+	};
+	const struct sim_node *accused = world_node_of(world, &effect->to);
+
+	if (effect->fault == ENGINE_FAULT_ETCD && world->etcd.can_lose) {
+		etcd_on_advice(world, effect);
+		return;
+	}
+
+	world_note(world, node, NOTE_BLAME, accused ? accused->number : 99,
+		effect->fault, effect->height);
+	/* With a Byzantine node, nodes can blame an honest node for any fault,
+	 * because honest nodes relay the Byzantine node's blocks. */
+	if (!honest[effect->fault] && world->lies.count == 0 &&
+		(effect->fault != ENGINE_FAULT_STORM ||
+			!may_see_storm(world, node, accused)))
+		world_fail(world, RESULT_WRONG,
+			"node %u blames node %u: %s (height %llu)",
+			node->number, accused ? accused->number : 99,
+			engine_fault_text(effect->fault),
+			(unsigned long long)effect->height);
+}
+
 /* The function that dispatches each type of effect. */
 static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect) = {
@@ -365,22 +509,22 @@ static void (*const dispatch[])(struct sim_world *world, struct sim_node *node,
 	[REPLICA_SNAPSHOT] = on_snapshot,
 	[REPLICA_READ_DONE] = node_read_done,
 	[REPLICA_MEMBERS] = on_members,
-	[REPLICA_PRECOMMIT] = node_send_vote,
-	[REPLICA_PRECOMMIT_QUERY] = node_send_vote,
-	[REPLICA_CERTIFIED] = node_certified,
+	[REPLICA_PRECOMMIT] = on_vote,
+	[REPLICA_PRECOMMIT_QUERY] = on_vote,
+	[REPLICA_CERTIFIED] = on_certified,
 	[REPLICA_CONTRADICTION] = on_halt,
 	[REPLICA_EVIDENCE] = on_evidence,
 	[REPLICA_HALT] = on_halt,
 	[REPLICA_REPLAY] = on_replay,
-	[REPLICA_MINE] = node_mine,
-	[REPLICA_PREVOTE] = node_send_vote,
-	[REPLICA_JUSTIFIED] = node_keep_justified,
+	[REPLICA_MINE] = on_mine,
+	[REPLICA_PREVOTE] = on_vote,
+	[REPLICA_JUSTIFIED] = on_justified,
 	[REPLICA_RECOVERED] = on_recovered,
-	[REPLICA_SIGN] = node_sign,
-	[REPLICA_FAULT] = node_report_fault,
+	[REPLICA_SIGN] = on_sign,
+	[REPLICA_FAULT] = on_fault,
 	[REPLICA_ETCD] = etcd_ask,
 	[REPLICA_VERIFY] = on_verify,
-	[REPLICA_SIGNED] = node_signed,
+	[REPLICA_SIGNED] = on_signed,
 	[REPLICA_RESET] = on_reset,
 	[REPLICA_ROLLED_BACK] = on_rolled_back,
 };

@@ -2,13 +2,13 @@
  * changes of any operator's reservations, false reports of a port, its rules
  * and prices, and some requests that must be refused.
  */
-#include <stdio.h>
-#include <string.h>
+#include "random_tx.h"
 
 #include "base/check.h"
 #include "gen/table.h"
-#include "sky.h"
+#include "registry.h"
 #include "sim/naive/random_policy.h"
+#include "sky.h"
 #include "world.h"
 
 enum { DRAFT_OPS_MAX = 4, DRAFT_BODY_MAX = 512 };
@@ -225,7 +225,7 @@ static struct sim_tx *set_time(struct sim_world *world)
 	struct op_set_time op = {.now = (uint64_t)world_wall(world)};
 	ADD_OP(&draft, OP_SET_TIME, op_set_time, &op);
 	draft.body.valid_until = (uint64_t)(world->checker.naive.now + 10000);
-	return client_sign(
+	return registry_sign(
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 }
 
@@ -272,7 +272,7 @@ static struct sim_tx *report(struct sim_world *world)
 	}
 
 	draft.body.valid_until = (uint64_t)valid_until(world);
-	return client_sign(world, &world->setup->controllers[0], OPERATORS,
+	return registry_sign(world, &world->setup->controllers[0], OPERATORS,
 		&draft.body, NULL);
 }
 
@@ -307,7 +307,7 @@ static struct sim_tx *change_policy(
 		.ops = {{kind, view_of(body, size)}},
 	};
 
-	return client_sign(world,
+	return registry_sign(world,
 		world_chance(world, 200) ? &world->setup->authority
 					 : &world->setup->controllers[port],
 		OPERATORS, &tx, NULL);
@@ -346,132 +346,6 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 		pair = &world->setup->unknown_key;
 	}
 
-	return client_sign(
+	return registry_sign(
 		world, pair, owner, &draft.body, replayed(world, pair));
-}
-
-/* ---- changes by the authority ---- */
-
-/* True if no voter may leave. With a Byzantine node, four voters must remain,
- * even if every pending change removes one. */
-static bool too_few_voters(const struct sim_world *world)
-{
-	size_t voters = world->checker.voters;
-	return world->lies.count > 0
-		       ? voters <= 3 * world->lies.count + 1 +
-					   world->fault.member_changes
-		       : voters <= 2;
-}
-
-/* Give a voter another weight. The ledger refuses one that would give the
- * Byzantine nodes a third of all votes, so draw few of these. Other engines
- * need equal weights, so 1 is frequent. Return false if the drawn change is not
- * possible now. */
-static bool change_weight(struct sim_world *world)
-{
-	struct tx_draft draft = {.body = {.mode = 0}};
-	uint32_t number, weight;
-
-	do {
-		number = (uint32_t)world_random(world, world->node_count);
-		weight = world_chance(world, 400)
-				 ? 1
-				 : (uint32_t)world_random(world, 6);
-	} while (check_margin(world, number, weight) <= 0 &&
-		 world_chance(world, 900));
-
-	const struct checker_member *member = &world->checker.members[number];
-	/* Voters that lack acknowledged blocks must not get more votes. */
-	if (!member->voter || member->weight == weight ||
-		fault_incomplete_voters(world) > 0)
-		return false;
-
-	struct op_set_weight op = {
-		.node = world->nodes[number].self->key,
-		.weight = weight,
-	};
-	ADD_OP(&draft, OP_SET_WEIGHT, op_set_weight, &op);
-	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
-
-	struct sim_tx *tx = client_sign(
-		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
-	client_submit(world, tx);
-	world->fault.weight_change = tx;
-	return true;
-}
-
-bool client_change_members(struct sim_world *world)
-{
-	struct checker *checker = &world->checker;
-
-	/* With weights, two changes together could break a rule that each of
-	 * them keeps. */
-	if (checker->engine == CHAIN_BFT) {
-		if (fault_is_pending(world, world->fault.member_change) ||
-			fault_is_pending(world, world->fault.weight_change))
-			return false;
-		if (world_chance(world, 600))
-			return change_weight(world);
-	}
-
-	struct tx_draft draft = {.body = {.mode = 0}};
-	uint32_t number = (uint32_t)world_random(world, world->node_count);
-	struct sim_node *node = &world->nodes[number];
-	const struct checker_member *member = &checker->members[number];
-	uint64_t role = world_random(world, 3);
-
-	if (role == (member->voter ? 2u : member->learner ? 1u : 0u))
-		return false;
-	/* A node recovers as a learner: as a voter, it might be needed for the
-	 * quorum before it has recovered. */
-	if (role == 2 && node->disk.durable.must_recover)
-		return false;
-	/* A voter leaves only if no voter lacks acknowledged blocks: such
-	 * voters must remain a minority. */
-	if (member->voter &&
-		(too_few_voters(world) || fault_incomplete_voters(world) > 0 ||
-			check_margin(world, number, 0) <= 0))
-		return false;
-
-	struct op_set_node op = {
-		.node = node->self->key,
-		.name = setup_node_name(number),
-		.role = role,
-	};
-	ADD_OP(&draft, OP_SET_NODE, op_set_node, &op);
-	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
-
-	struct sim_tx *tx = client_sign(
-		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
-	client_submit(world, tx);
-	world->fault.member_changes++;
-	world->fault.member_change = tx;
-
-	if (role > 0 && !node->up && node->gone) {
-		node->gone = false;
-		node_start(world, node);
-	}
-	return true;
-}
-
-/* Mostly plan the change for one of the next blocks, so that some engines make
- * only a few. */
-void client_change_engine(struct sim_world *world)
-{
-	static const uint8_t numbers[] = {CHAIN_RAFT, CHAIN_BFT, CHAIN_ETCD};
-	struct tx_draft draft = {.body = {.mode = 0}};
-	struct op_set_engine op = {
-		.engine = numbers[world_random(world, sizeof(numbers))],
-		.height = world->checker.final_tip +
-			  (uint64_t)world_between(
-				  world, 3, world_chance(world, 700) ? 9 : 30),
-	};
-	/* To plan the present engine is to cancel the change. */
-	if (op.engine == world->checker.naive.epoch.engine &&
-		world_chance(world, 800))
-		op.engine = op.engine == CHAIN_BFT ? CHAIN_RAFT : CHAIN_BFT;
-	ADD_OP(&draft, OP_SET_ENGINE, op_set_engine, &op);
-	draft.body.valid_until = (uint64_t)(world_wall(world) + 10000);
-	client_submit(world, client_sign(world, &world->setup->authority,
-				     OPERATORS, &draft.body, NULL));
 }

@@ -3,10 +3,16 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/check.h"
 #include "contract/invariants.h"
+#include "registry.h"
+#include "sky_check.h"
+#include "sky_flight.h"
+#include "sky_mail.h"
+#include "sky_port.h"
+#include "sky_price.h"
+#include "sky_rogue.h"
 #include "world.h"
 
 enum {
@@ -108,17 +114,11 @@ static void trace_transitions(
 	}
 }
 
-static enum refusal code_of(const struct receipt *receipt)
-{
-	return (enum refusal)(
-		receipt->ops_count > 0 ? receipt->ops[0].code : receipt->code);
-}
-
 static void trace_tx(const struct sky *sky, const struct tx *tx,
 	const struct receipt *receipt)
 {
 	struct sim_trace *trace = &sky->world->trace;
-	enum refusal code = code_of(receipt);
+	enum refusal code = sky_code_of(receipt);
 	struct record_party party;
 
 	trace_bytes(trace, &code, sizeof(code));
@@ -133,50 +133,31 @@ static void trace_tx(const struct sky *sky, const struct tx *tx,
 }
 
 static enum refusal execute(
-	struct sky *sky, const struct tx_view *tx, size_t index, bool is_trial)
+	struct sky *sky, const struct tx_view *tx, size_t index)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
 	struct transitions *transitions = new_transitions(sky);
-	arena_mark mark = arena_now(&sky->arena);
 	struct receipt receipt;
 	bool member_free = true;
 
 	contract_execute(sky->state, tx, (uint16_t)index, &member_free,
 		&receipt, scratch, transitions);
-	if (is_trial) {
-		arena_rollback(&sky->arena, mark);
-		return code_of(&receipt);
-	}
 
 	trace_tx(sky, &tx->body, &receipt);
 	trace_transitions(sky, transitions);
 	sky_check_receipt(sky, &tx->body, &receipt);
 	sky_read_prices(sky, &tx->body, &receipt, transitions);
 	sky_read_receipt(sky, &tx->body, &receipt);
-	return code_of(&receipt);
+	return sky_code_of(&receipt);
 }
 
-static void fill_body(struct tx *body, const struct sky_letter *letter)
+/* Execute a transaction that nobody has signed. */
+static enum refusal execute_letter(
+	struct sky *sky, const struct sky_letter *letter)
 {
-	body->mode = TX_MODE_ALL;
-	body->ops_count = letter->count;
-	for (size_t i = 0; i < letter->count; i++)
-		body->ops[i] = (struct op){letter->ops[i].kind,
-			view_of(letter->ops[i].body, letter->ops[i].size)};
-}
+	const struct tx_view *tx = sky_unsigned_tx(sky, letter);
 
-enum refusal sky_execute(
-	struct sky *sky, const struct sky_letter *letter, bool is_trial)
-{
-	static struct tx_view tx;
-
-	sky->serial++;
-	fill_body(&tx.body, letter);
-	tx.body.wallet = letter->signer->key;
-	tx.body.valid_until = (uint64_t)(state_time(sky->state) + SKY_VALID_MS);
-	memcpy(tx.body.id.bytes, &sky->serial, sizeof(sky->serial));
-	memcpy(tx.hash.bytes, &sky->serial, sizeof(sky->serial));
-	return execute(sky, &tx, sky->serial % BLOCK_TXS_MAX, is_trial);
+	return execute(sky, tx, sky->serial % BLOCK_TXS_MAX);
 }
 
 static void begin_block(struct sky *sky, time_ms time)
@@ -233,7 +214,7 @@ void sky_follow(struct sim_world *world)
 			world->checker.final[state_height(sky->state) + 1];
 		begin_block(sky, (time_ms)block->ref.header.time);
 		for (size_t i = 0; i < block->tx_count; i++)
-			execute(sky, &block->txs[i]->view, i, false);
+			execute(sky, &block->txs[i]->view, i);
 		end_block(sky);
 	}
 }
@@ -249,9 +230,9 @@ struct sim_tx *sky_next_tx(struct sim_world *world)
 	if (!sky_take(sky, &letter))
 		return NULL;
 
-	fill_body(&body, &letter);
+	sky_fill_body(&body, &letter);
 	body.valid_until = (uint64_t)(letter.due + SKY_VALID_MS);
-	return client_sign(world, letter.signer, OPERATORS, &body, NULL);
+	return registry_sign(world, letter.signer, OPERATORS, &body, NULL);
 }
 
 /* ---- a day ---- */
@@ -271,12 +252,12 @@ static void require_votes(struct sky *sky)
 		&whose);
 	SKY_OP(&letter.ops[1], OP_DESCRIBE_AIRCRAFT, op_describe_aircraft,
 		&mass);
-	enum refusal code = sky_execute(sky, &letter, false);
+	enum refusal code = execute_letter(sky, &letter);
 	CHECK(code == REFUSAL_GRANTED);
 
 	letter.count = 1;
 	SKY_OP(&letter.ops[0], OP_SET_APPROVALS, op_set_approvals, &approvals);
-	code = sky_execute(sky, &letter, false);
+	code = execute_letter(sky, &letter);
 	CHECK(code == REFUSAL_GRANTED);
 }
 
@@ -299,6 +280,15 @@ static void restart(struct sky *sky)
 	free(bytes);
 }
 
+static void change_prices(struct sky *sky)
+{
+	struct sky_price_change change;
+
+	if (sky_draw_prices(sky, &change) &&
+		execute_letter(sky, &change.letter) == REFUSAL_GRANTED)
+		sky->prices.tariffs[change.port] = change.tariff;
+}
+
 /* Make a block if a transaction or a deadline needs one. */
 static void make_block(struct sky *sky)
 {
@@ -308,10 +298,10 @@ static void make_block(struct sky *sky)
 		return;
 
 	begin_block(sky, sky->now);
-	sky_change_prices(sky);
+	change_prices(sky);
 	for (; has_letter; has_letter = sky_take(sky, &letter)) {
 		sky_sign_prices(sky, &letter);
-		sky_execute(sky, &letter, false);
+		execute_letter(sky, &letter);
 		sky->world->totals.day_txs++;
 	}
 	/* Only the truth may find a planted bug. */

@@ -84,6 +84,12 @@ struct sky_tariff {
 	time_ms notice;
 };
 
+struct sky_price_change {
+	struct sky_letter letter;
+	size_t port;
+	struct sky_tariff tariff;
+};
+
 /* The amounts that the operator of a live reservation has signed. */
 struct sky_account {
 	struct id id;
@@ -126,8 +132,6 @@ struct sky {
 	struct sky_prices prices;
 };
 
-/* ---- sky.c: the two skies of a run ---- */
-
 /* Let the day of the run's seed pass. A failed check ends the run. */
 void sky_run_day(struct sim_world *world);
 /* Begin the sky whose transactions go through the cluster. */
@@ -137,82 +141,5 @@ void sky_follow(struct sim_world *world);
 /* Let everybody act. Sign and return a transaction that is due, or NULL. */
 struct sim_tx *sky_next_tx(struct sim_world *world);
 void sky_free(struct sky *sky);
-
-/* Execute a transaction that nobody has signed. Return the code of the receipt,
- * or of its first operation. With `is_trial`, undo all of its effects. */
-enum refusal sky_execute(
-	struct sky *sky, const struct sky_letter *letter, bool is_trial);
-
-/* ---- sky_mail.c: what all parties use ---- */
-
-/* Encode an operation, as in SKY_OP(&op, OP_CANCEL, op_cancel, &cancel). */
-#define SKY_OP(out, number, rule, in)                                          \
-	((out)->kind = (number),                                               \
-		(out)->size = rule##_encode((out)->body, SKY_BODY_MAX, in))
-/* Send a transaction with one operation. */
-#define SKY_SEND(sky, signer, number, rule, in)                                \
-	do {                                                                   \
-		struct sky_letter letter_ = {signer, .count = 1};              \
-		SKY_OP(&letter_.ops[0], number, rule, in);                     \
-		sky_send(sky, &letter_);                                       \
-	} while (0)
-
-/* Send a transaction. A report of a port may come late, twice or never. */
-void sky_send(struct sky *sky, const struct sky_letter *letter);
-/* Take the oldest transaction that is due. False: there is none. */
-bool sky_take(struct sky *sky, struct sky_letter *out);
-
-size_t sky_random(struct sky *sky, size_t bound);
-bool sky_chance(struct sky *sky, unsigned permille);
-/* Return a random time from `low` to `high` tenths of the pace from now. */
-time_ms sky_later(struct sky *sky, time_ms low, time_ms high);
-
-struct view sky_port_name(const struct sky *sky, size_t port);
-struct view sky_pad_name(const struct sky *sky, size_t port, size_t pad);
-size_t sky_any_pad(struct sky *sky, size_t port);
-size_t sky_honest_port(struct sky *sky);
-/* Find the indexes of a port and its pad, which exist (CHECK). */
-void sky_locate(const struct sky *sky, struct view port_name,
-	struct view pad_name, size_t *port, size_t *pad);
-/* Return a random live reservation, or NULL. */
-const struct record_reservation *sky_any_record(struct sky *sky);
-/* Return the aircraft that really is on this pad, or NULL. */
-const struct sky_aircraft *sky_on_pad(
-	const struct sky *sky, size_t port, size_t pad);
-
-/* ---- the parties ---- */
-
-/* sky_flight.c: move an aircraft, and let its operator act. */
-void sky_fly(struct sky *sky, struct sky_aircraft *aircraft);
-/* Let the honest operators read the outcome of a final transaction. */
-void sky_read_receipt(
-	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
-/* sky_port.c: let an honest port act. */
-void sky_control(struct sky *sky, size_t port);
-/* Let the authority act, with the votes that it needs. */
-void sky_govern(struct sky *sky);
-/* sky_rogue.c: let a party act in bad faith. */
-void sky_cheat(struct sky *sky);
-
-/* ---- sky_price.c ---- */
-
-/* Let a port change its prices now and then. */
-void sky_change_prices(struct sky *sky);
-/* Give the operations of a transaction their highest prices. */
-void sky_sign_prices(struct sky *sky, struct sky_letter *letter);
-/* Check the lines of statements that time has caused, or a transaction. */
-void sky_read_lines(struct sky *sky, const struct transitions *transitions);
-void sky_read_prices(struct sky *sky, const struct tx *tx,
-	const struct receipt *receipt, const struct transitions *transitions);
-/* Check that the reservations that have ended are settled. */
-void sky_close_accounts(struct sky *sky);
-
-/* ---- sky_check.c ---- */
-
-/* Check the outcome of a transaction that was just executed. */
-void sky_check_receipt(
-	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
-/* Check the ledger against the truth. */
-void sky_check(struct sky *sky);
 
 #endif

@@ -3,11 +3,14 @@
  * The checks read no flag of a reservation and no count of a party. To learn
  * whether somebody has a right, they try the operation, and undo it.
  */
+#include "sky_check.h"
+
 #include <stdarg.h>
 #include <string.h>
 
 #include "contract/policy/policy.h"
 #include "sky.h"
+#include "sky_mail.h"
 #include "world.h"
 
 enum {
@@ -52,14 +55,14 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft)
 		.reservation = aircraft->landing};
 
 	SKY_OP(&letter.ops[0], OP_GO_AROUND, op_go_around, &around);
-	enum refusal code = sky_execute(sky, &letter, true);
+	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED)
 		fail(sky, "%s is in the air, and is refused a go-around (%d)",
 			aircraft->name, code);
 
 	SKY_OP(&letter.ops[0], OP_DECLARE_EMERGENCY, op_declare_emergency,
 		&emergency);
-	code = sky_execute(sky, &letter, true);
+	code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED &&
 		!is_suspended(sky, &aircraft->owner->key))
 		fail(sky, "%s is in the air, and is refused an emergency (%d)",
@@ -88,7 +91,7 @@ static void try_cancel(struct sky *sky, const struct record_reservation *record)
 	struct op_cancel op = {record->id};
 
 	SKY_OP(&letter.ops[0], OP_CANCEL, op_cancel, &op);
-	enum refusal code = sky_execute(sky, &letter, true);
+	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED && code != REFUSAL_SUSPENDED)
 		fail(sky,
 			"%02x%02x%02x begins in days, and cannot be cancelled "

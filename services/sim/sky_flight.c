@@ -4,9 +4,12 @@
  * landing again before the take-off. An aircraft moves while its clearance
  * lasts, or does not. It may miss that the clearance was withdrawn.
  */
+#include "sky_flight.h"
+
 #include <string.h>
 
 #include "sky.h"
+#include "sky_mail.h"
 #include "world.h"
 
 enum { TAKE_OFF, LANDING };

@@ -1,8 +1,14 @@
 /* sim/sky_mail.c -- carries the sky's transactions, and answers the questions
  * that all of its parties have.
  */
+#include "sky_mail.h"
+
+#include <string.h>
+
 #include "base/check.h"
+#include "contract/invariants.h"
 #include "sky.h"
+#include "world.h"
 
 size_t sky_random(struct sky *sky, size_t bound)
 {
@@ -129,4 +135,48 @@ const struct sky_aircraft *sky_on_pad(
 			return one;
 	}
 	return NULL;
+}
+
+enum refusal sky_code_of(const struct receipt *receipt)
+{
+	return (enum refusal)(
+		receipt->ops_count > 0 ? receipt->ops[0].code : receipt->code);
+}
+
+void sky_fill_body(struct tx *body, const struct sky_letter *letter)
+{
+	body->mode = TX_MODE_ALL;
+	body->ops_count = letter->count;
+	for (size_t i = 0; i < letter->count; i++)
+		body->ops[i] = (struct op){letter->ops[i].kind,
+			view_of(letter->ops[i].body, letter->ops[i].size)};
+}
+
+const struct tx_view *sky_unsigned_tx(
+	struct sky *sky, const struct sky_letter *letter)
+{
+	static struct tx_view tx;
+
+	sky->serial++;
+	sky_fill_body(&tx.body, letter);
+	tx.body.wallet = letter->signer->key;
+	tx.body.valid_until = (uint64_t)(state_time(sky->state) + SKY_VALID_MS);
+	memcpy(tx.body.id.bytes, &sky->serial, sizeof(sky->serial));
+	memcpy(tx.hash.bytes, &sky->serial, sizeof(sky->serial));
+	return &tx;
+}
+
+enum refusal sky_try(struct sky *sky, const struct sky_letter *letter)
+{
+	static uint8_t scratch[RECEIPT_SCRATCH];
+	const struct tx_view *tx = sky_unsigned_tx(sky, letter);
+	arena_mark mark = arena_now(&sky->arena);
+	struct receipt receipt;
+	bool member_free = true;
+
+	contract_execute(sky->state, tx,
+		(uint16_t)(sky->serial % BLOCK_TXS_MAX), &member_free, &receipt,
+		scratch, NULL);
+	arena_rollback(&sky->arena, mark);
+	return sky_code_of(&receipt);
 }

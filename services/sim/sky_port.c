@@ -4,7 +4,10 @@
  * so it clears the landing of any aircraft that asks. It also closes pads,
  * withdraws clearances and sends aircraft around, at any moment.
  */
+#include "sky_port.h"
+
 #include "sky.h"
+#include "sky_mail.h"
 #include "world.h"
 
 enum { PAD_EMPTY = 1, PAD_OCCUPIED = 2 };

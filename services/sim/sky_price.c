@@ -5,12 +5,15 @@
  * has signed, and compares the ledger's lines with it. Prices have random
  * numbers of their own, and refuse nothing, so they change no flight.
  */
+#include "sky_price.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "sky.h"
+#include "sky_mail.h"
 #include "world.h"
 
 #define YEN view_text("JPY")
@@ -20,8 +23,12 @@ static uint64_t draw(struct sky *sky, uint64_t bound)
 	return random_below(&sky->prices.random, bound);
 }
 
-static void change_price(struct sky *sky, size_t port)
+bool sky_draw_prices(struct sky *sky, struct sky_price_change *out)
 {
+	if (!sky->prices.is_on || draw(sky, 30) != 0)
+		return false;
+
+	size_t port = (size_t)draw(sky, ALL_PORTS);
 	struct sky_letter letter = {&sky->setup->controllers[port], .count = 2};
 	uint64_t greed = draw(sky, 5) == 0 ? 1000 : 1;
 	struct sky_tariff tariff = {greed * (1 + draw(sky, 500)),
@@ -39,14 +46,8 @@ static void change_price(struct sky *sky, size_t port)
 
 	SKY_OP(&letter.ops[0], OP_SET_PRICE, op_set_price, &price);
 	SKY_OP(&letter.ops[1], OP_SET_NOTICE, op_set_notice, &notice);
-	if (sky_execute(sky, &letter, false) == REFUSAL_GRANTED)
-		sky->prices.tariffs[port] = tariff;
-}
-
-void sky_change_prices(struct sky *sky)
-{
-	if (sky->prices.is_on && draw(sky, 30) == 0)
-		change_price(sky, (size_t)draw(sky, ALL_PORTS));
+	*out = (struct sky_price_change){letter, port, tariff};
+	return true;
 }
 
 /* ---- signing ---- */

@@ -4,10 +4,12 @@
  * west help them, and report whatever they like. A thief has one key of the
  * authority.
  */
+#include "sky_rogue.h"
+
 #include <stdio.h>
-#include <string.h>
 
 #include "sky.h"
+#include "sky_mail.h"
 
 enum { SPELLING_MAX = 33 };
 

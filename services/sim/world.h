@@ -99,24 +99,6 @@ struct sim_world {
 	char why[400];
 };
 
-/* Open the world once, and use it for all seeds. */
-void world_open(struct sim_world *world, struct setup *setup);
-void world_close(struct sim_world *world);
-enum sim_result world_run(struct sim_world *world,
-	const struct sim_options *options, uint64_t seed);
-
-/* Drop the previous run. The caller then sets up the next one. */
-void world_reset(struct sim_world *world, const struct sim_options *options,
-	uint64_t seed);
-/* Use these rules of proof of work. Blocks are easy enough to be really mined.
- */
-void world_set_mining(
-	struct sim_world *world, time_ms interval_ms, uint32_t depth);
-/* Let an event happen that was taken from the queue. */
-void world_step(struct sim_world *world, const struct plan *plan);
-
-/* ---- functions that all parts of a run use ---- */
-
 /* End the run as failed. Only the first reason is kept. */
 void world_fail(struct sim_world *world, enum sim_result result,
 	const char *format, ...) __attribute__((format(printf, 3, 4)));
@@ -124,11 +106,6 @@ void world_plan(struct sim_world *world, int64_t after_us, enum plan_kind kind,
 	uint32_t who, uint64_t incarnation);
 void world_note(struct sim_world *world, const struct sim_node *node,
 	enum trace_note note, uint64_t a, uint64_t b, uint64_t c);
-/* Return the store's copy of a block. Check a new block: sometimes its
- * signature, and always that clients or nodes signed its transactions. If a
- * check fails, call world_fail; the result may then be NULL. */
-const struct sim_block *world_block(
-	struct sim_world *world, const struct block_ref *ref);
 /* Print the content of an engine's message, for readers of a trace. */
 void world_trace_message(struct sim_world *world, struct view message);
 uint64_t world_random(struct sim_world *world, uint64_t bound);
@@ -137,5 +114,7 @@ bool world_chance(struct sim_world *world, unsigned permille);
 time_ms world_wall(const struct sim_world *world);
 /* Return a random number from `low` to `high`, both included. */
 int64_t world_between(struct sim_world *world, int64_t low, int64_t high);
+struct sim_node *world_node_of(struct sim_world *world, const struct key *key);
+bool is_byzantine(const struct sim_world *world, uint32_t node);
 
 #endif

@@ -23,7 +23,6 @@ import repo  # noqa: E402
 TANGLED = (
 
 
-    "services/sim",
 )
 # The layers of shared/contract, from the bottom.
 CONTRACT = ["shared/contract" + room for room in (

@@ -114,7 +114,7 @@ RETIRED_NAMES = [
 OTHER_SENSES = {
     # Proof of work, where no branch may leave a checkpoint.
     "checkpoint": ("shared/consensus/pow/", "shared/consensus/effect.h",
-                   "services/sim/node_mine.c"),
+                   "services/sim/node_dispatch.c"),
     # PostgreSQL's replicas, and a mode of DJI's aircraft.
     "standby": ("run/bench/", "README.md", "run/docs/internals/performance.md",
                 "services/controller/drivers/mqtt/"),

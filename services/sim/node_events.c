@@ -1,42 +1,16 @@
-/* sim/node_step.c -- the events of a node: packets, disk, timer. */
-#include "node.h"
+/* sim/node_events.c -- the events of a node: packets, disk, timer. */
+#include "node_events.h"
 
 #include "base/check.h"
+#include "fault_crash.h"
+#include "node_answer.h"
+#include "node_client.h"
+#include "node_dispatch.h"
+#include "nonce.h"
 #include "pages.h"
 #include "world.h"
 
 enum { FETCH_AGAIN_US = 200 * 1000 };
-
-void node_plan(struct sim_world *world, const struct sim_node *node,
-	int64_t after_us, enum plan_kind kind, uint64_t value, const void *what)
-{
-	queue_put(&world->plans, (struct plan){
-					 .at_us = world->now_us + after_us,
-					 .kind = kind,
-					 .who = node->number,
-					 .incarnation = node->incarnation,
-					 .value = value,
-					 .what = (void *)what,
-				 });
-}
-
-int64_t node_disk_us(struct sim_world *world, const struct sim_node *node)
-{
-	return world_between(world, 50, 2000) + node->disk.slow_us;
-}
-
-void node_plan_timer(struct sim_world *world, struct sim_node *node, time_ms at)
-{
-	struct tick tick = {.now = node_now_us(world, node) / 1000};
-	int64_t after = (at - tick.now) * 1000 + world_between(world, 0, 500);
-	int64_t most = 3600 * (int64_t)1000000;
-	if (after < 0)
-		after = 0;
-	if (at > tick.now + most / 1000)
-		after = most;
-	node_plan(world, node, after, PLAN_TIMER, ++node->timer_stamp, NULL);
-	node->timer_at = at;
-}
 
 static void on_timer(
 	struct sim_world *world, struct sim_node *node, uint64_t stamp)
@@ -103,16 +77,37 @@ static void on_verified(
 
 /* ---- snapshots ---- */
 
+/* Delete the beginning of the log, which a snapshot replaces. A real log
+ * deletes only whole files, so some of these blocks may stay. */
+void node_compact(struct sim_world *world, struct sim_node *node)
+{
+	struct sim_disk *disk = &node->disk;
+	const struct sim_snapshot *snapshot =
+		disk->snapshots[disk->snapshots[1] && world_chance(world, 600)];
+	if (!snapshot)
+		return;
+	uint64_t height = snapshot->block->ref.header.height;
+	if (height > disk->durable.tip || height > node->final ||
+		height <= disk->written.base)
+		return;
+	uint64_t left = world_random(world, height - disk->written.base);
+	disk_compact(disk, height - left);
+	world_note(world, node, NOTE_COMPACT, height, left, 0);
+	struct replica_event event = {
+		.type = REPLICA_ON_COMPACTED, .compacted.height = height};
+	node_step(world, node, &event);
+}
+
 static void on_fetch(
 	struct sim_world *world, struct sim_node *node, uint64_t task)
 {
 	if (replica_fetching(node->replica) != task || node->fetch_task != task)
 		return;
-	struct sim_node *peer = node_of_key(world, &node->fetch_from);
+	struct sim_node *peer = world_node_of(world, &node->fetch_from);
 	struct packet *ask = packet_new(
 		&world->net, PACKET_ASK_STATE, node->number, peer->number);
 	ask->number = node->fetch_height;
-	net_send(world, ask);
+	node_send(world, ask);
 	node_plan(world, node, FETCH_AGAIN_US, PLAN_FETCH, task, NULL);
 }
 
@@ -127,7 +122,7 @@ static void on_ask_state(struct sim_world *world, struct sim_node *node,
 		&world->net, PACKET_STATE, node->number, packet->from);
 	answer->number = packet->number;
 	answer->state = bug_change_snapshot(world, snapshot);
-	net_send(world, answer);
+	node_send(world, answer);
 }
 
 /* True if the replica can use a fetched state, or must find out why it cannot.
@@ -240,6 +235,112 @@ static void on_relay(
 			node->number, from, err_name(err));
 }
 
+static void on_nonce(
+	struct sim_world *world, struct sim_node *node, uint64_t task)
+{
+	const struct mining *mining = &node->mining;
+	uint64_t extra;
+	if (task != mining->task || mining->header_size == 0)
+		return;
+	uint32_t nonce = nonce_search(world, mining, &extra);
+	world_note(world, node, NOTE_MINED, task, 0, 0);
+	struct replica_event event = {
+		.type = REPLICA_ON_MINED,
+		.mined.task = task,
+		.mined.extra = extra,
+		.mined.nonce = nonce,
+	};
+	enum err err = node_step(world, node, &event);
+	CHECK(err == ERR_OK);
+}
+
+static void on_query(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet)
+{
+	const struct sim_block *block =
+		disk_written(&node->disk, packet->number);
+	struct vote_statement statement;
+	struct replica_event event = {
+		.type = REPLICA_ON_QUERY,
+		.query.from = world->nodes[packet->from].self->key,
+		.query.height = packet->number,
+	};
+	if (block) {
+		statement = statement_of(&block->ref);
+		event.query.statement = &statement;
+	}
+	node_step(world, node, &event);
+}
+
+/* Print a vote of the engine `bft`, for readers of a trace. */
+static void trace_vote(struct sim_world *world, const struct sim_node *node,
+	const struct packet *packet)
+{
+	struct signed_vote vote;
+	struct view message = view_of(packet->message, packet->message_size);
+	if (!world->trace.out || vote_open(&vote, message) != ERR_OK ||
+		vote.statement.round == 0)
+		return;
+	const struct sim_node *signer = world_node_of(world, &vote.signer);
+	const struct sim_block *block =
+		block_store_find(&world->store, &vote.statement.hash);
+	trace_remark(&world->trace,
+		"node %u receives: node %u %s block %u at height %llu in round "
+		"%llu",
+		node->number, signer ? signer->number : 99,
+		packet->kind == PACKET_PRECOMMIT ? "precommits" : "prevotes",
+		block ? (unsigned)block->number : 0,
+		(unsigned long long)vote.statement.height,
+		(unsigned long long)vote.statement.round);
+}
+
+static void on_vote(struct sim_world *world, struct sim_node *node,
+	const struct packet *packet)
+{
+	struct replica_event event = {
+		.type = packet->kind == PACKET_PRECOMMIT ? REPLICA_ON_PRECOMMIT
+							 : REPLICA_ON_PREVOTE,
+		.receive.from = world->nodes[packet->from].self->key,
+		.receive.message =
+			view_of(packet->message, packet->message_size),
+	};
+	struct tick tick = node_tick(world, node);
+	trace_vote(world, node, packet);
+	if (is_byzantine(world, node->number) &&
+		!is_byzantine(world, packet->from) && !world->options->by_hand)
+		lie_countersign(world, packet);
+	enum err err = node_begin_step(world, node, &tick, &event);
+	node_dispatch(world, node);
+	if (err != ERR_OK && !is_byzantine(world, packet->from))
+		world_fail(world, RESULT_WRONG,
+			"node %u refuses a precommit of node %u: %s",
+			node->number, packet->from, err_name(err));
+}
+
+static void on_justified(
+	struct sim_world *world, struct sim_node *node, struct view certificate)
+{
+	node->justified = certificate;
+	struct replica_event event = {
+		.type = REPLICA_ON_JUSTIFIED,
+		.certificate = certificate,
+	};
+	enum err err = node_step(world, node, &event);
+	CHECK(err == ERR_OK);
+}
+
+static void on_etcd(
+	struct sim_world *world, struct sim_node *node, const struct plan *plan)
+{
+	struct replica_event event = etcd_answered(world, node, plan);
+	enum err err = node_step(world, node, &event);
+
+	if (err != ERR_OK && err != ERR_TIME)
+		world_fail(world, RESULT_WRONG,
+			"node %u refuses a block of etcd: %s", node->number,
+			err_name(err));
+}
+
 static void on_build(struct sim_world *world, struct sim_node *node)
 {
 	node->build_planned = false;
@@ -257,10 +358,10 @@ void node_packet(
 		return;
 	case PACKET_PRECOMMIT:
 	case PACKET_PREVOTE:
-		node_receive_vote(world, node, packet);
+		on_vote(world, node, packet);
 		return;
 	case PACKET_PRECOMMIT_QUERY:
-		node_precommit_query(world, node, packet);
+		on_query(world, node, packet);
 		return;
 	case PACKET_FORWARD:
 		node_forwarded(world, node, packet);
@@ -303,16 +404,30 @@ void node_on_plan(
 	else if (plan->kind == PLAN_RECEIVED)
 		node_answer_received(world, node, plan->what);
 	else if (plan->kind == PLAN_FOUND)
-		node_on_nonce(world, node, plan->value);
+		on_nonce(world, node, plan->value);
 	else if (plan->kind == PLAN_SIGN)
 		node_step(world, node,
 			&(struct replica_event){.type = REPLICA_ON_SIGN});
 	else if (plan->kind == PLAN_JUSTIFIED)
-		node_justified(world, node, view_of(plan->what, plan->value));
+		on_justified(world, node, view_of(plan->what, plan->value));
 	else if (plan->kind == PLAN_ANSWER)
-		etcd_answered(world, node, plan);
+		on_etcd(world, node, plan);
 	else if (plan->kind == PLAN_FETCH)
 		on_fetch(world, node, plan->value);
 	else
 		on_build(world, node);
+}
+
+void node_load_certificates(struct sim_world *world, struct sim_node *node)
+{
+	if (node->justified.size > 0 && world->result == RESULT_PASSED)
+		on_justified(world, node, node->justified);
+	if (node->certificate.size == 0 || world->result != RESULT_PASSED)
+		return;
+	struct replica_event event = {
+		.type = REPLICA_ON_CERTIFICATE,
+		.certificate = node->certificate,
+	};
+	enum err err = node_step(world, node, &event);
+	CHECK(err == ERR_OK);
 }

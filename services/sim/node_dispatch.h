@@ -1,0 +1,15 @@
+/* sim/node_dispatch.h -- stepping a replica, and dispatching its effects. */
+#ifndef PERCH_SIM_NODE_DISPATCH_H
+#define PERCH_SIM_NODE_DISPATCH_H
+
+#include "world.h"
+
+/* Step the node's replica at the present time, and dispatch its effects. */
+enum err node_step(struct sim_world *world, struct sim_node *node,
+	const struct replica_event *event);
+/* The two halves of node_step, for callers that act in between. */
+enum err node_begin_step(struct sim_world *world, struct sim_node *node,
+	const struct tick *tick, const struct replica_event *event);
+void node_dispatch(struct sim_world *world, struct sim_node *node);
+
+#endif

@@ -1,0 +1,11 @@
+/* sim/node_start.h -- starting a node from its disk. */
+#ifndef PERCH_SIM_NODE_START_H
+#define PERCH_SIM_NODE_START_H
+
+#include "world.h"
+
+void node_start(struct sim_world *world, struct sim_node *node);
+/* Restart the node with its log up to restart_height, after REPLICA_REPLAY. */
+void node_restart(struct sim_world *world, struct sim_node *node);
+
+#endif

@@ -1,0 +1,12 @@
+/* sim/random_tx.h -- random transactions of clients. */
+#ifndef PERCH_SIM_RANDOM_TX_H
+#define PERCH_SIM_RANDOM_TX_H
+
+#include "world.h"
+
+/* True if the ledger's time is ahead, and the clocks are right again. */
+bool client_must_set_time(const struct sim_world *world);
+/* Sign a random transaction of a random client. */
+struct sim_tx *client_random_tx(struct sim_world *world);
+
+#endif

@@ -1,0 +1,157 @@
+/* sim/registry.c -- finds transactions and blocks by their bytes. */
+#include "registry.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "grow.h"
+#include "world.h"
+
+/* Keep the bytes of a signed transaction until the end of the run. */
+static struct sim_tx *keep_tx(
+	struct sim_world *world, struct view bytes, uint32_t owner)
+{
+	struct sim_tx *tx = block_store_alloc(&world->store, sizeof(*tx));
+	memset(tx, 0, sizeof(*tx));
+	enum err err =
+		tx_open(&tx->view, block_store_copy(&world->store, bytes));
+	CHECK(err == ERR_OK);
+	tx->owner = owner;
+	return tx;
+}
+
+/* Return a random id that contains the transaction's index. */
+static struct id new_id(struct sim_world *world, uint32_t index)
+{
+	struct id id;
+	uint64_t low = random_next(&world->random);
+	uint64_t high = random_next(&world->random);
+	memcpy(id.bytes, &low, 8);
+	memcpy(id.bytes + 8, &high, 8);
+	memcpy(id.bytes + 8, &index, sizeof(index));
+	return id;
+}
+
+struct sim_tx *registry_sign(struct sim_world *world,
+	const struct keypair *pair, uint32_t owner, struct tx *body,
+	struct sim_tx *same_id)
+{
+	struct clients *clients = &world->clients;
+	static uint8_t bytes[TX_BYTES_MAX];
+	uint32_t index = (uint32_t)clients->tx_count;
+	body->wallet = pair->key;
+	body->id = same_id ? same_id->view.body.id : new_id(world, index);
+	size_t size =
+		tx_sign(bytes, body, pair, &world->setup->genesis->network);
+	CHECK(size > 0);
+	struct sim_tx *tx = keep_tx(world, view_of(bytes, size), owner);
+	tx->index = index;
+	tx->twin = same_id;
+	if (same_id)
+		same_id->twin = tx;
+	clients->txs = grow(clients->txs, &clients->tx_room,
+		clients->tx_count + 1, sizeof(*clients->txs));
+	clients->txs[clients->tx_count++] = tx;
+	return tx;
+}
+
+/* Return a transaction that a node signed. Register it if it is new. A node
+ * that lost its disk signs one to announce its return. */
+static struct sim_tx *tx_of_node(struct sim_world *world, struct view bytes)
+{
+	struct clients *clients = &world->clients;
+	struct sim_tx *tx = clients->node_txs;
+	while (tx && !view_equal(tx->view.bytes, bytes))
+		tx = tx->next;
+	if (tx)
+		return tx;
+	tx = keep_tx(world, bytes, OPERATORS);
+	tx->next = clients->node_txs;
+	clients->node_txs = tx;
+	return tx;
+}
+
+struct sim_tx *registry_tx(struct sim_world *world, struct view bytes)
+{
+	struct tx_view view;
+	uint32_t index;
+	if (tx_open(&view, bytes) != ERR_OK)
+		return NULL;
+	if (world_node_of(world, &view.body.wallet))
+		return tx_of_node(world, bytes);
+	memcpy(&index, view.body.id.bytes + 8, sizeof(index));
+	if (index >= world->clients.tx_count)
+		return NULL;
+	struct sim_tx *tx = world->clients.txs[index];
+	for (int i = 0; i < 2 && tx; i++, tx = tx->twin) {
+		if (view_equal(tx->view.bytes, bytes))
+			return tx;
+	}
+	return NULL;
+}
+
+void registry_drop_promises(
+	struct sim_world *world, const struct sim_node *node)
+{
+	for (size_t i = 0; i < world->clients.tx_count; i++) {
+		struct sim_tx *tx = world->clients.txs[i];
+		if (tx->promised_by == node->number)
+			tx->promised = false;
+	}
+}
+
+static bool open_body(struct sim_world *world, struct sim_block *block)
+{
+	static struct block body;
+	if (block_decode(&body, block->ref.bytes) != ERR_OK ||
+		body.txs_count != body.receipts_count)
+		return false;
+	block->tx_count = body.txs_count;
+	block->txs = block_store_alloc(
+		&world->store, body.txs_count * sizeof(*block->txs) + 1);
+	block->receipts = block_store_alloc(
+		&world->store, body.txs_count * sizeof(*block->receipts) + 1);
+	for (size_t i = 0; i < body.txs_count; i++) {
+		block->txs[i] = registry_tx(world, body.txs[i]);
+		block->receipts[i] = body.receipts[i];
+		if (!block->txs[i])
+			return false;
+	}
+	return true;
+}
+
+const struct sim_block *registry_block(
+	struct sim_world *world, const struct block_ref *ref)
+{
+	const struct hash *network = &world->setup->genesis->network;
+	unsigned long long height = ref->header.height;
+	const struct sim_block *listed =
+		block_store_find(&world->store, &ref->hash);
+
+	if (listed && view_equal(listed->ref.bytes, ref->bytes))
+		return listed;
+
+	/* A Byzantine node's block with an invalid signature can have the hash
+	 * of another one, so do not list it. */
+	if (world->lies.count > 0 && block_verify(ref, network) != ERR_OK) {
+		struct sim_block *block =
+			block_store_unlisted(&world->store, ref, network);
+		return open_body(world, block) ? block : NULL;
+	}
+
+	struct sim_block *block = block_store_put(&world->store, ref, network);
+	if (!block)
+		world_fail(world, RESULT_WRONG,
+			"two blocks at height %llu have one hash", height);
+	if (!block)
+		return NULL;
+
+	if (!open_body(world, block)) {
+		world_fail(world, RESULT_WRONG,
+			"a block at height %llu holds a transaction that "
+			"nobody made",
+			height);
+		return NULL;
+	}
+	return block;
+}

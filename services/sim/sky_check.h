@@ -1,0 +1,13 @@
+/* sim/sky_check.h -- checks of the ledger against the truth. */
+#ifndef PERCH_SIM_SKY_CHECK_H
+#define PERCH_SIM_SKY_CHECK_H
+
+#include "sky.h"
+
+/* Check the outcome of a transaction that was just executed. */
+void sky_check_receipt(
+	struct sky *sky, const struct tx *tx, const struct receipt *receipt);
+/* Check the ledger against the truth. */
+void sky_check(struct sky *sky);
+
+#endif

@@ -1,0 +1,12 @@
+/* sim/sky_port.h -- honest ports, and the authority. */
+#ifndef PERCH_SIM_SKY_PORT_H
+#define PERCH_SIM_SKY_PORT_H
+
+#include "sky.h"
+
+/* Let an honest port act. */
+void sky_control(struct sky *sky, size_t port);
+/* Let the authority act, with the votes that it needs. */
+void sky_govern(struct sky *sky);
+
+#endif

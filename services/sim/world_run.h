@@ -1,0 +1,22 @@
+/* sim/world_run.h -- beginning, stepping and ending a run. */
+#ifndef PERCH_SIM_WORLD_RUN_H
+#define PERCH_SIM_WORLD_RUN_H
+
+#include "world.h"
+
+/* Open the world once, and use it for all seeds. */
+void world_open(struct sim_world *world, struct setup *setup);
+void world_close(struct sim_world *world);
+enum sim_result world_run(struct sim_world *world,
+	const struct sim_options *options, uint64_t seed);
+/* Drop the previous run. The caller then sets up the next one. */
+void world_reset(struct sim_world *world, const struct sim_options *options,
+	uint64_t seed);
+/* Use these rules of proof of work. Blocks are easy enough to be really mined.
+ */
+void world_set_mining(
+	struct sim_world *world, time_ms interval_ms, uint32_t depth);
+/* Let an event happen that was taken from the queue. */
+void world_step(struct sim_world *world, const struct plan *plan);
+
+#endif
