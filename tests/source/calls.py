@@ -19,11 +19,6 @@ sys.path.insert(0, os.path.join(os.path.dirname(
     os.path.abspath(__file__)), "..", "support"))
 import repo  # noqa: E402
 
-# These folders still have circles.
-TANGLED = (
-
-
-)
 # The layers of shared/contract, from the bottom.
 CONTRACT = ["shared/contract" + room for room in (
     "/state", "/governance", "/policy", "/prices", "/booking", "/ops", "")]
@@ -85,8 +80,6 @@ def calls_upwards(graph):
 
 def check(build):
     for sources in targets(build).values():
-        sources = {made: source for made, source in sources.items()
-                   if not source.startswith(TANGLED)}
         graph = calls(build, sources) if len(sources) > 1 else {}
         yield from calls_upwards(graph)
         circle = find_circle(graph)
