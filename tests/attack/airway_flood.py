@@ -137,6 +137,11 @@ def unknown_clients_keep_nobody_out(_, service):
 
 
 def it_stops_with_full_queues(_, service):
+    # Unknown clients have used up their share, for minutes on a busy machine.
+    service.stop()
+    service.start()
+    floods.wait_for_end(service)
+
     with contextlib.ExitStack() as stack:
         for flood in floods.lists, floods.bad_tokens:
             next(stack.enter_context(

@@ -157,6 +157,9 @@ def an_evaluator_was_off():
         fill(c, LOG_BYTES + (LOG_BYTES >> 3))
         c.wallet("alice", "cancel", brief, *second)
         whole = backup(c, "whole")  # the node has the rest of the gap
+        until(lambda: '"cancelled"' in c.try_wallet(
+            "alice", "history", brief, *second)[1], 120,
+              "the second evaluator has the blocks that the node will delete")
         prune(c)
 
         c.script("restart", "evaluator")

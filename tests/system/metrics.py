@@ -85,6 +85,8 @@ def lose_nodes():
         another = until(lambda: web.nodes("down") == [leader] and
                         web.is_well() and web.nodes("leader"), 20,
                         "another node leads, and perch-web is healthy")
+        # A voter counts as up while another node reports a link to it.
+        until(lambda: web.samples()["perch_voters_up{}"] == 2, 20, "two are up")
         moments.append(web.samples())
         c.script("kill", *another)
         until(lambda: "quorum" in web.reasons(), 20, "too few nodes are up")
