@@ -32,11 +32,12 @@ TEST(a_full_queue_is_sent_in_order)
 	static uint8_t bytes[50000];
 	struct node *node = calloc(1, sizeof(*node));
 	struct node_chain *chain = &node->chains[0];
-	struct output output = {.block.bytes = view_of(bytes, sizeof(bytes))};
+	struct replica_effect effect = {
+		.block.bytes = view_of(bytes, sizeof(bytes))};
 	const uint64_t count = 2 * PUBLICATIONS_MAX + 1, blocks = 10;
 
 	*chain = (struct node_chain){.node = node, .number = 1};
-	output.block.header.chain = 1;
+	effect.block.header.chain = 1;
 	node->self = &fixture.pairs[SERVER];
 	node->genesis = &genesis;
 	node->publisher.socket = bind_server(BUS_PUBLISH);
@@ -50,8 +51,8 @@ TEST(a_full_queue_is_sent_in_order)
 	for (uint64_t i = 1; i <= count; i++)
 		publish_chain(
 			chain, 1, i, &(struct hash){0}, &(struct hash){0});
-	for (output.height = 1; output.height <= blocks; output.height++)
-		publish_block(node, &output);
+	for (effect.height = 1; effect.height <= blocks; effect.height++)
+		publish_block(node, &effect);
 	publish_queued(node);
 	assert_int_equal(publish_timeout(node), INT64_MAX);
 

@@ -4,6 +4,7 @@
 #include "io_fixture.h"
 
 #include "node/node.h"
+#include "replica/replica_state.h"
 
 static struct blocks answered;
 
@@ -102,7 +103,7 @@ TEST(a_lost_block_is_signed)
 	start_io();
 	assert_int_equal(io_first_height(bench.io), BLOCKS + 2);
 	assert_true(has_certificate(3));
-	bench.io->core.signed_height = 0;
+	bench.io->replica->rollback.signed_height = 0;
 	io_on_query(bench.io, &node_keys(1)->key, 3);
-	assert_int_equal(bench.io->core.signed_height, 3);
+	assert_int_equal(bench.io->replica->rollback.signed_height, 3);
 }
