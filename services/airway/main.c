@@ -142,8 +142,10 @@ static void read_key(struct keypair *out, const char *path)
 static const char *add_company(char *word)
 {
 	const char *id = strsep(&word, "=");
-	if (word == NULL || id[0] == '\0' || strlen(id) > OPERATOR_ID_MAX)
-		return "use the form OPERATOR_ID=alice.key, without spaces";
+	if (word == NULL || id[0] == '\0' || strlen(id) > OPERATOR_ID_MAX ||
+		strchr(id, ' ') != NULL)
+		return "use the form OPERATOR_ID=alice.key, with an id without "
+		       "spaces";
 	if (airway.company_count == COMPANIES_MAX)
 		return "one service has 64 companies at most; start another "
 		       "one";
@@ -225,10 +227,11 @@ static const char *add_pad_alias(char *word)
 
 /* Pass each word of a repeated setting to `add`, which returns what is wrong
  * with it. The words are split in place, and stay until the program ends. */
-static void read_words(const char *name, const char *(*add)(char *word))
+static void read_words(
+	const char *name, const char *separator, const char *(*add)(char *word))
 {
 	char *rest = (char *)(uintptr_t)options_text(&options, name), *word;
-	while ((word = strsep(&rest, " ")) != NULL) {
+	while ((word = strsep(&rest, separator)) != NULL) {
 		const char *wrong = add(word);
 		if (wrong != NULL)
 			options_refuse(&options, name, wrong);
@@ -242,12 +245,12 @@ static void read_settings(void)
 	airway.identity.has_own = options_text(&options, "key") != NULL;
 	if (airway.identity.has_own)
 		read_key(&airway.identity.own, options_text(&options, "key"));
-	read_words("company", add_company);
-	read_words("user", add_user);
-	read_words("rescind", add_rescind);
-	read_words("controller", add_controller);
-	read_words("port-id", add_pad_alias);
-	read_words("aircraft", add_alias);
+	read_words("company", "\n", add_company);
+	read_words("user", " ", add_user);
+	read_words("rescind", " ", add_rescind);
+	read_words("controller", "\n", add_controller);
+	read_words("port-id", " ", add_pad_alias);
+	read_words("aircraft", " ", add_alias);
 
 	if (options_text(&options, "owner") != NULL && airway.owner == NULL)
 		options_refuse(&options, "owner", "name an ID of --company");

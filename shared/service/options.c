@@ -78,7 +78,7 @@ static bool repeats(const struct setting *setting)
 }
 
 /* Store a copy of a setting's value. If `again`, append it to the earlier
- * values, after a space. */
+ * values, after a space, or after a newline if they are paths. */
 static void keep(struct setting *setting, const char *text, bool again)
 {
 	char *kept;
@@ -86,7 +86,8 @@ static void keep(struct setting *setting, const char *text, bool again)
 		kept = strdup(text);
 	} else {
 		char *before = (char *)(uintptr_t)setting->value;
-		if (asprintf(&kept, "%s %s", before, text) < 0)
+		char separator = strstr(setting->argument, "FILE") ? '\n' : ' ';
+		if (asprintf(&kept, "%s%c%s", before, separator, text) < 0)
 			kept = NULL;
 		free(before);
 	}

@@ -16,7 +16,8 @@ struct setting {
 	const char *name; /* option and config key: "data" means --data */
 	/* The argument's name in --help, like "DIR". NULL: a flag, whose value
 	 * is "1" when given. "NAME..." may be given more than once: `value`
-	 * then has all arguments, separated by spaces. */
+	 * then has all arguments, separated by spaces. A path may have spaces,
+	 * so those of "FILE..." are separated by newlines. */
 	const char *argument;
 	const char *doc;
 	const char *value; /* the default or NULL, until the setting is read */
