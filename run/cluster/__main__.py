@@ -7,6 +7,7 @@ that were started from this directory, each by its process id.
 Python compiles these modules at each start, because it may leave no cache in
 the checkout. So a command imports only the modules that it needs.
 """
+import os
 import signal
 import sys
 from pathlib import Path
@@ -30,11 +31,16 @@ def dispatch(options: Options) -> int:
     if options.command == "status":
         from status import status
         return status(options)
-    from change import change
-    return change(options)
+    from change import change, down
+    return down(options) if options.command == "down" else change(options)
 
 
 def main() -> int:
+    # No file of the cluster may take the place of a closed standard stream.
+    while (descriptor := os.open(os.devnull, os.O_RDWR)) <= 2:
+        os.set_inheritable(descriptor, True)
+    os.close(descriptor)
+
     signals.set_defaults()
     try:
         return dispatch(parse(sys.argv[1:]))

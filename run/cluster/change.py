@@ -5,8 +5,8 @@ import signal
 import links
 import processes
 from console import UsageError, say
-from layout import Cluster, locked
-from lookup import find_cluster, find_leader, open_cluster
+from layout import Cluster, Files, locked
+from lookup import find_directory, find_leader, open_cluster
 from options import Options, number
 
 
@@ -49,7 +49,7 @@ def new_rules(cluster: Cluster, options: Options,
 
 
 def change_processes(cluster: Cluster, command: str, names: list[str]) -> None:
-    if command == "down" or names[0] == "all":
+    if names[0] == "all":
         names = cluster.everyone()
     check_names(names, cluster.everyone())
 
@@ -59,8 +59,17 @@ def change_processes(cluster: Cluster, command: str, names: list[str]) -> None:
         processes.start(cluster, reversed(names))
 
 
+def down(options: Options) -> int:
+    """Stop all that was started. This needs only DIR/pids, so it also works for
+    a cluster that is damaged, or from another release."""
+    files = Files(find_directory(options))
+    with locked(files.dir):
+        processes.stop(files, files.started())
+    return 0
+
+
 def change(options: Options) -> int:
-    directory = find_cluster(options).dir
+    directory = find_directory(options)
     with locked(directory):
         # The cluster may have been removed while this launcher waited.
         cluster = open_cluster(directory, options)

@@ -62,7 +62,7 @@ def finish(cluster: Cluster) -> None:
     with contextlib.ExitStack() as lock:
         with contextlib.suppress(Failure):
             lock.enter_context(locked(cluster.dir, processes.STOP_S))
-        processes.stop(cluster, cluster.everyone())
+        processes.stop(cluster, cluster.started())
 
 
 def demo(options: Options) -> int:

@@ -2,13 +2,16 @@
 data, and cluster.json, which describes the cluster to scripts."""
 import hashlib
 import json
+import os
+import shutil
 import time
 
 from console import Failure
-from layout import OPERATORS, PADS, Cluster, read, write
+from layout import MARK, OPERATORS, PADS, Cluster, read, write
 from options import Options
 from programs import BIN, capture, json_object, run
 
+FOLDERS = ("keys", "conf", "data", "wallets", "logs", "pids")
 # Latitude and longitude of each port
 POSITIONS = {"haneda": ("35.5494", "139.7798"),
              "kansai": ("34.4347", "135.2440"),
@@ -120,9 +123,33 @@ def description(cluster: Cluster) -> dict:
     }
 
 
+def describe(cluster: Cluster) -> None:
+    """Write cluster.json if it is missing or damaged, or has been moved."""
+    path = cluster.dir / "cluster.json"
+    if json_object(read(path)).get("genesis") != str(cluster.genesis):
+        write(path,
+              json.dumps(description(cluster), indent=1, ensure_ascii=False))
+
+
+def make_room(cluster: Cluster) -> None:
+    """Remove the data of a cluster whose making was interrupted: its DIR/conf
+    is empty. Fail if a new cluster would overwrite anything else."""
+    found = [name for name in ("genesis.zpl", "relay")
+             if os.path.lexists(cluster.dir / name)]
+    if not found:
+        return
+    if ("relay" in found or not all(map(cluster.has_folder, FOLDERS))
+            or os.listdir(cluster.dir / "conf")):
+        raise Failure(f"a new cluster would overwrite {cluster.dir / found[0]}"
+                      f", and no {MARK} is beside it; use another --dir")
+    for data in filter(os.path.isdir, map(cluster.data, cluster.nodes)):
+        shutil.rmtree(data)
+
+
 def make_cluster(cluster: Cluster, options: Options) -> None:
-    """Write all files of a new cluster, but for the settings."""
-    for folder in ("keys", "conf", "data", "wallets", "logs", "pids"):
+    """Write the keys, the genesis and the nodes' data of a new cluster."""
+    make_room(cluster)
+    for folder in FOLDERS:
         (cluster.dir / folder).mkdir(exist_ok=True)
     (cluster.dir / "keys").chmod(0o700)
     for name in (*cluster.nodes, "evaluator", *OPERATORS, "authority", *PADS):
@@ -136,6 +163,6 @@ def make_cluster(cluster: Cluster, options: Options) -> None:
                     "--key", cluster.key(name), "--data", cluster.data(name)]):
             raise Failure(f"no directory for {name}")
 
-    write(cluster.dir / "cluster.json",
-          json.dumps(description(cluster), indent=1, ensure_ascii=False))
+    # A description of an earlier cluster in this directory must not stay.
+    (cluster.dir / "cluster.json").unlink(missing_ok=True)
     cluster.mark()

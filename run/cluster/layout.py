@@ -3,6 +3,8 @@ the cluster's directory, and their TCP ports."""
 import contextlib
 import fcntl
 import os
+import re
+import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -22,37 +24,12 @@ SERVICES = ("airway", "web", "traffic", *PILOTS, *PADS, "docks", "broker",
 MARK = "cluster.made"  # a directory without this file has no cluster
 
 
-class Cluster:
-    """A cluster's directory, and the facts that never change in it."""
+class Files:
+    """The files in a cluster's directory."""
 
-    def __init__(self, directory: Path, size: int, port_base: int,
-                 engine: str) -> None:
+    def __init__(self, directory: Path) -> None:
         self.dir = directory
-        self.engine = engine  # the first one; the ledger may have changed it
-        self.nodes = [NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}"
-                      for i in range(size)]
         self.genesis = directory / "genesis.zpl"
-
-        # Each node has three TCP ports. The relay has the port of the airway,
-        # but at other addresses.
-        self.tcp_ports = range(port_base, port_base + port_count(size))
-        self.evaluator_port, self.airway_port, self.web_port = (
-            self.tcp_ports[-3:])
-        self.relay_port = self.airway_port
-
-    def node_ports(self, name: str) -> range:
-        """Return a node's ports for requests, for publishing and for peers."""
-        first = 3 * self.nodes.index(name)
-        return self.tcp_ports[first:first + 3]
-
-    def server_port(self, folder: str) -> int:
-        """Return the port of etcd or of the broker, from its folder."""
-        path = self.dir / folder / "port"
-        try:
-            return int(path.read_text())
-        except ValueError:
-            raise Failure(f"{path} holds no TCP port; remove it, and run up "
-                          "again") from None
 
     def conf(self, name: str) -> Path:
         return self.dir / "conf" / f"{name}.conf"
@@ -75,6 +52,44 @@ class Cluster:
     def has_folder(self, name: str) -> bool:
         return (self.dir / name).is_dir()
 
+    def started(self) -> list[str]:
+        """Return the names of the processes that were started and not stopped,
+        with the services before the nodes."""
+        return sorted((path.name for path in self.dir.glob("pids/*")),
+                      key=lambda name: name not in SERVICES)
+
+
+class Cluster(Files):
+    """A cluster's directory, and the facts that never change in it."""
+
+    def __init__(self, directory: Path, size: int, port_base: int,
+                 engine: str) -> None:
+        super().__init__(directory)
+        self.engine = engine  # the first one; the ledger may have changed it
+        self.nodes = [NODE_NAMES[i] if i < len(NODE_NAMES) else f"node_{i + 1}"
+                      for i in range(size)]
+
+        # Each node has three TCP ports. The relay has the port of the airway,
+        # but at other addresses.
+        self.tcp_ports = range(port_base, port_base + port_count(size))
+        self.evaluator_port, self.airway_port, self.web_port = (
+            self.tcp_ports[-3:])
+        self.relay_port = self.airway_port
+
+    def node_ports(self, name: str) -> range:
+        """Return a node's ports for requests, for publishing and for peers."""
+        first = 3 * self.nodes.index(name)
+        return self.tcp_ports[first:first + 3]
+
+    def server_port(self, folder: str) -> int:
+        """Return the port of etcd or of the broker, from its folder."""
+        path = self.dir / folder / "port"
+        try:
+            return int(path.read_text())
+        except ValueError:
+            raise Failure(f"{path} holds no TCP port; remove it, and run up "
+                          "again") from None
+
     def everyone(self) -> list[str]:
         """Return the names of all processes, in the order in which they are
         stopped."""
@@ -83,8 +98,8 @@ class Cluster:
 
     def mark(self) -> None:
         """Record the facts for load(). This completes a new cluster."""
-        write(self.dir / MARK,
-              f"{len(self.nodes)} {self.tcp_ports[0]} {self.engine}")
+        write(self.dir / MARK, f"nodes={len(self.nodes)} "
+              f"port-base={self.tcp_ports[0]} engine={self.engine}")
 
 
 def port_count(size: int) -> int:
@@ -98,20 +113,26 @@ def load(directory: Path, options: Options) -> Cluster | None:
     path = directory / MARK
     if not os.path.isfile(path):
         return None
-    match read(path).split():
-        case [size, base, engine] if (size.isdecimal() and base.isdecimal()
-                                      and engine in ENGINES):
-            cluster = Cluster(directory, int(size), int(base), engine)
-        case _:
-            raise Failure(f"{path} is damaged, or from another release; use "
-                          "another --dir")
+    facts = re.fullmatch("nodes=([1-9]|1[0-6]) port-base=([0-9]{4,5}) "
+                         f"engine=({'|'.join(ENGINES)})", read(path).strip())
+    if not facts:
+        raise Failure(f"{path} is damaged, or from another release, whose "
+                      "ledger this one cannot read; nothing was changed. Stop "
+                      "its programs with run/cluster.sh down"
+                      f"{dir_option(directory)}, and use another --dir")
 
+    size, base, engine = facts.groups()
     if (options.nodes not in (None, int(size))
             or options.port_base not in (None, int(base))):
         raise Failure(f"{directory} holds a cluster of {size} nodes on ports "
                       f"from {base}, which are part of its network; use "
                       "another --dir, or leave --nodes and --port-base out")
-    return cluster
+    return Cluster(directory, int(size), int(base), engine)
+
+
+def dir_option(directory: str | Path) -> str:
+    """Return the end of a command for this directory, ready for a shell."""
+    return f" --dir {shlex.quote(str(directory))}"
 
 
 def read(path: Path) -> str:

@@ -10,7 +10,7 @@ import signal
 
 import processes
 from console import Failure
-from layout import Cluster, read, write, writing
+from layout import Cluster, dir_option, read, write, writing
 from signals import attempts
 
 Rule = list[str]  # the words of a line
@@ -83,7 +83,7 @@ def apply(cluster: Cluster, wanted: list[Rule]) -> None:
     cut and the last delay of each link count."""
     if not cluster.has_folder("relay"):
         raise Failure("the links of this cluster cannot be cut; run down, and "
-                      f"then up --chaos --dir {cluster.dir}")
+                      f"then up --chaos{dir_option(cluster.dir)}")
     relay = processes.find(cluster, "relay")
     if not relay:
         raise Failure("the relay, which cuts the links, does not run; start it "

@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 from console import Failure, UsageError
-from layout import MARK, Cluster, load
+from layout import MARK, Cluster, dir_option, load
 from options import Options
 from processes import STOP_S, proc
 from programs import BIN, Command, ask
@@ -32,22 +32,28 @@ def only_running_cluster() -> str:
         raise Failure("no cluster runs; start one with run/cluster.sh, or name "
                       "a stopped one with --dir DIR")
     if len(found) > 1:
-        choices = " or ".join(f"--dir {directory}" for directory in found)
-        raise UsageError(f"{len(found)} clusters run; add {choices}")
+        choices = " or".join(map(dir_option, found))
+        raise UsageError(f"{len(found)} clusters run; add{choices}")
     return found[0]
+
+
+def no_cluster(directory: Path) -> Failure:
+    return Failure(f"{directory} is no cluster's; run/cluster.sh up"
+                   + dir_option(directory))
+
+
+def find_directory(options: Options) -> Path:
+    """Return --dir, or else the directory of the only cluster that runs."""
+    directory = Path(os.path.realpath(options.dir or only_running_cluster()))
+    if not (directory / MARK).is_file():
+        raise no_cluster(directory)
+    return directory
 
 
 def open_cluster(directory: Path, options: Options) -> Cluster:
     if cluster := load(directory, options):
         return cluster
-    raise Failure(f"{directory} is no cluster's; run/cluster.sh up --dir "
-                  f"{directory}")
-
-
-def find_cluster(options: Options) -> Cluster:
-    """Return the cluster of --dir, or else the only one that runs."""
-    directory = os.path.realpath(options.dir or only_running_cluster())
-    return open_cluster(Path(directory), options)
+    raise no_cluster(directory)
 
 
 def observer(cluster: Cluster) -> Command:

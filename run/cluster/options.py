@@ -66,29 +66,15 @@ def any_text(_name: str, text: str) -> str:
     return text
 
 
-def engine(name: str, text: str) -> str:
-    if text == "ordered":
-        return "raft"
-    if text and text not in ENGINES:
-        raise UsageError(f"{name} {text}: there are {', '.join(ENGINES[:-1])} "
-                         f"and {ENGINES[-1]}")
-    return text
-
-
-def topology(name: str, text: str) -> str:
-    if text not in ("", "star", "mesh"):
-        raise UsageError(f"{name}: star or mesh")
-    return text
-
-
 FLAGS = ("--json", "--airway", "--chaos", "--web")
 READERS: dict[str, Reader] = {
     "--dir": any_text,
     "--nodes": number(1, 16),
     "--max-faulty": number(0, 5),
-    "--engine": engine,
+    "--engine": matching("|".join((*ENGINES, "ordered")),
+                         "there are raft, pow, bft, etcd and compare"),
     "--etcd": any_text,
-    "--topology": topology,
+    "--topology": matching("star|mesh", "expected star or mesh"),
     "--port-base": number(1024, 65535),
     "--traffic": number(0, 99999),
     "--seconds": number(1, 99999),
@@ -105,6 +91,18 @@ READERS: dict[str, Reader] = {
     "--neighbours": number(2, 15),
     "--seed": number(0, 99999),
 }
+RENAMED = {"--liars": "--max-faulty", "--cuttable": "--chaos"}
+
+
+def no_such_option(argument: str) -> UsageError:
+    """Return an error that names the nearest option, if one is near."""
+    from difflib import get_close_matches  # it is slow to load
+    name = argument.partition("=")[0]
+    near = get_close_matches(RENAMED.get(name, name), [*FLAGS, *READERS],
+                             n=1, cutoff=0.7)
+    value = " VALUE" if near and near[0] in READERS else ""
+    fix = f"; use {near[0]}{value}" if near else ""
+    return UsageError(f"no such option: {argument}{fix}")
 
 
 def check_words(options: Options) -> None:
@@ -152,10 +150,12 @@ def parse(arguments: list[str]) -> Options:
             if value != "":
                 setattr(options, attribute, value)
         elif argument.startswith("-"):
-            raise UsageError(f"no such option: {argument}")
+            raise no_such_option(argument)
         else:
             words.append(argument)
 
+    if options.engine == "ordered":
+        options.engine = "raft"
     options.words = words[1:]
     if words:
         options.command = words[0]

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import signals
 from console import complain
-from layout import PADS, PILOTS, Cluster, write, writing
+from layout import PADS, PILOTS, Cluster, Files, write, writing
 from programs import BIN, Command, spawn_daemon
 
 READY_S = 60  # timeout for a new cluster to accept transactions
@@ -71,7 +71,7 @@ class Process:
                 os.kill(self.pid, number)
 
 
-def find(cluster: Cluster, name: str) -> Process | None:
+def find(cluster: Files, name: str) -> Process | None:
     """Return a process if it still runs a Perch program on files of this
     cluster."""
     try:
@@ -179,7 +179,7 @@ def start(cluster: Cluster, names: Iterable[str]) -> None:
             await_port(cluster, name, cluster.server_port("etcd"))
 
 
-def stop(cluster: Cluster, names: list[str],
+def stop(cluster: Files, names: list[str],
          number: int = signal.SIGTERM) -> None:
     """Send a signal to processes, and wait until they have ended. Kill those
     that still run after STOP_S seconds."""

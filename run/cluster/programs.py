@@ -14,7 +14,7 @@ from console import Failure
 
 ROOT = Path(__file__).resolve().parents[2]
 SCRIPT = ROOT / "run/cluster.sh"
-BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin")
+BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
 
 Command = Sequence[str | Path]
 # Python ignores these signals, and its children must not.
@@ -78,9 +78,10 @@ def capture(command: Command, *redirections: tuple) -> tuple[int, str]:
 def json_object(output: str) -> dict:
     """Parse the output of --json. A program that fails may print nothing."""
     try:
-        return json.loads(output)
+        value = json.loads(output)
     except ValueError:
         return {}
+    return value if isinstance(value, dict) else {}
 
 
 def ask(command: Command) -> dict:

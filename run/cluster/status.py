@@ -5,21 +5,23 @@ import json
 import links
 import processes
 from console import show, warn
-from layout import Cluster
-from lookup import LEADERLESS_ROLES, find_cluster, observer
+from layout import Cluster, dir_option
+from lookup import LEADERLESS_ROLES, find_directory, observer, open_cluster
 from options import Options
 from programs import capture, json_object
 
 
 def roles_in(report: str, as_json: bool) -> dict[str, str]:
     """Return each node's role, or "down", from the observer's report. The rows
-    of its table begin with these two."""
+    of its table begin with these two. The table calls a node "hidden" that does
+    not answer, although other nodes still have a link to it."""
     if as_json:
         return {node["name"]: node["role"] if node["up"] else "down"
                 for node in json_object(report).get("nodes", [])}
     table = report.partition("\n\n")[0]
     rows = [line.split() for line in table.splitlines() if line[:1].strip()]
-    return {row[0]: row[1] for row in rows if len(row) > 1}
+    return {row[0]: "down" if row[1] == "hidden" else row[1]
+            for row in rows if len(row) > 1}
 
 
 def problems(cluster: Cluster, roles: dict[str, str], where: str) -> list[str]:
@@ -59,13 +61,13 @@ def with_links(cluster: Cluster, report: str, as_json: bool) -> str:
 
 
 def status(options: Options) -> int:
-    cluster = find_cluster(options)
+    cluster = open_cluster(find_directory(options), options)
     code, report = capture([*observer(cluster), "--status",
                             *(["--json"] if options.json else [])])
     roles = roles_in(report, options.json)
 
     found = problems(cluster, roles,
-                     f" --dir {options.dir}" if options.dir else "")
+                     dir_option(options.dir) if options.dir else "")
     if not found and code != 0:
         found = ["run/docs/operating/monitor.md, Troubleshooting, has the fix"]
     if not found and not {"leader", *LEADERLESS_ROLES} & {*roles.values()}:

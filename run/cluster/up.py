@@ -2,6 +2,7 @@
 its processes, and waits until it accepts transactions."""
 import contextlib
 import os
+import shlex
 import shutil
 from pathlib import Path
 
@@ -11,8 +12,8 @@ import processes
 import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
-from genesis import make_cluster
-from layout import Cluster, load, locked, port_count, writing
+from genesis import describe, make_cluster
+from layout import Cluster, dir_option, load, locked, port_count, writing
 from lookup import answering_nodes
 from options import Options
 from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
@@ -57,7 +58,7 @@ def check_can_continue(cluster: Cluster, options: Options) -> None:
                       "--engine out")
     if any(processes.find(cluster, name) for name in cluster.everyone()):
         raise Failure(f"{cluster.dir} is up already; first: run/cluster.sh "
-                      f"down --dir {cluster.dir}")
+                      f"down{dir_option(cluster.dir)}")
     tcp.check_free(cluster.tcp_ports)
 
 
@@ -67,6 +68,9 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     if not options.dir:
         raise UsageError("--dir is missing")
     directory = Path(os.path.realpath(options.dir))
+    if {'"', "\n"} & set(str(directory)):
+        raise UsageError(f"{directory}: a path in a file of settings cannot "
+                         "have a double quote or a newline; use another --dir")
 
     # Check the options first, so that a wrong one leaves no directory behind.
     cluster = load(directory, options) or plan(directory, options, locks)
@@ -84,6 +88,7 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
             check_can_continue(cluster, options)
         else:
             make_cluster(cluster, options)
+        describe(cluster)
 
         if cluster.has_folder("relay"):
             shutil.rmtree(directory / "relay")
@@ -167,10 +172,10 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
     say("  build/release/bin/perch-wallet reserve --port haneda --pad A --from "
-        f"+10m --for 5m --config {cluster.wallet('alice')}")
+        f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}")
     if cluster.conf("docks").is_file():
         say("  build/release/bin/perch-ports --device haneda-A --fault rain "
-            f"--config {cluster.conf('docks')}")
+            f"--config {shlex.quote(str(cluster.conf('docks')))}")
 
 
 def up(options: Options) -> int:
@@ -184,10 +189,10 @@ def up(options: Options) -> int:
             signals.check()
         except signals.Interrupted:
             complain("interrupted; stopping what was started")
-            processes.stop(cluster, cluster.everyone())
+            processes.stop(cluster, cluster.started())
             return 130
         except BaseException:
-            processes.stop(cluster, cluster.everyone())
+            processes.stop(cluster, cluster.started())
             raise
 
     say(f"up: {cluster.dir}/cluster.json")

@@ -5,15 +5,18 @@ It shows a live view in a terminal until Ctrl-C, and plain lines without a
 terminal. A stopped cluster can go on in its directory. No process and no
 temporary file is left behind.
 """
+import json
 import os
 import pty
 import re
 import select
+import shlex
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 sys.path.insert(0, sys.path[0] + "/../support")
 from cluster import BIN, SCRIPT, Cluster, expect, main  # noqa: E402
@@ -153,22 +156,79 @@ def spares_others():
 
 
 def paths_with_spaces():
-    """The launcher runs from any path, and writes nothing beside itself."""
+    """The launcher runs from any path, through a link, and beside another
+    Python. It writes nothing beside itself."""
     with Cluster(nodes=1) as c:
         c.script("down")
         copy = os.path.join(c.base, "Ann's checkout", "run")
         shutil.copytree(SCRIPT.removesuffix(".sh"), copy + "/cluster",
                         ignore=shutil.ignore_patterns("__pycache__"))
-        script = shutil.copy(SCRIPT, copy)
+        script = os.path.join(c.base, "link")
+        os.symlink(shutil.copy(SCRIPT, copy), script)
         before = list(os.walk(copy))
 
         c.dir = os.path.join(c.base, "Ann's cluster")
         code, out, err = run(script, "up", *c.options, "--dir", c.dir,
-                             env={**os.environ, "PERCH_BIN": BIN})
+                             "--airway", env={**os.environ, "PERCH_BIN": BIN,
+                                              "PYTHONHOME": c.base})
         expect(code == 0, out + err)
+        expect(shlex.split(out.splitlines()[-1])[-1] == c.wallet_conf("alice"),
+               out)
         code, out, err = run(os.path.join(c.dir, "control"), "down")
         expect(code == 0 and not processes(c.dir), out + err)
         expect(list(os.walk(copy)) == before, list(os.walk(copy)))
+
+
+def damaged_directory():
+    """`up` repairs what it can write again, and changes nothing in a directory
+    that it cannot read. `down` works all the same."""
+    with Cluster(nodes=1) as c:
+        directory = Path(c.dir)
+        mark = directory / "cluster.made"
+
+        def refused(words):
+            def files():
+                return {path: path.read_bytes() for path in directory.rglob("*")
+                        if path.is_file()}
+            before = files()
+            code, _, err = run(SCRIPT, "up", "--dir", c.dir)
+            expect(code == 1 and words in err and "another --dir" in err, err)
+            expect(files() == before, "up has changed files")
+
+        c.script("down")
+        (directory / "cluster.json").write_text("[]")
+        without_output = ("sh", "-c", '"$@" >&-', "sh", SCRIPT)
+        code, _, _ = run(*without_output, "up", "--dir", c.dir)
+        expect(code == 0 and not (directory / "lock").read_text(), code)
+        expect(json.loads((directory / "cluster.json").read_text()) == c.json,
+               "cluster.json is still damaged")
+
+        mark.write_text("1 21000 bft\n")  # as release 0.19 writes it
+        c.script("down")
+        expect(not processes(c.dir), processes(c.dir))
+        refused("another release")
+        mark.unlink()
+        refused("would overwrite")
+
+        # Ctrl-C has come after the nodes' data were made, before the mark.
+        for conf in directory.glob("conf/*"):
+            conf.unlink()
+        shutil.rmtree(directory / "data/evaluator")
+        c.script("up", *c.options)
+
+
+def frozen_node():
+    """Both forms of status report a node that runs, but does not answer."""
+    with Cluster(nodes=3) as c:
+        leader = c.wait_leader()
+        name = next(name for name in NAMES if name != leader)
+        os.kill(c.pid(name), signal.SIGSTOP)
+        try:
+            for form in ([], ["--json"]):
+                code, out, err = run(SCRIPT, "status", *form, "--dir", c.dir)
+                expect(code == 1 and "no answer: " + name in err, out + err)
+        finally:
+            os.kill(c.pid(name), signal.SIGCONT)
 
 
 class Lesson:
@@ -232,4 +292,5 @@ def lesson():
 
 if __name__ == "__main__":
     main(in_a_terminal, without_a_terminal, stops_on_sigterm, goes_on,
-         spares_others, paths_with_spaces, lesson)
+         spares_others, paths_with_spaces, damaged_directory, frozen_node,
+         lesson)

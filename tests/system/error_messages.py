@@ -465,6 +465,10 @@ def launcher():
                 (["--topology"], ["up", "--topology", "ring"]),
                 (["no such option"], ["up", "--colour", "red"]),
                 (["no such option: --colour"], ["--colour"]),
+                (["use --nodes VALUE"], ["up", "--nodes=3"]),
+                (["use --max-faulty"], ["up", "--liars", "1"]),
+                (["use --chaos"], ["up", "--cuttable"]),
+                (["double quote"], ["up", "--dir", c.base + '/a"b']),
                 (["needs a name"], ["kill", "--dir", c.dir]),
                 (["nobody", "the_blue_sky"],
                  ["kill", "nobody", "--dir", c.dir])):
