@@ -27,6 +27,8 @@ def set_defaults() -> None:
     for number in (*STOPPING, signal.SIGCHLD):
         signal.signal(number, signal.SIG_DFL)
     signal.signal(signal.SIGQUIT, signal.SIG_IGN)
+    # run/cluster.sh has held Ctrl-C back until now.
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGINT})
 
 
 def hold() -> None:

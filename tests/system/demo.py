@@ -16,6 +16,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 sys.path.insert(0, sys.path[0] + "/../support")
@@ -122,6 +123,17 @@ def stops_on_sigterm():
             demo.wait_for(pattern)
             demo.process.terminate()
             expect(demo.wait_end() == 143, demo.process.returncode)
+
+
+def early_ctrl_c():
+    """Ctrl-C prints no traceback while Python starts and loads the modules."""
+    for milliseconds in range(5, 100, 10):
+        with subprocess.Popen([SCRIPT, "--help"], stdout=subprocess.DEVNULL,
+                              stderr=subprocess.PIPE, text=True) as process:
+            time.sleep(milliseconds / 1000)
+            process.send_signal(signal.SIGINT)
+            err = process.stderr.read()
+        expect(not err, err)
 
 
 def goes_on():
@@ -291,6 +303,6 @@ def lesson():
 
 
 if __name__ == "__main__":
-    main(in_a_terminal, without_a_terminal, stops_on_sigterm, goes_on,
-         spares_others, paths_with_spaces, damaged_directory, frozen_node,
-         lesson)
+    main(in_a_terminal, without_a_terminal, stops_on_sigterm, early_ctrl_c,
+         goes_on, spares_others, paths_with_spaces, damaged_directory,
+         frozen_node, lesson)
