@@ -17,7 +17,7 @@ enum {
 	/* Maximum of submissions that wait for the disk. Each takes a place in
 	 * the queue of the index's thread, which also needs room for blocks. */
 	DISK_WAITERS_MAX = WORKER_JOBS_MAX / 2,
-	READS_MAX = 1024, /* maximum of queries waiting for a majority */
+	READ_QUERIES_MAX = 1024, /* maximum of queries waiting for a majority */
 	CERTIFICATES_MAX = REPLICA_CERTIFICATES_MAX, /* ... for signatures */
 	REQUESTS_ROUND = 256,  /* maximum of requests served in one round */
 	RECENT_MAX = 16,       /* maximum of block hashes in a status */
@@ -119,7 +119,7 @@ struct node {
 	struct parties parties;
 	struct publisher publisher;
 	uint64_t read_next;
-	struct waiting_query read_queries[READS_MAX];
+	struct waiting_query read_queries[READ_QUERIES_MAX];
 	struct waiting_query certificates[CERTIFICATES_MAX];
 	time_ms started_at;
 	bool halted;

@@ -57,8 +57,8 @@ void answer_head(struct node_chain *chain, const struct origin *origin)
 
 enum err wait_for_majority(struct node_chain *chain, const struct query *query)
 {
-	if (waiting_add(chain->node->read_queries, READS_MAX, chain, query) ==
-		NULL)
+	if (waiting_add(chain->node->read_queries, READ_QUERIES_MAX, chain,
+		    query) == NULL)
 		return ERR_BUSY;
 	chain->reads_unasked++;
 	return ERR_OK;
@@ -76,7 +76,7 @@ void ask_majority(struct node_chain *chain)
 	chain->reads_unasked = 0;
 	chain->read_task = node->read_next++;
 	chain->read_until = now + QUESTION_MS;
-	for (size_t i = 0; i < READS_MAX; i++) {
+	for (size_t i = 0; i < READ_QUERIES_MAX; i++) {
 		struct waiting_query *entry = &node->read_queries[i];
 		if (entry->chain == chain && entry->task == 0)
 			entry->task = chain->read_task;
@@ -90,7 +90,7 @@ void finish_read(struct node_chain *chain, uint64_t task, bool ok)
 {
 	struct node *node = chain->node;
 
-	for (size_t i = 0; i < READS_MAX; i++) {
+	for (size_t i = 0; i < READ_QUERIES_MAX; i++) {
 		struct waiting_query *entry = &node->read_queries[i];
 		const struct query *query = &entry->query;
 		if (entry->chain != chain || (ok && entry->task != task))
