@@ -38,7 +38,8 @@ def bundle(name):
     escapes the tags that would end it early."""
     return subprocess.run(
         ["esbuild", name, "--bundle", "--minify", "--charset=utf8",
-         "--log-level=warning"], cwd=PAGE, check=True, stdout=subprocess.PIPE,
+         "--log-level=warning", "--log-override:duplicate-object-key=error"],
+        cwd=PAGE, check=True, stdout=subprocess.PIPE,
         env={**os.environ, "NODE_PATH": "/usr/share/nodejs"}).stdout.decode()
 
 

@@ -64,7 +64,7 @@ function expression(view, op, refusals) {
 }
 
 const noticeText = ({notice}) =>
-  notice ? say("ahead", number(notice / 60000)) : say("until_start");
+  notice ? say("minutes_ahead", number(notice / 60000)) : say("until_start");
 
 // Return the facts of a quote, or of the terms of a reservation.
 const termRows = (title, terms) => !terms ? [] : [[title, money(terms)],

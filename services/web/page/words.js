@@ -165,7 +165,7 @@ const WORDS = {
   quote: ["Quote", "見積もり"],
   hourly: ["An hour of overstay", "超過駐機(1時間)"],
   notice: ["Free to give back", "無料で返却できる期限"],
-  ahead: ["{0} minutes ahead", "{0} 分前まで"],
+  minutes_ahead: ["{0} minutes ahead", "{0} 分前まで"],
   until_start: ["until the start", "開始まで"],
   prices: ["Prices", "料金"],
   no_policy: ["This port has no rules and no prices.",
