@@ -88,7 +88,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
         "perch": {"name": "demo",
                   "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
                   "observers": "anyone",
-                  "max-faulty": options.max_faulty},
+                  "max-faulty": options.max_faulty or 0},
         "chains": chains(cluster),
         **(mining if "pow" in chains(cluster).values() else {}),
         "authority": {"authority": key("authority")},

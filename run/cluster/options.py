@@ -16,7 +16,7 @@ class Options:
 
     dir: str = ""
     nodes: int | None = None
-    max_faulty: int = 0
+    max_faulty: int | None = None
     engine: str | None = None
     etcd: str = ""
     topology: str = "star"

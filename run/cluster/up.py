@@ -13,7 +13,7 @@ import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, make_cluster
-from layout import Cluster, dir_option, load, locked, port_count, writing
+from layout import Cluster, dir_option, load, locked, port_count, read, writing
 from lookup import answering_nodes
 from options import Options
 from programs import BIN, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
@@ -45,7 +45,7 @@ def plan(directory: Path, options: Options,
 
     cluster = Cluster(directory, size, port_base, options.engine or "raft")
     tcp.check_free(cluster.tcp_ports)
-    if size <= 3 * options.max_faulty:
+    if options.max_faulty and size <= 3 * options.max_faulty:
         raise UsageError(f"--max-faulty {options.max_faulty} needs --nodes "
                          f"{3 * options.max_faulty + 1}")
     return cluster
@@ -56,6 +56,11 @@ def check_can_continue(cluster: Cluster, options: Options) -> None:
         raise Failure(f"{cluster.dir} holds a cluster that was made with "
                       f"--engine {cluster.engine}; use another --dir, or leave "
                       "--engine out")
+    if (options.max_faulty is not None and
+            f"max-faulty = {options.max_faulty}\n" not in read(cluster.genesis)):
+        raise Failure(f"{cluster.dir} holds a cluster that was made with "
+                      "another --max-faulty; use another --dir, or leave "
+                      "--max-faulty out")
     if any(processes.find(cluster, name) for name in cluster.everyone()):
         raise Failure(f"{cluster.dir} is up already; first: run/cluster.sh "
                       f"down{dir_option(cluster.dir)}")
@@ -86,6 +91,8 @@ def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
         if existing := load(directory, options):
             cluster = existing
             check_can_continue(cluster, options)
+            say(f"continue: the ledger in {directory}; for an empty one, use "
+                "another --dir")
         else:
             make_cluster(cluster, options)
         describe(cluster)

@@ -143,7 +143,8 @@ def goes_on():
                         "--from", "+5h")
         c.script("down")
         expect(not processes(c.dir), processes(c.dir))
-        c.script("up")
+        expect("continue: the ledger in" in c.script("up"),
+               "up says that the ledger is not new")
         state = c.wallet("alice", "status", made["id"])
         expect(state["height"] == made["height"], state)
         c.wait_agreement()

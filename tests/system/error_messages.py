@@ -488,6 +488,8 @@ def launcher():
         c.script("down")
         check(1, ["holds a cluster of 3 nodes"],
               [SCRIPT, "up", "--nodes", "4", "--dir", c.dir])
+        check(1, ["another --max-faulty"],
+              [SCRIPT, "up", "--max-faulty", "1", "--dir", c.dir])
         check(0, [], [SCRIPT, "up", "--dir", c.dir,
                       "--engine", "ordered"])  # an alias of raft
         c.script("down")
