@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""tests/system/readme.py -- runs the sessions of the README, and compares what
-they print.
+"""tests/system/readme.py -- runs the sessions of the README and of
+run/docs/start.md, and compares what they print.
 
 A line that begins with `$` is a command, and the lines below it are its output.
 `...` stands for more lines. Times, hashes, heights and the leader's name may
@@ -22,6 +22,8 @@ from cluster import run, until  # noqa: E402
 
 FOLDER = "/tmp/perch"
 EXPORT = "export PATH=$PWD/build/release/bin:$PATH"
+FAILS = "slot_taken|voter is missing"  # such a command exits with 1
+RESERVATION = r"reservation ([0-9a-f]{32})"
 VARIES = ((r"(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\dZ", "TIME"),
           (r"\b[0-9a-f]{16,}\b", "HASH"),
           (r"(height|高さ) ?\d+", r"\1 N"),
@@ -53,7 +55,8 @@ def matches(shown, printed):
 
 
 def execute(command, shown, language):
-    """Run a command as a shell in a terminal would, and check its output."""
+    """Run a command as a shell in a terminal would. Check its output, and
+    return it."""
     env = {**os.environ, "PATH": BIN + ":" + os.environ["PATH"],
            "LANG": language, "LC_ALL": "", "LC_MESSAGES": "", "TZ": "UTC",
            "PYTHONDONTWRITEBYTECODE": "1"}
@@ -75,28 +78,37 @@ def execute(command, shown, language):
             finally:
                 if child.poll() is None:
                     os.killpg(child.pid, signal.SIGINT)
-            return
+            return printed()
 
         code = child.wait(60 * PATIENCE)
         expect(matches(shown, printed()), "%s prints\n%s" % (command, printed()))
-        expect(code == int("slot_taken" in shown), "%s ends with %d" % (
+        expect(code == bool(re.search(FAILS, shown)), "%s ends with %d" % (
             command, code))
+        return printed()
 
 
-def follow(path, language):
+def follow(path, language, program_count, skipped=()):
     base = tempfile.mkdtemp(prefix="perch-test-")
     folder = os.path.join(base, "perch")
     first_port, reserved = reserve_ports()
     text = read(path).replace(FOLDER, folder)
-    expect(len(commands(text)) > 5 and len(programs(text)) == 2,
+    expect(len(commands(text)) > 5 and len(programs(text)) == program_count,
            path + " has lost its sessions")
 
+    ids = {}  # the real id of each reservation that the text shows
     try:
         for command, shown in commands(text):
-            if command == EXPORT:  # execute() has the programs of this build
+            # execute() has the programs of this build, and needs no export.
+            if command.startswith((EXPORT, *skipped)):
                 continue
+            command = " ".join(ids.get(w, w) for w in command.split(" "))
+            if command.startswith("run/cluster.sh") and "--dir" not in command:
+                command += " --dir " + folder  # other tests run clusters, too
+
             if not command.startswith("run/cluster.sh up"):
-                execute(command, shown, language)
+                printed = execute(command, shown, language)
+                ids.update(zip(re.findall(RESERVATION, shown),
+                               re.findall(RESERVATION, printed)))
                 continue
             execute(command + " --port-base %d" % first_port, shown, language)
             for name, code in programs(text):
@@ -110,11 +122,17 @@ def follow(path, language):
 
 
 def the_readme_is_true():
-    follow("README.md", "C.UTF-8")
+    follow("README.md", "C.UTF-8", 2)
 
 
 def the_japanese_readme_is_true():
-    follow("run/docs/README.ja.md", "ja_JP.UTF-8")
+    follow("run/docs/README.ja.md", "ja_JP.UTF-8", 2)
+
+
+def the_first_page_is_true():
+    """A flight takes more than a minute, so it is left out."""
+    follow("run/docs/start.md", "C.UTF-8", 0,
+           skipped=("perch-wallet fly", "perch-wallet verify"))
 
 
 def both_show_the_same():
@@ -128,4 +146,5 @@ def both_show_the_same():
 
 
 if __name__ == "__main__":
-    main(the_readme_is_true, the_japanese_readme_is_true, both_show_the_same)
+    main(the_readme_is_true, the_japanese_readme_is_true, both_show_the_same,
+         the_first_page_is_true)
