@@ -125,7 +125,7 @@ def write_settings(cluster: Cluster, options: Options) -> None:
     write_views(cluster, options)
 
     for name in (*OPERATORS, "authority", *PADS):
-        write(cluster.wallet(name), *wallet(cluster, name))
+        write(cluster.wallet(name), *wallet(cluster, name), "chain = main")
     if options.traffic:
         write(cluster.conf("traffic"), *wallet(cluster, "alice"),
               f"rate = {options.traffic}", f'other = "{cluster.key("bob")}"')
