@@ -4,7 +4,7 @@
 # Engines, programs, operations and tests are found by the names of their files
 # and folders, so a new one needs no line here.
 cmake_minimum_required(VERSION 3.25)
-project(perch VERSION 0.19.0 LANGUAGES C)
+project(perch VERSION 0.20.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_EXTENSIONS ON)

@@ -134,7 +134,7 @@ export class Client extends Identity {
 			link = this.connect(Dealer, server.request, unhex(server.key));
 			this.links.set(server.key, link);
 			this.read(link).catch(() => {}); // it ends when the link is closed
-			await this.exchange(server, "hello", { wire_version: 3,
+			await this.exchange(server, "hello", { wire_version: 4,
 				release: "perch.mjs", features: [],
 				network: this.network, key: this.key });
 			this.helloMs = ANSWER_MS;

@@ -158,7 +158,7 @@ class Client(Identity):
             self.links[key] = self.connect(self.context.socket(
                 zmq.DEALER), server["request"], bytes.fromhex(key))
             self.exchange(server, "hello", {
-                "wire_version": 3, "release": "perch.py", "features": [],
+                "wire_version": 4, "release": "perch.py", "features": [],
                 "network": self.network, "key": self.key})
             self.hello_s = ANSWER_S
         link, request, answered = self.links[key], os.urandom(8), None

@@ -24,7 +24,7 @@ import catalog  # noqa: E402
 
 GEN = os.path.join(ROOT, "schemas", "gen.py")
 PUBLIC = os.path.join(ROOT, "schemas", "public.py")
-WIRE_VERSION = os.path.join(ROOT, "schemas", "protocol.md")
+PROTOCOL = os.path.join(ROOT, "schemas", "protocol.md")
 MESSAGES = os.path.join(ROOT, "schemas", "messages.json")
 VECTORS = os.path.join(ROOT, "schemas", "vectors.txt")
 JAPANESE = os.path.join(ROOT, "shared", "po", "ja.po")
@@ -208,7 +208,7 @@ def reference():
 
 def protocol():
     """Return the text of protocol.md, with its generated parts renewed."""
-    with open(WIRE_VERSION, encoding="utf-8") as file:
+    with open(PROTOCOL, encoding="utf-8") as file:
         text = file.read()
     numbers = " · ".join("%d %s" % row for row in enumerate(states()))
     for name, part in ("example", example()), ("states", numbers):
