@@ -144,6 +144,43 @@ static bool read_clicks(
 
 /* ---- settings ---- */
 
+/* The names of a link. Only the page reads the last three. */
+static const char *const names[] = {"engine", "vs", "seed", "nodes",
+	"max_faulty", "at", "do", "story", "turns", "guess", NULL};
+
+static bool is_name(struct view text)
+{
+	size_t i = 0;
+	while (names[i] != NULL && !is(text, names[i]))
+		i++;
+	return names[i] != NULL;
+}
+
+/* Refuse an unknown name: without its value, the run would be another one than
+ * the link's author has seen. */
+static bool check_names(char error[LAB_ERROR_MAX], struct view text)
+{
+	while (text.size > 0) {
+		struct view value = take(&text, '&'), name = take(&value, '=');
+		if (value.size == 0 || is_name(name))
+			continue;
+
+		/* The error may go to a terminal, so it is printable ASCII. */
+		char shown[33] = "";
+		for (size_t i = 0; i < name.size && i + 1 < sizeof(shown);
+			i++) {
+			uint8_t byte = name.data[i];
+			shown[i] = byte < ' ' || byte > '~' ? '?' : (char)byte;
+		}
+		snprintf(error, LAB_ERROR_MAX,
+			"The link has the unknown name \"%s\". Use engine, vs, "
+			"seed, nodes, max_faulty, at or do.",
+			shown);
+		return false;
+	}
+	return true;
+}
+
 /* Leave `*out` as it is if the link lacks the name. */
 static bool read_setting(int64_t *out, char error[LAB_ERROR_MAX],
 	struct view text, const char *name, int64_t min, int64_t max)
@@ -190,7 +227,8 @@ bool lab_link_read(
 	out->at_us = 0;
 	out->click_count = 0;
 
-	if (!read_engine(&out->engine, error, text, "engine") ||
+	if (!check_names(error, text) ||
+		!read_engine(&out->engine, error, text, "engine") ||
 		!read_engine(&out->second_engine, error, text, "vs") ||
 		!read_setting(&seed, error, text, "seed", 0, UINT32_MAX) ||
 		!read_setting(&nodes, error, text, "nodes", 2, LAB_NODES_MAX) ||

@@ -204,7 +204,7 @@ def bad_links(lab):
     _, out, _ = run(os.path.join(BIN, "perch-sim"), "--replay", twice)
     expect(lab.moment()[1] in out, "the page reads a link as perch-sim does")
     for link in "engine=<img src=x>", "at=soon", "do=1.explode", "vs=none", \
-            "at=9e6":
+            "at=9e6", "nodes=4&faulty=1", "max-faulty=1", "__proto__=1":
         lab.load(link)
         lab.sees("#failure-title", "does not describe a run")
         expect(lab.read("#failure-why") != [""] and not lab.read("img"), link)

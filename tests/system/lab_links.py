@@ -31,6 +31,8 @@ def wrong_links_are_explained():
             ("lab.html", "no link"), ("engine=paxos", "this build lacks"),
             ("nodes=8", '"nodes". Use a number from 2 to 7'),
             ("nodes=3&max_faulty=1", '"max_faulty". Use a number from 0 to 0'),
+            ("nodes=4&max-faulty=1", 'unknown name "max-faulty". Use engine'),
+            ("\x1b[2J=1", 'unknown name "?[2J"'),
             ("at=600000001", '"at"'), ("seed=1e3", '"seed"'),
             ("do=5.heal,4.heal", "Click 2 of the link has a wrong time"),
             ("do=5.melt", "unknown command"), ("do=5.kill.F", "unknown node"),

@@ -1,7 +1,7 @@
 // A run, and its link: the text after the # of the page's address.
 //
-// The simulator reads engine, seed, nodes, max_faulty, at and do, and refuses
-// bad values. The other names belong to the page.
+// The simulator refuses unknown names and bad values. It leaves story, turns
+// and guess to the page.
 
 export const SECOND = 1e6; // all moments are in simulated microseconds
 export const END = 600 * SECOND;
@@ -19,7 +19,8 @@ export const newRun = (values) => ({
 });
 
 // Split a link as ../link.c does: the first # and the first value of a name
-// count, and nothing is decoded. The simulator refuses a moment that is NaN.
+// count, and nothing is decoded. The run keeps an unknown name, and a bad
+// moment as NaN, so that the simulator refuses them.
 export function parseLink(text) {
   const run = newRun();
   const pairs = text.slice(text.indexOf("#") + 1).split("&");
@@ -29,13 +30,16 @@ export function parseLink(text) {
     if (value)
       run[name] = Array.isArray(usual) ? value.split(",") : value;
   }
-  return {...run, at: /^\d+$/.test(run.at) ? Number(run.at) : NaN,
+
+  const given = pairs.map((pair) => /^([^=]*)=(.+)/s.exec(pair)?.slice(1));
+  const unknown = given.filter((pair) => pair && !Object.hasOwn(run, pair[0]));
+  return {...Object.fromEntries(unknown), ...run,
+    at: /^\d+$/.test(run.at) ? Number(run.at) : NaN,
     turns: run.turns.map(Number)};
 }
 
-// True if a text has one of the names of a link.
-export const isLink = (text) => Object.keys(newRun()).some(
-  (name) => new RegExp(`(^|[#&])${name}=`).test(text));
+// True if a text has a name with a value, as a link has.
+export const isLink = (text) => /(^|[#&])[\w-]+=/.test(text);
 
 // The moment comes last: a chat program may drop a link's final punctuation,
 // but not a digit.
