@@ -53,9 +53,18 @@ static enum err restore(struct evaluator *evaluator, char *why)
 	}
 
 	evaluator->saved_height = chain_tip(evaluator->replay.chain).height;
-	if (evaluator->saved_height > 0)
-		log_info("state", "goes on from height %llu",
-			(unsigned long long)evaluator->saved_height);
+	if (evaluator->saved_height == 0)
+		return ERR_OK;
+
+	if (evaluator->replay.head.header.chain != evaluator->chain_number) {
+		snprintf(why, WHY_MAX,
+			"the data directory has the state of another chain; "
+			"correct the setting chain, or use another directory");
+		return ERR_CHAIN;
+	}
+
+	log_info("state", "goes on from height %llu",
+		(unsigned long long)evaluator->saved_height);
 	return ERR_OK;
 }
 

@@ -9,7 +9,7 @@ import os
 import sys
 
 sys.path.insert(0, sys.path[0] + "/../support")
-from cluster import Cluster, expect, main, until  # noqa: E402
+from cluster import BIN, Cluster, expect, main, run, until  # noqa: E402
 
 COUNT = 12
 QUICK = {"engine": "compare", "interval": "500ms", "bits": "1f010000"}
@@ -54,6 +54,19 @@ def both_chains():
             expect(row["chain"] == chain, row)
             expect(row["height"] == seen[some], row)
         comes_back(c, made)
+        an_evaluator_keeps_its_chain(c)
+
+
+def an_evaluator_keeps_its_chain(c):
+    """The state of one chain must not be served as that of the other."""
+    c.script("stop", "evaluator")
+    code, _, err = run(os.path.join(BIN, "perch-evaluator"), "--config",
+                       os.path.join(c.dir, "conf", "evaluator.conf"),
+                       "--chain", "side")
+    expect(code == 1 and "state of another chain" in err, (code, err))
+    c.script("restart", "evaluator")
+    until(lambda: "goes on from height" in c.log("evaluator"), 30,
+          "its state is kept")
 
 
 def comes_back(c, made):
