@@ -121,10 +121,16 @@ def cluster(*words):
     subprocess.run([os.path.join(ROOT, "run", "cluster.sh"), *words], check=True)
 
 
+def has_long_fork(driver):
+    fork = re.search(r"Fork from block (\d+) to (\d+)", driver.page_source)
+    return fork and int(fork[2]) - int(fork[1]) >= 6
+
+
 def photograph(address, base):
     """Save the page as soon as both sides of a fork have some blocks."""
     from selenium import webdriver
     from selenium.webdriver.chrome.service import Service
+    from selenium.webdriver.support.wait import WebDriverWait
     options = webdriver.ChromeOptions()
     options.binary_location = "/usr/bin/chromium"
     for argument in ("--headless=new", "--no-sandbox", "--hide-scrollbars"):
@@ -136,9 +142,10 @@ def photograph(address, base):
             "width": 1280, "height": 860, "deviceScaleFactor": 1,
             "mobile": False})
         driver.get(address)
-        time.sleep(35)  # wait for some blocks
+        time.sleep(35)  # wait for some blocks and reservations
         cluster("cut", "the_leader_node", "the_blue_sky", "all", "--dir", base)
-        time.sleep(20)
+        WebDriverWait(driver, 300).until(has_long_fork)
+        time.sleep(1)  # until the newest block has moved into the picture
         driver.save_screenshot(os.path.join(ROOT, ".github", "page.png"))
     finally:
         driver.quit()
