@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "blocks.h"
+#include "config/engine_names.h"
 #include "monitor/engine.h"
 #include "monitor/fork.h"
 #include "monitor/monitor.h"
-#include "config/engine_names.h"
 
 enum {
 	MARK_COLUMNS = 2,   /* width of "1 " */

@@ -7,12 +7,12 @@
 
 #include "client/host.h"
 #include "clock/clock.h"
+#include "config/engine_names.h"
 #include "monitor/ahead.h"
 #include "monitor/describe.h"
 #include "monitor/engine.h"
 #include "monitor/model_update.h"
 #include "monitor/replay_cache.h"
-#include "config/engine_names.h"
 
 enum {
 	REPORT_BYTES = 256 << 10,

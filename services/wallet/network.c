@@ -123,11 +123,18 @@ void wallet_select_chain(
 {
 	char why[PERCH_WHY_MAX];
 
-	if (perch_chain_select(network, wallet_text(wallet, "chain"), why) !=
+	if (perch_chain_select(network, wallet_text(wallet, "chain"), why) ==
 		PERCH_OK)
-		wallet_refuse(wallet, "--chain",
-			"the genesis has no such chain; leave this setting "
-			"out");
+		return;
+
+	bool has_two = network->chain_count > 1;
+	snprintf(why, sizeof(why),
+		wallet_localize(wallet,
+			"the genesis has no such chain; use %s%s%s, or leave "
+			"this setting out"),
+		network->chains[0].name, has_two ? " / " : "",
+		has_two ? network->chains[1].name : "");
+	wallet_refuse(wallet, "--chain", why);
 }
 
 void wallet_open(struct wallet *wallet, unsigned needs)

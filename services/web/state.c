@@ -9,13 +9,13 @@
 
 #include "client/convert.h"
 #include "clock/clock.h"
+#include "config/engine_names.h"
 #include "contract/policy/opening_hours.h"
 #include "contract/refusal.h"
 #include "monitor/ahead.h"
 #include "monitor/replay_cache.h"
 #include "po/po.h"
 #include "service/nearest.h"
-#include "config/engine_names.h"
 #include "http.h"
 
 enum { RESERVATIONS_MAX = 1000 };

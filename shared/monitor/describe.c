@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "client/convert.h"
+#include "config/engine_names.h"
 #include "contract/contract.h"
 #include "monitor/engine.h"
-#include "config/engine_names.h"
 
 void describe_text(struct json *json, const char *name, const char *text)
 {

@@ -1,4 +1,4 @@
-/* monitor/model.h -- the data of an monitor: what the nodes report, and
+/* monitor/model.h -- the data of a monitor: what the nodes report, and
  * verified blocks.
  *
  * monitor.c fills the model from events. The model uses no clock and no

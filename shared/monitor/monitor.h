@@ -1,7 +1,7 @@
 /* monitor/monitor.h -- all nodes of a network and its ledger, for programs
  * that show them to people.
  *
- * An monitor follows the reports of every node and verifies every final block.
+ * A monitor follows the reports of every node and verifies every final block.
  * It can also execute the blocks, which gives the timetables. Any two reports
  * about a final height must be equal: otherwise the model gets an alarm.
  *
@@ -68,7 +68,7 @@ void monitor_close(struct monitor *monitor);
 MUST_CHECK enum err monitor_execute(
 	struct monitor *monitor, struct replay *replay);
 /* Subscribe to the nodes' messages, and follow the final blocks from this
- * height on; 0: from the newest one. An monitor that executes blocks begins
+ * height on; 0: from the newest one. A monitor that executes blocks begins
  * with a recent state then, or else with the first block of the ledger. */
 void monitor_follow(struct monitor *monitor, uint64_t from);
 

@@ -162,7 +162,7 @@ static const char file_settings[] =
 	" "
 	"again aircraft api-key chain clearance "
 	"company control controller data dialect discover disk-limit dji "
-	"dns driver election emergency engine etcd etcd-ca etcd-cert "
+	"dns driver election emergency etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator for from genesis "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "

@@ -225,7 +225,7 @@ def wallets():
         check(2, ["Usage"], [WALLET])
         check(2, ["dive", "no such command"], [WALLET, "dive"])
         check(2, ["--nonsense", "which command"], [WALLET, "--nonsense"])
-        check(2, ["dive", "動詞"], [WALLET, "dive"], {"LC_ALL": "ja_JP.UTF-8"})
+        check(2, ["dive", "コマンド"], [WALLET, "dive"], {"LC_ALL": "ja_JP.UTF-8"})
         check(0, ["nothing has happened yet"], [WALLET, "history", *alice])
         no_such_thing(c, alice)
         check(2, ["--portt"], [WALLET, "reserve", *alice, "--portt", "x"])
@@ -236,7 +236,7 @@ def wallets():
         check(2, ["--evaluator", "tcp://host:port"], reserve + [
             "--evaluator", "%064d@127.0.0.1:1" % 1])
         check(1, ["unknown_reservation"], [WALLET, "cancel", *alice, NOBODY])
-        check(2, ["no such chain", "leave"], reserve + ["--chain", "raft"])
+        check(2, ["no such chain; use main,"], reserve + ["--chain", "raft"])
         for command in ([os.path.join(BIN, "perch-observer"), *alice],
                         [os.path.join(BIN, "perch-web"), "--genesis",
                          c.json["genesis"]],

@@ -1,5 +1,5 @@
 /* node/io/io_state.h -- the state of an I/O loop. The other files of the node
- * read it, but only I/O loop*.c change it. */
+ * read it, but only those in this folder change it. */
 #ifndef PERCH_NODE_IO_IO_STATE_H
 #define PERCH_NODE_IO_IO_STATE_H
 

@@ -104,7 +104,7 @@ static void receive_signature(struct io *io, struct peer *peer,
 	};
 	enum err err = io_step(io, &event);
 	if (err != ERR_OK)
-		log_warn("finality", "refused one of %s: %s", peer->name,
+		log_warn("finality", "refused a vote of %s: %s", peer->name,
 			err_text(err));
 }
 

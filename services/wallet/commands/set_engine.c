@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "client/host.h"
-#include "ledger/block.h"
 #include "config/engine_names.h"
+#include "ledger/block.h"
 
 static const struct setting own[] = {
 	{"at", "HEIGHT",
